@@ -65,7 +65,7 @@ func (m *Master) fenceTarget(ctx context.Context, adopted []job.AttemptID) error
 // attempt describes an attempt to a plugin. The plan is read-only by now.
 func (m *Master) attempt(id job.AttemptID) plugins.Attempt {
 	return plugins.Attempt{Run: m.o.Run, Generation: id.Generation, Split: m.splitOf(id.Split), Number: id.Number,
-		Columns: m.plan.Columns, Target: m.plan.Target}
+		Columns: m.plan.ColumnsOf(id.Split), Target: m.plan.Target}
 }
 
 // resumePoint describes in one line where this generation starts, and why.

@@ -172,7 +172,7 @@ func (m *Master) sources() (names []string, keys [][]string) {
 		}
 		names = append(names, name)
 		var key []string
-		if info.Key != nil {
+		if info.Key != nil && !m.plan.Kept.Has(id) {
 			key = info.Key(s)
 		}
 		keys = append(keys, key)

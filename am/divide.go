@@ -59,7 +59,8 @@ func (m *Master) rowsOf(id int) int64 {
 // mayDivide reports whether the job and its target allow to divide splits. With one slot the order of rows is kept.
 func (m *Master) mayDivide() bool {
 	keepsOrder := m.plan.KeepsOrder || plugins.TargetInfoOf(m.committer).KeepsOrder
-	return m.o.Spec.Setting.Channel > 1 && !m.o.Spec.Setting.KeepSplits && !keepsOrder
+	hasOneReader := m.plan.Kept == nil // the source could not divide the earlier rows of the target
+	return m.o.Spec.Setting.Channel > 1 && hasOneReader && !m.o.Spec.Setting.KeepSplits && !keepsOrder
 }
 
 // withDivider calls ask with a new reader, if that is a plugins.Divider. No error and no panic ends the run, because

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -27,6 +28,9 @@ func (m *Master) end(ctx context.Context) (*job.Result, error) {
 			m.warnOfEmptyRun(m.machine.Overview(0).Accepted)
 		}
 		m.removeExports(ctx)
+	}
+	if m.final.Failure.Hint == changelog.KeptRowsHint {
+		m.distrustKept(ctx)
 	}
 	log := m.reportWindow(ctx)
 	r := m.result()

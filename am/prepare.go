@@ -165,7 +165,8 @@ func (m *Master) makePlan(ctx context.Context) (*job.Plan, error) {
 		made, err = plan.Make(ctx, plan.Options{Spec: m.o.Spec, Run: m.o.Run, Registry: m.o.Registry,
 			IsAfterSnapshot: m.loan != nil && m.loan.unplanned != nil,
 			Start:           start, Window: m.window, ScansKeys: true,
-			Origins: &plan.Origins{Servers: &m.whole().syncs.servers, FindCopy: m.o.Root.FindCopy}, Root: &m.o.Root, Log: m.o.Log})
+			Origins: &plan.Origins{Servers: &m.whole().syncs.servers, FindCopy: m.o.Root.FindCopy, Histories: &m.whole().syncs.histories},
+			Root:    &m.o.Root, Log: m.o.Log})
 		return err
 	})
 	if err != nil {

@@ -84,6 +84,9 @@ func (s *tableSummary) add(index int, r *job.Result) {
 	sum.Changes = sum.Changes.Plus(r.Changes)
 	sum.Divided += r.Divided
 	sum.RecentTables += r.RecentTables
+	if asOf := r.CurrentAsOf; !asOf.IsZero() && (sum.CurrentAsOf.IsZero() || asOf.Before(sum.CurrentAsOf)) {
+		sum.CurrentAsOf = asOf
+	}
 	sum.Splits, sum.Attempts, sum.AdjustedValues = sum.Splits+r.Splits, sum.Attempts+r.Attempts, sum.AdjustedValues+r.AdjustedValues
 	sum.Guarantee, sum.Verify = weaker(guarantees, sum.Guarantee, r.Guarantee), weaker(verifications, sum.Verify, r.Verify)
 	sum.Outputs, sum.Dirty = append(sum.Outputs, r.Outputs...), cmp.Or(sum.Dirty, r.Dirty)
@@ -191,6 +194,7 @@ func (m *Master) addTables(r *job.Result) {
 	t := m.tables
 	sum := &t.summary.sum
 	r.Divided, r.Changes, r.RecentTables = sum.Divided, sum.Changes, sum.RecentTables
+	r.CurrentAsOf = sum.CurrentAsOf
 	r.Tables, r.Counters, r.Splits, r.Attempts, r.AdjustedValues = t.summary.tables, sum.Counters, sum.Splits, sum.Attempts, sum.AdjustedValues
 	r.Guarantee, r.Dirty, r.DirtyReasons, r.DirtySample, r.DirtyExamples = sum.Guarantee, sum.Dirty, sum.DirtyReasons, sum.DirtySample, sum.DirtyExamples
 	r.Outputs = append(r.Outputs, slices.Sorted(slices.Values(sum.Outputs))...)

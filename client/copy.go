@@ -262,7 +262,7 @@ func (b *copyBuilder) checkBy() error {
 		b.By = nil
 	}
 	readsChanges := len(b.By) > 0 || b.LookBack != "" || b.CompareEvery != ""
-	if readsChanges && b.client.syncAbilities(b.target.plugin).WithKey == plugins.SyncReplace {
+	if can := b.client.syncAbilities(b.target.plugin); readsChanges && can.WithKey == plugins.SyncReplace && !can.FollowsLog() {
 		return usageError("--by", "remove --by, --look-back and --compare-every",
 			"a sync replaces all rows of %s, so it must read all", b.target.plugin.Name)
 	}
@@ -385,7 +385,7 @@ func (b *copyBuilder) setTypes() error {
 		key, typ, _ := strings.Cut(pair, "=")
 		_, isJSON := t.Settings["types"].(json.RawMessage)
 		switch {
-		case !t.has("createWith"):
+		case !t.has("types"):
 			return usageError("--type", "--column 'NAME=cast(NAME as TYPE)' converts values", "%s has no declared types", t.plugin.Name)
 		case key == "" || typ == "":
 			return usageError("--type", "write 'price=decimal(12,2)' or 'tinyint(1)=boolean'", "%q needs a column or a type, = and the new type", pair)

@@ -51,6 +51,8 @@ type Op struct {
 	Changes *Changes `json:"changes,omitempty"`
 	// Record is set by the engine if the target has SyncInfo.CommitsRecord: in that operation, or in the last one of a copy.
 	Record *RecordChange `json:"record,omitempty"`
+	// Identity is what Version.Load will return after the commit. A Renewer sets it beside Changes.
+	Identity string `json:"identity,omitempty"`
 	// Data is the plugin's own description.
 	Data json.RawMessage `json:"data,omitempty"`
 }

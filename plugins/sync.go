@@ -59,11 +59,21 @@ type SyncAbilities struct {
 	WithKey, WithoutKey SyncMethod
 	// IsAtomic says that readers see all changes of a table at once. LinksTables says so of all tables that foreign keys link.
 	IsAtomic, LinksTables bool
+	// Renews says that the writer is a Renewer, so that it follows a log although it replaces all rows.
+	Renews bool
+	// AddsVersions says that a sync which reads only changes adds them to a table with a key, although any other replaces
+	// all rows. Its commit gets the deleted keys from SyncRun.Deletions.
+	AddsVersions bool
 }
 
-// ChangesRows reports whether single rows can change. Only then can a sync mark or keep deleted rows, and read only the
-// changes of its source.
+// ChangesRows reports whether each sync changes single rows. Only then can it mark or keep deleted rows.
 func (a SyncAbilities) ChangesRows() bool { return a.WithKey == SyncDifferences }
+
+// FollowsLog reports whether a sync can read the log of its source in place of the tables.
+func (a SyncAbilities) FollowsLog() bool { return a.FollowsColumn() || a.Renews }
+
+// FollowsColumn reports whether a sync can read only the recent rows of its source.
+func (a SyncAbilities) FollowsColumn() bool { return a.ChangesRows() || a.AddsVersions }
 
 // SyncInfo describes a SyncTarget, in each mode of its writer. All functions may be nil.
 type SyncInfo struct {

@@ -109,7 +109,7 @@ func (h *History) begin(ctx context.Context) ([]changelog.Mark, error) {
 	if err := h.giveUp(ctx, abandoned); err != nil {
 		return nil, err
 	}
-	h.position.Token, h.position.Run = rand.Text(), ""
+	h.position.Token, h.position.Run, h.position.Begun = rand.Text(), "", h.o.Run
 	return marks, h.store(ctx)
 }
 
@@ -138,6 +138,11 @@ func (h *History) markOf(ctx context.Context, t table, writer plugins.Writer) (c
 		}
 	}
 	mark.Source, mark.Target = t.sourceName, target
+	if t.settings.History == changelog.Mergeable {
+		if mark.Dataset, err = h.announce(ctx, t, writer, mark.Dataset); err != nil {
+			return mark, err
+		}
+	}
 	mark.IsStaged = info.CheckCommit != nil && !info.WritesAtOnce
 	if isKnown || info.FindRows == nil || h.o.Spec.Binlog != nil { // its target has the rows of FlinkX, or of other tables
 		return mark, nil
@@ -160,11 +165,14 @@ func (h *History) planTable(ctx context.Context, t table, w *changelog.Window, m
 		}
 	}
 	gap, follows := gapOf(part, mark, verdict, isMergeable)
+	if isMergeable && t.settings.OnGap == "" && hasNewSchema(part, mark, verdict) { // the merge needs only the rows of today
+		t.settings.OnGap = changelog.RestartOnGap
+	}
 	// The clock keeps _seq growing after the position was lost.
 	plan := &changelog.HistoryPlan{Began: w.Ended, Seq: max(h.position.NextSeq, w.Ended.UnixMicro())}
 	part.History, part.Gap = plan, gap
 	part.Next = &changelog.Mark{At: w.End, Seen: w.End, State: part.TableState, Notes: verdict.Notes, Source: mark.Source, Target: mark.Target,
-		IsStaged: mark.IsStaged, IsFilled: mark.IsFilled && gap == ""}
+		Dataset: mark.Dataset, AsOf: w.Ended.UTC(), IsStaged: mark.IsStaged, IsFilled: mark.IsFilled && gap == ""}
 	if follows {
 		plan.Extent, plan.Copies = part.Extent, isNew && (isMergeable || t.settings.History == changelog.StartWithCopy)
 	}

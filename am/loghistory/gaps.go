@@ -36,6 +36,14 @@ func gapOf(part *changelog.Part, mark changelog.Mark, verdict changelog.Verdict,
 	return why, true
 }
 
+// hasNewSchema reports whether the catalogue shows a change of the table since its mark.
+func hasNewSchema(part *changelog.Part, mark changelog.Mark, verdict changelog.Verdict) bool {
+	if mark.At == "" || mark.Gap != "" || part.IsLost {
+		return false
+	}
+	return verdict.Gap != "" || part.GapSince(mark.State, verdict.Harmless) != "" || part.Definition != mark.State.Definition
+}
+
 // refuseGaps refuses the whole run for gaps that concern the position itself. It stays where it is, because the user may
 // only have named the wrong server or state folder.
 func (h *History) refuseGaps(gapAt func(table int) string) error {

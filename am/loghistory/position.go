@@ -34,7 +34,7 @@ func (h *History) Claim(ctx context.Context, w *changelog.Window) error {
 	if err := h.loadOwn(ctx, w); err != nil {
 		return err
 	}
-	h.position.Run = h.o.Run
+	h.position.Run, h.position.ClaimedAsOf = h.o.Run, w.Ended.UTC()
 	for _, part := range w.Parts {
 		h.position.NextSeq = max(h.position.NextSeq, part.History.Seq+2*(w.Changes+1))
 		if part.Gap != "" {
@@ -66,7 +66,7 @@ func (h *History) Finish(ctx context.Context, w *changelog.Window) error {
 			}
 			h.moveMark(t.name, w.Parts[t.name].Next)
 		}
-		h.position.Run = ""
+		h.position.Run, h.position.Begun = "", ""
 		if p := h.position; p.End != w.End {
 			p.EndBefore, p.End = p.End, w.End
 		}

@@ -125,7 +125,7 @@ func (s *Sync) withWriter(t table, use func(plugins.Writer) error) (err error) {
 
 func targetOf(t table, writer plugins.Writer) (tablesync.Target, error) {
 	target, ok := tablesync.TargetOf(writer)
-	if info := plugins.TargetInfoOf(writer).Sync; !ok || !info.IsOn || !info.ChangesRows() {
+	if info := plugins.TargetInfoOf(writer).Sync; !ok || !info.IsOn || !info.FollowsLog() {
 		return target, fmt.Errorf("%s cannot keep the position of a log", t.spec.Writer.Plugin)
 	}
 	return target, nil

@@ -1,6 +1,29 @@
 package plan
 
-import "github.com/weft-hadoop/weft/plugins"
+import (
+	"context"
+
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// planCurrent finds out how current the history is that a run merges. It refuses one that has failed.
+func planCurrent(ctx context.Context, o Options, made *Result) (err error) {
+	if !o.Spec.Setting.CurrentRows || o.Root == nil || o.Origins == nil || o.Origins.Histories == nil {
+		return nil
+	}
+	reader, err := o.Spec.NewReader(o.Registry, o.Run, nil, o.Log)
+	if err != nil {
+		return err
+	}
+	defer job.Close("reader", reader, &err)
+	made.Plan.CurrentAsOf, err = o.Origins.Histories.AsOf(ctx, *o.Root, reader)
+	if err == nil && made.Plan.CurrentAsOf.IsZero() {
+		made.Findings = append(made.Findings, plugins.Finding{Severity: plugins.Note, Key: "currentRows",
+			Text: "this state folder does not know the job of the history, so the run cannot tell how current that is"})
+	}
+	return err
+}
 
 // planHistory gives the plan of a history its part of the window.
 func planHistory(o Options, made *Result) error {

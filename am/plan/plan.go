@@ -77,12 +77,22 @@ type Result struct {
 // finish together though splits differ.
 const splitsPerSlot = 4
 
+func wantedSplits(s job.Setting) int {
+	if s.Channel <= 1 {
+		return 1
+	}
+	return s.Channel * splitsPerSlot
+}
+
 // Make creates the plan. Its error has a class and a reason, and lists all findings
 // with severity Fail.
 func Make(ctx context.Context, o Options) (*Result, error) {
 	plan := o.Start.NewPlan(o.Run)
 	plan.HashesDigits = true
 	made := &Result{Plan: plan}
+	if err := planCurrent(ctx, o, made); err != nil {
+		return nil, err
+	}
 	columns, err := describe(ctx, o, made)
 	if err == nil {
 		err = planHistory(o, made)
@@ -185,6 +195,10 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 		return nil, err
 	}
 	made.Findings = append(made.Findings, mapped...)
+	newWriter := func() (plugins.Writer, error) { return o.Spec.NewWriter(o.Registry, o.Run, plan, o.Log) }
+	if err := syncing.PlanKept(ctx, newWriter, wantedSplits(o.Spec.Setting)); err != nil {
+		return nil, err
+	}
 	made.Size = SizeOf(o.Spec.Setting, len(plan.Splits))
 	return made, nil
 }
@@ -253,8 +267,8 @@ func Define(ctx context.Context, o Options, plan *job.Plan) (_ *plugins.Definiti
 
 // needsDefinition reports whether a writer may create its target, or takes its keys from the primary key of the source.
 func needsDefinition(writer plugins.Writer) bool {
-	if creator, ok := plugins.As[plugins.TableCreator](writer); ok {
-		return creator.MayCreate()
+	if creator, ok := plugins.As[plugins.TableCreator](writer); ok && creator.MayCreate() {
+		return true
 	}
 	keyed, ok := plugins.As[plugins.SourceKeyUser](writer)
 	return ok && keyed.NeedsSourceKey()
@@ -320,12 +334,7 @@ func planSplits(ctx context.Context, o Options, plan *job.Plan, recent sqlread.I
 		plan.Splits = []plugins.Split{{Label: "everything", Rows: -1}}
 		return nil
 	}
-	channel := max(o.Spec.Setting.Channel, 1)
-	want := channel * splitsPerSlot
-	if channel == 1 {
-		want = 1
-	}
-	if plan.Splits, err = splitter.Splits(ctx, want); err != nil {
+	if plan.Splits, err = splitter.Splits(ctx, wantedSplits(o.Spec.Setting)); err != nil {
 		return fmt.Errorf("split the source: %w", err)
 	}
 	for i, s := range plan.Splits {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/am/loghistory"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/engine/tablesync"
 	"github.com/weft-hadoop/weft/internal/engine/transform"
@@ -18,12 +19,14 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Origins help a sync to find out whose rows its target has. Each may be nil.
+// Origins help a run to find out where the rows of its target or its source come from. Each may be nil.
 type Origins struct {
 	// Servers is shared by the tables of a run.
 	Servers *tablesync.Servers
 	// FindCopy looks for the record of a copy in earlier runs.
 	FindCopy func(ctx context.Context, name string) (string, error)
+	// Histories serves a job that merges them.
+	Histories *loghistory.Standings
 }
 
 // RecentSettings returns the settings of a sync; none for a job of another kind.

@@ -104,6 +104,9 @@ func writeSummary(w io.Writer, r *job.Result) error {
 	if r.Log != nil {
 		fmt.Fprintf(&b, "log        %s\n", logText(r))
 	}
+	if !r.CurrentAsOf.IsZero() {
+		fmt.Fprintf(&b, "current    as of %s\n", r.CurrentAsOf.Local().Format("2006-01-02 15:04:05 -07:00"))
+	}
 	if r.ComparedBecause != "" {
 		fmt.Fprintf(&b, "compared   %s\n", escapeLineFeeds(r.ComparedBecause))
 	}

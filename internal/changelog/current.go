@@ -54,6 +54,20 @@ func (c *Current) Describe(ctx context.Context) ([]plugins.Column, error) {
 	return columns, err
 }
 
+// Define implements plugins.Definer. The definition says only that a catalogue has declared the types, so that a target
+// follows them. The keys of a history are not those of its current rows.
+func (c *Current) Define(ctx context.Context) (*plugins.Definition, error) {
+	definer, ok := plugins.As[plugins.Definer](c.inner)
+	if !ok {
+		return nil, nil
+	}
+	d, err := definer.Define(ctx)
+	if d == nil {
+		return nil, err
+	}
+	return &plugins.Definition{System: d.System, Schema: d.Schema, Name: d.Name, Columns: make([]plugins.ColumnDefinition, len(d.Columns))}, err
+}
+
 // Inferred implements plugins.Inferrer.
 func (c *Current) Inferred() (json.RawMessage, []plugins.Finding) {
 	if inferrer, ok := plugins.As[plugins.Inferrer](c.inner); ok {

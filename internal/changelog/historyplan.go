@@ -13,7 +13,7 @@ import (
 type HistorySettings struct {
 	History     string `json:"history" level:"advanced" values:"copy,now,mergeable" doc:"Reads each change in the log as a row with _op, _seq, _committed_at and _transaction. The history begins with a copy of the table, or now. mergeable is copy with the links that currentRows needs."`
 	HistoryName string `json:"historyName" level:"advanced" doc:"The name of the history's position. Runs of the job with the same name continue each other, even if their targets differ."`
-	OnGap       string `json:"onGap" level:"advanced" values:"fail,restart,skip" doc:"What a history does if changes are missing. fail is the default. restart writes a truncate row and a new copy. skip continues from now."`
+	OnGap       string `json:"onGap" level:"advanced" values:"fail,restart,skip" doc:"What a history does if changes are missing. fail is the default, but a mergeable history restarts a table whose schema has changed. restart writes a truncate row and a new copy. skip continues from now."`
 }
 
 // Values of HistorySettings.
@@ -92,6 +92,10 @@ type Mark struct {
 	// Source and Target name both ends.
 	Source string `json:"source"`
 	Target string `json:"target"`
+	// Dataset is the name under which a merge finds this mark; "" unless the history is mergeable.
+	Dataset string `json:"dataset,omitempty"`
+	// AsOf says that the history has all changes that were committed before.
+	AsOf time.Time `json:"as_of,omitzero"`
 	// IsStaged says that the target shows no row of a run before its commit.
 	IsStaged bool `json:"staged,omitempty"`
 	// IsFilled says that a target without partitions is known to have rows of the history.

@@ -59,7 +59,10 @@ func (s RecentSettings) ValidateFor(a plugins.SyncAbilities) []plugins.Finding {
 	case !s.Removes():
 		text := fmt.Sprintf("a sync replaces all rows of this target, so it cannot %s deleted rows", s.Deletes)
 		found = append(found, plugins.Misconfigured("sync.deletes", text, hint))
-	case s.HasColumn() || s.HasLog():
+	case a.FollowsColumn():
+	case s.HasColumn() && a.Renews:
+		found = append(found, plugins.Misconfigured("sync.by", "a column does not tell which rows of this target must go", "use log, or leave it out"))
+	case s.HasColumn() || s.HasLog() && !a.Renews:
 		found = append(found, plugins.Misconfigured("sync.by", "a sync replaces all rows of this target, so it must read all", hint))
 	}
 	return found

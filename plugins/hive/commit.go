@@ -224,6 +224,9 @@ func (w *writer) planFiles(ctx context.Context, units []plugins.Manifest, loaded
 	if err := w.checkKeptFolders(plan.Changes...); err != nil {
 		return nil, err
 	}
+	if err := w.planVersion(ctx, &plan); err != nil {
+		return nil, err
+	}
 	var uncount, register []plugins.Op
 	for changes := range slices.Chunk(plan.Changes, partitionsPerOp) {
 		data, err := json.Marshal(w.entriesOf(changes, stored))

@@ -161,17 +161,17 @@ const (
 // WriterConfig is the writer's side of a job.
 type WriterConfig struct {
 	Address
-	Column        []Column         `json:"column" type:"list of strings or objects" doc:"The table's column for each column of the reader. Default: the reader's names. Other columns of the table get their DEFAULT or NULL, with a warning."`
-	Partition     PartitionList    `json:"partition" type:"string or list of strings" doc:"The partition keys. \"dt=2026-03-01\" is a static key, and \"region\" takes the values of that column. Keys of an existing table that are left out are dynamic."`
-	WriteMode     string           `json:"writeMode" weft:"anycase" values:"append,overwrite,nonConflict,sync" also:"insert,truncate" default:"append" doc:"What happens to the rows of each partition that is loaded. nonConflict fails if such a partition has files."`
-	Sync          rowsync.Settings `json:"sync" keys:"allowMassDelete,takeOver" when:"writeMode=sync" level:"advanced" doc:"The settings of writeMode sync. That mode overwrites, but refuses foreign files and a mass delete."`
-	Commit        string           `json:"commit" weft:"anycase" values:"rename,switch" doc:"rename keeps the folders. switch sets new locations in the metastore, so that every query sees the old or the new rows."`
-	Compress      string           `json:"compress" level:"advanced" doc:"The codec, as in the hdfs plugin. Default: the table's orc.compress or parquet.compression, else that of the format."`
-	MaxFileSize   int64            `json:"maxFileSize" level:"advanced" doc:"The size in bytes at which the next file begins."`
-	MaxPartitions int              `json:"maxPartitions" level:"advanced" range:"1,10000" doc:"A run with more partitions fails before any row is visible. With commit switch it can be at most 1000."`
-	MaxOpenFiles  int              `json:"maxOpenFiles" level:"advanced" range:"1,256" doc:"The open files of each slot. An ORC or Parquet file holds about 24 MiB in memory. Rows of further partitions wait on the local disk."`
-	OnDelimiter   string           `json:"onDelimiter" level:"advanced" values:"dirty,replace" default:"dirty" doc:"For values with a delimiter or line end that a text table does not escape: sets the row aside, or puts replacement in their place."`
-	Replacement   string           `json:"replacement" level:"advanced" doc:"What onDelimiter replace puts in."`
+	Column        []Column               `json:"column" type:"list of strings or objects" doc:"The table's column for each column of the reader. Default: the reader's names. Other columns of the table get their DEFAULT or NULL, with a warning."`
+	Partition     PartitionList          `json:"partition" type:"string or list of strings" doc:"The partition keys. \"dt=2026-03-01\" is a static key, and \"region\" takes the values of that column. Keys of an existing table that are left out are dynamic."`
+	WriteMode     string                 `json:"writeMode" weft:"anycase" values:"append,overwrite,nonConflict,sync" also:"insert,truncate" default:"append" doc:"What happens to the rows of each partition that is loaded. nonConflict fails if such a partition has files."`
+	Sync          rowsync.RecentSettings `json:"sync" keys:"allowMassDelete,takeOver,by,compareEvery,onGap" when:"writeMode=sync" level:"advanced" doc:"The settings of writeMode sync. That mode overwrites, but refuses foreign files and a mass delete."`
+	Commit        string                 `json:"commit" weft:"anycase" values:"rename,switch" doc:"rename keeps the folders. switch sets new locations in the metastore, so that every query sees the old or the new rows."`
+	Compress      string                 `json:"compress" level:"advanced" doc:"The codec, as in the hdfs plugin. Default: the table's orc.compress or parquet.compression, else that of the format."`
+	MaxFileSize   int64                  `json:"maxFileSize" level:"advanced" doc:"The size in bytes at which the next file begins."`
+	MaxPartitions int                    `json:"maxPartitions" level:"advanced" range:"1,10000" doc:"A run with more partitions fails before any row is visible. With commit switch it can be at most 1000."`
+	MaxOpenFiles  int                    `json:"maxOpenFiles" level:"advanced" range:"1,256" doc:"The open files of each slot. An ORC or Parquet file holds about 24 MiB in memory. Rows of further partitions wait on the local disk."`
+	OnDelimiter   string                 `json:"onDelimiter" level:"advanced" values:"dirty,replace" default:"dirty" doc:"For values with a delimiter or line end that a text table does not escape: sets the row aside, or puts replacement in their place."`
+	Replacement   string                 `json:"replacement" level:"advanced" doc:"What onDelimiter replace puts in."`
 	typedfile.Settings
 
 	PreSQL      sqlwrite.Statements `json:"preSql" level:"advanced" type:"string or list of strings" doc:"HiveQL that runs once, before the first row. @table stands for the table."`

@@ -33,13 +33,21 @@ func (w *writer) Contents(ctx context.Context) (c plugins.Contents, _ error) {
 
 // newContentsReader returns a reader of the partitions that have the job's static values.
 func (w *writer) newContentsReader(setup plugins.Setup) *reader {
-	escape := strings.NewReplacer(`\`, `\\`, `'`, `\'`)
 	var conditions []string
 	for _, key := range w.config.keys {
 		if value := w.config.static[key]; value != "" {
-			conditions = append(conditions, "`"+key+"` = '"+escape.Replace(value)+"'")
+			conditions = append(conditions, equalsCondition(key, value))
 		}
 	}
-	config := &ReaderConfig{Address: w.config.Address, Via: viaAuto, PartitionFilter: strings.Join(conditions, " and ")}
+	return w.newPartitionReader(setup, strings.Join(conditions, " and "))
+}
+
+// equalsCondition returns a term of a partitionFilter.
+func equalsCondition(key, value string) string {
+	return "`" + key + "` = '" + strings.NewReplacer(`\`, `\\`, `'`, `\'`).Replace(value) + "'"
+}
+
+func (w *writer) newPartitionReader(setup plugins.Setup, filter string) *reader {
+	config := &ReaderConfig{Address: w.config.Address, Via: viaAuto, PartitionFilter: filter}
 	return newReader(config, setup, warehouse{Address: &config.Address, find: w.find, connect: w.connect, open: w.open, pool: setup.Pool})
 }

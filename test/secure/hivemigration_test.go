@@ -99,3 +99,39 @@ func TestMigrationsIntoHive(t *testing.T) {
 		}
 	}
 }
+
+// The containers read the day before by tokens. A master dies before it commits the second day.
+func TestHiveFollowsALog(t *testing.T) {
+	faulty := &rig.Program{Points: true}
+	t.Cleanup(func() {
+		if err := faulty.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	home(t, "/user/alice")
+	h, dir := hive(t), home(t, "/out-logged")
+	r := rig.New(t, hadoop(t).Hadoop, databases.LoggedMariaDB(t), faulty)
+	schema, db := r.Schema(t)
+	night := func(day string, statements ...string) {
+		t.Helper()
+		for _, statement := range statements {
+			if _, err := db.ExecContext(t.Context(), statement); err != nil {
+				t.Fatal(err)
+			}
+		}
+		args := []string{"sync", "mysql://test@" + r.DB.Addr() + "/" + schema, "hive://default", "--by=log", "--on-gap=fail", "--partition=dt=" + day,
+			"--submit", "--reader=password=file:" + rig.File(t, "password", "test"), "--writer=location=" + dir + "/{table}"}
+		r.Run(t, as(t, args, "HIVE_CONF_DIR="+h.ConfDir, ticketOf(t))).Want(t, 0)
+	}
+	night("1", "CREATE TABLE followed (id int PRIMARY KEY, v text)", "INSERT INTO followed VALUES (1, 'a'), (2, 'a'), (3, 'a')")
+	const moment = "am.*.commit.after"
+	points := faulty.PointsFor(t)
+	points.Kill(t, moment, 0)
+	night("2", "DELETE FROM followed WHERE id = 1", "UPDATE followed SET v = 'b' WHERE id = 2",
+		"SET STATEMENT sql_log_bin = 0 FOR UPDATE followed SET v = 'only in the table' WHERE id = 3")
+	rows, err := h.Query(t.Context(), "SELECT * FROM followed")
+	slices.SortFunc(rows, slices.Compare)
+	if want := "[[1 a 1] [2 a 1] [2 b 2] [3 a 1] [3 a 2]]"; err != nil || fmt.Sprint(rows) != want || !points.Hit(moment) {
+		t.Errorf("the table has %v, want %s: %v; a master was killed: %v", rows, want, err, points.Hit(moment))
+	}
+}

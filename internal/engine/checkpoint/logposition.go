@@ -2,10 +2,15 @@ package checkpoint
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
+	"fmt"
 	"io/fs"
+	"path"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/changelog"
+	"github.com/weft-hadoop/weft/internal/fsys"
 )
 
 // logPositionName is a file in jobs/<job>/<source>/. Only the run that has Root.Hold for this source writes it.
@@ -19,6 +24,9 @@ type LogPosition struct {
 	Token string `json:"token"`
 	// Run may have written rows after the marks; "" if none has.
 	Run string `json:"run,omitempty"`
+	// Begun is the last run, until that has finished. ClaimedAsOf is the end of its window, once it may write.
+	Begun       string    `json:"begun,omitempty"`
+	ClaimedAsOf time.Time `json:"claimed_as_of,omitzero"`
 	// NextSeq is larger than each _seq so far.
 	NextSeq int64 `json:"next_seq"`
 	// End is that of the last finished window, and EndBefore that of the one before.
@@ -40,4 +48,34 @@ func (r Root) LogPosition(ctx context.Context, name, sourceKey string) (*LogPosi
 // SetLogPosition replaces the position of a history.
 func (r Root) SetLogPosition(ctx context.Context, name, sourceKey string, p *LogPosition) error {
 	return r.positions(name, sourceKey).put(ctx, logPositionName, p)
+}
+
+// HistoryWriter names the position of the history that writes a table, and its mark there.
+type HistoryWriter struct {
+	Job       string `json:"job"`
+	SourceKey string `json:"source_key"`
+	Table     string `json:"table,omitempty"`
+}
+
+func (r Root) historyWriter(dataset string) (Folder, string) {
+	return Folder{FS: r.FS, Dir: path.Join(r.Dir, "histories")}, fmt.Sprintf("%.16x.json", sha256.Sum256([]byte(dataset)))
+}
+
+// HistoryWriter returns what PutHistoryWriter has stored last.
+func (r Root) HistoryWriter(ctx context.Context, dataset string) (_ HistoryWriter, isKnown bool, _ error) {
+	f, file := r.historyWriter(dataset)
+	w, err := get[HistoryWriter](ctx, f, file)
+	if err != nil {
+		return HistoryWriter{}, false, ignoreAbsent(err)
+	}
+	return *w, true, nil
+}
+
+// PutHistoryWriter stores which history writes a table.
+func (r Root) PutHistoryWriter(ctx context.Context, dataset string, w HistoryWriter) error {
+	f, file := r.historyWriter(dataset)
+	if err := fsys.MkdirAll(ctx, f.FS, f.Dir, dirPerm); err != nil {
+		return err
+	}
+	return f.put(ctx, file, w)
 }

@@ -47,6 +47,8 @@ type Plan struct {
 	Sync json.RawMessage `json:"sync,omitempty"`
 	// Mirror is set if a sync reads the changes of a log in place of the table.
 	Mirror *changelog.MirrorPlan `json:"mirror,omitempty"`
+	// Kept is set beside Mirror if the run also writes the unchanged rows of the target again.
+	Kept *changelog.KeptPlan `json:"kept,omitempty"`
 	// History is set if the changes of a log become rows.
 	History *changelog.HistoryPlan `json:"history,omitempty"`
 	// Splits in the order of their ids.
@@ -73,6 +75,14 @@ type Plan struct {
 	Known map[string]int `json:"known,omitempty"`
 	// Protected names the run that has loaded each partition which this run must not overwrite.
 	Protected map[string]string `json:"protected,omitempty"`
+}
+
+// ColumnsOf returns the columns of the batches of a split. Earlier rows of the target have its types.
+func (p *Plan) ColumnsOf(split int) []plugins.Column {
+	if p.Kept.Has(split) {
+		return p.Target
+	}
+	return p.Columns
 }
 
 // PositionBefore returns where the position was when the run was planned.

@@ -2,6 +2,7 @@ package job
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -21,6 +22,27 @@ import (
 // NewReader creates a reader for a run, without I/O. During planning, plan may be nil or
 // incomplete.
 func (s *Spec) NewReader(registry *plugins.Registry, run string, plan *Plan, log *slog.Logger) (plugins.Reader, error) {
+	if plan == nil || plan.Kept == nil {
+		return s.newSourceReader(registry, run, plan, log)
+	}
+	setup, err := s.newSetup(run, plan, log)
+	if err != nil {
+		return nil, err
+	}
+	newChanges := func() (plugins.Reader, error) { return s.newSourceReader(registry, run, plan, log) }
+	newKept := func(ctx context.Context) (_ plugins.Reader, err error) {
+		writer, err := s.NewWriter(registry, run, plan, log)
+		if err != nil {
+			return nil, err
+		}
+		defer Close("writer", writer, &err)
+		renewer, _ := plugins.As[plugins.Renewer](writer) // only such a plan has Kept
+		return renewer.ReadVersion(ctx, plan.Kept.Version, plan.Target)
+	}
+	return changelog.NewRenewal(changelog.RenewalOptions{Plan: *plan.Kept, Target: plan.Target, Zone: setup.Zone, NewChanges: newChanges, NewKept: newKept})
+}
+
+func (s *Spec) newSourceReader(registry *plugins.Registry, run string, plan *Plan, log *slog.Logger) (plugins.Reader, error) {
 	s, err := s.withMounted("reader")
 	if err != nil {
 		return nil, err

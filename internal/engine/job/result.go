@@ -1,6 +1,8 @@
 package job
 
 import (
+	"time"
+
 	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -119,6 +121,8 @@ type SyncWay struct {
 	// IsByLog says that only the log was read. IsIdle says that it had no change, so that the table had no run.
 	IsByLog bool `json:"by_log,omitempty"`
 	IsIdle  bool `json:"idle,omitempty"`
+	// CurrentAsOf says that a merged history has had all changes that were committed before. It is zero if that is unknown.
+	CurrentAsOf time.Time `json:"current_as_of,omitzero"`
 }
 
 // ReadRange is the part of its column that an incremental run reads. From is exclusive, and empty for the

@@ -37,6 +37,11 @@ func (r *Run) PlanCommit(ctx context.Context, units iter.Seq[plugins.Manifest], 
 	if at < 0 {
 		return nil, contractError("an operation with Op.Changes")
 	}
+	if r.o.Plan.Kept != nil {
+		if *ops[at].Changes, err = r.countRenewal(ctx, units); err != nil {
+			return nil, err
+		}
+	}
 	if r.info().CommitsRecord {
 		if err := r.addRecord(ctx, &ops[at], units); err != nil {
 			return nil, err
@@ -58,6 +63,7 @@ func (r *Run) addRecord(ctx context.Context, op *plugins.Op, units iter.Seq[plug
 		op.Changes.Deleted = now.Rows
 	}
 	r.settle(&now.record, units)
+	now.Identity = op.Identity
 	op.Record = &plugins.RecordChange{Old: now.stored.Text, New: now.text()}
 	return nil
 }

@@ -10,6 +10,7 @@
 // Only the target is ever asked for a key. So the source may be anything, its keys may be computed, and the two sides
 // need not agree on an order.
 //
+// A target that replaces all rows may follow a log too, by writing its unchanged rows again; see renewal.go.
 // The stream of a sync by log keeps its place in a StreamCursor. This package also applies its changes to keyed stores.
 //
 // A copy passes through here too, because it leaves a record by which a later sync accepts its rows.

@@ -41,7 +41,7 @@ func IsMassDelete(c plugins.Changes, hasKey bool, oldRows int64) bool {
 
 // checkDeletes refuses a mass delete.
 func (r *Run) checkDeletes(ctx context.Context, c plugins.Changes) error {
-	hasKey := r.plan.Table.HasKey
+	hasKey := r.plan.Table.HasKey && (r.info().ChangesRows() || r.ReadsOnlyChanges()) // otherwise all rows are replaced
 	if !MayBeMassDelete(r.settings, c, hasKey) {
 		return nil
 	}

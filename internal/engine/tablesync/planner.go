@@ -76,6 +76,8 @@ type Planner struct {
 	o      PlanOptions
 	plan   syncPlan
 	record loadedRecord
+	// base is set with the position of a plugins.Renewer.
+	base *baseVersion
 	// stranger is the refusal of another source. It holds unless that source has the sampled rows.
 	stranger error
 }
@@ -91,6 +93,9 @@ func NewPlanner(ctx context.Context, writer plugins.Writer, o PlanOptions) (_ *P
 		return nil, nil
 	}
 	p := &Planner{Target: target, o: o, plan: syncPlan{Table: info.Table}}
+	if info.IsOn && info.Renews {
+		p.useSourceKey()
+	}
 	if err := p.describeSource(ctx); err != nil || !info.IsOn {
 		return p, err
 	}
@@ -208,7 +213,7 @@ func (p *Planner) storedPosition(ctx context.Context, needsKey bool) (Position, 
 	if table.IsNew {
 		return Position{WhyInvalid: NewTarget}, nil
 	}
-	stored, err := p.positionIn(ctx, p.record)
+	stored, unusable, err := p.loadPosition(ctx, needsKey)
 	why := ""
 	switch {
 	case stored.WhyInvalid == NoPosition || err != nil:
@@ -216,8 +221,8 @@ func (p *Planner) storedPosition(ctx context.Context, needsKey bool) (Position, 
 		why = "the target is built anew"
 	case table.IsAltered:
 		why = "the columns of the target change"
-	case !table.HasKey && needsKey:
-		why = "the target has no key"
+	case unusable != "":
+		why = unusable
 	case table.HasKey && table.Key == nil:
 		why = "different rows may get the same key in the target"
 	case p.isKeyChanged():
@@ -229,6 +234,20 @@ func (p *Planner) storedPosition(ctx context.Context, needsKey bool) (Position, 
 		return Position{WhyInvalid: why}, nil
 	}
 	return stored, err
+}
+
+// loadPosition also says why changes cannot be applied to this table; "" if they can.
+func (p *Planner) loadPosition(ctx context.Context, needsKey bool) (_ Position, unusable string, _ error) {
+	if renewer, ok := p.renewer(); ok {
+		base, err := findBase(ctx, renewer)
+		p.base = &base
+		return base.position, p.refuseRenewal(renewer), err
+	}
+	if !p.plan.Table.HasKey && needsKey {
+		unusable = "the target has no key"
+	}
+	stored, err := p.positionIn(ctx, p.record)
+	return stored, unusable, err
 }
 
 // SetPosition gives the position that the run stores when it has succeeded.

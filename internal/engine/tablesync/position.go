@@ -66,6 +66,10 @@ const (
 
 // Position returns the stored position. It needs no plan.
 func (t Target) Position(ctx context.Context) (Position, error) {
+	if renewer, ok := t.renewer(); ok {
+		base, err := findBase(ctx, renewer)
+		return base.position, err
+	}
 	r, err := t.load(ctx)
 	if err != nil {
 		return Position{}, err

@@ -74,7 +74,7 @@ func Attach(writer plugins.Writer, o Options) (*Run, error) {
 		return nil, err
 	}
 	r.settings = settings.Settings
-	if o.Plan.IsByLog {
+	if o.Plan.IsByLog && o.Plan.Kept == nil { // with the kept rows, the run delivers all
 		r.reads = plugins.ReadsLoggedRows
 	} else if o.Plan.RecentBy != "" {
 		r.reads = plugins.ReadsRecentRows

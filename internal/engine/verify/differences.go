@@ -106,13 +106,13 @@ func (o Options) visitSource(ctx context.Context, p part, v visit) (missing int6
 	if err != nil {
 		return 0, err
 	}
-	w := rowReader{columns: o.Plan.Columns, settled: p.settled, visit: v}
-	if w.convert, err = plugins.NewBatchConverter(o.Plan.Columns, o.Plan.Target, zone); err != nil {
-		return 0, err
-	}
 	for _, i := range p.units {
 		split, err := o.splitOf(i)
 		if err != nil {
+			return 0, err
+		}
+		w := rowReader{columns: o.Plan.ColumnsOf(split.ID), settled: p.settled, visit: v}
+		if w.convert, err = plugins.NewBatchConverter(w.columns, o.Plan.Target, zone); err != nil {
 			return 0, err
 		}
 		w.left = o.Units[i].Counters.RowsRead

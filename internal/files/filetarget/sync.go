@@ -27,10 +27,15 @@ const SyncMode = "sync"
 
 // ParseSync returns Settings.Sync for a job's keys writeMode and sync, and what is wrong with them.
 func ParseSync(writeMode string, s rowsync.Settings) (*rowsync.Settings, []plugins.Finding) {
+	return ParseSyncFor(Abilities, writeMode, rowsync.RecentSettings{Settings: s})
+}
+
+// ParseSyncFor is ParseSync for a plugin that can do more.
+func ParseSyncFor(can plugins.SyncAbilities, writeMode string, s rowsync.RecentSettings) (*rowsync.Settings, []plugins.Finding) {
 	if !strings.EqualFold(writeMode, SyncMode) {
 		return nil, s.Validate()
 	}
-	return &s, rowsync.RecentSettings{Settings: s}.ValidateFor(Abilities)
+	return &s.Settings, s.ValidateFor(can)
 }
 
 // SyncFindings returns the note that says how a sync writes; nothing for other runs.
@@ -86,11 +91,46 @@ func (t *Target) LoadRecord(ctx context.Context) (plugins.SyncRecord, error) {
 	if err := t.openFS(ctx); err != nil {
 		return plugins.SyncRecord{}, err
 	}
-	data, err := fsys.ReadFile(ctx, t.fs, t.recordName(), recordLimitBytes)
+	text, err := t.readRecordFile(ctx, t.recordName())
+	return plugins.SyncRecord{Text: text}, err
+}
+
+// readRecordFile returns "" for a missing file.
+func (t *Target) readRecordFile(ctx context.Context, name string) (string, error) {
+	data, err := fsys.ReadFile(ctx, t.fs, name, recordLimitBytes)
 	if errors.Is(err, errNotExist) { // some file servers replace a file in two steps, and a run may have died between them
-		data, err = fsys.ReadFile(ctx, t.fs, t.recordName()+partSuffix, recordLimitBytes)
+		data, err = fsys.ReadFile(ctx, t.fs, name+partSuffix, recordLimitBytes)
 	}
-	return plugins.SyncRecord{Text: string(data)}, filesource.Classed("read the record of the last sync", ignoreMissing(err))
+	return string(data), filesource.Classed("read the record of the last sync", ignoreMissing(err))
+}
+
+// WithRecordOf returns a Target that only serves the record of another Settings.SyncScope or partition.
+func (t *Target) WithRecordOf(scope string) *Target {
+	other := New(t.Settings)
+	other.SyncScope, other.Partition = scope, ""
+	return other
+}
+
+// versionsPrefix begins the name of the file in which a job lists the partitions of its last syncs.
+const versionsPrefix = recordPrefix + "by-"
+
+func (t *Target) versionsName(job string) string {
+	return path.Join(t.at.Name, fmt.Sprintf("%s%.8x", versionsPrefix, sha256.Sum256([]byte(job))))
+}
+
+// LoadVersions returns the text of the last StoreVersionsOp of a job; "" if there was none.
+func (t *Target) LoadVersions(ctx context.Context, job string) (string, error) {
+	if err := t.openFS(ctx); err != nil {
+		return "", err
+	}
+	return t.readRecordFile(ctx, t.versionsName(job))
+}
+
+// StoreVersionsOp follows LoadVersions.
+func (t *Target) StoreVersionsOp(job, text string) (plugins.Op, error) {
+	p := &planner{Target: t}
+	p.add(doWrite, "write "+t.versionsName(job), step{To: t.versionsName(job), Text: text})
+	return p.ops[0], p.err
 }
 
 // SwapRecord implements plugins.SyncTarget.

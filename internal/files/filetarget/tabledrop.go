@@ -24,6 +24,7 @@ func (t Table) records(ctx context.Context) ([]fsys.Info, error) {
 // NewestRecord returns the record of the last sync into any partition; "" if there is none that the user may read.
 func (t Table) NewestRecord(ctx context.Context) (string, error) {
 	records, err := t.records(ctx)
+	records = slices.DeleteFunc(records, func(e fsys.Info) bool { return strings.HasPrefix(e.Name, versionsPrefix) })
 	if len(records) == 0 || err != nil {
 		return "", err
 	}

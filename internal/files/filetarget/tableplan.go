@@ -35,6 +35,8 @@ type TablePlan struct {
 	// Empty comes before Publish. It moves all old files away if the table EmptiesFirst.
 	Empty   []plugins.Op
 	Changes []Change
+	// Digest is that of the new files, when they are visible.
+	Digest FileDigest
 }
 
 // partitionState describes the folder of a partition before the commit.
@@ -130,6 +132,7 @@ func (t Table) PlanPartitions(ctx context.Context, units []plugins.Manifest, par
 		for _, f := range s.files {
 			s.Added.add(f.bytes)
 			s.Rows += f.rows
+			plan.Digest.add(p.Name, t.finalName(f), f.bytes)
 		}
 		if t.Versioned {
 			s.newDir = t.versionDir(p.Name)

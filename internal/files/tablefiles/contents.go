@@ -14,7 +14,7 @@ var _ plugins.ComparableWriter = (*Writer)(nil)
 func (w *Writer) Contents(ctx context.Context) (c plugins.Contents, _ error) {
 	codec := ""
 	if w.config.typed == nil {
-		if err := w.checkReadableText(); err != nil {
+		if err := w.CheckRereadable(); err != nil {
 			return c, err
 		}
 		codec = string(w.config.codec)

@@ -21,7 +21,7 @@ func (w *Writer) Reread(ctx context.Context, unit plugins.Manifest, columns []pl
 	if w.config.typed != nil {
 		return w.reread(ctx, unit, columns, "")
 	}
-	if err := w.checkReadableText(); err != nil {
+	if err := w.CheckRereadable(); err != nil {
 		return nil, plugins.Split{}, err
 	}
 	if why := textfile.Misread(unit.Notes); why != "" {
@@ -30,9 +30,10 @@ func (w *Writer) Reread(ctx context.Context, unit plugins.Manifest, columns []pl
 	return w.reread(ctx, unit, columns, string(w.config.codec))
 }
 
-// checkReadableText refuses the settings that make the values of a text file ambiguous.
-func (w *Writer) checkReadableText() error {
+// CheckRereadable refuses the settings that make the values of a text file ambiguous.
+func (w *Writer) CheckRereadable() error {
 	switch {
+	case w.config.typed != nil:
 	case w.config.format().Null == "" && w.config.form.quote == 0:
 		return fmt.Errorf("nullFormat is empty: %w", plugins.ErrNotReadable)
 	case w.config.form.dates != nil:

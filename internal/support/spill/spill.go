@@ -1,6 +1,8 @@
-// Package spill groups more records by key than fit into memory. It partitions them by hash, writes full chunks into a
-// temporary file, and then loads one partition at a time. So it needs 8 MiB, and a 256th of its records. The file has no
-// name, so a killed process leaves nothing.
+// Package spill handles more keys than fit into memory. Its temporary files have no names, so a killed process leaves
+// nothing.
+//
+// Groups partitions records by hash, writes full chunks into a file, and then loads one partition at a time. So it needs
+// 8 MiB, and a 256th of its records. Set only tells whether it has a key.
 package spill
 
 import (
@@ -49,12 +51,21 @@ func (g *Groups) Add(key, value []byte) error {
 	return nil
 }
 
+func createUnnamed() (*os.File, error) {
+	file, err := os.CreateTemp("", "weft-spill-")
+	if err != nil {
+		return nil, err
+	}
+	if err := os.Remove(file.Name()); err != nil {
+		_ = file.Close() // it is empty
+		return nil, err
+	}
+	return file, nil
+}
+
 func (g *Groups) flush(p *partition) (err error) {
 	if g.file == nil {
-		if g.file, err = os.CreateTemp("", "weft-spill-"); err != nil {
-			return err
-		}
-		if err := os.Remove(g.file.Name()); err != nil {
+		if g.file, err = createUnnamed(); err != nil {
 			return err
 		}
 	}

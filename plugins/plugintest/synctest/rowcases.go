@@ -98,9 +98,9 @@ func (u *user) proveByColumn() {
 	const byColumn = "--by=at"
 	u.syncs(changes{Inserted: 4}, byColumn)
 	u.exec(laterChanges)
-	u.syncs(changes{Inserted: 1, Updated: 1}, byColumn)
+	u.sync(byColumn).counts(changes{Inserted: 1, Updated: 1})
 	u.has("1=a 2=a 3=a 4=b 5=b")
-	u.syncs(changes{Unchanged: 1}, byColumn)
+	u.sync(byColumn).counts(changes{Unchanged: 1})
 	u.syncs(changes{Updated: 1, Deleted: 1, Unchanged: 3}, byColumn, "--compare-every=1ms")
 	u.has(laterRows)
 }
@@ -108,5 +108,12 @@ func (u *user) proveByColumn() {
 func (u *user) proveNoSingleChanges() {
 	u.sync("--deletes=mark").fails("cannot mark deleted rows")
 	u.sync("--deletes=keep").fails("cannot keep deleted rows")
-	u.sync("--by=at").fails("must read all")
+}
+
+func (u *user) proveNoColumn() {
+	why := "must read all"
+	if u.can.Renews {
+		why = "a column does not tell"
+	}
+	u.sync("--by=at").fails(why)
 }

@@ -47,9 +47,13 @@ func Check(t *testing.T, s Suite) {
 	run("no key", (*user).proveKeyless)
 	if info.ChangesRows() {
 		run("marked and kept rows", (*user).proveMarks)
-		run("by a column", (*user).proveByColumn)
 	} else {
 		run("no single changes", (*user).proveNoSingleChanges)
+	}
+	if info.FollowsColumn() {
+		run("by a column", (*user).proveByColumn)
+	} else {
+		run("not by a column", (*user).proveNoColumn)
 	}
 	run("foreign rows", (*user).proveTakeOver)
 	run("second source", (*user).proveSecondSource)
