@@ -13,7 +13,8 @@ type table struct {
 	engine, definition       string
 	sortingKey, partitionKey string
 	feedsViews               bool
-	columns                  []column
+	// columns lacks those that make the table versioned.
+	columns []column
 }
 
 // column is a row of DESCRIBE.
@@ -38,7 +39,7 @@ func (t *table) replacesRows() bool { return strings.HasSuffix(t.engine, "Replac
 
 // keepsAllRows reports whether a count of the rows proves anything.
 func (t *table) keepsAllRows() bool {
-	return t.engine == "MergeTree" && !strings.Contains(t.definition, " TTL ")
+	return (t.engine == "MergeTree" || t.isVersioned()) && !strings.Contains(t.definition, " TTL ")
 }
 
 // findTable returns nil if the table is missing.
@@ -51,6 +52,9 @@ func (c *client) findTable(ctx context.Context, name string) (t *table, _ error)
 	row := rows[0]
 	t = &table{engine: row[0], definition: row[1], sortingKey: row[2], partitionKey: row[3], feedsViews: row[4] != "0"}
 	t.columns, err = c.describe(ctx, identifier(name))
+	if t.isVersioned() {
+		t.columns = slices.DeleteFunc(t.columns, isVersionColumn)
+	}
 	return t, err
 }
 

@@ -130,6 +130,8 @@ func (c *client) unreachable(err error) error {
 
 var exceptionText = lazyregexp.New(`Code: (\d+)[.,][^\n]*Exception[^\n]*`)
 
+var busyStatus = lazyregexp.New(`^(429|502|503|504) `)
+
 // exception classifies an error of the server by its code. Rows may come before it.
 func (c *client) exception(text string) error {
 	var code int64
@@ -148,6 +150,11 @@ func (c *client) exception(text string) error {
 		e.Reason = plugins.ReasonSchema
 	case 202, 209, 210, 216, 241, 242, 252: // busy: too many queries or parts, too little memory, the same query still runs
 		e.Class = plugins.Transient
+	case 0: // a proxy has answered
+		e.Class = plugins.Permanent
+		if busyStatus().MatchString(text) {
+			e.Class, e.Reason = plugins.Transient, plugins.ReasonUnreachable
+		}
 	default:
 		e.Class = plugins.Permanent
 	}
@@ -235,12 +242,16 @@ func identifier(name string) string { return quoted(name, "`") }
 
 func literal(text string) string { return quoted(text, "'") }
 
-func join[T any](list []T, spell func(T) string) string {
-	texts := make([]string, len(list))
+func mapped[T, U any](list []T, change func(T) U) []U {
+	changed := make([]U, len(list))
 	for i, entry := range list {
-		texts[i] = spell(entry)
+		changed[i] = change(entry)
 	}
-	return strings.Join(texts, ", ")
+	return changed
+}
+
+func join[T any](list []T, spell func(T) string) string {
+	return strings.Join(mapped(list, spell), ", ")
 }
 
 func fatal(reason plugins.Reason, hint, format string, args ...any) error {

@@ -18,8 +18,24 @@ const stagingPrefix = "weft_stage_"
 
 // ownTable names a table of the run: that of a unit, its fence, or the one that collects all rows.
 func (w *writer) ownTable(suffix string) string {
+	if w.design.SortsStaging {
+		return fmt.Sprintf("%s%014x_%s", w.stagingOfSyncs(), w.setup.Planned.UnixMicro(), suffix)
+	}
 	sum := sha256.Sum256(fmt.Appendln(nil, w.Table, w.setup.Run, w.setup.Planned.UnixMicro()))
 	return fmt.Sprintf("%s%x_%s", stagingPrefix, sum[:8], suffix)
+}
+
+// stagingOfSyncs begins the names of the tables of all syncs into the job's table. The time of their plan follows.
+func (w *writer) stagingOfSyncs() string {
+	return fmt.Sprintf("%ssync_%.8x_", stagingPrefix, sha256.Sum256([]byte(w.Table)))
+}
+
+// dropEarlierStaging removes what failed syncs have left. This one takes the table from them, so none can be resumed.
+func (w *writer) dropEarlierStaging(ctx context.Context) error {
+	if !w.design.SortsStaging {
+		return nil
+	}
+	return w.dropWhere(ctx, fmt.Sprintf("startsWith(name, %s) AND name < %s", literal(w.stagingOfSyncs()), literal(w.ownTable(""))))
 }
 
 func (w *writer) createLike(ctx context.Context, name string) error {
@@ -71,6 +87,9 @@ func (w *writer) Prepare(ctx context.Context) error {
 		statements = append(statements, "TRUNCATE TABLE "+identifier(w.Table))
 	}
 	return w.once(ctx, "prepared", func() error {
+		if err := w.dropEarlierStaging(ctx); err != nil {
+			return err
+		}
 		if err := w.define(ctx, statements); err != nil {
 			return err
 		}
@@ -161,8 +180,12 @@ func (w *writer) Plan(ctx context.Context, units []plugins.Manifest) (_ []plugin
 		}
 	}
 	op := plugins.Op{Do: "move", Label: "complete the load of " + w.subject(), Output: w.subject(), IsLong: true}
-	if w.config.syncs() {
-		old, err := w.askNumber(ctx, "SELECT count() FROM %s", identifier(w.Table))
+	if w.addsVersions() {
+		if op.Changes, err = w.planChanges(ctx, units, tables, rows); err != nil {
+			return nil, err
+		}
+	} else if w.config.syncs() {
+		old, err := w.askNumber(ctx, "SELECT count() FROM %s", w.currentRows(w.design.WasVersioned))
 		if err != nil {
 			return nil, err
 		}
@@ -178,8 +201,12 @@ func (w *writer) Apply(ctx context.Context, op plugins.Op) error {
 	if err := json.Unmarshal(op.Data, &tables); err != nil {
 		return err
 	}
+	publish := func() error { return w.publish(ctx, tables) }
+	if w.addsVersions() {
+		publish = func() error { return w.addVersions(ctx, *op.Changes) }
+	}
 	if w.isStaged() {
-		if err := w.once(ctx, "moved", func() error { return w.publish(ctx, tables) }); err != nil {
+		if err := w.once(ctx, "moved", publish); err != nil {
 			return err
 		}
 		if err := w.Abort(ctx); err != nil {
@@ -218,7 +245,7 @@ func (w *writer) publish(ctx context.Context, tables []string) error {
 	if err != nil {
 		return err
 	}
-	if w.design.Rebuild != nil {
+	if w.design.exchangedID() != "" {
 		return w.changeWithViews(ctx, func() error { return w.exchange(ctx, all) })
 	}
 	for _, id := range loaded {
@@ -262,7 +289,12 @@ const dropLimit = "max_table_size_to_drop"
 
 // Abort implements plugins.Committer. It drops the tables of the run.
 func (w *writer) Abort(ctx context.Context) error {
-	tables, err := w.askList(ctx, "SELECT name FROM system.tables WHERE database = %s AND name LIKE %s", literal(w.Database), literal(w.ownTable("%")))
+	return w.dropWhere(ctx, "name LIKE "+literal(w.ownTable("%")))
+}
+
+// dropWhere drops the staging tables whose names pass a condition.
+func (w *writer) dropWhere(ctx context.Context, condition string) error {
+	tables, err := w.askList(ctx, "SELECT name FROM system.tables WHERE database = %s AND %s", literal(w.Database), condition)
 	for i := 0; i < len(tables) && err == nil; i++ {
 		err = w.dropOwn(ctx, tables[i])
 	}

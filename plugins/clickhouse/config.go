@@ -114,16 +114,16 @@ const modeAppend, modeOverwrite, modeSync = "append", "overwrite", "sync"
 // WriterConfig has the settings of the writer.
 type WriterConfig struct {
 	Connection
-	WriteMode    string              `json:"writeMode" values:"append,overwrite,sync" doc:"overwrite replaces all rows. sync does so too, but refuses foreign rows and a mass delete."`
-	Column       Columns             `json:"column" type:"string or list of strings" level:"advanced" doc:"The table's column for each column of the reader. Default: the reader's names."`
-	Key          []string            `json:"key" doc:"The columns of ORDER BY in a new table. Default: the primary key of the source."`
-	Partition    []string            `json:"partition" doc:"The expressions of PARTITION BY in a new table, such as toYYYYMM(created)."`
-	SchemaChange string              `json:"schemaChange" values:"add,fail" doc:"add follows the changes of the source. It is the default for tables that weft has created or synced."`
-	AtLeastOnce  bool                `json:"atLeastOnce" level:"advanced" doc:"Inserts directly into the table. That works with every engine, but a fault may double rows."`
-	PreSQL       jsonsetting.Strings `json:"preSql" level:"advanced" type:"string or list of strings" doc:"SQL that runs once, before the first row. @table stands for the table."`
-	PostSQL      jsonsetting.Strings `json:"postSql" level:"advanced" type:"string or list of strings" doc:"SQL that runs once, after the commit."`
-	EmptyAsNull  bool                `json:"emptyAsNull" level:"old" doc:"Blank texts become NULL in columns of other types."`
-	Sync         rowsync.Settings    `json:"sync" keys:"allowMassDelete,takeOver" when:"writeMode=sync" level:"advanced" doc:"The settings of mode sync."`
+	WriteMode    string                 `json:"writeMode" values:"append,overwrite,sync" doc:"overwrite replaces all rows. sync does so too, but refuses foreign rows and a mass delete. With sync.by it adds only the changes."`
+	Column       Columns                `json:"column" type:"string or list of strings" level:"advanced" doc:"The table's column for each column of the reader. Default: the reader's names."`
+	Key          []string               `json:"key" doc:"The columns of ORDER BY in a new table. Default: the primary key of the source."`
+	Partition    []string               `json:"partition" doc:"The expressions of PARTITION BY in a new table, such as toYYYYMM(created)."`
+	SchemaChange string                 `json:"schemaChange" values:"add,fail" doc:"add follows the changes of the source. It is the default for tables that weft has created or synced."`
+	AtLeastOnce  bool                   `json:"atLeastOnce" level:"advanced" doc:"Inserts directly into the table. That works with every engine, but a fault may double rows."`
+	PreSQL       jsonsetting.Strings    `json:"preSql" level:"advanced" type:"string or list of strings" doc:"SQL that runs once, before the first row. @table stands for the table."`
+	PostSQL      jsonsetting.Strings    `json:"postSql" level:"advanced" type:"string or list of strings" doc:"SQL that runs once, after the commit."`
+	EmptyAsNull  bool                   `json:"emptyAsNull" level:"old" doc:"Blank texts become NULL in columns of other types."`
+	Sync         rowsync.RecentSettings `json:"sync" keys:"allowMassDelete,takeOver,by,lookBack,compareEvery,onGap" when:"writeMode=sync" level:"advanced" doc:"The settings of mode sync."`
 }
 
 func (c *WriterConfig) syncs() bool { return c.WriteMode == modeSync }
@@ -146,6 +146,4 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 var _ syncconfig.Config = (*WriterConfig)(nil)
 
 // SyncSettings implements syncconfig.Config.
-func (c *WriterConfig) SyncSettings() syncconfig.Settings {
-	return syncconfig.Settings{Settings: c.Sync}
-}
+func (c *WriterConfig) SyncSettings() syncconfig.Settings { return c.Sync }

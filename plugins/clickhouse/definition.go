@@ -46,6 +46,11 @@ func (d definition) declaration(c column) string {
 	return strings.Join(append([]string{identifier(c.name), c.typeName}, attributes...), " ")
 }
 
+// setEngine replaces the word after ENGINE =.
+func (d *definition) setEngine(engine string) {
+	d.storage[slices.Index(d.storage, "ENGINE")+2] = engine
+}
+
 // orderBy replaces PRIMARY KEY and ORDER BY, which the server puts side by side.
 func (d *definition) orderBy(key []string) {
 	var words []string

@@ -22,6 +22,16 @@ type design struct {
 	ReplacesRows bool   `json:"replaces_rows,omitempty"`
 	KeepsAllRows bool   `json:"keeps_all_rows,omitempty"`
 
+	// Key has the indexes of the columns of ORDER BY; nil unless the table is versioned after the run. WasVersioned says so
+	// of the time before. Version is larger than that of each row.
+	Key          []int `json:"key,omitempty"`
+	WasVersioned bool  `json:"was_versioned,omitempty"`
+	Version      int64 `json:"version,omitempty"`
+	// SwappedID is that of the table, if a sync exchanges it because it has several partitions.
+	SwappedID string `json:"swapped_id,omitempty"`
+	// SortsStaging says that the names of the run's tables tell their target and their age.
+	SortsStaging bool `json:"sorts_staging,omitempty"`
+
 	Changes plugins.SchemaChanges `json:"changes,omitzero"`
 	// Made is the migration.Stored that the run stores; "" if that stays as it is.
 	Made    string   `json:"made,omitempty"`
@@ -46,13 +56,16 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (target []plu
 	if n := len(w.config.Column); n > 0 && n != len(source) {
 		return nil, nil, fatal(plugins.ReasonSchema, "", "the reader has %d columns, but the writer names %d", len(source), n)
 	}
-	w.design = design{IsNew: t == nil}
+	w.design = design{IsNew: t == nil, SortsStaging: w.config.syncs()}
 	if err := w.chooseWay(cmp.Or(t, &table{engine: "MergeTree"})); err != nil {
 		return nil, nil, err
 	}
 	var wanted []column
 	if t == nil {
 		wanted = w.wantedColumns(source, w.key())
+		if w.config.readsChanges() {
+			w.design.Key = w.uniqueKey(source, wanted, w.key())
+		}
 		w.design.Statements = []string{"CREATE TABLE IF NOT EXISTS " + identifier(w.Table) + " " + w.newDefinition(wanted)}
 		w.design.Made = w.madeOf(wanted).Text()
 		if d := w.setup.Definition; d != nil && len(d.Omitted) > 0 {
@@ -75,7 +88,7 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (target []plu
 		target = append(target, stored.Column)
 	}
 	if w.config.syncs() {
-		found = append(found, plugins.Finding{Severity: plugins.Note, Key: "writeMode", Text: "the sync replaces all rows of " + w.subject()})
+		found = append(found, plugins.Finding{Severity: plugins.Note, Key: "writeMode", Text: "a sync that reads all rows replaces those of " + w.subject()})
 	}
 	return target, found, nil
 }
@@ -149,6 +162,9 @@ func (c column) declaration() string {
 // newDefinition returns what follows the name in CREATE TABLE.
 func (w *writer) newDefinition(columns []column) string {
 	statement := fmt.Sprintf("(%s) ENGINE = MergeTree", join(columns, column.declaration))
+	if w.design.Key != nil {
+		statement = fmt.Sprintf("(%s, %s) ENGINE = %s", join(columns, column.declaration), versionedElements, versionedEngine)
+	}
 	if len(w.config.Partition) > 0 {
 		statement += " PARTITION BY (" + strings.Join(w.config.Partition, ", ") + ")"
 	}
@@ -177,7 +193,11 @@ func (w *writer) chooseWay(t *table) error {
 	case w.config.syncs() && t.feedsViews:
 		return fatal(plugins.ReasonConfig, "make them refreshable views: CREATE MATERIALIZED VIEW ... REFRESH EVERY 1 HOUR",
 			"a sync replaces the rows of %s, but its materialized views would keep the old ones", w.subject())
-	case w.config.syncs() && (d.Direct != "" || t.mergesRows()):
+	case w.config.readsChanges() && w.release() < firstVersionedRelease:
+		return fatal(plugins.ReasonConfig, "leave --by out", "a sync with --by needs version %d of the server", firstVersionedRelease)
+	case w.config.WriteMode == modeAppend && t.isVersioned():
+		return fatal(plugins.ReasonConfig, "use weft sync, or add --replace", "a sync keeps versions in %s, and these would hide added rows", w.subject())
+	case w.config.syncs() && (d.Direct != "" || t.mergesRows() && !t.isVersioned()):
 		return fatal(plugins.ReasonConfig, "sync into a plain MergeTree table, or use weft copy", "a sync cannot promise the rows of %s, because %s", w.subject(), cmp.Or(d.Direct, "its engine merges rows"))
 	case w.config.WriteMode == modeOverwrite && (t.feedsViews || !strings.HasSuffix(t.engine, "MergeTree") && !strings.HasSuffix(t.engine, "Log") && t.engine != "Memory"):
 		return fatal(plugins.ReasonConfig, "append, and empty all these tables in preSql", "%s passes its rows to other tables, which would keep the old ones", w.subject())

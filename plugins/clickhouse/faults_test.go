@@ -23,6 +23,27 @@ import (
 // proxied returns the URL of a table behind a proxy. That calls after when the server has run a statement, before weft knows it.
 func (d database) proxied(table string, after func(statement string, answer http.Header)) string {
 	forward := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: d.server.Addr})
+	return d.served(table, func(w http.ResponseWriter, r *http.Request, statement string) {
+		answer := httptest.NewRecorder()
+		forward.ServeHTTP(answer, r)
+		after(statement, w.Header())
+		w.WriteHeader(answer.Code)
+		w.Write(answer.Body.Bytes())
+	})
+}
+
+// behind returns the URL of a table behind a proxy that answers some statements itself.
+func (d database) behind(table string, answers func(w http.ResponseWriter, statement string) bool) string {
+	forward := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: d.server.Addr})
+	return d.served(table, func(w http.ResponseWriter, r *http.Request, statement string) {
+		if !answers(w, statement) {
+			forward.ServeHTTP(w, r)
+		}
+	})
+}
+
+// served lets handle take one request at a time.
+func (d database) served(table string, handle func(w http.ResponseWriter, r *http.Request, statement string)) string {
 	var one sync.Mutex
 	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, err := io.ReadAll(r.Body)
@@ -32,11 +53,7 @@ func (d database) proxied(table string, after func(statement string, answer http
 		one.Lock()
 		defer one.Unlock()
 		r.Body = io.NopCloser(bytes.NewReader(body))
-		answer := httptest.NewRecorder()
-		forward.ServeHTTP(answer, r.WithContext(d.t.Context()))
-		after(r.URL.Query().Get("query")+string(body), w.Header())
-		w.WriteHeader(answer.Code)
-		w.Write(answer.Body.Bytes())
+		handle(w, r.WithContext(d.t.Context()), r.URL.Query().Get("query")+string(body))
 	}))
 	d.t.Cleanup(proxy.Close)
 	return strings.Replace(d.url(table), d.server.Addr, proxy.Listener.Addr().String(), 1)
@@ -49,7 +66,7 @@ func TestKillsLeaveEachRowOnce(t *testing.T) {
 	for command, kills := range map[string][]string{
 		"copy --append":    {"^CREATE", insert, insert, move, move, drop},
 		"copy --replace":   replacing,
-		"sync --take-over": replacing,
+		"sync --take-over": {insert, insert, move, move, "^EXCHANGE", drop},
 	} {
 		t.Run(command, func(t *testing.T) {
 			d := newDatabase(t, current, numbered, "CREATE TABLE b AS a", "INSERT INTO b SELECT -1 - number, 'old' FROM numbers(3)")

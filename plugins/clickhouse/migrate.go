@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/migration"
 	"github.com/weft-hadoop/weft/plugins"
@@ -56,6 +57,12 @@ func (w *writer) migrate(ctx context.Context, t *table, source []plugins.Column)
 		return nil, nil, err
 	}
 	m.applySteps()
+	if err := m.planVersions(); err != nil {
+		return nil, nil, err
+	}
+	if m.config.syncs() && t.partitionKey != "" && m.listed.id != noID {
+		w.design.SwappedID = m.listed.id
+	}
 	if m.plan.WhyRebuilt != "" {
 		m.planRebuild()
 	} else {
@@ -70,6 +77,10 @@ func (w *writer) migrate(ctx context.Context, t *table, source []plugins.Column)
 		return nil, nil, err
 	}
 	found, err := m.planOwnColumns(ctx)
+	if len(w.config.Partition) > 0 && compact(unwrapped(t.partitionKey, "")) != compact(strings.Join(w.config.Partition, ",")) {
+		text := fmt.Sprintf("%s exists, so it keeps its PARTITION BY (%s)", w.subject(), t.partitionKey)
+		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "partition", Text: text, Hint: "remove the setting, or drop the table"})
+	}
 	return written, found, err
 }
 
@@ -144,9 +155,9 @@ func (m *migrator) followsKey() bool {
 	have := m.request.Have.Key
 	isLost := func(name string) bool { return m.request.Made.Column(name) != nil && indexOf(m.wanted, name) < 0 }
 	switch {
-	case !m.mayRebuild() || m.table.mergesRows():
+	case !m.mayRebuild() || m.table.mergesRows() && !m.table.isVersioned():
 		return false
-	case len(m.config.Key) > 0, m.request.Rebuild && len(m.key()) > 0, slices.ContainsFunc(have, isLost):
+	case len(m.config.Key) > 0, m.needsSourceKey(), m.request.Rebuild && len(m.key()) > 0, slices.ContainsFunc(have, isLost):
 		return true
 	}
 	return m.made != nil && m.made.IsSourceKey && migration.SameNames(m.made.Key, have)

@@ -49,7 +49,7 @@ func (m *migrator) isUsers(column string) bool { return m.plan.Made.Column(colum
 func (m *migrator) keepValues(ctx context.Context, c *carry, next column) error {
 	value := fmt.Sprintf("CAST(%s, %s)", identifier(next.name), literal(next.typeName))
 	n, err := m.askNumber(ctx, "SELECT 1 FROM %s WHERE toString(tuple(%s)) != toString(tuple(defaultValueOfTypeName(%s))) LIMIT 1",
-		identifier(m.Table), value, literal(next.typeName))
+		m.currentRows(m.design.WasVersioned), value, literal(next.typeName))
 	if n > 0 {
 		c.Kept = append(c.Kept, next.name)
 		c.Values = append(c.Values, value)
@@ -119,7 +119,7 @@ func (m *migrator) matchBy(ctx context.Context, c *carry, key []string) (bool, e
 	}
 	c.OldKey, c.NewKey = hashOf(old), hashOf(next)
 	n, err := m.askNumber(ctx, "SELECT uniqExact(%s) = uniqExact(%s) AND countIf(%s) = 0 FROM %s",
-		c.OldKey, hashOf(slices.Concat(old, c.Values)), isLost, identifier(m.Table))
+		c.OldKey, hashOf(slices.Concat(old, c.Values)), isLost, m.currentRows(m.design.WasVersioned))
 	return n == 1, err
 }
 
@@ -144,7 +144,10 @@ func (w *writer) carryValues(ctx context.Context, loaded, into string) error {
 		values += fmt.Sprintf(", %s AS weft_value_%d", value, i)
 	}
 	newRows := fmt.Sprintf("SELECT %s AS weft_key, %s FROM %s", c.NewKey, written, loaded)
-	oldRows := fmt.Sprintf("SELECT %s AS weft_key%s FROM %s", c.OldKey, values, identifier(w.Table))
+	oldRows := fmt.Sprintf("SELECT %s AS weft_key%s FROM %s", c.OldKey, values, w.currentRows(w.design.WasVersioned))
+	if w.addsVersions() {
+		oldRows += " WHERE " + w.hasKeyIn(loaded)
+	}
 	return w.exec(ctx, "INSERT INTO %s (%s, %s) SELECT %s FROM (%s) AS weft_new ANY LEFT JOIN (%s) AS weft_old USING weft_key SETTINGS join_use_nulls = 0",
 		into, written, join(c.Kept, identifier), written+names, newRows, oldRows)
 }

@@ -43,10 +43,18 @@ func (m *migrator) planRebuild() {
 	if m.isRekeyed() {
 		d.orderBy(m.request.Want.Key)
 	}
-	create := func(elements ...string) string {
-		return fmt.Sprintf("(%s) %s", strings.Join(elements, ", "), strings.Join(d.storage, " "))
+	if m.design.Key != nil {
+		d.setEngine(versionedEngine)
+	} else if m.design.WasVersioned {
+		d.setEngine("MergeTree")
 	}
-	r.Definition = create(append([]string{join(m.next, d.declaration)}, d.others...)...)
+	create := func(columns string, others ...string) string {
+		if m.design.Key != nil {
+			columns += ", " + versionedElements
+		}
+		return fmt.Sprintf("(%s) %s", strings.Join(append([]string{columns}, others...), ", "), strings.Join(d.storage, " "))
+	}
+	r.Definition = create(join(m.next, d.declaration), d.others...)
 	if !m.request.Rebuild {
 		return
 	}
@@ -100,10 +108,18 @@ func (w *writer) createModel(ctx context.Context) error {
 	return err
 }
 
-// checkReplaced fails if a rebuild would undo a change that the table has got since the plan.
+// exchangedID is that of the table that the commit exchanges; "" if it replaces partitions.
+func (d *design) exchangedID() string {
+	if d.Rebuild != nil {
+		return d.Rebuild.OldID
+	}
+	return d.SwappedID
+}
+
+// checkReplaced fails if an exchange would undo a change that the table has got since the plan.
 func (w *writer) checkReplaced(ctx context.Context) error {
-	r := w.design.Rebuild
-	if r == nil {
+	r, oldID := w.design.Rebuild, w.design.exchangedID()
+	if oldID == "" {
 		return nil
 	}
 	t, err := w.existingTable(ctx, w.Table, plugins.ReasonGone)
@@ -111,7 +127,7 @@ func (w *writer) checkReplaced(ctx context.Context) error {
 		return err
 	}
 	id, err := w.idOf(ctx, w.Table)
-	if err == nil && (id != r.OldID || t.digest() != r.OldDigest || t.feedsViews) {
+	if err == nil && (id != oldID || r != nil && t.digest() != r.OldDigest || t.feedsViews) {
 		return fatal(plugins.ReasonChanged, "start a new run", "%s was changed while this run built it anew", w.subject())
 	}
 	return err
@@ -122,8 +138,14 @@ func (w *writer) checkReplaced(ctx context.Context) error {
 func (w *writer) exchange(ctx context.Context, loaded string) error {
 	for {
 		id, err := w.idOf(ctx, loaded)
-		if err != nil || id == w.design.Rebuild.OldID {
+		switch {
+		case err != nil:
 			return err
+		case id == w.design.exchangedID():
+			w.forgetReplaced(ctx)
+			return nil
+		case id == "":
+			return fatal(plugins.ReasonGone, "start a new run", "the staging table %s is gone", loaded)
 		}
 		if err := w.checkReplaced(ctx); err != nil {
 			return err

@@ -15,7 +15,7 @@ import (
 // value in planned counts. weft 0.4.0 had the time of the run's plan there, and neither record nor design.
 const recordsTable = "weft_tables"
 
-var abilities = plugins.SyncAbilities{WithKey: plugins.SyncReplace, WithoutKey: plugins.SyncReplace}
+var abilities = plugins.SyncAbilities{WithKey: plugins.SyncReplace, WithoutKey: plugins.SyncReplace, AddsVersions: true}
 
 var _ plugins.SyncTarget = (*writer)(nil)
 
@@ -23,8 +23,9 @@ var _ plugins.SyncTarget = (*writer)(nil)
 func (w *writer) UseSync(run plugins.SyncRun) { w.sync = run }
 
 func (w *writer) syncInfo() plugins.SyncInfo {
-	return plugins.SyncInfo{SyncAbilities: abilities, IsOn: w.config.syncs(), Name: w.subject(),
-		Table: plugins.SyncTable{IsNew: w.design.IsNew}, CountRows: w.countRows}
+	d := &w.design
+	table := plugins.SyncTable{HasKey: d.Key != nil, Key: d.Key, IsNew: d.IsNew, IsAltered: d.Rebuild != nil || len(d.Statements) > 0}
+	return plugins.SyncInfo{SyncAbilities: abilities, IsOn: w.config.syncs(), Name: w.subject(), Table: table, CountRows: w.countRows}
 }
 
 // noID is the id of all tables in a database that is not Atomic. Such tables cannot be exchanged.
@@ -114,6 +115,23 @@ func (w *writer) storeMade(ctx context.Context) error {
 	listed.made = d.Made
 	listed.version++
 	return w.list(ctx, listed)
+}
+
+// forgetReplaced removes the rows of the tables that had this name before. A mutation is costly, so it waits for some.
+func (w *writer) forgetReplaced(ctx context.Context) {
+	const tolerated = 20
+	id, err := w.idOf(ctx, w.Table)
+	isOld := fmt.Sprintf("name = %s AND id != %s", literal(w.Table), literal(id))
+	var ids int64
+	if err == nil && id != "" {
+		ids, err = w.askNumber(ctx, "SELECT uniqExact(id) FROM %s WHERE %s", recordsTable, isOld)
+	}
+	if ids > tolerated {
+		err = w.exec(ctx, "ALTER TABLE %s DELETE WHERE %s", recordsTable, isOld)
+	}
+	if err != nil {
+		w.setup.Log.Info("the old rows of "+recordsTable+" stay", "why", err)
+	}
 }
 
 // LoadRecord implements plugins.SyncTarget.

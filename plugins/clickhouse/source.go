@@ -61,7 +61,7 @@ func (r *reader) Describe(ctx context.Context) (columns []plugins.Column, _ erro
 	names := r.config.selectedNames(all)
 	if len(names) == 0 {
 		for _, c := range all {
-			if c.source != "EPHEMERAL" {
+			if c.source != "EPHEMERAL" && !isVersionColumn(c) {
 				names = append(names, c.name)
 			}
 		}

@@ -231,10 +231,11 @@ func (w *writer) guarantee() (plugins.Guarantee, string) {
 }
 
 func (w *writer) countRows(ctx context.Context, most int64) (int64, error) {
-	if t, err := w.findTable(ctx, w.Table); t == nil {
+	t, err := w.findTable(ctx, w.Table)
+	if t == nil {
 		return 0, err
 	}
-	return w.askNumber(ctx, "SELECT count() FROM (SELECT 1 FROM %s LIMIT %d)", identifier(w.Table), most)
+	return w.askNumber(ctx, "SELECT count() FROM (SELECT 1 FROM %s LIMIT %d)", w.currentRows(t.isVersioned()), most)
 }
 
 func (w *writer) findRows(ctx context.Context) (string, error) {

@@ -1,0 +1,88 @@
+package clickhouse
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/migration"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// A sync with "by" keeps a versioned table: a ReplacingMergeTree whose ORDER BY is a unique key of the source. A full load
+// replaces all its rows, which get the version 0. Each later run adds the changed rows with a larger one, and a deleted row
+// once more with a flag. Both columns are MATERIALIZED, so SELECT * with FINAL shows exactly the source.
+const (
+	versionColumn = "_weft_version"
+	deletedColumn = "_weft_deleted"
+
+	versionedEngine   = "ReplacingMergeTree(" + versionColumn + ", " + deletedColumn + ")"
+	versionedElements = versionColumn + " UInt64 MATERIALIZED 0, " + deletedColumn + " UInt8 MATERIALIZED 0"
+
+	// firstVersionedRelease hides the flagged rows from FINAL in all its versions.
+	firstVersionedRelease = 24
+)
+
+func isVersionColumn(c column) bool { return c.name == versionColumn || c.name == deletedColumn }
+
+func (t *table) isVersioned() bool {
+	return strings.Contains(t.definition, " ENGINE = "+versionedEngine+" ")
+}
+
+func (c *WriterConfig) readsChanges() bool {
+	return c.syncs() && (c.Sync.HasLog() || c.Sync.HasColumn())
+}
+
+// uniqueKey returns the indexes of some of the written columns; nil unless these identify a row of the source.
+func (w *writer) uniqueKey(source []plugins.Column, written []column, names []string) (key []int) {
+	for _, name := range names {
+		key = append(key, indexOf(written, name))
+	}
+	if d := w.setup.Definition; d == nil || slices.Contains(key, -1) || !sqlddl.IsUnique(d, source, key) {
+		return nil
+	}
+	return key
+}
+
+// currentRows returns the table for a FROM clause that must see each row once.
+func (w *writer) currentRows(isVersioned bool) string {
+	if isVersioned {
+		return identifier(w.Table) + " FINAL"
+	}
+	return identifier(w.Table)
+}
+
+// wantsVersions is true for a table that stays versioned if its key allows that.
+func (m *migrator) wantsVersions() bool { return m.config.readsChanges() || m.table.isVersioned() }
+
+// needsSourceKey reports whether only another ORDER BY lets the table have versions.
+func (m *migrator) needsSourceKey() bool {
+	return m.wantsVersions() && m.uniqueKey(m.source, m.wanted, m.request.Have.Key) == nil && m.uniqueKey(m.source, m.wanted, m.key()) != nil
+}
+
+// planVersions gives the table another engine if the job or the key of the source asks for that.
+func (m *migrator) planVersions() error {
+	d := &m.design
+	if m.wantsVersions() {
+		d.Key = m.uniqueKey(m.source, m.wanted, m.request.Want.Key)
+	}
+	d.Version = m.listed.version + 1
+	d.WasVersioned = m.table.isVersioned()
+	text := "the table keeps versions of its rows"
+	switch {
+	case d.WasVersioned == (d.Key != nil) && !(m.needsSourceKey() && !m.mayRebuild()):
+		return nil
+	case d.WasVersioned && !m.mayRebuild():
+		return fatal(plugins.ReasonSchema, "write to another table, or "+migration.RebuildHint(m.setup.Migration),
+			"%s keeps one row for each value of its ORDER BY, but that is no unique key of this source", m.subject())
+	case !m.mayRebuild():
+		return fatal(plugins.ReasonSchema, "to let weft change its engine, "+migration.RebuildHint(m.setup.Migration),
+			"a sync with --by needs a ReplacingMergeTree of weft, and %s is none", m.subject())
+	case d.WasVersioned:
+		text = "the table keeps no versions any more, because the source has no key"
+	}
+	m.plan.Steps = append(m.plan.Steps, migration.Step{Text: text})
+	m.plan.WhyRebuilt = cmp.Or(m.plan.WhyRebuilt, text)
+	return nil
+}
