@@ -101,7 +101,7 @@ func TestHadoopCatalogOnYARNAndWithCompetingAppends(t *testing.T) {
 	rows, err := lake.Rows(t.Context(), warehouse+"/d/t/metadata/v5.metadata.json")
 	must(t, err)
 	sameRows(t, "Java", rows, slices.Repeat([]string{`[1,"a"]`}, 4))
-	r.Weft(t, "copy", source, "iceberg://d/t?warehouse=file://"+t.TempDir()).Want(t, 2, "can lose commits")
+	r.Weft(t, "copy", source, "iceberg://d/t?warehouse=s3a://bucket/lake").Want(t, 2, "can lose commits")
 }
 
 func TestSyncIntoS3(t *testing.T) {
@@ -117,6 +117,6 @@ func TestSyncIntoS3(t *testing.T) {
 	keys, err := bucket.Keys(t.Context(), "data/")
 	must(t, err)
 	if keys = slices.DeleteFunc(keys, func(key string) bool { return strings.HasSuffix(key, "/") }); len(keys) != 3 {
-		t.Errorf("want two data files and one delete file: %s", keys)
+		t.Errorf("want the first file, one with the new row, and one with the row that stays: %s", keys)
 	}
 }

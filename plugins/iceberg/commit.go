@@ -22,6 +22,9 @@ import (
 // The notes of a commit. They outlast a snapshot that expires.
 const noteSent, noteCommitted = "snapshot-sent", "snapshot-committed"
 
+// runSummary names the run in the summary of a snapshot.
+const runSummary = "weft.run"
+
 const maxCommitTries = 20
 
 var commitBackoff = retry.Backoff{First: 50 * time.Millisecond, Most: 5 * time.Second, Tries: maxCommitTries}
@@ -77,8 +80,11 @@ func (w *writer) isCommitted(ctx context.Context, plan *commitPlan) (bool, error
 	if err != nil {
 		return false, err
 	}
-	if m.snapshot(w.snapshotID()) != nil || storedIn(m).Run == w.snapshotID() {
+	if m.snapshot(w.snapshotID()) != nil {
 		return true, nil
+	}
+	if record, err := w.stored(ctx, m); err != nil || record.Run == w.snapshotID() {
+		return err == nil, err
 	}
 	wasSent, err := w.notebook.Has(ctx, noteSent)
 	if err != nil {
@@ -117,14 +123,23 @@ func (w *writer) commit(ctx context.Context, plan *commitPlan) error {
 		c.schema, c.lastColumn = new(d.schema(d.SchemaID)), d.LastColumn
 	}
 	addsSnapshot := !w.config.syncs() || len(added)+len(removed) > 0
-	record, err := w.recordProperties(plan, addsSnapshot)
-	if err != nil {
+	record, err := w.nextRecord(ctx, plan, addsSnapshot)
+	switch {
+	case err != nil:
 		return err
+	case record != nil && !addsSnapshot && c.schema == nil && len(c.properties) == 0:
+		return w.storeAlone(ctx, d.base, *record)
+	case record != nil:
+		maps.Copy(c.properties, record.properties())
 	}
-	maps.Copy(c.properties, record)
 	if addsSnapshot {
 		if c.snapshot, err = w.newSnapshot(ctx, added, removed); err != nil {
 			return err
+		}
+		if err := w.expire(ctx, &c); err != nil && plugins.ClassOf(err) == plugins.Transient {
+			return err
+		} else if err != nil { // the rows must not wait for a damaged old snapshot
+			w.setup.Log.Warn("no snapshot expires: "+err.Error(), "subject", "writer", "hint", "let Spark call expire_snapshots")
 		}
 	}
 	if err := w.note(ctx, noteSent); err != nil {
@@ -163,7 +178,10 @@ func (w *writer) newSnapshot(ctx context.Context, added []entry, removed map[str
 		}
 	}
 	s.Summary = summaryOf(parent, changed)
-	s.Summary["weft.run"] = w.setup.Run
+	s.Summary[runSummary] = w.setup.Run
+	if list, err = w.mergeManifests(ctx, list); err != nil {
+		return nil, err
+	}
 	return s, w.writeList(ctx, m, s, list)
 }
 

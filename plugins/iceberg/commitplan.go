@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -21,6 +20,8 @@ type commitPlan struct {
 	Added     []string         `json:"added,omitempty"`
 	// Removed are the files that a sync takes out.
 	Removed []string `json:"removed,omitempty"`
+	// Digest is that of the rows after a sync; nil if it is unknown.
+	Digest *rowDigest `json:"digest,omitempty"`
 	// OldRecord is set in a sync of weft 0.4.0. Later ones get record from their operation.
 	OldRecord *storedRecord `json:"claim,omitempty"`
 	record    *plugins.RecordChange
@@ -39,10 +40,10 @@ func (w *writer) Plan(ctx context.Context, units []plugins.Manifest) (_ []plugin
 	d := w.design
 	plan := &commitPlan{Basis: d.basis(), Folder: w.runFolder(d.metadata), Base: d.Current}
 	for _, unit := range units {
-		if basis, file, hasRows := strings.Cut(unit.Store, " "); hasRows && basis != plan.Basis {
+		if store := storeOf(unit); unit.Store != "" && store.basis != plan.Basis {
 			return nil, w.schemaChanged()
-		} else if hasRows {
-			plan.Manifests = append(plan.Manifests, stagedManifest{file, int64(d.SpecID)})
+		} else if store.manifest != "" {
+			plan.Manifests = append(plan.Manifests, stagedManifest{store.manifest, int64(d.SpecID)})
 		}
 		for _, f := range unit.Files {
 			plan.Added = append(plan.Added, f.Path)

@@ -23,18 +23,20 @@ const catalogREST, catalogHive, catalogHadoop = "rest", "hive", "hadoop"
 
 // Address names a table and its catalogue.
 type Address struct {
-	Table        string         `json:"table" weft:"alias=tableName" level:"required" doc:"database.table, or a table of database."`
-	Database     string         `json:"database" doc:"The namespace of the table. Dots separate its levels."`
-	URI          string         `json:"uri" example:"http://host:8181" doc:"The URL of a REST catalogue, or thrift://host:9083 for a Hive metastore."`
-	CatalogType  string         `json:"catalogType" weft:"anycase" values:"rest,hive,hadoop" doc:"The kind of catalogue. By default uri decides. Without uri, hive takes the metastore of the site."`
-	Warehouse    string         `json:"warehouse" doc:"The folder of a Hadoop catalogue, or the name by which a REST server knows its catalogue."`
-	Username     string         `json:"username" doc:"The id of an OAuth client, for a REST catalogue."`
-	Password     plugins.Secret `json:"password" doc:"The secret of that client."`
-	Scope        string         `json:"scope" level:"advanced" default:"catalog" doc:"The OAuth scope that the client asks for."`
-	TokenURI     string         `json:"tokenUri" level:"advanced" doc:"The URL that issues OAuth tokens. Default: that of the catalogue."`
-	Token        plugins.Secret `json:"token" level:"advanced" doc:"A bearer token for a REST catalogue, in the place of a client."`
-	CA           string         `json:"ca" level:"advanced" doc:"A PEM file with the authorities that may sign the catalogue's certificate. Default: those of the system."`
-	HadoopConfig map[string]any `json:"hadoopConfig" level:"advanced" doc:"Hadoop and Hive settings that override the site's."`
+	Table        string                    `json:"table" weft:"alias=tableName" level:"required" doc:"database.table, or a table of database."`
+	Database     string                    `json:"database" doc:"The namespace of the table. Dots separate its levels."`
+	URI          string                    `json:"uri" example:"http://host:8181" doc:"The URL of a REST catalogue, or thrift://host:9083 for a Hive metastore."`
+	CatalogType  string                    `json:"catalogType" weft:"anycase" values:"rest,hive,hadoop" doc:"The kind of catalogue. By default uri decides. Without uri, hive takes the metastore of the site."`
+	Warehouse    string                    `json:"warehouse" doc:"The folder of a Hadoop catalogue, or the name by which a REST server knows its catalogue."`
+	Username     string                    `json:"username" doc:"The id of an OAuth client, for a REST catalogue."`
+	Password     plugins.Secret            `json:"password" doc:"The secret of that client."`
+	Scope        string                    `json:"scope" level:"advanced" default:"catalog" doc:"The OAuth scope that the client asks for."`
+	TokenURI     string                    `json:"tokenUri" level:"advanced" doc:"The URL that issues OAuth tokens. Default: that of the catalogue."`
+	Token        plugins.Secret            `json:"token" level:"advanced" doc:"A bearer token for a REST catalogue, in the place of a client."`
+	CA           string                    `json:"ca" level:"advanced" doc:"A PEM file with the authorities that may sign the catalogue's certificate. Default: those of the system."`
+	Headers      map[string]plugins.Secret `json:"headers" level:"advanced" doc:"Further HTTP headers for a REST catalogue, by their names."`
+	Proxy        string                    `json:"proxy" level:"advanced" example:"http://proxy:3128" doc:"The URL of an HTTP proxy for a REST catalogue, or environment for HTTPS_PROXY, HTTP_PROXY and NO_PROXY."`
+	HadoopConfig map[string]any            `json:"hadoopConfig" level:"advanced" doc:"Hadoop and Hive settings that override the site's."`
 
 	dialect plugins.Dialect
 }
@@ -86,6 +88,8 @@ func (a *Address) Validate() []plugins.Finding {
 	switch a.CatalogType = cmp.Or(strings.ToLower(a.CatalogType), implied); a.CatalogType {
 	case catalogREST:
 		f.refuse(implied != catalogREST || strings.ContainsAny(a.URI, "@?#"), "uri", "a REST catalogue needs a URL without user and parameters", "write https://host:8181/path")
+		_, err := a.proxy()
+		f.refuse(err != nil, "proxy", fmt.Sprint(err), "write http://host:3128, or environment")
 		return f
 	case catalogHive:
 		a.Database, a.Table = strings.ToLower(a.Database), strings.ToLower(a.Table)
@@ -97,7 +101,8 @@ func (a *Address) Validate() []plugins.Finding {
 	default:
 		f.refuse(true, "catalogType", "the catalogue is none of rest, hive, hadoop", "begin uri with http://, https:// or thrift://")
 	}
-	f.refuse(a.Username+a.TokenURI+a.CA != "" || !a.Token.Empty(), "catalogType", "only a REST catalogue has username, token, tokenUri and ca", "remove them")
+	f.refuse(a.Username+a.TokenURI+a.CA+a.Proxy != "" || !a.Token.Empty() || len(a.Headers) > 0, "catalogType",
+		"only a REST catalogue has username, token, tokenUri, ca, headers and proxy", "remove them")
 	return f
 }
 
@@ -150,7 +155,9 @@ type WriterConfig struct {
 	Partition    []string               `json:"partition" doc:"The partitions of a new table, such as city, day(created) or bucket(16, id)."`
 	SchemaChange string                 `json:"schemaChange" values:"add,fail" doc:"add follows the changes of the source. It is the default for tables that weft has created."`
 	Location     string                 `json:"location" level:"advanced" example:"hdfs://ns/t" doc:"The folder of a new table. Default: where the catalogue puts it."`
-	Properties   map[string]string      `json:"properties" level:"advanced" doc:"The TBLPROPERTIES of a new table."`
+	Properties   map[string]string      `json:"properties" level:"advanced" doc:"The TBLPROPERTIES of a new table. Those of weft's maintenance also reach an existing one."`
+	Names        string                 `json:"names" level:"advanced" values:"keep,lower" default:"keep" doc:"lower spells the table, its database and new columns without capital letters, as Trino needs it."`
+	Types        map[string]string      `json:"types" level:"advanced" doc:"The types of created columns, by the name or the type of the source's column: {\"time\": \"string\"}."`
 	Compress     string                 `json:"compress" level:"advanced" values:"zstd,snappy,gzip,none" doc:"The codec of the Parquet files. Default: that of the table, or zstd."`
 	Sync         rowsync.RecentSettings `json:"sync" level:"advanced" doc:"The settings of mode sync."`
 	Keytab       string                 `json:"kerberosKeytabFilePath" level:"old" doc:"A keytab to log in with if the caller gives no credentials."`
@@ -174,19 +181,21 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 			c.Partition = slices.Replace(c.Partition, i, i+2, joined)
 		}
 	}
-	f = append(f, c.Address.Validate()...)
+	c.Database, c.Table = c.spelled(c.Database), c.spelled(c.Table)
+	f = slices.Concat(f, c.Address.Validate(), c.validateTypes())
 	f = append(f, c.Sync.ValidateMode("writeMode", c.syncs(), c.dialect)...)
 	oneOf := func(key, value string, values ...string) {
 		f.refuse(!slices.Contains(values, value), key, fmt.Sprintf("%q is none of %s", value, strings.Join(values, ", ")), "")
 	}
 	oneOf("writeMode", c.WriteMode, modeAppend, modeOverwrite, modePartitions, modeSync)
 	oneOf("schemaChange", cmp.Or(c.SchemaChange, "add"), "add", "fail")
+	oneOf("names", cmp.Or(c.Names, namesKeep), namesKeep, namesLower)
 	oneOf("compress", cmp.Or(c.Compress, "zstd"), codecs...)
 	f.refuse(c.Properties["format-version"] != "", "properties", "weft creates tables of version 2", "remove format-version")
 	f.refuse(c.Location != "" && (c.CatalogType == catalogHadoop || !strings.Contains(c.Location, ":/")), "location",
 		"location needs a scheme, and a REST or Hive catalogue", "")
-	f.refuse(c.CatalogType == catalogHadoop && c.Warehouse != "" && !strings.HasPrefix(c.Warehouse, "hdfs:"), "warehouse",
-		"a Hadoop catalogue can lose commits on other file systems than HDFS", "begin warehouse with hdfs://, or use a REST or Hive catalogue")
+	f.refuse(c.CatalogType == catalogHadoop && c.Warehouse != "" && !strings.HasPrefix(c.Warehouse, "hdfs:") && !strings.HasPrefix(c.Warehouse, "file:///"), "warehouse",
+		"a Hadoop catalogue can lose commits on other file systems than HDFS and local disks", "begin warehouse with hdfs:// or file:///, or use a REST or Hive catalogue")
 	return f
 }
 

@@ -55,7 +55,8 @@ func pick[T any](all []T, indexes []int) (some []T) {
 // newTable returns the metadata of a table for the job's columns.
 func (w *writer) newTable(columns []plugins.Column) (*metadata, error) {
 	m := &metadata{Version: 2, Current: noSnapshot, Location: strings.TrimRight(w.config.Location, "/"),
-		Properties: map[string]string{createdProperty: "true"}}
+		Properties: maps.Clone(maintainedProperties)}
+	m.Properties[createdProperty] = "true"
 	s, err := w.newSchema(m, columns, w.keyNames())
 	if err != nil {
 		return nil, err
@@ -111,7 +112,7 @@ func (w *writer) fieldNames(columns []plugins.Column) (names []string) {
 	}
 	names = nil
 	for _, c := range columns {
-		names = append(names, c.Name)
+		names = append(names, w.config.spelled(c.Name))
 	}
 	return names
 }
@@ -128,6 +129,9 @@ func (w *writer) newField(m *metadata, columns []plugins.Column, i int) (field, 
 		if source.System == "iceberg" && source.Columns[i].Type == "uuid" {
 			f.Type.name = "uuid"
 		}
+	}
+	if chosen, _ := w.chosenTypes(columns); chosen[i] != "" {
+		f.Type = fieldType{name: strings.ToLower(chosen[i])}
 	}
 	return f, nil
 }
@@ -178,6 +182,7 @@ func (w *writer) designFor(base *metadata, columns []plugins.Column) (d *design,
 	if err := w.matchColumns(d, columns); err != nil {
 		return nil, err
 	}
+	w.askForMaintenance(d)
 	next.useSchema(schema{Type: "struct", Fields: d.fields, Identifiers: d.identifiers})
 	for i, f := range d.fields {
 		if f.Required && !slices.Contains(d.written, i) {
@@ -196,6 +201,19 @@ func (w *writer) designFor(base *metadata, columns []plugins.Column) (d *design,
 	}
 	d.row, d.columns, err = rowType(d.fields)
 	return d, err
+}
+
+// askForMaintenance gives an existing table those of the job's properties that turn the maintenance of weft on or off.
+func (w *writer) askForMaintenance(d *design) {
+	for _, name := range []string{maxSnapshotsProperty, foldsProperty, graceProperty} {
+		if value, ok := w.config.Properties[name]; ok && value != d.Properties[name] {
+			d.Properties = maps.Clone(d.Properties)
+			if d.Properties == nil {
+				d.Properties = map[string]string{}
+			}
+			d.Properties[name], d.properties[name] = value, value
+		}
+	}
 }
 
 func (w *writer) matchColumns(d *design, columns []plugins.Column) error {

@@ -77,7 +77,11 @@ func (c hadoopCatalog) commit(ctx context.Context, base *metadata, change change
 	if name, err := c.newest(ctx, c.Table); name != path.Base(base.file) { // the next version may be deleted already
 		return cmp.Or(err, errConflict)
 	}
-	return c.publish(ctx, versionOf(path.Base(base.file))+1, text)
+	if err := c.publish(ctx, versionOf(path.Base(base.file))+1, text); err != nil {
+		return err
+	}
+	c.deleteOldVersions(ctx, base)
+	return nil
 }
 
 func (c hadoopCatalog) publish(ctx context.Context, version int, text []byte) error {

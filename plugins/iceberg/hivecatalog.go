@@ -124,6 +124,14 @@ func (c *hiveCatalog) create(ctx context.Context, want *metadata) error {
 }
 
 func (c *hiveCatalog) commit(ctx context.Context, base *metadata, change change) error {
+	if err := c.commitUnderLock(ctx, base, change); err != nil {
+		return err
+	}
+	c.deleteOldVersions(ctx, base)
+	return nil
+}
+
+func (c *hiveCatalog) commitUnderLock(ctx context.Context, base *metadata, change change) error {
 	number, _, _ := strings.Cut(path.Base(base.file), "-")
 	version, _ := strconv.Atoi(number) // it is only for people
 	file := metadataName(base.folder("metadata"), version+1)

@@ -47,6 +47,8 @@ type entry struct {
 	referenced string
 	// details are the other fields of the record data_file, such as its metrics.
 	details object
+	// bounds has those of the fields for which liveFiles was asked.
+	bounds map[int]bounds
 }
 
 // partition identifies the rows that share files.
@@ -182,16 +184,7 @@ func entryOf(record object, of manifest) entry {
 	return e
 }
 
-func pathBound(bounds any) string {
-	pairs, _ := bounds.([]any)
-	for _, pair := range pairs {
-		if p, _ := pair.(object); number(p["key"]) == deletedPathID {
-			value, _ := p["value"].([]byte)
-			return string(value)
-		}
-	}
-	return ""
-}
+func pathBound(bounds any) string { return string(boundIn(bounds, deletedPathID)) }
 
 // fromAvro returns the binary form of a partition value.
 func fromAvro(t *hivetype.Type, value any) []byte {
@@ -227,8 +220,8 @@ func fromAvro(t *hivetype.Type, value any) []byte {
 	return nil
 }
 
-// liveFiles returns the data files and the delete files of a snapshot, without their details.
-func (t *table) liveFiles(ctx context.Context, m *metadata, s *snapshot) (all []entry, _ error) {
+// liveFiles returns the data files and the delete files of a snapshot, without their details. It keeps the bounds of some fields.
+func (t *table) liveFiles(ctx context.Context, m *metadata, s *snapshot, bounded ...int) (all []entry, _ error) {
 	list, err := t.manifests(ctx, s)
 	for _, of := range list {
 		entries, err := t.entries(ctx, m, of)
@@ -236,7 +229,7 @@ func (t *table) liveFiles(ctx context.Context, m *metadata, s *snapshot) (all []
 			return nil, err
 		}
 		for _, e := range entries {
-			e.details = nil
+			e.bounds, e.details = boundsOf(e.details, bounded), nil
 			all = append(all, e)
 		}
 	}

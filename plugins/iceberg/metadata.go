@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/tidwall/gjson"
@@ -139,6 +140,14 @@ func (m *metadata) hasRowsOf(base int64) bool {
 	return isKnown && !slices.ContainsFunc(later, func(s *snapshot) bool { return s.Summary["operation"] != "replace" })
 }
 
+// setting returns a property that is a number which is not negative.
+func (m *metadata) setting(name string, usual int64) int64 {
+	if n, err := strconv.ParseInt(m.Properties[name], 10, 64); err == nil && n >= 0 {
+		return n
+	}
+	return usual
+}
+
 // folder returns where new files of a kind belong: data or metadata.
 func (m *metadata) folder(kind string) string {
 	return strings.TrimRight(cmp.Or(m.Properties["write."+kind+".path"], m.Location+"/"+kind), "/")
@@ -150,6 +159,8 @@ type change struct {
 	lastColumn int
 	snapshot   *snapshot
 	properties map[string]string
+	// expired are the ids of the snapshots that the table loses.
+	expired []int64
 }
 
 // mainAt returns the branch main with another snapshot. It keeps its settings.

@@ -8,10 +8,11 @@ import (
 	"io"
 	"maps"
 	"slices"
-	"strconv"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
+	"github.com/tidwall/gjson"
 )
 
 // The Hive and Hadoop catalogues only point to a metadata file. Their client must write it.
@@ -54,12 +55,8 @@ func (m *metadata) nextFile(c change) ([]byte, error) {
 		list, _ := next[key].([]any)
 		return append(list, entry)
 	}
-	kept, err := strconv.Atoi(m.Properties["write.metadata.previous-versions-max"])
-	if err != nil {
-		kept = 100
-	}
 	log := extended("metadata-log", object{"metadata-file": m.file, "timestamp-ms": m.LastUpdated})
-	next["metadata-log"], next["last-updated-ms"] = log[max(0, len(log)-max(1, kept)):], m.now()
+	next["metadata-log"], next["last-updated-ms"] = log[max(0, len(log)-m.keptVersions()):], m.now()
 	properties := map[string]string{}
 	maps.Copy(properties, m.Properties)
 	maps.Copy(properties, c.properties)
@@ -85,7 +82,47 @@ func (m *metadata) nextFile(c change) ([]byte, error) {
 			next["last-sequence-number"] = s.Sequence
 		}
 	}
+	removeSnapshots(next, c.expired)
 	return json.Marshal(next)
+}
+
+func (m *metadata) keptVersions() int {
+	return int(max(1, m.setting("write.metadata.previous-versions-max", 100)))
+}
+
+// removeSnapshots also cuts the log before them, which would otherwise name a wrong snapshot for their time.
+func removeSnapshots(next object, ids []int64) {
+	isRemoved := func(entry any) bool {
+		fields, _ := entry.(object)
+		id, _ := fields["snapshot-id"].(json.Number)
+		n, err := id.Int64()
+		return err == nil && slices.Contains(ids, n)
+	}
+	for _, key := range []string{"snapshots", "statistics", "partition-statistics"} {
+		if list, ok := next[key].([]any); ok {
+			next[key] = slices.DeleteFunc(list, isRemoved)
+		}
+	}
+	log, _ := next["snapshot-log"].([]any)
+	for i, entry := range slices.Backward(log) {
+		if isRemoved(entry) {
+			next["snapshot-log"] = log[i+1:]
+			break
+		}
+	}
+}
+
+// deleteOldVersions follows a commit on top of m. It deletes the metadata files that have left the log, if the table says so.
+func (t *table) deleteOldVersions(ctx context.Context, m *metadata) {
+	if !strings.EqualFold(m.Properties["write.metadata.delete-after-commit.enabled"], "true") {
+		return
+	}
+	log := gjson.GetBytes(m.text, "metadata-log.#.metadata-file").Array()
+	for _, file := range log[:max(0, len(log)+1-m.keptVersions())] {
+		if m.hasInFolders(file.Str) {
+			_ = t.removeFile(ctx, file.Str) // the commit has succeeded, and the file only takes room
+		}
+	}
 }
 
 // now never goes back, because readers refuse a log that is not sorted.

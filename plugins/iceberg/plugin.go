@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/url"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -38,7 +39,7 @@ func Plugin(find fsys.Find, connect Connect) plugins.Plugin {
 		Sample:  sample,
 		URLs: &plugins.URLs{Schemes: []string{"iceberg", "iceberg+http", "iceberg+https"}, Locate: locate,
 			Example:    "iceberg+https://host:8181/database/table, or iceberg://metastore:9083/database/table",
-			ServerKeys: []string{"uri", "catalogType", "warehouse", "tokenUri", "ca", "hadoopConfig"}},
+			ServerKeys: []string{"uri", "catalogType", "warehouse", "tokenUri", "ca", "proxy", "hadoopConfig"}},
 		NewReaderConfig: func() plugins.Config { return new(ReaderConfig) },
 		NewWriterConfig: func() plugins.Config { return &WriterConfig{WriteMode: modeAppend} },
 		Source:          s,
@@ -69,6 +70,12 @@ func locate(r plugins.URLRequest) (a plugins.Address, err error) {
 	}
 	if err := locateCatalog(&a, base, r.Path, parameters); err != nil {
 		return a, err
+	}
+	if folder := parameters.Get("warehouse"); a.Settings["uri"] == nil && (folder == "." || strings.HasPrefix(folder, "./")) {
+		if folder, err = filepath.Abs(folder); err != nil {
+			return a, err
+		}
+		a.Settings["warehouse"] = "file://" + folder
 	}
 	if a.Database != "" {
 		a.Settings["database"] = a.Database
@@ -141,7 +148,7 @@ func (services) Select(config plugins.Config, tables []plugins.Table) (plugins.E
 func targetOf(config plugins.Config, t plugins.Table) (plugins.Edits, string, error) {
 	c := config.(*WriterConfig)
 	a, fill := c.Address, strings.NewReplacer("{table}", t.Name, "{schema}", t.Schema).Replace
-	a.Database, a.Table = fill(a.Database), fill(cmp.Or(a.Table, "{table}"))
+	a.Database, a.Table = c.spelled(fill(a.Database)), c.spelled(fill(cmp.Or(a.Table, "{table}")))
 	if found := a.Validate(); len(found) > 0 {
 		return nil, "", fatal(plugins.ReasonConfig, found[0].Hint, "%s", found[0].Text)
 	}

@@ -87,3 +87,44 @@ func TestVendedCredentials(t *testing.T) {
 		t.Errorf("want one file in the bucket: %q, %v", keys, err)
 	}
 }
+
+func TestNestedNamespace(t *testing.T) {
+	tb, source := newTable(t), pairs(t, `[1,"a"]`)
+	nested := strings.TrimSuffix(tb.url(), "/t") + ".raw/t"
+	tb.weft("copy", source.url(), nested).Want(t, 0)
+	tb.weft("copy", nested, tb.url()).Want(t, 0)
+	tb.javaFinds(`[1,"a"]`)
+}
+
+// The catalogue has a name that only the proxy knows. It moves the client, and wants headers and the token of the table.
+func TestProxyHeadersAndTokenOfATable(t *testing.T) {
+	const tenant = "secret-tenant"
+	tb, source := pairs(t, `[1,"a"]`), pairs(t, `[2,"b"]`)
+	tb.useProxy(func(w http.ResponseWriter, r *http.Request, catalog http.Handler) {
+		path, isMoved := strings.CutPrefix(r.URL.Path, "/moved")
+		r.URL.Path = path
+		switch {
+		case r.Host != "catalog.invalid" || r.Header.Get("X-Tenant") != tenant:
+			w.WriteHeader(http.StatusBadRequest)
+		case !isMoved && path == "/v1/config":
+			fmt.Fprint(w, `{"defaults":{"header.X-Region":"north"},"overrides":{"uri":"http://catalog.invalid/moved"}}`)
+		case !isMoved || r.Header.Get("X-Region") != "north":
+			w.WriteHeader(http.StatusBadRequest)
+		case r.Method == http.MethodGet:
+			answer := httptest.NewRecorder()
+			r.Header.Del("Accept-Encoding")
+			catalog.ServeHTTP(answer, r)
+			fmt.Fprintf(w, `{"config":{"token":"of-table"},%s`, answer.Body.String()[1:])
+		case r.Header.Get("Authorization") != "Bearer of-table":
+			w.WriteHeader(http.StatusForbidden)
+		default:
+			catalog.ServeHTTP(w, r)
+		}
+	})
+	headers := fmt.Sprintf(`--writer=headers={"X-Tenant": %q}`, "file:"+rig.File(t, "tenant", tenant))
+	ran := tb.weft("copy", "-v", source.url(), strings.Replace(tb.url(), tb.catalog, "http://catalog.invalid", 1), "--append", headers, "--writer=proxy="+tb.catalog)
+	if ran.Want(t, 0); strings.Contains(ran.Stdout+ran.Stderr, tenant) {
+		t.Error("the output has the value of a header")
+	}
+	tb.javaFinds(`[1,"a"]`, `[2,"b"]`)
+}

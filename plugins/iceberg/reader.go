@@ -112,10 +112,12 @@ func (r *reader) Splits(ctx context.Context, want int) (list []plugins.Split, _ 
 	if r.setup.Columns != nil && !slices.EqualFunc(columns, r.setup.Columns, isSame) {
 		return nil, cmp.Or(err, fatal(plugins.ReasonChanged, "run the job again", "the columns of %s have changed while the run was planned", r.subject()))
 	}
-	files, err := r.liveFiles(ctx, s.metadata, s.pinned)
+	limits := limitsOfFilter(r.setup, s.fields)
+	files, err := r.liveFiles(ctx, s.metadata, s.pinned, idsOf(limits)...)
 	if err != nil {
 		return nil, err
 	}
+	files = slices.DeleteFunc(files, func(file entry) bool { return isSkipped(s.metadata, file, limits) })
 	all, err := newScan(s.metadata, s.fields, files)
 	if err != nil {
 		return nil, err

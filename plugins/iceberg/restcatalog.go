@@ -28,6 +28,8 @@ type restCatalog struct {
 	client *http.Client
 	root   string // the URL before /namespaces; empty until the server has told its prefix
 	bearer string
+	// tableToken takes its place for the table, if the server has handed one out.
+	tableToken string
 	// defaults are the server's settings. vended is its last answer for the table, without the metadata.
 	defaults, vended gjson.Result
 	vendedAt         time.Time
@@ -41,27 +43,56 @@ func (c *restCatalog) connect(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	proxy, err := c.proxy()
+	if err != nil {
+		return err
+	}
 	c.bearer = c.Token.Reveal()
-	c.client = &http.Client{Timeout: 2 * time.Minute, Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: secure.RootCAs}},
+	c.client = &http.Client{Timeout: 2 * time.Minute, Transport: &http.Transport{Proxy: proxy, TLSClientConfig: &tls.Config{RootCAs: secure.RootCAs}},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	root, query := strings.TrimRight(c.URI, "/")+"/v1/", url.Values{}
 	if c.Warehouse != "" {
 		query.Set("warehouse", c.Warehouse)
 	}
 	answer, _, err := c.send(ctx, http.MethodGet, root+"config?"+query.Encode(), nil)
-	if err == nil {
-		c.defaults = answer.Get("[defaults,overrides].@join")
-		c.root = strings.TrimRight(root+c.defaults.Get("prefix").Str, "/")
+	if err != nil {
+		return err
 	}
-	return err
+	if moved := answer.Get("overrides.uri").Str; moved != "" {
+		if strings.HasPrefix(c.URI, "https:") && !strings.HasPrefix(moved, "https:") {
+			return fatal(plugins.ReasonConfig, "correct the catalogue's setting uri", "the catalogue names an address without TLS for itself: %.200s", moved)
+		}
+		root = strings.TrimRight(moved, "/") + "/v1/"
+	}
+	c.defaults = answer.Get("[defaults,overrides].@join")
+	c.root = strings.TrimRight(root+c.defaults.Get("prefix").Str, "/")
+	return nil
 }
 
-// call asks for a path below /namespaces.
-func (c *restCatalog) call(ctx context.Context, method, path string, body any) (_ gjson.Result, status int, _ error) {
+// proxyOfEnvironment is a value of Address.Proxy.
+const proxyOfEnvironment = "environment"
+
+// proxy returns http.Transport.Proxy.
+func (a *Address) proxy() (func(*http.Request) (*url.URL, error), error) {
+	switch a.Proxy {
+	case "":
+		return nil, nil
+	case proxyOfEnvironment:
+		return http.ProxyFromEnvironment, nil
+	}
+	address, err := url.Parse(a.Proxy)
+	if err != nil || address.Host == "" || address.User != nil {
+		return nil, errors.New("proxy is no URL, or has a user; only the environment may have a login")
+	}
+	return http.ProxyURL(address), nil
+}
+
+// call asks for a path below /namespaces. That depends on the settings of the server.
+func (c *restCatalog) call(ctx context.Context, method string, path func() string, body any) (_ gjson.Result, status int, _ error) {
 	if err := c.connect(ctx); err != nil {
 		return gjson.Result{}, 0, err
 	}
-	return c.send(ctx, method, c.root+"/namespaces"+path, body)
+	return c.send(ctx, method, c.root+"/namespaces"+path(), body)
 }
 
 // send logs in if it must, and again if its token has expired.
@@ -72,32 +103,58 @@ func (c *restCatalog) send(ctx context.Context, method, address string, body any
 			return answer, 0, err
 		}
 	}
+	if c.tableToken != "" && method == http.MethodPost && address == c.root+"/namespaces"+c.tablePath() {
+		if answer, status, err = c.request(ctx, method, address, c.header(jsonType, c.tableToken), text); !isExpired(status) {
+			return answer, status, err
+		}
+	}
 	if c.bearer != "" || c.Username == "" {
-		const authenticationTimeout = 419
-		answer, status, err = c.request(ctx, method, address, "application/json", text)
-		if c.Username == "" || status != http.StatusUnauthorized && status != authenticationTimeout {
+		answer, status, err = c.request(ctx, method, address, c.header(jsonType, c.bearer), text)
+		if c.Username == "" || !isExpired(status) {
 			return answer, status, err
 		}
 	}
 	c.bearer = ""
 	form := url.Values{"grant_type": {"client_credentials"}, "client_id": {c.Username}, "client_secret": {c.Password.Reveal()}, "scope": {cmp.Or(c.Scope, "catalog")}}
 	issuer := cmp.Or(c.TokenURI, strings.TrimRight(c.URI, "/")+"/v1/oauth/tokens")
-	if answer, _, err = c.request(ctx, http.MethodPost, issuer, "application/x-www-form-urlencoded", []byte(form.Encode())); err != nil {
+	if answer, _, err = c.request(ctx, http.MethodPost, issuer, c.header("application/x-www-form-urlencoded", ""), []byte(form.Encode())); err != nil {
 		return answer, 0, err
 	}
 	c.bearer = answer.Get("access_token").Str
-	return c.request(ctx, method, address, "application/json", text)
+	return c.request(ctx, method, address, c.header(jsonType, c.bearer), text)
 }
 
-func (c *restCatalog) request(ctx context.Context, method, address, contentType string, body []byte) (answer gjson.Result, status int, _ error) {
+const jsonType = "application/json"
+
+func isExpired(status int) bool {
+	const authenticationTimeout = 419
+	return status == http.StatusUnauthorized || status == authenticationTimeout
+}
+
+// header has those that the server asks for, and then those of the job.
+func (c *restCatalog) header(contentType, bearer string) http.Header {
+	header := http.Header{"X-Iceberg-Access-Delegation": {"vended-credentials"}}
+	for key, value := range c.defaults.Map() {
+		if name, isHeader := strings.CutPrefix(key, "header."); isHeader {
+			header.Set(name, value.Str)
+		}
+	}
+	for name, value := range c.Headers {
+		header.Set(name, value.Reveal())
+	}
+	header.Set("Content-Type", contentType)
+	if bearer != "" {
+		header.Set("Authorization", "Bearer "+bearer)
+	}
+	return header
+}
+
+func (c *restCatalog) request(ctx context.Context, method, address string, header http.Header, body []byte) (answer gjson.Result, status int, _ error) {
 	request, err := http.NewRequestWithContext(ctx, method, address, bytes.NewReader(body))
 	if err != nil {
 		return answer, 0, err
 	}
-	request.Header = http.Header{"Content-Type": {contentType}, "X-Iceberg-Access-Delegation": {"vended-credentials"}}
-	if c.bearer != "" {
-		request.Header.Set("Authorization", "Bearer "+c.bearer)
-	}
+	request.Header = header
 	response, err := c.client.Do(request)
 	if err == nil {
 		defer response.Body.Close()
@@ -131,14 +188,21 @@ func (c *restCatalog) request(ctx context.Context, method, address, contentType 
 // escape works with servers that take + for a space.
 func escape(name string) string { return strings.ReplaceAll(url.QueryEscape(name), "+", "%20") }
 
-func (c *restCatalog) tablesPath() string {
-	return "/" + escape(strings.ReplaceAll(c.Database, ".", "\x1f")) + "/tables"
+// namespacePath follows connect. The server's separator is escaped already.
+func (c *restCatalog) namespacePath() string {
+	levels := strings.Split(c.Database, ".")
+	for i, level := range levels {
+		levels[i] = escape(level)
+	}
+	return "/" + strings.Join(levels, cmp.Or(c.defaults.Get("namespace-separator").Str, "%1F"))
 }
+
+func (c *restCatalog) tablesPath() string { return c.namespacePath() + "/tables" }
 
 func (c *restCatalog) tablePath() string { return c.tablesPath() + "/" + escape(c.Table) }
 
 func (c *restCatalog) load(ctx context.Context) (*metadata, error) {
-	answer, status, err := c.call(ctx, http.MethodGet, c.tablePath(), nil)
+	answer, status, err := c.call(ctx, http.MethodGet, c.tablePath, nil)
 	if status == http.StatusNotFound {
 		return nil, nil
 	} else if err != nil {
@@ -148,6 +212,7 @@ func (c *restCatalog) load(ctx context.Context) (*metadata, error) {
 		return nil, fatal(plugins.ReasonPermission, "", "the catalogue demands that it plans the scans of %s, which weft does not support", c.subject())
 	}
 	c.vended, c.vendedAt = answer.Get("{config,storage-credentials}"), time.Now()
+	c.tableToken = answer.Get("config.token").Str
 	return parseMetadata(answer.Get("metadata-location").Str, []byte(answer.Get("metadata").Raw))
 }
 
@@ -183,9 +248,9 @@ func (c *restCatalog) storeKeys(ctx context.Context, location string) (map[strin
 }
 
 func (c *restCatalog) create(ctx context.Context, want *metadata) error {
-	_, status, err := c.call(ctx, http.MethodGet, strings.TrimSuffix(c.tablesPath(), "/tables"), nil)
+	_, status, err := c.call(ctx, http.MethodGet, c.namespacePath, nil)
 	if status == http.StatusNotFound {
-		_, _, err = c.call(ctx, http.MethodPost, "", object{"namespace": strings.Split(c.Database, ".")})
+		_, _, err = c.call(ctx, http.MethodPost, func() string { return "" }, object{"namespace": strings.Split(c.Database, ".")})
 	}
 	properties := maps.Clone(want.Properties)
 	properties["format-version"] = strconv.Itoa(want.Version)
@@ -193,7 +258,7 @@ func (c *restCatalog) create(ctx context.Context, want *metadata) error {
 	if want.Location != "" {
 		request["location"] = want.Location
 	}
-	_, status, refusal := c.call(ctx, http.MethodPost, c.tablesPath(), request) // another table may have created the namespace
+	_, status, refusal := c.call(ctx, http.MethodPost, c.tablesPath, request) // another table may have created the namespace
 	if status == http.StatusNotFound {
 		return cmp.Or(err, refusal)
 	} else if status == http.StatusConflict {
@@ -223,10 +288,13 @@ func (c *restCatalog) commit(ctx context.Context, base *metadata, change change)
 		ref["action"], ref["ref-name"] = "set-snapshot-ref", "main"
 		updates = append(updates, object{"action": "add-snapshot", "snapshot": s}, ref)
 	}
+	if len(change.expired) > 0 {
+		updates = append(updates, object{"action": "remove-snapshots", "snapshot-ids": change.expired})
+	}
 	if len(change.properties) > 0 {
 		updates = append(updates, object{"action": "set-properties", "updates": change.properties})
 	}
-	_, status, err := c.call(ctx, http.MethodPost, c.tablePath(), object{"requirements": requirements, "updates": updates})
+	_, status, err := c.call(ctx, http.MethodPost, c.tablePath, object{"requirements": requirements, "updates": updates})
 	if status == http.StatusConflict {
 		return errConflict
 	}
@@ -234,7 +302,7 @@ func (c *restCatalog) commit(ctx context.Context, base *metadata, change change)
 }
 
 func (c *restCatalog) drop(ctx context.Context) error {
-	_, status, err := c.call(ctx, http.MethodDelete, c.tablePath(), nil)
+	_, status, err := c.call(ctx, http.MethodDelete, c.tablePath, nil)
 	if status == http.StatusOK || status == http.StatusNoContent || status == http.StatusNotFound {
 		return nil
 	}
@@ -243,7 +311,7 @@ func (c *restCatalog) drop(ctx context.Context) error {
 
 func (c *restCatalog) list(ctx context.Context) (names []string, _ error) {
 	for query := ""; ; {
-		answer, _, err := c.call(ctx, http.MethodGet, c.tablesPath()+query, nil)
+		answer, _, err := c.call(ctx, http.MethodGet, func() string { return c.tablesPath() + query }, nil)
 		for _, name := range answer.Get("identifiers.#.name").Array() {
 			names = append(names, name.Str)
 		}

@@ -8,6 +8,7 @@ import (
 	"path"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/plugins"
@@ -15,8 +16,10 @@ import (
 
 // A run has one folder among the data of the table. Beside its files that has the manifest of each unit, and the fence.
 
+const runFolderPrefix = "weft-"
+
 func (w *writer) runFolder(m *metadata) string {
-	return fmt.Sprintf("%s/weft-%016x", m.folder("data"), w.snapshotID())
+	return fmt.Sprintf("%s/%s%016x", m.folder("data"), runFolderPrefix, w.snapshotID())
 }
 
 // fences is the folder with an empty file for each generation, and for each attempt that a generation has adopted.
@@ -134,6 +137,12 @@ func (w *writer) Abort(ctx context.Context) error {
 	m, err := w.catalog.load(ctx)
 	if m == nil || m.snapshot(w.snapshotID()) != nil {
 		return err
+	}
+	if _, isKnown := m.since(w.survey.Snapshot); !isKnown { // its snapshot may have been committed, and have expired
+		files, err := w.liveFiles(ctx, m, m.snapshot(m.Current))
+		if err != nil || slices.ContainsFunc(files, func(e entry) bool { return strings.HasPrefix(e.Path, w.runFolder(m)+"/") }) {
+			return err
+		}
 	}
 	return w.remove(ctx, w.runFolder(m))
 }

@@ -18,6 +18,7 @@ type scan struct {
 	Tasks   []task       `json:"tasks"`
 
 	truncatesNanos bool
+	isOfOneFile    []bool // for each of Deletes
 }
 
 // mappedName gives an id to a column of files that have none.
@@ -38,6 +39,7 @@ type task struct {
 	Deletes []int `json:"deletes,omitempty"`
 
 	partition partition
+	bounds    map[int]bounds
 }
 
 func whole(f tableFile) task { return task{tableFile: f, To: f.Rows} }
@@ -62,6 +64,7 @@ func newScan(m *metadata, fields []field, files []entry) (*scan, error) {
 		}
 		scopes[scope] = append(scopes[scope], len(s.Deletes))
 		s.Deletes, sequences = append(s.Deletes, e.tableFile), append(sequences, e.sequence)
+		s.isOfOneFile = append(s.isOfOneFile, scope == any(e.referenced))
 		if err := s.addKeys(m, e); err != nil {
 			return nil, err
 		}
@@ -72,7 +75,7 @@ func newScan(m *metadata, fields []field, files []entry) (*scan, error) {
 		} else if e.Rows < 0 {
 			return nil, fatal(plugins.ReasonSchema, "let Spark call rewrite_data_files", "the table does not know how many rows %s has", e.Path)
 		}
-		t := task{tableFile: e.tableFile, To: e.Rows, partition: e.partition, Constants: map[int][]byte{}}
+		t := task{tableFile: e.tableFile, To: e.Rows, partition: e.partition, bounds: e.bounds, Constants: map[int][]byte{}}
 		for i, value := range splitTuple(e.tuple) {
 			if p := m.spec(e.spec).Fields[i]; p.Transform == "identity" {
 				t.Constants[p.Source] = value
@@ -97,6 +100,16 @@ func (s *scan) addKeys(m *metadata, deletes entry) error {
 		}
 	}
 	return nil
+}
+
+// countDeleted counts the rows that the delete files of one data file name. It reads nothing, and may miss some.
+func (s *scan) countDeleted(data task) (rows int64) {
+	for _, i := range data.Deletes {
+		if s.isOfOneFile[i] {
+			rows += s.Deletes[i].Rows
+		}
+	}
+	return min(rows, data.Rows)
 }
 
 func (s *scan) rows() (sum int64) {

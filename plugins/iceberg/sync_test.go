@@ -107,7 +107,6 @@ func TestSyncByColumnAndByLog(t *testing.T) {
 	u.Exec("INSERT INTO t VALUES (1201, 'a'); DELETE FROM t WHERE id = 9; UPDATE t SET v = 'b' WHERE id = 1100")
 	wantChanges(t, `[1,1,0,1000]`, u.Sync("--by=id"))
 
-	const byLog = "--by=log"
 	wantChanges(t, `[0,0,1,1200]`, u.Sync(byLog))
 	u.Exec("DELETE FROM t WHERE id > 3")
 	u.Fails("would delete 1197 of the 1200", byLog)

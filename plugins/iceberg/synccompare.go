@@ -1,10 +1,12 @@
 package iceberg
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
 	"hash/maphash"
+	"math"
 	"slices"
 
 	"github.com/RoaringBitmap/roaring/v2/roaring64"
@@ -25,18 +27,32 @@ type comparison struct {
 	deletions plugins.Deletions
 
 	rows spill.Groups
-	// wanted has hashes of the keys of a run that reads only recent rows; otherwise it is nil.
-	wanted  *roaring64.Bitmap
-	seed    maphash.Seed
+	// wanted has hashes of the keys of a unit, or of a run that reads only recent rows; otherwise it is nil.
+	wanted *roaring64.Bitmap
+	seed   maphash.Seed
+	// limits has the wanted values of the key's columns; nil if all files must be read.
+	limits  []*limit
 	changes plugins.Changes
 	oldRows int64
+	// freshSum adds the hashes of the run's rows. changedSum is what the changes add to those of the table.
+	freshSum, changedSum uint64
 	// unfit names, for each old row of the current chunk, a column whose new type cannot hold its value.
 	unfit []string
 }
 
 type comparedFile struct {
-	// deleted are the rows that were deleted before. changed are those that the table gets, or loses.
+	// deleted are the rows that were deleted before, which is nil in a skipped file. changed are those that the table
+	// gets, or loses.
 	deleted, changed *roaring64.Bitmap
+	deletedRows      int64
+	// ignored, if not nil, takes the place of deleted in the comparison.
+	ignored *roaring64.Bitmap
+	// equal are the old rows that the run has delivered as they are. equalSum adds their hashes.
+	equal    *roaring64.Bitmap
+	equalSum uint64
+	// copied, if not nil, are old rows that get into a new file. isFolded says that the commit then removes this one.
+	copied   *roaring64.Bitmap
+	isFolded bool
 	// merged are the changed rows whose new version has values of both sides.
 	merged *roaring64.Bitmap
 	// Only a rebuild has these. kept are the old rows that stay, and orphaned those of them that the run has not
@@ -69,32 +85,103 @@ func noteOf(value string) rowNote {
 	return rowNote{int(integerOf(b[:4])), uint64(integerOf(b[4:12])), uint64(integerOf(b[12:20])), len(b) > 20}
 }
 
-func (c *comparison) compare(ctx context.Context) error {
-	defer c.rows.Close()
-	c.seed = maphash.MakeSeed()
-	if c.sync.Reads != plugins.ReadsAllRows {
-		c.wanted = roaring64.New()
+// newComparison compares some files with a snapshot, whose files it also returns.
+func (w *writer) newComparison(ctx context.Context, fresh []entry, with *snapshot) (_ *comparison, live []entry, err error) {
+	d := w.design
+	var keyIDs []int
+	for _, f := range pick(d.fields, d.key) {
+		keyIDs = append(keyIDs, f.ID)
 	}
+	if live, err = w.liveFiles(ctx, d.metadata, with, keyIDs...); err != nil {
+		return nil, nil, err
+	}
+	all := slices.Concat(fresh, live)
+	for i := range fresh {
+		all[i].sequence = math.MaxInt64 // no delete applies to them
+	}
+	c := &comparison{writer: w, fresh: len(fresh), mark: indexOfName(d.fields, w.config.Sync.MarkColumn()), seed: maphash.MakeSeed()}
+	if c.scan, err = newScan(d.metadata, d.fields, all); err != nil {
+		return nil, nil, err
+	}
+	for _, task := range c.scan.Tasks {
+		c.files = append(c.files, comparedFile{changed: roaring64.New(), merged: roaring64.New(), equal: roaring64.New(), kept: roaring64.New(),
+			orphaned: roaring64.New(), unmatched: roaring64.New(), deletedRows: c.scan.countDeleted(task)})
+	}
+	return c, live, nil
+}
+
+// wantOnlyDelivered leaves the old rows out whose keys neither the run nor its log has.
+func (c *comparison) wantOnlyDelivered() {
+	c.wanted = roaring64.New()
+	for _, at := range c.design.key {
+		c.limits = append(c.limits, &limit{id: c.design.fields[at].ID, of: c.design.row.Parts[at], points: [][]byte{}})
+	}
+}
+
+// addFresh adds all that the run says.
+func (c *comparison) addFresh(ctx context.Context) error {
 	if err := c.addKeys(ctx, c.deletions.Only, loggedKey); err != nil {
 		return err
 	}
 	if err := c.addKeys(ctx, c.deletions.Except, keptKey); err != nil {
 		return err
 	}
-	for i, task := range c.scan.Tasks {
-		deleted, err := c.deletedRows(ctx, c.scan, task)
-		if err != nil {
-			return err
-		}
-		c.files = append(c.files, comparedFile{deleted, roaring64.New(), roaring64.New(), roaring64.New(), roaring64.New(), roaring64.New()})
-		if i >= c.fresh {
-			c.oldRows += task.Rows - int64(deleted.GetCardinality())
-		}
+	for i := range c.fresh {
 		if err := c.addFile(ctx, i); err != nil {
 			return err
 		}
 	}
+	return nil
+}
+
+// compareOld follows addFresh.
+func (c *comparison) compareOld(ctx context.Context) error {
+	for i := c.fresh; i < len(c.files); i++ {
+		task := c.scan.Tasks[i]
+		if !c.isSkipped(task) {
+			if err := c.addFile(ctx, i); err != nil {
+				return err
+			}
+		}
+		c.oldRows += task.Rows - c.files[i].deletedRows
+	}
 	return c.rows.Each(c.decide)
+}
+
+func (c *comparison) loadDeleted(ctx context.Context, file int) (err error) {
+	f := &c.files[file]
+	if f.deleted != nil {
+		return nil
+	}
+	if f.deleted, err = c.deletedRows(ctx, c.scan, c.scan.Tasks[file]); err != nil {
+		return err
+	}
+	f.deletedRows = int64(f.deleted.GetCardinality())
+	return nil
+}
+
+// want notes a key that the run has.
+func (c *comparison) want(key []byte) {
+	c.wanted.Add(c.hashOf(key))
+	if c.limits == nil {
+		return
+	}
+	for i, value := range splitTuple(string(key)) {
+		if value == nil {
+			c.limits = nil
+			return
+		}
+		if l := c.limits[i]; canLimit(l.of) {
+			l.add(value)
+		}
+	}
+}
+
+// isSkipped reports whether an old file can have none of the wanted keys.
+func (c *comparison) isSkipped(file task) bool {
+	limits := slices.DeleteFunc(slices.Clone(c.limits), func(l *limit) bool { return !canLimit(l.of) })
+	isNoneWanted := c.wanted != nil && c.wanted.IsEmpty()
+	return isNoneWanted || isSkipped(c.design.metadata, entry{partition: file.partition, bounds: file.bounds}, limits)
 }
 
 func (c *comparison) hashOf(key []byte) uint64 { return maphash.Bytes(c.seed, key) >> 32 }
@@ -122,7 +209,7 @@ func (c *comparison) addKeys(ctx context.Context, batches plugins.KeyBatches, la
 			if !refused.Has(i) {
 				key := appendTuple(nil, row, keys, i, columns)
 				if c.wanted != nil {
-					c.wanted.Add(c.hashOf(key))
+					c.want(key)
 				}
 				err = c.rows.Add(key, []byte(label))
 			}
@@ -152,6 +239,10 @@ func (c *comparison) addFile(ctx context.Context, file int) (err error) {
 			return err
 		}
 	}
+	if err := c.loadDeleted(ctx, file); err != nil {
+		return err
+	}
+	ignored := cmp.Or(c.files[file].ignored, c.files[file].deleted)
 	var key, value []byte
 	var hashes []uint64
 	keyColumns, all, mark := c.SyncKey(), upTo(len(d.written)), slices.Index(d.written, c.mark)
@@ -159,7 +250,7 @@ func (c *comparison) addFile(ctx context.Context, file int) (err error) {
 		if row == 0 {
 			hashes = plugins.HashRows(hashes, &in.chunk)
 		}
-		if c.files[file].deleted.Contains(in.number(row)) {
+		if ignored.Contains(in.number(row)) {
 			return nil
 		} else if err := in.refusal(row); err != nil {
 			return err
@@ -171,7 +262,7 @@ func (c *comparison) addFile(ctx context.Context, file int) (err error) {
 			key = append(key, sum[:16]...)
 		}
 		if c.wanted != nil && isFresh {
-			c.wanted.Add(c.hashOf(key))
+			c.want(key)
 		} else if c.wanted != nil && !c.wanted.Contains(c.hashOf(key)) {
 			return nil
 		}
@@ -214,12 +305,15 @@ func (c *comparison) decide(key string, values []string) (err error) {
 		}
 	}
 	for i, row := range fresh {
+		c.freshSum += row.hash
 		switch {
 		case i >= len(old):
 			c.changes.Inserted++
 			c.change(row, false)
 		case old[i].hash == row.hash:
 			c.changes.Unchanged++
+			c.files[old[i].file].equal.Add(old[i].number)
+			c.files[old[i].file].equalSum += row.hash
 			if isRebuilt && hasOwnColumns {
 				c.files[old[i].file].kept.Add(old[i].number)
 			} else if isRebuilt {
@@ -250,6 +344,11 @@ func (c *comparison) decide(key string, values []string) (err error) {
 
 func (c *comparison) change(row rowNote, isMerged bool) {
 	c.files[row.file].changed.Add(row.number)
+	if row.file < c.fresh {
+		c.changedSum += row.hash
+	} else {
+		c.changedSum -= row.hash
+	}
 	if isMerged {
 		c.files[row.file].merged.Add(row.number)
 	}

@@ -3,9 +3,10 @@ package iceberg
 import (
 	"cmp"
 	"context"
-	"math"
 	"slices"
 	"time"
+
+	"github.com/RoaringBitmap/roaring/v2/roaring64"
 
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/support/spill"
@@ -59,24 +60,19 @@ func (w *writer) planSync(ctx context.Context, plan *commitPlan, units []plugins
 	if d.isRebuilt() && w.sync.Reads != plugins.ReadsAllRows {
 		return nil, w.schemaChanged()
 	}
-	live, err := w.liveFiles(ctx, d.metadata, d.snapshot(d.Current))
+	c, live, err := w.compareRun(ctx, units, fresh)
 	if err != nil {
 		return nil, err
 	}
-	for i := range fresh {
-		fresh[i].sequence = math.MaxInt64 // no delete applies to them
-	}
-	c := &comparison{writer: w, fresh: len(fresh), mark: indexOfName(d.fields, w.config.Sync.MarkColumn())}
-	if c.scan, err = newScan(d.metadata, d.fields, slices.Concat(fresh, live)); err != nil {
-		return nil, err
-	}
-	if c.deletions, err = w.sync.Deletions(ctx, units); err != nil {
-		return nil, err
-	}
-	if err := c.compare(ctx); err != nil {
-		return nil, err
-	}
 	w.comparedRows = &c.oldRows
+	before, err := w.stored(ctx, d.base)
+	if err != nil {
+		return nil, err
+	}
+	plan.Digest = c.digestAfter(before.Digest)
+	if err := c.chooseFolded(ctx); err != nil {
+		return nil, err
+	}
 	added, err := c.writeChangedRows(ctx, fresh)
 	if err != nil {
 		return nil, err
@@ -97,11 +93,48 @@ func (w *writer) planSync(ctx context.Context, plan *commitPlan, units []plugins
 	return &c.changes, err
 }
 
+// compareRun also returns the files of the table.
+func (w *writer) compareRun(ctx context.Context, units []plugins.Manifest, fresh []entry) (_ *comparison, live []entry, _ error) {
+	found, err := w.loadFindings(ctx, units)
+	if err != nil {
+		return nil, nil, err
+	}
+	var borrowed []entry
+	if !found.isComplete {
+		if borrowed, err = w.borrowedFiles(ctx, found); err != nil {
+			return nil, nil, err
+		}
+	}
+	c, live, err := w.newComparison(ctx, slices.Concat(fresh, borrowed), w.design.snapshot(w.design.Current))
+	if err != nil {
+		return nil, nil, err
+	}
+	defer c.rows.Close()
+	for i, e := range borrowed {
+		c.files[len(fresh)+i].ignored = roaring64.Flip(found.borrowed[i].rows, 0, uint64(e.Rows))
+	}
+	if w.sync.Reads != plugins.ReadsAllRows {
+		c.wantOnlyDelivered()
+	}
+	if c.deletions, err = w.sync.Deletions(ctx, units); err != nil {
+		return nil, nil, err
+	}
+	if err := c.addFresh(ctx); err != nil {
+		return nil, nil, err
+	}
+	if found.isComplete {
+		return c, live, c.addUpFindings(ctx, found)
+	}
+	return c, live, c.compareOld(ctx)
+}
+
 // rowSink writes whole rows of the table into new data files.
 type rowSink struct {
 	*filetarget.Router
 	batch   *plugins.Batch
 	columns []plugins.Column
+	// fileBytes is the size at which a file ends.
+	fileBytes int64
 }
 
 func (s *rowSink) endRow(ctx context.Context, bytes int) error {
@@ -119,9 +152,8 @@ func (s *rowSink) copyRow(ctx context.Context, in *fileReader, row int) error {
 }
 
 func (s *rowSink) flush(ctx context.Context, isLast bool) error {
-	const unitBytes = 256 << 20
 	err := s.Write(ctx, s.batch)
-	if s.batch.Reset(s.columns); err == nil && (isLast || s.UnitBytes() > unitBytes) {
+	if s.batch.Reset(s.columns); err == nil && (isLast || s.UnitBytes() > s.fileBytes) {
 		_, err = s.Seal(ctx, plugins.Unit{})
 	}
 	return err
@@ -134,7 +166,7 @@ func (c *comparison) writeChangedRows(ctx context.Context, fresh []entry) (added
 	if err != nil {
 		return nil, err
 	}
-	sink := &rowSink{files.newRouter(), plugins.NewBatch(d.columns), d.columns}
+	sink := &rowSink{files.newRouter(), plugins.NewBatch(d.columns), d.columns, d.targetBytes()}
 	defer sink.Close()
 	if _, err := sink.Open(ctx, plugins.Attempt{Columns: d.columns, Target: d.columns}); err != nil {
 		return nil, err
@@ -146,9 +178,12 @@ func (c *comparison) writeChangedRows(ctx context.Context, fresh []entry) (added
 		if err := c.carryRows(ctx, i, sink); err != nil {
 			return nil, err
 		}
+		if err := c.copyRows(ctx, i, sink); err != nil {
+			return nil, err
+		}
 		if f.changed.IsEmpty() || !isFresh && f.merged.IsEmpty() {
 			continue
-		} else if isFresh && f.merged.IsEmpty() && int64(f.changed.GetCardinality()) == fresh[i].Rows {
+		} else if i < len(fresh) && f.merged.IsEmpty() && int64(f.changed.GetCardinality()) == fresh[i].Rows {
 			added = append(added, fresh[i])
 			continue
 		}
@@ -205,10 +240,10 @@ func (c *comparison) writeDeletes(ctx context.Context, live []entry, added *[]en
 		if _, isRepeated := changed[task.Path]; isRepeated { // a delete would hit both
 			return nil, fatal(plugins.ReasonMismatch, "load it again with weft copy --replace", "%s lists the file %s twice", c.subject(), task.Path)
 		}
-		if changed[task.Path] = !f.changed.IsEmpty(); !changed[task.Path] {
+		if changed[task.Path] = !f.changed.IsEmpty() || f.isFolded; !changed[task.Path] {
 			continue
 		}
-		if f.deleted.Or(f.changed); int64(f.deleted.Rank(uint64(task.Rows-1))) == task.Rows {
+		if f.deleted.Or(f.changed); f.isFolded || int64(f.deleted.Rank(uint64(task.Rows-1))) == task.Rows {
 			removed = append(removed, task.Path)
 			continue
 		}

@@ -2,8 +2,12 @@ package iceberg
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
+	"fmt"
+	"io/fs"
+	"time"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -17,6 +21,8 @@ type storedRecord struct {
 	Run      int64           `json:"run"`
 	Snapshot int64           `json:"snapshot"`
 	Record   json.RawMessage `json:"record,omitempty"`
+	// Digest is that of the rows in Snapshot; nil if it is unknown.
+	Digest *rowDigest `json:"digest,omitempty"`
 	recordOfRelease040
 }
 
@@ -45,6 +51,45 @@ func (r storedRecord) properties() map[string]string {
 	return map[string]string{recordProperty: jsonOf(r)}
 }
 
+// A record that changes without any row is worth no commit, which would write the whole metadata again. It goes into a
+// small file beside that, and counts while the property is the same. If the file is lost, an older position is left.
+const (
+	laterRecordFile = "weft-sync.json"
+	// commitIdleEvery lets the property catch up.
+	commitIdleEvery = time.Hour
+)
+
+// laterRecord is the content of that file.
+type laterRecord struct {
+	Follows string       `json:"follows"`
+	Record  storedRecord `json:"record"`
+}
+
+func (m *metadata) recordDigest() string {
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(m.UUID+m.Properties[recordProperty])))
+}
+
+// stored returns the newest record.
+func (t *table) stored(ctx context.Context, m *metadata) (storedRecord, error) {
+	text, err := t.readFile(ctx, m.folder("metadata")+"/"+laterRecordFile)
+	var later laterRecord
+	if err == nil && json.Unmarshal(text, &later) == nil && later.Follows == m.recordDigest() {
+		return later.Record, nil
+	}
+	if errors.Is(err, fs.ErrNotExist) {
+		err = nil
+	}
+	return storedIn(m), err
+}
+
+// storeAlone stores a record that is all that changes.
+func (t *table) storeAlone(ctx context.Context, m *metadata, r storedRecord) error {
+	if m.Properties[recordProperty] == "" || m.now()-m.LastUpdated >= commitIdleEvery.Milliseconds() {
+		return t.catalog.commit(ctx, m, change{properties: r.properties()})
+	}
+	return t.replaceFile(ctx, m.folder("metadata")+"/"+laterRecordFile, []byte(jsonOf(laterRecord{m.recordDigest(), r})))
+}
+
 var _ plugins.SyncTarget = (*writer)(nil)
 
 // UseSync implements plugins.SyncTarget.
@@ -56,39 +101,55 @@ func (w *writer) LoadRecord(ctx context.Context) (plugins.SyncRecord, error) {
 	if m == nil {
 		return plugins.SyncRecord{}, err
 	}
-	r := storedIn(m)
-	return plugins.SyncRecord{Text: r.text(), IsCreated: m.Properties[createdProperty] != "", IsEdited: !m.hasRowsOf(r.Snapshot)}, nil
+	r, err := w.stored(ctx, m)
+	if err != nil {
+		return plugins.SyncRecord{}, err
+	}
+	isEdited, err := w.isEdited(ctx, m, r)
+	return plugins.SyncRecord{Text: r.text(), IsCreated: m.Properties[createdProperty] != "", IsEdited: isEdited}, err
 }
 
-// SwapRecord implements plugins.SyncTarget. The record stays tied to its snapshot.
+// SwapRecord implements plugins.SyncTarget. The record stays tied to its snapshot, or to a later one with the same rows.
 func (w *writer) SwapRecord(ctx context.Context, c plugins.RecordChange) error {
 	return commitBackoff.Do(ctx, func(err error) bool { return errors.Is(err, errConflict) }, func() error {
 		m, err := w.existing(ctx, plugins.ReasonGone)
 		if err != nil {
 			return err
 		}
-		old := storedIn(m)
+		old, err := w.stored(ctx, m)
+		if err != nil {
+			return err
+		}
 		if old.text() != c.Old {
 			return plugins.ErrRecordChanged
 		}
-		next := storedRecord{Run: old.Run, Snapshot: old.Snapshot, Record: []byte(c.New)}
-		return w.catalog.commit(ctx, m, change{properties: next.properties()})
+		next := storedRecord{Run: old.Run, Snapshot: old.Snapshot, Record: []byte(c.New), Digest: old.Digest}
+		if isEdited, err := w.isEdited(ctx, m, old); err != nil {
+			return err
+		} else if !isEdited {
+			next.Snapshot = m.Current
+		}
+		return w.storeAlone(ctx, m, next)
 	})
 }
 
-// recordProperties returns the property that a commit sets; nil if it has no record.
-func (w *writer) recordProperties(plan *commitPlan, addsSnapshot bool) (map[string]string, error) {
-	switch {
-	case plan.OldRecord != nil:
-		return plan.OldRecord.properties(), nil
-	case plan.record == nil:
-		return nil, nil
-	case w.config.syncs() && storedIn(w.design.metadata).text() != plan.record.Old:
-		return nil, plugins.ErrRecordChanged
+// nextRecord returns the record that a commit stores; nil if it has none.
+func (w *writer) nextRecord(ctx context.Context, plan *commitPlan, addsSnapshot bool) (*storedRecord, error) {
+	if plan.OldRecord != nil || plan.record == nil {
+		return plan.OldRecord, nil
 	}
-	next := storedRecord{Run: w.snapshotID(), Snapshot: w.design.Current, Record: []byte(plan.record.New)}
+	if w.config.syncs() {
+		old, err := w.stored(ctx, w.design.base)
+		if err != nil {
+			return nil, err
+		}
+		if old.text() != plan.record.Old {
+			return nil, plugins.ErrRecordChanged
+		}
+	}
+	next := &storedRecord{Run: w.snapshotID(), Snapshot: w.design.Current, Record: []byte(plan.record.New), Digest: plan.Digest}
 	if addsSnapshot {
 		next.Snapshot = w.snapshotID()
 	}
-	return next.properties(), nil
+	return next, nil
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"path"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
@@ -127,6 +128,29 @@ func (t *table) writeFile(ctx context.Context, location string, data []byte) err
 	}
 	_, err = file.Write(data)
 	return filesource.Classed(location, errors.Join(err, file.Close()))
+}
+
+func (t *table) replaceFile(ctx context.Context, location string, data []byte) error {
+	files, name, err := t.locate(ctx, location)
+	if err != nil {
+		return err
+	}
+	return filesource.Classed(location, fsys.ReplaceFile(ctx, files, name, data, filePerm))
+}
+
+// removeFile does nothing if the file is missing. It also removes the folder of a run that this leaves empty.
+func (t *table) removeFile(ctx context.Context, location string) error {
+	files, name, err := t.locate(ctx, location)
+	if err != nil {
+		return err
+	}
+	if err := files.Remove(ctx, name); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return filesource.Classed(location, err)
+	}
+	if _, isStore := fsys.AsObjectStore(files); !isStore && strings.HasPrefix(path.Base(path.Dir(name)), runFolderPrefix) {
+		_ = files.Remove(ctx, path.Dir(name)) // it fails while the folder has files
+	}
+	return nil
 }
 
 func (t *table) makeFolder(ctx context.Context, location string) error {

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -14,7 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// writer plans a run, and writes its units. The Store of a unit is the basis of its design and the path of its manifest.
+// writer plans a run, and writes its units.
 type writer struct {
 	*table
 	services services
@@ -90,6 +91,8 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (_ []plugins.
 			found = append(found, plugins.Finding{Severity: plugins.Warn, Text: fmt.Sprintf("new rows of %s get NULL in the column %q", w.subject(), f.Name)})
 		}
 	}
+	_, unmatched := w.chosenTypes(source)
+	found = slices.Concat(found, unmatched, w.readerFindings(source))
 	if source := w.setup.Definition; m.file == "" && source != nil && len(source.Omitted) > 0 && len(w.config.Partition) == 0 {
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Text: "the new " + w.subject() + " lacks " + strings.Join(source.Omitted, ", ")})
 	}
@@ -177,8 +180,14 @@ func (w *writer) Open(ctx context.Context, a plugins.Attempt) (_ *plugins.Manife
 // Write implements plugins.Writer.
 func (w *writer) Write(ctx context.Context, b *plugins.Batch) error { return w.router.Write(ctx, b) }
 
-// UnitBytes implements plugins.UnitSizer.
-func (w *writer) UnitBytes() int64 { return w.router.UnitBytes() }
+// UnitBytes implements plugins.UnitSizer. A unit, and so its files, ends at the size that the table asks for.
+func (w *writer) UnitBytes() int64 {
+	bytes := w.router.UnitBytes()
+	if bytes >= w.design.setting(targetBytesProperty, math.MaxInt64) {
+		return math.MaxInt64
+	}
+	return bytes
+}
 
 // Seal implements plugins.Writer.
 func (w *writer) Seal(ctx context.Context, u plugins.Unit) (plugins.Manifest, error) {
@@ -187,12 +196,24 @@ func (w *writer) Seal(ctx context.Context, u plugins.Unit) (plugins.Manifest, er
 	if w.files.closed = nil; err != nil || len(closed) == 0 {
 		return unit, err
 	}
-	for i, e := range closed {
-		unit.Files[i].Partition = w.files.partitionName(e.tuple)
+	store := unitStore{basis: w.design.basis()}
+	if closed, store.findings, err = w.compareUnit(ctx, closed); err != nil {
+		return unit, err
 	}
-	written, err := w.writeManifest(ctx, w.design.metadata, w.runFolder(w.design.metadata), w.snapshotID(), closed)
-	unit.Store = w.design.basis() + " " + text(written["manifest_path"])
-	return unit, err
+	unit.Files, unit.Counters.BytesWritten = nil, 0
+	for _, e := range closed {
+		unit.Files = append(unit.Files, plugins.File{Path: e.Path, Bytes: e.Bytes, Rows: e.Rows, Partition: w.files.partitionName(e.tuple)})
+		unit.Counters.BytesWritten += e.Bytes
+	}
+	if len(closed) > 0 {
+		written, err := w.writeManifest(ctx, w.design.metadata, w.runFolder(w.design.metadata), w.snapshotID(), closed)
+		if err != nil {
+			return unit, err
+		}
+		store.manifest = text(written["manifest_path"])
+	}
+	unit.Store = store.String()
+	return unit, nil
 }
 
 func (w *writer) closeRouter() error {
@@ -237,6 +258,9 @@ func (w *writer) TargetInfo() plugins.TargetInfo {
 			}
 			return w.subject(), nil
 		},
+	}
+	if folder, isLocal := strings.CutPrefix(w.Warehouse, "file://"); isLocal && w.CatalogType == catalogHadoop {
+		info.LocalFiles = []string{folder}
 	}
 	if w.design != nil {
 		info.SchemaChanges = w.design.plan.Changes()

@@ -52,10 +52,14 @@ func TestHiveTableOfAnotherOwner(t *testing.T) {
 func TestIcebergTableByTokens(t *testing.T) {
 	r, target := alice(t, "iceberg")
 	env := []string{"HIVE_CONF_DIR=" + hive(t).ConfDir, ticketOf(t)}
-	source, location := "hdfs://"+hadoop(t).NNAddr+target+".csv", "location=hdfs://"+hadoop(t).NNAddr+target
-	if err := fsys.WriteFileExclusive(t.Context(), connect(t, site(t), byKeytab(t, "alice")), target+".csv", []byte("id,v\n1,a\n"), 0o600); err != nil {
-		t.Fatal(err)
+	location := "location=hdfs://" + hadoop(t).NNAddr + target
+	for night, rows := range []string{"id,v\n1,a\n2,a\n3,a\n", "id,v\n1,a\n2,b\n4,a\n"} { // the second is compared in a container
+		file := fmt.Sprint(target, night, ".csv")
+		if err := fsys.WriteFileExclusive(t.Context(), connect(t, site(t), byKeytab(t, "alice")), file, []byte(rows), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		source := "hdfs://" + hadoop(t).NNAddr + file
+		r.Run(t, as(t, []string{"sync", source, "iceberg://default/lake", "--key=id", "--writer", location, "--submit"}, env...)).Want(t, 0)
+		r.Run(t, as(t, []string{"diff", source, "iceberg://default/lake"}, env...)).Want(t, 0)
 	}
-	r.Run(t, as(t, []string{"sync", source, "iceberg://default/lake", "--writer", location, "--submit"}, env...)).Want(t, 0)
-	r.Run(t, as(t, []string{"diff", source, "iceberg://default/lake"}, env...)).Want(t, 0)
 }

@@ -36,7 +36,7 @@ func (u *User) ProveRecent(read func() []string) {
 	u.Fails("would delete 1197 of the 1200")
 	u.Changes(0, 0, 1197, 0, "--allow-mass-delete")
 	u.Exec("UPDATE t SET id = 4 WHERE id = 2")
-	u.killAt("sync.*.commit.after", 0)
+	u.KillAt("sync.*.commit.after", 0)
 	u.Exec("UPDATE t SET id = 5 WHERE id = 4; UPDATE t SET v = NULL WHERE id = 1; INSERT INTO t VALUES (6, ''); DELETE FROM t WHERE id = 6")
 	u.Changes(1, 1, 2, 0)
 	u.Changes(0, 0, 0, 0)

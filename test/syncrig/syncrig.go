@@ -88,8 +88,8 @@ func (u *User) wantFailure(ran rig.Ran, text string) {
 	}
 }
 
-// killAt returns a function that resumes the killed sync.
-func (u *User) killAt(point string, skip int) func() rig.Ran {
+// KillAt returns a function that resumes the killed sync.
+func (u *User) KillAt(point string, skip int) func() rig.Ran {
 	u.t.Helper()
 	points, state := u.program.PointsFor(u.t), u.t.TempDir()
 	points.Kill(u.t, point, skip)
@@ -114,11 +114,11 @@ func (u *User) Prove(read func() []string) {
 	u.Changes(1, 1, 0, 1, "--deletes", "keep")
 	has("1=", "2=a", "3=a", "4=a")
 	const inCommit = "sync.*.commit.after"
-	u.killAt(inCommit, 0)().Want(u.t, 0)
+	u.KillAt(inCommit, 0)().Want(u.t, 0)
 	has("1=", "3=a", "4=a")
 
 	for point, skip := range map[string]int{"sync.create.journal.before": 2, inCommit: 0} {
-		resume := u.killAt(point, skip)
+		resume := u.KillAt(point, skip)
 		u.Exec("UPDATE t SET id = 5 WHERE id = 4")
 		u.Changes(1, 0, 1, 2)
 		u.Exec("UPDATE t SET id = 4 WHERE id = 5")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/engine/expr"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // Steps answers questions about a job's transforms without the columns of the source. In doubt the answers are true.
@@ -135,4 +136,14 @@ func (list Steps) FiltersByTime() bool {
 		}
 	}
 	return false
+}
+
+var _ plugins.Comparer = Steps(nil)
+
+// Comparisons implements plugins.Comparer. Only the first step sees the columns of the reader.
+func (list Steps) Comparisons() []plugins.Comparison {
+	if len(list) == 0 || list[0].Where == "" {
+		return nil
+	}
+	return expr.Comparisons(list[0].Where)
 }

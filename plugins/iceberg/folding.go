@@ -1,0 +1,134 @@
+package iceberg
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/RoaringBitmap/roaring/v2/roaring64"
+)
+
+// A sync that changes rows also writes some old files again, without their deleted rows. So a table needs no other
+// maintenance, and a row is rewritten only a few times in its life:
+//
+//	a file that has lost a fifth of its rows
+//	several small files of a partition, none of which is much larger than the others together
+//
+// Only the files of weft are folded. Those of others may be sorted, or have values that weft cannot hold.
+
+const (
+	// foldedShare is the inverse of the share of deleted rows at which a file is written again.
+	foldedShare = 5
+	// minFoldedFiles is how many small files are worth a merge.
+	minFoldedFiles = 4
+	// maxFoldedBytes keeps one sync short. The next ones do the rest.
+	maxFoldedBytes = 1 << 30
+)
+
+// oldFile is a data file of the table, as the commit would leave it.
+type oldFile struct {
+	index       int // in comparison.files
+	rows, bytes int64
+}
+
+const targetBytesProperty = "write.target-file-size-bytes"
+
+// targetBytes is the size that the table wants its files to have.
+func (m *metadata) targetBytes() int64 { return m.setting(targetBytesProperty, 256<<20) }
+
+// copiesOnWrite reports whether the table asks for new data files in place of delete files.
+func (m *metadata) copiesOnWrite() bool {
+	return slices.ContainsFunc([]string{"delete", "update", "merge"}, func(verb string) bool {
+		return strings.EqualFold(m.Properties["write."+verb+".mode"], "copy-on-write")
+	})
+}
+
+// rowsLeft counts those of an old file after the commit.
+func (c *comparison) rowsLeft(file int) int64 {
+	f := c.files[file]
+	return c.scan.Tasks[file].Rows - f.deletedRows - int64(f.changed.GetCardinality())
+}
+
+func (c *comparison) mayFold(file int) bool {
+	d := c.design
+	return strings.HasPrefix(c.scan.Tasks[file].Path, d.folder("data")+"/"+runFolderPrefix) && d.Properties[foldsProperty] != "false"
+}
+
+// mustCopy reports whether the table forbids a delete file for an old one.
+func (c *comparison) mustCopy(file int) bool {
+	return c.design.copiesOnWrite() && !c.files[file].changed.IsEmpty()
+}
+
+// isWorn reports whether an old file should be written again, whatever its size.
+func (c *comparison) isWorn(file int) bool {
+	rows := c.scan.Tasks[file].Rows
+	return c.mustCopy(file) || c.mayFold(file) && (rows-c.rowsLeft(file))*foldedShare >= rows
+}
+
+// chooseFolded follows the comparison.
+func (c *comparison) chooseFolded(ctx context.Context) error {
+	d := c.design
+	if d.isRebuilt() || c.changes.Inserted+c.changes.Updated+c.changes.Deleted == 0 {
+		return nil
+	}
+	var chosen []oldFile
+	small := map[partition][]oldFile{}
+	for i := c.fresh; i < len(c.files); i++ {
+		task, rows := c.scan.Tasks[i], c.rowsLeft(i)
+		f := oldFile{i, rows, int64(float64(task.Bytes) * float64(rows) / float64(task.Rows))}
+		if c.isWorn(i) {
+			chosen = append(chosen, f)
+		} else if c.mayFold(i) && f.bytes < d.targetBytes()/2 {
+			small[task.partition] = append(small[task.partition], f)
+		}
+	}
+	for _, files := range small {
+		chosen = append(chosen, similarFiles(files)...)
+	}
+	left := int64(maxFoldedBytes)
+	for _, old := range chosen {
+		if left <= 0 && !c.mustCopy(old.index) {
+			continue
+		}
+		left -= old.bytes
+		if err := c.loadDeleted(ctx, old.index); err != nil {
+			return err
+		}
+		f := &c.files[old.index]
+		f.isFolded, f.copied = true, roaring64.Flip(roaring64.Or(f.deleted, f.changed), 0, uint64(c.scan.Tasks[old.index].Rows))
+	}
+	return nil
+}
+
+// similarFiles returns the most files of which the largest has at most twice the rows of the others; nil if they are few.
+func similarFiles(files []oldFile) (chosen []oldFile) {
+	slices.SortFunc(files, func(a, b oldFile) int { return cmp.Compare(a.rows, b.rows) })
+	var rows int64
+	for i, f := range files {
+		if i+1 >= minFoldedFiles && f.rows <= 2*rows {
+			chosen = files[:i+1]
+		}
+		rows += f.rows
+	}
+	return chosen
+}
+
+// copyRows writes the old rows of a file that move into a new one.
+func (c *comparison) copyRows(ctx context.Context, file int, sink *rowSink) error {
+	copied := c.files[file].copied
+	if copied == nil || copied.IsEmpty() {
+		return nil
+	}
+	part := c.scan.Tasks[file]
+	part.From, part.To = int64(copied.Minimum()), int64(copied.Maximum())+1
+	return c.eachRow(ctx, c.scan, part, c.design.fields, func(in *fileReader, row int) error {
+		if !copied.Contains(in.number(row)) {
+			return nil
+		}
+		if err := in.refusal(row); err != nil {
+			return err
+		}
+		return sink.copyRow(ctx, in, row)
+	})
+}

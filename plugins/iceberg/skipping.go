@@ -1,0 +1,208 @@
+package iceberg
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// limit says which values of one field are wanted. A file is skipped if its bounds or its partition show that it has none.
+type limit struct {
+	id int
+	of *hivetype.Type
+	// points are the only wanted values; nil if there is a range. Its ends are inclusive, and may be nil.
+	points          [][]byte
+	lowest, highest []byte
+
+	isSorted bool
+	// partitions has the values that the points get under each transform.
+	partitions map[string]map[string]bool
+}
+
+// maxPoints limits the values in memory. Beyond it, only their range counts.
+const maxPoints = 100_000
+
+// add wants one more value.
+func (l *limit) add(value []byte) {
+	if l.lowest == nil || l.compare(value, l.lowest) < 0 {
+		l.lowest = value
+	}
+	if l.highest == nil || l.compare(value, l.highest) > 0 {
+		l.highest = value
+	}
+	if len(l.points) == maxPoints {
+		l.points = nil
+	} else if l.points != nil {
+		l.points = append(l.points, value)
+	}
+}
+
+// bounds are the lowest and the highest value of a field in a file.
+type bounds struct{ lower, upper []byte }
+
+// canLimit is false for the types whose order differs between engines, or has NaN.
+func canLimit(t *hivetype.Type) bool {
+	return t.Nesting == hivetype.Primitive && t.FixedBytes == 0 && !isFloat(t.Value.Kind) && t.Value.Kind != plugins.KindBool
+}
+
+// boundsOf finds those of some fields among the details of a file.
+func boundsOf(details object, ids []int) (found map[int]bounds) {
+	for _, id := range ids {
+		b := bounds{boundIn(details["lower_bounds"], id), boundIn(details["upper_bounds"], id)}
+		if len(b.lower) == 0 || len(b.upper) == 0 {
+			continue
+		}
+		if found == nil {
+			found = map[int]bounds{}
+		}
+		found[id] = b
+	}
+	return found
+}
+
+func boundIn(list any, id int) []byte {
+	pairs, _ := list.([]any)
+	for _, pair := range pairs {
+		if p, _ := pair.(object); number(p["key"]) == int64(id) {
+			value, _ := p["value"].([]byte)
+			return value
+		}
+	}
+	return nil
+}
+
+func idsOf(limits []*limit) (ids []int) {
+	for _, l := range limits {
+		ids = append(ids, l.id)
+	}
+	return ids
+}
+
+// isSkipped reports whether a data file has no row within all limits.
+func isSkipped(m *metadata, file entry, limits []*limit) bool {
+	return file.Content == contentData && slices.ContainsFunc(limits, func(l *limit) bool { return l.missesBounds(file) || l.missesPartition(m, file) })
+}
+
+func (l *limit) compare(a, b []byte) int { return compareValues(l.of, a, b) }
+
+func (l *limit) missesBounds(file entry) bool {
+	b, ok := file.bounds[l.id]
+	switch {
+	case !ok:
+		return false
+	case l.points == nil:
+		return l.lowest != nil && l.compare(b.upper, l.lowest) < 0 || l.highest != nil && l.compare(b.lower, l.highest) > 0
+	case !l.isSorted:
+		slices.SortFunc(l.points, l.compare)
+		l.isSorted = true
+	}
+	next, _ := slices.BinarySearchFunc(l.points, b.lower, l.compare)
+	return next == len(l.points) || l.compare(l.points[next], b.upper) > 0
+}
+
+// missesPartition serves buckets, whose files have wide bounds. Early writers have rounded times before 1970 in another
+// way, so the other transforms are left to the bounds.
+func (l *limit) missesPartition(m *metadata, file entry) bool {
+	if l.points == nil {
+		return false
+	}
+	for i, value := range splitTuple(file.tuple) {
+		p := m.spec(file.spec).Fields[i]
+		isExact := p.Transform == "identity" || strings.HasPrefix(p.Transform, "bucket[")
+		if p.Source == l.id && isExact && p.transformOf(l.of) != nil && !l.partitionsOf(p)[string(value)] {
+			return true
+		}
+	}
+	return false
+}
+
+func (l *limit) partitionsOf(p partitionField) map[string]bool {
+	if l.partitions[p.Transform] != nil {
+		return l.partitions[p.Transform]
+	}
+	values, apply := map[string]bool{}, p.transformOf(l.of)
+	for _, point := range l.points {
+		values[string(apply(slices.Clone(point)))] = true
+	}
+	if l.partitions == nil {
+		l.partitions = map[string]map[string]bool{}
+	}
+	l.partitions[p.Transform] = values
+	return values
+}
+
+// limitsOfFilter returns what the filter of a job says about the fields that a reader delivers.
+func limitsOfFilter(setup plugins.Setup, fields []field) (limits []*limit) {
+	filter, ok := setup.Transform.(plugins.Comparer)
+	row, columns, err := rowType(fields)
+	if !ok || err != nil {
+		return nil
+	}
+	for _, c := range filter.Comparisons() {
+		at := slices.IndexFunc(columns, func(column plugins.Column) bool { return column.Name == c.Column })
+		if at < 0 || !canLimit(row.Parts[at]) {
+			continue
+		}
+		l := &limit{id: fields[at].ID, of: row.Parts[at]}
+		var values [][]byte
+		for _, constant := range c.Values {
+			values = append(values, storedForm(l.of, constant, setup.Zone))
+		}
+		switch {
+		case slices.ContainsFunc(values, func(value []byte) bool { return value == nil }):
+			continue
+		case c.Operator == plugins.OneOf:
+			l.points = values
+		case c.Operator == plugins.AtLeast:
+			l.lowest = values[0]
+		default:
+			l.highest = values[0]
+		}
+		limits = append(limits, l)
+	}
+	return limits
+}
+
+// storedForm returns nil unless a constant is plainly a value of the type, so that no rule of a comparison matters.
+func storedForm(t *hivetype.Type, c plugins.Constant, zone *time.Location) []byte {
+	switch kind := t.Value.Kind; {
+	case c.IsNumber != (kind == plugins.KindInt64):
+		return nil
+	case kind == plugins.KindInt64:
+		n, err := strconv.ParseInt(c.Text, 10, 64)
+		if err != nil || isInt32(t) && n != int64(int32(n)) {
+			return nil
+		}
+		return appendInteger(nil, t, n)
+	case kind == plugins.KindString:
+		return append([]byte{}, c.Text...)
+	case kind == plugins.KindDate:
+		if day, err := time.Parse(time.DateOnly, c.Text); err == nil {
+			return appendInteger(nil, t, day.UnixMicro()/microsPerDay)
+		}
+	case kind == plugins.KindDatetime:
+		return storedTime(t, c.Text, time.UTC)
+	case kind == plugins.KindTimestamp:
+		return storedTime(t, c.Text, zone)
+	}
+	return nil
+}
+
+// storedTime leaves out the times near a change of the zone's offset, which may stand for two instants.
+func storedTime(t *hivetype.Type, text string, zone *time.Location) []byte {
+	for _, layout := range []string{time.DateOnly, time.DateTime} {
+		at, err := time.ParseInLocation(layout, text, zone)
+		if err != nil || at.Format(layout) != text {
+			continue
+		}
+		_, before := at.Add(-24 * time.Hour).Zone()
+		if _, after := at.Add(24 * time.Hour).Zone(); before == after {
+			return appendInteger(nil, t, at.UnixMicro())
+		}
+	}
+	return nil
+}
