@@ -25,6 +25,8 @@ type SyncAbility struct {
 	IsSync bool
 	// CanCompare says that the target can change single rows. HasWays says that SetWay works.
 	CanCompare, HasWays bool
+	// TakesOnlyLog says that no column can be such a way.
+	TakesOnlyLog bool
 	// ReplacesKeyless says that the target takes tables without a key, by sending all their rows. ComparesKeyless says that
 	// it then changes only those that differ.
 	ReplacesKeyless, ComparesKeyless bool
@@ -40,7 +42,8 @@ func (d *Draft) SyncAbility(t *JobText) SyncAbility {
 	}
 	_, mode := d.Modes(t)
 	can := d.client.syncAbilities(writer)
-	return SyncAbility{IsSync: mode == plugins.LoadSync, CanCompare: can.ChangesRows(), HasWays: can.ChangesRows(),
+	return SyncAbility{IsSync: mode == plugins.LoadSync, CanCompare: can.ChangesRows(), HasWays: can.FollowsLog(),
+		TakesOnlyLog:    can.FollowsLog() && !can.FollowsColumn(),
 		ReplacesKeyless: can.WithoutKey != "", ComparesKeyless: can.WithoutKey == plugins.SyncDifferences}
 }
 

@@ -17,10 +17,16 @@ func syncTargetsHelp(own []plugins.Plugin) string {
 		return "The targets cannot be listed: " + err.Error()
 	}
 	words := map[plugins.SyncMethod]string{plugins.SyncDifferences: "compared", plugins.SyncReplace: "replaced", "": "refused"}
-	const line = "\n  %-12s%-15s%s"
-	text := "Targets:" + fmt.Sprintf(line, "with a key", "without a key", "URLs")
+	const line = "\n  %-12s%-15s%-13s%s"
+	text := "Targets:" + fmt.Sprintf(line, "with a key", "without a key", "--by", "URLs")
 	for _, g := range groups {
-		text += fmt.Sprintf(line, words[g.WithKey], words[g.WithoutKey], strings.Join(g.Schemes, ", "))
+		by := "no"
+		if g.FollowsColumn() {
+			by = "log, COLUMN"
+		} else if g.FollowsLog() {
+			by = "log"
+		}
+		text += fmt.Sprintf(line, words[g.WithKey], words[g.WithoutKey], by, strings.Join(g.Schemes, ", "))
 	}
 	return text
 }

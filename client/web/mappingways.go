@@ -28,7 +28,7 @@ func (m *mapping) waysOf(ability client.SyncAbility, t client.SourceTable, key c
 	switch {
 	case !ability.IsSync:
 		all = []way{{"all", ""}}
-	case !ability.CanCompare:
+	case !ability.CanCompare && !ability.HasWays:
 		return way{Kind: "replace"}, nil
 	case len(key.Columns) == 0 && ability.ReplacesKeyless:
 		return keylessWay(ability), nil
@@ -36,6 +36,9 @@ func (m *mapping) waysOf(ability client.SyncAbility, t client.SourceTable, key c
 		return way{Kind: "compare"}, nil
 	default:
 		all = []way{{"compare", client.WayCompare}}
+		if !ability.CanCompare {
+			all[0].Kind = "replace"
+		}
 		value = m.text.Way([]string{m.runName(t), t.Name, t.Schema + "." + t.Name}, key.Growing)
 	}
 	by := func(value string) way {
@@ -53,7 +56,7 @@ func (m *mapping) waysOf(ability client.SyncAbility, t client.SourceTable, key c
 		all = append(all, by(client.WayLog))
 	}
 	for _, column := range key.Growing { // amounts and foreign keys do not grow
-		if m.outline.CanGrow && (slices.Contains(key.Times, column) || slices.Equal(key.Columns, []string{column})) {
+		if m.outline.CanGrow && !(ability.IsSync && ability.TakesOnlyLog) && (slices.Contains(key.Times, column) || slices.Equal(key.Columns, []string{column})) {
 			all = append(all, by(column))
 		}
 	}

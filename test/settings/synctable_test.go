@@ -37,7 +37,7 @@ func tableOfTargets(t *testing.T) string {
 	}
 	words := map[plugins.SyncMethod]string{plugins.SyncDifferences: "compared", plugins.SyncReplace: "replaced", "": "refused"}
 	answers := map[bool]string{true: "yes", false: "no"}
-	text := "| target | with a key | without a key | `--by`, `--deletes` | one transaction for |\n|---|---|---|---|---|\n"
+	text := "| target | with a key | without a key | `--by log` | `--by COLUMN` | `--deletes` | one transaction for |\n|---|---|---|---|---|---|---|\n"
 	for _, g := range groups {
 		transaction := ""
 		if g.LinksTables {
@@ -45,8 +45,8 @@ func tableOfTargets(t *testing.T) string {
 		} else if g.IsAtomic {
 			transaction = "each table"
 		}
-		text += fmt.Sprintf("| %s | %s | %s | %s | %s |\n",
-			code(g.Schemes), words[g.WithKey], words[g.WithoutKey], answers[g.ChangesRows()], transaction)
+		text += fmt.Sprintf("| %s | %s | %s | %s | %s | %s | %s |\n", code(g.Schemes), words[g.WithKey], words[g.WithoutKey],
+			answers[g.FollowsLog()], answers[g.FollowsColumn()], answers[g.ChangesRows()], transaction)
 	}
 	return text
 }
