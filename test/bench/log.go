@@ -80,7 +80,7 @@ func applyCases(ctx context.Context, p *place, s *logServers) ([]testCase, error
 
 // replicaCase runs the replica until it has a row of the table t. Then it compares a sum.
 func replicaCase(s *logServers, lastID *int64, sum string) testCase {
-	return testCase{name: s.system + "-replica", title: s.title + ": its own replica", targetServer: s.replica.pid,
+	return testCase{name: s.system + "-replica", title: s.title + ": its own replica", server: s.replica.pid,
 		request: func(ctx context.Context) error {
 			if err := s.replica.exec(ctx, s.startReplica); err != nil {
 				return err

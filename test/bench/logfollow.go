@@ -172,7 +172,7 @@ func idleCases(ctx context.Context, p *place, s *logServers) ([]testCase, error)
 		<-time.After(idleTime)
 		return idleTime, nil
 	}
-	alone := testCase{name: s.system + "-alone", title: s.title + ": the servers alone", targetServer: s.target.pid}
+	alone := testCase{name: s.system + "-alone", title: s.title + ": the servers alone", server: s.target.pid}
 	alone.observe = func(context.Context) (sample, error) { return withCPU(rest, s.source.pid, s.target.pid) }
 
 	marks := &marker{source: s.source}

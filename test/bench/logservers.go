@@ -135,7 +135,7 @@ func (d *logDatabase) openPostgres(ctx context.Context, p *place, server *cluste
 
 // syncCase runs weft sync.
 func (s *logServers) syncCase(p *place, title string, flags ...string) testCase {
-	return testCase{name: s.system, title: s.title + ": " + title, targetServer: s.target.pid,
+	return testCase{name: s.system, title: s.title + ": " + title, server: s.target.pid,
 		args: append([]string{p.weft, "sync", s.source.url, s.target.url}, flags...),
 		env:  []string{"WEFT_SOURCE_PASSWORD=" + cluster.DatabasePassword, "WEFT_TARGET_PASSWORD=" + cluster.DatabasePassword}}
 }

@@ -17,7 +17,7 @@ import (
 // sample is what one run of a command took.
 type sample struct {
 	Wall, CPU time.Duration
-	TargetCPU time.Duration // of testCase.targetServer
+	ServerCPU time.Duration // of testCase.server
 	PeakBytes int64
 	Bytes     int64 // that weft wrote
 }

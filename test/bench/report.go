@@ -47,19 +47,19 @@ func printSuite(w io.Writer, name string, cases []testCase, samples map[string][
 	if len(ratios) > 0 {
 		fmt.Fprintf(w, "\n| work | compared with | rate | CPU |\n|---|---|---|---|\n%s\n", strings.Join(ratios, "\n"))
 	}
-	printTargetCPU(w, cases, samples)
+	printServerCPU(w, cases, samples)
 }
 
-// printTargetCPU prints a third table for the cases that have a targetServer.
-func printTargetCPU(w io.Writer, cases []testCase, samples map[string][]sample) {
-	header := "\n| work | CPU s | CPU s of the target server |\n|---|--:|--:|\n"
+// printServerCPU prints a third table for the cases that have a server.
+func printServerCPU(w io.Writer, cases []testCase, samples map[string][]sample) {
+	header := "\n| work | CPU s | CPU s of the server |\n|---|--:|--:|\n"
 	for _, c := range cases {
-		if c.targetServer == 0 {
+		if c.server == 0 {
 			continue
 		}
 		var own, server []float64
 		for _, s := range samples[c.name] {
-			own, server = append(own, s.CPU.Seconds()), append(server, s.TargetCPU.Seconds())
+			own, server = append(own, s.CPU.Seconds()), append(server, s.ServerCPU.Seconds())
 		}
 		fmt.Fprintf(w, "%s| %s | %.2f | %.2f |\n", header, c.title, median(own), median(server))
 		header = ""

@@ -65,8 +65,8 @@ type testCase struct {
 	request func(context.Context) error
 	// observe is called instead, and measures a process itself.
 	observe func(context.Context) (sample, error)
-	// targetServer is the process id of a server whose CPU time is reported too.
-	targetServer int
+	// server is the process id of a server whose CPU time is reported too.
+	server int
 	// onYARN says that other processes do the work, as after weft submit.
 	onYARN bool
 }
@@ -153,9 +153,9 @@ func (p *place) measure(ctx context.Context, c testCase) (sample, error) {
 		}
 	}
 	syscall.Sync() // or this case waits for the files of the one before
-	earlier := serverCPU(c.targetServer)
+	earlier := serverCPU(c.server)
 	s, err := p.execute(ctx, c)
-	s.TargetCPU = serverCPU(c.targetServer) - earlier
+	s.ServerCPU = serverCPU(c.server) - earlier
 	if err == nil && c.after != nil {
 		err = c.after(ctx)
 	}
