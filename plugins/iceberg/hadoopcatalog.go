@@ -36,6 +36,9 @@ func (c hadoopCatalog) location(table string) string {
 
 // newest returns "" if there is no such table.
 func (c hadoopCatalog) newest(ctx context.Context, table string) (name string, _ error) {
+	if name := c.hinted(ctx, table); name != "" {
+		return name, nil
+	}
 	entries, err := c.listFolder(ctx, c.location(table)+"/metadata")
 	for _, e := range entries {
 		if versionOf(e.Name) > versionOf(name) {
@@ -45,6 +48,29 @@ func (c hadoopCatalog) newest(ctx context.Context, table string) (name string, _
 		}
 	}
 	return name, err
+}
+
+// hinted spares the list of a large folder. It returns "" unless version-hint.text names a file without a successor.
+func (c hadoopCatalog) hinted(ctx context.Context, table string) string {
+	files, folder, err := c.locate(ctx, c.location(table)+"/metadata")
+	if err != nil {
+		return ""
+	}
+	hint, _ := fsys.ReadFile(ctx, files, folder+"/version-hint.text", 32) // without it the version is wrong
+	version, err := strconv.Atoi(strings.TrimSpace(string(hint)))
+	if err != nil {
+		return ""
+	}
+	for _, form := range []string{"v%d.metadata.json", "v%d.gz.metadata.json", "v%d.metadata.json.gz"} {
+		if isThere, err := fsys.Exists(ctx, files, folder+"/"+fmt.Sprintf(form, version+1)); isThere || err != nil {
+			return ""
+		}
+	}
+	name := fmt.Sprintf("v%d.metadata.json", version)
+	if isThere, _ := fsys.Exists(ctx, files, folder+"/"+name); !isThere { // the list reports an error
+		return ""
+	}
+	return name
 }
 
 func (c hadoopCatalog) load(ctx context.Context) (*metadata, error) {

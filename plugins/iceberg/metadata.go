@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 
 	"github.com/tidwall/gjson"
 
@@ -27,7 +28,7 @@ type metadata struct {
 	Properties   map[string]string `json:"properties"`
 	// Current is the id of the snapshot of the branch main; -1 if there is none.
 	Current   int64                      `json:"current-snapshot-id"`
-	Snapshots []snapshot                 `json:"snapshots"`
+	Snapshots snapshotList               `json:"snapshots"`
 	Refs      map[string]json.RawMessage `json:"refs"`
 	// Early writers of version 1 have only these.
 	OnlySchema schema           `json:"schema"`
@@ -48,6 +49,32 @@ type snapshot struct {
 }
 
 const noSnapshot = -1
+
+// snapshotList is the part of the metadata that grows. Nobody changes it.
+type snapshotList []snapshot
+
+// parsedLists has a few recent ones, because a run loads its table again for each step.
+var parsedLists [16]atomic.Pointer[parsedList]
+
+type parsedList struct {
+	text string
+	list snapshotList
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (l *snapshotList) UnmarshalJSON(text []byte) error {
+	cached := &parsedLists[len(text)%len(parsedLists)]
+	if known := cached.Load(); known != nil && known.text == string(text) {
+		*l = known.list
+		return nil
+	}
+	*l = nil
+	if err := json.Unmarshal(text, (*[]snapshot)(l)); err != nil {
+		return err
+	}
+	cached.Store(&parsedList{string(text), *l})
+	return nil
+}
 
 func parseMetadata(file string, text []byte) (*metadata, error) {
 	m := &metadata{file: file, text: text, Current: noSnapshot}

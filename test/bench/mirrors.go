@@ -90,7 +90,7 @@ func icebergYearsCases(ctx context.Context, p *place) ([]testCase, error) {
 	}
 	lake := filepath.Join(p.dir, "lake")
 	sync := func(name, title string) testCase {
-		c := s.mirrorCase(p, name, title, "iceberg://"+name+"?warehouse="+lake, byLog...)
+		c := s.mirrorCase(p, name, title, "iceberg://"+name+"?warehouse=file://"+lake, byLog...)
 		c.before = load.commitChanges(transactionChanges)
 		return c
 	}
