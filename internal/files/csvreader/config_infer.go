@@ -71,9 +71,9 @@ func fileTypeOf(name string) string {
 
 // settingsOf lists the settings that each kind of file has, of those that not all have.
 var settingsOf = map[string][]string{
-	"csv":     {"fieldTypes", "skipLines", "skipLastLines", "skipEmptyRows", "decimalSeparator", "thousandsSeparator", "dateOrder", "nullValues"},
-	jsonLines: {"fieldTypes", "skipLines", "skipLastLines", "decimalSeparator", "thousandsSeparator", "dateOrder", "nullValues"},
-	workbook:  {"fieldTypes", "skipLines", "skipLastLines", "decimalSeparator", "thousandsSeparator", "dateOrder", "nullValues", "sheet", "mergedCells"},
+	"csv":     {"fieldTypes", "skipLines", "skipLastLines", "skipEmptyRows", "decimalSeparator", "thousandsSeparator", "currency", "dateOrder", "century", "nullValues"},
+	jsonLines: {"fieldTypes", "skipLines", "skipLastLines", "decimalSeparator", "thousandsSeparator", "currency", "dateOrder", "century", "nullValues"},
+	workbook:  {"fieldTypes", "skipLines", "skipLastLines", "decimalSeparator", "thousandsSeparator", "currency", "dateOrder", "century", "nullValues", "sheet", "mergedCells"},
 }
 
 type badFunc = func(key, hint, format string, args ...any)

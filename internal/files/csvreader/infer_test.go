@@ -348,7 +348,7 @@ func TestGuessesThatLoseSomethingWarn(t *testing.T) {
 }
 
 func TestFindingsSayWhatWasInferred(t *testing.T) {
-	r := readerOf(t, write(t, map[string]string{"f": "Orders\na;b;c;zip\n1,5;N/A;$5;007\n2;7;$6;123\n"}), `{"path":["DIR"],"infer":true}`)
+	r := readerOf(t, write(t, map[string]string{"f": "Orders\na;b;c;zip\n1,5;N/A;15%;007\n2;7;16%;123\n"}), `{"path":["DIR"],"infer":true}`)
 	if _, err := r.Describe(t.Context()); err != nil {
 		t.Fatal(err)
 	}

@@ -40,6 +40,8 @@ type inferred struct {
 	Base64 []int `json:"base64,omitempty"`
 	// HasLists says that files of JSON may have a list in place of lines.
 	HasLists bool `json:"lists,omitempty"`
+	// Trims says that spaces and tabs around the values do not count.
+	Trims bool `json:"trims,omitempty"`
 	// HasOneLineRows says that no value of the sample has a line end, so that later quotes which join rows are in doubt.
 	HasOneLineRows bool `json:"oneLineRows,omitempty"`
 }
@@ -59,7 +61,8 @@ func (c *Config) with(found *inferred) (*Config, error) {
 	all.FieldDelimiter, all.SkipLines = cmp.Or(found.FieldDelimiter, c.FieldDelimiter), cmp.Or(found.SkipLines, c.SkipLines)
 	all.DecimalSeparator = cmp.Or(found.DecimalSeparator, c.DecimalSeparator)
 	all.ThousandsSeparator = cmp.Or(found.ThousandsSeparator, c.ThousandsSeparator)
-	all.DateOrder = cmp.Or(found.DateOrder, c.DateOrder)
+	all.DateOrder, all.Century = cmp.Or(found.DateOrder, c.DateOrder), cmp.Or(found.Century, c.Century)
+	all.Currency, all.trims = cmp.Or(found.Currency, c.Currency), found.Trims || c.trims
 	if all.Escape = cmp.Or(found.Escape, c.Escape); found.Quote != nil {
 		all.Quote = *found.Quote
 	}

@@ -314,7 +314,8 @@ func (s *sampler) findPunctuation(c *Config, name string, head []byte, separator
 	usual := c.format()
 	usual.Delimiter = cmp.Or(separator, usual.Delimiter)
 	open := infer.Open{Delimiter: separator == "" && !c.Has("fieldDelimiter") && c.FieldDelimiter == ",",
-		Quote: c.infersQuote(), Escape: !c.Has("escapeChar") && c.Escape == "" && usual.Quote != 0}
+		Quote: c.infersQuote(), Escape: !c.Has("escapeChar") && c.Escape == "" && usual.Quote != 0,
+		Padding: !usual.Loose && c.CSVReader["trimWhitespace"] == nil}
 	format, err := infer.Punctuation(head, usual, open)
 	if err != nil {
 		return unclear("the format of "+name, err)
@@ -330,6 +331,10 @@ func (s *sampler) findPunctuation(c *Config, name string, head []byte, separator
 	default:
 		s.found.Quote = new(string(format.Quote))
 		s.warn("quote", `set quote to "'" if that is right, or to "" to keep them`, "single quotes in %s are taken to enclose fields", name)
+	}
+	if s.found.Trims = format.Loose != usual.Loose; s.found.Trims {
+		s.findings = append(s.findings, plugins.Finding{Severity: plugins.Note, Key: "csvReaderConfig", Hint: `{"trimWhitespace": false} keeps them`,
+			Text: "tabs follow values of " + name + ", so tabs and spaces around all values are dropped"})
 	}
 	if format.Backslash != usual.Backslash {
 		s.found.Escape = `\`

@@ -233,6 +233,12 @@ func (t *typeSample) decide() error {
 	if c.ThousandsSeparator == "" {
 		t.found.ThousandsSeparator = result.Spelling.ThousandsSeparator
 	}
+	if c.Currency == "" {
+		t.found.Currency = result.Spelling.Currency
+	}
+	if c.Century == 0 {
+		t.found.Century = result.Spelling.Century
+	}
 	if c.DateOrder == "" {
 		t.found.DateOrder = result.Spelling.DateOrder
 	}

@@ -29,10 +29,10 @@ const (
 // Types finds the types of columns from their values.
 type Types struct {
 	// given has the job's settings.
-	given   textfile.Spelling
-	columns []column
-	parser  *timeParser
-	number  []byte
+	given             textfile.Spelling
+	columns           []column
+	parser            *timeParser
+	number, respelled []byte
 }
 
 // column keeps what all of its values may be.
@@ -51,6 +51,9 @@ type column struct {
 	numbers    [len(notations)]numbers
 	times      times
 	codes      codes
+	// readable counts those of the lookalikes that some type would take. second is nil without values.
+	readable int
+	second   *secondReading
 }
 
 // NewTypes returns Types without columns, for a job with these settings.
@@ -78,6 +81,17 @@ func (t *Types) Add(place int, text []byte, origin Origin) {
 		c.nullWord = string(text)
 		return
 	}
+	if amount, ok := textfile.AppendAmount(nil, text, t.given.Currency); ok {
+		text = amount
+	} else if date, ok := textfile.AppendWithCentury(nil, text, t.given.Century); ok {
+		text = date
+	}
+	t.add(c, text, origin)
+	t.addSecond(c, text, origin)
+}
+
+// add gets a value that is not NULL.
+func (t *Types) add(c *column, text []byte, origin Origin) {
 	c.count++
 	c.isNested = c.isNested || origin == Nested
 	isT, isF := string(text) == "t", string(text) == "f"
@@ -94,6 +108,9 @@ func (t *Types) Add(place int, text []byte, origin Origin) {
 	}
 	if c.count <= HeadRows && looksTyped(string(text)) {
 		c.lookalikes++
+		if t.isReadable(text) {
+			c.readable++
+		}
 	}
 	c.hasCode = c.hasCode || isCode(text) && textfile.CountDigits(text[1:]) == len(text)-1
 	c.times.add(t.parser, text)
@@ -199,8 +216,8 @@ type Note struct {
 	Unclear
 }
 
-// Decide returns the types. pointIsUsual says that 1.234 is a fraction unless other values speak against it.
-func (t *Types) Decide(pointIsUsual bool) (Result, error) {
+// decide is Decide without second readings.
+func (t *Types) decide(pointIsUsual bool) (Result, error) {
 	r := Result{Spelling: t.given}
 	if err := t.findSeparators(&r.Spelling); err != nil {
 		return r, err
@@ -218,8 +235,7 @@ func (t *Types) Decide(pointIsUsual bool) (Result, error) {
 		case name == "":
 			r.Doubts, name, unclear = append(r.Doubts, Note{i, *unclear}), c.likelyType(), nil
 		case name == stringType && unclear == nil && !c.hasCode && !c.numbers[0].exceedsInt && 2*c.lookalikes > min(c.count, HeadRows):
-			unclear = &Unclear{fmt.Sprintf("column %q is text, although most of its values resemble numbers or dates", c.name),
-				"give it a type in fieldTypes; the values that do not fit then make dirty rows, which say why"}
+			unclear = c.whyText()
 		}
 		digits := 0
 		if at := c.readingOf(r.Spelling); at >= 0 {

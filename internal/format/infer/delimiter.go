@@ -19,7 +19,8 @@ type Line struct {
 	// End is the number of the row's last line in the file, from 1.
 	End int
 	// isMarked says that fields still have quotes around them, or that a space follows each delimiter.
-	isMarked bool
+	isMarked         bool
+	endsFieldWithTab bool
 }
 
 // Lines cuts the beginning of a text into at most HeadRows rows.
@@ -40,6 +41,7 @@ func Lines(head []byte, format textfile.Format) []Line {
 		}
 		line := LineOf(row.Fields, end)
 		line.isMarked = isMarked(row.Fields, format.Quote)
+		line.endsFieldWithTab = slices.ContainsFunc(row.Fields, func(field []byte) bool { return bytes.HasSuffix(field, []byte("\t")) })
 		lines = append(lines, line)
 	}
 	return lines
@@ -79,24 +81,58 @@ func usualWidth(lines []Line, least int) (width, rows int) {
 	return width, rows
 }
 
-// Delimiter returns the delimiter that gives the most rows of head the same number of fields. It returns
-// the comma for a single column.
+// reading is how one delimiter cuts the first rows.
+type reading struct {
+	delimiter string
+	// rows have the usual number of fields. hasHeader says that names stand above their numbers or dates.
+	rows      int
+	hasHeader bool
+}
+
+func (r reading) weight() int {
+	if r.hasHeader {
+		return 5*r.rows + 1
+	}
+	return 4 * r.rows
+}
+
+// readingOf returns no rows if the delimiter makes no table. Tabs after quotes do not count against it.
+func readingOf(head []byte, format textfile.Format) reading {
+	format.Loose = format.Loose || hasGuardTabs(head, format)
+	lines := slices.DeleteFunc(Lines(head, format), Line.isBlank)
+	width, rows := usualWidth(lines, 2)
+	first := slices.IndexFunc(lines, func(l Line) bool { return len(l.Cells) == width })
+	if isTable := rows > 0 && (first == 0 || rows > 1) && 2*rows >= len(lines)-first; !isTable {
+		return reading{}
+	}
+	r := reading{delimiter: format.Delimiter, rows: rows}
+	for i := max(first-1, 0); i < len(lines)-1 && !r.hasHeader; i++ { // rows may end with a delimiter that the header lacks
+		if names := lines[i].filled(); names >= 2 && 2*names > width && len(lines[i].Cells) >= width-1 {
+			if r.hasHeader = roleOf(lines[i:]) == namesRole; i >= first {
+				break
+			}
+		}
+	}
+	return r
+}
+
+// Delimiter returns the delimiter that gives the most rows of head the same number of fields. One whose header fits these
+// rows also wins against a quarter more. It returns the comma for a single column.
 func Delimiter(head []byte, format textfile.Format) (string, error) {
+	var readings []reading
+	for _, format.Delimiter = range []string{"\x01", "\t", ";", "|", ","} {
+		if bytes.Contains(head, []byte(format.Delimiter)) && format.Validate() == nil {
+			readings = append(readings, readingOf(head, format))
+		}
+	}
 	var best []string
-	most := 0
-	for _, delimiter := range []string{"\x01", "\t", ";", "|", ","} {
-		if format.Delimiter = delimiter; !bytes.Contains(head, []byte(delimiter)) || format.Validate() != nil {
-			continue
+	most := 1
+	for _, r := range readings {
+		if r.weight() > most {
+			best, most = nil, r.weight()
 		}
-		lines := slices.DeleteFunc(Lines(head, format), Line.isBlank)
-		width, rows := usualWidth(lines, 2)
-		first := slices.IndexFunc(lines, func(l Line) bool { return len(l.Cells) == width })
-		isTable := rows > 0 && (first == 0 || rows > 1) && 2*rows >= len(lines)-first
-		if isTable && rows > most {
-			best, most = nil, rows
-		}
-		if isTable && rows == most {
-			best = append(best, delimiter)
+		if r.weight() == most {
+			best = append(best, r.delimiter)
 		}
 	}
 	switch {

@@ -10,7 +10,7 @@ import (
 
 // Open says which parts of a format the job leaves to inference.
 type Open struct {
-	Delimiter, Quote, Escape bool
+	Delimiter, Quote, Escape, Padding bool
 }
 
 // Punctuation returns the format of head: its delimiter, its quote and its escape. Another format replaces the usual
@@ -21,6 +21,7 @@ func Punctuation(head []byte, usual textfile.Format, open Open) (best textfile.F
 			return best, err
 		}
 	}
+	best.Loose = best.Loose || open.Padding && hasGuardTabs(head, best)
 	lines := Lines(head, best)
 	try := func(other textfile.Format, isMarkEnough bool) {
 		for _, other.Delimiter = range delimitersOf(head, other, open) {
@@ -51,6 +52,27 @@ func Punctuation(head []byte, usual textfile.Format, open Open) (best textfile.F
 	}
 	return best, nil
 }
+
+// hasGuardTabs reports whether tabs follow values, as in exports that keep Excel from rounding long numbers. Such a tab
+// either breaks a row after a closing quote, or ends a field in most rows.
+func hasGuardTabs(head []byte, format textfile.Format) bool {
+	if strings.Contains(format.Delimiter, "\t") || !bytes.Contains(head, []byte("\t")) {
+		return false
+	}
+	lines, loose := Lines(head, format), format
+	loose.Loose = true
+	width, rows := usualWidth(lines, 2)
+	guarded := 0
+	for _, line := range lines {
+		if line.endsFieldWithTab && len(line.Cells) == width {
+			guarded++
+		}
+	}
+	followsQuote := bytes.Contains(head, []byte{format.Quote, '\t'})
+	return guarded > 1 && 2*guarded > rows || followsQuote && countBroken(Lines(head, loose)) < countBroken(lines)
+}
+
+func countBroken(lines []Line) int { return countWidth(lines, 0) }
 
 // delimitersOf returns the delimiters to try with the quote and escape of a format: the likely one, also with spaces.
 func delimitersOf(head []byte, format textfile.Format, open Open) []string {

@@ -2,8 +2,10 @@ package textfile
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/weft-hadoop/weft/plugins"
@@ -13,6 +15,8 @@ import (
 type Spelling struct {
 	DecimalSeparator   string   `json:"decimalSeparator,omitempty" level:"advanced" doc:"\",\" or \".\", in columns of numbers. Default: the point, unless that is the thousandsSeparator."`
 	ThousandsSeparator string   `json:"thousandsSeparator,omitempty" level:"advanced" doc:"\",\", \".\", \"'\" or a space. It may stand between groups of three digits."`
+	Currency           string   `json:"currency,omitempty" level:"advanced" doc:"A sign or code, such as $ or EUR, that may stand before or after numbers."`
+	Century            int      `json:"century,omitempty" level:"advanced" doc:"1900 or 2000. It is added to years of two digits, in dates that have a dateOrder."`
 	DateOrder          string   `json:"dateOrder,omitempty" weft:"anycase" level:"advanced" values:"DMY,MDY" doc:"The order of day and month in dates that end with the year, such as 01/02/2024 or 1.2.2024."`
 	NullValues         []string `json:"nullValues,omitempty" level:"advanced" doc:"Texts that mean NULL in any column, also in quotes, such as [\"N/A\", \"-\"]."`
 }
@@ -38,6 +42,12 @@ func (s *Spelling) Check(bad func(key, hint, format string, args ...any)) {
 	case s.ThousandsSeparator != "" && s.ThousandsSeparator == s.DecimalSeparator:
 		bad("thousandsSeparator", "", "%q is the decimal separator, too", s.ThousandsSeparator)
 	}
+	if strings.ContainsAny(s.Currency, "0123456789.,+-()") {
+		bad("currency", "", "%q is no currency", s.Currency)
+	}
+	if s.Century != 0 && s.Century != 1900 && s.Century != 2000 {
+		bad("century", "use 1900 or 2000", "the century %d is unknown", s.Century)
+	}
 	if s.DateOrder = strings.ToUpper(s.DateOrder); s.DateOrder != "" && s.DateOrder != DayFirst && s.DateOrder != MonthFirst {
 		bad("dateOrder", "use DMY or MDY", "the order %q is unknown", s.DateOrder)
 	}
@@ -55,6 +65,12 @@ func (s *Spelling) CheckTypes(columns []ColumnSpec, bad func(key, hint, format s
 	if s.DecimalSeparator != "" && !has(isNumeric) {
 		bad("decimalSeparator", hint, "decimalSeparator and thousandsSeparator need a column of numbers")
 	}
+	if s.Currency != "" && !has(isNumeric) {
+		bad("currency", hint, "currency needs a column of numbers")
+	}
+	if s.Century != 0 && s.DateOrder == "" {
+		bad("century", "set dateOrder too", "century needs the order of day and month")
+	}
 	if s.DateOrder != "" && !has(IsDated) {
 		bad("dateOrder", hint, "dateOrder needs a column of dates")
 	}
@@ -62,7 +78,7 @@ func (s *Spelling) CheckTypes(columns []ColumnSpec, bad func(key, hint, format s
 
 // IsSet reports whether any setting is there.
 func (s *Spelling) IsSet() bool {
-	return s.DecimalSeparator != "" || s.DateOrder != "" || len(s.NullValues) > 0
+	return s.DecimalSeparator+s.Currency+s.DateOrder != "" || s.Century != 0 || len(s.NullValues) > 0
 }
 
 // groupMarks are the characters that each thousands separator stands for.
@@ -93,7 +109,7 @@ type Speller struct {
 	*Spelling
 	name                         string
 	isNumber, isInteger, isDated bool
-	text                         []byte
+	text, plain                  []byte
 }
 
 // For returns the Speller of a column; nil if the settings do not concern it. A column with a date pattern
@@ -104,7 +120,7 @@ func (s *Spelling) For(c plugins.Column, hasPattern bool) *Speller {
 		kind = c.ReadAs.Kind
 	}
 	p := &Speller{Spelling: s, name: c.Name, isDated: s.DateOrder != "" && IsDated(kind) && !hasPattern,
-		isNumber:  s.DecimalSeparator != "" && (isNumeric(kind) || c.Rules == plugins.DataXNumber),
+		isNumber:  s.DecimalSeparator+s.Currency != "" && (isNumeric(kind) || c.Rules == plugins.DataXNumber),
 		isInteger: kind == plugins.KindInt64 || kind == plugins.KindUint64}
 	if !p.isNumber && !p.isDated && len(s.NullValues) == 0 {
 		return nil
@@ -119,11 +135,17 @@ func (p *Speller) Respell(field []byte) ([]byte, *plugins.RowError) {
 	case field == nil || p.IsNull(text):
 		return nil, nil
 	case p.isDated:
+		if p.plain, ok = AppendWithCentury(p.plain[:0], text, p.Century); ok {
+			text = p.plain
+		}
 		if p.text, ok = AppendYearFirst(p.text[:0], text, p.DateOrder); ok {
 			return p.text, nil
 		}
 	case p.isNumber:
-		if p.text, _, ok = AppendNumber(p.text[:0], text, p.DecimalSeparator[0], p.ThousandsSeparator); ok {
+		if p.plain, ok = AppendAmount(p.plain[:0], text, p.Currency); ok {
+			text = p.plain
+		}
+		if p.text, _, ok = AppendNumber(p.text[:0], text, cmp.Or(p.DecimalSeparator, ".")[0], p.ThousandsSeparator); ok {
 			if p.isInteger && bytes.IndexByte(p.text, '.') > 0 && !bytes.ContainsAny(p.text, "eE") {
 				return bytes.TrimSuffix(bytes.TrimRight(p.text, "0"), []byte(".")), nil
 			}
@@ -178,6 +200,43 @@ func AppendNumber(dst, text []byte, decimal byte, thousands string) (_ []byte, i
 		move(digits)
 	}
 	return dst, isGrouped, digits > 0 && len(text) == 0
+}
+
+// AppendAmount appends an amount without its currency: $5, -$5, $-5, ($5) or 5 €. ok is false if text has no such form.
+func AppendAmount(dst, text []byte, currency string) (_ []byte, ok bool) {
+	if currency == "" || len(text) < 2 {
+		return dst, false
+	}
+	isNegative := text[0] == '-' || text[0] == '(' && text[len(text)-1] == ')'
+	if text[0] == '(' && isNegative {
+		text = text[1 : len(text)-1]
+	} else if isNegative || text[0] == '+' {
+		text = text[1:]
+	}
+	number, ok := bytes.CutPrefix(text, []byte(currency))
+	if !ok {
+		number, ok = bytes.CutSuffix(text, []byte(currency))
+	}
+	if isNegative {
+		dst = append(dst, '-')
+	}
+	number = bytes.TrimSpace(number)
+	return append(dst, number...), ok && len(number) > 0
+}
+
+// AppendWithCentury appends a date such as 2/20/19 with a year of four digits. ok is false if text does not begin with
+// such a date, or if century is 0.
+func AppendWithCentury(dst, text []byte, century int) (_ []byte, ok bool) {
+	first := CountDigits(text)
+	if century == 0 || first < 1 || first > 2 || len(text) < len("1.1.24") || strings.IndexByte("./-", text[first]) < 0 {
+		return dst, false
+	}
+	second := CountDigits(text[first+1:])
+	year := first + second + 2
+	if second < 1 || second > 2 || text[year-1] != text[first] || CountDigits(text[year:]) != 2 {
+		return dst, false
+	}
+	return append(strconv.AppendInt(append(dst, text[:year]...), int64(century/100), 10), text[year:]...), true
 }
 
 // AppendYearFirst appends a date that ends with the year in the form 2024-03-01, and what follows it. ok is

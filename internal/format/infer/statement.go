@@ -1,0 +1,174 @@
+package infer
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+	"unicode"
+
+	"github.com/weft-hadoop/weft/internal/format/textfile"
+)
+
+// Banks and payment services write amounts with a currency, and years with two digits. A column keeps a second reading of
+// such values. It counts only if all values have it, and if it raises no doubt, because the text is a safe answer.
+
+// secondReading is a column as it is read with a currency or a century.
+type secondReading struct {
+	column
+	// currency is empty for dates.
+	currency string
+	// isOut says that a value has no such form, or another currency.
+	isOut bool
+	// latestYear has two digits. mayBeginWithYear says so of all dates.
+	latestYear       int
+	mayBeginWithYear bool
+}
+
+const usualCentury = 2000
+
+// addSecond follows add.
+func (t *Types) addSecond(c *column, text []byte, origin Origin) {
+	if c.count == 1 {
+		c.second = &secondReading{column: column{name: c.name}, currency: currencyOf(text), mayBeginWithYear: true}
+	}
+	s := c.second
+	if s.isOut {
+		return
+	}
+	var ok bool
+	if s.currency != "" {
+		t.respelled, ok = textfile.AppendAmount(t.respelled[:0], text, s.currency)
+	} else if t.respelled, ok = textfile.AppendWithCentury(t.respelled[:0], text, usualCentury); ok {
+		s.addYear(text)
+	}
+	if s.isOut = !ok; ok {
+		t.add(&s.column, t.respelled, origin)
+	}
+}
+
+// addYear gets a date whose third number has two digits.
+func (s *secondReading) addYear(text []byte) {
+	numbers := bytes.FieldsFunc(text, func(r rune) bool { return !unicode.IsDigit(r) })
+	s.latestYear = max(s.latestYear, int(numbers[2][0]-'0')*10+int(numbers[2][1]-'0'))
+	_, err := time.Parse("06-1-2", string(bytes.Join(numbers[:3], []byte("-"))))
+	s.mayBeginWithYear = s.mayBeginWithYear && err == nil
+}
+
+// currencyOf returns the sign before or after the digits of an amount; "" if it has none.
+func currencyOf(text []byte) string {
+	for _, r := range string(text) {
+		if unicode.Is(unicode.Sc, r) || r == '元' {
+			return string(r)
+		}
+	}
+	return ""
+}
+
+func (c *column) hasSecondReading() bool {
+	s := c.second
+	return s != nil && !s.isOut && c.nullWord == "" && !c.isNested && (s.currency == "" && s.isDate() || s.currency != "" && (s.fits('.') || s.fits(',')))
+}
+
+// isSafe reports whether the second reading of a column needs no word of the user. A year after the next one may be a birth.
+func (t *Types) isSafe(s *secondReading) bool {
+	if s.currency != "" {
+		return t.given.Currency == "" && !slices.ContainsFunc(t.columns, func(c column) bool {
+			return c.hasSecondReading() && c.second.currency != "" && c.second.currency != s.currency
+		})
+	}
+	return usualCentury+s.latestYear <= time.Now().Year()+1 && (t.given.DateOrder != "" || !s.mayBeginWithYear)
+}
+
+// Decide returns the types. pointIsUsual says that 1.234 is a fraction unless other values speak against it.
+func (t *Types) Decide(pointIsUsual bool) (Result, error) {
+	first, err := t.decide(pointIsUsual)
+	var places []int
+	for i := range t.columns {
+		if c := &t.columns[i]; err == nil && c.hasSecondReading() && t.isSafe(c.second) {
+			places = append(places, i)
+		}
+	}
+	for try := 0; try < 2 && len(places) > 0; try++ { // the second try is without the doubtful ones
+		r, err := t.withSecondReadings(places).decide(pointIsUsual)
+		if err != nil {
+			break
+		}
+		sure := slices.DeleteFunc(slices.Clone(places), func(i int) bool { return r.Types[i] == stringType || r.doubts(i) })
+		if len(sure) == len(places) && r.keepsOthers(first, places) {
+			return t.noteSecondReadings(r, places), nil
+		}
+		places = sure
+	}
+	return first, err
+}
+
+func (t *Types) withSecondReadings(places []int) *Types {
+	other := &Types{given: t.given, columns: slices.Clone(t.columns)}
+	for _, i := range places {
+		other.columns[i] = t.columns[i].second.column
+	}
+	return other
+}
+
+func (r Result) doubts(place int) bool {
+	return slices.ContainsFunc(r.Doubts, func(n Note) bool { return n.Column == place })
+}
+
+// keepsOthers reports whether all other columns have the types of another result.
+func (r Result) keepsOthers(first Result, places []int) bool {
+	for i, name := range first.Types {
+		if _, isChanged := slices.BinarySearch(places, i); !isChanged && name != r.Types[i] {
+			return false
+		}
+	}
+	return true
+}
+
+// noteSecondReadings gives a result the settings that read these columns.
+func (t *Types) noteSecondReadings(r Result, places []int) Result {
+	for _, i := range places {
+		c := &t.columns[i]
+		if c.second.currency != "" {
+			r.Spelling.Currency = c.second.currency
+			continue
+		}
+		r.Spelling.Century = usualCentury
+		r.Notes = append(r.Notes, Note{i, Unclear{fmt.Sprintf("the years of column %q have two digits, and are read as 20xx", c.name),
+			"set century to 2000 if that is right, or to 1900"}})
+	}
+	return r
+}
+
+// whyText explains a column of texts that resemble numbers or dates. Its hint names only what reads most of the values.
+func (c *column) whyText() *Unclear {
+	why := fmt.Sprintf("column %q is text, although most of its values resemble numbers or dates", c.name)
+	switch s := c.second; {
+	case c.hasSecondReading() && s.currency != "":
+		return &Unclear{fmt.Sprintf("column %q is text, because its values have the currency %s", c.name, s.currency),
+			fmt.Sprintf("set currency to %q, and decimalSeparator to %q", s.currency, cmp.Or(map[bool]string{true: "."}[s.fits('.')], ","))}
+	case c.hasSecondReading():
+		order := `"DMY" or "MDY"`
+		if s.times.isOut[0] != s.times.isOut[1] {
+			order = fmt.Sprintf("%q", orders[slices.Index(s.times.isOut[:], false)])
+		}
+		return &Unclear{fmt.Sprintf("column %q is text, because its dates have no year of four digits", c.name),
+			"if they end with the year, set dateOrder to " + order + ", and century to 2000 or 1900"}
+	case 2*c.readable > min(c.count, HeadRows):
+		return &Unclear{why, "give it a type in fieldTypes; the values that do not fit then make dirty rows, which say why"}
+	}
+	return &Unclear{why, `no setting reads them. Convert them with an expression, or keep them with "fieldTypes": ` + fmt.Sprintf(`{%q: "string"}`, c.name)}
+}
+
+// isReadable reports whether some type and spelling take a value.
+func (t *Types) isReadable(text []byte) bool {
+	var dated times
+	if dated.add(t.parser, text); !dated.isOut[0] || !dated.isOut[1] || !dated.isNoTimeOfDay {
+		return true
+	}
+	return slices.ContainsFunc(notations[:], func(n notation) bool {
+		_, _, ok := textfile.AppendNumber(t.number[:0], text, n.decimal, n.thousands)
+		return ok
+	})
+}
