@@ -2,10 +2,12 @@ package client
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/engine/jsontree"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
 // Endpoint says where a job reads or writes, for people. It has no login. Unknown parts are empty.
@@ -81,4 +83,29 @@ func splitAddress(address string) (host, database string) {
 		}
 	}
 	return host, database
+}
+
+// nightlyNumbers are the dates in a path or a name.
+var nightlyNumbers = lazyregexp.New(`(19|20)\d\d([-_/]?\d\d){1,2}([-_/T:]?\d\d)*`)
+
+// routeOf returns job.Spec.Route. It stays the same from night to night.
+func routeOf(spec *job.Spec) string {
+	if spec.Writer.Plugin == "" || !strings.HasSuffix(spec.Name, "-to-"+spec.Writer.Plugin) {
+		return ""
+	}
+	source, target := (*Spec)(spec).Endpoints()
+	place := func(e Endpoint) string {
+		return strings.Join(slices.DeleteFunc([]string{e.Host, e.Database, e.ShownObject()}, func(part string) bool { return part == "" }), "/")
+	}
+	var tables []string
+	for _, rule := range spec.Rules {
+		if !rule.Skip {
+			tables = append(tables, rule.Match...)
+		}
+	}
+	route := "from " + place(source) + " to " + place(target)
+	if len(tables) > 0 && !slices.Contains(tables, job.MatchAll) {
+		route = strings.Join(tables, ", ") + " " + route
+	}
+	return nightlyNumbers().ReplaceAllString(route, "*")
 }

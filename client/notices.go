@@ -82,6 +82,7 @@ func (c *Client) NotifyFailure(ctx context.Context, file string, params map[stri
 	if spec == nil {
 		spec = &job.Spec{Name: strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)), Setting: c.config.Site.Setting()}
 	}
+	spec.Route = routeOf(spec)
 	op := c.begin("")
 	defer op.end(new(error))
 	op.notifyNotStarted(ctx, spec, c.placeOf(cmp.Or(on, Local), spec.Setting), cause)
@@ -100,7 +101,7 @@ func (op *operation) notifyNotStarted(ctx context.Context, spec *job.Spec, at pl
 	for _, at := range []place{at, {backend: Local}} { // the cluster may be what has failed
 		limited, cancel := context.WithTimeout(ctx, noticeRootWait)
 		err := op.withRoot(limited, at, func(root checkpoint.Root) error {
-			if _, err := root.Notices(limited, spec.Name); err != nil && at.backend != Local {
+			if _, _, err := root.Notices(limited, spec.Name, ""); err != nil && at.backend != Local {
 				return err
 			}
 			o.Root = root

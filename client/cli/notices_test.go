@@ -82,3 +82,21 @@ func TestNoticesOfTheSite(t *testing.T) {
 		t.Errorf("the URL is shown: %s", all)
 	}
 }
+
+func TestNoticesTellJobsWithOneDefaultNameApart(t *testing.T) {
+	s := newShop(t)
+	url, got := newHook(t)
+	site := filepath.Join(s.home, ".weft", "site.json")
+	old, err := os.ReadFile(site)
+	if err != nil {
+		t.Fatal(err)
+	}
+	write(t, site, fmt.Sprintf(`{"notices": {"team": {"format": "webhook", "url": %q}}, %s`, url, old[1:]))
+	s.execInTarget("CREATE TABLE orders (id int PRIMARY KEY, note text, total numeric(8,2))", "INSERT INTO orders VALUES (-1)")
+	s.weft("sync", "shop", "dwh", "--table", "orders").want(t, 1)
+	got(`"route":"orders from `)
+	s.weft("sync", "shop", "dwh", "--table", "events").want(t, 0)
+	got()
+	s.weft("sync", "shop", "dwh", "--table", "orders", "--take-over").want(t, 0)
+	got("works again")
+}

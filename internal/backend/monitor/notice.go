@@ -15,8 +15,10 @@ import (
 
 // Notice is one message about a job. It has names, counts and fixed texts, but never the text of an error.
 type Notice struct {
-	Event string    `json:"event"`
-	Job   string    `json:"job"`
+	Event string `json:"event"`
+	Job   string `json:"job"`
+	// Route names source and target of a job whose name weft copy has made.
+	Route string    `json:"route,omitempty"`
 	Host  string    `json:"host"`
 	Time  time.Time `json:"time"`
 	// RunID is empty if the job has failed before it had a run.
@@ -79,6 +81,9 @@ func (n Notice) lines() (lines []string) {
 		lines = append(lines, firstOf(n.Changes)...)
 	default:
 		add("weft: this is a test notice")
+	}
+	if n.Route != "" {
+		add("Job: %s", n.Route)
 	}
 	if c := n.RowChanges; c != nil {
 		add("Rows: %d inserted, %d updated, %d deleted", c.Inserted, c.Updated, c.Deleted)

@@ -1,7 +1,9 @@
 package monitor
 
 import (
+	"crypto/tls"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -13,6 +15,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 )
 
 // The signatures were computed with openssl dgst.
@@ -43,6 +46,83 @@ func TestChatsRefuseWithStatus200(t *testing.T) {
 			t.Errorf("%s: %v", answer, err)
 		}
 		server.Close()
+	}
+}
+
+func TestBusyChatIsTriedAgain(t *testing.T) {
+	for _, c := range []struct {
+		status             int
+		retryAfter, answer string
+		tries              int
+		failure            string
+	}{
+		{200, "", `{"errcode":45009}`, 2, ""},
+		{429, "1", "", 2, ""},
+		{429, "3600", "slow down", 1, `"slow down", and asks to wait for 1h0m0s`},
+		{200, "", `{"errcode":93000,"errmsg":"no robot has the key sesame"}`, 1, `93000: "no robot has the key ******"`},
+	} {
+		var times []time.Time
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			if times = append(times, time.Now()); len(times) > 1 {
+				io.WriteString(w, `{"errcode":0}`)
+				return
+			}
+			w.Header().Set("Retry-After", c.retryAfter)
+			w.WriteHeader(c.status)
+			io.WriteString(w, c.answer)
+		}))
+		err := Notice{}.Send(t.Context(), job.Receiver{Format: job.NoticeWeCom, URL: server.URL + "?key=sesame"})
+		server.Close()
+		if len(times) != c.tries || (err == nil) != (c.failure == "") || err != nil && !strings.Contains(err.Error(), c.failure) {
+			t.Errorf("%v: %d tries: %v", c, len(times), err)
+		} else if c.retryAfter == "1" && times[1].Sub(times[0]) < time.Second {
+			t.Errorf("the second try came after %s", times[1].Sub(times[0]))
+		}
+	}
+}
+
+// serveStrictMail demands STARTTLS for one message.
+func serveStrictMail(socket net.Conn, security *tls.Config) {
+	c, isSecure := textproto.NewConn(socket), false
+	defer socket.Close()
+	c.PrintfLine("220 x")
+	for line, err := c.ReadLine(); err == nil; line, err = c.ReadLine() {
+		switch {
+		case strings.HasPrefix(line, "EHLO"):
+			c.PrintfLine("250-x\r\n250 STARTTLS")
+		case line == "STARTTLS":
+			c.PrintfLine("220 x")
+			c, isSecure = textproto.NewConn(tls.Server(socket, security)), true
+		case !isSecure:
+			c.PrintfLine("530 Must issue a STARTTLS command first")
+		case line == "DATA":
+			c.PrintfLine("354 x")
+			c.ReadDotLines()
+			fallthrough
+		default:
+			c.PrintfLine("250 x")
+		}
+	}
+}
+
+func TestMailFollowsItsTLSSetting(t *testing.T) {
+	web := httptest.NewTLSServer(nil) // for its certificate
+	defer web.Close()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	go func() {
+		for socket, err := l.Accept(); err == nil; socket, err = l.Accept() {
+			serveStrictMail(socket, &tls.Config{Certificates: web.TLS.Certificates})
+		}
+	}()
+	for security, want := range map[*tlsconfig.TLS]string{nil: `"mode": "required"`, {Mode: tlsconfig.Required}: "<nil>", {}: "certificate", {Mode: tlsconfig.Off}: "530"} {
+		err := Notice{}.Send(t.Context(), job.Receiver{Format: job.NoticeMail, URL: "smtp://" + l.Addr().String(), From: "a@example.com", To: []string{"b@example.com"}, TLS: security})
+		if !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%v: got %v, want %s", security, err, want)
+		}
 	}
 }
 
@@ -88,7 +168,7 @@ func TestMailPassesARefusedRecipient(t *testing.T) {
 
 // A round fails (f), fails while the receiver is down (x), succeeds (s) or has dirty rows (d). A space is an hour.
 func TestNoticesDoNotFlood(t *testing.T) {
-	for rounds, want := range map[string]string{"ss": "", "ffffss": "fr", "ff ff": "ff", "xxff": "f", "xs": "",
+	for rounds, want := range map[string]string{"ss": "", "ffffss": "fr", "ff ff": "ff", "xxff": "f", "xs": "fr", "xss": "fr",
 		"fsfsfsfsfs": "frfrf", "fsfsfsfs s": "frfrfr", "ddd s s": "dd"} {
 		var told checkpoint.Notified
 		at, got := time.Now(), ""

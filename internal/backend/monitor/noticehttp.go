@@ -13,11 +13,14 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // noticePause is the time between two tries of a notice.
@@ -32,12 +35,15 @@ func (n Notice) post(ctx context.Context, to job.Receiver) error {
 		if err != nil {
 			return err
 		}
-		mayPass, err := exchange(client, request.WithContext(ctx), to.Format)
-		if !mayPass || try == maxTries {
+		pause, err := exchange(client, request.WithContext(ctx), to)
+		if pause == 0 || try == maxTries {
 			return err
 		}
+		if deadline, _ := ctx.Deadline(); pause > time.Until(deadline) {
+			return fmt.Errorf("%w, and asks to wait for %s", err, pause.Round(time.Second))
+		}
 		select {
-		case <-time.After(noticePause):
+		case <-time.After(pause):
 		case <-ctx.Done():
 			return err
 		}
@@ -89,23 +95,73 @@ func (n Notice) request(to job.Receiver, now time.Time) (*http.Request, error) {
 	return request, nil
 }
 
-// exchange sends a request once. The error quotes neither the URL nor the answer, which may have secrets.
-func exchange(client *http.Client, request *http.Request, format string) (mayPass bool, err error) {
+// busyCodes are those with which a chat says that it is busy, or gets too many messages.
+var busyCodes = map[string][]int{
+	job.NoticeDingTalk: {-1, 130101, 410100, 660026},
+	job.NoticeFeishu:   {11232, 11233, 99991400},
+	job.NoticeWeCom:    {-1, 45009, 45033},
+}
+
+// exchange sends a request once. pause is the time until another try; 0 if none can help. The error does not quote the URL.
+func exchange(client *http.Client, request *http.Request, to job.Receiver) (pause time.Duration, err error) {
 	answer, err := client.Do(request)
 	if err != nil {
-		return true, errors.Unwrap(err)
+		return noticePause, errors.Unwrap(err)
 	}
 	defer answer.Body.Close()
-	if mayPass, err := statusError(answer.StatusCode); err != nil || format == job.NoticeWebhook || format == job.NoticeSlack {
-		return mayPass, err
+	body, _ := io.ReadAll(io.LimitReader(answer.Body, 64<<10)) // a part may not be JSON
+	var verdict struct {
+		ErrCode, Code, StatusCode   *int
+		ErrMsg, Msg, Message, Error string
 	}
-	var verdict struct{ ErrCode, Code, StatusCode *int } // the others refuse with the status 200
-	err = json.NewDecoder(io.LimitReader(answer.Body, 64<<10)).Decode(&verdict)
+	isJSON := json.Unmarshal(body, &verdict) == nil
+	reason := cmp.Or(verdict.ErrMsg, verdict.Msg, verdict.Message, verdict.Error)
+	if !json.Valid(body) && !bytes.Contains(body, []byte("<")) { // Slack answers with a word
+		reason = string(body)
+	}
+	reason = shownReason(reason, request.URL, to.Secret)
+	mayPass, err := statusError(answer.StatusCode)
 	switch code := cmp.Or(verdict.ErrCode, verdict.Code, verdict.StatusCode); {
-	case err != nil || code == nil:
-		return false, fmt.Errorf("the answer is not one of %s", format)
+	case err != nil:
+		err = fmt.Errorf("%w%s", err, reason)
+	case busyCodes[to.Format] == nil: // only these refuse with the status 200
+	case !isJSON || code == nil:
+		err = fmt.Errorf("the answer is not one of %s", to.Format)
 	case *code != 0:
-		return false, fmt.Errorf("%s refused the notice with its code %d", format, *code)
+		mayPass, err = slices.Contains(busyCodes[to.Format], *code), fmt.Errorf("%s refused the notice with its code %d%s", to.Format, *code, reason)
 	}
-	return false, nil
+	if mayPass {
+		pause = max(noticePause, askedPause(answer.Header.Get("Retry-After")))
+	}
+	return pause, err
+}
+
+// askedPause reads the header Retry-After, which has seconds or a date.
+func askedPause(header string) time.Duration {
+	if at, err := http.ParseTime(header); err == nil {
+		return time.Until(at)
+	}
+	seconds, _ := strconv.ParseInt(header, 10, 32) // 0 without a header
+	return time.Duration(seconds) * time.Second
+}
+
+// shownReason returns ": " and the words of a receiver, without the parts of its URL and its secret, which it may repeat.
+func shownReason(reason string, at *url.URL, secret string) string {
+	const leastSecretBytes, maxRunes = 4, 200
+	hidden := append(strings.Split(at.Path+"/"+at.EscapedPath(), "/"), secret)
+	for _, values := range at.Query() {
+		hidden = append(hidden, values[0], url.QueryEscape(values[0]))
+	}
+	if password, ok := at.User.Password(); ok {
+		hidden = append(hidden, password)
+	}
+	for _, text := range hidden {
+		if len(text) >= leastSecretBytes || text == secret && text != "" {
+			reason = strings.ReplaceAll(reason, text, plugins.SecretMask)
+		}
+	}
+	if reason = strings.Join(strings.Fields(reason), " "); reason == "" {
+		return ""
+	}
+	return fmt.Sprintf(": %.*q", maxRunes, reason)
 }

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 )
 
 // mail sends a notice by SMTP.
@@ -31,13 +32,21 @@ func (n Notice) mail(ctx context.Context, to job.Receiver) error {
 	if u.Scheme == "smtps" {
 		port = "465"
 	}
-	socket, err := new(net.Dialer).DialContext(ctx, "tcp", net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), port)))
+	address := net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), port))
+	security, err := to.MailSecurity().Config(address)
+	if err != nil {
+		return err
+	}
+	if security == nil && u.Scheme == "smtps" {
+		return errors.New("smtps:// always has TLS, but tls.mode is off")
+	}
+	socket, err := new(net.Dialer).DialContext(ctx, "tcp", address)
 	if err != nil {
 		return err
 	}
 	defer socket.Close()
 	defer context.AfterFunc(ctx, func() { socket.Close() })()
-	conn, security := socket, &tls.Config{ServerName: u.Hostname()}
+	conn := socket
 	if u.Scheme == "smtps" {
 		conn = tls.Client(socket, security)
 	}
@@ -48,10 +57,9 @@ func (n Notice) mail(ctx context.Context, to job.Receiver) error {
 	if err := c.Hello(cmp.Or(n.Host, "localhost")); err != nil {
 		return err
 	}
-	// Mail to this machine needs no TLS, and its server seldom has a certificate for that name.
 	isLocal := u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback()
-	if isOffered, _ := c.Extension("STARTTLS"); isOffered && u.Scheme == "smtp" && !isLocal {
-		if err := c.StartTLS(security); err != nil {
+	if u.Scheme == "smtp" {
+		if err := startTLS(c, to, security, isLocal); err != nil {
 			return err
 		}
 	}
@@ -64,7 +72,31 @@ func (n Notice) mail(ctx context.Context, to job.Receiver) error {
 			return err
 		}
 	}
-	return submitMail(c, to, n.message(to))
+	return withTLSHint(submitMail(c, to, n.message(to)), to)
+}
+
+// startTLS does what the receiver's setting tls says. Without it, mail to this machine has no TLS, because its server
+// seldom has a certificate for that name.
+func startTLS(c *smtp.Client, to job.Receiver, security *tls.Config, isLocal bool) error {
+	isOffered, _ := c.Extension("STARTTLS")
+	switch {
+	case security == nil, to.TLS == nil && isLocal:
+		return nil
+	case isOffered:
+		return c.StartTLS(security)
+	case to.TLS == nil || to.TLS.Mode == tlsconfig.Preferred:
+		return nil
+	}
+	return errors.New("the server offers no STARTTLS, which tls.mode demands")
+}
+
+// withTLSHint explains the answer 530, by which a server demands STARTTLS or a login.
+func withTLSHint(err error, to job.Receiver) error {
+	refusal, isRefusal := errors.AsType[*textproto.Error](err)
+	if isRefusal && refusal.Code == 530 && to.TLS == nil && strings.Contains(strings.ToUpper(refusal.Msg), "TLS") {
+		return fmt.Errorf(`%w; add "tls": {"mode": "required"} to the receiver`, err)
+	}
+	return err
 }
 
 // submitMail sends a message. An address that is refused does not keep it from the others.

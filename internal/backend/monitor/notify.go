@@ -3,6 +3,7 @@ package monitor
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"slices"
 	"sync"
@@ -37,8 +38,13 @@ func (m *Monitor) notifyOfEnd(r *job.Result, at time.Time) {
 
 // notify tells each receiver what is new to it. If the job's state cannot be read, a failure is always new.
 func (m *Monitor) notify(r *job.Result, code string, at time.Time) {
-	state, err := m.withRoot(func(ctx context.Context) (checkpoint.Notices, error) { return m.o.Root.Notices(ctx, m.o.Job) })
-	end := ending{result: r, code: code, job: m.o.Job, at: at, changes: m.schemaChanges(&state, r)}
+	route := m.o.Settings.Route
+	stored, err := m.withRoot(func(ctx context.Context) (s storedNotices, err error) {
+		s.state, s.name, err = m.o.Root.Notices(ctx, m.o.Job, route)
+		return s, err
+	})
+	state := stored.state
+	end := ending{result: r, code: code, job: m.o.Job, route: route, at: at, changes: m.schemaChanges(&state, r)}
 	receivers := m.o.Settings.Notices
 	told := make([]checkpoint.Notified, len(receivers))
 	var sending sync.WaitGroup
@@ -55,8 +61,8 @@ func (m *Monitor) notify(r *job.Result, code string, at time.Time) {
 		state.Receivers[to.Name] = told[i]
 	}
 	if err == nil || plugins.ClassOf(err) == plugins.Fatal { // a damaged file is replaced
-		_, err = m.withRoot(func(ctx context.Context) (checkpoint.Notices, error) {
-			return state, m.o.Root.PutNotices(ctx, m.o.Job, state)
+		_, err = m.withRoot(func(ctx context.Context) (storedNotices, error) {
+			return stored, m.o.Root.PutNotices(ctx, stored.name, state)
 		})
 	}
 	if err != nil {
@@ -64,14 +70,20 @@ func (m *Monitor) notify(r *job.Result, code string, at time.Time) {
 	}
 }
 
+// storedNotices is the state of a job, with the name under which it is stored.
+type storedNotices struct {
+	state checkpoint.Notices
+	name  string
+}
+
 // withRoot waits for a call for a limited time. A file system may hang in a call that no context ends.
-func (m *Monitor) withRoot(call func(context.Context) (checkpoint.Notices, error)) (checkpoint.Notices, error) {
+func (m *Monitor) withRoot(call func(context.Context) (storedNotices, error)) (storedNotices, error) {
 	if m.o.Root.FS == nil {
-		return checkpoint.Notices{}, errors.New("the folder of runs cannot be reached")
+		return storedNotices{}, errors.New("the folder of runs cannot be reached")
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), storeWait/2)
 	defer cancel()
-	var state checkpoint.Notices
+	var state storedNotices
 	done := make(chan error, 1) // one value
 	go func() {
 		var err error
@@ -82,7 +94,7 @@ func (m *Monitor) withRoot(call func(context.Context) (checkpoint.Notices, error
 	case err := <-done:
 		return state, err
 	case <-ctx.Done():
-		return checkpoint.Notices{}, ctx.Err()
+		return storedNotices{}, ctx.Err()
 	}
 }
 
@@ -107,10 +119,10 @@ func (m *Monitor) sender(to job.NamedReceiver) func(Notice) bool {
 
 // ending is how an execution has ended.
 type ending struct {
-	result    *job.Result
-	job, code string
-	at        time.Time
-	changes   []string
+	result           *job.Result
+	job, route, code string
+	at               time.Time
+	changes          []string
 }
 
 // tell sends the notices that are due, and updates what the receiver knows.
@@ -118,10 +130,14 @@ func (e ending) tell(to job.Receiver, told *checkpoint.Notified, send func(Notic
 	isOld := func(t time.Time) bool { return e.at.Sub(t) >= cmp.Or(time.Duration(to.Repeat), defaultRepeat) }
 	told.Failures = slices.DeleteFunc(told.Failures, isOld)
 	if e.result.State != job.StateSucceeded {
-		if isDue := !told.IsFailing || len(told.Failures) == 0; isDue && send(e.notice(job.EventFailure)) {
-			told.IsFailing, told.Failures = true, append(told.Failures, e.at)
+		if !told.IsFailing || len(told.Failures) == 0 {
+			e.tellFailure(e.notice(job.EventFailure), told, send)
 		}
 	} else {
+		var missed Notice
+		if json.Unmarshal(told.UnsentFailure, &missed) == nil {
+			e.tellFailure(missed, told, send)
+		}
 		// Of an unsteady job the recovery is held back, not the failure. So the last notice is never too hopeful.
 		if told.IsFailing && len(told.Failures) < maxFailureNotices && send(e.notice(job.EventRecovery)) {
 			told.IsFailing = false
@@ -140,9 +156,18 @@ func (e ending) tell(to job.Receiver, told *checkpoint.Notified, send func(Notic
 	}
 }
 
+// tellFailure keeps a notice that was not delivered.
+func (e ending) tellFailure(n Notice, told *checkpoint.Notified, send func(Notice) bool) {
+	if send(n) {
+		told.IsFailing, told.Failures, told.UnsentFailure = true, append(told.Failures, e.at), nil
+	} else {
+		told.UnsentFailure, _ = json.Marshal(n) // it has only texts and numbers
+	}
+}
+
 func (e ending) notice(event string) Notice {
 	r := e.result
-	n := Notice{Event: event, Job: e.job, Time: e.at, RunID: r.RunID, ExitCode: r.ExitCode, Code: e.code,
+	n := Notice{Event: event, Job: e.job, Route: e.route, Time: e.at, RunID: r.RunID, ExitCode: r.ExitCode, Code: e.code,
 		RowsWritten: r.RowsWritten, RowsDirty: r.RowsDirty, RowChanges: r.Changes}
 	for _, t := range r.Tables {
 		if event == job.EventFailure && t.State == job.StateFailed || event == job.EventDirty && t.RowsDirty > 0 {

@@ -1,7 +1,9 @@
 package checkpoint
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"path"
 	"time"
 
@@ -11,6 +13,8 @@ import (
 
 // Notices is what the notices of a job keep from one run to the next. Only jobs with receivers store it.
 type Notices struct {
+	// Route is that of the job's spec.
+	Route string `json:"route,omitempty"`
 	// Tables are the source's tables, in a job with many.
 	Tables []string `json:"tables,omitempty"`
 	// Columns has the types of the source by table and column. The only table of a job is "".
@@ -24,23 +28,29 @@ type Notified struct {
 	// Failures are the times of the recent notices of failures, and Dirty is that of the last one of dirty rows.
 	Failures []time.Time `json:"failures,omitempty"`
 	Dirty    time.Time   `json:"dirty,omitzero"`
-	// UnsentDirty and UnsentChanges wait for the next notice.
-	UnsentDirty   int64    `json:"unsent_dirty,omitempty"`
-	UnsentChanges []string `json:"unsent_changes,omitempty"`
+	// UnsentFailure, UnsentDirty and UnsentChanges wait for the next notice. The first is the JSON of one.
+	UnsentFailure json.RawMessage `json:"unsent_failure,omitempty"`
+	UnsentDirty   int64           `json:"unsent_dirty,omitempty"`
+	UnsentChanges []string        `json:"unsent_changes,omitempty"`
 }
 
 func (r Root) notices(name string) (Folder, string) {
 	return Folder{FS: r.FS, Dir: path.Join(r.Dir, "notices")}, job.ID(name) + ".json"
 }
 
-// Notices returns what PutNotices has stored last for a job, or the zero value.
-func (r Root) Notices(ctx context.Context, name string) (Notices, error) {
+// Notices returns what PutNotices has stored last for a job, or the zero value. It also returns the name for PutNotices.
+// Of several jobs with one name and different routes, the first one keeps that name.
+func (r Root) Notices(ctx context.Context, name, route string) (_ Notices, storedAs string, _ error) {
 	f, file := r.notices(name)
 	n, err := get[Notices](ctx, f, file)
-	if err != nil {
-		return Notices{}, ignoreAbsent(err)
+	switch {
+	case err != nil:
+		return Notices{Route: route}, name, ignoreAbsent(err)
+	case route != "" && n.Route != "" && n.Route != route:
+		return r.Notices(ctx, job.WithRoute(name, route), "")
 	}
-	return *n, nil
+	n.Route = cmp.Or(n.Route, route)
+	return *n, name, nil
 }
 
 // PutNotices replaces the Notices of a job.

@@ -2,6 +2,7 @@ package job
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"maps"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/engine/jsonconfig"
 	"github.com/weft-hadoop/weft/internal/engine/secrettext"
+	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 )
 
 // The events of notices. Only a person causes EventTest.
@@ -51,6 +53,8 @@ type Receiver struct {
 	Username string   `json:"username,omitempty"`
 	From     string   `json:"from,omitempty"`
 	To       []string `json:"to,omitempty"`
+	// TLS is nil for the default: STARTTLS with all checks if the server offers it, and none on this machine.
+	TLS *tlsconfig.TLS `json:"tls,omitempty"`
 }
 
 // NamedReceiver is a Receiver with the key under which a file has it.
@@ -94,8 +98,8 @@ func (r Receiver) Check() error {
 		return errors.New(`"secret" must be ` + referenceForms)
 	case r.Format == NoticeMail:
 		return cmp.Or(r.checkURL("smtp", "smtps"), r.checkMail())
-	case r.Username+r.From != "" || r.To != nil:
-		return errors.New(`only mail has "username", "from" and "to"`)
+	case r.Username+r.From != "" || r.To != nil || r.TLS != nil:
+		return errors.New(`only mail has "username", "from", "to" and "tls"`)
 	case r.Secret != "" && (r.Format == NoticeSlack || r.Format == NoticeWeCom):
 		return fmt.Errorf(`%s has no signatures, so it takes no "secret"`, r.Format)
 	case r.Format != NoticeWebhook && !secrettext.IsReference(r.URL):
@@ -126,5 +130,23 @@ func (r Receiver) checkMail() error {
 	if (r.Username == "") != (r.Secret == "") {
 		return errors.New(`a login needs both "username" and "secret"`)
 	}
+	if found := r.MailSecurity().Validate("tls.mode"); len(found) > 0 {
+		return errors.New(`"tls": ` + found[0].Text)
+	}
 	return nil
+}
+
+// WithRoute returns a name that differs between jobs with one name and different routes.
+func WithRoute(name, route string) string {
+	if route == "" {
+		return name
+	}
+	return fmt.Sprintf("%.4x-%s", sha256.Sum256([]byte(route)), name)
+}
+
+// MailSecurity returns the setting tls with its default mode.
+func (r Receiver) MailSecurity() tlsconfig.TLS {
+	security := *cmp.Or(r.TLS, new(tlsconfig.TLS))
+	security.Mode = cmp.Or(security.Mode, tlsconfig.VerifyFull)
+	return security
 }
