@@ -130,10 +130,11 @@ type Master struct {
 	begins  string          // where this generation began; empty until known
 	waiting string          // why no container can be given; empty if one can
 
-	heartbeat heartbeat
-	divisions divisionState
-	snap      snapshotState
-	history   historyState
+	heartbeat  heartbeat
+	divisions  divisionState
+	snap       snapshotState
+	history    historyState
+	standstill standstill
 
 	committingFiles atomic.Bool
 	isEnding        atomic.Bool // a run with many tables drains
@@ -309,6 +310,7 @@ func (m *Master) loop(ctx, working context.Context) {
 		case <-ticker.C:
 			m.step(working, m.tick())
 			m.publish()
+			m.watchStandstill(working)
 		case <-done:
 			done = nil
 			m.step(working, sched.CannotContinue{Failure: sched.Failure{Reason: job.ReasonKilled, Cause: "interrupted"}})

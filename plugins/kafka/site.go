@@ -3,6 +3,7 @@ package kafka
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"net"
 	"strconv"
 	"strings"
@@ -14,7 +15,26 @@ import (
 
 func (s *session) resources() []plugins.Resource {
 	return []plugins.Resource{{Dataset: plugins.Dataset{Namespace: "kafka://" + s.Brokers[0], Name: s.Topic},
-		Servers: s.Brokers, Table: s.Topic, Identify: s.identify}}
+		Servers: s.Brokers, Table: s.Topic, Identify: s.identify, FindWait: s.findWait}}
+}
+
+// findWait looks for a partition whose broker is away. The client would try it again and again, without a word.
+func (s *session) findWait(ctx context.Context) (string, error) {
+	topic, err := s.topic(ctx)
+	isAsked := map[int32]bool{}
+	for _, p := range topic.Partitions {
+		if isAsked[p.Leader] {
+			continue
+		}
+		isAsked[p.Leader] = true
+		if p.Leader < 0 {
+			return fmt.Sprintf("a broker of partition %d of %s", p.Partition, s.subject()), nil
+		}
+		if _, err := s.client.Broker(int(p.Leader)).Request(ctx, &kmsg.MetadataRequest{Topics: []kmsg.MetadataRequestTopic{}}); err != nil {
+			return fmt.Sprintf("broker %d, which has partition %d of %s: %v", p.Leader, p.Partition, s.subject(), err), nil
+		}
+	}
+	return "", err
 }
 
 // identify joins the id of the cluster with each address that a broker announces, because a clone keeps the id.

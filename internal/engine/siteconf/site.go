@@ -42,7 +42,7 @@ type Site struct {
 
 	Kubernetes Kubernetes `json:"kubernetes" doc:"How runs execute on Kubernetes."`
 
-	Notices map[string]job.Receiver `json:"notices" doc:"The receivers of notices about all jobs, by name. Each has format and url, and may have secret, on and repeat. Mail also has from, to and username."`
+	Notices map[string]job.Receiver `json:"notices" doc:"The receivers of notices about all jobs, by name. Each has format and url, and may have secret, on and repeat. Mail also has from, to, username and tls."`
 
 	Connections map[string]Connection `json:"connections" doc:"Servers with their logins, by the names that jobs and weft copy use. Each has url, and may have password, description and parameter."`
 

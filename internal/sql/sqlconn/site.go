@@ -10,12 +10,15 @@ import (
 // RowQuery returns the first row of a query, or nil if there is none.
 type RowQuery func(ctx context.Context, query string) ([]*string, error)
 
-// Identifier returns plugins.Resource.Identify for the tables of the endpoint. query runs on its server.
-func (e Endpoint) Identifier(query RowQuery) func(context.Context) (plugins.Site, error) {
-	if e.system.Identify == nil {
-		return nil
+// WithQuestions gives a resource of the endpoint the functions that ask its server. query runs there.
+func (e Endpoint) WithQuestions(r plugins.Resource, query RowQuery) plugins.Resource {
+	if e.system.Identify != nil {
+		r.Identify = func(ctx context.Context) (plugins.Site, error) { return e.system.Identify(ctx, query) }
 	}
-	return func(ctx context.Context) (plugins.Site, error) { return e.system.Identify(ctx, query) }
+	if e.system.FindWait != nil {
+		r.FindWait = func(ctx context.Context) (string, error) { return e.system.FindWait(ctx, query) }
+	}
+	return r
 }
 
 // Tie is the way by which changes of a written table reach a table that is read.
