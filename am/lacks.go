@@ -27,4 +27,7 @@ func (m *Master) findLacks(ctx context.Context) {
 		}
 	}
 	m.lacks = job.MaskLacks(catalogues.Lacks(ctx, m.catalogueOptions(), copies), m.o.Mask) // read after all goroutines have ended
+	if err := m.o.Root.MarkKnownLacks(ctx, job.WithRoute(m.o.Spec.Name, m.o.Spec.Route), m.lacks); err != nil {
+		m.o.Log.Debug("remember what the target lacks", "err", err)
+	}
 }

@@ -129,7 +129,7 @@ func (m *Master) tablesFailure() sched.Failure {
 			continue
 		}
 		isOvertaken = isOvertaken && t.Hint == plugins.FindingOf("", checkpoint.ErrOvertaken).Hint
-		if t.Reason == plugins.ReasonConfig || t.Reason == plugins.ReasonSchema || t.Reason == plugins.ReasonExists {
+		if slices.Contains([]plugins.Reason{plugins.ReasonConfig, plugins.ReasonSchema, plugins.ReasonExists}, t.Reason.General()) {
 			why.Hint = resume + ". It keeps the job as it was: with other flags or settings, start a new run of these tables"
 		}
 		hints = append(hints, t.Hint)
@@ -137,6 +137,8 @@ func (m *Master) tablesFailure() sched.Failure {
 			first, why.Reason = t, t.Reason
 		} else if job.ExitCode(t.State, t.Reason) != job.ExitCode(first.State, first.Reason) {
 			why.Reason = plugins.ReasonUnknown
+		} else if t.Reason != first.Reason { // no guard speaks for another cause
+			why.Reason = why.Reason.General()
 		}
 	}
 	why.Cause = fmt.Sprintf("%d of %s failed: %s", len(names), phrase.Plural(len(s.tables), "table"), someNames(names))

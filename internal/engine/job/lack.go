@@ -13,6 +13,8 @@ type Lack struct {
 	Count int      `json:"count"`
 	Names []string `json:"names"`
 	Hint  string   `json:"hint,omitempty"`
+	// IsKnown says that the job's last run has reported all these names.
+	IsKnown bool `json:"known,omitempty"`
 }
 
 // LackUnknown is the Kind of what could not be compared.

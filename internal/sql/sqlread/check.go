@@ -87,6 +87,8 @@ func (j Job) checkKey(key string, s Split, t Table) []plugins.Finding {
 		warn(key, "the account may not read column "+k.Denied+" of the key; the table is read as one split, which starts anew after a failure", "grant SELECT on it")
 	case len(names) == 0 && j.SplitPk != "":
 		warn("splitPk", "values of this type cannot be cut into ranges; the table is read as one split", "use a number, time or text column with an index")
+	case len(names) == 0 && t.Rows >= 0 && t.Rows < fewRows:
+		found[0].Text += ", read as one split"
 	case len(names) == 0:
 		hint := "name an indexed column in splitPk"
 		if j.BlockRange != nil {
@@ -139,3 +141,6 @@ func (r *Reader) checkIncrement(ctx context.Context, s Split, t Table) []plugins
 	}
 	return warn(fmt.Sprintf("there are rows whose %s is NULL; no run will ever read them", name))
 }
+
+// fewRows are read again within seconds, so the lack of a key is worth no warning.
+const fewRows = 100_000

@@ -262,7 +262,7 @@ func TestCheck(t *testing.T) {
 	j := testJob(t, func(c *Config, _ *sqlconn.Endpoint) {
 		c.IncreColumn, c.Column = "at", sqlconn.Columns{{Name: "id"}, {Name: "nmae"}}
 	})
-	db := &shelf{answers: answers{row: []string{"1"}}, table: Table{Rows: 7, Columns: []TableColumn{{Name: "id"}, {Name: "name"}, {Name: "at", Nullable: true}},
+	db := &shelf{answers: answers{row: []string{"1"}}, table: Table{Rows: 700000, Columns: []TableColumn{{Name: "id"}, {Name: "name"}, {Name: "at", Nullable: true}},
 		Indexes: []Index{{Columns: []string{"at"}, Usable: []bool{true}}}}}
 	var got []string
 	for _, f := range NewReader(j, plugins.Setup{}, db).Check(t.Context()) {
@@ -271,7 +271,7 @@ func TestCheck(t *testing.T) {
 	want := []string{
 		"OK : connected",
 		"FAIL column[1]: there is no column nmae did you mean name?",
-		"OK table: table s.a: about 7 rows, 3 columns",
+		"OK table: table s.a: about 700000 rows, 3 columns",
 		"WARN table: table s.a: there is no primary key, and no unique one without NULLs; the table is read as one split, which starts anew after a failure name an indexed column in splitPk",
 		"WARN increColumn: table s.a: there are rows whose at is NULL; no run will ever read them",
 		"FAIL table: look up table b: gone",

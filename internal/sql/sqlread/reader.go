@@ -127,15 +127,15 @@ func (r *Reader) SourceInfo() plugins.SourceInfo {
 func (r *Reader) queried() (list []plugins.Resource) {
 	for endpoint, e := range r.Job.Endpoints {
 		if len(e.Queries) > 0 {
-			list = append(list, plugins.Resource{Dataset: e.Dataset(sqlconn.Table{Name: "(a query)"}), Identify: r.identifier(endpoint),
-				Query: r.Job.Syntax.WithoutValues(strings.Join(e.Queries, "\n;"))})
+			list = append(list, r.withQuestions(endpoint, plugins.Resource{Dataset: e.Dataset(sqlconn.Table{Name: "(a query)"}),
+				Query: r.Job.Syntax.WithoutValues(strings.Join(e.Queries, "\n;"))}))
 		}
 	}
 	return list
 }
 
-func (r *Reader) identifier(endpoint int) func(context.Context) (plugins.Site, error) {
-	return r.Job.Endpoints[endpoint].Identifier(func(ctx context.Context, query string) ([]*string, error) {
+func (r *Reader) withQuestions(endpoint int, resource plugins.Resource) plugins.Resource {
+	return r.Job.Endpoints[endpoint].WithQuestions(resource, func(ctx context.Context, query string) ([]*string, error) {
 		return r.db.QueryRow(ctx, endpoint, query)
 	})
 }
@@ -145,8 +145,7 @@ func (r *Reader) resources() (list []plugins.Resource) {
 		for table, resource := range e.Resources(r.Job.Session) {
 			if len(e.Queries) == 0 {
 				resource.Dataset.Columns = r.Job.Origins(Split{Endpoint: endpoint, Table: table}, r.Setup.Columns)
-				resource.Identify = r.identifier(endpoint)
-				list = append(list, resource)
+				list = append(list, r.withQuestions(endpoint, resource))
 			}
 		}
 	}
