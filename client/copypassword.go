@@ -35,8 +35,9 @@ func (l *location) login() string {
 const noSchema = "_weft_login"
 
 // findPassword reports whether a location needs a password from the environment. An empty variable says that it does not.
-func (op *operation) findPassword(ctx context.Context, l *location, params map[string]string) (_ Password, isNeeded bool) {
-	p := Password{Login: l.login(), Variable: passwordVariable(l.side)}
+// all has the locations of the job.
+func (op *operation) findPassword(ctx context.Context, l *location, params map[string]string, all ...*location) (_ Password, isNeeded bool) {
+	p := Password{Login: l.login(), Variable: passwordVariable(l.side), account: op.accountOf(l.asSide(), sidesOf(all)...)}
 	value, isDefined := op.Getenv(p.Variable)
 	if p.IsSet = value != ""; isDefined || !l.MayLackPassword {
 		return p, p.IsSet || !isDefined

@@ -35,6 +35,12 @@ func (f *jobFlags) add(cmd *cobra.Command) {
 	flags.BoolVar(&f.load.Prune, "prune", false, "in a sync or a replacing copy, drop weft's tables and columns that the source has lost")
 }
 
+// addDecisionFlags adds the flags that lift a guard once. weft copy and weft sync have their own, which change the job.
+func (f *jobFlags) addDecisionFlags(cmd *cobra.Command) {
+	addSyncGuardFlags(cmd.Flags(), &f.load.AllowMassDelete, &f.load.TakeOver)
+	cmd.Flags().StringVar(&f.load.OnGap, "on-gap", "", "the `ACTION` if the log lacks changes: compare in a sync; restart or skip in a history")
+}
+
 // addFileFlags adds the flags that say how the file is read.
 func (f *jobFlags) addFileFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
@@ -85,6 +91,8 @@ func (e *env) readJob(cmd *cobra.Command, path string, f *jobFlags) (j *client.J
 		mistakes.What = path
 	} else if err != nil {
 		return nil, usage(cmd, errors.Unwrap(err))
+	} else {
+		j = e.client.WithClientPasswords(cmd.Context(), j)
 	}
 	return j, err
 }

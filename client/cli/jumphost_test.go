@@ -3,11 +3,14 @@
 package cli
 
 import (
+	"context"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/weft-hadoop/weft/test/cluster"
 )
@@ -56,6 +59,28 @@ func TestJumpHostKeepsThePosition(t *testing.T) {
 		load = append(load, "--reader", "ssh."+setting)
 	}
 	s.weft(load...).want(t, 0, " 1 read")
+	s.hasOrders("orders")
+}
+
+func TestJumpHostTakesTheKeyOfAnAgent(t *testing.T) {
+	s := newShop(t)
+	jump := cluster.StartJumpHost(t, servers.MariaDB(t).Addr())
+	load := []string{"copy", s.url + "/orders", "dwh", "--reader", "password=${env:SHOP}",
+		"--reader", "ssh.host=" + jump.Addr(), "--reader", "ssh.username=" + jump.User, "--reader", "ssh.hostKey=" + jump.HostKeys[0]}
+	socket := filepath.Join(t.TempDir(), "agent")
+	t.Setenv("SSH_AUTH_SOCK", socket)
+	s.weft(load...).want(t, 2, "no agent answers")
+
+	agent := exec.CommandContext(t.Context(), "ssh-agent", "-D", "-a", socket)
+	if err := agent.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { agent.Wait() })
+	addKey := func(ctx context.Context) error { return exec.CommandContext(ctx, "ssh-add", jump.KeyFile).Run() }
+	if err := cluster.Await(t.Context(), time.Minute, "the agent", addKey); err != nil {
+		t.Fatal(err)
+	}
+	s.weft(load...).want(t, 0)
 	s.hasOrders("orders")
 }
 

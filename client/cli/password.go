@@ -14,7 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 )
 
-// askPasswords asks for the passwords that the environment lacks, and returns them by their variables.
+// askPasswords asks for the passwords that the environment and the files of psql and mysql lack, and returns them by their variables.
 func (e *env) askPasswords(ctx context.Context, list []client.Password) (map[string]string, error) {
 	for _, p := range list {
 		if p.Err != nil {
@@ -25,6 +25,10 @@ func (e *env) askPasswords(ctx context.Context, list []client.Password) (map[str
 	terminal, ok := e.stdin.(*os.File)
 	for _, p := range list {
 		if p.IsSet {
+			continue
+		}
+		if typed[p.Variable] = e.client.ClientPassword(p); typed[p.Variable] != "" {
+			e.hide(typed[p.Variable])
 			continue
 		}
 		if ok && term.IsTerminal(int(terminal.Fd())) {

@@ -19,7 +19,7 @@ const quotes = sqltext.Quotes('"')
 var system = sqlconn.System{
 	Name: "postgresql", Port: 5432, Example: "jdbc:postgresql://host:5432/database", ParseURL: parseURL,
 	Quotes: quotes, TableForm: "table or schema.table, in double quotes", TimeoutUnit: "s",
-	DefaultSchema: "public", DefaultsToUser: true, LineageScheme: "postgres", Identify: identifySite,
+	DefaultSchema: "public", DefaultsToUser: true, LineageScheme: "postgres", Identify: identifySite, FindWait: findWait,
 }
 
 // schemes that are accepted before host, database and parameters.

@@ -231,3 +231,6 @@ func (p *Postgres) waitServing(ctx context.Context, database string) error {
 		return err
 	})
 }
+
+// SocketFolder has the server's Unix socket.
+func (p *Postgres) SocketFolder() string { return p.box.path("sock") }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/pkg/sftp"
 	"golang.org/x/crypto/ssh"
+	"golang.org/x/crypto/ssh/agent"
 	"golang.org/x/text/encoding"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -29,6 +30,8 @@ type Options struct {
 	// Passphrase what it is encrypted with. All may be empty or nil.
 	KeyFile         string
 	Key, Passphrase func() string
+	// AsksAgent logs in with the keys of the agent that SSH_AUTH_SOCK names.
+	AsksAgent bool
 	// HostKeys are the SHA-256 fingerprints of the keys that the server may have, or AnyHostKey.
 	HostKeys []string
 	// KnownHosts is the file that is asked if there are no HostKeys; empty for those of OpenSSH.
@@ -119,6 +122,15 @@ func (d *dialer) logIn(ctx context.Context) (*conn, error) {
 	methods, err := d.methods()
 	if err != nil {
 		return nil, remote.Refuse(fsys.ErrLogin, "read the private key: %v", err)
+	}
+	if d.AsksAgent {
+		socket, err := new(net.Dialer).DialContext(ctx, "unix", os.Getenv("SSH_AUTH_SOCK"))
+		if err != nil {
+			return nil, remote.Refuse(fsys.ErrLogin, "the job has neither privateKey nor password, and no agent answers at SSH_AUTH_SOCK on this machine")
+		}
+		defer socket.Close()
+		defer context.AfterFunc(ctx, func() { socket.Close() })()
+		methods = []ssh.AuthMethod{ssh.PublicKeysCallback(agent.NewClient(socket).Signers)}
 	}
 	offer := d.offer()
 	algorithms := *cmp.Or(d.algorithms.Load(), &offer.HostKeys)

@@ -51,6 +51,8 @@ type System struct {
 	LineageScheme string
 	// Identify asks a server who it is. If the system has schemas, the answer includes the database. It may be nil.
 	Identify func(context.Context, RowQuery) (plugins.Site, error)
+	// FindWait is that of plugins.Resource. It may be nil.
+	FindWait func(context.Context, RowQuery) (string, error)
 }
 
 // Endpoint is one server of the job with what is read or written there.

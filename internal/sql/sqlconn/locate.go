@@ -62,7 +62,7 @@ func (s System) locate(f URLForm, r plugins.URLRequest) (a plugins.Address, err 
 			a.Settings["username"] = user
 		}
 		host, _, _ := net.SplitHostPort(append(t.Addresses, "")[0])
-		a.Login, a.MayLackPassword = user+"@"+host, f.MayLackPassword
+		a.Login, a.MayLackPassword, a.Servers = user+"@"+host, f.MayLackPassword, t.Addresses
 	}
 	if a.Schema, a.Table, err = s.tableIn(f, names, strings.HasSuffix(path, "/")); err != nil {
 		return a, err

@@ -22,7 +22,7 @@ type SSH struct {
 	Host       string              `json:"host" doc:"The jump host, as host or host:port."`
 	Username   string              `json:"username" weft:"alias=user" doc:"The user on the jump host."`
 	Password   plugins.Secret      `json:"password" doc:"The user's password. Write ${env:NAME}, file:/path or ${secret:ALIAS} to keep it out of the job file."`
-	PrivateKey plugins.Secret      `json:"privateKey" doc:"The user's key in OpenSSH or PEM format, usually as file:/path. It travels encrypted with the job. A job needs a key or a password."`
+	PrivateKey plugins.Secret      `json:"privateKey" doc:"The user's key in OpenSSH or PEM format, usually as file:/path. It travels encrypted with the job. Without a key and a password, weft asks the agent of SSH_AUTH_SOCK."`
 	Passphrase plugins.Secret      `json:"passphrase" doc:"Decrypts the key."`
 	HostKey    jsonsetting.Strings `json:"hostKey" type:"string or list of strings" doc:"The fingerprint of the jump host, SHA256:..., or several. Without it, every machine of the run must have the host in its known_hosts."`
 }
@@ -42,7 +42,6 @@ func (s SSH) validate(system System) (found []plugins.Finding) {
 	want(!system.IsFile, "ssh", "a file cannot be reached through a jump host")
 	want(s.Host != "" && err == nil && !strings.ContainsAny(s.Host, "@/"), "ssh.host", "ssh.host must be host or host:port")
 	want(s.Username != "", "ssh.username", "the jump host needs ssh.username")
-	want(!s.Password.Empty() || !s.PrivateKey.Empty(), "ssh.privateKey", "the jump host needs ssh.privateKey or ssh.password")
 	for _, key := range s.HostKey {
 		want(strings.HasPrefix(key, "SHA256:"), "ssh.hostKey", "ssh.hostKey must be a fingerprint, SHA256:..., as ssh-keygen -l prints it")
 	}
@@ -77,6 +76,7 @@ func (s SSH) jumpHost(timeout time.Duration) *sftp.JumpHost {
 		return nil
 	}
 	o := sftp.Options{Key: s.PrivateKey.Reveal, Passphrase: s.Passphrase.Reveal, Timeout: timeout}
+	o.AsksAgent = s.Password.Empty() && s.PrivateKey.Empty()
 	for _, key := range s.HostKey {
 		o.HostKeys = append(o.HostKeys, strings.TrimRight(key, "= "))
 	}
@@ -96,6 +96,9 @@ func (r Route) IsDirect() bool { return r.jump == nil }
 
 // Dial opens a socket. Every connection to a database must come from here.
 func (r Route) Dial(ctx context.Context, network, address string) (net.Conn, error) {
+	if file, _, err := net.SplitHostPort(address); err == nil && IsSocket(address) {
+		network, address = "unix", file
+	}
 	if r.IsDirect() {
 		// These probes detect a dead peer within a minute, even on an idle connection. The default takes 150 s.
 		dialer := net.Dialer{KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: 15 * time.Second, Interval: 15 * time.Second, Count: 3}}

@@ -1,6 +1,7 @@
 package sqlconn
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -52,6 +53,12 @@ func ParseURL(text string, port int, schemes []string) (Target, error) {
 	if t.Database, err = url.PathUnescape(strings.TrimSpace(database)); err != nil {
 		return t, fmt.Errorf("the name of the database: %w", err)
 	}
+	if err := t.parseParameters(query); err != nil {
+		return t, err
+	}
+	if socket := t.takeSocket(authority); socket != "" {
+		authority = socket
+	}
 	for host := range strings.SplitSeq(authority, ",") {
 		address, err := ParseAddress(strings.TrimSpace(host), port)
 		if err != nil {
@@ -59,8 +66,33 @@ func ParseURL(text string, port int, schemes []string) (Target, error) {
 		}
 		t.Addresses = append(t.Addresses, address)
 	}
-	return t, t.parseParameters(query)
+	return t, nil
 }
+
+// takeSocket returns the path of a Unix socket, which then stands for the host, and perhaps a port; "" if the URL has
+// none. libpq has it in the place of the host or in the parameter host, and the clients of MySQL in socket.
+func (t *Target) takeSocket(authority string) string {
+	if path, err := url.PathUnescape(authority); err == nil && IsSocket(path) {
+		return path
+	}
+	host, port, _ := strings.Cut(authority, ":")
+	for _, name := range []string{"host", "socket", "localsocket"} {
+		path := t.Parameters[name]
+		if !IsSocket(path) || host != "" && host != "localhost" {
+			continue
+		}
+		if port = cmp.Or(t.Parameters["port"], port); port != "" {
+			path += ":" + port
+		}
+		delete(t.Parameters, name)
+		delete(t.Parameters, "port")
+		return path
+	}
+	return ""
+}
+
+// IsSocket reports whether a host or an address is the path of a Unix socket.
+func IsSocket(address string) bool { return strings.HasPrefix(address, "/") }
 
 // ProductOf returns the first word of a URL after jdbc:, in lower case.
 func ProductOf(url string) string {
