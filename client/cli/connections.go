@@ -19,15 +19,15 @@ func newConnectionsCommand(e *env) *cobra.Command {
 	}
 	cmd := &cobra.Command{
 		Use:   "connections",
-		Short: "List and test named connections, and show their tables",
+		Short: "Add, list and test named connections, and show their tables",
 		Long: `A site file gives names to servers and their logins. Jobs and weft copy use these names.
 Without a subcommand, weft lists them.`,
-		Example: "  weft connections\n  weft connections test\n  weft connections tables shop",
+		Example: "  weft connections add shop mysql://etl@db1/shop\n  weft connections\n  weft connections test\n  weft connections tables shop",
 		GroupID: groupJob,
 		Args:    args(cobra.NoArgs),
 		RunE:    list,
 	}
-	cmd.AddCommand(
+	cmd.AddCommand(newConnectionAddCommand(e), newConnectionRemoveCommand(e),
 		&cobra.Command{Use: "list", Short: "List the named connections", Example: "  weft connections list -o json", Args: args(cobra.NoArgs), RunE: list},
 		&cobra.Command{Use: "test [NAME...]", Short: "Log in to some connections or to all, and say what fails", Example: "  weft connections test shop dwh",
 			ValidArgsFunction: e.completeConnections(0, cobra.ShellCompDirectiveNoFileComp),
@@ -54,7 +54,7 @@ Without a subcommand, weft lists them.`,
 	return cmd
 }
 
-const noConnections = `no site file has "connections"; see docs/reference/connections.md` + "\n"
+const noConnections = `no site file has "connections"; weft connections add NAME URL adds one` + "\n"
 
 func connectionsText(list []client.Connection) string {
 	if len(list) == 0 {
