@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
@@ -47,6 +48,8 @@ type Schedule struct {
 	Name      string    `json:"name"`
 	Scheduler Scheduler `json:"scheduler"`
 	At        string    `json:"at"`
+	// File is the job file of an installed schedule, as its scheduler quotes it.
+	File string `json:"file,omitempty"`
 	// Next is the next start; zero if it is unknown.
 	Next time.Time `json:"next,omitzero"`
 	// Text is the crontab line, the two units of systemd, or the objects for Kubernetes.
@@ -138,17 +141,48 @@ func (c *Client) InstalledSchedule(ctx context.Context, file string) (*Schedule,
 		return nil, publicError(err, nil)
 	}
 	for _, by := range []Scheduler{Systemd, Cron} {
-		at, text, err := c.scheduler(by).Find(ctx, name)
-		if err != nil {
-			return nil, publicError(schedulerError(by, err), nil)
-		}
-		if text != "" {
-			s := c.newSchedule(by, name, at)
-			s.Text = secrettext.MaskLine(text) // the user may have added a password
-			return s, nil
+		if s, err := c.findSchedule(ctx, by, name); s != nil || err != nil {
+			return s, err
 		}
 	}
 	return nil, nil
+}
+
+// InstalledSchedules lists those of all job files.
+func (c *Client) InstalledSchedules(ctx context.Context) ([]Schedule, error) {
+	list := []Schedule{}
+	for _, by := range []Scheduler{Systemd, Cron} {
+		names, err := c.scheduler(by).Names(ctx)
+		if err != nil {
+			return nil, publicError(schedulerError(by, err), nil)
+		}
+		slices.Sort(names)
+		for _, name := range slices.Compact(names) {
+			s, err := c.findSchedule(ctx, by, name)
+			if err != nil {
+				return nil, err
+			}
+			if s != nil {
+				list = append(list, *s)
+			}
+		}
+	}
+	return list, nil
+}
+
+// findSchedule returns nil if the scheduler has no active entry of that name.
+func (c *Client) findSchedule(ctx context.Context, by Scheduler, name string) (*Schedule, error) {
+	at, text, err := c.scheduler(by).Find(ctx, name)
+	if err != nil {
+		return nil, publicError(schedulerError(by, err), nil)
+	}
+	if text == "" {
+		return nil, nil
+	}
+	s := c.newSchedule(by, name, at)
+	s.Text = secrettext.MaskLine(text) // the user may have added a password
+	s.File = schedule.FileIn(s.Text)
+	return s, nil
 }
 
 // InstallSchedule installs what PlanSchedule returns. It replaces the file's earlier schedule.

@@ -1,8 +1,12 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
+	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -21,11 +25,11 @@ type scheduleFlags struct {
 func newScheduleCommand(e *env) *cobra.Command {
 	var f scheduleFlags
 	cmd := &cobra.Command{
-		Use:   "schedule JOB",
+		Use:   "schedule [JOB]",
 		Short: "Let cron, systemd or Kubernetes start a job at given times",
 		Long: `With --at, prints a crontab line, a systemd timer or a CronJob for a job file. --install
 installs one of the first two for this user, in place of the file's earlier schedule.
-Without --at, shows the installed schedule.
+Without --at, shows the installed schedule. Without a job, lists all.
 
 Scheduled runs of one file do not overlap. They lack the variables of your shell, so
 passwords must be in files.`,
@@ -33,8 +37,18 @@ passwords must be in files.`,
   weft schedule orders.json --at @hourly --for systemd
   weft schedule orders.json --remove`,
 		GroupID: groupJob,
-		Args:    oneArg(jobName),
-		RunE:    func(cmd *cobra.Command, list []string) error { return e.schedule(cmd, list[0], &f) },
+		Args: func(cmd *cobra.Command, list []string) error {
+			if len(list) == 0 && !slices.ContainsFunc(append(flagsOfNewSchedule, "at", "remove"), cmd.Flags().Changed) {
+				return nil
+			}
+			return oneArg(jobName)(cmd, list)
+		},
+		RunE: func(cmd *cobra.Command, list []string) error {
+			if len(list) == 0 {
+				return e.listSchedules(cmd)
+			}
+			return e.schedule(cmd, list[0], &f)
+		},
 	}
 	f.job.addFileFlags(cmd)
 	flags := cmd.Flags()
@@ -47,11 +61,42 @@ passwords must be in files.`,
 	return cmd
 }
 
+// flagsOfNewSchedule need --at.
+var flagsOfNewSchedule = []string{"install", "for", "submit", "param", "dialect", "strict", "state-dir"}
+
+func (e *env) listSchedules(cmd *cobra.Command) error {
+	list, err := e.client.InstalledSchedules(cmd.Context())
+	if err != nil {
+		return err
+	}
+	return e.print("schedules", map[string]any{"schedules": list}, func() string { return schedulesText(list) })
+}
+
+func schedulesText(list []client.Schedule) string {
+	if len(list) == 0 {
+		return "no job has a schedule in your cron or systemd\n"
+	}
+	var b strings.Builder
+	t := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(t, "JOB\tAT\tNEXT\tSCHEDULER")
+	for _, s := range list {
+		next := "-"
+		if !s.Next.IsZero() {
+			next = s.Next.Format(nextStartLayout)
+		}
+		fmt.Fprintf(t, "%s\t%s\t%s\t%s\n", oneLine(cmp.Or(s.File, s.Name)), oneLine(s.At), next, s.Scheduler)
+	}
+	_ = t.Flush() // into memory
+	return b.String()
+}
+
+const nextStartLayout = "2006-01-02 15:04 MST"
+
 func (e *env) schedule(cmd *cobra.Command, file string, f *scheduleFlags) error {
 	if cmd.Flags().Changed("at") {
 		return e.newSchedule(cmd, file, f)
 	}
-	for _, name := range []string{"install", "for", "submit", "param", "dialect", "strict", "state-dir"} {
+	for _, name := range flagsOfNewSchedule {
 		if cmd.Flags().Changed(name) {
 			return usage(cmd, fmt.Errorf("--%s needs --at", name))
 		}
@@ -111,7 +156,7 @@ func (e *env) newSchedule(cmd *cobra.Command, file string, f *scheduleFlags) (er
 func scheduleText(s *client.Schedule) string {
 	text := fmt.Sprintf("installed  in %s as %s\nat         %s\n", s.Scheduler, s.Name, s.At)
 	if !s.Next.IsZero() {
-		text += "next       " + s.Next.Format("2006-01-02 15:04 MST") + "\n"
+		text += "next       " + s.Next.Format(nextStartLayout) + "\n"
 	}
 	return text + "log        " + s.Log + "\n"
 }

@@ -32,6 +32,7 @@ func TestScheduleKeepsTheRestOfTheCrontab(t *testing.T) {
 	schedule("--at", "@daily", "--install").want(t, 0)
 	schedule("--at", "0 2 * * *", "--install", "-p", "like=a%").want(t, 0)
 	schedule().want(t, 0, "at         0 2 * * *", `--scheduled -p 'like=a\%'`, "WEFT_YARN_QUEUE=etl")
+	weftAt(t, home, []string{"PATH=" + home + ":/usr/bin:/bin"}, "schedule").want(t, 0, file+"  0 2 * * *")
 	schedule("--remove").want(t, 0, "removed")
 	if left, err := os.ReadFile(table); err != nil || string(left) != others {
 		t.Errorf("%s, %v", left, err)

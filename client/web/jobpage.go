@@ -12,6 +12,8 @@ func jobPageRoutes() []route {
 		{"GET /job", shows, (*call).jobPage},
 		{"GET /job/schedule", shows, (*call).installedSchedule},
 		{"POST /job/schedule", edits, (*call).planSchedule},
+		{"POST /job/schedule/install", edits | starts, (*call).installSchedule},
+		{"POST /job/schedule/remove", edits | starts, (*call).removeSchedule},
 		{"POST /job/notices", edits, (*call).addReceiver},
 		{"POST /job/notices/remove", edits, (*call).removeReceiver},
 		{"POST /job/notices/test", connects, (*call).testNotices},

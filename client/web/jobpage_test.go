@@ -167,10 +167,17 @@ func TestJobPageShowsTheSchedule(t *testing.T) {
 	u.post("/job/schedule", url.Values{"file": {"orders.json"}, "at": {"soon"}}).want(400, "soon")
 	u.post("/job/schedule", url.Values{"file": {"orders.json"}, "at": {"5 3 * * *"}}).want(200, "5 3 * * *", "--scheduled", "--install", "cron --state-dir "+u.options.Client.StateDir)
 	u.get("/job/schedule?file=orders.json").want(200, "no entry")
-	if _, err := u.client.InstallSchedule(t.Context(), file, client.ScheduleOptions{At: "5 3 * * *"}); err != nil {
+	text, err := os.ReadFile(file)
+	if err != nil {
 		t.Fatal(err)
 	}
-	u.get("/job/schedule?file=orders.json").want(200, "5 3 * * *", "Next start")
+	form := url.Values{"file": {"orders.json"}, "at": {"5 3 * * *"}, "seen": {"another text"}}
+	u.post("/job/schedule/install", form).want(409)
+	form.Set("seen", seenDigest(text))
+	u.post("/job/schedule/install", form).want(303)
+	u.get("/job/schedule?file=orders.json").want(200, "5 3 * * *", "Next start", "Remove the schedule")
+	u.post("/job/schedule/remove", form).want(303)
+	u.get("/job/schedule?file=orders.json").want(200, "no entry")
 }
 
 func TestPermissionIsOnlyForTheRefusedTarget(t *testing.T) {

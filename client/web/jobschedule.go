@@ -1,6 +1,7 @@
 package web
 
 import (
+	"net/url"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -8,6 +9,16 @@ import (
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 )
+
+// scheduleView is a schedule with what its buttons need. Schedule is nil if the job has none.
+type scheduleView struct {
+	*client.Schedule
+	Job       listedFile
+	CanChange bool
+	// Command installs a planned schedule, and Submits says that this runs the job on the cluster.
+	Command string
+	Submits bool
+}
 
 // installedSchedule is loaded after the page, because it asks cron and systemd.
 func (c *call) installedSchedule() error {
@@ -19,7 +30,7 @@ func (c *call) installedSchedule() error {
 	if err != nil {
 		return err
 	}
-	return c.fragment("schedule.installed", s)
+	return c.fragment("schedule.installed", scheduleView{Schedule: s, Job: file, CanChange: !c.options.ReadOnly})
 }
 
 // planSchedule shows the entry for a time, and the command that installs it.
@@ -29,15 +40,38 @@ func (c *call) planSchedule() error {
 		return err
 	}
 	path := filepath.Join(c.jobs.Name(), file.File)
-	o := client.ScheduleOptions{At: c.r.PostFormValue("at"), Scheduler: client.Scheduler(c.r.PostFormValue("scheduler")), Submit: c.r.PostFormValue("submit") != ""}
+	o := c.scheduleOptions()
 	s, err := c.client.PlanSchedule(path, o)
 	if err != nil {
 		return err
 	}
-	return c.fragment("schedule.planned", struct {
-		*client.Schedule
-		Command string
-	}{s, c.installCommand(path, s, o.Submit)})
+	return c.fragment("schedule.planned", scheduleView{Schedule: s, Job: file, Command: c.installCommand(path, s, o.Submit), Submits: o.Submit})
+}
+
+func (c *call) scheduleOptions() client.ScheduleOptions {
+	return client.ScheduleOptions{At: c.r.PostFormValue("at"), Scheduler: client.Scheduler(c.r.PostFormValue("scheduler")), Submit: c.r.PostFormValue("submit") != ""}
+}
+
+func (c *call) installSchedule() error {
+	file, _, err := c.seenFile()
+	if err != nil {
+		return err
+	}
+	if _, err := c.client.InstallSchedule(c.ctx, filepath.Join(c.jobs.Name(), file), c.scheduleOptions()); err != nil {
+		return err
+	}
+	return c.redirect("/job?file=" + url.QueryEscape(file))
+}
+
+func (c *call) removeSchedule() error {
+	file, err := c.shownJob()
+	if err != nil {
+		return err
+	}
+	if _, err := c.client.RemoveSchedule(c.ctx, filepath.Join(c.jobs.Name(), file.File)); err != nil {
+		return err
+	}
+	return c.redirect("/job?file=" + url.QueryEscape(file.File))
 }
 
 // installCommand returns "" for a CronJob. It has the flags of this server, so that scheduled runs find the same positions.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
 // Cron is the user's crontab. A comment at the end of a line names its entry.
@@ -77,7 +78,7 @@ func (c Cron) Install(ctx context.Context, e Entry) error {
 // Find implements Scheduler.
 func (c Cron) Find(ctx context.Context, name string) (times, text string, err error) {
 	text, _, err = c.read(ctx, name)
-	if err != nil && (errors.Is(err, exec.ErrNotFound) || strings.Contains(err.Error(), "not allowed to use")) {
+	if isWithoutCron(err) {
 		return "", "", nil
 	}
 	words, count := strings.Fields(text), len(fieldForms)
@@ -85,6 +86,24 @@ func (c Cron) Find(ctx context.Context, name string) (times, text string, err er
 		count = 1
 	}
 	return strings.Join(words[:min(count, len(words))], " "), text, err
+}
+
+func isWithoutCron(err error) bool {
+	return err != nil && (errors.Is(err, exec.ErrNotFound) || strings.Contains(err.Error(), "not allowed to use"))
+}
+
+var nameInLine = lazyregexp.New(`(?m) # (` + entryName + `)\s*$`)
+
+// Names implements Scheduler.
+func (c Cron) Names(ctx context.Context) (names []string, _ error) {
+	_, table, err := c.read(ctx, "")
+	if isWithoutCron(err) {
+		return nil, nil
+	}
+	for _, found := range nameInLine().FindAllStringSubmatch(table, -1) {
+		names = append(names, found[1])
+	}
+	return names, err
 }
 
 // Remove implements Scheduler.

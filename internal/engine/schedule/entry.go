@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
 // Entry is a command with its times. Its texts must have no control characters.
@@ -36,6 +38,8 @@ type Scheduler interface {
 	Install(ctx context.Context, e Entry) error
 	// Find returns the times and the text of an active entry. text is empty if there is none.
 	Find(ctx context.Context, name string) (times, text string, err error)
+	// Names lists the entries that Find may find.
+	Names(ctx context.Context) ([]string, error)
 	// Remove removes an entry that Find has found.
 	Remove(ctx context.Context, name string) error
 }
@@ -66,4 +70,17 @@ func (s Shell) run(ctx context.Context, input, program string, args ...string) (
 		return string(out), nil
 	}
 	return "", fmt.Errorf("%s: %w", program, exec.ErrNotFound)
+}
+
+// entryName matches the results of NameOf.
+const entryName = `weft[a-z0-9-]*-[0-9a-f]{8}`
+
+var scheduledFile = lazyregexp.New(` (?:run|submit) (["']?/.*?) --scheduled`)
+
+// FileIn returns the job file in the text of an entry, as its scheduler quotes it; "" if somebody has changed the command.
+func FileIn(text string) string {
+	if found := scheduledFile().FindStringSubmatch(text); found != nil {
+		return found[1]
+	}
+	return ""
 }

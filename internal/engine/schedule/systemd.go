@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
 // Systemd is the user's service manager. An entry is a service and a timer in Dir.
@@ -109,6 +110,22 @@ func (s Systemd) Find(_ context.Context, name string) (times, text string, err e
 	_, times, _ = strings.Cut(string(timer), timesKey)
 	times, _, _ = strings.Cut(times, "\n")
 	return times, s.text(name, string(service), string(timer)), errors.Join(err, serviceErr)
+}
+
+var nameOfTimer = lazyregexp.New(`^(` + entryName + `)\.timer$`)
+
+// Names implements Scheduler.
+func (s Systemd) Names(context.Context) (names []string, _ error) {
+	files, err := os.ReadDir(s.Dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	for _, file := range files {
+		if found := nameOfTimer().FindStringSubmatch(file.Name()); found != nil {
+			names = append(names, found[1])
+		}
+	}
+	return names, err
 }
 
 // Remove implements Scheduler. An active run goes on.
