@@ -73,6 +73,9 @@ func NewConverter(from, to Column, zone *time.Location) (*Converter, error) {
 	if from.Kind == KindDecimal && to.Kind == KindDecimal && fitsDecimal(from, to) {
 		c.convert = nil
 	}
+	if inline := inlineRule(from, to); inline != nil {
+		c.convert = inline
+	}
 	c.limits, c.limited = limitsOf(from, to)
 	c.refusesCodes = mayLoseSpelling(from, to)
 	c.lossy = lossyText(from, to, rule.risk)

@@ -55,6 +55,9 @@ type Column struct {
 	SampledDigits int `json:"sampledDigits,omitempty"`
 	// ShowsOffset says that the text of an instant ends with its offset, in a string column of a target.
 	ShowsOffset bool `json:"showsOffset,omitempty"`
+	// IsInline says that a json column of a target stands within a line of JSON. Its values lose their white space, and
+	// the texts of arrays become lists.
+	IsInline bool `json:"inline,omitempty"`
 	// Untyped says that each value of a string column has a type of its own, as in SQLite.
 	Untyped bool `json:"untyped,omitempty"`
 	// Tagged says that the texts of an Untyped column show these types: 10, 1.5, x'41 and 'text. A text lacks its

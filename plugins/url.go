@@ -30,6 +30,9 @@ type URLRequest struct {
 	Table string
 	// Format is the format of written files, such as "parquet"; empty for the default.
 	Format string
+	// SingleFile makes a name that ends with .parquet that of a file, and not of a folder. Nested gives JSON Lines nested
+	// values. Other targets ignore them.
+	SingleFile, Nested bool
 	// User logs in if the system needs a user and the URL names none.
 	User string
 }
@@ -55,6 +58,8 @@ type Address struct {
 	// MayLackPassword says that the server may accept it without one.
 	Login           string
 	MayLackPassword bool
+	// Servers are those of an SQL database, as host:port.
+	Servers []string
 
 	// The following are for writers.
 

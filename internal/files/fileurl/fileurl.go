@@ -82,7 +82,7 @@ func TargetOf(location string, r plugins.URLRequest, usual string) (Target, erro
 		return t, fmt.Errorf("the file extension means %s, but the format is %s", n.format, t.Format)
 	case n.codec == "zip" || n.codec != "" && !t.IsText():
 		return t, fmt.Errorf("weft does not pack %s files with %s", t.Format, n.codec)
-	case n.hasExtension && t.IsText(): // ORC and Parquet files cannot be joined, so the name is that of their folder
+	case n.hasExtension && (t.IsText() || r.SingleFile && t.Format == "parquet"): // otherwise the name is that of a folder
 		i := strings.LastIndexByte(location, '/')
 		t.Folder, t.File = cmp.Or(location[:i+1], "."), location[i+1:]
 	}

@@ -66,6 +66,9 @@ func target(system, path string, r plugins.URLRequest) (plugins.Address, error) 
 		t.Plugin = "hdfs"
 	case t.Format == "jsonl":
 		t.Settings["rowFormat"] = "json"
+		if r.Nested {
+			t.Settings["nestedJson"] = true
+		}
 	case t.IsText():
 		t.Settings["fileFormat"], t.Settings["nullFormat"] = "csv", ""
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"iter"
 
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/plugins"
@@ -20,6 +21,9 @@ func (w *Writer) compose(ctx context.Context, file io.Writer, parts []func() (io
 	if len(parts) == 0 {
 		_, err := file.Write(empty)
 		return err
+	}
+	if w.config.typed != nil {
+		return w.config.typed.Join(file, sections(parts))
 	}
 	var head bytes.Buffer
 	if err := w.copyText(&head, bytes.NewReader(empty), 0); err != nil {
@@ -43,6 +47,36 @@ func (w *Writer) compose(ctx context.Context, file io.Writer, parts []func() (io
 		}
 	}
 	return out.Close()
+}
+
+// sections opens one part after the other.
+func sections(parts []func() (io.ReadCloser, error)) iter.Seq2[*io.SectionReader, error] {
+	return func(yield func(*io.SectionReader, error) bool) {
+		for _, open := range parts {
+			part, err := open()
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			goesOn := yield(sectionOf(part))
+			_ = part.Close() // it was only read
+			if !goesOn {
+				return
+			}
+		}
+	}
+}
+
+func sectionOf(part io.Reader) (*io.SectionReader, error) {
+	file, ok := part.(interface {
+		io.ReaderAt
+		io.Seeker
+	})
+	if !ok {
+		return nil, errors.New("this file system cannot join such files")
+	}
+	size, err := file.Seek(0, io.SeekEnd)
+	return io.NewSectionReader(file, 0, size), err
 }
 
 // emptyFile returns the content of a file without rows.

@@ -133,6 +133,7 @@ type WriterConfig struct {
 	OnDelimiter      string                `json:"onDelimiter" when:"fileType!=orc,parquet,avro rowFormat!=json" weft:"anycase" values:"dirty,escape,replace" default:"dirty" doc:"For values with a delimiter, a line end or the NULL marker. dirty sets the row aside. escape writes them as LazySimpleSerDe reads them, but line ends only with escapeCrlf. replace puts replacement in their place. FlinkX and DataX jobs write them unchanged by default."`
 	Replacement      string                `json:"replacement" when:"fileType!=orc,parquet,avro onDelimiter=replace" level:"advanced" doc:"What onDelimiter replace puts in. It may be empty."`
 	WriteSuccessFile bool                  `json:"writeSuccessFile" level:"advanced" doc:"Writes a file _SUCCESS with run, rows, bytes and files when all files are visible."`
+	NestedJSON       bool                  `json:"nestedJson" when:"rowFormat=json" level:"advanced" doc:"Writes JSON columns and the arrays of PostgreSQL as nested values, and not as strings."`
 	NameSettings
 
 	RowGroupSize     any `json:"rowGroupSize" weft:"ignored,alias=rowGroupSIze" doc:"a row group has 32 MiB, which bounds the memory"`
@@ -412,7 +413,7 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 	case c.SkipLastLines > 0 && (c.typed != nil || c.isSequence()):
 		bad("skipLastLines", "remove it", "%s files have no lines", c.FileType)
 	case c.Spelling.IsSet() && (c.typed != nil || c.RowFormat == rowsJSON):
-		bad("fileType", "remove them", "decimalSeparator, thousandsSeparator, dateOrder and nullValues are only for delimited text")
+		bad("fileType", "remove them", "decimalSeparator, thousandsSeparator, currency, dateOrder, century and nullValues are only for delimited text")
 	default:
 		c.CheckTypes(c.Column, bad)
 	}

@@ -12,7 +12,7 @@ import (
 
 // NameSettings are the writer's settings for a receiver that waits for a file.
 type NameSettings struct {
-	SingleFile string `json:"singleFile" doc:"The whole name of one text file that gets all rows. It is written even without rows."`
+	SingleFile string `json:"singleFile" doc:"The whole name of one file of text or Parquet that gets all rows. It is written even without rows."`
 	MarkerFile string `json:"markerFile" weft:"alias=finishedFileName" level:"advanced" doc:"The name of an empty file that is removed when the commit begins, and written last."`
 }
 
@@ -41,8 +41,8 @@ func (c *WriterConfig) validateNames() (findings []plugins.Finding) {
 		findings = append(findings, fail("singleFile", "do not begin it with . or _", "%q is no name of a visible file", name))
 	case name == cmp.Or(c.MarkerFile, c.Naming.Markers.File):
 		findings = append(findings, fail("markerFile", "", "the marker has the name of the file with the rows"))
-	case c.typed != nil:
-		findings = append(findings, fail("singleFile", "write text, or let the receiver wait for a markerFile", "%s files cannot be joined into one", c.typed.Name))
+	case c.typed != nil && c.typed.Join == nil:
+		findings = append(findings, fail("singleFile", "write text or Parquet, or let the receiver wait for a markerFile", "%s files cannot be joined into one", c.typed.Name))
 	}
 	return findings
 }

@@ -38,6 +38,9 @@ func (w *Writer) Map(_ context.Context, source []plugins.Column) ([]plugins.Colu
 		if column.IsInferred && !isDeclared && w.config.typed == nil {
 			to, remark = w.config.formOfInferred(column, to), ""
 		}
+		if w.config.NestedJSON && w.config.RowFormat == rowsJSON && !isDeclared && !column.IsInferred && (column.IsArrayText() || column.Kind == plugins.KindJSON && column.Nested == "") {
+			to, remark = plugins.Column{Kind: plugins.KindJSON, Nullable: true, SourceType: "JSON", IsInline: true}, ""
+		}
 		if w.showsOffset(column) && (!isDeclared || to.Kind == plugins.KindString || to.Kind == plugins.KindTimestamp) {
 			to, remark = plugins.Column{Kind: plugins.KindString, Length: to.Length, Nullable: true, SourceType: "STRING", ShowsOffset: true}, ""
 		}

@@ -2,6 +2,7 @@ package fileformat
 
 import (
 	"io"
+	"iter"
 	"time"
 
 	"github.com/weft-hadoop/weft/plugins"
@@ -30,6 +31,8 @@ type TypedFormat struct {
 	// Create begins a file with the columns, all of which may be NULL. Its bytes go to w. Check and
 	// Create are nil for a format that is only read.
 	Create func(w io.Writer, columns []plugins.Column, o TypedOptions) (TypedWriter, error)
+	// Join writes one file with the rows of some that Create has written with the same columns. It may be nil.
+	Join func(w io.Writer, parts iter.Seq2[*io.SectionReader, error]) error
 	// Open reads the metadata of a file of size bytes, but no rows.
 	Open func(file io.ReaderAt, size int64, o TypedOptions) (TypedFile, error)
 }

@@ -20,6 +20,7 @@ var Format = fileformat.TypedFormat{
 	},
 	Refuse: refuse,
 	Create: create,
+	Join:   join,
 	Open:   open,
 }
 

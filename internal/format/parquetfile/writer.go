@@ -176,11 +176,15 @@ func (w *writer) Close() error {
 	for range w.columns {
 		meta.ColumnOrders = append(meta.ColumnOrders, format.ColumnOrder{Value: &format.TypeDefinedOrder{}})
 	}
-	footer, err := thrift.Marshal(new(thrift.CompactProtocol), &meta)
+	return writeFooter(&w.out, &meta)
+}
+
+func writeFooter(out io.Writer, meta *fileMeta) error {
+	footer, err := thrift.Marshal(new(thrift.CompactProtocol), meta)
 	if err != nil {
 		return err
 	}
 	footer = binary.LittleEndian.AppendUint32(footer, uint32(len(footer)))
-	_, err = w.out.Write(append(footer, magic...))
+	_, err = out.Write(append(footer, magic...))
 	return err
 }
