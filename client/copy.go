@@ -17,6 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/engine/jobfile"
 	"github.com/weft-hadoop/weft/internal/rowsync"
+	"github.com/weft-hadoop/weft/internal/support/clientlogin"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -58,6 +59,8 @@ type CopyOptions struct {
 	// Format is that of written files. With says what created tables get beside key, NOT NULL and comments.
 	Format string
 	With   []string
+	// SingleFile writes one Parquet file in place of a folder. Nested gives JSON Lines nested values.
+	SingleFile, Nested bool
 	// Types has those of created columns, each as COLUMN=TYPE or SOURCETYPE=TYPE.
 	Types []string
 	// Query is a SELECT whose result is the source table.
@@ -96,6 +99,8 @@ type Password struct {
 	IsSet           bool
 	// Err is set if the server did not answer, so that it is unknown whether it wants a password.
 	Err error
+
+	account clientlogin.Account
 }
 
 // CopyFile is the file name of a copy's job in diagnostics.
@@ -129,7 +134,7 @@ func (c *Client) BuildCopy(ctx context.Context, o CopyOptions) (_ *Copy, err err
 		return nil, err
 	}
 	for _, l := range ends {
-		if password, isNeeded := op.findPassword(ctx, l, o.Params); isNeeded {
+		if password, isNeeded := op.findPassword(ctx, l, o.Params, b.source, b.target); isNeeded {
 			made.Passwords = append(made.Passwords, password)
 		} else {
 			delete(l.Settings, "password")
@@ -159,7 +164,7 @@ func (b *copyBuilder) findEnds() (err error) {
 	if b.source, err = b.client.findLocation("reader", b.Source, ""); err != nil {
 		return err
 	}
-	if b.target, err = b.client.findLocation("writer", b.Target, b.Format); err != nil {
+	if b.target, err = b.client.findRequested("writer", plugins.URLRequest{URL: b.Target, Writes: true, Format: b.Format, SingleFile: b.SingleFile, Nested: b.Nested}); err != nil {
 		return err
 	}
 	s, t := b.source, b.target
@@ -357,6 +362,10 @@ func (b *copyBuilder) setWriter() error {
 	switch {
 	case b.Format != "" && t.Format == "":
 		return usageError("--format", "--reader fileType=... gives the format of files that are read", "%s has no formats of files", t.plugin.Name)
+	case b.SingleFile && t.Settings["singleFile"] == nil:
+		return usageError("--single-file", "end the target with a name such as orders.parquet or {table}.parquet", "the target is no file of Parquet or text")
+	case b.Nested && t.Settings["nestedJson"] == nil:
+		return usageError("--nested", "remove it", "the target is no JSON Lines on a disk, HDFS or an object store")
 	case len(b.Partition) > 0 && !t.has("partition"):
 		return usageError("--partition", "the path of a folder can name one: /data/{table}/dt=2026-03-01", "%s has no partitions", t.plugin.Name)
 	case len(b.With) > 0 && !t.has("createWith"):

@@ -90,6 +90,9 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	plan := o.Start.NewPlan(o.Run)
 	plan.HashesDigits = true
 	made := &Result{Plan: plan}
+	if err := checkLimit(o); err != nil {
+		return nil, err
+	}
 	if err := planCurrent(ctx, o, made); err != nil {
 		return nil, err
 	}

@@ -30,6 +30,7 @@ type copyFlags struct {
 	ofJob          *pflag.FlagSet
 	save           string
 	dryRun, submit bool
+	limit          int64
 }
 
 // runOnly are flags whose effect a saved job does not have.
@@ -73,6 +74,7 @@ and WEFT_TARGET_PASSWORD. After a failure, weft resume RUN continues the copy.`,
 	f.complete(e, cmd)
 	f.ofJob.StringVar(&f.History, "history", "", "add each change in the source's log as a row; the `START` is copy, now, or mergeable for --current")
 	f.ofJob.BoolVar(&f.Current, "current", false, "read only the current rows of a mergeable history")
+	f.ofJob.Int64Var(&f.limit, "limit", 0, "for a trial, read only the first `N` rows of each table")
 	f.ofJob.Lookup("history").NoOptDefVal = "copy"
 	f.ofJob.StringVar(&f.OnGap, "on-gap", "", "the `ACTION` if a history would lack changes: fail (default), restart or skip")
 	cmd.Flags().AddFlagSet(f.ofJob)
@@ -113,6 +115,8 @@ func (f *copyFlags) addJobFlags(cmd *cobra.Command) {
 	flags.StringSliceVar(&f.Key, "key", nil, "the `COLUMNS` that identify a row in the target (default: its primary key)")
 	flags.StringSliceVar(&f.Partition, "partition", nil, "partition `KEYS` of Hive or Iceberg: a column, dt=2026-03-01 in Hive, day(created) in Iceberg")
 	flags.StringVar(&f.Format, "format", "", "the `FORMAT` of written files: csv, tsv, jsonl, orc or parquet")
+	flags.BoolVar(&f.SingleFile, "single-file", false, "let a target such as orders.parquet be one file, and not a folder")
+	flags.BoolVar(&f.Nested, "nested", false, "write JSON columns and arrays as nested values in JSON Lines, and not as strings")
 	flags.StringSliceVar(&f.With, "with", nil, "also give created tables these `PARTS`: indexes, defaults, identity, foreignKeys, or all")
 	flags.StringArrayVar(&f.Types, "type", nil, "the type of created columns, by their name or their source's type, as `NAME=TYPE`: 'tinyint(1)=boolean'")
 	flags.StringVar(&f.Query, "query", "", "copy the result of this `SELECT`, which the source's database runs")
@@ -172,6 +176,8 @@ func (f *copyFlags) parse(cmd *cobra.Command, output string) (err error) {
 		return errors.New("--detach needs --submit")
 	case flags.Changed(clusterFlag) && !f.submit:
 		return errors.New("--cluster needs --submit")
+	case f.limit < 1 && flags.Changed("limit"):
+		return fmt.Errorf("--limit %d: want at least 1", f.limit)
 	case f.Slots < 1 && flags.Changed("slots"):
 		return fmt.Errorf("--slots %d: want at least 1", f.Slots)
 	}
@@ -226,6 +232,9 @@ func (e *env) copy(cmd *cobra.Command, f *copyFlags) error {
 	options, err := e.replacePipes(cmd, f)
 	if err != nil {
 		return err
+	}
+	if f.limit > 0 {
+		options.Setting = append(slices.Clone(options.Setting), fmt.Sprint("limit=", f.limit))
 	}
 	built, err := e.client.BuildCopy(ctx, options)
 	if err != nil {

@@ -59,7 +59,8 @@ func (e *env) replacePipes(cmd *cobra.Command, f *copyFlags) (o client.CopyOptio
 	if err != nil || name != filepath.Base(name) {
 		return o, pipeError("--format", "use csv, tsv or jsonl, also with .gz or .zst, or orc or parquet", fmt.Errorf("weft cannot write %s", f.Format))
 	}
-	if !t.IsText() { // such files cannot be joined
+	o.SingleFile = o.SingleFile || t.Format == "parquet"
+	if t.Format == "orc" { // such files cannot be joined
 		o.Slots = cmp.Or(o.Slots, 1)
 		o.Setting = append([]string{"unitBytes=1099511627776", "unitInterval=24h"}, o.Setting...)
 	}

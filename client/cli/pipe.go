@@ -177,7 +177,7 @@ func withoutResume(hint string) []string {
 	})
 }
 
-// writtenFiles lists the files with rows. ORC, Parquet and selected tables get a folder of their own.
+// writtenFiles lists the files with rows. ORC and selected tables get a folder of their own.
 func (p *pipes) writtenFiles() (files []string, err error) {
 	err = filepath.WalkDir(filepath.Dir(p.result), func(path string, entry fs.DirEntry, err error) error {
 		switch {

@@ -44,6 +44,8 @@ type Spec struct {
 	Variables map[string]string `json:"variables,omitempty"`
 	// Arguments name the job on a command line, for hints: its file and its variables, without secrets.
 	Arguments string `json:"arguments,omitempty"`
+	// Route tells jobs apart whose name weft copy has made. It is empty for any other name.
+	Route string `json:"route,omitempty"`
 	// Range is set if the run is a back-fill.
 	Range *Range `json:"range,omitempty"`
 	// AcceptDeleted says that the operator has removed the rows of earlier runs that this run would write again.
@@ -110,6 +112,10 @@ type Setting struct {
 	// Rebuild names the tables that the run builds anew. Prune drops the tables and columns that the source has lost.
 	Rebuild []string `json:"rebuild,omitempty"`
 	Prune   bool     `json:"prune,omitempty"`
+	// Decisions lift guards for this run. No job file has them.
+	Decisions Decisions `json:"decisions,omitzero"`
+	// Limit is the number of rows that a trial reads of each table; 0 for all.
+	Limit int64 `json:"limit,omitempty"`
 	// Every is the interval at which the run repeats the job; 0 runs it once.
 	Every jsonconfig.Duration `json:"every,omitempty"`
 	// KeepSplits forbids to divide running splits. It is the opposite of the job's divideSplits.

@@ -29,6 +29,7 @@ type nativeSetting struct {
 	Rebuild      []string             `json:"rebuild" level:"advanced" doc:"The tables that a sync or a replacing copy builds anew from their source; * for all."`
 	Prune        *bool                `json:"prune" level:"advanced" doc:"Drops the tables and columns that weft has created, and that the source has lost."`
 	RequireEmpty *bool                `json:"requireEmptyTarget" level:"advanced" doc:"The run fails before it writes if its target has rows. With many tables that holds for each. An incremental job needs an empty target only while it has no position and no startLocation."`
+	Limit        *int64               `json:"limit" level:"advanced" range:"1,1125899906842624" doc:"A trial reads only so many rows of each table, in one slot. Default: all."`
 	Every        *jsonconfig.Duration `json:"every" level:"advanced" doc:"Repeats a sync or an incremental job at this interval, such as 15m, until the run is killed. Default: the job runs once."`
 	DivideSplits *bool                `json:"divideSplits" level:"advanced" default:"true" doc:"Idle slots take over parts of splits that would end much later than the others."`
 	StallAfter   *jsonconfig.Duration `json:"stallAfter" level:"advanced" doc:"A split that makes no progress for this time is started again. At least 1s."`
@@ -39,7 +40,7 @@ type nativeSetting struct {
 	Timeout      job.Timeout          `json:"timeout" level:"advanced" doc:"Time limits."`
 	Dirty        dirtyShape           `json:"dirty" level:"advanced" doc:"The Hive table that gets the dirty rows at the end of a run. The run folder always has them too."`
 
-	Notices map[string]job.Receiver `json:"notices" level:"advanced" doc:"The receivers of notices about this job, by name, beside those of the site file. Each has format and url, and may have secret, on and repeat. Mail also has from, to and username."`
+	Notices map[string]job.Receiver `json:"notices" level:"advanced" doc:"The receivers of notices about this job, by name, beside those of the site file. Each has format and url, and may have secret, on and repeat. Mail also has from, to, username and tls."`
 }
 
 type nativeSpeed struct {
@@ -164,7 +165,8 @@ func (l *loader) ownKeys(shape *nativeSetting) {
 	s.Rebuild = shape.Rebuild
 	set(&s.Prune, shape.Prune)
 	set(&s.RequireEmptyTarget, shape.RequireEmpty)
-	s.KeepSplits = shape.DivideSplits != nil && !*shape.DivideSplits
+	set(&s.Limit, shape.Limit)
+	s.KeepSplits = shape.DivideSplits != nil && !*shape.DivideSplits || s.Limit > 0
 	set(&s.Every, shape.Every)
 	set(&s.StallAfter, shape.StallAfter)
 	set(&s.MaxAttempts, shape.MaxAttempts)
