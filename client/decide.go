@@ -133,7 +133,7 @@ func (op *operation) keepRules(spec, stored *job.Spec) {
 }
 
 // sameJob reports whether two specs move the same rows. Settings and secrets may differ, except for the keys of
-// HMAC, which change the rows, and for rebuild and prune, which a stored plan would ignore.
+// HMAC, which change the rows, and for rebuild, prune and limit, which a stored plan would ignore.
 func sameJob(stored, open *job.Spec) bool {
 	return sameSides(stored.QuoteNumericSecrets(open).Masked(), open.Masked()) && stored.HasKeysOf(open) && sameRequests(stored, open)
 }
@@ -142,7 +142,7 @@ func sameRequests(a, b *job.Spec) bool {
 	if a.HasTables() && !slices.Equal(a.Setting.Rebuild, b.Setting.Rebuild) {
 		return false
 	}
-	return a.Rebuilds() == b.Rebuilds() && a.Setting.Prune == b.Setting.Prune
+	return a.Rebuilds() == b.Rebuilds() && a.Setting.Prune == b.Setting.Prune && a.Setting.Limit == b.Setting.Limit
 }
 
 func sameSides(a, b *job.Spec) bool {
@@ -161,6 +161,7 @@ func changesOfJob(ctx context.Context, folder checkpoint.Folder, stored, open *j
 	if limits := open.Setting.Limits(); *limits != *cmp.Or(earlier.Limits, stored.Setting.Limits()) {
 		c.Limits = limits
 	}
+	c.Decisions = open.Setting.Decisions
 	if sameSides(stored.QuoteNumericSecrets(open), open) {
 		return c, nil
 	}

@@ -166,7 +166,7 @@ func (d *differ) findPasswords(ctx context.Context) (err error) {
 		if !l.lacksPassword() {
 			continue
 		}
-		if password, isNeeded := d.op.findPassword(ctx, l, d.Params); isNeeded {
+		if password, isNeeded := d.op.findPassword(ctx, l, d.Params, d.ends.source, d.ends.target); isNeeded {
 			l.Settings["password"] = "${env:" + password.Variable + "}"
 			needed = append(needed, password)
 		}

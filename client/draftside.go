@@ -112,7 +112,7 @@ func (d *Draft) SetLocation(t *JobText, side, where, password string) (err error
 	if siteconf.HasPassword(where) {
 		return refuseDraft(role(side), "remove it from the URL, and enter it as the password", "the URL has a password")
 	}
-	l, err := d.client.findLocation(side, where, "")
+	l, err := d.client.findRequested(side, plugins.URLRequest{URL: where, Writes: side == "writer", SingleFile: true, Nested: true})
 	if err != nil {
 		return err
 	}

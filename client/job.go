@@ -36,6 +36,10 @@ type LoadOptions struct {
 	// that the source has lost. Both add to the job's settings of these names.
 	Rebuild []string
 	Prune   bool
+	// AllowMassDelete and TakeOver lift these guards of a sync. OnGap is compare for a sync, and restart or skip for a
+	// history. A job with one of them runs once, also if it has the setting every.
+	AllowMassDelete, TakeOver bool
+	OnGap                     string
 	// Secrets are values for ${env:NAME} in the job's secrets, such as passwords that the user has typed. They
 	// override the environment.
 	Secrets map[string]string
@@ -81,6 +85,13 @@ func (c *Client) Load(file string, o LoadOptions) (*Job, error) {
 	}
 	if o.From != "" || o.Until != "" {
 		j.spec.Range = &job.Range{From: o.From, Until: o.Until}
+	}
+	j.spec.Route = routeOf(j.spec)
+	if d := (job.Decisions{AllowMassDelete: o.AllowMassDelete, TakeOver: o.TakeOver, OnGap: o.OnGap}); d != (job.Decisions{}) {
+		if err := checkDecisions(j.spec, d); err != nil {
+			return nil, publicError(err, nil)
+		}
+		j = j.withDecisions(d)
 	}
 	return j, nil
 }

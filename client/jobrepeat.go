@@ -1,13 +1,12 @@
 package client
 
 import (
-	"encoding/json"
-	"maps"
 	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/engine/jsontree"
+	"github.com/weft-hadoop/weft/internal/rowsync"
 )
 
 // SyncPermission lifts a guard of a sync. It is named after its key in the writer's setting sync.
@@ -25,16 +24,35 @@ func (j *Job) WithPermission(p SyncPermission) (*Job, error) {
 	if p != PermitTakeOver && p != PermitMassDelete {
 		return nil, publicError(usageError("permission "+string(p), "", "want %s or %s", PermitTakeOver, PermitMassDelete), nil)
 	}
-	permitted, spec := *j, *j.spec
-	permitted.spec, spec.Rules = &spec, slices.Clone(spec.Rules)
-	spec.Setting.Every = 0
-	for i, rule := range spec.Rules {
-		spec.Rules[i].Writer = p.addTo(spec.Writer, rule.Writer)
+	return j.withDecisions(job.Decisions{TakeOver: p == PermitTakeOver, AllowMassDelete: p == PermitMassDelete}), nil
+}
+
+func (j *Job) withDecisions(d job.Decisions) *Job {
+	once := *j
+	once.spec = new(*j.spec)
+	once.spec.Setting.Every = 0
+	once.spec.Setting.Decisions = once.spec.Setting.Decisions.And(d)
+	return &once
+}
+
+// checkDecisions refuses those that concern no table of a job.
+func checkDecisions(spec *job.Spec, d job.Decisions) error {
+	someTable := func(has func(reader, writer *jsontree.Node) bool) bool {
+		return slices.ContainsFunc(append([]job.Rule{{}}, spec.Rules...), func(rule job.Rule) bool {
+			return has(editedSettings(spec.Reader, rule.Reader), editedSettings(spec.Writer, rule.Writer))
+		})
 	}
-	if !spec.HasTables() {
-		spec.Writer.Config = editedSettings(spec.Writer, p.addTo(spec.Writer, nil)).JSON()
+	syncs := someTable(func(_, writer *jsontree.Node) bool { return job.IsSync(writer) })
+	isHistory := someTable(func(reader, _ *jsontree.Node) bool { return job.IsHistory(reader) })
+	switch {
+	case d.AllowMassDelete && !syncs:
+		return usageError("--allow-mass-delete", "remove it", "the job is no sync")
+	case d.TakeOver && !syncs:
+		return usageError("--take-over", "remove it", "the job is no sync")
+	case d.OnGap != "" && !(d.OnGap == rowsync.CompareOnGap && syncs || d.PassesGapOfHistory() && isHistory):
+		return usageError("--on-gap "+d.OnGap, "", "a sync takes compare, and a history restart or skip")
 	}
-	return &permitted, nil
+	return nil
 }
 
 // WithRebuild returns a copy of the job that builds these tables anew. The copy does not repeat itself, because a
@@ -45,21 +63,6 @@ func (j *Job) WithRebuild(tables ...string) *Job {
 	once.spec.Setting.Every = 0
 	once.spec.Setting.Rebuild = slices.Clone(tables)
 	return &once
-}
-
-// addTo returns the edits of a writer with the permission, if it syncs.
-func (p SyncPermission) addTo(writer job.Side, edits job.Edits) job.Edits {
-	settings := editedSettings(writer, edits)
-	if !hasWriteMode(settings, "sync") {
-		return edits
-	}
-	more := job.Edits{}
-	maps.Copy(more, edits)
-	if settings.Get("sync") == nil {
-		more["/sync"] = json.RawMessage("{}")
-	}
-	more["/sync/"+string(p)] = json.RawMessage("true")
-	return more
 }
 
 // editedSettings returns the settings of a side for one rule. It ignores edits that do not fit, because a run refuses those.

@@ -101,6 +101,8 @@ type ResumeOptions struct {
 	FromScratch bool
 	// AcceptDeleted continues although rows of the run were deleted from its target.
 	AcceptDeleted bool
+	// AllowMassDelete and TakeOver lift these guards of a sync.
+	AllowMassDelete, TakeOver bool
 	// SourcePassword and TargetPassword replace the passwords that the run has stored. They are values, not references.
 	SourcePassword, TargetPassword string
 	// RereadSecrets reads the references of the logins again, such as file:/path. Resume then fails unless one of them
@@ -122,7 +124,8 @@ func (o *ResumeOptions) changes(on Backend) (c job.Changes, err error) {
 	case o.MemoryMiB < 0 || o.MemoryMiB > 0 && on == Local:
 		err = errors.New("only a run on a cluster has a memory size, and it must be above 0")
 	}
-	return job.Changes{Record: o.ErrorLimit, Percentage: o.ErrorPercentage, ContainerMemoryMiB: o.MemoryMiB, Consistency: o.Consistency}, err
+	return job.Changes{Record: o.ErrorLimit, Percentage: o.ErrorPercentage, ContainerMemoryMiB: o.MemoryMiB, Consistency: o.Consistency,
+		Decisions: job.Decisions{AllowMassDelete: o.AllowMassDelete, TakeOver: o.TakeOver}}, err
 }
 
 // Resume continues a run where it stopped, with the job that its folder holds. It treats an active run, and one
@@ -144,6 +147,12 @@ func (r *Run) Resume(ctx context.Context, o ResumeOptions) (_ *Run, err error) {
 		}
 		if s.Spec.WritesPipe() {
 			return usageError("resume "+r.ID, "repeat the copy", "its target was a pipe, which is closed now")
+		}
+		if s.Spec.Repeats() && s.Changes.Decisions != (job.Decisions{}) {
+			return usageError("resume "+r.ID, "give the flag to weft run, which then runs the job once", "the guard would stay off in all rounds")
+		}
+		if err := checkDecisions(s.Spec, s.Changes.Decisions); err != nil {
+			return err
 		}
 		if err := s.renewPasswords(ctx); err != nil {
 			return err

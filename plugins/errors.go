@@ -79,6 +79,35 @@ const (
 	ReasonBehind Reason = "source behind"
 )
 
+// The reasons of the guards. Each refuses a run that would lose or reveal rows.
+const (
+	// ReasonMassDelete: a sync would delete most rows or tables.
+	ReasonMassDelete Reason = "mass delete"
+	// ReasonForeignRows: a sync would change rows that its source may not give back.
+	ReasonForeignRows Reason = "foreign rows"
+	// ReasonHiddenValues: values that the job hides would reach the target.
+	ReasonHiddenValues Reason = "hidden values"
+	// ReasonRepeatedKey: different rows of the source have one key in the target.
+	ReasonRepeatedKey Reason = "repeated key"
+	// ReasonOwnSource: the job would write into its source.
+	ReasonOwnSource Reason = "own source"
+	// ReasonLoss: a migration would lose something that only the target has.
+	ReasonLoss Reason = "lossy migration"
+)
+
+// General returns the reason whose exit code a guard has. It returns any other reason as it is.
+func (r Reason) General() Reason {
+	switch r {
+	case ReasonMassDelete, ReasonHiddenValues, ReasonRepeatedKey, ReasonOwnSource:
+		return ReasonConfig
+	case ReasonForeignRows:
+		return ReasonExists
+	case ReasonLoss:
+		return ReasonSchema
+	}
+	return r
+}
+
 // Error is an error with its class, for the engine, and its reason and hint,
 // for people. Message form is "op subject: cause".
 type Error struct {

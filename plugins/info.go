@@ -138,6 +138,9 @@ type Resource struct {
 	// Identify asks the server where the table is, because different addresses may lead to one server. It may be nil.
 	// It is called before the reader or writer is closed.
 	Identify func(context.Context) (Site, error) `json:"-"`
+	// FindWait asks the server what the sessions of this account are waiting for, as in "a lock that session 7 holds". It
+	// returns "" if they are not. The engine calls it on a new reader or writer when a run stands still. It may be nil.
+	FindWait func(context.Context) (string, error) `json:"-"`
 	// MayBeView says that Identify looks through views. Otherwise tables with different names are never one.
 	MayBeView bool
 }

@@ -52,7 +52,7 @@ func flagToKeep(prefix, column string) string {
 
 // leak returns the refusal of a job. The format says by which way the values of the column would reach the target.
 func leak(column, hint, format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "transform", Hint: hint,
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonHiddenValues, Op: "transform", Hint: hint,
 		Err: fmt.Errorf("the job hides %s, but its values would reach the target: %s", column, fmt.Sprintf(format, args...))}
 }
 

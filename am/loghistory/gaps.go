@@ -102,7 +102,7 @@ func someGaps(gaps []string) string {
 
 func (h *History) gapHint() string {
 	if h.tables[0].settings.History == changelog.Mergeable {
-		return `run the job once with --on-gap restart, which writes a truncate row and a new copy. In a job file that is "onGap" of the reader`
+		return `run the job once with --on-gap restart, which writes a truncate row and a new copy`
 	}
 	if h.o.Spec.Binlog != nil {
 		return changelog.OldGapHint

@@ -107,7 +107,7 @@ func (p changePlanner) refuseGap(why string) error {
 		return nil
 	}
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition, Err: errors.New("the table must be compared, because " + why),
-		Hint: "sync once without --on-gap fail; in a job, onGap. --by TABLE.compare compares a table in each sync"}
+		Hint: "run it once with --on-gap compare. --by TABLE.compare compares a table in each sync"}
 }
 
 // mirrorOf returns a plan without an extent, or else says why the log cannot tell the keys of the target.

@@ -72,7 +72,7 @@ func checkDuplicateKeys(ctx context.Context, o Options, plan *job.Plan, key upse
 		} else if sqlddl.IsUnique(source, plan.Columns, key.columns) {
 			hint = "give the key of the target a type and a collation that keep these values apart. "
 		}
-		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: hint + mergeHint,
+		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonRepeatedKey, Hint: hint + mergeHint,
 			Err: fmt.Errorf("the target would lose %s, because different rows have one key there, such as %s: %s",
 				phrase.Plural(found.conflicts, "row"), found.example, doubt)}
 	case found.isPartial:
@@ -91,7 +91,7 @@ func checkOrder(found duplicates, orderHint string) ([]plugins.Finding, error) {
 	hint := orderHint + ". " + mergeHint
 	switch {
 	case found.conflicts > 0:
-		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: hint,
+		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonRepeatedKey, Hint: hint,
 			Err: fmt.Errorf("an older row could replace a newer one, because several partitions have rows with one key, such as %s", found.example)}
 	case found.isPartial:
 		return keyFinding(plugins.Warn, hint, "weft could not search all rows; if several partitions have one key, an older row may stay"), nil

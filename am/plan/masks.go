@@ -189,7 +189,7 @@ func (g maskGuard) check(ctx context.Context, earlier knowncolumns.List) error {
 }
 
 func (g maskGuard) refusal(s *knowncolumns.Suspicion) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "transform",
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonHiddenValues, Op: "transform",
 		Hint: catalogues.HintToDecide(g.Spec, s.Columns...),
 		Err:  fmt.Errorf("%s would reach the target without a mask, but %s", strings.Join(s.Columns, ", "), s.Why)}
 }

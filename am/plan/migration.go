@@ -16,7 +16,7 @@ func hasAllRows(spec *job.Spec, reader plugins.Reader) bool {
 	if source, ok := plugins.As[plugins.IncrementalReader](reader); ok && source.Grows() != "" {
 		return false
 	}
-	return spec.Dialect == plugins.DialectNative && !plugins.SourceInfoOf(reader).ForgetsRows
+	return spec.Dialect == plugins.DialectNative && spec.Setting.Limit == 0 && !plugins.SourceInfoOf(reader).ForgetsRows
 }
 
 // ErrNoEffect refuses --rebuild or --prune.
@@ -47,7 +47,7 @@ func checkRequest(o Options, flag string, more func(plugins.Reader, plugins.Writ
 	case !tablesync.Replaces(writer):
 		return noEffect(flag, "the run neither syncs nor replaces the rows of its target")
 	case !hasAllRows(o.Spec, reader):
-		return noEffect(flag, "an increment, a history or a topic may lack rows of the target")
+		return noEffect(flag, "an increment, a history, a trial or a topic may lack rows of the target")
 	}
 	return more(reader, writer)
 }

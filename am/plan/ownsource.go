@@ -57,7 +57,7 @@ func refuseOwnFiles(ctx context.Context, o Options, plan *job.Plan) (err error) 
 }
 
 func ownSourceError(hint, text string) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "compare source and target", Hint: hint, Err: errors.New(text)}
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonOwnSource, Op: "compare source and target", Hint: hint, Err: errors.New(text)}
 }
 
 // sharedTable finds a written table whose changes reach the source.

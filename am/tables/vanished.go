@@ -254,8 +254,9 @@ func RefuseMassDrop(found []Vanished, list []job.Table) error {
 	if settings.AllowMassDelete {
 		return nil
 	}
-	return refusal(`check that the source is complete. Then drop them by hand, or sync once with --prune --allow-mass-delete; `+
-		`in a job, "sync": {"allowMassDelete": true}`, "--prune would drop %d of the %d tables", len(dropped), len(dropped)+len(list))
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete, Op: "select tables",
+		Hint: "check that the source is complete. Then drop them by hand, or run it once with --prune --allow-mass-delete",
+		Err:  fmt.Errorf("--prune would drop %d of the %d tables", len(dropped), len(dropped)+len(list))}
 }
 
 // StaleTargets reports the tables of the job. isDropped says which of them do not stay.

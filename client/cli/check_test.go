@@ -221,8 +221,8 @@ func TestTargetIsTheSource(t *testing.T) {
 				weft(t, nil, "check", "--connect", job).want(t, 0)
 				return
 			}
-			weft(t, nil, "check", "--connect", job).want(t, errcode.ExitUsage, "E3006", "another folder")
-			weft(t, nil, "run", job).want(t, errcode.ExitUsage, "E3006", "another folder")
+			weft(t, nil, "check", "--connect", job).want(t, errcode.ExitUsage, "E3034", "another folder")
+			weft(t, nil, "run", job).want(t, errcode.ExitUsage, "E3034", "another folder")
 			if entries, err := os.ReadDir(in); err != nil || len(entries) != 1 {
 				t.Errorf("%v, %v: want the source as it was", entries, err)
 			}

@@ -35,6 +35,7 @@ it had succeeded, its result is printed again, unless --again KEY has a new KEY.
 		},
 	}
 	f.job.add(cmd)
+	f.job.addDecisionFlags(cmd)
 	f.start.add(cmd)
 	f.follow.add(cmd)
 	cmd.Flags().String("state-dir", "", "folder for the state of runs, also on an object store (default ~/.weft)")

@@ -40,6 +40,7 @@ weft at once.`,
 		},
 	}
 	f.job.add(cmd)
+	f.job.addDecisionFlags(cmd)
 	f.start.add(cmd)
 	f.follow.addSubmitting(cmd, &f.start.NoCheck)
 	addClusterFlag(cmd)

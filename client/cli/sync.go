@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -45,12 +46,16 @@ The locations are those of weft copy. --dry-run shows the way of each table.
 	}
 	f.ofJob.StringVar(&f.Deletes, "deletes", "", "the `WAY` for rows that the source no longer has: apply (default), mark or keep")
 	f.ofJob.StringVar(&f.DeletedColumn, "deleted-column", "", "the `COLUMN` in which --deletes mark writes the time (default deleted_at)")
-	f.ofJob.BoolVar(&f.AllowMassDelete, "allow-mass-delete", false, "allow deleting more than half of a table with 1,000 rows or more")
-	f.ofJob.BoolVar(&f.TakeOver, "take-over", false, "allow the first sync into tables with rows that weft has not written")
+	addSyncGuardFlags(f.ofJob, &f.AllowMassDelete, &f.TakeOver)
 	f.ofJob.StringSliceVar(&f.By, "by", nil, "the `WAY` to find changes: compare (default), log, or a column that grows; TABLE.WAY for one table")
 	f.ofJob.StringVar(&f.OnGap, "on-gap", "", "the `ACTION` if the log lacks changes of a table: compare (default) or fail")
 	f.ofJob.StringVar(&f.LookBack, "look-back", "", "the `DISTANCE` that --by reads again, for late commits (default 1h, or 1000 for numbers)")
 	f.ofJob.StringVar(&f.CompareEvery, "compare-every", "", "with --by, compare each table whose last comparison is older than this `DURATION`")
 	cmd.Flags().AddFlagSet(f.ofJob)
 	return cmd
+}
+
+func addSyncGuardFlags(flags *pflag.FlagSet, allowMassDelete, takeOver *bool) {
+	flags.BoolVar(allowMassDelete, "allow-mass-delete", false, "let a sync delete more than half of a table with 1,000 rows or more")
+	flags.BoolVar(takeOver, "take-over", false, "allow the first sync into tables with rows that weft has not written")
 }

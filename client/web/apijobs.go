@@ -348,6 +348,8 @@ type apiCopyInput struct {
 	Partition       []string          `json:"partition" doc:"Partition keys of Hive: dt=2026-03-01, or a column."`
 	Format          string            `json:"format" doc:"The format of written files."`
 	With            []string          `json:"with" doc:"What created tables also get: indexes, defaults, identity, foreignKeys, or all."`
+	SingleFile      bool              `json:"single_file" doc:"Write one Parquet file in place of a folder."`
+	Nested          bool              `json:"nested" doc:"Write JSON columns and arrays as nested values in JSON Lines."`
 	Types           []string          `json:"types" doc:"The types of created columns, each as COLUMN=TYPE or SOURCETYPE=TYPE."`
 	Query           string            `json:"query" doc:"A SELECT whose result is the source table."`
 	Where           string            `json:"where" doc:"An SQL condition on the rows."`

@@ -58,19 +58,19 @@ var causeKinds = map[plugins.Reason]string{
 	job.ReasonErrorLimit:      "dirty",
 }
 
-// causeKind returns runFailure.Kind. The guards of a sync have no reasons of their own.
+// causeKind returns runFailure.Kind. It reads the hint, because runs of 0.4.0 have no reasons for their guards.
 func causeKind(t client.TableResult) string {
 	switch {
-	case t.Reason == plugins.ReasonExists && strings.Contains(t.Hint, " --take-over"):
+	case t.Reason.General() == plugins.ReasonExists && strings.Contains(t.Hint, " --take-over"):
 		return string(stepTakeOver)
-	case t.Reason == plugins.ReasonConfig && strings.Contains(t.Hint, " --allow-mass-delete"):
+	case t.Reason.General() == plugins.ReasonConfig && strings.Contains(t.Hint, " --allow-mass-delete"):
 		return string(stepMassDelete)
 	case t.Reason != job.ReasonErrorLimit && strings.Contains(t.Hint, " with --rebuild "): // dirty rows have milder remedies
 		return string(stepRebuild)
 	case t.Reason == job.ReasonErrorLimit && strings.Contains(t.Hint, " --upsert"):
 		return "keys"
 	}
-	return causeKinds[t.Reason]
+	return causeKinds[t.Reason.General()]
 }
 
 // leadingCause returns the first failed table with the most frequent kind of cause, or else the cause of the run.

@@ -49,7 +49,7 @@ func (s RecentSettings) Validate() []plugins.Finding {
 		refuse("by", `add --by COLUMN; in a job, "by"`, "lookBack and compareEvery need a column to sync by")
 	}
 	switch {
-	case s.OnGap != "" && s.OnGap != compareOnGap && s.OnGap != FailOnGap:
+	case s.OnGap != "" && s.OnGap != CompareOnGap && s.OnGap != FailOnGap:
 		refuse("onGap", "", "%q is none of compare, fail", s.OnGap)
 	case s.OnGap == FailOnGap && !s.HasLog():
 		refuse("onGap", `add --by log; in a job, "by"`, "only a sync by log has gaps")
@@ -130,7 +130,7 @@ const byLog = "log"
 
 // The values of RecentSettings.OnGap.
 const (
-	compareOnGap = "compare"
+	CompareOnGap = "compare"
 	FailOnGap    = "fail"
 )
 

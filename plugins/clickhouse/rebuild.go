@@ -92,7 +92,7 @@ func (w *writer) createModel(ctx context.Context) error {
 		return err
 	}
 	if r.Plainer == nil {
-		return fatal(plugins.ReasonSchema, "the table is unchanged. To give that part up, "+migration.RebuildHint(w.setup.Migration),
+		return fatal(plugins.ReasonLoss, "the table is unchanged. To give that part up, "+migration.RebuildHint(w.setup.Migration),
 			"%s must be built anew (%s), and cannot keep a part of its definition: %v", w.subject(), r.Why, err)
 	}
 	for i := 0; i < len(r.Plainer) && isRefusal(err); i++ {

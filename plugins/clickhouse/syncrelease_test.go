@@ -36,6 +36,8 @@ func storedTable(t *testing.T, _ string) syncrig.StoredTarget {
 			d.run(strings.Split(rows, ";\n")...)
 			d.run(strings.Split(strings.ReplaceAll(records, "{uuid}", uuid()), ";\n")...)
 		},
-		Read: func() []string { return strings.Fields(d.run("SELECT concat(toString(id), '=', v) FROM t SETTINGS final = 1")) },
+		Read: func() []string {
+			return strings.Fields(d.run("SELECT concat(toString(id), '=', v) FROM t SETTINGS final = 1"))
+		},
 	}
 }

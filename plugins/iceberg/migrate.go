@@ -297,6 +297,6 @@ func (w *writer) refuseLoss(d *design, what string) error {
 	if w.setup.Migration.Rebuild {
 		return nil
 	}
-	return fatal(plugins.ReasonSchema, "the table is unchanged. To accept the loss, "+migration.RebuildHint(w.setup.Migration),
+	return fatal(plugins.ReasonLoss, "the table is unchanged. To accept the loss, "+migration.RebuildHint(w.setup.Migration),
 		"%s must be built anew (%s), and cannot keep %s", w.subject(), d.plan.WhyRebuilt, what)
 }

@@ -296,7 +296,7 @@ func (c *comparison) decide(key string, values []string) (err error) {
 		for i, value := range splitTuple(key) {
 			texts = append(texts, textOf(c.design.row.Parts[c.design.key[i]], value))
 		}
-		return fatal(plugins.ReasonConfig, "name a key that is unique in all rows, with --key", "several rows of the source have the key %.60q", texts)
+		return fatal(plugins.ReasonRepeatedKey, "name a key that is unique in all rows, with --key", "several rows of the source have the key %.60q", texts)
 	}
 	hasOwnColumns, isRebuilt := c.design.hasOwnColumns(), c.design.isRebuilt()
 	if isRebuilt {

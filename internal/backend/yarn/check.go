@@ -98,7 +98,7 @@ func preflight(ctx context.Context, c *backend.Checks, client *rm.Client, user s
 		return err
 	}
 	for _, f := range findings {
-		if f.Severity == plugins.Fail && (f.Reason == plugins.ReasonNotFound || f.Reason == plugins.ReasonConfig) {
+		if f.Severity == plugins.Fail && (f.Reason == plugins.ReasonNotFound || f.Reason.General() == plugins.ReasonConfig) {
 			c.Add(f.Severity, errcode.BadRequest, "yarn", f.Text, f.Hint)
 			continue
 		}

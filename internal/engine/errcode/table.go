@@ -33,6 +33,12 @@ const (
 	Deadline      = "E3010"
 	SnapshotLost  = "E3020"
 	Behind        = "E3021"
+	MassDelete    = "E3030"
+	ForeignRows   = "E3031"
+	HiddenValues  = "E3032"
+	RepeatedKey   = "E3033"
+	OwnSource     = "E3034"
+	Loss          = "E3035"
 	EndTransient  = "E3098"
 	EndPermanent  = "E3099"
 	ErrorLimit    = "E4001"
@@ -109,6 +115,12 @@ func Table() []Entry {
 		{Deadline, ExitTemporary, "the source or target server did not answer in time", "the message names the time limit and its setting"},
 		{SnapshotLost, ExitFailed, "the snapshot of the source that consistency: snapshot needs is lost", "weft resume RUN --consistency split reads the remaining rows as they are now, --from-scratch starts again; onSnapshotLoss: degrade continues automatically"},
 		{Behind, ExitTemporary, "rows are missing in the source that were there when the run was planned; it may be a replica that lags behind", "weft resume RUN when the replica has caught up, or weft resume RUN --from-scratch"},
+		{MassDelete, ExitUsage, "a sync would delete most rows of a table, or most tables", "check the source and the filter; if they are right, run it once with --allow-mass-delete"},
+		{ForeignRows, ExitFailed, "the target of a sync has rows that do not come from its source", "check the target; if the sync may change them, run it once with --take-over"},
+		{HiddenValues, ExitUsage, "values that the job masks or drops would reach the target in another column", "hide that column too, or keep it as the hint says"},
+		{RepeatedKey, ExitUsage, "different rows of the source have one key in the target", "name a key that is unique in all rows"},
+		{OwnSource, ExitUsage, "the job would write into its own source", "choose another target"},
+		{Loss, ExitUsage, "following a change of the source would lose something that only the target has", "read what it is; to accept that, run it once with --rebuild TABLE"},
 		{EndTransient, ExitTemporary, "temporary errors of the source or target occurred too often", "run again; accepted rows are not moved twice"},
 		{EndPermanent, ExitFailed, "the source or target reported an error", "read the message of the server"},
 		{ErrorLimit, ExitErrorLimit, "more dirty rows than errorLimit tolerates", "look at the dirty rows; repair them or raise the limit"},

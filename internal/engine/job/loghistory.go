@@ -8,7 +8,7 @@ import (
 // HistorySettings returns those of the reader. They are zero if its settings have a mistake, which NewReader reports.
 func (s *Spec) HistorySettings(registry *plugins.Registry) (none changelog.HistorySettings) {
 	p, ok := registry.Reader(s.Reader.Plugin)
-	settings, err := s.Reader.edited()
+	settings, err := s.decidedReader().edited()
 	if !ok || err != nil {
 		return none
 	}

@@ -52,7 +52,7 @@ func (s *Spec) newSourceReader(registry *plugins.Registry, run string, plan *Pla
 		return nil, s.Reader.unknown("reads")
 	}
 	config := p.NewReaderConfig()
-	setup, err := s.setup(config, s.Reader, run, plan, log)
+	setup, err := s.setup(config, s.decidedReader(), run, plan, log)
 	if err != nil {
 		return nil, err
 	}
@@ -67,6 +67,9 @@ func (s *Spec) newSourceReader(registry *plugins.Registry, run string, plan *Pla
 		reader, err := p.NewReader(config, setup)
 		if err == nil && s.Setting.CurrentRows {
 			return changelog.NewCurrent(reader, setup.Columns)
+		}
+		if err == nil && s.Setting.Limit > 0 {
+			return &limitedReader{Reader: reader, limit: s.Setting.Limit}, nil
 		}
 		if err != nil || plan == nil || plan.Mirror == nil {
 			return reader, err
@@ -90,7 +93,7 @@ func (s *Spec) NewWriter(registry *plugins.Registry, run string, plan *Plan, log
 		return nil, s.Writer.unknown("writes")
 	}
 	config := p.NewWriterConfig()
-	setup, err := s.setup(config, s.Writer, run, plan, log)
+	setup, err := s.setup(config, s.decidedWriter(), run, plan, log)
 	if err != nil {
 		return nil, err
 	}
@@ -109,7 +112,7 @@ func (s *Spec) WriterConfig(registry *plugins.Registry) (plugins.Config, error) 
 		return nil, s.Writer.unknown("writes")
 	}
 	config := p.NewWriterConfig()
-	return config, s.Writer.decode(config, s.Dialect)
+	return config, s.decidedWriter().decode(config, s.Dialect)
 }
 
 // Close closes a reader or a writer. It stores a failure in err, unless that has an earlier one.

@@ -231,7 +231,7 @@ var exitCodes = map[plugins.Reason]int{
 
 // ExitCode returns the code of a run that ended in state s for reason r.
 func ExitCode(s State, r plugins.Reason) int {
-	switch code, ok := exitCodes[r]; {
+	switch code, ok := exitCodes[r.General()]; {
 	case s == StateSucceeded:
 		return ExitOK
 	case s == StateKilled:

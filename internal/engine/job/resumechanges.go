@@ -21,6 +21,8 @@ type Changes struct {
 	ContainerMemoryMiB int `json:"containerMemoryMiB,omitempty"`
 	// Consistency is how the rest of the source is read.
 	Consistency plugins.Consistency `json:"consistency,omitempty"`
+	// Decisions add to those of the spec.
+	Decisions Decisions `json:"decisions,omitzero"`
 	// Secrets replace those of the spec, for example after a password change. They are encrypted
 	// values by JSON pointer. Spec.Renewed applies them; Over does not.
 	Secrets map[string]string `json:"secrets,omitempty"`
@@ -47,6 +49,7 @@ func (c Changes) Then(younger Changes) Changes {
 	if younger.ContainerMemoryMiB > 0 {
 		c.ContainerMemoryMiB = younger.ContainerMemoryMiB
 	}
+	c.Decisions = c.Decisions.And(younger.Decisions)
 	c.Limits = cmp.Or(younger.Limits, c.Limits)
 	c.Consistency = cmp.Or(younger.Consistency, c.Consistency)
 	if younger.Secrets != nil {
@@ -75,5 +78,6 @@ func (c Changes) Over(s *Spec) *Spec {
 		changed.Setting.YARN.ContainerMemoryMiB = c.ContainerMemoryMiB
 	}
 	changed.Setting.Consistency = cmp.Or(c.Consistency, changed.Setting.Consistency)
+	changed.Setting.Decisions = changed.Setting.Decisions.And(c.Decisions)
 	return &changed
 }

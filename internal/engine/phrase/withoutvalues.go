@@ -27,7 +27,7 @@ var aboutSetup = []plugins.Reason{plugins.ReasonUnreachable, plugins.ReasonAuth,
 // WithoutValues returns the cause of a failure without the parts that can show values of rows: examples, and
 // everything in quotes. reason may be empty.
 func WithoutValues(cause string, reason plugins.Reason) string {
-	if cause = example().ReplaceAllString(cause, "${1}"+Omitted); slices.Contains(aboutSetup, reason) {
+	if cause = example().ReplaceAllString(cause, "${1}"+Omitted); reason != plugins.ReasonRepeatedKey && slices.Contains(aboutSetup, reason.General()) {
 		return cause
 	}
 	return quoted().ReplaceAllString(listed().ReplaceAllString(cause, "${1}"+Omitted), "${1}"+Omitted)

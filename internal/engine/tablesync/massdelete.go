@@ -49,8 +49,8 @@ func (r *Run) checkDeletes(ctx context.Context, c plugins.Changes) error {
 	if err != nil || !IsMassDelete(c, hasKey, rows) {
 		return err
 	}
-	const advice = `Check the source and the filter. If they are right, sync again with --allow-mass-delete; in a job, "sync": {"allowMassDelete": true}`
-	refusal := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: "its rows are unchanged. " + advice,
+	const advice = `Check the source and the filter. If they are right, run it once with --allow-mass-delete`
+	refusal := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete, Hint: "its rows are unchanged. " + advice,
 		Err: massDeleteError{target: r.info().Name, deleted: lostRows(c, hasKey), rows: rows}}
 	if r.deleter == nil {
 		return refusal

@@ -130,7 +130,7 @@ func (t *tally) count(key string, values []string) error {
 			}
 		}
 	case len(values) > 1 && values[1][0] != targetRow:
-		return fatal(plugins.ReasonConfig,
+		return fatal(plugins.ReasonRepeatedKey,
 			"name a key that is unique in all rows, with --key; in a job, updateKey",
 			"several rows of the source have the key %s", describe(key))
 	case len(values) > 2:

@@ -72,7 +72,7 @@ func (cr creator) refuseTakenColumns(ctx context.Context, p *tablePlan, have *sq
 			return cr.System.WrapError("read table "+cr.Target.String(), err)
 		}
 		if len(values) > 0 {
-			return sqlconn.Fatal("", plugins.ReasonSchema, "rename your column. To overwrite it, "+migration.RebuildHint(cr.Setup.Migration),
+			return sqlconn.Fatal("", plugins.ReasonLoss, "rename your column. To overwrite it, "+migration.RebuildHint(cr.Setup.Migration),
 				"the source has a new column %q, but table %s has your values under that name", c.Name, cr.Target)
 		}
 	}

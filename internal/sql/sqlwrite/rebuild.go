@@ -117,7 +117,7 @@ func (w *Writer) lose(what, why string) error {
 		w.Setup.Log.Warn(fmt.Sprintf("the rebuilt table does not keep %s: %s", what, why))
 		return nil
 	}
-	return sqlconn.Fatal("", plugins.ReasonSchema, "the table is as it was. To go on without that, "+migration.RebuildHint(w.Setup.Migration),
+	return sqlconn.Fatal("", plugins.ReasonLoss, "the table is as it was. To go on without that, "+migration.RebuildHint(w.Setup.Migration),
 		"table %s must be built anew, because %s. That cannot keep %s: %s", w.Target, w.plan.Migration.WhyRebuilt, what, why)
 }
 

@@ -103,7 +103,7 @@ func (w *Writer) TargetInfo() plugins.TargetInfo {
 func (w *Writer) resources() []plugins.Resource {
 	list := w.endpoint.Resources(w.Config.Session)
 	for i := range list {
-		list[i].Identify = w.endpoint.Identifier(func(ctx context.Context, query string) ([]*string, error) {
+		list[i] = w.endpoint.WithQuestions(list[i], func(ctx context.Context, query string) ([]*string, error) {
 			s, err := w.Connect(ctx)
 			if err != nil {
 				return nil, err
