@@ -91,7 +91,7 @@ func (t *targetCleaner) cleanTable(ctx context.Context, r *openRun, succeeded bo
 	return append(found, exports...), errors.Join(err, exportErr)
 }
 
-// syncsRows reports whether the run has the commit plan of a sync into a database, an index or HBase.
+// syncsRows reports whether the run has the commit plan of a sync that the next one does not need.
 func (r *openRun) syncsRows(ctx context.Context) bool {
 	commit, err := r.folder.Commit(ctx)
 	return err == nil && slices.ContainsFunc(commit.Ops, func(op plugins.Op) bool { return op.Do == rowsync.OpSync })

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -181,6 +182,7 @@ func (w *writer) Plan(ctx context.Context, units []plugins.Manifest) (_ []plugin
 	}
 	op := plugins.Op{Do: "move", Label: "complete the load of " + w.subject(), Output: w.subject(), IsLong: true}
 	if w.addsVersions() {
+		op.Do = rowsync.OpSync
 		if op.Changes, err = w.planChanges(ctx, units, tables, rows); err != nil {
 			return nil, err
 		}

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -55,6 +56,7 @@ func (w *writer) Plan(ctx context.Context, units []plugins.Manifest) (_ []plugin
 	}
 	op := plugins.Op{Do: "snapshot", Label: fmt.Sprintf("commit snapshot %d to %s", w.snapshotID(), w.subject()), Output: w.subject(), IsLong: true}
 	if w.config.syncs() {
+		op.Do = rowsync.OpSync
 		op.Changes, err = w.planSync(ctx, plan, units, added)
 	} else {
 		_, err = w.removedFiles(ctx, plan, added) // a refusal is better now, while the run can still be given up

@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/google/uuid"
+
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
@@ -78,7 +80,41 @@ func (c hadoopCatalog) load(ctx context.Context) (*metadata, error) {
 	if name == "" || err != nil {
 		return nil, err
 	}
-	return c.readMetadata(ctx, c.location(c.Table)+"/metadata/"+name)
+	m, err := c.readMetadata(ctx, c.location(c.Table)+"/metadata/"+name)
+	if err == nil && c.isWritten {
+		err = c.checkPlace(ctx, m.Location)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return m, nil
+}
+
+// checkPlace refuses a copied or moved folder. Its metadata names the files of the original, which a commit would expire.
+// One folder has many spellings, so only a file that is seen in both proves that they are the same.
+func (c hadoopCatalog) checkPlace(ctx context.Context, recorded string) error {
+	own := c.location(c.Table)
+	if recorded == own || c.isInPlace.Load() {
+		return nil
+	}
+	probe := "/metadata/.weft-probe-" + uuid.NewString()
+	if err := c.writeFile(ctx, own+probe, nil); plugins.ReasonOf(err) == plugins.ReasonPermission {
+		return nil // this account may only look
+	} else if err != nil {
+		return err
+	}
+	_, unseen := c.readFile(ctx, recorded+probe)
+	if err := c.removeFile(ctx, own+probe); err != nil {
+		return err
+	}
+	if unseen != nil && plugins.ClassOf(unseen) == plugins.Transient && !errors.Is(unseen, fs.ErrNotExist) {
+		return unseen
+	} else if unseen != nil {
+		return fatal(plugins.ReasonConfig, "move the folder back, or delete "+own+": the next run creates the table anew",
+			"%s was copied or moved: its metadata names the files in %s", own, recorded)
+	}
+	c.isInPlace.Store(true)
+	return nil
 }
 
 func (c hadoopCatalog) create(ctx context.Context, want *metadata) error {

@@ -331,6 +331,37 @@ assert rows == [{"id": 2, "v": "c"}, {"id": 3, "v": "d"}], rows
 `, folder+"/lake/shop/t")
 }
 
+func TestCopiedOrMovedFolderIsNotWritten(t *testing.T) {
+	r, folder := rig.New(t, nil, nil, &program), t.TempDir()
+	sync := func(warehouse, value string) rig.Ran {
+		must(t, os.WriteFile(folder+"/t.csv", []byte("id,v\n1,"+value+"\n"), 0o644))
+		return r.Run(t, rig.Call{Dir: folder, Args: []string{"sync", "t.csv", "iceberg://shop/t?warehouse=./" + warehouse, "--key=id", "--take-over"}})
+	}
+	sync("prod", "a").Want(t, 0)
+	must(t, os.Symlink("prod", folder+"/link"))
+	sync("link", "b").Want(t, 0)
+	must(t, os.CopyFS(folder+"/dev", os.DirFS(folder+"/prod")))
+	sync("dev", "c").Want(t, 2, "copied or moved")
+	must(t, os.Rename(folder+"/prod", folder+"/moved"))
+	sync("moved", "d").Want(t, 2, "copied or moved")
+	must(t, os.Rename(folder+"/moved", folder+"/prod"))
+	sync("prod", "e").Want(t, 0)
+	must(t, os.RemoveAll(folder+"/dev/shop/t"))
+	sync("dev", "f").Want(t, 0)
+}
+
+func TestSyncThatWasKilledInItsCommitIsCleaned(t *testing.T) {
+	tb, source := newTable(t), pairs(t, `[1,"a"]`)
+	tb.syncs(`[1,0,0,0]`, source, "--key", "id")
+	source.java(`rows [2,"b"]`, "commit")
+	tb.killAt(beforeCommit, tb.syncFrom, source)
+	tb.syncs(`[1,0,0,1]`, source)
+	if ran := tb.weft("clean", "--yes", "-D", "clean.runs=1ms"); !strings.Contains(ran.Stdout, "not committed") {
+		t.Errorf("the files of the run stay:\n%s%s", ran.Stdout, ran.Stderr)
+	}
+	tb.has(`[1,"a"]`, `[2,"b"]`)
+}
+
 func TestNamesAndTypesSuitOtherEngines(t *testing.T) {
 	source, tb := newTable(t, `create 2, {"ID":"long","Opens":"time"}`, `rows [1,"09:00:00"]`, "commit"), newTable(t)
 	sync := func(name string, flags ...string) rig.Ran {

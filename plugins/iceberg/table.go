@@ -8,6 +8,7 @@ import (
 	"maps"
 	"path"
 	"strings"
+	"sync/atomic"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -39,6 +40,9 @@ type table struct {
 	find    fsys.Find
 	// storeKeys returns the settings of S3 that the catalogue hands out for a location. It may be nil.
 	storeKeys func(ctx context.Context, location string) (map[string]string, error)
+	// isWritten is set by a writer. isInPlace says that a Hadoop catalogue has found the table where its metadata says.
+	isWritten bool
+	isInPlace atomic.Bool
 }
 
 func (s services) table(a *Address) *table {

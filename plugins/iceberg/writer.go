@@ -49,6 +49,7 @@ type survey struct {
 
 func (s services) newWriter(config *WriterConfig, setup plugins.Setup) (plugins.Writer, error) {
 	w := &writer{table: s.table(&config.Address), services: s, config: config, setup: setup, survey: survey{Snapshot: noSnapshot}}
+	w.isWritten = true
 	if hive, ok := w.catalog.(*hiveCatalog); ok {
 		hive.agent = fmt.Sprintf("weft-%x", w.snapshotID())
 	}
@@ -91,6 +92,14 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (_ []plugins.
 			found = append(found, plugins.Finding{Severity: plugins.Warn, Text: fmt.Sprintf("new rows of %s get NULL in the column %q", w.subject(), f.Name)})
 		}
 	}
+	for _, p := range d.spec(d.SpecID).Fields {
+		at := slices.IndexFunc(d.fields, func(f field) bool { return f.ID == p.Source })
+		if at >= 0 && !slices.Contains(d.written, at) {
+			name := d.fields[at].Name
+			found = append(found, plugins.Finding{Severity: plugins.Warn, Text: fmt.Sprintf("%s is partitioned by %q, which the source lacks, so new rows share one partition", w.subject(), name),
+				Hint: fmt.Sprintf("if the column was renamed, add --column '%s=NEW_NAME'; or drop the table, and the next run creates it anew", name)})
+		}
+	}
 	_, unmatched := w.chosenTypes(source)
 	found = slices.Concat(found, unmatched, w.readerFindings(source))
 	if source := w.setup.Definition; m.file == "" && source != nil && len(source.Omitted) > 0 && len(w.config.Partition) == 0 {
@@ -111,7 +120,7 @@ func (w *writer) checkPartitions() error {
 	}
 	isSame := func(a, b partitionField) bool { return a.Source == b.Source && a.Transform == b.Transform }
 	if len(wanted.Fields) > 0 && !slices.EqualFunc(wanted.Fields, d.spec(d.SpecID).Fields, isSame) {
-		return fatal(plugins.ReasonConfig, "leave out partition, or change the table with Spark", "%s has other partitions than the job", w.subject())
+		return fatal(plugins.ReasonConfig, "leave out partition; or drop the table, and the next run creates it anew", "%s has other partitions than the job", w.subject())
 	}
 	_, err = w.newDataFiles(d.written)
 	return err
