@@ -44,6 +44,7 @@ type Config struct {
 
 	isOlder     bool // see plugins.OlderConfig
 	trims       bool // spaces around fields do not count
+	guardTabs   bool // nor does a tab before a closing quote
 	skipsEmpty  bool // an empty line is no row, even if rows have one field
 	javaEscapes bool // see textfile.Format
 	keepsEmpty  bool // an empty line is a row, even if rows have several fields
@@ -105,6 +106,7 @@ func (c *Config) format() textfile.Format {
 		f.Backslash = escape[0]
 	}
 	f.Loose, f.QuotedNull, f.JavaEscapes = c.trims, c.isDataX, c.javaEscapes
+	f.GuardTabs = c.guardTabs
 	return f
 }
 

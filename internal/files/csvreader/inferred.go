@@ -63,6 +63,7 @@ func (c *Config) with(found *inferred) (*Config, error) {
 	all.ThousandsSeparator = cmp.Or(found.ThousandsSeparator, c.ThousandsSeparator)
 	all.DateOrder, all.Century = cmp.Or(found.DateOrder, c.DateOrder), cmp.Or(found.Century, c.Century)
 	all.Currency, all.trims = cmp.Or(found.Currency, c.Currency), found.Trims || c.trims
+	all.guardTabs = found.Trims
 	if all.Escape = cmp.Or(found.Escape, c.Escape); found.Quote != nil {
 		all.Quote = *found.Quote
 	}

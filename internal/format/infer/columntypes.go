@@ -322,6 +322,12 @@ func (c *column) typeName(s, given textfile.Spelling, pointIsUsual bool) (string
 	return c.times.typeName(), nil
 }
 
+// hasTwoMeanings reports whether all values are like 1.234, which is a fraction in one notation and whole in the other.
+func (c *column) hasTwoMeanings() bool {
+	point, comma := c.reading('.'), c.reading(',')
+	return point >= 0 && comma >= 0 && c.numbers[point].hasPoint != c.numbers[comma].hasPoint
+}
+
 func (c *column) numberType(s, given textfile.Spelling, pointIsUsual bool) (string, *Unclear) {
 	point, comma, at := c.reading('.'), c.reading(','), c.readingOf(s)
 	if at < 0 {
@@ -331,7 +337,7 @@ func (c *column) numberType(s, given textfile.Spelling, pointIsUsual bool) (stri
 		return stringType, nil
 	}
 	n, thousands := &c.numbers[at], notations[at].thousands
-	hasTwoMeanings := point >= 0 && comma >= 0 && c.numbers[point].hasPoint != c.numbers[comma].hasPoint
+	hasTwoMeanings := c.hasTwoMeanings()
 	isSettled := n.isGrouped && thousands == s.ThousandsSeparator || !n.isGrouped && (s.DecimalSeparator != "" || pointIsUsual || !hasTwoMeanings)
 	asNumber := fmt.Sprintf(`if these are numbers, give a type such as "fieldTypes": {%q: %q}`, c.name, n.typeName())
 	switch {

@@ -114,8 +114,7 @@ func countMarked(lines []Line) (n int) {
 // repairs reports whether others has all good rows of lines, and more. Unless isMarkEnough, one of these must have been
 // broken or of another width.
 func repairs(lines, others []Line, isMarkEnough bool) bool {
-	width, _ := usualWidth(lines, 1)
-	otherWidth, _ := usualWidth(others, 1)
+	width, otherWidth := tableWidth(lines), tableWidth(others)
 	if otherWidth < min(width, 2) {
 		return false
 	}

@@ -83,7 +83,7 @@ func countTitles(lines []Line) (int, error) {
 	if rows := slices.IndexFunc(lines, func(l Line) bool { return len(l.Cells) == width }); width == 0 || rows == len(lines)-1 && rows > 0 && roleOf(lines[rows:]) != likelyNamesRole {
 		return 0, nil
 	}
-	if _, single := usualWidth(lines, 1); 2*countWidth(lines, width) < single {
+	if _, single := usualWidth(lines, 1); 2*countWidth(lines, width) < single && !endsWithTable(lines, width) {
 		return 0, nil // a single column, in which some values have the delimiter
 	}
 	first := 0
@@ -103,6 +103,24 @@ func countTitles(lines []Line) (int, error) {
 	}
 	return 0, &Unclear{fmt.Sprintf("the lines up to line %d have fewer values than the rest, and no clear header follows them", lines[first-1].End),
 		"set skipLines to the number of title lines, or to 0; for a single column set fieldDelimiter"}
+}
+
+// tableWidth is the usual number of cells, where a long title does not count.
+func tableWidth(all []Line) int {
+	lines := slices.DeleteFunc(slices.Clone(all), Line.isBlank)
+	width, _ := usualWidth(lines, 1)
+	if wide, _ := usualWidth(lines, 2); width == 1 && wide > 0 && endsWithTable(lines, wide) {
+		return wide
+	}
+	return width
+}
+
+// endsWithTable reports whether the lines of a width are a header with its rows, however few they are beside the title.
+func endsWithTable(lines []Line, width int) bool {
+	table := lines[slices.IndexFunc(lines, func(l Line) bool { return len(l.Cells) == width }):]
+	rows := countWidth(table, width)
+	isTogether := countWidth(table[:rows], width) == rows
+	return isTogether && (rows > 2 || rows == 2 && width > 2) && roleOf(table[:rows]) == namesRole
 }
 
 func countWidth(lines []Line, width int) (n int) {

@@ -74,7 +74,8 @@ func (c *column) hasSecondReading() bool {
 // isSafe reports whether the second reading of a column needs no word of the user. A year after the next one may be a birth.
 func (t *Types) isSafe(s *secondReading) bool {
 	if s.currency != "" {
-		return t.given.Currency == "" && !slices.ContainsFunc(t.columns, func(c column) bool {
+		isClear := t.given.DecimalSeparator != "" || !s.hasTwoMeanings() // a price such as €1.500 is seldom a fraction
+		return isClear && t.given.Currency == "" && !slices.ContainsFunc(t.columns, func(c column) bool {
 			return c.hasSecondReading() && c.second.currency != "" && c.second.currency != s.currency
 		})
 	}
@@ -145,6 +146,9 @@ func (t *Types) noteSecondReadings(r Result, places []int) Result {
 func (c *column) whyText() *Unclear {
 	why := fmt.Sprintf("column %q is text, although most of its values resemble numbers or dates", c.name)
 	switch s := c.second; {
+	case c.hasSecondReading() && s.currency != "" && s.hasTwoMeanings():
+		return &Unclear{fmt.Sprintf("column %q is text, because its amounts may be fractions or more than a thousand", c.name),
+			fmt.Sprintf(`set currency to %q, and thousandsSeparator or decimalSeparator to the mark between their digits`, s.currency)}
 	case c.hasSecondReading() && s.currency != "":
 		return &Unclear{fmt.Sprintf("column %q is text, because its values have the currency %s", c.name, s.currency),
 			fmt.Sprintf("set currency to %q, and decimalSeparator to %q", s.currency, cmp.Or(map[bool]string{true: "."}[s.fits('.')], ","))}

@@ -196,6 +196,9 @@ func (d *Decoder) splitQuoted(lineEnd int) (end int, problem string) {
 			if quoted < lineEnd && end > lineEnd {
 				return lineEnd, d.brokenBy
 			}
+			if d.format.GuardTabs && bytes.HasSuffix(field, []byte("\t")) {
+				field = bytes.TrimRight(field, " \t")
+			}
 			if (d.format.Loose || d.format.QuotedNull) && field != nil && string(field) == d.format.Null {
 				field = nil
 			}

@@ -49,6 +49,8 @@ type Format struct {
 	// Loose reads as DataX does: spaces and tabs around a field do not count, unless
 	// they are quoted, and a quoted field may be NULL.
 	Loose bool
+	// GuardTabs says that a tab at the end of a quoted field does not count either, nor do the spaces before it. It needs Loose.
+	GuardTabs bool
 	// QuotedNull says that a quoted field may be NULL, although spaces count.
 	QuotedNull bool
 }

@@ -202,7 +202,7 @@ func AppendNumber(dst, text []byte, decimal byte, thousands string) (_ []byte, i
 	return dst, isGrouped, digits > 0 && len(text) == 0
 }
 
-// AppendAmount appends an amount without its currency: $5, -$5, $-5, ($5) or 5 €. ok is false if text has no such form.
+// AppendAmount appends an amount without its currency: $5, - $5, $-5, ($5) or 5 €. ok is false if text has no such form.
 func AppendAmount(dst, text []byte, currency string) (_ []byte, ok bool) {
 	if currency == "" || len(text) < 2 {
 		return dst, false
@@ -211,7 +211,7 @@ func AppendAmount(dst, text []byte, currency string) (_ []byte, ok bool) {
 	if text[0] == '(' && isNegative {
 		text = text[1 : len(text)-1]
 	} else if isNegative || text[0] == '+' {
-		text = text[1:]
+		text = bytes.TrimSpace(text[1:])
 	}
 	number, ok := bytes.CutPrefix(text, []byte(currency))
 	if !ok {
