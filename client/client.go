@@ -66,6 +66,8 @@ type Client struct {
 	defines     []string
 	registry    *plugins.Registry // only for reading jobs
 	diagnostics []Diagnostic      // of the site settings
+
+	triesClientPasswords bool
 }
 
 // New reads the site settings and returns a Client. It connects to nothing.

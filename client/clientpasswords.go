@@ -69,6 +69,40 @@ func (c *Client) WithClientPasswords(ctx context.Context, j *Job) *Job {
 	return &with
 }
 
+// WithClientLogins returns a Client that also tries the ClientPassword when it tests a connection or lists its tables.
+// Do not give it a URL from somebody else.
+func (c *Client) WithClientLogins() *Client {
+	with := *c
+	with.triesClientPasswords = true
+	return &with
+}
+
+// takeClientPassword gives a location its ClientPassword, and reports whether it has got one.
+func (op *operation) takeClientPassword(l *location) bool {
+	if !op.client.triesClientPasswords || !l.lacksPassword() {
+		return false
+	}
+	password := op.clientPassword(op.accountOf(l.asSide()))
+	if password == "" {
+		return false
+	}
+	variable := passwordVariable(l.side)
+	op.Secrets = map[string]string{variable: password}
+	l.Settings["password"] = "${env:" + variable + "}"
+	return true
+}
+
+// clientPasswordsOf returns the ClientPassword of both sides of a job, by the variable that it stands in for.
+func (op *operation) clientPasswordsOf(spec *job.Spec) map[string]string {
+	found := map[string]string{}
+	for name, side := range map[string]job.Side{"reader": spec.Reader, "writer": spec.Writer} {
+		if password := op.clientPassword(op.accountOf(side, spec.Reader, spec.Writer)); password != "" && spec.Dialect == plugins.DialectNative {
+			found[passwordVariable(name)] = password
+		}
+	}
+	return found
+}
+
 // wantsPassword reports whether the server of a side refuses its login as it is.
 func (op *operation) wantsPassword(ctx context.Context, side job.Side) bool {
 	var settings map[string]json.RawMessage

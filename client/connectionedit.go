@@ -49,6 +49,7 @@ func (c *Client) TryConnection(ctx context.Context, e ConnectionEdit) (result Ch
 	if err != nil {
 		return result, err
 	}
+	trial.triesClientPasswords = c.triesClientPasswords
 	return trial.testConnection(ctx, e.Name), publicError(ctx.Err(), nil)
 }
 

@@ -144,7 +144,11 @@ func (op *operation) findTables(where string) (*location, error) {
 
 // listTables lists a schema with the settings of a reader, within timeout.call.
 func (op *operation) listTables(ctx context.Context, l *location, schema string, params map[string]string) ([]plugins.Table, error) {
-	return op.listWith(ctx, cmp.Or(l.name, role(l.side)), jobText(l.object(), ""), schema, params)
+	tables, err := op.listWith(ctx, cmp.Or(l.name, role(l.side)), jobText(l.object(), ""), schema, params)
+	if plugins.ReasonOf(err) == plugins.ReasonAuth && op.takeClientPassword(l) {
+		return op.listTables(ctx, l, schema, params)
+	}
+	return tables, err
 }
 
 // openReader returns a job with only a reader, and with its secrets in clear.

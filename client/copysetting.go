@@ -26,6 +26,10 @@ func setAll(to map[string]any, pairs []string, known []plugins.Setting, flag str
 
 // set stores one value. A dot in key leads into an object, unless prefix is one with keys of the user's choice.
 func set(to map[string]any, prefix, key, text string, known []plugins.Setting) {
+	if receiver, field, ok := strings.Cut(key, "."); ok && prefix == "notices." {
+		setOfReceiver(to, receiver, field, text)
+		return
+	}
 	isFree := prefix != "" && !slices.ContainsFunc(known, func(s plugins.Setting) bool { return strings.HasPrefix(s.Key, prefix) })
 	if isFree {
 		to[key] = text
@@ -48,6 +52,19 @@ func set(to map[string]any, prefix, key, text string, known []plugins.Setting) {
 		to[first] = inner
 	}
 	set(inner, prefix+first+".", rest, text, known)
+}
+
+// setOfReceiver stores a setting of a receiver of notices, whose name is of the user's choice.
+func setOfReceiver(receivers map[string]any, name, key, text string) {
+	receiver, ok := receivers[name].(map[string]any)
+	if !ok {
+		receiver = map[string]any{}
+		receivers[name] = receiver
+	}
+	receiver[key] = text
+	if key == "on" || key == "to" {
+		receiver[key] = valueOf(text, "list of strings")
+	}
 }
 
 // valueOf reads a text as a value of a plugins.Setting's type. A list is JSON, or has commas between its elements.

@@ -2,6 +2,7 @@ package client
 
 import (
 	"cmp"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -85,6 +86,23 @@ func splitAddress(address string) (host, database string) {
 	return host, database
 }
 
+// withAbsolutePath tells local files of one name in different folders apart.
+func (e Endpoint) withAbsolutePath() Endpoint {
+	path := &e.Object
+	switch {
+	case e.Host != "":
+		return e
+	case e.Plugin == "sqlite":
+		path = &e.Database
+	case e.Plugin != "csv" && e.Plugin != "txtfile":
+		return e
+	}
+	if absolute, err := filepath.Abs(*path); err == nil && *path != "" {
+		*path = absolute
+	}
+	return e
+}
+
 // nightlyNumbers are the dates in a path or a name.
 var nightlyNumbers = lazyregexp.New(`(19|20)\d\d([-_/]?\d\d){1,2}([-_/T:]?\d\d)*`)
 
@@ -95,6 +113,7 @@ func routeOf(spec *job.Spec) string {
 	}
 	source, target := (*Spec)(spec).Endpoints()
 	place := func(e Endpoint) string {
+		e = e.withAbsolutePath()
 		return strings.Join(slices.DeleteFunc([]string{e.Host, e.Database, e.ShownObject()}, func(part string) bool { return part == "" }), "/")
 	}
 	var tables []string

@@ -24,6 +24,11 @@ func (s *starter) renewPasswords(ctx context.Context) error {
 	}
 	if s.resume.RereadSecrets {
 		stored := maps.Clone(secrets)
+		s.op.Secrets = s.op.clientPasswordsOf(s.Spec)
+		maps.DeleteFunc(s.op.Secrets, func(variable, _ string) bool {
+			value, _ := s.op.Getenv(variable)
+			return value != ""
+		})
 		maps.Copy(secrets, s.op.RereadSecrets(ctx, s.Spec))
 		if !isGiven && maps.Equal(stored, secrets) {
 			return s.noNewPasswordError()

@@ -64,8 +64,13 @@ func (c *Client) planEntry(s *Schedule, e *schedule.Entry, file string, o Schedu
 	if err != nil {
 		return err
 	}
+	scheduled := *c
+	scheduled.config.Environ = e.Environ
+	op := scheduled.begin("")
+	inFiles := op.clientPasswordsOf(needs.spec)
+	op.end(new(error))
 	missing := slices.DeleteFunc(needs.variables, func(name string) bool {
-		return name == "PWD" || slices.ContainsFunc(e.Environ, func(pair string) bool { return strings.HasPrefix(pair, name+"=") })
+		return name == "PWD" || inFiles[name] != "" || slices.ContainsFunc(e.Environ, func(pair string) bool { return strings.HasPrefix(pair, name+"=") })
 	})
 	if len(missing) > 0 {
 		return usageError("schedule "+file, "put a secret into a file that only you can read, and write file:/path in place of ${env:"+missing[0]+"}; write other values into the job",
@@ -127,6 +132,7 @@ func (c *Client) scheduledFlags(o ScheduleOptions) (flags []string) {
 type jobNeeds struct {
 	variables, files []string
 	hasClearSecret   bool
+	spec             *job.Spec
 }
 
 // needsOf loads a job, and reads no secret. It refuses a variable that is a part of one.
@@ -143,6 +149,7 @@ func (c *Client) needsOf(file string, o ScheduleOptions) (n jobNeeds, err error)
 	if spec == nil {
 		return n, usageError("schedule "+file, "", "a schedule needs a file that can be read again")
 	}
+	n.spec = spec
 	n.hasClearSecret = slices.ContainsFunc(found, func(d Diagnostic) bool { return d.Code == diag.CodePlainSecret })
 	const unread = "\x00"
 	recorder := job.Environment{

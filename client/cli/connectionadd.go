@@ -98,7 +98,7 @@ func (e *env) addConnection(ctx context.Context, edit client.ConnectionEdit, f *
 
 // testNewConnection gives the edit a password from the terminal, if the server wants one.
 func (e *env) testNewConnection(ctx context.Context, edit *client.ConnectionEdit, lacksPassword bool) error {
-	result, err := e.client.TryConnection(ctx, *edit)
+	result, err := e.client.WithClientLogins().TryConnection(ctx, *edit)
 	wantsPassword := err == nil && result.Code == errcode.Auth && lacksPassword
 	if terminal, ok := e.stdin.(*os.File); wantsPassword && ok && term.IsTerminal(int(terminal.Fd())) {
 		password, err := e.askPassword(ctx, terminal, edit.Name)

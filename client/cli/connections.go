@@ -32,7 +32,7 @@ Without a subcommand, weft lists them.`,
 		&cobra.Command{Use: "test [NAME...]", Short: "Log in to some connections or to all, and say what fails", Example: "  weft connections test shop dwh",
 			ValidArgsFunction: e.completeConnections(0, cobra.ShellCompDirectiveNoFileComp),
 			RunE: func(cmd *cobra.Command, names []string) error {
-				report, err := e.client.TestConnections(cmd.Context(), names...)
+				report, err := e.client.WithClientLogins().TestConnections(cmd.Context(), names...)
 				if err != nil {
 					return err
 				}
@@ -45,7 +45,7 @@ Without a subcommand, weft lists them.`,
 			Example: "  weft connections tables shop\n  weft connections tables dwh/sales/", Args: oneArg("connection"),
 			ValidArgsFunction: e.completeConnections(1, cobra.ShellCompDirectiveNoFileComp),
 			RunE: func(cmd *cobra.Command, list []string) error {
-				tables, err := e.client.Tables(cmd.Context(), list[0])
+				tables, err := e.client.WithClientLogins().Tables(cmd.Context(), list[0])
 				if err != nil {
 					return err
 				}

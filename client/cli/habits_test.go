@@ -35,6 +35,15 @@ func TestPasswordsOfPsqlAndMysql(t *testing.T) {
 	weft("", "run", jobFile(t, `{"weft": 1, "job": {"content": [{"reader": {"connection": "locked", "parameter": {"table": "orders"}}, "writer": {"name": "null"}}]}}`)).want(t, 0)
 	weft("", "copy", target+"/orders", strings.Replace(target, "127.0.0.1", "localhost", 1)+"/other").want(t, 2, "WEFT_SOURCE_PASSWORD")
 	weft("", "copy", strings.Replace(s.url, "copier", "guest", 1)+"/orders", "dwh/of_guest").want(t, 0)
+	weft("", "connections", "add", "mine", s.url).want(t, 0)
+	weft("", "connections", "test", "mine", "locked").want(t, 0)
+	weft("", "connections", "tables", target).want(t, 0, "orders")
+	weft("", "schedule", job, "--at", "@daily").want(t, 0)
+
+	write(t, pgpass, "*:*:*:*:outdated\n")
+	weft("", "run", job, "--run-id", "night").want(t, 6)
+	write(t, pgpass, "*:*:*:*:"+cluster.DatabasePassword+"\n")
+	weft("", "resume", "night", "--new-password").want(t, 0)
 	if err := os.Chmod(pgpass, 0o644); err != nil {
 		t.Fatal(err)
 	}
@@ -194,4 +203,12 @@ func TestOneParquetFile(t *testing.T) {
 		}
 	}
 	s.weft("copy", "shop/orders", filepath.Join(s.home, "orders.orc"), "--single-file").want(t, 2, "no file of Parquet")
+}
+
+func TestTheFirstSyncOfAFileHasNoWarning(t *testing.T) {
+	t.Parallel()
+	home := t.TempDir()
+	users := write(t, filepath.Join(home, "users.csv"), "id,name\n1,Miller\n")
+	weftAt(t, home, nil, "sync", users, "sqlite:"+filepath.Join(home, "shop.db")+"/users", "--key", "id",
+		"--setting", "notices.team.format=webhook", "--setting", "notices.team.url=http://127.0.0.1:9/", "--setting", "notices.team.on=failure,dirty").want(t, 0).times(t, 0, "WARN")
 }

@@ -12,7 +12,8 @@ import (
 // writeErrorClasses overrides errorClasses for writers.
 var writeErrorClasses = map[int]errorClass{
 	1044: {plugins.Fatal, plugins.ReasonPermission, "check the name of the database; if it is right, grant the account INSERT, and CREATE for the table of checkpoints"},
-	1142: {plugins.Fatal, plugins.ReasonPermission, "grant the account INSERT, and CREATE for the table of checkpoints"},
+	1142: {plugins.Fatal, plugins.ReasonPermission, "grant the account INSERT, SELECT, UPDATE, DELETE and CREATE on the database, which also has the table of checkpoints. " +
+		"To sync or replace a table, it also needs ALTER, DROP and CREATE TEMPORARY TABLES"},
 	1143: {plugins.Fatal, plugins.ReasonPermission, "grant the account INSERT on the column"},
 	1021: {plugins.Transient, plugins.ReasonSpace, "the server's disk is full; what was committed is safe: make room, then resume the run"},
 	1114: {plugins.Transient, plugins.ReasonSpace, "the table, its tablespace or tmp_table_size is full; what was committed is safe: make room, then resume the run"},

@@ -41,26 +41,27 @@ func (ddl) IsNameTaken(err error) bool {
 // Locate implements sqlddl.Dialect. A table without a schema belongs to the first one of the search path.
 func (ddl) Locate(ctx context.Context, query sqlddl.Query, t sqlconn.Table) (place sqlddl.Place, err error) {
 	row, err := sqlconn.FirstRow(query(ctx, "SELECT "+regclass(t)+"::oid, n.nspname, has_schema_privilege(n.oid, 'CREATE'), has_database_privilege(current_database(), 'CREATE'), "+
-		"current_setting('search_path'), pg_is_in_recovery() OR current_setting('transaction_read_only') = 'on' FROM (SELECT) AS one LEFT JOIN pg_namespace n ON n.nspname = "+
+		"current_setting('search_path'), pg_is_in_recovery() OR current_setting('transaction_read_only') = 'on', quote_ident(current_user) "+
+		"FROM (SELECT) AS one LEFT JOIN pg_namespace n ON n.nspname = "+
 		pick(t.Schema == "", "current_schema()", sqltext.QuoteText(t.Schema))))
 	if err != nil {
 		return place, err
 	}
-	var schema, path string
+	var schema, path, account string
 	var mayCreateTable, mayCreateSchema, isReadOnly bool
-	sqlconn.Scan(row, &place.Identity, &schema, &mayCreateTable, &mayCreateSchema, &path, &isReadOnly)
+	sqlconn.Scan(row, &place.Identity, &schema, &mayCreateTable, &mayCreateSchema, &path, &isReadOnly, &account)
 	op, wanted := "create table "+t.String(), cmp.Or(t.Schema, firstSchema(path))
 	switch {
 	case place.Identity != "":
 	case isReadOnly:
 		place.Denied = sqlconn.Fatal(op, plugins.ReasonPermission, "name the server that takes writes", "the server only reads")
 	case schema != "" && !mayCreateTable:
-		place.Denied = sqlconn.Fatal(op, plugins.ReasonPermission, "GRANT CREATE ON SCHEMA "+quote(schema)+" TO it", "the account may not create tables in schema %s", schema)
+		place.Denied = sqlconn.Fatal(op, plugins.ReasonPermission, "GRANT CREATE ON SCHEMA "+quote(schema)+" TO "+account, "the account may not create tables in schema %s", schema)
 	case schema != "":
 	case wanted == "":
 		place.Denied = sqlconn.Fatal(op, plugins.ReasonConfig, "name one in the setting schema", "the search path has no schema")
 	case !mayCreateSchema:
-		place.Denied = sqlconn.Fatal(op, plugins.ReasonPermission, "let an administrator run CREATE SCHEMA "+quote(wanted)+" AUTHORIZATION, followed by the account's name",
+		place.Denied = sqlconn.Fatal(op, plugins.ReasonPermission, "let an administrator run CREATE SCHEMA "+quote(wanted)+" AUTHORIZATION "+account,
 			"there is no schema %s, and the account may not create it", wanted)
 	default:
 		place.CreateSchema = "CREATE SCHEMA IF NOT EXISTS " + quote(wanted)

@@ -66,7 +66,7 @@ func (s *writeSession) checkPrivileges(ctx context.Context, w *sqlwrite.Writer, 
 
 // checkColumns implements sqlwrite.Table.CheckColumns.
 func (s *writeSession) checkColumns(ctx context.Context, t sqlconn.Table, inserted, updated []string) error {
-	rows, err := s.Query(ctx, "SELECT p, attname FROM pg_attribute, unnest(ARRAY['INSERT', 'UPDATE', 'SELECT']) AS p WHERE attrelid = "+regclass(t)+
+	rows, err := s.Query(ctx, "SELECT p, attname, quote_ident(current_user) FROM pg_attribute, unnest(ARRAY['INSERT', 'UPDATE', 'SELECT']) AS p WHERE attrelid = "+regclass(t)+
 		" AND attnum > 0 AND NOT has_column_privilege(attrelid, attnum, p) AND has_any_column_privilege(attrelid, p) ORDER BY attnum, p")
 	if err != nil {
 		return wrapWriteError("look up privileges on "+t.String(), err)
@@ -81,17 +81,19 @@ func (s *writeSession) checkColumns(ctx context.Context, t sqlconn.Table, insert
 		return nil
 	}
 	list := strings.Join(missing, ", ")
-	return sqlconn.Fatal("write to "+t.String(), plugins.ReasonPermission, "GRANT "+list+" ON "+t.String()+" TO it", "the account lacks %s", list)
+	return sqlconn.Fatal("write to "+t.String(), plugins.ReasonPermission, "GRANT "+list+" ON "+t.String()+" TO "+sqlconn.Text(rows[0][2]), "the account lacks %s", list)
 }
 
 // missingPrivileges names the privileges that the account does not have on a table.
 func (s *writeSession) missingPrivileges(ctx context.Context, key, name, regclass string, wanted []string) []plugins.Finding {
 	var missing []string
+	var account string
 	for _, privilege := range wanted {
-		rows, err := s.Query(ctx, "SELECT has_table_privilege("+regclass+"::oid, "+sqltext.QuoteText(privilege)+")")
+		rows, err := s.Query(ctx, "SELECT has_table_privilege("+regclass+"::oid, "+sqltext.QuoteText(privilege)+"), quote_ident(current_user)")
 		if err != nil {
 			return []plugins.Finding{plugins.FindingOf(key, wrapWriteError("look up privileges on "+name, err))}
 		}
+		account = sqlconn.Text(rows[0][1])
 		if privilege != "DELETE" && sqlconn.Text(rows[0][0]) != "t" { // it may be granted for single columns
 			rows, err = s.Query(ctx, "SELECT has_any_column_privilege("+regclass+"::oid, "+sqltext.QuoteText(privilege)+")")
 		}
@@ -104,5 +106,5 @@ func (s *writeSession) missingPrivileges(ctx context.Context, key, name, regclas
 	}
 	list := strings.Join(missing, ", ")
 	return []plugins.Finding{{Severity: plugins.Fail, Reason: plugins.ReasonPermission, Key: key,
-		Text: fmt.Sprintf("the account lacks %s on %s", list, name), Hint: "GRANT " + list + " ON " + name + " TO it"}}
+		Text: fmt.Sprintf("the account lacks %s on %s", list, name), Hint: "GRANT " + list + " ON " + name + " TO " + account}}
 }

@@ -15,7 +15,8 @@ import (
 
 // writeErrorClasses overrides errorClasses for writers.
 var writeErrorClasses = map[string]errorClass{
-	"42501": {plugins.Fatal, plugins.ReasonPermission, "grant the account INSERT on the table, and CREATE on the schema for the table of checkpoints"},
+	"42501": {plugins.Fatal, plugins.ReasonPermission, "grant the account SELECT, INSERT, UPDATE and DELETE on the table, and CREATE on its schema. " +
+		"To sync or replace a table, it must own it: ALTER TABLE ... OWNER TO. A sync also needs TEMP on the database"},
 	"25006": {plugins.Transient, plugins.ReasonUnreachable, "the server only reads: it may have become a standby; name the one that takes writes"},
 	"53100": {plugins.Transient, plugins.ReasonSpace, "the server's disk is full; what was committed is safe: make room, then resume the run"},
 	"22P04": {plugins.Bug, plugins.ReasonUnknown, ""}, // bad COPY format: ours

@@ -59,7 +59,11 @@ func (w *Writer) Map(_ context.Context, source []plugins.Column) ([]plugins.Colu
 		if err != nil {
 			return nil, nil, err
 		}
-		findings = append(findings, remarks(i, target[i], remark, converter.Lossy())...)
+		lossy := converter.Lossy()
+		if target[i].IsInline { // an array of the server always has a form in JSON
+			lossy = ""
+		}
+		findings = append(findings, remarks(i, target[i], remark, lossy)...)
 	}
 	if w.config.typed != nil {
 		return target, findings, w.typed().Accepts(target)

@@ -24,6 +24,8 @@ type Mapping struct {
 	// ByName matches by name where nothing is listed; otherwise the writable
 	// columns are taken by position, as FlinkX and DataX do.
 	ByName bool
+	// Key identifies the rows that the job changes. Nobody needs a warning that it refuses NULL.
+	Key []string
 	// Zone is the job's.
 	Zone *time.Location
 	// Rules say how values are converted; "" in native jobs.
@@ -55,6 +57,7 @@ func (m Mapping) Map(source []plugins.Column) ([]plugins.Column, []plugins.Findi
 			from = c
 			from.Nullable = source[i].Nullable
 		}
+		from.Nullable = from.Nullable && !slices.Contains(m.Key, c.Name)
 		converter, err := plugins.NewConverter(from, c, m.Zone)
 		if err != nil {
 			return nil, nil, err
