@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/support/plainfloat"
 )
 
 // notation is one way to write numbers. The thousands separator is optional in each value.
@@ -82,6 +83,9 @@ const exactDigits = 15
 
 // fitsDouble reports whether the nearest double has all digits of a number.
 func fitsDouble(text []byte) bool {
+	if n, ok := plainfloat.Parse(text); ok && (len(text) <= exactDigits || n.SurvivesAsDouble()) {
+		return true
+	}
 	mantissa := text
 	if at := bytes.IndexAny(text, "eE"); at >= 0 {
 		mantissa = text[:at]
