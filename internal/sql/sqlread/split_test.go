@@ -82,7 +82,7 @@ func TestWorth(t *testing.T) {
 		pieces int
 		rows   int64
 		want   int
-	}{{16, 10, 4}, {16, 1_000_000, 4}, {16, 5_000_000, 10}, {16, 1 << 40, 16}, {4, -1, 1}, {1, 1 << 40, 1}} {
+	}{{16, 10, 4}, {16, 1_000_000, 4}, {16, 5_000_000, 8}, {16, 1 << 40, 16}, {4, -1, 1}, {1, 1 << 40, 1}} {
 		if got := limitSplits(c.pieces, c.rows, 500_000); got != c.want {
 			t.Errorf("worth(%d, %d) = %d; want %d", c.pieces, c.rows, got, c.want)
 		}

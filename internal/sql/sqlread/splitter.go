@@ -260,9 +260,10 @@ func (j Job) keyFor(s Split, k TableKey) TableKey {
 	return k
 }
 
-// limitSplits reduces the number of splits until each has full rows, but keeps one per slot.
+// limitSplits reduces the number of splits until each has full rows, but keeps one per slot. Each slot gets equally many.
 func limitSplits(chunks int, rows, full int64) int {
-	return max(slots(chunks), min(chunks, int(rows/full)))
+	perSlot := max(1, int(min(int64(chunks), rows/full))/slots(chunks))
+	return perSlot * slots(chunks)
 }
 
 func slots(chunks int) int { return (chunks + splitsPerSlot - 1) / splitsPerSlot }

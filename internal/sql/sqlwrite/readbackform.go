@@ -96,6 +96,9 @@ func (f ReadBackForm) append(dst []byte, v *plugins.Vector, i int) []byte {
 	}
 	switch value := v.Bytes(i); f {
 	case WithoutSpacePadding:
+		for len(value) >= 8 && string(value[len(value)-8:]) == "        " { // most of a CHAR is often padding
+			value = value[:len(value)-8]
+		}
 		return append(dst, bytes.TrimRight(value, " ")...)
 	case WithoutZeroPadding:
 		return append(dst, bytes.TrimRight(value, "\x00")...)
