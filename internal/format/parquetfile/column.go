@@ -16,6 +16,7 @@ import (
 	"github.com/parquet-go/parquet-go/format"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/support/rowblock"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -114,7 +115,7 @@ func (c *column) add(v *plugins.Vector, from, to int) {
 
 // append appends values that are not NULL.
 func (c *column) append(v *plugins.Vector, from, to int) {
-	dst := c.values
+	dst := rowblock.Grow(c.values, c.size*(to-from))
 	switch c.physical {
 	case format.Boolean:
 		for _, x := range v.Ints[from:to] {
@@ -145,6 +146,7 @@ func (c *column) append(v *plugins.Vector, from, to int) {
 		}
 	case format.ByteArray:
 		start := v.Offsets[from]
+		dst = rowblock.Grow(dst, 4*(to-from)+int(v.Offsets[to]-start))
 		for _, end := range v.Offsets[from+1 : to+1] {
 			dst = binary.LittleEndian.AppendUint32(dst, uint32(end-start))
 			dst = append(dst, v.Data[start:end]...)

@@ -5,6 +5,8 @@ import (
 	"hash/maphash"
 	"math/bits"
 	"slices"
+
+	"github.com/weft-hadoop/weft/internal/support/rowblock"
 )
 
 // dictionary has the different values of a column chunk, in PLAIN encoding. A chunk has one as
@@ -44,7 +46,7 @@ func (d *dictionary) encode(values []byte, size, count int) (indexes []int32, ok
 		return nil, false
 	}
 	known, knownBytes := len(d.starts), len(d.values)
-	d.indexes = d.indexes[:0]
+	d.indexes = slices.Grow(d.indexes[:0], count)
 	for at := 0; at < len(values); {
 		n := size
 		if size == 0 {
@@ -79,8 +81,8 @@ func (d *dictionary) find(value []byte) int32 {
 	for slot := maphash.Bytes(seed, value) & mask; ; slot = (slot + 1) & mask {
 		place := d.table[slot]
 		if place == 0 {
-			d.starts = append(d.starts, uint32(len(d.values)))
-			d.values = append(d.values, value...)
+			d.starts = append(rowblock.Grow(d.starts, 1), uint32(len(d.values)))
+			d.values = append(rowblock.Grow(d.values, len(value)), value...)
 			d.table[slot] = uint32(len(d.starts))
 			return int32(len(d.starts) - 1)
 		}
