@@ -106,7 +106,7 @@ func icebergYearsCases(ctx context.Context, p *place) ([]testCase, error) {
 	}
 	young.before = nil // it gets the same changes
 	old.against, old.byTime = []string{young.name}, true
-	python, err := cluster.Python(ctx, "test/bench/duckdb-iceberg.txt")
+	python, err := cluster.Python(ctx, "test/bench/duckdb.txt")
 	if err != nil {
 		return nil, err
 	}
