@@ -82,6 +82,9 @@ type TargetInfo struct {
 	IrreversibleRows string
 	// KeepsOrder says that the output has the order of the splits, as a single file does. No split is then divided.
 	KeepsOrder bool
+	// DependsOnOrder says that the order in which rows arrive changes the result, as where the target numbers them. It is
+	// known after Map. An Upserter need not say so.
+	DependsOnOrder bool
 	// WantsLargeBatches says that the open writer waits for its server at the end of each batch.
 	WantsLargeBatches bool
 

@@ -142,6 +142,8 @@ type Setup struct {
 	Migration Migration
 	// IsSmall says that the catalogue estimates fewer than 10,000 rows for that table. Only speed may depend on it.
 	IsSmall bool
+	// KeepsFilesWhole tells a Splitter that the order of the rows in a CSV file may change the result.
+	KeepsFilesWhole bool
 	// WriterOf returns the validated settings of the writer of another table of the source, or nil if the run does
 	// not copy that table. It is nil unless the tables of the run are known.
 	WriterOf func(schema, table string) Config

@@ -86,6 +86,13 @@ func checkDuplicateKeys(ctx context.Context, o Options, plan *job.Plan, key upse
 	return nil, nil
 }
 
+// dependsOnOrder reports whether the same rows may give another result in another order. Of two rows with one key, an upsert
+// keeps the later one, and an insert makes it dirty.
+func dependsOnOrder(spec *job.Spec, writer plugins.Writer, key upsertKey) bool {
+	target := plugins.TargetInfoOf(writer)
+	return len(key.columns) > 0 || target.DependsOnOrder || target.WritesAtOnce && spec.Setting.ErrorLimit.Record != 0
+}
+
 // checkOrder refuses a key that has different last rows in two splits. Splits run in any order.
 func checkOrder(found duplicates, orderHint string) ([]plugins.Finding, error) {
 	hint := orderHint + ". " + mergeHint

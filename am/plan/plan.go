@@ -164,6 +164,7 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	if l, ok := plugins.As[inventory.Lister](writer); ok && err == nil && o.WantsDDL {
 		made.Planned, err = l.ListObjects(ctx, inventory.Request{Part: inventory.Planned})
 	}
+	plan.KeepsFilesWhole = err == nil && dependsOnOrder(o.Spec, writer, key)
 	made.Guarantee, made.GuaranteeReason = GuaranteeOf(writer)
 	job.Close("writer", writer, &err)
 	if err != nil {

@@ -212,3 +212,23 @@ func TestTheFirstSyncOfAFileHasNoWarning(t *testing.T) {
 	weftAt(t, home, nil, "sync", users, "sqlite:"+filepath.Join(home, "shop.db")+"/users", "--key", "id",
 		"--setting", "notices.team.format=webhook", "--setting", "notices.team.url=http://127.0.0.1:9/", "--setting", "notices.team.on=failure,dirty").want(t, 0).times(t, 0, "WARN")
 }
+
+func TestLargeCSVFileStaysWholeWhereItsOrderCounts(t *testing.T) {
+	t.Parallel()
+	s := newShop(t)
+	text := []byte("id,note\n")
+	for id := 0; len(text) < 25<<20; id++ {
+		text = fmt.Appendf(text, "%d,x%010000d\n", id, id)
+	}
+	file := write(t, filepath.Join(s.home, "large.csv"), string(text))
+	if err := s.postgres.Exec(t.Context(), s.dwh, "CREATE TABLE plain (id int PRIMARY KEY, note text)", "CREATE TABLE numbered (n serial, id int, note text)"); err != nil {
+		t.Fatal(err)
+	}
+	plan := func(args ...string) ran {
+		return s.weft(append([]string{"copy", file, "--slots=2", "--dry-run"}, args...)...)
+	}
+	plan("dwh/plain").want(t, 0, "large.csv from ")
+	plan("dwh/plain", "--upsert").want(t, 0).times(t, 0, "large.csv from ")
+	plan("dwh/plain", "--setting", "errorLimit.record=1").want(t, 0).times(t, 0, "large.csv from ")
+	plan("dwh/numbered").want(t, 0).times(t, 0, "large.csv from ")
+}

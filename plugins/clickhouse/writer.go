@@ -204,7 +204,7 @@ func (w *writer) Reread(ctx context.Context, unit plugins.Manifest, columns []pl
 func (w *writer) TargetInfo() plugins.TargetInfo {
 	info := plugins.TargetInfo{Target: plugins.Target{Name: w.Database + "." + w.Table, Servers: []string{w.server()}}, Resources: w.resources,
 		WritesAtOnce: !w.isStaged(), FindRows: w.findRows, Audit: w.audit, Sync: w.syncInfo(), Guarantee: w.guarantee,
-		SchemaChanges: w.design.Changes}
+		SchemaChanges: w.design.Changes, DependsOnOrder: !w.config.syncs()} // many engines keep the last row of a key
 	switch rows := "its rows in " + w.subject(); {
 	case w.config.WriteMode != modeAppend:
 		info.Removal, info.CountRemoved = plugins.Removal{Extent: plugins.RemovesAll, Key: "writeMode"}, w.countRows

@@ -251,7 +251,7 @@ func (w *writer) Reread(_ context.Context, unit plugins.Manifest, columns []plug
 // TargetInfo implements plugins.TargetDescriber.
 func (w *writer) TargetInfo() plugins.TargetInfo {
 	return plugins.TargetInfo{Target: plugins.Target{Name: w.Topic, Servers: w.Brokers}, Resources: w.resources, FindRows: w.findRows,
-		WritesAtOnce: true, IrreversibleRows: "its records in " + w.subject(), Audit: w.audit,
+		WritesAtOnce: true, DependsOnOrder: true, IrreversibleRows: "its records in " + w.subject(), Audit: w.audit,
 		Guarantee: func() (plugins.Guarantee, string) {
 			return plugins.ExactlyOnce, "one transaction has the records and the checkpoint of a unit; consumers need isolation.level=read_committed"
 		}}

@@ -55,6 +55,8 @@ type Plan struct {
 	Splits []plugins.Split `json:"splits"`
 	// KeepsOrder says that the order of the rows in a split decides which one stays. No split is then divided.
 	KeepsOrder bool `json:"keeps_order,omitempty"`
+	// KeepsFilesWhole is that of plugins.Setup. Only the planning of the splits needs it.
+	KeepsFilesWhole bool `json:"-"`
 	// StartLocation and Until bound an incremental run: (start, until].
 	// Both are empty for a job that is not incremental.
 	StartLocation string `json:"start_location,omitempty"`

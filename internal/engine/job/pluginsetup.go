@@ -189,8 +189,9 @@ func (s *Spec) newSetup(run string, plan *Plan, log *slog.Logger) (plugins.Setup
 	return plugins.Setup{Transform: steps, Run: run, Planned: plan.Created, Earlier: plan.Earlier, Job: s.Name, Channel: s.Setting.Channel, Columns: plan.Columns, Dialect: s.Dialect,
 		Zone: zone, MaxRowBytes: max(s.Setting.MaxRowBytes, 1), Reads: s.reads(plan.StartLocation), StartLocation: plan.StartLocation, Until: plan.Limit,
 		Consistency: s.Setting.Consistency, Survey: plan.Survey, Inferred: string(plan.Inferred), Definition: plan.Definition, Table: s.TableName(), IsSmall: s.Table.isSmall(), Pool: s.Pool,
-		Syncs:     s.ComparesOwnSystem || s.Reader.Plugin == s.Writer.Plugin && s.OnlySyncs(),
-		Migration: s.migration(plan), WriterOf: s.WriterOf, ReadsAll: s.readsAll(), ToolSessions: plan.toolSessions(s.Dialect), HashesDoubles: !plan.HashesDigits, Log: log}, nil
+		KeepsFilesWhole: plan.KeepsFilesWhole,
+		Syncs:           s.ComparesOwnSystem || s.Reader.Plugin == s.Writer.Plugin && s.OnlySyncs(),
+		Migration:       s.migration(plan), WriterOf: s.WriterOf, ReadsAll: s.readsAll(), ToolSessions: plan.toolSessions(s.Dialect), HashesDoubles: !plan.HashesDigits, Log: log}, nil
 }
 
 // UnusedWith warns of the reader's settings that have no effect with the file type that it has inferred.

@@ -74,8 +74,8 @@ func (r *Reader) layout(c *Config, columns []plugins.Column) *layout {
 	return &layout{config: c, maxRowBytes: textfile.MaxRowBytes(r.setup), columns: columns}
 }
 
-// Traits implements textfile.Layout. Each file is read by its own header, with or without
-// quotes, so files are not cut.
+// Traits implements textfile.Layout. Each file is read by its own header, and only some
+// can be cut.
 func (l *layout) Traits() fileformat.Traits {
 	t := l.config.format().Traits()
 	t.Splittable = false

@@ -38,6 +38,8 @@ type sampler struct {
 	rows     int
 	// hasSeparatorLine says that a line such as sep=; gives the delimiter.
 	hasSeparatorLine bool
+	// skipsTypes leaves the longest step out. isText says that the files have no types of their own.
+	skipsTypes, isText bool
 }
 
 func (s *sampler) infer(ctx context.Context) error {
@@ -66,6 +68,10 @@ func (s *sampler) infer(ctx context.Context) error {
 		steps = []func(context.Context, *Config) error{s.findLists, s.findTypes}
 	case config.FileType == workbook:
 		steps = steps[1:]
+	}
+	s.isText = true
+	if s.skipsTypes {
+		steps = steps[:len(steps)-1]
 	}
 	for _, step := range steps {
 		if err := step(ctx, config); err != nil {

@@ -113,8 +113,13 @@ func (t *typeSample) take(size int) bool {
 // add adds the values of a row. origins may be nil. isRemark says that the row lacks a value, and has a
 // word in a column of numbers or dates.
 func (t *typeSample) add(l *layout, fields [][]byte, origins []infer.Origin) (isRemark bool) {
-	hasGap := slices.ContainsFunc(l.fields, func(f field) bool { return f.index >= 0 && f.index < len(fields) && len(fields[f.index]) == 0 })
-	for i, f := range l.fields {
+	hasGap := false
+	for i := range l.fields {
+		at := l.fields[i].index
+		hasGap = hasGap || at >= 0 && at < len(fields) && len(fields[at]) == 0
+	}
+	for i := range l.fields {
+		f := &l.fields[i]
 		if !t.isAsked[i] || f.index >= len(fields) {
 			continue
 		}
@@ -128,6 +133,15 @@ func (t *typeSample) add(l *layout, fields [][]byte, origins []infer.Origin) (is
 	return isRemark
 }
 
+// addTo is add for a row that is far from the end of its file.
+func (t *typeSample) addTo(buffer *infer.Buffer, l *layout, fields [][]byte) {
+	for i := range l.fields {
+		if at := l.fields[i].index; t.isAsked[i] && at < len(fields) {
+			buffer.Add(i, fields[at])
+		}
+	}
+}
+
 func (t *typeSample) readText(ctx context.Context, source filesource.File) error {
 	return t.withText(ctx, t.config, source, func(text *textfile.Text) (bool, error) {
 		f, err := t.layout(t.config, nil).start(text, source.Path())
@@ -136,6 +150,11 @@ func (t *typeSample) readText(ctx context.Context, source filesource.File) error
 		}
 		l, err := t.begin(f)
 		var footer infer.Footer
+		var buffer *infer.Buffer // nil unless the sample ends before the last rows, which may be totals
+		if text.CanBeCut(textfile.Format{}) && source.Size/2 > t.bytesLeft {
+			buffer = t.types.NewBuffer()
+			defer buffer.Flush()
+		}
 		for isRemark := false; err == nil; {
 			var row textfile.Row
 			row, err = f.rows.Next()
@@ -149,8 +168,12 @@ func (t *typeSample) readText(ctx context.Context, source filesource.File) error
 			case isEmpty(row.Fields):
 				continue
 			case l.width == 0 || len(row.Fields) == l.width:
-				isRemark = t.add(l, row.Fields, nil)
-				footer.Add(row.Fields)
+				if buffer != nil {
+					t.addTo(buffer, l, row.Fields)
+				} else {
+					isRemark = t.add(l, row.Fields, nil)
+					footer.Add(row.Fields)
+				}
 				t.warnOfRepeatedHeader(f, row.Fields)
 				if infer.JoinsRows(row, f.delimiter) {
 					t.joining = text.Name

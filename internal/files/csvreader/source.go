@@ -68,6 +68,15 @@ func (r *Reader) Splits(ctx context.Context, want int) ([]plugins.Split, error) 
 			})
 			return codec, err
 		}}
+	if r.config.isNative() && !r.setup.KeepsFilesWhole && r.config.FileType != workbook && r.config.FileType != jsonLines {
+		s.CanBeCut = func(f filesource.File) (canBeCut bool, err error) {
+			err = r.withText(ctx, r.config, f, func(text *textfile.Text) (bool, error) {
+				canBeCut = text.CanBeCut(r.config.format())
+				return false, nil
+			})
+			return canBeCut, err
+		}
+	}
 	return s.Split(files, want)
 }
 
@@ -105,7 +114,17 @@ func (r *Reader) inspect(ctx context.Context, files *filesource.FileList) error 
 	return nil
 }
 
-// Check implements plugins.Checker.
+// Check implements plugins.Checker. It leaves the types of a large CSV file to the plan, which needs them anyway.
 func (r *Reader) Check(ctx context.Context) []plugins.Finding {
-	return r.search().Check(ctx, plugins.OK)
+	search := r.search()
+	search.Inspect = func(ctx context.Context, files *filesource.FileList) error {
+		if r.config.Infer && r.config.found == nil && files.Bytes > headBytes {
+			s := &sampler{Reader: r, found: new(inferred), skipsTypes: true}
+			if err := s.infer(ctx); err != nil || s.isText {
+				return err
+			}
+		}
+		return r.inspect(ctx, files)
+	}
+	return search.Check(ctx, plugins.OK)
 }

@@ -24,6 +24,8 @@ type Splitter struct {
 	// Codec detects the compression of a file by its content. It is called before a file is cut,
 	// because compressed files must stay whole.
 	Codec func(File) (string, error)
+	// CanBeCut, if not nil, reports whether a large file can be cut, although not all of its format can.
+	CanBeCut func(File) (bool, error)
 	// MinPieceBytes is the minimum size of a piece; 0 for the default.
 	MinPieceBytes int64
 
@@ -48,7 +50,11 @@ func (l *FileList) fillsSplit() bool { return l.Count >= MaxFiles || l.nameBytes
 func (s *Splitter) Split(files *FileList, want int) ([]plugins.Split, error) {
 	want = max(want, 1)
 	if !s.Traits.Splittable {
-		return wholeFiles(files, want)
+		pieces, err := s.cutLargeFiles(files, want)
+		if err != nil {
+			return nil, err
+		}
+		return groups(pieces, want)
 	}
 	s.MinPieceBytes = cmp.Or(s.MinPieceBytes, minPieceBytes)
 	s.target = max((files.Bytes+int64(want)-1)/int64(want), s.MinPieceBytes)
@@ -121,8 +127,47 @@ func splitOf(list *FileList) (split plugins.Split, err error) {
 	return split, err
 }
 
-// wholeFiles makes splits of whole files, of about the same size.
-func wholeFiles(files *FileList, want int) ([]plugins.Split, error) {
+const (
+	// minLargePieceBytes is the default minimum for CanBeCut. A reader may have to search far for the first row of such a piece.
+	minLargePieceBytes = 16 << 20
+	// A slot gets several pieces only if each has fullPieceBytes, because each makes at least one file. The engine wants
+	// splitsPerSlot.
+	fullPieceBytes = 128 << 20
+	splitsPerSlot  = 4
+)
+
+// cutLargeFiles replaces the files that are larger than a split by their pieces.
+func (s *Splitter) cutLargeFiles(files *FileList, want int) (*FileList, error) {
+	if s.CanBeCut == nil || want == 1 {
+		return files, nil
+	}
+	target := max(files.Bytes/int64(want), s.MinPieceBytes, 1)
+	if s.MinPieceBytes == 0 {
+		slots := int64(max(want/splitsPerSlot, 1))
+		perSlot := min(max(files.Bytes/slots/fullPieceBytes, 1), splitsPerSlot)
+		target = max(files.Bytes/(slots*perSlot), minLargePieceBytes)
+	}
+	pieces := new(FileList)
+	for f := range files.Drain() {
+		count := (f.Size + target/2) / target
+		if count > 1 && f.Codec == "" {
+			canBeCut, err := s.CanBeCut(f)
+			if err != nil {
+				return nil, err
+			}
+			for ; canBeCut && count > 1; count-- {
+				f.End = f.Start + (f.Size-f.Start)/count
+				pieces.Add(f)
+				f.Start, f.End = f.End, f.Size
+			}
+		}
+		pieces.Add(f)
+	}
+	return pieces, nil
+}
+
+// groups makes splits of about the same size, and cuts no file.
+func groups(files *FileList, want int) ([]plugins.Split, error) {
 	var list []plugins.Split
 	var run FileList
 	label := ""
@@ -137,7 +182,7 @@ func wholeFiles(files *FileList, want int) ([]plugins.Split, error) {
 		return err
 	}
 	for f := range files.Drain() {
-		isFull := want > 1 && run.Bytes+f.Size/2 > left/int64(want)
+		isFull := want > 1 && run.Bytes+f.bytes()/2 > left/int64(want)
 		if run.Count > 0 && (isFull || run.fillsSplit()) {
 			if err := end(); err != nil {
 				return nil, err
@@ -145,6 +190,9 @@ func wholeFiles(files *FileList, want int) ([]plugins.Split, error) {
 		}
 		if run.Count == 0 {
 			label = f.Path()
+			if !f.IsWhole() {
+				label += fmt.Sprintf(" from %d", f.Start)
+			}
 		}
 		run.Add(f)
 	}

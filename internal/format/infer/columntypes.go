@@ -43,6 +43,8 @@ type column struct {
 	// hasT and hasF are for the booleans of PostgreSQL, and isNoHex for its bytes.
 	hasT, hasF, isNoHex bool
 	isNoBase64          bool
+	// isOnlyText says that no further word can change the result.
+	isOnlyText bool
 	// nullWord is a text such as N/A. It is not counted.
 	nullWord string
 	// lookalikes counts those of the first values that resemble a number or a date. hasCode is for 007.
@@ -74,11 +76,18 @@ func (t *Types) Forget(place int) { *t.column(place) = column{name: t.column(pla
 // Add adds a value of a column; nil is NULL.
 func (t *Types) Add(place int, text []byte, origin Origin) {
 	c := t.column(place)
-	switch text = bytes.Trim(text, " \t"); {
+	if last := len(text) - 1; last >= 0 && (text[0] <= ' ' || text[last] <= ' ') {
+		text = bytes.Trim(text, " \t")
+	}
+	switch {
 	case len(text) == 0 && origin != Text || t.given.IsNull(text):
 		return
 	case len(text) <= len("(null)") && isNullWord(string(text)):
 		c.nullWord = string(text)
+		return
+	}
+	if c.isOnlyText && len(text) > 0 && text[0] > '9' && origin != Nested {
+		c.count++
 		return
 	}
 	if amount, ok := textfile.AppendAmount(nil, text, t.given.Currency); ok {
@@ -88,6 +97,9 @@ func (t *Types) Add(place int, text []byte, origin Origin) {
 	}
 	t.add(c, text, origin)
 	t.addSecond(c, text, origin)
+	if c.count%HeadRows == 0 {
+		c.isOnlyText = c.isNoBool && c.isNoHex && c.isNoBase64 && c.times.isNoTimeOfDay && !c.isDate() && !c.fits('.') && !c.fits(',') && c.second.isOut
+	}
 }
 
 // add gets a value that is not NULL.
@@ -116,8 +128,8 @@ func (t *Types) add(c *column, text []byte, origin Origin) {
 	c.times.add(t.parser, text)
 	isText := origin == Text && t.given.DecimalSeparator == ""
 	var plain measure // of a value that no notation changes
-	for i, notation := range notations {
-		n := &c.numbers[i]
+	for i := range notations {
+		n, notation := &c.numbers[i], &notations[i]
 		if n.isOut = n.isOut || isText; n.isOut {
 			continue
 		}
@@ -157,9 +169,12 @@ func (t *Types) MayBeBase64(place int) bool {
 
 // Breaks reports whether a value is the first word in a column of numbers or dates.
 func (t *Types) Breaks(place int, text []byte) bool {
-	c, cell := &t.columns[place], string(bytes.TrimSpace(text))
-	isTyped := c.count > 1 && (c.isDate() || c.fits('.') || c.fits(','))
-	return isTyped && cell != "" && !looksTyped(cell) && !isNullWord(cell) && !t.given.IsNull(text)
+	c := &t.columns[place]
+	if c.isOnlyText || c.count < 2 || !c.isDate() && !c.fits('.') && !c.fits(',') {
+		return false
+	}
+	cell := string(bytes.TrimSpace(text))
+	return cell != "" && !looksTyped(cell) && !isNullWord(cell) && !t.given.IsNull(text)
 }
 
 func (c *column) isDate() bool { return !c.times.isOut[0] || !c.times.isOut[1] }
@@ -169,8 +184,8 @@ func (c *column) fits(decimal byte) bool { return c.reading(decimal) >= 0 }
 
 // reading returns the first notation with the decimal separator that all values have, or -1.
 func (c *column) reading(decimal byte) int {
-	for i, notation := range notations {
-		if notation.decimal == decimal && !c.numbers[i].isOut {
+	for i := range notations {
+		if notations[i].decimal == decimal && !c.numbers[i].isOut {
 			return i
 		}
 	}

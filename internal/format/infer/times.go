@@ -75,7 +75,12 @@ func isVersion(text []byte) bool {
 // hasZone reports whether a date and time ends with Z, UTC, GMT or an offset.
 func hasZone(text []byte) bool {
 	_, clock, _ := bytes.Cut(text, []byte(":"))
-	return bytes.ContainsAny(clock, "Zz+-UG")
+	for _, c := range clock {
+		if c == '+' || c == '-' || c > '9' && (c == 'Z' || c == 'z' || c == 'U' || c == 'G') {
+			return true
+		}
+	}
+	return false
 }
 
 // typeName returns the type of dates. Instants and wall-clock times do not mix.

@@ -136,6 +136,8 @@ func (d *BatchDecoder) begin(ctx context.Context, offset, header int64) (err err
 	case offset > 0 && !d.text.Lines:
 		err = d.readAgain(ctx, offset)
 	case offset > 0, header > p.Start:
+	case p.Start > 0 && !d.text.Lines:
+		err = d.seekRowAfter(ctx, p.Start)
 	case p.Start > 0: // the row at Start, or its rest, belongs to the piece before
 		err = d.rows.SkipLines(1)
 	default:
@@ -186,8 +188,19 @@ func (t *Text) canSeek() bool {
 	return ok && t.Codec == Plain && t.Charset.IsUTF8() && !t.UnwrapsList
 }
 
-// readAgain drops the rows before an offset of the text.
+// readAgain goes to the row at an offset of the text.
 func (d *BatchDecoder) readAgain(ctx context.Context, offset int64) error {
+	if err := d.dropRowsBefore(ctx, offset); err != nil {
+		return fmt.Errorf("go on at byte %d: %w", offset, err)
+	}
+	if d.rows.Offset() != offset {
+		return fmt.Errorf("go on at byte %d: no row begins there", offset)
+	}
+	return nil
+}
+
+// dropRowsBefore drops the rows that begin before an offset of the text.
+func (d *BatchDecoder) dropRowsBefore(ctx context.Context, offset int64) error {
 	for n := 0; d.rows.Offset() < offset; n++ {
 		if n%1024 == 0 && ctx.Err() != nil {
 			return ctx.Err()
@@ -195,11 +208,8 @@ func (d *BatchDecoder) readAgain(ctx context.Context, offset int64) error {
 		_, err := d.rows.Next()
 		var broken *LineError
 		if err != nil && !errors.As(err, &broken) {
-			return fmt.Errorf("go on at byte %d: %w", offset, err)
+			return err
 		}
-	}
-	if d.rows.Offset() != offset {
-		return fmt.Errorf("go on at byte %d: no row begins there", offset)
 	}
 	return nil
 }

@@ -30,20 +30,26 @@ const (
 	// A block has at most lineBlockBytes and at least minBlockLines.
 	lineBlockBytes = 64 << 10
 	minBlockLines  = 4
+	// minBlockBytes are searched for a block, at least.
+	minBlockBytes = 4 << 10
 	// maxBlockPause is the largest number of rows between two tries to decode a block.
 	maxBlockPause = 4096
 )
 
-// lineBlock is lines that have the same number of fields, and no quotes or escapes. They are decoded
+// lineBlock is lines that have the same number of fields, and no escapes or doubled quotes. They are decoded
 // column by column. If any value needs a decision, the lines are read one by one instead.
 type lineBlock struct {
 	rowblock.Column
 	layout *PlainLayout // nil if the open file has no blocks
 	format Format
+	// takesQuotes says that fields may be enclosed in quotes. window is the number of bytes to search for a block.
+	takesQuotes bool
+	window      int
 
 	lines      []rowblock.Span // without line ends
 	lineFeeds  []int32
 	delimiters []int32 // of all lines
+	quotes     []int32 // empty if the block has none
 	perLine    int     // delimiters
 	hasMarker  bool    // a field may be the NULL marker
 	// singly rows are read one by one. pause grows with each failed try, so that a file without
@@ -56,6 +62,7 @@ func (k *lineBlock) open(layout *PlainLayout, text *Text, format Format) {
 		layout = nil
 	}
 	k.layout, k.format, k.singly, k.pause = layout, format, 0, 0
+	k.takesQuotes, k.window = format.takesQuotes(), lineBlockBytes
 }
 
 // nextBlock decodes lines that are complete in the buffer. It returns false, and has changed
@@ -70,7 +77,8 @@ func (d *BatchDecoder) nextBlock(b *plugins.Batch) bool {
 		return false
 	}
 	k.findLines(d.rows, b.MaxRows-b.Rows-len(b.Refused), min(d.end-d.offset, int64(b.MaxBytes)-b.BytesRead-1))
-	if len(k.lines) < minBlockLines || !k.findDelimiters() || !k.appendColumns(b) {
+	k.findDelimiters()
+	if len(k.lines) < minBlockLines || !k.hasOneWidth() || !k.appendColumns(b) {
 		k.singly, k.pause = len(k.lines)+k.pause, min(2*k.pause+1, maxBlockPause)
 		return false
 	}
@@ -80,12 +88,12 @@ func (d *BatchDecoder) nextBlock(b *plugins.Batch) bool {
 	return true
 }
 
-// findLines takes the lines before the next quote or escape. None of them begins more than
+// findLines takes the lines before the next escape, or quote that a block cannot have. None of them begins more than
 // lastStart bytes after the first.
 func (k *lineBlock) findLines(d *Decoder, maxRows int, lastStart int64) {
-	data := d.buf[d.start:min(d.end, d.start+min(lineBlockBytes, d.limit))]
+	data := d.buf[d.start:min(d.end, d.start+min(k.window, d.limit))]
 	for _, special := range [...]byte{k.format.Quote, k.format.LineQuote, k.format.Escape, k.format.Backslash} {
-		if special != 0 {
+		if special != 0 && (special != k.format.Quote || !k.takesQuotes) {
 			data, _, _ = bytes.Cut(data, []byte{special})
 		}
 	}
@@ -118,10 +126,23 @@ func (k *lineBlock) findLinesByLF(data []byte, maxRows int, lastStart int64) boo
 	return from > 0 && bytes.IndexByte(k.Data, '\r') < 0
 }
 
-// findDelimiters reports whether all lines have the same number of fields, and the layout allows it.
+// findDelimiters finds those that end a field. It may shorten the block.
+func (k *lineBlock) findDelimiters() {
+	k.delimiters, k.quotes = indexAll(k.delimiters, k.Data, k.format.Delimiter[0], len(k.Data)), k.quotes[:0]
+	if k.takesQuotes && bytes.IndexByte(k.Data, k.format.Quote) >= 0 {
+		size := len(k.Data)
+		k.dropQuotedDelimiters()
+		if len(k.Data) < size { // the next block may end as early, so less is searched in vain
+			k.window = min(2*len(k.Data)+minBlockBytes, lineBlockBytes)
+			return
+		}
+	}
+	k.window = min(2*k.window, lineBlockBytes)
+}
+
+// hasOneWidth reports whether all lines have the same number of fields, and the layout allows it.
 // Lines with one field may be blank lines, about which the layout decides.
-func (k *lineBlock) findDelimiters() bool {
-	k.delimiters = indexAll(k.delimiters, k.Data, k.format.Delimiter[0], len(k.Data))
+func (k *lineBlock) hasOneWidth() bool {
 	k.perLine = len(k.delimiters) / len(k.lines)
 	if fields := k.perLine + 1; k.perLine*len(k.lines) != len(k.delimiters) ||
 		fields < max(2, k.layout.MinFields) || fields > k.layout.MaxFields && k.layout.MaxFields > 0 {
@@ -140,7 +161,7 @@ func (k *lineBlock) findDelimiters() bool {
 
 func (k *lineBlock) isEmpty(line []byte) bool {
 	for _, c := range line {
-		if c > ' ' && c != k.format.Delimiter[0] {
+		if c > ' ' && c != k.format.Delimiter[0] && c != k.format.Quote {
 			return false
 		}
 	}
@@ -169,6 +190,9 @@ func (k *lineBlock) appendColumn(c PlainColumn, v *plugins.Vector) bool {
 		return true
 	}
 	k.findFields(c.Field)
+	if !c.IsText && k.dropQuotes() && k.hasMarker { // a quoted marker is no NULL
+		return false
+	}
 	mayBeNull := k.hasMarker || k.format.Null == "" && c.IsText
 	if !c.IsText || k.format.Loose {
 		padded, empty := k.checkEnds(c.IsText)
@@ -181,6 +205,7 @@ func (k *lineBlock) appendColumn(c PlainColumn, v *plugins.Vector) bool {
 		k.findNulls(c.IsText)
 	}
 	if c.IsText {
+		k.dropQuotes()
 		return k.AppendTexts(v)
 	}
 	k.AppendBytes(v)

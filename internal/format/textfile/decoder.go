@@ -268,7 +268,7 @@ func (d *Decoder) largeError() *LineError {
 	return &LineError{
 		Code:   plugins.RowTooLarge,
 		Cause:  fmt.Sprintf("the row is longer than %d bytes (maxRowBytes)", d.limit),
-		Raw:    append([]byte(nil), d.buf[d.start:min(d.start+keepRaw, d.end)]...),
+		Raw:    append([]byte(nil), d.buf[d.start:][:min(keepRaw, d.limit+1)]...),
 		Offset: d.Offset(),
 	}
 }

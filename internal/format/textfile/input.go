@@ -180,8 +180,8 @@ func (t *Text) SourceOf(offset int64) int64 {
 	return t.decoder.sourceOf(offset)
 }
 
-// SkipTo continues at an offset of the (decompressed) file, or at the character there. It
-// is called once at most, before the first Read.
+// SkipTo continues at an offset of the (decompressed) file, or at the character there. Unless
+// the file can seek, it is called once at most, before the first Read.
 func (t *Text) SkipTo(offset int64) error {
 	if !t.Charset.IsUTF8() {
 		offset -= offset % int64(t.Charset.width())

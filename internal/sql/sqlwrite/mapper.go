@@ -25,6 +25,7 @@ type Mapper struct {
 	plan                *tablePlan                               // nil if the table stays as it is, or until tablePlan has read it
 	upsertKey, caseless []int                                    // the results of UpsertKey
 	matched             []int                                    // the result of MatchedColumns
+	mayNumberRows       bool                                     // the server fills a column that may be a counter
 }
 
 var _ plugins.Mapper = (*Mapper)(nil)
@@ -72,6 +73,9 @@ func (m *Mapper) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 			found = append(found, plugins.Finding{Severity: plugins.Note, Key: fmt.Sprintf("column[%d]", i), Text: fmt.Sprintf("column %q: an empty value becomes NULL", c.Name)})
 		}
 	}
+	m.mayNumberRows = slices.ContainsFunc(t.Columns, func(c TargetColumn) bool {
+		return !c.Nullable && !c.Generated && !slices.ContainsFunc(target, func(written plugins.Column) bool { return written.Name == c.Name })
+	})
 	found = append(found, m.checkChildren(t)...)
 	if t.DeadlockCause != "" && m.Setup.Channel != 1 && !m.Config.Staging() {
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "table", Hint: "use one channel, or mode staging",

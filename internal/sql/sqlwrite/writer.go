@@ -94,7 +94,7 @@ func (w *Writer) TargetInfo() plugins.TargetInfo {
 		Resources: w.resources,
 		Guarantee: w.Guarantee, WritesAtOnce: true, IrreversibleRows: w.IrreversibleRows(), DuplicateRows: w.DuplicateRows,
 		Removal: w.Removal(), CountRemoved: w.CountRemoved, FindRows: w.FindRows, Audit: w.Audit,
-		RestoreSettings: w.RestoreSettings, Sync: w.syncInfo(), SchemaChanges: w.schemaChanges(),
+		RestoreSettings: w.RestoreSettings, Sync: w.syncInfo(), SchemaChanges: w.schemaChanges(), DependsOnOrder: w.mayNumberRows,
 		// Statements that change existing rows stay short. A comparison sends few rows.
 		WantsLargeBatches: isBulk && bulk.WantsLargeBatches() && w.Config.Writes() == Insert && w.comparer == nil,
 	}
