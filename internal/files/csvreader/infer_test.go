@@ -333,6 +333,7 @@ func TestGuessesThatLoseSomethingWarn(t *testing.T) {
 		"header.csv":  {"size,10,20\na,1,2\n", "no header was found"},
 		"total.csv":   {"a,n\nx,10\ny,20\nz,5\nAll,35\n", "may be a total"},
 		"remark.csv":  {"a,n,m\nx,1,1\ny,2,2\nSource: shop,,\n", "may be a remark"},
+		"sums.csv":    {"a,n,m\nx,1,1\ny,2,2\n合计金额,3,3,\n", "may be a total"},
 		"answer.json": {`{"data": [{"a": 1}, {"a": 2}]}`, "is one object"},
 		"zeros.csv":   {"id,v\n1,2.10\n2,3.1\n", "filled with zeros"},
 		"quotes.csv":  {"id,s\n1,  \"a\"\n", "keep their quotes"},

@@ -155,13 +155,17 @@ func (t *typeSample) readText(ctx context.Context, source filesource.File) error
 			buffer = t.types.NewBuffer()
 			defer buffer.Flush()
 		}
-		for isRemark := false; err == nil; {
+		var isRemark, hasOtherWidth bool // of the last row
+		for err == nil {
 			var row textfile.Row
 			row, err = f.rows.Next()
 			switch _, isBroken := errors.AsType[*textfile.LineError](err); {
 			case isBroken:
 				err = nil
 			case err == io.EOF:
+				if hasOtherWidth && !t.config.Has("skipLastLines") {
+					t.warn("skipLastLines", "set skipLastLines to the number of such lines", "the last line of %s has other fields than the rows, and may be a total", text.Name)
+				}
 				return true, t.checkFooter(text.Name, &footer, isRemark)
 			case err != nil:
 				continue
@@ -181,6 +185,7 @@ func (t *typeSample) readText(ctx context.Context, source filesource.File) error
 					t.hasLineEnds = true
 				}
 			}
+			hasOtherWidth = l.width > 0 && len(row.Fields) != l.width
 			if !t.take(len(row.Raw)) {
 				return false, nil
 			}
