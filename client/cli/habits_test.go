@@ -3,6 +3,7 @@ package cli
 import (
 	"bytes"
 	"context"
+	"database/sql"
 	"database/sql/driver"
 	"fmt"
 	"os"
@@ -143,6 +144,33 @@ func TestRunSaysForWhichLockItWaits(t *testing.T) {
 			}
 			s.hasOrders("orders")
 		})
+	}
+}
+
+func TestCheckSaysThatItWaitsForALock(t *testing.T) {
+	t.Parallel()
+	home := t.TempDir()
+	file := filepath.Join(home, "shop.db")
+	args := []string{"sync", write(t, filepath.Join(home, "users.csv"), "id,name\n1,Miller\n"), "sqlite:" + file + "/users", "--key", "id"}
+	weftAt(t, home, nil, args...).want(t, 0)
+	db, err := sql.Open("sqlite", file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+	held, release := context.WithCancel(t.Context())
+	defer release()
+	tx, err := db.BeginTx(held, nil)
+	if err == nil {
+		_, err = tx.ExecContext(held, "DELETE FROM users")
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	e := &env{stdin: strings.NewReader(""), stdout: new(bytes.Buffer), stderr: sighting{"the check of the writer waits for", release},
+		environ: []string{"HOME=" + home, "WEFT_CONF_DIR=" + confDir(t, "{}")}}
+	if code := e.main(t.Context(), args); code != 0 || held.Err() == nil {
+		t.Errorf("the exit code is %d, and the check has named its wait: %v", code, held.Err() != nil)
 	}
 }
 

@@ -65,9 +65,31 @@ func (c *Checks) checkPlugin(ctx context.Context, subject string, open *job.Spec
 		if err != nil {
 			return err
 		}
+		defer time.AfterFunc(quietCheck, func() { c.reportWait(ctx, subject, newEnd) }).Stop()
 		c.callChecker(ctx, subject, end)
 		return end.Close()
 	})
+}
+
+// quietCheck is the time after which a check says what it waits for.
+const quietCheck = 10 * time.Second
+
+// reportWait asks the server on a second connection.
+func (c *Checks) reportWait(ctx context.Context, subject string, newEnd func() (io.Closer, error)) {
+	end, err := newEnd()
+	if err != nil {
+		return
+	}
+	defer end.Close()
+	var what string
+	if resources := plugins.ResourcesOf(end); len(resources) > 0 && resources[0].FindWait != nil {
+		asking, cancel := context.WithTimeout(ctx, quietCheck/2)
+		defer cancel()
+		what, _ = resources[0].FindWait(asking) // the check itself reports a server that fails
+	}
+	if ctx.Err() == nil {
+		c.Step("the check of the %s waits for %s", subject, cmp.Or(what, "its server, its files or a lock"))
+	}
 }
 
 // callChecker calls the Checker of a reader or writer.
