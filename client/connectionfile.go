@@ -65,6 +65,8 @@ func (c *Client) openUserSite(name string, isNew bool) (*userSite, error) {
 		return nil, s.refuse("set HOME", "there is no home folder for the site file")
 	case isNew && exists:
 		return nil, s.refuse("choose another name", "a connection of this name exists")
+	case !isNew && !exists && !c.CanEditConnection(name):
+		return nil, s.refuse("weft connections lists them", "there is no connection of this name")
 	case !isNew && !c.CanEditConnection(name):
 		return nil, s.refuse("add one of your own, under another name", "it is not in "+c.userSitePath())
 	}

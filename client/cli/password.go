@@ -40,7 +40,7 @@ func (e *env) askPasswords(ctx context.Context, list []client.Password) (map[str
 		}
 		if typed[p.Variable] == "" {
 			problem := errcode.New(diag.CodeSecretRef, "log in as "+p.Login, errors.New("the password is missing"))
-			problem.Hint = "put it into the environment variable " + p.Variable + ", or into a named connection; on a terminal weft asks for it"
+			problem.Hint = "put it into the environment variable " + p.Variable + ", a named connection, ~/.pgpass or ~/.my.cnf; on a terminal weft asks for it"
 			return nil, problem
 		}
 	}

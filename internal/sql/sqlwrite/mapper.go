@@ -41,9 +41,6 @@ func (m *Mapper) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	}
 	mapping := Mapping{Table: m.Target.String(), Columns: t.Columns, Listed: listed, ByName: m.isNativeJob(), Zone: m.Setup.Zone,
 		Rules: plugins.RulesOf(m.Setup.Dialect, cmp.Or(t.System, StandardRules))}
-	if m.isNativeJob() && (m.Config.Syncs() || m.Config.Writes() != Insert) && len(t.Keys) > 0 {
-		mapping.Key = t.Keys[0]
-	}
 	if expected.names != nil {
 		mapping.Listed, mapping.ByName, source = nil, true, slices.Clone(source)
 		for i, name := range expected.names {

@@ -24,8 +24,6 @@ type Mapping struct {
 	// ByName matches by name where nothing is listed; otherwise the writable
 	// columns are taken by position, as FlinkX and DataX do.
 	ByName bool
-	// Key identifies the rows that the job changes. Nobody needs a warning that it refuses NULL.
-	Key []string
 	// Zone is the job's.
 	Zone *time.Location
 	// Rules say how values are converted; "" in native jobs.
@@ -57,13 +55,16 @@ func (m Mapping) Map(source []plugins.Column) ([]plugins.Column, []plugins.Findi
 			from = c
 			from.Nullable = source[i].Nullable
 		}
-		from.Nullable = from.Nullable && !slices.Contains(m.Key, c.Name)
 		converter, err := plugins.NewConverter(from, c, m.Zone)
 		if err != nil {
 			return nil, nil, err
 		}
 		if lossy := converter.Lossy(); lossy != "" {
-			found = append(found, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonSchema,
+			severity := plugins.Warn
+			if source[i].IsInferred && m.Rules == "" { // such a type is wider than its values, so it foretells no dirty row
+				severity = plugins.Note
+			}
+			found = append(found, plugins.Finding{Severity: severity, Reason: plugins.ReasonSchema,
 				Key: fmt.Sprintf("column[%d]", i), Text: fmt.Sprintf("column %q: %s", c.Name, lossy)})
 		}
 		if m.Rules == "" && from.Kind == plugins.KindString && c.Kind == plugins.KindBytes {
