@@ -17,6 +17,7 @@ func TestStatementsOfBanksAndPaymentServices(t *testing.T) {
 		{"a space after the sign", "id,sum\n1,- $220.00\n2,+ $1.50\n", "", "id bigint|sum decimal(38,2)\n1|-220.00\n2|1.50"},
 		{"a thousand euros or one", "id,sum\n1,€1.500\n2,€12\n", "", "id bigint|sum string\n1|€1.500\n2|€12"},
 		{"a thousand euros", "id,sum\n1,€1.500\n2,€12\n", `,"currency":"€","thousandsSeparator":"."`, "id bigint|sum bigint\n1|1500\n2|12"},
+		{"no space before a quote", "id, sum, street\n1, 1.50,\"Main, 1\"\n2, 2.50,\"Main, 2\"\n", "", "id bigint|sum decimal(38,2)|street string\n1|1.50|Main, 1\n2|2.50|Main, 2"},
 		{"commas in a TSV", "id\tname\n1\ta,b\n2\tc,d\n", "", "id bigint|name string\n1|a,b\n2|c,d"},
 		{"dollars", "id,sum\n1,\"$1,103.00\"\n2,-$7.50\n3,($2.00)\n4,\n", "", "id bigint|sum decimal(38,2)\n1|1103.00\n2|-7.50\n3|-2.00\n4|\\N"},
 		{"euros", "id;sum\n1;1.103,00 €\n2;-7,50 €\n", "", "id bigint|sum decimal(38,2)\n1|1103.00\n2|-7.50"},

@@ -28,7 +28,9 @@ func Punctuation(head []byte, usual textfile.Format, open Open) (best textfile.F
 			if other == best || other.Validate() != nil || other.Quote == 0 && usual.Quote != 0 && other.Delimiter != "\t" {
 				continue // only TSV is usually written without quotes
 			}
-			if others := Lines(head, other); repairs(lines, others, isMarkEnough) {
+			others := Lines(head, other)
+			cutsQuotedValues := other.Quote == best.Quote && other.Backslash == best.Backslash && countQuotes(others) > countQuotes(lines) && countBroken(lines) == 0
+			if !cutsQuotedValues && repairs(lines, others, isMarkEnough) {
 				best, lines = other, others
 			}
 		}
@@ -73,6 +75,16 @@ func hasGuardTabs(head []byte, format textfile.Format) bool {
 }
 
 func countBroken(lines []Line) int { return countWidth(lines, 0) }
+
+// countQuotes counts the double quotes that are left in values.
+func countQuotes(lines []Line) (n int) {
+	for _, line := range lines {
+		for _, cell := range line.Cells {
+			n += strings.Count(cell, `"`)
+		}
+	}
+	return n
+}
 
 // delimitersOf returns the delimiters to try with the quote and escape of a format: the likely one, also with spaces.
 func delimitersOf(head []byte, format textfile.Format, open Open) []string {
