@@ -104,11 +104,17 @@ func (c *Checks) callChecker(ctx context.Context, subject string, end any) {
 	}
 }
 
+const planTries = 4
+
 // checkPlan plans without running: columns of source and target, and splits.
 func (c *Checks) checkPlan(ctx context.Context, open *job.Spec) {
 	c.WithDeadline(ctx, "plan", open.Setting.Timeout.Call, func(ctx context.Context) error {
-		made, err := plan.Make(ctx, plan.Options{Spec: open, Run: "check", Registry: c.Registry,
-			Origins: &plan.Origins{FindCopy: c.FindCopy}, Log: c.Log})
+		o := plan.Options{Spec: open, Run: "check", Registry: c.Registry, Origins: &plan.Origins{FindCopy: c.FindCopy}, Log: c.Log}
+		made, err := plan.Make(ctx, o)
+		// The servers have just answered, so a lost connection must not keep the run from starting.
+		for try := 1; try < planTries && !c.Failed() && ctx.Err() == nil && plugins.ReasonOf(err) == plugins.ReasonUnreachable; try++ {
+			made, err = plan.Make(ctx, o)
+		}
 		if err != nil {
 			return err
 		}
