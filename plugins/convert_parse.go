@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"math"
 	"strconv"
-
-	"github.com/weft-hadoop/weft/internal/support/plainfloat"
 )
 
 // Errors of ParseText, wrapped in a *ParseError. They decide the RowCode.
@@ -163,9 +161,6 @@ func parseFloat(v *Vector, text []byte) error {
 	bitSize := 64
 	if v.Kind == KindFloat32 {
 		bitSize = 32
-	} else if n, ok := plainfloat.Parse(text); ok {
-		v.AppendFloat(n.Float())
-		return nil
 	}
 	if len(text) > maxNumberBytes {
 		return errSyntax

@@ -47,7 +47,6 @@ var layers = [][]string{
 	{"internal/format", "internal/fsys"},
 	{"internal/support"},
 	{"plugins", "plugins/orc", "yarnrpc", "conf"},
-	{"internal/support/plainfloat"},
 }
 
 // groupOf returns the group of a folder and the number of its layer. The longest name that matches wins.

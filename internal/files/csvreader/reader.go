@@ -209,7 +209,7 @@ func (r *Reader) guard(typing *textfile.Typing, columns []plugins.Column) {
 		return
 	}
 	for _, i := range r.config.found.Guarded {
-		typing.Wrap(i, func(next textfile.Converter) textfile.Converter { return infer.Guard{Column: columns[i], Next: next} })
+		typing.Wrap(i, func(next textfile.Converter) textfile.Converter { return &infer.Guard{Column: columns[i], Next: next} })
 	}
 }
 

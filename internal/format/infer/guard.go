@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/support/plainfloat"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -12,10 +13,15 @@ import (
 type Guard struct {
 	Column plugins.Column
 	Next   textfile.Converter
+
+	doubles plugins.Vector
 }
 
 // Convert implements textfile.Converter.
-func (g Guard) Convert(v *plugins.Vector, refused *plugins.Refusals) {
+func (g *Guard) Convert(v *plugins.Vector, refused *plugins.Refusals) {
+	if g.convertPlainDoubles(v) {
+		return
+	}
 	before := refused.Len()
 	if changes := changesOf(g.Column.Kind); changes != nil {
 		for i := range v.Len() {
@@ -34,6 +40,28 @@ func (g Guard) Convert(v *plugins.Vector, refused *plugins.Refusals) {
 			rows[i].Cause += "; the type was inferred: give one in fieldTypes, or set inferRows to 0"
 		}
 	}
+}
+
+// convertPlainDoubles reads each value once, for its test and its conversion. It changes nothing unless all pass.
+func (g *Guard) convertPlainDoubles(v *plugins.Vector) bool {
+	if c := &g.Column; c.Kind != plugins.KindFloat64 || c.Rules != "" || c.ReadAs != nil || !c.Nullable || v.Kind != plugins.KindString {
+		return false
+	}
+	g.doubles.Reset(plugins.KindFloat64)
+	for i := range v.Len() {
+		if v.IsNull(i) {
+			g.doubles.AppendNull()
+			continue
+		}
+		text := v.Bytes(i)
+		n, ok := plainfloat.Parse(text)
+		if !ok || isCode(text) || len(text) > exactDigits && !n.SurvivesAsDouble() && !fitsDouble(text) {
+			return false
+		}
+		g.doubles.AppendFloat(n.Float())
+	}
+	*v, g.doubles = g.doubles, *v
+	return true
 }
 
 // changesOf returns the test for texts that the converter takes, but inference would not; nil if there are none.
