@@ -21,10 +21,10 @@ import (
 // These tests change each setting of a plugin in each file type and mode. The result must differ, or weft must refuse
 // the job, or say that the setting has no effect. If it says so, the result must be the same.
 
-// testedElsewhere are the settings that say where the files are and who reads them, and those that need files of other programs.
+// testedElsewhere are the settings that say where the files are and who reads them, and those that need other sources.
 // They are skipped unless a test has a change for them.
 var testedElsewhere = strings.Fields(`path defaultFS hadoopConfig haveKerberos kerberosKeytabFilePath kerberosPrincipal kerberosConfFilePath
-	fileType rowFormat column allFiles avro url connection host port database table username password tls ssh queryTimeOut connectTimeout
+	fileType rowFormat nestedJson column allFiles avro url connection host port database table username password tls ssh queryTimeOut connectTimeout
 	protocol timeout controlEncoding connectPattern implicitTls endpoint bucket object accessId accessKey region pathStyleAccessEnabled`)
 
 // typedRows has values for which each setting of a writer matters.
@@ -158,6 +158,7 @@ var readerChanges = changes{
 	"skipLastLines": `"skipLastLines": 1`, "skipEmptyRows": `"skipEmptyRows": true`, "missingColumns": `"missingColumns": "null", "column": [{"name": "none", "index": 9, "type": "int"}]`,
 	"csvReaderConfig": `"csvReaderConfig": {"useTextQualifier": false}`, "decimalSeparator": `"decimalSeparator": ","`,
 	"thousandsSeparator": `"thousandsSeparator": "'"`, "dateOrder": `"dateOrder": "dmy"`, "nullValues": `"nullValues": ["nil"]`,
+	"currency": `"currency": "EUR"`, "century": `"century": 1900`,
 	"orc": `"orc": {"truncateNanos": "no switch"}`, "parquet": `"parquet": {"truncateNanos": "no switch"}`,
 	"infer": `"infer": true`, "fieldTypes": `"fieldTypes": {"name": "int"}`, "sheet": `"sheet": "none"`,
 	"inferRows": `"inferRows": 1`, "mergedCells": `"mergedCells": "repeat"`, "maxUnpackedMiB": `"maxUnpackedMiB": 1`,
@@ -168,11 +169,11 @@ func readerSamples(t *testing.T) string {
 	l := localJobs{t, t.TempDir()}
 	dir := t.TempDir()
 	const delimited = "é|1.5|2026-03-01|YQ==|\nnil|1|||\n\"a\"|1'000|||\nb|1,5|||\n\"c\"|2|||\n'd'|2|||\ne^|f|3|||\n" +
-		"\"q^\"\"|3|||\ng|4|||k=1#l=2\ng|4|||k\x031#l\x032\nh|4|01.03.2026||\n||||\nshort\nlast|5|||\n"
+		"\"q^\"\"|3|||\ng|4|||k=1#l=2\ng|4|||k\x031#l\x032\nh|4|01.03.2026||\ni|EUR5|||\n||||\nshort\nlast|5|||\n"
 	const spelt = `{"name": "é", "a": "1,500", "b": "1'000", "c": "3.4.2026", "d": "nil"}` + "\n"
 	write(t, dir+"/rows.txt", delimited)
 	write(t, dir+"/rows.jsonl", typedRows)
-	write(t, dir+"/spelt.jsonl", strings.Repeat(spelt, 3)+`{"late": 1}`)
+	write(t, dir+"/spelt.jsonl", strings.Repeat(spelt, 3)+`{"c": "3.4.26"}`+"\n"+`{"g": "EUR5"}`+"\n"+`{"late": 1}`)
 	write(t, dir+"/spelt.xlsx", sampleWorkbook(t))
 	for _, fileType := range []string{"orc", "parquet"} {
 		l.run(typedReader(t), side("hdfs", `"fileType": "`+fileType+`", "path": "file://`+dir+"/"+fileType+`"`)).want(t, 0)
@@ -184,7 +185,8 @@ func readerSamples(t *testing.T) string {
 func sampleWorkbook(t *testing.T) string {
 	const sheetName = "xl/worksheets/sheet1.xml"
 	sheet := `<worksheet xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"><sheetData>`
-	for i, row := range []string{"name a b c d e", "é 1,500 1'000 3.4.2026 nil 7", "é 1,500 1'000 3.4.2026 nil late", "é 1,500 1'000 3.4.2026 nil"} {
+	for i, row := range []string{"name a b c d g e", "é 1,500 1'000 3.4.2026 nil 5 7", "é 1,500 1'000 3.4.2026 nil 5 late", "é 1,500 1'000 3.4.2026 nil 5",
+		"é 1,500 1'000 3.4.26 nil 5 7", "é 1,500 1'000 3.4.2026 nil EUR5 7", "last 1,500 1'000 3.4.2026 nil 5 7"} {
 		sheet += fmt.Sprintf(`<row r="%d">`, i+1)
 		for j, text := range strings.Fields(row) {
 			cell := `<c r="%c%d" t="inlineStr"><is><t>%s</t></is></c>`
@@ -195,7 +197,7 @@ func sampleWorkbook(t *testing.T) string {
 		}
 		sheet += "</row>"
 	}
-	sheet += `</sheetData><mergeCells><mergeCell ref="F3:F4"/></mergeCells></worksheet>`
+	sheet += `</sheetData><mergeCells><mergeCell ref="G3:G4"/></mergeCells></worksheet>`
 	model, err := zip.OpenReader("../../internal/files/csvreader/testdata/openpyxl.xlsx")
 	if err != nil {
 		t.Fatal(err)
@@ -239,8 +241,8 @@ var typedModes = []readerMode{
 var csvModes = append([]readerMode{
 	{"rows.txt", delimitedColumns("string"), nil},
 	{"rows.txt", `"fileType": "csv", ` + delimitedColumns("string"), nil},
-	{"spelt.jsonl", `"fileType": "jsonl", "dateOrder": "mdy", "fieldTypes": {"c": "date"}`, alwaysInferred},
-	{"spelt.xlsx", `"fileType": "xlsx", "header": true, "dateOrder": "mdy", "fieldTypes": {"c": "date"}`, alwaysInferred.and(changes{"header": `"header": false`})},
+	{"spelt.jsonl", `"fileType": "jsonl", "dateOrder": "mdy", "fieldTypes": {"c": "date", "g": "int"}`, alwaysInferred},
+	{"spelt.xlsx", `"fileType": "xlsx", "header": true, "dateOrder": "mdy", "fieldTypes": {"c": "date", "g": "int"}`, alwaysInferred.and(changes{"header": `"header": false`})},
 }, typedModes...)
 
 func TestEachSettingOfFileReadersActsOrIsReported(t *testing.T) {
