@@ -89,6 +89,8 @@ type oldRestart struct {
 
 const settingPath = "job.setting"
 
+const maxLimit = 1 << 50
+
 // setting fills in the spec's Setting: weft's defaults, the site's, the job's,
 // and what environment and command line override. zone is the result of commonZone.
 func (l *loader) setting(n *jsontree.Node, zone string) {
@@ -112,6 +114,9 @@ func (l *loader) setting(n *jsontree.Node, zone string) {
 	l.issues = append(l.issues, d.Issues...)
 	l.speed(n, &shape.Speed)
 	l.ownKeys(&shape.nativeSetting)
+	if rows := shape.Limit; rows != nil && (*rows < 1 || *rows > maxLimit) {
+		l.failAt(n, "limit", diag.CodeValue, fmt.Sprintf("limit is %d: must be 1 to %d", *rows, int64(maxLimit)), "leave it out to read all rows")
+	}
 	l.oldKeys(n, shape)
 	l.dirty(n, &shape.Dirty)
 	l.notices(shape.Notices)
