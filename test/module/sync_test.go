@@ -9,7 +9,7 @@ import (
 
 // The other module runs the suite itself, so the compiler keeps both from the internal packages.
 func TestOwnPluginSyncs(t *testing.T) {
-	call(t, []string{"HOME=" + t.TempDir()}, 0, []string{"cardweft", "sync", "--help"}, "refused        cards")
+	call(t, []string{"HOME=" + t.TempDir()}, 0, []string{"cardweft", "sync", "--help"}, "refused        log, COLUMN  cards")
 	cmd := exec.CommandContext(t.Context(), "go", "test", "-trimpath", "-vet=off", "-count=1", "-v", "./cards")
 	cmd.Dir = dir
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOWORK=off")
