@@ -46,7 +46,7 @@ func (m *Master) journalAdopted(ctx context.Context, adopted []job.AttemptID) er
 
 func (m *Master) fenceTarget(ctx context.Context, adopted []job.AttemptID) error {
 	target, ok := plugins.As[plugins.Committer](m.committer)
-	if !ok {
+	if !ok || m.unchanged != nil {
 		return nil
 	}
 	attempts := make([]plugins.Attempt, len(adopted))

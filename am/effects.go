@@ -108,6 +108,10 @@ func (m *Master) commit(ctx context.Context) {
 		m.commitTables(ctx)
 		return
 	}
+	if m.unchanged != nil {
+		m.commitUnchanged(ctx)
+		return
+	}
 	if err := m.writeDirty(ctx, m.journal.UnitsWithDirtyRows()); err != nil {
 		m.events.put(sched.CommitFailed{Failure: failureOf(err)})
 		return

@@ -178,7 +178,7 @@ func (m *Master) verification(state job.State) (level, note, hash string) {
 			level = "checksum"
 		}
 	}
-	return level, note, fmt.Sprintf("%016x", m.journal.Hash())
+	return level, note, fmt.Sprintf("%016x", m.rowHash())
 }
 
 // unreadableReason says why the target could not be read back; "" if it was read.

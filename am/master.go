@@ -108,8 +108,9 @@ type Master struct {
 	committer plugins.Writer
 	syncRun   *tablesync.Run // of the committer; nil if the run leaves no record
 	syncs     sharedSyncs
-	removed   int64      // rows or files that the run removes, counted up to 1; -1 if unknown
-	held      *hold.Hold // the position of an incremental run; nil for any other
+	unchanged *tablesync.Unchanged // nil unless the table needs no slot
+	removed   int64                // rows or files that the run removes, counted up to 1; -1 if unknown
+	held      *hold.Hold           // the position of an incremental run; nil for any other
 
 	// Set by openWindow, if the run reads a log. The master of a table has no follower.
 	follower logFollower
@@ -175,7 +176,7 @@ func New(o Options) *Master {
 	m.snap.coordinator, m.snap.calls = &snapshot.Coordinator{}, newQueue[func() []snapshot.Action]()
 	m.calls = newQueue[func(context.Context)]()
 	if o.Spec.HasTables() {
-		m.o.Spec, m.tables = o.Spec.WithPool(), &tableRuns{byRun: map[string]*tableRun{}}
+		m.o.Spec, m.tables = o.Spec.WithPool(), &tableRuns{byRun: map[string]*tableRun{}, isUnchanged: map[string]bool{}}
 		m.tables.groups.stopped, m.tables.groups.stop = context.WithCancel(context.Background())
 	}
 	m.heartbeat.kick = make(chan struct{}, 1)

@@ -37,6 +37,11 @@ func (m *Master) prepare(ctx context.Context, state *checkpoint.State) {
 		return
 	}
 	contact.End()
+	m.resumes = m.describeState(state)
+	if m.unchanged != nil {
+		m.events.put(m.plannedUnchanged())
+		return
+	}
 	planned := sched.Planned{More: m.splitStarts(state), Fenced: state.Adopted.Generation, Spared: state.Adopted.Attempts, VerifyTarget: m.verifiesTarget(),
 		Divides: m.mayDivide(), FirstLeads: m.plan.History.BeginsWithTruncate()}
 	open, hasUnits := m.splitCount(), state.UnitCount() > 0
@@ -45,7 +50,6 @@ func (m *Master) prepare(ctx context.Context, state *checkpoint.State) {
 			open--
 		}
 	}
-	m.resumes = m.describeState(state)
 	if m.loan == nil { // else the lender has the snapshot
 		m.beginSnapshot(state, open, hasUnits)
 	}
@@ -84,8 +88,9 @@ func (m *Master) prepareAll(ctx context.Context, state *checkpoint.State) error 
 			return err
 		}
 	}
+	m.findUnchanged(ctx, state)
 	target, ok := plugins.As[plugins.Committer](writer)
-	if !ok {
+	if !ok || m.unchanged != nil {
 		return nil
 	}
 	if err := m.prepareTarget(ctx, target, state); err != nil || state.Committing {

@@ -40,6 +40,8 @@ type tableRuns struct {
 	confirmed  time.Time // when the tables last heard that the ResourceManager has answered
 	demand     tableDemand
 	byRun      map[string]*tableRun // the active tables, by the ids of their runs
+	// isUnchanged has the tables that have needed no slot. No foreign key begins or ends at them.
+	isUnchanged map[string]bool
 
 	masters sync.WaitGroup
 	// stale is set outside the loop.
@@ -214,6 +216,9 @@ func (m *Master) tableEnded(run *tableRun, result *job.Result, err error) {
 		m.o.Log.Warn("end of a table", "table", name, "err", err)
 	}
 	t.summary.add(run.index, result)
+	if result.State == job.StateSucceeded && run.master.unchanged != nil {
+		t.isUnchanged[name] = true
+	}
 	m.noteEnded(name, result.State)
 	if result.State == job.StateSucceeded {
 		t.waiting = slices.Insert(t.waiting, 0, t.order.release(run.index)...)

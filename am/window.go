@@ -105,9 +105,9 @@ func (m *Master) loadWindow(ctx context.Context, follower logFollower) (err erro
 
 func (m *Master) isIdle(t job.Table) bool { return m.window.IsIdle(t.Name) }
 
-// activeTables returns the tables that have runs.
+// activeTables returns the tables whose runs may have changed them.
 func (m *Master) activeTables() []job.Table {
-	return slices.DeleteFunc(slices.Clone(m.tables.list.Tables), m.isIdle)
+	return slices.DeleteFunc(slices.Clone(m.tables.list.Tables), func(t job.Table) bool { return m.isIdle(t) || m.tables.isUnchanged[t.Name] })
 }
 
 // skipIdle takes the idle tables from those that wait.

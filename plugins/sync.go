@@ -102,7 +102,17 @@ type SyncInfo struct {
 	ListFiles func(context.Context) (string, error)
 	// HasMarks reports whether a row has a value in a column. Without it, any row is taken to have one.
 	HasMarks func(ctx context.Context, column string) (bool, error)
+	// CountStaged may spare CompareKeys the keys of the target. It counts the staged rows as Inserted or Updated, and all
+	// other rows of the target as Unchanged. It returns nil if its server may take different keys for equal.
+	CountStaged func(context.Context) (*Changes, error)
+	// KeepIfEqual takes the place of all steps of a run, if the table has exactly the given rows and needs no other change.
+	// It then returns the Output of a commit, and otherwise "". It changes no row, and leaves each batch as Write does.
+	// The engine asks only for a small table, and only a target that FencesRuns can answer.
+	KeepIfEqual func(ctx context.Context, rows RowBatches) (output string, _ error)
 }
+
+// RowBatches passes all rows of a source to visit. It may be called once.
+type RowBatches func(ctx context.Context, visit func(rows *Batch) error) error
 
 // SyncTable is the state of a table before a run.
 type SyncTable struct {

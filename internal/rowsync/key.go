@@ -3,6 +3,7 @@ package rowsync
 import (
 	"encoding/binary"
 	"encoding/hex"
+	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
@@ -44,6 +45,8 @@ func appendValue(dst []byte, v *plugins.Vector, row, scale int) []byte {
 		v, row = parsed, 0
 	}
 	switch v.Kind {
+	case plugins.KindInt64:
+		return strconv.AppendInt(dst, v.Ints[row], 10)
 	case plugins.KindBytes:
 		return hex.AppendEncode(dst, v.Bytes(row))
 	case plugins.KindBool:

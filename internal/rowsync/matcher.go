@@ -39,6 +39,11 @@ func (m *Matcher) Match(target *plugins.Batch, refused *plugins.Refusals) {
 		if refused.Has(i) {
 			continue
 		}
+		if m.next < len(m.States) && m.source[m.next] == m.target[i] { // the hash includes the key
+			m.States[m.next] = plugins.RowEqual
+			m.next++
+			continue
+		}
 		m.probe = m.Key.Append(m.probe[:0], target, i)
 		row, ok := m.find(m.probe)
 		if !ok {

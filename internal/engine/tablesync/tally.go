@@ -21,6 +21,13 @@ func (r *Run) compareKeys(ctx context.Context, units []plugins.Manifest) (_ plug
 			_ = t.close() // its files have no names
 		}
 	}()
+	counted, err := r.countWithoutDeletes(ctx, units)
+	if err != nil {
+		return plugins.KeyDifference{}, err
+	}
+	if counted != nil {
+		return plugins.KeyDifference{Changes: *counted, EachDeleted: t.eachDeleted, Close: t.close}, nil
+	}
 	seen, err := r.tallySource(ctx, t, units)
 	if err != nil {
 		return plugins.KeyDifference{}, err

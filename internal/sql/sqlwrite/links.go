@@ -93,6 +93,16 @@ func (l link) isAmong(end sqlconn.Table, tables []sqlconn.Table) bool {
 // linkList has all foreign keys of a database.
 type linkList []link
 
+// touching returns the keys that begin or end at one of the tables.
+func (list linkList) touching(tables []sqlconn.Table) (found linkList) {
+	for _, l := range list {
+		if l.isAmong(l.child, tables) || l.isAmong(l.parent, tables) {
+			found = append(found, l)
+		}
+	}
+	return found
+}
+
 // Close lets a plugins.Pool keep the list.
 func (linkList) Close() error { return nil }
 
@@ -210,10 +220,8 @@ func (w *Writer) Ties(ctx context.Context) (ties plugins.Ties, _ error) {
 	if err != nil {
 		return ties, err
 	}
-	for _, l := range list {
-		if l.isAmong(l.child, family) || l.isAmong(l.parent, family) {
-			tie(l.id())
-		}
+	for _, l := range list.touching(family) {
+		tie(l.id())
 	}
 	if w.addsForeignKeys() {
 		tie(family[0].String())

@@ -13,7 +13,7 @@ import (
 type comparer struct {
 	open    func(context.Context) (*targetRows, error)
 	target  *targetRows
-	written []int         // the batch indexes of the columns that are written
+	sent    []SentColumn
 	source  plugins.Batch // these columns of the present batch
 	matcher rowsync.Matcher
 	// isUnordered says that the source has another order than the target, so that ranges of keys are useless.
@@ -29,11 +29,8 @@ func (w *Writer) openComparer(ctx context.Context) error {
 	if err != nil || key == nil {
 		return err
 	}
-	c, t := new(comparer), w.load.Table
-	var columns []plugins.Column
-	for _, sent := range w.load.Columns {
-		c.written, columns = append(c.written, sent.BatchIndex), append(columns, w.load.attempt.Target[sent.BatchIndex])
-	}
+	c, t := &comparer{sent: w.load.Columns}, w.load.Table
+	columns := writtenColumns(c.sent, w.load.attempt)
 	c.open = func(ctx context.Context) (*targetRows, error) { return w.readTarget(ctx, t, columns, key) }
 	if c.target, err = c.open(ctx); err != nil {
 		return err
@@ -42,6 +39,23 @@ func (w *Writer) openComparer(ctx context.Context) error {
 	c.isUnordered, c.isChanged = w.isRecent(), w.isLogged()
 	w.comparer, w.sampler = c, nil // the staging table lacks most rows, so a sample of them would prove nothing
 	return nil
+}
+
+// writtenColumns returns the planned types of the sent columns.
+func writtenColumns(sent []SentColumn, a plugins.Attempt) (columns []plugins.Column) {
+	for _, c := range sent {
+		columns = append(columns, a.Target[c.BatchIndex])
+	}
+	return columns
+}
+
+// viewOfSent lets view share the sent columns of a batch, and returns it.
+func viewOfSent(view, b *plugins.Batch, sent []SentColumn) *plugins.Batch {
+	view.Rows, view.Columns = b.Rows, view.Columns[:0]
+	for _, c := range sent {
+		view.Columns = append(view.Columns, b.Columns[c.BatchIndex])
+	}
+	return view
 }
 
 func (w *Writer) closeComparer() {
@@ -55,11 +69,7 @@ var errWideRange = errors.New("the range has too many other rows")
 
 // differing returns those of the rows that the target lacks, or has with other values.
 func (c *comparer) differing(ctx context.Context, b *plugins.Batch, rows []int32) ([]int32, error) {
-	c.source.Rows, c.source.Columns = b.Rows, c.source.Columns[:0]
-	for _, i := range c.written {
-		c.source.Columns = append(c.source.Columns, b.Columns[i])
-	}
-	c.matcher.Reset(c.target.Settled(&c.source))
+	c.matcher.Reset(c.target.Settled(viewOfSent(&c.source, b, c.sent)))
 	if c.isChanged {
 		return rows, nil
 	}

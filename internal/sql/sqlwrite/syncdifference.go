@@ -65,6 +65,23 @@ func (w *Writer) findDifference(ctx context.Context, s Session, units []plugins.
 	return err
 }
 
+// countStaged is plugins.SyncInfo.CountStaged. The engine calls it within findDifference.
+func (w *Writer) countStaged(ctx context.Context) (*plugins.Changes, error) {
+	isInexact := func(i int) bool { return w.plan.Written[i].Kind != plugins.KindInt64 || w.plan.Written[i].Tagged }
+	if slices.ContainsFunc(w.SyncKey(), isInexact) {
+		return nil, nil
+	}
+	m := w.newMerge(w.session)
+	var staged, updated, all int64
+	for count, from := range map[*int64]string{&staged: m.staging, &updated: m.stagedInTarget(), &all: m.into + " WHERE " + m.isLive()} {
+		var err error
+		if *count, err = queryNumber(ctx, w.session, "SELECT COUNT(*) FROM "+from); err != nil {
+			return nil, err
+		}
+	}
+	return &plugins.Changes{Inserted: staged - updated, Updated: updated, Unchanged: all - updated}, nil
+}
+
 // EachKey implements plugins.KeyedTarget. The engine calls it within findDifference.
 func (w *Writer) EachKey(ctx context.Context, wanted plugins.KeyBatches, visit plugins.KeyVisitor) (err error) {
 	d := w.difference
@@ -83,8 +100,13 @@ func (w *Writer) EachKey(ctx context.Context, wanted plugins.KeyBatches, visit p
 			return sqlconn.Fatal("read the keys of the target", plugins.ReasonMismatch, "delete that row, and sync again", "column %s: %s", bad[0].Column, bad[0].Cause)
 		}
 		settled := r.Settled(b)
+		isExact := !slices.ContainsFunc(r.forms, func(form ReadBackForm) bool { return form != Exact })
 		for row := range b.Rows {
-			key, stored = r.key.Append(key[:0], settled, row), r.key.Append(stored[:0], b, row)
+			if key = r.key.Append(key[:0], settled, row); isExact {
+				stored = append(stored[:0], key...)
+			} else {
+				stored = r.key.Append(stored[:0], b, row)
+			}
 			if isOther := only != nil && !only[string(key)]; isOther && r.mayRespell && w.isLogged() {
 				return sqlconn.Fatal("", plugins.ReasonMismatch, "", "the target spells a key in another way than the source")
 			} else if isOther {

@@ -196,7 +196,7 @@ func (w *Writer) isLogged() bool { return w.sync.Reads == plugins.ReadsLoggedRow
 
 func (w *Writer) syncInfo() plugins.SyncInfo {
 	info := plugins.SyncInfo{IsOn: w.Config.Syncs(), Name: "table " + w.Target.String(), FencesRuns: true,
-		Identity: w.tableIdentity, CountRows: w.countLiveRows, HasMarks: w.hasMarks}
+		Identity: w.tableIdentity, CountRows: w.countLiveRows, HasMarks: w.hasMarks, CountStaged: w.countStaged, KeepIfEqual: w.keepIfEqual}
 	info.SyncAbilities = plugins.SyncAbilities{WithKey: plugins.SyncReplace, WithoutKey: plugins.SyncReplace, IsAtomic: true, LinksTables: w.System.Linker != nil}
 	if merger := w.System.Merger; merger != nil {
 		info.WithKey = plugins.SyncDifferences

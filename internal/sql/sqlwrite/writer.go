@@ -150,37 +150,11 @@ func (w *Writer) prepareAttempt(ctx context.Context, a plugins.Attempt) error {
 	}
 	load := &Load{System: &w.System, Session: w.session, Config: w.Config, Table: t, Into: w.LoadTable(), Native: w.isNativeJob(),
 		IsStreamed: w.isStreamed, attempt: a}
-	columns := make([]TargetColumn, len(a.Target))
-	for i, planned := range a.Target {
-		var c TargetColumn
-		of := columnIndex(t.Columns, planned.Name)
-		if of >= 0 {
-			c = t.Columns[of]
-		}
-		if planned.SourceType == notWritten {
-			columns[i] = ignoredColumn(planned.Name)
-			continue
-		}
-		if c.ForTextSource != nil && planned.Kind == plugins.KindString {
-			c = *c.ForTextSource
-		}
-		if w.System.DateTextsOf != "" && sqlddl.IsDateText(planned) && sqlddl.SameType(planned.SourceType, c.SourceType) {
-			c = c.asDateText()
-		}
-		if w.MayCreate() && of >= 0 && keepsValues(c.Column, planned) {
-			planned.SourceType = c.SourceType // the server spells a created type in its own way
-		}
-		if err := checkColumnUnchanged(w.LoadTable().String(), planned, c.Column, of >= 0); err != nil {
-			return err
-		}
-		if planned.Tagged {
-			c.Bind = func(v *plugins.Vector, i int) any { return sqlconn.Untag(string(v.Bytes(i))) }
-		}
-		columns[i] = c
-		if !c.Generated {
-			load.Columns = append(load.Columns, SentColumn{TargetColumn: c, BatchIndex: i, TableIndex: of})
-		}
+	columns, sent, err := w.columnsOf(t, a)
+	if err != nil {
+		return err
 	}
+	load.Columns = sent
 	if w.Config.Writes() != Insert {
 		load.Key, load.NamedKey = keyOf(w.keysOf(t), a.Target), w.namedKey(t, a.Target)
 		if found := w.checkKey(t, a.Target); len(found) > 0 {
@@ -204,6 +178,42 @@ func (w *Writer) prepareAttempt(ctx context.Context, a plugins.Attempt) error {
 	load.buffering, _ = w.sender.(BufferingSender)
 	w.load = load
 	return nil
+}
+
+// columnsOf finds each planned column in a table. It also returns those that are sent.
+func (w *Writer) columnsOf(t *Table, a plugins.Attempt) (columns []TargetColumn, sent []SentColumn, _ error) {
+	columns = make([]TargetColumn, len(a.Target))
+	for i, planned := range a.Target {
+		var c TargetColumn
+		of := columnIndex(t.Columns, planned.Name)
+		if of >= 0 {
+			c = t.Columns[of]
+		}
+		if planned.SourceType == notWritten {
+			columns[i] = ignoredColumn(planned.Name)
+			continue
+		}
+		if c.ForTextSource != nil && planned.Kind == plugins.KindString {
+			c = *c.ForTextSource
+		}
+		if w.System.DateTextsOf != "" && sqlddl.IsDateText(planned) && sqlddl.SameType(planned.SourceType, c.SourceType) {
+			c = c.asDateText()
+		}
+		if w.MayCreate() && of >= 0 && keepsValues(c.Column, planned) {
+			planned.SourceType = c.SourceType // the server spells a created type in its own way
+		}
+		if err := checkColumnUnchanged(w.LoadTable().String(), planned, c.Column, of >= 0); err != nil {
+			return nil, nil, err
+		}
+		if planned.Tagged {
+			c.Bind = func(v *plugins.Vector, i int) any { return sqlconn.Untag(string(v.Bytes(i))) }
+		}
+		columns[i] = c
+		if !c.Generated {
+			sent = append(sent, SentColumn{TargetColumn: c, BatchIndex: i, TableIndex: of})
+		}
+	}
+	return columns, sent, nil
 }
 
 // Sender returns the Sender of the open attempt, or nil.
