@@ -106,7 +106,7 @@ func isMarked(fields [][]byte, quote byte) bool {
 	allAreIndented := len(fields) > 1
 	for i, field := range fields {
 		allAreIndented = allAreIndented && (i == 0 || bytes.HasPrefix(field, []byte(" ")))
-		if text := bytes.TrimSpace(field); len(text) > 1 && text[0] == text[len(text)-1] && (text[0] == '"' || text[0] == '\'') &&
+		if text := bytes.Trim(field, " \t"); len(text) > 1 && text[0] == text[len(text)-1] && (text[0] == '"' || text[0] == '\'') &&
 			(text[0] != quote || len(text) < len(field)) {
 			return true
 		}

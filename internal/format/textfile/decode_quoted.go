@@ -17,7 +17,7 @@ import (
 //
 // A quote inside an unquoted field is an ordinary character. What follows a closing quote must be a
 // delimiter or line end. If a quote is not closed within the limit, only the row's first line is
-// refused, so later rows are not lost.
+// refused, so later rows are not lost. If it turns out to be closed later, those were no rows, and the decoder fails.
 func (d *Decoder) nextQuoted() (Row, error) {
 	if !d.crKnown {
 		if err := d.findRowEnd(); err != nil {
@@ -33,6 +33,9 @@ func (d *Decoder) nextQuoted() (Row, error) {
 			row, err := d.rowOf(line, false)
 			d.start = next
 			return row, err
+		}
+		if err := d.checkOpenQuote(line, next); err != nil {
+			return Row{}, err
 		}
 		lineEnd := math.MaxInt
 		if d.base+int64(next) <= d.brokenUntil {
@@ -54,6 +57,9 @@ func (d *Decoder) nextQuoted() (Row, error) {
 			if problem == "" {
 				problem = fmt.Sprintf("a quote is not closed within %d bytes", d.limit)
 				end = min(d.end, d.start+within)
+				if d.openUntil == 0 && d.format.LineQuote == 0 && d.end-d.start > within {
+					d.openedAt, d.openUntil = d.Offset(), d.base+int64(end)
+				}
 			}
 			if until := d.base + int64(end); until > d.brokenUntil {
 				d.brokenUntil, d.brokenBy = until, problem
@@ -68,6 +74,29 @@ func (d *Decoder) nextQuoted() (Row, error) {
 			return Row{}, e
 		}
 	}
+}
+
+// checkOpenQuote fails if the first single quote after openUntil ends a value. A quote that begins one ends the doubt.
+func (d *Decoder) checkOpenQuote(line []byte, next int) error {
+	if d.openUntil == 0 || d.base+int64(next) <= d.openUntil {
+		return nil
+	}
+	for i := 0; i < len(line); i++ {
+		switch rest := line[i+1:]; {
+		case line[i] == d.format.Backslash && d.format.Backslash != 0:
+			i++
+		case line[i] != d.format.Quote:
+		case len(rest) > 0 && rest[0] == d.format.Quote:
+			i++
+		case len(rest) == 0 || bytes.HasPrefix(rest, []byte(d.format.Delimiter)):
+			return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: "raise maxRowBytes, or take that row out of the file",
+				Err: fmt.Errorf("the row at byte %d has a quoted value of more than %d bytes, whose lines would be read as rows", d.openedAt, d.limit)}
+		default:
+			d.openUntil = 0
+			return nil
+		}
+	}
+	return nil
 }
 
 // isSpecial reports whether there is a quote or escape between start and end.

@@ -62,6 +62,9 @@ type Decoder struct {
 	// quadratic time.
 	brokenUntil int64
 	brokenBy    string
+	// The row at openedAt has a quote that is still open at the offset openUntil, where the limit ends it. openUntil is 0
+	// if there is no such row.
+	openedAt, openUntil int64
 
 	// They find LF, CR, the quote and the backslash in buf[:end].
 	feed, back, quote, escape finder

@@ -66,8 +66,8 @@ func TestDecode(t *testing.T) {
 		{"csv no last line end", CSV(), "a,\"b\"", []string{"a/b"}},
 		{"csv broken", CSV(), "\"a\"b,c\nd,e\n", []string{"!format@0", "d/e"}},
 		{"csv open quote", CSV(), "x\n\"a,b\nd,e\nf", []string{"x", "!format@2", "d/e", "f"}},
-		{"csv quote open too long", CSV(), "\"a\nb\nc\nd\ne\nf\ng\nhijklmnopqrst\"\n", []string{
-			"!format@0", "b", "c", "d", "e", "f", "g", "hijklmnopqrst\""}},
+		{"csv quote open too long", CSV(), "\"a\nb\nc\nd\ne\nf\ng\nhijklmnopq\"rst\n", []string{
+			"!format@0", "b", "c", "d", "e", "f", "g", "hijklmnopq\"rst"}},
 		{"empty", plain, "", nil},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -271,4 +271,23 @@ func FuzzDecode(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestLinesOfATooLongValueAreNoRows(t *testing.T) {
+	inside := strings.Repeat("7,x\n", 100)
+	for text, isRefused := range map[string]bool{
+		"1,\"" + inside + "\",z\n2,y\n":    true,
+		"1,\"" + inside + "\"\"a\"\"\"\n":  true,
+		"1,\"" + inside + "2,\"quoted\"\n": false,
+		"1,\"" + inside:                    false,
+	} {
+		d := NewDecoder(strings.NewReader(text), Format{Delimiter: ",", Quote: '"'}, 0, 64)
+		var err error
+		for err == nil || errors.As(err, new(*LineError)) {
+			_, err = d.Next()
+		}
+		if (err != io.EOF) != isRefused {
+			t.Errorf("%.20q…%q: %v", text, text[len(text)-12:], err)
+		}
+	}
 }
