@@ -78,6 +78,8 @@ func (t *targetCleaner) cleanTable(ctx context.Context, r *openRun, succeeded bo
 	defer cancel()
 	commit, err := r.folder.Commit(ctx)
 	switch {
+	case errors.Is(err, fs.ErrNotExist) && succeeded: // the sync has found no change, so it has staged nothing
+		err = nil
 	case errors.Is(err, fs.ErrNotExist), !succeeded && r.syncsRows(ctx):
 		found, err = t.abort(ctx, r)
 	case err != nil:
