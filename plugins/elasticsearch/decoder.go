@@ -9,6 +9,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/weft-hadoop/weft/internal/format/fieldpath"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -27,15 +28,19 @@ type decoder struct {
 type pathNode struct {
 	columns  []int // whose path ends here
 	children map[string]*pathNode
+	items    map[int]*pathNode // the children whose names may be places in an array
 }
 
 func (n *pathNode) add(path string, column int) {
 	for name := range strings.SplitSeq(path, ".") {
 		if n.children == nil {
-			n.children = map[string]*pathNode{}
+			n.children, n.items = map[string]*pathNode{}, map[int]*pathNode{}
 		}
 		if n.children[name] == nil {
 			n.children[name] = &pathNode{}
+		}
+		if item, ok := fieldpath.Item(name); ok {
+			n.items[item] = n.children[name]
 		}
 		n = n.children[name]
 	}
@@ -125,9 +130,12 @@ func (d *decoder) descend(n *pathNode, value gjson.Result) {
 	for key, inner := range value.ForEach {
 		if key.Type == gjson.String {
 			d.collectMember(n, key.Str, inner)
-		} else {
-			d.descend(n, inner)
+			continue
 		}
+		if item := n.items[int(key.Num)]; item != nil {
+			d.collect(item, inner)
+		}
+		d.descend(n, inner)
 	}
 }
 
