@@ -21,6 +21,8 @@ type Definition struct {
 	Key         []string     `json:"key,omitempty"`
 	Indexes     []Index      `json:"indexes,omitempty"`
 	ForeignKeys []ForeignKey `json:"foreign_keys,omitempty"`
+	// ChangeKey is the primary key of the table whose changes are the rows of a history.
+	ChangeKey []string `json:"change_key,omitempty"`
 	// Omitted says in words what the table has, and the Definition cannot express: "index i: it has an expression".
 	Omitted []string `json:"omitted,omitempty"`
 }

@@ -62,7 +62,7 @@ func (s *Sync) findIdle(v *survey) {
 		part, stored := v.Parts[t.name], v.stored[i]
 		part.IsIdle = part.Changes == 0 && s.needsOnlyChanges(v, i, stored) &&
 			(stored.Partitioning == nil || stored.Partitioning.Equal(part.Partitioning))
-		part.StaleColumns, part.IsExact = stored.StaleColumns, stored.Log.IsExact
+		part.StaleColumns, part.IsExact, part.Inferred = stored.StaleColumns, stored.Log.IsExact, stored.Inferred
 		part.LacksDependencies = stored.Dependencies == "" && part.Dependencies != ""
 		s.isNew[t.name] = stored.WhyInvalid == tablesync.NoPosition
 		s.needsNoWait = s.needsNoWait && (part.IsIdle || part.Unlogged != "" || plan.GapOf(part, stored) == "")

@@ -54,32 +54,26 @@ func GapOf(part *changelog.Part, stored tablesync.Position) string {
 }
 
 // chooseLog lets the plan read the changes of the window, or else says why it reads all rows.
-func (p changePlanner) chooseLog(ctx context.Context, made *Result, reader plugins.Reader, database *sqlread.Reader) (why string, _ error) {
-	source, hasLog := plugins.As[changelog.Source](reader)
-	if !hasLog {
-		return "", &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: "remove --by log, so that the sync compares",
-			Err: fmt.Errorf("weft reads the logs of MySQL, MariaDB and PostgreSQL, but none of %s", p.Spec.Reader.Plugin)}
-	}
+func (p changePlanner) chooseLog(ctx context.Context, made *Result, source changelog.Source) (why string, _ error) {
 	if p.Streamed != nil {
-		return p.chooseStream(ctx, made, source, database)
+		return p.chooseStream(ctx, made, source)
 	}
 	_, why = LoggedShards(p.Spec, source)
 	var part *changelog.Part
 	if why == "" && p.Window != nil {
-		missing := changelog.TableState{Unlogged: "a run reads only one log, and each of its tables once"}
-		part = cmp.Or(p.Window.Parts[p.Spec.TableName()], &changelog.Part{TableState: missing})
+		part = p.ownPart()
 		why = part.Unlogged
 	}
 	if why != "" {
 		return why, p.refuseGap(why)
 	}
-	stored, err := p.storedPosition(ctx, database)
+	stored, err := p.storedPosition(ctx, source)
 	if err != nil || part == nil { // only a run has a window
 		return stored.WhyInvalid, err
 	}
 	next := tablesync.Position{Log: tablesync.LogCursor{At: string(p.Window.End)}, Definition: part.Definition, Storage: part.Storage,
 		Dependencies: part.Dependencies, Partitioning: part.Partitioning, Compared: time.Now().UTC()}
-	if next.Fingerprint, err = p.fingerprint(database, ""); err != nil {
+	if next.Fingerprint, err = p.fingerprint(source, ""); err != nil {
 		return "", err
 	}
 	switch why = cmp.Or(GapOf(part, stored), part.Unordered); {
@@ -99,6 +93,12 @@ func (p changePlanner) chooseLog(ctx context.Context, made *Result, reader plugi
 	}
 	p.target.SetPosition(next)
 	return why, err
+}
+
+// ownPart needs a window.
+func (p changePlanner) ownPart() *changelog.Part {
+	missing := changelog.TableState{Unlogged: "a run reads only one log, and each of its tables once"}
+	return cmp.Or(p.Window.Parts[p.Spec.TableName()], &changelog.Part{TableState: missing})
 }
 
 // refuseGap returns an error if the job forbids to compare in place of the log.

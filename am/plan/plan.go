@@ -96,6 +96,9 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	if err := planCurrent(ctx, o, made); err != nil {
 		return nil, err
 	}
+	if o.Window != nil && o.Window.Parts[o.Spec.TableName()] != nil {
+		plan.Inferred = o.Window.Parts[o.Spec.TableName()].Inferred
+	}
 	columns, err := describe(ctx, o, made)
 	if err == nil {
 		err = planHistory(o, made)

@@ -9,7 +9,6 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -32,18 +31,18 @@ func ForStream(ctx context.Context, spec *job.Spec, registry *plugins.Registry, 
 }
 
 // chooseStream is chooseLog for a table that has joined a stream.
-func (p changePlanner) chooseStream(ctx context.Context, made *Result, source changelog.Source, database *sqlread.Reader) (why string, _ error) {
+func (p changePlanner) chooseStream(ctx context.Context, made *Result, source changelog.Source) (why string, _ error) {
 	stored, err := p.target.StreamedPosition(ctx)
 	if err != nil || stored.WhyInvalid != "" {
 		return stored.WhyInvalid, err
 	}
-	if fingerprint, err := p.fingerprint(database, ""); err != nil || fingerprint != stored.Fingerprint {
+	if fingerprint, err := p.fingerprint(source, ""); err != nil || fingerprint != stored.Fingerprint {
 		return changedFingerprint, err
 	}
 	if p.target.Key() == nil && source.SelectsInSQL() {
 		return "the table has no key, and only the server can evaluate the condition", nil
 	}
-	if isUnique, err := p.isKeyUnique(ctx, database); err != nil || !isUnique && p.target.Key() != nil {
+	if isUnique, err := p.isKeyUnique(ctx, source); err != nil || !isUnique && p.target.Key() != nil {
 		return keyMayRepeat, err
 	}
 	p.plan.Mirror, why = p.mirrorOf(*p.Streamed, true)

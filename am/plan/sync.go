@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/loghistory"
+	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/engine/tablesync"
 	"github.com/weft-hadoop/weft/internal/engine/transform"
@@ -68,24 +69,33 @@ type changePlanner struct {
 // planChanges chooses which rows a sync reads. It returns those of a sync by a column; otherwise nil.
 func planChanges(ctx context.Context, o Options, made *Result, source []plugins.Column, transforms *transform.Program, target *tablesync.Planner) (recent sqlread.Increments, err error) {
 	p := changePlanner{Options: o, plan: made.Plan, settings: target.Settings, source: source, transforms: transforms, target: target}
-	if !p.settings.HasColumn() && !p.settings.HasLog() {
-		return nil, nil
-	}
 	reader, err := o.Spec.NewReader(o.Registry, o.Run, p.plan, o.Log)
 	if err != nil {
 		return nil, err
 	}
 	defer job.Close("reader", reader, &err)
-	database, ok := plugins.As[sqlread.SharedReader](reader)
-	if !ok {
-		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: "remove --by, so that the sync compares",
-			Err: fmt.Errorf("%s cannot find recent rows by a column or in a log", o.Spec.Reader.Plugin)}
-	}
-	if names := TableNames(o.Spec, reader); p.settings.UsesLog(names) {
-		p.plan.ComparedBecause, err = p.chooseLog(ctx, made, reader, database.Shared())
+	database, isDatabase := plugins.As[sqlread.SharedReader](reader)
+	logged, hasLog := plugins.As[changelog.Source](reader)
+	_, isReplayer := logged.(changelog.Replayer)
+	switch names := TableNames(o.Spec, reader); {
+	case isReplayer:
+		p.plan.ComparedBecause, err = p.chooseReplayed(ctx, made, names, logged)
 		p.plan.IsByLog = p.plan.ComparedBecause == ""
-	} else {
+	case !p.settings.HasColumn() && !p.settings.HasLog():
+		return nil, nil
+	case p.settings.UsesLog(names) && hasLog:
+		p.plan.ComparedBecause, err = p.chooseLog(ctx, made, logged)
+		p.plan.IsByLog = p.plan.ComparedBecause == ""
+	case p.settings.UsesLog(names):
+		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: "remove --by log, so that the sync compares. A topic needs --reader changes=FORMAT",
+			Err: fmt.Errorf("weft reads the logs of MySQL, MariaDB, PostgreSQL and MongoDB, and topics of changes, but none of %s", p.Spec.Reader.Plugin)}
+	case isDatabase:
 		recent, p.plan.ComparedBecause, err = p.choose(ctx, names, database.Shared())
+	case hasLog && !p.settings.HasColumn():
+		p.plan.ComparedBecause = "the table is not synced by log"
+	default:
+		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: "remove --by, so that the sync compares",
+			Err: fmt.Errorf("%s cannot find recent rows by a column", o.Spec.Reader.Plugin)}
 	}
 	if err != nil {
 		return nil, err
@@ -143,7 +153,7 @@ func (p changePlanner) choose(ctx context.Context, names []string, reader *sqlre
 const keyMayRepeat = "the key may repeat in the source"
 
 // storedPosition is also invalid with a key that may repeat, because only a comparison would notice that.
-func (p changePlanner) storedPosition(ctx context.Context, reader *sqlread.Reader) (tablesync.Position, error) {
+func (p changePlanner) storedPosition(ctx context.Context, reader any) (tablesync.Position, error) {
 	stored, err := p.target.StoredPosition(ctx)
 	if err != nil || stored.WhyInvalid != "" {
 		return stored, err
@@ -155,10 +165,14 @@ func (p changePlanner) storedPosition(ctx context.Context, reader *sqlread.Reade
 }
 
 // isKeyUnique also accepts a key that is unique in each merged table, if a stream watches for one that two of them have.
-func (p changePlanner) isKeyUnique(ctx context.Context, reader *sqlread.Reader) (bool, error) {
+func (p changePlanner) isKeyUnique(ctx context.Context, source any) (bool, error) {
 	d := p.plan.Definition
 	if d == nil || sqlddl.IsUnique(d, p.plan.Columns, p.target.Key()) {
 		return d != nil, nil
+	}
+	reader := databaseOf(source)
+	if reader == nil {
+		return false, nil
 	}
 	if shards, _ := reader.LoggedShards(); len(shards) < 2 || !p.settings.HasLog() {
 		return false, nil
@@ -176,6 +190,14 @@ func (p changePlanner) isKeyUnique(ctx context.Context, reader *sqlread.Reader) 
 	return each != nil && !slices.ContainsFunc(each, mayRepeat), err
 }
 
+// databaseOf returns nil unless a reader is that of an SQL database.
+func databaseOf(reader any) *sqlread.Reader {
+	if database, ok := plugins.As[sqlread.SharedReader](reader); ok {
+		return database.Shared()
+	}
+	return nil
+}
+
 // TableNames returns what TABLE may be in TABLE.COLUMN.
 func TableNames(spec *job.Spec, reader plugins.Reader) (names []string) {
 	if spec.Table != nil {
@@ -185,6 +207,9 @@ func TableNames(spec *job.Spec, reader plugins.Reader) (names []string) {
 		if tables := database.Shared().Job.Endpoints[0].Tables; len(tables) == 1 {
 			names = append(names, tables[0].Name, tables[0].Schema+"."+tables[0].Name)
 		}
+	} else if source, ok := plugins.As[changelog.Source](reader); ok {
+		table, _ := source.LoggedTable() // one that cannot follow the log needs no name
+		names = append(names, table.Name)
 	}
 	return names
 }
@@ -192,7 +217,7 @@ func TableNames(spec *job.Spec, reader plugins.Reader) (names []string) {
 const changedFingerprint = "the source, its columns, the condition, the transform or the way of the sync has changed"
 
 // fingerprint returns a digest of all that a position belongs to. Stored positions depend on each of its parts.
-func (p changePlanner) fingerprint(reader *sqlread.Reader, column string) (string, error) {
+func (p changePlanner) fingerprint(reader any, column string) (string, error) {
 	steps := slices.Clone(p.Spec.Transforms)
 	for i := range steps {
 		steps[i].Places = nil
@@ -201,7 +226,12 @@ func (p changePlanner) fingerprint(reader *sqlread.Reader, column string) (strin
 	for _, c := range p.plan.Target {
 		written = append(written, c.Name)
 	}
-	text, err := json.Marshal([]any{p.Spec.Reader.Plugin, reader.SelectedRows(), reader.Job.Where, reader.Job.Session, column, p.source,
-		steps, written, p.Spec.Setting.Zone, p.settings.Removes(), p.settings.MarkColumn()})
+	parts := []any{p.Spec.Reader.Plugin}
+	if database := databaseOf(reader); database != nil {
+		parts = append(parts, database.SelectedRows(), database.Job.Where, database.Job.Session)
+	} else {
+		parts = append(parts, reader.(changelog.Selector).Selection())
+	}
+	text, err := json.Marshal(append(parts, column, p.source, steps, written, p.Spec.Setting.Zone, p.settings.Removes(), p.settings.MarkColumn()))
 	return fmt.Sprintf("%x", sha256.Sum256(text)), err
 }

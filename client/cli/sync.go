@@ -48,7 +48,7 @@ The locations are those of weft copy. --dry-run shows the way of each table.
 	f.ofJob.StringVar(&f.DeletedColumn, "deleted-column", "", "the `COLUMN` in which --deletes mark writes the time (default deleted_at)")
 	addSyncGuardFlags(f.ofJob, &f.AllowMassDelete, &f.TakeOver)
 	f.ofJob.StringSliceVar(&f.By, "by", nil, "the `WAY` to find changes: compare (default), log, or a column that grows; TABLE.WAY for one table")
-	f.ofJob.StringVar(&f.OnGap, "on-gap", "", "the `ACTION` if the log lacks changes of a table: compare (default) or fail")
+	f.ofJob.StringVar(&f.OnGap, "on-gap", "", "the `ACTION` if the log lacks changes of a table: compare (default) or fail; skip for a topic")
 	f.ofJob.StringVar(&f.LookBack, "look-back", "", "the `DISTANCE` that --by reads again, for late commits (default 1h, or 1000 for numbers)")
 	f.ofJob.StringVar(&f.CompareEvery, "compare-every", "", "with --by, compare each table whose last comparison is older than this `DURATION`")
 	cmd.Flags().AddFlagSet(f.ofJob)

@@ -56,7 +56,6 @@ type Follower struct {
 type streamedLog interface {
 	changelog.Log
 	changelog.Streamer
-	changelog.Viewer
 }
 
 // New returns a Follower that has done nothing yet.
@@ -265,7 +264,7 @@ func (f *Follower) placeOf(p changelog.Position) changelog.Place {
 // follow reads in one goroutine, and applies in this one.
 func (f *Follower) follow(ctx context.Context) (err error) {
 	task := f.o.Task
-	request := changelog.StreamRequest{IsEndless: task.IsEndless}
+	request := changelog.StreamRequest{End: task.End, IsEndless: task.IsEndless}
 	for _, t := range f.tables {
 		request.Tables = append(request.Tables, t.Shards...)
 	}
@@ -309,7 +308,8 @@ func (f *Follower) follow(ctx context.Context) (err error) {
 
 func (f *Follower) newCollector(ctx context.Context, batches chan<- *batch) *collector {
 	task := f.o.Task
-	c := &collector{ctx: ctx, stream: f.stream, viewer: f.log, batches: batches, current: new(batch), gaps: map[int]string{}, endPosition: task.End}
+	c := &collector{ctx: ctx, stream: f.stream, batches: batches, current: new(batch), gaps: map[int]string{}, endPosition: task.End}
+	c.viewer, _ = f.log.(changelog.Viewer) // only such a log gives a table a view
 	if !task.IsEndless {
 		c.end = f.placeOf(task.End)
 	}

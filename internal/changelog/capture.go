@@ -3,6 +3,7 @@ package changelog
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"path"
 	"slices"
@@ -61,6 +62,8 @@ type Part struct {
 	IsIdle bool `json:"idle,omitempty"`
 	// StaleColumns are those that the last run has left in the target.
 	StaleColumns []string `json:"stale_columns,omitempty"`
+	// Inferred is what the reader of a Replayer has found in the last run.
+	Inferred json.RawMessage `json:"inferred,omitempty"`
 	// LacksDependencies says that the position in the target is of weft 0.4.0, which has not stored Dependencies.
 	LacksDependencies bool `json:"lacks_dependencies,omitempty"`
 	// History is set if the changes become rows. Next is the mark after them.

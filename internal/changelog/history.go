@@ -109,6 +109,7 @@ func (h *History) Define(ctx context.Context) (*plugins.Definition, error) {
 		return nil, err
 	}
 	d := *source
+	d.ChangeKey = source.Key
 	d.Key, d.Indexes, d.ForeignKeys, d.Omitted = nil, nil, nil, nil
 	d.Columns = make([]plugins.ColumnDefinition, len(source.Columns)+len(historyColumns))
 	for i, c := range source.Columns {

@@ -28,6 +28,12 @@ type Source interface {
 	NewDecoder(ctx context.Context, columns []plugins.Column) (Decoder, error)
 }
 
+// Selector is a Source that is no SQL database.
+type Selector interface {
+	// Selection returns the settings that decide which rows and values it delivers. It does no I/O.
+	Selection() string
+}
+
 // Table names a table. The schema "" is that of the connection.
 type Table struct {
 	// Server is equal for the tables that one Log serves.

@@ -20,6 +20,8 @@ type MirrorPlan struct {
 	Key []int `json:"key"`
 	// Shard counts from 1 if a stream reads one of several merged tables.
 	Shard int `json:"-"`
+	// IsReplay says that the changes are all that a Replayer has. They need no position.
+	IsReplay bool `json:"replay,omitempty"`
 }
 
 // Mirror is the reader of a sync by log. It delivers the last state of each changed row that still exists. The commit
@@ -33,6 +35,8 @@ type Mirror struct {
 	spool   Spool
 	plan    MirrorPlan
 	columns []plugins.Column
+	// isReplayer says that no comparison can take the place of a change with an unreadable key. That is a dirty row then.
+	isReplayer bool
 
 	keyColumns   []plugins.Column
 	inRow, inKey rowsync.Key // the key in a batch of columns, and in one of keyColumns
@@ -66,14 +70,21 @@ func NewMirror(inner plugins.Reader, spool Spool, plan MirrorPlan, columns []plu
 	if plan.Shard > 0 {
 		source.ReadShard(plan.Shard - 1)
 	}
-	m := &Mirror{inner: inner, source: source, spool: spool, plan: plan, columns: columns, found: plugins.NewBatch(columns)}
+	m := newMirror(source, spool, plan, columns)
+	m.inner = inner
+	return m, nil
+}
+
+func newMirror(source Source, spool Spool, plan MirrorPlan, columns []plugins.Column) *Mirror {
+	m := &Mirror{source: source, spool: spool, plan: plan, columns: columns, found: plugins.NewBatch(columns)}
 	for n, i := range plan.Key {
 		m.keyColumns = append(m.keyColumns, columns[i])
 		m.inRow = append(m.inRow, rowsync.KeyColumn{Index: i, Scale: columns[i].Scale})
 		m.inKey = append(m.inKey, rowsync.KeyColumn{Index: n, Scale: columns[i].Scale})
 	}
 	m.key = plugins.NewBatch(m.keyColumns)
-	return m, nil
+	_, m.isReplayer = source.(Replayer)
+	return m
 }
 
 // Unwrap returns the reader of the table; see plugins.As.
@@ -145,7 +156,7 @@ func (m *Mirror) keyOf(i image) ([]byte, error) {
 // CheckKeys returns an error that wraps ErrIncomplete if a key cannot be read from the log. All whole numbers can, if the
 // first one can.
 func (m *Mirror) CheckKeys(ctx context.Context) (err error) {
-	if m.plan.Changes == 0 {
+	if m.plan.Changes == 0 || m.isReplayer {
 		return nil
 	}
 	if m.keys, err = m.source.NewDecoder(ctx, m.keyColumns); err != nil {
@@ -184,6 +195,8 @@ func (m *Mirror) Read(ctx context.Context, b *plugins.Batch) error {
 		}
 		if err == nil && i.isAfter() {
 			err = m.decode(b, i)
+		} else if err == nil && m.isReplayer {
+			err = m.refuseUnreadableKey(b, i)
 		}
 		if err != nil {
 			return err
@@ -225,6 +238,14 @@ func (m *Mirror) decode(b *plugins.Batch, i image) error {
 		m.wanted[string(key)] = true
 	}
 	return nil
+}
+
+func (m *Mirror) refuseUnreadableKey(b *plugins.Batch, i image) error {
+	key, err := m.keyOf(i)
+	if key == nil && err == nil {
+		b.Refuse(m.key.Refused[0], len(i.data))
+	}
+	return err
 }
 
 // lookUp reads a batch of the wanted rows. It drops the rows whose keys only the server takes for equal.

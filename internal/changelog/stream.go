@@ -32,6 +32,8 @@ type StreamRequest struct {
 	// Starts are the positions of the tables, the oldest first. The stream begins there, and proves that the log has the others.
 	Starts []Position
 	Tables []Table
+	// End is that of the window.
+	End Position
 	// IsEndless says that the stream waits for new transactions.
 	IsEndless bool
 }

@@ -15,10 +15,10 @@ import (
 // writers have a field of this type, so it keeps its name.
 type RecentSettings struct {
 	Settings
-	By           jsonsetting.Strings `json:"by" level:"advanced" type:"string or list of strings" doc:"compare; log, which reads the changes from the log of MySQL, MariaDB or PostgreSQL; or the COLUMN or TABLE.COLUMN of the source that grows with each change. With a column a sync reads only recent rows, and sees no deletes."`
+	By           jsonsetting.Strings `json:"by" level:"advanced" type:"string or list of strings" doc:"compare; log, which reads the changes from the log of MySQL, MariaDB, PostgreSQL or MongoDB, or from a topic of changes; or the COLUMN or TABLE.COLUMN of the source that grows with each change. With a column a sync reads only recent rows, and sees no deletes."`
 	LookBack     jsonsetting.Text    `json:"lookBack" level:"advanced" type:"string or number" doc:"How far below its position a sync by a column reads, to find late commits. The default is 1h for times, and 1000 for numbers."`
 	CompareEvery string              `json:"compareEvery" level:"advanced" doc:"Lets a sync by a column or by log compare a table whose last comparison is older than this, such as 24h."`
-	OnGap        string              `json:"onGap" level:"advanced" values:"compare,fail" default:"compare" doc:"What a sync by log does with a table whose changes the log may lack."`
+	OnGap        string              `json:"onGap" level:"advanced" values:"compare,fail,skip" default:"compare" doc:"What a sync by log does with a table whose changes the log may lack. A topic cannot be compared, so only skip lets its sync go on."`
 }
 
 // byCompare stands in the place of a column for tables that are always compared.
@@ -49,8 +49,8 @@ func (s RecentSettings) Validate() []plugins.Finding {
 		refuse("by", `add --by COLUMN; in a job, "by"`, "lookBack and compareEvery need a column to sync by")
 	}
 	switch {
-	case s.OnGap != "" && s.OnGap != CompareOnGap && s.OnGap != FailOnGap:
-		refuse("onGap", "", "%q is none of compare, fail", s.OnGap)
+	case s.OnGap != "" && s.OnGap != CompareOnGap && s.OnGap != FailOnGap && s.OnGap != SkipGap:
+		refuse("onGap", "", "%q is none of compare, fail, skip", s.OnGap)
 	case s.OnGap == FailOnGap && !s.HasLog():
 		refuse("onGap", `add --by log; in a job, "by"`, "only a sync by log has gaps")
 	}
@@ -132,6 +132,7 @@ const byLog = "log"
 const (
 	CompareOnGap = "compare"
 	FailOnGap    = "fail"
+	SkipGap      = "skip"
 )
 
 func isByLog(entry string) bool { return entry == byLog || strings.HasSuffix(entry, "."+byLog) }

@@ -50,6 +50,9 @@ func (s *Spec) decidedWriter() Side {
 	if d.OnGap == rowsync.CompareOnGap {
 		edits["/sync/onGap"] = json.RawMessage("null") // that is the default
 	}
+	if d.OnGap == rowsync.SkipGap {
+		edits["/sync/onGap"] = json.RawMessage(strconv.Quote(d.OnGap))
+	}
 	return s.Writer.editedIf(IsSync, edits)
 }
 

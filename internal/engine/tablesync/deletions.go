@@ -66,7 +66,14 @@ func (r *Run) eachDirtyKey(ctx context.Context, units []plugins.Manifest, visit 
 			continue
 		}
 		err := dirty.Each(ctx, r.o.Folder.FS, path.Join(r.o.Folder.DirtyDir(), unit.DirtyFile), func(row dirty.Row) error {
-			if err := r.appendKey(keys, columns, row); err != nil || !keys.Full() {
+			err := r.appendKey(keys, columns, row)
+			if errors.Is(err, errUnknownKey) && r.plan.Next != nil && r.plan.Next.Replays { // no later run would make up for the deletes
+				for i := range keys.Columns {
+					keys.Columns[i].Truncate(keys.Rows)
+				}
+				return nil
+			}
+			if err != nil || !keys.Full() {
 				return err
 			}
 			defer keys.Reset(columns)

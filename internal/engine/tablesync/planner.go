@@ -1,6 +1,7 @@
 package tablesync
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -234,6 +235,25 @@ func (p *Planner) storedPosition(ctx context.Context, needsKey bool) (Position, 
 		return Position{WhyInvalid: why}, nil
 	}
 	return stored, err
+}
+
+// TakesReplay reports whether the target has rows beside which changes must be applied, or else why it cannot take those.
+func (p *Planner) TakesReplay(ctx context.Context) (hasRows bool, whyNot string, _ error) {
+	table := p.plan.Table
+	if table.IsNew {
+		return false, "", nil
+	}
+	stored, unusable, err := p.loadPosition(ctx, true)
+	switch {
+	case err != nil || p.base != nil && stored.WhyInvalid == NoPosition:
+		return false, "", err
+	case p.base != nil:
+		return true, cmp.Or(stored.WhyInvalid, unusable), nil
+	case table.HasKey && table.Key == nil:
+		unusable = "different rows may get the same key in the target"
+	}
+	hasRows, err = p.hasRows(ctx)
+	return hasRows, unusable, err
 }
 
 // loadPosition also says why changes cannot be applied to this table; "" if they can.

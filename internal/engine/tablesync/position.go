@@ -33,8 +33,21 @@ type Position struct {
 	Compared time.Time `json:"compared,omitzero"`
 	// StaleColumns are those of the target, for the runs in which the table is idle.
 	StaleColumns []string `json:"stale,omitempty"`
+	// Replays says that the source is a changelog.Replayer. An invalid position then keeps Log.At, so that lost changes are
+	// noticed. Dirty rows leave it valid, because nobody can correct them in the source.
+	Replays bool `json:"replays,omitempty"`
+	// Inferred is what such a source has found out about its columns. It serves when its log has become empty.
+	Inferred json.RawMessage `json:"inferred,omitempty"`
 
 	isOfRelease040 bool
+}
+
+// doubted returns what is left of a position that must not be used. p may be nil.
+func (p *Position) doubted(why string) *Position {
+	if p == nil || !p.Replays {
+		return &Position{WhyInvalid: why}
+	}
+	return &Position{WhyInvalid: why, Replays: true, Inferred: p.Inferred, Log: LogCursor{At: p.Log.At}}
 }
 
 // IsOfRelease040 reports whether only a run can change the record of the position.
@@ -79,7 +92,9 @@ func (t Target) Position(ctx context.Context) (Position, error) {
 
 func (t Target) positionIn(ctx context.Context, r loadedRecord) (Position, error) {
 	if why, err := t.whyInvalid(ctx, r); why != "" || err != nil {
-		return Position{WhyInvalid: why, Log: LogCursor{Stream: cmp.Or(r.Position, &Position{}).Log.Stream}}, err
+		left := r.Position.doubted(why)
+		left.Log.Stream = cmp.Or(r.Position, &Position{}).Log.Stream
+		return *left, err
 	}
 	p := *r.Position
 	p.isOfRelease040 = r.Source == nil
@@ -145,7 +160,7 @@ func (t Target) updateIf(ctx context.Context, isWanted func(LogCursor) bool, edi
 func (t Target) invalidate(ctx context.Context, why string) error {
 	return t.update(ctx, func(r *loadedRecord) error {
 		if r.Position != nil {
-			r.Position = &Position{WhyInvalid: why}
+			r.Position = r.Position.doubted(why)
 		}
 		return nil
 	})

@@ -185,6 +185,6 @@ func distrust(ctx context.Context, renewer plugins.Renewer, name string) error {
 	if err != nil || r.Position == nil {
 		return err
 	}
-	r.Position = &Position{WhyInvalid: "the rows of " + describeVersion(name) + " could not be read back"}
+	r.Position = r.Position.doubted("the rows of " + describeVersion(name) + " could not be read back")
 	return versions[at].Swap(ctx, plugins.RecordChange{Old: stored.Text, New: r.text()})
 }

@@ -124,7 +124,7 @@ func (r *Run) claim(ctx context.Context, now *loadedRecord) error {
 		return nil
 	case r.isOvertaken(now):
 		return r.lostError(now)
-	case r.reads != plugins.ReadsAllRows && (now.stored.IsEdited || !reflect.DeepEqual(now.Position, r.plan.Found)):
+	case r.reads != plugins.ReadsAllRows && !r.isReplay() && (now.stored.IsEdited || !reflect.DeepEqual(now.Position, r.plan.Found)):
 		return fatal(plugins.ReasonChanged, "sync again", "the position of the table has changed since this run was planned")
 	}
 	if err := r.recheckOwner(ctx, now); err != nil {
@@ -143,10 +143,10 @@ func (r *Run) claim(ctx context.Context, now *loadedRecord) error {
 		now.MarkColumns = append(now.MarkColumns, mark)
 	}
 	switch {
-	case r.reads == plugins.ReadsLoggedRows:
+	case r.reads == plugins.ReadsLoggedRows && !r.isReplay():
 		now.Position.Log = LogCursor{At: now.Position.Log.At}
 	case r.plan.Next != nil:
-		now.Position = &Position{WhyInvalid: "the last sync has not succeeded"}
+		now.Position = now.Position.doubted("the last sync has not succeeded")
 	default:
 		now.Position = nil
 	}
@@ -157,6 +157,8 @@ func (r *Run) claim(ctx context.Context, now *loadedRecord) error {
 	now.IsUnfinished, now.HasLateWrite = true, false
 	return nil
 }
+
+func (r *Run) isReplay() bool { return r.o.Plan.Mirror != nil && r.o.Plan.Mirror.IsReplay }
 
 // needsNoClaim reports whether the target keeps earlier runs out by itself, and no position is at stake.
 func (r *Run) needsNoClaim(now *loadedRecord) bool {
@@ -248,11 +250,11 @@ func (r *Run) settle(next *record, units iter.Seq[plugins.Manifest]) {
 		next.Position = new(*next.Position)
 		next.Position.View = view
 	}
-	if next.Position != nil && counters.RowsDirty > 0 {
+	if next.Position != nil && counters.RowsDirty > 0 && !next.Position.Replays {
 		next.Position = &Position{WhyInvalid: "the last sync had dirty rows"}
 	}
 	if next.Position != nil && next.HasLateWrite {
-		next.Position = &Position{WhyInvalid: lateWrite}
+		next.Position = next.Position.doubted(lateWrite)
 	}
 	next.HasLateWrite = false
 	if r.reads != plugins.ReadsAllRows {

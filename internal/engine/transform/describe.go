@@ -89,6 +89,7 @@ func (p *Program) define(source *plugins.Definition) *plugins.Definition {
 			}
 		}
 	}
+	d.ChangeKey, _ = p.resultNames(source.ChangeKey)
 	if d.Key, _ = p.resultNames(source.Key); len(d.Key) < len(source.Key) {
 		omit("the primary key")
 	}

@@ -36,7 +36,7 @@ func NewSet(most int64) (*Set, error) {
 		return s, nil
 	}
 	var err error
-	if s.file, err = createUnnamed(); err != nil {
+	if s.file, err = CreateUnnamed(); err != nil {
 		return nil, err
 	}
 	if err := s.file.Truncate(int64(s.slots * slotBytes)); err != nil {

@@ -51,7 +51,8 @@ func (g *Groups) Add(key, value []byte) error {
 	return nil
 }
 
-func createUnnamed() (*os.File, error) {
+// CreateUnnamed returns a temporary file that vanishes when it is closed, also by a kill.
+func CreateUnnamed() (*os.File, error) {
 	file, err := os.CreateTemp("", "weft-spill-")
 	if err != nil {
 		return nil, err
@@ -65,7 +66,7 @@ func createUnnamed() (*os.File, error) {
 
 func (g *Groups) flush(p *partition) (err error) {
 	if g.file == nil {
-		if g.file, err = createUnnamed(); err != nil {
+		if g.file, err = CreateUnnamed(); err != nil {
 			return err
 		}
 	}
