@@ -302,7 +302,7 @@ func (b *copyBuilder) setHistory() error {
 	case b.History == "":
 		return nil
 	case !s.has("history"):
-		return usageError("--history", "", "weft reads the logs of MySQL, MariaDB and PostgreSQL, but none of %s", s.plugin.Name)
+		return usageError("--history", "", "weft keeps a history of MySQL, MariaDB and PostgreSQL, but none of %s", s.plugin.Name)
 	case b.History == changelog.Mergeable && !b.target.has("partition") && !slices.Contains([]string{"", "orc", "parquet"}, b.target.Format):
 		return usageError("--history", "add --format parquet", "a mergeable history needs files with types")
 	case b.Incremental != "" || b.Merge || b.Mode == plugins.LoadReplace:
@@ -354,7 +354,20 @@ func (b *copyBuilder) setReader() error {
 	} else if b.Where != "" {
 		b.transformOf("").where = b.Where
 	}
+	if b.target.TakesDocuments && s.has("documents") && !b.needsColumns() {
+		s.Settings["documents"] = true
+	}
 	return setAll(s.Settings, b.Reader, s.settings(), "--reader")
+}
+
+// needsColumns reports whether the copy refers to single fields of its rows, or keeps other fields of the target.
+func (b *copyBuilder) needsColumns() bool {
+	namesField := func(setting string) bool {
+		key, _, _ := strings.Cut(setting, "=")
+		return slices.Contains([]string{"column", "fieldTypes", "dateOrder", "nullValues", "decimalSeparator", "idColumn", "replaceKey", "writeMode"}, key)
+	}
+	return b.Mode == plugins.LoadUpsert || b.Mode == plugins.LoadSync || b.Where != "" || len(b.Drop)+len(b.Mask)+len(b.Columns) > 0 ||
+		len(b.Key) > 0 && !slices.Equal(b.Key, []string{"_id"}) || slices.ContainsFunc(slices.Concat(b.Reader, b.Writer), namesField)
 }
 
 func (b *copyBuilder) setWriter() error {

@@ -65,6 +65,8 @@ type Address struct {
 
 	// Format is the format of the files. It is empty if the system has no choice.
 	Format string
+	// TakesDocuments says that a row of the columns _id and _document becomes that document.
+	TakesDocuments bool
 	// Modes has the further settings of each mode that the writer supports.
 	Modes map[LoadMode]Settings
 	// Key returns the settings by which these columns identify a row; nil if there are none.

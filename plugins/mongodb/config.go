@@ -5,11 +5,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 
+	"github.com/weft-hadoop/weft/internal/format/fieldpath"
 	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -21,8 +23,10 @@ type Connection struct {
 	Collection string         `json:"collection" weft:"alias=collectionName" level:"required" doc:"The name of the collection."`
 	Username   string         `json:"username" weft:"alias=userName" doc:"The user who logs in with SCRAM."`
 	Password   plugins.Secret `json:"password" weft:"alias=userPassword" doc:"The user's password. Write ${env:NAME}, file:/path or ${secret:ALIAS} to keep it out of the job file."`
-	AuthDB     string         `json:"authDb" doc:"The database that defines the user."`
+	AuthDB     string         `json:"authDb" doc:"The database that defines the user. Default: admin, and then the database of the collection."`
 	TLS        bool           `json:"tls" doc:"Encrypts the connection, and checks the server's certificate with the authorities of the machine."`
+	SRV        bool           `json:"srv" doc:"Looks the servers up in DNS, as for a URL with mongodb+srv. That also turns TLS on."`
+	Parameters string         `json:"parameters" example:"replicaSet=rs0" doc:"The parameters of a URL of mongosh, such as replicaSet=rs0&tlsCAFile=/etc/ca.pem."`
 
 	URL   string            `json:"url" level:"old" doc:"The servers, the login and the database as one URL, in jobs of FlinkX."`
 	Addax []AddaxConnection `json:"connection" level:"old" doc:"The servers, the database and the collection, in jobs of Addax."`
@@ -31,15 +35,11 @@ type Connection struct {
 }
 
 func defaultConnection() Connection {
-	return Connection{AuthDB: "admin", dialect: plugins.DialectNative}
+	return Connection{dialect: plugins.DialectNative}
 }
 
 // DefaultsOf implements plugins.DialectConfig.
-func (c *Connection) DefaultsOf(d plugins.Dialect) {
-	if c.dialect = d; c.tool() != native {
-		c.AuthDB = "" // the old tools take the database of the collection
-	}
-}
+func (c *Connection) DefaultsOf(d plugins.Dialect) { c.dialect = d }
 
 // Validate implements plugins.Config.
 func (c *Connection) Validate() (found []plugins.Finding) {
@@ -52,7 +52,10 @@ func (c *Connection) Validate() (found []plugins.Finding) {
 		return found
 	}
 	refuse(len(c.Address) == 0, "address", "address is missing", `name a server: "address": ["host:27017"]`)
-	refuse(strings.ContainsAny(strings.Join(c.Address, ""), "/@,"), "address", "an address has more than a host and a port", "write each as host:27017")
+	refuse(strings.ContainsAny(strings.Join(c.Address, ""), "/@,?"), "address", "an address has more than a host and a port", "write each as host:27017")
+	refuse(c.SRV && (len(c.Address) > 1 || strings.Contains(strings.Join(c.Address, ""), ":")), "srv", "srv takes one name without a port", "")
+	_, err := parseParameters(c.Parameters)
+	refuse(err != nil, "parameters", fmt.Sprint(err), "")
 	refuse(c.Database == "", "database", "database is missing", "")
 	refuse(c.Collection == "", "collection", "collection is missing", "")
 	return found
@@ -65,11 +68,15 @@ type ReaderConfig struct {
 	Connection
 	Query  string   `json:"query" weft:"alias=filter" example:"{}" doc:"A filter for documents, as a text in Extended JSON."`
 	Column []Column `json:"column" type:"list of strings or objects" doc:"The fields to read. Without it, a row has _id and the whole document."`
+	// JSONFormat is empty unless the job has chosen.
+	JSONFormat string `json:"jsonFormat" values:"relaxed,canonical" default:"relaxed" doc:"The form of Extended JSON. canonical keeps the type of each number. relaxed has plain numbers."`
 }
+
+const canonical = "canonical"
 
 // Column is a field that is read.
 type Column struct {
-	Name string `json:"name" doc:"The name of the field. Dots lead into nested documents."`
+	Name string `json:"name" doc:"The name of the field. Dots lead into nested documents, and numbers to the items of arrays."`
 	Type string `json:"type" doc:"The type of the field, by default string. A value of another type makes the row dirty."`
 
 	Splitter string  `json:"splitter" level:"old" doc:"The text between the items of an array."`
@@ -99,6 +106,9 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 		found = append(found, plugins.Misconfigured("query", "query cannot be read: "+err.Error(),
 			`write one document, such as {at: {$gte: ISODate("2026-01-01T00:00:00Z")}}`))
 	}
+	if !slices.Contains([]string{"", "relaxed", canonical}, c.JSONFormat) {
+		found = append(found, plugins.Misconfigured("jsonFormat", fmt.Sprintf("%q is none of relaxed, canonical", c.JSONFormat), ""))
+	}
 	if c.tool() != native {
 		return append(found, c.validateOldColumns()...)
 	}
@@ -118,20 +128,17 @@ func (c *ReaderConfig) filter(zone *time.Location) (bson.Raw, error) {
 
 func (c *ReaderConfig) columns() (list []plugins.Column, _ error) {
 	for _, field := range c.Column {
-		if field.Name == "" || field.Name == "*" {
-			return nil, errors.New("each column needs the name of one field")
-		}
 		if field.Splitter != "" || field.Value != nil {
 			return nil, fmt.Errorf("column %s: only jobs of FlinkX and DataX have splitter and value", field.Name)
 		}
-		column, err := plugins.ParseType(cmp.Or(field.Type, "string"))
+		column, err := fieldpath.Column(field.Name, field.Type)
 		if err != nil {
-			return nil, fmt.Errorf("column %s: %w", field.Name, err)
+			return nil, err
 		}
 		if column.Kind == plugins.KindDatetime || column.Kind == plugins.KindTimestamp {
-			column.Scale = 3
+			column.Scale = 3 // the server keeps milliseconds
 		}
-		column.Name, column.Nullable, column.Length = field.Name, true, 0
+		column.Length = 0
 		list = append(list, column)
 	}
 	return list, nil

@@ -1,11 +1,11 @@
 package mongodb
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
 	"math/big"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -13,6 +13,7 @@ import (
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 
+	"github.com/weft-hadoop/weft/internal/format/fieldpath"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -21,15 +22,17 @@ const millisPerDay = 86_400_000
 // decoder turns documents into rows.
 type decoder struct {
 	columns  []plugins.Column
-	paths    [][]string
+	paths    []fieldpath.Path
 	maxBytes int
-	old      *oldDecoder // nil in native jobs
+	// hasIDTexts is that of all columns of the plan, of which a decoder may have only some.
+	hasIDTexts, isCanonical bool
+	old                     *oldDecoder // nil in native jobs
 }
 
-func newDecoder(setup plugins.Setup) *decoder {
-	d := &decoder{columns: setup.Columns, maxBytes: setup.MaxRowBytes}
-	for _, c := range d.columns {
-		d.paths = append(d.paths, strings.Split(c.Name, "."))
+func (r *reader) newDecoder(columns []plugins.Column) *decoder {
+	d := &decoder{columns: columns, maxBytes: r.setup.MaxRowBytes, hasIDTexts: hasIDTexts(r.setup.Columns), isCanonical: r.config.JSONFormat == canonical}
+	for _, c := range columns {
+		d.paths = append(d.paths, fieldpath.Parse(c.Name))
 	}
 	return d
 }
@@ -37,49 +40,65 @@ func newDecoder(setup plugins.Setup) *decoder {
 func (d *decoder) decode(b *plugins.Batch, document bson.Raw) {
 	if len(document) > d.maxBytes {
 		cause := fmt.Sprintf("document %s has %d bytes; maxRowBytes is %d", document.Lookup(idField), len(document), d.maxBytes)
-		b.Refuse(plugins.RowError{Code: plugins.RowTooLarge, Cause: cause}, len(document))
+		b.Refuse(plugins.RowError{Code: plugins.RowTooLarge, Cause: cause, Values: d.keyOf(document)}, len(document))
 		return
 	}
+	d.appendRow(b, document)
+}
+
+func (d *decoder) appendRow(b *plugins.Batch, document bson.Raw) {
 	for i := range d.columns {
 		if err := d.appendField(&b.Columns[i], i, document); err != nil {
-			b.Refuse(plugins.RowError{Column: d.columns[i].Name, Code: plugins.RowConversion, Cause: err.Error(), Raw: document.String()}, len(document))
+			refusal := plugins.RowError{Column: d.columns[i].Name, Code: plugins.RowConversion, Cause: err.Error(), Raw: document.String(), Values: d.keyOf(document)}
+			b.Refuse(refusal, len(document))
 			return
 		}
 	}
 	b.EndRow(len(document))
 }
 
+// keyOf returns plugins.RowError.Values.
+func (d *decoder) keyOf(document bson.Raw) string {
+	i := slices.IndexFunc(d.columns, func(c plugins.Column) bool { return c.Name == idField })
+	if i < 0 {
+		return ""
+	}
+	key := plugins.NewBatch(d.columns[i : i+1])
+	if d.appendField(&key.Columns[0], i, document) != nil {
+		return ""
+	}
+	return plugins.RawOf(d.columns[i:i+1], key.Columns, 0)
+}
+
 func (d *decoder) appendField(v *plugins.Vector, i int, document bson.Raw) error {
 	c := &d.columns[i]
-	if d.old != nil {
-		return d.old.appendField(v, c, i, document)
-	}
 	value := bson.RawValue{Type: bson.TypeEmbeddedDocument, Value: document}
-	if c.Name == bsonColumn && c.Kind == plugins.KindBytes {
+	switch {
+	case d.old != nil:
+		return d.old.appendField(v, c, i, document)
+	case c.Name == bsonColumn && c.Kind == plugins.KindBytes:
 		v.AppendBytes(document)
 		return nil
-	}
-	if c.Name == documentColumn {
-		return appendValue(v, c, value)
-	}
-	if c.Name == idField && c.Kind == plugins.KindString && len(d.columns) == 2 && d.columns[1].Name == documentColumn {
+	case c.Name == idField && d.hasIDTexts:
 		return appendID(v, document.Lookup(idField))
-	}
-	path := d.paths[i]
-	if len(path) > 1 && !document.Lookup(c.Name).IsZero() { // the name of the field has dots
-		path = []string{c.Name}
-	}
-	for _, name := range path {
-		parent, ok := value.DocumentOK()
-		if !ok {
-			return fmt.Errorf("the parent of field %s has the type %s, and is no document", name, value.Type)
+	case c.Name != documentColumn:
+		field, exists, err := fieldpath.Find(fields{}, value, d.paths[i])
+		if err != nil {
+			return err
 		}
-		if value = parent.Lookup(name); value.IsZero() || value.Type == bson.TypeNull {
+		if value = field; !exists || value.Type == bson.TypeNull {
 			v.AppendNull()
 			return nil
 		}
 	}
-	return appendValue(v, c, value)
+	if c.Kind != plugins.KindJSON || !d.isCanonical {
+		return appendValue(v, c, value)
+	}
+	text, err := extendedJSON(value, true)
+	if err == nil {
+		v.AppendString(text)
+	}
+	return err
 }
 
 func appendValue(v *plugins.Vector, c *plugins.Column, value bson.RawValue) error {
@@ -184,18 +203,4 @@ func appendExact(v *plugins.Vector, c *plugins.Column, value bson.RawValue) erro
 		return fmt.Errorf("%s has more digits than the column", text)
 	}
 	return plugins.ParseText(v, []byte(plain))
-}
-
-// appendID gives different ids different texts. A string that could be taken for another type gets the quotes of JSON.
-func appendID(v *plugins.Vector, id bson.RawValue) error {
-	text, isString := id.StringValueOK()
-	_, notHex := bson.ObjectIDFromHex(text)
-	switch {
-	case id.IsZero():
-		v.AppendNull()
-		return nil
-	case id.Type == bson.TypeObjectID, isString && notHex != nil && !json.Valid([]byte(text)):
-		return appendString(v, id)
-	}
-	return appendValue(v, &plugins.Column{Kind: plugins.KindJSON}, id)
 }

@@ -30,20 +30,33 @@ func (s *session) indexes(ctx context.Context) (list []index, _ error) {
 	return slices.DeleteFunc(list, func(x index) bool { return x.Name == "_id_" }), s.failure("list the indexes of", err)
 }
 
+// optionWords names the options of a collection that change what it holds, or what its queries find.
+var optionWords = map[string]string{"validator": "the validator", "collation": "the collation", "capped": "the limit of a capped collection",
+	"timeseries": "the options of a time series", "clusteredIndex": "the clustered index", "expireAfterSeconds": "expireAfterSeconds",
+	"changeStreamPreAndPostImages": "changeStreamPreAndPostImages", "encryptedFields": "encryptedFields"}
+
 // Define implements plugins.Definer. The key is _id, if the job reads it.
 func (r *reader) Define(ctx context.Context) (*plugins.Definition, error) {
 	c, err := r.existing(ctx)
-	if err != nil || c.Type != "collection" {
+	if err != nil || c.Type == "view" {
 		return nil, err
 	}
 	d := &plugins.Definition{System: "mongodb", Name: r.Collection, Columns: make([]plugins.ColumnDefinition, len(r.setup.Columns))}
-	if slices.ContainsFunc(r.setup.Columns, func(c plugins.Column) bool { return c.Name == idField && c.Kind != plugins.KindJSON }) {
+	isID := func(c plugins.Column) bool { return c.Name == idField && c.Kind != plugins.KindJSON }
+	if c.Type == "collection" && slices.ContainsFunc(r.setup.Columns, isID) { // a time series may repeat it
 		d.Key = []string{idField}
 	}
-	if !c.Options.Lookup("validator").IsZero() {
-		d.Omitted = append(d.Omitted, "the validator")
+	settings, _ := c.Options.Elements() // the server has sent them, or none
+	for _, setting := range settings {
+		if words := optionWords[setting.Key()]; words != "" {
+			d.Omitted = append(d.Omitted, words)
+		}
 	}
 	indexes, err := r.indexes(ctx)
+	if plugins.ReasonOf(err) == plugins.ReasonPermission {
+		d.Omitted = append(d.Omitted, "any indexes and options, which the user may not see")
+		return d, nil
+	}
 	for _, x := range indexes {
 		d.Omitted = append(d.Omitted, "index "+x.Name)
 	}

@@ -39,6 +39,11 @@ func (w *directWriter) Map(ctx context.Context, source []plugins.Column) (_ []pl
 			found = append(found, plugins.Finding{Severity: plugins.Warn, Text: "the copy leaves out " + strings.Join(omitted, ", ")})
 		}
 	}
+	if !w.layout.isWhole && slices.ContainsFunc(source, func(c plugins.Column) bool { return c.Name == idField && c.IsInferred }) {
+		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "documents",
+			Text: "the rows have an _id, but each field gets one inferred type, and a missing one becomes null",
+			Hint: "for a file of mongoexport add --reader documents=true, which keeps all types and replaces whole documents"})
+	}
 	if err != nil || !w.config.syncs() {
 		return slices.Clone(source), found, err
 	}
@@ -69,7 +74,7 @@ func (w *directWriter) UpsertKey() (key, caseless []int) {
 	case w.layout.match != nil:
 		return w.layout.match, nil
 	}
-	return w.layout.key, nil
+	return w.layout.keyColumns(), nil
 }
 
 // TargetInfo implements plugins.TargetDescriber.
@@ -77,7 +82,7 @@ func (w *directWriter) TargetInfo() plugins.TargetInfo { return w.info(w.audit) 
 
 // Open implements plugins.Writer.
 func (w *directWriter) Open(ctx context.Context, a plugins.Attempt) (_ *plugins.Manifest, err error) {
-	if err := w.begin(a); err != nil {
+	if err := w.begin(ctx, a); err != nil {
 		return nil, err
 	}
 	if w.uuid, err = w.currentUUID(ctx); err == nil && w.uuid == "" {

@@ -112,8 +112,10 @@ func joinMembers(value bson.RawValue, separator string, textOf func(bson.RawElem
 	return strings.Join(texts, separator), err
 }
 
-func relaxedJSON(value any) (string, error) {
-	text, err := bson.MarshalExtJSON(bson.M{"v": value}, false, false)
+func relaxedJSON(value any) (string, error) { return extendedJSON(value, false) }
+
+func extendedJSON(value any, isCanonical bool) (string, error) {
+	text, err := bson.MarshalExtJSON(bson.M{"v": value}, isCanonical, false)
 	if err != nil {
 		return "", err
 	}

@@ -21,6 +21,8 @@ type layout struct {
 	key     []int        // the columns of _id
 	match   []int        // the columns of replaceKey
 	old     []oldEncoder // nil in native jobs
+	// isNarrow has the columns whose longs become ints.
+	isNarrow []bool
 	// newID gives a row without a key its _id. Without it the driver or the server does.
 	newID func() bson.ObjectID
 }
@@ -28,8 +30,9 @@ type layout struct {
 func newLayout(columns []plugins.Column, key, match []string) (l layout, err error) {
 	l.columns = columns
 	isBSON := len(columns) == 1 && columns[0].Name == bsonColumn && columns[0].Kind == plugins.KindBytes && len(key) == 0
-	isExport := len(columns) == 2 && slices.Equal(key, []string{idField}) && columns[1].Name == documentColumn &&
-		(columns[1].Kind == plugins.KindJSON || columns[1].Kind == plugins.KindString)
+	l.isNarrow = make([]bool, len(columns))
+	isExport := len(columns) == 2 && slices.Equal(key, []string{idField}) && isWholeDocument(columns[1]) &&
+		(columns[1].Name == bsonColumn || columns[1].Kind == plugins.KindJSON || columns[1].Kind == plugins.KindString)
 	if l.isWhole = (isBSON || isExport) && len(match) == 0; l.isWhole {
 		return l, nil
 	}
@@ -59,6 +62,14 @@ func (l layout) find(key []string) (indexes []int, _ error) {
 		indexes = append(indexes, i)
 	}
 	return indexes, nil
+}
+
+// keyColumns returns those by which rows find their documents, also beside a whole one. It is nil if there are none.
+func (l layout) keyColumns() []int {
+	if l.isWhole && len(l.columns) == 2 {
+		return []int{0}
+	}
+	return l.key
 }
 
 func (l layout) hasID() bool { return l.isWhole || l.key != nil }
@@ -103,7 +114,11 @@ func (l layout) valueOf(b *plugins.Batch, column, row int) (any, error) {
 	if l.old != nil {
 		return l.old[column].valueOf(&l.columns[column], &b.Columns[column], row)
 	}
-	return valueOf(&b.Columns[column], row)
+	value, err := valueOf(&b.Columns[column], row)
+	if l.isNarrow[column] {
+		value = narrowed(value)
+	}
+	return value, err
 }
 
 // document encodes a row.
@@ -122,6 +137,9 @@ func (l layout) document(b *plugins.Batch, row int) (bson.Raw, *plugins.RowError
 		}
 		if document.Validate() != nil || document.Lookup(idField).IsZero() {
 			return refuse(l.columns[last].Name, plugins.RowFormat, "the value is no document with an _id")
+		}
+		if len(document) > maxDocumentBytes {
+			return refuse("", plugins.RowTooLarge, "the document has more than 16 MiB")
 		}
 		return document, nil
 	}

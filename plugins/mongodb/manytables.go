@@ -24,19 +24,23 @@ func (tableSource) List(ctx context.Context, config plugins.Config, _ plugins.Se
 	if schema != "" {
 		return nil, nil
 	}
-	s := session{Connection: &connection}
-	if err := s.connect(); err != nil {
+	s := session{Connection: &connection, mayReadSecondary: true}
+	if err := s.connect(ctx); err != nil {
 		return nil, err
 	}
 	defer s.Close()
-	collections, err := s.collection.Database().ListCollectionSpecifications(ctx, bson.D{})
+	collections, err := s.collection.Database().ListCollectionSpecifications(ctx, bson.D{}, onlyOwnNames())
 	for _, c := range collections {
-		if !strings.HasPrefix(c.Name, "system.") && !strings.HasPrefix(c.Name, stagingPrefix) && c.Name != recordsCollection {
+		if !strings.HasPrefix(c.Name, "system.") && !isOwnCollection(c.Name) {
 			list = append(list, plugins.Table{Name: c.Name, Rows: -1, Bytes: -1, IsView: c.Type == "view"})
 		}
 	}
 	slices.SortFunc(list, func(a, b plugins.Table) int { return cmp.Compare(a.Name, b.Name) })
 	return list, s.failure("list", err)
+}
+
+func isOwnCollection(name string) bool {
+	return strings.HasPrefix(name, stagingPrefix) || name == recordsCollection
 }
 
 // Select implements plugins.TableSource.

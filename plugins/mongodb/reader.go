@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
@@ -26,6 +27,9 @@ type reader struct {
 	cursor  *mongo.Cursor
 	queries []query // what remains of the split after the cursor
 	resumes bool
+	// lastID is that of the last document of a split with an order.
+	lastID        bson.RawValue
+	looksForLongs bool
 }
 
 type query struct {
@@ -59,7 +63,7 @@ func (r *reader) Describe(ctx context.Context) ([]plugins.Column, error) {
 	if r.tool() != native {
 		return r.describeOld(ctx)
 	}
-	_, copies := r.setup.Peer.(*WriterConfig)
+	peer, copies := r.setup.Peer.(*WriterConfig)
 	if len(r.config.Column) > 0 {
 		columns, err := r.config.columns()
 		for i, c := range columns {
@@ -69,15 +73,18 @@ func (r *reader) Describe(ctx context.Context) ([]plugins.Column, error) {
 		}
 		return columns, err
 	}
-	if copies {
-		return []plugins.Column{{Name: bsonColumn, Kind: plugins.KindBytes}}, nil
+	id, bytes := plugins.Column{Name: idField, Kind: plugins.KindString, Nullable: true}, plugins.Column{Name: bsonColumn, Kind: plugins.KindBytes}
+	switch {
+	case copies && peer.Sync.HasLog(): // a delete has only its key
+		return []plugins.Column{id, bytes}, nil
+	case copies:
+		return []plugins.Column{bytes}, nil
 	}
-	return []plugins.Column{{Name: idField, Kind: plugins.KindString, Nullable: true}, {Name: documentColumn, Kind: plugins.KindJSON}}, nil
+	return []plugins.Column{id, {Name: documentColumn, Kind: plugins.KindJSON}}, nil
 }
 
 // Open implements plugins.Reader.
 func (r *reader) Open(ctx context.Context, split plugins.Split, from plugins.Position) error {
-	r.closeCursor(ctx)
 	var part idRange
 	last, err := hex.DecodeString(string(from))
 	if err = errors.Join(err, json.Unmarshal(split.Data, &part)); err != nil {
@@ -87,26 +94,52 @@ func (r *reader) Open(ctx context.Context, split plugins.Split, from plugins.Pos
 	if err != nil {
 		return err
 	}
-	r.resumes = part.UUID != nil
-	if r.resumes && (c.UUID == nil || !bytes.Equal(c.UUID.Data, part.UUID)) {
+	if part.UUID != nil && (c.UUID == nil || !bytes.Equal(c.UUID.Data, part.UUID)) {
 		return fatal(plugins.ReasonChanged, "start a new run", "collection %s was replaced after the run was planned", r.namespace())
+	}
+	return r.open(ctx, part, last, nil)
+}
+
+// open reads the documents of a range that follow last, and that meet a further condition. Both may be empty.
+func (r *reader) open(ctx context.Context, part idRange, last bson.Raw, condition bson.M) error {
+	r.closeCursor(ctx)
+	if err := r.connect(ctx); err != nil {
+		return err
 	}
 	filter, err := r.config.filter(r.setup.Zone)
 	if err != nil {
 		return err
 	}
-	r.queries = part.queries(filter, last)
-	r.decoder = newDecoder(r.setup)
+	r.queries, r.decoder = part.queries(filter, last), r.newDecoder(r.setup.Columns)
+	r.resumes, r.lastID = part.UUID != nil, bson.RawValue{}
 	if r.tool() != native {
 		r.decoder.old, err = newOldDecoder(r.config, r.setup)
+		return err
 	}
-	return err
+	r.looksForLongs = r.config.JSONFormat == "" && r.setup.Log != nil && slices.ContainsFunc(r.setup.Columns, func(c plugins.Column) bool { return c.Kind == plugins.KindJSON })
+	projection := projectionOf(r.setup.Columns)
+	for i, q := range r.queries {
+		if projection != nil {
+			q.options.SetProjection(projection)
+		}
+		if condition != nil {
+			r.queries[i].conditions = append(q.conditions, condition)
+		}
+	}
+	return nil
 }
 
 // queries returns the queries for the documents that follow last, which may be empty.
 func (p idRange) queries(filter, last bson.Raw) []query {
 	q := query{bson.A{filter}, options.Find().SetBatchSize(plugins.DefaultBatchRows)}
 	if p.UUID == nil {
+		return []query{q}
+	}
+	if p.UsesFilterIndex {
+		q.options.SetSort(byID(1)).SetAllowDiskUse(true)
+		if len(last) > 0 { // only an expression compares values of different types
+			q.conditions = append(q.conditions, bson.M{"$expr": bson.M{"$gt": bson.A{"$" + idField, bson.M{"$literal": last.Lookup(idField)}}}})
+		}
 		return []query{q}
 	}
 	q.options.SetHint(byID(1)).SetSort(byID(1))
@@ -136,7 +169,6 @@ func (r *reader) Read(ctx context.Context, b *plugins.Batch) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	var last bson.RawValue
 	for !b.Full() {
 		document, err := r.next(ctx)
 		if err != nil {
@@ -145,9 +177,13 @@ func (r *reader) Read(ctx context.Context, b *plugins.Batch) error {
 		if document == nil {
 			break
 		}
-		r.decoder.decode(b, document)
 		id := document.Lookup(idField)
-		last.Type, last.Value = id.Type, append(last.Value[:0], id.Value...)
+		if r.resumes && id.Equal(r.lastID) { // an update has moved it within the index of the filter
+			continue
+		}
+		r.warnOfLongs(document)
+		r.decoder.decode(b, document)
+		r.lastID.Type, r.lastID.Value = id.Type, append(r.lastID.Value[:0], id.Value...)
 	}
 	if b.RowsRead() == 0 {
 		return io.EOF
@@ -155,7 +191,7 @@ func (r *reader) Read(ctx context.Context, b *plugins.Batch) error {
 	if !r.resumes {
 		return nil
 	}
-	position, err := bson.Marshal(bson.M{idField: last})
+	position, err := bson.Marshal(bson.M{idField: r.lastID})
 	b.Position = plugins.Position(hex.EncodeToString(position))
 	return err
 }

@@ -2,8 +2,8 @@ package mongodb
 
 import (
 	"context"
-	"strings"
 
+	"github.com/weft-hadoop/weft/internal/format/fieldpath"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -11,10 +11,8 @@ import (
 func (r *reader) columnLayouts(_ context.Context, columns []plugins.Column) ([]plugins.Layout, error) {
 	paths := make([][]string, len(columns))
 	for i, c := range columns {
-		paths[i] = []string{documentColumn}
-		isWhole := c.Name == documentColumn || c.Name == bsonColumn && c.Kind == plugins.KindBytes
-		if !isWhole {
-			paths[i] = append(paths[i], strings.Split(c.Name, ".")...)
+		if paths[i] = []string{documentColumn}; !isWholeDocument(c) {
+			paths[i] = fieldpath.Parse(c.Name).Below(documentColumn)
 		}
 	}
 	return []plugins.Layout{{Paths: paths}}, nil

@@ -3,6 +3,7 @@ package mongodb
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo"
@@ -17,7 +18,7 @@ type encodedRow struct {
 	document bson.Raw
 }
 
-func (t *target) begin(a plugins.Attempt) (err error) {
+func (t *target) begin(ctx context.Context, a plugins.Attempt) (err error) {
 	t.attempt, t.unitBytes = a, 0
 	columns := a.Columns
 	if t.tool() != native {
@@ -30,7 +31,7 @@ func (t *target) begin(a plugins.Attempt) (err error) {
 	if t.layout, _, err = t.layoutOf(columns); err != nil {
 		return err
 	}
-	return t.connect()
+	return t.connect(ctx)
 }
 
 // encode begins with a batch, and returns the rows that are not refused.
@@ -120,11 +121,22 @@ func (t *target) upsert(ctx context.Context, rows []encodedRow) error {
 	return nil
 }
 
-// refusalsIn returns the documents that a validator or a unique index has refused, or else the failure.
+// documentCodes are the errors that the values of one document cause, beside a validator and a unique index:
+//
+//	2, 14, 22, 28, 53, 56, 57, 66  a value, a name or a path that the server refuses, such as an array as _id
+//	15, 10334, 17419, 17420        the document is too deep, or too large after an update
+//	52, 55                         a name with $, or a broken reference
+//	171, 16746                     an index cannot take two arrays, or an ambiguous name
+//	201, 16755, 16766, 16756       an index cannot take a location, or an array
+//	17261, 17262, 13026, 13027     a text index cannot take a language, or a flat one a point
+var documentCodes = []int{codeDuplicateKey, codeValidation, 2, 14, 15, 22, 28, 52, 53, 55, 56, 57, 66, 171, 201, 10334, 13026, 13027,
+	16746, 16755, 16756, 16766, 17261, 17262, 17419, 17420}
+
+// refusalsIn returns the documents that the server has refused, or else the failure.
 func (t *target) refusalsIn(err error) ([]mongo.BulkWriteError, error) {
 	bulk, ok := errors.AsType[mongo.BulkWriteException](err)
 	for _, e := range bulk.WriteErrors {
-		ok = ok && (e.Code == codeDuplicateKey || e.Code == codeValidation)
+		ok = ok && slices.Contains(documentCodes, e.Code)
 	}
 	if !ok || bulk.WriteConcernError != nil || len(bulk.WriteErrors) == 0 {
 		return nil, t.failure("write to", err)

@@ -47,7 +47,7 @@ func must(t *testing.T, err error) {
 // open connects to a collection, and inserts documents in Extended JSON.
 func open(t *testing.T, database, name string, documents ...string) *session {
 	s := &session{Connection: &Connection{Address: []string{server.Addr}, Database: database, Collection: name, dialect: plugins.DialectNative}}
-	must(t, s.connect())
+	must(t, s.connect(t.Context()))
 	t.Cleanup(func() { s.Close() })
 	for _, text := range documents {
 		var document bson.Raw
@@ -128,7 +128,7 @@ func checkWriter(t *testing.T, config WriterConfig, survey string) {
 			return &plugintest.Target{NewLater: create,
 				New: func() (plugins.Writer, error) { return create("plugintest", "") },
 				Visible: func(context.Context) (rows []string, _ error) {
-					must(t, s.connect())
+					must(t, s.connect(t.Context()))
 					for _, document := range stored(t, s) {
 						text, ok := document.Lookup("s").StringValueOK()
 						if !ok {

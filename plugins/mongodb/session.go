@@ -2,16 +2,15 @@ package mongodb
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
-	"time"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
-	"go.mongodb.org/mongo-driver/v2/mongo/writeconcern"
+	"go.mongodb.org/mongo-driver/v2/mongo/readpref"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -26,61 +25,42 @@ const (
 // session is the connection of one reader or writer.
 type session struct {
 	*Connection
+	// mayReadSecondary is set in the source of a job.
+	mayReadSecondary bool
+
+	// Set by connect.
 	collection *mongo.Collection
-}
-
-// connect may be repeated.
-func (s *session) connect() error {
-	if s.collection != nil {
-		return nil
-	}
-	o := options.Client().SetHosts(s.Address).SetAppName("weft").SetServerSelectionTimeout(15 * time.Second)
-	o.SetServerMonitoringMode(options.ServerMonitoringModePoll)
-	o.SetWriteConcern(&writeconcern.WriteConcern{W: "majority", Journal: new(true)})
-	if s.Username != "" {
-		o.SetAuth(options.Credential{AuthSource: s.AuthDB, Username: s.Username, Password: s.Password.Reveal()})
-	}
-	if s.TLS {
-		o.SetTLSConfig(&tls.Config{MinVersion: tls.VersionTLS12})
-	}
-	client, err := mongo.Connect(o)
-	if err != nil {
-		return s.failure("connect to", err)
-	}
-	s.collection = client.Database(s.Database).Collection(s.Collection)
-	return nil
-}
-
-// Close ends the connection and its cursors.
-func (s *session) Close() error {
-	if s.collection == nil {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
-	defer cancel()
-	client := s.collection.Database().Client()
-	s.collection = nil
-	return client.Disconnect(ctx)
+	server     member
+	preference *readpref.ReadPref
+	isDirect   bool // all commands go to that server
 }
 
 // specification connects and describes the collection. It returns nil if that is missing.
 func (s *session) specification(ctx context.Context) (*mongo.CollectionSpecification, error) {
-	if err := s.connect(); err != nil {
+	return s.specificationOf(ctx, s.Collection)
+}
+
+// specificationOf has only the name and the type for a user with no privilege but find.
+func (s *session) specificationOf(ctx context.Context, name string) (*mongo.CollectionSpecification, error) {
+	if err := s.connect(ctx); err != nil {
 		return nil, err
 	}
-	database := s.collection.Database()
-	hello, err := database.RunCommand(ctx, bson.M{"isMaster": 1}).Raw()
-	if err != nil {
-		return nil, s.failure("connect to", err)
+	database, filter := s.collection.Database(), bson.M{"name": name}
+	list, err := database.ListCollectionSpecifications(ctx, filter)
+	if denied := err; hasCode(err, codeUnauthorized) && s.mayReadSecondary {
+		if list, err = database.ListCollectionSpecifications(ctx, filter, onlyOwnNames()); len(list) == 0 {
+			err = denied
+		}
 	}
-	if role, _ := hello.Lookup("msg").StringValueOK(); role == "isdbgrid" {
-		return nil, fatal(plugins.ReasonConfig, "", "%s is in a sharded cluster, which weft does not support: _id may not be unique there", s.namespace())
-	}
-	list, err := database.ListCollectionSpecifications(ctx, bson.M{"name": s.Collection})
 	if err != nil || len(list) == 0 {
 		return nil, s.failure("describe", err)
 	}
 	return &list[0], nil
+}
+
+// onlyOwnNames lists the collections in which the user has any privilege. That needs none of its own.
+func onlyOwnNames() *options.ListCollectionsOptionsBuilder {
+	return options.ListCollections().SetNameOnly(true).SetAuthorizedCollections(true)
 }
 
 // Check implements plugins.Checker.
@@ -99,7 +79,7 @@ func isPlain(c *mongo.CollectionSpecification) bool {
 
 // first returns one document, or nil if there is none.
 func (s *session) first(ctx context.Context, o *options.FindOneOptionsBuilder) (bson.Raw, error) {
-	if err := s.connect(); err != nil {
+	if err := s.connect(ctx); err != nil {
 		return nil, err
 	}
 	document, err := s.collection.FindOne(ctx, bson.D{}, o).Raw()
@@ -117,6 +97,9 @@ const (
 	codeDuplicateKey    = 11000
 )
 
+// failoverCodes say that a member has stepped down, is shutting down, or lacks a cursor of the last primary.
+var failoverCodes = []int{43, 91, 189, 10107, 11600, 11602, 13435, 13436}
+
 func hasCode(err error, code int) bool {
 	var server mongo.ServerError
 	return errors.As(err, &server) && server.HasErrorCode(code)
@@ -128,16 +111,18 @@ func (s *session) failure(verb string, err error) error {
 		return nil
 	}
 	e := &plugins.Error{Op: verb + " collection " + s.namespace(), Err: err}
-	switch {
-	case strings.Contains(err.Error(), "(AuthenticationFailed)"):
+	switch known, isKnown := errors.AsType[*plugins.Error](err); {
+	case isKnown:
+		e.Class, e.Reason, e.Hint = known.Class, known.Reason, known.Hint
+	case isLoginRefused(err):
 		e.Class, e.Reason, e.Hint = plugins.Fatal, plugins.ReasonAuth, "check username, password and authDb"
 	case strings.Contains(err.Error(), "x509:"): // the driver keeps only the text
-		e.Class, e.Reason, e.Hint = plugins.Fatal, plugins.ReasonAuth, "SSL_CERT_FILE can name the authority that has signed the server's certificate"
+		e.Class, e.Reason, e.Hint = plugins.Fatal, plugins.ReasonAuth, "the parameter tlsCAFile names the authority that has signed the server's certificate"
 	case hasCode(err, codeUnauthorized):
 		e.Class, e.Reason = plugins.Fatal, plugins.ReasonPermission
 	case errors.Is(err, context.Canceled):
 		e.Class = plugins.Transient
-	case mongo.IsNetworkError(err), mongo.IsTimeout(err):
+	case mongo.IsNetworkError(err), mongo.IsTimeout(err), slices.ContainsFunc(failoverCodes, func(code int) bool { return hasCode(err, code) }):
 		e.Class, e.Reason = plugins.Transient, plugins.ReasonUnreachable
 	}
 	return e

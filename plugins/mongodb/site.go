@@ -2,8 +2,8 @@ package mongodb
 
 import (
 	"context"
-
-	"go.mongodb.org/mongo-driver/v2/bson"
+	"fmt"
+	"slices"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -13,28 +13,27 @@ func (s *session) resources() []plugins.Resource {
 		Servers: s.Address, Database: s.Database, Table: s.Collection, Identify: s.identify, MayBeView: true}}
 }
 
-// identify names the process of the primary, which the driver finds from any member of a replica set. The UUID of the
-// collection would not do, because a restored server keeps it.
+// identify names the process of the server. The UUID of the collection alone would not do, because a restored server keeps it.
+// A secondary also names its replica set, whose primary may be the target.
 func (s *session) identify(ctx context.Context) (site plugins.Site, _ error) {
-	if err := s.connect(); err != nil {
+	if err := s.connect(ctx); err != nil || s.server.Topology.Process.IsZero() {
 		return site, err
 	}
-	database := s.collection.Database()
-	hello, err := database.RunCommand(ctx, bson.M{"isMaster": 1}).Raw()
-	if err != nil {
-		return site, s.failure("connect to", err)
-	}
-	process, isKnown := hello.Lookup("topologyVersion", "processId").ObjectIDOK()
-	if !isKnown {
-		return site, nil
-	}
+	var inSet []string
 	for name := s.Collection; name != ""; { // the server allows no cycle of views
-		site.IDs = append(site.IDs, process.Hex()+" "+name)
-		list, err := database.ListCollectionSpecifications(ctx, bson.M{"name": name})
-		if len(list) == 0 {
-			return site, s.failure("describe", err)
+		site.IDs = append(site.IDs, s.server.Topology.Process.Hex()+" "+name)
+		inSet = append(inSet, fmt.Sprint(s.server.SetName, slices.Sorted(slices.Values(s.server.Hosts)), s.Database, " ", name))
+		c, err := s.specificationOf(ctx, name)
+		if plugins.ReasonOf(err) != plugins.ReasonPermission && err != nil {
+			return site, err
 		}
-		name, _ = list[0].Options.Lookup("viewOn").StringValueOK()
+		if name = ""; c != nil {
+			name, _ = c.Options.Lookup("viewOn").StringValueOK()
+		}
 	}
+	if s.server.SetName != "" && !s.server.IsPrimary {
+		site.Upstreams = inSet
+	}
+	site.Feeds = func(_ context.Context, upstream string) (bool, error) { return upstream == inSet[0], nil }
 	return site, nil
 }

@@ -19,11 +19,13 @@ func TestOwnSourceUnderAnotherAddress(t *testing.T) {
 	must(t, err)
 	defer secondary.Close()
 	source := &session{Connection: &Connection{Address: []string{primary.Addr}, Database: "own", Collection: "t"}}
-	must(t, source.connect())
+	must(t, source.connect(t.Context()))
 	defer source.Close()
 	_, err = source.collection.InsertOne(t.Context(), bson.M{"_id": 1})
 	must(t, err)
 	must(t, source.collection.Database().CreateView(t.Context(), "view", "t", bson.A{}))
+	onBoth := bson.D{{Key: "create", Value: "last"}, {Key: "writeConcern", Value: bson.M{"w": 2}}}
+	must(t, source.collection.Database().RunCommand(t.Context(), onBoth).Err())
 
 	replace := func(from, to string) rig.Ran {
 		return rig.New(t, nil, nil, &program).Weft(t, "copy", "mongodb://"+from, "mongodb://"+to, "--replace", "--state-dir", t.TempDir())

@@ -75,7 +75,7 @@ func (w *stagedWriter) TargetInfo() plugins.TargetInfo { return w.info(w.audit) 
 
 // Open implements plugins.Writer.
 func (w *stagedWriter) Open(ctx context.Context, a plugins.Attempt) (*plugins.Manifest, error) {
-	if err := w.begin(a); err != nil {
+	if err := w.begin(ctx, a); err != nil {
 		return nil, err
 	}
 	w.layout.newID = w.nextID
@@ -119,7 +119,7 @@ func (w *stagedWriter) Seal(ctx context.Context, u plugins.Unit) (plugins.Manife
 }
 
 func (w *stagedWriter) readFence(ctx context.Context) (f fence, _ error) {
-	if err := w.connect(); err != nil {
+	if err := w.connect(ctx); err != nil {
 		return f, err
 	}
 	err := w.staging().FindOne(ctx, withID(fenceID)).Decode(&f)
@@ -164,7 +164,7 @@ func (w *stagedWriter) Prepare(ctx context.Context) error {
 
 // Fence implements plugins.Committer.
 func (w *stagedWriter) Fence(ctx context.Context, generation int64, adopted []plugins.Attempt) error {
-	if err := w.connect(); err != nil {
+	if err := w.connect(ctx); err != nil {
 		return err
 	}
 	f := fence{Generation: generation}
@@ -276,7 +276,7 @@ func (w *stagedWriter) merge(ctx context.Context, units []plugins.Manifest) erro
 
 // Abort implements plugins.Committer.
 func (w *stagedWriter) Abort(ctx context.Context) error {
-	if err := w.connect(); err != nil {
+	if err := w.connect(ctx); err != nil {
 		return err
 	}
 	return w.failure("drop the staged rows of", w.staging().Drop(ctx))

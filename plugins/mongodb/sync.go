@@ -104,7 +104,7 @@ func (t *target) writeChanged(ctx context.Context, rows []encodedRow) error {
 }
 
 func (t *target) each(ctx context.Context, filter bson.M, o *options.FindOptionsBuilder, visit func(bson.Raw) error) error {
-	if err := t.connect(); err != nil {
+	if err := t.connect(ctx); err != nil {
 		return err
 	}
 	cursor, err := t.collection.Find(ctx, filter, o)
@@ -132,8 +132,12 @@ func (t *target) UseSync(run plugins.SyncRun) { t.sync = run }
 func (t *target) subject() string { return "collection " + t.namespace() }
 
 func (t *target) syncInfo() plugins.SyncInfo {
+	key := t.layout.key
+	if t.setup.Peer != nil && hasIDTexts(t.layout.columns) { // only the reader of a collection writes each id in one way
+		key = t.layout.keyColumns()
+	}
 	return plugins.SyncInfo{SyncAbilities: plugins.SyncAbilities{WithKey: plugins.SyncDifferences, WithoutKey: plugins.SyncReplace},
-		TakesStream: true, IsOn: t.config.syncs(), Name: t.subject(), Table: plugins.SyncTable{HasKey: !t.survey.IsStaged, Key: t.layout.key}}
+		TakesStream: true, IsOn: t.config.syncs(), Name: t.subject(), Table: plugins.SyncTable{HasKey: !t.survey.IsStaged, Key: key}}
 }
 
 func (t *target) records() *mongo.Collection {
@@ -215,7 +219,13 @@ func (t *target) keysOf(_ context.Context, b *plugins.Batch, target []plugins.Co
 		if refused.Has(row) {
 			continue
 		}
-		if document, refusal := l.document(b, row); refusal == nil {
+		if l.isWhole {
+			id, err := parseID(string(b.Columns[0].Bytes(row)))
+			if err != nil {
+				return nil, err
+			}
+			keys = append(keys, string(keyOf(id)))
+		} else if document, refusal := l.document(b, row); refusal == nil {
 			keys = append(keys, string(keyOf(document.Lookup(idField))))
 		}
 	}

@@ -35,6 +35,8 @@ type survey struct {
 	HasOwnIDs bool `json:"own_ids,omitempty"`
 	// IsStaged says that nothing identifies a row, so that it must not be sent to the collection twice.
 	IsStaged bool `json:"staged,omitempty"`
+	// Ints is the result of narrowColumns.
+	Ints []string `json:"ints,omitempty"`
 }
 
 func newWriter(config *WriterConfig, setup plugins.Setup) (plugins.Writer, error) {
@@ -71,6 +73,9 @@ func (t *target) layoutOf(columns []plugins.Column) (l layout, isImplied bool, e
 	if l, err = newLayout(columns, key, t.config.ReplaceKey); err == nil {
 		l.old, err = t.config.oldEncoders()
 	}
+	for i, c := range columns { // the reader of a collection writes its ints as plain numbers of JSON
+		l.isNarrow[i] = slices.Contains(t.survey.Ints, c.Name) || c.Kind == plugins.KindJSON && t.setup.Peer != nil && c.Name != idField
+	}
 	return l, isImplied, err
 }
 
@@ -89,6 +94,7 @@ func (t *target) plan(ctx context.Context, columns []plugins.Column) error {
 	if err := t.chooseKey(ctx, columns); err != nil {
 		return err
 	}
+	t.survey.Ints = t.narrowColumns(c)
 	if t.layout.hasID() || t.layout.match != nil {
 		return nil
 	}
@@ -203,7 +209,7 @@ func (t *target) FindRows(ctx context.Context) (string, error) {
 }
 
 func (t *target) count(ctx context.Context, most int64) (int64, error) {
-	if err := t.connect(); err != nil {
+	if err := t.connect(ctx); err != nil {
 		return 0, err
 	}
 	n, err := t.collection.CountDocuments(ctx, bson.D{}, options.Count().SetLimit(max(most, 1)))

@@ -1,9 +1,11 @@
 package cluster
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"time"
 
@@ -17,7 +19,9 @@ const mongoPackage = "mongodb=8.0.23"
 // MongoDB is a private replica set with one member. It checks a login, but needs none.
 type MongoDB struct {
 	Addr string
-	box  *sandbox
+	// CA is the file of the authority that has signed the certificate of StartGuardedMongoDB.
+	CA  string
+	box *sandbox
 }
 
 // StartMongoDB starts a server on loopback.
@@ -26,35 +30,70 @@ func StartMongoDB(ctx context.Context) (*MongoDB, error) { return startMongoDB(c
 // StartSecondary adds the second member to the replica set. It has no vote, so the first one does not depend on it.
 func (m *MongoDB) StartSecondary(ctx context.Context) (*MongoDB, error) { return startMongoDB(ctx, m) }
 
-func startMongoDB(ctx context.Context, primary *MongoDB) (_ *MongoDB, err error) {
-	cache, err := cacheDir()
+// StartGuardedMongoDB starts a single server that needs TLS and a login. Its first user can be created without one.
+func StartGuardedMongoDB(ctx context.Context) (*MongoDB, error) {
+	m, p, err := launchMongod(ctx, func(box *sandbox) ([]string, error) {
+		err := writeCertificates(box.dir)
+		key, keyErr := os.ReadFile(box.path("server.key"))
+		certificate, readErr := os.ReadFile(box.path("server.pem"))
+		return []string{"--auth", "--tlsMode", "requireTLS", "--tlsCertificateKeyFile", box.path("both.pem"), "--tlsCAFile", box.path("ca.pem"),
+			"--tlsAllowConnectionsWithoutCertificates"}, errors.Join(err, keyErr, readErr, os.WriteFile(box.path("both.pem"), append(key, certificate...), 0o600))
+	})
 	if err != nil {
 		return nil, err
+	}
+	m.CA = m.box.path("ca.pem")
+	err = Await(ctx, 2*time.Minute, "MongoDB", func(context.Context) error {
+		log, err := os.ReadFile(p.logPath)
+		if err == nil && !bytes.Contains(log, []byte("Waiting for connections")) {
+			err = errors.New("its log reports no start")
+		}
+		return errors.Join(p.alive(), err)
+	})
+	if err != nil {
+		return nil, errors.Join(err, m.Close())
+	}
+	return m, nil
+}
+
+// launchMongod does not wait for the server. prepare returns its further flags.
+func launchMongod(ctx context.Context, prepare func(*sandbox) ([]string, error)) (*MongoDB, *process, error) {
+	cache, err := cacheDir()
+	if err != nil {
+		return nil, nil, err
 	}
 	root, err := condaFolder(ctx, cache, mongoPackage)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	box, err := newSandbox("mongodb")
+	if err != nil {
+		return nil, nil, err
+	}
+	port, portErr := box.ports.take()
+	flags, err := prepare(box)
+	p := box.newProcess("mongodb", append([]string{filepath.Join(root, "bin", "mongod"), "--dbpath", box.path("data"),
+		"--bind_ip", "127.0.0.1", "--port", fmt.Sprint(port), "--nounixsocket", "--wiredTigerCacheSizeGB", "0.25",
+		"--setParameter", "diagnosticDataCollectionEnabled=false"}, flags...), nil)
+	if err = errors.Join(portErr, err, box.mkdirs("log", "data")); err == nil {
+		err = p.start()
+	}
+	if err != nil {
+		return nil, nil, errors.Join(fmt.Errorf("start MongoDB: %w", err), box.close())
+	}
+	return &MongoDB{Addr: fmt.Sprintf("127.0.0.1:%d", port), box: box}, p, nil
+}
+
+func startMongoDB(ctx context.Context, primary *MongoDB) (_ *MongoDB, err error) {
+	m, p, err := launchMongod(ctx, func(*sandbox) ([]string, error) { return []string{"--replSet", "test"}, nil })
 	if err != nil {
 		return nil, err
 	}
 	defer func() {
 		if err != nil {
-			err = errors.Join(fmt.Errorf("start MongoDB: %w", err), box.close())
+			err = errors.Join(fmt.Errorf("start MongoDB: %w", err), m.Close())
 		}
 	}()
-	port, err := box.ports.take()
-	if err = errors.Join(err, box.mkdirs("log", "data")); err != nil {
-		return nil, err
-	}
-	p := box.newProcess("mongodb", []string{filepath.Join(root, "bin", "mongod"), "--dbpath", box.path("data"),
-		"--bind_ip", "127.0.0.1", "--port", fmt.Sprint(port), "--nounixsocket", "--wiredTigerCacheSizeGB", "0.25",
-		"--replSet", "test", "--setParameter", "diagnosticDataCollectionEnabled=false"}, nil)
-	if err := p.start(); err != nil {
-		return nil, err
-	}
-	m := &MongoDB{Addr: fmt.Sprintf("127.0.0.1:%d", port), box: box}
 	client, err := mongo.Connect(options.Client().SetHosts([]string{m.Addr}).SetDirect(true))
 	if err != nil {
 		return nil, err

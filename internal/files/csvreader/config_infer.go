@@ -17,6 +17,7 @@ type Saved struct {
 	Infer         bool              `json:"infer" level.txtfile:"hidden" doc:"Finds file type, encoding, delimiter, title lines, header and types, as far as the job does not give them. jsonl and xlsx always infer."`
 	InferRows     int               `json:"inferRows" when:"fileType!=orc,parquet,avro" level:"advanced" level.txtfile:"hidden" range:"0" doc:"The number of rows from which types are inferred. 0 reads all files completely, before the run."`
 	FieldTypes    map[string]string `json:"fieldTypes" level:"advanced" level.txtfile:"hidden" doc:"Types that replace inferred ones, by the name of the column: {\"zip\": \"string\"}."`
+	Documents     bool              `json:"documents" level:"advanced" level.txtfile:"hidden" doc:"Reads JSON whose first object has an _id as whole documents, in the columns _id and _document. Other files are read as usual."`
 	SkipLines     int               `json:"skipLines" range:"0" doc:"The number of title lines above the header, or above the first row, in each file."`
 	SkipLastLines int               `json:"skipLastLines" range:"0,1000" doc:"The number of lines to skip at the end of each file, such as totals. Empty lines do not count."`
 	SkipEmptyRows bool              `json:"skipEmptyRows" level:"advanced" doc:"Leaves out rows that have only delimiters, and counts them as filtered. With infer the default is true."`

@@ -9,6 +9,9 @@ import (
 
 // columnLayouts is plugins.SourceInfo.Layouts. Only a list of columns can have a field twice.
 func (r *Reader) columnLayouts(ctx context.Context, columns []plugins.Column) ([]plugins.Layout, error) {
+	if r.config.found != nil && r.config.found.HasDocuments {
+		return []plugins.Layout{{Paths: [][]string{{documentKey, idKey}, {documentKey}}}}, nil
+	}
 	if r.config.everything() {
 		return nil, nil
 	}

@@ -40,6 +40,8 @@ type inferred struct {
 	Base64 []int `json:"base64,omitempty"`
 	// HasLists says that files of JSON may have a list in place of lines.
 	HasLists bool `json:"lists,omitempty"`
+	// HasDocuments says that each object of JSON is read whole.
+	HasDocuments bool `json:"documents,omitempty"`
 	// Trims says that spaces and tabs around the values do not count.
 	Trims bool `json:"trims,omitempty"`
 	// HasOneLineRows says that no value of the sample has a line end, so that later quotes which join rows are in doubt.

@@ -197,6 +197,9 @@ func (r *Reader) newDecoder(ctx context.Context) (fileformat.Decoder, error) {
 
 // ofFileType returns the layout of delimited text or of JSON Lines.
 func (l *layout) ofFileType() textfile.Layout {
+	if l.config.found != nil && l.config.found.HasDocuments {
+		return &documentLayout{jsonLayout{layout: l}}
+	}
 	if l.config.FileType == jsonLines {
 		return &jsonLayout{layout: l}
 	}

@@ -65,7 +65,7 @@ func (s *sampler) infer(ctx context.Context) error {
 	case config.typed != nil:
 		return nil
 	case config.FileType == jsonLines:
-		steps = []func(context.Context, *Config) error{s.findLists, s.findTypes}
+		steps = []func(context.Context, *Config) error{s.findLists, s.findDocuments, s.findTypes}
 	case config.FileType == workbook:
 		steps = steps[1:]
 	}
@@ -82,6 +82,9 @@ func (s *sampler) infer(ctx context.Context) error {
 		}
 	}
 	text := fmt.Sprintf("inferred from %d rows: the types", s.rows)
+	if s.found.HasDocuments {
+		text = "the objects are read as whole documents"
+	}
 	if settings := s.found.settings(); settings != "" {
 		text += ", and " + settings
 	}

@@ -36,6 +36,9 @@ type typeSample struct {
 
 // findTypes finds the columns, their types, and the spelling of numbers and dates.
 func (s *sampler) findTypes(ctx context.Context, c *Config) error {
+	if s.found.HasDocuments {
+		return nil
+	}
 	t := &typeSample{sampler: s, config: c, types: infer.NewTypes(c.Spelling)}
 	if !c.everything() {
 		for _, spec := range c.Column {

@@ -1,0 +1,270 @@
+package mongodb
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"go.mongodb.org/mongo-driver/v2/bson"
+	"go.mongodb.org/mongo-driver/v2/mongo"
+	"go.mongodb.org/mongo-driver/v2/mongo/options"
+
+	"github.com/weft-hadoop/weft/internal/changelog"
+	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// opTime is the time of an entry of the oplog, and the number of the election whose primary has written it.
+type opTime struct {
+	Time bson.Timestamp `bson:"ts"`
+	Term int64          `bson:"t"`
+}
+
+func placeOf(t bson.Timestamp) changelog.Place {
+	return changelog.Place(t.T)<<32 | changelog.Place(t.I)
+}
+
+func timeAt(p changelog.Place) bson.Timestamp {
+	return bson.Timestamp{T: uint32(p >> 32), I: uint32(p)}
+}
+
+// position follows an entry of the oplog. Its text is like "1767225600.7 term 3".
+func (t opTime) position() changelog.Position {
+	return changelog.Position(fmt.Sprintf("%d.%d term %d", t.Time.T, t.Time.I, t.Term))
+}
+
+func parsePosition(p changelog.Position) (t opTime, ok bool) {
+	_, err := fmt.Sscanf(string(p), "%d.%d term %d", &t.Time.T, &t.Time.I, &t.Term)
+	return t, err == nil && t.position() == p
+}
+
+// oplog is the changelog.Log of one database. It reads change streams, which show only what a majority has.
+type oplog struct{ *session }
+
+var (
+	_ changelog.Log      = (*oplog)(nil)
+	_ changelog.Streamer = (*oplog)(nil)
+)
+
+// Check implements changelog.Log.
+func (l *oplog) Check(ctx context.Context, tables []changelog.Table) []plugins.Finding {
+	if l.server.SetName == "" {
+		return []plugins.Finding{{Severity: plugins.Fail, Text: "the server is no replica set, so it has no change streams",
+			Hint: "start mongod with --replSet rs0, and call rs.initiate(). One member is enough"}}
+	}
+	states, err := l.Inspect(ctx, tables)
+	var logged []changelog.Table
+	for i, state := range states {
+		if state.Unlogged == "" {
+			logged = append(logged, tables[i])
+		}
+	}
+	if err == nil && len(logged) > 0 {
+		var s *changeStream
+		if s, err = l.watch(ctx, logged, opTime{}); err == nil {
+			s.Close()
+		}
+	}
+	if plugins.ReasonOf(err) == plugins.ReasonPermission {
+		return []plugins.Finding{{Severity: plugins.Fail, Reason: plugins.ReasonPermission, Text: "the user may not follow the changes of database " + l.Database,
+			Hint: fmt.Sprintf(`db.grantRolesToUser(%q, [{role: "read", db: %q}])`, l.Username, l.Database)}}
+	}
+	if err != nil && plugins.ClassOf(err) != plugins.Transient {
+		return []plugins.Finding{plugins.FindingOf("", err)}
+	}
+	return nil
+}
+
+func (l *oplog) collections(ctx context.Context) ([]mongo.CollectionSpecification, error) {
+	list, err := l.collection.Database().ListCollectionSpecifications(ctx, bson.D{})
+	return list, l.failure("describe", err)
+}
+
+// Inspect implements changelog.Log. A collection that was dropped, renamed or restored has another UUID.
+func (l *oplog) Inspect(ctx context.Context, tables []changelog.Table) ([]changelog.TableState, error) {
+	list, err := l.collections(ctx)
+	if err != nil {
+		return nil, err
+	}
+	byName := map[string]*mongo.CollectionSpecification{}
+	for i := range list {
+		byName[list[i].Name] = &list[i]
+	}
+	states := make([]changelog.TableState, len(tables))
+	for i, t := range tables {
+		switch c := byName[t.Name]; {
+		case c == nil:
+			states[i].Unlogged = "the collection does not exist"
+		case c.Type != "collection" || c.UUID == nil:
+			states[i].Unlogged = "a view or a time series has no change stream"
+		case !c.Options.Lookup("capped").IsZero():
+			states[i].Unlogged = "a capped collection may drop documents without a trace in the log"
+		default:
+			states[i] = changelog.TableState{Storage: fmt.Sprintf("%x", c.UUID.Data), Identity: []string{idField}}
+		}
+	}
+	return states, nil
+}
+
+func (l *oplog) ask(ctx context.Context) (member, error) {
+	m, err := askMember(ctx, l.collection.Database().Client(), l.preference)
+	return m, l.failure("ask for the log of", err)
+}
+
+// majorityWait is how long the other members may take to get the newest write.
+const majorityWait = time.Minute
+
+// End implements changelog.Log. It waits until no failover can take the newest write back.
+func (l *oplog) End(ctx context.Context) (changelog.Position, error) {
+	m, err := l.ask(ctx)
+	end, began := m.LastWrite.Newest, time.Now()
+	for err == nil && m.LastWrite.Majority.Time.Before(end.Time) {
+		if time.Since(began) > majorityWait {
+			return "", &plugins.Error{Class: plugins.Transient, Reason: plugins.ReasonUnreachable, Hint: "rs.status() shows the members that are behind",
+				Err: errors.New("a majority of the replica set lacks its newest writes, so change streams do not show them")}
+		}
+		if err = retry.Sleep(ctx, 10*time.Millisecond); err == nil {
+			m, err = l.ask(ctx)
+		}
+	}
+	if err == nil && m.LastWrite.Newest.Term != end.Term { // that write may be lost
+		return l.End(ctx)
+	}
+	return end.position(), err
+}
+
+// Read implements changelog.Log.
+func (l *oplog) Read(ctx context.Context, span changelog.Span, tables []changelog.Table, sink changelog.Sink) error {
+	from, isKnown := parsePosition(span.From)
+	end, _ := parsePosition(span.End)
+	seen, hasSeen := parsePosition(span.Seen)
+	switch {
+	case !isKnown:
+		return &changelog.LostError{Why: "the position is that of another source"}
+	case hasSeen && seen.Term != from.Term, !hasSeen && from.Term != end.Term:
+		return changelog.ErrUnsettledFailover
+	}
+	if err := l.requirePast(ctx, from, end); err != nil || from == end {
+		return err
+	}
+	s, err := l.watch(ctx, tables, from)
+	if err != nil {
+		return err
+	}
+	defer s.Close()
+	s.end = placeOf(end.Time)
+	err = s.Read(ctx, windowSink{sink, s.end})
+	if errors.Is(err, errAtEnd) {
+		return nil
+	}
+	return err
+}
+
+// requirePast fails unless a position is in the history of the server. A restored one has gone another way since.
+func (l *oplog) requirePast(ctx context.Context, p, now opTime) error {
+	if now.Time.Before(p.Time) || now.Term < p.Term {
+		return &changelog.LostError{Why: "the server is behind the position, so it was restored, or is a member that lags"}
+	}
+	entries := l.collection.Database().Client().Database("local").Collection("oplog.rs")
+	err := entries.FindOne(ctx, bson.M{"ts": bson.M{"$gte": p.Time, "$lte": p.Time}}, options.FindOne().SetProjection(bson.M{"ts": 1})).Err()
+	switch {
+	case errors.Is(err, mongo.ErrNoDocuments):
+		return errHistoryLost
+	case hasCode(err, codeUnauthorized) && p.Term != now.Term:
+		return &changelog.LostError{Why: "the replica set has had an election or a restore, and the user may not read local.oplog.rs to tell which"}
+	case hasCode(err, codeUnauthorized):
+		return nil
+	}
+	return l.failure("read the log of", err)
+}
+
+var (
+	errHistoryLost = &changelog.LostError{Why: "the oplog no longer has the position"}
+	errAtEnd       = errors.New("the window is complete")
+)
+
+// windowSink ends a stream at the end of a window.
+type windowSink struct {
+	changelog.Sink
+	end changelog.Place
+}
+
+// Reach implements changelog.StreamSink.
+func (s windowSink) Reach(p changelog.Place) error {
+	if p >= s.end {
+		return errAtEnd
+	}
+	return nil
+}
+
+// Redefined implements changelog.StreamSink.
+func (windowSink) Redefined() {}
+
+// PlaceOf implements changelog.Streamer. After an election only Read decides whether a position still holds.
+func (l *oplog) PlaceOf(p, end changelog.Position) (changelog.Place, bool) {
+	t, ok := parsePosition(p)
+	last, _ := parsePosition(end)
+	return placeOf(t.Time), ok && t.Term == last.Term
+}
+
+// Probe implements changelog.Streamer.
+func (l *oplog) Probe(ctx context.Context) (changelog.Probe, error) {
+	m, err := l.ask(ctx)
+	if err != nil {
+		return changelog.Probe{}, err
+	}
+	names, err := l.collection.Database().ListCollectionNames(ctx, bson.D{})
+	names = slices.DeleteFunc(names, isOwnCollection)
+	slices.Sort(names)
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q %d", names, m.LastWrite.Newest.Term))
+	return changelog.Probe{End: placeOf(m.LastWrite.Majority.Time), Catalogue: fmt.Sprintf("%x", sum[:12])}, l.failure("list", err)
+}
+
+// OpenStream implements changelog.Streamer.
+func (l *oplog) OpenStream(ctx context.Context, r changelog.StreamRequest) (changelog.Stream, error) {
+	end, _ := parsePosition(r.End)
+	for _, start := range r.Starts {
+		at, _ := parsePosition(start) // PlaceOf has read it
+		if err := l.requirePast(ctx, at, end); err != nil {
+			return nil, err
+		}
+	}
+	from, _ := parsePosition(r.Starts[0])
+	s, err := l.watch(ctx, r.Tables, from)
+	if err != nil {
+		return nil, err
+	}
+	if !r.IsEndless {
+		s.end = placeOf(end.Time)
+	}
+	return s, nil
+}
+
+// Retention implements changelog.Log. It is zero for a user who may not ask.
+func (l *oplog) Retention(ctx context.Context) (changelog.Retention, error) {
+	var stats struct{ Size, MaxSize int64 }
+	o := options.RunCmd().SetReadPreference(l.preference)
+	err := l.collection.Database().Client().Database("local").RunCommand(ctx, bson.M{"collStats": "oplog.rs"}, o).Decode(&stats)
+	if hasCode(err, codeUnauthorized) {
+		return changelog.Retention{}, nil
+	}
+	return changelog.Retention{RetainedBytes: stats.Size, LeftBytes: &stats.MaxSize}, l.failure("ask for the log of", err)
+}
+
+// AwaitVisible implements changelog.Log. Queries see a write before a change stream does.
+func (l *oplog) AwaitVisible(context.Context, changelog.Position) error { return nil }
+
+// AwaitTransactions implements changelog.Streamer, for the same reason.
+func (l *oplog) AwaitTransactions(context.Context, []string) error { return nil }
+
+// Confirm implements changelog.Log. The oplog has a fixed size.
+func (l *oplog) Confirm(context.Context, changelog.Position) error { return nil }
+
+// EvictStream implements changelog.Streamer. Any number of streams can read.
+func (l *oplog) EvictStream(context.Context) error { return nil }
+
+// Close implements changelog.Log. The reader owns the connection.
+func (l *oplog) Close() error { return nil }
