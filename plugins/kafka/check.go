@@ -2,29 +2,24 @@ package kafka
 
 import (
 	"context"
-	"fmt"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/format/fieldpath"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // Check implements plugins.Checker. It names the fields that the first records lack, because a misspelt one is only NULL.
 func (r *reader) Check(ctx context.Context) []plugins.Finding {
 	found := r.session.Check(ctx)
-	if found[0].Severity != plugins.OK || len(r.config.Column) == 0 || r.Format != formatJSON {
+	if found[0].Severity != plugins.OK || len(r.config.Column) == 0 || r.Format == formatText {
 		return found
 	}
 	columns, b, err := r.firstRows(ctx)
 	if err != nil { // the run reports it, if it lasts
 		return found
 	}
-	for i, c := range columns {
-		if b.Rows > 0 && b.Columns[i].Nulls == b.Rows && !isOfRecord(c) {
-			found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "column", Hint: "check its spelling and its case",
-				Text: fmt.Sprintf("the field %q is missing or NULL in the first %d records of %s", c.Name, b.Rows, r.subject())})
-		}
-	}
-	return found
+	isField := func(c plugins.Column) bool { return !isOfRecord(c) }
+	return append(found, fieldpath.WarnOfMissing(columns, b, isField, "records of "+r.subject())...)
 }
 
 func (r *reader) firstRows(ctx context.Context) ([]plugins.Column, *plugins.Batch, error) {

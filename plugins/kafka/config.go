@@ -1,26 +1,37 @@
 package kafka
 
 import (
+	"bytes"
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/format/fieldpath"
+	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // The values of Connection.Format.
-const formatJSON, formatText = "json", "text"
+const formatJSON, formatText, formatAvro, formatDebezium = "json", "text", "avro", "debezium"
+
+// The values of ReaderConfig.Changes, beside formatDebezium.
+const changesByKey, changesOfCanal = "keys", "canal"
+
+// The values of Connection.Decimals.
+const preciseDecimals, stringDecimals = "precise", "string"
 
 // Connection has the settings that reader and writer share.
 type Connection struct {
 	Brokers        []string       `json:"brokers" level:"required" doc:"Some brokers of the cluster, each as host:9092."`
 	Topic          string         `json:"topic" level:"required" doc:"The name of the topic."`
-	Format         string         `json:"format" values:"json,text" doc:"How the value of a record holds its fields: as a JSON object, or as delimited text."`
+	Format         string         `json:"format" values:"json,text,avro,debezium" doc:"How the value of a record holds its fields: as a JSON object, as delimited text, or as Avro with a schema registry. debezium writes a history as the JSON of Debezium."`
 	FieldDelimiter string         `json:"fieldDelimiter" when:"format=text" doc:"The text between the fields."`
 	NullFormat     string         `json:"nullFormat" when:"format=text" level:"advanced" doc:"The text that stands for NULL."`
 	TLS            bool           `json:"tls" doc:"Encrypts the connections, and checks the certificates of the brokers."`
@@ -32,6 +43,11 @@ type Connection struct {
 	Password       plugins.Secret `json:"password" doc:"The user's password. Write ${env:NAME}, file:/path or ${secret:ALIAS} to keep it out of the job file."`
 	Keytab         string         `json:"keytab" when:"mechanism=GSSAPI" level:"advanced" doc:"The keytab of the principal. It must be on every machine of the run."`
 	ServiceName    string         `json:"serviceName" when:"mechanism=GSSAPI" level:"advanced" doc:"The first part of the brokers' principals."`
+
+	Registry         string         `json:"registry" when:"format=avro" doc:"The URL of the schema registry, such as http://registry:8081."`
+	RegistryUsername string         `json:"registryUsername" when:"format=avro" level:"advanced" doc:"The user of the schema registry."`
+	RegistryPassword plugins.Secret `json:"registryPassword" when:"format=avro" level:"advanced" doc:"The password of that user."`
+	Decimals         string         `json:"decimals" values:"precise,string" level:"advanced" doc:"How the JSON of Debezium has decimals, as its decimal.handling.mode. A reader needs it only for records without schemas. A writer takes precise by default."`
 
 	BrokerList string            `json:"brokerList" level:"old" doc:"The brokers, separated by commas."`
 	Properties map[string]string `json:"properties" level:"old" doc:"The properties of Java's client."`
@@ -60,12 +76,18 @@ func (f *findings) oneOf(key, value string, values ...string) {
 
 var topicName = lazyregexp.New(`^[\w.-]{1,249}$`)
 
+var registryURL = lazyregexp.New(`^https?://[^/@?#\s]+(/[^?#\s]*)?$`)
+
 func (c *Connection) validate() (f findings) {
 	f.refuse(len(c.Brokers) == 0 || strings.ContainsAny(strings.Join(c.Brokers, ""), "/@,"), "brokers", "brokers is no list of hosts with ports", `write ["host:9092"]`)
 	f.refuse(!topicName().MatchString(c.Topic), "topic", "a topic has a name of 1 to 249 letters, digits, dots, - and _", "--as chooses another")
 	f.refuse(c.FieldDelimiter == "", "fieldDelimiter", "fieldDelimiter is empty", "")
-	f.refuse(!c.TLS && c.CA+c.Cert != "", "tls", "ca and cert need tls", "begin the URL with kafka+tls://")
-	f.oneOf("format", c.Format, formatJSON, formatText)
+	f.refuse(!c.TLS && !strings.HasPrefix(c.Registry, "https://") && c.CA+c.Cert != "", "tls", "ca and cert need tls", "begin the URL with kafka+tls://")
+	f.oneOf("format", c.Format, formatJSON, formatText, formatAvro, formatDebezium)
+	f.oneOf("decimals", cmp.Or(c.Decimals, preciseDecimals), preciseDecimals, stringDecimals)
+	f.refuse(c.Format == formatAvro && !registryURL().MatchString(c.Registry), "registry", "the format avro needs the URL of a schema registry, without a user",
+		"set registry to a URL such as http://registry:8081; registryUsername names the user")
+	f.refuse(c.Format != formatAvro && c.Registry != "", "format", "only the format avro has a registry", "set format to avro")
 	f.oneOf("mechanism", c.Mechanism, mechanismSHA512, mechanismSHA256, mechanismPlain, mechanismKerberos)
 	return f
 }
@@ -73,7 +95,10 @@ func (c *Connection) validate() (f findings) {
 // ReaderConfig has the settings of the reader.
 type ReaderConfig struct {
 	Connection
-	Column        []Column       `json:"column" doc:"The fields of the value, and parts of the record such as _key. Default: all parts."`
+	Column        []Column       `json:"column" doc:"The fields of the value, and parts of the record such as _key. Default: the fields of its schema, or else all parts."`
+	Changes       string         `json:"changes" values:"keys,debezium,canal" doc:"Says that the records change rows: each replaces the row of its key, or is the JSON of Debezium or Canal. The reader then delivers the rows that they leave."`
+	Key           []string       `json:"key" level:"advanced" doc:"The columns by which changes find their rows. Default: the key that the records name, or else _key."`
+	SourceTable   string         `json:"sourceTable" when:"changes=canal" doc:"The table whose changes are read, as DATABASE.TABLE. It may have the wildcards * and ?."`
 	Tombstones    string         `json:"tombstones" level:"advanced" values:"keep,skip" doc:"What happens to a record without a value. keep makes its fields NULL."`
 	OrderByTime   bool           `json:"orderByTime" level:"advanced" doc:"Reads all partitions as one split, and merges them by the times of their records."`
 	IncreColumn   string         `json:"increColumn" values:"offset" also:"_offset" doc:"Makes the job incremental: each run continues at the offsets where the last one has ended."`
@@ -88,33 +113,66 @@ type ReaderConfig struct {
 // Column is a field that is read.
 type Column struct {
 	Name string `json:"name" doc:"The name of the field. Dots lead into nested documents."`
-	Type string `json:"type" doc:"The type of the field, by default string. A value of another type makes the row dirty."`
+	Type string `json:"type" doc:"The type of the field, by default that of the schema, or else string. A value of another type makes the row dirty."`
+}
+
+// UnmarshalJSON implements json.Unmarshaler. A column can be a bare name.
+func (c *Column) UnmarshalJSON(data []byte) error {
+	if jsonsetting.FirstByte(data) == '"' {
+		return json.Unmarshal(data, &c.Name)
+	}
+	type object Column
+	in := json.NewDecoder(bytes.NewReader(data))
+	in.DisallowUnknownFields()
+	if in.Decode((*object)(c)) != nil {
+		return errors.New("a column is a name, or an object with the texts name and type")
+	}
+	return nil
 }
 
 // Validate implements plugins.Config.
 func (c *ReaderConfig) Validate() []plugins.Finding {
 	f := append(c.adoptOldKeys(), c.validate()...)
-	_, err := c.columns()
+	_, err := c.columns(nil)
 	f.refuse(err != nil, "column", fmt.Sprint(err), "")
 	f.refuse(c.IncreColumn == "" && c.PositionName != "", "positionName", "only an incremental job stores offsets", `add "increColumn": "offset"`)
 	f.oneOf("tombstones", c.Tombstones, "keep", "skip")
 	f.oneOf("increColumn", cmp.Or(c.IncreColumn, "offset"), "offset", offsetColumn)
 	f.oneOf("reread", cmp.Or(string(c.Reread), "all"), "window", "all", "nothing")
+	f.refuse(c.Format == formatDebezium, "format", "the format debezium is one of the writer", "set changes to debezium instead")
+	return append(f, c.validateChanges()...)
+}
+
+func (c *ReaderConfig) validateChanges() (f findings) {
+	f.oneOf("changes", cmp.Or(c.Changes, changesByKey), changesByKey, formatDebezium, changesOfCanal)
+	f.refuse(c.Changes == "" && c.Key != nil, "key", "only a topic of changes has a key", "set changes to keys")
+	f.refuse(c.Changes != formatDebezium && c.Decimals != "", "decimals", "only the JSON of Debezium has this setting", "remove it")
+	f.refuse(c.Changes != changesOfCanal && c.SourceTable != "", "sourceTable", "only the records of Canal name their table", "remove it")
+	if c.Changes == "" {
+		return f
+	}
+	_, badPattern := path.Match(c.SourceTable, "")
+	f.refuse(c.Changes == changesOfCanal && (badPattern != nil || !strings.Contains(c.SourceTable, ".")), "sourceTable",
+		"a topic of Canal may have the changes of many tables", "set sourceTable to DATABASE.TABLE")
+	f.refuse(c.Changes != changesByKey && c.Format != formatJSON, "format", "weft reads the changes of Debezium and Canal only as JSON", "remove format")
+	f.refuse(c.IncreColumn+c.StartLocation != "" || c.Tombstones == "skip", "changes", "the rows of a topic of changes come from all of its records",
+		"remove increColumn, startLocation and tombstones. weft sync --by log reads only new changes")
 	return f
 }
 
-func (c *ReaderConfig) columns() (list []plugins.Column, _ error) {
-	parts := recordColumns(plugins.KindString)
+// columns returns those that the job lists. One without a type has that of a known column with its name.
+func (c *ReaderConfig) columns(known []plugins.Column) (list []plugins.Column, _ error) {
+	known = append(recordColumns(plugins.KindString), known...)
 	for _, field := range c.Column {
-		if field.Name == "" || field.Name == "*" || indexOf(list, field.Name) >= 0 {
+		if indexOf(list, field.Name) >= 0 {
 			return nil, errors.New("each column needs the name of another field")
 		}
-		column, err := plugins.ParseType(cmp.Or(field.Type, "string"))
+		column, err := fieldpath.Column(field.Name, field.Type)
 		if err != nil {
-			return nil, fmt.Errorf("column %s: %w", field.Name, err)
+			return nil, err
 		}
-		if column.Name, column.Nullable = field.Name, true; field.Type == "" && isOfRecord(column) {
-			column = parts[indexOf(parts, field.Name)]
+		if i := indexOf(known, field.Name); field.Type == "" && i >= 0 {
+			column = known[i]
 		}
 		list = append(list, column)
 	}
@@ -129,6 +187,7 @@ type WriterConfig struct {
 	Compress           string   `json:"compress" level:"advanced" values:"snappy,lz4,zstd,gzip,none" doc:"The codec of the batches."`
 	MaxMessageBytes    int      `json:"maxMessageBytes" level:"advanced" range:"1024,67108864" doc:"The largest batch. A row that needs more is dirty."`
 	TransactionTimeout int      `json:"transactionTimeout" level:"advanced" range:"1,86400" doc:"Seconds after which the brokers abort an open unit."`
+	Schemas            bool     `json:"schemas" when:"format=debezium" level:"advanced" doc:"Puts the schema into each key and value, as schemas.enable of Kafka Connect does."`
 
 	ProducerSettings       map[string]string `json:"producerSettings" level:"old" doc:"The properties of Java's client."`
 	Column                 []any             `json:"column" level:"old" doc:"The names of the fields in a job of Addax."`
@@ -147,6 +206,7 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	within := func(key string, value, lowest, highest int) {
 		f.refuse(value < lowest || value > highest, key, fmt.Sprintf("%d is not between %d and %d", value, lowest, highest), "")
 	}
+	f.refuse(c.Format != formatDebezium && c.Decimals != "", "decimals", "only the JSON of Debezium has this setting", "remove it")
 	within("partitions", c.Partitions, 0, 10000)
 	within("maxMessageBytes", c.MaxMessageBytes, 1<<10, 64<<20)
 	within("transactionTimeout", c.TransactionTimeout, 1, 86400)

@@ -25,7 +25,7 @@ func TestReaderConforms(t *testing.T) {
 	source.begin(`{"n":31}`)(kgo.TryCommit)
 	source.begin(`{"n":-1}`)(kgo.TryAbort)
 	config := &ReaderConfig{Connection: source.connection(), Column: []Column{{Name: "n", Type: "bigint"}}}
-	columns, err := config.columns()
+	columns, err := config.columns(nil)
 	must(t, err)
 	plugintest.Check(t, plugintest.Suite{Reader: &plugintest.Reader{
 		New: func() (plugins.Reader, error) {

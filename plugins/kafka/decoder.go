@@ -2,6 +2,9 @@ package kafka
 
 import (
 	"bytes"
+	"cmp"
+	"context"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,6 +16,7 @@ import (
 	"github.com/tidwall/gjson"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/weft-hadoop/weft/internal/format/fieldpath"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -21,10 +25,18 @@ type decoder struct {
 	config   *ReaderConfig
 	columns  []plugins.Column
 	maxBytes int
-	// fields are the columns that come from the value, and places finds them by name.
-	fields  []int
-	places  map[string]int
-	parsers []*plugins.Converter
+	// fields are the columns that come from the value, and places finds them by name. nested are those with dots.
+	fields, nested []int
+	places         map[string]int
+	paths          []fieldpath.Path
+	parsers        []*plugins.Converter
+	// key are the columns that identify a row in a topic of changes. inKey are those of them that only the record's key has.
+	key, inKey []int
+	// keyIsOneValue says that a key which is no object has the value of the only column.
+	keyIsOneValue bool
+	avro          *avroDecoder // nil for another format
+	// hasQuotedJSON says that a JSON column arrives as a string.
+	hasQuotedJSON bool
 
 	// texts has the fields of one record; nil for NULL.
 	texts   [][]byte
@@ -33,55 +45,126 @@ type decoder struct {
 	refused plugins.Refusals
 }
 
-func newDecoder(config *ReaderConfig, setup plugins.Setup) (*decoder, error) {
-	d := &decoder{config: config, columns: setup.Columns, maxBytes: setup.MaxRowBytes, places: map[string]int{}, texts: make([][]byte, len(setup.Columns))}
-	for i, c := range d.columns {
-		parser, err := plugins.NewConverter(plugins.Column{Name: c.Name, Kind: plugins.KindString, Nullable: true}, c, setup.Zone)
+// newDecoder reads some or all of the reader's columns. key is that of a topic of changes.
+func (r *reader) newDecoder(ctx context.Context, columns []plugins.Column, key []string) (_ *decoder, err error) {
+	d := &decoder{config: r.config, columns: columns, maxBytes: r.setup.MaxRowBytes, places: map[string]int{}, texts: make([][]byte, len(columns)),
+		keyIsOneValue: len(key) == 1, hasQuotedJSON: r.config.Changes != "" && r.config.Changes != changesByKey}
+	for i, c := range columns {
+		parser, err := plugins.NewConverter(plugins.Column{Name: c.Name, Kind: plugins.KindString, Nullable: true}, c, r.setup.Zone)
 		if err != nil {
 			return nil, err
 		}
-		if d.parsers = append(d.parsers, parser); !isOfRecord(c) {
-			d.fields, d.places[c.Name] = append(d.fields, i), i
+		d.parsers, d.paths = append(d.parsers, parser), append(d.paths, fieldpath.Parse(c.Name))
+		isKey := slices.Contains(key, c.Name)
+		if isKey {
+			d.key = append(d.key, i)
+		}
+		if isOfRecord(c) {
+			continue
+		}
+		if isKey && r.config.Changes == changesByKey {
+			d.inKey = append(d.inKey, i)
+		}
+		d.fields, d.places[c.Name] = append(d.fields, i), i
+		if d.paths[i].IsNested() {
+			d.nested = append(d.nested, i)
 		}
 	}
-	return d, nil
+	if len(columns) == len(d.key) && r.config.Changes == changesByKey { // a key stays readable beside a damaged value
+		d.fields = nil
+	}
+	if r.Format == formatAvro {
+		d.avro, err = r.newAvroDecoder(ctx, d)
+	}
+	return d, err
 }
 
-func (d *decoder) decode(b *plugins.Batch, record *kgo.Record) {
-	size := len(record.Key) + len(record.Value)
-	refuse := func(column string, code plugins.RowCode, err error) {
-		cause := fmt.Sprintf("partition %d, offset %d: %v", record.Partition, record.Offset, err)
-		b.Refuse(plugins.RowError{Column: column, Code: code, Cause: cause, Raw: plugins.CutRaw(strings.ToValidUTF8(string(record.Value), "\uFFFD"))}, size)
+// dirtyError refuses one record. Any other error of a decoder ends the attempt.
+type dirtyError struct {
+	column string
+	code   plugins.RowCode
+	error
+}
+
+func malformed(format string, args ...any) error {
+	return dirtyError{code: plugins.RowFormat, error: fmt.Errorf(format, args...)}
+}
+
+func (d *decoder) unfit(i int, err error) error {
+	if err == nil {
+		return nil
 	}
+	return dirtyError{d.columns[i].Name, plugins.RowConversion, err}
+}
+
+func (d *decoder) decode(ctx context.Context, b *plugins.Batch, record *kgo.Record) error {
 	if record.Value == nil && d.config.Tombstones == "skip" {
 		b.Filtered++
-		return
-	} else if size > d.maxBytes {
-		refuse("", plugins.RowTooLarge, fmt.Errorf("the record has %d bytes; maxRowBytes is %d", size, d.maxBytes))
-		return
-	} else if err := d.split(record.Value); err != nil {
-		refuse("", plugins.RowFormat, err)
-		return
+		return nil
 	}
-	for i := range d.columns {
-		if err := d.appendColumn(&b.Columns[i], i, record); err != nil {
-			refuse(d.columns[i].Name, plugins.RowConversion, err)
-			return
-		}
-	}
-	b.EndRow(size)
+	return d.endRow(b, record, d.split(ctx, record))
 }
 
-// split fills texts. All fields of a tombstone are NULL.
-func (d *decoder) split(value []byte) error {
-	if clear(d.texts); d.fields == nil || value == nil {
-		return nil
-	} else if d.config.Format == formatJSON {
-		return d.splitJSON(value)
+// endRow follows split, which has returned err.
+func (d *decoder) endRow(b *plugins.Batch, record *kgo.Record, err error) error {
+	size := len(record.Key) + len(record.Value)
+	if err == nil && size > d.maxBytes && len(d.key) < len(d.columns) {
+		err = dirtyError{code: plugins.RowTooLarge, error: fmt.Errorf("the record has %d bytes; maxRowBytes is %d", size, d.maxBytes)}
 	}
+	for i := 0; i < len(d.columns) && err == nil; i++ {
+		err = d.unfit(i, d.appendColumn(&b.Columns[i], i, record))
+	}
+	if err == nil {
+		b.EndRow(size)
+		return nil
+	}
+	dirty, ok := errors.AsType[dirtyError](err)
+	if !ok {
+		return err
+	}
+	place := fmt.Sprintf("partition %d, offset %d", record.Partition, record.Offset)
+	b.Refuse(plugins.RowError{Column: dirty.column, Code: dirty.code, Place: place, Cause: place + ": " + err.Error(),
+		Raw: plugins.CutRaw(strings.ToValidUTF8(string(record.Value), "\uFFFD")), Values: d.keyValues(record)}, size)
+	return nil
+}
+
+// keyValues returns plugins.RowError.Values.
+func (d *decoder) keyValues(record *kgo.Record) string {
+	var columns []plugins.Column
+	vectors := make([]plugins.Vector, len(d.key))
+	for n, i := range d.key {
+		columns = append(columns, d.columns[i])
+		vectors[n].Reset(d.columns[i].Kind)
+		if d.appendColumn(&vectors[n], i, record) != nil {
+			return "{}"
+		}
+	}
+	if columns == nil {
+		return ""
+	}
+	return plugins.RawOf(columns, vectors, 0)
+}
+
+// split fills texts. All fields of a tombstone are NULL, apart from those of its key.
+func (d *decoder) split(ctx context.Context, record *kgo.Record) (err error) {
+	clear(d.texts)
+	d.room = slices.Grow(d.room[:0], len(record.Value)+1)
+	switch {
+	case d.fields == nil || record.Value == nil:
+	case d.avro != nil:
+		err = d.avro.split(ctx, record.Value)
+	case d.config.Format == formatJSON:
+		err = d.splitJSON(record.Value)
+	default:
+		err = d.splitText(record.Value)
+	}
+	return cmp.Or(d.splitKey(ctx, record.Key), err)
+}
+
+func (d *decoder) splitText(value []byte) error {
 	texts := bytes.Split(value, []byte(d.config.FieldDelimiter))
 	if len(texts) != len(d.fields) {
-		return fmt.Errorf("the value has %d fields, and the job %d", len(texts), len(d.fields))
+		return malformed("the value has %d fields, and the job %d", len(texts), len(d.fields))
 	}
 	for i, text := range texts {
 		if string(text) != d.config.NullFormat {
@@ -94,17 +177,56 @@ func (d *decoder) split(value []byte) error {
 func (d *decoder) splitJSON(value []byte) error {
 	object := gjson.ParseBytes(value)
 	if !object.IsObject() || !isJSON(value) {
-		return errors.New("the value is no JSON object")
+		return malformed("the value is no JSON object")
 	}
-	d.room = slices.Grow(d.room[:0], len(value))
 	for name, member := range object.ForEach {
 		if i, ok := d.places[name.Str]; ok {
 			d.setField(i, member)
 		}
 	}
-	for _, i := range d.fields {
-		if name := d.columns[i].Name; d.texts[i] == nil && strings.Contains(name, ".") {
-			d.setField(i, object.Get(strings.ReplaceAll(gjson.Escape(name), `\.`, ".")))
+	return d.findNested(object)
+}
+
+// findNested fills the fields with dots.
+func (d *decoder) findNested(object gjson.Result) error {
+	for _, i := range d.nested {
+		member, _, err := fieldpath.Find(fieldpath.JSON{}, object, d.paths[i])
+		if err != nil {
+			return d.unfit(i, err)
+		}
+		d.setField(i, member)
+	}
+	return nil
+}
+
+// splitKey fills the columns of inKey. The key is an object with their names, a list of their values, or the only value.
+func (d *decoder) splitKey(ctx context.Context, key []byte) (err error) {
+	if d.avro != nil && key != nil {
+		if key, err = d.avro.splitKey(ctx, key); err != nil {
+			return err
+		}
+	}
+	if d.inKey == nil {
+		return nil
+	}
+	var parsed gjson.Result
+	if isJSON(key) {
+		parsed = gjson.ParseBytes(key)
+	}
+	for _, i := range d.inKey {
+		switch d.texts[i] = nil; {
+		case parsed.IsObject():
+			member, _, _ := fieldpath.Find(fieldpath.JSON{}, parsed, d.paths[i]) // a path into an array is missing
+			d.setField(i, member)
+		case d.keyIsOneValue && d.columns[i].Kind == plugins.KindBytes:
+			d.texts[i] = base64.StdEncoding.AppendEncode([]byte{}, key)
+		case d.keyIsOneValue:
+			d.texts[i] = key
+		case parsed.IsArray() && len(parsed.Array()) == len(d.config.Key):
+			d.setField(i, parsed.Array()[slices.Index(d.config.Key, d.columns[i].Name)])
+		}
+		if d.texts[i] == nil {
+			return malformed("the key of the record lacks %s", d.columns[i].Name)
 		}
 	}
 	return nil
@@ -127,7 +249,7 @@ func (d *decoder) setField(i int, member gjson.Result) {
 	switch {
 	case member.Type == gjson.Null:
 		d.texts[i] = nil
-	case member.Type == gjson.String && d.columns[i].Kind != plugins.KindJSON:
+	case member.Type == gjson.String && (d.columns[i].Kind != plugins.KindJSON || d.hasQuotedJSON):
 		if d.texts[i] = d.keep(member.Str); hasLoneSurrogate(member) {
 			d.texts[i] = []byte("\xed\xa0\x80") // a surrogate is no UTF-8, so the row gets dirty
 		}
@@ -146,7 +268,9 @@ func (d *decoder) appendColumn(v *plugins.Vector, i int, record *kgo.Record) err
 	text := d.texts[i]
 	switch d.columns[i].Name {
 	case keyColumn:
-		text = record.Key
+		if text == nil || v.Kind == plugins.KindBytes { // otherwise it is decoded from Avro
+			text = record.Key
+		}
 	case valueColumn:
 		text = record.Value
 	case headersColumn:

@@ -25,11 +25,19 @@ type encoder struct {
 	value, headers, time int
 	// old takes over in a job of another tool.
 	old *oldEncoder
+	// debezium takes over for that format.
+	debezium *debeziumEncoder
+	// schemaID is that of the format avro.
+	schemaID int
+	one      plugins.Vector
 }
 
 func newEncoder(config *WriterConfig, columns []plugins.Column, source *plugins.Definition) (*encoder, error) {
 	if config.isOld() {
 		return newOldEncoder(config, columns)
+	}
+	if config.Format == formatDebezium {
+		return newDebeziumEncoder(config, columns, source)
 	}
 	e := &encoder{config: config, columns: columns, value: indexOf(columns, valueColumn), headers: indexOf(columns, headersColumn), time: indexOf(columns, timeColumn)}
 	key := config.Key
@@ -38,17 +46,18 @@ func newEncoder(config *WriterConfig, columns []plugins.Column, source *plugins.
 	} else if key == nil && source != nil {
 		key = source.Key
 	}
-	for _, name := range key {
-		if e.key = append(e.key, indexOf(columns, name)); slices.Contains(e.key, -1) {
-			return nil, fatal(plugins.ReasonConfig, "correct --key; in a job, key", "the key has the column %q, but the rows do not", name)
-		}
+	if err := e.useKey(key); err != nil {
+		return nil, err
+	}
+	if e.value >= 0 && config.Format == formatAvro {
+		return nil, fatal(plugins.ReasonConfig, "read the fields of the source with --reader format=avro, or remove the format of the writer", "%s is the whole value, so it cannot become Avro", valueColumn)
 	}
 	for i, c := range columns {
 		switch isPlace := c.Name == partitionColumn || c.Name == offsetColumn; {
 		case indexOf(columns, c.Name) != i:
 			return nil, fatal(plugins.ReasonSchema, "rename one with a transform", "two columns are called %q", c.Name)
-		case i == e.time && c.Kind != plugins.KindTimestamp:
-			return nil, fatal(plugins.ReasonSchema, "cast it as timestamp, or rename it", "%s sets the time of a record, but is no instant", timeColumn)
+		case i == e.time && c.Kind != plugins.KindTimestamp && c.Kind != plugins.KindDatetime:
+			return nil, fatal(plugins.ReasonSchema, "cast it as timestamp, or rename it", "%s sets the time of a record, but is no time", timeColumn)
 		case i == e.value, i == e.headers, i == e.time, (c.Name == keyColumn || e.value >= 0) && slices.Contains(e.key, i), isPlace && e.value >= 0:
 		case e.value >= 0:
 			return nil, fatal(plugins.ReasonSchema, "leave one of them out with --drop", "%s is the whole value, so a record has no place for %q", valueColumn, c.Name)
@@ -59,10 +68,31 @@ func newEncoder(config *WriterConfig, columns []plugins.Column, source *plugins.
 	return e, nil
 }
 
+func (e *encoder) useKey(names []string) error {
+	for _, name := range names {
+		if e.key = append(e.key, indexOf(e.columns, name)); slices.Contains(e.key, -1) {
+			return fatal(plugins.ReasonConfig, "correct --key; in a job, key", "the key has the column %q, but the rows do not", name)
+		}
+	}
+	return nil
+}
+
+// parsed returns a value that is not in text form. It is valid until the next call.
+func (e *encoder) parsed(v *plugins.Vector, row int) (*plugins.Vector, int, error) {
+	if !v.Text {
+		return v, row, nil
+	}
+	e.one.Reset(v.Kind)
+	return &e.one, 0, plugins.ParseText(&e.one, v.Bytes(row))
+}
+
 // encode fills a record, whose bytes it appends to room.
 func (e *encoder) encode(record *kgo.Record, room []byte, b *plugins.Batch, row int) (_ []byte, err error) {
 	if e.old != nil {
 		return e.old.encode(record, room, b, row)
+	}
+	if e.debezium != nil {
+		return e.debezium.encodeChange(record, room, b, row)
 	}
 	if len(e.key) == 1 {
 		room, record.Key = e.payload(room, b, e.key[0], row)
@@ -79,6 +109,9 @@ func (e *encoder) encode(record *kgo.Record, room []byte, b *plugins.Batch, row 
 	case e.config.Format == formatJSON:
 		room = e.appendObject(room, b, row)
 		record.Value = room[start:]
+	case e.config.Format == formatAvro:
+		room, err = e.appendAvro(room, b, row)
+		record.Value = room[start:]
 	default:
 		room, err = e.appendLine(room, b, row)
 		record.Value = room[start:]
@@ -87,12 +120,21 @@ func (e *encoder) encode(record *kgo.Record, room []byte, b *plugins.Batch, row 
 		record.Headers, err = parseHeaders(plugins.AppendText(nil, &b.Columns[e.headers], row, 0))
 	}
 	if err == nil && e.time >= 0 && !b.Columns[e.time].IsNull(row) {
-		record.Timestamp, err = time.Parse(time.DateTime+"Z", string(appendField(nil, &b.Columns[e.time], row)))
+		record.Timestamp, err = e.timeOf(&b.Columns[e.time], row)
 		if err != nil || record.Timestamp.Unix() < 0 || record.Timestamp.Year() > 2261 || record.Timestamp.Nanosecond()%1e6 != 0 {
 			err = errors.New("the time of a record has whole milliseconds, in the years 1970 to 2261")
 		}
 	}
 	return room, err
+}
+
+// timeOf takes a time without a zone as one in the zone of the job, in which files and tables have got it.
+func (e *encoder) timeOf(v *plugins.Vector, row int) (time.Time, error) {
+	text := string(appendField(nil, v, row))
+	if v.Kind == plugins.KindTimestamp {
+		return time.Parse(time.DateTime+"Z", text)
+	}
+	return time.ParseInLocation(time.DateTime, text, e.config.zone)
 }
 
 // payload returns a whole key or value; nil for NULL.

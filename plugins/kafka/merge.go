@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/weft-hadoop/weft/internal/support/garbage"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -50,8 +51,9 @@ func (r *reader) openMerged(from plugins.Position) error {
 	return nil
 }
 
-// readMerged always takes the oldest of the next records, so each partition keeps its own order.
-func (r *reader) readMerged(ctx context.Context, b *plugins.Batch) error {
+// takeMerged passes on at least one record, and more while visit asks for them. It always takes the oldest of the next
+// records, so each partition keeps its own order.
+func (r *reader) takeMerged(ctx context.Context, visit func(*kgo.Record) (wantsMore bool, _ error)) error {
 	var unread []*cursor
 	for _, c := range r.merged {
 		for len(c.fetched) == 0 && c.rest.From < c.rest.To {
@@ -67,13 +69,40 @@ func (r *reader) readMerged(ctx context.Context, b *plugins.Batch) error {
 	if len(unread) == 0 {
 		return io.EOF
 	}
-	for !b.Full() {
+	for {
 		oldest := slices.MinFunc(unread, func(x, y *cursor) int { return x.fetched[0].Timestamp.Compare(y.fetched[0].Timestamp) })
-		r.decoder.decode(b, oldest.fetched[0])
+		wantsMore, err := visit(oldest.fetched[0])
 		oldest.fetched = oldest.fetched[1:]
-		if len(oldest.fetched) == 0 {
-			break // its next record may be the oldest
+		if err != nil || !wantsMore || len(oldest.fetched) == 0 { // its next record may be the oldest
+			return err
 		}
+	}
+}
+
+// eachMerged passes on all records between two places, merged by their times.
+func (r *reader) eachMerged(ctx context.Context, from, until offsets, visit func(*kgo.Record) error) error {
+	r.rest, r.merged = part{TopicID: until.topicID}, nil
+	for i, end := range until.next {
+		r.merged = append(r.merged, &cursor{rest: span{int32(i), from.of(i), end}})
+	}
+	err := r.findLeaders(ctx)
+	for err == nil {
+		garbage.Limit()
+		err = r.takeMerged(ctx, func(record *kgo.Record) (bool, error) { return true, visit(record) })
+	}
+	if err == io.EOF {
+		return nil
+	}
+	return err
+}
+
+func (r *reader) readMerged(ctx context.Context, b *plugins.Batch) error {
+	err := r.takeMerged(ctx, func(record *kgo.Record) (bool, error) {
+		err := r.decoder.decode(ctx, b, record)
+		return !b.Full(), err
+	})
+	if err != nil {
+		return err
 	}
 	var at offsets
 	for _, c := range r.merged {

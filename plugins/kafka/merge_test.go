@@ -56,7 +56,7 @@ func TestMergingReaderConforms(t *testing.T) {
 	source := newTopic(t, 4).send(records...)
 	source.begin(`{"n":-1}`)(kgo.TryAbort)
 	config := &ReaderConfig{Connection: source.connection(), Column: []Column{{Name: "n", Type: "bigint"}}, OrderByTime: true}
-	columns, err := config.columns()
+	columns, err := config.columns(nil)
 	must(t, err)
 	plugintest.Check(t, plugintest.Suite{Reader: &plugintest.Reader{
 		New: func() (plugins.Reader, error) {

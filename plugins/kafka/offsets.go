@@ -54,6 +54,14 @@ func (s *session) offsetsAt(ctx context.Context, millis int64) (offsets, error) 
 	return s.listOffsets(ctx, millis, readCommitted)
 }
 
+// bounds returns the first offsets, and those after the last committed records.
+func (s *session) bounds(ctx context.Context) (first, end offsets, err error) {
+	if first, err = s.offsetsAt(ctx, earliest); err == nil {
+		end, err = s.offsetsAt(ctx, latest)
+	}
+	return first, end, err
+}
+
 // The isolation levels of requests.
 const readUncommitted, readCommitted = 0, 1
 
@@ -191,4 +199,23 @@ func (r *reader) findRange(ctx context.Context) error {
 	}
 	r.from, r.until = from, until
 	return nil
+}
+
+// warnOfOpenTransactions names the records that a run leaves unread. The next run of an incremental job reads them.
+func (r *reader) warnOfOpenTransactions(ctx context.Context) error {
+	if r.Grows() != "" || r.setup.Log == nil {
+		return nil
+	}
+	written, err := r.listOffsets(ctx, latest, readUncommitted)
+	if err != nil {
+		return err
+	}
+	committed, err := r.offsetsAt(ctx, latest)
+	for i, end := range committed.next {
+		if end < written.of(i) && end == r.until.of(i) {
+			r.setup.Log.Warn(fmt.Sprintf("the run leaves up to %d records of partition %d of %s unread, because they follow an open transaction", written.of(i)-end, i, r.subject()),
+				"subject", "reader", "hint", "copy again when its producer has ended it; kafka-transactions.sh lists it")
+		}
+	}
+	return err
 }

@@ -22,16 +22,20 @@ func Plugin() plugins.Plugin {
 		Summary: "reads and writes topics of Apache Kafka",
 		Sample:  sample,
 		URLs: &plugins.URLs{Schemes: []string{"kafka", "kafka+tls"}, Example: "kafka://host:9092/topic, or kafka+tls://user@host:9093/topic",
-			ServerKeys: []string{"brokers", "tls", "ca", "mechanism", "keytab", "serviceName", "cert", "certKey",
+			ServerKeys: []string{"brokers", "tls", "ca", "mechanism", "keytab", "serviceName", "cert", "certKey", "registry",
 				"brokerList", "properties", "consumerSettings", "producerSettings"}, Locate: locate},
 		NewReaderConfig: func() plugins.Config { return &ReaderConfig{Connection: defaultConnection(), Tombstones: "keep"} },
 		NewWriterConfig: func() plugins.Config {
-			return &WriterConfig{Connection: defaultConnection(), Compress: "snappy", MaxMessageBytes: 1_000_000, TransactionTimeout: 900}
+			return &WriterConfig{Connection: defaultConnection(), Compress: "snappy", MaxMessageBytes: 1_000_000, TransactionTimeout: 900, Schemas: true}
 		},
 		Source: tableSource{},
 		Target: targetOf,
 		NewReader: func(c plugins.Config, setup plugins.Setup) (plugins.Reader, error) {
-			return newReader(c.(*ReaderConfig), setup), nil
+			r := newReader(c.(*ReaderConfig), setup)
+			if r.config.Changes != "" {
+				return &changesReader{topic: r}, nil
+			}
+			return r, nil
 		},
 		NewWriter: func(c plugins.Config, setup plugins.Setup) (plugins.Writer, error) {
 			config := c.(*WriterConfig)

@@ -37,6 +37,8 @@ type reader struct {
 	isolation int8
 	// merged has the partitions of a split that has several.
 	merged []*cursor
+	// keepsMarkers lets fetch deliver the ends of transactions too.
+	keepsMarkers bool
 }
 
 // part is the Data of a split, and the Store of a unit. A split has one span, unless it merges partitions.
@@ -55,7 +57,7 @@ type span struct {
 }
 
 func newReader(config *ReaderConfig, setup plugins.Setup) *reader {
-	return &reader{session: session{Connection: &config.Connection}, config: config, setup: setup}
+	return &reader{session: session{Connection: &config.Connection}, config: config, setup: setup, isolation: readCommitted}
 }
 
 // SourceInfo implements plugins.SourceDescriber.
@@ -67,17 +69,26 @@ func (r *reader) SourceInfo() plugins.SourceInfo {
 var _ plugins.SchemalessReader = (*reader)(nil)
 
 // HasNoSchema lets weft diff read the fields that the other side has as columns.
-func (r *reader) HasNoSchema() bool { return len(r.config.Column) == 0 }
+func (r *reader) HasNoSchema() bool { return len(r.config.Column) == 0 && r.Format != formatAvro }
 
 // Describe implements plugins.Describer.
-func (r *reader) Describe(ctx context.Context) ([]plugins.Column, error) {
+func (r *reader) Describe(ctx context.Context) (known []plugins.Column, err error) {
 	if _, err := r.topic(ctx); err != nil {
 		return nil, err
 	}
-	if len(r.config.Column) > 0 {
-		return r.config.columns()
+	if r.Format == formatAvro {
+		if known, err = r.avroColumns(ctx); err != nil {
+			return nil, err
+		}
 	}
-	if r.setup.Peer != nil {
+	switch {
+	case len(r.config.Column) > 0:
+		return r.config.columns(known)
+	case r.Format == formatAvro && known == nil:
+		return nil, fatal(plugins.ReasonNotFound, "check registry, or list the fields in column", "%s has no Avro record, and the registry no subject %s-value", r.subject(), r.Topic)
+	case r.Format == formatAvro:
+		return known, nil
+	case r.setup.Peer != nil:
 		return recordColumns(plugins.KindBytes), nil
 	}
 	return recordColumns(plugins.KindString), nil
@@ -86,6 +97,9 @@ func (r *reader) Describe(ctx context.Context) ([]plugins.Column, error) {
 // Splits implements plugins.Splitter.
 func (r *reader) Splits(ctx context.Context, _ int) (list []plugins.Split, _ error) {
 	if err := r.findRange(ctx); err != nil {
+		return nil, err
+	}
+	if err := r.warnOfOpenTransactions(ctx); err != nil {
 		return nil, err
 	}
 	if r.config.OrderByTime && len(r.until.next) > 1 {
@@ -117,7 +131,7 @@ func (r *reader) Open(ctx context.Context, split plugins.Split, from plugins.Pos
 	if err != nil {
 		return fmt.Errorf("open %s: %w", split, err)
 	}
-	if r.decoder, err = newDecoder(r.config, r.setup); err != nil {
+	if r.decoder, err = r.newDecoder(ctx, r.setup.Columns, nil); err != nil {
 		return err
 	}
 	return r.findLeaders(ctx)
@@ -156,7 +170,9 @@ func (r *reader) Read(ctx context.Context, b *plugins.Batch) error {
 	var last *kgo.Record
 	for len(r.fetched) > 0 && !b.Full() {
 		last, r.fetched = r.fetched[0], r.fetched[1:]
-		r.decoder.decode(b, last)
+		if err := r.decoder.decode(ctx, b, last); err != nil {
+			return err
+		}
 	}
 	b.Position = plugins.Position(strconv.FormatInt(last.Offset+1, 10))
 	return nil
@@ -173,7 +189,8 @@ func (r *reader) fetch(ctx context.Context, s *span) error {
 	answer, err := request.RequestWith(ctx, r.client.Broker(int(r.leaders[s.Partition])))
 	got, next := kgo.FetchPartition{Err: err}, s.From
 	if err == nil && len(answer.Topics) == 1 && len(answer.Topics[0].Partitions) == 1 { // a throttled answer is empty
-		options := kgo.ProcessFetchPartitionOpts{Offset: s.From, IsolationLevel: kgo.ReadCommitted(), Topic: r.Topic, Partition: s.Partition}
+		options := kgo.ProcessFetchPartitionOpts{Offset: s.From, IsolationLevel: kgo.ReadCommitted(), Topic: r.Topic, Partition: s.Partition,
+			KeepControlRecords: r.keepsMarkers}
 		got, next = kgo.ProcessFetchPartition(options, &answer.Topics[0].Partitions[0], decompressor(), nil)
 	}
 	if errors.Is(got.Err, kerr.OffsetOutOfRange) {
@@ -192,3 +209,36 @@ func (r *reader) fetch(ctx context.Context, s *span) error {
 }
 
 var decompressor = sync.OnceValue(func() kgo.Decompressor { return kgo.DefaultDecompressor() })
+
+// lastRecords returns the last record of each partition for which isWanted holds, the oldest first.
+func (r *reader) lastRecords(ctx context.Context, isWanted func(*kgo.Record) bool) (found []*kgo.Record, _ error) {
+	first, end, err := r.bounds(ctx)
+	if err == nil {
+		err = r.findLeaders(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	for i, to := range end.next {
+		var last *kgo.Record
+		for length := int64(16); last == nil && to > first.of(i); length *= 8 {
+			s := span{int32(i), max(first.of(i), to-length), to}
+			for to = s.From; s.From < s.To; {
+				if err := patience.Do(ctx, retry.MayPass, func() error { return r.fetch(ctx, &s) }); err != nil {
+					return nil, err
+				}
+				for _, record := range r.fetched {
+					if isWanted(record) {
+						last = record
+					}
+				}
+			}
+		}
+		if last != nil {
+			found = append(found, last)
+		}
+	}
+	r.fetched = nil
+	slices.SortStableFunc(found, func(a, b *kgo.Record) int { return a.Timestamp.Compare(b.Timestamp) })
+	return found, nil
+}

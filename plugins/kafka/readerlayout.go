@@ -2,8 +2,8 @@ package kafka
 
 import (
 	"context"
-	"strings"
 
+	"github.com/weft-hadoop/weft/internal/format/fieldpath"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -14,8 +14,8 @@ func (r *reader) columnLayouts(_ context.Context, columns []plugins.Column) ([]p
 		switch {
 		case isOfRecord(c):
 			paths[i] = []string{c.Name}
-		case r.config.Format == formatJSON:
-			paths[i] = append([]string{valueColumn}, strings.Split(c.Name, ".")...)
+		case r.config.Format != formatText:
+			paths[i] = fieldpath.Parse(c.Name).Below(valueColumn)
 		default:
 			paths[i] = []string{valueColumn, c.Name}
 		}

@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -44,6 +45,39 @@ func (w *writer) sourceRetention(ctx context.Context) (retention, error) {
 	return source.retention(ctx)
 }
 
+// copiedSettings hold for a copy with other partitions, on other brokers.
+var copiedSettings = []string{"max.message.bytes", "compression.type", "segment.ms", "segment.bytes", "max.compaction.lag.ms", "min.cleanable.dirty.ratio"}
+
+// ownSettingsOfSource returns those that the source does not take from its brokers; nil unless it is a topic.
+func (w *writer) ownSettingsOfSource(ctx context.Context) (map[string]string, error) {
+	config, isTopic := w.setup.Peer.(*ReaderConfig)
+	if !isTopic {
+		return nil, nil
+	}
+	source := session{Connection: &config.Connection}
+	defer source.Close()
+	isOwn := func(c kmsg.DescribeConfigsResponseResourceConfig) bool {
+		return c.Source == kmsg.ConfigSourceDynamicTopicConfig
+	}
+	return source.someSettings(ctx, kmsg.ConfigResourceTypeTopic, source.Topic, isOwn)
+}
+
+// warnOfLackingSettings names those of the source that a new topic does not get.
+func (w *writer) warnOfLackingSettings(ctx context.Context) ([]plugins.Finding, error) {
+	own, err := w.ownSettingsOfSource(ctx)
+	var lacking []string
+	for _, key := range slices.Sorted(maps.Keys(own)) {
+		if w.planned[key] != own[key] {
+			lacking = append(lacking, key+"="+own[key])
+		}
+	}
+	if lacking == nil {
+		return nil, err
+	}
+	return []plugins.Finding{{Severity: plugins.Warn, Key: "partitions", Hint: "kafka-configs.sh adds those that fit the copy",
+		Text: "the new " + w.subject() + " lacks these settings of its source: " + strings.Join(lacking, ", ")}}, nil
+}
+
 // passes reports whether a column arrives as the reader delivers it.
 func (w *writer) passes(column string) bool {
 	return indexOf(w.setup.Columns, column) >= 0 && (w.setup.Transform == nil || !w.setup.Transform.Changes(column))
@@ -62,6 +96,15 @@ func (w *writer) newRetention(ctx context.Context) (retention, error) {
 		return wanted, nil
 	}
 	wanted[policyKey] = "delete"
+	own, err := w.ownSettingsOfSource(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, key := range copiedSettings {
+		if value, ok := own[key]; ok {
+			wanted[key] = value
+		}
+	}
 	_, isLimited := source.lifetime()
 	if isLimited && (!w.setsTimes() || w.passes(timeColumn)) {
 		wanted[lifetimeKey] = source[lifetimeKey]
@@ -80,7 +123,8 @@ func (w *writer) newRetention(ctx context.Context) (retention, error) {
 
 // planRetention sets w.planned, and warns of what the user may not expect.
 func (w *writer) planRetention(ctx context.Context, exists bool) (_ []plugins.Finding, err error) {
-	if w.isOld() || w.setup.Peer == nil && !w.setsTimes() {
+	isHistory := indexOf(w.setup.Columns, "_seq") >= 0
+	if w.isOld() || w.setup.Peer == nil && !w.setsTimes() && !isHistory {
 		return nil, nil
 	}
 	if exists {
@@ -88,8 +132,16 @@ func (w *writer) planRetention(ctx context.Context, exists bool) (_ []plugins.Fi
 	} else {
 		w.planned, err = w.newRetention(ctx)
 	}
-	if err != nil || !w.setsTimes() || w.planned[policyKey] != "" {
+	switch {
+	case err != nil:
 		return nil, err
+	case isHistory && w.planned.compacts():
+		return []plugins.Finding{{Severity: plugins.Warn, Key: "topic", Hint: "for all changes, write into a topic with cleanup.policy=delete",
+			Text: w.subject() + " is compacted, so it keeps only the last change of each key. A truncate has no key, and is a dirty row"}}, nil
+	case !exists && w.planned[policyKey] != "":
+		return w.warnOfLackingSettings(ctx)
+	case !w.setsTimes() || w.planned[policyKey] != "":
+		return nil, nil
 	}
 	if exists {
 		return []plugins.Finding{{Severity: plugins.Warn, Key: "topic", Hint: "give the user DescribeConfigs on the topic",
@@ -112,14 +164,13 @@ func (w *writer) UpsertKey() (key, caseless []int) {
 
 // findMaxAge returns the age in milliseconds from which a record would be lost; -1 if there is none. A record is not
 // lost if it has expired in the source too.
-func (w *writer) findMaxAge(ctx context.Context) (int64, error) {
+func (w *writer) findMaxAge(ctx context.Context, target retention) (int64, error) {
 	if !w.setsTimes() {
 		return -1, nil
 	}
-	target, err := w.retention(ctx)
 	lifetime, isLimited := target.lifetime()
-	if err != nil || !isLimited || target["message.timestamp.type"] == "LogAppendTime" {
-		return -1, err
+	if !isLimited || target["message.timestamp.type"] == "LogAppendTime" {
+		return -1, nil
 	}
 	source, err := w.sourceRetention(ctx)
 	if before, isLimited := source.lifetime(); isLimited && before <= lifetime && w.passes(timeColumn) {

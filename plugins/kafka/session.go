@@ -26,6 +26,8 @@ type session struct {
 	*Connection
 	client *kgo.Client
 	admin  *kadm.Client
+	// registry is nil until openRegistry.
+	registry *registry
 }
 
 func (c *Connection) newClient(more ...kgo.Opt) (*kgo.Client, error) {
@@ -97,6 +99,11 @@ func (s *session) topic(ctx context.Context) (kmsg.MetadataResponseTopic, error)
 
 // settings returns those of a topic or a broker, with the defaults. It returns nil if the user may not see them.
 func (s *session) settings(ctx context.Context, kind kmsg.ConfigResourceType, name string) (map[string]string, error) {
+	return s.someSettings(ctx, kind, name, func(kmsg.DescribeConfigsResponseResourceConfig) bool { return true })
+}
+
+func (s *session) someSettings(ctx context.Context, kind kmsg.ConfigResourceType, name string,
+	isWanted func(kmsg.DescribeConfigsResponseResourceConfig) bool) (map[string]string, error) {
 	if err := s.connect(ctx); err != nil {
 		return nil, err
 	}
@@ -108,7 +115,7 @@ func (s *session) settings(ctx context.Context, kind kmsg.ConfigResourceType, na
 			return err
 		}
 		for _, c := range answer.Resources[0].Configs {
-			if c.Value != nil {
+			if c.Value != nil && isWanted(c) {
 				values[c.Name] = *c.Value
 			}
 		}

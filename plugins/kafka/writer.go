@@ -33,6 +33,7 @@ type writer struct {
 	unit     *openUnit // nil before its first record
 	// maxAgeMillis is the answer of findMaxAge.
 	maxAgeMillis int64
+	limits       topicLimits
 }
 
 var _ interface {
@@ -78,7 +79,14 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	if !exists && (w.config.Partitions == 0 || plugins.ReasonOf(err) != plugins.ReasonNotFound) {
 		return nil, nil, err
 	}
-	if _, err := newEncoder(w.config, source, w.setup.Definition); err != nil {
+	e, err := newEncoder(w.config, source, w.setup.Definition)
+	if err == nil && w.Format == formatAvro {
+		err = w.checkAvroSchema(ctx, e)
+	}
+	if err == nil {
+		err = w.checkBrokers(ctx)
+	}
+	if err != nil {
 		return nil, nil, err
 	}
 	found, err := w.planRetention(ctx, exists)
@@ -116,14 +124,24 @@ func (w *writer) Open(ctx context.Context, a plugins.Attempt) (_ *plugins.Manife
 	if err := w.checkFence(ctx); err != nil {
 		return nil, err
 	}
-	if w.maxAgeMillis, err = w.findMaxAge(ctx); err != nil {
+	target, err := w.retention(ctx)
+	if err != nil {
 		return nil, err
+	}
+	w.limits = limitsOf(target, w.config.MaxMessageBytes)
+	if w.maxAgeMillis, err = w.findMaxAge(ctx, target); err != nil {
+		return nil, err
+	}
+	if w.Format == formatAvro {
+		if w.encoder.schemaID, err = w.registerAvroSchema(ctx, w.encoder); err != nil {
+			return nil, err
+		}
 	}
 	if err := w.store(ctx, w.splitGroup()+openedSuffix, "opened"); err != nil {
 		return nil, err
 	}
 	options := []kgo.Opt{kgo.DefaultProduceTopic(w.Topic), kgo.ProducerBatchCompression(codecs[w.config.Compress]), kgo.MaxBufferedRecords(32 << 10),
-		kgo.ProducerBatchMaxBytes(int32(w.config.MaxMessageBytes)), kgo.MaxBufferedBytes(8<<20 + w.config.MaxMessageBytes)}
+		kgo.ProducerBatchMaxBytes(int32(w.limits.batchBytes)), kgo.MaxBufferedBytes(8<<20 + w.config.MaxMessageBytes)}
 	if w.encoder.key == nil && indexOf(a.Columns, "_seq") >= 0 { // a history without a key keeps its order only in one partition
 		options = append(options, kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	}
@@ -132,9 +150,6 @@ func (w *writer) Open(ctx context.Context, a plugins.Attempt) (_ *plugins.Manife
 	}
 	return w.readCheckpoint(ctx)
 }
-
-// batchOverhead is more than what a batch with one record adds to its key, value and headers.
-const batchOverhead = 128
 
 // Write implements plugins.Writer.
 func (w *writer) Write(ctx context.Context, b *plugins.Batch) error {
@@ -151,9 +166,8 @@ func (w *writer) Write(ctx context.Context, b *plugins.Batch) error {
 		var err error
 		if room, err = w.encoder.encode(record, room, b, row); err != nil {
 			w.refused.Add(plugins.RowError{Index: row, Code: plugins.RowConversion, Cause: err.Error()})
-		} else if size := sizeOf(record); size+batchOverhead > w.config.MaxMessageBytes {
-			cause := fmt.Sprintf("the record needs %d bytes; maxMessageBytes is %d", size+batchOverhead, w.config.MaxMessageBytes)
-			w.refused.Add(plugins.RowError{Index: row, Code: plugins.RowTooLarge, Cause: cause})
+		} else if code, cause := w.limits.refusal(record); cause != "" {
+			w.refused.Add(plugins.RowError{Index: row, Code: code, Cause: cause})
 		}
 	}
 	if err := w.refuseExpired(records); err != nil {
@@ -163,7 +177,12 @@ func (w *writer) Write(ctx context.Context, b *plugins.Batch) error {
 		if w.refused.Has(row) {
 			continue
 		}
-		if err := w.send(sending, &records[row]); err != nil {
+		key := records[row].Key
+		err := w.send(sending, &records[row])
+		if changes := w.encoder.debezium; err == nil && changes != nil && changes.isDelete(b, row) {
+			err = w.send(sending, &kgo.Record{Key: key})
+		}
+		if err != nil {
 			return w.failure("write to", err)
 		}
 	}
@@ -238,14 +257,18 @@ func (w *writer) Close() error {
 // Reread implements plugins.Rereader.
 func (w *writer) Reread(_ context.Context, unit plugins.Manifest, columns []plugins.Column) (plugins.Reader, plugins.Split, error) {
 	split := plugins.Split{Data: []byte(cmp.Or(unit.Store, "{}"))}
-	if w.isOld() {
+	if w.isOld() || w.Format == formatDebezium {
 		return nil, split, fmt.Errorf("the records have the form of another tool: %w", plugins.ErrNotReadable)
 	}
 	isChanged := func(c plugins.Column) bool { return isOfRecord(c) || c.Kind == plugins.KindJSON }
 	if unit.Store == "" && unit.Counters.RowsWritten > 0 || slices.ContainsFunc(columns, isChanged) {
 		return nil, split, fmt.Errorf("the offsets of the unit are unknown, or a column is JSON or a part of the record: %w", plugins.ErrNotReadable)
 	}
-	return newReader(&ReaderConfig{Connection: *w.Connection}, plugins.Setup{Columns: columns, Zone: w.setup.Zone, MaxRowBytes: math.MaxInt32}), split, nil
+	config := &ReaderConfig{Connection: *w.Connection}
+	for _, c := range columns {
+		config.Column = append(config.Column, Column{Name: c.Name})
+	}
+	return newReader(config, plugins.Setup{Columns: columns, Zone: w.setup.Zone, MaxRowBytes: math.MaxInt32}), split, nil
 }
 
 // TargetInfo implements plugins.TargetDescriber.

@@ -16,6 +16,8 @@ var (
 	debeziumPom string
 	//go:embed DebeziumReader.java
 	debeziumReader string
+	//go:embed DebeziumRecords.java
+	debeziumRecords string
 )
 
 // Debezium reads the log of one database with the embedded engine. Each table needs a column id of type bigint.
@@ -80,6 +82,30 @@ func (d *Debezium) Changes(ctx context.Context, lastID int64) ([]string, error) 
 	}
 	text, err := os.ReadFile(output)
 	return strings.Split(strings.TrimSuffix(string(text), "\n"), "\n"), err
+}
+
+// DebeziumRecord is what Kafka Connect would send. A missing key or value is nil.
+type DebeziumRecord struct {
+	Topic      string
+	Key, Value []byte
+}
+
+// Records returns the next changes as JSON, up to one that has a text. They include tombstones and truncates.
+func (d *Debezium) Records(ctx context.Context, lastText string, hasSchemas bool) (records []DebeziumRecord, _ error) {
+	java, err := JavaProgram(ctx, debeziumPom, "DebeziumRecords", debeziumRecords)
+	if err != nil {
+		return nil, err
+	}
+	output, other := filepath.Join(d.dir, "records"), Debezium{dir: d.dir, command: append(java, d.command[len(d.command)-1])}
+	if err := other.run(ctx, lastText, output, strconv.FormatBool(hasSchemas)); err != nil {
+		return nil, err
+	}
+	text, err := os.ReadFile(output)
+	for line := range strings.Lines(string(text)) {
+		parts := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
+		records = append(records, DebeziumRecord{parts[0], append([]byte(nil), parts[1]...), append([]byte(nil), parts[2]...)})
+	}
+	return records, err
 }
 
 // BenchmarkCommand returns a command that reads like Changes, and drops the changes. It has the optimising compiler.

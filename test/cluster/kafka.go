@@ -63,15 +63,19 @@ type Kafka struct {
 
 	box        *sandbox
 	java, jars string
+	properties string
 }
 
 // StartKafka starts a broker and its KDC on loopback.
-func StartKafka(ctx context.Context) (*Kafka, error) {
+func StartKafka(ctx context.Context) (*Kafka, error) { return StartKafkaWith(ctx, "") }
+
+// StartKafkaWith is StartKafka with further lines for server.properties, which overrule the usual ones.
+func StartKafkaWith(ctx context.Context, properties string) (*Kafka, error) {
 	box, err := newSandbox("kafka")
 	if err != nil {
 		return nil, err
 	}
-	k := &Kafka{box: box, CA: box.path("ca.pem")}
+	k := &Kafka{box: box, properties: properties, CA: box.path("ca.pem")}
 	if k.KDC, err = StartKDC(ctx); err != nil {
 		return nil, errors.Join(err, box.close())
 	}
@@ -114,7 +118,7 @@ func (k *Kafka) configure(ctx context.Context) error {
 	certificate, err := os.ReadFile(k.box.path("server.pem"))
 	text := strings.NewReplacer("{dir}", k.box.dir, "{controller}", controller, "{plain}", k.Addr, "{tls}", k.TLSAddr,
 		"{password}", k.PasswordAddr, "{kerberos}", k.KerberosAddr, "{keytab}", keytab, "{user}", DatabaseUser,
-		"{secret}", DatabasePassword, "{security}", "org.apache.kafka.common.security").Replace(kafkaProperties)
+		"{secret}", DatabasePassword, "{security}", "org.apache.kafka.common.security").Replace(kafkaProperties + k.properties)
 	return errors.Join(keyErr, err, os.WriteFile(k.box.path("keystore.pem"), append(key, certificate...), 0o600),
 		os.WriteFile(k.box.path("server.properties"), []byte(text), 0o600))
 }

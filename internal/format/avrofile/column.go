@@ -44,6 +44,15 @@ func newColumnReader(field avro.SchemaField, clock hivetype.Clock) *columnReader
 	return r
 }
 
+// ColumnOf returns the column for a field outside of a file. Each value that is no single one of weft is JSON.
+func ColumnOf(field avro.SchemaField) plugins.Column {
+	r := newColumnReader(field, hivetype.Clock{})
+	if r.unreadable != nil || r.column.Kind == plugins.KindJSON {
+		return plugins.Column{Name: field.Name, Kind: plugins.KindJSON, Nullable: true}
+	}
+	return r.column
+}
+
 func (r *columnReader) typeOf(n *avro.SchemaNode) (*hivetype.Type, error) {
 	t := &hivetype.Type{}
 	var parts []*avro.SchemaNode

@@ -1,0 +1,167 @@
+package kafka
+
+import (
+	"cmp"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"path"
+	"strings"
+
+	"github.com/tidwall/gjson"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/weft-hadoop/weft/internal/changelog"
+	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// canalFormat reads the flat messages of Canal. One has the rows of one statement, and each value is a string.
+type canalFormat struct {
+	// table is a pattern for DATABASE.TABLE.
+	table string
+}
+
+type canalMessage struct {
+	// kind is "" for another table.
+	kind                  string
+	isDDL                 bool
+	rows, old, types, key gjson.Result
+}
+
+func (f *canalFormat) open(record *kgo.Record) (m canalMessage, _ error) {
+	object, err := parseObject("value", record.Value)
+	if err != nil {
+		return m, err
+	}
+	var database, table string
+	for name, member := range object.ForEach {
+		switch name.Str {
+		case "database":
+			database = member.Str
+		case "table":
+			table = member.Str
+		case "type":
+			m.kind = member.Str
+		case "isDdl":
+			m.isDDL = member.Bool()
+		case "data":
+			m.rows = member
+		case "old":
+			m.old = member
+		case "mysqlType":
+			m.types = member
+		case "pkNames":
+			m.key = member
+		}
+	}
+	if m.kind == "" {
+		return m, errors.New("the value has no type, so it is no flat message of Canal")
+	}
+	if isWanted, _ := path.Match(f.table, database+"."+table); !isWanted { // Validate has checked the pattern
+		m.kind = ""
+	}
+	return m, nil
+}
+
+func (f *canalFormat) parse(record *kgo.Record) (changes []rowChange, _ error) {
+	m, err := f.open(record)
+	isEmptied := m.kind == "TRUNCATE" || m.kind == "ERASE"
+	switch {
+	case err != nil:
+		return nil, err
+	case isEmptied && strings.ContainsAny(f.table, "*?["):
+		return nil, errors.New("one of several tables was truncated or dropped, and the topic does not tell its rows")
+	case isEmptied:
+		return []rowChange{{op: changelog.Truncate}}, nil
+	case m.kind == "" || m.isDDL || m.kind == "QUERY":
+		return nil, nil
+	case m.kind != "INSERT" && m.kind != "UPDATE" && m.kind != "DELETE" || !m.rows.IsArray():
+		return nil, fmt.Errorf("the change %.20q of Canal has no rows", m.kind)
+	}
+	isBinary := map[string]bool{}
+	for name, declared := range m.types.ForEach {
+		if canalType(declared.Str) == "bytes" {
+			isBinary[name.Str] = true
+		}
+	}
+	old := m.old.Array()
+	for n, row := range m.rows.Array() {
+		c := rowChange{op: changelog.Update}
+		if c.after, err = canalRow(row, nil, isBinary); err == nil && m.kind == "UPDATE" && n < len(old) {
+			c.before, err = canalRow(row, old[n].Map(), isBinary)
+		}
+		if err != nil {
+			return nil, err
+		}
+		if m.kind == "DELETE" {
+			c = rowChange{op: changelog.Delete, before: c.after}
+		}
+		changes = append(changes, c)
+	}
+	return changes, nil
+}
+
+// canalRow returns a row with some other values. Canal writes each byte as one character.
+func canalRow(row gjson.Result, others map[string]gjson.Result, isBinary map[string]bool) ([]byte, error) {
+	dst := append(make([]byte, 0, len(row.Raw)), '{')
+	for name, member := range row.ForEach {
+		if other, exists := others[name.Str]; exists {
+			member = other
+		}
+		dst = append(hivetype.AppendString(dst, name.Str), ':')
+		if !isBinary[name.Str] || member.Type != gjson.String {
+			dst = append(append(dst, member.Raw...), ',')
+			continue
+		}
+		var data []byte
+		for _, r := range member.Str {
+			if r > 0xFF {
+				return nil, fmt.Errorf("the bytes of %s are not in ISO 8859-1", name.Str)
+			}
+			data = append(data, byte(r))
+		}
+		dst = append(base64.StdEncoding.AppendEncode(append(dst, '"'), data), '"', ',')
+	}
+	return closeList(dst, '}'), nil
+}
+
+func (f *canalFormat) shapeOf(record *kgo.Record) *shape {
+	m, err := f.open(record)
+	if err != nil || m.kind == "" || m.isDDL || len(m.rows.Array()) == 0 {
+		return nil
+	}
+	s, types := new(shape), m.types.Map()
+	for name := range m.rows.Array()[0].ForEach {
+		s.Column = append(s.Column, Column{Name: name.Str, Type: canalType(types[name.Str].Str)})
+	}
+	for _, name := range m.key.Array() {
+		s.Key = append(s.Key, name.Str)
+	}
+	return s
+}
+
+// canalTypes are those of weft for the types of MySQL. A TIMESTAMP is written in the zone of Canal, which it does not name.
+var canalTypes = map[string]string{"tinyint": "smallint", "smallint": "int", "mediumint": "int", "int": "bigint", "integer": "bigint",
+	"bigint": "bigint", "year": "smallint", "bit": "uint64", "float": "float", "double": "double", "json": "json",
+	"date": "date", "time": "time", "datetime": "datetime", "timestamp": "datetime", "binary": "bytes", "varbinary": "bytes",
+	"tinyblob": "bytes", "blob": "bytes", "mediumblob": "bytes", "longblob": "bytes", "geometry": "bytes", "point": "bytes",
+	"linestring": "bytes", "polygon": "bytes", "multipoint": "bytes", "multilinestring": "bytes", "multipolygon": "bytes",
+	"geometrycollection": "bytes", "geomcollection": "bytes"}
+
+// canalType returns the type of a column as a job spells it. A number gets room for its unsigned form.
+func canalType(declared string) string {
+	sized, attributes, _ := strings.Cut(strings.ToLower(declared), " ")
+	name, _, _ := strings.Cut(sized, "(")
+	switch name {
+	case "bigint":
+		if strings.Contains(attributes, "unsigned") {
+			return "uint64"
+		}
+	case "decimal", "char", "varchar":
+		if _, err := plugins.ParseType(sized); err == nil {
+			return sized
+		}
+	}
+	return cmp.Or(canalTypes[name], "string")
+}

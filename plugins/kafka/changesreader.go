@@ -1,0 +1,304 @@
+package kafka
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/weft-hadoop/weft/internal/changelog"
+	"github.com/weft-hadoop/weft/internal/format/avrofile"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// changesReader reads a topic of changes as the table that they leave. A sync by log reads only its new changes.
+type changesReader struct {
+	topic *reader
+	// shape is nil until findShape.
+	shape *shape
+	rows  *changelog.FinalRows
+}
+
+var _ interface {
+	changelog.Source
+	changelog.Selector
+	changelog.Replayer
+	plugins.Definer
+	plugins.Inferrer
+} = (*changesReader)(nil)
+
+// shape is what the records say about their table, in the form of the settings.
+type shape struct {
+	Column []Column `json:"column,omitempty"`
+	Key    []string `json:"key,omitempty"`
+}
+
+// Check implements plugins.Checker.
+func (r *changesReader) Check(ctx context.Context) []plugins.Finding {
+	return r.topic.session.Check(ctx)
+}
+
+// SourceInfo implements plugins.SourceDescriber.
+func (r *changesReader) SourceInfo() plugins.SourceInfo {
+	info := r.topic.SourceInfo()
+	info.OrderHint = ""
+	return info
+}
+
+// findShape takes that of the plan, unless it is asked for the newest one. A topic without records keeps its last shape.
+func (r *changesReader) findShape(ctx context.Context, wantsNewest bool) (err error) {
+	if r.shape != nil {
+		return nil
+	}
+	var planned *shape
+	if inferred := r.topic.setup.Inferred; inferred != "" {
+		if err := json.Unmarshal([]byte(inferred), &planned); err != nil {
+			return fmt.Errorf("read the columns of %s in the plan: %w", r.topic.subject(), err)
+		}
+	}
+	if planned == nil || wantsNewest {
+		r.shape, err = r.sampleShape(ctx)
+	}
+	if r.shape == nil && err == nil {
+		r.shape = cmp.Or(planned, new(shape))
+	}
+	return err
+}
+
+// sampleShape returns nil if no record shows it.
+func (r *changesReader) sampleShape(ctx context.Context) (*shape, error) {
+	parser := r.topic.newParser(1)
+	if r.topic.config.Changes == changesByKey {
+		return nil, nil
+	}
+	last, err := r.topic.lastRecords(ctx, func(record *kgo.Record) bool { return parser.shapeOf(record) != nil })
+	if len(last) == 0 {
+		return nil, err
+	}
+	return parser.shapeOf(last[len(last)-1]), nil
+}
+
+// Inferred implements plugins.Inferrer.
+func (r *changesReader) Inferred() (json.RawMessage, []plugins.Finding) {
+	if r.shape == nil || r.shape.Column == nil && r.shape.Key == nil {
+		return nil, nil
+	}
+	return json.RawMessage(jsonOf(r.shape)), nil
+}
+
+// ChangeKey implements changelog.Replayer.
+func (r *changesReader) ChangeKey(ctx context.Context) ([]string, error) {
+	config := r.topic.config
+	if err := r.findShape(ctx, false); err != nil {
+		return nil, err
+	}
+	switch {
+	case config.Key != nil:
+		return config.Key, nil
+	case r.shape.Key != nil:
+		return r.shape.Key, nil
+	case config.Changes != changesByKey:
+		return nil, fatal(plugins.ReasonSchema, "name its columns with --reader key=COLUMNS", "no record of %s names the key of its table", r.topic.subject())
+	}
+	columns, err := r.avroKeyColumns(ctx)
+	if columns == nil || slices.ContainsFunc(config.Column, func(c Column) bool { return c.Name == keyColumn }) {
+		return []string{keyColumn}, err
+	}
+	var names []string
+	for _, c := range columns {
+		names = append(names, c.Name)
+	}
+	return names, nil
+}
+
+// avroKeyColumns returns nil unless the keys are records of Avro.
+func (r *changesReader) avroKeyColumns(ctx context.Context) (columns []plugins.Column, _ error) {
+	if r.topic.Format != formatAvro {
+		return nil, nil
+	}
+	schema, err := r.topic.avroKeySchema(ctx)
+	if schema == nil {
+		return nil, err
+	}
+	for _, field := range schema.root.Fields {
+		columns = append(columns, avrofile.ColumnOf(field))
+	}
+	return columns, nil
+}
+
+// knownColumns returns those that the topic has without a list in the job.
+func (r *changesReader) knownColumns(ctx context.Context) ([]plugins.Column, error) {
+	switch {
+	case r.topic.config.Changes != changesByKey:
+		return (&ReaderConfig{Column: r.shape.Column}).columns(nil)
+	case r.topic.Format != formatAvro:
+		return recordColumns(plugins.KindString)[:2], nil
+	}
+	fields, err := r.topic.avroColumns(ctx)
+	if err != nil {
+		return nil, err
+	}
+	key, err := r.avroKeyColumns(ctx)
+	if key == nil && r.topic.config.Key == nil {
+		key = recordColumns(plugins.KindString)[:1]
+	}
+	return append(slices.DeleteFunc(key, func(c plugins.Column) bool { return indexOf(fields, c.Name) >= 0 }), fields...), err
+}
+
+// Describe implements plugins.Describer.
+func (r *changesReader) Describe(ctx context.Context) ([]plugins.Column, error) {
+	config, subject := r.topic.config, r.topic.subject()
+	if _, err := r.topic.topic(ctx); err != nil {
+		return nil, err
+	}
+	if err := r.findShape(ctx, true); err != nil {
+		return nil, err
+	}
+	columns, err := r.knownColumns(ctx)
+	if err == nil && config.Column != nil {
+		columns, err = config.columns(columns)
+	}
+	if err != nil {
+		return nil, err
+	} else if columns == nil {
+		const hint = `check changes and sourceTable. For records without schemas, list the columns: --reader 'column=[{"name":"id","type":"bigint"}]'`
+		return nil, fatal(plugins.ReasonSchema, hint, "%s has no change that shows the types of its columns", subject)
+	}
+	key, err := r.ChangeKey(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range key {
+		i := indexOf(columns, name)
+		if i < 0 {
+			return nil, fatal(plugins.ReasonConfig, "add it to column, or name the fields of the key with --reader key=COLUMNS", "the changes of %s find their rows by %s, which is no column", subject, name)
+		}
+		columns[i].Nullable = false
+	}
+	return columns, nil
+}
+
+// Define implements plugins.Definer.
+func (r *changesReader) Define(ctx context.Context) (*plugins.Definition, error) {
+	key, err := r.ChangeKey(ctx)
+	d := &plugins.Definition{System: "kafka", Name: r.topic.Topic, Key: key, Columns: make([]plugins.ColumnDefinition, len(r.topic.setup.Columns))}
+	return d, err
+}
+
+// Splits implements plugins.Splitter. The only split has no positions, because any record may replace any other.
+func (r *changesReader) Splits(ctx context.Context, _ int) ([]plugins.Split, error) {
+	end, err := r.topic.offsetsAt(ctx, latest)
+	return []plugins.Split{{Label: "the last row of each key", Rows: -1, Data: []byte(jsonOf(end.String()))}}, err
+}
+
+// Open implements plugins.Reader. It reads all records.
+func (r *changesReader) Open(ctx context.Context, split plugins.Split, _ plugins.Position) error {
+	if err := r.closeRows(); err != nil {
+		return err
+	}
+	var location string
+	_ = json.Unmarshal(split.Data, &location) // parseOffsets refuses what is no text
+	until, ok := parseOffsets(location)
+	if !ok {
+		return fmt.Errorf("%s is no split of a topic of changes", split)
+	}
+	names, err := r.ChangeKey(ctx)
+	if err != nil {
+		return err
+	}
+	columns := r.topic.setup.Columns
+	var key []int
+	for _, name := range names {
+		key = append(key, indexOf(columns, name))
+	}
+	if slices.Contains(key, -1) {
+		return fatal(plugins.ReasonChanged, "start a new run", "the key of %s has changed during the run", r.topic.subject())
+	}
+	first, err := r.topic.offsetsAt(ctx, earliest)
+	if err != nil {
+		return err
+	}
+	r.rows, err = changelog.OpenFinalRows(ctx, r, columns, key, func(add func(*changelog.Change) error) error {
+		parser := r.topic.newParser(len(until.next))
+		return r.topic.eachMerged(ctx, first, until, func(record *kgo.Record) error { return parser.pass(record, add) })
+	})
+	return err
+}
+
+// Read implements plugins.Reader.
+func (r *changesReader) Read(ctx context.Context, b *plugins.Batch) error {
+	if r.rows == nil {
+		return errors.New("read: no split is open")
+	}
+	return r.rows.Read(ctx, b)
+}
+
+func (r *changesReader) closeRows() (err error) {
+	if r.rows != nil {
+		err = r.rows.Close()
+	}
+	r.rows = nil
+	return err
+}
+
+// Close implements plugins.Reader.
+func (r *changesReader) Close() error { return errors.Join(r.closeRows(), r.topic.Close()) }
+
+// LoggedTable implements changelog.Source. Its schema is the table of Canal.
+func (r *changesReader) LoggedTable() (changelog.Table, string) {
+	config := r.topic.config
+	return changelog.Table{Server: strings.Join(config.Brokers, ",") + " " + config.Changes, Schema: config.SourceTable, Name: config.Topic}, ""
+}
+
+// LoggedShards implements changelog.Source.
+func (r *changesReader) LoggedShards() ([]changelog.Table, string) {
+	table, _ := r.LoggedTable() // each topic has one
+	return []changelog.Table{table}, ""
+}
+
+// ReadShard implements changelog.Source. A reader has one topic.
+func (r *changesReader) ReadShard(int) {}
+
+// SelectsInSQL implements changelog.Source.
+func (r *changesReader) SelectsInSQL() bool { return false }
+
+// OpenKeys implements changelog.Source. Each image is complete or dirty, so nobody calls it.
+func (r *changesReader) OpenKeys(context.Context, []plugins.Column, []string) error {
+	return &plugins.Error{Class: plugins.Bug, Err: errors.New("a topic cannot look rows up")}
+}
+
+// Selection implements changelog.Selector.
+func (r *changesReader) Selection() string {
+	c := r.topic.config
+	return fmt.Sprintf("%q", []string{c.Topic, c.Changes, c.SourceTable, c.Format, c.FieldDelimiter, c.NullFormat, c.Decimals})
+}
+
+// HasForgotten implements changelog.Replayer. Compaction keeps the last record of each key.
+func (r *changesReader) HasForgotten(ctx context.Context) (bool, error) {
+	first, err := r.topic.offsetsAt(ctx, earliest)
+	if err != nil || slices.Max(first.next) == 0 {
+		return false, err
+	}
+	settings, err := r.topic.retention(ctx)
+	return settings[policyKey] != "compact", err
+}
+
+// OpenLog implements changelog.Source. The brokers know nothing of the consumer.
+func (r *changesReader) OpenLog(ctx context.Context, _ string) (changelog.Log, error) {
+	return &topicLog{lead: r.topic}, r.topic.connect(ctx)
+}
+
+// NewDecoder implements changelog.Source.
+func (r *changesReader) NewDecoder(ctx context.Context, columns []plugins.Column) (changelog.Decoder, error) {
+	key, err := r.ChangeKey(ctx)
+	if err != nil {
+		return nil, err
+	}
+	d, err := r.topic.newDecoder(ctx, columns, key)
+	return &imageDecoder{decoder: d, ctx: context.WithoutCancel(ctx)}, err
+}

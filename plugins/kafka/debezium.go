@@ -1,0 +1,170 @@
+package kafka
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/tidwall/gjson"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/weft-hadoop/weft/internal/changelog"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// debeziumFormat reads the envelopes of Debezium, with or without the schemas of Kafka Connect.
+type debeziumFormat struct {
+	key, value    connectReader
+	before, after []byte
+	changes       [2]rowChange
+}
+
+// connectReader reads keys or values. Most have the schema of the one before.
+type connectReader struct {
+	// prefix is the last record up to its payload.
+	prefix []byte
+	schema *connectType
+}
+
+// read returns the payload, and its schema if it has one.
+func (c *connectReader) read(what string, text []byte) (payload gjson.Result, _ *connectType, _ error) {
+	if rest, isKnown := bytes.CutPrefix(text, c.prefix); isKnown && c.prefix != nil && bytes.HasSuffix(rest, []byte("}")) && isJSON(rest[:len(rest)-1]) {
+		return gjson.ParseBytes(rest[:len(rest)-1]), c.schema, nil
+	}
+	object, err := parseObject(what, text)
+	schema, payload := object.Get("schema"), object.Get("payload")
+	if err != nil || !schema.Exists() || !payload.Exists() || schema.Type != gjson.Null && !schema.Get("type").Exists() {
+		return object, nil, err
+	}
+	c.prefix, c.schema = nil, nil
+	if json.Unmarshal([]byte(schema.Raw), &c.schema) != nil {
+		return payload, nil, fmt.Errorf("the %s has a schema that is none of Kafka Connect", what)
+	}
+	if prefix := []byte(`{"schema":` + schema.Raw + `,"payload":`); bytes.HasPrefix(text, prefix) {
+		c.prefix = prefix
+	}
+	return payload, c.schema, nil
+}
+
+// envelope has the members of a change.
+type envelope struct {
+	op            string
+	before, after gjson.Result
+	schema        *connectType
+	isTombstone   bool
+}
+
+func (f *debeziumFormat) open(record *kgo.Record) (e envelope, err error) {
+	var payload gjson.Result
+	if record.Value != nil {
+		payload, e.schema, err = f.value.read("value", record.Value)
+	}
+	e.isTombstone = payload.Type == gjson.Null
+	for name, member := range payload.ForEach {
+		switch name.Str {
+		case "op":
+			e.op = member.Str
+		case "before":
+			e.before = member
+		case "after":
+			e.after = member
+		}
+	}
+	return e, err
+}
+
+func (f *debeziumFormat) parse(record *kgo.Record) (_ []rowChange, err error) {
+	e, err := f.open(record)
+	changes := f.changes[:1]
+	c := &changes[0]
+	*c = rowChange{op: changelog.Update, isSchemaless: e.schema == nil}
+	switch {
+	case err != nil:
+		return nil, err
+	case e.op == "t":
+		c.op = changelog.Truncate
+	case e.isTombstone && record.Key == nil:
+		return nil, nil
+	case e.isTombstone, e.op == "d" && record.Key != nil: // in the old row, other columns may have made-up values
+		key, schema, err := f.key.read("key", record.Key)
+		if err == nil {
+			f.before, err = schema.appendPlain(f.before[:0], key)
+		}
+		*c = rowChange{op: changelog.Delete, before: f.before, isSchemaless: schema == nil}
+		return changes, err
+	case e.op == "d" && e.before.IsObject():
+		f.before, err = e.schema.field("before").appendPlain(f.before[:0], e.before)
+		c.op, c.before = changelog.Delete, f.before
+	case (e.op == "c" || e.op == "r" || e.op == "u") && e.after.IsObject():
+		if record.Key == nil && e.before.IsObject() { // with a key, its change is a delete and an insert
+			if f.before, err = e.schema.field("before").appendPlain(f.before[:0], e.before); err != nil {
+				return nil, err
+			}
+			c.before = f.before
+		}
+		f.after, err = e.schema.field("after").appendPlain(f.after[:0], e.after)
+		c.after = f.after
+	case e.op == "":
+		return nil, errors.New("the value has no op, so it is no envelope of Debezium; changes=keys reads flattened records")
+	default:
+		return nil, fmt.Errorf("the change %.10q of Debezium has no row", e.op)
+	}
+	return changes, err
+}
+
+func (f *debeziumFormat) shapeOf(record *kgo.Record) *shape {
+	e, err := f.open(record)
+	if err != nil || !e.after.IsObject() && !e.before.IsObject() {
+		return nil
+	}
+	s := new(shape)
+	if row := e.schema.field("after"); row != nil {
+		for _, field := range row.Fields {
+			s.Column = append(s.Column, Column{Name: field.Field, Type: field.columnType()})
+		}
+	}
+	if key, _, err := f.key.read("key", record.Key); err == nil {
+		for name := range key.ForEach {
+			s.Key = append(s.Key, name.Str)
+		}
+	}
+	return s
+}
+
+// explainSchemaless makes times and decimals readable by the types of their columns.
+func (d *imageDecoder) explainSchemaless() (err error) {
+	for _, i := range d.fields {
+		c, text, start := d.columns[i], d.texts[i], len(d.room)
+		if len(text) == 0 {
+			continue
+		}
+		isNumber := bytes.IndexFunc(text[1:], func(r rune) bool { return r < '0' || r > '9' }) < 0
+		switch isTime := c.Kind == plugins.KindTime || c.Kind == plugins.KindDatetime; {
+		case c.Kind == plugins.KindDate && isNumber:
+			d.room = countedTimes[debeziumDate].appendText(d.room, string(text))
+		case isTime && isNumber && c.Scale == plugins.AnyScale:
+			err = fmt.Errorf("the number has no schema; give the column the type %s(3) if it counts milliseconds, or %[1]s(6)", c.Kind)
+		case isTime && isNumber && c.Scale <= 3:
+			d.room = countedTime{c.Kind, time.Millisecond}.appendText(d.room, string(text))
+		case isTime && isNumber:
+			d.room = countedTime{c.Kind, time.Microsecond}.appendText(d.room, string(text))
+		case c.Kind != plugins.KindDecimal || d.config.Decimals == stringDecimals:
+			continue
+		case text[0] == '{':
+			d.room, err = appendVariableDecimal(d.room, gjson.ParseBytes(text))
+		case d.config.Decimals == "":
+			err = errors.New("the decimal has no schema; set decimals to precise if it is in base64, or else to string")
+		case c.Precision == 0:
+			err = errors.New("the decimal has no schema; give its column the precision and the scale of the source")
+		default:
+			d.room, err = appendDecimal(d.room, string(text), c.Scale)
+		}
+		if err != nil {
+			return d.unfit(i, err)
+		}
+		d.texts[i] = d.room[start:]
+	}
+	return nil
+}

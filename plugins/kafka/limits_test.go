@@ -1,0 +1,48 @@
+//go:build long
+
+package kafka
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/weft-hadoop/weft/test/cluster"
+	"github.com/weft-hadoop/weft/test/rig"
+)
+
+func TestRowsThatATopicRefusesAreDirty(t *testing.T) {
+	topic := newTopic(t, 1)
+	for key, value := range map[string]string{policyKey: "compact", "max.message.bytes": "2000", "message.timestamp.after.max.ms": "60000"} {
+		topic.set(key, value).wantSetting(key, value)
+	}
+	rows := append(numbered("%d,v,2026-01-01T00:00:00Z", 2000), ",no key,", "large,"+strings.Repeat("x", 2000)+",", "late,v,2200-01-01T00:00:00Z")
+	file := rig.File(t, "rows.csv", "k,v,_timestamp\n"+strings.Join(rows, "\n"))
+	newUser(t).says(0, "2000 written, 3 dirty", "copy", file, topic.url(), "--key=k", "--column=k=nullif(k, '')", "--writer=compress=none", "--setting=errorLimit.record=3")
+	if got := len(topic.values()); got != 2000 {
+		t.Errorf("the topic has %d records", got)
+	}
+}
+
+func TestCreatedTopicGetsOrNamesTheSettingsOfItsSource(t *testing.T) {
+	source, target := newTopic(t, 1).add(0, "a"), testTopic{t, newName()}
+	for key, value := range map[string]string{"max.message.bytes": "5000000", "retention.bytes": "777777777"} {
+		source.set(key, value).wantSetting(key, value)
+	}
+	newUser(t).says(0, "lacks these settings of its source: retention.bytes=777777777", "copy", source.url(), target.url(), "--writer=partitions=1")
+	target.wantSetting("max.message.bytes", "5000000")
+}
+
+func TestRecordsBehindAnOpenTransactionAreNamed(t *testing.T) {
+	topic := newTopic(t, 1).add(0, "a")
+	defer topic.begin("open")(kgo.TryAbort)
+	newUser(t).says(0, "leaves up to 2 records of partition 0", "copy", topic.add(0, "b").url(), "-")
+}
+
+func TestSingleBrokerWithDefaultSettings(t *testing.T) {
+	single, err := cluster.StartKafkaWith(t.Context(), "transaction.state.log.replication.factor=3\ntransaction.state.log.min.isr=2\n")
+	must(t, err)
+	defer single.Close()
+	newUser(t).says(2, "transaction.state.log.replication.factor is 3", "copy", rig.File(t, "rows.csv", "id,v\n1,a\n"), "kafka://"+single.Addr+"/t", "--writer=partitions=1")
+}
