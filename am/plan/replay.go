@@ -32,10 +32,12 @@ func (p changePlanner) chooseReplayed(ctx context.Context, made *Result, names [
 	}
 	if part.Gap != "" && stored.WhyInvalid != tablesync.NewTarget && p.settings.OnGap != rowsync.SkipGap {
 		return "", &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition, Err: fmt.Errorf("changes of %s are lost: %s", table.Name, part.Gap),
-			Hint: "load the target from the database, or let the producer send all rows again. Then run the sync once with --on-gap skip, which goes on without the lost changes"}
+			Hint: "load the target from the database, or let the producer send all rows again. Then run the sync once with --on-gap skip --take-over, which goes on without the lost changes"}
 	}
 	next := tablesync.Position{Log: tablesync.LogCursor{At: string(p.Window.End)}, Replays: true, Inferred: p.plan.Inferred, Compared: time.Now().UTC()}
-	if next.Fingerprint, err = p.fingerprint(source, ""); err != nil {
+	withoutColumns := p // a replay would erase a new column, which the user may have filled
+	withoutColumns.source, withoutColumns.plan = nil, new(job.Plan)
+	if next.Fingerprint, err = withoutColumns.fingerprint(source, ""); err != nil {
 		return "", err
 	}
 	p.target.SetPosition(next)
@@ -78,7 +80,7 @@ func (p changePlanner) checkReplayed(ctx context.Context, names []string, source
 		why = "the target has another key than the changes"
 	}
 	if why != "" {
-		return table, cannotFollow(table, why, "give the target the key "+strings.Join(key, ", ")+", with the types of the source")
+		return table, cannotFollow(table, why, "leave the key "+strings.Join(key, ", ")+" as it is. The target needs that key, with the types of the source")
 	}
 	return table, nil
 }
@@ -116,7 +118,7 @@ func (p changePlanner) replay(ctx context.Context, made *Result, source changelo
 		return "", err
 	}
 	defer job.Close("log", log, &err)
-	part, err := changelog.Replay(ctx, log, p.Spec.Spool, table, p.Window.End)
+	part, err := changelog.Replay(ctx, log, p.Spec.Spool, table, p.ownPart().From, p.Window.End)
 	switch {
 	case err != nil:
 		return "", err
@@ -127,7 +129,7 @@ func (p changePlanner) replay(ctx context.Context, made *Result, source changelo
 	}
 	note := plugins.Finding{Severity: plugins.Note, Key: "sync.by", Text: "the sync applies all changes again that " + table.Name + " has, because " + doubt}
 	if hasForgotten {
-		note.Severity, note.Text = plugins.Warn, note.Text+". Other rows of the target stay as they are"
+		note.Severity, note.Text = plugins.Warn, note.Text+". Other rows of the target stay as they are, even if a new filter or mask concerns them"
 	}
 	made.Findings = append(made.Findings, note)
 	if err := p.applyPart(ctx, table, part); err != nil {

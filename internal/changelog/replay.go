@@ -16,9 +16,10 @@ type Replayer interface {
 // Oldest is the position before all changes that the log of a Replayer still has.
 const Oldest Position = "oldest"
 
-// Replay spools the changes of a table from Oldest to an end.
-func Replay(ctx context.Context, log Log, spool Spool, table Table, end Position) (*Part, error) {
-	part := &Part{From: Oldest}
+// Replay spools the changes of a table from Oldest to an end. stored is its position, if it has one. It becomes Span.Seen:
+// the log passes all changes after that, even if the job lets it begin later.
+func Replay(ctx context.Context, log Log, spool Spool, table Table, stored, end Position) (*Part, error) {
+	part := &Part{From: Oldest, Seen: stored}
 	w := &Window{End: end, Parts: map[string]*Part{table.Name: part}}
 	return part, w.Fill(ctx, log, spool, []Start{{Name: table.Name, Shards: []Table{table}}})
 }

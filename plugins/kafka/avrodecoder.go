@@ -128,16 +128,12 @@ func (r *reader) newAvroDecoder(ctx context.Context, d *decoder) (*avroDecoder, 
 	for _, field := range fields {
 		a.known[field.Name] = field
 	}
-	if d.inKey != nil || indexOf(d.columns, keyColumn) >= 0 {
-		key, err := r.avroKeySchema(ctx)
-		if err != nil {
-			return nil, err
-		}
-		a.decodesKeys = key != nil
-	}
 	a.registry = r.registry
 	return a, nil
 }
+
+// hasField reports whether a schema of the topic has a field. a may be nil.
+func (a *avroDecoder) hasField(name string) bool { return a != nil && a.known[name].owner != nil }
 
 func (a *avroDecoder) decodeFramed(ctx context.Context, what string, data []byte) (schema *avroSchema, value any, err error) {
 	if !isFramed(data) {
@@ -280,7 +276,7 @@ func (a *avroDecoder) splitKey(ctx context.Context, key []byte) ([]byte, error) 
 		return nil, err
 	}
 	key, _ = appendAvroText([]byte{}, schema.root, value)
-	if i := indexOf(a.columns, keyColumn); i >= 0 {
+	if i := slices.Index(a.parts, keyColumn); i >= 0 {
 		a.texts[i] = key
 	}
 	return key, nil

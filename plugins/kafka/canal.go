@@ -5,7 +5,6 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
-	"path"
 	"strings"
 
 	"github.com/tidwall/gjson"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -20,11 +20,19 @@ import (
 type canalFormat struct {
 	// table is a pattern for DATABASE.TABLE.
 	table string
+	// needsKey says that only a message with pkNames shows the shape of the table.
+	needsKey bool
 }
+
+// A statement may change rows without sending them. The swap of gh-ost and pt-online-schema-change changes none.
+var (
+	movesRows    = lazyregexp.New(`(?i)\b(drop|truncate|exchange)\s+partition\b`)
+	isOnlineSwap = lazyregexp.New(`\b_\w+_(gho|new)\b`)
+)
 
 type canalMessage struct {
 	// kind is "" for another table.
-	kind                  string
+	kind, statement       string
 	isDDL                 bool
 	rows, old, types, key gjson.Result
 }
@@ -43,6 +51,8 @@ func (f *canalFormat) open(record *kgo.Record) (m canalMessage, _ error) {
 			table = member.Str
 		case "type":
 			m.kind = member.Str
+		case "sql":
+			m.statement = member.Str
 		case "isDdl":
 			m.isDDL = member.Bool()
 		case "data":
@@ -58,7 +68,7 @@ func (f *canalFormat) open(record *kgo.Record) (m canalMessage, _ error) {
 	if m.kind == "" {
 		return m, errors.New("the value has no type, so it is no flat message of Canal")
 	}
-	if isWanted, _ := path.Match(f.table, database+"."+table); !isWanted { // Validate has checked the pattern
+	if !isTable(f.table, database, table) {
 		m.kind = ""
 	}
 	return m, nil
@@ -70,10 +80,12 @@ func (f *canalFormat) parse(record *kgo.Record) (changes []rowChange, _ error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case isEmptied && strings.ContainsAny(f.table, "*?["):
-		return nil, errors.New("one of several tables was truncated or dropped, and the topic does not tell its rows")
+	case isEmptied && isPattern(f.table):
+		return nil, errOneOfSeveral
 	case isEmptied:
 		return []rowChange{{op: changelog.Truncate}}, nil
+	case m.kind == "RENAME" && !isOnlineSwap().MatchString(m.statement), m.kind == "ALTER" && movesRows().MatchString(m.statement):
+		return nil, errors.New("the statement has changed rows without sending them; load the target from the database, and tolerate this record once")
 	case m.kind == "" || m.isDDL || m.kind == "QUERY":
 		return nil, nil
 	case m.kind != "INSERT" && m.kind != "UPDATE" && m.kind != "DELETE" || !m.rows.IsArray():
@@ -128,7 +140,7 @@ func canalRow(row gjson.Result, others map[string]gjson.Result, isBinary map[str
 
 func (f *canalFormat) shapeOf(record *kgo.Record) *shape {
 	m, err := f.open(record)
-	if err != nil || m.kind == "" || m.isDDL || len(m.rows.Array()) == 0 {
+	if err != nil || m.kind == "" || m.isDDL || len(m.rows.Array()) == 0 || f.needsKey && !m.key.IsArray() {
 		return nil
 	}
 	s, types := new(shape), m.types.Map()

@@ -3,9 +3,11 @@ package kafka
 import (
 	"bytes"
 	"context"
-	"encoding/base64"
 	"encoding/binary"
 	"errors"
+	"path"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/tidwall/gjson"
@@ -20,6 +22,8 @@ import (
 const (
 	// schemalessLayout has values that only the types of the columns explain.
 	schemalessLayout = "schemaless"
+	// unwrappedLayout is a flattened record that has had a schema of Kafka Connect, in which JSON is a string.
+	unwrappedLayout = "unwrapped"
 	// refusedLayout precedes the reason why a record is no change.
 	refusedLayout = "refused: "
 )
@@ -28,7 +32,9 @@ const (
 type rowChange struct {
 	op            changelog.Op
 	before, after []byte
-	isSchemaless  bool
+	layout        string
+	// key replaces that of the record, unless it is nil.
+	key []byte
 }
 
 // changeFormat is that of Debezium or of Canal.
@@ -44,15 +50,20 @@ type changeParser struct {
 	changeFormat // nil if each record replaces the row of its key
 	partitions   int
 	change       changelog.Change
+	// flat is nil unless the records may be the flattened ones of Debezium.
+	flat *debeziumFormat
 }
 
 func (r *reader) newParser(partitions int) *changeParser {
 	p := &changeParser{partitions: partitions}
 	switch r.config.Changes {
 	case formatDebezium:
-		p.changeFormat = new(debeziumFormat)
+		p.changeFormat = &debeziumFormat{table: r.config.SourceTable}
 	case changesOfCanal:
-		p.changeFormat = &canalFormat{table: r.config.SourceTable}
+		p.changeFormat = &canalFormat{table: r.config.SourceTable, needsKey: r.config.Key == nil}
+	}
+	if p.changeFormat == nil && r.Format == formatJSON {
+		p.flat = new(debeziumFormat)
 	}
 	return p
 }
@@ -67,9 +78,9 @@ func (p *changeParser) pass(record *kgo.Record, add func(*changelog.Change) erro
 		return add(c)
 	}
 	for _, row := range changes {
-		c.Op, c.Layout, c.Before, c.After = row.op, "", c.Before[:0], c.After[:0]
-		if row.isSchemaless {
-			c.Layout = schemalessLayout
+		c.Op, c.Layout, c.Before, c.After = row.op, row.layout, c.Before[:0], c.After[:0]
+		if row.key != nil {
+			record.Key = row.key
 		}
 		if row.before != nil || row.op == changelog.Delete {
 			c.Before = appendImage(c.Before, record, row.before)
@@ -89,6 +100,8 @@ func (p *changeParser) changesOf(record *kgo.Record) ([]rowChange, error) {
 	case p.changeFormat != nil:
 	case record.Key == nil:
 		return nil, errors.New("the record has no key")
+	case p.flat != nil:
+		return p.flat.parseFlattened(record)
 	case record.Value == nil:
 		return []rowChange{{op: changelog.Delete}}, nil
 	default:
@@ -100,6 +113,16 @@ func (p *changeParser) changesOf(record *kgo.Record) ([]rowChange, error) {
 	}
 	return changes, err
 }
+
+// isTable reports whether the setting sourceTable has a table.
+func isTable(pattern, database, table string) bool {
+	isIt, _ := path.Match(pattern, database+"."+table) // Validate has checked the pattern
+	return isIt
+}
+
+func isPattern(sourceTable string) bool { return strings.ContainsAny(sourceTable, "*?[") }
+
+var errOneOfSeveral = errors.New("one of several tables was truncated or dropped, and the topic does not tell its rows")
 
 // parseObject returns the JSON object in a key or a value.
 func parseObject(what string, text []byte) (gjson.Result, error) {
@@ -161,10 +184,11 @@ type imageDecoder struct {
 // Append implements changelog.Decoder.
 func (d *imageDecoder) Append(b *plugins.Batch, layout string, image []byte) error {
 	parseImage(&d.record, image)
-	if layout != "" && layout != schemalessLayout {
+	if why, isRefused := strings.CutPrefix(layout, refusedLayout); isRefused {
 		clear(d.texts)
-		return d.endRow(b, &d.record, malformed("%s", layout[len(refusedLayout):]))
+		return d.endRow(b, &d.record, malformed("%s", why))
 	}
+	d.hasQuotedJSON = layout == unwrappedLayout || d.config.hasRowsOfTables()
 	err := d.split(d.ctx, &d.record)
 	if err == nil && layout == schemalessLayout {
 		err = d.explainSchemaless()
@@ -175,24 +199,20 @@ func (d *imageDecoder) Append(b *plugins.Batch, layout string, image []byte) err
 	return d.endRow(b, &d.record, err)
 }
 
-// unavailable stands for a large value that an update in PostgreSQL has not changed.
-var (
-	unavailable        = []byte("__debezium_unavailable_value")
-	unavailableAsBytes = base64.StdEncoding.AppendEncode(nil, unavailable)
-)
+// unavailable has the beginnings of what Debezium sends for a large value that an update in PostgreSQL has not changed:
+// as text, as bytes, in a map, and in arrays of numbers and of UUIDs.
+var unavailable = [][]byte{[]byte("__debezium_unavailable_value"), []byte("X19kZWJleml1bV91bmF2YWlsYWJsZV92YWx1ZQ=="),
+	[]byte("95,95,100,101,98,101,122,105,117,109,95,117,110,"), []byte("b68a35a7-17ad-35b3-af2a-ae46edb4545a")}
 
 func (d *imageDecoder) checkFields() error {
 	for _, i := range d.key {
-		if d.texts[i] == nil && !isOfRecord(d.columns[i]) {
+		if d.texts[i] == nil && d.parts[i] == "" {
 			return malformed("the change lacks the key column %s", d.columns[i].Name)
 		}
 	}
-	if d.config.Changes != formatDebezium {
-		return nil
-	}
 	for _, i := range d.fields {
-		text := bytes.Trim(d.texts[i], `[]"`)
-		if bytes.Equal(text, unavailable) || bytes.Equal(text, unavailableAsBytes) || bytes.HasPrefix(text, []byte(`{"__debezium_unavailable_value"`)) {
+		text := bytes.TrimLeft(d.texts[i], `[{"`)
+		if slices.ContainsFunc(unavailable, func(mark []byte) bool { return bytes.HasPrefix(text, mark) }) {
 			return d.unfit(i, errors.New("Debezium has left this value out; give the table REPLICA IDENTITY FULL in PostgreSQL"))
 		}
 	}

@@ -4,6 +4,7 @@ package kafka
 
 import (
 	"context"
+	"database/sql"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/test/rig"
 	"github.com/weft-hadoop/weft/test/syncrig"
 )
 
@@ -148,6 +150,12 @@ func TestSyncOfCanal(t *testing.T) {
 	topic.add(0, canal("orders", "TRUNCATE", "null", "null"), canal("orders", "INSERT", "["+row("5", "5.0")+"]", "null"))
 	has(stored("5", "5.00"))
 
+	ddl := func(kind, statement string) string {
+		return strings.Replace(canal("orders", kind, "null", "null"), `"sql":""`, `"sql":"`+statement+`"`, 1)
+	}
+	topic.add(0, ddl("RENAME", "rename table orders to _orders_del, _orders_gho to orders"), ddl("RENAME", "rename table other to orders"), ddl("ALTER", "ALTER TABLE orders DROP PARTITION p1"))
+	u.says(0, "2 dirty", append([]string{"sync", source[0], target, "--by=log", "--setting=errorLimit.record=2"}, source[1:]...)...)
+
 	topic.forget() // the sync remembers the columns
 	u.does(append([]string{"sync", source[0], target, "--by=log"}, source[1:]...)...)
 	if rows := u.lines(target); len(rows) != 1 || !strings.HasPrefix(rows[0], `{"id":5,`) && !strings.HasPrefix(rows[0], `{"id":"5",`) {
@@ -155,4 +163,52 @@ func TestSyncOfCanal(t *testing.T) {
 	}
 	u.says(2, "set sourceTable", "copy", topic.url(), "-", "--reader=changes=canal")
 	u.says(2, "changes=FORMAT", "sync", topic.url(), target+"2", "--by=log", "--key=_offset")
+}
+
+// insertOfDebezium returns an insert into a table whose columns are strings.
+func insertOfDebezium(table string, at time.Time, pairs ...string) *kgo.Record {
+	row, after := map[string]string{}, connectType{Type: "struct", Field: "after"}
+	for i := 0; i < len(pairs); i += 2 {
+		row[pairs[i]], after.Fields = pairs[i+1], append(after.Fields, connectType{Type: "string", Field: pairs[i]})
+	}
+	value := map[string]any{"schema": connectType{Type: "struct", Fields: []connectType{after}},
+		"payload": map[string]any{"op": "c", "after": row, "source": map[string]string{"db": "shop", "table": table}}}
+	return &kgo.Record{Key: []byte(jsonOf(map[string]string{pairs[0]: pairs[1]})), Value: []byte(jsonOf(value)), Timestamp: at}
+}
+
+func TestOldRecordsLeaveADumpAndANewColumnAlone(t *testing.T) {
+	u, topic, now := newUser(t), newTopic(t, 1), time.Now().UTC()
+	target := "sqlite:" + filepath.Join(t.TempDir(), "target.db") + "/t"
+	load := func(rows string) {
+		u.does("copy", rig.File(t, "dump.csv", rows), target, "--upsert", "--key=id")
+	}
+	u.does("sync", topic.send(insertOfDebezium("t", now.Add(-2*time.Hour), "id", "a", "_timestamp", "old")).url(), target, "--by=log", "--reader=changes=debezium", "--where=false")
+	sync := []string{"sync", topic.url(), target, "--by=log", "--take-over", "--reader=changes=debezium", "--reader=sourceTable=shop.t",
+		"--reader=startLocation=" + now.Add(-time.Hour).Format(time.DateTime)}
+	load("id,_timestamp\na,dumped\n")
+	topic.send(insertOfDebezium("t", now, "id", "b", "_timestamp", "new"), insertOfDebezium("other", now, "id", "b", "_timestamp", "foreign"))
+	u.does(sync...)
+	wantSame(t, u.lines(target), []string{`{"id":"a","_timestamp":"dumped"}`, `{"id":"b","_timestamp":"new"}`})
+
+	file, err := sql.Open("sqlite", strings.TrimSuffix(strings.TrimPrefix(target, "sqlite:"), "/t"))
+	must(t, err)
+	defer file.Close()
+	topic.send(insertOfDebezium("t", now, "id", "c", "_timestamp", "new", "x", "sent"))
+	u.does(sync...)
+	_, err = file.Exec("UPDATE t SET x = 'filled' WHERE x IS NULL")
+	must(t, err)
+	topic.send(insertOfDebezium("t", now, "id", "d", "_timestamp", "new", "x", "sent", "y", "sent"))
+	u.says(0, "1 read", sync...)
+	wantSame(t, u.lines(target, "--drop=_timestamp,y"), []string{`{"id":"a","x":"filled"}`, `{"id":"b","x":"filled"}`, `{"id":"c","x":"sent"}`, `{"id":"d","x":"sent"}`})
+}
+
+func TestFlattenedRecordsOfDebezium(t *testing.T) {
+	record := func(id int, row string) *kgo.Record {
+		const schema = `{"schema":{"type":"struct","fields":[{"type":"int32","name":"io.debezium.time.Date","field":"day"}]},"payload":%s}`
+		return &kgo.Record{Key: fmt.Appendf(nil, schema, fmt.Sprintf(`{"id":%d}`, id)), Value: fmt.Appendf(nil, schema, row)}
+	}
+	topic := newTopic(t, 1).send(record(1, `{"day":1,"__deleted":"false"}`), record(2, `{"day":2}`), record(2, `{"__deleted":"true"}`), record(3, `{"day":3}`), record(3, "null"),
+		record(4, `{"v":"__debezium_unavailable_value"}`), record(5, `{"v":[95,95,100,101,98,101,122,105,117,109,95,117,110,97]}`))
+	wantSame(t, newUser(t).lines(topic.url(), "--reader=changes=keys", "--reader=key=id", fields("id:int day:date v"), "--setting=errorLimit.record=2"),
+		[]string{`{"id":1,"day":"1970-01-02","v":null}`})
 }

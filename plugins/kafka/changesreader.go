@@ -135,7 +135,7 @@ func (r *changesReader) avroKeyColumns(ctx context.Context) (columns []plugins.C
 func (r *changesReader) knownColumns(ctx context.Context) ([]plugins.Column, error) {
 	switch {
 	case r.topic.config.Changes != changesByKey:
-		return (&ReaderConfig{Column: r.shape.Column}).columns(nil)
+		return (&ReaderConfig{Column: r.shape.Column, Changes: r.topic.config.Changes}).columns(nil)
 	case r.topic.Format != formatAvro:
 		return recordColumns(plugins.KindString)[:2], nil
 	}
@@ -166,7 +166,7 @@ func (r *changesReader) Describe(ctx context.Context) ([]plugins.Column, error) 
 	if err != nil {
 		return nil, err
 	} else if columns == nil {
-		const hint = `check changes and sourceTable. For records without schemas, list the columns: --reader 'column=[{"name":"id","type":"bigint"}]'`
+		const hint = `check changes and sourceTable, and set key for a table without one. For records without schemas, list the columns: --reader 'column=[{"name":"id","type":"bigint"}]'`
 		return nil, fatal(plugins.ReasonSchema, hint, "%s has no change that shows the types of its columns", subject)
 	}
 	key, err := r.ChangeKey(ctx)
@@ -220,6 +220,9 @@ func (r *changesReader) Open(ctx context.Context, split plugins.Split, _ plugins
 		return fatal(plugins.ReasonChanged, "start a new run", "the key of %s has changed during the run", r.topic.subject())
 	}
 	first, err := r.topic.offsetsAt(ctx, earliest)
+	if err == nil {
+		first, err = r.topic.startOfChanges(ctx, first, nil, until)
+	}
 	if err != nil {
 		return err
 	}
@@ -272,10 +275,14 @@ func (r *changesReader) OpenKeys(context.Context, []plugins.Column, []string) er
 	return &plugins.Error{Class: plugins.Bug, Err: errors.New("a topic cannot look rows up")}
 }
 
-// Selection implements changelog.Selector.
+// Selection implements changelog.Selector. Older records lack a column that the source has added, unless Avro gives it a default.
 func (r *changesReader) Selection() string {
 	c := r.topic.config
-	return fmt.Sprintf("%q", []string{c.Topic, c.Changes, c.SourceTable, c.Format, c.FieldDelimiter, c.NullFormat, c.Decimals})
+	parts := []any{c.Topic, c.Changes, c.SourceTable, c.Format, c.FieldDelimiter, c.NullFormat, c.Decimals, c.Column, c.Key}
+	if c.Format == formatAvro {
+		parts = append(parts, r.topic.setup.Columns)
+	}
+	return jsonOf(parts)
 }
 
 // HasForgotten implements changelog.Replayer. Compaction keeps the last record of each key.

@@ -95,10 +95,10 @@ func (c *Connection) validate() (f findings) {
 // ReaderConfig has the settings of the reader.
 type ReaderConfig struct {
 	Connection
-	Column        []Column       `json:"column" doc:"The fields of the value, and parts of the record such as _key. Default: the fields of its schema, or else all parts."`
+	Column        []Column       `json:"column" type:"list of strings or objects" doc:"The fields of the value, and parts of the record such as _key. Default: the fields of its schema, or else all parts."`
 	Changes       string         `json:"changes" values:"keys,debezium,canal" doc:"Says that the records change rows: each replaces the row of its key, or is the JSON of Debezium or Canal. The reader then delivers the rows that they leave."`
 	Key           []string       `json:"key" level:"advanced" doc:"The columns by which changes find their rows. Default: the key that the records name, or else _key."`
-	SourceTable   string         `json:"sourceTable" when:"changes=canal" doc:"The table whose changes are read, as DATABASE.TABLE. It may have the wildcards * and ?."`
+	SourceTable   string         `json:"sourceTable" when:"changes=debezium,canal" doc:"The table whose changes are read, as DATABASE.TABLE. It may have the wildcards * and ?."`
 	Tombstones    string         `json:"tombstones" level:"advanced" values:"keep,skip" doc:"What happens to a record without a value. keep makes its fields NULL."`
 	OrderByTime   bool           `json:"orderByTime" level:"advanced" doc:"Reads all partitions as one split, and merges them by the times of their records."`
 	IncreColumn   string         `json:"increColumn" values:"offset" also:"_offset" doc:"Makes the job incremental: each run continues at the offsets where the last one has ended."`
@@ -147,22 +147,29 @@ func (c *ReaderConfig) validateChanges() (f findings) {
 	f.oneOf("changes", cmp.Or(c.Changes, changesByKey), changesByKey, formatDebezium, changesOfCanal)
 	f.refuse(c.Changes == "" && c.Key != nil, "key", "only a topic of changes has a key", "set changes to keys")
 	f.refuse(c.Changes != formatDebezium && c.Decimals != "", "decimals", "only the JSON of Debezium has this setting", "remove it")
-	f.refuse(c.Changes != changesOfCanal && c.SourceTable != "", "sourceTable", "only the records of Canal name their table", "remove it")
+	f.refuse(!c.hasRowsOfTables() && c.SourceTable != "", "sourceTable", "only the records of Debezium and Canal name their table", "remove it")
 	if c.Changes == "" {
 		return f
 	}
 	_, badPattern := path.Match(c.SourceTable, "")
-	f.refuse(c.Changes == changesOfCanal && (badPattern != nil || !strings.Contains(c.SourceTable, ".")), "sourceTable",
-		"a topic of Canal may have the changes of many tables", "set sourceTable to DATABASE.TABLE")
+	f.refuse((c.Changes == changesOfCanal || c.SourceTable != "") && (badPattern != nil || !strings.Contains(c.SourceTable, ".")), "sourceTable",
+		"the topic may have the changes of many tables", "set sourceTable to DATABASE.TABLE")
 	f.refuse(c.Changes != changesByKey && c.Format != formatJSON, "format", "weft reads the changes of Debezium and Canal only as JSON", "remove format")
-	f.refuse(c.IncreColumn+c.StartLocation != "" || c.Tombstones == "skip", "changes", "the rows of a topic of changes come from all of its records",
-		"remove increColumn, startLocation and tombstones. weft sync --by log reads only new changes")
+	f.refuse(c.IncreColumn != "" || c.StartLocation == "latest" || c.Tombstones == "skip", "changes", "the rows of a topic of changes come from all of its records",
+		"remove increColumn, tombstones and the startLocation latest. weft sync --by log reads only new changes")
 	return f
+}
+
+// hasRowsOfTables reports whether each column is one of a database, even with a name such as _timestamp.
+func (c *ReaderConfig) hasRowsOfTables() bool {
+	return c.Changes == formatDebezium || c.Changes == changesOfCanal
 }
 
 // columns returns those that the job lists. One without a type has that of a known column with its name.
 func (c *ReaderConfig) columns(known []plugins.Column) (list []plugins.Column, _ error) {
-	known = append(recordColumns(plugins.KindString), known...)
+	if !c.hasRowsOfTables() {
+		known = slices.Concat(known, recordColumns(plugins.KindString))
+	}
 	for _, field := range c.Column {
 		if indexOf(list, field.Name) >= 0 {
 			return nil, errors.New("each column needs the name of another field")

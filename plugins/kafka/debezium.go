@@ -16,9 +16,12 @@ import (
 
 // debeziumFormat reads the envelopes of Debezium, with or without the schemas of Kafka Connect.
 type debeziumFormat struct {
+	// table is a pattern for DATABASE.TABLE or SCHEMA.TABLE; "" takes each table.
+	table string
+
 	key, value    connectReader
 	before, after []byte
-	changes       [2]rowChange
+	changes       [1]rowChange
 }
 
 // connectReader reads keys or values. Most have the schema of the one before.
@@ -54,6 +57,8 @@ type envelope struct {
 	before, after gjson.Result
 	schema        *connectType
 	isTombstone   bool
+	// isOfOtherTable is also set for a tombstone, which does not name its table.
+	isOfOtherTable bool
 }
 
 func (f *debeziumFormat) open(record *kgo.Record) (e envelope, err error) {
@@ -72,17 +77,71 @@ func (f *debeziumFormat) open(record *kgo.Record) (e envelope, err error) {
 			e.after = member
 		}
 	}
+	if f.table != "" && (e.isTombstone || e.op != "") {
+		source := payload.Get("source")
+		e.isOfOtherTable = !isTable(f.table, source.Get("db").Str, source.Get("table").Str) && !isTable(f.table, source.Get("schema").Str, source.Get("table").Str)
+	}
 	return e, err
+}
+
+func layoutWith(schema *connectType) string {
+	if schema == nil {
+		return schemalessLayout
+	}
+	return ""
+}
+
+// parseFlattened reads a record that replaces the row of its key. Debezium may have wrapped it in a schema, and may mark
+// a deleted row with __deleted.
+func (f *debeziumFormat) parseFlattened(record *kgo.Record) (_ []rowChange, err error) {
+	c, wrapper := &f.changes[0], []byte(`{"schema":`)
+	*c = rowChange{op: changelog.Update, after: record.Value}
+	if bytes.HasPrefix(record.Key, wrapper) {
+		if c.key, _, err = f.key.unwrap("key", record.Key, f.before[:0]); err != nil {
+			return nil, err
+		}
+		f.before = c.key
+	}
+	if bytes.HasPrefix(record.Value, wrapper) {
+		var hasSchema bool
+		if c.after, hasSchema, err = f.value.unwrap("value", record.Value, f.after[:0]); err != nil {
+			return nil, err
+		}
+		if f.after = c.after; hasSchema {
+			c.layout = unwrappedLayout
+		}
+	}
+	if c.after == nil || string(c.after) == "null" || bytes.Contains(c.after, []byte(`"__deleted"`)) && gjson.GetBytes(c.after, "__deleted").Bool() {
+		c.op, c.after = changelog.Delete, nil
+	}
+	return f.changes[:1], nil
+}
+
+// unwrap appends the payload with plain values.
+func (c *connectReader) unwrap(what string, text, dst []byte) (_ []byte, hasSchema bool, _ error) {
+	payload, schema, err := c.read(what, text)
+	if err != nil {
+		return nil, false, err
+	}
+	if payload.Type == gjson.String && (schema == nil || schema.Name == "") {
+		return append(dst, payload.Str...), true, nil
+	}
+	dst, err = schema.appendPlain(dst, payload)
+	return dst, schema != nil, err
 }
 
 func (f *debeziumFormat) parse(record *kgo.Record) (_ []rowChange, err error) {
 	e, err := f.open(record)
 	changes := f.changes[:1]
 	c := &changes[0]
-	*c = rowChange{op: changelog.Update, isSchemaless: e.schema == nil}
+	*c = rowChange{op: changelog.Update, layout: layoutWith(e.schema)}
 	switch {
 	case err != nil:
 		return nil, err
+	case e.isOfOtherTable:
+		return nil, nil
+	case e.op == "t" && isPattern(f.table):
+		return nil, errOneOfSeveral
 	case e.op == "t":
 		c.op = changelog.Truncate
 	case e.isTombstone && record.Key == nil:
@@ -92,7 +151,7 @@ func (f *debeziumFormat) parse(record *kgo.Record) (_ []rowChange, err error) {
 		if err == nil {
 			f.before, err = schema.appendPlain(f.before[:0], key)
 		}
-		*c = rowChange{op: changelog.Delete, before: f.before, isSchemaless: schema == nil}
+		*c = rowChange{op: changelog.Delete, before: f.before, layout: layoutWith(schema)}
 		return changes, err
 	case e.op == "d" && e.before.IsObject():
 		f.before, err = e.schema.field("before").appendPlain(f.before[:0], e.before)
@@ -116,7 +175,7 @@ func (f *debeziumFormat) parse(record *kgo.Record) (_ []rowChange, err error) {
 
 func (f *debeziumFormat) shapeOf(record *kgo.Record) *shape {
 	e, err := f.open(record)
-	if err != nil || !e.after.IsObject() && !e.before.IsObject() {
+	if err != nil || e.isOfOtherTable || !e.after.IsObject() && !e.before.IsObject() {
 		return nil
 	}
 	s := new(shape)

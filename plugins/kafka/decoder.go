@@ -29,7 +29,9 @@ type decoder struct {
 	fields, nested []int
 	places         map[string]int
 	paths          []fieldpath.Path
-	parsers        []*plugins.Converter
+	// parts has the name of each column that is a part of the record; "" for a field.
+	parts   []string
+	parsers []*plugins.Converter
 	// key are the columns that identify a row in a topic of changes. inKey are those of them that only the record's key has.
 	key, inKey []int
 	// keyIsOneValue says that a key which is no object has the value of the only column.
@@ -48,7 +50,13 @@ type decoder struct {
 // newDecoder reads some or all of the reader's columns. key is that of a topic of changes.
 func (r *reader) newDecoder(ctx context.Context, columns []plugins.Column, key []string) (_ *decoder, err error) {
 	d := &decoder{config: r.config, columns: columns, maxBytes: r.setup.MaxRowBytes, places: map[string]int{}, texts: make([][]byte, len(columns)),
-		keyIsOneValue: len(key) == 1, hasQuotedJSON: r.config.Changes != "" && r.config.Changes != changesByKey}
+		keyIsOneValue: len(key) == 1, hasQuotedJSON: r.config.hasRowsOfTables()}
+	if r.Format == formatAvro {
+		if d.avro, err = r.newAvroDecoder(ctx, d); err != nil {
+			return nil, err
+		}
+	}
+	d.parts = make([]string, len(columns))
 	for i, c := range columns {
 		parser, err := plugins.NewConverter(plugins.Column{Name: c.Name, Kind: plugins.KindString, Nullable: true}, c, r.setup.Zone)
 		if err != nil {
@@ -59,7 +67,8 @@ func (r *reader) newDecoder(ctx context.Context, columns []plugins.Column, key [
 		if isKey {
 			d.key = append(d.key, i)
 		}
-		if isOfRecord(c) {
+		if isOfRecord(c) && !r.config.hasRowsOfTables() && !d.avro.hasField(c.Name) {
+			d.parts[i] = c.Name
 			continue
 		}
 		if isKey && r.config.Changes == changesByKey {
@@ -73,8 +82,10 @@ func (r *reader) newDecoder(ctx context.Context, columns []plugins.Column, key [
 	if len(columns) == len(d.key) && r.config.Changes == changesByKey { // a key stays readable beside a damaged value
 		d.fields = nil
 	}
-	if r.Format == formatAvro {
-		d.avro, err = r.newAvroDecoder(ctx, d)
+	if d.avro != nil && (d.inKey != nil || slices.Contains(d.parts, keyColumn)) {
+		var schema *avroSchema
+		schema, err = r.avroKeySchema(ctx)
+		d.avro.decodesKeys = schema != nil
 	}
 	return d, err
 }
@@ -266,7 +277,7 @@ func hasLoneSurrogate(text gjson.Result) bool {
 
 func (d *decoder) appendColumn(v *plugins.Vector, i int, record *kgo.Record) error {
 	text := d.texts[i]
-	switch d.columns[i].Name {
+	switch d.parts[i] {
 	case keyColumn:
 		if text == nil || v.Kind == plugins.KindBytes { // otherwise it is decoded from Avro
 			text = record.Key

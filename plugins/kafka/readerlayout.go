@@ -12,6 +12,8 @@ func (r *reader) columnLayouts(_ context.Context, columns []plugins.Column) ([]p
 	paths := make([][]string, len(columns))
 	for i, c := range columns {
 		switch {
+		case r.config.hasRowsOfTables():
+			paths[i] = fieldpath.Parse(c.Name).Below("")[1:]
 		case isOfRecord(c):
 			paths[i] = []string{c.Name}
 		case r.config.Format != formatText:

@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -129,7 +130,9 @@ func (r *reader) readChanges(ctx context.Context, span changelog.Span, add func(
 	digest, stored := digestOf(r.Topic, first), parsePosition(span.From)
 	from, until := offsets{first.topicID, stored.next[digest]}, offsets{first.topicID, parsePosition(span.End).next[digest]}
 	if span.From == changelog.Oldest {
-		from = first
+		if from, err = r.startOfChanges(ctx, first, parsePosition(span.Seen).next[digest], until); err != nil {
+			return "", err
+		}
 	}
 	if lost := whyLost(first, from, until); lost != "" || slices.Equal(from.next, until.next) {
 		return lost, nil
@@ -153,6 +156,21 @@ func (r *reader) readChanges(ctx context.Context, span changelog.Span, add func(
 		watch.note(int32(partition), end, time.Time{})
 	}
 	return watch.lost, err
+}
+
+// startOfChanges returns the offsets of startLocation, or else the first ones. They are not after stored, which may be nil.
+func (r *reader) startOfChanges(ctx context.Context, first offsets, stored []int64, until offsets) (offsets, error) {
+	location, err := r.Locate(ctx, cmp.Or(r.config.StartLocation, first.String()))
+	wanted, _ := parseOffsets(location) // Locate has made it
+	start := offsets{topicID: first.topicID}
+	for i, end := range until.next {
+		offset := min(wanted.of(i), end)
+		if stored != nil {
+			offset = min(offset, offsets{next: stored}.of(i))
+		}
+		start.next = append(start.next, max(offset, first.of(i)))
+	}
+	return start, err
 }
 
 func whyLost(first, from, until offsets) string {

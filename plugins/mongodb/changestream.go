@@ -216,6 +216,9 @@ func (s *changeStream) passEvent(event bson.Raw, sink changelog.StreamSink) erro
 	}
 	if document, ok := event.Lookup("fullDocument").DocumentOK(); ok {
 		c.Layout, c.After = "", document
+		if key.Lookup(idField).Type != document.Lookup(idField).Type { // a replacement has turned 5.0 into 5
+			c.Before = key
+		}
 	}
 	return sink.Add(table, &c)
 }

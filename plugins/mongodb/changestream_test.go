@@ -84,3 +84,13 @@ func TestSyncByLogOfWholeDocuments(t *testing.T) {
 		}
 	}
 }
+
+func TestReplacementThatChangesTheTypeOfAnID(t *testing.T) {
+	source, r := open(t, "log5", "t", `{"_id":5.0}`), rig.New(t, nil, nil, &program)
+	from, to := "mongodb://"+server.Addr+"/log5", "sqlite:"+filepath.Join(t.TempDir(), "target.db")
+	r.Weft(t, "sync", from, to, "--by=log", "--state-dir", t.TempDir()).Want(t, 0)
+	_, err := source.collection.ReplaceOne(t.Context(), bson.M{"_id": 5}, bson.M{"_id": 5, "v": 1})
+	must(t, err)
+	r.Weft(t, "sync", from, to, "--by=log", "--on-gap=fail", "--state-dir", t.TempDir()).Want(t, 0)
+	r.Weft(t, "diff", from, to).Want(t, 0)
+}

@@ -220,7 +220,7 @@ func (p *Planner) storedPosition(ctx context.Context, needsKey bool) (Position, 
 	case stored.WhyInvalid == NoPosition || err != nil:
 	case plugins.TargetInfoOf(p.writer).SchemaChanges.IsRebuilt:
 		why = "the target is built anew"
-	case table.IsAltered:
+	case table.IsAltered && !stored.Replays:
 		why = "the columns of the target change"
 	case unusable != "":
 		why = unusable
