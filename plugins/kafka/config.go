@@ -31,7 +31,7 @@ const preciseDecimals, stringDecimals = "precise", "string"
 type Connection struct {
 	Brokers        []string       `json:"brokers" level:"required" doc:"Some brokers of the cluster, each as host:9092."`
 	Topic          string         `json:"topic" level:"required" doc:"The name of the topic."`
-	Format         string         `json:"format" values:"json,text,avro,debezium" doc:"How the value of a record holds its fields: as a JSON object, as delimited text, or as Avro with a schema registry. debezium writes a history as the JSON of Debezium."`
+	Format         string         `json:"format" values:"json,text,avro" values.writer:"json,text,avro,debezium" doc:"How the value of a record holds its fields: as a JSON object, as delimited text, or as Avro with a schema registry. debezium writes a history as the JSON of Debezium."`
 	FieldDelimiter string         `json:"fieldDelimiter" when:"format=text" doc:"The text between the fields."`
 	NullFormat     string         `json:"nullFormat" when:"format=text" level:"advanced" doc:"The text that stands for NULL."`
 	TLS            bool           `json:"tls" doc:"Encrypts the connections, and checks the certificates of the brokers."`

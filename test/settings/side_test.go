@@ -77,6 +77,9 @@ var smallest = map[string]string{
 var companions = map[string][]object{
 	"catalogType":        {{"uri": "http://h"}},
 	"compress":           {{"fileType": "orc"}, {"fileType": "parquet"}, {"fileFormat": "orc"}, {"fileFormat": "parquet"}},
+	"changes":            {{"sourceTable": "d.t"}},
+	"decimals":           {{"changes": "debezium"}, {"format": "debezium"}},
+	"format":             {{"registry": "http://h"}},
 	"dateOrder":          {{"column": []any{object{"name": "a", "type": "date"}}}},
 	"mergedCells":        {{"fileType": "xlsx"}},
 	"fileType":           {{"column": []any{"a"}}},
