@@ -105,6 +105,8 @@ type TargetInfo struct {
 	// FindRows names the target if it has rows or files, as in "table orders"; "" if it is empty or missing. It is called
 	// before Prepare. Its time must not depend on the number of rows.
 	FindRows func(context.Context) (string, error)
+	// HadRows reports whether a target that drops old rows by itself, as a topic does, has had any since it was created.
+	HadRows func(context.Context) (bool, error)
 	// Audit returns an error with ReasonGone if accepted output, or something that Prepare created, is missing. A resumed
 	// run calls it before it assigns work, unless the commit has begun.
 	Audit func(ctx context.Context, units []Manifest) error
@@ -214,4 +216,14 @@ func ResourcesOf(side any) []Resource {
 		return nil
 	}
 	return resources()
+}
+
+// IsWiped reports whether a target lacks the rows of earlier runs for another reason than their age. It needs FindRows.
+func (i TargetInfo) IsWiped(ctx context.Context) (bool, error) {
+	if i.HadRows != nil {
+		hadRows, err := i.HadRows(ctx)
+		return !hadRows, err
+	}
+	name, err := i.FindRows(ctx)
+	return name == "", err
 }

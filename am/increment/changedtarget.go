@@ -73,12 +73,12 @@ func (s *search) checkLost(ctx context.Context, loads []load) error {
 				return err
 			}
 		}
-		findRows := plugins.TargetInfoOf(w).FindRows
-		if findRows == nil || !hadRows || !s.Spec.Setting.RequireEmptyTarget || s.removal.Extent != "" {
+		info := plugins.TargetInfoOf(w)
+		if info.FindRows == nil || !hadRows || !s.Spec.Setting.RequireEmptyTarget || s.removal.Extent != "" {
 			return nil
 		}
-		name, err := findRows(ctx)
-		if name == "" {
+		isWiped, err := info.IsWiped(ctx)
+		if isWiped {
 			lost = fullName(s.Stream.Target) + " is missing or empty"
 		}
 		return err

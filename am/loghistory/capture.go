@@ -131,9 +131,9 @@ func (h *History) markOf(ctx context.Context, t table, writer plugins.Writer) (c
 			"job %s has written the history of %s to %s, not to %s", h.o.Spec.Name, t.sourceName, mark.Target, target)
 	}
 	if mark.IsFilled && t.settings.HistoryName == "" && info.FindRows != nil {
-		if filled, err := info.FindRows(ctx); err != nil {
+		if isWiped, err := info.IsWiped(ctx); err != nil {
 			return mark, err
-		} else if filled == "" {
+		} else if isWiped {
 			mark.Gap = cmp.Or(mark.Gap, target+" has lost the rows of earlier runs")
 		}
 	}

@@ -3,6 +3,7 @@
 package kafka
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -45,4 +46,19 @@ func TestSingleBrokerWithDefaultSettings(t *testing.T) {
 	must(t, err)
 	defer single.Close()
 	newUser(t).says(2, "transaction.state.log.replication.factor is 3", "copy", rig.File(t, "rows.csv", "id,v\n1,a\n"), "kafka://"+single.Addr+"/t", "--writer=partitions=1")
+}
+
+func TestExpiredRecordsStopNeitherHistoryNorIncrement(t *testing.T) {
+	u, url, execute := newDatabase(t)
+	execute("CREATE TABLE t (id int PRIMARY KEY)")
+	for n, mode := range []string{"--history", "--incremental=id"} {
+		topic := newTopic(t, 1)
+		command := []string{"copy", url + "/t", topic.url(), mode, "--name", topic.name}
+		execute(fmt.Sprintf("INSERT INTO t VALUES (%d)", 2*n))
+		u.does(command...)
+		topic.awaitMarkers()
+		topic.forget()
+		execute(fmt.Sprintf("INSERT INTO t VALUES (%d)", 2*n+1))
+		u.says(0, "1 written", command...)
+	}
 }

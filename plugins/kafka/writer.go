@@ -273,7 +273,7 @@ func (w *writer) Reread(_ context.Context, unit plugins.Manifest, columns []plug
 
 // TargetInfo implements plugins.TargetDescriber.
 func (w *writer) TargetInfo() plugins.TargetInfo {
-	return plugins.TargetInfo{Target: plugins.Target{Name: w.Topic, Servers: w.Brokers}, Resources: w.resources, FindRows: w.findRows,
+	return plugins.TargetInfo{Target: plugins.Target{Name: w.Topic, Servers: w.Brokers}, Resources: w.resources, FindRows: w.findRows, HadRows: w.hadRows,
 		WritesAtOnce: true, DependsOnOrder: true, IrreversibleRows: "its records in " + w.subject(), Audit: w.audit,
 		Guarantee: func() (plugins.Guarantee, string) {
 			return plugins.ExactlyOnce, "one transaction has the records and the checkpoint of a unit; consumers need isolation.level=read_committed"
@@ -292,4 +292,12 @@ func (w *writer) findRows(ctx context.Context) (string, error) {
 		return "", err
 	}
 	return w.subject(), nil
+}
+
+func (w *writer) hadRows(ctx context.Context) (bool, error) {
+	end, err := w.listOffsets(ctx, latest, readUncommitted)
+	if plugins.ReasonOf(err) == plugins.ReasonNotFound {
+		return false, nil
+	}
+	return slices.ContainsFunc(end.next, func(offset int64) bool { return offset > 0 }), err
 }
