@@ -55,6 +55,14 @@ func (d *definition) ofVersion(name string) *definition {
 	return &other
 }
 
+// recordScope names the place of a version's record.
+func (d *definition) recordScope() string {
+	if d.isDynamic() {
+		return d.syncScope()
+	}
+	return d.staticName()
+}
+
 // versionNames returns the list of the job. A table with only one version needs none.
 func (w *writer) versionNames(ctx context.Context) (names []string, _ error) {
 	if w.planned.versionName() == "" {
@@ -94,10 +102,26 @@ func (w *writer) planVersion(ctx context.Context, plan *filetarget.TablePlan) er
 
 // identityOf includes all that decides how the files are read.
 func (w *writer) identityOf(files filetarget.FileDigest) string {
+	return fmt.Sprintf("%x-%s", uint64(files), w.layoutDigest(w.planned.Columns))
+}
+
+func (w *writer) layoutDigest(columns []metastore.Column) string {
 	d := w.planned
-	settings := fmt.Sprint(columnList(d.Columns, ","), columnList(d.Keys, ","), d.Format, d.Timestamps, d.IsJulian, d.TimeFormats,
+	settings := fmt.Sprint(columnList(columns, ","), columnList(d.Keys, ","), d.Format, d.Timestamps, d.IsJulian, d.TimeFormats,
 		w.config.Parquet, w.config.ORC)
-	return fmt.Sprintf("%x-%.8x", uint64(files), sha256.Sum256([]byte(settings)))
+	return fmt.Sprintf("%.8x", sha256.Sum256([]byte(settings)))
+}
+
+// earlierColumns returns the first columns of the table if a text has their layoutDigest, and otherwise all. The lines of a
+// text file must have all.
+func (w *writer) earlierColumns(identity string) []metastore.Column {
+	columns := w.planned.Columns
+	for n := len(columns); n > 0 && w.planned.Format.FileType != text; n-- {
+		if strings.Contains(identity, "-"+w.layoutDigest(columns[:n])) {
+			return columns[:n]
+		}
+	}
+	return columns
 }
 
 // Versions implements plugins.Renewer. Hive names the files of a transactional table, so they prove nothing.
@@ -121,10 +145,11 @@ func (w *writer) Versions(ctx context.Context) (versions []plugins.Version, _ er
 
 func (w *writer) versionOf(name string) plugins.Version {
 	d := w.planned.ofVersion(name)
-	folder := w.folder.WithRecordOf(d.staticName())
-	if d.isDynamic() {
-		folder = w.folder.WithRecordOf(d.syncScope())
+	isWidened := func(ctx context.Context, identity string) (bool, error) {
+		files, err := w.digestOf(ctx, d)
+		return identity == fmt.Sprintf("%x-%s", uint64(files), w.layoutDigest(w.earlierColumns(identity))), err
 	}
+	folder := w.folder.WithRecordOf(d.recordScope())
 	load := func(ctx context.Context) (plugins.SyncRecord, string, error) {
 		record, err := folder.LoadRecord(ctx)
 		if err != nil || record.Text == "" {
@@ -133,7 +158,7 @@ func (w *writer) versionOf(name string) plugins.Version {
 		files, err := w.digestOf(ctx, d)
 		return record, w.identityOf(files), err
 	}
-	return plugins.Version{Name: name, IsOwn: d == w.planned, Load: load, Swap: folder.SwapRecord}
+	return plugins.Version{Name: name, IsOwn: d == w.planned, Load: load, IsWidened: isWidened, Swap: folder.SwapRecord}
 }
 
 // digestOf looks at the files that a query of a version would read.
@@ -191,7 +216,12 @@ func (w *writer) ReadVersion(ctx context.Context, name string, columns []plugins
 	setup := w.setup
 	setup.Columns = nil
 	lister := w.newPartitionReader(setup, strings.Join(conditions, " and "))
-	inFiles := slices.DeleteFunc(slices.Clone(columns), func(c plugins.Column) bool { return indexOf(w.planned.Columns, c.Name) < 0 })
+	record, err := w.folder.WithRecordOf(w.planned.ofVersion(name).recordScope()).LoadRecord(ctx)
+	if err != nil {
+		return nil, err
+	}
+	stored := w.earlierColumns(record.Text)
+	inFiles := slices.DeleteFunc(slices.Clone(columns), func(c plugins.Column) bool { return indexOf(stored, c.Name) < 0 })
 	files := w.files
 	newFiles := func(context.Context, int) (fileReader, error) {
 		return fileReader{files.Rereader(inFiles), inFiles}, nil

@@ -42,7 +42,13 @@ func findBase(ctx context.Context, renewer plugins.Renewer) (baseVersion, error)
 		if r.Position == nil {
 			continue
 		}
-		if r.Identity != identity {
+		isIntact := r.Identity == identity
+		if !isIntact && r.Position.Replays && v.IsWidened != nil { // any other source is read again, and may have values for a new column
+			if isIntact, err = v.IsWidened(ctx, r.Identity); err != nil {
+				return baseVersion{}, err
+			}
+		}
+		if !isIntact {
 			why = cmp.Or(why, "the files or the columns of "+describeVersion(v.Name)+" have changed")
 			continue
 		}

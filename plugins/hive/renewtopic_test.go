@@ -1,0 +1,46 @@
+//go:build long
+
+package hive
+
+import (
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/weft-hadoop/weft/test/cluster"
+	"github.com/weft-hadoop/weft/test/rig"
+)
+
+func TestSyncOfATopicKeepsTheRowsThatItHasForgotten(t *testing.T) {
+	broker, err := cluster.StartKafka(t.Context())
+	must(t, err)
+	defer broker.Close()
+	admin, err := kadm.NewOptClient(kgo.SeedBrokers(broker.Addr))
+	must(t, err)
+	defer admin.Close()
+
+	w, topic := newLoggedWorld(t, cluster.Hive3), "kafka://"+broker.Addr+"/t"
+	password := "--reader=password=file:" + rig.File(t, "password", "test")
+	history := []string{"copy", w.url + "/t", topic, "--history", "--writer=format=debezium", "--writer=partitions=2", "--state-dir", t.TempDir(), password}
+	night := func(n int, flags []string, statements ...string) {
+		t.Helper()
+		w.change(statements...)
+		w.Weft(t, history...).Want(t, 0)
+		sync := []string{"sync", topic, "hive://" + w.hive.MetastoreAddr + "/" + w.database, "--by=log", "--reader=changes=debezium", day(n), "--state-dir", t.TempDir()}
+		w.Weft(t, append(sync, flags...)...).Want(t, 0)
+	}
+	night(1, nil, "CREATE TABLE t (id int PRIMARY KEY, v int)", "INSERT INTO t VALUES (1, 1), (2, 2), (3, 3)")
+	ends, err := admin.ListEndOffsets(t.Context(), "t")
+	must(t, err)
+	deleted, err := admin.DeleteRecords(t.Context(), ends.Offsets())
+	must(t, err)
+	must(t, deleted.Error())
+
+	night(2, nil)
+	night(3, nil, "DELETE FROM t WHERE id = 2", "UPDATE t SET v = 30 WHERE id = 3")
+	night(4, nil, "ALTER TABLE t ADD added int", "INSERT INTO t VALUES (4, 4, 4), (5, 5, 5)")
+	night(5, []string{"--where=id < 5"})
+	w.want(w.query("SELECT dt, id, v, added FROM t WHERE dt > '2'"), "3|1|1|NULL", "3|3|30|NULL",
+		"4|1|1|NULL", "4|3|30|NULL", "4|4|4|4", "4|5|5|5", "5|1|1|NULL", "5|3|30|NULL", "5|4|4|4")
+}
