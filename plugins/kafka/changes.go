@@ -213,7 +213,7 @@ func (d *imageDecoder) checkFields() error {
 	for _, i := range d.fields {
 		text := bytes.TrimLeft(d.texts[i], `[{"`)
 		if slices.ContainsFunc(unavailable, func(mark []byte) bool { return bytes.HasPrefix(text, mark) }) {
-			return d.unfit(i, errors.New("Debezium has left this value out; give the table REPLICA IDENTITY FULL in PostgreSQL"))
+			return d.unfit(i, errors.New("the value is left out by Debezium; give the table REPLICA IDENTITY FULL in PostgreSQL"))
 		}
 	}
 	return nil

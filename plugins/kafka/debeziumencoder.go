@@ -94,7 +94,7 @@ func (e *debeziumEncoder) isDelete(b *plugins.Batch, row int) bool {
 func (e *debeziumEncoder) encodeChange(record *kgo.Record, room []byte, b *plugins.Batch, row int) (_ []byte, err error) {
 	op := debeziumOps[string(b.Columns[e.op].Bytes(row))]
 	if op == "" {
-		return room, errors.New("Debezium has no such change; use --history=copy or --history=now")
+		return room, errors.New("the JSON of Debezium has no such change; use --history=copy or --history=now")
 	}
 	if start := len(room); e.key != nil && op != "t" {
 		if room, err = e.appendStruct(append(room, e.keyPrefix...), e.key, b, row); err != nil {
