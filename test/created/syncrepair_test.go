@@ -45,6 +45,7 @@ func TestCleanDropsTheStagingTableOfAFailedSync(t *testing.T) {
 func TestSyncNamesTheRunThatHasTakenItsTable(t *testing.T) {
 	source, target := newSQLite(t).exec("CREATE TABLE t (id int PRIMARY KEY, n int)", "INSERT INTO t VALUES (1, 1)"), newSQLite(t)
 	source.syncSays(target, 0, "1 inserted")
+	source.exec("UPDATE t SET n = 2") // an unchanged table needs no checkpoint
 	target.exec("CREATE TRIGGER later AFTER INSERT ON _weft_checkpoint WHEN NEW.split >= 0 BEGIN DELETE FROM _weft_checkpoint; END")
 	source.syncSays(target, 1, "a later run has taken the table over")
 }
