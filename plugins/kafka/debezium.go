@@ -107,7 +107,8 @@ func (f *debeziumFormat) parseFlattened(record *kgo.Record) (_ []rowChange, err 
 		if c.after, hasSchema, err = f.value.unwrap("value", record.Value, f.after[:0]); err != nil {
 			return nil, err
 		}
-		if f.after = c.after; hasSchema {
+		f.after = c.after
+		if hasSchema {
 			c.layout = unwrappedLayout
 		}
 	}

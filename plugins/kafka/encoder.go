@@ -70,9 +70,11 @@ func newEncoder(config *WriterConfig, columns []plugins.Column, source *plugins.
 
 func (e *encoder) useKey(names []string) error {
 	for _, name := range names {
-		if e.key = append(e.key, indexOf(e.columns, name)); slices.Contains(e.key, -1) {
+		i := indexOf(e.columns, name)
+		if i < 0 {
 			return fatal(plugins.ReasonConfig, "correct --key; in a job, key", "the key has the column %q, but the rows do not", name)
 		}
+		e.key = append(e.key, i)
 	}
 	return nil
 }

@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"context"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/format/fieldpath"
 	"github.com/weft-hadoop/weft/plugins"
@@ -13,7 +14,7 @@ func (r *reader) columnLayouts(_ context.Context, columns []plugins.Column) ([]p
 	for i, c := range columns {
 		switch {
 		case r.config.hasRowsOfTables():
-			paths[i] = fieldpath.Parse(c.Name).Below("")[1:]
+			paths[i] = strings.Split(c.Name, ".")
 		case isOfRecord(c):
 			paths[i] = []string{c.Name}
 		case r.config.Format != formatText:

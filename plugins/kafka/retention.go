@@ -36,35 +36,30 @@ func (s *session) retention(ctx context.Context) (retention, error) {
 
 // sourceRetention returns nil unless the job reads a topic.
 func (w *writer) sourceRetention(ctx context.Context) (retention, error) {
+	return w.settingsOfSource(ctx, isAnySetting)
+}
+
+func (w *writer) settingsOfSource(ctx context.Context, isWanted func(kmsg.DescribeConfigsResponseResourceConfig) bool) (map[string]string, error) {
 	config, isTopic := w.setup.Peer.(*ReaderConfig)
 	if !isTopic || w.isOld() {
 		return nil, nil
 	}
 	source := session{Connection: &config.Connection}
 	defer source.Close()
-	return source.retention(ctx)
+	return source.someSettings(ctx, kmsg.ConfigResourceTypeTopic, source.Topic, isWanted)
 }
 
 // copiedSettings hold for a copy with other partitions, on other brokers.
 var copiedSettings = []string{"max.message.bytes", "compression.type", "segment.ms", "segment.bytes", "max.compaction.lag.ms", "min.cleanable.dirty.ratio"}
 
-// ownSettingsOfSource returns those that the source does not take from its brokers; nil unless it is a topic.
-func (w *writer) ownSettingsOfSource(ctx context.Context) (map[string]string, error) {
-	config, isTopic := w.setup.Peer.(*ReaderConfig)
-	if !isTopic {
-		return nil, nil
-	}
-	source := session{Connection: &config.Connection}
-	defer source.Close()
-	isOwn := func(c kmsg.DescribeConfigsResponseResourceConfig) bool {
-		return c.Source == kmsg.ConfigSourceDynamicTopicConfig
-	}
-	return source.someSettings(ctx, kmsg.ConfigResourceTypeTopic, source.Topic, isOwn)
+// isOwnSetting reports whether a topic has set a value itself, and does not take it from its brokers.
+func isOwnSetting(c kmsg.DescribeConfigsResponseResourceConfig) bool {
+	return c.Source == kmsg.ConfigSourceDynamicTopicConfig
 }
 
 // warnOfLackingSettings names those of the source that a new topic does not get.
 func (w *writer) warnOfLackingSettings(ctx context.Context) ([]plugins.Finding, error) {
-	own, err := w.ownSettingsOfSource(ctx)
+	own, err := w.settingsOfSource(ctx, isOwnSetting)
 	var lacking []string
 	for _, key := range slices.Sorted(maps.Keys(own)) {
 		if w.planned[key] != own[key] {
@@ -96,7 +91,7 @@ func (w *writer) newRetention(ctx context.Context) (retention, error) {
 		return wanted, nil
 	}
 	wanted[policyKey] = "delete"
-	own, err := w.ownSettingsOfSource(ctx)
+	own, err := w.settingsOfSource(ctx, isOwnSetting)
 	if err != nil {
 		return nil, err
 	}

@@ -99,8 +99,10 @@ func (s *session) topic(ctx context.Context) (kmsg.MetadataResponseTopic, error)
 
 // settings returns those of a topic or a broker, with the defaults. It returns nil if the user may not see them.
 func (s *session) settings(ctx context.Context, kind kmsg.ConfigResourceType, name string) (map[string]string, error) {
-	return s.someSettings(ctx, kind, name, func(kmsg.DescribeConfigsResponseResourceConfig) bool { return true })
+	return s.someSettings(ctx, kind, name, isAnySetting)
 }
+
+func isAnySetting(kmsg.DescribeConfigsResponseResourceConfig) bool { return true }
 
 func (s *session) someSettings(ctx context.Context, kind kmsg.ConfigResourceType, name string,
 	isWanted func(kmsg.DescribeConfigsResponseResourceConfig) bool) (map[string]string, error) {

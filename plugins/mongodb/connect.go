@@ -124,7 +124,8 @@ func (s *session) clientOptions(parameters url.Values) (*options.ClientOptions, 
 			passed[key] = values
 		}
 	}
-	if u.RawQuery = passed.Encode(); strings.EqualFold(parameters.Get("authmechanism"), "MONGODB-X509") {
+	u.RawQuery = passed.Encode()
+	if strings.EqualFold(parameters.Get("authmechanism"), "MONGODB-X509") {
 		u.RawQuery = strings.Replace(u.RawQuery, "authsource=admin", "authsource=%24external", 1)
 	} else if s.Username != "" {
 		u.User = url.UserPassword("user", "password") // no error of the driver can show the real ones

@@ -86,7 +86,8 @@ func (d *decoder) appendField(v *plugins.Vector, i int, document bson.Raw) error
 		if err != nil {
 			return err
 		}
-		if value = field; !exists || value.Type == bson.TypeNull {
+		value = field
+		if !exists || value.Type == bson.TypeNull {
 			v.AppendNull()
 			return nil
 		}

@@ -11,7 +11,8 @@ import (
 func (r *reader) columnLayouts(_ context.Context, columns []plugins.Column) ([]plugins.Layout, error) {
 	paths := make([][]string, len(columns))
 	for i, c := range columns {
-		if paths[i] = []string{documentColumn}; !isWholeDocument(c) {
+		paths[i] = []string{documentColumn}
+		if !isWholeDocument(c) {
 			paths[i] = fieldpath.Parse(c.Name).Below(documentColumn)
 		}
 	}

@@ -27,7 +27,8 @@ func (s *session) identify(ctx context.Context) (site plugins.Site, _ error) {
 		if plugins.ReasonOf(err) != plugins.ReasonPermission && err != nil {
 			return site, err
 		}
-		if name = ""; c != nil {
+		name = ""
+		if c != nil {
 			name, _ = c.Options.Lookup("viewOn").StringValueOK()
 		}
 	}

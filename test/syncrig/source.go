@@ -67,8 +67,10 @@ func (f *Follower) Apply(rows ...Row) {
 // Expect notes changes that the target must have.
 func (f *Follower) Expect(rows ...Row) {
 	for _, row := range rows {
-		if f.want[row.ID] = row.Value; row.Value == "" {
+		if row.Value == "" {
 			delete(f.want, row.ID)
+		} else {
+			f.want[row.ID] = row.Value
 		}
 	}
 }
