@@ -23,6 +23,8 @@ type changeLog struct {
 	version           int
 	tables            map[changelog.Table]*loggedTable // set by Inspect
 	probed            probed
+
+	hasWarnedOfStandbys bool
 }
 
 var _ changelog.Source = (*Reader)(nil)
@@ -273,6 +275,9 @@ const decodeTimeout = 24 * time.Hour
 
 // Confirm implements changelog.Log.
 func (l *changeLog) Confirm(ctx context.Context, p changelog.Position) error {
+	if err := l.warnOfAbsentStandbys(ctx); err != nil {
+		return err
+	}
 	s, err := l.reader.connect(ctx, 0)
 	if err != nil {
 		return err

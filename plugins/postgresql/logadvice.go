@@ -33,10 +33,13 @@ func (l *changeLog) needsGenerated(m member, kind string) bool {
 // inherit a primary key, but no other replica identity.
 func (l *changeLog) publishable(members []member) (names []string) {
 	for _, m := range members {
+		if m.whyNotOrdinary() != "" { // a published columnar table refuses even INSERT
+			return nil
+		}
 		if m.Kind == "p" {
 			continue
 		}
-		if m.Kind != "r" || !m.IsPermanent || m.IsChild || !m.hasIdentity() || l.needsGenerated(m, virtualColumn) {
+		if !m.hasIdentity() || l.needsGenerated(m, virtualColumn) {
 			return nil
 		}
 		names = append(names, m.Name)

@@ -26,6 +26,8 @@ type loggedTable struct {
 	// described has the members that the server has described to Read, by their transactions. Those outside of the
 	// window are under "".
 	described map[string][]uint32
+	// truncations are the transactions of the window that have truncated it.
+	truncations []string
 }
 
 // member is a table or one of its partitions, as a row of membersQuery.
@@ -44,11 +46,13 @@ type member struct {
 	Identity    []string
 	Definition  string
 	Storage     string
-	// Membership is Storage without File. IsBornInside says that it was created as a published partition.
+	// Membership is Storage without File. IsListed says that the publication names it.
 	Membership, File string
-	IsBornInside     bool
-	PrimaryKey       string
-	Columns, Labels  map[string]changelog.Fact
+	IsListed         bool
+	// AccessMethod is the result of accessMethodQuery, and Extension that of extensionQuery.
+	AccessMethod, Extension string
+	PrimaryKey              string
+	Columns, Labels         map[string]changelog.Fact
 	// Types is the result of typesQuery, and Route that of routeQuery.
 	Types map[string]string
 	Route string
@@ -65,15 +69,20 @@ type member struct {
 	RangeColumn, Bound string
 	Parent             uint32
 	IsEmpty            bool
+	// Attached is the transaction that has made it a partition. IsDetaching says that queries of its parent leave it out.
+	Attached    string
+	IsDetaching bool
+	// IsCreatedAsPartition is false for a partition that the publication names.
+	IsCreatedAsPartition bool
 }
 
 // membersQuery takes the names of the tables, that of the publication, the id with which that lists the schema of c,
 // typesQuery, routeQuery and lineageQuery. Stored positions have definition, storage and membership, so their values must stay.
 // The ids and versions of catalogue rows show a table that has left its parent or the publication for a while.
 // ATTACH PARTITION updates the rows of all columns but the system's.
-const membersQuery = `WITH RECURSIVE member (place, oid, attached) AS (
-		SELECT place - 1, to_regclass(name)::oid, NULL::text FROM unnest(ARRAY[%[1]s]::text[]) WITH ORDINALITY AS given (name, place)
-		UNION ALL SELECT place, inhrelid, i.xmin::text FROM member JOIN pg_inherits i ON inhparent = member.oid)
+const membersQuery = `WITH RECURSIVE member (place, oid, attached, isDetaching) AS (
+		SELECT place - 1, to_regclass(name)::oid, NULL::text, false FROM unnest(ARRAY[%[1]s]::text[]) WITH ORDINALITY AS given (name, place)
+		UNION ALL SELECT place, inhrelid, i.xmin::text, to_jsonb(i)->>'inhdetachpending' = 'true' FROM member JOIN pg_inherits i ON inhparent = member.oid)
 	SELECT to_json(described) FROM (SELECT place, c.oid::bigint AS oid, c.oid::regclass::text AS name, relkind AS kind, attached IS NULL AS isRoot,
 		relpersistence = 'p' AS isPermanent, attached IS NOT NULL AND NOT relispartition AS isChild, row_security_active(c.oid) AS hasPolicy,
 		(nspname, relname) IN (SELECT schemaname, tablename FROM pg_publication_tables WHERE pubname = %[2]s) AS isPublished,
@@ -91,7 +100,8 @@ const membersQuery = `WITH RECURSIVE member (place, oid, attached) AS (
 		concat_ws(' ', c.oid, relfilenode, attached, p.xmin, r.oid, %[3]s) AS storage,
 		concat_ws(' ', c.oid, attached, p.xmin, r.oid, %[3]s) AS membership, relfilenode::text AS file,
 		r.oid IS NULL AND EXISTS (SELECT FROM pg_attribute a JOIN pg_attribute system USING (attrelid) WHERE attrelid = c.oid AND system.attnum = -1
-			AND a.attinhcount > 0 AND a.xmin = system.xmin AND a.cmin = system.cmin) AS isBornInside,
+			AND a.attinhcount > 0 AND a.xmin = system.xmin AND a.cmin = system.cmin) AS isCreatedAsPartition,
+		attached, isDetaching, r.oid IS NOT NULL AS isListed, (` + accessMethodQuery + `) AS accessMethod, (` + extensionQuery + `) AS extension,
 		(SELECT indkey::text FROM pg_index WHERE indrelid = c.oid AND indisprimary) AS primaryKey,
 		(SELECT json_object_agg('column ' || attname, json_build_object('digest', concat_ws(' ', attnum, atttypid, to_jsonb(a)->>'attgenerated'), 'version', a.xmin::text,
 				'blank', NOT (atthasdef OR atthasmissing OR attnotnull)))
@@ -186,7 +196,7 @@ func factsOf(members []member) map[string]changelog.Fact {
 	maps.Copy(facts, members[0].Columns)
 	maps.Copy(facts, members[0].Labels)
 	for _, m := range members {
-		facts[membershipFact(m)] = changelog.Fact{Digest: m.Membership, IsBlank: m.IsBornInside}
+		facts[membershipFact(m)] = changelog.Fact{Digest: m.Membership, IsBlank: m.isBornInside()}
 		facts[fileFact(m)] = changelog.Fact{Digest: m.File, IsBlank: true, IsFile: true}
 		for name, column := range m.Columns { // only the partitions remember a default that was dropped
 			fact := facts[name]
@@ -195,25 +205,6 @@ func factsOf(members []member) map[string]changelog.Fact {
 		}
 	}
 	return facts
-}
-
-// whyUnlogged returns a reason that publishing the member would not remove.
-func (m member) whyUnlogged() string {
-	switch {
-	case m.Kind != "r" && m.Kind != "p":
-		return "a view or a foreign table has no log"
-	case !m.IsPermanent:
-		return "the table is unlogged"
-	case m.IsChild:
-		return "other tables inherit from it"
-	case m.IsRoot && m.HasPolicy:
-		return "row-level security hides rows, which the log would show"
-	case m.IsFiltered:
-		return "the publication has only some of its rows or columns"
-	case m.Kind == "p" && m.IsPublished:
-		return "the publication has publish_via_partition_root, which hides a truncated partition"
-	}
-	return ""
 }
 
 // Check implements changelog.Log.

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/changelog"
@@ -49,9 +50,13 @@ func (l *changeLog) Judge(ctx context.Context, t changelog.Table, part *changelo
 			return v, err
 		}
 	}
+	j.signs.strangers = withDescendants(j.members, j.signs.strangers)
 	j.judgeAddedColumns()
 	v.IsReadable = j.judgeEarlierColumns()
 	v.Harmless, v.FollowsGap = j.harmless, j.signs.follow
+	if len(j.earlier) > 0 && part.GapSince(earlier.State, j.harmless) == "" {
+		v.Gap = j.judgeExcusedFiles(earlierNotes, l.tables[t].truncations)
+	}
 	v.Notes, err = json.Marshal(notes)
 	return v, err
 }
@@ -61,7 +66,7 @@ func (l *changeLog) Judge(ctx context.Context, t changelog.Table, part *changelo
 func (m member) isStranger(earlier map[string]changelog.Fact) bool {
 	before, existed := earlier[membershipFact(m)]
 	if !existed {
-		return !m.IsBornInside
+		return !m.isBornInside()
 	}
 	identity := strings.Fields(m.Membership)[:pick(m.IsRoot, 1, 2)]
 	return !strings.HasPrefix(before.Digest+" ", strings.Join(identity, " ")+" ")
@@ -96,6 +101,25 @@ func (l *changeLog) judgeFile(ctx context.Context, j *judgement, m member, earli
 		j.signs.rewrites = append(j.signs.rewrites, m.Altered)
 	}
 	return err
+}
+
+// judgeExcusedFiles looks at the files that the facts accept: those of new partitions, and all after a TRUNCATE. A bulk
+// load often continues with SET UNLOGGED, and ends with SET LOGGED. A table that the publication names cannot do that.
+func (j *judgement) judgeExcusedFiles(earlierNotes map[string]fileNotes, truncations []string) (gap string) {
+	for _, m := range j.members {
+		name := fileFact(m)
+		if m.IsListed || m.hasFirstFile() || j.earlier[name].Digest == m.File || j.harmless[name] {
+			continue
+		}
+		isFromTruncate := slices.Contains(truncations, strconv.FormatUint(uint64(m.Altered), 10))
+		if lineage := earlierNotes[name].Lineage; lineage != "" {
+			isFromTruncate = lineage == m.Lineage
+		}
+		if !isFromTruncate {
+			return m.Name + " may have been rewritten after it was created or truncated, as by SET LOGGED"
+		}
+	}
+	return ""
 }
 
 // judgeAddedColumns accepts a column that has got its default later. That has given no row a value.

@@ -24,9 +24,10 @@ func partitioningOf(members []member) *changelog.Partitioning {
 	}
 	digest := func(values ...any) string { return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendf(nil, "%v", values))) }
 	p := &changelog.Partitioning{Column: root.RangeColumn, Rest: digest(root.Storage, slices.Sorted(maps.Values(root.Types)))}
+	hasRows := withAncestors(members, func(m member) bool { return !m.IsEmpty })
 	for _, m := range members[1:] {
 		part := changelog.Partition{Name: strconv.FormatUint(uint64(m.OID), 10), Digest: digest(m.Storage, m.Route),
-			HasOnlyLoggedRows: m.IsBornInside || m.IsEmpty, IsEmpty: m.IsEmpty}
+			HasOnlyLoggedRows: m.isBornInside() && m.hasFirstFile() || !hasRows[m.OID], IsEmpty: m.IsEmpty}
 		if bounds := rangeBound().FindStringSubmatch(m.Bound); bounds != nil && m.Parent == root.OID && p.Column != "" {
 			part.HasRange, part.From, part.To = true, bounds[1], bounds[2]
 		}
@@ -42,6 +43,8 @@ func (s *logStream) refuseNewPartition(ctx context.Context, oid uint32, sink cha
 	if w.relations[oid] != nil || !slices.ContainsFunc(w.tables, func(t *loggedTable) bool { return t.members[0].Kind == "p" }) {
 		return nil
 	}
+	s.querying.Lock()
+	defer s.querying.Unlock()
 	if err := s.log.AwaitTransactions(ctx, []string{w.change.Transaction}); err != nil { // it may have created the relation
 		return err
 	}

@@ -79,8 +79,11 @@ func (l *changeLog) checkStart(ctx context.Context, from, end logPosition) error
 		return &changelog.LostError{Why: "the position is from another server, or from before a failover or a restore"}
 	}
 	var hasStart bool
-	if err := l.scan(ctx, "SELECT confirmed_flush_lsn <= "+from.literal()+l.ownSlot(), &hasStart); err != nil || hasStart {
+	if err := l.scan(ctx, "SELECT confirmed_flush_lsn <= "+from.literal()+l.ownSlot(), &hasStart); err != nil {
 		return err
+	}
+	if hasStart {
+		return l.warnOfAbsentStandbys(ctx)
 	}
 	return &changelog.LostError{Why: "slot " + l.slot + " begins after the position: it was lost or removed, the target was restored, or another job uses it"}
 }
@@ -273,6 +276,9 @@ func (w *windowReader) addTruncate(m *logMessage) error {
 		switch leaves {
 		case 0:
 		case len(w.tables[table].leaves):
+			if t := w.tables[table]; !w.isStream { // only a history asks
+				t.truncations = append(t.truncations, c.Transaction)
+			}
 			if err := w.sink.Add(table, &c); err != nil {
 				return err
 			}

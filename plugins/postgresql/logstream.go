@@ -1,6 +1,7 @@
 package postgresql
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -93,6 +94,13 @@ type logStream struct {
 	writing  sync.Mutex
 	stop     context.CancelFunc
 	beating  sync.WaitGroup
+
+	// applied is how far the target has the log, and confirmed how far the slot has moved. held waits in between.
+	applied   atomic.Uint64
+	confirmed uint64
+	held      confirmation
+	// querying guards the connection of log.
+	querying sync.Mutex
 }
 
 // The messages within the data of a stream.
@@ -135,7 +143,8 @@ func (l *changeLog) OpenStream(ctx context.Context, r changelog.StreamRequest) (
 	}
 	beat, stop := context.WithCancel(context.WithoutCancel(ctx))
 	s.stop = stop
-	s.beating.Go(func() { s.sendHeartbeats(beat) })
+	s.beating.Go(func() { repeat(beat, func() { s.sendStatus(0) }) }) // also while a slow target holds Read up
+	s.beating.Go(func() { repeat(beat, func() { s.confirmApplied(beat) }) })
 	return s, nil
 }
 
@@ -159,28 +168,15 @@ func (s *logStream) start(ctx context.Context) error {
 	return nil
 }
 
-// sendHeartbeats keeps the connection alive, also while a slow target holds Read up.
-func (s *logStream) sendHeartbeats(ctx context.Context) {
-	ticker := time.NewTicker(statusInterval)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ticker.C:
-			s.sendStatus(0)
-		case <-ctx.Done():
-			return
-		}
-	}
-}
-
-// sendStatus lets the slot move on to confirmed, unless that is 0. The last message names no flushed LSN. A server that
-// shuts down would wait until that is the end of its log, and one with synchronous standbys could count weft among them.
+// sendStatus lets the slot move on to confirmed, unless that is 0. The last message names no flushed LSN, because a server
+// that shuts down would wait until that is the end of its log. Only that message names the received LSN, which would
+// release the commits with remote_write beside a flushed one.
 func (s *logStream) sendStatus(confirmed uint64) {
 	var out []byte
 	for _, flushed := range slices.Compact([]uint64{confirmed, 0}) {
 		const length = 4 + 1 + 4*8 + 1
 		out = append(binary.BigEndian.AppendUint32(append(out, messageCopyData), length), messageStatus)
-		for _, number := range []uint64{s.received.Load(), flushed, 0, uint64(time.Now().UnixMicro() - epochMicros)} {
+		for _, number := range []uint64{cmp.Or(flushed, s.received.Load()), flushed, 0, uint64(time.Now().UnixMicro() - epochMicros)} {
 			out = binary.BigEndian.AppendUint64(out, number)
 		}
 		out = append(out, 0) // it needs no answer
@@ -196,9 +192,6 @@ func (s *logStream) write(message []byte) {
 		_, _ = conn.Write(message) // Read notices a broken connection
 	}
 }
-
-// Confirm implements changelog.Stream.
-func (s *logStream) Confirm(p changelog.Position) { s.sendStatus(parseLogPosition(p).lsn) }
 
 // Position implements changelog.Stream.
 func (s *logStream) Position() changelog.Position {
@@ -294,6 +287,7 @@ func (s *logStream) Close() {
 	s.beating.Wait()
 	ctx, cancel := context.WithTimeout(context.Background(), releaseWait)
 	defer cancel()
+	s.confirmApplied(ctx)
 	in := s.session.in
 	stop := in.CancelOn(ctx)
 	s.write([]byte{messageCopyDone, 0, 0, 0, 4})
