@@ -32,7 +32,7 @@ func (r *Reader) OpenLog(ctx context.Context, _ string) (changelog.Log, error) {
 		database: r.Job.Endpoints[0].Targets[0].Database}
 	rows, err := l.query(ctx, "SHOW GLOBAL VARIABLES WHERE variable_name IN ('version', 'log_bin', 'binlog_format', 'binlog_row_image', 'binlog_row_value_options', "+
 		"'server_id', 'server_uuid', 'lower_case_table_names', 'log_slave_updates', 'log_replica_updates', 'gtid_slave_pos', 'wsrep_on', "+
-		"'expire_logs_days', 'binlog_expire_logs_seconds', 'polardb_version', 'gtid_mode')")
+		"'expire_logs_days', 'binlog_expire_logs_seconds', 'polardb_version', 'gtid_mode', 'wsrep_provider')")
 	for _, row := range rows {
 		l.variables[sqlconn.Text(row[0])] = sqlconn.Text(row[1])
 	}
@@ -183,10 +183,8 @@ func (l *binlog) Check(ctx context.Context, _ []changelog.Table) (found []plugin
 	if err := l.checkPrivileges(ctx); err != nil {
 		return append(found, plugins.FindingOf("", err))
 	}
-	if hides, err := l.hidesReplicated(ctx); err != nil {
+	if err := l.checkReplicated(ctx); err != nil {
 		return append(found, plugins.FindingOf("", err))
-	} else if hides {
-		add(plugins.Fail, "the server is or was a replica, and does not log what it replicates", "name its primary, or restart it with log_slave_updates")
 	}
 	if found == nil {
 		return []plugins.Finding{{Severity: plugins.OK, Text: "the binary log has whole rows, and the account may read it"}}
@@ -212,16 +210,4 @@ func (l *binlog) checkPrivileges(ctx context.Context) error {
 	return sqlconn.Fatal("", plugins.ReasonPermission,
 		"run: GRANT REPLICATION SLAVE, REPLICATION CLIENT, PROCESS ON *.* TO "+quote(account[:max(at, 0)])+"@"+quote(account[at+1:]),
 		"the account lacks a privilege for the binary log")
-}
-
-// hidesReplicated reports whether rows come from another server without being logged.
-func (l *binlog) hidesReplicated(ctx context.Context) (bool, error) {
-	if l.variables["log_slave_updates"] == "ON" || l.variables["log_replica_updates"] == "ON" {
-		return false, nil
-	}
-	if l.flavor.showReplicaStatus == "" {
-		return l.variables["gtid_slave_pos"] != "" || l.variables["wsrep_on"] == "ON", nil
-	}
-	rows, err := l.query(ctx, l.flavor.showReplicaStatus)
-	return len(rows) > 0, err
 }

@@ -274,14 +274,15 @@ func (a *alteration) modify(c definedColumn) bool {
 	old, t := a.shape.Columns[at], a.typeOf(c)
 	// A strict session fails for a NULL that the column refuses, except that a TIMESTAMP gets the current time.
 	replacesNull := c.mayRefuseNull() && !old.IsNotNull && (!a.isStrict() || t.name == "timestamp")
-	// AUTO_INCREMENT numbers the rows that have 0.
-	numbersRows := c.IsAutoIncrement && !old.IsAutoIncrement
+	// AUTO_INCREMENT numbers the rows that have 0. Only the notes of a mark show that the column has had it before.
+	numbersRows := c.IsAutoIncrement && !(a.shape.hasNotes && old.IsAutoIncrement)
 	// JSON of MariaDB has a check.
 	c.hasCheck = c.hasCheck || c.declaredType.name == "json" && a.flavor.jsonIsText
 	switch {
 	case old.Name != c.name || !old.IsPlain || !c.IsPlain || replacesNull || numbersRows || !a.addConstraintsOf(c) || !a.keepsValues(old, t):
 		return false
 	case !a.shape.isRecalled:
+		a.shape.Columns[at].IsNotNull = old.IsNotNull && c.IsNotNull // the catalogue does not show a time without NOT NULL
 		return !c.isFirst && c.after == "" && !a.isConverted
 	}
 	c.IsUnique = c.IsUnique || old.IsUnique

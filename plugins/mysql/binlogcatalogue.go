@@ -20,6 +20,7 @@ type loggedTable struct {
 	columns  []loggedColumn
 	traits   []columnTraits // of each column
 	charset  string
+	engine   string // in lower case
 	// hashes counts the hidden columns that MariaDB logs after the others, one for each unique key on long values.
 	hashes     int
 	definition hash.Hash
@@ -193,6 +194,7 @@ func (in *inspection) describe(ctx context.Context, schema string, names []any) 
 	}
 	each("table_type, engine", []string{"table_collation", "create_options"}, "tables", "", func(t *loggedTable, row []*string) {
 		t.unlogged = in.whyUnlogged(schema, sqlconn.Text(row[0]), sqlconn.Text(row[1]))
+		t.engine = strings.ToLower(sqlconn.Text(row[1]))
 		t.charset = charsetName(sqlconn.Text(row[2]))
 		t.isPartitioned = strings.Contains(sqlconn.Text(row[3]), "partitioned")
 	})

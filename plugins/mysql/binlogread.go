@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/changelog"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 )
 
 // Read implements changelog.Log, for tables that Inspect has seen.
@@ -30,10 +31,14 @@ func (l *binlog) Read(ctx context.Context, span changelog.Span, tables []changel
 
 func (l *binlog) newWindowReader(tables []changelog.Table) *windowReader {
 	w := &windowReader{log: l, places: map[*loggedTable][]int{}, maps: map[[6]byte]*tableMap{}, known: map[*loggedTable]*tableMap{},
-		hasGap: map[*loggedTable]bool{}, prepared: map[string]bool{}, passed: map[*loggedTable]bool{}}
+		hasGap: map[*loggedTable]bool{}, prepared: map[string]bool{}, passed: map[*loggedTable]bool{},
+		merges: mergeTables{mapped: map[sqlconn.Table]int{}, engines: map[sqlconn.Table]string{}}}
 	for i, name := range tables {
 		t := l.tables[l.nameOf(cmp.Or(name.Schema, l.database), name.Name)]
 		w.places[t] = append(w.places[t], i)
+		if t.engine == partEngine {
+			w.merges.parts = append(w.merges.parts, t)
+		}
 	}
 	return w
 }
@@ -50,6 +55,7 @@ type windowReader struct {
 	prepared map[string]bool            // the XA transactions whose rows the window has
 
 	statements windowStatements
+	merges     mergeTables
 
 	// streamSink is sink in a stream, and otherwise nil. passed has the results of passesCascades.
 	streamSink changelog.StreamSink
@@ -117,7 +123,7 @@ func (w *windowReader) handle(ctx context.Context, e event) error {
 	case e.beginsTransaction():
 		w.begin(e)
 	case kind == eventTableMap:
-		return w.addTableMap(e)
+		return w.addTableMap(ctx, e)
 	case kind-eventWriteRows < 3:
 		return w.addRows(e, eventWriteRows)
 	case kind-eventWriteRowsV1 < 3:
@@ -134,7 +140,7 @@ func (w *windowReader) handle(ctx context.Context, e event) error {
 		}
 	case kind == eventPayload:
 		return w.payloads.each(e, func(e event) error { return w.handle(ctx, e) })
-	case !slices.Contains(eventsWithoutRows, kind):
+	case !slices.Contains(eventsWithoutRows, kind) && !e.isIgnorable():
 		w.gapInAll(fmt.Sprintf("the log has an event of type %d, whose changes are unknown", kind))
 	}
 	return nil
@@ -150,6 +156,7 @@ func (e event) beginsTransaction() bool {
 // begin starts a transaction. One without a plain GTID is named by its place.
 func (w *windowReader) begin(e event) {
 	clear(w.maps)
+	clear(w.merges.mapped)
 	w.sink.Begin()
 	c, p := &w.change, e.body().p
 	c.Committed = time.Unix(int64(e.seconds()), 0)
@@ -206,22 +213,23 @@ func (w *windowReader) add(t *loggedTable) error {
 // addTableMap reads:
 //
 //	| table id, 6 | flags, 2 | length | schema | 0 | length | table | 0 | columns |
-func (w *windowReader) addTableMap(e event) error {
+func (w *windowReader) addTableMap(ctx context.Context, e event) error {
 	s := e.body()
 	id := s.bytes(8)
 	schema := string(s.bytes(s.uint8()))
 	s.uint8()
-	t := w.log.tables[w.log.nameOf(schema, string(s.bytes(s.uint8())))]
+	name := w.log.nameOf(schema, string(s.bytes(s.uint8())))
 	if s.uint8(); s.malformed {
 		return errDamagedLog
 	}
+	t := w.log.tables[name]
 	m := w.known[t]
 	if t != nil && (m == nil || m.text != string(s.p)) {
 		m = newTableMap(t, w.followed(t).shape, s.p)
 		w.known[t] = m
 	}
 	w.maps[[6]byte(id)] = m
-	return nil
+	return w.noteMapped(ctx, name, s.length())
 }
 
 // addRows reads an event of the kind whose first type is given:

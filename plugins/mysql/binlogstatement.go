@@ -52,7 +52,7 @@ func (w *windowReader) addStatement(ctx context.Context, origin statementOrigin,
 		w.addXA(s)
 	case s.skip("TRUNCATE"):
 		s.skip("TABLE")
-		return w.addTruncate(w.nameAt(&s, origin.database))
+		return w.addTruncate(ctx, w.nameAt(&s, origin.database))
 	case whole.begins("CREATE", "ALTER", "DROP", "RENAME", "REPAIR"):
 		return w.addDefinition(ctx, origin, whole)
 	case s.begins("INSERT", "REPLACE", "UPDATE", "DELETE", "SELECT"):
@@ -82,7 +82,10 @@ func (w *windowReader) gapAt(name sqlconn.Table, why string) {
 }
 
 // addTruncate notes that TRUNCATE does not reach the shadow tables.
-func (w *windowReader) addTruncate(name sqlconn.Table) error {
+func (w *windowReader) addTruncate(ctx context.Context, name sqlconn.Table) error {
+	if err := w.noteTruncated(ctx, name); err != nil {
+		return err
+	}
 	w.forgetShadow(name)
 	t := w.log.tables[name]
 	if t != nil {
@@ -111,6 +114,7 @@ var objectKinds = strings.Fields("TABLE TABLES DATABASE SCHEMA INDEX VIEW TRIGGE
 	"TABLESPACE INSTANCE REFERENCE RESOURCE TEMPORARY")
 
 func (w *windowReader) addDefinition(ctx context.Context, origin statementOrigin, s loggedStatement) error {
+	clear(w.merges.engines)
 	if w.streamSink != nil && w.mayConcern(origin.database, s) {
 		w.streamSink.Redefined()
 	}

@@ -61,6 +61,9 @@ func (e event) size() int64        { return int64(binary.LittleEndian.Uint32(e[9
 func (e event) nextOffset() int64  { return int64(binary.LittleEndian.Uint32(e[13:])) }
 func (e event) body() packetParser { return packetParser{p: e[eventHeaderBytes:]} }
 
+// isIgnorable reports whether the server allows a reader to pass over an event that it does not know. Aurora writes such events.
+func (e event) isIgnorable() bool { return e[17]&0x80 != 0 }
+
 var errDamagedLog = &changelog.LostError{Why: "the log has a damaged event"}
 
 // eventStream is a connection on which the server sends its log.
