@@ -126,6 +126,12 @@ func (d *database) awaitTrue(condition string) {
 // syncWaits checks that a sync by log waits for a transaction, which release then ends.
 func (d *database) syncWaits(target *database, release func()) {
 	d.t.Helper()
+	d.syncWaitsFor(target, "waits for transactions", release)
+}
+
+// syncWaitsFor calls release when a sync by log has printed a warning.
+func (d *database) syncWaitsFor(target *database, warning string, release func()) {
+	d.t.Helper()
 	cmd, _ := d.syncCommand(target, "--by", "log", "-t", "t")
 	cmd.Stderr = nil
 	lines, hasWaited := bufio.NewScanner(must(cmd.StderrPipe())(d.t)), false
@@ -133,7 +139,7 @@ func (d *database) syncWaits(target *database, release func()) {
 		d.t.Fatal(err)
 	}
 	for !hasWaited && lines.Scan() {
-		hasWaited = strings.Contains(lines.Text(), "waits for transactions")
+		hasWaited = strings.Contains(lines.Text(), warning)
 	}
 	release()
 	if err := cmd.Wait(); err != nil || !hasWaited {

@@ -1,0 +1,128 @@
+package created
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/weft-hadoop/weft/test/cluster"
+)
+
+// These tests change rows in ways that the log does not show under the name of their table.
+
+const partitionedTable = "CREATE TABLE t (id int PRIMARY KEY, n int) PARTITION BY RANGE (id); " +
+	"CREATE TABLE low PARTITION OF t FOR VALUES FROM (0) TO (10); INSERT INTO t VALUES (1, 1)"
+
+func TestLogNoticesPartitionsThatGotRowsOutsideOfIt(t *testing.T) {
+	source := postgresOn(t, shared.LoggedPostgres(t)).exec(partitionedTable, "CREATE PUBLICATION weft FOR TABLE t")
+	source.noticed(
+		logCase{"CREATE TABLE a (LIKE t INCLUDING ALL) PARTITION BY RANGE (id); CREATE TABLE a1 PARTITION OF a DEFAULT; " +
+			"INSERT INTO a VALUES (11, 1); ALTER TABLE t ATTACH PARTITION a FOR VALUES FROM (10) TO (20)", "partition a was added"},
+		logCase{"CREATE UNLOGGED TABLE b PARTITION OF t FOR VALUES FROM (20) TO (30); INSERT INTO t VALUES (21, 1); ALTER TABLE b SET LOGGED",
+			"b may have been rewritten"},
+		increment, // with --on-gap it is another job, whose first run has no stream
+		logCase{"CREATE TABLE c PARTITION OF t FOR VALUES FROM (30) TO (40) PARTITION BY RANGE (id); CREATE TABLE c1 PARTITION OF c DEFAULT; " +
+			"CREATE TABLE a2 PARTITION OF a FOR VALUES FROM (15) TO (20); INSERT INTO t VALUES (31, 1), (15, 1)", ""})
+
+	source = postgresOn(t, shared.LoggedPostgres(t)).exec(partitionedTable,
+		"CREATE SCHEMA shown; ALTER TABLE low SET SCHEMA shown; CREATE PUBLICATION weft FOR TABLES IN SCHEMA shown")
+	source.noticed(increment,
+		logCase{"CREATE TABLE shown.a PARTITION OF t FOR VALUES FROM (10) TO (20); INSERT INTO t VALUES (11, 1)", ""},
+		logCase{"BEGIN; CREATE TABLE b PARTITION OF t DEFAULT; INSERT INTO t VALUES (21, 1); COMMIT; ALTER TABLE b SET SCHEMA shown", "shown.b was added"})
+}
+
+func TestHistoryNoticesAnUnloggedLoadAfterATruncate(t *testing.T) {
+	for _, columns := range []string{"n int", "n text"} { // only the second has a TOAST table
+		source := newLoggedPostgres(t).exec("CREATE TABLE t (id int PRIMARY KEY, " + columns + ")")
+		run := newUser(t, nil).historyOf(source.url(), newSQLite(t).url())
+		run(0, "SUCCEEDED")
+		source.exec("TRUNCATE t", "INSERT INTO t VALUES (1, 1)")
+		run(0, "2 changes")
+		source.exec("TRUNCATE t", "ALTER TABLE t SET UNLOGGED", "INSERT INTO t VALUES (2, 2)", "ALTER TABLE t SET LOGGED")
+		run(1, "as by SET LOGGED")
+	}
+}
+
+func TestOnlyOrdinaryTablesOfPostgreSQLFollowTheLog(t *testing.T) {
+	const otherMethod = "CREATE FUNCTION handler(internal) RETURNS table_am_handler LANGUAGE internal AS 'heap_tableam_handler'; " +
+		"CREATE ACCESS METHOD other TYPE TABLE HANDLER handler; "
+	// Citus cannot be installed. create_distributed_table() adds this row, with its own extension.
+	const takeOver = "INSERT INTO pg_depend SELECT 'pg_class'::regclass, 't'::regclass, 0, tableoid, oid, 0, 'n' FROM pg_extension WHERE extname = 'plpgsql'"
+	source, target := newLoggedPostgres(t).exec(partitionedTable), newSQLite(t)
+	source.follows(target, logCase{"SELECT 1", firstSync.why},
+		logCase{"CREATE UNLOGGED TABLE rest PARTITION OF t DEFAULT; INSERT INTO t VALUES (11, 1)", "its partition rest is unlogged"},
+		logCase{"DROP TABLE rest", "compared   t"},
+		logCase{otherMethod + "CREATE TABLE rest PARTITION OF t DEFAULT USING other", "its partition rest has the access method other"},
+		logCase{"DROP TABLE rest; " + takeOver, "the extension plpgsql manages the table"})
+	newUser(t, nil).historyOf(source.url(), newSQLite(t).url())(2, "can have no history, because the extension plpgsql")
+
+	source.exec("DROP PUBLICATION weft", "CREATE TABLE columnar (id int PRIMARY KEY) USING other", "CREATE TABLE plain (id int PRIMARY KEY)")
+	source.followHints(newSQLite(t))
+	source.expect("SELECT tablename FROM pg_publication_tables", "plain")
+}
+
+func TestFollowerReleasesNoCommitThatWaitsForAStandby(t *testing.T) {
+	o := cluster.PostgresOptions{Server: map[string]string{"wal_level": "logical", "max_wal_senders": "4",
+		"synchronous_standby_names": "'*'", "synchronous_commit": "local"}}
+	server := must(cluster.StartPostgres(t.Context(), o))(t)
+	t.Cleanup(func() { server.Close() })
+	source, target := postgresOn(t, server).exec(firstSync.change, "CREATE PUBLICATION weft FOR TABLE t"), newPostgres(t)
+	f := source.follow(target)
+	f.awaitStream()
+	for _, level := range []string{"on", "remote_write"} { // in another database, so the stream does not see them
+		session := must(pgconn.Connect(t.Context(), server.URL("postgres")))(t)
+		defer session.Conn().Close()
+		session.Exec(t.Context(), "SET synchronous_commit = "+level+"; CREATE TABLE commit_"+level+" ()")
+	}
+	const waiting = " FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
+	source.awaitTrue("(SELECT count(*)" + waiting + ") = 2")
+	written := source.rows("SELECT pg_current_wal_insert_lsn()")[0]
+	source.exec("INSERT INTO t VALUES (10, 10)")
+	target.awaitTrue("EXISTS (SELECT FROM t WHERE id = 10)")
+	// The follower tries to confirm at the interval of its status messages.
+	source.awaitTrue("EXISTS (SELECT FROM pg_stat_replication WHERE reply_time > '" + source.rows("SELECT now() + '2.5 s'")[0] + "')")
+	source.expect("SELECT count(pg_cancel_backend(pid))"+waiting, "2")
+	source.awaitTrue("(SELECT confirmed_flush_lsn >= '" + written + "' AND active" + ownSlots + ")")
+	f.stop()
+}
+
+func TestSyncByLogNoticesAltersThatTheCatalogueHides(t *testing.T) {
+	newLoggedMariaDB(t).follows(newSQLite(t),
+		logCase{"CREATE TABLE t (id int PRIMARY KEY, n int NOT NULL); INSERT INTO t VALUES (0, 0), (5, 5)", firstSync.why},
+		logCase{lax("ALTER TABLE t MODIFY n int NOT NULL COMMENT 'a'"), ""},
+		logCase{"ALTER TABLE t MODIFY id int NOT NULL AUTO_INCREMENT", "ALTER TABLE"},
+		logCase{"ALTER TABLE t MODIFY n int; UPDATE t SET n = NULL; " + lax("ALTER TABLE t MODIFY n int NOT NULL"), "ALTER TABLE"})
+}
+
+func TestLogNoticesChangesThroughAMergeTable(t *testing.T) {
+	source := newLoggedMariaDB(t).exec(firstSync.change, "ALTER TABLE t ENGINE = MyISAM", "CREATE TABLE cause LIKE t",
+		"CREATE TABLE whole (id int PRIMARY KEY, n int) ENGINE = MERGE UNION = (t)",
+		"CREATE TRIGGER passes AFTER INSERT ON cause FOR EACH ROW UPDATE t SET n = n + 1")
+	source.noticed(
+		logCase{"INSERT INTO cause VALUES (1, 1); TRUNCATE cause", ""},
+		logCase{"UPDATE whole SET n = 0", "MERGE table"},
+		logCase{"TRUNCATE whole; INSERT INTO t VALUES (1, 1)", "MERGE table"})
+}
+
+func TestSyncByLogRefusesAReplicaWithoutGTIDsThatLogsNothing(t *testing.T) {
+	o := cluster.Replicated(2)
+	o.Server["binlog_format"] = "ROW"
+	server := must(cluster.StartMariaDB(t.Context(), o))(t)
+	t.Cleanup(func() { server.Close() })
+	source, target := newLoggedMySQL(t, server).exec(firstSync.change), newSQLite(t)
+	reader := *source
+	reader.user = "reader"
+	source.exec("CREATE USER reader@'127.0.0.1' IDENTIFIED BY 'test'",
+		"GRANT SELECT, REPLICATION SLAVE, REPLICATION CLIENT, PROCESS ON *.* TO reader@'127.0.0.1'")
+	reader.syncSays(target, 0, "9 inserted", byLog()...)
+
+	host, port, _ := strings.Cut(shared.LoggedMariaDB(t).Addr(), ":")
+	source.exec("CHANGE MASTER 'named' TO master_host = '"+host+"', master_port = "+port+", master_use_gtid = no", "START SLAVE 'named' SQL_THREAD")
+	source.syncSays(target, 2, "does not log what it replicates", byLog()...)
+	reader.syncSays(target, 2, "does not log what it replicates", byLog()...)
+	source.exec("STOP SLAVE 'named'", "RESET SLAVE 'named' ALL")
+	reader.syncSays(target, 2, "grant SLAVE MONITOR", byLog()...)
+	source.exec("GRANT SLAVE MONITOR ON *.* TO reader@'127.0.0.1'")
+	reader.syncSays(target, 0, "SUCCEEDED", byLog()...)
+}
