@@ -102,9 +102,16 @@ func (l *binlog) Inspect(ctx context.Context, tables []changelog.Table) (states 
 	for _, t := range l.tables {
 		t.passUnlogged()
 	}
+	storage, err := in.readStorage(ctx)
+	if err != nil {
+		return nil, err
+	}
 	cascades := cascadesAmong(wanted, tables)
 	for _, t := range wanted {
 		state := changelog.TableState{Unlogged: t.unlogged, Definition: fmt.Sprintf("%.12x", t.definition.Sum(nil)), Facts: t.facts(), Cascades: cascades[t]}
+		if ids := storage[t.name]; ids != "" {
+			state.Storage = fmt.Sprintf("%.12x", sha256.Sum256([]byte(ids)))
+		}
 		if t.isPartitioned {
 			if state.Partitioning, err = in.readPartitioning(ctx, t); err != nil {
 				return nil, err

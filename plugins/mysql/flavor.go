@@ -22,9 +22,10 @@ type flavor struct {
 	showLogStatus, showReplicaStatus string
 
 	// What information_schema shows:
-	showsChecksByTable bool // check_constraints has table_name
-	showsGeneration    bool // columns has generation_expression
-	showsNullAsWord    bool // column_default has the text NULL for no default
+	innoDBTables       string // the view with the ids of tables
+	showsChecksByTable bool   // check_constraints has table_name
+	showsGeneration    bool   // columns has generation_expression
+	showsNullAsWord    bool   // column_default has the text NULL for no default
 }
 
 // flavorOf reads VERSION(), or the version in a server's greeting. There MariaDB puts 5.5.5 before its own.
@@ -37,6 +38,7 @@ func flavorOf(text string) flavor {
 			product:             "mariadb",
 			binaryCollation:     pick(version >= 10_02_02, "utf8mb4_nopad_bin", "utf8mb4_bin"),
 			showLogStatus:       "SHOW MASTER STATUS",
+			innoDBTables:        "innodb_sys_tables",
 			jsonIsText:          true,
 			hasSystemVersioning: true,
 			refersToAnyIndex:    true,
@@ -54,6 +56,7 @@ func flavorOf(text string) flavor {
 		binaryCollation:   pick(version >= 8_00_17, "utf8mb4_0900_bin", "utf8mb4_bin"),
 		showLogStatus:     pick(version >= 8_02_00, "SHOW BINARY LOG STATUS", "SHOW MASTER STATUS"),
 		showReplicaStatus: pick(version >= 8_00_22, "SHOW REPLICA STATUS", "SHOW SLAVE STATUS"),
+		innoDBTables:      pick(version >= 8_00_03, "innodb_tables", "innodb_sys_tables"),
 		refersToAnyIndex:  version < 8_04_00,
 		takesExpressions:  version >= 8_00_13,
 		maxKeyColumns:     16,

@@ -105,6 +105,19 @@ func TestLogNoticesChangesThroughAMergeTable(t *testing.T) {
 		logCase{"TRUNCATE whole; INSERT INTO t VALUES (1, 1)", "MERGE table"})
 }
 
+func TestSyncByLogNoticesStatementsThatAFilterDrops(t *testing.T) {
+	o := cluster.Replicated(2)
+	o.Server["binlog_format"], o.Server["binlog_ignore_db"] = "ROW", "mysql"
+	server := must(cluster.StartMariaDB(t.Context(), o))(t)
+	t.Cleanup(func() { server.Close() })
+	source, target := newLoggedMySQL(t, server), newSQLite(t)
+	source.exec(firstSync.change, "CREATE TABLE `目-a` LIKE t", "ALTER TABLE `目-a` PARTITION BY HASH (id) PARTITIONS 2", "INSERT INTO `目-a` SELECT * FROM t")
+	source.syncSays(target, 0, "18 inserted", byLog()...)
+	source.exec(increment.change).syncSays(target, 0, "9 updated", byLog()...)
+	source.exec("USE mysql; TRUNCATE " + source.name + ".t; ALTER TABLE " + source.name + ".`目-a` TRUNCATE PARTITION p1")
+	source.syncSays(target, 0, "14 deleted", "--by", "log")
+}
+
 func TestSyncByLogRefusesAReplicaWithoutGTIDsThatLogsNothing(t *testing.T) {
 	o := cluster.Replicated(2)
 	o.Server["binlog_format"] = "ROW"
