@@ -14,42 +14,82 @@ import (
 
 var storedTables = []syncrig.StoredCase{syncrig.Created, syncrig.TakenOver, syncrig.ByColumn, syncrig.Marked, syncrig.Large}
 
-func TestSyncContinuesRelease040InSQLite(t *testing.T) {
-	syncrig.ContinueRelease(t, &program, "sqlite", storedSQLite, storedTables...)
+func TestSyncContinuesRelease040InSQLite(t *testing.T) { continueInSQLite(t, syncrig.Release040) }
+func TestSyncContinuesRelease050InSQLite(t *testing.T) { continueInSQLite(t, syncrig.Release050) }
+
+func continueInSQLite(t *testing.T, release syncrig.Release) {
+	release.Continue(t, &program, "sqlite", storedSQLite, storedTables...)
 }
 
 func TestSyncContinuesRelease040OnServers(t *testing.T) {
+	continueOnServers(t, syncrig.Release040, storedTables...)
+}
+
+func TestSyncContinuesRelease050OnServers(t *testing.T) {
+	continueOnServers(t, syncrig.Release050, append([]syncrig.StoredCase{syncrig.Migrated}, storedTables...)...)
+}
+
+func continueOnServers(t *testing.T, release syncrig.Release, cases ...syncrig.StoredCase) {
 	for _, system := range []string{"mariadb", "postgresql"} {
 		t.Run(system, func(t *testing.T) {
-			syncrig.ContinueRelease(t, &program, system, func(t *testing.T, _ string) syncrig.StoredTarget {
+			release.Continue(t, &program, system, func(t *testing.T, _ string) syncrig.StoredTarget {
 				d := systems[system](t)
 				target := d.storedTarget(d.url()+"/t", "--writer", "password=file:"+rig.File(t, "password", "test"))
 				target.Save, target.Restore = d.saveSynced, d.restoreSynced
 				return target
-			}, storedTables...)
+			}, cases...)
 		})
 	}
 }
 
-func TestSyncContinuesRelease040InFiles(t *testing.T) {
+func TestSyncContinuesRelease040InFiles(t *testing.T) { continueInFiles(t, syncrig.Release040) }
+func TestSyncContinuesRelease050InFiles(t *testing.T) { continueInFiles(t, syncrig.Release050) }
+
+func continueInFiles(t *testing.T, release syncrig.Release) {
 	for kind, name := range map[string]string{"folder": "out", "file": "out/t.csv"} {
 		t.Run(kind, func(t *testing.T) {
-			syncrig.ContinueRelease(t, &program, kind, storedFiles(name), syncrig.Created, syncrig.TakenOver, syncrig.Large)
+			release.Continue(t, &program, kind, storedFiles(name), syncrig.Created, syncrig.TakenOver, syncrig.Large)
 		})
 	}
 }
 
 func TestSyncContinuesRelease040RunsIntoSQLite(t *testing.T) {
+	continueRunsIntoSQLite(t, syncrig.Release040)
+}
+func TestSyncContinuesRelease050RunsIntoSQLite(t *testing.T) {
+	continueRunsIntoSQLite(t, syncrig.Release050)
+}
+
+func continueRunsIntoSQLite(t *testing.T, release syncrig.Release) {
 	noted := syncrig.Moment{Name: "in-commit", Point: "sync.close.data.after", Skip: 3}
 	moments := []syncrig.Moment{syncrig.InUnit, syncrig.BeforeCommit, syncrig.CommitPlanned, noted, syncrig.CommitDone}
-	syncrig.ContinueRelease(t, &program, "sqlite", storedSQLite, slices.Concat(syncrig.Unfinished(moments...),
+	release.Continue(t, &program, "sqlite", storedSQLite, slices.Concat(syncrig.Unfinished(moments...),
 		syncrig.UnfinishedByColumn(moments...), syncrig.UnfinishedFirst(syncrig.BeforeCommit, syncrig.CommitPlanned))...)
 }
 
 func TestSyncContinuesRelease040RunsIntoAFolder(t *testing.T) {
+	continueRunsIntoAFolder(t, syncrig.Release040)
+}
+func TestSyncContinuesRelease050RunsIntoAFolder(t *testing.T) {
+	continueRunsIntoAFolder(t, syncrig.Release050)
+}
+
+func continueRunsIntoAFolder(t *testing.T, release syncrig.Release) {
 	oldAndNewFiles := syncrig.Moment{Name: "in-commit", Point: "sync.rename.replaced.before"}
-	syncrig.ContinueRelease(t, &program, "folder", storedFiles("out"), syncrig.Unfinished(
+	release.Continue(t, &program, "folder", storedFiles("out"), syncrig.Unfinished(
 		syncrig.InUnit, syncrig.BeforeCommit, syncrig.CommitPlanned, oldAndNewFiles, syncrig.CommitDone)...)
+}
+
+func TestCopyContinuesRelease050(t *testing.T) {
+	t.Run("sqlite", func(t *testing.T) {
+		syncrig.Release050.Continue(t, &program, "sqlite", storedSQLite, syncrig.Copied, syncrig.Increment, syncrig.DirtyRows)
+	})
+	t.Run("folder", func(t *testing.T) {
+		syncrig.Release050.Continue(t, &program, "folder", storedFiles("out"), append(syncrig.UnfinishedReplace(
+			syncrig.Moment{Name: "commit-planned", Point: "copy.rename.commit.after"},
+			syncrig.Moment{Name: "before-removal", Point: "copy.rename.replaced.before"},
+			syncrig.Moment{Name: "after-removal", Point: "copy.rename.replaced.after"}), syncrig.Increment)...)
+	})
 }
 
 func storedFiles(name string) func(*testing.T, string) syncrig.StoredTarget {
@@ -126,13 +166,29 @@ func (d *database) creations() (tables []string) {
 	return tables
 }
 
+// literalRows returns the rows of a table as VALUES takes them.
+func (d *database) literalRows(table string) (rows []string) {
+	for _, row := range must(d.query("SELECT * FROM " + table))(d.t) {
+		values := slices.Repeat([]string{"NULL"}, len(row))
+		for i, cell := range row {
+			if cell != nil {
+				values[i] = "'" + strings.ReplaceAll(*cell, "'", "''") + "'"
+			}
+			if d.plugin == "mysql" {
+				values[i] = strings.ReplaceAll(values[i], `\`, `\\`)
+			}
+		}
+		rows = append(rows, "("+strings.Join(values, ", ")+")")
+	}
+	return rows
+}
+
 // saveSynced returns the statements that make weft's own tables, and those that make t.
 func (d *database) saveSynced() (records, rows string) {
 	for _, table := range d.creations() {
 		name, script, _ := strings.Cut(table, "|")
-		if values := d.rows("SELECT * FROM " + name); values != nil {
-			list := strings.ReplaceAll("('"+strings.Join(values, "'),\n('")+"')", "|", "', '")
-			script += fmt.Sprintf(";\nINSERT INTO %s VALUES\n%s", name, strings.ReplaceAll(list, "'NULL'", "NULL"))
+		if values := d.literalRows(name); values != nil {
+			script += fmt.Sprintf(";\nINSERT INTO %s VALUES\n%s", name, strings.Join(values, ",\n"))
 		}
 		if name == "t" {
 			rows = script

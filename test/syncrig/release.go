@@ -2,8 +2,6 @@ package syncrig
 
 import (
 	"database/sql"
-	"flag"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -14,16 +12,11 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-var (
-	released = flag.String("release-0.4.0", "", "record the stored targets again with this `program`")
-	killable = flag.String("release-0.4.0-points", "", "the same `program`, built with the tag faultpoints")
-)
-
 // WorkingFolder is how the program names its working folder. Positions and journals contain absolute paths, behind
 // digests and checksums. With this name they hold in the folder of any test.
 const WorkingFolder = "/proc/self/cwd"
 
-// StoredTarget is a new target, which can take the state in which weft 0.4.0 has left another one.
+// StoredTarget is a new target, which can take the state in which a release has left another one.
 // Its source is t (id INTEGER PRIMARY KEY, v TEXT, at DATETIME).
 type StoredTarget struct {
 	// Args are its URL and the flags that it needs.
@@ -42,32 +35,37 @@ type StoredTarget struct {
 	IsReplaced bool
 }
 
-// StoredCase is something that 0.4.0 has done, and how today's program must continue from there.
+// StoredCase is something that a release has done, and how today's program must continue from there.
 type StoredCase struct {
 	name          string
 	record, prove func(*storedUser)
 }
 
-// ContinueRelease runs cases with the data in testdata/sync-0.4.0/<kind>. newTarget gets the working folder.
+// ContinueRelease is Release040.Continue.
 func ContinueRelease(t *testing.T, program *rig.Program, kind string,
 	newTarget func(t *testing.T, dir string) StoredTarget, cases ...StoredCase) {
+	Release040.Continue(t, program, kind, newTarget, cases...)
+}
+
+// Continue runs cases with the data of a kind of target. newTarget gets the working folder.
+func (r Release) Continue(t *testing.T, program *rig.Program, kind string,
+	newTarget func(t *testing.T, dir string) StoredTarget, cases ...StoredCase) {
 	for _, c := range cases {
-		data := filepath.Join("testdata", "sync-0.4.0", kind, c.name)
 		newUser := func(t *testing.T) *storedUser {
-			dir := t.TempDir()
-			return &storedUser{StoredTarget: newTarget(t, dir), t: t, dir: dir, rig: rig.New(t, nil, nil, program)}
+			f := r.NewFolder(t, program, kind, c.name)
+			return &storedUser{StoredTarget: newTarget(t, f.Dir), StoredFolder: f}
 		}
-		if *released != "" && c.record != nil {
+		if r.Records() && c.record != nil {
 			t.Run("record "+c.name, func(t *testing.T) {
 				u := newUser(t)
 				u.exec(firstRows)
 				c.record(u)
-				u.save(data)
+				u.save()
 			})
 		}
 		t.Run(c.name, func(t *testing.T) {
 			u := newUser(t)
-			u.restore(data)
+			u.restore()
 			c.prove(u)
 		})
 	}
@@ -76,34 +74,56 @@ func ContinueRelease(t *testing.T, program *rig.Program, kind string,
 // storedUser has the source and the state folder in its working folder.
 type storedUser struct {
 	StoredTarget
-	t   *testing.T
-	rig *rig.Rig
-	dir string
+	*StoredFolder
 }
 
-func (u *storedUser) must(err error) {
-	u.t.Helper()
-	if err != nil {
-		u.t.Fatal(err)
+// The data of a case are <case>.zip with the working folder, and <case>.txt with the records that a server had.
+const rowsFile = "rows.txt" // in the working folder; it has the rows that the server had
+
+func (u *storedUser) save() {
+	if u.Save != nil {
+		records, rows := u.Save()
+		u.writeFile(u.data+".txt", records)
+		u.writeFile(filepath.Join(u.Dir, rowsFile), rows)
+	}
+	if u.Address != "" {
+		u.EditJSON(strings.NewReplacer(u.Address, "{address}").Replace)
+	}
+	u.Pack()
+}
+
+func (u *storedUser) restore() {
+	u.Unpack()
+	u.EditJSON(strings.NewReplacer("{address}", u.Address).Replace)
+	if u.Restore != nil {
+		u.Restore(u.readFile(u.data+".txt"), u.readFile(filepath.Join(u.Dir, rowsFile)))
 	}
 }
 
 func (u *storedUser) exec(statements string) {
 	u.t.Helper()
-	source, err := sql.Open("sqlite", filepath.Join(u.dir, "source.db"))
+	source, err := sql.Open("sqlite", filepath.Join(u.Dir, "source.db"))
 	u.must(err)
 	defer source.Close()
 	_, err = source.Exec(statements)
 	u.must(err)
 }
 
-func (u *storedUser) syncArgs(flags []string) []string {
-	return slices.Concat([]string{"sync", "-o", "json", "sqlite:" + WorkingFolder + "/source.db/t"}, u.Args, flags)
+// command returns the arguments of weft sync or weft copy.
+func (u *storedUser) command(verb string, flags ...string) []string {
+	return slices.Concat([]string{verb, "-o", "json", "sqlite:" + WorkingFolder + "/source.db/t"}, u.Args, flags)
 }
 
 // sync runs today's program with a new state folder.
-func (u *storedUser) sync(flags ...string) rig.Ran {
-	return u.rig.Run(u.t, rig.Call{Dir: u.dir, Args: u.syncArgs(flags)})
+func (u *storedUser) sync(flags ...string) rig.Ran { return u.Run(u.command("sync", flags...)...) }
+
+// oldSync runs the release, and expects an exit code.
+func (u *storedUser) oldSync(code int, flags ...string) {
+	u.RunOld(code, u.command("sync", flags...)...)
+}
+
+func (u *storedUser) killOldSync(at Moment, flags ...string) {
+	u.killOld(at, u.command("sync", flags...))
 }
 
 // wantChanges expects success with the numbers of inserted, updated, deleted and unchanged rows.
@@ -136,17 +156,4 @@ func (u *storedUser) has(want string) {
 	if got != want {
 		u.t.Fatalf("the target has %.300s, want %s", got, want)
 	}
-}
-
-func (u *storedUser) readFile(name string) string {
-	u.t.Helper()
-	data, err := os.ReadFile(name)
-	u.must(err)
-	return string(data)
-}
-
-func (u *storedUser) writeFile(name, text string) {
-	u.t.Helper()
-	u.must(os.MkdirAll(filepath.Dir(name), 0o755))
-	u.must(os.WriteFile(name, []byte(text), 0o644))
 }

@@ -97,7 +97,7 @@ var Refused = StoredCase{"refused", func(u *storedUser) {
 	u.wantChanges(u.sync("--allow-mass-delete"), "[0,0,997,1000]")
 }}
 
-// Moment is where 0.4.0 was killed: at a fault point, after it had passed that Skip times.
+// Moment is where the release was killed: at a fault point, after it had passed that Skip times.
 type Moment struct {
 	Name, Point string
 	Skip        int
@@ -152,7 +152,7 @@ func killSecondSync(at Moment, flags ...string) func(*storedUser) {
 }
 
 func (u *storedUser) resume() rig.Ran {
-	return u.rig.Run(u.t, rig.Call{Dir: u.dir, Args: []string{"resume", killedRun, stateFlag, "-o", "json"}})
+	return u.Run("resume", killedRun, StateFlag, "-o", "json")
 }
 
 func (u *storedUser) proveNewSync() {

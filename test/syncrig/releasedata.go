@@ -3,80 +3,162 @@ package syncrig
 import (
 	"archive/zip"
 	"bytes"
+	"flag"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
+	"testing"
 
 	"github.com/weft-hadoop/weft/internal/fsys/faultpoint"
+	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// The data of a case are <case>.zip with the working folder, and <case>.txt with the records that a server had.
-const (
-	rowsFile     = "rows.txt" // in the working folder; it has the rows that the server had
-	stateFlag    = "--state-dir=" + WorkingFolder + "/state"
-	killedRun    = "killed"
-	killedFolder = "state/runs/" + killedRun
+// Release is a version of weft whose data are in testdata/sync-VERSION.
+type Release struct {
+	version           string
+	program, killable *string
+}
+
+// The releases that have stored data.
+var (
+	Release040 = newRelease("0.4.0")
+	Release050 = newRelease("0.5.0")
 )
 
-// oldSync runs 0.4.0, and expects an exit code.
-func (u *storedUser) oldSync(code int, flags ...string) { u.runOld(*released, code, flags) }
+func newRelease(version string) Release {
+	return Release{version, flag.String("release-"+version, "", "record the stored targets again with this `program`"),
+		flag.String("release-"+version+"-points", "", "the same `program`, built with the tag faultpoints")}
+}
 
-func (u *storedUser) runOld(program string, code int, flags []string) {
-	cmd := exec.CommandContext(u.t.Context(), program, u.syncArgs(flags)...)
-	cmd.Dir, cmd.Env = u.dir, []string{"HOME=" + u.t.TempDir()}
+// Records reports whether the test shall record its data again.
+func (r Release) Records() bool { return *r.program != "" }
+
+// StateFlag puts the state folder into the working folder.
+const StateFlag = "--state-dir=" + WorkingFolder + "/state"
+
+const killedRun = "killed"
+
+// StoredFolder is the working folder of one case. A release fills it, and today's program continues there.
+type StoredFolder struct {
+	Dir string
+
+	t       *testing.T
+	release Release
+	rig     *rig.Rig
+	// data is the path of its files in testdata, without their extension.
+	data string
+}
+
+// NewFolder returns an empty one.
+func (r Release) NewFolder(t *testing.T, program *rig.Program, kind, name string) *StoredFolder {
+	f := &StoredFolder{t: t, release: r, rig: rig.New(t, nil, nil, program), data: filepath.Join("testdata", "sync-"+r.version, kind, name)}
+	var err error
+	f.Dir, err = filepath.EvalSymlinks(t.TempDir())
+	f.must(err)
+	return f
+}
+
+// Run runs today's program.
+func (f *StoredFolder) Run(args ...string) rig.Ran {
+	return f.rig.Run(f.t, rig.Call{Dir: f.Dir, Args: args})
+}
+
+// OldCommand returns a call of the release.
+func (f *StoredFolder) OldCommand(args ...string) *exec.Cmd {
+	return f.commandOf(*f.release.program, args)
+}
+
+func (f *StoredFolder) commandOf(program string, args []string) *exec.Cmd {
+	cmd := exec.CommandContext(f.t.Context(), program, args...)
+	cmd.Dir, cmd.Env = f.Dir, []string{"HOME=" + f.t.TempDir()}
+	return cmd
+}
+
+// RunOld runs the release, and expects an exit code.
+func (f *StoredFolder) RunOld(code int, args ...string) { f.wantExit(f.OldCommand(args...), code) }
+
+func (f *StoredFolder) wantExit(cmd *exec.Cmd, code int) {
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState == nil || cmd.ProcessState.ExitCode() != code {
-		u.t.Fatalf("weft 0.4.0 ended with %v, want %d:\n%s", err, code, out)
+		f.t.Fatalf("weft %s ended with %v, want %d:\n%s", f.release.version, err, code, out)
 	}
 }
 
-// killOldSync leaves a run folder that names neither this machine nor the port of the server.
-func (u *storedUser) killOldSync(at Moment, flags ...string) {
-	points := u.t.TempDir()
-	u.writeFile(points+"/armed/"+at.Point, fmt.Sprint("kill ", at.Skip))
-	u.must(os.Mkdir(points+"/hit", 0o755))
-	u.must(os.WriteFile(points+"/weft", append([]byte(u.readFile(*killable)), faultpoint.Trailer(points)...), 0o755))
-	u.runOld(points+"/weft", -1, append(flags, stateFlag, "--run-id", killedRun))
-
-	host, err := os.Hostname()
-	u.must(err)
-	u.replaceInRun("gen-*", " on "+host, " on host")
-	u.must(os.RemoveAll(filepath.Join(u.dir, killedFolder, "local")))
-	if u.Address != "" {
-		u.replaceInRun("*.json", u.Address, "{address}")
-	}
+// killOld leaves the folder of killedRun.
+func (f *StoredFolder) killOld(at Moment, args []string) {
+	points := f.t.TempDir()
+	f.writeFile(points+"/armed/"+at.Point, fmt.Sprint("kill ", at.Skip))
+	f.must(os.Mkdir(points+"/hit", 0o755))
+	f.must(os.WriteFile(points+"/weft", append([]byte(f.readFile(*f.release.killable)), faultpoint.Trailer(points)...), 0o755))
+	f.wantExit(f.commandOf(points+"/weft", append(args, StateFlag, "--run-id", killedRun)), -1)
 }
 
-func (u *storedUser) replaceInRun(pattern, old, with string) {
-	names, err := filepath.Glob(filepath.Join(u.dir, killedFolder, pattern))
-	u.must(err)
-	for _, name := range names {
-		u.writeFile(name, strings.ReplaceAll(u.readFile(name), old, with))
-	}
+// EditJSON changes each file *.json of the folder.
+func (f *StoredFolder) EditJSON(edit func(string) string) {
+	f.must(filepath.WalkDir(f.Dir, func(name string, _ fs.DirEntry, err error) error {
+		if err == nil && filepath.Ext(name) == ".json" {
+			f.writeFile(name, edit(f.readFile(name)))
+		}
+		return err
+	}))
 }
 
-func (u *storedUser) save(data string) {
-	if u.Save != nil {
-		records, rows := u.Save()
-		u.writeFile(data+".txt", records)
-		u.writeFile(filepath.Join(u.dir, rowsFile), rows)
-	}
+// ownerProcess matches the host and the machine in the files that name the owner of a run or a position.
+var ownerProcess = regexp.MustCompile(`(process \d+ on |"machine": ?")[^"]+`)
+
+// Pack stores the folder in testdata, without the names of this machine.
+func (f *StoredFolder) Pack() {
+	f.EditJSON(strings.NewReplacer(f.Dir, "{folder}").Replace)
+	f.must(filepath.WalkDir(f.Dir, func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+		case entry.IsDir() && entry.Name() == "local": // a resume does not need it
+			f.must(os.RemoveAll(name))
+			return fs.SkipDir
+		case entry.IsDir():
+		case strings.Contains(f.readFile(name), filepath.Dir(f.Dir)):
+			return fmt.Errorf("%s has a path of this machine", name)
+		case strings.HasPrefix(entry.Name(), "gen-") || strings.HasSuffix(filepath.Dir(name), "owner"):
+			f.writeFile(name, ownerProcess.ReplaceAllString(f.readFile(name), "${1}host"))
+		}
+		return err
+	}))
 	var packed bytes.Buffer
 	archive := zip.NewWriter(&packed)
-	u.must(archive.AddFS(os.DirFS(u.dir)))
-	u.must(archive.Close())
-	u.writeFile(data+".zip", packed.String())
+	f.must(archive.AddFS(os.DirFS(f.Dir)))
+	f.must(archive.Close())
+	f.writeFile(f.data+".zip", packed.String())
 }
 
-func (u *storedUser) restore(data string) {
-	archive, err := zip.OpenReader(data + ".zip")
-	u.must(err)
+// Unpack fills the folder from testdata.
+func (f *StoredFolder) Unpack() {
+	archive, err := zip.OpenReader(f.data + ".zip")
+	f.must(err)
 	defer archive.Close()
-	u.must(os.CopyFS(u.dir, archive))
-	u.replaceInRun("*.json", "{address}", u.Address)
-	if u.Restore != nil {
-		u.Restore(u.readFile(data+".txt"), u.readFile(filepath.Join(u.dir, rowsFile)))
+	f.must(os.CopyFS(f.Dir, archive))
+	f.EditJSON(strings.NewReplacer("{folder}", f.Dir).Replace)
+}
+
+func (f *StoredFolder) must(err error) {
+	f.t.Helper()
+	if err != nil {
+		f.t.Fatal(err)
 	}
+}
+
+func (f *StoredFolder) readFile(name string) string {
+	f.t.Helper()
+	data, err := os.ReadFile(name)
+	f.must(err)
+	return string(data)
+}
+
+func (f *StoredFolder) writeFile(name, text string) {
+	f.t.Helper()
+	f.must(os.MkdirAll(filepath.Dir(name), 0o755))
+	f.must(os.WriteFile(name, []byte(text), 0o644))
 }
