@@ -1,6 +1,7 @@
 package am
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"time"
@@ -29,6 +30,12 @@ type Following struct {
 func NewFollowing(every time.Duration) *Following {
 	return &Following{rounds: logsync.NewRounds(every), began: time.Now(), asOf: map[string]time.Time{}, hasFailed: map[string]bool{}}
 }
+
+// HasCounters reports whether AdvanceCounters has work. It may be called during a round.
+func (f *Following) HasCounters() bool { return f.rounds.HasCounters() }
+
+// AdvanceCounters sets the sequences and auto-increments of the target after the last round. It warns if it cannot.
+func (f *Following) AdvanceCounters(ctx context.Context) { f.rounds.AdvanceCounters(ctx) }
 
 // noteCurrent follows an attempt of the stream.
 func (m *Master) noteCurrent(a *streamAttempt) {

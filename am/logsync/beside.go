@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/changelog"
@@ -25,6 +26,9 @@ type Rounds struct {
 	catalogue *string
 	// began tells these rounds from those of other runs in the same process.
 	began time.Time
+	// newest is the last round whose target may have counters.
+	newest              atomic.Pointer[Sync]
+	hasAdvancedCounters bool
 }
 
 // maxEvery is the interval from which no connection stays open.

@@ -5,6 +5,7 @@
 //	window.go    captures the changes of the others, for their own runs
 //	beside.go    lets the stream of a repeated run go on beside those runs
 //	finish.go    moves the positions of the idle tables, and confirms the window to the source
+//	counters.go  sets the sequences and auto-increments of the tables that have had no run
 //
 // am/plan decides for each table whether its changes are enough.
 package logsync

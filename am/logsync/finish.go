@@ -12,6 +12,9 @@ import (
 
 // Finish follows the success of all tables. It may be repeated.
 func (s *Sync) Finish(ctx context.Context, w *changelog.Window) error {
+	if err := s.advanceIdleCounters(ctx, w); err != nil {
+		return err
+	}
 	err := s.withLog(ctx, func(log changelog.Log) error {
 		if err := s.moveCursors(ctx, log, w, s.tables); err != nil {
 			return err
@@ -49,6 +52,9 @@ func (s *Sync) FinishWithout(ctx context.Context, w *changelog.Window, failed, u
 	}
 	if len(isCurrent) == 0 {
 		return nil
+	}
+	if err := s.advanceIdleCounters(ctx, w); err != nil {
+		return err
 	}
 	return s.withLog(ctx, func(log changelog.Log) error {
 		if err := s.moveCursors(ctx, log, w, complete); err != nil || slices.ContainsFunc(lagging, needsLog) {

@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/engine/tablesync"
 	"github.com/weft-hadoop/weft/internal/rowsync"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -60,6 +61,9 @@ type table struct {
 	// database is changelog.Target.StreamDatabase. addsLinks says that its run adds foreign keys.
 	database  string
 	addsLinks bool
+	// counterDatabase is "" unless the target is an SQL database whose counters the job sets. target is the table there.
+	counterDatabase string
+	target          sqlconn.Table
 }
 
 // New finds the tables that are synced by log. It returns nil if there are none. It does no I/O.
@@ -82,6 +86,9 @@ func New(o Options) *Sync {
 		return nil
 	}
 	s.digest = s.jobDigest()
+	if o.Rounds != nil && slices.ContainsFunc(s.tables, func(t table) bool { return t.counterDatabase != "" }) {
+		o.Rounds.newest.Store(s)
+	}
 	return s
 }
 
@@ -106,6 +113,9 @@ func (s *Sync) describe(t *table) bool {
 		t.list, t.entry = target.RecordPlace()
 		if streamed, ok := tablesync.StreamTargetOf(writer); ok {
 			t.database = streamed.StreamDatabase()
+		}
+		if database := sqlWriterOf(writer); database != nil {
+			t.counterDatabase, t.target = database.CounterDatabase(), database.Target
 		}
 		linker, ok := plugins.As[plugins.TableLinker](writer)
 		t.addsLinks = ok && linker.Links()

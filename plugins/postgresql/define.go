@@ -104,7 +104,7 @@ func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table)
 		names[c.number] = c.name
 		c.notNull = c.notNull && kind != "f" // the server does not enforce it in a foreign table
 		declared := r.declaredColumn(c)
-		if declared.Identity, err = s.identityOf(ctx, c); err != nil {
+		if err := s.readIdentity(ctx, c, &declared); err != nil {
 			return nil, err
 		}
 		d.Declared = append(d.Declared, declared)
@@ -195,26 +195,32 @@ func defaultOf(expression string, oid uint32) *plugins.Default {
 	return d
 }
 
-// identityOf returns the counter of a column; nil if it has none. Its state stays unknown if the account may not read
-// the sequence. That is asked first, because an error would end the transaction of a snapshot.
-func (s *session) identityOf(ctx context.Context, c catalogueColumn) (*plugins.Identity, error) {
+// readIdentity sets the counter of a column, if it has one. Its state stays unknown if the account may not read the
+// sequence. That is asked first, because an error would end the transaction of a snapshot.
+func (s *session) readIdentity(ctx context.Context, c catalogueColumn, into *sqlread.DeclaredColumn) error {
 	sequence := c.sequence()
 	if sequence == "" {
-		return nil, nil
-	}
-	id := sqltext.QuoteText(sequence)
-	step, err := s.queryRow(ctx, "SELECT (pg_sequence_parameters(s)).increment, s FROM to_regclass("+id+") s WHERE has_sequence_privilege(s, 'SELECT')")
-	if err != nil || step == nil {
-		return &plugins.Identity{}, err
+		return nil
 	}
 	identity := &plugins.Identity{}
-	sqlconn.Scan(step, &identity.Step, &sequence)
+	into.Identity = identity
+	row, err := s.queryRow(ctx, "SELECT id, "+missingGrant+", CASE WHEN has_sequence_privilege(id, 'SELECT') THEN (pg_sequence_parameters(id)).increment END "+
+		"FROM to_regclass("+sqltext.QuoteText(sequence)+") id WHERE id IS NOT NULL")
+	if err != nil || row == nil {
+		return err
+	}
+	var grant string
+	sqlconn.Scan(row, &sequence, &grant, &identity.Step)
+	if grant != "" {
+		into.Omit("counter", sqlconn.UnreadableCounter(grant))
+		return nil
+	}
 	next, err := s.queryRow(ctx, fmt.Sprintf("SELECT last_value::numeric + CASE WHEN is_called THEN %d ELSE 0 END FROM %s", identity.Step, sequence))
 	sqlconn.Scan(next, &identity.Next)
 	if identity.Step == 1 {
 		identity.Step = 0
 	}
-	return identity, err
+	return err
 }
 
 func addIndex(d *sqlread.TableDefinition, from catalogueIndex) {

@@ -18,7 +18,7 @@ var writerSystem = sqlwrite.System{
 		CreateCheckpoints: createCheckpoints},
 	SessionTagger: writerSQL{}, Stager: writerSQL{}, TableInspector: writerSQL{}, FindTrigger: triggerOf, DDL: newDDL, Inventory: listObjects, Parents: parents, Refiller: writerSQL{},
 	Linker: linker, Rebuilder: rebuilder, WithShortWaits: withShortWaits, Merger: merger,
-	Suspender: suspender,
+	Suspender: suspender, ListCounters: listTargetCounters,
 	ErrorClassifier: sqlwrite.ErrorClassifier{IsLockConflict: isLockConflict, IsCreateConflict: isCreateConflict, RowError: rowError, WrapError: wrapWriteError,
 		IsTableMissing:  func(err error) bool { return sqlState(err) == undefinedTable },
 		IsCommitUnknown: func(err error) bool { return sqlState(err) == completionUnknown },

@@ -142,6 +142,9 @@ func (l *Loop) repeat(ctx context.Context) (*job.Result, error) {
 	waiting, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(l.alive, cancel)()
+	counting, stopCounting := context.WithCancel(ctx)
+	defer stopCounting()
+	defer context.AfterFunc(l.alive, func() { l.allowForCounters(counting, stopCounting) })()
 	var retryPause time.Duration
 	for l.alive.Err() == nil {
 		began := time.Now()
@@ -176,7 +179,21 @@ func (l *Loop) repeat(ctx context.Context) (*job.Result, error) {
 			return nil, context.Cause(ctx)
 		}
 	}
+	o.Following.AdvanceCounters(counting)
 	return backend.KilledEarly(o.Run, o.Spec.Name, context.Cause(l.alive).Error()), nil
+}
+
+// counterGrace is how long a stopped follower may take to end its round and to set the counters of its target.
+const counterGrace = 10 * time.Second
+
+// allowForCounters follows Kill. It delays the exit until counting has ended, and calls stop after counterGrace.
+func (l *Loop) allowForCounters(counting context.Context, stop func()) {
+	if !l.o.Master.Following.HasCounters() {
+		return
+	}
+	defer backend.DelayExit(counting)()
+	defer time.AfterFunc(counterGrace, stop).Stop()
+	<-counting.Done()
 }
 
 // needsUser reports whether the job has never worked, or whether its round would be resumed only to fail again.

@@ -414,7 +414,7 @@ func (d *designer) addForeignKeys() {
 
 // omittedParts tells by its first words which part of createWith a line of Definition.Omitted concerns.
 var omittedParts = map[string]string{"primary key": WithKey, "index ": WithIndexes, "foreign key ": WithForeignKeys, "default of": WithDefaults,
-	"NOT NULL of": WithNotNull}
+	"NOT NULL of": WithNotNull, "counter of": WithIdentity}
 
 func (d *designer) reportOmitted() {
 	for _, text := range d.source.Omitted {

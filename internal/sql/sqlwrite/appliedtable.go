@@ -163,7 +163,7 @@ func (t *appliedTable) MoveCounters(ctx context.Context) error {
 	if _, hasSequences := t.writer.System.DDL(t.session).(sqlddl.CounterMover); !hasSequences {
 		return nil
 	}
-	return t.writer.moveCounters(ctx, t.session)
+	return t.writer.moveCountersTo(ctx, t.session, nil)
 }
 
 // childConditions returns conditions for the rows that have one of the values in some columns. A collation of the source

@@ -1,10 +1,12 @@
 package sqlwrite
 
 import (
-	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -12,40 +14,91 @@ import (
 // opCounters is the operation of a commit plan that lets the counters of an existing table follow its rows.
 const opCounters = "counters"
 
-// counterStatements returns those of opCounters. The counter of the source counts only if createWith asks for identities.
-func (m *Mapper) counterStatements(ctx context.Context, s Catalogue) ([]string, error) {
-	p, err := m.tablePlan()
-	if err != nil || !m.isNativeJob() || !m.MayCreate() || p != nil && p.Creates {
-		return nil, err
+func (m *Mapper) movesCounters() bool { return m.isNativeJob() && m.MayCreate() }
+
+// sourceCounters returns the counters that the plan has found. A copy takes them only if createWith asks for identities.
+func (m *Mapper) sourceCounters() (counters []sqlconn.Counter) {
+	definition := m.Setup.Definition
+	if definition == nil || !m.Config.Syncs() && !m.Config.With(sqlddl.WithIdentity) {
+		return nil
 	}
-	source := &sqlddl.Table{Name: m.Target}
-	if definition := m.Setup.Definition; definition != nil && m.Config.With(sqlddl.WithIdentity) {
-		for i, c := range definition.Columns {
-			if c.Identity != nil {
-				source.Columns = append(source.Columns, sqlddl.Column{Name: m.Setup.Columns[i].Name, Identity: c.Identity})
+	for i, c := range definition.Columns {
+		if c.Identity == nil {
+			continue
+		}
+		counter := sqlconn.Counter{Column: m.Setup.Columns[i].Name, Next: c.Identity.Next, Step: c.Identity.Step}
+		for _, text := range definition.Omitted {
+			if why, ok := strings.CutPrefix(text, "counter of column "+counter.Column+": "); ok {
+				counter.Unreadable = why
 			}
 		}
+		counters = append(counters, counter)
 	}
-	cr := m.creatorOn(s)
+	return counters
+}
+
+// counterOf returns zero if no counter numbers the column. The target may spell its name in another case.
+func counterOf(counters []sqlconn.Counter, column string) (found sqlconn.Counter) {
+	for _, c := range counters {
+		if c.Column == column || found.Column == "" && strings.EqualFold(c.Column, column) {
+			found = c
+		}
+	}
+	return found
+}
+
+// counterWork is what the counters of a table need.
+type counterWork struct {
+	statements []string
+	// warnings name the counters that the statements leave behind those of the source.
+	warnings []string
+}
+
+func (w *counterWork) warn(table sqlconn.Table, column, why string) {
+	if why != "" {
+		w.warnings = append(w.warnings, fmt.Sprintf("the counter of %s.%s may be behind that of the source: %s", table, column, why))
+	}
+}
+
+// planCounters finds the work of opCounters.
+func (m *Mapper) planCounters(ctx context.Context, s Catalogue, source []sqlconn.Counter) (work counterWork, _ error) {
+	p, err := m.tablePlan()
+	if err != nil || !m.movesCounters() || p != nil && p.Creates {
+		return work, err
+	}
+	cr, isOwn := m.creatorOn(s), p != nil && p.Made != nil
 	if mover, ok := cr.dialect.(sqlddl.CounterMover); ok {
-		return mover.MoveCounters(ctx, s.Query, m.Target, func(column string) string {
-			if c := source.Column(column); c != nil {
-				return c.Identity.Next
+		work.statements, err = mover.MoveCounters(ctx, s.Query, m.Target, func(column string) string {
+			wanted := counterOf(source, column)
+			if !isOwn || !m.Config.With(sqlddl.WithIdentity) { // otherwise the design has warned
+				work.warn(m.Target, column, wanted.Unreadable)
 			}
-			return ""
+			return wanted.Next
 		})
+		return work, err
 	}
-	if source.Columns == nil || p != nil && p.Made != nil { // opComplete sets those of weft's own tables
-		return nil, nil
+	if len(source) == 0 || isOwn { // opComplete sets the counters of weft's own tables
+		return work, nil
 	}
 	have, err := cr.inspect(ctx, m.Target)
 	if err != nil {
-		return nil, err
+		return work, err
 	}
-	for i, c := range source.Columns {
-		source.Columns[i].Name = cmp.Or(have.Column(c.Name), &c).Name
+	design := &sqlddl.Table{Name: m.Target}
+	for _, c := range have.Columns {
+		wanted := counterOf(source, c.Name)
+		if c.Identity == nil || wanted.Column == "" {
+			continue
+		}
+		work.warn(m.Target, c.Name, wanted.Unreadable)
+		if !m.System.RedefinesCounters || m.Config.With(sqlddl.WithIdentity) {
+			design.Columns = append(design.Columns, sqlddl.Column{Name: c.Name, Identity: &plugins.Identity{Next: wanted.Next, Step: wanted.Step}})
+		} else if (sqlconn.Counter{Next: c.Identity.Next, Step: c.Identity.Step}).IsBehind(wanted) {
+			work.warn(m.Target, c.Name, "weft must define the identity anew to set it. To allow that, add --with key,identity")
+		}
 	}
-	return cr.dialect.AfterLoad(sqlddl.Counters(source, have), 0), nil
+	work.statements = cr.dialect.AfterLoad(sqlddl.Counters(design, have), 0)
+	return work, nil
 }
 
 // counterOps returns opCounters if the table has something for it to do.
@@ -57,22 +110,36 @@ func (m *Mapper) counterOps(ctx context.Context) ([]plugins.Op, error) {
 	if err != nil {
 		return nil, err
 	}
-	statements, err := m.counterStatements(ctx, s)
-	if err != nil || len(statements) == 0 {
+	work, err := m.planCounters(ctx, s, m.sourceCounters())
+	if err != nil || len(work.statements)+len(work.warnings) == 0 {
 		return nil, m.warnOfCounters(err)
 	}
 	return []plugins.Op{{Do: opCounters, Label: "set the counters of " + m.Target.String() + " above its rows"}}, nil
 }
 
+// moveCounters does opCounters.
 func (m *Mapper) moveCounters(ctx context.Context, s Catalogue) error {
-	statements, err := m.counterStatements(ctx, s)
-	for _, statement := range statements {
-		if err == nil {
-			err = m.setCounters(ctx, s, statement)
-			err = m.warnOfCounters(err)
+	return m.moveCountersTo(ctx, s, m.sourceCounters())
+}
+
+func (m *Mapper) moveCountersTo(ctx context.Context, s Catalogue, source []sqlconn.Counter) error {
+	work, err := m.planCounters(ctx, s, source)
+	if err != nil {
+		return m.warnOfCounters(err)
+	}
+	return m.applyCounters(ctx, s, work)
+}
+
+func (m *Mapper) applyCounters(ctx context.Context, s Catalogue, work counterWork) error {
+	for _, text := range work.warnings {
+		m.Setup.Log.Warn(text)
+	}
+	for _, statement := range work.statements {
+		if err := m.warnOfCounters(m.setCounters(ctx, s, statement)); err != nil {
+			return err
 		}
 	}
-	return m.warnOfCounters(err)
+	return nil
 }
 
 // setCounters runs statements that move counters. In MySQL they wait for all readers of the table, and block the later
@@ -84,7 +151,7 @@ func (m *Mapper) setCounters(ctx context.Context, c Conn, statements ...string) 
 	}
 	err := m.System.Briefly(ctx, c, run)
 	if m.System.IsLockConflict(err) {
-		m.Setup.Log.Info("the counter stays behind that of the source, because the table is in use", "target", m.Target.String())
+		m.Setup.Log.Warn("the counter of "+m.Target.String()+" stays behind that of the source, because the table is in use", "hint", "sync again before you insert rows there")
 		return nil
 	}
 	return err

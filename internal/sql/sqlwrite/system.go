@@ -27,6 +27,10 @@ type System struct {
 	DDL func(c Catalogue) sqlddl.Dialect
 	// Inventory lists the objects of the database, for readers too.
 	Inventory inventory.Func
+	// ListCounters, if not nil, returns the counters of each of some tables. It needs only a few queries.
+	ListCounters func(ctx context.Context, query sqlddl.Query, tables []sqlconn.Table) ([][]sqlconn.Counter, error)
+	// RedefinesCounters says that setting a counter also resets its options. The job must then ask for identities.
+	RedefinesCounters bool
 	// Parents, Refiller and Suspender are optional.
 	Parents  Parents
 	Refiller Refiller
