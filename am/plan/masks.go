@@ -31,9 +31,13 @@ type maskGuard struct {
 	source     *knowncolumns.Source
 }
 
-// guardMasks refuses a table whose source has renamed or copied a hidden column since the last run. Otherwise it stores
-// the columns twice: the record outlasts the state folder, and the state folder serves targets that are new each day.
+// guardMasks refuses a table whose source has renamed or copied a hidden column since the last run, or whose target would
+// keep the clear values of one. Otherwise it stores the columns twice: the record outlasts the state folder, and the
+// state folder serves targets that are new each day.
 func guardMasks(ctx context.Context, o Options, made *Result, transforms *transform.Program, record *tablesync.Planner) error {
+	if err := guardHistory(ctx, o, made); err != nil {
+		return err
+	}
 	if transforms == nil || !catalogues.Conceals(o.Spec) || onlyMarks(o.Spec, record) {
 		return nil
 	}
@@ -54,11 +58,15 @@ func guardMasks(ctx context.Context, o Options, made *Result, transforms *transf
 			return err
 		}
 	}
+	newMasks, err := g.checkNewMasks(ctx, record)
+	if err != nil {
+		return err
+	}
 	list := g.source.List()
 	if earlier == "" && !g.mayHide() {
 		return nil
 	}
-	record.SetColumns(list)
+	record.SetColumns(list.WithNewMasks(newMasks))
 	if o.Root == nil || list == stored {
 		return nil
 	}
@@ -130,8 +138,8 @@ func (g maskGuard) findEarlier(ctx context.Context, stored knowncolumns.List) (_
 	return knowncolumns.NewSource(columns, g.Spec.Transforms).List(), nil
 }
 
-// columnsOfTarget tells from the target which columns the source had. It cannot see a dropped one that is gone.
-func (g maskGuard) columnsOfTarget(ctx context.Context, writer plugins.Writer) (columns []plugins.Column, err error) {
+// describeTarget returns the columns that the target has now; nil if it cannot be read.
+func (g maskGuard) describeTarget(ctx context.Context, writer plugins.Writer) (_ []plugins.Column, err error) {
 	target, ok := plugins.As[plugins.ComparableWriter](writer)
 	if !ok {
 		return nil, nil
@@ -147,7 +155,12 @@ func (g maskGuard) columnsOfTarget(ctx context.Context, writer plugins.Writer) (
 	}
 	defer job.Close("reader", reader, &err)
 	describer, _ := plugins.As[plugins.Describer](reader) // Contents promises one
-	stale, err := describer.Describe(ctx)
+	return describer.Describe(ctx)
+}
+
+// columnsOfTarget tells from the target which columns the source had. It cannot see a dropped one that is gone.
+func (g maskGuard) columnsOfTarget(ctx context.Context, writer plugins.Writer) (columns []plugins.Column, _ error) {
+	stale, err := g.describeTarget(ctx, writer)
 	if err != nil || len(stale) == 0 {
 		return nil, err
 	}

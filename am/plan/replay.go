@@ -129,7 +129,7 @@ func (p changePlanner) replay(ctx context.Context, made *Result, source changelo
 	}
 	note := plugins.Finding{Severity: plugins.Note, Key: "sync.by", Text: "the sync applies all changes again that " + table.Name + " has, because " + doubt}
 	if hasForgotten {
-		note.Severity, note.Text = plugins.Warn, note.Text+". Other rows of the target stay as they are, even if a new filter or mask concerns them"
+		note.Severity, note.Text = plugins.Warn, note.Text+". Other rows of the target stay as they are, even if a new filter or expression concerns them"
 	}
 	made.Findings = append(made.Findings, note)
 	if err := p.applyPart(ctx, table, part); err != nil {

@@ -59,7 +59,7 @@ func TestSyncByColumnComparesInDoubt(t *testing.T) {
 	source.exec("ALTER TABLE t ADD added int DEFAULT 5")
 	says(0, "columns of the target change")
 	target.expect("SELECT id, n, added FROM t ORDER BY id", "2|2|5", "4|4|5", "7|1|5")
-	says(0, "a transform hides at", "--drop", "at")
+	says(0, "a transform hides at", "--drop", "at", "--take-over")
 	target.expect("SELECT position::json -> 'position' FROM _weft_synced", "NULL")
 	source.exec("UPDATE t SET at = now() + interval '3 hours'")
 	says(0, "in the future")
