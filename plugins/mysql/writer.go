@@ -29,6 +29,10 @@ type sender struct {
 	tableInfo *tableInfo
 	columns   []targetColumn
 	packet    []byte
+	// fixedColumns are those that an upsert must not change, because a hidden table may refer to them.
+	fixedColumns []string
+	// mayCascade says that REPLACE could cascade into a hidden table.
+	mayCascade bool
 
 	loadStatement string
 	loadText      loadEncoder
@@ -70,8 +74,16 @@ func (s *sender) CheckBatch(_ context.Context, b *plugins.Batch) error {
 	return nil
 }
 
-// Send implements sqlwrite.Sender. It uses the fastest safe method.
+// Send implements sqlwrite.Sender.
 func (s *sender) Send(ctx context.Context, b *plugins.Batch, rows []int32) error {
+	if s.mayCascade {
+		return s.SendWithoutCascades(ctx, rows, func(rows []int32) error { return s.loadOrInsert(ctx, b, rows) })
+	}
+	return s.loadOrInsert(ctx, b, rows)
+}
+
+// loadOrInsert uses the fastest safe method.
+func (s *sender) loadOrInsert(ctx context.Context, b *plugins.Batch, rows []int32) error {
 	if !s.tableInfo.transactional {
 		return s.insertEach(ctx, b, rows)
 	}

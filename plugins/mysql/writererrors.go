@@ -82,6 +82,9 @@ func rowError(l *sqlwrite.Load, err error) (row plugins.RowError, ok bool) {
 	if isGuardError(err) {
 		return plugins.RowError{Code: plugins.RowDuplicate, Cause: "a unique key of the table finds another row than the one with this row's key"}, true
 	}
+	if isCascadeGuardError(err) {
+		return plugins.RowError{Code: plugins.RowConstraint, Cause: "the row changes a unique value, to which a table may refer that the account cannot see. " + seeChildrenHint}, true
+	}
 	e := serverErrorOf(err)
 	row = plugins.RowError{Code: rowErrorCodes[e.Number], Cause: e.Message}
 	if row.Code == plugins.RowDuplicate || row.Code == plugins.RowConstraint {

@@ -34,7 +34,7 @@ func (s *sender) insertSQL() (head, tail string) {
 	case sqlwrite.Replace:
 		verb = "REPLACE"
 	case sqlwrite.Upsert:
-		tail = " ON DUPLICATE KEY UPDATE " + strings.Join(s.keyGuard(updates), ", ")
+		tail = " ON DUPLICATE KEY UPDATE " + strings.Join(s.cascadeGuard(s.keyGuard(updates)), ", ")
 	}
 	return verb + " INTO " + s.Into.Quoted(quotes) + " (" + strings.Join(names, ", ") + ") VALUES ", tail
 }

@@ -61,6 +61,12 @@ func shownIndexes(ctx context.Context, c sqlwrite.Conn, t *sqlddl.Table) (indexe
 }
 
 func rebuild(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error {
+	if isHidden, err := hasOnlyHiddenKeys(ctx, s, r.Have.Name); err != nil {
+		return err
+	} else if isHidden {
+		return sqlconn.Fatal("", plugins.ReasonPermission, "the table is as it was. "+seeChildrenHint,
+			"table %s must be built anew, and would lose the foreign key of a table that the account cannot see", r.Have.Name)
+	}
 	indexes, err := shownIndexes(ctx, s, r.Have)
 	if err != nil {
 		return err

@@ -34,7 +34,7 @@ func rowContent(columns []sqlwrite.TargetColumn) string {
 }
 
 // linker turns the keys off in the session, which any account may do, and which stops no reader.
-var linker = &sqlwrite.Linker{Keys: allKeys, Text: sqlwrite.BytesAsHex("HEX(%s)"),
+var linker = &sqlwrite.Linker{Keys: allKeys, HasAnyKey: hasAnyKey, Text: sqlwrite.BytesAsHex("HEX(%s)"),
 	KeysOff: func(ctx context.Context, c sqlwrite.Conn, _ []sqlconn.Table, _ func(string), change func() error) error {
 		return withVariable(ctx, c, "foreign_key_checks", "0", change)
 	}}

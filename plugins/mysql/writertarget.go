@@ -83,7 +83,11 @@ func (s *writeSession) DescribeTable(ctx context.Context, t sqlconn.Table) (*sql
 	}
 	return &sqlwrite.Table{Table: table.table, Columns: columns, Keys: table.keys, System: s.rules, Unwritable: s.checkWritable(table),
 		NewSender: func(ctx context.Context, l *sqlwrite.Load) (sqlwrite.Sender, error) {
-			return s.newSender(table, l), s.closeStatements(ctx)
+			to := s.newSender(table, l)
+			if err := to.preventCascades(ctx); err != nil {
+				return nil, err
+			}
+			return to, s.closeStatements(ctx)
 		},
 		CheckColumns: func(ctx context.Context, inserted, _ []string) error {
 			return s.checkColumns(ctx, table.table, inserted)

@@ -1,7 +1,6 @@
 package sqlwrite
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -172,7 +171,7 @@ func (b *tableBatch) deleteUnlessReferenced(ctx context.Context) (*link, error) 
 				return child, err
 			}
 		}
-		rows, err := b.session.Exec(ctx, cmp.Or(marks, "DELETE FROM "+b.name)+" WHERE "+condition)
+		rows, err := b.deleteRows(ctx, marks, condition)
 		if err != nil {
 			return nil, err
 		}
@@ -245,7 +244,11 @@ func (b *tableBatch) deleteEqualRows(ctx context.Context) error {
 		b.changes.Changes.Deleted += int64(len(rows))
 	}
 	merger, gone := b.writer.System.Merger, b.writer.quoted(b.gone.load.Into)
-	deleted, err := merger.DeleteEach(ctx, b.session, b.name, gone, merger.Content(b.writer.contentColumns(b.table)))
+	var deleted int64
+	err := b.writer.withoutCascades(ctx, b.session, func() (err error) {
+		deleted, err = merger.DeleteEach(ctx, b.session, b.name, gone, merger.Content(b.writer.contentColumns(b.table)))
+		return err
+	})
 	if err != nil {
 		return err
 	}
@@ -291,7 +294,7 @@ func (b *tableBatch) update(ctx context.Context) error {
 		if err := b.refuseNewReferences(ctx, batch, b.updated[i]); err != nil {
 			return err
 		}
-		if err := b.send(ctx, b.updates, batch, b.updated[i]); err != nil {
+		if err := b.updateRows(ctx, batch, b.updated[i]); err != nil {
 			return err
 		}
 	}

@@ -1,7 +1,6 @@
 package sqlwrite
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -33,7 +32,7 @@ func (t *appliedTable) DeleteRange(ctx context.Context, column int, r changelog.
 			return 0, fmt.Errorf("the rows of a dropped partition still have children in %s", child.child)
 		}
 	}
-	rows, err := t.session.Exec(ctx, cmp.Or(marks, "DELETE FROM "+t.name)+" WHERE "+condition)
+	rows, err := t.deleteRows(ctx, marks, condition)
 	return rows, w.System.WrapError(op, err)
 }
 

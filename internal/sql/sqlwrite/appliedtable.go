@@ -254,7 +254,7 @@ func (t *appliedTable) ClearChildren(ctx context.Context, columns []int, values 
 		return 0, err
 	}
 	for _, condition := range conditions {
-		rows, err := t.session.Exec(ctx, "UPDATE "+t.name+" SET "+JoinEach("%s = NULL", names, ", ")+" WHERE "+condition)
+		rows, err := t.execWithoutCascades(ctx, "UPDATE "+t.name+" SET "+JoinEach("%s = NULL", names, ", ")+" WHERE "+condition)
 		if err != nil {
 			return 0, t.writer.System.WrapError("clear the children in "+t.writer.Target.String(), err)
 		}

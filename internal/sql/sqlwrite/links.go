@@ -26,6 +26,9 @@ type Linker struct {
 	// With KeysOffBlocks it needs exclusive locks. It then calls waits with the sessions that keep it from them.
 	KeysOff       func(ctx context.Context, c Conn, tables []sqlconn.Table, waits func(holders string), change func() error) error
 	KeysOffBlocks bool
+	// HasAnyKey is set if Keys lacks the keys of tables for which the account has no privilege. It reports whether a key
+	// begins or ends at a table, also such a hidden one. It is false if the server does not tell. It ends a transaction.
+	HasAnyKey func(ctx context.Context, c Conn, t sqlconn.Table) (bool, error)
 	// Analyze, if not empty, begins the statement that tells the planner the size of a table.
 	Analyze string
 	// Text returns an expression for a value in a form that weft can parse. Bytes become hexadecimal digits.

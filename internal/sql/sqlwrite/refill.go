@@ -47,6 +47,9 @@ func (w *Writer) replaceRows(ctx context.Context, s Session) error {
 	if finder, ok := w.System.Refiller.(ViewFinder); ok && err == nil && !isLinked {
 		isLinked, err = finder.HasViews(ctx, s, w.Target)
 	}
+	if w.mayHideKeys() && err == nil && !isLinked {
+		isLinked, err = w.System.Linker.HasAnyKey(ctx, s, w.Target)
+	}
 	if err != nil {
 		return err
 	}

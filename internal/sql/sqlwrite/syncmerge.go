@@ -76,7 +76,7 @@ func (w *Writer) mergeRows(ctx context.Context, s Session, units []plugins.Manif
 	if d := w.difference; d.Inserted+d.Updated+d.Deleted == 0 {
 		return nil
 	}
-	return w.withoutKeys(ctx, s, func() error { return w.newMerge(s).run(ctx) })
+	return w.withoutKeys(ctx, s, w.newMerge(s))
 }
 
 // replaceSynced replaces all rows. It keeps the table itself if a swap would lose something, such as a view.
@@ -98,7 +98,8 @@ func (w *Writer) replaceSynced(ctx context.Context, s Session) error {
 
 // withoutKeys changes the target in a transaction in which its foreign keys are off. A table outside a group
 // has only keys that the run did not see when it formed its groups.
-func (w *Writer) withoutKeys(ctx context.Context, s Session, run func() error) (err error) {
+func (w *Writer) withoutKeys(ctx context.Context, s Session, m merge) (err error) {
+	run := func() error { return m.run(ctx) }
 	isLinked := false
 	if w.mayRefill() {
 		if isLinked, err = w.System.Refiller.IsLinked(ctx, s, w.Target); err != nil {
@@ -107,7 +108,7 @@ func (w *Writer) withoutKeys(ctx context.Context, s Session, run func() error) (
 	}
 	return DefaultBackoff().Do(ctx, w.System.IsLockConflict, func() error {
 		if !isLinked {
-			return withSuspendedKeys(ctx, s, []*Writer{w}, run)
+			return withSuspendedKeys(ctx, s, []*Writer{w}, func() error { return m.runUnlinked(ctx) })
 		}
 		return w.System.Refiller.WithoutKeys(ctx, s, w.Target, run, func() error {
 			return w.checkKeys(ctx, s, oldRowsHint)
