@@ -11,9 +11,19 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
+// keyCatalogue returns a table with a row for each foreign key that the account can see. The referential_constraints of
+// MariaDB lack the tables that the account may only read.
+func keyCatalogue(c sqlwrite.Conn) string {
+	if s, ok := c.(*writeSession); ok && s.flavor.product == "mariadb" {
+		return "(SELECT constraint_schema, table_name, constraint_name, referenced_table_schema AS unique_constraint_schema, referenced_table_name " +
+			"FROM information_schema.key_column_usage WHERE referenced_table_name IS NOT NULL AND ordinal_position = 1) foreign_keys"
+	}
+	return "information_schema.referential_constraints"
+}
+
 // keysOf returns the schema, the table and the name of each foreign key that begins or ends at a table.
 func keysOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) ([][]*string, error) {
-	return c.Query(ctx, "SELECT constraint_schema, table_name, constraint_name FROM information_schema.referential_constraints WHERE constraint_schema = "+schemaOrDefault+
+	return c.Query(ctx, "SELECT constraint_schema, table_name, constraint_name FROM "+keyCatalogue(c)+" WHERE constraint_schema = "+schemaOrDefault+
 		" AND table_name = ? OR unique_constraint_schema = "+schemaOrDefault+" AND referenced_table_name = ? ORDER BY 1, 2, 3", t.Schema, t.Name, t.Schema, t.Name)
 }
 
@@ -50,7 +60,7 @@ func (writerSQL) WithoutKeys(ctx context.Context, c sqlwrite.Conn, _ sqlconn.Tab
 func (writerSQL) CheckKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error {
 	s := c.(*writeSession)
 	if s.linkedNames == nil {
-		rows, err := c.Query(ctx, "SELECT table_name, referenced_table_name FROM information_schema.referential_constraints")
+		rows, err := c.Query(ctx, "SELECT table_name, referenced_table_name FROM "+keyCatalogue(c))
 		if err != nil {
 			return err
 		}

@@ -1,6 +1,7 @@
 package created
 
 import (
+	"strings"
 	"syscall"
 	"testing"
 )
@@ -22,11 +23,20 @@ func (d *database) wasteID() *database {
 	return d.exec("BEGIN; INSERT INTO t (n) VALUES (0); ROLLBACK")
 }
 
+// findsIdle syncs by log, and fails if the table has had a run.
+func (d *database) findsIdle(target *database, want string) {
+	target.t.Helper()
+	out := newUser(target.t, nil).says(0, want, append([]string{"sync", d.url(), target.url()}, byLog("--with", "all")...)...)
+	if !strings.Contains(out, "1 idle table") {
+		target.t.Fatalf("the table is not idle:\n%s", out)
+	}
+}
+
 func TestIdleSyncByLogSetsCounters(t *testing.T) {
 	eachLoggedPair(t, func(t *testing.T, source, target *database) {
 		newTickets(source).syncSays(target, 0, "1 inserted", byLog("--with", "all")...)
-		source.wasteID().wasteID().streams(target, noChanges)
-		source.streams(target, noChanges) // the position has survived
+		source.wasteID().wasteID().findsIdle(target, noChanges)
+		source.findsIdle(target, noChanges) // the position has survived
 		target.numbersNext("4")
 	})
 }
@@ -34,7 +44,7 @@ func TestIdleSyncByLogSetsCounters(t *testing.T) {
 func TestStoppedFollowerSetsCounters(t *testing.T) {
 	source, target := newTickets(newLoggedPostgres(t)), newPostgres(t)
 	source.syncSays(target, 0, "1 inserted", byLog("--with", "all")...)
-	f := source.follow(target)
+	f := source.follow(target, "--on-gap", "fail", "--with", "all")
 	f.awaitStream()
 	source.exec("INSERT INTO t (n) VALUES (2)").wasteID()
 	eventually(t, "the new row", func() bool { return len(target.rows("TABLE t")) == 2 })
@@ -45,14 +55,14 @@ func TestStoppedFollowerSetsCounters(t *testing.T) {
 func TestRunAfterAKilledFollowerSetsCounters(t *testing.T) {
 	source, target := newTickets(newLoggedPostgres(t)), newPostgres(t)
 	source.syncSays(target, 0, "1 inserted", byLog("--with", "all")...)
-	f := source.follow(target)
+	f := source.follow(target, "--on-gap", "fail", "--with", "all")
 	f.awaitStream()
 	source.exec("INSERT INTO t VALUES (7, 2)") // only the row tells the number
 	eventually(t, "the new row", func() bool { return len(target.rows("TABLE t")) == 2 })
 	f.Signal(t, syscall.SIGKILL)
 	f.Running.Wait(t)
 	target.exec("SELECT setval('t_id_seq', 1)") // the stream may have moved it just before
-	source.streams(target, noChanges)
+	source.findsIdle(target, noChanges)
 	target.numbersNext("8")
 }
 
@@ -73,7 +83,7 @@ func TestUnreadableSequenceIsNamed(t *testing.T) {
 
 	target := newPostgres(t)
 	source.syncSays(target, 0, grant, byLog("--with", "all")...)
-	source.streams(target, grant)
-	source.exec(grant).streams(target, noChanges)
+	source.findsIdle(target, grant)
+	source.exec(grant).findsIdle(target, noChanges)
 	target.numbersNext("3")
 }

@@ -215,6 +215,11 @@ func (g *group) applyWithKeysOff(ctx context.Context) error {
 	var tables []sqlconn.Table
 	var steps []func() error
 	for _, m := range changed {
+		if len(m.children) == 0 {
+			if err := m.tryDeletes(ctx); err != nil {
+				return err
+			}
+		}
 		tables = append(tables, m.writer.Target)
 		steps = append(steps, func() error { return m.run(ctx) })
 	}

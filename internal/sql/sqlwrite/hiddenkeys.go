@@ -38,15 +38,20 @@ func tryAndUndo(ctx context.Context, s Session, change func() error) error {
 	return err
 }
 
+// tryDeletes lets hidden keys refuse the deletes of a table. No visible key may refer to that table.
+func (m merge) tryDeletes(ctx context.Context) error {
+	if w := m.writer; !w.mayHideKeys() || len(m.key) == 0 || m.Deleted == 0 || !w.Config.Sync.Removes() {
+		return nil
+	}
+	return tryAndUndo(ctx, m.session, func() error { return m.delete(ctx) })
+}
+
 // runUnlinked is run for a table in which the session sees no foreign key.
 func (m merge) runUnlinked(ctx context.Context) error {
-	w := m.writer
-	if w.mayHideKeys() && len(m.key) > 0 && m.Deleted > 0 && w.Config.Sync.Removes() {
-		if err := tryAndUndo(ctx, m.session, func() error { return m.delete(ctx) }); err != nil {
-			return err
-		}
+	if err := m.tryDeletes(ctx); err != nil {
+		return err
 	}
-	return w.withoutCascades(ctx, m.session, func() error { return m.run(ctx) })
+	return m.writer.withoutCascades(ctx, m.session, func() error { return m.run(ctx) })
 }
 
 // execWithoutCascades tries a statement, and then runs it. It returns the number of changed rows.
