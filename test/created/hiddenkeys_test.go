@@ -51,7 +51,7 @@ func TestHiddenKeyWithoutACascadeRefusesADelete(t *testing.T) {
 	source.exec("DELETE FROM t WHERE id = 3").streams(target, "1 deleted", "--with", "all")
 	source.exec("DELETE FROM t WHERE id = 1").syncSays(target, 1, "foreign key", byLog("--with", "all")...)
 	source.syncSays(target, 1, "foreign key")
-	source.exec("INSERT INTO t VALUES (1, 10, 0)", "ALTER TABLE t MODIFY n text").syncSays(target, 3, "a table that the account cannot see")
+	source.exec("INSERT INTO t VALUES (1, 10, 0)", "ALTER TABLE t MODIFY n text").syncSays(target, 6, "a table that the account cannot see")
 	target.expect("SELECT id FROM t ORDER BY id", "1", "2")
 }
 
@@ -66,7 +66,7 @@ func TestOverwritingCopyDoesNotCascadeIntoAHiddenTable(t *testing.T) {
 
 	hidden.exec("GRANT SELECT ON child TO " + target.user)
 	source.copySays(target, 1, "child violates the foreign key", "--replace")
-	hidden.exec("GRANT ALL ON child TO " + target.user)
+	hidden.exec("GRANT ALL ON " + hidden.name + ".* TO " + target.user)
 	oneTable(source, target, replace).fails("would cascade into table " + hidden.name + ".child")
 	hidden.expect("SELECT * FROM child ORDER BY id", "1|10", "2|20")
 }
