@@ -9,7 +9,7 @@ import (
 // discardReplaced follows the stored result of a sync. Until then, the old files show a successor how far the commit has come.
 func (m *Master) discardReplaced(ctx context.Context) {
 	target, ok := plugins.As[plugins.ReplacedDiscarder](m.committer)
-	if !ok {
+	if !ok || m.unchanged != nil {
 		return
 	}
 	ctx, cancel := m.shutdownContext(ctx)

@@ -144,14 +144,26 @@ func (m *Master) finishWindow(ctx context.Context) error {
 		return nil
 	}
 	return retry.Insist(ctx, m.o.Log, prepareDeadline, "confirm the position in the log", func(ctx context.Context) error {
+		if m.hasOldDay() {
+			return m.o.Spec.Spool.Remove(ctx)
+		}
 		return m.follower.Finish(ctx, m.window)
 	})
+}
+
+// hasOldDay reports whether a table has stayed as it is. The source must then keep its log, because the next night
+// continues from the newest day.
+func (m *Master) hasOldDay() bool {
+	if m.tables == nil {
+		return m.plan.IsOldDay
+	}
+	return slices.ContainsFunc(m.tables.summary.tables, func(t job.TableResult) bool { return t.IsOldDay })
 }
 
 // finishWindowPartly lets the other tables of a sync move on in the log, although some have failed.
 func (m *Master) finishWindowPartly(ctx context.Context, unlinked []string) {
 	sync, ok := m.follower.(*logsync.Sync)
-	if !ok || m.tables.halted != "" {
+	if !ok || m.tables.halted != "" || m.hasOldDay() {
 		return
 	}
 	var failed []string

@@ -43,6 +43,8 @@ type CopyOptions struct {
 	// TakeOver are the flags of weft sync.
 	Deletes, DeletedColumn    string
 	AllowMassDelete, TakeOver bool
+	// ReplaceOldDay lets a sync replace the snapshot of a day although it has written a later one.
+	ReplaceOldDay bool
 	// By has the columns by which a sync reads only recent rows. LookBack and CompareEvery are the flags that go with it.
 	By                     []string
 	LookBack, CompareEvery string
@@ -282,6 +284,9 @@ func (b *copyBuilder) setCurrent() error {
 	if b.History != "" || b.Incremental != "" || b.Merge {
 		return usageError("--current", "remove --history, --incremental and --merge", "it reads the whole stored history of each table")
 	}
+	if len(b.By) > 0 {
+		return usageError("--current", "remove --by", "it reads the whole stored history of each table")
+	}
 	t := b.transformOf("")
 	b.setting["currentRows"], t.where, b.Where = true, b.Where, ""
 	for _, partition := range b.Partition {
@@ -320,6 +325,7 @@ func (b *copyBuilder) setHistory() error {
 
 func (b *copyBuilder) setSync() error {
 	settings := map[string]any{"deletes": b.Deletes, "deletedColumn": b.DeletedColumn, "allowMassDelete": b.AllowMassDelete, "takeOver": b.TakeOver}
+	settings["replaceOldDay"] = b.ReplaceOldDay
 	settings["lookBack"], settings["compareEvery"], settings["onGap"] = b.LookBack, b.CompareEvery, b.OnGap
 	if len(b.By) > 0 {
 		settings["by"] = b.By

@@ -40,6 +40,8 @@ type LoadOptions struct {
 	// history. A job with one of them runs once, also if it has the setting every.
 	AllowMassDelete, TakeOver bool
 	OnGap                     string
+	// ReplaceOldDay lets a sync replace the snapshot of a day although it has written a later one.
+	ReplaceOldDay bool
 	// Secrets are values for ${env:NAME} in the job's secrets, such as passwords that the user has typed. They
 	// override the environment.
 	Secrets map[string]string
@@ -87,7 +89,7 @@ func (c *Client) Load(file string, o LoadOptions) (*Job, error) {
 		j.spec.Range = &job.Range{From: o.From, Until: o.Until}
 	}
 	j.spec.Route = routeOf(j.spec)
-	if d := (job.Decisions{AllowMassDelete: o.AllowMassDelete, TakeOver: o.TakeOver, OnGap: o.OnGap}); d != (job.Decisions{}) {
+	if d := (job.Decisions{AllowMassDelete: o.AllowMassDelete, TakeOver: o.TakeOver, ReplaceOldDay: o.ReplaceOldDay, OnGap: o.OnGap}); d != (job.Decisions{}) {
 		if err := checkDecisions(j.spec, d); err != nil {
 			return nil, publicError(err, nil)
 		}

@@ -49,6 +49,8 @@ func checkDecisions(spec *job.Spec, d job.Decisions) error {
 		return usageError("--allow-mass-delete", "remove it", "the job is no sync")
 	case d.TakeOver && !syncs:
 		return usageError("--take-over", "remove it", "the job is no sync")
+	case d.ReplaceOldDay && !syncs:
+		return usageError("--replace-old-day", "remove it", "the job is no sync")
 	case d.OnGap != "" && !((d.OnGap == rowsync.CompareOnGap || d.OnGap == rowsync.SkipGap) && syncs || d.PassesGapOfHistory() && isHistory):
 		return usageError("--on-gap "+d.OnGap, "", "a sync takes compare or skip, and a history restart or skip")
 	}

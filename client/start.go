@@ -103,6 +103,8 @@ type ResumeOptions struct {
 	AcceptDeleted bool
 	// AllowMassDelete and TakeOver lift these guards of a sync.
 	AllowMassDelete, TakeOver bool
+	// ReplaceOldDay lets a sync replace the snapshot of a day although it has written a later one.
+	ReplaceOldDay bool
 	// SourcePassword and TargetPassword replace the passwords that the run has stored. They are values, not references.
 	SourcePassword, TargetPassword string
 	// RereadSecrets reads the references of the logins again, such as file:/path. Resume then fails unless one of them
@@ -125,7 +127,7 @@ func (o *ResumeOptions) changes(on Backend) (c job.Changes, err error) {
 		err = errors.New("only a run on a cluster has a memory size, and it must be above 0")
 	}
 	return job.Changes{Record: o.ErrorLimit, Percentage: o.ErrorPercentage, ContainerMemoryMiB: o.MemoryMiB, Consistency: o.Consistency,
-		Decisions: job.Decisions{AllowMassDelete: o.AllowMassDelete, TakeOver: o.TakeOver}}, err
+		Decisions: job.Decisions{AllowMassDelete: o.AllowMassDelete, TakeOver: o.TakeOver, ReplaceOldDay: o.ReplaceOldDay}}, err
 }
 
 // Resume continues a run where it stopped, with the job that its folder holds. It treats an active run, and one

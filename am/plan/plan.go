@@ -150,6 +150,9 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	if err == nil {
 		syncing, err = newSyncPlanner(ctx, o, made, transforms, writer)
 	}
+	if err == nil && plan.IsOldDay {
+		return planOldDay(ctx, o, made, syncing, writer)
+	}
 	var recent sqlread.Increments
 	if err == nil && made.IsSync {
 		recent, err = planChanges(ctx, o, made, columns, transforms, syncing)
@@ -208,6 +211,16 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	}
 	made.Size = SizeOf(o.Spec.Setting, len(plan.Splits))
 	return made, nil
+}
+
+// planOldDay completes a plan that leaves the target as it is, and closes the writer. That plan has no splits.
+func planOldDay(ctx context.Context, o Options, made *Result, syncing *tablesync.Planner, writer plugins.Writer) (_ *Result, err error) {
+	defer job.Close("writer", writer, &err)
+	made.Plan.SchemaChanges = nil
+	made.Guarantee, made.GuaranteeReason = GuaranteeOf(writer)
+	made.Size = SizeOf(o.Spec.Setting, 0)
+	made.Findings, err = syncing.Complete(ctx)
+	return made, err
 }
 
 // describe asks the reader for the columns of the source, before there is a plan. It adds to made what the reader has inferred.

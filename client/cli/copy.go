@@ -73,12 +73,16 @@ and WEFT_TARGET_PASSWORD. After a failure, weft resume RUN continues the copy.`,
 	}
 	f.complete(e, cmd)
 	f.ofJob.StringVar(&f.History, "history", "", "add each change in the source's log as a row; the `START` is copy, now, or mergeable for --current")
-	f.ofJob.BoolVar(&f.Current, "current", false, "read only the current rows of a mergeable history")
+	f.addCurrentFlag()
 	f.ofJob.Int64Var(&f.limit, "limit", 0, "for a trial, read only the first `N` rows of each table")
 	f.ofJob.Lookup("history").NoOptDefVal = "copy"
 	f.ofJob.StringVar(&f.OnGap, "on-gap", "", "the `ACTION` if a history would lack changes: fail (default), restart or skip")
 	cmd.Flags().AddFlagSet(f.ofJob)
 	return cmd
+}
+
+func (f *copyFlags) addCurrentFlag() {
+	f.ofJob.BoolVar(&f.Current, "current", false, "read only the current rows of a mergeable history")
 }
 
 // complete gives the command copy or sync its arguments, its flags and its action.

@@ -37,7 +37,7 @@ func (f *jobFlags) add(cmd *cobra.Command) {
 
 // addDecisionFlags adds the flags that lift a guard once. weft copy and weft sync have their own, which change the job.
 func (f *jobFlags) addDecisionFlags(cmd *cobra.Command) {
-	addSyncGuardFlags(cmd.Flags(), &f.load.AllowMassDelete, &f.load.TakeOver)
+	addSyncGuardFlags(cmd.Flags(), &f.load.AllowMassDelete, &f.load.TakeOver, &f.load.ReplaceOldDay)
 	cmd.Flags().StringVar(&f.load.OnGap, "on-gap", "", "the `ACTION` if the log lacks changes: compare or skip in a sync; restart or skip in a history")
 }
 

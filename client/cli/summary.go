@@ -25,7 +25,7 @@ func (e *env) reportEnd(ctx context.Context, r *job.Result, failOnEmpty bool) er
 	case r.State == job.StateKilled && errors.As(context.Cause(ctx), &sig):
 		code = signalCode(sig.signal)
 		r.ExitCode = errcode.ExitOf(code)
-	case r.State == job.StateSucceeded && r.RowsWritten == 0 && r.Uncounted == "" && failOnEmpty:
+	case r.State == job.StateSucceeded && r.RowsWritten == 0 && r.Uncounted == "" && failOnEmpty && !hasRowsOfOldDay(r):
 		r.ExitCode = errcode.ExitEmpty
 	}
 	e.endReason = r.Reason
@@ -46,6 +46,23 @@ func (e *env) reportEnd(ctx context.Context, r *job.Result, failOnEmpty bool) er
 		return reportedExit(r.ExitCode)
 	}
 	return nil
+}
+
+// oldDays counts the tables that have stayed as they are, because their sync has written a later day.
+func oldDays(r *job.Result) (tables int) {
+	if r.IsOldDay {
+		return 1
+	}
+	for _, t := range r.Tables {
+		if t.IsOldDay {
+			tables++
+		}
+	}
+	return tables
+}
+
+func hasRowsOfOldDay(r *job.Result) bool {
+	return oldDays(r) > 0 && r.Changes != nil && r.Changes.Unchanged > 0
 }
 
 // reportUnprinted handles a result that could not be printed. A failed run keeps its exit code. A
@@ -100,6 +117,9 @@ func writeSummary(w io.Writer, r *job.Result) error {
 	writeLastRound(&b, r.Rounds, len("tables     "))
 	if r.RecentTables > 0 {
 		fmt.Fprintf(&b, "promise    weaker for %s: only recent rows were read, so deletes and other differences stay until a comparison\n", phrase.Plural(r.RecentTables, "table"))
+	}
+	if tables := oldDays(r); tables > 0 {
+		fmt.Fprintf(&b, "old day    kept in %s: a later day exists, so nothing was written there\n", phrase.Plural(tables, "table"))
 	}
 	if r.Log != nil {
 		fmt.Fprintf(&b, "log        %s\n", logText(r))

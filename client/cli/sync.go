@@ -23,7 +23,8 @@ tables are created, and existing ones follow the migrations of the source.
 The same command works every night, also after a failure, and needs no state.
 
 The locations are those of weft copy. --dry-run shows the way of each table.
---by and --deletes need a table that is compared by a key.`,
+--deletes mark and keep need a table that is compared by a key. The list below says which
+targets take --by.`,
 		Example: `  weft sync mysql://etl@db1/shop postgresql://etl@dwh/reports
   weft sync prices.csv postgresql://etl@dwh/reports/prices --key sku
   weft sync shop dwh --by updated_at --every 15m --compare-every 24h
@@ -46,16 +47,18 @@ The locations are those of weft copy. --dry-run shows the way of each table.
 	}
 	f.ofJob.StringVar(&f.Deletes, "deletes", "", "the `WAY` for rows that the source no longer has: apply (default), mark or keep")
 	f.ofJob.StringVar(&f.DeletedColumn, "deleted-column", "", "the `COLUMN` in which --deletes mark writes the time (default deleted_at)")
-	addSyncGuardFlags(f.ofJob, &f.AllowMassDelete, &f.TakeOver)
+	addSyncGuardFlags(f.ofJob, &f.AllowMassDelete, &f.TakeOver, &f.ReplaceOldDay)
 	f.ofJob.StringSliceVar(&f.By, "by", nil, "the `WAY` to find changes: compare (default), log, or a column that grows; TABLE.WAY for one table")
 	f.ofJob.StringVar(&f.OnGap, "on-gap", "", "the `ACTION` if the log lacks changes of a table: compare (default) or fail; skip for a topic")
 	f.ofJob.StringVar(&f.LookBack, "look-back", "", "the `DISTANCE` that --by reads again, for late commits (default 1h, or 1000 for numbers)")
 	f.ofJob.StringVar(&f.CompareEvery, "compare-every", "", "with --by, compare each table whose last comparison is older than this `DURATION`")
+	f.addCurrentFlag()
 	cmd.Flags().AddFlagSet(f.ofJob)
 	return cmd
 }
 
-func addSyncGuardFlags(flags *pflag.FlagSet, allowMassDelete, takeOver *bool) {
+func addSyncGuardFlags(flags *pflag.FlagSet, allowMassDelete, takeOver, replaceOldDay *bool) {
 	flags.BoolVar(allowMassDelete, "allow-mass-delete", false, "let a sync delete more than half of a table with 1,000 rows or more")
 	flags.BoolVar(takeOver, "take-over", false, "allow the first sync into tables with rows that weft has not written")
+	flags.BoolVar(replaceOldDay, "replace-old-day", false, "let a sync replace the snapshot of a day although it has written a later one")
 }

@@ -338,6 +338,7 @@ type apiCopyInput struct {
 	DeletedColumn   string            `json:"deleted_column" doc:"The column in which a sync marks them."`
 	AllowMassDelete bool              `json:"allow_mass_delete" doc:"Let a sync delete more than half of a large table."`
 	TakeOver        bool              `json:"take_over" doc:"Let a sync change rows that weft has not written."`
+	ReplaceOldDay   bool              `json:"replace_old_day" doc:"Let a sync replace the snapshot of a day although it has written a later one."`
 	By              []string          `json:"by" doc:"The columns by which a sync reads only recent rows."`
 	LookBack        string            `json:"look_back" doc:"How far below its position such a sync reads."`
 	CompareEvery    string            `json:"compare_every" doc:"How often such a sync compares all rows."`

@@ -13,6 +13,7 @@ type Settings struct {
 	DeletedColumn   string `json:"deletedColumn" level:"advanced" default:"deleted_at" doc:"The column for deletes mark. The job must deliver it, with NULL in each row."`
 	AllowMassDelete bool   `json:"allowMassDelete" level:"advanced" doc:"Lets a sync delete more than half of a table with 1,000 rows or more."`
 	TakeOver        bool   `json:"takeOver" level:"advanced" doc:"Lets the first sync change a table with rows that weft has not written."`
+	ReplaceOldDay   bool   `json:"replaceOldDay" level:"hidden" level.hive:"advanced" level.hdfs:"advanced" level.txtfile:"advanced" level.ftp:"advanced" level.sftp:"advanced" doc:"Lets a sync replace the snapshot of a day although it has written a later one."`
 }
 
 // The values of Settings.Deletes.

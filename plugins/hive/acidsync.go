@@ -33,6 +33,11 @@ func (d *definition) syncProperty() string {
 	return fmt.Sprintf("%s%x", syncPropertyPrefix, sum[:8])
 }
 
+// emptyVersionProperty names the property that has the job's last version without partitions.
+func (w *writer) emptyVersionProperty() string {
+	return fmt.Sprintf("%sby-%.8x", syncPropertyPrefix, sha256.Sum256([]byte(w.setup.Job)))
+}
+
 // loadRecordProperty reads the record of a transactional table.
 func (w *writer) loadRecordProperty(ctx context.Context) (plugins.SyncRecord, error) {
 	var record plugins.SyncRecord
@@ -116,6 +121,9 @@ func (w *writer) beginSync(ctx context.Context, op plugins.Op) error {
 		record = op.Record.New
 	}
 	statements := slices.Insert(drops, 0, w.recordStatement(record))
+	if name := w.planned.versionName(); len(what.Loaded) == 0 && name != "" {
+		statements = append(statements, w.propertyStatement(longProperty(w.emptyVersionProperty(), []byte(name))))
+	}
 	err = w.inSession(ctx, whyStaged, func(s *hiveserver.Session) error { return execAll(ctx, s, statements...) })
 	if err != nil {
 		return err

@@ -75,9 +75,11 @@ func (w *writer) versionNames(ctx context.Context) (names []string, _ error) {
 	return slices.DeleteFunc(names, func(name string) bool { return w.planned.ofVersion(name) == nil }), nil
 }
 
-// planVersion gives the operation with the record its identity, and lists the version before it.
+// planVersion gives the operation with the record its identity, and lists the version before it. A sync without a log does
+// that only for a version that gets no partition.
 func (w *writer) planVersion(ctx context.Context, plan *filetarget.TablePlan) error {
-	if w.config.sync == nil || !w.config.Sync.HasLog() {
+	hasRows := slices.ContainsFunc(plan.Changes, func(c filetarget.Change) bool { return c.Rows > 0 })
+	if w.config.sync == nil || !w.config.Sync.HasLog() && (hasRows || !w.planned.isDynamic()) {
 		return nil
 	}
 	at := slices.IndexFunc(plan.Gather, func(op plugins.Op) bool { return op.Changes != nil })

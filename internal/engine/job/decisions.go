@@ -16,13 +16,15 @@ import (
 type Decisions struct {
 	AllowMassDelete bool `json:"allowMassDelete,omitempty"`
 	TakeOver        bool `json:"takeOver,omitempty"`
+	ReplaceOldDay   bool `json:"replaceOldDay,omitempty"`
 	// OnGap is compare for a sync, and restart or skip for a history.
 	OnGap string `json:"onGap,omitempty"`
 }
 
 // And adds later decisions.
 func (d Decisions) And(later Decisions) Decisions {
-	return Decisions{d.AllowMassDelete || later.AllowMassDelete, d.TakeOver || later.TakeOver, cmp.Or(later.OnGap, d.OnGap)}
+	return Decisions{AllowMassDelete: d.AllowMassDelete || later.AllowMassDelete, TakeOver: d.TakeOver || later.TakeOver,
+		ReplaceOldDay: d.ReplaceOldDay || later.ReplaceOldDay, OnGap: cmp.Or(later.OnGap, d.OnGap)}
 }
 
 // PassesGapOfHistory reports whether OnGap is meant for a history.
@@ -46,6 +48,9 @@ func (s *Spec) decidedWriter() Side {
 	}
 	if d.TakeOver {
 		edits["/sync/takeOver"] = json.RawMessage("true")
+	}
+	if d.ReplaceOldDay {
+		edits["/sync/replaceOldDay"] = json.RawMessage("true")
 	}
 	if d.OnGap == rowsync.CompareOnGap {
 		edits["/sync/onGap"] = json.RawMessage("null") // that is the default

@@ -113,7 +113,7 @@ type TableResult struct {
 	SchemaChanges *plugins.SchemaChanges `json:"schema_changes,omitempty"`
 }
 
-// SyncWay says how a sync by a column or by log has read one table. Other runs have no field.
+// SyncWay says how a sync has read one table. Other runs have no field.
 type SyncWay struct {
 	// RecentBy is the column, if only recent rows are read. Otherwise ComparedBecause says why all are.
 	RecentBy        string `json:"recent_by,omitempty"`
@@ -121,6 +121,8 @@ type SyncWay struct {
 	// IsByLog says that only the log was read. IsIdle says that it had no change, so that the table had no run.
 	IsByLog bool `json:"by_log,omitempty"`
 	IsIdle  bool `json:"idle,omitempty"`
+	// IsOldDay says that the target has stayed as it is, because the sync has written a later day.
+	IsOldDay bool `json:"old_day,omitempty"`
 	// CurrentAsOf says that a merged history has had all changes that were committed before. It is zero if that is unknown.
 	CurrentAsOf time.Time `json:"current_as_of,omitzero"`
 }

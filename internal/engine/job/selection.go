@@ -1,10 +1,13 @@
 package job
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"maps"
+	"slices"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -33,6 +36,39 @@ func (s *Spec) reads(start string) string {
 	}
 	sum := sha256.Sum256(text)
 	return hex.EncodeToString(sum[:12])
+}
+
+// placeKeys are reader settings that name the tables, and shapeKeys those that give the login and the columns.
+var (
+	placeKeys = []string{"url", "jdbcUrl", "host", "port", "metastore", "database", "schema", "table"}
+	shapeKeys = []string{"username", "password", "ssh", "column"}
+)
+
+// SelectingSettings returns the reader's settings that may decide which rows it reads, without secrets. withoutPlace leaves
+// out those that name its tables.
+func (s *Spec) SelectingSettings(withoutPlace bool) map[string]any {
+	var settings map[string]any
+	decoder := json.NewDecoder(bytes.NewReader(s.Masked().Reader.Config))
+	decoder.UseNumber()
+	_ = decoder.Decode(&settings) // a reader cannot be made from invalid JSON
+	ignored := slices.Concat(tuningKeys, shapeKeys)
+	if withoutPlace {
+		ignored = append(ignored, placeKeys...)
+	}
+	isEmptied := func(value any) bool {
+		object, ok := value.(map[string]any)
+		maps.DeleteFunc(object, func(key string, value any) bool { return slices.Contains(ignored, key) || value == "" })
+		return ok && len(object) == 0
+	}
+	isEmptied(settings)
+	if list, ok := settings["connection"].([]any); ok {
+		if list = slices.DeleteFunc(list, isEmptied); len(list) > 0 {
+			settings["connection"] = list
+		} else {
+			delete(settings, "connection")
+		}
+	}
+	return settings
 }
 
 // selector is plugins.Setup.Source. It compares only runs of one job, because two jobs may well

@@ -56,7 +56,11 @@ func (r *Run) addRecord(ctx context.Context, op *plugins.Op, units iter.Seq[plug
 	if err != nil {
 		return err
 	}
+	before := now
 	if err := r.claim(ctx, &now); err != nil {
+		return err
+	}
+	if err := r.checkDay(ctx, before, *op.Changes); err != nil {
 		return err
 	}
 	if op.Changes.Deleted == plugins.UnknownRows {

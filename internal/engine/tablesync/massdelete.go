@@ -12,6 +12,8 @@ import (
 // largeTable is the number of rows from which a table is protected.
 const largeTable = 1000
 
+const massDeleteAdvice = `Check the source and the filter. If they are right, run it once with --allow-mass-delete`
+
 // massDeleteError refuses to delete most rows of a large target, because its source may be empty or filtered by mistake.
 type massDeleteError struct {
 	target        string
@@ -49,23 +51,33 @@ func (r *Run) checkDeletes(ctx context.Context, c plugins.Changes) error {
 	if err != nil || !IsMassDelete(c, hasKey, rows) {
 		return err
 	}
-	const advice = `Check the source and the filter. If they are right, run it once with --allow-mass-delete`
-	refusal := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete, Hint: "its rows are unchanged. " + advice,
+	refusal := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete, Hint: "its rows are unchanged. " + massDeleteAdvice,
 		Err: massDeleteError{target: r.info().Name, deleted: lostRows(c, hasKey), rows: rows}}
 	if r.deleter == nil {
 		return refusal
 	}
-	refusal.Hint = "new and changed rows are written, but none is deleted. " + advice
+	refusal.Hint = "new and changed rows are written, but none is deleted. " + massDeleteAdvice
 	return errors.Join(refusal, r.update(ctx, func(now *loadedRecord) error {
 		if now.hasOtherKey(r.plan.KeyDigest) {
 			refusal.Hint = "the key has changed, so the target has the rows under their old and their new keys. " +
-				"Fields that only the target has are deleted with the old ones. " + advice
+				"Fields that only the target has are deleted with the old ones. " + massDeleteAdvice
 		}
 		if r.isOwn(now) {
 			now.OldRows = rows
 		}
 		return nil
 	}))
+}
+
+// checkNewDay refuses a day that lacks most rows of the newest snapshot. The day itself has no rows to compare with.
+func (r *Run) checkNewDay(newest snapshot, c plugins.Changes) error {
+	c.Deleted = newest.Rows
+	isRenewal := r.o.Plan.Kept != nil // checkDeletes then compares with the day that the log continues
+	if r.settings.AllowMassDelete || isRenewal || !IsMassDelete(c, false, newest.Rows) {
+		return nil
+	}
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete, Hint: "the day is not published. " + massDeleteAdvice,
+		Err: fmt.Errorf("%s would get only %d rows, and the snapshot %s has %d", r.info().Name, c.Inserted, newest.Name, newest.Rows)}
 }
 
 // oldRows returns how many rows the target had before the changes. It stops counting where the deletes are no majority.

@@ -35,6 +35,11 @@ type syncPlan struct {
 	// Found is the stored position, and Next the one that the run will store.
 	Found *Position `json:"found,omitempty"`
 	Next  *Position `json:"next,omitempty"`
+	// Selection is nil unless the target is a day of a series. OldDayRows is its size, if it stays as it is.
+	Selection  *selection `json:"selection,omitempty"`
+	OldDayRows int64      `json:"old_day_rows,omitempty"`
+	// Base is the last version that a sync by log has written with the same source and condition.
+	Base snapshot `json:"base,omitzero"`
 
 	isOfRelease040 bool
 }
@@ -81,6 +86,8 @@ type Planner struct {
 	base *baseVersion
 	// stranger is the refusal of another source. It holds unless that source has the sampled rows.
 	stranger error
+	// dayWarning says what becomes of a day that a later one has followed.
+	dayWarning string
 }
 
 // NewPlanner follows Map. It refuses a target that a sync must not change. It returns nil for a run that leaves no record.
@@ -112,7 +119,7 @@ func NewPlanner(ctx context.Context, writer plugins.Writer, o PlanOptions) (_ *P
 	p.plan.KeyDigest = p.keyDigest()
 	p.plan.Admitted = p.record.Source
 	if info.Table.IsNew {
-		return p, nil
+		return p, p.planDay(ctx)
 	}
 	if err := p.checkOwner(ctx); err != nil {
 		return nil, err
@@ -120,7 +127,10 @@ func NewPlanner(ctx context.Context, writer plugins.Writer, o PlanOptions) (_ *P
 	if err := p.checkKey(ctx); err != nil {
 		return nil, err
 	}
-	return p, p.checkMarks(ctx)
+	if err := p.checkMarks(ctx); err != nil {
+		return nil, err
+	}
+	return p, p.planDay(ctx)
 }
 
 func (p *Planner) describeSource(ctx context.Context) (err error) {
@@ -277,6 +287,9 @@ func (p *Planner) SetPosition(next Position) {
 	}
 	p.plan.Found = p.record.Position
 	p.plan.Next = &next
+	if p.base != nil && hasSameBasis(&next, p.base.Position) {
+		p.plan.Base = snapshot{Name: p.base.name, Rows: p.base.Rows}
+	}
 }
 
 // Complete follows the planning of the splits. It sets job.Plan.Sync, and needs the writer no more.
@@ -290,5 +303,5 @@ func (p *Planner) Complete(ctx context.Context) (found []plugins.Finding, err er
 		}
 	}
 	p.o.Plan.Sync, err = json.Marshal(p.plan)
-	return found, err
+	return append(found, p.dayFindings()...), err
 }

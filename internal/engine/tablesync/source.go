@@ -23,7 +23,15 @@ type source struct {
 	Follows []string `json:"follows,omitempty"`
 	// Origin is nil unless the source is one table of a job with many.
 	Origin *origin `json:"origin,omitempty"`
+	// Selection is a digest of the condition, the query and the path. Only the record of a day has it; see selection.go.
+	Selection string `json:"selection,omitempty"`
 }
+
+// namesTables is false for files, and for a plugin that does not say what it reads.
+func (s *source) namesTables(plugin string) bool { return s.Name != plugin && s.Name != anyFiles }
+
+// anyFiles is the name of each source of files.
+const anyFiles = "files"
 
 // isSameAs reports whether two sources are one table, or replicas of one. A shared Lineage alone proves nothing, because
 // a clone keeps it and then goes its own way.
@@ -44,7 +52,7 @@ func sourceOf(ctx context.Context, plugin string, reader plugins.Reader, table *
 	info := plugins.SourceInfoOf(reader)
 	resources := append(plugins.ResourcesOf(reader), info.Queried...)
 	if info.ReadsFile != nil && !slices.ContainsFunc(resources, func(r plugins.Resource) bool { return r.Table != "" }) {
-		plugin, resources = "files", nil
+		plugin, resources = anyFiles, nil
 	}
 	if len(resources) == 0 {
 		return &source{Name: plugin, Places: []string{digest(plugin)}}

@@ -1,0 +1,115 @@
+package cli
+
+import (
+	"database/sql"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// nights is a SQLite database with the table t of 2,000 rows, and a place for its days.
+type nights struct {
+	t   *testing.T
+	dir string
+	db  *sql.DB
+}
+
+func newNights(t *testing.T) *nights {
+	n := &nights{t: t, dir: t.TempDir()}
+	var err error
+	if n.db, err = sql.Open("sqlite", n.dir+"/shop.db"); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { n.db.Close() })
+	n.change("CREATE TABLE t (id integer PRIMARY KEY, day text)")
+	n.change("WITH RECURSIVE s(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM s WHERE i < 2000) INSERT INTO t SELECT i, '2026-03-01' FROM s")
+	return n
+}
+
+func (n *nights) change(statement string) {
+	n.t.Helper()
+	if _, err := n.db.ExecContext(n.t.Context(), statement); err != nil {
+		n.t.Fatal(err)
+	}
+}
+
+func (n *nights) sync(source, target string, flags ...string) ran {
+	n.t.Helper()
+	return weftAt(n.t, n.dir, nil, append([]string{"sync", "sqlite://" + n.dir + "/shop.db" + source, n.dir + "/" + target}, flags...)...)
+}
+
+// wantRows counts the rows of the visible CSV files at a target.
+func (n *nights) wantRows(target string, want int) {
+	n.t.Helper()
+	rows := 0
+	for _, pattern := range []string{"", "*.csv", "t/*.csv"} {
+		files, _ := filepath.Glob(filepath.Join(n.dir, target, pattern))
+		for _, file := range files {
+			text, _ := os.ReadFile(file) // a folder has no rows
+			rows += strings.Count(string(text), ",2026-")
+		}
+	}
+	if rows != want {
+		n.t.Errorf("%s has %d rows, want %d", target, rows, want)
+	}
+}
+
+func TestSnapshotsInDatedFiles(t *testing.T) {
+	t.Parallel()
+	for target, source := range map[string]string{"dt=2026-03-0%d/": "/t", "out/t-2026030%d.csv": "/t", "2026/03/0%d/": ""} {
+		n := newNights(t)
+		day := func(number int) string { return fmt.Sprintf(target, number) }
+		sync := func(number int, flags ...string) ran {
+			return n.sync(source, day(number), append(flags, "--format=csv")...)
+		}
+		sync(1, "--run-id=first").want(t, 0)
+		n.change("DELETE FROM t WHERE id > 1900")
+		sync(3).want(t, 0)
+		n.change("DELETE FROM t WHERE id > 1800")
+		sync(1, "--run-id=first", "--again=cleared", "--fail-on-empty").want(t, 0, "stays as it is", "old day    kept in 1 table", "2000 unchanged", "--replace-old-day")
+		sync(1, "--dry-run").want(t, 0, "stays as it is")
+		n.wantRows(day(1), 2000)
+
+		// A missed day is written, and the newest one is repeated.
+		sync(2).want(t, 0, "gets the rows that the source has now")
+		sync(3).want(t, 0, "1800 inserted")
+		sync(1, "--replace-old-day").want(t, 0, "1800 inserted")
+		n.wantRows(day(1), 1800)
+
+		n.change("DELETE FROM t WHERE id > 10")
+		for _, refused := range []int{4, 5} {
+			sync(refused).want(t, 1, "E3030", "would get only 10 rows", "has 1800")
+			n.wantRows(day(refused), 0)
+		}
+		sync(5, "--allow-mass-delete").want(t, 0)
+		sync(5).want(t, 0)
+		sync(6).want(t, 0)
+		n.wantRows(day(6), 10)
+	}
+}
+
+func TestDaysOfAJobThatSelectsThem(t *testing.T) {
+	t.Parallel()
+	n := newNights(t)
+	n.change("INSERT INTO t VALUES (2001, '2026-03-02')")
+	load := func(day string) ran { return n.sync("/t", day+".csv", "--where", "day = '"+day+"'") }
+	load("2026-03-01").want(t, 0)
+	load("2026-03-02").want(t, 0, "1 inserted")
+	n.change("DELETE FROM t WHERE id = 1")
+	load("2026-03-01").want(t, 0)
+	n.wantRows("2026-03-01.csv", 1999)
+}
+
+func TestResumedRunLeavesAnOldDay(t *testing.T) {
+	t.Parallel()
+	n := newNights(t)
+	n.sync("/t", "2026-03-01.csv").want(t, 0)
+	n.change("DELETE FROM t WHERE id > 10")
+	n.sync("/t", "2026-03-01.csv", "--run-id=late").want(t, 1, "E3030")
+	n.sync("/t", "2026-03-02.csv", "--allow-mass-delete").want(t, 0)
+	weftAt(t, n.dir, nil, "resume", "late", "--allow-mass-delete").want(t, 1, "has become an old day", "--from-scratch")
+	weftAt(t, n.dir, nil, "resume", "late", "--from-scratch").want(t, 0, "stays as it is")
+	n.wantRows("2026-03-01.csv", 2000)
+}

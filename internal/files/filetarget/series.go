@@ -1,0 +1,60 @@
+package filetarget
+
+import (
+	"context"
+	"path"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/rowsync"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+var _ rowsync.SeriesTarget = (*Target)(nil)
+
+// Series implements rowsync.SeriesTarget. The date may be in the names of the folders, and in that of the files. What the
+// user may not read is no part of the series.
+func (t *Target) Series(ctx context.Context) (rowsync.Series, error) {
+	if err := t.openFS(ctx); err != nil {
+		return rowsync.Series{}, err
+	}
+	scope := t.scope()
+	own := path.Join(t.at.Name, scope)
+	list := func(ctx context.Context, dir string) (names []string, _ error) {
+		entries, err := t.fs.List(ctx, path.Clean(dir))
+		hasFiles := scope != "" && strings.Count(dir, "/") == strings.Count(own, "/")
+		for _, e := range entries {
+			if hasFiles { // the scope is only the beginning of their names
+				e.Name = e.Name[:min(len(e.Name), len(scope))]
+			}
+			names = append(names, e.Name)
+		}
+		return names, filesource.Classed("list the other days of the target", ignoreUnseen(err))
+	}
+	load := func(ctx context.Context, name string) (plugins.SyncRecord, error) {
+		other := &Target{at: t.at}
+		if other.at.Name = name; scope != "" {
+			other.at.Name, other.Scope = path.Dir(name), path.Base(name)
+		}
+		text, err := t.readRecordFile(ctx, other.recordName())
+		return plugins.SyncRecord{Text: text}, ignoreUnseen(err)
+	}
+	return rowsync.Series{Name: own, List: list, LoadRecord: load}, nil
+}
+
+// HasStoppedCommit implements rowsync.SeriesTarget. A commit writes the record first, and cleans the folder of its run last.
+func (t *Target) HasStoppedCommit(ctx context.Context, run string, planned time.Time) (bool, error) {
+	const op = "look for an unfinished commit"
+	if err := t.openFS(ctx); err != nil {
+		return false, err
+	}
+	other := &Target{Settings: t.Settings, fs: t.fs, at: t.at, store: t.store}
+	other.Run, other.Planned = run, planned
+	staging, err := other.staging(ctx)
+	if err != nil {
+		return false, filesource.Classed(op, ignoreUnseen(err))
+	}
+	hasEnded, err := t.hasEnded(ctx, staging)
+	return !hasEnded, filesource.Classed(op, err)
+}

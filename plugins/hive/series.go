@@ -1,0 +1,85 @@
+package hive
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/rowsync"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+var _ rowsync.SeriesTarget = (*writer)(nil)
+
+// Series implements rowsync.SeriesTarget. Its days are the versions that have a partition in the metastore, so the record
+// of a dropped day does not count.
+func (w *writer) Series(ctx context.Context) (rowsync.Series, error) {
+	if err := w.load(ctx); err != nil {
+		return rowsync.Series{}, err
+	}
+	d := w.planned
+	var table *metastore.Table
+	var versions []string
+	ask := sync.OnceValue(func() error {
+		return unlessMissing(w.withTable(ctx, func(client *metastore.Client, t *metastore.Table) error {
+			names, err := partitionNames(ctx, client, t)
+			if err != nil {
+				return err
+			}
+			listed, err := w.versionsWithoutPartitions(ctx, t)
+			table, versions = t, append(d.versionsOf(names), listed...)
+			return err
+		}))
+	})
+	list := func(_ context.Context, dir string) ([]string, error) {
+		err := ask()
+		return rowsync.NamesBelow(versions, dir), err
+	}
+	load := func(ctx context.Context, name string) (plugins.SyncRecord, error) {
+		other := d.ofVersion(name)
+		switch err := ask(); {
+		case err != nil || other == nil || !slices.Contains(versions, name):
+			return plugins.SyncRecord{}, err
+		case d.IsStaged:
+			return plugins.SyncRecord{Text: recordIn(table, other.syncProperty())}, nil
+		}
+		return w.folder.WithRecordOf(other.recordScope()).LoadRecord(ctx)
+	}
+	return rowsync.Series{Name: d.versionName(), List: list, LoadRecord: load}, nil
+}
+
+// versionsOf returns the name of the version to which each partition belongs.
+func (d *definition) versionsOf(partitions []string) (names []string) {
+	keys, _ := d.versionKeys()
+	for _, partition := range partitions {
+		var static []string
+		for i, value := range canonicalValues(d.Keys, partition) {
+			if d.Static[i] != "" {
+				static = append(static, value)
+			}
+		}
+		names = append(names, metastore.Directory(keys, static))
+	}
+	return names
+}
+
+// versionsWithoutPartitions returns those of the job that may have got no rows. With dynamic keys the metastore lacks them.
+func (w *writer) versionsWithoutPartitions(ctx context.Context, t *metastore.Table) ([]string, error) {
+	switch {
+	case !w.planned.isDynamic():
+		return nil, nil
+	case w.planned.IsStaged:
+		return []string{string(readLongProperty(t.Parameters, w.emptyVersionProperty()))}, nil
+	}
+	return w.versionNames(ctx)
+}
+
+// HasStoppedCommit implements rowsync.SeriesTarget. A transactional table gets its rows in one transaction.
+func (w *writer) HasStoppedCommit(ctx context.Context, run string, planned time.Time) (bool, error) {
+	if err := w.load(ctx); err != nil || w.planned.IsStaged {
+		return false, err
+	}
+	return w.folder.HasStoppedCommit(ctx, run, planned)
+}
