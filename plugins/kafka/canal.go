@@ -12,7 +12,6 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
-	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -24,14 +23,8 @@ type canalFormat struct {
 	needsKey bool
 }
 
-// A statement may change rows without sending them. The swap of gh-ost and pt-online-schema-change changes none.
-var (
-	movesRows    = lazyregexp.New(`(?i)\b(drop|truncate|exchange)\s+partition\b`)
-	isOnlineSwap = lazyregexp.New(`\b_\w+_(gho|new)\b`)
-)
-
 type canalMessage struct {
-	// kind is "" for another table.
+	label                 tableName
 	kind, statement       string
 	isDDL                 bool
 	rows, old, types, key gjson.Result
@@ -42,13 +35,12 @@ func (f *canalFormat) open(record *kgo.Record) (m canalMessage, _ error) {
 	if err != nil {
 		return m, err
 	}
-	var database, table string
 	for name, member := range object.ForEach {
 		switch name.Str {
 		case "database":
-			database = member.Str
+			m.label.database = member.Str
 		case "table":
-			table = member.Str
+			m.label.table = member.Str
 		case "type":
 			m.kind = member.Str
 		case "sql":
@@ -68,28 +60,46 @@ func (f *canalFormat) open(record *kgo.Record) (m canalMessage, _ error) {
 	if m.kind == "" {
 		return m, errors.New("the value has no type, so it is no flat message of Canal")
 	}
-	if !isTable(f.table, database, table) {
-		m.kind = ""
-	}
 	return m, nil
+}
+
+// isOf reports whether the label names a table of the pattern.
+func (m canalMessage) isOf(pattern string) bool {
+	return isTable(pattern, m.label.database, m.label.table)
+}
+
+// isRemark reports whether a message changes nothing. A QUERY that is no DDL quotes the statement of the rows that follow.
+func (m canalMessage) isRemark() bool {
+	isEmpty := m.label.table == "" && m.statement == "" && !m.rows.IsArray()
+	return !m.isDDL && (m.kind == "QUERY" || m.kind == "XACOMMIT" || isEmpty && m.kind != "XAROLLBACK")
+}
+
+// parseStatement returns the changes of a message without rows.
+func (f *canalFormat) parseStatement(m canalMessage) ([]rowChange, error) {
+	switch effect := m.effectOf(f.table); {
+	case effect == keepsRows:
+		return nil, nil
+	case effect == mayChangeRows:
+		return nil, gapError(fmt.Sprintf("a statement of the type %.20q may have changed rows without sending them", m.kind))
+	case isPattern(f.table):
+		return nil, errOneOfSeveral
+	}
+	return []rowChange{{op: changelog.Truncate}}, nil
 }
 
 func (f *canalFormat) parse(record *kgo.Record) (changes []rowChange, _ error) {
 	m, err := f.open(record)
-	isEmptied := m.kind == "TRUNCATE" || m.kind == "ERASE"
 	switch {
-	case err != nil:
+	case err != nil || m.isRemark():
 		return nil, err
-	case isEmptied && isPattern(f.table):
-		return nil, errOneOfSeveral
-	case isEmptied:
-		return []rowChange{{op: changelog.Truncate}}, nil
-	case m.kind == "RENAME" && !isOnlineSwap().MatchString(m.statement), m.kind == "ALTER" && movesRows().MatchString(m.statement):
-		return nil, errors.New("the statement has changed rows without sending them; load the target from the database, and tolerate this record once")
-	case m.kind == "" || m.isDDL || m.kind == "QUERY":
+	case m.isDDL || !m.rows.Get("0").IsObject():
+		return f.parseStatement(m)
+	case m.label.database == "" || m.label.table == "":
+		return nil, errNoTable
+	case !m.isOf(f.table):
 		return nil, nil
-	case m.kind != "INSERT" && m.kind != "UPDATE" && m.kind != "DELETE" || !m.rows.IsArray():
-		return nil, fmt.Errorf("the change %.20q of Canal has no rows", m.kind)
+	case m.kind != "INSERT" && m.kind != "UPDATE" && m.kind != "DELETE":
+		return nil, fmt.Errorf("weft does not know the change %.20q of Canal", m.kind)
 	}
 	isBinary := map[string]bool{}
 	for name, declared := range m.types.ForEach {
@@ -140,7 +150,7 @@ func canalRow(row gjson.Result, others map[string]gjson.Result, isBinary map[str
 
 func (f *canalFormat) shapeOf(record *kgo.Record) *shape {
 	m, err := f.open(record)
-	if err != nil || m.kind == "" || m.isDDL || len(m.rows.Array()) == 0 || f.needsKey && !m.key.IsArray() {
+	if err != nil || !m.isOf(f.table) || m.isDDL || len(m.rows.Array()) == 0 || f.needsKey && !m.key.IsArray() {
 		return nil
 	}
 	s, types := new(shape), m.types.Map()

@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"errors"
+	"fmt"
 	"path"
 	"strings"
 
@@ -28,6 +29,16 @@ type changeFormat interface {
 	shapeOf(record *kgo.Record) *shape
 }
 
+// gapError says why a record has changed rows that the topic does not show. No error limit tolerates that.
+type gapError string
+
+// Error implements error.
+func (e gapError) Error() string { return string(e) }
+
+const errOneOfSeveral gapError = "one of several tables was truncated or dropped, and the topic does not tell its rows"
+
+var errNoTable = errors.New("the change names no table, so sourceTable cannot choose it")
+
 // changeParser turns records into changes.
 type changeParser struct {
 	changeFormat // nil if each record replaces the row of its key
@@ -35,13 +46,16 @@ type changeParser struct {
 	change       changelog.Change
 	// flat is nil unless the records may be the flattened ones of Debezium.
 	flat *debeziumFormat
+	// gap describes the last record with a gapError, and gapRecord is that record. A later truncate clears both.
+	gap       string
+	gapRecord *kgo.Record
 }
 
 func (r *reader) newParser(partitions int) *changeParser {
 	p := &changeParser{partitions: partitions}
 	switch r.config.Changes {
 	case formatDebezium:
-		p.changeFormat = &debeziumFormat{table: r.config.SourceTable}
+		p.changeFormat = &debeziumFormat{table: r.config.SourceTable, keyColumns: r.config.Key, lastDeleted: map[int32][]byte{}}
 	case changesOfCanal:
 		p.changeFormat = &canalFormat{table: r.config.SourceTable, needsKey: r.config.Key == nil}
 	}
@@ -51,9 +65,13 @@ func (r *reader) newParser(partitions int) *changeParser {
 	return p
 }
 
-// pass gives the changes of a record to add. A record that is no change becomes a dirty row.
+// pass gives the changes of a record to add. A record that is no change becomes a dirty row, or sets p.gap.
 func (p *changeParser) pass(record *kgo.Record, add func(*changelog.Change) error) error {
 	changes, err := p.changesOf(record)
+	if why, isGap := errors.AsType[gapError](err); isGap {
+		p.gap, p.gapRecord = fmt.Sprintf("at offset %d of partition %d, %s", record.Offset, record.Partition, why), record
+		return nil
+	}
 	c := &p.change
 	c.Committed = record.Timestamp
 	if err != nil {
@@ -62,6 +80,9 @@ func (p *changeParser) pass(record *kgo.Record, add func(*changelog.Change) erro
 	}
 	for _, row := range changes {
 		c.Op, c.Layout, c.Before, c.After = row.op, row.layout, c.Before[:0], c.After[:0]
+		if row.op == changelog.Truncate {
+			p.gap, p.gapRecord = "", nil
+		}
 		if row.key != nil {
 			record.Key = row.key
 		}
@@ -92,7 +113,7 @@ func (p *changeParser) changesOf(record *kgo.Record) ([]rowChange, error) {
 	}
 	changes, err := p.parse(record)
 	if len(changes) == 1 && changes[0].op == changelog.Truncate && p.partitions > 1 {
-		return nil, errors.New("the table was truncated, but the partitions of the topic do not tell which changes came before; empty the target and sync a new topic")
+		return nil, gapError("the table was truncated, but the partitions of the topic do not tell which changes came before")
 	}
 	return changes, err
 }
@@ -104,8 +125,6 @@ func isTable(pattern, database, table string) bool {
 }
 
 func isPattern(sourceTable string) bool { return strings.ContainsAny(sourceTable, "*?[") }
-
-var errOneOfSeveral = errors.New("one of several tables was truncated or dropped, and the topic does not tell its rows")
 
 // parseObject returns the JSON object in a key or a value.
 func parseObject(what string, text []byte) (gjson.Result, error) {

@@ -106,10 +106,10 @@ func TestExpiredTombstonesAreAGap(t *testing.T) {
 		"missing after an old one": {[]int64{5, 7}, []time.Time{hours(30), hours(1)}, true},
 		"missing after a new one":  {[]int64{5, 7}, []time.Time{hours(2), hours(1)}, false},
 	} {
-		watch := tombstoneWatch{expected: offsets{next: []int64{5}}, since: hours(48)}
 		topic := newTopic(t, 1).set(policyKey, "compact").wantSetting(policyKey, "compact")
 		r := newReader(&ReaderConfig{Connection: Connection{Brokers: []string{broker.Addr}, Topic: topic.name}}, plugins.Setup{})
-		must(t, watch.begin(t.Context(), r, 1))
+		watch, err := r.watchCompaction(t.Context(), r.newParser(1), offsets{next: []int64{5}}, hours(48))
+		must(t, err)
 		must(t, r.Close())
 		for i, offset := range c.offsets {
 			watch.note(0, offset, c.written[i])
@@ -124,6 +124,10 @@ func TestExpiredTombstonesAreAGap(t *testing.T) {
 func canal(table, kind, data, old string) string {
 	return fmt.Sprintf(`{"data":%s,"database":"shop","es":1,"id":1,"isDdl":%t,"mysqlType":{"id":"bigint(20) unsigned","m":"decimal(6,2)","y":"varbinary(4)",`+
 		`"at":"datetime(3)","j":"json"},"old":%s,"pkNames":["id"],"sql":"","table":%q,"ts":1,"type":%q}`, data, data == "null", old, table, kind)
+}
+
+func canalStatement(table, kind, statement string) string {
+	return strings.Replace(canal(table, kind, "null", "null"), `"sql":""`, `"sql":`+jsonOf(statement), 1)
 }
 
 func TestSyncOfCanal(t *testing.T) {
@@ -145,16 +149,13 @@ func TestSyncOfCanal(t *testing.T) {
 	topic.add(0, canal("orders", "INSERT", "["+row("1", "1.5")+","+row("2", "2.0")+","+row("3", "3.0")+"]", "null"), canal("other", "DELETE", "["+row("1", "0")+"]", "null"))
 	has(stored("1", "1.50"), stored("2", "2.00"), stored("3", "3.00"))
 	topic.add(0, canal("orders", "UPDATE", "["+row("9", "1.5")+","+row("2", "4.0")+"]", `[{"id":"1"},{"m":"2.0"}]`),
-		canal("orders", "DELETE", "["+row("3", "3.0")+"]", "null"), canal("orders", "ALTER", "null", "null"))
+		canal("orders", "DELETE", "["+row("3", "3.0")+"]", "null"), canalStatement("orders", "ALTER", "ALTER TABLE orders ADD KEY (m)"))
 	has(stored("9", "1.50"), stored("2", "4.00"))
 	topic.add(0, canal("orders", "TRUNCATE", "null", "null"), canal("orders", "INSERT", "["+row("5", "5.0")+"]", "null"))
 	has(stored("5", "5.00"))
 
-	ddl := func(kind, statement string) string {
-		return strings.Replace(canal("orders", kind, "null", "null"), `"sql":""`, `"sql":"`+statement+`"`, 1)
-	}
-	topic.add(0, ddl("RENAME", "rename table orders to _orders_del, _orders_gho to orders"), ddl("RENAME", "rename table other to orders"), ddl("ALTER", "ALTER TABLE orders DROP PARTITION p1"))
-	u.says(0, "2 dirty", append([]string{"sync", source[0], target, "--by=log", "--setting=errorLimit.record=2"}, source[1:]...)...)
+	topic.add(0, canalStatement("_orders_del", "RENAME", "rename table orders to _orders_del, _orders_gho to orders"))
+	has(stored("5", "5.00"))
 
 	topic.forget() // the sync remembers the columns
 	u.does(append([]string{"sync", source[0], target, "--by=log"}, source[1:]...)...)

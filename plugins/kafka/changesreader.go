@@ -228,7 +228,11 @@ func (r *changesReader) Open(ctx context.Context, split plugins.Split, _ plugins
 	}
 	r.rows, err = changelog.OpenFinalRows(ctx, r, columns, key, func(add func(*changelog.Change) error) error {
 		parser := r.topic.newParser(len(until.next))
-		return r.topic.eachMerged(ctx, first, until, func(record *kgo.Record) error { return parser.pass(record, add) })
+		err := r.topic.eachMerged(ctx, first, until, func(record *kgo.Record) error { return parser.pass(record, add) })
+		if err != nil || parser.gap == "" {
+			return err
+		}
+		return r.topic.refuseGap(parser.gap)
 	})
 	return err
 }

@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -18,6 +19,14 @@ import (
 type debeziumFormat struct {
 	// table is a pattern for DATABASE.TABLE or SCHEMA.TABLE; "" takes each table.
 	table string
+	// keyColumns is the setting key.
+	keyColumns []string
+
+	// lastDeleted has the key of the last delete in each partition.
+	lastDeleted map[int32][]byte
+	// firstTable is that of the first change. hasSeveralTables says that a later change has had another one.
+	firstTable       tableName
+	hasSeveralTables bool
 
 	key, value    connectReader
 	before, after []byte
@@ -53,11 +62,12 @@ func (c *connectReader) read(what string, text []byte) (payload gjson.Result, _ 
 
 // envelope has the members of a change.
 type envelope struct {
-	op            string
-	before, after gjson.Result
-	schema        *connectType
-	isTombstone   bool
-	// isOfOtherTable is also set for a tombstone, which does not name its table.
+	op                    string
+	before, after, source gjson.Result
+	schema                *connectType
+	isTombstone           bool
+	// name has DATABASE.SCHEMA as its database. A tombstone names no table.
+	name           tableName
 	isOfOtherTable bool
 }
 
@@ -75,11 +85,24 @@ func (f *debeziumFormat) open(record *kgo.Record) (e envelope, err error) {
 			e.before = member
 		case "after":
 			e.after = member
+		case "source":
+			e.source = member
 		}
 	}
-	if f.table != "" && (e.isTombstone || e.op != "") {
-		source := payload.Get("source")
-		e.isOfOtherTable = !isTable(f.table, source.Get("db").Str, source.Get("table").Str) && !isTable(f.table, source.Get("schema").Str, source.Get("table").Str)
+	var database, schema string
+	for name, member := range e.source.ForEach {
+		switch name.Str {
+		case "db":
+			database = member.Str
+		case "schema":
+			schema = member.Str
+		case "table":
+			e.name.table = member.Str
+		}
+	}
+	e.name.database = database + "." + schema
+	if f.table != "" && e.op != "" && e.name.table != "" {
+		e.isOfOtherTable = !isTable(f.table, database, e.name.table) && !isTable(f.table, schema, e.name.table)
 	}
 	return e, err
 }
@@ -131,34 +154,53 @@ func (c *connectReader) unwrap(what string, text, dst []byte) (_ []byte, hasSche
 	return dst, schema != nil, err
 }
 
+// remember notes what later tombstones and truncates need to know.
+func (f *debeziumFormat) remember(record *kgo.Record, e envelope) {
+	switch last := f.lastDeleted[record.Partition]; {
+	case e.op == "d":
+		f.lastDeleted[record.Partition] = append(last[:0], record.Key...)
+	case !e.isTombstone && bytes.Equal(last, record.Key):
+		delete(f.lastDeleted, record.Partition)
+	}
+	if e.name.table != "" && !e.isOfOtherTable {
+		f.firstTable = cmp.Or(f.firstTable, e.name)
+		f.hasSeveralTables = f.hasSeveralTables || e.name != f.firstTable
+	}
+}
+
 func (f *debeziumFormat) parse(record *kgo.Record) (_ []rowChange, err error) {
 	e, err := f.open(record)
+	f.remember(record, e)
 	changes := f.changes[:1]
 	c := &changes[0]
 	*c = rowChange{op: changelog.Update, layout: layoutWith(e.schema)}
 	switch {
 	case err != nil:
 		return nil, err
-	case e.isOfOtherTable:
+	case e.isOfOtherTable, e.op == "m": // the latter is a message of an application
 		return nil, nil
-	case e.op == "t" && isPattern(f.table):
+	case e.op != "" && e.name.table == "" && f.table != "":
+		return nil, errNoTable
+	case e.op == "t" && (isPattern(f.table) || f.hasSeveralTables):
 		return nil, errOneOfSeveral
 	case e.op == "t":
 		c.op = changelog.Truncate
-	case e.isTombstone && record.Key == nil:
-		return nil, nil
-	case e.isTombstone, e.op == "d" && record.Key != nil: // in the old row, other columns may have made-up values
+	case e.isTombstone && (f.followsDelete(record) || !f.hasKeyOfJob(record) || f.ownerOfKey(record) != ownTable):
+		return nil, nil // compactionWatch notices if its delete is missing
+	case e.isTombstone, e.op == "d" && f.hasKeyOfJob(record): // in the old row, other columns may have made-up values
 		key, schema, err := f.key.read("key", record.Key)
 		if err == nil {
 			f.before, err = schema.appendPlain(f.before[:0], key)
 		}
 		*c = rowChange{op: changelog.Delete, before: f.before, layout: layoutWith(schema)}
 		return changes, err
+	case e.op == "d" && record.Key != nil && f.mayHaveMadeUpKey(e):
+		return nil, errors.New("the key of the record lacks the key of the job, and Debezium may have made up that of the old row; name the key of the records with --reader key=COLUMNS")
 	case e.op == "d" && e.before.IsObject():
 		f.before, err = e.schema.field("before").appendPlain(f.before[:0], e.before)
 		c.op, c.before = changelog.Delete, f.before
 	case (e.op == "c" || e.op == "r" || e.op == "u") && e.after.IsObject():
-		if record.Key == nil && e.before.IsObject() { // with a key, its change is a delete and an insert
+		if e.before.IsObject() && !f.hasKeyOfJob(record) { // with a key, its change is a delete and an insert
 			if f.before, err = e.schema.field("before").appendPlain(f.before[:0], e.before); err != nil {
 				return nil, err
 			}

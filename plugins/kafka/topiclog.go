@@ -130,32 +130,114 @@ func (r *reader) readChanges(ctx context.Context, span changelog.Span, add func(
 	digest, stored := digestOf(r.Topic, first), parsePosition(span.From)
 	from, until := offsets{first.topicID, stored.next[digest]}, offsets{first.topicID, parsePosition(span.End).next[digest]}
 	if span.From == changelog.Oldest {
-		if from, err = r.startOfChanges(ctx, first, parsePosition(span.Seen).next[digest], until); err != nil {
-			return "", err
-		}
+		return r.replay(ctx, span.Seen, first, until, add)
 	}
 	if lost := whyLost(first, from, until); lost != "" || slices.Equal(from.next, until.next) {
 		return lost, nil
 	}
-	watch := tombstoneWatch{expected: from, since: stored.taken}
-	if span.From != changelog.Oldest {
-		if err := watch.begin(ctx, r, len(until.next)); err != nil {
-			return "", err
-		}
+	parser := r.newParser(len(until.next))
+	watch, err := r.watchCompaction(ctx, parser, from, stored.taken)
+	if err != nil {
+		return "", err
+	}
+	return r.passChanges(ctx, parser, watch, from, until, add)
+}
+
+// replay is readChanges for all changes that the topic has. stored is "" if the target has no position.
+func (r *reader) replay(ctx context.Context, stored changelog.Position, first, until offsets, add func(*changelog.Change) error) (lost string, _ error) {
+	from, err := r.startOfChanges(ctx, first, parsePosition(stored).next[digestOf(r.Topic, first)], until)
+	if err != nil {
+		return "", err
+	}
+	if lost := whyLost(first, from, until); lost != "" {
+		return lost, nil
 	}
 	parser := r.newParser(len(until.next))
+	if stored != "" { // the run has accepted the gaps since then, or it would have failed
+		_, after, err := r.lastGap(ctx, until)
+		if err != nil {
+			return "", err
+		}
+		for i := range from.next {
+			from.next[i] = max(from.next[i], after.of(i))
+		}
+		return r.passChanges(ctx, parser, new(compactionWatch), from, until, add)
+	}
+	watch, err := r.watchCompaction(ctx, parser, from, time.Now())
+	if err == nil {
+		lost, err = r.passChanges(ctx, parser, watch, from, until, add)
+	}
+	if err == nil && lost != "" {
+		err = r.refuseGap(lost)
+	}
+	return "", err
+}
+
+// passChanges says why changes are lost, if they are. It passes a truncate last, and only without a gap, because the sync
+// then makes the target equal to the topic.
+func (r *reader) passChanges(ctx context.Context, parser *changeParser, watch *compactionWatch, from, until offsets,
+	add func(*changelog.Change) error) (lost string, _ error) {
+	var truncate *changelog.Change
+	addRow := func(c *changelog.Change) error {
+		if c.Op != changelog.Truncate {
+			return add(c)
+		}
+		truncate = &changelog.Change{Op: c.Op, Committed: c.Committed}
+		return nil
+	}
 	r.keepsMarkers = true
-	err = r.eachMerged(ctx, from, until, func(record *kgo.Record) error {
+	err := r.eachMerged(ctx, from, until, func(record *kgo.Record) error {
 		watch.note(record.Partition, record.Offset, record.Timestamp)
 		if record.Attrs.IsControl() {
 			return nil
 		}
-		return parser.pass(record, add)
+		watch.checkKey(record)
+		return parser.pass(record, addRow)
 	})
 	for partition, end := range until.next {
 		watch.note(int32(partition), end, time.Time{})
 	}
-	return watch.lost, err
+	if lost = cmp.Or(parser.gap, watch.lost); lost != "" || err != nil || truncate == nil {
+		return lost, err
+	}
+	if lost, _, err = r.lastGap(ctx, until); lost != "" || err != nil { // older records may show further tables
+		return lost, err
+	}
+	return "", add(truncate)
+}
+
+// lastGap describes the last record of the topic that has changed rows without sending them, and returns the offsets after
+// it. The changes before it could bring back rows that it has removed. Both results are zero if there is none.
+func (r *reader) lastGap(ctx context.Context, until offsets) (why string, after offsets, _ error) {
+	parser := r.newParser(len(until.next))
+	if parser.changeFormat == nil {
+		return "", after, nil
+	}
+	first, err := r.offsetsAt(ctx, earliest)
+	if err != nil {
+		return "", after, err
+	}
+	next := make([]int64, len(until.next))
+	r.keepsMarkers = false
+	err = r.eachMerged(ctx, first, until, func(record *kgo.Record) error {
+		next[record.Partition] = record.Offset + 1
+		err := parser.pass(record, func(*changelog.Change) error { return nil })
+		if parser.gapRecord == record {
+			after.next = slices.Clone(next)
+		}
+		return err
+	})
+	if parser.gap == "" {
+		return "", offsets{}, err
+	}
+	return parser.gap, after, err
+}
+
+// refuseGap fails a run that has no position from which --on-gap skip could go on.
+func (r *reader) refuseGap(why string) error {
+	const hint = "load the target from the database, unless you have done so since. Then sync with --take-over --reader 'startLocation=TIME', " +
+		"where TIME is when that load began, such as 2026-03-01 08:00:00"
+	return fatal(plugins.ReasonPosition, hint, "%s does not tell the rows of its table: %s", r.subject(), why)
 }
 
 // startOfChanges returns the offsets of startLocation, or else the first ones. They are not after stored, which may be nil.
@@ -188,41 +270,6 @@ func whyLost(first, from, until offsets) string {
 		return fmt.Sprintf("the topic has deleted up to %d records that the sync has not read", deleted)
 	}
 	return ""
-}
-
-// tombstoneWatch notices the missing offsets of a compacted topic that may have been tombstones. A broker removes one
-// only after delete.retention.ms, and it is younger than the position and than the record before it.
-type tombstoneWatch struct {
-	expected offsets
-	since    time.Time
-	// expired is the time up to which tombstones may be gone. previous is nil if there is nothing to watch.
-	expired  time.Time
-	previous []time.Time
-	lost     string
-}
-
-func (w *tombstoneWatch) begin(ctx context.Context, r *reader, partitions int) error {
-	settings, err := r.retention(ctx)
-	millis, malformed := strconv.ParseInt(settings["delete.retention.ms"], 10, 64)
-	if err != nil || malformed != nil || !settings.compacts() {
-		return err
-	}
-	w.expired = time.UnixMilli(time.Now().UnixMilli() - millis)
-	if w.since.Before(w.expired) {
-		w.previous = make([]time.Time, partitions)
-		w.expected.next = append(slices.Clone(w.expected.next), make([]int64, partitions-len(w.expected.next))...)
-	}
-	return nil
-}
-
-func (w *tombstoneWatch) note(partition int32, offset int64, written time.Time) {
-	if w.previous == nil {
-		return
-	}
-	if offset > w.expected.next[partition] && w.previous[partition].Before(w.expired) {
-		w.lost = "the last sync is older than delete.retention.ms, and compaction has removed unread records, which may have been tombstones"
-	}
-	w.expected.next[partition], w.previous[partition] = offset+1, written
 }
 
 // AwaitVisible implements changelog.Log. A later read has each earlier record.
