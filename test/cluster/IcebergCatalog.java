@@ -11,12 +11,14 @@ import org.apache.iceberg.*;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.data.*;
 import org.apache.iceberg.data.Record;
+import org.apache.iceberg.data.parquet.GenericParquetReaders;
 import org.apache.iceberg.deletes.*;
 import org.apache.iceberg.expressions.*;
 import org.apache.iceberg.hadoop.HadoopFileIO;
 import org.apache.iceberg.io.*;
 import org.apache.iceberg.jdbc.JdbcCatalog;
 import org.apache.iceberg.mapping.*;
+import org.apache.iceberg.parquet.Parquet;
 import org.apache.iceberg.rest.*;
 import org.apache.iceberg.transforms.Transforms;
 import org.apache.iceberg.types.*;
@@ -119,16 +121,42 @@ public class IcebergCatalog {
       case "equal" -> deleteEqual(table.specs().get(args.get(0).asInt()), table.schema().select(second.split(",")), args.get(2));
       case "commit" -> commit(first.isEmpty() ? "main" : first);
       case "clear" -> table.newDelete().deleteFromRowFilter(Expressions.alwaysTrue()).commit();
-      case "tag" -> table.manageSnapshots().createTag(first, table.currentSnapshot().snapshotId()).commit();
-      case "expire" -> table.expireSnapshots().expireOlderThan(Long.MAX_VALUE).commit();
+      case "tag" -> tag(first, snapshotOf(second));
+      case "branch" -> table.manageSnapshots().createBranch(first, snapshotOf(second)).commit();
+      case "unname" -> (table.refs().get(first).isTag() ? table.manageSnapshots().removeTag(first) : table.manageSnapshots().removeBranch(first)).commit();
+      case "rollback" -> table.manageSnapshots().setCurrentSnapshot(snapshotOf(first)).commit();
+      case "expire" -> (first.isEmpty() ? table.expireSnapshots().expireOlderThan(Long.MAX_VALUE) : table.expireSnapshots().expireSnapshotId(snapshotOf(first))).commit();
       case "snapshots" -> table.snapshots().forEach(snapshot -> output.add("" + snapshot.snapshotId()));
       case "filters" -> checkFilters();
-      case "read" -> {
-        for (Record row : read(Expressions.alwaysTrue())) {
-          output.add(JSON.writeValueAsString(table.schema().columns().stream().map(field -> plain(row.getField(field.name()))).toList()));
-        }
-      }
+      case "read" -> print(first.isEmpty() ? IcebergGenerics.read(table).build() : IcebergGenerics.read(table).useSnapshot(snapshotOf(first)).build());
+      case "appended" -> printAppended();
       default -> throw new IllegalArgumentException(command);
+    }
+  }
+
+  /** Takes an id, a tag or a branch. The default is main. */
+  long snapshotOf(String name) {
+    return name.matches("[0-9]+") ? Long.parseLong(name) : table.snapshot(name.isEmpty() ? "main" : name).snapshotId();
+  }
+
+  void tag(String name, long id) {
+    (table.refs().containsKey(name) ? table.manageSnapshots().replaceTag(name, id) : table.manageSnapshots().createTag(name, id)).commit();
+  }
+
+  void print(CloseableIterable<Record> rows) throws IOException {
+    try (rows) {
+      for (Record row : rows) {
+        output.add(JSON.writeValueAsString(table.schema().columns().stream().map(field -> plain(row.getField(field.name()))).toList()));
+      }
+    }
+  }
+
+  void printAppended() throws IOException {
+    try (var tasks = table.newIncrementalAppendScan().planFiles()) {
+      for (FileScanTask task : tasks) {
+        print(Parquet.read(table.io().newInputFile(task.file().location())).project(table.schema())
+            .createReaderFunc(stored -> GenericParquetReaders.buildReader(table.schema(), stored)).build());
+      }
     }
   }
 
@@ -250,7 +278,7 @@ public class IcebergCatalog {
 
   void commit(String branch) {
     RowDelta delta = table.newRowDelta().toBranch(branch);
-    if (table.currentSnapshot() != null) delta.validateFromSnapshot(table.currentSnapshot().snapshotId());
+    if (table.currentSnapshot() != null) delta.validateFromSnapshot(snapshotOf(table.refs().containsKey(branch) ? branch : "main"));
     for (var file : pending) {
       if (file instanceof DataFile data) delta.addRows(data);
       else delta.addDeletes((DeleteFile) file);

@@ -99,10 +99,14 @@ func (c *Iceberg) Rows(ctx context.Context, table string) ([]string, error) {
 //	equal 0, "id,v", {"id":1,"p":2}   writes an equality delete under the partition spec 0
 //	commit "branch"                   commits these files; the default is main
 //	clear                             removes all rows
-//	tag "name"
-//	expire                            removes all snapshots that it can
+//	tag "name", "snapshot"            creates or moves a tag. A snapshot is an id, a tag or a branch; the default is main
+//	branch "name", "snapshot"
+//	unname "name"                     drops a tag or a branch
+//	rollback "snapshot"               makes any snapshot the current one
+//	expire "snapshot"                 removes it; by default all snapshots that it can
 //	snapshots                         prints their ids
-//	read                              prints the rows
+//	read "snapshot"                   prints the rows
+//	appended                          prints the rows that an incremental append scan finds in the history of main
 //	filters                           fails unless a filter for each value finds all its rows
 func (c *Iceberg) Script(ctx context.Context, table, script string) (output []string, _ error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, c.URL+"/script?table="+url.QueryEscape(table), strings.NewReader(script))
