@@ -10,7 +10,6 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -68,7 +67,7 @@ func (w *writer) Apply(ctx context.Context, op plugins.Op) error {
 	if err := w.note(ctx, noteCommitted); err != nil {
 		return err
 	}
-	return w.cleanFolder(ctx, plan.Folder, plan.Added)
+	return w.cleanFolder(ctx, plan.Folder, plan.files())
 }
 
 // isCommitted also sets the design, unless it returns true. The next commit must build on the very metadata that it has looked at.
@@ -94,8 +93,7 @@ func (w *writer) isCommitted(ctx context.Context, plan *commitPlan) (bool, error
 		w.design, err = w.designFor(m, w.survey.Columns)
 		return false, err
 	}
-	files, err := w.liveFiles(ctx, m, m.snapshot(m.Current))
-	if err != nil || slices.ContainsFunc(files, func(e entry) bool { return strings.HasPrefix(e.Path, plan.Folder+"/") }) {
+	if files, err := w.committedFiles(ctx, m, plan.Folder); err != nil || len(files) > 0 {
 		return err == nil, err
 	}
 	hint := fmt.Sprintf("if the table has the rows of the run, create the empty file %s; if not, delete %s. Then resume", w.notebook.Path(noteCommitted), w.notebook.Path(noteSent))
@@ -107,10 +105,10 @@ func (w *writer) commit(ctx context.Context, plan *commitPlan) error {
 	if d.basis() != plan.Basis {
 		return w.schemaChanged()
 	}
-	if err := w.requireFiles(ctx, plan.Added); err != nil {
+	if err := w.requireFiles(ctx, plan.files()); err != nil {
 		return err
 	}
-	added, err := w.addedFiles(ctx, plan)
+	added, err := w.addedFiles(ctx, plan.stagedChange)
 	if err != nil {
 		return err
 	}
@@ -133,13 +131,13 @@ func (w *writer) commit(ctx context.Context, plan *commitPlan) error {
 		maps.Copy(c.properties, record.properties())
 	}
 	if addsSnapshot {
-		if c.snapshot, err = w.newSnapshot(ctx, added, removed); err != nil {
+		if c.snapshots, err = w.newSnapshots(ctx, plan, added, removed); err != nil {
 			return err
 		}
 		if err := w.expire(ctx, &c); err != nil && plugins.ClassOf(err) == plugins.Transient {
 			return err
 		} else if err != nil { // the rows must not wait for a damaged old snapshot
-			w.setup.Log.Warn("no snapshot expires: "+err.Error(), "subject", "writer", "hint", "let Spark call expire_snapshots")
+			w.setup.Log.Warn("no snapshot expires: "+err.Error(), "subject", "writer", "hint", damagedSnapshotHint)
 		}
 	}
 	if err := w.note(ctx, noteSent); err != nil {
@@ -148,19 +146,41 @@ func (w *writer) commit(ctx context.Context, plan *commitPlan) error {
 	return w.catalog.commit(ctx, d.base, c)
 }
 
-// newSnapshot writes the manifests and their list.
-func (w *writer) newSnapshot(ctx context.Context, added []entry, removed map[string]bool) (*snapshot, error) {
+// newSnapshots returns the snapshot that changes the rows. If the plan folds files, a snapshot of the kind replace follows.
+// Incremental readers take only appends, so folding must not turn one into an overwrite.
+func (w *writer) newSnapshots(ctx context.Context, plan *commitPlan, added []entry, removed map[string]bool) ([]snapshot, error) {
 	m := w.design.metadata
-	s := &snapshot{ID: w.snapshotID(), Time: m.now(), SchemaID: &m.SchemaID,
-		ManifestList: fmt.Sprintf("%s/snap-%d-%s.avro", m.folder("metadata"), w.snapshotID(), uuid.NewString())}
-	if m.Version > 1 {
-		s.Sequence = m.LastSequence + 1
+	changes, err := w.newSnapshot(ctx, w.snapshotID(), m.snapshot(m.Current), added, removed)
+	if err != nil {
+		return nil, err
+	} else if plan.Folding == nil {
+		return []snapshot{*changes}, nil
 	}
-	parent := m.snapshot(m.Current)
+	if added, err = w.addedFiles(ctx, *plan.Folding); err != nil {
+		return nil, err
+	}
+	folding, err := w.newSnapshot(ctx, w.foldingID(), changes, added, setOf(plan.Folding.Removed))
+	if err != nil {
+		return nil, err
+	}
+	folding.Summary["operation"] = "replace"
+	return []snapshot{*changes, *folding}, nil
+}
+
+// newSnapshot writes the manifests and their list. parent may be nil.
+func (w *writer) newSnapshot(ctx context.Context, id int64, parent *snapshot, added []entry, removed map[string]bool) (*snapshot, error) {
+	m := w.design.metadata
+	s := &snapshot{ID: id, Time: m.now(), SchemaID: &m.SchemaID,
+		ManifestList: fmt.Sprintf("%s/snap-%d-%s.avro", m.folder("metadata"), id, uuid.NewString())}
+	last := m.LastSequence
 	if parent != nil {
 		s.Parent = &parent.ID
+		last = max(last, parent.Sequence)
 	}
-	list, err := w.writeManifests(ctx, m.folder("metadata"), added)
+	if m.Version > 1 {
+		s.Sequence = last + 1
+	}
+	list, err := w.writeManifests(ctx, m.folder("metadata"), id, added)
 	if err != nil {
 		return nil, err
 	}
@@ -170,7 +190,7 @@ func (w *writer) newSnapshot(ctx context.Context, added []entry, removed map[str
 	}
 	changed := slices.Clone(added)
 	for _, of := range old {
-		kept, deleted, err := w.without(ctx, of, removed)
+		kept, deleted, err := w.without(ctx, id, of, removed)
 		if err != nil {
 			return nil, err
 		} else if kept != nil {
@@ -179,14 +199,14 @@ func (w *writer) newSnapshot(ctx context.Context, added []entry, removed map[str
 	}
 	s.Summary = summaryOf(parent, changed)
 	s.Summary[runSummary] = w.setup.Run
-	if list, err = w.mergeManifests(ctx, list); err != nil {
+	if list, err = w.mergeManifests(ctx, id, list); err != nil {
 		return nil, err
 	}
 	return s, w.writeList(ctx, m, s, list)
 }
 
 // without returns a manifest in which the removed files are deleted; nil if it had no files.
-func (w *writer) without(ctx context.Context, of manifest, removed map[string]bool) (_ manifest, deleted []entry, _ error) {
+func (w *writer) without(ctx context.Context, snapshotID int64, of manifest, removed map[string]bool) (_ manifest, deleted []entry, _ error) {
 	m, isCounted := w.design.metadata, of["added_files_count"] != nil && of["added_rows_count"] != nil
 	if isCounted && len(removed) == 0 && of.live("files") > 0 {
 		return of, nil, nil
@@ -202,7 +222,7 @@ func (w *writer) without(ctx context.Context, of manifest, removed map[string]bo
 		}
 	}
 	if deleted != nil || !isCounted {
-		of, err = w.writeManifest(ctx, m, m.folder("metadata"), w.snapshotID(), entries)
+		of, err = w.writeManifest(ctx, m, m.folder("metadata"), snapshotID, entries)
 	}
 	return of, deleted, err
 }

@@ -16,16 +16,32 @@ type commitPlan struct {
 	Folder string `json:"folder"`
 	// Base is the snapshot on which the plan was made.
 	Base int64 `json:"base"`
-	// Manifests are in Folder. They list the Added files.
-	Manifests []stagedManifest `json:"manifests,omitempty"`
-	Added     []string         `json:"added,omitempty"`
-	// Removed are the files that a sync takes out.
-	Removed []string `json:"removed,omitempty"`
+	// stagedChange changes the rows.
+	stagedChange
+	// Folding follows it, and changes only files; nil if none is folded.
+	Folding *stagedChange `json:"folding,omitempty"`
 	// Digest is that of the rows after a sync; nil if it is unknown.
 	Digest *rowDigest `json:"digest,omitempty"`
 	// OldRecord is set in a sync of weft 0.4.0. Later ones get record from their operation.
 	OldRecord *storedRecord `json:"claim,omitempty"`
 	record    *plugins.RecordChange
+}
+
+// stagedChange is what one snapshot does.
+type stagedChange struct {
+	// Manifests are in the folder of the run. They list the Added files.
+	Manifests []stagedManifest `json:"manifests,omitempty"`
+	Added     []string         `json:"added,omitempty"`
+	// Removed are the files that a sync takes out.
+	Removed []string `json:"removed,omitempty"`
+}
+
+// files returns all that the commit adds.
+func (p *commitPlan) files() []string {
+	if p.Folding == nil {
+		return p.Added
+	}
+	return slices.Concat(p.Added, p.Folding.Added)
 }
 
 type stagedManifest struct {
@@ -50,7 +66,7 @@ func (w *writer) Plan(ctx context.Context, units []plugins.Manifest) (_ []plugin
 			plan.Added = append(plan.Added, f.Path)
 		}
 	}
-	added, err := w.addedFiles(ctx, plan)
+	added, err := w.addedFiles(ctx, plan.stagedChange)
 	if err != nil {
 		return nil, err
 	}
@@ -65,16 +81,29 @@ func (w *writer) Plan(ctx context.Context, units []plugins.Manifest) (_ []plugin
 	return []plugins.Op{op}, err
 }
 
-func (w *writer) addedFiles(ctx context.Context, plan *commitPlan) (added []entry, _ error) {
-	for _, staged := range plan.Manifests {
+// stage lists the added files in the folder of the run.
+func (w *writer) stage(ctx context.Context, added []entry, removed []string) (stagedChange, error) {
+	c := stagedChange{Removed: removed}
+	list, err := w.writeManifests(ctx, w.runFolder(w.design.metadata), w.snapshotID(), added)
+	for _, of := range list {
+		c.Manifests = append(c.Manifests, stagedManifest{text(of["manifest_path"]), number(of["partition_spec_id"])})
+	}
+	for _, e := range added {
+		c.Added = append(c.Added, e.Path)
+	}
+	return c, err
+}
+
+func (w *writer) addedFiles(ctx context.Context, c stagedChange) (added []entry, _ error) {
+	for _, staged := range c.Manifests {
 		entries, err := w.entries(ctx, w.design.metadata, manifest{"manifest_path": staged.Path, "partition_spec_id": staged.Spec})
 		if err != nil {
 			return nil, err
 		}
 		added = append(added, entries...)
 	}
-	if len(added) != len(plan.Added) {
-		return nil, fatal(plugins.ReasonGone, "start a new run", "the manifests in %s have %d of the %d files", plan.Folder, len(added), len(plan.Added))
+	if len(added) != len(c.Added) {
+		return nil, fatal(plugins.ReasonGone, "start a new run", "the manifests in %s have %d of the %d files", w.runFolder(w.design.metadata), len(added), len(c.Added))
 	}
 	return added, nil
 }
@@ -121,7 +150,7 @@ func (w *writer) replacedFiles(ctx context.Context, snapshot int64, added []entr
 }
 
 // writeManifests lists new files, apart by their spec and content.
-func (w *writer) writeManifests(ctx context.Context, folder string, added []entry) (list []manifest, _ error) {
+func (w *writer) writeManifests(ctx context.Context, folder string, snapshotID int64, added []entry) (list []manifest, _ error) {
 	const maxEntries = 2000
 	groups := map[[2]int64][]entry{}
 	for _, e := range added {
@@ -130,7 +159,7 @@ func (w *writer) writeManifests(ctx context.Context, folder string, added []entr
 	}
 	for _, group := range groups {
 		for entries := range slices.Chunk(group, maxEntries) {
-			written, err := w.writeManifest(ctx, w.design.metadata, folder, w.snapshotID(), entries)
+			written, err := w.writeManifest(ctx, w.design.metadata, folder, snapshotID, entries)
 			if err != nil {
 				return nil, err
 			}

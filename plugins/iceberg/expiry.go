@@ -6,9 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
+	"math"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -17,7 +18,8 @@ import (
 
 // A commit expires the oldest snapshots of a table that has maxSnapshotsProperty. It lists the files that only they need
 // in a file, and names that in expiredProperty. A later commit deletes them, when no query can need them any more. So a
-// commit that fails or is killed deletes nothing, and forgets nothing.
+// commit that fails or is killed deletes nothing, and forgets nothing. The later commit does not trust the list: it asks
+// again which files the table reaches.
 
 // The properties by which a table asks for maintenance.
 const (
@@ -44,20 +46,34 @@ type expiredFiles struct {
 	Due  int64  `json:"due"`
 }
 
-// expire adds the expiry to a change that has a snapshot.
+// sequenceLine begins the first line of a list. The highest sequence number of the expired snapshots follows. The lists
+// of weft 0.5.0 lack that line, and may name files of tags and branches.
+const sequenceLine = "sequence="
+
+// expire adds the expiry to a change that has snapshots.
 func (w *writer) expire(ctx context.Context, c *change) error {
 	m := w.design.metadata
+	if strings.EqualFold(m.Properties["gc.enabled"], "false") { // another table may share the files
+		return nil
+	}
 	var pending []expiredFiles
 	_ = json.Unmarshal([]byte(m.Properties[expiredProperty]), &pending) // without a list, files only stay
-	pending = slices.DeleteFunc(pending, func(e expiredFiles) bool { return e.Due <= m.now() && w.deleteExpired(ctx, e) })
-	if expired, oldestKept := m.expiring(); len(expired) > 0 {
-		files, err := w.filesOnlyOf(ctx, expired, oldestKept)
+	now := m.now()
+	isDue := func(e expiredFiles) bool { return e.Due <= now }
+	due := slices.DeleteFunc(slices.Clone(pending), func(e expiredFiles) bool { return !isDue(e) })
+	if err := w.deleteExpired(ctx, due, slices.Concat(m.Snapshots, c.snapshots)); err != nil { // the next commit tries again
+		w.setup.Log.Warn("the files of expired snapshots are not deleted: "+err.Error(), "subject", "writer")
+	} else {
+		pending = slices.DeleteFunc(pending, isDue)
+	}
+	if expired, oldestKept := m.expiring(int64(len(c.snapshots))); len(expired) > 0 {
+		list, err := w.listFilesOnlyOf(ctx, expired)
 		if err != nil {
 			return err
 		}
 		grace := m.setting(graceProperty, time.Hour.Milliseconds())
 		next := expiredFiles{List: fmt.Sprintf("weft-expired-%016x.txt", w.snapshotID()), Due: oldestKept.Time + grace}
-		if err := w.replaceFile(ctx, m.folder("metadata")+"/"+next.List, []byte(strings.Join(files, "\n"))); err != nil {
+		if err := w.replaceFile(ctx, m.locationOf(next), []byte(list)); err != nil {
 			return err
 		}
 		pending = append(pending, next)
@@ -71,11 +87,15 @@ func (w *writer) expire(ctx context.Context, c *change) error {
 	return nil
 }
 
+func (m *metadata) locationOf(e expiredFiles) string {
+	return m.folder("metadata") + "/" + path.Base(e.List)
+}
+
 // expiring returns the old ancestors of the current snapshot that no tag or branch needs. It waits until a tenth of them
-// can go together.
-func (m *metadata) expiring() (expired []*snapshot, oldestKept *snapshot) {
+// can go together. added is the number of snapshots that the commit adds.
+func (m *metadata) expiring(added int64) (expired []*snapshot, oldestKept *snapshot) {
 	most := m.setting(maxSnapshotsProperty, 0)
-	if most == 0 || strings.EqualFold(m.Properties["gc.enabled"], "false") {
+	if most == 0 {
 		return nil, nil
 	}
 	main := gjson.ParseBytes(m.Refs["main"])
@@ -83,18 +103,18 @@ func (m *metadata) expiring() (expired []*snapshot, oldestKept *snapshot) {
 	age := max(main.Get("max-snapshot-age-ms").Int(), m.setting("history.expire.max-snapshot-age-ms", (5*24*time.Hour).Milliseconds()))
 	line := m.ancestorsOf(m.Current)
 	isOld := func(s *snapshot) bool { return s.Time < m.now()-age }
-	kept := most - 1 // the commit adds one
+	kept := most - added
 	if int64(len(line)) > kept {
 		kept -= most / 10
 	}
 	if first := slices.IndexFunc(line, isOld); first >= 0 {
 		kept = min(kept, int64(first))
 	}
-	if kept = max(kept, least-1, 1); int64(len(line)) <= kept {
+	if kept = max(kept, least-added, 1); int64(len(line)) <= kept {
 		return nil, nil
 	}
 	named := m.namedSnapshots()
-	return slices.DeleteFunc(slices.Clone(line[kept:]), func(s *snapshot) bool { return named[s.ID] }), line[kept-1]
+	return slices.DeleteFunc(slices.Clone(line[kept:]), func(s *snapshot) bool { return named[s.ID] != "" }), line[kept-1]
 }
 
 // ancestorsOf returns a snapshot and those before it, as far as the table has them.
@@ -113,55 +133,45 @@ func (m *metadata) ancestorsOf(id int64) (line []*snapshot) {
 	return line
 }
 
-// namedSnapshots returns those of the tags, and the whole history of each other branch.
-func (m *metadata) namedSnapshots() map[int64]bool {
-	named := map[int64]bool{}
+// namedSnapshots returns those of the tags, and the whole history of each other branch. Each has one of its names.
+func (m *metadata) namedSnapshots() map[int64]string {
+	named := map[int64]string{}
 	for name, ref := range m.Refs {
 		id := gjson.GetBytes(ref, "snapshot-id").Int()
-		named[id] = true
+		named[id] = name
 		if name == "main" || gjson.GetBytes(ref, "type").Str != "branch" {
 			continue
 		}
 		for _, s := range m.ancestorsOf(id) {
-			named[s.ID] = true
+			named[s.ID] = name
 		}
 	}
 	return named
 }
 
-// filesOnlyOf lists the files in the table's own folders that no other snapshot has. A snapshot of weft has an earlier
-// file only if its parent has it. So most of those that stay need not be read.
-func (w *writer) filesOnlyOf(ctx context.Context, expired []*snapshot, oldestKept *snapshot) ([]string, error) {
+// listFilesOnlyOf returns the text of a list. It names the files in the table's own folders that no other snapshot reaches.
+func (w *writer) listFilesOnlyOf(ctx context.Context, expired []*snapshot) (string, error) {
 	m := w.design.metadata
-	isExpired, gone := map[int64]bool{}, map[string]bool{}
+	isExpired := map[int64]bool{}
+	var newest int64
 	for _, s := range expired {
-		isExpired[s.ID], gone[s.ManifestList] = true, true
+		isExpired[s.ID] = true
+		newest = max(newest, s.Sequence)
 	}
-	var witnesses []*snapshot
-	for i := range m.Snapshots {
-		s := &m.Snapshots[i]
-		followsKept := s.Summary[runSummary] != "" && s.Parent != nil && !isExpired[*s.Parent] && m.snapshot(*s.Parent) != nil
-		if !isExpired[s.ID] && (s == oldestKept || !followsKept) {
-			witnesses = append(witnesses, s)
+	kept := slices.DeleteFunc(slices.Clone(m.Snapshots), func(s snapshot) bool { return isExpired[s.ID] })
+	seen, err := w.reachable(ctx, m, kept, func(s snapshot) bool { return s.Sequence <= newest })
+	if err != nil {
+		return "", err
+	}
+	lines := []string{fmt.Sprint(sequenceLine, newest)}
+	for _, s := range expired {
+		files, err := w.addFilesOf(ctx, m, s, seen)
+		if err != nil {
+			return "", err
 		}
+		lines = append(lines, slices.DeleteFunc(files, func(file string) bool { return !m.hasInFolders(file) })...)
 	}
-	old, err := w.manifestsOf(ctx, expired)
-	if err != nil {
-		return nil, err
-	}
-	needed, err := w.manifestsOf(ctx, witnesses)
-	if err != nil {
-		return nil, err
-	}
-	maps.DeleteFunc(old, func(location string, _ manifest) bool { return needed[location] != nil })
-	if err := w.eachFileIn(ctx, old, func(file string) { gone[file] = true }); err != nil {
-		return nil, err
-	}
-	if err := w.eachFileIn(ctx, needed, func(file string) { delete(gone, file) }); err != nil {
-		return nil, err
-	}
-	files := slices.AppendSeq(slices.Collect(maps.Keys(gone)), maps.Keys(old))
-	return slices.DeleteFunc(files, func(file string) bool { return !m.hasInFolders(file) }), nil
+	return strings.Join(lines, "\n"), nil
 }
 
 // hasInFolders is false for a file that was imported from elsewhere.
@@ -170,52 +180,43 @@ func (m *metadata) hasInFolders(file string) bool {
 	return isInside && !strings.Contains(file, "/../")
 }
 
-// manifestsOf returns those of some snapshots, by their locations.
-func (w *writer) manifestsOf(ctx context.Context, snapshots []*snapshot) (map[string]manifest, error) {
-	all := map[string]manifest{}
-	for _, s := range snapshots {
-		list, err := w.manifests(ctx, s)
-		if err != nil {
-			return nil, err
-		}
-		for _, of := range list {
-			all[text(of["manifest_path"])] = of
-		}
-	}
-	return all, nil
-}
-
-func (w *writer) eachFileIn(ctx context.Context, manifests map[string]manifest, visit func(file string)) error {
-	for _, of := range manifests {
-		entries, err := w.entries(ctx, w.design.metadata, of)
-		if err != nil {
+// deleteExpired deletes the files of some lists that no kept snapshot reaches, and then the lists. A file that stays is
+// listed again when its last snapshot expires.
+func (w *writer) deleteExpired(ctx context.Context, due []expiredFiles, kept []snapshot) error {
+	m := w.design.metadata
+	var files []string
+	var newest int64
+	for _, e := range due {
+		list, err := w.readFile(ctx, m.locationOf(e))
+		if errors.Is(err, fs.ErrNotExist) {
+			continue
+		} else if err != nil {
 			return err
 		}
-		for _, e := range entries {
-			visit(e.Path)
+		lines := strings.Split(string(list), "\n")
+		sequence, err := strconv.ParseInt(strings.TrimPrefix(lines[0], sequenceLine), 10, 64)
+		if err != nil {
+			sequence = math.MaxInt64
+		}
+		newest = max(newest, sequence)
+		files = append(files, slices.DeleteFunc(lines, func(file string) bool { return !m.hasInFolders(file) })...)
+		files = append(files, m.locationOf(e))
+	}
+	if len(files) == 0 {
+		return nil
+	}
+	folders := map[string]bool{} // after a rollback, a resumed run may commit its listed files again
+	for _, file := range files {
+		folders[path.Base(path.Dir(file))] = true
+	}
+	needed, err := w.reachable(ctx, m, kept, func(s snapshot) bool { return s.Sequence <= newest || folders[runFolderName(s.ID)] })
+	if err != nil {
+		return err
+	}
+	for _, file := range slices.DeleteFunc(files, needed.has) {
+		if err := w.removeFile(ctx, file); err != nil {
+			return err
 		}
 	}
 	return nil
-}
-
-// deleteExpired reports whether the files of a list are gone. A failure only leaves them to the next commit.
-func (w *writer) deleteExpired(ctx context.Context, e expiredFiles) bool {
-	m := w.design.metadata
-	location := m.folder("metadata") + "/" + path.Base(e.List)
-	list, err := w.readFile(ctx, location)
-	if errors.Is(err, fs.ErrNotExist) {
-		return true
-	}
-	for file := range strings.SplitSeq(string(list), "\n") {
-		if err == nil && m.hasInFolders(file) {
-			err = w.removeFile(ctx, file)
-		}
-	}
-	if err == nil {
-		err = w.removeFile(ctx, location)
-	}
-	if err != nil {
-		w.setup.Log.Warn("the files of expired snapshots are not deleted: "+err.Error(), "subject", "writer")
-	}
-	return err == nil
 }

@@ -15,6 +15,9 @@ import (
 //	a file that has lost a fifth of its rows
 //	several small files of a partition, none of which is much larger than the others together
 //
+// Folding is a snapshot of its own, after that of the changes. But a file that the changes themselves wear out is
+// written again with them, in place of a delete file.
+//
 // Only the files of weft are folded. Those of others may be sorted, or have values that weft cannot hold.
 
 const (
@@ -96,7 +99,12 @@ func (c *comparison) chooseFolded(ctx context.Context) error {
 			return err
 		}
 		f := &c.files[old.index]
-		f.isFolded, f.copied = true, roaring64.Flip(roaring64.Or(f.deleted, f.changed), 0, uint64(c.scan.Tasks[old.index].Rows))
+		rows := roaring64.Flip(roaring64.Or(f.deleted, f.changed), 0, uint64(c.scan.Tasks[old.index].Rows))
+		if !f.changed.IsEmpty() && c.isWorn(old.index) {
+			f.copied = rows
+		} else {
+			f.folded = rows
+		}
 	}
 	return nil
 }
@@ -114,9 +122,45 @@ func similarFiles(files []oldFile) (chosen []oldFile) {
 	return chosen
 }
 
-// copyRows writes the old rows of a file that move into a new one.
-func (c *comparison) copyRows(ctx context.Context, file int, sink *rowSink) error {
-	copied := c.files[file].copied
+// foldingID is the id of the snapshot in which the run folds files.
+func (w *writer) foldingID() int64 { return w.snapshotID() ^ 1<<61 }
+
+// fold writes the rows of the folded files again. It returns nil if there is none. files must have the delete files that
+// the table has after the changes.
+func (c *comparison) fold(ctx context.Context, files []entry) (*stagedChange, error) {
+	if !slices.ContainsFunc(c.files, func(f comparedFile) bool { return f.folded != nil }) {
+		return nil, nil
+	}
+	sink, err := c.openRowSink(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer sink.Close()
+	var removed []string
+	for i, f := range c.files {
+		if f.folded == nil {
+			continue
+		}
+		removed = append(removed, c.scan.Tasks[i].Path)
+		if err := c.copyRows(ctx, i, f.folded, sink); err != nil {
+			return nil, err
+		}
+	}
+	if err := sink.flush(ctx, true); err != nil {
+		return nil, err
+	}
+	isFolded := setOf(removed)
+	for _, e := range files {
+		if e.Content == contentPositions && isFolded[e.referenced] {
+			removed = append(removed, e.Path)
+		}
+	}
+	staged, err := c.stage(ctx, sink.files.closed, removed)
+	return &staged, err
+}
+
+// copyRows writes some rows of an old file into a new one. copied may be nil.
+func (c *comparison) copyRows(ctx context.Context, file int, copied *roaring64.Bitmap, sink *rowSink) error {
 	if copied == nil || copied.IsEmpty() {
 		return nil
 	}

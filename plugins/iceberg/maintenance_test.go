@@ -76,7 +76,7 @@ for s in t.snapshots():
         needed.update(e.data_file.file_path for e in manifest.fetch_manifest_entry(t.io))
 folder = pathlib.Path(t.location().removeprefix("file:"))
 for waiting in folder.glob("metadata/weft-expired-*"):
-    needed.update(waiting.read_text().split())
+    needed.update(waiting.read_text().split()[1:])
 stored = {f.name for f in folder.rglob("*") if f.suffix in (".parquet", ".avro")}
 assert stored == {name.rsplit("/", 1)[1] for name in needed}, len(stored)
 assert len(list(folder.glob("metadata/*.metadata.json"))) <= 11

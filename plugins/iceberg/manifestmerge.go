@@ -7,7 +7,7 @@ import (
 
 // mergeManifests joins the small manifests of earlier snapshots, as Iceberg's own library does. The list has the new
 // ones first. Those stay apart, because their files inherit the sequence number of the snapshot.
-func (w *writer) mergeManifests(ctx context.Context, list []manifest) (merged []manifest, _ error) {
+func (w *writer) mergeManifests(ctx context.Context, snapshotID int64, list []manifest) (merged []manifest, _ error) {
 	m := w.design.metadata
 	if strings.EqualFold(m.Properties["commit.manifest-merge.enabled"], "false") || int64(len(list)) < m.setting("commit.manifest.min-count-to-merge", 100) {
 		return list, nil
@@ -22,7 +22,7 @@ func (w *writer) mergeManifests(ctx context.Context, list []manifest) (merged []
 	open := map[kind]*bin{}
 	for _, of := range list {
 		size := number(of["manifest_length"])
-		if number(of["added_snapshot_id"]) == w.snapshotID() || size > targetBytes/2 {
+		if number(of["added_snapshot_id"]) == snapshotID || size > targetBytes/2 {
 			merged = append(merged, of)
 			continue
 		}
@@ -35,7 +35,7 @@ func (w *writer) mergeManifests(ctx context.Context, list []manifest) (merged []
 		open[k].bytes += size
 	}
 	for _, b := range bins {
-		joined, err := w.joinManifests(ctx, b.manifests)
+		joined, err := w.joinManifests(ctx, snapshotID, b.manifests)
 		if err != nil {
 			return nil, err
 		}
@@ -47,7 +47,7 @@ func (w *writer) mergeManifests(ctx context.Context, list []manifest) (merged []
 // maxMergedBytes limits the entries in memory, which take a hundred times their stored size.
 const maxMergedBytes = 512 << 10
 
-func (w *writer) joinManifests(ctx context.Context, some []manifest) (manifest, error) {
+func (w *writer) joinManifests(ctx context.Context, snapshotID int64, some []manifest) (manifest, error) {
 	if len(some) == 1 {
 		return some[0], nil
 	}
@@ -63,5 +63,5 @@ func (w *writer) joinManifests(ctx context.Context, some []manifest) (manifest, 
 	for i := range all {
 		all[i].status = statusExisting
 	}
-	return w.writeManifest(ctx, m, m.folder("metadata"), w.snapshotID(), all)
+	return w.writeManifest(ctx, m, m.folder("metadata"), snapshotID, all)
 }

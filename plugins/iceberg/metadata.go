@@ -184,7 +184,8 @@ func (m *metadata) folder(kind string) string {
 type change struct {
 	schema     *schema
 	lastColumn int
-	snapshot   *snapshot
+	// snapshots follow each other on the branch main.
+	snapshots  []snapshot
 	properties map[string]string
 	// expired are the ids of the snapshots that the table loses.
 	expired []int64

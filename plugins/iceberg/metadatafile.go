@@ -70,13 +70,17 @@ func (m *metadata) nextFile(c change) ([]byte, error) {
 			next["schema"] = c.schema
 		}
 	}
-	if s := c.snapshot; s != nil {
+	for _, s := range c.snapshots {
+		next["snapshots"] = extended("snapshots", s)
+	}
+	if len(c.snapshots) > 0 {
+		s := c.snapshots[len(c.snapshots)-1] // the log has only snapshots that were ever current
 		refs := object{}
 		for name, ref := range m.Refs {
 			refs[name] = ref
 		}
 		refs["main"] = m.mainAt(s.ID)
-		next["refs"], next["current-snapshot-id"], next["snapshots"] = refs, s.ID, extended("snapshots", s)
+		next["refs"], next["current-snapshot-id"] = refs, s.ID
 		next["snapshot-log"] = extended("snapshot-log", object{"snapshot-id": s.ID, "timestamp-ms": s.Time})
 		if m.Version > 1 {
 			next["last-sequence-number"] = s.Sequence

@@ -12,6 +12,7 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -283,12 +284,17 @@ func (c *restCatalog) commit(ctx context.Context, base *metadata, change change)
 		updates = append(updates, object{"action": "add-schema", "schema": change.schema, "last-column-id": change.lastColumn},
 			object{"action": "set-current-schema", "schema-id": -1})
 	}
-	if s := change.snapshot; s != nil {
+	for _, s := range change.snapshots {
 		ref := base.mainAt(s.ID)
 		ref["action"], ref["ref-name"] = "set-snapshot-ref", "main"
 		updates = append(updates, object{"action": "add-snapshot", "snapshot": s}, ref)
 	}
 	if len(change.expired) > 0 {
+		unmoved, err := c.guardRefs(ctx, change.expired)
+		if err != nil {
+			return err
+		}
+		requirements = append(requirements, unmoved...)
 		updates = append(updates, object{"action": "remove-snapshots", "snapshot-ids": change.expired})
 	}
 	if len(change.properties) > 0 {
@@ -299,6 +305,25 @@ func (c *restCatalog) commit(ctx context.Context, base *metadata, change change)
 		return errConflict
 	}
 	return err
+}
+
+// guardRefs returns the requirements that no tag or branch moves. A server drops those whose snapshot is removed.
+// The protocol cannot forbid a new one, so guardRefs looks at the table again just before the commit.
+func (c *restCatalog) guardRefs(ctx context.Context, expired []int64) (requirements []object, _ error) {
+	m, err := c.load(ctx)
+	if m == nil {
+		return nil, cmp.Or(err, errConflict)
+	}
+	named := m.namedSnapshots()
+	if slices.ContainsFunc(expired, func(id int64) bool { return named[id] != "" }) {
+		return nil, errConflict
+	}
+	for name, ref := range m.Refs {
+		if name != "main" {
+			requirements = append(requirements, object{"type": "assert-ref-snapshot-id", "ref": name, "snapshot-id": gjson.GetBytes(ref, "snapshot-id").Int()})
+		}
+	}
+	return requirements, nil
 }
 
 func (c *restCatalog) drop(ctx context.Context) error {

@@ -8,7 +8,6 @@ import (
 	"path"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/plugins"
@@ -18,8 +17,12 @@ import (
 
 const runFolderPrefix = "weft-"
 
+func runFolderName(snapshotID int64) string {
+	return fmt.Sprintf("%s%016x", runFolderPrefix, snapshotID)
+}
+
 func (w *writer) runFolder(m *metadata) string {
-	return fmt.Sprintf("%s/%s%016x", m.folder("data"), runFolderPrefix, w.snapshotID())
+	return m.folder("data") + "/" + runFolderName(w.snapshotID())
 }
 
 // fences is the folder with an empty file for each generation, and for each attempt that a generation has adopted.
@@ -132,17 +135,34 @@ func setOf(list []string) map[string]bool {
 	return set
 }
 
-// Abort implements plugins.Committer.
+// Abort implements plugins.Committer. The run may have been killed after its commit, and its snapshot may have expired since.
 func (w *writer) Abort(ctx context.Context) error {
 	m, err := w.catalog.load(ctx)
-	if m == nil || m.snapshot(w.snapshotID()) != nil {
+	if m == nil {
 		return err
 	}
-	if _, isKnown := m.since(w.survey.Snapshot); !isKnown { // its snapshot may have been committed, and have expired
-		files, err := w.liveFiles(ctx, m, m.snapshot(m.Current))
-		if err != nil || slices.ContainsFunc(files, func(e entry) bool { return strings.HasPrefix(e.Path, w.runFolder(m)+"/") }) {
-			return err
+	committed, err := w.committedFiles(ctx, m, w.runFolder(m))
+	if err != nil {
+		return err
+	}
+	return w.cleanFolder(ctx, w.runFolder(m), committed)
+}
+
+// committedFiles returns the files in the folder of the run that a snapshot reaches.
+func (w *writer) committedFiles(ctx context.Context, m *metadata, folder string) (committed []string, _ error) {
+	entries, err := w.listFolder(ctx, folder)
+	if len(entries) == 0 {
+		return nil, err
+	}
+	later := slices.Clone(m.Snapshots)
+	if before := m.snapshot(w.survey.Snapshot); before != nil { // what is older than the run cannot have its files
+		later = slices.DeleteFunc(later, func(s snapshot) bool { return s.ID == before.ID || s.Sequence < before.Sequence })
+	}
+	needed, err := w.reachable(ctx, m, later, func(s snapshot) bool { return s.Summary[runSummary] == w.setup.Run })
+	for _, e := range entries {
+		if file := folder + "/" + e.Name; needed.has(file) {
+			committed = append(committed, file)
 		}
 	}
-	return w.remove(ctx, w.runFolder(m))
+	return committed, err
 }

@@ -50,9 +50,10 @@ type comparedFile struct {
 	// equal are the old rows that the run has delivered as they are. equalSum adds their hashes.
 	equal    *roaring64.Bitmap
 	equalSum uint64
-	// copied, if not nil, are old rows that get into a new file. isFolded says that the commit then removes this one.
-	copied   *roaring64.Bitmap
-	isFolded bool
+	// copied, if not nil, are old rows that get into a new file together with the changes.
+	copied *roaring64.Bitmap
+	// folded, if not nil, are the rows that get into a new file after the changes. The commit then removes this one.
+	folded *roaring64.Bitmap
 	// merged are the changed rows whose new version has values of both sides.
 	merged *roaring64.Bitmap
 	// Only a rebuild has these. kept are the old rows that stay, and orphaned those of them that the run has not

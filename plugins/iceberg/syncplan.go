@@ -3,6 +3,7 @@ package iceberg
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -77,19 +78,16 @@ func (w *writer) planSync(ctx context.Context, plan *commitPlan, units []plugins
 	if err != nil {
 		return nil, err
 	}
+	var removed []string
 	if d.isRebuilt() {
-		plan.Removed = c.finishRebuild(live)
-	} else if plan.Removed, err = c.writeDeletes(ctx, live, &added); err != nil {
+		removed = c.finishRebuild(live)
+	} else if removed, err = c.writeDeletes(ctx, live, &added); err != nil {
 		return nil, err
 	}
-	staged, err := w.writeManifests(ctx, plan.Folder, added)
-	plan.Manifests, plan.Added = nil, nil
-	for _, of := range staged {
-		plan.Manifests = append(plan.Manifests, stagedManifest{text(of["manifest_path"]), number(of["partition_spec_id"])})
+	if plan.stagedChange, err = w.stage(ctx, added, removed); err != nil {
+		return nil, err
 	}
-	for _, e := range added {
-		plan.Added = append(plan.Added, e.Path)
-	}
+	plan.Folding, err = c.fold(ctx, slices.Concat(live, added))
 	return &c.changes, err
 }
 
@@ -131,10 +129,24 @@ func (w *writer) compareRun(ctx context.Context, units []plugins.Manifest, fresh
 // rowSink writes whole rows of the table into new data files.
 type rowSink struct {
 	*filetarget.Router
+	files   *dataFiles
 	batch   *plugins.Batch
 	columns []plugins.Column
 	// fileBytes is the size at which a file ends.
 	fileBytes int64
+}
+
+func (w *writer) openRowSink(ctx context.Context) (*rowSink, error) {
+	d := w.design
+	files, err := w.newDataFiles(upTo(len(d.fields)))
+	if err != nil {
+		return nil, err
+	}
+	sink := &rowSink{files.newRouter(), files, plugins.NewBatch(d.columns), d.columns, d.targetBytes()}
+	if _, err := sink.Open(ctx, plugins.Attempt{Columns: d.columns, Target: d.columns}); err != nil {
+		return nil, errors.Join(err, sink.Close())
+	}
+	return sink, nil
 }
 
 func (s *rowSink) endRow(ctx context.Context, bytes int) error {
@@ -162,15 +174,11 @@ func (s *rowSink) flush(ctx context.Context, isLast bool) error {
 // writeChangedRows returns the data files that the table gets. A file of the run whose rows are all needed stays as it is.
 func (c *comparison) writeChangedRows(ctx context.Context, fresh []entry) (added []entry, _ error) {
 	d, all := c.design, upTo(len(c.design.fields))
-	files, err := c.newDataFiles(all)
+	sink, err := c.openRowSink(ctx)
 	if err != nil {
 		return nil, err
 	}
-	sink := &rowSink{files.newRouter(), plugins.NewBatch(d.columns), d.columns, d.targetBytes()}
 	defer sink.Close()
-	if _, err := sink.Open(ctx, plugins.Attempt{Columns: d.columns, Target: d.columns}); err != nil {
-		return nil, err
-	}
 	var versions spill.Groups // whole rows by their keys. A last byte says whether the run has written them.
 	defer versions.Close()
 	for i, f := range c.files {
@@ -178,7 +186,7 @@ func (c *comparison) writeChangedRows(ctx context.Context, fresh []entry) (added
 		if err := c.carryRows(ctx, i, sink); err != nil {
 			return nil, err
 		}
-		if err := c.copyRows(ctx, i, sink); err != nil {
+		if err := c.copyRows(ctx, i, f.copied, sink); err != nil {
 			return nil, err
 		}
 		if f.changed.IsEmpty() || !isFresh && f.merged.IsEmpty() {
@@ -204,7 +212,7 @@ func (c *comparison) writeChangedRows(ctx context.Context, fresh []entry) (added
 		return nil, err
 	}
 	err = sink.flush(ctx, true)
-	return append(added, files.closed...), err
+	return append(added, sink.files.closed...), err
 }
 
 // merge writes a row of the table again: with the values of the run, or else with the mark of a deleted row.
@@ -226,7 +234,7 @@ func (c *comparison) merge(ctx context.Context, sink *rowSink, versions []string
 }
 
 // writeDeletes gives each changed file of the table one delete file, which replaces its earlier ones. A file without
-// rows is removed instead.
+// rows is removed instead, and so is one whose other rows were copied.
 func (c *comparison) writeDeletes(ctx context.Context, live []entry, added *[]entry) (removed []string, _ error) {
 	row, columns, err := rowType(positionFields())
 	if err != nil {
@@ -240,14 +248,15 @@ func (c *comparison) writeDeletes(ctx context.Context, live []entry, added *[]en
 		if _, isRepeated := changed[task.Path]; isRepeated { // a delete would hit both
 			return nil, fatal(plugins.ReasonMismatch, "load it again with weft copy --replace", "%s lists the file %s twice", c.subject(), task.Path)
 		}
-		if changed[task.Path] = !f.changed.IsEmpty() || f.isFolded; !changed[task.Path] {
+		if changed[task.Path] = !f.changed.IsEmpty(); !changed[task.Path] {
 			continue
 		}
-		if f.deleted.Or(f.changed); f.isFolded || int64(f.deleted.Rank(uint64(task.Rows-1))) == task.Rows {
+		if f.deleted.Or(f.changed); f.copied != nil || int64(f.deleted.Rank(uint64(task.Rows-1))) == task.Rows {
 			removed = append(removed, task.Path)
 			continue
 		}
 		out.begin(contentPositions, task.partition)
+		out.entry.referenced = task.Path
 		for numbers := f.deleted.Iterator(); numbers.HasNext(); {
 			for b.Reset(columns); numbers.HasNext() && !b.Full(); b.EndRow(len(task.Path)) {
 				b.Columns[0].AppendString(task.Path)

@@ -148,7 +148,9 @@ func (w *writer) nextRecord(ctx context.Context, plan *commitPlan, addsSnapshot 
 		}
 	}
 	next := &storedRecord{Run: w.snapshotID(), Snapshot: w.design.Current, Record: []byte(plan.record.New), Digest: plan.Digest}
-	if addsSnapshot {
+	if plan.Folding != nil {
+		next.Snapshot = w.foldingID()
+	} else if addsSnapshot {
 		next.Snapshot = w.snapshotID()
 	}
 	return next, nil
