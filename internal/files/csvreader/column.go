@@ -6,8 +6,10 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"fmt"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/format/infer"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -47,6 +49,8 @@ type field struct {
 	pattern *textfile.DatePattern
 	// speller reads other spellings of values; nil if the job has none for the column.
 	speller *textfile.Speller
+	// ambiguousMarks has the point if nothing says what 1.200 means in this column, and the comma for 1,200.
+	ambiguousMarks string
 	// mayMiss allows rows without the field. fallback replaces a missing or NULL field.
 	mayMiss  bool
 	fallback []byte
@@ -88,6 +92,10 @@ func (f *file) fields(c *Config, columns []plugins.Column, places []int) (_ []fi
 		trim := kind != plugins.KindString && kind != plugins.KindBytes && kind != plugins.KindJSON
 		fields[i] = field{Column: column, index: places[i], trim: trim, charset: f.charset,
 			speller: c.Spelling.For(column, !c.everything() && c.Column[i].Format != "")}
+		refusesPoints := (kind == plugins.KindInt64 || kind == plugins.KindUint64) && fields[i].speller == nil
+		if c.found != nil && textfile.IsNumeric(kind) && !refusesPoints {
+			fields[i].ambiguousMarks = c.found.AmbiguousMarks[i]
+		}
 		if c.Fallback != nil {
 			fields[i].fallback = []byte(*c.Fallback)
 		}
@@ -137,6 +145,19 @@ func (c *Config) place(i int, column plugins.Column, names *header) (int, error)
 		return 0, fmt.Errorf("no column %q in the header (%s)%s", column.Name, names, names.hint())
 	}
 	return places[0], nil
+}
+
+// refuseAmbiguous refuses a text such as 1.200 in a column of numbers, unless its meaning is known.
+func (f *field) refuseAmbiguous(row [][]byte) *plugins.RowError {
+	if f.ambiguousMarks == "" || f.index < 0 || f.index >= len(row) {
+		return nil
+	}
+	mark := infer.AmbiguousMark(row[f.index])
+	if strings.IndexByte(f.ambiguousMarks, mark) < 0 || f.speller != nil && f.speller.IsNull(row[f.index]) {
+		return nil
+	}
+	return &plugins.RowError{Column: f.Name, Code: plugins.RowConversion,
+		Cause: fmt.Sprintf(`%.60q may be a fraction or more than a thousand: set decimalSeparator or thousandsSeparator to "%c"`, row[f.index], mark)}
 }
 
 // append appends the row's value, as text, to the column's vector.

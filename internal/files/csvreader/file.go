@@ -211,7 +211,7 @@ func (l *layout) Plain() *textfile.PlainLayout {
 			column.Constant = new(plugins.Vector)
 			column.Constant.Reset(plugins.KindString)
 			column.Constant.AppendString(*f.Constant)
-		case f.fallback != nil || f.pattern != nil || f.speller != nil || f.Kind == plugins.KindBytes || f.ReadAs != nil:
+		case f.fallback != nil || f.pattern != nil || f.speller != nil || f.ambiguousMarks != "" || f.Kind == plugins.KindBytes || f.ReadAs != nil:
 			return nil
 		}
 		plain.Columns, plain.MinFields = append(plain.Columns, column), max(plain.MinFields, f.index+1)
@@ -247,6 +247,11 @@ func (l *layout) Append(b *plugins.Batch, row textfile.Row) *plugins.RowError {
 		}
 	}
 	for i := range l.fields {
+		if l.config.FileType != workbook { // there only cells of text are in doubt
+			if e := l.fields[i].refuseAmbiguous(row.Fields); e != nil {
+				return e
+			}
+		}
 		if e := l.fields[i].append(&b.Columns[i], row.Fields); e != nil {
 			return e
 		}

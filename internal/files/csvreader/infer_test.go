@@ -250,9 +250,9 @@ func TestInferTypes(t *testing.T) {
 	}
 	inferAll(t, "f.csv", append(cases,
 		tableCase{"points in a file with commas", "a,b\n1.234,x\n", "", "a decimal(38,3)|b string\n1.234|x"},
-		tableCase{"another column has a decimal comma", "a;b\n1,234;0,50\n", "", "a decimal(38,3)|b decimal(38,2)\n1.234|0.50"},
-		tableCase{"codes beside amounts", "a;b;c;d\n192.168.100.200;612.345.678;1.234;1.234,50\n", "",
-			"a string|b string|c bigint|d decimal(38,2)\n192.168.100.200|612.345.678|1234|1234.50"},
+		tableCase{"another column has a decimal comma", "a;b\n1,234;0,50\n", "", "error: *decimalSeparator"},
+		tableCase{"codes beside amounts", "a;b;c;d\n192.168.100.200;612.345.678;1.234;1.234,50\n192.168.100.201;612.345.679;1.234.567;0,50\n", "",
+			"a string|b string|c bigint|d decimal(38,2)\n192.168.100.200|612.345.678|1234|1234.50\n192.168.100.201|612.345.679|1234567|0.50"},
 		tableCase{"both separators", "a;b\n1.25;0,50\n", "", "error: *decimalSeparator"},
 		tableCase{"another column has an order", "a;b\n1/2/2024;13/2/2024\n", "", "error: *dateOrder"}))
 }

@@ -36,6 +36,8 @@ type inferred struct {
 	Guarded []int `json:"guarded,omitempty"`
 	// Doubts are the columns whose values have two meanings.
 	Doubts []infer.Note `json:"doubts,omitempty"`
+	// AmbiguousMarks has the point, the comma or both for the columns in which nothing says what 1.200 or 1,200 means.
+	AmbiguousMarks map[int]string `json:"ambiguousMarks,omitempty"`
 	// Base64 are the columns of text whose values have two meanings for a binary column.
 	Base64 []int `json:"base64,omitempty"`
 	// HasLists says that files of JSON may have a list in place of lines.

@@ -194,6 +194,11 @@ func (l *jsonLayout) Append(b *plugins.Batch, row textfile.Row) *plugins.RowErro
 				return &plugins.RowError{Column: f.Name, Code: plugins.RowConversion, Cause: `the string is empty: if that means NULL, add "" to nullValues`}
 			}
 			l.texts[f.index] = text
+			if origin == infer.Text {
+				if e := f.refuseAmbiguous(l.texts); e != nil {
+					return e
+				}
+			}
 		}
 		if e := f.append(&b.Columns[i], l.texts); e != nil {
 			return e

@@ -84,7 +84,7 @@ func (t *typeSample) addColumn(spec textfile.ColumnSpec) {
 	column, _ := describe(textfile.ColumnSpec{Name: spec.Name, Value: spec.Value}, len(t.columns)) // it has no type that could be wrong
 	spec.Type = cmp.Or(spec.Type, t.config.FieldTypes[column.Name])
 	typed, _ := plugins.ParseType(spec.Type)
-	hasSpelling := textfile.IsDated(typed.Kind) || typed.Kind == plugins.KindDecimal || typed.Kind == plugins.KindInt64 || typed.Kind == plugins.KindFloat64
+	hasSpelling := textfile.IsDated(typed.Kind) || textfile.IsNumeric(typed.Kind)
 	t.isAsked = append(t.isAsked, spec.Value == nil && spec.Part() == "" && spec.Format == "" && (spec.Type == "" || hasSpelling))
 	t.types.Name(len(t.columns), column.Name)
 	t.columns, t.specs = append(t.columns, column), append(t.specs, spec)
@@ -246,10 +246,19 @@ func (t *typeSample) warnOfRepeatedNames() {
 	}
 }
 
+// form returns what the format says about numbers. Programs write Hive's delimiter, and spreadsheets the line sep=.
+func (t *typeSample) form() infer.Form {
+	if t.config.FileType == jsonLines || t.config.FileType == workbook {
+		return infer.Form{PointIsUsual: true, HasLiterals: true}
+	}
+	delimiter := strings.TrimSpace(t.config.format().Delimiter)
+	return infer.Form{CommasDivide: delimiter == ",", PointIsUsual: delimiter == "," && !t.hasSeparatorLine || delimiter == textfile.Hive().Delimiter}
+}
+
 // decide gives the columns their types. It drops those that have neither a name nor a value.
 func (t *typeSample) decide() error {
 	c := t.config
-	result, err := t.types.Decide(c.FileType == jsonLines || c.FileType == workbook || strings.TrimSpace(c.format().Delimiter) == "," && !t.hasSeparatorLine)
+	result, err := t.types.Decide(t.form())
 	if err != nil {
 		return unclear("the types", err)
 	}
@@ -275,6 +284,7 @@ func (t *typeSample) decide() error {
 	}
 	all, fields, unknown := t.columns, t.found.Fields, maps.Clone(c.FieldTypes)
 	t.columns, t.found.Fields, t.found.Places = nil, nil, nil
+	t.found.AmbiguousMarks = map[int]string{}
 	for i, spec := range t.specs {
 		delete(unknown, all[i].Name)
 		if c.everything() {
@@ -294,6 +304,9 @@ func (t *typeSample) decide() error {
 		}
 		if at := slices.IndexFunc(result.Doubts, func(n infer.Note) bool { return n.Column == i }); at >= 0 {
 			t.found.Doubts = append(t.found.Doubts, infer.Note{Column: len(t.columns), Unclear: result.Doubts[at].Unclear})
+		}
+		if marks := result.AmbiguousMarks[i]; marks != "" {
+			t.found.AmbiguousMarks[len(t.columns)] = marks
 		}
 		if column.IsInferred = isInferred; isInferred && column.Kind != plugins.KindString {
 			t.found.Guarded = append(t.found.Guarded, len(t.columns))

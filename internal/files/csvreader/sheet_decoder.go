@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/format/xlsxfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -64,6 +65,11 @@ func (d *sheetDecoder) Next(b *plugins.Batch) error {
 			}
 		}
 		e := d.sheet.refuse(row, d.fields)
+		for i := 0; i < len(d.fields) && e == nil; i++ {
+			if f := &d.fields[i]; f.index >= 0 && f.index < len(row.Cells) && row.Cells[f.index].Kind == xlsxfile.Text {
+				e = f.refuseAmbiguous(d.row)
+			}
+		}
 		if len(line) > d.maxRowBytes {
 			e = &plugins.RowError{Code: plugins.RowTooLarge, Cause: fmt.Sprintf("the row is longer than %d bytes (maxRowBytes)", d.maxRowBytes)}
 		}

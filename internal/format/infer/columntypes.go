@@ -53,6 +53,9 @@ type column struct {
 	numbers    [len(notations)]numbers
 	times      times
 	codes      codes
+	// showsPoint and showsComma say that some text is a number only with that decimal separator.
+	showsPoint, showsComma bool
+	hasCurrency            bool
 	// readable counts those of the lookalikes that some type would take. second is nil without values.
 	readable int
 	second   *secondReading
@@ -91,7 +94,7 @@ func (t *Types) Add(place int, text []byte, origin Origin) {
 		return
 	}
 	if amount, ok := textfile.AppendAmount(nil, text, t.given.Currency); ok {
-		text = amount
+		text, c.hasCurrency = amount, true
 	} else if date, ok := textfile.AppendWithCentury(nil, text, t.given.Century); ok {
 		text = date
 	}
@@ -126,6 +129,9 @@ func (t *Types) add(c *column, text []byte, origin Origin) {
 	}
 	c.hasCode = c.hasCode || isCode(text) && textfile.CountDigits(text[1:]) == len(text)-1
 	c.times.add(t.parser, text)
+	if origin != Literal && text[len(text)-1]-'0' <= 9 {
+		t.noteSeparator(c, text)
+	}
 	isText := origin == Text && t.given.DecimalSeparator == ""
 	var plain measure // of a value that no notation changes
 	for i := range notations {
@@ -205,7 +211,10 @@ func (c *column) likelyType() string {
 	if c.isDate() {
 		return c.times.typeName()
 	}
-	return c.numbers[c.reading('.')].typeName()
+	if point := c.reading('.'); point >= 0 {
+		return c.numbers[point].typeName()
+	}
+	return c.numbers[c.reading(',')].typeName()
 }
 
 // decides reports whether the values of the column say something about the spelling.
@@ -223,6 +232,8 @@ type Result struct {
 	Notes []Note
 	// Doubts name the columns whose values have two meanings. Only a target that takes their texts may get them.
 	Doubts []Note
+	// AmbiguousMarks has for each column the results of [AmbiguousMark] with which a text must not become a number.
+	AmbiguousMarks []string
 }
 
 // Note is a remark about the column with this place.
@@ -232,17 +243,23 @@ type Note struct {
 }
 
 // decide is Decide without second readings.
-func (t *Types) decide(pointIsUsual bool) (Result, error) {
+func (t *Types) decide(form Form) (Result, error) {
 	r := Result{Spelling: t.given}
-	if err := t.findSeparators(&r.Spelling); err != nil {
+	if err := t.findSeparators(&r.Spelling, form); err != nil {
 		return r, err
+	}
+	if t.given.DecimalSeparator == "" && r.Spelling.DecimalSeparator == "." && r.Spelling.ThousandsSeparator == "" {
+		r.Spelling.DecimalSeparator = "" // the default is faster
+	}
+	for i := range t.columns {
+		form.PointIsUsual = form.PointIsUsual && !t.columns[i].hasDecimalComma()
 	}
 	if err := t.findDateOrder(&r.Spelling); err != nil {
 		return r, err
 	}
 	for i := range t.columns {
 		c := &t.columns[i]
-		name, unclear := c.typeName(r.Spelling, t.given, pointIsUsual)
+		name, unclear := t.typeName(c, r.Spelling, form)
 		switch {
 		case c.nullWord != "" && c.count > 0 && name != "json" && (name != stringType || unclear != nil):
 			name, unclear = stringType, &Unclear{fmt.Sprintf("column %q is text, because it has %s among its values", c.name, c.nullWord),
@@ -259,38 +276,9 @@ func (t *Types) decide(pointIsUsual bool) (Result, error) {
 		if r.Types, r.Digits = append(r.Types, name), append(r.Digits, digits); unclear != nil {
 			r.Notes = append(r.Notes, Note{i, *unclear})
 		}
-	}
-	if t.given.DecimalSeparator == "" && r.Spelling.DecimalSeparator == "." && r.Spelling.ThousandsSeparator == "" {
-		r.Spelling.DecimalSeparator = "" // the default is faster
+		r.AmbiguousMarks = append(r.AmbiguousMarks, t.ambiguousMarks(c, r.Spelling, form))
 	}
 	return r, nil
-}
-
-// findSeparators takes the separators from values with one meaning, such as 12,5 and 1.234,50.
-func (t *Types) findSeparators(s *textfile.Spelling) error {
-	prover := ""
-	for i := range t.columns {
-		c := &t.columns[i]
-		point, comma := c.reading('.'), c.reading(',')
-		at := max(point, comma)
-		if !c.decides() || at < 0 || min(point, comma) >= 0 || !c.numbers[at].hasPoint {
-			continue
-		}
-		switch decimal := string(notations[at].decimal); {
-		case s.DecimalSeparator == "":
-			s.DecimalSeparator, prover = decimal, c.name
-		case s.DecimalSeparator == decimal:
-		case prover == "":
-			continue
-		default:
-			return &Unclear{fmt.Sprintf("the columns %q and %q have different decimal separators", prover, c.name),
-				"set decimalSeparator; the other column is then text"}
-		}
-		if c.numbers[at].isGrouped && s.ThousandsSeparator == "" {
-			s.ThousandsSeparator = notations[at].thousands
-		}
-	}
-	return nil
 }
 
 // findDateOrder takes the order from days after the 12th.
@@ -312,7 +300,7 @@ func (t *Types) findDateOrder(s *textfile.Spelling) error {
 }
 
 // typeName returns the type of the column, and perhaps a note. If the values have two meanings it returns no type.
-func (c *column) typeName(s, given textfile.Spelling, pointIsUsual bool) (string, *Unclear) {
+func (t *Types) typeName(c *column, s textfile.Spelling, form Form) (string, *Unclear) {
 	switch {
 	case c.count == 0:
 		return stringType, nil
@@ -325,9 +313,9 @@ func (c *column) typeName(s, given textfile.Spelling, pointIsUsual bool) (string
 	case !c.times.isNoTimeOfDay:
 		return "time(6)", nil
 	case !c.isDate():
-		return c.numberType(s, given, pointIsUsual)
+		return t.numberType(c, s, form)
 	case !c.times.endsWithYear:
-	case given.DateOrder == "" && !c.times.isOut[0] && !c.times.isOut[1]:
+	case t.given.DateOrder == "" && !c.times.isOut[0] && !c.times.isOut[1]:
 		return "", &Unclear{fmt.Sprintf("the dates of column %q may begin with the day or with the month", c.name),
 			fmt.Sprintf(`set dateOrder to "DMY" or "MDY"; or keep the text with "fieldTypes": {%q: "string"}`, c.name)}
 	case s.DateOrder == "" && c.nullWord != "":
@@ -343,7 +331,11 @@ func (c *column) hasTwoMeanings() bool {
 	return point >= 0 && comma >= 0 && c.numbers[point].hasPoint != c.numbers[comma].hasPoint
 }
 
-func (c *column) numberType(s, given textfile.Spelling, pointIsUsual bool) (string, *Unclear) {
+func (t *Types) numberType(c *column, s textfile.Spelling, form Form) (string, *Unclear) {
+	if t.mayHaveLists(c, form) {
+		return "", &Unclear{fmt.Sprintf("column %q has values like 12,34, which may be fractions or lists, because commas also divide the fields", c.name),
+			fmt.Sprintf(`set decimalSeparator to ","; or keep the text with "fieldTypes": {%q: "string"}`, c.name)}
+	}
 	point, comma, at := c.reading('.'), c.reading(','), c.readingOf(s)
 	if at < 0 {
 		if c.nullWord != "" && comma >= 0 {
@@ -353,12 +345,12 @@ func (c *column) numberType(s, given textfile.Spelling, pointIsUsual bool) (stri
 	}
 	n, thousands := &c.numbers[at], notations[at].thousands
 	hasTwoMeanings := c.hasTwoMeanings()
-	isSettled := n.isGrouped && thousands == s.ThousandsSeparator || !n.isGrouped && (s.DecimalSeparator != "" || pointIsUsual || !hasTwoMeanings)
+	isSettled := t.isSettled(c, s, form)
 	asNumber := fmt.Sprintf(`if these are numbers, give a type such as "fieldTypes": {%q: %q}`, c.name, n.typeName())
 	switch {
 	case !c.codes.isNoAddress:
 		return stringType, &Unclear{fmt.Sprintf("column %q is text, because its values look like IP addresses", c.name), asNumber}
-	case isSettled && n.isGrouped && !n.hasPoint && !c.codes.hasShort && given.ThousandsSeparator == "":
+	case isSettled && n.isGrouped && !n.hasPoint && !c.codes.hasShort && t.given.ThousandsSeparator == "":
 		return stringType, &Unclear{fmt.Sprintf("column %q is text, because all its values have several groups of digits, as codes do", c.name), asNumber}
 	case isSettled && at == point && c.codes.zerosCount():
 		return stringType, &Unclear{fmt.Sprintf("column %q is text, because zeros at the end tell its values apart, as in the sections 1.1 and 1.10", c.name), asNumber}

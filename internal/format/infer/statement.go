@@ -32,6 +32,7 @@ const usualCentury = 2000
 func (t *Types) addSecond(c *column, text []byte, origin Origin) {
 	if c.count == 1 {
 		c.second = &secondReading{column: column{name: c.name}, currency: currencyOf(text), mayBeginWithYear: true}
+		c.second.hasCurrency = c.second.currency != ""
 	}
 	s := c.second
 	if s.isOut {
@@ -82,9 +83,9 @@ func (t *Types) isSafe(s *secondReading) bool {
 	return usualCentury+s.latestYear <= time.Now().Year()+1 && (t.given.DateOrder != "" || !s.mayBeginWithYear)
 }
 
-// Decide returns the types. pointIsUsual says that 1.234 is a fraction unless other values speak against it.
-func (t *Types) Decide(pointIsUsual bool) (Result, error) {
-	first, err := t.decide(pointIsUsual)
+// Decide returns the types.
+func (t *Types) Decide(form Form) (Result, error) {
+	first, err := t.decide(form)
 	var places []int
 	for i := range t.columns {
 		if c := &t.columns[i]; err == nil && c.hasSecondReading() && t.isSafe(c.second) {
@@ -92,7 +93,7 @@ func (t *Types) Decide(pointIsUsual bool) (Result, error) {
 		}
 	}
 	for try := 0; try < 2 && len(places) > 0; try++ { // the second try is without the doubtful ones
-		r, err := t.withSecondReadings(places).decide(pointIsUsual)
+		r, err := t.withSecondReadings(places).decide(form)
 		if err != nil {
 			break
 		}

@@ -62,10 +62,10 @@ func (s *Spelling) CheckTypes(columns []ColumnSpec, bad func(key, hint, format s
 		})
 	}
 	const hint = `give the columns their types in column, or let the csv or ftp plugin infer them`
-	if s.DecimalSeparator != "" && !has(isNumeric) {
+	if s.DecimalSeparator != "" && !has(IsNumeric) {
 		bad("decimalSeparator", hint, "decimalSeparator and thousandsSeparator need a column of numbers")
 	}
-	if s.Currency != "" && !has(isNumeric) {
+	if s.Currency != "" && !has(IsNumeric) {
 		bad("currency", hint, "currency needs a column of numbers")
 	}
 	if s.Century != 0 && s.DateOrder == "" {
@@ -84,7 +84,8 @@ func (s *Spelling) IsSet() bool {
 // groupMarks are the characters that each thousands separator stands for.
 var groupMarks = map[string][]string{",": {","}, ".": {"."}, "'": {"'", "’"}, " ": {" ", "\u00a0", "\u202f"}}
 
-func isNumeric(k plugins.Kind) bool {
+// IsNumeric reports whether values of the kind are numbers.
+func IsNumeric(k plugins.Kind) bool {
 	return k == plugins.KindInt64 || k == plugins.KindUint64 || k == plugins.KindDecimal || k == plugins.KindFloat32 || k == plugins.KindFloat64
 }
 
@@ -120,7 +121,7 @@ func (s *Spelling) For(c plugins.Column, hasPattern bool) *Speller {
 		kind = c.ReadAs.Kind
 	}
 	p := &Speller{Spelling: s, name: c.Name, isDated: s.DateOrder != "" && IsDated(kind) && !hasPattern,
-		isNumber:  s.DecimalSeparator+s.Currency != "" && (isNumeric(kind) || c.Rules == plugins.DataXNumber),
+		isNumber:  s.DecimalSeparator+s.Currency != "" && (IsNumeric(kind) || c.Rules == plugins.DataXNumber),
 		isInteger: kind == plugins.KindInt64 || kind == plugins.KindUint64}
 	if !p.isNumber && !p.isDated && len(s.NullValues) == 0 {
 		return nil
