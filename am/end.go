@@ -47,7 +47,7 @@ func (m *Master) end(ctx context.Context) (*job.Result, error) {
 	}
 	if err != nil {
 		m.o.Log.Error("result not stored", "err", err)
-	} else if r.State == job.StateSucceeded && m.changes != nil {
+	} else if r.State == job.StateSucceeded {
 		m.discardReplaced(ctx)
 	}
 	diagnostics := r.Cause

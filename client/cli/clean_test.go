@@ -27,9 +27,14 @@ func TestCleanAfterWeftRun(t *testing.T) {
 		weft(t, nil, "run", file, "--run-id", run, "--state-dir", state).want(t, 0, "SUCCEEDED  "+run)
 	}
 	before := names(t, out)
-	if len(before) != 2 { // the file, and the folder of what the second run replaced
+	if len(before) != 1 {
 		t.Fatalf("%v", before)
 	}
+	backups := filepath.Join(dir, ".weft-replaced-out") // as if the second run had been killed right after its success
+	if err := os.MkdirAll(backups+"/.weft-second/replaced", 0o700); err != nil {
+		t.Fatal(err)
+	}
+	write(t, backups+"/.weft-second/replaced/old", "1\n")
 	weft(t, nil, "clean", "--state-dir", state).want(t, 0, "not old enough: 2", "nothing to remove").times(t, 0, "--yes")
 	all := []string{"clean", "--state-dir", state, "-D", "clean.runs=0s"}
 	weft(t, nil, all...).want(t, 0, "would remove  run first", "would remove  replaced second", "nothing was changed: repeat with --yes")
@@ -45,6 +50,9 @@ func TestCleanAfterWeftRun(t *testing.T) {
 	}
 	if left := names(t, filepath.Join(state, "runs")); len(left) != 0 {
 		t.Errorf("runs %v are left", left)
+	}
+	if _, err := os.Stat(backups); err == nil {
+		t.Error("the replaced files are left")
 	}
 }
 

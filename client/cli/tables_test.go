@@ -259,16 +259,12 @@ func TestAgainReplacesTheFilesOfEachTable(t *testing.T) {
 			t.Errorf("%s has %d lines, want %d", table, got, want)
 		}
 	}
-	replaced := func() []string {
-		found, _ := filepath.Glob(s.dir + "/out/*/.weft-*") // the pattern is valid
-		return found
+	inside, _ := filepath.Glob(s.dir + "/out/*/.weft-*") // the patterns are valid
+	if beside, _ := filepath.Glob(s.dir + "/out/.weft-*"); len(inside)+len(beside) > 0 {
+		t.Errorf("replaced files: %v, %v", inside, beside)
 	}
-	clean := "clean --state-dir " + s.dir + "/.weft -D clean.runs=1ns"
-	if s.weft(clean).want(t, 0, "would remove  replaced r table a "); len(replaced()) != 4 {
-		t.Errorf("replaced files: %v", replaced())
-	}
-	if s.weft(clean+" --yes").want(t, 0, "removed  run r "); len(replaced()) > 0 || linesBelow(t, s.dir+"/out/b") != 4 {
-		t.Errorf("after clean: %v", replaced())
+	if s.weft("clean --state-dir "+s.dir+"/.weft -D clean.runs=1ns --yes").want(t, 0, "removed  run r "); linesBelow(t, s.dir+"/out/b") != 4 {
+		t.Error("weft clean has changed the rows")
 	}
 }
 

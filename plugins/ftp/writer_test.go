@@ -118,7 +118,7 @@ func TestMarkerIsThereOnlyWithAllFiles(t *testing.T) {
 			}
 		}
 	}
-	s.wantNames(".weft-run-1", "done", "part-*.csv", "part-*.csv.ok")
+	s.wantNames("done", "part-*.csv", "part-*.csv.ok")
 }
 
 func TestWritersOfOldJobs(t *testing.T) {
@@ -198,7 +198,7 @@ func TestPermissionRevokedDuringTheCommit(t *testing.T) {
 			s.chmod("", 0o755)
 			must(t, w.Apply(t.Context(), op))
 		}
-		s.wantNames(".weft-run-1", "part-*.csv")
+		s.wantNames("part-*.csv")
 	})
 }
 
@@ -251,13 +251,13 @@ func TestSyncKnowsItsFile(t *testing.T) {
 			}
 		}
 		write("first", plugins.RecordChange{New: `{"rows":1}`})
-		must(t, os.RemoveAll(s.dir+"/.weft-run-1"))
+		must(t, os.RemoveAll(filepath.Dir(s.dir)+"/.weft-replaced-"+filepath.Base(s.dir)))
 
 		// A server that cannot replace a file has removed the old mark, and the run has died.
 		marks, err := filepath.Glob(s.dir + "/.weft-synced-*")
 		must(t, errors.Join(err, os.Rename(marks[0], marks[0]+".part")))
 		write("second", plugins.RecordChange{Old: `{"rows":1}`, New: `{"rows":2}`})
-		if got := s.wantNames(".weft-run-1", filepath.Base(marks[0]), "a.csv"); got != "second\n" {
+		if got := s.wantNames(filepath.Base(marks[0]), "a.csv"); got != "second\n" {
 			t.Errorf("the file holds %q", got)
 		}
 	})

@@ -12,7 +12,7 @@
 //	uncount   compare the table with the plan, and remove the row counts that will be wrong
 //	publish   rename folders and files into their places
 //	register  add the new partitions and set the statistics
-//	clean     remove the hidden folder, except for the replaced files
+//	clean     remove the hidden folder, except for replaced files that could not be moved out
 //
 // The files of a transactional table go into a staging folder, from which HiveServer2 inserts the rows (acidinsert.go).
 //

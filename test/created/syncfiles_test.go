@@ -26,9 +26,10 @@ func TestSyncReplacesFiles(t *testing.T) {
 		}
 		expectReplaced := func(runs int) {
 			t.Helper()
-			inside, _ := filepath.Glob(to + "/.weft-*/replaced")
-			if beside, _ := filepath.Glob(folder + ".weft-*/replaced"); len(inside)+len(beside) != runs {
-				t.Errorf("want the replaced files of %d runs: %q, %q", runs, inside, beside)
+			inside, _ := filepath.Glob(folder + "*/.weft-*/replaced")
+			beside, _ := filepath.Glob(folder + ".weft-*/replaced")
+			if kept, _ := filepath.Glob(folder + "../.weft-replaced-new/*/replaced"); len(inside)+len(beside) > 0 || len(kept) != runs {
+				t.Errorf("want the replaced files of %d runs outside of the folder: %q, %q, %q", runs, inside, beside, kept)
 			}
 		}
 		weft(true, "the sync replaces all rows", "sync", from, to, "--dry-run")

@@ -132,8 +132,8 @@ func replaceAll(t *testing.T, r *rig.Rig, table *rig.Table, target string, befor
 			t.Errorf("%s is still visible", name)
 		}
 	}
-	if kept := r.Names(t, target+"/.weft-replace/replaced"); len(kept) != len(before) {
-		t.Errorf("%v are kept for weft clean, want %d files", kept, len(before))
+	if kept := r.Names(t, target+"/.weft-replace"); len(kept) > 0 {
+		t.Errorf("the target keeps %v", kept)
 	}
 }
 

@@ -37,7 +37,7 @@ func (t *Target) Check(ctx context.Context) []plugins.Finding {
 	}
 	if len(old) > 0 {
 		findings = append(findings, plugins.Finding{Severity: plugins.Note, Key: "writeMode",
-			Text: fmt.Sprintf("%d files of %d bytes will be %s when the new ones are visible", len(old), totalBytes(old), t.publisher().fateOfReplaced())})
+			Text: fmt.Sprintf("%d files of %d bytes will be deleted for good when the new ones are visible", len(old), totalBytes(old))})
 	}
 	if t.Mode == Append && t.Single.Name == "" {
 		findings = append(findings, t.checkAppend(ctx)...)

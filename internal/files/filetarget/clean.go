@@ -2,10 +2,7 @@ package filetarget
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"path"
-	"slices"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -14,8 +11,8 @@ import (
 
 var _ plugins.Cleaner = (*Target)(nil)
 
-// Leftovers implements plugins.Cleaner. It returns the folder of the run if that holds files which an
-// overwrite replaced. On an object store it may hold the records of uploads that a fenced attempt began after the end.
+// Leftovers implements plugins.Cleaner. It returns the backup of the run, if that is still there.
+// On an object store the folder of the run may hold the records of uploads that a fenced attempt began after the end.
 func (t *Target) Leftovers(ctx context.Context, ops []plugins.Op) ([]plugins.Leftover, error) {
 	if err := t.openFS(ctx); err != nil {
 		return nil, err
@@ -51,29 +48,11 @@ func (t *Target) Clean(ctx context.Context, ops []plugins.Op) error {
 		if err := t.fs.RemoveAll(ctx, l.Path); err != nil {
 			return filesource.Classed("remove replaced files", err)
 		}
-	}
-	return nil
-}
-
-// makeBackupFolder adds the operation that backupFolders looks for.
-func (p *planner) makeBackupFolder(staging string) {
-	away := path.Join(staging, replacedName)
-	p.add(doMkdir, "make "+away, step{To: away})
-}
-
-// backupFolders returns the folders of the run into which the commit plan moves old files.
-func (t *Target) backupFolders(ops []plugins.Op) []string {
-	var dirs []string
-	for _, dir := range slices.Compact([]string{t.inside(), t.beside()}) {
-		for _, op := range ops {
-			var s step
-			if op.Do == doMkdir && json.Unmarshal(op.Data, &s) == nil && s.To == path.Join(dir, replacedName) {
-				dirs = append(dirs, dir)
-				break
-			}
+		if l.Path == t.outside() {
+			t.removeEmptyBackups(ctx)
 		}
 	}
-	return dirs
+	return nil
 }
 
 // Abort implements plugins.Committer.

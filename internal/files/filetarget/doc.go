@@ -10,7 +10,7 @@
 //   - Into a target that does not exist: by one rename of a whole folder.
 //   - Append: by renames, one after the other.
 //   - Overwrite: the same, and then the files that were there when the plan was
-//     made are moved, by name, into .weft-<run>/replaced. sync.go has what a sync adds to that.
+//     made are moved, by name, into a backup (backup.go). sync.go has what a sync adds to that.
 //   - NonConflict: refused unless the target is empty, at the start and again
 //     before the commit.
 //
@@ -25,8 +25,7 @@
 // commit completes the uploads and deletes the listed old files. upload.go has the layout.
 // publisher.go has the interface of the two ways, and the files rename*.go and upload*.go implement it.
 //
-// Except for these listed files, the run moves only files that it made itself. It
-// deletes only files that it made itself, and on an object store the listed ones.
+// A run moves and deletes only these listed files, and what weft has made.
 //
 //	target := filetarget.New(settings) // a plugins.Committer
 //	attempt, err := target.OpenAttempt(ctx, a)

@@ -16,7 +16,7 @@ import (
 // The operations of a commit plan, in their order:
 //
 //	unmark    removes the old marker of the folder, or of a file with a fixed name
-//	mkdir     creates a folder of the run: "out" or "replaced"
+//	mkdir     creates the folder "out", or "replaced" of the backup
 //	move      gives a sealed file its final name
 //	publish   renames "out" to the new target, or moves its files if the target now exists
 //	replace   moves a listed old file into "replaced" (overwrite); before the moves if they need its name

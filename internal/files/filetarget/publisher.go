@@ -17,8 +17,6 @@ type publisher interface {
 	prepareNew(ctx context.Context) error
 	// checkFolder checks the permissions of the target, or of a target that does not exist if info is nil.
 	checkFolder(ctx context.Context, info *fsys.Info) []plugins.Finding
-	// fateOfReplaced tells users what happens to replaced files.
-	fateOfReplaced() string
 	// awaitCommits calls awaitCommit for the folder of each run that writes to the target.
 	awaitCommits(ctx context.Context) error
 	// ownerDir returns the folder of the lock.

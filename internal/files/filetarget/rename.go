@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"slices"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
@@ -15,7 +16,7 @@ import (
 )
 
 // renamer is the publisher of file systems that can rename. A sealed file is hidden in the folder of the run, whose
-// layout Target shows. The commit renames it, and moves replaced files into that folder.
+// layout Target shows. The commit renames it, and moves replaced files into a backup; see backup.go.
 type renamer struct{ *Target }
 
 func (t renamer) stagingPlaces() []string { return []string{t.inside(), t.beside()} }
@@ -36,8 +37,6 @@ func (t renamer) checkFolder(ctx context.Context, info *fsys.Info) []plugins.Fin
 	}
 	return []plugins.Finding{t.checkWritable(ctx, t.at.Name, *info)}
 }
-
-func (t renamer) fateOfReplaced() string { return "moved to " + path.Join(t.inside(), replacedName) }
 
 func (t renamer) awaitCommits(ctx context.Context) error {
 	err := t.eachRunFolder(ctx, t.at.Name, t.awaitCommit)
@@ -60,8 +59,12 @@ func (t renamer) beginAttempt(ctx context.Context, a *Attempt) error { return mk
 
 func (t renamer) createFile(ctx context.Context, a *Attempt, g Group) (*File, error) {
 	const most = 1_000_000
+	extension := "" // so a pattern such as **/*.parquet finds no file before the commit
+	if t.Compressed {
+		extension = path.Ext(t.Extension)
+	}
 	for a.next < most {
-		name := path.Join(a.dir, fmt.Sprintf("%s%06d%s", g.Prefix, a.next, t.Extension))
+		name := path.Join(a.dir, fmt.Sprintf("%s%06d%s", g.Prefix, a.next, extension))
 		a.next++
 		file, err := t.fs.CreateExclusive(ctx, name, filePerm)
 		if errors.Is(err, errExist) {
@@ -186,7 +189,14 @@ func (t renamer) clean(ctx context.Context, folder string) error {
 
 // abort fails if the commit has begun to move old files away. Files that an earlier run moved away stay, and are no error.
 func (t renamer) abort(ctx context.Context) error {
-	switch begun, err := fsys.Exists(ctx, t.fs, path.Join(t.inside(), replacedName)); {
+	begun, err := fsys.Exists(ctx, t.fs, path.Join(t.inside(), replacedName))
+	if isOutside, _ := fsys.Exists(ctx, t.fs, t.outside()); isOutside && !begun && err == nil { // the parent may be closed to this user
+		if err = t.removeIfEmpty(ctx, t.outside()); err == nil {
+			begun, err = fsys.Exists(ctx, t.fs, t.outside())
+		}
+		t.removeEmptyBackups(ctx)
+	}
+	switch {
 	case err != nil:
 		return err
 	case begun && len(t.Earlier) > 0:
@@ -198,9 +208,14 @@ func (t renamer) abort(ctx context.Context) error {
 }
 
 func (t renamer) leftovers(ctx context.Context, ops []plugins.Op) (dirs []string, _ error) {
-	for _, dir := range t.backupFolders(ops) {
+	planned := t.backupFolders(ops)
+	places := planned
+	if slices.Contains(planned, t.inside()) && !slices.Contains(planned, t.outside()) { // a later run may have moved it out
+		places = append(places, t.outside())
+	}
+	for _, dir := range places {
 		entries, err := t.fs.List(ctx, dir)
-		if errors.Is(err, errNotExist) {
+		if errors.Is(err, errNotExist) || err != nil && !slices.Contains(planned, dir) {
 			continue
 		}
 		if err != nil {

@@ -18,7 +18,7 @@ func (t renamer) planFolder(ctx context.Context, p *planner, staging string, fil
 	case err != nil:
 		return err
 	default:
-		p.oldFolder(staging, files, old)
+		p.oldFolder(ctx, staging, files, old)
 	}
 	return nil
 }
@@ -44,7 +44,11 @@ func (p *planner) newFolder(staging string, files []sealedFile) {
 
 // oldFolder moves the new files in, and then the old ones away. An old file with the name of a new one
 // goes first.
-func (p *planner) oldFolder(staging string, files []sealedFile, old []fsys.Info) {
+func (p *planner) oldFolder(ctx context.Context, staging string, files []sealedFile, old []fsys.Info) {
+	backup := staging
+	if len(old) > 0 {
+		backup = p.chooseBackup(ctx, staging)
+	}
 	sealed := make(map[string]string, len(old)) // the new file that needs the name of an old one
 	for _, f := range old {
 		sealed[f.Name] = ""
@@ -56,7 +60,7 @@ func (p *planner) oldFolder(staging string, files []sealedFile, old []fsys.Info)
 		}
 	}
 	var first, last []step
-	away := path.Join(staging, replacedName)
+	away := path.Join(backup, replacedName)
 	for _, f := range old {
 		s := step{From: path.Join(p.at.Name, f.Name), To: path.Join(away, f.Name), Bytes: f.Size, While: sealed[f.Name]}
 		if s.While == "" {
@@ -68,7 +72,7 @@ func (p *planner) oldFolder(staging string, files []sealedFile, old []fsys.Info)
 	}
 	replace := func(steps []step) {
 		if len(steps) > 0 {
-			p.makeBackupFolder(staging)
+			p.makeBackupFolder(backup)
 		}
 		for _, s := range steps {
 			p.add(doReplace, fmt.Sprintf("move away %s", s.From), s)
@@ -131,24 +135,26 @@ func (t renamer) mayWrite(ctx context.Context, dir string) error {
 	return err
 }
 
-func (t renamer) planPartitions(_ context.Context, gather, publish *planner, partitions []partitionState) error {
-	for _, s := range partitions {
-		t.planPartition(gather, publish, s)
-	}
+func (t renamer) planPartitions(ctx context.Context, gather, publish *planner, partitions []partitionState) error {
+	backup := t.inside()
 	if !t.Versioned && slices.ContainsFunc(partitions, func(s partitionState) bool { return s.Replaces }) {
-		gather.makeBackupFolder(t.inside())
+		backup = t.chooseBackup(ctx, t.inside())
+		gather.makeBackupFolder(backup)
+	}
+	for _, s := range partitions {
+		t.planPartition(gather, publish, s, backup)
 	}
 	return nil
 }
 
 // planPartition adds the operations of one partition. A whole new folder is filled in the folder of the run.
-func (t renamer) planPartition(gather, publish *planner, s partitionState) {
+func (t renamer) planPartition(gather, publish *planner, s partitionState, backup string) {
 	if t.Versioned {
 		gather.add(doMkdirAll, "make "+s.newDir, step{To: s.newDir, Withheld: s.withheld})
 		gather.moveAll(s.files, s.newDir, s.newDir)
 		return
 	}
-	away := path.Join(t.inside(), replacedName, t.hash(), s.Name)
+	away := path.Join(backup, replacedName, t.hash(), s.Name)
 	if s.isWhole {
 		out := path.Join(t.inside(), outName+strconv.Itoa(s.number))
 		gather.add(doMkdir, "make "+out, step{To: out, Unless: s.dir, Withheld: s.withheld})

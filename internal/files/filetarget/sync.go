@@ -141,17 +141,6 @@ func (t *Target) SwapRecord(ctx context.Context, change plugins.RecordChange) er
 	return filesource.Classed("write the record of the target", t.publisher().writeWhole(ctx, t.recordName(), []byte(change.New)))
 }
 
-var _ plugins.ReplacedDiscarder = (*Target)(nil)
-
-// DiscardReplaced is Clean for a sync that has succeeded. It keeps the files that the sync has taken over.
-func (t *Target) DiscardReplaced(ctx context.Context, ops []plugins.Op) error {
-	wereOwn := slices.ContainsFunc(ops, func(op plugins.Op) bool { return op.Changes != nil && op.Changes.Deleted > 0 })
-	if t.Sync == nil || t.Sync.TakeOver && !wereOwn || len(t.backupFolders(ops)) == 0 {
-		return nil
-	}
-	return t.Clean(ctx, ops)
-}
-
 // addRecord adds the operation that writes the record. The engine gives it its text.
 func (p *planner) addRecord(hasFiles bool, rows int64) {
 	changes := &plugins.Changes{Inserted: rows}

@@ -43,6 +43,8 @@ type Settings struct {
 	Mode Mode
 	// Sync makes an Overwrite a sync, unless it is nil. A Table then loads only Partition.
 	Sync *rowsync.Settings
+	// Transforms says that the job may hide values, so no copy of the old files may outlast its success.
+	Transforms bool
 	// Versioned makes a Table put the files of each partition into a new folder.
 	Versioned bool
 	// EmptiesFirst makes a Table rename the old files of all partitions away before a new one appears.
@@ -85,7 +87,7 @@ type Settings struct {
 //	      g2/ ...                a later generation
 //	      adopted-g2.json        attempts of g1 that continue
 //	      committing.json        the commit has begun
-//	      replaced/              what an overwrite moved away; stays
+//	      replaced/              old files that cannot be moved out; see backup.go
 //
 // Prepare chooses the layout once. Later calls detect it from the location of the run's folder.
 //

@@ -34,8 +34,6 @@ func (t uploader) stagingPlaces() []string { return []string{t.uploadStaging()} 
 
 func (t uploader) prepareNew(ctx context.Context) error { return t.prepareInside(ctx) }
 
-func (t uploader) fateOfReplaced() string { return "deleted for good" }
-
 func (t uploader) awaitCommits(ctx context.Context) error {
 	return t.eachRunFolder(ctx, t.at.Name, func(ctx context.Context, run, folder string) error {
 		entries, err := t.fs.List(ctx, folder) // one for each run with this id

@@ -132,13 +132,13 @@ func TestOverwriteKeepsTheOldFiles(t *testing.T) {
 		t.Errorf("before the commit the old file holds %q", got)
 	}
 	w.commit(c, units)
-	if got := w.get("/t/out/.weft-run-1/replaced/old"); got != "old rows\n" {
+	if got := w.get("/t/.weft-replaced-out/.weft-run-1/replaced/old"); got != "old rows\n" {
 		t.Errorf("the replaced file holds %q", got)
 	}
 	if got := w.get("/t/out/_meta"); got != "not data\n" {
 		t.Errorf("a hidden file of somebody else holds %q", got)
 	}
-	entries, err := w.fs.List(t.Context(), "/t/out/.weft-run-1")
+	entries, err := w.fs.List(t.Context(), "/t/.weft-replaced-out/.weft-run-1")
 	if err != nil || len(entries) != 1 {
 		t.Errorf("%d entries left in the folder of the run, %v; want replaced alone", len(entries), err)
 	}
@@ -421,7 +421,7 @@ func TestCheck(t *testing.T) {
 	}{
 		{"/t/new/deep", "append", plugins.OK, "will be made"},
 		{"/t/full", "append", plugins.Note, "already holds 1 files of 1 bytes"},
-		{"/t/full", "overwrite", plugins.Note, "1 files of 1 bytes will be moved"},
+		{"/t/full", "overwrite", plugins.Note, "1 files of 1 bytes will be deleted"},
 		{"/t/full", "nonConflict", plugins.Fail, "nonConflict"},
 		{"/t/file", "append", plugins.Fail, "is a file"},
 		{"/t/file/below", "append", plugins.Fail, ""},

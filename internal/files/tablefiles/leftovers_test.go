@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// What an overwrite moved away stays until weft clean removes it, and nothing else goes with it.
+// weft clean removes a backup that a run has not deleted, and nothing else goes with it.
 func TestLeftovers(t *testing.T) {
 	w := newWorld(t)
 	w.put("/t/out/old", "old\n")
@@ -18,14 +18,14 @@ func TestLeftovers(t *testing.T) {
 	ops := w.commit(c, w.units(c))
 	wr := w.writer(c)
 	found, err := wr.Leftovers(t.Context(), ops)
-	if err != nil || len(found) != 1 || found[0].Path != "/t/out/.weft-run-1" || found[0].Files != 1 || found[0].Bytes != 4 || found[0].Changed.IsZero() {
+	if err != nil || len(found) != 1 || found[0].Path != "/t/.weft-replaced-out/.weft-run-1" || found[0].Files != 1 || found[0].Bytes != 4 || found[0].Changed.IsZero() {
 		t.Fatalf("leftovers %+v, %v", found, err)
 	}
-	w.put("/t/out/.weft-run-1/g9/x", "of an attempt")
+	w.put("/t/.weft-replaced-out/.weft-run-1/g9/x", "of an attempt")
 	if err := wr.Clean(t.Context(), ops); err == nil || !strings.Contains(err.Error(), "g9") {
 		t.Errorf("clean of a run that is not over: %v", err)
 	}
-	w.removeAll("/t/out/.weft-run-1/g9")
+	w.removeAll("/t/.weft-replaced-out/.weft-run-1/g9")
 	for range 2 {
 		if err := wr.Clean(t.Context(), ops); err != nil {
 			t.Fatal(err)

@@ -105,7 +105,7 @@ func TestThereAndBackOnHDFS(t *testing.T) {
 	if diff := cmp.Diff([]string{"0/n0", `1/\N`, "2/n2", `3/\N`}, w.readAll(r, 3)); diff != "" {
 		t.Errorf("read back (-want +got):\n%s", diff)
 	}
-	replaced, err := w.fs.List(t.Context(), "/back/out/.weft-second/replaced")
+	replaced, err := w.fs.List(t.Context(), "/back/.weft-replaced-out/.weft-second/replaced")
 	if err != nil || len(replaced) != 2 {
 		t.Errorf("%d replaced files, %v; want the two of the first run", len(replaced), err)
 	}

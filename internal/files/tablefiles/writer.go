@@ -57,6 +57,7 @@ func (c *WriterConfig) target(setup plugins.Setup, find fsys.Find) filetarget.Se
 		Location:     c.Path,
 		Mode:         c.mode,
 		Sync:         c.sync,
+		Transforms:   setup.Transform != nil,
 		SuccessFile:  c.WriteSuccessFile,
 		MaxFileBytes: c.MaxFileSize,
 		Compressed:   c.typed == nil && c.codec != textfile.Plain,
