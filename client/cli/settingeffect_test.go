@@ -24,7 +24,7 @@ import (
 // testedElsewhere are the settings that say where the files are and who reads them, and those that need other sources.
 // They are skipped unless a test has a change for them.
 var testedElsewhere = strings.Fields(`path defaultFS hadoopConfig haveKerberos kerberosKeytabFilePath kerberosPrincipal kerberosConfFilePath
-	fileType rowFormat nestedJson column allFiles avro url connection host port database table username password tls ssh queryTimeOut connectTimeout
+	fileType rowFormat nestedJson mixedSchemas column allFiles avro url connection host port database table username password tls ssh queryTimeOut connectTimeout
 	protocol timeout controlEncoding connectPattern implicitTls endpoint bucket object accessId accessKey region pathStyleAccessEnabled`)
 
 // typedRows has values for which each setting of a writer matters.

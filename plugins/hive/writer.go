@@ -103,6 +103,7 @@ func (w *writer) filesConfig(d *definition) (*tablefiles.WriterConfig, error) {
 	f.EscapeCRLF = f.EscapeCRLF && !d.IsHive1
 	f.configure(&c.Place, w.Address)
 	c.Path, c.WriteMode, c.MaxFileSize = d.Location, string(job.mode), job.MaxFileSize
+	c.MixedSchemas = true // the metastore has the schema
 	c.Compress, c.Settings, c.OnlyFinite = cmp.Or(job.Compress, d.Compress), job.Settings, d.OnlyFinite
 	if f.Rows == "" && f.Escape != "" && (f.EscapeCRLF || job.OnDelimiter != "replace") {
 		c.OnDelimiter = "escape"
@@ -260,10 +261,8 @@ func (w *writer) Check(ctx context.Context) []plugins.Finding {
 	case w.folder.Versioned && change.Kept.Files == 0:
 	case w.folder.Versioned:
 		say(plugins.Note, "writeMode", "the commit copies %d old files of %d bytes", change.Kept.Files, change.Kept.Bytes)
-	case change.Replaces && isOnObjectStore(d.Location):
-		say(plugins.Note, "writeMode", "old files in %s will be deleted for good when the new ones are visible", change.Location)
 	case change.Replaces:
-		say(plugins.Note, "writeMode", "old files in %s will be moved to %s/.weft-<run id>/replaced", change.Location, d.Location)
+		say(plugins.Note, "writeMode", "old files in %s will be deleted for good when the new ones are visible", change.Location)
 	default:
 		say(plugins.Note, "writeMode", "the new files go to %s, which holds %d files", change.Location, change.Kept.Files)
 	}

@@ -36,6 +36,8 @@ type WriterConfig struct {
 	Path        string `json:"path" when.oss:"fileFormat=orc,parquet" level:"old" level.s3:"hidden" doc:"For orc and parquet, the folder in place of that in object."`
 	FileName    string `json:"fileName" when.oss:"fileFormat=orc,parquet" level:"old" level.s3:"hidden" doc:"For orc and parquet, the beginning of the names in place of that in object."`
 
+	MixedSchemas bool `json:"mixedSchemas" level:"hidden" doc:"Lets an append write other columns, types or delimiters than the files in its folder have."`
+
 	// Made by Validate.
 	files *tablefiles.WriterConfig
 	names names
@@ -115,6 +117,7 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	text.DefaultsOf(c.dialect)
 	c.files = &text.WriterConfig
 	c.files.Path, c.files.WriteMode, c.files.SingleFile = c.root()+c.names.folder, c.names.mode, c.names.single
+	c.files.MixedSchemas = c.MixedSchemas
 	validate := text.Validate
 	if isTyped {
 		c.useTyped(format)

@@ -13,8 +13,8 @@ import (
 
 // compose is a filetarget.Compose. Each part begins with the byte order mark and the header, which the
 // joined file has only once. It is one compressed stream, because some readers stop after the first.
-func (w *Writer) compose(ctx context.Context, file io.Writer, parts []func() (io.ReadCloser, error)) error {
-	empty, err := w.emptyFile(ctx)
+func (w *Writer) compose(_ context.Context, file io.Writer, parts []func() (io.ReadCloser, error)) error {
+	empty, err := w.emptyFile()
 	if err != nil {
 		return err
 	}
@@ -80,8 +80,8 @@ func sectionOf(part io.Reader) (*io.SectionReader, error) {
 }
 
 // emptyFile returns the content of a file without rows.
-func (w *Writer) emptyFile(ctx context.Context) ([]byte, error) {
-	target, _, err := w.Map(ctx, w.setup.Columns)
+func (w *Writer) emptyFile() ([]byte, error) {
+	target, _, err := w.mapByJob(w.setup.Columns)
 	if err != nil {
 		return nil, err
 	}

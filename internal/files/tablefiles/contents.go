@@ -19,7 +19,7 @@ func (w *Writer) Contents(ctx context.Context) (c plugins.Contents, _ error) {
 		}
 		codec = string(w.config.codec)
 	}
-	columns, _, err := w.Map(ctx, w.setup.Columns)
+	columns, _, err := w.mapByJob(w.setup.Columns)
 	if err != nil {
 		return c, err
 	}

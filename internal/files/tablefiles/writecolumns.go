@@ -11,9 +11,19 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Map implements plugins.Mapper. It matches the job's columns with the reader's by position. If the
-// job lists none, it uses the reader's names with Hive types.
-func (w *Writer) Map(_ context.Context, source []plugins.Column) ([]plugins.Column, []plugins.Finding, error) {
+// Map implements plugins.Mapper. An append takes the types of the files in its folder.
+func (w *Writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Column, []plugins.Finding, error) {
+	target, findings, err := w.mapByJob(source)
+	if err != nil {
+		return nil, nil, err
+	}
+	followed, err := w.followFolder(ctx, source, target)
+	return target, append(findings, followed...), err
+}
+
+// mapByJob matches the job's columns with the reader's by position. If the job lists none, it uses the reader's names
+// with Hive types.
+func (w *Writer) mapByJob(source []plugins.Column) ([]plugins.Column, []plugins.Finding, error) {
 	specs := w.config.Column
 	if len(specs) > 0 && len(specs) != len(source) {
 		return nil, nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Op: "match columns",

@@ -12,7 +12,7 @@ import (
 func (s *Source) Layouts(ctx context.Context, files *filesource.FileList) (layouts []plugins.Layout, _ error) {
 	var fields []Field
 	for f := range files.Sample() {
-		columns, err := s.columnsIn(ctx, f)
+		columns, err := s.ColumnsIn(ctx, f)
 		if err == nil && fields == nil && len(columns) > 0 {
 			fields, err = s.Fields(columns, false)
 		}
@@ -24,7 +24,8 @@ func (s *Source) Layouts(ctx context.Context, files *filesource.FileList) (layou
 	return layouts, nil
 }
 
-func (s *Source) columnsIn(ctx context.Context, f filesource.File) ([]plugins.Column, error) {
+// ColumnsIn reads the columns of a file from its footer.
+func (s *Source) ColumnsIn(ctx context.Context, f filesource.File) ([]plugins.Column, error) {
 	if f.Size == 0 {
 		return nil, nil
 	}

@@ -1,0 +1,36 @@
+package filetarget
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"path"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/fsys"
+)
+
+// NewestKept returns some of the files that an append adds to, the newest first. It leaves out empty files, and those whose
+// names accept refuses. It lists the target once, and opens no file.
+func (t *Target) NewestKept(ctx context.Context, most int, accept func(name string) bool) (newest []filesource.File, _ error) {
+	if t.Mode != Append || t.Single.Name != "" {
+		return nil, nil
+	}
+	if err := t.openFS(ctx); err != nil {
+		return nil, err
+	}
+	files, _, err := t.listExisting(ctx)
+	if errors.Is(err, fs.ErrPermission) || errors.Is(err, fsys.ErrNotDir) { // one may write into a folder without reading it
+		return nil, nil
+	}
+	files = slices.DeleteFunc(files, func(f fsys.Info) bool {
+		return f.Size == 0 || !accept(f.Name) || t.repeats() && t.isFromEarlierRun(f.Name)
+	})
+	slices.SortStableFunc(files, func(a, b fsys.Info) int { return b.ModTime.Compare(a.ModTime) })
+	for _, f := range files[:min(most, len(files))] {
+		folder, base := path.Split(t.location(path.Join(t.at.Name, f.Name)))
+		newest = append(newest, filesource.File{Folder: folder, Name: base, End: f.Size, Size: f.Size, ModTime: f.ModTime.UnixMilli()})
+	}
+	return newest, err
+}

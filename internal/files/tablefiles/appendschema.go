@@ -1,0 +1,264 @@
+package tablefiles
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Other programs take the schema of a folder from one of its files. So an append compares its columns with those of the
+// newest file. It writes the types of that file, and refuses any other difference.
+
+const (
+	// filesToTry limits the files that are opened. The newest one may be an upload that has not ended.
+	filesToTry      = 3
+	usualDelimiters = ",;|\t\x01"
+	mixHint         = `write into another folder; or set mixedSchemas to true, if all readers of this one can handle that`
+)
+
+// followFolder gives target the types of the folder. source are the reader's columns.
+func (w *Writer) followFolder(ctx context.Context, source, target []plugins.Column) ([]plugins.Finding, error) {
+	c := w.config
+	if c.MixedSchemas || plugins.RulesOf(w.setup.Dialect, "text") != "" || c.typed == nil && c.RowFormat != "" {
+		return nil, nil
+	}
+	files, err := w.NewestKept(ctx, filesToTry, w.mayHaveFormat)
+	if err != nil {
+		return nil, err
+	}
+	for _, f := range files {
+		if c.typed != nil {
+			var stored []plugins.Column
+			if stored, err = c.typedSource(w.folderSource(), w.setup).ColumnsIn(ctx, f); err == nil {
+				return w.followTypes(f, stored, source, target)
+			}
+		} else {
+			var first []string
+			if first, err = w.firstRow(ctx, f); err == nil {
+				return nil, w.compareFirstRow(f, first, target)
+			}
+		}
+		if plugins.ClassOf(err) == plugins.Transient || ctx.Err() != nil {
+			return nil, err
+		}
+	}
+	if err == nil {
+		return nil, nil
+	}
+	return []plugins.Finding{{Severity: plugins.Warn, Reason: plugins.ReasonSchema, Key: "path",
+		Text: "the columns are not compared with those of the files in the folder: " + err.Error()}}, nil
+}
+
+func (w *Writer) folderSource() *filesource.Source {
+	return &filesource.Source{Find: w.Find, Settings: w.Files}
+}
+
+// mayHaveFormat reports whether a file has the extension of the new ones, or none as in Hive. The compression does not count.
+func (w *Writer) mayHaveFormat(name string) bool {
+	extensionOf := func(name string) string {
+		if codec, _ := textfile.CodecOf(name); codec != textfile.Plain {
+			name = strings.TrimSuffix(name, path.Ext(name))
+		}
+		return path.Ext(name)
+	}
+	own, other := extensionOf(w.Extension), extensionOf(name)
+	return strings.EqualFold(own, other) || other == "" && w.config.typed != nil
+}
+
+func otherSchema(f filesource.File, hint, format string, args ...any) error {
+	return filesource.Fatal(plugins.ReasonSchema, "append to the folder of "+f.Path(), hint, fmt.Errorf(format, args...))
+}
+
+func namesOf(columns []plugins.Column) []string {
+	list := make([]string, len(columns))
+	for i, c := range columns {
+		list[i] = c.Name
+	}
+	return list
+}
+
+// otherColumns returns the first difference between the names of a file and those of the new files; nil if there is none.
+func otherColumns(f filesource.File, stored, own []string) error {
+	if slices.EqualFunc(stored, own, strings.EqualFold) {
+		return nil
+	}
+	for _, name := range own {
+		if indexFold(stored, name) < 0 {
+			return otherSchema(f, "leave that column out; or "+mixHint, "that file has no column %.100q", name)
+		}
+	}
+	for _, name := range stored {
+		if indexFold(own, name) < 0 {
+			return otherSchema(f, mixHint, "that file has the column %.100q, and the new rows lack it", name)
+		}
+	}
+	return otherSchema(f, "list the columns in that order in the reader's column; or "+mixHint,
+		"that file has its columns in another order: %.300s", strings.Join(stored, ", "))
+}
+
+// followTypes is followFolder for a file with the columns stored.
+func (w *Writer) followTypes(f filesource.File, stored, source, target []plugins.Column) (findings []plugins.Finding, _ error) {
+	order, all := w.config.order(target)
+	own, err := w.asStored(all)
+	if err != nil {
+		return nil, err
+	}
+	names := namesOf(stored)
+	if len(stored) == len(own) && len(stored) > 0 && stored[0].Name == "_col0" { // early versions of Hive wrote no names
+		names = namesOf(own)
+	}
+	if err := otherColumns(f, names, namesOf(own)); err != nil {
+		if isHistory := indexFold(names, "_op") >= 0 && indexFold(namesOf(own), "_op") >= 0; !isHistory { // a history must go on
+			return nil, err
+		}
+		findings = append(findings, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonSchema, Key: "path",
+			Text: "the columns of the history have changed since " + f.Path(), Hint: "let its readers match the columns of the files by name"})
+	}
+	for at, written := range own {
+		i, place := at, indexFold(names, written.Name)
+		if order != nil {
+			i = order[at]
+		}
+		if place < 0 || i < 0 || haveOneType(written, stored[place]) {
+			continue
+		}
+		to, isPossible := w.storedType(source[i], stored[place])
+		if isDeclared := len(w.config.Column) > 0 && w.config.Column[i].Type != ""; isDeclared || !isPossible {
+			return nil, otherSchema(f, mixHint, "column %q is %s there, and would be %s in the new files", written.Name, stored[place].SourceType, written.SourceType)
+		}
+		to.Name = target[i].Name
+		target[i] = to
+		findings = append(findings, plugins.Finding{Severity: plugins.Note, Reason: plugins.ReasonSchema, Key: fmt.Sprintf("column[%d]", i),
+			Text: fmt.Sprintf("column %q is written as %s, as in %s", to.Name, to.SourceType, f.Name)})
+		if converter, _ := plugins.NewConverter(source[i], to, w.setup.Zone); converter.Lossy() != "" { // storedType has made it before
+			last := &findings[len(findings)-1]
+			last.Severity, last.Text, last.Hint = plugins.Warn, last.Text+": "+converter.Lossy(), "for such values, "+mixHint
+		}
+	}
+	return findings, nil
+}
+
+// asStored returns the columns that a reader finds in a new file.
+func (w *Writer) asStored(columns []plugins.Column) ([]plugins.Column, error) {
+	format := w.typed()
+	var empty bytes.Buffer
+	file, err := format.Create(&empty, columns, format.Options)
+	if err == nil {
+		err = file.Close()
+	}
+	if err != nil {
+		return nil, err
+	}
+	read, err := format.Open(bytes.NewReader(empty.Bytes()), int64(empty.Len()), format.Options)
+	if err != nil {
+		return nil, err
+	}
+	return slices.Clone(read.Columns()), read.Close()
+}
+
+// haveOneType compares the columns of two files. The length of a text and the unit of a time do not count.
+func haveOneType(a, b plugins.Column) bool {
+	switch {
+	case a.Kind != b.Kind:
+		return false
+	case a.Kind == plugins.KindInt64:
+		return a.SourceType == b.SourceType
+	case a.Kind == plugins.KindDecimal:
+		return a.Precision == b.Precision && a.Scale == b.Scale
+	}
+	return strings.EqualFold(a.Nested, b.Nested)
+}
+
+// storedType returns the column of a target that has the type of a file's column. isPossible says that weft writes this
+// type, and that the values of from keep their meaning in it. The converter refuses those that it would change.
+func (w *Writer) storedType(from, stored plugins.Column) (to plugins.Column, isPossible bool) {
+	to, err := hivetype.Parse(stored.SourceType)
+	if err != nil || to.Nested != "" {
+		return to, false
+	}
+	if stored.Kind == plugins.KindTimestamp {
+		to.Kind = stored.Kind // Parquet has one name for instants and for wall clocks
+	}
+	to.Name, to.IsInferred = stored.Name, from.IsInferred // so 007 does not become 7
+	if written, err := w.asStored([]plugins.Column{to}); err != nil || !haveOneType(written[0], stored) {
+		return to, false
+	}
+	isText := from.Kind == plugins.KindString || to.Kind == plugins.KindString && from.Kind != plugins.KindBytes
+	isAlike := textfile.IsNumeric(from.Kind) && textfile.IsNumeric(to.Kind) || textfile.IsDated(from.Kind) && textfile.IsDated(to.Kind)
+	_, err = plugins.NewConverter(from, to, w.setup.Zone)
+	return to, err == nil && (isText || isAlike)
+}
+
+// firstRow returns the first fields of a text file, as the job's format divides them; nil if it has no row.
+func (w *Writer) firstRow(ctx context.Context, f filesource.File) (fields []string, _ error) {
+	file, err := w.folderSource().OpenFile(ctx, f)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close() // it is only read
+	codec, err := textfile.CodecOf(f.Name)
+	if err != nil {
+		return nil, err
+	}
+	text, err := textfile.Open(file, textfile.Options{Name: f.Path(), Codec: codec, Charset: w.config.charset})
+	if err != nil {
+		return nil, err
+	}
+	return w.firstFields(text)
+}
+
+func (w *Writer) firstFields(text *textfile.Text) (fields []string, _ error) {
+	row, err := textfile.NewDecoder(text, w.config.text(), text.Start(), textfile.MaxRowBytes(w.setup)).Next()
+	if _, isBroken := errors.AsType[*textfile.LineError](err); isBroken { // as when another delimiter follows a quote
+		return []string{usualDelimiters}, nil
+	}
+	if err == io.EOF {
+		return nil, nil
+	}
+	for _, field := range row.Fields {
+		fields = append(fields, string(field))
+	}
+	return fields, err
+}
+
+// compareFirstRow is followFolder for a text file. Its errors quote no field that may be a value.
+func (w *Writer) compareFirstRow(f filesource.File, first []string, target []plugins.Column) error {
+	c := w.config
+	_, all := c.order(target)
+	names, hasHeader := namesOf(all), c.form.headOfNames || len(c.form.head) > 0
+	if len(c.form.head) > 0 {
+		text, err := textfile.Open(bytes.NewReader(c.form.head), textfile.Options{Own: true})
+		if err == nil {
+			names, err = w.firstFields(text)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	isName := func(field string) bool { return field != "" && indexFold(names, field) >= 0 }
+	switch {
+	case first == nil:
+	case len(first) == 1 && len(names) > 1 && strings.ContainsAny(first[0], usualDelimiters):
+		return otherSchema(f, "set fieldDelimiter to the delimiter of that file; or "+mixHint, "%q does not divide the first line of that file", c.text().Delimiter)
+	case !c.form.plain: // Hive reads rows that lack the last columns
+	case hasHeader && slices.ContainsFunc(first, isName):
+		return otherColumns(f, first, names)
+	case hasHeader:
+		return otherSchema(f, "set header to false if that file has none; or "+mixHint, "the first line of that file names none of the columns")
+	case slices.EqualFunc(first, names, strings.EqualFold):
+		return otherSchema(f, "set header to true; or "+mixHint, "that file has a header, and the new files would have none")
+	case len(first) != len(all):
+		return otherSchema(f, mixHint, "that file has %d fields in its first row, and the new rows have %d", len(first), len(all))
+	}
+	return nil
+}
