@@ -116,6 +116,11 @@ func (m *Master) commit(ctx context.Context) {
 		m.events.put(sched.CommitFailed{Failure: failureOf(err)})
 		return
 	}
+	inTarget, err := m.targetPosition(ctx)
+	if err != nil {
+		m.events.put(sched.CommitFailed{Failure: failureOf(err)})
+		return
+	}
 	files := plugins.TargetInfoOf(m.committer).CheckCommit != nil // folders and Hive tables
 	m.committingFiles.Store(files)
 	defer m.committingFiles.Store(false)
@@ -124,7 +129,7 @@ func (m *Master) commit(ctx context.Context) {
 	outputs, err := commit.Run(ctx, commit.Options{Committer: target, Root: m.o.Root, Folder: m.folder,
 		Journal: m.journal, Job: m.o.Spec.Name, Plan: m.plan, Units: m.journal.EachUnit(), Unreadable: m.unreadable,
 		Rereads: m.o.Spec.Setting.Verify == job.VerifyChecksum, Window: func() error { return m.confirmCurrent(ctx) }, Log: m.o.Log,
-		BeforeChanges: m.commitWithGroup, Sync: m.syncRun,
+		BeforeChanges: m.commitWithGroup, Sync: m.syncRun, InTarget: inTarget,
 		Begins: func(op plugins.Op) {
 			m.committingFiles.Store(files && !op.IsLong)
 			changes = changes.Plus(op.Changes)

@@ -125,7 +125,7 @@ func (op *operation) checkPositions(ctx context.Context, c *backend.Checks, open
 				}
 			}
 		}
-		if len(list) == 2 && list[0].err == nil && list[1].err == nil && list[0].Location != "" && list[1].Location == "" {
+		if len(list) == 2 && list[0].err == nil && list[1].start != nil && list[0].Location != "" && list[1].Location == "" {
 			c.Add(plugins.Warn, "", "position", fmt.Sprintf("weft submit reads all rows again: weft run has moved those up to %s, but its positions are on this machine", list[0].Location),
 				"set startLocation for the first run on the cluster")
 		}

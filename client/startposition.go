@@ -76,7 +76,16 @@ func (op *operation) startPositions(ctx context.Context, open *job.Spec) ([]Star
 	if err != nil || second == nil {
 		second = &StartPosition{Verb: "submit", err: err}
 	}
+	noteOtherBackEnd(first, second)
+	noteOtherBackEnd(second, first)
 	return []StartPosition{*first, *second}, nil
+}
+
+// noteOtherBackEnd withdraws the refusal of a back end whose positions lack the runs of the other one. A job runs on one of them.
+func noteOtherBackEnd(refused, other *StartPosition) {
+	if errors.Is(refused.err, increment.ErrUnknownRun) && other.start != nil {
+		refused.err, refused.Text = nil, "it would be refused, because weft "+other.Verb+" has the position"
+	}
 }
 
 // startPositionIn looks up the position of a back end. A refused position is returned in the result's

@@ -6,6 +6,7 @@
 //	-> commit.json                           from here on the commit must be completed
 //	-> position of the incremental job       unless a later run has set it
 //	-> Committer.Apply(op), one by one       each can be repeated
+//	-> record of the target                  see tablesync.Run.Finish and tablesync.Appends
 //
 // If a commit.json exists, Run applies it from the beginning. This happens after an error, or
 // when the ApplicationMaster has died. Operations that are done already have no effect. If two
@@ -53,6 +54,8 @@ type Options struct {
 	Committer plugins.Committer
 	// Sync applies the rules of a sync to it; nil if the run leaves no record.
 	Sync *tablesync.Run
+	// InTarget is zero unless the target keeps the position of the job.
+	InTarget TargetPosition
 	// Root stores the positions, and Folder the commit plan.
 	Root   checkpoint.Root
 	Folder checkpoint.Folder
@@ -94,6 +97,10 @@ func Run(ctx context.Context, o Options) ([]string, error) {
 	if err := advancePosition(ctx, o, c); err != nil {
 		return nil, fmt.Errorf("commit: %w", err)
 	}
+	err = storePosition(ctx, o, c, func(ctx context.Context, p TargetPosition) error { return p.Appends.Begin(ctx, c.Ops, p.Position) })
+	if err != nil {
+		return nil, fmt.Errorf("commit: %w", err)
+	}
 	var outputs []string
 	for i, op := range c.Ops {
 		if op.Changes != nil && o.BeforeChanges != nil {
@@ -113,12 +120,15 @@ func Run(ctx context.Context, o Options) ([]string, error) {
 			outputs = append(outputs, op.Output)
 		}
 	}
-	if o.Sync == nil {
-		return outputs, nil
+	if o.Sync != nil {
+		err := retry.Insist(ctx, o.Log, applyDeadline, "store the record of the target", func(ctx context.Context) error {
+			return o.Sync.Finish(ctx, o.Units)
+		})
+		if err != nil {
+			return outputs, err
+		}
 	}
-	return outputs, retry.Insist(ctx, o.Log, applyDeadline, "store the record of the target", func(ctx context.Context) error {
-		return o.Sync.Finish(ctx, o.Units)
-	})
+	return outputs, storePosition(ctx, o, c, func(ctx context.Context, p TargetPosition) error { return p.Appends.Finish(ctx, p.Position, p.File) })
 }
 
 // advancePosition sets the start position of the next incremental run, unless a later run has set it.
@@ -247,6 +257,9 @@ func newPlan(ctx context.Context, o Options) (*checkpoint.Commit, error) {
 		})
 		return err
 	})
+	if err == nil {
+		err = storePosition(ctx, o, c, func(ctx context.Context, p TargetPosition) error { return p.Appends.AddTo(ctx, c.Ops, p.Position) })
+	}
 	if err != nil {
 		return nil, fmt.Errorf("plan commit: %w", err)
 	}

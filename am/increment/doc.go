@@ -42,7 +42,8 @@
 //	the writer removes rows of earlier runs    their range again
 //	otherwise                                  the rows above the position, after any back-fills there
 //
-// A run that reads the rows above the position needs a target that still fits it (changedtarget.go).
+// A run that reads the rows above the position needs a target that still fits it (changedtarget.go). Each run
+// needs a state folder that agrees with the position in the record of the target (targetposition.go).
 //
 // # Concurrent runs
 //

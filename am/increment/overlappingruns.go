@@ -60,7 +60,10 @@ func Resume(ctx context.Context, o Options, p *job.Plan) (err error) {
 	defer job.Close("writer", writer, &err)
 	start := &StartPoint{SourceKey: p.SourceKey, Stream: p.Stream, Location: p.PositionBefore(), increment: p.Increment, limit: p.Limit, known: p.Known}
 	start.writesFolder = writesFolder(writer)
-	return start.checkOthers(ctx, o)
+	if err := start.checkOthers(ctx, o); err != nil {
+		return err
+	}
+	return searchOf(o, start, nil).refuseResumeAfterRestore(ctx, p.Created)
 }
 
 // checkOthers fails if a run on an overlapping position is alive. It returns checkpoint.ErrOvertaken if another

@@ -88,7 +88,10 @@ func FindStart(ctx context.Context, o Options) (_ *StartPoint, err error) {
 			return nil, err
 		}
 	}
-	return s.StartPoint, s.chooseRange(ctx, refusal)
+	if err := s.chooseRange(ctx, refusal); err != nil {
+		return s.StartPoint, err
+	}
+	return s.StartPoint, s.checkRecord(ctx)
 }
 
 // newSearch reads the positions of a job. It returns nil if the job is not incremental. The caller closes

@@ -45,11 +45,15 @@ func SetPosition(ctx context.Context, o Options, value string) (was string, p ch
 	if err := s.overrule(ctx, p.Location); err != nil {
 		return "", p, err
 	}
+	s.overruleRecord(ctx, p.Location)
 	to := watermarksOf(p.Location, s.Stream)
 	s.Stream.Earlier = slices.DeleteFunc(slices.Clone(s.Stream.Earlier), func(step job.Step) bool { return watermarksOf(step.Location, s.Stream).exceeds(to) })
 	p.Run, p.Stream, p.History = operator, s.Stream, s.historyUpTo(to)
 	p.Append(job.Increment{Kind: job.SetByHand, Planned: time.Now().UTC(), From: s.Location, Until: p.Location, Source: historyFields(s.Stream.Source)})
-	return s.Location, p, s.Root.SetPosition(ctx, o.Spec.Name, s.SourceKey, p)
+	if err := s.Root.SetPosition(ctx, o.Spec.Name, s.SourceKey, p); err != nil {
+		return "", p, err
+	}
+	return s.Location, p, s.storedPositionFile().Remove(ctx)
 }
 
 // overrule notes all other positions that could stop or advance the job. A new position takes over the

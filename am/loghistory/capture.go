@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/changelog"
@@ -89,19 +90,27 @@ func (h *History) begin(ctx context.Context) ([]changelog.Mark, error) {
 	if err := h.load(ctx); err != nil {
 		return nil, err
 	}
+	unsettled := maps.Clone(h.position.Marks)
 	abandoned, err := h.settle(ctx)
 	if err != nil {
 		return nil, err
 	}
-	marks := make([]changelog.Mark, len(h.tables))
+	marks, mismatches := make([]changelog.Mark, len(h.tables)), make([]mismatch, len(h.tables))
 	err = parallel.Each(ctx, tablesAtOnce, h.tables, func(ctx context.Context, i int, t table) error {
 		return h.withWriter(t, func(writer plugins.Writer) (err error) {
-			marks[i], err = h.markOf(ctx, t, writer)
+			if marks[i], err = h.markOf(ctx, t, writer); err != nil {
+				return err
+			}
+			mismatches[i], err = h.compareWithTarget(ctx, t, writer, marks[i], marks[i].At != unsettled[t.name].At)
+			marks[i].Gap = cmp.Or(marks[i].Gap, mismatches[i].gap)
 			return err
 		})
 	})
 	if err == nil && (len(h.position.Marks) == 0 || len(abandoned) > 0) {
 		err = h.refuseGaps(func(i int) string { return marks[i].Gap })
+	}
+	if err == nil {
+		err = h.keepMismatches(marks, mismatches)
 	}
 	if err = cmp.Or(err, h.nameConsumer(ctx)); err != nil {
 		return nil, err
@@ -110,7 +119,11 @@ func (h *History) begin(ctx context.Context) ([]changelog.Mark, error) {
 		return nil, err
 	}
 	h.position.Token, h.position.Run, h.position.Begun = rand.Text(), "", h.o.Run
-	return marks, h.store(ctx)
+	if err := h.store(ctx); err != nil {
+		return nil, err
+	}
+	h.hasBegun = true
+	return marks, h.acceptRestored(ctx, mismatches)
 }
 
 // markOf returns the mark of a table, and checks that the target fits it.

@@ -16,4 +16,6 @@
 //	it has succeeded, or had no rows    its mark moves
 //	none of its rows can be visible     it is fenced, and its changes are read again
 //	otherwise                           the old run must be resumed, or the table has a gap
+//
+// Capture also compares the position with the record of each target, to notice a restore (targetposition.go).
 package loghistory

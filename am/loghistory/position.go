@@ -35,6 +35,11 @@ func (h *History) Claim(ctx context.Context, w *changelog.Window) error {
 		return err
 	}
 	h.position.Run, h.position.ClaimedAsOf = h.o.Run, w.Ended.UTC()
+	if !h.hasBegun {
+		if err := h.refuseRepeat(ctx, w); err != nil {
+			return err
+		}
+	}
 	for _, part := range w.Parts {
 		h.position.NextSeq = max(h.position.NextSeq, part.History.Seq+2*(w.Changes+1))
 		if part.Gap != "" {

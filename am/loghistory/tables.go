@@ -30,6 +30,8 @@ type History struct {
 	o        Options
 	tables   []table
 	position *checkpoint.LogPosition
+	// hasBegun says that this process has compared the position with the targets. It is false in a resumed run.
+	hasBegun bool
 }
 
 type table struct {

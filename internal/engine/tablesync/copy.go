@@ -54,7 +54,9 @@ func (r *Run) finishCopy(ctx context.Context, units iter.Seq[plugins.Manifest]) 
 		switch {
 		case r.isOwn(now) || r.isOvertaken(now):
 		case r.keepsCopy(now):
+			appends := now.Appends
 			now.record = r.recordOfCopy(units)
+			now.Appends = appends
 		case now.IsCopy && countersOf(units).RowsWritten > 0:
 			now.IsAppended = true
 		}

@@ -5,8 +5,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/knowncolumns"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -45,14 +47,26 @@ type record struct {
 	Position *Position `json:"position,omitempty"`
 	Identity string    `json:"identity,omitempty"`
 	IsEmpty  bool      `json:"empty,omitempty"`
+
+	// Appends has the positions of incremental jobs and histories, the newest last.
+	Appends []checkpoint.TargetPosition `json:"appends,omitempty"`
+	// hasOnlyAppends says that weft has neither created nor synced the target. The text is then only that list, which no
+	// release takes for the permission to sync.
+	hasOnlyAppends bool
 }
 
 // maxRecordBytes lets a record fit into a property of Hive's metastore, also when it is encoded.
 const maxRecordBytes = 2900
 
 func (r record) text() string {
+	if r.hasOnlyAppends && r.Run == "" { // a sync that takes the target over names its run
+		return jsonText(r.Appends)
+	}
 	text := r.marshal()
 	excess := len(text) - maxRecordBytes
+	if r.Appends != nil { // Hive divides a longer record among several properties
+		excess -= len(jsonText(r.Appends))
+	}
 	if r.Position != nil && r.Position.Partitioning != nil { // only a target of a stream gets this list, and has room for it
 		excess -= len(jsonText(r.Position.Partitioning))
 	}
@@ -75,11 +89,15 @@ func (r record) marshal() string {
 type loadedRecord struct {
 	record
 	stored plugins.SyncRecord
-	exists bool // false for a damaged record, too
+	exists bool // false for a damaged record, and for one that hasOnlyAppends
 }
 
 func parseRecord(stored plugins.SyncRecord) loadedRecord {
 	var r record
+	if strings.HasPrefix(stored.Text, "[") && json.Unmarshal([]byte(stored.Text), &r.Appends) == nil {
+		stored.IsCreated = false // ClickHouse says that of each table with a record
+		return loadedRecord{record: record{Appends: r.Appends, hasOnlyAppends: true}, stored: stored}
+	}
 	if json.Unmarshal([]byte(stored.Text), &r) != nil {
 		return loadedRecord{stored: stored}
 	}

@@ -1,0 +1,27 @@
+package commit
+
+import (
+	"context"
+
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/tablesync"
+	"github.com/weft-hadoop/weft/internal/support/retry"
+)
+
+// TargetPosition is the position that an incremental job or a history keeps in the record of its target.
+type TargetPosition struct {
+	// Appends is nil if the run keeps none.
+	Appends  *tablesync.Appends
+	Position checkpoint.TargetPosition
+	File     checkpoint.StoredPositionFile
+}
+
+// storePosition runs a step that writes the position to the target. A run without rows leaves the record as it is.
+func storePosition(ctx context.Context, o Options, c *checkpoint.Commit, step func(context.Context, TargetPosition) error) error {
+	if o.InTarget.Appends == nil || c.Counters.RowsWritten == 0 {
+		return nil
+	}
+	return retry.Insist(ctx, o.Log, applyDeadline, "store the position in the target", func(ctx context.Context) error {
+		return step(ctx, o.InTarget)
+	})
+}

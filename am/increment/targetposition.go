@@ -1,0 +1,196 @@
+package increment
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/tablesync"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// The record of the target has the position too; see tablesync.Appends. This file compares the two after the range is
+// chosen. It never changes that range.
+
+// ErrUnknownRun is part of the refusal of a run whose state folder lacks a run that the target names.
+var ErrUnknownRun = errors.New("the state folder does not know that run, so it was lost or restored, or it is another one")
+
+// TargetPosition returns what an incremental run stores in its target, and the file that notes it.
+func TargetPosition(spec *job.Spec, root checkpoint.Root, plan *job.Plan) (checkpoint.TargetPosition, checkpoint.StoredPositionFile) {
+	p := keyInTarget(spec, plan.SourceKey, plan.Stream)
+	p.Run, p.Planned = plan.Run, plan.Created
+	if !spec.Hides(plan.Stream.Source.Column) {
+		newest := watermarksOf(plan.Until, plan.Stream)
+		newest.raise(watermarksOf(plan.Position, plan.Stream))
+		p.Location = newest.location()
+	}
+	return p, root.Of(spec).StoredPositionFile(spec.Name, plan.SourceKey, plan.Stream)
+}
+
+func keyInTarget(spec *job.Spec, sourceKey string, stream *job.Stream) checkpoint.TargetPosition {
+	source := stream.Source
+	return checkpoint.TargetPosition{Job: checkpoint.Digest(job.ID(spec.Name), sourceKey, source.Servers), Position: job.ID(stream.ID),
+		Selection: checkpoint.Digest(cmp.Or(source.Name, withoutDigits(source.Query+"\n"+source.Condition)))}
+}
+
+func (s *search) storedPositionFile() checkpoint.StoredPositionFile {
+	return s.Root.StoredPositionFile(s.Spec.Name, s.SourceKey, s.Stream)
+}
+
+// withRecord calls use with what the record of the target says.
+func (s *search) withRecord(ctx context.Context, use func(*tablesync.Appends, tablesync.AppendsFound) error) error {
+	return s.withWriter(s.Spec, s.Run, func(w plugins.Writer) error {
+		appends, err := tablesync.AppendsOf(ctx, s.Spec, w, s.Log)
+		if err != nil || appends == nil {
+			return err
+		}
+		found, err := appends.Find(ctx, keyInTarget(s.Spec, s.SourceKey, s.Stream), s.storedPositionFile())
+		if err != nil {
+			return err
+		}
+		return use(appends, found)
+	})
+}
+
+// checkRecord refuses a run whose target has more or fewer rows than the state folder says.
+func (s *search) checkRecord(ctx context.Context) error {
+	if s.ranges == nil || s.Stream.Source.Reread == plugins.RereadAll {
+		return nil
+	}
+	return s.withRecord(ctx, func(appends *tablesync.Appends, found tablesync.AppendsFound) error {
+		if operatorDecides := s.Spec.Range != nil && s.Spec.AcceptDeleted; found.Lost != nil && !operatorDecides {
+			return s.refuseRestoredTarget(found)
+		}
+		if s.writesByKey { // a row may come twice
+			return nil
+		}
+		unknown, err := s.unknownPositions(ctx, found)
+		if err != nil || len(unknown) == 0 {
+			return err
+		}
+		if hasRows, err := appends.MayHaveRows(ctx); !hasRows {
+			s.overruleInTarget(unknown) // the job begins again in an emptied target
+			return err
+		}
+		return s.refuseUnknown(ctx, unknown)
+	})
+}
+
+func (s *search) refuseRestoredTarget(found tablesync.AppendsFound) error {
+	at, has := "VALUE", "no position of this job"
+	if own := found.Own; own != nil {
+		has = "the position of run " + job.WithoutTableRuns(own.Run)
+		if own.Location != "" && !own.IsUnfinished {
+			at = own.Location
+		}
+	}
+	return s.object(fmt.Sprintf("if the target has the rows up to %s and no later ones, %s reads the missing rows again", at, s.setCommand(at)),
+		"%s was restored or replaced: it has %s, but run %s has added rows later, and this run would not read them again",
+		fullName(s.Stream.Target), has, job.WithoutTableRuns(found.Lost.Run))
+}
+
+// unknownPositions returns the positions in the target that concern this run, and whose runs the state folder lacks. A
+// new position may continue any with the same condition, because the id of a position comes from its first run.
+func (s *search) unknownPositions(ctx context.Context, found tablesync.AppendsFound) ([]checkpoint.TargetPosition, error) {
+	own := keyInTarget(s.Spec, s.SourceKey, s.Stream)
+	unknown := slices.DeleteFunc(slices.Clone(found.Positions), func(p checkpoint.TargetPosition) bool {
+		mayContinue := found.Own == nil && s.Location == "" && p.Job == own.Job && p.Selection == own.Selection && p.Location != ""
+		key, value := overruledAs(p)
+		return !p.HasKeyOf(own) && !mayContinue || s.Stream.Overruled[key] == value || isKnown(s.positions, p)
+	})
+	if len(unknown) == 0 {
+		return nil, nil
+	}
+	now, err := s.Root.Positions(ctx, s.Spec.Name, s.SourceKey) // a run may have ended since the search
+	return slices.DeleteFunc(unknown, func(p checkpoint.TargetPosition) bool { return isKnown(now, p) }), err
+}
+
+// isKnown reports whether the history of any position has the run that a target names.
+func isKnown(positions []checkpoint.Position, named checkpoint.TargetPosition) bool {
+	covers := func(n job.Increment) bool {
+		return n.Run == named.Run && n.Planned.Equal(named.Planned) || n.Kind == job.EarlierRuns && !n.Planned.Before(named.Planned)
+	}
+	return slices.ContainsFunc(positions, func(p checkpoint.Position) bool { return slices.ContainsFunc(p.History, covers) })
+}
+
+// refuseUnknown refuses the run if it, or a later one from its position, would read a row that unknown runs have moved.
+func (s *search) refuseUnknown(ctx context.Context, unknown []checkpoint.TargetPosition) error {
+	reached := func(p checkpoint.TargetPosition) watermarks { return watermarksOf(p.Location, s.Stream) }
+	furthest := slices.MaxFunc(unknown, func(a, b checkpoint.TargetPosition) int {
+		return slices.CompareFunc(reached(a), reached(b), compareValues)
+	})
+	if furthest.Location != "" {
+		from := watermarksOf(s.Location, s.Stream)
+		if own := watermarksOf(s.increment.From, s.Stream); from.exceeds(own) {
+			from = own
+		}
+		r, err := s.spanOf(ctx, from, nil, s.Stream.Source)
+		if err != nil {
+			return err
+		}
+		moved := load{Increment: job.Increment{Source: s.increment.Source}, from: watermarksOf("", s.Stream), until: reached(furthest)}
+		moved.Source.Start = nil
+		if shares, err := s.shares(ctx, moved, r); !shares || err != nil {
+			return err
+		}
+	}
+	at := cmp.Or(furthest.Location, "VALUE")
+	hint := fmt.Sprintf("use the state folder of that run if you have it. Otherwise, if the target has the rows of this job up to %s, %s continues after them. "+
+		"If it has none of them, %s reads them all", at, s.setCommand(at), s.resetCommand())
+	if furthest.IsUnfinished {
+		hint = fmt.Sprintf("that run has not ended its commit, so the target may have all, some or none of its rows. "+
+			"Make the target complete up to a VALUE of %s, without later rows; %s continues there", s.Stream.Source.Column, s.setCommand("VALUE"))
+	}
+	return s.object(hint, "run %s has added rows to %s that this run would write again: %w", job.WithoutTableRuns(furthest.Run), fullName(s.Stream.Target), ErrUnknownRun)
+}
+
+// overruledAs returns the entry of job.Stream.Overruled for a position in the target.
+func overruledAs(p checkpoint.TargetPosition) (key, value string) {
+	return "target:" + p.Position, p.Run + " " + p.Planned.Format(time.RFC3339Nano)
+}
+
+// overruleInTarget notes that some positions in the target do not count while they stay as they are.
+func (s *search) overruleInTarget(list []checkpoint.TargetPosition) {
+	overruled := map[string]string{}
+	maps.Copy(overruled, s.Stream.Overruled)
+	for _, p := range list {
+		key, value := overruledAs(p)
+		overruled[key] = value
+	}
+	s.Stream.Overruled = overruled
+}
+
+// overruleRecord lets a position that an operator sets hold against the record of the target.
+func (s *search) overruleRecord(ctx context.Context, location string) {
+	set := *s
+	set.StartPoint = &StartPoint{SourceKey: s.SourceKey, Stream: s.Stream, Location: location}
+	err := set.withRecord(ctx, func(_ *tablesync.Appends, found tablesync.AppendsFound) error {
+		unknown, err := set.unknownPositions(ctx, found)
+		set.overruleInTarget(unknown)
+		return err
+	})
+	if err != nil { // a position can be set while the target is down
+		s.Log.Warn("the position in the target was not read, so the next run may be refused again: " + err.Error())
+	}
+}
+
+// refuseResumeAfterRestore fails if the target has the rows of a resumed run, although the state folder says that it has not.
+func (s *search) refuseResumeAfterRestore(ctx context.Context, planned time.Time) error {
+	return s.withRecord(ctx, func(_ *tablesync.Appends, found tablesync.AppendsFound) error {
+		if found.Own == nil || found.Own.Planned.Before(planned) {
+			return nil
+		}
+		unknown, err := s.unknownPositions(ctx, found)
+		if err != nil || len(unknown) == 0 {
+			return err
+		}
+		return s.object("do not resume this run; the next run of the job says how to continue",
+			"run %s has ended in %s since this run was planned: %w", job.WithoutTableRuns(found.Own.Run), fullName(s.Stream.Target), ErrUnknownRun)
+	})
+}
