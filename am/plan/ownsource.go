@@ -4,9 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/rowsync"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -37,8 +40,89 @@ func refuseOwnTable(ctx context.Context, o Options, made *Result, writer plugins
 		}
 		made.Findings = append(made.Findings, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonConfig, Key: "table",
 			Text: text + ": it may read its own rows again"})
+		return nil
+	}
+	if o.Spec.Reader.Plugin != o.Spec.Writer.Plugin {
+		return nil
+	}
+	overlap, err := sqlconn.FindOverlap(ctx, reader, writer)
+	if err != nil {
+		return fmt.Errorf("compare source and target: %w", err)
+	}
+	return refuseOverlap(o, made, target, overlap)
+}
+
+// refuseOverlap does the same for a source that reaches the target through views, partitions or a query.
+func refuseOverlap(o Options, made *Result, target plugins.TargetInfo, overlap sqlconn.Overlap) error {
+	warn := func(text, hint string) {
+		made.Findings = append(made.Findings, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonConfig, Key: "table", Text: text, Hint: hint})
+	}
+	if overlap.Tie == sqlconn.Independent {
+		if overlap.HiddenView != "" {
+			warn("the account may not see the definition of view "+overlap.HiddenView+", so weft cannot tell whether source and target share rows",
+				"grant SHOW VIEW in MySQL, or VIEW DEFINITION in SQL Server")
+		}
+		return nil
+	}
+	text := fmt.Sprintf("the job reads %s, and through a view, a partition or a query the rows of %s, which is where it writes", overlap.Name, target.Target.Name)
+	hint := "write to another table"
+	if overlap.Tie == sqlconn.Replicated {
+		hint += "; to restore this one from the replica, pause the replication first"
+	}
+	if harmsOwnRows(o, target, overlap) && (o.Spec.IsStrict() || disturbsOwnSource(target)) {
+		return ownSourceError(hint, text)
+	}
+	if overlap.Use > sqltext.Consulted {
+		warn(text+": it may read its own rows again", "")
+	} else if overlap.IsAggregated && target.WritesAtOnce && !removesAll(o, target) && o.Spec.Setting.Consistency != plugins.ConsistencySnapshot {
+		made.Plan.KeepsOrder = true // see readInOneSplit
 	}
 	return nil
+}
+
+// harmsOwnRows reports whether a run would double or lose rows of a target that it reads. A query may read its target on
+// purpose: to find where it continues, or to compute new rows.
+func harmsOwnRows(o Options, target plugins.TargetInfo, overlap sqlconn.Overlap) bool {
+	switch {
+	case overlap.Use == sqltext.Copied && !overlap.IsOwnQuery:
+		return true
+	case removesAll(o, target):
+		emptiesFirst := target.Removal.Key == "preSql"
+		return emptiesFirst || !overlap.IsUnfiltered
+	}
+	return overlap.Use == sqltext.Copied && !target.Sync.IsOn && !writesByKey(target)
+}
+
+func removesAll(o Options, target plugins.TargetInfo) bool {
+	if target.Sync.IsOn {
+		return RecentSettings(o.Spec, o.Registry).Deletes != rowsync.Keep
+	}
+	return target.Removal.Extent == plugins.RemovesAll
+}
+
+// writesByKey reports whether a writer only adds or changes rows, so that one that is written twice is there once.
+func writesByKey(target plugins.TargetInfo) bool {
+	if target.Guarantee == nil || target.Removal.Extent != "" {
+		return false
+	}
+	level, _ := target.Guarantee()
+	return level == plugins.EffectivelyOnce
+}
+
+// readInOneSplit joins the splits of a source such as "id > (select max(id) from target)". The rows of one split would
+// raise that maximum for the others.
+func readInOneSplit(ctx context.Context, reader plugins.Reader, plan *job.Plan) (err error) {
+	splitter, canSplit := plugins.As[plugins.Splitter](reader)
+	if !canSplit || !plan.KeepsOrder || len(plan.Splits) < 2 {
+		return nil
+	}
+	if plan.SourceKey == "" && plan.RecentBy == "" { // only the first reader knows the range of the other runs
+		if plan.Splits, err = splitter.Splits(ctx, 1); err != nil || len(plan.Splits) < 2 {
+			return err
+		}
+	}
+	return ownSourceError("remove that condition, and use --incremental, in a job increColumn",
+		fmt.Sprintf("the source depends on a maximum or a count of the target, which each of its %d splits would change for the others: rows would be lost", len(plan.Splits)))
 }
 
 // refuseOwnFiles does the same for files and keyed stores, which only the splits identify.
@@ -48,12 +132,45 @@ func refuseOwnFiles(ctx context.Context, o Options, plan *job.Plan) (err error) 
 		return err
 	}
 	defer job.Close("reader", reader, &err)
+	if err := readInOneSplit(ctx, reader, plan); err != nil {
+		return err
+	}
 	writer, err := o.Spec.NewWriter(o.Registry, o.Run, plan, o.Log)
 	if err != nil {
 		return err
 	}
 	defer job.Close("writer", writer, &err)
-	return refuseSharedLocation(ctx, plugins.SourceInfoOf(reader), plugins.TargetInfoOf(writer), plan.Splits)
+	source, target := plugins.SourceInfoOf(reader), plugins.TargetInfoOf(writer)
+	if err := refuseSharedLocation(ctx, source, target, plan.Splits); err != nil {
+		return err
+	}
+	if store, ok := plugins.As[storeWriter](writer); ok && o.Spec.Reader.Plugin == o.Spec.Writer.Plugin && !writesByKey(target) {
+		return refuseOwnStore(ctx, source, store, plan.Splits)
+	}
+	return nil
+}
+
+// storeWriter is a writer that can identify its keyed store as in plugins.Manifest.Store, also behind an alias.
+type storeWriter interface {
+	WrittenStore(context.Context) (string, error)
+}
+
+// refuseOwnStore refuses a job that adds the rows of a store to it again.
+func refuseOwnStore(ctx context.Context, source plugins.SourceInfo, writer storeWriter, splits []plugins.Split) error {
+	written, err := writer.WrittenStore(ctx)
+	if err != nil || written == "" {
+		return err
+	}
+	for _, s := range splits {
+		read, err := source.Locations(s)
+		if err != nil {
+			return fmt.Errorf("compare source and target: %w", err)
+		}
+		if slices.Contains(read, written) {
+			return ownSourceError("write to another target, or give the rows their ids", "the job reads "+s.Label+", which is where it writes: each row would be there twice")
+		}
+	}
+	return nil
 }
 
 func ownSourceError(hint, text string) error {
@@ -87,11 +204,7 @@ func disturbsOwnSource(target plugins.TargetInfo) bool {
 	if !target.WritesAtOnce {
 		return target.Removal.Statements != ""
 	}
-	if target.Guarantee == nil || target.Removal.Extent != "" {
-		return true
-	}
-	level, _ := target.Guarantee()
-	return level != plugins.EffectivelyOnce
+	return !writesByKey(target)
 }
 
 // refuseSharedLocation refuses a job that reads files in the folder of its writer, or a store that its writer deletes.

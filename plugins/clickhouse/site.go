@@ -16,9 +16,13 @@ func (c *client) resources() []plugins.Resource {
 }
 
 // identify names the running server and the file of the table. A clone may differ only in the time of its start.
-func (c *client) identify(ctx context.Context) (site plugins.Site, _ error) {
+func (c *client) identify(ctx context.Context) (plugins.Site, error) {
+	return c.identifyTable(ctx, c.Database, c.Table)
+}
+
+func (c *client) identifyTable(ctx context.Context, database, table string) (site plugins.Site, _ error) {
 	rows, err := c.ask(ctx, "SELECT hostName(), metadata_path, toInt64(now()) - uptime() FROM system.tables WHERE database = %s AND name = %s",
-		literal(c.Database), literal(c.Table))
+		literal(database), literal(table))
 	if len(rows) == 0 {
 		return site, err
 	}

@@ -128,7 +128,7 @@ func (w *warehouse) resources(fullName string, isPart bool) []plugins.Resource {
 // identify includes the time of creation, because the file systems of two clusters may have one name.
 func (w *warehouse) identify(ctx context.Context) (site plugins.Site, _ error) {
 	err := w.withTable(ctx, func(_ *metastore.Client, t *metastore.Table) error {
-		site.IDs = []string{fmt.Sprintln(t.Storage.Location, t.Created())}
+		site.IDs = []string{idOfTable(t)}
 		return nil
 	})
 	if plugins.ReasonOf(err) == plugins.ReasonNotFound {
@@ -136,3 +136,5 @@ func (w *warehouse) identify(ctx context.Context) (site plugins.Site, _ error) {
 	}
 	return site, err
 }
+
+func idOfTable(t *metastore.Table) string { return fmt.Sprintln(t.Storage.Location, t.Created()) }

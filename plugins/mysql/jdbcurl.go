@@ -21,7 +21,7 @@ const quotes = sqltext.Quotes('`')
 var system = sqlconn.System{
 	Name: "mysql", Port: 3306, Example: "jdbc:mysql://host:3306/database", ParseURL: parseURL,
 	Quotes: quotes, TableForm: "table or database.table, in backticks", TimeoutUnit: "ms", DatabaseIsSchema: true,
-	Identify: identifySite, FindWait: findWait,
+	Identify: identifySite, FindWait: findWait, FindRelation: findRelation, Syntax: syntax,
 }
 
 // schemes that are accepted before host, database and parameters. The kinds

@@ -20,7 +20,8 @@ const (
 )
 
 var urls = sqlconn.System{Name: "oracle", Port: listenerPort, Example: exampleURL, ParseURL: parseURL,
-	Quotes: quotes, TableForm: "table or schema.table, in double quotes", TimeoutUnit: "ms", UserIsSchema: true}
+	Quotes: quotes, TableForm: "table or schema.table, in double quotes", TimeoutUnit: "ms", UserIsSchema: true,
+	FindRelation: findRelation, Syntax: syntax}
 
 // Parameters of a Target that parseURL derives. routes has one line for each address of a
 // descriptor: the address, a space, and its CONNECT_DATA.

@@ -20,6 +20,7 @@ var system = sqlconn.System{
 	Name: "postgresql", Port: 5432, Example: "jdbc:postgresql://host:5432/database", ParseURL: parseURL,
 	Quotes: quotes, TableForm: "table or schema.table, in double quotes", TimeoutUnit: "s",
 	DefaultSchema: "public", DefaultsToUser: true, LineageScheme: "postgres", Identify: identifySite, FindWait: findWait,
+	FindRelation: findRelation, Syntax: syntax,
 }
 
 // schemes that are accepted before host, database and parameters.

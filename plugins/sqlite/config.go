@@ -6,12 +6,14 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 )
 
 // urls is how jobs name files and tables of SQLite.
 var urls = sqlconn.System{Name: "sqlite", Example: "jdbc:sqlite:/path/file.db", ParseURL: parseURL,
-	Quotes: quotes, TableForm: "table, in double quotes", TimeoutUnit: "ms", IsFile: true, IgnoresCase: true}
+	Quotes: quotes, TableForm: "table, in double quotes", TimeoutUnit: "ms", IsFile: true, IgnoresCase: true,
+	FindRelation: findRelation, Syntax: sqltext.Syntax{Quotes: "'\"`["}}
 
 // parseURL reads jdbc:sqlite:/path/file.db?a=b. The database is the path as the job has it,
 // the address the absolute one.

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 	"github.com/weft-hadoop/weft/plugins"
@@ -22,7 +23,7 @@ const defaultPort = 1433
 // is host:INSTANCE.
 var urls = sqlconn.System{Name: "sqlserver", Port: defaultPort, Example: "jdbc:sqlserver://host:1433;databaseName=database", ParseURL: parseURL,
 	Quotes: quotes, ThreePartNames: true, TableForm: "table or schema.table, in brackets", TimeoutUnit: "ms",
-	IgnoresCase: true, DefaultSchema: "dbo", LineageScheme: "mssql"}
+	IgnoresCase: true, DefaultSchema: "dbo", LineageScheme: "mssql", FindRelation: findRelation, Syntax: sqltext.Syntax{Quotes: `'"[`}}
 
 // The beginnings of URLs: of Microsoft's driver, of weft's short form and of jTDS.
 const (

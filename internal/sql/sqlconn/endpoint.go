@@ -51,6 +51,9 @@ type System struct {
 	LineageScheme string
 	// Identify asks a server who it is. If the system has schemas, the answer includes the database. It may be nil.
 	Identify func(context.Context, RowQuery) (plugins.Site, error)
+	// FindRelation looks up a table or a view for Access.Find, and Syntax reads the queries of jobs and views.
+	FindRelation func(ctx context.Context, query RowQuery, name sqltext.Name, schema string) (Relation, error)
+	Syntax       sqltext.Syntax
 	// FindWait is that of plugins.Resource. It may be nil.
 	FindWait func(context.Context, RowQuery) (string, error)
 }
