@@ -17,7 +17,11 @@ func (r *reader) Accesses() []sqlconn.Access {
 	if r.config.PartitionFilter != "" {
 		return nil
 	}
-	return r.accesses()
+	list := r.accesses()
+	if r.config.Query != "" {
+		list[0].Query, list[0].IsOwnQuery = r.config.Query, true
+	}
+	return list
 }
 
 // Accesses implements sqlconn.Accessor. A view may select other partitions than a static one, so such a writer has none.

@@ -62,7 +62,7 @@ func (r *Rig) NothingLeft(t testing.TB, target string) {
 	t.Helper()
 	for _, dir := range []string{target, path.Dir(target)} {
 		for _, name := range r.Names(t, dir) {
-			if strings.HasPrefix(name, ".weft") {
+			if strings.HasPrefix(name, ".weft") && !strings.HasPrefix(name, ".weft-synced-") { // the record stays
 				t.Errorf("%s is left in %s", name, dir)
 			}
 		}

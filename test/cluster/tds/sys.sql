@@ -131,6 +131,7 @@ CREATE FUNCTION unbracket(name text) RETURNS text IMMUTABLE STRICT RETURN (
   SELECT string_agg(quote_ident(coalesce(replace(m[1], ']]', ']'), m[2])), '.') FROM regexp_matches(name, '\[((?:[^]]|]])*)]|([^.[]+)', 'g') m);
 CREATE FUNCTION quotename(name text) RETURNS text IMMUTABLE RETURN '[' || replace(name, ']', ']]') || ']';
 CREATE FUNCTION object_id(name text) RETURNS oid STABLE RETURN to_regclass(unbracket(replace(name, 'tempdb..#', 'pg_temp.')));
+CREATE FUNCTION object_definition(id bigint) RETURNS text STABLE RETURN 'CREATE VIEW v AS' || pg_get_viewdef(id::oid);
 CREATE FUNCTION dm_sql_referencing_entities(name text, text) RETURNS TABLE (referencing_id oid) STABLE LANGUAGE sql AS $$
   SELECT DISTINCT ev_class FROM pg_rewrite r JOIN pg_depend ON objid = r.oid WHERE refobjid = sys.object_id(name) AND ev_class <> refobjid $$;
 CREATE FUNCTION sp_refreshview(name text) RETURNS regclass RETURN unbracket(name)::regclass;

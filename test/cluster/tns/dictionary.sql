@@ -39,7 +39,7 @@ SELECT "OWNER", "TABLE_NAME", coalesce(fact("OWNER", "TABLE_NAME", 'NUM_ROWS')::
   coalesce(obj_description(oid, 'pg_class'), 'DISABLED') AS "ROW_MOVEMENT"
 FROM visible WHERE relkind = 'r';
 
-CREATE VIEW "ALL_VIEWS" AS SELECT "OWNER", "TABLE_NAME" AS "VIEW_NAME" FROM visible WHERE relkind = 'v';
+CREATE VIEW "ALL_VIEWS" AS SELECT "OWNER", "TABLE_NAME" AS "VIEW_NAME", pg_get_viewdef(oid) AS "TEXT" FROM visible WHERE relkind = 'v';
 CREATE TABLE "ALL_MVIEWS" ("OWNER" text, "CONTAINER_NAME" text);
 
 CREATE VIEW "ALL_TAB_COLS" AS
