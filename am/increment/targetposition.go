@@ -78,8 +78,19 @@ func (s *search) checkRecord(ctx context.Context) error {
 			s.overruleInTarget(unknown) // the job begins again in an emptied target
 			return err
 		}
+		if s.needsEmptyTarget() {
+			if hasRows, err := appends.HasRows(ctx); hasRows || err != nil {
+				return err // requireEmptyTarget refuses the run
+			}
+		}
 		return s.refuseUnknown(ctx, unknown)
 	})
+}
+
+// needsEmptyTarget reports whether requireEmptyTarget applies, because the run reads all rows.
+func (s *search) needsEmptyTarget() bool {
+	start := s.Stream.Source.Start
+	return s.Spec.Setting.RequireEmptyTarget && s.Spec.Range == nil && s.increment.From == "" && (start == nil || *start == "")
 }
 
 func (s *search) refuseRestoredTarget(found tablesync.AppendsFound) error {
