@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster"
-	"github.com/weft-hadoop/weft/test/dataset"
+	"github.com/weft-hadoop/weft/test/cluster/dataset"
 	"github.com/weft-hadoop/weft/test/rig"
 )
 

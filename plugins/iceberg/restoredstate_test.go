@@ -11,7 +11,7 @@ import (
 
 func TestIncrementsNoticeALostStateFolder(t *testing.T) {
 	for _, target := range []*table{newTable(t), newTable(t, createPairs)} {
-		source := "sqlite:" + filepath.Join(t.TempDir(), "db") + "/t"
+		source := "sqlite:" + filepath.Join(t.TempDir(), "source.db") + "/t"
 		night := func(row string) rig.Ran {
 			target.weft("copy", rig.File(t, "row.csv", "id,v\n"+row+"\n"), source, "--append").Want(t, 0)
 			return target.weft("copy", source, target.url(), "--incremental", "id", "--append")
