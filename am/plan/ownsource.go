@@ -144,19 +144,19 @@ func refuseOwnFiles(ctx context.Context, o Options, plan *job.Plan) (err error) 
 	if err := refuseSharedLocation(ctx, source, target, plan.Splits); err != nil {
 		return err
 	}
-	if store, ok := plugins.As[storeWriter](writer); ok && o.Spec.Reader.Plugin == o.Spec.Writer.Plugin && !writesByKey(target) {
+	if store, ok := plugins.As[StoreWriter](writer); ok && o.Spec.Reader.Plugin == o.Spec.Writer.Plugin && !writesByKey(target) {
 		return refuseOwnStore(ctx, source, store, plan.Splits)
 	}
 	return nil
 }
 
-// storeWriter is a writer that can identify its keyed store as in plugins.Manifest.Store, also behind an alias.
-type storeWriter interface {
+// StoreWriter is a writer that can identify its keyed store as in plugins.Manifest.Store, also behind an alias.
+type StoreWriter interface {
 	WrittenStore(context.Context) (string, error)
 }
 
 // refuseOwnStore refuses a job that adds the rows of a store to it again.
-func refuseOwnStore(ctx context.Context, source plugins.SourceInfo, writer storeWriter, splits []plugins.Split) error {
+func refuseOwnStore(ctx context.Context, source plugins.SourceInfo, writer StoreWriter, splits []plugins.Split) error {
 	written, err := writer.WrittenStore(ctx)
 	if err != nil || written == "" {
 		return err
