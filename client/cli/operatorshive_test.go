@@ -11,15 +11,7 @@ import (
 
 // TestRandomOperators with the partitions of a Hive table as the target. Hive says which rows it has.
 func TestRandomOperatorsOfHive(t *testing.T) {
-	hive, err := cluster.StartHive(t.Context(), cluster.HiveOptions{Version: cluster.Hive3, Queries: true})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := hive.Close(); err != nil {
-			t.Error(err)
-		}
-	})
+	hive := servers.Hive(t, cluster.Hive3)
 	operate(t, func(t *testing.T, seed uint64) *operator {
 		table := fmt.Sprint("orders", seed)
 		query := func(statement string) (ids []string) {

@@ -1,14 +1,12 @@
 package hive
 
 import (
-	"context"
 	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -25,29 +23,11 @@ import (
 var (
 	shared  cluster.Shared
 	program = rig.Program{Points: true}
-	hives   = map[cluster.HiveVersion]func() (*cluster.Hive, error){cluster.Hive3: lazyHive(cluster.Hive3), cluster.Hive4: lazyHive(cluster.Hive4)}
-	started []*cluster.Hive
 )
-
-func lazyHive(version cluster.HiveVersion) func() (*cluster.Hive, error) {
-	return sync.OnceValues(func() (*cluster.Hive, error) {
-		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Minute)
-		defer cancel()
-		h, err := cluster.StartHive(ctx, cluster.HiveOptions{Version: version, Queries: true})
-		if err == nil {
-			started = append(started, h)
-		}
-		return h, err
-	})
-}
 
 func TestMain(m *testing.M) {
 	code := shared.Run(m)
-	err := program.Close()
-	for _, h := range started {
-		err = errors.Join(err, h.Close())
-	}
-	if err != nil {
+	if err := program.Close(); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		code = 1
 	}
@@ -69,9 +49,7 @@ type world struct {
 
 func newWorld(t *testing.T, version cluster.HiveVersion) *world {
 	t.Helper()
-	h, err := hives[version]()
-	must(t, err)
-	return worldIn(t, h)
+	return worldIn(t, shared.Hive(t, version))
 }
 
 func worldIn(t *testing.T, h *cluster.Hive) *world {

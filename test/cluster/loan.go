@@ -44,7 +44,7 @@ func (s serverSpec) start(ctx context.Context) (lendable, error) {
 	case s.Postgres:
 		return StartPostgres(ctx, PostgresOptions{})
 	case s.Hive != "":
-		return StartHive(ctx, HiveOptions{Version: s.Hive})
+		return StartHive(ctx, HiveOptions{Version: s.Hive, Queries: true})
 	case s.Store != "":
 		return StartObjectStore(ctx, ObjectStoreOptions{Kind: s.Store})
 	}
