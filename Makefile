@@ -36,7 +36,7 @@ image: ## build the OCI image dist/weft-image.tar for amd64 and arm64 (CERTIFICA
 
 # test/suite chooses the tests, shares their servers and prints their times. docs/internals/testing.md has the variables.
 suite = $(GO) build -buildvcs=false -o bin/suite ./test/suite && \
-	exec bin/suite $(1) -folder '$(or $(PKG),.)' $(if $(filter 1,$(RECORD)),-record) $(if $(filter 1,$(LIST)),-n) -- $(TESTFLAGS)
+	exec bin/suite $(1) -folder '$(or $(PKG),.)' -part '$(PART)' $(if $(filter 1,$(RECORD)),-record) $(if $(filter 1,$(LIST)),-n) -- $(TESTFLAGS)
 
 test: ## run the short tests, a sample of each feature, with MariaDB, PostgreSQL and YARN (PKG=plugins/mysql: one folder; TESTFLAGS=-count=1: more flags)
 	@$(call suite,short)
@@ -44,10 +44,10 @@ test: ## run the short tests, a sample of each feature, with MariaDB, PostgreSQL
 test-changed: ## run the tests that uncommitted changes and the newest COMMITS=1 can affect; of the long ones, what fits into MINUTES=15
 	@$(call suite,changed -commits $(or $(COMMITS),1) -minutes $(or $(MINUTES),15))
 
-test-all: ## run the short, the wide and the long tests, with all servers (PKG and TESTFLAGS as above)
+test-all: ## run all tests, with all servers (PKG and TESTFLAGS as above)
 	@$(call suite,all)
 
-test-long: ## run what make test leaves out (MINUTES=40: wide tests, faults, security and lint, and what else fits into this time)
+test-long: ## run what make test leaves out (MINUTES=40: the core, and what else fits into this time; PART=core: one part; LIST=1: only list the parts)
 	@$(call suite,long -commits $(or $(COMMITS),30) $(if $(MINUTES),-minutes $(MINUTES)))
 
 race: ## run tests with the race detector (needs gcc)

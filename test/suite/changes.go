@@ -9,13 +9,14 @@ import (
 	"strings"
 )
 
-// change is the files of one commit, or the uncommitted ones.
+// change is a list of changed files.
 type change []string
 
 // history is what git says about the checkout.
 type history struct {
-	// changes begins with the uncommitted files. The newest commits follow.
-	changes []change
+	// changed has the uncommitted files, and those of the newest commits.
+	changed change
+	// commits counts all commits of the branch.
 	commits int
 }
 
@@ -32,21 +33,20 @@ func readHistory(ctx context.Context, root string, newest int) (h history, err e
 	if err != nil {
 		return h, fmt.Errorf("the choice of tests needs a git checkout; make test and make test-all do not: %w", err)
 	}
-	const separator = "\x00"
 	files := git("diff", "--name-only", "--no-renames", "--relative", "HEAD") + git("ls-files", "--others", "--exclude-standard") +
-		git("log", "-n", strconv.Itoa(newest), "--first-parent", "--name-only", "--no-renames", "--relative", "--format=%x00")
-	for names := range strings.SplitSeq(files, separator) {
-		h.changes = append(h.changes, strings.FieldsFunc(names, func(r rune) bool { return r == '\n' }))
-	}
+		git("log", "-n", strconv.Itoa(newest), "--first-parent", "--name-only", "--no-renames", "--relative", "--format=")
+	h.changed = strings.FieldsFunc(files, func(r rune) bool { return r == '\n' })
 	return h, err
 }
 
-// effect says how near a change is to the tests of a package.
+// effect says how near a change is to some tests.
 type effect int
 
 const (
-	// inside: the change is in the package.
-	inside effect = iota
+	// ownTests: the change is in a file with tests of the suite.
+	ownTests effect = iota
+	// inside: it is in their package.
+	inside
 	// beside: it is in a package that they import, or in a file that they name.
 	beside
 	// indirect: they depend on it through other packages, or through the built program.
@@ -98,6 +98,14 @@ func (g graph) effects(c change) map[string]effect {
 		}
 	}
 	return effects
+}
+
+// effectOn returns the effect of the change on one suite. effects has its effect on each package.
+func (c change) effectOn(s suite, effects map[string]effect) effect {
+	if slices.ContainsFunc(s.tests, func(t test) bool { return slices.Contains(c, path.Join(s.dir, t.file)) }) {
+		return ownTests
+	}
+	return effects[s.dir]
 }
 
 // ownerOf returns the innermost package whose folder has the file, or "".

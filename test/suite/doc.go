@@ -2,11 +2,11 @@
 // the root of the module:
 //
 //	suite short     the short tests of all packages
-//	suite long      the wide and the long tests: those that always run first, then what the newest commits touched, then the rest
+//	suite long      all other tests: the core of each package first, then what the newest commits have changed, then the rest
 //	suite all       both
-//	suite changed   the short and the long tests that the uncommitted changes and the newest commits can affect
+//	suite changed   the tests that the uncommitted changes and the newest commits can affect
 //
-// A suite is the tests of one size in one package. samples.txt divides the large packages into short and wide tests.
-// All suites of a run borrow their servers from one cluster.Pool.
+// parts.txt cuts the tests of a package into named parts. A suite is one part of one package.
 // times.txt has the time and CPU of each suite. It puts slow suites first, and says which ones fit into a time limit.
+// All suites of a run borrow their servers from one cluster.Pool.
 package main

@@ -21,8 +21,10 @@ import (
 type options struct {
 	command  string
 	folder   string
+	part     string
 	minutes  int
 	commits  int
+	lanes    int // how many long suites run at the same time
 	dryRun   bool
 	record   bool
 	goFlags  []string
@@ -49,9 +51,11 @@ func parseArguments(args []string) (options, error) {
 	if len(args) == 0 || !slices.Contains([]string{"short", "long", "all", "changed"}, args[0]) {
 		return options{}, errors.New("usage: suite short|long|all|changed [flags] [-- flags of go test]")
 	}
-	o := options{command: args[0]}
+	// More suites than cores would disturb the timing of the fault tests. Memory allows four: a suite may have three Hadoops.
+	o := options{command: args[0], lanes: min(max(runtime.NumCPU(), 2), 4)}
 	flags := flag.NewFlagSet("suite "+o.command, flag.ContinueOnError)
 	flags.StringVar(&o.folder, "folder", ".", "run only the packages in this folder")
+	flags.StringVar(&o.part, "part", "", "run only the parts with this name")
 	flags.IntVar(&o.minutes, "minutes", -1, "leave out long suites that do not fit into this time; -1 is no limit")
 	flags.IntVar(&o.commits, "commits", 1, "so many commits count as the newest")
 	flags.BoolVar(&o.dryRun, "n", false, "print the suites in their order, and run nothing")
@@ -84,10 +88,8 @@ func (o options) run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	// More suites than cores would disturb the timing of the fault tests. Memory allows four: a suite may have three Hadoops.
-	lanes := min(max(runtime.NumCPU(), 2), 4)
 	if o.dryRun {
-		plan.print(out, lanes, o.deadline)
+		plan.print(out, o.lanes, o.deadline)
 		return nil
 	}
 	if err := plan.prepare(ctx, out); err != nil {
@@ -98,7 +100,7 @@ func (o options) run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	report := newReport(out, o.goFlags)
-	tester := &tester{root: ".", lanes: lanes, flags: o.goFlags, environ: []string{pool.Environ()}, report: report}
+	tester := &tester{root: ".", lanes: o.lanes, flags: o.goFlags, environ: []string{pool.Environ()}, report: report}
 	tester.runPlan(ctx, plan, o.deadline)
 	err = errors.Join(pool.Close(), context.Cause(ctx))
 	if o.record {

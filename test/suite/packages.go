@@ -26,9 +26,26 @@ type pkg struct {
 	// helperPaths has such paths of a package that helps tests. They start in the folder of the tests that import it.
 	helperPaths []string
 
-	shortTests, wideTests, longTests []string
-	// shortTestsVary says that a file has //go:build !long. With the tag long, the short tests then use further servers.
-	shortTestsVary bool
+	tests []test
+	// parts has the tests of each part by its name.
+	parts map[string][]test
+	// tagAddsServers says that a file has //go:build !long. With the tag long, all tests of the package then use further servers.
+	tagAddsServers bool
+}
+
+// test is a test function, a fuzz target or an example.
+type test struct {
+	name string
+	file string // without its folder
+	// needsTag says that its file is built only with the tag long.
+	needsTag bool
+}
+
+func namesOf(tests []test) (names []string) {
+	for _, t := range tests {
+		names = append(names, t.name)
+	}
+	return names
 }
 
 // listPackages returns the packages of the module at root, ordered by their folders.
@@ -63,7 +80,7 @@ func listPackages(ctx context.Context, root string) ([]*pkg, error) {
 			}
 		}
 	}
-	return list, takeSamples(root, list)
+	return list, cutIntoParts(root, list)
 }
 
 // below returns the paths that have the prefix, without it.
@@ -106,15 +123,12 @@ func (p *pkg) readTests(root string) error {
 
 func (p *pkg) noteTests(file string, syntax *ast.File) {
 	isShort, isLong := isBuilt(file), isBuilt(file, "long")
-	p.shortTestsVary = p.shortTestsVary || isShort && !isLong
+	p.tagAddsServers = p.tagAddsServers || isShort && !isLong
 	for _, decl := range syntax.Decls {
 		f, ok := decl.(*ast.FuncDecl)
-		switch {
-		case !ok || f.Recv != nil || !testName.MatchString(f.Name.Name) || f.Name.Name == "TestMain":
-		case isShort:
-			p.shortTests = append(p.shortTests, f.Name.Name)
-		case isLong:
-			p.longTests = append(p.longTests, f.Name.Name)
+		isTest := ok && f.Recv == nil && testName.MatchString(f.Name.Name) && f.Name.Name != "TestMain"
+		if isTest && (isShort || isLong) {
+			p.tests = append(p.tests, test{name: f.Name.Name, file: filepath.Base(file), needsTag: !isShort})
 		}
 	}
 }

@@ -5,52 +5,123 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 )
 
-const samplesFile = "test/suite/samples.txt"
+const partsFile = "test/suite/parts.txt"
 
-// takeSamples divides the tests of each package that samplesFile names into short and wide ones.
-func takeSamples(root string, packages []*pkg) error {
-	text, err := os.ReadFile(filepath.Join(root, samplesFile))
+// These names of parts have a meaning. All other names only describe their tests.
+const (
+	// short is the part that make test runs. It gets each test without the tag long that no rule takes.
+	short = "short"
+	// core is the part that runs in each run of CI, whatever the time limit is.
+	core = "core"
+	// long gets each test with the tag long that no rule takes.
+	long = "long"
+)
+
+// rule is a line of partsFile. It puts one test, or the tests of some files, into a part.
+type rule struct {
+	part string
+	// tests is the name of a test, or a pattern for the names of files.
+	tests string
+	line  int
+}
+
+func (r rule) namesFiles() bool { return strings.HasSuffix(r.tests, ".go") }
+
+func (r rule) matches(t test) bool {
+	if !r.namesFiles() {
+		return r.tests == t.name
+	}
+	isMatch, err := path.Match(r.tests, t.file)
+	return isMatch && err == nil
+}
+
+// readRules returns the rules of each package by its folder.
+func readRules(root string, packages graph) (map[string][]rule, error) {
+	text, err := os.ReadFile(filepath.Join(root, partsFile))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil
+		return nil, nil
 	} else if err != nil {
+		return nil, err
+	}
+	rules := make(map[string][]rule)
+	var heading suiteKey
+	for i, line := range strings.Split(string(text), "\n") {
+		line, _, _ = strings.Cut(line, "#")
+		words := strings.Fields(line)
+		switch {
+		case len(words) == 0:
+		case len(words) == 2 && packages[words[0]] != nil:
+			heading = suiteKey{dir: words[0], part: words[1]}
+		case len(words) == 1 && heading.dir != "":
+			rules[heading.dir] = append(rules[heading.dir], rule{part: heading.part, tests: words[0], line: i + 1})
+		default:
+			return nil, fmt.Errorf("%s:%d: expected the folder of a package and the name of a part, or one test or file below such a line", partsFile, i+1)
+		}
+	}
+	return rules, nil
+}
+
+// cutIntoParts puts each test of the packages into a part.
+func cutIntoParts(root string, packages []*pkg) error {
+	rules, err := readRules(root, graphOf(packages))
+	if err != nil {
 		return err
 	}
-	byFolder := graphOf(packages)
-	from, to := new([]string), new([]string) // a listed test moves between these
-	for line := range strings.Lines(string(text)) {
-		name, rule, _ := strings.Cut(strings.TrimSpace(line), " ")
-		switch p := byFolder[name]; {
-		case name == "" || name == "#":
-		case p != nil && rule == "except":
-			from, to = &p.shortTests, &p.wideTests
-		case p != nil && (rule == "only" || rule == "none"):
-			p.wideTests = append(p.wideTests, p.shortTests...)
-			p.shortTests = nil
-			from, to = &p.wideTests, &p.shortTests
-		case slices.Contains(*from, name):
-			*from = slices.DeleteFunc(*from, func(test string) bool { return test == name })
-			*to = append(*to, name)
-		default:
-			return fmt.Errorf("%s: %s is neither a package with a rule, nor a test without the tag long in the package above it", samplesFile, name)
+	for _, p := range packages {
+		if err := p.cutIntoParts(rules[p.dir]); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-// wideTestsOf returns the names that one `go test` of short suites must leave out. A name that is short in any of the
-// packages is not among them.
-func wideTestsOf(suites []suite) (names []string) {
-	isShort := map[string]bool{}
-	for _, s := range suites {
-		names = append(names, s.wideTests...)
-		for _, name := range s.shortTests {
-			isShort[name] = true
+// cutIntoParts fills p.parts. It refuses a rule that takes no test, because a renamed test would leave its part unnoticed.
+func (p *pkg) cutIntoParts(rules []rule) error {
+	p.parts = make(map[string][]test)
+	isUsed := make(map[rule]bool)
+	add := func(t test, rules []rule, otherwise string) (part string) {
+		part = otherwise
+		if r, ok := ruleFor(t, rules); ok {
+			part = r.part
+			isUsed[r] = true
+		}
+		p.parts[part] = append(p.parts[part], t)
+		return part
+	}
+	longRules := slices.DeleteFunc(slices.Clone(rules), func(r rule) bool { return r.part == short })
+	for _, t := range p.tests {
+		if t.needsTag {
+			add(t, longRules, long)
+			continue
+		}
+		part := add(t, rules, short)
+		if part == short && p.tagAddsServers {
+			add(t, longRules, long)
 		}
 	}
-	return slices.DeleteFunc(names, func(name string) bool { return isShort[name] })
+	for _, r := range rules {
+		if !isUsed[r] {
+			return fmt.Errorf("%s:%d: %s puts no test of %s into the part %s: it is misspelt, another line takes its tests, or a short test has the tag long",
+				partsFile, r.line, r.tests, p.dir, r.part)
+		}
+	}
+	return nil
+}
+
+// ruleFor returns the first rule that names the test, or else the first that names its file.
+func ruleFor(t test, rules []rule) (rule, bool) {
+	for _, byFile := range []bool{false, true} {
+		for _, r := range rules {
+			if r.namesFiles() == byFile && r.matches(t) {
+				return r, true
+			}
+		}
+	}
+	return rule{}, false
 }

@@ -14,21 +14,25 @@ import (
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
-// alwaysRun has the long suites that no time limit leaves out: the faults, security, and the linters.
-var alwaysRun = []string{"test/fault", "test/secure", "test/lint"}
-
-// suite is the tests of one size in one package.
+// suite is one part of one package.
 type suite struct {
 	*pkg
 	key      suiteKey
+	tests    []test
 	expected time.Duration
-	required bool
-	why      string // for a long suite
+	// why says what has given a suite its place in a run of CI.
+	why reason
 }
 
-func (s suite) runsAlways() bool { return s.key.size == wide || slices.Contains(alwaysRun, s.dir) }
+// isRequired reports whether the suite runs to its end, whatever the time limit is.
+func (s suite) isRequired() bool { return s.key.part == short || s.why == always }
 
-// plan has the suites of a run, in the order of their start. The wide suites are among the long ones.
+// needsTag reports whether a suite that is not short is built with the tag long. Without the tag, it may use only the servers of make test.
+func (s suite) needsTag() bool {
+	return s.tagAddsServers || slices.ContainsFunc(s.tests, func(t test) bool { return t.needsTag })
+}
+
+// plan has the suites of a run, in the order of their start.
 type plan struct{ short, long []suite }
 
 func (o options) makePlan(ctx context.Context, root string, times timeTable) (plan, error) {
@@ -36,24 +40,20 @@ func (o options) makePlan(ctx context.Context, root string, times timeTable) (pl
 	if err != nil {
 		return plan{}, err
 	}
-	p := allSuites(packages, o.folder, times)
-	// For one folder, no sample is needed: its wide tests go with the short ones.
-	goesWithShort := func(s suite) bool { return s.key.size == wide && o.folder != "." }
+	p := o.allSuites(packages, times)
 	switch o.command {
 	case "short":
-		hadTests := len(p.long) > 0
-		p.long = slices.DeleteFunc(p.long, func(s suite) bool { return !goesWithShort(s) })
-		if hadTests && len(p.short)+len(p.long) == 0 {
-			return plan{}, fmt.Errorf("%s has only long tests: run make test-all PKG=%[1]s", o.folder)
+		if len(p.short) == 0 && len(p.long) > 0 {
+			return plan{}, fmt.Errorf("%s has no short tests: run make test-all PKG=%[1]s", o.folder)
 		}
+		p.long = nil
 	case "long":
 		p.short = nil
-		p.long = slices.DeleteFunc(p.long, goesWithShort)
 	}
 	if len(p.short)+len(p.long) == 0 {
-		return plan{}, fmt.Errorf("%q has no such tests; PKG takes one folder of the module, such as plugins/mysql", o.folder)
+		return plan{}, fmt.Errorf("%q has no such tests; PKG takes one folder of the module, such as plugins/mysql, and make test-all LIST=1 shows the names for PART", o.folder)
 	}
-	if o.command != "changed" && o.deadline.IsZero() {
+	if o.command == "short" || o.command == "all" {
 		return p, nil
 	}
 	h, err := readHistory(ctx, root, o.commits)
@@ -61,90 +61,67 @@ func (o options) makePlan(ctx context.Context, root string, times timeTable) (pl
 		return plan{}, err
 	}
 	if o.command == "changed" {
-		return p.affectedBy(graphOf(packages).effects(slices.Concat(h.changes...))), nil
+		return p.affectedBy(graphOf(packages), h), nil
 	}
-	p.long = byUrgency(p.long, graphOf(packages), h)
+	p.long = o.orderForCI(p.long, graphOf(packages), h)
 	return p, nil
 }
 
-// allSuites returns the suites in a folder. The slowest come first, so that no lane works alone at the end.
-func allSuites(packages []*pkg, folder string, times timeTable) (p plan) {
+// allSuites returns the suites of the chosen folder and part. The slowest come first, so that no lane works alone at the end.
+func (o options) allSuites(packages []*pkg, times timeTable) (p plan) {
 	for _, pkg := range packages {
-		if !within(folder, pkg.dir) {
-			continue
-		}
-		if key := (suiteKey{short, pkg.dir}); len(pkg.shortTests) > 0 {
-			p.short = append(p.short, suite{pkg: pkg, key: key, expected: times.expected(key), required: true})
-		}
-		if key := (suiteKey{wide, pkg.dir}); len(pkg.wideTests) > 0 {
-			p.long = append(p.long, suite{pkg: pkg, key: key, expected: times.expected(key), required: true})
-		}
-		if key := (suiteKey{long, pkg.dir}); len(pkg.longTests) > 0 {
-			p.long = append(p.long, suite{pkg: pkg, key: key, expected: times.expected(key)})
+		for part, tests := range pkg.parts {
+			key := suiteKey{dir: pkg.dir, part: part}
+			s := suite{pkg: pkg, key: key, tests: tests, expected: times.expected(key)}
+			switch {
+			case !within(o.folder, pkg.dir), o.part != "" && o.part != part:
+			case part == short:
+				p.short = append(p.short, s)
+			default:
+				p.long = append(p.long, s)
+			}
 		}
 	}
 	for _, suites := range [][]suite{p.short, p.long} {
-		slices.SortStableFunc(suites, func(a, b suite) int { return cmp.Compare(b.expected, a.expected) })
+		slices.SortFunc(suites, func(a, b suite) int { return cmp.Or(cmp.Compare(b.expected, a.expected), a.key.compare(b.key)) })
 	}
 	return p
 }
 
 // affectedBy keeps the affected suites. The long ones that are nearest to the change come first, and of those the quickest.
-func (p plan) affectedBy(effects map[string]effect) plan {
-	isUnaffected := func(s suite) bool { return effects[s.dir] == unaffected }
-	p.short, p.long = slices.DeleteFunc(p.short, isUnaffected), slices.DeleteFunc(p.long, isUnaffected)
+func (p plan) affectedBy(g graph, h history) plan {
+	effects := g.effects(h.changed)
+	effectOn := func(s suite) effect { return h.changed.effectOn(s, effects) }
+	isUnaffected := func(s suite) bool { return effectOn(s) == unaffected }
+	p.short = slices.DeleteFunc(p.short, isUnaffected)
+	p.long = slices.DeleteFunc(p.long, isUnaffected)
 	slices.SortStableFunc(p.long, func(a, b suite) int {
-		return cmp.Or(cmp.Compare(effects[a.dir], effects[b.dir]), cmp.Compare(a.expected, b.expected))
+		return cmp.Or(cmp.Compare(effectOn(a), effectOn(b)), cmp.Compare(a.expected, b.expected))
 	})
 	return p
 }
 
-// byUrgency orders long suites for a run with a time limit: those that always run, those with a change inside, the newest first, those with
-// a change beside, and the rest. Among equals the order is a rotation, which advances by one with each commit.
-func byUrgency(suites []suite, g graph, h history) (ordered []suite) {
-	take := func(why string, wanted func(suite) bool) {
-		suites = slices.DeleteFunc(suites, func(s suite) bool {
-			if wanted(s) {
-				s.why, s.required = why, s.runsAlways()
-				ordered = append(ordered, s)
-			}
-			return wanted(s)
-		})
-	}
-	take("always", suite.runsAlways)
-	if len(suites) == 0 {
-		return ordered
-	}
-	slices.SortFunc(suites, func(a, b suite) int { return cmp.Compare(a.dir, b.dir) })
-	first := h.commits % len(suites)
-	suites = slices.Concat(suites[first:], suites[:first])
-	for _, c := range h.changes {
-		effects := g.effects(c)
-		take("changed", func(s suite) bool { return effects[s.dir] == inside })
-	}
-	effects := g.effects(slices.Concat(h.changes...))
-	take("near a change", func(s suite) bool { return effects[s.dir] == beside })
-	take("rotation", func(suite) bool { return true })
-	return ordered
-}
-
 // print lists the suites, and marks those that will not fit if all take their usual time.
 func (p plan) print(out io.Writer, lanes int, deadline time.Time) {
+	const row = "%-44s %6v %8v  %s"
+	fmt.Fprintf(out, row+"\n", "suite", "tests", "time", "runs")
 	busy := make([]time.Duration, lanes)
 	for _, s := range slices.Concat(p.short, p.long) {
+		why := string(s.why)
 		slices.Sort(busy)
-		if s.required || deadline.IsZero() || busy[0]+s.expected <= time.Until(deadline) {
+		if s.isRequired() || deadline.IsZero() || busy[0]+s.expected <= time.Until(deadline) {
 			busy[0] += s.expected
 		} else {
-			s.why = strings.TrimSpace(s.why + " (does not fit)")
+			why = strings.TrimSpace(why + " (does not fit)")
 		}
-		fmt.Fprintln(out, strings.TrimSpace(fmt.Sprintf("%-42s %8s  %s", s.key, s.expected.Round(time.Second), s.why)))
+		fmt.Fprintln(out, strings.TrimSpace(fmt.Sprintf(row, s.key, len(s.tests), s.expected.Round(time.Second), why)))
 	}
+	fmt.Fprintf(out, "about %s, with %d suites at a time\n", slices.Max(busy).Round(time.Minute), lanes)
 }
 
 // prepare says what the machine lacks before any test starts. It fetches what the short tests need, if they have servers.
 func (p plan) prepare(ctx context.Context, out io.Writer) error {
-	if slices.ContainsFunc(p.long, func(s suite) bool { return s.key.size == long }) {
+	if slices.ContainsFunc(p.long, suite.needsTag) {
 		for _, name := range []string{"micromamba", "python3", "npm"} {
 			if _, err := exec.LookPath(name); err != nil {
 				fmt.Fprintf(out, "%s is not in PATH. Some long suites need it; see docs/internals/testing.md.\n", name)

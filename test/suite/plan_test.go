@@ -1,9 +1,11 @@
 package main
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 // layered is a module in which high imports middle, middle imports low, and the program imports high.
@@ -20,6 +22,7 @@ func layered(t *testing.T) *module {
 	for _, dir := range []string{"low", "middle", "high", "alone", "test/lint", "test/fault", "test/secure"} {
 		files[dir+"/long_test.go"] = longTest("")
 	}
+	files[partsFile] = "test/fault core\n\tTestLong\ntest/lint core\n\tlong_test.go\n"
 	return newModule(t, files)
 }
 
@@ -78,48 +81,58 @@ func TestChangedSeesMergesDeletionsAndThePathsOfHelpers(t *testing.T) {
 	want("high middle test/lint")
 }
 
-func TestTimeLimitPutsFaultsFirstThenTheNewestChanges(t *testing.T) {
+func TestCIRunsTheCoreThenChangedTestsThenChangedPackages(t *testing.T) {
 	m := layered(t)
-	for _, file := range []string{"alone/long_test.go", "middle/p.go"} {
+	m.write("high/other_test.go", "//go:build long\n\n"+testFile("TestOther", ""))
+	m.write(partsFile, "high other\n\tTestOther\n")
+	m.commit()
+	for _, file := range []string{"high/other_test.go", "README.md"} {
 		m.write(file, "\n")
 		m.commit()
 	}
-	suites := m.plan(nil, "long", "-minutes", "0", "-commits", "2").long
-	if got, want := names(suites), "test/fault test/lint test/secure middle alone high low"; got != want {
-		t.Errorf("got  %s\nwant %s", got, want)
+	var got []string
+	for _, s := range m.plan(nil, "long", "-minutes", "60", "-commits", "2").long {
+		if s.why != inRotation {
+			got = append(got, fmt.Sprint(s.key, " ", s.why, " ", s.isRequired()))
+		}
 	}
-	if got := names(slices.DeleteFunc(suites, func(s suite) bool { return !s.required })); got != "test/fault test/lint test/secure" {
-		t.Errorf("required are %s", got)
-	}
-}
-
-func TestRotationPutsEachSuiteFirstOnce(t *testing.T) {
-	m := layered(t)
-	var first []suite
-	for range 4 {
-		m.commit()
-		first = append(first, m.plan(nil, "long", "-minutes", "60").long[len(alwaysRun)])
-	}
-	if got := names(first); got != "low middle alone high" {
-		t.Errorf("first were %s", got)
+	want := []string{"test/fault (core) always true", "test/lint (core) always true", "high (other) changed false", "high (long) changed false"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got  %q\nwant %q", got, want)
 	}
 }
 
-func TestTableAndRulesNameSuitesThatExist(t *testing.T) {
-	m := &module{t, "../.."}
-	times, err := readTimes(m.root + "/" + timesFile)
-	m.must(err)
-	p := m.plan(times, "all")
-	var keys []suiteKey
-	for _, s := range slices.Concat(p.short, p.long) {
-		keys = append(keys, s.key)
+func TestChangesLeaveTimeForTheRotation(t *testing.T) {
+	var suites []suite
+	var h history
+	for i := range 20 {
+		p := &pkg{dir: fmt.Sprint("p", i)}
+		suites = append(suites, suite{pkg: p, key: suiteKey{p.dir, long}, tests: []test{{file: "a_test.go"}}, expected: 5 * time.Minute})
+		h.changed = append(h.changed, p.dir+"/a_test.go")
 	}
-	for _, dir := range alwaysRun {
-		times[suiteKey{long, dir}] = timing{}
+	o := options{lanes: 2, deadline: time.Now().Add(21 * time.Minute)}
+	ordered := o.orderForCI(suites, nil, h)
+	if first := slices.IndexFunc(ordered, func(s suite) bool { return s.why == inRotation }); first != 6 || len(ordered) != 20 {
+		t.Errorf("%d of %d suites come before the rotation, and 8 fit", first, len(ordered))
 	}
-	for key := range times {
-		if !slices.Contains(keys, key) {
-			t.Errorf("there is no suite %s", key)
+}
+
+func TestRotationSoonReachesEachSuite(t *testing.T) {
+	const perRun = 10
+	for count := perRun; count <= 100; count++ {
+		var suites []suite
+		for i := range count {
+			suites = append(suites, suite{key: suiteKey{fmt.Sprint(i), long}})
+		}
+		hasRun := make(map[suiteKey]bool)
+		runs := 2 * (count + perRun - 1) / perRun
+		for commit := range runs {
+			for _, s := range rotate(suites, 2500+commit)[:perRun] {
+				hasRun[s.key] = true
+			}
+		}
+		if len(hasRun) != count {
+			t.Errorf("%d runs reach %d of %d suites", runs, len(hasRun), count)
 		}
 	}
 }

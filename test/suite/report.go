@@ -227,7 +227,7 @@ func (r *report) finish() error {
 	}
 	fmt.Fprintf(r.out, "%-42s %8s %8s\n\n", "all, with the compiler and shared servers", time.Since(r.began).Round(time.Second), childrenCPU().Round(time.Second))
 	if len(r.leftOut) > 0 {
-		fmt.Fprintf(r.out, "left out for lack of time; make test-long PKG=FOLDER runs one:\n  %s\n\n", strings.Join(r.leftOut, "\n  "))
+		fmt.Fprintf(r.out, "left out for lack of time; make test-long PKG=FOLDER PART=NAME runs one:\n  %s\n\n", strings.Join(r.leftOut, "\n  "))
 	}
 	var passed, failed int
 	var broken []string

@@ -34,7 +34,7 @@ func (t *tester) runPlan(ctx context.Context, p plan, deadline time.Time) {
 	defer t.report.showProgress(len(p.short) + len(p.long))()
 	if len(p.short) > 0 {
 		// Short tests mostly wait, so one more of them runs.
-		flags := []string{"-p", strconv.Itoa(t.lanes + 1), "-skip", patternOf(wideTestsOf(p.short))}
+		flags := []string{"-p", strconv.Itoa(t.lanes + 1), "-skip", patternOf(testsOutside(p.short))}
 		t.goTest(ctx, p.short, flags, cluster.ShortVariable+"=1")
 	}
 	waiting := make(chan suite, len(p.long))
@@ -57,7 +57,7 @@ func (t *tester) runPlan(ctx context.Context, p plan, deadline time.Time) {
 
 // runLong starts a suite only if it is expected to end in time. It stops the suite at the deadline.
 func (t *tester) runLong(ctx context.Context, s suite, deadline time.Time) {
-	if !s.required && !deadline.IsZero() {
+	if !s.isRequired() && !deadline.IsZero() {
 		if time.Until(deadline) < s.expected {
 			t.report.leaveOut(s.key, fmt.Sprintf("it takes %s", s.expected.Round(time.Second)))
 			return
@@ -66,21 +66,37 @@ func (t *tester) runLong(ctx context.Context, s suite, deadline time.Time) {
 		ctx, cancel = context.WithDeadline(ctx, deadline)
 		defer cancel()
 	}
-	if s.key.size == wide {
-		t.goTest(ctx, []suite{s}, []string{"-skip", patternOf(s.shortTests)}, cluster.ShortVariable+"=1")
-		return
+	flags := []string{"-run", patternOf(namesOf(s.tests))}
+	if s.needsTag() {
+		t.goTest(ctx, []suite{s}, append(flags, "-tags", "long"))
+	} else {
+		t.goTest(ctx, []suite{s}, flags, cluster.ShortVariable+"=1")
 	}
-	flags := []string{"-tags", "long"}
-	if !s.shortTestsVary {
-		flags = append(flags, "-run", patternOf(s.longTests))
+}
+
+// testsOutside returns the names that one `go test` of short suites must skip. A name that is short in any of the
+// packages is not among them.
+func testsOutside(suites []suite) (names []string) {
+	isShort := make(map[string]bool)
+	for _, s := range suites {
+		for _, t := range s.tests {
+			isShort[t.name] = true
+		}
 	}
-	t.goTest(ctx, []suite{s}, flags)
+	for _, s := range suites {
+		for _, t := range s.pkg.tests {
+			if !t.needsTag && !isShort[t.name] {
+				names = append(names, t.name)
+			}
+		}
+	}
+	return names
 }
 
 // patternOf matches exactly the tests with these names.
 func patternOf(names []string) string { return "^(" + strings.Join(names, "|") + ")$" }
 
-// goTest runs suites of one size in one `go test`. Each of them gets a result in the report.
+// goTest runs suites of different packages in one `go test`. Each of them gets a result in the report.
 func (t *tester) goTest(ctx context.Context, suites []suite, flags []string, environ ...string) {
 	self, err := os.Executable()
 	if err == nil {
@@ -97,7 +113,7 @@ func (t *tester) goTest(ctx context.Context, suites []suite, flags []string, env
 		})
 	}
 	if err != nil && ctx.Err() == nil && t.report.havePassed(suites) { // TESTFLAGS has named a further package
-		t.report.abort(suiteKey{suites[0].key.size, "go test"}, err)
+		t.report.abort(suiteKey{dir: "go test", part: suites[0].key.part}, err)
 	}
 	for _, s := range suites {
 		switch {

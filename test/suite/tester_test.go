@@ -45,14 +45,15 @@ func TestEveryKindOfFailureFailsTheRun(t *testing.T) {
 	if strings.Contains(out, "unwanted") {
 		t.Errorf("the log of a passed test is printed:\n%s", out)
 	}
-	if times := report.recordIn(timeTable{}); len(times) != 2 || times[suiteKey{short, "good"}].cpu == 0 {
+	if times := report.recordIn(timeTable{}); len(times) != 2 || times[suiteKey{"good", short}].cpu == 0 {
 		t.Errorf("recorded %v", times)
 	}
 }
 
-func TestTimeLimitNeverLeavesOutTheFaultTests(t *testing.T) {
+func TestTimeLimitNeverLeavesOutTheCore(t *testing.T) {
 	t.Parallel()
 	m := newModule(t, map[string]string{"test/fault/a_test.go": longTest(`t.Error("lost row")`), "other/a_test.go": longTest("")})
+	m.write(partsFile, "test/fault core\n\tTestLong\n")
 	_, out, err := m.run(m.plan(nil, "long", "-minutes", "0"), time.Now())
 	if err == nil {
 		t.Error("the run has passed")
@@ -63,7 +64,7 @@ func TestTimeLimitNeverLeavesOutTheFaultTests(t *testing.T) {
 func TestDeadlineStopsASuite(t *testing.T) {
 	t.Parallel()
 	m := newModule(t, map[string]string{"hangs/a_test.go": longTest(`<-time.After(time.Hour)`)})
-	_, out, err := m.run(m.plan(timeTable{{long, "hangs"}: {}}, "long"), time.Now().Add(3*time.Second))
+	_, out, err := m.run(m.plan(timeTable{{"hangs", long}: {}}, "long"), time.Now().Add(3*time.Second))
 	m.must(err)
 	wantLines(t, out, `hangs \(long\) +stopped after`, `^0 passed, 0 failed$`)
 }
@@ -88,27 +89,24 @@ func TestUnchangedSuiteIsNotRunAgain(t *testing.T) {
 	wantLines(t, out, `ok +good +\(cached\)`, `^1 passed, 0 failed$`)
 }
 
-func TestShortAndLongRunsTogetherRunEachTest(t *testing.T) {
+func TestShortAndLongRunsTogetherRunEachTestOnce(t *testing.T) {
 	t.Parallel()
 	m := newModule(t, map[string]string{
-		samplesFile:        "# a comment\nlarge only\n\tTestSample\nmatrix except\n\tTestShort\n",
+		partsFile:          "# a comment\nlarge rest\n\t*_test.go\nlarge short\n\tTestSample\nmatrix wide\n\tTestShort\n",
 		"large/a_test.go":  testFile("TestSample", ""),
 		"large/b_test.go":  testFile("TestOther", `t.Error("outside the sample")`),
-		"matrix/a_test.go": shortTest(""),
+		"large/c_test.go":  longTest(""),
+		"matrix/a_test.go": shortTest(`if os.Getenv("WEFT_TEST_SHORT") == "" { t.Error("it may use any server") }`),
 		"small/a_test.go":  shortTest(""),
 	})
 	_, out, err := m.run(m.plan(nil, "short"), time.Time{})
 	m.must(err)
 	wantLines(t, out, `ok +large `, `ok +small `, `^2 passed, 0 failed$`)
 
-	_, out, _ = m.run(m.plan(nil, "long", "-minutes", "0"), time.Now())
-	wantLines(t, out, `TestOther fails in large \(wide\)`, `ok +matrix \(wide\)`, `^1 passed, 1 failed$`)
+	_, out, _ = m.run(m.plan(nil, "long"), time.Time{})
+	wantLines(t, out, `TestOther fails in large \(rest\)`, `ok +matrix \(wide\)`, `^2 passed, 1 failed$`)
 
-	if p := m.plan(nil, "short", "-folder", "large"); names(p.short) != "large" || names(p.long) != "large" {
-		t.Errorf("one folder runs %q and %q", names(p.short), names(p.long))
-	}
-	m.write(samplesFile, "\tTestMisspelt\n")
-	if _, err := listPackages(t.Context(), m.root); err == nil || !strings.Contains(err.Error(), "TestMisspelt") {
-		t.Errorf("a misspelt sample gives %v", err)
+	if p := m.plan(nil, "all", "-part", "wide"); len(p.short) > 0 || names(p.long) != "matrix" {
+		t.Errorf("one part runs %q and %q", names(p.short), names(p.long))
 	}
 }

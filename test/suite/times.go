@@ -16,41 +16,33 @@ const timesHeader = `# The seconds that each suite took on two cores beside othe
 # servers. "make test-all RECORD=1 TESTFLAGS=-count=1" measures them again. A CPU of -1 marks an estimated time.
 `
 
-// size says when tests run.
-type size string
-
-const (
-	// short tests are those of make test.
-	short size = "short"
-	// wide tests need no more than the short ones, but are outside the sample of their package. CI always runs them.
-	wide size = "wide"
-	// long tests need the tag long.
-	long size = "long"
-)
-
 // suiteKey names a suite.
-type suiteKey struct {
-	size size
-	dir  string
-}
+type suiteKey struct{ dir, part string }
 
 // String implements fmt.Stringer.
 func (k suiteKey) String() string {
-	if k.size != short {
-		return k.dir + " (" + string(k.size) + ")"
+	if k.part != short {
+		return k.dir + " (" + k.part + ")"
 	}
 	return k.dir
+}
+
+func (k suiteKey) compare(other suiteKey) int {
+	return cmp.Or(cmp.Compare(k.dir, other.dir), cmp.Compare(k.part, other.part))
 }
 
 type timing struct{ wall, cpu time.Duration }
 
 type timeTable map[suiteKey]timing
 
+// longestPart is the most that a suite outside of the core may take. A longer one would seldom fit into the time that CI has left.
+const longestPart = 8 * time.Minute
+
 // unknownLongSuite is the guess for a long suite that was never measured.
 const unknownLongSuite = 5 * time.Minute
 
 func (t timeTable) expected(key suiteKey) time.Duration {
-	if known, ok := t[key]; ok || key.size == short {
+	if known, ok := t[key]; ok || key.part == short {
 		return known.wall
 	}
 	return unknownLongSuite
@@ -68,7 +60,7 @@ func readTimes(file string) (timeTable, error) {
 		}
 		var key suiteKey
 		var wall, cpu float64
-		if _, err := fmt.Sscan(line, &key.size, &key.dir, &wall, &cpu); err != nil {
+		if _, err := fmt.Sscan(line, &key.dir, &key.part, &wall, &cpu); err != nil {
 			return nil, fmt.Errorf("%s: line %q: %w", file, line, err)
 		}
 		table[key] = timing{seconds(wall), seconds(cpu)}
@@ -80,8 +72,8 @@ func seconds(n float64) time.Duration { return time.Duration(n * float64(time.Se
 
 func (t timeTable) write(file string) error {
 	text := []byte(timesHeader)
-	for _, key := range slices.SortedFunc(maps.Keys(t), func(a, b suiteKey) int { return cmp.Or(cmp.Compare(a.size, b.size), cmp.Compare(a.dir, b.dir)) }) {
-		text = fmt.Appendf(text, "%-5s %-36s %5.0f %5.0f\n", key.size, key.dir, t[key].wall.Seconds(), t[key].cpu.Seconds())
+	for _, key := range slices.SortedFunc(maps.Keys(t), suiteKey.compare) {
+		text = fmt.Appendf(text, "%-36s %-14s %5.0f %5.0f\n", key.dir, key.part, t[key].wall.Seconds(), t[key].cpu.Seconds())
 	}
 	return os.WriteFile(file, text, 0o644)
 }
