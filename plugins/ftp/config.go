@@ -252,6 +252,8 @@ type WriterConfig struct {
 	MaxFileSize int64                 `json:"maxFileSize" when:"singleFile=" level:"advanced" doc:"The size in bytes at which the next file begins."`
 	OnDelimiter string                `json:"onDelimiter" when:"fileType!=orc,parquet,json" weft:"anycase" level:"advanced" values:"dirty,escape,replace" default:"dirty" doc:"For values of fileType text with a delimiter or a line end: sets the row aside, escapes them, or puts replacement in their place."`
 	Replacement string                `json:"replacement" when:"fileType!=orc,parquet,avro onDelimiter=replace" level:"advanced" doc:"What onDelimiter replace puts in. It may be empty."`
+
+	MixedSchemas bool `json:"mixedSchemas" level:"advanced" doc:"Lets an append write other columns, types or delimiters than the files in its folder have."`
 	typedfile.Settings
 
 	FirstLineHeader any `json:"isFirstLineHeader" weft:"ignored" doc:"FlinkX writes no header either; see header"`
@@ -286,6 +288,7 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	files.DefaultsOf(c.dialect)
 	files.Naming = c.naming(&f, c.Files.validate(&f, c.dialect))
 	files.SingleFile, files.Sync = c.SingleFile, c.Sync
+	files.MixedSchemas = c.MixedSchemas
 	files.Path, files.WriteMode, files.MaxFileSize = c.location(&f, c.Path), c.WriteMode, c.MaxFileSize
 	files.FileType, files.Compress, files.Encoding, files.Settings = c.FileType, c.Compress, c.Encoding, c.Settings
 	files.FieldDelimiter, files.NullFormat, files.Column = c.FieldDelimiter, c.NullFormat, c.Column

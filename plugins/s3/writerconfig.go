@@ -36,7 +36,7 @@ type WriterConfig struct {
 	Path        string `json:"path" when.oss:"fileFormat=orc,parquet" level:"old" level.s3:"hidden" doc:"For orc and parquet, the folder in place of that in object."`
 	FileName    string `json:"fileName" when.oss:"fileFormat=orc,parquet" level:"old" level.s3:"hidden" doc:"For orc and parquet, the beginning of the names in place of that in object."`
 
-	MixedSchemas bool `json:"mixedSchemas" level:"hidden" doc:"Lets an append write other columns, types or delimiters than the files in its folder have."`
+	MixedSchemas bool `json:"mixedSchemas" level:"advanced" doc:"Lets an append write other columns, types or delimiters than the files in its folder have."`
 
 	// Made by Validate.
 	files *tablefiles.WriterConfig

@@ -17,7 +17,7 @@ import (
 )
 
 // Other programs take the schema of a folder from one of its files. So an append compares its columns with those of the
-// newest file. It writes the types of that file, and refuses any other difference.
+// newest file. It writes the types of that file, and refuses each difference that could put a value into another column.
 
 const (
 	// filesToTry limits the files that are opened. The newest one may be an upload that has not ended.
@@ -45,7 +45,7 @@ func (w *Writer) followFolder(ctx context.Context, source, target []plugins.Colu
 		} else {
 			var first []string
 			if first, err = w.firstRow(ctx, f); err == nil {
-				return nil, w.compareFirstRow(f, first, target)
+				return w.compareFirstRow(f, first, target)
 			}
 		}
 		if plugins.ClassOf(err) == plugins.Transient || ctx.Err() != nil {
@@ -87,6 +87,18 @@ func namesOf(columns []plugins.Column) []string {
 	return list
 }
 
+// differAtTheEnd reports whether one list of names is the other with further names at its end, as after ADD COLUMN.
+// Each value then keeps its column, whether a reader goes by names or by positions.
+func differAtTheEnd(stored, own []string) bool {
+	common := min(len(stored), len(own))
+	return len(stored) != len(own) && slices.EqualFunc(stored[:common], own[:common], strings.EqualFold)
+}
+
+func changedColumns(f filesource.File) plugins.Finding {
+	return plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonSchema, Key: "path",
+		Text: "the columns have changed since " + f.Path(), Hint: "let the readers of this folder match the columns of its files by name"}
+}
+
 // otherColumns returns the first difference between the names of a file and those of the new files; nil if there is none.
 func otherColumns(f filesource.File, stored, own []string) error {
 	if slices.EqualFunc(stored, own, strings.EqualFold) {
@@ -118,11 +130,11 @@ func (w *Writer) followTypes(f filesource.File, stored, source, target []plugins
 		names = namesOf(own)
 	}
 	if err := otherColumns(f, names, namesOf(own)); err != nil {
-		if isHistory := indexFold(names, "_op") >= 0 && indexFold(namesOf(own), "_op") >= 0; !isHistory { // a history must go on
+		isHistory := indexFold(names, "_op") >= 0 && indexFold(namesOf(own), "_op") >= 0 // a history must go on
+		if !isHistory && !differAtTheEnd(names, namesOf(own)) {
 			return nil, err
 		}
-		findings = append(findings, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonSchema, Key: "path",
-			Text: "the columns of the history have changed since " + f.Path(), Hint: "let its readers match the columns of the files by name"})
+		findings = append(findings, changedColumns(f))
 	}
 	for at, written := range own {
 		i, place := at, indexFold(names, written.Name)
@@ -232,7 +244,7 @@ func (w *Writer) firstFields(text *textfile.Text) (fields []string, _ error) {
 }
 
 // compareFirstRow is followFolder for a text file. Its errors quote no field that may be a value.
-func (w *Writer) compareFirstRow(f filesource.File, first []string, target []plugins.Column) error {
+func (w *Writer) compareFirstRow(f filesource.File, first []string, target []plugins.Column) ([]plugins.Finding, error) {
 	c := w.config
 	_, all := c.order(target)
 	names, hasHeader := namesOf(all), c.form.headOfNames || len(c.form.head) > 0
@@ -242,23 +254,25 @@ func (w *Writer) compareFirstRow(f filesource.File, first []string, target []plu
 			names, err = w.firstFields(text)
 		}
 		if err != nil {
-			return err
+			return nil, err
 		}
 	}
 	isName := func(field string) bool { return field != "" && indexFold(names, field) >= 0 }
 	switch {
 	case first == nil:
 	case len(first) == 1 && len(names) > 1 && strings.ContainsAny(first[0], usualDelimiters):
-		return otherSchema(f, "set fieldDelimiter to the delimiter of that file; or "+mixHint, "%q does not divide the first line of that file", c.text().Delimiter)
+		return nil, otherSchema(f, "set fieldDelimiter to the delimiter of that file; or "+mixHint, "%q does not divide the first line of that file", c.text().Delimiter)
 	case !c.form.plain: // Hive reads rows that lack the last columns
+	case hasHeader && differAtTheEnd(first, names):
+		return []plugins.Finding{changedColumns(f)}, nil
 	case hasHeader && slices.ContainsFunc(first, isName):
-		return otherColumns(f, first, names)
+		return nil, otherColumns(f, first, names)
 	case hasHeader:
-		return otherSchema(f, "set header to false if that file has none; or "+mixHint, "the first line of that file names none of the columns")
+		return nil, otherSchema(f, "set header to false if that file has none; or "+mixHint, "the first line of that file names none of the columns")
 	case slices.EqualFunc(first, names, strings.EqualFold):
-		return otherSchema(f, "set header to true; or "+mixHint, "that file has a header, and the new files would have none")
+		return nil, otherSchema(f, "set header to true; or "+mixHint, "that file has a header, and the new files would have none")
 	case len(first) != len(all):
-		return otherSchema(f, mixHint, "that file has %d fields in its first row, and the new rows have %d", len(first), len(all))
+		return nil, otherSchema(f, mixHint, "that file has %d fields in its first row, and the new rows have %d", len(first), len(all))
 	}
-	return nil
+	return nil, nil
 }

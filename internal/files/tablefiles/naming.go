@@ -15,7 +15,7 @@ type NameSettings struct {
 	SingleFile string `json:"singleFile" doc:"The whole name of one file of text or Parquet that gets all rows. It is written even without rows."`
 	MarkerFile string `json:"markerFile" weft:"alias=finishedFileName" level:"advanced" doc:"The name of an empty file that is removed when the commit begins, and written last."`
 
-	MixedSchemas bool `json:"mixedSchemas" level:"hidden" doc:"Lets an append write other columns, types or delimiters than the files in its folder have."`
+	MixedSchemas bool `json:"mixedSchemas" level:"advanced" doc:"Lets an append write other columns, types or delimiters than the files in its folder have."`
 }
 
 // Naming says how written files are named.
