@@ -65,6 +65,8 @@ type member struct {
 	Filled  []string
 	// Altered is the transaction that has last changed its row in pg_class.
 	Altered uint32
+	// IndexesAltered are the transactions that have last changed the rows of its indexes in pg_class.
+	IndexesAltered []string
 	// RangeColumn is the only column of a root that is partitioned by range. The others describe a partition.
 	RangeColumn, Bound string
 	Parent             uint32
@@ -113,6 +115,7 @@ const membersQuery = `WITH RECURSIVE member (place, oid, attached, isDetaching) 
 			WHERE attrelid = c.oid AND atthasdef AND NOT attisdropped AND to_jsonb(a)->>'attgenerated' <> '') AS generated,
 		to_jsonb(p)->>'pubgencols' = 's' AS publishesStored, %[6]s AS lineage, txid_snapshot_xmin(txid_current_snapshot()) AS horizon,
 		(SELECT array_agg(attname) FROM pg_attribute WHERE attrelid = c.oid AND atthasmissing) AS filled, c.xmin::text::bigint AS altered,
+		(SELECT array_agg(i.xmin::text) FROM pg_index JOIN pg_class i ON i.oid = indexrelid WHERE indrelid = c.oid) AS indexesAltered,
 		(SELECT attname FROM pg_partitioned_table JOIN pg_attribute ON (attrelid, attnum) = (partrelid, partattrs[0])
 			WHERE partrelid = c.oid AND partstrat = 'r' AND partnatts = 1) AS rangeColumn,
 		CASE WHEN relispartition THEN pg_get_expr(relpartbound, 0) END AS bound,

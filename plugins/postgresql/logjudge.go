@@ -111,7 +111,9 @@ func (j *judgement) judgeExcusedFiles(earlierNotes map[string]fileNotes, truncat
 		if m.IsListed || m.hasFirstFile() || j.earlier[name].Digest == m.File || j.harmless[name] {
 			continue
 		}
-		isFromTruncate := slices.Contains(truncations, strconv.FormatUint(uint64(m.Altered), 10))
+		// A rewrite changes the rows of the table and of all its indexes in pg_class. So one row from a TRUNCATE rules out a later rewrite.
+		versions := append([]string{strconv.FormatUint(uint64(m.Altered), 10)}, m.IndexesAltered...)
+		isFromTruncate := slices.ContainsFunc(versions, func(transaction string) bool { return slices.Contains(truncations, transaction) })
 		if lineage := earlierNotes[name].Lineage; lineage != "" {
 			isFromTruncate = lineage == m.Lineage
 		}
