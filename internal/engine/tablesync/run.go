@@ -283,23 +283,7 @@ func (r *Run) Link(ctx context.Context, step func() error) error {
 	if r.plan.Next == nil {
 		return r.LinksFailed(ctx, step())
 	}
-	before, err := r.identity(ctx)
-	if err != nil {
-		return err
-	}
-	if err := step(); err != nil {
-		return r.LinksFailed(ctx, err)
-	}
-	after, err := r.identity(ctx)
-	if err != nil || after == before {
-		return err
-	}
-	return r.update(ctx, func(now *loadedRecord) error {
-		if now.Identity == before {
-			now.Identity = after
-		}
-		return nil
-	})
+	return r.Alter(ctx, func() error { return r.LinksFailed(ctx, step()) })
 }
 
 // LinksFailed lets the next sync compare the linked tables, if their rows may have caused a failure. It returns that failure.
