@@ -32,7 +32,8 @@ func (p changePlanner) chooseReplayed(ctx context.Context, made *Result, names [
 	}
 	if part.Gap != "" && stored.WhyInvalid != tablesync.NewTarget && p.settings.OnGap != rowsync.SkipGap {
 		return "", &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition, Err: fmt.Errorf("changes of %s are lost: %s", table.Name, part.Gap),
-			Hint: "load the target from the database, or let the producer send all rows again. Then run the sync once with --on-gap skip --take-over, which goes on without the lost changes"}
+			Hint: "load the target from the database again, or empty it and let the producer send all rows. Then run the sync once with " +
+				"--on-gap skip --take-over --reader 'startLocation=TIME', where TIME is when that began"}
 	}
 	next := tablesync.Position{Log: tablesync.LogCursor{At: string(p.Window.End)}, Replays: true, Inferred: p.plan.Inferred, Compared: time.Now().UTC()}
 	withoutColumns := p // a replay would erase a new column, which the user may have filled
