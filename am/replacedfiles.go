@@ -6,7 +6,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// discardReplaced follows the stored result of a sync. Until then, the old files show a successor how far the commit has come.
+// discardReplaced follows the stored result of a run that has succeeded. Until then, the old files show a successor how far the commit has come.
 func (m *Master) discardReplaced(ctx context.Context) {
 	target, ok := plugins.As[plugins.ReplacedDiscarder](m.committer)
 	if !ok || m.unchanged != nil {
