@@ -102,6 +102,31 @@ func TestDaysOfAJobThatSelectsThem(t *testing.T) {
 	n.wantRows("2026-03-01.csv", 1999)
 }
 
+func TestQueryThatLabelsItsRowsIsASnapshot(t *testing.T) {
+	t.Parallel()
+	n := newNights(t)
+	load := func(day string) ran {
+		return n.sync("", day+".csv", "--query", "select id, '"+day+"' as dt, current_timestamp as loaded from t")
+	}
+	load("2026-03-01").want(t, 0)
+	load("2026-03-02").want(t, 0)
+	n.change("DELETE FROM t")
+	load("2026-03-01").want(t, 0, "stays as it is")
+	load("2026-03-03").want(t, 2, "E3030")
+}
+
+func TestSyncLeavesAnOldDayOfACopy(t *testing.T) {
+	t.Parallel()
+	n := newNights(t)
+	for _, day := range []string{"/2026-03-01/", "/2026-03-02/"} {
+		weftAt(t, n.dir, nil, "copy", "sqlite://"+n.dir+"/shop.db/t", n.dir+day, "--format=csv").want(t, 0)
+	}
+	n.change("DELETE FROM t WHERE id > 1900")
+	n.sync("/t", "2026-03-01/", "--format=csv").want(t, 0, "stays as it is")
+	n.sync("/t", "2026-03-02/", "--format=csv").want(t, 0, "1900 inserted")
+	n.wantRows("2026-03-01", 2000)
+}
+
 func TestResumedRunLeavesAnOldDay(t *testing.T) {
 	t.Parallel()
 	n := newNights(t)

@@ -33,6 +33,7 @@ var (
 // selectionOf describes a job whose target is a day of this year.
 func selectionOf(spec *job.Spec, from *source, year int) *selection {
 	settings := spec.SelectingSettings(from.namesTables(spec.Reader.Plugin))
+	removeLabels(settings)
 	if len(settings) == 0 && spec.Filter() == "" {
 		return &selection{Digest: allRows}
 	}
@@ -44,6 +45,48 @@ func selectionOf(spec *job.Spec, from *source, year int) *selection {
 		s.HasDate = s.HasDate || isDateNear(number, year)
 	}
 	return s
+}
+
+// label matches a column of a query that has one value in all rows, such as the day or the time of the load. Its groups are
+// the text before the column, its name, and the text after it.
+var label = lazyregexp.New(`(?i)(\bselect\b|,)\s*(?:` +
+	`(?:date\s*|timestamp\s*)?'[^']*'(?:::\w+)?|\d+|cast\s*\(\s*'[^']*'\s+as\s+\w+\s*\)|(?:to_?)?date\s*\(\s*'[^']*'(?:\s*,\s*'[^']*')?\s*\)|` +
+	`current_date|current_timestamp|localtimestamp|sysdate|systimestamp|(?:now|curdate|getdate|current_date|current_timestamp)\s*\(\s*\)` +
+	`)\s+(?:as\s+)?["\x60]?(\w+)["\x60]?\s*(,|\bfrom\b)`)
+
+var word = lazyregexp.New(`\w+`)
+
+// removeLabels takes the labels out of all texts in some settings, because they select no rows. It returns the changed value.
+func removeLabels(value any) any {
+	switch v := value.(type) {
+	case map[string]any:
+		for key, element := range v {
+			v[key] = removeLabels(element)
+		}
+	case []any:
+		for i, element := range v {
+			v[i] = removeLabels(element)
+		}
+	case string:
+		return withoutLabels(withoutLabels(v)) // two labels in a row share a comma, so one pass finds only the first
+	}
+	return value
+}
+
+// withoutLabels keeps a label whose name stands twice in the query. A condition may refer to it.
+func withoutLabels(query string) string {
+	uses := make(map[string]int)
+	for _, name := range word().FindAllString(strings.ToLower(query), -1) {
+		uses[name]++
+	}
+	return label().ReplaceAllStringFunc(query, func(column string) string {
+		parts := label().FindStringSubmatch(column)
+		before, name, after := parts[1], parts[2], parts[3]
+		if uses[strings.ToLower(name)] > 1 {
+			return column
+		}
+		return before + " " + name + " " + after
+	})
 }
 
 // isDateNear reports whether digits may be a date within a year of another one, or a Unix time.

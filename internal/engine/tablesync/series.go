@@ -103,6 +103,15 @@ func (p *syncPlan) findLaterSnapshot(ctx context.Context, series rowsync.Series,
 			return day.Name, err
 		}
 	}
+	if p.Copy == nil || p.Selection.HasDate {
+		return "", nil
+	}
+	// weft copy has written the own day, and probably the later ones. It leaves no record in a folder.
+	for day, err := range series.Days(ctx) {
+		if err != nil || day.Order > 0 {
+			return day.Name, err
+		}
+	}
 	return "", nil
 }
 
