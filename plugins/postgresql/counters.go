@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
@@ -13,14 +14,16 @@ import (
 var _ sqlddl.CounterMover = ddl{}
 
 // MoveCounters implements sqlddl.CounterMover. Tables may share a sequence, so each statement locks it against those of
-// other tables. A counter that would leave the range of its sequence stops at the end.
+// other tables. A sequence that is narrower than its column is widened when it must be. Any other counter stops at the
+// end of its range.
 func (d ddl) MoveCounters(ctx context.Context, query sqlddl.Query, t sqlconn.Table, next func(column string) string) (list []string, _ error) {
 	rows, err := query(ctx, "SELECT attname, (SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = attrelid AND adnum = attnum), "+
-		"pg_get_serial_sequence(attrelid::regclass::text, attname) FROM pg_attribute WHERE attrelid = "+regclass(t)+" AND attnum > 0 AND NOT attisdropped "+
+		"pg_get_serial_sequence(attrelid::regclass::text, attname), atttypid::regtype FROM pg_attribute WHERE attrelid = "+regclass(t)+" AND attnum > 0 AND NOT attisdropped "+
 		"AND (SELECT typcategory FROM pg_type WHERE oid = atttypid) = 'N' ORDER BY attnum")
 	for _, row := range rows {
 		var c catalogueColumn
-		sqlconn.Scan(row, &c.name, &c.expression, &c.ownedSequence)
+		var columnType string
+		sqlconn.Scan(row, &c.name, &c.expression, &c.ownedSequence, &columnType)
 		name := cmp.Or(c.defaultSequence(), c.ownedSequence)
 		if name == "" {
 			continue
@@ -40,9 +43,34 @@ func (d ddl) MoveCounters(ctx context.Context, query sqlddl.Query, t sqlconn.Tab
 		if step < 0 {
 			last, beyond, within, isAfter = "min", "least", "greatest", "<"
 		}
-		list = append(list, fmt.Sprintf("SELECT pg_advisory_xact_lock(%[1]d); SELECT setval(%[1]d, %[2]s(n, %[3]d)::bigint, n %[4]s %[3]d) "+
-			"FROM %[5]s AS counter, %[6]s((SELECT %[7]s(%[8]s) FROM %[9]s)::numeric + %[10]d, %[11]s) n WHERE n %[4]s last_value::numeric + is_called::int * %[10]d",
-			id, within, end, isAfter, sequence, beyond, last, quote(c.name), t.Quoted(quotes), step, cmp.Or(next(c.name), "NULL")))
+		wanted := fmt.Sprintf("%s((SELECT %s(%s) FROM %s)::numeric + %d, %s)", beyond, last, quote(c.name), t.Quoted(quotes), step, cmp.Or(next(c.name), "NULL"))
+		widen := ""
+		if wider, ok := widerEnd(columnType, end); ok && !d.flavor.lacksIdentity {
+			isFull, err := sqlconn.FirstValue(query(ctx, fmt.Sprintf("SELECT (%s %s %d)::int", wanted, isAfter, end)))
+			if err != nil {
+				return nil, err
+			}
+			if isFull == "1" {
+				widen = fmt.Sprintf("ALTER SEQUENCE %s AS %s %s %d; ", sequence, columnType, pick(step > 0, "MAXVALUE", "MINVALUE"), wider)
+				end = wider
+			}
+		}
+		list = append(list, widen+fmt.Sprintf("SELECT pg_advisory_xact_lock(%[1]d); SELECT setval(%[1]d, %[2]s(n, %[3]d)::bigint, n %[4]s %[3]d) "+
+			"FROM %[5]s AS counter, %[6]s n WHERE n %[4]s last_value::numeric + is_called::int * %[7]d",
+			id, within, end, isAfter, sequence, wanted, step))
 	}
 	return list, err
+}
+
+// widerEnd returns the end of a sequence that has the type of its column. ok says that the sequence now ends at the limit of
+// a narrower type. ALTER COLUMN TYPE leaves a sequence like that, unless it has the default limits of an identity.
+func widerEnd(columnType string, end int64) (wider int64, ok bool) {
+	highest := map[string]int64{"integer": math.MaxInt32, "bigint": math.MaxInt64}[columnType]
+	switch end {
+	case math.MaxInt16, math.MaxInt32:
+		return highest, highest > end
+	case math.MinInt16, math.MinInt32:
+		return -highest - 1, -highest-1 < end
+	}
+	return end, false
 }

@@ -41,6 +41,20 @@ func TestIdleSyncByLogSetsCounters(t *testing.T) {
 	})
 }
 
+func TestSequenceIsWidenedWithItsColumn(t *testing.T) {
+	source := newTickets(newPostgres(t))
+	created, own := newPostgres(t), newPostgres(t).exec("CREATE TABLE t (id bigint PRIMARY KEY, n int)", "CREATE SEQUENCE s AS int", "ALTER TABLE t ALTER id SET DEFAULT nextval('s')")
+	for _, target := range []*database{created, own} {
+		source.syncSays(target, 0, "1 inserted", "--with", "all")
+	}
+	own.expect("SELECT data_type FROM pg_sequences", "integer")
+	source.exec("ALTER TABLE t ALTER id TYPE bigint", "ALTER SEQUENCE t_id_seq AS bigint", "SELECT setval('t_id_seq', 3000000000)", "INSERT INTO t (n) VALUES (2)")
+	for _, target := range []*database{created, own} {
+		source.syncSays(target, 0, "1 inserted", "--with", "all")
+		target.numbersNext("3000000002")
+	}
+}
+
 func TestStoppedFollowerSetsCounters(t *testing.T) {
 	source, target := newTickets(newLoggedPostgres(t)), newPostgres(t)
 	source.syncSays(target, 0, "1 inserted", byLog("--with", "all")...)
