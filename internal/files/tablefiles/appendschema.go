@@ -24,6 +24,7 @@ const (
 	filesToTry      = 3
 	usualDelimiters = ",;|\t\x01"
 	mixHint         = `write into another folder; or set mixedSchemas to true, if all readers of this one can handle that`
+	widenHint       = `for such values, copy the folder into a new one with a wider type, as by --column 'NAME=cast(NAME as decimal(38,6))', and append there`
 )
 
 // followFolder gives target the types of the folder. source are the reader's columns.
@@ -94,6 +95,25 @@ func differAtTheEnd(stored, own []string) bool {
 	return len(stored) != len(own) && slices.EqualFunc(stored[:common], own[:common], strings.EqualFold)
 }
 
+// haveOnlyGrownOrShrunk reports whether one list of names is the other with further names, at any place.
+func haveOnlyGrownOrShrunk(stored, own []string) bool {
+	shorter, longer := stored, own
+	if len(own) < len(stored) {
+		shorter, longer = own, stored
+	}
+	for _, name := range longer {
+		if len(shorter) > 0 && strings.EqualFold(name, shorter[0]) {
+			shorter = shorter[1:]
+		}
+	}
+	return len(shorter) == 0
+}
+
+// isHistory reports whether both lists are the columns of a history. It must go on, or its log would expire.
+func isHistory(stored, own []string) bool {
+	return indexFold(stored, "_op") >= 0 && indexFold(own, "_op") >= 0
+}
+
 func changedColumns(f filesource.File) plugins.Finding {
 	return plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonSchema, Key: "path",
 		Text: "the columns have changed since " + f.Path(), Hint: "let the readers of this folder match the columns of its files by name"}
@@ -130,8 +150,7 @@ func (w *Writer) followTypes(f filesource.File, stored, source, target []plugins
 		names = namesOf(own)
 	}
 	if err := otherColumns(f, names, namesOf(own)); err != nil {
-		isHistory := indexFold(names, "_op") >= 0 && indexFold(namesOf(own), "_op") >= 0 // a history must go on
-		if !isHistory && !differAtTheEnd(names, namesOf(own)) {
+		if !isHistory(names, namesOf(own)) && !haveOnlyGrownOrShrunk(names, namesOf(own)) {
 			return nil, err
 		}
 		findings = append(findings, changedColumns(f))
@@ -154,7 +173,7 @@ func (w *Writer) followTypes(f filesource.File, stored, source, target []plugins
 			Text: fmt.Sprintf("column %q is written as %s, as in %s", to.Name, to.SourceType, f.Name)})
 		if converter, _ := plugins.NewConverter(source[i], to, w.setup.Zone); converter.Lossy() != "" { // storedType has made it before
 			last := &findings[len(findings)-1]
-			last.Severity, last.Text, last.Hint = plugins.Warn, last.Text+": "+converter.Lossy(), "for such values, "+mixHint
+			last.Severity, last.Text, last.Hint = plugins.Warn, last.Text+": "+converter.Lossy(), widenHint
 		}
 	}
 	return findings, nil
@@ -263,7 +282,8 @@ func (w *Writer) compareFirstRow(f filesource.File, first []string, target []plu
 	case len(first) == 1 && len(names) > 1 && strings.ContainsAny(first[0], usualDelimiters):
 		return nil, otherSchema(f, "set fieldDelimiter to the delimiter of that file; or "+mixHint, "%q does not divide the first line of that file", c.text().Delimiter)
 	case !c.form.plain: // Hive reads rows that lack the last columns
-	case hasHeader && differAtTheEnd(first, names):
+	case hasHeader && slices.EqualFunc(first, names, strings.EqualFold):
+	case hasHeader && (differAtTheEnd(first, names) || isHistory(first, names)):
 		return []plugins.Finding{changedColumns(f)}, nil
 	case hasHeader && slices.ContainsFunc(first, isName):
 		return nil, otherColumns(f, first, names)
