@@ -67,6 +67,9 @@ type member struct {
 	Altered uint32
 	// IndexesAltered are the transactions that have last changed the rows of its indexes in pg_class.
 	IndexesAltered []string
+	// HasIndexInNextFile says that the file of an index has the next number after File. Only TRUNCATE leaves a table so.
+	// A rewrite takes further numbers in between, for the type of its temporary table.
+	HasIndexInNextFile bool
 	// RangeColumn is the only column of a root that is partitioned by range. The others describe a partition.
 	RangeColumn, Bound string
 	Parent             uint32
@@ -116,6 +119,8 @@ const membersQuery = `WITH RECURSIVE member (place, oid, attached, isDetaching) 
 		to_jsonb(p)->>'pubgencols' = 's' AS publishesStored, %[6]s AS lineage, txid_snapshot_xmin(txid_current_snapshot()) AS horizon,
 		(SELECT array_agg(attname) FROM pg_attribute WHERE attrelid = c.oid AND atthasmissing) AS filled, c.xmin::text::bigint AS altered,
 		(SELECT array_agg(i.xmin::text) FROM pg_index JOIN pg_class i ON i.oid = indexrelid WHERE indrelid = c.oid) AS indexesAltered,
+		EXISTS (SELECT FROM pg_index JOIN pg_class i ON i.oid = indexrelid
+			WHERE indrelid = c.oid AND i.relfilenode::bigint = c.relfilenode::bigint + 1) AS hasIndexInNextFile,
 		(SELECT attname FROM pg_partitioned_table JOIN pg_attribute ON (attrelid, attnum) = (partrelid, partattrs[0])
 			WHERE partrelid = c.oid AND partstrat = 'r' AND partnatts = 1) AS rangeColumn,
 		CASE WHEN relispartition THEN pg_get_expr(relpartbound, 0) END AS bound,

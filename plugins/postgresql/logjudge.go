@@ -117,8 +117,9 @@ func (j *judgement) judgeExcusedFiles(earlierNotes map[string]fileNotes, truncat
 		if lineage := earlierNotes[name].Lineage; lineage != "" {
 			isFromTruncate = lineage == m.Lineage
 		}
-		if !isFromTruncate {
-			return m.Name + " may have been rewritten after it was created or truncated, as by SET LOGGED"
+		if !isFromTruncate && !m.HasIndexInNextFile {
+			return m.Name + " may have been rewritten after it was created or truncated, as by SET LOGGED. " +
+				"A publication that lists it by name rules that out"
 		}
 	}
 	return ""

@@ -39,6 +39,8 @@ func TestHistoryNoticesAnUnloggedLoadAfterATruncate(t *testing.T) {
 		run(0, "SUCCEEDED")
 		source.exec("TRUNCATE t", "INSERT INTO t VALUES (1, 1)")
 		run(0, "2 changes")
+		source.exec("BEGIN; SAVEPOINT s; TRUNCATE t; RELEASE s; COMMIT", "GRANT SELECT ON t TO public")
+		run(0, "1 change")
 		source.exec("TRUNCATE t", "ALTER TABLE t SET UNLOGGED", "INSERT INTO t VALUES (2, 2)", "ALTER TABLE t SET LOGGED")
 		run(1, "as by SET LOGGED")
 	}
