@@ -47,6 +47,11 @@ func TestCopyOntoItsSourceThroughViews(t *testing.T) {
 		s := newShop(t)
 		checkOwnViews(t, s, "shop", s.exec)
 
+		s.exec("CREATE TABLE one (id INT) ENGINE=MyISAM", "CREATE TABLE two LIKE one", "CREATE TABLE merged (id INT) ENGINE=MERGE UNION=(one, two) INSERT_METHOD=LAST")
+		for _, pair := range [][2]string{{"merged", "one"}, {"two", "merged"}} {
+			s.weft("copy", "shop/"+pair[0], "shop/"+pair[1], "--append", "--writer", "exactlyOnce=false").want(t, 2, ownSource)
+		}
+
 		_, schema, _ := strings.Cut(strings.TrimPrefix(s.url, "mysql://"), "/")
 		s.exec("CREATE USER IF NOT EXISTS viewer", "GRANT SELECT ON "+schema+".of_s TO viewer")
 		s.weft("copy", strings.Replace(s.url, "copier", "viewer", 1)+"/of_s", "shop/other").want(t, 0, "may not see the definition of view")
