@@ -62,6 +62,9 @@ func groupNotes(notes []tableNote) (groups []noteGroup) {
 		if n.isExact {
 			kind = n.label + strings.NewReplacer(n.target, "", n.table, "").Replace(n.text)
 		}
+		if strings.Contains(n.hint, "weft position ") { // each table needs its own command
+			kind += n.hint
+		}
 		i, isKnown := index[kind]
 		if isKnown {
 			g := &groups[i]
