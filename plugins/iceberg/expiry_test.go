@@ -243,7 +243,7 @@ func TestCleaningKeepsTheFilesOfAnySnapshot(t *testing.T) {
 			tb.java(`tag "base"`)
 			source.java(`rows [2,"b"]`, "commit")
 			tb.atFirstCommit(func(w http.ResponseWriter, pass func(http.ResponseWriter)) {
-				points.Kill(t, "*", 0)
+				points.Kill(t, "sync.*.before", 0)
 				pass(w)
 			})
 			tb.syncFrom(source, takeOver).Want(t, -1)
