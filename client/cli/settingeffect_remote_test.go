@@ -137,7 +137,7 @@ func TestEachSettingOfObjectWritersActsOrIsReported(t *testing.T) {
 				for _, old := range []string{"out/a", "out/a__old"} {
 					failOn(t, b.bucket.Put(t.Context(), old, []byte("old")))
 				}
-				got := b.run(reader, b.side(plugin, "out/a", settings))
+				got := b.run(reader, b.side(plugin, "out/a", settings+`, "mixedSchemas": true`)) // the old objects have other columns
 				return b.takeObjects(), got
 			})
 		}
