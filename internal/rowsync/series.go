@@ -24,7 +24,7 @@ type SeriesTarget interface {
 // Series has the partitions, folders or files whose names differ only in their date. The names say nothing of the job that
 // has written them. Their records do.
 type Series struct {
-	// Name is that of the writer's own day. It has slashes between its levels, as in dt=2026-03-01/market=cn.
+	// Name names the day that the writer writes. It has slashes between its levels, as in dt=2026-03-01/market=cn.
 	Name string
 	// List returns the names at the next level. dir is empty, or ends with a slash.
 	List func(ctx context.Context, dir string) ([]string, error)
@@ -116,7 +116,7 @@ func (l level) numbersIn(name string) (numbers []uint64) {
 	return numbers
 }
 
-// Year returns that of the writer's own day; 0 if its name has no date.
+// Year returns the year of the day that the writer writes; 0 if its name has no date.
 func (s Series) Year() int {
 	for _, l := range slices.Backward(levelsOf(s.Name)) {
 		if l.pattern == nil {

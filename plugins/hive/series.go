@@ -65,7 +65,7 @@ func (d *definition) versionsOf(partitions []string) (names []string) {
 	return names
 }
 
-// versionsWithoutPartitions returns those of the job that may have got no rows. With dynamic keys the metastore lacks them.
+// versionsWithoutPartitions returns the days of the job that may have got no rows. With dynamic keys the metastore lacks them.
 func (w *writer) versionsWithoutPartitions(ctx context.Context, t *metastore.Table) ([]string, error) {
 	switch {
 	case !w.planned.isDynamic():

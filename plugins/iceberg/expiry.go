@@ -110,7 +110,8 @@ func (m *metadata) expiring(added int64) (expired []*snapshot, oldestKept *snaps
 	if first := slices.IndexFunc(line, isOld); first >= 0 {
 		kept = min(kept, int64(first))
 	}
-	if kept = max(kept, least-added, 1); int64(len(line)) <= kept {
+	kept = max(kept, least-added, 1)
+	if int64(len(line)) <= kept {
 		return nil, nil
 	}
 	named := m.namedSnapshots()
@@ -133,7 +134,7 @@ func (m *metadata) ancestorsOf(id int64) (line []*snapshot) {
 	return line
 }
 
-// namedSnapshots returns those of the tags, and the whole history of each other branch. Each has one of its names.
+// namedSnapshots returns the tagged snapshots, and the history of each branch but main. It maps each to one tag or branch that has it.
 func (m *metadata) namedSnapshots() map[int64]string {
 	named := map[int64]string{}
 	for name, ref := range m.Refs {

@@ -50,7 +50,8 @@ func (t *table) reachable(ctx context.Context, m *metadata, kept []snapshot, may
 // addFilesOf adds the files of a snapshot to a set. It returns the locations of those that were not in it.
 func (t *table) addFilesOf(ctx context.Context, m *metadata, s *snapshot, files fileSet) (added []string, _ error) {
 	add := func(location string) (isNew bool) {
-		if isNew = !files.has(location); isNew {
+		isNew = !files.has(location)
+		if isNew {
 			files[pathOf(location)] = true
 			added = append(added, location)
 		}

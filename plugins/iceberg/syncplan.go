@@ -248,7 +248,8 @@ func (c *comparison) writeDeletes(ctx context.Context, live []entry, added *[]en
 		if _, isRepeated := changed[task.Path]; isRepeated { // a delete would hit both
 			return nil, fatal(plugins.ReasonMismatch, "load it again with weft copy --replace", "%s lists the file %s twice", c.subject(), task.Path)
 		}
-		if changed[task.Path] = !f.changed.IsEmpty(); !changed[task.Path] {
+		changed[task.Path] = !f.changed.IsEmpty()
+		if !changed[task.Path] {
 			continue
 		}
 		if f.deleted.Or(f.changed); f.copied != nil || int64(f.deleted.Rank(uint64(task.Rows-1))) == task.Rows {

@@ -24,7 +24,7 @@ type debeziumFormat struct {
 
 	// lastDeleted has the key of the last delete in each partition.
 	lastDeleted map[int32][]byte
-	// firstTable is that of the first change. hasSeveralTables says that a later change has had another one.
+	// firstTable is the table that the first change names. hasSeveralTables says that a later change has named another table.
 	firstTable       tableName
 	hasSeveralTables bool
 

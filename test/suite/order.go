@@ -20,7 +20,7 @@ const (
 const changedShare = 0.75
 
 // orderForCI puts the core first. The suites with changed tests follow, then those of changed packages, and then all others.
-// Among equals the order is that of the rotation.
+// The rotation orders the suites within each of the last three groups.
 func (o options) orderForCI(suites []suite, g graph, h history) []suite {
 	var ordered, others []suite
 	timeLeft := time.Until(o.deadline).Seconds() * float64(o.lanes)

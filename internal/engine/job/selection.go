@@ -62,7 +62,8 @@ func (s *Spec) SelectingSettings(withoutPlace bool) map[string]any {
 	}
 	isEmptied(settings)
 	if list, ok := settings["connection"].([]any); ok {
-		if list = slices.DeleteFunc(list, isEmptied); len(list) > 0 {
+		list = slices.DeleteFunc(list, isEmptied)
+		if len(list) > 0 {
 			settings["connection"] = list
 		} else {
 			delete(settings, "connection")

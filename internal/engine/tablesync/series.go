@@ -67,7 +67,8 @@ func otherDays(ctx context.Context, series rowsync.Series, onlyLater bool) iter.
 				return
 			}
 			if r := parseRecord(stored); r.Source != nil {
-				if count++; !yield(recordedDay{Day: day, record: r.record}, nil) {
+				count++
+				if !yield(recordedDay{Day: day, record: r.record}, nil) {
 					return
 				}
 			}

@@ -34,7 +34,8 @@ func (t *Target) Series(ctx context.Context) (rowsync.Series, error) {
 	}
 	load := func(ctx context.Context, name string) (plugins.SyncRecord, error) {
 		other := &Target{at: t.at}
-		if other.at.Name = name; scope != "" {
+		other.at.Name = name
+		if scope != "" {
 			other.at.Name, other.Scope = path.Dir(name), path.Base(name)
 		}
 		text, err := t.readRecordFile(ctx, other.recordName())

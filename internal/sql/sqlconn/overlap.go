@@ -111,7 +111,8 @@ func (c *overlapFinder) compare(ctx context.Context, read Access) (o Overlap, er
 	if err != nil {
 		return o, err
 	}
-	if o = c.overlapOf(tables); o.Use == 0 && o.HiddenView == "" {
+	o = c.overlapOf(tables)
+	if o.Use == 0 && o.HiddenView == "" {
 		return Overlap{}, nil
 	}
 	o.Tie, o.IsOwnQuery = SameTable, read.IsOwnQuery
