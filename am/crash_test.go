@@ -8,9 +8,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/engine/enginetest"
 	"github.com/weft-hadoop/weft/internal/fsys/faulty"
 	"github.com/weft-hadoop/weft/internal/fsys/mem"
+	"github.com/weft-hadoop/weft/internal/run/enginetest"
 )
 
 var errDead = errors.New("the process died here")

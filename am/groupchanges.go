@@ -5,10 +5,11 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/weft-hadoop/weft/am/logsync"
-	"github.com/weft-hadoop/weft/internal/changelog"
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/am/internal/feed/logsync"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // laterKeysOf returns plugins.Group.LaterKeys; nil unless a sync by log has compared one of some linked tables.
@@ -52,17 +53,17 @@ func (m *Master) laterKeysOf(members []*stagedTable, source *groupSource, mayGro
 }
 
 // keysOf returns the keys of some changes of the table; nil if the log cannot tell them.
-func (m *Master) keysOf(ctx context.Context, changes []changelog.Change) (_ *plugins.Batch, err error) {
+func (m *Master) keysOf(ctx context.Context, changes []cdc.Change) (_ *plugins.Batch, err error) {
 	plan := *m.plan
-	plan.Mirror = new(changelog.MirrorPlan)
+	plan.Logged = new(changelog.ChangePlan)
 	columns := plan.Columns
 	if plan.Source != nil {
 		columns = plan.Source
 	}
 	for _, name := range m.syncRun.KeyInSource() {
-		plan.Mirror.Key = append(plan.Mirror.Key, slices.IndexFunc(columns, func(c plugins.Column) bool { return c.Name == name }))
+		plan.Logged.Key = append(plan.Logged.Key, slices.IndexFunc(columns, func(c plugins.Column) bool { return c.Name == name }))
 	}
-	if plan.Mirror.Key == nil {
+	if plan.Logged.Key == nil {
 		return nil, nil
 	}
 	reader, err := m.o.Spec.NewReader(m.o.Registry, m.o.Run, &plan, m.o.Log)
@@ -70,9 +71,9 @@ func (m *Master) keysOf(ctx context.Context, changes []changelog.Change) (_ *plu
 		return nil, err
 	}
 	defer job.Close("reader", reader, &err)
-	mirror, _ := plugins.As[*changelog.Mirror](reader) // the plan asks for it
+	mirror, _ := plugins.As[*changelog.ChangeReader](reader) // the plan asks for it
 	keys, err := mirror.Load(ctx, changes, nil)
-	if errors.Is(err, changelog.ErrIncomplete) {
+	if errors.Is(err, cdc.ErrIncomplete) {
 		return nil, nil
 	}
 	return keys, err

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"io"
 
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -123,7 +123,7 @@ func (s *groupSource) openView(ctx context.Context, member int) error {
 func (s *groupSource) newReader(member int) (plugins.Reader, error) {
 	m := s.tables[member]
 	plan := *m.plan
-	plan.Mirror = nil
+	plan.Logged = nil
 	return m.o.Spec.NewReader(m.o.Registry, m.o.Run, &plan, m.o.Log)
 }
 

@@ -9,10 +9,10 @@ import (
 
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/am/tracker"
-	"github.com/weft-hadoop/weft/internal/engine/history"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/phrase"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/run/timeline"
 	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -25,17 +25,17 @@ const (
 
 // historyState is the history of a run. The master of a table has none: it notes its faults in that of its lender.
 type historyState struct {
-	recorder atomic.Pointer[history.Recorder] // nil until the generation is claimed
-	earlier  atomic.Pointer[history.History]
+	recorder atomic.Pointer[timeline.Recorder] // nil until the generation is claimed
+	earlier  atomic.Pointer[timeline.History]
 	open     map[int]bool // the splits whose spans may be open; only the loop uses it
 }
 
 // History returns the history of the run, with that of earlier generations.
-func (m *Master) History() *history.History {
+func (m *Master) History() *timeline.History {
 	if r := m.history.recorder.Load(); r != nil {
 		return r.After(m.history.earlier.Load(), time.Now())
 	}
-	return new(history.History)
+	return new(timeline.History)
 }
 
 // beginHistory starts to record the history, and to save it until ctx ends.
@@ -44,7 +44,7 @@ func (m *Master) beginHistory(ctx context.Context) {
 		return
 	}
 	m.history.open = map[int]bool{}
-	m.history.recorder.Store(history.NewRecorder(m.journal.Generation(), m.start))
+	m.history.recorder.Store(timeline.NewRecorder(m.journal.Generation(), m.start))
 	m.goroutines.Go(func() {
 		m.readHistory(ctx)
 		for retry.Sleep(ctx, min(max(time.Since(m.start)/20, firstHistoryPause), longestHistoryPause)) == nil {
@@ -83,7 +83,7 @@ func (m *Master) endHistory(ctx context.Context, result *job.Result) (wait func(
 	var saving sync.WaitGroup
 	if r := m.history.recorder.Load(); r != nil {
 		if result.State == job.StateFailed {
-			m.noteFault(history.Fault{Kind: history.OfRun, Subject: history.Subject{Split: -1}, Cause: result.Cause}, result.Reason)
+			m.noteFault(timeline.Fault{Kind: timeline.OfRun, Subject: timeline.Subject{Split: -1}, Cause: result.Cause}, result.Reason)
 		}
 		r.Finish(time.Now(), string(result.State))
 		saving.Go(func() { m.saveHistory(ctx) })
@@ -92,7 +92,7 @@ func (m *Master) endHistory(ctx context.Context, result *job.Result) (wait func(
 }
 
 // noteFault adds a fault to the history of the run.
-func (m *Master) noteFault(f history.Fault, reason plugins.Reason) {
+func (m *Master) noteFault(f timeline.Fault, reason plugins.Reason) {
 	if m.loan != nil {
 		f.Table = m.o.Spec.Table.Name
 		m.loan.lender.noteFault(f, reason)
@@ -118,25 +118,25 @@ func (m *Master) noteStep(step any) {
 		}
 	case sched.AttemptEnded:
 		if r != nil {
-			r.Over(time.Now(), history.Subject{Split: e.Split}, e.Attempt)
+			r.Over(time.Now(), timeline.Subject{Split: e.Split}, e.Attempt)
 		}
 	case sched.JournalFailure:
 		if r != nil {
-			r.End(time.Now(), history.Subject{Split: e.Split}, history.Failed)
+			r.End(time.Now(), timeline.Subject{Split: e.Split}, timeline.Failed)
 		}
-		m.noteFault(history.Fault{Kind: history.OfAttempt, Subject: history.Subject{Split: e.Split}, Attempt: e.Attempt, Cause: e.Cause}, "")
+		m.noteFault(timeline.Fault{Kind: timeline.OfAttempt, Subject: timeline.Subject{Split: e.Split}, Attempt: e.Attempt, Cause: e.Cause}, "")
 	case sched.StartFailed:
-		m.noteFault(history.Fault{Kind: history.OfContainer, Subject: history.Subject{Split: -1}, Cause: e.Container + ": " + e.Cause}, "")
+		m.noteFault(timeline.Fault{Kind: timeline.OfContainer, Subject: timeline.Subject{Split: -1}, Cause: e.Container + ": " + e.Cause}, "")
 	case sched.ContainerEnded:
 		if e.Exit != 0 && m.machine.IsRunning() && !m.machine.AllRead() { // else this master has stopped it
-			m.noteFault(history.Fault{Kind: history.OfContainer, Subject: history.Subject{Split: -1}, Cause: e.Container + ": " + e.Cause}, "")
+			m.noteFault(timeline.Fault{Kind: timeline.OfContainer, Subject: timeline.Subject{Split: -1}, Cause: e.Container + ": " + e.Cause}, "")
 		}
 	}
 }
 
-func (m *Master) beginSpan(r *history.Recorder, split, attempt int) {
+func (m *Master) beginSpan(r *timeline.Recorder, split, attempt int) {
 	m.history.open[split] = true
-	r.Begin(time.Now(), history.Subject{Split: split}, attempt)
+	r.Begin(time.Now(), timeline.Subject{Split: split}, attempt)
 }
 
 // noteProgress adds the rate to the history, and the outcomes of the attempts that have ended.
@@ -147,30 +147,30 @@ func (m *Master) noteProgress(snap *tracker.Snapshot) {
 	}
 	r.Observe(now, snap.RowsPerSecond, snap.LimitedBy)
 	for id := range m.history.open {
-		outcome := history.Stopped
+		outcome := timeline.Stopped
 		switch split, _ := m.machine.SplitStatus(id); split.State {
 		case "running":
 			continue
 		case "done":
-			outcome = history.Done
+			outcome = timeline.Done
 		}
-		r.End(now, history.Subject{Split: id}, outcome)
+		r.End(now, timeline.Subject{Split: id}, outcome)
 		delete(m.history.open, id)
 	}
 }
 
 // noteTable adds the beginning of a table to the history, or its end if it has a result.
 func (m *Master) noteTable(name string, result *job.Result) {
-	switch r, s := m.history.recorder.Load(), (history.Subject{Table: name, Split: -1}); {
+	switch r, s := m.history.recorder.Load(), (timeline.Subject{Table: name, Split: -1}); {
 	case r == nil:
 	case result == nil:
 		r.Begin(time.Now(), s, 0)
 	case result.State == job.StateSucceeded:
-		r.End(time.Now(), s, history.Done)
+		r.End(time.Now(), s, timeline.Done)
 	case result.State == job.StateFailed:
-		r.End(time.Now(), s, history.Failed)
-		m.noteFault(history.Fault{Kind: history.OfTable, Subject: s, Cause: result.Cause}, result.Reason)
+		r.End(time.Now(), s, timeline.Failed)
+		m.noteFault(timeline.Fault{Kind: timeline.OfTable, Subject: s, Cause: result.Cause}, result.Reason)
 	default:
-		r.End(time.Now(), s, history.Stopped)
+		r.End(time.Now(), s, timeline.Stopped)
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/weft-hadoop/weft/am/catalogues"
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 func (m *Master) catalogueOptions() catalogues.Options {

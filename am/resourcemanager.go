@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/sched"
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // ErrNotCurrent means that the ResourceManager has ended this app attempt. Resources returns

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/logsync"
+	"github.com/weft-hadoop/weft/am/internal/feed/logsync"
 	"github.com/weft-hadoop/weft/am/tracker"
-	"github.com/weft-hadoop/weft/internal/changelog"
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 	"sync"
 
-	"github.com/weft-hadoop/weft/am/loghistory"
-	"github.com/weft-hadoop/weft/internal/engine/tablesync"
+	"github.com/weft-hadoop/weft/am/internal/feed/loghistory"
+	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -5,9 +5,9 @@ import (
 
 	"github.com/weft-hadoop/weft/am/commit"
 	"github.com/weft-hadoop/weft/am/increment"
-	"github.com/weft-hadoop/weft/am/loghistory"
-	"github.com/weft-hadoop/weft/internal/engine/tablesync"
+	"github.com/weft-hadoop/weft/am/internal/feed/loghistory"
 	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/internal/tablesync"
 )
 
 // targetPosition returns the position that the commit stores in the target. It is zero for a job without positions.

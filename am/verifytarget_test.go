@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/engine/enginetest"
-	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/fsys/mem"
+	"github.com/weft-hadoop/weft/internal/run/enginetest"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // A target whose units cannot be told apart is read back as a whole before the

@@ -7,12 +7,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/loghistory"
-	"github.com/weft-hadoop/weft/am/logsync"
-	"github.com/weft-hadoop/weft/internal/changelog"
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/am/internal/feed/loghistory"
+	"github.com/weft-hadoop/weft/am/internal/feed/logsync"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // captureDeadline is long, because the log may have the changes of many days.
@@ -22,7 +23,7 @@ const captureDeadline = 24 * time.Hour
 type logFollower interface {
 	Capture(ctx context.Context) (*changelog.Window, error)
 	Finish(ctx context.Context, w *changelog.Window) error
-	Retention(ctx context.Context) (changelog.Retention, error)
+	Retention(ctx context.Context) (cdc.Retention, error)
 }
 
 // openWindow loads or captures the part of the source's log that the run applies. The master of a table uses that of its lender.
@@ -208,7 +209,7 @@ func (m *Master) changedKeys(ctx context.Context, visit func(*plugins.Batch) err
 		return err
 	}
 	defer job.Close("reader", reader, &err)
-	mirror, ok := plugins.As[*changelog.Mirror](reader)
+	mirror, ok := plugins.As[*changelog.ChangeReader](reader)
 	if !ok {
 		return &plugins.Error{Class: plugins.Bug, Err: errors.New("the plan has no changes of a log")}
 	}

@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/tables"
-	"github.com/weft-hadoop/weft/internal/changelog"
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // Catalogue has the tables of a source, as they were at one time. It serves all outlines with the same SourceID.
@@ -129,7 +129,7 @@ func (op *operation) findLogs(ctx context.Context, open *job.Spec, list []Source
 		return err
 	}
 	defer job.Close("reader", reader, &err)
-	source, ok := plugins.As[changelog.Source](reader)
+	source, ok := plugins.As[cdc.Source](reader)
 	if !ok {
 		return nil
 	}
@@ -138,9 +138,9 @@ func (op *operation) findLogs(ctx context.Context, open *job.Spec, list []Source
 		return err
 	}
 	defer job.Close("log", log, &err)
-	tables := make([]changelog.Table, len(list))
+	tables := make([]cdc.Table, len(list))
 	for i, t := range list {
-		tables[i] = changelog.Table{Schema: t.Schema, Name: t.Name}
+		tables[i] = cdc.Table{Schema: t.Schema, Name: t.Name}
 	}
 	if slices.ContainsFunc(log.Check(ctx, tables), func(f plugins.Finding) bool { return f.Severity >= plugins.Warn }) {
 		return nil

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/engine/jobfile"
-	"github.com/weft-hadoop/weft/internal/engine/jsontree"
-	"github.com/weft-hadoop/weft/internal/engine/secrettext"
+	"github.com/weft-hadoop/weft/internal/jobfile"
+	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
+	"github.com/weft-hadoop/weft/internal/support/secrettext"
 )
 
 // ConnectionEdit adds a connection to ~/.weft/site.json, or changes one there. Settings that it does not name stay.

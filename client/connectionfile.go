@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/engine/diag"
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
-	"github.com/weft-hadoop/weft/internal/engine/siteconf"
+	"github.com/weft-hadoop/weft/internal/jobfile/diag"
+	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
 // ReloadConnections reads the connections of the site files again. After an error the old ones stay.

@@ -12,12 +12,13 @@ import (
 	"unicode"
 
 	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/changelog"
-	"github.com/weft-hadoop/weft/internal/engine/diag"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/jobfile"
-	"github.com/weft-hadoop/weft/internal/rowsync"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/cdc/history"
+	"github.com/weft-hadoop/weft/internal/jobfile"
+	"github.com/weft-hadoop/weft/internal/jobfile/diag"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/clientlogin"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -294,7 +295,7 @@ func (b *copyBuilder) setCurrent() error {
 			t.drop = append(t.drop, name)
 		}
 	}
-	t.drop = append(t.drop, changelog.AddedNames()...)
+	t.drop = append(t.drop, history.AddedNames()...)
 	return nil
 }
 

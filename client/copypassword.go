@@ -5,7 +5,7 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/engine/jobfile"
+	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

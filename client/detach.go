@@ -15,8 +15,8 @@ import (
 
 	"github.com/weft-hadoop/weft/container"
 	"github.com/weft-hadoop/weft/internal/backend/local"
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

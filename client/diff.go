@@ -3,9 +3,9 @@ package client
 import (
 	"context"
 
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/rowdiff"
+	"github.com/weft-hadoop/weft/internal/check/rowdiff"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // DiffOptions describe a comparison. They are the arguments and flags of weft diff, and errors name them as flags.

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/plan"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/rowdiff"
+	"github.com/weft-hadoop/weft/internal/check/rowdiff"
 	"github.com/weft-hadoop/weft/internal/files/filesource"
-	"github.com/weft-hadoop/weft/internal/rowsync"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/engine/dirty"
+	"github.com/weft-hadoop/weft/internal/run/dirty"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

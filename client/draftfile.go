@@ -12,7 +12,7 @@ import (
 	"sync"
 	"syscall"
 
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 

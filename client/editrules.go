@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/am/tables"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/jsontree"
+	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/namepattern"
 )
 

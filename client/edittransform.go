@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/engine/expr"
+	"github.com/weft-hadoop/weft/internal/transform/expr"
 )
 
 // ColumnEdit is what a transform says about one column, with its variables unexpanded.

@@ -6,8 +6,8 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
-	"github.com/weft-hadoop/weft/internal/engine/secretmask"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/support/secretmask"
 )
 
 // Error is the type of all errors of this package. Its texts have no secrets.

@@ -2,8 +2,8 @@ package client
 
 import (
 	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/engine/diag"
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/jobfile/diag"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // Event is something that the user should hear while weft works. It has the fields Run (the run id, if

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
-	"github.com/weft-hadoop/weft/internal/engine/jsontree"
-	"github.com/weft-hadoop/weft/internal/engine/yamltext"
+	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
+	"github.com/weft-hadoop/weft/internal/jobfile/yamltext"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
 // JobText is the text of a job file that is being edited. A change replaces only a piece of it, so comments,

@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/engine/jsontree"
+	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 )
 
 func TestEditsFollowTheLayout(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
 // Summary is one run of a list: RunID, Job, State, Percent (-1 if unknown), Started, ElapsedSeconds, User, Backend,

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/engine/phrase"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
 )
 
 // LogOptions select logs and lines. The zero value selects all output of the run's processes.

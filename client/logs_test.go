@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/engine/secretmask"
+	"github.com/weft-hadoop/weft/internal/support/secretmask"
 )
 
 // printed is what the printer makes of two logs of one container and one of

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/backend/monitor"
-	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/jobfile"
+	"github.com/weft-hadoop/weft/internal/jobfile"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // NoticeReceiver describes a receiver of notices. It has no secret.

@@ -1,7 +1,7 @@
 package client
 
 import (
-	"github.com/weft-hadoop/weft/internal/engine/jsonconfig"
+	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

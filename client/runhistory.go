@@ -5,13 +5,13 @@ import (
 	"errors"
 	"io/fs"
 
-	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
-	"github.com/weft-hadoop/weft/internal/engine/history"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/timeline"
 )
 
 // History is what a run remembers of its course: Samples of its rate, Spans of its attempts or tables, its Faults,
 // its Masters, and what it was LimitedBy. It has no values of rows.
-type History = history.History
+type History = timeline.History
 
 // History returns the history as the run has last stored it, which is at most 30 seconds ago. It is empty if the run
 // has none.

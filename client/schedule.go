@@ -11,11 +11,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
-	"github.com/weft-hadoop/weft/internal/engine/schedule"
-	"github.com/weft-hadoop/weft/internal/engine/secrettext"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/local"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/support/secrettext"
+	"github.com/weft-hadoop/weft/internal/ui/schedule"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

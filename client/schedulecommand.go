@@ -10,12 +10,12 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/weft-hadoop/weft/internal/engine/diag"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/jobfile"
-	"github.com/weft-hadoop/weft/internal/engine/schedule"
-	"github.com/weft-hadoop/weft/internal/engine/secrettext"
-	"github.com/weft-hadoop/weft/internal/engine/siteconf"
+	"github.com/weft-hadoop/weft/internal/jobfile"
+	"github.com/weft-hadoop/weft/internal/jobfile/diag"
+	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/secrettext"
+	"github.com/weft-hadoop/weft/internal/ui/schedule"
 )
 
 // scheduledVariables are copied into a schedule. They name places, and no secrets.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // ending is an execution whose master has decided how the run ends, and has not stored the result yet.

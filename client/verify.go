@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/verify"
+	"github.com/weft-hadoop/weft/internal/check/verify"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

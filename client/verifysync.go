@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/phrase"
-	"github.com/weft-hadoop/weft/internal/engine/verify"
+	"github.com/weft-hadoop/weft/internal/check/verify"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

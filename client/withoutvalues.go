@@ -3,7 +3,7 @@ package client
 import (
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/engine/verify"
+	"github.com/weft-hadoop/weft/internal/check/verify"
 )
 
 // ResultWithoutValues returns a copy of a result without examples of rows, and with its causes as [WithoutValues]

@@ -31,14 +31,14 @@ import (
 	"github.com/weft-hadoop/weft/container/follow"
 	"github.com/weft-hadoop/weft/container/pump"
 	"github.com/weft-hadoop/weft/container/speedlimit"
-	"github.com/weft-hadoop/weft/internal/changelog"
-	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
-	"github.com/weft-hadoop/weft/internal/engine/dirty"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/tablesync"
-	"github.com/weft-hadoop/weft/internal/engine/umbilical"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/dirty"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/run/umbilical"
 	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // Options configure a container. Fields without a default are required.
@@ -264,16 +264,16 @@ func (s *slot) open(table *umbilical.Table) (err error) {
 		s.plugins = new(pump.PluginPair)
 	}
 	syncing := tablesync.Options{Spec: spec, Registry: s.o.Registry, Plan: &plan, Folder: s.folder, Log: log}
-	var view changelog.NotedView
-	needsView := tablesync.NeedsView(&plan)
+	var view cdc.RecordedSnapshot
+	needsView := tablesync.NeedsSnapshot(&plan)
 	if needsView {
-		syncing.View = view.Load
+		syncing.Snapshot = view.Load
 	}
 	err = s.plugins.Replace(
 		func() (plugins.Reader, error) {
 			reader, err := spec.NewReader(s.o.Registry, run, &plan, log)
-			if noter, ok := plugins.As[changelog.ViewNoter](reader); err == nil && ok && needsView {
-				noter.NoteViews(&view)
+			if noter, ok := plugins.As[cdc.SnapshotRecorder](reader); err == nil && ok && needsView {
+				noter.RecordSnapshots(&view)
 			}
 			return reader, err
 		},

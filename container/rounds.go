@@ -3,7 +3,7 @@ package container
 import (
 	"context"
 
-	"github.com/weft-hadoop/weft/internal/engine/umbilical"
+	"github.com/weft-hadoop/weft/internal/run/umbilical"
 )
 
 // RunRounds is Run for a repeated run. It asks the master for a round, works for that, calls afterRound, and asks again.

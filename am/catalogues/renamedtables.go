@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/knowncolumns"
-	"github.com/weft-hadoop/weft/internal/engine/transform"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/transform"
+	"github.com/weft-hadoop/weft/internal/transform/knowncolumns"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -3,9 +3,9 @@ package commit
 import (
 	"context"
 
-	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
-	"github.com/weft-hadoop/weft/internal/engine/tablesync"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/internal/tablesync"
 )
 
 // TargetPosition is the position that an incremental job or a history keeps in the record of its target.

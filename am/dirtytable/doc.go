@@ -2,7 +2,7 @@
 // four-column files of FlinkX.
 //
 // Containers write one file of dirty rows for each unit into the run folder
-// (internal/engine/dirty). At the end of every run, also of a failed one, this package
+// (internal/run/dirty). At the end of every run, also of a failed one, this package
 // converts the files of the accepted units:
 //
 //	<location>/dt=2026-03-01/job=orders/<run>@000012-000003-g000001-a02   the table's partition

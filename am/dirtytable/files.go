@@ -10,9 +10,9 @@ import (
 	"path"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/engine/dirty"
-	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/run/dirty"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/engine/expr"
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/transform/expr"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/catalogues"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/knowncolumns"
-	"github.com/weft-hadoop/weft/internal/engine/tablesync"
-	"github.com/weft-hadoop/weft/internal/engine/transform"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/tablesync"
+	"github.com/weft-hadoop/weft/internal/transform"
+	"github.com/weft-hadoop/weft/internal/transform/knowncolumns"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

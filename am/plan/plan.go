@@ -11,14 +11,15 @@ import (
 
 	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/am/increment"
-	"github.com/weft-hadoop/weft/internal/changelog"
-	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/tablesync"
-	"github.com/weft-hadoop/weft/internal/engine/transform"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/tablesync"
+	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // Options say what to plan.
@@ -33,7 +34,7 @@ type Options struct {
 	// Window is what the run has read from the log of its source; nil if it reads none, and outside of a run.
 	Window *changelog.Window
 	// Streamed is the state of a table that has joined a stream; nil for any other.
-	Streamed *changelog.TableState
+	Streamed *cdc.TableState
 	// WantsDDL asks for Result.DDL and Result.Planned.
 	WantsDDL bool
 	// ScansKeys lets Make read the whole source, if different rows may have one key in the target.

@@ -8,16 +8,17 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/tablesync"
-	"github.com/weft-hadoop/weft/internal/rowsync"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/tablesync"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// chooseReplayed is chooseLog for a changelog.Replayer. The plan reads all rows only for a target without any, and after a
+// chooseReplayed is chooseLog for a cdc.Replayer. The plan reads all rows only for a target without any, and after a
 // truncate, because a comparison would delete the rows that the source has forgotten.
-func (p changePlanner) chooseReplayed(ctx context.Context, made *Result, names []string, source changelog.Source) (why string, err error) {
+func (p changePlanner) chooseReplayed(ctx context.Context, made *Result, names []string, source cdc.Source) (why string, err error) {
 	table, err := p.checkReplayed(ctx, names, source)
 	if err != nil {
 		return "", err
@@ -55,12 +56,12 @@ func (p changePlanner) chooseReplayed(ctx context.Context, made *Result, names [
 	return p.replay(ctx, made, source, table, doubt)
 }
 
-func cannotFollow(table changelog.Table, why, hint string) error {
+func cannotFollow(table cdc.Table, why, hint string) error {
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: hint, Err: fmt.Errorf("the sync cannot follow %s, because %s", table.Name, why)}
 }
 
 // checkReplayed refuses a job that could not apply each change.
-func (p changePlanner) checkReplayed(ctx context.Context, names []string, source changelog.Source) (changelog.Table, error) {
+func (p changePlanner) checkReplayed(ctx context.Context, names []string, source cdc.Source) (cdc.Table, error) {
 	table, _ := source.LoggedTable() // LoggedShards has the same reasons
 	if _, why := LoggedShards(p.Spec, source); why != "" {
 		return table, cannotFollow(table, why, "filter when you query the target")
@@ -68,13 +69,13 @@ func (p changePlanner) checkReplayed(ctx context.Context, names []string, source
 	if !p.settings.UsesLog(names) || p.settings.CompareEvery != "" {
 		return table, cannotFollow(table, "a topic of changes may lack rows, so weft does not compare with it", "sync with --by log, and without --compare-every")
 	}
-	key, err := source.(changelog.Replayer).ChangeKey(ctx)
+	key, err := source.(cdc.Replayer).ChangeKey(ctx)
 	if err != nil {
 		return table, err
 	}
-	mirror, why := p.mirrorOf(changelog.TableState{}, false)
+	mirror, why := p.mirrorOf(cdc.TableState{}, false)
 	var used []string
-	for _, i := range cmp.Or(mirror, new(changelog.MirrorPlan)).Key {
+	for _, i := range cmp.Or(mirror, new(changelog.ChangePlan)).Key {
 		used = append(used, p.source[i].Name)
 	}
 	if why == "" && !slices.Equal(slices.Sorted(slices.Values(used)), slices.Sorted(slices.Values(key))) {
@@ -86,7 +87,7 @@ func (p changePlanner) checkReplayed(ctx context.Context, names []string, source
 	return table, nil
 }
 
-func (p changePlanner) applyPart(ctx context.Context, table changelog.Table, part *changelog.Part) error {
+func (p changePlanner) applyPart(ctx context.Context, table cdc.Table, part *changelog.Part) error {
 	why, err := p.planMirror(ctx, part)
 	if why != "" {
 		return cannotFollow(table, why, "")
@@ -95,12 +96,12 @@ func (p changePlanner) applyPart(ctx context.Context, table changelog.Table, par
 }
 
 // replay plans to apply all changes that the source has.
-func (p changePlanner) replay(ctx context.Context, made *Result, source changelog.Source, table changelog.Table, doubt string) (why string, err error) {
+func (p changePlanner) replay(ctx context.Context, made *Result, source cdc.Source, table cdc.Table, doubt string) (why string, err error) {
 	hasRows, whyNot, err := p.target.TakesReplay(ctx)
 	if err != nil {
 		return "", err
 	}
-	hasForgotten, err := source.(changelog.Replayer).HasForgotten(ctx)
+	hasForgotten, err := source.(cdc.Replayer).HasForgotten(ctx)
 	if err != nil {
 		return "", err
 	}
@@ -136,6 +137,6 @@ func (p changePlanner) replay(ctx context.Context, made *Result, source changelo
 	if err := p.applyPart(ctx, table, part); err != nil {
 		return "", err
 	}
-	p.plan.Mirror.IsReplay = true
+	p.plan.Logged.IsReplay = true
 	return "", nil
 }

@@ -7,14 +7,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // ForStream plans a table when a stream meets its first change. It makes all checks of a run. The error may say why the
 // table needs a run of its own.
-func ForStream(ctx context.Context, spec *job.Spec, registry *plugins.Registry, run string, state changelog.TableState, log *slog.Logger) (*job.StreamedPlan, error) {
+func ForStream(ctx context.Context, spec *job.Spec, registry *plugins.Registry, run string, state cdc.TableState, log *slog.Logger) (*job.StreamedPlan, error) {
 	made, err := Make(ctx, Options{Spec: spec, Run: run, Registry: registry, Streamed: &state, Log: log})
 	if err != nil {
 		return nil, err
@@ -31,7 +31,7 @@ func ForStream(ctx context.Context, spec *job.Spec, registry *plugins.Registry, 
 }
 
 // chooseStream is chooseLog for a table that has joined a stream.
-func (p changePlanner) chooseStream(ctx context.Context, made *Result, source changelog.Source) (why string, _ error) {
+func (p changePlanner) chooseStream(ctx context.Context, made *Result, source cdc.Source) (why string, _ error) {
 	stored, err := p.target.StreamedPosition(ctx)
 	if err != nil || stored.WhyInvalid != "" {
 		return stored.WhyInvalid, err
@@ -45,12 +45,12 @@ func (p changePlanner) chooseStream(ctx context.Context, made *Result, source ch
 	if isUnique, err := p.isKeyUnique(ctx, source); err != nil || !isUnique && p.target.Key() != nil {
 		return keyMayRepeat, err
 	}
-	p.plan.Mirror, why = p.mirrorOf(*p.Streamed, true)
+	p.plan.Logged, why = p.mirrorOf(*p.Streamed, true)
 	made.streamed = p.describeStreamed(source)
 	return why, nil
 }
 
-func (p changePlanner) describeStreamed(source changelog.Source) *job.StreamedPlan {
+func (p changePlanner) describeStreamed(source cdc.Source) *job.StreamedPlan {
 	s := &job.StreamedPlan{Plan: p.plan, Columns: map[string]int{}, IsUsed: map[string]bool{}, IsFiltered: source.SelectsInSQL(),
 		Key: p.target.Key()}
 	nameOf := func(i int) string { return strings.ToLower(p.source[i].Name) }

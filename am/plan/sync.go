@@ -9,15 +9,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/loghistory"
-	"github.com/weft-hadoop/weft/internal/changelog"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/tablesync"
-	"github.com/weft-hadoop/weft/internal/engine/transform"
-	"github.com/weft-hadoop/weft/internal/rowsync"
-	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/am/internal/feed/loghistory"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/tablesync"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
+	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // Origins help a run to find out where the rows of its target or its source come from. Each may be nil.
@@ -75,8 +74,8 @@ func planChanges(ctx context.Context, o Options, made *Result, source []plugins.
 	}
 	defer job.Close("reader", reader, &err)
 	database, isDatabase := plugins.As[sqlread.SharedReader](reader)
-	logged, hasLog := plugins.As[changelog.Source](reader)
-	_, isReplayer := logged.(changelog.Replayer)
+	logged, hasLog := plugins.As[cdc.Source](reader)
+	_, isReplayer := logged.(cdc.Replayer)
 	switch names := TableNames(o.Spec, reader); {
 	case isReplayer:
 		p.plan.ComparedBecause, err = p.chooseReplayed(ctx, made, names, logged)
@@ -164,32 +163,6 @@ func (p changePlanner) storedPosition(ctx context.Context, reader any) (tablesyn
 	return stored, nil
 }
 
-// isKeyUnique also accepts a key that is unique in each merged table, if a stream watches for one that two of them have.
-func (p changePlanner) isKeyUnique(ctx context.Context, source any) (bool, error) {
-	d := p.plan.Definition
-	if d == nil || sqlddl.IsUnique(d, p.plan.Columns, p.target.Key()) {
-		return d != nil, nil
-	}
-	reader := databaseOf(source)
-	if reader == nil {
-		return false, nil
-	}
-	if shards, _ := reader.LoggedShards(); len(shards) < 2 || !p.settings.HasLog() {
-		return false, nil
-	}
-	var key []int
-	for _, i := range p.target.Key() {
-		if p.transforms == nil {
-			key = append(key, i)
-		} else if !p.transforms.IsComputed(i) {
-			key = append(key, p.transforms.SourceOf(i))
-		}
-	}
-	each, err := reader.DefineEach(ctx)
-	mayRepeat := func(d *plugins.Definition) bool { return !sqlddl.IsUnique(d, p.source, key) }
-	return each != nil && !slices.ContainsFunc(each, mayRepeat), err
-}
-
 // databaseOf returns nil unless a reader is that of an SQL database.
 func databaseOf(reader any) *sqlread.Reader {
 	if database, ok := plugins.As[sqlread.SharedReader](reader); ok {
@@ -207,7 +180,7 @@ func TableNames(spec *job.Spec, reader plugins.Reader) (names []string) {
 		if tables := database.Shared().Job.Endpoints[0].Tables; len(tables) == 1 {
 			names = append(names, tables[0].Name, tables[0].Schema+"."+tables[0].Name)
 		}
-	} else if source, ok := plugins.As[changelog.Source](reader); ok {
+	} else if source, ok := plugins.As[cdc.Source](reader); ok {
 		table, _ := source.LoggedTable() // one that cannot follow the log needs no name
 		names = append(names, table.Name)
 	}
@@ -230,7 +203,7 @@ func (p changePlanner) fingerprint(reader any, column string) (string, error) {
 	if database := databaseOf(reader); database != nil {
 		parts = append(parts, database.SelectedRows(), database.Job.Where, database.Job.Session)
 	} else {
-		parts = append(parts, reader.(changelog.Selector).Selection())
+		parts = append(parts, reader.(cdc.Selector).Selection())
 	}
 	text, err := json.Marshal(append(parts, column, p.source, steps, written, p.Spec.Setting.Zone, p.settings.Removes(), p.settings.MarkColumn()))
 	return fmt.Sprintf("%x", sha256.Sum256(text)), err

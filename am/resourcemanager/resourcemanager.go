@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am"
-	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/hadoop"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/yarnrpc"
 	"github.com/weft-hadoop/weft/yarnrpc/amrm"
 	"github.com/weft-hadoop/weft/yarnrpc/record"

@@ -3,7 +3,7 @@ package sched
 import (
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // Config has the settings of a Machine. Zero means the default.

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // heardFrom records a call of a container. It returns false if the container is unknown.

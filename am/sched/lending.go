@@ -4,8 +4,8 @@ import (
 	"maps"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/umbilical"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/run/umbilical"
 )
 
 // A run with many tables has one machine for itself, and one for each active table. The first has the containers

@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/namepattern"
 	"github.com/weft-hadoop/weft/plugins"
 )

@@ -18,9 +18,9 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/sched"
-	"github.com/weft-hadoop/weft/internal/engine/history"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/umbilical"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/run/timeline"
+	"github.com/weft-hadoop/weft/internal/run/umbilical"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -62,7 +62,7 @@ type Snapshot struct {
 	// LimitWait is the percentage of time that readers waited for the speed limit.
 	LimitWait float64 `json:"limit_wait_percent,omitempty"`
 	// LimitedBy is "source", "target", "speed_limit", "containers", or empty if nothing stands out.
-	LimitedBy history.Limit `json:"limited_by,omitempty"`
+	LimitedBy timeline.Limit `json:"limited_by,omitempty"`
 	// MissingContainers counts those that the run has asked for and not got yet.
 	MissingContainers int `json:"containers_missing,omitempty"`
 	// ReaderWaitSeconds and WriterWaitSeconds add up these waits of all slots in this generation.
@@ -228,17 +228,17 @@ func phaseOf(phase string) string {
 }
 
 // limitOf says what keeps a run from moving rows faster. At the speed limit, more containers would not help.
-func limitOf(s *Snapshot) history.Limit {
+func limitOf(s *Snapshot) timeline.Limit {
 	switch {
 	case s.Phase != "moving":
 	case s.SplitsRunning > 0 && s.LimitWait > 10:
-		return history.SpeedLimit
+		return timeline.SpeedLimit
 	case s.MissingContainers > 0:
-		return history.Containers
+		return timeline.Containers
 	case s.Bottleneck == "reader":
-		return history.Source
+		return timeline.Source
 	case s.Bottleneck == "writer":
-		return history.Target
+		return timeline.Target
 	}
 	return ""
 }

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/sched"
-	"github.com/weft-hadoop/weft/internal/engine/history"
-	"github.com/weft-hadoop/weft/internal/engine/umbilical"
+	"github.com/weft-hadoop/weft/internal/run/timeline"
+	"github.com/weft-hadoop/weft/internal/run/umbilical"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -92,12 +92,12 @@ func TestWhatLimitsTheRun(t *testing.T) {
 		waits   umbilical.Progress
 		missing int
 		phase   string
-		want    history.Limit
+		want    timeline.Limit
 	}{
-		{umbilical.Progress{WriterWait: most}, 0, "running", history.Source},
-		{umbilical.Progress{ReaderWait: most}, 0, "running", history.Target},
-		{umbilical.Progress{WriterWait: most}, 2, "running", history.Containers},
-		{umbilical.Progress{WriterWait: most, LimitWait: most}, 2, "running", history.SpeedLimit},
+		{umbilical.Progress{WriterWait: most}, 0, "running", timeline.Source},
+		{umbilical.Progress{ReaderWait: most}, 0, "running", timeline.Target},
+		{umbilical.Progress{WriterWait: most}, 2, "running", timeline.Containers},
+		{umbilical.Progress{WriterWait: most, LimitWait: most}, 2, "running", timeline.SpeedLimit},
 		{umbilical.Progress{WriterWait: most, ReaderWait: most}, 0, "running", ""},
 		{umbilical.Progress{WriterWait: most}, 0, "committing", ""},
 	} {

@@ -22,9 +22,9 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/tracker"
-	"github.com/weft-hadoop/weft/internal/engine/history"
-	"github.com/weft-hadoop/weft/internal/engine/page"
-	"github.com/weft-hadoop/weft/internal/engine/phrase"
+	"github.com/weft-hadoop/weft/internal/run/timeline"
+	"github.com/weft-hadoop/weft/internal/ui/page"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
 )
 
 // readDeadline bounds how long a request may take to arrive.
@@ -34,7 +34,7 @@ const readDeadline = 10 * time.Second
 type Page struct {
 	Snapshot func() tracker.Snapshot
 	// History feeds the chart and the timeline. If it is nil, the page has neither.
-	History func() *history.History
+	History func() *timeline.History
 }
 
 // Serve is Page.Serve without a history.
@@ -73,7 +73,7 @@ func (p Page) Handler() http.Handler {
 		_, _ = w.Write([]byte("ok\n")) // fails only if the client is gone
 	})
 	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, r *http.Request) {
-		course := new(history.History)
+		course := new(timeline.History)
 		if p.History != nil {
 			course = p.History()
 		}

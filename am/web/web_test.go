@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/am/tracker"
-	"github.com/weft-hadoop/weft/internal/engine/history"
+	"github.com/weft-hadoop/weft/internal/run/timeline"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -20,10 +20,10 @@ func snapshot() tracker.Snapshot {
 		Detail:   []tracker.Split{{ID: 0, State: "running", Cause: "lost <b> at 'Ann'"}}}
 }
 
-func course() *history.History {
-	return &history.History{Seconds: 2, Samples: []history.Sample{{To: 1, RowsPerSecond: 100}, {From: 1, To: 2, RowsPerSecond: 4321}},
-		Spans:  []history.Span{{Subject: history.Subject{Table: "<i>", Split: -1}, To: 2, Outcome: history.Running}},
-		Faults: []history.Fault{{Kind: history.OfMaster, At: 1}}}
+func course() *timeline.History {
+	return &timeline.History{Seconds: 2, Samples: []timeline.Sample{{To: 1, RowsPerSecond: 100}, {From: 1, To: 2, RowsPerSecond: 4321}},
+		Spans:  []timeline.Span{{Subject: timeline.Subject{Table: "<i>", Split: -1}, To: 2, Outcome: timeline.Running}},
+		Faults: []timeline.Fault{{Kind: timeline.OfMaster, At: 1}}}
 }
 
 func TestPageInChinese(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/yarnrpc/yarntest"
 )
 
@@ -72,7 +72,7 @@ func TestShippedJobsCheck(t *testing.T) {
 
 // The shapes that circulate load with the real plugins too.
 func TestCirculatingShapesCheck(t *testing.T) {
-	paths, err := filepath.Glob("../../internal/engine/jobfile/testdata/good/*.json")
+	paths, err := filepath.Glob("../../internal/jobfile/testdata/good/*.json")
 	if err != nil || len(paths) < 5 {
 		t.Fatalf("%d jobs: %v", len(paths), err)
 	}

@@ -14,8 +14,8 @@ import (
 	"golang.org/x/term"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
-	"github.com/weft-hadoop/weft/internal/engine/secrettext"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/support/secrettext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/engine/jobfile"
-	"github.com/weft-hadoop/weft/internal/engine/siteconf"
+	"github.com/weft-hadoop/weft/internal/jobfile"
+	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
 )
 
 func newDiffCommand(e *env) *cobra.Command {

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/internal/backend/yarn/submit"
-	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
-	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/fsys/local"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/yarnrpc"
 	"github.com/weft-hadoop/weft/yarnrpc/record"

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/internal/backend/yarn/submit"
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // The note of a run's keytabs stays as long as the run has its folder on the cluster.

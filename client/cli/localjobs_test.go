@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
 // localJobs runs jobs of one name on an SQLite database and files in one folder.

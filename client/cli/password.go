@@ -10,8 +10,8 @@ import (
 	"golang.org/x/term"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/engine/diag"
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/jobfile/diag"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
 // askPasswords asks for the passwords that the environment and the files of psql and mysql lack, and returns them by their variables.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/engine/phrase"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
 )
 
 // printTables prints the plan of many tables. The statements may fill many screens, so they come first. They and the

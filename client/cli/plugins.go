@@ -9,9 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/internal/engine/diag"
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
-	"github.com/weft-hadoop/weft/internal/engine/jsonconfig"
+	"github.com/weft-hadoop/weft/internal/jobfile/diag"
+	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

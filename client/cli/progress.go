@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/engine/history"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/phrase"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/run/timeline"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
 )
 
 // Intervals between progress updates.
@@ -199,9 +199,9 @@ func progressLine(s client.Progress) string {
 	fmt.Fprintf(&b, "  %s rows/s %s/s", shortCount(int64(s.RowsPerSecond)), shortBytes(int64(s.BytesPerSecond)))
 	fmt.Fprintf(&b, "  reader wait %.0f%% writer wait %.0f%%", s.ReaderWait, s.WriterWait)
 	switch {
-	case s.LimitedBy == history.SpeedLimit:
+	case s.LimitedBy == timeline.SpeedLimit:
 		b.WriteString(" -> at the speed limit")
-	case s.LimitedBy == history.Containers:
+	case s.LimitedBy == timeline.Containers:
 		b.WriteString(" -> waiting for " + phrase.Plural(s.MissingContainers, "more container"))
 	case s.Bottleneck != "":
 		fmt.Fprintf(&b, " -> %s-bound", s.Bottleneck)

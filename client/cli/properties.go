@@ -11,7 +11,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
 // maxPropertiesBytes is the size of all lines of -o properties together. An action of Oozie

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
 // A table that FlinkX reloaded every night must not shrink to the day's changes.

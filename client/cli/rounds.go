@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // roundText says how a round has ended.

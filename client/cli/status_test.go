@@ -10,9 +10,9 @@ import (
 	"github.com/weft-hadoop/weft/am/tracker"
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/backend/yarn/submit"
-	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/umbilical"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/run/umbilical"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

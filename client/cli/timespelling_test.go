@@ -3,7 +3,7 @@ package cli
 import (
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
 func TestTimeThatSortsBelowThePositionIsRefused(t *testing.T) {

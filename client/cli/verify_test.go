@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
 // moved is a run of 2,000 rows in several units that has succeeded. --state-dir names its state.

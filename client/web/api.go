@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
 const apiRoot = "/api/v1"

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/engine/jobfile"
+	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

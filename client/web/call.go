@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/engine/page"
+	"github.com/weft-hadoop/weft/internal/ui/page"
 )
 
 // call is one request with its answer.

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"sync"
 
-	"github.com/weft-hadoop/weft/internal/engine/page"
+	"github.com/weft-hadoop/weft/internal/ui/page"
 )
 
 //go:embed descriptions.zh-CN.json

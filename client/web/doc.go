@@ -1,6 +1,6 @@
 // Package web is the server of weft ui. It shows what the package client returns, and has no rules of its own.
 //
 // Each area adds its routes from its own file; see route.go. It has its own files in templates, texts, styles
-// and scripts; see internal/engine/page. Every request passes guard.go first. scripts/ui.js lists the attributes
+// and scripts; see internal/ui/page. Every request passes guard.go first. scripts/ui.js lists the attributes
 // by which a template fetches fragments.
 package web

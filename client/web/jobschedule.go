@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // scheduleView is a schedule with what its buttons need. Schedule is nil if the job has none.

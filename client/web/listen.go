@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
 // Listener is one port on the addresses of loopback.

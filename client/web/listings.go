@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
 // listings has the runs and positions of both back ends.

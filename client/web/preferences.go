@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/engine/page"
+	"github.com/weft-hadoop/weft/internal/ui/page"
 )
 
 func preferenceRoutes() []route {

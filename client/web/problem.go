@@ -5,7 +5,7 @@ import (
 	"net/http"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
 
 // statusError is an error with its own HTTP status.

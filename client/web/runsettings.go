@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // runSettings is the job of a run as text, with masked secrets.

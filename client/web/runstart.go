@@ -11,7 +11,7 @@ import (
 	"sync"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/engine/jobfile"
+	"github.com/weft-hadoop/weft/internal/jobfile"
 )
 
 // runLink returns the address of a run's page, or of a page below it such as "/dirty".

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // runTables is one page of the tables of a run.

@@ -10,9 +10,9 @@ import (
 	"sync"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
-	"github.com/weft-hadoop/weft/internal/engine/page"
-	"github.com/weft-hadoop/weft/internal/engine/secretmask"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/support/secretmask"
+	"github.com/weft-hadoop/weft/internal/ui/page"
 )
 
 //go:embed templates texts styles scripts

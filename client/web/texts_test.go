@@ -11,7 +11,7 @@ import (
 	"unicode"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/engine/page"
+	"github.com/weft-hadoop/weft/internal/ui/page"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

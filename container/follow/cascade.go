@@ -7,9 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
-	"github.com/weft-hadoop/weft/internal/rowsync"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // MySQL logs the delete of a parent, but not what it cascades. The target has the same children at that place of the
@@ -18,11 +19,11 @@ import (
 // child is a table into which the deletes of another one cascade.
 type child struct {
 	*table
-	changelog.Cascade
+	cdc.Cascade
 }
 
 func (f *Follower) linkCascades() {
-	bySource := map[changelog.Table]*table{}
+	bySource := map[cdc.Table]*table{}
 	for _, t := range f.tables {
 		for _, source := range t.Shards {
 			bySource[source] = t
@@ -115,7 +116,7 @@ func (c *cascade) reach(ctx context.Context, child child, parents changelog.Valu
 		return none, err
 	}
 	// The children of a row that the target lacks would stay. After a comparison, each table lacks other rows.
-	if len(child.children) > 0 && (child.plan.IsFiltered || !child.cursor.IsExact && c.open.notBefore > c.placeOf(child.cursor.At)) {
+	if len(child.children) > 0 && (child.plan.IsFiltered || !child.cursor.IsExact && c.open.notBefore > c.offsetOf(child.cursor.At)) {
 		return none, errors.New("a delete has cascaded through rows that the target may lack")
 	}
 	keys, err := child.target.KeysOfChildren(ctx, columns, values, maxCascaded)

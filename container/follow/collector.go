@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // batchBytes is the size at which a batch is full. changeBytes is what a change takes beside its images.
@@ -23,14 +23,14 @@ type batch struct {
 	oldest time.Time
 	// position follows it, and place is as far as the log is known to have nothing more. position is "" if the batch ends
 	// within a transaction, or must not be committed for another reason.
-	position changelog.Position
-	place    changelog.Place
+	position cdc.Position
+	place    cdc.Offset
 	isLast   bool
 }
 
 // step has changes whose order matters only within each shard.
 type step struct {
-	changes map[int][]changelog.Change
+	changes map[int][]cdc.Change
 	stepKind
 	// isUncertain has the shards of which the target may have a change already.
 	isUncertain map[int]bool
@@ -44,30 +44,30 @@ type stepKind struct {
 
 // tableStart says from where on a shard takes changes.
 type tableStart struct {
-	place changelog.Place
+	place cdc.Offset
 	// Before exactFrom the target may have a change already. view tells which, unless it is "".
-	exactFrom changelog.Place
-	view      changelog.View
+	exactFrom cdc.Offset
+	view      cdc.Snapshot
 }
 
-// collector is the changelog.StreamSink that cuts batches. Only cutEvery runs in another goroutine than the stream.
+// collector is the cdc.StreamSink that cuts batches. Only cutEvery runs in another goroutine than the stream.
 type collector struct {
 	ctx     context.Context
-	stream  changelog.Stream
-	viewer  changelog.Viewer
+	stream  cdc.Stream
+	viewer  cdc.SnapshotChecker
 	starts  []tableStart
 	batches chan<- *batch
 	// end is zero in an endless stream.
-	end         changelog.Place
-	endPosition changelog.Position
+	end         cdc.Offset
+	endPosition cdc.Position
 
 	// mu is locked from the beginning of a transaction to its end.
 	mu         sync.Mutex
 	isOpen     bool
 	current    *batch
 	arena      []byte
-	place, cut changelog.Place // the newest one, and that of the last batch
-	isSplit    bool            // the open transaction has filled a batch
+	place, cut cdc.Offset // the newest one, and that of the last batch
+	isSplit    bool       // the open transaction has filled a batch
 
 	// These are read when the stream has ended.
 	gaps        map[int]string
@@ -77,7 +77,7 @@ type collector struct {
 // errEnded ends a stream that has not failed.
 var errEnded = errors.New("the stream has come to its end")
 
-// Begin implements changelog.Sink.
+// Begin implements cdc.Sink.
 func (c *collector) Begin() {
 	if !c.isOpen {
 		c.mu.Lock()
@@ -93,19 +93,19 @@ func (c *collector) release() {
 	}
 }
 
-// Add implements changelog.Sink.
-func (c *collector) Add(table int, change *changelog.Change) error {
+// Add implements cdc.Sink.
+func (c *collector) Add(table int, change *cdc.Change) error {
 	start := &c.starts[table]
 	switch {
 	case c.place < start.place || len(c.gaps) > 0:
 		return nil
-	case change.Op == changelog.Truncate:
+	case change.Op == cdc.Truncate:
 		c.Gap(table, "the table was truncated")
 		return nil
 	}
 	isCopied, isKnown := false, c.place >= start.exactFrom
 	if !isKnown && start.view != "" {
-		isCopied, isKnown = c.viewer.IsInView(start.view, c.place, change)
+		isCopied, isKnown = c.viewer.IsInSnapshot(start.view, c.place, change)
 	}
 	if isCopied {
 		return nil
@@ -130,13 +130,13 @@ func (c *collector) Add(table int, change *changelog.Change) error {
 }
 
 // stepFor begins a new step before and after changes that reach other rows. They find those as they are at that moment.
-func (b *batch) stepFor(shard int, c *changelog.Change) *step {
-	kind := stepKind{cascades: c.Cascades, altersPartitions: c.Op == changelog.DropPartitions || c.Op == changelog.ReshapePartitions}
+func (b *batch) stepFor(shard int, c *cdc.Change) *step {
+	kind := stepKind{cascades: c.Cascades, altersPartitions: c.Op == cdc.DropPartitions || c.Op == cdc.ReshapePartitions}
 	if kind != (stepKind{}) {
 		kind.shard = shard
 	}
 	if len(b.steps) == 0 || b.steps[len(b.steps)-1].stepKind != kind {
-		b.steps = append(b.steps, &step{changes: map[int][]changelog.Change{}, stepKind: kind, isUncertain: map[int]bool{}})
+		b.steps = append(b.steps, &step{changes: map[int][]cdc.Change{}, stepKind: kind, isUncertain: map[int]bool{}})
 	}
 	return b.steps[len(b.steps)-1]
 }
@@ -151,21 +151,21 @@ func (c *collector) keep(image []byte) []byte {
 	return c.arena[len(c.arena)-len(image) : len(c.arena) : len(c.arena)]
 }
 
-// Gap implements changelog.Sink. A stream with an end reads on, so that one attempt finds all gaps.
+// Gap implements cdc.Sink. A stream with an end reads on, so that one attempt finds all gaps.
 func (c *collector) Gap(table int, why string) {
 	if c.gaps[table] == "" {
 		c.gaps[table] = why
 	}
 }
 
-// Unordered implements changelog.Sink.
+// Unordered implements cdc.Sink.
 func (c *collector) Unordered(table int, why string) { c.Gap(table, why) }
 
-// Redefined implements changelog.StreamSink.
+// Redefined implements cdc.StreamSink.
 func (c *collector) Redefined() { c.isRedefined = true }
 
-// Reach implements changelog.StreamSink.
-func (c *collector) Reach(p changelog.Place) error {
+// Reach implements cdc.StreamSink.
+func (c *collector) Reach(p cdc.Offset) error {
 	c.Begin()
 	defer c.release()
 	c.place = max(c.place, p)
@@ -177,7 +177,7 @@ func (c *collector) Reach(p changelog.Place) error {
 	case len(c.gaps) > 0:
 		return nil
 	case isAtEnd && c.stream.Position() == "":
-		return &changelog.LostError{Why: "the log lacks the mark of the last run"}
+		return &cdc.LostError{Why: "the log lacks the mark of the last run"}
 	case isAtEnd:
 		return errors.Join(c.send(c.endPosition, true), errEnded)
 	case isEndless && c.isRedefined:
@@ -189,7 +189,7 @@ func (c *collector) Reach(p changelog.Place) error {
 }
 
 // send needs mu.
-func (c *collector) send(position changelog.Position, isLast bool) error {
+func (c *collector) send(position cdc.Position, isLast bool) error {
 	b := c.current
 	b.position, b.place, b.isLast = position, c.place, isLast
 	c.current, c.cut = new(batch), c.place

@@ -12,14 +12,15 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/container/speedlimit"
-	"github.com/weft-hadoop/weft/internal/changelog"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/tablesync"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // PlanFunc plans one table of a stream. Its error may say why the table needs a run of its own.
-type PlanFunc func(ctx context.Context, spec *job.Spec, registry *plugins.Registry, run string, state changelog.TableState, log *slog.Logger) (*job.StreamedPlan, error)
+type PlanFunc func(ctx context.Context, spec *job.Spec, registry *plugins.Registry, run string, state cdc.TableState, log *slog.Logger) (*job.StreamedPlan, error)
 
 // Options describe one attempt. All fields are required.
 type Options struct {
@@ -43,7 +44,7 @@ type Follower struct {
 
 	// log serves the stream, and control all queries beside it.
 	log, control streamedLog
-	stream       changelog.Stream
+	stream       cdc.Stream
 	applier      changelog.Applier
 
 	open     transaction
@@ -54,8 +55,8 @@ type Follower struct {
 }
 
 type streamedLog interface {
-	changelog.Log
-	changelog.Streamer
+	cdc.Log
+	cdc.Streamer
 }
 
 // New returns a Follower that has done nothing yet.
@@ -122,7 +123,7 @@ func (f *Follower) noteLeaving(err error) error {
 		f.leave(leaving.table, leaving.Error())
 		return nil
 	}
-	if lost, ok := errors.AsType[*changelog.LostError](err); ok { // the log may still have the later cursors
+	if lost, ok := errors.AsType[*cdc.LostError](err); ok { // the log may still have the later cursors
 		for _, t := range f.tables {
 			if t.cursor.At == f.cursors[0].At {
 				f.leave(t, lost.Why)
@@ -158,7 +159,7 @@ func (f *Follower) listTables() {
 
 // openSource lets the tables leave that have changed since the master has looked.
 func (f *Follower) openSource(ctx context.Context) (err error) {
-	var sources [][]changelog.Table
+	var sources [][]cdc.Table
 	for _, t := range f.tables {
 		sources = append(sources, t.Shards)
 	}
@@ -190,7 +191,7 @@ func (f *Follower) openLog(ctx context.Context) (streamedLog, error) {
 		return nil, err
 	}
 	f.closeLater(reader.Close)
-	source, _ := plugins.As[changelog.Source](reader) // the master has found it
+	source, _ := plugins.As[cdc.Source](reader) // the master has found it
 	log, err := source.OpenLog(ctx, f.o.Task.Consumer)
 	if err != nil {
 		return nil, err
@@ -256,23 +257,23 @@ func (f *Follower) closeTables() {
 	}
 }
 
-func (f *Follower) placeOf(p changelog.Position) changelog.Place {
-	place, _ := f.log.PlaceOf(p, f.o.Task.End) // the master has checked it
+func (f *Follower) offsetOf(p cdc.Position) cdc.Offset {
+	place, _ := f.log.OffsetOf(p, f.o.Task.End) // the master has checked it
 	return place
 }
 
 // follow reads in one goroutine, and applies in this one.
 func (f *Follower) follow(ctx context.Context) (err error) {
 	task := f.o.Task
-	request := changelog.StreamRequest{End: task.End, IsEndless: task.IsEndless}
+	request := cdc.StreamRequest{End: task.End, IsEndless: task.IsEndless}
 	for _, t := range f.tables {
 		request.Tables = append(request.Tables, t.Shards...)
 	}
 	for _, c := range f.cursors {
 		request.Starts = append(request.Starts, c.At)
-		f.open.notBefore = max(f.open.notBefore, f.placeOf(c.At), f.placeOf(cmp.Or(c.Seen, task.End)))
+		f.open.notBefore = max(f.open.notBefore, f.offsetOf(c.At), f.offsetOf(cmp.Or(c.Seen, task.End)))
 	}
-	if err := f.beginUpkeep(ctx); err != nil {
+	if err := f.beginMaintenance(ctx); err != nil {
 		return err
 	}
 	if f.stream, err = f.log.OpenStream(ctx, request); err != nil {
@@ -309,15 +310,15 @@ func (f *Follower) follow(ctx context.Context) (err error) {
 func (f *Follower) newCollector(ctx context.Context, batches chan<- *batch) *collector {
 	task := f.o.Task
 	c := &collector{ctx: ctx, stream: f.stream, batches: batches, current: new(batch), gaps: map[int]string{}, endPosition: task.End}
-	c.viewer, _ = f.log.(changelog.Viewer) // only such a log gives a table a view
+	c.viewer, _ = f.log.(cdc.SnapshotChecker) // only such a log gives a table a view
 	if !task.IsEndless {
-		c.end = f.placeOf(task.End)
+		c.end = f.offsetOf(task.End)
 	}
 	for _, s := range f.shards {
 		t := s.table
-		start := tableStart{place: f.placeOf(t.cursor.At), view: t.View}
+		start := tableStart{place: f.offsetOf(t.cursor.At), view: t.Snapshot}
 		if !t.cursor.IsExact { // after a kill, a keyed store does not know how far it has come
-			start.exactFrom = f.placeOf(cmp.Or(t.cursor.Seen, task.End))
+			start.exactFrom = f.offsetOf(cmp.Or(t.cursor.Seen, task.End))
 		}
 		c.starts = append(c.starts, start)
 	}

@@ -6,21 +6,21 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
-	"github.com/weft-hadoop/weft/internal/engine/tablesync"
+	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // A stream with an end follows the upkeep of partitions. It commits only at its end then, together with the new list.
 
-// beginUpkeep deletes the ranges of the partitions that are gone without a trace in the log. The log has no later change
+// beginMaintenance deletes the ranges of the partitions that are gone without a trace in the log. The log has no later change
 // of their rows.
-func (f *Follower) beginUpkeep(ctx context.Context) error {
+func (f *Follower) beginMaintenance(ctx context.Context) error {
 	for _, t := range f.tables {
-		if !t.NeedsUpkeep {
+		if !t.NeedsMaintenance {
 			continue
 		}
-		f.open.notBefore = f.placeOf(f.o.Task.End)
+		f.open.notBefore = f.offsetOf(f.o.Task.End)
 		if len(t.Dropped) == 0 {
 			continue
 		}
@@ -35,8 +35,8 @@ func (f *Follower) beginUpkeep(ctx context.Context) error {
 }
 
 // followPartitions applies a statement of the log.
-func (f *Follower) followPartitions(ctx context.Context, t *table, c *changelog.Change) error {
-	if !t.NeedsUpkeep || t.Partitions == nil {
+func (f *Follower) followPartitions(ctx context.Context, t *table, c *cdc.Change) error {
+	if !t.NeedsMaintenance || t.Partitions == nil {
 		return leaveError{t, errors.New("its partitions have just changed")}
 	}
 	dropped, err := t.Partitions.Follow(c)
@@ -46,7 +46,7 @@ func (f *Follower) followPartitions(ctx context.Context, t *table, c *changelog.
 	return f.deleteRanges(ctx, t, dropped)
 }
 
-func (f *Follower) deleteRanges(ctx context.Context, t *table, ranges []changelog.Range) error {
+func (f *Follower) deleteRanges(ctx context.Context, t *table, ranges []cdc.Range) error {
 	if len(ranges) == 0 {
 		return nil
 	}
@@ -67,10 +67,10 @@ func (f *Follower) deleteRanges(ctx context.Context, t *table, ranges []changelo
 	return nil
 }
 
-// endUpkeep stores the new lists in the last transaction.
-func (f *Follower) endUpkeep(ctx context.Context) error {
-	for _, t := range slices.DeleteFunc(slices.Clone(f.tables), func(t *table) bool { return !t.NeedsUpkeep }) {
-		if err := tablesync.NoteUpkeep(ctx, t.cursor.stored, t.Entry, t.StreamedTable.State); err != nil {
+// endMaintenance stores the new lists in the last transaction.
+func (f *Follower) endMaintenance(ctx context.Context) error {
+	for _, t := range slices.DeleteFunc(slices.Clone(f.tables), func(t *table) bool { return !t.NeedsMaintenance }) {
+		if err := tablesync.StorePartitions(ctx, t.cursor.stored, t.Entry, t.StreamedTable.State); err != nil {
 			return err
 		}
 	}

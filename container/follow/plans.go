@@ -4,7 +4,7 @@ import (
 	"context"
 	"sync"
 
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // keptPlans has a keptPlan for each planOwner. It belongs to the process, because each round has its own containers.

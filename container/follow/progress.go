@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // An endless stream asks the source for the end of its log each second. When it has passed that end, the target is
@@ -23,27 +23,27 @@ const (
 
 // progress is how far a stream has come.
 type progress struct {
-	// stored is the position in the target, and seen its changelog.Span.Seen.
-	stored, seen changelog.Position
+	// stored is the position in the target, and seen its cdc.Span.Seen.
+	stored, seen cdc.Position
 	// storedAt is the last commit, changedAt the last one with a change, and choresAt the last call of doChores.
 	storedAt, changedAt, choresAt time.Time
 	// place is as far as the target has the log.
-	place  changelog.Place
+	place  cdc.Offset
 	probes []probe
 }
 
 type probe struct {
 	sent time.Time
-	end  changelog.Place
+	end  cdc.Offset
 }
 
 // isDueToStore reports whether a position without any change is worth a transaction.
-func (p *progress) isDueToStore(position changelog.Position) bool {
+func (p *progress) isDueToStore(position cdc.Position) bool {
 	return position != p.stored && time.Since(p.storedAt) >= choreInterval
 }
 
 // reach notes that the target has all changes before a place.
-func (f *Follower) reach(place changelog.Place) {
+func (f *Follower) reach(place cdc.Offset) {
 	p := &f.progress
 	p.place = place
 	var asOf time.Time
@@ -82,8 +82,8 @@ func (f *Follower) probe(ctx context.Context) error {
 	return f.doChores(ctx, found.End)
 }
 
-func (f *Follower) doChores(ctx context.Context, end changelog.Place) error {
-	if stored := f.progress.stored; stored != "" && end > f.placeOf(stored)+unrelatedPlaces {
+func (f *Follower) doChores(ctx context.Context, end cdc.Offset) error {
+	if stored := f.progress.stored; stored != "" && end > f.offsetOf(stored)+unrelatedPlaces {
 		if _, err := f.control.End(ctx); err != nil { // the stream gets a position, although no table of it changes
 			return err
 		}

@@ -8,10 +8,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/transform"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // shard is a table of the source. It turns its changes into rows of the target. Most tables have one.
@@ -19,7 +20,7 @@ type shard struct {
 	table *table
 	// Set by open.
 	reader plugins.Reader
-	mirror *changelog.Mirror
+	mirror *changelog.ChangeReader
 	// constants has one row with the columns of the key that name the shard; nil if there are none.
 	constants *plugins.Batch
 }
@@ -27,15 +28,15 @@ type shard struct {
 // open makes the reader of shard n of the table. It does no I/O.
 func (s *shard) open(f *Follower, n int) (err error) {
 	t := s.table
-	plan, mirror := *t.plan.Plan, *t.plan.Mirror
-	plan.Mirror = &mirror
+	plan, mirror := *t.plan.Plan, *t.plan.Logged
+	plan.Logged = &mirror
 	if len(t.shards) > 1 {
 		mirror.Shard = n + 1
 	}
 	if s.reader, err = t.spec.NewReader(f.o.Registry, plan.Run, &plan, t.log); err != nil {
 		return err
 	}
-	s.mirror, _ = plugins.As[*changelog.Mirror](s.reader) // the plan asks for it
+	s.mirror, _ = plugins.As[*changelog.ChangeReader](s.reader) // the plan asks for it
 	if len(mirror.Key) < len(t.plan.Key) {
 		s.constants, err = s.reader.(*transform.Reader).Constants(changesSplit)
 	}
@@ -80,7 +81,7 @@ func (s *shard) wholeKeys(logged *plugins.Batch) *plugins.Batch {
 }
 
 // decode adds changes to those of the table. isUncertain says that the target may have some of them already.
-func (f *Follower) decode(ctx context.Context, s *shard, changes []changelog.Change, isUncertain bool, into *changelog.TableChanges) (err error) {
+func (f *Follower) decode(ctx context.Context, s *shard, changes []cdc.Change, isUncertain bool, into *changelog.TableChanges) (err error) {
 	defer job.Close("reader", s.reader, &err)                                         // a table keeps no connection
 	if transformed, ok := s.reader.(*transform.Reader); ok && s.table.PlanKey != "" { // the plan may be an hour old
 		transformed.SetNow(time.Now())
@@ -112,18 +113,18 @@ func (f *Follower) decode(ctx context.Context, s *shard, changes []changelog.Cha
 	return s.readLoaded(ctx, &into.Rows, &counts.Counters)
 }
 
-func transactionsOf(changes []changelog.Change) (ids []string) {
+func transactionsOf(changes []cdc.Change) (ids []string) {
 	for i := range changes {
 		ids = append(ids, changes[i].Transaction)
 	}
 	return slices.Compact(ids)
 }
 
-func (s *shard) decodeKeyless(ctx context.Context, changes []changelog.Change, isUncertain bool, into *changelog.TableChanges, counters *plugins.Counters) error {
+func (s *shard) decodeKeyless(ctx context.Context, changes []cdc.Change, isUncertain bool, into *changelog.TableChanges, counters *plugins.Counters) error {
 	if isUncertain {
 		return errors.New("the table has no key, and has changed while it was compared")
 	}
-	if s.table.now.Identity != nil && slices.ContainsFunc(changes, func(c changelog.Change) bool { return c.Op != changelog.Insert }) {
+	if s.table.now.Identity != nil && slices.ContainsFunc(changes, func(c cdc.Change) bool { return c.Op != cdc.Insert }) {
 		return errors.New("the table has no key, and the log lacks its old rows")
 	}
 	difference := changelog.DifferenceOf(changes)

@@ -6,12 +6,13 @@ import (
 	"log/slog"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/tablesync"
-	"github.com/weft-hadoop/weft/internal/rowsync"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
+	"github.com/weft-hadoop/weft/internal/tablesync"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // table is one table of a stream. It costs nothing until its first change.
@@ -22,7 +23,7 @@ type table struct {
 	shards   []*shard
 	children []child
 	// now is what the slot has found in the catalogue.
-	now changelog.TableState
+	now cdc.TableState
 
 	// Set by plan.
 	spec     *job.Spec

@@ -7,11 +7,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/tablesync"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // cursor is the position of the tables of one list that have joined at the same place.
@@ -31,7 +32,7 @@ type transaction struct {
 	hasLookedUp bool
 
 	// notBefore is the first place at which all tables are in one state again, after some were compared.
-	notBefore changelog.Place
+	notBefore cdc.Offset
 }
 
 // take applies a batch, and commits if it may.
@@ -200,7 +201,7 @@ func (f *Follower) commit(ctx context.Context, b *batch) error {
 		}
 		f.progress.seen = seen
 	}
-	if f.progress.seen == "" || f.placeOf(f.progress.seen) < f.placeOf(b.position) {
+	if f.progress.seen == "" || f.offsetOf(f.progress.seen) < f.offsetOf(b.position) {
 		f.progress.seen = b.position
 	}
 	entries := map[*cursor][]string{}
@@ -211,7 +212,7 @@ func (f *Follower) commit(ctx context.Context, b *batch) error {
 		entries[t.cursor] = append(entries[t.cursor], t.Entry)
 	}
 	if b.isLast {
-		if err := f.endUpkeep(ctx); err != nil {
+		if err := f.endMaintenance(ctx); err != nil {
 			return err
 		}
 	}
@@ -233,7 +234,7 @@ func (f *Follower) commit(ctx context.Context, b *batch) error {
 }
 
 // committed adds the transaction to the state.
-func (f *Follower) committed(position changelog.Position) {
+func (f *Follower) committed(position cdc.Position) {
 	done := f.open
 	f.open = transaction{}
 	f.progress.stored, f.progress.storedAt = position, time.Now()

@@ -7,8 +7,8 @@ import (
 	"io"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/engine/enginetest"
-	"github.com/weft-hadoop/weft/internal/engine/umbilical"
+	"github.com/weft-hadoop/weft/internal/run/enginetest"
+	"github.com/weft-hadoop/weft/internal/run/umbilical"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/container/speedlimit"
-	"github.com/weft-hadoop/weft/internal/engine/enginetest"
-	"github.com/weft-hadoop/weft/internal/engine/umbilical"
+	"github.com/weft-hadoop/weft/internal/run/enginetest"
+	"github.com/weft-hadoop/weft/internal/run/umbilical"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

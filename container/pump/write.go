@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/engine/dirty"
 	"github.com/weft-hadoop/weft/internal/fsys/faultpoint"
+	"github.com/weft-hadoop/weft/internal/run/dirty"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

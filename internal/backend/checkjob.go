@@ -11,15 +11,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/am"
 	"github.com/weft-hadoop/weft/am/dirtytable"
 	"github.com/weft-hadoop/weft/am/increment"
-	"github.com/weft-hadoop/weft/am/loghistory"
-	"github.com/weft-hadoop/weft/am/logsync"
 	"github.com/weft-hadoop/weft/am/plan"
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/jobfile"
-	"github.com/weft-hadoop/weft/internal/engine/phrase"
+	"github.com/weft-hadoop/weft/internal/jobfile"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -129,16 +128,11 @@ func (c *Checks) checkPlan(ctx context.Context, open *job.Spec) {
 
 // checkLog checks the log of the source, if the job reads it.
 func (c *Checks) checkLog(ctx context.Context, open *job.Spec, tables []job.Table) {
-	follower := logsync.New(logsync.Options{Spec: open, Tables: tables, Run: "check", Registry: c.Registry, Log: c.Log})
-	history, err := loghistory.New(loghistory.Options{Spec: open, Tables: tables, Run: "check", Registry: c.Registry, Log: c.Log})
-	check := follower.Check
-	switch {
-	case err != nil:
+	check, err := am.NewLogCheck(open, tables, c.Registry, c.Log)
+	if err != nil {
 		c.AddFailure("log", err)
-		return
-	case history != nil:
-		check = history.Check
-	case follower == nil:
+	}
+	if check == nil {
 		return
 	}
 	c.WithDeadline(ctx, "log", open.Setting.Timeout.Call, func(ctx context.Context) error {

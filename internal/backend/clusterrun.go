@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/tracker"
-	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // ClusterBackend is a Backend whose runs are applications of a cluster. On Kubernetes an application is a Job.

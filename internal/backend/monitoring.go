@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/backend/monitor"
-	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // NewMonitoring returns how a new execution is reported, with the secrets in clear; nil if site and job ask for nothing.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/tracker"
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // Polling intervals of a RunProgress. A new ApplicationMaster publishes its address soon, so the

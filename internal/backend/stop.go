@@ -7,8 +7,8 @@ import (
 
 	"github.com/weft-hadoop/weft/am"
 	"github.com/weft-hadoop/weft/am/tracker"
-	"github.com/weft-hadoop/weft/internal/engine/history"
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/run/timeline"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -17,7 +17,7 @@ type Coordinator interface {
 	// Snapshot returns the progress.
 	Snapshot() tracker.Snapshot
 	// History returns the course of the run.
-	History() *history.History
+	History() *timeline.History
 	// Kill asks the run to end.
 	Kill(reason plugins.Reason, cause string, grace time.Duration)
 }

@@ -6,8 +6,8 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/engine/jobfile"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -3,7 +3,7 @@ package clickhouse
 import (
 	"context"
 
-	"github.com/weft-hadoop/weft/internal/migration"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -22,7 +22,7 @@ func (w *writer) KeptTables(ctx context.Context, skip func(string) bool) (kept [
 		"(SELECT name, toString(uuid) FROM system.tables WHERE database = %s) ORDER BY name, planned DESC LIMIT 1 BY name",
 		recordsTable, literal(w.Database))
 	for _, row := range rows {
-		if !skip(row[0]) && migration.ParseStored(row[2]) != nil {
+		if !skip(row[0]) && schemachange.ParseStored(row[2]) != nil {
 			kept = append(kept, plugins.KeptTable{Name: row[0], Record: row[1]})
 		}
 	}

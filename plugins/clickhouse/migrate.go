@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/migration"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -20,23 +20,23 @@ type migrator struct {
 	// wanted has the column of a new table for each of source. next has all columns that the table will have.
 	wanted, next []column
 	// made is nil if the table is the user's.
-	made    *migration.Stored
-	request migration.Request
-	plan    migration.Plan
+	made    *schemachange.Stored
+	request schemachange.Request
+	plan    schemachange.Plan
 }
 
 // outline returns columns as the planner sees them.
-func outline(columns []column, key []string) *migration.Table {
-	t := &migration.Table{Key: key, IsKeyKnown: true}
+func outline(columns []column, key []string) *schemachange.Table {
+	t := &schemachange.Table{Key: key, IsKeyKnown: true}
 	for _, c := range columns {
-		t.Columns = append(t.Columns, migration.Column{Name: c.name, Type: withoutNull(c.typeName), NotNull: c.refusesNull()})
+		t.Columns = append(t.Columns, schemachange.Column{Name: c.name, Type: withoutNull(c.typeName), NotNull: c.refusesNull()})
 	}
 	return t
 }
 
 // madeOf returns what is stored for a new table.
-func (w *writer) madeOf(columns []column) *migration.Stored {
-	made := &migration.Stored{Table: *outline(columns, w.key()), IsSourceKey: len(w.config.Key) == 0}
+func (w *writer) madeOf(columns []column) *schemachange.Stored {
+	made := &schemachange.Stored{Table: *outline(columns, w.key()), IsSourceKey: len(w.config.Key) == 0}
 	for _, c := range columns {
 		made.FollowComment(c.name, "", c.comment)
 	}
@@ -53,7 +53,7 @@ func (w *writer) migrate(ctx context.Context, t *table, source []plugins.Column)
 	if err := m.checkColumns(); err != nil {
 		return nil, nil, err
 	}
-	if m.plan, err = migration.Make(m.request); err != nil {
+	if m.plan, err = schemachange.Make(m.request); err != nil {
 		return nil, nil, err
 	}
 	m.applySteps()
@@ -86,9 +86,9 @@ func (w *writer) migrate(ctx context.Context, t *table, source []plugins.Column)
 
 func (m *migrator) makeRequest() {
 	r := &m.request
-	*r = migration.Request{Migration: m.setup.Migration, Name: m.subject(), Policy: m.config.SchemaChange,
+	*r = schemachange.Request{Migration: m.setup.Migration, Name: m.subject(), Policy: m.config.SchemaChange,
 		Have: outline(m.table.columns, keyColumns(m.table.sortingKey)), ConvertsValues: true, Widen: m.widen, Obstacle: m.obstacle,
-		IsDeclared: migration.HasDeclaredTypes(m.setup.Definition, m.source),
+		IsDeclared: schemachange.HasDeclaredTypes(m.setup.Definition, m.source),
 		CanRebuild: m.config.WriteMode != modeAppend && m.isStaged() && m.listed.id != noID}
 	m.setWanted(m.key())
 	if m.made = m.findMade(); m.made != nil {
@@ -124,17 +124,17 @@ func (m *migrator) setWanted(key []string) {
 
 // findMade also judges a table of weft 0.4.0, which listed those that it had created and those that it had taken over
 // alike. Such a table is weft's if it has the key and the types that weft would give it.
-func (m *migrator) findMade() *migration.Stored {
+func (m *migrator) findMade() *schemachange.Stored {
 	r := m.request
-	differs := func(want migration.Column) bool {
+	differs := func(want schemachange.Column) bool {
 		have := r.Have.Column(want.Name)
 		return have != nil && *have != want
 	}
 	switch {
-	case m.isOld(), r.Policy == migration.Fail && !r.CanRebuild: // added rows need only fit
+	case m.isOld(), r.Policy == schemachange.Fail && !r.CanRebuild: // added rows need only fit
 		return nil
 	case m.listed.made != "" || m.listed.version == 0:
-		return migration.ParseStored(m.listed.made)
+		return schemachange.ParseStored(m.listed.made)
 	case r.CanRebuild && slices.Equal(r.Have.Key, r.Want.Key) && !slices.ContainsFunc(r.Want.Columns, differs):
 		return m.madeOf(m.wanted)
 	}
@@ -143,11 +143,11 @@ func (m *migrator) findMade() *migration.Stored {
 
 func (m *migrator) mayRebuild() bool {
 	r := m.request
-	return r.CanRebuild && r.HasAllRows && (r.Rebuild || r.IsDeclared && m.made != nil && r.Policy != migration.Fail)
+	return r.CanRebuild && r.HasAllRows && (r.Rebuild || r.IsDeclared && m.made != nil && r.Policy != schemachange.Fail)
 }
 
 func (m *migrator) mayChange() bool {
-	return m.request.Rebuild || m.request.Policy == migration.Follow || m.request.Policy == "" && m.listed.version != 0
+	return m.request.Rebuild || m.request.Policy == schemachange.Follow || m.request.Policy == "" && m.listed.version != 0
 }
 
 // followsKey reports whether ORDER BY is that of a new table. One that an earlier job or the user has chosen stays.
@@ -160,7 +160,7 @@ func (m *migrator) followsKey() bool {
 	case len(m.config.Key) > 0, m.needsSourceKey(), m.request.Rebuild && len(m.key()) > 0, slices.ContainsFunc(have, isLost):
 		return true
 	}
-	return m.made != nil && m.made.IsSourceKey && migration.SameNames(m.made.Key, have)
+	return m.made != nil && m.made.IsSourceKey && schemachange.SameNames(m.made.Key, have)
 }
 
 func (m *migrator) wantedKey() []string {
@@ -188,7 +188,7 @@ func (m *migrator) canModify(name string) bool {
 	return m.isStaged() && !parseDefinition(m.table.definition).dependsOn(name)
 }
 
-func (m *migrator) widen(have, want migration.Column) (string, bool) {
+func (m *migrator) widen(have, want schemachange.Column) (string, bool) {
 	if holds(have.Type, want.Type) {
 		return have.Type, true
 	}
@@ -197,10 +197,10 @@ func (m *migrator) widen(have, want migration.Column) (string, bool) {
 }
 
 // obstacle prefers a rebuild to all steps that would rewrite the old rows, or show invented values in them.
-func (m *migrator) obstacle(steps []migration.Step) (string, error) {
+func (m *migrator) obstacle(steps []schemachange.Step) (string, error) {
 	for _, step := range steps {
-		isFree := step.Kind == migration.Retire && !step.Old.NotNull ||
-			step.Kind == migration.Add && m.wanted[indexOf(m.wanted, step.New.Name)].isNullable()
+		isFree := step.Kind == schemachange.Retire && !step.Old.NotNull ||
+			step.Kind == schemachange.Add && m.wanted[indexOf(m.wanted, step.New.Name)].isNullable()
 		if !isFree && m.mayRebuild() {
 			return step.Text, nil
 		}
@@ -211,16 +211,16 @@ func (m *migrator) obstacle(steps []migration.Step) (string, error) {
 func (m *migrator) applySteps() {
 	for _, step := range m.plan.Steps {
 		switch at := indexOf(m.next, step.Old.Name); step.Kind {
-		case migration.Add:
+		case schemachange.Add:
 			m.next = append(m.next, m.wanted[indexOf(m.wanted, step.New.Name)])
-		case migration.Drop:
+		case schemachange.Drop:
 			m.next = slices.Delete(m.next, at, at+1)
-		case migration.Widen, migration.Retype:
+		case schemachange.Widen, schemachange.Retype:
 			m.next[at].typeName = step.New.Type
 			if !step.New.NotNull {
 				m.next[at].typeName = withNull(step.New.Type)
 			}
-		case migration.AllowNull, migration.Retire:
+		case schemachange.AllowNull, schemachange.Retire:
 			if step.Old.NotNull {
 				m.next[at].typeName = withNull(m.next[at].typeName)
 			}
@@ -241,7 +241,7 @@ func (m *migrator) followNulls() {
 		case want.refusesNull() && c.isNullable() && isNewRule:
 			c.typeName = withoutNull(c.typeName)
 			text := fmt.Sprintf("column %q cannot be NULL any more", c.name)
-			m.plan.Steps = append(m.plan.Steps, migration.Step{Text: text})
+			m.plan.Steps = append(m.plan.Steps, schemachange.Step{Text: text})
 			m.plan.WhyRebuilt = cmp.Or(m.plan.WhyRebuilt, text)
 		case want.isNullable() && !isInKey && m.isRekeyed():
 			c.typeName = withNull(c.typeName)
@@ -250,7 +250,7 @@ func (m *migrator) followNulls() {
 }
 
 func (m *migrator) isRekeyed() bool {
-	return slices.ContainsFunc(m.plan.Steps, func(s migration.Step) bool { return s.Kind == migration.Rekey })
+	return slices.ContainsFunc(m.plan.Steps, func(s schemachange.Step) bool { return s.Kind == schemachange.Rekey })
 }
 
 func (m *migrator) alter(clause string) {
@@ -288,10 +288,10 @@ func (m *migrator) noteMade() {
 	if m.plan.Made == nil {
 		return
 	}
-	made := *cmp.Or(m.made, new(migration.Stored))
+	made := *cmp.Or(m.made, new(schemachange.Stored))
 	if m.followsKey() {
 		made.IsSourceKey = len(m.config.Key) == 0
-	} else if !migration.SameNames(made.Key, m.request.Have.Key) {
+	} else if !schemachange.SameNames(made.Key, m.request.Have.Key) {
 		made.IsSourceKey = false
 	}
 	made.Table = *m.plan.Made
@@ -303,13 +303,13 @@ func (m *migrator) noteMade() {
 	}
 }
 
-func (m *migrator) followComments(made *migration.Stored) {
+func (m *migrator) followComments(made *schemachange.Stored) {
 	for _, want := range m.wanted {
 		c := &m.next[indexOf(m.next, want.name)]
 		if next := made.FollowComment(c.name, c.comment, want.comment); next != c.comment {
 			c.comment = next
 			m.alter("COMMENT COLUMN " + identifier(c.name) + " " + literal(next))
-			m.plan.Steps = append(m.plan.Steps, migration.Step{Text: fmt.Sprintf("column %q has another comment", c.name)})
+			m.plan.Steps = append(m.plan.Steps, schemachange.Step{Text: fmt.Sprintf("column %q has another comment", c.name)})
 		}
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/migration"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -85,7 +85,7 @@ func (m *migrator) chooseMatch(ctx context.Context, c *carry) error {
 		return nil
 	}
 	if m.request.CanRebuild && m.request.HasAllRows {
-		hint += ". To empty it, " + migration.RebuildHint(m.setup.Migration)
+		hint += ". To empty it, " + schemachange.RebuildHint(m.setup.Migration)
 	}
 	return fatal(plugins.ReasonSchema, hint, "the sync would lose the values of %s, which only %s has: no key matches its old rows with the new ones",
 		join(c.Kept, identifier), m.subject())

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/migration"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -92,7 +92,7 @@ func (w *writer) createModel(ctx context.Context) error {
 		return err
 	}
 	if r.Plainer == nil {
-		return fatal(plugins.ReasonLoss, "the table is unchanged. To give that part up, "+migration.RebuildHint(w.setup.Migration),
+		return fatal(plugins.ReasonLoss, "the table is unchanged. To give that part up, "+schemachange.RebuildHint(w.setup.Migration),
 			"%s must be built anew (%s), and cannot keep a part of its definition: %v", w.subject(), r.Why, err)
 	}
 	for i := 0; i < len(r.Plainer) && isRefusal(err); i++ {

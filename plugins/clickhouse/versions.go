@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/migration"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -74,15 +74,15 @@ func (m *migrator) planVersions() error {
 	case d.WasVersioned == (d.Key != nil) && !(m.needsSourceKey() && !m.mayRebuild()):
 		return nil
 	case d.WasVersioned && !m.mayRebuild():
-		return fatal(plugins.ReasonSchema, "write to another table, or "+migration.RebuildHint(m.setup.Migration),
+		return fatal(plugins.ReasonSchema, "write to another table, or "+schemachange.RebuildHint(m.setup.Migration),
 			"%s keeps one row for each value of its ORDER BY, but that is no unique key of this source", m.subject())
 	case !m.mayRebuild():
-		return fatal(plugins.ReasonSchema, "to let weft change its engine, "+migration.RebuildHint(m.setup.Migration),
+		return fatal(plugins.ReasonSchema, "to let weft change its engine, "+schemachange.RebuildHint(m.setup.Migration),
 			"a sync with --by needs a ReplacingMergeTree of weft, and %s is none", m.subject())
 	case d.WasVersioned:
 		text = "the table keeps no versions any more, because the source has no key"
 	}
-	m.plan.Steps = append(m.plan.Steps, migration.Step{Text: text})
+	m.plan.Steps = append(m.plan.Steps, schemachange.Step{Text: text})
 	m.plan.WhyRebuilt = cmp.Or(m.plan.WhyRebuilt, text)
 	return nil
 }

@@ -8,7 +8,8 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"github.com/weft-hadoop/weft/internal/rowsync"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -30,14 +31,14 @@ func addressIn(action string) address {
 
 func (a address) key() []byte {
 	if a.Routing == "" {
-		return rowsync.JoinKey(a.ID)
+		return rowkey.JoinKey(a.ID)
 	}
-	return rowsync.JoinKey(a.ID, a.Routing)
+	return rowkey.JoinKey(a.ID, a.Routing)
 }
 
 // addressOf is the reverse of key.
 func addressOf(key string) address {
-	values := append(rowsync.Values(key), new(""))
+	values := append(rowkey.Values(key), new(""))
 	return address{ID: *values[0], Routing: *values[1]}
 }
 

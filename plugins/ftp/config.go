@@ -15,7 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/tablefiles"
 	"github.com/weft-hadoop/weft/internal/files/typedfile"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
-	"github.com/weft-hadoop/weft/internal/rowsync"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/syncconfig"
 )

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/engine/jobfile"
-	"github.com/weft-hadoop/weft/internal/engine/jsonconfig"
 	"github.com/weft-hadoop/weft/internal/files/csvreader"
+	"github.com/weft-hadoop/weft/internal/jobfile"
+	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

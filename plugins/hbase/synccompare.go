@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
-	"github.com/weft-hadoop/weft/internal/rowsync"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -50,7 +50,7 @@ func (w *writer) syncBatch(ctx context.Context) error {
 	}
 	for _, r := range all {
 		if !w.refused.Has(r.index) {
-			w.sync.NoteRow(rowsync.JoinKey(string(r.key)), r.before)
+			w.sync.NoteRow(rowkey.JoinKey(string(r.key)), r.before)
 		}
 	}
 	return nil

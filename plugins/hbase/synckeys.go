@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
-	"github.com/weft-hadoop/weft/internal/rowsync"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -36,7 +36,7 @@ func (w *writer) keysOf(_ context.Context, b *plugins.Batch, _ []plugins.Column,
 	e.encodeKeys(b, refused)
 	for i := range b.Rows {
 		if !refused.Has(i) {
-			keys = append(keys, string(rowsync.JoinKey(string(e.keys.Bytes(i)))))
+			keys = append(keys, string(rowkey.JoinKey(string(e.keys.Bytes(i)))))
 		}
 	}
 	return keys, nil
@@ -54,7 +54,7 @@ func (w *writer) lookUpKeys(ctx context.Context, joined []string, visit plugins.
 	}
 	var keys, found [][]byte
 	for _, key := range joined {
-		keys = append(keys, []byte(*rowsync.Values(key)[0]))
+		keys = append(keys, []byte(*rowkey.Values(key)[0]))
 	}
 	err = client.Get(ctx, w.config.table, keys, nil, func(i int, cells []hbaseclient.Cell) {
 		if len(cells) > 0 {

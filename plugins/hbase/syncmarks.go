@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
-	"github.com/weft-hadoop/weft/internal/rowsync"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -49,7 +50,7 @@ func (w *writer) visitLive(ctx context.Context, mark *layout, keys [][]byte, vis
 	}
 	for i, key := range keys {
 		if err == nil && !isMarked[i] {
-			joined := rowsync.JoinKey(string(key))
+			joined := rowkey.JoinKey(string(key))
 			err = visit(joined, joined)
 		}
 	}
@@ -73,7 +74,7 @@ func (w *writer) MarkKeys(ctx context.Context, keys []string, at time.Time) (err
 	}
 	cells, rows := map[hbaseclient.Column][]byte{field.cell: field.encoded.Bytes(0)}, make([]*comparedRow, len(keys))
 	for i, key := range keys {
-		rows[i] = &comparedRow{index: i, key: []byte(*rowsync.Values(key)[0]), cells: cells, timestamp: at.UnixMilli()}
+		rows[i] = &comparedRow{index: i, key: []byte(*rowkey.Values(key)[0]), cells: cells, timestamp: at.UnixMilli()}
 	}
 	if err := w.syncRows(ctx, rows); err != nil {
 		return err

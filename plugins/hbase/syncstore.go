@@ -9,7 +9,8 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
-	"github.com/weft-hadoop/weft/internal/rowsync"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -116,7 +117,7 @@ func (w *writer) DeleteKeys(ctx context.Context, joined []string) error {
 	}
 	keys := make([][]byte, len(joined))
 	for i, key := range joined {
-		keys[i] = []byte(*rowsync.Values(key)[0])
+		keys[i] = []byte(*rowkey.Values(key)[0])
 	}
 	deletes := hbaseclient.Puts{Table: w.config.table, Deletes: true}
 	err = client.Get(ctx, w.config.table, keys, nil, func(i int, cells []hbaseclient.Cell) {

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
-	"github.com/weft-hadoop/weft/internal/rowsync"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
-	"github.com/weft-hadoop/weft/internal/migration"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -34,7 +34,7 @@ func (f *follower) followAttributes(ctx context.Context, last made, release int)
 		d.Redeclares = true
 		f.addStep("the key becomes (%s)", strings.Join(d.Declared.Key, ", "))
 	}
-	if !migration.SameNames(last.Declared.NotNull, d.Declared.NotNull) {
+	if !schemachange.SameNames(last.Declared.NotNull, d.Declared.NotNull) {
 		d.Redeclares = true
 		f.addStep("the NOT NULL columns become (%s)", strings.Join(d.Declared.NotNull, ", "))
 	}

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
-	"github.com/weft-hadoop/weft/internal/migration"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 )
 
 // madeProperty has what weft has made of a table. All else belongs to the user.
@@ -21,7 +21,7 @@ const madeProperty = "weft.design"
 // made is the content of madeProperty.
 type made struct {
 	// Table has no key and no NOT NULL. They only inform, so they are no reason to rebuild.
-	Table    *migration.Table       `json:"table"`
+	Table    *schemachange.Table    `json:"table"`
 	Declared metastore.Declarations `json:"declared,omitzero"`
 	// Comments has a checksum of each comment, by the name of its column. The table has the name "".
 	Comments map[string]uint32 `json:"comments,omitempty"`
@@ -67,10 +67,10 @@ func madeOf(t *metastore.Table) (m made) {
 }
 
 // designOf returns columns in the words of the planner.
-func designOf(columns []metastore.Column) *migration.Table {
-	design := &migration.Table{IsKeyKnown: true}
+func designOf(columns []metastore.Column) *schemachange.Table {
+	design := &schemachange.Table{IsKeyKnown: true}
 	for _, c := range columns {
-		design.Columns = append(design.Columns, migration.Column{Name: c.Name, Type: c.Type})
+		design.Columns = append(design.Columns, schemachange.Column{Name: c.Name, Type: c.Type})
 	}
 	return design
 }

@@ -10,8 +10,8 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
-	"github.com/weft-hadoop/weft/internal/migration"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -33,14 +33,14 @@ type follower struct {
 	source []plugins.Column
 	// designed has the column that a new table would get for each one of source.
 	designed []metastore.Column
-	request  migration.Request
+	request  schemachange.Request
 
 	// isStrict says that a type which the table cannot take stops the run. Otherwise the run converts its values.
 	isStrict bool
 	// mayRebuild and mayRewrite say which ways are open.
 	mayRebuild, mayRewrite bool
 	// blocked is a column whose type stops the run.
-	blocked migration.Column
+	blocked schemachange.Column
 }
 
 // designChanges returns the table as it will be after the run.
@@ -48,7 +48,7 @@ func (w *writer) designChanges(ctx context.Context, d *definition, t *metastore.
 	isOwn := properties(t.Parameters).isTrue(createdProperty)
 	policy := w.config.SchemaChange
 	if policy == "" && isOwn && w.MayCreate() || w.setup.Migration.Rebuild {
-		policy = migration.Follow
+		policy = schemachange.Follow
 	}
 	if policy == "" {
 		return t, nil
@@ -74,7 +74,7 @@ func (w *writer) designChanges(ctx context.Context, d *definition, t *metastore.
 		d.Ignored = append(d.Ignored, indexOf(designed, name))
 		d.report(plugins.Warn, "schemaChange", "", "column %q is not written: %s has no such column, and schemaChange is ignore", name, w.fullName())
 	}
-	if policy != migration.Follow {
+	if policy != schemachange.Follow {
 		return t, nil
 	}
 	if err := f.takeSteps(ctx, plan); err != nil {
@@ -100,17 +100,17 @@ func (w *writer) designChanges(ctx context.Context, d *definition, t *metastore.
 func (f *follower) makeRequest(ctx context.Context, policy string, isOwn bool) (err error) {
 	t, r := f.table, &f.request
 	wanted := slices.DeleteFunc(slices.Clone(f.designed), func(c metastore.Column) bool { return indexOf(t.PartitionKeys, c.Name) >= 0 })
-	*r = migration.Request{Migration: f.setup.Migration, Name: "table " + f.fullName(), Policy: policy, ConvertsValues: !f.isStrict,
+	*r = schemachange.Request{Migration: f.setup.Migration, Name: "table " + f.fullName(), Policy: policy, ConvertsValues: !f.isStrict,
 		Want: designOf(wanted), Have: designOf(t.Storage.Columns), Widen: f.widen, Obstacle: f.obstacle}
 	switch {
-	case policy == migration.Fail: // each difference counts, whoever has made the column
+	case policy == schemachange.Fail: // each difference counts, whoever has made the column
 		r.Made = r.Have
 	case isOwn:
 		r.Made = cmp.Or(f.d.made.Table, designOfRelease040(t, wanted))
 	}
 	hasCatalogue := f.sourceDefinition(f.source) != nil && !slices.ContainsFunc(f.source, func(c plugins.Column) bool { return c.IsInferred })
 	isMirror := f.isStrict || f.config.mode == filetarget.Overwrite // a plain append may come from any source
-	r.IsDeclared = r.Rebuild || isOwn && policy == migration.Follow && hasCatalogue && isMirror
+	r.IsDeclared = r.Rebuild || isOwn && policy == schemachange.Follow && hasCatalogue && isMirror
 	if r.CanRebuild, err = f.canRebuild(ctx, f.d, t); err != nil {
 		return err
 	}
@@ -121,7 +121,7 @@ func (f *follower) makeRequest(ctx context.Context, policy string, isOwn bool) (
 
 // designOfRelease040 stands in for a design that was not stored. Only the columns of the source count as weft's. A type
 // that holds their values stays, because the user may have chosen it.
-func designOfRelease040(t *metastore.Table, wanted []metastore.Column) *migration.Table {
+func designOfRelease040(t *metastore.Table, wanted []metastore.Column) *schemachange.Table {
 	return designOf(slices.DeleteFunc(slices.Clone(wanted), func(c metastore.Column) bool {
 		at := indexOf(t.Storage.Columns, c.Name)
 		return at < 0 || !covers(t.Storage.Columns[at], c)
@@ -129,16 +129,16 @@ func designOfRelease040(t *metastore.Table, wanted []metastore.Column) *migratio
 }
 
 // plan asks the planner. Columns that cannot be dropped stay stale, because that loses nothing.
-func (f *follower) plan() (migration.Plan, error) {
+func (f *follower) plan() (schemachange.Plan, error) {
 	if err := f.checkPartitionKeys(); err != nil {
-		return migration.Plan{}, err
+		return schemachange.Plan{}, err
 	}
 	whyKept, err := f.whyNotPruned()
 	if err != nil {
-		return migration.Plan{}, err
+		return schemachange.Plan{}, err
 	}
 	f.request.Prune = f.request.Prune && whyKept == ""
-	plan, err := migration.Make(f.request)
+	plan, err := schemachange.Make(f.request)
 	if refusal, ok := errors.AsType[*plugins.Error](err); ok && f.blocked.Name != "" {
 		refusal.Hint = f.keepTypeHint(f.blocked.Name, f.blocked.Type) + "; or " + refusal.Hint
 	}
@@ -155,7 +155,7 @@ func (f *follower) keepTypeHint(column, kept string) string {
 // checkPartitionKeys refuses another type of a key, which never changes. A table that follows a catalogue goes on
 // as long as the values fit.
 func (f *follower) checkPartitionKeys() error {
-	if !f.isStrict || f.request.IsDeclared || f.request.Policy == migration.Ignore {
+	if !f.isStrict || f.request.IsDeclared || f.request.Policy == schemachange.Ignore {
 		return nil
 	}
 	for _, key := range f.table.PartitionKeys {
@@ -186,12 +186,12 @@ func (f *follower) whyNotPruned() (why string, _ error) {
 	return why, err
 }
 
-func storedColumn(c migration.Column) metastore.Column {
+func storedColumn(c schemachange.Column) metastore.Column {
 	return metastore.Column{Name: c.Name, Type: c.Type}
 }
 
-// widen is migration.Request.Widen. It leaves it to obstacle to refuse a type, because that can give the reason.
-func (f *follower) widen(have, want migration.Column) (string, bool) {
+// widen is schemachange.Request.Widen. It leaves it to obstacle to refuse a type, because that can give the reason.
+func (f *follower) widen(have, want schemachange.Column) (string, bool) {
 	old, next := storedColumn(have), storedColumn(want)
 	if covers(old, next) {
 		return have.Type, true
@@ -215,21 +215,21 @@ func (f *follower) commonType(have, want metastore.Column) (string, bool) {
 }
 
 // whyFilesChange says why the old files do not suit all engines after a step; "" if they do.
-func (f *follower) whyFilesChange(step migration.Step) string {
+func (f *follower) whyFilesChange(step schemachange.Step) string {
 	switch step.Kind {
-	case migration.Drop:
+	case schemachange.Drop:
 		return "the old files have a dropped column"
-	case migration.Widen:
+	case schemachange.Widen:
 		return whyNotWidened(f.table, storedColumn(step.Old), storedColumn(step.New))
 	}
 	return ""
 }
 
-// obstacle is migration.Request.Obstacle.
-func (f *follower) obstacle(steps []migration.Step) (string, error) {
+// obstacle is schemachange.Request.Obstacle.
+func (f *follower) obstacle(steps []schemachange.Step) (string, error) {
 	for _, step := range steps {
 		why := f.whyFilesChange(step)
-		if why == "" || step.Kind == migration.Drop && f.mayRewrite {
+		if why == "" || step.Kind == schemachange.Drop && f.mayRewrite {
 			continue
 		}
 		if _, ok := f.commonType(storedColumn(step.Old), storedColumn(step.New)); !ok {
@@ -241,22 +241,22 @@ func (f *follower) obstacle(steps []migration.Step) (string, error) {
 }
 
 // takeSteps gives the definition its columns, and the way to them.
-func (f *follower) takeSteps(ctx context.Context, plan migration.Plan) error {
+func (f *follower) takeSteps(ctx context.Context, plan schemachange.Plan) error {
 	d, t := f.d, f.table
 	d.Columns, d.Keys = slices.Clone(t.Storage.Columns), t.PartitionKeys
 	d.Changes = plan.Changes()
 	for _, step := range plan.Steps {
 		switch at := indexOf(d.Columns, step.Old.Name); step.Kind {
-		case migration.Add:
+		case schemachange.Add:
 			if err := f.checkName(step.New.Name); err != nil {
 				return err
 			}
 			i := indexOf(f.designed, step.New.Name)
 			f.completeColumn(d, f.source, i, &f.designed[i])
 			d.Columns = append(d.Columns, f.designed[i])
-		case migration.Widen, migration.Retype:
+		case schemachange.Widen, schemachange.Retype:
 			d.Columns[at].Type = step.New.Type
-		case migration.Drop:
+		case schemachange.Drop:
 			d.Columns = slices.Delete(d.Columns, at, at+1)
 		}
 		if f.mayRewrite && f.whyFilesChange(step) != "" {
@@ -311,7 +311,7 @@ func (f *follower) risksConstraints(ctx context.Context) (isAtRisk bool, _ error
 }
 
 // noteMade lets the run store the design, if that has changed.
-func (f *follower) noteMade(design *migration.Table) error {
+func (f *follower) noteMade(design *schemachange.Table) error {
 	f.d.made.Table = design
 	data, err := f.d.made.encode()
 	if !bytes.Equal(data, readLongProperty(f.table.Parameters, madeProperty)) || f.request.Rebuild {

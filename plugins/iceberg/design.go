@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
-	"github.com/weft-hadoop/weft/internal/migration"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -22,7 +22,7 @@ type design struct {
 	base *metadata
 	// changes describe the difference.
 	changes []string
-	plan    migration.Plan
+	plan    schemachange.Plan
 	// properties are those that the commit sets.
 	properties map[string]string
 	// former has the field that a rebuild replaces, by the id of the new one.
@@ -61,7 +61,7 @@ func (w *writer) newTable(columns []plugins.Column) (*metadata, error) {
 	if err != nil {
 		return nil, err
 	}
-	made := &migration.Stored{Table: *s.outline(), IsSourceKey: w.hasSourceKey()}
+	made := &schemachange.Stored{Table: *s.outline(), IsSourceKey: w.hasSourceKey()}
 	made.IsKeyKnown = true
 	for _, f := range s.Fields {
 		made.FollowComment(f.Name, "", f.Doc)

@@ -10,11 +10,11 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
-	"github.com/weft-hadoop/weft/internal/migration"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// madeProperty has a migration.Stored. It is committed with the schema.
+// madeProperty has a schemachange.Stored. It is committed with the schema.
 const madeProperty = "weft.design"
 
 // spelling names a type with its parts, but without their ids.
@@ -30,10 +30,10 @@ func (t fieldType) spelling() string {
 }
 
 // outline returns the schema as the planner sees it.
-func (s schema) outline() *migration.Table {
-	t := new(migration.Table)
+func (s schema) outline() *schemachange.Table {
+	t := new(schemachange.Table)
 	for _, f := range s.Fields {
-		t.Columns = append(t.Columns, migration.Column{Name: f.Name, Type: f.Type.spelling(), NotNull: f.Required})
+		t.Columns = append(t.Columns, schemachange.Column{Name: f.Name, Type: f.Type.spelling(), NotNull: f.Required})
 		if slices.Contains(s.Identifiers, f.ID) {
 			t.Key = append(t.Key, f.Name)
 		}
@@ -63,10 +63,10 @@ type migrator struct {
 	w       *writer
 	d       *design
 	columns []plugins.Column
-	request migration.Request
+	request schemachange.Request
 	// wanted is the schema of a new table. made is nil if the table is the user's.
 	wanted schema
-	made   *migration.Stored
+	made   *schemachange.Stored
 }
 
 // migrate sets the fields, the identifier and the written columns of a design.
@@ -75,7 +75,7 @@ func (w *writer) migrate(d *design, columns []plugins.Column) (err error) {
 	if err := m.makeRequest(); err != nil {
 		return err
 	}
-	if d.plan, err = migration.Make(m.request); err != nil {
+	if d.plan, err = schemachange.Make(m.request); err != nil {
 		return err
 	}
 	for _, step := range d.plan.Steps {
@@ -105,8 +105,8 @@ func sameFieldError(name string) error {
 
 func (m *migrator) makeRequest() (err error) {
 	w, r := m.w, &m.request
-	*r = migration.Request{Migration: w.setup.Migration, Name: w.subject(), Have: m.d.schema(m.d.SchemaID).outline(),
-		Policy: w.config.SchemaChange, IsDeclared: migration.HasDeclaredTypes(w.setup.Definition, m.columns),
+	*r = schemachange.Request{Migration: w.setup.Migration, Name: w.subject(), Have: m.d.schema(m.d.SchemaID).outline(),
+		Policy: w.config.SchemaChange, IsDeclared: schemachange.HasDeclaredTypes(w.setup.Definition, m.columns),
 		CanRebuild: w.config.syncs() || w.config.WriteMode == modeOverwrite, ConvertsValues: true, Widen: m.widen}
 	r.Rebuild = r.Rebuild && w.survey.UUID != ""
 	if m.made = m.findMade(); m.made != nil {
@@ -131,13 +131,13 @@ func (m *migrator) makeRequest() (err error) {
 	return nil
 }
 
-func (m *migrator) findMade() *migration.Stored {
-	made, isFixed := migration.ParseStored(m.d.Properties[madeProperty]), m.request.Policy == migration.Fail
+func (m *migrator) findMade() *schemachange.Stored {
+	made, isFixed := schemachange.ParseStored(m.d.Properties[madeProperty]), m.request.Policy == schemachange.Fail
 	switch {
 	case isFixed && !m.request.CanRebuild: // added rows need only fit
 		return nil
 	case made == nil && !isFixed && m.d.Properties[createdProperty] != "": // weft 0.4.0 has made at least the first schema
-		return &migration.Stored{Table: *m.d.schema(0).outline()}
+		return &schemachange.Stored{Table: *m.d.schema(0).outline()}
 	}
 	return made
 }
@@ -160,10 +160,10 @@ func (m *migrator) wantedKey() (key []string) {
 }
 
 func (m *migrator) mayChange() bool {
-	return m.made != nil || m.request.Rebuild || m.request.Policy == migration.Follow
+	return m.made != nil || m.request.Rebuild || m.request.Policy == schemachange.Follow
 }
 
-func (m *migrator) widen(have, want migration.Column) (string, bool) {
+func (m *migrator) widen(have, want schemachange.Column) (string, bool) {
 	isInferred := m.columns[indexOfName(m.wanted.Fields, want.Name)].IsInferred
 	return want.Type, have.Type == want.Type || m.mayChange() && !isInferred && isPromotion(have.Type, want.Type)
 }
@@ -172,23 +172,23 @@ func (m *migrator) describe(format string, args ...any) {
 	m.d.changes = append(m.d.changes, fmt.Sprintf(format, args...))
 }
 
-func (m *migrator) apply(step migration.Step) error {
+func (m *migrator) apply(step schemachange.Step) error {
 	d, name := m.d, cmp.Or(step.Old.Name, step.New.Name)
 	at := indexOfName(d.fields, name)
 	switch step.Kind {
-	case migration.Add:
+	case schemachange.Add:
 		return m.add(name)
-	case migration.Retype:
+	case schemachange.Retype:
 		return m.retype(at, step)
-	case migration.Widen:
+	case schemachange.Widen:
 		d.fields[at].Type.name = step.New.Type
 		m.describe("ALTER COLUMN %s TYPE %s", name, step.New.Type)
-	case migration.AllowNull, migration.Retire:
+	case schemachange.AllowNull, schemachange.Retire:
 		if d.fields[at].Required {
 			d.fields[at].Required = false
 			m.describe("ALTER COLUMN %s DROP NOT NULL", name)
 		}
-	case migration.Drop:
+	case schemachange.Drop:
 		if d.isLaidOutBy(d.fields[at]) {
 			return fatal(plugins.ReasonSchema, "leave --prune out, or drop the table: the next run creates it anew",
 				"the column %q cannot be dropped, because %s is partitioned or sorted by it", name, m.w.subject())
@@ -214,7 +214,7 @@ func (m *migrator) add(name string) error {
 }
 
 // retype puts a field with a new id in the place of another. Earlier snapshots keep the old one.
-func (m *migrator) retype(at int, step migration.Step) error {
+func (m *migrator) retype(at int, step schemachange.Step) error {
 	d, old := m.d, m.d.fields[at]
 	if d.isLaidOutBy(old) {
 		return fatal(plugins.ReasonSchema, "drop the table, and the next run creates it anew; or cast the column to its old type with --column, which may round its values",
@@ -251,9 +251,9 @@ func (m *migrator) setIdentifier() {
 
 // noteMade sets the properties by which the next run knows what is weft's.
 func (m *migrator) noteMade() {
-	d, r, made := m.d, m.request, cmp.Or(m.made, new(migration.Stored))
+	d, r, made := m.d, m.request, cmp.Or(m.made, new(schemachange.Stored))
 	made.Table = *d.plan.Made
-	if r.CanRebuild && r.IsDeclared && r.HasAllRows && r.Policy != migration.Fail {
+	if r.CanRebuild && r.IsDeclared && r.HasAllRows && r.Policy != schemachange.Fail {
 		made.IsSourceKey = m.w.hasSourceKey()
 		m.followComments(made)
 	}
@@ -262,21 +262,21 @@ func (m *migrator) noteMade() {
 	maps.DeleteFunc(d.properties, func(name, value string) bool { return d.Properties[name] == value })
 }
 
-func (m *migrator) followComments(made *migration.Stored) {
+func (m *migrator) followComments(made *schemachange.Stored) {
 	d := m.d
 	for i, want := range m.wanted.Fields {
 		f := &d.fields[d.written[i]]
 		if next := made.FollowComment(f.Name, f.Doc, want.Doc); next != f.Doc {
 			f.Doc = next
 			m.describe("ALTER COLUMN %s COMMENT %q", f.Name, next)
-			d.plan.Steps = append(d.plan.Steps, migration.Step{Text: fmt.Sprintf("column %q has another comment", f.Name)})
+			d.plan.Steps = append(d.plan.Steps, schemachange.Step{Text: fmt.Sprintf("column %q has another comment", f.Name)})
 		}
 	}
 	have := d.Properties["comment"]
 	if next := made.FollowComment("", have, m.w.setup.Definition.Comment); next != have {
 		d.properties["comment"] = next
 		m.describe("SET TBLPROPERTIES (comment = %q)", next)
-		d.plan.Steps = append(d.plan.Steps, migration.Step{Text: "the table has another comment"})
+		d.plan.Steps = append(d.plan.Steps, schemachange.Step{Text: "the table has another comment"})
 	}
 }
 
@@ -297,6 +297,6 @@ func (w *writer) refuseLoss(d *design, what string) error {
 	if w.setup.Migration.Rebuild {
 		return nil
 	}
-	return fatal(plugins.ReasonLoss, "the table is unchanged. To accept the loss, "+migration.RebuildHint(w.setup.Migration),
+	return fatal(plugins.ReasonLoss, "the table is unchanged. To accept the loss, "+schemachange.RebuildHint(w.setup.Migration),
 		"%s must be built anew (%s), and cannot keep %s", w.subject(), d.plan.WhyRebuilt, what)
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/tidwall/gjson"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // canalFormat reads the flat messages of Canal. One has the rows of one statement, and each value is a string.
@@ -84,7 +84,7 @@ func (f *canalFormat) parseStatement(m canalMessage) ([]rowChange, error) {
 	case isPattern(f.table):
 		return nil, errOneOfSeveral
 	}
-	return []rowChange{{op: changelog.Truncate}}, nil
+	return []rowChange{{op: cdc.Truncate}}, nil
 }
 
 func (f *canalFormat) parse(record *kgo.Record) (changes []rowChange, _ error) {
@@ -109,7 +109,7 @@ func (f *canalFormat) parse(record *kgo.Record) (changes []rowChange, _ error) {
 	}
 	old := m.old.Array()
 	for n, row := range m.rows.Array() {
-		c := rowChange{op: changelog.Update}
+		c := rowChange{op: cdc.Update}
 		if c.after, err = canalRow(row, nil, isBinary); err == nil && m.kind == "UPDATE" && n < len(old) {
 			c.before, err = canalRow(row, old[n].Map(), isBinary)
 		}
@@ -117,7 +117,7 @@ func (f *canalFormat) parse(record *kgo.Record) (changes []rowChange, _ error) {
 			return nil, err
 		}
 		if m.kind == "DELETE" {
-			c = rowChange{op: changelog.Delete, before: c.after}
+			c = rowChange{op: cdc.Delete, before: c.after}
 		}
 		changes = append(changes, c)
 	}

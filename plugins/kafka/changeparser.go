@@ -9,12 +9,12 @@ import (
 	"github.com/tidwall/gjson"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // rowChange is a change within one record. Its rows are JSON.
 type rowChange struct {
-	op            changelog.Op
+	op            cdc.Op
 	before, after []byte
 	layout        string
 	// key replaces that of the record, unless it is nil.
@@ -43,7 +43,7 @@ var errNoTable = errors.New("the change names no table, so sourceTable cannot ch
 type changeParser struct {
 	changeFormat // nil if each record replaces the row of its key
 	partitions   int
-	change       changelog.Change
+	change       cdc.Change
 	// flat is nil unless the records may be the flattened ones of Debezium.
 	flat *debeziumFormat
 	// gap describes the last record with a gapError, and gapRecord is that record. A later truncate clears both.
@@ -66,7 +66,7 @@ func (r *reader) newParser(partitions int) *changeParser {
 }
 
 // pass gives the changes of a record to add. A record that is no change becomes a dirty row, or sets p.gap.
-func (p *changeParser) pass(record *kgo.Record, add func(*changelog.Change) error) error {
+func (p *changeParser) pass(record *kgo.Record, add func(*cdc.Change) error) error {
 	changes, err := p.changesOf(record)
 	if why, isGap := errors.AsType[gapError](err); isGap {
 		p.gap, p.gapRecord = fmt.Sprintf("at offset %d of partition %d, %s", record.Offset, record.Partition, why), record
@@ -75,18 +75,18 @@ func (p *changeParser) pass(record *kgo.Record, add func(*changelog.Change) erro
 	c := &p.change
 	c.Committed = record.Timestamp
 	if err != nil {
-		c.Op, c.Layout, c.Before, c.After = changelog.Update, refusedLayout+err.Error(), c.Before[:0], appendImage(c.After[:0], record, record.Value)
+		c.Op, c.Layout, c.Before, c.After = cdc.Update, refusedLayout+err.Error(), c.Before[:0], appendImage(c.After[:0], record, record.Value)
 		return add(c)
 	}
 	for _, row := range changes {
 		c.Op, c.Layout, c.Before, c.After = row.op, row.layout, c.Before[:0], c.After[:0]
-		if row.op == changelog.Truncate {
+		if row.op == cdc.Truncate {
 			p.gap, p.gapRecord = "", nil
 		}
 		if row.key != nil {
 			record.Key = row.key
 		}
-		if row.before != nil || row.op == changelog.Delete {
+		if row.before != nil || row.op == cdc.Delete {
 			c.Before = appendImage(c.Before, record, row.before)
 		}
 		if row.after != nil {
@@ -107,12 +107,12 @@ func (p *changeParser) changesOf(record *kgo.Record) ([]rowChange, error) {
 	case p.flat != nil:
 		return p.flat.parseFlattened(record)
 	case record.Value == nil:
-		return []rowChange{{op: changelog.Delete}}, nil
+		return []rowChange{{op: cdc.Delete}}, nil
 	default:
-		return []rowChange{{op: changelog.Update, after: record.Value}}, nil
+		return []rowChange{{op: cdc.Update, after: record.Value}}, nil
 	}
 	changes, err := p.parse(record)
-	if len(changes) == 1 && changes[0].op == changelog.Truncate && p.partitions > 1 {
+	if len(changes) == 1 && changes[0].op == cdc.Truncate && p.partitions > 1 {
 		return nil, gapError("the table was truncated, but the partitions of the topic do not tell which changes came before")
 	}
 	return changes, err

@@ -7,8 +7,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // outcomeOf returns a word for each change of some records, and "gap" if they lack changes. A nil record is one that
@@ -18,7 +18,7 @@ func outcomeOf(config ReaderConfig, records ...*kgo.Record) string {
 	watch := compactionWatch{partitions: make([]watchedPartition, 1)}
 	watch.debezium, _ = parser.changeFormat.(*debeziumFormat)
 	var words []string
-	add := func(c *changelog.Change) error {
+	add := func(c *cdc.Change) error {
 		word := string(c.Op)
 		if strings.HasPrefix(c.Layout, refusedLayout) {
 			word = "dirty"

@@ -11,9 +11,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/format/avrofile"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // changesReader reads a topic of changes as the table that they leave. A sync by log reads only its new changes.
@@ -25,9 +26,9 @@ type changesReader struct {
 }
 
 var _ interface {
-	changelog.Source
-	changelog.Selector
-	changelog.Replayer
+	cdc.Source
+	cdc.Selector
+	cdc.Replayer
 	plugins.Definer
 	plugins.Inferrer
 } = (*changesReader)(nil)
@@ -91,7 +92,7 @@ func (r *changesReader) Inferred() (json.RawMessage, []plugins.Finding) {
 	return json.RawMessage(jsonOf(r.shape)), nil
 }
 
-// ChangeKey implements changelog.Replayer.
+// ChangeKey implements cdc.Replayer.
 func (r *changesReader) ChangeKey(ctx context.Context) ([]string, error) {
 	config := r.topic.config
 	if err := r.findShape(ctx, false); err != nil {
@@ -226,7 +227,7 @@ func (r *changesReader) Open(ctx context.Context, split plugins.Split, _ plugins
 	if err != nil {
 		return err
 	}
-	r.rows, err = changelog.OpenFinalRows(ctx, r, columns, key, func(add func(*changelog.Change) error) error {
+	r.rows, err = changelog.OpenFinalRows(ctx, r, columns, key, func(add func(*cdc.Change) error) error {
 		parser := r.topic.newParser(len(until.next))
 		err := r.topic.eachMerged(ctx, first, until, func(record *kgo.Record) error { return parser.pass(record, add) })
 		if err != nil || parser.gap == "" {
@@ -256,30 +257,30 @@ func (r *changesReader) closeRows() (err error) {
 // Close implements plugins.Reader.
 func (r *changesReader) Close() error { return errors.Join(r.closeRows(), r.topic.Close()) }
 
-// LoggedTable implements changelog.Source. Its schema is the table of Canal.
-func (r *changesReader) LoggedTable() (changelog.Table, string) {
+// LoggedTable implements cdc.Source. Its schema is the table of Canal.
+func (r *changesReader) LoggedTable() (cdc.Table, string) {
 	config := r.topic.config
-	return changelog.Table{Server: strings.Join(config.Brokers, ",") + " " + config.Changes, Schema: config.SourceTable, Name: config.Topic}, ""
+	return cdc.Table{Server: strings.Join(config.Brokers, ",") + " " + config.Changes, Schema: config.SourceTable, Name: config.Topic}, ""
 }
 
-// LoggedShards implements changelog.Source.
-func (r *changesReader) LoggedShards() ([]changelog.Table, string) {
+// LoggedShards implements cdc.Source.
+func (r *changesReader) LoggedShards() ([]cdc.Table, string) {
 	table, _ := r.LoggedTable() // each topic has one
-	return []changelog.Table{table}, ""
+	return []cdc.Table{table}, ""
 }
 
-// ReadShard implements changelog.Source. A reader has one topic.
+// ReadShard implements cdc.Source. A reader has one topic.
 func (r *changesReader) ReadShard(int) {}
 
-// SelectsInSQL implements changelog.Source.
+// SelectsInSQL implements cdc.Source.
 func (r *changesReader) SelectsInSQL() bool { return false }
 
-// OpenKeys implements changelog.Source. Each image is complete or dirty, so nobody calls it.
+// OpenKeys implements cdc.Source. Each image is complete or dirty, so nobody calls it.
 func (r *changesReader) OpenKeys(context.Context, []plugins.Column, []string) error {
 	return &plugins.Error{Class: plugins.Bug, Err: errors.New("a topic cannot look rows up")}
 }
 
-// Selection implements changelog.Selector. Older records lack a column that the source has added, unless Avro gives it a default.
+// Selection implements cdc.Selector. Older records lack a column that the source has added, unless Avro gives it a default.
 func (r *changesReader) Selection() string {
 	c := r.topic.config
 	parts := []any{c.Topic, c.Changes, c.SourceTable, c.Format, c.FieldDelimiter, c.NullFormat, c.Decimals, c.Column, c.Key}
@@ -289,7 +290,7 @@ func (r *changesReader) Selection() string {
 	return jsonOf(parts)
 }
 
-// HasForgotten implements changelog.Replayer. Compaction keeps the last record of each key.
+// HasForgotten implements cdc.Replayer. Compaction keeps the last record of each key.
 func (r *changesReader) HasForgotten(ctx context.Context) (bool, error) {
 	first, err := r.topic.offsetsAt(ctx, earliest)
 	if err != nil || slices.Max(first.next) == 0 {
@@ -299,13 +300,13 @@ func (r *changesReader) HasForgotten(ctx context.Context) (bool, error) {
 	return settings[policyKey] != "compact", err
 }
 
-// OpenLog implements changelog.Source. The brokers know nothing of the consumer.
-func (r *changesReader) OpenLog(ctx context.Context, _ string) (changelog.Log, error) {
+// OpenLog implements cdc.Source. The brokers know nothing of the consumer.
+func (r *changesReader) OpenLog(ctx context.Context, _ string) (cdc.Log, error) {
 	return &topicLog{lead: r.topic}, r.topic.connect(ctx)
 }
 
-// NewDecoder implements changelog.Source.
-func (r *changesReader) NewDecoder(ctx context.Context, columns []plugins.Column) (changelog.Decoder, error) {
+// NewDecoder implements cdc.Source.
+func (r *changesReader) NewDecoder(ctx context.Context, columns []plugins.Column) (cdc.Decoder, error) {
 	key, err := r.ChangeKey(ctx)
 	if err != nil {
 		return nil, err

@@ -11,8 +11,8 @@ import (
 	"github.com/tidwall/gjson"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // debeziumFormat reads the envelopes of Debezium, with or without the schemas of Kafka Connect.
@@ -118,7 +118,7 @@ func layoutWith(schema *connectType) string {
 // a deleted row with __deleted.
 func (f *debeziumFormat) parseFlattened(record *kgo.Record) (_ []rowChange, err error) {
 	c, wrapper := &f.changes[0], []byte(`{"schema":`)
-	*c = rowChange{op: changelog.Update, after: record.Value}
+	*c = rowChange{op: cdc.Update, after: record.Value}
 	if bytes.HasPrefix(record.Key, wrapper) {
 		if c.key, _, err = f.key.unwrap("key", record.Key, f.before[:0]); err != nil {
 			return nil, err
@@ -136,7 +136,7 @@ func (f *debeziumFormat) parseFlattened(record *kgo.Record) (_ []rowChange, err 
 		}
 	}
 	if c.after == nil || string(c.after) == "null" || bytes.Contains(c.after, []byte(`"__deleted"`)) && gjson.GetBytes(c.after, "__deleted").Bool() {
-		c.op, c.after = changelog.Delete, nil
+		c.op, c.after = cdc.Delete, nil
 	}
 	return f.changes[:1], nil
 }
@@ -173,7 +173,7 @@ func (f *debeziumFormat) parse(record *kgo.Record) (_ []rowChange, err error) {
 	f.remember(record, e)
 	changes := f.changes[:1]
 	c := &changes[0]
-	*c = rowChange{op: changelog.Update, layout: layoutWith(e.schema)}
+	*c = rowChange{op: cdc.Update, layout: layoutWith(e.schema)}
 	switch {
 	case err != nil:
 		return nil, err
@@ -184,7 +184,7 @@ func (f *debeziumFormat) parse(record *kgo.Record) (_ []rowChange, err error) {
 	case e.op == "t" && (isPattern(f.table) || f.hasSeveralTables):
 		return nil, errOneOfSeveral
 	case e.op == "t":
-		c.op = changelog.Truncate
+		c.op = cdc.Truncate
 	case e.isTombstone && (f.followsDelete(record) || !f.hasKeyOfJob(record) || f.ownerOfKey(record) != ownTable):
 		return nil, nil // compactionWatch notices if its delete is missing
 	case e.isTombstone, e.op == "d" && f.hasKeyOfJob(record): // in the old row, other columns may have made-up values
@@ -192,13 +192,13 @@ func (f *debeziumFormat) parse(record *kgo.Record) (_ []rowChange, err error) {
 		if err == nil {
 			f.before, err = schema.appendPlain(f.before[:0], key)
 		}
-		*c = rowChange{op: changelog.Delete, before: f.before, layout: layoutWith(schema)}
+		*c = rowChange{op: cdc.Delete, before: f.before, layout: layoutWith(schema)}
 		return changes, err
 	case e.op == "d" && record.Key != nil && f.mayHaveMadeUpKey(e):
 		return nil, errors.New("the key of the record lacks the key of the job, and Debezium may have made up that of the old row; name the key of the records with --reader key=COLUMNS")
 	case e.op == "d" && e.before.IsObject():
 		f.before, err = e.schema.field("before").appendPlain(f.before[:0], e.before)
-		c.op, c.before = changelog.Delete, f.before
+		c.op, c.before = cdc.Delete, f.before
 	case (e.op == "c" || e.op == "r" || e.op == "u") && e.after.IsObject():
 		if e.before.IsObject() && !f.hasKeyOfJob(record) { // with a key, its change is a delete and an insert
 			if f.before, err = e.schema.field("before").appendPlain(f.before[:0], e.before); err != nil {

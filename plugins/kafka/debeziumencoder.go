@@ -12,7 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
+	"github.com/weft-hadoop/weft/internal/cdc/history"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -34,7 +34,7 @@ func newDebeziumEncoder(config *WriterConfig, columns []plugins.Column, source *
 		op: indexOf(columns, "_op"), seq: indexOf(columns, "_seq"), committed: indexOf(columns, "_committed_at"), transaction: indexOf(columns, "_transaction")}
 	e.debezium, source = e, cmp.Or(source, new(plugins.Definition))
 	if min(e.op, e.seq, e.committed, e.transaction) < 0 || columns[e.committed].Kind != plugins.KindTimestamp {
-		return nil, fatal(plugins.ReasonConfig, "add --history, and leave its columns as they are", "the format debezium needs the columns %s", strings.Join(changelog.AddedNames(), ", "))
+		return nil, fatal(plugins.ReasonConfig, "add --history, and leave its columns as they are", "the format debezium needs the columns %s", strings.Join(history.AddedNames(), ", "))
 	}
 	key := config.Key
 	if key == nil {
@@ -45,7 +45,7 @@ func newDebeziumEncoder(config *WriterConfig, columns []plugins.Column, source *
 	}
 	for i, c := range columns {
 		e.types = append(e.types, connectTypeOf(c, config.Decimals))
-		if !slices.Contains(changelog.AddedNames(), c.Name) {
+		if !slices.Contains(history.AddedNames(), c.Name) {
 			e.fields = append(e.fields, i)
 		}
 	}

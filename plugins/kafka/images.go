@@ -66,7 +66,7 @@ func parseImage(record *kgo.Record, image []byte) {
 	}
 }
 
-// imageDecoder implements changelog.Decoder.
+// imageDecoder implements cdc.Decoder.
 type imageDecoder struct {
 	*decoder
 	// ctx serves the requests to a registry, which have a limit of their own.
@@ -74,7 +74,7 @@ type imageDecoder struct {
 	record kgo.Record
 }
 
-// Append implements changelog.Decoder.
+// Append implements cdc.Decoder.
 func (d *imageDecoder) Append(b *plugins.Batch, layout string, image []byte) error {
 	parseImage(&d.record, image)
 	if why, isRefused := strings.CutPrefix(layout, refusedLayout); isRefused {

@@ -14,11 +14,11 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// position is a changelog.Position in all topics of a job. Its text is like "1767225600 5f0c1e22=14,9 a41b07d3=0".
+// position is a cdc.Position in all topics of a job. Its text is like "1767225600 5f0c1e22=14,9 a41b07d3=0".
 type position struct {
 	// taken is the time before which all earlier records were written.
 	taken time.Time
@@ -31,16 +31,16 @@ func digestOf(topic string, o offsets) string {
 	return fmt.Sprintf("%x", sum[:5])
 }
 
-func (p position) text() changelog.Position {
+func (p position) text() cdc.Position {
 	parts := []string{strconv.FormatInt(p.taken.Unix(), 10)}
 	for _, digest := range slices.Sorted(maps.Keys(p.next)) {
 		parts = append(parts, digest+"="+strings.Trim(jsonOf(p.next[digest]), "[]"))
 	}
-	return changelog.Position(strings.Join(parts, " "))
+	return cdc.Position(strings.Join(parts, " "))
 }
 
 // parsePosition returns a position without topics for that of another source.
-func parsePosition(text changelog.Position) position {
+func parsePosition(text cdc.Position) position {
 	parts := strings.Split(string(text), " ")
 	seconds, _ := strconv.ParseInt(parts[0], 10, 64)
 	p := position{taken: time.Unix(seconds, 0), next: map[string][]int64{}}
@@ -54,17 +54,17 @@ func parsePosition(text changelog.Position) position {
 	return p
 }
 
-// topicLog is the changelog.Log of the topics of one job.
+// topicLog is the cdc.Log of the topics of one job.
 type topicLog struct {
 	lead *reader
 	// topics are those that Inspect has found.
-	topics []changelog.Table
+	topics []cdc.Table
 }
 
-var _ changelog.Log = (*topicLog)(nil)
+var _ cdc.Log = (*topicLog)(nil)
 
 // readerOf shares the connections of the lead, so nobody closes it.
-func (l *topicLog) readerOf(t changelog.Table) *reader {
+func (l *topicLog) readerOf(t cdc.Table) *reader {
 	config := *l.lead.config
 	config.Topic, config.SourceTable = t.Name, t.Schema
 	r := newReader(&config, l.lead.setup)
@@ -72,16 +72,16 @@ func (l *topicLog) readerOf(t changelog.Table) *reader {
 	return r
 }
 
-// Check implements changelog.Log. A topic needs no setting.
-func (l *topicLog) Check(context.Context, []changelog.Table) []plugins.Finding { return nil }
+// Check implements cdc.Log. A topic needs no setting.
+func (l *topicLog) Check(context.Context, []cdc.Table) []plugins.Finding { return nil }
 
-// Inspect implements changelog.Log. The run of a table says what is wrong with its topic.
-func (l *topicLog) Inspect(ctx context.Context, tables []changelog.Table) ([]changelog.TableState, error) {
+// Inspect implements cdc.Log. The run of a table says what is wrong with its topic.
+func (l *topicLog) Inspect(ctx context.Context, tables []cdc.Table) ([]cdc.TableState, error) {
 	all, err := l.lead.admin.ListTopics(ctx)
 	if err != nil {
 		return nil, l.lead.failure("describe", err)
 	}
-	states := make([]changelog.TableState, len(tables))
+	states := make([]cdc.TableState, len(tables))
 	l.topics = nil
 	for i, t := range tables {
 		if all.Has(t.Name) {
@@ -93,8 +93,8 @@ func (l *topicLog) Inspect(ctx context.Context, tables []changelog.Table) ([]cha
 	return states, nil
 }
 
-// End implements changelog.Log. It has the topics of Inspect.
-func (l *topicLog) End(ctx context.Context) (changelog.Position, error) {
+// End implements cdc.Log. It has the topics of Inspect.
+func (l *topicLog) End(ctx context.Context) (cdc.Position, error) {
 	p := position{taken: time.Now(), next: map[string][]int64{}}
 	for _, t := range l.topics {
 		end, err := l.readerOf(t).offsetsAt(ctx, latest)
@@ -106,11 +106,11 @@ func (l *topicLog) End(ctx context.Context) (changelog.Position, error) {
 	return p.text(), nil
 }
 
-// Read implements changelog.Log.
-func (l *topicLog) Read(ctx context.Context, span changelog.Span, tables []changelog.Table, sink changelog.Sink) error {
+// Read implements cdc.Log.
+func (l *topicLog) Read(ctx context.Context, span cdc.Span, tables []cdc.Table, sink cdc.Sink) error {
 	for i, t := range tables {
 		sink.Begin()
-		lost, err := l.readerOf(t).readChanges(ctx, span, func(c *changelog.Change) error { return sink.Add(i, c) })
+		lost, err := l.readerOf(t).readChanges(ctx, span, func(c *cdc.Change) error { return sink.Add(i, c) })
 		if err != nil {
 			return err
 		}
@@ -122,14 +122,14 @@ func (l *topicLog) Read(ctx context.Context, span changelog.Span, tables []chang
 }
 
 // readChanges says why changes are lost, if they are.
-func (r *reader) readChanges(ctx context.Context, span changelog.Span, add func(*changelog.Change) error) (lost string, _ error) {
+func (r *reader) readChanges(ctx context.Context, span cdc.Span, add func(*cdc.Change) error) (lost string, _ error) {
 	first, err := r.offsetsAt(ctx, earliest)
 	if err != nil {
 		return "", err
 	}
 	digest, stored := digestOf(r.Topic, first), parsePosition(span.From)
 	from, until := offsets{first.topicID, stored.next[digest]}, offsets{first.topicID, parsePosition(span.End).next[digest]}
-	if span.From == changelog.Oldest {
+	if span.From == cdc.Oldest {
 		return r.replay(ctx, span.Seen, first, until, add)
 	}
 	if lost := whyLost(first, from, until); lost != "" || slices.Equal(from.next, until.next) {
@@ -144,7 +144,7 @@ func (r *reader) readChanges(ctx context.Context, span changelog.Span, add func(
 }
 
 // replay is readChanges for all changes that the topic has. stored is "" if the target has no position.
-func (r *reader) replay(ctx context.Context, stored changelog.Position, first, until offsets, add func(*changelog.Change) error) (lost string, _ error) {
+func (r *reader) replay(ctx context.Context, stored cdc.Position, first, until offsets, add func(*cdc.Change) error) (lost string, _ error) {
 	from, err := r.startOfChanges(ctx, first, parsePosition(stored).next[digestOf(r.Topic, first)], until)
 	if err != nil {
 		return "", err
@@ -176,13 +176,13 @@ func (r *reader) replay(ctx context.Context, stored changelog.Position, first, u
 // passChanges says why changes are lost, if they are. It passes a truncate last, and only without a gap, because the sync
 // then makes the target equal to the topic.
 func (r *reader) passChanges(ctx context.Context, parser *changeParser, watch *compactionWatch, from, until offsets,
-	add func(*changelog.Change) error) (lost string, _ error) {
-	var truncate *changelog.Change
-	addRow := func(c *changelog.Change) error {
-		if c.Op != changelog.Truncate {
+	add func(*cdc.Change) error) (lost string, _ error) {
+	var truncate *cdc.Change
+	addRow := func(c *cdc.Change) error {
+		if c.Op != cdc.Truncate {
 			return add(c)
 		}
-		truncate = &changelog.Change{Op: c.Op, Committed: c.Committed}
+		truncate = &cdc.Change{Op: c.Op, Committed: c.Committed}
 		return nil
 	}
 	r.keepsMarkers = true
@@ -221,7 +221,7 @@ func (r *reader) lastGap(ctx context.Context, until offsets) (why string, after 
 	r.keepsMarkers = false
 	err = r.eachMerged(ctx, first, until, func(record *kgo.Record) error {
 		next[record.Partition] = record.Offset + 1
-		err := parser.pass(record, func(*changelog.Change) error { return nil })
+		err := parser.pass(record, func(*cdc.Change) error { return nil })
 		if parser.gapRecord == record {
 			after.next = slices.Clone(next)
 		}
@@ -272,16 +272,16 @@ func whyLost(first, from, until offsets) string {
 	return ""
 }
 
-// AwaitVisible implements changelog.Log. A later read has each earlier record.
-func (l *topicLog) AwaitVisible(context.Context, changelog.Position) error { return nil }
+// AwaitVisible implements cdc.Log. A later read has each earlier record.
+func (l *topicLog) AwaitVisible(context.Context, cdc.Position) error { return nil }
 
-// Confirm implements changelog.Log. A topic keeps its records by its own settings.
-func (l *topicLog) Confirm(context.Context, changelog.Position) error { return nil }
+// Confirm implements cdc.Log. A topic keeps its records by its own settings.
+func (l *topicLog) Confirm(context.Context, cdc.Position) error { return nil }
 
-// Retention implements changelog.Log. Each topic has its own.
-func (l *topicLog) Retention(context.Context) (changelog.Retention, error) {
-	return changelog.Retention{}, nil
+// Retention implements cdc.Log. Each topic has its own.
+func (l *topicLog) Retention(context.Context) (cdc.Retention, error) {
+	return cdc.Retention{}, nil
 }
 
-// Close implements changelog.Log. The reader owns the connections.
+// Close implements cdc.Log. The reader owns the connections.
 func (l *topicLog) Close() error { return nil }

@@ -13,11 +13,11 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// changeStream implements changelog.Stream. All events of a transaction have one time, and nothing marks the last of them.
+// changeStream implements cdc.Stream. All events of a transaction have one time, and nothing marks the last of them.
 // So a transaction ends with the next time, or with an empty answer.
 //
 // It sends the commands itself. The driver's stream would go on at another member without a word, and has a fixed wait.
@@ -31,9 +31,9 @@ type changeStream struct {
 
 	// reached is as far as the sink has all events. open is the time of those that it has got since; zero if there are none.
 	reached opTime
-	open    changelog.Place
+	open    cdc.Offset
 	// end is zero in an endless stream. No later event is passed on.
-	end changelog.Place
+	end cdc.Offset
 }
 
 type streamAnswer struct {
@@ -50,7 +50,7 @@ type streamAnswer struct {
 const postImageVersion = 17
 
 // watch opens a stream after a position, or from now on if that is zero. One collection needs fewer privileges than its database.
-func (l *oplog) watch(ctx context.Context, tables []changelog.Table, from opTime) (_ *changeStream, err error) {
+func (l *oplog) watch(ctx context.Context, tables []cdc.Table, from opTime) (_ *changeStream, err error) {
 	s := &changeStream{log: l, tables: map[string]int{}, reached: from, collection: "$cmd.aggregate"}
 	var names bson.A
 	for i, t := range tables {
@@ -103,7 +103,7 @@ func (s *changeStream) run(ctx context.Context, command bson.D) (*streamAnswer, 
 	case hasCode(err, codeHistoryLost), hasCode(err, codeStreamFatal):
 		return nil, errHistoryLost
 	case hasCode(err, codeEventTooLarge):
-		return nil, &changelog.LostError{Why: "a change is too large for a change stream"}
+		return nil, &cdc.LostError{Why: "a change is too large for a change stream"}
 	case err != nil:
 		return nil, s.log.failure("follow", err)
 	}
@@ -117,9 +117,9 @@ const (
 	eventsPerAnswer     = 2000
 )
 
-// Read implements changelog.Stream.
-func (s *changeStream) Read(ctx context.Context, sink changelog.StreamSink) error {
-	if err := sink.Reach(placeOf(s.reached.Time)); err != nil {
+// Read implements cdc.Stream.
+func (s *changeStream) Read(ctx context.Context, sink cdc.StreamSink) error {
+	if err := sink.Reach(offsetOf(s.reached.Time)); err != nil {
 		return err
 	}
 	for s.cursor != 0 {
@@ -136,10 +136,10 @@ func (s *changeStream) Read(ctx context.Context, sink changelog.StreamSink) erro
 			return err
 		}
 	}
-	return &changelog.LostError{Why: "the collection or its database was dropped or renamed"}
+	return &cdc.LostError{Why: "the collection or its database was dropped or renamed"}
 }
 
-func (s *changeStream) pass(answer *streamAnswer, sink changelog.StreamSink) error {
+func (s *changeStream) pass(answer *streamAnswer, sink cdc.StreamSink) error {
 	events, err := answer.Cursor.Next.Array().Values()
 	if err != nil {
 		return fmt.Errorf("read a change stream: %w", err)
@@ -160,20 +160,20 @@ func (s *changeStream) pass(answer *streamAnswer, sink changelog.StreamSink) err
 }
 
 // placeInToken returns how far the server has read its oplog. Each resume token begins with that time.
-func placeInToken(token string) (changelog.Place, error) {
+func placeInToken(token string) (cdc.Offset, error) {
 	const timestampType, length = 130, 9
 	data, err := hex.DecodeString(token)
 	if err != nil || len(data) < length || data[0] != timestampType {
 		return 0, errors.New("the change stream has a resume token of an unknown form")
 	}
-	return changelog.Place(binary.BigEndian.Uint64(data[1:length])), nil
+	return cdc.Offset(binary.BigEndian.Uint64(data[1:length])), nil
 }
 
-func (s *changeStream) reach(p changelog.Place, sink changelog.StreamSink) error {
+func (s *changeStream) reach(p cdc.Offset, sink cdc.StreamSink) error {
 	if s.end != 0 {
 		p = min(p, s.end)
 	}
-	if p <= placeOf(s.reached.Time) {
+	if p <= offsetOf(s.reached.Time) {
 		return nil
 	}
 	sink.Begin() // the position must not move while the sink may ask for it
@@ -181,11 +181,11 @@ func (s *changeStream) reach(p changelog.Place, sink changelog.StreamSink) error
 	return sink.Reach(p)
 }
 
-func (s *changeStream) passEvent(event bson.Raw, sink changelog.StreamSink) error {
+func (s *changeStream) passEvent(event bson.Raw, sink cdc.StreamSink) error {
 	seconds, count := event.Lookup("clusterTime").Timestamp()
-	at := placeOf(bson.Timestamp{T: seconds, I: count})
+	at := offsetOf(bson.Timestamp{T: seconds, I: count})
 	switch {
-	case at <= placeOf(s.reached.Time):
+	case at <= offsetOf(s.reached.Time):
 		return nil
 	case s.end != 0 && at > s.end:
 		return s.reach(s.end, sink)
@@ -198,7 +198,7 @@ func (s *changeStream) passEvent(event bson.Raw, sink changelog.StreamSink) erro
 	}
 	name, _ := event.Lookup("ns", "coll").StringValueOK()
 	table, isWanted := s.tables[name]
-	c := changelog.Change{Transaction: fmt.Sprint(seconds, ".", count), Committed: time.Unix(int64(seconds), 0), Layout: keyLayout}
+	c := cdc.Change{Transaction: fmt.Sprint(seconds, ".", count), Committed: time.Unix(int64(seconds), 0), Layout: keyLayout}
 	if wall, ok := event.Lookup("wallTime").TimeOK(); ok {
 		c.Committed = wall
 	}
@@ -208,11 +208,11 @@ func (s *changeStream) passEvent(event bson.Raw, sink changelog.StreamSink) erro
 		s.passGap(event, kind, sink)
 		return nil
 	case kind == "delete":
-		c.Op, c.Before = changelog.Delete, key
+		c.Op, c.Before = cdc.Delete, key
 	case kind == "insert":
-		c.Op, c.After = changelog.Insert, key
+		c.Op, c.After = cdc.Insert, key
 	default:
-		c.Op, c.After = changelog.Update, key
+		c.Op, c.After = cdc.Update, key
 	}
 	if document, ok := event.Lookup("fullDocument").DocumentOK(); ok {
 		c.Layout, c.After = "", document
@@ -224,7 +224,7 @@ func (s *changeStream) passEvent(event bson.Raw, sink changelog.StreamSink) erro
 }
 
 // passGap passes an event that is no change of one document.
-func (s *changeStream) passGap(event bson.Raw, kind string, sink changelog.StreamSink) {
+func (s *changeStream) passGap(event bson.Raw, kind string, sink cdc.StreamSink) {
 	from, _ := event.Lookup("ns", "coll").StringValueOK()
 	to, _ := event.Lookup("to", "coll").StringValueOK()
 	for name, table := range s.tables {
@@ -234,13 +234,13 @@ func (s *changeStream) passGap(event bson.Raw, kind string, sink changelog.Strea
 	}
 }
 
-// Position implements changelog.Stream.
-func (s *changeStream) Position() changelog.Position { return s.reached.position() }
+// Position implements cdc.Stream.
+func (s *changeStream) Position() cdc.Position { return s.reached.position() }
 
-// Confirm implements changelog.Stream.
-func (s *changeStream) Confirm(changelog.Position) {}
+// Confirm implements cdc.Stream.
+func (s *changeStream) Confirm(cdc.Position) {}
 
-// Close implements changelog.Stream.
+// Close implements cdc.Stream.
 func (s *changeStream) Close() {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()

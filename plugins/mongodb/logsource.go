@@ -11,55 +11,55 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo/readpref"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
-	"github.com/weft-hadoop/weft/internal/rowsync"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // An image in the log is a document. With the layout keyLayout it has only its _id.
 const keyLayout = "key"
 
-var _ changelog.Source = (*reader)(nil)
+var _ cdc.Source = (*reader)(nil)
 
 // outsideOfDocument finds the operators by which a document may enter a filter without any change of its own.
 var outsideOfDocument = lazyregexp.New(`\$(\$NOW|\$CLUSTER_TIME|where|function|rand|sampleRate)\b`)
 
-// LoggedTable implements changelog.Source.
-func (r *reader) LoggedTable() (_ changelog.Table, why string) {
+// LoggedTable implements cdc.Source.
+func (r *reader) LoggedTable() (_ cdc.Table, why string) {
 	switch {
 	case r.tool() != native:
-		return changelog.Table{}, "the job is one of FlinkX or DataX"
+		return cdc.Table{}, "the job is one of FlinkX or DataX"
 	case outsideOfDocument().MatchString(r.config.Query):
-		return changelog.Table{}, "the query may depend on the time"
+		return cdc.Table{}, "the query may depend on the time"
 	}
-	return changelog.Table{Server: fmt.Sprint(r.Address, r.Database), Name: r.Collection}, ""
+	return cdc.Table{Server: fmt.Sprint(r.Address, r.Database), Name: r.Collection}, ""
 }
 
-// LoggedShards implements changelog.Source.
-func (r *reader) LoggedShards() (_ []changelog.Table, why string) {
+// LoggedShards implements cdc.Source.
+func (r *reader) LoggedShards() (_ []cdc.Table, why string) {
 	table, why := r.LoggedTable()
 	if why != "" {
 		return nil, why
 	}
-	return []changelog.Table{table}, ""
+	return []cdc.Table{table}, ""
 }
 
-// ReadShard implements changelog.Source. A reader has one collection.
+// ReadShard implements cdc.Source. A reader has one collection.
 func (r *reader) ReadShard(int) {}
 
-// SelectsInSQL implements changelog.Source.
+// SelectsInSQL implements cdc.Source.
 func (r *reader) SelectsInSQL() bool {
 	return strings.Trim(r.config.Query, "{} \t\r\n") != ""
 }
 
-// Selection implements changelog.Selector.
+// Selection implements cdc.Selector.
 func (r *reader) Selection() string {
 	return fmt.Sprintf("%q", []string{r.namespace(), r.config.Query, r.config.JSONFormat})
 }
 
-// OpenLog implements changelog.Source. The server knows nothing of its consumers.
-func (r *reader) OpenLog(ctx context.Context, _ string) (changelog.Log, error) {
+// OpenLog implements cdc.Source. The server knows nothing of its consumers.
+func (r *reader) OpenLog(ctx context.Context, _ string) (cdc.Log, error) {
 	if err := r.connect(ctx); err != nil {
 		return nil, err
 	}
@@ -70,11 +70,11 @@ func (r *reader) OpenLog(ctx context.Context, _ string) (changelog.Log, error) {
 	return &oplog{session: &r.session}, nil
 }
 
-// OpenKeys implements changelog.Source. The key is _id.
+// OpenKeys implements cdc.Source. The key is _id.
 func (r *reader) OpenKeys(ctx context.Context, key []plugins.Column, keys []string) error {
 	ids := bson.A{}
 	for _, text := range keys {
-		found, err := r.idsOf(key[0], rowsync.Values(text)[0])
+		found, err := r.idsOf(key[0], rowkey.Values(text)[0])
 		if err != nil {
 			return fmt.Errorf("look up the changed documents: %w", err)
 		}
@@ -83,7 +83,7 @@ func (r *reader) OpenKeys(ctx context.Context, key []plugins.Column, keys []stri
 	return r.open(ctx, idRange{}, nil, bson.M{idField: bson.M{"$in": ids}})
 }
 
-// idsOf returns the ids that a column reads as a value of rowsync.Key.
+// idsOf returns the ids that a column reads as a value of rowkey.Key.
 func (r *reader) idsOf(c plugins.Column, text *string) (bson.A, error) {
 	var v plugins.Vector
 	v.Reset(c.Kind)
@@ -110,24 +110,24 @@ func (r *reader) idsOf(c plugins.Column, text *string) (bson.A, error) {
 	return bson.A{id}, err
 }
 
-// NewDecoder implements changelog.Source.
-func (r *reader) NewDecoder(_ context.Context, columns []plugins.Column) (changelog.Decoder, error) {
+// NewDecoder implements cdc.Source.
+func (r *reader) NewDecoder(_ context.Context, columns []plugins.Column) (cdc.Decoder, error) {
 	isOther := func(c plugins.Column) bool { return c.Name != idField }
 	return imageDecoder{decoder: r.newDecoder(columns), needsDocument: slices.ContainsFunc(columns, isOther)}, nil
 }
 
-// imageDecoder implements changelog.Decoder.
+// imageDecoder implements cdc.Decoder.
 type imageDecoder struct {
 	*decoder
 	needsDocument bool
 }
 
-// Append implements changelog.Decoder. The limit of a row does not count for its key, or for fields that are not read.
+// Append implements cdc.Decoder. The limit of a row does not count for its key, or for fields that are not read.
 func (d imageDecoder) Append(b *plugins.Batch, layout string, image []byte) error {
 	isTooLarge := len(image) > d.maxBytes
 	switch {
 	case d.needsDocument && (layout == keyLayout || isTooLarge):
-		return changelog.ErrIncomplete
+		return cdc.ErrIncomplete
 	case bson.Raw(image).Validate() != nil:
 		return errors.New("the log has a damaged document")
 	}

@@ -12,9 +12,9 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // opTime is the time of an entry of the oplog, and the number of the election whose primary has written it.
@@ -23,40 +23,40 @@ type opTime struct {
 	Term int64          `bson:"t"`
 }
 
-func placeOf(t bson.Timestamp) changelog.Place {
-	return changelog.Place(t.T)<<32 | changelog.Place(t.I)
+func offsetOf(t bson.Timestamp) cdc.Offset {
+	return cdc.Offset(t.T)<<32 | cdc.Offset(t.I)
 }
 
-func timeAt(p changelog.Place) bson.Timestamp {
+func timeAt(p cdc.Offset) bson.Timestamp {
 	return bson.Timestamp{T: uint32(p >> 32), I: uint32(p)}
 }
 
 // position follows an entry of the oplog. Its text is like "1767225600.7 term 3".
-func (t opTime) position() changelog.Position {
-	return changelog.Position(fmt.Sprintf("%d.%d term %d", t.Time.T, t.Time.I, t.Term))
+func (t opTime) position() cdc.Position {
+	return cdc.Position(fmt.Sprintf("%d.%d term %d", t.Time.T, t.Time.I, t.Term))
 }
 
-func parsePosition(p changelog.Position) (t opTime, ok bool) {
+func parsePosition(p cdc.Position) (t opTime, ok bool) {
 	_, err := fmt.Sscanf(string(p), "%d.%d term %d", &t.Time.T, &t.Time.I, &t.Term)
 	return t, err == nil && t.position() == p
 }
 
-// oplog is the changelog.Log of one database. It reads change streams, which show only what a majority has.
+// oplog is the cdc.Log of one database. It reads change streams, which show only what a majority has.
 type oplog struct{ *session }
 
 var (
-	_ changelog.Log      = (*oplog)(nil)
-	_ changelog.Streamer = (*oplog)(nil)
+	_ cdc.Log      = (*oplog)(nil)
+	_ cdc.Streamer = (*oplog)(nil)
 )
 
-// Check implements changelog.Log.
-func (l *oplog) Check(ctx context.Context, tables []changelog.Table) []plugins.Finding {
+// Check implements cdc.Log.
+func (l *oplog) Check(ctx context.Context, tables []cdc.Table) []plugins.Finding {
 	if l.server.SetName == "" {
 		return []plugins.Finding{{Severity: plugins.Fail, Text: "the server is no replica set, so it has no change streams",
 			Hint: "start mongod with --replSet rs0, and call rs.initiate(). One member is enough"}}
 	}
 	states, err := l.Inspect(ctx, tables)
-	var logged []changelog.Table
+	var logged []cdc.Table
 	for i, state := range states {
 		if state.Unlogged == "" {
 			logged = append(logged, tables[i])
@@ -83,8 +83,8 @@ func (l *oplog) collections(ctx context.Context) ([]mongo.CollectionSpecificatio
 	return list, l.failure("describe", err)
 }
 
-// Inspect implements changelog.Log. A collection that was dropped, renamed or restored has another UUID.
-func (l *oplog) Inspect(ctx context.Context, tables []changelog.Table) ([]changelog.TableState, error) {
+// Inspect implements cdc.Log. A collection that was dropped, renamed or restored has another UUID.
+func (l *oplog) Inspect(ctx context.Context, tables []cdc.Table) ([]cdc.TableState, error) {
 	list, err := l.collections(ctx)
 	if err != nil {
 		return nil, err
@@ -93,7 +93,7 @@ func (l *oplog) Inspect(ctx context.Context, tables []changelog.Table) ([]change
 	for i := range list {
 		byName[list[i].Name] = &list[i]
 	}
-	states := make([]changelog.TableState, len(tables))
+	states := make([]cdc.TableState, len(tables))
 	for i, t := range tables {
 		switch c := byName[t.Name]; {
 		case c == nil:
@@ -103,7 +103,7 @@ func (l *oplog) Inspect(ctx context.Context, tables []changelog.Table) ([]change
 		case !c.Options.Lookup("capped").IsZero():
 			states[i].Unlogged = "a capped collection may drop documents without a trace in the log"
 		default:
-			states[i] = changelog.TableState{Storage: fmt.Sprintf("%x", c.UUID.Data), Identity: []string{idField}}
+			states[i] = cdc.TableState{Storage: fmt.Sprintf("%x", c.UUID.Data), Identity: []string{idField}}
 		}
 	}
 	return states, nil
@@ -117,8 +117,8 @@ func (l *oplog) ask(ctx context.Context) (member, error) {
 // majorityWait is how long the other members may take to get the newest write.
 const majorityWait = time.Minute
 
-// End implements changelog.Log. It waits until no failover can take the newest write back.
-func (l *oplog) End(ctx context.Context) (changelog.Position, error) {
+// End implements cdc.Log. It waits until no failover can take the newest write back.
+func (l *oplog) End(ctx context.Context) (cdc.Position, error) {
 	m, err := l.ask(ctx)
 	end, began := m.LastWrite.Newest, time.Now()
 	for err == nil && m.LastWrite.Majority.Time.Before(end.Time) {
@@ -136,16 +136,16 @@ func (l *oplog) End(ctx context.Context) (changelog.Position, error) {
 	return end.position(), err
 }
 
-// Read implements changelog.Log.
-func (l *oplog) Read(ctx context.Context, span changelog.Span, tables []changelog.Table, sink changelog.Sink) error {
+// Read implements cdc.Log.
+func (l *oplog) Read(ctx context.Context, span cdc.Span, tables []cdc.Table, sink cdc.Sink) error {
 	from, isKnown := parsePosition(span.From)
 	end, _ := parsePosition(span.End)
 	seen, hasSeen := parsePosition(span.Seen)
 	switch {
 	case !isKnown:
-		return &changelog.LostError{Why: "the position is that of another source"}
+		return &cdc.LostError{Why: "the position is that of another source"}
 	case hasSeen && seen.Term != from.Term, !hasSeen && from.Term != end.Term:
-		return changelog.ErrUnsettledFailover
+		return cdc.ErrUnsettledFailover
 	}
 	if err := l.requirePast(ctx, from, end); err != nil || from == end {
 		return err
@@ -155,7 +155,7 @@ func (l *oplog) Read(ctx context.Context, span changelog.Span, tables []changelo
 		return err
 	}
 	defer s.Close()
-	s.end = placeOf(end.Time)
+	s.end = offsetOf(end.Time)
 	err = s.Read(ctx, windowSink{sink, s.end})
 	if errors.Is(err, errAtEnd) {
 		return nil
@@ -166,7 +166,7 @@ func (l *oplog) Read(ctx context.Context, span changelog.Span, tables []changelo
 // requirePast fails unless a position is in the history of the server. A restored one has gone another way since.
 func (l *oplog) requirePast(ctx context.Context, p, now opTime) error {
 	if now.Time.Before(p.Time) || now.Term < p.Term {
-		return &changelog.LostError{Why: "the server is behind the position, so it was restored, or is a member that lags"}
+		return &cdc.LostError{Why: "the server is behind the position, so it was restored, or is a member that lags"}
 	}
 	entries := l.collection.Database().Client().Database("local").Collection("oplog.rs")
 	err := entries.FindOne(ctx, bson.M{"ts": bson.M{"$gte": p.Time, "$lte": p.Time}}, options.FindOne().SetProjection(bson.M{"ts": 1})).Err()
@@ -174,7 +174,7 @@ func (l *oplog) requirePast(ctx context.Context, p, now opTime) error {
 	case errors.Is(err, mongo.ErrNoDocuments):
 		return errHistoryLost
 	case hasCode(err, codeUnauthorized) && p.Term != now.Term:
-		return &changelog.LostError{Why: "the replica set has had an election or a restore, and the user may not read local.oplog.rs to tell which"}
+		return &cdc.LostError{Why: "the replica set has had an election or a restore, and the user may not read local.oplog.rs to tell which"}
 	case hasCode(err, codeUnauthorized):
 		return nil
 	}
@@ -182,52 +182,52 @@ func (l *oplog) requirePast(ctx context.Context, p, now opTime) error {
 }
 
 var (
-	errHistoryLost = &changelog.LostError{Why: "the oplog no longer has the position"}
+	errHistoryLost = &cdc.LostError{Why: "the oplog no longer has the position"}
 	errAtEnd       = errors.New("the window is complete")
 )
 
 // windowSink ends a stream at the end of a window.
 type windowSink struct {
-	changelog.Sink
-	end changelog.Place
+	cdc.Sink
+	end cdc.Offset
 }
 
-// Reach implements changelog.StreamSink.
-func (s windowSink) Reach(p changelog.Place) error {
+// Reach implements cdc.StreamSink.
+func (s windowSink) Reach(p cdc.Offset) error {
 	if p >= s.end {
 		return errAtEnd
 	}
 	return nil
 }
 
-// Redefined implements changelog.StreamSink.
+// Redefined implements cdc.StreamSink.
 func (windowSink) Redefined() {}
 
-// PlaceOf implements changelog.Streamer. After an election only Read decides whether a position still holds.
-func (l *oplog) PlaceOf(p, end changelog.Position) (changelog.Place, bool) {
+// OffsetOf implements cdc.Streamer. After an election only Read decides whether a position still holds.
+func (l *oplog) OffsetOf(p, end cdc.Position) (cdc.Offset, bool) {
 	t, ok := parsePosition(p)
 	last, _ := parsePosition(end)
-	return placeOf(t.Time), ok && t.Term == last.Term
+	return offsetOf(t.Time), ok && t.Term == last.Term
 }
 
-// Probe implements changelog.Streamer.
-func (l *oplog) Probe(ctx context.Context) (changelog.Probe, error) {
+// Probe implements cdc.Streamer.
+func (l *oplog) Probe(ctx context.Context) (cdc.Probe, error) {
 	m, err := l.ask(ctx)
 	if err != nil {
-		return changelog.Probe{}, err
+		return cdc.Probe{}, err
 	}
 	names, err := l.collection.Database().ListCollectionNames(ctx, bson.D{})
 	names = slices.DeleteFunc(names, isOwnCollection)
 	slices.Sort(names)
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q %d", names, m.LastWrite.Newest.Term))
-	return changelog.Probe{End: placeOf(m.LastWrite.Majority.Time), Catalogue: fmt.Sprintf("%x", sum[:12])}, l.failure("list", err)
+	return cdc.Probe{End: offsetOf(m.LastWrite.Majority.Time), Catalogue: fmt.Sprintf("%x", sum[:12])}, l.failure("list", err)
 }
 
-// OpenStream implements changelog.Streamer.
-func (l *oplog) OpenStream(ctx context.Context, r changelog.StreamRequest) (changelog.Stream, error) {
+// OpenStream implements cdc.Streamer.
+func (l *oplog) OpenStream(ctx context.Context, r cdc.StreamRequest) (cdc.Stream, error) {
 	end, _ := parsePosition(r.End)
 	for _, start := range r.Starts {
-		at, _ := parsePosition(start) // PlaceOf has read it
+		at, _ := parsePosition(start) // OffsetOf has read it
 		if err := l.requirePast(ctx, at, end); err != nil {
 			return nil, err
 		}
@@ -238,33 +238,33 @@ func (l *oplog) OpenStream(ctx context.Context, r changelog.StreamRequest) (chan
 		return nil, err
 	}
 	if !r.IsEndless {
-		s.end = placeOf(end.Time)
+		s.end = offsetOf(end.Time)
 	}
 	return s, nil
 }
 
-// Retention implements changelog.Log. It is zero for a user who may not ask.
-func (l *oplog) Retention(ctx context.Context) (changelog.Retention, error) {
+// Retention implements cdc.Log. It is zero for a user who may not ask.
+func (l *oplog) Retention(ctx context.Context) (cdc.Retention, error) {
 	var stats struct{ Size, MaxSize int64 }
 	o := options.RunCmd().SetReadPreference(l.preference)
 	err := l.collection.Database().Client().Database("local").RunCommand(ctx, bson.M{"collStats": "oplog.rs"}, o).Decode(&stats)
 	if hasCode(err, codeUnauthorized) {
-		return changelog.Retention{}, nil
+		return cdc.Retention{}, nil
 	}
-	return changelog.Retention{RetainedBytes: stats.Size, LeftBytes: &stats.MaxSize}, l.failure("ask for the log of", err)
+	return cdc.Retention{RetainedBytes: stats.Size, LeftBytes: &stats.MaxSize}, l.failure("ask for the log of", err)
 }
 
-// AwaitVisible implements changelog.Log. Queries see a write before a change stream does.
-func (l *oplog) AwaitVisible(context.Context, changelog.Position) error { return nil }
+// AwaitVisible implements cdc.Log. Queries see a write before a change stream does.
+func (l *oplog) AwaitVisible(context.Context, cdc.Position) error { return nil }
 
-// AwaitTransactions implements changelog.Streamer, for the same reason.
+// AwaitTransactions implements cdc.Streamer, for the same reason.
 func (l *oplog) AwaitTransactions(context.Context, []string) error { return nil }
 
-// Confirm implements changelog.Log. The oplog has a fixed size.
-func (l *oplog) Confirm(context.Context, changelog.Position) error { return nil }
+// Confirm implements cdc.Log. The oplog has a fixed size.
+func (l *oplog) Confirm(context.Context, cdc.Position) error { return nil }
 
-// EvictStream implements changelog.Streamer. Any number of streams can read.
+// EvictStream implements cdc.Streamer. Any number of streams can read.
 func (l *oplog) EvictStream(context.Context) error { return nil }
 
-// Close implements changelog.Log. The reader owns the connection.
+// Close implements cdc.Log. The reader owns the connection.
 func (l *oplog) Close() error { return nil }

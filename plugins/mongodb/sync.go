@@ -12,7 +12,8 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
-	"github.com/weft-hadoop/weft/internal/rowsync"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -24,20 +25,20 @@ func keyOf(id bson.RawValue) []byte {
 	x, isDouble := id.DoubleOK()
 	switch {
 	case id.Type == bson.TypeInt32, id.Type == bson.TypeInt64, isDouble && x == math.Trunc(x) && math.Abs(x) < 1<<63:
-		return rowsync.JoinKey(strconv.FormatInt(id.AsInt64(), 10))
+		return rowkey.JoinKey(strconv.FormatInt(id.AsInt64(), 10))
 	case math.IsNaN(x): // the index does not keep its bits
 		_, id.Value, _ = bson.MarshalValue(math.NaN())
 	case id.Type == bson.TypeString:
-		return rowsync.JoinKey("'" + id.StringValue())
+		return rowkey.JoinKey("'" + id.StringValue())
 	}
-	return rowsync.JoinKey("#" + string([]byte{byte(id.Type)}) + string(id.Value))
+	return rowkey.JoinKey("#" + string([]byte{byte(id.Type)}) + string(id.Value))
 }
 
 // withKeys returns a filter for the documents with keys that keyOf has made.
 func withKeys(keys []string) bson.M {
 	ids := make(bson.A, len(keys))
 	for i, key := range keys {
-		switch text := *rowsync.Values(key)[0]; text[0] {
+		switch text := *rowkey.Values(key)[0]; text[0] {
 		case '\'':
 			ids[i] = text[1:]
 		case '#':

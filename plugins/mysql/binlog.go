@@ -6,9 +6,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // binlog is the binary log of a server.
@@ -24,10 +25,10 @@ type binlog struct {
 	answers map[string]string
 }
 
-var _ changelog.Source = (*Reader)(nil)
+var _ cdc.Source = (*Reader)(nil)
 
-// OpenLog implements changelog.Source. The server knows nothing of its consumers.
-func (r *Reader) OpenLog(ctx context.Context, _ string) (changelog.Log, error) {
+// OpenLog implements cdc.Source. The server knows nothing of its consumers.
+func (r *Reader) OpenLog(ctx context.Context, _ string) (cdc.Log, error) {
 	l := &binlog{reader: r, variables: map[string]string{}, answers: map[string]string{},
 		database: r.Job.Endpoints[0].Targets[0].Database}
 	rows, err := l.query(ctx, "SHOW GLOBAL VARIABLES WHERE variable_name IN ('version', 'log_bin', 'binlog_format', 'binlog_row_image', 'binlog_row_value_options', "+
@@ -48,11 +49,11 @@ func (r *Reader) OpenLog(ctx context.Context, _ string) (changelog.Log, error) {
 	return l, err
 }
 
-// Close implements changelog.Log. The reader has the connection.
+// Close implements cdc.Log. The reader has the connection.
 func (l *binlog) Close() error { return nil }
 
-// Confirm implements changelog.Log. The server removes its log by age.
-func (l *binlog) Confirm(context.Context, changelog.Position) error { return nil }
+// Confirm implements cdc.Log. The server removes its log by age.
+func (l *binlog) Confirm(context.Context, cdc.Position) error { return nil }
 
 const readLog = "read the binary log"
 
@@ -68,7 +69,7 @@ func (l *binlog) query(ctx context.Context, query string, args ...any) ([][]*str
 	return rows, wrapError(readLog, err)
 }
 
-// logPosition is a parsed changelog.Position. A server accepts the old file and offset after a reset of its log, so
+// logPosition is a parsed cdc.Position. A server accepts the old file and offset after a reset of its log, so
 // the time at which the file was created belongs to them.
 type logPosition struct {
 	file    string
@@ -81,8 +82,8 @@ type logPosition struct {
 
 const gtidsPrefix = " gtids="
 
-func (p logPosition) text() changelog.Position {
-	return changelog.Position(fmt.Sprintf(logPositionFormat, p.file, p.offset, p.created, p.server) + p.gtids)
+func (p logPosition) text() cdc.Position {
+	return cdc.Position(fmt.Sprintf(logPositionFormat, p.file, p.offset, p.created, p.server) + p.gtids)
 }
 
 func (p logPosition) gtidSet() (gtidSet, bool) {
@@ -102,7 +103,7 @@ func (p logPosition) isAt(other logPosition) bool {
 const logPositionFormat = "%q %d %d %s"
 
 // parseLogPosition returns the zero value for the position of another system.
-func parseLogPosition(text changelog.Position) (p logPosition) {
+func parseLogPosition(text cdc.Position) (p logPosition) {
 	if _, err := fmt.Sscanf(string(text), logPositionFormat, &p.file, &p.offset, &p.created, &p.server); err != nil {
 		return logPosition{}
 	}
@@ -124,8 +125,8 @@ func (l *binlog) status(ctx context.Context) (s binlogStatus, _ error) {
 	return s, err
 }
 
-// End implements changelog.Log.
-func (l *binlog) End(ctx context.Context) (changelog.Position, error) {
+// End implements cdc.Log.
+func (l *binlog) End(ctx context.Context) (cdc.Position, error) {
 	end, err := pick(l.hasGTIDs(), l.endWithGTIDs, l.endOfFile)(ctx)
 	if err != nil {
 		return "", err
@@ -149,8 +150,8 @@ func (l *binlog) endOfFile(ctx context.Context) (logPosition, error) {
 	return s.logPosition, nil
 }
 
-// Retention implements changelog.Log. A file expires some time after its last change.
-func (l *binlog) Retention(ctx context.Context) (r changelog.Retention, _ error) {
+// Retention implements cdc.Log. A file expires some time after its last change.
+func (l *binlog) Retention(ctx context.Context) (r cdc.Retention, _ error) {
 	files, err := l.query(ctx, "SHOW BINARY LOGS")
 	for _, file := range files {
 		var size int64
@@ -165,8 +166,8 @@ func (l *binlog) Retention(ctx context.Context) (r changelog.Retention, _ error)
 	return r, err
 }
 
-// Check implements changelog.Log.
-func (l *binlog) Check(ctx context.Context, _ []changelog.Table) (found []plugins.Finding) {
+// Check implements cdc.Log.
+func (l *binlog) Check(ctx context.Context, _ []cdc.Table) (found []plugins.Finding) {
 	add := func(severity plugins.Severity, text, hint string) {
 		found = append(found, plugins.Finding{Severity: severity, Reason: plugins.ReasonConfig, Text: text, Hint: hint})
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // The server does not log what a foreign key cascades. A stream repeats the cascade of a delete in the target. Any other
@@ -13,7 +13,7 @@ import (
 
 // deleteRule is what a foreign key does to a child whose parent is deleted.
 type deleteRule struct {
-	changelog.Cascade
+	cdc.Cascade
 	name          string
 	parent, child *loggedTable
 	// isUnclear says that weft has not found the action in the definition of the child.
@@ -32,9 +32,9 @@ func addDeleteRule(rule deleteRule, column, reference string) {
 	(*rules)[at].References = append((*rules)[at].References, reference)
 }
 
-// cascadesAmong returns changelog.TableState.Cascades for the tables of an Inspect.
-func cascadesAmong(wanted []*loggedTable, names []changelog.Table) map[*loggedTable][]changelog.Cascade {
-	found := map[*loggedTable][]changelog.Cascade{}
+// cascadesAmong returns cdc.TableState.Cascades for the tables of an Inspect.
+func cascadesAmong(wanted []*loggedTable, names []cdc.Table) map[*loggedTable][]cdc.Cascade {
+	found := map[*loggedTable][]cdc.Cascade{}
 	for i, parent := range wanted {
 		for _, rule := range parent.deleteRules {
 			rule.Parent = names[i]
@@ -84,13 +84,13 @@ func (r *deleteRule) changesMore() bool {
 // followCascades finds the children that the last row of a map has changed. checksKeys is foreign_key_checks of its session.
 func (w *windowReader) followCascades(m *tableMap, checksKeys bool) {
 	w.change.Cascades = false
-	if w.change.Op == changelog.Delete && len(m.table.deleteRules) > 0 && w.passesCascades(m.table) {
+	if w.change.Op == cdc.Delete && len(m.table.deleteRules) > 0 && w.passesCascades(m.table) {
 		w.change.Cascades = checksKeys
 		return
 	}
 	for i, c := range m.table.children {
-		cascades, at := w.change.Op == changelog.Delete && c.onDelete, m.referenced[i]
-		if w.change.Op == changelog.Update && c.onUpdate {
+		cascades, at := w.change.Op == cdc.Delete && c.onDelete, m.referenced[i]
+		if w.change.Op == cdc.Update && c.onUpdate {
 			cascades = at < 0 || !bytes.Equal(m.before[at], m.after[at]) || m.before[at] != nil && m.after[at] == nil
 		}
 		if cascades && !w.hasGap[c.child] {

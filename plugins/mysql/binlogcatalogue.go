@@ -9,8 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // loggedTable is what the catalogue says about a table whose events matter.
@@ -79,8 +80,8 @@ func (in *inspection) table(schema, name string) *loggedTable {
 	return in.tables[key]
 }
 
-// Inspect implements changelog.Log.
-func (l *binlog) Inspect(ctx context.Context, tables []changelog.Table) (states []changelog.TableState, err error) {
+// Inspect implements cdc.Log.
+func (l *binlog) Inspect(ctx context.Context, tables []cdc.Table) (states []cdc.TableState, err error) {
 	l.tables = map[sqlconn.Table]*loggedTable{}
 	in := &inspection{binlog: l, unread: map[string][]any{}}
 	if in.status, err = l.status(ctx); err != nil {
@@ -108,7 +109,7 @@ func (l *binlog) Inspect(ctx context.Context, tables []changelog.Table) (states 
 	}
 	cascades := cascadesAmong(wanted, tables)
 	for _, t := range wanted {
-		state := changelog.TableState{Unlogged: t.unlogged, Definition: fmt.Sprintf("%.12x", t.definition.Sum(nil)), Facts: t.facts(), Cascades: cascades[t]}
+		state := cdc.TableState{Unlogged: t.unlogged, Definition: fmt.Sprintf("%.12x", t.definition.Sum(nil)), Facts: t.facts(), Cascades: cascades[t]}
 		if ids := storage[t.name]; ids != "" {
 			state.Storage = fmt.Sprintf("%.12x", sha256.Sum256([]byte(ids)))
 		}
@@ -155,11 +156,11 @@ func (in *inspection) addCascade(child *loggedTable, p cascadeParent, isEarlier 
 // columnFact begins the name of the fact of a column.
 const columnFact = "column "
 
-// facts returns changelog.TableState.Facts. The statement in the log shows whether a new column has values.
-func (t *loggedTable) facts() map[string]changelog.Fact {
-	facts := map[string]changelog.Fact{}
+// facts returns cdc.TableState.Facts. The statement in the log shows whether a new column has values.
+func (t *loggedTable) facts() map[string]cdc.Fact {
+	facts := map[string]cdc.Fact{}
 	for i, c := range t.columns {
-		facts[columnFact+c.Name] = changelog.Fact{Digest: fmt.Sprintf("%d %s %s", i, c.Declared, c.Charset), IsBlank: true}
+		facts[columnFact+c.Name] = cdc.Fact{Digest: fmt.Sprintf("%d %s %s", i, c.Declared, c.Charset), IsBlank: true}
 	}
 	return facts
 }

@@ -8,10 +8,10 @@ import (
 	"math/bits"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // logDecoder rewrites the wanted values of an image as a row of the binary protocol, and decodes that like any other.
@@ -35,8 +35,8 @@ type logDecoder struct {
 // rewriteFunc appends a value of the log in another form.
 type rewriteFunc func(dst, value []byte) ([]byte, error)
 
-// NewDecoder implements changelog.Source.
-func (r *Reader) NewDecoder(ctx context.Context, columns []plugins.Column) (_ changelog.Decoder, err error) {
+// NewDecoder implements cdc.Source.
+func (r *Reader) NewDecoder(ctx context.Context, columns []plugins.Column) (_ cdc.Decoder, err error) {
 	defer func() { err = wrapError("describe the rows of the log", err) }()
 	selected, names, constants, err := r.LoggedColumns(columns)
 	if err == nil {
@@ -97,7 +97,7 @@ func (d *logDecoder) setLayout(layout string) error {
 	return nil
 }
 
-// Append implements changelog.Decoder.
+// Append implements cdc.Decoder.
 func (d *logDecoder) Append(b *plugins.Batch, layout string, image []byte) (err error) {
 	if layout != d.layout {
 		if err := d.setLayout(layout); err != nil {
@@ -170,7 +170,7 @@ func integerRewriter(isUnsigned bool, result columnDefinition) rewriteFunc {
 			magnitude = ^n
 		}
 		if size == 0 || isNegative && result.unsigned() || bits.Len64(magnitude) > 8*size-pick(result.unsigned(), 0, 1) {
-			return dst, changelog.ErrIncomplete
+			return dst, cdc.ErrIncomplete
 		}
 		return binary.LittleEndian.AppendUint64(dst, n)[:len(dst)+size], nil
 	}
@@ -197,4 +197,4 @@ func (d *logDecoder) spellerOf(c loggedColumn) rewriteFunc {
 
 func rewriteUnchanged(dst, value []byte) ([]byte, error) { return append(dst, value...), nil }
 
-func rewriteNothing(dst, _ []byte) ([]byte, error) { return dst, changelog.ErrIncomplete }
+func rewriteNothing(dst, _ []byte) ([]byte, error) { return dst, cdc.ErrIncomplete }

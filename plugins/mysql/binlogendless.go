@@ -9,34 +9,34 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-var _ changelog.Streamer = (*binlog)(nil)
+var _ cdc.Streamer = (*binlog)(nil)
 
 // place orders the files by the numbers in their names.
-func (p logPosition) place() changelog.Place {
+func (p logPosition) place() cdc.Offset {
 	const offsetBits = 40
 	number, _ := strconv.ParseUint(p.file[strings.LastIndexByte(p.file, '.')+1:], 10, 64) // the server adds one to each name
-	return changelog.Place(number<<offsetBits | uint64(p.offset))
+	return cdc.Offset(number<<offsetBits | uint64(p.offset))
 }
 
-// PlaceOf implements changelog.Streamer.
-func (l *binlog) PlaceOf(p, end changelog.Position) (changelog.Place, bool) {
+// OffsetOf implements cdc.Streamer.
+func (l *binlog) OffsetOf(p, end cdc.Position) (cdc.Offset, bool) {
 	parsed := parseLogPosition(p)
 	return parsed.place(), parsed.server != "" && parsed.server == parseLogPosition(end).server && parsed.offset <= math.MaxUint32
 }
 
-// Probe implements changelog.Streamer.
-func (l *binlog) Probe(ctx context.Context) (changelog.Probe, error) {
+// Probe implements cdc.Streamer.
+func (l *binlog) Probe(ctx context.Context) (cdc.Probe, error) {
 	s, err := l.status(ctx)
-	return changelog.Probe{End: s.place()}, err
+	return cdc.Probe{End: s.place()}, err
 }
 
-// EvictStream implements changelog.Streamer. Any number of streams can read the log.
+// EvictStream implements cdc.Streamer. Any number of streams can read the log.
 func (l *binlog) EvictStream(context.Context) error { return nil }
 
-// AwaitTransactions implements changelog.Streamer.
+// AwaitTransactions implements cdc.Streamer.
 func (l *binlog) AwaitTransactions(ctx context.Context, _ []string) error {
 	return l.AwaitVisible(ctx, "")
 }
@@ -54,8 +54,8 @@ type logStream struct {
 	isOpen   bool // within a transaction
 }
 
-// OpenStream implements changelog.Streamer.
-func (l *binlog) OpenStream(ctx context.Context, r changelog.StreamRequest) (changelog.Stream, error) {
+// OpenStream implements cdc.Streamer.
+func (l *binlog) OpenStream(ctx context.Context, r cdc.StreamRequest) (cdc.Stream, error) {
 	end, err := l.End(ctx)
 	if err != nil {
 		return nil, err
@@ -66,7 +66,7 @@ func (l *binlog) OpenStream(ctx context.Context, r changelog.StreamRequest) (cha
 	}
 	s.at, s.reached = s.known[0], s.known[0]
 	if last := s.known[len(s.known)-1]; s.at.server != last.server {
-		return nil, &changelog.LostError{Why: "the source has had a failover"}
+		return nil, &cdc.LostError{Why: "the source has had a failover"}
 	} else if s.at.place() > last.place() {
 		return nil, errLogReset
 	}
@@ -83,19 +83,19 @@ func (l *binlog) OpenStream(ctx context.Context, r changelog.StreamRequest) (cha
 // wrapReadError classifies the error of a dump.
 func wrapReadError(err error) error {
 	if isServerError(err, errReadingLog) {
-		return &changelog.LostError{Why: "the log was purged or reset (" + serverErrorOf(err).Message + ")"}
+		return &cdc.LostError{Why: "the log was purged or reset (" + serverErrorOf(err).Message + ")"}
 	}
 	return wrapError(readLog, err)
 }
 
-// Confirm implements changelog.Stream.
-func (s *logStream) Confirm(changelog.Position) {}
+// Confirm implements cdc.Stream.
+func (s *logStream) Confirm(cdc.Position) {}
 
-// Close implements changelog.Stream.
+// Close implements cdc.Stream.
 func (s *logStream) Close() { s.window.stream.close() }
 
-// Position implements changelog.Stream.
-func (s *logStream) Position() changelog.Position {
+// Position implements cdc.Stream.
+func (s *logStream) Position() cdc.Position {
 	p := s.reached
 	if p.offset > math.MaxUint32 { // no dump can begin there. The next file follows at once
 		return ""
@@ -107,8 +107,8 @@ func (s *logStream) Position() changelog.Position {
 	return p.text()
 }
 
-// Read implements changelog.Stream.
-func (s *logStream) Read(ctx context.Context, sink changelog.StreamSink) error {
+// Read implements cdc.Stream.
+func (s *logStream) Read(ctx context.Context, sink cdc.StreamSink) error {
 	events := s.window.stream
 	defer events.conn.in.CancelOn(ctx)()
 	s.window.sink, s.window.streamSink = sink, sink
@@ -130,7 +130,7 @@ func (s *logStream) Read(ctx context.Context, sink changelog.StreamSink) error {
 var eventsBetweenTransactions = []byte{3, 161, eventPreviousGTIDs, eventMariaGTIDList, eventStartEncryption, eventFormat}
 
 // handle ends a transaction at its last event, if that shows. After a definition only the next event shows it.
-func (s *logStream) handle(ctx context.Context, e event, sink changelog.StreamSink) error {
+func (s *logStream) handle(ctx context.Context, e event, sink cdc.StreamSink) error {
 	kind := e.kind()
 	isBetween := slices.Contains(eventsBetweenTransactions, kind)
 	hasNoPlace := kind == eventRotate || kind == eventHeartbeat || kind == eventHeartbeatV2
@@ -175,7 +175,7 @@ func endsWithCommit(e event) bool {
 }
 
 // reach ends the open transaction. A position that weft has taken before proves the file, and tells the GTIDs.
-func (s *logStream) reach(sink changelog.StreamSink) error {
+func (s *logStream) reach(sink cdc.StreamSink) error {
 	s.isOpen, s.reached = false, s.at
 	for len(s.known) > 0 && s.known[0].place() <= s.at.place() {
 		known := s.known[0]

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // A position has the GTIDs of all transactions before it, if the server gives them out. After a failover they find the
@@ -69,7 +69,7 @@ type failover struct {
 	applied, seen, end gtidSet
 }
 
-var errLostInFailover = &changelog.LostError{Why: "the position is from another server, and the log of this one lacks some of its transactions"}
+var errLostInFailover = &cdc.LostError{Why: "the position is from another server, and the log of this one lacks some of its transactions"}
 
 func newFailover(from, seen, end logPosition) (*failover, error) {
 	f := new(failover)
@@ -79,9 +79,9 @@ func newFailover(from, seen, end logPosition) (*failover, error) {
 	f.end, hasEnd = end.gtidSet()
 	switch {
 	case !hasApplied || !hasEnd || len(f.applied) == 0: // any server has an empty set
-		return nil, &changelog.LostError{Why: "the position is from another server, as after a failover without GTIDs"}
+		return nil, &cdc.LostError{Why: "the position is from another server, as after a failover without GTIDs"}
 	case !hasSeen || seen.server != from.server:
-		return nil, changelog.ErrUnsettledFailover
+		return nil, cdc.ErrUnsettledFailover
 	case !f.end.includes(f.applied) || !f.end.includes(f.seen):
 		return nil, errLostInFailover
 	}

@@ -1,6 +1,8 @@
 package mysql
 
-import "github.com/weft-hadoop/weft/internal/changelog"
+import (
+	"github.com/weft-hadoop/weft/plugins/cdc"
+)
 
 // followedTable is what the statements of a window have done to a table.
 type followedTable struct {
@@ -65,9 +67,9 @@ func (w *windowReader) alter(t *loggedTable, origin statementOrigin, clauses log
 }
 
 // gapInCascades takes the place of followCascades for the rows of a table whose columns are unknown.
-func (w *windowReader) gapInCascades(t *loggedTable, op changelog.Op) {
+func (w *windowReader) gapInCascades(t *loggedTable, op cdc.Op) {
 	for _, c := range t.children {
-		if op == changelog.Delete && c.onDelete || op == changelog.Update && c.onUpdate {
+		if op == cdc.Delete && c.onDelete || op == cdc.Update && c.onUpdate {
 			w.gap(c.child, cascadeGap(t))
 		}
 	}

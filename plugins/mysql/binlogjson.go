@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // The types of MySQL's binary JSON (json_binary.h). A large object or array has numbers of 4 bytes, a small one of 2.
@@ -49,7 +49,7 @@ func (d *logDecoder) rewriteJSON(dst, value []byte) ([]byte, error) {
 // part returns a part of p; nothing if p lacks it.
 func (j *jsonPrinter) part(p []byte, offset, length int) []byte {
 	if offset < 0 || length < 0 || length > len(p)-offset {
-		j.err = changelog.ErrIncomplete
+		j.err = cdc.ErrIncomplete
 		return nil
 	}
 	return p[offset : offset+length]
@@ -85,7 +85,7 @@ func (j *jsonPrinter) value(kind byte, p []byte) {
 	case jsonOpaque:
 		j.opaque(j.number(p, 0, 1), j.counted(j.part(p, 1, len(p)-1)))
 	default:
-		j.err = changelog.ErrIncomplete
+		j.err = cdc.ErrIncomplete
 	}
 }
 
@@ -155,7 +155,7 @@ func (j *jsonPrinter) opaque(typ int, p []byte) {
 		if digits := j.part(p, 2, decimalBytes(precision-scale)+decimalBytes(scale)); len(digits) > 0 && precision >= scale {
 			j.text = appendPackedDecimal(j.text, digits, precision, scale)
 		} else {
-			j.err = changelog.ErrIncomplete
+			j.err = cdc.ErrIncomplete
 		}
 	case typeDate, typeDatetime, typeTimestamp:
 		c := resultColumn{columnDefinition: columnDefinition{typ: byte(typ), decimals: 6}}
@@ -164,7 +164,7 @@ func (j *jsonPrinter) opaque(typ int, p []byte) {
 		j.text = fmt.Appendf(j.text, `"%s%02d:%02d:%02d.%06d"`, pick(signed < 0, "-", ""), n>>36, t.minute, t.second, t.micros)
 	default:
 		if j.text = fmt.Appendf(j.text, `"base64:type%d:%s"`, typ, base64.StdEncoding.EncodeToString(p)); len(p) > base64Line || typ == typeVarString {
-			j.err = changelog.ErrIncomplete
+			j.err = cdc.ErrIncomplete
 		}
 	}
 }

@@ -8,12 +8,13 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 var _ interface {
-	changelog.Judge
+	changelog.DDLClassifier
 	changelog.Recaller
 } = (*binlog)(nil)
 
@@ -34,7 +35,7 @@ func notesOf(mark changelog.Mark) (notes *tableNotes) {
 }
 
 // Recall implements changelog.Recaller.
-func (l *binlog) Recall(t changelog.Table, earlier changelog.Mark) {
+func (l *binlog) Recall(t cdc.Table, earlier changelog.Mark) {
 	if l.marks == nil {
 		l.marks = map[sqlconn.Table]changelog.Mark{}
 	}
@@ -74,7 +75,7 @@ func (t *loggedTable) recall() *followedTable {
 }
 
 // columnsIn is the reverse of loggedTable.facts.
-func columnsIn(facts map[string]changelog.Fact) []shapedColumn {
+func columnsIn(facts map[string]cdc.Fact) []shapedColumn {
 	columns := make([]shapedColumn, len(facts))
 	for name, fact := range facts {
 		number, rest, _ := strings.Cut(fact.Digest, " ")
@@ -90,8 +91,8 @@ func columnsIn(facts map[string]changelog.Fact) []shapedColumn {
 	return columns
 }
 
-// Judge implements changelog.Judge. The statements of the window must lead from the earlier columns to the current ones.
-func (l *binlog) Judge(_ context.Context, name changelog.Table, part *changelog.Part, _ changelog.Mark) (v changelog.Verdict, err error) {
+// ClassifyDDL implements changelog.DDLClassifier. The statements of the window must lead from the earlier columns to the current ones.
+func (l *binlog) ClassifyDDL(_ context.Context, name cdc.Table, part *changelog.Part, _ changelog.Mark) (v changelog.DDLClassification, err error) {
 	t := l.tables[l.nameOf(cmp.Or(name.Schema, l.database), name.Name)]
 	f, now := t.followed, t.shape()
 	if f == nil {

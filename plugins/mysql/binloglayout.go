@@ -15,7 +15,7 @@ const (
 )
 
 // loggedColumn is a column of an image. By default the log has no names, signs, character sets and members, so these
-// come from the catalogue. A changelog.Change.Layout is a list of them as JSON.
+// come from the catalogue. A cdc.Change.Layout is a list of them as JSON.
 type loggedColumn struct {
 	Name     string `json:"name"`
 	DataType string `json:"data_type"`

@@ -6,26 +6,26 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // rangeExpression matches a column, or a function of one whose ranges are ranges of that column.
 var rangeExpression = lazyregexp.New("(?i)^(?:(to_days|year|unix_timestamp)\\()?`?([^`(), ]+)`?\\)?$")
 
 // readPartitioning returns nil unless the table is partitioned by range.
-func (in *inspection) readPartitioning(ctx context.Context, t *loggedTable) (*changelog.Partitioning, error) {
+func (in *inspection) readPartitioning(ctx context.Context, t *loggedTable) (*cdc.Partitioning, error) {
 	rows, err := in.query(ctx, "SELECT DISTINCT partition_ordinal_position, partition_name, partition_expression, partition_description "+
 		"FROM information_schema.partitions WHERE table_schema = ? AND table_name = ? AND partition_method LIKE 'RANGE%' ORDER BY 1", t.name.Schema, t.name.Name)
-	if err != nil || len(rows) == 0 || len(rows) > changelog.MaxPartitions {
+	if err != nil || len(rows) == 0 || len(rows) > cdc.MaxPartitions {
 		return nil, err
 	}
-	p := &changelog.Partitioning{IsLogged: true}
+	p := &cdc.Partitioning{IsLogged: true}
 	for _, row := range rows {
 		var name, expression, bound string
 		sqlconn.Scan(row[1:], &name, &expression, &bound)
-		part := changelog.Partition{Name: strings.ToLower(name), Digest: bound}
+		part := cdc.Partition{Name: strings.ToLower(name), Digest: bound}
 		if match := rangeExpression().FindStringSubmatch(strings.TrimSpace(expression)); match != nil {
 			p.Column = match[2]
 			part.To, part.HasRange = columnBound(strings.ToLower(match[1]), strings.Trim(bound, "'"))
@@ -57,18 +57,18 @@ func (w *windowReader) addPartitionChange(t *loggedTable, s loggedStatement) (is
 		return false, nil
 	}
 	c := &w.change
-	c.Op, c.Before, c.After, c.Cascades, c.Partitions = changelog.ReshapePartitions, nil, nil, false, nil
+	c.Op, c.Before, c.After, c.Cascades, c.Partitions = cdc.ReshapePartitions, nil, nil, false, nil
 	defer func() { c.Partitions = nil }()
 	switch verb := s[:1]; {
 	case len(s) < 3 || !s[1:].begins("PARTITION"):
 	case verb.has("ADD", "REBUILD", "OPTIMIZE", "ANALYZE", "CHECK"):
 		return false, nil
 	case verb.has("DROP"):
-		c.Op, c.Partitions = changelog.DropPartitions, s[2:].partitionNames()
+		c.Op, c.Partitions = cdc.DropPartitions, s[2:].partitionNames()
 	case verb.has("REORGANIZE") && s.has("INTO") && s.namesOnlyLoggingEngines():
 		c.Partitions = s[2:s.index("INTO")].partitionNames()
 	}
-	if c.Op == changelog.DropPartitions && c.Partitions == nil {
+	if c.Op == cdc.DropPartitions && c.Partitions == nil {
 		return false, nil
 	}
 	return c.Partitions != nil, w.add(t)

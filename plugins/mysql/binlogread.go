@@ -9,12 +9,12 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// Read implements changelog.Log, for tables that Inspect has seen.
-func (l *binlog) Read(ctx context.Context, span changelog.Span, tables []changelog.Table, sink changelog.Sink) error {
+// Read implements cdc.Log, for tables that Inspect has seen.
+func (l *binlog) Read(ctx context.Context, span cdc.Span, tables []cdc.Table, sink cdc.Sink) error {
 	from, end := parseLogPosition(span.From), parseLogPosition(span.End)
 	if from.isAt(end) {
 		return nil
@@ -29,7 +29,7 @@ func (l *binlog) Read(ctx context.Context, span changelog.Span, tables []changel
 	return l.AwaitVisible(ctx, span.End)
 }
 
-func (l *binlog) newWindowReader(tables []changelog.Table) *windowReader {
+func (l *binlog) newWindowReader(tables []cdc.Table) *windowReader {
 	w := &windowReader{log: l, places: map[*loggedTable][]int{}, maps: map[[6]byte]*tableMap{}, known: map[*loggedTable]*tableMap{},
 		hasGap: map[*loggedTable]bool{}, prepared: map[string]bool{}, passed: map[*loggedTable]bool{},
 		merges: mergeTables{mapped: map[sqlconn.Table]int{}, engines: map[sqlconn.Table]string{}}}
@@ -46,7 +46,7 @@ func (l *binlog) newWindowReader(tables []changelog.Table) *windowReader {
 // windowReader turns events into changes.
 type windowReader struct {
 	log      *binlog
-	sink     changelog.Sink
+	sink     cdc.Sink
 	stream   *eventStream
 	payloads payloadReader
 	places   map[*loggedTable][]int // in the tables of Read
@@ -58,20 +58,20 @@ type windowReader struct {
 	merges     mergeTables
 
 	// streamSink is sink in a stream, and otherwise nil. passed has the results of passesCascades.
-	streamSink changelog.StreamSink
+	streamSink cdc.StreamSink
 	passed     map[*loggedTable]bool
 
 	// Of the current transaction. A table that does not matter has a nil map.
-	change changelog.Change
+	change cdc.Change
 	maps   map[[6]byte]*tableMap
 }
 
-var errLogReset = &changelog.LostError{Why: "the log was reset, or the server was restored"}
+var errLogReset = &cdc.LostError{Why: "the log was reset, or the server was restored"}
 
 func (w *windowReader) read(ctx context.Context, from, seen, end logPosition) (err error) {
 	switch {
 	case from.offset > math.MaxUint32 || end.offset > math.MaxUint32:
-		return &changelog.LostError{Why: "the position is beyond the first 4 GiB of its file"}
+		return &cdc.LostError{Why: "the position is beyond the first 4 GiB of its file"}
 	case from.server != end.server:
 		return w.readAfterFailover(ctx, from, seen, end)
 	case from.file == end.file && from.offset >= end.offset:
@@ -243,9 +243,9 @@ func (w *windowReader) addRows(e event, first byte) (err error) {
 	if first == eventWriteRows {
 		s.bytes(s.uint16() - 2)
 	}
-	c.Op = []changelog.Op{changelog.Insert, changelog.Update, changelog.Delete}[e.kind()-first]
+	c.Op = []cdc.Op{cdc.Insert, cdc.Update, cdc.Delete}[e.kind()-first]
 	columns, isWhole := s.length(), true
-	for range pick(c.Op == changelog.Update, 2, 1) {
+	for range pick(c.Op == cdc.Update, 2, 1) {
 		present := s.bytes((columns + 7) / 8)
 		for i := 0; i < columns && !s.malformed; i++ {
 			isWhole = isWhole && hasBit(present, i)
@@ -272,10 +272,10 @@ func (w *windowReader) addRows(e event, first byte) (err error) {
 		}
 	}
 	for c.Layout, c.Before, c.After = m.layout, nil, nil; len(s.p) > 0 && err == nil; {
-		if c.Op != changelog.Insert {
+		if c.Op != cdc.Insert {
 			c.Before = splitImage(&s, m.columns, m.before)
 		}
-		if c.Op != changelog.Delete {
+		if c.Op != cdc.Delete {
 			c.After = splitImage(&s, m.columns, m.after)
 		}
 		if s.malformed {

@@ -3,12 +3,12 @@ package mysql
 import (
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // gapCounter is a sink that takes only gaps.
 type gapCounter struct {
-	changelog.Sink
+	cdc.Sink
 	gaps int
 }
 

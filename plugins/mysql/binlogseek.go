@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // firstOffset is that of the first event in a file.
@@ -16,8 +16,8 @@ func badStart(format string, args ...any) error {
 	return sqlconn.Fatal("", plugins.ReasonPosition, "correct the reader's start, or remove it to begin now", format, args...)
 }
 
-// Locate implements changelog.Locator.
-func (l *binlog) Locate(ctx context.Context, o changelog.Origin) (changelog.Position, error) {
+// Locate implements cdc.Locator.
+func (l *binlog) Locate(ctx context.Context, o cdc.Origin) (cdc.Position, error) {
 	last, err := l.End(ctx)
 	if err != nil {
 		return "", err
@@ -51,7 +51,7 @@ func (l *binlog) Locate(ctx context.Context, o changelog.Origin) (changelog.Posi
 }
 
 // openOrigin opens the named file, or else the newest one that is older than the time.
-func (l *binlog) openOrigin(ctx context.Context, o changelog.Origin) (*eventStream, error) {
+func (l *binlog) openOrigin(ctx context.Context, o cdc.Origin) (*eventStream, error) {
 	files, err := sqlconn.FirstColumn(l.query(ctx, "SHOW BINARY LOGS"))
 	if err != nil {
 		return nil, err

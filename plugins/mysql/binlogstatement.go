@@ -5,8 +5,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // This file finds out which tables a statement in the log may have changed.
@@ -91,7 +91,7 @@ func (w *windowReader) addTruncate(ctx context.Context, name sqlconn.Table) erro
 	if t != nil {
 		clear(w.followed(t).shadows)
 	}
-	w.change.Op, w.change.Before, w.change.After = changelog.Truncate, nil, nil
+	w.change.Op, w.change.Before, w.change.After = cdc.Truncate, nil, nil
 	return w.add(t)
 }
 

@@ -11,8 +11,8 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 const commandBinlogDump = 0x12
@@ -64,7 +64,7 @@ func (e event) body() packetParser { return packetParser{p: e[eventHeaderBytes:]
 // isIgnorable reports whether the server allows a reader to pass over an event that it does not know. Aurora writes such events.
 func (e event) isIgnorable() bool { return e[17]&0x80 != 0 }
 
-var errDamagedLog = &changelog.LostError{Why: "the log has a damaged event"}
+var errDamagedLog = &cdc.LostError{Why: "the log has a damaged event"}
 
 // eventStream is a connection on which the server sends its log.
 type eventStream struct {

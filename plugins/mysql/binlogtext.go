@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // This file spells the values of the log that a query has as texts.
@@ -59,7 +59,7 @@ func memberSpeller(c loggedColumn) rewriteFunc {
 	}
 	add := func(dst []byte, i int) ([]byte, error) {
 		if i >= len(members) || strings.ContainsAny(members[i], `?\`) || c.Charset == "" || c.Charset == "binary" {
-			return dst, changelog.ErrIncomplete
+			return dst, cdc.ErrIncomplete
 		}
 		return append(dst, members[i]...), nil
 	}
@@ -131,7 +131,7 @@ func (d *logDecoder) charsetSpeller(charset string) rewriteFunc {
 				known[string(character)] = text
 			}
 			if text == "" {
-				return dst, changelog.ErrIncomplete
+				return dst, cdc.ErrIncomplete
 			}
 			dst, value = append(dst, text...), value[len(character):]
 		}

@@ -6,16 +6,16 @@ import (
 	"fmt"
 	"strconv"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 var (
-	_ changelog.ViewNoter = (*Reader)(nil)
-	_ changelog.Viewer    = (*binlog)(nil)
+	_ cdc.SnapshotRecorder = (*Reader)(nil)
+	_ cdc.SnapshotChecker  = (*binlog)(nil)
 )
 
-// NoteViews implements changelog.ViewNoter.
-func (r *Reader) NoteViews(into *changelog.NotedView) { r.notedView = into }
+// RecordSnapshots implements cdc.SnapshotRecorder.
+func (r *Reader) RecordSnapshots(into *cdc.RecordedSnapshot) { r.notedView = into }
 
 // viewTries is how often weft looks for a moment in which the log stands still.
 const viewTries = 10
@@ -66,7 +66,7 @@ func (r *Reader) storeView(ctx context.Context, log *binlog, from logPosition) e
 		}
 		to = after.logPosition
 	}
-	r.notedView.Store(changelog.View(fmt.Sprintf("%d %d", from.place(), to.place())))
+	r.notedView.Store(cdc.Snapshot(fmt.Sprintf("%d %d", from.place(), to.place())))
 	if from != to {
 		return errLogMoves
 	}
@@ -87,9 +87,9 @@ func (r *Reader) placeOfSnapshot(ctx context.Context) (seen logPosition, _ error
 	return seen, err
 }
 
-// IsInView implements changelog.Viewer.
-func (l *binlog) IsInView(v changelog.View, at changelog.Place, _ *changelog.Change) (isSeen, isKnown bool) {
-	var from, to changelog.Place
+// IsInSnapshot implements cdc.SnapshotChecker.
+func (l *binlog) IsInSnapshot(v cdc.Snapshot, at cdc.Offset, _ *cdc.Change) (isSeen, isKnown bool) {
+	var from, to cdc.Offset
 	if _, err := fmt.Sscan(string(v), &from, &to); err != nil {
 		return false, false
 	}

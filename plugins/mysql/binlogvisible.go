@@ -5,12 +5,13 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// AwaitVisible implements changelog.Log. A transaction is logged before it is visible, and may wait for a replica in between.
-func (l *binlog) AwaitVisible(ctx context.Context, _ changelog.Position) error {
+// AwaitVisible implements cdc.Log. A transaction is logged before it is visible, and may wait for a replica in between.
+func (l *binlog) AwaitVisible(ctx context.Context, _ cdc.Position) error {
 	list := func() ([]string, error) { return l.committingSessions(ctx) }
 	ids, err := list()
 	if err != nil {

@@ -8,11 +8,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // changeLog reads a replication slot with pgoutput. A stream uses the replication protocol. A window uses SQL functions on
@@ -21,13 +22,13 @@ type changeLog struct {
 	reader            *Reader
 	slot, publication string
 	version           int
-	tables            map[changelog.Table]*loggedTable // set by Inspect
+	tables            map[cdc.Table]*loggedTable // set by Inspect
 	probed            probed
 
 	hasWarnedOfStandbys bool
 }
 
-var _ changelog.Source = (*Reader)(nil)
+var _ cdc.Source = (*Reader)(nil)
 
 // The first versions that can advance a slot, pass messages to pgoutput, publish partitioned tables, schemas and
 // generated columns, and copy a slot to a standby.
@@ -40,13 +41,13 @@ const (
 	failoverVersion             = 170_000
 )
 
-// LoggedTable implements changelog.Source.
-func (r *Reader) LoggedTable() (_ changelog.Table, why string) {
+// LoggedTable implements cdc.Source.
+func (r *Reader) LoggedTable() (_ cdc.Table, why string) {
 	return sqlread.OnlyShard(r.LoggedShards())
 }
 
-// LoggedShards implements changelog.Source.
-func (r *Reader) LoggedShards() (_ []changelog.Table, why string) {
+// LoggedShards implements cdc.Source.
+func (r *Reader) LoggedShards() (_ []cdc.Table, why string) {
 	if r.config.Only {
 		return nil, "the reader has the setting only"
 	}
@@ -57,8 +58,8 @@ func (r *Reader) LoggedShards() (_ []changelog.Table, why string) {
 	return shards, why
 }
 
-// OpenLog implements changelog.Source.
-func (r *Reader) OpenLog(ctx context.Context, consumer string) (changelog.Log, error) {
+// OpenLog implements cdc.Source.
+func (r *Reader) OpenLog(ctx context.Context, consumer string) (cdc.Log, error) {
 	s, err := r.connect(ctx, 0)
 	if err != nil {
 		return nil, err
@@ -83,7 +84,7 @@ func slotName(job, consumer string) string {
 	return fmt.Sprintf("weft_%.45s_%.4x", strings.Join(words, "_"), sha256.Sum256([]byte(consumer)))
 }
 
-// Close implements changelog.Log. The reader has the connection.
+// Close implements cdc.Log. The reader has the connection.
 func (l *changeLog) Close() error { return nil }
 
 func (l *changeLog) wrapError(err error) error {
@@ -119,9 +120,9 @@ func (l *changeLog) ownSlot() string {
 // markerPrefix is that of the message with which End marks the log.
 const markerPrefix = "weft"
 
-// End implements changelog.Log. The position is that of a message, whose commit flushes all earlier ones. The current
+// End implements cdc.Log. The position is that of a message, whose commit flushes all earlier ones. The current
 // position of the log would not do: it misses asynchronous commits. The text is "LSN SYSTEM/TIMELINE/DATABASE XID TIME".
-func (l *changeLog) End(ctx context.Context) (changelog.Position, error) {
+func (l *changeLog) End(ctx context.Context) (cdc.Position, error) {
 	if err := l.createSlot(ctx); err != nil {
 		return "", err
 	}
@@ -130,7 +131,7 @@ func (l *changeLog) End(ctx context.Context) (changelog.Position, error) {
 		"SELECT format('%s %s/%s/%s %s %s', lsn, system_identifier, left(pg_walfile_name(lsn), 8), (SELECT oid FROM pg_database WHERE datname = current_database()), "+
 		"txid_current() % 4294967296, floor(extract(epoch FROM now()))::bigint) "+
 		"FROM pg_control_system(), pg_logical_emit_message(true, '"+markerPrefix+"', ''::text) AS lsn", &position)
-	return changelog.Position(position), err
+	return cdc.Position(position), err
 }
 
 // isSlotLost is a condition on the slot s. Old servers lack some of its columns.
@@ -192,7 +193,7 @@ func (l *changeLog) alterSlot(ctx context.Context, option string) error {
 	return err
 }
 
-// logPosition is a parsed changelog.Position.
+// logPosition is a parsed cdc.Position.
 type logPosition struct {
 	lsn    uint64
 	server string
@@ -205,21 +206,21 @@ type logPosition struct {
 
 const afterSuffix = " after"
 
-func (p logPosition) text() changelog.Position {
-	return changelog.Position(fmt.Sprintf("%s %s %s %d%s", lsnText(p.lsn), p.server, p.marker, p.marked, pick(p.isAfter, afterSuffix, "")))
+func (p logPosition) text() cdc.Position {
+	return cdc.Position(fmt.Sprintf("%s %s %s %d%s", lsnText(p.lsn), p.server, p.marker, p.marked, pick(p.isAfter, afterSuffix, "")))
 }
 
 func lsnText(lsn uint64) string { return fmt.Sprintf("%X/%X", lsn>>32, uint32(lsn)) }
 
 // placeBefore returns the place before the transaction that commits at an LSN. The next place is the one after it.
-func placeBefore(lsn uint64) changelog.Place { return changelog.Place(2 * lsn) }
+func placeBefore(lsn uint64) cdc.Offset { return cdc.Offset(2 * lsn) }
 
-func (p logPosition) place() changelog.Place {
-	return placeBefore(p.lsn) + pick[changelog.Place](p.isAfter, 1, 0)
+func (p logPosition) place() cdc.Offset {
+	return placeBefore(p.lsn) + pick[cdc.Offset](p.isAfter, 1, 0)
 }
 
 // parseLogPosition returns the zero value for the position of another system.
-func parseLogPosition(p changelog.Position) (parsed logPosition) {
+func parseLogPosition(p cdc.Position) (parsed logPosition) {
 	var high, low uint32
 	if _, err := fmt.Sscanf(string(p), "%X/%X %s %s %d", &high, &low, &parsed.server, &parsed.marker, &parsed.marked); err != nil {
 		return logPosition{}
@@ -231,7 +232,7 @@ func parseLogPosition(p changelog.Position) (parsed logPosition) {
 
 // isMarker recognizes the transaction of End. A server that was restored from a snapshot of its disk has the same log
 // positions and transaction ids again, but later.
-func (p logPosition) isMarker(c *changelog.Change) bool {
+func (p logPosition) isMarker(c *cdc.Change) bool {
 	return c.Transaction == p.marker && c.Committed.Sub(time.Unix(p.marked, 0)).Abs() < 10*time.Second
 }
 
@@ -246,9 +247,9 @@ func (p logPosition) literal() string {
 	return "'" + lsnText(p.lsn) + "'::pg_lsn"
 }
 
-// AwaitVisible implements changelog.Log. A commit that waits for a standby is in the log, but not visible. And a
+// AwaitVisible implements cdc.Log. A commit that waits for a standby is in the log, but not visible. And a
 // transaction that was open while its table was published is in neither.
-func (l *changeLog) AwaitVisible(ctx context.Context, _ changelog.Position) error {
+func (l *changeLog) AwaitVisible(ctx context.Context, _ cdc.Position) error {
 	return l.awaitTransactions(ctx, "pid IS NULL OR pid IN (SELECT pid FROM pg_stat_activity WHERE datname = current_database())")
 }
 
@@ -273,8 +274,8 @@ func (l *changeLog) awaitEnd(ctx context.Context, ids []string) error {
 // decodeTimeout is long, because the server decodes a whole window before it answers.
 const decodeTimeout = 24 * time.Hour
 
-// Confirm implements changelog.Log.
-func (l *changeLog) Confirm(ctx context.Context, p changelog.Position) error {
+// Confirm implements cdc.Log.
+func (l *changeLog) Confirm(ctx context.Context, p cdc.Position) error {
 	if err := l.warnOfAbsentStandbys(ctx); err != nil {
 		return err
 	}
@@ -288,9 +289,9 @@ func (l *changeLog) Confirm(ctx context.Context, p changelog.Position) error {
 	return l.scan(ctx, "SELECT pg_replication_slot_advance(slot_name, "+lsn+")"+l.ownSlot()+" AND restart_lsn IS NOT NULL AND confirmed_flush_lsn < "+lsn)
 }
 
-// Retention implements changelog.Log.
-func (l *changeLog) Retention(ctx context.Context) (changelog.Retention, error) {
-	r := changelog.Retention{Slot: l.slot}
+// Retention implements cdc.Log.
+func (l *changeLog) Retention(ctx context.Context) (cdc.Retention, error) {
+	r := cdc.Retention{Slot: l.slot}
 	var isLimited bool
 	var left int64
 	err := l.scan(ctx, "SELECT pg_current_wal_lsn() - restart_lsn, to_jsonb(s)->>'safe_wal_size' IS NOT NULL, to_jsonb(s)->>'safe_wal_size'"+l.ownSlot(),

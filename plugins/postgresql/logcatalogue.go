@@ -9,15 +9,15 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // loggedTable is a table with its partitions.
 type loggedTable struct {
-	changelog.TableState
+	cdc.TableState
 	// leaves are the object ids of the relations that have its rows.
 	leaves []uint32
 	// publishable names the relations that a new publication can list for it without harm.
@@ -52,7 +52,7 @@ type member struct {
 	// AccessMethod is the result of accessMethodQuery, and Extension that of extensionQuery.
 	AccessMethod, Extension string
 	PrimaryKey              string
-	Columns, Labels         map[string]changelog.Fact
+	Columns, Labels         map[string]cdc.Fact
 	// Types is the result of typesQuery, and Route that of routeQuery.
 	Types map[string]string
 	Route string
@@ -130,8 +130,8 @@ const membersQuery = `WITH RECURSIVE member (place, oid, attached, isDetaching) 
 		LEFT JOIN pg_publication p ON pubname = %[2]s LEFT JOIN pg_publication_rel r ON prpubid = p.oid AND prrelid = c.oid) described
 	ORDER BY place, NOT isRoot, oid`
 
-// Inspect implements changelog.Log.
-func (l *changeLog) Inspect(ctx context.Context, tables []changelog.Table) ([]changelog.TableState, error) {
+// Inspect implements cdc.Log.
+func (l *changeLog) Inspect(ctx context.Context, tables []cdc.Table) ([]cdc.TableState, error) {
 	names := make([]string, len(tables))
 	for i, t := range tables {
 		names[i] = sqltext.QuoteText(sqlconn.Table{Schema: t.Schema, Name: t.Name}.Quoted(quotes))
@@ -151,8 +151,8 @@ func (l *changeLog) Inspect(ctx context.Context, tables []changelog.Table) ([]ch
 		}
 		members[m.Place] = append(members[m.Place], m)
 	}
-	l.tables = map[changelog.Table]*loggedTable{}
-	states := make([]changelog.TableState, len(tables))
+	l.tables = map[cdc.Table]*loggedTable{}
+	states := make([]cdc.TableState, len(tables))
 	for i, t := range tables {
 		l.tables[t] = l.tableOf(members[i])
 		states[i] = l.tables[t].TableState
@@ -163,7 +163,7 @@ func (l *changeLog) Inspect(ctx context.Context, tables []changelog.Table) ([]ch
 // tableOf joins the members of a table, of which the first is its root.
 func (l *changeLog) tableOf(members []member) *loggedTable {
 	if len(members) == 0 {
-		return &loggedTable{TableState: changelog.TableState{Unlogged: "no table has exactly this name"}}
+		return &loggedTable{TableState: cdc.TableState{Unlogged: "no table has exactly this name"}}
 	}
 	t, storage := &loggedTable{members: members, described: map[string][]uint32{}}, sha256.New()
 	for _, m := range members {
@@ -198,14 +198,14 @@ func membershipFact(m member) string {
 
 func fileFact(m member) string { return "the file of " + m.Name }
 
-// factsOf returns changelog.TableState.Facts. A change of a column's length that changes values also changes the file.
-func factsOf(members []member) map[string]changelog.Fact {
-	facts := map[string]changelog.Fact{"the primary key": {Digest: members[0].PrimaryKey}}
+// factsOf returns cdc.TableState.Facts. A change of a column's length that changes values also changes the file.
+func factsOf(members []member) map[string]cdc.Fact {
+	facts := map[string]cdc.Fact{"the primary key": {Digest: members[0].PrimaryKey}}
 	maps.Copy(facts, members[0].Columns)
 	maps.Copy(facts, members[0].Labels)
 	for _, m := range members {
-		facts[membershipFact(m)] = changelog.Fact{Digest: m.Membership, IsBlank: m.isBornInside()}
-		facts[fileFact(m)] = changelog.Fact{Digest: m.File, IsBlank: true, IsFile: true}
+		facts[membershipFact(m)] = cdc.Fact{Digest: m.Membership, IsBlank: m.isBornInside()}
+		facts[fileFact(m)] = cdc.Fact{Digest: m.File, IsBlank: true, IsFile: true}
 		for name, column := range m.Columns { // only the partitions remember a default that was dropped
 			fact := facts[name]
 			fact.IsBlank = fact.IsBlank && column.IsBlank
@@ -215,8 +215,8 @@ func factsOf(members []member) map[string]changelog.Fact {
 	return facts
 }
 
-// Check implements changelog.Log.
-func (l *changeLog) Check(ctx context.Context, tables []changelog.Table) (found []plugins.Finding) {
+// Check implements cdc.Log.
+func (l *changeLog) Check(ctx context.Context, tables []cdc.Table) (found []plugins.Finding) {
 	require := func(holds bool, reason plugins.Reason, text, hint string) {
 		if !holds {
 			found = append(found, plugins.Finding{Severity: plugins.Fail, Reason: reason, Text: text, Hint: hint})

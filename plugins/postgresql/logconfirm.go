@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // A stream moves its slot by reporting a flushed LSN. With synchronous_standby_names = '*' the server takes that for the
@@ -19,8 +19,8 @@ type confirmation struct {
 	open []string
 }
 
-// Confirm implements changelog.Stream.
-func (s *logStream) Confirm(p changelog.Position) { s.applied.Store(parseLogPosition(p).lsn) }
+// Confirm implements cdc.Stream.
+func (s *logStream) Confirm(p cdc.Position) { s.applied.Store(parseLogPosition(p).lsn) }
 
 // confirmApplied moves the slot as far as that releases no commit. After an error the slot stays until the next call.
 func (s *logStream) confirmApplied(ctx context.Context) {

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // logDecoder puts the wanted values of an image into a tuple of COPY, and decodes that with the functions for texts.
@@ -33,8 +33,8 @@ type logDecoder struct {
 
 const addedLater, notLogged = -1, -2
 
-// NewDecoder implements changelog.Source.
-func (r *Reader) NewDecoder(ctx context.Context, columns []plugins.Column) (_ changelog.Decoder, err error) {
+// NewDecoder implements cdc.Source.
+func (r *Reader) NewDecoder(ctx context.Context, columns []plugins.Column) (_ cdc.Decoder, err error) {
 	defer func() { err = r.WrapError("describe the rows of the log", err) }()
 	d := &logDecoder{maxRowBytes: r.Setup.MaxRowBytes, isGenerated: map[string]bool{}, places: map[string][]int{}}
 	var selected []int
@@ -100,7 +100,7 @@ func (d *logDecoder) placesIn(layout string) []int {
 	return places
 }
 
-// Append implements changelog.Decoder.
+// Append implements cdc.Decoder.
 func (d *logDecoder) Append(b *plugins.Batch, layout string, image []byte) error {
 	d.values = d.values[:0]
 	for m := (logMessage{rest: image}); len(m.rest) > 0; {
@@ -110,20 +110,20 @@ func (d *logDecoder) Append(b *plugins.Batch, layout string, image []byte) error
 	for i, place := range d.placesIn(layout) {
 		switch {
 		case place == notLogged || place >= len(d.values):
-			return fmt.Errorf("%w: column %s is generated, or was renamed", changelog.ErrIncomplete, d.names[i])
+			return fmt.Errorf("%w: column %s is generated, or was renamed", cdc.ErrIncomplete, d.names[i])
 		case place == addedLater || d.values[place][0] == nullValue:
 			d.tuple = append(d.tuple, 0xff, 0xff, 0xff, 0xff)
 		case d.values[place][0] == unchangedValue && d.fullIdentityHarms:
 			return fmt.Errorf("%w: column %s has a large value. A full replica identity would log it, "+
-				"but can make UPDATE fail, because a publication leaves out columns", changelog.ErrIncomplete, d.names[i])
+				"but can make UPDATE fail, because a publication leaves out columns", cdc.ErrIncomplete, d.names[i])
 		case d.values[place][0] == unchangedValue:
-			return fmt.Errorf("%w: column %s has a large value, and its table lacks REPLICA IDENTITY FULL", changelog.ErrIncomplete, d.names[i])
+			return fmt.Errorf("%w: column %s has a large value, and its table lacks REPLICA IDENTITY FULL", cdc.ErrIncomplete, d.names[i])
 		default:
 			d.tuple = append(d.tuple, d.values[place][1:]...)
 		}
 	}
 	if len(d.tuple) > d.maxRowBytes { // texts are longer than what a query sends
-		return fmt.Errorf("%w: its text is longer than maxRowBytes", changelog.ErrIncomplete)
+		return fmt.Errorf("%w: its text is longer than maxRowBytes", cdc.ErrIncomplete)
 	}
 	switch column, why := d.decodeRow(d.tuple, b.Columns); why {
 	case decoded:
@@ -133,7 +133,7 @@ func (d *logDecoder) Append(b *plugins.Batch, layout string, image []byte) error
 		for i := range b.Columns {
 			b.Columns[i].Truncate(b.Rows)
 		}
-		return fmt.Errorf("%w: only a query gives the exact value of column %s", changelog.ErrIncomplete, d.names[column])
+		return fmt.Errorf("%w: only a query gives the exact value of column %s", cdc.ErrIncomplete, d.names[column])
 	default:
 		return d.RefuseValue(b, d.tuple, d.names[column], d.columns[column].column, refusals[why])
 	}

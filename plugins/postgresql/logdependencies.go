@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // These queries run once for each table. LIMIT and OFFSET keep the planner from joining whole catalogues each time.
@@ -42,7 +42,7 @@ const routeQuery = `WITH RECURSIVE ancestor (id, height, links) AS (
 		FROM ancestor, LATERAL (SELECT relnamespace FROM pg_class WHERE oid = id LIMIT 1) a OFFSET 0) listed
 	WHERE byName IS NOT NULL OR bySchema IS NOT NULL ORDER BY byName IS NULL, height DESC LIMIT 1`
 
-// addDependencies sets changelog.TableState.Dependencies, and adds its facts. A new one is no gap: the fact of a new
+// addDependencies sets cdc.TableState.Dependencies, and adds its facts. A new one is no gap: the fact of a new
 // column or partition decides that, and the marks of weft 0.4.0 have none of them.
 func (t *loggedTable) addDependencies(members []member) {
 	digests := map[string]string{}
@@ -53,7 +53,7 @@ func (t *loggedTable) addDependencies(members []member) {
 		}
 	}
 	for name, digest := range digests {
-		t.Facts[name] = changelog.Fact{Digest: digest, IsBlank: true}
+		t.Facts[name] = cdc.Fact{Digest: digest, IsBlank: true}
 	}
 	values := slices.Sorted(maps.Values(digests)) // a sync goes on after a partition was renamed
 	t.Dependencies = fmt.Sprintf("%.12x", sha256.Sum256(fmt.Appendf(nil, "%q", values)))

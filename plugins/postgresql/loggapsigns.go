@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // gapSigns find the place in the log of a gap that only the catalogue shows.
@@ -35,9 +35,9 @@ func (w *windowReader) noteDescribed(oid uint32) {
 
 // follow reports whether a change may not belong before the gap. Transactions do not commit in the order of their ids, so a
 // younger id alone does not show that.
-func (s gapSigns) follow(c *changelog.Change) bool {
+func (s gapSigns) follow(c *cdc.Change) bool {
 	has := func(column string) bool { return strings.Contains("\x00"+c.Layout, "\x00"+column+"\x00") }
-	lacks := func(column string) bool { return c.Op != changelog.Truncate && !has(column) }
+	lacks := func(column string) bool { return c.Op != cdc.Truncate && !has(column) }
 	if slices.ContainsFunc(s.added, has) || slices.ContainsFunc(s.dropped, lacks) {
 		return true
 	}

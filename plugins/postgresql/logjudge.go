@@ -8,14 +8,15 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // The log has no statements, so only the catalogue can show that a table has kept its values. A new file is harmless
 // after VACUUM FULL, CLUSTER and SET TABLESPACE, which move the rows as they are. Any other rewrite is by ALTER TABLE. That
 // may have computed new values with USING, or have made the table unlogged for a while.
 
-var _ changelog.Judge = (*changeLog)(nil)
+var _ changelog.DDLClassifier = (*changeLog)(nil)
 
 // fileNotes describe the file of a table or a partition. changelog.Mark.Notes has them by the names of their facts.
 type fileNotes struct {
@@ -30,8 +31,8 @@ type fileNotes struct {
 const lineageQuery = `CASE WHEN reltoastrelid <> 0 THEN 'toast ' || reltoastrelid WHEN r.oid IS NOT NULL THEN
 	(SELECT md5(array_agg(a.xmin::text ORDER BY attnum)::text) FROM pg_attribute a WHERE attrelid = c.oid AND attnum > 0) END`
 
-// Judge implements changelog.Judge.
-func (l *changeLog) Judge(ctx context.Context, t changelog.Table, part *changelog.Part, earlier changelog.Mark) (v changelog.Verdict, err error) {
+// ClassifyDDL implements changelog.DDLClassifier.
+func (l *changeLog) ClassifyDDL(ctx context.Context, t cdc.Table, part *changelog.Part, earlier changelog.Mark) (v changelog.DDLClassification, err error) {
 	j := &judgement{members: l.tables[t].members, part: part, earlier: earlier.State.Facts, harmless: map[string]bool{},
 		signs: gapSigns{described: l.tables[t].described}}
 	for name := range j.members[0].Columns {
@@ -63,7 +64,7 @@ func (l *changeLog) Judge(ctx context.Context, t changelog.Table, part *changelo
 
 // isStranger reports whether a member has had a life outside of the table since the earlier facts. Its membership begins
 // with its id, and that of a partition goes on with the version of its attachment.
-func (m member) isStranger(earlier map[string]changelog.Fact) bool {
+func (m member) isStranger(earlier map[string]cdc.Fact) bool {
 	before, existed := earlier[membershipFact(m)]
 	if !existed {
 		return !m.isBornInside()
@@ -76,7 +77,7 @@ func (m member) isStranger(earlier map[string]changelog.Fact) bool {
 type judgement struct {
 	members []member
 	part    *changelog.Part
-	earlier map[string]changelog.Fact
+	earlier map[string]cdc.Fact
 	// added names the facts of the new columns.
 	added []string
 

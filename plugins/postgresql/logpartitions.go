@@ -9,24 +9,24 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // rangeBound matches the range of a partition by one column, if its bounds are numbers or times.
 var rangeBound = lazyregexp.New(`^FOR VALUES FROM \((?:MINVALUE|'?([-+\d:. ]+)'?)\) TO \((?:MAXVALUE|'?([-+\d:. ]+)'?)\)$`)
 
-// partitioningOf returns changelog.TableState.Partitioning. members begins with the root.
-func partitioningOf(members []member) *changelog.Partitioning {
+// partitioningOf returns cdc.TableState.Partitioning. members begins with the root.
+func partitioningOf(members []member) *cdc.Partitioning {
 	root := members[0]
-	if root.Kind != "p" || len(members) > changelog.MaxPartitions {
+	if root.Kind != "p" || len(members) > cdc.MaxPartitions {
 		return nil
 	}
 	digest := func(values ...any) string { return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendf(nil, "%v", values))) }
-	p := &changelog.Partitioning{Column: root.RangeColumn, Rest: digest(root.Storage, slices.Sorted(maps.Values(root.Types)))}
+	p := &cdc.Partitioning{Column: root.RangeColumn, Rest: digest(root.Storage, slices.Sorted(maps.Values(root.Types)))}
 	hasRows := withAncestors(members, func(m member) bool { return !m.IsEmpty })
 	for _, m := range members[1:] {
-		part := changelog.Partition{Name: strconv.FormatUint(uint64(m.OID), 10), Digest: digest(m.Storage, m.Route),
+		part := cdc.Partition{Name: strconv.FormatUint(uint64(m.OID), 10), Digest: digest(m.Storage, m.Route),
 			HasOnlyLoggedRows: m.isBornInside() && m.hasFirstFile() || !hasRows[m.OID], IsEmpty: m.IsEmpty}
 		if bounds := rangeBound().FindStringSubmatch(m.Bound); bounds != nil && m.Parent == root.OID && p.Column != "" {
 			part.HasRange, part.From, part.To = true, bounds[1], bounds[2]
@@ -38,7 +38,7 @@ func partitioningOf(members []member) *changelog.Partitioning {
 
 // refuseNewPartition follows the description of a relation that Inspect has not seen. Its changes must not be passed
 // over if it belongs to a table of the stream now.
-func (s *logStream) refuseNewPartition(ctx context.Context, oid uint32, sink changelog.Sink) error {
+func (s *logStream) refuseNewPartition(ctx context.Context, oid uint32, sink cdc.Sink) error {
 	w := s.window
 	if w.relations[oid] != nil || !slices.ContainsFunc(w.tables, func(t *loggedTable) bool { return t.members[0].Kind == "p" }) {
 		return nil

@@ -11,12 +11,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// Read implements changelog.Log, for tables that Inspect has seen.
-func (l *changeLog) Read(ctx context.Context, span changelog.Span, tables []changelog.Table, sink changelog.Sink) (err error) {
+// Read implements cdc.Log, for tables that Inspect has seen.
+func (l *changeLog) Read(ctx context.Context, span cdc.Span, tables []cdc.Table, sink cdc.Sink) (err error) {
 	w := l.newWindowReader(tables)
 	w.from, w.end, w.sink = parseLogPosition(span.From), parseLogPosition(span.End), sink
 	if err := l.checkStart(ctx, w.from, w.end); err != nil {
@@ -25,7 +25,7 @@ func (l *changeLog) Read(ctx context.Context, span changelog.Span, tables []chan
 	if w.from.server != w.end.server {
 		seen := parseLogPosition(span.Seen)
 		if seen.server != w.from.server {
-			return changelog.ErrUnsettledFailover
+			return cdc.ErrUnsettledFailover
 		}
 		w.unmet = []logPosition{w.from, seen}
 	}
@@ -36,16 +36,16 @@ func (l *changeLog) Read(ctx context.Context, span changelog.Span, tables []chan
 	case err != nil:
 		return err
 	case len(w.unmet) > 0:
-		return &changelog.LostError{Why: "the source has had a failover, and this server lacks transactions that the last run has read"}
+		return &cdc.LostError{Why: "the source has had a failover, and this server lacks transactions that the last run has read"}
 	case !w.hasMarker:
 		return errNoMarker
 	}
 	return l.awaitEnd(ctx, w.invisible)
 }
 
-var errNoMarker = &changelog.LostError{Why: "the log lacks the mark of the last run: the source was restored"}
+var errNoMarker = &cdc.LostError{Why: "the log lacks the mark of the last run: the source was restored"}
 
-func (l *changeLog) newWindowReader(tables []changelog.Table) *windowReader {
+func (l *changeLog) newWindowReader(tables []cdc.Table) *windowReader {
 	w := &windowReader{relations: map[uint32]*relation{}}
 	for i, t := range tables {
 		w.tables = append(w.tables, l.tables[t])
@@ -63,11 +63,11 @@ func (l *changeLog) newWindowReader(tables []changelog.Table) *windowReader {
 func (l *changeLog) wrapReadError(err error) error {
 	switch sqlState(err) {
 	case undefinedObject:
-		return &changelog.LostError{Why: "the publication or the slot was removed since the last run"}
+		return &cdc.LostError{Why: "the publication or the slot was removed since the last run"}
 	case notInPrerequisiteState:
-		return &changelog.LostError{Why: "the server has removed the log of slot " + l.slot}
+		return &cdc.LostError{Why: "the server has removed the log of slot " + l.slot}
 	case invalidCharacter, untranslatableCharacter:
-		return &changelog.LostError{Why: "the log has a text that the server cannot send as UTF-8"}
+		return &cdc.LostError{Why: "the log has a text that the server cannot send as UTF-8"}
 	}
 	return l.wrapError(err)
 }
@@ -76,7 +76,7 @@ func (l *changeLog) wrapReadError(err error) error {
 func (l *changeLog) checkStart(ctx context.Context, from, end logPosition) error {
 	isPromoted := from.database() == end.database() && l.version >= messagesVersion
 	if from.server != end.server && !isPromoted || from.lsn > end.lsn {
-		return &changelog.LostError{Why: "the position is from another server, or from before a failover or a restore"}
+		return &cdc.LostError{Why: "the position is from another server, or from before a failover or a restore"}
 	}
 	var hasStart bool
 	if err := l.scan(ctx, "SELECT confirmed_flush_lsn <= "+from.literal()+l.ownSlot(), &hasStart); err != nil {
@@ -85,7 +85,7 @@ func (l *changeLog) checkStart(ctx context.Context, from, end logPosition) error
 	if hasStart {
 		return l.warnOfAbsentStandbys(ctx)
 	}
-	return &changelog.LostError{Why: "slot " + l.slot + " begins after the position: it was lost or removed, the target was restored, or another job uses it"}
+	return &cdc.LostError{Why: "slot " + l.slot + " begins after the position: it was lost or removed, the target was restored, or another job uses it"}
 }
 
 // peek passes the messages up to the end to w. The slot stays where it is. New servers send the transaction of End only
@@ -120,13 +120,13 @@ func (l *changeLog) peek(ctx context.Context, w *windowReader) error {
 // windowReader turns the messages of pgoutput into changes (PostgreSQL, "Logical Replication Message Formats").
 type windowReader struct {
 	from, end logPosition
-	sink      changelog.Sink
+	sink      cdc.Sink
 	tables    []*loggedTable
 	relations map[uint32]*relation
 	// isStream says that the log may go beyond the time at which the tables were inspected.
 	isStream bool
 
-	change    changelog.Change
+	change    cdc.Change
 	commit    uint64 // the LSN of the transaction
 	isInside  bool   // it belongs to the window
 	hasMarker bool
@@ -172,11 +172,11 @@ func (w *windowReader) handle(m *logMessage) (err error) {
 			w.noteDescribed(oid)
 		}
 	case 'I':
-		err = w.addRow(changelog.Insert, m)
+		err = w.addRow(cdc.Insert, m)
 	case 'U':
-		err = w.addRow(changelog.Update, m)
+		err = w.addRow(cdc.Update, m)
 	case 'D':
-		err = w.addRow(changelog.Delete, m)
+		err = w.addRow(cdc.Delete, m)
 	case 'T':
 		err = w.addTruncate(m)
 	default:
@@ -233,7 +233,7 @@ func (r *relation) fits(t *loggedTable) bool {
 	return r.isChecked
 }
 
-func (w *windowReader) addRow(op changelog.Op, m *logMessage) error {
+func (w *windowReader) addRow(op cdc.Op, m *logMessage) error {
 	r, c := w.relations[m.uint32()], &w.change
 	if r == nil || !w.isInside {
 		return nil
@@ -247,7 +247,7 @@ func (w *windowReader) addRow(op changelog.Op, m *logMessage) error {
 		}
 	}
 	for _, table := range r.tables {
-		if op != changelog.Insert && !r.isFull && (r.identity == nil || !slices.Equal(r.identity, w.tables[table].Identity)) {
+		if op != cdc.Insert && !r.isFull && (r.identity == nil || !slices.Equal(r.identity, w.tables[table].Identity)) {
 			w.sink.Gap(table, "the replica identity has changed, or differs between partitions")
 		} else if w.isStream && !r.fits(w.tables[table]) {
 			w.sink.Gap(table, "the columns of the source have changed")
@@ -271,7 +271,7 @@ func (w *windowReader) addTruncate(m *logMessage) error {
 			}
 		}
 	}
-	c := changelog.Change{Op: changelog.Truncate, Transaction: w.change.Transaction, Committed: w.change.Committed}
+	c := cdc.Change{Op: cdc.Truncate, Transaction: w.change.Transaction, Committed: w.change.Committed}
 	for table, leaves := range truncated {
 		switch leaves {
 		case 0:

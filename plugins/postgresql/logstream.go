@@ -12,14 +12,14 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-var _ changelog.Streamer = (*changeLog)(nil)
+var _ cdc.Streamer = (*changeLog)(nil)
 
-// PlaceOf implements changelog.Streamer.
-func (l *changeLog) PlaceOf(p, end changelog.Position) (changelog.Place, bool) {
+// OffsetOf implements cdc.Streamer.
+func (l *changeLog) OffsetOf(p, end cdc.Position) (cdc.Offset, bool) {
 	parsed := parseLogPosition(p)
 	return parsed.place(), parsed.server != "" && parsed.server == parseLogPosition(end).server
 }
@@ -38,38 +38,38 @@ const catalogueShare = 200
 
 // probed is what Probe knows of the catalogue.
 type probed struct {
-	changelog.Probe
+	cdc.Probe
 	// next is when it may look again.
 	next time.Time
 }
 
-// Probe implements changelog.Streamer. The catalogue cannot change while the log stands still.
-func (l *changeLog) Probe(ctx context.Context) (changelog.Probe, error) {
+// Probe implements cdc.Streamer. The catalogue cannot change while the log stands still.
+func (l *changeLog) Probe(ctx context.Context) (cdc.Probe, error) {
 	var lsn int64
 	if err := l.scan(ctx, "SELECT pg_current_wal_flush_lsn() - '0/0'", &lsn); err != nil {
-		return changelog.Probe{}, err
+		return cdc.Probe{}, err
 	}
 	end := placeBefore(uint64(lsn))
 	if began := time.Now(); end != l.probed.End && began.After(l.probed.next) {
 		schemas := pick(l.version >= schemaPublicationVersion, "(SELECT sum(xmin::text::bigint) FROM pg_publication_namespace)", "NULL")
 		if err := l.scan(ctx, fmt.Sprintf(catalogueQuery, schemas), &l.probed.Catalogue); err != nil {
-			return changelog.Probe{}, err
+			return cdc.Probe{}, err
 		}
 		l.probed.End = end
 		l.probed.next = began.Add(min(catalogueShare*time.Since(began), maxCataloguePause))
 	}
-	return changelog.Probe{End: end, Catalogue: l.probed.Catalogue}, nil
+	return cdc.Probe{End: end, Catalogue: l.probed.Catalogue}, nil
 }
 
 const maxCataloguePause = 10 * time.Second
 
-// EvictStream implements changelog.Streamer. The server would wait a minute for a frozen follower.
+// EvictStream implements cdc.Streamer. The server would wait a minute for a frozen follower.
 func (l *changeLog) EvictStream(ctx context.Context) error {
 	return l.scan(ctx, "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'weft' AND usename = current_user "+
 		"AND backend_type = 'walsender' AND pid = (SELECT active_pid"+l.ownSlot()+")")
 }
 
-// AwaitTransactions implements changelog.Streamer.
+// AwaitTransactions implements cdc.Streamer.
 func (l *changeLog) AwaitTransactions(ctx context.Context, ids []string) error {
 	open, err := l.openTransactions(ctx, "true")
 	if err != nil {
@@ -114,8 +114,8 @@ const (
 // statusInterval is far below the default of wal_sender_timeout, which is a minute.
 const statusInterval = 2 * time.Second
 
-// OpenStream implements changelog.Streamer.
-func (l *changeLog) OpenStream(ctx context.Context, r changelog.StreamRequest) (changelog.Stream, error) {
+// OpenStream implements cdc.Streamer.
+func (l *changeLog) OpenStream(ctx context.Context, r cdc.StreamRequest) (cdc.Stream, error) {
 	text, err := l.End(ctx)
 	if err != nil {
 		return nil, err
@@ -129,7 +129,7 @@ func (l *changeLog) OpenStream(ctx context.Context, r changelog.StreamRequest) (
 	s.window.from, s.window.end.lsn = s.reached, math.MaxUint64
 	s.window.isStream = true
 	if s.reached.server != end.server {
-		return nil, &changelog.LostError{Why: "the source has had a failover"}
+		return nil, &cdc.LostError{Why: "the source has had a failover"}
 	}
 	if err := l.checkStart(ctx, s.reached, end); err != nil {
 		return nil, err
@@ -193,16 +193,16 @@ func (s *logStream) write(message []byte) {
 	}
 }
 
-// Position implements changelog.Stream.
-func (s *logStream) Position() changelog.Position {
+// Position implements cdc.Stream.
+func (s *logStream) Position() cdc.Position {
 	if len(s.unproven) > 0 {
 		return ""
 	}
 	return s.reached.text()
 }
 
-// Read implements changelog.Stream.
-func (s *logStream) Read(ctx context.Context, sink changelog.StreamSink) error {
+// Read implements cdc.Stream.
+func (s *logStream) Read(ctx context.Context, sink cdc.StreamSink) error {
 	in := s.session.in
 	defer in.CancelOn(ctx)()
 	s.window.sink = sink
@@ -233,7 +233,7 @@ func (s *logStream) Read(ctx context.Context, sink changelog.StreamSink) error {
 var errStreamEnded = errors.New("the server has ended the stream of its log")
 
 // keepAlive takes the message by which the server says that it has sent all transactions before an LSN.
-func (s *logStream) keepAlive(m *logMessage, sink changelog.StreamSink) error {
+func (s *logStream) keepAlive(m *logMessage, sink cdc.StreamSink) error {
 	sent := m.uint64()
 	m.uint64() // time
 	s.received.Store(sent)
@@ -246,7 +246,7 @@ func (s *logStream) keepAlive(m *logMessage, sink changelog.StreamSink) error {
 	return s.reach(placeBefore(sent), sink)
 }
 
-func (s *logStream) handle(ctx context.Context, m *logMessage, sink changelog.StreamSink) error {
+func (s *logStream) handle(ctx context.Context, m *logMessage, sink cdc.StreamSink) error {
 	w, ahead := s.window, *m
 	kind := ahead.byte()
 	if kind == 'B' {
@@ -271,7 +271,7 @@ func (s *logStream) handle(ctx context.Context, m *logMessage, sink changelog.St
 	return s.reach(placeBefore(w.commit)+1, sink)
 }
 
-func (s *logStream) reach(place changelog.Place, sink changelog.StreamSink) error {
+func (s *logStream) reach(place cdc.Offset, sink cdc.StreamSink) error {
 	if len(s.unproven) > 0 && place > placeBefore(s.horizon) {
 		return errNoMarker
 	}
@@ -281,7 +281,7 @@ func (s *logStream) reach(place changelog.Place, sink changelog.StreamSink) erro
 // releaseWait is how long Close waits for the server to release the slot.
 const releaseWait = 2 * time.Second
 
-// Close implements changelog.Stream. It ends the stream in order, so that the next reader finds the slot free.
+// Close implements cdc.Stream. It ends the stream in order, so that the next reader finds the slot free.
 func (s *logStream) Close() {
 	s.stop()
 	s.beating.Wait()

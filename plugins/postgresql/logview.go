@@ -6,17 +6,17 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 var (
-	_ changelog.ViewNoter = (*Reader)(nil)
-	_ changelog.Viewer    = (*changeLog)(nil)
+	_ cdc.SnapshotRecorder = (*Reader)(nil)
+	_ cdc.SnapshotChecker  = (*changeLog)(nil)
 )
 
-// NoteViews implements changelog.ViewNoter.
-func (r *Reader) NoteViews(into *changelog.NotedView) { r.notedView = into }
+// RecordSnapshots implements cdc.SnapshotRecorder.
+func (r *Reader) RecordSnapshots(into *cdc.RecordedSnapshot) { r.notedView = into }
 
 // maxViewBytes keeps the record of a table small.
 const maxViewBytes = 1000
@@ -26,13 +26,13 @@ func (r *Reader) noteView(ctx context.Context) error {
 	r.inSplitTx = true
 	view, err := sqlconn.FirstValue(r.session.query(ctx, beginSnapshot+"; SELECT txid_current_snapshot()"))
 	if len(view) <= maxViewBytes {
-		r.notedView.Store(changelog.View(view))
+		r.notedView.Store(cdc.Snapshot(view))
 	}
 	return err
 }
 
-// IsInView implements changelog.Viewer. The log has only the low 32 bits of an id.
-func (l *changeLog) IsInView(v changelog.View, _ changelog.Place, c *changelog.Change) (isSeen, isKnown bool) {
+// IsInSnapshot implements cdc.SnapshotChecker. The log has only the low 32 bits of an id.
+func (l *changeLog) IsInSnapshot(v cdc.Snapshot, _ cdc.Offset, c *cdc.Change) (isSeen, isKnown bool) {
 	low := func(text string) uint32 {
 		id, _ := strconv.ParseUint(text, 10, 64) // the server has written it
 		return uint32(id)

@@ -8,7 +8,7 @@
 //	func (c *WriterConfig) SyncSettings() syncconfig.Settings { return c.Sync }
 package syncconfig
 
-import "github.com/weft-hadoop/weft/internal/rowsync"
+import "github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 
 // Settings is the type of a writer's setting "sync". The engine applies it. A writer needs only three of its methods:
 // Validate; Removes, which says that deleted rows leave the target; and MarkColumn,

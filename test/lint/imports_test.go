@@ -40,12 +40,20 @@ var layers = [][]string{
 	{"internal/backend"},
 	{"plugins/all"},
 	{"am", "container"},
-	{"internal/engine", "internal/sql", "internal/files", "internal/hadoop"},
-	{"internal/changelog"},
+	{"internal/tablesync", "internal/check", "internal/ui"},
+	{"internal/jobfile"},
+	{"internal/run", "internal/sql", "internal/files", "internal/hadoop"},
+	{"internal/jobfile/jsonconfig"},
+	{"internal/jobfile/diag"},
+	{"internal/jobfile/yamltext"},
+	{"internal/jobfile/jsontree"},
+	{"internal/cdc", "internal/transform"},
 	{"plugins/syncconfig"},
-	{"internal/rowsync", "internal/migration"},
+	{"internal/tablesync/rowsync", "internal/tablesync/schemachange"},
+	{"internal/tablesync/rowkey"},
 	{"internal/format", "internal/fsys"},
 	{"internal/support"},
+	{"plugins/cdc"},
 	{"plugins", "plugins/orc", "yarnrpc", "conf"},
 }
 
@@ -123,7 +131,7 @@ func TestPluginsConform(t *testing.T) {
 	checked := 0
 	for _, doc := range folders {
 		dir := filepath.Dir(doc)
-		if name := filepath.Base(dir); name == "all" || name == "plugintest" {
+		if name := filepath.Base(dir); name == "all" || name == "cdc" || name == "plugintest" {
 			continue
 		}
 		checked++

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // anyValue is the value of a variable for which the page has none. It is valid as a name, a number and a date.

@@ -11,9 +11,9 @@ import (
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
-	"github.com/weft-hadoop/weft/internal/engine/diag"
-	"github.com/weft-hadoop/weft/internal/engine/jobfile"
-	"github.com/weft-hadoop/weft/internal/engine/jsontree"
+	"github.com/weft-hadoop/weft/internal/jobfile"
+	"github.com/weft-hadoop/weft/internal/jobfile/diag"
+	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -52,7 +52,7 @@ func validate(t *testing.T, schema *jsonschema.Schema, text []byte) error {
 
 func TestSampleJobsAreValid(t *testing.T) {
 	schema := compile(t, builtIns())
-	for _, pattern := range []string{"conf/jobs/*.json", "plugins/*/sample*.json", "internal/engine/jobfile/testdata/good/*.json"} {
+	for _, pattern := range []string{"conf/jobs/*.json", "plugins/*/sample*.json", "internal/jobfile/testdata/good/*.json"} {
 		paths, err := filepath.Glob(filepath.Join(root, pattern))
 		if err != nil || len(paths) < 5 {
 			t.Fatalf("%s has only %d jobs: %v", pattern, len(paths), err)

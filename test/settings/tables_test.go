@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/engine/jobfile"
+	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

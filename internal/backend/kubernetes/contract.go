@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/engine/jsonconfig"
 	"github.com/weft-hadoop/weft/internal/hadoop"
+	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
 )
 
 // This file says what the client and the pods agree on. The objects of a submission are:

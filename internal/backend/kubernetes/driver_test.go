@@ -15,7 +15,7 @@ import (
 
 	"github.com/weft-hadoop/weft/am"
 	"github.com/weft-hadoop/weft/internal/backend/kubernetes/api"
-	"github.com/weft-hadoop/weft/internal/engine/jsonconfig"
+	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/backend/node"
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
-	"github.com/weft-hadoop/weft/internal/engine/umbilical"
 	"github.com/weft-hadoop/weft/internal/hadoop"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/run/umbilical"
 )
 
 // runWorker moves rows. When ctx ends, it seals its units and returns the cause.

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/backend/kubernetes/api"
-	"github.com/weft-hadoop/weft/internal/engine/siteconf"
+	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
 )
 
 // privilege allows some verbs on a kind of object, or on its subresource.

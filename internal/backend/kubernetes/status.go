@@ -7,7 +7,7 @@ import (
 	"io/fs"
 
 	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // sourceAPIServer is the Source of a status without the master's progress.

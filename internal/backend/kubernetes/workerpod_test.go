@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/backend/kubernetes/api"
-	"github.com/weft-hadoop/weft/internal/engine/umbilical"
+	"github.com/weft-hadoop/weft/internal/run/umbilical"
 )
 
 func TestPinnedImage(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/tracker"
-	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 )
 
 // sharedFiles are the files of a run folder through which the process of the run and other processes

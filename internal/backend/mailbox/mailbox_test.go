@@ -11,9 +11,9 @@ import (
 	"testing/synctest"
 
 	"github.com/weft-hadoop/weft/am/tracker"
-	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/mem"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 )
 
 func must(t *testing.T, err error) {

@@ -14,7 +14,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 const (

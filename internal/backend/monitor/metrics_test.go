@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/siteconf"
+	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 func TestSeriesAreBoundedAndEscaped(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 const metricsType = "text/plain; version=0.0.4; charset=utf-8"

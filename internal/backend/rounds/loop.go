@@ -28,11 +28,11 @@ import (
 	"github.com/weft-hadoop/weft/am/tracker"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/backend/monitor"
-	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
-	"github.com/weft-hadoop/weft/internal/engine/history"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/umbilical"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/run/timeline"
+	"github.com/weft-hadoop/weft/internal/run/umbilical"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -94,11 +94,11 @@ func (l *Loop) Snapshot() tracker.Snapshot {
 }
 
 // History returns that of the newest round.
-func (l *Loop) History() *history.History {
+func (l *Loop) History() *timeline.History {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.master == nil {
-		return new(history.History)
+		return new(timeline.History)
 	}
 	return l.master.History()
 }

@@ -3,8 +3,8 @@ package yarn
 import (
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/yarnrpc/record"
 	"github.com/weft-hadoop/weft/yarnrpc/rm"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
-	"github.com/weft-hadoop/weft/internal/rowsync"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/migration"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -87,7 +87,7 @@ func (t *Table) Referable(columns []string, traits Traits) (names []string) {
 		if traits.RefersToAnyIndex {
 			return len(indexed) >= len(names) && sameList(indexed[:len(names)], names)
 		}
-		return unique && migration.SameNames(indexed, names)
+		return unique && schemachange.SameNames(indexed, names)
 	}
 	if fits(t.Key, true) || slices.ContainsFunc(t.Indexes, func(index plugins.Index) bool { return fits(ColumnsOf(index), index.Unique) }) {
 		return names

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/migration"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -136,7 +136,7 @@ func (m *Made) OnTheWayTo(next *Made) *Made {
 		}
 	}
 	t.Comment, t.Collation = agreed(old.Comment, t.Comment), agreed(old.Collation, t.Collation)
-	if !migration.SameNames(old.Key, t.Key) {
+	if !schemachange.SameNames(old.Key, t.Key) {
 		t.Key = []string{unknown}
 	}
 	t.Indexes = append(t.Indexes, without(old.Indexes, t.Indexes)...)

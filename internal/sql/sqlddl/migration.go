@@ -6,13 +6,13 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/migration"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // Migration is the plan of the columns and the key, with what only tables of SQL have.
 type Migration struct {
-	migration.Plan
+	schemachange.Plan
 	// FollowsParts says that indexes, foreign keys, NOT NULL, defaults and comments follow the source, too.
 	FollowsParts bool `json:"follows_parts,omitempty"`
 	// LostIndexes and LostKeys name the parts of weft's that the source has dropped or changed. They go before the rows.
@@ -26,12 +26,12 @@ type Migration struct {
 }
 
 // Migrate plans how the table have follows its design. r needs no tables and no Widen. known may be nil.
-func Migrate(d Dialect, r migration.Request, have *Table, known, next *Made) (m Migration, err error) {
+func Migrate(d Dialect, r schemachange.Request, have *Table, known, next *Made) (m Migration, err error) {
 	if known == nil && r.Rebuild { // the user hands the columns of the source over
 		known = &Made{Types: next.Types}
 	}
 	r.Want, r.Have, r.IsDeclared = outlineOf(next.Design), outlineOf(have), next.IsDeclared
-	r.Widen = func(have, want migration.Column) (string, bool) { return widen(d, have.Type, want.Type) }
+	r.Widen = func(have, want schemachange.Column) (string, bool) { return widen(d, have.Type, want.Type) }
 	for i, c := range have.Columns {
 		r.Have.Columns[i].NotNull = c.NotNull && c.Identity == nil // a counter keeps it
 	}
@@ -39,10 +39,10 @@ func Migrate(d Dialect, r migration.Request, have *Table, known, next *Made) (m 
 		m.Before = known.withDesign(next, have)
 		r.Made = m.Before.outline(next.Design, have)
 	}
-	if m.Plan, err = migration.Make(r); err != nil || known == nil {
+	if m.Plan, err = schemachange.Make(r); err != nil || known == nil {
 		return m, err
 	}
-	m.Made = &migration.Table{Columns: slices.DeleteFunc(m.Made.Columns, func(c migration.Column) bool { return !c.IsStale })} // After has the others
+	m.Made = &schemachange.Table{Columns: slices.DeleteFunc(m.Made.Columns, func(c schemachange.Column) bool { return !c.IsStale })} // After has the others
 	if r.Policy == ChangeIgnore && !r.Rebuild {
 		m.Before, m.After = known, known
 		return m, nil
@@ -61,18 +61,18 @@ func Migrate(d Dialect, r migration.Request, have *Table, known, next *Made) (m 
 	return m, nil
 }
 
-func outlineOf(t *Table) *migration.Table {
-	outline := &migration.Table{Key: t.Key}
+func outlineOf(t *Table) *schemachange.Table {
+	outline := &schemachange.Table{Key: t.Key}
 	for _, c := range t.Columns {
-		outline.Columns = append(outline.Columns, migration.Column{Name: c.Name, Type: c.Type, NotNull: c.NotNull, Variant: variantOf(c)})
+		outline.Columns = append(outline.Columns, schemachange.Column{Name: c.Name, Type: c.Type, NotNull: c.NotNull, Variant: variantOf(c)})
 	}
 	return outline
 }
 
-func (m *Made) outline(want, have *Table) *migration.Table {
-	outline := &migration.Table{Key: m.Design.Key, IsKeyKnown: true}
+func (m *Made) outline(want, have *Table) *schemachange.Table {
+	outline := &schemachange.Table{Key: m.Design.Key, IsKeyKnown: true}
 	for _, name := range slices.Sorted(maps.Keys(m.Types)) {
-		c := migration.Column{Name: name, Type: m.Types[name], IsStale: m.Design.Column(name) == nil}
+		c := schemachange.Column{Name: name, Type: m.Types[name], IsStale: m.Design.Column(name) == nil}
 		if !c.IsStale {
 			c.Variant = variantOf(*m.Design.Column(name))
 		} else if stored, wanted := have.Column(name), want.Column(name); stored != nil && wanted != nil { // it has come back
@@ -140,9 +140,9 @@ func (m Migration) Changes() plugins.SchemaChanges {
 
 // ColumnChanges returns what some steps still have to do in a table. The table may have changed since they were planned,
 // so a type never gets narrower.
-func ColumnChanges(d Dialect, steps []migration.Step, want, have *Table) (changes []Change, dropped []Column) {
+func ColumnChanges(d Dialect, steps []schemachange.Step, want, have *Table) (changes []Change, dropped []Column) {
 	for _, step := range steps {
-		if step.Kind == migration.Add && !slices.ContainsFunc(have.Columns, func(c Column) bool { return c.Name == step.New.Name }) {
+		if step.Kind == schemachange.Add && !slices.ContainsFunc(have.Columns, func(c Column) bool { return c.Name == step.New.Name }) {
 			c := *want.Column(step.New.Name)
 			c.NotNull, c.Default, c.Identity = false, "", nil // the old rows have no value
 			changes = append(changes, Change{New: c})
@@ -155,15 +155,15 @@ func ColumnChanges(d Dialect, steps []migration.Step, want, have *Table) (change
 				continue
 			}
 			switch step.Kind {
-			case migration.Add, migration.Widen:
+			case schemachange.Add, schemachange.Widen:
 				if wider, ok := widen(d, old.Type, step.New.Type); ok {
 					next.Type = wider
 				}
-			case migration.AllowNull:
+			case schemachange.AllowNull:
 				next.NotNull = false
-			case migration.Retire:
+			case schemachange.Retire:
 				next.NotNull, next.Default, next.Rest = false, "", ""
-			case migration.Drop:
+			case schemachange.Drop:
 				dropped = append(dropped, *old)
 			}
 		}

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/migration"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -33,9 +33,9 @@ const (
 
 // The values of schemaChange.
 const (
-	ChangeAdd    = migration.Follow
-	ChangeFail   = migration.Fail
-	ChangeIgnore = migration.Ignore
+	ChangeAdd    = schemachange.Follow
+	ChangeFail   = schemachange.Fail
+	ChangeIgnore = schemachange.Ignore
 )
 
 // The values of the setting names.

@@ -3,8 +3,8 @@ package sqlread
 import (
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/rowsync"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -150,12 +150,12 @@ func StandardLiteral(kind plugins.Kind, text string) string {
 	return sqltext.QuoteText(text)
 }
 
-// OneOf returns the condition for some keys that rowsync.Key has made.
+// OneOf returns the condition for some keys that rowkey.Key has made.
 func (s SQL) OneOf(columns []KeyColumn, keys []string) string {
 	var listed, alternatives []string
 	for _, key := range keys {
 		var terms []string
-		for i, value := range rowsync.Values(key) {
+		for i, value := range rowkey.Values(key) {
 			switch c := columns[i]; {
 			case value == nil:
 				terms = append(terms, s.Quote(c.Name)+" IS NULL")

@@ -7,26 +7,26 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// LoggedTable implements changelog.Source.
-func (r *Reader) LoggedTable() (_ changelog.Table, why string) {
+// LoggedTable implements cdc.Source.
+func (r *Reader) LoggedTable() (_ cdc.Table, why string) {
 	return OnlyShard(r.LoggedShards())
 }
 
 // OnlyShard makes the result of LoggedTable from that of LoggedShards.
-func OnlyShard(shards []changelog.Table, why string) (changelog.Table, string) {
+func OnlyShard(shards []cdc.Table, why string) (cdc.Table, string) {
 	if len(shards) != 1 {
-		return changelog.Table{}, cmp.Or(why, "the reader merges several tables")
+		return cdc.Table{}, cmp.Or(why, "the reader merges several tables")
 	}
 	return shards[0], ""
 }
 
-// LoggedShards implements changelog.Source.
-func (r *Reader) LoggedShards() (shards []changelog.Table, why string) {
+// LoggedShards implements cdc.Source.
+func (r *Reader) LoggedShards() (shards []cdc.Table, why string) {
 	j, e := r.Job, r.Job.Endpoints[0]
 	switch {
 	case j.HasQueries() || j.CustomSQL != "" || j.SelectedExpressions() != "" || j.IncrementName() != "":
@@ -38,12 +38,12 @@ func (r *Reader) LoggedShards() (shards []changelog.Table, why string) {
 	}
 	server := fmt.Sprint(e.Addresses(), e.Targets[0].Database, e.Targets[0].Schema, e.Scope(j.Session))
 	for _, t := range e.Tables {
-		shards = append(shards, changelog.Table{Server: server, Schema: t.Schema, Name: t.Name})
+		shards = append(shards, cdc.Table{Server: server, Schema: t.Schema, Name: t.Name})
 	}
 	return shards, ""
 }
 
-// ReadShard implements changelog.Source.
+// ReadShard implements cdc.Source.
 func (r *Reader) ReadShard(i int) {
 	r.Job.Endpoints = slices.Clone(r.Job.Endpoints)
 	r.Job.Endpoints[0].Tables = r.Job.Endpoints[0].Tables[i : i+1]
@@ -63,10 +63,10 @@ func dependsOnRow(condition string) bool {
 	return condition == "" || !outsideOfRow().MatchString(condition) && !slices.ContainsFunc(call().FindAllStringSubmatch(condition, -1), isImpure)
 }
 
-// SelectsInSQL implements changelog.Source.
+// SelectsInSQL implements cdc.Source.
 func (r *Reader) SelectsInSQL() bool { return r.Job.Where != "" }
 
-// OpenKeys implements changelog.Source.
+// OpenKeys implements cdc.Source.
 func (r *Reader) OpenKeys(ctx context.Context, key []plugins.Column, keys []string) error {
 	columns := make([]KeyColumn, len(key))
 	for i, c := range key {

@@ -4,7 +4,7 @@ import (
 	"context"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/rowsync"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -54,14 +54,14 @@ func (r *Reader) conditionOf(s plugins.RowSelection) string {
 	}
 	origins := r.Job.Origins(Split{}, r.Setup.Columns)
 	var columns []KeyColumn
-	var key rowsync.Key
+	var key rowkey.Key
 	for n, i := range s.Columns {
 		c := r.Setup.Columns[i]
 		if origins[i] == "" || !r.canSearch(c) {
 			return ""
 		}
 		columns = append(columns, KeyColumn{Name: origins[i], Kind: c.Kind})
-		key = append(key, rowsync.KeyColumn{Index: n, Scale: c.Scale})
+		key = append(key, rowkey.KeyColumn{Index: n, Scale: c.Scale})
 	}
 	keys := make([]string, s.Values.Rows)
 	for row := range keys {

@@ -7,15 +7,16 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/changelog"
-	"github.com/weft-hadoop/weft/internal/rowsync"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/special"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // DeleteRange implements changelog.AppliedTable.
-func (t *appliedTable) DeleteRange(ctx context.Context, column int, r changelog.Range) (int64, error) {
+func (t *appliedTable) DeleteRange(ctx context.Context, column int, r cdc.Range) (int64, error) {
 	w := t.writer
 	if w.Config.Sync.Deletes == rowsync.Keep {
 		return 0, nil
@@ -36,7 +37,7 @@ func (t *appliedTable) DeleteRange(ctx context.Context, column int, r changelog.
 	return rows, w.System.WrapError(op, err)
 }
 
-func (t *appliedTable) rangeCondition(column int, r changelog.Range) (string, error) {
+func (t *appliedTable) rangeCondition(column int, r cdc.Range) (string, error) {
 	w := t.writer
 	if to := w.plan.Written[column]; !keepsOrder(w.Setup.Columns[column], to, w.Setup.Zone) || w.System.hasManySpellings(to) {
 		return "", errors.New("the target may order the values of its column in another way")
@@ -98,5 +99,5 @@ func (t *appliedTable) targetValue(f *finder, bound string) (string, error) {
 	if len(stored) == 0 {
 		return "", errors.New("its bound is no value of the target's column")
 	}
-	return *rowsync.Values(stored[0])[0], nil
+	return *rowkey.Values(stored[0])[0], nil
 }

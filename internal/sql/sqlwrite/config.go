@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/rowsync"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

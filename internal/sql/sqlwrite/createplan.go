@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/migration"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -270,8 +270,8 @@ func (p *tablePlan) loadsAnew() bool { return p.Creates || p.rebuilds() }
 func (p *tablePlan) followsParts() bool { return p.Migration != nil && p.Migration.FollowsParts }
 
 // hasStep reports whether the migration does something to an old column.
-func (p *tablePlan) hasStep(kind migration.Kind, column string) bool {
-	return slices.ContainsFunc(p.Migration.Steps, func(s migration.Step) bool { return s.Kind == kind && s.Old.Name == column })
+func (p *tablePlan) hasStep(kind schemachange.Kind, column string) bool {
+	return slices.ContainsFunc(p.Migration.Steps, func(s schemachange.Step) bool { return s.Kind == kind && s.Old.Name == column })
 }
 
 // hasInferredType reports whether an earlier run has guessed the type of a column from the texts of its source.

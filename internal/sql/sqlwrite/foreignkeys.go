@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/migration"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -115,7 +115,7 @@ func (cr creator) link(ctx context.Context, p *tablePlan, writerOf func(schema, 
 
 // withoutForeignKeysAdvice is for keys that hold only in the source, as between texts that it takes for equal.
 func (m *Mapper) withoutForeignKeysAdvice() string {
-	return "To do without the foreign keys of this table, write --with key,notNull,indexes, and " + migration.RebuildHint(m.Setup.Migration)
+	return "To do without the foreign keys of this table, write --with key,notNull,indexes, and " + schemachange.RebuildHint(m.Setup.Migration)
 }
 
 // targetOf returns the table of another writer, if a foreign key can reach it.

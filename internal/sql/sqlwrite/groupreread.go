@@ -8,10 +8,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/rowsync"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/special"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -69,7 +70,7 @@ func (m *groupTable) textsOfKeys(ctx context.Context, keys *plugins.Batch) (text
 	}
 	stored, _ := convertKeys(keys, convert, f, to)
 	for _, key := range stored {
-		texts = append(texts, rowsync.Values(key))
+		texts = append(texts, rowkey.Values(key))
 	}
 	return texts, nil
 }

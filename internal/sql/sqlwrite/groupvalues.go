@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/rowsync"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -78,7 +78,7 @@ func parseValues(rows [][]*string, all []plugins.Column, columns []int) (*plugin
 type finder struct {
 	*Normalizer
 	columns []int // in a batch of the member
-	key     rowsync.Key
+	key     rowkey.Key
 	named   []sqlread.KeyColumn
 	sql     sqlread.SQL
 	// isAlike says that the source spells the values as the target does, so that it can search for them.
@@ -117,7 +117,7 @@ func (w *Writer) newFinder(t *Table, columns []int, keyTypes map[string]string) 
 			c.Form = Exact
 		}
 		f.isAlike = f.isAlike && (isSameType || isExactNumber(source) && isExactNumber(target))
-		f.key = append(f.key, rowsync.KeyColumn{Index: n, Scale: target.Scale})
+		f.key = append(f.key, rowkey.KeyColumn{Index: n, Scale: target.Scale})
 		f.named = append(f.named, sqlread.KeyColumn{Name: c.Name, Kind: target.Kind, Type: keyTypes[c.Name]})
 		forms = append(forms, c.Form)
 	}

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/migration"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -47,7 +47,7 @@ func (cr creator) replan(ctx context.Context, p *tablePlan) error {
 	if err != nil {
 		return err
 	}
-	request := migration.Request{Name: "table " + cr.Target.String(), Policy: cr.Config.SchemaChange}
+	request := schemachange.Request{Name: "table " + cr.Target.String(), Policy: cr.Config.SchemaChange}
 	m, err := sqlddl.Migrate(cr.dialect, request, have, p.Known, sqlddl.NewMade(p.Design, sqlddl.Request{}))
 	if err == nil {
 		p.Migration = &m
@@ -220,7 +220,7 @@ func (m *Mapper) lostConstraintAdvice() string {
 	if m.System.Rebuilder == nil || !m.Setup.Migration.HasAllRows {
 		return ". If the source no longer has this constraint, drop it in the target"
 	}
-	return ". If the source no longer has this constraint, drop it in the target, or " + migration.RebuildHint(m.Setup.Migration)
+	return ". If the source no longer has this constraint, drop it in the target, or " + schemachange.RebuildHint(m.Setup.Migration)
 }
 
 // explainConstraint gives a hint to the failure of a sync whose changes violate a constraint.

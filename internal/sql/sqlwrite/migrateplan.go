@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/migration"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -22,9 +22,9 @@ func (cr creator) planChanges(ctx context.Context, p *tablePlan, next *sqlddl.Ma
 	if err != nil {
 		return nil, nil, err
 	}
-	request := migration.Request{Migration: cr.Setup.Migration, Name: "table " + cr.Target.String(), Policy: cr.Config.SchemaChange,
+	request := schemachange.Request{Migration: cr.Setup.Migration, Name: "table " + cr.Target.String(), Policy: cr.Config.SchemaChange,
 		CanRebuild: cr.Config.Staging() && cr.System.Rebuilder != nil,
-		Obstacle:   func(steps []migration.Step) (string, error) { return cr.findObstacle(ctx, steps, p.Design, have) }}
+		Obstacle:   func(steps []schemachange.Step) (string, error) { return cr.findObstacle(ctx, steps, p.Design, have) }}
 	m, err := sqlddl.Migrate(cr.dialect, request, have, p.Known, next)
 	if err != nil {
 		return nil, nil, err
@@ -72,7 +72,7 @@ func (cr creator) refuseTakenColumns(ctx context.Context, p *tablePlan, have *sq
 			return cr.System.WrapError("read table "+cr.Target.String(), err)
 		}
 		if len(values) > 0 {
-			return sqlconn.Fatal("", plugins.ReasonLoss, "rename your column. To overwrite it, "+migration.RebuildHint(cr.Setup.Migration),
+			return sqlconn.Fatal("", plugins.ReasonLoss, "rename your column. To overwrite it, "+schemachange.RebuildHint(cr.Setup.Migration),
 				"the source has a new column %q, but table %s has your values under that name", c.Name, cr.Target)
 		}
 	}
@@ -84,7 +84,7 @@ func (cr creator) refuseTakenColumns(ctx context.Context, p *tablePlan, have *sq
 func (cr creator) keepChosenTypes(p *tablePlan, have *sqlddl.Table) {
 	for i, c := range p.Design.Columns {
 		old := have.Column(c.Name)
-		if old == nil || p.hasStep(migration.Retype, old.Name) || p.hasStep(migration.Widen, old.Name) {
+		if old == nil || p.hasStep(schemachange.Retype, old.Name) || p.hasStep(schemachange.Widen, old.Name) {
 			continue
 		}
 		if !sqlddl.SameType(old.Type, c.Type) && !cr.dialect.Covers(old.Type, c.Type) && cr.dialect.Parse(c.Type).Kind != plugins.KindJSON {
@@ -94,13 +94,13 @@ func (cr creator) keepChosenTypes(p *tablePlan, have *sqlddl.Table) {
 }
 
 // findObstacle says why the server cannot do some steps in place; "" if nothing is known to stop it.
-func (cr creator) findObstacle(ctx context.Context, steps []migration.Step, design, have *sqlddl.Table) (string, error) {
+func (cr creator) findObstacle(ctx context.Context, steps []schemachange.Step, design, have *sqlddl.Table) (string, error) {
 	changes, dropped := sqlddl.ColumnChanges(cr.dialect, steps, design, have)
 	if _, err := cr.alterStatements(have, changes, dropped); err != nil {
 		return err.Error(), nil
 	}
 	for _, step := range steps {
-		if step.Kind == migration.Retire && have.Column(step.Old.Name).Identity != nil {
+		if step.Kind == schemachange.Retire && have.Column(step.Old.Name).Identity != nil {
 			return fmt.Sprintf("the source has no column %q, which identifies the rows", step.Old.Name), nil
 		}
 	}

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/migration"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -117,7 +117,7 @@ func (w *Writer) lose(what, why string) error {
 		w.Setup.Log.Warn(fmt.Sprintf("the rebuilt table does not keep %s: %s", what, why))
 		return nil
 	}
-	return sqlconn.Fatal("", plugins.ReasonLoss, "the table is as it was. To go on without that, "+migration.RebuildHint(w.Setup.Migration),
+	return sqlconn.Fatal("", plugins.ReasonLoss, "the table is as it was. To go on without that, "+schemachange.RebuildHint(w.Setup.Migration),
 		"table %s must be built anew, because %s. That cannot keep %s: %s", w.Target, w.plan.Migration.WhyRebuilt, what, why)
 }
 
@@ -194,10 +194,10 @@ func (w *Writer) rebuild(ctx context.Context, s Session) error {
 // planColumns sets what changes in the empty table.
 func (r *Rebuild) planColumns(d sqlddl.Dialect) {
 	p := r.writer.plan
-	r.ChangesKey = p.hasStep(migration.Rekey, "")
+	r.ChangesKey = p.hasStep(schemachange.Rekey, "")
 	r.Changes, r.Dropped = sqlddl.ColumnChanges(d, p.Migration.Steps, p.Design, r.Have)
 	for i, change := range r.Changes {
-		if p.hasStep(migration.Retire, change.New.Name) {
+		if p.hasStep(schemachange.Retire, change.New.Name) {
 			r.Changes[i].New.Identity = nil
 		}
 	}
@@ -206,7 +206,7 @@ func (r *Rebuild) planColumns(d sqlddl.Dialect) {
 		was := cmp.Or(p.Known.Design.Column(c.Name), new(sqlddl.Column))
 		if old != nil {
 			leavesKey := r.ChangesKey && slices.Contains(r.Have.Key, old.Name) && !c.NotNull
-			if !p.hasStep(migration.Retype, old.Name) && !leavesKey && (was.Default == c.Default || !d.Traits().DefaultsInCreate) {
+			if !p.hasStep(schemachange.Retype, old.Name) && !leavesKey && (was.Default == c.Default || !d.Traits().DefaultsInCreate) {
 				continue
 			}
 			c.Name = old.Name
@@ -215,7 +215,7 @@ func (r *Rebuild) planColumns(d sqlddl.Dialect) {
 			}
 		}
 		if r.rows.staying > 0 && !slices.Contains(p.Design.Key, c.Name) && c.Identity == nil { // those rows may have no value
-			mayBeEmptied := r.writer.Setup.Migration.Rebuild && p.hasStep(migration.Retype, c.Name)
+			mayBeEmptied := r.writer.Setup.Migration.Rebuild && p.hasStep(schemachange.Retype, c.Name)
 			c.NotNull = c.NotNull && old != nil && old.NotNull && !mayBeEmptied
 		}
 		r.Changes = slices.DeleteFunc(r.Changes, func(other sqlddl.Change) bool { return other.New.Name == c.Name })

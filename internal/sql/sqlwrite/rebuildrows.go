@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/migration"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -88,7 +88,7 @@ func (k *keptRows) tryMatch(ctx context.Context) (bool, error) {
 	}
 	common := k.changes.Deleted - deleted
 	isChanged := func(name string) bool {
-		return w.plan.hasStep(migration.Retype, name) || w.plan.hasStep(migration.Widen, name)
+		return w.plan.hasStep(schemachange.Retype, name) || w.plan.hasStep(schemachange.Widen, name)
 	}
 	if deleted > 2*common && slices.ContainsFunc(k.match, isChanged) {
 		return false, nil // with its type the key has got other values
@@ -104,7 +104,7 @@ func (k *keptRows) mayBeRespelled(name string) bool {
 	next, _ := k.staged.Column(name)
 	isInteger := func(c TargetColumn) bool { return c.Kind == plugins.KindInt64 || c.Kind == plugins.KindUint64 }
 	keepsDigits := isInteger(old) && (isInteger(next) || next.Kind == plugins.KindString)
-	return k.writer.plan.hasStep(migration.Retype, name) && !keepsDigits
+	return k.writer.plan.hasStep(schemachange.Retype, name) && !keepsDigits
 }
 
 // columnsNamed returns nil unless a table has all the columns.
@@ -148,7 +148,7 @@ func (k *keptRows) chooseColumns(ctx context.Context) error {
 		return isWritten
 	})
 	for _, c := range k.old.Columns {
-		if _, isWritten := k.staged.Column(c.Name); isWritten || c.Generated || w.plan.hasStep(migration.Drop, c.Name) {
+		if _, isWritten := k.staged.Column(c.Name); isWritten || c.Generated || w.plan.hasStep(schemachange.Drop, c.Name) {
 			continue
 		}
 		name := w.System.Quote(c.Name)

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/migration"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -49,7 +49,7 @@ func (r *Rebuild) fillStaying(ctx context.Context, into, old string, insert func
 	failure, err := w.attempt(ctx, insert(r.stayingQuery(old, emptied)))
 	rows := fmt.Sprintf("%s (%d in all)", stayingRows, r.rows.staying)
 	retyped := slices.DeleteFunc(r.Touched(), func(name string) bool {
-		return !w.plan.hasStep(migration.Retype, name) || slices.Contains(r.Design.Key, name)
+		return !w.plan.hasStep(schemachange.Retype, name) || slices.Contains(r.Design.Key, name)
 	})
 	if failure != nil && len(retyped) > 0 {
 		if err := w.lose(fmt.Sprintf("the values of %s in %s", strings.Join(retyped, ", "), rows), failure.Error()); err != nil {
@@ -64,7 +64,7 @@ func (r *Rebuild) fillStaying(ctx context.Context, into, old string, insert func
 		return err
 	}
 	for _, change := range r.Changes {
-		if change.Old != nil && w.plan.hasStep(migration.Retype, change.Old.Name) {
+		if change.Old != nil && w.plan.hasStep(schemachange.Retype, change.Old.Name) {
 			if err := r.refuseRounded(ctx, into, old, change.Old.Name); err != nil {
 				return err
 			}

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/rowsync"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -15,7 +15,7 @@ type comparer struct {
 	target  *targetRows
 	sent    []SentColumn
 	source  plugins.Batch // these columns of the present batch
-	matcher rowsync.Matcher
+	matcher rowkey.Matcher
 	// isUnordered says that the source has another order than the target, so that ranges of keys are useless.
 	isUnordered bool
 	// isChanged says that all rows are known to have changed, so that none is looked up.

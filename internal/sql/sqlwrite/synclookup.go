@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/weft-hadoop/weft/internal/rowsync"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -21,7 +21,7 @@ const keysPerStatement = 500
 // targetRows reads rows of a sync's target on a connection of its own, in the types that are written.
 type targetRows struct {
 	*Normalizer
-	key     rowsync.Key
+	key     rowkey.Key
 	columns []sqlread.KeyColumn // of the key
 	sql     sqlread.SQL
 	isLive  string // selects the rows that are not marked as deleted
@@ -50,7 +50,7 @@ func (w *Writer) readTarget(ctx context.Context, t *Table, columns []plugins.Col
 		columns[i].Nullable = true
 	}
 	for _, i := range keyOf([][]string{key}, columns) {
-		r.key = append(r.key, rowsync.KeyColumn{Index: i, Scale: columns[i].Scale})
+		r.key = append(r.key, rowkey.KeyColumn{Index: i, Scale: columns[i].Scale})
 		r.columns = append(r.columns, sqlread.KeyColumn{Name: columns[i].Name, Kind: columns[i].Kind})
 	}
 	name := sqlconn.Table{Schema: t.Schema, Name: w.Target.Name}
@@ -104,7 +104,7 @@ func (r *targetRows) each(ctx context.Context, condition string, visit func(*plu
 // between returns the condition for two keys without NULL, and for those that the server sorts between them.
 func (r *targetRows) between(first, last string) string {
 	tuple := func(key string) (t sqlread.Tuple) {
-		for _, value := range rowsync.Values(key) {
+		for _, value := range rowkey.Values(key) {
 			t = append(t, *value)
 		}
 		return t

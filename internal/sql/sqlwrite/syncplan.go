@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/migration"
-	"github.com/weft-hadoop/weft/internal/rowsync"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/syncconfig"
 )
@@ -85,7 +85,7 @@ func (m *Mapper) planSync(ctx context.Context, t *Table, target []plugins.Column
 	m.plan.Written = target
 	switch {
 	case len(m.Config.updateKey) > 0 && keyOf(keyNamed(t.Keys, m.Config.updateKey), target) == nil:
-		return []plugins.Finding{sqlddl.Failure("name a key that the table has. To give it this one, "+migration.RebuildHint(m.Setup.Migration),
+		return []plugins.Finding{sqlddl.Failure("name a key that the table has. To give it this one, "+schemachange.RebuildHint(m.Setup.Migration),
 			"(%s) is no unique key of table %s that the job writes", strings.Join(m.Config.updateKey, ", "), t)}, nil
 	case key == nil && !m.Config.Sync.Removes():
 		return []plugins.Finding{sqlddl.Failure("sync this table on its own, with --key or with --deletes apply",

@@ -16,7 +16,7 @@ import (
 
 	"github.com/weft-hadoop/weft/am"
 	"github.com/weft-hadoop/weft/container"
-	"github.com/weft-hadoop/weft/internal/engine/umbilical"
+	"github.com/weft-hadoop/weft/internal/run/umbilical"
 )
 
 // secret is that of the application. The master listens only on the loopback address.

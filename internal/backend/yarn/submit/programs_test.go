@@ -13,9 +13,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/engine/siteconf"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/local"
+	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
 )
 
 func TestProgramsOfBothArchitecturesAreFound(t *testing.T) {

@@ -1,0 +1,255 @@
+package loghistory
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/cdc/history"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/parallel"
+	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
+)
+
+// tablesAtOnce is the number of tables about which source or target are asked at the same time.
+const tablesAtOnce = 4
+
+// Capture spools the changes since the marks, and gives each table its plan.
+func (h *History) Capture(ctx context.Context) (w *changelog.Window, _ error) {
+	marks, err := h.begin(ctx)
+	if err != nil {
+		return nil, err
+	}
+	err = h.withLog(ctx, func(log cdc.Log) (err error) {
+		if w, err = h.readWindow(ctx, log, marks); err != nil {
+			return err
+		}
+		verdicts, err := h.judge(ctx, log, w, marks)
+		if err != nil {
+			return err
+		}
+		err = parallel.Each(ctx, tablesAtOnce, h.tables, func(ctx context.Context, i int, t table) error {
+			return h.planTable(ctx, t, w, marks[i], verdicts[i])
+		})
+		if err != nil {
+			return err
+		}
+		w.Token, w.Stop = h.position.Token, h.stopOf(w)
+		if slices.ContainsFunc(h.tables, func(t table) bool { return w.Parts[t.name].History.Copies }) {
+			return log.AwaitVisible(ctx, w.End)
+		}
+		return nil
+	})
+	if err != nil {
+		_ = h.o.Spec.Spool.Remove(ctx) // otherwise it goes with the run folder
+		return nil, err
+	}
+	return w, nil
+}
+
+func (h *History) readWindow(ctx context.Context, log cdc.Log, marks []changelog.Mark) (*changelog.Window, error) {
+	startOfNew, err := h.startOfNew(ctx, log)
+	if err != nil {
+		return nil, err
+	}
+	starts := make([]changelog.Start, len(h.tables))
+	for i, t := range h.tables {
+		starts[i] = changelog.Start{Name: t.name, Shards: []cdc.Table{t.source}, From: cmp.Or(marks[i].At, startOfNew), Seen: marks[i].Seen}
+		if recaller, ok := log.(changelog.Recaller); ok && marks[i].At != "" {
+			recaller.Recall(t.source, marks[i])
+		}
+	}
+	w, err := changelog.Capture(ctx, &steadyLog{Log: log}, h.o.Spec.Spool, starts)
+	if err != nil {
+		return nil, err
+	}
+	return w, h.refuseLostLog(w)
+}
+
+// judge returns the verdict on each table.
+func (h *History) judge(ctx context.Context, log cdc.Log, w *changelog.Window, marks []changelog.Mark) (_ []changelog.DDLClassification, err error) {
+	verdicts := make([]changelog.DDLClassification, len(h.tables))
+	judge, ok := log.(changelog.DDLClassifier)
+	if !ok {
+		return verdicts, nil
+	}
+	for i, t := range h.tables {
+		if verdicts[i], err = judge.ClassifyDDL(ctx, t.source, w.Parts[t.name], marks[i]); err != nil {
+			return nil, err
+		}
+	}
+	return verdicts, nil
+}
+
+// begin returns the mark of each table. Afterwards no earlier run can be resumed.
+func (h *History) begin(ctx context.Context) ([]changelog.Mark, error) {
+	if err := h.load(ctx); err != nil {
+		return nil, err
+	}
+	unsettled := maps.Clone(h.position.Marks)
+	abandoned, err := h.settle(ctx)
+	if err != nil {
+		return nil, err
+	}
+	marks, mismatches := make([]changelog.Mark, len(h.tables)), make([]mismatch, len(h.tables))
+	err = parallel.Each(ctx, tablesAtOnce, h.tables, func(ctx context.Context, i int, t table) error {
+		return h.withWriter(t, func(writer plugins.Writer) (err error) {
+			if marks[i], err = h.markOf(ctx, t, writer); err != nil {
+				return err
+			}
+			mismatches[i], err = h.compareWithTarget(ctx, t, writer, marks[i], marks[i].At != unsettled[t.name].At)
+			marks[i].Gap = cmp.Or(marks[i].Gap, mismatches[i].gap)
+			return err
+		})
+	})
+	if err == nil && (len(h.position.Marks) == 0 || len(abandoned) > 0) {
+		err = h.refuseGaps(func(i int) string { return marks[i].Gap })
+	}
+	if err == nil {
+		err = h.keepMismatches(marks, mismatches)
+	}
+	if err = cmp.Or(err, h.nameConsumer(ctx)); err != nil {
+		return nil, err
+	}
+	if err := h.giveUp(ctx, abandoned); err != nil {
+		return nil, err
+	}
+	h.position.Token, h.position.Run, h.position.Begun = rand.Text(), "", h.o.Run
+	if err := h.store(ctx); err != nil {
+		return nil, err
+	}
+	h.hasBegun = true
+	return marks, h.acceptRestored(ctx, mismatches)
+}
+
+// markOf returns the mark of a table, and checks that the target fits it.
+func (h *History) markOf(ctx context.Context, t table, writer plugins.Writer) (changelog.Mark, error) {
+	mark, isKnown := h.position.Marks[t.name]
+	info := plugins.TargetInfoOf(writer)
+	target, err := targetOf(ctx, writer)
+	const rename = "another history needs another job name: --name in weft copy"
+	switch {
+	case err != nil:
+		return mark, err
+	case info.Removal.Extent != "" && !info.Removal.OnlyOld || t.spec.OnlySyncs():
+		return mark, refusal(plugins.ReasonConfig, "let the writer append", "%s of the writer would remove the changes of earlier runs", cmp.Or(info.Removal.Key, "writeMode"))
+	case isKnown && mark.Source != t.sourceName:
+		return mark, refusal(plugins.ReasonPosition, rename, "job %s has the history of %s, not that of %s", h.o.Spec.Name, mark.Source, t.sourceName)
+	case isKnown && mark.Target != target && t.settings.HistoryName == "":
+		return mark, refusal(plugins.ReasonPosition, rename+". With --reader historyName=default, this one continues in the new target",
+			"job %s has written the history of %s to %s, not to %s", h.o.Spec.Name, t.sourceName, mark.Target, target)
+	}
+	if mark.IsFilled && t.settings.HistoryName == "" && info.FindRows != nil {
+		if isWiped, err := info.IsWiped(ctx); err != nil {
+			return mark, err
+		} else if isWiped {
+			mark.Gap = cmp.Or(mark.Gap, target+" has lost the rows of earlier runs")
+		}
+	}
+	mark.Source, mark.Target = t.sourceName, target
+	if t.settings.History == changelog.Mergeable {
+		if mark.Dataset, err = h.announce(ctx, t, writer, mark.Dataset); err != nil {
+			return mark, err
+		}
+	}
+	mark.IsStaged = info.CheckCommit != nil && !info.WritesAtOnce
+	if isKnown || info.FindRows == nil || h.o.Spec.Binlog != nil { // its target has the rows of FlinkX, or of other tables
+		return mark, nil
+	}
+	filled, err := info.FindRows(ctx)
+	if filled != "" {
+		mark.Gap = fmt.Sprintf("%s is not empty, but this state folder has no position for it under the job name %s", filled, h.o.Spec.Name)
+	}
+	return mark, err
+}
+
+// planTable completes the part of a table.
+func (h *History) planTable(ctx context.Context, t table, w *changelog.Window, mark changelog.Mark, verdict changelog.DDLClassification) (err error) {
+	part, isNew := w.Parts[t.name], mark.At == ""
+	isMergeable := t.settings.History == changelog.Mergeable
+	if isMergeable && !isNew && mark.Linked == 0 && mark.Gap == "" {
+		mark.Gap = "its earlier runs were not mergeable"
+		if !t.settings.PassesGaps() {
+			return refusal(plugins.ReasonPosition, "nothing was written; "+h.gapHint(), "the history would have a gap: %s: %s", t.sourceName, mark.Gap)
+		}
+	}
+	gap, follows := gapOf(part, mark, verdict, isMergeable)
+	if isMergeable && t.settings.OnGap == "" && hasNewSchema(part, mark, verdict) { // the merge needs only the rows of today
+		t.settings.OnGap = changelog.RestartOnGap
+	}
+	// The clock keeps _seq growing after the position was lost.
+	plan := &changelog.HistoryPlan{Began: w.Ended, Seq: max(h.position.NextSeq, w.Ended.UnixMicro())}
+	part.History, part.Gap = plan, gap
+	part.Next = &changelog.Mark{At: w.End, Seen: w.End, State: part.TableState, Notes: verdict.Notes, Source: mark.Source, Target: mark.Target,
+		Dataset: mark.Dataset, AsOf: w.Ended.UTC(), IsStaged: mark.IsStaged, IsFilled: mark.IsFilled && gap == ""}
+	if follows {
+		plan.Extent, plan.Copies = part.Extent, isNew && (isMergeable || t.settings.History == changelog.StartWithCopy)
+	}
+	if gap != "" && verdict.FollowsGap != nil {
+		if plan.Extent, err = h.o.Spec.Spool.Before(ctx, plan.Extent, verdict.FollowsGap); err != nil {
+			return err
+		}
+	}
+	stops := gap != "" && !t.settings.PassesGaps()
+	if stops {
+		part.Next.Gap = gap
+	}
+	if stops && isNew && mark.Gap != "" { // the table can still begin once its target is empty
+		part.Next.At = ""
+	}
+	if plan.Changes > 0 || !stops && (isNew || gap != "") {
+		if err := h.examine(ctx, t, part); err != nil {
+			return fmt.Errorf("%s: %w", t.sourceName, err)
+		}
+	}
+	if stops && isMergeable && len(plan.Key) == 0 { // the run can have no link
+		plan.Extent = changelog.Extent{}
+	}
+	if plan.Changes == 0 && (stops || !isNew && part.Gap == "") {
+		part.IsIdle, part.Next.Linked = h.o.Spec.HasTables(), mark.Linked
+		return nil
+	}
+	if part.Gap != "" && t.settings.OnGap == changelog.RestartOnGap {
+		plan.Copies, plan.Truncates = true, true
+		plan.EarlierSeq, plan.Seq = plan.Seq, plan.Seq+2*(w.Changes+1)
+	}
+	if plan.Copies {
+		part.Next.Seen = ""
+	}
+	part.Next.MayOverlap = plan.Copies && len(plan.Key) == 0
+	if isMergeable {
+		return planLink(t, part, mark)
+	}
+	return nil
+}
+
+// examine finds the key of a table. If the run must get past a gap, it also ends the changes before the first
+// transaction with an image that lacks a value.
+func (h *History) examine(ctx context.Context, t table, part *changelog.Part) error {
+	plan := &job.Plan{History: part.History}
+	err := h.withReader(t, plan, func(reader *history.Reader) (err error) {
+		plan.Columns, err = reader.Describe(ctx)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return h.withReader(t, plan, func(reader *history.Reader) (err error) {
+		part.History.Key, err = reader.FindKey(ctx, part.Identity)
+		if err != nil || !t.settings.PassesGaps() && part.Gap == "" {
+			return err
+		}
+		part.History.Changes, err = reader.CheckImages(ctx)
+		if errors.Is(err, cdc.ErrIncomplete) {
+			part.Gap = cmp.Or(part.Gap, err.Error())
+			return nil
+		}
+		return err
+	})
+}

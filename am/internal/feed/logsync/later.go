@@ -1,0 +1,105 @@
+package logsync
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/plugins/cdc"
+)
+
+// A comparison reads rows that are newer than the window, each at its own moment. To show one state of the source, its
+// group reads all rows again that the log has changed since the window, in one view.
+
+// maxLaterBytes limits these changes. With more, the group commits as it is, and the next stream completes it.
+const maxLaterBytes = 32 << 20
+
+// LaterChanges returns the changes since a window of some tables and of those that foreign keys link to them, by table.
+// It returns nil if the log cannot tell them all.
+func (s *Sync) LaterChanges(ctx context.Context, w *changelog.Window, names []string) (found map[string][]cdc.Change, _ error) {
+	lead := slices.IndexFunc(s.tables, func(t table) bool { return t.name == names[0] && t.database != "" })
+	if lead < 0 {
+		return nil, nil
+	}
+	groups, err := s.linkedGroups(ctx, s.tables[lead])
+	if err != nil {
+		return nil, err
+	}
+	sink := &laterSink{changes: map[string][]cdc.Change{}}
+	var sources []cdc.Table
+	for _, group := range groups {
+		if !slices.ContainsFunc(group, func(name string) bool { return slices.Contains(names, name) }) {
+			continue
+		}
+		for _, name := range group {
+			at := slices.IndexFunc(s.tables, func(t table) bool { return t.name == name })
+			if at < 0 || len(s.tables[at].shards) > 1 || w.Parts[name] == nil || w.Parts[name].Unlogged != "" {
+				return nil, nil
+			}
+			sink.names, sources = append(sink.names, name), append(sources, s.tables[at].shards[0])
+		}
+	}
+	if err := s.takeTurn(ctx); err != nil {
+		return nil, err
+	}
+	defer func() { <-s.turn }()
+	err = s.withLog(ctx, func(log cdc.Log) error {
+		if _, err := log.Inspect(ctx, sources); err != nil {
+			return err
+		}
+		end, err := log.End(ctx)
+		if err != nil {
+			return err
+		}
+		return log.Read(ctx, cdc.Span{From: w.End, End: end}, sources, sink)
+	})
+	if _, isLost := errors.AsType[*cdc.LostError](err); isLost || sink.isIncomplete {
+		return nil, nil
+	}
+	return sink.changes, err
+}
+
+// takeTurn interrupts the stream, because a slot of PostgreSQL has one reader at a time.
+func (s *Sync) takeTurn(ctx context.Context) error {
+	for {
+		select {
+		case s.turn <- struct{}{}:
+			return nil
+		case s.yield <- struct{}{}:
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
+	}
+}
+
+// laterSink is a cdc.Sink in memory.
+type laterSink struct {
+	names        []string
+	changes      map[string][]cdc.Change
+	bytes        int
+	isIncomplete bool
+}
+
+// Begin implements cdc.Sink.
+func (s *laterSink) Begin() {}
+
+// Add implements cdc.Sink.
+func (s *laterSink) Add(table int, c *cdc.Change) error {
+	const bytesBesideImages = 200
+	s.bytes += bytesBesideImages + len(c.Before) + len(c.After)
+	s.isIncomplete = s.isIncomplete || s.bytes > maxLaterBytes || c.Op == cdc.Truncate
+	if s.isIncomplete {
+		return nil
+	}
+	kept := *c
+	kept.Before, kept.After = slices.Clone(c.Before), slices.Clone(c.After)
+	s.changes[s.names[table]] = append(s.changes[s.names[table]], kept)
+	return nil
+}
+
+// Gap implements cdc.Sink.
+func (s *laterSink) Gap(int, string) { s.isIncomplete = true }
+
+// Unordered implements cdc.Sink. The order of the changes does not matter here.
+func (s *laterSink) Unordered(int, string) {}

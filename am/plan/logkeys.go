@@ -1,0 +1,106 @@
+package plan
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/transform"
+	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
+)
+
+// mirrorOf returns a plan without an extent, or else says why the log cannot tell the keys of the target.
+func (p changePlanner) mirrorOf(state cdc.TableState, takesConstants bool) (_ *changelog.ChangePlan, why string) {
+	mirror := new(changelog.ChangePlan)
+	for _, i := range p.target.Key() {
+		written, at := p.plan.Columns[i], i
+		if p.transforms != nil {
+			at = p.transforms.SourceOf(i)
+		}
+		switch {
+		case takesConstants && p.isConstant(i) && written.Kind == p.plan.Target[i].Kind:
+			continue
+		case p.transforms != nil && p.transforms.IsComputed(i) || written.Constant != nil:
+			return nil, fmt.Sprintf("the key column %q is computed", written.Name)
+		case state.Identity != nil && !slices.Contains(state.Identity, p.source[at].Name):
+			return nil, fmt.Sprintf("the key column %q is not in the replica identity of the source", written.Name)
+		case written.Bits != 0 || written.SourceType == "money" || slices.Contains([]plugins.Kind{plugins.KindFloat32, plugins.KindFloat64, plugins.KindJSON}, written.Kind):
+			return nil, fmt.Sprintf("weft cannot look up rows by the key column %q", written.Name)
+		case written.Kind == plugins.KindString && p.plan.Target[i].Kind != plugins.KindString:
+			return nil, fmt.Sprintf("different texts in the key column %q may be one value in the target", written.Name)
+		case written.Kind == plugins.KindTimestamp && p.plan.Target[i].Kind != plugins.KindTimestamp && hasSummerTime(p.Spec.Setting.Zone):
+			return nil, fmt.Sprintf("two instants in the key column %q may be one time in the zone of the job", written.Name)
+		}
+		mirror.Key = append(mirror.Key, at)
+	}
+	if mirror.Key == nil && p.target.Key() != nil {
+		return nil, "the key is the same in all rows"
+	}
+	return mirror, ""
+}
+
+// isConstant reports whether a transform gives a column one value in all rows of a table of the source, such as its name.
+func (p changePlanner) isConstant(i int) bool {
+	return p.transforms != nil && p.transforms.IsComputed(i) && len(p.transforms.Origins(i)) == 0 &&
+		!transform.Steps(p.Spec.Transforms).DependsOnTime(p.plan.Columns[i].Name)
+}
+
+// planMirror sets the Mirror of the plan, or else says why it cannot.
+func (p changePlanner) planMirror(ctx context.Context, part *changelog.Part) (why string, err error) {
+	if p.plan.Logged, why = p.mirrorOf(part.TableState, part.Changes == 0); why != "" {
+		return why, nil
+	}
+	p.plan.Logged.Extent = part.Extent
+	reader, err := p.Spec.NewReader(p.Registry, p.Run, p.plan, p.Log)
+	if err != nil {
+		return "", err
+	}
+	defer job.Close("reader", reader, &err)
+	changes, _ := plugins.As[*changelog.ChangeReader](reader) // the plan asks for it
+	if err = changes.CheckKeys(ctx); errors.Is(err, cdc.ErrIncomplete) {
+		p.plan.Logged = nil
+		return "the log has a key that weft cannot read", nil
+	}
+	return "", err
+}
+
+func hasSummerTime(name string) bool {
+	zone, err := time.LoadLocation(name)
+	if err != nil {
+		return true
+	}
+	_, nextChange := time.Now().In(zone).ZoneBounds()
+	return !nextChange.IsZero() && time.Until(nextChange) < 366*24*time.Hour
+}
+
+// isKeyUnique also accepts a key that is unique in each merged table, if a stream watches for one that two of them have.
+func (p changePlanner) isKeyUnique(ctx context.Context, source any) (bool, error) {
+	d := p.plan.Definition
+	if d == nil || sqlddl.IsUnique(d, p.plan.Columns, p.target.Key()) {
+		return d != nil, nil
+	}
+	reader := databaseOf(source)
+	if reader == nil {
+		return false, nil
+	}
+	if shards, _ := reader.LoggedShards(); len(shards) < 2 || !p.settings.HasLog() {
+		return false, nil
+	}
+	var key []int
+	for _, i := range p.target.Key() {
+		if p.transforms == nil {
+			key = append(key, i)
+		} else if !p.transforms.IsComputed(i) {
+			key = append(key, p.transforms.SourceOf(i))
+		}
+	}
+	each, err := reader.DefineEach(ctx)
+	mayRepeat := func(d *plugins.Definition) bool { return !sqlddl.IsUnique(d, p.source, key) }
+	return each != nil && !slices.ContainsFunc(each, mayRepeat), err
+}

@@ -1,0 +1,286 @@
+package changelog
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
+)
+
+// Window is what a run has captured.
+type Window struct {
+	// End is the next position of all its tables, and Ended when it was taken.
+	End   cdc.Position `json:"end"`
+	Ended time.Time    `json:"ended"`
+	// Oldest is the commit of its first change; zero if it has none.
+	Oldest time.Time `json:"oldest,omitzero"`
+	// Changes is the largest Change.Number.
+	Changes int64 `json:"changes"`
+	// Token ties the window of a history to its position.
+	Token string `json:"token,omitempty"`
+	// Parts are found by the names of the tables in the run.
+	Parts map[string]*Part `json:"parts"`
+	// Stop is nil unless a gap has stopped the history of a table.
+	Stop *Stop `json:"stop,omitempty"`
+}
+
+// Stop is the failure with which a run ends after it has written its window.
+type Stop struct {
+	// Sources are the names of the stopped tables.
+	Sources []string `json:"sources"`
+	Cause   string   `json:"cause"`
+	Hint    string   `json:"hint"`
+}
+
+// IsIdle reports whether a table needs no run. w may be nil.
+func (w *Window) IsIdle(table string) bool {
+	return w != nil && w.Parts[table] != nil && w.Parts[table].IsIdle
+}
+
+// Part is what a Window has of one table.
+type Part struct {
+	cdc.TableState
+	Extent
+	// From is where it begins; "" if the log was not read for this table.
+	From cdc.Position `json:"from,omitempty"`
+	// Seen is that of its Start.
+	Seen cdc.Position `json:"seen,omitempty"`
+	// IsExact completes the cursor that its record has.
+	IsExact bool `json:"exact,omitempty"`
+	// Gap says why the table may have further changes. Extent ends before the transaction with the gap.
+	Gap string `json:"gap,omitempty"`
+	// IsLost says that the log does not continue From. Extent is empty then.
+	IsLost      bool `json:"lost,omitempty"`
+	IsTruncated bool `json:"truncated,omitempty"`
+	// IsIdle says that the table needs no run.
+	IsIdle bool `json:"idle,omitempty"`
+	// StaleColumns are those that the last run has left in the target.
+	StaleColumns []string `json:"stale_columns,omitempty"`
+	// Inferred is what the reader of a Replayer has found in the last run.
+	Inferred json.RawMessage `json:"inferred,omitempty"`
+	// LacksDependencies says that the position in the target is of weft 0.4.0, which has not stored Dependencies.
+	LacksDependencies bool `json:"lacks_dependencies,omitempty"`
+	// History is set if the changes become rows. Next is the mark after them.
+	History *HistoryPlan `json:"history,omitempty"`
+	Next    *Mark        `json:"next,omitempty"`
+}
+
+// IsStopped reports whether the history of the table cannot go on after this window.
+func (p *Part) IsStopped() bool { return p.Next != nil && p.Next.Gap != "" }
+
+// Start is the position of one table; From is "" if it has none.
+type Start struct {
+	// Name is that of the table in the run.
+	Name   string
+	Shards []cdc.Table
+	From   cdc.Position
+	// Seen becomes Span.Seen.
+	Seen cdc.Position
+}
+
+// Report is what the result of a run says about the log.
+type Report struct {
+	// Changes counts those that the run has read.
+	Changes int64 `json:"changes"`
+	// DelayMillis is how long the oldest change has waited until the run ended. Without changes, the end of the window counts.
+	DelayMillis int64 `json:"delay_ms"`
+	cdc.Retention
+	// StoppedTables are those of a history that have stopped at a gap. The run has written all other changes.
+	StoppedTables []string `json:"stopped_tables,omitempty"`
+}
+
+// HasStoppedTables reports whether a run has failed only for the gaps of some tables. r may be nil.
+func (r *Report) HasStoppedTables() bool { return r != nil && len(r.StoppedTables) > 0 }
+
+// DelaySeconds is DelayMillis in seconds.
+func (r *Report) DelaySeconds() float64 { return float64(r.DelayMillis) / 1000 }
+
+// Report describes the window at the end of its run.
+func (w *Window) Report(r cdc.Retention) *Report {
+	delay := time.Since(w.Ended)
+	if !w.Oldest.IsZero() {
+		delay = max(delay, time.Since(w.Oldest))
+	}
+	return &Report{Changes: w.Changes, DelayMillis: delay.Milliseconds(), Retention: r}
+}
+
+// Capture spools the changes of tables from their positions up to now. Call Log.AwaitVisible before a table is copied in
+// place of its changes.
+func Capture(ctx context.Context, log cdc.Log, spool Spool, starts []Start) (*Window, error) {
+	w, err := NewWindow(ctx, log, starts)
+	if err != nil {
+		return nil, err
+	}
+	return w, w.Fill(ctx, log, spool, starts)
+}
+
+// NewWindow describes the tables, and takes the end of the log. The window has no changes yet.
+func NewWindow(ctx context.Context, log cdc.Log, starts []Start) (*Window, error) {
+	tables := make([][]cdc.Table, len(starts))
+	for i, s := range starts {
+		tables[i] = s.Shards
+	}
+	if err := RefusalOf(log.Check(ctx, slices.Concat(tables...))); err != nil {
+		return nil, err
+	}
+	states, err := InspectShards(ctx, log, tables) // first, so that the next run notices what changes from now on
+	if err != nil {
+		return nil, err
+	}
+	w := &Window{Ended: time.Now().UTC(), Parts: map[string]*Part{}}
+	if w.End, err = log.End(ctx); err != nil {
+		return nil, err
+	}
+	for i, s := range starts {
+		part := &Part{TableState: states[i]}
+		if part.Unlogged == "" && s.From != "" {
+			part.From, part.Seen = s.From, s.Seen
+		}
+		w.Parts[s.Name] = part
+	}
+	return w, nil
+}
+
+// ConfirmPartitions follows NewWindow. It forgets each list that may not be that at the end of the window.
+func (w *Window) ConfirmPartitions(ctx context.Context, log cdc.Log, starts []Start) error {
+	if !slices.ContainsFunc(starts, func(s Start) bool { return w.Parts[s.Name].Partitioning != nil }) {
+		return nil
+	}
+	var tables [][]cdc.Table
+	for _, s := range starts {
+		tables = append(tables, s.Shards)
+	}
+	states, err := InspectShards(ctx, log, tables)
+	for i, state := range states {
+		if part := w.Parts[starts[i].Name]; !part.Partitioning.Equal(state.Partitioning) {
+			part.Partitioning = nil
+		}
+	}
+	return err
+}
+
+// Fill spools the changes of some tables of a new window. It reads the log once for each different position.
+func (w *Window) Fill(ctx context.Context, log cdc.Log, spool Spool, starts []Start) error {
+	passes := map[cdc.Span]*pass{}
+	for _, s := range starts {
+		part := w.Parts[s.Name]
+		if part.From == "" {
+			continue
+		}
+		span := cdc.Span{From: part.From, Seen: part.Seen, End: w.End}
+		p := cmp.Or(passes[span], &pass{window: w})
+		passes[span] = p
+		for _, shard := range s.Shards {
+			p.tables = append(p.tables, shard)
+			p.parts = append(p.parts, part)
+			p.isMerged = append(p.isMerged, len(s.Shards) > 1)
+		}
+	}
+	for span, p := range passes {
+		if err := p.read(ctx, log, spool, span); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// RefusalOf joins the failures of Log.Check.
+func RefusalOf(found []plugins.Finding) error {
+	found = slices.DeleteFunc(found, func(f plugins.Finding) bool { return f.Severity != plugins.Fail })
+	if len(found) == 0 {
+		return nil
+	}
+	var texts, hints []string
+	for _, f := range found {
+		texts, hints = append(texts, f.Text), append(hints, f.Hint)
+	}
+	return &plugins.Error{Class: plugins.Fatal, Reason: cmp.Or(found[0].Reason, plugins.ReasonConfig), Op: "read the log of the source",
+		Err: errors.New(strings.Join(texts, "; ")), Hint: strings.Join(hints, "\n")}
+}
+
+// pass reads the log for the tables that have the same position.
+type pass struct {
+	window   *Window
+	tables   []cdc.Table
+	parts    []*Part
+	isMerged []bool
+	writer   *spoolWriter
+	// transaction counts the calls of Begin. lastChanged has the last transaction of each table.
+	transaction int64
+	lastChanged []tableTransaction
+}
+
+// tableTransaction is a transaction that has changed a table.
+type tableTransaction struct {
+	number int64
+	// changesBefore counts those of the table in earlier transactions.
+	changesBefore int64
+}
+
+func (p *pass) read(ctx context.Context, log cdc.Log, spool Spool, span cdc.Span) error {
+	p.writer = spool.newWriter(ctx, len(p.tables))
+	p.writer.changes = p.window.Changes
+	p.lastChanged = make([]tableTransaction, len(p.tables))
+	err := log.Read(ctx, span, p.tables, p)
+	if lost, ok := errors.AsType[*cdc.LostError](err); ok {
+		for table, part := range p.parts {
+			p.Gap(table, lost.Why)
+			part.IsLost = true
+		}
+		err = nil
+	}
+	if err == nil {
+		err = p.writer.flush()
+	}
+	if err = cmp.Or(err, p.writer.close()); err != nil {
+		_ = spool.FS.RemoveAll(ctx, path.Join(spool.Dir, p.writer.name)) // otherwise it goes with the whole spool
+		return err
+	}
+	for i, part := range p.parts {
+		if !part.IsLost { // the changes may be those of a restored server
+			part.Extent = p.writer.tables[i].Extent
+		}
+	}
+	p.window.Changes = p.writer.changes
+	return nil
+}
+
+// Begin implements Sink.
+func (p *pass) Begin() { p.transaction++ }
+
+// Add implements Sink.
+func (p *pass) Add(table int, c *cdc.Change) error {
+	part := p.parts[table]
+	if p.isMerged[table] {
+		p.Gap(table, "the table is merged from several, and has changed outside of the stream")
+	}
+	if part.Gap != "" {
+		return nil
+	}
+	if oldest := &p.window.Oldest; oldest.IsZero() || c.Committed.Before(*oldest) {
+		*oldest = c.Committed.UTC()
+	}
+	if p.lastChanged[table].number != p.transaction {
+		p.lastChanged[table] = tableTransaction{p.transaction, p.writer.tables[table].Changes}
+	}
+	part.IsTruncated = part.IsTruncated || c.Op == cdc.Truncate
+	return p.writer.add(table, c)
+}
+
+// Gap implements Sink.
+func (p *pass) Gap(table int, why string) {
+	p.parts[table].Gap = cmp.Or(p.parts[table].Gap, why)
+	if last := p.lastChanged[table]; last.number == p.transaction {
+		p.writer.tables[table].Changes = last.changesBefore
+	}
+}
+
+// Unordered implements Sink.
+func (p *pass) Unordered(table int, why string) { p.parts[table].Unordered = why }

@@ -1,0 +1,128 @@
+package checkpoint
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// The versions of the run folder layout. A folder gets the oldest one that can hold its job, so that an older weft
+// can continue it. Add one for each change that an older weft would misread.
+const (
+	firstFormat = 1
+	// tablesFormat adds many tables and transforms.
+	tablesFormat = 2
+	// objectFormat is that of a folder on an object store, whose journal is an objectJournal.
+	objectFormat = 3
+	// dividedFormat is that of a run whose journal has a Division.
+	dividedFormat = 3
+	// blocksFormat is that of a run whose journal has an image with blocks; see recordLog.
+	blocksFormat = 3
+	// syncFormat is that of a sync whose position is in job.Plan.Sync. weft 0.4.0 would take its recent rows for all.
+	syncFormat = 4
+	// Format is the newest one.
+	Format = syncFormat
+)
+
+// formatOf returns the oldest format in which no weft ignores a part of the job.
+func formatOf(s *job.Spec) int {
+	if len(s.Setting.Rebuild) > 0 || s.Setting.Prune {
+		return syncFormat
+	}
+	if s.HasTables() || len(s.Transforms) > 0 || s.Setting.RequireEmptyTarget {
+		return tablesFormat
+	}
+	return firstFormat
+}
+
+// oldestFormat returns the format of a new folder.
+func (f Folder) oldestFormat() int {
+	if f.IsOnObjectStore() {
+		return objectFormat
+	}
+	return firstFormat
+}
+
+// raiseFormat must precede the storing of a spec.
+func (f Folder) raiseFormat(ctx context.Context, s *job.Spec) error {
+	return f.raiseFormatTo(ctx, formatOf(s))
+}
+
+// raiseFormatTo never lowers the format.
+func (f Folder) raiseFormatTo(ctx context.Context, n int) error {
+	if n <= f.oldestFormat() {
+		return nil
+	}
+	found, err := get[format](ctx, f, formatName)
+	if err == nil && found.Format >= n || ignoreAbsent(err) != nil {
+		return err
+	}
+	return f.put(ctx, formatName, &format{Format: n})
+}
+
+// formatName is the file that holds the version. A folder without it is older than 1.
+const formatName = "format.json"
+
+// format is the content of formatName.
+type format struct {
+	Format int `json:"format"`
+	// Removing says that Remove has begun.
+	Removing bool `json:"removing,omitempty"`
+}
+
+// Errors of CheckFormat; test with errors.Is.
+var (
+	// ErrNewer: a newer weft made the run folder.
+	ErrNewer error = &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonVersion, Err: errors.New("made by a newer weft"),
+		Hint: "nothing was changed; continue with the version of weft that made it, or submit the job with a new --run-id"}
+	// ErrOlder: an older weft made the run folder.
+	ErrOlder error = &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonVersion, Err: errors.New("made by an older weft"),
+		Hint: "nothing was changed; continue with the version of weft that made it, or submit the job with a new --run-id"}
+)
+
+// CheckFormat returns ErrNewer or ErrOlder if the run folder has an unknown format. A new
+// folder without a spec is accepted, and so is that of a table, whose parent has been checked.
+func (f Folder) CheckFormat(ctx context.Context) error {
+	found, err := get[format](ctx, f, formatName)
+	if errors.Is(err, fs.ErrNotExist) {
+		if _, err := f.FS.Stat(ctx, path.Join(f.Dir, specName)); err != nil {
+			return ignoreAbsent(err)
+		}
+		if found, err = get[format](ctx, f, formatName); errors.Is(err, fs.ErrNotExist) { // another client may just have written both
+			found, err = &format{}, nil
+		}
+	}
+	switch {
+	case err != nil:
+		return err
+	case found.Removing:
+		return fmt.Errorf("run folder %s: %w", f.Dir, ErrRemoving)
+	case found.Format > Format:
+		return fmt.Errorf("run folder %s has format %d, this weft knows %d: %w", f.Dir, found.Format, Format, ErrNewer)
+	case found.Format < firstFormat:
+		return fmt.Errorf("run folder %s has format %d, this weft knows %d: %w", f.Dir, found.Format, Format, ErrOlder)
+	}
+	return nil
+}
+
+// putFormat writes the format file, unless the folder already has a spec.
+func (f Folder) putFormat(ctx context.Context) error {
+	if _, err := f.FS.Stat(ctx, path.Join(f.Dir, specName)); err == nil {
+		return f.refuseRemoving(ctx)
+	}
+	err := f.putNew(ctx, formatName, &format{Format: f.oldestFormat()})
+	if errors.Is(err, fs.ErrExist) {
+		return f.refuseRemoving(ctx)
+	}
+	return err
+}
+
+// RaiseFormatForSync must precede the storing of a sync's plan.
+func (f Folder) RaiseFormatForSync(ctx context.Context) error {
+	return f.raiseFormatTo(ctx, syncFormat)
+}

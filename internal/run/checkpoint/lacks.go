@@ -1,0 +1,42 @@
+package checkpoint
+
+import (
+	"context"
+	"path"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/run/job"
+)
+
+// reportedLacks is what the last run of a job has found missing in its target.
+type reportedLacks struct {
+	Lacks []job.Lack `json:"lacks"`
+}
+
+// MarkKnownLacks sets IsKnown where a list has nothing that the job's last one had not. It keeps the list for the next run.
+func (r Root) MarkKnownLacks(ctx context.Context, name string, list []job.Lack) error {
+	f, file := Folder{FS: r.FS, Dir: path.Join(r.Dir, "lacks")}, job.ID(name)+".json"
+	before, err := get[reportedLacks](ctx, f, file)
+	if err != nil { // a damaged file is replaced
+		before = new(reportedLacks)
+	}
+	isChanged := len(list) != len(before.Lacks)
+	for i, l := range list {
+		at := slices.IndexFunc(before.Lacks, func(old job.Lack) bool { return old.Kind == l.Kind })
+		if at < 0 {
+			isChanged = true
+			continue
+		}
+		old := before.Lacks[at]
+		list[i].IsKnown = l.Count <= old.Count && !slices.ContainsFunc(l.Names, func(name string) bool { return !slices.Contains(old.Names, name) })
+		isChanged = isChanged || !list[i].IsKnown || l.Count != old.Count
+	}
+	if !isChanged {
+		return nil
+	}
+	if err := fsys.MkdirAll(ctx, f.FS, f.Dir, dirPerm); err != nil {
+		return err
+	}
+	return f.put(ctx, file, &reportedLacks{list})
+}

@@ -1,0 +1,79 @@
+package checkpoint
+
+import (
+	"context"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// maxPositionHistory limits the entries of a position. One entry of the kind job.EarlierRuns stands for older runs.
+const maxPositionHistory = 500
+
+// Record adds a run to the history of its position, and moves the position to the end of its range. It may
+// be repeated. It returns ErrOvertaken if another run has moved the position first.
+func (r Root) Record(ctx context.Context, name string, plan *job.Plan, done job.Increment) error {
+	p, err := r.StreamPosition(ctx, name, plan.SourceKey, plan.Stream)
+	if err != nil {
+		return err
+	}
+	if p.Stream != nil && !p.Recorded { // an earlier version of weft has moved it since
+		return p.overtakes(name, plan)
+	}
+	isRecorded := slices.ContainsFunc(p.History, func(n job.Increment) bool { return n.Run == done.Run && n.Planned.Equal(done.Planned) })
+	if isRecorded && (p.Run != done.Run || done.KeepsPosition) {
+		return nil
+	}
+	if !isRecorded {
+		if err := p.overtakes(name, plan); err != nil {
+			return err
+		}
+		p.Append(done)
+		if !done.KeepsPosition {
+			p.Location, p.Run, p.Stream = done.Until, done.Run, plan.Stream
+		}
+	}
+	if p.Stream == nil { // the position was deleted
+		p.Stream = plan.Stream
+	}
+	if done.KeepsPosition {
+		return r.setPosition(ctx, name, r.streamFolder(name, plan.SourceKey, p.Stream), p)
+	}
+	return r.SetPosition(ctx, name, plan.SourceKey, p)
+}
+
+// Newest returns the number of the newest entry of the history; 0 if there is none.
+func (p Position) Newest() int {
+	if len(p.History) == 0 {
+		return 0
+	}
+	return p.History[len(p.History)-1].Number
+}
+
+// Append adds an entry to the history. If that is full, the two oldest entries become one.
+func (p *Position) Append(n job.Increment) {
+	n.Number = p.Newest() + 1
+	p.History, p.Recorded = append(slices.Clone(p.History), n), true
+	if len(p.History) > maxPositionHistory {
+		p.History = slices.Replace(p.History, 0, 2, merged(p.History[0], p.History[1]))
+	}
+}
+
+// merged returns an entry that covers the rows and the targets of two.
+func merged(a, b job.Increment) job.Increment {
+	both := job.Increment{Number: b.Number, Kind: job.EarlierRuns, Planned: b.Planned, From: a.From, Until: b.Until, Source: a.Source, Target: b.Target, Rows: a.Rows + b.Rows}
+	if a.KeepsPosition || b.KeepsPosition { // a back-fill may lie anywhere
+		both.From, both.Source.Start = "", new("")
+	}
+	if b.KeepsPosition {
+		both.Until = a.Until
+	}
+	if a.Source.Query != b.Source.Query || a.Source.Condition != b.Source.Condition {
+		both.Source = plugins.Stream{Start: both.Source.Start, Inclusive: both.Source.Inclusive}
+	}
+	if a.Target.Name+a.Target.Partition > b.Target.Name+b.Target.Partition {
+		both.Target = a.Target
+	}
+	return both
+}

@@ -1,0 +1,87 @@
+package checkpoint
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"path"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/run/job"
+)
+
+// TargetPosition names the last run of an incremental job or a history that has added rows to a target. The record of
+// the target has one for each position, so that a run notices a state folder or a target that was restored.
+type TargetPosition struct {
+	// Job is a digest of the job's name and source. Position is the id of an incremental position.
+	Job      string `json:"job"`
+	Position string `json:"id,omitempty"`
+	// Selection is a digest of the positionName, or else of the condition without its digits.
+	Selection string `json:"selection,omitempty"`
+
+	Run     string    `json:"run"`
+	Planned time.Time `json:"planned"`
+	// Location is the newest value that an incremental job has moved. It is empty if a transform hides that column.
+	Location string `json:"location,omitempty"`
+	// Seq is the first _seq of the run of a history.
+	Seq int64 `json:"seq,omitempty"`
+	// IsUnfinished says that the commit of the run has begun, and has not ended.
+	IsUnfinished bool `json:"unfinished,omitempty"`
+	// Number grows with each change of a position in the record.
+	Number int64 `json:"number"`
+}
+
+// Digest returns a short hash of some values.
+func Digest(values ...any) string {
+	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendf(nil, "%q", values)))
+}
+
+// HasKeyOf reports whether both are states of one position.
+func (p TargetPosition) HasKeyOf(other TargetPosition) bool {
+	return p.Job == other.Job && p.Position == other.Position
+}
+
+// HasRunOf reports whether one run has stored both.
+func (p TargetPosition) HasRunOf(other TargetPosition) bool {
+	return p.Run == other.Run && p.Planned.Equal(other.Planned)
+}
+
+// StoredPosition is the copy that the state folder keeps of the last TargetPosition that a target has accepted.
+type StoredPosition struct {
+	TargetPosition
+	// Target is a digest of the place of the record.
+	Target string `json:"target"`
+}
+
+const storedPositionName = "target.json"
+
+// StoredPositionFile is the file with a StoredPosition.
+type StoredPositionFile struct{ folder Folder }
+
+// StoredPositionFile returns the file beside a position. stream is nil for a history.
+func (r Root) StoredPositionFile(name, sourceKey string, stream *job.Stream) StoredPositionFile {
+	return StoredPositionFile{r.streamFolder(name, sourceKey, stream)}
+}
+
+// Read returns nil if no target has accepted a position.
+func (f StoredPositionFile) Read(ctx context.Context) (*StoredPosition, error) {
+	p, err := get[StoredPosition](ctx, f.folder, storedPositionName)
+	if err != nil {
+		return nil, ignoreAbsent(err)
+	}
+	return p, nil
+}
+
+// Write replaces the file.
+func (f StoredPositionFile) Write(ctx context.Context, p StoredPosition) error {
+	if err := fsys.MkdirAll(ctx, f.folder.FS, f.folder.Dir, dirPerm); err != nil {
+		return err
+	}
+	return f.folder.put(ctx, storedPositionName, &p)
+}
+
+// Remove lets the next run accept a target that has an older position.
+func (f StoredPositionFile) Remove(ctx context.Context) error {
+	return ignoreAbsent(f.folder.FS.Remove(ctx, path.Join(f.folder.Dir, storedPositionName)))
+}

@@ -1,0 +1,197 @@
+package job
+
+import (
+	"encoding/json"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Plan is derived from the Spec once per run, by the first ApplicationMaster or by `weft
+// run`. It is stored as plan.json and never changed. Successors reuse it, so the splits stay
+// the same even if the source changes.
+type Plan struct {
+	// Run is the run id.
+	Run string `json:"run"`
+	// Created is the time of planning; see plugins.Setup.
+	Created time.Time `json:"made"`
+	// Earlier holds the planning times of earlier successful runs with this id.
+	Earlier []time.Time `json:"earlier,omitempty"`
+	// Columns are the reader's columns, and Target the matching columns of the writer.
+	Columns []plugins.Column `json:"columns"`
+	Target  []plugins.Column `json:"target"`
+	// Inferred has the settings that the reader has found; see plugins.Inferrer.
+	Inferred json.RawMessage `json:"inferred,omitempty"`
+	// Source are the reader's own columns if the job has transforms. Columns are then their result.
+	Source []plugins.Column `json:"source_columns,omitempty"`
+	// HidesPosition says that a transform hides the increasing column, so that its locations must not be shown.
+	HidesPosition bool `json:"hides_position,omitempty"`
+	// Definition describes the source for a writer that may create its target; otherwise nil.
+	Definition *plugins.Definition `json:"definition,omitempty"`
+	// ToolSessions is that of plugins.Setup. A plan of a FlinkX or DataX job without it has the older rules.
+	ToolSessions bool `json:"tool_sessions,omitempty"`
+	// HashesDigits is set in each plan after weft 0.4.0. It is the opposite of plugins.Setup.HashesDoubles.
+	HashesDigits bool `json:"hashes_digits,omitempty"`
+	// Survey is what the writer has noted about its target; see plugins.TargetRecorder.
+	Survey string `json:"survey,omitempty"`
+	// HasAllRows says that the source can deliver all rows of the target again.
+	HasAllRows bool `json:"has_all_rows,omitempty"`
+	// Prunes says that the run drops the columns that the source has lost.
+	Prunes bool `json:"prunes,omitempty"`
+	// SchemaChanges are those that the writer has planned; nil if there are none, and no column is stale.
+	SchemaChanges *plugins.SchemaChanges `json:"schema_changes,omitempty"`
+	SyncWay
+	// Sync is what internal/tablesync has planned: for a sync, or for the record of a copy.
+	Sync json.RawMessage `json:"sync,omitempty"`
+	// Logged is set if a sync reads the changes of a log in place of the table.
+	Logged *changelog.ChangePlan `json:"mirror,omitempty"`
+	// Kept is set beside Logged if the run also writes the unchanged rows of the target again.
+	Kept *changelog.KeptPlan `json:"kept,omitempty"`
+	// History is set if the changes of a log become rows.
+	History *changelog.HistoryPlan `json:"history,omitempty"`
+	// Splits in the order of their ids.
+	Splits []plugins.Split `json:"splits"`
+	// KeepsOrder says that the order of the rows in a split decides which one stays. No split is then divided.
+	KeepsOrder bool `json:"keeps_order,omitempty"`
+	// KeepsFilesWhole is that of plugins.Setup. Only the planning of the splits needs it.
+	KeepsFilesWhole bool `json:"-"`
+	// StartLocation and Until bound an incremental run: (start, until].
+	// Both are empty for a job that is not incremental.
+	StartLocation string `json:"start_location,omitempty"`
+	Until         string `json:"until,omitempty"`
+	// SourceKey names the tables and the column of these positions; see plugins.IncrementalReader.Grows.
+	SourceKey string `json:"grows,omitempty"`
+	// Stream is the stream that the run reads. It is nil if the reader has no streams, and in
+	// plans of weft 0.1.0.
+	Stream *Stream `json:"stream,omitempty"`
+	// Increment is the run's entry for the history of its position. It is nil without a Stream, and
+	// in plans of weft 0.2.0, which also lack the following fields.
+	Increment *Increment `json:"increment,omitempty"`
+	// Position is where the position was. A window or a back-fill starts elsewhere, and has a Limit: see
+	// plugins.Setup.Until.
+	Position string  `json:"position,omitempty"`
+	Limit    *string `json:"limit,omitempty"`
+	// Known has the number of the newest entry that the planner has seen in each history, by Stream.Key.
+	Known map[string]int `json:"known,omitempty"`
+	// Protected names the run that has loaded each partition which this run must not overwrite.
+	Protected map[string]string `json:"protected,omitempty"`
+}
+
+// ColumnsOf returns the columns of the batches of a split. Earlier rows of the target have its types.
+func (p *Plan) ColumnsOf(split int) []plugins.Column {
+	if p.Kept.Has(split) {
+		return p.Target
+	}
+	return p.Columns
+}
+
+// PositionBefore returns where the position was when the run was planned.
+func (p *Plan) PositionBefore() string {
+	if p.Increment == nil {
+		return p.StartLocation
+	}
+	return p.Position
+}
+
+// isOlder reports whether weft 0.2.0 or an earlier one has made the plan of a FlinkX or DataX job.
+func (p *Plan) isOlder(d plugins.Dialect) bool {
+	return plugins.RulesOf(d, "") != "" && !p.toolSessions(d)
+}
+
+// UseOlderRules gives the columns of a stored plan the conversions with which its run has begun. Only
+// the plans of FlinkX and DataX jobs have rules.
+func (p *Plan) UseOlderRules() {
+	if p.ToolSessions {
+		return
+	}
+	for _, columns := range [][]plugins.Column{p.Columns, p.Target} {
+		for i := range columns {
+			columns[i].Rules = columns[i].Rules.Older()
+		}
+	}
+}
+
+// toolSessions returns plugins.Setup.ToolSessions. A plan without columns is still being made,
+// and gets the answer recorded.
+func (p *Plan) toolSessions(d plugins.Dialect) bool {
+	if len(p.Columns) == 0 && plugins.RulesOf(d, "") != "" {
+		p.ToolSessions = true
+	}
+	return p.ToolSessions
+}
+
+// Stream identifies the source rows and the target of an incremental job. Each stream has
+// its own position.
+type Stream struct {
+	// ID names the position: the job's positionName, or a name made by weft.
+	ID string `json:"id"`
+	// Source comes from the reader. Writer is the plugin that writes to Target.
+	Source plugins.Stream `json:"source"`
+	Writer string         `json:"writer"`
+	Target plugins.Target `json:"target"`
+	// TargetFile identifies a target on the local disk, however the job spells it. It is empty for other targets.
+	TargetFile string `json:"target_file,omitempty"`
+	// SourceKey is that of the plan. Earlier versions did not store it.
+	SourceKey string `json:"grows,omitempty"`
+	// Shared is the position that weft 0.1.0 kept for all streams of the job, if this stream
+	// continued from it. Other streams may have been read up to there.
+	Shared string `json:"shared,omitempty"`
+	// Earlier holds the first step and the last steps before Source, oldest first.
+	Earlier []Step `json:"earlier,omitempty"`
+	// Dropped has all rows of the first step and of those that were dropped from Earlier; see
+	// plugins.ConditionWidener. It is nil if none was dropped, and in positions of earlier versions.
+	Dropped *plugins.Stream `json:"dropped,omitempty"`
+	// Overruled has the locations of the other positions that overlapped when an operator set this
+	// one, by Key. They do not count while they stay there.
+	Overruled map[string]string `json:"overruled,omitempty"`
+	// Follows names the positions of other jobs whose rows this one continues, as job/Key. Neither job may
+	// move rows that the other has moved since.
+	Follows []string `json:"follows,omitempty"`
+}
+
+// Key identifies the position of a stream among those of its job.
+func (s *Stream) Key() string {
+	return ID(strings.Join(s.Source.Tables, ",")+"."+s.Source.Column) + "/" + ID(s.ID)
+}
+
+// Step records what was read between the previous step and Location.
+type Step struct {
+	Source   plugins.Stream `json:"source"`
+	Location string         `json:"location"`
+}
+
+// Task is an attempt that is assigned to a slot, and its start position.
+type Task struct {
+	plugins.Attempt
+	// From is the position of the newest accepted unit of the split.
+	From plugins.Position `json:"from"`
+	// Sequence is the number the next unit gets.
+	Sequence int `json:"sequence"`
+}
+
+// AttemptID identifies an attempt within its run. It includes the generation, because
+// generations may reuse numbers.
+type AttemptID struct {
+	// Generation started the attempt.
+	Generation int64 `json:"generation"`
+	// Split is the id of the split, Number counts its tries from 1.
+	Split  int `json:"split"`
+	Number int `json:"attempt"`
+}
+
+// HeldSnapshot is the journal record of the source's snapshot and of the slots that have joined it.
+type HeldSnapshot struct {
+	plugins.Snapshot
+	// Slots have joined the snapshot. For a Late one, so has any slot with its token.
+	Slots []SlotID `json:"slots,omitempty"`
+	// Degraded is why the run continued without the snapshot; otherwise empty.
+	Degraded string `json:"degraded,omitempty"`
+}
+
+// SlotID is one slot of one container.
+type SlotID struct {
+	Container string `json:"container"`
+	Number    int    `json:"slot"`
+}

@@ -1,0 +1,104 @@
+package job
+
+import (
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Rounds is the state of a run with the setting every.
+type Rounds struct {
+	// Number counts the rounds that have begun. RunID is the run of the newest one.
+	Number int64  `json:"number"`
+	RunID  string `json:"run_id"`
+	// Next is when the run continues; zero during a round.
+	Next time.Time `json:"next,omitzero"`
+	// Last is the newest round that has ended, and LastSuccess the end of the newest one that has succeeded.
+	Last        *RoundEnd `json:"last,omitempty"`
+	LastSuccess time.Time `json:"last_success,omitzero"`
+}
+
+// RoundEnd is how one round has ended. The folder of its run has the whole Result.
+type RoundEnd struct {
+	Number         int64     `json:"number"`
+	RunID          string    `json:"run_id"`
+	State          State     `json:"state"`
+	Cause          string    `json:"cause,omitempty"`
+	Hint           string    `json:"hint,omitempty"`
+	Ended          time.Time `json:"ended"`
+	DurationMillis int64     `json:"duration_ms"`
+	plugins.Counters
+	Changes *plugins.Changes  `json:"changes,omitempty"`
+	Log     *changelog.Report `json:"log,omitempty"`
+	// Schema names the tables whose definitions have changed, and all that is stale.
+	Schema string `json:"schema,omitempty"`
+}
+
+// End notes the result of the newest round. A killed round has not ended, because it is resumed.
+func (r *Rounds) End(result *Result, at time.Time) {
+	if result.State == StateKilled {
+		return
+	}
+	r.Last = &RoundEnd{Number: r.Number, RunID: r.RunID, State: result.State, Cause: result.Cause, Hint: result.Hint, Ended: at.UTC(),
+		DurationMillis: result.DurationMillis, Counters: result.Counters, Changes: result.Changes, Log: result.Log,
+		Schema: SchemaReportOf(result).Brief()}
+	for _, t := range result.Tables {
+		if t.State == StateFailed {
+			r.Last.Cause, r.Last.Hint = result.Cause+"; table "+t.Table+": "+t.Cause, t.Hint
+			break
+		}
+	}
+	if result.State == StateSucceeded {
+		r.LastSuccess = r.Last.Ended
+	}
+}
+
+// SetRounds gives the result of a repeated run its rounds, and the counts of the last one.
+func (r *Result) SetRounds(rounds Rounds) {
+	rounds.Next = time.Time{}
+	r.Rounds = &rounds
+	if last := rounds.Last; last != nil {
+		r.Counters, r.Changes = last.Counters, last.Changes
+	}
+}
+
+// NewRoundID returns the run id of a round. Its random part keeps targets from taking it for a round of a removed run.
+func NewRoundID(run string, number int64) string {
+	tail := fmt.Sprintf(".round-%d-%s", number, strings.ToLower(rand.Text()[:8]))
+	return run[:min(len(run), maxIDBytes-len(tail))] + tail
+}
+
+var roundTail = lazyregexp.New(`\.round-\d+-[a-z2-7]{8}$`)
+
+// IsRoundID reports whether an id has the form of NewRoundID.
+func IsRoundID(id string) bool { return roundTail().MatchString(id) }
+
+// Repeats reports whether the job runs in rounds.
+func (s *Spec) Repeats() bool { return s.Setting.Every > 0 }
+
+// OnlySyncs reports whether all tables of the job have the mode or writeMode sync.
+func (s *Spec) OnlySyncs() bool {
+	for i := range s.Rules {
+		if one, err := s.ForTable(Table{Rule: i}); err != nil || !one.OnlySyncs() {
+			return false
+		}
+	}
+	if s.HasTables() {
+		return true
+	}
+	var config struct{ WriteMode, Mode string }
+	if json.Unmarshal(s.Writer.Config, &config) != nil {
+		return false
+	}
+	const sync = string(plugins.LoadSync)
+	return strings.EqualFold(config.WriteMode, sync) || strings.EqualFold(config.Mode, sync)
+}
+
+// MasterFailureWindow is how long a failed master of a repeated run counts towards yarn.maxMasterAttempts.
+const MasterFailureWindow = time.Minute

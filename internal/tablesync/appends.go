@@ -1,0 +1,221 @@
+package tablesync
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// An incremental job and a history continue from a position in the state folder. The record has that position too. A
+// commit takes these steps, so that a kill between any two leaves nothing that looks like a restore:
+//
+//	the state folder learns of the run
+//	the record gets the position, as unfinished     unless the target commits the record with the rows
+//	the rows become visible
+//	the record gets the position
+//	the state folder notes that the target has it   checkpoint.StoredPosition
+//
+// So a position that the state folder does not know shows a lost or restored state folder. A position that is older than
+// the noted one shows a restored target.
+
+// maxAppends limits the positions in a record. A job whose condition selects one day adds one each day.
+const maxAppends = 100
+
+// TableRecorder is a writer whose partitions have records of their own.
+type TableRecorder interface {
+	// TableRecord returns the record that all partitions share; nil if there is none.
+	TableRecord(ctx context.Context) (plugins.SyncTarget, error)
+}
+
+// Appends reads and writes the positions of incremental jobs and histories in the record of one target. A nil Appends
+// stores nothing.
+type Appends struct {
+	target Target
+	place  string // the digest in checkpoint.StoredPosition
+	log    *slog.Logger
+}
+
+// AppendsOf returns nil if the target has no record, and for a sync. A job of FlinkX or DataX leaves nothing but its rows,
+// and so does one that writes a single file.
+func AppendsOf(ctx context.Context, spec *job.Spec, writer plugins.Writer, log *slog.Logger) (_ *Appends, err error) {
+	info := plugins.TargetInfoOf(writer)
+	target, hasRecord := TargetOf(writer)
+	if !hasRecord || info.Sync.IsOn || info.KeepsOrder || spec.Dialect != plugins.DialectNative {
+		return nil, nil
+	}
+	if log == nil {
+		log = slog.New(slog.DiscardHandler)
+	}
+	a, place := &Appends{target: target, log: log}, info.Target
+	if place.Name == "" && info.Folder != nil {
+		if place.Name, err = info.Folder(ctx); err != nil {
+			return nil, a.tolerate(err)
+		}
+	}
+	if recorder, ok := plugins.As[TableRecorder](writer); ok {
+		shared, err := recorder.TableRecord(ctx)
+		if err != nil {
+			return nil, a.tolerate(err)
+		}
+		if shared != nil {
+			a.target.plugin, place.Partition = shared, ""
+		}
+	}
+	a.place = checkpoint.Digest(place)
+	return a, nil
+}
+
+// tolerate returns only an error that may pass. These jobs need no privilege but that for their rows.
+func (a *Appends) tolerate(err error) error {
+	if err == nil || plugins.ClassOf(err) == plugins.Transient {
+		return err
+	}
+	a.log.Info("the position is only in the state folder, because the record of the target cannot be used", "why", err)
+	return nil
+}
+
+// AppendsFound is what the record of a target says.
+type AppendsFound struct {
+	Positions []checkpoint.TargetPosition
+	// Own is the position that was asked for; nil if the record lacks it.
+	Own *checkpoint.TargetPosition
+	// Lost is a later state of that position, which the target has had; nil unless the target was restored.
+	Lost *checkpoint.TargetPosition
+}
+
+// Find looks for the position with the key of own. It finds nothing if the record cannot be read.
+func (a *Appends) Find(ctx context.Context, own checkpoint.TargetPosition, file checkpoint.StoredPositionFile) (found AppendsFound, _ error) {
+	if a == nil {
+		return found, nil
+	}
+	stored, err := file.Read(ctx) // first, because a commit writes it last
+	if err != nil {
+		return found, err
+	}
+	now, err := a.target.load(ctx)
+	if err != nil {
+		return found, a.tolerate(err)
+	}
+	found.Positions = now.Appends
+	if at := slices.IndexFunc(now.Appends, own.HasKeyOf); at >= 0 {
+		found.Own = &now.Appends[at]
+	}
+	if stored == nil || stored.Target != a.place || !stored.HasKeyOf(own) {
+		return found, nil
+	}
+	isRestored, err := a.isRestored(ctx, now, found.Own, stored.TargetPosition)
+	if isRestored {
+		found.Lost = &stored.TargetPosition
+	}
+	return found, err
+}
+
+// isRestored reports whether the target has gone back to a time before it accepted a position.
+func (a *Appends) isRestored(ctx context.Context, now loadedRecord, own *checkpoint.TargetPosition, accepted checkpoint.TargetPosition) (bool, error) {
+	// Only SQL databases lock the record. Elsewhere a job that commits at the same moment may overwrite this position.
+	_, isLocked := plugins.As[plugins.RecordLister](a.target.writer)
+	mayBeOverwritten := !isLocked && newestNumber(now.Appends) >= accepted.Number
+	switch {
+	case own != nil:
+		return own.Number < accepted.Number && !own.Planned.After(accepted.Planned) && !mayBeOverwritten, nil
+	case isLocked && len(now.Appends) < maxAppends, a.target.info().ListFiles != nil && now.stored.Text == "":
+		return a.HasRows(ctx)
+	}
+	return false, nil // the record of other targets is gone after healthy changes too, such as the rollover of an index
+}
+
+// HasRows reports whether the table, partition or folder has rows. It is false if the account may not look.
+func (a *Appends) HasRows(ctx context.Context) (bool, error) {
+	hasRows, err := a.target.hasRows(ctx)
+	return hasRows, a.tolerate(err)
+}
+
+// MayHaveRows is HasRows, but also true for a partition, because earlier runs may have written other ones.
+func (a *Appends) MayHaveRows(ctx context.Context) (bool, error) {
+	if partition := plugins.TargetInfoOf(a.target.writer).Target.Partition; partition != "" && partition != "/" {
+		return true, nil
+	}
+	return a.HasRows(ctx)
+}
+
+func newestNumber(list []checkpoint.TargetPosition) (newest int64) {
+	for _, p := range list {
+		newest = max(newest, p.Number)
+	}
+	return newest
+}
+
+// put moves a position to the end of the list, and returns it with its number. It returns nil after a later run.
+func (r *loadedRecord) put(p checkpoint.TargetPosition) *checkpoint.TargetPosition {
+	if at := slices.IndexFunc(r.Appends, p.HasKeyOf); at >= 0 {
+		old := r.Appends[at]
+		if old.HasRunOf(p) && !old.IsUnfinished {
+			return &old
+		}
+		if old.Planned.After(p.Planned) && old.Planned.Before(time.Now()) { // a wrong clock must not lock the position
+			return nil
+		}
+	}
+	p.Number = newestNumber(r.Appends) + 1
+	list := append(slices.DeleteFunc(slices.Clone(r.Appends), p.HasKeyOf), p)
+	r.Appends = list[max(0, len(list)-maxAppends):]
+	r.hasOnlyAppends = !r.exists && !r.stored.IsCreated
+	return &p
+}
+
+// AddTo gives the last operation of a commit the position, if the target commits its record with the rows.
+func (a *Appends) AddTo(ctx context.Context, ops []plugins.Op, p checkpoint.TargetPosition) error {
+	if a == nil || len(ops) == 0 || !a.target.info().CommitsRecord || a.target.info().ListFiles != nil {
+		return nil
+	}
+	last := &ops[len(ops)-1]
+	next, err := a.target.load(ctx)
+	if err != nil {
+		return a.tolerate(err)
+	}
+	old := next.stored.Text
+	if last.Record != nil {
+		next = parseRecord(plugins.SyncRecord{Text: last.Record.New})
+	}
+	if next.exists && !next.IsCopy { // the next sync must see that these rows came after its record
+		return nil
+	}
+	next.put(p)
+	last.Record = &plugins.RecordChange{Old: old, New: next.text()}
+	return nil
+}
+
+// Begin precedes the operations of a commit. It leaves a target without a record alone, because that may not exist yet.
+func (a *Appends) Begin(ctx context.Context, ops []plugins.Op, p checkpoint.TargetPosition) error {
+	if a == nil || len(ops) == 0 || ops[len(ops)-1].Record != nil {
+		return nil
+	}
+	p.IsUnfinished = true
+	return a.tolerate(a.target.update(ctx, func(now *loadedRecord) error {
+		if now.stored.Text != "" {
+			now.put(p)
+		}
+		return nil
+	}))
+}
+
+// Finish follows Run.Finish. It may be repeated.
+func (a *Appends) Finish(ctx context.Context, p checkpoint.TargetPosition, file checkpoint.StoredPositionFile) error {
+	if a == nil {
+		return nil
+	}
+	var accepted *checkpoint.TargetPosition
+	err := a.target.update(ctx, func(now *loadedRecord) error {
+		accepted = now.put(p)
+		return nil
+	})
+	if err != nil || accepted == nil {
+		return a.tolerate(err)
+	}
+	return file.Write(ctx, checkpoint.StoredPosition{TargetPosition: *accepted, Target: a.place})
+}

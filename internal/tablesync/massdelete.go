@@ -1,0 +1,105 @@
+package tablesync
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// largeTable is the number of rows from which a table is protected.
+const largeTable = 1000
+
+const massDeleteAdvice = `Check the source and the filter. If they are right, run it once with --allow-mass-delete`
+
+// massDeleteError refuses to delete most rows of a large target, because its source may be empty or filtered by mistake.
+type massDeleteError struct {
+	target        string
+	deleted, rows int64
+}
+
+func (e massDeleteError) Error() string {
+	return fmt.Sprintf("the sync would delete %d of the %d rows of %s", e.deleted, e.rows, e.target)
+}
+
+func lostRows(c plugins.Changes, hasKey bool) int64 {
+	if !hasKey { // a changed row is a delete and an insert here
+		return c.Deleted - c.Inserted
+	}
+	return c.Deleted
+}
+
+// MayBeMassDelete reports whether changes are worth counting the rows of their table.
+func MayBeMassDelete(s rowsync.Settings, c plugins.Changes, hasKey bool) bool {
+	return !s.AllowMassDelete && lostRows(c, hasKey) > largeTable/2
+}
+
+// IsMassDelete follows MayBeMassDelete. oldRows is the size of the table before the changes.
+func IsMassDelete(c plugins.Changes, hasKey bool, oldRows int64) bool {
+	return oldRows >= largeTable && lostRows(c, hasKey) > oldRows/2
+}
+
+// checkDeletes refuses a mass delete.
+func (r *Run) checkDeletes(ctx context.Context, c plugins.Changes) error {
+	hasKey := r.plan.Table.HasKey && (r.info().ChangesRows() || r.ReadsOnlyChanges()) // otherwise all rows are replaced
+	if !MayBeMassDelete(r.settings, c, hasKey) {
+		return nil
+	}
+	rows, err := r.oldRows(ctx, c)
+	if err != nil || !IsMassDelete(c, hasKey, rows) {
+		return err
+	}
+	refusal := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete, Hint: "its rows are unchanged. " + massDeleteAdvice,
+		Err: massDeleteError{target: r.info().Name, deleted: lostRows(c, hasKey), rows: rows}}
+	if r.deleter == nil {
+		return refusal
+	}
+	refusal.Hint = "new and changed rows are written, but none is deleted. " + massDeleteAdvice
+	return errors.Join(refusal, r.update(ctx, func(now *loadedRecord) error {
+		if now.hasOtherKey(r.plan.KeyDigest) {
+			refusal.Hint = "the key has changed, so the target has the rows under their old and their new keys. " +
+				"Fields that only the target has are deleted with the old ones. " + massDeleteAdvice
+		}
+		if r.isOwn(now) {
+			now.OldRows = rows
+		}
+		return nil
+	}))
+}
+
+// checkNewDay refuses a day that lacks most rows of the newest snapshot. The day itself has no rows to compare with.
+func (r *Run) checkNewDay(newest snapshot, c plugins.Changes) error {
+	c.Deleted = newest.Rows
+	isRenewal := r.o.Plan.Kept != nil // checkDeletes then compares with the day that the log continues
+	if r.settings.AllowMassDelete || isRenewal || !IsMassDelete(c, false, newest.Rows) {
+		return nil
+	}
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete, Hint: "the day is not published. " + massDeleteAdvice,
+		Err: fmt.Errorf("%s would get only %d rows, and the snapshot %s has %d", r.info().Name, c.Inserted, newest.Name, newest.Rows)}
+}
+
+// oldRows returns how many rows the target had before the changes. It stops counting where the deletes are no majority.
+func (r *Run) oldRows(ctx context.Context, c plugins.Changes) (int64, error) {
+	rows := c.Updated + c.Unchanged + c.Deleted
+	if r.ReadsOnlyChanges() {
+		var written int64 // the new rows that the target has already
+		if r.deleter != nil {
+			written = c.Inserted
+		}
+		counted, err := r.countRows(ctx, 2*c.Deleted+written)
+		if err != nil {
+			return 0, err
+		}
+		rows = counted - written
+	}
+	if r.deleter == nil {
+		return rows, nil
+	}
+	now, err := r.load(ctx)
+	if now.OldRows > 0 {
+		rows = min(rows, max(now.OldRows, c.Deleted))
+	}
+	return rows, err
+}

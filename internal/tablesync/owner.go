@@ -1,0 +1,157 @@
+package tablesync
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// A sync overwrites and deletes rows. It may do so without --take-over only if its source can give them back:
+//
+//	the target has                                      the sync is
+//	no rows                                             accepted
+//	rows of a sync or a full copy of the same source    accepted
+//	such rows of another source, or of a filtered copy  accepted if its source has most of them
+//	further rows beside those of the recorded copy      refused
+//	rows without a record                               refused, unless weft has created the table
+
+const takeOverHint = `a sync overwrites and deletes rows. To allow that, run it once with --take-over`
+
+func (t Target) foreignRowsError() error {
+	return fatal(plugins.ReasonForeignRows, takeOverHint, "%s has rows, and weft has no record of a sync or a full copy into it", t.info().Name)
+}
+
+// checkOwner applies these rules. For another source it only sets p.stranger, because the splits are not planned yet.
+func (p *Planner) checkOwner(ctx context.Context) error {
+	r := p.record.record
+	isKnown := p.record.exists || p.record.stored.IsCreated
+	if p.Settings.TakeOver || isKnown && !r.IsCopy && p.isOwnSource(r) {
+		return nil
+	}
+	if hasRows, err := p.hasRows(ctx); !hasRows {
+		return err
+	}
+	if !isKnown {
+		if err := p.findCopy(ctx); err != nil {
+			return err
+		}
+		r = *p.plan.Copy
+	}
+	if r.IsCopy {
+		if err := p.checkCopy(ctx, r); err != nil {
+			return err
+		}
+	}
+	if !p.isOwnSource(r) {
+		p.stranger = fatal(plugins.ReasonForeignRows, "give each source its own target. If this one replaces the other, run it once with --take-over",
+			"%s has the rows of another source, %s", p.info().Name, r.Source.Name)
+	} else if r.IsFiltered {
+		p.stranger = fatal(plugins.ReasonForeignRows, takeOverHint,
+			"%s has the rows of a filtered copy, and the source lacks some of them, so it may be an archive", p.info().Name)
+	}
+	return nil
+}
+
+// isOwnSource is true for a record of weft 0.4.0, which takes the source of its next sync.
+func (p *Planner) isOwnSource(r record) bool {
+	return r.Source == nil || r.Source.isSameAs(p.plan.Source)
+}
+
+// findCopy sets p.plan.Copy from the folder of an earlier run.
+func (p *Planner) findCopy(ctx context.Context) error {
+	if p.o.FindCopy == nil {
+		return p.foreignRowsError()
+	}
+	name, err := p.nameOfCopy(ctx)
+	if err != nil {
+		return err
+	}
+	text, err := p.o.FindCopy(ctx, name)
+	if err != nil {
+		return err
+	}
+	found := parseRecord(plugins.SyncRecord{Text: text})
+	if !found.exists {
+		return p.foreignRowsError()
+	}
+	p.plan.Copy = &found.record
+	return nil
+}
+
+// checkCopy refuses a target that has grown since its copy. It may be an archive of rows that the source has lost.
+func (p *Planner) checkCopy(ctx context.Context, copied record) error {
+	if p.info().ListFiles != nil { // the copy was found by the list of its files, or has replaced those of a sync
+		return nil
+	}
+	rows, err := p.countRows(ctx, copied.Rows+1)
+	switch {
+	case err != nil:
+		return err
+	case rows > copied.Rows:
+		return fatal(plugins.ReasonForeignRows, takeOverHint,
+			"%s has more rows than the %d of its recorded copy, so it may be an archive", p.info().Name, copied.Rows)
+	case copied.IsAppended:
+		return fatal(plugins.ReasonForeignRows, takeOverHint, "several copies have added rows to %s, so it may be an archive", p.info().Name)
+	case rows < copied.Rows && p.plan.Copy != nil: // a run folder does not notice that its target was made again
+		return p.foreignRowsError()
+	}
+	return nil
+}
+
+// previewTime is how long a plan without a run looks for the sampled rows.
+const previewTime = 5 * time.Second
+
+// checkStranger accepts another source if it has most rows of the target, as a restored backup does.
+func (p *Planner) checkStranger(ctx context.Context) (_ []plugins.Finding, err error) {
+	reader, err := p.o.NewReader()
+	if err != nil {
+		return nil, err
+	}
+	defer job.Close("reader", reader, &err)
+	if exporter, ok := plugins.As[plugins.Exporter](reader); ok { // such a source would have to copy its rows first
+		if _, err := exporter.Export(ctx, p.o.Plan.Splits, func(string) error { return p.stranger }); err != nil {
+			return nil, err
+		}
+	}
+	var deadline time.Time
+	if p.o.IsPreview {
+		deadline = time.Now().Add(previewTime)
+	}
+	known := cmp.Or(p.plan.Copy, &p.record.record)
+	hasRows, err := known.Sample.isMostlyIn(ctx, reader, p.o.Plan, deadline)
+	switch {
+	case errors.Is(err, errUndecided):
+		return []plugins.Finding{{Severity: plugins.Warn, Text: p.stranger.Error() + "; the run fails unless this source has most of them"}}, nil
+	case err != nil:
+		return nil, fmt.Errorf("look for the rows of the target in the source: %w", err)
+	case !hasRows:
+		return nil, p.stranger
+	case p.isOwnSource(*known):
+		return nil, nil
+	}
+	return []plugins.Finding{{Severity: plugins.Note, Text: "the source takes the place of " + known.Source.Name + ", because it has most of its rows"}}, nil
+}
+
+// recheckOwner looks for what has happened to the target since the plan. The plan has applied all rules.
+func (r *Run) recheckOwner(ctx context.Context, now *loadedRecord) error {
+	switch {
+	case r.settings.TakeOver || r.plan.Copy != nil && !now.exists:
+		return nil
+	case now.exists || now.stored.IsCreated:
+		isAdmitted := func(s *source) bool { return s != nil && s.isSameAs(now.Source) }
+		if now.Source == nil || r.plan.isOfRelease040 || isAdmitted(r.plan.Admitted) || isAdmitted(r.plan.Source) {
+			return nil
+		}
+		return fatal(plugins.ReasonForeignRows, "give each source its own target",
+			"since this run was planned, %s has got the rows of another source, %s", r.info().Name, now.Source.Name)
+	}
+	if hasRows, err := r.hasRows(ctx); !hasRows {
+		return err
+	}
+	return r.foreignRowsError()
+}

@@ -1,0 +1,179 @@
+package tablesync
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"time"
+
+	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
+)
+
+// Position says how far a target has the changes of its source. It is only a shortcut: without a valid one, a sync compares.
+type Position struct {
+	// WhyInvalid says why the position must not be used.
+	WhyInvalid string `json:"doubt,omitempty"`
+	// Fingerprint is a digest of all that the position belongs to in the source and the job.
+	Fingerprint string `json:"basis,omitempty"`
+	// Newest has the largest value of the column in each source table, from before its rows were read; "" if it had none.
+	Newest []string `json:"newest,omitempty"`
+	// Log is set in place of Newest in a sync by log.
+	Log LogCursor `json:"log,omitzero"`
+	// Definition, Storage and Dependencies are digests of the source's table at that point of the log. If one changes,
+	// the log may lack rows. The positions of weft 0.4.0 have no Dependencies.
+	Definition   string `json:"definition,omitempty"`
+	Storage      string `json:"storage,omitempty"`
+	Dependencies string `json:"dependencies,omitempty"`
+	// Partitioning is that of the table at the same point, if a stream can follow its upkeep.
+	Partitioning *cdc.Partitioning `json:"partitioning,omitempty"`
+	// Snapshot is that in which the last comparison has read a table without a key; "" if it is unknown.
+	Snapshot cdc.Snapshot `json:"view,omitempty"`
+	// Compared is when the last sync that read all rows was planned.
+	Compared time.Time `json:"compared,omitzero"`
+	// StaleColumns are those of the target, for the runs in which the table is idle.
+	StaleColumns []string `json:"stale,omitempty"`
+	// Replays says that the source is a cdc.Replayer. An invalid position then keeps Log.At, so that lost changes are
+	// noticed. Dirty rows leave it valid, because nobody can correct them in the source.
+	Replays bool `json:"replays,omitempty"`
+	// Inferred is what such a source has found out about its columns. It serves when its log has become empty.
+	Inferred json.RawMessage `json:"inferred,omitempty"`
+
+	isOfRelease040 bool
+}
+
+// doubted returns what is left of a position that must not be used. p may be nil.
+func (p *Position) doubted(why string) *Position {
+	if p == nil || !p.Replays {
+		return &Position{WhyInvalid: why}
+	}
+	return &Position{WhyInvalid: why, Replays: true, Inferred: p.Inferred, Log: LogCursor{At: p.Log.At}}
+}
+
+// IsOfRelease040 reports whether only a run can change the record of the position.
+func (p Position) IsOfRelease040() bool { return p.isOfRelease040 }
+
+// MayHaveStaleColumns is also true for a position of weft 0.4.0, which did not list them.
+func (p Position) MayHaveStaleColumns() bool { return len(p.StaleColumns) > 0 || p.isOfRelease040 }
+
+// LogCursor is the part of a Position that many tables share, so that one statement can move them all.
+type LogCursor struct {
+	// At is a cdc.Position.
+	At string `json:"at"`
+	// Job is a digest of the job. It is set when a whole run of that job has succeeded. The table needs no run while
+	// it is the same, and the log has no change.
+	Job string `json:"job"`
+	// Seen is set with Job. It is a position after all that this run has read from the source, also with queries.
+	Seen string `json:"seen,omitempty"`
+	// IsExact says that a stream has left the tables exactly as they were at At, apart from the rows that it has looked up.
+	IsExact bool `json:"exact,omitempty"`
+	// Stream is the name of the StreamCursor while a stream has the table.
+	Stream string `json:"stream,omitempty"`
+}
+
+// The values of Position.WhyInvalid in a first sync.
+const (
+	NewTarget  = "the target is new"
+	NoPosition = "the target has no position"
+)
+
+// Position returns the stored position. It needs no plan.
+func (t Target) Position(ctx context.Context) (Position, error) {
+	if renewer, ok := t.renewer(); ok {
+		base, err := findBase(ctx, renewer)
+		return base.position, err
+	}
+	r, err := t.load(ctx)
+	if err != nil {
+		return Position{}, err
+	}
+	return t.positionIn(ctx, r)
+}
+
+func (t Target) positionIn(ctx context.Context, r loadedRecord) (Position, error) {
+	if why, err := t.whyInvalid(ctx, r); why != "" || err != nil {
+		left := r.Position.doubted(why)
+		left.Log.Stream = cmp.Or(r.Position, &Position{}).Log.Stream
+		return *left, err
+	}
+	p := *r.Position
+	p.isOfRelease040 = r.Source == nil
+	if r.IsUnfinished { // the table is not idle, because that run must be given up
+		p.Log = LogCursor{At: p.Log.At}
+	}
+	return p, nil
+}
+
+func (t Target) whyInvalid(ctx context.Context, r loadedRecord) (string, error) {
+	switch {
+	case r.Position == nil:
+		return NoPosition, nil
+	case r.Position.WhyInvalid != "":
+		return r.Position.WhyInvalid, nil
+	case r.stored.IsEdited:
+		return "another writer has changed the table", nil
+	case t.info().CommitsRecord: // its rows cannot change without the record
+		return "", nil
+	}
+	if identity, err := t.identity(ctx); identity != r.Identity || err != nil {
+		return "the target was altered or created again", err
+	}
+	if hasRows, err := t.hasRows(ctx); !hasRows && !r.IsEmpty || err != nil {
+		return "the target is empty", err
+	}
+	return "", nil
+}
+
+// RecordPlace names the list that has the record, and its entry there. Most targets are their own list. It does no I/O.
+func (t Target) RecordPlace() (list, entry string) {
+	if lister, ok := plugins.As[plugins.RecordLister](t.writer); ok {
+		return lister.RecordPlace()
+	}
+	return t.info().Name, t.info().Name
+}
+
+// MoveLogCursors changes those entries of the list that have the cursor from.
+func (t Target) MoveLogCursors(ctx context.Context, entries []string, from, to LogCursor) error {
+	if lister, ok := plugins.As[plugins.RecordLister](t.writer); ok {
+		before, _ := json.Marshal(from) // strings always marshal
+		after, _ := json.Marshal(to)    // so do these
+		return lister.ReplaceInRecords(ctx, entries, string(before), string(after))
+	}
+	return t.updateIf(ctx, func(c LogCursor) bool { return c == from }, func(p *Position) { p.Log = to })
+}
+
+// AddDependencies completes a position of weft 0.4.0 that is at a place of the log.
+func (t Target) AddDependencies(ctx context.Context, at, dependencies string) error {
+	return t.updateIf(ctx, func(c LogCursor) bool { return c.At == at }, func(p *Position) { p.Dependencies = cmp.Or(p.Dependencies, dependencies) })
+}
+
+func (t Target) updateIf(ctx context.Context, isWanted func(LogCursor) bool, edit func(*Position)) error {
+	return t.update(ctx, func(r *loadedRecord) error {
+		if r.Position != nil && isWanted(r.Position.Log) && !r.stored.IsEdited {
+			edit(r.Position)
+		}
+		return nil
+	})
+}
+
+// invalidate lets the next sync compare the table.
+func (t Target) invalidate(ctx context.Context, why string) error {
+	return t.update(ctx, func(r *loadedRecord) error {
+		if r.Position != nil {
+			r.Position = r.Position.doubted(why)
+		}
+		return nil
+	})
+}
+
+// invalidateLinked follows a failed check of foreign keys. A sync that reads only changes may have missed a row on
+// either side of the key, also in the table of another job. So all tables of the list lose their positions.
+func (t Target) invalidateLinked(ctx context.Context) error {
+	const why = "the check of a foreign key has failed"
+	lister, ok := plugins.As[plugins.RecordLister](t.writer)
+	if !ok {
+		return t.invalidate(ctx, why)
+	}
+	// Each valid position has a fingerprint. That field gives way to the reason, so a second call changes nothing.
+	return lister.ReplaceInRecords(ctx, nil, `"basis":`, `"doubt":"`+why+`","was":`)
+}

@@ -1,0 +1,196 @@
+package tablesync
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/transform/knowncolumns"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// record is what weft remembers of a target.
+type record struct {
+	// Run and Planned name the newest run that has claimed the target. No earlier one may change it.
+	Run     string    `json:"run,omitempty"`
+	Planned time.Time `json:"planned,omitzero"`
+	// IsUnfinished says that this run has not ended its commit. IsCopy says that it was no sync.
+	IsUnfinished bool `json:"unfinished,omitempty"`
+	IsCopy       bool `json:"copy,omitempty"`
+	// HasLateWrite says that a stream has written after the claim of this run, which must therefore store no position.
+	HasLateWrite bool `json:"late_write,omitempty"`
+	// IsFiltered says that this copy has had a filter, and IsAppended that a later copy has added rows to it.
+	IsFiltered bool `json:"filtered,omitempty"`
+	IsAppended bool `json:"appended,omitempty"`
+
+	// Source is where the rows come from. It is nil in a record of weft 0.4.0.
+	Source *source `json:"source,omitempty"`
+	// Rows and Sample describe what the last run has written that has read all rows.
+	Rows   int64  `json:"rows,omitempty"`
+	Sample sample `json:"sample,omitzero"`
+	// Key is a digest of the columns from which the last successful sync has made the ids of a keyed store.
+	Key string `json:"key,omitempty"`
+	// OldRows is the size of the target before a sync whose deletes were refused. The rows that this sync has inserted
+	// must not make the same deletes look small to the next one.
+	OldRows int64 `json:"old_rows,omitempty"`
+	// MarkColumns are those in which rows may be marked as deleted.
+	MarkColumns []string `json:"marks,omitempty"`
+	// Columns says which columns the source had, if the job hides some.
+	Columns knowncolumns.List `json:"columns,omitempty"`
+
+	// Position is nil unless the last sync was by a column or by log. It is valid while the table has the same Identity,
+	// and has rows or was left empty.
+	Position *Position `json:"position,omitempty"`
+	Identity string    `json:"identity,omitempty"`
+	IsEmpty  bool      `json:"empty,omitempty"`
+
+	// Appends has the positions of incremental jobs and histories, the newest last.
+	Appends []checkpoint.TargetPosition `json:"appends,omitempty"`
+	// hasOnlyAppends says that weft has neither created nor synced the target. The text is then only that list, which no
+	// release takes for the permission to sync.
+	hasOnlyAppends bool
+}
+
+// maxRecordBytes lets a record fit into a property of Hive's metastore, also when it is encoded.
+const maxRecordBytes = 2900
+
+func (r record) text() string {
+	if r.hasOnlyAppends && r.Run == "" { // a sync that takes the target over names its run
+		return jsonText(r.Appends)
+	}
+	text := r.marshal()
+	excess := len(text) - maxRecordBytes
+	if r.Appends != nil { // Hive divides a longer record among several properties
+		excess -= len(jsonText(r.Appends))
+	}
+	if r.Position != nil && r.Position.Partitioning != nil { // only a target of a stream gets this list, and has room for it
+		excess -= len(jsonText(r.Position.Partitioning))
+	}
+	if excess > 0 && r.Columns != "" {
+		r.Columns = r.Columns.Cut(len(r.Columns) - excess)
+		return r.marshal()
+	}
+	return text
+}
+
+func (r record) marshal() string {
+	text, err := json.Marshal(r)
+	if err != nil {
+		panic(err) // strings, numbers and times of today always marshal
+	}
+	return string(text)
+}
+
+// loadedRecord is a record with what its target has said about it.
+type loadedRecord struct {
+	record
+	stored plugins.SyncRecord
+	exists bool // false for a damaged record, and for one that hasOnlyAppends
+}
+
+func parseRecord(stored plugins.SyncRecord) loadedRecord {
+	var r record
+	if strings.HasPrefix(stored.Text, "[") && json.Unmarshal([]byte(stored.Text), &r.Appends) == nil {
+		stored.IsCreated = false // ClickHouse says that of each table with a record
+		return loadedRecord{record: record{Appends: r.Appends, hasOnlyAppends: true}, stored: stored}
+	}
+	if json.Unmarshal([]byte(stored.Text), &r) != nil {
+		return loadedRecord{stored: stored}
+	}
+	if r.Source == nil {
+		r.readRelease040(stored.Text)
+	}
+	return loadedRecord{record: r, stored: stored, exists: true}
+}
+
+// Target is a writer that can sync.
+type Target struct {
+	writer any
+	plugin plugins.SyncTarget
+}
+
+// TargetOf returns false for a writer that cannot sync.
+func TargetOf(writer any) (Target, bool) {
+	plugin, ok := plugins.As[plugins.SyncTarget](writer)
+	return Target{writer: writer, plugin: plugin}, ok
+}
+
+func (t Target) info() plugins.SyncInfo { return plugins.TargetInfoOf(t.writer).Sync }
+
+func (t Target) load(ctx context.Context) (loadedRecord, error) {
+	stored, err := t.plugin.LoadRecord(ctx)
+	return parseRecord(stored), err
+}
+
+// maxSwaps limits the tries of an update. Each further one means that another run has written the record meanwhile.
+const maxSwaps = 10
+
+// update lets edit change the record, and stores it if it has changed.
+func (t Target) update(ctx context.Context, edit func(*loadedRecord) error) error {
+	for try := 1; ; try++ {
+		r, err := t.load(ctx)
+		if err != nil {
+			return err
+		}
+		before := r.text()
+		if err := edit(&r); err != nil || r.text() == before {
+			return err
+		}
+		err = t.plugin.SwapRecord(ctx, plugins.RecordChange{Old: r.stored.Text, New: r.text()})
+		if !errors.Is(err, plugins.ErrRecordChanged) || try == maxSwaps {
+			return err
+		}
+	}
+}
+
+func (t Target) hasRows(ctx context.Context) (bool, error) {
+	findRows := plugins.TargetInfoOf(t.writer).FindRows
+	if findRows == nil {
+		return false, contractError("TargetInfo.FindRows")
+	}
+	name, err := findRows(ctx)
+	return name != "", err
+}
+
+func (t Target) identity(ctx context.Context) (string, error) {
+	if identity := t.info().Identity; identity != nil {
+		return identity(ctx)
+	}
+	return "", nil
+}
+
+var errEnoughRows = errors.New("enough rows are counted")
+
+// countRows counts the rows that are not marked as deleted. It may stop at most.
+func (t Target) countRows(ctx context.Context, most int64) (rows int64, _ error) {
+	if count := t.info().CountRows; count != nil {
+		return count(ctx, most)
+	}
+	keyed, ok := plugins.As[plugins.KeyedTarget](t.writer)
+	if !ok {
+		return 0, contractError("SyncInfo.CountRows")
+	}
+	err := keyed.EachKey(ctx, nil, func(_, _ []byte) error {
+		rows++
+		if rows >= most {
+			return errEnoughRows
+		}
+		return nil
+	})
+	if errors.Is(err, errEnoughRows) {
+		return rows, nil
+	}
+	return rows, err
+}
+
+func contractError(missing string) error {
+	return &plugins.Error{Class: plugins.Bug, Err: fmt.Errorf("the writer syncs, but lacks %s", missing)}
+}
+
+func fatal(reason plugins.Reason, hint, format string, args ...any) error {
+	return &plugins.Error{Class: plugins.Fatal, Reason: reason, Hint: hint, Err: fmt.Errorf(format, args...)}
+}

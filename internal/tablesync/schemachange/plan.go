@@ -1,0 +1,270 @@
+package schemachange
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// The values of Request.Policy.
+const (
+	Follow = "add"
+	Fail   = "fail"
+	Ignore = "ignore"
+)
+
+// Request asks how an existing table follows its source.
+type Request struct {
+	plugins.Migration
+	// Name names the table in messages, as in "table orders".
+	Name string
+	// Want is what a first run would create today, and Have is the table.
+	Want, Have *Table
+	// Made is Plan.Made of the last run. It is nil unless weft has created the table. Any other table only gets new
+	// columns and wider types.
+	Made *Table
+	// Policy is the job's schemaChange; "" is Follow.
+	Policy string
+	// IsDeclared says that Want comes from a catalogue. Inferred types are no reason to rebuild.
+	IsDeclared bool
+	// CanRebuild says that the run syncs or replaces all rows, and that the target can build a table anew.
+	CanRebuild bool
+	// ConvertsValues says that a type which cannot follow is no error: the rows that do not fit it are dirty.
+	ConvertsValues bool
+
+	// Widen returns a type that holds the values of both columns, and to which the target can change have in place. That
+	// is have.Type if the column holds them already.
+	Widen func(have, want Column) (wider string, ok bool)
+	// Obstacle, if not nil, says why the target cannot do these steps in place; "" if it can.
+	Obstacle func([]Step) (string, error)
+}
+
+// Plan has the changes of one table.
+type Plan struct {
+	Steps []Step `json:"steps,omitempty"`
+	// WhyRebuilt says why the run builds the table anew; "" if it does the steps in place.
+	WhyRebuilt string `json:"why_rebuilt,omitempty"`
+	// Ignored are the columns of the source that the policy Ignore leaves out.
+	Ignored []string `json:"ignored,omitempty"`
+	// Made is what the target stores for the next run; nil if the table is the user's.
+	Made *Table `json:"made,omitempty"`
+}
+
+// Changes describes the plan for the engine.
+func (p Plan) Changes() plugins.SchemaChanges {
+	c := plugins.SchemaChanges{IsRebuilt: p.WhyRebuilt != ""}
+	for _, step := range p.Steps {
+		c.Steps = append(c.Steps, step.Text)
+	}
+	for _, column := range cmp.Or(p.Made, new(Table)).Columns {
+		if column.IsStale {
+			c.StaleColumns = append(c.StaleColumns, column.Name)
+		}
+	}
+	return c
+}
+
+// RebuildHint names the command that builds a table anew.
+func RebuildHint(m plugins.Migration) string {
+	name := m.Table
+	if strings.ContainsFunc(name, func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("_.-", r)
+	}) {
+		name = "'" + strings.ReplaceAll(name, "'", `'\''`) + "'"
+	}
+	return "run it once with --rebuild " + name
+}
+
+// planner holds the state of Make.
+type planner struct {
+	Request
+	plan Plan
+	// mayRebuild says that the table is weft's, and that its source can fill a new one.
+	mayRebuild bool
+	// converted are the columns whose type stays behind that of the source.
+	converted []Column
+}
+
+// Make compares the designs. Its error says why the table cannot follow, and what to do.
+func Make(r Request) (Plan, error) {
+	p := &planner{Request: r}
+	if r.Rebuild {
+		if !r.CanRebuild || !r.HasAllRows {
+			return Plan{}, refusal("leave --rebuild out, and change the table by hand", "this run cannot build %s anew: it does not replace all its rows", r.Name)
+		}
+		p.Made = cmp.Or(r.Made, new(Table))
+		p.Policy = Follow
+		p.IsDeclared = true
+		p.plan.WhyRebuilt = "the run asks for it"
+	}
+	p.mayRebuild = r.CanRebuild && r.HasAllRows && p.IsDeclared && p.Made != nil && p.Policy != Fail && p.Policy != Ignore
+	if !p.mayRebuild && len(r.Want.Columns) > 0 && !slices.ContainsFunc(r.Want.Columns, func(c Column) bool { return r.Have.Column(c.Name) != nil }) {
+		return Plan{}, refusal("give the columns the names of the table, as the header of a file does, or write to a new table",
+			"%s has none of the source's columns, such as %q", r.Name, r.Want.Columns[0].Name)
+	}
+	p.compare()
+	if p.Policy == Ignore {
+		return p.ignored(), nil
+	}
+	if err := p.chooseWay(); err != nil {
+		return Plan{}, err
+	}
+	return p.plan, nil
+}
+
+func refusal(hint, format string, args ...any) error {
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Hint: hint, Err: fmt.Errorf(format, args...)}
+}
+
+func (p *planner) add(kind Kind, old, next Column, format string, args ...any) {
+	p.plan.Steps = append(p.plan.Steps, Step{Kind: kind, Old: old, New: next, Text: fmt.Sprintf(format, args...)})
+}
+
+// compare lists the steps, whether or not they are allowed.
+func (p *planner) compare() {
+	isWanted := map[string]bool{} // by the names in the table
+	for _, want := range p.Want.Columns {
+		have := p.Have.Column(want.Name)
+		if have == nil || have.Name != want.Name && p.Want.Column(have.Name).Name == have.Name { // that one differs only in case
+			p.add(Add, Column{}, want, "column %q is new", want.Name)
+			continue
+		}
+		isWanted[have.Name] = true
+		p.compareColumn(*have, want)
+	}
+	if p.Made == nil {
+		return
+	}
+	p.plan.Made = &Table{Columns: slices.Clone(p.Want.Columns), Key: p.Want.Key, IsKeyKnown: true}
+	for _, have := range p.converted { // a later run may be able to follow
+		p.plan.Made.Column(have.Name).Type = have.Type
+	}
+	for _, have := range p.Have.Columns {
+		if made := p.Made.Column(have.Name); made != nil && !isWanted[have.Name] {
+			p.compareLost(have, *made)
+		}
+	}
+	p.compareKeys(slices.IndexFunc(p.Have.Key, func(name string) bool { return !isWanted[name] && p.Made.Column(name) != nil }))
+}
+
+// compareColumn leaves a type alone unless the source has changed it, because the user may have chosen it.
+func (p *planner) compareColumn(have, want Column) {
+	made, isOwn := p.Made.Column(want.Name), p.Made != nil && p.IsDeclared
+	next := have
+	want.Name = have.Name
+	if p.mayRebuild && made != nil && made.Variant != want.Variant {
+		p.add(Retype, have, want, "column %q becomes %s", have.Name, strings.TrimSpace(want.Type+" "+want.Variant))
+		return
+	}
+	if made == nil || made.Type != want.Type || p.Rebuild {
+		wider, ok := p.Widen(have, want)
+		switch {
+		case !ok && p.ConvertsValues && !p.mayRebuild && p.Policy != Fail:
+			p.converted = append(p.converted, have)
+		case ok && p.mayRebuild && !p.isAlike(wider, made, want), !ok && isOwn:
+			p.add(Retype, have, want, "column %q needs %s, but is %s", have.Name, want.Type, have.Type)
+			return
+		case ok && wider != have.Type:
+			next.Type = wider
+			p.add(Widen, have, next, "column %q needs %s in place of %s", have.Name, wider, have.Type)
+		}
+	}
+	if isOwn && have.NotNull && !want.NotNull && !slices.Contains(p.Have.Key, have.Name) {
+		next.NotNull = false
+		p.add(AllowNull, have, next, "column %q may be NULL now", have.Name)
+	}
+}
+
+// isAlike reports whether a wider type is as good as the wanted one: it has another spelling, or only a larger size.
+// made may be nil. Its type is spelt like the wanted one, and that of the catalogue may not be.
+func (p *planner) isAlike(wider string, made *Column, want Column) bool {
+	if back, ok := p.Widen(want, Column{Name: want.Name, Type: wider}); wider == want.Type || ok && back == want.Type {
+		return true
+	}
+	differsInSize := func(other string) bool {
+		return strings.EqualFold(sizes().ReplaceAllString(other, ""), sizes().ReplaceAllString(want.Type, ""))
+	}
+	return !p.Rebuild && (differsInSize(wider) || made != nil && differsInSize(made.Type))
+}
+
+var sizes = lazyregexp.New(`\(\d[\d, ]*\)?`)
+
+// compareLost looks at a column that weft has made, and that the source lacks.
+func (p *planner) compareLost(have, made Column) {
+	if p.Prune {
+		p.add(Drop, have, Column{}, "column %q is dropped", have.Name)
+		return
+	}
+	if !made.IsStale || have.NotNull {
+		next := have
+		next.NotNull = false
+		p.add(Retire, have, next, "the source has no column %q any more, so new rows have NULL there", have.Name)
+	}
+	made.IsStale = true
+	p.plan.Made.Columns = append(p.plan.Made.Columns, made)
+}
+
+// compareKeys leaves a key that the user has added or removed. Without a rebuild it also leaves one that the source has.
+// lost is the place of a column in the key that the source lacks; -1 if there is none.
+func (p *planner) compareKeys(lost int) {
+	want, have := p.Want.Key, p.Have.Key
+	isChanged := p.Rebuild || p.Made.IsKeyKnown && !SameNames(p.Made.Key, want)
+	switch {
+	case SameNames(want, have):
+	case lost >= 0 && len(want) == 0:
+		p.add(Rekey, Column{}, Column{}, "the source has no column %q, which identifies the rows", have[lost])
+	case lost >= 0, len(want) > 0 && len(have) > 0, isChanged && p.mayRebuild:
+		p.add(Rekey, Column{}, Column{}, "the key is (%s), but the table has (%s)", strings.Join(want, ", "), strings.Join(have, ", "))
+	case isChanged: // a later run may be able to follow
+		p.plan.Made.Key = p.Made.Key
+	}
+}
+
+// ignored returns the plan that leaves the table as it is.
+func (p *planner) ignored() Plan {
+	plan := Plan{Made: p.Made}
+	for _, step := range p.plan.Steps {
+		if step.Kind == Add {
+			plan.Ignored = append(plan.Ignored, step.New.Name)
+		}
+	}
+	return plan
+}
+
+// chooseWay decides between the steps in place, a rebuild and a refusal.
+func (p *planner) chooseWay() (err error) {
+	var all, notInPlace []string
+	for _, step := range p.plan.Steps {
+		all = append(all, step.Text)
+		if step.Kind == Retype || step.Kind == Rekey {
+			notInPlace = append(notInPlace, step.Text)
+		}
+	}
+	why := strings.Join(notInPlace, "; ")
+	switch {
+	case all == nil || p.Rebuild:
+		return nil
+	case why != "":
+	case p.Policy == Fail:
+		return refusal(`change the table by hand, or set "schemaChange": "add"`, "the source no longer fits %s: %s", p.Name, strings.Join(all, "; "))
+	case p.Obstacle != nil:
+		if why, err = p.Obstacle(p.plan.Steps); why == "" || err != nil {
+			return err
+		}
+		notInPlace = append(all, why)
+	}
+	if why == "" || p.mayRebuild {
+		p.plan.WhyRebuilt = why
+		return nil
+	}
+	hint := `change the table by hand, or write to a new one. If you drop it, a copy creates it anew; with "schemaChange": "ignore" the values that do not fit make dirty rows`
+	if p.CanRebuild && p.HasAllRows {
+		hint = "to build the table anew from its source, " + RebuildHint(p.Migration)
+	}
+	return refusal(hint, "the source no longer fits %s: %s", p.Name, strings.Join(notInPlace, "; "))
+}

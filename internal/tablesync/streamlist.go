@@ -1,0 +1,110 @@
+package tablesync
+
+import (
+	"context"
+	"encoding/json"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// listedCursor is the StreamCursor of a target that keeps its records in one list. A stream cannot write the record of
+// each table for each batch. So their records only name another entry of the list, which has the cursor.
+//
+//	orders            {..., "position": {"log": {"at": "", "job": "", "stream": "NAME"}}}
+//	_weft stream NAME {"at": "...", "job": "...", "seen": "...", "exact": true, "batch": 17}
+//
+// Settle copies the cursor back and removes that entry, and a batch that misses it is rolled back. A run that does not
+// know the entry finds no position, and compares.
+type listedCursor struct {
+	list    changelog.Records
+	name    string
+	start   LogCursor
+	batches int64
+}
+
+func (c *listedCursor) entry() string { return "_weft stream " + c.name }
+
+// reference is what the records of the tables have in place of a cursor.
+func (c *listedCursor) reference() string { return jsonText(LogCursor{Stream: c.name}) }
+
+// streamRecord is the text of the entry. Batch makes each text a new one.
+type streamRecord struct {
+	LogCursor
+	Batch int64 `json:"batch"`
+}
+
+func jsonText(value any) string {
+	text, _ := json.Marshal(value) // strings and numbers always marshal
+	return string(text)
+}
+
+// Join implements StreamCursor.
+func (c *listedCursor) Join(ctx context.Context, entries []string) error {
+	if err := c.list.Replace(ctx, entries, jsonText(c.start), c.reference()); err != nil {
+		return err
+	}
+	if err := c.require(ctx, entries); err != nil {
+		return err
+	}
+	return c.list.Insert(ctx, c.entry(), jsonText(streamRecord{LogCursor: c.start}))
+}
+
+// require fails unless the entries still belong to the stream. It locks them.
+func (c *listedCursor) require(ctx context.Context, entries []string) error {
+	if len(entries) == 0 {
+		return nil
+	}
+	count, err := c.list.CountWith(ctx, entries, c.reference())
+	if err == nil && count != len(entries) {
+		return ErrStreamFenced
+	}
+	return err
+}
+
+// Move implements StreamCursor.
+func (c *listedCursor) Move(ctx context.Context, to LogCursor, changed []string) error {
+	c.batches++
+	found, err := c.list.Update(ctx, c.entry(), jsonText(streamRecord{to, c.batches}))
+	if err != nil {
+		return err
+	}
+	if !found {
+		return ErrStreamFenced
+	}
+	return c.require(ctx, changed)
+}
+
+// Settle implements StreamCursor.
+func (c *listedCursor) Settle(ctx context.Context) (LogCursor, error) {
+	text, err := c.list.Get(ctx, c.entry())
+	if err != nil || text == "" {
+		return LogCursor{}, err
+	}
+	var stored streamRecord
+	if json.Unmarshal([]byte(text), &stored) != nil {
+		stored = streamRecord{} // the tables are compared
+	}
+	if err := c.list.Replace(ctx, nil, c.reference(), jsonText(stored.LogCursor)); err != nil {
+		return LogCursor{}, err
+	}
+	return stored.LogCursor, c.list.Delete(ctx, c.entry())
+}
+
+func (c *listedCursor) edit(ctx context.Context, entry string, change func(*record)) error {
+	text, err := c.list.Get(ctx, entry)
+	if err != nil {
+		return err
+	}
+	r := parseRecord(plugins.SyncRecord{Text: text})
+	if r.Position == nil || !strings.Contains(text, c.reference()) {
+		return ErrStreamFenced
+	}
+	change(&r.record)
+	if r.marshal() == text {
+		return nil
+	}
+	_, err = c.list.Update(ctx, entry, r.marshal())
+	return err
+}
