@@ -90,6 +90,8 @@ type Locator interface {
 type TableState struct {
 	// Unlogged says why the log never has all changes of the table, as that of a view; "" if it has.
 	Unlogged string `json:"unlogged,omitempty"`
+	// Remedy is the SQL or the step after which the log has them. It is "" if there is none.
+	Remedy string `json:"remedy,omitempty"`
 	// Unordered says why two rows may have one key within a transaction, as with a deferrable constraint.
 	Unordered string `json:"unordered,omitempty"`
 	// Definition is a digest of its columns and keys.

@@ -34,7 +34,9 @@ func mergeStates(shards []cdc.Table, states []cdc.TableState) cdc.TableState {
 	merged, sum := cdc.TableState{Identity: states[0].Identity}, sha256.New()
 	for i, s := range states {
 		fmt.Fprintf(sum, "%q\n", []string{shards[i].Schema, shards[i].Name, s.Definition, s.Storage, s.Dependencies})
-		merged.Unlogged = cmp.Or(merged.Unlogged, s.Unlogged)
+		if merged.Unlogged == "" {
+			merged.Unlogged, merged.Remedy = s.Unlogged, s.Remedy
+		}
 		merged.Unordered = cmp.Or(merged.Unordered, s.Unordered)
 		merged.Cascades = append(merged.Cascades, s.Cascades...)
 		if !slices.Equal(s.Identity, merged.Identity) {
