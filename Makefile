@@ -34,8 +34,8 @@ package: ## build tar.gz, deb, rpm and the Airflow wheel in dist/
 image: ## build the OCI image dist/weft-image.tar for amd64 and arm64 (CERTIFICATES=ca.pem: trust these authorities, too)
 	env -u GOARCH $(GO) run ./scripts/image -version $(VERSION) $(if $(GOARCH),-goarch $(GOARCH)) $(if $(CERTIFICATES),-certificates $(CERTIFICATES))
 
-# test/suite chooses the tests, shares their servers and prints their times. docs/internals/testing.md has the variables.
-suite = $(GO) build -buildvcs=false -o bin/suite ./test/suite && \
+# test/repo/suite chooses the tests, shares their servers and prints their times. docs/internals/testing.md has the variables.
+suite = $(GO) build -buildvcs=false -o bin/suite ./test/repo/suite && \
 	exec bin/suite $(1) -folder '$(or $(PKG),.)' -part '$(PART)' $(if $(filter 1,$(RECORD)),-record) $(if $(filter 1,$(LIST)),-n) -- $(TESTFLAGS)
 
 test: ## run the short tests, a sample of each feature, with MariaDB, PostgreSQL and YARN (PKG=plugins/mysql: one folder; TESTFLAGS=-count=1: more flags)
@@ -55,24 +55,24 @@ race: ## run tests with the race detector (needs gcc)
 
 fault: ## run the long fault tests: simulations (SEEDS=10000), random kills (KILLS=100), ApplicationMaster kills (MASTERS=30), runs on Kubernetes (ROUNDS=100); SECURE=1 runs all fault tests with Kerberos
 ifdef SECURE
-	$(GO) test -tags long -count=1 -timeout 0 -v ./test/fault -kerberos -skip WithKerberos
+	$(GO) test -tags long -count=1 -timeout 0 -v ./test/clusters/fault -kerberos -skip WithKerberos
 else
 	$(GO) test -count=1 -timeout 0 -run TestSimulation ./am -seeds $(or $(SEEDS),10000)
-	$(GO) test -tags long -count=1 -timeout 0 -v -run 'TestKilledRuns|TestF05' ./test/fault -kills $(or $(KILLS),100) -masters $(or $(MASTERS),30)
-	$(GO) test -tags long -count=1 -timeout 0 -v -run TestKilledPods ./test/kubernetes -rounds $(or $(ROUNDS),100)
+	$(GO) test -tags long -count=1 -timeout 0 -v -run 'TestKilledRuns|TestF05' ./test/clusters/fault -kills $(or $(KILLS),100) -masters $(or $(MASTERS),30)
+	$(GO) test -tags long -count=1 -timeout 0 -v -run TestKilledPods ./test/clusters/kubernetes -rounds $(or $(ROUNDS),100)
 endif
 
 matrix: ## copy a table with all types from every reader to every writer
-	$(GO) test -tags long -count=1 -timeout 0 -v ./test/matrix -systems 0
+	$(GO) test -tags long -count=1 -timeout 0 -v ./test/copy/matrix -systems 0
 
 soak: ## run jobs and inject a fault every 20 to 90 s (MINUTES=60)
-	$(GO) test -tags long -count=1 -timeout 0 -v -run TestSoak ./test/fault -soak $(or $(MINUTES),60)m
+	$(GO) test -tags long -count=1 -timeout 0 -v -run TestSoak ./test/clusters/fault -soak $(or $(MINUTES),60)m
 
 fuzz: ## run every fuzz target (SECONDS_EACH=5)
 	scripts/fuzz $(or $(SECONDS_EACH),5)
 
 lint: ## check the coding rules, and run the linters of Go, Python and JavaScript
-	$(GO) test -tags long -vet=off -count=1 -timeout 40m ./test/lint
+	$(GO) test -tags long -vet=off -count=1 -timeout 40m ./test/repo/lint
 
 generate: ## update the generated files
 	$(GO) generate ./...

@@ -13,7 +13,7 @@ import (
 )
 
 // The code between the two lines stands in docs/internals/plugin-guide.md; a test in
-// test/lint compares them.
+// test/repo/lint compares them.
 
 // guide begins
 

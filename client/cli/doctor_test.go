@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
-// test/mainjob runs weft doctor on real clusters.
+// test/clusters/mainjob runs weft doctor on real clusters.
 func TestDoctorWithoutCluster(t *testing.T) {
 	dir := t.TempDir()
 	doctor := func() ran {

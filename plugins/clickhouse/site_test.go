@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster"
-	"github.com/weft-hadoop/weft/test/proxy"
+	"github.com/weft-hadoop/weft/test/rig/proxy"
 )
 
 func TestOwnSourceUnderAnotherAddress(t *testing.T) {

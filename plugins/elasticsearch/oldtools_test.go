@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/test/recorded"
 	"github.com/weft-hadoop/weft/test/rig"
+	"github.com/weft-hadoop/weft/test/rig/recorded"
 )
 
 // The results are those of the real tools with Elasticsearch 6.8.

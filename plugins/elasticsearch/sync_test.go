@@ -8,9 +8,9 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/weft-hadoop/weft/test/proxy"
 	"github.com/weft-hadoop/weft/test/rig"
-	"github.com/weft-hadoop/weft/test/syncrig"
+	"github.com/weft-hadoop/weft/test/rig/proxy"
+	"github.com/weft-hadoop/weft/test/rig/syncrig"
 )
 
 func syncInto(s server, index string) *syncrig.User {

@@ -5,7 +5,7 @@ package elasticsearch
 import (
 	"testing"
 
-	"github.com/weft-hadoop/weft/test/syncrig"
+	"github.com/weft-hadoop/weft/test/rig/syncrig"
 )
 
 func TestSyncFollowsAChangedKey(t *testing.T) {

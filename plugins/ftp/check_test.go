@@ -18,8 +18,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster"
-	"github.com/weft-hadoop/weft/test/proxy"
 	"github.com/weft-hadoop/weft/test/rig"
+	"github.com/weft-hadoop/weft/test/rig/proxy"
 )
 
 func (s *site) wantFinding(c plugins.Checker, severity plugins.Severity, reason plugins.Reason, text string) {

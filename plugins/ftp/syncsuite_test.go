@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/cluster/compare"
 	"github.com/weft-hadoop/weft/test/rig"
-	"github.com/weft-hadoop/weft/test/syncrig"
+	"github.com/weft-hadoop/weft/test/rig/syncrig"
 )
 
 func TestSyncConforms(t *testing.T) {

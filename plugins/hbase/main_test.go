@@ -24,8 +24,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/plugintest"
 	"github.com/weft-hadoop/weft/test/cluster"
-	"github.com/weft-hadoop/weft/test/proxy"
 	"github.com/weft-hadoop/weft/test/rig"
+	"github.com/weft-hadoop/weft/test/rig/proxy"
 )
 
 var (

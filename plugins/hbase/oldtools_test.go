@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/weft-hadoop/weft/test/recorded"
 	"github.com/weft-hadoop/weft/test/rig"
+	"github.com/weft-hadoop/weft/test/rig/recorded"
 )
 
 // The results are those of the real tools with HBase 2.6. Bytes are written as the HBase shell does.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/test/cluster"
-	"github.com/weft-hadoop/weft/test/proxy"
 	"github.com/weft-hadoop/weft/test/rig"
+	"github.com/weft-hadoop/weft/test/rig/proxy"
 )
 
 // The process is killed between the renames of a commit, and when it is done. No partition then shows old and new rows of an

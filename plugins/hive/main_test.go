@@ -19,7 +19,7 @@ import (
 )
 
 // The tests run the built program against both releases of Hive, one test after the other. Tables are on the
-// local disk; test/fault and test/secure have them on HDFS.
+// local disk; test/clusters/fault and test/clusters/secure have them on HDFS.
 var (
 	shared  cluster.Shared
 	program = rig.Program{Points: true}

@@ -13,8 +13,8 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster"
-	"github.com/weft-hadoop/weft/test/migrationrig"
 	"github.com/weft-hadoop/weft/test/rig"
+	"github.com/weft-hadoop/weft/test/rig/migrationrig"
 )
 
 // load runs weft copy or weft sync from the source's table t. Without a target table it takes all tables.

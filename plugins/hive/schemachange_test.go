@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster"
-	"github.com/weft-hadoop/weft/test/proxy"
 	"github.com/weft-hadoop/weft/test/rig"
+	"github.com/weft-hadoop/weft/test/rig/proxy"
 )
 
 // source is a schema of MariaDB.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster"
-	"github.com/weft-hadoop/weft/test/syncrig"
+	"github.com/weft-hadoop/weft/test/rig/syncrig"
 )
 
 func TestMasksSurviveInDailyPartitions(t *testing.T) {

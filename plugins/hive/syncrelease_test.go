@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster"
-	"github.com/weft-hadoop/weft/test/syncrig"
+	"github.com/weft-hadoop/weft/test/rig/syncrig"
 )
 
 // One property shows the owner and has the number of rows, so one case tests both. Its name depends on the partition.

@@ -16,7 +16,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/weft-hadoop/weft/test/syncrig"
+	"github.com/weft-hadoop/weft/test/rig/syncrig"
 )
 
 const threeSnapshots = `--writer=properties={"weft.max-snapshots": "3", "history.expire.min-snapshots-to-keep": "1", "weft.expired-files-kept-ms": "0"}`

@@ -13,9 +13,9 @@ import (
 
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster"
-	"github.com/weft-hadoop/weft/test/migrationrig"
 	"github.com/weft-hadoop/weft/test/rig"
-	"github.com/weft-hadoop/weft/test/syncrig"
+	"github.com/weft-hadoop/weft/test/rig/migrationrig"
+	"github.com/weft-hadoop/weft/test/rig/syncrig"
 )
 
 const prune, rebuild = "--setting=prune=true", `--setting=rebuild=["t"]`

@@ -10,7 +10,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"github.com/weft-hadoop/weft/test/syncrig"
+	"github.com/weft-hadoop/weft/test/rig/syncrig"
 )
 
 func TestSyncContinuesRelease040(t *testing.T) {

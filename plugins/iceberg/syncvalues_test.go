@@ -5,7 +5,7 @@ package iceberg_test
 import (
 	"testing"
 
-	"github.com/weft-hadoop/weft/test/syncrig"
+	"github.com/weft-hadoop/weft/test/rig/syncrig"
 )
 
 func TestSyncChangesNoValue(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/rig"
-	"github.com/weft-hadoop/weft/test/syncrig"
+	"github.com/weft-hadoop/weft/test/rig/syncrig"
 )
 
 // keyedSource has records with keys and tombstones, in the partition that their key chooses.

@@ -5,7 +5,7 @@ package kafka
 import (
 	"testing"
 
-	"github.com/weft-hadoop/weft/test/proxy"
+	"github.com/weft-hadoop/weft/test/rig/proxy"
 )
 
 func TestOwnSourceUnderAnotherAddress(t *testing.T) {

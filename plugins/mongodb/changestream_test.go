@@ -10,7 +10,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo"
 
 	"github.com/weft-hadoop/weft/test/rig"
-	"github.com/weft-hadoop/weft/test/syncrig"
+	"github.com/weft-hadoop/weft/test/rig/syncrig"
 )
 
 // loggedSource changes the collection t by updates, whose events have no document, and by replacements.

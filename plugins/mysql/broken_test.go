@@ -22,7 +22,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster"
-	"github.com/weft-hadoop/weft/test/proxy"
+	"github.com/weft-hadoop/weft/test/rig/proxy"
 )
 
 // heap is a target that counts the keys of sealed units; slow is called before

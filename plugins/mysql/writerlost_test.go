@@ -11,7 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster"
-	"github.com/weft-hadoop/weft/test/proxy"
+	"github.com/weft-hadoop/weft/test/rig/proxy"
 )
 
 // F22: the answer to COMMIT is lost. The writer reads back what became of it, and

@@ -11,7 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/test/cluster/tns"
-	"github.com/weft-hadoop/weft/test/migrationrig"
+	"github.com/weft-hadoop/weft/test/rig/migrationrig"
 )
 
 func (s *schema) nightly() *migrationrig.Nightly {

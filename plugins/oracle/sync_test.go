@@ -11,7 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/test/cluster/tns"
 	"github.com/weft-hadoop/weft/test/rig"
-	"github.com/weft-hadoop/weft/test/syncrig"
+	"github.com/weft-hadoop/weft/test/rig/syncrig"
 )
 
 func urlOf(s *schema, table string) string {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/plugintest"
-	"github.com/weft-hadoop/weft/test/proxy"
+	"github.com/weft-hadoop/weft/test/rig/proxy"
 )
 
 // conformTable has every kind, NULLs and texts that break what is careless.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/test/proxy"
+	"github.com/weft-hadoop/weft/test/rig/proxy"
 )
 
 // When the answer to COMMIT is lost, the checkpoint row is read back: the unit

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster/tds"
-	"github.com/weft-hadoop/weft/test/migrationrig"
+	"github.com/weft-hadoop/weft/test/rig/migrationrig"
 )
 
 func (s *schema) nightly() *migrationrig.Nightly {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/test/cluster/tds"
 	"github.com/weft-hadoop/weft/test/rig"
-	"github.com/weft-hadoop/weft/test/syncrig"
+	"github.com/weft-hadoop/weft/test/rig/syncrig"
 )
 
 // weftFrom runs a command from a table of another schema into this one. The table may be *.

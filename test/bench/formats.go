@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/weft-hadoop/weft/test/formats"
+	"github.com/weft-hadoop/weft/test/copy/formats"
 )
 
 var _ = register("formats", formatCases)

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/test/cluster/dataset"
-	"github.com/weft-hadoop/weft/test/proxy"
+	"github.com/weft-hadoop/weft/test/rig/proxy"
 )
 
 var _ = register("slots", slotCases)

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/weft-hadoop/weft/test/visitor"
+	"github.com/weft-hadoop/weft/test/rig/visitor"
 )
 
 var (

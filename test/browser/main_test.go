@@ -11,7 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig"
-	"github.com/weft-hadoop/weft/test/visitor"
+	"github.com/weft-hadoop/weft/test/rig/visitor"
 )
 
 var (

@@ -10,7 +10,7 @@ import (
 
 	"github.com/chromedp/chromedp/kb"
 
-	"github.com/weft-hadoop/weft/test/visitor"
+	"github.com/weft-hadoop/weft/test/rig/visitor"
 )
 
 // markup leaves an attribute and a text area, and is an element that shows in the console too.

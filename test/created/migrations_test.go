@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/weft-hadoop/weft/test/migrationrig"
+	"github.com/weft-hadoop/weft/test/rig/migrationrig"
 )
 
 var (

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/rig"
-	"github.com/weft-hadoop/weft/test/syncrig"
+	"github.com/weft-hadoop/weft/test/rig/syncrig"
 )
 
 var storedTables = []syncrig.StoredCase{syncrig.Created, syncrig.TakenOver, syncrig.ByColumn, syncrig.Marked, syncrig.Large}

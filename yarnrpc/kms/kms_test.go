@@ -17,7 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/token"
 )
 
-// The servers of this file fail on demand. test/secure has a real KMS.
+// The servers of this file fail on demand. test/clusters/secure has a real KMS.
 
 func TestParseProvider(t *testing.T) {
 	for uri, want := range map[string][]string{

@@ -47,7 +47,7 @@ func readFirstColumn(data []byte) (values []string, err error) {
 	return values, nil
 }
 
-// samples have the types that Hive does not write. Package test/formats reads Hive's files.
+// samples have the types that Hive does not write. Package test/copy/formats reads Hive's files.
 var samples = []struct {
 	fieldType string
 	value     any

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// The bytes are those of Java 17; "" means that it has none. test/formats compares all characters.
+// The bytes are those of Java 17; "" means that it has none. test/copy/formats compares all characters.
 func TestCharsetsAsInJava(t *testing.T) {
 	for _, test := range []struct{ charset, text, want string }{
 		{"GBK", "€", "a2e3"}, {"MS936", "€", "80"}, {"GBK", "镕", "e946"}, {"GB2312", "镕", ""}, {"GB18030", "\ue000😀", "aaa19439fc36"},

@@ -15,7 +15,7 @@ import (
 )
 
 // sequenceFile returns a file with a marker before every third value. With a codec it has blocks.
-// Package test/formats reads the files that Hadoop writes.
+// Package test/copy/formats reads the files that Hadoop writes.
 func sequenceFile(t testing.TB, codec Codec) (file []byte, values []string) {
 	const sync = "0123456789abcdef"
 	sized := func(s string) string { return string([]byte{byte(len(s))}) + s }

@@ -8,7 +8,7 @@ import (
 	"github.com/tsuna/gohbase/pb"
 )
 
-// The tests against a real HBase are in plugins/hbase and test/secure.
+// The tests against a real HBase are in plugins/hbase and test/clusters/secure.
 
 func FuzzAnswers(f *testing.F) {
 	cell := appendCell(nil, []byte("row"), serverColumn, 7, []byte("value"))

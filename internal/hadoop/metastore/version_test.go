@@ -7,7 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 )
 
-// Vendors name their release. Apache's servers are asked in TestDatabase and test/oldcluster.
+// Vendors name their release. Apache's servers are asked in TestDatabase and test/clusters/oldcluster.
 func TestReleaseOfVendors(t *testing.T) {
 	for version, want := range map[string]int{"3.1.3000.7.1.9.0-387": 3, "2.1.1-cdh6.3.2": 2} {
 		c := open(t, "thrift://"+fake(t, func(string, thrift.Struct) (thrift.Struct, *thrift.Exception) {

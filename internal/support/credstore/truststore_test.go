@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// truststores returns one certificate as DER, as JKS and as PEM. test/secure reads a truststore that keytool wrote.
+// truststores returns one certificate as DER, as JKS and as PEM. test/clusters/secure reads a truststore that keytool wrote.
 func truststores(t testing.TB) (der, jks, text []byte) {
 	t.Helper()
 	key, template := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)), &x509.Certificate{SerialNumber: big.NewInt(1)}

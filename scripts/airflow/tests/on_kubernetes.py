@@ -1,4 +1,4 @@
-"""Jobs that run on Kubernetes. Only TestAirflow in test/kubernetes starts these tests."""
+"""Jobs that run on Kubernetes. Only TestAirflow in test/clusters/kubernetes starts these tests."""
 
 from __future__ import annotations
 

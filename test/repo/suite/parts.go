@@ -1,0 +1,127 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+const partsFile = "test/repo/suite/parts.txt"
+
+// These names of parts have a meaning. All other names only describe their tests.
+const (
+	// short is the part that make test runs. It gets each test without the tag long that no rule takes.
+	short = "short"
+	// core is the part that runs in each run of CI, whatever the time limit is.
+	core = "core"
+	// long gets each test with the tag long that no rule takes.
+	long = "long"
+)
+
+// rule is a line of partsFile. It puts one test, or the tests of some files, into a part.
+type rule struct {
+	part string
+	// tests is the name of a test, or a pattern for the names of files.
+	tests string
+	line  int
+}
+
+func (r rule) namesFiles() bool { return strings.HasSuffix(r.tests, ".go") }
+
+func (r rule) matches(t test) bool {
+	if !r.namesFiles() {
+		return r.tests == t.name
+	}
+	isMatch, err := path.Match(r.tests, t.file)
+	return isMatch && err == nil
+}
+
+// readRules returns the rules of each package by its folder.
+func readRules(root string, packages graph) (map[string][]rule, error) {
+	text, err := os.ReadFile(filepath.Join(root, partsFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	rules := make(map[string][]rule)
+	var heading suiteKey
+	for i, line := range strings.Split(string(text), "\n") {
+		line, _, _ = strings.Cut(line, "#")
+		words := strings.Fields(line)
+		switch {
+		case len(words) == 0:
+		case len(words) == 2 && packages[words[0]] != nil:
+			heading = suiteKey{dir: words[0], part: words[1]}
+		case len(words) == 1 && heading.dir != "":
+			rules[heading.dir] = append(rules[heading.dir], rule{part: heading.part, tests: words[0], line: i + 1})
+		default:
+			return nil, fmt.Errorf("%s:%d: expected the folder of a package and the name of a part, or one test or file below such a line", partsFile, i+1)
+		}
+	}
+	return rules, nil
+}
+
+// cutIntoParts puts each test of the packages into a part.
+func cutIntoParts(root string, packages []*pkg) error {
+	rules, err := readRules(root, graphOf(packages))
+	if err != nil {
+		return err
+	}
+	for _, p := range packages {
+		if err := p.cutIntoParts(rules[p.dir]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// cutIntoParts fills p.parts. It refuses a rule that takes no test, because a renamed test would leave its part unnoticed.
+func (p *pkg) cutIntoParts(rules []rule) error {
+	p.parts = make(map[string][]test)
+	isUsed := make(map[rule]bool)
+	add := func(t test, rules []rule, otherwise string) (part string) {
+		part = otherwise
+		if r, ok := ruleFor(t, rules); ok {
+			part = r.part
+			isUsed[r] = true
+		}
+		p.parts[part] = append(p.parts[part], t)
+		return part
+	}
+	longRules := slices.DeleteFunc(slices.Clone(rules), func(r rule) bool { return r.part == short })
+	for _, t := range p.tests {
+		if t.needsTag {
+			add(t, longRules, long)
+			continue
+		}
+		part := add(t, rules, short)
+		if part == short && p.tagAddsServers {
+			add(t, longRules, long)
+		}
+	}
+	for _, r := range rules {
+		if !isUsed[r] {
+			return fmt.Errorf("%s:%d: %s puts no test of %s into the part %s: it is misspelt, another line takes its tests, or a short test has the tag long",
+				partsFile, r.line, r.tests, p.dir, r.part)
+		}
+	}
+	return nil
+}
+
+// ruleFor returns the first rule that names the test, or else the first that names its file.
+func ruleFor(t test, rules []rule) (rule, bool) {
+	for _, byFile := range []bool{false, true} {
+		for _, r := range rules {
+			if r.namesFiles() == byFile && r.matches(t) {
+				return r, true
+			}
+		}
+	}
+	return rule{}, false
+}
