@@ -61,7 +61,9 @@ func (p changePlanner) chooseLog(ctx context.Context, made *Result, source cdc.S
 	var part *changelog.Part
 	if why == "" && p.Window != nil {
 		part = p.ownPart()
-		why = part.Unlogged
+		if why = part.Unlogged; part.Remedy != "" {
+			why += ". To end that: " + part.Remedy
+		}
 	}
 	if why != "" {
 		return why, p.refuseGap(why)

@@ -16,21 +16,22 @@ import (
 
 // loggedTable is what the catalogue says about a table whose events matter.
 type loggedTable struct {
-	name     sqlconn.Table
-	unlogged string
-	columns  []loggedColumn
-	traits   []columnTraits // of each column
-	charset  string
-	engine   string // in lower case
+	name sqlconn.Table
+	// unlogged says why the log may lack changes of the table, and remedy what ends that.
+	unlogged, remedy string
+	columns          []loggedColumn
+	traits           []columnTraits // of each column
+	charset          string
+	engine           string // in lower case
 	// hashes counts the hidden columns that MariaDB logs after the others, one for each unique key on long values.
 	hashes     int
 	definition hash.Hash
 	children   []cascade
 	parents    []cascadeParent
-	// deleteRules are those of its children.
+	// deleteRules say what a delete of one of its rows does to each child table.
 	deleteRules   []*deleteRule
 	isPartitioned bool
-	// mark is that of its history, if it has one. followed is set by a Read that has met the table.
+	// mark is what its history has stored about it, if it has a history. followed is set by a Read that has met the table.
 	mark     changelog.Mark
 	followed *followedTable
 }
@@ -74,7 +75,7 @@ func (in *inspection) table(schema, name string) *loggedTable {
 	key := in.nameOf(schema, name)
 	if in.tables[key] == nil {
 		in.tables[key] = &loggedTable{name: key, mark: in.marks[key], definition: sha256.New(),
-			unlogged: "the account sees no table " + key.String()}
+			unlogged: "the account sees no table " + key.String(), remedy: grantSelect(key)}
 		in.unread[key.Schema] = append(in.unread[key.Schema], key.Name)
 	}
 	return in.tables[key]
@@ -109,7 +110,8 @@ func (l *binlog) Inspect(ctx context.Context, tables []cdc.Table) (states []cdc.
 	}
 	cascades := cascadesAmong(wanted, tables)
 	for _, t := range wanted {
-		state := cdc.TableState{Unlogged: t.unlogged, Definition: fmt.Sprintf("%.12x", t.definition.Sum(nil)), Facts: t.facts(), Cascades: cascades[t]}
+		state := cdc.TableState{Unlogged: t.unlogged, Remedy: t.remedy,
+			Definition: fmt.Sprintf("%.12x", t.definition.Sum(nil)), Facts: t.facts(), Cascades: cascades[t]}
 		if ids := storage[t.name]; ids != "" {
 			state.Storage = fmt.Sprintf("%.12x", sha256.Sum256([]byte(ids)))
 		}
@@ -169,6 +171,7 @@ func (t *loggedTable) passUnlogged() {
 	for _, c := range t.children {
 		if t.unlogged != "" && c.child.unlogged == "" && !c.isEarlier {
 			c.child.unlogged = "a foreign key cascades from " + t.name.Name + ", and " + t.unlogged
+			c.child.remedy = t.remedy
 			c.child.passUnlogged()
 		}
 	}
@@ -201,7 +204,7 @@ func (in *inspection) describe(ctx context.Context, schema string, names []any) 
 		}
 	}
 	each("table_type, engine", []string{"table_collation", "create_options"}, "tables", "", func(t *loggedTable, row []*string) {
-		t.unlogged = in.whyUnlogged(schema, sqlconn.Text(row[0]), sqlconn.Text(row[1]))
+		t.unlogged, t.remedy = in.whyUnlogged(t.name, sqlconn.Text(row[0]), sqlconn.Text(row[1]))
 		t.engine = strings.ToLower(sqlconn.Text(row[1]))
 		t.charset = charsetName(sqlconn.Text(row[2]))
 		t.isPartitioned = strings.Contains(sqlconn.Text(row[3]), "partitioned")
@@ -241,19 +244,29 @@ func traitsOf(isNullable bool, extra string) columnTraits {
 	return columnTraits{IsStored: isStored, IsPlain: isStored && !words.has("INVISIBLE"), IsNotNull: !isNullable, IsAutoIncrement: words.has("AUTO_INCREMENT")}
 }
 
-func (in *inspection) whyUnlogged(schema, kind, engine string) string {
-	has := func(list string) bool { return slices.Contains(strings.Split(list, ","), schema) }
+// whyUnlogged returns cdc.TableState.Unlogged and Remedy. No remedy removes data, such as the old rows of a versioned table.
+func (in *inspection) whyUnlogged(table sqlconn.Table, kind, engine string) (why, remedy string) {
+	has := func(list string) bool { return slices.Contains(strings.Split(list, ","), table.Schema) }
 	switch s := in.status; {
 	case kind == "SYSTEM VERSIONED":
-		return "the log of a system-versioned table mixes old rows with current ones"
+		return "the log of a system-versioned table mixes old rows with current ones", ""
 	case kind != "BASE TABLE":
-		return "a view has no log"
+		return "a view has no log", ""
 	case !slices.Contains(loggingEngines, strings.ToLower(engine)):
-		return "rows of the engine " + engine + " can change without being logged"
+		if strings.EqualFold(engine, "memory") { // the other engines keep their rows elsewhere, and would be cut off from them
+			remedy = "ALTER TABLE " + quote(table.Schema) + "." + quote(table.Name) + " ENGINE = InnoDB"
+		}
+		return "rows of the engine " + engine + " can change without being logged", remedy
 	case s.only != "" && !has(s.only), s.only == "" && has(s.ignored):
-		return "binlog_do_db or binlog_ignore_db leaves out database " + schema
+		return "binlog_do_db or binlog_ignore_db leaves out database " + table.Schema,
+			"restart the server without binlog_do_db and binlog_ignore_db"
 	}
-	return ""
+	return "", ""
+}
+
+// grantSelect is the remedy for a table whose definition the account may not read.
+func grantSelect(table sqlconn.Table) string {
+	return "grant the account SELECT on the whole table " + quote(table.Schema) + "." + quote(table.Name)
 }
 
 // addCascades adds a child to its parents. Some servers show the actions to an account that only reads in SHOW CREATE TABLE alone.
@@ -261,6 +274,7 @@ func (in *inspection) addCascades(ctx context.Context, child *loggedTable, refer
 	created, err := sqlconn.FirstRow(in.query(ctx, "SHOW CREATE TABLE "+quote(child.name.Schema)+"."+quote(child.name.Name)))
 	if serverErrorOf(err) != nil {
 		child.unlogged = "the foreign keys of " + child.name.Name + " cannot be read"
+		child.remedy = grantSelect(child.name)
 		return nil
 	} else if err != nil {
 		return err

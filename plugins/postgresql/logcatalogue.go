@@ -19,10 +19,8 @@ import (
 type loggedTable struct {
 	cdc.TableState
 	// leaves are the object ids of the relations that have its rows.
-	leaves []uint32
-	// publishable names the relations that a new publication can list for it without harm.
-	publishable []string
-	members     []member
+	leaves  []uint32
+	members []member
 	// described has the members that the server has described to Read, by their transactions. Those outside of the
 	// window are under "".
 	described map[string][]uint32
@@ -49,17 +47,17 @@ type member struct {
 	// Membership is Storage without File. IsListed says that the publication names it.
 	Membership, File string
 	IsListed         bool
-	// AccessMethod is the result of accessMethodQuery, and Extension that of extensionQuery.
+	// AccessMethod names a table access method other than heap. Extension names an extension that manages the table.
 	AccessMethod, Extension string
 	PrimaryKey              string
 	Columns, Labels         map[string]cdc.Fact
-	// Types is the result of typesQuery, and Route that of routeQuery.
+	// Types has a digest of each enum and composite type in its columns. Route has the catalogue rows that publish it.
 	Types map[string]string
 	Route string
 	// Generated has attgenerated of each generated column. PublishesStored says that the publication has the stored ones.
 	Generated       map[string]string
 	PublishesStored bool
-	// Lineage and Horizon are those of fileNotes. Filled names the columns whose old rows get a default from the catalogue.
+	// Lineage is the result of lineageQuery, and Horizon the oldest open transaction. Filled names the columns whose old rows get a default from the catalogue.
 	Lineage string
 	Horizon int64
 	Filled  []string
@@ -152,16 +150,23 @@ func (l *changeLog) Inspect(ctx context.Context, tables []cdc.Table) ([]cdc.Tabl
 		members[m.Place] = append(members[m.Place], m)
 	}
 	l.tables = map[cdc.Table]*loggedTable{}
-	states := make([]cdc.TableState, len(tables))
+	inspected := make([]*loggedTable, len(tables))
 	for i, t := range tables {
-		l.tables[t] = l.tableOf(members[i])
-		states[i] = l.tables[t].TableState
+		inspected[i] = tableOf(members[i])
+		l.tables[t] = inspected[i]
+	}
+	if err := l.addRemedies(ctx, inspected); err != nil {
+		return nil, err
+	}
+	states := make([]cdc.TableState, len(tables))
+	for i, t := range inspected {
+		states[i] = t.TableState
 	}
 	return states, nil
 }
 
 // tableOf joins the members of a table, of which the first is its root.
-func (l *changeLog) tableOf(members []member) *loggedTable {
+func tableOf(members []member) *loggedTable {
 	if len(members) == 0 {
 		return &loggedTable{TableState: cdc.TableState{Unlogged: "no table has exactly this name"}}
 	}
@@ -180,8 +185,7 @@ func (l *changeLog) tableOf(members []member) *loggedTable {
 			t.Identity = m.Identity
 		}
 	}
-	t.publishable = l.publishable(members)
-	t.Unlogged = cmp.Or(t.Unlogged, l.whyUnpublished(members))
+	t.Unlogged = cmp.Or(t.Unlogged, whyUnpublished(members))
 	t.Facts = factsOf(members)
 	t.addDependencies(members)
 	t.Partitioning = partitioningOf(members)
@@ -234,8 +238,13 @@ func (l *changeLog) Check(ctx context.Context, tables []cdc.Table) (found []plug
 		NOT EXISTS (SELECT`+l.ownSlot()+` AND (plugin, database) IS DISTINCT FROM ('pgoutput'::name, current_database())),
 		EXISTS (SELECT`+publication+`), NOT EXISTS (SELECT`+publication+` AND NOT (pubinsert AND pubupdate AND pubdelete AND pubtruncate))`,
 		&user, &isLogical, &isPrimary, &mayReplicate, &hasRoom, &isOwnSlot, &hasPublication, &publishesAll)
+	// Widening the publication could make UPDATE fail in its other tables, and its subscribers would get more changes.
+	var create string
+	other := l.publication + "_all"
 	if err == nil && (!hasPublication || !publishesAll) {
-		_, err = l.Inspect(ctx, tables)
+		if _, err = l.Inspect(ctx, tables); err == nil {
+			create, err = l.createPublication(ctx, pick(hasPublication, other, l.publication))
+		}
 	}
 	if err != nil {
 		return []plugins.Finding{plugins.FindingOf("", err)}
@@ -245,12 +254,9 @@ func (l *changeLog) Check(ctx context.Context, tables []cdc.Table) (found []plug
 	require(mayReplicate, plugins.ReasonPermission, "the account may not use replication slots", "run: ALTER ROLE "+user+" REPLICATION")
 	require(hasRoom, plugins.ReasonConfig, "all replication slots are taken", "raise max_replication_slots, or remove a slot that weft slots lists")
 	require(isOwnSlot, plugins.ReasonConfig, "slot "+l.slot+" has another database or plugin", "name another one with --reader slot=NAME")
-	// Widening the publication could make UPDATE fail in its other tables, and its subscribers would get more changes.
-	other := l.publication + "_all"
 	require(publishesAll, plugins.ReasonConfig, "publication "+l.publication+" leaves out a kind of changes",
-		"name another one with --reader publication="+other+". As the owner of the tables, run: "+l.createPublication(other))
-	require(hasPublication, plugins.ReasonConfig, "the database has no publication "+l.publication,
-		"as the owner of the tables, run: "+l.createPublication(l.publication))
+		"name another one with --reader publication="+other+". "+create)
+	require(hasPublication, plugins.ReasonConfig, "the database has no publication "+l.publication, "create it. "+create)
 	if found == nil {
 		return []plugins.Finding{{Severity: plugins.OK, Text: "publication " + l.publication + " can be read through slot " + l.slot}}
 	}

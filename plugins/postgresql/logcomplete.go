@@ -40,7 +40,7 @@ func (m member) whyUnlogged() string {
 	case why != "":
 		return why
 	case m.IsDetaching:
-		return "its partition " + m.Name + " is half detached. ALTER TABLE ... DETACH PARTITION ... FINALIZE completes that"
+		return "its partition " + m.Name + " is half detached"
 	case m.IsRoot && m.HasPolicy:
 		return "row-level security hides rows, which the log would show"
 	case m.IsFiltered:
@@ -49,6 +49,18 @@ func (m member) whyUnlogged() string {
 		return "the publication has publish_via_partition_root, which hides a truncated partition"
 	}
 	return ""
+}
+
+// whyUnpublished returns "" if the publication has each member that has rows.
+func whyUnpublished(members []member) string {
+	at := slices.IndexFunc(members, func(m member) bool { return m.Kind != "p" && !m.IsPublished })
+	switch {
+	case at < 0:
+		return ""
+	case slices.ContainsFunc(members, func(m member) bool { return m.IsPublished }):
+		return "its partition " + members[at].Name + " is not published"
+	}
+	return "it is not published"
 }
 
 // isBornInside reports whether a member was created as a partition of its parent, and was published from then on. The

@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
-var advisedSQL = regexp.MustCompile(`run: ((?:CREATE|ALTER) .*)`)
+var advisedSQL = regexp.MustCompile(`(?:run|into the log): ((?:CREATE|ALTER) .*)`)
 
 // followsAdvice runs the SQL that a history of the table t prints, and writes to the source after each statement. It
 // returns the output of the first run that has no advice.
@@ -33,6 +33,9 @@ func (d *database) followsAdvice() string {
 	return ""
 }
 
+// replaceKey is a migration that updates rows while the table t has no primary key.
+const replaceKey = "ALTER TABLE t DROP CONSTRAINT t_pkey, ADD code text; UPDATE t SET code = 'T' || id; ALTER TABLE t ADD PRIMARY KEY (code, id)"
+
 // adviceCase creates the table t. want is what weft says in the end, and later must succeed after that.
 type adviceCase struct{ name, create, want, later string }
 
@@ -45,7 +48,7 @@ func checkAdvice(t *testing.T, server *cluster.Postgres, cases ...adviceCase) {
 				if said := source.followsAdvice(); !strings.Contains(said, c.want) {
 					t.Errorf("weft does not say %q:\n%s", c.want, said)
 				}
-				source.exec(c.later + "; " + increment.change)
+				source.exec(c.later+"; "+increment.change, "CREATE TABLE later AS SELECT 1 AS n; UPDATE later SET n = 2")
 			})
 		}
 	}
@@ -54,6 +57,16 @@ func checkAdvice(t *testing.T, server *cluster.Postgres, cases ...adviceCase) {
 func TestAdvisedSQLKeepsTheSourceWritable(t *testing.T) {
 	server := shared.LoggedPostgres(t)
 	checkAdvice(t, server,
+		adviceCase{"replaced key", numberedTable, "SUCCEEDED", replaceKey},
+		adviceCase{"replaced identity", "CREATE TABLE t (id int NOT NULL, n int); CREATE UNIQUE INDEX u ON t (id); " +
+			"ALTER TABLE t REPLICA IDENTITY USING INDEX u", "SUCCEEDED", "DROP INDEX u"},
+		adviceCase{"replaced key of a later partition", numberedTable + " PARTITION BY LIST (id); " +
+			`CREATE SCHEMA "A b"; CREATE TABLE "A b"."o""ne" PARTITION OF t FOR VALUES IN (1)`,
+			"SUCCEEDED", "CREATE TABLE rest PARTITION OF t DEFAULT; INSERT INTO t VALUES (2, 2); " + replaceKey},
+		adviceCase{"columns in another publication", numberedTable + "; CREATE PUBLICATION narrow FOR TABLE t (id)", "SUCCEEDED", ""},
+		adviceCase{"only updates in another publication", numberedTable + "; CREATE PUBLICATION narrow FOR TABLE t (id) WITH (publish = 'update')",
+			"only if no migration", "ALTER TABLE t DROP CONSTRAINT t_pkey; DELETE FROM t; ALTER TABLE t ADD PRIMARY KEY (id)"},
+		adviceCase{"unlogged", "CREATE UNLOGGED TABLE t (id int, n int)", "SUCCEEDED", ""},
 		adviceCase{"child without a key", numberedTable + "; CREATE TABLE child () INHERITS (t)", "inherit from it", ""},
 		adviceCase{"partitions without a key", "CREATE TABLE t (id int, n int) PARTITION BY LIST (id); " +
 			"CREATE TABLE one PARTITION OF t FOR VALUES IN (1); ALTER TABLE one REPLICA IDENTITY FULL",
@@ -67,6 +80,37 @@ func TestAdvisedSQLKeepsTheSourceWritable(t *testing.T) {
 	source.exec("UPDATE keyless SET n = 2")
 
 	checkFullIdentityIsNotAdvised(postgresOn(t, server), "CREATE PUBLICATION narrow FOR TABLE t (id)")
+}
+
+// remedyOf returns the SQL with which a sync says how to end its comparison of a table.
+func (d *database) remedyOf(target *database, table string) string {
+	d.t.Helper()
+	cmd, out := d.syncCommand(target, "--by", "log", "-t", table)
+	err := cmd.Run()
+	remedy := regexp.MustCompile(`ALTER .*`).FindString(out.String())
+	if err != nil || remedy == "" {
+		d.t.Fatalf("the sync ended with %v, and has no remedy:\n%s", err, out)
+	}
+	return remedy
+}
+
+func TestRemedyWorksBesideAFollower(t *testing.T) {
+	sources := map[string]*database{
+		"unpublished": postgresOn(t, shared.LoggedPostgres(t)).exec(numberedTable, "CREATE TABLE a (id int PRIMARY KEY); CREATE PUBLICATION weft FOR TABLE a"),
+		"unlogged":    newLoggedPostgres(t).exec("CREATE UNLOGGED TABLE t (id int, n int)", "CREATE TABLE a (id int PRIMARY KEY)"),
+		"memory":      newLoggedMariaDB(t).exec(numberedTable+" ENGINE = MEMORY", "CREATE TABLE a (id int PRIMARY KEY)"),
+	}
+	for name, source := range sources {
+		t.Log(name)
+		remedy, target := source.exec("INSERT INTO t VALUES (1, 1)").remedyOf(newSQLite(t), "t"), newPostgres(t)
+		f := source.follow(target)
+		f.awaitRound("SUCCEEDED")
+		source.exec(remedy)
+		f.awaitStates("a=streaming t=streaming")
+		source.exec(increment.change)
+		target.awaitTrue("(SELECT n FROM t) = 2")
+		f.stop()
+	}
 }
 
 // checkFullIdentityIsNotAdvised takes a statement after which a full replica identity makes UPDATE fail.

@@ -72,7 +72,7 @@ func TestSyncByLogNoticesALostSlot(t *testing.T) {
 func TestFirstCopyWaitsForATransactionThatIsOlderThanItsPublication(t *testing.T) {
 	server := shared.LoggedPostgres(t)
 	source, target := postgresOn(t, server).exec("CREATE PUBLICATION weft"), newSQLite(t)
-	source.follows(target, logCase{firstSync.change, `ALTER PUBLICATION "weft" ADD TABLE t`})
+	source.follows(target, logCase{firstSync.change, `ALTER PUBLICATION "weft" ADD TABLE "public"."t"`})
 	session := must(pgconn.Connect(t.Context(), server.URL(source.name)))(t)
 	defer session.Close(t.Context())
 	must(session.Exec(t.Context(), "BEGIN; INSERT INTO t VALUES (10, 10)").ReadAll())(t)

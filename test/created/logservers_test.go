@@ -20,7 +20,8 @@ func TestAdvisedSQLKeepsGeneratedColumnsWritable(t *testing.T) {
 		adviceCase{"stored and full", table + "STORED, PRIMARY KEY (id))" + full, "SUCCEEDED", ""},
 		adviceCase{"stored without a key", table + "STORED)", "SUCCEEDED", ""},
 		adviceCase{"stored key", table + "STORED PRIMARY KEY)", "SUCCEEDED", ""},
-		adviceCase{"virtual beside a key", table + "VIRTUAL, PRIMARY KEY (id))", "SUCCEEDED", ""},
+		adviceCase{"virtual beside a key", table + "VIRTUAL, PRIMARY KEY (id))", "only if no migration", replaceKey},
+		adviceCase{"later stored column", numberedTable, "SUCCEEDED", "ALTER TABLE t ADD g int GENERATED ALWAYS AS (n * 2) STORED; " + replaceKey},
 		adviceCase{"virtual and full", table + "VIRTUAL, PRIMARY KEY (id))" + full, "would make UPDATE fail", ""},
 		adviceCase{"virtual without a key", table + "VIRTUAL)", "would make UPDATE fail", ""})
 	checkFullIdentityIsNotAdvised(postgresOn(t, server), "ALTER TABLE t ADD g int GENERATED ALWAYS AS (n * 2) STORED")

@@ -41,8 +41,11 @@ func inspectLogged(ctx context.Context, log cdc.Log, tables []cdc.Table) ([]cdc.
 	states, err := log.Inspect(ctx, tables)
 	for i, state := range states {
 		if state.Unlogged != "" {
-			return nil, refusal(plugins.ReasonConfig, "correct that, or leave the table out: --exclude, or a rule with skip",
-				"%s can have no history, because %s", tables[i].Name, state.Unlogged)
+			hint := "leave the table out: --exclude, or a rule with skip"
+			if state.Remedy != "" {
+				hint += ". Or bring it into the log: " + state.Remedy
+			}
+			return nil, refusal(plugins.ReasonConfig, hint, "%s can have no history, because %s", tables[i].Name, state.Unlogged)
 		}
 	}
 	return states, err

@@ -24,7 +24,8 @@ func (s *Sync) Check(ctx context.Context) (found []plugins.Finding, err error) {
 		states, err := log.Inspect(ctx, tables)
 		for i, state := range states {
 			if state.Unlogged != "" {
-				found = append(found, plugins.Finding{Severity: plugins.Note, Text: "each sync compares " + tables[i].Name + ", because " + state.Unlogged})
+				found = append(found, plugins.Finding{Severity: plugins.Note, Text: "each sync compares " + tables[i].Name + ", because " + state.Unlogged,
+					Hint: state.Remedy})
 			}
 		}
 		return err
