@@ -4,7 +4,7 @@
 //	         cuts at commits            decodes, transforms and applies all tables,
 //	                                    then stores the cursor, and commits
 //
-// The collector reads the next batch while the follower applies one. A batch has a few megabytes at most. A larger
+// The collector of package changelog reads the next batch while the follower applies one. A batch has a few megabytes at most. A larger
 // transaction of the source is several batches in one transaction of the target, so no file is needed.
 //
 // A stream does only what is plain. It ends as soon as a table needs more: a comparison, a dirty row, another order of

@@ -42,9 +42,9 @@ type Follower struct {
 	cursors []*cursor
 	closers []func()
 
-	// log serves the stream, and control all queries beside it.
-	log, control streamedLog
-	stream       cdc.Stream
+	// log serves the read, and control all queries beside it.
+	log, control cdc.Log
+	batcher      *changelog.Batcher
 	applier      changelog.Applier
 
 	open     transaction
@@ -52,11 +52,6 @@ type Follower struct {
 
 	mu    sync.Mutex
 	state job.StreamState
-}
-
-type streamedLog interface {
-	cdc.Log
-	cdc.Streamer
 }
 
 // New returns a Follower that has done nothing yet.
@@ -124,14 +119,26 @@ func (f *Follower) noteLeaving(err error) error {
 		return nil
 	}
 	if lost, ok := errors.AsType[*cdc.LostError](err); ok { // the log may still have the later cursors
+		suspect := f.suspectPosition()
 		for _, t := range f.tables {
-			if t.cursor.At == f.cursors[0].At {
+			if t.cursor.At == suspect {
 				f.leave(t, lost.Why)
 			}
 		}
 		return nil
 	}
 	return err
+}
+
+// suspectPosition returns the position that the log has most likely lost: one of another server or beyond the end, or else the oldest.
+func (f *Follower) suspectPosition() cdc.Position {
+	rank := func(c *cursor) cdc.Offset {
+		if offset := f.offsetOf(c.At); offset < f.offsetOf(f.o.Task.End) || c.At == f.o.Task.End {
+			return offset
+		}
+		return 0
+	}
+	return slices.MinFunc(f.cursors, func(a, b *cursor) int { return cmp.Compare(rank(a), rank(b)) }).At
 }
 
 func (f *Follower) leave(t *table, why string) {
@@ -181,7 +188,7 @@ func (f *Follower) openSource(ctx context.Context) (err error) {
 	return err
 }
 
-func (f *Follower) openLog(ctx context.Context) (streamedLog, error) {
+func (f *Follower) openLog(ctx context.Context) (cdc.Log, error) {
 	spec, err := f.o.Spec.ForTable(f.tables[0].Table)
 	if err != nil {
 		return nil, err
@@ -197,7 +204,7 @@ func (f *Follower) openLog(ctx context.Context) (streamedLog, error) {
 		return nil, err
 	}
 	f.closeLater(log.Close)
-	return log.(streamedLog), nil
+	return log, nil
 }
 
 func (f *Follower) closeLater(closer func() error) {
@@ -257,76 +264,83 @@ func (f *Follower) closeTables() {
 	}
 }
 
+// offsetOf returns the offset of a position from before the task. A position of a former primary is somewhere before the end
+// of the task, so that end stands for it.
 func (f *Follower) offsetOf(p cdc.Position) cdc.Offset {
-	place, _ := f.log.OffsetOf(p, f.o.Task.End) // the master has checked it
-	return place
+	offset, ok := f.log.OffsetOf(p, f.o.Task.End)
+	if !ok {
+		offset, _ = f.log.OffsetOf(f.o.Task.End, f.o.Task.End) // each end has one
+	}
+	return offset
 }
 
+// seenOffset returns the offset from which the tables of a cursor have no change yet. After a kill, a keyed store does not
+// know how far it has come.
+func (f *Follower) seenOffset(c *cursor) cdc.Offset {
+	return min(f.offsetOf(cmp.Or(c.Seen, f.o.Task.End)), f.offsetOf(f.o.Task.End))
+}
+
+// errEnded ends a stream that has not failed.
+var errEnded = errors.New("the stream has come to its end")
+
 // follow reads in one goroutine, and applies in this one.
-func (f *Follower) follow(ctx context.Context) (err error) {
-	task := f.o.Task
-	request := cdc.StreamRequest{End: task.End, IsEndless: task.IsEndless}
-	for _, t := range f.tables {
-		request.Tables = append(request.Tables, t.Shards...)
-	}
+func (f *Follower) follow(ctx context.Context) error {
 	for _, c := range f.cursors {
-		request.Starts = append(request.Starts, c.At)
-		f.open.notBefore = max(f.open.notBefore, f.offsetOf(c.At), f.offsetOf(cmp.Or(c.Seen, task.End)))
+		f.open.notBefore = max(f.open.notBefore, f.offsetOf(c.At), f.seenOffset(c))
 	}
 	if err := f.beginMaintenance(ctx); err != nil {
 		return err
 	}
-	if f.stream, err = f.log.OpenStream(ctx, request); err != nil {
-		return err
-	}
-	defer f.stream.Close()
-
+	batches, ended := make(chan *changelog.Batch), make(chan error, 1)
+	f.batcher = f.newBatcher(batches)
 	reading, stop := context.WithCancel(ctx)
-	batches, ended := make(chan *batch), make(chan error, 1)
-	c := f.newCollector(reading, batches)
-	var goroutines sync.WaitGroup
-	goroutines.Go(func() {
-		err := f.stream.Read(reading, c)
-		stop() // no batch may follow a transaction that has not ended
-		c.release()
-		ended <- err
+	var found changelog.Outcome
+	var reader sync.WaitGroup
+	reader.Go(func() {
+		var err error
+		found, err = f.batcher.Run(reading)
+		ended <- cmp.Or(err, errEnded)
 	})
-	if task.IsEndless {
-		goroutines.Go(func() { c.cutEvery(reading, task.Every) })
-	}
-	err = f.applyAll(ctx, batches, ended)
+	err := f.applyAll(ctx, batches, ended)
 	stop()
-	goroutines.Wait()
-	for i, why := range c.gaps {
-		f.leave(f.shards[i].table, why)
+	reader.Wait()
+	for i, outcome := range found.Tables {
+		if outcome.Gap != "" {
+			f.leave(f.shards[i].table, outcome.Gap)
+		}
 	}
-	f.change(func(s *job.StreamState) { s.IsRedefined = s.IsRedefined || c.isRedefined })
-	if err != nil && !errors.Is(err, errEnded) {
+	f.change(func(s *job.StreamState) { s.IsRedefined = s.IsRedefined || found.IsRedefined })
+	if !errors.Is(err, errEnded) {
 		return err
 	}
 	return f.moveCounters(ctx)
 }
 
-func (f *Follower) newCollector(ctx context.Context, batches chan<- *batch) *collector {
+func (f *Follower) newBatcher(batches chan<- *changelog.Batch) *changelog.Batcher {
 	task := f.o.Task
-	c := &collector{ctx: ctx, stream: f.stream, batches: batches, current: new(batch), gaps: map[int]string{}, endPosition: task.End}
-	c.viewer, _ = f.log.(cdc.SnapshotChecker) // only such a log gives a table a view
-	if !task.IsEndless {
-		c.end = f.offsetOf(task.End)
+	b := &changelog.Batcher{Log: f.log, Request: cdc.Request{End: task.End, Until: task.End, IsStream: true}, Batches: batches}
+	if task.IsEndless {
+		b.Request.Until, b.Request.Interval = "", task.Every
 	}
-	for _, s := range f.shards {
-		t := s.table
-		start := tableStart{place: f.offsetOf(t.cursor.At), view: t.Snapshot}
-		if !t.cursor.IsExact { // after a kill, a keyed store does not know how far it has come
-			start.exactFrom = f.offsetOf(cmp.Or(t.cursor.Seen, task.End))
+	for _, t := range f.tables {
+		c := t.cursor
+		var overlap changelog.Overlap
+		if !c.IsExact {
+			overlap.End = f.seenOffset(c)
 		}
-		c.starts = append(c.starts, start)
+		if _, isOfThisServer := f.log.OffsetOf(c.At, task.End); isOfThisServer { // a snapshot means nothing after a failover
+			overlap.Snapshot = t.Snapshot
+		}
+		for _, shard := range t.Shards {
+			b.Request.Tables = append(b.Request.Tables, cdc.TableRequest{Table: shard, From: c.At, Seen: c.Seen, FollowsCascades: true, FollowsPartitions: true})
+			b.Overlaps = append(b.Overlaps, overlap)
+		}
 	}
-	return c
+	return b
 }
 
 // applyAll returns errEnded if the stream has ended without a failure.
-func (f *Follower) applyAll(ctx context.Context, batches <-chan *batch, ended <-chan error) error {
+func (f *Follower) applyAll(ctx context.Context, batches <-chan *changelog.Batch, ended <-chan error) error {
 	var probes <-chan time.Time
 	if f.o.Task.IsEndless {
 		ticker := time.NewTicker(probeInterval)
@@ -341,6 +355,9 @@ func (f *Follower) applyAll(ctx context.Context, batches <-chan *batch, ended <-
 		case b := <-batches:
 			if err := f.take(ctx, b); err != nil {
 				return err
+			}
+			if b.IsLast {
+				return errEnded
 			}
 		case <-probes:
 			if err := f.probe(ctx); err != nil {

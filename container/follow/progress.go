@@ -15,21 +15,23 @@ const (
 	probeInterval = time.Second
 	// choreInterval is that of the work that no row waits for: the position of an idle stream, counters and retention.
 	choreInterval = 10 * time.Second
-	// unrelatedPlaces is how far the log may grow without a position, about a megabyte. The source keeps that much.
-	unrelatedPlaces = 1 << 21
+	// unrelatedOffsets is how far the log may grow without a position, about a megabyte. The source keeps that much.
+	unrelatedOffsets = 1 << 21
 	// maxProbes limits the unanswered probes of a stream that is behind.
 	maxProbes = 3600
 )
 
 // progress is how far a stream has come.
 type progress struct {
-	// stored is the position in the target, and seen its cdc.Span.Seen.
+	// stored is the position in the target, and seen follows all that the target has got from queries.
 	stored, seen cdc.Position
 	// storedAt is the last commit, changedAt the last one with a change, and choresAt the last call of doChores.
 	storedAt, changedAt, choresAt time.Time
-	// place is as far as the target has the log.
-	place  cdc.Offset
+	// offset is as far as the target has the log.
+	offset cdc.Offset
 	probes []probe
+	// hasInspected says that the control log knows the tables.
+	hasInspected bool
 }
 
 type probe struct {
@@ -42,12 +44,12 @@ func (p *progress) isDueToStore(position cdc.Position) bool {
 	return position != p.stored && time.Since(p.storedAt) >= choreInterval
 }
 
-// reach notes that the target has all changes before a place.
-func (f *Follower) reach(place cdc.Offset) {
+// reach notes that the target has all changes before an offset.
+func (f *Follower) reach(offset cdc.Offset) {
 	p := &f.progress
-	p.place = place
+	p.offset = offset
 	var asOf time.Time
-	for len(p.probes) > 0 && p.probes[0].end <= place {
+	for len(p.probes) > 0 && p.probes[0].end <= offset {
 		asOf, p.probes = p.probes[0].sent, p.probes[1:]
 	}
 	f.change(func(s *job.StreamState) {
@@ -71,10 +73,15 @@ func (f *Follower) probe(ctx context.Context) error {
 		f.change(func(s *job.StreamState) { s.IsRedefined = true })
 		return errEnded
 	}
+	if found.End == 0 {
+		if found.End, err = f.endOffset(ctx); err != nil {
+			return err
+		}
+	}
 	if len(p.probes) < maxProbes {
 		p.probes = append(p.probes, probe{sent, found.End})
 	}
-	f.reach(p.place)
+	f.reach(p.offset)
 	if time.Since(p.choresAt) < choreInterval {
 		return nil
 	}
@@ -82,8 +89,24 @@ func (f *Follower) probe(ctx context.Context) error {
 	return f.doChores(ctx, found.End)
 }
 
+// endOffset asks for the end of a log whose probe does not tell it.
+func (f *Follower) endOffset(ctx context.Context) (cdc.Offset, error) {
+	if !f.progress.hasInspected {
+		var sources []cdc.Table
+		for _, t := range f.tables {
+			sources = append(sources, t.Shards...)
+		}
+		if _, err := f.control.Inspect(ctx, sources); err != nil {
+			return 0, err
+		}
+		f.progress.hasInspected = true
+	}
+	end, err := f.control.End(ctx)
+	return f.offsetOf(end), err
+}
+
 func (f *Follower) doChores(ctx context.Context, end cdc.Offset) error {
-	if stored := f.progress.stored; stored != "" && end > f.offsetOf(stored)+unrelatedPlaces {
+	if stored := f.progress.stored; stored != "" && end > f.offsetOf(stored)+unrelatedOffsets {
 		if _, err := f.control.End(ctx); err != nil { // the stream gets a position, although no table of it changes
 			return err
 		}

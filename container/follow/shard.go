@@ -98,7 +98,7 @@ func (f *Follower) decode(ctx context.Context, s *shard, changes []cdc.Change, i
 			return nil
 		}
 		isAwaited = true
-		return f.control.AwaitTransactions(ctx, transactionsOf(changes))
+		return changelog.AwaitTransactions(ctx, f.control, transactionsOf(changes))
 	})
 	if err != nil {
 		return err
@@ -143,7 +143,7 @@ func (s *shard) readLoaded(ctx context.Context, into *[]*plugins.Batch, counters
 	}
 	for {
 		b := plugins.NewBatch(s.table.plan.Plan.Columns)
-		b.MaxRows, b.MaxBytes = math.MaxInt32, batchBytes
+		b.MaxRows, b.MaxBytes = math.MaxInt32, changelog.BatchBytes
 		if err := s.reader.Read(ctx, b); err == io.EOF {
 			return nil
 		} else if err != nil {

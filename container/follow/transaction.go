@@ -15,7 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// cursor is the position of the tables of one list that have joined at the same place.
+// cursor is the position of the tables of one list that have joined at the same position.
 type cursor struct {
 	job.StreamCursor
 	stored tablesync.StreamCursor
@@ -31,48 +31,48 @@ type transaction struct {
 	// hasLookedUp says that it has rows from queries, which may be newer than its position.
 	hasLookedUp bool
 
-	// notBefore is the first place at which all tables are in one state again, after some were compared.
+	// notBefore is the first offset at which all tables are in one state again, after some were compared.
 	notBefore cdc.Offset
 }
 
 // take applies a batch, and commits if it may.
-func (f *Follower) take(ctx context.Context, b *batch) error {
+func (f *Follower) take(ctx context.Context, b *changelog.Batch) error {
 	prepare := f.prepare
-	if len(b.steps) > 0 && !b.isLast && (b.position == "" || !f.o.Task.IsEndless || b.place < f.open.notBefore) {
+	if len(b.Steps) > 0 && !b.IsLast && (b.Position == "" || !f.o.Task.IsEndless || b.Offset < f.open.notBefore) {
 		prepare = f.prepareBeforeMore
 	}
 	if err := prepare(ctx, f.tablesOf(b)); err != nil {
 		return err
 	}
 	if f.open.oldest.IsZero() {
-		f.open.oldest = b.oldest
+		f.open.oldest = b.Oldest
 	}
-	for _, s := range b.steps {
+	for _, s := range b.Steps {
 		if err := f.apply(ctx, s); err != nil {
 			return err
 		}
 	}
 	switch {
-	case b.position == "" || b.place < f.open.notBefore || !b.isLast && f.awaitsGuard():
+	case b.Position == "" || b.Offset < f.open.notBefore || !b.IsLast && f.awaitsGuard():
 		return nil
-	case f.open.isBegun || b.isLast || f.progress.isDueToStore(b.position):
+	case f.open.isBegun || b.IsLast || f.progress.isDueToStore(b.Position):
 		if err := f.commit(ctx, b); err != nil {
 			return err
 		}
 	}
-	f.reach(b.place)
+	f.reach(b.Offset)
 	return nil
 }
 
 // tablesOf includes those into which a delete may cascade.
-func (f *Follower) tablesOf(b *batch) []*table {
+func (f *Follower) tablesOf(b *changelog.Batch) []*table {
 	found := map[*table]bool{}
-	for _, s := range b.steps {
-		for i := range s.changes {
+	for _, s := range b.Steps {
+		for i := range s.Changes {
 			found[f.shards[i].table] = true
 		}
-		if s.cascades {
-			f.shards[s.shard].table.addDescendants(found, map[*table]bool{})
+		if s.Cascades {
+			f.shards[s.Table].table.addDescendants(found, map[*table]bool{})
 		}
 	}
 	return inOrder(found)
@@ -108,30 +108,30 @@ func (f *Follower) count(t *table, c plugins.Changes) {
 }
 
 // apply writes one step.
-func (f *Follower) apply(ctx context.Context, s *step) error {
+func (f *Follower) apply(ctx context.Context, s *changelog.Step) error {
 	if err := f.begin(ctx); err != nil {
 		return err
 	}
-	if s.altersPartitions {
-		for _, c := range s.changes[s.shard] {
-			if err := f.followPartitions(ctx, f.shards[s.shard].table, &c); err != nil {
+	if s.AltersPartitions {
+		for _, c := range s.Changes[s.Table] {
+			if err := f.followPartitions(ctx, f.shards[s.Table].table, &c); err != nil {
 				return err
 			}
 		}
 		return nil
 	}
 	changed := map[*table]*changelog.TableChanges{}
-	for i, changes := range s.changes {
+	for i, changes := range s.Changes {
 		t := f.shards[i].table
 		if changed[t] == nil {
 			changed[t] = &changelog.TableChanges{Table: t.target}
 		}
-		if err := f.decode(ctx, f.shards[i], changes, s.isUncertain[i], changed[t]); err != nil {
+		if err := f.decode(ctx, f.shards[i], changes, s.IsUncertain[i], changed[t]); err != nil {
 			return blame(ctx, t, err)
 		}
 	}
-	if s.cascades {
-		if err := f.cascade(ctx, f.shards[s.shard].table, changed); err != nil {
+	if s.Cascades {
+		if err := f.cascade(ctx, f.shards[s.Table].table, changed); err != nil {
 			return err
 		}
 	}
@@ -190,7 +190,7 @@ func (f *Follower) check(ctx context.Context, t *table) error {
 }
 
 // commit stores the position with the rows. The records of the changed tables and the entries of the cursors are the fence.
-func (f *Follower) commit(ctx context.Context, b *batch) error {
+func (f *Follower) commit(ctx context.Context, b *changelog.Batch) error {
 	if err := f.begin(ctx); err != nil {
 		return err
 	}
@@ -201,8 +201,8 @@ func (f *Follower) commit(ctx context.Context, b *batch) error {
 		}
 		f.progress.seen = seen
 	}
-	if f.progress.seen == "" || f.offsetOf(f.progress.seen) < f.offsetOf(b.position) {
-		f.progress.seen = b.position
+	if f.progress.seen == "" || f.offsetOf(f.progress.seen) < f.offsetOf(b.Position) {
+		f.progress.seen = b.Position
 	}
 	entries := map[*cursor][]string{}
 	for _, t := range inOrder(f.open.counts) {
@@ -211,13 +211,13 @@ func (f *Follower) commit(ctx context.Context, b *batch) error {
 		}
 		entries[t.cursor] = append(entries[t.cursor], t.Entry)
 	}
-	if b.isLast {
+	if b.IsLast {
 		if err := f.endMaintenance(ctx); err != nil {
 			return err
 		}
 	}
 	for _, c := range f.cursors {
-		to := tablesync.LogCursor{At: string(b.position), Job: c.Job, Seen: string(f.progress.seen), IsExact: true}
+		to := tablesync.LogCursor{At: string(b.Position), Job: c.Job, Seen: string(f.progress.seen), IsExact: true}
 		if err := c.stored.Move(ctx, to, entries[c]); err != nil {
 			return err
 		}
@@ -227,9 +227,9 @@ func (f *Follower) commit(ctx context.Context, b *batch) error {
 		return err
 	}
 	if f.o.Task.Confirms && hasStoredAll {
-		f.stream.Confirm(b.position)
+		f.batcher.Confirm(b.Position)
 	}
-	f.committed(b.position)
+	f.committed(b.Position)
 	return nil
 }
 

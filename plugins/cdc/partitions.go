@@ -37,7 +37,7 @@ type Partition struct {
 // MaxPartitions is the length of the longest list that a position keeps.
 const MaxPartitions = 5000
 
-// The kinds of changes that only a stream has. Change.Partitions names what they concern.
+// The kinds of changes that need TableRequest.FollowsPartitions. Change.Partitions names what they concern.
 const (
 	// DropPartitions removes the rows of some partitions.
 	DropPartitions Op = 'p'

@@ -26,7 +26,7 @@ func (n *RecordedSnapshot) Load() Snapshot {
 	return v
 }
 
-// SnapshotChecker is the Streamer of a SnapshotRecorder.
+// SnapshotChecker is the Log of a SnapshotRecorder.
 type SnapshotChecker interface {
 	// IsInSnapshot reports whether a view has seen a change of a stream, if that is known. Its transaction begins at the place.
 	IsInSnapshot(v Snapshot, at Offset, c *Change) (isSeen, isKnown bool)

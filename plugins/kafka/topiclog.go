@@ -56,6 +56,7 @@ func parsePosition(text cdc.Position) position {
 
 // topicLog is the cdc.Log of the topics of one job.
 type topicLog struct {
+	cdc.Defaults
 	lead *reader
 	// topics are those that Inspect has found.
 	topics []cdc.Table
@@ -71,9 +72,6 @@ func (l *topicLog) readerOf(t cdc.Table) *reader {
 	r.client, r.admin = l.lead.client, l.lead.admin
 	return r
 }
-
-// Check implements cdc.Log. A topic needs no setting.
-func (l *topicLog) Check(context.Context, []cdc.Table) []plugins.Finding { return nil }
 
 // Inspect implements cdc.Log. The run of a table says what is wrong with its topic.
 func (l *topicLog) Inspect(ctx context.Context, tables []cdc.Table) ([]cdc.TableState, error) {
@@ -106,11 +104,13 @@ func (l *topicLog) End(ctx context.Context) (cdc.Position, error) {
 	return p.text(), nil
 }
 
+// OffsetOf implements cdc.Log.
+func (l *topicLog) OffsetOf(cdc.Position, cdc.Position) (cdc.Offset, bool) { return 0, false }
+
 // Read implements cdc.Log.
-func (l *topicLog) Read(ctx context.Context, span cdc.Span, tables []cdc.Table, sink cdc.Sink) error {
-	for i, t := range tables {
-		sink.Begin()
-		lost, err := l.readerOf(t).readChanges(ctx, span, func(c *cdc.Change) error { return sink.Add(i, c) })
+func (l *topicLog) Read(ctx context.Context, r cdc.Request, sink cdc.Sink) error {
+	for i, t := range r.Tables {
+		lost, err := l.readerOf(t.Table).readChanges(ctx, t, r.End, func(c *cdc.Change) error { return sink.Add(i, c) })
 		if err != nil {
 			return err
 		}
@@ -118,19 +118,19 @@ func (l *topicLog) Read(ctx context.Context, span cdc.Span, tables []cdc.Table, 
 			sink.Gap(i, lost)
 		}
 	}
-	return nil
+	return sink.Commit(0, func() cdc.Position { return r.End })
 }
 
 // readChanges says why changes are lost, if they are.
-func (r *reader) readChanges(ctx context.Context, span cdc.Span, add func(*cdc.Change) error) (lost string, _ error) {
+func (r *reader) readChanges(ctx context.Context, t cdc.TableRequest, end cdc.Position, add func(*cdc.Change) error) (lost string, _ error) {
 	first, err := r.offsetsAt(ctx, earliest)
 	if err != nil {
 		return "", err
 	}
-	digest, stored := digestOf(r.Topic, first), parsePosition(span.From)
-	from, until := offsets{first.topicID, stored.next[digest]}, offsets{first.topicID, parsePosition(span.End).next[digest]}
-	if span.From == cdc.Oldest {
-		return r.replay(ctx, span.Seen, first, until, add)
+	digest, stored := digestOf(r.Topic, first), parsePosition(t.From)
+	from, until := offsets{first.topicID, stored.next[digest]}, offsets{first.topicID, parsePosition(end).next[digest]}
+	if t.From == cdc.Oldest {
+		return r.replay(ctx, t.Seen, first, until, add)
 	}
 	if lost := whyLost(first, from, until); lost != "" || slices.Equal(from.next, until.next) {
 		return lost, nil
@@ -274,14 +274,3 @@ func whyLost(first, from, until offsets) string {
 
 // AwaitVisible implements cdc.Log. A later read has each earlier record.
 func (l *topicLog) AwaitVisible(context.Context, cdc.Position) error { return nil }
-
-// Confirm implements cdc.Log. A topic keeps its records by its own settings.
-func (l *topicLog) Confirm(context.Context, cdc.Position) error { return nil }
-
-// Retention implements cdc.Log. Each topic has its own.
-func (l *topicLog) Retention(context.Context) (cdc.Retention, error) {
-	return cdc.Retention{}, nil
-}
-
-// Close implements cdc.Log. The reader owns the connections.
-func (l *topicLog) Close() error { return nil }

@@ -17,7 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// changeStream implements cdc.Stream. All events of a transaction have one time, and nothing marks the last of them.
+// changeStream is one read of the oplog. All events of a transaction have one time, and nothing marks the last of them.
 // So a transaction ends with the next time, or with an empty answer.
 //
 // It sends the commands itself. The driver's stream would go on at another member without a word, and has a fixed wait.
@@ -29,6 +29,8 @@ type changeStream struct {
 	cursor     int64
 	collection string
 
+	// starts has the offset of each table. Its events up to there are not passed on.
+	starts []cdc.Offset
 	// reached is as far as the sink has all events. open is the time of those that it has got since; zero if there are none.
 	reached opTime
 	open    cdc.Offset
@@ -76,7 +78,7 @@ func (l *oplog) watch(ctx context.Context, tables []cdc.Table, from opTime) (_ *
 	}
 	_, err = s.run(ctx, bson.D{{Key: "aggregate", Value: watched}, {Key: "pipeline", Value: pipeline}, {Key: "cursor", Value: bson.M{"batchSize": 0}}})
 	if err != nil {
-		s.Close()
+		s.close()
 		return nil, err
 	}
 	return s, nil
@@ -111,18 +113,21 @@ func (s *changeStream) run(ctx context.Context, command bson.D) (*streamAnswer, 
 	return answer, nil
 }
 
-// The server waits briefly while a transaction or a window may be at its end, and otherwise until there is an event.
+// The server waits briefly while a transaction or the read may be at its end, and otherwise until there is an event.
 const (
 	briefWait, idleWait = 10 * time.Millisecond, 500 * time.Millisecond
 	eventsPerAnswer     = 2000
 )
 
-// Read implements cdc.Stream.
-func (s *changeStream) Read(ctx context.Context, sink cdc.StreamSink) error {
-	if err := sink.Reach(offsetOf(s.reached.Time)); err != nil {
+// read is the loop of Log.Read.
+func (s *changeStream) read(ctx context.Context, sink cdc.Sink) error {
+	if err := sink.Commit(offsetOf(s.reached.Time), s.position); err != nil {
 		return err
 	}
-	for s.cursor != 0 {
+	for s.end == 0 || offsetOf(s.reached.Time) < s.end {
+		if s.cursor == 0 {
+			return &cdc.LostError{Why: "the collection or its database was dropped or renamed"}
+		}
 		wait := idleWait
 		if s.open != 0 || s.end != 0 {
 			wait = briefWait
@@ -136,10 +141,10 @@ func (s *changeStream) Read(ctx context.Context, sink cdc.StreamSink) error {
 			return err
 		}
 	}
-	return &cdc.LostError{Why: "the collection or its database was dropped or renamed"}
+	return nil
 }
 
-func (s *changeStream) pass(answer *streamAnswer, sink cdc.StreamSink) error {
+func (s *changeStream) pass(answer *streamAnswer, sink cdc.Sink) error {
 	events, err := answer.Cursor.Next.Array().Values()
 	if err != nil {
 		return fmt.Errorf("read a change stream: %w", err)
@@ -152,15 +157,15 @@ func (s *changeStream) pass(answer *streamAnswer, sink cdc.StreamSink) error {
 	if len(events) > 0 {
 		return nil
 	}
-	scanned, err := placeInToken(answer.Cursor.Token.Data)
+	scanned, err := offsetInToken(answer.Cursor.Token.Data)
 	if err != nil {
 		return err
 	}
 	return s.reach(max(scanned, s.open), sink)
 }
 
-// placeInToken returns how far the server has read its oplog. Each resume token begins with that time.
-func placeInToken(token string) (cdc.Offset, error) {
+// offsetInToken returns how far the server has read its oplog. Each resume token begins with that time.
+func offsetInToken(token string) (cdc.Offset, error) {
 	const timestampType, length = 130, 9
 	data, err := hex.DecodeString(token)
 	if err != nil || len(data) < length || data[0] != timestampType {
@@ -169,19 +174,18 @@ func placeInToken(token string) (cdc.Offset, error) {
 	return cdc.Offset(binary.BigEndian.Uint64(data[1:length])), nil
 }
 
-func (s *changeStream) reach(p cdc.Offset, sink cdc.StreamSink) error {
+func (s *changeStream) reach(p cdc.Offset, sink cdc.Sink) error {
 	if s.end != 0 {
 		p = min(p, s.end)
 	}
 	if p <= offsetOf(s.reached.Time) {
 		return nil
 	}
-	sink.Begin() // the position must not move while the sink may ask for it
 	s.reached.Time, s.open = timeAt(p), 0
-	return sink.Reach(p)
+	return sink.Commit(p, s.position)
 }
 
-func (s *changeStream) passEvent(event bson.Raw, sink cdc.StreamSink) error {
+func (s *changeStream) passEvent(event bson.Raw, sink cdc.Sink) error {
 	seconds, count := event.Lookup("clusterTime").Timestamp()
 	at := offsetOf(bson.Timestamp{T: seconds, I: count})
 	switch {
@@ -193,7 +197,6 @@ func (s *changeStream) passEvent(event bson.Raw, sink cdc.StreamSink) error {
 		if err := s.reach(s.open, sink); err != nil {
 			return err
 		}
-		sink.Begin()
 		s.open = at
 	}
 	name, _ := event.Lookup("ns", "coll").StringValueOK()
@@ -205,7 +208,9 @@ func (s *changeStream) passEvent(event bson.Raw, sink cdc.StreamSink) error {
 	key, _ := event.Lookup("documentKey").DocumentOK()
 	switch kind := event.Lookup("operationType").StringValue(); {
 	case !isWanted || key == nil:
-		s.passGap(event, kind, sink)
+		s.passGap(event, kind, at, sink)
+		return nil
+	case at <= s.starts[table]:
 		return nil
 	case kind == "delete":
 		c.Op, c.Before = cdc.Delete, key
@@ -224,24 +229,19 @@ func (s *changeStream) passEvent(event bson.Raw, sink cdc.StreamSink) error {
 }
 
 // passGap passes an event that is no change of one document.
-func (s *changeStream) passGap(event bson.Raw, kind string, sink cdc.StreamSink) {
+func (s *changeStream) passGap(event bson.Raw, kind string, at cdc.Offset, sink cdc.Sink) {
 	from, _ := event.Lookup("ns", "coll").StringValueOK()
 	to, _ := event.Lookup("to", "coll").StringValueOK()
 	for name, table := range s.tables {
-		if from == "" || name == from || name == to {
+		if at > s.starts[table] && (from == "" || name == from || name == to) {
 			sink.Gap(table, "the change stream has the event "+kind)
 		}
 	}
 }
 
-// Position implements cdc.Stream.
-func (s *changeStream) Position() cdc.Position { return s.reached.position() }
+func (s *changeStream) position() cdc.Position { return s.reached.position() }
 
-// Confirm implements cdc.Stream.
-func (s *changeStream) Confirm(cdc.Position) {}
-
-// Close implements cdc.Stream.
-func (s *changeStream) Close() {
+func (s *changeStream) close() {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
 	if s.cursor != 0 {

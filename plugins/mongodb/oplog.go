@@ -12,6 +12,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
@@ -42,11 +43,14 @@ func parsePosition(p cdc.Position) (t opTime, ok bool) {
 }
 
 // oplog is the cdc.Log of one database. It reads change streams, which show only what a majority has.
-type oplog struct{ *session }
+type oplog struct {
+	cdc.Defaults
+	*session
+}
 
 var (
-	_ cdc.Log      = (*oplog)(nil)
-	_ cdc.Streamer = (*oplog)(nil)
+	_ cdc.Log                     = (*oplog)(nil)
+	_ changelog.TransactionWaiter = (*oplog)(nil)
 )
 
 // Check implements cdc.Log.
@@ -65,7 +69,7 @@ func (l *oplog) Check(ctx context.Context, tables []cdc.Table) []plugins.Finding
 	if err == nil && len(logged) > 0 {
 		var s *changeStream
 		if s, err = l.watch(ctx, logged, opTime{}); err == nil {
-			s.Close()
+			s.close()
 		}
 	}
 	if plugins.ReasonOf(err) == plugins.ReasonPermission {
@@ -136,31 +140,52 @@ func (l *oplog) End(ctx context.Context) (cdc.Position, error) {
 	return end.position(), err
 }
 
-// Read implements cdc.Log.
-func (l *oplog) Read(ctx context.Context, span cdc.Span, tables []cdc.Table, sink cdc.Sink) error {
-	from, isKnown := parsePosition(span.From)
-	end, _ := parsePosition(span.End)
-	seen, hasSeen := parsePosition(span.Seen)
-	switch {
-	case !isKnown:
-		return &cdc.LostError{Why: "the position is that of another source"}
-	case hasSeen && seen.Term != from.Term, !hasSeen && from.Term != end.Term:
-		return cdc.ErrUnsettledFailover
-	}
-	if err := l.requirePast(ctx, from, end); err != nil || from == end {
+// Read implements cdc.Log. The times of the oplog are the same on each member, so it goes on after an election.
+func (l *oplog) Read(ctx context.Context, r cdc.Request, sink cdc.Sink) error {
+	end, _ := parsePosition(r.End)
+	starts, err := l.checkStarts(ctx, r.Tables, end)
+	if err != nil {
 		return err
+	}
+	from := opTime{Time: timeAt(slices.Min(starts)), Term: end.Term}
+	if r.Until != "" && from == end {
+		return nil
+	}
+	var tables []cdc.Table
+	for _, t := range r.Tables {
+		tables = append(tables, t.Table)
 	}
 	s, err := l.watch(ctx, tables, from)
 	if err != nil {
 		return err
 	}
-	defer s.Close()
-	s.end = offsetOf(end.Time)
-	err = s.Read(ctx, windowSink{sink, s.end})
-	if errors.Is(err, errAtEnd) {
-		return nil
+	defer s.close()
+	if s.starts = starts; r.Until != "" {
+		s.end = offsetOf(end.Time)
 	}
-	return err
+	return s.read(ctx, sink)
+}
+
+// checkStarts proves that the oplog continues the position of each table, and returns their offsets.
+func (l *oplog) checkStarts(ctx context.Context, tables []cdc.TableRequest, end opTime) (starts []cdc.Offset, _ error) {
+	isProven := map[opTime]bool{}
+	for _, t := range tables {
+		from, isKnown := parsePosition(t.From)
+		seen, hasSeen := parsePosition(t.Seen)
+		switch {
+		case !isKnown:
+			return nil, &cdc.LostError{Why: "the position is from another source"}
+		case hasSeen && seen.Term != from.Term, !hasSeen && from.Term != end.Term:
+			return nil, cdc.ErrUnsettledFailover
+		case !isProven[from]:
+			if err := l.requirePast(ctx, from, end); err != nil {
+				return nil, err
+			}
+		}
+		isProven[from] = true
+		starts = append(starts, offsetOf(from.Time))
+	}
+	return starts, nil
 }
 
 // requirePast fails unless a position is in the history of the server. A restored one has gone another way since.
@@ -181,36 +206,16 @@ func (l *oplog) requirePast(ctx context.Context, p, now opTime) error {
 	return l.failure("read the log of", err)
 }
 
-var (
-	errHistoryLost = &cdc.LostError{Why: "the oplog no longer has the position"}
-	errAtEnd       = errors.New("the window is complete")
-)
+var errHistoryLost = &cdc.LostError{Why: "the oplog no longer has the position"}
 
-// windowSink ends a stream at the end of a window.
-type windowSink struct {
-	cdc.Sink
-	end cdc.Offset
-}
-
-// Reach implements cdc.StreamSink.
-func (s windowSink) Reach(p cdc.Offset) error {
-	if p >= s.end {
-		return errAtEnd
-	}
-	return nil
-}
-
-// Redefined implements cdc.StreamSink.
-func (windowSink) Redefined() {}
-
-// OffsetOf implements cdc.Streamer. After an election only Read decides whether a position still holds.
+// OffsetOf implements cdc.Log. After an election only Read decides whether a position still holds.
 func (l *oplog) OffsetOf(p, end cdc.Position) (cdc.Offset, bool) {
 	t, ok := parsePosition(p)
 	last, _ := parsePosition(end)
 	return offsetOf(t.Time), ok && t.Term == last.Term
 }
 
-// Probe implements cdc.Streamer.
+// Probe implements cdc.Log.
 func (l *oplog) Probe(ctx context.Context) (cdc.Probe, error) {
 	m, err := l.ask(ctx)
 	if err != nil {
@@ -221,26 +226,6 @@ func (l *oplog) Probe(ctx context.Context) (cdc.Probe, error) {
 	slices.Sort(names)
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q %d", names, m.LastWrite.Newest.Term))
 	return cdc.Probe{End: offsetOf(m.LastWrite.Majority.Time), Catalogue: fmt.Sprintf("%x", sum[:12])}, l.failure("list", err)
-}
-
-// OpenStream implements cdc.Streamer.
-func (l *oplog) OpenStream(ctx context.Context, r cdc.StreamRequest) (cdc.Stream, error) {
-	end, _ := parsePosition(r.End)
-	for _, start := range r.Starts {
-		at, _ := parsePosition(start) // OffsetOf has read it
-		if err := l.requirePast(ctx, at, end); err != nil {
-			return nil, err
-		}
-	}
-	from, _ := parsePosition(r.Starts[0])
-	s, err := l.watch(ctx, r.Tables, from)
-	if err != nil {
-		return nil, err
-	}
-	if !r.IsEndless {
-		s.end = offsetOf(end.Time)
-	}
-	return s, nil
 }
 
 // Retention implements cdc.Log. It is zero for a user who may not ask.
@@ -257,14 +242,8 @@ func (l *oplog) Retention(ctx context.Context) (cdc.Retention, error) {
 // AwaitVisible implements cdc.Log. Queries see a write before a change stream does.
 func (l *oplog) AwaitVisible(context.Context, cdc.Position) error { return nil }
 
-// AwaitTransactions implements cdc.Streamer, for the same reason.
+// AwaitTransactions implements changelog.TransactionWaiter. Queries see a write before a change stream does.
 func (l *oplog) AwaitTransactions(context.Context, []string) error { return nil }
-
-// Confirm implements cdc.Log. The oplog has a fixed size.
-func (l *oplog) Confirm(context.Context, cdc.Position) error { return nil }
-
-// EvictStream implements cdc.Streamer. Any number of streams can read.
-func (l *oplog) EvictStream(context.Context) error { return nil }
 
 // Close implements cdc.Log. The reader owns the connection.
 func (l *oplog) Close() error { return nil }

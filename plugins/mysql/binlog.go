@@ -14,6 +14,7 @@ import (
 
 // binlog is the binary log of a server.
 type binlog struct {
+	cdc.Defaults
 	reader    *Reader
 	variables map[string]string
 	flavor    flavor
@@ -48,12 +49,6 @@ func (r *Reader) OpenLog(ctx context.Context, _ string) (cdc.Log, error) {
 	}
 	return l, err
 }
-
-// Close implements cdc.Log. The reader has the connection.
-func (l *binlog) Close() error { return nil }
-
-// Confirm implements cdc.Log. The server removes its log by age.
-func (l *binlog) Confirm(context.Context, cdc.Position) error { return nil }
 
 const readLog = "read the binary log"
 
@@ -94,7 +89,7 @@ func (p logPosition) gtidSet() (gtidSet, bool) {
 	return parseGTIDSet(text)
 }
 
-// isAt reports whether two positions are one place in the log of one server.
+// isAt reports whether two positions are one point in the log of one server.
 func (p logPosition) isAt(other logPosition) bool {
 	other.gtids = p.gtids
 	return p == other
@@ -131,9 +126,12 @@ func (l *binlog) End(ctx context.Context) (cdc.Position, error) {
 	if err != nil {
 		return "", err
 	}
-	end.server = l.variables["server_id"] + "/" + l.variables["server_uuid"]
+	end.server = l.server()
 	return end.text(), nil
 }
+
+// server identifies the server in a position.
+func (l *binlog) server() string { return l.variables["server_id"] + "/" + l.variables["server_uuid"] }
 
 // endOfFile returns the end of the log without GTIDs. It waits for no transaction.
 func (l *binlog) endOfFile(ctx context.Context) (logPosition, error) {

@@ -9,7 +9,7 @@ import (
 )
 
 // A position has the GTIDs of all transactions before it, if the server gives them out. After a failover they find the
-// same place in the log of the new primary.
+// same point in the log of the new primary.
 
 // endWithGTIDs returns the end of the log. No statement tells an offset and its GTIDs of one moment. So it reads the
 // GTIDs between two offsets, and adds those that the log has between them.
@@ -67,6 +67,8 @@ func (l *binlog) hasGTIDs() bool {
 type failover struct {
 	// applied is the position, and seen has all that may have reached the target beside the log.
 	applied, seen, end gtidSet
+	// tables are the indexes of the requested tables that have these positions.
+	tables []int
 }
 
 var errLostInFailover = &cdc.LostError{Why: "the position is from another server, and the log of this one lacks some of its transactions"}
@@ -88,31 +90,51 @@ func newFailover(from, seen, end logPosition) (*failover, error) {
 	return f, nil
 }
 
-// open returns a stream from the start of the newest file that has all transactions after the position.
-func (f *failover) open(ctx context.Context, l *binlog, end logPosition) (*eventStream, error) {
+// addFailover notes a table whose position is from another server.
+func (s *readLoop) addFailover(table int, end logPosition) error {
+	t := s.tables[table]
+	for _, f := range s.failovers {
+		if other := s.tables[f.tables[0]]; other.From == t.From && other.Seen == t.Seen {
+			f.tables = append(f.tables, table)
+			return nil
+		}
+	}
+	f, err := newFailover(parseLogPosition(t.From), parseLogPosition(t.Seen), end)
+	if err != nil {
+		return err
+	}
+	f.tables = []int{table}
+	s.failovers = append(s.failovers, f)
+	return nil
+}
+
+// fileBefore returns the newest file, up to last, before which the log has nothing that one of the positions lacks.
+func (l *binlog) fileBefore(ctx context.Context, failovers []*failover, last string) (string, error) {
 	files, err := sqlconn.FirstColumn(l.query(ctx, "SHOW BINARY LOGS"))
 	if err != nil {
-		return nil, err
+		return "", err
 	}
-	for _, file := range slices.Backward(files[:slices.Index(files, end.file)+1]) {
+	for _, file := range slices.Backward(files[:slices.Index(files, last)+1]) {
 		stream, err := l.dump(ctx, logPosition{file: file, offset: firstOffset})
 		if err != nil {
-			return nil, wrapError(readLog, err)
+			return "", wrapError(readLog, err)
 		}
 		earlier, ok, err := stream.earlierGTIDs(ctx)
 		stream.close()
 		if err != nil {
-			return nil, wrapError(readLog, err)
+			return "", wrapError(readLog, err)
 		}
-		if ok && f.applied.includes(earlier) {
+		if !ok || slices.ContainsFunc(failovers, func(f *failover) bool { return !f.applied.includes(earlier) }) {
+			continue
+		}
+		for _, f := range failovers {
 			for _, r := range earlier {
 				f.pass(r)
 			}
-			stream, err = l.dump(ctx, logPosition{file: file, offset: firstOffset})
-			return stream, wrapError(readLog, err)
 		}
+		return file, nil
 	}
-	return nil, errLostInFailover
+	return "", errLostInFailover
 }
 
 // earlierGTIDs reads the head of a file. It returns false if that has no list which weft can read.

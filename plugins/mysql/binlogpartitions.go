@@ -2,6 +2,7 @@ package mysql
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -51,9 +52,10 @@ func columnBound(function, bound string) (value string, ok bool) {
 	return time.Unix(number, 0).UTC().Format(time.DateTime) + "Z", err == nil
 }
 
-// addPartitionChange passes the clauses of an ALTER TABLE to the sink of a stream. It reports whether they do no more.
+// addPartitionChange passes the clauses of an ALTER TABLE to a sink that follows partitions. It reports whether they do no more.
 func (w *windowReader) addPartitionChange(t *loggedTable, s loggedStatement) (isAll bool, _ error) {
-	if w.streamSink == nil || len(w.places[t]) == 0 || !s.has("PARTITION", "PARTITIONING") {
+	needsGap := func(place int) bool { return !w.tables[place].FollowsPartitions }
+	if len(w.places[t]) == 0 || slices.ContainsFunc(w.places[t], needsGap) || !s.has("PARTITION", "PARTITIONING") {
 		return false, nil
 	}
 	c := &w.change

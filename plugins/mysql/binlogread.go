@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"math"
 	"slices"
 	"strconv"
 	"time"
@@ -13,24 +12,10 @@ import (
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// Read implements cdc.Log, for tables that Inspect has seen.
-func (l *binlog) Read(ctx context.Context, span cdc.Span, tables []cdc.Table, sink cdc.Sink) error {
-	from, end := parseLogPosition(span.From), parseLogPosition(span.End)
-	if from.isAt(end) {
-		return nil
-	}
-	w := l.newWindowReader(tables)
-	w.sink = sink
-	if err := w.read(ctx, from, parseLogPosition(span.Seen), end); isServerError(err, errReadingLog) {
-		return wrapReadError(err)
-	} else if err != nil {
-		return err
-	}
-	return l.AwaitVisible(ctx, span.End)
-}
-
-func (l *binlog) newWindowReader(tables []cdc.Table) *windowReader {
-	w := &windowReader{log: l, places: map[*loggedTable][]int{}, maps: map[[6]byte]*tableMap{}, known: map[*loggedTable]*tableMap{},
+// newWindowReader takes tables that Inspect has seen.
+func (l *binlog) newWindowReader(tables []cdc.TableRequest, sink cdc.Sink) *windowReader {
+	w := &windowReader{log: l, sink: sink, tables: tables, isBeforeStart: make([]bool, len(tables)),
+		places: map[*loggedTable][]int{}, maps: map[[6]byte]*tableMap{}, known: map[*loggedTable]*tableMap{},
 		hasGap: map[*loggedTable]bool{}, prepared: map[string]bool{}, passed: map[*loggedTable]bool{},
 		merges: mergeTables{mapped: map[sqlconn.Table]int{}, engines: map[sqlconn.Table]string{}}}
 	for i, name := range tables {
@@ -38,6 +23,9 @@ func (l *binlog) newWindowReader(tables []cdc.Table) *windowReader {
 		w.places[t] = append(w.places[t], i)
 		if t.engine == partEngine {
 			w.merges.parts = append(w.merges.parts, t)
+		}
+		if name.FollowsCascades {
+			w.streamSink = sink
 		}
 	}
 	return w
@@ -49,16 +37,20 @@ type windowReader struct {
 	sink     cdc.Sink
 	stream   *eventStream
 	payloads payloadReader
-	places   map[*loggedTable][]int // in the tables of Read
+	places   map[*loggedTable][]int // in tables
 	hasGap   map[*loggedTable]bool
 	known    map[*loggedTable]*tableMap // the last one of each table
-	prepared map[string]bool            // the XA transactions whose rows the window has
+	prepared map[string]bool            // the XA transactions whose rows the read has passed
+
+	// tables are those of the request. isBeforeStart says for each that it has the current transaction already.
+	tables        []cdc.TableRequest
+	isBeforeStart []bool
 
 	statements windowStatements
 	merges     mergeTables
 
-	// streamSink is sink in a stream, and otherwise nil. passed has the results of passesCascades.
-	streamSink cdc.StreamSink
+	// streamSink is sink if any table follows cascades, and otherwise nil. passed has the results of passesCascades.
+	streamSink cdc.Sink
 	passed     map[*loggedTable]bool
 
 	// Of the current transaction. A table that does not matter has a nil map.
@@ -66,62 +58,8 @@ type windowReader struct {
 	maps   map[[6]byte]*tableMap
 }
 
-var errLogReset = &cdc.LostError{Why: "the log was reset, or the server was restored"}
-
-func (w *windowReader) read(ctx context.Context, from, seen, end logPosition) (err error) {
-	switch {
-	case from.offset > math.MaxUint32 || end.offset > math.MaxUint32:
-		return &cdc.LostError{Why: "the position is beyond the first 4 GiB of its file"}
-	case from.server != end.server:
-		return w.readAfterFailover(ctx, from, seen, end)
-	case from.file == end.file && from.offset >= end.offset:
-		return errLogReset
-	}
-	if w.stream, err = w.log.dump(ctx, from); err != nil {
-		return wrapError(readLog, err)
-	}
-	defer w.stream.close()
-	if w.stream.created != from.created {
-		return errLogReset
-	}
-	err = w.stream.each(ctx, end, func(e event) error { return w.handle(ctx, e) })
-	if err == nil && w.stream.created != end.created {
-		return errLogReset
-	}
-	return err
-}
-
-// readAfterFailover reads the transactions that a position of another server lacks.
-func (w *windowReader) readAfterFailover(ctx context.Context, from, seen, end logPosition) error {
-	f, err := newFailover(from, seen, end)
-	if err != nil {
-		return err
-	}
-	if w.stream, err = f.open(ctx, w.log, end); err != nil {
-		return err
-	}
-	defer w.stream.close()
-	isApplied := false
-	err = w.stream.each(ctx, end, func(e event) error {
-		if e.beginsTransaction() {
-			id, ok := e.gtid()
-			if !ok {
-				return errLostInFailover
-			}
-			isApplied = f.pass(id)
-		}
-		if isApplied {
-			return nil
-		}
-		return w.handle(ctx, e)
-	})
-	return cmp.Or(err, f.check())
-}
-
 func (w *windowReader) handle(ctx context.Context, e event) error {
 	switch kind := e.kind(); {
-	case e.beginsTransaction():
-		w.begin(e)
 	case kind == eventTableMap:
 		return w.addTableMap(ctx, e)
 	case kind-eventWriteRows < 3:
@@ -153,14 +91,13 @@ func (e event) beginsTransaction() bool {
 	return kind == eventGTID || kind == eventAnonymousGTID || kind == eventTaggedGTID || kind == eventMariaGTID
 }
 
-// begin starts a transaction. One without a plain GTID is named by its place.
-func (w *windowReader) begin(e event) {
+// begin starts a transaction. One without a plain GTID is named by its offset.
+func (w *windowReader) begin(e event, id gtidRange, hasID bool) {
 	clear(w.maps)
 	clear(w.merges.mapped)
-	w.sink.Begin()
 	c, p := &w.change, e.body().p
 	c.Committed = time.Unix(int64(e.seconds()), 0)
-	if id, ok := e.gtid(); ok {
+	if hasID {
 		c.Transaction = id.String()
 	} else {
 		c.Transaction = w.stream.file + ":" + strconv.FormatInt(e.nextOffset()-e.size(), 10)
@@ -203,6 +140,9 @@ func (w *windowReader) gapInTransaction(why string) {
 
 func (w *windowReader) add(t *loggedTable) error {
 	for _, place := range w.places[t] {
+		if w.isBeforeStart[place] {
+			continue
+		}
 		if err := w.sink.Add(place, &w.change); err != nil {
 			return err
 		}

@@ -1,6 +1,7 @@
 package mysql
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"unicode/utf8"
@@ -115,8 +116,8 @@ var objectKinds = strings.Fields("TABLE TABLES DATABASE SCHEMA INDEX VIEW TRIGGE
 
 func (w *windowReader) addDefinition(ctx context.Context, origin statementOrigin, s loggedStatement) error {
 	clear(w.merges.engines)
-	if w.streamSink != nil && w.mayConcern(origin.database, s) {
-		w.streamSink.Redefined()
+	if w.mayConcern(origin.database, s) {
+		w.sink.Redefined()
 	}
 	at := s.index(objectKinds...)
 	if at < 0 {
@@ -219,4 +220,23 @@ func (w *windowReader) addUniqueKey(t *loggedTable) {
 	for _, place := range w.places[t] {
 		w.sink.Unordered(place, "a unique key was created, so two rows may have had it before")
 	}
+}
+
+// mayConcern reports whether a definition may have created or altered a table in a schema that is read.
+func (w *windowReader) mayConcern(database string, s loggedStatement) bool {
+	if s.has("TEMPORARY") || !s.has("TABLE", "TABLES", "INDEX", "VIEW", "DATABASE", "SCHEMA") {
+		return false
+	}
+	isNamed := map[string]bool{strings.ToLower(database): true}
+	for len(s) > 0 {
+		rest := s
+		isNamed[strings.ToLower(cmp.Or(rest.identifier(), database))] = true
+		s = s[1:]
+	}
+	for name := range w.log.tables {
+		if isNamed[strings.ToLower(name.Schema)] {
+			return true
+		}
+	}
+	return false
 }

@@ -66,7 +66,7 @@ func (r *Reader) storeView(ctx context.Context, log *binlog, from logPosition) e
 		}
 		to = after.logPosition
 	}
-	r.notedView.Store(cdc.Snapshot(fmt.Sprintf("%d %d", from.place(), to.place())))
+	r.notedView.Store(cdc.Snapshot(fmt.Sprintf("%d %d", from.logOffset(), to.logOffset())))
 	if from != to {
 		return errLogMoves
 	}

@@ -20,6 +20,13 @@ func (l *binlog) AwaitVisible(ctx context.Context, _ cdc.Position) error {
 	return changelog.AwaitEnd(ctx, l.reader.Setup.Log, ids, list, "SHOW PROCESSLIST shows the sessions with these ids")
 }
 
+var _ changelog.TransactionWaiter = (*binlog)(nil)
+
+// AwaitTransactions implements changelog.TransactionWaiter. The list of sessions does not name their transactions, so it waits for all.
+func (l *binlog) AwaitTransactions(ctx context.Context, _ []string) error {
+	return l.AwaitVisible(ctx, "")
+}
+
 // committing selects the sessions that may be within a commit. MySQL 5.7 shows an explicit one as starting. A session that
 // waits for the lock of a backup has logged nothing yet. Nor has the applier of a replica that waits for its turn, unless
 // another session commits for it.

@@ -16,9 +16,10 @@ import (
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// changeLog reads a replication slot with pgoutput. A stream uses the replication protocol. A window uses SQL functions on
-// the reader's own connection, which also work through a pooler.
+// changeLog reads a replication slot with pgoutput. A stream uses the replication protocol if it can. Other reads use SQL
+// functions on the reader's own connection, which also work through a pooler.
 type changeLog struct {
+	cdc.Defaults
 	reader            *Reader
 	slot, publication string
 	version           int
@@ -84,9 +85,6 @@ func slotName(job, consumer string) string {
 	return fmt.Sprintf("weft_%.45s_%.4x", strings.Join(words, "_"), sha256.Sum256([]byte(consumer)))
 }
 
-// Close implements cdc.Log. The reader has the connection.
-func (l *changeLog) Close() error { return nil }
-
 func (l *changeLog) wrapError(err error) error {
 	if sqlState(err) == objectInUse { // the server ends the call of a killed run only when it answers
 		err = &plugins.Error{Class: plugins.Transient, Reason: plugins.ReasonTimeout, Err: err, Hint: "another run or program reads this slot"}
@@ -120,6 +118,9 @@ func (l *changeLog) ownSlot() string {
 // markerPrefix is that of the message with which End marks the log.
 const markerPrefix = "weft"
 
+// serverAtLSN is the SYSTEM/TIMELINE/DATABASE of a position. Its query selects from pg_control_system() and from a value lsn.
+const serverAtLSN = "format('%s/%s/%s', system_identifier, left(pg_walfile_name(lsn), 8), (SELECT oid FROM pg_database WHERE datname = current_database()))"
+
 // End implements cdc.Log. The position is that of a message, whose commit flushes all earlier ones. The current
 // position of the log would not do: it misses asynchronous commits. The text is "LSN SYSTEM/TIMELINE/DATABASE XID TIME".
 func (l *changeLog) End(ctx context.Context) (cdc.Position, error) {
@@ -128,7 +129,7 @@ func (l *changeLog) End(ctx context.Context) (cdc.Position, error) {
 	}
 	var position string
 	err := l.scan(ctx, "SET TRANSACTION READ WRITE; SELECT set_config('synchronous_commit', 'local', true); "+
-		"SELECT format('%s %s/%s/%s %s %s', lsn, system_identifier, left(pg_walfile_name(lsn), 8), (SELECT oid FROM pg_database WHERE datname = current_database()), "+
+		"SELECT format('%s %s %s %s', lsn, "+serverAtLSN+", "+
 		"txid_current() % 4294967296, floor(extract(epoch FROM now()))::bigint) "+
 		"FROM pg_control_system(), pg_logical_emit_message(true, '"+markerPrefix+"', ''::text) AS lsn", &position)
 	return cdc.Position(position), err
@@ -212,11 +213,11 @@ func (p logPosition) text() cdc.Position {
 
 func lsnText(lsn uint64) string { return fmt.Sprintf("%X/%X", lsn>>32, uint32(lsn)) }
 
-// placeBefore returns the place before the transaction that commits at an LSN. The next place is the one after it.
-func placeBefore(lsn uint64) cdc.Offset { return cdc.Offset(2 * lsn) }
+// offsetBefore returns the offset before the transaction that commits at an LSN. The next offset is the one after it.
+func offsetBefore(lsn uint64) cdc.Offset { return cdc.Offset(2 * lsn) }
 
-func (p logPosition) place() cdc.Offset {
-	return placeBefore(p.lsn) + pick[cdc.Offset](p.isAfter, 1, 0)
+func (p logPosition) offset() cdc.Offset {
+	return offsetBefore(p.lsn) + pick[cdc.Offset](p.isAfter, 1, 0)
 }
 
 // parseLogPosition returns the zero value for the position of another system.

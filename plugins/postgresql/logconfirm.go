@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // A stream moves its slot by reporting a flushed LSN. With synchronous_standby_names = '*' the server takes that for the
@@ -19,12 +18,9 @@ type confirmation struct {
 	open []string
 }
 
-// Confirm implements cdc.Stream.
-func (s *logStream) Confirm(p cdc.Position) { s.applied.Store(parseLogPosition(p).lsn) }
-
 // confirmApplied moves the slot as far as that releases no commit. After an error the slot stays until the next call.
 func (s *logStream) confirmApplied(ctx context.Context) {
-	applied := s.applied.Load() // before the query, which then sees each transaction that waits for this LSN
+	applied := parseLogPosition(s.sink.Confirmed()).lsn // before the query, which then sees each transaction that waits for this LSN
 	if applied == s.confirmed {
 		return
 	}

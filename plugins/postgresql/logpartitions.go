@@ -36,25 +36,38 @@ func partitioningOf(members []member) *cdc.Partitioning {
 	return p
 }
 
-// refuseNewPartition follows the description of a relation that Inspect has not seen. Its changes must not be passed
-// over if it belongs to a table of the stream now.
-func (s *logStream) refuseNewPartition(ctx context.Context, oid uint32, sink cdc.Sink) error {
-	w := s.window
-	if w.relations[oid] != nil || !slices.ContainsFunc(w.tables, func(t *loggedTable) bool { return t.members[0].Kind == "p" }) {
-		return nil
+// stranger is a relation that Inspect has not seen, and the transaction in which the server has described it.
+type stranger struct {
+	oid         uint32
+	transaction string
+}
+
+// noteStranger follows the description of a relation. A read with an end needs no check, because a stream inspects its
+// tables after that end.
+func (s *readLoop) noteStranger(oid uint32) {
+	if s.isEndless && s.relations[oid] == nil && slices.ContainsFunc(s.tables, func(t *loggedTable) bool { return t.members[0].Kind == "p" }) {
+		s.strangers = append(s.strangers, stranger{oid, s.change.Transaction})
 	}
-	s.querying.Lock()
-	defer s.querying.Unlock()
-	if err := s.log.AwaitTransactions(ctx, []string{w.change.Transaction}); err != nil { // it may have created the relation
-		return err
-	}
-	var ancestors string
-	err := s.log.scan(ctx, fmt.Sprintf("WITH RECURSIVE above (id) AS (SELECT %d::oid UNION SELECT inhparent FROM pg_inherits JOIN above ON inhrelid = id) "+
-		"SELECT string_agg(id::text, ' ') FROM above", oid), &ancestors)
-	for i, t := range w.tables {
-		if slices.Contains(strings.Fields(ancestors), strconv.FormatUint(uint64(t.members[0].OID), 10)) {
-			sink.Gap(i, "it has just got a new partition")
+}
+
+// refuseNewPartitions gives a gap to each table to which a stranger belongs now. Its changes must not be passed over.
+func (s *readLoop) refuseNewPartitions(ctx context.Context) error {
+	for _, r := range s.strangers {
+		if err := s.log.AwaitTransactions(ctx, []string{r.transaction}); err != nil { // it may have created the relation
+			return err
+		}
+		var ancestors string
+		err := s.log.scan(ctx, fmt.Sprintf("WITH RECURSIVE above (id) AS (SELECT %d::oid UNION SELECT inhparent FROM pg_inherits JOIN above ON inhrelid = id) "+
+			"SELECT string_agg(id::text, ' ') FROM above", r.oid), &ancestors)
+		if err != nil {
+			return err
+		}
+		for i, t := range s.tables {
+			if slices.Contains(strings.Fields(ancestors), strconv.FormatUint(uint64(t.members[0].OID), 10)) {
+				s.sink.Gap(i, "it has just got a new partition")
+			}
 		}
 	}
-	return err
+	s.strangers = nil
+	return nil
 }

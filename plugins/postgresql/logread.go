@@ -2,54 +2,44 @@ package postgresql
 
 import (
 	"bytes"
-	"context"
 	"encoding/binary"
-	"fmt"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// Read implements cdc.Log, for tables that Inspect has seen.
-func (l *changeLog) Read(ctx context.Context, span cdc.Span, tables []cdc.Table, sink cdc.Sink) (err error) {
-	w := l.newWindowReader(tables)
-	w.from, w.end, w.sink = parseLogPosition(span.From), parseLogPosition(span.End), sink
-	if err := l.checkStart(ctx, w.from, w.end); err != nil {
-		return err
-	}
-	if w.from.server != w.end.server {
-		seen := parseLogPosition(span.Seen)
-		if seen.server != w.from.server {
-			return cdc.ErrUnsettledFailover
-		}
-		w.unmet = []logPosition{w.from, seen}
-	}
-	if w.open, err = l.openTransactions(ctx, "true"); err != nil {
-		return err
-	}
-	switch err := l.wrapReadError(l.peek(ctx, w)); {
-	case err != nil:
-		return err
-	case len(w.unmet) > 0:
-		return &cdc.LostError{Why: "the source has had a failover, and this server lacks transactions that the last run has read"}
-	case !w.hasMarker:
-		return errNoMarker
-	}
-	return l.awaitEnd(ctx, w.invisible)
+// windowReader turns the messages of pgoutput into changes (PostgreSQL, "Logical Replication Message Formats").
+type windowReader struct {
+	sink      cdc.Sink
+	tables    []*loggedTable
+	relations map[uint32]*relation
+	// starts has the offset at which each table begins, and oldest the first of them.
+	starts []cdc.Offset
+	oldest cdc.Offset
+	// isStream is cdc.Request.IsStream. isEndless says that the log goes beyond the time at which the tables were inspected.
+	isStream, isEndless bool
+
+	change    cdc.Change
+	commitLSN uint64
+	isInside  bool // the transaction follows the oldest start
+	// unproven has the starts whose markers the log has not shown yet.
+	unproven []logPosition
+	// unmet has the positions of an old primary whose messages the log has not shown yet. Their transactions prove too
+	// little, because a promoted server gives out the lost ids again within seconds.
+	unmet []logPosition
+	// open has the transactions that had not ended before the log was read, and invisible those of them that it has.
+	open, invisible []string
 }
 
-var errNoMarker = &cdc.LostError{Why: "the log lacks the mark of the last run: the source was restored"}
-
-func (l *changeLog) newWindowReader(tables []cdc.Table) *windowReader {
-	w := &windowReader{relations: map[uint32]*relation{}}
-	for i, t := range tables {
-		w.tables = append(w.tables, l.tables[t])
-		for _, oid := range l.tables[t].leaves {
+// newWindowReader takes tables that Inspect has seen.
+func (l *changeLog) newWindowReader(r cdc.Request, sink cdc.Sink) *windowReader {
+	w := &windowReader{sink: sink, relations: map[uint32]*relation{}, starts: make([]cdc.Offset, len(r.Tables)), isStream: r.IsStream, isEndless: r.Until == ""}
+	for i, t := range r.Tables {
+		w.tables = append(w.tables, l.tables[t.Table])
+		for _, oid := range l.tables[t.Table].leaves {
 			if w.relations[oid] == nil {
 				w.relations[oid] = new(relation)
 			}
@@ -59,82 +49,9 @@ func (l *changeLog) newWindowReader(tables []cdc.Table) *windowReader {
 	return w
 }
 
-// wrapReadError is wrapError for an error of decoding.
-func (l *changeLog) wrapReadError(err error) error {
-	switch sqlState(err) {
-	case undefinedObject:
-		return &cdc.LostError{Why: "the publication or the slot was removed since the last run"}
-	case notInPrerequisiteState:
-		return &cdc.LostError{Why: "the server has removed the log of slot " + l.slot}
-	case invalidCharacter, untranslatableCharacter:
-		return &cdc.LostError{Why: "the log has a text that the server cannot send as UTF-8"}
-	}
-	return l.wrapError(err)
-}
-
-// checkStart is needed because a slot that is ahead of a position skips the gap without an error.
-func (l *changeLog) checkStart(ctx context.Context, from, end logPosition) error {
-	isPromoted := from.database() == end.database() && l.version >= messagesVersion
-	if from.server != end.server && !isPromoted || from.lsn > end.lsn {
-		return &cdc.LostError{Why: "the position is from another server, or from before a failover or a restore"}
-	}
-	var hasStart bool
-	if err := l.scan(ctx, "SELECT confirmed_flush_lsn <= "+from.literal()+l.ownSlot(), &hasStart); err != nil {
-		return err
-	}
-	if hasStart {
-		return l.warnOfAbsentStandbys(ctx)
-	}
-	return &cdc.LostError{Why: "slot " + l.slot + " begins after the position: it was lost or removed, the target was restored, or another job uses it"}
-}
-
-// peek passes the messages up to the end to w. The slot stays where it is. New servers send the transaction of End only
-// with its message.
-func (l *changeLog) peek(ctx context.Context, w *windowReader) error {
-	s, err := l.reader.connect(ctx, 0)
-	if err != nil {
-		return err
-	}
-	rows, err := startCopy(ctx, s.in, copyOf(fmt.Sprintf("SELECT data FROM pg_logical_slot_peek_binary_changes(%s, %s, NULL, 'proto_version', '1', 'publication_names', %s%s)",
-		sqltext.QuoteText(l.slot), w.end.literal(), sqltext.QuoteText(quote(l.publication)), pick(l.version >= messagesVersion, ", 'messages', 'true'", ""))), decodeTimeout)
-	if err != nil {
-		return err
-	}
-	defer s.in.CancelOn(ctx)()
-	defer func(usual time.Duration) { s.in.IdleTimeout = usual }(s.in.IdleTimeout)
-	s.in.IdleTimeout = decodeTimeout
-	for {
-		tuple, _, err := rows.next(ctx, math.MaxInt32)
-		if err == errCopyDone {
-			return nil
-		} else if err != nil {
-			return err
-		}
-		data, _, _ := fieldAt(tuple, 2)
-		if err := w.handle(&logMessage{rest: data}); err != nil {
-			return err
-		}
-	}
-}
-
-// windowReader turns the messages of pgoutput into changes (PostgreSQL, "Logical Replication Message Formats").
-type windowReader struct {
-	from, end logPosition
-	sink      cdc.Sink
-	tables    []*loggedTable
-	relations map[uint32]*relation
-	// isStream says that the log may go beyond the time at which the tables were inspected.
-	isStream bool
-
-	change    cdc.Change
-	commit    uint64 // the LSN of the transaction
-	isInside  bool   // it belongs to the window
-	hasMarker bool
-	// unmet has the positions of an old primary whose messages the log has not shown yet. Their transactions prove too
-	// little, because a promoted server gives out the lost ids again within seconds.
-	unmet []logPosition
-	// open has the transactions that had not ended before the log was read, and invisible those of them that it has.
-	open, invisible []string
+// isBeforeStart reports whether a table has the current transaction already.
+func (w *windowReader) isBeforeStart(table int) bool {
+	return offsetBefore(w.commitLSN) < w.starts[table]
 }
 
 // relation is a table or a partition that is read.
@@ -152,15 +69,14 @@ type relation struct {
 func (w *windowReader) handle(m *logMessage) (err error) {
 	switch kind := m.byte(); kind {
 	case 'B':
-		w.sink.Begin()
-		w.commit = m.uint64()
-		w.isInside = placeBefore(w.commit) >= w.from.place() && w.commit < w.end.lsn
+		w.commitLSN = m.uint64()
+		w.isInside = offsetBefore(w.commitLSN) >= w.oldest
 		w.change.Committed, w.change.Transaction = time.UnixMicro(int64(m.uint64())+epochMicros), strconv.FormatUint(uint64(m.uint32()), 10)
 		if slices.Contains(w.open, w.change.Transaction) {
 			w.invisible = append(w.invisible, w.change.Transaction)
 		}
-		w.hasMarker = w.hasMarker || w.from.isMarker(&w.change)
-		w.meet(w.commit, true)
+		w.unproven = slices.DeleteFunc(w.unproven, func(p logPosition) bool { return p.isMarker(&w.change) })
+		w.meet(w.commitLSN, true)
 	case 'M':
 		m.byte() // flags
 		w.meet(m.uint64(), false)
@@ -247,6 +163,9 @@ func (w *windowReader) addRow(op cdc.Op, m *logMessage) error {
 		}
 	}
 	for _, table := range r.tables {
+		if w.isBeforeStart(table) {
+			continue
+		}
 		if op != cdc.Insert && !r.isFull && (r.identity == nil || !slices.Equal(r.identity, w.tables[table].Identity)) {
 			w.sink.Gap(table, "the replica identity has changed, or differs between partitions")
 		} else if w.isStream && !r.fits(w.tables[table]) {
@@ -273,9 +192,9 @@ func (w *windowReader) addTruncate(m *logMessage) error {
 	}
 	c := cdc.Change{Op: cdc.Truncate, Transaction: w.change.Transaction, Committed: w.change.Committed}
 	for table, leaves := range truncated {
-		switch leaves {
-		case 0:
-		case len(w.tables[table].leaves):
+		switch {
+		case leaves == 0 || w.isBeforeStart(table):
+		case leaves == len(w.tables[table].leaves):
 			if t := w.tables[table]; !w.isStream { // only a history asks
 				t.truncations = append(t.truncations, c.Transaction)
 			}

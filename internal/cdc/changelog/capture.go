@@ -50,9 +50,9 @@ type Part struct {
 	Extent
 	// From is where it begins; "" if the log was not read for this table.
 	From cdc.Position `json:"from,omitempty"`
-	// Seen is that of its Start.
+	// Seen is a position after all that the target has got from queries; "" if none is known.
 	Seen cdc.Position `json:"seen,omitempty"`
-	// IsExact completes the cursor that its record has.
+	// IsExact says that a stream has left the table exactly as it was at From.
 	IsExact bool `json:"exact,omitempty"`
 	// Gap says why the table may have further changes. Extent ends before the transaction with the gap.
 	Gap string `json:"gap,omitempty"`
@@ -77,12 +77,14 @@ func (p *Part) IsStopped() bool { return p.Next != nil && p.Next.Gap != "" }
 
 // Start is the position of one table; From is "" if it has none.
 type Start struct {
-	// Name is that of the table in the run.
+	// Name is the name of the table in the run.
 	Name   string
 	Shards []cdc.Table
 	From   cdc.Position
-	// Seen becomes Span.Seen.
+	// Seen is a position after all that the target has got from queries; see cdc.TableRequest.
 	Seen cdc.Position
+	// FollowsCascades says that the table's run repeats the deletes that cascade from and into the table.
+	FollowsCascades bool
 }
 
 // Report is what the result of a run says about the log.
@@ -166,25 +168,27 @@ func (w *Window) ConfirmPartitions(ctx context.Context, log cdc.Log, starts []St
 	return err
 }
 
-// Fill spools the changes of some tables of a new window. It reads the log once for each different position.
+// Fill spools the changes of some tables of a new window. It reads the log once for each different position, because a
+// log follows the definitions of the tables from where it begins.
 func (w *Window) Fill(ctx context.Context, log cdc.Log, spool Spool, starts []Start) error {
-	passes := map[cdc.Span]*pass{}
+	type beginning struct{ from, seen cdc.Position }
+	reads := map[beginning]*spoolRead{}
 	for _, s := range starts {
 		part := w.Parts[s.Name]
 		if part.From == "" {
 			continue
 		}
-		span := cdc.Span{From: part.From, Seen: part.Seen, End: w.End}
-		p := cmp.Or(passes[span], &pass{window: w})
-		passes[span] = p
+		at := beginning{part.From, part.Seen}
+		r := cmp.Or(reads[at], &spoolRead{window: w})
+		reads[at] = r
 		for _, shard := range s.Shards {
-			p.tables = append(p.tables, shard)
-			p.parts = append(p.parts, part)
-			p.isMerged = append(p.isMerged, len(s.Shards) > 1)
+			r.tables = append(r.tables, cdc.TableRequest{Table: shard, From: part.From, Seen: part.Seen, FollowsCascades: s.FollowsCascades})
+			r.parts = append(r.parts, part)
+			r.isMerged = append(r.isMerged, len(s.Shards) > 1)
 		}
 	}
-	for span, p := range passes {
-		if err := p.read(ctx, log, spool, span); err != nil {
+	for _, r := range reads {
+		if err := r.run(ctx, log, spool); err != nil {
 			return err
 		}
 	}
@@ -205,82 +209,52 @@ func RefusalOf(found []plugins.Finding) error {
 		Err: errors.New(strings.Join(texts, "; ")), Hint: strings.Join(hints, "\n")}
 }
 
-// pass reads the log for the tables that have the same position.
-type pass struct {
+// spoolRead is the destination that spools the tables with the same position. Its lists have an entry for each shard.
+type spoolRead struct {
+	storing
 	window   *Window
-	tables   []cdc.Table
+	tables   []cdc.TableRequest
 	parts    []*Part
 	isMerged []bool
 	writer   *spoolWriter
-	// transaction counts the calls of Begin. lastChanged has the last transaction of each table.
-	transaction int64
-	lastChanged []tableTransaction
 }
 
-// tableTransaction is a transaction that has changed a table.
-type tableTransaction struct {
-	number int64
-	// changesBefore counts those of the table in earlier transactions.
-	changesBefore int64
-}
-
-func (p *pass) read(ctx context.Context, log cdc.Log, spool Spool, span cdc.Span) error {
-	p.writer = spool.newWriter(ctx, len(p.tables))
-	p.writer.changes = p.window.Changes
-	p.lastChanged = make([]tableTransaction, len(p.tables))
-	err := log.Read(ctx, span, p.tables, p)
-	if lost, ok := errors.AsType[*cdc.LostError](err); ok {
-		for table, part := range p.parts {
-			p.Gap(table, lost.Why)
-			part.IsLost = true
-		}
-		err = nil
+func (r *spoolRead) run(ctx context.Context, log cdc.Log, spool Spool) error {
+	r.writer = spool.newWriter(ctx, len(r.tables))
+	r.writer.changes = r.window.Changes
+	found, err := collect(ctx, log, cdc.Request{Tables: r.tables, End: r.window.End, Until: r.window.End, AwaitsVisible: true}, r)
+	lost, isLost := errors.AsType[*cdc.LostError](err)
+	if err == nil || isLost {
+		err = r.writer.flush()
 	}
-	if err == nil {
-		err = p.writer.flush()
-	}
-	if err = cmp.Or(err, p.writer.close()); err != nil {
-		_ = spool.FS.RemoveAll(ctx, path.Join(spool.Dir, p.writer.name)) // otherwise it goes with the whole spool
+	if err = cmp.Or(err, r.writer.close()); err != nil {
+		_ = spool.FS.RemoveAll(ctx, path.Join(spool.Dir, r.writer.name)) // otherwise it goes with the whole spool
 		return err
 	}
-	for i, part := range p.parts {
-		if !part.IsLost { // the changes may be those of a restored server
-			part.Extent = p.writer.tables[i].Extent
+	for i, part := range r.parts {
+		part.Gap = cmp.Or(part.Gap, found.Tables[i].Gap)
+		part.Unordered = cmp.Or(found.Tables[i].Unordered, part.Unordered)
+		if isLost { // the changes may be those of a restored server
+			part.Gap, part.IsLost = cmp.Or(part.Gap, lost.Why), true
+		} else {
+			part.Extent = r.writer.tables[i].Extent
 		}
 	}
-	p.window.Changes = p.writer.changes
+	r.window.Changes = r.writer.changes
 	return nil
 }
 
-// Begin implements Sink.
-func (p *pass) Begin() { p.transaction++ }
-
-// Add implements Sink.
-func (p *pass) Add(table int, c *cdc.Change) error {
-	part := p.parts[table]
-	if p.isMerged[table] {
-		p.Gap(table, "the table is merged from several, and has changed outside of the stream")
+func (r *spoolRead) add(table int, c *cdc.Change) error {
+	if r.isMerged[table] {
+		return gapError("the table is merged from several, and has changed outside of the stream")
 	}
-	if part.Gap != "" {
-		return nil
-	}
-	if oldest := &p.window.Oldest; oldest.IsZero() || c.Committed.Before(*oldest) {
+	if oldest := &r.window.Oldest; oldest.IsZero() || c.Committed.Before(*oldest) {
 		*oldest = c.Committed.UTC()
 	}
-	if p.lastChanged[table].number != p.transaction {
-		p.lastChanged[table] = tableTransaction{p.transaction, p.writer.tables[table].Changes}
+	if c.Op == cdc.Truncate {
+		r.parts[table].IsTruncated = true
 	}
-	part.IsTruncated = part.IsTruncated || c.Op == cdc.Truncate
-	return p.writer.add(table, c)
+	return r.writer.add(table, c)
 }
 
-// Gap implements Sink.
-func (p *pass) Gap(table int, why string) {
-	p.parts[table].Gap = cmp.Or(p.parts[table].Gap, why)
-	if last := p.lastChanged[table]; last.number == p.transaction {
-		p.writer.tables[table].Changes = last.changesBefore
-	}
-}
-
-// Unordered implements Sink.
-func (p *pass) Unordered(table int, why string) { p.parts[table].Unordered = why }
+func (r *spoolRead) takeBack(table int, changes int64) { r.writer.tables[table].Changes -= changes }

@@ -66,6 +66,11 @@ func dependsOnRow(condition string) bool {
 // SelectsInSQL implements cdc.Source.
 func (r *Reader) SelectsInSQL() bool { return r.Job.Where != "" }
 
+// Selection implements cdc.Source.
+func (r *Reader) Selection() string {
+	return fmt.Sprintf("%q %q %q", r.SelectedRows(), r.Job.Where, r.Job.Session)
+}
+
 // OpenKeys implements cdc.Source.
 func (r *Reader) OpenKeys(ctx context.Context, key []plugins.Column, keys []string) error {
 	columns := make([]KeyColumn, len(key))

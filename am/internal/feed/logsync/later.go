@@ -2,7 +2,6 @@ package logsync
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
@@ -26,7 +25,7 @@ func (s *Sync) LaterChanges(ctx context.Context, w *changelog.Window, names []st
 	if err != nil {
 		return nil, err
 	}
-	sink := &laterSink{changes: map[string][]cdc.Change{}}
+	var linked []string
 	var sources []cdc.Table
 	for _, group := range groups {
 		if !slices.ContainsFunc(group, func(name string) bool { return slices.Contains(names, name) }) {
@@ -37,7 +36,7 @@ func (s *Sync) LaterChanges(ctx context.Context, w *changelog.Window, names []st
 			if at < 0 || len(s.tables[at].shards) > 1 || w.Parts[name] == nil || w.Parts[name].Unlogged != "" {
 				return nil, nil
 			}
-			sink.names, sources = append(sink.names, name), append(sources, s.tables[at].shards[0])
+			linked, sources = append(linked, name), append(sources, s.tables[at].shards[0])
 		}
 	}
 	if err := s.takeTurn(ctx); err != nil {
@@ -52,12 +51,18 @@ func (s *Sync) LaterChanges(ctx context.Context, w *changelog.Window, names []st
 		if err != nil {
 			return err
 		}
-		return log.Read(ctx, cdc.Span{From: w.End, End: end}, sources, sink)
+		changes, err := changelog.ReadInMemory(ctx, log, sources, w.End, end, maxLaterBytes)
+		if changes != nil {
+			found = map[string][]cdc.Change{}
+		}
+		for i, list := range changes {
+			if len(list) > 0 {
+				found[linked[i]] = list
+			}
+		}
+		return err
 	})
-	if _, isLost := errors.AsType[*cdc.LostError](err); isLost || sink.isIncomplete {
-		return nil, nil
-	}
-	return sink.changes, err
+	return found, err
 }
 
 // takeTurn interrupts the stream, because a slot of PostgreSQL has one reader at a time.
@@ -72,34 +77,3 @@ func (s *Sync) takeTurn(ctx context.Context) error {
 		}
 	}
 }
-
-// laterSink is a cdc.Sink in memory.
-type laterSink struct {
-	names        []string
-	changes      map[string][]cdc.Change
-	bytes        int
-	isIncomplete bool
-}
-
-// Begin implements cdc.Sink.
-func (s *laterSink) Begin() {}
-
-// Add implements cdc.Sink.
-func (s *laterSink) Add(table int, c *cdc.Change) error {
-	const bytesBesideImages = 200
-	s.bytes += bytesBesideImages + len(c.Before) + len(c.After)
-	s.isIncomplete = s.isIncomplete || s.bytes > maxLaterBytes || c.Op == cdc.Truncate
-	if s.isIncomplete {
-		return nil
-	}
-	kept := *c
-	kept.Before, kept.After = slices.Clone(c.Before), slices.Clone(c.After)
-	s.changes[s.names[table]] = append(s.changes[s.names[table]], kept)
-	return nil
-}
-
-// Gap implements cdc.Sink.
-func (s *laterSink) Gap(int, string) { s.isIncomplete = true }
-
-// Unordered implements cdc.Sink. The order of the changes does not matter here.
-func (s *laterSink) Unordered(int, string) {}

@@ -38,7 +38,7 @@ func (s *Sync) newAttempt(log cdc.Log, v *survey, chosen []int) (_ *attempt, err
 		a.Confirms = a.Confirms && (slices.Contains(chosen, i) || v.Parts[t.name].Unlogged != "")
 	}
 	offsetOf := func(i int) cdc.Offset {
-		place, _ := log.(cdc.Streamer).OffsetOf(v.starts[i].From, v.End)
+		place, _ := log.OffsetOf(v.starts[i].From, v.End)
 		return place
 	}
 	type group struct {
@@ -138,8 +138,8 @@ func (s *Sync) settleOthers(ctx context.Context, log cdc.Log, stored []tablesync
 	if err := s.settle(ctx, stored); err != nil {
 		return err
 	}
-	if streamer, ok := log.(cdc.Streamer); ok {
-		if err := streamer.EvictStream(ctx); err != nil { // its follower ends by itself, because it is fenced
+	if evicter, ok := log.(changelog.Evicter); ok {
+		if err := evicter.EvictStream(ctx); err != nil { // its follower ends by itself, because it is fenced
 			s.o.Log.Info("an earlier stream may still read the log", "err", err)
 		}
 	}

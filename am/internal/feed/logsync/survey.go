@@ -40,15 +40,15 @@ func (s *Sync) takeSurvey(ctx context.Context, log cdc.Log) (_ *survey, err erro
 		cursor := v.stored[i].Log
 		v.starts = append(v.starts, changelog.Start{Name: t.name, Shards: t.shards, From: cdc.Position(cursor.At), Seen: cdc.Position(cursor.Seen)})
 	}
-	if streamer, ok := log.(cdc.Streamer); ok && s.o.Rounds != nil {
-		probe, _ := streamer.Probe(ctx) // NewWindow says better what the source lacks
+	if s.o.Rounds != nil {
+		probe, _ := log.Probe(ctx) // NewWindow says better what the source lacks
 		v.catalogue = probe.Catalogue
 	}
 	if v.Window, err = changelog.NewWindow(ctx, log, v.starts); err != nil {
 		return nil, err
 	}
 	for _, t := range s.tables {
-		if t.database == "" || !s.mayStream(log) {
+		if t.database == "" || !s.mayStream() {
 			v.Parts[t.name].Partitioning = nil
 		}
 	}
@@ -96,29 +96,22 @@ func (s *Sync) needsOnlyChanges(v *survey, i int, stored tablesync.Position) boo
 }
 
 // mayStream reports whether the job lets any table take a stream.
-func (s *Sync) mayStream(log cdc.Log) bool {
-	_, hasStreams := log.(cdc.Streamer)
+func (s *Sync) mayStream() bool {
 	setting := s.o.Spec.Setting
-	return hasStreams && s.o.RunStream != nil && setting.Consistency != plugins.ConsistencySnapshot && setting.Verify != job.VerifyChecksum
+	return s.o.RunStream != nil && setting.Consistency != plugins.ConsistencySnapshot && setting.Verify != job.VerifyChecksum
 }
 
 // chooseStreamed returns the indexes of the tables that a stream can take. isOut names tables that it must not take.
 func (s *Sync) chooseStreamed(ctx context.Context, log cdc.Log, v *survey, isOut func(i int) bool) (chosen []int, _ error) {
-	if !s.mayStream(log) {
+	if !s.mayStream() {
 		return nil, nil
-	}
-	streamer := log.(cdc.Streamer)
-	end, _ := streamer.OffsetOf(v.End, v.End)
-	isReached := func(p string) bool {
-		place, ok := streamer.OffsetOf(cdc.Position(p), v.End)
-		return ok && place <= end
 	}
 	for i, t := range s.tables {
 		stored := v.stored[i]
 		switch {
 		case t.database == "" || len(chosen) > 0 && t.database != s.tables[chosen[0]].database:
 		case isOut(i) || !s.needsOnlyChanges(v, i, v.afterMaintenance(i)) || v.Parts[t.name].Unordered != "" || stored.IsOfRelease040():
-		case isReached(stored.Log.At) && (stored.Log.Seen == "" || isReached(stored.Log.Seen)):
+		case !stored.Replays:
 			chosen = append(chosen, i)
 		}
 	}
