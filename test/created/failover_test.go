@@ -29,7 +29,8 @@ func (r replication) catchUp() {
 	})
 }
 
-// checkFailover has one job for each table. The new primary has all that the jobs of kept have read. It lacks a
+// checkFailover has one job for each table. The new primary has all that the jobs of kept have read, so their stream
+// goes on there. It lacks a
 // transaction that those of lost have read from the log, and one that the job of ahead has read with a query.
 func checkFailover(t *testing.T, r replication) {
 	tables := []string{"kept", "lost", "ahead"}
@@ -48,9 +49,9 @@ func checkFailover(t *testing.T, r replication) {
 		u.historyOf(source.url(), history.url(), "-t", table, "--name", "history-"+table)(code, want)
 	}
 	runAll := func() {
-		for _, table := range tables {
-			syncSays(table, "SUCCEEDED")
-		}
+		syncSays("kept", "SUCCEEDED", "--on-gap", "fail") // a table streams only in a job that has not changed
+		syncSays("lost", "SUCCEEDED")
+		syncSays("ahead", "SUCCEEDED")
 		historySays("kept", 0, "SUCCEEDED")
 		historySays("lost", 0, "SUCCEEDED")
 		r.catchUp()
@@ -83,7 +84,7 @@ func checkFailover(t *testing.T, r replication) {
 	}
 	for _, id := range []int{4, 5} {
 		r.replica.exec(fmt.Sprintf("INSERT INTO kept VALUES (%d, %[1]d)", id))
-		syncSays("kept", "1 inserted", "--on-gap", "fail")
+		source.streams(target, "1 inserted", "-t", "kept", "--name", "kept", "--writer", "tls.mode=off") // no run of the table, so no spool
 		historySays("kept", 0, "SUCCEEDED")
 	}
 	history.expect("SELECT _op, id, n FROM kept ORDER BY _seq", "copy|1|1", "insert|2|2", "update|2|3", "insert|4|4", "insert|5|5")
