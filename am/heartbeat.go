@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/retry"
@@ -115,7 +116,7 @@ func (m *Master) sendHeartbeats(ctx context.Context) {
 		err := m.sendHeartbeat(ctx)
 		switch {
 		case errors.Is(err, ErrNotCurrent):
-			m.events.put(sched.CannotContinue{Failure: failureOf(err)})
+			m.send(sched.CannotContinue{Failure: step.FailureOf(err)})
 			return
 		case err != nil && ctx.Err() == nil:
 			m.o.Log.Warn("heartbeat", "err", err)
@@ -158,21 +159,21 @@ func (m *Master) sendHeartbeat(ctx context.Context) error {
 	}
 	h.mu.Unlock()
 	for _, g := range response.Kept { // must precede the first ResourceManagerAnswered
-		m.events.put(sched.ContainerKept{Container: g.ID, Node: g.Node})
+		m.send(sched.ContainerKept{Container: g.ID, Node: g.Node})
 	}
-	m.events.put(sched.ResourceManagerAnswered{})
+	m.send(sched.ResourceManagerAnswered{})
 	for _, g := range response.Granted {
-		m.events.put(sched.ContainerGranted{Container: g.ID, Node: g.Node})
+		m.send(sched.ContainerGranted{Container: g.ID, Node: g.Node})
 	}
 	for _, g := range response.Ended {
 		if g.Exit != 0 {
 			m.o.Log.Warn("container ended", "container", g.ID, "status", cmp.Or(g.Status, strconv.Itoa(g.Exit)), "err", g.Cause)
 		}
-		m.events.put(sched.ContainerEnded{Container: g.ID, Exit: g.Exit, Cause: g.Cause, Hint: g.Hint, Kind: g.Kind, Status: g.Status})
+		m.send(sched.ContainerEnded{Container: g.ID, Exit: g.Exit, Cause: g.Cause, Hint: g.Hint, Kind: g.Kind, Status: g.Status})
 	}
 	if len(response.Strict)+len(response.Negotiable) > 0 {
 		m.o.Log.Warn("the ResourceManager wants containers back", "strict", response.Strict, "negotiable", response.Negotiable)
-		m.events.put(sched.Preempting{Strict: response.Strict, Negotiable: response.Negotiable})
+		m.send(sched.Preempting{Strict: response.Strict, Negotiable: response.Negotiable})
 	}
 	return nil
 }
@@ -226,7 +227,7 @@ func (h *heartbeat) noRoom() (problem, hint string) {
 func (m *Master) tick() sched.Tick {
 	problem, hint := m.heartbeat.noRoom()
 	if problem != "" && m.waiting == "" {
-		m.o.Log.Warn("no container can be given", "limit", cmp.Or(m.o.Sched.ClusterTimeout, m.clusterTimeout()), "err", problem)
+		m.o.Log.Warn("no container can be given", "limit", cmp.Or(m.o.Sched.ClusterTimeout, step.ClusterTimeout(m.o.Spec)), "err", problem)
 	}
 	m.waiting = problem
 	if problem == "" {

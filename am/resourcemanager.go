@@ -2,16 +2,16 @@ package am
 
 import (
 	"context"
-	"errors"
 	"time"
 
+	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // ErrNotCurrent means that the ResourceManager has ended this app attempt. Resources returns
 // it wrapped. The master then stops without storing a result or calling Finish.
-var ErrNotCurrent = errors.New("this app attempt is not the current one")
+var ErrNotCurrent = step.ErrNotCurrent
 
 // Registration holds the addresses of the ApplicationMaster.
 type Registration struct {

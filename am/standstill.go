@@ -3,6 +3,7 @@ package am
 import (
 	"context"
 	"io"
+	"log/slog"
 	"slices"
 	"strings"
 	"time"
@@ -38,9 +39,6 @@ type progressMark struct {
 
 // watchStandstill follows publish. A follower stands still whenever its source does.
 func (m *Master) watchStandstill(ctx context.Context) {
-	if m.loan != nil {
-		return
-	}
 	s, now, snap := &m.standstill, time.Now(), m.Snapshot()
 	mark := progressMark{phase: snap.Phase, rows: snap.RowsRead + snap.RowsWritten, splits: snap.SplitsDone}
 	if snap.Tables != nil {
@@ -54,21 +52,18 @@ func (m *Master) watchStandstill(ctx context.Context) {
 	}
 	s.interval = min(2*s.interval, rareQuestions)
 	s.nextAsk = now.Add(s.interval)
-	if spec := m.specToAsk(); spec != nil {
+	if spec := m.tables.anyTableJob(m.o.Spec); spec != nil { // the answers concern the whole account
 		m.goroutines.Go(func() { m.reportWaits(ctx, spec) })
 	}
 }
 
-// specToAsk returns that of any table, because the answers concern the whole account.
-func (m *Master) specToAsk() *job.Spec {
-	if m.tables == nil {
-		return m.o.Spec
-	}
-	if m.tables.list == nil {
+// anyTableJob returns the job of any table; nil if the tables are not known yet.
+func (t *tableRuns) anyTableJob(spec *job.Spec) *job.Spec {
+	if t.found == nil {
 		return nil
 	}
-	for _, t := range m.tables.list.Tables {
-		if one, err := m.o.Spec.ForTable(t); err == nil {
+	for _, table := range t.found.list.Tables {
+		if one, err := spec.ForTable(table); err == nil {
 			return one
 		}
 	}
@@ -77,15 +72,15 @@ func (m *Master) specToAsk() *job.Spec {
 
 func (m *Master) reportWaits(ctx context.Context, spec *job.Spec) {
 	if reader, err := spec.NewReader(m.o.Registry, m.o.Run, nil, nil); err == nil {
-		m.reportWait(ctx, "source", reader, slices.Concat(plugins.ResourcesOf(reader), plugins.SourceInfoOf(reader).Queried))
+		reportWait(ctx, m.o.Log, "source", reader, slices.Concat(plugins.ResourcesOf(reader), plugins.SourceInfoOf(reader).Queried))
 	}
 	if writer, err := spec.NewWriter(m.o.Registry, m.o.Run, nil, nil); err == nil {
-		m.reportWait(ctx, "target", writer, plugins.ResourcesOf(writer))
+		reportWait(ctx, m.o.Log, "target", writer, plugins.ResourcesOf(writer))
 	}
 }
 
 // reportWait closes the plugin.
-func (m *Master) reportWait(ctx context.Context, side string, plugin io.Closer, resources []plugins.Resource) {
+func reportWait(ctx context.Context, log *slog.Logger, side string, plugin io.Closer, resources []plugins.Resource) {
 	defer plugin.Close()
 	if len(resources) == 0 || resources[0].FindWait == nil {
 		return
@@ -96,10 +91,10 @@ func (m *Master) reportWait(ctx context.Context, side string, plugin io.Closer, 
 	switch {
 	case ctx.Err() != nil:
 	case what != "":
-		m.o.Log.Warn("the run waits in the "+side+" for "+what, "subject", "wait")
+		log.Warn("the run waits in the "+side+" for "+what, "subject", "wait")
 	case asking.Err() != nil || plugins.ReasonOf(err) == plugins.ReasonUnreachable:
-		m.o.Log.Warn("the run waits for the "+side+", which does not answer at "+strings.Join(resources[0].Servers, ", "), "subject", "wait")
+		log.Warn("the run waits for the "+side+", which does not answer at "+strings.Join(resources[0].Servers, ", "), "subject", "wait")
 	case err != nil:
-		m.o.Log.Debug("ask the "+side+" what the run waits for", "err", err)
+		log.Debug("ask the "+side+" what the run waits for", "err", err)
 	}
 }

@@ -21,13 +21,12 @@ type tableDemand struct {
 type tableWant struct {
 	number    int // counts the tables in the order in which they began
 	isPlanned bool
-	want      sched.WantSlots // Ready is without the slots that are on their way to the table
-	lent      int             // calls of Next that were passed to the table
+	want      sched.WantSlots
 }
 
 const (
 	// tablesAhead is the least number of tables that may be planned at the same time. It hides the delays of
-	// catalogues and of HDFS.
+	// catalogs and of HDFS.
 	tablesAhead = 4
 	// blindTables is the number of tables that may be planned at the same time, whatever they will yield.
 	blindTables = 32
@@ -49,15 +48,14 @@ func (d *tableDemand) add(run *tableRun) {
 	run.number = d.begun
 }
 
-// update notes what a table wants after it has answered borrowed calls of Next.
-func (d *tableDemand) update(run *tableRun, want sched.WantSlots, borrowed int) {
+// update notes what a table wants.
+func (d *tableDemand) update(run *tableRun, want sched.WantSlots) {
 	if !run.isPlanned {
 		run.isPlanned = true
 		d.planning--
 		d.planned++
 		d.plannedSplits += want.Open
 	}
-	want.Ready = max(want.Ready-(run.lent-borrowed), 0)
 	d.set(run, want)
 }
 
@@ -69,15 +67,12 @@ func (d *tableDemand) remove(run *tableRun) {
 	d.set(run, sched.WantSlots{})
 }
 
-// lend returns the oldest table with a ready split, and counts a slot for it. It returns nil if there is none.
-func (d *tableDemand) lend() *tableRun {
+// next returns the oldest table with a ready split; nil if there is none.
+func (d *tableDemand) next() *tableRun {
 	if len(d.withReady) == 0 {
 		return nil
 	}
-	run := d.withReady[0]
-	run.lent++
-	d.set(run, sched.WantSlots{Ready: run.want.Ready - 1, Open: run.want.Open})
-	return run
+	return d.withReady[0]
 }
 
 func (d *tableDemand) set(run *tableRun, want sched.WantSlots) {

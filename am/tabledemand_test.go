@@ -6,22 +6,23 @@ import (
 	"github.com/weft-hadoop/weft/am/sched"
 )
 
-func TestTableIsLentNoMoreSlotsThanItHasSplits(t *testing.T) {
+func TestOldestTableWithAReadySplitGetsTheSlot(t *testing.T) {
 	var d tableDemand
 	older, newer := new(tableRun), new(tableRun)
 	d.add(older)
 	d.add(newer)
-	d.update(newer, sched.WantSlots{Ready: 1, Open: 1}, 0)
-	d.update(older, sched.WantSlots{Ready: 2, Open: 2}, 0)
-	if first, second := d.lend(), d.lend(); first != older || second != older {
-		t.Fatal("the oldest table does not get the first slots")
+	d.update(newer, sched.WantSlots{Ready: 1, Open: 1})
+	d.update(older, sched.WantSlots{Ready: 2, Open: 2})
+	if d.next() != older {
+		t.Fatal("the oldest table does not get the first slot")
 	}
-	d.update(older, sched.WantSlots{Ready: 1, Open: 2}, 1) // it has seen only the first of them
-	if d.lend() != newer || d.lend() != nil {
+	d.update(older, sched.WantSlots{Open: 2})
+	if d.next() != newer {
 		t.Fatal("the other table must get the only slot that is still wanted")
 	}
+	d.update(newer, sched.WantSlots{Open: 1})
 	d.remove(older)
-	if d.ready != 0 || d.open != 1 || d.planning != 0 {
+	if d.next() != nil || d.ready != 0 || d.open != 1 || d.planning != 0 {
 		t.Errorf("demand %+v, want only one open split", d)
 	}
 }
@@ -39,7 +40,7 @@ func TestNoMoreTablesArePlannedThanTheSlotsNeed(t *testing.T) {
 			if len(planning) == 0 {
 				break
 			}
-			d.update(planning[0], sched.WantSlots{Ready: splits, Open: splits}, 0)
+			d.update(planning[0], sched.WantSlots{Ready: splits, Open: splits})
 			planning = planning[1:]
 		}
 		if d.ready < slots || d.begun > want+slots/100 {

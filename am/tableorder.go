@@ -4,15 +4,15 @@ import (
 	"context"
 	"slices"
 
+	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 )
 
 // tableOrder holds back the tables whose targets depend on tables that have not succeeded yet.
 type tableOrder struct {
-	held     map[int]*heldTable // by its place in the list
+	held     map[int]*heldTable // by its index in the list
 	children map[int][]int
-	later    map[int][]string // see tables.Order
 }
 
 type heldTable struct {
@@ -21,20 +21,20 @@ type heldTable struct {
 }
 
 // orderTables moves the waiting tables that have unfinished parents into t.order.
-func (m *Master) orderTables(ctx context.Context, t *tableRuns) error {
+func (t *tableList) orderByForeignKeys(ctx context.Context, o tables.Options) error {
 	if len(t.waiting) < 2 {
 		return nil
 	}
 	var order tables.Order
-	err := retry.Insist(ctx, m.o.Log, planDeadline, "look up the foreign keys of the target", func(ctx context.Context) (err error) {
-		order, err = tables.FindOrder(ctx, tables.Options{Spec: m.o.Spec, Run: m.o.Run, Registry: m.o.Registry, Log: m.o.Log}, t.list.Tables)
+	err := retry.Insist(ctx, o.Log, step.PlanDeadline, "look up the foreign keys of the target", func(ctx context.Context) (err error) {
+		order, err = tables.FindOrder(ctx, o, t.list.Tables)
 		return err
 	})
 	isUnfinished := make([]bool, len(t.list.Tables))
-	for _, w := range t.waiting {
-		isUnfinished[w.index] = true
+	for i, w := range t.waiting {
+		isUnfinished[w.index], t.waiting[i].laterParents = true, order.Later[w.index]
 	}
-	t.order = tableOrder{held: map[int]*heldTable{}, children: map[int][]int{}, later: order.Later}
+	t.order = tableOrder{held: map[int]*heldTable{}, children: map[int][]int{}}
 	t.waiting = slices.DeleteFunc(t.waiting, func(w waitingTable) bool {
 		held := &heldTable{waitingTable: w}
 		for _, parent := range order.Parents[w.index] {

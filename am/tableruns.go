@@ -1,53 +1,57 @@
 package am
 
 import (
+	"cmp"
 	"context"
-	"errors"
-	"log/slog"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
+	"github.com/weft-hadoop/weft/am/internal/feed"
+	"github.com/weft-hadoop/weft/am/internal/group"
+	"github.com/weft-hadoop/weft/am/internal/step"
+	"github.com/weft-hadoop/weft/am/internal/tablerun"
 	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/am/tracker"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// tableRuns is the state of a master with many tables. That master has the containers. It starts one more Master
-// for each table, and lends it slots. After prepareTables, only the loop uses this state.
-type tableRuns struct {
+// tableList has the tables of a run, and the order in which they begin.
+type tableList struct {
 	list    *checkpoint.TableList
-	waiting []waitingTable // the largest first
-	order   tableOrder
-	groups  tableGroups
 	summary tableSummary
-	stream  streamSlot
-	// followsLog says that the run is a sync by log, and wentOn that its stream may have gone beyond the window.
-	followsLog, wentOn bool
-	// prepared is what prepareTables has found so far. isPreparing says that it has not ended, although slots may work.
-	prepared    *tableRuns
-	isPreparing bool
-	// writerOf is that of plugins.Setup. It is set before the first table is planned.
-	writerOf func(schema, table string) plugins.Config
+	waiting []waitingTable // the largest first
+	idle    []waitingTable // the tables that the log has not changed
+	order   tableOrder
+	// plansFirst says that no container is requested or adopted before a table has its plan.
+	plansFirst bool
+}
+
+// tableRuns is the state of the tables of a run. Only the loop uses it.
+type tableRuns struct {
+	tableList
+	// found has the list and the summary as soon as prepare knows them. isPrepared says that prepare has ended.
+	found      *tableList
+	isPrepared bool
 	// halted is why no further table begins; empty while they may.
 	halted string
-	// drainUntil is the deadline that the active tables know; zero unless the run drains.
-	drainUntil time.Time
-	workload   sched.Workload
-	confirmed  time.Time // when the tables last heard that the ResourceManager has answered
-	demand     tableDemand
-	byRun      map[string]*tableRun // the active tables, by the ids of their runs
-	// isUnchanged has the tables that have needed no slot. No foreign key begins or ends at them.
-	isUnchanged map[string]bool
+	// stop is the event that ends each table; nil unless the run ends.
+	stop sched.Event
 
-	masters sync.WaitGroup
-	// stale is set outside the loop.
-	stale atomic.Pointer[job.StaleTargets]
+	demand   tableDemand
+	told     sched.Workload // what the machine of the run knows
+	minSlots int            // the number of slots to keep while any table has work
+	// isCommitting says that no table will need a slot again.
+	isCommitting bool
+	// adopter is the table that waits for the claims of the kept containers; nil if none does.
+	adopter *tableRun
 
-	mu     sync.Mutex // for changes of active, and for reading it outside the loop
+	byRun  map[string]*tableRun     // the active tables, by the ids of their runs
+	bySlot map[job.SlotID]*tableRun // the last borrower of each slot
+	mu     sync.Mutex               // for changes of active, and for reading it outside the loop
 	active []*tableRun
 }
 
@@ -58,234 +62,241 @@ type waitingTable struct {
 	hasFailed bool
 	// unplanned is why the table must not be planned any more; nil if it may.
 	unplanned error
-	fenced    int // how often another master has taken its folder
+	// laterParents are the tables to which it refers, but which are loaded after it.
+	laterParents []string
+	fenced       int // how often another master has taken its folder
 }
 
 // tableRun is an active table.
 type tableRun struct {
 	waitingTable
-	master *Master
 	tableWant
+	run      *tablerun.Run
+	warnings *job.Warnings    // those of its own result
+	tracker  *tracker.Tracker // of its own progress
+
+	planned  sched.Planned   // kept while it waits for claims
+	answered time.Time       // the last answer of the ResourceManager that it knows
+	offers   map[uint64]bool // calls of Sealed that it has not answered
+	// finished is closed when its machine has finished. achieved is set by then.
+	finished chan struct{}
+	achieved consistency
 }
 
-// loan is what the master of one table has from that of its run.
-type loan struct {
-	lender *Master
-	// wantSlots tells the lender about the table's splits, after the table has answered borrowed calls of Next.
-	wantSlots func(want sched.WantSlots, borrowed int)
-	borrowed  int
-	unplanned error // see waitingTable
-	// laterParents are the tables to which this one refers, but which are loaded after it.
-	laterParents []string
-}
-
-// maxFenced is how often a table starts again because a replaced master has claimed its folder.
-const maxFenced = 3
-
-// advanceTables starts the tables that the slots will need next, and tells the state machine about the work.
-func (m *Master) advanceTables(ctx context.Context) {
-	t := m.tables
-	if until, why, ok := m.machine.Draining(); ok && !until.Equal(t.drainUntil) {
-		t.drainUntil = until
-		m.isEnding.Store(true)
-		m.killTables(why, time.Until(until))
+// prepare finds the tables and the log range of the run, and lets the tables begin.
+func (m *Master) prepare() {
+	if s := m.stored; !s.Prepared && len(s.Splits) == 0 && s.Snapshot == nil {
+		m.parent.Contact.Begin()
 	}
-	m.advanceStream()
-	if !m.machine.IsRunning() {
+	found, err := m.findTables(m.parent.Contact.Attach(m.working))
+	if err != nil {
+		m.send(sched.CannotContinue{Failure: step.FailureOf(err)})
+		return
+	}
+	m.post(func() {
+		t := &m.tables
+		t.useList()
+		t.waiting, t.idle, t.order, t.isPrepared = found.waiting, found.idle, found.order, true
+		if !found.plansFirst || len(t.waiting) == 0 {
+			m.beginSlots(sched.Planned{})
+		}
+		for _, w := range t.idle { // a group may still ask for them
+			name := t.list.Tables[w.index].Name
+			t.summary.add(w.index, m.feed.IdleResult(name))
+			m.feed.NoteEnded(name, job.StateSucceeded)
+		}
+	})
+}
+
+func (m *Master) findTables(ctx context.Context) (*tableList, error) {
+	found, err := m.layout.findTables(ctx)
+	if err != nil {
+		return nil, err
+	}
+	m.post(func() { m.tables.found = found })
+	tables := found.list.Tables
+	if !m.o.Spec.HasTables() {
+		tables = nil
+	}
+	if err := m.feed.Open(ctx, tables); err != nil {
+		return nil, err
+	}
+	found.waiting = slices.DeleteFunc(found.waiting, func(w waitingTable) bool {
+		isIdle := m.feed.IsIdle(found.list.Tables[w.index].Name)
+		if isIdle {
+			found.idle = append(found.idle, w)
+		}
+		return isIdle
+	})
+	return found, m.layout.arrange(ctx, found)
+}
+
+// useList makes the tables part of the status and of the result. The stream needs that before they are prepared.
+func (t *tableRuns) useList() {
+	if t.list == nil {
+		t.list, t.summary = t.found.list, t.found.summary
+	}
+}
+
+// advanceTables starts the tables that the slots will need next, and the commits of groups that are due.
+func (m *Master) advanceTables() {
+	t := &m.tables
+	hasWaiting := func() bool { return len(t.waiting) > 0 && t.halted == "" }
+	m.feed.Advance(feed.Tables{AreStarved: t.demand.ready > 0 && m.machine.LentSlots() == 1,
+		HaveEnded: t.isPrepared && len(t.active) == 0 && !hasWaiting(), HaveFailed: t.summary.failed > 0})
+	if !m.machine.IsRunning() && !m.machine.IsPlanning() {
 		return
 	}
 	ahead := max(m.o.Spec.Setting.Channel, tablesAhead)
-	for t.halted == "" && len(t.waiting) > 0 && t.demand.needsTable(ahead) && t.working() < 3*ahead {
+	working := func() int { return len(t.active) - m.groups.Waiting() }
+	for hasWaiting() && t.demand.needsTable(ahead) && working() < 3*ahead {
 		next := t.waiting[0]
 		t.waiting = t.waiting[1:]
-		m.startTable(ctx, next)
+		m.startTable(next)
 	}
-	m.advanceGroups(3 * ahead)
-	w := sched.Workload{Ready: t.demand.ready, Open: t.demand.open + t.demand.planning}
+	m.groups.Release(3*ahead - working())
+	if m.groups.NeedsApply() && working() == 0 && !hasWaiting() {
+		m.applyGroups()
+	}
+}
+
+// workload returns the work of the tables and of the stream.
+func (m *Master) workload() sched.Workload {
+	t := &m.tables
+	w := sched.Workload{Ready: t.demand.ready, Open: t.demand.open + t.demand.planning, IsCommitting: t.isCommitting}
 	if t.halted == "" {
 		w.Open += len(t.waiting)
 		if len(t.waiting)+len(t.active) > 0 { // otherwise a parent of each held table has failed
 			w.Open += len(t.order.held)
 		}
 	}
-	w.IsUnfinished = w.Open+len(t.active) > 0 || t.isPreparing
-	t.stream.addTo(&w)
-	if w.Open > 0 && m.o.Spec.Setting.Consistency == plugins.ConsistencySnapshot { // later slots could not join it
-		w.Open = max(w.Open, m.o.Spec.Setting.Channel)
+	w.IsUnfinished = w.Open+len(t.active) > 0 || !t.isPrepared
+	if m.feed.AddWork(&w); w.Open > 0 {
+		w.Open = max(w.Open, t.minSlots)
 	}
-	if w != t.workload {
-		t.workload = w
-		m.step(ctx, w)
-	}
+	return w
 }
 
-// tableMaster returns the master of one table.
-func (m *Master) tableMaster(table job.Table, l *loan) (*Master, error) {
-	spec, err := m.o.Spec.ForTable(table)
+// applyGroups applies the staged changes, when no table has other work.
+func (m *Master) applyGroups() {
+	t := &m.tables
+	var failed []group.Failed
+	var reason plugins.Reason // of the first failure
+	add := func(index int, own plugins.Reason) {
+		reason = cmp.Or(reason, own)
+		if table, err := m.layout.tableOf(t.list.Tables[index]); err == nil { // else it has no target
+			failed = append(failed, group.Failed{Table: table, Reason: own})
+		}
+	}
+	for i, result := range t.summary.tables {
+		if result.State != job.StateSucceeded && result.State != job.StateAccepted {
+			add(i, result.Reason)
+		}
+	}
+	for _, w := range t.waiting { // the run has halted
+		add(w.index, reason)
+	}
+	idleInRange := func() []waitingTable {
+		return slices.DeleteFunc(slices.Clone(t.idle), func(w waitingTable) bool { return m.feed.HasMoved(t.list.Tables[w.index].Name) })
+	}
+	var grow func()
+	if len(idleInRange()) > 0 && t.halted == "" {
+		grow = func() {
+			for _, w := range idleInRange() {
+				t.summary.takeBackIdle(w.index)
+				t.waiting = append(t.waiting, w)
+			}
+			t.idle = nil
+			m.feed.HoldBack()
+		}
+	}
+	m.groups.Apply(failed, grow)
+}
+
+// newRun gives t the run of a table. The run has not started.
+func (m *Master) newRun(t *tableRun, table job.Table) error {
+	described, err := m.layout.tableOf(table)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	spec.WriterOf = m.tables.writerOf
-	warnings := new(job.Warnings)
-	log := slog.New(slog.NewMultiHandler(m.o.Log.With("table", table.Name).Handler(), warnings.Handler()))
-	master := New(Options{Run: job.TableRun(m.o.Run, table.Name), Spec: spec, Registry: m.o.Registry, Root: m.o.Root,
-		Inbox: umbilical.NewInbox(), Resources: noResources{}, Owner: m.o.Owner, Application: m.o.Application,
-		TrackingURL: m.o.TrackingURL, Dirty: m.o.Dirty, Sched: m.schedConfig(), Tick: m.o.Tick, Log: log, Mask: m.o.Mask, Warnings: warnings,
-		Observer: m.o.Observer})
-	master.loan, master.window = l, m.window
-	return master, nil
+	o := tablerun.Options{Table: described, Parent: m.parent, Host: tableHost{host{m}, t}, Sched: m.schedConfig(), Range: m.feed.Range(),
+		Unplanned: t.unplanned, LaterParents: t.laterParents}
+	m.layout.configure(t, &o)
+	t.run, t.offers, t.finished = tablerun.New(o), map[uint64]bool{}, make(chan struct{})
+	return nil
 }
-
-// noResources is the ResourceManager of a table. Only its lender talks to the real one.
-type noResources struct{}
-
-// Register implements Resources.
-func (noResources) Register(context.Context, Registration) error { return nil }
-
-// Heartbeat implements Resources.
-func (noResources) Heartbeat(context.Context, HeartbeatRequest) (HeartbeatResponse, error) {
-	return HeartbeatResponse{}, nil
-}
-
-// Finish implements Resources.
-func (noResources) Finish(context.Context, Final) error { return nil }
 
 // startTable runs a table in a goroutine.
-func (m *Master) startTable(ctx context.Context, next waitingTable) {
-	t, run := m.tables, &tableRun{waitingTable: next}
-	t.demand.add(run)
-	var err error
-	run.master, err = m.tableMaster(t.list.Tables[next.index], &loan{lender: m, unplanned: next.unplanned, laterParents: t.order.later[next.index],
-		wantSlots: func(want sched.WantSlots, borrowed int) {
-			m.calls.put(func(context.Context) { t.demand.update(run, want, borrowed) })
-		}})
-	if err != nil {
-		m.tableEnded(run, nil, err)
+func (m *Master) startTable(next waitingTable) {
+	runs, t := &m.tables, &tableRun{waitingTable: next}
+	if err := m.newRun(t, runs.list.Tables[next.index]); err != nil {
+		m.layout.tableEnded(t, nil, err)
 		return
 	}
-	t.byRun[run.master.o.Run] = run
-	m.noteTable(t.list.Tables[next.index].Name, nil)
-	t.mu.Lock()
-	t.active = append(t.active, run)
-	t.mu.Unlock()
-	t.masters.Go(func() {
-		var result *job.Result
-		err := run.master.createTableFolder(ctx, next.hasFailed)
-		if err == nil {
-			run.master.events.put(sched.ResourceManagerAnswered{})
-			result, err = run.master.Run(ctx)
-		}
-		run.master.o.Inbox.Close()
-		m.calls.put(func(context.Context) { m.tableEnded(run, result, err) })
+	runs.demand.add(t)
+	runs.byRun[t.run.ID] = t
+	runs.mu.Lock()
+	runs.active = append(runs.active, t)
+	runs.mu.Unlock()
+	m.goroutines.Go(func() {
+		result, err := m.layout.runTable(m.working, t)
+		m.post(func() { m.tableEnded(t, result, err) })
 	})
 }
 
-// createTableFolder prepares the run folder of a table, unless its lender has been replaced.
-func (m *Master) createTableFolder(ctx context.Context, hasFailed bool) error {
-	if err := m.confirmCurrent(ctx); err != nil {
-		return err
-	}
-	if err := m.folder.CreateForTable(ctx, m.o.Spec.Table); err != nil || !hasFailed {
-		return err
-	}
-	return m.folder.RemoveFailure(ctx)
-}
-
-// tableEnded notes how a table has ended. result is nil if err has kept its master from making one.
-func (m *Master) tableEnded(run *tableRun, result *job.Result, err error) {
-	t := m.tables
-	t.mu.Lock()
-	t.active = slices.DeleteFunc(t.active, func(other *tableRun) bool { return other == run })
-	t.mu.Unlock()
-	t.demand.remove(run)
-	t.groups.forget(run.master)
-	delete(t.byRun, t.summary.tables[run.index].RunID)
-	name := t.list.Tables[run.index].Name
-	switch {
-	case result == nil && failureOf(err).Reason == plugins.ReasonFenced && run.fenced < maxFenced:
-		run.fenced++
-		t.waiting = slices.Insert(t.waiting, 0, run.waitingTable)
-		return
-	case result == nil:
-		why := failureOf(err)
-		if why.Reason == plugins.ReasonFenced { // that would end the whole run without a result
-			why.Reason = job.ReasonRunning
+// drive lets the loop drive a table until its machine has finished, and returns the outcome. It runs in the goroutine of the table.
+func (m *Master) drive(ctx context.Context, t *tableRun, journal *step.Journal, state *checkpoint.State) sched.Finish {
+	m.post(func() {
+		t.run.Start(ctx, journal, state)
+		if m.tables.stop != nil {
+			m.stepTable(t, m.tables.stop, false)
 		}
-		result = m.newResult(job.StateFailed, why)
-	case err != nil:
-		m.o.Log.Warn("end of a table", "table", name, "err", err)
-	}
-	t.summary.add(run.index, result)
-	if result.State == job.StateSucceeded && run.master.unchanged != nil {
-		t.isUnchanged[name] = true
-	}
-	m.noteEnded(name, result.State)
-	if result.State == job.StateSucceeded {
-		t.waiting = slices.Insert(t.waiting, 0, t.order.release(run.index)...)
-	}
-	m.noteTable(name, result)
-	if m.o.Observer != nil {
-		m.o.Observer.TableEnded(t.summary.tables[run.index])
-	}
-	m.o.Log.Info("table ended", "table", name, "state", result.State, "rows", result.RowsWritten, "err", result.Cause)
-	switch {
-	case result.State != job.StateFailed || t.halted != "":
-	case result.Reason == plugins.ReasonUnreachable, result.Reason == plugins.ReasonAuth: // each table would wait, or lock the account
-		t.halted = "they need the same server and login"
-	case m.o.Spec.Setting.OnTableError == job.StopTables:
-		t.halted = "onTableError is stop"
-	}
+	})
+	<-t.finished
+	return t.run.End(ctx)
 }
 
-// killTables ends the active tables because the run ends.
-func (m *Master) killTables(why sched.Failure, grace time.Duration) {
-	m.tables.groups.stop()
-	for _, run := range m.tables.active {
-		run.master.Kill(job.ReasonKilled, why.Cause, max(grace, 0))
+// tableEnded removes an active table. result is nil if err has kept the table from having one.
+func (m *Master) tableEnded(t *tableRun, result *job.Result, err error) {
+	runs := &m.tables
+	runs.mu.Lock()
+	runs.active = slices.DeleteFunc(runs.active, func(other *tableRun) bool { return other == t })
+	runs.mu.Unlock()
+	runs.demand.remove(t)
+	delete(runs.byRun, t.run.ID)
+	m.groups.Forget(t.run.ID)
+	for id := range t.offers {
+		m.o.Inbox.AnswerSealed(id, umbilical.Fenced)
 	}
+	m.layout.tableEnded(t, result, err)
+}
+
+// stopTables ends the tables, because the run has got Kill or CannotContinue.
+func (m *Master) stopTables(ev sched.Event) {
+	m.tables.stop = m.layout.stopOf(ev)
+	m.feed.Drain()
+	m.groups.Stop()
+	m.tellTables(m.tables.stop)
 }
 
 // endTables waits for the tables that are active after the loop. Those that commit complete that.
-func (m *Master) endTables(ctx context.Context) {
-	t := m.tables
-	if m.final.Failure.Reason == plugins.ReasonFenced {
-		m.tellTables(sched.CannotContinue{Failure: m.final.Failure})
+func (m *Master) endTables() {
+	if why := m.final.Failure; why.Reason == plugins.ReasonFenced {
+		m.stopTables(sched.CannotContinue{Failure: why})
+	} else {
+		m.stopTables(sched.Kill{Reason: why.Reason, Cause: why.Cause, Hint: why.Hint})
 	}
-	m.isEnding.Store(true)
-	if t.stream.attempt != nil {
-		m.endStream(nil)
+	m.feed.End()
+	for len(m.tables.active) > 0 {
+		<-m.posted.Ready()
+		m.runPosted()
 	}
-	m.killTables(m.final.Failure, 0)
-	t.masters.Wait()
-	for _, call := range m.calls.take() {
-		call(ctx)
-	}
-}
-
-// confirmTables tells the active tables that the ResourceManager has answered. That can happen very often while
-// containers start, and the tables need not know each time.
-func (m *Master) confirmTables() {
-	if t := m.tables; time.Since(t.confirmed) >= heartbeatPause/2 {
-		t.confirmed = time.Now()
-		m.tellTables(sched.ResourceManagerAnswered{})
-	}
-}
-
-// tellTables sends an event to all active tables.
-func (m *Master) tellTables(ev sched.Event) {
-	for _, run := range m.tables.active {
-		run.master.events.put(ev)
-	}
+	m.publish()
 }
 
 // committingFiles reports whether a table is making its files visible.
 func (t *tableRuns) committingFiles() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return slices.ContainsFunc(t.active, func(run *tableRun) bool { return run.master.CommittingFiles() })
+	return slices.ContainsFunc(t.active, func(active *tableRun) bool { return active.run.CommittingFiles() })
 }
-
-// errPlannedLate keeps an incremental table from moving its position past rows that the snapshot does not have.
-var errPlannedLate = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSnapshotLost, Op: "make plan",
-	Err:  errors.New("the snapshot of the run is older than the end of this table's increment would be"),
-	Hint: "weft resume RUN --consistency split reads the table as it is now"}

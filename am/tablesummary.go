@@ -6,10 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/weft-hadoop/weft/am/sched"
-	"github.com/weft-hadoop/weft/am/tracker"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
@@ -20,7 +18,7 @@ import (
 type tableSummary struct {
 	tables  []job.TableResult // in the order of the list
 	weights []int64           // the estimated work of each, in rows
-	// total is the weight of all tables, and ended that of those with a result.
+	// total is the weight of all tables, and ended the weight of those with a result.
 	total, ended      int64
 	succeeded, failed int
 	sum               job.Result
@@ -70,7 +68,7 @@ func (s *tableSummary) takeBackIdle(index int) {
 // add adds the result of one table.
 func (s *tableSummary) add(index int, r *job.Result) {
 	t, sum := &s.tables[index], &s.sum
-	r.RunID = t.RunID // that of a table without a master is the whole run's
+	r.RunID = t.RunID // a table that has had no run has no id in its result
 	*t = job.TableResultOf(&job.Table{Name: t.Table, Target: t.Target}, r)
 	s.ended += s.weights[index]
 	if r.State == job.StateSucceeded {
@@ -117,12 +115,12 @@ func someNames(names []string) string {
 	return strings.Join(names, ", ")
 }
 
-// tablesFailure says which tables have not succeeded. It has their reason if that is the same for all.
-func (m *Master) tablesFailure() sched.Failure {
-	s := &m.tables.summary
+// failure says which tables of a run have not succeeded. It has their reason if that is the same for all.
+func (runs *tableRuns) failure(run string, spec *job.Spec) sched.Failure {
+	s := &runs.summary
 	var names, hints []string
 	var first job.TableResult
-	resume := anyCauses + ", then weft resume " + m.o.Run + " repeats only these tables"
+	resume := anyCauses + ", then weft resume " + run + " repeats only these tables"
 	why, isOvertaken := sched.Failure{Hint: resume}, true
 	for _, t := range s.tables {
 		if t.State == job.StateSucceeded || t.State == job.StateAccepted {
@@ -142,17 +140,17 @@ func (m *Master) tablesFailure() sched.Failure {
 		}
 	}
 	why.Cause = fmt.Sprintf("%d of %s failed: %s", len(names), phrase.Plural(len(s.tables), "table"), someNames(names))
-	if waiting := len(m.tables.waiting) + len(m.tables.order.held); waiting > 0 {
-		why.Cause += fmt.Sprintf("; %d did not begin, because %s", waiting, cmp.Or(m.tables.halted, "their foreign keys refer to these"))
+	if waiting := len(runs.waiting) + len(runs.order.held); waiting > 0 {
+		why.Cause += fmt.Sprintf("; %d did not begin, because %s", waiting, cmp.Or(runs.halted, "their foreign keys refer to these"))
 	}
 	shared := sharedHint(hints)
 	if why.Reason == job.ReasonErrorLimit { // the client knows the flags
 		why.Hint = ""
 	} else if why.Reason == plugins.ReasonAuth { // weft resume would use the stored password
-		why.Hint = "correct the login, then repeat the command with --run-id " + m.o.Run + ": it repeats only these tables"
-	} else if shared != "" && (m.o.Spec.OnlySyncs() || namesNextRun(shared)) {
+		why.Hint = "correct the login, then repeat the command with --run-id " + run + ": it repeats only these tables"
+	} else if shared != "" && (spec.OnlySyncs() || namesNextRun(shared)) {
 		why.Hint = shared
-	} else if strings.HasPrefix(m.o.Spec.Arguments, job.SyncArgument) {
+	} else if strings.HasPrefix(spec.Arguments, job.SyncArgument) {
 		why.Hint = anyCauses + ", then sync again"
 	} else if isOvertaken && len(names) > 0 {
 		why.Hint = first.Hint
@@ -189,56 +187,4 @@ func sharedHint(hints []string) string {
 // namesNextRun reports whether a hint says how the job is run again.
 func namesNextRun(hint string) bool {
 	return strings.Contains(hint, rebuildFlag) || strings.Contains(hint, "weft resume ")
-}
-
-// addTables makes the result of the run from those of its tables.
-func (m *Master) addTables(r *job.Result) {
-	t := m.tables
-	sum := &t.summary.sum
-	r.Divided, r.Changes, r.RecentTables = sum.Divided, sum.Changes, sum.RecentTables
-	r.CurrentAsOf = sum.CurrentAsOf
-	r.Tables, r.Counters, r.Splits, r.Attempts, r.AdjustedValues = t.summary.tables, sum.Counters, sum.Splits, sum.Attempts, sum.AdjustedValues
-	r.Guarantee, r.Dirty, r.DirtyReasons, r.DirtySample, r.DirtyExamples = sum.Guarantee, sum.Dirty, sum.DirtyReasons, sum.DirtySample, sum.DirtyExamples
-	r.Outputs = append(r.Outputs, slices.Sorted(slices.Values(sum.Outputs))...)
-	r.StaleTargets = t.staleTargets()
-	if t.list != nil {
-		r.NewTables, r.VanishedTables = t.list.New, t.list.Vanished
-	}
-	if r.State == job.StateSucceeded && sum.Verify != "off" && sum.Verify != "" {
-		r.Verify, r.VerifyNote, r.Hash = sum.Verify, sum.VerifyNote, fmt.Sprintf("%016x", t.summary.hash)
-	}
-	if r.ExitCode == job.ExitUsage && (r.RowsRead > 0 || t.summary.succeeded > 0) { // ExitUsage promises that nothing was changed
-		r.ExitCode = job.ExitFailed
-	}
-}
-
-// observeTables returns the progress of the run. The tracker sees each active table as one split, the tables that
-// have ended as another, and so those that wait.
-func (m *Master) observeTables(status sched.Status) tracker.Snapshot {
-	s := &m.tables.summary
-	counts := &tracker.Tables{Total: len(s.tables), Succeeded: s.succeeded, Failed: s.failed}
-	status.Accepted, status.Splits = s.sum.Counters, []sched.SplitStatus{{State: "done", Weight: s.ended}}
-	status.Accepted.Add(m.tables.stream.counters())
-	waiting, splits, done := s.total-s.ended, s.sum.Splits, s.sum.Splits
-	attempts := s.sum.Attempts
-	for _, run := range m.tables.active {
-		one, weight := run.master.Snapshot(), s.weights[run.index]
-		counts.Active = append(counts.Active, tracker.Table{Name: s.tables[run.index].Table, State: one.State, Percent: one.Percent, Counters: one.Counters})
-		status.Live.Add(one.Counters)
-		attempts += one.SplitAttempts
-		moved := plugins.Counters{RowsRead: int64(max(one.Percent, 0) / 100 * float64(weight))}
-		status.Splits = append(status.Splits, sched.SplitStatus{State: "waiting", Weight: weight, Counters: moved})
-		for range one.SplitsRunning {
-			status.Splits = append(status.Splits, sched.SplitStatus{State: "running"})
-		}
-		waiting, splits, done = waiting-weight, splits+one.Splits, done+one.SplitsDone
-	}
-	if waiting > 0 {
-		status.Splits = append(status.Splits, sched.SplitStatus{State: "waiting", Weight: waiting})
-	}
-	snap := m.tracker.Observe(time.Now(), string(m.state(status)), status)
-	snap.Tables, snap.Splits, snap.SplitsDone, snap.Detail = counts, splits, done, nil
-	snap.SplitAttempts = attempts
-	m.observeStream(&snap)
-	return snap
 }

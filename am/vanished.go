@@ -5,8 +5,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
+	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/retry"
@@ -27,106 +29,114 @@ const (
 	searchPause    = 100
 )
 
+// vanishedTables handles the targets of tables that were dropped in the source.
+type vanishedTables struct {
+	tables.Options
+	last           *LastSearch // nil unless the run is repeated
+	confirmCurrent func(context.Context) error
+	stale          atomic.Pointer[job.StaleTargets]
+}
+
 const searchStep = "look for tables that have vanished from the source"
 
-// retireVanished precedes the plans of all tables, because the foreign keys of a vanished table would refuse their
+// retire precedes the plans of all tables, because the foreign keys of a vanished table would refuse their
 // deletes. Only a run that prunes depends on its success.
-func (m *Master) retireVanished(ctx context.Context, list []job.Table) error {
-	last, sources := cmp.Or(m.o.LastSearch, new(LastSearch)), tables.SourceNames(list)
+func (v *vanishedTables) retire(ctx context.Context, list []job.Table) error {
+	last, sources := cmp.Or(v.last, new(LastSearch)), tables.SourceNames(list)
 	if time.Now().Before(last.expires) && slices.Equal(last.sources, sources) {
-		m.tables.setStale(job.StaleTargets{StaleTables: last.stale})
+		v.setStale(job.StaleTargets{StaleTables: last.stale})
 		return nil
 	}
 	retire := func(ctx context.Context) error {
 		began := time.Now()
-		found, err := m.findVanished(ctx, list)
+		found, err := v.find(ctx, list)
 		if err != nil {
 			return err
 		}
-		for _, v := range found {
-			if v.IsGone {
-				err = cmp.Or(err, m.asCurrent(ctx, v.Retire))
+		for _, table := range found {
+			if table.IsGone {
+				err = cmp.Or(err, v.asCurrent(ctx, table.Retire))
 			}
 		}
 		if err == nil {
 			expires := began.Add(max(searchInterval, searchPause*time.Since(began)))
-			*last = LastSearch{expires: expires, sources: sources, stale: m.tables.staleTargets().StaleTables}
+			*last = LastSearch{expires: expires, sources: sources, stale: v.staleTargets().StaleTables}
 		}
 		return err
 	}
-	if m.o.Spec.Setting.Prune {
-		return retry.Insist(ctx, m.o.Log, planDeadline, searchStep, retire)
+	if v.Spec.Setting.Prune {
+		return retry.Insist(ctx, v.Log, step.PlanDeadline, searchStep, retire)
 	}
-	err := retry.Call(ctx, planDeadline, searchStep, retire)
+	err := retry.Call(ctx, step.PlanDeadline, searchStep, retire)
 	switch reason := plugins.ReasonOf(err); {
 	case err == nil || ctx.Err() != nil || reason == plugins.ReasonFenced:
 		return err
 	case reason != plugins.ReasonAuth && reason != plugins.ReasonUnreachable: // the tables report those
-		m.o.Log.Warn("the targets of vanished tables may keep their foreign keys", "subject", "tables", "err", err)
+		v.Log.Warn("the targets of vanished tables may keep their foreign keys", "subject", "tables", "err", err)
 	}
 	return nil
 }
 
-// findVanished also notes the tables for the result.
-func (m *Master) findVanished(ctx context.Context, list []job.Table) ([]tables.Vanished, error) {
-	found, err := tables.FindVanished(ctx, tables.Options(m.catalogueOptions()), list)
+// find searches the target, and notes the tables for the result.
+func (v *vanishedTables) find(ctx context.Context, list []job.Table) ([]tables.Vanished, error) {
+	found, err := tables.FindVanished(ctx, v.Options, list)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", searchStep, err)
 	}
-	m.tables.setStale(tables.StaleTargets(found, func(tables.Vanished) bool { return false }))
-	if m.o.Spec.Setting.Prune {
+	v.setStale(tables.StaleTargets(found, func(tables.Vanished) bool { return false }))
+	if v.Spec.Setting.Prune {
 		err = tables.RefuseMassDrop(found, list)
 	}
 	return found, err
 }
 
 // asCurrent changes the target, unless this master has been replaced.
-func (m *Master) asCurrent(ctx context.Context, change func(context.Context) error) error {
-	if err := m.confirmCurrent(ctx); err != nil {
+func (v *vanishedTables) asCurrent(ctx context.Context, change func(context.Context) error) error {
+	if err := v.confirmCurrent(ctx); err != nil {
 		return err
 	}
 	return change(ctx)
 }
 
-// pruneVanished follows the success of all tables, so the rows of a renamed table have arrived under its new name. It
+// prune follows the success of all tables, so the rows of a renamed table have arrived under its new name. It
 // searches again, because a table may have come back during the run.
-func (m *Master) pruneVanished(ctx context.Context) error {
+func (v *vanishedTables) prune(ctx context.Context, list []job.Table) error {
 	mayDrop := func(t job.StaleTable) bool { return t.KeptBecause == "" }
-	if !m.o.Spec.Setting.Prune || !slices.ContainsFunc(m.tables.staleTargets().StaleTables, mayDrop) {
+	if !v.Spec.Setting.Prune || !slices.ContainsFunc(v.staleTargets().StaleTables, mayDrop) {
 		return nil
 	}
-	if m.o.LastSearch != nil {
-		*m.o.LastSearch = LastSearch{}
+	if v.last != nil {
+		*v.last = LastSearch{}
 	}
 	var found []tables.Vanished
-	failure := retry.Insist(ctx, m.o.Log, planDeadline, searchStep, func(ctx context.Context) (err error) {
-		found, err = m.findVanished(ctx, m.tables.list.Tables)
+	failure := retry.Insist(ctx, v.Log, step.PlanDeadline, searchStep, func(ctx context.Context) (err error) {
+		found, err = v.find(ctx, list)
 		return err
 	})
 	if failure != nil {
 		return failure
 	}
 	isDropped := map[tables.Vanished]bool{}
-	for _, v := range found {
-		if !v.MayDrop() {
+	for _, table := range found {
+		if !table.MayDrop() {
 			continue
 		}
-		err := retry.Insist(ctx, m.o.Log, prepareDeadline, "drop "+v.Target, func(ctx context.Context) error {
-			return m.asCurrent(ctx, v.Drop)
+		err := retry.Insist(ctx, v.Log, step.PrepareDeadline, "drop "+table.Target, func(ctx context.Context) error {
+			return v.asCurrent(ctx, table.Drop)
 		})
 		if err == nil {
-			isDropped[v] = true
-			m.o.Log.Info("table dropped", "target", v.Target)
+			isDropped[table] = true
+			v.Log.Info("table dropped", "target", table.Target)
 		} else if failure == nil {
-			failure = fmt.Errorf("all rows are copied, but --prune cannot drop %s: %w", v.Target, err)
+			failure = fmt.Errorf("all rows are copied, but --prune cannot drop %s: %w", table.Target, err)
 		}
 	}
-	m.tables.setStale(tables.StaleTargets(found, func(v tables.Vanished) bool { return isDropped[v] }))
+	v.setStale(tables.StaleTargets(found, func(table tables.Vanished) bool { return isDropped[table] }))
 	return failure
 }
 
-func (t *tableRuns) setStale(targets job.StaleTargets) { t.stale.Store(&targets) }
+func (v *vanishedTables) setStale(targets job.StaleTargets) { v.stale.Store(&targets) }
 
-func (t *tableRuns) staleTargets() job.StaleTargets {
-	return *cmp.Or(t.stale.Load(), new(job.StaleTargets))
+func (v *vanishedTables) staleTargets() job.StaleTargets {
+	return *cmp.Or(v.stale.Load(), new(job.StaleTargets))
 }

@@ -29,6 +29,9 @@ import (
 //
 // A report may be older than the journal: the container sent it before its unit was
 // accepted. Then the machine waits for the next report of this attempt.
+//
+// The machine of the run collects the claims, because it has the containers. It passes them to the machine of the
+// table, which has the splits and decides; see lending.go.
 
 // claim is the newest report of an attempt of an earlier generation.
 type claim struct {
@@ -80,6 +83,9 @@ func (m *Machine) claim(ev Reported) {
 // outdated reports whether the claim is older than the journal, so that another report will
 // follow.
 func (m *Machine) outdated(c claim) bool {
+	if m.nextUnit != nil {
+		return c.Unit < m.nextUnit(c.Split) && !c.again
+	}
 	s := m.split(c.Split)
 	return s != nil && c.Unit < s.Next && !c.again
 }
@@ -93,11 +99,11 @@ func (m *Machine) claimEnded(st umbilical.Sender) {
 
 // resourceManagerAnswered records an answer of the ResourceManager. The first answer names the
 // kept containers, so AdoptTimeout begins with it.
-func (m *Machine) resourceManagerAnswered() {
+func (m *Machine) resourceManagerAnswered(ev ResourceManagerAnswered) {
 	if m.contact.IsZero() && m.phase == attaching {
 		m.adoptUntil = m.now.Add(m.config.AdoptTimeout)
 	}
-	m.contact = m.now
+	m.contact = cmp.Or(ev.At, m.now)
 }
 
 // endAdoption decides which attempts are adopted, when all kept containers have called or the
@@ -110,7 +116,14 @@ func (m *Machine) endAdoption() {
 		return
 	}
 	m.phase = fencing
-	adopted := m.adopt()
+	var decided Adopt
+	if m.nextUnit == nil {
+		decided.Attempts = m.adopt()
+	} else {
+		for _, c := range m.openClaims() {
+			decided.Claims = append(decided.Claims, c.Progress)
+		}
+	}
 	for _, id := range slices.Clone(m.order) {
 		if c := m.containers[id]; c.kept && c.heard.IsZero() && m.slotsHeard(id) == 0 {
 			m.forget(id)
@@ -118,7 +131,7 @@ func (m *Machine) endAdoption() {
 		}
 	}
 	m.claims, m.claimsOf = nil, nil
-	m.emit(Adopt{Attempts: adopted})
+	m.emit(decided)
 }
 
 // awaitsContainer reports whether a container is awaited. It begins with the one that it has found last.
@@ -148,8 +161,8 @@ func (m *Machine) slotsHeard(id string) int {
 	return heard
 }
 
-// adopt takes over the attempts that may continue, and returns them ordered by split.
-func (m *Machine) adopt() []job.AttemptID {
+// openClaims returns the newest claim of each split, if its container is alive. They are ordered by split.
+func (m *Machine) openClaims() []claim {
 	var all []claim
 	for _, c := range m.claims {
 		if !c.over {
@@ -160,16 +173,24 @@ func (m *Machine) adopt() []job.AttemptID {
 		return cmp.Or(cmp.Compare(a.Split, b.Split), cmp.Compare(b.Generation, a.Generation), cmp.Compare(b.Attempt, a.Attempt))
 	})
 	all = slices.CompactFunc(all, func(a, b claim) bool { return a.Split == b.Split }) // keeps the newest attempt
+	return slices.DeleteFunc(all, func(c claim) bool { return !m.config.Borrows && m.containers[c.Container] == nil })
+}
+
+// adopt takes over the attempts that may continue, and returns them ordered by split.
+func (m *Machine) adopt() []job.AttemptID {
 	var adopted []job.AttemptID
-	for _, c := range all {
+	for _, c := range m.openClaims() {
 		s := m.split(c.Split)
-		if s == nil || s.Divided || m.containers[c.Container] == nil || m.running() >= m.config.Slots ||
-			!m.notFenced(c.id) || !fits(s, c.Progress) {
+		if s == nil || s.Divided || m.running() >= m.config.Slots || !m.notFenced(c.id) || !fits(s, c.Progress) {
 			continue
+		}
+		slot := job.SlotID{Container: c.Container, Number: unknownSlot}
+		if m.config.Borrows {
+			m.emit(SlotAdopted{Slot: slot})
 		}
 		s.Attempts = max(s.Attempts, c.Attempt)
 		m.begin(s, &attempt{generation: c.Generation, number: c.Attempt, container: c.Container,
-			heard: m.now, since: m.now, dirty: c.Dirty, sample: c.Sample})
+			slot: slot, heard: m.now, since: m.now, dirty: c.Dirty, sample: c.Sample})
 		if c.Unit >= s.Next && !s.Done {
 			m.setLive(s.attempt, c.Counters)
 		}

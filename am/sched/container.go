@@ -251,6 +251,11 @@ func (m *Machine) youngest() []*container {
 			began[a.container] = a.since
 		}
 	}
+	for id, slots := range m.lent {
+		if oldest := slots[0].since; oldest.Before(began[id]) {
+			began[id] = oldest
+		}
+	}
 	slices.SortStableFunc(staying, func(a, b *container) int { return began[b.id].Compare(began[a.id]) })
 	return staying
 }

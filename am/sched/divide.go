@@ -57,8 +57,8 @@ type JournalDivision struct {
 // DivisionJournalled says that a JournalDivision is in the journal.
 type DivisionJournalled struct{ Split int }
 
-// SpareSlots says how many slots have no work. It is an effect of the machine of a run with many tables, and an event
-// for those of the tables.
+// SpareSlots says how many slots have no work. It is an effect of the machine of a run, and an event for the machines
+// of its tables.
 type SpareSlots struct{ Slots int }
 
 func (Estimate) effect()          {}

@@ -8,7 +8,8 @@
 // that comes too late changes nothing.
 //
 // The caller (am.Master) carries out the effects in their order and returns the results
-// as events.
+// as events. It has one machine for the containers of the run, and one for the splits of
+// each active table; see lending.go. A machine can also have both, as in most transcripts.
 //
 // The cost of an event must not grow with the number of splits or slots; see splitlist.go. Only a Tick
 // and an event of a container may visit all slots.

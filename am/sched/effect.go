@@ -29,7 +29,12 @@ type GiveBack struct{ Container string }
 // Adopt writes to the journal which attempts of earlier generations continue. Then it fences
 // the targets for all others. The event Fenced must follow. Every run has one Adopt, also
 // without such attempts.
-type Adopt struct{ Attempts []job.AttemptID }
+type Adopt struct {
+	Attempts []job.AttemptID
+	// Claims has the newest report of each attempt in a kept container, if Planned has had NextUnit. The machine of the
+	// table decides on them.
+	Claims []umbilical.Progress
+}
 
 // ExcludeNode asks YARN for no more containers on a node.
 type ExcludeNode struct{ Node string }

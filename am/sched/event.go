@@ -27,6 +27,11 @@ type Planned struct {
 	Divides bool
 	// FirstLeads says that no other split starts before the first one is done. The source must not divide that one.
 	FirstLeads bool
+	// NextUnit is for the machine of a run. It returns the first unit of a split that is missing in the journal of the
+	// table whose attempts may be adopted. It is nil if the run adopts none.
+	NextUnit func(split int) int
+	// Claims is for the machine of a table. It has the Claims of the run's Adopt.
+	Claims []umbilical.Progress
 }
 
 // SplitStart is the state of a split at the beginning of this generation.
@@ -114,7 +119,10 @@ type AttemptEnded struct {
 type Journalled struct{ Split, Sequence int }
 
 // ResourceManagerAnswered says that this ApplicationMaster is still the current one.
-type ResourceManagerAnswered struct{}
+type ResourceManagerAnswered struct {
+	// At is the time of the answer; zero for now.
+	At time.Time
+}
 
 // Tick says that time has passed. The caller sends at least one each second.
 type Tick struct {
@@ -129,6 +137,7 @@ type Kill struct {
 	Grace  time.Duration
 	Reason plugins.Reason
 	Cause  string
+	Hint   string
 }
 
 // CannotContinue ends the run at once. Examples of reasons are that planning failed, that the

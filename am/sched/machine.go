@@ -59,14 +59,16 @@ type Machine struct {
 	divisions divisions
 
 	// See lending.go.
-	tables Workload
-	lent   map[job.SlotID]bool
-	wanted *WantSlots // the last one; nil if the lender needs another
+	tables    Workload
+	lent      map[string][]lentSlot // by container
+	lentCount int
+	nextUnit  func(split int) int // see Planned
+	wanted    *WantSlots          // the last one; nil if the machine of the run needs another
 }
 
 // New returns a Machine in the phase planning.
 func New(c Config) *Machine {
-	return &Machine{config: c.withDefaults(), phase: planning, byID: map[int]*split{}, lent: map[job.SlotID]bool{},
+	return &Machine{config: c.withDefaults(), phase: planning, byID: map[int]*split{}, lent: map[string][]lentSlot{},
 		splits: newSplitList(), moving: map[int]*split{}, doubted: map[int]*split{}, unconfirmed: map[job.SlotID]*split{},
 		idleSlots: map[string][]int{}, spared: map[job.AttemptID]bool{}, claimsOf: map[string][]job.AttemptID{},
 		containers: map[string]*container{}, claims: map[job.AttemptID]claim{}, nodes: map[string]int{}, excluded: map[string]bool{}}
@@ -103,7 +105,7 @@ func (m *Machine) Step(now time.Time, ev Event) []Effect {
 	case Journalled:
 		m.journalled(ev)
 	case ResourceManagerAnswered:
-		m.resourceManagerAnswered()
+		m.resourceManagerAnswered(ev)
 	case Tick:
 		m.tick()
 		m.watchForRoom(ev.NoRoom)
@@ -131,7 +133,9 @@ func (m *Machine) Step(now time.Time, ev Event) []Effect {
 	case Workload:
 		m.setWorkload(ev)
 	case SlotReturned:
-		delete(m.lent, ev.Slot)
+		m.slotReturned(ev.Slot)
+	case SlotAdopted:
+		m.addLent(ev.Slot)
 	case TableCalled:
 		m.tableCalled(ev)
 	case LoansLost:
@@ -151,7 +155,7 @@ func (m *Machine) advance() {
 	m.dropDivisions()
 	// Wait until the attempts of all splits have ended: their last message may contain dirty
 	// rows, which belong into the result.
-	if m.phase == running && m.allDone() && !m.tables.IsUnfinished && m.running() == 0 && m.inWindow() {
+	if m.phase == running && m.allDone() && !m.tables.IsUnfinished && m.running() == 0 && (m.inWindow() || m.tables.IsCommitting) {
 		if m.phase = verifying; m.verifyTarget {
 			m.emit(VerifyTarget{})
 		} else {
@@ -171,7 +175,7 @@ func (m *Machine) advance() {
 
 func (m *Machine) allDone() bool { return m.open() == 0 }
 
-func (m *Machine) running() int { return len(m.lent) + len(m.moving) }
+func (m *Machine) running() int { return m.lentCount + len(m.moving) }
 
 // inWindow reports whether the ResourceManager has answered within CommitWindow. Only then it is
 // certain that no other ApplicationMaster has replaced this one.
@@ -184,7 +188,10 @@ func (m *Machine) planned(ev Planned) {
 	m.phase = attaching
 	m.adoptUntil = m.now.Add(m.config.AdoptTimeout)
 	m.fenced, m.verifyTarget, m.divisions.isAllowed = ev.Fenced, ev.VerifyTarget, ev.Divides
-	m.splits.firstLeads = ev.FirstLeads
+	m.splits.firstLeads, m.nextUnit = ev.FirstLeads, ev.NextUnit
+	for _, p := range ev.Claims {
+		m.claims[idOf(p.Sender)] = claim{id: idOf(p.Sender), Progress: p}
+	}
 	for _, id := range ev.Spared {
 		m.spared[id] = true
 	}
@@ -216,7 +223,7 @@ func (m *Machine) kill(ev Kill) {
 	if ev.Reason == job.ReasonKilled {
 		state = job.StateKilled
 	}
-	m.stopRun(state, Failure{Reason: ev.Reason, Cause: ev.Cause}, ev.Grace)
+	m.stopRun(state, Failure{Reason: ev.Reason, Cause: ev.Cause, Hint: ev.Hint}, ev.Grace)
 	if m.phase == draining { // a second Kill can shorten the time
 		if until := m.now.Add(ev.Grace); until.Before(m.drainUntil) {
 			m.drainUntil = until
@@ -230,6 +237,9 @@ func (m *Machine) stopRun(state job.State, why Failure, grace time.Duration) {
 	switch m.phase {
 	case planning, attaching, fencing, running, verifying:
 	default:
+		return
+	}
+	if m.tables.IsCommitting {
 		return
 	}
 	m.phase = draining
@@ -293,6 +303,9 @@ func (m *Machine) finish(f Finish) {
 func (m *Machine) directive(container string) umbilical.Directive {
 	switch m.phase {
 	case planning, attaching, fencing, running:
+		if m.tables.IsCommitting {
+			return umbilical.Stop
+		}
 		if c := m.containers[container]; c != nil && c.leaving {
 			return umbilical.Drain
 		}

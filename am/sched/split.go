@@ -44,7 +44,7 @@ func (m *Machine) mayStart(s *split) bool {
 func (m *Machine) assign(p waitingCall, s *split) {
 	s.Attempts++
 	m.begin(s, &attempt{generation: m.config.Generation, number: s.Attempts, container: p.want.Container,
-		heard: m.now, since: m.now, unconfirmed: slotOf(p.want)})
+		heard: m.now, since: m.now, slot: slotOf(p.want), unconfirmed: slotOf(p.want)})
 	m.sendTask(p, s)
 }
 

@@ -247,6 +247,9 @@ func (m *Machine) setLive(a *attempt, c plugins.Counters) {
 func (m *Machine) endAttempt(s *split) {
 	m.setLive(s.attempt, plugins.Counters{})
 	m.confirm(s.attempt)
+	if m.config.Borrows {
+		m.emit(SlotReturned{Slot: s.attempt.slot})
+	}
 	s.attempt = nil
 	delete(m.moving, s.ID)
 	delete(m.doubted, s.ID)

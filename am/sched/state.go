@@ -43,6 +43,7 @@ type attempt struct {
 	generation  int64 // generation that started it; an earlier one if it was adopted
 	number      int
 	container   string
+	slot        job.SlotID // see lentSlot
 	unconfirmed job.SlotID // slot that got the task; empty after its first message
 	heard       time.Time
 	since       time.Time        // when its unit began, or when this generation first heard of it

@@ -102,7 +102,11 @@ func (s *Spec) WithPool() *Spec {
 var errHasTables = &plugins.Error{Class: plugins.Bug, Err: errors.New("a job with many tables has a reader and a writer only for each table")}
 
 // ForTable returns the job of one table. s may be encrypted. The error is the table's Refusal, if it has one.
+// A job without rules has one table, the zero Table, and is itself the job of that table.
 func (s *Spec) ForTable(t Table) (*Spec, error) {
+	if !s.HasTables() && t.Name == "" {
+		return s, nil
+	}
 	if t.Refusal != "" {
 		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Err: errors.New(t.Refusal), Hint: t.Hint}
 	}

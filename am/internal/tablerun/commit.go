@@ -1,0 +1,53 @@
+package tablerun
+
+import (
+	"context"
+
+	"github.com/weft-hadoop/weft/am/commit"
+	"github.com/weft-hadoop/weft/am/internal/step"
+	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// commit makes the output visible, and sends the outcome as an event. No more units are accepted in this phase.
+func (r *Run) commit(ctx context.Context) {
+	if r.unchanged != nil {
+		r.commitUnchanged(ctx)
+	} else if err := r.commitUnits(ctx); err != nil {
+		r.o.Host.Send(sched.CommitFailed{Failure: step.FailureOf(err)})
+	} else {
+		r.o.Host.Send(sched.Committed{})
+	}
+}
+
+func (r *Run) commitUnits(ctx context.Context) error {
+	if err := r.writeDirty(ctx, r.journal.UnitsWithDirtyRows()); err != nil {
+		return err
+	}
+	inTarget, err := r.targetPosition(ctx)
+	if err != nil {
+		return err
+	}
+	files := plugins.TargetInfoOf(r.committer).CheckCommit != nil // folders and Hive tables
+	r.committingFiles.Store(files)
+	defer r.committingFiles.Store(false)
+	target, _ := plugins.As[plugins.Committer](r.committer)
+	var changes *plugins.Changes
+	outputs, err := commit.Run(ctx, commit.Options{Committer: target, Root: r.Root, Folder: r.Folder,
+		Journal: r.journal.Journal, Job: r.Spec.Name, Plan: r.plan, Units: r.journal.EachUnit(), Unreadable: r.unreadable,
+		Rereads: r.Spec.Setting.Verify == job.VerifyChecksum, Window: func() error { return r.o.Host.ConfirmCurrent(ctx) }, Log: r.Log,
+		Sync: r.syncRun, InTarget: inTarget,
+		BeforeChanges: func(ctx context.Context, op plugins.Op) error {
+			return r.o.Host.CommitTogether(ctx, &Target{Table: r.Table, Plan: r.plan, Writer: r.committer, Sync: r.syncRun}, op)
+		},
+		Begins: func(op plugins.Op) {
+			r.committingFiles.Store(files && !op.IsLong)
+			changes = changes.Plus(op.Changes)
+		}})
+	if err != nil {
+		return r.syncRun.NameDirtyRows(err, r.journal.EachUnit())
+	}
+	r.outputs, r.changes = outputs, changes
+	return nil
+}

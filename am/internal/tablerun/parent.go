@@ -1,0 +1,57 @@
+package tablerun
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/weft-hadoop/weft/am/internal/feed/loghistory"
+	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/internal/tablesync"
+)
+
+// Parent is what the tables of one run share. It is safe for concurrent use.
+type Parent struct {
+	// Folder is the run folder of the parent run.
+	Folder checkpoint.Folder
+	// Owner, Application, TrackingURL, Dirty and Mask come from am.Options.
+	Owner, Application, TrackingURL string
+	Dirty                           Dirty
+	Mask                            func(string) string
+	// Planned is told the plan of each table, before rows are moved.
+	Planned func(*job.Spec, *job.Plan)
+	// Contact ends when the first table has reached its servers.
+	Contact retry.FirstContact
+
+	servers   tablesync.Servers
+	histories loghistory.Standings
+
+	formatLock sync.Mutex
+	hasFormat  bool
+}
+
+// raiseFormatForSync keeps older releases from continuing the run. The first of its tables does that.
+func (p *Parent) raiseFormatForSync(ctx context.Context) error {
+	p.formatLock.Lock()
+	defer p.formatLock.Unlock()
+	if p.hasFormat {
+		return nil
+	}
+	err := p.Folder.RaiseFormatForSync(ctx)
+	p.hasFormat = err == nil
+	return err
+}
+
+// NewResult returns the parts of a result that are known without the run folder.
+func (p *Parent) NewResult(t Table, began time.Time, final sched.Finish) *job.Result {
+	state, why := final.State, final.Failure
+	if why.Reason == job.ReasonKilled {
+		state = job.StateKilled
+	}
+	return &job.Result{RunID: t.ID, Job: t.Spec.Name, State: state, ExitCode: job.ExitCode(state, why.Reason),
+		Cause: p.Mask(why.Cause), Reason: why.Reason, Hint: p.Mask(why.Hint), DurationMillis: time.Since(began).Milliseconds(),
+		Outputs: []string{}, Verify: "off", ApplicationID: p.Application, TrackingURL: p.TrackingURL}
+}

@@ -1,0 +1,246 @@
+package tablerun
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"iter"
+	"log/slog"
+	"time"
+
+	"github.com/weft-hadoop/weft/am/increment"
+	"github.com/weft-hadoop/weft/am/internal/step"
+	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// prepare loads or makes the plan and prepares the target. It sends Planned or CannotContinue.
+func (r *Run) prepare(ctx context.Context, state *checkpoint.State) {
+	contact := &r.o.Parent.Contact
+	if err := r.prepareAll(contact.Attach(ctx), state); err != nil {
+		r.o.Host.Send(sched.CannotContinue{Failure: step.FailureOf(err)})
+		return
+	}
+	contact.End()
+	r.beginning = r.describeState(state)
+	if r.unchanged != nil {
+		r.o.Host.Send(r.plannedUnchanged())
+		return
+	}
+	r.o.Host.Send(sched.Planned{More: r.splitStarts(state), Fenced: state.Adopted.Generation, Spared: state.Adopted.Attempts,
+		VerifyTarget: r.verifiesTarget(), Divides: r.mayDivide(), FirstLeads: r.plan.History.BeginsWithTruncate()})
+}
+
+func (r *Run) prepareAll(ctx context.Context, state *checkpoint.State) error {
+	if err := r.journal.Compact(ctx); err != nil {
+		return err
+	}
+	if err := r.loadPlan(ctx, state); err != nil {
+		return err
+	}
+	r.o.Parent.Planned(r.Spec, r.plan)
+	opened, err := r.OpenTarget(r.plan)
+	if err != nil {
+		return err
+	}
+	writer := opened.Writer
+	level, _ := plan.GuaranteeOf(writer)
+	r.committer, r.syncRun, r.guarantee = writer, opened.Sync, string(level)
+	if !state.Prepared && len(state.Splits) == 0 {
+		err := retry.Insist(ctx, r.Log, step.PrepareDeadline, "look for rows in the target", func(ctx context.Context) error {
+			return plan.RequireEmpty(ctx, r.Spec, r.plan, writer)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	r.findUnchanged(ctx, state)
+	target, ok := plugins.As[plugins.Committer](writer)
+	if !ok || r.unchanged != nil {
+		return nil
+	}
+	if err := r.prepareTarget(ctx, target, state); err != nil || state.Committing {
+		return err
+	}
+	return r.suspendKeys(ctx)
+}
+
+// prepareTarget prepares the target once per run. A second preSql could delete accepted units.
+func (r *Run) prepareTarget(ctx context.Context, target plugins.Committer, state *checkpoint.State) error {
+	if state.Prepared {
+		return r.audit(ctx, target, state)
+	}
+	r.countRemoved(ctx)
+	err := retry.Insist(ctx, r.Log, step.PrepareDeadline, "prepare target", func(ctx context.Context) error {
+		// While the target was unreachable, a successor may have completed the run and removed its
+		// state there. preSql would delete its rows.
+		if err := r.o.Host.ConfirmCurrent(ctx); err != nil {
+			return err
+		}
+		if err := target.Prepare(ctx); err != nil {
+			return err
+		}
+		return r.syncRun.Begin(ctx)
+	})
+	if err != nil {
+		return fmt.Errorf("prepare target: %w", err)
+	}
+	if r.plan.SourceKey == "" {
+		err := retry.Insist(ctx, r.Log, step.PrepareDeadline, "look for positions of the target", func(ctx context.Context) error {
+			return increment.NoteBypass(ctx, r.positionOptions(), r.committer)
+		})
+		if err != nil {
+			return fmt.Errorf("look for positions of the target: %w", err)
+		}
+	}
+	return r.journal.Append(ctx, checkpoint.Record{Prepared: true})
+}
+
+// loadPlan loads the run's plan, or makes and stores it. It fails if the journal does not
+// match the plan, because a new plan could duplicate or lose rows.
+func (r *Run) loadPlan(ctx context.Context, state *checkpoint.State) error {
+	stored, splits, err := r.Folder.PackedPlan(ctx)
+	if errors.Is(err, fs.ErrNotExist) {
+		if state.Prepared || state.Committing || len(state.Splits) > 0 {
+			return fmt.Errorf("load plan: %w: the plan is missing, but the journal has records", checkpoint.ErrCorrupt)
+		}
+		if stored, err = r.makePlan(ctx); err == nil {
+			stored, splits, err = r.storePlan(ctx, stored)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	for id := range state.KnownSplits() {
+		if id < 0 || id >= splits.Len()+len(state.Parts) {
+			return fmt.Errorf("load plan: %w: the journal knows split %d, the plan has %d", checkpoint.ErrCorrupt, id, splits.Len())
+		}
+	}
+	if err := r.loadDivisions(state, splits.Len()); err != nil {
+		return err
+	}
+	r.plan, r.splits = stored, splits
+	return r.claimRows(ctx)
+}
+
+// StorePlan makes and stores the plan, unless the folder has one. It moves no rows, and a later Run continues.
+func (r *Run) StorePlan(ctx context.Context, state *checkpoint.State) error {
+	err := r.loadPlan(ctx, state)
+	r.held.Release(ctx, false)
+	return err
+}
+
+func (r *Run) makePlan(ctx context.Context) (*job.Plan, error) {
+	start, err := r.findStart(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if start != nil && r.o.Unplanned != nil {
+		return nil, r.o.Unplanned
+	}
+	var made *plan.Result
+	err = retry.Insist(ctx, r.Log, step.PlanDeadline, "make plan", func(ctx context.Context) (err error) {
+		made, err = plan.Make(ctx, plan.Options{Spec: r.Spec, Run: r.ID, Registry: r.Registry,
+			IsAfterSnapshot: r.o.Unplanned != nil,
+			Start:           start, Window: r.o.Range, ScansKeys: true,
+			Origins: &plan.Origins{Servers: &r.o.Parent.servers, FindCopy: r.Root.FindCopy, Histories: &r.o.Parent.histories},
+			Root:    &r.Root, Log: r.Log})
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	for _, f := range made.Findings {
+		level := slog.LevelInfo
+		if f.Severity == plugins.Warn {
+			level = slog.LevelWarn
+		}
+		r.Log.Log(ctx, level, job.MessageOf(f), "subject", "plan", "hint", f.Hint)
+	}
+	if made.IsSync {
+		if err := r.o.Parent.raiseFormatForSync(ctx); err != nil {
+			return nil, err
+		}
+	}
+	if err := r.export(ctx, made.Plan); err != nil {
+		return nil, err
+	}
+	_, submission, err := r.Folder.NewestSubmission(ctx)
+	if err != nil {
+		return nil, err
+	}
+	made.Plan.Earlier = submission.Next().Earlier
+	made.Plan.Created = time.Now().UTC()
+	if n := made.Plan.Increment; n != nil {
+		n.Planned = made.Plan.Created
+	}
+	return made.Plan, nil
+}
+
+// storePlan stores a new plan, and takes the splits out of it. If another generation was faster, it returns that plan.
+func (r *Run) storePlan(ctx context.Context, made *job.Plan) (*job.Plan, *checkpoint.Splits, error) {
+	splits, err := checkpoint.PackSplits(made.Splits)
+	if made.Splits = nil; err == nil {
+		err = r.Folder.PutPackedPlan(ctx, made, splits)
+	}
+	if errors.Is(err, fs.ErrExist) {
+		return r.Folder.PackedPlan(ctx)
+	}
+	return made, splits, err
+}
+
+// newReader makes a reader that only answers questions about the source.
+func (r *Run) newReader() (plugins.Reader, error) {
+	return r.Spec.NewReader(r.Registry, r.ID, r.plan, r.Log)
+}
+
+// splitStarts yields the initial state of each split.
+func (r *Run) splitStarts(state *checkpoint.State) iter.Seq[sched.SplitStart] {
+	return func(yield func(sched.SplitStart) bool) {
+		for id := range r.SplitCount() {
+			known := state.Split(id)
+			start := sched.SplitStart{ID: id, Weight: r.rowsOf(id), Attempts: known.Attempts, Failures: known.Failures, Done: known.Done(),
+				Next: known.Units, From: known.Position, Counters: known.Counters, Divided: known.Divided}
+			if start.Divided && start.Weight >= 0 {
+				start.Weight = start.Counters.RowsRead
+			}
+			if !yield(start) {
+				return
+			}
+		}
+	}
+}
+
+// auditDeadline is the timeout of audit.
+const auditDeadline = 5 * time.Minute
+
+// maxAuditedUnits is the largest number of units whose files a successor looks for before it continues. The commit
+// looks for all files before any becomes visible.
+const maxAuditedUnits = 10_000
+
+// audit checks that the target still has the accepted units. It is skipped once a commit has
+// begun, which moves and checks them itself.
+func (r *Run) audit(ctx context.Context, target plugins.Committer, state *checkpoint.State) error {
+	info := plugins.TargetInfoOf(target)
+	if info.Audit == nil && !r.syncRun.IsSync() {
+		return nil
+	}
+	if _, err := r.Folder.Commit(ctx); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	var units []plugins.Manifest
+	if hasFiles := info.CheckCommit != nil; !hasFiles || state.UnitCount() <= maxAuditedUnits {
+		units = state.Units(r.splits.Len())
+	}
+	return retry.Insist(ctx, r.Log, auditDeadline, "audit target", func(ctx context.Context) error {
+		if err := r.syncRun.Confirm(ctx); err != nil || info.Audit == nil {
+			return err
+		}
+		return info.Audit(ctx, units)
+	})
+}

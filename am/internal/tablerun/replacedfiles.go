@@ -1,0 +1,25 @@
+package tablerun
+
+import (
+	"context"
+
+	"github.com/weft-hadoop/weft/am/internal/step"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// discardReplaced follows the stored result of a run that has succeeded. Until then, the old files show a successor how far the commit has come.
+func (r *Run) discardReplaced(ctx context.Context) {
+	target, ok := plugins.As[plugins.ReplacedDiscarder](r.committer)
+	if !ok || r.unchanged != nil {
+		return
+	}
+	ctx, cancel := step.ShutdownContext(ctx, r.Spec)
+	defer cancel()
+	commit, err := r.Folder.Commit(ctx)
+	if err == nil {
+		err = target.DiscardReplaced(ctx, commit.Ops)
+	}
+	if err != nil {
+		r.Log.Warn("the replaced files are not removed: "+err.Error(), "hint", "weft clean tries again")
+	}
+}

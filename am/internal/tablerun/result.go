@@ -1,0 +1,124 @@
+package tablerun
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Result returns the result of the table for an outcome. It follows End.
+func (r *Run) Result(final sched.Finish) *job.Result {
+	status := r.machine.Overview(0)
+	result := r.o.Parent.NewResult(r.Table, r.began, final)
+	result.MasterAttempts = r.journal.Generation()
+	result.Counters, result.Splits = status.Accepted, len(status.Splits)+status.Unlisted.Waiting.Splits+status.Unlisted.Done.Splits
+	result.Attempts = status.Unlisted.Attempts
+	for _, s := range status.Splits {
+		result.Attempts += s.Attempt
+	}
+	if r.plan != nil {
+		result.SyncWay, result.SchemaChanges = r.plan.SyncWay, r.plan.SchemaChanges
+	}
+	if result.State == job.StateSucceeded {
+		result.Changes, result.Outputs = r.changes, append(result.Outputs, r.outputs...)
+	} else if result.SchemaChanges != nil { // the steps may not have been done
+		result.SchemaChanges = job.OnlyStale(result.SchemaChanges.StaleColumns)
+	}
+	if result.RecentBy != "" {
+		result.RecentTables = 1
+	}
+	result.Divided, result.Guarantee, result.Range = len(r.divisions.divided), r.guarantee, r.plan.Range()
+	if result.ExitCode == job.ExitUsage && result.RowsRead > 0 { // ExitUsage promises that nothing was changed
+		result.ExitCode = job.ExitFailed
+	}
+	result.DirtyReasons, result.DirtySample = r.machine.Dirty()
+	if result.Reason == job.ReasonErrorLimit {
+		result.DiscardedDirty = r.machine.DiscardedDirty()
+	}
+	for _, f := range result.DiscardedDirty {
+		result.RowsRead, result.RowsDirty = result.RowsRead+f.Rows, result.RowsDirty+f.Rows
+	}
+	r.addNotes(result)
+	result.Dirty = r.dirty.Load()
+	result.Verify, result.VerifyNote, result.Hash = r.verification(result.State)
+	return result
+}
+
+// addNotes adds the notes of the accepted units in order, so that the examples are deterministic.
+// It prefers their counts of dirty rows, which are exact. The state machine's counts cover only
+// this generation, and include repeated units.
+func (r *Run) addNotes(result *job.Result) {
+	var all plugins.Notes
+	for _, u := range r.journal.UnitsWithNotes() {
+		all.Add(u.Notes)
+	}
+	result.Adjusted = all.Adjusted
+	for _, a := range result.Adjusted {
+		result.AdjustedValues += a.Values
+	}
+	slices.SortStableFunc(result.Adjusted, func(a, b plugins.Adjustment) int { return cmp.Compare(b.Values, a.Values) })
+	noted, reasons := int64(0), make(map[plugins.RowCode]int64)
+	for code, d := range all.Dirty {
+		if result.DirtyExamples == nil {
+			result.DirtyExamples = make(map[plugins.RowCode]string)
+		}
+		result.DirtyExamples[code] = d.Example
+		reasons[code] = d.Rows
+		noted += d.Rows
+	}
+	if noted > 0 && noted == result.RowsDirty { // units of an older weft have no notes
+		result.DirtyReasons = reasons
+	}
+}
+
+// verification returns the level of verification and the hash of all written rows. If the level
+// is lower than requested, note gives the reason. The levels are:
+//
+//	off         nothing was verified
+//	conserved   the row counts add up
+//	checksum    the target was also read back before the commit, and it matched
+func (r *Run) verification(state job.State) (level, note, hash string) {
+	verify := r.Spec.Setting.Verify
+	if state != job.StateSucceeded || verify == job.VerifyOff {
+		return "off", "", ""
+	}
+	level = "conserved"
+	if verify == job.VerifyChecksum {
+		if note = r.unreadableReason(); note == "" {
+			level = "checksum"
+		}
+	}
+	return level, note, fmt.Sprintf("%016x", r.rowHash())
+}
+
+// unreadableReason says why the target could not be read back; "" if it was read.
+func (r *Run) unreadableReason() string {
+	target, ok := plugins.As[plugins.Rereader](r.committer)
+	switch {
+	case r.verifiesTarget():
+		return r.unreadable
+	case !ok:
+		return "the target cannot be read back"
+	}
+	probes := []plugins.Manifest{{}}
+	for _, u := range r.journal.UnitsWithNotes() {
+		if u.Notes != nil {
+			probes = append(probes, plugins.Manifest{Unit: plugins.Unit{Notes: u.Notes}})
+		}
+	}
+	for _, u := range probes { // the units have no files, so this does no I/O
+		reader, _, err := target.Reread(context.Background(), u, r.plan.Target)
+		if err == nil {
+			err = reader.Close()
+		}
+		if err != nil {
+			return err.Error()
+		}
+	}
+	return ""
+}

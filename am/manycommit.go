@@ -1,0 +1,106 @@
+package am
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/am/catalogues"
+	"github.com/weft-hadoop/weft/am/internal/group"
+	"github.com/weft-hadoop/weft/am/internal/step"
+	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/tablesync"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// commit adds the foreign keys between the tables, confirms the log range, and drops the targets of vanished tables.
+func (l *manyTables) commit(ctx context.Context) sched.Event {
+	m, runs := l.m, &l.m.tables
+	keys := group.ForeignKeys{Spec: m.o.Spec, Registry: m.o.Registry, Log: m.o.Log, Host: host{m}, TableOf: l.tableOf}
+	if runs.summary.succeeded < len(runs.summary.tables) {
+		if runs.halted == "" {
+			l.commitSucceeded(ctx, keys)
+		}
+		return sched.CommitFailed{Failure: runs.failure(m.o.Run, m.o.Spec)}
+	}
+	changed := slices.DeleteFunc(slices.Clone(runs.list.Tables), func(t job.Table) bool { return m.feed.IsIdle(t.Name) || l.isUnchanged[t.Name] })
+	var failed []string
+	var failures []sched.Failure
+	for table, err := range keys.AddAll(ctx, changed) {
+		why := step.FailureOf(err)
+		if why.Reason == plugins.ReasonFenced || why.Reason == plugins.ReasonUnreachable || ctx.Err() != nil {
+			return sched.CommitFailed{Failure: why}
+		}
+		failed, failures = append(failed, table.Name), append(failures, why)
+	}
+	m.findLacks(ctx, func() (copies []catalogues.Copy) {
+		for _, one := range m.o.Spec.ForTables(runs.list.Tables) {
+			copies = append(copies, catalogues.Copy{Spec: one, Plan: func() *job.Plan {
+				plan, _ := m.folder.Table(job.TableRun(m.o.Run, one.Table.Name)).Plan(ctx) // without it, columns are compared by their names
+				return plan
+			}})
+		}
+		return copies
+	})
+	if len(failed) > 0 {
+		return sched.CommitFailed{Failure: l.foreignKeyFailure(failed, failures)}
+	}
+	err := m.feed.Finish(ctx, l.hasOldDay())
+	if err == nil {
+		err = l.vanished.prune(ctx, runs.list.Tables)
+	}
+	if err != nil {
+		return sched.CommitFailed{Failure: step.FailureOf(err)}
+	}
+	return sched.Committed{}
+}
+
+// hasOldDay reports whether a table has stayed as it is, because the sync has written a later day.
+func (l *manyTables) hasOldDay() bool {
+	return slices.ContainsFunc(l.m.tables.summary.tables, func(t job.TableResult) bool { return t.IsOldDay })
+}
+
+// commitSucceeded does the work of commit for the tables that have succeeded, in a run that fails.
+func (l *manyTables) commitSucceeded(ctx context.Context, keys group.ForeignKeys) {
+	m := l.m
+	var succeeded, changed, failed []job.Table
+	var failedNames []string
+	for i, table := range m.tables.list.Tables {
+		if m.tables.summary.tables[i].State != job.StateSucceeded {
+			failed, failedNames = append(failed, table), append(failedNames, table.Name)
+		} else if succeeded = append(succeeded, table); !m.feed.IsIdle(table.Name) {
+			changed = append(changed, table)
+		}
+	}
+	keys.AddBetween(ctx, changed, succeeded)
+	if !m.feed.IsSync() {
+		return
+	}
+	if unlinked := keys.AddForStream(ctx, changed, failed); !l.hasOldDay() {
+		m.feed.FinishWithout(ctx, failedNames, unlinked)
+	}
+}
+
+// foreignKeyFailure describes the tables whose foreign keys have failed. It has the reason of the first.
+func (l *manyTables) foreignKeyFailure(names []string, failures []sched.Failure) sched.Failure {
+	why, sum := failures[0], &l.m.tables.summary.sum
+	var causes []string
+	for _, f := range failures {
+		causes = append(causes, f.Cause)
+	}
+	slices.Sort(names)
+	slices.Sort(causes)
+	why.Cause = fmt.Sprintf("all rows are copied, but foreign keys are missing or do not hold in %s (%s): %s",
+		phrase.Plural(len(names), "table"), someNames(names), strings.Join(slices.Compact(causes), "; "))
+	why.Hint = "correct the cause, then weft resume " + l.m.o.Run + " adds and checks them"
+	if sum.Changes != nil {
+		why.Hint += ". If the source has changed meanwhile, sync again"
+	}
+	if sum.RecentTables > 0 || l.m.feed.Range() != nil {
+		why.Hint = tablesync.CompareHint
+	}
+	return why
+}

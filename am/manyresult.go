@@ -1,0 +1,102 @@
+package am
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/am/tracker"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// observe shows the tracker each active table as one split, the tables that have ended as another, and so those that wait.
+func (l *manyTables) observe(status sched.Status) tracker.Snapshot {
+	m := l.m
+	if m.tables.list == nil {
+		return observe(m.tracker, status)
+	}
+	s := &m.tables.summary
+	counts := &tracker.Tables{Total: len(s.tables), Succeeded: s.succeeded, Failed: s.failed}
+	status.Accepted, status.Splits = s.sum.Counters, []sched.SplitStatus{{State: "done", Weight: s.ended}}
+	status.Accepted.Add(m.feed.Counters())
+	waiting, splits, done := s.total-s.ended, s.sum.Splits, s.sum.Splits
+	attempts := s.sum.Attempts
+	for _, t := range m.tables.active {
+		one, weight := tracker.Snapshot{State: string(job.StateAccepted), Percent: -1}, s.weights[t.index]
+		if machine := t.run.Machine(); machine != nil {
+			one = observe(t.tracker, machine.Overview(0))
+		}
+		counts.Active = append(counts.Active, tracker.Table{Name: s.tables[t.index].Table, State: one.State, Percent: one.Percent, Counters: one.Counters})
+		status.Live.Add(one.Counters)
+		attempts += one.SplitAttempts
+		moved := plugins.Counters{RowsRead: int64(max(one.Percent, 0) / 100 * float64(weight))}
+		status.Splits = append(status.Splits, sched.SplitStatus{State: "waiting", Weight: weight, Counters: moved})
+		for range one.SplitsRunning {
+			status.Splits = append(status.Splits, sched.SplitStatus{State: "running"})
+		}
+		waiting, splits, done = waiting-weight, splits+one.Splits, done+one.SplitsDone
+	}
+	if waiting > 0 {
+		status.Splits = append(status.Splits, sched.SplitStatus{State: "waiting", Weight: waiting})
+	}
+	snap := observe(m.tracker, status)
+	snap.Tables, snap.Splits, snap.SplitsDone, snap.Detail = counts, splits, done, nil
+	snap.SplitAttempts = attempts
+	return snap
+}
+
+// result adds up the results of the tables and the work of the stream.
+func (l *manyTables) result(final sched.Finish, log *changelog.Report) *job.Result {
+	m, t := l.m, &l.m.tables
+	r, sum := m.parent.NewResult(m.self(), m.start, final), &t.summary.sum
+	r.Divided, r.Changes, r.RecentTables = sum.Divided, sum.Changes, sum.RecentTables
+	r.CurrentAsOf, r.Log = sum.CurrentAsOf, log
+	r.Tables, r.Counters, r.Splits, r.Attempts, r.AdjustedValues = t.summary.tables, sum.Counters, sum.Splits, sum.Attempts, sum.AdjustedValues
+	r.Guarantee, r.Dirty, r.DirtyReasons, r.DirtySample, r.DirtyExamples = sum.Guarantee, sum.Dirty, sum.DirtyReasons, sum.DirtySample, sum.DirtyExamples
+	r.Outputs = append(r.Outputs, sum.Outputs...)
+	r.StaleTargets = l.vanished.staleTargets()
+	if t.list != nil {
+		r.NewTables, r.VanishedTables = t.list.New, t.list.Vanished
+	}
+	if r.State == job.StateSucceeded && sum.Verify != "off" && sum.Verify != "" {
+		r.Verify, r.VerifyNote, r.Hash = sum.Verify, sum.VerifyNote, fmt.Sprintf("%016x", t.summary.hash)
+	}
+	if r.ExitCode == job.ExitUsage && (r.RowsRead > 0 || t.summary.succeeded > 0) { // ExitUsage promises that nothing was changed
+		r.ExitCode = job.ExitFailed
+	}
+	m.feed.AddStreamed(r, t.summary.hash)
+	for i := range r.Tables {
+		l.addStreamed(r, i)
+	}
+	slices.Sort(r.Outputs)
+	return r
+}
+
+// addStreamed adds what the stream has done to the result of one table. The observer has not heard yet of a table that
+// only the stream has changed.
+func (l *manyTables) addStreamed(r *job.Result, index int) {
+	m, t := l.m, &r.Tables[index]
+	counts, ok := m.feed.Streamed(t.Table)
+	if !ok {
+		return
+	}
+	wasIdle := t.IsIdle
+	t.Counters.Add(counts.Counters)
+	t.Changes, t.IsIdle = t.Changes.Plus(&counts.Changes), false
+	if !wasIdle {
+		return
+	}
+	if m.o.Spec.Setting.Verify != job.VerifyOff {
+		t.Verify = "conserved"
+	}
+	r.Outputs = append(r.Outputs, t.Target)
+	if m.o.Observer == nil {
+		return
+	}
+	if spec, err := m.o.Spec.ForTable(m.tables.list.Tables[index]); err == nil && counts.Plan != nil {
+		m.o.Observer.Planned(spec, counts.Plan)
+	}
+	m.o.Observer.TableEnded(*t)
+}

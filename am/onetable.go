@@ -1,0 +1,153 @@
+package am
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/weft-hadoop/weft/am/catalogues"
+	"github.com/weft-hadoop/weft/am/internal/step"
+	"github.com/weft-hadoop/weft/am/internal/tablerun"
+	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/am/tracker"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/run/umbilical"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// oneTable is the layout of a job with one table. The table has the id, the folder and the journal of the run, and its
+// result is the result of the run.
+type oneTable struct {
+	m *Master
+	// run is nil until the table begins. It stays nil if the table is idle.
+	run *tablerun.Run
+	// outcome is set when the run of the table has ended.
+	outcome sched.Finish
+}
+
+func (l *oneTable) findTables(context.Context) (*tableList, error) {
+	list := &checkpoint.TableList{Tables: []job.Table{{}}}
+	return &tableList{list: list, summary: newTableSummary(l.m.o.Run, list.Tables), waiting: []waitingTable{{}}, plansFirst: true}, nil
+}
+
+func (l *oneTable) arrange(context.Context, *tableList) error { return nil }
+
+func (l *oneTable) beginning() string {
+	return fmt.Sprintf("generation %d follows the log of the source", l.m.journal.Generation())
+}
+
+func (l *oneTable) tableOf(job.Table) (tablerun.Table, error) { return l.m.self(), nil }
+
+func (l *oneTable) configure(*tableRun, *tablerun.Options) {}
+
+func (l *oneTable) runTable(ctx context.Context, t *tableRun) (*job.Result, error) {
+	l.m.post(func() { l.run = t.run })
+	l.outcome = l.m.drive(ctx, t, l.m.journal, l.m.stored)
+	return l.m.parent.NewResult(t.run.Table, l.m.start, l.outcome), nil
+}
+
+// planned begins the snapshot, for which the number of open splits decides the number of slots.
+func (l *oneTable) planned(t *tableRun, ev *sched.Planned) sched.Planned {
+	snap, state := &l.m.snap, l.m.stored
+	open, hasUnits := t.run.SplitCount(), state.UnitCount() > 0
+	for _, split := range state.KnownSplits() {
+		if split.Done() {
+			open--
+		}
+	}
+	snap.newReader = func() (plugins.Reader, error) { return t.run.NewReader(t.run.Plan()) }
+	snap.begin(state, open, hasUnits)
+	if snap.isFirst(state, hasUnits) { // attempts that read an earlier snapshot must stop
+		ev.Fenced, ev.Spared = l.m.journal.Generation(), nil
+	}
+	return sched.Planned{NextUnit: func(split int) int { return state.Split(split).Units }}
+}
+
+// assigned returns nil, because the containers read the plan from the run folder.
+func (l *oneTable) assigned(*tableRun) *umbilical.Table { return nil }
+
+func (l *oneTable) follow(t *tableRun, eventOrEffect any) {
+	m := l.m
+	m.timeline.noteSplit(eventOrEffect)
+	switch e := eventOrEffect.(type) {
+	case sched.Adopt:
+		m.begins = t.run.Beginning()
+		if containers := m.machine.Overview(0).Containers; containers > 0 && m.journal.Generation() > 1 {
+			m.begins += fmt.Sprintf("; %d containers with %d attempts adopted", containers, len(e.Attempts))
+		}
+		m.o.Log.Info(m.begins)
+	case sched.VerifyTarget, sched.Commit:
+		m.tables.isCommitting = true
+	case sched.Finish:
+		if e.State != job.StateSucceeded { // at once, because a successor may want to adopt the attempts
+			m.step(sched.CannotContinue{Failure: e.Failure})
+		}
+	}
+}
+
+func (l *oneTable) commitTogether(ctx context.Context, target *tablerun.Target, op plugins.Op) error {
+	return l.m.groups.Alone(ctx, target, op)
+}
+
+func (l *oneTable) stopOf(ev sched.Event) sched.Event { return ev }
+
+func (l *oneTable) tableEnded(_ *tableRun, result *job.Result, _ error) {
+	m := l.m
+	m.tables.summary.add(0, result)
+	m.feed.NoteEnded("", result.State)
+	if l.outcome.State != job.StateSucceeded && m.final.Failure.Reason != plugins.ReasonFenced {
+		m.final = &l.outcome
+	}
+}
+
+func (l *oneTable) observe(ofRun sched.Status) tracker.Snapshot {
+	status := ofRun
+	if l.run != nil && l.run.Machine() != nil {
+		machine := l.run.Machine()
+		l.m.timeline.endSpans(machine)
+		status = machine.Overview(tracker.MaxListed)
+		status.Containers, status.Missing = ofRun.Containers, ofRun.Missing
+		switch {
+		case machine.IsPlanning() && !l.m.machine.IsRunning():
+			status.Phase = ofRun.Phase
+		case !l.run.IsActive() && l.m.final == nil:
+			status.Phase = "committing"
+		}
+	}
+	status.Accepted.Add(l.m.feed.Counters())
+	return observe(l.m.tracker, status)
+}
+
+func (l *oneTable) commit(ctx context.Context) sched.Event {
+	plan := l.run.Plan()
+	if err := l.m.feed.Finish(ctx, plan.IsOldDay); err != nil {
+		return sched.CommitFailed{Failure: step.FailureOf(err)}
+	}
+	if !plan.IsOldDay {
+		l.m.findLacks(ctx, func() []catalogues.Copy {
+			return []catalogues.Copy{{Spec: l.m.o.Spec, Plan: func() *job.Plan { return plan }}}
+		})
+	}
+	return sched.Committed{}
+}
+
+func (l *oneTable) result(final sched.Finish, log *changelog.Report) *job.Result {
+	m := l.m
+	r := m.parent.NewResult(m.self(), m.start, final)
+	if l.run != nil {
+		duration := r.DurationMillis
+		r = l.run.Result(final)
+		r.DurationMillis = duration
+	}
+	r.Log = log
+	m.feed.AddStreamed(r, 0)
+	return r
+}
+
+func (l *oneTable) close(ctx context.Context, hasStoredSuccess, isReplaced bool) error {
+	if l.run == nil {
+		return nil
+	}
+	return l.run.Close(ctx, hasStoredSuccess, isReplaced)
+}
