@@ -96,6 +96,9 @@ func (l *oneTable) tableEnded(_ *tableRun, result *job.Result, _ error) {
 	m := l.m
 	m.tables.summary.add(0, result)
 	m.feed.NoteEnded("", result.State)
+	if l.run != nil && l.run.Plan() != nil {
+		m.feed.NoteRun("", result.State, l.run.Plan().SyncWay)
+	}
 	if l.outcome.State != job.StateSucceeded && m.final.Failure.Reason != plugins.ReasonFenced {
 		m.final = &l.outcome
 	}

@@ -19,6 +19,8 @@ type Migration struct {
 type SchemaChanges struct {
 	// Steps describe the changes, as in `column "a" is new`.
 	Steps []string `json:"steps,omitempty"`
+	// AddedColumns names the columns that these steps add. Only the planner reads it.
+	AddedColumns []string `json:"-"`
 	// IsRebuilt says that the run builds the table anew.
 	IsRebuilt bool `json:"rebuilt,omitempty"`
 	// StaleColumns stay, although the source has lost them.

@@ -4,24 +4,28 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/tablesync"
-	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
+	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
+
+// This file tells package decide what the planner of a sync by log has found, and carries out its answer.
 
 // LoggedTable is LoggedShards for a job that must not merge tables.
 func LoggedTable(spec *job.Spec, source cdc.Source) (_ cdc.Table, why string) {
 	return sqlread.OnlyShard(LoggedShards(spec, source))
 }
 
-// LoggedShards is cdc.Source.LoggedShards for a job with its transforms.
+// LoggedShards returns the tables of the source whose changes a job needs, or else says why the log cannot tell them.
 func LoggedShards(spec *job.Spec, source cdc.Source) (_ []cdc.Table, why string) {
 	if transform.Steps(spec.Transforms).FiltersByTime() {
 		return nil, "the filter of the transform may depend on the time"
@@ -29,84 +33,107 @@ func LoggedShards(spec *job.Spec, source cdc.Source) (_ []cdc.Table, why string)
 	return source.LoggedShards()
 }
 
-// GapOf says why a window may lack changes that a target with this position needs; "" if it has all.
-func GapOf(part *changelog.Part, stored tablesync.Position) string {
-	switch {
-	case part.Unlogged != "" || stored.WhyInvalid != "":
-		return cmp.Or(part.Unlogged, stored.WhyInvalid)
-	case stored.Log.At == "":
-		return tablesync.NoPosition
-	case stored.Log.At != string(part.From):
-		return "the position in the target has changed since the log was read"
-	case part.Gap != "":
-		return part.Gap
-	case part.IsTruncated:
-		return "the table was truncated"
-	case stored.Definition != part.Definition:
-		return "the columns or keys of the source have changed"
-	case stored.Storage != part.Storage:
-		return "the table was rewritten, or its partitions or its publication have changed"
-	case stored.Dependencies != "" && stored.Dependencies != part.Dependencies:
-		return "a type of its columns has changed, or it may have left its publication for a while"
-	}
-	return ""
-}
-
-// chooseLog lets the plan read the changes of the window, or else says why it reads all rows.
-func (p changePlanner) chooseLog(ctx context.Context, made *Result, source cdc.Source) (why string, _ error) {
-	if p.Streamed != nil {
-		return p.chooseStream(ctx, made, source)
-	}
-	_, why = LoggedShards(p.Spec, source)
-	var part *changelog.Part
-	if why == "" && p.Window != nil {
-		part = p.ownPart()
-		if why = part.Unlogged; part.Remedy != "" {
-			why += ". To end that: " + part.Remedy
+// planByLog lets the plan read the spooled changes, or else says why it reads all rows.
+func (p changePlanner) planByLog(ctx context.Context, source cdc.Source) (decide.Reason, error) {
+	part := p.ownPart(source)
+	var stored tablesync.Position
+	var err error
+	if part.Unlogged == "" {
+		if stored, err = p.storedPosition(ctx, source); err != nil {
+			return decide.Reason{}, err
 		}
 	}
-	if why != "" {
-		return why, p.refuseGap(why)
+	inspected := stored.Inspected(part.TableState)
+	if p.Window == nil && part.Unlogged == "" { // only a run reads the log
+		return inspected.Stored.Invalid, nil
 	}
-	stored, err := p.storedPosition(ctx, source)
-	if err != nil || part == nil { // only a run has a window
-		return stored.WhyInvalid, err
+	next := tablesync.Position{Definition: part.Definition, Storage: part.Storage, Dependencies: part.Dependencies,
+		Partitioning: part.Partitioning, Schema: part.Schema, Compared: time.Now().UTC()}
+	planned, err := p.describePlan(source, stored, &next)
+	if err != nil {
+		return decide.Reason{}, err
 	}
-	next := tablesync.Position{Log: tablesync.LogCursor{At: string(p.Window.End)}, Definition: part.Definition, Storage: part.Storage,
-		Dependencies: part.Dependencies, Partitioning: part.Partitioning, Compared: time.Now().UTC()}
-	if next.Fingerprint, err = p.fingerprint(source, ""); err != nil {
-		return "", err
+	spooled := tablesync.Spooled(part)
+	if !part.HasColumns(p.source) {
+		spooled.DDL = nil
 	}
-	switch why = cmp.Or(GapOf(part, stored), part.Unordered); {
-	case why == tablesync.NoPosition || why == tablesync.NewTarget:
-	case why != "":
-		err = p.refuseGap(why)
-	case stored.Fingerprint != next.Fingerprint:
-		why, err = changedFingerprint, p.refuseGap(changedFingerprint)
-	case p.settings.IsComparisonDue(stored.Compared, next.Compared):
-		why = "the last comparison is older than " + p.settings.CompareEvery
-	default:
-		if why, err = p.planMirror(ctx, part); why != "" {
-			err = p.refuseGap(why)
-		} else {
-			next.Compared = stored.Compared
-		}
+	table, action := decide.After(decide.New(tablesync.JobOf(p.Spec, p.settings)), inspected, spooled, planned)
+	if action, err = p.applyChanges(ctx, table, action, part); err != nil {
+		return decide.Reason{}, err
 	}
-	p.target.SetPosition(next)
-	return why, err
+	switch action.Do {
+	case decide.Stop:
+		return action.Why, refuseComparison(action.Why)
+	case decide.Apply:
+		next.Compared = stored.Compared
+	}
+	if part.Unlogged == "" {
+		next.Log.At = string(p.Window.End)
+		p.target.SetPosition(next)
+	}
+	return action.Why, nil
 }
 
-// ownPart needs a window.
-func (p changePlanner) ownPart() *changelog.Part {
+// ownPart returns what the run has spooled for this table. Outside of a run it is empty, unless the job cannot use the log.
+func (p changePlanner) ownPart(source cdc.Source) *changelog.Part {
+	_, why := LoggedShards(p.Spec, source)
+	if why != "" || p.Window == nil {
+		return &changelog.Part{TableState: cdc.TableState{Unlogged: why}}
+	}
 	missing := cdc.TableState{Unlogged: "a run reads only one log, and each of its tables once"}
 	return cmp.Or(p.Window.Parts[p.Spec.TableName()], &changelog.Part{TableState: missing})
 }
 
-// refuseGap returns an error if the job forbids to compare in place of the log.
-func (p changePlanner) refuseGap(why string) error {
-	if p.settings.OnGap != rowsync.FailOnGap || p.Spec.Rebuilds() {
-		return nil
+// describePlan adds the digests of the plan to the next position, and compares them with the stored ones.
+func (p changePlanner) describePlan(source cdc.Source, stored tablesync.Position, next *tablesync.Position) (_ decide.Planned, err error) {
+	if next.Fingerprint, err = p.fingerprint(source, ""); err != nil {
+		return decide.Planned{}, err
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition, Err: errors.New("the table must be compared, because " + why),
-		Hint: "run it once with --on-gap compare. --by TABLE.compare compares a table in each sync"}
+	ofJob, err := p.fingerprintWithoutColumns(source)
+	if err != nil {
+		return decide.Planned{}, err
+	}
+	next.Written = tablesync.NewWrittenColumns(ofJob, p.plan.Columns, p.target.Key())
+	added, keepsOthers := next.Written.AddedSince(stored.Written)
+	return decide.Planned{Fingerprint: next.Fingerprint, AltersTarget: p.target.AltersTarget(), KeepsRows: keepsOthers && p.beginWithNull(added)}, nil
+}
+
+// beginWithNull reports whether the run adds exactly these columns to the target, and gives the old rows NULL in them. A
+// column that the target has already may have any values, and a default would fill the old rows.
+func (p changePlanner) beginWithNull(added []int) bool {
+	inTarget := cmp.Or(p.plan.SchemaChanges, new(plugins.SchemaChanges)).AddedColumns
+	for _, i := range added {
+		column := p.plan.Columns[i]
+		isAdded := slices.ContainsFunc(inTarget, func(name string) bool { return strings.EqualFold(name, p.plan.Target[i].Name) })
+		isPlain := column.Constant == nil && (p.transforms == nil || !p.transforms.IsComputed(i))
+		if !isAdded || !isPlain || !column.Nullable || p.plan.Definition == nil || p.plan.Definition.Columns[i].Default != nil {
+			return false
+		}
+	}
+	return len(inTarget) == len(added)
+}
+
+// applyChanges carries out the action Apply, and returns the action that holds after that. Any other action stays as it is.
+func (p changePlanner) applyChanges(ctx context.Context, table decide.Table, action decide.Action, part *changelog.Part) (decide.Action, error) {
+	if action.Do != decide.Apply {
+		return action, nil
+	}
+	why, err := p.planMirror(ctx, part)
+	if why != "" {
+		refusal := decide.Because(decide.CannotApply, why)
+		if p.target.Key() == nil {
+			refusal.Remedy = "give the table a primary key, or name a unique key with --key"
+		}
+		_, action = decide.Decide(table, decide.Refused{Why: refusal})
+	}
+	return action, err
+}
+
+// refuseComparison is the failure of a job with --on-gap fail.
+func refuseComparison(why decide.Reason) error {
+	hint := "run it once with --on-gap compare. --by TABLE.compare compares a table in each sync"
+	if why.Remedy != "" {
+		hint += ". To end the comparisons: " + why.Remedy
+	}
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition, Err: errors.New("the table must be compared, because " + why.Text), Hint: hint}
 }

@@ -11,49 +11,33 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync"
-	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
+	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// chooseReplayed is chooseLog for a cdc.Replayer. The plan reads all rows only for a target without any, and after a
-// truncate, because a comparison would delete the rows that the source has forgotten.
-func (p changePlanner) chooseReplayed(ctx context.Context, made *Result, names []string, source cdc.Source) (why string, err error) {
-	table, err := p.checkReplayed(ctx, names, source)
+// planTopic is planByLog for a cdc.Replayer.
+func (p changePlanner) planTopic(ctx context.Context, made *Result, names []string, source cdc.Source) (decide.Reason, error) {
+	topic, err := p.checkReplayed(ctx, names, source)
 	if err != nil {
-		return "", err
+		return decide.Reason{}, err
 	}
 	stored, err := p.target.StoredPosition(ctx)
-	if err != nil || p.Window == nil { // only a run has a window
-		return stored.WhyInvalid, err
-	}
-	part := p.ownPart()
-	if part.Unlogged != "" {
-		return "", cannotFollow(table, part.Unlogged, "give it a job of its own")
-	}
-	if part.Gap != "" && stored.WhyInvalid != tablesync.NewTarget && p.settings.OnGap != rowsync.SkipGap {
-		return "", &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition, Err: fmt.Errorf("changes of %s are lost: %s", table.Name, part.Gap),
-			Hint: "load the target from the database again, or empty it and let the producer send all rows. Then run the sync once with " +
-				"--on-gap skip --take-over --reader 'startLocation=TIME', where TIME is when that began"}
+	part := p.ownPart(source)
+	inspected := stored.Inspected(part.TableState)
+	if err != nil || p.Window == nil { // only a run reads the log
+		return inspected.Stored.Invalid, err
 	}
 	next := tablesync.Position{Log: tablesync.LogCursor{At: string(p.Window.End)}, Replays: true, Inferred: p.plan.Inferred, Compared: time.Now().UTC()}
-	withoutColumns := p // a replay would erase a new column, which the user may have filled
-	withoutColumns.source, withoutColumns.plan = nil, new(job.Plan)
-	if next.Fingerprint, err = withoutColumns.fingerprint(source, ""); err != nil {
-		return "", err
+	if next.Fingerprint, err = p.fingerprintWithoutColumns(source); err != nil { // a replay would erase a new column, which the user may have filled
+		return decide.Reason{}, err
 	}
 	p.target.SetPosition(next)
-	doubt := GapOf(part, stored)
-	if doubt == "" && stored.Fingerprint != next.Fingerprint {
-		doubt = changedFingerprint
-	}
-	switch {
-	case part.IsTruncated:
-		return "the table was truncated", nil
-	case doubt == "":
-		return "", p.applyPart(ctx, table, part)
-	}
-	return p.replay(ctx, made, source, table, doubt)
+	settings := tablesync.JobOf(p.Spec, p.settings)
+	settings.Kind = decide.Topic
+	r := &replay{changePlanner: p, made: made, source: source, topic: topic, part: part}
+	r.table, r.action = decide.After(decide.New(settings), inspected, tablesync.Spooled(part), decide.Planned{Fingerprint: next.Fingerprint})
+	return r.carryOut(ctx)
 }
 
 func cannotFollow(table cdc.Table, why, hint string) error {
@@ -87,56 +71,103 @@ func (p changePlanner) checkReplayed(ctx context.Context, names []string, source
 	return table, nil
 }
 
-func (p changePlanner) applyPart(ctx context.Context, table cdc.Table, part *changelog.Part) error {
-	why, err := p.planMirror(ctx, part)
-	if why != "" {
-		return cannotFollow(table, why, "")
-	}
-	return err
+// replay is the planning of one topic.
+type replay struct {
+	changePlanner
+	made   *Result
+	source cdc.Source
+	topic  cdc.Table
+	// part has the changes that the plan applies: first those since the position, and after a replay all.
+	part *changelog.Part
+
+	table  decide.Table
+	action decide.Action
+	// hasForgotten says that the topic has deleted its first records.
+	hasForgotten, isReplayed bool
 }
 
-// replay plans to apply all changes that the source has.
-func (p changePlanner) replay(ctx context.Context, made *Result, source cdc.Source, table cdc.Table, doubt string) (why string, err error) {
-	hasRows, whyNot, err := p.target.TakesReplay(ctx)
-	if err != nil {
-		return "", err
+// carryOut answers the actions until the plan is complete. It returns why the plan reads all rows, if it does.
+func (r *replay) carryOut(ctx context.Context) (_ decide.Reason, err error) {
+	if r.action.Do == decide.InspectTarget {
+		err = r.inspectTarget(ctx)
 	}
-	hasForgotten, err := source.(cdc.Replayer).HasForgotten(ctx)
-	if err != nil {
-		return "", err
+	if r.action.Do == decide.Replay && err == nil {
+		err = r.spoolAll(ctx)
 	}
-	if hasForgotten && !hasRows {
-		made.Findings = append(made.Findings, plugins.Finding{Severity: plugins.Warn, Key: "sync.by", Hint: "let the producer send all rows again, or load them from the database first",
-			Text: table.Name + " has deleted its first records, so the target gets only the rows that have changed since"})
+	if err == nil {
+		r.action, err = r.applyChanges(ctx, r.table, r.action, r.part)
 	}
-	switch {
-	case !hasRows:
-		return doubt, nil
-	case whyNot != "":
-		return "", cannotFollow(table, whyNot, "sync into a new target")
-	}
-	log, err := source.OpenLog(ctx, "")
-	if err != nil {
-		return "", err
-	}
-	defer job.Close("log", log, &err)
-	part, err := changelog.Replay(ctx, log, p.Spec.Spool, table, p.ownPart().From, p.Window.End)
 	switch {
 	case err != nil:
-		return "", err
-	case part.Gap != "":
-		return "", &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Hint: "sync again", Err: fmt.Errorf("%s has changed during the run: %s", table.Name, part.Gap)}
-	case part.IsTruncated:
-		return "the table was truncated", nil
+		return decide.Reason{}, err
+	case r.action.Do == decide.Stop:
+		return r.action.Why, r.refusal()
+	case r.action.Do == decide.Compare:
+		return r.action.Why, nil
+	case r.isReplayed:
+		r.plan.Logged.IsReplay = true
+		r.explainReplay()
 	}
-	note := plugins.Finding{Severity: plugins.Note, Key: "sync.by", Text: "the sync applies all changes again that " + table.Name + " has, because " + doubt}
-	if hasForgotten {
-		note.Severity, note.Text = plugins.Warn, note.Text+". Other rows of the target stay as they are, even if a new filter or expression concerns them"
+	return decide.Reason{}, nil
+}
+
+func (r *replay) inspectTarget(ctx context.Context) error {
+	hasRows, refusal, err := r.target.TakesReplay(ctx)
+	if err != nil {
+		return err
 	}
-	made.Findings = append(made.Findings, note)
-	if err := p.applyPart(ctx, table, part); err != nil {
-		return "", err
+	if r.hasForgotten, err = r.source.(cdc.Replayer).HasForgotten(ctx); err != nil {
+		return err
 	}
-	p.plan.Logged.IsReplay = true
-	return "", nil
+	if r.hasForgotten && !hasRows {
+		r.made.Findings = append(r.made.Findings, plugins.Finding{Severity: plugins.Warn, Key: "sync.by",
+			Hint: "let the producer send all rows again, or load them from the database first",
+			Text: r.topic.Name + " has deleted its first records, so the target gets only the rows that have changed since"})
+	}
+	r.table, r.action = decide.Decide(r.table, decide.TargetInspected{HasRows: hasRows, Refusal: refusal})
+	return nil
+}
+
+// spoolAll reads all changes that the topic still has.
+func (r *replay) spoolAll(ctx context.Context) (err error) {
+	log, err := r.source.OpenLog(ctx, "")
+	if err != nil {
+		return err
+	}
+	defer job.Close("log", log, &err)
+	if r.part, err = changelog.Replay(ctx, log, r.Spec.Spool, r.topic, r.part.From, r.Window.End); err != nil {
+		return err
+	}
+	r.isReplayed = true
+	r.table, r.action = decide.Decide(r.table, decide.Replayed{Gap: r.part.Gap, IsTruncated: r.part.IsTruncated})
+	return nil
+}
+
+func (r *replay) explainReplay() {
+	note := plugins.Finding{Severity: plugins.Note, Key: "sync.by",
+		Text: "the sync applies all changes again that " + r.topic.Name + " has, because " + r.action.Why.Text}
+	if r.hasForgotten {
+		note.Severity = plugins.Warn
+		note.Text += ". Other rows of the target stay as they are, even if a new filter or expression concerns them"
+	}
+	r.made.Findings = append(r.made.Findings, note)
+}
+
+// refusal says what the user can do about a stopped topic.
+func (r *replay) refusal() error {
+	why := r.action.Why
+	switch {
+	case why.Code == decide.NotLogged:
+		return cannotFollow(r.topic, why.Text, "give it a job of its own")
+	case why.Code == decide.InvalidPosition:
+		return cannotFollow(r.topic, why.Text, "sync into a new target")
+	case why.Code != decide.LostChanges:
+		return cannotFollow(r.topic, why.Text, "")
+	case r.isReplayed:
+		return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Hint: "sync again",
+			Err: fmt.Errorf("%s has changed during the run: %s", r.topic.Name, why.Text)}
+	}
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition, Err: fmt.Errorf("changes of %s are lost: %s", r.topic.Name, why.Text),
+		Hint: "load the target from the database again, or empty it and let the producer send all rows. Then run the sync once with " +
+			"--on-gap skip --take-over --reader 'startLocation=TIME', where TIME is when that began"}
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/tablesync"
+	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -30,24 +32,29 @@ func ForStream(ctx context.Context, spec *job.Spec, registry *plugins.Registry, 
 	return made.streamed, nil
 }
 
-// chooseStream is chooseLog for a table that has joined a stream.
-func (p changePlanner) chooseStream(ctx context.Context, made *Result, source cdc.Source) (why string, _ error) {
-	stored, err := p.target.StreamedPosition(ctx)
-	if err != nil || stored.WhyInvalid != "" {
-		return stored.WhyInvalid, err
+// planStreamed describes a table that has joined a stream, or else says why the table must leave it.
+func (p changePlanner) planStreamed(ctx context.Context, made *Result, source cdc.Source) (decide.Reason, error) {
+	stored, err := p.storedPosition(ctx, source)
+	if err != nil {
+		return decide.Reason{}, err
 	}
-	if fingerprint, err := p.fingerprint(source, ""); err != nil || fingerprint != stored.Fingerprint {
-		return changedFingerprint, err
+	planned, err := p.describePlan(source, stored, new(tablesync.Position))
+	if err != nil {
+		return decide.Reason{}, err
 	}
-	if p.target.Key() == nil && source.SelectsInSQL() {
-		return "the table has no key, and only the server can evaluate the condition", nil
+	inspected := stored.Inspected(*p.Streamed)
+	inspected.Stored.IsInStream = true
+	table, action := decide.After(decide.New(tablesync.JobOf(p.Spec, p.settings)), inspected, planned)
+	if action.Do != decide.Apply {
+		return action.Why, nil
 	}
-	if isUnique, err := p.isKeyUnique(ctx, source); err != nil || !isUnique && p.target.Key() != nil {
-		return keyMayRepeat, err
+	why := "the table has no key, and only the server can evaluate the condition"
+	if p.target.Key() != nil || !source.SelectsInSQL() {
+		p.plan.Logged, why = p.mirrorOf(*p.Streamed, true)
 	}
-	p.plan.Logged, why = p.mirrorOf(*p.Streamed, true)
 	made.streamed = p.describeStreamed(source)
-	return why, nil
+	_, action = decide.Decide(table, decide.Refused{Why: decide.Because(decide.CannotApply, why)})
+	return action.Why, nil
 }
 
 func (p changePlanner) describeStreamed(source cdc.Source) *job.StreamedPlan {

@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/tablesync"
+	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
@@ -78,13 +79,13 @@ func planChanges(ctx context.Context, o Options, made *Result, source []plugins.
 	_, isReplayer := logged.(cdc.Replayer)
 	switch names := TableNames(o.Spec, reader); {
 	case isReplayer:
-		p.plan.ComparedBecause, err = p.chooseReplayed(ctx, made, names, logged)
-		p.plan.IsByLog = p.plan.ComparedBecause == ""
+		err = p.setWay(p.planTopic(ctx, made, names, logged))
 	case !p.settings.HasColumn() && !p.settings.HasLog():
 		return nil, nil
+	case p.settings.UsesLog(names) && hasLog && p.Streamed != nil:
+		err = p.setWay(p.planStreamed(ctx, made, logged))
 	case p.settings.UsesLog(names) && hasLog:
-		p.plan.ComparedBecause, err = p.chooseLog(ctx, made, logged)
-		p.plan.IsByLog = p.plan.ComparedBecause == ""
+		err = p.setWay(p.planByLog(ctx, logged))
 	case p.settings.UsesLog(names):
 		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: "remove --by log, so that the sync compares. A topic needs --reader changes=FORMAT",
 			Err: fmt.Errorf("weft reads the logs of MySQL, MariaDB, PostgreSQL and MongoDB, and topics of changes, but none of %s", p.Spec.Reader.Plugin)}
@@ -106,8 +107,15 @@ func planChanges(ctx context.Context, o Options, made *Result, source []plugins.
 		p.plan.RecentBy = recent[0].Column.Name
 		text = "the sync reads only the recent rows by " + p.plan.RecentBy + ", and deletes none"
 	}
-	made.Findings = append(made.Findings, plugins.Finding{Severity: plugins.Note, Key: "sync.by", Text: text})
+	made.Findings = append(made.Findings, plugins.Finding{Severity: plugins.Note, Key: "sync.by", Text: text, Hint: p.plan.Remedy})
 	return recent, nil
+}
+
+// setWay stores in the plan of a sync by log why it compares the table, if it does. It passes an error on.
+func (p changePlanner) setWay(why decide.Reason, err error) error {
+	p.plan.IsByLog = why.IsZero()
+	p.plan.ComparedBecause, p.plan.ComparedCode, p.plan.Remedy = why.Text, string(why.Code), why.Remedy
+	return err
 }
 
 // choose returns the recent rows, or else why all are read.
@@ -136,8 +144,10 @@ func (p changePlanner) choose(ctx context.Context, names []string, reader *sqlre
 		return nil, "", err
 	case stored.WhyInvalid != "":
 		why = stored.WhyInvalid
+	case p.target.AltersTarget():
+		why = decide.ReasonTargetAltered.Text
 	case stored.Fingerprint != next.Fingerprint:
-		why = changedFingerprint
+		why = decide.ReasonJobChanged.Text
 	case p.settings.IsComparisonDue(stored.Compared, next.Compared):
 		why = "the last comparison is older than " + p.settings.CompareEvery
 	default:
@@ -153,8 +163,12 @@ const keyMayRepeat = "the key may repeat in the source"
 
 // storedPosition is also invalid with a key that may repeat, because only a comparison would notice that.
 func (p changePlanner) storedPosition(ctx context.Context, reader any) (tablesync.Position, error) {
-	stored, err := p.target.StoredPosition(ctx)
-	if err != nil || stored.WhyInvalid != "" {
+	load := p.target.StoredPosition
+	if p.Streamed != nil {
+		load = p.target.StreamedPosition
+	}
+	stored, err := load(ctx)
+	if err != nil || stored.WhyInvalid != "" || p.Streamed != nil && p.target.Key() == nil {
 		return stored, err
 	}
 	if isUnique, err := p.isKeyUnique(ctx, reader); !isUnique {
@@ -187,7 +201,11 @@ func TableNames(spec *job.Spec, reader plugins.Reader) (names []string) {
 	return names
 }
 
-const changedFingerprint = "the source, its columns, the condition, the transform or the way of the sync has changed"
+// fingerprintWithoutColumns returns a digest that stays the same when the table gets other columns.
+func (p changePlanner) fingerprintWithoutColumns(reader any) (string, error) {
+	p.source, p.plan = nil, new(job.Plan)
+	return p.fingerprint(reader, "")
+}
 
 // fingerprint returns a digest of all that a position belongs to. Stored positions depend on each of its parts.
 func (p changePlanner) fingerprint(reader any, column string) (string, error) {

@@ -30,10 +30,19 @@ func roundText(r *job.RoundEnd) string {
 
 // writeLastRound adds the last round of a repeated run to a status or a summary, whose labels have this width.
 func writeLastRound(b *strings.Builder, r *job.Rounds, width int) {
-	if r != nil && r.Last != nil {
-		fmt.Fprintf(b, "%-*s%s\n", width, "last", roundText(r.Last))
-		fmt.Fprintf(b, "%-*sweft status %s\n", width, "details", r.Last.RunID)
+	if r == nil || r.Last == nil {
+		return
 	}
+	fmt.Fprintf(b, "%-*s%s\n", width, "last", roundText(r.Last))
+	fmt.Fprintf(b, "%-*sweft status %s\n", width, "details", r.Last.RunID)
+	if r.Last.Log == nil {
+		return
+	}
+	var notes []tableNote
+	for _, t := range r.Last.Log.ComparedTables {
+		notes = append(notes, tableNote{table: t.Table, label: fmt.Sprintf("%-*s", width, "compared"), text: t.Because, hint: t.Remedy, hasOwnHint: true})
+	}
+	writeNotes(b, notes, shownGroups, "-o json lists all")
 }
 
 func isBetweenRounds(p client.Progress) bool { return p.Rounds != nil && !p.Rounds.Next.IsZero() }

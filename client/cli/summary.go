@@ -130,6 +130,9 @@ func writeSummary(w io.Writer, r *job.Result) error {
 	if r.ComparedBecause != "" {
 		fmt.Fprintf(&b, "compared   %s\n", escapeLineFeeds(r.ComparedBecause))
 	}
+	if r.Remedy != "" {
+		fmt.Fprintf(&b, "remedy     %s\n", escapeLineFeeds(r.Remedy))
+	}
 	writeSchemaChanges(&b, r)
 	if r.Range != nil {
 		fmt.Fprintf(&b, "range      %s\n", escapeLineFeeds(r.Range.String()))

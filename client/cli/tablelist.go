@@ -46,6 +46,8 @@ type tableNote struct {
 	text, hint   string
 	// isExact says that its numbers matter, such as the digits that a column loses.
 	isExact bool
+	// hasOwnHint says that the hint works only for this table, so notes with other hints form no group with it.
+	hasOwnHint bool
 }
 
 // noteGroup is a note, and the other tables that have a similar one.
@@ -62,7 +64,7 @@ func groupNotes(notes []tableNote) (groups []noteGroup) {
 		if n.isExact {
 			kind = n.label + strings.NewReplacer(n.target, "", n.table, "").Replace(n.text)
 		}
-		if strings.Contains(n.hint, "weft position ") { // each table needs its own command
+		if n.hasOwnHint || strings.Contains(n.hint, "weft position ") { // each table needs its own command
 			kind += n.hint
 		}
 		i, isKnown := index[kind]

@@ -76,7 +76,7 @@ func writeTables(b *strings.Builder, run string, tables []job.TableResult, limit
 			code := errcode.ReportOfEnd(plugins.Permanent, t.Reason, t.Cause, t.Hint).Code
 			notes = append(notes, tableNote{table: t.Table, target: t.Target, label: "failed     ", text: code + " " + t.Cause, hint: t.Hint})
 		} else if t.ComparedBecause != "" {
-			notes = append(notes, tableNote{table: t.Table, target: t.Target, label: "compared   ", text: t.ComparedBecause})
+			notes = append(notes, tableNote{table: t.Table, target: t.Target, label: "compared   ", text: t.ComparedBecause, hint: t.Remedy, hasOwnHint: true})
 		}
 	}
 	if len(notes) > 0 {

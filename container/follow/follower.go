@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync"
+	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -101,7 +102,7 @@ func (f *Follower) Run(ctx context.Context) error {
 	if err := f.openTarget(ctx); err != nil {
 		return err
 	}
-	err := f.openSource(ctx)
+	err := f.inspectSource(ctx)
 	if err == nil && len(f.state.Left) == 0 {
 		err = f.follow(ctx)
 	}
@@ -164,8 +165,8 @@ func (f *Follower) listTables() {
 	}
 }
 
-// openSource lets the tables leave that have changed since the master has looked.
-func (f *Follower) openSource(ctx context.Context) (err error) {
+// inspectSource opens the log, and looks at the tables again. One that has changed since the master has looked must leave.
+func (f *Follower) inspectSource(ctx context.Context) (err error) {
 	var sources [][]cdc.Table
 	for _, t := range f.tables {
 		sources = append(sources, t.Shards)
@@ -179,10 +180,14 @@ func (f *Follower) openSource(ctx context.Context) (err error) {
 	states, err := changelog.InspectShards(ctx, f.log, sources)
 	for i, state := range states {
 		t := f.tables[i]
-		if state.Unlogged != "" || state.Definition != t.State.Definition || state.Storage != t.State.Storage || state.Dependencies != t.State.Dependencies {
-			f.leave(t, "the table has just been altered")
-		}
 		t.now = state
+		state.Partitioning = nil // the master has chosen what becomes of the partitions
+		stored := decide.Position{IsInStream: true, IsOfJob: true, Source: t.State}
+		stored.Source.Partitioning = nil
+		_, action := decide.Decide(decide.New(decide.Job{}), decide.Inspected{Stored: stored, Source: state, Stream: decide.EndlessStream})
+		if action.Do != decide.Stream {
+			f.leave(t, action.Why.Text)
+		}
 	}
 	f.linkCascades()
 	return err

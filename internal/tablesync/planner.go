@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/internal/transform/knowncolumns"
@@ -209,6 +210,9 @@ func (p *Planner) checkMarks(ctx context.Context) error {
 // Key returns the indexes of the columns by which the target finds rows; nil if there are none.
 func (p *Planner) Key() []int { return p.plan.Table.Key }
 
+// AltersTarget reports whether the run changes the columns of the target.
+func (p *Planner) AltersTarget() bool { return p.plan.Table.IsAltered }
+
 // StoredPosition returns the position from which this run could continue.
 func (p *Planner) StoredPosition(ctx context.Context) (Position, error) {
 	return p.storedPosition(ctx, true)
@@ -222,16 +226,14 @@ func (p *Planner) StreamedPosition(ctx context.Context) (Position, error) {
 func (p *Planner) storedPosition(ctx context.Context, needsKey bool) (Position, error) {
 	table := p.plan.Table
 	if table.IsNew {
-		return Position{WhyInvalid: NewTarget}, nil
+		return missingPosition(decide.ReasonNewTarget), nil
 	}
 	stored, unusable, err := p.loadPosition(ctx, needsKey)
 	why := ""
 	switch {
-	case stored.WhyInvalid == NoPosition || err != nil:
+	case stored.IsMissing() || err != nil:
 	case plugins.TargetInfoOf(p.writer).SchemaChanges.IsRebuilt:
-		why = "the target is built anew"
-	case table.IsAltered && !stored.Replays:
-		why = "the columns of the target change"
+		why = "the target is rebuilt"
 	case unusable != "":
 		why = unusable
 	case table.HasKey && table.Key == nil:
@@ -255,7 +257,7 @@ func (p *Planner) TakesReplay(ctx context.Context) (hasRows bool, whyNot string,
 	}
 	stored, unusable, err := p.loadPosition(ctx, true)
 	switch {
-	case err != nil || p.base != nil && stored.WhyInvalid == NoPosition:
+	case err != nil || p.base != nil && stored.IsMissing():
 		return false, "", err
 	case p.base != nil:
 		return true, cmp.Or(stored.WhyInvalid, unusable), nil

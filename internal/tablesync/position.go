@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -39,6 +41,13 @@ type Position struct {
 	// Inferred is what such a source has found out about its columns. It serves when its log has become empty.
 	Inferred json.RawMessage `json:"inferred,omitempty"`
 
+	// Schema describes the source table, and Written the columns that the last run has written. Together they can prove
+	// that an ALTER has kept all values. The positions of weft 0.5.0 have neither.
+	Schema  changelog.StoredSchema `json:"schema,omitempty"`
+	Written *WrittenColumns        `json:"written,omitempty"`
+
+	// missing is set in place of a position that the target has never had.
+	missing        decide.Reason
 	isOfRelease040 bool
 }
 
@@ -49,12 +58,6 @@ func (p *Position) doubted(why string) *Position {
 	}
 	return &Position{WhyInvalid: why, Replays: true, Inferred: p.Inferred, Log: LogCursor{At: p.Log.At}}
 }
-
-// IsOfRelease040 reports whether only a run can change the record of the position.
-func (p Position) IsOfRelease040() bool { return p.isOfRelease040 }
-
-// MayHaveStaleColumns is also true for a position of weft 0.4.0, which did not list them.
-func (p Position) MayHaveStaleColumns() bool { return len(p.StaleColumns) > 0 || p.isOfRelease040 }
 
 // LogCursor is the part of a Position that many tables share, so that one statement can move them all.
 type LogCursor struct {
@@ -71,12 +74,6 @@ type LogCursor struct {
 	Stream string `json:"stream,omitempty"`
 }
 
-// The values of Position.WhyInvalid in a first sync.
-const (
-	NewTarget  = "the target is new"
-	NoPosition = "the target has no position"
-)
-
 // Position returns the stored position. It needs no plan.
 func (t Target) Position(ctx context.Context) (Position, error) {
 	if renewer, ok := t.renewer(); ok {
@@ -91,9 +88,12 @@ func (t Target) Position(ctx context.Context) (Position, error) {
 }
 
 func (t Target) positionIn(ctx context.Context, r loadedRecord) (Position, error) {
+	if r.Position == nil {
+		return missingPosition(decide.ReasonNoPosition), nil
+	}
 	if why, err := t.whyInvalid(ctx, r); why != "" || err != nil {
 		left := r.Position.doubted(why)
-		left.Log.Stream = cmp.Or(r.Position, &Position{}).Log.Stream
+		left.Log.Stream = r.Position.Log.Stream
 		return *left, err
 	}
 	p := *r.Position
@@ -106,8 +106,6 @@ func (t Target) positionIn(ctx context.Context, r loadedRecord) (Position, error
 
 func (t Target) whyInvalid(ctx context.Context, r loadedRecord) (string, error) {
 	switch {
-	case r.Position == nil:
-		return NoPosition, nil
 	case r.Position.WhyInvalid != "":
 		return r.Position.WhyInvalid, nil
 	case r.stored.IsEdited:
@@ -142,9 +140,13 @@ func (t Target) MoveLogCursors(ctx context.Context, entries []string, from, to L
 	return t.updateIf(ctx, func(c LogCursor) bool { return c == from }, func(p *Position) { p.Log = to })
 }
 
-// AddDependencies completes a position of weft 0.4.0 that is at a place of the log.
-func (t Target) AddDependencies(ctx context.Context, at, dependencies string) error {
-	return t.updateIf(ctx, func(c LogCursor) bool { return c.At == at }, func(p *Position) { p.Dependencies = cmp.Or(p.Dependencies, dependencies) })
+// DescribeSource stores the present description of a source table whose rows have not changed. It changes nothing unless the
+// position is still at the given one. It also gives a position of weft 0.4.0 its Dependencies.
+func (t Target) DescribeSource(ctx context.Context, at string, part *changelog.Part) error {
+	return t.updateIf(ctx, func(c LogCursor) bool { return c.At == at }, func(p *Position) {
+		p.Dependencies = cmp.Or(p.Dependencies, part.Dependencies)
+		p.Schema = part.Schema
+	})
 }
 
 func (t Target) updateIf(ctx context.Context, isWanted func(LogCursor) bool, edit func(*Position)) error {

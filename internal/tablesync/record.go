@@ -70,6 +70,9 @@ func (r record) text() string {
 	if r.Position != nil && r.Position.Partitioning != nil { // only a target of a stream gets this list, and has room for it
 		excess -= len(jsonText(r.Position.Partitioning))
 	}
+	if r.Position != nil { // a long record has room for these too, and the list of columns must not give way to them
+		excess -= len(r.Position.Schema) + len(jsonText(r.Position.Written))
+	}
 	if excess > 0 && r.Columns != "" {
 		r.Columns = r.Columns.Cut(len(r.Columns) - excess)
 		return r.marshal()

@@ -11,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -58,7 +59,10 @@ func findBase(ctx context.Context, renewer plugins.Renewer) (baseVersion, error)
 		}
 		return base, nil
 	}
-	return baseVersion{position: Position{WhyInvalid: cmp.Or(why, NoPosition)}}, err
+	if why == "" {
+		return baseVersion{position: missingPosition(decide.ReasonNoPosition)}, err
+	}
+	return baseVersion{position: Position{WhyInvalid: why}}, err
 }
 
 func describeVersion(name string) string {

@@ -17,6 +17,9 @@ type TableState struct {
 	Dependencies string `json:"dependencies,omitempty"`
 	// Facts are the parts of these digests that matter to a history, by names such as "column id".
 	Facts map[string]Fact `json:"facts,omitempty"`
+	// UniqueKeys has an id for each unique key, which changes if the key is dropped and created again. It is nil if the log
+	// itself shows that.
+	UniqueKeys []string `json:"unique_keys,omitempty"`
 	// Identity names the columns that Change.Before has; nil for all.
 	Identity []string `json:"identity,omitempty"`
 	// Partitioning is nil unless a sync can follow the partitions that are added and dropped.

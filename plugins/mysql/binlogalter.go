@@ -14,8 +14,10 @@ type alteration struct {
 	// dropsMisfits says that a row which violates a key or a constraint is dropped without an error, and that a value is
 	// made to fit. The tools that fill a shadow table do that.
 	dropsMisfits bool
+	// current is the table in the catalog. It is nil for a history, for which a dropped column is a gap.
+	current *tableShape
 
-	addsUniqueKey bool
+	addsUniqueKey, addsColumn bool
 	// hasMisread says that Charset was not the default when an earlier statement used it.
 	hasMisread  bool
 	isConverted bool
@@ -140,7 +142,7 @@ func (a *alteration) applyClause(s loggedStatement) bool {
 		if s.skip("FOREIGN", "CONSTRAINT") { // the key may have cascaded before
 			return a.shape.hasNotes && !a.shape.hasNewCascade
 		}
-		return s.begins("INDEX", "KEY", "CHECK")
+		return s.begins("INDEX", "KEY", "CHECK") || a.dropColumn(s)
 	case s.skip("RENAME"):
 		return s.begins("INDEX", "KEY")
 	case s.skip("ALTER"):
@@ -219,6 +221,7 @@ func (s *tableShape) noteUniqueKey() {
 
 // addColumn accepts a column that is NULL in all rows.
 func (a *alteration) addColumn(c definedColumn) bool {
+	a.addsColumn = true
 	switch {
 	case c.hasDefault || c.IsAutoIncrement || c.mayRefuseNull() || !a.addConstraintsOf(c):
 		return false
@@ -228,6 +231,21 @@ func (a *alteration) addColumn(c definedColumn) bool {
 		return true
 	}
 	return a.place(c, a.typeOf(c), len(a.shape.Columns))
+}
+
+// dropColumn accepts a column that the catalog does not have again. A new column of that name would have other values.
+func (a *alteration) dropColumn(s loggedStatement) bool {
+	if a.current == nil || !a.shape.isRecalled || s.begins("PARTITION", "SYSTEM", "PERIOD") {
+		return false
+	}
+	s.skipColumnWords()
+	name := s.identifier()
+	at := a.shape.index(name)
+	if at < 0 || len(s) > 0 || a.current.index(name) >= 0 {
+		return false
+	}
+	a.shape.Columns = slices.Delete(a.shape.Columns, at, at+1)
+	return true
 }
 
 // mayRefuseNull is also true for a TIMESTAMP, which is NOT NULL without explicit_defaults_for_timestamp.

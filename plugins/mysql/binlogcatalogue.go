@@ -162,7 +162,8 @@ const columnFact = "column "
 func (t *loggedTable) facts() map[string]cdc.Fact {
 	facts := map[string]cdc.Fact{}
 	for i, c := range t.columns {
-		facts[columnFact+c.Name] = cdc.Fact{Digest: fmt.Sprintf("%d %s %s", i, c.Declared, c.Charset), IsBlank: true}
+		facts[columnFact+c.Name] = cdc.Fact{Digest: fmt.Sprintf("%d %s %s", i, c.Declared, c.Charset), IsBlank: true,
+			Version: fmt.Sprint(t.traits[i], t.charset)}
 	}
 	return facts
 }

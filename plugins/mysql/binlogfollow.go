@@ -47,7 +47,15 @@ func (w *windowReader) reshape(t *loggedTable, shape *tableShape) {
 func (w *windowReader) alter(t *loggedTable, origin statementOrigin, clauses loggedStatement, why string) {
 	f := w.followed(t)
 	a := &alteration{shape: f.shape.clone(), flavor: w.log.flavor, sqlMode: origin.sqlMode}
+	if t.mark.At == "" { // only a history has a position in its mark
+		a.current = t.shape()
+	}
 	switch keepsRows := a.keepsRows(clauses); {
+	case keepsRows && a.addsColumn && w.isStream:
+		// The stream ends before this statement. The run of the table then reads it, and proves that it has kept all values.
+		for _, place := range w.places[t] {
+			w.sink.Gap(place, "the columns of the source have changed")
+		}
 	case keepsRows && w.isStopped(t) && !a.shape.hasNewCascade:
 	case keepsRows && !w.isStopped(t):
 		w.reshape(t, a.shape)

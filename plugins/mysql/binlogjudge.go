@@ -99,14 +99,13 @@ func (l *binlog) ClassifyDDL(_ context.Context, name cdc.Table, part *changelog.
 		f = t.recall()
 	}
 	notes := tableNotes{Traits: t.traits, Charset: t.charset, Parents: t.parents}
-	isSame := func(a, b shapedColumn) bool { return a.Name == b.Name && a.declaredType().equals(b.declaredType()) }
 	switch {
 	case !f.shape.isRecalled:
 	case part.Gap != "":
 		v.IsReadable = !f.isMisread && now.reads(f.shape)
-	case !slices.EqualFunc(f.shape.Columns, now.Columns, isSame):
+	case !slices.EqualFunc(f.shape.Columns, now.Columns, isSameColumn):
 		v.Gap = "its columns have changed in a way that the log does not show"
-	default:
+	case t.mark.At != "": // a sync moves its position without storing new notes, so it could miss a change of a shadow table
 		notes.Shadows = f.shadows
 	}
 	if f.shape.isRecalled {
@@ -117,6 +116,10 @@ func (l *binlog) ClassifyDDL(_ context.Context, name cdc.Table, part *changelog.
 	}
 	v.Notes, err = json.Marshal(notes)
 	return v, err
+}
+
+func isSameColumn(a, b shapedColumn) bool {
+	return a.Name == b.Name && a.declaredType().equals(b.declaredType())
 }
 
 // reads reports whether the rows of an earlier shape can be written with these columns. They only lack the values of

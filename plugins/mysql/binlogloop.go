@@ -69,6 +69,7 @@ func (l *binlog) Read(ctx context.Context, r cdc.Request, sink cdc.Sink) error {
 		return changelog.ErrFailoverJustNow
 	}
 	loop := &readLoop{windowReader: l.newWindowReader(r.Tables, sink)}
+	loop.isStream = r.IsStream
 	loop.currentPosition = loop.position
 	err := loop.run(ctx, end, r.Until == "")
 	switch {

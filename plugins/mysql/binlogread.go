@@ -45,6 +45,8 @@ type windowReader struct {
 	// tables are those of the request. isBeforeStart says for each that it has the current transaction already.
 	tables        []cdc.TableRequest
 	isBeforeStart []bool
+	// isStream says that the sink applies the changes at once, to the columns that Inspect has found.
+	isStream bool
 
 	statements windowStatements
 	merges     mergeTables

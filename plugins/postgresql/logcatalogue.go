@@ -50,6 +50,7 @@ type member struct {
 	// AccessMethod names a table access method other than heap. Extension names an extension that manages the table.
 	AccessMethod, Extension string
 	PrimaryKey              string
+	UniqueKeys              []string
 	Columns, Labels         map[string]cdc.Fact
 	// Types has a digest of each enum and composite type in its columns. Route has the catalogue rows that publish it.
 	Types map[string]string
@@ -106,6 +107,7 @@ const membersQuery = `WITH RECURSIVE member (place, oid, attached, isDetaching) 
 			AND a.attinhcount > 0 AND a.xmin = system.xmin AND a.cmin = system.cmin) AS isCreatedAsPartition,
 		attached, isDetaching, r.oid IS NOT NULL AS isListed, (` + accessMethodQuery + `) AS accessMethod, (` + extensionQuery + `) AS extension,
 		(SELECT indkey::text FROM pg_index WHERE indrelid = c.oid AND indisprimary) AS primaryKey,
+		(SELECT array_agg(indexrelid::text ORDER BY indexrelid) FROM pg_index WHERE indrelid = c.oid AND indisunique) AS uniqueKeys,
 		(SELECT json_object_agg('column ' || attname, json_build_object('digest', concat_ws(' ', attnum, atttypid, to_jsonb(a)->>'attgenerated'), 'version', a.xmin::text,
 				'blank', NOT (atthasdef OR atthasmissing OR attnotnull)))
 			FROM pg_attribute a WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) AS columns,
@@ -186,7 +188,7 @@ func tableOf(members []member) *loggedTable {
 		}
 	}
 	t.Unlogged = cmp.Or(t.Unlogged, whyUnpublished(members))
-	t.Facts = factsOf(members)
+	t.Facts, t.UniqueKeys = factsOf(members), members[0].UniqueKeys
 	t.addDependencies(members)
 	t.Partitioning = partitioningOf(members)
 	t.Definition, t.Storage = members[0].Definition, fmt.Sprintf("%.12x", storage.Sum(nil))

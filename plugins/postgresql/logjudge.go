@@ -54,6 +54,7 @@ func (l *changeLog) ClassifyDDL(ctx context.Context, t cdc.Table, part *changelo
 	j.signs.strangers = withDescendants(j.members, j.signs.strangers)
 	j.judgeAddedColumns()
 	v.IsReadable = j.judgeEarlierColumns()
+	v.Dropped = j.dropped
 	v.Harmless, v.FollowsGap = j.harmless, j.signs.follow
 	if len(j.earlier) > 0 && part.GapSince(earlier.State, j.harmless) == "" {
 		v.Gap = j.judgeExcusedFiles(earlierNotes, l.tables[t].truncations)
@@ -78,8 +79,8 @@ type judgement struct {
 	members []member
 	part    *changelog.Part
 	earlier map[string]cdc.Fact
-	// added names the facts of the new columns.
-	added []string
+	// added names the facts of the new columns, and dropped those of the columns that are gone and cannot have been renamed.
+	added, dropped []string
 
 	hasNewFile, mayHaveNewValues bool
 	harmless                     map[string]bool
@@ -172,6 +173,9 @@ func (j *judgement) judgeEarlierColumns() (isReadable bool) {
 		}
 		was := parseColumnDigest(before.Digest)
 		now, exists := j.part.Facts[fact]
+		if !exists && len(j.added) == 0 {
+			j.dropped = append(j.dropped, fact)
+		}
 		if !exists {
 			isReadable = isReadable && len(j.added) == 0 // otherwise it may have been renamed
 			if was.generated == "" {                     // the log may never have had the others

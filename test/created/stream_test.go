@@ -51,7 +51,14 @@ func (d *database) follow(target *database, flags ...string) follower {
 
 // streamStatus is what weft status says about a follower.
 type streamStatus struct {
-	Rounds struct{ Number int }
+	Rounds struct {
+		Number int
+		Last   struct {
+			Log struct {
+				ComparedTables []comparedTable `json:"compared_tables"`
+			}
+		}
+	}
 	Stream struct {
 		AsOf   string `json:"as_of"`
 		Tables []struct{ Table, State string }

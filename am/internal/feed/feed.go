@@ -63,6 +63,7 @@ type Feed struct {
 	// the log range.
 	followsLog, wentOn bool
 	stream             streamSlot
+	comparisons        *comparisons
 
 	isEnding atomic.Bool // the run drains
 }
@@ -72,5 +73,9 @@ func New(o Options) *Feed {
 	if o.Lease <= 0 {
 		o.Lease = umbilical.DefaultLease
 	}
-	return &Feed{o: o, stream: streamSlot{sum: map[string]job.StreamedCounts{}, hasMoved: map[string]bool{}}}
+	f := &Feed{o: o, stream: streamSlot{sum: map[string]job.StreamedCounts{}, hasMoved: map[string]bool{}}, comparisons: new(comparisons)}
+	if o.Following != nil {
+		f.comparisons = &o.Following.comparisons
+	}
+	return f
 }

@@ -44,6 +44,7 @@ func (f *Feed) Open(ctx context.Context, tables []job.Table) error {
 		o.Rounds = f.o.Following.rounds
 	}
 	if f.sync = logsync.New(o); f.sync != nil {
+		f.o.Host.Post(func() { f.comparisons.keepOnly(tables) })
 		return f.openSync(ctx)
 	}
 	return nil
@@ -56,14 +57,14 @@ func (f *Feed) openSync(ctx context.Context) error {
 	if err := f.loadRange(ctx, f.sync); err != nil {
 		return err
 	}
-	if f.sync.GoesOn(f.logRange) {
+	if follow := f.sync.Follow(f.logRange); follow != nil {
 		due := make(chan struct{})
 		host.Post(func() {
 			f.stream.isBeside, f.stream.due, f.wentOn = true, due, true
 			host.BeginSlots()
 		})
 		host.Go(func() {
-			f.sync.GoOn(ctx, f.logRange, due)
+			follow(ctx, due)
 			host.Post(func() { f.stream.isBeside = false })
 		})
 	}
@@ -180,6 +181,7 @@ func (f *Feed) Report(ctx context.Context, last *tracker.Stream) *changelog.Repo
 		f.o.Log.Warn("the size of the source's log is unknown: "+err.Error(), "subject", "reader")
 	}
 	report := f.logRange.Report(retention)
+	report.ComparedTables = f.comparisons.list()
 	if f.wentOn && last != nil { // the log range is as old as the round
 		report.DelayMillis = last.Log.DelayMillis
 	}

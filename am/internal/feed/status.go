@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"log/slog"
 	"slices"
 	"time"
 
@@ -21,7 +22,8 @@ type Following struct {
 	// asOf says for each table until when it has all changes.
 	asOf map[string]time.Time
 	// hasFailed has the tables whose last run has failed.
-	hasFailed map[string]bool
+	hasFailed   map[string]bool
+	comparisons comparisons
 }
 
 // NewFollowing returns the state before the first round of a job with this interval.
@@ -57,6 +59,18 @@ func (f *Feed) NoteEnded(table string, state job.State) {
 	}
 }
 
+// NoteRun follows the end of a table's own run.
+func (f *Feed) NoteRun(table string, state job.State, way job.SyncWay) {
+	warn := slog.New(slog.DiscardHandler) // the summary of a single run has the reason
+	if f.o.Following != nil {
+		f.o.Following.rounds.Forget(table)
+		warn = f.o.Log
+	}
+	if state == job.StateSucceeded {
+		f.comparisons.noteRun(cmp.Or(table, f.o.Spec.Name), way, warn)
+	}
+}
+
 // Status returns the state and the replication lag of each table of a repeated sync by log. For other runs it returns nil.
 func (f *Feed) Status(tables []job.TableResult) *tracker.Stream {
 	s, following := &f.stream, f.o.Following
@@ -71,6 +85,10 @@ func (f *Feed) Status(tables []job.TableResult) *tracker.Stream {
 		}
 	}
 	status := &tracker.Stream{Log: changelog.Report{Retention: live.Retention}}
+	for name := range live.Tables {
+		f.comparisons.noteApplied(name)
+	}
+	status.Log.ComparedTables = f.comparisons.list()
 	for _, result := range tables {
 		name := result.Table
 		t := tracker.StreamTable{Name: name, State: tracker.TableSyncing, AsOf: following.asOf[name]}

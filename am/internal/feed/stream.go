@@ -107,6 +107,7 @@ func (f *Feed) endAttempt(failure error) {
 		sum := s.sum[name]
 		sum.Add(counts)
 		s.sum[name] = sum
+		f.comparisons.noteApplied(name)
 	}
 	if s.oldest.IsZero() && len(a.state.Tables) > 0 {
 		s.oldest = a.state.Oldest

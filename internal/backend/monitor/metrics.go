@@ -148,7 +148,9 @@ func (f *figures) ofRun() []byte {
 	t.family("weft_split_attempts_total", "counter", "Attempts of all splits.").sample(float64(f.SplitAttempts))
 	t.family("weft_am_attempt", "gauge", "The number of masters that the run has had.").sample(float64(f.Attempt))
 	t.family("weft_containers", "gauge", "Containers that the run has.").sample(float64(f.Containers))
-	t.log(cmp.Or(f.log, &changelog.Report{}))
+	log := cmp.Or(f.log, &changelog.Report{})
+	t.log(log)
+	t.comparedTables(log.ComparedTables, f.maxTables)
 
 	n, shown := cmp.Or(f.Tables, &tracker.Tables{}), f.shownTables()
 	t.family("weft_tables", "gauge", "Tables of a run with many tables.").sample(float64(n.Succeeded), "state", "succeeded").
@@ -186,6 +188,15 @@ func (t *text) log(r *changelog.Report) {
 	t.family("weft_log_retained_bytes", "gauge", "The log that the source keeps.").sample(float64(r.RetainedBytes), "slot", r.Slot)
 	t.family("weft_log_left_bytes", "gauge", "The log that may be written before the position is lost; -1 without a limit.").sample(orUnlimited(r.LeftBytes))
 	t.family("weft_log_left_seconds", "gauge", "The time after the run in which the log is kept; -1 without a limit.").sample(orUnlimited(r.LeftSeconds))
+}
+
+// comparedTables counts all tables, and gives the first ones a series each.
+func (t *text) comparedTables(tables []changelog.ComparedTable, most int) {
+	t.family("weft_log_compared_tables", "gauge", "Tables that a sync by log reads whole again and again.").sample(float64(len(tables)))
+	t.family("weft_table_compared", "gauge", "1 if a sync by log reads the table whole again and again.")
+	for _, table := range tables[:min(len(tables), most)] {
+		t.sample(1, "table", table.Table, "reason", table.Code)
+	}
 }
 
 // dirtyRows adds the dirty rows by code. Codes are used only if they add up to the count of the run.

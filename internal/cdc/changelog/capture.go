@@ -65,11 +65,23 @@ type Part struct {
 	StaleColumns []string `json:"stale_columns,omitempty"`
 	// Inferred is what the reader of a Replayer has found in the last run.
 	Inferred json.RawMessage `json:"inferred,omitempty"`
-	// LacksDependencies says that the position in the target is of weft 0.4.0, which has not stored Dependencies.
-	LacksDependencies bool `json:"lacks_dependencies,omitempty"`
+	// Schema goes into the next position of a sync. KeptValues says that the schema changes in this range have kept all values.
+	Schema     StoredSchema `json:"schema,omitempty"`
+	KeptValues bool         `json:"kept_values,omitempty"`
+	// IsNew says that the target has no position yet.
+	IsNew bool `json:"new,omitempty"`
+	// Unwritten is set if a follower knows that the table is idle up to From, while its record still has this older cursor.
+	Unwritten *StoredCursor `json:"unwritten,omitempty"`
 	// History is set if the changes become rows. Next is the mark after them.
 	History *HistoryPlan `json:"history,omitempty"`
 	Next    *Mark        `json:"next,omitempty"`
+}
+
+// StoredCursor is the position in the record of a table, with the fields of the same names in Part.
+type StoredCursor struct {
+	From    cdc.Position `json:"from"`
+	Seen    cdc.Position `json:"seen,omitempty"`
+	IsExact bool         `json:"exact,omitempty"`
 }
 
 // IsStopped reports whether the history of the table cannot go on after this window.
@@ -96,6 +108,18 @@ type Report struct {
 	cdc.Retention
 	// StoppedTables are those of a history that have stopped at a gap. The run has written all other changes.
 	StoppedTables []string `json:"stopped_tables,omitempty"`
+	// ComparedTables are those that a sync reads whole again and again.
+	ComparedTables []ComparedTable `json:"compared_tables,omitempty"`
+}
+
+// ComparedTable is a table whose changes a sync cannot take from the log, for a reason that lasts.
+type ComparedTable struct {
+	Table string `json:"table"`
+	// Code is the kind of the reason, such as not_logged, and Because its text.
+	Code    string `json:"code"`
+	Because string `json:"because"`
+	// Remedy is the SQL or the step that ends the comparisons; "" if weft knows none.
+	Remedy string `json:"remedy,omitempty"`
 }
 
 // HasStoppedTables reports whether a run has failed only for the gaps of some tables. r may be nil.

@@ -23,6 +23,8 @@ type Recaller interface {
 type DDLClassification struct {
 	// Harmless has the names of the facts that are no gap, even if they have changed or are new.
 	Harmless map[string]bool
+	// Dropped has the names of the facts of columns that were dropped, and not renamed.
+	Dropped []string
 	// Gap is one that neither the log nor the facts show.
 	Gap string
 	// IsReadable says that the spooled changes fit the columns that the table has now, even if a gap follows them.

@@ -118,6 +118,9 @@ type SyncWay struct {
 	// RecentBy is the column, if only recent rows are read. Otherwise ComparedBecause says why all are.
 	RecentBy        string `json:"recent_by,omitempty"`
 	ComparedBecause string `json:"compared_because,omitempty"`
+	// ComparedCode is the kind of that reason in a sync by log, such as not_logged. Remedy is the SQL or the step that ends it.
+	ComparedCode string `json:"compared_code,omitempty"`
+	Remedy       string `json:"remedy,omitempty"`
 	// IsByLog says that only the log was read. IsIdle says that it had no change, so that the table had no run.
 	IsByLog bool `json:"by_log,omitempty"`
 	IsIdle  bool `json:"idle,omitempty"`

@@ -60,6 +60,9 @@ func (p Plan) Changes() plugins.SchemaChanges {
 	c := plugins.SchemaChanges{IsRebuilt: p.WhyRebuilt != ""}
 	for _, step := range p.Steps {
 		c.Steps = append(c.Steps, step.Text)
+		if step.Kind == Add {
+			c.AddedColumns = append(c.AddedColumns, step.New.Name)
+		}
 	}
 	for _, column := range cmp.Or(p.Made, new(Table)).Columns {
 		if column.IsStale {

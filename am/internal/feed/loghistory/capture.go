@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/history"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
+	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -30,12 +31,12 @@ func (h *History) Capture(ctx context.Context) (w *changelog.Window, _ error) {
 		if w, err = h.readWindow(ctx, log, marks); err != nil {
 			return err
 		}
-		verdicts, err := h.judge(ctx, log, w, marks)
+		classified, err := h.classifyDDL(ctx, log, w, marks)
 		if err != nil {
 			return err
 		}
 		err = parallel.Each(ctx, tablesAtOnce, h.tables, func(ctx context.Context, i int, t table) error {
-			return h.planTable(ctx, t, w, marks[i], verdicts[i])
+			return h.planTable(ctx, t, w, marks[i], classified[i])
 		})
 		if err != nil {
 			return err
@@ -72,19 +73,19 @@ func (h *History) readWindow(ctx context.Context, log cdc.Log, marks []changelog
 	return w, h.refuseLostLog(w)
 }
 
-// judge returns the verdict on each table.
-func (h *History) judge(ctx context.Context, log cdc.Log, w *changelog.Window, marks []changelog.Mark) (_ []changelog.DDLClassification, err error) {
-	verdicts := make([]changelog.DDLClassification, len(h.tables))
-	judge, ok := log.(changelog.DDLClassifier)
+// classifyDDL says for each table what its schema changes have done to its rows.
+func (h *History) classifyDDL(ctx context.Context, log cdc.Log, w *changelog.Window, marks []changelog.Mark) (_ []changelog.DDLClassification, err error) {
+	classified := make([]changelog.DDLClassification, len(h.tables))
+	classifier, ok := log.(changelog.DDLClassifier)
 	if !ok {
-		return verdicts, nil
+		return classified, nil
 	}
 	for i, t := range h.tables {
-		if verdicts[i], err = judge.ClassifyDDL(ctx, t.source, w.Parts[t.name], marks[i]); err != nil {
+		if classified[i], err = classifier.ClassifyDDL(ctx, t.source, w.Parts[t.name], marks[i]); err != nil {
 			return nil, err
 		}
 	}
-	return verdicts, nil
+	return classified, nil
 }
 
 // begin returns the mark of each table. Afterwards no earlier run can be resumed.
@@ -170,7 +171,7 @@ func (h *History) markOf(ctx context.Context, t table, writer plugins.Writer) (c
 }
 
 // planTable completes the part of a table.
-func (h *History) planTable(ctx context.Context, t table, w *changelog.Window, mark changelog.Mark, verdict changelog.DDLClassification) (err error) {
+func (h *History) planTable(ctx context.Context, t table, w *changelog.Window, mark changelog.Mark, found changelog.DDLClassification) (err error) {
 	part, isNew := w.Parts[t.name], mark.At == ""
 	isMergeable := t.settings.History == changelog.Mergeable
 	if isMergeable && !isNew && mark.Linked == 0 && mark.Gap == "" {
@@ -179,24 +180,22 @@ func (h *History) planTable(ctx context.Context, t table, w *changelog.Window, m
 			return refusal(plugins.ReasonPosition, "nothing was written; "+h.gapHint(), "the history would have a gap: %s: %s", t.sourceName, mark.Gap)
 		}
 	}
-	gap, follows := gapOf(part, mark, verdict, isMergeable)
-	if isMergeable && t.settings.OnGap == "" && hasNewSchema(part, mark, verdict) { // the merge needs only the rows of today
-		t.settings.OnGap = changelog.RestartOnGap
-	}
+	way, action := decideWay(t, part, mark, found)
+	gap := action.Why.Text
 	// The clock keeps _seq growing after the position was lost.
 	plan := &changelog.HistoryPlan{Began: w.Ended, Seq: max(h.position.NextSeq, w.Ended.UnixMicro())}
 	part.History, part.Gap = plan, gap
-	part.Next = &changelog.Mark{At: w.End, Seen: w.End, State: part.TableState, Notes: verdict.Notes, Source: mark.Source, Target: mark.Target,
+	part.Next = &changelog.Mark{At: w.End, Seen: w.End, State: part.TableState, Notes: found.Notes, Source: mark.Source, Target: mark.Target,
 		Dataset: mark.Dataset, AsOf: w.Ended.UTC(), IsStaged: mark.IsStaged, IsFilled: mark.IsFilled && gap == ""}
-	if follows {
+	if action.Do == decide.Apply || action.AppliesChanges {
 		plan.Extent, plan.Copies = part.Extent, isNew && (isMergeable || t.settings.History == changelog.StartWithCopy)
 	}
-	if gap != "" && verdict.FollowsGap != nil {
-		if plan.Extent, err = h.o.Spec.Spool.Before(ctx, plan.Extent, verdict.FollowsGap); err != nil {
+	if gap != "" && found.FollowsGap != nil {
+		if plan.Extent, err = h.o.Spec.Spool.Before(ctx, plan.Extent, found.FollowsGap); err != nil {
 			return err
 		}
 	}
-	stops := gap != "" && !t.settings.PassesGaps()
+	stops := action.Do == decide.Stop
 	if stops {
 		part.Next.Gap = gap
 	}
@@ -204,9 +203,10 @@ func (h *History) planTable(ctx context.Context, t table, w *changelog.Window, m
 		part.Next.At = ""
 	}
 	if plan.Changes > 0 || !stops && (isNew || gap != "") {
-		if err := h.examine(ctx, t, part); err != nil {
+		if action, err = h.examine(ctx, t, part, way, action); err != nil {
 			return fmt.Errorf("%s: %w", t.sourceName, err)
 		}
+		part.Gap = action.Why.Text
 	}
 	if stops && isMergeable && len(plan.Key) == 0 { // the run can have no link
 		plan.Extent = changelog.Extent{}
@@ -215,7 +215,7 @@ func (h *History) planTable(ctx context.Context, t table, w *changelog.Window, m
 		part.IsIdle, part.Next.Linked = h.o.Spec.HasTables(), mark.Linked
 		return nil
 	}
-	if part.Gap != "" && t.settings.OnGap == changelog.RestartOnGap {
+	if action.Do == decide.Compare {
 		plan.Copies, plan.Truncates = true, true
 		plan.EarlierSeq, plan.Seq = plan.Seq, plan.Seq+2*(w.Changes+1)
 	}
@@ -229,27 +229,30 @@ func (h *History) planTable(ctx context.Context, t table, w *changelog.Window, m
 	return nil
 }
 
-// examine finds the key of a table. If the run must get past a gap, it also ends the changes before the first
-// transaction with an image that lacks a value.
-func (h *History) examine(ctx context.Context, t table, part *changelog.Part) error {
+// examine finds the key of a table, and returns the action that holds after a look at its changes. These end before the
+// first transaction with an image that lacks a value. A table that would only stop there is not searched for one: its run
+// fails when it meets that image.
+func (h *History) examine(ctx context.Context, t table, part *changelog.Part, way decide.Table, action decide.Action) (decide.Action, error) {
 	plan := &job.Plan{History: part.History}
 	err := h.withReader(t, plan, func(reader *history.Reader) (err error) {
 		plan.Columns, err = reader.Describe(ctx)
 		return err
 	})
 	if err != nil {
-		return err
+		return action, err
 	}
-	return h.withReader(t, plan, func(reader *history.Reader) (err error) {
+	_, ifIncomplete := decide.Decide(way, incompleteImage(cdc.ErrIncomplete))
+	err = h.withReader(t, plan, func(reader *history.Reader) (err error) {
 		part.History.Key, err = reader.FindKey(ctx, part.Identity)
-		if err != nil || !t.settings.PassesGaps() && part.Gap == "" {
+		if err != nil || action.Do == decide.Apply && ifIncomplete.Do == decide.Stop {
 			return err
 		}
 		part.History.Changes, err = reader.CheckImages(ctx)
 		if errors.Is(err, cdc.ErrIncomplete) {
-			part.Gap = cmp.Or(part.Gap, err.Error())
+			_, action = decide.Decide(way, incompleteImage(err))
 			return nil
 		}
 		return err
 	})
+	return action, err
 }

@@ -9,40 +9,23 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/cdc/history"
+	"github.com/weft-hadoop/weft/internal/tablesync"
+	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// gapOf says why a table cannot go on after this window; "" if it can. follows says that the spooled changes continue
-// its history, and can be written.
-func gapOf(part *changelog.Part, mark changelog.Mark, verdict changelog.DDLClassification, isMergeable bool) (why string, follows bool) {
-	switch {
-	case mark.Gap != "":
-		return mark.Gap, false
-	case mark.At == "":
-		return part.Gap, part.Gap == ""
-	case mark.MayOverlap && part.Changes > 0:
-		return "the table has no key and may have changed during its copy, so rows could count twice", false
-	}
-	ofCatalogue := cmp.Or(verdict.Gap, part.GapSince(mark.State, verdict.Harmless))
-	why = cmp.Or(part.Gap, ofCatalogue)
-	switch {
-	case why == "":
-		return "", true
-	case isMergeable && ofCatalogue != "":
-		// The catalogue does not always tell which changes came after the gap. A merge of those would mix old rows with new ones.
-		return why, false
-	case !verdict.IsReadable && part.Changes > 0:
-		return why + ". The changes since the last run do not fit the new columns, and are lost", false
-	}
-	return why, true
+// decideWay tells package decide what a table has at its mark, in the catalog and in the log.
+func decideWay(t table, part *changelog.Part, mark changelog.Mark, found changelog.DDLClassification) (decide.Table, decide.Action) {
+	settings := decide.Job{Kind: decide.History, OnGap: decide.OnGap(t.settings.OnGap), IsMergeable: t.settings.History == changelog.Mergeable}
+	stored := decide.Position{At: mark.At, Invalid: decide.Because(decide.InvalidPosition, mark.Gap), Source: mark.State, MayOverlap: mark.MayOverlap}
+	spooled := tablesync.Spooled(part)
+	spooled.DDL = &decide.DDL{Gap: cmp.Or(found.Gap, part.GapSince(mark.State, found.Harmless)), IsReadable: found.IsReadable}
+	return decide.After(decide.New(settings), decide.Inspected{Stored: stored, Source: part.TableState}, spooled)
 }
 
-// hasNewSchema reports whether the catalogue shows a change of the table since its mark.
-func hasNewSchema(part *changelog.Part, mark changelog.Mark, verdict changelog.DDLClassification) bool {
-	if mark.At == "" || mark.Gap != "" || part.IsLost {
-		return false
-	}
-	return verdict.Gap != "" || part.GapSince(mark.State, verdict.Harmless) != "" || part.Definition != mark.State.Definition
+// incompleteImage is the event for a change whose image lacks a value.
+func incompleteImage(why error) decide.Refused {
+	return decide.Refused{Why: decide.Because(decide.CannotApply, why.Error())}
 }
 
 // refuseGaps refuses the whole run for gaps that concern the position itself. It stays where it is, because the user may

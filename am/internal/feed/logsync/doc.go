@@ -1,11 +1,12 @@
-// Package logsync is the part of a sync by log that all tables of a run share:
+// Package logsync is the part of a sync by log that all tables of a run share. It asks package decide what becomes of each
+// table, and carries that out:
 //
-//	survey.go    reads their positions from the target, and chooses those that a stream can take
-//	stream.go    lets a slot stream these up to the end of the log
-//	window.go    captures the changes of the others, for their own runs
-//	beside.go    lets the stream of a repeated run go on beside those runs
-//	finish.go    moves the positions of the idle tables, and confirms the window to the source
-//	counters.go  sets the sequences and auto-increments of the tables that have had no run
-//
-// am/plan decides for each table whether its changes are enough.
+//	inspection.go  reads the stored and the current positions
+//	stream.go      lets a slot stream tables up to the end of the log; release.go takes them back from that stream
+//	capture.go     spools the changes of the other tables for their own runs, and finds the idle tables
+//	follow.go      lets the stream of a follower go on beside those runs
+//	later.go       reads the changes that were made while linked tables were compared
+//	finish.go      moves the positions of the idle tables, and lets the source remove its log
+//	counters.go    sets the sequences and auto-increments of the tables that have had no run
+//	rounds.go      what a follower remembers from one round to the next
 package logsync

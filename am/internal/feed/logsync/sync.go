@@ -4,12 +4,14 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
 	"time"
 
 	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/tablesync"
@@ -26,7 +28,7 @@ type Options struct {
 	Run      string
 	Registry *plugins.Registry
 	Log      *slog.Logger
-	// RunStream is nil if no slot can take a stream. Rounds is nil unless it may go on after the window.
+	// RunStream is nil if no slot can take a stream. Rounds is nil unless the run is a round of a follower.
 	RunStream StreamRunner
 	Rounds    *Rounds
 }
@@ -35,20 +37,22 @@ type Options struct {
 type Sync struct {
 	o      Options
 	tables []table
-	digest string // of the job
-	began  time.Time
+	// tableCount also counts the tables of the run that do not follow the log.
+	tableCount int
+	digest     string // of the job
+	began      time.Time
 
 	// turn has a value while the stream or LaterChanges reads the log. A value on yield ends the attempt of the stream.
 	turn, yield chan struct{}
 
-	// Set by Capture.
-	// isNew has the tables without any position, and needsNoWait says that none is compared.
-	isNew       map[string]bool
-	needsNoWait bool
+	// Capture sets the following fields. They stay zero in a resumed run, which has only the stored log range.
+
+	// comparesNone says that no table which follows the log is compared.
+	comparesNone bool
 	// wasCurrent has the positions from which the stream has brought tables to the end.
 	wasCurrent map[cdc.Position]bool
-	// isRedefined says that the stream has met a definition. isSteady says that the list of the tables is complete.
-	isRedefined, isSteady bool
+	// hasSeenDDL says that the stream has met a schema change. isListComplete says that no table can be missing in the list.
+	hasSeenDDL, isListComplete bool
 }
 
 type table struct {
@@ -56,20 +60,22 @@ type table struct {
 	spec     *job.Spec
 	settings rowsync.RecentSettings
 	shards   []cdc.Table
-	// list and entry are the place of its position.
+	isTopic  bool
+	// list names the list of records that has its position, and entry its record there.
 	list, entry string
-	// database is changelog.Target.StreamDatabase. addsLinks says that its run adds foreign keys.
-	database  string
-	addsLinks bool
-	// counterDatabase is "" unless the target is an SQL database whose counters the job sets. target is the table there.
+	// database is equal for the tables that one stream can write. It is "" if the target takes no stream.
+	database        string
+	addsForeignKeys bool
+	// counterDatabase is "" unless the target is an SQL database whose sequences the job sets. target is the table there.
 	counterDatabase string
 	target          sqlconn.Table
 }
 
 // New finds the tables that are synced by log. It returns nil if there are none. It does no I/O.
 func New(o Options) *Sync {
-	s, seen := &Sync{o: o, began: time.Now(), turn: make(chan struct{}, 1), yield: make(chan struct{}),
-		isNew: map[string]bool{}, wasCurrent: map[cdc.Position]bool{}}, map[cdc.Table]bool{}
+	s := &Sync{o: o, tableCount: max(len(o.Tables), 1), began: time.Now(), wasCurrent: map[cdc.Position]bool{},
+		turn: make(chan struct{}, 1), yield: make(chan struct{})}
+	seen := map[cdc.Table]bool{}
 	for _, spec := range o.Spec.TableJobs(o.Tables) {
 		settings, _ := tablesync.SettingsOf(spec, o.Registry) // the table's run reports the error
 		t := table{name: spec.TableName(), spec: spec, settings: settings}
@@ -103,6 +109,7 @@ func (s *Sync) describe(t *table) bool {
 	if !ok || !t.settings.UsesLog(plan.TableNames(t.spec, reader)) {
 		return false
 	}
+	_, t.isTopic = source.(cdc.Replayer)
 	var why string
 	t.shards, why = plan.LoggedShards(t.spec, source)
 	err = s.withWriter(*t, func(writer plugins.Writer) error {
@@ -118,7 +125,7 @@ func (s *Sync) describe(t *table) bool {
 			t.counterDatabase, t.target = database.CounterDatabase(), database.Target
 		}
 		linker, ok := plugins.As[plugins.TableLinker](writer)
-		t.addsLinks = ok && linker.Links()
+		t.addsForeignKeys = ok && linker.Links()
 		return nil
 	})
 	return why == "" && err == nil
@@ -148,6 +155,21 @@ func (s *Sync) withTarget(t table, use func(tablesync.Target) error) error {
 			return err
 		}
 		return use(target)
+	})
+}
+
+func (s *Sync) withApplier(ctx context.Context, t table, use func(changelog.Applier) error) error {
+	return s.withWriter(t, func(w plugins.Writer) error {
+		target, ok := tablesync.StreamTargetOf(w)
+		if !ok {
+			return &plugins.Error{Class: plugins.Bug, Err: errors.New("the record names a stream, but the writer takes none")}
+		}
+		applier, err := target.OpenApplier(ctx)
+		if err != nil {
+			return err
+		}
+		defer applier.Close()
+		return use(applier)
 	})
 }
 

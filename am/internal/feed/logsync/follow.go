@@ -1,0 +1,188 @@
+package logsync
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/internal/tablesync"
+	"github.com/weft-hadoop/weft/internal/tablesync/decide"
+	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
+)
+
+// The stream of a follower goes on after the end of the log range. If it has all tables, the round lasts until a table
+// leaves or the catalog changes. Otherwise the round ends when the runs of the other tables have, and they join in the next one.
+
+// noteCatalog follows the listing of the tables. That list is complete only if the catalog was the same before it.
+func (s *Sync) noteCatalog(catalog string) {
+	if r := s.o.Rounds; r != nil {
+		s.isListComplete = r.catalog != nil && *r.catalog == catalog && !s.hasSeenDDL
+		r.catalog = &catalog
+	}
+}
+
+// Follow returns the function that streams the idle tables of a log range beside the runs of the others; nil if the stream
+// can take no table. due is closed when the other tables need the next round. A failure only ends the stream: the next
+// round meets its cause.
+func (s *Sync) Follow(w *changelog.Window) func(ctx context.Context, due <-chan struct{}) {
+	if !s.o.Rounds.streamsOn() {
+		return nil
+	}
+	// Nothing tells yet to which tables the foreign keys of a new one will lead.
+	isAnyNew := slices.ContainsFunc(s.tables, func(t table) bool {
+		part := w.Parts[t.name]
+		return t.addsForeignKeys && part != nil && part.Unlogged == "" && part.IsNew
+	})
+	f := &following{Sync: s, ways: s.newWays()}
+	offered := 0
+	for i, t := range s.tables {
+		switch {
+		case isAnyNew:
+			f.ways.tell(i, decide.LeftStream{Why: decide.Because(decide.Linked, "a new table may get a foreign key to it")})
+		case !w.IsIdle(t.name):
+			f.ways.tell(i, decide.LeftStream{Why: decide.Because(decide.NeedsRun, "it has a run in this round")})
+		case s.offersStream(t):
+			offered++
+		}
+	}
+	if offered == 0 {
+		return nil
+	}
+	f.hasAllTables = s.isListComplete && offered == s.tableCount
+	return f.run
+}
+
+// following is the endless stream of one round.
+type following struct {
+	*Sync
+	ways ways
+	// hasAllTables says that no other table needs a round.
+	hasAllTables bool
+}
+
+const retryPause = time.Second
+
+func (f *following) run(ctx context.Context, due <-chan struct{}) {
+	for pause := f.o.Rounds.Every; f.hasAllTables || waitUnless(ctx, due, pause); pause = retryPause {
+		isOver := true
+		err := f.withLog(ctx, func(log cdc.Log) (err error) {
+			isOver, err = f.attempt(ctx, log, due)
+			return err
+		})
+		if err != nil {
+			f.o.Rounds.forgetAll()
+		}
+		if err != nil && ctx.Err() == nil {
+			f.o.Log.Warn("the stream has failed: "+err.Error(), "subject", "reader")
+		}
+		if f.hasAllTables || isOver && !retry.MayPass(err) {
+			return
+		}
+	}
+}
+
+// waitUnless reports whether a pause has passed before due was closed.
+func waitUnless(ctx context.Context, due <-chan struct{}, pause time.Duration) bool {
+	timer := time.NewTimer(pause)
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+		return true
+	case <-due:
+	case <-ctx.Done():
+	}
+	return false
+}
+
+// attempt lets a slot stream until something ends that. isOver says that no table is left.
+func (f *following) attempt(ctx context.Context, log cdc.Log, due <-chan struct{}) (isOver bool, _ error) {
+	select {
+	case f.turn <- struct{}{}:
+		defer func() { <-f.turn }()
+	default:
+		return false, nil
+	}
+	in, err := f.inspect(ctx, log)
+	if err == nil {
+		err = f.offerStream(ctx, in, f.ways, decide.EndlessStream)
+	}
+	streamed := f.ways.streamed()
+	if err != nil || len(streamed) == 0 {
+		return true, err
+	}
+	a, err := f.newAttempt(log, in, f.ways)
+	if err != nil {
+		return true, err
+	}
+	a.IsEndless, a.Every = true, f.o.Rounds.Every
+	attempting, stop := context.WithCancel(context.WithoutCancel(ctx))
+	defer stop()
+	if f.hasAllTables && len(streamed) == f.tableCount && in.catalog == *f.o.Rounds.catalog {
+		due = f.watchTargets(attempting, f.nextRound(in.stored))
+	}
+	go func() {
+		defer stop()
+		select {
+		case <-due:
+		case <-f.yield:
+		case <-attempting.Done():
+		}
+	}()
+	_, failure, err := f.runAttempt(ctx, log, in, f.ways, a, attempting.Done())
+	if failure != nil && err == nil {
+		err = &plugins.Error{Class: plugins.Transient, Err: failure}
+	}
+	return false, err
+}
+
+// nextRound returns when a table needs a run although nothing has changed, or when half of timeout.run has passed. It is
+// zero if there is no such time.
+func (s *Sync) nextRound(stored []tablesync.Position) time.Time {
+	var times []time.Time
+	if limit := time.Duration(s.o.Spec.Setting.Timeout.Run); limit > 0 {
+		times = append(times, time.Now().Add((limit-time.Since(s.began))/2))
+	}
+	for i, t := range s.tables {
+		if every, err := time.ParseDuration(t.settings.CompareEvery); err == nil {
+			times = append(times, stored[i].Compared.Add(every))
+		}
+	}
+	if times == nil {
+		return time.Time{}
+	}
+	return slices.MinFunc(times, time.Time.Compare)
+}
+
+// watchEvery is how often a follower looks at its targets beside the stream.
+var watchEvery = 10 * time.Minute
+
+// watchTargets returns a channel that is closed when the round must end: at a time, unless that is zero, or when a table has
+// lost its position. The stream itself does not notice that a target without changes was emptied, or that its login is refused.
+func (s *Sync) watchTargets(ctx context.Context, end time.Time) <-chan struct{} {
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		if !end.IsZero() {
+			var cancel context.CancelFunc
+			ctx, cancel = context.WithDeadline(ctx, end)
+			defer cancel()
+		}
+		for retry.Sleep(ctx, watchEvery) == nil && s.haveValidPositions(ctx) {
+		}
+	}()
+	return ended
+}
+
+func (s *Sync) haveValidPositions(ctx context.Context) bool {
+	stored, all := make([]tablesync.Position, len(s.tables)), make([]int, len(s.tables))
+	for i := range all {
+		all[i] = i
+	}
+	if err := s.readPositions(ctx, all, stored); err != nil {
+		return plugins.ClassOf(err) == plugins.Transient
+	}
+	return !slices.ContainsFunc(stored, func(p tablesync.Position) bool { return p.WhyInvalid != "" })
+}

@@ -1,0 +1,38 @@
+package created
+
+import (
+	"strings"
+	"syscall"
+	"testing"
+)
+
+func TestFollowerNamesATableThatItComparesInEachRound(t *testing.T) {
+	source, target := postgresOn(t, shared.LoggedPostgres(t)), newSQLite(t)
+	source.exec("CREATE TABLE a (id int PRIMARY KEY)", "CREATE TABLE late (id int PRIMARY KEY)", "INSERT INTO late VALUES (1)", "CREATE PUBLICATION weft FOR TABLE a")
+	f := source.follow(target)
+	var compared []comparedTable
+	eventually(t, "a compared table in the status", func() bool {
+		compared = f.status().Rounds.Last.Log.ComparedTables
+		return len(compared) > 0
+	})
+	if len(compared) != 1 || compared[0].Table != "late" || compared[0].Code != "not_logged" {
+		t.Fatalf("the status names %+v", compared)
+	}
+	remedy := compared[0].Remedy
+	eventually(t, "the remedy in weft status", func() bool {
+		return strings.Contains(f.start("status", f.loop).Wait(t).Stdout, remedy)
+	})
+	source.exec(remedy)
+	f.awaitStream()
+	source.exec("INSERT INTO late VALUES (2)")
+	eventually(t, "no compared table", func() bool {
+		s := f.status()
+		return s.Stream.AsOf != "" && len(s.Rounds.Last.Log.ComparedTables) == 0
+	})
+	f.Signal(t, syscall.SIGTERM)
+	if output := f.Running.Wait(t).Stderr; strings.Count(output, "each round reads all rows of late") != 1 || !strings.Contains(output, remedy) {
+		t.Errorf("the follower must warn once, with %q:\n%s", remedy, output)
+	}
+}
+
+type comparedTable struct{ Table, Code, Remedy string }
