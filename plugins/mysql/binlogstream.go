@@ -2,12 +2,14 @@ package mysql
 
 import (
 	"bytes"
+	"cmp"
 	"compress/zlib"
 	"context"
 	"encoding/binary"
 	"hash/crc32"
 	"io"
 	"math"
+	"time"
 
 	"github.com/klauspost/compress/zstd"
 
@@ -71,6 +73,8 @@ type eventStream struct {
 	conn        *bulkConn
 	stop        func() bool
 	hasChecksum bool
+	// waits says that the server waits at the end of its log. hasEnded says that it sends no more, or is out of reach.
+	waits, hasEnded bool
 	// file is that of the next event, and created when the last one began.
 	file    string
 	created uint32
@@ -94,7 +98,7 @@ func (l *binlog) dumpAs(ctx context.Context, from logPosition, serverID uint32) 
 	if err != nil {
 		return nil, err
 	}
-	s := &eventStream{conn: conn, stop: conn.in.CancelOn(ctx), file: from.file}
+	s := &eventStream{conn: conn, stop: conn.in.CancelOn(ctx), file: from.file, waits: serverID != 0}
 	request := binary.LittleEndian.AppendUint32(nil, uint32(from.offset))
 	request = binary.LittleEndian.AppendUint16(request, pick[uint16](serverID == 0, endsWithLog, 0))
 	request = binary.LittleEndian.AppendUint32(request, serverID)
@@ -108,21 +112,48 @@ func (l *binlog) dumpAs(ctx context.Context, from logPosition, serverID uint32) 
 	return nil, err
 }
 
+// close lets the server end the dump first. It would log a connection as aborted to which it cannot send the rest.
 func (s *eventStream) close() {
+	const longestWait = time.Second
 	s.stop()
+	if !s.hasEnded && !s.conn.in.outOfSync {
+		ctx, cancel := context.WithTimeout(context.Background(), longestWait)
+		stop := s.conn.in.CancelOn(ctx)
+		if !s.skipShortRest(ctx) && s.conn.killQuery(ctx) == nil {
+			_ = s.conn.discardRows(ctx) // it ends with the error of the kill
+		}
+		stop()
+		cancel()
+	}
 	s.conn.close()
+}
+
+// skipShortRest reports whether the dump has ended. A kill needs a further connection, which costs more than a short rest.
+func (s *eventStream) skipShortRest(ctx context.Context) bool {
+	const shortRest = 1 << 20
+	for skipped := 0; !s.waits && skipped < shortRest; {
+		p, size, err := s.conn.in.next(ctx, controlBytes)
+		if err != nil {
+			return true
+		}
+		if isEnd, err := endOfRows(p, size); isEnd || err != nil {
+			return true
+		}
+		skipped += size
+	}
+	return false
 }
 
 // next returns an event, which is valid until the next call.
 func (s *eventStream) next(ctx context.Context) (event, error) {
 	p, size, err := s.conn.in.next(ctx, math.MaxInt32)
 	if err != nil {
+		s.hasEnded = ctx.Err() == nil
 		return nil, err
 	}
-	if isEnd, err := endOfRows(p, size); err != nil {
-		return nil, err
-	} else if isEnd { // as when the server shuts down
-		return nil, io.ErrUnexpectedEOF
+	if isEnd, err := endOfRows(p, size); isEnd || err != nil {
+		s.hasEnded = true
+		return nil, cmp.Or(err, io.ErrUnexpectedEOF) // it ends without an error when the server shuts down
 	} else if len(p) <= eventHeaderBytes {
 		return nil, errDamagedLog
 	}

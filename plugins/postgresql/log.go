@@ -31,12 +31,11 @@ type changeLog struct {
 
 var _ cdc.Source = (*Reader)(nil)
 
-// The first versions that can advance a slot, pass messages to pgoutput, publish partitioned tables, schemas and
+// The first versions that can advance a slot, pass messages to pgoutput, publish schemas and
 // generated columns, and copy a slot to a standby.
 const (
 	logVersion                  = 110_000
 	messagesVersion             = 140_000
-	rootPublicationVersion      = 130_000
 	schemaPublicationVersion    = 150_000
 	generatedPublicationVersion = 180_000
 	failoverVersion             = 170_000
