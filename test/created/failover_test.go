@@ -112,7 +112,7 @@ func replicatedMySQL(t *testing.T, version cluster.MySQLVersion) replication {
 	startReplication(t, version, first, second)
 	primary := newLoggedMySQL(t, first)
 	replica := *primary
-	replica.address, replica.query = second.Addr(), queryOf(t, "mysql", second.DSN(primary.name))
+	replica.address, replica.query = second.Addr(), queryOf(t, "mysql", second.DSN(primary.name)+"&multiStatements=true")
 	return replication{primary: primary, replica: &replica,
 		promote: func() { replica.exec("STOP REPLICA", "RESET REPLICA ALL", "FLUSH BINARY LOGS") }}
 }
