@@ -25,6 +25,9 @@ func (p changePlanner) planTopic(ctx context.Context, made *Result, names []stri
 	stored, err := p.target.StoredPosition(ctx)
 	part := p.ownPart(source)
 	inspected := stored.Inspected(part.TableState)
+	if err == nil && p.Streamed != nil {
+		return p.planStreamedTopic(made, source, stored)
+	}
 	if err != nil || p.Window == nil { // only a run reads the log
 		return inspected.Stored.Invalid, err
 	}

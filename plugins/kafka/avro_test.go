@@ -38,7 +38,8 @@ func TestAvro(t *testing.T) {
 	registry, err := cluster.StartRegistry(t.Context())
 	must(t, err)
 	defer registry.Close()
-	for name, test := range map[string]func(*testing.T, string){"types": readAvroTypes, "versions": readAvroVersions, "keys": syncAvroKeys, "writing": writeAvro} {
+	for name, test := range map[string]func(*testing.T, string){"types": readAvroTypes, "versions": readAvroVersions, "keys": syncAvroKeys, "writing": writeAvro,
+		"stream": followAvro} {
 		t.Run(name, func(t *testing.T) { test(t, registry.URL) })
 	}
 }

@@ -21,6 +21,8 @@ type canalFormat struct {
 	table string
 	// needsKey says that only a message with pkNames shows the shape of the table.
 	needsKey bool
+	// last is the message that was parsed last, and shaped the one at the last call of mayHaveNewShape.
+	last, shaped canalMessage
 }
 
 type canalMessage struct {
@@ -89,7 +91,7 @@ func (f *canalFormat) parseStatement(m canalMessage) ([]rowChange, error) {
 
 func (f *canalFormat) parse(record *kgo.Record) (changes []rowChange, _ error) {
 	m, err := f.open(record)
-	switch {
+	switch f.last = m; {
 	case err != nil || m.isRemark():
 		return nil, err
 	case m.isDDL || !m.rows.Get("0").IsObject():
@@ -146,6 +148,14 @@ func canalRow(row gjson.Result, others map[string]gjson.Result, isBinary map[str
 		dst = append(base64.StdEncoding.AppendEncode(append(dst, '"'), data), '"', ',')
 	}
 	return closeList(dst, '}'), nil
+}
+
+func (f *canalFormat) mayHaveNewShape() bool {
+	isNew := !f.last.types.IsObject() || f.last.types.Raw != f.shaped.types.Raw || f.last.key.Raw != f.shaped.key.Raw
+	if !f.last.isDDL { // a statement shows no shape
+		f.shaped = f.last
+	}
+	return isNew
 }
 
 func (f *canalFormat) shapeOf(record *kgo.Record) *shape {

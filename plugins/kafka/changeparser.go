@@ -27,6 +27,8 @@ type changeFormat interface {
 	parse(record *kgo.Record) ([]rowChange, error)
 	// shapeOf returns nil unless the record is the change of a row.
 	shapeOf(record *kgo.Record) *shape
+	// mayHaveNewShape follows a parse that has returned changes. It is false if shapeOf would return the same as at the call before.
+	mayHaveNewShape() bool
 }
 
 // gapError says why a record has changed rows that the topic does not show. No error limit tolerates that.
@@ -49,6 +51,8 @@ type changeParser struct {
 	// gap describes the last record with a gapError, and gapRecord is that record. A later truncate clears both.
 	gap       string
 	gapRecord *kgo.Record
+	// shapes is nil unless a stream takes the changes.
+	shapes *shapeMarker
 }
 
 func (r *reader) newParser(partitions int) *changeParser {
@@ -61,6 +65,9 @@ func (r *reader) newParser(partitions int) *changeParser {
 	}
 	if p.changeFormat == nil && r.Format == formatJSON {
 		p.flat = new(debeziumFormat)
+	}
+	if r.marksShapes {
+		p.shapes = &shapeMarker{isAvro: p.changeFormat == nil && r.Format == formatAvro}
 	}
 	return p
 }
@@ -78,8 +85,14 @@ func (p *changeParser) pass(record *kgo.Record, add func(*cdc.Change) error) err
 		c.Op, c.Layout, c.Before, c.After = cdc.Update, refusedLayout+err.Error(), c.Before[:0], appendImage(c.After[:0], record, record.Value)
 		return add(c)
 	}
+	if p.shapes != nil && len(changes) > 0 {
+		p.shapes.note(p.changeFormat, record)
+	}
 	for _, row := range changes {
 		c.Op, c.Layout, c.Before, c.After = row.op, row.layout, c.Before[:0], c.After[:0]
+		if p.shapes != nil {
+			c.Layout = p.shapes.markedLayout(row.layout)
+		}
 		if row.op == cdc.Truncate {
 			p.gap, p.gapRecord = "", nil
 		}

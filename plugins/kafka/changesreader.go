@@ -312,5 +312,5 @@ func (r *changesReader) NewDecoder(ctx context.Context, columns []plugins.Column
 		return nil, err
 	}
 	d, err := r.topic.newDecoder(ctx, columns, key)
-	return &imageDecoder{decoder: d, ctx: context.WithoutCancel(ctx)}, err
+	return &imageDecoder{decoder: d, ctx: context.WithoutCancel(ctx), source: r, isPlanned: map[string]bool{}}, err
 }

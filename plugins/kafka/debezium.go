@@ -28,6 +28,13 @@ type debeziumFormat struct {
 	firstTable       tableName
 	hasSeveralTables bool
 
+	// lastRecord has changed a row, with the schema lastSchema. It is nil after any other record.
+	lastRecord *kgo.Record
+	lastSchema *connectType
+	// shapeSchema and shapeKey are the schema and the names in the key at the last call of mayHaveNewShape.
+	shapeSchema        *connectType
+	shapeKey, keyNames []byte
+
 	key, value    connectReader
 	before, after []byte
 	changes       [1]rowChange
@@ -171,6 +178,9 @@ func (f *debeziumFormat) remember(record *kgo.Record, e envelope) {
 func (f *debeziumFormat) parse(record *kgo.Record) (_ []rowChange, err error) {
 	e, err := f.open(record)
 	f.remember(record, e)
+	if f.lastRecord, f.lastSchema = nil, e.schema; e.after.IsObject() || e.before.IsObject() {
+		f.lastRecord = record
+	}
 	changes := f.changes[:1]
 	c := &changes[0]
 	*c = rowChange{op: cdc.Update, layout: layoutWith(e.schema)}
@@ -214,6 +224,21 @@ func (f *debeziumFormat) parse(record *kgo.Record) (_ []rowChange, err error) {
 		return nil, fmt.Errorf("the change %.10q of Debezium has no row", e.op)
 	}
 	return changes, err
+}
+
+func (f *debeziumFormat) mayHaveNewShape() bool {
+	if f.lastRecord == nil {
+		return false
+	}
+	f.keyNames = append(f.keyNames[:0], '{') // never equal to the nil of a new format
+	if key, _, err := f.key.read("key", f.lastRecord.Key); err == nil {
+		for name := range key.ForEach {
+			f.keyNames = append(f.keyNames, name.Raw...)
+		}
+	}
+	isNew := f.lastSchema != f.shapeSchema || !bytes.Equal(f.keyNames, f.shapeKey)
+	f.shapeSchema, f.shapeKey, f.keyNames = f.lastSchema, f.keyNames, f.shapeKey
+	return isNew
 }
 
 func (f *debeziumFormat) shapeOf(record *kgo.Record) *shape {

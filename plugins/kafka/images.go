@@ -46,7 +46,7 @@ func appendImage(dst []byte, record *kgo.Record, value []byte) []byte {
 	return dst
 }
 
-// parseImage fills a record from an image, which the cipher of the spool has checked.
+// parseImage fills a record from an image that appendImage has made.
 func parseImage(record *kgo.Record, image []byte) {
 	number := func() int64 {
 		number, n := binary.Varint(image)
@@ -72,17 +72,24 @@ type imageDecoder struct {
 	// ctx serves the requests to a registry, which have a limit of their own.
 	ctx    context.Context
 	record kgo.Record
+	source *changesReader
+	// isPlanned has the marks of the shapes that fit the plan.
+	isPlanned map[string]bool
 }
 
 // Append implements cdc.Decoder.
 func (d *imageDecoder) Append(b *plugins.Batch, layout string, image []byte) error {
+	layout, err := d.unmarked(layout)
+	if err != nil {
+		return err
+	}
 	parseImage(&d.record, image)
 	if why, isRefused := strings.CutPrefix(layout, refusedLayout); isRefused {
 		clear(d.texts)
 		return d.endRow(b, &d.record, malformed("%s", why))
 	}
 	d.hasQuotedJSON = layout == unwrappedLayout || d.config.hasRowsOfTables()
-	err := d.split(d.ctx, &d.record)
+	err = d.split(d.ctx, &d.record)
 	if err == nil && layout == schemalessLayout {
 		err = d.explainSchemaless()
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// offsets is a place in a topic: the next offset of each partition.
+// offsets is a point in a topic: the next offset of each partition.
 type offsets struct {
 	topicID string
 	next    []int64
@@ -65,28 +65,39 @@ func (s *session) bounds(ctx context.Context) (first, end offsets, err error) {
 // The isolation levels of requests.
 const readUncommitted, readCommitted = 0, 1
 
-func (s *session) listOffsets(ctx context.Context, millis int64, isolation int8) (o offsets, _ error) {
+func (s *session) listOffsets(ctx context.Context, millis int64, isolation int8) (offsets, error) {
 	topic, err := s.topic(ctx)
 	if err != nil {
-		return o, err
+		return offsets{}, err
 	}
-	o = offsets{hex.EncodeToString(topic.TopicID[:]), make([]int64, len(topic.Partitions))}
+	found, err := s.listOffsetsOf(ctx, map[string]kmsg.MetadataResponseTopic{s.Topic: topic}, millis, isolation)
+	return found[s.Topic], err
+}
+
+// listOffsetsOf asks each broker once for some topics. Both maps go by their names.
+func (s *session) listOffsetsOf(ctx context.Context, topics map[string]kmsg.MetadataResponseTopic, millis int64, isolation int8) (map[string]offsets, error) {
+	found, partitions := map[string]offsets{}, 0
 	request := kmsg.NewPtrListOffsetsRequest()
-	request.IsolationLevel, request.Topics = isolation, []kmsg.ListOffsetsRequestTopic{{Topic: s.Topic}}
-	for i := range o.next {
-		p := kmsg.NewListOffsetsRequestTopicPartition()
-		p.Partition, p.Timestamp = int32(i), millis
-		request.Topics[0].Partitions = append(request.Topics[0].Partitions, p)
+	request.IsolationLevel = isolation
+	for name, topic := range topics {
+		found[name] = offsets{hex.EncodeToString(topic.TopicID[:]), make([]int64, len(topic.Partitions))}
+		asked := kmsg.ListOffsetsRequestTopic{Topic: name}
+		for i := range topic.Partitions {
+			p := kmsg.NewListOffsetsRequestTopicPartition()
+			p.Partition, p.Timestamp = int32(i), millis
+			asked.Partitions = append(asked.Partitions, p)
+		}
+		request.Topics, partitions = append(request.Topics, asked), partitions+len(asked.Partitions)
 	}
-	err = insist(ctx, func() error {
+	err := insist(ctx, func() error {
 		answer, err := request.RequestWith(ctx, s.client)
 		if err != nil {
 			return err
 		}
-		missing := len(o.next)
+		missing := partitions
 		for _, t := range answer.Topics {
 			for _, p := range t.Partitions {
-				o.next[p.Partition], missing, err = p.Offset, missing-1, cmp.Or(err, kerr.ErrorForCode(p.ErrorCode))
+				found[t.Topic].next[p.Partition], missing, err = p.Offset, missing-1, cmp.Or(err, kerr.ErrorForCode(p.ErrorCode))
 			}
 		}
 		if missing != 0 {
@@ -94,7 +105,7 @@ func (s *session) listOffsets(ctx context.Context, millis int64, isolation int8)
 		}
 		return err
 	})
-	return o, s.failure("list the offsets of", err)
+	return found, s.failure("list the offsets of", err)
 }
 
 // Locate takes earliest, latest, a time, or a location.

@@ -39,6 +39,8 @@ type reader struct {
 	merged []*cursor
 	// keepsMarkers lets fetch deliver the ends of transactions too.
 	keepsMarkers bool
+	// marksShapes lets the changes name the shape of their records; see shapemark.go.
+	marksShapes bool
 }
 
 // part is the Data of a split, and the Store of a unit. A split has one span, unless it merges partitions.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -12,8 +13,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -58,8 +62,11 @@ func parsePosition(text cdc.Position) position {
 type topicLog struct {
 	cdc.Defaults
 	lead *reader
-	// topics are those that Inspect has found.
-	topics []cdc.Table
+	// digests has the topics that Inspect has found, by their names.
+	digests map[string]string
+	// catalog is the last result of Probe, which may list the topics again after nextListing.
+	catalog     string
+	nextListing time.Time
 }
 
 var _ cdc.Log = (*topicLog)(nil)
@@ -80,10 +87,11 @@ func (l *topicLog) Inspect(ctx context.Context, tables []cdc.Table) ([]cdc.Table
 		return nil, l.lead.failure("describe", err)
 	}
 	states := make([]cdc.TableState, len(tables))
-	l.topics = nil
+	l.digests = map[string]string{}
 	for i, t := range tables {
 		if all.Has(t.Name) {
-			l.topics = append(l.topics, t)
+			id := all[t.Name].ID
+			l.digests[t.Name] = digestOf(t.Name, offsets{topicID: hex.EncodeToString(id[:])})
 		} else {
 			states[i].Unlogged = "the topic does not exist"
 		}
@@ -94,23 +102,104 @@ func (l *topicLog) Inspect(ctx context.Context, tables []cdc.Table) ([]cdc.Table
 // End implements cdc.Log. It has the topics of Inspect.
 func (l *topicLog) End(ctx context.Context) (cdc.Position, error) {
 	p := position{taken: time.Now(), next: map[string][]int64{}}
-	for _, t := range l.topics {
-		end, err := l.readerOf(t).offsetsAt(ctx, latest)
-		if err != nil {
-			return "", err
-		}
-		p.next[digestOf(t.Name, end)] = end.next
+	if len(l.digests) == 0 {
+		return p.text(), nil
 	}
-	return p.text(), nil
+	topics, err := l.describeTopics(ctx)
+	if err != nil {
+		return "", err
+	}
+	ends, err := l.lead.listOffsetsOf(ctx, topics, latest, readCommitted)
+	for name, end := range ends {
+		p.next[digestOf(name, end)] = end.next
+	}
+	return p.text(), err
 }
 
-// OffsetOf implements cdc.Log.
-func (l *topicLog) OffsetOf(cdc.Position, cdc.Position) (cdc.Offset, bool) { return 0, false }
+// describeTopics asks anew, because a topic may have got further partitions.
+func (l *topicLog) describeTopics(ctx context.Context) (map[string]kmsg.MetadataResponseTopic, error) {
+	var request kmsg.MetadataRequest
+	for name := range l.digests {
+		request.Topics = append(request.Topics, kmsg.MetadataRequestTopic{Topic: &name})
+	}
+	answer, err := request.RequestWith(ctx, l.lead.client)
+	if err != nil {
+		return nil, l.lead.failure("describe", err)
+	}
+	topics := map[string]kmsg.MetadataResponseTopic{}
+	for _, topic := range answer.Topics {
+		if err := kerr.ErrorForCode(topic.ErrorCode); err != nil {
+			return nil, l.readerOf(cdc.Table{Name: *topic.Topic}).failure("describe", err)
+		}
+		topics[*topic.Topic] = topic
+	}
+	return topics, nil
+}
 
-// Read implements cdc.Log.
-func (l *topicLog) Read(ctx context.Context, r cdc.Request, sink cdc.Sink) error {
+// OffsetOf implements cdc.Log. It counts the records of the inspected topics. Two positions with the same sum may still
+// differ, so Read commits only at ends of the log, which follow the positions of all tables.
+func (l *topicLog) OffsetOf(p, _ cdc.Position) (sum cdc.Offset, ok bool) {
+	parsed := parsePosition(p)
+	for _, digest := range l.digests {
+		for _, next := range parsed.next[digest] {
+			sum += cdc.Offset(next)
+		}
+	}
+	return sum, true
+}
+
+// listingPause is the time between two listings of all topics, which are large in some clusters.
+const listingPause = 10 * time.Second
+
+// Probe implements cdc.Log. It lets a follower notice new topics, and leaves the offsets to End.
+func (l *topicLog) Probe(ctx context.Context) (cdc.Probe, error) {
+	if time.Now().After(l.nextListing) {
+		all, err := l.lead.admin.ListTopics(ctx)
+		if err != nil {
+			return cdc.Probe{}, l.lead.failure("describe", err)
+		}
+		l.catalog = fmt.Sprintf("%.12x", sha256.Sum256([]byte(jsonOf(all.Names()))))
+		l.nextListing = time.Now().Add(listingPause)
+	}
+	return cdc.Probe{Catalogue: l.catalog}, nil
+}
+
+// longestPoll keeps the replication lag of a follower with a long interval known.
+const longestPoll = time.Second
+
+// Read implements cdc.Log. Topics have no common transactions, and a later record may show that the earlier ones must not
+// be applied. So all records up to an end of the log count as one transaction. A read without end takes one end after the other.
+func (l *topicLog) Read(ctx context.Context, r cdc.Request, sink cdc.Sink) (err error) {
+	r.Tables = slices.Clone(r.Tables)
+	for {
+		if err := l.passUpToEnd(ctx, r, sink); err != nil || r.Until != "" {
+			return err
+		}
+		for i := range r.Tables {
+			r.Tables[i].From = r.End
+		}
+		if err := retry.Sleep(ctx, min(r.Interval/2, longestPoll)); err != nil {
+			return err
+		}
+		if r.End, err = l.End(ctx); err != nil {
+			return err
+		}
+	}
+}
+
+func (l *topicLog) passUpToEnd(ctx context.Context, r cdc.Request, sink cdc.Sink) error {
+	end, starts := parsePosition(r.End), map[cdc.Position]position{}
 	for i, t := range r.Tables {
-		lost, err := l.readerOf(t.Table).readChanges(ctx, t, r.End, func(c *cdc.Change) error { return sink.Add(i, c) })
+		if _, isParsed := starts[t.From]; !isParsed {
+			starts[t.From] = parsePosition(t.From)
+		}
+		digest := l.digests[t.Name]
+		if from := starts[t.From].next[digest]; from != nil && slices.Equal(from, end.next[digest]) {
+			continue
+		}
+		topic := l.readerOf(t.Table)
+		topic.marksShapes = r.IsStream
+		lost, err := topic.readChanges(ctx, t, r.End, func(c *cdc.Change) error { return sink.Add(i, c) })
 		if err != nil {
 			return err
 		}
@@ -118,7 +207,8 @@ func (l *topicLog) Read(ctx context.Context, r cdc.Request, sink cdc.Sink) error
 			sink.Gap(i, lost)
 		}
 	}
-	return sink.Commit(0, func() cdc.Position { return r.End })
+	at, _ := l.OffsetOf(r.End, r.End) // each position has one
+	return sink.Commit(at, func() cdc.Position { return r.End })
 }
 
 // readChanges says why changes are lost, if they are.
