@@ -114,7 +114,7 @@ func (l *binlog) dumpAs(ctx context.Context, from logPosition, serverID uint32) 
 
 // close lets the server end the dump first. It would log a connection as aborted to which it cannot send the rest.
 func (s *eventStream) close() {
-	const longestWait = time.Second
+	const longestWait = 2 * time.Second
 	s.stop()
 	if !s.hasEnded && !s.conn.in.outOfSync {
 		ctx, cancel := context.WithTimeout(context.Background(), longestWait)

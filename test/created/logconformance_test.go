@@ -72,17 +72,22 @@ const beatTable = "CREATE TABLE beat (id int PRIMARY KEY, n int); INSERT INTO be
 func TestBinlogConforms(t *testing.T) {
 	for name, c := range map[string]struct {
 		version cluster.MySQLVersion
-		lose    string
-	}{"mariadb": {"", "RESET MASTER"}, "mysql": {cluster.MySQL84, "RESET BINARY LOGS AND GTIDS"}} {
+		// countAborted counts the connections that the server has logged as aborted, after the statement logAborted.
+		lose, logAborted, countAborted string
+	}{
+		"mariadb": {"", "RESET MASTER", "DO 0", "SELECT variable_value FROM information_schema.global_status WHERE variable_name = 'Aborted_clients'"},
+		"mysql": {cluster.MySQL84, "RESET BINARY LOGS AND GTIDS", "SET GLOBAL log_error_verbosity = 3",
+			"SELECT count(*) FROM performance_schema.error_log WHERE data LIKE 'Aborted%'"},
+	} {
 		t.Run(name, func(t *testing.T) {
 			r := replicatedMySQL(t, c.version)
-			r.primary.exec(beatTable)
+			r.primary.exec(beatTable, c.logAborted)
 			promote := r.promote
 			r.promote = func() { // the reads so far have ended early, by an error and by a cancel
 				eventually(t, "only the dump of the replica", func() bool {
 					return r.primary.rows("SELECT count(*) FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'")[0] == "1"
 				})
-				r.primary.expect("SHOW GLOBAL STATUS LIKE 'Aborted_clients'", "Aborted_clients|0")
+				r.primary.expect(c.countAborted, "0")
 				promote()
 			}
 			r.checkLog(t, mysql.Plugin(), map[string]any{}, c.lose)
