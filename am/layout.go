@@ -27,6 +27,8 @@ import (
 type layout interface {
 	// findTables returns the tables of the run. All that have not succeeded in an earlier generation wait.
 	findTables(ctx context.Context) (*tableList, error)
+	// tablesOfFeed returns the argument of feed.Feed.Open.
+	tablesOfFeed(t *tableList) []job.Table
 	// arrange follows the capture of the log range, and precedes the runs of the waiting tables.
 	arrange(ctx context.Context, t *tableList) error
 	// beginning says in one line where a generation starts in which no table adopts attempts.

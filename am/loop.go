@@ -145,9 +145,6 @@ func (m *Master) publish() {
 	if m.final != nil {
 		snap.State = string(m.final.State)
 	}
-	if m.tables.list != nil {
-		snap.Stream = m.feed.Status(m.tables.summary.tables)
-	}
 	snap.Beginning, snap.Waiting, snap.Warnings = m.begins, m.waiting, m.o.Warnings.List()
 	m.timeline.noteRate(&snap)
 	m.heartbeat.setProgress(max(snap.Percent, 0) / 100)

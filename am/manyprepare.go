@@ -39,6 +39,8 @@ func (l *manyTables) findTables(ctx context.Context) (_ *tableList, err error) {
 	return t, l.vanished.retire(ctx, t.list.Tables)
 }
 
+func (l *manyTables) tablesOfFeed(t *tableList) []job.Table { return t.list.Tables }
+
 // arrange begins the snapshot of all tables, and orders them by their foreign keys.
 func (l *manyTables) arrange(ctx context.Context, t *tableList) error {
 	if err := l.prepareConsistency(ctx, t, l.m.stored); err != nil {

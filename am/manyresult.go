@@ -43,7 +43,7 @@ func (l *manyTables) observe(status sched.Status) tracker.Snapshot {
 	}
 	snap := observe(m.tracker, status)
 	snap.Tables, snap.Splits, snap.SplitsDone, snap.Detail = counts, splits, done, nil
-	snap.SplitAttempts = attempts
+	snap.SplitAttempts, snap.Stream = attempts, m.feed.Status(s.tables)
 	return snap
 }
 

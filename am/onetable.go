@@ -3,10 +3,13 @@ package am
 import (
 	"context"
 	"fmt"
+	"strconv"
+	"strings"
 
 	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/internal/tablerun"
+	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/am/tracker"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
@@ -24,6 +27,9 @@ type oneTable struct {
 	run *tablerun.Run
 	// outcome is set when the run of the table has ended.
 	outcome sched.Finish
+	// output names the target, as its commit would. See describeTarget.
+	output    string
+	guarantee plugins.Guarantee
 }
 
 func (l *oneTable) findTables(context.Context) (*tableList, error) {
@@ -31,7 +37,24 @@ func (l *oneTable) findTables(context.Context) (*tableList, error) {
 	return &tableList{list: list, summary: newTableSummary(l.m.o.Run, list.Tables), waiting: []waitingTable{{}}, plansFirst: true}, nil
 }
 
+// tablesOfFeed returns nil, because the digest in the stored position must stay that of a job without a list.
+func (l *oneTable) tablesOfFeed(*tableList) []job.Table { return nil }
+
 func (l *oneTable) arrange(context.Context, *tableList) error { return nil }
+
+// describeTarget sets the fields that describe the target of a sync by log. It does no I/O.
+func (l *oneTable) describeTarget() {
+	if l.output != "" {
+		return
+	}
+	target, err := l.m.self().OpenTarget(nil)
+	if err != nil {
+		return // the run of the table reports it
+	}
+	defer target.Writer.Close()                                                      // it has not connected
+	_, l.output, _ = strings.Cut(plugins.TargetInfoOf(target.Writer).Sync.Name, " ") // the first word is the kind, such as "table"
+	l.guarantee, _ = plan.GuaranteeOf(target.Writer)
+}
 
 func (l *oneTable) beginning() string {
 	return fmt.Sprintf("generation %d follows the log of the source", l.m.journal.Generation())
@@ -119,17 +142,28 @@ func (l *oneTable) observe(ofRun sched.Status) tracker.Snapshot {
 		}
 	}
 	status.Accepted.Add(l.m.feed.Counters())
-	return observe(l.m.tracker, status)
+	snap := observe(l.m.tracker, status)
+	if l.m.tables.list != nil {
+		snap.Stream = l.m.feed.Status(l.m.tables.summary.tables)
+	}
+	if snap.Stream != nil {
+		l.describeTarget()
+		snap.Stream.Tables[0].Name = l.output
+	}
+	return snap
 }
 
 func (l *oneTable) commit(ctx context.Context) sched.Event {
-	plan := l.run.Plan()
-	if err := l.m.feed.Finish(ctx, plan.IsOldDay); err != nil {
+	var planned *job.Plan
+	if l.run != nil {
+		planned = l.run.Plan()
+	}
+	if err := l.m.feed.Finish(ctx, planned != nil && planned.IsOldDay); err != nil {
 		return sched.CommitFailed{Failure: step.FailureOf(err)}
 	}
-	if !plan.IsOldDay {
+	if planned != nil && !planned.IsOldDay {
 		l.m.findLacks(ctx, func() []catalogues.Copy {
-			return []catalogues.Copy{{Spec: l.m.o.Spec, Plan: func() *job.Plan { return plan }}}
+			return []catalogues.Copy{{Spec: l.m.o.Spec, Plan: func() *job.Plan { return planned }}}
 		})
 	}
 	return sched.Committed{}
@@ -144,8 +178,29 @@ func (l *oneTable) result(final sched.Finish, log *changelog.Report) *job.Result
 		r.DurationMillis = duration
 	}
 	r.Log = log
-	m.feed.AddStreamed(r, 0)
+	if l.run == nil && m.feed.IsIdle("") {
+		l.addIdle(r)
+	}
+	hash, _ := strconv.ParseUint(r.Hash, 16, 64) // it is empty without verification
+	m.feed.AddStreamed(r, hash)
 	return r
+}
+
+// addIdle gives a sync that has needed only the stream the result that a run of its table would have had.
+func (l *oneTable) addIdle(r *job.Result) {
+	m, idle := l.m, l.m.feed.IdleResult("")
+	l.describeTarget()
+	r.IsByLog, r.SchemaChanges, r.Guarantee = true, idle.SchemaChanges, string(l.guarantee)
+	if counts, _ := m.feed.Streamed(""); counts.Plan != nil {
+		m.parent.Planned(m.o.Spec, counts.Plan)
+	}
+	if r.State != job.StateSucceeded {
+		return
+	}
+	r.Changes, r.Outputs = idle.Changes, []string{l.output}
+	if m.o.Spec.Setting.Verify != job.VerifyOff {
+		r.Verify, r.Hash = "conserved", fmt.Sprintf("%016x", 0)
+	}
 }
 
 func (l *oneTable) close(ctx context.Context, hasStoredSuccess, isReplaced bool) error {

@@ -114,11 +114,7 @@ func (m *Master) findTables(ctx context.Context) (*tableList, error) {
 		return nil, err
 	}
 	m.post(func() { m.tables.found = found })
-	tables := found.list.Tables
-	if !m.o.Spec.HasTables() {
-		tables = nil
-	}
-	if err := m.feed.Open(ctx, tables); err != nil {
+	if err := m.feed.Open(ctx, m.layout.tablesOfFeed(found)); err != nil {
 		return nil, err
 	}
 	found.waiting = slices.DeleteFunc(found.waiting, func(w waitingTable) bool {

@@ -84,11 +84,15 @@ func (l tableList) verify(ctx context.Context) (*Verification, error) {
 		return nil, errcode.New(errcode.Usage, subject, errNoHashes)
 	case len(l.tables) == 0:
 		return nil, errcode.New(errcode.Usage, subject, errNoPlan)
+	}
+	window, _ := l.whole.folder.Window(ctx) // without it, no table counts as idle
+	switch {
+	case l.isPlain && window.IsIdle(""):
+		return l.whole.verifySync(ctx)
 	case l.isPlain:
 		return l.whole.verify(ctx)
 	}
 	all := &Verification{RunID: l.whole.id, State: verified, Report: emptyReport(), Tables: make([]TableVerification, len(l.tables))}
-	window, _ := l.whole.folder.Window(ctx) // without it, no table counts as idle
 	err := l.each(ctx, func(ctx context.Context, i int, t *openRun) error {
 		switch {
 		case !window.IsIdle(t.table.Name):

@@ -36,11 +36,8 @@ func (f *Feed) Open(ctx context.Context, tables []job.Table) error {
 	if history != nil {
 		return f.openHistory(ctx, history)
 	}
-	o := logsync.Options{Spec: f.o.Spec, Tables: tables, Run: f.o.Run, Registry: f.o.Registry, Log: f.o.Log}
-	if tables != nil {
-		o.RunStream = f.runStream
-	}
-	if tables != nil && f.o.Following != nil {
+	o := logsync.Options{Spec: f.o.Spec, Tables: tables, Run: f.o.Run, Registry: f.o.Registry, Log: f.o.Log, RunStream: f.runStream}
+	if f.o.Following != nil {
 		o.Rounds = f.o.Following.rounds
 	}
 	if f.sync = logsync.New(o); f.sync != nil {

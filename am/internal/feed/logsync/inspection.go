@@ -122,7 +122,8 @@ func (s *Sync) offersStream(t table) bool {
 func (s *Sync) offerStream(ctx context.Context, in *inspection, all ways, kind decide.StreamKind) error {
 	for i, t := range s.tables {
 		e := in.stored[i].Inspected(in.Parts[t.name].TableState)
-		e.Stored.IsOfJob = in.stored[i].Log.Job == s.digest
+		// The only table of a job is never idle without a stream, so each run has its preSql and its verification.
+		e.Stored.IsOfJob = in.stored[i].Log.Job == s.digest && (s.o.Spec.HasTables() || s.offersStream(t))
 		if s.offersStream(t) {
 			e.Stream = kind
 		}

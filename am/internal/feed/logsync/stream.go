@@ -121,7 +121,7 @@ func (s *Sync) newAttempt(log cdc.Log, in *inspection, all ways) (_ *attempt, er
 
 // streamedTable describes a table for the slot. maintenance is nil unless its partitions have changed.
 func (s *Sync) streamedTable(t table, part *changelog.Part, stored tablesync.Position, maintenance *decide.Maintenance) job.StreamedTable {
-	streamed := job.StreamedTable{Table: *t.spec.Table, Shards: t.shards, Snapshot: stored.Snapshot, Entry: t.entry,
+	streamed := job.StreamedTable{Table: *cmp.Or(t.spec.Table, new(job.Table)), Shards: t.shards, Snapshot: stored.Snapshot, Entry: t.entry,
 		State: cdc.TableState{Definition: part.Definition, Storage: part.Storage, Dependencies: part.Dependencies}}
 	if r := s.o.Rounds; r != nil {
 		streamed.PlanKey = fmt.Sprint(r.began.UnixNano(), stored.Compared.UnixNano(), stored.Fingerprint, part.Definition, part.Storage, part.Dependencies)
