@@ -38,7 +38,8 @@ type layout interface {
 	tableOf(job.Table) (tablerun.Table, error)
 	// configure completes the options for the run of a table.
 	configure(t *tableRun, o *tablerun.Options)
-	// runTable calls Master.drive with the journal of a table. It returns the result, or why the table has none.
+	// runTable calls Master.drive with the journal of a table. It returns the result, or why the table has none,
+	// such as errReplan.
 	runTable(ctx context.Context, t *tableRun) (*job.Result, error)
 	// planned may change the event with which a table reports its plan. It returns the event for the machine of the run,
 	// which gets it if it still waits for a plan.
@@ -70,6 +71,6 @@ func newLayout(m *Master) layout {
 	}
 	m.o.Spec = m.o.Spec.WithPool()
 	catalog := tables.Options{Spec: m.o.Spec, Run: m.o.Run, Registry: m.o.Registry, Log: m.o.Log}
-	return &manyTables{m: m, catalog: catalog, isUnchanged: map[string]bool{},
+	return &manyTables{m: m, catalog: catalog, isUnchanged: map[string]bool{}, isDropped: map[string]bool{}, searching: make(chan struct{}, 1),
 		vanished: vanishedTables{Options: catalog, last: m.o.LastSearch, confirmCurrent: m.confirmCurrent}}
 }

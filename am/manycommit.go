@@ -26,7 +26,9 @@ func (l *manyTables) commit(ctx context.Context) sched.Event {
 		}
 		return sched.CommitFailed{Failure: runs.failure(m.o.Run, m.o.Spec)}
 	}
-	changed := slices.DeleteFunc(slices.Clone(runs.list.Tables), func(t job.Table) bool { return m.feed.IsIdle(t.Name) || l.isUnchanged[t.Name] })
+	changed := slices.DeleteFunc(slices.Clone(runs.list.Tables), func(t job.Table) bool {
+		return m.feed.IsIdle(t.Name) || l.isUnchanged[t.Name] || l.isDropped[t.Name]
+	})
 	var failed []string
 	var failures []sched.Failure
 	for table, err := range keys.AddAll(ctx, changed) {
@@ -71,7 +73,7 @@ func (l *manyTables) commitSucceeded(ctx context.Context, keys group.ForeignKeys
 	for i, table := range m.tables.list.Tables {
 		if m.tables.summary.tables[i].State != job.StateSucceeded {
 			failed, failedNames = append(failed, table), append(failedNames, table.Name)
-		} else if succeeded = append(succeeded, table); !m.feed.IsIdle(table.Name) {
+		} else if succeeded = append(succeeded, table); !m.feed.IsIdle(table.Name) && !l.isDropped[table.Name] {
 			changed = append(changed, table)
 		}
 	}

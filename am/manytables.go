@@ -29,6 +29,9 @@ type manyTables struct {
 	writerOf func(schema, table string) plugins.Config
 	// isUnchanged has the tables that have needed no slot. No foreign key begins or ends at them.
 	isUnchanged map[string]bool
+	// isDropped has the tables that the source has lost during the run. searching has a value while one of them uses vanished.
+	isDropped map[string]bool
+	searching chan struct{}
 }
 
 // maxFenced is how often a table starts again because a replaced master has claimed its folder.
@@ -36,7 +39,7 @@ const maxFenced = 3
 
 func (l *manyTables) beginning() string {
 	t := &l.m.tables
-	return fmt.Sprintf("generation %d has %d of %d tables to move", l.m.journal.Generation(), len(t.waiting)+len(t.order.held), len(t.list.Tables))
+	return fmt.Sprintf("generation %d has %d of %d tables to move", l.m.generation, len(t.waiting)+len(t.order.held), len(t.list.Tables))
 }
 
 func (l *manyTables) tableOf(table job.Table) (tablerun.Table, error) {
@@ -70,12 +73,17 @@ func (l *manyTables) runTable(ctx context.Context, t *tableRun) (_ *job.Result, 
 	writing, stop := context.WithCancel(ctx)
 	var writer sync.WaitGroup
 	writer.Go(func() { journal.WriteQueued(writing, run.Spec.Setting.Channel, tableHost{host{m}, t}.Send) })
-	final := m.drive(ctx, t, journal, state)
+	final, mustReplan := m.drive(ctx, t, journal, state)
 	stop()
 	writer.Wait()
 
 	result, isStored := (*job.Result)(nil), false
-	if err = replacedError(run.ID, final); err == nil {
+	switch err = replacedError(run.ID, final); {
+	case mustReplan:
+		err = errReplan
+	case l.wasDropped(ctx, t, final):
+		err = errDropped
+	case err == nil:
 		result = run.Result(final)
 		result.Warnings = t.warnings.List()
 		t.achieved.addTo(result)
@@ -132,6 +140,8 @@ func (l *manyTables) tableEnded(t *tableRun, result *job.Result, err error) {
 	m, runs := l.m, &l.m.tables
 	name := runs.list.Tables[t.index].Name
 	switch {
+	case errors.Is(err, errDropped): // its folder gets no result, so a resumed run looks for it again
+		result, l.isDropped[name] = &job.Result{State: job.StateSucceeded, Changes: new(plugins.Changes)}, true
 	case result == nil && step.FailureOf(err).Reason == plugins.ReasonFenced && t.fenced < maxFenced:
 		t.fenced++
 		runs.waiting = slices.Insert(runs.waiting, 0, t.waitingTable)

@@ -36,10 +36,12 @@ type Master struct {
 	working context.Context // of the goroutines
 	parent  *tablerun.Parent
 	journal *step.Journal
-	stored  *checkpoint.State // what the journal had at the start
-	layout  layout
-	feed    *feed.Feed
-	groups  *group.Commits
+	stored  *checkpoint.State // what the journal had when it was opened
+	// generation is the number of this master. The journal gets further ones if its table is planned again.
+	generation int64
+	layout     layout
+	feed       *feed.Feed
+	groups     *group.Commits
 
 	// Set by the steps, and read when they have ended.
 	held  *tablerun.HeldPosition // of a history; nil for other runs
@@ -132,12 +134,10 @@ func (m *Master) Run(ctx context.Context) (*job.Result, error) {
 		endGoroutines()
 		return m.handleOpenError(ctx, err)
 	}
-	if where := (checkpoint.Master{Generation: m.journal.Generation(), Address: m.o.Registration.Address}); where.Address != "" {
-		if err := m.folder.PutMaster(ctx, where); err != nil {
-			endGoroutines()
-			return nil, errors.Join(err, m.journal.Close())
-		}
-		m.goroutines.Go(func() { m.keepAddress(working, where) })
+	m.generation = m.journal.Generation()
+	if err := m.putAddress(ctx); err != nil {
+		endGoroutines()
+		return nil, errors.Join(err, m.journal.Close())
 	}
 	m.begin()
 	m.loop(ctx)
@@ -164,7 +164,7 @@ func newParent(o *Options, folder checkpoint.Folder) *tablerun.Parent {
 
 // begin makes the parts that need the generation, and starts to prepare the tables.
 func (m *Master) begin() {
-	o, generation := &m.o, m.journal.Generation()
+	o, generation := &m.o, m.generation
 	m.tracker = tracker.New(tracker.Snapshot{RunID: o.Run, Job: o.Spec.Name, Attempt: generation, DirtyLimit: o.Spec.Setting.ErrorLimit.Record}, m.start)
 	m.machine = sched.New(m.schedConfig())
 	feeding := feed.Options{Host: host{m}, Run: o.Run, Spec: o.Spec, Registry: o.Registry, Root: o.Root, Folder: m.folder, Log: o.Log,
@@ -180,6 +180,9 @@ func (m *Master) begin() {
 	if m.timeline.begin(generation, m.start) {
 		m.goroutines.Go(func() { m.timeline.keepSaving(m.working, m.folder, generation, m.start) })
 	}
+	if o.Registration.Address != "" {
+		m.goroutines.Go(func() { m.keepAddress(m.working) })
+	}
 	if o.Room != nil {
 		m.goroutines.Go(func() { m.watchRoom(m.working) })
 	}
@@ -190,7 +193,7 @@ func (m *Master) begin() {
 // schedConfig returns the configuration of the state machines.
 func (m *Master) schedConfig() sched.Config {
 	c, s := m.o.Sched, m.o.Spec.Setting
-	c.Run, c.Generation = m.o.Run, m.journal.Generation()
+	c.Run, c.Generation = m.o.Run, m.generation
 	c.Slots, c.SlotsPerContainer = max(s.Channel, 1), m.o.SlotsPerContainer
 	if c.SlotsPerContainer <= 0 {
 		c.SlotsPerContainer = s.YARN.Slots
@@ -210,17 +213,25 @@ func (m *Master) self() tablerun.Table {
 	return tablerun.Table{ID: m.o.Run, Folder: m.folder, Root: m.o.Root, Spec: m.o.Spec, Registry: m.o.Registry, Log: m.o.Log}
 }
 
+// putAddress writes am.json, through which containers in other processes find this master.
+func (m *Master) putAddress(ctx context.Context) error {
+	if m.o.Registration.Address == "" {
+		return nil
+	}
+	return m.folder.PutMaster(ctx, checkpoint.Master{Generation: m.generation, Address: m.o.Registration.Address})
+}
+
 // publishEvery is the interval at which am.json is checked.
 const publishEvery = 10 * time.Second
 
 // keepAddress restores this master's address in am.json. A predecessor that was frozen while
 // writing the file may overwrite it later, and containers would then call the wrong address.
-func (m *Master) keepAddress(ctx context.Context, here checkpoint.Master) {
+func (m *Master) keepAddress(ctx context.Context) {
 	for retry.Sleep(ctx, publishEvery) == nil {
 		found, err := m.folder.Master(ctx)
-		if err == nil && found.Generation < here.Generation {
+		if err == nil && found.Generation < m.generation {
 			m.o.Log.Warn("am.json named an earlier master", "generation", found.Generation)
-			err = m.folder.PutMaster(ctx, here)
+			err = m.putAddress(ctx)
 		}
 		if err != nil && ctx.Err() == nil {
 			m.o.Log.Warn("check am.json", "err", err)

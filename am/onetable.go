@@ -2,6 +2,7 @@ package am
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -57,7 +58,7 @@ func (l *oneTable) describeTarget() {
 }
 
 func (l *oneTable) beginning() string {
-	return fmt.Sprintf("generation %d follows the log of the source", l.m.journal.Generation())
+	return fmt.Sprintf("generation %d follows the log of the source", l.m.generation)
 }
 
 func (l *oneTable) tableOf(job.Table) (tablerun.Table, error) { return l.m.self(), nil }
@@ -66,8 +67,27 @@ func (l *oneTable) configure(*tableRun, *tablerun.Options) {}
 
 func (l *oneTable) runTable(ctx context.Context, t *tableRun) (*job.Result, error) {
 	l.m.post(func() { l.run = t.run })
-	l.outcome = l.m.drive(ctx, t, l.m.journal, l.m.stored)
-	return l.m.parent.NewResult(t.run.Table, l.m.start, l.outcome), nil
+	final, mustReplan := l.m.drive(ctx, t, l.m.journal, l.m.stored)
+	if mustReplan {
+		err := l.reopen(ctx)
+		if err == nil {
+			l.m.post(func() { l.run = nil })
+			return nil, errors.Join(errReplan, t.run.Close(ctx, false, false))
+		}
+		final.Failure = step.FailureOf(err)
+	}
+	l.outcome = final
+	return l.m.parent.NewResult(t.run.Table, l.m.start, final), nil
+}
+
+// reopen gives the journal a new generation for the next plan. That moves am.json aside with the old state.
+func (l *oneTable) reopen(ctx context.Context) error {
+	state, err := l.m.journal.Reopen(ctx, l.m.o.Owner)
+	if err != nil {
+		return err
+	}
+	l.m.stored = state
+	return l.m.putAddress(ctx)
 }
 
 // planned begins the snapshot, for which the number of open splits decides the number of slots.
@@ -96,14 +116,14 @@ func (l *oneTable) follow(t *tableRun, eventOrEffect any) {
 	switch e := eventOrEffect.(type) {
 	case sched.Adopt:
 		m.begins = t.run.Beginning()
-		if containers := m.machine.Overview(0).Containers; containers > 0 && m.journal.Generation() > 1 {
+		if containers := m.machine.Overview(0).Containers; containers > 0 && m.generation > 1 && t.replans == 0 {
 			m.begins += fmt.Sprintf("; %d containers with %d attempts adopted", containers, len(e.Attempts))
 		}
 		m.o.Log.Info(m.begins)
 	case sched.VerifyTarget, sched.Commit:
 		m.tables.isCommitting = true
 	case sched.Finish:
-		if e.State != job.StateSucceeded { // at once, because a successor may want to adopt the attempts
+		if e.State != job.StateSucceeded && !t.run.MayBeOutdated(e) { // at once, because a successor may want to adopt the attempts
 			m.step(sched.CannotContinue{Failure: e.Failure})
 		}
 	}
@@ -122,7 +142,11 @@ func (l *oneTable) tableEnded(_ *tableRun, result *job.Result, _ error) {
 	if l.run != nil && l.run.Plan() != nil {
 		m.feed.NoteRun("", result.State, l.run.Plan().SyncWay)
 	}
-	if l.outcome.State != job.StateSucceeded && m.final.Failure.Reason != plugins.ReasonFenced {
+	if l.outcome.State == job.StateSucceeded {
+		return
+	}
+	m.step(sched.CannotContinue{Failure: l.outcome.Failure})
+	if m.final.Failure.Reason != plugins.ReasonFenced {
 		m.final = &l.outcome
 	}
 }

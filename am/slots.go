@@ -152,7 +152,7 @@ func (m *Master) stepTable(t *tableRun, ev sched.Event, drains bool) {
 		switch e := e.(type) {
 		case sched.Assign:
 			m.o.Inbox.AnswerNext(e.ID, umbilical.Assignment{Directive: umbilical.GoOn, Task: t.run.Task(e), Table: m.layout.assigned(t),
-				Limits: m.share(m.machine.Sharers()), Snapshot: m.snap.coordinator.Snapshot()})
+				Planned: t.run.Plan().Created, Limits: m.share(m.machine.Sharers()), Snapshot: m.snap.coordinator.Snapshot()})
 		case sched.AskAgain:
 			m.execute(e)
 			asked := ev.(sched.TaskRequested)

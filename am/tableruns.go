@@ -3,6 +3,7 @@ package am
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -65,6 +67,7 @@ type waitingTable struct {
 	// laterParents are the tables to which it refers, but which are loaded after it.
 	laterParents []string
 	fenced       int // how often another master has taken its folder
+	replans      int // how often a schema change has outdated its plan
 }
 
 // tableRun is an active table.
@@ -209,6 +212,16 @@ func (m *Master) applyGroups() {
 	m.groups.Apply(failed, grow)
 }
 
+// A table is planned again at most maxReplans times in one generation. Each time it waits replanPause longer, because a
+// migration often has several statements.
+const (
+	maxReplans  = 5
+	replanPause = 500 * time.Millisecond
+)
+
+// errReplan says that a table has no result yet, because it must be planned again.
+var errReplan = errors.New("the table is planned again")
+
 // newRun gives t the run of a table. The run has not started.
 func (m *Master) newRun(t *tableRun, table job.Table) error {
 	described, err := m.layout.tableOf(table)
@@ -216,7 +229,8 @@ func (m *Master) newRun(t *tableRun, table job.Table) error {
 		return err
 	}
 	o := tablerun.Options{Table: described, Parent: m.parent, Host: tableHost{host{m}, t}, Sched: m.schedConfig(), Range: m.feed.Range(),
-		Unplanned: t.unplanned, LaterParents: t.laterParents}
+		Unplanned: t.unplanned, LaterParents: t.laterParents,
+		MayReplan: t.replans < maxReplans && m.o.Spec.Setting.Consistency != plugins.ConsistencySnapshot} // a snapshot is older than the change
 	m.layout.configure(t, &o)
 	t.run, t.offers, t.finished = tablerun.New(o), map[uint64]bool{}, make(chan struct{})
 	return nil
@@ -235,13 +249,15 @@ func (m *Master) startTable(next waitingTable) {
 	runs.active = append(runs.active, t)
 	runs.mu.Unlock()
 	m.goroutines.Go(func() {
+		_ = retry.Sleep(m.working, time.Duration(max(t.replans-1, 0))*replanPause) // the run of the table notices the end
 		result, err := m.layout.runTable(m.working, t)
 		m.post(func() { m.tableEnded(t, result, err) })
 	})
 }
 
-// drive lets the loop drive a table until its machine has finished, and returns the outcome. It runs in the goroutine of the table.
-func (m *Master) drive(ctx context.Context, t *tableRun, journal *step.Journal, state *checkpoint.State) sched.Finish {
+// drive lets the loop drive a table until its machine has finished, and returns the answer of its End. It runs in the
+// goroutine of the table.
+func (m *Master) drive(ctx context.Context, t *tableRun, journal *step.Journal, state *checkpoint.State) (_ sched.Finish, mustReplan bool) {
 	m.post(func() {
 		t.run.Start(ctx, journal, state)
 		if m.tables.stop != nil {
@@ -264,7 +280,13 @@ func (m *Master) tableEnded(t *tableRun, result *job.Result, err error) {
 	for id := range t.offers {
 		m.o.Inbox.AnswerSealed(id, umbilical.Fenced)
 	}
-	m.layout.tableEnded(t, result, err)
+	if !errors.Is(err, errReplan) {
+		m.layout.tableEnded(t, result, err)
+		return
+	}
+	t.replans++
+	runs.waiting, runs.isCommitting = slices.Insert(runs.waiting, 0, t.waitingTable), false
+	m.pending = append(m.pending, sched.Fenced{}) // the machine of the run may still wait for that
 }
 
 // stopTables ends the tables, because the run has got Kill or CannotContinue.

@@ -23,7 +23,6 @@ import (
 	"os"
 	"runtime/debug"
 	"slices"
-	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -104,7 +103,7 @@ func Run(ctx context.Context, o Options) error {
 		defer o.Spec.Pool.Close() // its connections are idle
 	}
 	g, ctx := errgroup.WithContext(ctx)
-	plan := sync.OnceValues(func() (*job.Plan, error) { return planWithoutSplits(ctx, o.Folder) })
+	plan := &storedPlan{folder: o.Folder, reading: make(chan struct{}, 1)}
 	for i := range o.Slots {
 		s := &slot{o: &o, number: i, plan: plan}
 		g.Go(func() error { return s.run(ctx) })
@@ -112,24 +111,41 @@ func Run(ctx context.Context, o Options) error {
 	return g.Wait()
 }
 
-// planWithoutSplits reads the plan for all slots. Its splits may list millions of files, and each
-// task brings its own.
-func planWithoutSplits(ctx context.Context, folder checkpoint.Folder) (*job.Plan, error) {
-	plan, err := folder.PlanWithoutSplits(ctx)
-	if err != nil {
+// storedPlan is the plan of a run with one table, for all slots. It has no splits, because these may list millions of
+// files, and each task brings its own.
+type storedPlan struct {
+	folder  checkpoint.Folder
+	reading chan struct{} // has a value while a slot uses plan
+	plan    *job.Plan
+}
+
+// get returns the plan that was made at a time. For the zero time it returns any.
+func (p *storedPlan) get(ctx context.Context, planned time.Time) (*job.Plan, error) {
+	p.reading <- struct{}{}
+	defer func() { <-p.reading }()
+	isWanted := func() bool { return p.plan != nil && (planned.IsZero() || planned.Equal(p.plan.Created)) }
+	if isWanted() {
+		return p.plan, nil
+	}
+	var err error
+	if p.plan, err = p.folder.PlanWithoutSplits(ctx); err != nil {
 		return nil, fmt.Errorf("read plan: %w", err)
 	}
-	return plan, nil
+	if !isWanted() {
+		return nil, errors.New("read plan: the run was planned again after this task was assigned")
+	}
+	return p.plan, nil
 }
 
 // slot moves one split at a time.
 type slot struct {
 	o       *Options
 	number  int
-	plan    func() (*job.Plan, error)
+	plan    *storedPlan
 	plugins *pump.PluginPair
 	table   string            // the run of the table that plugins are for; empty if the run has only one
 	folder  checkpoint.Folder // of that run
+	planned time.Time         // of the plan that plugins are for
 	limiter *speedlimit.Limiter
 	refused string // why the snapshot could not be joined
 }
@@ -192,7 +208,7 @@ func (s *slot) withRetries(ctx context.Context, call func() error) error {
 
 // move moves one split and reports the outcome.
 func (s *slot) move(ctx context.Context, a umbilical.Assignment) error {
-	if err := s.open(a.Table); err != nil {
+	if err := s.open(ctx, a); err != nil {
 		return err
 	}
 	if err := s.plugins.Expect(a.Snapshot); err != nil {
@@ -242,14 +258,15 @@ func (s *slot) attributeToRemoval(e umbilical.AttemptEnd) umbilical.AttemptEnd {
 	return e
 }
 
-// open sets up the slot's reader and writer from the plan, unless it has them. table is nil if the run has only one.
-func (s *slot) open(table *umbilical.Table) (err error) {
-	if s.plugins != nil && (table == nil || table.Run == s.table) {
+// open sets up the slot's reader and writer from the plan, unless it has them.
+func (s *slot) open(ctx context.Context, a umbilical.Assignment) (err error) {
+	table := a.Table // nil if the run has only one
+	if s.plugins != nil && (table == nil || table.Run == s.table) && (a.Planned.IsZero() || a.Planned.Equal(s.planned)) {
 		return nil
 	}
 	spec, run, log, shared := s.o.Folder.WithSpool(s.o.Spec), s.o.Run, s.o.Log, (*job.Plan)(nil)
 	if s.folder = s.o.Folder; table == nil {
-		shared, err = s.plan()
+		shared, err = s.plan.get(ctx, a.Planned)
 	} else {
 		run, log, shared = table.Run, log.With("table", table.Table.Name), table.Plan
 		s.table, s.folder = run, s.folder.Table(run)
@@ -259,6 +276,7 @@ func (s *slot) open(table *umbilical.Table) (err error) {
 		return err
 	}
 	plan := *shared
+	s.planned = plan.Created
 	plan.Columns = slices.Clone(plan.Columns) // a plugin may change its copy
 	if s.plugins == nil {
 		s.plugins = new(pump.PluginPair)
@@ -312,7 +330,7 @@ const attachDeadline = 5 * time.Second
 
 // attach joins the master's snapshot. A failure is reported with the next task request.
 func (s *slot) attach(ctx context.Context, a umbilical.Assignment) error {
-	if err := s.open(a.Table); err != nil {
+	if err := s.open(ctx, a); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, attachDeadline)

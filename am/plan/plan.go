@@ -41,6 +41,8 @@ type Options struct {
 	ScansKeys bool
 	// IsAfterSnapshot says that the rows are read in a snapshot that is older than the plan.
 	IsAfterSnapshot bool
+	// Described, if not nil, is told job.Plan.SourceDigest as far as it is known, because Make may fail later.
+	Described func(digest string)
 	// Origins may be nil.
 	Origins *Origins
 	// Root remembers the columns of earlier runs. It is nil outside of a run.
@@ -101,6 +103,7 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 		plan.Inferred = o.Window.Parts[o.Spec.TableName()].Inferred
 	}
 	columns, err := describe(ctx, o, made)
+	o.noteColumns(made, columns, err)
 	if err == nil {
 		err = planHistory(o, made)
 	}
@@ -122,7 +125,8 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 			return nil, err
 		}
 	}
-	if plan.Definition, err = Define(ctx, o, plan); err != nil {
+	plan.Definition, err = Define(ctx, o, plan)
+	if o.noteKeys(plan, err); err != nil {
 		return nil, err
 	}
 	if err := planRequests(o, plan); err != nil {

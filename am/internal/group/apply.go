@@ -54,7 +54,7 @@ func (c *Commits) applyJoined(ctx context.Context, groups [][]*member, mayGrow b
 	if len(groups) > 1 {
 		all := slices.Concat(groups...)
 		err := c.applyTogether(ctx, all, mayGrow)
-		isRefused := err != nil && ctx.Err() == nil && !errors.Is(err, plugins.ErrGroupIncomplete) &&
+		isRefused := err != nil && ctx.Err() == nil && !isTriedAgain(err) &&
 			!slices.Contains([]plugins.Reason{plugins.ReasonUnreachable, plugins.ReasonTimeout, plugins.ReasonFenced}, plugins.ReasonOf(err))
 		if !isRefused {
 			setOutcome(all, err)
@@ -69,6 +69,11 @@ func (c *Commits) applyJoined(ctx context.Context, groups [][]*member, mayGrow b
 		}
 		setOutcome(group, outcome)
 	}
+}
+
+// isTriedAgain reports whether the same run repeats a group that has failed: with more tables, or with new plans.
+func isTriedAgain(err error) bool {
+	return errors.Is(err, plugins.ErrGroupIncomplete) || errors.Is(err, tablerun.ErrSourceChanged)
 }
 
 func setOutcome(group []*member, outcome error) {
@@ -134,19 +139,26 @@ func (c *Commits) applyTogether(ctx context.Context, members []*member, mayGrow 
 	}
 	group.LaterKeys = c.laterKeysOf(members, rows, mayGrow)
 	target, _ := plugins.As[plugins.GroupCommitter](group.Members[0]) // it has staged its table
-	return retry.Insist(ctx, c.log, step.LinkDeadline, "apply the changes of linked tables", func(ctx context.Context) (err error) {
+	err := retry.Insist(ctx, c.log, step.LinkDeadline, "apply the changes of linked tables", func(ctx context.Context) (err error) {
 		defer job.Close("reader", rows, &err)
 		if err := c.host.ConfirmCurrent(ctx); err != nil {
 			return err
 		}
 		return target.ApplyTogether(ctx, group)
 	})
+	if err == nil || errors.Is(err, plugins.ErrGroupIncomplete) || !tablerun.MayComeFromSchema(plugins.ReasonOf(err)) {
+		return err
+	}
+	if slices.ContainsFunc(members, func(table *member) bool { return table.HasSourceChanged(ctx) }) {
+		return fmt.Errorf("%w: %w", tablerun.ErrSourceChanged, err)
+	}
+	return err
 }
 
 // applyLinked applies the changes of tables that foreign keys link.
 func (c *Commits) applyLinked(ctx context.Context, members []*member, mayGrow bool) error {
 	err := c.applyTogether(ctx, members, mayGrow)
-	if err == nil || errors.Is(err, plugins.ErrGroupIncomplete) {
+	if err == nil || isTriedAgain(err) {
 		return err
 	}
 	// The next sync must read the rows that this one has left out. One member does that for each list of records.

@@ -23,6 +23,8 @@ const appendPause = 50 * time.Millisecond
 type Journal struct {
 	*checkpoint.Journal
 	queued *Queue[queuedRecord]
+	// writing has a value while records are between the queue and the store. A mutex would stop the clock of a simulation.
+	writing chan struct{}
 }
 
 type queuedRecord struct {
@@ -36,7 +38,15 @@ func OpenJournal(ctx context.Context, folder checkpoint.Folder, owner string) (*
 	if err != nil {
 		return nil, nil, err
 	}
-	return &Journal{Journal: journal, queued: NewQueue[queuedRecord]()}, state, nil
+	return &Journal{Journal: journal, queued: NewQueue[queuedRecord](), writing: make(chan struct{}, 1)}, state, nil
+}
+
+// Reopen claims the next generation. It drops the queued records, because they belong to an outdated plan.
+func (j *Journal) Reopen(ctx context.Context, owner string) (*checkpoint.State, error) {
+	j.writing <- struct{}{}
+	defer func() { <-j.writing }()
+	j.queued.Take()
+	return j.Journal.Reopen(ctx, owner)
 }
 
 // Queue leaves a record to WriteQueued. onDurable is called when the record is stored, and may be nil.
@@ -53,28 +63,37 @@ func (j *Journal) WriteQueued(ctx context.Context, slots int, send func(sched.Ev
 			return
 		case <-j.queued.Ready():
 		}
-		entries := j.queued.Take()
-		if len(entries) == 0 {
-			continue
-		}
-		records := make([]checkpoint.Record, len(entries))
-		for i, e := range entries {
-			records[i] = e.record
-		}
 		began := time.Now()
-		if err := j.Append(ctx, records...); err != nil {
+		if err := j.writeOnce(ctx); err != nil {
 			send(sched.CannotContinue{Failure: FailureOf(err)})
 			return
-		}
-		for _, e := range entries {
-			if e.onDurable != nil {
-				e.onDurable()
-			}
 		}
 		if slots > ManySlots && retry.Sleep(ctx, appendPause-time.Since(began)) != nil {
 			return
 		}
 	}
+}
+
+func (j *Journal) writeOnce(ctx context.Context) error {
+	j.writing <- struct{}{}
+	defer func() { <-j.writing }()
+	entries := j.queued.Take()
+	if len(entries) == 0 {
+		return nil
+	}
+	records := make([]checkpoint.Record, len(entries))
+	for i, e := range entries {
+		records[i] = e.record
+	}
+	if err := j.Append(ctx, records...); err != nil {
+		return err
+	}
+	for _, e := range entries {
+		if e.onDurable != nil {
+			e.onDurable()
+		}
+	}
+	return nil
 }
 
 // StoreResult stores the result of a run, even after ctx has ended. It returns an error that wraps ErrNotCurrent if the

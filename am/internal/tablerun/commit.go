@@ -2,6 +2,7 @@ package tablerun
 
 import (
 	"context"
+	"errors"
 
 	"github.com/weft-hadoop/weft/am/commit"
 	"github.com/weft-hadoop/weft/am/internal/step"
@@ -39,7 +40,9 @@ func (r *Run) commitUnits(ctx context.Context) error {
 		Rereads: r.Spec.Setting.Verify == job.VerifyChecksum, Window: func() error { return r.o.Host.ConfirmCurrent(ctx) }, Log: r.Log,
 		Sync: r.syncRun, InTarget: inTarget,
 		BeforeChanges: func(ctx context.Context, op plugins.Op) error {
-			return r.o.Host.CommitTogether(ctx, &Target{Table: r.Table, Plan: r.plan, Writer: r.committer, Sync: r.syncRun}, op)
+			err := r.o.Host.CommitTogether(ctx, &Target{Table: r.Table, Plan: r.plan, Writer: r.committer, Sync: r.syncRun}, op)
+			r.isGroupOutdated = errors.Is(err, ErrSourceChanged)
+			return err
 		},
 		Begins: func(op plugins.Op) {
 			r.committingFiles.Store(files && !op.IsLong)

@@ -3,7 +3,7 @@
 //
 //	Start     makes or loads the plan, and prepares the target            prepare.go, position.go, unchanged.go
 //	Step      takes the events of its state machine, up to sched.Finish   run.go, adopt.go, divide.go, commit.go
-//	End       exports dirty rows, and restores the target after a failure
+//	End       tidies up, and finds out whether a sync must be planned again   replan.go
 //	Result    describes the outcome                                       result.go
 //	Close     removes replaced files, and releases the position
 //

@@ -109,6 +109,9 @@ func (r *Run) loadPlan(ctx context.Context, state *checkpoint.State) error {
 		if state.Prepared || state.Committing || len(state.Splits) > 0 {
 			return fmt.Errorf("load plan: %w: the plan is missing, but the journal has records", checkpoint.ErrCorrupt)
 		}
+		if err := r.forgetEarlierPlans(ctx, state); err != nil {
+			return err
+		}
 		if stored, err = r.makePlan(ctx); err == nil {
 			stored, splits, err = r.storePlan(ctx, stored)
 		}
@@ -148,8 +151,9 @@ func (r *Run) makePlan(ctx context.Context) (*job.Plan, error) {
 		made, err = plan.Make(ctx, plan.Options{Spec: r.Spec, Run: r.ID, Registry: r.Registry,
 			IsAfterSnapshot: r.o.Unplanned != nil,
 			Start:           start, Window: r.o.Range, ScansKeys: true,
-			Origins: &plan.Origins{Servers: &r.o.Parent.servers, FindCopy: r.Root.FindCopy, Histories: &r.o.Parent.histories},
-			Root:    &r.Root, Log: r.Log})
+			Described: func(digest string) { r.sourceDigest = digest },
+			Origins:   &plan.Origins{Servers: &r.o.Parent.servers, FindCopy: r.Root.FindCopy, Histories: &r.o.Parent.histories},
+			Root:      &r.Root, Log: r.Log})
 		return err
 	})
 	if err != nil {

@@ -42,6 +42,8 @@ type Options struct {
 	LaterParents []string
 	// ComparesSmall lets the master compare a small table by itself, so that an unchanged one needs no slot.
 	ComparesSmall bool
+	// MayReplan says that the master starts another Run if a schema change outdates this one.
+	MayReplan bool
 }
 
 // Run is one generation of the run of one table.
@@ -57,15 +59,16 @@ type Run struct {
 	goroutines sync.WaitGroup
 
 	// Set by prepare, before it sends Planned.
-	plan      *job.Plan          // without its splits
-	splits    *checkpoint.Splits // of the plan
-	beginning string             // where the journal ends, in words
-	guarantee string             // the delivery guarantee of the writer
-	committer plugins.Writer
-	syncRun   *tablesync.Run       // of the committer; nil if the run leaves no record
-	unchanged *tablesync.Unchanged // nil unless the table needs no slot
-	removed   int64                // rows or files that the run removes, counted up to 1; -1 if unknown
-	held      *HeldPosition        // nil unless the run is incremental
+	plan         *job.Plan          // without its splits
+	splits       *checkpoint.Splits // of the plan
+	sourceDigest string             // of a plan that is being made
+	beginning    string             // where the journal ends, in words
+	guarantee    string             // the delivery guarantee of the writer
+	committer    plugins.Writer
+	syncRun      *tablesync.Run       // of the committer; nil if the run leaves no record
+	unchanged    *tablesync.Unchanged // nil unless the table needs no slot
+	removed      int64                // rows or files that the run removes, counted up to 1; -1 if unknown
+	held         *HeldPosition        // nil unless the run is incremental
 
 	// Owned by the loop, until the machine has finished.
 	machine   *sched.Machine
@@ -73,9 +76,10 @@ type Run struct {
 	final     *sched.Finish
 
 	// Set by verifyTarget and commit, and read when they have ended.
-	unreadable string // why the target cannot be read back as a whole; empty if it can
-	outputs    []string
-	changes    *plugins.Changes // of a sync
+	unreadable      string // why the target cannot be read back as a whole; empty if it can
+	outputs         []string
+	isGroupOutdated bool             // see ErrSourceChanged
+	changes         *plugins.Changes // of a sync
 
 	dirty           atomic.Pointer[job.DirtyPlace] // nil until the dirty rows are exported
 	committingFiles atomic.Bool
@@ -166,12 +170,17 @@ func (r *Run) CommittingFiles() bool { return r.committingFiles.Load() }
 func (r *Run) IsUnchanged() bool { return r.unchanged != nil }
 
 // End follows the effect sched.Finish, and may block. It ends the goroutines of the run, tidies source and target, and
-// returns the outcome.
-func (r *Run) End(ctx context.Context) sched.Finish {
-	final := *r.final
+// returns the outcome. mustReplan says that the outcome does not count, because a schema change has outdated the plan. A
+// new Run then needs a new generation of the journal.
+func (r *Run) End(ctx context.Context) (final sched.Finish, mustReplan bool) {
+	final = *r.final
 	step.DetectReplacement(ctx, &final, r.o.Host.ConfirmCurrent)
 	r.stop()
 	r.goroutines.Wait()
+	if r.isOutdated(ctx, final) && r.giveUpPlan(ctx, &final.Failure) {
+		r.restoreTarget(ctx, &final)
+		return final, true
+	}
 	r.reportDirtyOfFailedRun(ctx, &final)
 	r.restoreTarget(ctx, &final)
 	ctx = context.WithoutCancel(ctx)
@@ -184,7 +193,7 @@ func (r *Run) End(ctx context.Context) sched.Finish {
 	case final.Failure.Reason != plugins.ReasonFenced && final.Failure.Hint == changelog.KeptRowsHint:
 		r.distrustKept(ctx)
 	}
-	return final
+	return final, false
 }
 
 // distrustKept keeps the next run from failing on the same earlier rows.

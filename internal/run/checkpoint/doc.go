@@ -21,6 +21,7 @@
 //	   commit.json               the write-ahead commit plan
 //	   result.json               how the run ended last
 //	   scratch.json              a start from scratch is under way
+//	   replan.json, discard.json a sync is being planned again; see Journal.Outdate
 //	   before-000003/            backup of the state before a restart
 //
 // Folder names these files. Open claims a generation, fences the others and loads

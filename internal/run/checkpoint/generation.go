@@ -20,6 +20,7 @@ import (
 //	lock the folder (local disk)      a running process holds it: fsys.ErrLocked
 //	check its format                  another version's: ErrNewer, ErrOlder
 //	create gen-<n>                    one winner; the loser gets ErrFenced
+//	look for replan.json              see Outdate
 //	fence, then read the journal      see fileJournal and objectJournal
 //	look for gen-<n+1>                a successor that did not see this journal
 //
@@ -29,7 +30,8 @@ func Open(ctx context.Context, f Folder, owner string) (*Journal, *State, error)
 	if err != nil {
 		return nil, nil, fmt.Errorf("lock run folder: %w", err)
 	}
-	journal, state, err := open(ctx, f, owner)
+	journal := &Journal{folder: f, busy: make(chan struct{}, 1)}
+	state, err := journal.open(ctx, owner)
 	if err != nil {
 		if held != nil {
 			err = errors.Join(err, held.Close())
@@ -40,22 +42,31 @@ func Open(ctx context.Context, f Folder, owner string) (*Journal, *State, error)
 	return journal, state, nil
 }
 
-func open(ctx context.Context, f Folder, owner string) (*Journal, *State, error) {
+// open gives the journal the next generation.
+func (j *Journal) open(ctx context.Context, owner string) (*State, error) {
+	f := j.folder
 	if err := f.checkUsable(ctx); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	generation, err := claim(ctx, f, owner)
-	if err != nil {
-		return nil, nil, err
+	for isUsedUp := true; isUsedUp; {
+		generation, err := claim(ctx, f, owner, j.generation)
+		if err != nil {
+			return nil, err
+		}
+		j.generation = generation
+		if isUsedUp, err = f.setOutdatedAside(ctx, generation); err != nil {
+			return nil, cmp.Or(f.checkNewest(ctx, generation), err)
+		}
 	}
-	store := f.journalStore(generation)
+	store := f.journalStore(j.generation)
 	state, err := store.open(ctx)
 	// The files of a successor can look like damage, so a replacement comes before any other error.
-	if err := cmp.Or(f.checkNewest(ctx, generation), err); err != nil {
-		return nil, nil, err
+	if err := cmp.Or(f.checkNewest(ctx, j.generation), err); err != nil {
+		return nil, err
 	}
-	state.Generations = generation
-	return &Journal{folder: f, generation: generation, store: store, log: state.log.clone(), imageIn: compactAfter, busy: make(chan struct{}, 1)}, state, nil
+	state.Generations = j.generation
+	j.store, j.first, j.log, j.imageIn, j.hasPredecessors = store, 0, state.log.clone(), compactAfter, false
+	return state, nil
 }
 
 // checkNewest returns ErrFenced if the generation after this one was claimed.
@@ -70,8 +81,9 @@ func (f Folder) checkNewest(ctx context.Context, generation int64) error {
 	return nil
 }
 
-// claim claims the next generation. It returns ErrFenced if another master was faster.
-func claim(ctx context.Context, f Folder, owner string) (int64, error) {
+// claim claims the next generation. It returns ErrFenced if another master was faster. own is the generation that the
+// caller has already, or 0. No other master must have come after that.
+func claim(ctx context.Context, f Folder, owner string, own int64) (int64, error) {
 	if _, isTable := f.Parent(); !isTable { // the parent of a table has checked the store
 		if err := f.CheckStore(ctx); err != nil {
 			return 0, err
@@ -81,7 +93,7 @@ func claim(ctx context.Context, f Folder, owner string) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	generation := newest + 1
+	generation := cmp.Or(own, newest) + 1
 	text := fmt.Sprintf("{\"owner\": %q, \"claimed\": %q, \"token\": %q}\n", owner, time.Now().UTC().Format(time.RFC3339), rand.Text())
 	err = generations.Claim(ctx, f.FS, f.Dir, generation, []byte(text), filePerm)
 	if errors.Is(err, fs.ErrExist) {

@@ -20,7 +20,10 @@ func ReadState(ctx context.Context, f Folder) (*State, error) {
 	}
 	state, err := f.journalStore(0).read(ctx)
 	if err != nil {
-		return nil, err
+		if isOutdated, _ := f.isOutdated(ctx); !isOutdated { // the first error says more
+			return nil, err
+		}
+		state = new(State) // a part of it was moved aside, and the next master moves the rest
 	}
 	state.Generations, err = newestGeneration(ctx, f)
 	return state, err

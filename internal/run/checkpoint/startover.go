@@ -74,7 +74,7 @@ func restart(ctx context.Context, f Folder, owner string, allowed func(context.C
 	if err := allowed(ctx); err != nil {
 		return "", err
 	}
-	generation, err := claim(ctx, f, owner)
+	generation, err := claim(ctx, f, owner, 0)
 	if err != nil {
 		return "", err
 	}
@@ -94,7 +94,7 @@ func restart(ctx context.Context, f Folder, owner string, allowed func(context.C
 	if err := forget(ctx, generation); err != nil {
 		return "", err
 	}
-	return f.moveToBackup(ctx, store, generation)
+	return f.moveToBackup(ctx, store, generation, scratchName)
 }
 
 // checkUncommitted refuses a folder with a commit plan.
@@ -117,7 +117,8 @@ func (f Folder) checkSucceeded(ctx context.Context) error {
 	return err
 }
 
-func (f Folder) moveToBackup(ctx context.Context, store journalStore, generation int64) (string, error) {
+// moveToBackup moves the state of the run aside, and then removes the file that has announced it.
+func (f Folder) moveToBackup(ctx context.Context, store journalStore, generation int64, marker string) (string, error) {
 	backup := path.Join(f.Dir, backups.Name(generation))
 	err := f.FS.Mkdir(ctx, backup, dirPerm)
 	if err == nil {
@@ -126,7 +127,7 @@ func (f Folder) moveToBackup(ctx context.Context, store journalStore, generation
 	if err != nil {
 		return "", fmt.Errorf("set the earlier state aside: %w", err)
 	}
-	if err := f.FS.Remove(ctx, path.Join(f.Dir, scratchName)); err != nil {
+	if err := f.FS.Remove(ctx, path.Join(f.Dir, marker)); err != nil {
 		return "", fmt.Errorf("end the start from scratch: %w", err)
 	}
 	return backup, nil

@@ -30,6 +30,8 @@ type Plan struct {
 	HidesPosition bool `json:"hides_position,omitempty"`
 	// Definition describes the source for a writer that may create its target; otherwise nil.
 	Definition *plugins.Definition `json:"definition,omitempty"`
+	// SourceDigest tells whether the columns or keys of the source have changed since. It is empty if nothing can tell that.
+	SourceDigest string `json:"source_digest,omitempty"`
 	// ToolSessions is that of plugins.Setup. A plan of a FlinkX or DataX job without it has the older rules.
 	ToolSessions bool `json:"tool_sessions,omitempty"`
 	// HashesDigits is set in each plan after weft 0.4.0. It is the opposite of plugins.Setup.HashesDoubles.

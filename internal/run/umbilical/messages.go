@@ -70,6 +70,8 @@ type Assignment struct {
 	Task *job.Task `json:"task,omitempty"`
 	// Table is what the task or the snapshot belongs to, in a run with many tables; otherwise nil.
 	Table *Table `json:"table,omitempty"`
+	// Planned is job.Plan.Created of the task. It changes when a table is planned again during its run.
+	Planned time.Time `json:"planned,omitzero"`
 	// Stream comes in place of a task.
 	Stream *Stream `json:"stream,omitempty"`
 	// Round is the run for which an idle container of a repeated run shall work. It comes without a task.
