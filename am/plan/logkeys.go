@@ -51,7 +51,7 @@ func (p changePlanner) isConstant(i int) bool {
 		!transform.Steps(p.Spec.Transforms).DependsOnTime(p.plan.Columns[i].Name)
 }
 
-// planMirror sets the Mirror of the plan, or else says why it cannot.
+// planMirror lets the plan read the changes of a part of the window, or else says why it cannot apply them.
 func (p changePlanner) planMirror(ctx context.Context, part *changelog.Part) (why string, err error) {
 	if p.plan.Logged, why = p.mirrorOf(part.TableState, part.Changes == 0); why != "" {
 		return why, nil
@@ -63,11 +63,27 @@ func (p changePlanner) planMirror(ctx context.Context, part *changelog.Part) (wh
 	}
 	defer job.Close("reader", reader, &err)
 	changes, _ := plugins.As[*changelog.ChangeReader](reader) // the plan asks for it
-	if err = changes.CheckKeys(ctx); errors.Is(err, cdc.ErrIncomplete) {
-		p.plan.Logged = nil
-		return "the log has a key that weft cannot read", nil
+	if p.plan.Logged.IsAppend() {
+		why, err = p.refuseAppend(ctx, changes)
+	} else if err = changes.CheckKeys(ctx); errors.Is(err, cdc.ErrIncomplete) {
+		why, err = "the log has a key that weft cannot read", nil
 	}
-	return "", err
+	if why != "" {
+		p.plan.Logged = nil
+	}
+	return why, err
+}
+
+// refuseAppend says why changes cannot be added to a table without a key; "" if they can.
+func (p changePlanner) refuseAppend(ctx context.Context, changes *changelog.ChangeReader) (why string, err error) {
+	why = "the target can only replace all its rows"
+	if p.target.CanAppend() {
+		why, err = changes.RefuseAppend(ctx)
+	}
+	if why == "" {
+		return "", err
+	}
+	return "the table has no key, and " + why, nil
 }
 
 func hasSummerTime(name string) bool {

@@ -163,12 +163,8 @@ const keyMayRepeat = "the key may repeat in the source"
 
 // storedPosition is also invalid with a key that may repeat, because only a comparison would notice that.
 func (p changePlanner) storedPosition(ctx context.Context, reader any) (tablesync.Position, error) {
-	load := p.target.StoredPosition
-	if p.Streamed != nil {
-		load = p.target.StreamedPosition
-	}
-	stored, err := load(ctx)
-	if err != nil || stored.WhyInvalid != "" || p.Streamed != nil && p.target.Key() == nil {
+	stored, err := p.target.StoredPosition(ctx)
+	if err != nil || stored.WhyInvalid != "" || p.target.Key() == nil {
 		return stored, err
 	}
 	if isUnique, err := p.isKeyUnique(ctx, reader); !isUnique {

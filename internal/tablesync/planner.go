@@ -215,20 +215,11 @@ func (p *Planner) AltersTarget() bool { return p.plan.Table.IsAltered }
 
 // StoredPosition returns the position from which this run could continue.
 func (p *Planner) StoredPosition(ctx context.Context) (Position, error) {
-	return p.storedPosition(ctx, true)
-}
-
-// StreamedPosition is StoredPosition for a stream, which also takes a table without a key.
-func (p *Planner) StreamedPosition(ctx context.Context) (Position, error) {
-	return p.storedPosition(ctx, false)
-}
-
-func (p *Planner) storedPosition(ctx context.Context, needsKey bool) (Position, error) {
 	table := p.plan.Table
 	if table.IsNew {
 		return missingPosition(decide.ReasonNewTarget), nil
 	}
-	stored, unusable, err := p.loadPosition(ctx, needsKey)
+	stored, unusable, err := p.loadPosition(ctx)
 	why := ""
 	switch {
 	case stored.IsMissing() || err != nil:
@@ -255,13 +246,15 @@ func (p *Planner) TakesReplay(ctx context.Context) (hasRows bool, whyNot string,
 	if table.IsNew {
 		return false, "", nil
 	}
-	stored, unusable, err := p.loadPosition(ctx, true)
+	stored, unusable, err := p.loadPosition(ctx)
 	switch {
 	case err != nil || p.base != nil && stored.IsMissing():
 		return false, "", err
 	case p.base != nil:
 		return true, cmp.Or(stored.WhyInvalid, unusable), nil
-	case table.HasKey && table.Key == nil:
+	case !table.HasKey:
+		unusable = noKey
+	case table.Key == nil:
 		unusable = "different rows may get the same key in the target"
 	}
 	hasRows, err = p.hasRows(ctx)
@@ -269,17 +262,27 @@ func (p *Planner) TakesReplay(ctx context.Context) (hasRows bool, whyNot string,
 }
 
 // loadPosition also says why changes cannot be applied to this table; "" if they can.
-func (p *Planner) loadPosition(ctx context.Context, needsKey bool) (_ Position, unusable string, _ error) {
+func (p *Planner) loadPosition(ctx context.Context) (_ Position, unusable string, _ error) {
 	if renewer, ok := p.renewer(); ok {
 		base, err := findBase(ctx, renewer)
 		p.base = &base
 		return base.position, p.refuseRenewal(renewer), err
 	}
-	if !p.plan.Table.HasKey && needsKey {
-		unusable = "the target has no key"
-	}
 	stored, err := p.positionIn(ctx, p.record)
+	if !p.plan.Table.HasKey && stored.Newest != nil { // a sync by a column reads some rows twice
+		unusable = noKey
+	}
 	return stored, unusable, err
+}
+
+const noKey = "the target has no key"
+
+// CanAppend reports whether the inserted rows of a log can be added to a table without a key. A plugins.Renewer writes
+// them beside its earlier rows.
+func (p *Planner) CanAppend() bool {
+	_, isRenewer := p.renewer()
+	_, isAppender := plugins.As[rowsync.Appender](p.writer)
+	return isRenewer || isAppender
 }
 
 // SetPosition gives the position that the run stores when it has succeeded.

@@ -85,9 +85,6 @@ func (p *Planner) useSourceKey() {
 
 // refuseRenewal says why the earlier rows cannot be merged with changes; "" if they can.
 func (p *Planner) refuseRenewal(renewer plugins.Renewer) string {
-	if p.Key() == nil {
-		return "the rows have no primary key"
-	}
 	for _, i := range p.Key() {
 		if from, to := p.o.Plan.Columns[i], p.o.Plan.Target[i]; !keepsValuesApart(from, to) {
 			return fmt.Sprintf("different values of the key column %q may be one in the target", from.Name)

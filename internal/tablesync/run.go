@@ -117,7 +117,7 @@ func (r *Run) Begin(ctx context.Context) error {
 }
 
 // claim makes a record that of this run. It takes the position away, so the table is compared after a run that has not
-// come to its end. Only the position of a log stays, because its changes can be applied twice.
+// come to its end. Only the position of a log stays, if the table has a key: its changes can then be applied twice.
 func (r *Run) claim(ctx context.Context, now *loadedRecord) error {
 	switch {
 	case r.isOwn(now):
@@ -143,7 +143,7 @@ func (r *Run) claim(ctx context.Context, now *loadedRecord) error {
 		now.MarkColumns = append(now.MarkColumns, mark)
 	}
 	switch {
-	case r.reads == plugins.ReadsLoggedRows && !r.isReplay():
+	case r.reads == plugins.ReadsLoggedRows && !r.isReplay() && !r.o.Plan.Logged.IsAppend():
 		now.Position.Log = LogCursor{At: now.Position.Log.At}
 	case r.plan.Next != nil:
 		now.Position = now.Position.doubted("the last sync has not succeeded")
@@ -197,7 +197,7 @@ func (r *Run) Finish(ctx context.Context, units iter.Seq[plugins.Manifest]) erro
 	case r.info().CommitsRecord:
 		return nil
 	}
-	if viewOf(units) != "" {
+	if r.snapshotOf(units) != "" {
 		var err error
 		if r.wasReread, err = r.o.Folder.Notebook().Has(ctx, noteReread); err != nil {
 			return err
@@ -221,12 +221,12 @@ func (r *Run) Finish(ctx context.Context, units iter.Seq[plugins.Manifest]) erro
 	})
 }
 
-// noteReread says that the group of a table without a key may have read it again, in another view than its slot.
+// noteReread says that the group of a table may have read rows of it again, in another snapshot than its slot.
 const noteReread = "reread"
 
 // NoteReread precedes each read of the table by its group.
 func (r *Run) NoteReread(ctx context.Context) error {
-	if !r.IsSync() || r.wasReread || r.plan.Table.Key != nil || r.plan.Next == nil {
+	if !r.IsSync() || r.wasReread || !r.plan.needsSnapshot(r.o.Plan) {
 		return nil
 	}
 	if err := r.o.Folder.Notebook().Add(ctx, noteReread); err != nil && !errors.Is(err, fs.ErrExist) {
@@ -246,7 +246,7 @@ func (r *Run) settle(next *record, units iter.Seq[plugins.Manifest]) {
 	next.OldRows = 0
 	next.Key = r.plan.KeyDigest
 	next.Position = r.plan.Next
-	if view := viewOf(units); view != "" && next.Position != nil && !r.wasReread {
+	if view := r.snapshotOf(units); view != "" && next.Position != nil && !r.wasReread {
 		next.Position = new(*next.Position)
 		next.Position.Snapshot = view
 	}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"iter"
 
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
@@ -30,14 +31,25 @@ func ForSlot(writer plugins.Writer, o Options) (plugins.Writer, error) {
 	return &slotWriter{Writer: writer, keys: &r.keys, sampler: sampler{columns: r.plan.Sampled}, view: o.Snapshot}, nil
 }
 
-// NeedsSnapshot reports whether a plan compares a table without a key, and stores the position of a log after that.
+// NeedsSnapshot reports whether the slots must record the snapshot of their rows for the next position. That is so if a
+// sync by log compares a table without a key, and if it applies changes.
 func NeedsSnapshot(plan *job.Plan) bool {
 	var p syncPlan
-	return json.Unmarshal(plan.Sync, &p) == nil && p.Next != nil && p.Next.Log.At != "" && !p.Table.HasKey && p.Table.Key == nil
+	return json.Unmarshal(plan.Sync, &p) == nil && p.needsSnapshot(plan)
 }
 
-// viewOf returns the view of a run that has read all rows in one; otherwise "".
-func viewOf(units iter.Seq[plugins.Manifest]) (view cdc.Snapshot) {
+func (p *syncPlan) needsSnapshot(plan *job.Plan) bool {
+	if p.Next == nil || p.Next.Log.At == "" || p.Next.Replays {
+		return false
+	}
+	return plan.IsByLog || !p.Table.HasKey && p.Table.Key == nil
+}
+
+// snapshotOf returns the snapshot in which the run has read all its rows; "" if there is no single one, or if it is unknown.
+func (r *Run) snapshotOf(units iter.Seq[plugins.Manifest]) (view cdc.Snapshot) {
+	if plan := r.o.Plan; r.plan.needsSnapshot(plan) && plan.IsByLog && (plan.Logged.IsAppend() || plan.Logged.Changes == 0) {
+		return changelog.ExactSnapshot
+	}
 	for unit := range units {
 		if unit.View == "" || view != "" && view != cdc.Snapshot(unit.View) {
 			return ""

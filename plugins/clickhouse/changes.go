@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -15,7 +16,19 @@ import (
 // repeated, because a row with the same version replaces itself.
 
 // addsVersions reports whether the run adds to a versioned table, and replaces nothing.
-func (w *writer) addsVersions() bool { return w.config.syncs() && w.sync.Reads != plugins.ReadsAllRows }
+func (w *writer) addsVersions() bool {
+	return w.sync.Reads != plugins.ReadsAllRows && w.design.Key != nil
+}
+
+// appendsLogged reports whether the run adds the inserted rows of a log to a table without a key.
+func (w *writer) appendsLogged() bool {
+	return w.sync.Reads == plugins.ReadsLoggedRows && w.design.Key == nil
+}
+
+var _ rowsync.Appender = (*writer)(nil)
+
+// AppendsInserts implements rowsync.Appender. The commit moves the staged parts, so it cannot add one twice.
+func (w *writer) AppendsInserts() {}
 
 func (w *writer) columnNames(indexes []int) string {
 	return join(indexes, func(i int) string { return identifier(w.sync.Target[i].Name) })

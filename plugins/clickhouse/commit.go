@@ -186,6 +186,8 @@ func (w *writer) Plan(ctx context.Context, units []plugins.Manifest) (_ []plugin
 		if op.Changes, err = w.planChanges(ctx, units, tables, rows); err != nil {
 			return nil, err
 		}
+	} else if w.appendsLogged() {
+		op.Do, op.Changes = rowsync.OpSync, &plugins.Changes{Inserted: rows}
 	} else if w.config.syncs() {
 		old, err := w.askNumber(ctx, "SELECT count() FROM %s", w.currentRows(w.design.WasVersioned))
 		if err != nil {
@@ -222,6 +224,12 @@ func (w *writer) Apply(ctx context.Context, op plugins.Op) error {
 func (w *writer) publish(ctx context.Context, tables []string) error {
 	if w.config.WriteMode == modeAppend {
 		if err := w.markCommit(ctx); err != nil {
+			return err
+		}
+		return w.move(ctx, tables, w.Table)
+	}
+	if w.appendsLogged() {
+		if err := w.sync.Confirm(ctx); err != nil {
 			return err
 		}
 		return w.move(ctx, tables, w.Table)

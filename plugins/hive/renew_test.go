@@ -112,7 +112,7 @@ func TestSyncByLogReadsTheSourceIfItMust(t *testing.T) {
 	}
 	w.query("CREATE TABLE acid (id string) STORED AS ORC TBLPROPERTIES ('transactional'='true')",
 		"CREATE EXTERNAL TABLE cut (id char(9)) STORED AS ORC", "CREATE EXTERNAL TABLE txt (id string)")
-	reasons := map[string]string{"keyless": "no primary key", "acid": "the table is transactional", "cut": "may be one in the target", "txt": "a text file"}
+	reasons := map[string]string{"keyless": "the table has no key", "acid": "the table is transactional", "cut": "may be one in the target", "txt": "a text file"}
 	for table, why := range reasons {
 		flags := []string{"--by=log", "--table", table, "--writer", "jdbcUrl=" + w.hive.JDBCURL()}
 		if table == "cut" {

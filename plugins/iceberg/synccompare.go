@@ -181,7 +181,7 @@ func (c *comparison) want(key []byte) {
 // isSkipped reports whether an old file can have none of the wanted keys.
 func (c *comparison) isSkipped(file task) bool {
 	limits := slices.DeleteFunc(slices.Clone(c.limits), func(l *limit) bool { return !canLimit(l.of) })
-	isNoneWanted := c.wanted != nil && c.wanted.IsEmpty()
+	isNoneWanted := c.wanted != nil && (c.wanted.IsEmpty() || c.design.key == nil) // changes without a key only add rows
 	return isNoneWanted || isSkipped(c.design.metadata, entry{partition: file.partition, bounds: file.bounds}, limits)
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/support/spill"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -22,6 +23,11 @@ func (w *writer) syncInfo() plugins.SyncInfo {
 	}
 	return info
 }
+
+var _ rowsync.Appender = (*writer)(nil)
+
+// AppendsInserts implements rowsync.Appender. The added rows and the record are one commit.
+func (w *writer) AppendsInserts() {}
 
 // SyncKey returns the indexes of the key among the written columns.
 func (w *writer) SyncKey() (columns []int) {

@@ -73,6 +73,11 @@ func unitFilter(unit plugins.Manifest) (filter bson.Raw, _ error) {
 // TargetInfo implements plugins.TargetDescriber.
 func (w *stagedWriter) TargetInfo() plugins.TargetInfo { return w.info(w.audit) }
 
+// replacesAll reports whether the commit deletes the documents that the run has not written.
+func (w *stagedWriter) replacesAll() bool {
+	return w.config.Truncate || w.config.syncs() && w.sync.Reads == plugins.ReadsAllRows
+}
+
 // Open implements plugins.Writer.
 func (w *stagedWriter) Open(ctx context.Context, a plugins.Attempt) (*plugins.Manifest, error) {
 	if err := w.begin(ctx, a); err != nil {
@@ -211,14 +216,15 @@ func (w *stagedWriter) Plan(ctx context.Context, units []plugins.Manifest) ([]pl
 		}
 	}
 	op := plugins.Op{Do: "merge", Label: "merge the staged rows into " + w.subject(), IsLong: true}
+	var err error
 	if w.config.syncs() {
-		old, err := w.count(ctx, math.MaxInt64)
-		if err != nil {
+		op.Changes = &plugins.Changes{Inserted: rows}
+	}
+	if w.config.syncs() && w.replacesAll() {
+		if op.Changes.Deleted, err = w.count(ctx, math.MaxInt64); err != nil {
 			return nil, err
 		}
-		op.Changes = &plugins.Changes{Inserted: rows, Deleted: old}
 	}
-	var err error
 	op.Data, err = json.Marshal(filled)
 	return []plugins.Op{op}, err
 }
@@ -266,7 +272,7 @@ func (w *stagedWriter) merge(ctx context.Context, units []plugins.Manifest) erro
 			return w.failure("merge the staged rows into", err)
 		}
 	}
-	if !w.config.Truncate && !w.config.syncs() {
+	if !w.replacesAll() {
 		return nil
 	}
 	// The delete of a killed master may still run. So it must never match the run's own documents.

@@ -124,7 +124,11 @@ func (t *target) each(ctx context.Context, filter bson.M, o *options.FindOptions
 var (
 	_ plugins.KeyDeleter = (*directWriter)(nil)
 	_ plugins.SyncTarget = (*stagedWriter)(nil)
+	_ rowsync.Appender   = (*target)(nil)
 )
+
+// AppendsInserts implements rowsync.Appender. Rows without a key are staged, and a repeated merge finds them by their _id.
+func (t *target) AppendsInserts() {}
 
 // UseSync implements plugins.SyncTarget.
 func (t *target) UseSync(run plugins.SyncRun) { t.sync = run }

@@ -75,7 +75,7 @@ func TestSyncByLogFindsKeysThatTheTargetPads(t *testing.T) {
 // PostgreSQL compares money with no number.
 func TestSyncReplacesATableWhoseKeyIsMoney(t *testing.T) {
 	newLoggedPostgres(t).follows(newPostgres(t), logCase{"CREATE TABLE t (id money PRIMARY KEY); INSERT INTO t VALUES (1), (2)", firstSync.why},
-		logCase{"DELETE FROM t WHERE id = '1'", "the target has no key"})
+		logCase{"DELETE FROM t WHERE id = '1'", "the table has no key"})
 }
 
 func TestSyncByLogComparesWhereKeysAreInDoubt(t *testing.T) {

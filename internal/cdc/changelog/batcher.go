@@ -126,11 +126,7 @@ func (b *Batcher) add(table int, change *cdc.Change) error {
 	if b.isOver {
 		return nil
 	}
-	overlap := &b.Overlaps[table]
-	isCopied, isKnown := false, b.offset >= overlap.End
-	if !isKnown && overlap.Snapshot != "" {
-		isCopied, isKnown = b.snapshots.IsInSnapshot(overlap.Snapshot, b.offset, change)
-	}
+	isCopied, isKnown := b.Overlaps[table].has(b.snapshots, b.offset, change)
 	if isCopied {
 		return nil
 	}

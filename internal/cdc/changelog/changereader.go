@@ -16,8 +16,8 @@ import (
 // ChangePlan says which changes a sync by log applies to one table.
 type ChangePlan struct {
 	Extent
-	// Key has the indexes of the reader's columns that become the key of the target, in its order. Only a stream
-	// takes a table without one.
+	// Key has the indexes of the reader's columns that become the key of the target, in its order. It is empty for
+	// a table without a key, whose changes outside of a stream must all be inserts.
 	Key []int `json:"key"`
 	// Shard counts from 1 if a stream reads one of several merged tables.
 	Shard int `json:"-"`
@@ -47,6 +47,9 @@ type ChangeReader struct {
 	images       imageSource
 	wanted       map[string]bool // the keys that are looked up next
 	isLookingUp  bool
+	// deletedKeys counts the wanted keys that are known to be gone at the end of the window.
+	deletedKeys int
+	snapshot    *cdc.RecordedSnapshot // nil unless the run needs it
 
 	// Set by Load and its like.
 	loaded       *imageList
@@ -91,6 +94,12 @@ func newChangeReader(source cdc.Source, spool Spool, plan ChangePlan, columns []
 // Unwrap returns the reader of the table; see plugins.As.
 func (m *ChangeReader) Unwrap() plugins.Reader { return m.inner }
 
+// RecordSnapshots stores ExactSnapshot, until the reader looks up a row that may have changed after the window.
+func (m *ChangeReader) RecordSnapshots(into *cdc.RecordedSnapshot) {
+	m.snapshot = into
+	into.Store(ExactSnapshot)
+}
+
 // Splits implements plugins.Splitter. The split has no positions, so it is never divided.
 func (m *ChangeReader) Splits(context.Context, int) ([]plugins.Split, error) {
 	if m.plan.Changes == 0 {
@@ -101,13 +110,18 @@ func (m *ChangeReader) Splits(context.Context, int) ([]plugins.Split, error) {
 
 // Open implements plugins.Reader.
 func (m *ChangeReader) Open(ctx context.Context, _ plugins.Split, _ plugins.Position) (err error) {
-	m.wanted, m.isLookingUp = map[string]bool{}, false
+	m.wanted, m.deletedKeys, m.isLookingUp = map[string]bool{}, 0, false
 	if m.loaded != nil {
 		m.images = m.loaded
 		return m.openDecoders(ctx)
 	}
 	if m.rows, err = m.source.NewDecoder(ctx, m.columns); err != nil {
 		return err
+	}
+	if m.plan.IsAppend() {
+		m.closeImages()
+		m.images = &imageCursor{Cursor: m.spool.Read(m.plan.Extent)}
+		return nil
 	}
 	return m.openImages(ctx)
 }
@@ -118,14 +132,22 @@ func (m *ChangeReader) openDecoders(ctx context.Context) (err error) {
 		m.rows, err = m.source.NewDecoder(ctx, m.columns)
 	}
 	if m.keys == nil && len(m.keyColumns) > 0 && err == nil {
-		m.keys, err = m.source.NewDecoder(ctx, m.keyColumns)
+		err = m.openKeyDecoder(ctx)
+	}
+	return err
+}
+
+func (m *ChangeReader) openKeyDecoder(ctx context.Context) error {
+	decoder, err := m.source.NewDecoder(ctx, m.keyColumns)
+	if err == nil {
+		m.keys = keyDecoder{decoder}
 	}
 	return err
 }
 
 func (m *ChangeReader) openImages(ctx context.Context) (err error) {
 	m.closeImages()
-	if m.keys, err = m.source.NewDecoder(ctx, m.keyColumns); err != nil {
+	if err := m.openKeyDecoder(ctx); err != nil {
 		return err
 	}
 	newest, err := m.newestImages(ctx)
@@ -160,7 +182,7 @@ func (m *ChangeReader) CheckKeys(ctx context.Context) (err error) {
 	if m.plan.Changes == 0 || m.isReplayer {
 		return nil
 	}
-	if m.keys, err = m.source.NewDecoder(ctx, m.keyColumns); err != nil {
+	if err := m.openKeyDecoder(ctx); err != nil {
 		return err
 	}
 	all := &imageCursor{Cursor: m.spool.Read(m.plan.Extent)}
@@ -210,6 +232,9 @@ func (m *ChangeReader) Read(ctx context.Context, b *plugins.Batch) error {
 		return io.EOF
 	}
 	m.isLookingUp = true
+	if m.snapshot != nil && len(m.wanted) > m.deletedKeys {
+		m.snapshot.Store("")
+	}
 	if m.beforeLookUp != nil {
 		if err := m.beforeLookUp(ctx); err != nil {
 			return err
@@ -224,7 +249,10 @@ func (m *ChangeReader) Read(ctx context.Context, b *plugins.Batch) error {
 
 // decode adds the row of an image to b, or its key to those that are looked up.
 func (m *ChangeReader) decode(b *plugins.Batch, i image) error {
-	if !m.source.SelectsInSQL() {
+	if i.layout == deletedKeyLayout {
+		m.deletedKeys++
+	}
+	if !m.source.SelectsInSQL() && !isCascadedKey(i.layout) {
 		if err := m.rows.Append(b, i.layout, i.data); !errors.Is(err, cdc.ErrIncomplete) || len(m.keyColumns) == 0 {
 			return err
 		}
@@ -255,7 +283,7 @@ func (m *ChangeReader) lookUp(ctx context.Context, b *plugins.Batch) error {
 	found.Reset(m.columns)
 	found.MaxRows, found.MaxBytes = b.MaxRows, b.MaxBytes
 	if err := m.inner.Read(ctx, found); err == io.EOF {
-		m.isLookingUp = false
+		m.isLookingUp, m.deletedKeys = false, 0
 		clear(m.wanted)
 		return nil
 	} else if err != nil {
@@ -278,7 +306,7 @@ func (m *ChangeReader) lookUp(ctx context.Context, b *plugins.Batch) error {
 
 // ChangedKeys passes the key of each changed row to visit, once.
 func (m *ChangeReader) ChangedKeys(ctx context.Context, visit func(keys *plugins.Batch) error) error {
-	if m.plan.Changes == 0 {
+	if m.plan.Changes == 0 || m.plan.IsAppend() {
 		return nil
 	}
 	if err := m.openImages(ctx); err != nil {

@@ -18,7 +18,7 @@ type KeptPlan struct {
 	// Version is the name of a plugins.Version, and Rows what its record counts.
 	Version string `json:"version"`
 	Rows    int64  `json:"rows"`
-	// Key has the indexes of the written columns that identify a row.
+	// Key has the indexes of the written columns that identify a row. Without a key, all earlier rows stay.
 	Key []int `json:"key"`
 	// FirstSplit is the id of the first split of these rows. The earlier ones have the changes.
 	FirstSplit int `json:"first_split"`
@@ -27,7 +27,7 @@ type KeptPlan struct {
 // Has reports whether a split has earlier rows. p may be nil.
 func (p *KeptPlan) Has(split int) bool { return p != nil && split >= p.FirstSplit }
 
-// KeptRowsHint is that of a failure for which the earlier rows may be to blame. The master then takes their position away.
+// KeptRowsHint is the hint of a failure for which the earlier rows may be to blame. The master then takes their position away.
 const KeptRowsHint = "sync again: that reads the table from the source"
 
 // Renewal is the reader of such a sync. Its first split has the changed rows. The others have the rows of the version,
@@ -40,7 +40,7 @@ type Renewal struct {
 	kept    plugins.Reader // nil before its first split
 	isKept  bool           // the open split has earlier rows
 
-	changed *spill.Set // nil if the log has no change
+	changed *spill.Set // nil if the log changes no earlier row
 	key     rowkey.Key
 	text    []byte
 	gone    []int
@@ -110,8 +110,8 @@ func (r *Renewal) loadChangedKeys(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, reader.Close()) }()
-	mirror, _ := plugins.As[*ChangeReader](reader) // NewChanges promises one
-	if mirror.plan.Changes == 0 {
+	changes, _ := plugins.As[*ChangeReader](reader) // NewChanges promises one
+	if changes.plan.Changes == 0 || changes.plan.IsAppend() {
 		return nil
 	}
 	var written []plugins.Column
@@ -120,16 +120,16 @@ func (r *Renewal) loadChangedKeys(ctx context.Context) (err error) {
 		written = append(written, r.o.Target[i])
 		key = append(key, rowkey.KeyColumn{Index: n, Scale: timeDigits})
 	}
-	convert, err := plugins.NewBatchConverter(mirror.KeyColumns(), written, r.o.Zone)
+	convert, err := plugins.NewBatchConverter(changes.KeyColumns(), written, r.o.Zone)
 	if err != nil {
 		return err
 	}
 	r.closeChangedKeys()
-	if r.changed, err = spill.NewSet(2 * mirror.plan.Changes); err != nil { // an update may have two keys
+	if r.changed, err = spill.NewSet(2 * changes.plan.Changes); err != nil { // an update may have two keys
 		return err
 	}
 	var refused plugins.Refusals
-	return mirror.ChangedKeys(ctx, func(keys *plugins.Batch) error {
+	return changes.ChangedKeys(ctx, func(keys *plugins.Batch) error {
 		refused.Reset(keys.Rows)
 		convert.Convert(keys, &refused)
 		for row := range keys.Rows {

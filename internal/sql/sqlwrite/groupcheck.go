@@ -255,7 +255,7 @@ func (g *group) suspects(ctx context.Context, l *groupLink) (clauses []string, _
 	stays := "1 = 1"
 	if child := l.from; child != nil {
 		clauses = append(clauses, child.staging+" c WHERE 1 = 1")
-		if !child.hasKey() {
+		if !child.keepsOldRows() {
 			return clauses, nil
 		}
 		stays = child.stays("c")
@@ -292,7 +292,7 @@ func (g *group) lockParents(ctx context.Context, l *groupLink, parents string) (
 // goingParents returns FROM and WHERE clauses for the rows of the parent that give up their referenced values.
 func (l *groupLink) goingParents() (clauses []string) {
 	m := l.to
-	if m == nil {
+	if m == nil || m.isAppend {
 		return nil
 	}
 	if !m.hasKey() {
@@ -336,7 +336,7 @@ func (l *groupLink) lacksParent() string {
 	switch {
 	case m == nil:
 		return "NOT " + exists(l.quotedParent+" x", refers)
-	case m.hasKey():
+	case m.keepsOldRows():
 		return "NOT " + exists(m.staging+" x", refers) + " AND NOT " + exists(m.into+" x", refers+" AND "+m.stays("x"))
 	case len(keyNamed(m.table.Keys, l.references)) > 0:
 		return "NOT " + exists(m.staging+" x", refers)

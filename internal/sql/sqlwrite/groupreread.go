@@ -139,10 +139,13 @@ func (g *group) replace(ctx context.Context, m *groupTable, keys [][]*string) (e
 	} else {
 		err = m.remove(ctx, columns, keys)
 	}
-	if err != nil {
-		return err
+	if err == nil {
+		err = g.restage(ctx, m, columns, keys)
 	}
-	return g.restage(ctx, m, columns, keys)
+	if err == nil && columns == nil { // all rows are staged now; after a failure the savepoint brings the earlier ones back
+		m.isAppend = false
+	}
+	return err
 }
 
 // remove takes the rows with certain values out of the future rows.

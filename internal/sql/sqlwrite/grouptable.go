@@ -16,6 +16,7 @@ import (
 //
 //	with a key     the staged rows, and the rows of the target that are neither staged nor in the table of deletes
 //	without one    the staged rows; so it is with a table that the run has created
+//	in an append   the staged rows, and all rows of the target
 type groupTable struct {
 	merge
 	index    int             // in plugins.Group.Members
@@ -29,6 +30,9 @@ type groupTable struct {
 }
 
 func (m *groupTable) hasKey() bool { return len(m.key) > 0 }
+
+// keepsOldRows reports whether the future rows include some that are not staged.
+func (m *groupTable) keepsOldRows() bool { return m.hasKey() || m.isAppend }
 
 // isChanged reports whether the transaction of the group writes to the table. A new table gets its rows by a swap afterwards.
 func (m *groupTable) isChanged() bool {
@@ -57,6 +61,9 @@ func (m *groupTable) columnsOf(names []string) []int {
 
 // stays returns the condition for a row of the target that keeps its values.
 func (m *groupTable) stays(alias string) string {
+	if m.isAppend {
+		return "1 = 1"
+	}
 	condition := "NOT " + exists(m.staging+" n", equal("n", m.key, alias, m.key))
 	if m.removesRows() {
 		condition += " AND NOT " + exists(m.deletes+" d", equal("d", m.key, alias, m.key))

@@ -121,6 +121,8 @@ func (w *Writer) changeRows(ctx context.Context, s Session, isCompared bool, uni
 	case err != nil || isApplied:
 	case w.plan.rebuilds():
 		err = w.rebuild(ctx, s)
+	case w.appends():
+		err = w.appendRows(ctx, s)
 	case isCompared || w.comparesContents():
 		err = w.mergeRows(ctx, s, units)
 	default:

@@ -21,6 +21,8 @@ type difference struct {
 	hasDeletesTable bool
 	// rewritten counts the old rows of a table without a key that are deleted, also to be inserted again.
 	rewritten int64
+	// isAppend says that a table without a key keeps all its old rows, and gets the staged ones too.
+	isAppend bool
 }
 
 func (w *Writer) forgetDifference() {
@@ -33,7 +35,7 @@ func (w *Writer) forgetDifference() {
 // findDifference sets w.difference from the keys of the units and of the target.
 func (w *Writer) findDifference(ctx context.Context, s Session, units []plugins.Manifest) (err error) {
 	w.forgetDifference()
-	d := new(difference)
+	d := &difference{isAppend: w.appends()}
 	w.difference = d
 	defer func() {
 		if err != nil {

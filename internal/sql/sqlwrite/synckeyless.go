@@ -75,6 +75,9 @@ func (m merge) counted() string {
 
 // countKeyless sets the counts of the difference.
 func (m merge) countKeyless(ctx context.Context) error {
+	if m.isAppend {
+		return m.countAppended(ctx)
+	}
 	if !m.writer.comparesContents() {
 		return m.countReplaced(ctx)
 	}
@@ -131,6 +134,9 @@ func (m merge) deleteKeyless(ctx context.Context) error {
 
 // insertKeyless follows deleteKeyless.
 func (m merge) insertKeyless(ctx context.Context) error {
+	if m.isAppend {
+		return m.appendStaged(ctx)
+	}
 	if m.Inserted == 0 && m.rewritten == m.Deleted { // no row is new, and none comes back
 		return nil
 	}

@@ -202,7 +202,10 @@ func (m merge) isLive() string { return m.writer.isLiveIn(m.table) }
 
 // requireResult counts the rows before the transaction commits.
 func (m merge) requireResult(ctx context.Context) error {
-	if m.writer.isRecent() {
+	if m.isAppend { // no count can tell the new rows from equal old ones
+		return nil
+	}
+	if m.writer.isRecent() && len(m.key) > 0 {
 		return m.requireRows(ctx, m.stagedInTarget(), m.Inserted+m.Updated, "the table would get")
 	}
 	return m.requireRows(ctx, m.into+" WHERE "+m.isLive(), m.Inserted+m.Updated+m.Unchanged+m.kept, "the table would have")
