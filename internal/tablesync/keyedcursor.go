@@ -4,7 +4,9 @@ import (
 	"context"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // ownCursor is the StreamCursor of one table in a keyed store. It is in the record of that table:
@@ -96,6 +98,7 @@ func (c *ownCursor) write(ctx context.Context, cursor LogCursor) error {
 			return ErrStreamFenced
 		}
 		r.Position.Log = cursor
+		c.keepSeen(r.Position)
 		r.OldRows = c.oldRows
 		for _, change := range c.edits {
 			change(&r.record)
@@ -108,6 +111,20 @@ func (c *ownCursor) write(ctx context.Context, cursor LogCursor) error {
 	c.mustJoin, c.isChanged, c.edits = false, false, nil
 	c.storedAt = time.Now()
 	return nil
+}
+
+// keepSeen notes how far queries have seen, because the cursor of a table with later rows cannot say that. A cascade can be
+// followed through the table only if no query has seen it. A table without a key keeps its own snapshot: no stream changes it.
+func (c *ownCursor) keepSeen(p *Position) {
+	hasWritten := c.isAhead || c.isChanged || changelog.BoundOf(p.Snapshot) != ""
+	if !hasWritten || c.reached.Seen == "" {
+		return
+	}
+	seen := c.reached.Seen
+	if p.Snapshot == changelog.ExactSnapshot && !c.reached.IsExact { // the last run has sent no query, and no stream has committed since
+		seen = c.reached.At
+	}
+	p.Snapshot = changelog.SnapshotBefore(cdc.Position(seen))
 }
 
 // Settle implements StreamCursor. A stream that has ended in order has released the table already.

@@ -3,6 +3,7 @@ package clickhouse
 import (
 	"context"
 
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -15,4 +16,12 @@ func (w *writer) Contents(context.Context) (plugins.Contents, error) {
 		return newReader(&ReaderConfig{Connection: w.config.Connection, Final: true}, setup), nil
 	}
 	return c, nil
+}
+
+var _ rowsync.Searcher = (*reader)(nil)
+
+// Narrow implements rowsync.Searcher.
+func (r *reader) Narrow(_ context.Context, s rowsync.Search) error {
+	r.config.Column, r.config.Where = s.Columns, s.Condition(identifier)
+	return nil
 }

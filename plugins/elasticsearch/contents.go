@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -52,4 +53,16 @@ type contentsReader struct{ *reader }
 // Describe implements plugins.Describer.
 func (r contentsReader) Describe(context.Context) ([]plugins.Column, error) {
 	return slices.Clone(r.setup.Columns), nil
+}
+
+var _ rowsync.Searcher = contentsReader{}
+
+// Narrow implements rowsync.Searcher. It refreshes the index, because a killed stream may have left rows that no search sees.
+func (r contentsReader) Narrow(ctx context.Context, s rowsync.Search) error {
+	var columns []plugins.Column
+	for _, name := range s.Columns {
+		columns = append(columns, r.setup.Columns[slices.IndexFunc(r.setup.Columns, func(c plugins.Column) bool { return c.Name == name })])
+	}
+	r.setup.Columns = columns
+	return r.client.refresh(ctx, r.config.Index[0])
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -22,4 +23,12 @@ func (w *writer) Contents(context.Context) (plugins.Contents, error) {
 		return &reader{table: w.services.table(&config.Address), config: config, setup: setup}, nil
 	}
 	return c, nil
+}
+
+var _ rowsync.Searcher = (*reader)(nil)
+
+// Narrow implements rowsync.Searcher. It reads only the columns of the search.
+func (r *reader) Narrow(_ context.Context, s rowsync.Search) error {
+	r.config.Column = s.Columns
+	return nil
 }

@@ -3,6 +3,9 @@ package mongodb
 import (
 	"context"
 
+	"go.mongodb.org/mongo-driver/v2/bson"
+
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -18,4 +21,20 @@ func (t *target) Contents(context.Context) (plugins.Contents, error) {
 		return newReader(&ReaderConfig{Connection: t.config.Connection}, setup), nil
 	}
 	return c, nil
+}
+
+var _ rowsync.Searcher = (*reader)(nil)
+
+// Narrow implements rowsync.Searcher. The reader asks only for the fields of Setup.Columns anyway.
+func (r *reader) Narrow(_ context.Context, s rowsync.Search) error {
+	if s.AnyOf == nil {
+		return nil
+	}
+	var terms bson.A
+	for _, n := range s.AnyOf {
+		terms = append(terms, bson.M{n.Column: bson.M{"$in": n.Values}})
+	}
+	query, err := bson.MarshalExtJSON(bson.M{"$or": terms}, true, false)
+	r.config.Query = string(query)
+	return err
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// The server does not log what a foreign key cascades. A stream repeats the cascade of a delete in the target. Any other
+// The server does not log what a foreign key cascades. The sink may follow the cascade of a delete itself. Any other
 // cascade is a gap of the child.
 
 // deleteRule is what a foreign key does to a child whose parent is deleted.
@@ -44,33 +44,36 @@ func cascadesAmong(wanted []*loggedTable, names []cdc.Table) map[*loggedTable][]
 	return found
 }
 
-// passesCascades reports whether the sink of a stream can repeat all that a delete in a table causes.
-func (w *windowReader) passesCascades(t *loggedTable) bool {
-	if w.streamSink == nil {
-		return false
-	}
-	passes, ok := w.passed[t]
-	if !ok {
-		passes = w.hasPlainCascades(t, map[*loggedTable]bool{})
-		w.passed[t] = passes
-	}
-	return passes
+// followsFrom reports whether the sink takes the deletes of a parent in place of the gaps of its children.
+func (w *windowReader) followsFrom(parent *loggedTable) bool {
+	return slices.ContainsFunc(w.places[parent], func(i int) bool { return w.tables[i].FollowsCascades })
 }
 
-func (w *windowReader) hasPlainCascades(t *loggedTable, isSeen map[*loggedTable]bool) bool {
-	if isSeen[t] {
-		return true
+// followsInto reports whether the sink finds the rows of a child that a cascade has reached.
+func (w *windowReader) followsInto(child *loggedTable) bool {
+	places := w.places[child]
+	return len(places) > 0 && !slices.ContainsFunc(places, func(i int) bool { return !w.tables[i].FollowsCascades })
+}
+
+// gapInUnfollowed gives a gap to each descendant in which the sink cannot repeat a delete of a table. A gap lasts, so one
+// call for each table is enough.
+func (w *windowReader) gapInUnfollowed(t *loggedTable) {
+	if w.passed[t] {
+		return
 	}
-	isSeen[t] = true
-	if len(w.places[t]) == 0 {
-		return false
-	}
-	return !slices.ContainsFunc(t.deleteRules, func(rule *deleteRule) bool {
-		if rule.SetsNull {
-			return rule.isUnclear || len(w.places[rule.child]) == 0 || rule.changesMore()
+	w.passed[t] = true
+	for _, c := range t.children {
+		if c.isEarlier && c.onDelete { // the sink does not know a foreign key that is gone
+			w.gap(c.child, cascadeGap(t))
 		}
-		return rule.isUnclear || !w.hasPlainCascades(rule.child, isSeen)
-	})
+	}
+	for _, rule := range t.deleteRules {
+		if rule.isUnclear || !w.followsInto(rule.child) || rule.SetsNull && rule.changesMore() {
+			w.gap(rule.child, cascadeGap(t))
+		} else if !rule.SetsNull {
+			w.gapInUnfollowed(rule.child)
+		}
+	}
 }
 
 // changesMore reports whether a NULL in the columns may change a computed column, or cascade further.
@@ -84,8 +87,10 @@ func (r *deleteRule) changesMore() bool {
 // followCascades finds the children that the last row of a map has changed. checksKeys is foreign_key_checks of its session.
 func (w *windowReader) followCascades(m *tableMap, checksKeys bool) {
 	w.change.Cascades = false
-	if w.change.Op == cdc.Delete && len(m.table.deleteRules) > 0 && w.passesCascades(m.table) {
-		w.change.Cascades = checksKeys
+	if w.change.Op == cdc.Delete && len(m.table.deleteRules) > 0 && w.followsFrom(m.table) {
+		if w.change.Cascades = checksKeys; checksKeys {
+			w.gapInUnfollowed(m.table)
+		}
 		return
 	}
 	for i, c := range m.table.children {

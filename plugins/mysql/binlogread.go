@@ -24,9 +24,6 @@ func (l *binlog) newWindowReader(tables []cdc.TableRequest, sink cdc.Sink) *wind
 		if t.engine == partEngine {
 			w.merges.parts = append(w.merges.parts, t)
 		}
-		if name.FollowsCascades {
-			w.streamSink = sink
-		}
 	}
 	return w
 }
@@ -51,9 +48,8 @@ type windowReader struct {
 	statements windowStatements
 	merges     mergeTables
 
-	// streamSink is sink if any table follows cascades, and otherwise nil. passed has the results of passesCascades.
-	streamSink cdc.Sink
-	passed     map[*loggedTable]bool
+	// passed has the tables for which gapInUnfollowed is done.
+	passed map[*loggedTable]bool
 
 	// Of the current transaction. A table that does not matter has a nil map.
 	change cdc.Change

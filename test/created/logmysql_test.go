@@ -191,7 +191,7 @@ func checkBinlogGrants(t *testing.T, server *cluster.Database) {
 	source.user = "reader"
 	source.exec(firstSync.change, "ALTER TABLE t ADD FOREIGN KEY (n) REFERENCES t (id) ON DELETE SET NULL",
 		"CREATE USER reader@'127.0.0.1' IDENTIFIED BY 'test'", "GRANT SELECT ON "+source.name+".* TO reader@'127.0.0.1'").followHints(target)
-	source.follows(target, logCase{"DO 0", firstSync.why}, logCase{"UPDATE t SET n = 1", ""}, logCase{"DELETE FROM t WHERE id = 1", "cascaded"})
+	source.follows(target, logCase{"DO 0", firstSync.why}, logCase{"UPDATE t SET n = 1", ""}, logCase{"DELETE FROM t WHERE id = 1", ""})
 }
 
 // weft 0.4.0 stored neither the GTIDs nor the position after its queries.

@@ -95,8 +95,6 @@ type Start struct {
 	From   cdc.Position
 	// Seen is a position after all that the target has got from queries; see cdc.TableRequest.
 	Seen cdc.Position
-	// FollowsCascades says that the table's run repeats the deletes that cascade from and into the table.
-	FollowsCascades bool
 }
 
 // Report is what the result of a run says about the log.
@@ -206,7 +204,7 @@ func (w *Window) Fill(ctx context.Context, log cdc.Log, spool Spool, starts []St
 		r := cmp.Or(reads[at], &spoolRead{window: w})
 		reads[at] = r
 		for _, shard := range s.Shards {
-			r.tables = append(r.tables, cdc.TableRequest{Table: shard, From: part.From, Seen: part.Seen, FollowsCascades: s.FollowsCascades})
+			r.tables = append(r.tables, cdc.TableRequest{Table: shard, From: part.From, Seen: part.Seen})
 			r.parts = append(r.parts, part)
 			r.isMerged = append(r.isMerged, len(s.Shards) > 1)
 		}

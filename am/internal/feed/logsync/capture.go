@@ -64,7 +64,7 @@ func (s *Sync) capture(ctx context.Context, log cdc.Log) (*changelog.Window, err
 			rest = append(rest, start)
 		}
 	}
-	if err := in.Fill(ctx, log, s.o.Spec.Spool, rest); err != nil {
+	if err := s.fill(ctx, log, in, all, rest); err != nil {
 		return nil, err
 	}
 	s.comparesNone = true

@@ -1,0 +1,41 @@
+package rowsync
+
+import (
+	"context"
+	"strconv"
+	"strings"
+)
+
+// Searcher is a reader of plugins.Contents that can leave out what a search for the children of deleted rows does not
+// need. Any other reader delivers the whole target.
+type Searcher interface {
+	// Narrow precedes Splits. The reader then delivers exactly the columns of the search, and at least its rows. It must
+	// see all rows that were written before.
+	Narrow(ctx context.Context, s Search) error
+}
+
+// Search says what a sync needs of its target. Its names are those of the reader.
+type Search struct {
+	Columns []string
+	// AnyOf selects the rows that pass one of its entries. It is nil for all rows.
+	AnyOf []Numbers
+}
+
+// Numbers selects the rows that have one of some values in a column of integers.
+type Numbers struct {
+	Column string
+	Values []int64
+}
+
+// Condition returns AnyOf in SQL; "" for all rows.
+func (s Search) Condition(quote func(name string) string) string {
+	var terms []string
+	for _, n := range s.AnyOf {
+		texts := make([]string, len(n.Values))
+		for i, value := range n.Values {
+			texts[i] = strconv.FormatInt(value, 10)
+		}
+		terms = append(terms, quote(n.Column)+" IN ("+strings.Join(texts, ", ")+")")
+	}
+	return strings.Join(terms, " OR ")
+}
