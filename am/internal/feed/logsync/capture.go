@@ -107,6 +107,7 @@ func (s *Sync) updateRecord(ctx context.Context, t table, part *changelog.Part, 
 	known, isRemembered := s.o.Rounds.lookUp(s.digest, t.name)
 	if !part.IsIdle {
 		s.o.Rounds.Forget(t.name)
+		s.o.Rounds.noteChanged(t.name)
 		if !isRemembered {
 			return nil
 		}

@@ -42,7 +42,7 @@ func (s *Sync) Finish(ctx context.Context, w *changelog.Window) error {
 // record, and one statement moves all positions of a shared list.
 func (s *Sync) staysUnwritten(t table, w *changelog.Window) bool {
 	_, isRemembered := s.o.Rounds.lookUp(s.digest, t.name)
-	return isRemembered && w.IsIdle(t.name) && t.database == "" && t.list == t.entry
+	return isRemembered && w.IsIdle(t.name) && t.list == t.entry && (!s.offersStream(t) || s.isResting[t.name])
 }
 
 // rememberIdle gives the idle tables the end of the log range, unless the stream has taken them beyond it.

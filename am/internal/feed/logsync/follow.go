@@ -44,7 +44,7 @@ func (s *Sync) Follow(w *changelog.Window) func(ctx context.Context, due <-chan 
 			f.ways.tell(i, decide.LeftStream{Why: decide.Because(decide.Linked, "a new table may get a foreign key to it")})
 		case !w.IsIdle(t.name):
 			f.ways.tell(i, decide.LeftStream{Why: decide.Because(decide.NeedsRun, "it has a run in this round")})
-		case s.offersStream(t):
+		case s.offersStream(t) && !s.isResting[t.name]:
 			offered++
 		}
 	}
@@ -157,7 +157,7 @@ func (s *Sync) nextRound(stored []tablesync.Position) time.Time {
 }
 
 // watchEvery is how often a follower looks at its targets beside the stream.
-var watchEvery = 10 * time.Minute
+const watchEvery = 10 * time.Minute
 
 // watchTargets returns a channel that is closed when the round must end: at a time, unless that is zero, or when a table has
 // lost its position. The stream itself does not notice that a target without changes was emptied, or that its login is refused.

@@ -118,13 +118,25 @@ func (s *Sync) offersStream(t table) bool {
 	return t.database != "" && s.o.RunStream != nil && setting.Consistency != plugins.ConsistencySnapshot && setting.Verify != job.VerifyChecksum
 }
 
+// findResting sets Sync.isResting. A table with a record of its own costs several requests when it joins or leaves a stream.
+// If some other table ends the stream in each round, a follower offers it only to those that have changed lately.
+func (s *Sync) findResting(in *inspection) {
+	endsEachRound := len(s.tables) < s.tableCount || slices.ContainsFunc(s.tables, func(t table) bool { return in.Parts[t.name].Unlogged != "" })
+	s.isResting = map[string]bool{}
+	for _, t := range s.tables {
+		known, isRemembered := s.o.Rounds.lookUp(s.digest, t.name)
+		isQuiet := isRemembered && endsEachRound && !s.o.Rounds.hasChangedLately(t.name)
+		s.isResting[t.name] = t.list == t.entry && (isQuiet || known.written != nil)
+	}
+}
+
 // offerStream tells each table the inspection. Afterwards the tables with the action Stream can share one stream.
 func (s *Sync) offerStream(ctx context.Context, in *inspection, all ways, kind decide.StreamKind) error {
 	for i, t := range s.tables {
 		e := in.stored[i].Inspected(in.Parts[t.name].TableState)
 		// The only table of a job is never idle without a stream, so each run has its preSql and its verification.
 		e.Stored.IsOfJob = in.stored[i].Log.Job == s.digest && (s.o.Spec.HasTables() || s.offersStream(t))
-		if s.offersStream(t) {
+		if s.offersStream(t) && !s.isResting[t.name] {
 			e.Stream = kind
 		}
 		all.tell(i, e)

@@ -29,6 +29,8 @@ type Rounds struct {
 	known  map[string]knownPosition
 	digest string
 	readAt time.Time
+	// changedAt has the last change of each table that this follower has met.
+	changedAt map[string]time.Time
 }
 
 // knownPosition is the position up to which a table has all changes.
@@ -52,7 +54,7 @@ func NewRounds(every time.Duration) *Rounds {
 	if every >= maxEvery {
 		return nil
 	}
-	return &Rounds{Every: every, began: time.Now()}
+	return &Rounds{Every: every, began: time.Now(), changedAt: map[string]time.Time{}}
 }
 
 // streamsOn reports whether the stream may go on after the log range of a round.
@@ -112,6 +114,21 @@ func (r *Rounds) Forget(table string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.known, table)
+}
+
+func (r *Rounds) noteChanged(table string) {
+	if r == nil {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.changedAt[table] = time.Now()
+}
+
+func (r *Rounds) hasChangedLately(table string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return time.Since(r.changedAt[table]) < rememberFor
 }
 
 // forgetAll follows anything unexpected. The records of idle tables may be behind then, and so is the source's slot.

@@ -30,6 +30,7 @@ func (s *Sync) catchUp(ctx context.Context, log cdc.Log, all ways) (*inspection,
 		if err != nil {
 			return nil, err
 		}
+		s.findResting(in)
 		kind := decide.StreamToEnd
 		if failures == maxFailures {
 			kind = decide.NoStreamOffered
@@ -146,6 +147,9 @@ func (s *Sync) runAttempt(ctx context.Context, log cdc.Log, in *inspection, all 
 	began := time.Now()
 	state, failure = s.o.RunStream(ctx, a.StreamTask, stop)
 	s.hasSeenDDL = s.hasSeenDDL || state.IsRedefined
+	for name := range state.Tables {
+		s.o.Rounds.noteChanged(name)
+	}
 	for n, members := range a.members {
 		for _, i := range members {
 			in.stored[i].Log = tablesync.LogCursor{Stream: a.Cursors[n].Name}

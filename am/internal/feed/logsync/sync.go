@@ -49,6 +49,8 @@ type Sync struct {
 
 	// comparesNone says that no table which follows the log is compared.
 	comparesNone bool
+	// isResting has the tables to which this round offers no stream, because that would cost more than it saves.
+	isResting map[string]bool
 	// wasCurrent has the positions from which the stream has brought tables to the end.
 	wasCurrent map[cdc.Position]bool
 	// hasSeenDDL says that the stream has met a schema change. isListComplete says that no table can be missing in the list.
