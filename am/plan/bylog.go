@@ -58,7 +58,12 @@ func (p changePlanner) planByLog(ctx context.Context, source cdc.Source) (decide
 		spooled.DDL = nil
 	}
 	table, action := decide.After(decide.New(tablesync.JobOf(p.Spec, p.settings)), inspected, spooled, planned)
-	if action, err = p.applyChanges(ctx, table, action, part); err != nil {
+	if action.Do == decide.Apply && stored.DirtyRows != nil {
+		action, err = p.applyWithDirtyRows(ctx, table, action, source, *part, stored.DirtyRows)
+	} else {
+		action, err = p.applyChanges(ctx, table, action, part)
+	}
+	if err != nil {
 		return decide.Reason{}, err
 	}
 	switch action.Do {
@@ -125,6 +130,22 @@ func (p changePlanner) applyChanges(ctx context.Context, table decide.Table, act
 			refusal.Remedy = "give the table a primary key, or name a unique key with --key"
 		}
 		_, action = decide.Decide(table, decide.Refused{Why: refusal})
+	}
+	return action, err
+}
+
+// applyWithDirtyRows is applyChanges for a plan that also looks the dirty rows of earlier runs up in the source.
+func (p changePlanner) applyWithDirtyRows(ctx context.Context, table decide.Table, action decide.Action, source cdc.Source,
+	part changelog.Part, dirty *tablesync.DirtyRows) (_ decide.Action, err error) {
+	if _, why := LoggedTable(p.Spec, source); why != "" {
+		_, action = decide.Decide(table, decide.Refused{Why: decide.Because(decide.CannotApply, "the table is merged from several, and has dirty rows")})
+		return action, nil
+	}
+	if part.Extent, err = p.Spec.Spool.AddCascadedKeys(ctx, part.Extent, dirty.KeyTexts(), false); err != nil {
+		return action, err
+	}
+	if action, err = p.applyChanges(ctx, table, action, &part); action.Do == decide.Apply {
+		p.plan.UnreadRows = dirty.CleanRows
 	}
 	return action, err
 }

@@ -53,6 +53,7 @@ func (p changePlanner) planStreamed(ctx context.Context, made *Result, source cd
 		p.plan.Logged, why = p.mirrorOf(*p.Streamed, true)
 	}
 	made.streamed = p.describeStreamed(source)
+	made.streamed.IsFiltered = made.streamed.IsFiltered || stored.DirtyRows != nil // the target is missing these rows too
 	_, action = decide.Decide(table, decide.Refused{Why: decide.Because(decide.CannotApply, why)})
 	return action.Why, nil
 }

@@ -20,6 +20,7 @@ func (m *Machine) checkLimit() {
 	}
 	sum := m.accepted
 	sum.Add(m.live)
+	sum.RowsRead += m.unreadRows
 	if text := exceeded(m.config.Limit, sum, m.allDone()); text != "" {
 		// finish adds the reasons, because attempts still report some while they drain.
 		m.stopRun(job.StateFailed, Failure{Reason: job.ReasonErrorLimit, Cause: text}, m.config.DrainDeadline)

@@ -27,6 +27,8 @@ type Planned struct {
 	Divides bool
 	// FirstLeads says that no other split starts before the first one is done. The source must not divide that one.
 	FirstLeads bool
+	// UnreadRows are added to the rows that are read, for the percentage of the error limit.
+	UnreadRows int64
 	// NextUnit is for the machine of a run. It returns the first unit of a split that is missing in the journal of the
 	// table whose attempts may be adopted. It is nil if the run adopts none.
 	NextUnit func(split int) int

@@ -31,6 +31,7 @@ type Machine struct {
 	asked        int              // number in the last RequestContainers
 	contact      time.Time        // when the ResourceManager last answered
 	accepted     plugins.Counters // of all accepted units
+	unreadRows   int64            // see Planned.UnreadRows
 	nodes        map[string]int   // failed containers by node
 	excluded     map[string]bool  // excluded nodes
 	failedInARow int              // containers that failed in a row, while no other one worked
@@ -185,6 +186,7 @@ func (m *Machine) planned(ev Planned) {
 	if m.phase != planning {
 		return
 	}
+	m.unreadRows = ev.UnreadRows
 	m.phase = attaching
 	m.adoptUntil = m.now.Add(m.config.AdoptTimeout)
 	m.fenced, m.verifyTarget, m.divisions.isAllowed = ev.Fenced, ev.VerifyTarget, ev.Divides

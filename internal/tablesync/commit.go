@@ -50,7 +50,7 @@ func (r *Run) PlanCommit(ctx context.Context, units iter.Seq[plugins.Manifest], 
 	return ops, r.checkDeletes(ctx, *ops[at].Changes)
 }
 
-// addRecord claims and settles the record in one step.
+// addRecord claims and completes the record in one step.
 func (r *Run) addRecord(ctx context.Context, op *plugins.Op, units iter.Seq[plugins.Manifest]) error {
 	now, err := r.load(ctx)
 	if err != nil {
@@ -66,7 +66,9 @@ func (r *Run) addRecord(ctx context.Context, op *plugins.Op, units iter.Seq[plug
 	if op.Changes.Deleted == plugins.UnknownRows {
 		op.Changes.Deleted = now.Rows
 	}
-	r.settle(&now.record, units)
+	if err := r.complete(ctx, &now.record, units); err != nil {
+		return err
+	}
 	now.Identity = op.Identity
 	op.Record = &plugins.RecordChange{Old: now.stored.Text, New: now.text()}
 	return nil

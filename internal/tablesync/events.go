@@ -28,6 +28,9 @@ func (p Position) Inspected(source cdc.TableState) decide.Inspected {
 		HasStaleColumns: len(p.StaleColumns) > 0 || p.isOfRelease040, // that release did not list them
 		IsOldFormat:     p.isOfRelease040,
 	}
+	if p.DirtyRows != nil {
+		stored.DirtyRowsTried = p.DirtyRows.Tried
+	}
 	return decide.Inspected{Now: time.Now(), Stored: stored, Source: source}
 }
 

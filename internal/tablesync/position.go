@@ -45,6 +45,8 @@ type Position struct {
 	// that an ALTER has kept all values. The positions of weft 0.5.0 have neither.
 	Schema  changelog.StoredSchema `json:"schema,omitempty"`
 	Written *WrittenColumns        `json:"written,omitempty"`
+	// DirtyRows is nil unless a sync by log has left out rows that it must try again.
+	DirtyRows *DirtyRows `json:"dirty,omitempty"`
 
 	// missing is set in place of a position that the target has never had.
 	missing        decide.Reason

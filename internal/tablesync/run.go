@@ -208,9 +208,8 @@ func (r *Run) Finish(ctx context.Context, units iter.Seq[plugins.Manifest]) erro
 		if !isOpen && !r.needsNoClaim(now) {
 			return nil
 		}
-		r.settle(&now.record, units)
-		if now.Position == nil {
-			return nil
+		if err := r.complete(ctx, &now.record, units); err != nil || now.Position == nil {
+			return err
 		}
 		if now.Identity, err = r.identity(ctx); err != nil {
 			return err
@@ -239,32 +238,32 @@ func (r *Run) NoteReread(ctx context.Context) error {
 // KeyInSource returns the reader's own names of the key; nil if it has none, or if that is computed.
 func (r *Run) KeyInSource() []string { return r.plan.KeyInSource }
 
-// settle makes a claimed record that of a run which has succeeded.
-func (r *Run) settle(next *record, units iter.Seq[plugins.Manifest]) {
+// complete turns a claimed record into the record of a run that has succeeded.
+func (r *Run) complete(ctx context.Context, next *record, units iter.Seq[plugins.Manifest]) (err error) {
 	counters := countersOf(units)
 	next.IsUnfinished = false
 	next.OldRows = 0
 	next.Key = r.plan.KeyDigest
-	next.Position = r.plan.Next
+	if next.Position, err = r.nextPosition(ctx, units); err != nil {
+		return err
+	}
 	if view := r.snapshotOf(units); view != "" && next.Position != nil && !r.wasReread {
 		next.Position = new(*next.Position)
 		next.Position.Snapshot = view
-	}
-	if next.Position != nil && counters.RowsDirty > 0 && !next.Position.Replays {
-		next.Position = &Position{WhyInvalid: "the last sync had dirty rows"}
 	}
 	if next.Position != nil && next.HasLateWrite {
 		next.Position = next.Position.doubted(lateWrite)
 	}
 	next.HasLateWrite = false
 	if r.reads != plugins.ReadsAllRows {
-		return
+		return nil
 	}
 	next.Rows = counters.RowsWritten
 	next.Sample = sampleOf(units, r.o.Plan.Columns, r.plan.Sampled)
 	if r.settings.Removes() && counters.RowsDirty == 0 { // no marked row is left
 		next.MarkColumns = nil
 	}
+	return nil
 }
 
 func countersOf(units iter.Seq[plugins.Manifest]) (sum plugins.Counters) {

@@ -90,7 +90,6 @@ func (r *Run) FinishUnchanged(ctx context.Context, rows *Unchanged) error {
 		if err := r.claim(ctx, now); err != nil {
 			return err
 		}
-		r.settle(&now.record, slices.Values([]plugins.Manifest{{Unit: rows.Unit}}))
-		return nil
+		return r.complete(ctx, &now.record, slices.Values([]plugins.Manifest{{Unit: rows.Unit}}))
 	})
 }

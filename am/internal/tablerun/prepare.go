@@ -33,7 +33,7 @@ func (r *Run) prepare(ctx context.Context, state *checkpoint.State) {
 		return
 	}
 	r.o.Host.Send(sched.Planned{More: r.splitStarts(state), Fenced: state.Adopted.Generation, Spared: state.Adopted.Attempts,
-		VerifyTarget: r.verifiesTarget(), Divides: r.mayDivide(), FirstLeads: r.plan.History.BeginsWithTruncate()})
+		VerifyTarget: r.verifiesTarget(), Divides: r.mayDivide(), FirstLeads: r.plan.History.BeginsWithTruncate(), UnreadRows: r.plan.UnreadRows})
 }
 
 func (r *Run) prepareAll(ctx context.Context, state *checkpoint.State) error {

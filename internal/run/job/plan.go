@@ -49,6 +49,9 @@ type Plan struct {
 	Sync json.RawMessage `json:"sync,omitempty"`
 	// Logged is set if a sync reads the changes of a log in place of the table.
 	Logged *changelog.ChangePlan `json:"mirror,omitempty"`
+	// UnreadRows count for the percentage of the error limit, although the run does not read them. They are the clean rows
+	// of the run whose dirty rows this one tries again.
+	UnreadRows int64 `json:"unread_rows,omitempty"`
 	// Kept is set beside Logged if the run also writes the unchanged rows of the target again.
 	Kept *changelog.KeptPlan `json:"kept,omitempty"`
 	// History is set if the changes of a log become rows.

@@ -149,6 +149,9 @@ func (s *Sync) nextRound(stored []tablesync.Position) time.Time {
 		if every, err := time.ParseDuration(t.settings.CompareEvery); err == nil {
 			times = append(times, stored[i].Compared.Add(every))
 		}
+		if dirty := stored[i].DirtyRows; dirty != nil {
+			times = append(times, dirty.Tried.Add(retryDirtyEvery))
+		}
 	}
 	if times == nil {
 		return time.Time{}

@@ -125,7 +125,8 @@ func (s *Sync) streamedTable(t table, part *changelog.Part, stored tablesync.Pos
 	streamed := job.StreamedTable{Table: *cmp.Or(t.spec.Table, new(job.Table)), Shards: t.shards, Snapshot: stored.Snapshot, Entry: t.entry,
 		State: cdc.TableState{Definition: part.Definition, Storage: part.Storage, Dependencies: part.Dependencies}}
 	if r := s.o.Rounds; r != nil {
-		streamed.PlanKey = fmt.Sprint(r.began.UnixNano(), stored.Compared.UnixNano(), stored.Fingerprint, part.Definition, part.Storage, part.Dependencies)
+		streamed.PlanKey = fmt.Sprint(r.began.UnixNano(), stored.Compared.UnixNano(), stored.Fingerprint, stored.DirtyRows != nil,
+			part.Definition, part.Storage, part.Dependencies)
 	}
 	if maintenance != nil {
 		streamed.NeedsMaintenance, streamed.Dropped = true, maintenance.Dropped
