@@ -11,6 +11,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
@@ -34,10 +35,18 @@ func schemaDigest(state cdc.TableState) string {
 	return fmt.Sprintf("%.8x", sha256.Sum256(text))
 }
 
+// packers has compressors, because a new one allocates a megabyte.
+var packers = sync.Pool{New: func() any {
+	packer, _ := flate.NewWriter(nil, flate.BestSpeed) // the level is valid
+	return packer
+}}
+
 // newStoredSchema returns only the digest for a description that is too long.
 func newStoredSchema(state cdc.TableState, notes json.RawMessage) (StoredSchema, error) {
 	var packed bytes.Buffer
-	packer, _ := flate.NewWriter(&packed, flate.BestSpeed) // the level is valid
+	packer := packers.Get().(*flate.Writer)
+	defer packers.Put(packer)
+	packer.Reset(&packed)
 	if err := json.NewEncoder(packer).Encode(schemaContent{state.Facts, state.UniqueKeys, notes}); err != nil {
 		return "", err
 	}
