@@ -29,12 +29,17 @@ func (l *manyTables) commit(ctx context.Context) sched.Event {
 	changed := slices.DeleteFunc(slices.Clone(runs.list.Tables), func(t job.Table) bool {
 		return m.feed.IsIdle(t.Name) || l.isUnchanged[t.Name] || l.isDropped[t.Name]
 	})
-	var failed []string
+	var failed, outdated []string
 	var failures []sched.Failure
 	for table, err := range keys.AddAll(ctx, changed) {
 		why := step.FailureOf(err)
 		if why.Reason == plugins.ReasonFenced || why.Reason == plugins.ReasonUnreachable || ctx.Err() != nil {
 			return sched.CommitFailed{Failure: why}
+		}
+		if keys.IsOutdated(ctx, table, err) { // its rows are committed, so it cannot be planned again
+			m.o.Log.Warn("the keys of the source have changed during the run, so the next sync brings the foreign keys: "+why.Cause, "table", table.Name)
+			outdated = append(outdated, table.Name)
+			continue
 		}
 		failed, failures = append(failed, table.Name), append(failures, why)
 	}
@@ -50,7 +55,12 @@ func (l *manyTables) commit(ctx context.Context) sched.Event {
 	if len(failed) > 0 {
 		return sched.CommitFailed{Failure: l.foreignKeyFailure(failed, failures)}
 	}
-	err := m.feed.Finish(ctx, l.hasOldDay())
+	var err error
+	if len(outdated) > 0 && m.feed.IsSync() && !l.hasOldDay() {
+		m.feed.FinishWithout(ctx, nil, outdated) // they get a run in the next sync, even without a change in the log
+	} else {
+		err = m.feed.Finish(ctx, l.hasOldDay())
+	}
 	if err == nil {
 		err = l.vanished.prune(ctx, runs.list.Tables)
 	}

@@ -128,6 +128,16 @@ func TestSyncOutlivesASchemaChange(t *testing.T) {
 	}
 }
 
+func TestSyncLeavesAForeignKeyThatTheSourceDropsMeanwhile(t *testing.T) {
+	m := newMidRun(t, newLoggedMariaDB(t).exec(alteredTable, "ALTER TABLE t ADD CONSTRAINT stays FOREIGN KEY (a) REFERENCES t (id)",
+		"INSERT INTO t (id, n) VALUES "+numbers(3)), newPostgres(t))
+	m.once(m.file("t", "plan.json"), "ALTER TABLE t DROP CONSTRAINT up; INSERT INTO t (id, n) VALUES (5, 99)")
+	m.says(0, "the next sync brings the foreign keys", "sync", "", "--by", "log")
+	m.expectSameRows()
+	m.says(0, "SUCCEEDED", "sync", "", "--by", "log")
+	m.target.expect("SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE contype = 'f'", "FOREIGN KEY (a) REFERENCES t(id)")
+}
+
 func TestSyncGivesUpWhileTheSchemaKeepsChanging(t *testing.T) {
 	m := newMidRun(t, newLoggedMariaDB(t).exec(numberedTable, "INSERT INTO t VALUES "+numbers(3), "ALTER TABLE t ADD c int"), newPostgres(t))
 	column, plan, backups := "c", m.file("", "plan.json"), m.file("", "before-*")

@@ -86,7 +86,7 @@ func (f *Feed) Status(tables []job.TableResult) *tracker.Stream {
 	}
 	status := &tracker.Stream{Log: changelog.Report{Retention: live.Retention}}
 	for name := range live.Tables {
-		f.comparisons.noteApplied(name)
+		f.comparisons.noteApplied(cmp.Or(name, f.o.Spec.Name))
 	}
 	status.Log.ComparedTables = f.comparisons.list()
 	for _, result := range tables {

@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -107,7 +108,7 @@ func (f *Feed) endAttempt(failure error) {
 		sum := s.sum[name]
 		sum.Add(counts)
 		s.sum[name] = sum
-		f.comparisons.noteApplied(name)
+		f.comparisons.noteApplied(cmp.Or(name, f.o.Spec.Name))
 	}
 	if s.oldest.IsZero() && len(a.state.Tables) > 0 {
 		s.oldest = a.state.Oldest

@@ -51,6 +51,17 @@ func (k ForeignKeys) AddAll(ctx context.Context, changed []job.Table) iter.Seq2[
 	}
 }
 
+// IsOutdated reports whether the keys of a synced table may have failed because its schema has changed in the source since
+// its plan. The source may have dropped the key that the rows violate.
+func (k ForeignKeys) IsOutdated(ctx context.Context, table job.Table, failure error) bool {
+	t, err := k.TableOf(table)
+	if err != nil || !t.Spec.OnlySyncs() || !tablerun.MayComeFromSchema(plugins.ReasonOf(failure)) {
+		return false
+	}
+	plan, err := t.Folder.PlanWithoutSplits(ctx)
+	return err == nil && (&tablerun.Target{Table: t, Plan: plan}).HasSourceChanged(ctx)
+}
+
 // AddBetween adds the foreign keys from the changed tables to the succeeded ones, in a run that fails. A resumed run adds
 // the others.
 func (k ForeignKeys) AddBetween(ctx context.Context, changed, succeeded []job.Table) {
