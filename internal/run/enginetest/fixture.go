@@ -1,12 +1,3 @@
-// Package enginetest has a source and a target for tests of packages am and container. The
-// source has numbered rows. The target is a folder on any fsys.FS, or a simulated database.
-// Both fail when the test wants it. Like real files, sealed units are hidden until the
-// commit renames them.
-//
-//	fixture := &enginetest.Fixture{FS: mem.New(mem.Options{}), Dir: "/out", Splits: 3, Rows: 100}
-//	registry, err := plugins.NewRegistry(fixture.Plugin())
-//	... run a job from "mem" to "mem" ...
-//	got, err := fixture.Written(ctx) // by id: how often the row is in the target
 package enginetest
 
 import (
