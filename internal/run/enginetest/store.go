@@ -27,6 +27,8 @@ var StoreKinds = []StoreKind{KeyedStream, KeyedRuns, Transactional}
 // methods are safe for concurrent use.
 type Store struct {
 	Kind StoreKind
+	// Refuses, if not nil, says which rows are dirty, as a constraint does. Change it only while no process runs.
+	Refuses func(Row) bool
 
 	// writing has a value while a request or a transaction changes the store. Readers do not wait for it.
 	writing chan struct{}

@@ -1,6 +1,7 @@
 package enginetest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -30,13 +31,15 @@ func (w keyedWriter) Write(ctx context.Context, b *plugins.Batch) error {
 	if err := w.sync.Confirm(ctx); err != nil {
 		return err
 	}
-	return w.change(ctx, "store write", func(c *Contents) error {
-		for _, row := range rowsOf(w.columns, b) {
+	rows, refusal := w.accept(b)
+	err := w.change(ctx, "store write", func(c *Contents) error {
+		for _, row := range rows {
 			w.sync.NoteRow(keyOf(row[KeyColumn]), w.stateOf(c, row))
 			w.put(c, row)
 		}
 		return nil
 	})
+	return cmp.Or(err, refusal)
 }
 
 // Seal implements plugins.Writer.

@@ -135,6 +135,10 @@ type sessionTable struct {
 func (t *sessionTable) apply(changes *changelog.TableChanges) error {
 	w, c, counts := t.writer, t.session.open, &changes.Changes
 	stored := c.rows(w.table)
+	rows, refusal := w.accept(changes.Rows...)
+	if refusal != nil {
+		return errors.New("the store refuses a row")
+	}
 	for _, gone := range rowsOf(w.columns, changes.Gone...) {
 		ids := slices.Sorted(maps.Keys(stored))
 		at := slices.IndexFunc(ids, func(id int64) bool { return maps.Equal(stored[id].Only(w.columns), gone) })
@@ -146,7 +150,7 @@ func (t *sessionTable) apply(changes *changelog.TableChanges) error {
 	}
 	isWritten := map[int64]bool{}
 	byState := [...]*int64{plugins.RowMissing: &counts.Inserted, plugins.RowDifferent: &counts.Updated, plugins.RowEqual: &counts.Unchanged}
-	for _, row := range rowsOf(w.columns, changes.Rows...) {
+	for _, row := range rows {
 		*byState[w.stateOf(c, row)]++
 		w.put(c, row)
 		isWritten[row[KeyColumn]] = true

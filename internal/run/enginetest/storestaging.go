@@ -41,12 +41,13 @@ func (w *stagingWriter) Write(ctx context.Context, b *plugins.Batch) error {
 	if err != nil {
 		return err
 	}
-	for _, row := range rowsOf(w.columns, b) {
+	rows, refusal := w.accept(b)
+	for _, row := range rows {
 		if w.unit = append(w.unit, row); w.hasKey() {
 			w.sync.NoteRow(keyOf(row[KeyColumn]), w.stateOf(c, row))
 		}
 	}
-	return nil
+	return refusal
 }
 
 // Seal implements plugins.Writer.

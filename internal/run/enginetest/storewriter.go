@@ -171,6 +171,22 @@ func (w *storeWriter) EachKey(ctx context.Context, only plugins.KeyBatches, visi
 	return only(ctx, func(keys *plugins.Batch) error { return visitStored(rowsOf([]string{KeyColumn}, keys)) })
 }
 
+// accept returns the rows of some batches that the store takes. The error is a *plugins.RowErrors with the others, or nil.
+func (w *storeWriter) accept(batches ...*plugins.Batch) (rows []Row, _ error) {
+	var refused []plugins.RowError
+	for i, row := range rowsOf(w.columns, batches...) {
+		if w.store.Refuses != nil && w.store.Refuses(row) {
+			refused = append(refused, plugins.RowError{Index: i, Code: plugins.RowTooLong, Cause: "the store refuses it"})
+		} else {
+			rows = append(rows, row)
+		}
+	}
+	if refused != nil {
+		return rows, &plugins.RowErrors{Rows: refused}
+	}
+	return rows, nil
+}
+
 // stateOf compares a row with the stored one that has its key.
 func (w *storeWriter) stateOf(c *Contents, row Row) plugins.RowState {
 	switch old := c.rows(w.table)[row[KeyColumn]]; {

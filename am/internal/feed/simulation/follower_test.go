@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -53,6 +54,7 @@ func TestRoundsDoNotOpenIdleTables(t *testing.T) {
 	inEachWorld(t, func(w *world) {
 		w.commit("t leaves the log", func(tx *tx) { tx.SetLogged("t", false) })
 		f := w.settledFollower(3 * time.Second)
+		w.pass(time.Minute) // after that, a table no longer counts as one that has changed lately
 		rounds, loads, plans := len(f.allRounds()), w.count("store load record idle"), w.count("source describe idle")
 		for n := range int64(18) {
 			w.put("t", 1, 10+n)
@@ -64,7 +66,7 @@ func TestRoundsDoNotOpenIdleTables(t *testing.T) {
 				rounds, loads, w.count("source describe idle")-plans)
 		}
 		f.requireSuccess()
-	}, enginetest.KeyedRuns, enginetest.Transactional)
+	})
 }
 
 func TestFollowerLetsTheSourceRemoveItsLog(t *testing.T) {
@@ -109,6 +111,23 @@ func TestFollowerNoticesAnEmptiedTarget(t *testing.T) {
 			w.t.Fatal(err)
 		}
 		w.reading(func() { w.awaitEqual(11*time.Minute, "idle") }, "idle")
+	})
+}
+
+func TestFollowerTriesADirtyRowAgainAfterAnHour(t *testing.T) {
+	inEachWorld(t, func(w *world) {
+		var isRefused atomic.Bool
+		w.store.Refuses = func(r row) bool { return r["n"] < 0 && isRefused.Load() }
+		w.settledFollower(30 * time.Second)
+		isRefused.Store(true)
+		w.reading(func() {
+			w.put("t", 1, -1)
+			w.pass(5 * time.Minute)
+			if isRefused.Store(false); w.isEqual("t") {
+				w.t.Error("the target has the dirty row")
+			}
+			w.awaitEqual(time.Hour, "t")
+		})
 	})
 }
 

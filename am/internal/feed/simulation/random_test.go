@@ -47,7 +47,7 @@ func TestSimulation(t *testing.T) {
 	}
 	t.Logf("%d histories: %v", *seeds, happened)
 	for _, what := range []string{"master killed", "container killed", "killed at the store", "killed at the log", "killed at the folder", "orphans left",
-		"answer lost", "run resumed", "run overtaken", "follower resumed", "one table", "table without a key", "rows looked up", "failover", "purge", "truncate",
+		"answer lost", "run resumed", "run overtaken", "follower resumed", "one table", "table without a key", "rows looked up", "dirty rows", "failover", "purge", "truncate",
 		"schema change without a comparison", "night without a comparison"} {
 		if happened[what] == 0 && *seeds >= 100 {
 			t.Errorf("%s: not once", what)
@@ -190,10 +190,24 @@ func (h *history) changeJobOrTarget() {
 			err = h.store.Restore(h.t.Context(), h.backup)
 			h.allowComparison(anyTable)
 		}
+	case 4, 5, 6, 7, 8, 9:
+		h.toggleConstraint()
 	}
 	if err != nil {
 		h.t.Fatal(err)
 	}
+}
+
+// toggleConstraint lets the store refuse some rows, or take them again. The table without a key has no such value.
+func (h *history) toggleConstraint() {
+	if h.store.Refuses != nil {
+		h.note("the store takes all rows again")
+		h.store.Refuses = nil
+		return
+	}
+	h.happen("dirty rows")
+	h.note("the store refuses each row with n %% 7 = 5")
+	h.store.Refuses = func(r row) bool { return r["n"]%7 == 5 }
 }
 
 // changeSource mostly writes rows.
@@ -464,18 +478,13 @@ func (h *history) overtake() {
 // requireRowsSince fails unless each row of the target, or its absence, is as it was in the source at some offset from start on.
 func (h *history) requireRowsSince(start cdc.Offset) {
 	for _, table := range h.tables() {
-		stored, keys := h.stored(table), map[string]bool{}
+		stored := h.stored(table)
 		var states []contents
 		for at := start; at <= h.source.End(); at++ {
 			states = append(states, h.wanted(table, at))
 		}
-		for _, c := range []contents{stored, states[0]} {
-			for key := range c {
-				keys[key] = true
-			}
-		}
-		for key := range keys {
-			if !slices.ContainsFunc(states, func(c contents) bool { return c[key] == stored[key] }) {
+		for _, key := range keysOf(stored, states[0]) {
+			if !slices.ContainsFunc(states, func(c contents) bool { return c.allows(key, stored[key]) }) {
 				h.t.Fatalf("table %s has %q for the key %s. The source has not had that since offset %d, where it had %q", table, stored[key], key, start, states[0][key])
 			}
 		}

@@ -219,6 +219,25 @@ func TestLoggedRowsAreMasked(t *testing.T) {
 	})
 }
 
+func TestDirtyRowKeepsItsOldVersionAndThePosition(t *testing.T) {
+	inEachWorld(t, func(w *world) {
+		w.settings, w.store.Refuses = failOnGap, func(r row) bool { return r["n"] < 0 }
+		w.firstSync()
+		w.put("t", 1, -1)
+		for n := range int64(2) {
+			w.put("t", 2, 20+n)
+			if r := w.sync(); r.result.RowsDirty != 1 {
+				w.t.Errorf("%d rows are dirty", r.result.RowsDirty)
+			}
+			if first := w.store.Contents().Rows("t")[0]; first[enginetest.KeyColumn] != 1 || first["n"] != 1 {
+				w.t.Errorf("the first row of the target is %v", first)
+			}
+		}
+		w.store.Refuses = nil
+		w.sync().hasChanged(0, 1, 0)
+	})
+}
+
 func TestComparisonIsDue(t *testing.T) {
 	inEachWorld(t, func(w *world) {
 		w.settings = `"compareEvery": "24h", ` + failOnGap

@@ -211,6 +211,9 @@ func (w *world) spec() *job.Spec {
 	if w.onlyTable == "" {
 		spec.Rules = []job.Rule{{Match: []string{job.MatchAll}}}
 	}
+	if w.store.Refuses != nil {
+		spec.Setting.ErrorLimit.Record = -1
+	}
 	if w.keepsEvenRows {
 		spec.Transforms = []job.Transform{{Where: "n % 2 = 0"}}
 	}
@@ -342,10 +345,23 @@ func contentsOf(columns []string, rows []row) contents {
 	return c
 }
 
+// dirty stands for a row that the store refuses. The target may have any older version of it, or none.
+const dirty = "dirty"
+
+// allows reports whether the target may have a text for a key, while the source has these contents.
+func (c contents) allows(key, stored string) bool { return c[key] == stored || c[key] == dirty }
+
 // wanted returns what the job selects from a table at an offset.
 func (w *world) wanted(table string, at cdc.Offset) contents {
 	columns, rows := w.source.TableAt(table, at)
-	return contentsOf(columns, slices.DeleteFunc(rows, func(r row) bool { return w.keepsEvenRows && r["n"]%2 != 0 }))
+	rows = slices.DeleteFunc(rows, func(r row) bool { return w.keepsEvenRows && r["n"]%2 != 0 })
+	c := contentsOf(columns, rows)
+	for _, r := range rows {
+		if w.store.Refuses != nil && w.store.Refuses(r) {
+			c[fmt.Sprint(r[enginetest.KeyColumn])] = dirty
+		}
+	}
+	return c
 }
 
 // stored returns the rows of a table in the store, without the columns that the source has dropped.
@@ -355,7 +371,12 @@ func (w *world) stored(table string) contents {
 }
 
 func (w *world) isEqual(table string) bool {
-	return maps.Equal(w.stored(table), w.wanted(table, w.source.End()))
+	stored, wanted := w.stored(table), w.wanted(table, w.source.End())
+	return !slices.ContainsFunc(keysOf(stored, wanted), func(key string) bool { return !wanted.allows(key, stored[key]) })
+}
+
+func keysOf(a, b contents) []string {
+	return slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
 }
 
 func (w *world) requireEqual(tables ...string) {
