@@ -77,18 +77,6 @@ func TestTableThatTheTargetRefusesStopsNoOtherTableOfTheLog(t *testing.T) {
 	target.expect(bankTotal, "0")
 }
 
-func TestTableThatKeepsFailingGivesUpTheLog(t *testing.T) {
-	source, target := newLoggedPostgres(t).createBank().exec("INSERT INTO transit VALUES "+numbers(1500)), newPostgres(t)
-	source.syncSays(target, 0, "SUCCEEDED", "--by", "log")
-	purged := source.exec("DELETE FROM transit WHERE id > 500").rows("SELECT pg_current_wal_insert_lsn()")[0]
-	for _, isReleased := range []string{"f", "t", "t"} {
-		source.exec("UPDATE savings SET n = n + 1").syncSays(target, 1, "would delete 1000 of the 1500 rows", "--by", "log")
-		source.expect("SELECT confirmed_flush_lsn >= '"+purged+"'"+ownSlots, isReleased)
-	}
-	source.exec("UPDATE loans SET n = n + 3").syncSays(target, 0, "0 inserted, 9 updated, 1000 deleted", "--by", "log", "--allow-mass-delete")
-	same(t, "the total", source.rows(bankTotal), target.rows(bankTotal))
-}
-
 func TestRuleAllowsAMassDeleteInOneTable(t *testing.T) {
 	source, target := newLoggedMariaDB(t), newSQLite(t)
 	for _, table := range []string{"outbox", "orders"} {

@@ -330,24 +330,6 @@ func TestStreamUpdatesManyRowsOfPostgreSQL(t *testing.T) {
 	source.equals(target, "SELECT md5(string_agg(t::text, '' ORDER BY id)) FROM t")
 }
 
-func TestStreamMasksItsRows(t *testing.T) {
-	source, target := newLoggedMariaDB(t), newPostgres(t)
-	source.exec("CREATE TABLE t (id int PRIMARY KEY, mail varchar(9), note text)", "INSERT INTO t VALUES (1, 'a', 'b')")
-	source.syncSays(target, 0, "1 inserted", byLog("--mask", "t.mail")...)
-	source.exec("INSERT INTO t VALUES (2, 'cd', 'e')").streams(target, "1 inserted", "--mask", "t.mail")
-	target.expect("SELECT mail, note FROM t WHERE id = 2", "xx|e")
-}
-
-func TestGuardJudgesAllBatchesOfARunTogether(t *testing.T) {
-	source, target := newLoggedPostgres(t), newPostgres(t)
-	source.exec(numberedTable, "INSERT INTO t SELECT g, g FROM generate_series(1, 60000) g").syncSays(target, 0, "SUCCEEDED", byLog()...)
-	for below := 5000; below <= 50000; below += 5000 {
-		source.exec(fmt.Sprint("DELETE FROM t WHERE id <= ", below))
-	}
-	source.syncSays(target, 2, "would delete 50000 of the 60000 rows", byLog()...)
-	target.expect("SELECT count(*) FROM t", "60000")
-}
-
 func TestFollowerKeepsItsRoundAndItsConnections(t *testing.T) {
 	for name, newSource := range loggedSystems {
 		t.Run(name, func(t *testing.T) {

@@ -373,7 +373,7 @@ func (w *world) refuseWrites(table string) {
 	})
 }
 
-func TestTableKeepsTheLogForOneFailure(t *testing.T) {
+func TestTableThatKeepsFailingGivesUpTheLog(t *testing.T) {
 	for name, c := range map[string]struct {
 		failures int
 		settings string
@@ -454,7 +454,7 @@ func TestGuardJudgesAllBatchesOfARunTogether(t *testing.T) {
 	}, streamingKinds...)
 }
 
-func TestLargeTransactionIsOneInTheTarget(t *testing.T) {
+func TestTransactionOfSeveralBatchesIsOneInTheTarget(t *testing.T) {
 	inEachWorld(t, func(w *world) {
 		w.firstSync()
 		w.commit("insert three batches of rows", func(tx *tx) {
