@@ -11,6 +11,7 @@ import (
 func TestSyncByLogFollowsSmallEvents(t *testing.T) {
 	shop := syncrig.New(t, &program, newDatabase(t, current).url("")).UseShop()
 	shop.Prove()
+	shop.ProveFollower()
 	shop.ProveKills(3)
 	shop.ProveKilledAppends()
 }

@@ -11,6 +11,7 @@ import (
 func TestSyncByLogFollowsSmallEvents(t *testing.T) {
 	shop := syncrig.New(t, &program, "mongodb://"+server.Addr+"/"+open(t, "shop", "events").Database).UseShop()
 	shop.Prove()
+	shop.ProveFollower()
 	shop.ProveKills(3)
 	shop.ProveKilledAppends()
 }

@@ -1,12 +1,15 @@
 package syncrig
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
 	"slices"
 	"strconv"
 	"sync"
+	"syscall"
 
 	"github.com/tidwall/gjson"
 
@@ -70,6 +73,24 @@ func (s *Shop) Prove() {
 		INSERT INTO orders VALUES (201, 3, NULL); INSERT INTO items VALUES ('new', 201, 0);
 		DELETE FROM customers WHERE id = 3;
 		INSERT INTO customers VALUES (3, 'back'); INSERT INTO orders VALUES (6, 3, NULL); UPDATE orders SET customer = 3 WHERE id = 30`)
+}
+
+// ProveFollower follows Prove. Each delete may come before the round of the last one has ended, and no table is compared.
+func (s *Shop) ProveFollower() {
+	s.Follows("DO 0")
+	follower := s.Start("--every=100ms", noGap)
+	for customer := 60; customer < 63; customer++ {
+		s.Exec(fmt.Sprintf("INSERT INTO events (n, what) VALUES (1, 'login'); DELETE FROM customers WHERE id = %d", customer))
+		follower.Until(s.t, rig.Timeout, "the changes in the target", func(context.Context) error {
+			if ran := s.diffJob(); ran.Code != 0 {
+				return errors.New(ran.Stdout)
+			}
+			return nil
+		})
+	}
+	follower.Signal(s.t, syscall.SIGTERM)
+	follower.Wait(s.t)
+	s.Sync().Want(s.t, 0)
 }
 
 // ProveKills follows Prove. Each of its rounds kills a sync at a random step, and goes on as an operator or a scheduler might.
