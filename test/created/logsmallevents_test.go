@@ -68,7 +68,7 @@ func TestRunsByLogFollowCascadesThroughTransforms(t *testing.T) {
 	for _, c := range []struct{ flag, why string }{
 		{"--deletes=mark", ""},
 		{"--mask=customers.name", ""},
-		{"--where=id <> '7'", "a filter leaves out rows of orders"},
+		{"--where=id <> '7'", "orders has a filter or dirty rows"},
 		{"--drop=orders.customer", "weft cannot read customer back from the target of orders"},
 	} {
 		t.Log(c.flag)

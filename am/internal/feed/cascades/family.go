@@ -195,7 +195,10 @@ func (f *family) search(ctx context.Context, n *node, links []*link) (err error)
 // rows, because the children of such a row would stay.
 func (f *family) checkComplete(ctx context.Context, n *node) error {
 	if n.rows.plan.IsFiltered {
-		return refusal("a filter leaves out rows of " + n.Name)
+		return refusal(n.Name + " has a filter or dirty rows")
+	}
+	if len(n.rows.key) == 0 { // its position does not show dirty rows
+		return refusal(n.Name + " has no key")
 	}
 	stored, err := n.rows.position(ctx)
 	if err != nil {

@@ -104,7 +104,7 @@ func (r *rows) check(links []*link) error {
 			return lacksColumns(r.Name, l.Columns)
 		}
 		if l.SetsNull && r.plan.IsFiltered {
-			return refusal("its NULL may bring rows into the filter of " + r.Name)
+			return refusal("it sets NULL in " + r.Name + ", which has a filter or dirty rows")
 		}
 	}
 	return nil
