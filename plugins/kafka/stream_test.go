@@ -63,7 +63,6 @@ func TestTopicsOfChangesConform(t *testing.T) {
 	})
 }
 
-
 // streams runs a sync in which no table has a run of its own.
 func (u user) streams(rows int64, sync ...string) {
 	u.t.Helper()
