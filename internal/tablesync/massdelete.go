@@ -14,6 +14,18 @@ const largeTable = 1000
 
 const massDeleteAdvice = `Check the source and the filter. If they are right, run it once with --allow-mass-delete`
 
+// adviseOnMassDelete returns what a user can do about a mass delete; "" if the record of the table allows it.
+func (r *Run) adviseOnMassDelete(ctx context.Context) (string, error) {
+	switch stored, err := r.MassDeletes(ctx); {
+	case err != nil || stored.AreAllowed:
+		return "", err
+	case !stored.HasRecord:
+		return massDeleteAdvice, nil
+	}
+	return massDeleteAdvice + ", which needs a follower to be stopped. To allow it in this table for good, also beside a follower, run: " +
+		allowCommand(r.o.Spec), nil
+}
+
 // massDeleteError refuses to delete most rows of a large target, because its source may be empty or filtered by mistake.
 type massDeleteError struct {
 	target        string
@@ -36,7 +48,7 @@ func MayBeMassDelete(s rowsync.Settings, c plugins.Changes, hasKey bool) bool {
 	return !s.AllowMassDelete && lostRows(c, hasKey) > largeTable/2
 }
 
-// IsMassDelete follows MayBeMassDelete. oldRows is the size of the table before the changes.
+// IsMassDelete reports whether changes delete most rows of a large table. oldRows is the size of the table before the changes.
 func IsMassDelete(c plugins.Changes, hasKey bool, oldRows int64) bool {
 	return oldRows >= largeTable && lostRows(c, hasKey) > oldRows/2
 }
@@ -51,16 +63,20 @@ func (r *Run) checkDeletes(ctx context.Context, c plugins.Changes) error {
 	if err != nil || !IsMassDelete(c, hasKey, rows) {
 		return err
 	}
-	refusal := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete, Hint: "its rows are unchanged. " + massDeleteAdvice,
+	advice, err := r.adviseOnMassDelete(ctx)
+	if advice == "" {
+		return err
+	}
+	refusal := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete, Hint: "its rows are unchanged. " + advice,
 		Err: massDeleteError{target: r.info().Name, deleted: lostRows(c, hasKey), rows: rows}}
 	if r.deleter == nil {
 		return refusal
 	}
-	refusal.Hint = "new and changed rows are written, but none is deleted. " + massDeleteAdvice
+	refusal.Hint = "new and changed rows are written, but none is deleted. " + advice
 	return errors.Join(refusal, r.update(ctx, func(now *loadedRecord) error {
 		if now.hasOtherKey(r.plan.KeyDigest) {
 			refusal.Hint = "the key has changed, so the target has the rows under their old and their new keys. " +
-				"Fields that only the target has are deleted with the old ones. " + massDeleteAdvice
+				"Fields that only the target has are deleted with the old ones. " + advice
 		}
 		if r.isOwn(now) {
 			now.OldRows = rows
@@ -70,13 +86,17 @@ func (r *Run) checkDeletes(ctx context.Context, c plugins.Changes) error {
 }
 
 // checkNewDay refuses a day that lacks most rows of the newest snapshot. The day itself has no rows to compare with.
-func (r *Run) checkNewDay(newest snapshot, c plugins.Changes) error {
+func (r *Run) checkNewDay(ctx context.Context, newest snapshot, c plugins.Changes) error {
 	c.Deleted = newest.Rows
 	isRenewal := r.o.Plan.Kept != nil // checkDeletes then compares with the day that the log continues
 	if r.settings.AllowMassDelete || isRenewal || !IsMassDelete(c, false, newest.Rows) {
 		return nil
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete, Hint: "the day is not published. " + massDeleteAdvice,
+	advice, err := r.adviseOnMassDelete(ctx)
+	if advice == "" {
+		return err
+	}
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete, Hint: "the day is not published. " + advice,
 		Err: fmt.Errorf("%s would get only %d rows, and the snapshot %s has %d", r.info().Name, c.Inserted, newest.Name, newest.Rows)}
 }
 

@@ -37,6 +37,8 @@ type record struct {
 	// OldRows is the size of the target before a sync whose deletes were refused. The rows that this sync has inserted
 	// must not make the same deletes look small to the next one.
 	OldRows int64 `json:"old_rows,omitempty"`
+	// AllowsMassDeletes says that the user has lifted the guard for good; see permission.go.
+	AllowsMassDeletes bool `json:"mass_deletes,omitempty"`
 	// MarkColumns are those in which rows may be marked as deleted.
 	MarkColumns []string `json:"marks,omitempty"`
 	// Columns says which columns the source had, if the job hides some.
@@ -93,6 +95,13 @@ type loadedRecord struct {
 	record
 	stored plugins.SyncRecord
 	exists bool // false for a damaged record, and for one that hasOnlyAppends
+	// allowsMassDeletes is what text stores. It stands beside the record, so that it outlives a run that replaces all of that.
+	allowsMassDeletes bool
+}
+
+func (r loadedRecord) text() string {
+	r.AllowsMassDeletes = r.allowsMassDeletes
+	return r.record.text()
 }
 
 func parseRecord(stored plugins.SyncRecord) loadedRecord {
@@ -107,7 +116,7 @@ func parseRecord(stored plugins.SyncRecord) loadedRecord {
 	if r.Source == nil {
 		r.readRelease040(stored.Text)
 	}
-	return loadedRecord{record: r, stored: stored, exists: true}
+	return loadedRecord{record: r, stored: stored, exists: true, allowsMassDeletes: r.AllowsMassDeletes}
 }
 
 // Target is a writer that can sync.
@@ -124,8 +133,10 @@ func TargetOf(writer any) (Target, bool) {
 
 func (t Target) info() plugins.SyncInfo { return plugins.TargetInfoOf(t.writer).Sync }
 
-func (t Target) load(ctx context.Context) (loadedRecord, error) {
-	stored, err := t.plugin.LoadRecord(ctx)
+func (t Target) load(ctx context.Context) (loadedRecord, error) { return loadFrom(ctx, t.plugin) }
+
+func loadFrom(ctx context.Context, store recordStore) (loadedRecord, error) {
+	stored, err := store.LoadRecord(ctx)
 	return parseRecord(stored), err
 }
 
@@ -134,8 +145,12 @@ const maxSwaps = 10
 
 // update lets edit change the record, and stores it if it has changed.
 func (t Target) update(ctx context.Context, edit func(*loadedRecord) error) error {
+	return updateIn(ctx, t.plugin, edit)
+}
+
+func updateIn(ctx context.Context, store recordStore, edit func(*loadedRecord) error) error {
 	for try := 1; ; try++ {
-		r, err := t.load(ctx)
+		r, err := loadFrom(ctx, store)
 		if err != nil {
 			return err
 		}
@@ -143,7 +158,7 @@ func (t Target) update(ctx context.Context, edit func(*loadedRecord) error) erro
 		if err := edit(&r); err != nil || r.text() == before {
 			return err
 		}
-		err = t.plugin.SwapRecord(ctx, plugins.RecordChange{Old: r.stored.Text, New: r.text()})
+		err = store.SwapRecord(ctx, plugins.RecordChange{Old: r.stored.Text, New: r.text()})
 		if !errors.Is(err, plugins.ErrRecordChanged) || try == maxSwaps {
 			return err
 		}

@@ -202,7 +202,7 @@ func (r *Run) checkDay(ctx context.Context, now loadedRecord, c plugins.Changes)
 	if r.plan.Selection == nil && now.exists {
 		return nil
 	} else if r.plan.Selection == nil { // the name has no date, but a sync by log knows its last partition
-		return r.checkNewDay(r.plan.Base, c)
+		return r.checkNewDay(ctx, r.plan.Base, c)
 	}
 	series, err := r.seriesOf(ctx)
 	if err != nil {
@@ -216,7 +216,10 @@ func (r *Run) checkDay(ctx context.Context, now loadedRecord, c plugins.Changes)
 	}
 	if !hasDay {
 		newest, err := r.plan.findNewestSnapshot(ctx, series)
-		return cmp.Or(err, r.checkNewDay(newest, c))
+		if err != nil {
+			return err
+		}
+		return r.checkNewDay(ctx, newest, c)
 	}
 	if r.settings.ReplaceOldDay {
 		return nil

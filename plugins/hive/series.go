@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -47,7 +48,28 @@ func (w *writer) Series(ctx context.Context) (rowsync.Series, error) {
 		}
 		return w.folder.WithRecordOf(other.recordScope()).LoadRecord(ctx)
 	}
-	return rowsync.Series{Name: d.versionName(), List: list, LoadRecord: load}, nil
+	swap := func(ctx context.Context, name string, change plugins.RecordChange) error {
+		return w.swapRecordOf(ctx, d.ofVersion(name), change)
+	}
+	return rowsync.Series{Name: d.versionName(), List: list, LoadRecord: load, SwapRecord: swap}, nil
+}
+
+// swapRecordOf replaces the record of any version of the table.
+func (w *writer) swapRecordOf(ctx context.Context, version *definition, change plugins.RecordChange) error {
+	if !version.IsStaged {
+		return w.folder.WithRecordOf(version.recordScope()).SwapRecord(ctx, change)
+	}
+	err := w.withTable(ctx, func(_ *metastore.Client, t *metastore.Table) error {
+		if recordIn(t, version.syncProperty()) != change.Old {
+			return plugins.ErrRecordChanged
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	statement := w.propertyStatement(longProperty(version.syncProperty(), []byte(change.New)))
+	return w.inSession(ctx, whyStaged, func(s *hiveserver.Session) error { return execAll(ctx, s, statement) })
 }
 
 // versionsOf returns the name of the version to which each partition belongs.

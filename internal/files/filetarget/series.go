@@ -1,6 +1,7 @@
 package filetarget
 
 import (
+	"cmp"
 	"context"
 	"path"
 	"strings"
@@ -32,16 +33,25 @@ func (t *Target) Series(ctx context.Context) (rowsync.Series, error) {
 		}
 		return names, filesource.Classed("list the other days of the target", ignoreUnseen(err))
 	}
-	load := func(ctx context.Context, name string) (plugins.SyncRecord, error) {
+	recordOf := func(name string) string {
 		other := &Target{at: t.at}
 		other.at.Name = name
 		if scope != "" {
 			other.at.Name, other.Scope = path.Dir(name), path.Base(name)
 		}
-		text, err := t.readRecordFile(ctx, other.recordName())
+		return other.recordName()
+	}
+	load := func(ctx context.Context, name string) (plugins.SyncRecord, error) {
+		text, err := t.readRecordFile(ctx, recordOf(name))
 		return plugins.SyncRecord{Text: text}, ignoreUnseen(err)
 	}
-	return rowsync.Series{Name: own, List: list, LoadRecord: load}, nil
+	swap := func(ctx context.Context, name string, change plugins.RecordChange) error {
+		if stored, err := load(ctx, name); err != nil || stored.Text != change.Old {
+			return cmp.Or(err, plugins.ErrRecordChanged)
+		}
+		return filesource.Classed("write the record of "+name, t.publisher().writeWhole(ctx, recordOf(name), []byte(change.New)))
+	}
+	return rowsync.Series{Name: own, List: list, LoadRecord: load, SwapRecord: swap}, nil
 }
 
 // HasStoppedCommit implements rowsync.SeriesTarget. A commit writes the record first, and cleans the folder of its run last.

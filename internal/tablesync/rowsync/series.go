@@ -30,6 +30,8 @@ type Series struct {
 	List func(ctx context.Context, dir string) ([]string, error)
 	// LoadRecord returns the record of a day. It is zero if there is none.
 	LoadRecord func(ctx context.Context, name string) (plugins.SyncRecord, error)
+	// SwapRecord replaces the record of a day that has one, as plugins.SyncTarget.SwapRecord does.
+	SwapRecord func(ctx context.Context, name string, change plugins.RecordChange) error
 }
 
 // Day is one member of a Series. It may also be an hour or a month.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"syscall"
 
 	"github.com/google/go-cmp/cmp"
@@ -83,6 +84,7 @@ func (u *User) ProveStream(read func() []string) {
 	u.Sync("--allow-mass-delete").Want(u.t, 0)
 	u.Streams(0, 0, 0, 0)
 
+	u.proveAllowedMassDeletes(read)
 	u.proveFollower(read)
 
 	const mark = "--deletes=mark"
@@ -97,6 +99,44 @@ func (u *User) ProveStream(read func() []string) {
 	if rows := read(); len(rows) != 2 {
 		u.t.Fatalf("the target has %s, want a marked row and another one", rows)
 	}
+}
+
+// proveAllowedMassDeletes lifts the guard of an empty table beside its follower, and leaves both as it has found them.
+func (u *User) proveAllowedMassDeletes(read func() []string) {
+	const fill = "INSERT INTO t SELECT seq, 'a' FROM seq_1_to_1200"
+	guard := func(verb string) {
+		args := slices.Concat([]string{"mass-delete", verb, "--table=t"}, u.command[1:3])
+		for i, flag := range u.command { // those that say where the target is, and how to log in
+			if name, _, hasValue := strings.Cut(flag, "="); slices.Contains([]string{"--reader", "--writer", "--as"}, name) {
+				args = append(args, flag)
+				if !hasValue {
+					args = append(args, u.command[i+1])
+				}
+			}
+		}
+		u.rig.Start(u.t, rig.Call{Args: args, Concurrent: true}).Wait(u.t).Want(u.t, 0)
+	}
+	follower := u.Start("--every=100ms")
+	follows := func(change string) {
+		u.Exec(change)
+		follower.Until(u.t, rig.Timeout, "the changes in the target", func(context.Context) error { return u.differs(read) })
+	}
+	follows(fill)
+	guard("allow")
+	follows("DELETE FROM t")
+	follower.Signal(u.t, syscall.SIGTERM)
+	follower.Wait(u.t)
+	u.Exec(fill)
+	u.Sync().Want(u.t, 0)
+	u.Exec("DELETE FROM t")
+	u.Streams(0, 0, 1200, 0)
+
+	u.Exec(fill)
+	u.Sync().Want(u.t, 0)
+	guard("revoke")
+	u.Exec("DELETE FROM t")
+	u.Fails("weft mass-delete allow")
+	u.Sync("--allow-mass-delete").Want(u.t, 0)
 }
 
 // proveFollower kills followers while the source changes, and stops the last one.
