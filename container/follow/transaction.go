@@ -2,7 +2,6 @@ package follow
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -170,8 +169,9 @@ func (f *Follower) check(ctx context.Context, t *table) error {
 		}
 		oldRows := rows + t.guarded.Deleted - t.guarded.Inserted
 		if tablesync.IsMassDelete(t.guarded, t.hasKey(), oldRows) {
-			tablesync.NoteMassDelete(t.cursor.stored, oldRows)
-			return errors.New("the log deletes most of its rows")
+			if err := tablesync.RefuseMassDelete(ctx, t.cursor.stored, t.Entry, oldRows); err != nil {
+				return err
+			}
 		}
 	}
 	hasRows, isChanged := f.open.hasRows[t]

@@ -70,10 +70,3 @@ func StorePartitions(ctx context.Context, cursor StreamCursor, entry string, now
 func (p *Position) FollowMaintenance(now cdc.TableState) {
 	p.Storage, p.Dependencies, p.Partitioning = now.Storage, now.Dependencies, now.Partitioning
 }
-
-// NoteMassDelete keeps the size that a table had before refused changes. Only a keyed store has their new rows already.
-func NoteMassDelete(cursor StreamCursor, oldRows int64) {
-	if own, ok := cursor.(*ownCursor); ok {
-		own.oldRows = oldRows
-	}
-}
