@@ -162,7 +162,7 @@ func (a *applier) Close() {
 
 // Apply implements changelog.Applier.
 func (a *applier) Apply(ctx context.Context, tables []*changelog.TableChanges) error {
-	order := parentsBeforeChildren(tables)
+	order := orderedBatches(tables)
 	backward := slices.Clone(order)
 	slices.Reverse(backward)
 	steps := []struct {
@@ -207,33 +207,21 @@ func refusedRowError(row plugins.RowError) error {
 	return fmt.Errorf("the target refuses a row (%s)", row.Code)
 }
 
-// parentsBeforeChildren sorts the changed tables. A cycle is entered anywhere.
-func parentsBeforeChildren(tables []*changelog.TableChanges) (order []*tableBatch) {
-	open, byChildLink := map[*tableBatch]bool{}, map[string][]*tableBatch{}
+// orderedBatches returns the changes of each table, with parents before their children.
+func orderedBatches(tables []*changelog.TableChanges) []*tableBatch {
 	var all []*tableBatch
+	referenced := map[string][]*tableBatch{} // by the id of a foreign key
 	for _, changes := range tables {
 		b := &tableBatch{appliedTable: changes.Table.(*appliedTable), changes: changes}
 		all = append(all, b)
-		open[b] = true
 		for _, l := range b.children {
-			byChildLink[l.id()] = append(byChildLink[l.id()], b)
+			referenced[l.id()] = append(referenced[l.id()], b)
 		}
 	}
-	var visit func(*tableBatch)
-	visit = func(b *tableBatch) {
-		if !open[b] {
-			return
-		}
-		open[b] = false
+	return orderByForeignKeys(all, func(b *tableBatch) (parents []*tableBatch) {
 		for _, l := range b.parents {
-			for _, parent := range byChildLink[l.id()] {
-				visit(parent)
-			}
+			parents = append(parents, referenced[l.id()]...)
 		}
-		order = append(order, b)
-	}
-	for _, b := range all {
-		visit(b)
-	}
-	return order
+		return parents
+	})
 }

@@ -32,7 +32,7 @@ func (g *group) applyInOrder(ctx context.Context) error {
 }
 
 func (g *group) runInOrder(ctx context.Context) error {
-	order := parentsFirst(g.changedMembers())
+	order := orderByForeignKeys(g.changedMembers(), (*groupTable).parentTables)
 	// Rows without children go first, because a new row may need their unique values.
 	for _, m := range slices.Backward(order) {
 		if err := m.deleteChildless(ctx); err != nil {
@@ -60,27 +60,12 @@ func (g *group) runInOrder(ctx context.Context) error {
 	return nil
 }
 
-// parentsFirst sorts members. A cycle is entered anywhere: that works as long as its rows do not need each other.
-func parentsFirst(members []*groupTable) (order []*groupTable) {
-	isOpen := map[*groupTable]bool{}
-	for _, m := range members {
-		isOpen[m] = true
+// parentTables returns the members to which the foreign keys of the table refer. A parent outside of the group is nil.
+func (m *groupTable) parentTables() (parents []*groupTable) {
+	for _, l := range m.parents {
+		parents = append(parents, l.to)
 	}
-	var visit func(*groupTable)
-	visit = func(m *groupTable) {
-		if !isOpen[m] {
-			return
-		}
-		isOpen[m] = false
-		for _, l := range m.parents {
-			visit(l.to)
-		}
-		order = append(order, m)
-	}
-	for _, m := range members {
-		visit(m)
-	}
-	return order
+	return parents
 }
 
 // deletesLate reports whether some deleted rows may have to wait for the changes of their children.
