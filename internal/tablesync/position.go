@@ -132,16 +132,6 @@ func (t Target) RecordPlace() (list, entry string) {
 	return t.info().Name, t.info().Name
 }
 
-// MoveLogCursors changes those entries of the list that have the cursor from.
-func (t Target) MoveLogCursors(ctx context.Context, entries []string, from, to LogCursor) error {
-	if lister, ok := plugins.As[plugins.RecordLister](t.writer); ok {
-		before, _ := json.Marshal(from) // strings always marshal
-		after, _ := json.Marshal(to)    // so do these
-		return lister.ReplaceInRecords(ctx, entries, string(before), string(after))
-	}
-	return t.updateIf(ctx, func(c LogCursor) bool { return c == from }, func(p *Position) { p.Log = to })
-}
-
 // DescribeSource stores the present description of a source table whose rows have not changed. It changes nothing unless the
 // position is still at the given one. It also gives a position of weft 0.4.0 its Dependencies.
 func (t Target) DescribeSource(ctx context.Context, at string, part *changelog.Part) error {
@@ -168,16 +158,4 @@ func (t Target) invalidate(ctx context.Context, why string) error {
 		}
 		return nil
 	})
-}
-
-// invalidateLinked follows a failed check of foreign keys. A sync that reads only changes may have missed a row on
-// either side of the key, also in the table of another job. So all tables of the list lose their positions.
-func (t Target) invalidateLinked(ctx context.Context) error {
-	const why = "the check of a foreign key has failed"
-	lister, ok := plugins.As[plugins.RecordLister](t.writer)
-	if !ok {
-		return t.invalidate(ctx, why)
-	}
-	// Each valid position has a fingerprint. That field gives way to the reason, so a second call changes nothing.
-	return lister.ReplaceInRecords(ctx, nil, `"basis":`, `"doubt":"`+why+`","was":`)
 }

@@ -3,7 +3,6 @@ package tablesync
 import (
 	"context"
 	"encoding/json"
-	"strings"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/plugins"
@@ -42,11 +41,18 @@ func jsonText(value any) string {
 
 // Join implements StreamCursor.
 func (c *listedCursor) Join(ctx context.Context, entries []string) error {
-	if err := c.list.Replace(ctx, entries, jsonText(c.start), c.reference()); err != nil {
+	joined := 0
+	err := c.list.Change(ctx, editPositions(entries, "", func(p *Position) {
+		if p.Log == c.start {
+			p.Log = LogCursor{Stream: c.name}
+			joined++
+		}
+	}))
+	if err != nil {
 		return err
 	}
-	if err := c.require(ctx, entries); err != nil {
-		return err
+	if joined != len(entries) {
+		return ErrStreamFenced
 	}
 	return c.list.Insert(ctx, c.entry(), jsonText(streamRecord{LogCursor: c.start}))
 }
@@ -86,7 +92,7 @@ func (c *listedCursor) Settle(ctx context.Context) (LogCursor, error) {
 	if json.Unmarshal([]byte(text), &stored) != nil {
 		stored = streamRecord{} // the tables are compared
 	}
-	if err := c.list.Replace(ctx, nil, c.reference(), jsonText(stored.LogCursor)); err != nil {
+	if err := c.list.Change(ctx, editPositions(nil, c.reference(), moveCursor(LogCursor{Stream: c.name}, stored.LogCursor))); err != nil {
 		return LogCursor{}, err
 	}
 	return stored.LogCursor, c.list.Delete(ctx, c.entry())
@@ -98,7 +104,7 @@ func (c *listedCursor) edit(ctx context.Context, entry string, change func(*reco
 		return err
 	}
 	r := parseRecord(plugins.SyncRecord{Text: text})
-	if r.Position == nil || !strings.Contains(text, c.reference()) {
+	if r.Position == nil || r.Position.Log.Stream != c.name {
 		return ErrStreamFenced
 	}
 	change(&r.record)

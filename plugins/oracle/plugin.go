@@ -28,7 +28,7 @@ var system = &sqldriver.System{
 	SQL: sqlread.SQL{Quotes: quotes, Paging: paging, Syntax: syntax, Literal: literal, KeyText: keyText},
 	Writes: sqlwrite.System{
 		Dialect: sqlwrite.Dialect{Quotes: quotes, Paging: paging, Placeholder: placeholder, NameLimit: 30, LockClause: " FOR UPDATE WAIT 10",
-			EmptyIsNull: true, NeedsWholeKey: true, AnyOrder: true, CreateCheckpoints: createCheckpoints, DropFormat: "DROP TABLE %s PURGE", Equals: equals},
+			ExpressionTextLimit: 2000, EmptyIsNull: true, NeedsWholeKey: true, AnyOrder: true, CreateCheckpoints: createCheckpoints, DropFormat: "DROP TABLE %s PURGE", Equals: equals},
 		SessionTagger: sessionTagger{}, TableInspector: tableInspector{}, FindTrigger: triggerOf, Inventory: listObjects, DDL: newDDL,
 		Merger: merger, Linker: linker, Suspender: suspender, Rebuilder: rebuilder, WithShortWaits: withShortWaits, RedefinesCounters: true,
 		ErrorClassifier: sqlwrite.ErrorClassifier{IsLockConflict: isLockConflict, IsCreateConflict: isCreateConflict, IsTableMissing: isTableMissing, IsCommitUnknown: isCommitUnknown, RowError: rowError, WrapError: wrapError},

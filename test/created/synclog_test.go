@@ -125,7 +125,7 @@ func TestKilledSyncByLogNeedsNoComparison(t *testing.T) {
 			flags := source.withSlot(byLog("--with", "indexes"))
 			source.syncSays(target, 0, "20 inserted", flags...)
 			const rows = "SELECT id, n FROM t ORDER BY id"
-			for i, moment := range []string{"rows_written", "weft_update", "DROP TABLE", "REPLACE("} {
+			for i, moment := range []string{"rows_written", "weft_update", "DROP TABLE", `ORDER BY "name" FOR UPDATE`} {
 				isDue := func(request []byte) bool { return bytes.Contains(request, []byte(moment)) }
 				change := func(id int) *database {
 					return source.exec(fmt.Sprintf("UPDATE t SET id = -id WHERE id = %d", id), "UPDATE t SET n = n + 1 WHERE id = 20")

@@ -56,8 +56,23 @@ type Records interface {
 	Delete(ctx context.Context, entry string) error
 	// CountWith counts those of the entries that contain a text. That has no wildcard of LIKE.
 	CountWith(ctx context.Context, entries []string, part string) (int, error)
-	// Replace replaces a part of some entries, or of all if entries is nil.
-	Replace(ctx context.Context, entries []string, from, to string) error
+	// Change loads some entries, and stores the texts that the edit has changed. It needs few statements for many entries.
+	Change(ctx context.Context, edit RecordEdit) error
+}
+
+// RecordEdit changes some entries of a list of records.
+type RecordEdit struct {
+	// Entries is nil for all. If Part is not empty, only those count that contain this text. It has no wildcard of LIKE.
+	Entries []string
+	Part    string
+	// Change returns the new text of an entry, or the old one.
+	Change func(text string) string
+}
+
+// RecordChanger is a writer that can change the list with its record outside of a stream.
+type RecordChanger interface {
+	// ChangeRecords is Records.Change in a transaction of its own. It repeats the edit after a conflict.
+	ChangeRecords(ctx context.Context, edit RecordEdit) error
 }
 
 // AppliedTable is a table of an Applier. Columns are named by their indexes in the writer's batches.

@@ -27,6 +27,8 @@ type Dialect struct {
 	// NoLockHint, after the table's name, keeps a query from waiting for other transactions:
 	// " WITH (READUNCOMMITTED)". It is empty where readers never wait.
 	NoLockHint string
+	// ExpressionTextLimit is the most bytes that a text may have in an expression such as CASE; 0 for any number.
+	ExpressionTextLimit int
 	// AnyOrder sets Bisection.AnyOrder.
 	AnyOrder bool
 	// EmptyIsNull says that an empty text or string of bytes is NULL, as in Oracle.

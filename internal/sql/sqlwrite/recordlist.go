@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 )
 
@@ -79,14 +80,70 @@ func (l recordList) CountWith(ctx context.Context, entries []string, part string
 	return count, l.wrap(err)
 }
 
-// Replace implements changelog.Records.
-func (l recordList) Replace(ctx context.Context, entries []string, from, to string) error {
-	return l.wrap(l.replace(ctx, entries, from, to))
+// Change implements changelog.Records.
+func (l recordList) Change(ctx context.Context, edit changelog.RecordEdit) error {
+	return l.wrap(l.change(ctx, edit))
 }
 
-func (l recordList) replace(ctx context.Context, entries []string, from, to string) error {
-	return eachCondition(entries, func(condition string, args []any) error {
-		_, err := l.exec(ctx, "UPDATE {} SET {position} = REPLACE({position}, ?, ?) WHERE "+condition, append([]any{from, to}, args...)...)
-		return err
+// recordText is one row of SyncedTable.
+type recordText struct{ entry, text string }
+
+// change locks the rows in the order of their names, so that two edits of all rows do not deadlock.
+func (l recordList) change(ctx context.Context, edit changelog.RecordEdit) error {
+	return eachCondition(edit.Entries, func(condition string, args []any) error {
+		if edit.Part != "" {
+			condition, args = condition+" AND {position} LIKE ?", append(args, "%"+edit.Part+"%")
+		}
+		rows, err := l.query(ctx, "{name}, {position}", condition+" ORDER BY {name}", args...)
+		if err != nil {
+			return err
+		}
+		var changed []recordText
+		for _, row := range rows {
+			old := sqlconn.Text(row[1])
+			if text := edit.Change(old); text != old {
+				changed = append(changed, recordText{sqlconn.Text(row[0]), text})
+			}
+		}
+		return l.store(ctx, changed)
 	})
+}
+
+// The limits of one UPDATE. They fit the 2,100 parameters of SQL Server, and the packets of MySQL 5.7.
+const (
+	recordsPerStatement     = 200
+	recordBytesPerStatement = 256 << 10
+)
+
+// store updates many rows with each statement.
+func (l recordList) store(ctx context.Context, records []recordText) error {
+	for len(records) > 0 {
+		n := recordsThatFit(records, l.writer.System.ExpressionTextLimit)
+		statement, args := "UPDATE {} SET {position} = ? WHERE {name} = ?", []any{records[0].text, records[0].entry}
+		if n > 1 {
+			statement = "UPDATE {} SET {position} = CASE {name}" + strings.Repeat(" WHEN ? THEN ?", n) +
+				" END WHERE {name} IN (?" + strings.Repeat(", ?", n-1) + ")"
+			args = make([]any, 3*n)
+			for i, r := range records[:n] {
+				args[2*i], args[2*i+1], args[2*n+i] = r.entry, r.text, r.entry
+			}
+		}
+		if _, err := l.exec(ctx, statement, args...); err != nil {
+			return err
+		}
+		records = records[n:]
+	}
+	return nil
+}
+
+// recordsThatFit counts the first records that one UPDATE takes, at least 1. textLimit is Dialect.ExpressionTextLimit.
+func recordsThatFit(records []recordText, textLimit int) int {
+	size := 0
+	for n, r := range records {
+		size += len(r.text)
+		if n == recordsPerStatement || size > recordBytesPerStatement || textLimit > 0 && len(r.text) > textLimit {
+			return max(n, 1)
+		}
+	}
+	return len(records)
 }

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strings"
 
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -17,8 +19,9 @@ const SyncedTable = "_weft_synced"
 const emptyRecord = "{}"
 
 var (
-	_ plugins.KeyedTarget  = (*Writer)(nil)
-	_ plugins.RecordLister = (*Writer)(nil)
+	_ plugins.KeyedTarget     = (*Writer)(nil)
+	_ plugins.RecordLister    = (*Writer)(nil)
+	_ changelog.RecordChanger = (*Writer)(nil)
 )
 
 // LoadRecord implements plugins.SyncTarget.
@@ -107,11 +110,18 @@ func (w *Writer) RecordPlace() (list, entry string) {
 
 // ReplaceInRecords implements plugins.RecordLister.
 func (w *Writer) ReplaceInRecords(ctx context.Context, entries []string, from, to string) error {
+	return w.ChangeRecords(ctx, changelog.RecordEdit{Entries: entries, Change: func(text string) string { return strings.ReplaceAll(text, from, to) }})
+}
+
+// ChangeRecords implements changelog.RecordChanger.
+func (w *Writer) ChangeRecords(ctx context.Context, edit changelog.RecordEdit) error {
 	s, err := w.Connect(ctx)
 	if err != nil {
 		return err
 	}
-	err = DefaultBackoff().Do(ctx, w.System.IsLockConflict, func() error { return recordList{w, s}.replace(ctx, entries, from, to) })
+	err = DefaultBackoff().Do(ctx, w.System.IsLockConflict, func() error {
+		return WithTransaction(ctx, s, func() error { return recordList{w, s}.change(ctx, edit) })
+	})
 	return w.System.WrapError("store the positions in "+SyncedTable, err)
 }
 
