@@ -40,7 +40,11 @@ func dialCatalogOnce(ctx context.Context, login sqlconn.Login, session []session
 		if err != nil {
 			return nil, err
 		}
-		return awaitGreeting(ctx, login, socket)
+		greeted, err := awaitGreeting(ctx, login, socket)
+		if err != nil {
+			return nil, err
+		}
+		return greeted, nil
 	}
 	c.User, c.Passwd = login.User, login.Password.Reveal()
 	c.Timeout, c.ReadTimeout, c.WriteTimeout = login.ConnectTimeout, login.QueryTimeout, login.ConnectTimeout

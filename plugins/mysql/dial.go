@@ -66,11 +66,15 @@ func dialOnce(ctx context.Context, s sqlconn.Login, configure client.Option) (*c
 	if err != nil {
 		return nil, err
 	}
-	if socket, err = awaitGreeting(ctx, s, sqlconn.CoalesceReads(socket)); err != nil {
+	greeted, err := awaitGreeting(ctx, s, sqlconn.CoalesceReads(socket))
+	if err != nil {
 		return nil, err
 	}
+	if s.AllowPlaintext && greeted.lacksTLS() { // the library would give the connection up, and the server would log that
+		s.TLS = nil
+	}
 	stop := context.AfterFunc(ctx, func() { socket.Close() })
-	conn, err := login(ctx, s, socket, configure)
+	conn, err := login(ctx, s, greeted, configure)
 	if !stop() && err == nil {
 		err = ctx.Err()
 	}

@@ -1,7 +1,9 @@
 package mysql
 
 import (
+	"bytes"
 	"context"
+	"encoding/binary"
 	"io"
 	"net"
 	"sync"
@@ -19,7 +21,7 @@ const usualGreetingTime = 1500 * time.Millisecond
 var greeters sync.Map
 
 // awaitGreeting refuses the server of another system. It closes the socket on any error.
-func awaitGreeting(ctx context.Context, s sqlconn.Login, socket net.Conn) (net.Conn, error) {
+func awaitGreeting(ctx context.Context, s sqlconn.Login, socket net.Conn) (*greetedConn, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	question := time.AfterFunc(usualGreetingTime, func() {
@@ -31,6 +33,12 @@ func awaitGreeting(ctx context.Context, s sqlconn.Login, socket net.Conn) (net.C
 	stop := context.AfterFunc(ctx, func() { socket.Close() })
 	header := make([]byte, 4)
 	n, err := io.ReadFull(socket, header)
+	greeting := header[:n]
+	if err == nil && header[2] == 0 {
+		body := make([]byte, binary.LittleEndian.Uint16(header))
+		n, err = io.ReadFull(socket, body)
+		greeting = append(greeting, body[:n]...)
+	}
 	switch {
 	case !stop():
 		return nil, context.Cause(ctx)
@@ -40,7 +48,7 @@ func awaitGreeting(ctx context.Context, s sqlconn.Login, socket net.Conn) (net.C
 	case err == nil: // the driver reports a closed connection
 		greeters.Store(s.Address, true)
 	}
-	return &greetedConn{socket, header[:n]}, nil
+	return &greetedConn{socket, greeting}, nil
 }
 
 // isPostgreSQL sends an SSLRequest on a new connection. PostgreSQL answers with one letter.
@@ -63,6 +71,16 @@ func isPostgreSQL(ctx context.Context, s sqlconn.Login) bool {
 type greetedConn struct {
 	net.Conn
 	unread []byte
+}
+
+// lacksTLS reports whether the unread greeting offers no TLS (MySQL, "Protocol::HandshakeV10").
+func (c *greetedConn) lacksTLS() bool {
+	const headerBytes, protocolVersion, flagsAfterVersion, offersTLS = 4, 10, 13, 0x0800
+	if len(c.unread) <= headerBytes || c.unread[headerBytes] != protocolVersion {
+		return false
+	}
+	_, rest, _ := bytes.Cut(c.unread[headerBytes:], []byte{0})
+	return len(rest) >= flagsAfterVersion+2 && binary.LittleEndian.Uint16(rest[flagsAfterVersion:])&offersTLS == 0
 }
 
 // Read implements net.Conn.

@@ -88,7 +88,7 @@ func (s *writeSession) checkColumns(ctx context.Context, t sqlconn.Table, column
 // checkCreate checks that the account may create the checkpoint table. It only warns, because it
 // ignores roles.
 func (s *writeSession) checkCreate(ctx context.Context, checkpoints string, table *tableInfo) []plugins.Finding {
-	const grantee = "grantee = CONCAT('''', REPLACE(CURRENT_USER(), '@', '''@'''), '''') AND privilege_type = 'CREATE'"
+	const grantee = isOwnGrant + "'CREATE'"
 	rows, err := s.Query(ctx, "SELECT 1 FROM information_schema.user_privileges WHERE "+grantee+
 		" UNION SELECT 1 FROM information_schema.schema_privileges WHERE ? LIKE table_schema AND "+grantee, table.table.Schema)
 	if err != nil || len(rows) > 0 {

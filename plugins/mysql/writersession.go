@@ -9,6 +9,7 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/go-mysql-org/go-mysql/client"
@@ -27,6 +28,8 @@ type writeSession struct {
 	timeout time.Duration // for each answer
 	id      uint32        // the server's number of the connection
 	broken  bool
+	// isBusy is set during a request. The watchdog of a slot may close the session then.
+	isBusy atomic.Bool
 	// inTransaction is the status in the server's last answer.
 	inTransaction   bool
 	statements      map[int]preparedInsert // by rows
@@ -90,6 +93,9 @@ func (s *writeSession) Close() {
 		defer cancel()
 		_, _ = s.Exec(ctx, "DO RELEASE_ALL_LOCKS()") // lockHolder passes over those that stay
 	}
+	if !s.isBusy.Load() && !s.broken && s.library.SetDeadline(time.Now().Add(time.Second)) == nil {
+		_ = s.library.Quit() // without it the server logs an aborted connection
+	}
 	_ = s.library.Close() // the server rolls back what is open
 }
 
@@ -112,9 +118,11 @@ func (s *writeSession) beginRequest(ctx context.Context) (finish func(error) err
 		s.broken = true
 		return nil, err
 	}
+	s.isBusy.Store(true)
 	began := time.Now()
 	stop := context.AfterFunc(ctx, func() { _ = s.library.SetDeadline(time.Unix(1, 0)) }) // fails only if the connection is closed
 	return func(err error) error {
+		defer s.isBusy.Store(false)
 		if !stop() {
 			s.broken = true
 			return context.Cause(ctx)

@@ -16,11 +16,27 @@ var writerSystem = sqlwrite.System{
 	SessionTagger: writerSQL{}, Stager: writerSQL{}, TableInspector: writerSQL{}, FindTrigger: triggerOf, DDL: newDDL, Inventory: listObjects, Parents: parents, DateTextsOf: "mysql", Refiller: writerSQL{},
 	Merger: &sqlwrite.Merger{Update: updateJoined, CountsOnlyChanges: true, JoinsInDelete: true, Content: rowContent, DeleteEach: deleteEach},
 	Linker: linker, Rebuilder: rebuilder, WithShortWaits: withShortWaits, Briefly: briefly,
-	Suspender: suspender, ListCounters: listCounters,
+	Suspender: suspender, ListCounters: listCounters, FindTable: findTable,
 	ErrorClassifier: sqlwrite.ErrorClassifier{IsLockConflict: isLockConflict, IsCreateConflict: isLockConflict, RowError: rowError, WrapError: wrapWriteError,
 		IsTableMissing:  func(err error) bool { return isServerError(err, errNoSuchTable) },
 		IsCommitUnknown: func(err error) bool { return isServerError(err, errShutdown, errConnectionKilled) },
 	},
+}
+
+// isOwnGrant begins the condition for the privileges of the account itself, without those of its roles.
+const isOwnGrant = "grantee = CONCAT('''', REPLACE(CURRENT_USER(), '@', '''@'''), '''') AND privilege_type = "
+
+// findTable is sqlwrite.System.FindTable. The catalogue hides a table from an account that has no privilege for it. So a
+// table is certainly missing only if the account may read its whole database.
+func findTable(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (bool, error) {
+	if s, ok := c.(*writeSession); ok && s.family.Name != "" { // the catalogue of a relative may lag behind
+		return true, nil
+	}
+	answer, err := sqlconn.FirstValue(c.Query(ctx, "SELECT EXISTS (SELECT 1 FROM information_schema.tables WHERE "+thisTable+") OR NOT ("+
+		"EXISTS (SELECT 1 FROM information_schema.user_privileges WHERE "+isOwnGrant+"'SELECT') OR "+
+		"EXISTS (SELECT 1 FROM information_schema.schema_privileges WHERE "+schemaOrDefault+" LIKE table_schema AND "+isOwnGrant+"'SELECT'))",
+		t.Schema, t.Name, t.Schema))
+	return answer != "0", err
 }
 
 func createCheckpoints(table string) string {

@@ -18,7 +18,7 @@ var writerSystem = sqlwrite.System{
 		CreateCheckpoints: createCheckpoints},
 	SessionTagger: writerSQL{}, Stager: writerSQL{}, TableInspector: writerSQL{}, FindTrigger: triggerOf, DDL: newDDL, Inventory: listObjects, Parents: parents, Refiller: writerSQL{},
 	Linker: linker, Rebuilder: rebuilder, WithShortWaits: withShortWaits, Merger: merger,
-	Suspender: suspender, ListCounters: listTargetCounters,
+	Suspender: suspender, ListCounters: listTargetCounters, FindTable: findTable,
 	ErrorClassifier: sqlwrite.ErrorClassifier{IsLockConflict: isLockConflict, IsCreateConflict: isCreateConflict, RowError: rowError, WrapError: wrapWriteError,
 		IsTableMissing:  func(err error) bool { return sqlState(err) == undefinedTable },
 		IsCommitUnknown: func(err error) bool { return sqlState(err) == completionUnknown },
@@ -30,6 +30,12 @@ var writerSystem = sqlwrite.System{
 func isCreateConflict(err error) bool {
 	state := sqlState(err)
 	return isLockConflict(err) || state == uniqueViolation || state == duplicateTable || state == duplicateObject
+}
+
+// findTable is sqlwrite.System.FindTable. It resolves the name as a query does.
+func findTable(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (bool, error) {
+	name, err := sqlconn.FirstValue(c.Query(ctx, "SELECT "+regclass(t)+"::text"))
+	return name != "", err
 }
 
 func createCheckpoints(table string) string {

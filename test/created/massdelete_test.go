@@ -51,8 +51,8 @@ func TestMassDeletesAreAllowedBesideAFollower(t *testing.T) {
 
 		source.exec("DELETE FROM t")
 		f.awaitStates("other=streaming t=behind")
-		eventually(t, "the hint in the output", func() bool { return allowingCommand.MatchString(f.Output()) })
-		f.allowAsHinted(f.Output())
+		f.AwaitMessage(t, "weft mass-delete allow "+source.url())
+		f.says(0, "allowed", guard("allow", "--table", "t")...)
 		hasRows("0")
 		f.awaitStates("other=streaming t=streaming")
 

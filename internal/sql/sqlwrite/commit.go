@@ -16,9 +16,10 @@ var _ plugins.Committer = (*Writer)(nil)
 
 // Checkpoints is the run's checkpoint table, beside the target.
 func (w *Writer) Checkpoints() Checkpoints {
-	name := sqlconn.Table{Schema: w.Target.Schema, Name: w.Config.CheckpointTable}
-	return Checkpoints{Dialect: w.System.Dialect, Table: w.quoted(name), Run: storedRun(w.Setup.Run)}
+	return Checkpoints{Dialect: w.System.Dialect, Table: w.quoted(w.checkpointTable()), Run: storedRun(w.Setup.Run)}
 }
+
+func (w *Writer) checkpointTable() sqlconn.Table { return w.ownTable(w.Config.CheckpointTable) }
 
 // LoadTable is the table that rows go to: the target, or the staging table.
 func (w *Writer) LoadTable() sqlconn.Table {
@@ -65,7 +66,8 @@ func (w *Writer) Prepare(ctx context.Context) error {
 		// OceanBase says that a table exists before all sessions see it, if another session is creating it.
 		mayPass := func(err error) bool { return w.System.IsCreateConflict(err) || w.System.IsTableMissing(err) }
 		err := DefaultBackoff().Do(ctx, mayPass, func() error {
-			if err := c.Create(ctx, s); err != nil {
+			table := w.checkpointTable()
+			if err := w.createInTurn(ctx, table, func() error { return c.Create(ctx, w.ifExists(s, table)) }); err != nil {
 				return err
 			}
 			return c.Begin(ctx, s, w.Setup.Planned, o)

@@ -35,7 +35,7 @@ func (m createdList) expand(statement string) string {
 
 // read returns the identity and the design; nil if there is no row.
 func (m createdList) read(ctx context.Context) ([]*string, error) {
-	return sqlconn.FirstRow(m.conn.Query(ctx, m.expand("SELECT {identity}, {mark} FROM {} WHERE {name} = ?"), m.Target.Name))
+	return sqlconn.FirstRow(m.ifExists(m.conn, m.table).Query(ctx, m.expand("SELECT {identity}, {mark} FROM {} WHERE {name} = ?"), m.Target.Name))
 }
 
 // load returns the row of the table; nil if it has none, or if the account may not see it.
@@ -132,7 +132,12 @@ func (cr creator) createOwnTable(ctx context.Context, t sqlconn.Table, comment s
 		err = errors.New(found[0].Text)
 	}
 	if err == nil {
-		err = cr.execTogether(ctx, cr.dialect.Create(design), nil)
+		err = cr.createInTurn(ctx, t, func() error {
+			if cr.wasCreatedMeanwhile(ctx, t) {
+				return nil
+			}
+			return cr.execTogether(ctx, cr.dialect.Create(design), nil)
+		})
 	}
 	if err != nil {
 		return fmt.Errorf("create table %s: %w", t, err)
@@ -140,7 +145,16 @@ func (cr creator) createOwnTable(ctx context.Context, t sqlconn.Table, comment s
 	return nil
 }
 
+// wasCreatedMeanwhile reports whether another writer has had its turn to create a table.
+func (cr creator) wasCreatedMeanwhile(ctx context.Context, t sqlconn.Table) bool {
+	if cr.System.FindTable == nil || cr.conn.InTransaction() || cr.isMissing(ctx, cr.conn, t) {
+		return false
+	}
+	_, err := cr.conn.Query(ctx, "SELECT 1 FROM "+cr.quoted(t)+" WHERE 1 = 0")
+	return err == nil
+}
+
 // inOwnTable expands a statement for one of weft's tables beside the target.
 func (m *Mapper) inOwnTable(name, statement string) string {
-	return Checkpoints{Dialect: m.System.Dialect, Table: m.quoted(sqlconn.Table{Schema: m.Target.Schema, Name: name})}.expand(statement)
+	return Checkpoints{Dialect: m.System.Dialect, Table: m.quoted(m.ownTable(name))}.expand(statement)
 }

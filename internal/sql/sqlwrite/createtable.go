@@ -125,10 +125,13 @@ func (cr creator) createTable(ctx context.Context, p *tablePlan) error {
 }
 
 func (cr creator) createIfMissing(ctx context.Context, p *tablePlan) error {
-	place, err := cr.dialect.Locate(ctx, cr.conn.Query, cr.Target)
-	if err == nil && place.CreateSchema != "" {
-		_, err = cr.conn.Exec(ctx, place.CreateSchema)
-	}
+	var place sqlddl.Place
+	err := cr.createInTurn(ctx, cr.ownTable(""), func() (err error) { // a table without a name stands for the schema
+		if place, err = cr.dialect.Locate(ctx, cr.conn.Query, cr.Target); err == nil && place.CreateSchema != "" {
+			_, err = cr.conn.Exec(ctx, place.CreateSchema)
+		}
+		return err
+	})
 	if err != nil {
 		return err
 	}

@@ -8,11 +8,16 @@ import (
 
 // FindRows is plugins.TargetInfo.FindRows.
 func (m *Mapper) FindRows(ctx context.Context) (string, error) {
+	if m.Setup.Columns == nil && m.plan == nil && !m.Config.Syncs() && m.System.FindTable != nil { // no plan has looked for the table
+		if missing, err := m.FindMissing(ctx); missing != "" || err != nil {
+			return "", err
+		}
+	}
 	s, err := m.connect(ctx)
 	if err != nil {
 		return "", err
 	}
-	rows, err := s.Query(ctx, m.System.Limit("SELECT 1 AS one FROM "+m.quoted(m.Target), 1))
+	rows, err := m.ifTargetExists(s).Query(ctx, m.System.Limit("SELECT 1 AS one FROM "+m.quoted(m.Target), 1))
 	switch {
 	case m.System.IsTableMissing(err):
 		return "", nil

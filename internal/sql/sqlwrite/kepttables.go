@@ -23,7 +23,7 @@ func (w *Writer) KeptTables(ctx context.Context, skip func(table string) bool) (
 	if err != nil {
 		return nil, err
 	}
-	names, err := sqlconn.FirstColumn(s.Query(ctx, w.inOwnTable(CreatedTable, "SELECT {name} FROM {} ORDER BY {name}")))
+	names, err := sqlconn.FirstColumn(w.ifExists(s, w.ownTable(CreatedTable)).Query(ctx, w.inOwnTable(CreatedTable, "SELECT {name} FROM {} ORDER BY {name}")))
 	if err != nil && !w.System.IsTableMissing(err) {
 		return nil, w.System.WrapError("read "+CreatedTable, err)
 	}
@@ -86,6 +86,9 @@ func (w *Writer) DropTable(ctx context.Context, table string) error {
 		return w.ddlError("drop table "+other.Target.String(), err)
 	}
 	for _, list := range []string{SyncedTable, CreatedTable} {
+		if w.isMissing(ctx, w.session, w.ownTable(list)) {
+			continue
+		}
 		if _, err := w.session.Exec(ctx, w.inOwnTable(list, "DELETE FROM {} WHERE {name} = ?"), table); err != nil && !w.System.IsTableMissing(err) {
 			return w.System.WrapError("change "+list, err)
 		}

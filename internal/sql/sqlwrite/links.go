@@ -142,9 +142,9 @@ func (w *Writer) knownLinks(ctx context.Context, s Session) (_ linkList, err err
 }
 
 // connectionName is the same for the writers that can share a session.
-func (w *Writer) connectionName() string {
-	t := w.endpoint.Targets[0]
-	return fmt.Sprintf("%q %q %q %q ", w.endpoint.Addresses(), t.Database, t.Schema, w.Config.Session)
+func (m *Mapper) connectionName() string {
+	t := m.endpoint.Targets[0]
+	return fmt.Sprintf("%q %q %q %q ", m.endpoint.Addresses(), t.Database, t.Schema, m.Config.Session)
 }
 
 // familyOf returns a table as its keys name it, followed by the tables whose keys also apply to its rows.

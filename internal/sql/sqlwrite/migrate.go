@@ -192,8 +192,25 @@ func (w *Writer) dropOwnLinks(ctx context.Context, isWanted func(name string, is
 	return w.dropLinks(ctx, own)
 }
 
-// dropLinks accepts that the table at the other end of a key drops it at the same time.
+// dropLinks drops those of some foreign keys that still exist. The table at the other end of a key may drop it too.
 func (w *Writer) dropLinks(ctx context.Context, links linkList) error {
+	if len(links) == 0 || w.System.FindTable == nil || w.session.InTransaction() { // a transaction may have locks that others need
+		return w.dropEachLink(ctx, links)
+	}
+	return inTurn(ctx, w.connectionName()+"foreign keys", func() error {
+		left, err := w.readLinks(ctx, w.session)
+		if err != nil {
+			return err
+		}
+		isGone := func(l link) bool {
+			return !slices.ContainsFunc(left, func(other link) bool { return other.id() == l.id() })
+		}
+		return w.dropEachLink(ctx, slices.DeleteFunc(slices.Clone(links), isGone))
+	})
+}
+
+// dropEachLink accepts that another run drops a key at the same time.
+func (w *Writer) dropEachLink(ctx context.Context, links linkList) error {
 	for _, l := range links {
 		_, err := w.session.Exec(ctx, w.System.DDL(w.session).DropForeignKey(l.child, l.name))
 		if err == nil {

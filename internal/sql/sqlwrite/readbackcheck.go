@@ -56,7 +56,7 @@ func (w *Writer) Loaded(ctx context.Context) (sqlconn.Table, error) {
 		return w.Target, err
 	}
 	if w.Config.Staging() { // a table of the run's own, without triggers
-		_, err = s.Query(ctx, "SELECT 1 FROM "+w.quoted(w.LoadTable())+" WHERE 1 = 0")
+		_, err = w.ifExists(s, w.LoadTable()).Query(ctx, "SELECT 1 FROM "+w.quoted(w.LoadTable())+" WHERE 1 = 0")
 	}
 	t := w.LoadTable()
 	if w.System.IsTableMissing(err) {

@@ -36,7 +36,7 @@ func (w *Writer) CountRemoved(ctx context.Context, limit int64) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	rows, err := s.Query(ctx, "SELECT COUNT(*) FROM ("+w.System.Limit(query, int(limit))+") weft_removed")
+	rows, err := w.ifTargetExists(s).Query(ctx, "SELECT COUNT(*) FROM ("+w.System.Limit(query, int(limit))+") weft_removed")
 	if w.System.IsTableMissing(err) { // the run creates it
 		return 0, nil
 	}

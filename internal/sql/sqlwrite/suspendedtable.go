@@ -46,7 +46,7 @@ func (w *Writer) suspensions(ctx context.Context) ([]suspension, error) {
 	if err != nil {
 		return nil, err
 	}
-	rows, err := s.Query(ctx, w.onSuspendedTable("SELECT {id}, {run}, {foreign_key} FROM {} WHERE {name} = ?"), w.Target.Name)
+	rows, err := w.ifExists(s, w.suspendedTable()).Query(ctx, w.onSuspendedTable("SELECT {id}, {run}, {foreign_key} FROM {} WHERE {name} = ?"), w.Target.Name)
 	if w.System.IsTableMissing(err) {
 		return nil, nil
 	}
@@ -71,16 +71,18 @@ func (w *Writer) suspensions(ctx context.Context) ([]suspension, error) {
 
 // hasSuspensions reports whether another table is known to have some.
 func (w *Writer) hasSuspensions(ctx context.Context, s Session, t sqlconn.Table) bool {
-	list := Checkpoints{Dialect: w.System.Dialect, Table: w.quoted(sqlconn.Table{Schema: t.Schema, Name: SuspendedTable})}
-	rows, err := s.Query(ctx, list.expand("SELECT 1 FROM {} WHERE lower({name}) = lower(?)"), t.Name)
+	name := sqlconn.Table{Schema: t.Schema, Name: SuspendedTable}
+	list := Checkpoints{Dialect: w.System.Dialect, Table: w.quoted(name)}
+	rows, err := w.ifExists(s, name).Query(ctx, list.expand("SELECT 1 FROM {} WHERE lower({name}) = lower(?)"), t.Name)
 	return err == nil && len(rows) > 0
 }
 
 // createSuspendedTable also fails if the account may not read the table or delete from it.
 func (w *Writer) createSuspendedTable(ctx context.Context, s Session) error {
-	_, err := s.Exec(ctx, w.onSuspendedTable("DELETE FROM {} WHERE {id} = ''"))
-	if !w.System.IsTableMissing(err) {
-		return err
+	if !w.isMissing(ctx, s, w.suspendedTable()) {
+		if _, err := s.Exec(ctx, w.onSuspendedTable("DELETE FROM {} WHERE {id} = ''")); !w.System.IsTableMissing(err) {
+			return err
+		}
 	}
 	return w.creatorOn(s).createOwnTable(ctx, w.suspendedTable(), "weft: the foreign keys that it must still restore and validate",
 		textColumn("id", 64), textColumn("name", 128), textColumn("run", 0), textColumn("foreign_key", 0))

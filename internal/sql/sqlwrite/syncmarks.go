@@ -22,7 +22,7 @@ func (m *Mapper) findOldMarkColumns(ctx context.Context, conn Catalogue, t *Tabl
 			continue
 		}
 		entry := fmt.Sprintf("_weft marks %x", sha256.Sum256([]byte(m.Target.Name+"\x00"+strings.ToLower(c.Name))))
-		rows, err := conn.Query(ctx, m.inOwnTable(SyncedTable, "SELECT 1 FROM {} WHERE {name} = ?"), entry)
+		rows, err := m.ifExists(conn, m.ownTable(SyncedTable)).Query(ctx, m.inOwnTable(SyncedTable, "SELECT 1 FROM {} WHERE {name} = ?"), entry)
 		if err != nil && !m.System.IsTableMissing(err) {
 			return m.System.WrapError("read "+SyncedTable, err)
 		}

@@ -40,7 +40,7 @@ func (w *Writer) LoadRecord(ctx context.Context) (r plugins.SyncRecord, _ error)
 	if r.Text != "" || r.IsCreated {
 		return r, nil
 	}
-	rows, err := s.Query(ctx, w.inOwnTable(CreatedTable, "SELECT 1 FROM {} WHERE {name} = ?"), w.Target.Name)
+	rows, err := w.ifExists(s, w.ownTable(CreatedTable)).Query(ctx, w.inOwnTable(CreatedTable, "SELECT 1 FROM {} WHERE {name} = ?"), w.Target.Name)
 	if w.System.IsTableMissing(err) {
 		return r, nil
 	}
@@ -54,7 +54,7 @@ func (w *Writer) readRecord(ctx context.Context, s Session) (string, error) {
 	if s.InTransaction() {
 		query = "SELECT {position} FROM {}" + w.System.LockHint + " WHERE {name} = ?" + w.System.LockClause
 	}
-	row, err := sqlconn.FirstRow(s.Query(ctx, w.inOwnTable(SyncedTable, query), w.Target.Name))
+	row, err := sqlconn.FirstRow(w.ifExists(s, w.ownTable(SyncedTable)).Query(ctx, w.inOwnTable(SyncedTable, query), w.Target.Name))
 	if err != nil || row == nil {
 		return "", err
 	}
@@ -85,9 +85,11 @@ func (w *Writer) SwapRecord(ctx context.Context, change plugins.RecordChange) er
 // insertRecord creates the list if that is missing.
 func (w *Writer) insertRecord(ctx context.Context, s Session, text string) error {
 	insert := w.inOwnTable(SyncedTable, "INSERT INTO {} ({name}, {position}) VALUES (?, ?)")
-	_, err := s.Exec(ctx, insert, w.Target.Name, text)
+	list, err := w.ownTable(SyncedTable), errTableMissing
+	if !w.isMissing(ctx, s, list) {
+		_, err = s.Exec(ctx, insert, w.Target.Name, text)
+	}
 	if w.System.IsTableMissing(err) {
-		list := sqlconn.Table{Schema: w.Target.Schema, Name: SyncedTable}
 		err = w.creatorOn(s).createOwnTable(ctx, list, "weft: where the rows of its tables come from", textColumn("name", 128),
 			plugins.Column{Name: "position", Kind: plugins.KindString, Nullable: true})
 		if err == nil {

@@ -20,6 +20,9 @@ type System struct {
 	// FindTrigger returns the name of a trigger that may change rows which are
 	// inserted into a table; "" if it has none.
 	FindTrigger func(ctx context.Context, c Conn, t sqlconn.Table) (string, error)
+	// FindTable returns false only for a table that certainly does not exist, and does not fail for one. It is nil if the
+	// server logs no failed statements.
+	FindTable func(ctx context.Context, c Conn, t sqlconn.Table) (mayExist bool, _ error)
 	// RowCount returns the number of rows of a table from the catalogue. Only a database whose
 	// TableIdentity survives a TRUNCATE sets it.
 	RowCount func(ctx context.Context, c Conn, t sqlconn.Table) (int64, error)

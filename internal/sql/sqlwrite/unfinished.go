@@ -32,7 +32,7 @@ type otherRun struct {
 // otherRuns returns the other runs into the table. Those of weft 0.1.0 are returned if their id
 // starts with the job's name. The newest come first, because they most likely wrote the existing rows.
 func (w *Writer) otherRuns(ctx context.Context, s Session) (list []otherRun, err error) {
-	rows, err := s.Query(ctx, w.Checkpoints().expand("SELECT {run}, {generation}, {attempt}, {sequence}, {manifest} FROM {}"+w.System.NoLockHint+
+	rows, err := w.ifExists(s, w.checkpointTable()).Query(ctx, w.Checkpoints().expand("SELECT {run}, {generation}, {attempt}, {sequence}, {manifest} FROM {}"+w.System.NoLockHint+
 		" WHERE {split} = ? AND {run} <> ? ORDER BY {changed} DESC"),
 		runSplit, w.Checkpoints().Run)
 	if w.System.IsTableMissing(err) {
@@ -158,7 +158,7 @@ func (w *Writer) FindUnfinished(ctx context.Context) (string, error) {
 func (w *Writer) stagingOf(ctx context.Context, s Session, run string) (_ sqlconn.Table, exists bool) {
 	name, _ := StagingNames(run, w.Target.Name, w.System.NameLimit)
 	staging := sqlconn.Table{Schema: w.Target.Schema, Name: name}
-	_, err := s.Query(ctx, "SELECT 1 FROM "+w.quoted(staging)+w.System.NoLockHint+" WHERE 1 = 0")
+	_, err := w.ifExists(s, staging).Query(ctx, "SELECT 1 FROM "+w.quoted(staging)+w.System.NoLockHint+" WHERE 1 = 0")
 	return staging, err == nil
 }
 

@@ -55,7 +55,8 @@ func (w *Writer) Shared() *Writer { return w }
 // New returns the writer of a validated config. It does no I/O. endpoint is the server, with
 // its one table.
 func New(system System, database Database, c *Config, endpoint sqlconn.Endpoint, setup plugins.Setup) *Writer {
-	w := &Writer{Database: database}
+	w, isMissingInServer := &Writer{Database: database}, system.IsTableMissing
+	system.IsTableMissing = func(err error) bool { return errors.Is(err, errTableMissing) || isMissingInServer(err) }
 	w.Mapper = Mapper{System: system, Config: c, Setup: setup, Target: endpoint.Tables[0], endpoint: endpoint,
 		connect: func(ctx context.Context) (Catalogue, error) { return w.Connect(ctx) }}
 	return w

@@ -105,7 +105,7 @@ func (u *User) ProveStream(read func() []string) {
 func (u *User) proveAllowedMassDeletes(read func() []string) {
 	const fill = "INSERT INTO t SELECT seq, 'a' FROM seq_1_to_1200"
 	guard := func(verb string) {
-		args := slices.Concat([]string{"mass-delete", verb, "--table=t"}, u.command[1:3])
+		args := slices.Concat([]string{"mass-delete", verb, "--table=t"}, u.command[3:5])
 		for i, flag := range u.command { // those that say where the target is, and how to log in
 			if name, _, hasValue := strings.Cut(flag, "="); slices.Contains([]string{"--reader", "--writer", "--as"}, name) {
 				args = append(args, flag)
