@@ -14,7 +14,7 @@ var allowingCommand = regexp.MustCompile(`run: weft (mass-delete allow .*)`)
 // allowAsHinted runs the command of a hint in a shell.
 func (u user) allowAsHinted(said string) {
 	u.t.Helper()
-	hint := allowingCommand.FindStringSubmatch(said)
+	hint := allowingCommand.FindStringSubmatch(strings.ReplaceAll(said, "******@", "test@")) // the user has the name of its password
 	if hint == nil {
 		u.t.Fatalf("no hint names the command:\n%s", said)
 	}
@@ -51,7 +51,7 @@ func TestMassDeletesAreAllowedBesideAFollower(t *testing.T) {
 
 		source.exec("DELETE FROM t")
 		f.awaitStates("other=streaming t=behind")
-		f.AwaitMessage(t, "weft mass-delete allow "+source.url())
+		f.AwaitMessage(t, "run: weft mass-delete allow postgresql://")
 		f.says(0, "allowed", guard("allow", "--table", "t")...)
 		hasRows("0")
 		f.awaitStates("other=streaming t=streaming")
