@@ -9,13 +9,14 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/sql/sqlapply"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// appliedTable is what an applier knows of one table. It implements changelog.AppliedTable.
+// appliedTable is what an applier knows of one table. It implements changelog.AppliedTable and sqlapply.Table.
 type appliedTable struct {
 	writer  *Writer
 	session Session
@@ -23,6 +24,7 @@ type appliedTable struct {
 	table   *Table
 	// parents are its foreign keys, and children those that refer to it.
 	parents, children []link
+	traits            sqlapply.Traits
 
 	// inserts and updates share the converter of inserts.
 	inserts, updates streamSender
@@ -41,7 +43,7 @@ type streamSender struct {
 }
 
 // open refuses a table for which an ordinary run does more than to change rows.
-func (t *appliedTable) open(ctx context.Context, links linkList) error {
+func (t *appliedTable) open(ctx context.Context, foreignKeys linkList) error {
 	w := t.writer
 	p, err := w.tablePlan()
 	switch {
@@ -73,7 +75,11 @@ func (t *appliedTable) open(ctx context.Context, links linkList) error {
 			return err
 		}
 	}
-	return t.findLinks(ctx, links)
+	if err := t.findForeignKeys(ctx, foreignKeys); err != nil {
+		return err
+	}
+	t.findTraits()
+	return nil
 }
 
 func pickColumns(all []plugins.Column, indexes []int) (picked []plugins.Column) {
@@ -107,14 +113,14 @@ func (t *appliedTable) openSenders(ctx context.Context) (err error) {
 	return err
 }
 
-func (t *appliedTable) findLinks(ctx context.Context, links linkList) error {
+func (t *appliedTable) findForeignKeys(ctx context.Context, foreignKeys linkList) error {
 	w := t.writer
-	family, err := w.familyOf(ctx, t.session, t.table.Table, links)
+	family, err := w.familyOf(ctx, t.session, t.table.Table, foreignKeys)
 	if err != nil {
 		return err
 	}
 	var referenced []int
-	for _, l := range links {
+	for _, l := range foreignKeys {
 		if l.isAmong(l.child, family) {
 			t.parents = append(t.parents, l)
 		}

@@ -10,28 +10,23 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/sql/sqlapply"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// An applier writes the batches of a stream straight into the tables, with their foreign keys on:
-//
-//	look up  the changed keys. That tells inserts from updates, and finds keys that only the target takes for equal
-//	delete   children first, but only rows that nothing refers to
-//	write    parents first
-//	delete   the other rows, whose children have new parents now
-//
-// It tries no other order. If the target refuses this one, the engine gives the table an ordinary run.
+// An applier writes the batches of a stream straight into the tables, with their foreign keys on. It owns the session and
+// the transaction. Package sqlapply decides the order of the changes.
 
 var _ changelog.Target = (*Writer)(nil)
 
-// applier implements changelog.Applier. It uses the session of its lead.
+// applier implements changelog.Applier. lead is the writer that owns its session.
 type applier struct {
-	lead    *Writer
-	session Session
-	links   linkList
-	isRead  bool // links is set
-	tables  []*appliedTable
+	lead        *Writer
+	session     Session
+	foreignKeys linkList
+	isRead      bool // foreignKeys is set
+	tables      []*appliedTable
 }
 
 // StreamDatabase implements changelog.Target. The statements of a job run once for each run of a table, so they need one.
@@ -51,7 +46,7 @@ func (w *Writer) OpenApplier(ctx context.Context) (changelog.Applier, error) {
 	return &applier{lead: w, session: s}, nil
 }
 
-// sharedOf returns the Writer within that of a plugin. StreamDatabase has shown that there is one.
+// sharedOf returns the Writer that the writer of a plugin embeds. StreamDatabase has shown that there is one.
 func sharedOf(w plugins.Writer) *Writer {
 	shared, _ := plugins.As[SharedWriter](w)
 	return shared.Shared()
@@ -81,22 +76,22 @@ func (a *applier) Records(w plugins.Writer) changelog.Records {
 	return recordList{sharedOf(w), a.session}
 }
 
-func (a *applier) readLinks(ctx context.Context) (err error) {
+func (a *applier) readForeignKeys(ctx context.Context) (err error) {
 	if !a.isRead {
-		a.links, err = a.lead.readLinks(ctx, a.session)
+		a.foreignKeys, err = a.lead.readLinks(ctx, a.session)
 		a.isRead = err == nil
 	}
 	return err
 }
 
 // Ties implements changelog.Applier. A table of the default schema also gets the keys of its namesakes in other schemas.
-// That only ties more tables than needed, and saves a look at each.
+// That only groups more tables than needed, and saves a look at each.
 func (a *applier) Ties(ctx context.Context, writer plugins.Writer) (ties []string, _ error) {
-	if err := a.readLinks(ctx); err != nil || len(a.links) == 0 {
+	if err := a.readForeignKeys(ctx); err != nil || len(a.foreignKeys) == 0 {
 		return nil, err
 	}
 	w := sharedOf(writer)
-	family, err := w.familyOf(ctx, a.session, w.Target, a.links)
+	family, err := w.familyOf(ctx, a.session, w.Target, a.foreignKeys)
 	if w.System.IsTableMissing(err) {
 		return nil, nil
 	}
@@ -105,7 +100,7 @@ func (a *applier) Ties(ctx context.Context, writer plugins.Writer) (ties []strin
 			return strings.EqualFold(t.Name, end.Name) && (t.Schema == "" || end.Schema == "" || strings.EqualFold(t.Schema, end.Schema))
 		})
 	}
-	for _, l := range a.links {
+	for _, l := range a.foreignKeys {
 		if isAmong(l.child) || isAmong(l.parent) {
 			ties = append(ties, l.id())
 		}
@@ -115,7 +110,7 @@ func (a *applier) Ties(ctx context.Context, writer plugins.Writer) (ties []strin
 
 // Open implements changelog.Applier.
 func (a *applier) Open(ctx context.Context, writer plugins.Writer) (changelog.AppliedTable, error) {
-	if err := a.readLinks(ctx); err != nil {
+	if err := a.readForeignKeys(ctx); err != nil {
 		return nil, err
 	}
 	w := sharedOf(writer)
@@ -123,7 +118,7 @@ func (a *applier) Open(ctx context.Context, writer plugins.Writer) (changelog.Ap
 	w.session, w.isStreamed = a.session, true
 	t := &appliedTable{writer: w, session: a.session, name: w.quoted(w.Target)}
 	a.tables = append(a.tables, t)
-	if err := t.open(ctx, a.links); err != nil {
+	if err := t.open(ctx, a.foreignKeys); err != nil {
 		return nil, w.System.WrapError("open table "+w.Target.String(), err)
 	}
 	return t, nil
@@ -172,28 +167,14 @@ func (a *applier) Close() {
 
 // Apply implements changelog.Applier.
 func (a *applier) Apply(ctx context.Context, tables []*changelog.TableChanges) error {
-	order := orderedBatches(tables)
-	backward := slices.Clone(order)
-	slices.Reverse(backward)
-	steps := []struct {
-		tables []*tableBatch
-		do     func(*tableBatch, context.Context) error
-	}{
-		{order, (*tableBatch).classify},
-		{backward, (*tableBatch).deleteIfChildless},
-		{order, (*tableBatch).write},
-		{backward, (*tableBatch).deleteRest},
-	}
-	for _, step := range steps {
-		for _, b := range step.tables {
-			err := step.do(b, ctx)
-			if err == nil && !a.session.InTransaction() {
-				err = ErrTransactionEnded
-			}
-			if err != nil {
-				return a.explain(b.appliedTable, err)
-			}
+	failed, err := sqlapply.Apply(ctx, tables, func() error {
+		if !a.session.InTransaction() {
+			return ErrTransactionEnded
 		}
+		return nil
+	})
+	if err != nil {
+		return a.explain(failed.(*appliedTable), err)
 	}
 	return nil
 }
@@ -215,23 +196,4 @@ func (a *applier) explain(t *appliedTable, err error) error {
 
 func refusedRowError(row plugins.RowError) error {
 	return fmt.Errorf("the target refuses a row (%s)", row.Code)
-}
-
-// orderedBatches returns the changes of each table, with parents before their children.
-func orderedBatches(tables []*changelog.TableChanges) []*tableBatch {
-	var all []*tableBatch
-	referenced := map[string][]*tableBatch{} // by the id of a foreign key
-	for _, changes := range tables {
-		b := &tableBatch{appliedTable: changes.Table.(*appliedTable), changes: changes}
-		all = append(all, b)
-		for _, l := range b.children {
-			referenced[l.id()] = append(referenced[l.id()], b)
-		}
-	}
-	return orderByForeignKeys(all, func(b *tableBatch) (parents []*tableBatch) {
-		for _, l := range b.parents {
-			parents = append(parents, referenced[l.id()]...)
-		}
-		return parents
-	})
 }

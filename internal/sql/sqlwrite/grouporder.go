@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlapply"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -32,7 +33,7 @@ func (g *group) applyInOrder(ctx context.Context) error {
 }
 
 func (g *group) runInOrder(ctx context.Context) error {
-	order := orderByForeignKeys(g.changedMembers(), (*groupTable).parentTables)
+	order := sqlapply.OrderByForeignKeys(g.changedMembers(), (*groupTable).parentTables)
 	// Rows without children go first, because a new row may need their unique values.
 	for _, m := range slices.Backward(order) {
 		if err := m.deleteChildless(ctx); err != nil {

@@ -79,22 +79,22 @@ func (t *appliedTable) deleteRows(ctx context.Context, marks, condition string) 
 }
 
 // updateRows overwrites some rows. If it turns the keys off for that, it looks for the parents of these rows itself.
-func (b *tableBatch) updateRows(ctx context.Context, batch *plugins.Batch, rows []int32) error {
-	if len(rows) == 0 {
-		return nil
-	}
-	err := b.writer.withoutCascades(ctx, b.session, func() error { return b.send(ctx, b.updates, batch, rows) })
-	if err != nil || !b.writer.mayHideKeys() {
+func (t *appliedTable) updateRows(ctx context.Context, batch *plugins.Batch, rows []int32) (bytes int64, _ error) {
+	err := t.writer.withoutCascades(ctx, t.session, func() (err error) {
+		bytes, err = t.send(ctx, t.updates, batch, rows)
 		return err
+	})
+	if err != nil || !t.writer.mayHideKeys() {
+		return bytes, err
 	}
-	for _, l := range b.parents {
+	for _, l := range t.parents {
 		for some := range slices.Chunk(rows, keysPerStatement) {
-			if err := b.requireParents(ctx, l, b.key.selects(batch, some)); err != nil {
-				return err
+			if err := t.requireParents(ctx, l, t.key.selects(batch, some)); err != nil {
+				return 0, err
 			}
 		}
 	}
-	return nil
+	return bytes, nil
 }
 
 // requireParents fails if a row that a condition selects violates a foreign key.

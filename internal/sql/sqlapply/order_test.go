@@ -1,4 +1,4 @@
-package sqlwrite
+package sqlapply
 
 import (
 	"strings"
@@ -21,7 +21,7 @@ func TestOrderByForeignKeys(t *testing.T) {
 		{"cycle", "ab", map[string]string{"a": "b", "b": "a"}, "ba"},
 		{"child of a cycle", "cab", map[string]string{"c": "a", "a": "b", "b": "a"}, "bac"},
 	} {
-		order := orderByForeignKeys(strings.Split(c.tables, ""), func(table string) []string { return strings.Split(c.parents[table], "") })
+		order := OrderByForeignKeys(strings.Split(c.tables, ""), func(table string) []string { return strings.Split(c.parents[table], "") })
 		if got := strings.Join(order, ""); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}

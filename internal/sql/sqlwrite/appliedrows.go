@@ -1,0 +1,224 @@
+package sqlwrite
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlapply"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// This file has the statements with which package sqlapply changes the rows of one table.
+
+var _ sqlapply.Table = (*appliedTable)(nil)
+
+// Traits implements sqlapply.Table.
+func (t *appliedTable) Traits() sqlapply.Traits { return t.traits }
+
+// findTraits needs the key and the foreign keys of the table.
+func (t *appliedTable) findTraits() {
+	t.traits = sqlapply.Traits{HasKey: t.key != nil, KeepsDeletedRows: t.writer.Config.Sync.Deletes == rowsync.Keep}
+	for _, l := range t.parents {
+		t.traits.ForeignKeys = append(t.traits.ForeignKeys, l.id())
+	}
+	for _, l := range t.children {
+		t.traits.ReferencedBy = append(t.traits.ReferencedBy, l.id())
+	}
+}
+
+// ConvertKeys implements sqlapply.Table.
+func (t *appliedTable) ConvertKeys(keys *plugins.Batch) (stored, normal []string) {
+	return convertKeys(keys, t.keyConverter, t.key, t.written(t.key))
+}
+
+// ConvertRows implements sqlapply.Table.
+func (t *appliedTable) ConvertRows(ctx context.Context, b *plugins.Batch) (rows []int32, keys []string, err error) {
+	load := t.inserts.load
+	load.Convert(b)
+	if err := t.inserts.CheckBatch(ctx, b); err != nil {
+		return nil, nil, err
+	}
+	rows = slices.Clone(load.parentsFirst(b, load.Rows(b)))
+	if err = t.refusal(); err == nil && t.key != nil {
+		keys = t.key.keys(t.key.Settled(t.key.pick(b)))
+	}
+	return rows, keys, err
+}
+
+// refusal returns an error if a row of the last batch was refused.
+func (t *appliedTable) refusal() error {
+	if refused := t.inserts.load.refused.Rows(); len(refused) > 0 {
+		return refusedRowError(refused[0])
+	}
+	return nil
+}
+
+// LookUp implements sqlapply.Table.
+func (t *appliedTable) LookUp(ctx context.Context, keys []string, visit func(key string, isLive bool) error) error {
+	query := "SELECT " + t.keyTexts() + ", CASE WHEN " + t.writer.isLiveIn(t.table) + " THEN 1 END FROM " + t.name + " WHERE "
+	for some := range slices.Chunk(keys, keysPerStatement) {
+		rows, err := t.session.Query(ctx, query+t.key.sql.OneOf(t.key.named, some))
+		if err != nil {
+			return err
+		}
+		isLive := make([]bool, len(rows))
+		for i, row := range rows {
+			isLive[i], rows[i] = row[len(row)-1] != nil, row[:len(row)-1]
+		}
+		values, err := parseValues(rows, t.writer.plan.Written, t.key.columns)
+		if err != nil {
+			return err
+		}
+		for i, key := range t.key.keys(t.key.Settled(values)) {
+			if err := visit(key, isLive[i]); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// DeleteUnlessReferenced implements sqlapply.Table. It looks for children first, because a cascade could reach them.
+func (t *appliedTable) DeleteUnlessReferenced(ctx context.Context, keys []string) (left []string, child string, _ error) {
+	marks := t.writer.markRows(t.table)
+	for len(keys) > 0 {
+		some := keys[:min(len(keys), keysPerStatement)]
+		condition := t.key.sql.OneOf(t.key.named, some)
+		if marks == "" {
+			if foreignKey, err := t.findChild(ctx, condition); err != nil {
+				return nil, "", err
+			} else if foreignKey != nil {
+				return keys, foreignKey.child.String(), nil
+			}
+		}
+		rows, err := t.deleteRows(ctx, marks, condition)
+		if err != nil {
+			return nil, "", err
+		}
+		if !t.traits.RefersToItself() { // the count lacks what has cascaded among these rows
+			if err := CheckRowCount(rows, int64(len(some))); err != nil {
+				return nil, "", err
+			}
+		}
+		keys = keys[len(some):]
+	}
+	return nil, "", nil
+}
+
+// findChild returns a foreign key by which another row refers to one of some rows. The lock keeps new children away.
+func (t *appliedTable) findChild(ctx context.Context, condition string) (*link, error) {
+	if len(t.children) == 0 {
+		return nil, nil
+	}
+	system := &t.writer.System
+	if _, err := t.session.Query(ctx, "SELECT 1 FROM "+t.name+system.LockHint+" WHERE "+condition+system.LockClause); err != nil {
+		return nil, err
+	}
+	for _, l := range t.children {
+		var columns, references []string
+		for i := range l.columns {
+			columns = append(columns, system.Quote(l.columns[i]))
+			references = append(references, system.Quote(l.references[i]))
+		}
+		parents := "(SELECT " + strings.Join(references, ", ") + " FROM " + t.name + " WHERE " + condition + ") p"
+		children := t.writer.quoted(l.child) + " c"
+		if slices.Contains(t.traits.ForeignKeys, l.id()) {
+			children = "(SELECT " + strings.Join(columns, ", ") + " FROM " + t.name + " WHERE NOT " + condition + ") c"
+		}
+		rows, err := t.session.Query(ctx, system.Limit("SELECT 1 AS one FROM "+parents+" JOIN "+children+" ON "+equal("c", columns, "p", references), 1))
+		if err != nil || len(rows) > 0 {
+			return &l, err
+		}
+	}
+	return nil, nil
+}
+
+// DeleteEqualRows implements sqlapply.Table.
+func (t *appliedTable) DeleteEqualRows(ctx context.Context, gone []*plugins.Batch) (count, bytes int64, _ error) {
+	merger := t.writer.System.Merger
+	if merger.DeleteEach == nil {
+		return 0, 0, errors.New("it has no key, and has lost a row")
+	}
+	if err := t.openGone(ctx); err != nil {
+		return 0, 0, err
+	}
+	for _, batch := range gone {
+		rows, _, err := t.ConvertRows(ctx, batch)
+		if err != nil {
+			return 0, 0, err
+		}
+		sent, err := t.send(ctx, t.gone, batch, rows)
+		if err != nil {
+			return 0, 0, err
+		}
+		count, bytes = count+int64(len(rows)), bytes+sent
+	}
+	goneTable := t.writer.quoted(t.gone.load.Into)
+	var deleted int64
+	err := t.writer.withoutCascades(ctx, t.session, func() (err error) {
+		deleted, err = merger.DeleteEach(ctx, t.session, t.name, goneTable, merger.Content(t.writer.contentColumns(t.table)))
+		return err
+	})
+	if err != nil {
+		return 0, 0, err
+	}
+	if deleted != count {
+		return 0, 0, errors.New("the target lacks a row that the source has deleted")
+	}
+	return count, bytes, ExecAll(ctx, t.session, "DELETE FROM "+goneTable)
+}
+
+// Insert implements sqlapply.Table.
+func (t *appliedTable) Insert(ctx context.Context, b *plugins.Batch, rows []int32) (int64, error) {
+	return t.send(ctx, t.inserts, b, rows)
+}
+
+// Update implements sqlapply.Table.
+func (t *appliedTable) Update(ctx context.Context, b *plugins.Batch, rows []int32) (int64, error) {
+	if err := t.refuseNewReferences(ctx, b, rows); err != nil {
+		return 0, err
+	}
+	return t.updateRows(ctx, b, rows)
+}
+
+// Hash implements sqlapply.Table.
+func (t *appliedTable) Hash(b *plugins.Batch) (sum uint64) {
+	t.inserts.load.normalizer.Normalize(b)
+	for _, hash := range plugins.HashRows(nil, b) {
+		sum += hash
+	}
+	return sum
+}
+
+// refuseNewReferences keeps ON UPDATE from changing the children of some rows.
+func (t *appliedTable) refuseNewReferences(ctx context.Context, batch *plugins.Batch, rows []int32) error {
+	if t.referenced == nil {
+		return nil
+	}
+	for some := range slices.Chunk(rows, keysPerStatement) {
+		same, err := queryNumber(ctx, t.session, "SELECT COUNT(*) FROM "+t.name+" WHERE "+t.referenced.selects(batch, some))
+		if err != nil {
+			return err
+		}
+		if same != int64(len(some)) {
+			return errors.New("a value has changed to which other rows may refer")
+		}
+	}
+	return nil
+}
+
+// send counts the bytes that it has sent.
+func (t *appliedTable) send(ctx context.Context, to streamSender, batch *plugins.Batch, rows []int32) (int64, error) {
+	if len(rows) == 0 {
+		return 0, nil
+	}
+	to.load.refused.Reset(batch.Rows)
+	to.load.UnitRows, to.load.UnitBytes = 1, 0 // the Sender must not begin another transaction
+	if err := to.Send(ctx, batch, rows); err != nil {
+		return 0, err
+	}
+	return to.load.UnitBytes, t.refusal()
+}
