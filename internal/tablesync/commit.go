@@ -63,9 +63,6 @@ func (r *Run) addRecord(ctx context.Context, op *plugins.Op, units iter.Seq[plug
 	if err := r.checkDay(ctx, before, *op.Changes); err != nil {
 		return err
 	}
-	if err := r.inheritPermission(ctx, &now); err != nil {
-		return err
-	}
 	if op.Changes.Deleted == plugins.UnknownRows {
 		op.Changes.Deleted = now.Rows
 	}
@@ -84,8 +81,7 @@ func (r *Run) addCopyRecord(ctx context.Context, ops []plugins.Op, units iter.Se
 	}
 	now, err := r.load(ctx)
 	if err == nil && r.keepsCopy(&now) {
-		now.record = r.recordOfCopy(units)
-		ops[len(ops)-1].Record = &plugins.RecordChange{Old: now.stored.Text, New: now.text()}
+		ops[len(ops)-1].Record = &plugins.RecordChange{Old: now.stored.Text, New: r.recordOfCopy(units).text()}
 	}
 	return err
 }

@@ -104,14 +104,15 @@ func (t Target) AllowMassDeletes(ctx context.Context, isAllowed bool) error {
 	return plugins.ErrRecordChanged
 }
 
-// inheritPermission gives the record of a day the permission of its series.
-func (r *Run) inheritPermission(ctx context.Context, now *loadedRecord) error {
-	if r.plan.Selection == nil {
-		return nil
+// load returns the record that a run changes. The record of a day gets the permission of its series.
+func (r *Run) load(ctx context.Context) (loadedRecord, error) {
+	now, err := r.Target.load(ctx)
+	if err != nil || r.plan.Selection == nil {
+		return now, err
 	}
 	found, err := r.MassDeletes(ctx)
 	now.allowsMassDeletes = found.AreAllowed
-	return err
+	return now, err
 }
 
 // RefuseMassDelete returns the reason for which a table leaves its stream; nil if its record allows mass deletes. oldRows

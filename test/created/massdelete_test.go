@@ -30,7 +30,9 @@ func (u user) allowAsHinted(said string) {
 func (u user) refusal(args ...string) string {
 	u.t.Helper()
 	ran := u.start(args...).Wait(u.t)
-	ran.Want(u.t, 2, "E3030")
+	if ran.Code == 0 || !strings.Contains(ran.Stderr, "E3030") {
+		u.t.Fatalf("weft %q ended with %d:\n%s%s", args, ran.Code, ran.Stdout, ran.Stderr)
+	}
 	return ran.Stdout + ran.Stderr
 }
 

@@ -75,7 +75,8 @@ func TestHealthyRunsLeaveNoErrorInTheLogOfPostgreSQL(t *testing.T) {
 }
 
 func TestHealthyRunsLeaveNoErrorInTheLogOfMariaDB(t *testing.T) {
-	o := cluster.DatabaseOptions{Server: map[string]string{"performance_schema": "ON", "log_warnings": "2", "ssl": "0"}}
+	o := cluster.DatabaseOptions{Server: map[string]string{"performance_schema": "ON", "log_warnings": "2",
+		"ssl": "0", "ssl-ca": "", "ssl-cert": "", "ssl-key": ""}}
 	server := must(cluster.StartMariaDB(t.Context(), o))(t)
 	t.Cleanup(func() { server.Close() })
 	admin := newMySQL(t, server).exec("TRUNCATE performance_schema.events_statements_summary_by_digest")
