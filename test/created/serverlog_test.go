@@ -56,7 +56,7 @@ func runHealthyJobs(t *testing.T, newTarget func() *database) {
 		target.awaitTrue(fmt.Sprintf("(SELECT n FROM bag) = %[1]d AND (SELECT a FROM child) = %[1]d", id))
 	}
 	f.awaitStream()
-	f.stop()
+	t.Cleanup(f.stop) // after the look at the log, because a signal may interrupt a request
 }
 
 func wantNoComplaints(t *testing.T, log string, complaint *regexp.Regexp) {

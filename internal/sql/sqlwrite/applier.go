@@ -155,10 +155,13 @@ func (a *applier) Close() {
 		t.writer.session = nil
 		t.writer.Disconnect()
 	}
-	if s := a.session; a.lead.tag != 0 && !s.Broken() && !s.InTransaction() {
+	if s := a.session; a.lead.tag != 0 && !s.Broken() {
 		// A closed session keeps its tag for a moment. Evict would end it then, and the server would log that.
 		ctx, cancel := context.WithTimeout(context.Background(), untagTimeout)
 		defer cancel()
+		if s.InTransaction() {
+			_, _ = s.Exec(ctx, "ROLLBACK") // closing the session does that too
+		}
 		a.lead.System.Untag(ctx, s, a.lead.tag)
 		a.lead.tag = 0
 	}
