@@ -71,7 +71,9 @@ func (c *Client) changeGuards(ctx context.Context, j *Job, isAllowed *bool) (gua
 			return nil
 		}
 		found[i].IsAllowed = *isAllowed
-		return t.withSyncTarget(func(target tablesync.Target, _ plugins.SyncInfo) error { return target.AllowMassDeletes(ctx, *isAllowed) })
+		return t.withSyncTarget(func(target tablesync.Target, _ plugins.SyncInfo) error {
+			return target.AllowMassDeletes(ctx, *isAllowed)
+		})
 	})
 	if err != nil {
 		return nil, err

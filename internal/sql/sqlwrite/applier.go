@@ -7,7 +7,6 @@ import (
 	"hash/fnv"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlapply"
@@ -147,24 +146,13 @@ func (a *applier) Commit(ctx context.Context) (bool, error) {
 // Finish implements changelog.Applier. Each commit has stored all that counts.
 func (a *applier) Finish(context.Context) error { return nil }
 
-const untagTimeout = time.Second
-
 // Close implements changelog.Applier.
 func (a *applier) Close() {
 	for _, t := range a.tables {
 		t.writer.session = nil
 		t.writer.Disconnect()
 	}
-	if s := a.session; a.lead.tag != 0 && !s.Broken() {
-		// A closed session keeps its tag for a moment. Evict would end it then, and the server would log that.
-		ctx, cancel := context.WithTimeout(context.Background(), untagTimeout)
-		defer cancel()
-		if s.InTransaction() {
-			_, _ = s.Exec(ctx, "ROLLBACK") // closing the session does that too
-		}
-		a.lead.System.Untag(ctx, s, a.lead.tag)
-		a.lead.tag = 0
-	}
+	a.lead.untagBeforeClose()
 	a.lead.releaseSession()
 }
 

@@ -3,6 +3,7 @@ package sqlwrite
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
@@ -44,6 +45,9 @@ func (w *Writer) takeSession(ctx context.Context) Session {
 
 // releaseSession is Disconnect, but keeps a clean session for the next writer.
 func (w *Writer) releaseSession() {
+	if w.tag == w.tagOf(runSplit) { // not in a slot, whose watchdog may call this during a request
+		w.untagBeforeClose()
+	}
 	reuser, ok := w.Database.(SessionReuser)
 	if s := w.session; ok && s != nil && !s.Broken() && !s.InTransaction() && !w.isSessionAltered {
 		w.session = nil
@@ -58,6 +62,26 @@ func (w *Writer) releaseSession() {
 		})
 	}
 	w.Disconnect()
+}
+
+// untagTimeout is short, because closing the session does the same a moment later.
+const untagTimeout = time.Second
+
+// untagBeforeClose rolls back, and removes the tag. A closed session keeps its tag for a moment. The next owner of the tag
+// would end that session, and the server would log an error.
+func (w *Writer) untagBeforeClose() {
+	s := w.session
+	if s == nil || w.tag == 0 || s.Broken() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), untagTimeout)
+	defer cancel()
+	if s.InTransaction() {
+		w.isSessionAltered = true      // a Sender may have left something in it
+		_, _ = s.Exec(ctx, "ROLLBACK") // closing the session does that too
+	}
+	w.System.Untag(ctx, s, w.tag)
+	w.tag = 0
 }
 
 var changesOnlyTables = lazyregexp.New(`(?i)^\s*(truncate|delete|analyze)\s`)
