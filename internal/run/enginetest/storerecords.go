@@ -18,18 +18,23 @@ func (w *stagingWriter) RecordPlace() (list, entry string) { return "the records
 
 // ReplaceInRecords implements plugins.RecordLister.
 func (w *stagingWriter) ReplaceInRecords(ctx context.Context, entries []string, from, to string) error {
+	return w.ChangeRecords(ctx, changelog.RecordEdit{Entries: entries, Change: func(text string) string { return strings.ReplaceAll(text, from, to) }})
+}
+
+// ChangeRecords implements changelog.RecordChanger.
+func (w *stagingWriter) ChangeRecords(ctx context.Context, edit changelog.RecordEdit) error {
 	return w.hook.do(ctx, "store change records", "", func() error {
 		return w.store.change(ctx, func(c *Contents) error {
-			c.replaceInRecords(entries, from, to)
+			c.changeRecords(edit)
 			return nil
 		})
 	})
 }
 
-func (c *Contents) replaceInRecords(entries []string, from, to string) {
+func (c *Contents) changeRecords(edit changelog.RecordEdit) {
 	for entry, text := range c.records {
-		if entries == nil || slices.Contains(entries, entry) {
-			c.records[entry] = strings.ReplaceAll(text, from, to)
+		if (edit.Entries == nil || slices.Contains(edit.Entries, entry)) && strings.Contains(text, edit.Part) {
+			c.records[entry] = edit.Change(text)
 		}
 	}
 }
@@ -79,8 +84,8 @@ func (r sessionRecords) CountWith(ctx context.Context, entries []string, part st
 	return count, r.ask(ctx)
 }
 
-// Replace implements changelog.Records.
-func (r sessionRecords) Replace(ctx context.Context, entries []string, from, to string) error {
-	r.session.open.replaceInRecords(entries, from, to)
+// Change implements changelog.Records.
+func (r sessionRecords) Change(ctx context.Context, edit changelog.RecordEdit) error {
+	r.session.open.changeRecords(edit)
 	return r.ask(ctx)
 }
