@@ -165,8 +165,11 @@ func (f *Follower) Prove() {
 	f.Reads(0)
 }
 
-// ProveKilledRuns kills runs at the steps of their commit. It needs a source that is one table, because a stream has no such steps.
+// ProveKilledRuns kills runs at the steps of their commit.
 func (f *Follower) ProveKilledRuns() {
+	streaming := f.command
+	defer func() { f.command = streaming }()
+	f.command = append(slices.Clone(streaming), "--setting=verify=checksum") // this takes no stream, which has no such steps
 	for n, point := range []string{"sync.create.journal.before", "sync.*.commit.before", "sync.*.commit.after"} {
 		f.Apply(Row{n, ""}, Row{100 + n, "resumed"})
 		f.KillAt(point, 0)().Want(f.t, 0)
