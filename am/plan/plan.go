@@ -41,8 +41,8 @@ type Options struct {
 	ScansKeys bool
 	// IsAfterSnapshot says that the rows are read in a snapshot that is older than the plan.
 	IsAfterSnapshot bool
-	// Described, if not nil, is told job.Plan.SourceDigest as far as it is known, because Make may fail later.
-	Described func(digest string)
+	// SourceDigest, if not nil, gets job.Plan.SourceDigest as far as it is known, because Make may fail later.
+	SourceDigest *string
 	// Origins may be nil.
 	Origins *Origins
 	// Root remembers the columns of earlier runs. It is nil outside of a run.

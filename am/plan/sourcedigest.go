@@ -50,8 +50,8 @@ func (o Options) noteKeys(plan *job.Plan, err error) {
 }
 
 func (o Options) tellDigest(plan *job.Plan) {
-	if o.Described != nil {
-		o.Described(plan.SourceDigest)
+	if o.SourceDigest != nil {
+		*o.SourceDigest = plan.SourceDigest
 	}
 }
 

@@ -19,8 +19,9 @@ var releases = []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0"}
 var (
 	// incompatibility is a line of apidiff: a name, and what happened to it.
 	incompatibility = regexp.MustCompile(`^- (?:package )?(?:\./)?([^ ,]+)(?:, method set of \S+)?: (?:changed from (.*) to (.*)|.*)$`)
-	// internalPackage is the import path of an internal package, which no other module can write.
-	internalPackage = regexp.MustCompile(`internal/[a-z/]+`)
+	// internalPackage is the import path of an internal package, which no other module can write. The types of
+	// plugins/cdc were internal in these releases.
+	internalPackage = regexp.MustCompile(`internal/[a-z/]+|plugins/cdc`)
 )
 
 // Programs that were written against a release still compile.
