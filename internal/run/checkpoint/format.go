@@ -17,16 +17,19 @@ const (
 	firstFormat = 1
 	// tablesFormat adds many tables and transforms.
 	tablesFormat = 2
-	// objectFormat is that of a folder on an object store, whose journal is an objectJournal.
+	// objectFormat is needed by a folder on an object store, whose journal is an objectJournal.
 	objectFormat = 3
-	// dividedFormat is that of a run whose journal has a Division.
+	// dividedFormat is needed by a run whose journal has a Division.
 	dividedFormat = 3
-	// blocksFormat is that of a run whose journal has an image with blocks; see recordLog.
+	// blocksFormat is needed by a run whose journal has an image with blocks; see recordLog.
 	blocksFormat = 3
-	// syncFormat is that of a sync whose position is in job.Plan.Sync. weft 0.4.0 would take its recent rows for all.
+	// syncFormat is needed by a sync whose position is in job.Plan.Sync. weft 0.4.0 would take its recent rows for all.
 	syncFormat = 4
+	// logFormat is needed by a run that has stored changes from a log, or has dropped an outdated plan. weft 0.5.0
+	// cannot append from a spool or look up its keys, and it would leave the output of that plan in the target.
+	logFormat = 5
 	// Format is the newest one.
-	Format = syncFormat
+	Format = logFormat
 )
 
 // formatOf returns the oldest format in which no weft ignores a part of the job.

@@ -16,6 +16,9 @@ const (
 
 // PutWindow stores the window once. On fs.ErrExist, use the one that another generation has stored.
 func (f Folder) PutWindow(ctx context.Context, w *changelog.Window) error {
+	if err := f.raiseFormatTo(ctx, logFormat); err != nil {
+		return err
+	}
 	return f.putNew(ctx, windowName, w)
 }
 
