@@ -58,6 +58,7 @@ ifdef SECURE
 	$(GO) test -tags long -count=1 -timeout 0 -v ./test/clusters/fault -kerberos -skip WithKerberos
 else
 	$(GO) test -count=1 -timeout 0 -run TestSimulation ./am -seeds $(or $(SEEDS),10000)
+	$(GO) test -count=1 -timeout 0 -run TestSimulation ./am/internal/feed/simulation -seeds $(or $(SEEDS),10000)
 	$(GO) test -tags long -count=1 -timeout 0 -v -run 'TestKilledRuns|TestF05' ./test/clusters/fault -kills $(or $(KILLS),100) -masters $(or $(MASTERS),30)
 	$(GO) test -tags long -count=1 -timeout 0 -v -run TestKilledPods ./test/clusters/kubernetes -rounds $(or $(ROUNDS),100)
 endif
