@@ -50,6 +50,8 @@ type Follower struct {
 
 	open     transaction
 	progress progress
+	// checkedTables counts the looks of checkOpenTables.
+	checkedTables int
 
 	mu    sync.Mutex
 	state job.StreamState

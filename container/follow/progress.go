@@ -13,7 +13,8 @@ import (
 
 const (
 	probeInterval = time.Second
-	// choreInterval is that of the work that no row waits for: the position of an idle stream, counters and retention.
+	// choreInterval is that of the work that no row waits for: the position of an idle stream, counters, retention and
+	// altered targets.
 	choreInterval = 10 * time.Second
 	// unrelatedOffsets is how far the log may grow without a position, about a megabyte. The source keeps that much.
 	unrelatedOffsets = 1 << 21
@@ -116,5 +117,8 @@ func (f *Follower) doChores(ctx context.Context, end cdc.Offset) error {
 		return err
 	}
 	f.change(func(s *job.StreamState) { s.Retention = retention })
-	return f.moveCounters(ctx)
+	if err := f.moveCounters(ctx); err != nil {
+		return err
+	}
+	return f.checkOpenTables(ctx)
 }

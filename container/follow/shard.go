@@ -83,7 +83,7 @@ func (s *shard) wholeKeys(logged *plugins.Batch) *plugins.Batch {
 // decode adds changes to those of the table. isUncertain says that the target may have some of them already.
 func (f *Follower) decode(ctx context.Context, s *shard, changes []cdc.Change, isUncertain bool, into *changelog.TableChanges) (err error) {
 	defer job.Close("reader", s.reader, &err)                                         // a table keeps no connection
-	if transformed, ok := s.reader.(*transform.Reader); ok && s.table.PlanKey != "" { // the plan may be an hour old
+	if transformed, ok := s.reader.(*transform.Reader); ok && s.table.PlanKey != "" { // the plan may be weeks old
 		transformed.SetNow(time.Now())
 	}
 	counts := f.countsOf(s.table)

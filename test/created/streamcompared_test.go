@@ -36,3 +36,24 @@ func TestFollowerNamesATableThatItComparesInEachRound(t *testing.T) {
 }
 
 type comparedTable struct{ Table, Code, Remedy string }
+
+// The rounds of a follower do not end by themselves, so the stream must notice what is done to a table that it has open.
+func TestFollowerNoticesAnAlteredTarget(t *testing.T) {
+	source, target := newLoggedMariaDB(t), newPostgres(t)
+	source.exec("CREATE TABLE t (id int PRIMARY KEY, n decimal(9, 2))", "INSERT INTO t VALUES (1, 1)")
+	f := source.follow(target)
+	f.awaitStream()
+	source.exec("UPDATE t SET n = 2")
+	eventually(t, "the update", func() bool {
+		rows, _ := target.query("SELECT 1 FROM t WHERE n = 2")
+		return len(rows) == 1
+	})
+	round := f.status().Rounds.Number
+	target.exec("ALTER TABLE t ALTER n TYPE numeric(9, 1)")
+	eventually(t, "the next round", func() bool { return f.status().Rounds.Number > round })
+	source.exec("UPDATE t SET n = 3.25")
+	f.awaitRound("FAILED") // the row is dirty; the old plan would have let the server round it
+	target.expect("SELECT n FROM t", "2.0")
+	f.Signal(t, syscall.SIGTERM)
+	f.Running.Wait(t)
+}

@@ -40,6 +40,13 @@ type Applier interface {
 	Close()
 }
 
+// AlterationFinder is an Applier that has read the definitions of its tables at Open.
+type AlterationFinder interface {
+	// IsAltered reports whether a table now has other columns, keys, triggers or foreign keys. It is called between
+	// transactions.
+	IsAltered(ctx context.Context, t AppliedTable) (bool, error)
+}
+
 // RecordKeeper is an Applier whose target has the records of many tables in one list.
 type RecordKeeper interface {
 	// Records returns the list that has the record of a table. It outlasts the writer.

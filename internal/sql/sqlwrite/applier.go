@@ -7,6 +7,7 @@ import (
 	"hash/fnv"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlapply"
@@ -24,8 +25,9 @@ type applier struct {
 	lead        *Writer
 	session     Session
 	foreignKeys linkList
-	isRead      bool // foreignKeys is set
-	tables      []*appliedTable
+	// foreignKeysRead is when foreignKeys were last seen in the target; zero before the first look.
+	foreignKeysRead time.Time
+	tables          []*appliedTable
 }
 
 // StreamDatabase implements changelog.Target. The statements of a job run once for each run of a table, so they need one.
@@ -76,11 +78,14 @@ func (a *applier) Records(w plugins.Writer) changelog.Records {
 }
 
 func (a *applier) readForeignKeys(ctx context.Context) (err error) {
-	if !a.isRead {
-		a.foreignKeys, err = a.lead.readLinks(ctx, a.session)
-		a.isRead = err == nil
+	if !a.foreignKeysRead.IsZero() {
+		return nil
 	}
-	return err
+	if a.foreignKeys, err = a.lead.readLinks(ctx, a.session); err != nil {
+		return err
+	}
+	a.foreignKeysRead = time.Now()
+	return nil
 }
 
 // Ties implements changelog.Applier. A table of the default schema also gets the keys of its namesakes in other schemas.
