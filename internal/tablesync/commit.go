@@ -81,7 +81,8 @@ func (r *Run) addCopyRecord(ctx context.Context, ops []plugins.Op, units iter.Se
 	}
 	now, err := r.load(ctx)
 	if err == nil && r.keepsCopy(&now) {
-		ops[len(ops)-1].Record = &plugins.RecordChange{Old: now.stored.Text, New: r.recordOfCopy(units).text()}
+		now.record = r.recordOfCopy(units)
+		ops[len(ops)-1].Record = &plugins.RecordChange{Old: now.stored.Text, New: now.text()}
 	}
 	return err
 }
