@@ -5,17 +5,17 @@ import (
 	"context"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // ReplicationSlot makes PostgreSQL keep its log for one job, or for another program.
-type ReplicationSlot = cdc.Slot
+type ReplicationSlot = changelog.Slot
 
 // ReplicationSlots lists those of a database. where is that of [Client.Tables].
 func (c *Client) ReplicationSlots(ctx context.Context, where string) (slots []ReplicationSlot, err error) {
-	err = c.withSlots(ctx, where, func(_ cdc.SlotKeeper, found []ReplicationSlot) error {
+	err = c.withSlots(ctx, where, func(_ changelog.SlotKeeper, found []ReplicationSlot) error {
 		slots = found
 		return nil
 	})
@@ -24,7 +24,7 @@ func (c *Client) ReplicationSlots(ctx context.Context, where string) (slots []Re
 
 // DropReplicationSlot removes a slot of a database. The next sync that needs it creates it again, and compares.
 func (c *Client) DropReplicationSlot(ctx context.Context, where, name string) error {
-	return c.withSlots(ctx, where, func(keeper cdc.SlotKeeper, found []ReplicationSlot) error {
+	return c.withSlots(ctx, where, func(keeper changelog.SlotKeeper, found []ReplicationSlot) error {
 		if !slices.ContainsFunc(found, func(s ReplicationSlot) bool { return s.Name == name }) {
 			return usageError("--drop", "without this flag, weft slots lists them", "the database has no slot %q", name)
 		}
@@ -32,7 +32,7 @@ func (c *Client) DropReplicationSlot(ctx context.Context, where, name string) er
 	})
 }
 
-func (c *Client) withSlots(ctx context.Context, where string, use func(cdc.SlotKeeper, []ReplicationSlot) error) (err error) {
+func (c *Client) withSlots(ctx context.Context, where string, use func(changelog.SlotKeeper, []ReplicationSlot) error) (err error) {
 	op := c.begin("")
 	defer op.end(&err)
 	l, err := op.findTables(where)
@@ -52,7 +52,7 @@ func (c *Client) withSlots(ctx context.Context, where string, use func(cdc.SlotK
 		return err
 	}
 	defer job.Close("reader", reader, &err)
-	keeper, ok := plugins.As[cdc.SlotKeeper](reader)
+	keeper, ok := plugins.As[changelog.SlotKeeper](reader)
 	if !ok {
 		return l.refuse("", "only PostgreSQL has replication slots")
 	}

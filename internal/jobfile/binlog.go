@@ -22,7 +22,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/namepattern"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // A job with a binlogreader becomes a repeated history of MySQL with many tables.
@@ -100,7 +99,7 @@ func (l *loader) translateBinlog(content *jsontree.Node) {
 		url.Text = urlAddress().ReplaceAllString(url.Text, "${1}"+strings.ReplaceAll(address, "$", "$$")+"${2}")
 	}
 	b.IsFlat, b.IsSplit = shape.PavingData, shape.Split
-	b.Start = cdc.Origin{File: shape.Start.JournalName, Offset: shape.Start.Position, Millis: shape.Start.Timestamp}
+	b.Start = changelog.Origin{File: shape.Start.JournalName, Offset: shape.Start.Position, Millis: shape.Start.Timestamp}
 	for op := range strings.FieldsSeq(strings.ReplaceAll(strings.ToLower(shape.Cat), ",", " ")) {
 		if b.Ops = append(b.Ops, op); op != "insert" && op != "update" && op != "delete" {
 			l.refuseBinlog(content, prefix+"cat", fmt.Sprintf("cat has %q, but weft gives rows only for insert, update and delete", op), "remove it")

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
@@ -16,8 +17,8 @@ func badStart(format string, args ...any) error {
 	return sqlconn.Fatal("", plugins.ReasonPosition, "correct the reader's start, or remove it to begin now", format, args...)
 }
 
-// Locate implements cdc.Locator.
-func (l *binlog) Locate(ctx context.Context, o cdc.Origin) (cdc.Position, error) {
+// Locate implements changelog.Locator.
+func (l *binlog) Locate(ctx context.Context, o changelog.Origin) (cdc.Position, error) {
 	last, err := l.End(ctx)
 	if err != nil {
 		return "", err
@@ -51,7 +52,7 @@ func (l *binlog) Locate(ctx context.Context, o cdc.Origin) (cdc.Position, error)
 }
 
 // openOrigin opens the named file, or else the newest one that is older than the time.
-func (l *binlog) openOrigin(ctx context.Context, o cdc.Origin) (*eventStream, error) {
+func (l *binlog) openOrigin(ctx context.Context, o changelog.Origin) (*eventStream, error) {
 	files, err := sqlconn.FirstColumn(l.query(ctx, "SHOW BINARY LOGS"))
 	if err != nil {
 		return nil, err

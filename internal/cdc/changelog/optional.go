@@ -31,3 +31,31 @@ func AwaitTransactions(ctx context.Context, log cdc.Log, ids []string) error {
 	}
 	return log.AwaitVisible(ctx, end)
 }
+
+// Origin is where a job wants to begin: at an offset of a file, or at a time in milliseconds. Each part may be zero.
+type Origin struct {
+	File   string `json:"file,omitempty"`
+	Offset int64  `json:"offset,omitempty"`
+	Millis int64  `json:"millis,omitempty"`
+}
+
+// Locator is a cdc.Log that keeps its past for any consumer.
+type Locator interface {
+	// Locate returns the position before the first transaction from an origin on.
+	Locate(ctx context.Context, o Origin) (cdc.Position, error)
+}
+
+// Slot is a replication slot. It makes a server keep its log for one consumer.
+type Slot struct {
+	Name string `json:"name"`
+	// State is "active" while it is read, "lost" if the server has removed its log, and otherwise "idle".
+	State         string `json:"state"`
+	RetainedBytes int64  `json:"retained_bytes"`
+}
+
+// SlotKeeper is a cdc.Source whose server has replication slots.
+type SlotKeeper interface {
+	// Slots lists the slots of the reader's database, by name.
+	Slots(ctx context.Context) ([]Slot, error)
+	DropSlot(ctx context.Context, name string) error
+}

@@ -5,15 +5,15 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/cdc/history"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // Binlog is what a job with a binlogreader has beyond a history of MySQL. Its tables share one target, unless that has a HiveName.
 type Binlog struct {
 	history.OldLayout
-	Start cdc.Origin `json:"start,omitzero"`
+	Start changelog.Origin `json:"start,omitzero"`
 	// HiveName is the writer's analyticalRules, and HiveColumns its tablesColumn. Groups has the name that distributeTable
 	// gives a table of the source.
 	HiveName    string                  `json:"hive_name,omitempty"`

@@ -13,17 +13,17 @@ import (
 // startOfNew returns where tables without a mark begin; "" for the end of this window.
 func (h *History) startOfNew(ctx context.Context, log cdc.Log) (_ cdc.Position, err error) {
 	old, p := h.o.Spec.Binlog, h.position
-	locator, ok := log.(cdc.Locator)
+	locator, ok := log.(changelog.Locator)
 	switch {
 	case old == nil || !ok:
 		return "", nil
-	case len(p.Marks) > 0, p.EndBefore != "" && old.Start == cdc.Origin{}:
+	case len(p.Marks) > 0, p.EndBefore != "" && old.Start == changelog.Origin{}:
 		return p.EndBefore, nil
 	}
 	if err := changelog.RefusalOf(log.Check(ctx, nil)); err != nil {
 		return "", err
 	}
-	if old.Start == (cdc.Origin{}) {
+	if old.Start == (changelog.Origin{}) {
 		p.End, err = log.End(ctx)
 	} else {
 		p.End, err = locator.Locate(ctx, old.Start)
