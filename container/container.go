@@ -30,6 +30,7 @@ import (
 	"github.com/weft-hadoop/weft/container/follow"
 	"github.com/weft-hadoop/weft/container/pump"
 	"github.com/weft-hadoop/weft/container/speedlimit"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/dirty"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -37,7 +38,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // Options configure a container. Fields without a default are required.
@@ -282,7 +282,7 @@ func (s *slot) open(ctx context.Context, a umbilical.Assignment) (err error) {
 		s.plugins = new(pump.PluginPair)
 	}
 	syncing := tablesync.Options{Spec: spec, Registry: s.o.Registry, Plan: &plan, Folder: s.folder, Log: log}
-	var view cdc.RecordedSnapshot
+	var view changelog.RecordedSnapshot
 	needsView := tablesync.NeedsSnapshot(&plan)
 	if needsView {
 		syncing.Snapshot = view.Load
@@ -290,7 +290,7 @@ func (s *slot) open(ctx context.Context, a umbilical.Assignment) (err error) {
 	err = s.plugins.Replace(
 		func() (plugins.Reader, error) {
 			reader, err := spec.NewReader(s.o.Registry, run, &plan, log)
-			if noter, ok := plugins.As[cdc.SnapshotRecorder](reader); err == nil && ok && needsView {
+			if noter, ok := plugins.As[changelog.SnapshotRecorder](reader); err == nil && ok && needsView {
 				noter.RecordSnapshots(&view)
 			}
 			return reader, err

@@ -30,7 +30,7 @@ func LoggedShards(spec *job.Spec, source cdc.Source) (_ []cdc.Table, why string)
 	if transform.Steps(spec.Transforms).FiltersByTime() {
 		return nil, "the filter of the transform may depend on the time"
 	}
-	return source.LoggedShards()
+	return changelog.ShardsOf(source)
 }
 
 // planByLog lets the plan read the spooled changes, or else says why it reads all rows.

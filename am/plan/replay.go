@@ -16,7 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// planTopic is planByLog for a cdc.Replayer.
+// planTopic is planByLog for a changelog.Replayer.
 func (p changePlanner) planTopic(ctx context.Context, made *Result, names []string, source cdc.Source) (decide.Reason, error) {
 	topic, err := p.checkReplayed(ctx, names, source)
 	if err != nil {
@@ -56,7 +56,7 @@ func (p changePlanner) checkReplayed(ctx context.Context, names []string, source
 	if !p.settings.UsesLog(names) || p.settings.CompareEvery != "" {
 		return table, cannotFollow(table, "a topic of changes may lack rows, so weft does not compare with it", "sync with --by log, and without --compare-every")
 	}
-	key, err := source.(cdc.Replayer).ChangeKey(ctx)
+	key, err := source.(changelog.Replayer).ChangeKey(ctx)
 	if err != nil {
 		return table, err
 	}
@@ -119,7 +119,7 @@ func (r *replay) inspectTarget(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if r.hasForgotten, err = r.source.(cdc.Replayer).HasForgotten(ctx); err != nil {
+	if r.hasForgotten, err = r.source.(changelog.Replayer).HasForgotten(ctx); err != nil {
 		return err
 	}
 	if r.hasForgotten && !hasRows {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/tablesync/decide"
@@ -49,7 +50,7 @@ func (p changePlanner) planStreamed(ctx context.Context, made *Result, source cd
 		return action.Why, nil
 	}
 	why := "the table has no key, and only the server can evaluate the condition"
-	if p.target.Key() != nil || !source.SelectsInSQL() {
+	if p.target.Key() != nil || !changelog.SelectsInSQL(source) {
 		p.plan.Logged, why = p.mirrorOf(*p.Streamed, true)
 	}
 	made.streamed = p.describeStreamed(source)
@@ -59,7 +60,7 @@ func (p changePlanner) planStreamed(ctx context.Context, made *Result, source cd
 }
 
 func (p changePlanner) describeStreamed(source cdc.Source) *job.StreamedPlan {
-	s := &job.StreamedPlan{Plan: p.plan, Columns: map[string]int{}, IsUsed: map[string]bool{}, IsFiltered: source.SelectsInSQL(),
+	s := &job.StreamedPlan{Plan: p.plan, Columns: map[string]int{}, IsUsed: map[string]bool{}, IsFiltered: changelog.SelectsInSQL(source),
 		Key: p.target.Key()}
 	nameOf := func(i int) string { return strings.ToLower(p.source[i].Name) }
 	for i, c := range p.plan.Columns {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/internal/feed/loghistory"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/tablesync"
@@ -76,7 +77,7 @@ func planChanges(ctx context.Context, o Options, made *Result, source []plugins.
 	defer job.Close("reader", reader, &err)
 	database, isDatabase := plugins.As[sqlread.SharedReader](reader)
 	logged, hasLog := plugins.As[cdc.Source](reader)
-	_, isReplayer := logged.(cdc.Replayer)
+	_, isReplayer := logged.(changelog.Replayer)
 	switch names := TableNames(o.Spec, reader); {
 	case isReplayer:
 		err = p.setWay(p.planTopic(ctx, made, names, logged))
@@ -217,7 +218,7 @@ func (p changePlanner) fingerprint(reader any, column string) (string, error) {
 	if database := databaseOf(reader); database != nil {
 		parts = append(parts, database.SelectedRows(), database.Job.Where, database.Job.Session)
 	} else {
-		parts = append(parts, reader.(cdc.Selector).Selection())
+		parts = append(parts, reader.(cdc.Source).Selection()) // only a database or a source with a log has a position
 	}
 	text, err := json.Marshal(append(parts, column, p.source, steps, written, p.Spec.Setting.Zone, p.settings.Removes(), p.settings.MarkColumn()))
 	return fmt.Sprintf("%x", sha256.Sum256(text)), err

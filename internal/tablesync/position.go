@@ -30,12 +30,12 @@ type Position struct {
 	// Partitioning is that of the table at the same point, if a stream can follow its upkeep.
 	Partitioning *cdc.Partitioning `json:"partitioning,omitempty"`
 	// Snapshot is that in which the last comparison has read a table without a key; "" if it is unknown.
-	Snapshot cdc.Snapshot `json:"view,omitempty"`
+	Snapshot changelog.Snapshot `json:"view,omitempty"`
 	// Compared is when the last sync that read all rows was planned.
 	Compared time.Time `json:"compared,omitzero"`
 	// StaleColumns are those of the target, for the runs in which the table is idle.
 	StaleColumns []string `json:"stale,omitempty"`
-	// Replays says that the source is a cdc.Replayer. An invalid position then keeps Log.At, so that lost changes are
+	// Replays says that the source is a changelog.Replayer. An invalid position then keeps Log.At, so that lost changes are
 	// noticed. Dirty rows leave it valid, because nobody can correct them in the source.
 	Replays bool `json:"replays,omitempty"`
 	// Inferred is what such a source has found out about its columns. It serves when its log has become empty.

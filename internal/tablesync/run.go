@@ -13,11 +13,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // Options describe a planned run of one table.
@@ -29,7 +29,7 @@ type Options struct {
 	// LoggedKeys has the keys that the log has changed. Only the master of a sync by log needs it.
 	LoggedKeys plugins.KeyBatches
 	// Snapshot returns that of the reader of a slot, if the plan NeedsSnapshot.
-	Snapshot func() cdc.Snapshot
+	Snapshot func() changelog.Snapshot
 	Log      *slog.Logger
 }
 

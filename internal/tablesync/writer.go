@@ -10,7 +10,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // slotWriter adds to each unit what the commit needs of its rows: their keys, and a sample.
@@ -19,7 +18,7 @@ type slotWriter struct {
 	keys    *keyWriter
 	sampler sampler
 	split   int
-	view    func() cdc.Snapshot // nil unless the run needs it
+	view    func() changelog.Snapshot // nil unless the run needs it
 }
 
 // ForSlot returns the writer that a slot uses in place of a new one. It does no I/O.
@@ -46,15 +45,15 @@ func (p *syncPlan) needsSnapshot(plan *job.Plan) bool {
 }
 
 // snapshotOf returns the snapshot in which the run has read all its rows; "" if there is no single one, or if it is unknown.
-func (r *Run) snapshotOf(units iter.Seq[plugins.Manifest]) (view cdc.Snapshot) {
+func (r *Run) snapshotOf(units iter.Seq[plugins.Manifest]) (view changelog.Snapshot) {
 	if plan := r.o.Plan; r.plan.needsSnapshot(plan) && plan.IsByLog && (plan.Logged.IsAppend() || plan.Logged.Changes == 0) {
 		return changelog.ExactSnapshot
 	}
 	for unit := range units {
-		if unit.View == "" || view != "" && view != cdc.Snapshot(unit.View) {
+		if unit.View == "" || view != "" && view != changelog.Snapshot(unit.View) {
 			return ""
 		}
-		view = cdc.Snapshot(unit.View)
+		view = changelog.Snapshot(unit.View)
 	}
 	return view
 }

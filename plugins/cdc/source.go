@@ -10,28 +10,16 @@ import (
 // Source is a plugins.Reader whose system logs the changes of its rows.
 type Source interface {
 	// LoggedTable returns the only table that the reader reads. Otherwise it says why the log cannot tell which of the
-	// reader's rows have changed. It does no I/O.
+	// reader's rows have changed, for example because the reader has a condition. It does no I/O.
 	LoggedTable() (_ Table, why string)
-	// LoggedShards is LoggedTable for a reader that may merge tables. ReadShard lets it read only one of them.
-	LoggedShards() (_ []Table, why string)
-	ReadShard(i int)
-	// SelectsInSQL reports whether the reader has a condition, which only the server can evaluate.
-	SelectsInSQL() bool
-	// OpenKeys is Open for the rows with these keys, which rowkey.Key has made. It may find other rows too.
-	OpenKeys(ctx context.Context, key []plugins.Column, keys []string) error
-	Selector
+	// Selection returns the settings that decide which rows and values the reader delivers, such as the name of the table.
+	// weft stores a digest of them with each position, and compares the table when that changes. It does no I/O.
+	Selection() string
 	// OpenLog returns the log of the reader's server. consumer is the same in all runs that continue each other, so a
 	// server can keep its log under that name. weft closes the Log before the reader.
 	OpenLog(ctx context.Context, consumer string) (Log, error)
 	// NewDecoder returns a decoder for some or all of the columns in Setup.Columns. It may ask the server.
 	NewDecoder(ctx context.Context, columns []plugins.Column) (Decoder, error)
-}
-
-// Selector is the part of a Source that describes its settings.
-type Selector interface {
-	// Selection returns the settings that decide which rows and values the reader delivers, such as the name of the table.
-	// weft stores a digest of them with each position, and compares the table when that changes. It does no I/O.
-	Selection() string
 }
 
 // Table names a table. The schema "" is the default one of the connection.
@@ -48,5 +36,6 @@ type Decoder interface {
 	Append(b *plugins.Batch, layout string, image []byte) error
 }
 
-// ErrIncomplete says that an image lacks a value, or that only the server can spell it.
+// ErrIncomplete says that an image lacks a value, or that only the server can spell it. weft's own readers then look the row
+// up. With any other reader the run fails, so its log should report such a change with Sink.Gap.
 var ErrIncomplete = errors.New("the log lacks a value of the row")

@@ -27,8 +27,7 @@ type changesReader struct {
 
 var _ interface {
 	cdc.Source
-	cdc.Selector
-	cdc.Replayer
+	changelog.Replayer
 	plugins.Definer
 	plugins.Inferrer
 } = (*changesReader)(nil)
@@ -92,7 +91,7 @@ func (r *changesReader) Inferred() (json.RawMessage, []plugins.Finding) {
 	return json.RawMessage(jsonOf(r.shape)), nil
 }
 
-// ChangeKey implements cdc.Replayer.
+// ChangeKey implements changelog.Replayer.
 func (r *changesReader) ChangeKey(ctx context.Context) ([]string, error) {
 	config := r.topic.config
 	if err := r.findShape(ctx, false); err != nil {
@@ -263,24 +262,7 @@ func (r *changesReader) LoggedTable() (cdc.Table, string) {
 	return cdc.Table{Server: strings.Join(config.Brokers, ",") + " " + config.Changes, Schema: config.SourceTable, Name: config.Topic}, ""
 }
 
-// LoggedShards implements cdc.Source.
-func (r *changesReader) LoggedShards() ([]cdc.Table, string) {
-	table, _ := r.LoggedTable() // each topic has one
-	return []cdc.Table{table}, ""
-}
-
-// ReadShard implements cdc.Source. A reader has one topic.
-func (r *changesReader) ReadShard(int) {}
-
-// SelectsInSQL implements cdc.Source.
-func (r *changesReader) SelectsInSQL() bool { return false }
-
-// OpenKeys implements cdc.Source. Each image is complete or dirty, so nobody calls it.
-func (r *changesReader) OpenKeys(context.Context, []plugins.Column, []string) error {
-	return &plugins.Error{Class: plugins.Bug, Err: errors.New("a topic cannot look rows up")}
-}
-
-// Selection implements cdc.Selector. Older records lack a column that the source has added, unless Avro gives it a default.
+// Selection implements cdc.Source. Older records lack a column that the source has added, unless Avro gives it a default.
 func (r *changesReader) Selection() string {
 	c := r.topic.config
 	parts := []any{c.Topic, c.Changes, c.SourceTable, c.Format, c.FieldDelimiter, c.NullFormat, c.Decimals, c.Column, c.Key}
@@ -290,7 +272,7 @@ func (r *changesReader) Selection() string {
 	return jsonOf(parts)
 }
 
-// HasForgotten implements cdc.Replayer. Compaction keeps the last record of each key.
+// HasForgotten implements changelog.Replayer. Compaction keeps the last record of each key.
 func (r *changesReader) HasForgotten(ctx context.Context) (bool, error) {
 	first, err := r.topic.offsetsAt(ctx, earliest)
 	if err != nil || slices.Max(first.next) == 0 {

@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
@@ -219,7 +220,7 @@ func (r *reader) readChanges(ctx context.Context, t cdc.TableRequest, end cdc.Po
 	}
 	digest, stored := digestOf(r.Topic, first), parsePosition(t.From)
 	from, until := offsets{first.topicID, stored.next[digest]}, offsets{first.topicID, parsePosition(end).next[digest]}
-	if t.From == cdc.Oldest {
+	if t.From == changelog.Oldest {
 		return r.replay(ctx, t.Seen, first, until, add)
 	}
 	if lost := whyLost(first, from, until); lost != "" || slices.Equal(from.next, until.next) {

@@ -11,6 +11,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo/readpref"
 
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/plugins"
@@ -20,7 +21,10 @@ import (
 // An image in the log is a document. With the layout keyLayout it has only its _id.
 const keyLayout = "key"
 
-var _ cdc.Source = (*reader)(nil)
+var _ interface {
+	cdc.Source
+	changelog.RowFinder
+} = (*reader)(nil)
 
 // outsideOfDocument finds the operators by which a document may enter a filter without any change of its own.
 var outsideOfDocument = lazyregexp.New(`\$(\$NOW|\$CLUSTER_TIME|where|function|rand|sampleRate)\b`)
@@ -36,24 +40,12 @@ func (r *reader) LoggedTable() (_ cdc.Table, why string) {
 	return cdc.Table{Server: fmt.Sprint(r.Address, r.Database), Name: r.Collection}, ""
 }
 
-// LoggedShards implements cdc.Source.
-func (r *reader) LoggedShards() (_ []cdc.Table, why string) {
-	table, why := r.LoggedTable()
-	if why != "" {
-		return nil, why
-	}
-	return []cdc.Table{table}, ""
-}
-
-// ReadShard implements cdc.Source. A reader has one collection.
-func (r *reader) ReadShard(int) {}
-
-// SelectsInSQL implements cdc.Source.
+// SelectsInSQL implements changelog.RowFinder.
 func (r *reader) SelectsInSQL() bool {
 	return strings.Trim(r.config.Query, "{} \t\r\n") != ""
 }
 
-// Selection implements cdc.Selector.
+// Selection implements cdc.Source.
 func (r *reader) Selection() string {
 	return fmt.Sprintf("%q", []string{r.namespace(), r.config.Query, r.config.JSONFormat})
 }
@@ -70,7 +62,7 @@ func (r *reader) OpenLog(ctx context.Context, _ string) (cdc.Log, error) {
 	return &oplog{session: &r.session}, nil
 }
 
-// OpenKeys implements cdc.Source. The key is _id.
+// OpenKeys implements changelog.RowFinder. The key is _id.
 func (r *reader) OpenKeys(ctx context.Context, key []plugins.Column, keys []string) error {
 	ids := bson.A{}
 	for _, text := range keys {

@@ -26,7 +26,11 @@ type binlog struct {
 	answers map[string]string
 }
 
-var _ cdc.Source = (*Reader)(nil)
+var _ interface {
+	cdc.Source
+	changelog.RowFinder
+	changelog.Sharded
+} = (*Reader)(nil)
 
 // OpenLog implements cdc.Source. The server knows nothing of its consumers.
 func (r *Reader) OpenLog(ctx context.Context, _ string) (cdc.Log, error) {

@@ -6,16 +6,17 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 var (
-	_ cdc.SnapshotRecorder = (*Reader)(nil)
-	_ cdc.SnapshotChecker  = (*binlog)(nil)
+	_ changelog.SnapshotRecorder = (*Reader)(nil)
+	_ changelog.SnapshotChecker  = (*binlog)(nil)
 )
 
-// RecordSnapshots implements cdc.SnapshotRecorder.
-func (r *Reader) RecordSnapshots(into *cdc.RecordedSnapshot) { r.notedView = into }
+// RecordSnapshots implements changelog.SnapshotRecorder.
+func (r *Reader) RecordSnapshots(into *changelog.RecordedSnapshot) { r.notedView = into }
 
 // viewTries is how often weft looks for a moment in which the log stands still.
 const viewTries = 10
@@ -66,7 +67,7 @@ func (r *Reader) storeView(ctx context.Context, log *binlog, from logPosition) e
 		}
 		to = after.logPosition
 	}
-	r.notedView.Store(cdc.Snapshot(fmt.Sprintf("%d %d", from.logOffset(), to.logOffset())))
+	r.notedView.Store(changelog.Snapshot(fmt.Sprintf("%d %d", from.logOffset(), to.logOffset())))
 	if from != to {
 		return errLogMoves
 	}
@@ -87,8 +88,8 @@ func (r *Reader) placeOfSnapshot(ctx context.Context) (seen logPosition, _ error
 	return seen, err
 }
 
-// IsInSnapshot implements cdc.SnapshotChecker.
-func (l *binlog) IsInSnapshot(v cdc.Snapshot, at cdc.Offset, _ *cdc.Change) (isSeen, isKnown bool) {
+// IsInSnapshot implements changelog.SnapshotChecker.
+func (l *binlog) IsInSnapshot(v changelog.Snapshot, at cdc.Offset, _ *cdc.Change) (isSeen, isKnown bool) {
 	var from, to cdc.Offset
 	if _, err := fmt.Sscan(string(v), &from, &to); err != nil {
 		return false, false

@@ -9,11 +9,11 @@ import (
 	"sync"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // Reader reads tables and queries of MySQL and MariaDB. It reuses one connection for all splits,
@@ -36,7 +36,7 @@ type Reader struct {
 	snapshot      *snapshotState // the view of the whole run; nil for none
 	lockConn      *bulkConn      // what Acquire holds
 	constants     []sqlread.Constant
-	notedView     *cdc.RecordedSnapshot // nil unless a sync by log needs it
+	notedView     *changelog.RecordedSnapshot // nil unless a sync by log needs it
 }
 
 var (

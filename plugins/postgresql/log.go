@@ -29,7 +29,11 @@ type changeLog struct {
 	hasWarnedOfStandbys bool
 }
 
-var _ cdc.Source = (*Reader)(nil)
+var _ interface {
+	cdc.Source
+	changelog.RowFinder
+	changelog.Sharded
+} = (*Reader)(nil)
 
 // The first versions that can advance a slot, pass messages to pgoutput, publish schemas and
 // generated columns, and copy a slot to a standby.
@@ -46,7 +50,7 @@ func (r *Reader) LoggedTable() (_ cdc.Table, why string) {
 	return sqlread.OnlyShard(r.LoggedShards())
 }
 
-// LoggedShards implements cdc.Source.
+// LoggedShards implements changelog.Sharded.
 func (r *Reader) LoggedShards() (_ []cdc.Table, why string) {
 	if r.config.Only {
 		return nil, "the reader has the setting only"

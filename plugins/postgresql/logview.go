@@ -6,17 +6,18 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 var (
-	_ cdc.SnapshotRecorder = (*Reader)(nil)
-	_ cdc.SnapshotChecker  = (*changeLog)(nil)
+	_ changelog.SnapshotRecorder = (*Reader)(nil)
+	_ changelog.SnapshotChecker  = (*changeLog)(nil)
 )
 
-// RecordSnapshots implements cdc.SnapshotRecorder.
-func (r *Reader) RecordSnapshots(into *cdc.RecordedSnapshot) { r.notedView = into }
+// RecordSnapshots implements changelog.SnapshotRecorder.
+func (r *Reader) RecordSnapshots(into *changelog.RecordedSnapshot) { r.notedView = into }
 
 // maxViewBytes keeps the record of a table small.
 const maxViewBytes = 1000
@@ -26,13 +27,13 @@ func (r *Reader) noteView(ctx context.Context) error {
 	r.inSplitTx = true
 	view, err := sqlconn.FirstValue(r.session.query(ctx, beginSnapshot+"; SELECT txid_current_snapshot()"))
 	if len(view) <= maxViewBytes {
-		r.notedView.Store(cdc.Snapshot(view))
+		r.notedView.Store(changelog.Snapshot(view))
 	}
 	return err
 }
 
-// IsInSnapshot implements cdc.SnapshotChecker. The log has only the low 32 bits of an id.
-func (l *changeLog) IsInSnapshot(v cdc.Snapshot, _ cdc.Offset, c *cdc.Change) (isSeen, isKnown bool) {
+// IsInSnapshot implements changelog.SnapshotChecker. The log has only the low 32 bits of an id.
+func (l *changeLog) IsInSnapshot(v changelog.Snapshot, _ cdc.Offset, c *cdc.Change) (isSeen, isKnown bool) {
 	low := func(text string) uint32 {
 		id, _ := strconv.ParseUint(text, 10, 64) // the server has written it
 		return uint32(id)

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // Reader reads tables and queries of PostgreSQL. It has one connection per server, for both
@@ -29,7 +29,7 @@ type Reader struct {
 	inSplitTx     bool // a transaction is open for this split
 	inPageTx      bool // one is open for this copy
 	constants     []sqlread.Constant
-	notedView     *cdc.RecordedSnapshot // nil unless a sync by log needs it
+	notedView     *changelog.RecordedSnapshot // nil unless a sync by log needs it
 }
 
 var (

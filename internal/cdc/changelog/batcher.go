@@ -50,7 +50,7 @@ type Overlap struct {
 	// End is the offset from which the target has no change. It is 0 if the table is exactly at its position.
 	End cdc.Offset
 	// Snapshot tells which changes before End the target has, unless it is "".
-	Snapshot cdc.Snapshot
+	Snapshot Snapshot
 }
 
 // Batcher reads a log for a stream. It cuts a batch when that is full, and in a read without end also at each Request.Interval.
@@ -64,7 +64,7 @@ type Batcher struct {
 
 	ctx       context.Context
 	end       cdc.Offset // of Request.Until
-	snapshots cdc.SnapshotChecker
+	snapshots SnapshotChecker
 	applied   atomic.Value // the position of Confirm
 
 	// Only the goroutine of Run uses these. isFull says that the open transaction has filled a batch.
@@ -94,7 +94,7 @@ func (b *Batcher) Run(ctx context.Context) (Outcome, error) {
 	defer cutting.Wait()
 	defer stop()
 	b.ctx, b.current = ctx, new(Batch)
-	b.snapshots, _ = b.Log.(cdc.SnapshotChecker) // only such a log gives a table a snapshot
+	b.snapshots, _ = b.Log.(SnapshotChecker) // only such a log gives a table a snapshot
 	if until := b.Request.Until; until != "" {
 		b.end, _ = b.Log.OffsetOf(until, until) // each end has one
 	} else {

@@ -49,7 +49,7 @@ type ChangeReader struct {
 	isLookingUp  bool
 	// deletedKeys counts the wanted keys that are known to be gone at the end of the window.
 	deletedKeys int
-	snapshot    *cdc.RecordedSnapshot // nil unless the run needs it
+	snapshot    *RecordedSnapshot // nil unless the run needs it
 
 	// Set by Load and its like.
 	loaded       *imageList
@@ -72,7 +72,7 @@ func NewChangeReader(inner plugins.Reader, spool Spool, plan ChangePlan, columns
 		return nil, errors.Join(errors.New("the plan reads a log, but the reader has none"), inner.Close())
 	}
 	if plan.Shard > 0 {
-		source.ReadShard(plan.Shard - 1)
+		source.(Sharded).ReadShard(plan.Shard - 1) // no other source has several
 	}
 	m := newChangeReader(source, spool, plan, columns)
 	m.inner = inner
@@ -87,7 +87,7 @@ func newChangeReader(source cdc.Source, spool Spool, plan ChangePlan, columns []
 		m.inKey = append(m.inKey, rowkey.KeyColumn{Index: n, Scale: columns[i].Scale})
 	}
 	m.key = plugins.NewBatch(m.keyColumns)
-	_, m.isReplayer = source.(cdc.Replayer)
+	_, m.isReplayer = source.(Replayer)
 	return m
 }
 
@@ -95,7 +95,7 @@ func newChangeReader(source cdc.Source, spool Spool, plan ChangePlan, columns []
 func (m *ChangeReader) Unwrap() plugins.Reader { return m.inner }
 
 // RecordSnapshots stores ExactSnapshot, until the reader looks up a row that may have changed after the window.
-func (m *ChangeReader) RecordSnapshots(into *cdc.RecordedSnapshot) {
+func (m *ChangeReader) RecordSnapshots(into *RecordedSnapshot) {
 	m.snapshot = into
 	into.Store(ExactSnapshot)
 }
@@ -240,7 +240,7 @@ func (m *ChangeReader) Read(ctx context.Context, b *plugins.Batch) error {
 			return err
 		}
 	}
-	if err := m.source.OpenKeys(ctx, m.keyColumns, slices.Sorted(maps.Keys(m.wanted))); err != nil {
+	if err := openKeys(ctx, m.source, m.keyColumns, slices.Sorted(maps.Keys(m.wanted))); err != nil {
 		return err
 	}
 	b.Reset(m.columns)
@@ -252,7 +252,7 @@ func (m *ChangeReader) decode(b *plugins.Batch, i image) error {
 	if i.layout == deletedKeyLayout {
 		m.deletedKeys++
 	}
-	if !m.source.SelectsInSQL() && !isCascadedKey(i.layout) {
+	if !SelectsInSQL(m.source) && !isCascadedKey(i.layout) {
 		if err := m.rows.Append(b, i.layout, i.data); !errors.Is(err, cdc.ErrIncomplete) || len(m.keyColumns) == 0 {
 			return err
 		}

@@ -12,7 +12,7 @@
 //	batcher.go       from the collector into batches
 //	capture.go       from the collector into the spool
 //	inmemory.go      from the collector into a short list
-//	optional.go      what only weft's own logs implement
+//	optional.go      what only weft's own sources implement; also snapshot.go and replay.go
 //	applier.go       what the target of a stream implements
 //	spool.go         the format of the spool, and its writer
 //	cursor.go        its reader

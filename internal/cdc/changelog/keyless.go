@@ -18,7 +18,7 @@ func (m *ChangeReader) RefuseAppend(ctx context.Context) (why string, _ error) {
 	switch {
 	case m.plan.Changes == 0:
 		return "", nil
-	case m.source.SelectsInSQL():
+	case SelectsInSQL(m.source):
 		return "only the server can evaluate the condition", nil
 	case !m.plan.AreNew:
 		return "the target may have some of its changes already", nil

@@ -2,11 +2,57 @@ package changelog
 
 import (
 	"context"
+	"fmt"
 
+	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // This file has abilities of a log that only weft's own plugins have, and what weft does without each.
+
+// RowFinder is a cdc.Source that can look rows up. So its log may lack values, and its reader may have a condition.
+type RowFinder interface {
+	// SelectsInSQL reports whether the reader has a condition, which only the server can evaluate.
+	SelectsInSQL() bool
+	// OpenKeys is Open for the rows with these keys, which rowkey.Key has made. It may find other rows too.
+	OpenKeys(ctx context.Context, key []plugins.Column, keys []string) error
+}
+
+// SelectsInSQL reports whether only the server can evaluate the condition of a reader.
+func SelectsInSQL(source cdc.Source) bool {
+	finder, ok := source.(RowFinder)
+	return ok && finder.SelectsInSQL()
+}
+
+// openKeys looks up rows whose images lack a value.
+func openKeys(ctx context.Context, source cdc.Source, key []plugins.Column, keys []string) error {
+	finder, ok := source.(RowFinder)
+	if !ok {
+		return fmt.Errorf("%w, and the reader cannot look it up", cdc.ErrIncomplete)
+	}
+	return finder.OpenKeys(ctx, key, keys)
+}
+
+// Sharded is a cdc.Source whose reader may merge several tables of one server.
+type Sharded interface {
+	// LoggedShards returns the tables that the reader reads. Otherwise it says why the log cannot tell which of the reader's
+	// rows have changed. It does no I/O.
+	LoggedShards() (_ []cdc.Table, why string)
+	// ReadShard lets the reader read only one of these tables.
+	ReadShard(i int)
+}
+
+// ShardsOf returns the tables that a reader reads, or else says why it cannot follow the log.
+func ShardsOf(source cdc.Source) (_ []cdc.Table, why string) {
+	if sharded, ok := source.(Sharded); ok {
+		return sharded.LoggedShards()
+	}
+	table, why := source.LoggedTable()
+	if why != "" {
+		return nil, why
+	}
+	return []cdc.Table{table}, ""
+}
 
 // Evicter is a cdc.Log that only one stream at a time can read.
 type Evicter interface {

@@ -9,15 +9,15 @@ import (
 
 // ExactSnapshot is the snapshot of a run that has got all its rows from the log. So its target has no change that
 // follows its position.
-const ExactSnapshot cdc.Snapshot = "exact"
+const ExactSnapshot Snapshot = "exact"
 
 const boundPrefix = "before "
 
 // SnapshotBefore returns a snapshot of which it is only known that it has seen no change from a position on.
-func SnapshotBefore(p cdc.Position) cdc.Snapshot { return cdc.Snapshot(boundPrefix + p) }
+func SnapshotBefore(p cdc.Position) Snapshot { return Snapshot(boundPrefix + p) }
 
 // BoundOf returns the position from which SnapshotBefore has made a snapshot; "" for any other snapshot.
-func BoundOf(s cdc.Snapshot) cdc.Position {
+func BoundOf(s Snapshot) cdc.Position {
 	if p, ok := strings.CutPrefix(string(s), boundPrefix); ok {
 		return cdc.Position(p)
 	}
@@ -25,7 +25,7 @@ func BoundOf(s cdc.Snapshot) cdc.Position {
 }
 
 // has reports whether the target has a change already, if that is known. The transaction of the change begins at the offset.
-func (o Overlap) has(snapshots cdc.SnapshotChecker, at cdc.Offset, c *cdc.Change) (isCopied, isKnown bool) {
+func (o Overlap) has(snapshots SnapshotChecker, at cdc.Offset, c *cdc.Change) (isCopied, isKnown bool) {
 	switch {
 	case at >= o.End || o.Snapshot == ExactSnapshot:
 		return false, true
@@ -40,7 +40,7 @@ func (o Overlap) has(snapshots cdc.SnapshotChecker, at cdc.Offset, c *cdc.Change
 type OverlapFilter struct {
 	cdc.Log
 	// Snapshots is nil if the log gives no table a snapshot.
-	Snapshots cdc.SnapshotChecker
+	Snapshots SnapshotChecker
 	// Overlaps has an entry for each table that is read.
 	Overlaps map[cdc.Table]Overlap
 

@@ -74,7 +74,7 @@ func (h *Reader) Unwrap() plugins.Reader { return h.inner }
 // Table returns the table whose changes are read. It does no I/O.
 func (h *Reader) Table() (cdc.Table, error) {
 	t, why := h.inner.LoggedTable()
-	if h.inner.SelectsInSQL() {
+	if changelog.SelectsInSQL(h.inner) {
 		why = "only the server can evaluate the reader's where"
 	}
 	if why == "" {

@@ -25,7 +25,7 @@ type sourceLog struct {
 
 var _ interface {
 	cdc.Log
-	cdc.SnapshotChecker
+	changelog.SnapshotChecker
 	changelog.DDLClassifier
 } = (*sourceLog)(nil)
 
@@ -129,8 +129,8 @@ func (l *sourceLog) OffsetOf(p, end cdc.Position) (cdc.Offset, bool) {
 // AwaitVisible implements cdc.Log. Queries see each transaction at once.
 func (l *sourceLog) AwaitVisible(context.Context, cdc.Position) error { return nil }
 
-// IsInSnapshot implements cdc.SnapshotChecker.
-func (l *sourceLog) IsInSnapshot(snapshot cdc.Snapshot, _ cdc.Offset, c *cdc.Change) (isSeen, isKnown bool) {
+// IsInSnapshot implements changelog.SnapshotChecker.
+func (l *sourceLog) IsInSnapshot(snapshot changelog.Snapshot, _ cdc.Offset, c *cdc.Change) (isSeen, isKnown bool) {
 	end, endErr := strconv.Atoi(string(snapshot))
 	at, atErr := strconv.Atoi(c.Transaction)
 	return at < end, endErr == nil && atErr == nil

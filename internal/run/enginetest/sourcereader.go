@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -60,7 +61,7 @@ type sourceReader struct {
 	hook     Hook
 	table    string
 	columns  []plugins.Column
-	snapshot *cdc.RecordedSnapshot
+	snapshot *changelog.RecordedSnapshot
 	rows     []Row
 }
 
@@ -70,7 +71,8 @@ var _ interface {
 	plugins.Splitter
 	plugins.SourceDescriber
 	cdc.Source
-	cdc.SnapshotRecorder
+	changelog.SnapshotRecorder
+	changelog.RowFinder
 } = (*sourceReader)(nil)
 
 // query returns the table as it is now, and the offset of that moment.
@@ -164,7 +166,7 @@ func (r *sourceReader) Open(ctx context.Context, split plugins.Split, _ plugins.
 	maps.DeleteFunc(rows, func(id int64, _ Row) bool { return id%own.Of != own.Number })
 	r.rows = inOrder(rows)
 	if r.snapshot != nil {
-		r.snapshot.Store(cdc.Snapshot(fmt.Sprint(at)))
+		r.snapshot.Store(changelog.Snapshot(fmt.Sprint(at)))
 	}
 	r.source.mu.Lock()
 	defer r.source.mu.Unlock()
@@ -205,24 +207,15 @@ func (r *sourceReader) Read(ctx context.Context, b *plugins.Batch) error {
 // Close implements plugins.Reader.
 func (r *sourceReader) Close() error { return nil }
 
-// RecordSnapshots implements cdc.SnapshotRecorder. A snapshot is the offset at which a split was opened.
-func (r *sourceReader) RecordSnapshots(into *cdc.RecordedSnapshot) { r.snapshot = into }
+// RecordSnapshots implements changelog.SnapshotRecorder. A snapshot is the offset at which a split was opened.
+func (r *sourceReader) RecordSnapshots(into *changelog.RecordedSnapshot) { r.snapshot = into }
 
 // LoggedTable implements cdc.Source.
 func (r *sourceReader) LoggedTable() (cdc.Table, string) {
 	return cdc.Table{Server: "source", Name: r.table}, ""
 }
 
-// LoggedShards implements cdc.Source. The reader merges no tables.
-func (r *sourceReader) LoggedShards() ([]cdc.Table, string) {
-	table, why := r.LoggedTable()
-	return []cdc.Table{table}, why
-}
-
-// ReadShard implements cdc.Source.
-func (r *sourceReader) ReadShard(int) {}
-
-// SelectsInSQL implements cdc.Source.
+// SelectsInSQL implements changelog.RowFinder.
 func (r *sourceReader) SelectsInSQL() bool { return false }
 
 // Selection implements cdc.Source.

@@ -3,6 +3,7 @@ package job
 import (
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -48,7 +49,7 @@ type StreamedTable struct {
 	Partitions       *cdc.Partitioning `json:"partitions,omitempty"`
 	Dropped          []cdc.Range       `json:"dropped,omitempty"`
 	// Snapshot is the view in which its last comparison has read it; "" if that is unknown.
-	Snapshot cdc.Snapshot `json:"view,omitempty"`
+	Snapshot changelog.Snapshot `json:"view,omitempty"`
 	// PlanKey is equal in the attempts of a repeated run that may share the plan of the table; "" if none may.
 	PlanKey string `json:"plan_key,omitempty"`
 	// Cursor is an index into Cursors, and Entry the name of the table's record.

@@ -17,7 +17,7 @@ func (r *Reader) LoggedTable() (_ cdc.Table, why string) {
 	return OnlyShard(r.LoggedShards())
 }
 
-// OnlyShard makes the result of LoggedTable from that of LoggedShards.
+// OnlyShard returns the only one of some tables, or else says why the log cannot tell the changes of one table.
 func OnlyShard(shards []cdc.Table, why string) (cdc.Table, string) {
 	if len(shards) != 1 {
 		return cdc.Table{}, cmp.Or(why, "the reader merges several tables")
@@ -25,7 +25,7 @@ func OnlyShard(shards []cdc.Table, why string) (cdc.Table, string) {
 	return shards[0], ""
 }
 
-// LoggedShards implements cdc.Source.
+// LoggedShards implements changelog.Sharded.
 func (r *Reader) LoggedShards() (shards []cdc.Table, why string) {
 	j, e := r.Job, r.Job.Endpoints[0]
 	switch {
@@ -43,7 +43,7 @@ func (r *Reader) LoggedShards() (shards []cdc.Table, why string) {
 	return shards, ""
 }
 
-// ReadShard implements cdc.Source.
+// ReadShard implements changelog.Sharded.
 func (r *Reader) ReadShard(i int) {
 	r.Job.Endpoints = slices.Clone(r.Job.Endpoints)
 	r.Job.Endpoints[0].Tables = r.Job.Endpoints[0].Tables[i : i+1]
@@ -63,7 +63,7 @@ func dependsOnRow(condition string) bool {
 	return condition == "" || !outsideOfRow().MatchString(condition) && !slices.ContainsFunc(call().FindAllStringSubmatch(condition, -1), isImpure)
 }
 
-// SelectsInSQL implements cdc.Source.
+// SelectsInSQL implements changelog.RowFinder.
 func (r *Reader) SelectsInSQL() bool { return r.Job.Where != "" }
 
 // Selection implements cdc.Source.
@@ -71,7 +71,7 @@ func (r *Reader) Selection() string {
 	return fmt.Sprintf("%q %q %q", r.SelectedRows(), r.Job.Where, r.Job.Session)
 }
 
-// OpenKeys implements cdc.Source.
+// OpenKeys implements changelog.RowFinder.
 func (r *Reader) OpenKeys(ctx context.Context, key []plugins.Column, keys []string) error {
 	columns := make([]KeyColumn, len(key))
 	for i, c := range key {

@@ -216,7 +216,7 @@ func (f *family) checkComplete(ctx context.Context, n *node) error {
 }
 
 // queriedUntil returns a position from which no query has shown a change to a target; "" if none is known.
-func queriedUntil(cursor tablesync.LogCursor, snapshot cdc.Snapshot) cdc.Position {
+func queriedUntil(cursor tablesync.LogCursor, snapshot changelog.Snapshot) cdc.Position {
 	switch {
 	case cursor.Job == "" && cursor.Seen == "": // the last run has not come to its end
 		return ""

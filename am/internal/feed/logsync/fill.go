@@ -20,7 +20,7 @@ func (s *Sync) fill(ctx context.Context, log cdc.Log, in *inspection, all ways, 
 		return table.State != decide.Comparing && table.State != decide.Stopped
 	}
 	filter := &changelog.OverlapFilter{Overlaps: map[cdc.Table]changelog.Overlap{}}
-	filter.Snapshots, _ = log.(cdc.SnapshotChecker)
+	filter.Snapshots, _ = log.(changelog.SnapshotChecker)
 	for i, t := range s.tables {
 		cursor := in.stored[i].Log
 		table := cascades.Table{Name: t.name, Spec: t.spec, Shards: t.shards, Cursor: cursor, Written: cursor}

@@ -111,7 +111,7 @@ func (s *Sync) describe(t *table) bool {
 	if !ok || !t.settings.UsesLog(plan.TableNames(t.spec, reader)) {
 		return false
 	}
-	_, t.isTopic = source.(cdc.Replayer)
+	_, t.isTopic = source.(changelog.Replayer)
 	var why string
 	t.shards, why = plan.LoggedShards(t.spec, source)
 	err = s.withWriter(*t, func(writer plugins.Writer) error {
