@@ -78,9 +78,9 @@ type Batcher struct {
 	// isOver says that no further batch may be sent: a table has a gap, or the last batch is out.
 	isOver  bool
 	current *Batch
-	// offset and position follow the last transaction. cut is the offset of the last batch.
-	offset, cut cdc.Offset
-	position    cdc.Position
+	// offset and position follow the last transaction. cutOffset and cutPosition follow the last batch.
+	offset, cutOffset     cdc.Offset
+	position, cutPosition cdc.Position
 }
 
 // errOver ends a read that has not failed.
@@ -210,7 +210,7 @@ func (b *Batcher) commit(at cdc.Offset, position func() cdc.Position) error {
 func (b *Batcher) send(position cdc.Position) error {
 	batch := b.current
 	batch.Position, batch.Offset = position, b.offset
-	b.current, b.cut = new(Batch), b.offset
+	b.current, b.cutOffset, b.cutPosition = new(Batch), b.offset, position
 	select {
 	case b.Batches <- batch:
 		return nil
@@ -241,7 +241,7 @@ func (b *Batcher) cutEvery() {
 		}
 		b.mu.Lock()
 		b.isDue = b.isOpen
-		if !b.isOpen && !b.isOver && (b.offset != b.cut || len(b.current.Steps) > 0) {
+		if !b.isOpen && !b.isOver && (b.offset != b.cutOffset || b.position != b.cutPosition || len(b.current.Steps) > 0) {
 			_ = b.send(b.position) // the read notices the end of the context too
 		}
 		b.mu.Unlock()
