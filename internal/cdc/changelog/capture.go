@@ -200,7 +200,10 @@ func (w *Window) Fill(ctx context.Context, log cdc.Log, spool Spool, starts []St
 		if part.From == "" {
 			continue
 		}
-		at := beginning{part.From, part.Seen}
+		at := beginning{from: part.From}
+		if _, isOfThisServer := log.OffsetOf(part.From, w.End); !isOfThisServer { // Seen decides whether it survives the failover
+			at.seen = part.Seen
+		}
 		r := cmp.Or(reads[at], &spoolRead{window: w})
 		reads[at] = r
 		for _, shard := range s.Shards {
