@@ -72,7 +72,7 @@ type Batcher struct {
 	isFull, isRedefined bool
 
 	// mu guards the following fields against cutEvery, which leaves them alone while isOpen.
-	mu sync.Mutex
+	mu channelMutex
 	// isOpen says that the current batch ends within a transaction. isDue asks for a cut at the end of that.
 	isOpen, isDue bool
 	// isOver says that no further batch may be sent: a table has a gap, or the last batch is out.
@@ -82,6 +82,15 @@ type Batcher struct {
 	offset, cutOffset     cdc.Offset
 	position, cutPosition cdc.Position
 }
+
+// channelMutex is a lock whose holder may wait for the target. With a sync.Mutex that would stop the clock of a simulation.
+type channelMutex chan struct{}
+
+// Lock waits until the lock is free, and takes it.
+func (m channelMutex) Lock() { m <- struct{}{} }
+
+// Unlock frees the lock.
+func (m channelMutex) Unlock() { <-m }
 
 // errOver ends a read that has not failed.
 var errOver = errors.New("the stream has come to its end")
@@ -93,7 +102,7 @@ func (b *Batcher) Run(ctx context.Context) (Outcome, error) {
 	var cutting sync.WaitGroup
 	defer cutting.Wait()
 	defer stop()
-	b.ctx, b.current = ctx, new(Batch)
+	b.ctx, b.current, b.mu = ctx, new(Batch), make(channelMutex, 1)
 	b.snapshots, _ = b.Log.(SnapshotChecker) // only such a log gives a table a snapshot
 	if until := b.Request.Until; until != "" {
 		b.end, _ = b.Log.OffsetOf(until, until) // each end has one
