@@ -57,11 +57,7 @@ func (r *run) newProcess(name string) *process {
 // request is the enginetest.Hook of the process.
 func (p *process) request(ctx context.Context, op enginetest.Op) error {
 	w := p.run.world
-	var err error
-	// An endless stream holds a sync.Mutex while a batch waits for the target. That would stop the clock during a delay.
-	if p.isMaster() || !p.run.isRound {
-		err = w.delay(ctx)
-	}
+	err := w.delay(ctx)
 	if err == nil && !p.isDead() {
 		err = w.intercept(p, op)
 	}
@@ -90,8 +86,6 @@ type run struct {
 	inbox  *umbilical.Inbox
 	master *am.Master
 
-	isRound bool
-
 	// ended is closed when the master has returned result and err.
 	ended  chan struct{}
 	result *job.Result
@@ -108,7 +102,7 @@ type run struct {
 // start begins a master. It resumes the run if that has a folder already. following is nil unless the run is a round.
 func (w *world) start(id string, spec *job.Spec, following *am.Following) *run {
 	r := &run{world: w, id: id, spec: spec, inbox: umbilical.NewInbox(), ended: make(chan struct{}), containers: map[string]*process{}}
-	r.process, r.isRound = r.newProcess(id+" master"), following != nil
+	r.process = r.newProcess(id + " master")
 	folder := checkpoint.Root{FS: w.files, Dir: r.root.Dir}.Run(id)
 	if err := errors.Join(folder.Create(r.alive), folder.RemoveFailure(r.alive)); err != nil {
 		w.t.Error(err)
