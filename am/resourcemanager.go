@@ -45,7 +45,7 @@ type EndedContainer struct {
 	Exit int
 	// Cause says more in one line, Hint what to do about it; either may be empty.
 	Cause, Hint string
-	// Kind and Status are those of sched.ContainerEnded.
+	// Kind and Status say how the container has ended.
 	Kind   sched.EndKind
 	Status string
 }

@@ -96,7 +96,7 @@ func (n *newStart) begin(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := n.folder.RemoveWindow(ctx); err != nil { // it would hide later changes, and those of the job
+	if err := n.folder.RemoveLogRange(ctx); err != nil { // it would hide later changes, and those of the job
 		return err
 	}
 	aside, err := n.setAside(ctx)

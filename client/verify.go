@@ -85,9 +85,9 @@ func (l tableList) verify(ctx context.Context) (*Verification, error) {
 	case len(l.tables) == 0:
 		return nil, errcode.New(errcode.Usage, subject, errNoPlan)
 	}
-	window, _ := l.whole.folder.Window(ctx) // without it, no table counts as idle
+	logRange, _ := l.whole.folder.LogRange(ctx) // without it, no table counts as idle
 	switch {
-	case l.isPlain && window.IsIdle(""):
+	case l.isPlain && logRange.IsIdle(""):
 		return l.whole.verifySync(ctx)
 	case l.isPlain:
 		return l.whole.verify(ctx)
@@ -95,7 +95,7 @@ func (l tableList) verify(ctx context.Context) (*Verification, error) {
 	all := &Verification{RunID: l.whole.id, State: verified, Report: emptyReport(), Tables: make([]TableVerification, len(l.tables))}
 	err := l.each(ctx, func(ctx context.Context, i int, t *openRun) error {
 		switch {
-		case !window.IsIdle(t.table.Name):
+		case !logRange.IsIdle(t.table.Name):
 			all.Tables[i] = t.tableVerification(t.verify(ctx))
 		case t.syncs():
 			all.Tables[i] = t.tableVerification(t.verifySync(ctx))

@@ -123,7 +123,7 @@ func (p changePlanner) applyChanges(ctx context.Context, table decide.Table, act
 	if action.Do != decide.Apply {
 		return action, nil
 	}
-	why, err := p.planMirror(ctx, part)
+	why, err := p.planSpooledChanges(ctx, part)
 	if why != "" {
 		refusal := decide.Because(decide.CannotApply, why)
 		if p.target.Key() == nil {
@@ -141,7 +141,7 @@ func (p changePlanner) applyWithDirtyRows(ctx context.Context, table decide.Tabl
 		_, action = decide.Decide(table, decide.Refused{Why: decide.Because(decide.CannotApply, "the table is merged from several, and has dirty rows")})
 		return action, nil
 	}
-	if part.Extent, err = p.Spec.Spool.AddCascadedKeys(ctx, part.Extent, dirty.KeyTexts(), false); err != nil {
+	if part.Extent, err = p.Spec.Spool.AddKeys(ctx, part.Extent, dirty.KeyTexts(), false); err != nil {
 		return action, err
 	}
 	if action, err = p.applyChanges(ctx, table, action, &part); action.Do == decide.Apply {

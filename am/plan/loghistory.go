@@ -25,7 +25,7 @@ func planCurrent(ctx context.Context, o Options, made *Result) (err error) {
 	return err
 }
 
-// planHistory gives the plan of a history its part of the window.
+// planHistory gives the plan of a history its part of the log range.
 func planHistory(o Options, made *Result) error {
 	if !o.Spec.ReadsHistory(o.Registry) {
 		return nil

@@ -15,9 +15,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// mirrorOf returns a plan without an extent, or else says why the log cannot tell the keys of the target.
-func (p changePlanner) mirrorOf(state cdc.TableState, takesConstants bool) (_ *changelog.ChangePlan, why string) {
-	mirror := new(changelog.ChangePlan)
+// newChangePlan returns a plan without an extent, or else says why the log cannot tell the keys of the target.
+func (p changePlanner) newChangePlan(state cdc.TableState, takesConstants bool) (_ *changelog.ChangePlan, why string) {
+	changes := new(changelog.ChangePlan)
 	for _, i := range p.target.Key() {
 		written, at := p.plan.Columns[i], i
 		if p.transforms != nil {
@@ -37,12 +37,12 @@ func (p changePlanner) mirrorOf(state cdc.TableState, takesConstants bool) (_ *c
 		case written.Kind == plugins.KindTimestamp && p.plan.Target[i].Kind != plugins.KindTimestamp && hasSummerTime(p.Spec.Setting.Zone):
 			return nil, fmt.Sprintf("two instants in the key column %q may be one time in the zone of the job", written.Name)
 		}
-		mirror.Key = append(mirror.Key, at)
+		changes.Key = append(changes.Key, at)
 	}
-	if mirror.Key == nil && p.target.Key() != nil {
+	if changes.Key == nil && p.target.Key() != nil {
 		return nil, "the key is the same in all rows"
 	}
-	return mirror, ""
+	return changes, ""
 }
 
 // isConstant reports whether a transform gives a column one value in all rows of a table of the source, such as its name.
@@ -51,9 +51,9 @@ func (p changePlanner) isConstant(i int) bool {
 		!transform.Steps(p.Spec.Transforms).DependsOnTime(p.plan.Columns[i].Name)
 }
 
-// planMirror lets the plan read the changes of a part of the window, or else says why it cannot apply them.
-func (p changePlanner) planMirror(ctx context.Context, part *changelog.Part) (why string, err error) {
-	if p.plan.Logged, why = p.mirrorOf(part.TableState, part.Changes == 0); why != "" {
+// planSpooledChanges lets the plan read the changes of a part of the log range, or else says why it cannot apply them.
+func (p changePlanner) planSpooledChanges(ctx context.Context, part *changelog.Part) (why string, err error) {
+	if p.plan.Logged, why = p.newChangePlan(part.TableState, part.Changes == 0); why != "" {
 		return why, nil
 	}
 	p.plan.Logged.Extent = part.Extent

@@ -32,7 +32,7 @@ type Options struct {
 	// Start is the answer of increment.FindStart; nil for a job that is not incremental.
 	Start *increment.StartPoint
 	// Window is what the run has read from the log of its source; nil if it reads none, and outside of a run.
-	Window *changelog.Window
+	Window *changelog.LogRange
 	// Streamed is the state of a table that has joined a stream; nil for any other.
 	Streamed *cdc.TableState
 	// WantsDDL asks for Result.DDL and Result.Planned.

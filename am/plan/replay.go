@@ -60,9 +60,9 @@ func (p changePlanner) checkReplayed(ctx context.Context, names []string, source
 	if err != nil {
 		return table, err
 	}
-	mirror, why := p.mirrorOf(cdc.TableState{}, false)
+	changes, why := p.newChangePlan(cdc.TableState{}, false)
 	var used []string
-	for _, i := range cmp.Or(mirror, new(changelog.ChangePlan)).Key {
+	for _, i := range cmp.Or(changes, new(changelog.ChangePlan)).Key {
 		used = append(used, p.source[i].Name)
 	}
 	if why == "" && !slices.Equal(slices.Sorted(slices.Values(used)), slices.Sorted(slices.Values(key))) {

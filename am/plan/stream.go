@@ -51,7 +51,7 @@ func (p changePlanner) planStreamed(ctx context.Context, made *Result, source cd
 	}
 	why := "the table has no key, and only the server can evaluate the condition"
 	if p.target.Key() != nil || !changelog.SelectsInSQL(source) {
-		p.plan.Logged, why = p.mirrorOf(*p.Streamed, true)
+		p.plan.Logged, why = p.newChangePlan(*p.Streamed, true)
 	}
 	made.streamed = p.describeStreamed(source)
 	made.streamed.IsFiltered = made.streamed.IsFiltered || stored.DirtyRows != nil // the target is missing these rows too

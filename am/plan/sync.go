@@ -67,7 +67,7 @@ type changePlanner struct {
 	target     *tablesync.Planner
 }
 
-// planChanges chooses which rows a sync reads. It returns those of a sync by a column; otherwise nil.
+// planChanges chooses which rows a sync reads. For a sync by a column it returns the recent rows, and otherwise nil.
 func planChanges(ctx context.Context, o Options, made *Result, source []plugins.Column, transforms *transform.Program, target *tablesync.Planner) (recent sqlread.Increments, err error) {
 	p := changePlanner{Options: o, plan: made.Plan, settings: target.Settings, source: source, transforms: transforms, target: target}
 	reader, err := o.Spec.NewReader(o.Registry, o.Run, p.plan, o.Log)
@@ -174,7 +174,7 @@ func (p changePlanner) storedPosition(ctx context.Context, reader any) (tablesyn
 	return stored, nil
 }
 
-// databaseOf returns nil unless a reader is that of an SQL database.
+// databaseOf returns nil unless a reader reads an SQL database.
 func databaseOf(reader any) *sqlread.Reader {
 	if database, ok := plugins.As[sqlread.SharedReader](reader); ok {
 		return database.Shared()

@@ -24,7 +24,7 @@ func (p changePlanner) planStreamedTopic(made *Result, source cdc.Source, stored
 	}
 	why := "its records have other columns or another key"
 	if isSameJSON(p.plan.Inferred, stored.Inferred) {
-		p.plan.Logged, why = p.mirrorOf(cdc.TableState{}, false)
+		p.plan.Logged, why = p.newChangePlan(cdc.TableState{}, false)
 	}
 	made.streamed = p.describeStreamed(source)
 	_, action = decide.Decide(table, decide.Refused{Why: decide.Because(decide.CannotApply, why)})

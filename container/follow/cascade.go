@@ -50,7 +50,7 @@ func (t *table) addDescendants(found, isVisited map[*table]bool) {
 	}
 }
 
-// hasLoggedKey reports whether the key of the target is that of one table of the source.
+// hasLoggedKey reports whether the target has the same key as its only source table.
 func (t *table) hasLoggedKey() bool {
 	return t.hasKey() && len(t.shards) == 1 && t.shards[0].constants == nil
 }
@@ -77,7 +77,7 @@ func (f *Follower) cascade(ctx context.Context, parent *table, changed map[*tabl
 		return leaveError{parent.children[0].table, errors.New("a delete has cascaded from a table that is merged, or has no key")}
 	}
 	c := cascade{Follower: f, changed: changed, isFound: map[foundKey]bool{}}
-	return c.follow(ctx, parent, changelog.Values{Columns: parent.shards[0].mirror.KeyColumns(), Batch: changed[parent].Keys[0]})
+	return c.follow(ctx, parent, changelog.Values{Columns: parent.shards[0].changeReader.KeyColumns(), Batch: changed[parent].Keys[0]})
 }
 
 // follow takes the keys of deleted rows.
@@ -123,7 +123,7 @@ func (c *cascade) reach(ctx context.Context, child child, parents changelog.Valu
 	if err != nil || keys.Rows == 0 {
 		return none, err
 	}
-	found := changelog.Values{Columns: child.shards[0].mirror.KeyColumns(), Batch: keys}
+	found := changelog.Values{Columns: child.shards[0].changeReader.KeyColumns(), Batch: keys}
 	known := len(c.isFound)
 	for _, key := range found.Keys() {
 		c.isFound[foundKey{child.table, key}] = true

@@ -13,7 +13,7 @@ import (
 
 const (
 	probeInterval = time.Second
-	// choreInterval is that of the work that no row waits for: the position of an idle stream, counters, retention and
+	// choreInterval is how often a stream does the work that no row waits for: the position of an idle stream, counters, retention and
 	// altered targets.
 	choreInterval = 10 * time.Second
 	// unrelatedOffsets is how far the log may grow without a position, about a megabyte. The source keeps that much.

@@ -19,8 +19,8 @@ import (
 type shard struct {
 	table *table
 	// Set by open.
-	reader plugins.Reader
-	mirror *changelog.ChangeReader
+	reader       plugins.Reader
+	changeReader *changelog.ChangeReader
 	// constants has one row with the columns of the key that name the shard; nil if there are none.
 	constants *plugins.Batch
 }
@@ -28,16 +28,16 @@ type shard struct {
 // open makes the reader of shard n of the table. It does no I/O.
 func (s *shard) open(f *Follower, n int) (err error) {
 	t := s.table
-	plan, mirror := *t.plan.Plan, *t.plan.Logged
-	plan.Logged = &mirror
+	plan, logged := *t.plan.Plan, *t.plan.Logged
+	plan.Logged = &logged
 	if len(t.shards) > 1 {
-		mirror.Shard = n + 1
+		logged.Shard = n + 1
 	}
 	if s.reader, err = t.spec.NewReader(f.o.Registry, plan.Run, &plan, t.log); err != nil {
 		return err
 	}
-	s.mirror, _ = plugins.As[*changelog.ChangeReader](s.reader) // the plan asks for it
-	if len(mirror.Key) < len(t.plan.Key) {
+	s.changeReader, _ = plugins.As[*changelog.ChangeReader](s.reader) // the plan asks for it
+	if len(logged.Key) < len(t.plan.Key) {
 		s.constants, err = s.reader.(*transform.Reader).Constants(changesSplit)
 	}
 	return err
@@ -92,7 +92,7 @@ func (f *Follower) decode(ctx context.Context, s *shard, changes []cdc.Change, i
 		return s.decodeKeyless(ctx, changes, isUncertain, into, &counts.Counters)
 	}
 	isAwaited := false
-	keys, err := s.mirror.Load(ctx, changes, func(ctx context.Context) error {
+	keys, err := s.changeReader.Load(ctx, changes, func(ctx context.Context) error {
 		f.open.hasLookedUp = true
 		if isAwaited {
 			return nil
@@ -105,7 +105,7 @@ func (f *Follower) decode(ctx context.Context, s *shard, changes []cdc.Change, i
 	}
 	into.Keys = append(into.Keys, s.wholeKeys(keys))
 	if s.table.sharesKeys && !isUncertain {
-		if keys, err = s.mirror.NewKeys(changes); err != nil {
+		if keys, err = s.changeReader.NewKeys(changes); err != nil {
 			return err
 		}
 		into.NewKeys = append(into.NewKeys, s.wholeKeys(keys))
@@ -128,15 +128,15 @@ func (s *shard) decodeKeyless(ctx context.Context, changes []cdc.Change, isUncer
 		return errors.New("the table has no key, and the log lacks its old rows")
 	}
 	difference := changelog.DifferenceOf(changes)
-	s.mirror.LoadAdded(difference)
+	s.changeReader.LoadAdded(difference)
 	if err := s.readLoaded(ctx, &into.Rows, counters); err != nil {
 		return err
 	}
-	s.mirror.LoadRemoved(difference)
+	s.changeReader.LoadRemoved(difference)
 	return s.readLoaded(ctx, &into.Gone, new(plugins.Counters))
 }
 
-// readLoaded reads what the mirror has, through the transforms.
+// readLoaded reads what the change reader has, through the transforms.
 func (s *shard) readLoaded(ctx context.Context, into *[]*plugins.Batch, counters *plugins.Counters) error {
 	if err := s.reader.Open(ctx, changesSplit, ""); err != nil {
 		return err

@@ -18,7 +18,7 @@ const noteApplied = "synced"
 
 const deletesAtOnce = 1000
 
-// PlanCommit returns the operations of the commit. planOwn returns those of the writer.
+// PlanCommit returns the operations of the commit. planOwn returns the operations that the writer needs itself.
 func (r *Run) PlanCommit(ctx context.Context, units iter.Seq[plugins.Manifest], planOwn func() ([]plugins.Op, error)) ([]plugins.Op, error) {
 	if err := r.Confirm(ctx); err != nil {
 		return nil, err

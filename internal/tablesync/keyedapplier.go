@@ -50,8 +50,10 @@ type keyedApplier struct {
 	storedAllAt time.Time
 }
 
-// Ties implements changelog.Applier. A keyed store has no foreign keys.
-func (a *keyedApplier) Ties(context.Context, plugins.Writer) ([]string, error) { return nil, nil }
+// ForeignKeyIDs implements changelog.Applier. A keyed store has no foreign keys.
+func (a *keyedApplier) ForeignKeyIDs(context.Context, plugins.Writer) ([]string, error) {
+	return nil, nil
+}
 
 // Own implements changelog.Applier. No lock outlasts a request.
 func (a *keyedApplier) Own(context.Context, string) {}

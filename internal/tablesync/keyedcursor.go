@@ -127,8 +127,8 @@ func (c *ownCursor) keepSeen(p *Position) {
 	p.Snapshot = changelog.SnapshotBefore(cdc.Position(seen))
 }
 
-// Settle implements StreamCursor. A stream that has ended in order has released the table already.
-func (c *ownCursor) Settle(ctx context.Context) (cursor LogCursor, _ error) {
+// Release implements StreamCursor. A stream that has ended in order has released the table already.
+func (c *ownCursor) Release(ctx context.Context) (cursor LogCursor, _ error) {
 	err := c.update(ctx, func(r *loadedRecord) error {
 		if c.owns(r) {
 			r.Position.Log.Stream = ""

@@ -111,7 +111,7 @@ func (t *keyedTable) checkFence(ctx context.Context) error {
 	err := t.update(ctx, func(now *loadedRecord) error {
 		isFenced = !t.cursor.owns(now)
 		if isFenced && t.hasSent && now.Position != nil {
-			now.Position = now.Position.doubted(lateWrite)
+			now.Position = now.Position.invalidated(lateWrite)
 			now.HasLateWrite = now.IsUnfinished
 		}
 		return nil

@@ -27,13 +27,13 @@ type Position struct {
 	Definition   string `json:"definition,omitempty"`
 	Storage      string `json:"storage,omitempty"`
 	Dependencies string `json:"dependencies,omitempty"`
-	// Partitioning is that of the table at the same point, if a stream can follow its upkeep.
+	// Partitioning lists the partitions of the table at the same point, if a stream can follow the maintenance of its partitions.
 	Partitioning *cdc.Partitioning `json:"partitioning,omitempty"`
-	// Snapshot is that in which the last comparison has read a table without a key; "" if it is unknown.
+	// Snapshot names the transactions that the last comparison of a table without a key has seen; "" if it is unknown.
 	Snapshot changelog.Snapshot `json:"view,omitempty"`
 	// Compared is when the last sync that read all rows was planned.
 	Compared time.Time `json:"compared,omitzero"`
-	// StaleColumns are those of the target, for the runs in which the table is idle.
+	// StaleColumns names the columns that only the target has, for the runs in which the table is idle.
 	StaleColumns []string `json:"stale,omitempty"`
 	// Replays says that the source is a changelog.Replayer. An invalid position then keeps Log.At, so that lost changes are
 	// noticed. Dirty rows leave it valid, because nobody can correct them in the source.
@@ -53,8 +53,8 @@ type Position struct {
 	isOfRelease040 bool
 }
 
-// doubted returns what is left of a position that must not be used. p may be nil.
-func (p *Position) doubted(why string) *Position {
+// invalidated returns what is left of a position that must not be used. p may be nil.
+func (p *Position) invalidated(why string) *Position {
 	if p == nil || !p.Replays {
 		return &Position{WhyInvalid: why}
 	}
@@ -94,7 +94,7 @@ func (t Target) positionIn(ctx context.Context, r loadedRecord) (Position, error
 		return missingPosition(decide.ReasonNoPosition), nil
 	}
 	if why, err := t.whyInvalid(ctx, r); why != "" || err != nil {
-		left := r.Position.doubted(why)
+		left := r.Position.invalidated(why)
 		left.Log.Stream = r.Position.Log.Stream
 		return *left, err
 	}
@@ -154,7 +154,7 @@ func (t Target) updateIf(ctx context.Context, isWanted func(LogCursor) bool, edi
 func (t Target) invalidate(ctx context.Context, why string) error {
 	return t.update(ctx, func(r *loadedRecord) error {
 		if r.Position != nil {
-			r.Position = r.Position.doubted(why)
+			r.Position = r.Position.invalidated(why)
 		}
 		return nil
 	})

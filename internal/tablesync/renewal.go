@@ -192,6 +192,6 @@ func distrust(ctx context.Context, renewer plugins.Renewer, name string) error {
 	if err != nil || r.Position == nil {
 		return err
 	}
-	r.Position = r.Position.doubted("the rows of " + describeVersion(name) + " could not be read back")
+	r.Position = r.Position.invalidated("the rows of " + describeVersion(name) + " could not be read back")
 	return versions[at].Swap(ctx, plugins.RecordChange{Old: stored.Text, New: r.text()})
 }

@@ -28,7 +28,7 @@ type Options struct {
 	Folder   checkpoint.Folder
 	// LoggedKeys has the keys that the log has changed. Only the master of a sync by log needs it.
 	LoggedKeys plugins.KeyBatches
-	// Snapshot returns that of the reader of a slot, if the plan NeedsSnapshot.
+	// Snapshot returns the snapshot in which this slot has read the source, if the plan NeedsSnapshot.
 	Snapshot func() changelog.Snapshot
 	Log      *slog.Logger
 }
@@ -146,7 +146,7 @@ func (r *Run) claim(ctx context.Context, now *loadedRecord) error {
 	case r.reads == plugins.ReadsLoggedRows && !r.isReplay() && !r.o.Plan.Logged.IsAppend():
 		now.Position.Log = LogCursor{At: now.Position.Log.At}
 	case r.plan.Next != nil:
-		now.Position = now.Position.doubted("the last sync has not succeeded")
+		now.Position = now.Position.invalidated("the last sync has not succeeded")
 	default:
 		now.Position = nil
 	}
@@ -252,7 +252,7 @@ func (r *Run) complete(ctx context.Context, next *record, units iter.Seq[plugins
 		next.Position.Snapshot = view
 	}
 	if next.Position != nil && next.HasLateWrite {
-		next.Position = next.Position.doubted(lateWrite)
+		next.Position = next.Position.invalidated(lateWrite)
 	}
 	next.HasLateWrite = false
 	if r.reads != plugins.ReadsAllRows {

@@ -18,7 +18,7 @@ type source struct {
 	Name string `json:"name"`
 	// Places has the address that the job names, and the running server that has answered there.
 	Places []string `json:"places"`
-	// Lineage has the names by which replicas know that server. Follows has those of its own primary.
+	// Lineage has the names by which replicas know that server. Follows has such names of its own primary.
 	Lineage []string `json:"lineage,omitempty"`
 	Follows []string `json:"follows,omitempty"`
 	// Origin is nil unless the source is one table of a job with many.

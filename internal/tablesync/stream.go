@@ -27,9 +27,9 @@ type StreamCursor interface {
 	Join(ctx context.Context, entries []string) error
 	// Move stores the position after a batch that has changed some of the tables.
 	Move(ctx context.Context, to LogCursor, changed []string) error
-	// Settle ends the stream, and returns the cursor that its tables have now. That may be zero if another run has
+	// Release ends the stream, and returns the cursor that its tables have now. That may be zero if another run has
 	// settled it.
-	Settle(ctx context.Context) (LogCursor, error)
+	Release(ctx context.Context) (LogCursor, error)
 
 	edit(ctx context.Context, entry string, change func(*record)) error
 }
@@ -37,7 +37,7 @@ type StreamCursor interface {
 // WriterUser passes a new writer of one of the tables to use, and closes it after that.
 type WriterUser func(use func(plugins.Writer) error) error
 
-// NewStreamCursor returns the cursor with a name. Its tables have joined at start, which Settle does not need. It does no I/O.
+// NewStreamCursor returns the cursor with a name. Its tables have joined at start, which Release does not need. It does no I/O.
 func NewStreamCursor(applier changelog.Applier, name string, start LogCursor, withWriter WriterUser) (cursor StreamCursor, _ error) {
 	err := withWriter(func(w plugins.Writer) error {
 		switch a := applier.(type) {

@@ -14,7 +14,7 @@ import (
 //	orders            {..., "position": {"log": {"at": "", "job": "", "stream": "NAME"}}}
 //	_weft stream NAME {"at": "...", "job": "...", "seen": "...", "exact": true, "batch": 17}
 //
-// Settle copies the cursor back and removes that entry, and a batch that misses it is rolled back. A run that does not
+// Release copies the cursor back and removes that entry, and a batch that misses it is rolled back. A run that does not
 // know the entry finds no position, and compares.
 type listedCursor struct {
 	list    changelog.Records
@@ -82,8 +82,8 @@ func (c *listedCursor) Move(ctx context.Context, to LogCursor, changed []string)
 	return c.require(ctx, changed)
 }
 
-// Settle implements StreamCursor.
-func (c *listedCursor) Settle(ctx context.Context) (LogCursor, error) {
+// Release implements StreamCursor.
+func (c *listedCursor) Release(ctx context.Context) (LogCursor, error) {
 	text, err := c.list.Get(ctx, c.entry())
 	if err != nil || text == "" {
 		return LogCursor{}, err

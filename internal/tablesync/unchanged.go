@@ -19,7 +19,7 @@ const (
 // Unchanged describes the rows of a table that its target has already, as the unit of a slot would.
 type Unchanged struct {
 	plugins.Unit
-	// Output is that of the commit which the table does not need.
+	// Output is what the result shows as the place of the rows, although no commit is needed.
 	Output string
 }
 

@@ -19,7 +19,7 @@ type WrittenColumns struct {
 	Columns string `json:"columns"`
 }
 
-// NewWrittenColumns describes the columns of a plan. fingerprint is that of the job without its columns.
+// NewWrittenColumns describes the columns of a plan. fingerprint is a digest of the job without its columns.
 func NewWrittenColumns(fingerprint string, columns []plugins.Column, key []int) *WrittenColumns {
 	var words, keyNames []string
 	for _, c := range columns {

@@ -34,7 +34,7 @@ type TableRequest struct {
 	// such position is known.
 	Seen Position
 	// FollowsCascades says that the sink repeats the deletes that TableState.Cascades describes, from and into this table.
-	// If that holds for all tables that a delete reaches, Read sets Change.Cascades. Otherwise the children get a Sink.Gap.
+	// Read then sets Change.Cascades in the deletes of such a parent. Each descendant that does not follow gets a Sink.Gap.
 	FollowsCascades bool
 	// FollowsPartitions says that the sink takes DropPartitions and ReshapePartitions. Otherwise those are a Sink.Gap.
 	FollowsPartitions bool

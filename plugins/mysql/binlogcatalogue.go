@@ -137,7 +137,7 @@ func (in *inspection) describeUnread(ctx context.Context) error {
 	return nil
 }
 
-// addEarlierCascades adds the foreign keys that a table has lost since its mark. They count for the whole window.
+// addEarlierCascades adds the foreign keys that a table has lost since its mark. They count for the whole log range.
 func (in *inspection) addEarlierCascades(t *loggedTable) {
 	notes := notesOf(t.mark)
 	if notes == nil {

@@ -4,7 +4,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// followedTable is what the statements of a window have done to a table.
+// followedTable is what the statements of a log range have done to a table.
 type followedTable struct {
 	shape *tableShape
 	// shadows are found by their names. They are in the schema of the table.

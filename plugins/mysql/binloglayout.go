@@ -100,7 +100,7 @@ func newTableMap(t *loggedTable, shape *tableShape, text []byte) *tableMap {
 	known := shape.loggedColumns()
 	more := len(types) - len(known)
 	fits := more == t.hashes || more < 0 && t.hashes == 0
-	if shape.isRecalled { // the window may have added unique keys
+	if shape.isRecalled { // the log range may have added unique keys
 		fits = more >= 0 && more <= t.hashes
 	}
 	if s.malformed || len(types) == 0 || !fits {

@@ -11,7 +11,7 @@ import (
 
 // mergeTables is what a windowReader knows of such tables.
 type mergeTables struct {
-	// parts are the MyISAM tables of the window. Without any, the rest stays empty.
+	// parts are the MyISAM tables of the log range. Without any, the rest stays empty.
 	parts []*loggedTable
 	// mapped has the number of columns of each table in the current transaction.
 	mapped map[sqlconn.Table]int

@@ -8,7 +8,7 @@ import (
 )
 
 // tableShape is the definition of a table at one place in the log. The mark of a history gives it at the beginning of a
-// window, and each ALTER TABLE changes it. A table without a mark has that of the catalogue, and keeps it.
+// log range, and each ALTER TABLE changes it. A table without a mark has that of the catalogue, and keeps it.
 type tableShape struct {
 	Columns []shapedColumn `json:"columns"`
 	// Charset is the default for columns.
@@ -19,7 +19,7 @@ type tableShape struct {
 	isRecalled, hasNotes bool
 	// reliesOnCharset says that a statement has used Charset.
 	reliesOnCharset bool
-	// hasNewCascade says that the window has added a cascading foreign key.
+	// hasNewCascade says that the log range has added a cascading foreign key.
 	hasNewCascade bool
 }
 

@@ -96,7 +96,7 @@ func (w *windowReader) addTruncate(ctx context.Context, name sqlconn.Table) erro
 	return w.add(t)
 }
 
-// addXA notices the commit of a transaction whose rows an earlier window had.
+// addXA notices the commit of a transaction whose rows an earlier log range had.
 func (w *windowReader) addXA(s loggedStatement) {
 	verb, id := strings.ToUpper(s.identifier()), ""
 	for _, t := range s {

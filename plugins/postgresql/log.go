@@ -275,7 +275,7 @@ func (l *changeLog) awaitEnd(ctx context.Context, ids []string) error {
 	return changelog.AwaitEnd(ctx, l.reader.Setup.Log, ids, list, "find them by backend_xid in pg_stat_activity, or in pg_prepared_xacts")
 }
 
-// decodeTimeout is long, because the server decodes a whole window before it answers.
+// decodeTimeout is long, because the server decodes a whole log range before it answers.
 const decodeTimeout = 24 * time.Hour
 
 // Confirm implements cdc.Log.

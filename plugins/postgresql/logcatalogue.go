@@ -22,9 +22,9 @@ type loggedTable struct {
 	leaves  []uint32
 	members []member
 	// described has the members that the server has described to Read, by their transactions. Those outside of the
-	// window are under "".
+	// log range are under "".
 	described map[string][]uint32
-	// truncations are the transactions of the window that have truncated it.
+	// truncations are the transactions of the log range that have truncated it.
 	truncations []string
 }
 

@@ -57,7 +57,7 @@ type Feed struct {
 	// Set by Open, if the run reads a log. sync is nil unless the consumer is a sync.
 	consumer consumer
 	sync     *logsync.Sync
-	logRange *changelog.Window
+	logRange *changelog.LogRange
 
 	// Owned by the loop. followsLog says that the run is a sync by log, and wentOn that its stream may have gone beyond
 	// the log range.

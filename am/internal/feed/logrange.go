@@ -22,8 +22,8 @@ const captureDeadline = 24 * time.Hour
 
 // consumer is the part of a sync by log, or of a history, that all tables of a run share.
 type consumer interface {
-	Capture(ctx context.Context) (*changelog.Window, error)
-	Finish(ctx context.Context, w *changelog.Window) error
+	Capture(ctx context.Context) (*changelog.LogRange, error)
+	Finish(ctx context.Context, w *changelog.LogRange) error
 	Retention(ctx context.Context) (cdc.Retention, error)
 }
 
@@ -83,7 +83,7 @@ func (f *Feed) openHistory(ctx context.Context, history *loghistory.History) err
 
 func (f *Feed) loadRange(ctx context.Context, c consumer) (err error) {
 	f.consumer = c
-	if f.logRange, err = f.o.Folder.Window(ctx); !errors.Is(err, fs.ErrNotExist) {
+	if f.logRange, err = f.o.Folder.LogRange(ctx); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	err = retry.Insist(ctx, f.o.Log, captureDeadline, "read the log of the source", func(ctx context.Context) (err error) {
@@ -93,14 +93,14 @@ func (f *Feed) loadRange(ctx context.Context, c consumer) (err error) {
 	if err != nil {
 		return err
 	}
-	if err = f.o.Folder.PutWindow(ctx, f.logRange); errors.Is(err, fs.ErrExist) {
-		f.logRange, err = f.o.Folder.Window(ctx)
+	if err = f.o.Folder.PutLogRange(ctx, f.logRange); errors.Is(err, fs.ErrExist) {
+		f.logRange, err = f.o.Folder.LogRange(ctx)
 	}
 	return err
 }
 
 // Range returns the log range of the run; nil if it reads no log. It follows Open.
-func (f *Feed) Range() *changelog.Window { return f.logRange }
+func (f *Feed) Range() *changelog.LogRange { return f.logRange }
 
 // IsSync reports whether the run is a sync by log. It follows Open.
 func (f *Feed) IsSync() bool { return f.sync != nil }

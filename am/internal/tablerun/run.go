@@ -35,7 +35,7 @@ type Options struct {
 	// Sched has the timers and limits of the state machine.
 	Sched sched.Config
 	// Range is the log range that the parent run applies; nil if it reads no log.
-	Range *changelog.Window
+	Range *changelog.LogRange
 	// Unplanned is why an incremental table must not be planned any more; nil if it may.
 	Unplanned error
 	// LaterParents are the tables to which this one refers, but which are loaded after it.

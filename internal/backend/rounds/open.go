@@ -77,12 +77,12 @@ func lacksOnlyRefusedTables(ctx context.Context, round checkpoint.Folder, run st
 	if err != nil || !slices.ContainsFunc(list, func(t job.Table) bool { return t.Refusal != "" }) {
 		return false, err
 	}
-	window, err := round.Window(ctx) // a table without changes in the log has no result
+	logRange, err := round.LogRange(ctx) // a table without changes in the log has no result
 	if backend.IgnoreMissing(err) != nil {
 		return false, err
 	}
 	return !slices.ContainsFunc(list, func(t job.Table) bool {
-		return t.Refusal == "" && !window.IsIdle(t.Name) &&
+		return t.Refusal == "" && !logRange.IsIdle(t.Name) &&
 			backend.ResultOfTable(ctx, round, run, t, job.StateRunning).State != job.StateSucceeded
 	}), nil
 }

@@ -19,8 +19,8 @@ type Target interface {
 // StreamDatabase. After an error only Finish and Close may be called. A target without transactions shows its rows
 // before the commit.
 type Applier interface {
-	// Ties returns names that a table shares with those to which a foreign key links it. The writer needs no plan.
-	Ties(ctx context.Context, w plugins.Writer) ([]string, error)
+	// ForeignKeyIDs returns names that a table shares with those to which a foreign key links it. The writer needs no plan.
+	ForeignKeyIDs(ctx context.Context, w plugins.Writer) ([]string, error)
 	// Own marks the session, so that Evict with the same token can end it.
 	Own(ctx context.Context, token string)
 	Evict(ctx context.Context, token string)
@@ -101,7 +101,7 @@ type TableChanges struct {
 	Table AppliedTable
 	// Rows has the last state of each changed row that exists.
 	Rows []*plugins.Batch
-	// Keys has those of all changed rows, in the types of the source. A key without a row is deleted.
+	// Keys has the keys of all changed rows, in the types of the source. A key without a row is deleted.
 	Keys []*plugins.Batch
 	// NewKeys are some of these that the target must lack, because another shard would have them.
 	NewKeys []*plugins.Batch

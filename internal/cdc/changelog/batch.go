@@ -93,7 +93,7 @@ func (m *ChangeReader) NewKeys(changes []cdc.Change) (*plugins.Batch, error) {
 	return keys, nil
 }
 
-// KeyColumns returns those of the keys of Load.
+// KeyColumns describes the batch of keys that Load returns.
 func (m *ChangeReader) KeyColumns() []plugins.Column { return m.keyColumns }
 
 // RowDifference is what changes have done to a table without a key.

@@ -14,8 +14,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// Window is what a run has captured.
-type Window struct {
+// LogRange is what a run has captured.
+type LogRange struct {
 	// End is the next position of all its tables, and Ended when it was taken.
 	End   cdc.Position `json:"end"`
 	Ended time.Time    `json:"ended"`
@@ -23,7 +23,7 @@ type Window struct {
 	Oldest time.Time `json:"oldest,omitzero"`
 	// Changes is the largest Change.Number.
 	Changes int64 `json:"changes"`
-	// Token ties the window of a history to its position.
+	// Token ties the log range of a history to its position.
 	Token string `json:"token,omitempty"`
 	// Parts are found by the names of the tables in the run.
 	Parts map[string]*Part `json:"parts"`
@@ -31,7 +31,7 @@ type Window struct {
 	Stop *Stop `json:"stop,omitempty"`
 }
 
-// Stop is the failure with which a run ends after it has written its window.
+// Stop is the failure with which a run ends after it has written its log range.
 type Stop struct {
 	// Sources are the names of the stopped tables.
 	Sources []string `json:"sources"`
@@ -40,11 +40,11 @@ type Stop struct {
 }
 
 // IsIdle reports whether a table needs no run. w may be nil.
-func (w *Window) IsIdle(table string) bool {
+func (w *LogRange) IsIdle(table string) bool {
 	return w != nil && w.Parts[table] != nil && w.Parts[table].IsIdle
 }
 
-// Part is what a Window has of one table.
+// Part is what a LogRange has of one table.
 type Part struct {
 	cdc.TableState
 	Extent
@@ -84,7 +84,7 @@ type StoredCursor struct {
 	IsExact bool         `json:"exact,omitempty"`
 }
 
-// IsStopped reports whether the history of the table cannot go on after this window.
+// IsStopped reports whether the history of the table cannot go on after this log range.
 func (p *Part) IsStopped() bool { return p.Next != nil && p.Next.Gap != "" }
 
 // Start is the position of one table; From is "" if it has none.
@@ -101,10 +101,10 @@ type Start struct {
 type Report struct {
 	// Changes counts those that the run has read.
 	Changes int64 `json:"changes"`
-	// DelayMillis is how long the oldest change has waited until the run ended. Without changes, the end of the window counts.
+	// DelayMillis is how long the oldest change has waited until the run ended. Without changes, the end of the log range counts.
 	DelayMillis int64 `json:"delay_ms"`
 	cdc.Retention
-	// StoppedTables are those of a history that have stopped at a gap. The run has written all other changes.
+	// StoppedTables names the tables of a history that have stopped at a gap. The run has written all other changes.
 	StoppedTables []string `json:"stopped_tables,omitempty"`
 	// ComparedTables are those that a sync reads whole again and again.
 	ComparedTables []ComparedTable `json:"compared_tables,omitempty"`
@@ -126,8 +126,8 @@ func (r *Report) HasStoppedTables() bool { return r != nil && len(r.StoppedTable
 // DelaySeconds is DelayMillis in seconds.
 func (r *Report) DelaySeconds() float64 { return float64(r.DelayMillis) / 1000 }
 
-// Report describes the window at the end of its run.
-func (w *Window) Report(r cdc.Retention) *Report {
+// Report describes the log range at the end of its run.
+func (w *LogRange) Report(r cdc.Retention) *Report {
 	delay := time.Since(w.Ended)
 	if !w.Oldest.IsZero() {
 		delay = max(delay, time.Since(w.Oldest))
@@ -137,16 +137,16 @@ func (w *Window) Report(r cdc.Retention) *Report {
 
 // Capture spools the changes of tables from their positions up to now. Call Log.AwaitVisible before a table is copied in
 // place of its changes.
-func Capture(ctx context.Context, log cdc.Log, spool Spool, starts []Start) (*Window, error) {
-	w, err := NewWindow(ctx, log, starts)
+func Capture(ctx context.Context, log cdc.Log, spool Spool, starts []Start) (*LogRange, error) {
+	w, err := NewLogRange(ctx, log, starts)
 	if err != nil {
 		return nil, err
 	}
 	return w, w.Fill(ctx, log, spool, starts)
 }
 
-// NewWindow describes the tables, and takes the end of the log. The window has no changes yet.
-func NewWindow(ctx context.Context, log cdc.Log, starts []Start) (*Window, error) {
+// NewLogRange describes the tables, and takes the end of the log. The log range has no changes yet.
+func NewLogRange(ctx context.Context, log cdc.Log, starts []Start) (*LogRange, error) {
 	tables := make([][]cdc.Table, len(starts))
 	for i, s := range starts {
 		tables[i] = s.Shards
@@ -158,7 +158,7 @@ func NewWindow(ctx context.Context, log cdc.Log, starts []Start) (*Window, error
 	if err != nil {
 		return nil, err
 	}
-	w := &Window{Ended: time.Now().UTC(), Parts: map[string]*Part{}}
+	w := &LogRange{Ended: time.Now().UTC(), Parts: map[string]*Part{}}
 	if w.End, err = log.End(ctx); err != nil {
 		return nil, err
 	}
@@ -172,8 +172,8 @@ func NewWindow(ctx context.Context, log cdc.Log, starts []Start) (*Window, error
 	return w, nil
 }
 
-// ConfirmPartitions follows NewWindow. It forgets each list that may not be that at the end of the window.
-func (w *Window) ConfirmPartitions(ctx context.Context, log cdc.Log, starts []Start) error {
+// ConfirmPartitions follows NewLogRange. It forgets each list that may not be that at the end of the log range.
+func (w *LogRange) ConfirmPartitions(ctx context.Context, log cdc.Log, starts []Start) error {
 	if !slices.ContainsFunc(starts, func(s Start) bool { return w.Parts[s.Name].Partitioning != nil }) {
 		return nil
 	}
@@ -190,9 +190,9 @@ func (w *Window) ConfirmPartitions(ctx context.Context, log cdc.Log, starts []St
 	return err
 }
 
-// Fill spools the changes of some tables of a new window. It reads the log once for each different position, because a
+// Fill spools the changes of some tables of a new log range. It reads the log once for each different position, because a
 // log follows the definitions of the tables from where it begins.
-func (w *Window) Fill(ctx context.Context, log cdc.Log, spool Spool, starts []Start) error {
+func (w *LogRange) Fill(ctx context.Context, log cdc.Log, spool Spool, starts []Start) error {
 	type beginning struct{ from, seen cdc.Position }
 	reads := map[beginning]*spoolRead{}
 	for _, s := range starts {
@@ -204,7 +204,7 @@ func (w *Window) Fill(ctx context.Context, log cdc.Log, spool Spool, starts []St
 		if _, isOfThisServer := log.OffsetOf(part.From, w.End); !isOfThisServer { // Seen decides whether it survives the failover
 			at.seen = part.Seen
 		}
-		r := cmp.Or(reads[at], &spoolRead{window: w})
+		r := cmp.Or(reads[at], &spoolRead{logRange: w})
 		reads[at] = r
 		for _, shard := range s.Shards {
 			r.tables = append(r.tables, cdc.TableRequest{Table: shard, From: part.From, Seen: part.Seen})
@@ -237,7 +237,7 @@ func RefusalOf(found []plugins.Finding) error {
 // spoolRead is the destination that spools the tables with the same position. Its lists have an entry for each shard.
 type spoolRead struct {
 	storing
-	window   *Window
+	logRange *LogRange
 	tables   []cdc.TableRequest
 	parts    []*Part
 	isMerged []bool
@@ -246,8 +246,8 @@ type spoolRead struct {
 
 func (r *spoolRead) run(ctx context.Context, log cdc.Log, spool Spool) error {
 	r.writer = spool.newWriter(ctx, len(r.tables))
-	r.writer.changes = r.window.Changes
-	found, err := collect(ctx, log, cdc.Request{Tables: r.tables, End: r.window.End, Until: r.window.End, AwaitsVisible: true}, r)
+	r.writer.changes = r.logRange.Changes
+	found, err := collect(ctx, log, cdc.Request{Tables: r.tables, End: r.logRange.End, Until: r.logRange.End, AwaitsVisible: true}, r)
 	lost, isLost := errors.AsType[*cdc.LostError](err)
 	if err == nil || isLost {
 		err = r.writer.flush()
@@ -265,7 +265,7 @@ func (r *spoolRead) run(ctx context.Context, log cdc.Log, spool Spool) error {
 			part.Extent = r.writer.tables[i].Extent
 		}
 	}
-	r.window.Changes = r.writer.changes
+	r.logRange.Changes = r.writer.changes
 	return nil
 }
 
@@ -273,7 +273,7 @@ func (r *spoolRead) add(table int, c *cdc.Change) error {
 	if r.isMerged[table] {
 		return gapError("the table is merged from several, and has changed outside of the stream")
 	}
-	if oldest := &r.window.Oldest; oldest.IsZero() || c.Committed.Before(*oldest) {
+	if oldest := &r.logRange.Oldest; oldest.IsZero() || c.Committed.Before(*oldest) {
 		*oldest = c.Committed.UTC()
 	}
 	if c.Op == cdc.Truncate {

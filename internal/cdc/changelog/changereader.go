@@ -29,7 +29,7 @@ type ChangePlan struct {
 // deletes the other rows of ChangedKeys, so a row that a filter drops is deleted too.
 //
 // It looks a row up in the source if the log lacks a value, or if the reader has a condition. The row may be newer than
-// the window then, but the next window has that change too.
+// the log range then, but the next log range has that change too.
 type ChangeReader struct {
 	inner   plugins.Reader
 	source  cdc.Source
@@ -47,7 +47,7 @@ type ChangeReader struct {
 	images       imageSource
 	wanted       map[string]bool // the keys that are looked up next
 	isLookingUp  bool
-	// deletedKeys counts the wanted keys that are known to be gone at the end of the window.
+	// deletedKeys counts the wanted keys that are known to be gone at the end of the log range.
 	deletedKeys int
 	snapshot    *RecordedSnapshot // nil unless the run needs it
 
@@ -94,7 +94,7 @@ func newChangeReader(source cdc.Source, spool Spool, plan ChangePlan, columns []
 // Unwrap returns the reader of the table; see plugins.As.
 func (m *ChangeReader) Unwrap() plugins.Reader { return m.inner }
 
-// RecordSnapshots stores ExactSnapshot, until the reader looks up a row that may have changed after the window.
+// RecordSnapshots stores ExactSnapshot, until the reader looks up a row that may have changed after the log range.
 func (m *ChangeReader) RecordSnapshots(into *RecordedSnapshot) {
 	m.snapshot = into
 	into.Store(ExactSnapshot)

@@ -9,7 +9,7 @@ import (
 
 // DDLClassifier is a Log that can tell a history what the changes of a table's definition have done to its rows.
 type DDLClassifier interface {
-	// ClassifyDDL follows Read. part is what the window has of the table, and earlier is its mark; that of a new table is empty.
+	// ClassifyDDL follows Read. part is what the log range has of the table, and earlier is its mark; that of a new table is empty.
 	ClassifyDDL(ctx context.Context, t cdc.Table, part *Part, earlier Mark) (DDLClassification, error)
 }
 

@@ -4,7 +4,7 @@
 //
 //   - to the batches of a stream, which package container/follow applies while the log is read, or
 //   - into a Spool, from which each table then reads its own changes, alone and as often as it needs. So a slow target
-//     cannot stall the log. A Window is the range of the log that one run has spooled.
+//     cannot stall the log. A LogRange is the range of the log that one run has spooled.
 //
 // The files are:
 //

@@ -8,7 +8,7 @@ import (
 )
 
 // GapSince says why rows may have changed outside the log since the table had an earlier state; "" if they have not.
-// harmless is that of a DDLClassification.
+// harmless names the facts whose change is proved to have kept all values.
 func (p *Part) GapSince(earlier cdc.TableState, harmless map[string]bool) string {
 	for _, name := range slices.Sorted(maps.Keys(earlier.Facts)) {
 		before := earlier.Facts[name]

@@ -16,11 +16,11 @@ import (
 // FinalRows are the rows that all changes of a Replayer leave: the last one of each key, unless that is deleted.
 // The changes wait in a temporary file.
 type FinalRows struct {
-	mirror *ChangeReader
-	file   *os.File
+	changes *ChangeReader
+	file    *os.File
 }
 
-// OpenFinalRows takes all changes that read passes on. key has indexes of the columns, which are those of the source.
+// OpenFinalRows takes all changes that read passes on. columns describes the source, and key has indexes into it.
 func OpenFinalRows(ctx context.Context, source cdc.Source, columns []plugins.Column, key []int, read func(add func(*cdc.Change) error) error) (_ *FinalRows, err error) {
 	file, err := spill.CreateUnnamed()
 	if err != nil {
@@ -47,12 +47,12 @@ func OpenFinalRows(ctx context.Context, source cdc.Source, columns []plugins.Col
 	if err != nil {
 		return nil, err
 	}
-	mirror := newChangeReader(source, spool, ChangePlan{Extent: writer.tables[0].Extent, Key: key}, columns)
-	return &FinalRows{mirror, file}, mirror.Open(ctx, plugins.Split{}, "")
+	changes := newChangeReader(source, spool, ChangePlan{Extent: writer.tables[0].Extent, Key: key}, columns)
+	return &FinalRows{changes, file}, changes.Open(ctx, plugins.Split{}, "")
 }
 
-// Read is that of plugins.Reader, without positions.
-func (f *FinalRows) Read(ctx context.Context, b *plugins.Batch) error { return f.mirror.Read(ctx, b) }
+// Read fills a batch, and returns io.EOF after the last row. It sets no position.
+func (f *FinalRows) Read(ctx context.Context, b *plugins.Batch) error { return f.changes.Read(ctx, b) }
 
 // Close removes the file.
 func (f *FinalRows) Close() error { return f.file.Close() }

@@ -24,6 +24,6 @@ const Oldest cdc.Position = "oldest"
 // the log passes all changes after that, even if the job lets it begin later.
 func Replay(ctx context.Context, log cdc.Log, spool Spool, table cdc.Table, stored, end cdc.Position) (*Part, error) {
 	part := &Part{From: Oldest, Seen: stored}
-	w := &Window{End: end, Parts: map[string]*Part{table.Name: part}}
+	w := &LogRange{End: end, Parts: map[string]*Part{table.Name: part}}
 	return part, w.Fill(ctx, log, spool, []Start{{Name: table.Name, Shards: []cdc.Table{table}}})
 }

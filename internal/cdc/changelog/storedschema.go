@@ -81,7 +81,7 @@ func (s StoredSchema) Mark() (Mark, bool) {
 }
 
 // ClassifyForSync follows the read of a table. It sets Schema, and KeptValues if the schema changes since the position have
-// kept all values. stored is that of the position, and storage its TableState.Storage.
+// kept all values. stored and storage describe the table at its stored position.
 func (p *Part) ClassifyForSync(ctx context.Context, log cdc.Log, t cdc.Table, stored StoredSchema, storage string) error {
 	classifier, ok := log.(DDLClassifier)
 	if !ok || len(p.Facts) == 0 {

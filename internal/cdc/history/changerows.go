@@ -17,7 +17,7 @@ import (
 
 var opNames = map[cdc.Op]string{cdc.Insert: "insert", cdc.Update: "update", cdc.Delete: "delete", cdc.Truncate: "truncate", linkOp: "link"}
 
-// addedVectors are those of historyColumns.
+// addedVectors has the values of the columns that a history adds to each row.
 type addedVectors []plugins.Vector
 
 // fill gives the vectors this number of rows.

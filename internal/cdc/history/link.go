@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// linkOp is that of the row with which each run of a mergeable history ends.
+// linkOp marks the row with which each run of a mergeable history ends.
 const linkOp cdc.Op = 'l'
 
 // link is the JSON in _transaction of that row. The links of a table form a chain back to its copy.

@@ -56,7 +56,7 @@ func (f Folder) Rounds(ctx context.Context) (job.Rounds, error) {
 
 // IsPlanned reports whether a run has fixed what it moves. Until then it has written nothing.
 func (f Folder) IsPlanned(ctx context.Context) (bool, error) {
-	for _, name := range []string{planName, tableListName, windowName} {
+	for _, name := range []string{planName, tableListName, logRangeName} {
 		if exists, err := fsys.Exists(ctx, f.FS, path.Join(f.Dir, name)); exists || err != nil {
 			return exists, err
 		}

@@ -35,8 +35,10 @@ var _ interface {
 	changelog.RecordKeeper
 } = (*storeSession)(nil)
 
-// Ties implements changelog.Applier. A Store has no foreign keys.
-func (s *storeSession) Ties(context.Context, plugins.Writer) ([]string, error) { return nil, nil }
+// ForeignKeyIDs implements changelog.Applier. A Store has no foreign keys.
+func (s *storeSession) ForeignKeyIDs(context.Context, plugins.Writer) ([]string, error) {
+	return nil, nil
+}
 
 // Own implements changelog.Applier.
 func (s *storeSession) Own(_ context.Context, token string) {

@@ -88,9 +88,9 @@ func (a *applier) readForeignKeys(ctx context.Context) (err error) {
 	return nil
 }
 
-// Ties implements changelog.Applier. A table of the default schema also gets the keys of its namesakes in other schemas.
+// ForeignKeyIDs implements changelog.Applier. A table of the default schema also gets the keys of its namesakes in other schemas.
 // That only groups more tables than needed, and saves a look at each.
-func (a *applier) Ties(ctx context.Context, writer plugins.Writer) (ties []string, _ error) {
+func (a *applier) ForeignKeyIDs(ctx context.Context, writer plugins.Writer) (ids []string, _ error) {
 	if err := a.readForeignKeys(ctx); err != nil || len(a.foreignKeys) == 0 {
 		return nil, err
 	}
@@ -106,10 +106,10 @@ func (a *applier) Ties(ctx context.Context, writer plugins.Writer) (ties []strin
 	}
 	for _, l := range a.foreignKeys {
 		if isAmong(l.child) || isAmong(l.parent) {
-			ties = append(ties, l.id())
+			ids = append(ids, l.id())
 		}
 	}
-	return ties, err
+	return ids, err
 }
 
 // Open implements changelog.Applier.

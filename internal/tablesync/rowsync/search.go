@@ -14,7 +14,7 @@ type Searcher interface {
 	Narrow(ctx context.Context, s Search) error
 }
 
-// Search says what a sync needs of its target. Its names are those of the reader.
+// Search says what a sync needs of its target. It names the columns as the reader does.
 type Search struct {
 	Columns []string
 	// AnyOf selects the rows that pass one of its entries. It is nil for all rows.

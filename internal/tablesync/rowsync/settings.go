@@ -7,7 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Settings are those of a writer that syncs.
+// Settings are the keys below "sync" in the parameters of a writer.
 type Settings struct {
 	Deletes         string `json:"deletes" level:"advanced" values:"apply,mark,keep" default:"apply" doc:"What happens to a row that the source no longer has. mark writes the time into deletedColumn."`
 	DeletedColumn   string `json:"deletedColumn" level:"advanced" default:"deleted_at" doc:"The column for deletes mark. The job must deliver it, with NULL in each row."`

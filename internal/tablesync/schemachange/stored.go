@@ -10,9 +10,9 @@ import (
 // Stored is Plan.Made, with what tells the user's key and comments from those of the source.
 type Stored struct {
 	Table
-	// IsSourceKey says that the key is that of the source, and no choice of a job.
+	// IsSourceKey says that the key comes from the source, and is no choice of a job.
 	IsSourceKey bool `json:"source_key,omitempty"`
-	// Comments are those of the source, by column. That of the table has the empty name.
+	// Comments has the comments of the source, by column. The comment of the table has the empty name.
 	Comments map[string]string `json:"comments,omitempty"`
 }
 

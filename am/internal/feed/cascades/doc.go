@@ -2,7 +2,7 @@
 // run of their own.
 //
 // The log has the deleted parents, but not their children. The source has no trace of these either. So the master
-// searches the target and the changes of the window for the rows that have referred to such a parent, level by level.
+// searches the target and the changes of the log range for the rows that have referred to such a parent, level by level.
 // It adds their keys to the spool, before any table commits. The run of a table then looks these keys up in the source:
 // it writes the rows that it finds there, and deletes the others.
 //

@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	// maxKeys limits the rows that the cascades of a window reach in one table. A comparison takes less memory for more.
+	// maxKeys limits the rows that the cascades of a log range reach in one table. A comparison takes less memory for more.
 	maxKeys = 200_000
 	// maxSearches limits how often one target is searched. A table that refers to itself needs a search for each level.
 	maxSearches = 20
@@ -37,7 +37,7 @@ type node struct {
 	Table
 	index             int // in Options.Tables
 	parents, children []*link
-	// isFilled says that the table has the position of the family, and its changes in the window.
+	// isFilled says that the table has the position of the family, and its changes in the log range.
 	isFilled bool
 	deletes  loggedDeletes
 
@@ -45,7 +45,7 @@ type node struct {
 	searches int
 	// found has the keys of the rows that the cascades may have reached.
 	found map[string]bool
-	// mayRemain says that the source may still have one of these rows at the end of the window.
+	// mayRemain says that the source may still have one of these rows at the end of the log range.
 	mayRemain bool
 	// failure is why the table cannot be searched.
 	failure error
@@ -78,7 +78,7 @@ func (f *family) nodeOf(index int) *node {
 	}
 	n := &node{Table: t, index: index, found: map[string]bool{}}
 	f.byName[t.Name] = n
-	for _, c := range f.Window.Parts[t.Name].Cascades {
+	for _, c := range f.LogRange.Parts[t.Name].Cascades {
 		parent := f.nodeOf(slices.IndexFunc(f.Tables, func(t Table) bool { return slices.Contains(t.Shards, c.Parent) }))
 		l := &link{Cascade: c, parent: parent, child: n}
 		n.parents, parent.children = append(n.parents, l), append(parent.children, l)
@@ -208,7 +208,7 @@ func (f *family) checkComplete(ctx context.Context, n *node) error {
 		return refusal("another run has changed the target of " + n.Name)
 	}
 	if end := queriedUntil(n.Cursor, stored.Snapshot); end != "" {
-		if offset, ok := f.log.OffsetOf(end, f.Window.End); ok && offset <= f.firstDelete {
+		if offset, ok := f.log.OffsetOf(end, f.LogRange.End); ok && offset <= f.firstDelete {
 			return nil
 		}
 	}
@@ -298,7 +298,7 @@ func (f *family) giveUp(l *link, why refusal) {
 		return
 	}
 	l.isBroken = true
-	if part := f.Window.Parts[l.child.Name]; l.child.isFilled {
+	if part := f.LogRange.Parts[l.child.Name]; l.child.isFilled {
 		part.Gap = cmp.Or(part.Gap, "a delete in "+l.parent.Name+" may have cascaded through a foreign key, and "+string(why))
 	}
 	if l.SetsNull {
@@ -323,11 +323,11 @@ func (f *family) addKeys(ctx context.Context) error {
 		reached = append(reached, n)
 	}
 	for _, n := range reached {
-		part := f.Window.Parts[n.Name]
+		part := f.LogRange.Parts[n.Name]
 		if part.Gap != "" || len(n.found) == 0 {
 			continue
 		}
-		extent, err := f.Spool.AddCascadedKeys(ctx, part.Extent, slices.Sorted(maps.Keys(n.found)), !n.mayHaveRemained(nil))
+		extent, err := f.Spool.AddKeys(ctx, part.Extent, slices.Sorted(maps.Keys(n.found)), !n.mayHaveRemained(nil))
 		if err != nil {
 			return err
 		}

@@ -16,12 +16,12 @@ import (
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// rows reads the keys and foreign keys of one table, from its changes in the window and from its target. It keeps no connection.
+// rows reads the keys and foreign keys of one table, from its changes in the log range and from its target. It keeps no connection.
 type rows struct {
 	*Options
 	Table
 	plan *job.StreamedPlan
-	// columns are those of the batches, in the types of the source. written has their indexes in the plan.
+	// columns describes the batches, in the types of the source. written has their indexes in the plan.
 	columns []plugins.Column
 	written []int
 	// key is empty if the table has none.
@@ -34,7 +34,7 @@ type rows struct {
 var quiet = slog.New(slog.DiscardHandler)
 
 func (f *family) openRows(ctx context.Context, n *node) (*rows, error) {
-	planned, err := plan.ForStream(ctx, n.Spec, f.Registry, f.Run, f.Window.Parts[n.Name].TableState, quiet)
+	planned, err := plan.ForStream(ctx, n.Spec, f.Registry, f.Run, f.LogRange.Parts[n.Name].TableState, quiet)
 	if err != nil {
 		return nil, err
 	}
@@ -120,7 +120,7 @@ func (r *rows) keyOf(b *plugins.Batch, row int) (string, error) {
 // eachLogged passes each image in the changes of the table to visit, as a batch of one row. exists is false for the image
 // before a change.
 func (r *rows) eachLogged(ctx context.Context, visit func(b *plugins.Batch, exists bool) error) error {
-	extent := r.Window.Parts[r.Name].Extent
+	extent := r.LogRange.Parts[r.Name].Extent
 	if extent.Changes == 0 {
 		return nil
 	}

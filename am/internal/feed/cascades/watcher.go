@@ -12,22 +12,22 @@ import (
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// Options describe a run that has a new window.
+// Options describe a run that has a new log range.
 type Options struct {
 	Run      string
 	Registry *plugins.Registry
 	Log      *slog.Logger
-	Window   *changelog.Window
+	LogRange *changelog.LogRange
 	Spool    changelog.Spool
-	// Tables has all that follow the log, also those that a stream has brought to the end of the window.
+	// Tables has all that follow the log, also those that a stream has brought to the end of the log range.
 	Tables []Table
-	// Continues reports whether the filled window continues the position of one of Tables, so that it is not compared.
+	// Continues reports whether the filled log range continues the position of one of Tables, so that it is not compared.
 	Continues func(i int) bool
 }
 
 // Table is one table of the run.
 type Table struct {
-	// Name is the name of its part in the window.
+	// Name is the name of its part in the log range.
 	Name   string
 	Spec   *job.Spec
 	Shards []cdc.Table
@@ -35,7 +35,7 @@ type Table struct {
 	Cursor, Written tablesync.LogCursor
 }
 
-// Watcher is a log whose reads also collect the deletes that cascade into the tables of a window.
+// Watcher is a log whose reads also collect the deletes that cascade into the tables of a log range.
 type Watcher struct {
 	cdc.Log
 	// children has the tables that follow cascades.
@@ -43,11 +43,11 @@ type Watcher struct {
 	families map[cdc.Position]*family
 }
 
-// Watch returns the log from which a window is filled for some starts. It does no I/O.
+// Watch returns the log from which a log range is filled for some starts. It does no I/O.
 func Watch(o Options, log cdc.Log, starts []changelog.Start) *Watcher {
 	w := &Watcher{Log: log, children: map[cdc.Table]*node{}, families: map[cdc.Position]*family{}}
 	for _, s := range starts {
-		part := o.Window.Parts[s.Name]
+		part := o.LogRange.Parts[s.Name]
 		if part.From == "" || len(part.Cascades) == 0 {
 			continue
 		}
@@ -98,7 +98,7 @@ func (w *Watcher) Read(ctx context.Context, r cdc.Request, sink cdc.Sink) error 
 	return nil
 }
 
-// Follow adds the keys of the rows that cascades may have changed to the filled window, or else gives their table a gap.
+// Follow adds the keys of the rows that cascades may have changed to the filled log range, or else gives their table a gap.
 func (w *Watcher) Follow(ctx context.Context) error {
 	for _, f := range w.families {
 		if err := f.follow(ctx); err != nil {

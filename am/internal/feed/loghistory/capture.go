@@ -22,13 +22,13 @@ import (
 const tablesAtOnce = 4
 
 // Capture spools the changes since the marks, and gives each table its plan.
-func (h *History) Capture(ctx context.Context) (w *changelog.Window, _ error) {
+func (h *History) Capture(ctx context.Context) (w *changelog.LogRange, _ error) {
 	marks, err := h.begin(ctx)
 	if err != nil {
 		return nil, err
 	}
 	err = h.withLog(ctx, func(log cdc.Log) (err error) {
-		if w, err = h.readWindow(ctx, log, marks); err != nil {
+		if w, err = h.readLogRange(ctx, log, marks); err != nil {
 			return err
 		}
 		classified, err := h.classifyDDL(ctx, log, w, marks)
@@ -54,7 +54,7 @@ func (h *History) Capture(ctx context.Context) (w *changelog.Window, _ error) {
 	return w, nil
 }
 
-func (h *History) readWindow(ctx context.Context, log cdc.Log, marks []changelog.Mark) (*changelog.Window, error) {
+func (h *History) readLogRange(ctx context.Context, log cdc.Log, marks []changelog.Mark) (*changelog.LogRange, error) {
 	startOfNew, err := h.startOfNew(ctx, log)
 	if err != nil {
 		return nil, err
@@ -74,7 +74,7 @@ func (h *History) readWindow(ctx context.Context, log cdc.Log, marks []changelog
 }
 
 // classifyDDL says for each table what its schema changes have done to its rows.
-func (h *History) classifyDDL(ctx context.Context, log cdc.Log, w *changelog.Window, marks []changelog.Mark) (_ []changelog.DDLClassification, err error) {
+func (h *History) classifyDDL(ctx context.Context, log cdc.Log, w *changelog.LogRange, marks []changelog.Mark) (_ []changelog.DDLClassification, err error) {
 	classified := make([]changelog.DDLClassification, len(h.tables))
 	classifier, ok := log.(changelog.DDLClassifier)
 	if !ok {
@@ -94,7 +94,7 @@ func (h *History) begin(ctx context.Context) ([]changelog.Mark, error) {
 		return nil, err
 	}
 	unsettled := maps.Clone(h.position.Marks)
-	abandoned, err := h.settle(ctx)
+	abandoned, err := h.recoverUnfinishedRun(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -171,7 +171,7 @@ func (h *History) markOf(ctx context.Context, t table, writer plugins.Writer) (c
 }
 
 // planTable completes the part of a table.
-func (h *History) planTable(ctx context.Context, t table, w *changelog.Window, mark changelog.Mark, found changelog.DDLClassification) (err error) {
+func (h *History) planTable(ctx context.Context, t table, w *changelog.LogRange, mark changelog.Mark, found changelog.DDLClassification) (err error) {
 	part, isNew := w.Parts[t.name], mark.At == ""
 	isMergeable := t.settings.History == changelog.Mergeable
 	if isMergeable && !isNew && mark.Linked == 0 && mark.Gap == "" {

@@ -3,10 +3,10 @@
 // The run holds the job's checkpoint.LogPosition, and takes these steps:
 //
 //	Capture   settles the run before, stores a new token, and reads the log from the marks
-//	          (the master stores the window, which has that token)
+//	          (the master stores the log range, which has that token)
 //	Claim     notes that this run may write; a resumed run with an old token is refused
 //	          (the tables run)
-//	Finish    moves the marks, and confirms the window to the source
+//	Finish    moves the marks, and confirms the log range to the source
 //
 // A table with a gap gets the changes before it. Its mark then moves on with those of the others, and keeps the gap. So
 // the source can remove its log, and each run fails until the user says how the table goes on.

@@ -44,7 +44,7 @@ func (h *History) refuseGaps(gapAt func(table int) string) error {
 }
 
 // refuseLostLog refuses a run if the log continues the mark of no table.
-func (h *History) refuseLostLog(w *changelog.Window) error {
+func (h *History) refuseLostLog(w *changelog.LogRange) error {
 	for _, part := range w.Parts {
 		if part.From != "" && !part.IsLost {
 			return nil
@@ -53,8 +53,8 @@ func (h *History) refuseLostLog(w *changelog.Window) error {
 	return h.refuseGaps(func(i int) string { return w.Parts[h.tables[i].name].Gap })
 }
 
-// stopOf returns Window.Stop. A table that the run lacks has a gap too: the log cannot be read for a dropped one.
-func (h *History) stopOf(w *changelog.Window) *changelog.Stop {
+// stopOf returns LogRange.Stop. A table that the run lacks has a gap too: the log cannot be read for a dropped one.
+func (h *History) stopOf(w *changelog.LogRange) *changelog.Stop {
 	var sources, gaps []string
 	for _, t := range h.tables {
 		if part := w.Parts[t.name]; part.IsStopped() {

@@ -8,9 +8,9 @@ import (
 )
 
 // A job with a binlogreader makes no copy, so its new tables begin in the log. A table that one run has not listed was
-// created after the window of the run before.
+// created after the log range of the run before.
 
-// startOfNew returns where tables without a mark begin; "" for the end of this window.
+// startOfNew returns where tables without a mark begin; "" for the end of this log range.
 func (h *History) startOfNew(ctx context.Context, log cdc.Log) (_ cdc.Position, err error) {
 	old, p := h.o.Spec.Binlog, h.position
 	locator, ok := log.(changelog.Locator)

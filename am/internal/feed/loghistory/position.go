@@ -21,8 +21,8 @@ func (h *History) store(ctx context.Context) error {
 	return h.o.Root.SetLogPosition(ctx, h.o.Spec.Name, h.SourceKey(), h.position)
 }
 
-// loadOwn refuses a window after which another run has begun.
-func (h *History) loadOwn(ctx context.Context, w *changelog.Window) error {
+// loadOwn refuses a log range after which another run has begun.
+func (h *History) loadOwn(ctx context.Context, w *changelog.LogRange) error {
 	if err := h.load(ctx); err != nil || h.position.Token == w.Token {
 		return err
 	}
@@ -30,8 +30,8 @@ func (h *History) loadOwn(ctx context.Context, w *changelog.Window) error {
 		"a later run of job %s has taken over the changes of this one", h.o.Spec.Name)
 }
 
-// Claim precedes the first row of each generation. The run folder has the window.
-func (h *History) Claim(ctx context.Context, w *changelog.Window) error {
+// Claim precedes the first row of each generation. The run folder has the log range.
+func (h *History) Claim(ctx context.Context, w *changelog.LogRange) error {
 	if err := h.loadOwn(ctx, w); err != nil {
 		return err
 	}
@@ -51,7 +51,7 @@ func (h *History) Claim(ctx context.Context, w *changelog.Window) error {
 }
 
 // Finish follows the success of all tables. It may be repeated.
-func (h *History) Finish(ctx context.Context, w *changelog.Window) error {
+func (h *History) Finish(ctx context.Context, w *changelog.LogRange) error {
 	return h.withLog(ctx, func(log cdc.Log) error {
 		if err := h.ruleOutOverlaps(ctx, log, w); err != nil {
 			return err
@@ -87,7 +87,7 @@ func (h *History) Finish(ctx context.Context, w *changelog.Window) error {
 }
 
 // noteEndOfCopies sets Mark.Seen of the copied tables.
-func noteEndOfCopies(ctx context.Context, log cdc.Log, w *changelog.Window) (err error) {
+func noteEndOfCopies(ctx context.Context, log cdc.Log, w *changelog.LogRange) (err error) {
 	var seen cdc.Position
 	for _, part := range w.Parts {
 		if !part.History.Copies {
@@ -111,7 +111,7 @@ func (h *History) moveMark(name string, next *changelog.Mark) {
 }
 
 // ruleOutOverlaps finds the tables without a key that have not changed during their copies.
-func (h *History) ruleOutOverlaps(ctx context.Context, log cdc.Log, w *changelog.Window) error {
+func (h *History) ruleOutOverlaps(ctx context.Context, log cdc.Log, w *changelog.LogRange) error {
 	var starts []changelog.Start
 	for _, t := range h.tables {
 		if w.Parts[t.name].Next.MayOverlap {

@@ -10,8 +10,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// steadyLog describes the tables as they are at the end of the window. Otherwise the first rows of a new partition could
-// be lost, and a TRUNCATE could be in another window than the change of its file.
+// steadyLog describes the tables as they are at the end of the log range. Otherwise the first rows of a new partition could
+// be lost, and a TRUNCATE could be in another log range than the change of its file.
 type steadyLog struct {
 	cdc.Log
 	end cdc.Position

@@ -16,7 +16,7 @@ import (
 // The record of each target names the last run that has added changes to it; see tablesync.Appends.
 
 // TargetPosition returns what the run of one table stores in its target, and the file that notes it.
-func TargetPosition(spec *job.Spec, registry *plugins.Registry, root checkpoint.Root, plan *job.Plan, w *changelog.Window) (checkpoint.TargetPosition, checkpoint.StoredPositionFile) {
+func TargetPosition(spec *job.Spec, registry *plugins.Registry, root checkpoint.Root, plan *job.Plan, w *changelog.LogRange) (checkpoint.TargetPosition, checkpoint.StoredPositionFile) {
 	t := table{spec: spec, settings: spec.HistorySettings(registry), sourceName: w.Parts[spec.TableName()].Next.Source}
 	p, file := t.inTarget(root)
 	p.Run, p.Planned, p.Seq = plan.Run, plan.Created, plan.History.Seq
@@ -46,7 +46,7 @@ type mismatch struct {
 	nextSeq int64
 }
 
-// compareWithTarget follows settle. isMoved says that settle has moved the mark of the table.
+// compareWithTarget follows recoverUnfinishedRun. isMoved says that recoverUnfinishedRun has moved the mark of the table.
 func (h *History) compareWithTarget(ctx context.Context, t table, writer plugins.Writer, mark changelog.Mark, isMoved bool) (mismatch, error) {
 	appends, found, err := h.findInTarget(ctx, t, writer)
 	switch {
@@ -105,9 +105,9 @@ func (h *History) acceptRestored(ctx context.Context, found []mismatch) error {
 	return nil
 }
 
-// refuseRepeat is for a resumed run. It fails if a target has the changes of the window, although the state folder says
+// refuseRepeat is for a resumed run. It fails if a target has the changes of the log range, although the state folder says
 // that it has not.
-func (h *History) refuseRepeat(ctx context.Context, w *changelog.Window) error {
+func (h *History) refuseRepeat(ctx context.Context, w *changelog.LogRange) error {
 	return parallel.Each(ctx, tablesAtOnce, h.tables, func(ctx context.Context, _ int, t table) error {
 		part := w.Parts[t.name]
 		if part == nil || part.IsIdle {

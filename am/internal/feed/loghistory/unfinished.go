@@ -19,14 +19,14 @@ const (
 	allRows
 )
 
-// settle brings the loaded marks up to date with a run that has not finished. It returns the tables that this run has
+// recoverUnfinishedRun brings the loaded marks up to date with a run that has not finished. It returns the tables that this run has
 // left halfway.
-func (h *History) settle(ctx context.Context) (abandoned []table, _ error) {
+func (h *History) recoverUnfinishedRun(ctx context.Context) (abandoned []table, _ error) {
 	run, marks := h.position.Run, h.position.Marks
 	if run == "" {
 		return nil, nil
 	}
-	w, err := h.o.Root.Run(run).Window(ctx)
+	w, err := h.o.Root.Run(run).LogRange(ctx)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && w.Token != h.position.Token {
 		for name, mark := range marks {
 			mark.Gap = "run " + run + " has not ended, and its folder is gone"

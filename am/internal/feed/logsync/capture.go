@@ -39,7 +39,7 @@ var errOutdatedMemory = errors.New("a remembered position is out of date")
 
 // Capture brings the tables that a stream can take to the end of the log. It spools the changes of the others, and finds
 // the idle tables.
-func (s *Sync) Capture(ctx context.Context) (w *changelog.Window, err error) {
+func (s *Sync) Capture(ctx context.Context) (w *changelog.LogRange, err error) {
 	capture := func(log cdc.Log) (err error) {
 		if w, err = s.capture(ctx, log); err != nil {
 			s.o.Rounds.forgetAll()
@@ -52,7 +52,7 @@ func (s *Sync) Capture(ctx context.Context) (w *changelog.Window, err error) {
 	return w, err
 }
 
-func (s *Sync) capture(ctx context.Context, log cdc.Log) (*changelog.Window, error) {
+func (s *Sync) capture(ctx context.Context, log cdc.Log) (*changelog.LogRange, error) {
 	all := s.newWays()
 	in, err := s.catchUp(ctx, log, all)
 	if err != nil {
@@ -81,7 +81,7 @@ func (s *Sync) capture(ctx context.Context, log cdc.Log) (*changelog.Window, err
 		}
 	}
 	s.noteCatalog(in.catalog)
-	return in.Window, nil
+	return in.LogRange, nil
 }
 
 // tellSpooled tells a table what the log has had for it. It asks the source about schema changes only if the table needs
@@ -145,7 +145,7 @@ func (s *Sync) confirmRemembered(ctx context.Context, t table, known knownPositi
 }
 
 // AwaitVisible precedes the runs of the tables. It waits until those that are compared can begin at the end of the log range.
-func (s *Sync) AwaitVisible(ctx context.Context, w *changelog.Window) error {
+func (s *Sync) AwaitVisible(ctx context.Context, w *changelog.LogRange) error {
 	if s.comparesNone {
 		return nil
 	}

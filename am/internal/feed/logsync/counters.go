@@ -17,8 +17,8 @@ import (
 // The run of a table sets its sequences and auto-increments. An idle or streamed table has no run, and a killed stream
 // may have left its sequences behind the rows. So the master compares the counters of all these tables, with a few queries.
 
-// advanceIdleCounters follows a window. A follower does it only in its first round, and when it is stopped.
-func (s *Sync) advanceIdleCounters(ctx context.Context, w *changelog.Window) error {
+// advanceIdleCounters follows a log range. A follower does it only in its first round, and when it is stopped.
+func (s *Sync) advanceIdleCounters(ctx context.Context, w *changelog.LogRange) error {
 	r := s.o.Rounds
 	if r != nil && r.hasAdvancedCounters {
 		return nil

@@ -15,7 +15,7 @@ import (
 //
 // A follower writes the position of an idle table only once a minute, if that costs a request of its own. The source must
 // keep its log until then.
-func (s *Sync) Finish(ctx context.Context, w *changelog.Window) error {
+func (s *Sync) Finish(ctx context.Context, w *changelog.LogRange) error {
 	if err := s.advanceIdleCounters(ctx, w); err != nil {
 		return err
 	}
@@ -40,13 +40,13 @@ func (s *Sync) Finish(ctx context.Context, w *changelog.Window) error {
 
 // staysUnwritten reports whether a follower only remembers that a table is idle. A stream needs the true position in the
 // record, and one statement moves all positions of a shared list.
-func (s *Sync) staysUnwritten(t table, w *changelog.Window) bool {
+func (s *Sync) staysUnwritten(t table, w *changelog.LogRange) bool {
 	_, isRemembered := s.o.Rounds.lookUp(s.digest, t.name)
 	return isRemembered && w.IsIdle(t.name) && t.list == t.entry && (!s.offersStream(t) || s.isResting[t.name])
 }
 
 // rememberIdle gives the idle tables the end of the log range, unless the stream has taken them beyond it.
-func (s *Sync) rememberIdle(w *changelog.Window) {
+func (s *Sync) rememberIdle(w *changelog.LogRange) {
 	for _, t := range s.tables {
 		known, ok := s.o.Rounds.lookUp(s.digest, t.name)
 		if !ok || !w.IsIdle(t.name) || w.Parts[t.name].From == w.End || known.Log != s.cursorAtStart(w.Parts[t.name]) {
@@ -65,14 +65,14 @@ func (s *Sync) cursorAtStart(part *changelog.Part) tablesync.LogCursor {
 	return tablesync.LogCursor{At: string(part.From), Job: s.digest, Seen: string(part.Seen), IsExact: part.IsExact}
 }
 
-func (s *Sync) idleCursor(w *changelog.Window) tablesync.LogCursor {
+func (s *Sync) idleCursor(w *changelog.LogRange) tablesync.LogCursor {
 	return tablesync.LogCursor{At: string(w.End), Job: s.digest, Seen: string(w.End)}
 }
 
 // FinishWithout follows a run in which some tables have failed. The others move on, unless they are unlinked: those still need their
 // foreign keys. The source keeps its log for a table that fails for the first time. If it fails again it loses its
 // position, and cannot fill the disk of the source. The spool stays, so the run can be resumed.
-func (s *Sync) FinishWithout(ctx context.Context, w *changelog.Window, failed, unlinked []string) error {
+func (s *Sync) FinishWithout(ctx context.Context, w *changelog.LogRange, failed, unlinked []string) error {
 	defer s.o.Rounds.forgetAll()
 	var complete, lagging []table
 	isCurrent := maps.Clone(s.wasCurrent)
@@ -108,7 +108,7 @@ func (s *Sync) FinishWithout(ctx context.Context, w *changelog.Window, failed, u
 }
 
 // moveCursors gives tables the end of the log range and the digest of the job, so that they need no run until they change.
-func (s *Sync) moveCursors(ctx context.Context, log cdc.Log, w *changelog.Window, tables []table) (err error) {
+func (s *Sync) moveCursors(ctx context.Context, log cdc.Log, w *changelog.LogRange, tables []table) (err error) {
 	seen := w.End
 	if slices.ContainsFunc(tables, func(t table) bool { return !w.IsIdle(t.name) }) { // its run may have read newer rows
 		if seen, err = log.End(ctx); err != nil {

@@ -27,7 +27,7 @@ func (s *Sync) noteCatalog(catalog string) {
 // Follow returns the function that streams the idle tables of a log range beside the runs of the others; nil if the stream
 // can take no table. due is closed when the other tables need the next round. A failure only ends the stream: the next
 // round meets its cause.
-func (s *Sync) Follow(w *changelog.Window) func(ctx context.Context, due <-chan struct{}) {
+func (s *Sync) Follow(w *changelog.LogRange) func(ctx context.Context, due <-chan struct{}) {
 	if !s.o.Rounds.streamsOn() {
 		return nil
 	}

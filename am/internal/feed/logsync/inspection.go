@@ -16,7 +16,7 @@ import (
 
 // inspection is the state of source and target at one end of the log.
 type inspection struct {
-	*changelog.Window
+	*changelog.LogRange
 	// stored and starts have an entry for each of Sync.tables.
 	stored []tablesync.Position
 	starts []changelog.Start
@@ -81,10 +81,10 @@ func (s *Sync) inspect(ctx context.Context, log cdc.Log) (_ *inspection, err err
 		recaller.Recall(t.shards[0], earlier)
 	}
 	if s.o.Rounds.streamsOn() {
-		probe, _ := log.Probe(ctx) // NewWindow says better what is wrong with the source
+		probe, _ := log.Probe(ctx) // NewLogRange says better what is wrong with the source
 		in.catalog = probe.Catalogue
 	}
-	if in.Window, err = changelog.NewWindow(ctx, log, in.starts); err != nil {
+	if in.LogRange, err = changelog.NewLogRange(ctx, log, in.starts); err != nil {
 		return nil, err
 	}
 	for _, t := range s.tables {
@@ -187,7 +187,7 @@ func (s *Sync) linkedGroups(ctx context.Context, lead table) ([][]string, error)
 				continue // it has no usable target, so no foreign key leads to it
 			}
 			if _, ok := tablesync.StreamTargetOf(writer); ok {
-				foreignKeys[spec.TableName()], err = applier.Ties(ctx, writer)
+				foreignKeys[spec.TableName()], err = applier.ForeignKeyIDs(ctx, writer)
 			}
 			if job.Close("writer", writer, &err); err != nil {
 				return err

@@ -8,15 +8,15 @@ import (
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// A comparison reads rows that are newer than the window, each at its own moment. To show one state of the source, its
-// group reads all rows again that the log has changed since the window, in one view.
+// A comparison reads rows that are newer than the log range, each at its own moment. To show one state of the source, its
+// group reads all rows again that the log has changed since the log range, in one view.
 
 // maxLaterBytes limits these changes. With more, the group commits as it is, and the next stream completes it.
 const maxLaterBytes = 32 << 20
 
-// LaterChanges returns the changes since a window of some tables and of those that foreign keys link to them, by table.
+// LaterChanges returns the changes since a log range of some tables and of those that foreign keys link to them, by table.
 // It returns nil if the log cannot tell them all.
-func (s *Sync) LaterChanges(ctx context.Context, w *changelog.Window, names []string) (found map[string][]cdc.Change, _ error) {
+func (s *Sync) LaterChanges(ctx context.Context, w *changelog.LogRange, names []string) (found map[string][]cdc.Change, _ error) {
 	lead := slices.IndexFunc(s.tables, func(t table) bool { return t.name == names[0] && t.database != "" })
 	if lead < 0 {
 		return nil, nil

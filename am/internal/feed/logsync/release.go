@@ -60,7 +60,7 @@ func (s *Sync) releaseCursor(ctx context.Context, t table, name string) (release
 		if err := applier.Begin(ctx); err != nil {
 			return err
 		}
-		if released, err = cursor.Settle(ctx); err != nil {
+		if released, err = cursor.Release(ctx); err != nil {
 			return err
 		}
 		_, err = applier.Commit(ctx)

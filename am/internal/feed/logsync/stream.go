@@ -135,7 +135,7 @@ func (s *Sync) streamedTable(t table, part *changelog.Part, stored tablesync.Pos
 	return streamed
 }
 
-// runAttempt leaves the tables with ordinary cursors again, and puts these into the inspection. failure is that of the slot.
+// runAttempt leaves the tables with ordinary cursors again, and puts these into the inspection. failure says why the slot has failed.
 func (s *Sync) runAttempt(ctx context.Context, log cdc.Log, in *inspection, all ways, a *attempt, stop <-chan struct{}) (state job.StreamState, failure, _ error) {
 	for _, i := range slices.Concat(a.members...) {
 		s.o.Rounds.Forget(s.tables[i].name)

@@ -201,7 +201,7 @@ func (w *world) put(table string, id, n int64) {
 	w.commit(fmt.Sprintf("put %s %d = %d", table, id, n), func(tx *tx) { tx.Put(table, id, row{"n": n}) })
 }
 
-// spec returns the job as it is now. Its name is that of the test, because a process keeps the plans of streams by that name.
+// spec returns the job as it is now. It is named after the test, because a process keeps the plans of streams by that name.
 func (w *world) spec() *job.Spec {
 	spec := new(enginetest.Fixture).Spec(w.slots)
 	spec.Name, spec.Key = job.ID(w.t.Name()), plugins.NewSecret("key")

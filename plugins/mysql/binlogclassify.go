@@ -91,7 +91,7 @@ func columnsIn(facts map[string]cdc.Fact) []shapedColumn {
 	return columns
 }
 
-// ClassifyDDL implements changelog.DDLClassifier. The statements of the window must lead from the earlier columns to the current ones.
+// ClassifyDDL implements changelog.DDLClassifier. The statements of the log range must lead from the earlier columns to the current ones.
 func (l *binlog) ClassifyDDL(_ context.Context, name cdc.Table, part *changelog.Part, _ changelog.Mark) (v changelog.DDLClassification, err error) {
 	t := l.tables[l.nameOf(cmp.Or(name.Schema, l.database), name.Name)]
 	f, now := t.followed, t.shape()

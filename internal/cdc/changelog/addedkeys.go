@@ -17,15 +17,15 @@ import (
 
 // The layouts of these images. Each image is a text of rowkey.Key.
 const (
-	// deletedKeyLayout says that the source has no such row at the end of the window.
+	// deletedKeyLayout says that the source has no such row at the end of the log range.
 	deletedKeyLayout = "weft: deleted key"
 	// suspectKeyLayout says that the source may still have the row.
 	suspectKeyLayout = "weft: suspect key"
 )
 
-// AddCascadedKeys returns an extent that has the changes of another one, and then the keys of the rows that cascades may
+// AddKeys returns an extent that has the changes of another one, and then the keys of the rows that cascades may
 // have reached. areDeleted says that all these rows are certainly gone.
-func (s Spool) AddCascadedKeys(ctx context.Context, e Extent, keys []string, areDeleted bool) (_ Extent, err error) {
+func (s Spool) AddKeys(ctx context.Context, e Extent, keys []string, areDeleted bool) (_ Extent, err error) {
 	writer, changes := s.newWriter(ctx, 1), s.Read(e)
 	defer func() { err = cmp.Or(err, writer.close(), changes.Close()) }()
 	for {
@@ -60,7 +60,7 @@ func isCascadedKey(layout string) bool {
 	return layout == deletedKeyLayout || layout == suspectKeyLayout
 }
 
-// keyDecoder reads the key from the images of the source, and from those that AddCascadedKeys has added.
+// keyDecoder reads the key from the images of the source, and from those that AddKeys has added.
 type keyDecoder struct{ cdc.Decoder }
 
 // Append implements cdc.Decoder.

@@ -33,7 +33,7 @@ const lineageQuery = `CASE WHEN reltoastrelid <> 0 THEN 'toast ' || reltoastreli
 
 // ClassifyDDL implements changelog.DDLClassifier.
 func (l *changeLog) ClassifyDDL(ctx context.Context, t cdc.Table, part *changelog.Part, earlier changelog.Mark) (v changelog.DDLClassification, err error) {
-	j := &judgement{members: l.tables[t].members, part: part, earlier: earlier.State.Facts, harmless: map[string]bool{},
+	j := &classification{members: l.tables[t].members, part: part, earlier: earlier.State.Facts, harmless: map[string]bool{},
 		signs: gapSigns{described: l.tables[t].described}}
 	for name := range j.members[0].Columns {
 		if _, existed := j.earlier[name]; !existed {
@@ -47,17 +47,17 @@ func (l *changeLog) ClassifyDDL(ctx context.Context, t cdc.Table, part *changelo
 		if m.isStranger(j.earlier) {
 			j.signs.strangers = append(j.signs.strangers, m.OID)
 		}
-		if err := l.judgeFile(ctx, j, m, earlierNotes); err != nil {
+		if err := l.classifyFile(ctx, j, m, earlierNotes); err != nil {
 			return v, err
 		}
 	}
 	j.signs.strangers = withDescendants(j.members, j.signs.strangers)
-	j.judgeAddedColumns()
-	v.IsReadable = j.judgeEarlierColumns()
+	j.classifyAddedColumns()
+	v.IsReadable = j.classifyEarlierColumns()
 	v.Dropped = j.dropped
 	v.Harmless, v.FollowsGap = j.harmless, j.signs.follow
 	if len(j.earlier) > 0 && part.GapSince(earlier.State, j.harmless) == "" {
-		v.Gap = j.judgeExcusedFiles(earlierNotes, l.tables[t].truncations)
+		v.Gap = j.classifyExcusedFiles(earlierNotes, l.tables[t].truncations)
 	}
 	v.Notes, err = json.Marshal(notes)
 	return v, err
@@ -74,8 +74,8 @@ func (m member) isStranger(earlier map[string]cdc.Fact) bool {
 	return !strings.HasPrefix(before.Digest+" ", strings.Join(identity, " ")+" ")
 }
 
-// judgement is the state of one Judge.
-type judgement struct {
+// classification is the state of one ClassifyDDL.
+type classification struct {
 	members []member
 	part    *changelog.Part
 	earlier map[string]cdc.Fact
@@ -87,7 +87,7 @@ type judgement struct {
 	signs                        gapSigns
 }
 
-func (l *changeLog) judgeFile(ctx context.Context, j *judgement, m member, earlierNotes map[string]fileNotes) (err error) {
+func (l *changeLog) classifyFile(ctx context.Context, j *classification, m member, earlierNotes map[string]fileNotes) (err error) {
 	name := fileFact(m)
 	before, existed := j.earlier[name]
 	if before.Digest == m.File {
@@ -105,9 +105,9 @@ func (l *changeLog) judgeFile(ctx context.Context, j *judgement, m member, earli
 	return err
 }
 
-// judgeExcusedFiles looks at the files that the facts accept: those of new partitions, and all after a TRUNCATE. A bulk
+// classifyExcusedFiles looks at the files that the facts accept: those of new partitions, and all after a TRUNCATE. A bulk
 // load often continues with SET UNLOGGED, and ends with SET LOGGED. A table that the publication names cannot do that.
-func (j *judgement) judgeExcusedFiles(earlierNotes map[string]fileNotes, truncations []string) (gap string) {
+func (j *classification) classifyExcusedFiles(earlierNotes map[string]fileNotes, truncations []string) (gap string) {
 	for _, m := range j.members {
 		name := fileFact(m)
 		if m.IsListed || m.hasFirstFile() || j.earlier[name].Digest == m.File || j.harmless[name] {
@@ -127,8 +127,8 @@ func (j *judgement) judgeExcusedFiles(earlierNotes map[string]fileNotes, truncat
 	return ""
 }
 
-// judgeAddedColumns accepts a column that has got its default later. That has given no row a value.
-func (j *judgement) judgeAddedColumns() {
+// classifyAddedColumns accepts a column that has got its default later. That has given no row a value.
+func (j *classification) classifyAddedColumns() {
 	for _, fact := range j.added {
 		name := strings.TrimPrefix(fact, columnFact)
 		hasValues := func(m member) bool { return slices.Contains(m.Filled, name) || m.Generated[name] != "" }
@@ -162,9 +162,9 @@ var (
 	integerTypeIDs = []int{21, 23, 20}
 )
 
-// judgeEarlierColumns accepts a change between varchar and text; a change of a value would show in the file. It reports
+// classifyEarlierColumns accepts a change between varchar and text; a change of a value would show in the file. It reports
 // whether the rows in the log can be written with the current columns. They only lack the values of dropped ones.
-func (j *judgement) judgeEarlierColumns() (isReadable bool) {
+func (j *classification) classifyEarlierColumns() (isReadable bool) {
 	isReadable = true
 	for fact, before := range j.earlier {
 		name, isColumn := strings.CutPrefix(fact, columnFact)
