@@ -13,7 +13,7 @@ var sqlWriterChanges = changes{
 	"column": `"column": ["id", "code", "amount", "note"]`, "writeMode": `"writeMode": "replace"`, "mode": `"mode": "staging"`,
 	"updateKey": `"updateKey": ["code"]`, "uniqueKey": `"uniqueKey": ["code"]`, "allReplace": `"allReplace": false`,
 	"preSql": `"preSql": "CREATE TABLE more (n INT)"`, "postSql": `"postSql": "CREATE TABLE more (n INT)"`, "session": `"session": "no statement"`,
-	"suspendKeys": moot, // it needs a cycle of foreign keys; see test/created
+	"suspendKeys": moot, // it needs a cycle of foreign keys; see test/copy/created
 	"sync":        `"sync": {"deletes": "keep"}`,
 	"emptyAsNull": `"emptyAsNull": true`, "exactlyOnce": `"exactlyOnce": false`, "checkpointTable": `"checkpointTable": "progress"`,
 	"create": `"create": "never"`, "createWith": `"createWith": ["all"]`, "types": `"types": {"note": "varchar(7)"}`,

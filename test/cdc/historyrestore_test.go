@@ -1,0 +1,52 @@
+package cdc
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/weft-hadoop/weft/test/rig/dbrig"
+)
+
+// backUpHome returns the function that restores the state folder of the user.
+func backUpHome(u dbrig.User) (restore func()) {
+	saved := filepath.Join(u.T.TempDir(), "home")
+	if err := os.CopyFS(saved, os.DirFS(u.Home)); err != nil {
+		u.T.Fatal(err)
+	}
+	return func() {
+		if err := os.RemoveAll(u.Home); err != nil {
+			u.T.Fatal(err)
+		}
+		if err := os.CopyFS(u.Home, os.DirFS(saved)); err != nil {
+			u.T.Fatal(err)
+		}
+	}
+}
+
+func TestHistoryNoticesRestores(t *testing.T) {
+	eachLog(t, func(t *testing.T, source *dbrig.Database, u dbrig.User) {
+		target := dbrig.NewSQLite(t)
+		run := u.HistoryOf(source.Exec(dbrig.NumberedTable, "INSERT INTO t VALUES (1, 1)").URL(), target.URL())
+		change := func() {
+			source.Exec("UPDATE t SET n = n + 1")
+			run(0, "1 change")
+		}
+		run(0, "SUCCEEDED")
+		restoreState := backUpHome(u)
+		change()
+		restoreState()
+		run(2, "the state folder does not know")
+		run(2, "--on-gap restart")
+		run(0, "has a gap", "--on-gap=restart")
+
+		target.Exec("CREATE TABLE saved AS SELECT * FROM t", "CREATE TABLE saved_records AS SELECT * FROM _weft_synced")
+		change()
+		target.Exec("DELETE FROM t", "INSERT INTO t SELECT * FROM saved", "DELETE FROM _weft_synced", "INSERT INTO _weft_synced SELECT * FROM saved_records")
+		run(2, "was restored or replaced")
+		run(0, "has a gap", "--on-gap=skip")
+		run(0, "0 changes")
+		change()
+		target.Expect("SELECT _op, n FROM t ORDER BY _seq", "copy|1", "update|2", "truncate|NULL", "copy|2", "update|4")
+	})
+}

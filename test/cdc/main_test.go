@@ -1,0 +1,9 @@
+package cdc
+
+import (
+	"testing"
+
+	"github.com/weft-hadoop/weft/test/rig/dbrig"
+)
+
+func TestMain(m *testing.M) { dbrig.Main(m) }

@@ -1,3 +1,0 @@
-// Package created tests the tables that SQL writers create and change. It runs the built program on MariaDB, PostgreSQL
-// and SQLite, and asks their catalogues. The long tests add MySQL.
-package created

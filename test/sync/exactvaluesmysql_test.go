@@ -1,0 +1,26 @@
+//go:build long
+
+package sync
+
+import (
+	"testing"
+
+	"github.com/weft-hadoop/weft/test/cluster"
+	"github.com/weft-hadoop/weft/test/rig/dbrig"
+)
+
+func TestSyncSeesTheDigitsThatMySQLKeepsInJSON(t *testing.T) {
+	server := dbrig.Shared.MySQL(t, cluster.MySQL84)
+	checkJSONNumbers(t, dbrig.NewMySQL(t, server), [][3]string{
+		{"1234567890123456789", " 1234567890123456789", "1234567890123456790"},
+		{"18446744073709551614", " 18446744073709551614", "18446744073709551615"},
+		{"-9223372036854775807", " -9223372036854775807", "-9223372036854775808"},
+		{"1000000000000000000", "1e18", "1000000000000000001"},
+	})
+
+	source, target := dbrig.NewPostgres(t).Exec("CREATE TABLE t (id int PRIMARY KEY, j jsonb)"), dbrig.NewMySQL(t, server)
+	source.Exec("INSERT INTO t VALUES (1, '[0.10000000000000000001]'), (2, '[18446744073709551617]')")
+	source.CopyTo(target, 0)
+	source.SyncSays(target, 0, dbrig.NoChanges)
+	dbrig.Says(t, source.Diff(target), 4, "t different 0 2 0 0")
+}

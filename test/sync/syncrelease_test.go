@@ -1,0 +1,209 @@
+package sync
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/weft-hadoop/weft/test/rig"
+	"github.com/weft-hadoop/weft/test/rig/dbrig"
+	"github.com/weft-hadoop/weft/test/rig/syncrig"
+)
+
+var storedTables = []syncrig.StoredCase{syncrig.Created, syncrig.TakenOver, syncrig.ByColumn, syncrig.Marked, syncrig.Large}
+
+func TestSyncContinuesRelease040InSQLite(t *testing.T) { continueInSQLite(t, syncrig.Release040) }
+func TestSyncContinuesRelease050InSQLite(t *testing.T) { continueInSQLite(t, syncrig.Release050) }
+
+func continueInSQLite(t *testing.T, release syncrig.Release) {
+	release.Continue(t, &dbrig.Program, "sqlite", storedSQLite, storedTables...)
+}
+
+func TestSyncContinuesRelease040OnServers(t *testing.T) {
+	continueOnServers(t, syncrig.Release040, storedTables...)
+}
+
+func TestSyncContinuesRelease050OnServers(t *testing.T) {
+	continueOnServers(t, syncrig.Release050, append([]syncrig.StoredCase{syncrig.Migrated}, storedTables...)...)
+}
+
+func continueOnServers(t *testing.T, release syncrig.Release, cases ...syncrig.StoredCase) {
+	for _, system := range []string{"mariadb", "postgresql"} {
+		t.Run(system, func(t *testing.T) {
+			release.Continue(t, &dbrig.Program, system, func(t *testing.T, _ string) syncrig.StoredTarget {
+				d := dbrig.Systems[system](t)
+				target := storedTarget(d, d.URL()+"/t", "--writer", "password=file:"+rig.File(t, "password", "test"))
+				target.Save = func() (records, rows string) { return saveSynced(d) }
+				target.Restore = func(records, rows string) { restoreSynced(d, records, rows) }
+				return target
+			}, cases...)
+		})
+	}
+}
+
+func TestSyncContinuesRelease040InFiles(t *testing.T) { continueInFiles(t, syncrig.Release040) }
+func TestSyncContinuesRelease050InFiles(t *testing.T) { continueInFiles(t, syncrig.Release050) }
+
+func continueInFiles(t *testing.T, release syncrig.Release) {
+	for kind, name := range map[string]string{"folder": "out", "file": "out/t.csv"} {
+		t.Run(kind, func(t *testing.T) {
+			release.Continue(t, &dbrig.Program, kind, storedFiles(name), syncrig.Created, syncrig.TakenOver, syncrig.Large)
+		})
+	}
+}
+
+func TestSyncContinuesRelease040RunsIntoSQLite(t *testing.T) {
+	continueRunsIntoSQLite(t, syncrig.Release040)
+}
+func TestSyncContinuesRelease050RunsIntoSQLite(t *testing.T) {
+	continueRunsIntoSQLite(t, syncrig.Release050)
+}
+
+func continueRunsIntoSQLite(t *testing.T, release syncrig.Release) {
+	noted := syncrig.Moment{Name: "in-commit", Point: "sync.close.data.after", Skip: 3}
+	moments := []syncrig.Moment{syncrig.InUnit, syncrig.BeforeCommit, syncrig.CommitPlanned, noted, syncrig.CommitDone}
+	release.Continue(t, &dbrig.Program, "sqlite", storedSQLite, slices.Concat(syncrig.Unfinished(moments...),
+		syncrig.UnfinishedByColumn(moments...), syncrig.UnfinishedFirst(syncrig.BeforeCommit, syncrig.CommitPlanned))...)
+}
+
+func TestSyncContinuesRelease040RunsIntoAFolder(t *testing.T) {
+	continueRunsIntoAFolder(t, syncrig.Release040)
+}
+func TestSyncContinuesRelease050RunsIntoAFolder(t *testing.T) {
+	continueRunsIntoAFolder(t, syncrig.Release050)
+}
+
+func continueRunsIntoAFolder(t *testing.T, release syncrig.Release) {
+	oldAndNewFiles := syncrig.Moment{Name: "in-commit", Point: "sync.rename.replaced.before"}
+	release.Continue(t, &dbrig.Program, "folder", storedFiles("out"), syncrig.Unfinished(
+		syncrig.InUnit, syncrig.BeforeCommit, syncrig.CommitPlanned, oldAndNewFiles, syncrig.CommitDone)...)
+}
+
+func TestCopyContinuesRelease050(t *testing.T) {
+	t.Run("sqlite", func(t *testing.T) {
+		syncrig.Release050.Continue(t, &dbrig.Program, "sqlite", storedSQLite, syncrig.Copied, syncrig.Increment, syncrig.DirtyRows)
+	})
+	t.Run("folder", func(t *testing.T) {
+		syncrig.Release050.Continue(t, &dbrig.Program, "folder", storedFiles("out"), append(syncrig.UnfinishedReplace(
+			syncrig.Moment{Name: "commit-planned", Point: "copy.rename.commit.after"},
+			syncrig.Moment{Name: "before-removal", Point: "copy.rename.replaced.before"},
+			syncrig.Moment{Name: "after-removal", Point: "copy.rename.replaced.after"}), syncrig.Increment)...)
+	})
+}
+
+func storedFiles(name string) func(*testing.T, string) syncrig.StoredTarget {
+	return func(t *testing.T, dir string) syncrig.StoredTarget {
+		return syncrig.StoredTarget{
+			Args:       []string{syncrig.WorkingFolder + "/" + name},
+			IsReplaced: true,
+			Fill: func() {
+				dbrig.Must(0, os.MkdirAll(dir+"/out", 0o755))(t)
+				text, err := os.ReadFile(dir + "/out/t.csv")
+				if err != nil {
+					text = []byte("id,v,at\n")
+				}
+				dbrig.Must(0, os.WriteFile(dir+"/out/t.csv", append(text, "9,foreign,\n"...), 0o644))(t)
+			},
+			Read: func() (rows []string) {
+				for _, file := range dbrig.Must(filepath.Glob(dir + "/out/*.csv"))(t) {
+					_, body, _ := strings.Cut(string(dbrig.Must(os.ReadFile(file))(t)), "\n")
+					for line := range strings.Lines(body) {
+						rows = append(rows, strings.Join(strings.Split(line, ",")[:2], "="))
+					}
+				}
+				return rows
+			},
+		}
+	}
+}
+
+func storedSQLite(t *testing.T, dir string) syncrig.StoredTarget {
+	d := &dbrig.Database{T: t, Query: dbrig.QueryOf(t, "sqlite", dir+"/target.db")}
+	return storedTarget(d, "sqlite:"+syncrig.WorkingFolder+"/target.db/t")
+}
+
+func storedTarget(d *dbrig.Database, args ...string) syncrig.StoredTarget {
+	return syncrig.StoredTarget{
+		Args: args,
+		Fill: func() {
+			d.Exec("CREATE TABLE t (id bigint PRIMARY KEY, v text, at timestamp(6) NULL)",
+				"INSERT INTO t (id, v) VALUES (9, 'foreign')")
+		},
+		Read: func() (rows []string) {
+			for _, row := range dbrig.Must(d.Query("SELECT * FROM t"))(d.T) {
+				if isMarked := len(row) > 3 && row[3] != nil; !isMarked {
+					rows = append(rows, *row[0]+"="+*row[1])
+				}
+			}
+			return rows
+		},
+	}
+}
+
+// ownIdentity returns the part of the identity of t that no other table can get: its oid, or its time of creation.
+func ownIdentity(d *dbrig.Database) string {
+	if d.Plugin == "postgresql" {
+		return d.Rows("SELECT 't'::regclass::oid")[0]
+	}
+	return "created " + d.Rows(`SELECT UNIX_TIMESTAMP(create_time) FROM information_schema.tables
+		WHERE table_schema = DATABASE() AND table_name = 't'`)[0]
+}
+
+// creations returns "name|CREATE TABLE ..." for each table.
+func creations(d *dbrig.Database) (tables []string) {
+	if d.Plugin == "postgresql" {
+		return d.Rows(`SELECT relname, format('CREATE TABLE %I (%s, %s)', relname,
+			(SELECT string_agg(concat_ws(' ', quote_ident(attname), format_type(atttypid, atttypmod),
+					CASE WHEN attnotnull THEN 'NOT NULL' END, 'DEFAULT ' || pg_get_expr(adbin, adrelid)), ', ' ORDER BY attnum)
+				FROM pg_attribute LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum) WHERE attrelid = c.oid AND attnum > 0),
+			(SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = c.oid AND contype = 'p'))
+			FROM pg_class c WHERE relnamespace = 'public'::regnamespace AND relkind = 'r' ORDER BY 1`)
+	}
+	for _, name := range d.Rows("SHOW TABLES") {
+		tables = append(tables, d.Rows("SHOW CREATE TABLE "+name)...)
+	}
+	return tables
+}
+
+// literalRows returns the rows of a table as VALUES takes them.
+func literalRows(d *dbrig.Database, table string) (rows []string) {
+	for _, row := range dbrig.Must(d.Query("SELECT * FROM " + table))(d.T) {
+		values := slices.Repeat([]string{"NULL"}, len(row))
+		for i, cell := range row {
+			if cell != nil {
+				values[i] = "'" + strings.ReplaceAll(*cell, "'", "''") + "'"
+			}
+			if d.Plugin == "mysql" {
+				values[i] = strings.ReplaceAll(values[i], `\`, `\\`)
+			}
+		}
+		rows = append(rows, "("+strings.Join(values, ", ")+")")
+	}
+	return rows
+}
+
+// saveSynced returns the statements that make weft's own tables, and those that make t.
+func saveSynced(d *dbrig.Database) (records, rows string) {
+	for _, table := range creations(d) {
+		name, script, _ := strings.Cut(table, "|")
+		if values := literalRows(d, name); values != nil {
+			script += fmt.Sprintf(";\nINSERT INTO %s VALUES\n%s", name, strings.Join(values, ",\n"))
+		}
+		if name == "t" {
+			rows = script
+		} else {
+			records += script + ";\n"
+		}
+	}
+	identity := ownIdentity(d)
+	return strings.NewReplacer(`'`+identity, `'{identity}`, `"`+identity, `"{identity}`).Replace(records), rows
+}
+
+func restoreSynced(d *dbrig.Database, records, rows string) {
+	d.Exec(strings.Split(rows, ";\n")...)
+	records = strings.ReplaceAll(records, "{identity}", ownIdentity(d))
+	d.Exec(strings.Split(strings.TrimSuffix(records, ";\n"), ";\n")...)
+}
