@@ -22,7 +22,8 @@ type SyncTarget interface {
 
 // SyncRecord is what a target has stored about the runs into it.
 type SyncRecord struct {
-	// Text is the last RecordChange.New, which is one line of JSON. It is empty if there was none.
+	// Text is the last RecordChange.New, which is one line of JSON. It is empty if there was none. A sync by log may store
+	// tens of kilobytes, because its position has the columns of the table and the keys of dirty rows.
 	Text string
 	// IsCreated says that the target lists the table among those that weft has created. A copy then stores a record, too.
 	IsCreated bool

@@ -152,8 +152,8 @@ func (r *Run) makePlan(ctx context.Context) (*job.Plan, error) {
 			IsAfterSnapshot: r.o.Unplanned != nil,
 			Start:           start, Window: r.o.Range, ScansKeys: true,
 			SourceDigest: &r.sourceDigest,
-			Origins:   &plan.Origins{Servers: &r.o.Parent.servers, FindCopy: r.Root.FindCopy, Histories: &r.o.Parent.histories},
-			Root:      &r.Root, Log: r.Log})
+			Origins:      &plan.Origins{Servers: &r.o.Parent.servers, FindCopy: r.Root.FindCopy, Histories: &r.o.Parent.histories},
+			Root:         &r.Root, Log: r.Log})
 		return err
 	})
 	if err != nil {
