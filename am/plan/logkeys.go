@@ -56,7 +56,11 @@ func (p changePlanner) planSpooledChanges(ctx context.Context, part *changelog.P
 	if p.plan.Logged, why = p.newChangePlan(part.TableState, part.Changes == 0); why != "" {
 		return why, nil
 	}
-	p.plan.Logged.Extent = part.Extent
+	p.plan.Logged.Extent, p.plan.Logged.LooksUpRows = part.Extent, part.IsAltered
+	if part.IsAltered && p.plan.Logged.IsAppend() && part.Changes > 0 {
+		p.plan.Logged = nil
+		return "the table has no key, and both its rows and its schema have changed", nil
+	}
 	reader, err := p.Spec.NewReader(p.Registry, p.Run, p.plan, p.Log)
 	if err != nil {
 		return "", err

@@ -64,6 +64,8 @@ type relation struct {
 	// types has the id of the type of each column. isChecked says that a stream has found them in the catalogue.
 	types     map[string]uint32
 	isChecked bool
+	// isReordered says that the columns are not in the order of the catalog. So some have had other names, or were added again.
+	isReordered bool
 }
 
 func (w *windowReader) handle(m *logMessage) (err error) {
@@ -85,6 +87,7 @@ func (w *windowReader) handle(m *logMessage) (err error) {
 		oid := m.uint32()
 		if r := w.relations[oid]; r != nil {
 			r.describe(m)
+			r.isReordered = !w.tables[r.tables[0]].hasColumnOrder(oid, r.layout)
 			w.noteDescribed(oid)
 		}
 	case 'I':
@@ -129,6 +132,21 @@ func (r *relation) describe(m *logMessage) {
 	r.layout = layout.String()
 }
 
+// hasColumnOrder reports whether a layout lists the current columns of a member in their order. It ignores other names.
+func (t *loggedTable) hasColumnOrder(oid uint32, layout string) bool {
+	at := slices.IndexFunc(t.members, func(m member) bool { return m.OID == oid })
+	if at < 0 {
+		return true
+	}
+	var numbers []int
+	for name := range strings.SplitSeq(layout, "\x00") {
+		if fact, exists := t.members[at].Columns[columnFact+name]; exists {
+			numbers = append(numbers, parseColumnDigest(fact.Digest).number)
+		}
+	}
+	return slices.IsSorted(numbers)
+}
+
 // fits reports whether the relation has the columns that Inspect has found. The log may lack generated ones.
 func (r *relation) fits(t *loggedTable) bool {
 	if r.isChecked {
@@ -168,7 +186,7 @@ func (w *windowReader) addRow(op cdc.Op, m *logMessage) error {
 		}
 		if op != cdc.Insert && !r.isFull && (r.identity == nil || !slices.Equal(r.identity, w.tables[table].Identity)) {
 			w.sink.Gap(table, "the replica identity has changed, or differs between partitions")
-		} else if w.isStream && !r.fits(w.tables[table]) {
+		} else if r.isReordered || w.isStream && !r.fits(w.tables[table]) {
 			w.sink.Gap(table, "the columns of the source have changed")
 		} else if err := w.sink.Add(table, c); err != nil {
 			return err

@@ -101,3 +101,30 @@ func TestFollowerReadsNoTableAfterAnAlterThatKeepsAllValues(t *testing.T) {
 		})
 	}
 }
+
+// The log of PostgreSQL names the columns of a row as they were called then. The catalog shows none of these earlier names.
+func TestSyncTakesNoValueFromAnEarlierColumnWithTheSameName(t *testing.T) {
+	migrations := map[string]string{
+		"added twice":    "ALTER TABLE t ADD a int; UPDATE t SET a = 7; ALTER TABLE t DROP a; ALTER TABLE t ADD a int",
+		"renamed":        "ALTER TABLE t ADD a int; UPDATE t SET a = 7; ALTER TABLE t RENAME a TO old; ALTER TABLE t ADD a int",
+		"lent its name":  "ALTER TABLE t RENAME n TO x; ALTER TABLE t ADD n int; UPDATE t SET n = 7; ALTER TABLE t DROP n; ALTER TABLE t RENAME x TO n",
+		"swapped twice":  swapNames("n", "spare") + "UPDATE t SET n = 7; " + swapNames("n", "spare"),
+		"swapped key":    swapNames("id", "n") + "UPDATE t SET spare = 7; " + swapNames("id", "n"),
+		"inserted twice": "ALTER TABLE t ADD a int; INSERT INTO t (id, n, a) VALUES (99, 1, 7); ALTER TABLE t DROP a; ALTER TABLE t ADD a int",
+	}
+	for name, migration := range migrations {
+		for kind, key := range map[string]string{"with a key": "PRIMARY KEY", "without a key": ""} {
+			t.Run(name+" "+kind, func(t *testing.T) {
+				source, target := dbrig.NewLoggedPostgres(t), dbrig.NewSQLite(t)
+				source.Exec("CREATE TABLE t (id int "+key+", n int, spare int)", "ALTER TABLE t REPLICA IDENTITY FULL", "INSERT INTO t VALUES (1, 10, 0), (2, 20, 0)")
+				source.SyncSays(target, 0, "2 inserted", "--by", "log")
+				source.Exec(migration).SyncSays(target, 0, "SUCCEEDED", "--by", "log")
+				source.Equals(target, "SELECT * FROM t ORDER BY id")
+			})
+		}
+	}
+}
+
+func swapNames(a, b string) string {
+	return fmt.Sprintf("ALTER TABLE t RENAME %[1]s TO swapped; ALTER TABLE t RENAME %[2]s TO %[1]s; ALTER TABLE t RENAME swapped TO %[2]s; ", a, b)
+}

@@ -68,6 +68,8 @@ type Part struct {
 	// Schema goes into the next position of a sync. KeptValues says that the schema changes in this range have kept all values.
 	Schema     StoredSchema `json:"schema,omitempty"`
 	KeptValues bool         `json:"kept_values,omitempty"`
+	// IsAltered says that the catalog has changed the table since the position, even if it now looks as before.
+	IsAltered bool `json:"altered,omitempty"`
 	// IsNew says that the target has no position yet.
 	IsNew bool `json:"new,omitempty"`
 	// Unwritten is set if a follower knows that the table is idle up to From, while its record still has this older cursor.

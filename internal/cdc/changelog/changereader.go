@@ -23,13 +23,16 @@ type ChangePlan struct {
 	Shard int `json:"-"`
 	// IsReplay says that the changes are all that a Replayer has. They need no position.
 	IsReplay bool `json:"replay,omitempty"`
+	// LooksUpRows says that only the keys come from the log, because the schema has changed between the changes. A logged
+	// value may then belong to an earlier column with the same name.
+	LooksUpRows bool `json:"looks_up_rows,omitempty"`
 }
 
 // ChangeReader is the reader of a sync by log. It delivers the last state of each changed row that still exists. The commit
 // deletes the other rows of ChangedKeys, so a row that a filter drops is deleted too.
 //
-// It looks a row up in the source if the log lacks a value, or if the reader has a condition. The row may be newer than
-// the log range then, but the next log range has that change too.
+// It looks a row up in the source if the log lacks a value, if the reader has a condition, or after a schema change. The row
+// may be newer than the log range then, but the next log range has that change too.
 type ChangeReader struct {
 	inner   plugins.Reader
 	source  cdc.Source
@@ -252,7 +255,7 @@ func (m *ChangeReader) decode(b *plugins.Batch, i image) error {
 	if i.layout == deletedKeyLayout {
 		m.deletedKeys++
 	}
-	if !SelectsInSQL(m.source) && !isCascadedKey(i.layout) {
+	if !m.plan.LooksUpRows && !SelectsInSQL(m.source) && !isCascadedKey(i.layout) {
 		if err := m.rows.Append(b, i.layout, i.data); !errors.Is(err, cdc.ErrIncomplete) || len(m.keyColumns) == 0 {
 			return err
 		}

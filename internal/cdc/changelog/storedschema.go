@@ -80,8 +80,8 @@ func (s StoredSchema) Mark() (Mark, bool) {
 	return Mark{State: cdc.TableState{Facts: c.Facts, UniqueKeys: c.UniqueKeys}, Notes: c.Notes}, true
 }
 
-// ClassifyForSync follows the read of a table. It sets Schema, and KeptValues if the schema changes since the position have
-// kept all values. stored and storage describe the table at its stored position.
+// ClassifyForSync follows the read of a table. It sets Schema and IsAltered, and KeptValues if the schema changes since the
+// position have kept all values. stored and storage describe the table at its stored position.
 func (p *Part) ClassifyForSync(ctx context.Context, log cdc.Log, t cdc.Table, stored StoredSchema, storage string) error {
 	classifier, ok := log.(DDLClassifier)
 	if !ok || len(p.Facts) == 0 {
@@ -95,6 +95,7 @@ func (p *Part) ClassifyForSync(ctx context.Context, log cdc.Log, t cdc.Table, st
 	if p.Schema, err = newStoredSchema(p.TableState, found.Notes); err != nil {
 		return err
 	}
+	p.IsAltered = stored != "" && stored.IsOutdated(p.TableState)
 	p.KeptValues = isKnown && found.Gap == "" && (storage == p.Storage || describesFiles(p.Facts)) && p.keepsRowsSince(earlier.State, found)
 	return nil
 }
