@@ -45,19 +45,19 @@ func cascadesAmong(wanted []*loggedTable, names []cdc.Table) map[*loggedTable][]
 }
 
 // followsFrom reports whether the sink takes the deletes of a parent in place of the gaps of its children.
-func (w *windowReader) followsFrom(parent *loggedTable) bool {
+func (w *rangeReader) followsFrom(parent *loggedTable) bool {
 	return slices.ContainsFunc(w.places[parent], func(i int) bool { return w.tables[i].FollowsCascades })
 }
 
 // followsInto reports whether the sink finds the rows of a child that a cascade has reached.
-func (w *windowReader) followsInto(child *loggedTable) bool {
+func (w *rangeReader) followsInto(child *loggedTable) bool {
 	places := w.places[child]
 	return len(places) > 0 && !slices.ContainsFunc(places, func(i int) bool { return !w.tables[i].FollowsCascades })
 }
 
 // gapInUnfollowed gives a gap to each descendant in which the sink cannot repeat a delete of a table. A gap lasts, so one
 // call for each table is enough.
-func (w *windowReader) gapInUnfollowed(t *loggedTable) {
+func (w *rangeReader) gapInUnfollowed(t *loggedTable) {
 	if w.passed[t] {
 		return
 	}
@@ -85,7 +85,7 @@ func (r *deleteRule) changesMore() bool {
 }
 
 // followCascades finds the children that the last row of a map has changed. checksKeys is foreign_key_checks of its session.
-func (w *windowReader) followCascades(m *tableMap, checksKeys bool) {
+func (w *rangeReader) followCascades(m *tableMap, checksKeys bool) {
 	w.change.Cascades = false
 	if w.change.Op == cdc.Delete && len(m.table.deleteRules) > 0 && w.followsFrom(m.table) {
 		if w.change.Cascades = checksKeys; checksKeys {

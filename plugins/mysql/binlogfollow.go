@@ -16,7 +16,7 @@ type followedTable struct {
 }
 
 // followed returns the state of a table at the current place in the log.
-func (w *windowReader) followed(t *loggedTable) *followedTable {
+func (w *rangeReader) followed(t *loggedTable) *followedTable {
 	if f := w.statements.followed[t]; f != nil {
 		return f
 	}
@@ -33,10 +33,10 @@ func (w *windowReader) followed(t *loggedTable) *followedTable {
 }
 
 // isStopped reports whether a table has a gap. Its shape then stays that of the spooled changes.
-func (w *windowReader) isStopped(t *loggedTable) bool { return w.hasGap[t] || w.followed(t).isAltered }
+func (w *rangeReader) isStopped(t *loggedTable) bool { return w.hasGap[t] || w.followed(t).isAltered }
 
 // reshape gives a table other columns, which its shadow tables lack.
-func (w *windowReader) reshape(t *loggedTable, shape *tableShape) {
+func (w *rangeReader) reshape(t *loggedTable, shape *tableShape) {
 	f := w.followed(t)
 	f.shape = shape
 	clear(f.shadows)
@@ -44,7 +44,7 @@ func (w *windowReader) reshape(t *loggedTable, shape *tableShape) {
 }
 
 // alter applies the clauses of ALTER TABLE to a table.
-func (w *windowReader) alter(t *loggedTable, origin statementOrigin, clauses loggedStatement, why string) {
+func (w *rangeReader) alter(t *loggedTable, origin statementOrigin, clauses loggedStatement, why string) {
 	f := w.followed(t)
 	a := &alteration{shape: f.shape.clone(), flavor: w.log.flavor, sqlMode: origin.sqlMode}
 	if t.mark.At == "" { // only a history has a position in its mark
@@ -75,7 +75,7 @@ func (w *windowReader) alter(t *loggedTable, origin statementOrigin, clauses log
 }
 
 // gapInCascades takes the place of followCascades for the rows of a table whose columns are unknown.
-func (w *windowReader) gapInCascades(t *loggedTable, op cdc.Op) {
+func (w *rangeReader) gapInCascades(t *loggedTable, op cdc.Op) {
 	for _, c := range t.children {
 		if op == cdc.Delete && c.onDelete || op == cdc.Update && c.onUpdate {
 			w.gap(c.child, cascadeGap(t))

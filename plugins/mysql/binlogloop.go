@@ -34,7 +34,7 @@ func (l *binlog) Probe(ctx context.Context) (cdc.Probe, error) {
 
 // readLoop finds the ends of the transactions among the events, and the start of each table.
 type readLoop struct {
-	*windowReader
+	*rangeReader
 	// ahead has the starts on this server and the end of the request, as far as they are ahead. The log must have their files.
 	ahead []knownPosition
 	// failovers has the starts on other servers, until the end of the request has proved them.
@@ -68,7 +68,7 @@ func (l *binlog) Read(ctx context.Context, r cdc.Request, sink cdc.Sink) error {
 	if l.server() != end.server {
 		return changelog.ErrFailoverJustNow
 	}
-	loop := &readLoop{windowReader: l.newWindowReader(r.Tables, sink)}
+	loop := &readLoop{rangeReader: l.newRangeReader(r.Tables, sink)}
 	loop.isStream = r.IsStream
 	loop.currentPosition = loop.position
 	err := loop.run(ctx, end, r.Until == "")

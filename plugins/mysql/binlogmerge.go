@@ -9,7 +9,7 @@ import (
 
 // A MERGE table has the rows of some MyISAM tables. The log shows a change through it only under its own name.
 
-// mergeTables is what a windowReader knows of such tables.
+// mergeTables is what a rangeReader knows of such tables.
 type mergeTables struct {
 	// parts are the MyISAM tables of the log range. Without any, the rest stays empty.
 	parts []*loggedTable
@@ -21,7 +21,7 @@ type mergeTables struct {
 
 const partEngine, mergeEngine = "myisam", "mrg_myisam"
 
-func (w *windowReader) engineOf(ctx context.Context, name sqlconn.Table) (string, error) {
+func (w *rangeReader) engineOf(ctx context.Context, name sqlconn.Table) (string, error) {
 	engine, ok := w.merges.engines[name]
 	if ok {
 		return engine, nil
@@ -41,7 +41,7 @@ func mergeGap(name sqlconn.Table) string {
 }
 
 // noteMapped follows each table map. The server maps a MERGE table, and then its parts, which have as many columns.
-func (w *windowReader) noteMapped(ctx context.Context, name sqlconn.Table, columns int) error {
+func (w *rangeReader) noteMapped(ctx context.Context, name sqlconn.Table, columns int) error {
 	if len(w.merges.parts) == 0 {
 		return nil
 	}
@@ -67,7 +67,7 @@ func (w *windowReader) noteMapped(ctx context.Context, name sqlconn.Table, colum
 
 // noteTruncated follows each TRUNCATE, which empties all parts of a MERGE table. An unknown table counts only in its own
 // database, because the account rarely sees the others.
-func (w *windowReader) noteTruncated(ctx context.Context, name sqlconn.Table) error {
+func (w *rangeReader) noteTruncated(ctx context.Context, name sqlconn.Table) error {
 	if len(w.merges.parts) == 0 {
 		return nil
 	}

@@ -53,7 +53,7 @@ func columnBound(function, bound string) (value string, ok bool) {
 }
 
 // addPartitionChange passes the clauses of an ALTER TABLE to a sink that follows partitions. It reports whether they do no more.
-func (w *windowReader) addPartitionChange(t *loggedTable, s loggedStatement) (isAll bool, _ error) {
+func (w *rangeReader) addPartitionChange(t *loggedTable, s loggedStatement) (isAll bool, _ error) {
 	needsGap := func(place int) bool { return !w.tables[place].FollowsPartitions }
 	if len(w.places[t]) == 0 || slices.ContainsFunc(w.places[t], needsGap) || !s.has("PARTITION", "PARTITIONING") {
 		return false, nil

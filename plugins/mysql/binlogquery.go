@@ -13,7 +13,7 @@ import (
 
 // The log has a statement as its client has sent it. This file reads it with the settings of that client's session.
 
-func (w *windowReader) addQuery(ctx context.Context, e event) error {
+func (w *rangeReader) addQuery(ctx context.Context, e event) error {
 	q, err := w.log.readQuery(ctx, e)
 	if err != nil {
 		return err

@@ -11,7 +11,7 @@ import (
 // statementReach finds the tables that a statement in place of rows can have changed: those that it names, and those
 // behind their triggers and views.
 type statementReach struct {
-	w      *windowReader
+	w      *rangeReader
 	origin statementOrigin
 	seen   map[namedTable]bool
 	// written may have changed. If doubt says why, any other table may have too.
@@ -22,7 +22,7 @@ type statementReach struct {
 const statementGap = "the log has a statement in place of its rows (binlog_format)"
 
 // addRowStatement gives a gap to the tables that a statement can reach.
-func (w *windowReader) addRowStatement(ctx context.Context, origin statementOrigin, s loggedStatement) error {
+func (w *rangeReader) addRowStatement(ctx context.Context, origin statementOrigin, s loggedStatement) error {
 	r := &statementReach{w: w, origin: origin, seen: map[namedTable]bool{}}
 	if origin.sqlMode&modeOracle != 0 { // a call needs no parentheses there
 		r.doubt = "weft cannot read it"
@@ -96,7 +96,7 @@ type reachedTable struct {
 
 // reachedTable asks the catalogue once for each table. Only the log after the statement can tell whether that answer
 // held for the statement too.
-func (w *windowReader) reachedTable(ctx context.Context, name sqlconn.Table, at logPosition) (*reachedTable, error) {
+func (w *rangeReader) reachedTable(ctx context.Context, name sqlconn.Table, at logPosition) (*reachedTable, error) {
 	if t := w.statements.reached[name]; t != nil {
 		return t, nil
 	}

@@ -12,9 +12,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// newWindowReader takes tables that Inspect has seen.
-func (l *binlog) newWindowReader(tables []cdc.TableRequest, sink cdc.Sink) *windowReader {
-	w := &windowReader{log: l, sink: sink, tables: tables, isBeforeStart: make([]bool, len(tables)),
+// newRangeReader takes tables that Inspect has seen.
+func (l *binlog) newRangeReader(tables []cdc.TableRequest, sink cdc.Sink) *rangeReader {
+	w := &rangeReader{log: l, sink: sink, tables: tables, isBeforeStart: make([]bool, len(tables)),
 		places: map[*loggedTable][]int{}, maps: map[[6]byte]*tableMap{}, known: map[*loggedTable]*tableMap{},
 		hasGap: map[*loggedTable]bool{}, prepared: map[string]bool{}, passed: map[*loggedTable]bool{},
 		merges: mergeTables{mapped: map[sqlconn.Table]int{}, engines: map[sqlconn.Table]string{}}}
@@ -28,8 +28,8 @@ func (l *binlog) newWindowReader(tables []cdc.TableRequest, sink cdc.Sink) *wind
 	return w
 }
 
-// windowReader turns events into changes.
-type windowReader struct {
+// rangeReader turns events into changes.
+type rangeReader struct {
 	log      *binlog
 	sink     cdc.Sink
 	stream   *eventStream
@@ -56,7 +56,7 @@ type windowReader struct {
 	maps   map[[6]byte]*tableMap
 }
 
-func (w *windowReader) handle(ctx context.Context, e event) error {
+func (w *rangeReader) handle(ctx context.Context, e event) error {
 	switch kind := e.kind(); {
 	case kind == eventTableMap:
 		return w.addTableMap(ctx, e)
@@ -90,7 +90,7 @@ func (e event) beginsTransaction() bool {
 }
 
 // begin starts a transaction. One without a plain GTID is named by its offset.
-func (w *windowReader) begin(e event, id gtidRange, hasID bool) {
+func (w *rangeReader) begin(e event, id gtidRange, hasID bool) {
 	clear(w.maps)
 	clear(w.merges.mapped)
 	c, p := &w.change, e.body().p
@@ -106,7 +106,7 @@ func (w *windowReader) begin(e event, id gtidRange, hasID bool) {
 }
 
 // gap also reaches the tables into which the unknown changes may have cascaded.
-func (w *windowReader) gap(t *loggedTable, why string) {
+func (w *rangeReader) gap(t *loggedTable, why string) {
 	if t == nil || w.hasGap[t] {
 		return
 	}
@@ -119,7 +119,7 @@ func (w *windowReader) gap(t *loggedTable, why string) {
 	}
 }
 
-func (w *windowReader) gapInAll(why string) {
+func (w *rangeReader) gapInAll(why string) {
 	for t, places := range w.places {
 		w.hasGap[t] = true
 		for _, place := range places {
@@ -128,7 +128,7 @@ func (w *windowReader) gapInAll(why string) {
 	}
 }
 
-func (w *windowReader) gapInTransaction(why string) {
+func (w *rangeReader) gapInTransaction(why string) {
 	for _, m := range w.maps {
 		if m != nil {
 			w.gap(m.table, why)
@@ -136,7 +136,7 @@ func (w *windowReader) gapInTransaction(why string) {
 	}
 }
 
-func (w *windowReader) add(t *loggedTable) error {
+func (w *rangeReader) add(t *loggedTable) error {
 	for _, place := range w.places[t] {
 		if w.isBeforeStart[place] {
 			continue
@@ -151,7 +151,7 @@ func (w *windowReader) add(t *loggedTable) error {
 // addTableMap reads:
 //
 //	| table id, 6 | flags, 2 | length | schema | 0 | length | table | 0 | columns |
-func (w *windowReader) addTableMap(ctx context.Context, e event) error {
+func (w *rangeReader) addTableMap(ctx context.Context, e event) error {
 	s := e.body()
 	id := s.bytes(8)
 	schema := string(s.bytes(s.uint8()))
@@ -173,7 +173,7 @@ func (w *windowReader) addTableMap(ctx context.Context, e event) error {
 // addRows reads an event of the kind whose first type is given:
 //
 //	| table id, 6 | flags, 2 | more, in version 2 | columns | those in the image, twice in an update | images |
-func (w *windowReader) addRows(e event, first byte) (err error) {
+func (w *rangeReader) addRows(e event, first byte) (err error) {
 	const noForeignKeyChecks = 2
 	s, c := e.body(), &w.change
 	id := s.bytes(6)

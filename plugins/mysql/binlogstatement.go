@@ -12,7 +12,7 @@ import (
 
 // This file finds out which tables a statement in the log may have changed.
 
-// windowStatements is what a windowReader has learned from statements. The zero value is ready.
+// windowStatements is what a rangeReader has learned from statements. The zero value is ready.
 type windowStatements struct {
 	followed      map[*loggedTable]*followedTable
 	reached       map[sqlconn.Table]*reachedTable
@@ -38,7 +38,7 @@ func (s loggedStatement) withoutSettings() (statement, settings loggedStatement)
 	return s, nil
 }
 
-func (w *windowReader) addStatement(ctx context.Context, origin statementOrigin, s loggedStatement) error {
+func (w *rangeReader) addStatement(ctx context.Context, origin statementOrigin, s loggedStatement) error {
 	s, settings := s.withoutSettings()
 	if settings.has("SQL_MODE") {
 		origin.sqlMode = origin.sqlMode&^modesStrict | modePadChar
@@ -65,11 +65,11 @@ func (w *windowReader) addStatement(ctx context.Context, origin statementOrigin,
 }
 
 // nameAt reads the name of a table.
-func (w *windowReader) nameAt(s *loggedStatement, database string) sqlconn.Table {
+func (w *rangeReader) nameAt(s *loggedStatement, database string) sqlconn.Table {
 	return w.checkedName(s.name(database))
 }
 
-func (w *windowReader) checkedName(schema, name string) sqlconn.Table {
+func (w *rangeReader) checkedName(schema, name string) sqlconn.Table {
 	if !utf8.ValidString(schema + name) {
 		w.gapInAll("the log has a statement that names a table in another character set")
 	}
@@ -77,13 +77,13 @@ func (w *windowReader) checkedName(schema, name string) sqlconn.Table {
 }
 
 // gapAt is gap for any table that a statement names.
-func (w *windowReader) gapAt(name sqlconn.Table, why string) {
+func (w *rangeReader) gapAt(name sqlconn.Table, why string) {
 	w.forgetShadow(name)
 	w.gap(w.log.tables[name], why)
 }
 
 // addTruncate notes that TRUNCATE does not reach the shadow tables.
-func (w *windowReader) addTruncate(ctx context.Context, name sqlconn.Table) error {
+func (w *rangeReader) addTruncate(ctx context.Context, name sqlconn.Table) error {
 	if err := w.noteTruncated(ctx, name); err != nil {
 		return err
 	}
@@ -97,7 +97,7 @@ func (w *windowReader) addTruncate(ctx context.Context, name sqlconn.Table) erro
 }
 
 // addXA notices the commit of a transaction whose rows an earlier log range had.
-func (w *windowReader) addXA(s loggedStatement) {
+func (w *rangeReader) addXA(s loggedStatement) {
 	verb, id := strings.ToUpper(s.identifier()), ""
 	for _, t := range s {
 		id += t.Text
@@ -114,7 +114,7 @@ func (w *windowReader) addXA(s loggedStatement) {
 var objectKinds = strings.Fields("TABLE TABLES DATABASE SCHEMA INDEX VIEW TRIGGER PROCEDURE FUNCTION PACKAGE EVENT USER ROLE SEQUENCE SERVER " +
 	"TABLESPACE INSTANCE REFERENCE RESOURCE TEMPORARY")
 
-func (w *windowReader) addDefinition(ctx context.Context, origin statementOrigin, s loggedStatement) error {
+func (w *rangeReader) addDefinition(ctx context.Context, origin statementOrigin, s loggedStatement) error {
 	clear(w.merges.engines)
 	if w.mayConcern(origin.database, s) {
 		w.sink.Redefined()
@@ -187,7 +187,7 @@ func (s loggedStatement) listedNames(database string) (names []sqlconn.Table) {
 }
 
 // addAlter takes ALTER TABLE from the name of the table on.
-func (w *windowReader) addAlter(origin statementOrigin, s loggedStatement, ignoresErrors bool, why string) error {
+func (w *rangeReader) addAlter(origin statementOrigin, s loggedStatement, ignoresErrors bool, why string) error {
 	name := w.nameAt(&s, origin.database)
 	if isAll, err := w.addPartitionChange(w.log.tables[name], s); isAll || err != nil {
 		return err
@@ -212,7 +212,7 @@ func (w *windowReader) addAlter(origin statementOrigin, s loggedStatement, ignor
 	return nil
 }
 
-func (w *windowReader) addUniqueKey(t *loggedTable) {
+func (w *rangeReader) addUniqueKey(t *loggedTable) {
 	if t == nil {
 		return
 	}
@@ -223,7 +223,7 @@ func (w *windowReader) addUniqueKey(t *loggedTable) {
 }
 
 // mayConcern reports whether a definition may have created or altered a table in a schema that is read.
-func (w *windowReader) mayConcern(database string, s loggedStatement) bool {
+func (w *rangeReader) mayConcern(database string, s loggedStatement) bool {
 	if s.has("TEMPORARY") || !s.has("TABLE", "TABLES", "INDEX", "VIEW", "DATABASE", "SCHEMA") {
 		return false
 	}

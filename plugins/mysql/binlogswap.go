@@ -25,7 +25,7 @@ const perconaTriggers = 3
 const ghostSwap = "rename /* gh-ost */ table "
 
 // originalOf returns the table with a history for which a tool would choose this name, with this end.
-func (w *windowReader) originalOf(name sqlconn.Table, suffix string) *loggedTable {
+func (w *rangeReader) originalOf(name sqlconn.Table, suffix string) *loggedTable {
 	stem, ok := strings.CutSuffix(name.Name, suffix)
 	for ok {
 		stem, ok = strings.CutPrefix(stem, "_") // a tool adds underscores until the name is free
@@ -41,7 +41,7 @@ func (w *windowReader) originalOf(name sqlconn.Table, suffix string) *loggedTabl
 const perconaSuffix, ghostSuffix = "_new", "_gho"
 
 // shadowAt returns the shadow table with a name, and the list that has it. Both are nil if there is none.
-func (w *windowReader) shadowAt(name sqlconn.Table) (*shadowTable, map[string]*shadowTable) {
+func (w *rangeReader) shadowAt(name sqlconn.Table) (*shadowTable, map[string]*shadowTable) {
 	for _, suffix := range []string{perconaSuffix, ghostSuffix} {
 		if t := w.originalOf(name, suffix); t != nil {
 			shadows := w.followed(t).shadows
@@ -51,13 +51,13 @@ func (w *windowReader) shadowAt(name sqlconn.Table) (*shadowTable, map[string]*s
 	return nil, nil
 }
 
-func (w *windowReader) forgetShadow(name sqlconn.Table) {
+func (w *rangeReader) forgetShadow(name sqlconn.Table) {
 	_, shadows := w.shadowAt(name)
 	delete(shadows, name.Name)
 }
 
 // addCreatedTable notices the first steps of a tool. pt-online-schema-change repeats the definition of the original.
-func (w *windowReader) addCreatedTable(database string, name sqlconn.Table, rest loggedStatement) {
+func (w *rangeReader) addCreatedTable(database string, name sqlconn.Table, rest loggedStatement) {
 	w.forgetShadow(name)
 	if t := w.originalOf(name, perconaSuffix); t != nil {
 		f := w.followed(t)
@@ -70,7 +70,7 @@ func (w *windowReader) addCreatedTable(database string, name sqlconn.Table, rest
 }
 
 // alterShadow judges an ALTER TABLE as if the original got it.
-func (w *windowReader) alterShadow(origin statementOrigin, name sqlconn.Table, clauses loggedStatement) {
+func (w *rangeReader) alterShadow(origin statementOrigin, name sqlconn.Table, clauses loggedStatement) {
 	shadow, shadows := w.shadowAt(name)
 	if shadow == nil {
 		return
@@ -83,7 +83,7 @@ func (w *windowReader) alterShadow(origin statementOrigin, name sqlconn.Table, c
 }
 
 // addCreatedTrigger takes the statement from the name of the trigger on.
-func (w *windowReader) addCreatedTrigger(database string, s loggedStatement) {
+func (w *rangeReader) addCreatedTrigger(database string, s loggedStatement) {
 	_, trigger := s.name(database)
 	if !strings.HasPrefix(trigger, "pt_osc_") || !s.has("INTO", "FROM") {
 		return
@@ -97,7 +97,7 @@ func (w *windowReader) addCreatedTrigger(database string, s loggedStatement) {
 }
 
 // addDroppedTrigger forgets a shadow table that no longer gets the changes of its original.
-func (w *windowReader) addDroppedTrigger(database string, s loggedStatement) {
+func (w *rangeReader) addDroppedTrigger(database string, s loggedStatement) {
 	schema, trigger := s.name(database)
 	for t := range w.places {
 		if t.name.Schema == w.log.nameOf(schema, "").Schema {
@@ -107,7 +107,7 @@ func (w *windowReader) addDroppedTrigger(database string, s loggedStatement) {
 }
 
 // swap reports whether the names of RENAME TABLE put a shadow table in the place of its original.
-func (w *windowReader) swap(origin statementOrigin, names []sqlconn.Table) bool {
+func (w *rangeReader) swap(origin statementOrigin, names []sqlconn.Table) bool {
 	if len(names) != 4 || names[0] != names[3] || names[0].Schema != names[2].Schema || w.log.tables[names[0]] == nil {
 		return false
 	}

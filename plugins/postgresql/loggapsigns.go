@@ -22,7 +22,7 @@ type gapSigns struct {
 
 // noteDescribed follows each description of a relation. The server sends one before its first change, and again after
 // an ALTER TABLE.
-func (w *windowReader) noteDescribed(oid uint32) {
+func (w *rangeReader) noteDescribed(oid uint32) {
 	if w.isStream { // only a history asks
 		return
 	}

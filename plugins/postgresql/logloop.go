@@ -73,7 +73,7 @@ func (l *changeLog) nextPoll(ctx context.Context, r cdc.Request, sink cdc.Sink) 
 
 // readLoop finds the ends of the transactions, and proves that the log continues the positions of the tables.
 type readLoop struct {
-	*windowReader
+	*rangeReader
 	log *changeLog
 	// end is the end of the request. The proofs must be complete there.
 	end logPosition
@@ -95,7 +95,7 @@ type readLoop struct {
 var errNoMarker = &cdc.LostError{Why: "the log lacks the mark of the last run: the source was restored"}
 
 func (l *changeLog) newReadLoop(ctx context.Context, r cdc.Request, sink cdc.Sink) (_ *readLoop, err error) {
-	s := &readLoop{windowReader: l.newWindowReader(r, sink), log: l, end: parseLogPosition(r.End), stopsAtEnd: r.Until != ""}
+	s := &readLoop{rangeReader: l.newRangeReader(r, sink), log: l, end: parseLogPosition(r.End), stopsAtEnd: r.Until != ""}
 	s.currentPosition = s.position
 	for i, t := range r.Tables {
 		from, seen := parseLogPosition(t.From), parseLogPosition(t.Seen)

@@ -11,8 +11,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// windowReader turns the messages of pgoutput into changes (PostgreSQL, "Logical Replication Message Formats").
-type windowReader struct {
+// rangeReader turns the messages of pgoutput into changes (PostgreSQL, "Logical Replication Message Formats").
+type rangeReader struct {
 	sink      cdc.Sink
 	tables    []*loggedTable
 	relations map[uint32]*relation
@@ -34,9 +34,9 @@ type windowReader struct {
 	open, invisible []string
 }
 
-// newWindowReader takes tables that Inspect has seen.
-func (l *changeLog) newWindowReader(r cdc.Request, sink cdc.Sink) *windowReader {
-	w := &windowReader{sink: sink, relations: map[uint32]*relation{}, starts: make([]cdc.Offset, len(r.Tables)), isStream: r.IsStream, isEndless: r.Until == ""}
+// newRangeReader takes tables that Inspect has seen.
+func (l *changeLog) newRangeReader(r cdc.Request, sink cdc.Sink) *rangeReader {
+	w := &rangeReader{sink: sink, relations: map[uint32]*relation{}, starts: make([]cdc.Offset, len(r.Tables)), isStream: r.IsStream, isEndless: r.Until == ""}
 	for i, t := range r.Tables {
 		w.tables = append(w.tables, l.tables[t.Table])
 		for _, oid := range l.tables[t.Table].leaves {
@@ -50,7 +50,7 @@ func (l *changeLog) newWindowReader(r cdc.Request, sink cdc.Sink) *windowReader 
 }
 
 // isBeforeStart reports whether a table has the current transaction already.
-func (w *windowReader) isBeforeStart(table int) bool {
+func (w *rangeReader) isBeforeStart(table int) bool {
 	return offsetBefore(w.commitLSN) < w.starts[table]
 }
 
@@ -68,7 +68,7 @@ type relation struct {
 	isReordered bool
 }
 
-func (w *windowReader) handle(m *logMessage) (err error) {
+func (w *rangeReader) handle(m *logMessage) (err error) {
 	switch kind := m.byte(); kind {
 	case 'B':
 		w.commitLSN = m.uint64()
@@ -110,7 +110,7 @@ func (w *windowReader) handle(m *logMessage) (err error) {
 }
 
 // meet removes a position of the current transaction from those that are unmet.
-func (w *windowReader) meet(lsn uint64, isAfter bool) {
+func (w *rangeReader) meet(lsn uint64, isAfter bool) {
 	w.unmet = slices.DeleteFunc(w.unmet, func(p logPosition) bool { return p.lsn == lsn && p.isAfter == isAfter && p.isMarker(&w.change) })
 }
 
@@ -167,7 +167,7 @@ func (r *relation) fits(t *loggedTable) bool {
 	return r.isChecked
 }
 
-func (w *windowReader) addRow(op cdc.Op, m *logMessage) error {
+func (w *rangeReader) addRow(op cdc.Op, m *logMessage) error {
 	r, c := w.relations[m.uint32()], &w.change
 	if r == nil || !w.isInside {
 		return nil
@@ -195,7 +195,7 @@ func (w *windowReader) addRow(op cdc.Op, m *logMessage) error {
 	return nil
 }
 
-func (w *windowReader) addTruncate(m *logMessage) error {
+func (w *rangeReader) addTruncate(m *logMessage) error {
 	if !w.isInside {
 		return nil
 	}

@@ -64,14 +64,14 @@ func checkFailover(t *testing.T, r replication) {
 		return r.isReady == nil || r.isReady()
 	})
 
-	r.primary.Exec("UPDATE kept SET n = 3 WHERE id = 2", "ALTER TABLE ahead ADD added int")
+	r.primary.Exec("UPDATE kept SET n = 3 WHERE id = 2", "ALTER TABLE ahead ADD added int DEFAULT 7") // the default needs a comparison
 	failOver := sync.OnceFunc(func() {
 		r.catchUp()
 		r.promote()
 		r.primary.Exec("INSERT INTO ahead (id) VALUES (9)", "INSERT INTO lost VALUES (9, 9)")
 	})
 	requests.BeforeRequest(func(piece []byte) {
-		if bytes.Contains(piece, []byte("ALTER TABLE")) { // the window has ended, and no row is read yet
+		if bytes.Contains(piece, []byte("ALTER TABLE")) { // the log range has ended, and no row is read yet
 			failOver()
 		}
 	})

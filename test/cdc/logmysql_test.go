@@ -69,7 +69,7 @@ func checkBinlogEvents(t *testing.T, server *cluster.Database) (source, target *
 	follows(source, target, logCase{"DO 0", "XA"})
 	late.Exec("XA COMMIT 'c'")
 	follows(source, target, logCase{"DO 0", "XA"},
-		logCase{"ALTER TABLE t DROP FOREIGN KEY up; ALTER TABLE t PARTITION BY RANGE (id) (PARTITION low VALUES LESS THAN (5), PARTITION high VALUES LESS THAN MAXVALUE)", "ALTER TABLE"},
+		logCase{"ALTER TABLE t DROP FOREIGN KEY up; ALTER TABLE t PARTITION BY RANGE (id) (PARTITION low VALUES LESS THAN (5), PARTITION high VALUES LESS THAN MAXVALUE)", ""},
 		increment,
 		logCase{"/* tidy */ alter table `" + source.Name + "` . t /*!50100 drop partition low */", "ALTER TABLE"},
 		logCase{"CREATE TABLE ghost LIKE t; INSERT INTO ghost VALUES (7, 7); RENAME TABLE t TO gone, ghost TO t", "RENAME TABLE"})

@@ -20,8 +20,9 @@ func TestPythonStaticcheck(t *testing.T) {
 		t.Fatal(err)
 	}
 	cache := filepath.Join(filepath.Dir(python), "..", "checked")
-	servers := filepath.Join(root, "test", "cluster")
-	peer := filepath.Join(root, "test", "copy", "formats", "peers", "peer.py")
+	// The checks run in folder, so these paths begin there.
+	servers := filepath.Join("..", "..", "test", "cluster")
+	peer := filepath.Join("..", "..", "test", "copy", "formats", "peers", "peer.py")
 	checks := [][]string{
 		{"ruff", "format", "--check", "--cache-dir", cache, "--config", "pyproject.toml", ".", servers, peer},
 		{"ruff", "check", "--cache-dir", cache, "--config", "pyproject.toml", ".", servers, peer},
