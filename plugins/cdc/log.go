@@ -71,6 +71,7 @@ func (Defaults) Retention(context.Context) (Retention, error) { return Retention
 // Close does nothing, as befits a Log that uses the connection of its reader.
 func (Defaults) Close() error { return nil }
 
+//lint:ignore U1000 Nothing calls it. It only makes each Log embed Defaults.
 func (Defaults) embedsDefaults() {}
 
 // Probe is the state of a source at one moment.

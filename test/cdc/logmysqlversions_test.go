@@ -30,7 +30,7 @@ func TestSyncByLogOfMySQL(t *testing.T) {
 			source, target := checkBinlogEvents(t, server)
 			if version != cluster.MySQL57 {
 				follows(source, target,
-					logCase{"ALTER TABLE t ADD INDEX ((n + 1)), ADD j json; UPDATE t SET j = JSON_ARRAY(1, repeat('x', 200))", "columns"},
+					logCase{"ALTER TABLE t ADD INDEX ((n + 1)), ADD j json; UPDATE t SET j = JSON_ARRAY(1, repeat('x', 200))", ""},
 					logCase{inSession("binlog_transaction_compression", "ON", increment.change), ""},
 					logCase{inSession("binlog_row_value_options", "PARTIAL_JSON", "UPDATE t SET j = JSON_SET(j, '$[0]', 2)"), "JSON"})
 			}
