@@ -62,6 +62,8 @@ type member struct {
 	Lineage string
 	Horizon int64
 	Filled  []string
+	// LastColumn is the highest number that a column has had, also a dropped one.
+	LastColumn int
 	// Altered is the transaction that has last changed its row in pg_class.
 	Altered uint32
 	// IndexesAltered are the transactions that have last changed the rows of its indexes in pg_class.
@@ -117,7 +119,7 @@ const membersQuery = `WITH RECURSIVE member (place, oid, attached, isDetaching) 
 		(SELECT json_object_agg(attname, to_jsonb(a)->>'attgenerated') FROM pg_attribute a
 			WHERE attrelid = c.oid AND atthasdef AND NOT attisdropped AND to_jsonb(a)->>'attgenerated' <> '') AS generated,
 		to_jsonb(p)->>'pubgencols' = 's' AS publishesStored, %[6]s AS lineage, txid_snapshot_xmin(txid_current_snapshot()) AS horizon,
-		(SELECT array_agg(attname) FROM pg_attribute WHERE attrelid = c.oid AND atthasmissing) AS filled, c.xmin::text::bigint AS altered,
+		(SELECT array_agg(attname) FROM pg_attribute WHERE attrelid = c.oid AND atthasmissing) AS filled, relnatts AS lastColumn, c.xmin::text::bigint AS altered,
 		(SELECT array_agg(i.xmin::text) FROM pg_index JOIN pg_class i ON i.oid = indexrelid WHERE indrelid = c.oid) AS indexesAltered,
 		EXISTS (SELECT FROM pg_index JOIN pg_class i ON i.oid = indexrelid
 			WHERE indrelid = c.oid AND i.relfilenode::bigint = c.relfilenode::bigint + 1) AS hasIndexInNextFile,

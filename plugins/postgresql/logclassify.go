@@ -1,6 +1,7 @@
 package postgresql
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -24,6 +25,8 @@ type fileNotes struct {
 	Lineage string `json:"lineage,omitempty"`
 	// Horizon is the oldest transaction that had not ended.
 	Horizon int64 `json:"horizon"`
+	// LastColumn is the highest number that a column has had. It is 0 in the notes of weft 0.5.0.
+	LastColumn int `json:"last_column,omitempty"`
 }
 
 // lineageQuery gives fileNotes.Lineage for the table c, which a publication may list as r. ALTER TABLE replaces the TOAST
@@ -43,7 +46,7 @@ func (l *changeLog) ClassifyDDL(ctx context.Context, t cdc.Table, part *changelo
 	notes, earlierNotes := map[string]fileNotes{}, map[string]fileNotes{}
 	_ = json.Unmarshal(earlier.Notes, &earlierNotes) // without notes no rewrite is harmless
 	for _, m := range j.members {
-		notes[fileFact(m)] = fileNotes{m.Lineage, m.Horizon}
+		notes[fileFact(m)] = fileNotes{m.Lineage, m.Horizon, m.LastColumn}
 		if m.isStranger(j.earlier) {
 			j.signs.strangers = append(j.signs.strangers, m.OID)
 		}
@@ -57,7 +60,7 @@ func (l *changeLog) ClassifyDDL(ctx context.Context, t cdc.Table, part *changelo
 	v.Dropped = j.dropped
 	v.Harmless, v.FollowsGap = j.harmless, j.signs.follow
 	if len(j.earlier) > 0 && part.GapSince(earlier.State, j.harmless) == "" {
-		v.Gap = j.classifyExcusedFiles(earlierNotes, l.tables[t].truncations)
+		v.Gap = cmp.Or(j.classifyExcusedFiles(earlierNotes, l.tables[t].truncations), j.findPassingColumn(earlierNotes))
 	}
 	v.Notes, err = json.Marshal(notes)
 	return v, err
@@ -125,6 +128,17 @@ func (j *classification) classifyExcusedFiles(earlierNotes map[string]fileNotes,
 		}
 	}
 	return ""
+}
+
+// findPassingColumn looks for a column that was added and dropped since the mark. The catalog has lost its name, so its
+// values in the log could be taken for those of a new column.
+func (j *classification) findPassingColumn(earlierNotes map[string]fileNotes) (gap string) {
+	root := j.members[0]
+	before := earlierNotes[fileFact(root)].LastColumn
+	if before == 0 || len(j.added) == 0 || j.part.Changes == 0 || root.LastColumn-before <= len(j.added) {
+		return ""
+	}
+	return "a column was added and dropped again, so the values of a new column in the log may belong to that one"
 }
 
 // classifyAddedColumns accepts a column that has got its default later. That has given no row a value.

@@ -132,19 +132,33 @@ func (r *relation) describe(m *logMessage) {
 	r.layout = layout.String()
 }
 
-// hasColumnOrder reports whether a layout lists the current columns of a member in their order. It ignores other names.
+// hasColumnOrder reports whether the names in a layout can mean the columns that a member has now. They must be in the order
+// of the catalog. An earlier column may be missing only beside an unknown name, which it may have had.
 func (t *loggedTable) hasColumnOrder(oid uint32, layout string) bool {
 	at := slices.IndexFunc(t.members, func(m member) bool { return m.OID == oid })
 	if at < 0 {
 		return true
 	}
+	m, names := t.members[at], strings.Split(strings.TrimSuffix(layout, "\x00"), "\x00")
 	var numbers []int
-	for name := range strings.SplitSeq(layout, "\x00") {
-		if fact, exists := t.members[at].Columns[columnFact+name]; exists {
+	for _, name := range names {
+		if fact, exists := m.Columns[columnFact+name]; exists {
 			numbers = append(numbers, parseColumnDigest(fact.Digest).number)
 		}
 	}
-	return slices.IsSorted(numbers)
+	if !slices.IsSorted(numbers) {
+		return false
+	}
+	if len(numbers) < len(names) {
+		return true
+	}
+	for _, fact := range m.Columns {
+		c := parseColumnDigest(fact.Digest)
+		if _, isLogged := slices.BinarySearch(numbers, c.number); !isLogged && c.generated == "" && c.number < numbers[len(numbers)-1] {
+			return false
+		}
+	}
+	return true
 }
 
 // fits reports whether the relation has the columns that Inspect has found. The log may lack generated ones.

@@ -153,3 +153,15 @@ func TestHistoryOfAChildStopsOnlyIfARowCascades(t *testing.T) {
 	source.Exec("DELETE FROM parent WHERE id = 2", "ALTER TABLE child DROP FOREIGN KEY up")
 	run(1, "cascaded")
 }
+
+func TestHistoryStopsAtAColumnThatHasTakenTheNameOfAnother(t *testing.T) {
+	for name, removal := range map[string]string{"dropped": "DROP a", "renamed": "RENAME a TO old"} {
+		t.Run(name, func(t *testing.T) {
+			source, target := dbrig.NewLoggedPostgres(t).Exec(dbrig.NumberedTable, "INSERT INTO t VALUES (1, 1)"), dbrig.NewSQLite(t)
+			history := dbrig.NewUser(t, nil).HistoryOf(source.URL(), target.URL())
+			history(0, "SUCCEEDED")
+			source.Exec("ALTER TABLE t ADD a int; UPDATE t SET a = 7; ALTER TABLE t " + removal + "; ALTER TABLE t ADD a int")
+			history(2, "gap")
+		})
+	}
+}
