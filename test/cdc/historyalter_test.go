@@ -155,13 +155,14 @@ func TestHistoryOfAChildStopsOnlyIfARowCascades(t *testing.T) {
 }
 
 func TestHistoryStopsAtAColumnThatHasTakenTheNameOfAnother(t *testing.T) {
-	for name, removal := range map[string]string{"dropped": "DROP a", "renamed": "RENAME a TO old"} {
-		t.Run(name, func(t *testing.T) {
+	// The exit code is 1 if the run has written changes before the gap.
+	for removal, code := range map[string]int{"DROP a": 1, "RENAME a TO old": 2} {
+		t.Run(removal, func(t *testing.T) {
 			source, target := dbrig.NewLoggedPostgres(t).Exec(dbrig.NumberedTable, "INSERT INTO t VALUES (1, 1)"), dbrig.NewSQLite(t)
 			history := dbrig.NewUser(t, nil).HistoryOf(source.URL(), target.URL())
 			history(0, "SUCCEEDED")
 			source.Exec("ALTER TABLE t ADD a int; UPDATE t SET a = 7; ALTER TABLE t " + removal + "; ALTER TABLE t ADD a int")
-			history(2, "gap")
+			history(code, "gap")
 		})
 	}
 }

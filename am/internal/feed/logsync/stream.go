@@ -67,7 +67,9 @@ func (s *Sync) noteStreamed(in *inspection, all ways, streamed []int) {
 	for _, i := range streamed {
 		part := in.Parts[s.tables[i].name]
 		s.wasCurrent[part.From] = true
-		in.stored[i].FollowMaintenance(part.TableState)
+		if all[i].action.Maintenance != nil { // only then has the stream stored the new digests
+			in.stored[i].FollowMaintenance(part.TableState)
+		}
 		part.From, part.Seen = in.End, cdc.Position(in.stored[i].Log.Seen)
 		all.tell(i, decide.Streamed{})
 	}
