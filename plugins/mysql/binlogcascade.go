@@ -76,6 +76,27 @@ func (w *rangeReader) gapInUnfollowed(t *loggedTable) {
 	}
 }
 
+// gapInOtherPositions follows a cascade from a table on, while the tables of a read have different positions. A child gets a
+// gap if only it or only its parent has this transaction already. The sink would miss its rows, or delete later ones.
+func (w *rangeReader) gapInOtherPositions(t *loggedTable, isVisited map[*loggedTable]bool) {
+	if isVisited[t] {
+		return
+	}
+	isVisited[t] = true
+	for _, rule := range t.deleteRules {
+		if w.needsTransaction(t) != w.needsTransaction(rule.child) {
+			w.gap(rule.child, cascadeGap(t))
+		} else if !rule.SetsNull {
+			w.gapInOtherPositions(rule.child, isVisited)
+		}
+	}
+}
+
+// needsTransaction reports whether the sink gets the changes of a table in the current transaction.
+func (w *rangeReader) needsTransaction(t *loggedTable) bool {
+	return slices.ContainsFunc(w.places[t], func(i int) bool { return !w.isBeforeStart[i] })
+}
+
 // changesMore reports whether a NULL in the columns may change a computed column, or cascade further.
 func (r *deleteRule) changesMore() bool {
 	isCleared := func(c cascade) bool {
@@ -90,6 +111,9 @@ func (w *rangeReader) followCascades(m *tableMap, checksKeys bool) {
 	if w.change.Op == cdc.Delete && len(m.table.deleteRules) > 0 && w.followsFrom(m.table) {
 		if w.change.Cascades = checksKeys; checksKeys {
 			w.gapInUnfollowed(m.table)
+		}
+		if checksKeys && slices.Contains(w.isBeforeStart, true) {
+			w.gapInOtherPositions(m.table, map[*loggedTable]bool{})
 		}
 		return
 	}

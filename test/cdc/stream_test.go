@@ -117,6 +117,43 @@ func checkBusyKeylessTable(t *testing.T, source *dbrig.Database, busyTable strin
 	source.Equals(target, "SELECT count(*), sum(a) FROM t")
 }
 
+// A follower streams a parent on while its child has a run. The test gets such positions by restoring a table with its record.
+func TestStreamLosesNoCascadeOfAnAncestorThatIsAhead(t *testing.T) {
+	for _, behind := range [][]string{{"b", "c"}, {"c"}, {"a", "c"}} {
+		t.Run(strings.Join(behind, " and "), func(t *testing.T) {
+			source, target := dbrig.NewLoggedMariaDB(t), dbrig.NewSQLite(t)
+			source.Exec("CREATE TABLE a (id int PRIMARY KEY, up int)",
+				"CREATE TABLE b (id int PRIMARY KEY, up int, FOREIGN KEY (up) REFERENCES a (id) ON DELETE CASCADE)",
+				"CREATE TABLE c (id int PRIMARY KEY, up int, FOREIGN KEY (up) REFERENCES b (id) ON DELETE CASCADE)",
+				"INSERT INTO a VALUES "+dbrig.Numbers(5), "INSERT INTO b SELECT * FROM a", "INSERT INTO c SELECT * FROM a")
+			source.SyncSays(target, 0, "15 inserted", "--by", "log")
+			source.Exec("UPDATE a SET up = 0").SyncSays(target, 0, "5 updated", "--by", "log")
+			target.Exec("CREATE TABLE old_records AS SELECT * FROM _weft_synced")
+			source.Exec("DELETE FROM a WHERE id = 1").SyncSays(target, 0, "3 deleted", "--by", "log")
+			for _, table := range behind {
+				target.Exec("INSERT INTO "+table+" (id, up) VALUES (1, 1)",
+					"UPDATE _weft_synced SET position = (SELECT position FROM old_records WHERE name = '"+table+"') WHERE name = '"+table+"'")
+			}
+			source.SyncSays(target, 0, "SUCCEEDED", "--by", "log")
+			source.Equals(target, "SELECT * FROM a ORDER BY id", "SELECT * FROM b ORDER BY id", "SELECT * FROM c ORDER BY id")
+		})
+	}
+}
+
+func TestStreamDeletesNoLaterRowOfAChildThatIsAhead(t *testing.T) {
+	source, target := dbrig.NewLoggedMariaDB(t), dbrig.NewSQLite(t)
+	source.Exec("CREATE TABLE a (id int PRIMARY KEY, up int)",
+		"CREATE TABLE b (id int PRIMARY KEY, up int, FOREIGN KEY (up) REFERENCES a (id) ON DELETE CASCADE)",
+		"INSERT INTO a VALUES "+dbrig.Numbers(5), "INSERT INTO b SELECT * FROM a")
+	source.SyncSays(target, 0, "10 inserted", "--by", "log")
+	source.Exec("UPDATE a SET up = 0").SyncSays(target, 0, "5 updated", "--by", "log")
+	target.Exec("CREATE TABLE old_records AS SELECT * FROM _weft_synced")
+	source.Exec("DELETE FROM a WHERE id = 1", "INSERT INTO a VALUES (1, 0)", "INSERT INTO b VALUES (9, 1)").SyncSays(target, 0, "SUCCEEDED", "--by", "log")
+	target.Exec("UPDATE _weft_synced SET position = (SELECT position FROM old_records WHERE name = 'a') WHERE name = 'a'")
+	source.SyncSays(target, 0, "SUCCEEDED", "--by", "log")
+	source.Equals(target, "SELECT * FROM a ORDER BY id", "SELECT * FROM b ORDER BY id")
+}
+
 func TestStreamRepeatsTheCascadesOfMySQL(t *testing.T) {
 	for name, flags := range map[string][]string{"mariadb": {"--with", "all"}, "postgresql": {"--with", "all"}, "sqlite": nil} {
 		t.Run(name, func(t *testing.T) {
