@@ -83,7 +83,10 @@ func (l *manyTables) commitSucceeded(ctx context.Context, keys group.ForeignKeys
 	for i, table := range m.tables.list.Tables {
 		if m.tables.summary.tables[i].State != job.StateSucceeded {
 			failed, failedNames = append(failed, table), append(failedNames, table.Name)
-		} else if succeeded = append(succeeded, table); !m.feed.IsIdle(table.Name) && !l.isDropped[table.Name] {
+			continue
+		}
+		succeeded = append(succeeded, table)
+		if !m.feed.IsIdle(table.Name) && !l.isDropped[table.Name] {
 			changed = append(changed, table)
 		}
 	}

@@ -38,7 +38,7 @@ func (m *Master) adopt(e sched.Adopt) {
 
 // handleCall handles a call of a container.
 func (m *Master) handleCall(r umbilical.Request) {
-	var warnings []job.Warning // they are those of the whole container
+	var warnings []job.Warning // they concern the whole container, not one table
 	switch {
 	case r.TaskRequest != nil:
 		m.feed.LoseSlot(r.TaskRequest.Container, r.TaskRequest.Slot, "its slot has not got the task")
@@ -158,7 +158,8 @@ func (m *Master) stepTable(t *tableRun, ev sched.Event, drains bool) {
 			asked := ev.(sched.TaskRequested)
 			host{m}.ReturnSlot(job.SlotID{Container: asked.Container, Number: asked.Slot})
 		case sched.Instruct:
-			if e.Sharers = m.machine.Sharers(); drains && e.Directive == umbilical.GoOn {
+			e.Sharers = m.machine.Sharers()
+			if drains && e.Directive == umbilical.GoOn {
 				e.Directive = umbilical.Drain
 			}
 			m.execute(e)

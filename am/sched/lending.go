@@ -132,7 +132,8 @@ func (m *Machine) slotReturned(slot job.SlotID) {
 		return
 	}
 	m.lentCount--
-	if m.lent[slot.Container] = slices.Delete(slots, i, i+1); len(slots) == 1 {
+	m.lent[slot.Container] = slices.Delete(slots, i, i+1)
+	if len(slots) == 1 {
 		delete(m.lent, slot.Container)
 	}
 }

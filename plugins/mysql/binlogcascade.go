@@ -109,7 +109,8 @@ func (r *deleteRule) changesMore() bool {
 func (w *rangeReader) followCascades(m *tableMap, checksKeys bool) {
 	w.change.Cascades = false
 	if w.change.Op == cdc.Delete && len(m.table.deleteRules) > 0 && w.followsFrom(m.table) {
-		if w.change.Cascades = checksKeys; checksKeys {
+		w.change.Cascades = checksKeys
+		if checksKeys {
 			w.gapInUnfollowed(m.table)
 		}
 		if checksKeys && slices.Contains(w.isBeforeStart, true) {

@@ -39,7 +39,7 @@ type rangeReader struct {
 	known    map[*loggedTable]*tableMap // the last one of each table
 	prepared map[string]bool            // the XA transactions whose rows the read has passed
 
-	// tables are those of the request. isBeforeStart says for each that it has the current transaction already.
+	// tables lists the requested tables. isBeforeStart says for each that it has the current transaction already.
 	tables        []cdc.TableRequest
 	isBeforeStart []bool
 	// isStream says that the sink applies the changes at once, to the columns that Inspect has found.

@@ -8,7 +8,7 @@ import (
 )
 
 // tableShape is the definition of a table at one place in the log. The mark of a history gives it at the beginning of a
-// log range, and each ALTER TABLE changes it. A table without a mark has that of the catalogue, and keeps it.
+// log range, and each ALTER TABLE changes it. A table without a mark keeps its definition from the catalog.
 type tableShape struct {
 	Columns []shapedColumn `json:"columns"`
 	// Charset is the default for columns.

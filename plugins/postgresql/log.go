@@ -124,7 +124,7 @@ const markerPrefix = "weft"
 // serverAtLSN is the SYSTEM/TIMELINE/DATABASE of a position. Its query selects from pg_control_system() and from a value lsn.
 const serverAtLSN = "format('%s/%s/%s', system_identifier, left(pg_walfile_name(lsn), 8), (SELECT oid FROM pg_database WHERE datname = current_database()))"
 
-// End implements cdc.Log. The position is that of a message, whose commit flushes all earlier ones. The current
+// End implements cdc.Log. It logs a message, whose commit flushes all earlier ones, and returns its position. The current
 // position of the log would not do: it misses asynchronous commits. The text is "LSN SYSTEM/TIMELINE/DATABASE XID TIME".
 func (l *changeLog) End(ctx context.Context) (cdc.Position, error) {
 	if err := l.createSlot(ctx); err != nil {

@@ -38,7 +38,8 @@ func (c *imageCursor) next(ctx context.Context) (image, error) {
 			data = change.Before
 		}
 		place := c.place
-		if c.place++; len(data) > 0 && (c.only == nil || c.only.Has(place)) {
+		c.place++
+		if len(data) > 0 && (c.only == nil || c.only.Has(place)) {
 			return image{place: place, layout: c.change.Layout, data: data}, nil
 		}
 	}

@@ -19,7 +19,7 @@ const logPositionName = "log.json"
 
 // LogPosition is where the next run of a history starts.
 type LogPosition struct {
-	// Consumer is that of cdc.Source.OpenLog.
+	// Consumer is the name under which the job reads the log.
 	Consumer string `json:"consumer"`
 	// Token is that of the only window that may be written.
 	Token string `json:"token"`

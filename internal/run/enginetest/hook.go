@@ -11,7 +11,7 @@ type Op struct {
 }
 
 // Hook is called before each request, and again before the answer to one that changes something. It may block. Its error
-// is that of the request. Many goroutines call it at the same time.
+// fails the request. Many goroutines call it at the same time.
 type Hook func(ctx context.Context, op Op) error
 
 // ask precedes a request that changes nothing.

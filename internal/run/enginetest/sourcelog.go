@@ -139,7 +139,8 @@ func (l *sourceLog) IsInSnapshot(snapshot changelog.Snapshot, _ cdc.Offset, c *c
 // Probe implements cdc.Log.
 func (l *sourceLog) Probe(ctx context.Context) (p cdc.Probe, err error) {
 	err = l.ask(ctx, "log probe", func(s *Source) error {
-		if p.End = s.end(); s.LogsDDL {
+		p.End = s.end()
+		if s.LogsDDL {
 			return nil
 		}
 		for _, name := range slices.Sorted(maps.Keys(s.tables())) {
@@ -248,7 +249,8 @@ func (r *logRead) await(ctx context.Context, at cdc.Offset) (tx *transaction, _ 
 	for {
 		var grown chan struct{}
 		err := r.ask(ctx, "log fetch", func(s *Source) error {
-			if grown = s.grown; at < s.end() {
+			grown = s.grown
+			if at < s.end() {
 				tx = &s.log[at]
 			}
 			return nil

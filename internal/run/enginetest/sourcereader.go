@@ -142,7 +142,8 @@ func (r *sourceReader) Splits(ctx context.Context, want int) (splits []plugins.S
 	if err != nil {
 		return nil, err
 	}
-	if want = min(want, 2); !t.hasKey {
+	want = min(want, 2)
+	if !t.hasKey {
 		want = 1
 	}
 	for id := range want {

@@ -10,7 +10,7 @@ import (
 
 // StreamTask lets a slot follow the log for some tables of a sync.
 type StreamTask struct {
-	// Token is that of this attempt. Consumer is that of cdc.Source.OpenLog.
+	// Token identifies this attempt. Consumer is the name under which the job reads the log.
 	Token    string `json:"token"`
 	Consumer string `json:"consumer"`
 	// Cursors has the oldest first.
@@ -20,7 +20,7 @@ type StreamTask struct {
 	End       cdc.Position  `json:"end"`
 	IsEndless bool          `json:"endless,omitempty"`
 	Every     time.Duration `json:"every_ns,omitempty"`
-	// Catalogue is that of a cdc.Probe from before the tables were inspected.
+	// Catalogue is the digest of the source's catalog from before the tables were inspected.
 	Catalogue string `json:"catalogue,omitempty"`
 	// Confirms says that no other table of the job needs the log.
 	Confirms bool `json:"confirms,omitempty"`

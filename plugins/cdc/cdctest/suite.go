@@ -67,7 +67,7 @@ func Check(t *testing.T, s Suite) {
 type system struct {
 	Suite
 	lastID int64
-	// columns has those of each table, once they are described.
+	// columns has the columns of each table, once they are described.
 	columns [Tables][]plugins.Column
 }
 

@@ -14,7 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// Settings are those of a reader or a writer, or of a job's content.
+// Settings are the keys and values of a reader, a writer or a job's content.
 type Settings map[string]any
 
 // Job is a job file with its own state folder.

@@ -240,7 +240,8 @@ func (f *family) visit(ctx context.Context, n *node, links []*link, b *plugins.B
 			if err != nil {
 				return err
 			}
-			if n.found[key] = true; len(n.found) > maxKeys {
+			n.found[key] = true
+			if len(n.found) > maxKeys {
 				return refusal(fmt.Sprintf("it reaches more than %d rows of %s", maxKeys, n.Name))
 			}
 			n.mayRemain = n.mayRemain || !isCertain || l.SetsNull

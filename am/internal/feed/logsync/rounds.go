@@ -77,7 +77,8 @@ func (r *Rounds) positions(ctx context.Context, s *Sync) ([]tablesync.Position, 
 	var unknown []int
 	for i, t := range s.tables {
 		known, ok := r.lookUp(s.digest, t.name)
-		if stored[i] = known.Position; !ok {
+		stored[i] = known.Position
+		if !ok {
 			unknown = append(unknown, i)
 		}
 	}
