@@ -25,6 +25,8 @@ type catalogConn struct {
 	timeout time.Duration
 	// address is host:port, for messages.
 	address string
+	// autocommits says that QueryChecksums has turned autocommit on.
+	autocommits bool
 }
 
 // dialCatalog connects and prepares the session as dialBulk does.

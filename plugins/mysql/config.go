@@ -4,6 +4,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqlsum"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -15,6 +16,7 @@ type Config struct {
 	sqlread.Config
 	ZeroDate string `json:"zeroDate" level:"advanced" values:"null,error,min,keep" doc:"How 0000-00-00 and dates with month or day 0 are read: as NULL, as a dirty row, or as 0001-01-01. keep delivers all dates and datetimes of the job as strings. Without it the URL's zeroDateTimeBehavior decides. Without both they are NULL, except in a sync into MySQL."`
 	Protocol string `json:"protocol" level:"advanced" values:"auto,binary,text" doc:"auto is binary, unless the server has no prepared statements. With text a FLOAT has six digits."`
+	sqlsum.Settings
 	changelog.HistorySettings
 	sqlread.Ignored
 
@@ -42,6 +44,7 @@ func (c *Config) Validate() []plugins.Finding {
 	found = append(found, c.applyParameters(endpoints)...)
 	found = append(found, c.Config.Validate(syntax.Unbalanced)...)
 	found = append(found, c.ValidateHistory()...)
+	found = append(found, c.ValidateChecksums()...)
 	found = append(found, sqlconn.OneOf("zeroDate", c.ZeroDate, string(zeroNull), string(zeroError), string(zeroKeep), string(zeroMin))...)
 	return append(found, sqlconn.OneOf("protocol", c.Protocol, protocolAuto, protocolBinary, protocolText)...)
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqlsum"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -21,6 +22,7 @@ type Config struct {
 	Only         bool   `json:"only" level:"advanced" doc:"Leaves out the rows of tables that inherit from the table, as FROM ONLY does. A partitioned table has no rows then."`
 	Publication  string `json:"publication" level:"advanced" weft:"filled" doc:"The publication whose tables a job reads from the log."`
 	Slot         string `json:"slot" level:"advanced" doc:"The replication slot through which a job reads the log. Default: a name from the job and its target."`
+	sqlsum.Settings
 	changelog.HistorySettings
 	sqlread.Ignored
 }
@@ -40,6 +42,7 @@ func (c *Config) Validate() []plugins.Finding {
 	found = append(found, c.applyParameters(endpoints)...)
 	found = append(found, c.Config.Validate(syntax.Unbalanced)...)
 	found = append(found, c.ValidateHistory()...)
+	found = append(found, c.ValidateChecksums()...)
 	if len(c.Slot) > 63 || strings.Trim(c.Slot, slotLetters) != "" {
 		found = append(found, plugins.Misconfigured("slot", "the name of a slot has at most 63 small letters, digits and underscores", ""))
 	}

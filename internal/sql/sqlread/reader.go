@@ -45,6 +45,9 @@ func NewReader(job Job, setup plugins.Setup, db Database) *Reader {
 	return &Reader{Job: job, Setup: setup, MinRows: minSplitRows, FullRows: fullSplitRows, PageRows: firstPageRows, Reconnects: maxReconnects, db: db}
 }
 
+// Plugin returns the part of the reader that its plugin adds.
+func (r *Reader) Plugin() Database { return r.db }
+
 // ReadTable makes r a reader of one given table, on the first server of the job.
 func (r *Reader) ReadTable(t sqlconn.Table) {
 	endpoint := r.Job.Endpoints[0]

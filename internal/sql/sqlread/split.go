@@ -21,6 +21,8 @@ type Split struct {
 	Range
 	// After takes the place of Low in the first part of a divided split: it has the rows after this key.
 	After Tuple `json:"after,omitempty"`
+	// Spans, if there are any, limit the split to their rows.
+	Spans []Span `json:"spans,omitempty"`
 	// Ordered: the key is unique, so rows are read in its order and have
 	// positions.
 	Ordered bool `json:"ordered,omitempty"`
@@ -84,6 +86,9 @@ func (s SQL) conditions(q Select, split Split, at Tuple) []string {
 	}
 	if text := s.Within(split.Key, within); text != "" {
 		list = append(list, text)
+	}
+	if len(split.Spans) > 0 {
+		list = append(list, s.InSpans(split.Key, split.Spans...))
 	}
 	if split.Blocks != nil {
 		list = append(list, s.BlockRange(*split.Blocks)...)
