@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/check/rowdiff"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
@@ -24,6 +25,8 @@ type DiffOptions struct {
 	Deletes, DeletedColumn string
 	// Reader and TargetReader have settings of the two readers, and Setting those of both jobs, each as KEY=VALUE.
 	Reader, TargetReader, Setting []string
+	// Wait limits each wait for a target that follows the log of its source. With 0 the position of the target is ignored.
+	Wait time.Duration
 	// Rows is the largest length of each TableDiff.Rows.
 	Rows int
 	// EachRow, if set, gets all rows that differ, one at a time. Its error ends the comparison.
@@ -34,7 +37,7 @@ type DiffOptions struct {
 
 // Diff is the result of a comparison.
 type Diff struct {
-	// State is equal or different, and ExitCode 0 or 4.
+	// State is equal, different, or behind if only lagging tables are not equal. ExitCode is 0 if it is equal, and else 4.
 	State    string      `json:"state"`
 	ExitCode int         `json:"exit_code"`
 	Tables   []TableDiff `json:"tables"`
@@ -46,11 +49,15 @@ type Diff struct {
 type TableDiff struct {
 	Table  string `json:"table"`
 	Target string `json:"target"`
-	// State is equal, different, or missing if the target has no such table.
+	// State is equal, different, missing if the target has no such table, or behind if the only unequal rows are Pending.
 	State string `json:"state"`
 	// Key is empty if whole rows were matched.
 	Key []string `json:"key,omitempty"`
 	DiffCounts
+	// LagSeconds is the replication lag of a target with Pending rows.
+	LagSeconds float64 `json:"lag_seconds,omitempty"`
+	// Warning says why weft could not tell the changes that are on their way from differences.
+	Warning string `json:"warning,omitempty"`
 	// MissingColumns are only in the source. ExtraColumns are only in the target, and are no difference.
 	MissingColumns []string `json:"missing_columns,omitempty"`
 	ExtraColumns   []string `json:"extra_columns,omitempty"`
@@ -99,6 +106,7 @@ func (c *Client) Diff(ctx context.Context, o DiffOptions) (_ *Diff, err error) {
 		return nil, err
 	}
 	reporter := &diffReporter{op: op, rows: o.Rows, eachRow: o.EachRow}
+	waits := newFollowerWaits(o.Wait)
 	err = list.each(ctx, func(ctx context.Context, i int, t *openRun) error {
 		if t.specErr != nil {
 			return t.specErr
@@ -107,7 +115,7 @@ func (c *Client) Diff(ctx context.Context, o DiffOptions) (_ *Diff, err error) {
 		if err != nil {
 			return err
 		}
-		return pair.compare(ctx, reporter, &result.Tables[i])
+		return pair.compare(ctx, reporter, waits, &result.Tables[i])
 	})
 	if err != nil {
 		return nil, err
@@ -120,7 +128,11 @@ func (c *Client) Diff(ctx context.Context, o DiffOptions) (_ *Diff, err error) {
 func (d *Diff) setState() {
 	d.State = "equal"
 	for _, t := range d.Tables {
-		if t.State != "equal" {
+		switch {
+		case t.State == "equal":
+		case t.State == "behind" && d.State != "different":
+			d.State, d.ExitCode = "behind", errcode.ExitMismatch
+		default:
 			d.State, d.ExitCode = "different", errcode.ExitMismatch
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
@@ -16,10 +17,11 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// DiffJobOptions say what DiffJob reports. The fields mean what they do in DiffOptions.
+// DiffJobOptions say what DiffJob reports, and how long it waits. The fields mean what they do in DiffOptions.
 type DiffJobOptions struct {
 	Rows    int
 	EachRow func(table string, row DiffRow) error
+	Wait    time.Duration
 }
 
 // DiffJob compares the target of a job with the rows that the job makes of its source. It needs no run, and only reads.
@@ -46,8 +48,9 @@ func (c *Client) DiffJob(ctx context.Context, j *Job, o DiffJobOptions) (_ *Diff
 	}
 	result := &Diff{Tables: make([]TableDiff, len(list.tables))}
 	reporter := &diffReporter{op: op, rows: o.Rows, eachRow: o.EachRow}
+	waits := newFollowerWaits(o.Wait)
 	err = list.each(ctx, func(ctx context.Context, i int, t *openRun) error {
-		return t.compareWithSource(ctx, reporter, &result.Tables[i])
+		return t.compareWithSource(ctx, reporter, waits, &result.Tables[i])
 	})
 	if err != nil {
 		return nil, err
@@ -57,7 +60,7 @@ func (c *Client) DiffJob(ctx context.Context, j *Job, o DiffJobOptions) (_ *Diff
 }
 
 // compareWithSource compares the target of one table of a job with its source, and fills result.
-func (r *openRun) compareWithSource(ctx context.Context, reporter *diffReporter, result *TableDiff) error {
+func (r *openRun) compareWithSource(ctx context.Context, reporter *diffReporter, waits *followerWaits, result *TableDiff) error {
 	if r.specErr != nil {
 		return r.specErr
 	}
@@ -70,7 +73,7 @@ func (r *openRun) compareWithSource(ctx context.Context, reporter *diffReporter,
 	if err != nil {
 		return err
 	}
-	return pair.compare(ctx, reporter, result)
+	return pair.compare(ctx, reporter, waits, result)
 }
 
 // pairWithTarget describes both sides of the job, and names them in result.
@@ -115,6 +118,7 @@ func (r *openRun) pairWithTarget(ctx context.Context, result *TableDiff) (p tabl
 	if err != nil && !p.isMissing {
 		return p, fmt.Errorf("read the target: %w", err)
 	}
+	p.newWriter = func() (plugins.Writer, error) { return r.spec.NewWriter(op.Registry, planned.Run, nil, op.Log) }
 	p.rereads = plugins.TargetInfoOf(writer).Folder == nil
 	settings, _ := tablesync.SettingsOf(r.spec, op.Registry) // a writer that cannot sync has none
 	p.settings = settings.Settings

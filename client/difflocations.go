@@ -3,6 +3,7 @@ package client
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -252,7 +253,39 @@ func (d *differ) pairTables(ctx context.Context, t *openRun, targetJob *job.Spec
 	if p.target, err = t.op.describeSide(ctx, targetJob); err != nil {
 		return p, fmt.Errorf("read the target: %w", err)
 	}
+	if d.ends.target.plugin.NewWriter != nil {
+		p.newWriter = func() (plugins.Writer, error) { return t.op.writerOfSameTable(targetJob, d.ends.target.plugin) }
+	}
 	return p, nil
+}
+
+// writerOfSameTable returns a writer of the table that a job reads. It has the settings that reader and writer share, which
+// name the server, the login and the table. It is nil if they are not enough for a writer.
+func (op *operation) writerOfSameTable(reading *job.Spec, plugin plugins.Plugin) (plugins.Writer, error) {
+	var ofReader map[string]any
+	if err := json.Unmarshal(reading.Reader.Config, &ofReader); err != nil {
+		return nil, err
+	}
+	shared := map[string]any{}
+	for _, s := range jsonconfig.DescribePlugin(plugin).Writer {
+		if value, ok := ofReader[s.Key]; ok && s.Key != "column" {
+			shared[s.Key] = value
+		}
+	}
+	if indices, ok := shared["index"].([]any); ok && len(indices) == 1 { // only a reader takes a list
+		shared["index"] = indices[0]
+	}
+	config, err := json.Marshal(shared)
+	if err != nil {
+		return nil, err
+	}
+	spec := *reading
+	spec.Writer = job.Side{Plugin: plugin.Name, Config: config}
+	if _, err := spec.WriterConfig(op.Registry); err != nil {
+		op.Log.Debug("the position of the target is not read: " + err.Error())
+		return nil, nil
+	}
+	return spec.NewWriter(op.Registry, "diff", nil, op.Log)
 }
 
 // indexOfName finds a name, or else the only one that differs from it in case. It returns -1 if there is none.

@@ -96,6 +96,12 @@ func (s diffSide) compared() rowdiff.Side {
 	return rowdiff.Side{Columns: columns, Read: s.read}
 }
 
+// newReader returns a reader of the side, which must have a sketch.
+func (s diffSide) newReader() (plugins.Reader, error) {
+	o := s.options
+	return o.Spec.NewReader(o.Registry, o.Run, s.sketch.Plan, o.Log)
+}
+
 func (s diffSide) read(ctx context.Context, visit func(*plugins.Batch) error) error {
 	if s.sketch == nil {
 		return nil
@@ -118,10 +124,12 @@ type tablePair struct {
 	settings rowsync.Settings
 	// rereads is false for files, whose single rows do not change.
 	rereads bool
+	// newWriter returns a writer that can read the record of the target. Either may be nil.
+	newWriter func() (plugins.Writer, error)
 }
 
 // compare completes r.
-func (t tablePair) compare(ctx context.Context, reporter *diffReporter, r *TableDiff) (err error) {
+func (t tablePair) compare(ctx context.Context, reporter *diffReporter, waits *followerWaits, r *TableDiff) (err error) {
 	source, target, mark := t.source, t.target, t.settings.MarkColumn()
 	if source.sketch == nil {
 		source.columns = slices.Clone(target.columns)
@@ -149,11 +157,26 @@ func (t tablePair) compare(ctx context.Context, reporter *diffReporter, r *Table
 	o.Values = slices.DeleteFunc(pairs, func(p rowdiff.Pair) bool { return slices.Contains(o.Key, p) })
 	o.Sides = [2]rowdiff.Side{source.compared(), target.compared()}
 	o.Rereads = target.sketch != nil && t.rereads
-	switch r.DiffCounts, err = rowdiff.Compare(ctx, o); {
+	for side, s := range []diffSide{source, target} {
+		finder := &rowFinder{side: s}
+		defer finder.close()
+		o.Sides[side].LookUp = finder.lookUp
+	}
+	follower := &followerWatch{waits: waits, source: source, newWriter: t.newWriter}
+	defer follower.close()
+	o.Follower = follower
+	r.DiffCounts, err = rowdiff.Compare(ctx, o)
+	r.Warning = reporter.op.Mask.Text(follower.warning(r.DiffCounts))
+	if r.Pending > 0 {
+		r.LagSeconds = follower.lag.Round(time.Millisecond).Seconds()
+	}
+	switch {
 	case t.isMissing:
 		r.State = "missing"
 	case r.Differences() > 0 || len(r.MissingColumns) > 0:
 		r.State = "different"
+	case r.Pending > 0:
+		r.State = "behind"
 	default:
 		r.State = "equal"
 	}

@@ -42,7 +42,7 @@ func (l tableList) hasSync() bool {
 // verifySync compares a table with its source. The journal of a sync does not describe the rows that it has left alone.
 func (r *openRun) verifySync(ctx context.Context) (*Verification, error) {
 	d := new(TableDiff)
-	if err := r.compareWithSource(ctx, &diffReporter{op: r.op, rows: verify.MaxRows}, d); err != nil {
+	if err := r.compareWithSource(ctx, &diffReporter{op: r.op, rows: verify.MaxRows}, newFollowerWaits(0), d); err != nil {
 		return nil, err
 	}
 	v := &Verification{RunID: r.id, State: verified, Report: emptyReport(), Diff: d}

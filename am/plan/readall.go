@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// PrimaryKey returns that of the source, after the transforms; nil if it has none.
+// PrimaryKey returns the key of the source, after the transforms; nil if it has none.
 func (s *Sketch) PrimaryKey(ctx context.Context, o Options) (_ []string, err error) {
 	reader, err := o.Spec.NewReader(o.Registry, o.Run, s.Plan, o.Log)
 	if err != nil {
@@ -42,8 +42,13 @@ func (s *Sketch) ReadAll(ctx context.Context, o Options, visit func(*plugins.Bat
 			return err
 		}
 	}
+	return s.ReadSplits(ctx, reader, s.Plan.Splits, visit)
+}
+
+// ReadSplits passes the rows of some splits to visit. The reader was made with the plan of the Sketch.
+func (s *Sketch) ReadSplits(ctx context.Context, reader plugins.Reader, splits []plugins.Split, visit func(*plugins.Batch) error) error {
 	b := plugins.NewBatch(s.Plan.Columns)
-	for _, split := range s.Plan.Splits {
+	for _, split := range splits {
 		if err := reader.Open(ctx, split, ""); err != nil {
 			return err
 		}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -15,6 +16,9 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
 )
+
+// defaultDiffWait is longer than the minute in which a follower stores the position of an idle table in a keyed store.
+const defaultDiffWait = 2 * time.Minute
 
 func newDiffCommand(e *env) *cobra.Command {
 	var o client.DiffOptions
@@ -27,10 +31,13 @@ func newDiffCommand(e *env) *cobra.Command {
 changes nothing, and needs no run. The exit code is 0 if each target table has the rows of
 its source, and 4 if not.
 
+Beside a sync by log, a change that is still on its way is no difference. weft waits for it,
+and reports a target that does not catch up as behind, with exit code 4.
+
 Locations and passwords are those of weft copy. Filters and masks apply to the source.
 
 A job file names both sides, with their tables, filters, masks and keys. It takes only
--p, one --table, --rows and --all.`,
+-p, one --table, --wait, --rows and --all.`,
 		Example: `  weft diff mysql://etl@db1/shop postgresql://etl@dwh/reports
   weft diff prices.csv dwh/prices --key sku --all
   weft diff shop.json --table orders`,
@@ -38,7 +45,7 @@ A job file names both sides, with their tables, filters, masks and keys. It take
 		Args:              args(cobra.RangeArgs(1, 2)),
 		ValidArgsFunction: e.completeConnections(2, cobra.ShellCompDirectiveDefault),
 		RunE: func(cmd *cobra.Command, list []string) (err error) {
-			if err := e.checkDiffFlags(cmd.Flags(), o.Rows, all); err != nil {
+			if err := e.checkDiffFlags(cmd.Flags(), o, all); err != nil {
 				return usage(cmd, err)
 			}
 			if len(list) == 1 {
@@ -84,15 +91,18 @@ A job file names both sides, with their tables, filters, masks and keys. It take
 	flags.StringArrayVar(&o.Reader, "reader", nil, "any setting of the source's reader, as `KEY=VALUE`")
 	flags.StringArrayVar(&o.TargetReader, "target-reader", nil, "any setting of the target's reader, as `KEY=VALUE`")
 	flags.StringArrayVar(&o.Setting, "setting", nil, "timezone or maxRowBytes of job.setting, as `KEY=VALUE`")
+	flags.DurationVar(&o.Wait, "wait", defaultDiffWait, "how long a target that follows a log may take to catch up, as a `DURATION`; 0 compares it as it is")
 	flags.IntVar(&o.Rows, "rows", 5, "show up to `N` different rows of each table")
 	flags.BoolVar(&all, "all", false, "print all different rows as JSON Lines, and the counts on standard error")
 	return cmd
 }
 
-func (e *env) checkDiffFlags(flags *pflag.FlagSet, rows int, all bool) (err error) {
+func (e *env) checkDiffFlags(flags *pflag.FlagSet, o client.DiffOptions, all bool) (err error) {
 	switch {
-	case rows < 0:
-		return fmt.Errorf("--rows %d: want at least 0", rows)
+	case o.Rows < 0:
+		return fmt.Errorf("--rows %d: want at least 0", o.Rows)
+	case o.Wait < 0:
+		return fmt.Errorf("--wait %s: want at least 0", o.Wait)
 	case all && (flags.Changed("rows") || e.output != "text"):
 		return errors.New("--all prints JSON Lines, so it takes neither --rows nor -o")
 	}
@@ -109,7 +119,7 @@ func (e *env) checkDiffFlags(flags *pflag.FlagSet, rows int, all bool) (err erro
 }
 
 // diffJobFlags are the flags of weft diff that a job file leaves open.
-var diffJobFlags = []string{"param", "table", "rows", "all"}
+var diffJobFlags = []string{"param", "table", "wait", "rows", "all"}
 
 func (e *env) diffJob(cmd *cobra.Command, path string, params []string, o client.DiffOptions, all bool) (err error) {
 	cmd.LocalFlags().VisitAll(func(flag *pflag.Flag) {
@@ -133,6 +143,7 @@ func (e *env) diffJob(cmd *cobra.Command, path string, params []string, o client
 		j = j.WithTable(o.Tables[0])
 	}
 	return e.printDiff(o.Rows, all, func(shown client.DiffJobOptions) (*client.Diff, error) {
+		shown.Wait = o.Wait
 		return e.client.DiffJob(cmd.Context(), j, shown)
 	})
 }

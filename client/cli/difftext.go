@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
@@ -52,6 +53,9 @@ func diffDetails(t client.TableDiff, all string) (lines []string) {
 		strings.Join(t.SkippedColumns, ", "))
 	note(t.Unreadable > 0, "rows that cannot be read: %d", t.Unreadable)
 	note(t.InFlight > 0, "rows in flight, which have changed during the comparison: %d", t.InFlight)
+	note(t.Pending > 0, "the target is behind its source by %s", time.Duration(t.LagSeconds*float64(time.Second)).Round(time.Second))
+	note(t.Pending > 0, "rows whose changes may still arrive: %d; --wait 0 shows them", t.Pending)
+	note(t.Warning != "", "%s", t.Warning)
 	note(t.Ignored > 0, "deleted rows in the target, not compared: %d", t.Ignored)
 	note(t.RepeatedKeys > 0, "keys that several rows have: %d", t.RepeatedKeys)
 	note(len(t.Key) == 0 && t.Missing > 0 && t.Extra > 0, "without a key, a changed row counts as missing and extra; --key names one")

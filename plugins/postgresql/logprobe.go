@@ -42,10 +42,12 @@ type probed struct {
 	next time.Time
 }
 
-// Probe implements cdc.Log. The catalogue cannot change while the log stands still.
+// Probe implements cdc.Log. The catalogue cannot change while the log stands still. While weft diff asks for a position,
+// the result has no End. A follower then calls End, whose message gives its idle stream a new position.
 func (l *changeLog) Probe(ctx context.Context) (cdc.Probe, error) {
 	var lsn int64
-	if err := l.scan(ctx, "SELECT pg_current_wal_flush_lsn() - '0/0'", &lsn); err != nil {
+	var isAsked bool
+	if err := l.scan(ctx, "SELECT pg_current_wal_flush_lsn() - '0/0', "+isAskedForPosition, &lsn, &isAsked); err != nil {
 		return cdc.Probe{}, err
 	}
 	end := offsetBefore(uint64(lsn))
@@ -57,7 +59,7 @@ func (l *changeLog) Probe(ctx context.Context) (cdc.Probe, error) {
 		l.probed.End = end
 		l.probed.next = began.Add(min(catalogueShare*time.Since(began), maxCataloguePause))
 	}
-	return cdc.Probe{End: end, Catalogue: l.probed.Catalogue}, nil
+	return cdc.Probe{End: pick(isAsked, 0, end), Catalogue: l.probed.Catalogue}, nil
 }
 
 const maxCataloguePause = 10 * time.Second

@@ -16,11 +16,18 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
+// ReadFunc passes rows to visit.
+type ReadFunc func(ctx context.Context, visit func(*plugins.Batch) error) error
+
 // Side is the source or the target.
 type Side struct {
 	Columns []plugins.Column
-	// Read passes all rows to visit.
-	Read func(ctx context.Context, visit func(*plugins.Batch) error) error
+	// Read passes all rows.
+	Read ReadFunc
+	// ReadUnproved, if set, replaces the first Read. It leaves out the rows that are known to be equal, which are not counted.
+	ReadUnproved ReadFunc
+	// LookUp, if set, passes the selected rows. It fails if the side cannot search them.
+	LookUp func(ctx context.Context, s plugins.RowSelection, visit func(*plugins.Batch) error) error
 }
 
 // The indexes of the sides.
@@ -45,6 +52,8 @@ type Options struct {
 	IgnoresExtra bool
 	// Rereads asks to read the sides again if rows differ, because they may change while they are compared.
 	Rereads bool
+	// Follower, if set, lets each such read wait for the changes that are on their way.
+	Follower Follower
 	// Zone is that of times without one.
 	Zone *time.Location
 	// Report gets each difference, one at a time and in no fixed order.
@@ -58,8 +67,16 @@ type comparison struct {
 	groups spill.Groups
 	counts Counts
 	// suspects has the rows of the keys that differ, until they are read again. It is nil if none will be.
-	suspects     map[string][]string
+	suspects     map[string]*suspect
 	suspectBytes int
+	// hasRespelledKeys says that a side stores a key in another spelling than the canonical one, so a search would miss it.
+	hasRespelledKeys bool
+	// isCatchingUp holds during the first wait for a follower, in which the target replays old changes.
+	isCatchingUp bool
+	// hasMoved says that the current round has found a suspect in flight, or changed in the target.
+	hasMoved bool
+	// isBehind says that a wait has reached its limit, so no further suspect can be tested.
+	isBehind bool
 }
 
 // Compare reads both sides at the same time, and reports their differences.
@@ -67,32 +84,39 @@ func Compare(ctx context.Context, o Options) (_ Counts, err error) {
 	c := &comparison{Options: o}
 	defer func() { err = errors.Join(err, c.groups.Close()) }()
 	err = parallel.Each(ctx, len(Roles), Roles[:], func(ctx context.Context, side int, _ string) error {
-		return c.read(ctx, side, c.groups.Add, c.countSkipped)
+		read := c.Sides[side].ReadUnproved
+		if read == nil {
+			read = c.Sides[side].Read
+		}
+		return c.read(ctx, side, read, c.groups.Add, c.countSkipped)
 	})
 	if err != nil {
 		return Counts{}, err
 	}
 	if o.Rereads {
-		c.suspects = map[string][]string{}
+		c.suspects = map[string]*suspect{}
 	}
 	err = c.groups.Each(func(key string, rows []string) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		slices.Sort(rows)
-		if c.suspects != nil && c.differs(rows) {
-			return c.suspect(key, rows)
+		sides := sidesOf(rows)
+		if c.suspects != nil && c.differs(sides) {
+			return c.addSuspect(ctx, key, sides)
 		}
-		return c.compareGroup(key, rows)
+		return c.compareGroup(key, sides)
 	})
 	if err == nil {
-		err = c.settleSuspects(ctx)
+		err = c.testSuspects(ctx)
+	}
+	if err == nil {
+		err = c.reportSuspects()
 	}
 	return c.counts, err
 }
 
 // read passes the live rows of a side to add, and then each batch to done.
-func (c *comparison) read(ctx context.Context, side int, add func(key, row []byte) error, done func(side int, b *plugins.Batch) error) (err error) {
+func (c *comparison) read(ctx context.Context, side int, read ReadFunc, add func(key, row []byte) error, done func(side int, b *plugins.Batch) error) (err error) {
 	defer func() {
 		if err != nil {
 			err = fmt.Errorf("read the %s: %w", Roles[side], err)
@@ -112,7 +136,7 @@ func (c *comparison) read(ctx context.Context, side int, add func(key, row []byt
 		grouped = len(columns)
 	}
 	var key, values []byte
-	return c.Sides[side].Read(ctx, func(b *plugins.Batch) error {
+	return read(ctx, func(b *plugins.Batch) error {
 		for _, n := range columns {
 			n.begin(b)
 		}
@@ -127,6 +151,9 @@ func (c *comparison) read(ctx context.Context, side int, add func(key, row []byt
 			if err := add(key, values); err != nil {
 				return err
 			}
+		}
+		for _, n := range columns[:len(c.Key)] {
+			c.hasRespelledKeys = c.hasRespelledKeys || n.hasRespelled
 		}
 		return cmp.Or(done(side, b), ctx.Err())
 	})
@@ -181,15 +208,16 @@ func (c *comparison) decode(columns []Pair, encoded string) map[string]*string {
 	return values
 }
 
-// sidesOf divides the sorted rows of one key.
-func sidesOf(rows []string) (source, target []string) {
+// sidesOf sorts the rows of one key, and divides them.
+func sidesOf(rows []string) [2][]string {
+	slices.Sort(rows)
 	at, _ := slices.BinarySearch(rows, string(rune(Target)))
-	return rows[:at], rows[at:]
+	return [2][]string{rows[:at], rows[at:]}
 }
 
 // compareGroup compares the sorted rows that have one key. If a side has several, each row needs an equal one on the other side.
-func (c *comparison) compareGroup(key string, rows []string) (err error) {
-	source, target := sidesOf(rows)
+func (c *comparison) compareGroup(key string, sides [2][]string) (err error) {
+	source, target := sides[Source], sides[Target]
 	isExtra := len(source) == 0
 	if len(source) == 1 && len(target) == 1 && source[0][1:] != target[0][1:] {
 		return c.reportChanged(key, source[0][1:], target[0][1:])

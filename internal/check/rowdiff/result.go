@@ -13,11 +13,13 @@ type Counts struct {
 	Ignored int64 `json:"ignored"`
 	// InFlight rows have changed during the comparison. They are no difference.
 	InFlight int64 `json:"in_flight"`
+	// Pending rows are not equal, but the target is behind the log of its source. So their changes may still arrive.
+	Pending int64 `json:"pending"`
 	// RepeatedKeys counts the keys that several rows of one side have.
 	RepeatedKeys int64 `json:"repeated_keys"`
 }
 
-// Differences is the number of rows that are not known to be equal.
+// Differences is the number of rows that differ or cannot be read.
 func (c Counts) Differences() int64 { return c.Changed + c.Missing + c.Extra + c.Unreadable }
 
 // Row is one difference.

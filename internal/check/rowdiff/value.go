@@ -25,10 +25,12 @@ func Widened(c plugins.Column) plugins.Column {
 
 // normalizer writes the values of one column as canonical texts.
 type normalizer struct {
-	// index is that of the column in a batch, and other the kind of the column on the other side.
+	// index locates the column in a batch, and other is the kind of the column on the other side.
 	index                      int
 	other                      plugins.Kind
 	isPadded, isUUID, isBase64 bool
+	// hasRespelled says that the canonical text of some string was not the stored one.
+	hasRespelled bool
 	// converter is nil if the values keep their kind.
 	converter         *special.Converter
 	converted, parsed plugins.Vector
@@ -118,7 +120,10 @@ func (n *normalizer) appendText(dst []byte, v *plugins.Vector, row int) []byte {
 	return special.AppendText(dst, v, row, plugins.AnyScale)
 }
 
-func appendBytes(dst, data []byte) []byte { return hex.AppendEncode(append(dst, `\x`...), data) }
+// bytesPrefix precedes the hexadecimal digits in the canonical text of bytes.
+const bytesPrefix = `\x`
+
+func appendBytes(dst, data []byte) []byte { return hex.AppendEncode(append(dst, bytesPrefix...), data) }
 
 func (n *normalizer) appendString(dst, text []byte) []byte {
 	if n.isBase64 {
@@ -126,12 +131,17 @@ func (n *normalizer) appendString(dst, text []byte) []byte {
 			return appendBytes(dst, data)
 		}
 	}
+	if !n.isPadded && !n.isUUID {
+		return append(dst, text...)
+	}
+	stored := text
 	if n.isPadded {
 		text = bytes.TrimRight(text, " ")
 	}
 	if n.isUUID && len(bytes.Trim(text, "0123456789abcdefABCDEF-")) == 0 { // SQLite lets any text into such a column
 		text = bytes.ToLower(text)
 	}
+	n.hasRespelled = n.hasRespelled || !bytes.Equal(text, stored)
 	return append(dst, text...)
 }
 
