@@ -10,9 +10,15 @@ import (
 // diffJob saves the sync with these flags, and gives that job to weft diff.
 func (u *User) diffJob(flags ...string) rig.Ran {
 	u.t.Helper()
+	return u.rig.Weft(u.t, "diff", u.saveJob(flags...))
+}
+
+// saveJob returns the file of the sync with these flags.
+func (u *User) saveJob(flags ...string) string {
+	u.t.Helper()
 	file := filepath.Join(u.t.TempDir(), "job.json")
 	u.rig.Weft(u.t, slices.Concat(u.command, flags, []string{"--save", file})...).Want(u.t, 0)
-	return u.rig.Weft(u.t, "diff", file)
+	return file
 }
 
 // SyncAndVerify expects that weft verify accepts a sync.
