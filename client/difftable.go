@@ -157,6 +157,10 @@ func (t tablePair) compare(ctx context.Context, reporter *diffReporter, waits *f
 	o.Values = slices.DeleteFunc(pairs, func(p rowdiff.Pair) bool { return slices.Contains(o.Key, p) })
 	o.Sides = [2]rowdiff.Side{source.compared(), target.compared()}
 	o.Rereads = target.sketch != nil && t.rereads
+	proved, err := compareChecksums(ctx, [2]diffSide{source, target}, &o)
+	if err != nil {
+		return err
+	}
 	for side, s := range []diffSide{source, target} {
 		finder := &rowFinder{side: s}
 		defer finder.close()
@@ -166,6 +170,8 @@ func (t tablePair) compare(ctx context.Context, reporter *diffReporter, waits *f
 	defer follower.close()
 	o.Follower = follower
 	r.DiffCounts, err = rowdiff.Compare(ctx, o)
+	r.Equal += proved.Equal
+	r.Ignored += proved.Ignored
 	r.Warning = reporter.op.Mask.Text(follower.warning(r.DiffCounts))
 	if r.Pending > 0 {
 		r.LagSeconds = follower.lag.Round(time.Millisecond).Seconds()

@@ -20,6 +20,7 @@ type sample struct {
 	ServerCPU time.Duration // of testCase.server
 	PeakBytes int64
 	Bytes     int64 // that weft wrote
+	LineBytes int64 // that have passed a proxy.Line
 }
 
 // command is a process to measure. Stdout goes to Output if that is set.

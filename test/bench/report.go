@@ -48,6 +48,22 @@ func printSuite(w io.Writer, name string, cases []testCase, samples map[string][
 		fmt.Fprintf(w, "\n| work | compared with | rate | CPU |\n|---|---|---|---|\n%s\n", strings.Join(ratios, "\n"))
 	}
 	printServerCPU(w, cases, samples)
+	printLineBytes(w, cases, samples)
+}
+
+// printLineBytes prints a table for the cases whose traffic was counted.
+func printLineBytes(w io.Writer, cases []testCase, samples map[string][]sample) {
+	header := "\n| work | MB over the line |\n|---|--:|\n"
+	for _, c := range cases {
+		var megabytes []float64
+		for _, s := range samples[c.name] {
+			megabytes = append(megabytes, float64(s.LineBytes)/1e6)
+		}
+		if slices.Max(megabytes) > 0 {
+			fmt.Fprintf(w, "%s| %s | %.2f |\n", header, c.title, median(megabytes))
+			header = ""
+		}
+	}
 }
 
 // printServerCPU prints a third table for the cases that have a server.

@@ -17,6 +17,7 @@ import (
 type Proxy struct {
 	nanosPerByte atomic.Int64 // see LimitRate
 	passesCloses atomic.Bool
+	line         atomic.Pointer[Line]
 
 	listener net.Listener
 	ctx      context.Context // ends with Close; the relays' own life, no request's
@@ -204,6 +205,9 @@ func (p *Proxy) relay(l *link, from, to net.Conn, look func(*link, []byte) bool)
 		n, err := from.Read(buf)
 		if n > 0 {
 			if !look(l, buf[:n]) || !p.pass() || !p.wait(time.Duration(int64(n)*p.nanosPerByte.Load())) {
+				return
+			}
+			if !p.wait(p.line.Load().book(n, from == l.server)) {
 				return
 			}
 			if _, err := to.Write(buf[:n]); err != nil {
