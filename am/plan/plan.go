@@ -64,6 +64,8 @@ type Result struct {
 	Planned []inventory.Object
 	// IsSync says that the run makes its target equal to its source.
 	IsSync bool
+	// UsesChecksums says that the sync reads only the key ranges whose checksums differ.
+	UsesChecksums bool
 	// Size is what the run asks of a cluster.
 	Size Size
 	// Guarantee is the level of delivery, GuaranteeReason its reason.
@@ -212,6 +214,9 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	made.Findings = append(made.Findings, mapped...)
 	newWriter := func() (plugins.Writer, error) { return o.Spec.NewWriter(o.Registry, o.Run, plan, o.Log) }
 	if err := syncing.PlanKept(ctx, newWriter, wantedSplits(o.Spec.Setting)); err != nil {
+		return nil, err
+	}
+	if made.UsesChecksums, err = syncing.PlanChecksums(ctx, newWriter); err != nil {
 		return nil, err
 	}
 	made.Size = SizeOf(o.Spec.Setting, len(plan.Splits))

@@ -15,7 +15,7 @@ import (
 // countWithoutDeletes returns the changes of a run that has read all rows; nil unless it is certain that it deletes none.
 func (r *Run) countWithoutDeletes(ctx context.Context, units []plugins.Manifest) (*plugins.Changes, error) {
 	count := r.info().CountStaged
-	if count == nil || r.reads != plugins.ReadsAllRows {
+	if count == nil || r.reads != plugins.ReadsAllRows || r.plan.Checksums != nil {
 		return nil, nil
 	}
 	found, err := count(ctx)

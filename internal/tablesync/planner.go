@@ -41,6 +41,8 @@ type syncPlan struct {
 	OldDayRows int64      `json:"old_day_rows,omitempty"`
 	// Base is the last version that a sync by log has written with the same source and condition.
 	Base snapshot `json:"base,omitzero"`
+	// Checksums is nil unless the run reads only the key ranges whose checksums differ.
+	Checksums *checksumPlan `json:"checksums,omitempty"`
 
 	isOfRelease040 bool
 }

@@ -85,7 +85,7 @@ func Attach(writer plugins.Writer, o Options) (*Run, error) {
 	r.keys.keyFolder = keyFolder{fs: o.Folder.FS, dir: o.Folder.KeyDir(), hasStates: r.deleter != nil}
 	r.plugin.UseSync(plugins.SyncRun{Reads: r.reads, Key: r.plan.Table.Key, Target: o.Plan.Target,
 		NoteRow: r.keys.add, Confirm: r.Confirm, CompareKeys: r.compareKeys, Deletions: r.deletions})
-	return r, nil
+	return r, r.plan.Checksums.limit(writer)
 }
 
 // IsSync reports whether the run is a sync.
@@ -258,7 +258,10 @@ func (r *Run) complete(ctx context.Context, next *record, units iter.Seq[plugins
 	if r.reads != plugins.ReadsAllRows {
 		return nil
 	}
-	next.Rows = counters.RowsWritten
+	next.Rows = counters.RowsWritten + r.EqualRows()
+	if sums := r.plan.Checksums; sums != nil { // the units have only rows near changes
+		units = slices.Values([]plugins.Manifest{{Unit: plugins.Unit{Sample: sums.Sample, Counters: plugins.Counters{RowsWritten: 1}}}})
+	}
 	next.Sample = sampleOf(units, r.o.Plan.Columns, r.plan.Sampled)
 	if r.settings.Removes() && counters.RowsDirty == 0 { // no marked row is left
 		next.MarkColumns = nil

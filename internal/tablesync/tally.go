@@ -37,6 +37,7 @@ func (r *Run) compareKeys(ctx context.Context, units []plugins.Manifest) (_ plug
 	} else if err := r.tallyTarget(ctx, t, units); err != nil {
 		return plugins.KeyDifference{}, err
 	}
+	t.changes.Unchanged += r.EqualRows()
 	if r.deleter != nil {
 		seen.Deleted = t.changes.Deleted
 		t.changes = seen

@@ -171,6 +171,11 @@ func (r *Run) makePlan(ctx context.Context) (*job.Plan, error) {
 			return nil, err
 		}
 	}
+	if made.UsesChecksums {
+		if err := r.Folder.AllowChecksums(ctx); err != nil {
+			return nil, err
+		}
+	}
 	if err := r.export(ctx, made.Plan); err != nil {
 		return nil, err
 	}

@@ -26,6 +26,7 @@ func (r *Run) Result(final sched.Finish) *job.Result {
 	}
 	if result.State == job.StateSucceeded {
 		result.Changes, result.Outputs = r.changes, append(result.Outputs, r.outputs...)
+		result.Counters = r.withEqualRows(result.Counters)
 	} else if result.SchemaChanges != nil { // the steps may not have been done
 		result.SchemaChanges = job.OnlyStale(result.SchemaChanges.StaleColumns)
 	}
@@ -47,6 +48,13 @@ func (r *Run) Result(final sched.Finish) *job.Result {
 	result.Dirty = r.dirty.Load()
 	result.Verify, result.VerifyNote, result.Hash = r.verification(result.State)
 	return result
+}
+
+// withEqualRows adds the rows that the servers have compared by checksums. They count as read and as unchanged.
+func (r *Run) withEqualRows(moved plugins.Counters) plugins.Counters {
+	equal := r.syncRun.EqualRows()
+	moved.Add(plugins.Counters{RowsRead: equal, RowsWritten: equal})
+	return moved
 }
 
 // addNotes adds the notes of the accepted units in order, so that the examples are deterministic.

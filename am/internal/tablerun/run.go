@@ -187,7 +187,7 @@ func (r *Run) End(ctx context.Context) (final sched.Finish, mustReplan bool) {
 	switch {
 	case final.State == job.StateSucceeded:
 		if r.changes == nil || r.changes.Deleted > 0 && !r.plan.IsByLog {
-			r.warnOfEmptyRun(r.machine.Overview(0).Accepted)
+			r.warnOfEmptyRun(r.withEqualRows(r.machine.Overview(0).Accepted))
 		}
 		r.removeExports(ctx)
 	case final.Failure.Reason != plugins.ReasonFenced && final.Failure.Hint == changelog.KeptRowsHint:

@@ -28,6 +28,8 @@ const (
 	// logFormat is needed by a run that has stored changes from a log, or has dropped an outdated plan. weft 0.5.0
 	// cannot append from a spool or look up its keys, and it would leave the output of that plan in the target.
 	logFormat = 5
+	// checksumsFormat is needed by a sync that reads only some key ranges. weft 0.5.0 would delete the rows of the others.
+	checksumsFormat = 5
 	// Format is the newest one.
 	Format = logFormat
 )
@@ -128,4 +130,10 @@ func (f Folder) putFormat(ctx context.Context) error {
 // RaiseFormatForSync must precede the storing of a sync's plan.
 func (f Folder) RaiseFormatForSync(ctx context.Context) error {
 	return f.raiseFormatTo(ctx, syncFormat)
+}
+
+// AllowChecksums must precede the storing of a plan that reads only the key ranges whose checksums differ.
+func (f Folder) AllowChecksums(ctx context.Context) error {
+	run, _ := f.Parent()
+	return run.raiseFormatTo(ctx, checksumsFormat)
 }

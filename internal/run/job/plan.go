@@ -50,7 +50,7 @@ type Plan struct {
 	// Logged is set if a sync reads the changes of a log in place of the table.
 	Logged *changelog.ChangePlan `json:"mirror,omitempty"`
 	// UnreadRows count for the percentage of the error limit, although the run does not read them. They are the clean rows
-	// of the run whose dirty rows this one tries again.
+	// of the run whose dirty rows this one tries again, or the rows whose checksums are equal.
 	UnreadRows int64 `json:"unread_rows,omitempty"`
 	// Kept is set beside Logged if the run also writes the unchanged rows of the target again.
 	Kept *changelog.KeptPlan `json:"kept,omitempty"`

@@ -17,6 +17,11 @@ type Differences struct {
 	EqualRows int64
 	// MarkedRows counts the rows outside of the spans that the target has marked as deleted.
 	MarkedRows int64
+	// AreFew says that the pass has come to the end, and that the spans have no more rows of the source than are equal.
+	AreFew bool
+
+	// steps are the spans of the pass in which the job selects rows.
+	steps []sqlread.Span
 }
 
 const (
@@ -36,17 +41,20 @@ const (
 // search is the state of one pass over the tables.
 type search struct {
 	*Comparison
+	began time.Time
 	found Differences
 	// unequalRows counts the rows of the source in found.Spans, and lastSpanRows those in the last of them.
 	unequalRows, lastSpanRows int64
 }
 
-// Differences compares the whole tables. If most rows have to be read anyway, it leaves the rest as one span.
+// Differences compares the whole tables. If most rows have to be read anyway, it leaves the rest as one span. So it does
+// if the pass would take more than half of the time that ctx leaves.
 func (c *Comparison) Differences(ctx context.Context) (Differences, error) {
-	s := &search{Comparison: c}
+	s := &search{Comparison: c, began: time.Now()}
 	tableRows := c.sides[Source].table.Rows
 	largestStep := int(min(max(tableRows/64, usualStepRows), maxStepRows))
 	var after sqlread.Tuple
+	var passed int64
 	for rows := firstStepRows; ; {
 		start := time.Now()
 		p, err := c.next(ctx, after, rows)
@@ -61,10 +69,18 @@ func (c *Comparison) Differences(ctx context.Context) (Differences, error) {
 		if overlaps {
 			break
 		}
-		if err := s.add(ctx, p, rows); err != nil || p.Last == nil {
-			return s.found, err
+		if err := s.add(ctx, p, rows); err != nil {
+			return Differences{}, err
 		}
-		if after = p.Last; s.isHopeless(tableRows) {
+		if p.sums[Source].live > 0 {
+			s.found.steps = append(s.found.steps, p.Span)
+		}
+		if p.Last == nil {
+			s.found.AreFew = s.unequalRows <= s.found.EqualRows
+			return s.found, nil
+		}
+		after, passed = p.Last, passed+int64(rows)
+		if s.isHopeless(tableRows) || s.isTooSlow(ctx, float64(passed)/float64(max(tableRows, passed))) {
 			break
 		}
 		if took < stepTime {
@@ -79,6 +95,13 @@ func (c *Comparison) Differences(ctx context.Context) (Differences, error) {
 func (s *search) isHopeless(tableRows int64) bool {
 	seen := s.found.EqualRows + s.unequalRows
 	return len(s.found.Spans) >= maxSpans || seen >= max(tableRows/10, minRows) && s.unequalRows > s.found.EqualRows
+}
+
+// isTooSlow extrapolates from the share of the table that is done, once the pass has used a hundredth of its time.
+func (s *search) isTooSlow(ctx context.Context, done float64) bool {
+	deadline, hasDeadline := ctx.Deadline()
+	took, allowed := time.Since(s.began).Seconds(), deadline.Sub(s.began).Seconds()/2
+	return hasDeadline && took > allowed/100 && took/done > allowed
 }
 
 // add counts an equal part, and narrows an unequal one. The source has at most so many rows in it, selected or not.
@@ -146,7 +169,27 @@ func (s *search) addWhole(p part) {
 	s.lastSpanRows = p.sums[Source].live
 }
 
+// Sample returns spans with about so many rows of the source, from all parts of the table that a pass has seen.
+func (c *Comparison) Sample(ctx context.Context, d Differences, rows int) (spans []sqlread.Span, _ error) {
+	places := min(len(d.steps), rows)
+	for n := range places {
+		span := d.steps[n*len(d.steps)/places]
+		last, err := c.findBounds(ctx, c.sides[Source].selected(span), rows/places, 1)
+		if err != nil {
+			return nil, err
+		}
+		if len(last) > 0 {
+			span.Last = last[0]
+		}
+		spans = append(spans, span)
+	}
+	return spans, nil
+}
+
+// Key returns the columns by which the spans are compared on one side.
+func (c *Comparison) Key(side int) []sqlread.KeyColumn { return c.sides[side].key.Columns }
+
 // Splits returns the splits with which any reader of a side's job reads some spans. They include marked rows.
 func (c *Comparison) Splits(side int, spans []sqlread.Span) []plugins.Split {
-	return sqlread.SplitsOfSpans(sqlread.Split{Key: c.sides[side].key.Columns}, spans)
+	return sqlread.SplitsOfSpans(sqlread.Split{Key: c.Key(side)}, spans)
 }

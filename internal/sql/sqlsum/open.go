@@ -45,6 +45,12 @@ type Comparison struct {
 // minRows is the estimated size below which a table is read without a measurement.
 const minRows = 10_000
 
+// MayOpen reports whether Open can succeed for a source with about so many rows; -1 for an unknown number. It does no I/O.
+func MayOpen(source *sqlread.Reader, rows int64) bool {
+	s, err := newSide(source)
+	return err == nil && (s.isForced() || rows < 0 || rows >= minRows)
+}
+
 // Open prepares a comparison of the rows that the conditions of the readers select at this moment.
 func Open(ctx context.Context, o Options) (*Comparison, error) {
 	c := new(Comparison)
@@ -69,7 +75,7 @@ func (c *Comparison) open(ctx context.Context, o Options) (err error) {
 	}
 	source, target := c.sides[Source], c.sides[Target]
 	target.live = o.Live
-	isForced := source.server.ChecksumSettings().ServerChecksums == always
+	isForced := source.isForced()
 	if !isForced && o.Source.Setup.IsSmall {
 		return readRows("the table is small")
 	}

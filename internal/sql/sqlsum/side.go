@@ -44,6 +44,8 @@ func newSide(r *sqlread.Reader) (*side, error) {
 	return &side{reader: r, server: server, filter: strings.TrimSpace(r.Job.Where)}, nil
 }
 
+func (s *side) isForced() bool { return s.server.ChecksumSettings().ServerChecksums == always }
+
 func (s *side) describeTable(ctx context.Context) (err error) {
 	s.table, err = s.reader.Plugin().DescribeTable(ctx, 0, s.reader.Job.Endpoints[0].Tables[0])
 	return s.failure(ctx, err)

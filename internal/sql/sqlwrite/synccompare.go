@@ -16,7 +16,7 @@ type comparer struct {
 	sent    []SentColumn
 	source  plugins.Batch // these columns of the present batch
 	matcher rowkey.Matcher
-	// isUnordered says that the source has another order than the target, so that ranges of keys are useless.
+	// isUnordered says that the source has another order than the target, or gaps, so that ranges of keys are useless.
 	isUnordered bool
 	// isChanged says that all rows are known to have changed, so that none is looked up.
 	isChanged bool
@@ -36,7 +36,7 @@ func (w *Writer) openComparer(ctx context.Context) error {
 		return err
 	}
 	c.matcher.Key = c.target.key
-	c.isUnordered, c.isChanged = w.isRecent(), w.isLogged()
+	c.isUnordered, c.isChanged = w.isRecent() || w.spans != nil, w.isLogged()
 	w.comparer, w.sampler = c, nil // the staging table lacks most rows, so a sample of them would prove nothing
 	return nil
 }

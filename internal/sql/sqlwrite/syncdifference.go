@@ -123,7 +123,12 @@ func (w *Writer) EachKey(ctx context.Context, wanted plugins.KeyBatches, visit p
 	if wanted != nil {
 		return w.eachWanted(ctx, r, wanted, add)
 	}
-	return r.each(ctx, "1 = 1", func(b *plugins.Batch) error { return add(b, nil) })
+	for _, condition := range w.spans.conditions(r.job.SQL) {
+		if err := r.each(ctx, condition, func(b *plugins.Batch) error { return add(b, nil) }); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // eachWanted is targetRows.each for some keys. r reads the columns of the key. A server may also

@@ -38,6 +38,7 @@ type Writer struct {
 	notebook   plugins.Notebook
 	comparer   *comparer   // of the open attempt
 	difference *difference // between Plan and Apply
+	spans      *syncSpans  // nil unless checksums have proved the other rows equal
 	isStreamed bool        // an applier has lent it the session
 }
 
