@@ -21,7 +21,7 @@ import (
 // if the log between the two has no change of the table. The second proof serves a follower that is idle or stopped.
 
 const (
-	// standstill is how long the position of a stream must rest before the log after it is read.
+	// standstill is how long a position must rest before the log after it is read. A follower needs its slot between two streams.
 	standstill = time.Second
 	// inquiryPause is the time between two questions about a resting position.
 	inquiryPause = 5 * time.Second
@@ -163,14 +163,13 @@ func (w *followerWatch) Poll(ctx context.Context) (rowdiff.Progress, error) {
 	if err := w.readPosition(ctx); err != nil {
 		return rowdiff.Waiting, fmt.Errorf("read the position of the target: %w", err)
 	}
-	at, isStreamed := cdc.Position(w.position.Log.At), w.position.Log.Stream != ""
+	at := cdc.Position(w.position.Log.At)
 	reached, isInLog := w.log.OffsetOf(at, w.head)
 	if wanted, _ := w.log.OffsetOf(w.head, w.head); isInLog && reached >= wanted {
 		return rowdiff.Current, nil
 	}
-	if _, isLost := errors.AsType[*cdc.LostError](w.failure); isLost || w.failure != nil && !isStreamed { // nothing shows a follower
-		w.log = nil
-		return rowdiff.Idle, nil
+	if _, isLost := errors.AsType[*cdc.LostError](w.failure); isLost {
+		return w.ignorePosition(), nil
 	}
 	if isInLog && w.isInquiryDue() {
 		w.inquire(ctx)
@@ -185,8 +184,17 @@ func (w *followerWatch) Poll(ctx context.Context) (rowdiff.Progress, error) {
 	if isInLog {
 		w.waits.stalled.Store(at, true)
 	}
+	if w.failure != nil && w.position.Log.Stream == "" { // nothing shows a follower, or a change that it is missing
+		return w.ignorePosition(), nil
+	}
 	w.lag = max(time.Since(w.began), time.Since(cmp.Or(w.backlog.Since, w.began)))
 	return rowdiff.Behind, nil
+}
+
+// ignorePosition lets the target be compared as it is.
+func (w *followerWatch) ignorePosition() rowdiff.Progress {
+	w.log = nil
+	return rowdiff.Idle
 }
 
 // isOverdue reports whether the wait has reached its limit. Outside of a stream the limit counts from the oldest change that
@@ -205,8 +213,7 @@ func (w *followerWatch) isInquiryDue() bool {
 	if w.isOverdue() {
 		return !w.isLastInquiry
 	}
-	isResting := w.position.Log.Stream == "" || time.Since(w.movedAt) >= standstill
-	return isResting && time.Since(w.inquiredAt) >= inquiryPause
+	return time.Since(w.movedAt) >= standstill && time.Since(w.inquiredAt) >= inquiryPause
 }
 
 // inquire reads the log after the position. If that is impossible, it asks the follower for a newer position.

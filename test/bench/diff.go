@@ -23,7 +23,10 @@ const (
 )
 
 // diffSide is a database with the table t.
-type diffSide struct{ scheme, address, database string }
+type diffSide struct {
+	scheme, address, database string
+	pid                       int // of the server
+}
 
 func (s diffSide) weftURL() string {
 	noTLS := map[string]string{"postgresql": "sslmode=disable", "mysql": "useSSL=false"}[s.scheme]
@@ -66,6 +69,7 @@ func diffCases(ctx context.Context, p *place) (cases []testCase, _ error) {
 		}
 		near := p.weftDiffCase(name+"-loopback", title+"`weft diff`, loopback", nil, p.weft, source, copied)
 		far.against, near.against = []string{peer.name}, []string{reading.name}
+		peer.server, far.server = source.pid, source.pid
 		cases = append(cases, peer, far, reading, near)
 	}
 	return cases, nil
@@ -142,6 +146,6 @@ func (p *place) startDiffServers(ctx context.Context) (sources []diffSide, copie
 			return nil, copied, err
 		}
 	}
-	sources = []diffSide{{"postgresql", postgres.Addr(), "shop"}, {"mysql", mariadb.Addr(), "shop"}}
-	return sources, diffSide{"postgresql", postgres.Addr(), target}, nil
+	sources = []diffSide{{"postgresql", postgres.Addr(), "shop", postgres.Pid()}, {"mysql", mariadb.Addr(), "shop", mariadb.Pid()}}
+	return sources, diffSide{"postgresql", postgres.Addr(), target, postgres.Pid()}, nil
 }

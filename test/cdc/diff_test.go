@@ -93,10 +93,12 @@ func damageOddRows(target *dbrig.Database, random *rand.Rand) (want []string) {
 	return slices.Sorted(slices.Values(want))
 }
 
+func readerOf(d *dbrig.Database) string { return "r_" + d.Name }
+
 // asReader returns the database with an account that may only read. MySQL tells the end of its log only with two privileges.
 func asReader(d *dbrig.Database) *dbrig.Database {
 	reader := *d
-	reader.User = "r_" + d.Name
+	reader.User = readerOf(d)
 	if d.Plugin == "mysql" {
 		d.Exec("CREATE USER "+reader.User+" IDENTIFIED BY 'test'", "GRANT SELECT ON "+d.Name+".* TO "+reader.User,
 			"GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO "+reader.User)
@@ -189,4 +191,13 @@ func proveDiffWithoutFollower(t *testing.T, source, target, neighbour *dbrig.Dat
 	dbrig.Says(t, source.Diff(target, "--wait", "1s"), 4, "t behind", "is behind its source by", "may still arrive: 10", "BEHIND 1 of 2")
 	dbrig.Says(t, source.Diff(target, "--wait", "0", "--all"), 4, "t different", `"key":{"id":"100"}`)
 	dbrig.Same(t, "the records and slots", before, stored())
+
+	source.SyncSays(target, 0, "1 updated", dbrig.ByLog()...)
+	neighbour.Exec("INSERT INTO unrelated VALUES (3)")
+	if source.Plugin == "mysql" { // the reader of PostgreSQL cannot read the log anyway
+		source.Exec("REVOKE REPLICATION SLAVE ON *.* FROM " + readerOf(source))
+	}
+	reader := *source
+	reader.User = readerOf(source)
+	dbrig.Says(t, reader.Diff(target, "--wait", "1s"), 4, "t different", "on its way counts as a difference")
 }

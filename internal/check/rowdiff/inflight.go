@@ -122,7 +122,7 @@ func (c *comparison) testSuspects(ctx context.Context) error {
 			return err
 		}
 		c.isCatchingUp, c.hasMoved = isFollowing && round == 0, false
-		if err := c.playRound(ctx, isFollowing); err != nil {
+		if err := c.runRound(ctx, isFollowing); err != nil {
 			return err
 		}
 		calmRounds++
@@ -136,7 +136,7 @@ func (c *comparison) testSuspects(ctx context.Context) error {
 	return nil
 }
 
-func (c *comparison) playRound(ctx context.Context, isFollowing bool) (err error) {
+func (c *comparison) runRound(ctx context.Context, isFollowing bool) (err error) {
 	progress := Idle
 	if isFollowing {
 		if progress, err = c.awaitFollower(ctx); err != nil {
