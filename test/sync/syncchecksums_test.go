@@ -48,7 +48,7 @@ func TestSyncOverASlowLinkMovesOnlyTheRangesThatDiffer(t *testing.T) {
 			target.Exec("UPDATE t SET note = UPPER(note) WHERE id = 30000", "DELETE FROM t WHERE id = 40000", "INSERT INTO t (id) VALUES (-5)")
 
 			const mostBytes = 2_500_000 // a quarter of the table; the measurement takes most of that
-			fromSource.LimitRate(3 << 20)
+			fromSource.LimitRate(1 << 20)
 			fromSource.CutAfter(mostBytes)
 			fromTarget.CutAfter(mostBytes)
 			syncSays(source, target, nil, 0, usesChecksums, "50000 read", "3 inserted, 3 updated, 3 deleted, 49994 unchanged")

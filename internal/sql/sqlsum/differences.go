@@ -25,7 +25,7 @@ type Differences struct {
 }
 
 const (
-	// A pass takes steps of firstStepRows at first. They grow while a step takes less than stepTime.
+	// A pass takes steps of firstStepRows at first. They grow or shrink until one takes about stepTime.
 	firstStepRows = 2048
 	stepTime      = time.Second
 	// A step grows to usualStepRows, and in a large table to maxStepRows. Each step with a difference is hashed twice.
@@ -85,6 +85,8 @@ func (c *Comparison) Differences(ctx context.Context) (Differences, error) {
 		}
 		if took < stepTime {
 			rows = min(2*rows, largestStep)
+		} else if took > 4*stepTime {
+			rows = max(rows/2, partsOfSpan)
 		}
 	}
 	s.found.Spans = append(s.found.Spans, sqlread.Span{After: after})

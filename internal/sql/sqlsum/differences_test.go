@@ -106,6 +106,18 @@ func TestBoundThatIsNoLiteralOfTheTargetEndsTheChecksums(t *testing.T) {
 	}
 }
 
+func TestChecksumBeyondTheTimeoutEndsTheChecksums(t *testing.T) {
+	d := dbrig.NewPostgres(t).Exec("CREATE TABLE t (id int PRIMARY KEY)", "INSERT INTO t VALUES (1)")
+	slow := newReader(t, d, "t", dbrig.Settings{"where": "pg_sleep(id * 60) IS NOT NULL", "queryTimeOut": 1})
+	c, err := sqlsum.Open(t.Context(), allColumns(slow, newReader(t, d, "t", nil), 1))
+	if err == nil {
+		_, err = c.Differences(t.Context())
+	}
+	if !errors.Is(err, sqlsum.ErrReadRows) || !strings.Contains(err.Error(), "no answer within") {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestEachStepSeesThePresentRows(t *testing.T) {
 	d := dbrig.NewMariaDB(t).Exec("CREATE TABLE s (id int PRIMARY KEY)", "CREATE TABLE t LIKE s")
 	source := newReader(t, d, "s", dbrig.Settings{"session": []string{"SET autocommit = 0"}})
@@ -122,7 +134,7 @@ func TestMeasurementChoosesChecksumsOnlyOnASlowLink(t *testing.T) {
 	d := dbrig.NewPostgres(t)
 	fill(d, "t", "id int PRIMARY KEY, f float8, g float8, h float8, v text", "n, n + 0.5, n + 0.5, n + 0.5, REPEAT('x', 100)", 12_000)
 	slow, link := dbrig.BehindProxy(d)
-	link.LimitRate(2 << 20)
+	link.LimitRate(1 << 20)
 	auto := dbrig.Settings{"serverChecksums": "auto"}
 	if _, err := sqlsum.Open(t.Context(), allColumns(newReader(t, d, "t", auto), newReader(t, slow, "t", nil), 1)); err != nil {
 		t.Errorf("a slow link: %v", err)

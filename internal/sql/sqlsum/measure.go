@@ -17,6 +17,8 @@ const (
 	maxSampleRows = 16 << 10
 	// A busy machine only adds time, so the least of several measurements counts.
 	measurements = 3
+	// fastRead is a time for a sample that only a fast link reaches. Otherwise one slow checksum could end the measurement.
+	fastRead = 20 * time.Millisecond
 	// minGain is how many times faster checksums must be, because the rows that differ are read in addition.
 	minGain = 2
 )
@@ -45,11 +47,11 @@ func (c *Comparison) requireGain(ctx context.Context) error {
 		if err := hash.measure(sample); err != nil {
 			return err
 		}
-		if read.full < hash.full {
-			break
+		if read.full < min(hash.full, fastRead) {
+			return readRows("%d rows arrive in %v", rows, read.full)
 		}
 	}
-	if read.full < hash.full || read.net() <= minGain*hash.net() {
+	if read.net() <= minGain*hash.net() {
 		return readRows("%d rows arrive in %v, and their checksums take %v", rows, read.net(), hash.net())
 	}
 	return nil

@@ -104,7 +104,8 @@ func (s *side) query(ctx context.Context, query string) ([][]*string, error) {
 }
 
 // failure turns each error into ErrReadRows, except one that reading would meet too. A server may lack a function, or
-// forbid it. The next call after an error connects again.
+// forbid it. A checksum may exceed a timeout that the first row of a result does not. The next call after an error
+// connects again.
 func (s *side) failure(ctx context.Context, err error) error {
 	if err == nil {
 		return nil
@@ -112,7 +113,7 @@ func (s *side) failure(ctx context.Context, err error) error {
 	database := s.reader.Plugin()
 	database.Disconnect()
 	err = database.WrapError("compute checksums of "+s.reader.Job.Subject(sqlread.Split{}), err)
-	if ctx.Err() != nil || plugins.ClassOf(err) == plugins.Transient {
+	if ctx.Err() != nil || plugins.ClassOf(err) == plugins.Transient && plugins.ReasonOf(err) != plugins.ReasonTimeout {
 		return err
 	}
 	return readRows("%v", err)
