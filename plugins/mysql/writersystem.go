@@ -14,7 +14,7 @@ import (
 var writerSystem = sqlwrite.System{
 	Dialect:       sqlwrite.Dialect{Quotes: quotes, Placeholder: func(int) string { return "?" }, NameLimit: 64, LockClause: " FOR UPDATE", CreateCheckpoints: createCheckpoints},
 	SessionTagger: writerSQL{}, Stager: writerSQL{}, TableInspector: writerSQL{}, FindTrigger: triggerOf, DDL: newDDL, Inventory: listObjects, Parents: parents, DateTextsOf: "mysql", Refiller: writerSQL{},
-	Merger: &sqlwrite.Merger{Update: updateJoined, CountsOnlyChanges: true, JoinsInDelete: true, Content: rowContent, DeleteEach: deleteEach},
+	Merger: &sqlwrite.Merger{HasChecksums: true, Update: updateJoined, CountsOnlyChanges: true, JoinsInDelete: true, Content: rowContent, DeleteEach: deleteEach},
 	Linker: linker, Rebuilder: rebuilder, WithShortWaits: withShortWaits, Briefly: briefly,
 	Suspender: suspender, ListCounters: listCounters, FindTable: findTable,
 	ErrorClassifier: sqlwrite.ErrorClassifier{IsLockConflict: isLockConflict, IsCreateConflict: isLockConflict, RowError: rowError, WrapError: wrapWriteError,

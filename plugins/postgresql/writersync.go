@@ -17,7 +17,7 @@ const (
 	stateExclusion = "23P01"
 )
 
-var merger = &sqlwrite.Merger{Update: sqlwrite.UpdateFrom("UPDATE"), Overriding: overriding, Refuse: refuseSync, Content: rowContent,
+var merger = &sqlwrite.Merger{HasChecksums: true, Update: sqlwrite.UpdateFrom("UPDATE"), Overriding: overriding, Refuse: refuseSync, Content: rowContent,
 	DeleteEach:    sqlwrite.DeleteNumbered("tableoid", "ctid"),
 	NeedsReinsert: func(err error) bool { return sqlState(err) == stateGeneratedAlways || sqlState(err) == stateExclusion }}
 

@@ -122,6 +122,9 @@ func TestSyncReadsAllRowsWhereChecksumsProveNothing(t *testing.T) {
 			t.Errorf("%s uses checksums", c.flag)
 		}
 	}
+	file := dbrig.NewSQLite(t)
+	source.SyncSays(file, 0, "3000 inserted")
+	syncSays(source, file, []string{withChecksums}, 0, "neither MySQL", "3000 unchanged")
 }
 
 // A row changes in a range that was found equal, before the ranges that differ are read.

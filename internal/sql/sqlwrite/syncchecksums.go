@@ -23,6 +23,9 @@ func (w *Writer) ChecksumOptions(ctx context.Context, written []plugins.Column) 
 	if p == nil || p.ComparedKey == nil || p.changesTable() || len(w.Config.PreSQL) > 0 {
 		return o, nil, fmt.Errorf("%w: the table has no key, or the run changes it first", sqlsum.ErrReadRows)
 	}
+	if !w.System.Merger.HasChecksums {
+		return o, nil, fmt.Errorf("%w: the target is neither MySQL, MariaDB nor PostgreSQL", sqlsum.ErrReadRows)
+	}
 	s, err := w.Connect(ctx)
 	if err != nil {
 		return o, nil, err

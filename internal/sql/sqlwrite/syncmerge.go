@@ -26,6 +26,8 @@ type Merger struct {
 	// DeleteEach deletes one row of a table for each row of the table gone with the same content, and counts them. Only a
 	// system that has it takes a stream.
 	DeleteEach func(ctx context.Context, c Conn, table, gone, content string) (int64, error)
+	// HasChecksums says that the reader of the target is a sqlsum.Server.
+	HasChecksums bool
 	// LacksRowValues says that the server does not know (a, b) IN (SELECT ...).
 	LacksRowValues bool
 	// JoinsInDelete says that a DELETE with a subquery is fast only in the form for several tables, as in MySQL.
