@@ -49,6 +49,8 @@ type CopyOptions struct {
 	// By has the columns by which a sync reads only recent rows. LookBack and CompareEvery are the flags that go with it.
 	By                     []string
 	LookBack, CompareEvery string
+	// AuditBudget is the percentage of the time in which the audit of a sync by log may read; 0 for the default.
+	AuditBudget float64
 	// History is copy, now or mergeable, if the changes in the log of the source become rows.
 	History string
 	// Current reads only the current rows of a mergeable history.
@@ -330,6 +332,9 @@ func (b *copyBuilder) setSync() error {
 	settings["lookBack"], settings["compareEvery"], settings["onGap"] = b.LookBack, b.CompareEvery, b.OnGap
 	if len(b.By) > 0 {
 		settings["by"] = b.By
+	}
+	if b.AuditBudget != 0 {
+		settings["auditBudget"] = b.AuditBudget
 	}
 	if maps.DeleteFunc(settings, func(_ string, value any) bool { return value == "" || value == false }); len(settings) > 0 {
 		b.target.Settings["sync"] = settings

@@ -111,7 +111,7 @@ func (t *JobText) setWays(entries []string) (err error) {
 		err = t.Set(SyncPath("compareEvery"), "24h")
 	}
 	if !after.HasLog() {
-		err = cmp.Or(err, t.Remove(SyncPath("onGap")))
+		err = cmp.Or(err, t.Remove(SyncPath("onGap")), t.Remove(SyncPath("auditBudget")))
 	}
 	if after.HasColumn() || after.HasLog() {
 		return cmp.Or(err, t.Set(SyncPath("by"), entries))

@@ -75,6 +75,7 @@ func (p changePlanner) planByLog(ctx context.Context, source cdc.Source) (decide
 	if part.Unlogged == "" {
 		next.Log.At = string(p.Window.End)
 		p.target.SetPosition(next)
+		p.target.SetAudit(stored.IsMissing(), action.Do != decide.Apply)
 	}
 	return action.Why, nil
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync"
@@ -53,7 +54,7 @@ func (p changePlanner) checkReplayed(ctx context.Context, names []string, source
 	if _, why := LoggedShards(p.Spec, source); why != "" {
 		return table, cannotFollow(table, why, "filter when you query the target")
 	}
-	if !p.settings.UsesLog(names) || p.settings.CompareEvery != "" {
+	if !p.settings.UsesLog(names) || p.settings.CompareEvery != "" && p.settings.CompareEvery != audit.Never {
 		return table, cannotFollow(table, "a topic of changes may lack rows, so weft does not compare with it", "sync with --by log, and without --compare-every")
 	}
 	key, err := source.(changelog.Replayer).ChangeKey(ctx)

@@ -38,6 +38,7 @@ func writeLastRound(b *strings.Builder, r *job.Rounds, width int) {
 	if r.Last.Log == nil {
 		return
 	}
+	writeAudit(b, r.Last.Log, width)
 	var notes []tableNote
 	for _, t := range r.Last.Log.ComparedTables {
 		notes = append(notes, tableNote{table: t.Table, label: fmt.Sprintf("%-*s", width, "compared"), text: t.Because, hint: t.Remedy, hasOwnHint: true})

@@ -86,6 +86,8 @@ func statusText(l *client.Status) string {
 	}
 	if !isFollowing(l.Snapshot) {
 		writeLastRound(&b, l.Rounds, len("application "))
+	} else {
+		writeAudit(&b, &l.Stream.Log, len("application "))
 	}
 	if l.Beginning != "" {
 		fmt.Fprintf(&b, "began       %s\n", l.Beginning)

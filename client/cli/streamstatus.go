@@ -24,7 +24,12 @@ func streamText(s *tracker.Stream) string {
 
 // writeStreamTables shows the tables of a repeated sync by log.
 func writeStreamTables(b *strings.Builder, s *tracker.Stream) {
-	writeRows(b, []string{"TABLE", "STATE", "DELAY", "INSERTED", "UPDATED", "DELETED"}, s.WorstFirst(), shownTables, func(t tracker.StreamTable) []string {
-		return []string{t.Name, t.State, delayText(t.DelayMillis), countIfAny(t.Changes.Inserted), countIfAny(t.Changes.Updated), countIfAny(t.Changes.Deleted)}
+	header := []string{"TABLE", "STATE", "DELAY", "INSERTED", "UPDATED", "DELETED", "PROVED EQUAL", "REPAIRED"}
+	writeRows(b, header, s.WorstFirst(), shownTables, func(t tracker.StreamTable) []string {
+		row := []string{t.Name, t.State, delayText(t.DelayMillis), countIfAny(t.Changes.Inserted), countIfAny(t.Changes.Updated), countIfAny(t.Changes.Deleted)}
+		if a := s.Log.AuditOf(t.Name); a != nil {
+			return append(row, provedText(a.Proved), countIfAny(a.Repaired))
+		}
+		return append(row, "", "")
 	}, "-o json lists all")
 }

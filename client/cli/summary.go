@@ -124,6 +124,7 @@ func writeSummary(w io.Writer, r *job.Result) error {
 	if r.Log != nil {
 		fmt.Fprintf(&b, "log        %s\n", logText(r))
 	}
+	writeAudit(&b, r.Log, len("tables     "))
 	if !r.CurrentAsOf.IsZero() {
 		fmt.Fprintf(&b, "current    as of %s\n", r.CurrentAsOf.Local().Format("2006-01-02 15:04:05 -07:00"))
 	}

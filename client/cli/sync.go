@@ -51,7 +51,8 @@ targets take --by.`,
 	f.ofJob.StringSliceVar(&f.By, "by", nil, "the `WAY` to find changes: compare (default), log, or a column that grows; TABLE.WAY for one table")
 	f.ofJob.StringVar(&f.OnGap, "on-gap", "", "the `ACTION` if the log lacks changes of a table: compare (default) or fail; skip for a topic")
 	f.ofJob.StringVar(&f.LookBack, "look-back", "", "the `DISTANCE` that --by reads again, for late commits (default 1h, or 1000 for numbers)")
-	f.ofJob.StringVar(&f.CompareEvery, "compare-every", "", "with --by, compare each table whose last comparison is older than this `DURATION`")
+	f.ofJob.StringVar(&f.CompareEvery, "compare-every", "", "with --by, check all rows of each table once in this `DURATION`, or never (default 168h by log, never by a column)")
+	f.ofJob.Float64Var(&f.AuditBudget, "audit-budget", 0, "the `PERCENT` of the time in which the audit of --by log may read (default 5)")
 	f.addCurrentFlag()
 	cmd.Flags().AddFlagSet(f.ofJob)
 	return cmd

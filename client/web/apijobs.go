@@ -342,6 +342,7 @@ type apiCopyInput struct {
 	By              []string          `json:"by" doc:"The columns by which a sync reads only recent rows."`
 	LookBack        string            `json:"look_back" doc:"How far below its position such a sync reads."`
 	CompareEvery    string            `json:"compare_every" doc:"How often such a sync compares all rows."`
+	AuditBudget     float64           `json:"audit_budget" doc:"The percentage of the time in which the audit of a sync by log may read."`
 	History         string            `json:"history" doc:"copy, now or mergeable: the changes in the log of the source become rows."`
 	Current         bool              `json:"current" doc:"Reads only the current rows of a mergeable history."`
 	OnGap           string            `json:"on_gap" doc:"What a sync by log does if the log lacks changes: compare or fail."`

@@ -67,3 +67,29 @@ groups:
         annotations:
           summary: "The slot of {{ $labels.weft_job }} holds more than 50 GB, or half of what its source keeps is used up."
           description: "Run the job. If it is retired, remove its slot with weft slots."
+
+      # A follower may be late for a moment, for example after its start.
+      - alert: WeftAuditOverdue
+        expr: |
+          max by (weft_job) (
+            weft_audit_overdue_tables > 0
+            and topk by (weft_job) (1, weft_run_report_timestamp_seconds)
+          )
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The audit of {{ $labels.weft_job }} has not kept its period in {{ $value }} tables."
+          description: "weft status RUN names them. Look for warnings of the audit, or raise --audit-budget."
+
+      - alert: WeftTargetDiffers
+        expr: |
+          max by (weft_job) (
+            weft_audit_differing_rows > 0
+            and topk by (weft_job) (1, weft_run_report_timestamp_seconds)
+          )
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} rows in the target of {{ $labels.weft_job }} differ from the source."
+          description: "The log of the run has their keys. With --compare-every the audit repairs them."

@@ -10,6 +10,8 @@
 // A stream does only what is plain. It ends as soon as a table needs more: a comparison, a dirty row, another order of
 // its changes, or a decision on a mass delete. It then names that table, and the master gives it an ordinary run.
 //
+// An endless stream also has an auditor beside it, whose repairs it writes between two transactions; see audit.go.
+//
 //	f := follow.New(follow.Options{...})
 //	err := f.Run(ctx)
 //	state := f.State()

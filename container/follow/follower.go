@@ -11,7 +11,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/weft-hadoop/weft/container/auditor"
 	"github.com/weft-hadoop/weft/container/speedlimit"
+	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync"
@@ -50,6 +52,9 @@ type Follower struct {
 
 	open     transaction
 	progress progress
+	// auditor is nil without an audit. pauses has its requests.
+	auditor *auditor.Auditor
+	pauses  chan pause
 	// checkedTables counts the looks of checkOpenTables.
 	checkedTables int
 
@@ -59,7 +64,8 @@ type Follower struct {
 
 // New returns a Follower that has done nothing yet.
 func New(o Options) *Follower {
-	return &Follower{o: o, state: job.StreamState{Tables: map[string]job.StreamedCounts{}, Left: map[string]string{}}}
+	state := job.StreamState{Tables: map[string]job.StreamedCounts{}, Left: map[string]string{}, Audits: map[string]audit.Progress{}}
+	return &Follower{o: o, state: state}
 }
 
 // State returns what is committed so far.
@@ -67,7 +73,7 @@ func (f *Follower) State() job.StreamState {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	state := f.state
-	state.Tables, state.Left = maps.Clone(state.Tables), maps.Clone(state.Left)
+	state.Tables, state.Left, state.Audits = maps.Clone(state.Tables), maps.Clone(state.Left), maps.Clone(state.Audits)
 	return state
 }
 
@@ -168,50 +174,60 @@ func (f *Follower) listTables() {
 }
 
 // inspectSource opens the log, and looks at the tables again. One that has changed since the master has looked must leave.
-func (f *Follower) inspectSource(ctx context.Context) (err error) {
-	var sources [][]cdc.Table
-	for _, t := range f.tables {
-		sources = append(sources, t.Shards)
+func (f *Follower) inspectSource(ctx context.Context) error {
+	for _, log := range []*cdc.Log{&f.log, &f.control} {
+		opened, release, err := f.openLog(ctx)
+		if err != nil {
+			return err
+		}
+		*log, f.closers = opened, append(f.closers, release)
 	}
-	if f.log, err = f.openLog(ctx); err != nil {
-		return err
-	}
-	if f.control, err = f.openLog(ctx); err != nil {
-		return err
-	}
-	states, err := changelog.InspectShards(ctx, f.log, sources)
+	states, err := f.inspect(ctx, f.log)
 	for i, state := range states {
 		t := f.tables[i]
 		t.now = state
-		state.Partitioning = nil // the master has chosen what becomes of the partitions
-		stored := decide.Position{IsInStream: true, IsOfJob: true, Source: t.State}
-		stored.Source.Partitioning = nil
-		_, action := decide.Decide(decide.New(decide.Job{}), decide.Inspected{Stored: stored, Source: state, Stream: decide.EndlessStream})
-		if action.Do != decide.Stream {
-			f.leave(t, action.Why.Text)
+		if why := whyChanged(t, state); why != "" {
+			f.leave(t, why)
 		}
 	}
 	f.linkCascades()
 	return err
 }
 
-func (f *Follower) openLog(ctx context.Context) (cdc.Log, error) {
+func (f *Follower) inspect(ctx context.Context, log cdc.Log) ([]cdc.TableState, error) {
+	var sources [][]cdc.Table
+	for _, t := range f.tables {
+		sources = append(sources, t.Shards)
+	}
+	return changelog.InspectShards(ctx, log, sources)
+}
+
+// whyChanged says why a table in this state cannot stay in the stream; "" if it can.
+func whyChanged(t *table, state cdc.TableState) string {
+	state.Partitioning = nil // the master has chosen what becomes of the partitions
+	stored := decide.Position{IsInStream: true, IsOfJob: true, Source: t.State}
+	stored.Source.Partitioning = nil
+	_, action := decide.Decide(decide.New(decide.Job{}), decide.Inspected{Stored: stored, Source: state, Stream: decide.EndlessStream})
+	return action.Why.Text
+}
+
+// openLog also returns the function that closes the log and its reader.
+func (f *Follower) openLog(ctx context.Context) (_ cdc.Log, release func(), _ error) {
 	spec, err := f.o.Spec.ForTable(f.tables[0].Table)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	reader, err := spec.NewReader(f.o.Registry, f.o.Run, nil, f.o.Log)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	f.closeLater(reader.Close)
 	source, _ := plugins.As[cdc.Source](reader) // the master has found it
 	log, err := source.OpenLog(ctx, f.o.Task.Consumer)
 	if err != nil {
-		return nil, err
+		_ = reader.Close() // the first error says more
+		return nil, nil, err
 	}
-	f.closeLater(log.Close)
-	return log, nil
+	return log, func() { _, _ = log.Close(), reader.Close() }, nil // both have only read
 }
 
 func (f *Follower) closeLater(closer func() error) {
@@ -308,7 +324,9 @@ func (f *Follower) follow(ctx context.Context) error {
 		found, err = f.batcher.Run(reading)
 		ended <- cmp.Or(err, errEnded)
 	})
+	stopAudit := f.startAudit(ctx)
 	err := f.applyAll(ctx, batches, ended)
+	stopAudit()
 	stop()
 	reader.Wait()
 	for i, outcome := range found.Tables {
@@ -365,6 +383,10 @@ func (f *Follower) applyAll(ctx context.Context, batches <-chan *changelog.Batch
 			}
 			if b.IsLast {
 				return errEnded
+			}
+		case p := <-f.nextPause():
+			if err := f.serve(ctx, p); err != nil {
+				return err
 			}
 		case <-probes:
 			if err := f.probe(ctx); err != nil {

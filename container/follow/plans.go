@@ -31,12 +31,12 @@ type keptPlan struct {
 func (f *Follower) ownerOf(t *table) planOwner { return planOwner{f.o.Task.Consumer, t.Table.Name} }
 
 // planOf returns the plan of an earlier attempt if it has not expired, and the master says that it still holds.
-func (f *Follower) planOf(ctx context.Context, t *table) (*job.StreamedPlan, error) {
+func (f *Follower) planOf(ctx context.Context, t *table, spec *job.Spec) (*job.StreamedPlan, error) {
 	found, _ := keptPlans.Load(f.ownerOf(t))
 	if kept, ok := found.(keptPlan); ok && kept.key == t.PlanKey && time.Now().Before(kept.expires) {
 		return kept.plan, nil
 	}
-	plan, err := f.o.Plan(ctx, t.spec, f.o.Registry, job.TableRun(f.o.Run, t.Table.Name), t.now, t.log)
+	plan, err := f.o.Plan(ctx, spec, f.o.Registry, job.TableRun(f.o.Run, t.Table.Name), t.now, f.o.Log.With("table", t.Table.Name))
 	if err == nil && t.PlanKey != "" {
 		life := planLife/2 + rand.N(planLife) // the plans of many tables must not expire together
 		keptPlans.Store(f.ownerOf(t), keptPlan{t.PlanKey, plan, time.Now().Add(life)})

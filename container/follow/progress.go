@@ -2,6 +2,7 @@ package follow
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -28,9 +29,10 @@ type progress struct {
 	stored, seen cdc.Position
 	// storedAt is the last commit, changedAt the last one with a change, and choresAt the last call of doChores.
 	storedAt, changedAt, choresAt time.Time
-	// offset is as far as the target has the log.
-	offset cdc.Offset
-	probes []probe
+	// reached is as far as the target has the log, and offset is its cdc.Offset. The auditor reads that too.
+	reached cdc.Position
+	offset  atomic.Uint64
+	probes  []probe
 	// hasInspected says that the control log knows the tables.
 	hasInspected bool
 }
@@ -48,7 +50,7 @@ func (p *progress) isDueToStore(position cdc.Position) bool {
 // reach notes that the target has all changes before an offset.
 func (f *Follower) reach(offset cdc.Offset) {
 	p := &f.progress
-	p.offset = offset
+	p.offset.Store(uint64(offset))
 	var asOf time.Time
 	for len(p.probes) > 0 && p.probes[0].end <= offset {
 		asOf, p.probes = p.probes[0].sent, p.probes[1:]
@@ -82,7 +84,7 @@ func (f *Follower) probe(ctx context.Context) error {
 	if len(p.probes) < maxProbes {
 		p.probes = append(p.probes, probe{sent, found.End})
 	}
-	f.reach(p.offset)
+	f.reach(cdc.Offset(p.offset.Load()))
 	if time.Since(p.choresAt) < choreInterval {
 		return nil
 	}

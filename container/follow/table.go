@@ -45,6 +45,14 @@ type table struct {
 
 func (t *table) hasKey() bool { return len(t.plan.Key) > 0 }
 
+// keyColumns describes the whole key, with the constants that name a shard.
+func (t *table) keyColumns() (columns []plugins.Column) {
+	for _, i := range t.plan.Key {
+		columns = append(columns, t.plan.Plan.Columns[i])
+	}
+	return columns
+}
+
 // planners is the number of tables that are planned at the same time.
 const planners = 4
 
@@ -88,7 +96,7 @@ func (f *Follower) plan(ctx context.Context, t *table) (err error) {
 		return err
 	}
 	t.settings = settings.Settings
-	if t.plan, err = f.planOf(ctx, t); err != nil {
+	if t.plan, err = f.planOf(ctx, t, t.spec); err != nil {
 		return err
 	}
 	names := map[string]bool{}

@@ -59,6 +59,7 @@ func (f *Follower) take(ctx context.Context, b *changelog.Batch) error {
 			return err
 		}
 	}
+	f.progress.reached = b.Position
 	f.reach(b.Offset)
 	return nil
 }
@@ -130,10 +131,19 @@ func (f *Follower) apply(ctx context.Context, s *changelog.Step) error {
 		}
 	}
 	if s.Cascades {
+		f.noteCascadeForAudit(f.shards[s.Table].table)
 		if err := f.cascade(ctx, f.shards[s.Table].table, changed); err != nil {
 			return err
 		}
 	}
+	if err := f.noteForAudit(ctx, changed); err != nil {
+		return err
+	}
+	return f.write(ctx, changed)
+}
+
+// write sends some changes to the target, and counts them.
+func (f *Follower) write(ctx context.Context, changed map[*table]*changelog.TableChanges) error {
 	var list []*changelog.TableChanges
 	for _, t := range inOrder(changed) {
 		list = append(list, changed[t])

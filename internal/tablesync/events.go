@@ -3,6 +3,7 @@ package tablesync
 import (
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync/decide"
@@ -14,7 +15,7 @@ import (
 
 // JobOf returns the settings that decide the way of a table. The caller sets Kind and RetriesBefore.
 func JobOf(spec *job.Spec, settings rowsync.RecentSettings) decide.Job {
-	return decide.Job{OnGap: decide.OnGap(settings.OnGap), CompareEvery: settings.CompareEvery, Rebuilds: spec.Rebuilds(), Prunes: spec.Setting.Prune}
+	return decide.Job{OnGap: decide.OnGap(settings.OnGap), Audit: ScheduleOf(spec, settings), Rebuilds: spec.Rebuilds(), Prunes: spec.Setting.Prune}
 }
 
 // Inspected returns the event for this position, and for the table as the source describes it now.
@@ -24,7 +25,7 @@ func (p Position) Inspected(source cdc.TableState) decide.Inspected {
 		Invalid:         p.invalid(),
 		Fingerprint:     p.Fingerprint,
 		Source:          cdc.TableState{Definition: p.Definition, Storage: p.Storage, Dependencies: p.Dependencies, Partitioning: p.Partitioning},
-		Compared:        p.Compared,
+		Audit:           p.Audit,
 		HasStaleColumns: len(p.StaleColumns) > 0 || p.isOfRelease040, // that release did not list them
 		IsOldFormat:     p.isOfRelease040,
 	}
@@ -51,7 +52,9 @@ func (p Position) invalid() decide.Reason {
 func (p Position) IsMissing() bool { return !p.missing.IsZero() }
 
 // missingPosition stands for the position of a target that has none.
-func missingPosition(why decide.Reason) Position { return Position{WhyInvalid: why.Text, missing: why} }
+func missingPosition(why decide.Reason) Position {
+	return Position{WhyInvalid: why.Text, missing: why, Audit: audit.State{Repairs: true}}
+}
 
 // Spooled returns the event for the part of a table in a log range.
 func Spooled(part *changelog.Part) decide.Spooled {

@@ -35,8 +35,10 @@ type keyedTable struct {
 	Target
 	streamed *streamWriter
 	deleter  plugins.KeyDeleter
-	cursor   *ownCursor
-	units    int
+	// key has the indexes of the columns of its key.
+	key    []int
+	cursor *ownCursor
+	units  int
 
 	// written has the rows of the batch that is being applied, by their keys. isRepeated says that one key has had two.
 	written    map[string]plugins.RowState
@@ -54,6 +56,20 @@ const maxHeld = 200_000
 
 // Open implements changelog.Applier.
 func (a *keyedApplier) Open(ctx context.Context, writer plugins.Writer) (changelog.AppliedTable, error) {
+	t, err := newKeyedTable(writer)
+	if err != nil {
+		return nil, err
+	}
+	t.cursor = a.cursors[t.info().Name]
+	if err := t.openWriter(ctx, t.noteRow, t.beforeRequest); err != nil {
+		return nil, err
+	}
+	a.tables = append(a.tables, t)
+	return t, nil
+}
+
+// newKeyedTable takes a result of ForStream. It does no I/O.
+func newKeyedTable(writer plugins.Writer) (*keyedTable, error) {
 	w := writer.(*streamWriter)
 	var plan syncPlan
 	if err := json.Unmarshal(w.plan.Sync, &plan); err != nil {
@@ -63,14 +79,14 @@ func (a *keyedApplier) Open(ctx context.Context, writer plugins.Writer) (changel
 	if !ok || !plan.Table.HasKey {
 		return nil, errors.New("it has no key")
 	}
-	t := &keyedTable{Target: Target{writer: w, plugin: deleter}, streamed: w, deleter: deleter, held: map[string]string{}}
-	t.cursor = a.cursors[t.info().Name]
-	deleter.UseSync(plugins.SyncRun{Reads: plugins.ReadsLoggedRows, Key: plan.Table.Key, Target: w.plan.Target, NoteRow: t.noteRow, Confirm: t.beforeRequest})
-	if _, err := w.Open(ctx, plugins.Attempt{Run: w.plan.Run, Columns: w.plan.Columns, Target: w.plan.Target}); err != nil {
-		return nil, err
-	}
-	a.tables = append(a.tables, t)
-	return t, nil
+	return &keyedTable{Target: Target{writer: w, plugin: deleter}, streamed: w, deleter: deleter, key: plan.Table.Key, held: map[string]string{}}, nil
+}
+
+func (t *keyedTable) openWriter(ctx context.Context, noteRow func([]byte, plugins.RowState), confirm func(context.Context) error) error {
+	plan := t.streamed.plan
+	t.deleter.UseSync(plugins.SyncRun{Reads: plugins.ReadsLoggedRows, Key: t.key, Target: plan.Target, NoteRow: noteRow, Confirm: confirm})
+	_, err := t.streamed.Open(ctx, plugins.Attempt{Run: plan.Run, Columns: plan.Columns, Target: plan.Target})
+	return err
 }
 
 func (t *keyedTable) noteRow(key []byte, before plugins.RowState) {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
@@ -36,6 +37,8 @@ type syncPlan struct {
 	// Found is the stored position, and Next the one that the run will store.
 	Found *Position `json:"found,omitempty"`
 	Next  *Position `json:"next,omitempty"`
+	// Audit is what the record gets.
+	Audit audit.State `json:"audit,omitzero"`
 	// Selection is nil unless the target is a day of a series. OldDayRows is its size, if it stays as it is.
 	Selection  *selection `json:"selection,omitempty"`
 	OldDayRows int64      `json:"old_day_rows,omitempty"`

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/plugins"
@@ -47,6 +48,9 @@ type Position struct {
 	Written *WrittenColumns        `json:"written,omitempty"`
 	// DirtyRows is nil unless a sync by log has left out rows that it must try again.
 	DirtyRows *DirtyRows `json:"dirty,omitempty"`
+
+	// Audit is a copy from the record, in the result of Target.Position.
+	Audit audit.State `json:"-"`
 
 	// missing is set in place of a position that the target has never had.
 	missing        decide.Reason
@@ -95,11 +99,11 @@ func (t Target) positionIn(ctx context.Context, r loadedRecord) (Position, error
 	}
 	if why, err := t.whyInvalid(ctx, r); why != "" || err != nil {
 		left := r.Position.invalidated(why)
-		left.Log.Stream = r.Position.Log.Stream
+		left.Log.Stream, left.Audit = r.Position.Log.Stream, r.auditState()
 		return *left, err
 	}
 	p := *r.Position
-	p.isOfRelease040 = r.Source == nil
+	p.isOfRelease040, p.Audit = r.Source == nil, r.auditState()
 	if r.IsUnfinished { // the table is not idle, because that run must be given up
 		p.Log = LogCursor{At: p.Log.At}
 	}

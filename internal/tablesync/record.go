@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/transform/knowncolumns"
 	"github.com/weft-hadoop/weft/plugins"
@@ -49,6 +50,8 @@ type record struct {
 	Position *Position `json:"position,omitempty"`
 	Identity string    `json:"identity,omitempty"`
 	IsEmpty  bool      `json:"empty,omitempty"`
+	// Audit is zero unless the last sync was by log.
+	Audit audit.State `json:"audit,omitzero"`
 
 	// Appends has the positions of incremental jobs and histories, the newest last.
 	Appends []checkpoint.TargetPosition `json:"appends,omitempty"`
@@ -75,6 +78,7 @@ func (r record) text() string {
 	if r.Position != nil { // a long record has room for these too, and the list of columns must not give way to them
 		excess -= len(r.Position.Schema) + len(jsonText(r.Position.Written)) + len(jsonText(r.Position.DirtyRows))
 	}
+	excess -= len(jsonText(r.Audit))
 	if excess > 0 && r.Columns != "" {
 		r.Columns = r.Columns.Cut(len(r.Columns) - excess)
 		return r.marshal()

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync/decide"
@@ -34,6 +35,7 @@ func (t Target) renewer() (plugins.Renewer, bool) {
 func findBase(ctx context.Context, renewer plugins.Renewer) (baseVersion, error) {
 	versions, err := renewer.Versions(ctx)
 	why := ""
+	var newest audit.State // of the first version that is not intact
 	for _, v := range versions {
 		stored, identity, err := v.Load(ctx)
 		if err != nil {
@@ -50,10 +52,13 @@ func findBase(ctx context.Context, renewer plugins.Renewer) (baseVersion, error)
 			}
 		}
 		if !isIntact {
-			why = cmp.Or(why, "the files or the columns of "+describeVersion(v.Name)+" have changed")
+			if why == "" {
+				why, newest = "the files or the columns of "+describeVersion(v.Name)+" have changed", r.auditState()
+			}
 			continue
 		}
 		base := baseVersion{record: r.record, name: v.Name, position: *r.Position}
+		base.position.Audit = r.auditState()
 		if !v.IsOwn { // the table is not idle, because another version must be written
 			base.position.Log.Job = ""
 		}
@@ -62,7 +67,7 @@ func findBase(ctx context.Context, renewer plugins.Renewer) (baseVersion, error)
 	if why == "" {
 		return baseVersion{position: missingPosition(decide.ReasonNoPosition)}, err
 	}
-	return baseVersion{position: Position{WhyInvalid: why}}, err
+	return baseVersion{record: record{Audit: newest}, position: Position{WhyInvalid: why, Audit: newest}}, err
 }
 
 func describeVersion(name string) string {

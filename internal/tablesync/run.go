@@ -137,7 +137,7 @@ func (r *Run) claim(ctx context.Context, now *loadedRecord) error {
 		now.record = *r.plan.Copy
 	}
 	now.IsCopy, now.IsFiltered, now.IsAppended = false, false, false
-	now.Columns = r.plan.Columns
+	now.Columns, now.Audit = r.plan.Columns, r.plan.Audit
 	now.Source = cmp.Or(r.plan.Source, now.Source)
 	if mark := r.settings.MarkColumn(); mark != "" && !slices.Contains(now.MarkColumns, mark) {
 		now.MarkColumns = append(now.MarkColumns, mark)

@@ -107,17 +107,22 @@ func (r *Reader) tableOf(split plugins.Split) (string, error) {
 
 // Open implements plugins.Reader.
 func (r *Reader) Open(ctx context.Context, split plugins.Split, from plugins.Position) (err error) {
-	if err := r.compile(); err != nil {
-		return err
-	}
 	r.isConcealed = isConcealed(split)
 	if split, from, err = r.revealAt(split, from); err != nil {
 		return err
 	}
-	if err := r.setOrigin(split); err != nil {
+	if err := r.BeginSplit(split); err != nil {
 		return err
 	}
 	return r.inner.Open(ctx, split, from)
+}
+
+// BeginSplit takes the place of Open for a caller that opens the wrapped reader itself, with a split of that reader.
+func (r *Reader) BeginSplit(split plugins.Split) error {
+	if err := r.compile(); err != nil {
+		return err
+	}
+	return r.setOrigin(split)
 }
 
 // setOrigin answers source_schema() and source_table().

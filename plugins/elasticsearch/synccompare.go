@@ -111,7 +111,7 @@ func (w *writer) writeDiffering(ctx context.Context, rows []comparedRow, stored 
 				r.state = plugins.RowEqual
 			}
 		}
-		if r.state != plugins.RowEqual {
+		if r.state != plugins.RowEqual && !w.comparesOnly {
 			w.sender.first.add(r.row, append(appendOneLine([]byte(r.action+"\n"), []byte(document)), '\n'))
 		}
 		if size := w.sender.bytes(); size >= requestBytes || size > 0 && i == len(rows)-1 {

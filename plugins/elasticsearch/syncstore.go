@@ -9,7 +9,6 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
-	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -73,20 +72,31 @@ func (w *writer) SwapRecord(ctx context.Context, change plugins.RecordChange) er
 // EachKey implements plugins.KeyedTarget.
 func (w *writer) EachKey(ctx context.Context, only plugins.KeyBatches, visit plugins.KeyVisitor) error {
 	if only != nil {
-		return rowsync.KeyFinder{Setup: w.setup, Run: w.sync, KeysOf: w.keysOf, LookUp: w.lookUpKeys}.Find(ctx, only, visit)
+		return w.KeyFinder().Find(ctx, only, visit)
 	}
 	x, err := w.preparedIndex(ctx)
 	if err != nil {
 		return err
 	}
-	op := "read the ids of index " + x.name
-	answer, err := w.client.call(ctx, op, "POST", pathOf(x.name)+"/_refresh", nil)
-	if err != nil {
+	if err := w.refreshForIDs(ctx, x); err != nil {
 		return err
 	}
-	if failed := answer.Get("_shards.failed").Int(); failed > 0 {
-		return classify(op, fmt.Errorf("%d shards were not refreshed", failed))
+	return w.eachID(ctx, x, nil, visit)
+}
+
+func readIDs(x *index) string { return "read the ids of index " + x.name }
+
+// refreshForIDs makes all documents searchable.
+func (w *writer) refreshForIDs(ctx context.Context, x *index) error {
+	answer, err := w.client.call(ctx, readIDs(x), "POST", pathOf(x.name)+"/_refresh", nil)
+	if failed := answer.Get("_shards.failed").Int(); err == nil && failed > 0 {
+		return classify(readIDs(x), fmt.Errorf("%d shards were not refreshed", failed))
 	}
+	return err
+}
+
+// eachID visits the keys of the searchable documents without a mark, in one slice of the index or in all if that is nil.
+func (w *writer) eachID(ctx context.Context, x *index, slice object, visit plugins.KeyVisitor) error {
 	mark, err := w.markField(x)
 	if err != nil {
 		return err
@@ -95,8 +105,11 @@ func (w *writer) EachKey(ctx context.Context, only plugins.KeyBatches, visit plu
 	if mark.Name != "" { // a query would not see a field without an index
 		search[metaSource] = []string{mark.Name}
 	}
+	if slice != nil {
+		search["slice"] = slice
+	}
 	const idsAtOnce = 10_000
-	c := &cursor{client: w.client, op: op, path: pathOf(x.name), search: search, scroll: true,
+	c := &cursor{client: w.client, op: readIDs(x), path: pathOf(x.name), search: search, scroll: true,
 		size: min(idsAtOnce, cmp.Or(int(x.settings.Get("max_result_window").Int()), idsAtOnce))}
 	defer c.release()
 	for !c.done {

@@ -12,9 +12,11 @@ const requestBytes = 5 << 20
 
 // writer writes rows as documents. The ApplicationMaster uses one to prepare and commit.
 type writer struct {
-	config *WriterConfig
-	setup  plugins.Setup
-	client *client
+	// comparesOnly says that the writer serves an audit.
+	comparesOnly bool
+	config       *WriterConfig
+	setup        plugins.Setup
+	client       *client
 	// secondClient is for the second request of a batch.
 	secondClient *client
 	original     original

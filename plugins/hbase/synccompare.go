@@ -65,6 +65,9 @@ func (w *writer) syncRows(ctx context.Context, rows []*comparedRow) error {
 	for _, r := range rows {
 		r.before = r.state
 	}
+	if w.comparesOnly {
+		return nil
+	}
 	hidden, err := w.repair(ctx, d)
 	if err != nil {
 		return err

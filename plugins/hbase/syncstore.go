@@ -6,11 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
-	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -77,33 +77,43 @@ func (w *writer) putAll(ctx context.Context, puts *hbaseclient.Puts) error {
 // EachKey implements plugins.KeyedTarget.
 func (w *writer) EachKey(ctx context.Context, only plugins.KeyBatches, visit plugins.KeyVisitor) error {
 	if only != nil {
-		return rowsync.KeyFinder{Setup: w.setup, Run: w.sync, KeysOf: w.keysOf, LookUp: w.lookUpKeys}.Find(ctx, only, visit)
+		return w.KeyFinder().Find(ctx, only, visit)
 	}
+	_, err := w.scanKeys(ctx, nil, math.MaxInt, visit)
+	return err
+}
+
+// scanKeys reads up to most row keys from a start on, and visits those without a mark. It returns the start of the rest; nil
+// at the end of the table.
+func (w *writer) scanKeys(ctx context.Context, start []byte, most int, visit plugins.KeyVisitor) (next []byte, _ error) {
 	client, err := w.connect()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	mark, err := w.markLayout()
 	if err != nil {
-		return err
+		return nil, err
 	}
-	rows := client.Scan(hbaseclient.Scan{Table: w.config.table, AllRows: true, FirstCells: true})
+	rows := client.Scan(hbaseclient.Scan{Table: w.config.table, Range: hbaseclient.Range{Start: start}, AllRows: true, FirstCells: true})
 	defer rows.Close(ctx)
 	const keysAtOnce = 1000
 	var keys [][]byte
-	for {
+	for ; ; most-- {
 		row, err := rows.Next(ctx)
-		if err == io.EOF {
-			return w.visitLive(ctx, mark, keys, visit)
-		} else if err != nil {
-			return err
+		switch {
+		case err == io.EOF:
+			return nil, w.visitLive(ctx, mark, keys, visit)
+		case err != nil:
+			return nil, err
+		case most == 0:
+			return bytes.Clone(row.Key), w.visitLive(ctx, mark, keys, visit)
 		}
 		keys = append(keys, bytes.Clone(row.Key))
 		if len(keys) < keysAtOnce {
 			continue
 		}
 		if err := w.visitLive(ctx, mark, keys, visit); err != nil {
-			return err
+			return nil, err
 		}
 		keys = keys[:0]
 	}

@@ -13,6 +13,8 @@ import (
 
 // writer sends each batch and waits until the servers have stored or refused each row.
 type writer struct {
+	// comparesOnly says that the writer serves an audit.
+	comparesOnly bool
 	connection
 	config  *WriterConfig
 	sync    plugins.SyncRun

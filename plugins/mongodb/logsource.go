@@ -23,7 +23,7 @@ const keyLayout = "key"
 
 var _ interface {
 	cdc.Source
-	changelog.RowFinder
+	changelog.PageReader
 } = (*reader)(nil)
 
 // outsideOfDocument finds the operators by which a document may enter a filter without any change of its own.

@@ -15,6 +15,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -30,6 +31,8 @@ type reader struct {
 	// lastID is that of the last document of a split with an order.
 	lastID        bson.RawValue
 	looksForLongs bool
+	// left counts the documents that an open page may still have. It is negative in a whole split.
+	left int
 }
 
 type query struct {
@@ -100,6 +103,18 @@ func (r *reader) Open(ctx context.Context, split plugins.Split, from plugins.Pos
 	return r.open(ctx, part, last, nil)
 }
 
+// OpenPage implements changelog.PageReader.
+func (r *reader) OpenPage(ctx context.Context, split plugins.Split, after plugins.Position, rows int) error {
+	if err := r.Open(ctx, split, after); err != nil {
+		return err
+	}
+	if !r.resumes {
+		return changelog.ErrNoOrder
+	}
+	r.left = rows
+	return nil
+}
+
 // open reads the documents of a range that follow last, and that meet a further condition. Both may be empty.
 func (r *reader) open(ctx context.Context, part idRange, last bson.Raw, condition bson.M) error {
 	r.closeCursor(ctx)
@@ -111,7 +126,7 @@ func (r *reader) open(ctx context.Context, part idRange, last bson.Raw, conditio
 		return err
 	}
 	r.queries, r.decoder = part.queries(filter, last), r.newDecoder(r.setup.Columns)
-	r.resumes, r.lastID = part.UUID != nil, bson.RawValue{}
+	r.resumes, r.lastID, r.left = part.UUID != nil, bson.RawValue{}, -1
 	if r.tool() != native {
 		r.decoder.old, err = newOldDecoder(r.config, r.setup)
 		return err
@@ -169,7 +184,7 @@ func (r *reader) Read(ctx context.Context, b *plugins.Batch) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	for !b.Full() {
+	for !b.Full() && r.left != 0 {
 		document, err := r.next(ctx)
 		if err != nil {
 			return r.failure("read", err)
@@ -181,9 +196,13 @@ func (r *reader) Read(ctx context.Context, b *plugins.Batch) error {
 		if r.resumes && id.Equal(r.lastID) { // an update has moved it within the index of the filter
 			continue
 		}
+		r.left--
 		r.warnOfLongs(document)
 		r.decoder.decode(b, document)
 		r.lastID.Type, r.lastID.Value = id.Type, append(r.lastID.Value[:0], id.Value...)
+	}
+	if r.left == 0 {
+		r.closeCursor(ctx)
 	}
 	if b.RowsRead() == 0 {
 		return io.EOF

@@ -34,18 +34,24 @@ func keyOf(id bson.RawValue) []byte {
 	return rowkey.JoinKey("#" + string([]byte{byte(id.Type)}) + string(id.Value))
 }
 
+// idOf returns the _id of a key that keyOf has made.
+func idOf(key string) any {
+	switch text := *rowkey.Values(key)[0]; text[0] {
+	case '\'':
+		return text[1:]
+	case '#':
+		return bson.RawValue{Type: bson.Type(text[1]), Value: []byte(text[2:])}
+	default:
+		number, _ := strconv.ParseInt(text, 10, 64) // keyOf has written it
+		return number
+	}
+}
+
 // withKeys returns a filter for the documents with keys that keyOf has made.
 func withKeys(keys []string) bson.M {
 	ids := make(bson.A, len(keys))
 	for i, key := range keys {
-		switch text := *rowkey.Values(key)[0]; text[0] {
-		case '\'':
-			ids[i] = text[1:]
-		case '#':
-			ids[i] = bson.RawValue{Type: bson.Type(text[1]), Value: []byte(text[2:])}
-		default:
-			ids[i], _ = strconv.ParseInt(text, 10, 64)
-		}
+		ids[i] = idOf(key)
 	}
 	return bson.M{idField: bson.M{"$in": ids}}
 }
@@ -95,7 +101,7 @@ func (t *target) syncRows(ctx context.Context, rows []encodedRow) error {
 }
 
 func (t *target) writeChanged(ctx context.Context, rows []encodedRow) error {
-	if len(rows) == 0 {
+	if len(rows) == 0 || t.comparesOnly {
 		return nil
 	}
 	if err := t.sync.Confirm(ctx); err != nil {
@@ -182,7 +188,7 @@ func (t *target) SwapRecord(ctx context.Context, change plugins.RecordChange) er
 // EachKey implements plugins.KeyedTarget.
 func (t *target) EachKey(ctx context.Context, only plugins.KeyBatches, visit plugins.KeyVisitor) error {
 	if only != nil {
-		return rowsync.KeyFinder{Setup: t.setup, Run: t.sync, KeysOf: t.keysOf, LookUp: t.lookUpKeys}.Find(ctx, only, visit)
+		return t.KeyFinder().Find(ctx, only, visit)
 	}
 	return t.eachUnmarked(ctx, bson.M{}, visit)
 }

@@ -14,6 +14,8 @@ import (
 
 // target is the collection that a run writes. It plans the run, and has what directWriter and stagedWriter share.
 type target struct {
+	// comparesOnly says that the writer serves an audit.
+	comparesOnly bool
 	session
 	config   *WriterConfig
 	setup    plugins.Setup

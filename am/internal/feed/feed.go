@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/internal/feed/logsync"
+	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -64,6 +65,7 @@ type Feed struct {
 	followsLog, wentOn bool
 	stream             streamSlot
 	comparisons        *comparisons
+	audits             audits
 
 	isEnding atomic.Bool // the run drains
 }
@@ -74,8 +76,9 @@ func New(o Options) *Feed {
 		o.Lease = umbilical.DefaultLease
 	}
 	f := &Feed{o: o, stream: streamSlot{sum: map[string]job.StreamedCounts{}, hasMoved: map[string]bool{}}, comparisons: new(comparisons)}
+	f.audits = audits{tables: map[string]audit.Table{}, counts: map[string]audit.Counts{}}
 	if o.Following != nil {
-		f.comparisons = &o.Following.comparisons
+		f.comparisons, f.audits.tables = &o.Following.comparisons, o.Following.audits
 	}
 	return f
 }

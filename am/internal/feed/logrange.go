@@ -54,6 +54,7 @@ func (f *Feed) openSync(ctx context.Context) error {
 	if err := f.loadRange(ctx, f.sync); err != nil {
 		return err
 	}
+	host.Post(func() { f.audits.noteRange(f.logRange) })
 	if follow := f.sync.Follow(f.logRange); follow != nil {
 		due := make(chan struct{})
 		host.Post(func() {
@@ -179,6 +180,7 @@ func (f *Feed) Report(ctx context.Context, last *tracker.Stream) *changelog.Repo
 	}
 	report := f.logRange.Report(retention)
 	report.ComparedTables = f.comparisons.list()
+	report.Audit = f.audits.list(nil, f.o.Spec.Name)
 	if f.wentOn && last != nil { // the log range is as old as the round
 		report.DelayMillis = last.Log.DelayMillis
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/am/internal/feed/logsync"
 	"github.com/weft-hadoop/weft/am/tracker"
+	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -24,11 +25,13 @@ type Following struct {
 	// hasFailed has the tables whose last run has failed.
 	hasFailed   map[string]bool
 	comparisons comparisons
+	audits      map[string]audit.Table
 }
 
 // NewFollowing returns the state before the first round of a job with this interval.
 func NewFollowing(every time.Duration) *Following {
-	return &Following{rounds: logsync.NewRounds(every), began: time.Now(), asOf: map[string]time.Time{}, hasFailed: map[string]bool{}}
+	return &Following{rounds: logsync.NewRounds(every), began: time.Now(), asOf: map[string]time.Time{}, hasFailed: map[string]bool{},
+		audits: map[string]audit.Table{}}
 }
 
 // HasCounters reports whether AdvanceCounters has work. It may be called during a round.
@@ -69,6 +72,9 @@ func (f *Feed) NoteRun(table string, state job.State, way job.SyncWay) {
 	if state == job.StateSucceeded {
 		f.comparisons.noteRun(cmp.Or(table, f.o.Spec.Name), way, warn)
 	}
+	if state == job.StateSucceeded && way.ComparedCode != "" {
+		f.audits.noteCompared(table, f.o.Began)
+	}
 }
 
 // Status returns the state and the replication lag of each table of a repeated sync by log. For other runs it returns nil.
@@ -89,6 +95,7 @@ func (f *Feed) Status(tables []job.TableResult) *tracker.Stream {
 		f.comparisons.noteApplied(cmp.Or(name, f.o.Spec.Name))
 	}
 	status.Log.ComparedTables = f.comparisons.list()
+	status.Log.Audit = f.audits.list(live.Audits, f.o.Spec.Name)
 	for _, result := range tables {
 		name := result.Table
 		t := tracker.StreamTable{Name: name, State: tracker.TableSyncing, AsOf: following.asOf[name]}

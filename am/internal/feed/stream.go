@@ -75,12 +75,13 @@ func (f *Feed) runStream(ctx context.Context, task *job.StreamTask, stop <-chan 
 
 // begin refuses an attempt with a table that a group has taken back meanwhile.
 func (s *streamSlot) begin(a *streamAttempt) {
-	if a.task.IsEndless && s.isHeldBack {
+	isBeyondRange := a.task.IsEndless && !a.task.IsAuditOfRun()
+	if isBeyondRange && s.isHeldBack {
 		a.ended <- nil
 		return
 	}
 	for _, table := range a.task.Tables {
-		s.hasMoved[table.Table.Name] = s.hasMoved[table.Table.Name] || a.task.IsEndless
+		s.hasMoved[table.Table.Name] = s.hasMoved[table.Table.Name] || isBeyondRange
 	}
 	s.attempt = a
 	s.attempts++
@@ -114,6 +115,7 @@ func (f *Feed) endAttempt(failure error) {
 		s.oldest = a.state.Oldest
 	}
 	f.o.Following.noteStreamed(a)
+	f.audits.noteStreamed(a.state.Audits)
 	a.ended <- failure
 	if a.slot != nil {
 		f.o.Host.ReturnSlot(*a.slot)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/tracker"
+	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -151,6 +152,7 @@ func (f *figures) ofRun() []byte {
 	log := cmp.Or(f.log, &changelog.Report{})
 	t.log(log)
 	t.comparedTables(log.ComparedTables, f.maxTables)
+	t.audit(log.Audit, f.maxTables)
 
 	n, shown := cmp.Or(f.Tables, &tracker.Tables{}), f.shownTables()
 	t.family("weft_tables", "gauge", "Tables of a run with many tables.").sample(float64(n.Succeeded), "state", "succeeded").
@@ -196,6 +198,25 @@ func (t *text) comparedTables(tables []changelog.ComparedTable, most int) {
 	t.family("weft_table_compared", "gauge", "1 if a sync by log reads the table whole again and again.")
 	for _, table := range tables[:min(len(tables), most)] {
 		t.sample(1, "table", table.Table, "reason", table.Code)
+	}
+}
+
+// audit sums all tables up, and gives the worst ones a series each.
+func (t *text) audit(tables []audit.Status, most int) {
+	sum := audit.Summarize(tables)
+	t.family("weft_audit_overdue_tables", "gauge", "Tables whose audit has not kept its period.").sample(float64(sum.Overdue))
+	t.family("weft_audit_differing_rows", "gauge", "Rows that differ from the source, and that the audit may not repair.").sample(float64(sum.Differing))
+	t.family("weft_audit_repaired_rows_total", "counter", "Rows that the audit has repaired since the initial load.").sample(float64(sum.RepairedEver))
+	shown := audit.WorstFirst(tables)[:min(len(tables), most)]
+	t.family("weft_table_proved_timestamp_seconds", "gauge", "The time as of which all rows of the table are proved equal to the source.")
+	for _, table := range shown {
+		if !table.Proved.IsZero() {
+			t.sample(seconds(table.Proved), "table", table.Table)
+		}
+	}
+	t.family("weft_table_repaired_rows_total", "counter", "Rows of the table that the audit has repaired since the initial load.")
+	for _, table := range shown {
+		t.sample(float64(table.Repaired), "table", table.Table)
 	}
 }
 

@@ -57,6 +57,8 @@ type Monitor struct {
 	cancel context.CancelFunc
 	// ending is closed by End, and beating when the last report of progress is written.
 	ending, beating chan struct{}
+	// watching has the goroutine that sends notices during the run.
+	watching sync.WaitGroup
 
 	mu        sync.Mutex
 	ended     map[string]job.TableResult
@@ -94,6 +96,9 @@ func (m *Monitor) Begin(progress func() tracker.Snapshot) {
 	}
 	if m.events != nil && m.o.Spec.HasTables() {
 		m.events.start("", nil, nil)
+	}
+	if len(m.o.Settings.Notices) > 0 && m.o.Endpoint != nil {
+		m.watching.Go(func() { m.watchDrift(progress) })
 	}
 	if !m.hasMetrics() {
 		return
@@ -164,6 +169,7 @@ func (m *Monitor) End(r *job.Result, at time.Time) {
 	if m.server != nil {
 		_ = m.server.Close() // the port is free even then
 	}
+	m.watching.Wait() // the notices of the end change the same state
 	var sending sync.WaitGroup
 	defer sending.Wait()
 	if r != nil && len(m.o.Settings.Notices) > 0 {

@@ -27,9 +27,12 @@ type Notice struct {
 	Code        string `json:"code,omitempty"`
 	RowsWritten int64  `json:"rows_written"`
 	RowsDirty   int64  `json:"rows_dirty"`
+	// RowsDrifted counts the differences that the audit has found since its last notice. RowsDiffering of them are not repaired.
+	RowsDrifted   int64 `json:"rows_drifted,omitempty"`
+	RowsDiffering int64 `json:"rows_differing,omitempty"`
 	// RowChanges is what a sync has done.
 	RowChanges *plugins.Changes `json:"row_changes,omitempty"`
-	// Tables have failed, or have dirty rows.
+	// Tables have failed, or have dirty rows or drift.
 	Tables  []string `json:"tables,omitempty"`
 	Changes []string `json:"changes,omitempty"`
 	// Text says all of this to a person. Send sets it, and Host.
@@ -76,6 +79,13 @@ func (n Notice) lines() (lines []string) {
 		add("weft: job %s works again", n.Job)
 	case job.EventDirty:
 		add("weft: job %s has left out %s", n.Job, phrase.Plural(int(n.RowsDirty), "dirty row"))
+	case job.EventDrift:
+		add("weft: the target of job %s has drifted from its source in %s", n.Job, phrase.Plural(int(n.RowsDrifted), "row"))
+		if n.RowsDiffering > 0 {
+			add("The audit only reports, so they still differ. The log of the run has their keys.")
+		} else {
+			add("weft repairs them. The log of the run has their keys.")
+		}
 	case job.EventSchema:
 		add("weft: the source of job %s has changed", n.Job)
 		lines = append(lines, firstOf(n.Changes)...)

@@ -38,19 +38,28 @@ func (m *Monitor) notifyOfEnd(r *job.Result, at time.Time) {
 
 // notify tells each receiver what is new to it. If the job's state cannot be read, a failure is always new.
 func (m *Monitor) notify(r *job.Result, code string, at time.Time) {
-	route := m.o.Settings.Route
+	m.tellReceivers(func(state *checkpoint.Notices) teller {
+		return ending{result: r, code: code, job: m.o.Job, route: m.o.Settings.Route, at: at, changes: m.schemaChanges(state, r)}.tell
+	})
+}
+
+// teller sends the notices that are due for one receiver, and updates what that knows.
+type teller func(to job.Receiver, told *checkpoint.Notified, send func(Notice) bool)
+
+// tellReceivers loads the state of the job, serves all receivers at the same time, and stores the state again.
+func (m *Monitor) tellReceivers(newTeller func(*checkpoint.Notices) teller) {
 	stored, err := m.withRoot(func(ctx context.Context) (s storedNotices, err error) {
-		s.state, s.name, err = m.o.Root.Notices(ctx, m.o.Job, route)
+		s.state, s.name, err = m.o.Root.Notices(ctx, m.o.Job, m.o.Settings.Route)
 		return s, err
 	})
 	state := stored.state
-	end := ending{result: r, code: code, job: m.o.Job, route: route, at: at, changes: m.schemaChanges(&state, r)}
+	tell := newTeller(&state)
 	receivers := m.o.Settings.Notices
 	told := make([]checkpoint.Notified, len(receivers))
 	var sending sync.WaitGroup
 	for i, to := range receivers {
 		if told[i] = state.Receivers[to.Name]; to.URL != "" { // else its secret is missing
-			sending.Go(func() { end.tell(to.Receiver, &told[i], m.sender(to)) })
+			sending.Go(func() { tell(to.Receiver, &told[i], m.sender(to)) })
 		}
 	}
 	sending.Wait()
@@ -153,6 +162,11 @@ func (e ending) tell(to job.Receiver, told *checkpoint.Notified, send func(Notic
 	schema := e.notice(job.EventSchema)
 	if schema.Changes = changes; len(changes) > 0 && send(schema) {
 		told.UnsentChanges = nil
+	}
+	if log := e.result.Log; log != nil {
+		drift := e.notice(job.EventDrift)
+		drift.Code, drift.RowChanges = "", nil
+		tellDrift(drift, log.Audit, to, told, send)
 	}
 }
 

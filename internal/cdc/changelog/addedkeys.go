@@ -3,8 +3,6 @@ package changelog
 import (
 	"cmp"
 	"context"
-	"encoding/hex"
-	"errors"
 	"io"
 
 	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
@@ -64,25 +62,9 @@ func isCascadedKey(layout string) bool {
 type keyDecoder struct{ cdc.Decoder }
 
 // Append implements cdc.Decoder.
-func (d keyDecoder) Append(b *plugins.Batch, layout string, image []byte) (err error) {
+func (d keyDecoder) Append(b *plugins.Batch, layout string, image []byte) error {
 	if !isCascadedKey(layout) {
 		return d.Decoder.Append(b, layout, image)
 	}
-	values := rowkey.Values(string(image))
-	if len(values) != len(b.Columns) {
-		return errors.New("the key has changed since the cascades were followed")
-	}
-	for i, value := range values {
-		if v := &b.Columns[i]; v.Kind == plugins.KindBytes {
-			v.Data, err = hex.AppendDecode(v.Data, []byte(*value))
-			v.EndValue()
-		} else {
-			err = plugins.ParseText(v, []byte(*value))
-		}
-		if err != nil {
-			return err
-		}
-	}
-	b.EndRow(len(image))
-	return nil
+	return rowkey.AppendRow(b, string(image))
 }

@@ -13,6 +13,9 @@ type Target interface {
 	StreamDatabase() string
 	// OpenApplier connects. The Applier is closed before the writer.
 	OpenApplier(ctx context.Context) (Applier, error)
+	// OpenAudit connects a writer with a plan, which serves nothing else. The audit ignores the columns with some indexes.
+	// The error may say why the table cannot be read in ranges.
+	OpenAudit(ctx context.Context, w plugins.Writer, skipped []int) (AuditedTable, error)
 }
 
 // Applier changes many tables and their records, in one transaction at a time. Its methods take writers with the same
@@ -84,6 +87,7 @@ type RecordChanger interface {
 
 // AppliedTable is a table of an Applier. Columns are named by their indexes in the writer's batches.
 type AppliedTable interface {
+	KeyConverter
 	// CountRows counts the rows that are not marked as deleted. It may stop at most.
 	CountRows(ctx context.Context, most int64) (int64, error)
 	// KeysOfChildren returns the keys of up to most rows that have one of the values in some columns.

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -72,6 +73,8 @@ type Part struct {
 	IsAltered bool `json:"altered,omitempty"`
 	// IsNew says that the target has no position yet.
 	IsNew bool `json:"new,omitempty"`
+	// Audit is nil in a history.
+	Audit *audit.Table `json:"audit,omitempty"`
 	// Unwritten is set if a follower knows that the table is idle up to From, while its record still has this older cursor.
 	Unwritten *StoredCursor `json:"unwritten,omitempty"`
 	// History is set if the changes become rows. Next is the mark after them.
@@ -110,6 +113,8 @@ type Report struct {
 	StoppedTables []string `json:"stopped_tables,omitempty"`
 	// ComparedTables are those that a sync reads whole again and again.
 	ComparedTables []ComparedTable `json:"compared_tables,omitempty"`
+	// Audit has an entry for each table of a sync that follows the log, by their names.
+	Audit []audit.Status `json:"audit,omitempty"`
 }
 
 // ComparedTable is a table whose changes a sync cannot take from the log, for a reason that lasts.
@@ -124,6 +129,18 @@ type ComparedTable struct {
 
 // HasStoppedTables reports whether a run has failed only for the gaps of some tables. r may be nil.
 func (r *Report) HasStoppedTables() bool { return r != nil && len(r.StoppedTables) > 0 }
+
+// AuditSummary sums up the field Audit.
+func (r *Report) AuditSummary() audit.Summary { return audit.Summarize(r.Audit) }
+
+// AuditOf returns the entry of a table in the field Audit; nil if it has none. The only table of a job may have any name.
+func (r *Report) AuditOf(table string) *audit.Status {
+	at, ok := slices.BinarySearchFunc(r.Audit, table, func(s audit.Status, name string) int { return strings.Compare(s.Table, name) })
+	if !ok && (table != "" || len(r.Audit) != 1) {
+		return nil
+	}
+	return &r.Audit[at]
+}
 
 // DelaySeconds is DelayMillis in seconds.
 func (r *Report) DelaySeconds() float64 { return float64(r.DelayMillis) / 1000 }

@@ -14,6 +14,7 @@
 //	inmemory.go      from the collector into a short list
 //	optional.go      what only weft's own sources implement; also snapshot.go and replay.go
 //	applier.go       what the target of a stream implements
+//	audited.go       what the audit needs of a source and of a target
 //	spool.go         the format of the spool, and its writer
 //	cursor.go        its reader
 //	newest.go        the last change of each key

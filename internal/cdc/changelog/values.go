@@ -25,12 +25,20 @@ func (v Values) Pick(names []string) (picked Values, ok bool) {
 		picked.Columns = append(picked.Columns, v.Columns[at])
 		view.Columns = append(view.Columns, v.Batch.Columns[at])
 	}
-	picked.Batch = plugins.NewBatch(picked.Columns)
-	UseForms(picked.Batch, view)
-	for row := range view.Rows {
-		AppendRow(picked.Batch, view, row)
-	}
+	picked.Batch = CopyRows(picked.Columns, view, nil)
 	return picked, true
+}
+
+// CopyRows returns a new batch with the rows of another one that are wanted. A nil isWanted takes all.
+func CopyRows(columns []plugins.Column, from *plugins.Batch, isWanted func(row int) bool) *plugins.Batch {
+	to := plugins.NewBatch(columns)
+	UseForms(to, from)
+	for row := range from.Rows {
+		if isWanted == nil || isWanted(row) {
+			AppendRow(to, from, row)
+		}
+	}
+	return to
 }
 
 // Keys returns a text for each row.

@@ -32,6 +32,9 @@ type Notified struct {
 	UnsentFailure json.RawMessage `json:"unsent_failure,omitempty"`
 	UnsentDirty   int64           `json:"unsent_dirty,omitempty"`
 	UnsentChanges []string        `json:"unsent_changes,omitempty"`
+	// Drifted has the count of each table with drift, as of the last notice of drift. Drift is the time of that notice.
+	Drifted map[string]int64 `json:"drifted,omitempty"`
+	Drift   time.Time        `json:"drift,omitzero"`
 }
 
 func (r Root) notices(name string) (Folder, string) {

@@ -248,6 +248,13 @@ func (tx *Tx) Truncate(table string) {
 	tx.logChange(table, cdc.Truncate, nil, nil)
 }
 
+// Secretly runs some changes in a session that keeps them out of the log.
+func (tx *Tx) Secretly(change func()) {
+	logged := len(tx.events)
+	change()
+	tx.events = tx.events[:logged]
+}
+
 // PutAsStatement is Put in a session that logs its statements. The log then has a gap in place of the row.
 func (tx *Tx) PutAsStatement(table string, id int64, values Row) {
 	logged := len(tx.events)

@@ -63,6 +63,8 @@ type sourceReader struct {
 	columns  []plugins.Column
 	snapshot *changelog.RecordedSnapshot
 	rows     []Row
+	// isPage says that the rows have positions.
+	isPage bool
 }
 
 var _ interface {
@@ -72,7 +74,7 @@ var _ interface {
 	plugins.SourceDescriber
 	cdc.Source
 	changelog.SnapshotRecorder
-	changelog.RowFinder
+	changelog.PageReader
 } = (*sourceReader)(nil)
 
 // query returns the table as it is now, and the offset of that moment.
@@ -165,13 +167,23 @@ func (r *sourceReader) Open(ctx context.Context, split plugins.Split, _ plugins.
 	}
 	rows := maps.Clone(t.rows)
 	maps.DeleteFunc(rows, func(id int64, _ Row) bool { return id%own.Of != own.Number })
-	r.rows = inOrder(rows)
+	r.rows, r.isPage = inOrder(rows), false
 	if r.snapshot != nil {
 		r.snapshot.Store(changelog.Snapshot(fmt.Sprint(at)))
 	}
 	r.source.mu.Lock()
 	defer r.source.mu.Unlock()
 	r.source.scans[r.table]++
+	return nil
+}
+
+// OpenPage implements changelog.PageReader. A position is the last id.
+func (r *sourceReader) OpenPage(ctx context.Context, _ plugins.Split, after plugins.Position, rows int) error {
+	t, _, err := r.queryRows(ctx, "source range")
+	if err != nil {
+		return err
+	}
+	r.rows, r.isPage = pageOf(t.rows, string(after), rows), true
 	return nil
 }
 
@@ -201,6 +213,9 @@ func (r *sourceReader) Read(ctx context.Context, b *plugins.Batch) error {
 	b.MaxRows = min(b.MaxRows, max(len(r.rows)/2, 4))
 	for ; len(r.rows) > 0 && !b.Full(); r.rows = r.rows[1:] {
 		r.rows[0].appendTo(b, r.columns)
+		if r.isPage {
+			b.Position = plugins.Position(fmt.Sprint(r.rows[0][KeyColumn]))
+		}
 	}
 	return nil
 }

@@ -85,6 +85,24 @@ func (s *Store) Empty(ctx context.Context, table string) error {
 	})
 }
 
+// Edit replaces the row with an id, as a person would. A nil row deletes it.
+func (s *Store) Edit(ctx context.Context, table string, id int64, row Row) error {
+	return s.change(ctx, func(c *Contents) error {
+		if delete(c.rows(table), id); row != nil {
+			c.rows(table)[id] = row.With(Row{KeyColumn: id})
+		}
+		return nil
+	})
+}
+
+// EditRecord changes the text of an entry of the records.
+func (s *Store) EditRecord(ctx context.Context, entry string, edit func(string) string) error {
+	return s.change(ctx, func(c *Contents) error {
+		c.records[entry] = edit(c.records[entry])
+		return nil
+	})
+}
+
 func (s *Store) lock(ctx context.Context) error {
 	select {
 	case s.writing <- struct{}{}:

@@ -28,6 +28,9 @@ func (w keyedWriter) Open(_ context.Context, a plugins.Attempt) (*plugins.Manife
 
 // Write implements plugins.Writer.
 func (w keyedWriter) Write(ctx context.Context, b *plugins.Batch) error {
+	if w.comparesOnly {
+		return w.compareRows(ctx, b)
+	}
 	if err := w.sync.Confirm(ctx); err != nil {
 		return err
 	}

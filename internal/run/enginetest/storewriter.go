@@ -55,6 +55,9 @@ type storeWriter struct {
 	attempt    plugins.Attempt
 	sync       plugins.SyncRun
 
+	// comparesOnly says that the writer serves an audit.
+	comparesOnly bool
+
 	// Set by Map.
 	isNew   bool
 	changes plugins.SchemaChanges

@@ -22,6 +22,7 @@ const (
 	EventRecovery = "recovery"
 	EventDirty    = "dirty"
 	EventSchema   = "schema"
+	EventDrift    = "drift"
 	EventTest     = "test"
 )
 
@@ -36,7 +37,7 @@ const (
 )
 
 var (
-	noticeEvents  = []string{EventFailure, EventRecovery, EventDirty, EventSchema}
+	noticeEvents  = []string{EventFailure, EventRecovery, EventDirty, EventSchema, EventDrift}
 	noticeFormats = []string{NoticeWebhook, NoticeSlack, NoticeDingTalk, NoticeFeishu, NoticeWeCom, NoticeMail}
 )
 

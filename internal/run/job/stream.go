@@ -3,6 +3,7 @@ package job
 import (
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
@@ -26,7 +27,39 @@ type StreamTask struct {
 	Confirms bool `json:"confirms,omitempty"`
 	// SendsPlans asks for StreamedCounts.Plan, for lineage.
 	SendsPlans bool `json:"sends_plans,omitempty"`
+	// Audit is nil unless the stream audits some of its tables. Such a stream is endless, because each check needs later changes.
+	Audit *AuditTask `json:"audit,omitempty"`
 }
+
+// AuditTask lets a stream check its tables against the source.
+type AuditTask struct {
+	// Budget is the share of the time in which it may work, between 0 and 1. It has used the budget up to RestsUntil. A pause
+	// saves budget for later, but only for the time Savings.
+	Budget     float64       `json:"budget"`
+	RestsUntil time.Time     `json:"rests_until,omitzero"`
+	Savings    time.Duration `json:"savings_ns"`
+	// DueAt is zero in a follower's stream. Otherwise the stream ends when it has done the work that was due then, or when its
+	// budget is used. The remaining fields apply only to such a stream.
+	DueAt time.Time `json:"due_at,omitzero"`
+	// FinishesLatePasses lets it exceed the budget where audit.Schedule.MustFinish says so.
+	FinishesLatePasses bool `json:"finishes,omitempty"`
+	// Deadline is the time after which it begins no step; zero for none. Patience limits each of its waits.
+	Deadline time.Time     `json:"deadline,omitzero"`
+	Patience time.Duration `json:"patience_ns,omitempty"`
+}
+
+// AuditedTable is a table that a stream audits.
+type AuditedTable struct {
+	// Name is the name in messages.
+	Name     string         `json:"name"`
+	Schedule audit.Schedule `json:"schedule"`
+	State    audit.State    `json:"state"`
+	// DirtyKeys are the keys of the rows that earlier runs have left out. They are no drift.
+	DirtyKeys [][]byte `json:"dirty_keys,omitempty"`
+}
+
+// IsAuditOfRun reports whether the stream only serves the audit of a run, before that run takes its log range.
+func (t *StreamTask) IsAuditOfRun() bool { return t.Audit != nil && !t.Audit.DueAt.IsZero() }
 
 // StreamCursor is the entry of a list of records that has the position of some tables while a stream runs.
 type StreamCursor struct {
@@ -52,6 +85,8 @@ type StreamedTable struct {
 	Snapshot changelog.Snapshot `json:"view,omitempty"`
 	// PlanKey is equal in the attempts of a repeated run that may share the plan of the table; "" if none may.
 	PlanKey string `json:"plan_key,omitempty"`
+	// Audit is nil unless the stream audits it.
+	Audit *AuditedTable `json:"audit,omitempty"`
 	// Cursor is an index into Cursors, and Entry the name of the table's record.
 	Cursor int    `json:"cursor"`
 	Entry  string `json:"entry"`
@@ -70,6 +105,10 @@ type StreamState struct {
 	Retention   cdc.Retention `json:"retention,omitzero"`
 	// Left says why the stream cannot go on with some tables, by their names. It has ended then.
 	Left map[string]string `json:"left,omitempty"`
+	// Audits has the tables in which the audit has worked, by their names. NeedsLinkedComparisons says that the target has
+	// refused a repair, perhaps because of drift in a table that a foreign key links.
+	Audits                 map[string]audit.Progress `json:"audits,omitempty"`
+	NeedsLinkedComparisons bool                      `json:"linked_comparisons,omitempty"`
 	// IsRedefined says that the catalogue of the source has changed. That ends an endless stream.
 	IsRedefined bool `json:"redefined,omitempty"`
 }

@@ -1,11 +1,13 @@
 package sqlread
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -18,6 +20,7 @@ type openSplit struct {
 	position      plugins.Position
 	page          page
 	inTransaction bool  // BeginSplit has opened a read view
+	isOnePage     bool  // OpenPage has opened it
 	isExhausted   bool  // all rows have come
 	err           error // what the next Read returns
 	reconnects    int   // connections lost in a row
@@ -52,10 +55,23 @@ func pageSize(rows int, took time.Duration) int {
 // Open implements plugins.Reader. The connection of the previous split is used
 // again if that split was read to its end.
 func (r *Reader) Open(ctx context.Context, split plugins.Split, from plugins.Position) error {
+	return r.openRows(ctx, split, from, 0)
+}
+
+// OpenPage implements changelog.PageReader.
+func (r *Reader) OpenPage(ctx context.Context, split plugins.Split, after plugins.Position, rows int) error {
+	return r.openRows(ctx, split, after, rows)
+}
+
+// openRows opens one page with so many rows, or the whole split if that is 0.
+func (r *Reader) openRows(ctx context.Context, split plugins.Split, from plugins.Position, rows int) error {
 	op := "open " + split.String()
 	s, after, err := r.Job.ParseSplit(split, from)
 	if err != nil {
 		return r.db.WrapError(op, err)
+	}
+	if rows > 0 && !s.Ordered {
+		return changelog.ErrNoOrder
 	}
 	if r.Setup.Columns == nil {
 		columns, err := r.Describe(ctx)
@@ -64,9 +80,9 @@ func (r *Reader) Open(ctx context.Context, split plugins.Split, from plugins.Pos
 		}
 		r.Setup.Columns = columns
 	}
-	r.open = openSplit{Split: s, isOpen: true, lastKey: after, position: from}
+	r.open = openSplit{Split: s, isOpen: true, lastKey: after, position: from, isOnePage: rows > 0}
 	if s.Ordered {
-		r.open.page.limit = r.PageRows
+		r.open.page.limit = cmp.Or(rows, r.PageRows)
 		if r.Job.preview > 0 {
 			r.open.page.limit = min(r.PageRows, previewPageRows)
 		}
@@ -160,7 +176,7 @@ func (r *Reader) fillFromPage(ctx context.Context, b *plugins.Batch) error {
 		return err
 	}
 	split.page.isSent = false
-	if split.page.limit > 0 && split.page.count >= int64(split.page.limit) {
+	if !split.isOnePage && split.page.limit > 0 && split.page.count >= int64(split.page.limit) {
 		split.page.limit = pageSize(split.page.limit, time.Since(split.page.started))
 		return nil
 	}

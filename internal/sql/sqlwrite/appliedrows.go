@@ -34,6 +34,20 @@ func (t *appliedTable) ConvertKeys(keys *plugins.Batch) (stored, normal []string
 	return convertKeys(keys, t.keyConverter, t.key, t.written(t.key))
 }
 
+// TargetKeys implements changelog.KeyConverter.
+func (t *appliedTable) TargetKeys(_ context.Context, keys *plugins.Batch) ([]string, error) {
+	var refused plugins.Refusals
+	refused.Reset(keys.Rows)
+	t.keyConverter.Convert(keys, &refused)
+	normal := t.key.keys(t.key.Settled(keys))
+	for row := range normal {
+		if refused.Has(row) || slices.ContainsFunc(keys.Columns, func(v plugins.Vector) bool { return v.IsNull(row) }) {
+			normal[row] = ""
+		}
+	}
+	return normal, nil
+}
+
 // ConvertRows implements sqlapply.Table.
 func (t *appliedTable) ConvertRows(ctx context.Context, b *plugins.Batch) (rows []int32, keys []string, err error) {
 	load := t.inserts.load

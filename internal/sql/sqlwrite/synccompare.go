@@ -29,16 +29,24 @@ func (w *Writer) openComparer(ctx context.Context) error {
 	if err != nil || key == nil {
 		return err
 	}
-	c, t := &comparer{sent: w.load.Columns}, w.load.Table
-	columns := writtenColumns(c.sent, w.load.attempt)
-	c.open = func(ctx context.Context) (*targetRows, error) { return w.readTarget(ctx, t, columns, key) }
-	if c.target, err = c.open(ctx); err != nil {
+	c, err := w.newComparer(ctx, w.load, w.load.Columns, key)
+	if err != nil {
 		return err
 	}
-	c.matcher.Key = c.target.key
 	c.isUnordered, c.isChanged = w.isRecent() || w.spans != nil, w.isLogged()
 	w.comparer, w.sampler = c, nil // the staging table lacks most rows, so a sample of them would prove nothing
 	return nil
+}
+
+// newComparer compares some of the columns of a load, which include the key.
+func (w *Writer) newComparer(ctx context.Context, load *Load, sent []SentColumn, key []string) (_ *comparer, err error) {
+	c, t, columns := &comparer{sent: sent}, load.Table, writtenColumns(sent, load.attempt)
+	c.open = func(ctx context.Context) (*targetRows, error) { return w.readTarget(ctx, t, columns, key) }
+	if c.target, err = c.open(ctx); err != nil {
+		return nil, err
+	}
+	c.matcher.Key = c.target.key
+	return c, nil
 }
 
 // writtenColumns returns the planned types of the sent columns.
@@ -59,16 +67,22 @@ func viewOfSent(view, b *plugins.Batch, sent []SentColumn) *plugins.Batch {
 }
 
 func (w *Writer) closeComparer() {
-	if c := w.comparer; c != nil {
+	w.comparer.close()
+	w.comparer = nil
+}
+
+// close does nothing if c is nil.
+func (c *comparer) close() {
+	if c != nil {
 		_ = c.target.reader.Close() // it has only read
 	}
-	w.comparer = nil
 }
 
 var errWideRange = errors.New("the range has too many other rows")
 
-// differing returns those of the rows that the target lacks, or has with other values.
-func (c *comparer) differing(ctx context.Context, b *plugins.Batch, rows []int32) ([]int32, error) {
+// differing returns those of the rows that the target lacks, or has with other values. mayBeRange says that they
+// may follow each other in the order of the key.
+func (c *comparer) differing(ctx context.Context, b *plugins.Batch, rows []int32, mayBeRange bool) ([]int32, error) {
 	c.matcher.Reset(c.target.Settled(viewOfSent(&c.source, b, c.sent)))
 	if c.isChanged {
 		return rows, nil
@@ -76,7 +90,7 @@ func (c *comparer) differing(ctx context.Context, b *plugins.Batch, rows []int32
 	keyOf := func(row int32) string { return string(c.matcher.Key.Append(nil, &c.source, int(row))) }
 
 	// Most sources deliver their rows in the order of the key. One range then finds them all.
-	if len(rows) > 0 && !c.isUnordered {
+	if len(rows) > 0 && mayBeRange && !c.isUnordered {
 		if err := c.lookUp(ctx, c.target.between(keyOf(rows[0]), keyOf(rows[len(rows)-1]))); err != nil {
 			return nil, err
 		}

@@ -87,7 +87,14 @@ func (r *targetRows) readKeyTypes(ctx context.Context, name sqlconn.Table) error
 // cannot be read, and adds those that do not fit the written types to r.refused.
 func (r *targetRows) each(ctx context.Context, condition string, visit func(*plugins.Batch) error) error {
 	r.job.Where = r.isLive + " AND " + condition
-	err := r.reader.Open(ctx, plugins.Split{Label: "the target", Data: []byte("{}")}, "")
+	if err := r.reader.Open(ctx, plugins.Split{Label: "the target", Data: []byte("{}")}, ""); err != nil {
+		return err
+	}
+	return r.readOpen(ctx, visit)
+}
+
+// readOpen is each for the split that the reader has open.
+func (r *targetRows) readOpen(ctx context.Context, visit func(*plugins.Batch) error) (err error) {
 	for err == nil {
 		r.batch.Reset(r.from)
 		if err = r.reader.Read(ctx, r.batch); err == io.EOF {

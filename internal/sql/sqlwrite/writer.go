@@ -239,7 +239,7 @@ func (w *Writer) Write(ctx context.Context, b *plugins.Batch) (err error) {
 	}
 	rows := load.parentsFirst(b, load.Rows(b))
 	if w.comparer != nil {
-		if rows, err = w.comparer.differing(ctx, b, rows); err != nil {
+		if rows, err = w.comparer.differing(ctx, b, rows, true); err != nil {
 			return err
 		}
 	}

@@ -17,6 +17,8 @@ type Inspected struct {
 	Source cdc.TableState
 	// Stream says what a stream could do with this table.
 	Stream StreamKind
+	// IsAudited says that a stream checks the table in ranges. It needs no turn for a comparison while it can stay in a stream.
+	IsAudited bool
 }
 
 // StreamKind says which stream is offered to a table.

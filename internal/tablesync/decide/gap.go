@@ -2,7 +2,6 @@ package decide
 
 import (
 	"cmp"
-	"time"
 
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -85,11 +84,16 @@ func (t Table) gapInPlan() Reason {
 	return t.dueComparison()
 }
 
-// dueComparison also counts a time in the future, which a wrong clock has stored.
+// dueComparison returns the reason for which a sync checks the table by an ordinary comparison now.
 func (t Table) dueComparison() Reason {
-	every, err := time.ParseDuration(t.job.CompareEvery)
-	if err != nil || t.inspected.Now.Sub(t.inspected.Stored.Compared).Abs() < every {
+	state, now := t.inspected.Stored.Audit, t.inspected.Now
+	switch turn := t.job.Audit.Turn(state, now); {
+	case t.job.Kind != Sync || turn.IsZero():
+		return Reason{}
+	case state.NeedsComparison != "":
+		return Because(ComparisonDue, state.NeedsComparison)
+	case now.Before(turn) || t.inspected.IsAudited && t.left.IsZero():
 		return Reason{}
 	}
-	return Because(ComparisonDue, "the last comparison is older than "+t.job.CompareEvery)
+	return Because(ComparisonDue, "its comparison is due, once in "+t.job.Audit.PeriodText())
 }

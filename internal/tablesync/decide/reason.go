@@ -35,7 +35,7 @@ const (
 	Unordered Code = "unordered"
 	// JobChanged: the job selects or computes other values than the run that has stored the position.
 	JobChanged Code = "job_changed"
-	// ComparisonDue: the job asks for a comparison at an interval.
+	// ComparisonDue: it is the turn of a table that no stream audits, or the audit has handed the table over.
 	ComparisonDue Code = "comparison_due"
 	// CannotApply: the target cannot find its rows by the values that the log has.
 	CannotApply Code = "cannot_apply"

@@ -3,6 +3,7 @@ package decide
 import (
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
@@ -13,8 +14,8 @@ type Job struct {
 	OnGap OnGap
 	// IsMergeable says that the current rows of a history are computed from it.
 	IsMergeable bool
-	// CompareEvery is the longest time between two comparisons, in the spelling of the job, such as "24h". It may be "".
-	CompareEvery string
+	// Audit says when a sync checks the table against its source.
+	Audit audit.Schedule
 	// Rebuilds and Prunes say that the user has asked for a new target table, or for the removal of stale columns.
 	Rebuilds, Prunes bool
 	// RetriesBefore lets the dirty rows of a table be tried again if their last try is older.
@@ -58,8 +59,8 @@ type Position struct {
 	Fingerprint string
 	// Source has the digests and the partitions of the source table at that position.
 	Source cdc.TableState
-	// Compared is the time of the last comparison.
-	Compared time.Time
+	// Audit says when the table was last proved equal, and how far the next proof is.
+	Audit audit.State
 	// DirtyRowsTried is the time of the last try of its dirty rows. It is zero if there are none.
 	DirtyRowsTried time.Time
 	// HasStaleColumns says that the target may have columns that the source has dropped.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
@@ -117,8 +118,15 @@ func (l line) ago(key, otherwise string) time.Time {
 }
 
 func (l line) job(kind Kind) Job {
-	return Job{Kind: kind, OnGap: OnGap(l.text("on-gap", "")), IsMergeable: l.has("mergeable"), CompareEvery: l.text("compare-every", ""),
+	return Job{Kind: kind, OnGap: OnGap(l.text("on-gap", "")), IsMergeable: l.has("mergeable"), Audit: l.schedule(),
 		Rebuilds: l.has("rebuild"), Prunes: l.has("prune"), RetriesBefore: l.ago("retries-before", "0s")}
+}
+
+// schedule has the phase 0, so a table takes its turn at each multiple of the period.
+func (l line) schedule() audit.Schedule {
+	s := audit.NewSchedule("", l.text("compare-every", ""), l.text("on-gap", "") == string(FailOnGap))
+	s.Phase = 0
+	return s
 }
 
 // event describes a healthy table at the position p1, unless the words say otherwise.
@@ -153,9 +161,11 @@ func (l line) event(t *testing.T) Event {
 
 func (l line) inspected() Inspected {
 	stored := Position{At: cdc.Position(l.text("at", "p1")), Invalid: Because(InvalidPosition, l.text("invalid", "")), IsInStream: l.has("in-stream"),
-		IsOfJob: !l.has("other-job"), Fingerprint: "f1", Compared: l.ago("compared", "1h"), DirtyRowsTried: l.ago("dirty-tried", ""),
+		IsOfJob: !l.has("other-job"), Fingerprint: "f1", DirtyRowsTried: l.ago("dirty-tried", ""),
 		HasStaleColumns: l.has("stale"), IsOldFormat: l.has("old-format"), MayOverlap: l.has("may-overlap"),
 		Source: cdc.TableState{Definition: "d1", Storage: "s1", Dependencies: "t1", Partitioning: partitions(l.text("had-days", ""))}}
+	stored.Audit = audit.State{Repairs: !l.has("old-mirror"), Proved: l.ago("compared", "1h"), Pass: audit.Pass{Began: l.ago("pass-began", "")},
+		NeedsComparison: l.text("needs-comparison", "")}
 	if l.has("new-target") {
 		stored = Position{Invalid: ReasonNewTarget}
 	}
@@ -163,7 +173,7 @@ func (l line) inspected() Inspected {
 		Definition: l.text("definition", "d1"), Storage: l.text("storage", "s1"), Dependencies: l.text("types", "t1"),
 		Partitioning: partitions(l.text("has-days", ""))}
 	streams := map[string]StreamKind{"": StreamToEnd, "endless": EndlessStream, "none": NoStreamOffered}
-	return Inspected{Now: now, Stored: stored, Source: source, Stream: streams[l.text("stream", "")]}
+	return Inspected{Now: now, Stored: stored, Source: source, Stream: streams[l.text("stream", "")], IsAudited: l.has("audited")}
 }
 
 // partitions has one for each digit, from that day to the next.

@@ -3,6 +3,7 @@ package rowkey
 import (
 	"encoding/binary"
 	"encoding/hex"
+	"errors"
 	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/support/special"
@@ -67,6 +68,30 @@ func Values(key string) (values []*string) {
 		values, rest = append(values, new(string(rest[:length-1]))), rest[length-1:]
 	}
 	return values
+}
+
+// AppendRow adds the values of a key to a batch that has exactly its columns. After an error the batch is damaged.
+func AppendRow(b *plugins.Batch, key string) (err error) {
+	values := Values(key)
+	if len(values) != len(b.Columns) {
+		return errors.New("the key has another number of columns")
+	}
+	for i, value := range values {
+		switch v := &b.Columns[i]; {
+		case value == nil:
+			v.AppendNull()
+		case v.Kind == plugins.KindBytes:
+			v.Data, err = hex.AppendDecode(v.Data, []byte(*value))
+			v.EndValue()
+		default:
+			err = plugins.ParseText(v, []byte(*value))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	b.EndRow(len(key))
+	return nil
 }
 
 // JoinKey returns the key whose Values are the given texts.

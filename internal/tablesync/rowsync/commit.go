@@ -34,21 +34,8 @@ const keysAtOnce = 1000
 
 // Find visits those of the wanted keys that the target has.
 func (f KeyFinder) Find(ctx context.Context, wanted plugins.KeyBatches, visit plugins.KeyVisitor) error {
-	target := slices.Clone(f.Run.Target)
-	for i := range target {
-		target[i].Nullable = true
-	}
-	convert, err := plugins.NewBatchConverter(f.Setup.Columns, target, f.Setup.Zone)
-	if err != nil {
-		return err
-	}
-	var rows plugins.Batch
-	var refused plugins.Refusals
 	return wanted(ctx, func(keys *plugins.Batch) error {
-		f.widen(&rows, keys)
-		refused.Reset(rows.Rows)
-		convert.Convert(&rows, &refused)
-		all, err := f.KeysOf(ctx, &rows, f.Run.Target, &refused)
+		all, err := f.Keys(ctx, keys)
 		if err != nil {
 			return err
 		}
@@ -59,6 +46,25 @@ func (f KeyFinder) Find(ctx context.Context, wanted plugins.KeyBatches, visit pl
 		}
 		return nil
 	})
+}
+
+// Keys returns the keys of the target for a batch as in plugins.KeyBatches, which it changes. It leaves out those that the
+// target cannot have.
+func (f KeyFinder) Keys(ctx context.Context, keys *plugins.Batch) ([]string, error) {
+	target := slices.Clone(f.Run.Target)
+	for i := range target {
+		target[i].Nullable = true
+	}
+	convert, err := plugins.NewBatchConverter(f.Setup.Columns, target, f.Setup.Zone)
+	if err != nil {
+		return nil, err
+	}
+	var rows plugins.Batch
+	var refused plugins.Refusals
+	f.widen(&rows, keys)
+	refused.Reset(rows.Rows)
+	convert.Convert(&rows, &refused)
+	return f.KeysOf(ctx, &rows, f.Run.Target, &refused)
 }
 
 // widen moves keys into rows whose other columns are NULL.

@@ -1,6 +1,7 @@
 package rowsync
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -17,8 +18,9 @@ type RecentSettings struct {
 	Settings
 	By           jsonsetting.Strings `json:"by" level:"advanced" type:"string or list of strings" doc:"compare; log, which reads the changes from the log of MySQL, MariaDB, PostgreSQL or MongoDB, or from a topic of changes; or the COLUMN or TABLE.COLUMN of the source that grows with each change. With a column a sync reads only recent rows, and sees no deletes."`
 	LookBack     jsonsetting.Text    `json:"lookBack" level:"advanced" type:"string or number" doc:"How far below its position a sync by a column reads, to find late commits. The default is 1h for times, and 1000 for numbers."`
-	CompareEvery string              `json:"compareEvery" level:"advanced" doc:"Lets a sync by a column or by log compare a table whose last comparison is older than this, such as 24h."`
+	CompareEvery string              `json:"compareEvery" level:"advanced" doc:"How often a sync by a column or by log checks all rows of a table, such as 24h, or never. The default is 168h by log, and never by a column."`
 	OnGap        string              `json:"onGap" level:"advanced" values:"compare,fail,skip" default:"compare" doc:"What a sync by log does with a table whose changes the log may lack. A topic cannot be compared, so only skip lets its sync go on."`
+	AuditBudget  float64             `json:"auditBudget" level:"advanced" default:"5" doc:"The percentage of the time in which the audit of a sync by log may read."`
 }
 
 // byCompare stands in the place of a column for tables that are always compared.
@@ -26,7 +28,7 @@ const byCompare = "compare"
 
 // IsZero reports whether nothing is set.
 func (s RecentSettings) IsZero() bool {
-	return s.Settings == Settings{} && len(s.By) == 0 && s.LookBack == "" && s.CompareEvery == "" && s.OnGap == ""
+	return s.Settings == Settings{} && len(s.By) == 0 && s.LookBack == "" && s.CompareEvery == "" && s.OnGap == "" && s.AuditBudget == 0
 }
 
 // HasColumn reports whether some table may be synced by a column.
@@ -58,11 +60,22 @@ func (s RecentSettings) Validate() []plugins.Finding {
 	if _, isNumber := s.LookBackNumber(); !isTime && !isNumber {
 		refuse("lookBack", "write 90m for times, or 5000 for numbers", "%q is no duration and no whole number from 0 on", s.LookBack)
 	}
-	if every, err := time.ParseDuration(s.CompareEvery); s.CompareEvery != "" && (err != nil || every <= 0) {
-		refuse("compareEvery", "write it like 24h", "%q is no positive duration", s.CompareEvery)
+	if every, err := time.ParseDuration(s.CompareEvery); s.CompareEvery != "" && s.CompareEvery != "never" && (err != nil || every <= 0) {
+		refuse("compareEvery", "write it like 24h, or never", "%q is no positive duration", s.CompareEvery)
+	}
+	switch {
+	case s.AuditBudget != 0 && !(s.AuditBudget >= minAuditBudget && s.AuditBudget <= 100):
+		refuse("auditBudget", "--compare-every never turns the audit off", "%v is no percentage from %v to 100", s.AuditBudget, minAuditBudget)
+	case s.AuditBudget != 0 && !s.HasLog():
+		refuse("auditBudget", `add --by log; in a job, "by"`, "only a sync by log has an audit")
 	}
 	return found
 }
+
+const minAuditBudget, defaultAuditBudget = 0.5, 5
+
+// AuditShare returns the share of the time in which the audit may read, between 0 and 1.
+func (s RecentSettings) AuditShare() float64 { return cmp.Or(s.AuditBudget, defaultAuditBudget) / 100 }
 
 // LookBackTime returns the look-back in a column of times, unless the setting is no duration.
 func (s RecentSettings) LookBackTime() (time.Duration, bool) {

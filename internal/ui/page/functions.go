@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/cdc/audit"
 )
 
 // functions are those that templates can call.
@@ -22,13 +24,15 @@ func functions(texts Catalogue, lang Language) template.FuncMap {
 		"bytes":    Bytes,
 		"duration": func(seconds any) (string, error) { return texts.duration(lang, seconds) },
 		"time":     moment,
-		"lower":    func(v any) string { return strings.ToLower(fmt.Sprint(v)) },
-		"join":     strings.Join,
-		"segment":  url.PathEscape,
-		"add":      func(a, b int) int { return a + b },
-		"excess":   func(a, b float64) float64 { return max(a-b, 0) },
-		"list":     func(items ...any) []any { return items },
-		"dict":     dict,
+
+		"worstAuditsFirst": audit.WorstFirst,
+		"lower":            func(v any) string { return strings.ToLower(fmt.Sprint(v)) },
+		"join":             strings.Join,
+		"segment":          url.PathEscape,
+		"add":              func(a, b int) int { return a + b },
+		"excess":           func(a, b float64) float64 { return max(a-b, 0) },
+		"list":             func(items ...any) []any { return items },
+		"dict":             dict,
 
 		"beforeCommands": beforeCommands,
 	}

@@ -55,6 +55,9 @@ func (s *Sync) Capture(ctx context.Context) (w *changelog.LogRange, err error) {
 func (s *Sync) capture(ctx context.Context, log cdc.Log) (*changelog.LogRange, error) {
 	all := s.newWays()
 	in, err := s.catchUp(ctx, log, all)
+	if err == nil {
+		in, err = s.audit(ctx, log, in, all)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -75,6 +78,7 @@ func (s *Sync) capture(ctx context.Context, log cdc.Log) (*changelog.LogRange, e
 		}
 		part.IsIdle, part.IsNew = all[i].action.Do == decide.Skip, stored.IsMissing()
 		part.StaleColumns, part.IsExact, part.Inferred = stored.StaleColumns, stored.Log.IsExact, stored.Inferred
+		part.Audit = new(s.auditOf(in, i))
 		s.comparesNone = s.comparesNone && (all[i].State != decide.Comparing || part.Unlogged != "")
 		if err := s.updateRecord(ctx, t, part, stored); err != nil {
 			return nil, err

@@ -3,6 +3,7 @@
 //
 //	inspection.go  reads the stored and the current positions
 //	stream.go      lets a slot stream tables up to the end of the log; release.go takes them back from that stream
+//	audit.go       lets the stream check its tables against the source
 //	capture.go     spools the changes of the other tables for their own runs, and finds the idle tables
 //	follow.go      lets the stream of a follower go on beside those runs
 //	later.go       reads the changes that were made while linked tables were compared

@@ -105,7 +105,7 @@ func (f *following) attempt(ctx context.Context, log cdc.Log, due <-chan struct{
 	default:
 		return false, nil
 	}
-	in, err := f.inspect(ctx, log)
+	in, err := f.inspect(ctx, log, decide.EndlessStream)
 	if err == nil {
 		err = f.offerStream(ctx, in, f.ways, decide.EndlessStream)
 	}
@@ -118,10 +118,11 @@ func (f *following) attempt(ctx context.Context, log cdc.Log, due <-chan struct{
 		return true, err
 	}
 	a.IsEndless, a.Every = true, f.o.Rounds.Every
+	f.addAudit(in, a, f.auditTask(in, streamed))
 	attempting, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer stop()
 	if f.hasAllTables && len(streamed) == f.tableCount && in.catalog == *f.o.Rounds.catalog {
-		due = f.watchTargets(attempting, f.nextRound(in.stored))
+		due = f.watchTargets(attempting, f.nextRound(in))
 	}
 	go func() {
 		defer stop()
@@ -140,16 +141,17 @@ func (f *following) attempt(ctx context.Context, log cdc.Log, due <-chan struct{
 
 // nextRound returns when a table needs a run although nothing has changed, or when half of timeout.run has passed. It is
 // zero if there is no such time.
-func (s *Sync) nextRound(stored []tablesync.Position) time.Time {
+func (s *Sync) nextRound(in *inspection) time.Time {
 	var times []time.Time
 	if limit := time.Duration(s.o.Spec.Setting.Timeout.Run); limit > 0 {
 		times = append(times, time.Now().Add((limit-time.Since(s.began))/2))
 	}
-	for i, t := range s.tables {
-		if every, err := time.ParseDuration(t.settings.CompareEvery); err == nil {
-			times = append(times, stored[i].Compared.Add(every))
+	for i, stored := range in.stored {
+		a := s.auditOf(in, i)
+		if turn := a.Schedule.Turn(a.State, time.Now()); !turn.IsZero() && !a.HasRanges() {
+			times = append(times, turn)
 		}
-		if dirty := stored[i].DirtyRows; dirty != nil {
+		if dirty := stored.DirtyRows; dirty != nil {
 			times = append(times, dirty.Tried.Add(retryDirtyEvery))
 		}
 	}

@@ -20,7 +20,7 @@ type inspection struct {
 	// stored and starts have an entry for each of Sync.tables.
 	stored []tablesync.Position
 	starts []changelog.Start
-	// catalog is the digest of all definitions in the source. Only a follower asks for it.
+	// catalog is the digest of all definitions in the source. Only an endless stream needs it.
 	catalog string
 }
 
@@ -59,8 +59,8 @@ func (w ways) streamed() (indexes []int) {
 	return indexes
 }
 
-// inspect ends the streams of earlier runs, and then reads both sides.
-func (s *Sync) inspect(ctx context.Context, log cdc.Log) (_ *inspection, err error) {
+// inspect ends the streams of earlier runs, and then reads both sides for a kind of stream.
+func (s *Sync) inspect(ctx context.Context, log cdc.Log, kind decide.StreamKind) (_ *inspection, err error) {
 	in := &inspection{}
 	if in.stored, err = s.o.Rounds.positions(ctx, s); err != nil {
 		return nil, err
@@ -80,7 +80,7 @@ func (s *Sync) inspect(ctx context.Context, log cdc.Log) (_ *inspection, err err
 		earlier, _ := in.stored[i].Schema.Mark() // the zero value takes back that of an earlier inspection
 		recaller.Recall(t.shards[0], earlier)
 	}
-	if s.o.Rounds.streamsOn() {
+	if s.o.Rounds.streamsOn() || kind == decide.EndlessStream {
 		probe, _ := log.Probe(ctx) // NewLogRange says better what is wrong with the source
 		in.catalog = probe.Catalogue
 	}
@@ -139,6 +139,7 @@ func (s *Sync) offerStream(ctx context.Context, in *inspection, all ways, kind d
 		if s.offersStream(t) && !s.isResting[t.name] {
 			e.Stream = kind
 		}
+		e.IsAudited = kind != decide.NoStreamOffered && s.isAudited(in, i)
 		all.tell(i, e)
 	}
 	streamed := all.streamed()

@@ -23,6 +23,8 @@ type Rounds struct {
 	// newest is the last round whose target may have sequences.
 	newest              atomic.Pointer[Sync]
 	hasAdvancedCounters bool
+	// auditedAt is when a stream has last audited, or has tried that.
+	auditedAt time.Time
 
 	mu sync.Mutex
 	// known has the positions of the job with this digest, by the names of its tables. They were read since readAt.
@@ -54,11 +56,26 @@ func NewRounds(every time.Duration) *Rounds {
 	if every >= maxEvery {
 		return nil
 	}
-	return &Rounds{Every: every, began: time.Now(), changedAt: map[string]time.Time{}}
+	return &Rounds{Every: every, began: time.Now(), auditedAt: time.Now(), changedAt: map[string]time.Time{}}
 }
 
 // streamsOn reports whether the stream may go on after the log range of a round.
 func (r *Rounds) streamsOn() bool { return r != nil }
+
+// beginAudit reports whether a round may start a stream only for the audit.
+func (r *Rounds) beginAudit() bool {
+	if r != nil && time.Since(r.auditedAt) < roundAuditEvery {
+		return false
+	}
+	r.noteAudited()
+	return true
+}
+
+func (r *Rounds) noteAudited() {
+	if r != nil {
+		r.auditedAt = time.Now()
+	}
+}
 
 // retriesBefore returns decide.Job.RetriesBefore. Each run tries the dirty rows again, and so does a follower when it starts.
 func (r *Rounds) retriesBefore(now time.Time) time.Time {

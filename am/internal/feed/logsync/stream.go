@@ -26,7 +26,7 @@ const maxFailures = 3
 // catchUp streams as many tables as it can up to the end of the log. It returns the inspection with that end.
 func (s *Sync) catchUp(ctx context.Context, log cdc.Log, all ways) (*inspection, error) {
 	for failures := 0; ; {
-		in, err := s.inspect(ctx, log)
+		in, err := s.inspect(ctx, log, decide.StreamToEnd)
 		if err != nil {
 			return nil, err
 		}
@@ -80,6 +80,8 @@ type attempt struct {
 	*job.StreamTask
 	// members has the indexes of the tables of each cursor.
 	members [][]int
+	// indexes has the index of each of StreamTask.Tables.
+	indexes []int
 }
 
 // nameSeparator follows the token in the name of a cursor.
@@ -116,7 +118,7 @@ func (s *Sync) newAttempt(log cdc.Log, in *inspection, all ways) (_ *attempt, er
 		}
 		streamed := s.streamedTable(t, in.Parts[t.name], stored, all[i].action.Maintenance)
 		streamed.Cursor = cursors[g]
-		a.Tables = append(a.Tables, streamed)
+		a.Tables, a.indexes = append(a.Tables, streamed), append(a.indexes, i)
 		a.members[cursors[g]] = append(a.members[cursors[g]], i)
 	}
 	return a, nil
@@ -139,7 +141,7 @@ func (s *Sync) streamedTable(t table, part *changelog.Part, stored tablesync.Pos
 
 // runAttempt leaves the tables with ordinary cursors again, and puts these into the inspection. failure says why the slot has failed.
 func (s *Sync) runAttempt(ctx context.Context, log cdc.Log, in *inspection, all ways, a *attempt, stop <-chan struct{}) (state job.StreamState, failure, _ error) {
-	for _, i := range slices.Concat(a.members...) {
+	for _, i := range a.indexes {
 		s.o.Rounds.Forget(s.tables[i].name)
 	}
 	if err := s.join(ctx, in, a); errors.Is(err, tablesync.ErrStreamFenced) {
@@ -171,6 +173,9 @@ func (s *Sync) runAttempt(ctx context.Context, log cdc.Log, in *inspection, all 
 		return state, failure, s.releaseFromOthers(ctx, log, in.stored)
 	}
 	err := s.release(ctx, in.stored)
+	if err == nil {
+		err = s.noteAudits(ctx, in, a, state)
+	}
 	if err == nil && time.Since(began) < rememberFor {
 		s.rememberStreamed(in, all)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -55,6 +56,8 @@ type Sync struct {
 	wasCurrent map[cdc.Position]bool
 	// hasSeenDDL says that the stream has met a schema change. isListComplete says that no table can be missing in the list.
 	hasSeenDDL, isListComplete bool
+	// hasAudited says that the run has done its share of the audit.
+	hasAudited bool
 }
 
 type table struct {
@@ -212,10 +215,17 @@ func (s *Sync) consumer() (name string, err error) {
 	return name, nil
 }
 
+// auditSetting finds a setting of the audit in JSON, with one of its commas. No row depends on these settings, so a job that
+// changes them keeps its tables in the stream.
+var auditSetting = lazyregexp.New(`,"(compareEvery|auditBudget)":("[^"]*"|[\d.]+)|"(compareEvery|auditBudget)":("[^"]*"|[\d.]+),`)
+
 // jobDigest returns a digest of the job. It includes the list of tables, because a new one may bring foreign keys.
 func (s *Sync) jobDigest() string {
 	masked, sum := s.o.Spec.Masked(), sha256.New()
-	add := func(values ...any) { _ = json.NewEncoder(sum).Encode(values) } // the run folder has them as JSON too
+	add := func(values ...any) {
+		text, _ := json.Marshal(values) // the run folder has them as JSON too
+		fmt.Fprintf(sum, "%s\n", auditSetting().ReplaceAll(text, nil))
+	}
 	add(masked.Reader, masked.Writer, masked.Rules, masked.Setting.Zone)
 	for _, t := range s.o.Tables {
 		add(t.Name)

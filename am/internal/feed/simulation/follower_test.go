@@ -131,17 +131,6 @@ func TestFollowerTriesADirtyRowAgainAfterAnHour(t *testing.T) {
 	})
 }
 
-func TestFollowerComparesWhenThatIsDue(t *testing.T) {
-	inEachWorld(t, func(w *world) {
-		w.settings = `"compareEvery": "5m"`
-		f := w.settledFollower(10 * time.Second)
-		w.reading(func() { w.pass(3 * time.Minute) })
-		w.reading(func() { w.pass(2 * time.Minute) }, "idle", "t")
-		w.reading(func() { w.pass(3 * time.Minute) })
-		f.requireSuccess()
-	})
-}
-
 func TestFollowerMeetsSchemaChangesAndNewTables(t *testing.T) {
 	for _, logsDDL := range []bool{false, true} {
 		inEachWorld(t, func(w *world) {

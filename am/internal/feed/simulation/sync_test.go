@@ -238,19 +238,6 @@ func TestDirtyRowKeepsItsOldVersionAndThePosition(t *testing.T) {
 	})
 }
 
-func TestComparisonIsDue(t *testing.T) {
-	inEachWorld(t, func(w *world) {
-		w.settings = `"compareEvery": "24h", ` + failOnGap
-		w.firstSync()
-		w.pass(23 * time.Hour)
-		w.put("t", 1, 10)
-		w.sync()
-		w.pass(time.Hour)
-		w.sync("idle", "t").says("older than 24h")
-		w.sync()
-	})
-}
-
 func TestRestoredTargetGoesOnFromItsOwnPosition(t *testing.T) {
 	inEachWorld(t, func(w *world) {
 		w.firstSync()

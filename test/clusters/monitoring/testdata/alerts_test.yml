@@ -81,3 +81,27 @@ tests:
             exp_annotations:
               summary: Changes have waited for old for more than 26 hours.
               description: weft status RUN shows which tables fail or take long.
+
+  - interval: 1m
+    input_series:
+      - {series: 'weft_run_report_timestamp_seconds{weft_job="late"}', values: '0x60'}
+      - {series: 'weft_run_report_timestamp_seconds{weft_job="started"}', values: '0x60'}
+      - {series: 'weft_audit_overdue_tables{weft_job="late"}', values: '2x60'}
+      - {series: 'weft_audit_overdue_tables{weft_job="started"}', values: '0x30 1x30'}
+      - {series: 'weft_audit_differing_rows{weft_job="late"}', values: '0x60'}
+      - {series: 'weft_audit_differing_rows{weft_job="started"}', values: '3x60'}
+    alert_rule_test:
+      - eval_time: 40m
+        alertname: WeftAuditOverdue
+        exp_alerts:
+          - exp_labels: {weft_job: late, severity: warning}
+            exp_annotations:
+              summary: The audit of late has not kept its period in 2 tables.
+              description: weft status RUN names them. Look for warnings of the audit, or raise --audit-budget.
+      - eval_time: 40m
+        alertname: WeftTargetDiffers
+        exp_alerts:
+          - exp_labels: {weft_job: started, severity: critical}
+            exp_annotations:
+              summary: 3 rows in the target of started differ from the source.
+              description: The log of the run has their keys. With --compare-every the audit repairs them.

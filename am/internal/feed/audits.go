@@ -1,0 +1,71 @@
+package feed
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/cdc/audit"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+)
+
+// audits is what a run knows about the audit of its tables. The log range has that from the start of the run. Streams and
+// comparisons add what they prove. Only the loop uses it.
+type audits struct {
+	// tables is shared by the rounds of a follower. counts has only what this run has done.
+	tables map[string]audit.Table
+	counts map[string]audit.Counts
+}
+
+// noteRange takes the tables of a log range. A table that each run compares has no record of its last proof.
+func (a *audits) noteRange(w *changelog.LogRange) {
+	before := maps.Clone(a.tables)
+	clear(a.tables)
+	for name, part := range w.Parts {
+		if part.Audit == nil {
+			continue
+		}
+		t := *part.Audit
+		if t.EachRun {
+			t.State.Proved = before[name].State.Proved
+		}
+		a.tables[name] = t
+	}
+}
+
+// noteStreamed takes what an attempt of the stream has reported at its end.
+func (a *audits) noteStreamed(reported map[string]audit.Progress) {
+	for name, progress := range reported {
+		a.counts[name] = a.counts[name].Plus(progress.Counts)
+		if t, ok := a.tables[name]; ok {
+			t.State = progress.State
+			a.tables[name] = t
+		}
+	}
+}
+
+// noteCompared follows the success of an ordinary comparison in a run that has begun at a time.
+func (a *audits) noteCompared(name string, began time.Time) {
+	if t, ok := a.tables[name]; ok && t.Schedule != audit.OfTopic {
+		noRanges := t.State.NoRanges
+		t.State = t.State.AfterComparison(began.UTC())
+		t.State.NoRanges = noRanges
+		a.tables[name] = t
+	}
+}
+
+// list returns the status of each table by their names. live is what the running attempt has reported. A job with one table
+// gives that the name of the job.
+func (a *audits) list(live map[string]audit.Progress, job string) (list []audit.Status) {
+	now := time.Now()
+	for _, name := range slices.Sorted(maps.Keys(a.tables)) {
+		t := a.tables[name]
+		progress, isLive := live[name]
+		if isLive {
+			t.State = progress.State
+		}
+		list = append(list, t.Status(cmp.Or(name, job), a.counts[name].Plus(progress.Counts), now))
+	}
+	return list
+}

@@ -1,0 +1,81 @@
+package cli
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/cdc/audit"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
+)
+
+// writeAudit adds the audit of a sync by log to a summary or a status, whose labels have this width. log may be nil.
+func writeAudit(b *strings.Builder, log *changelog.Report, width int) {
+	if log == nil || len(log.Audit) == 0 {
+		return
+	}
+	label := func(text string) string { return fmt.Sprintf("%-*s", width, text) }
+	sum := log.AuditSummary()
+	if sum.Off == sum.Tables && sum.Tables == countWithReason(log.Audit, log.Audit[0].Because) {
+		fmt.Fprintf(b, "%soff, because %s\n", label("audit"), escapeLineFeeds(log.Audit[0].Because))
+		return
+	}
+	fmt.Fprintf(b, "%s%s\n", label("audit"), auditText(sum))
+	var notes []tableNote
+	for _, t := range log.Audit {
+		note := func(kind, text, hint string) {
+			notes = append(notes, tableNote{table: t.Table, grade: kind, label: label(kind), text: escapeLineFeeds(text), hint: hint, isExact: kind == "drift"})
+		}
+		switch {
+		case t.Differing > 0:
+			note("drift", phrase.Plural(int(t.Differing), "row")+" with a difference, not repaired",
+				"this mirror is from an earlier release, so the audit only reports. With --compare-every 168h it also repairs")
+		case t.Run.Drifted > t.Run.Repaired:
+			note("drift", phrase.Plural(int(t.Run.Drifted), "row")+" with a difference, left to a comparison of the whole table", "")
+		case t.Run.Repaired > 0:
+			note("drift", phrase.Plural(int(t.Run.Repaired), "row")+" repaired", "")
+		}
+		if t.IsOverdue {
+			note("overdue", "its audit has not kept the period of "+time.Duration(t.PeriodSeconds*float64(time.Second)).String(),
+				"look for warnings of the audit. Otherwise raise --audit-budget or --compare-every")
+		}
+		if t.Method == audit.Off {
+			note("no audit", t.Because, "")
+		}
+	}
+	writeNotes(b, notes, shownGroups, "-o json lists all")
+}
+
+func countWithReason(tables []audit.Status, because string) (count int) {
+	for _, t := range tables {
+		if t.Because == because {
+			count++
+		}
+	}
+	return count
+}
+
+// auditText says how old the oldest proof is, and what the run has done.
+func auditText(sum audit.Summary) string {
+	var parts []string
+	if proved := sum.Tables - sum.Unproved; proved > 0 {
+		parts = append(parts, phrase.Share(proved, sum.Tables, "table")+" proved equal as of "+provedText(sum.Proved))
+	} else {
+		parts = append(parts, "no table is proved equal yet")
+	}
+	if sum.Checked > 0 {
+		parts = append(parts, phrase.Plural(int(sum.Checked), "row")+" checked")
+	}
+	if sum.RepairedEver > 0 {
+		parts = append(parts, phrase.Plural(int(sum.RepairedEver), "row")+" repaired since the initial load")
+	}
+	return strings.Join(parts, ", ")
+}
+
+func provedText(proved time.Time) string {
+	if proved.IsZero() {
+		return "never"
+	}
+	return proved.Local().Format(time.DateTime)
+}

@@ -1,0 +1,18 @@
+// Package auditor compares the tables of a stream with their source while the stream goes on, and repairs the rows that
+// differ. Package internal/cdc/audit has its schedule and its stored state.
+//
+// The auditor has its own goroutine and its own connections. Each step takes three stages:
+//
+//	scan    reads a few ranges on both sides, at any moments. Each key whose rows are not equal becomes a suspect
+//	check   watches the suspects in the stream, reads them in the source, waits until the stream has passed that read, and
+//	        reads them in the target. A suspect that the stream has not written meanwhile is a true difference
+//	repair  logs the keys, and lets the stream write these rows between two of its transactions
+//
+// The stream only notes which of the watched keys it writes. So the audit adds no query to the way of a change.
+//
+//	auditor.go  chooses the next table, and keeps the budget
+//	sides.go    opens the source and the target of a table
+//	scan.go     finds suspects
+//	check.go    finds the true differences among them; watch.go has what the stream tells it
+//	repair.go   reports and repairs them
+package auditor

@@ -1,0 +1,163 @@
+package sqlwrite
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// The audit finds extra rows by their keys. It turns each key of the target back into the types of the source, and looks it
+// up there. A key that came back as another value would make a right row look extra.
+
+// isReversible reports whether a value of a key comes back from the target as the source can find it again.
+func isReversible(from, to plugins.Column, form ReadBackForm, zone *time.Location) bool {
+	if form != Exact { // the source must ignore the same padding or spelling
+		family, _, _ := strings.Cut(strings.ToLower(from.SourceType), "(")
+		return from.Kind == to.Kind && slices.Contains([]string{"char", "character", "bpchar", "binary", "uuid"}, strings.TrimSpace(family))
+	}
+	switch from.Kind {
+	case plugins.KindInt64, plugins.KindUint64, plugins.KindBool:
+		return isExactNumber(to) || to.Kind == plugins.KindBool && from.Kind == to.Kind || to.Kind == plugins.KindString
+	case plugins.KindDecimal:
+		keepsDigits := to.Kind == plugins.KindDecimal && to.Precision == 0 || isExactNumber(to) && from.Precision > 0 && to.Scale >= from.Scale
+		return keepsDigits || to.Kind == plugins.KindString
+	case plugins.KindDatetime, plugins.KindTimestamp:
+		return keepsOrder(from, to, zone) && to.Scale >= from.Scale
+	case plugins.KindTime:
+		return to.Kind == from.Kind && to.Scale >= from.Scale
+	case plugins.KindDate, plugins.KindString, plugins.KindBytes:
+		return to.Kind == from.Kind
+	}
+	return false
+}
+
+// keyReader reads the keys of the live rows of a target.
+type keyReader struct {
+	*targetRows
+	// columns describes the key in the source, and toSource converts into those types.
+	columns  []plugins.Column
+	toSource *plugins.BatchConverter
+}
+
+func (t *auditedTable) openKeys(ctx context.Context) (err error) {
+	if t.keys != nil {
+		return nil
+	}
+	w, written := t.writer, t.written(t.key)
+	r := &keyReader{columns: pickColumns(w.Setup.Columns, t.key.columns)}
+	if r.toSource, err = plugins.NewBatchConverter(written, r.columns, w.Setup.Zone); err != nil {
+		return changelog.ErrUnknownKey
+	}
+	if r.targetRows, err = w.readTarget(ctx, t.table, written, w.plan.ComparedKey); err != nil {
+		return err
+	}
+	t.keys = r
+	return nil
+}
+
+func (t *auditedTable) closeKeys() {
+	if t.keys != nil {
+		_ = t.keys.reader.Close() // it has only read
+	}
+	t.keys = nil
+}
+
+// sourceKeys changes its batch.
+func (r *keyReader) sourceKeys(b *plugins.Batch) ([]string, error) {
+	for i, form := range r.forms { // the padding of the target may be longer than a value of the source can be
+		if v := &b.Columns[i]; form == WithoutSpacePadding {
+			var trimmed plugins.Vector
+			normalize(&trimmed, v, form)
+			trimmed.Kind = v.Kind
+			*v = trimmed
+		}
+	}
+	r.toSource.Convert(b, &r.refused)
+	if len(b.Refused) > 0 || r.refused.Len() > 0 {
+		return nil, changelog.ErrUnknownKey
+	}
+	return changelog.Values{Columns: r.columns, Batch: b}.Keys(), nil
+}
+
+// KeysBetween implements changelog.AuditedTable.
+func (t *auditedTable) KeysBetween(ctx context.Context, after, last string, most int) (keys []string, ok bool, _ error) {
+	if err := t.openKeys(ctx); err != nil {
+		return nil, false, err
+	}
+	r, terms := t.keys, []string{"1 = 1"}
+	for _, side := range []struct {
+		key     string
+		compare func([]sqlread.KeyColumn, sqlread.Tuple) string
+	}{{after, r.sql.After}, {last, r.sql.AtOrBefore}} {
+		if side.key == "" {
+			continue
+		}
+		bound := t.boundOf(side.key)
+		if bound == nil {
+			return nil, false, nil
+		}
+		terms = append(terms, side.compare(r.targetRows.columns, bound))
+	}
+	err := r.each(ctx, strings.Join(terms, " AND "), func(b *plugins.Batch) error {
+		some, err := r.sourceKeys(b)
+		if keys = append(keys, some...); len(keys) > most {
+			return errWideRange
+		}
+		return err
+	})
+	if err == nil {
+		return keys, true, nil
+	}
+	t.closeKeys()
+	if errors.Is(err, errWideRange) {
+		return nil, false, nil
+	}
+	return nil, false, err
+}
+
+// boundOf returns the values of a source key in the target; nil if the target cannot have them.
+func (t *auditedTable) boundOf(key string) (bound sqlread.Tuple) {
+	b := plugins.NewBatch(t.keys.columns)
+	if rowkey.AppendRow(b, key) != nil {
+		return nil
+	}
+	stored, _ := t.ConvertKeys(b)
+	for _, key := range stored {
+		for _, value := range rowkey.Values(key) {
+			bound = append(bound, *value)
+		}
+	}
+	return bound
+}
+
+// ListKeys implements changelog.AuditedTable. A cursor is a position of the target's reader.
+func (t *auditedTable) ListKeys(ctx context.Context, cursor []byte, most int) (keys []string, next []byte, _ error) {
+	if err := t.openKeys(ctx); err != nil {
+		return nil, nil, err
+	}
+	r := t.keys
+	r.job.Where = r.isLive
+	splits, err := r.reader.Splits(ctx, 1)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := r.reader.(sqlread.SchemaLister).Shared().OpenPage(ctx, splits[0], plugins.Position(cursor), most); err != nil {
+		return nil, nil, err
+	}
+	err = r.readOpen(ctx, func(b *plugins.Batch) error {
+		some, err := r.sourceKeys(b)
+		keys, next = append(keys, some...), []byte(b.Position)
+		return err
+	})
+	if len(keys) < most {
+		next = nil
+	}
+	return keys, next, err
+}
