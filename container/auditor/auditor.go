@@ -67,6 +67,8 @@ type table struct {
 	counts audit.Counts
 	// retryAt is zero unless its last step has failed.
 	retryAt time.Time
+	// usesSums is nil until it is known whether checksums are faster than rows.
+	usesSums *bool
 }
 
 func (t *table) progress() audit.Progress { return audit.Progress{State: t.State, Counts: t.counts} }
@@ -215,7 +217,7 @@ func (a *Auditor) noteFailure(ctx context.Context, t *table, err error) {
 	case errors.Is(err, errRedefined):
 		a.o.Log.Info("the audit waits for the new definition of a table", "table", t.Name)
 	default:
-		a.o.Log.Warn("the audit of "+t.Name+" goes on later: "+err.Error(), "subject", "audit")
+		a.o.Log.Warn("the audit of "+t.Name+" goes on later: "+err.Error(), "subject", job.SubjectAudit)
 	}
 }
 

@@ -12,7 +12,7 @@
 //
 //	auditor.go  chooses the next table, and keeps the budget
 //	sides.go    opens the source and the target of a table
-//	scan.go     finds suspects
+//	scan.go     finds suspects; sums.go lets the servers skip the equal ranges
 //	check.go    finds the true differences among them; watch.go has what the stream tells it
 //	repair.go   reports and repairs them
 package auditor

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -140,6 +141,6 @@ func (c *check) logKeys(kind difference, keys []string) {
 		hint = "this mirror is from an earlier release, so the audit only reports. With --compare-every 168h it also repairs"
 	}
 	rows := phrase.Plural(len(keys), string(kind)+" row")
-	c.o.Log.Warn(fmt.Sprintf("the audit has found %s in %s, with %s = %s", rows, c.table.Name, strings.Join(names, ", "), strings.Join(texts, ", ")),
-		"subject", "audit", "hint", hint)
+	c.o.Log.Warn(fmt.Sprintf("drift in %s: %s, with the key %s = %s", c.table.Name, rows, strings.Join(names, ", "), strings.Join(texts, ", ")),
+		"subject", job.SubjectAudit, "hint", hint)
 }

@@ -72,6 +72,9 @@ type sourceRange struct {
 
 // nextRows compares one range of the source with the target.
 func (s *scan) nextRows(ctx context.Context) error {
+	if isEqual, err := s.passEqualRange(ctx); isEqual || err != nil {
+		return err
+	}
 	p, wanted := &s.place, s.rangeRows
 	from := s.shards[p.Shard]
 	r := &sourceRange{isPresent: map[string]bool{}}

@@ -25,6 +25,8 @@ type sides struct {
 	shards []*shard
 	writer plugins.Writer
 	target changelog.AuditedTable
+	// sums is nil if all rows are read.
+	sums changelog.RangeSums
 
 	// key finds the whole key in a row, and keyColumns describes it. loggedKey has the columns of the source that are part of it.
 	key                   rowkey.Key
@@ -81,6 +83,9 @@ func (a *Auditor) openInto(ctx context.Context, s *sides) error {
 	if err := a.openTarget(ctx, s, spec); err != nil {
 		return err
 	}
+	if err := s.openSums(ctx, spec); err != nil {
+		return err
+	}
 	dirty, err := s.targetKeysOf(ctx, s.table.dirtyKeys())
 	s.isDirty = map[string]bool{}
 	for _, key := range dirty {
@@ -97,13 +102,17 @@ func (s *sides) findKeys() {
 		s.key = append(s.key, rowkey.KeyColumn{Index: i, Scale: plan.Columns[i].Scale})
 		s.keyColumns = append(s.keyColumns, plan.Columns[i])
 	}
-	source := plan.Source
-	if source == nil { // the job has no transform
-		source = plan.Columns
-	}
 	for _, i := range plan.Logged.Key {
-		s.loggedKey = append(s.loggedKey, source[i])
+		s.loggedKey = append(s.loggedKey, s.sourceColumns()[i])
 	}
+}
+
+// sourceColumns describes the rows before the transforms.
+func (s *sides) sourceColumns() []plugins.Column {
+	if s.plan.Source == nil { // the job has no transform
+		return s.plan.Plan.Columns
+	}
+	return s.plan.Source
 }
 
 func (a *Auditor) openShard(ctx context.Context, s *sides, spec *job.Spec, n int) error {

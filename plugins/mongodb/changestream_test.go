@@ -39,6 +39,7 @@ func TestSyncByLogOfOneCollection(t *testing.T) {
 	source, _ := loggedSource(t, "log1", "mongodb://"+server.Addr+"/log1/t")
 	f := syncrig.NewFollower(t, &program, source)
 	f.Prove()
+	f.ProveAudit()
 	f.ProveKilledRuns()
 }
 

@@ -78,24 +78,38 @@ func (l *spreadLoad) commit(ctx context.Context) error {
 	return l.commitWith(ctx, statements.String())
 }
 
-// followCases report the 99th percentile of the delay as their time. Their CPU includes that of both servers.
-func followCases(ctx context.Context, p *place, s *logServers) ([]testCase, error) {
+func newSpreadLoad(source logDatabase) *spreadLoad {
+	return &spreadLoad{marker{source: source}, rand.New(rand.NewPCG(1, 1))}
+}
+
+// spreadTables returns the statements that create the tables of a spreadLoad.
+func spreadTables() string {
 	tables := markTable
 	for i := 1; i < followedTables; i++ {
 		tables += fmt.Sprintf("; CREATE TABLE t%d (id int PRIMARY KEY, n int); INSERT INTO t%[1]d VALUES (0, 0), (1, 0)", i)
 	}
-	load := &spreadLoad{marker{source: s.source}, rand.New(rand.NewPCG(1, 1))}
-	measure := func(ctx context.Context, target logDatabase, pids ...int) (sample, error) {
-		if _, err := load.delays(ctx, target, 3*followedCommits/4); err != nil { // weft plans its tables first
-			return sample{}, err
+	return tables
+}
+
+// measure returns the 99th percentile of the delay as the time, and the CPU of some processes.
+func (l *spreadLoad) measure(ctx context.Context, p *place, target logDatabase, pids ...int) (sample, error) {
+	if _, err := l.delays(ctx, target, 3*followedCommits/4); err != nil { // weft plans its tables first
+		return sample{}, err
+	}
+	return withCPU(func() (time.Duration, error) {
+		delays, err := l.delays(ctx, target, p.scaled(followedCommits))
+		if slices.Sort(delays); err != nil {
+			return 0, err
 		}
-		return withCPU(func() (time.Duration, error) {
-			delays, err := load.delays(ctx, target, p.scaled(followedCommits))
-			if slices.Sort(delays); err != nil {
-				return 0, err
-			}
-			return delays[len(delays)*99/100], nil
-		}, append(pids, s.source.pid, target.pid)...)
+		return delays[len(delays)*99/100], nil
+	}, pids...)
+}
+
+// followCases report the 99th percentile of the delay as their time. Their CPU includes that of both servers.
+func followCases(ctx context.Context, p *place, s *logServers) ([]testCase, error) {
+	load := newSpreadLoad(s.source)
+	measure := func(ctx context.Context, target logDatabase, pids ...int) (sample, error) {
+		return load.measure(ctx, p, target, append(pids, s.source.pid, target.pid)...)
 	}
 	const sum = "SELECT sum(n) FROM (SELECT n FROM t1 UNION ALL SELECT n FROM t2) x"
 	replica := replicaCase(s, &load.lastID, sum)
@@ -113,7 +127,7 @@ func followCases(ctx context.Context, p *place, s *logServers) ([]testCase, erro
 		}
 		return f.stop(measure(ctx, s.target, f.cmd.Process.Pid))
 	}
-	return []testCase{replica, weft}, inOrder(ctx, s.createInBoth(tables), s.subscribe, load.marker.commit)
+	return []testCase{replica, weft}, inOrder(ctx, s.createInBoth(spreadTables()), s.subscribe, load.marker.commit)
 }
 
 // delays commits transactions, and measures the time until the target shows each.

@@ -192,12 +192,16 @@ func (l *releasedLog) succeeds(text string, args ...string) {
 	l.Run(args...).Want(l.source.T, 0, text)
 }
 
-// proveLogSync edits a row of the target, which only a comparison would repair.
+// proveLogSync edits a row of the target, which only a comparison would repair. The audit does so only on request.
 func (l *releasedLog) proveLogSync() {
 	l.target.Exec("UPDATE t SET n = 0 WHERE id = 3")
 	l.succeeds("1 inserted, 1 updated, 1 deleted", l.command("sync", dbrig.ByLog()...)...)
 	l.succeeds("1 idle table", l.command("sync", dbrig.ByLog()...)...)
 	l.target.Expect("SELECT id, n FROM t ORDER BY id", "2|7", "3|0", "4|4")
+	l.succeeds(`"only_reports":true`, l.command("sync", "--by=log", "-o", "json")...)
+	l.succeeds("SUCCEEDED", l.command("sync", dbrig.ByLog()...)...) // the first sync of a changed job is a run
+	l.succeeds("table t: 1 row repaired", l.command("sync", dbrig.ByLog(auditNow)...)...)
+	l.target.Expect("SELECT id, n FROM t ORDER BY id", "2|7", "3|3", "4|4")
 }
 
 func TestSyncByLogContinuesRelease050(t *testing.T) {

@@ -165,4 +165,8 @@ func checkLoggedTypes(t *testing.T, source *dbrig.Database, newTarget func(*test
 	if lookUps.Load() > 0 {
 		t.Error("the sync has looked rows up, and not decoded them")
 	}
+	if source.Plugin == "mysql" {
+		source.Exec("SET sql_log_bin = 0; " + strings.Join(inserts, "; ") + "; SET sql_log_bin = 1")
+	}
+	findsNoDrift(source, logged, append(flags, "--reader", "tls.mode=off")...)
 }

@@ -57,7 +57,7 @@ func runHealthyJobs(t *testing.T, newTarget func() *dbrig.Database) {
 		target.AwaitTrue(fmt.Sprintf("(SELECT n FROM bag) = %[1]d AND (SELECT a FROM child) = %[1]d", id))
 	}
 	f.awaitStream()
-	t.Cleanup(f.stop) // after the look at the log, because a signal may interrupt a request
+	t.Cleanup(func() { f.stop() }) // after the look at the log, because a signal may interrupt a request
 }
 
 func wantNoComplaints(t *testing.T, log string, complaint *regexp.Regexp) {

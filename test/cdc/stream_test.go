@@ -47,6 +47,7 @@ type streamStatus struct {
 	Stream struct {
 		AsOf   string `json:"as_of"`
 		Tables []struct{ Table, State string }
+		Log    struct{ Audit []tableAudit }
 	}
 }
 
@@ -74,9 +75,9 @@ func (f follower) awaitStream() {
 	f.AwaitRound("SUCCEEDED")
 }
 
-func (f follower) stop() {
+func (f follower) stop() rig.Ran {
 	f.Signal(f.T, syscall.SIGTERM)
-	f.Running.Wait(f.T)
+	return f.Running.Wait(f.T)
 }
 
 func TestStreamChangesSingleRowsOfATableWithoutAKey(t *testing.T) {
@@ -281,7 +282,10 @@ func TestFollowerKeepsRowsThatADefaultPartitionTakesOver(t *testing.T) {
 
 // shardedJob merges the tables orders of two schemas.
 func shardedJob(source, target *dbrig.Database, schemas []string, writer dbrig.Settings, transform dbrig.Settings) dbrig.Job {
-	writer["mode"], writer["sync"] = "sync", dbrig.Settings{"by": "log"}
+	writer["mode"] = "sync"
+	if writer["sync"] == nil {
+		writer["sync"] = dbrig.Settings{"by": "log"}
+	}
 	rule := dbrig.Settings{"match": "orders", "schema": schemas, "as": "orders"}
 	if transform != nil {
 		rule["transform"] = transform

@@ -5,6 +5,7 @@ package cdc
 import (
 	"context"
 	"math/rand/v2"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -39,7 +40,7 @@ func TestSyncByLogOnYARNOutlivesItsProcessesAndItsSource(t *testing.T) {
 	}
 	writers := startWriters()
 	proxied, link := dbrig.BehindProxy(target)
-	u.Says(0, "application_", append([]string{"sync", source.URL(), proxied.URL()}, dbrig.ByLog("--every=1s", "--slots=1", "--submit", "--detach", "--run-id", u.Loop)...)...)
+	u.Says(0, "application_", append([]string{"sync", source.URL(), proxied.URL()}, dbrig.ByLog("--every=1s", "--compare-every=10s", "--audit-budget=50", "--slots=1", "--submit", "--detach", "--run-id", u.Loop)...)...)
 	app := dbrig.Must(u.Apps(t.Context(), u.Loop))(t)[0].ID
 	catchesUp()
 	for _, isMaster := range []bool{false, true} {
@@ -62,6 +63,10 @@ func TestSyncByLogOnYARNOutlivesItsProcessesAndItsSource(t *testing.T) {
 		t.Fatal(err)
 	}
 	u.AwaitEqual(source, target)
+	target.Exec("INSERT INTO note VALUES (2, 0, 0)").AwaitTrue("NOT EXISTS (SELECT FROM note WHERE id = 2)")
+	dbrig.Eventually(t, "the repair in the status", func() bool {
+		return strings.Contains(u.Start("status", u.Loop).Wait(t).Stdout, ", 1 row repaired since the initial load")
+	})
 	u.Says(7, "KILLED", "kill", u.Loop)
 	if got := u.Start("status", u.Loop, "-o", "json").Wait(t); got.Result(t).AMAttempts != 2 {
 		t.Errorf("want two masters:\n%s", got.Stdout)

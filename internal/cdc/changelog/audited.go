@@ -71,3 +71,32 @@ type RowTester interface {
 	// rolls that back. It ignores the columns with some indexes, and may change the batch.
 	WouldChange(ctx context.Context, rows *plugins.Batch, skipped []int) ([]bool, error)
 }
+
+// RangeSummer is an AuditedTable whose server may be able to compute the same checksums as the source.
+type RangeSummer interface {
+	// OpenSums returns nil if the rows must be read, or if that is faster. Close ends the result too.
+	OpenSums(ctx context.Context, o SumOptions) (RangeSums, error)
+}
+
+// SumOptions describe a source whose rows all reach the target, and that is read in the order of the target's key.
+type SumOptions struct {
+	Source PageReader
+	// Origins has the index of the source's column for each written column that arrives unchanged.
+	Origins map[int]int
+	// IsFaster says that an earlier call has found checksums to be faster, so that this one need not measure.
+	IsFaster bool
+}
+
+// RangeSums compares ranges by their checksums.
+type RangeSums interface {
+	// Next compares the range of about so many rows after a position of the source. It returns nil if they may differ.
+	Next(ctx context.Context, after plugins.Position, rows int) (*EqualRange, error)
+}
+
+// EqualRange is a range in which both sides have the same rows.
+type EqualRange struct {
+	Rows int64
+	// End is the position after it, and LastKey the source key at that position. Both are empty at the end of the table.
+	End     plugins.Position
+	LastKey string
+}

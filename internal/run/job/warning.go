@@ -23,6 +23,9 @@ type Warning struct {
 	Table string `json:"table,omitempty"`
 }
 
+// SubjectAudit is the Subject of what the audit of a sync by log says. These are events too, of which a follower may have many.
+const SubjectAudit = "audit"
+
 // KindOf returns a text about a table without what differs between tables: the words of its names, the id of its
 // run, and all numbers.
 func KindOf(text string, names ...string) string {
@@ -101,7 +104,7 @@ func (l *Warnings) Add(w Warning) (isNew bool) {
 		}
 		l.events[kind]++
 		l.tables++
-	} else if w.Subject == SubjectLog {
+	} else if w.Subject == SubjectLog || w.Subject == SubjectAudit {
 		if slices.ContainsFunc(l.list, func(old Warning) bool { return strings.Contains(old.Message, w.Message) }) {
 			return false
 		}

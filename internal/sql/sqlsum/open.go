@@ -28,6 +28,8 @@ type Options struct {
 	Live string
 	// Key has the order of an index on both sides. Values are the other compared columns.
 	Key, Values []Pair
+	// IsMeasured says that an earlier comparison of these tables has found checksums to be faster.
+	IsMeasured bool
 }
 
 // ErrReadRows says that checksums cannot compare the tables, or are not worth it. The caller then reads the rows.
@@ -88,7 +90,7 @@ func (c *Comparison) open(ctx context.Context, o Options) (err error) {
 	if err := target.describeTable(ctx); err != nil {
 		return err
 	}
-	if err := c.pairColumns(ctx, o); err != nil || isForced {
+	if err := c.pairColumns(ctx, o); err != nil || isForced || o.IsMeasured {
 		return err
 	}
 	return c.requireGain(ctx)

@@ -21,6 +21,8 @@ type auditedTable struct {
 	all, exact *comparer
 	// keys reads only the key; nil until it is needed.
 	keys *keyReader
+	// summed is the reader of the checksums; nil if there are none.
+	summed *targetRows
 }
 
 // OpenAudit implements changelog.Target.
@@ -53,6 +55,7 @@ func (t *auditedTable) Close() {
 	t.all.close()
 	t.exact.close()
 	t.closeKeys()
+	t.closeSums()
 }
 
 // refuseLossyKey fails unless each key of the target tells the key of its row in the source.

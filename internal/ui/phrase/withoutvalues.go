@@ -13,7 +13,7 @@ const Omitted = "[…]"
 
 var (
 	// example is how weft shows a row.
-	example = lazyregexp.New(`(?s)(\bfor example |\brows refused, the first, ).*`)
+	example = lazyregexp.New(`(?s)(\bfor example |\brows refused, the first, |\b(?:missing|changed|extra) rows?, with the key ).*`)
 	// quoted is how servers and parsers show values. It reaches the last quote, because a value may contain quotes.
 	quoted = lazyregexp.New(`(?s)(^|[^\pL\pN])(?:['"].*['"]|['"].*)`)
 	// listed is how PostgreSQL and SQL Server show keys and rows.
@@ -36,8 +36,12 @@ func WithoutValues(cause string, reason plugins.Reason) string {
 // causeInLog is an attribute of a log line that has the text of an error.
 var causeInLog = lazyregexp.New(`\b(err|cause)="((?:[^"\\]|\\.)*)"?`)
 
+// driftInLog is the message by which the audit logs some keys.
+var driftInLog = lazyregexp.New(`(\b(?:missing|changed|extra) rows?, with the key )(?:[^"\\]|\\.)*`)
+
 // LogWithoutValues is WithoutValues for a line of a log.
 func LogWithoutValues(line string) string {
+	line = driftInLog().ReplaceAllString(line, "${1}"+Omitted)
 	return causeInLog().ReplaceAllStringFunc(line, func(attribute string) string {
 		parts := causeInLog().FindStringSubmatch(attribute)
 		return parts[1] + `="` + WithoutValues(strings.ReplaceAll(parts[2], `\"`, `"`), "") + `"`

@@ -165,6 +165,15 @@ func (f *Follower) Prove() {
 	f.Reads(0)
 }
 
+// ProveAudit follows Prove. It edits the target, and lets the audit repair that.
+func (f *Follower) ProveAudit() {
+	f.Apply(numberedRows(0, 1200, "audited")...)
+	f.Syncs(nil)
+	f.Exec(fmt.Sprintf("UPDATE %q SET v = 'edited' WHERE %q = 3; DELETE FROM %[1]q WHERE %[2]q = 1100; INSERT INTO %[1]q (%[2]q, v) VALUES (5000, 'x')",
+		f.of.Table, f.of.Key))
+	f.Syncs([]string{"--compare-every=1ms"}, `"run":{"checked_rows":1201,"drifted_rows":3,"repaired_rows":3}`, `"attempts":0`)
+}
+
 // ProveKilledRuns kills runs at the steps of their commit.
 func (f *Follower) ProveKilledRuns() {
 	streaming := f.command

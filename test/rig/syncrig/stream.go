@@ -75,6 +75,8 @@ func (u *User) ProveStream(read func() []string) {
 	u.Streams(0, 0, 0, 0)
 	u.WantEqual(read)
 
+	u.proveAudit(read)
+
 	// The new rows must not make the deletes look small, also not to the second try.
 	u.Exec("UPDATE t SET id = id + 2000")
 	u.Fails("would delete 1199 of the 1199")
@@ -98,6 +100,18 @@ func (u *User) ProveStream(read func() []string) {
 	u.Streams(0, 0, 0, 0, mark)
 	if rows := read(); len(rows) != 2 {
 		u.t.Fatalf("the target has %s, want a marked row and another one", rows)
+	}
+}
+
+// proveAudit changes three rows outside of the log, and then changes them back in the same way.
+func (u *User) proveAudit(read func() []string) {
+	for _, secret := range []string{
+		"UPDATE t SET v = 'secret' WHERE id = 5; DELETE FROM t WHERE id = 1100; INSERT INTO t VALUES (-7, 'secret')",
+		"UPDATE t SET v = 'a' WHERE id = 5; INSERT INTO t VALUES (1100, 'a'); DELETE FROM t WHERE id = -7",
+	} {
+		u.Exec("SET sql_log_bin = 0; " + secret + "; SET sql_log_bin = 1")
+		u.Streams(1, 1, 1, 0, "--compare-every=1ms")
+		u.WantEqual(read)
 	}
 }
 

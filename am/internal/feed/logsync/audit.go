@@ -198,7 +198,7 @@ func (s *Sync) compareLinked(ctx context.Context, in *inspection, refused int) e
 		return err
 	}
 	for i, t := range s.tables {
-		if i == refused || !slices.Contains(groups[at], t.name) {
+		if a := s.auditOf(in, i); i == refused || !slices.Contains(groups[at], t.name) || !a.Schedule.Repairs(a.State) {
 			continue
 		}
 		in.stored[i].Audit.NeedsComparison = "the target has refused a repair of the audit in " + name + ", to which foreign keys link it"

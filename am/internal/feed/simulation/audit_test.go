@@ -52,7 +52,7 @@ func (w *world) makeOlder() {
 	}
 }
 
-var reportLine = regexp.MustCompile(`the audit has found \d+ \w+ rows? in (\w+), with id = ([-\d, ]+)`)
+var reportLine = regexp.MustCompile(`drift in (\w+): \d+ \w+ rows?, with the key id = ([-\d, ]+)`)
 
 // reported returns the keys that the audit has logged, such as "t 7".
 func (w *world) reported() []string {
