@@ -257,7 +257,7 @@ func (a *Auditor) advance(ctx context.Context, t *table) (err error) {
 		}
 	}
 	s := a.open.newScan()
-	if s.place.Done == 0 {
+	if s.place.IsAtStart() {
 		t.State.Pass.Started = started
 	}
 	for end := time.Now().Add(a.stepTime()); ; {

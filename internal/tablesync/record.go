@@ -76,9 +76,8 @@ func (r record) text() string {
 		excess -= len(jsonText(r.Position.Partitioning))
 	}
 	if r.Position != nil { // a long record has room for these too, and the list of columns must not give way to them
-		excess -= len(r.Position.Schema) + len(jsonText(r.Position.Written)) + len(jsonText(r.Position.DirtyRows))
+		excess -= len(r.Position.Schema) + len(jsonText(r.Position.Written)) + len(jsonText(r.Position.DirtyRows)) + len(jsonText(r.Audit))
 	}
-	excess -= len(jsonText(r.Audit))
 	if excess > 0 && r.Columns != "" {
 		r.Columns = r.Columns.Cut(len(r.Columns) - excess)
 		return r.marshal()

@@ -57,6 +57,9 @@ type Place struct {
 	Dirty int64 `json:"dirty,omitempty"`
 }
 
+// IsAtStart reports whether nothing has been read yet.
+func (p Place) IsAtStart() bool { return p.Done == 0 && p.Shard == 0 }
+
 // AfterComparison returns the state after an ordinary comparison that was planned at a time.
 func (s State) AfterComparison(planned time.Time) State {
 	return State{Repairs: s.Repairs, Proved: planned, Drifted: s.Drifted, Repaired: s.Repaired, LastDrift: s.LastDrift, RestsUntil: s.RestsUntil}
