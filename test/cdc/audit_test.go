@@ -185,8 +185,11 @@ func TestDriftReachesNoticesMetricsAndStatus(t *testing.T) {
 	}))
 	defer hook.Close()
 	metrics := t.TempDir()
-	site := rig.File(t, "site.json", fmt.Sprintf(`{"notices": {"team": {"format": "webhook", "url": %q, "repeat": "1s"}}}`, hook.URL))
-	flags := []string{"--site", site, "--setting=metrics.textfileDir=" + metrics, "--name=shop", "--audit-budget=50"}
+	site := rig.File(t, "weft-site.json", fmt.Sprintf(`{"metrics": {"textfileDir": %q},
+		"notices": {"team": {"format": "webhook", "url": %q, "on": ["drift"], "repeat": "1s"}}}`, metrics, hook.URL))
+	user := dbrig.NewUser(t, nil)
+	user.Env = []string{"WEFT_CONF_DIR=" + filepath.Dir(site)}
+	flags := []string{"--name=shop", "--audit-budget=50"}
 	wantNotice := func(rows int) {
 		t.Helper()
 		dbrig.Eventually(t, "a notice", func() bool { return len(notices) > 0 })
@@ -195,7 +198,7 @@ func TestDriftReachesNoticesMetricsAndStatus(t *testing.T) {
 			t.Fatalf("want %d rows and no key in %s", rows, body)
 		}
 	}
-	f := follow(source, target, append(flags, "--compare-every=1s")...)
+	f := followAs(user, source, target, append(flags, "--compare-every=1s")...)
 	f.awaitStream()
 	target.Exec("INSERT INTO t VALUES ('mykey1'), ('mykey2')")
 	wantNotice(2)

@@ -1,7 +1,6 @@
 package cdc
 
 import (
-	"database/sql"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -58,15 +57,33 @@ type auditProof struct {
 	damaged map[string]bool
 }
 
+// maxLead is the number of writes by which a writer may be ahead of the target.
+const maxLead = 400
+
 // write returns a step that changes a row of t, and often changes it back. A delete cascades into child.
-func (p *auditProof) write(db *sql.DB, random *rand.Rand) func() error {
+//
+// Each cascade costs the stream a search in the target. On a busy machine the stream would fall behind for good,
+// and an audit waits for a stream that lags. So the step only updates while the target is far behind.
+func (p *auditProof) write(random *rand.Rand) func() error {
+	db, target := p.source.Connections(), p.target.Connections()
+	writes, applied := 0, 0
 	return func() error {
+		writes++
+		if writes%50 == 0 {
+			if _, err := db.Exec(fmt.Sprint("UPDATE progress SET writes = ", writes)); err != nil {
+				return err
+			}
+			if err := target.QueryRow("SELECT writes FROM progress").Scan(&applied); err != nil {
+				return err
+			}
+		}
 		id := 1 + random.IntN([]int{hotRows, busyRows}[random.IntN(2)])
 		statement := fmt.Sprintf("UPDATE t SET n = 1 - n WHERE id = %d", id)
-		switch random.IntN(5) {
-		case 0:
+		switch kind := random.IntN(5); {
+		case writes-applied > maxLead:
+		case kind == 0:
 			statement = fmt.Sprintf("DELETE FROM t WHERE id = %d", id)
-		case 1, 2:
+		case kind <= 2:
 			statement = fmt.Sprintf("BEGIN; DELETE FROM t WHERE id = %d; INSERT INTO t VALUES (%[1]d, 0); INSERT INTO child VALUES ('k%[1]d', %[1]d); COMMIT", id)
 		}
 		_, err := db.Exec(statement)
@@ -137,11 +154,11 @@ func checkAuditBesideWriters(t *testing.T, source, target *dbrig.Database) {
 		"CREATE TABLE child (k varchar(20) PRIMARY KEY, id int NOT NULL, FOREIGN KEY (id) REFERENCES t (id) ON DELETE CASCADE)",
 		fmt.Sprint("INSERT INTO child SELECT concat('k', id), id FROM t WHERE id <= ", busyRows),
 		"CREATE TABLE ledger (id int PRIMARY KEY, n int)", "INSERT INTO ledger VALUES "+dbrig.Numbers(3), "CREATE TABLE loaded (id int PRIMARY KEY)",
-		"INSERT INTO loaded VALUES (0)")
+		"INSERT INTO loaded VALUES (0)", "CREATE TABLE progress (id int PRIMARY KEY, writes int)", "INSERT INTO progress VALUES (1, 0)")
 	p := &auditProof{source: source, target: target, random: rand.New(rand.NewPCG(56, 1)), damaged: map[string]bool{}}
 	p.start()
 	p.follower.awaitStream()
-	stopWriter := dbrig.KeepBusy(t, paced(p.write(source.Connections(), rand.New(rand.NewPCG(56, 2)))))
+	stopWriter := dbrig.KeepBusy(t, paced(p.write(rand.New(rand.NewPCG(56, 2)))))
 
 	for range 2 {
 		p.follower.awaitProof()

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/weft-hadoop/weft/test/rig"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
@@ -22,7 +23,11 @@ type follower struct {
 }
 
 func follow(d *dbrig.Database, target *dbrig.Database, flags ...string) follower {
-	u := dbrig.NewUser(target.T, nil)
+	return followAs(dbrig.NewUser(target.T, nil), d, target, flags...)
+}
+
+// followAs starts the follower of a user who has settings of their own.
+func followAs(u dbrig.User, d *dbrig.Database, target *dbrig.Database, flags ...string) follower {
 	args := append([]string{"sync", d.URL(), target.URL(), "--by=log", "--every=100ms", "--run-id", u.Loop}, flags...)
 	f := follower{u, u.Start(args...)}
 	u.T.Cleanup(func() {
@@ -461,5 +466,14 @@ func TestFencedFollowerCommitsNothing(t *testing.T) {
 				source.Equals(target, "SELECT a, b FROM t ORDER BY a, b")
 			}
 		})
+	}
+}
+
+// paced lets a step run 200 times a second at most, so that the servers and weft get processor time too.
+func paced(step func() error) func() error {
+	ticks := time.Tick(5 * time.Millisecond)
+	return func() error {
+		<-ticks
+		return step()
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"testing"
-	"time"
 
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
@@ -34,15 +33,6 @@ func transfer(db *sql.DB, random *rand.Rand, id *int) func() error {
 			INSERT INTO holds (id, card, n) VALUES (%[1]d, %[4]d, %[2]d); INSERT INTO journal SELECT %[1]d %% 7, 1 FROM beat WHERE %[1]d %% 50 = 0; COMMIT`,
 			*id, 1+random.IntN(99), 1+random.IntN(bankAccounts), 1+random.IntN(bankAccounts)))
 		return err
-	}
-}
-
-// paced lets a step run 200 times a second at most, so that the servers and weft get processor time too.
-func paced(step func() error) func() error {
-	ticks := time.Tick(5 * time.Millisecond)
-	return func() error {
-		<-ticks
-		return step()
 	}
 }
 
