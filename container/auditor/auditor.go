@@ -238,6 +238,9 @@ func (a *Auditor) step(ctx context.Context, t *table) error {
 		return a.store(ctx, t)
 	}
 	err := a.advance(ctx, t)
+	if err != nil {
+		err = a.judgeFailure(ctx, t, err)
+	}
 	a.book(began)
 	t.State.RestsUntil = a.restsUntil.UTC()
 	if reason, ok := errors.AsType[handOver](err); ok {
@@ -246,6 +249,33 @@ func (a *Auditor) step(ctx context.Context, t *table) error {
 		return err
 	}
 	return a.store(ctx, t)
+}
+
+// judgeFailure returns a handOver if the same step would fail again, and the error itself otherwise.
+func (a *Auditor) judgeFailure(ctx context.Context, t *table, err error) error {
+	_, isHandedOver := errors.AsType[handOver](err)
+	switch {
+	case errors.Is(err, changelog.ErrUnknownKey):
+		if err := a.refuseRedefined(ctx, t); err != nil {
+			return err
+		}
+		a.reportUnknownKey(t)
+		return handOver{why: err.Error()}
+	case isHandedOver || errors.Is(err, errRedefined) || errors.Is(err, errNoPatience) || mayPass(ctx, err):
+		return err
+	case t.Schedule.IsLate(t.State, a.dueAt()) && t.repairs(): // so a failure causes at most one comparison in a period
+		return handOver{why: "its audit has failed: " + err.Error()}
+	}
+	return err
+}
+
+// refuseRedefined fails if the definition of a table has changed. An ALTER may change rows, and not every log shows that.
+func (a *Auditor) refuseRedefined(ctx context.Context, t *table) error {
+	isRedefined, err := a.o.Stream.IsRedefined(ctx, t.index)
+	if err == nil && isRedefined {
+		return errRedefined
+	}
+	return err
 }
 
 // advance changes the place of the pass only if all suspects of its ranges are settled.

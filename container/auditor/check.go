@@ -110,10 +110,8 @@ func (c *check) run(ctx context.Context) (err error) {
 	if c.dropWritten(); !c.isStrict || len(c.differences) == 0 {
 		return nil
 	}
-	if isRedefined, err := stream.IsRedefined(ctx, index); err != nil {
+	if err := c.refuseRedefined(ctx, c.table); err != nil {
 		return err
-	} else if isRedefined { // an ALTER may have changed the rows, and not every log shows that
-		return errRedefined
 	}
 	return stream.Pause(ctx, index, c.repair)
 }

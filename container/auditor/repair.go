@@ -45,6 +45,7 @@ func (c *check) repair(ctx context.Context, stream Paused) error {
 		return err
 	}
 	t.State.Repaired += int64(len(standing))
+	t.State.Unrepaired -= int64(len(standing))
 	t.counts.Repaired += int64(len(standing))
 	return stream.Commit(ctx, changes, t.progress())
 }
@@ -123,9 +124,29 @@ func (c *check) report(found map[string]difference) {
 			}
 		}
 	}
-	t.State.Drifted += int64(len(found))
+	t.countDrift(int64(len(found)))
+}
+
+func (t *table) countDrift(rows int64) {
+	t.State.Drifted += rows
 	t.State.LastDrift = time.Now().UTC()
-	t.counts.Drifted += int64(len(found))
+	t.counts.Drifted += rows
+	if t.repairs() {
+		t.State.Unrepaired += rows
+	}
+}
+
+// reportUnknownKey counts one row, because the audit cannot tell how many have such a key.
+func (a *Auditor) reportUnknownKey(t *table) {
+	t.countDrift(1)
+	a.o.Log.Warn("drift in "+t.Name+": an extra row, with a key that the source cannot have", "subject", job.SubjectAudit, "hint", t.driftHint())
+}
+
+func (t *table) driftHint() string {
+	if t.repairs() {
+		return "somebody has edited the target, or has changed the source outside of its log"
+	}
+	return "this mirror is from an earlier release, so the audit only reports. With --compare-every 168h it also repairs"
 }
 
 func (c *check) logKeys(kind difference, keys []string) {
@@ -136,11 +157,7 @@ func (c *check) logKeys(kind difference, keys []string) {
 	for _, key := range keys {
 		texts = append(texts, keyText(key))
 	}
-	hint := "somebody has edited the target, or has changed the source outside of its log"
-	if !c.table.repairs() {
-		hint = "this mirror is from an earlier release, so the audit only reports. With --compare-every 168h it also repairs"
-	}
 	rows := phrase.Plural(len(keys), string(kind)+" row")
 	c.o.Log.Warn(fmt.Sprintf("drift in %s: %s, with the key %s = %s", c.table.Name, rows, strings.Join(names, ", "), strings.Join(texts, ", ")),
-		"subject", job.SubjectAudit, "hint", hint)
+		"subject", job.SubjectAudit, "hint", c.table.driftHint())
 }

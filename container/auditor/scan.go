@@ -54,8 +54,8 @@ func (s *scan) next(ctx context.Context) (err error) {
 	} else {
 		err = s.nextRows(ctx)
 	}
-	if errors.Is(err, changelog.ErrNoOrder) || errors.Is(err, changelog.ErrUnknownKey) {
-		return handOver{why: err.Error(), isLasting: errors.Is(err, changelog.ErrNoOrder)}
+	if errors.Is(err, changelog.ErrNoOrder) {
+		return handOver{why: err.Error(), isLasting: true}
 	}
 	return err
 }
@@ -196,6 +196,9 @@ func (s *scan) suspectAbsent(ctx context.Context, keys []string, isPresent map[s
 		}
 		return err
 	})
+	if err != nil && !mayPass(ctx, err) { // the type of the source refuses a key, such as a text that is no UUID
+		return changelog.ErrUnknownKey
+	}
 	maps.Copy(s.suspects, absent)
 	return err
 }

@@ -59,11 +59,16 @@ func (a *Auditor) openSides(ctx context.Context, t *table) (*sides, error) {
 		return s, nil
 	}
 	s.close()
-	isOfSite := slices.Contains([]plugins.Reason{plugins.ReasonAuth, plugins.ReasonUnreachable}, plugins.ReasonOf(err))
-	if ctx.Err() != nil || isOfSite || plugins.ClassOf(err) == plugins.Transient {
+	if mayPass(ctx, err) {
 		return nil, err
 	}
 	return nil, handOver{why: err.Error(), isLasting: true}
+}
+
+// mayPass reports whether an error says nothing about the table, so that a later step may succeed.
+func mayPass(ctx context.Context, err error) bool {
+	isOfSite := slices.Contains([]plugins.Reason{plugins.ReasonAuth, plugins.ReasonUnreachable}, plugins.ReasonOf(err))
+	return ctx.Err() != nil || isOfSite || plugins.ClassOf(err) == plugins.Transient
 }
 
 func (a *Auditor) openInto(ctx context.Context, s *sides) error {
@@ -167,16 +172,15 @@ func (a *Auditor) openTarget(ctx context.Context, s *sides, spec *job.Spec) erro
 	return err
 }
 
-// close ignores errors, because both sides were only read.
 func (s *sides) close() {
 	for _, shard := range s.shards {
-		_ = shard.reader.Close()
+		_ = shard.reader.Close() // it has only read
 	}
 	if s.target != nil {
 		s.target.Close()
 	}
 	if s.writer != nil {
-		_ = s.writer.Close()
+		_ = s.writer.Close() // it has only read
 	}
 }
 

@@ -23,7 +23,7 @@ func ScheduleOf(spec *job.Spec, settings rowsync.RecentSettings) audit.Schedule 
 func (r record) auditState() audit.State {
 	state := r.Audit
 	if p := r.Position; p != nil && p.Compared.After(state.Proved) {
-		state.Proved = p.Compared
+		state = state.ProvedByComparison(p.Compared)
 	}
 	state.Size = cmp.Or(state.Size, r.Rows)
 	return state
@@ -37,7 +37,7 @@ func (p *Planner) SetAudit(isFirst, compares bool) {
 	}
 	state.Repairs = state.Repairs || isFirst
 	if compares {
-		state = state.AfterComparison(state.Proved) // the position of a run that has succeeded has the newer time
+		state = state.WithoutPass() // the position of a run that has succeeded has the time of its proof
 	}
 	state.NoRanges = ""
 	if p.Key() == nil {

@@ -221,3 +221,24 @@ func TestDriftReachesNoticesMetricsAndStatus(t *testing.T) {
 		}
 	}
 }
+
+// PostgreSQL refuses to look for a text that is no UUID.
+func TestAuditLeavesAKeyThatTheSourceRefusesToAComparison(t *testing.T) {
+	source, target := dbrig.NewLoggedPostgres(t), dbrig.NewMariaDB(t)
+	source.Exec("CREATE TABLE t (id uuid PRIMARY KEY, n int)", "INSERT INTO t SELECT md5(i::text)::uuid, i FROM generate_series(1, 9) i")
+	target.Exec("CREATE TABLE t (id char(36) PRIMARY KEY, n int)")
+	f := follow(source, target, source.WithSlot([]string{"--compare-every=2s", "--audit-budget=50"})...)
+	f.awaitStream()
+	target.Exec("INSERT INTO t VALUES ('junk', 0)")
+	target.AwaitTrue("NOT EXISTS (SELECT 1 FROM t WHERE id = 'junk')")
+	f.awaitStream()
+	target.Exec("UPDATE t SET n = 0 WHERE n = 1")
+	f.awaitProof()
+	ended := f.stop()
+	for _, want := range []string{"drift in t: an extra row, with a key that the source cannot have", "2 rows repaired since the initial load"} {
+		if !strings.Contains(ended.Stdout+ended.Stderr, want) {
+			t.Errorf("the follower has not said %q:\n%s%s", want, ended.Stdout, ended.Stderr)
+		}
+	}
+	source.Equals(target, "SELECT * FROM t ORDER BY n")
+}

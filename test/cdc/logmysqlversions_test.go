@@ -34,9 +34,21 @@ func TestSyncByLogOfMySQL(t *testing.T) {
 					logCase{inSession("binlog_transaction_compression", "ON", increment.change), ""},
 					logCase{inSession("binlog_row_value_options", "PARTIAL_JSON", "UPDATE t SET j = JSON_SET(j, '$[0]', 2)"), "JSON"})
 			}
+			if version == cluster.MySQL84 {
+				checkAuditOfFractionsInJSON(t, newTarget(t))
+			}
 			checkLostBinlog(t, server, reset)
 			source.Exec("INSTALL PLUGIN rpl_semi_sync_master SONAME 'semisync_master.so'")
 			checkWaitingCommit(t, server)
 		})
 	}
+}
+
+// The JSON parser of MySQL changes the last digit of some of these numbers. That is no drift, but an edit is.
+func checkAuditOfFractionsInJSON(t *testing.T, target *dbrig.Database) {
+	source := dbrig.NewLoggedPostgres(t).Exec("CREATE TABLE t (id int PRIMARY KEY, j jsonb)",
+		"INSERT INTO t SELECT i, jsonb_build_object('lat', 90 * sin(i)) FROM generate_series(1, 200) i")
+	source.SyncSays(target, 0, "200 inserted", dbrig.ByLog()...)
+	target.Exec("UPDATE t SET j = JSON_SET(j, '$.lat', j->'$.lat' + 1e-12) WHERE id = 7")
+	dbrig.Same(t, "the drift", []string{"t changed 7"}, audits(source, target))
 }

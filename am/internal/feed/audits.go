@@ -48,24 +48,25 @@ func (a *audits) noteStreamed(reported map[string]audit.Progress) {
 // noteCompared follows the success of an ordinary comparison in a run that has begun at a time.
 func (a *audits) noteCompared(name string, began time.Time) {
 	if t, ok := a.tables[name]; ok && t.Schedule != audit.OfTopic {
-		noRanges := t.State.NoRanges
-		t.State = t.State.AfterComparison(began.UTC())
-		t.State.NoRanges = noRanges
+		t.State = t.State.WithoutPass().ProvedByComparison(began.UTC())
 		a.tables[name] = t
 	}
 }
 
-// list returns the status of each table by their names. live is what the running attempt has reported. A job with one table
-// gives that the name of the job.
-func (a *audits) list(live map[string]audit.Progress, job string) (list []audit.Status) {
-	now := time.Now()
+// listAudits returns the status of each table by their names. live is what the running attempt has reported. A job with one
+// table gives that the name of the job.
+func (f *Feed) listAudits(live map[string]audit.Progress) (list []audit.Status) {
+	a, now := &f.audits, time.Now()
+	if f.o.Following == nil { // a run that ends owes only what was due at its start
+		now = f.o.Began
+	}
 	for _, name := range slices.Sorted(maps.Keys(a.tables)) {
 		t := a.tables[name]
 		progress, isLive := live[name]
 		if isLive {
 			t.State = progress.State
 		}
-		list = append(list, t.Status(cmp.Or(name, job), a.counts[name].Plus(progress.Counts), now))
+		list = append(list, t.Status(cmp.Or(name, f.o.Spec.Name), a.counts[name].Plus(progress.Counts), now))
 	}
 	return list
 }

@@ -180,7 +180,7 @@ func (f *Feed) Report(ctx context.Context, last *tracker.Stream) *changelog.Repo
 	}
 	report := f.logRange.Report(retention)
 	report.ComparedTables = f.comparisons.list()
-	report.Audit = f.audits.list(nil, f.o.Spec.Name)
+	report.Audit = f.listAudits(nil)
 	if f.wentOn && last != nil { // the log range is as old as the round
 		report.DelayMillis = last.Log.DelayMillis
 	}

@@ -95,7 +95,7 @@ func (f *Feed) Status(tables []job.TableResult) *tracker.Stream {
 		f.comparisons.noteApplied(cmp.Or(name, f.o.Spec.Name))
 	}
 	status.Log.ComparedTables = f.comparisons.list()
-	status.Log.Audit = f.audits.list(live.Audits, f.o.Spec.Name)
+	status.Log.Audit = f.listAudits(live.Audits)
 	for _, result := range tables {
 		name := result.Table
 		t := tracker.StreamTable{Name: name, State: tracker.TableSyncing, AsOf: following.asOf[name]}

@@ -129,7 +129,7 @@ func (s Schedule) Complete(state State, isProved bool, now time.Time) State {
 		state.Differing = pass.Found
 	}
 	if isProved && state.Differing == 0 {
-		state.Proved = pass.Started
+		state.Proved, state.Unrepaired = pass.Started, 0
 	}
 	return state
 }

@@ -18,6 +18,8 @@ type State struct {
 	Drifted   int64     `json:"drifted,omitempty"`
 	Repaired  int64     `json:"repaired,omitempty"`
 	LastDrift time.Time `json:"last_drift,omitzero"`
+	// Unrepaired counts the drifted rows that the audit has left to a comparison.
+	Unrepaired int64 `json:"unrepaired,omitempty"`
 
 	// NoRanges says why the table cannot be read in ranges. The next run of the table forgets that.
 	NoRanges string `json:"no_ranges,omitempty"`
@@ -60,9 +62,16 @@ type Place struct {
 // IsAtStart reports whether nothing has been read yet.
 func (p Place) IsAtStart() bool { return p.Done == 0 && p.Shard == 0 }
 
-// AfterComparison returns the state after an ordinary comparison that was planned at a time.
-func (s State) AfterComparison(planned time.Time) State {
-	return State{Repairs: s.Repairs, Proved: planned, Drifted: s.Drifted, Repaired: s.Repaired, LastDrift: s.LastDrift, RestsUntil: s.RestsUntil}
+// WithoutPass returns the state with which an ordinary comparison begins.
+func (s State) WithoutPass() State {
+	s.Pass, s.Size, s.Differing, s.NeedsComparison = Pass{}, 0, 0, ""
+	return s
+}
+
+// ProvedByComparison returns the state after the success of an ordinary comparison that was planned at a time.
+func (s State) ProvedByComparison(planned time.Time) State {
+	s.Proved, s.Repaired, s.Unrepaired = planned, s.Repaired+s.Unrepaired, 0
+	return s
 }
 
 // Counts say what the audit has done to a table in one run.

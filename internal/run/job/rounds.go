@@ -43,6 +43,7 @@ type RoundEnd struct {
 // End notes the result of the newest round. A killed round has not ended, because it is resumed.
 func (r *Rounds) End(result *Result, at time.Time) {
 	if result.State == StateKilled {
+		r.keepAudit(result.Log)
 		return
 	}
 	r.Last = &RoundEnd{Number: r.Number, RunID: r.RunID, State: result.State, Cause: result.Cause, Hint: result.Hint, Ended: at.UTC(),
@@ -57,6 +58,16 @@ func (r *Rounds) End(result *Result, at time.Time) {
 	if result.State == StateSucceeded {
 		r.LastSuccess = r.Last.Ended
 	}
+}
+
+// keepAudit takes what the audit of a killed round has proved and repaired. Such a round may have lasted for days.
+func (r *Rounds) keepAudit(killed *changelog.Report) {
+	if killed == nil || len(killed.Audit) == 0 || r.Last == nil || r.Last.Log == nil {
+		return
+	}
+	last, log := *r.Last, *r.Last.Log // a status may still read them
+	log.Audit, last.Log = killed.Audit, &log
+	r.Last = &last
 }
 
 // SetRounds gives the result of a repeated run its rounds, and the counts of the last one.

@@ -53,7 +53,7 @@ func (t *auditedTable) openKeys(ctx context.Context) (err error) {
 	w, written := t.writer, t.written(t.key)
 	r := &keyReader{columns: pickColumns(w.Setup.Columns, t.key.columns)}
 	if r.toSource, err = plugins.NewBatchConverter(written, r.columns, w.Setup.Zone); err != nil {
-		return changelog.ErrUnknownKey
+		return changelog.ErrNoOrder
 	}
 	if r.targetRows, err = w.readTarget(ctx, t.table, written, w.plan.ComparedKey); err != nil {
 		return err

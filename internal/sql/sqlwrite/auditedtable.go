@@ -43,7 +43,7 @@ func (w *Writer) OpenAudit(ctx context.Context, _ plugins.Writer, skipped []int)
 	if t.all, err = w.newComparer(ctx, t.inserts.load, t.compared, w.plan.ComparedKey); err != nil {
 		return nil, err
 	}
-	if t.all.target.mayRespell && !w.Config.ExactlyOnce {
+	if t.mayRespell() && !w.Config.ExactlyOnce {
 		t.Close()
 		return nil, errors.New("the server may spell its values in another way, and without exactlyOnce no transaction can try that")
 	}
@@ -92,14 +92,23 @@ func (t *auditedTable) Compare(ctx context.Context, b *plugins.Batch, isRange bo
 	return matches, t.classify(ctx, b, rows, matches)
 }
 
+// isRespelled reports whether the server may store another value in a column than it gets. The JSON parser of MySQL does
+// that to the last digit of some fractions.
+func (t *auditedTable) isRespelled(c SentColumn) bool {
+	return (c.Form == NotNullOnly || c.Form == RoundedJSON) && !slices.Contains(t.key.columns, c.BatchIndex)
+}
+
+func (t *auditedTable) mayRespell() bool {
+	return t.all.target.mayRespell || slices.ContainsFunc(t.compared, t.isRespelled)
+}
+
 // classify says how some rows differ. A row that exists although the comparison has missed it has a value that weft cannot
 // read back, so only the server can judge it.
 func (t *auditedTable) classify(ctx context.Context, b *plugins.Batch, rows []int32, matches []changelog.Match) (err error) {
 	states := t.all.matcher.States
-	if t.all.target.mayRespell {
+	if t.mayRespell() {
 		if t.exact == nil {
-			isRespelled := func(c SentColumn) bool { return c.Form == NotNullOnly && !slices.Contains(t.key.columns, c.BatchIndex) }
-			columns := slices.DeleteFunc(slices.Clone(t.compared), isRespelled)
+			columns := slices.DeleteFunc(slices.Clone(t.compared), t.isRespelled)
 			if t.exact, err = t.writer.newComparer(ctx, t.inserts.load, columns, t.writer.plan.ComparedKey); err != nil {
 				return err
 			}

@@ -128,7 +128,7 @@ func TestDefaultsAreThoseThatTheLoaderUses(t *testing.T) {
 				continue
 			}
 			var more object
-			if o.Key == "onDelimiter" && s.plugin.Name != "hive" || o.Key == "tls.mode" && s.plugin.Name == "ftp" || o.Key == "mergedCells" || o.Key == "sync.deletedColumn" {
+			if o.Key == "onDelimiter" && s.plugin.Name != "hive" || o.Key == "tls.mode" && s.plugin.Name == "ftp" || o.Key == "mergedCells" || o.Key == "sync.deletedColumn" || o.Key == "sync.auditBudget" {
 				more = companions[o.Key][0]
 			}
 			without := s.meaning(t, s.parameters(t, more))

@@ -91,6 +91,7 @@ var companions = map[string][]object{
 	"reread":             {{"increColumn": "id"}},
 	"parquet.timestamps": {{"fileType": "parquet"}},
 	"sync.deletedColumn": {{"sync": object{"deletes": "mark"}}},
+	"sync.auditBudget":   {{"sync": object{"by": "log"}}},
 	"sync.onGap":         {{"sync": object{"by": "log"}}},
 	"tls.mode":           {{"protocol": "ftps"}},
 	"partitionType":      {{"tablesColumn": `{"t": [{"key": "a", "type": "int"}]}`}},
