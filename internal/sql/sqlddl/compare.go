@@ -45,23 +45,25 @@ func widen(d Dialect, have, want string) (wider string, ok bool) {
 
 func sameList(a, b []string) bool { return slices.EqualFunc(a, b, strings.EqualFold) }
 
-// MissingIndexes returns the indexes of a design that a table lacks. Names do not count, because a swap of tables and a
-// taken name change them.
-func MissingIndexes(want, have *Table) (missing []plugins.Index) {
-	unused := slices.Clone(have.Indexes)
-	for _, index := range want.Indexes {
-		names := ColumnsOf(index)
-		i := slices.IndexFunc(unused, func(o plugins.Index) bool {
-			return o.Unique == index.Unique && o.Method == index.Method && sameList(ColumnsOf(o), names)
+// MissingIndexes returns the indexes of a design that a table lacks. Names count only among indexes that are alike, because
+// a swap of tables changes them. A name that was taken has got a suffix.
+func MissingIndexes(want, have *Table) []plugins.Index {
+	missing, unused := slices.Clone(want.Indexes), slices.Clone(have.Indexes)
+	match := func(fits func(stored, designed string) bool) {
+		missing = slices.DeleteFunc(missing, func(index plugins.Index) bool {
+			i := slices.IndexFunc(unused, func(o plugins.Index) bool {
+				return fits(o.Name, index.Name) && o.Unique == index.Unique && o.Method == index.Method && sameList(ColumnsOf(o), ColumnsOf(index))
+			})
+			if i >= 0 {
+				unused = slices.Delete(unused, i, i+1)
+			}
+			return i >= 0
 		})
-		switch {
-		case i >= 0:
-			unused = slices.Delete(unused, i, i+1)
-		case have.hasColumns(names):
-			missing = append(missing, index)
-		}
 	}
-	return missing
+	match(strings.EqualFold)
+	match(func(stored, designed string) bool { return strings.HasPrefix(stored, designed+"_") })
+	match(func(string, string) bool { return true })
+	return slices.DeleteFunc(missing, func(index plugins.Index) bool { return !have.hasColumns(ColumnsOf(index)) })
 }
 
 func (t *Table) hasColumns(names []string) bool {
