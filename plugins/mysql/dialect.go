@@ -12,8 +12,10 @@ import (
 
 // dialect is how MySQL and MariaDB spell names and values.
 func dialect() sqlread.SQL {
-	return sqlread.SQL{Quotes: quotes, Syntax: syntax, CaseInsensitive: true, Literal: literal, KeyText: keyText}
+	return sqlread.SQL{Quotes: quotes, Syntax: syntax, CaseInsensitive: true, Literal: literal, KeyText: keyText, InUnicode: inUnicode}
 }
+
+func inUnicode(column string) string { return "CONVERT(" + column + " USING utf8mb4)" }
 
 // quote quotes an identifier.
 func quote(name string) string { return quotes.Quote(name) }

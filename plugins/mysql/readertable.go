@@ -100,11 +100,22 @@ func (r *Reader) TableColumns(ctx context.Context, endpoint int, t sqlconn.Table
 		if c.KeyKind, err = zoneOf(r.Setup).keyKind(ctx, conn, keyKind(base, c.Type)); err != nil {
 			return nil, err
 		}
+		c.IsLossy = !slices.Contains(exactCharsets, from.charset)
+		if slices.Contains(ambiguousCharsets, from.charset) {
+			c.KeyKind = plugins.KindInvalid // the last key of a page could stand for a later one
+		}
 		c.BecomesNull = r.zeroPolicy() == zeroNull && (base == "date" || base == "datetime" || base == "timestamp")
 		list[i] = c
 	}
 	return list, nil
 }
+
+var (
+	// exactCharsets have one code for each of their characters, and no other codes. A column without texts has "".
+	exactCharsets = []string{"", "binary", "ascii", "latin1", "utf8", "utf8mb3", "utf8mb4", "ucs2", "utf16", "utf16le", "utf32"}
+	// ambiguousCharsets have two codes for some ordinary characters.
+	ambiguousCharsets = []string{"big5", "cp932", "eucjpms", "sjis", "ujis"}
+)
 
 // mediumTextLength is the length of MEDIUMTEXT. Lengths from there on count as unlimited.
 const mediumTextLength = 1<<24 - 1

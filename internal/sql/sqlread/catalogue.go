@@ -48,6 +48,8 @@ type TableColumn struct {
 	ReversedUUID bool
 	// KeyExpression is the SQL of the value, if the name alone does not give it as KeyKind.
 	KeyExpression string
+	// IsLossy says that a text which was read from the column may not become the same bytes again.
+	IsLossy bool
 }
 
 // Index is an index of a Table.

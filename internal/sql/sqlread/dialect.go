@@ -29,6 +29,8 @@ type SQL struct {
 	Compare func(k KeyColumn, operator, text string) string
 	// KeyText returns SQL that formats an expression for a Tuple.
 	KeyText func(kind plugins.Kind, expression string) string
+	// InUnicode returns the text of a quoted column as the reader gets it. Only a database with TableColumn.IsLossy has it.
+	InUnicode func(column string) string
 	// TimesAreText says that the database stores times as they were written, and compares their texts.
 	TimesAreText bool
 	// Misordered returns the predicate for the values of a quoted column that are later than the time in a literal,
@@ -162,7 +164,7 @@ func (s SQL) OneOf(columns []KeyColumn, keys []string) string {
 			case len(columns) == 1:
 				listed = append(listed, s.equalLiteral(c, *value))
 			default:
-				terms = append(terms, s.Quote(c.Name)+" = "+s.equalLiteral(c, *value))
+				terms = append(terms, s.searched(c)+" = "+s.equalLiteral(c, *value))
 			}
 		}
 		if terms != nil {
@@ -170,7 +172,7 @@ func (s SQL) OneOf(columns []KeyColumn, keys []string) string {
 		}
 	}
 	if listed != nil {
-		alternatives = append(alternatives, s.Quote(columns[0].Name)+" IN ("+strings.Join(listed, ", ")+")")
+		alternatives = append(alternatives, s.searched(columns[0])+" IN ("+strings.Join(listed, ", ")+")")
 	}
 	return "(" + strings.Join(alternatives, " OR ") + ")"
 }

@@ -21,6 +21,8 @@ type KeyColumn struct {
 	ReversedUUID bool `json:"turned,omitempty"`
 	// Type is the declared type, for SQL.TypedLiteral. It may be empty.
 	Type string `json:"type,omitempty"`
+	// IsLossy says that a look-up must convert the column, because a literal may miss its value.
+	IsLossy bool `json:"-"`
 }
 
 // Tuple is a place in the order of a key: the text of a value for each column,

@@ -77,6 +77,10 @@ func (r *Reader) OpenKeys(ctx context.Context, key []plugins.Column, keys []stri
 	for i, c := range key {
 		columns[i] = KeyColumn{Name: c.Name, Kind: c.Kind}
 	}
+	columns, err := r.markLossy(ctx, columns)
+	if err != nil {
+		return err
+	}
 	own := r.Job.Where
 	defer func() { r.Job.Where = own }() // a split without an order is one query, which Open sends
 	r.Job.Where = both(r.Job.OneOf(columns, keys), own)

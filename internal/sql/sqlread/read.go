@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
@@ -70,8 +71,14 @@ func (r *Reader) openRows(ctx context.Context, split plugins.Split, from plugins
 	if err != nil {
 		return r.db.WrapError(op, err)
 	}
-	if rows > 0 && !s.Ordered {
-		return changelog.ErrNoOrder
+	if rows > 0 {
+		key, err := r.markLossy(ctx, s.Key)
+		if err != nil {
+			return err
+		}
+		if !s.Ordered || slices.ContainsFunc(key, func(c KeyColumn) bool { return c.IsLossy }) {
+			return changelog.ErrNoOrder
+		}
 	}
 	if r.Setup.Columns == nil {
 		columns, err := r.Describe(ctx)

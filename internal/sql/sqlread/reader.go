@@ -28,6 +28,8 @@ type Reader struct {
 	increments Increments // fixed by Until
 	open       openSplit
 	jobWhere   *string // the job's own condition, once SelectRows has changed Job.Where
+	// lossy has the names of the columns with TableColumn.IsLossy; nil until a look-up needs them.
+	lossy *[]string
 }
 
 var (

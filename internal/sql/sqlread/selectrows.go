@@ -18,7 +18,10 @@ func (r *Reader) SelectRows(ctx context.Context, s plugins.RowSelection) (_ []pl
 	if r.jobWhere == nil {
 		r.jobWhere = new(r.Job.Where)
 	}
-	condition := r.conditionOf(s)
+	condition, err := r.conditionOf(ctx, s)
+	if err != nil {
+		return nil, false, err
+	}
 	r.Job.Where = both(condition, *r.jobWhere)
 	if len(r.Job.Endpoints) == 1 && len(r.Job.Endpoints[0].Tables) == 1 {
 		return []plugins.Split{{Label: "the selected rows", Rows: -1, Data: []byte("{}")}}, condition != "", nil
@@ -48,9 +51,9 @@ func (r *Reader) SkipEmptyRows(ctx context.Context, columns []int) error {
 }
 
 // conditionOf returns the SQL of a selection; "" if the server might miss some of its rows.
-func (r *Reader) conditionOf(s plugins.RowSelection) string {
+func (r *Reader) conditionOf(ctx context.Context, s plugins.RowSelection) (string, error) {
 	if len(s.Columns) == 0 {
-		return ""
+		return "", nil
 	}
 	origins := r.Job.Origins(Split{}, r.Setup.Columns)
 	var columns []KeyColumn
@@ -58,7 +61,7 @@ func (r *Reader) conditionOf(s plugins.RowSelection) string {
 	for n, i := range s.Columns {
 		c := r.Setup.Columns[i]
 		if origins[i] == "" || !r.canSearch(c) {
-			return ""
+			return "", nil
 		}
 		columns = append(columns, KeyColumn{Name: origins[i], Kind: c.Kind})
 		key = append(key, rowkey.KeyColumn{Index: n, Scale: c.Scale})
@@ -67,7 +70,11 @@ func (r *Reader) conditionOf(s plugins.RowSelection) string {
 	for row := range keys {
 		keys[row] = string(key.Append(nil, s.Values, row))
 	}
-	return r.Job.OneOf(columns, keys)
+	columns, err := r.markLossy(ctx, columns)
+	if err != nil {
+		return "", err
+	}
+	return r.Job.OneOf(columns, keys), nil
 }
 
 // canSearch reports whether the literal of a value that was read finds that value again.
