@@ -40,6 +40,9 @@ func writeAudit(b *strings.Builder, log *changelog.Report, width int) {
 			note("overdue", "its audit has not kept the period of "+time.Duration(t.PeriodSeconds*float64(time.Second)).String(),
 				"look for warnings of the audit. Otherwise raise --audit-budget or --compare-every")
 		}
+		if t.OnlyReports && t.Differing == 0 {
+			note("no repair", "an earlier release has created it, so its audit only reports", "with --compare-every 168h it also repairs")
+		}
 		if t.Method == audit.Off {
 			note("no audit", t.Because, "")
 		}

@@ -242,3 +242,27 @@ func TestAuditLeavesAKeyThatTheSourceRefusesToAComparison(t *testing.T) {
 	}
 	source.Equals(target, "SELECT * FROM t ORDER BY n")
 }
+
+// cp932 has two codes for the first character of this surname, and a literal becomes the other one.
+func TestAuditAndDiffFindAKeyWithTwoCodes(t *testing.T) {
+	source, target := dbrig.NewLoggedMariaDB(t), dbrig.NewPostgres(t)
+	source.Exec("CREATE TABLE t (id varchar(9) CHARSET cp932 PRIMARY KEY, n int)", "INSERT INTO t VALUES ('a', 1), (_cp932 x'EEE08BB4', 2)",
+		"CREATE TABLE unmapped (id varchar(9) CHARSET gbk PRIMARY KEY, n int)", "INSERT INTO unmapped VALUES ('a', 1), (_gbk x'AAA1', 2)")
+	source.SyncSays(target, 0, "4 inserted", "--by=log")
+	target.Exec("UPDATE t SET n = 9 WHERE n = 2", "DELETE FROM unmapped WHERE n = 2")
+	dbrig.Says(t, source.Diff(target), 4, "t different", "unmapped different")
+	source.SyncSays(target, 0, "SUCCEEDED", "--by=log", auditNow)
+	source.Equals(target, "SELECT * FROM t ORDER BY n", "SELECT * FROM unmapped ORDER BY n")
+}
+
+func TestAuditFindsASecondSpellingOfAKey(t *testing.T) {
+	source, target := dbrig.NewLoggedPostgres(t), dbrig.NewMariaDB(t)
+	source.Exec("CREATE TABLE t (id numeric PRIMARY KEY, n int)", "INSERT INTO t VALUES (1.5, 1), (2, 2), (3.10, 3), (10, 4)")
+	source.SyncSays(target, 0, "4 inserted", dbrig.ByLog()...)
+	findsNoDrift(source, target)
+	for _, twin := range []string{"02", "1.50"} {
+		target.Exec("INSERT INTO t VALUES ('" + twin + "', 9)")
+		source.SyncSays(target, 0, "drift in t", dbrig.ByLog(auditNow)...)
+		source.Equals(target, "SELECT n FROM t ORDER BY n")
+	}
+}

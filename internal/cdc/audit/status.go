@@ -62,7 +62,8 @@ func (t Table) Status(name string, run Counts, now time.Time) Status {
 	case !s.IsOn():
 		status.Method, status.Because = Off, s.WhyOff
 	case t.HasRanges():
-		status.Method, status.OnlyReports, status.IsOverdue = ByRanges, !s.Repairs(state), s.IsLate(state, now)
+		status.Method, status.OnlyReports = ByRanges, !s.Repairs(state)
+		status.IsOverdue = s.IsLate(state, now) && !s.Began(state, now).IsZero() // the period begins with the first success
 		status.Percent = min(math.Floor(100*float64(state.Pass.Done)/float64(max(state.Size, 1))), 99)
 		if status.OnlyReports {
 			status.Differing = max(state.Differing, state.Pass.Found)

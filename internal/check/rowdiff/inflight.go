@@ -71,6 +71,7 @@ func (c *comparison) addSuspect(ctx context.Context, key string, s suspect) erro
 	const entryBytes = 96
 	kept := new(suspect)
 	for side, rows := range s {
+		c.hasRespelledKeys = c.hasRespelledKeys || len(rows) > 1 // SQLite may have a key as a text and as a blob
 		for _, row := range rows {
 			kept[side] = append(kept[side], strings.Clone(row))
 			c.suspectBytes += len(key) + len(row) + entryBytes

@@ -69,8 +69,10 @@ func (t *auditedTable) closeKeys() {
 	t.keys = nil
 }
 
-// sourceKeys changes its batch.
-func (r *keyReader) sourceKeys(b *plugins.Batch) ([]string, error) {
+// sourceKeys changes its batch. It refuses a key that no row of the source would get in the target, such as 07 for a number.
+// Such a row would pass for the one with the key 7.
+func (t *auditedTable) sourceKeys(ctx context.Context, b *plugins.Batch) ([]string, error) {
+	r, stored := t.keys, t.key.keys(t.key.Settled(b))
 	for i, form := range r.forms { // the padding of the target may be longer than a value of the source can be
 		if v := &b.Columns[i]; form == WithoutSpacePadding {
 			var trimmed plugins.Vector
@@ -83,7 +85,13 @@ func (r *keyReader) sourceKeys(b *plugins.Batch) ([]string, error) {
 	if len(b.Refused) > 0 || r.refused.Len() > 0 {
 		return nil, changelog.ErrUnknownKey
 	}
-	return changelog.Values{Columns: r.columns, Batch: b}.Keys(), nil
+	keys := changelog.Values{Columns: r.columns, Batch: b}.Keys()
+	again, err := t.TargetKeys(ctx, b)
+	hasTwins := len(slices.Compact(slices.Sorted(slices.Values(keys)))) < len(keys)
+	if err == nil && (hasTwins || !slices.Equal(again, stored)) {
+		err = changelog.ErrUnknownKey
+	}
+	return keys, err
 }
 
 // KeysBetween implements changelog.AuditedTable.
@@ -106,7 +114,7 @@ func (t *auditedTable) KeysBetween(ctx context.Context, after, last string, most
 		terms = append(terms, side.compare(r.targetRows.columns, bound))
 	}
 	err := r.each(ctx, strings.Join(terms, " AND "), func(b *plugins.Batch) error {
-		some, err := r.sourceKeys(b)
+		some, err := t.sourceKeys(ctx, b)
 		if keys = append(keys, some...); len(keys) > most {
 			return errWideRange
 		}
@@ -152,7 +160,7 @@ func (t *auditedTable) ListKeys(ctx context.Context, cursor []byte, most int) (k
 		return nil, nil, err
 	}
 	err = r.readOpen(ctx, func(b *plugins.Batch) error {
-		some, err := r.sourceKeys(b)
+		some, err := t.sourceKeys(ctx, b)
 		keys, next = append(keys, some...), []byte(b.Position)
 		return err
 	})
