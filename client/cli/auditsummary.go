@@ -17,17 +17,19 @@ func writeAudit(b *strings.Builder, log *changelog.Report, width int) {
 	}
 	label := func(text string) string { return fmt.Sprintf("%-*s", width, text) }
 	sum := log.AuditSummary()
-	if sum.Off == sum.Tables && sum.Tables == countWithReason(log.Audit, log.Audit[0].Because) {
+	isOff := sum.Off == sum.Tables && sum.Tables == countWithReason(log.Audit, log.Audit[0].Because)
+	if isOff {
 		fmt.Fprintf(b, "%soff, because %s\n", label("audit"), escapeLineFeeds(log.Audit[0].Because))
-		return
+	} else {
+		fmt.Fprintf(b, "%s%s\n", label("audit"), auditText(sum))
 	}
-	fmt.Fprintf(b, "%s%s\n", label("audit"), auditText(sum))
 	var notes []tableNote
 	for _, t := range log.Audit {
 		note := func(kind, text, hint string) {
 			notes = append(notes, tableNote{table: t.Table, grade: kind, label: label(kind), text: escapeLineFeeds(text), hint: hint, isExact: kind == "drift"})
 		}
 		switch {
+		case isOff:
 		case t.Differing > 0:
 			note("drift", phrase.Plural(int(t.Differing), "row")+" with a difference, not repaired",
 				"this mirror is from an earlier release, so the audit only reports. With --compare-every 168h it also repairs")
@@ -40,10 +42,13 @@ func writeAudit(b *strings.Builder, log *changelog.Report, width int) {
 			note("overdue", "its audit has not kept the period of "+time.Duration(t.PeriodSeconds*float64(time.Second)).String(),
 				"look for warnings of the audit. Otherwise raise --audit-budget or --compare-every")
 		}
+		if t.DirtyRows > 0 {
+			note("dirty", "its proof leaves out "+phrase.Plural(t.DirtyRows, "dirty row"), "remove the cause. The follower tries each hour, and when it starts")
+		}
 		if t.OnlyReports && t.Differing == 0 {
 			note("no repair", "an earlier release has created it, so its audit only reports", "with --compare-every 168h it also repairs")
 		}
-		if t.Method == audit.Off {
+		if t.Method == audit.Off && !isOff {
 			note("no audit", t.Because, "")
 		}
 	}

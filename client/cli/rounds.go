@@ -19,10 +19,13 @@ func roundText(r *job.RoundEnd) string {
 		what += fmt.Sprintf(", %d dirty", r.RowsDirty)
 	}
 	if r.State != job.StateSucceeded {
-		what = strings.TrimSuffix(oneLine(r.Cause)+"; "+oneLine(r.Hint), "; ")
+		what = oneLine(r.Cause)
 	}
 	if r.Schema != "" {
 		what += "; " + escapeLineFeeds(r.Schema)
+	}
+	if r.State != job.StateSucceeded && r.Hint != "" { // it comes last, because it may end in a command
+		what += "; " + oneLine(r.Hint)
 	}
 	took := time.Duration(r.DurationMillis) * time.Millisecond
 	return fmt.Sprintf("round %d %s at %s in %s: %s", r.Number, r.State, r.Ended.Local().Format(time.DateTime), took, what)

@@ -29,6 +29,7 @@ func TestFollowerStreamsATableWithADirtyRow(t *testing.T) {
 	source.Exec("CREATE TABLE t (id int PRIMARY KEY, v varchar(9))", "INSERT INTO t VALUES (1, 'x'), (2, '2')")
 	f := follow(source, target, "--on-gap=fail", "--setting=errorLimit.record=9", "--column", "v=cast(v as int)")
 	f.awaitStream()
+	f.Says(0, "table t: its proof leaves out 1 dirty row", "status", f.Loop)
 	source.Exec("UPDATE t SET v = '1'")
 	dbrig.Eventually(t, "the corrected row", func() bool { return len(target.Rows("SELECT id FROM t WHERE v = 1")) == 2 })
 	f.stop()

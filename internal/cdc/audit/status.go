@@ -14,6 +14,8 @@ type Table struct {
 	// NoStream says why no stream can audit the table; "" if one can. EachRun says that each run compares it anyway.
 	NoStream string `json:"no_stream,omitempty"`
 	EachRun  bool   `json:"each_run,omitempty"`
+	// DirtyRows counts the known dirty rows, which no proof covers. Only a follower sets it.
+	DirtyRows int `json:"dirty_rows,omitempty"`
 }
 
 // HasRanges reports whether a stream audits the table.
@@ -44,6 +46,8 @@ type Status struct {
 	IsOverdue bool `json:"overdue,omitempty"`
 	// Differing counts the rows that are known to differ, and are not repaired.
 	Differing int64 `json:"differing_rows,omitempty"`
+	// DirtyRows counts the rows that a follower has left out, and that the proof does not cover.
+	DirtyRows int `json:"dirty_rows,omitempty"`
 	// Drifted and Repaired count the rows since the mirror was created. LastDrift is when the newest difference was found.
 	Drifted   int64     `json:"drifted_rows"`
 	Repaired  int64     `json:"repaired_rows"`
@@ -56,7 +60,7 @@ type Status struct {
 func (t Table) Status(name string, run Counts, now time.Time) Status {
 	s, state := t.Schedule, t.State
 	status := Status{Table: name, Method: ByComparison, Because: cmp.Or(t.NoStream, state.NoRanges), PeriodSeconds: s.Period.Seconds(),
-		Proved: state.Proved, Differing: state.Differing, Drifted: state.Drifted, Repaired: state.Repaired, LastDrift: state.LastDrift, Run: run}
+		DirtyRows: t.DirtyRows, Proved: state.Proved, Differing: state.Differing, Drifted: state.Drifted, Repaired: state.Repaired, LastDrift: state.LastDrift, Run: run}
 	switch {
 	case t.EachRun:
 	case !s.IsOn():

@@ -32,6 +32,9 @@ const (
 func (s *Sync) auditOf(in *inspection, i int) audit.Table {
 	t := s.tables[i]
 	a := audit.Table{Schedule: tablesync.ScheduleOf(t.spec, t.settings), State: in.stored[i].Audit}
+	if dirty := in.stored[i].DirtyRows; dirty != nil && s.o.Rounds != nil { // a run that ends tries them again, and counts them itself
+		a.DirtyRows = len(dirty.Keys)
+	}
 	switch unlogged := in.Parts[t.name].Unlogged; {
 	case t.isTopic:
 		a.Schedule = audit.OfTopic
