@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/support/garbage"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -49,6 +50,7 @@ func (s *shard) orderText() string { return strings.Join(s.order, ",") }
 
 // next reads one range.
 func (s *scan) next(ctx context.Context) (err error) {
+	defer garbage.Limit()
 	if s.place.ListsKeys {
 		err = s.nextKeys(ctx)
 	} else {
@@ -114,7 +116,9 @@ func (s *scan) pass(r *sourceRange, endsShard bool) {
 
 // compare adds one batch to a range.
 func (s *scan) compare(ctx context.Context, b *plugins.Batch, r *sourceRange) error {
-	r.rows += b.RowsRead()
+	if r.rows += b.RowsRead(); r.rows > 2*int64(s.rangeRows) { // a reader that has lost its connection asks for a whole page again
+		return &plugins.Error{Class: plugins.Bug, Err: errors.New("the reader has delivered more rows than a range may have")}
+	}
 	r.bytes += b.BytesRead
 	r.end = b.Position
 	s.place.Dirty += int64(len(b.Refused))

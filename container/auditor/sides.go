@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/garbage"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
@@ -195,6 +196,7 @@ func (s *sides) read(ctx context.Context, from *shard, open func() error, visit 
 		return err
 	}
 	for {
+		garbage.Limit()
 		b := plugins.NewBatch(s.plan.Plan.Columns)
 		b.MaxRows, b.MaxBytes = math.MaxInt32, changelog.BatchBytes
 		if err := from.reader.Read(ctx, b); err == io.EOF {

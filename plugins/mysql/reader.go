@@ -84,8 +84,8 @@ func (r *Reader) BeginSplit(ctx context.Context, s sqlread.Split) error {
 }
 
 // StartQuery implements sqlread.RowSource.
-func (r *Reader) StartQuery(ctx context.Context, s sqlread.Split, after sqlread.Tuple, _ int) error {
-	return r.noteFailure(ctx, r.query(ctx, s, after))
+func (r *Reader) StartQuery(ctx context.Context, s sqlread.Split, after sqlread.Tuple, rows int) error {
+	return r.noteFailure(ctx, r.query(ctx, s, after, rows))
 }
 
 // noteFailure marks the connection as unusable, unless err is a server error or a cancellation.
@@ -96,8 +96,8 @@ func (r *Reader) noteFailure(ctx context.Context, err error) error {
 	return err
 }
 
-// query sends the query and chooses the decoders.
-func (r *Reader) query(ctx context.Context, split sqlread.Split, at sqlread.Tuple) error {
+// query sends the query and chooses the decoders. rows is its limit; 0 for none.
+func (r *Reader) query(ctx context.Context, split sqlread.Split, at sqlread.Tuple, rows int) error {
 	keys := 0
 	if split.Ordered {
 		keys = len(split.Key)
@@ -107,7 +107,11 @@ func (r *Reader) query(ctx context.Context, split sqlread.Split, at sqlread.Tupl
 		return err
 	}
 	r.constants = constants
-	defs, err := r.execute(ctx, r.Job.Statement(split, r.Setup.Columns, at))
+	statement := r.Job.Statement(split, r.Setup.Columns, at)
+	if rows > 0 {
+		statement = r.Job.Limit(statement, rows)
+	}
+	defs, err := r.execute(ctx, statement)
 	if err != nil {
 		return err
 	}
