@@ -69,6 +69,8 @@ type table struct {
 	retryAt time.Time
 	// usesSums is nil until it is known whether checksums are faster than rows.
 	usesSums *bool
+	// missedKeys has the target keys of the rows that a range has had, but that a look-up has not found.
+	missedKeys map[string]bool
 }
 
 func (t *table) progress() audit.Progress { return audit.Progress{State: t.State, Counts: t.counts} }
@@ -85,7 +87,7 @@ func New(o Options) *Auditor {
 		if streamed.Audit == nil {
 			continue
 		}
-		a.tables = append(a.tables, &table{AuditedTable: *streamed.Audit, index: i})
+		a.tables = append(a.tables, &table{AuditedTable: *streamed.Audit, index: i, missedKeys: map[string]bool{}})
 	}
 	return a
 }
@@ -251,10 +253,12 @@ func (a *Auditor) step(ctx context.Context, t *table) error {
 	return a.store(ctx, t)
 }
 
-// judgeFailure returns a handOver if the same step would fail again, and the error itself otherwise.
+// judgeFailure returns a handOver if the same step would fail again, and nil if that step only has to be repeated.
 func (a *Auditor) judgeFailure(ctx context.Context, t *table, err error) error {
 	_, isHandedOver := errors.AsType[handOver](err)
 	switch {
+	case errors.Is(err, errReadAgain):
+		return nil
 	case errors.Is(err, changelog.ErrUnknownKey):
 		if err := a.refuseRedefined(ctx, t); err != nil {
 			return err
@@ -300,7 +304,7 @@ func (a *Auditor) advance(ctx context.Context, t *table) (err error) {
 			break
 		}
 	}
-	if err := a.settle(ctx, a.open, s.suspects); err != nil {
+	if err := a.settle(ctx, s); err != nil {
 		return err
 	}
 	t.State.Pass.Place = s.place

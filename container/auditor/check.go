@@ -17,14 +17,15 @@ import (
 // strict check waits for that. It may wait long, so it is kept for the keys that have differed in another check.
 
 // settle checks suspects until each is equal, reported, or rewritten by the stream.
-func (a *Auditor) settle(ctx context.Context, s *sides, all suspects) error {
+func (a *Auditor) settle(ctx context.Context, s *scan) error {
+	all := s.suspects
 	for keys := range slices.Chunk(slices.Sorted(maps.Keys(all)), max(s.rangeRows, 10)) { // a check holds its rows
 		open := suspects{}
 		for _, key := range keys {
 			open[key] = all[key]
 		}
 		for isFirst, isStrict := true, false; len(open) > 0; isFirst = false {
-			c := &check{Auditor: a, sides: s, open: open, isStrict: isStrict}
+			c := &check{Auditor: a, sides: s.sides, open: open, wasInSource: s.wasInSource, isStrict: isStrict}
 			if err := c.run(ctx); err != nil {
 				return err
 			}
@@ -40,6 +41,8 @@ type check struct {
 	*sides
 	open     suspects
 	isStrict bool
+	// wasInSource has the suspects that a range of the source has had.
+	wasInSource map[string]bool
 
 	source sourceRows
 	// differences has the suspects that are not equal, by their target keys. written has those that the stream has written.

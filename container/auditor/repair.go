@@ -2,6 +2,7 @@ package auditor
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -29,6 +30,11 @@ func (c *check) repair(ctx context.Context, stream Paused) error {
 	if err := c.dropRespelled(ctx, stream, standing); err != nil || len(standing) == 0 {
 		return err
 	}
+	for key, kind := range standing {
+		if kind == extra && c.wasInSource[key] {
+			return c.table.doubtLookUp(key)
+		}
+	}
 	t := c.table
 	c.report(standing)
 	if !t.repairs() {
@@ -48,6 +54,19 @@ func (c *check) repair(ctx context.Context, stream Paused) error {
 	t.State.Unrepaired -= int64(len(standing))
 	t.counts.Repaired += int64(len(standing))
 	return stream.Commit(ctx, changes, t.progress())
+}
+
+// errReadAgain ends a step that must be repeated at once.
+var errReadAgain = errors.New("the range must be read again")
+
+// doubtLookUp follows a look-up that has missed a row of a range. The row may have been deleted outside of the log since then.
+// If the same happens again, the look-up is wrong, and a repair would lose the row.
+func (t *table) doubtLookUp(key string) error {
+	if t.missedKeys[key] {
+		return handOver{why: "a look-up in the source has missed a row that it had just shown"}
+	}
+	t.missedKeys[key] = true
+	return errReadAgain
 }
 
 // dropRespelled asks the target whether the rows really differ whose values it spells in its own way.

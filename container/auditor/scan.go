@@ -32,6 +32,8 @@ type scan struct {
 	*sides
 	place    audit.Place
 	suspects suspects
+	// wasInSource has the target keys of the suspects that a range of the source has had.
+	wasInSource map[string]bool
 	// checked counts the rows of the source.
 	checked    int64
 	isComplete bool
@@ -43,7 +45,7 @@ func (s *sides) newScan() *scan {
 	if !place.ListsKeys && (place.Shard >= len(s.shards) || place.After != "" && place.Order != s.shards[place.Shard].orderText()) {
 		place = audit.Place{}
 	}
-	return &scan{sides: s, place: place, suspects: suspects{}}
+	return &scan{sides: s, place: place, suspects: suspects{}, wasInSource: map[string]bool{}}
 }
 
 func (s *shard) orderText() string { return strings.Join(s.order, ",") }
@@ -140,7 +142,7 @@ func (s *scan) compare(ctx context.Context, b *plugins.Batch, r *sourceRange) er
 		}
 		r.isPresent[key], r.lastKey = true, sourceKeys[row]
 		if match != changelog.Equal && !s.isDirty[key] {
-			s.suspects[key] = sourceKeys[row]
+			s.suspects[key], s.wasInSource[key] = sourceKeys[row], true
 		}
 	}
 	return err

@@ -19,6 +19,8 @@ type Source struct {
 	LogsDDL bool
 	// OmitsValues leaves only the key in the log for some updates, so that weft must look these rows up.
 	OmitsValues bool
+	// MissedKey, if not 0, is the id of a row that no look-up finds.
+	MissedKey int64
 	// OnConfirm, if not nil, is called before the log up to an offset is removed. It must not call the methods of the Source.
 	OnConfirm func(cdc.Offset)
 

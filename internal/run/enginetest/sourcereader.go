@@ -195,7 +195,7 @@ func (r *sourceReader) OpenKeys(ctx context.Context, _ []plugins.Column, keys []
 	}
 	r.rows = nil
 	for _, key := range keys {
-		if row := t.rows[idOf(key)]; row != nil {
+		if row := t.rows[idOf(key)]; row != nil && (r.source.MissedKey == 0 || idOf(key) != r.source.MissedKey) {
 			r.rows = append(r.rows, row)
 		}
 	}

@@ -278,6 +278,8 @@ type busyWorld struct {
 	follower *follower
 	// damaged has the keys that the audit may report. The value is false once a logged write has followed the damage.
 	damaged map[string]bool
+	// written has the time of the last logged change of each key.
+	written map[string]time.Time
 }
 
 const busyRows, hotRows = 300, 5
@@ -295,6 +297,7 @@ func (w *busyWorld) write() {
 			tx.Put("t", id, row{"n": n})
 		}
 	})
+	w.written[key] = time.Now()
 	if _, isDamaged := w.damaged[key]; isDamaged && (hasRow || !isDelete) {
 		w.damaged[key] = false
 	}
@@ -308,7 +311,8 @@ func (w *busyWorld) damageOne() {
 	if _, isDamaged := w.damaged[key]; isDamaged {
 		return
 	}
-	isSettled := wanted == w.stored("t")[text] // otherwise a change is on its way, and may repair it
+	// A change that is on its way may repair the row, even if it has the same values. So may one that is applied again after a kill.
+	isSettled := wanted == w.stored("t")[text] && time.Since(w.written[key]) > 10*time.Second
 	switch kind := w.pick(4); {
 	case kind == 0 && wanted != "":
 		w.edit("t", id, nil)
@@ -346,7 +350,7 @@ func TestAuditBesideBusyWritersAndKills(t *testing.T) {
 		for seed := range uint64(3) {
 			t.Run(fmt.Sprint(kind, seed), func(t *testing.T) {
 				inWorld(t, kind, seed, func(plain *world) {
-					w := &busyWorld{world: plain, damaged: map[string]bool{}}
+					w := &busyWorld{world: plain, damaged: map[string]bool{}, written: map[string]time.Time{}}
 					w.source.OmitsValues, w.settings = seed%2 == 1, `"compareEvery": "40s", "auditBudget": 50`
 					w.createTable("t", busyRows)
 					w.follower = w.settledFollower(time.Second)
@@ -354,7 +358,7 @@ func TestAuditBesideBusyWritersAndKills(t *testing.T) {
 						w.live(3*period, false, 15)
 						w.requireReported()
 						if w.count("source range") < 3 || w.count("store compare") <= w.count("source range") {
-							t.Errorf("%d ranges have not tested the checks", w.count("source range"))
+							w.t.Errorf("%d ranges have not tested the checks", w.count("source range"))
 						}
 						w.live(2*period, true, 15)
 						w.live(period+5*time.Second, false, 0)
@@ -363,19 +367,30 @@ func TestAuditBesideBusyWritersAndKills(t *testing.T) {
 					reported := w.reported()
 					for _, key := range reported {
 						if _, isDamaged := w.damaged[key]; !isDamaged {
-							t.Errorf("%s is a false difference", key)
+							w.t.Errorf("%s is a false difference", key)
 						}
 					}
 					for key, isLeft := range w.damaged {
 						if isLeft && !slices.Contains(reported, key) {
-							t.Errorf("%s was not reported", key)
+							w.t.Errorf("%s was not reported", key)
 						}
 					}
 					if len(reported) < 10 {
-						t.Errorf("only %q of %d damaged keys were reported", reported, len(w.damaged))
+						w.t.Errorf("only %q of %d damaged keys were reported", reported, len(w.damaged))
 					}
 				})
 			})
 		}
 	}
+}
+
+func TestAuditDeletesNoEditedRowThatALookUpMisses(t *testing.T) {
+	inEachWorld(t, func(w *world) {
+		w.firstSync()
+		w.source.MissedKey = 1
+		w.edit("t", 1, row{"n": -1})
+		w.nights(8)
+		w.requireEqual(w.tables()...)
+		w.requireReported()
+	}, enginetest.Transactional)
 }
