@@ -102,7 +102,7 @@ func (r *Reader) TableColumns(ctx context.Context, endpoint int, t sqlconn.Table
 		}
 		c.IsLossy = !slices.Contains(exactCharsets, from.charset)
 		if slices.Contains(ambiguousCharsets, from.charset) {
-			c.KeyKind = plugins.KindInvalid // the last key of a page could stand for a later one
+			c.KeyKind = plugins.KindInvalid // a position could stand for a later key than its own
 		}
 		c.BecomesNull = r.zeroPolicy() == zeroNull && (base == "date" || base == "datetime" || base == "timestamp")
 		list[i] = c
