@@ -203,9 +203,6 @@ func (t *text) comparedTables(tables []changelog.ComparedTable, most int) {
 
 // audit sums all tables up, and gives the worst ones a series each.
 func (t *text) audit(tables []audit.Status, most int) {
-	if len(tables) == 0 {
-		return
-	}
 	sum := audit.Summarize(tables)
 	t.family("weft_audit_overdue_tables", "gauge", "Tables whose audit has not kept its period.").sample(float64(sum.Overdue))
 	t.family("weft_audit_differing_rows", "gauge", "Rows that differ from the source, and that the audit may not repair.").sample(float64(sum.Differing))

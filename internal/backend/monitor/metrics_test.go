@@ -22,7 +22,7 @@ func TestSeriesAreBoundedAndEscaped(t *testing.T) {
 	addSuccesses(&m.successes, r, time.Unix(1000, 0))
 	f := m.final(r, time.Unix(1000, 0))
 	text := string(f.ofRun()) + string(f.ofSuccesses())
-	if series := strings.Count(text, `{weft_job="all"`); series != 32+9*200 {
+	if series := strings.Count(text, `{weft_job="all"`); series != 35+9*200 {
 		t.Errorf("%d series", series)
 	}
 	for _, want := range []string{`weft_table_failed{weft_job="all",table="z\"\\\n"} 1`, `weft_table_failed{weft_job="all",table="\"z\\xff\""} 1`,
