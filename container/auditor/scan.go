@@ -118,7 +118,8 @@ func (s *scan) pass(r *sourceRange, endsShard bool) {
 
 // compare adds one batch to a range.
 func (s *scan) compare(ctx context.Context, b *plugins.Batch, r *sourceRange) error {
-	if r.rows += b.RowsRead(); r.rows > 2*int64(s.rangeRows) { // a reader that has lost its connection asks for a whole page again
+	r.rows += b.RowsRead()
+	if r.rows > 2*int64(s.rangeRows) { // a reader that has lost its connection asks for a whole page again
 		return &plugins.Error{Class: plugins.Bug, Err: errors.New("the reader has delivered more rows than a range may have")}
 	}
 	r.bytes += b.BytesRead

@@ -77,7 +77,8 @@ func (a *Auditor) openInto(ctx context.Context, s *sides) error {
 	if err != nil {
 		return err
 	}
-	if s.plan = plan; len(plan.Key) == 0 {
+	s.plan = plan
+	if len(plan.Key) == 0 {
 		return errors.New(tablesync.HasNoKey)
 	}
 	s.findKeys()

@@ -23,7 +23,8 @@ import (
 // startAudit starts the auditor, if the task has one. stop waits for its end.
 func (f *Follower) startAudit(ctx context.Context) (stop func()) {
 	stream := &auditedStream{follower: f}
-	if f.auditor = auditor.New(auditor.Options{Task: f.o.Task, Stream: stream, Registry: f.o.Registry, Log: f.o.Log}); f.auditor == nil {
+	f.auditor = auditor.New(auditor.Options{Task: f.o.Task, Stream: stream, Registry: f.o.Registry, Log: f.o.Log})
+	if f.auditor == nil {
 		return func() {}
 	}
 	f.pauses = make(chan pause)
@@ -240,7 +241,8 @@ type pausedTable struct {
 
 // WouldChange implements changelog.RowTester.
 func (p *pausedTable) WouldChange(ctx context.Context, rows *plugins.Batch, skipped []int) (wouldChange []bool, _ error) {
-	if p.failure = p.follower.prepare(ctx, []*table{p.table}); p.failure == nil {
+	p.failure = p.follower.prepare(ctx, []*table{p.table})
+	if p.failure == nil {
 		wouldChange, p.failure = p.table.target.(changelog.RowTester).WouldChange(ctx, rows, skipped) // no other target finds such rows
 	}
 	return wouldChange, p.failure

@@ -33,7 +33,8 @@ func keysIn(b *plugins.Batch) (keys []string) {
 func (w *storeWriter) ListKeys(ctx context.Context, cursor []byte, most int) (keys []string, next []byte, _ error) {
 	c, err := w.read(ctx, "store list range")
 	for _, row := range pageOf(c.rows(w.table), string(cursor), most) {
-		if keys = append(keys, string(keyOf(row[KeyColumn]))); len(keys) == most {
+		keys = append(keys, string(keyOf(row[KeyColumn])))
+		if len(keys) == most {
 			next = fmt.Append(nil, row[KeyColumn])
 		}
 	}

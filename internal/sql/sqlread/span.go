@@ -26,7 +26,8 @@ func (s SQL) InSpans(key []KeyColumn, spans ...Span) string {
 		if len(span.Last) > 0 {
 			ends = append(ends, s.AtOrBefore(key, span.Last))
 		}
-		if alternatives[i] = strings.Join(ends, " AND "); ends == nil {
+		alternatives[i] = strings.Join(ends, " AND ")
+		if ends == nil {
 			alternatives[i] = "1 = 1"
 		}
 	}
@@ -57,7 +58,8 @@ func (s SQL) IndexedKey(t Table, names []string) (key TableKey, columns []TableC
 		}
 		isUnique = index.Unique && len(index.Columns) == len(names)
 		index.Columns = index.Columns[:len(names)]
-		if key = s.uniqueKey(t, index); len(key.Columns) < len(names) {
+		key = s.uniqueKey(t, index)
+		if len(key.Columns) < len(names) {
 			continue
 		}
 		for _, name := range index.Columns {

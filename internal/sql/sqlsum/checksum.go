@@ -42,7 +42,8 @@ func (c *Comparison) next(ctx context.Context, after sqlread.Tuple, rows int) (p
 		return part{}, err
 	}
 	if len(bounds) > 0 {
-		if span.Last = bounds[0]; slices.Equal(span.Last, after) {
+		span.Last = bounds[0]
+		if slices.Equal(span.Last, after) {
 			return part{}, readRows("the text of a key does not find that key again")
 		}
 	}

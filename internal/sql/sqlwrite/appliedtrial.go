@@ -65,7 +65,8 @@ func (t *appliedTable) storedTexts(ctx context.Context, b *plugins.Batch, rows [
 		values := make([]string, len(found))
 		for i, row := range found {
 			for _, value := range row[len(t.key.columns):] {
-				if values[i] += ","; value != nil {
+				values[i] += ","
+				if value != nil {
 					values[i] += string(rowkey.JoinKey(*value))
 				}
 			}

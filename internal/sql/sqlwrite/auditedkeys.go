@@ -115,7 +115,8 @@ func (t *auditedTable) KeysBetween(ctx context.Context, after, last string, most
 	}
 	err := r.each(ctx, strings.Join(terms, " AND "), func(b *plugins.Batch) error {
 		some, err := t.sourceKeys(ctx, b)
-		if keys = append(keys, some...); len(keys) > most {
+		keys = append(keys, some...)
+		if len(keys) > most {
 			return errWideRange
 		}
 		return err

@@ -3,7 +3,7 @@ package rowsync
 import "context"
 
 // AuditedStore is a plugins.KeyDeleter that the audit can read in ranges. Any other one takes turns for a comparison.
-// Its keys are those of plugins.SyncRun.NoteRow.
+// A key names one row of the store, in the form in which the writer passes it to plugins.SyncRun.NoteRow.
 type AuditedStore interface {
 	// CompareOnly precedes Open. Write then notes its rows in their order, and changes none.
 	CompareOnly()
