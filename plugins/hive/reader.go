@@ -160,7 +160,8 @@ func (r *reader) listFiles(ctx context.Context, l *listing) error {
 		var subfolders []string
 		all := filesource.HadoopPaths{Enters: func(name string) bool { subfolders = append(subfolders, name); return true }}
 		f := l.layouts[p.layout].Format
-		search := filesource.Search{Source: &source, Paths: []string{p.location}, Rule: all, Codec: f.codecOf}
+		own := source // a search notes in its Source what it has passed, and searches run at the same time
+		search := filesource.Search{Source: &own, Paths: []string{p.location}, Rule: all, Codec: f.codecOf}
 		if p.files, err = search.Files(ctx); err != nil {
 			return err
 		}
