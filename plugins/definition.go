@@ -21,6 +21,13 @@ type Definition struct {
 	Key         []string     `json:"key,omitempty"`
 	Indexes     []Index      `json:"indexes,omitempty"`
 	ForeignKeys []ForeignKey `json:"foreign_keys,omitempty"`
+	// OtherIndexes are those that an Index cannot describe. A unique one is no key of the rows.
+	OtherIndexes []OtherIndex `json:"other_indexes,omitempty"`
+	Checks       []Check      `json:"checks,omitempty"`
+	// Options has the table options in the words of the System, such as an engine or a fill factor.
+	Options string `json:"options,omitempty"`
+	// Partitioning is the clause that begins with PARTITION BY, in the words of the System.
+	Partitioning string `json:"partitioning,omitempty"`
 	// ChangeKey is the primary key of the table whose changes are the rows of a history.
 	ChangeKey []string `json:"change_key,omitempty"`
 	// Omitted says in words what the table has, and the Definition cannot express: "index i: it has an expression".
@@ -39,8 +46,57 @@ type ColumnDefinition struct {
 	Default *Default `json:"default,omitempty"`
 	// Identity is set if the server numbers the column.
 	Identity *Identity `json:"identity,omitempty"`
+	// CustomType is set if the source database or an extension defines the type. Type is then empty.
+	CustomType *CustomType `json:"custom_type,omitempty"`
+	// Generated is set if the server computes the column.
+	Generated *Generated `json:"generated,omitempty"`
+	// Attributes are further words of the System in the declaration, such as INVISIBLE.
+	Attributes string `json:"attributes,omitempty"`
 	// Referred is the column to which a foreign key refers from this one, if it has another type.
 	Referred *Column `json:"referred,omitempty"`
+}
+
+// CustomType is a type that a database defines, such as an enum or a domain of PostgreSQL.
+type CustomType struct {
+	// Name is the type as CREATE TABLE takes it, with its schema.
+	Name string `json:"name"`
+	// Definition is equal in two databases only if their types of that name hold the same values.
+	Definition string `json:"definition,omitempty"`
+	// Members are the values of an enum, in their order.
+	Members []string `json:"members,omitempty"`
+}
+
+// Generated says how a server computes a column.
+type Generated struct {
+	// Expression is in the words of the System.
+	Expression string `json:"expression"`
+	IsStored   bool   `json:"stored,omitempty"`
+}
+
+// Check is a check constraint.
+type Check struct {
+	Name string `json:"name"`
+	// Expression is the condition, in the words of the System. Columns are all that it reads.
+	Expression string   `json:"expression"`
+	Columns    []string `json:"columns,omitempty"`
+	// Attributes follow the condition in its declaration, such as NOT VALID. Rows of the source may then violate it.
+	Attributes string `json:"attributes,omitempty"`
+}
+
+// OtherIndex is an index with an expression, a condition or options, or an exclusion constraint.
+type OtherIndex struct {
+	Name   string `json:"name"`
+	Unique bool   `json:"unique,omitempty"`
+	// IsConstraint says that it is declared as a constraint of the table.
+	IsConstraint bool `json:"constraint,omitempty"`
+	// Text declares it for another server of the System. It is what follows the names of the index and its table.
+	Text string `json:"text"`
+	// Columns are all that it reads.
+	Columns []string `json:"columns,omitempty"`
+	// Elements are its columns and expressions, and Condition selects its rows. Both are in the words of the System.
+	// Elements is empty unless these two describe the index completely, as a B-tree without options.
+	Elements  []string `json:"elements,omitempty"`
+	Condition string   `json:"condition,omitempty"`
 }
 
 // Default is the default of a column.
@@ -60,6 +116,8 @@ type Identity struct {
 	Next string `json:"next,omitempty"`
 	// Step is 0 for 1.
 	Step int64 `json:"step,omitempty"`
+	// IsAlways says that the column refuses given values, as with GENERATED ALWAYS.
+	IsAlways bool `json:"always,omitempty"`
 }
 
 // Index is an index beside the primary key.
