@@ -1,0 +1,99 @@
+// Package sqlschema describes the objects of a database beside its tables, such as types, views, routines and triggers.
+// A plugin lists them with the same queries in the source and in the target. Package am/schemacopy compares the two
+// lists, and changes the target.
+package sqlschema
+
+// ID identifies an object in a database.
+type ID struct {
+	// Kind is a noun in the singular, such as "view".
+	Kind string `json:"kind"`
+	// Name is unique within the kind, and people read it. It has the name that the schema has in the target.
+	Name string `json:"name"`
+}
+
+// String returns the kind and the name.
+func (id ID) String() string { return id.Kind + " " + id.Name }
+
+// The kinds that a comparison must recognize. A plugin names all others itself.
+const (
+	KindSchema = "schema"
+	KindTable  = "table"
+)
+
+// Stage says when an object is created. An object also waits for all that it needs.
+type Stage int
+
+// The stages, in their order.
+const (
+	// BeforeRows precedes the plans of the tables, which may need the object.
+	BeforeRows Stage = iota
+	// AfterRows follows the rows, the indexes and the foreign keys of all tables.
+	AfterRows
+	// AtCutover is for objects that would act on the replicated rows, such as triggers.
+	AtCutover
+)
+
+// Role says how weft treats an object.
+type Role int
+
+// The roles of objects.
+const (
+	// Standalone objects are created, replaced and dropped. weft changes only those that it has made.
+	Standalone Role = iota
+	// Setting is a property of the object in Of, such as a comment or an owner. Create sets it, whatever it was before.
+	// Drop resets it. weft sets it in the user's objects too.
+	Setting
+	// TablePart is a table, a column, an index or a constraint. The run of the table makes it. It is listed because
+	// other objects need it, or because it needs them.
+	TablePart
+	// Action is no state that can be compared. Each cut-over runs its Create, such as the refresh of a materialized view.
+	Action
+	// Prerequisite is only needed by other objects, as a role is. weft neither creates it nor names it as missing.
+	Prerequisite
+	// Leftover is an object that SetAside has renamed. weft drops it as soon as nothing needs it.
+	Leftover
+)
+
+// SetAsidePrefix begins the name that an object gets from SetAside.
+const SetAsidePrefix = "_weft_old_"
+
+// Object is one entry of a catalogue. All its names and statements are valid in the target.
+type Object struct {
+	ID
+	Role Role
+	Due  Stage
+	// Schema is the name of its schema in the target, without quotes. It is empty for an object of the whole database.
+	// An object of KindSchema has its own name here.
+	Schema string
+	// Table is the name of an object of KindTable, without schema and quotes.
+	Table string
+	// Definition is equal on both sides if the objects are equal. A server may respell a definition: weft remembers what
+	// the target has made of it.
+	Definition string
+	// Of is the object that it is a part of, such as the table of a trigger; the zero value if there is none. It needs
+	// that object. It is left out if the job does not copy that table.
+	Of ID
+	// Needs are the other objects that must exist before it. The list may lack some: a failed Create is tried again.
+	Needs []ID
+
+	// Create and Drop have its statements. Drop must not cascade.
+	Create, Drop []string
+	// SetAside renames it, so that a new one can take its name while a table still uses it. It is optional.
+	SetAside []string
+	// HoldsData says that only --prune drops it after the source has lost it.
+	HoldsData bool
+	// Refusal says why weft cannot copy it. It is then named as missing, unless the target has the same Definition.
+	Refusal string
+
+	// Detail is for System.Alter. So is Memo, which weft stores in the target until the source changes the object.
+	Detail, Memo string
+}
+
+// Alteration changes an object in place.
+type Alteration struct {
+	// Statements is empty if that is not possible. weft then drops the object and creates it again.
+	Statements []string
+	// OnlyWidens says that the object loses nothing, as with a new member of an enum. weft does that to the user's
+	// objects too.
+	OnlyWidens bool
+}
