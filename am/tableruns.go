@@ -120,6 +120,7 @@ func (m *Master) findTables(ctx context.Context) (*tableList, error) {
 	if err := m.feed.Open(ctx, m.layout.tablesOfFeed(found)); err != nil {
 		return nil, err
 	}
+	m.warnOfSuspendedTriggers(ctx, found.list.Tables)
 	found.waiting = slices.DeleteFunc(found.waiting, func(w waitingTable) bool {
 		isIdle := m.feed.IsIdle(found.list.Tables[w.index].Name)
 		if isIdle {

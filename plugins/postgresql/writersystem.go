@@ -18,7 +18,7 @@ var writerSystem = sqlwrite.System{
 		CreateCheckpoints: createCheckpoints},
 	SessionTagger: writerSQL{}, Stager: writerSQL{}, TableInspector: writerSQL{}, FindTrigger: triggerOf, DDL: newDDL, Inventory: listObjects, Parents: parents, Refiller: writerSQL{},
 	Linker: linker, Rebuilder: rebuilder, WithShortWaits: withShortWaits, Merger: merger,
-	Suspender: suspender, ListCounters: listTargetCounters, FindTable: findTable,
+	Suspender: suspender, Triggers: triggerSuspender, ListCounters: listTargetCounters, FindTable: findTable,
 	ErrorClassifier: sqlwrite.ErrorClassifier{IsLockConflict: isLockConflict, IsCreateConflict: isCreateConflict, RowError: rowError, WrapError: wrapWriteError,
 		IsTableMissing:  func(err error) bool { return sqlState(err) == undefinedTable },
 		IsCommitUnknown: func(err error) bool { return sqlState(err) == completionUnknown },
@@ -86,10 +86,6 @@ func (writerSQL) IsTagged(ctx context.Context, c sqlwrite.Conn, tag uint64) bool
 func lockHolderSQL(tag uint64) string {
 	return fmt.Sprintf(" FROM pg_locks WHERE locktype = 'advisory' AND database = (SELECT oid FROM pg_database WHERE datname = current_database()) "+
 		"AND classid = %d AND objid = %d AND objsubid = 1 AND granted AND pid <> pg_backend_pid()", tag>>32, tag&0xffffffff)
-}
-
-func triggerOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {
-	return sqlconn.FirstValue(c.Query(ctx, "SELECT tgname FROM pg_trigger WHERE NOT tgisinternal AND tgrelid = "+regclass(t)+" LIMIT 1"))
 }
 
 // TableIdentity implements sqlwrite.TableInspector: the files of the table and of its partitions.

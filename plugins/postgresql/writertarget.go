@@ -54,8 +54,7 @@ func (s *writeSession) queryTableInfo(ctx context.Context, t sqlconn.Table) (*ta
 	op := "look up table " + t.String()
 	rows, err := s.Query(ctx, "WITH RECURSIVE part (id) AS (SELECT "+regclass(t)+"::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id) "+
 		"SELECT c.relkind, n.nspname, bool_or(p.relkind = 'f' OR p.relkind = 'r' AND p.relhassubclass), bool_or(p.relhastriggers), "+
-		"(SELECT min(rulename::text) FROM pg_rewrite WHERE ev_class = "+regclass(t)+" AND ev_type = '3' AND ev_enabled IN ('A', "+
-		"CASE current_setting('session_replication_role') WHEN 'replica' THEN 'R' ELSE 'O' END::\"char\")), "+
+		"(SELECT min(rulename::text) FROM pg_rewrite WHERE ev_class = "+regclass(t)+" AND ev_type = '3' AND ev_enabled IN "+firesInSession+"), "+
 		"(SELECT min(inhrelid::regclass::text) FROM pg_inherits WHERE inhparent = "+regclass(t)+" AND c.relkind = 'r' "+
 		"AND NOT EXISTS (SELECT 1 FROM pg_trigger WHERE tgrelid = inhparent AND tgtype & 7 = 7 AND tgenabled <> 'D')) "+ // BEFORE INSERT FOR EACH ROW
 		"FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace, part JOIN pg_class p ON p.oid = id WHERE c.oid = "+regclass(t)+" GROUP BY 1, 2")
@@ -129,7 +128,7 @@ func (s *writeSession) checkWritable(table *tableInfo) error {
 		return sqlconn.Fatal(op, plugins.ReasonConfig, "name the table itself", "it is a view, a foreign table or the like")
 	case s.config.Writes() == sqlwrite.Insert && table.rule != "":
 		return sqlconn.Fatal(op, plugins.ReasonConfig, "load the table that the rule leads to, replace the rule by a trigger, or disable it",
-			"it has the rule %q for INSERT, and weft writes with COPY, which ignores rules", table.rule)
+			"it has the rule %q for INSERT, and %w", table.rule, sqlwrite.ErrIgnoresRules)
 	case s.config.Writes() != sqlwrite.Insert && len(table.keys) == 0:
 		return sqlconn.Fatal(op, plugins.ReasonConfig, "give it a primary key, or use writeMode insert",
 			"it has no primary key and no unique one without NULLs, by which %s could find rows", s.config.Writes())

@@ -59,6 +59,11 @@ func (r *Run) prepareAll(ctx context.Context, state *checkpoint.State) error {
 			return err
 		}
 	}
+	if !state.Committing {
+		if err := r.suspendTriggers(ctx); err != nil {
+			return err
+		}
+	}
 	r.findUnchanged(ctx, state)
 	target, ok := plugins.As[plugins.Committer](writer)
 	if !ok || r.unchanged != nil {

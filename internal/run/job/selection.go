@@ -111,6 +111,9 @@ func (s selector) Overlap(ctx context.Context, text string) plugins.Overlap {
 	return overlap
 }
 
+// NewReader lets a writer ask the catalog of its source. The caller closes the reader.
+func (s selector) NewReader() (plugins.Reader, error) { return s.newReader() }
+
 // ask calls f if the job's reader is a plugins.SelectionComparer.
 func (s selector) ask(f func(plugins.SelectionComparer)) {
 	reader, err := s.newReader()

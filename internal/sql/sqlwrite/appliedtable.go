@@ -59,6 +59,11 @@ func (t *appliedTable) open(ctx context.Context, foreignKeys linkList) error {
 	} else if trigger != "" {
 		return fmt.Errorf("it has the trigger %s", trigger)
 	}
+	if shared, err := w.findShared(ctx); err != nil {
+		return err
+	} else if len(shared) > 0 {
+		return fmt.Errorf("a run must first suspend %s", triggerNames(shared))
+	}
 	if refuse := w.System.Merger.Refuse; refuse != nil {
 		if err := refuse(ctx, t.session, w.Target); err != nil {
 			return err

@@ -273,6 +273,10 @@ func (w *Writer) Plan(ctx context.Context, units []plugins.Manifest) (_ []plugin
 	if err != nil {
 		return nil, err
 	}
+	triggers, err := w.triggerOps(ctx)
+	if err != nil {
+		return nil, err
+	}
 	var errs []error
 	add := func(do, label, output string, d opData) {
 		data, err := json.Marshal(d)
@@ -290,7 +294,7 @@ func (w *Writer) Plan(ctx context.Context, units []plugins.Manifest) (_ []plugin
 		add(opDrop, fmt.Sprintf("drop %s, the table that was replaced", replaced), "", opData{})
 		output = ""
 	}
-	ops = slices.Concat(ops, complete, counters, validate)
+	ops = slices.Concat(ops, triggers, complete, counters, validate)
 	for i, statement := range w.Config.PostSQL.For(w.quoted(w.Target)) {
 		add(opPostSQL, fmt.Sprintf("run postSql[%d]", i), "", opData{Number: len(w.Config.PreSQL) + i, Statement: statement})
 	}
@@ -339,6 +343,8 @@ func (w *Writer) apply(ctx context.Context, s Session, do string, d opData) erro
 		return err
 	case opRestoreKeys:
 		return w.restoreKeys(ctx)
+	case opResumeTriggers:
+		return w.resumeAfterCopy(ctx)
 	case opValidateKeys:
 		return w.ValidateKeys(ctx)
 	case opSync:
@@ -371,6 +377,9 @@ func (w *Writer) drop(ctx context.Context, s Session, t sqlconn.Table) error {
 // look like all others.
 func (w *Writer) Abort(ctx context.Context) error {
 	if err := w.restoreKeys(ctx); err != nil {
+		return err
+	}
+	if err := w.resumeAfterCopy(ctx); err != nil {
 		return err
 	}
 	if !w.Config.ExactlyOnce {

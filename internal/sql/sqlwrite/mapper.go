@@ -3,6 +3,7 @@ package sqlwrite
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -26,6 +27,8 @@ type Mapper struct {
 	upsertKey, caseless []int                                    // the results of UpsertKey
 	matched             []int                                    // the result of MatchedColumns
 	mayNumberRows       bool                                     // the server fills a column that may be a counter
+	// hasSuspendedTriggers says that the copy of this master must resume triggers.
+	hasSuspendedTriggers bool
 }
 
 var _ plugins.Mapper = (*Mapper)(nil)
@@ -135,7 +138,15 @@ func (m *Mapper) describeTarget(ctx context.Context) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.DescribeTable(ctx, m.Target)
+	t, err := s.DescribeTable(ctx, m.Target)
+	if err != nil || !errors.Is(t.Unwritable, ErrIgnoresRules) {
+		return t, err
+	}
+	suspends, err := m.suspendsRule(ctx)
+	if suspends {
+		t.Unwritable = nil
+	}
+	return t, err
 }
 
 // isNativeJob reports whether the job is neither a FlinkX nor a DataX job.

@@ -244,6 +244,11 @@ func (w *Writer) keyOps(ctx context.Context) (restore, validate []plugins.Op, _ 
 // RestoreSettings is plugins.TargetInfo.RestoreSettings.
 // It makes no new connection for a run that has suspended nothing.
 func (w *Writer) RestoreSettings(ctx context.Context) error {
+	if w.hasSuspendedTriggers {
+		if err := w.resumeAfterCopy(ctx); err != nil {
+			return err
+		}
+	}
 	if !w.hasSuspended && (w.session == nil || w.session.Broken()) {
 		return nil
 	}

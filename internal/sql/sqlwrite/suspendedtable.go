@@ -19,7 +19,11 @@ import (
 //
 // A session without checks adds a row in the transaction of each unit. A validation removes only the rows that it has
 // read before. So unchecked rows always have a note, even if two runs overlap.
+//
+// It also lists the suspended triggers (triggernotes.go).
 const SuspendedTable = "_weft_suspended"
+
+const insertSuspension = "INSERT INTO {} ({id}, {name}, {run}, {foreign_key}) VALUES (?, ?, ?, ?)"
 
 // suspension is a row of SuspendedTable.
 type suspension struct {
@@ -84,7 +88,7 @@ func (w *Writer) createSuspendedTable(ctx context.Context, s Session) error {
 			return err
 		}
 	}
-	return w.creatorOn(s).createOwnTable(ctx, w.suspendedTable(), "weft: the foreign keys that it must still restore and validate",
+	return w.creatorOn(s).createOwnTable(ctx, w.suspendedTable(), "weft: the foreign keys and triggers that it must still restore",
 		textColumn("id", 64), textColumn("name", 128), textColumn("run", 0), textColumn("foreign_key", 0))
 }
 
@@ -93,8 +97,7 @@ func (w *Writer) noteSuspension(ctx context.Context, s Session, k SuspendedKey) 
 	if err != nil {
 		return err
 	}
-	insert := w.onSuspendedTable("INSERT INTO {} ({id}, {name}, {run}, {foreign_key}) VALUES (?, ?, ?, ?)")
-	_, err = s.Exec(ctx, insert, rand.Text(), w.Target.Name, w.Setup.Run, string(text))
+	_, err = s.Exec(ctx, w.onSuspendedTable(insertSuspension), rand.Text(), w.Target.Name, w.Setup.Run, string(text))
 	return err
 }
 

@@ -112,11 +112,8 @@ func (m *Mapper) planSync(ctx context.Context, t *Table, target []plugins.Column
 	if err := m.findOldMarkColumns(ctx, c, t, target); err != nil {
 		return nil, err
 	}
-	trigger, err := m.System.FindTrigger(ctx, c, m.Target)
-	if trigger != "" {
-		found = append(found, sqlddl.Warning("weft diff shows whether it does. Leave out each table that the trigger fills, with --exclude", "trigger %s may change the values that the sync writes into %s", trigger, t))
-	}
-	return found, m.System.WrapError("look for triggers", err)
+	triggers, err := m.planTriggers(ctx, c, t)
+	return append(found, triggers...), err
 }
 
 func syncNote(format string, args ...any) plugins.Finding {

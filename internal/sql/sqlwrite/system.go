@@ -40,6 +40,8 @@ type System struct {
 	// Merger is nil if a sync must replace all rows.
 	Merger    *Merger
 	Suspender *Suspender
+	// Triggers is nil if weft cannot suspend triggers.
+	Triggers *TriggerSuspender
 	// Linker is nil if the database has no foreign keys.
 	Linker *Linker
 	// Briefly, if not nil, runs statements that fail with a lock conflict instead of waiting for a reader.

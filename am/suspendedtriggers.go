@@ -1,0 +1,43 @@
+package am
+
+import (
+	"context"
+
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// warnOfSuspendedTriggers names what earlier runs have suspended in the target of a sync. The master does it, because an idle
+// or streamed table has no run.
+func (m *Master) warnOfSuspendedTriggers(ctx context.Context, tables []job.Table) {
+	// The tables of one rule and one source schema have one target schema, so the first stands for all.
+	type origin struct {
+		rule   int
+		schema string
+	}
+	var firsts []job.Table
+	isKnown := map[origin]bool{}
+	for _, t := range tables {
+		o := origin{rule: t.Rule}
+		if len(t.Sources) > 0 {
+			o.schema = t.Sources[0].Schema
+		}
+		if t.Refusal == "" && !isKnown[o] {
+			isKnown[o] = true
+			firsts = append(firsts, t)
+		}
+	}
+	isAsked := map[string]bool{"": true}
+	for _, spec := range m.o.Spec.TableJobs(firsts) {
+		writer, err := spec.NewWriter(m.o.Registry, m.o.Run, nil, m.o.Log)
+		if err != nil {
+			continue // the run of the table reports it
+		}
+		if target, ok := plugins.As[sqlwrite.SharedWriter](writer); ok && !isAsked[target.Shared().TriggerSchema()] {
+			isAsked[target.Shared().TriggerSchema()] = true
+			target.Shared().WarnOfSuspendedTriggers(ctx)
+		}
+		_ = writer.Close() // it has only read
+	}
+}
