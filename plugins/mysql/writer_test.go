@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
@@ -170,7 +171,7 @@ func (s *schema) suite(settings string, mariaDB bool) *plugintest.Writer {
 					return NewWriter(s.writerConfig(later, own), setup)
 				},
 				Visible: func(ctx context.Context) ([]string, error) { return s.rowsOf(ctx, table, columns) },
-				Close:   func() error { return s.do("DROP TABLE "+table, "DROP TABLE IF EXISTS c_"+table) },
+				Close:   func() error { return s.dropAfterKills(table, "c_"+table) },
 			}, nil
 		},
 		// By turns what is refused before it is sent, and what the server refuses.
@@ -201,15 +202,27 @@ func (s *schema) suite(settings string, mariaDB bool) *plugintest.Writer {
 	}
 }
 
-// do runs statements on the schema as the administrator.
+// dropAfterKills drops tables whose writers the test may have killed. MySQL 5.7 can leave a killed session in its wait for
+// the next request, with all its locks. The tables then stay, because no other test uses their names.
+func (s *schema) dropAfterKills(tables ...string) error {
+	err := s.do("SET lock_wait_timeout = 10", "DROP TABLE IF EXISTS "+strings.Join(tables, ", "), "SET lock_wait_timeout = DEFAULT")
+	if isLockConflict(err) && s.isMySQL57() && s.number("SELECT count(*) FROM information_schema.processlist WHERE command = 'Killed' AND db = ?", s.name) > 0 {
+		return nil
+	}
+	return err
+}
+
+// do runs statements on the schema as the administrator. They fail if they take more than two minutes.
 func (s *schema) do(statements ...string) error {
-	conn, err := s.db.Admin().Conn(context.Background())
+	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
+	defer cancel()
+	conn, err := s.db.Admin().Conn(ctx)
 	if err != nil {
 		return err
 	}
 	defer conn.Close()
 	for _, statement := range append([]string{"USE " + s.name}, statements...) {
-		if _, err := conn.ExecContext(context.Background(), statement); err != nil {
+		if _, err := conn.ExecContext(ctx, statement); err != nil {
 			return fmt.Errorf("%.200s: %w", statement, err)
 		}
 	}
