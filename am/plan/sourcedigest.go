@@ -11,8 +11,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// The digest of a source table tells whether a schema change has outdated a plan. It has one part for the columns, and
-// one for the keys. It is empty for a source that stores no types, such as a CSV file.
+// The digest of a source table tells whether a schema change has outdated a plan. It has one part for the columns, one
+// for the keys, and one for the rules. It is empty for a source that stores no types, such as a CSV file.
 
 // undescribed is the digest of a source that has answered with an error.
 const undescribed = "undescribed"
@@ -45,6 +45,7 @@ func (o Options) noteKeys(plan *job.Plan, err error) {
 		plan.SourceDigest = undescribed
 	case d != nil:
 		plan.SourceDigest += digestOf([]any{d.Key, d.Indexes, d.ForeignKeys})
+		plan.SourceDigest += digestOf([]any{d.Checks, d.OtherIndexes, d.Options, d.Partitioning})
 	}
 	o.tellDigest(plan)
 }

@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -89,6 +89,11 @@ func (p *Program) define(source *plugins.Definition) *plugins.Definition {
 			}
 		}
 	}
+	for _, c := range p.source {
+		if name, _ := p.resultName(c.Name); name != c.Name {
+			schemachange.DropRulesOf(&d, c.Name)
+		}
+	}
 	d.ChangeKey, _ = p.resultNames(source.ChangeKey)
 	if d.Key, _ = p.resultNames(source.Key); len(d.Key) < len(source.Key) {
 		omit("the primary key")
@@ -148,14 +153,6 @@ func (p *Program) resultNames(names []string) (renamed []string, ok bool) {
 func (p *Program) mentionsChanged(sql string) bool {
 	return sql != "" && slices.ContainsFunc(p.source, func(c plugins.Column) bool {
 		name, _ := p.resultName(c.Name)
-		return name != c.Name && mentions(sql, c.Name)
+		return name != c.Name && schemachange.Mentions(sql, c.Name)
 	})
-}
-
-// mentions reports whether a text has a name as a whole word, in any case.
-func mentions(text, name string) bool {
-	words := func(s string) string {
-		return " " + strings.Join(strings.FieldsFunc(strings.ToLower(s), func(c rune) bool { return strings.ContainsRune(" \t\n`\"[](),.+-*/%|<>=!:", c) }), " ") + " "
-	}
-	return strings.Contains(words(text), words(name))
 }

@@ -53,6 +53,7 @@ type catalogueColumn struct {
 	expression                        string // of the default
 	comment, collation, ownedSequence string
 	isBuiltInCollation, needsObject   bool
+	isStored                          bool // it is generated, and not virtual
 }
 
 // joinType joins the row of pg_type that a condition selects. LIMIT makes the server use the index, whatever its
@@ -86,9 +87,10 @@ func readColumns(ctx context.Context, query sqlddl.Query, relation string, level
 	if level >= withDeclarations {
 		fields += `, format_type(b.oid, coalesce(d.modifier, a.atttypmod)), pg_get_expr(x.adbin, x.adrelid),
 			(SELECT description FROM pg_description WHERE objoid = a.attrelid AND classoid = 'pg_class'::regclass AND objsubid = a.attnum),
-			(SELECT collname FROM pg_collation WHERE oid = a.attcollation AND collname <> 'default'),
+			CASE WHEN a.attcollation < 16384 THEN (SELECT collname::text FROM pg_collation WHERE oid = a.attcollation AND collname <> 'default') ELSE ` + customCollation + ` END,
 			pg_get_serial_sequence(a.attrelid::regclass::text, a.attname), a.attcollation < 16384,
-			x.oid IS NOT NULL AND (SELECT count(*) > 0 FROM pg_depend WHERE classid = 'pg_attrdef'::regclass AND objid = x.oid AND refobjid <> a.attrelid)`
+			x.oid IS NOT NULL AND (SELECT count(*) > 0 FROM pg_depend WHERE classid = 'pg_attrdef'::regclass AND objid = x.oid AND refobjid <> a.attrelid),
+			to_jsonb(a) ->> 'attgenerated' = 's'`
 		from += " LEFT JOIN LATERAL (SELECT oid, adbin, adrelid FROM pg_attrdef WHERE adrelid = a.attrelid AND adnum = a.attnum LIMIT 1) x ON true"
 	}
 	rows, err := query(ctx, fields+from+" WHERE a.attrelid = "+relation+" AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum")
@@ -97,7 +99,7 @@ func readColumns(ctx context.Context, query sqlddl.Query, relation string, level
 		c := &list[i]
 		sqlconn.Scan(row, &c.number, &c.name, &c.declared, &c.nearOID, &c.notNull, &c.readable,
 			&c.oid, &c.element, &c.typmod, &c.bareType, &c.composite, &c.identity, &c.domainNotNull, &c.hasDefault, &c.generated,
-			&c.baseType, &c.expression, &c.comment, &c.collation, &c.ownedSequence, &c.isBuiltInCollation, &c.needsObject)
+			&c.baseType, &c.expression, &c.comment, &c.collation, &c.ownedSequence, &c.isBuiltInCollation, &c.needsObject, &c.isStored)
 	}
 	return list, err
 }

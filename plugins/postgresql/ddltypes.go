@@ -126,7 +126,7 @@ func (d ddl) Covers(wide, narrow string) bool {
 
 // Default implements sqlddl.Dialect.
 func (d ddl) Default(c sqlddl.Column, def plugins.Default) string {
-	switch kind := d.Parse(c.Type).Kind; {
+	switch kind := d.Parse(c.ValueType()).Kind; {
 	case def.Expression != "":
 		return def.Expression
 	case def.IsNow:
@@ -148,23 +148,23 @@ func (d ddl) Default(c sqlddl.Column, def plugins.Default) string {
 // Adapt implements sqlddl.Adapter. The collations of a server depend on its operating system, and its functions on its
 // version.
 func (ddl) Adapt(ctx context.Context, query sqlddl.Query, source *plugins.Definition) (found []plugins.Finding, err error) {
-	accepts := func(expression string) bool {
-		if err != nil {
-			return false
+	isAccepted := func(expression string) (isFit bool) {
+		if err == nil {
+			isFit, err = accepts(ctx, query, expression)
 		}
-		_, refusal := query(ctx, "SELECT "+expression+" WHERE false")
-		if serverErrorOf(refusal) == nil {
-			err = refusal
-		}
-		return refusal == nil
+		return isFit
 	}
+	source.Collation = "" // it is that of the database
 	var lacked []string
 	for i := range source.Columns {
 		c := &source.Columns[i]
-		if c.Collation != "" && c.Collation != "C" && !accepts("'' COLLATE "+quote(c.Collation)) {
+		if c.CustomType != nil && err == nil {
+			c.CustomType, err = findType(ctx, query, *c.CustomType, source.Options != "")
+		}
+		if c.Collation != "" && c.Collation != "C" && !isAccepted("'' COLLATE "+quote(c.Collation)) {
 			lacked, c.Collation = append(lacked, c.Collation), ""
 		}
-		if def := c.Default; def != nil && def.Expression != "" && (c.Type == "" || def.Literal == nil && !def.IsNow && !accepts(def.Expression)) {
+		if def := c.Default; def != nil && def.Expression != "" && (c.Type == "" && c.CustomType == nil || def.Literal == nil && !def.IsNow && !isAccepted(def.Expression)) {
 			def.Expression = ""
 		}
 	}
@@ -172,6 +172,15 @@ func (ddl) Adapt(ctx context.Context, query sqlddl.Query, source *plugins.Defini
 		found = append(found, sqlddl.Warning("", "the target lacks the collation %s: the columns get that of the database", sqlconn.ShortList(slices.Compact(lacked))))
 	}
 	return found, err
+}
+
+// accepts reports whether the server knows all that an expression names.
+func accepts(ctx context.Context, query sqlddl.Query, expression string) (bool, error) {
+	_, err := query(ctx, "SELECT "+expression+" WHERE false")
+	if isRefusal(err) {
+		return false, nil
+	}
+	return err == nil, err
 }
 
 // Fit implements sqlddl.Dialect.
@@ -185,11 +194,11 @@ func (d ddl) Fit(t *sqlddl.Table) (found []plugins.Finding) {
 		if slices.Contains([]string{"tableoid", "xmin", "cmin", "xmax", "cmax", "ctid"}, c.Name) {
 			found = append(found, sqlddl.Failure("give it another name, with rename in transform", "column %q has the name of a system column", c.Name))
 		}
-		if c.Comment = strings.ReplaceAll(c.Comment, "\x00", ""); c.Identity != nil && !isInteger(*c) && parseType(c.Type).oid != oidNumeric {
+		if c.Comment = strings.ReplaceAll(c.Comment, "\x00", ""); c.Identity != nil && !isInteger(c.ValueType()) && parseType(c.ValueType()).oid != oidNumeric {
 			c.Identity = nil
 			found = append(found, sqlddl.Warning("", "column %q is not numbered: its type is %s", c.Name, c.Type))
 		}
-		c.NotNull = c.NotNull || c.Identity != nil
+		c.NotNull = c.NotNull || c.Identity != nil && !isSerial(*c)
 	}
 	if why := whyNoIndex(t, t.Key); why != "" {
 		found = append(found, sqlddl.Failure("name another key with --key, or another type with --type",
@@ -218,10 +227,10 @@ func whyNoIndex(t *sqlddl.Table, columns []string) string {
 	return ""
 }
 
-func (d ddl) takesIdentity(c sqlddl.Column) bool { return !d.flavor.lacksIdentity && isInteger(c) }
+func (d ddl) takesIdentity(c sqlddl.Column) bool { return !d.flavor.lacksIdentity && isInteger(c.Type) }
 
-func isInteger(c sqlddl.Column) bool {
-	return slices.Contains([]uint32{oidInt2, oidInt4, oidInt8}, parseType(c.Type).oid)
+func isInteger(declared string) bool {
+	return slices.Contains([]uint32{oidInt2, oidInt4, oidInt8}, parseType(declared).oid)
 }
 
 // sequenceOf returns SQL for the sequence that numbers a column.

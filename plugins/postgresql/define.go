@@ -20,13 +20,15 @@ import (
 
 var _ sqlread.TableDefiner = (*Reader)(nil)
 
-// definitionQuery returns a table in one row, with its constraints as JSON. Every look-up uses an
+// definitionQuery returns a table in one row, with its foreign keys as JSON. Every look-up uses an
 // index of the catalogue. to_jsonb reads the columns that old servers lack.
 const definitionQuery = `SELECT (SELECT nspname FROM pg_namespace WHERE oid = c.relnamespace), c.relname, c.relkind,
 	c.relkind = 'r' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid),
 	(SELECT description FROM pg_description WHERE objoid = c.oid AND classoid = 'pg_class'::regclass AND objsubid = 0),
-	(SELECT json_agg(json_build_object('name', k.conname, 'type', k.contype, 'valid', k.convalidated, 'deferrable', k.condeferrable, 'deferred', k.condeferred,
+	(SELECT coalesce(to_jsonb(d) ->> 'datlocprovider', 'c') || ':' || datctype FROM pg_database d WHERE datname = current_database()),
+	(SELECT json_agg(json_build_object('name', k.conname, 'valid', k.convalidated, 'deferrable', k.condeferrable, 'deferred', k.condeferred,
 		'columns', k.conkey, 'match', k.confmatchtype, 'onDelete', k.confdeltype, 'onUpdate', k.confupdtype,
+		'hasPeriod', to_jsonb(k) ->> 'conperiod' = 'true', 'isIgnored', to_jsonb(k) ->> 'conenforced' = 'false', 'cleared', to_jsonb(k) -> 'confdelsetcols',
 		'table', (SELECT relname FROM pg_class WHERE oid = k.confrelid),
 		'schema', (SELECT nspname FROM pg_namespace WHERE oid = (SELECT relnamespace FROM pg_class WHERE oid = k.confrelid)),
 		'types', (SELECT json_agg((SELECT format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = k.confrelid AND attnum = k.confkey[n]) ORDER BY n)
@@ -34,7 +36,7 @@ const definitionQuery = `SELECT (SELECT nspname FROM pg_namespace WHERE oid = c.
 		'references', (SELECT json_agg((SELECT attname FROM pg_attribute WHERE attrelid = k.confrelid AND attnum = k.confkey[n]) ORDER BY n)
 			FROM generate_subscripts(k.confkey, 1) n)
 		) ORDER BY k.conname)
-		FROM pg_constraint k WHERE k.conrelid = c.oid AND k.contype IN ('c', 'f')
+		FROM pg_constraint k WHERE k.conrelid = c.oid AND k.contype = 'f'
 		AND c.oid IS DISTINCT FROM (SELECT conrelid FROM pg_constraint WHERE oid = (to_jsonb(k) ->> 'conparentid')::oid))
 FROM pg_class c WHERE c.oid = `
 
@@ -48,12 +50,13 @@ func (d deferral) clause() string {
 	return pick(d.Deferred, sqlddl.Deferred, pick(d.Deferrable, sqlddl.Deferrable, ""))
 }
 
-// catalogueConstraint is a check or a foreign key in the result of definitionQuery.
+// catalogueConstraint is a foreign key in the result of definitionQuery.
 type catalogueConstraint struct {
-	Name, Type, Match, OnDelete, OnUpdate, Schema, Table string
+	Name, Match, OnDelete, OnUpdate, Schema, Table string
 	deferral
-	Valid             bool
-	Columns           []int
+	Valid, HasPeriod, IsIgnored bool
+	// Cleared are the columns that ON DELETE sets, if it names some.
+	Columns, Cleared  []int
 	References, Types []string
 }
 
@@ -75,7 +78,7 @@ func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table)
 	d := &sqlread.TableDefinition{Definition: plugins.Definition{System: "postgresql"}}
 	var kind, constraintList string
 	var isParent bool
-	sqlconn.Scan(row, &d.Schema, &d.Name, &kind, &isParent, &d.Comment, &constraintList)
+	sqlconn.Scan(row, &d.Schema, &d.Name, &kind, &isParent, &d.Comment, &d.Collation, &constraintList)
 	if isParent && !r.Job.Only {
 		d.Repeats = "the rows of child tables are read too"
 		filled, err := s.queryRow(ctx, fmt.Sprintf(filledChildQuery, regclass(t)))
@@ -98,6 +101,10 @@ func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table)
 	if err != nil {
 		return nil, err
 	}
+	printed, err := readPrinted(ctx, s.lookUp, s.flavor, t)
+	if err != nil {
+		return nil, err
+	}
 	slices.SortFunc(indexes, func(a, b catalogueIndex) int { return strings.Compare(a.Name, b.Name) })
 	names := make(map[int]string, len(columns))
 	for _, c := range columns {
@@ -107,15 +114,37 @@ func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table)
 		if err := s.readIdentity(ctx, c, &declared); err != nil {
 			return nil, err
 		}
+		addPrinted(&declared, c, printed)
 		d.Declared = append(d.Declared, declared)
 	}
 	for _, index := range indexes {
-		addIndex(d, index)
+		addIndex(d, index, printed)
 	}
+	addChecks(d, printed)
+	form := formOfTable(printed)
 	for _, k := range constraints {
-		addConstraint(d, k, names)
+		form.ForeignKeys = append(form.ForeignKeys, addForeignKey(d, k, names)...)
 	}
+	d.Options, d.Partitioning = encode(form), printed.Partitioning
 	return d, nil
+}
+
+// addPrinted adds what only a copy within PostgreSQL can have of a column.
+func addPrinted(c *sqlread.DeclaredColumn, from catalogueColumn, table *printedTable) {
+	printed := table.column(c.Name)
+	if c.CustomType = customTypeOf(printed); c.CustomType != nil && from.isBuiltInCollation && from.oid != oidName {
+		c.Collation = from.collation
+	}
+	if c.Identity != nil {
+		c.Identity.IsAlways = printed.Identity == "a"
+	}
+	form := columnForm{NotNullName: table.notNullName(c.Name), Collation: printed.Collation, IsIdentity: printed.Identity != "", Sequences: printed.Sequences}
+	if printed.Generated == "" {
+		form.Default, form.NeedsObject = asWritten(printed.Expression), printed.NeedsObject
+	} else {
+		c.Generated = &plugins.Generated{Expression: asWritten(printed.Expression), IsStored: printed.Generated == storedColumn}
+	}
+	c.Attributes = encode(form)
 }
 
 func (r *Reader) declaredColumn(from catalogueColumn) sqlread.DeclaredColumn {
@@ -130,7 +159,7 @@ func (r *Reader) declaredColumn(from catalogueColumn) sqlread.DeclaredColumn {
 	if from.isBuiltInCollation && c.Type != "" && from.oid != oidName {
 		c.Collation = from.collation
 	} else if from.collation != "" && !from.isBuiltInCollation {
-		c.Omit("collation", from.collation+" belongs to the source database")
+		c.Omit("collation", strings.ReplaceAll(from.collation, `"`, "")+" belongs to the source database")
 	}
 	if codecOf(from.oid).hasSpecialValues && r.special() == specialNull {
 		c.Nulled = "infinity and NaN (specialValue)"
@@ -223,7 +252,9 @@ func (s *session) readIdentity(ctx context.Context, c catalogueColumn, into *sql
 	return err
 }
 
-func addIndex(d *sqlread.TableDefinition, from catalogueIndex) {
+// addIndex adds an index that a plugins.Index cannot describe to OtherIndexes. It may have an approximation in Indexes too.
+func addIndex(d *sqlread.TableDefinition, from catalogueIndex, table *printedTable) {
+	printed := table.index(from.Name)
 	switch key := sqlddl.ColumnsOf(from.Index); {
 	case slices.Contains(key, ""):
 		d.Omit("index %s: it has an expression", from.Name)
@@ -231,40 +262,85 @@ func addIndex(d *sqlread.TableDefinition, from catalogueIndex) {
 		d.Omit("index %s: it is an exclusion constraint", from.Name)
 	case from.primary:
 		d.Key = key
+		return
 	case from.partial:
 		d.Omit("index %s: it has a condition", from.Name)
 	case from.hasOwnOrder:
 		d.Omit("index %s: it has its own operator class or collation", from.Name)
-	default:
-		if from.hasOptions {
-			d.Omit("index %s: it is copied without INCLUDE and its rules for NULLS", from.Name)
-		}
+	case from.hasOptions:
+		d.Omit("index %s: it is copied without INCLUDE and its rules for NULLS", from.Name)
 		d.Indexes = append(d.Indexes, from.Index)
+	default:
+		if d.Indexes = append(d.Indexes, from.Index); printed.Options == "" {
+			return
+		}
 	}
+	if printed.Name == "" { // it was dropped meanwhile
+		return
+	}
+	other := plugins.OtherIndex{Name: from.Name, Unique: from.Unique, Text: asWritten(printed.Text), Columns: printed.Columns, Condition: printed.Condition}
+	if text := table.indexConstraint(from.Name); text != "" {
+		other.IsConstraint, other.Text = true, asWritten(text)
+	}
+	if printed.Text == "USING btree ("+strings.Join(printed.Elements, ", ")+")"+pick(from.partial, " WHERE "+printed.Condition, "") && !from.exclusion {
+		other.Elements = printed.Elements
+	}
+	d.OtherIndexes = append(d.OtherIndexes, other)
+}
+
+func addChecks(d *sqlread.TableDefinition, table *printedTable) {
+	for _, k := range table.Constraints {
+		if k.Type != "c" {
+			continue
+		}
+		d.Omit("check constraint %s: it needs --with all, and a target that can have it", k.Name)
+		d.Checks = append(d.Checks, plugins.Check{Name: k.Name, Expression: asWritten(k.Condition), Columns: k.Columns,
+			Attributes: strings.TrimSpace(pick(k.IsNotInherited, "NO INHERIT ", "") + validityOf(k.IsValid, k.IsEnforced))})
+	}
+}
+
+// validityOf returns the last words in the declaration of a constraint.
+func validityOf(isValid, isEnforced bool) string {
+	return pick(isEnforced, pick(isValid, "", sqlddl.NotValid), "NOT ENFORCED")
 }
 
 // referentialActions are the codes of pg_constraint. That of NO ACTION is missing.
 var referentialActions = map[string]string{"r": "RESTRICT", "c": "CASCADE", "n": "SET NULL", "d": "SET DEFAULT"}
 
-func addConstraint(d *sqlread.TableDefinition, from catalogueConstraint, names map[int]string) {
+// addForeignKey returns the key once more if it has attributes that only an exact table gets.
+func addForeignKey(d *sqlread.TableDefinition, from catalogueConstraint, names map[int]string) (exact []plugins.ForeignKey) {
+	namesOf := func(numbers []int) (list []string) {
+		for _, number := range numbers {
+			list = append(list, names[number])
+		}
+		return list
+	}
+	key := plugins.ForeignKey{Name: from.Name, Columns: namesOf(from.Columns), Schema: from.Schema, Table: from.Table, References: from.References,
+		OnDelete: referentialActions[from.OnDelete], OnUpdate: referentialActions[from.OnUpdate], Deferral: from.clause()}
 	switch {
-	case from.Type == "c":
-		d.Omit("check constraint %s: weft copies no checks", from.Name)
+	case from.HasPeriod:
+		d.Omit("foreign key %s: it has a PERIOD", from.Name)
+		return nil
 	case !from.Valid, d.Repeats != "":
 		d.Omit("foreign key %s: the source has not checked it for all rows", from.Name)
 	default:
 		if from.Match == "f" {
 			d.Omit("foreign key %s: it is copied without MATCH FULL", from.Name)
 		}
-		key := plugins.ForeignKey{Name: from.Name, Schema: from.Schema, Table: from.Table, References: from.References,
-			OnDelete: referentialActions[from.OnDelete], OnUpdate: referentialActions[from.OnUpdate], Deferral: from.clause()}
-		for i, number := range from.Columns {
-			key.Columns = append(key.Columns, names[number])
-			if c := d.Column(names[number]); c != nil && c.Type != from.Types[i] {
+		for i, name := range key.Columns {
+			if c := d.Column(name); c != nil && c.Type != from.Types[i] {
 				c.Referred = new(ddl{}.Parse(from.Types[i]))
 				c.Referred.SourceType = from.Types[i]
 			}
 		}
 		d.ForeignKeys = append(d.ForeignKeys, key)
 	}
+	if from.Valid && from.Match != "f" && from.Cleared == nil {
+		return nil
+	}
+	key.Deferral = pick(from.Match == "f", matchFull, "") + strings.TrimSpace(key.Deferral+" "+validityOf(from.Valid, !from.IsIgnored))
+	if from.Cleared != nil {
+		key.OnDelete += " (" + quotes.QuoteAll(namesOf(from.Cleared)) + ")"
+	}
+	return []plugins.ForeignKey{key}
 }

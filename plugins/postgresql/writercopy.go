@@ -64,7 +64,7 @@ func (s *sender) merge(names []string) string {
 	}
 	var set []string
 	for i, name := range names {
-		if !slices.Contains(s.Key, s.columns[i].batchIndex) {
+		if !slices.Contains(s.Key, s.columns[i].batchIndex) && !s.columns[i].identityAlways {
 			value := "EXCLUDED." + name
 			if s.Config.KeepsOld() {
 				value = "COALESCE(" + value + ", " + s.Into.Quoted(quotes) + "." + name + ")"
@@ -79,12 +79,12 @@ func (s *sender) merge(names []string) string {
 			}
 		}
 	}
-	if len(set) == 0 && s.tableInfo.triggers && !first.identityAlways { // else the server does not count a row that is there
+	if len(set) == 0 && (s.tableInfo.triggers || s.whereSameIdentity() != "") && !first.identityAlways { // else the server does not count a row that is there
 		set = append(set, key[0]+" = EXCLUDED."+key[0])
 	}
 	act := "DO NOTHING"
 	if len(set) > 0 {
-		act = "DO UPDATE SET " + strings.Join(set, ", ")
+		act = "DO UPDATE SET " + strings.Join(set, ", ") + s.whereSameIdentity()
 	}
 	overriding := ""
 	if slices.ContainsFunc(s.columns, func(c targetColumn) bool { return c.identityAlways }) {
@@ -100,6 +100,18 @@ func (s *sender) merge(names []string) string {
 	}
 	return "INSERT INTO " + s.Into.Quoted(quotes) + " (" + list + ")" + overriding + " SELECT DISTINCT ON (" + keys + ") " + list + " FROM " + incomingTable +
 		" ORDER BY " + keys + ", weft_row DESC ON CONFLICT (" + keys + ") " + act
+}
+
+// whereSameIdentity ends DO UPDATE if a column outside the key is GENERATED ALWAYS AS IDENTITY. No UPDATE can set it, so
+// a row with another number is skipped, and the count of rows shows that.
+func (s *sender) whereSameIdentity() string {
+	var names []string
+	for _, c := range s.columns {
+		if c.identityAlways && !slices.Contains(s.Key, c.batchIndex) {
+			names = append(names, s.Into.Quoted(quotes)+"."+quote(c.Name)+" = EXCLUDED."+quote(c.Name))
+		}
+	}
+	return pick(names == nil, "", " WHERE "+strings.Join(names, " AND "))
 }
 
 // Send implements sqlwrite.Sender. A merge takes only the last row of each key. If a NULL keeps the

@@ -43,7 +43,7 @@ func keyTextOf(columns []sqlwrite.TargetColumn) string {
 
 // castFor leaves the length of a text to INSERT, because a cast would cut it without an error.
 func castFor(expression string, to sqlddl.Column) string {
-	if strings.Contains(strings.ToLower(to.Type), "char") && !strings.HasSuffix(to.Type, "]") {
+	if base := to.ValueType(); strings.Contains(strings.ToLower(base), "char") && !strings.HasSuffix(base, "]") && (!to.IsCustom || to.BaseType != "") {
 		return expression + "::text"
 	}
 	return expression + "::text::" + to.Type
@@ -59,10 +59,12 @@ func usesColumns(t sqlconn.Table, columns []string) string {
 		" AND refobjsubid IN (SELECT attnum FROM pg_attribute WHERE attrelid = refobjid AND attname IN (" + strings.Join(names, ", ") + "))"
 }
 
-// findDependent names a view or a trigger that uses one of the columns.
+// findDependent names a view, a trigger or a generated column that uses one of the columns. Before PostgreSQL 15 such a
+// column depends on them itself.
 func findDependent(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, columns []string) (string, error) {
 	return sqlconn.FirstValue(c.Query(ctx, "SELECT replace(pg_describe_object(classid, objid, 0), 'rule _RETURN on ', '') || ' uses a changed column' "+
-		"FROM pg_depend WHERE classid IN ('pg_rewrite'::regclass, 'pg_trigger'::regclass) AND "+usesColumns(t, columns)+" ORDER BY 1 LIMIT 1"))
+		"FROM pg_depend WHERE (classid IN ('pg_rewrite'::regclass, 'pg_trigger'::regclass) OR classid = 'pg_attrdef'::regclass AND deptype = 'n' "+
+		"OR classid = 'pg_class'::regclass AND objid = refobjid AND objsubid > 0) AND "+usesColumns(t, columns)+" ORDER BY 1 LIMIT 1"))
 }
 
 // part is something of a table or beside it that the rebuild drops and restores.
@@ -73,7 +75,7 @@ const tablePartsSQL = `SELECT kind, name, dropping, concat_ws('; ', creating, 'C
 		(SELECT format('ALTER TABLE %%s REPLICA IDENTITY USING INDEX %%I', indrelid::regclass, name) FROM pg_index WHERE indexrelid = id AND indisreplident),
 		(SELECT format('ALTER TABLE %%s CLUSTER ON %%I', indrelid::regclass, name) FROM pg_index WHERE indexrelid = id AND indisclustered))
 	FROM (SELECT 1 AS step, 'index' AS kind, relname AS name, indexrelid AS id, 'DROP INDEX ' || indexrelid::regclass AS dropping,
-		pg_get_indexdef(indexrelid) AS creating, 'INDEX ' || indexrelid::regclass AS object, obj_description(indexrelid, 'pg_class') AS note
+		regexp_replace(pg_get_indexdef(indexrelid), ' ON ONLY ', ' ON ') AS creating, 'INDEX ' || indexrelid::regclass AS object, obj_description(indexrelid, 'pg_class') AS note
 		FROM pg_index JOIN pg_class c ON c.oid = indexrelid WHERE indrelid = %[1]s AND indisvalid
 		AND NOT EXISTS (SELECT FROM pg_constraint WHERE conindid = indexrelid AND contype <> 'f')
 	UNION ALL SELECT CASE contype WHEN 'f' THEN 3 ELSE 2 END, CASE contype WHEN 'f' THEN 'foreign key' ELSE 'constraint' END, conname,
@@ -115,12 +117,8 @@ const viewsSQL = `WITH RECURSIVE used(id, depth) AS (
 		LATERAL (SELECT CASE relkind WHEN 'm' THEN 'MATERIALIZED VIEW' ELSE 'VIEW' END) AS words (kind)
 	WHERE relkind IN ('v', 'm') ORDER BY depth, name`
 
-func findParts(ctx context.Context, c sqlwrite.Conn, r *sqlwrite.Rebuild) (parts []part, _ error) {
-	columns := r.Touched()
-	if r.ChangesKey { // a view that groups by the key depends on it
-		columns = append(columns, r.Have.Key...)
-	}
-	for _, query := range []string{fmt.Sprintf(tablePartsSQL, regclass(r.Have.Name)), fmt.Sprintf(viewsSQL, usesColumns(r.Have.Name, columns))} {
+func findParts(ctx context.Context, c sqlwrite.Conn, r *reshaping) (parts []part, _ error) {
+	for _, query := range []string{fmt.Sprintf(tablePartsSQL, regclass(r.Have.Name)), fmt.Sprintf(viewsSQL, r.dependency())} {
 		rows, err := c.Query(ctx, query)
 		if err != nil {
 			return nil, err
@@ -128,6 +126,9 @@ func findParts(ctx context.Context, c sqlwrite.Conn, r *sqlwrite.Rebuild) (parts
 		for _, row := range rows {
 			var p part
 			sqlconn.Scan(row, &p.kind, &p.name, &p.drop, &p.create)
+			if p.kind != "view" && p.kind != "materialized view" {
+				p.create = asWritten(p.create)
+			}
 			parts = append(parts, p)
 		}
 	}
@@ -137,6 +138,7 @@ func findParts(ctx context.Context, c sqlwrite.Conn, r *sqlwrite.Rebuild) (parts
 func rebuild(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error {
 	id := regclass(r.Have.Name)
 	refusal, err := sqlconn.FirstValue(s.Query(ctx, "SELECT 'has partitions or inherits' FROM pg_inherits WHERE "+id+" IN (inhrelid, inhparent) "+
+		pick(r.Design.IsExact, "AND NOT (inhparent = "+id+" AND (SELECT relkind FROM pg_class WHERE oid = inhparent) = 'p') ", "")+
 		"UNION ALL SELECT 'hides rows from the account' WHERE row_security_active("+id+")"))
 	if err != nil {
 		return err
@@ -158,7 +160,11 @@ func rebuildInTransaction(ctx context.Context, s sqlwrite.Session, r *sqlwrite.R
 	if err := sqlwrite.ExecAll(ctx, s, "SELECT pg_advisory_xact_lock(hashtext('weft: rebuild'), 0)", "LOCK TABLE "+table); err != nil {
 		return err
 	}
-	parts, err := findParts(ctx, s, r)
+	reshaping, err := planReshaping(ctx, s, r)
+	if err != nil {
+		return err
+	}
+	parts, err := findParts(ctx, s, reshaping)
 	if err != nil {
 		return err
 	}
@@ -170,14 +176,12 @@ func rebuildInTransaction(ctx context.Context, s sqlwrite.Session, r *sqlwrite.R
 			return err
 		}
 	}
-	statements, err := ddl{sqlddl.Standard{Quotes: quotes}, flavorBehind(s)}.reshape(ctx, s, r)
-	if err != nil {
-		return err
-	}
 	if r.NeedsOldRows() {
-		statements = slices.Insert(statements, 0, "CREATE UNLOGGED TABLE "+old+" AS TABLE "+table, "ANALYZE "+old)
+		if err := sqlwrite.ExecAll(ctx, s, "CREATE UNLOGGED TABLE "+old+" AS TABLE "+table, "ANALYZE "+old); err != nil {
+			return err
+		}
 	}
-	if err := sqlwrite.ExecAll(ctx, s, statements...); err != nil {
+	if err := reshaping.run(ctx, s); err != nil {
 		return err
 	}
 	if err := r.Fill(ctx, table, old); err != nil {
@@ -189,52 +193,4 @@ func rebuildInTransaction(ctx context.Context, s sqlwrite.Session, r *sqlwrite.R
 		}
 	}
 	return sqlwrite.ExecAll(ctx, s, "DROP TABLE IF EXISTS "+old)
-}
-
-// reshape returns the statements that empty the table, and give it its new columns and key.
-func (d ddl) reshape(ctx context.Context, c sqlwrite.Conn, r *sqlwrite.Rebuild) ([]string, error) {
-	var clauses []string
-	if r.ChangesKey && len(r.Have.Key) > 0 {
-		name, err := sqlconn.FirstValue(c.Query(ctx, "SELECT conname FROM pg_constraint WHERE contype = 'p' AND conrelid = "+regclass(r.Have.Name)))
-		if err != nil {
-			return nil, err
-		}
-		clauses = append(clauses, "DROP CONSTRAINT "+quote(name))
-	}
-	for _, change := range r.Changes {
-		clauses = append(clauses, d.redefine(change)...)
-	}
-	for _, column := range r.Dropped {
-		clauses = append(clauses, "DROP "+quote(column.Name))
-	}
-	if r.ChangesKey && len(r.Design.Key) > 0 {
-		clauses = append(clauses, "ADD PRIMARY KEY ("+quotes.QuoteAll(r.Design.Key)+")")
-	}
-	statements := []string{"TRUNCATE " + r.Have.Name.Quoted(quotes)}
-	for _, clause := range clauses { // one statement would put them into its own order
-		statements = append(statements, "ALTER TABLE "+r.Have.Name.Quoted(quotes)+" "+clause)
-	}
-	return statements, nil
-}
-
-// redefine returns the clauses of ALTER TABLE that give a column of an empty table any other definition.
-func (d ddl) redefine(change sqlddl.Change) (clauses []string) {
-	old, c := change.Old, change.New
-	if old == nil {
-		return []string{"ADD " + d.columnSQL(c)}
-	}
-	alter := func(isDue bool, clause string) {
-		if isDue {
-			clauses = append(clauses, "ALTER "+quote(c.Name)+" "+clause)
-		}
-	}
-	keepsCounter := old.Identity != nil && c.Identity != nil && (d.takesIdentity(c) || old.Default != "")
-	alter(old.Identity != nil && !keepsCounter && !d.flavor.lacksIdentity, "DROP IDENTITY IF EXISTS")
-	alter(!keepsCounter, "DROP DEFAULT")
-	alter(c.Type != old.Type || c.Collation != old.Collation, "TYPE "+c.Type+pick(c.Collation != "", " COLLATE "+quote(c.Collation), "")+" USING NULL")
-	alter(c.Identity == nil && c.Default != "", "SET DEFAULT "+c.Default)
-	alter(c.NotNull || c.Identity != nil, "SET NOT NULL")
-	alter(!c.NotNull && c.Identity == nil, "DROP NOT NULL")
-	alter(c.Identity != nil && !keepsCounter && d.takesIdentity(c), "ADD GENERATED BY DEFAULT AS IDENTITY")
-	return clauses
 }

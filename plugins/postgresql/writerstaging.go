@@ -10,16 +10,22 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// lostBySwap lists the properties of a table that a swap would lose. Each query takes the table's
-// oid.
-var lostBySwap = []struct{ what, query string }{
+// property is something that a table may have. query takes the oid of the table, and names one.
+type property struct{ what, query string }
+
+// lostBySwap lists the properties of a table that a swap would lose.
+var lostBySwap = append([]property{
 	{"partitions or children", "SELECT inhrelid::regclass::text FROM pg_inherits WHERE inhrelid = %[1]s OR inhparent = %[1]s " +
 		"UNION ALL SELECT relname::text FROM pg_class WHERE relkind = 'p' AND oid = %[1]s"},
 	{"triggers", "SELECT tgname FROM pg_trigger WHERE tgrelid = %[1]s AND NOT tgisinternal"},
-	{"rules", "SELECT rulename FROM pg_rewrite WHERE ev_class = %[1]s"},
 	{"foreign keys that tie it to a partitioned table or to one of another owner", "SELECT conname FROM pg_constraint JOIN pg_class c ON c.oid IN (conrelid, confrelid) " +
 		"WHERE contype = 'f' AND (conrelid = %[1]s OR confrelid = %[1]s) AND (relkind = 'p' OR c.oid = conrelid AND NOT pg_has_role(relowner, 'USAGE') " +
 		"OR c.oid = confrelid AND NOT has_any_column_privilege(c.oid, 'REFERENCES'))"},
+}, boundToTable...)
+
+// boundToTable lists those that no rebuild can give to another table either.
+var boundToTable = []property{
+	{"rules", "SELECT rulename FROM pg_rewrite WHERE ev_class = %[1]s"},
 	{"row security policies", "SELECT polname FROM pg_policy WHERE polrelid = %[1]s"},
 	{"publications", "SELECT prpubid::text FROM pg_publication_rel WHERE prrelid = %[1]s"},
 	{"privileges on single columns", "SELECT attname FROM pg_attribute WHERE attrelid = %[1]s AND attacl IS NOT NULL"},
@@ -46,28 +52,28 @@ func (writerSQL) CheckStaging(ctx context.Context, c sqlwrite.Conn, target sqlco
 
 // CreateStaging implements sqlwrite.Stager: with the target's owner, privileges and comment.
 func (writerSQL) CreateStaging(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table) error {
-	into, from := staging.Quoted(quotes), regclass(target)
 	return sqlwrite.WithTransaction(ctx, c, func() error {
-		if _, err := c.Exec(ctx, "CREATE TABLE IF NOT EXISTS "+into+" (LIKE "+target.Quoted(quotes)+" INCLUDING ALL)"); err != nil {
+		if _, err := c.Exec(ctx, "CREATE TABLE IF NOT EXISTS "+staging.Quoted(quotes)+" (LIKE "+target.Quoted(quotes)+" INCLUDING ALL)"); err != nil {
 			return err
 		}
-		rows, err := c.Query(ctx, "SELECT format('ALTER TABLE %s OWNER TO %I', "+sqltext.QuoteText(into)+", r.rolname) "+
-			"FROM pg_class c JOIN pg_roles r ON r.oid = c.relowner WHERE c.oid = "+from+" AND r.rolname <> current_user "+
-			"UNION ALL SELECT format('GRANT %s ON %s TO %s%s', x.privilege_type, "+sqltext.QuoteText(into)+", "+
-			"CASE WHEN x.grantee = 0 THEN 'PUBLIC' ELSE quote_ident(r.rolname) END, CASE WHEN x.is_grantable THEN ' WITH GRANT OPTION' ELSE '' END) "+
-			"FROM pg_class c CROSS JOIN LATERAL aclexplode(c.relacl) x LEFT JOIN pg_roles r ON r.oid = x.grantee "+
-			"WHERE c.oid = "+from+" AND x.grantee <> c.relowner "+
-			"UNION ALL SELECT format('COMMENT ON TABLE %s IS %L', "+sqltext.QuoteText(into)+", d) FROM obj_description("+from+", 'pg_class') d WHERE d IS NOT NULL")
+		statements, err := ownerStatements(ctx, c, target, staging)
 		if err != nil {
 			return err
 		}
-		for _, r := range rows {
-			if _, err := c.Exec(ctx, sqlconn.Text(r[0])); err != nil {
-				return err
-			}
-		}
-		return nil
+		return sqlwrite.ExecAll(ctx, c, statements...)
 	})
+}
+
+// ownerStatements returns those that give a table the owner, the privileges and the comment of a model.
+func ownerStatements(ctx context.Context, c sqlwrite.Conn, model, t sqlconn.Table) ([]string, error) {
+	into, from := t.Quoted(quotes), regclass(model)
+	return sqlconn.FirstColumn(c.Query(ctx, "SELECT format('ALTER TABLE %s OWNER TO %I', "+sqltext.QuoteText(into)+", r.rolname) "+
+		"FROM pg_class c JOIN pg_roles r ON r.oid = c.relowner WHERE c.oid = "+from+" AND r.rolname <> current_user "+
+		"UNION ALL SELECT format('GRANT %s ON %s TO %s%s', x.privilege_type, "+sqltext.QuoteText(into)+", "+
+		"CASE WHEN x.grantee = 0 THEN 'PUBLIC' ELSE quote_ident(r.rolname) END, CASE WHEN x.is_grantable THEN ' WITH GRANT OPTION' ELSE '' END) "+
+		"FROM pg_class c CROSS JOIN LATERAL aclexplode(c.relacl) x LEFT JOIN pg_roles r ON r.oid = x.grantee "+
+		"WHERE c.oid = "+from+" AND x.grantee <> c.relowner "+
+		"UNION ALL SELECT format('COMMENT ON TABLE %s IS %L', "+sqltext.QuoteText(into)+", d) FROM obj_description("+from+", 'pg_class') d WHERE d IS NOT NULL"))
 }
 
 // Swap implements sqlwrite.Stager, in one transaction.

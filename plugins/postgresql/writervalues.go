@@ -27,13 +27,16 @@ func (s *sender) prepareValues(names []string) {
 	for i, c := range s.columns {
 		if slices.Contains(s.Key, c.batchIndex) {
 			key = append(key, names[i])
-		} else {
+		} else if !c.identityAlways {
 			set = append(set, names[i]+" = EXCLUDED."+names[i])
 		}
 	}
+	if set == nil && s.whereSameIdentity() != "" {
+		set = []string{key[0] + " = EXCLUDED." + key[0]}
+	}
 	s.afterValues = " ON CONFLICT (" + strings.Join(key, ", ") + ") DO NOTHING"
 	if set != nil {
-		s.afterValues = " ON CONFLICT (" + strings.Join(key, ", ") + ") DO UPDATE SET " + strings.Join(set, ", ")
+		s.afterValues = " ON CONFLICT (" + strings.Join(key, ", ") + ") DO UPDATE SET " + strings.Join(set, ", ") + s.whereSameIdentity()
 	}
 }
 

@@ -113,6 +113,7 @@ func (h *Reader) Define(ctx context.Context) (*plugins.Definition, error) {
 	d := *source
 	d.ChangeKey = source.Key
 	d.Key, d.Indexes, d.ForeignKeys, d.Omitted = nil, nil, nil, nil
+	d.Checks, d.OtherIndexes, d.Options, d.Partitioning = nil, nil, "", ""
 	d.Columns = make([]plugins.ColumnDefinition, len(source.Columns)+len(historyColumns))
 	for i, c := range source.Columns {
 		d.Columns[i] = plugins.ColumnDefinition{Type: c.Type, Collation: c.Collation, Comment: c.Comment}

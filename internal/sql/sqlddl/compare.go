@@ -49,6 +49,9 @@ func sameList(a, b []string) bool { return slices.EqualFunc(a, b, strings.EqualF
 // a swap of tables changes them. A name that was taken has got a suffix.
 func MissingIndexes(want, have *Table) []plugins.Index {
 	missing, unused := slices.Clone(want.Indexes), slices.Clone(have.Indexes)
+	unused = slices.DeleteFunc(unused, func(index plugins.Index) bool { // a rule may have the columns of a plain index
+		return slices.ContainsFunc(want.Rules, func(r Rule) bool { return r.Kind != RuleCheck && r.Name == index.Name })
+	})
 	match := func(fits func(stored, designed string) bool) {
 		missing = slices.DeleteFunc(missing, func(index plugins.Index) bool {
 			i := slices.IndexFunc(unused, func(o plugins.Index) bool {

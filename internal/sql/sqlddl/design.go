@@ -30,6 +30,12 @@ type Request struct {
 	// IsNew says that the table is missing. Known is nil unless weft has created it.
 	IsNew bool
 	Known *Made
+	// CanRebuild says that the run replaces all rows, and may build the table anew. Rebuild says that the user asks for that.
+	CanRebuild, Rebuild bool
+	// KeepsOldRows says that rows which the source has deleted stay in the table.
+	KeepsOldRows bool
+	// Translate may be nil. It is called only between systems.
+	Translate Translator
 }
 
 // designer holds the state of Design.
@@ -47,13 +53,16 @@ type designer struct {
 // use if one of them is a Fail. query asks the target.
 func Design(ctx context.Context, query Query, dialect Dialect, r Request) (*Table, []plugins.Finding, error) {
 	d := &designer{Request: r, dialect: dialect, traits: dialect.Traits(), table: &Table{Name: r.Name, IsDeclared: r.Definition != nil}}
-	if err := d.adaptDefinition(ctx, query); err != nil {
-		return nil, nil, err
-	}
 	if d.nameColumns(); Failed(d.found) {
 		return d.table, d.found, nil
 	}
+	if err := d.adaptDefinition(ctx, query); err != nil {
+		return nil, nil, err
+	}
 	d.chooseKey()
+	if err := d.translate(ctx, query); err != nil {
+		return nil, nil, err
+	}
 	d.chooseTypes()
 	d.addAttributes()
 	if d.With(WithIndexes) {
@@ -62,6 +71,13 @@ func Design(ctx context.Context, query Query, dialect Dialect, r Request) (*Tabl
 	if d.With(WithForeignKeys) {
 		d.addForeignKeys()
 	}
+	if err := d.shape(ctx, query); err != nil {
+		return nil, nil, err
+	}
+	if err := d.addGenerated(ctx, query); err != nil {
+		return nil, nil, err
+	}
+	d.addRules()
 	d.reportOmitted()
 	return d.table, append(d.found, dialect.Fit(d.table)...), nil
 }
@@ -93,8 +109,16 @@ func (d *designer) adaptDefinition(ctx context.Context, query Query) error {
 	columns := make([]plugins.ColumnDefinition, len(d.Columns))
 	copy(columns, d.source.Columns)
 	d.source.Columns, d.sameSystem = columns, d.source.System == d.traits.System
+	d.table.IsExact = d.isExact()
+	if !d.table.IsExact {
+		d.source.Options, d.source.Partitioning = "", ""
+	}
+	if !d.sameSystem {
+		d.source.Checks, d.source.OtherIndexes = nil, nil
+	}
 	for i := range columns {
 		c := &columns[i]
+		d.keepAllowedRules(i)
 		if c.Default != nil && d.With(WithDefaults) {
 			c.Default = new(*c.Default)
 		} else {
@@ -102,6 +126,9 @@ func (d *designer) adaptDefinition(ctx context.Context, query Query) error {
 		}
 		if !d.sameSystem {
 			c.Type, c.Collation, d.source.Collation = "", "", ""
+		}
+		if !d.sameSystem && c.Default != nil {
+			c.Default.Expression = ""
 		}
 	}
 	adapter, ok := d.dialect.(Adapter)
@@ -183,6 +210,9 @@ func (d *designer) chooseKey() {
 			d.tryKey(index)
 		}
 	}
+	if t.IsExact && len(d.source.Key) == 0 && !d.KeepsOldRows { // the source has no primary key, so its copy gets none
+		t.Key, t.RowKey = nil, t.Key
+	}
 }
 
 // tryKey makes a unique index the primary key, unless the target cannot have that key.
@@ -245,9 +275,12 @@ func (d *designer) chooseTypes() {
 			}
 		case c.Source.Untyped && d.sameSystem:
 			c.Collation, c.IsGiven = declared.Collation, true
+		case declared.CustomType != nil:
+			c.Type, c.BaseType, c.Collation = declared.CustomType.Name, declared.Type, declared.Collation
+			c.IsGiven, c.IsCustom, c.CoversSource = true, true, isExact(c.Source)
 		case declared.Type != "":
 			c.Type, c.Collation, c.IsGiven = declared.Type, declared.Collation, true
-			c.CoversSource = isExact(c.Source)
+			c.IsCustom, c.CoversSource = !d.sameSystem, isExact(c.Source)
 		case narrower != "":
 			c.Type, c.CoversSource = narrower, true
 		default:
@@ -289,7 +322,10 @@ func (d *designer) addAttributes() {
 	var warnings groups
 	for i := range d.table.Columns {
 		c, declared := &d.table.Columns[i], d.source.Columns[i]
-		kind := d.dialect.Parse(c.Type).Kind
+		if c.IsCustom {
+			d.settle("type of column " + c.Source.Name)
+		}
+		kind := d.dialect.Parse(c.ValueType()).Kind
 		mayBeEmpty := c.Source.Kind == plugins.KindString || c.Source.Kind == plugins.KindBytes
 		c.NotNull = slices.Contains(d.table.Key, c.Name) || d.With(WithNotNull) && declared.NotNull && !(d.traits.EmptyIsNull && mayBeEmpty && !d.sameSystem)
 		if d.With(WithNotNull) && declared.NotNull && !c.NotNull {
@@ -311,18 +347,15 @@ func (d *designer) addAttributes() {
 
 // addDefault translates a default for a column of a kind. It returns what is lost.
 func (d *designer) addDefault(c *Column, kind plugins.Kind, def plugins.Default) (loss string) {
-	if !d.sameSystem {
-		def.Expression = ""
-		if def.UpdatesToNow {
-			def.UpdatesToNow, loss = false, "an update does not set the current time, as it does in the source"
-			if !def.IsNow && def.Literal == nil {
-				return loss
-			}
+	if !d.sameSystem && def.UpdatesToNow {
+		def.UpdatesToNow, loss = false, "an update does not set the current time, as it does in the source"
+		if def == (plugins.Default{}) {
+			return loss
 		}
 	}
 	isKeptDate := d.sameSystem && !c.IsOverridden && IsDateText(c.Source) // it may be a zero date
 	if def.Literal != nil && !isKeptDate {
-		def.Literal = convertLiteral(*def.Literal, c.Source, d.dialect.Parse(c.Type))
+		def.Literal = convertLiteral(*def.Literal, c.Source, d.dialect.Parse(c.ValueType()))
 	}
 	def.IsNow = def.IsNow && (def.Expression != "" || kind >= plugins.KindDate && kind <= plugins.KindTimestamp)
 	if def != (plugins.Default{}) {

@@ -64,7 +64,8 @@ type Dialect interface {
 // Adapter is a Dialect whose servers differ in their types or collations.
 type Adapter interface {
 	// Adapt removes the types, collations and expressions that the server lacks from a definition of the same system. It
-	// reports the types and collations.
+	// reports the types and collations. A custom type that stays gets the name by which the server prints it. Only
+	// the definition of an exact table has Options.
 	Adapt(ctx context.Context, query Query, d *plugins.Definition) ([]plugins.Finding, error)
 }
 
@@ -86,8 +87,10 @@ type Traits struct {
 	CountsCharacters bool
 	// IgnoresCase says that two columns cannot differ only in case.
 	IgnoresCase bool
-	// IndexNamesInSchema and ForeignKeyNamesInSchema say that such a name is unique in the schema, not only in its table.
-	IndexNamesInSchema, ForeignKeyNamesInSchema bool
+	// These say that such a name is unique in the schema, not only in its table.
+	IndexNamesInSchema, ForeignKeyNamesInSchema, CheckNamesInSchema bool
+	// MovesColumns says that Shaper.Adjust brings the columns into their order, so that no rebuild is needed for that.
+	MovesColumns bool
 	// EmptyIsNull says that a column of texts or bytes cannot be NOT NULL, because an empty value is NULL.
 	EmptyIsNull bool
 	// Transactional says that a transaction can hold DDL.
@@ -140,4 +143,6 @@ type Place struct {
 	CreateSchema string
 	// Denied says why the account cannot create the missing table, if that is known.
 	Denied error
+	// IsChild says that the table is a partition, or inherits from another one.
+	IsChild bool
 }

@@ -41,7 +41,7 @@ func NewMade(t *Table, r Request) *Made {
 			m.Overridden = append(m.Overridden, c.Name)
 		}
 		if c.Identity != nil { // the counter moves each day
-			m.Design.Columns[i].Identity = new(plugins.Identity)
+			m.Design.Columns[i].Identity = &plugins.Identity{IsAlways: c.Identity.IsAlways}
 		}
 	}
 	for i := range m.Design.ForeignKeys { // a restored source may have another name
@@ -53,7 +53,16 @@ func NewMade(t *Table, r Request) *Made {
 func (t *Table) clone() *Table {
 	c := *t
 	c.Columns, c.Indexes, c.ForeignKeys = slices.Clone(t.Columns), slices.Clone(t.Indexes), slices.Clone(t.ForeignKeys)
+	c.Rules = slices.Clone(t.Rules)
 	return &c
+}
+
+// design returns an empty table if none is stored. m may be nil.
+func (m *Made) design() *Table {
+	if m == nil || m.Design == nil {
+		return new(Table)
+	}
+	return m.Design
 }
 
 // Equal reports whether two values would be stored alike.
@@ -88,15 +97,48 @@ func (m *Made) withDesign(next *Made, have *Table) *Made {
 	}
 	old := *m
 	old.Design = next.Design.clone()
-	old.Design.Columns = nil
+	old.Design.Columns, old.Design.IsExact = nil, false
 	for _, stored := range have.Columns {
 		c := *cmp.Or(next.Design.Column(stored.Name), &Column{Name: stored.Name})
 		if _, isMade := m.Types[c.Name]; isMade {
 			c.Collation = collationOf(stored, c)
+			if stored.Generated == nil {
+				c.Generated = nil
+			}
 			old.Design.Columns = append(old.Design.Columns, c)
 		}
 	}
 	return &old
+}
+
+// setAsideMark begins the new name of a type, a collation or a function that could not be changed in place.
+const setAsideMark = "_weft_old_"
+
+// withoutSetAside forgets how weft has made the parts that still use such an object. So the run makes them again.
+func (m *Made) withoutSetAside(traits Traits, have *Table) *Made {
+	if !m.Design.IsExact {
+		return m
+	}
+	result := *m
+	result.Design = m.Design.clone()
+	for i := range result.Design.Columns {
+		c := &result.Design.Columns[i]
+		stored := *cmp.Or(have.Column(c.Name), new(Column))
+		if strings.Contains(stored.Type+stored.Collation+generationOf(stored), setAsideMark) {
+			c.Collation = unknown
+		}
+		if strings.Contains(stored.Default, setAsideMark) {
+			c.Default = unknown
+		}
+	}
+	for i, r := range m.Design.Rules {
+		if slices.ContainsFunc(have.Rules, func(stored Rule) bool {
+			return traits.IsNamed(have.Name.Name, stored.Name, r.Name) && strings.Contains(stored.Text, setAsideMark)
+		}) {
+			result.Design.Rules[i].Text = unknown
+		}
+	}
+	return &result
 }
 
 // collationOf returns the wanted collation, unless the stored column certainly has another one.
@@ -128,6 +170,10 @@ func (m *Made) OnTheWayTo(next *Made) *Made {
 		if variantOf(*was) != variantOf(*c) {
 			c.Collation = unknown
 		}
+		c.Attributes = agreed(was.Attributes, c.Attributes)
+		if was.Identity != nil && c.Identity != nil {
+			c.Identity = was.Identity
+		}
 	}
 	for _, was := range old.Columns { // it is stale only when it has lost its NOT NULL and its default
 		if t.Column(was.Name) == nil {
@@ -136,6 +182,11 @@ func (m *Made) OnTheWayTo(next *Made) *Made {
 		}
 	}
 	t.Comment, t.Collation = agreed(old.Comment, t.Comment), agreed(old.Collation, t.Collation)
+	t.Options, t.Partitioning = agreed(old.Options, t.Options), agreed(old.Partitioning, t.Partitioning)
+	if t.IsExact && !old.IsExact {
+		t.Options = unknown
+	}
+	t.Rules = append(t.Rules, without(old.Rules, t.Rules)...)
 	if !schemachange.SameNames(old.Key, t.Key) {
 		t.Key = []string{unknown}
 	}
@@ -144,19 +195,32 @@ func (m *Made) OnTheWayTo(next *Made) *Made {
 	return &both
 }
 
-// keepParts is for a run that changes only the columns. It may add indexes and foreign keys, and all else stays as it was.
+// keepParts is for a run that changes only the columns. It may add indexes and foreign keys, and drop the rules
+// that the source has lost. All else stays as it was.
 func (m *Made) keepParts(before *Made) {
 	old, t := before.Design, m.Design.clone()
 	for i := range t.Columns {
 		c := &t.Columns[i]
-		was := cmp.Or(old.Column(c.Name), &Column{Collation: c.Collation})
+		was := cmp.Or(old.Column(c.Name), &Column{Collation: c.Collation, Generated: c.Generated})
 		c.Collation, c.Identity = was.Collation, was.Identity
+		c.Generated, c.Attributes = was.Generated, was.Attributes
 		c.Default, c.Comment = was.Default, was.Comment
 		c.NotNull = c.NotNull && was.NotNull
 	}
 	t.Key, t.Comment, t.Collation = old.Key, old.Comment, old.Collation
 	t.Indexes = slices.Concat(old.Indexes, without(t.Indexes, old.Indexes))
 	t.ForeignKeys = slices.Concat(old.ForeignKeys, without(t.ForeignKeys, old.ForeignKeys))
+	if (&Settings{CreateWith: m.With}).WithRules() {
+		t.Rules = without(old.Rules, without(old.Rules, t.Rules))
+	} else {
+		t.Rules = old.Rules
+	}
+	if t.IsExact && t.Options != old.Options { // this run adds the new partitions, and a later one looks at the rest
+		t.Options = unknown + t.Options
+	} else {
+		t.Options = old.Options
+	}
+	t.IsExact, t.Partitioning, t.RowKey = old.IsExact, old.Partitioning, old.RowKey
 	m.Design, m.Key = t, before.Key
 	m.With = (&Settings{CreateWith: m.With}).Parts(before.With...)
 }
@@ -180,7 +244,18 @@ func variantOf(c Column) string {
 	if c.Identity != nil {
 		return strings.TrimSpace(c.Collation + " with a counter")
 	}
-	return c.Collation
+	return strings.TrimSpace(c.Collation + generationOf(c))
+}
+
+// generationOf describes how the server computes a column; "" if it does not.
+func generationOf(c Column) string {
+	switch {
+	case c.Generated == nil:
+		return ""
+	case c.Generated.IsStored:
+		return " generated as " + c.Generated.Expression + " and stored"
+	}
+	return " generated as " + c.Generated.Expression
 }
 
 // IsNamed reports whether an index or a foreign key of a table was designed under a name. That name may have been taken.
@@ -188,9 +263,10 @@ func (t Traits) IsNamed(table, stored, designed string) bool {
 	return strings.EqualFold(stored, designed) || strings.EqualFold(stored, t.OtherName(table, designed))
 }
 
-// HasPart reports whether weft has made the index or the foreign key with a name. m may be nil.
+// HasPart reports whether weft has made the index, the rule or the foreign key with a name. m may be nil.
 func (m *Made) HasPart(t Traits, table, name string) bool {
 	return m != nil && m.Design != nil &&
 		(slices.ContainsFunc(m.Design.Indexes, func(x plugins.Index) bool { return t.IsNamed(table, name, x.Name) }) ||
+			slices.ContainsFunc(m.Design.Rules, func(r Rule) bool { return t.IsNamed(table, name, r.Name) }) ||
 			slices.ContainsFunc(m.Design.ForeignKeys, func(k plugins.ForeignKey) bool { return t.IsNamed(table, name, k.Name) }))
 }

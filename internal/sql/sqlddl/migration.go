@@ -18,6 +18,8 @@ type Migration struct {
 	// LostIndexes and LostKeys name the parts of weft's that the source has dropped or changed. They go before the rows.
 	LostIndexes []string `json:"lost_indexes,omitempty"`
 	LostKeys    []string `json:"lost_keys,omitempty"`
+	// LostRules go before the rows for the same reason.
+	LostRules []Rule `json:"lost_rules,omitempty"`
 
 	// Before and After are what weft has made before and after the run; nil in a table of the user.
 	Before *Made `json:"-"`
@@ -36,7 +38,7 @@ func Migrate(d Dialect, r schemachange.Request, have *Table, known, next *Made) 
 		r.Have.Columns[i].NotNull = c.NotNull && c.Identity == nil // a counter keeps it
 	}
 	if known != nil {
-		m.Before = known.withDesign(next, have)
+		m.Before = known.withDesign(next, have).withoutSetAside(d.Traits(), have)
 		r.Made = m.Before.outline(next.Design, have)
 	}
 	if m.Plan, err = schemachange.Make(r); err != nil || known == nil {
@@ -45,7 +47,7 @@ func Migrate(d Dialect, r schemachange.Request, have *Table, known, next *Made) 
 	m.Made = &schemachange.Table{Columns: slices.DeleteFunc(m.Made.Columns, func(c schemachange.Column) bool { return !c.IsStale })} // After has the others
 	if r.Policy == ChangeIgnore && !r.Rebuild {
 		m.Before, m.After = known, known
-		return m, nil
+		return m, refuseOtherGeneration(r, known.design(), next.Design, have)
 	}
 	m.After = new(*next)
 	m.After.Types = maps.Clone(next.Types)
@@ -55,10 +57,44 @@ func Migrate(d Dialect, r schemachange.Request, have *Table, known, next *Made) 
 	m.FollowsParts = r.Rebuild || r.CanRebuild && r.HasAllRows && r.IsDeclared && r.Policy != ChangeFail
 	if !m.FollowsParts { // what this run leaves undone is left to one that replaces all rows
 		m.After.keepParts(m.Before)
-		return m, nil
+		m.compareRules()
+		return m, refuseOtherGeneration(r, m.Before.Design, next.Design, have)
 	}
+	m.compareRules()
 	m.compareParts(d.Traits(), have)
 	return m, nil
+}
+
+// refuseOtherGeneration stops a run that cannot rebuild, if the table computes a column differently from its source.
+func refuseOtherGeneration(r schemachange.Request, old, next, have *Table) error {
+	for _, c := range next.Columns {
+		was, stored := old.Column(c.Name), have.Column(c.Name)
+		if was != nil && was.Generated != nil && stored != nil && stored.Generated != nil && generationOf(*was) != generationOf(c) {
+			return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema,
+				Err:  fmt.Errorf("the source no longer fits %s: the table computes column %q, and the source has other values there", r.Name, c.Name),
+				Hint: "make it a plain column in the target, or let a sync or a copy with --replace build the table anew"}
+		}
+	}
+	return nil
+}
+
+func (m *Migration) compareRules() {
+	old, next := m.Before.Design, m.After.Design
+	m.LostRules = without(old.Rules, next.Rules)
+	for _, r := range m.LostRules {
+		m.texts = append(m.texts, r.String()+" is dropped")
+	}
+	for _, r := range without(next.Rules, old.Rules) {
+		m.texts = append(m.texts, r.String()+" is new")
+	}
+}
+
+// RebuildBecause makes the run build the table anew. It does nothing without a reason.
+func (m *Migration) RebuildBecause(why string) {
+	if why != "" {
+		m.texts = append(m.texts, why)
+		m.WhyRebuilt = cmp.Or(m.WhyRebuilt, why)
+	}
 }
 
 func outlineOf(t *Table) *schemachange.Table {
@@ -113,6 +149,9 @@ func (m *Migration) compareParts(traits Traits, have *Table) {
 		if isNew && c.Identity != nil {
 			say(true, "column %q has a counter", c.Name)
 		}
+		if isNew && c.BaseType != "" { // it may refuse the NULL of the old rows
+			say(true, "column %q has a domain", c.Name)
+		}
 		if c.Default != was.Default && (!isNew || traits.DefaultsInCreate) {
 			say(traits.DefaultsInCreate, "the default of column %q changes", c.Name)
 		}
@@ -122,6 +161,18 @@ func (m *Migration) compareParts(traits Traits, have *Table) {
 		if c.Comment != was.Comment && !isNew {
 			say(false, "the comment of column %q changes", c.Name)
 		}
+		if !isNew && (c.isAlways() != was.isAlways() || c.Attributes != was.Attributes && old.IsExact) {
+			say(false, "the attributes of column %q change", c.Name)
+		}
+	}
+	switch {
+	case next.IsExact && !old.IsExact:
+		say(false, "the table gets the exact form of its source")
+	case next.IsExact && (old.Options != next.Options || old.Partitioning != next.Partitioning):
+		say(false, "the names, the options or the partitions of the table change")
+	}
+	if next.IsExact && !traits.MovesColumns && !have.HasOrderOf(next) {
+		say(true, "the columns have another order in the source")
 	}
 	if old.Comment != next.Comment || old.Collation != next.Collation {
 		say(false, "the comment or the collation of the table changes")
@@ -163,11 +214,12 @@ func ColumnChanges(d Dialect, steps []schemachange.Step, want, have *Table) (cha
 				next.NotNull = false
 			case schemachange.Retire:
 				next.NotNull, next.Default, next.Rest = false, "", ""
+				next.Type, next.BaseType, next.Generated = old.ValueType(), "", nil // a domain may refuse NULL
 			case schemachange.Drop:
 				dropped = append(dropped, *old)
 			}
 		}
-		if next.Type != old.Type || next.NotNull != old.NotNull || next.Default != old.Default {
+		if next.Type != old.Type || next.NotNull != old.NotNull || next.Default != old.Default || next.Generated != old.Generated {
 			changes = append(changes, Change{Old: old, New: next})
 		}
 	}
@@ -191,7 +243,10 @@ func AttributeChanges(old, want, have *Table) (changes []Change) {
 			change.Old = new(*stored)
 			change.Old.Comment, change.New.Comment = was.Comment, c.Comment // not each Dialect inspects comments
 		}
-		if change.New.NotNull != stored.NotNull || change.New.Default != stored.Default || c.Comment != was.Comment {
+		if c.Identity != nil && stored.Identity != nil && c.isAlways() != stored.isAlways() && (c.isAlways() || was.isAlways()) {
+			change.New.Identity = &plugins.Identity{IsAlways: c.isAlways()}
+		}
+		if change.New.NotNull != stored.NotNull || change.New.Default != stored.Default || c.Comment != was.Comment || change.New.Identity != stored.Identity {
 			changes = append(changes, change)
 		}
 	}

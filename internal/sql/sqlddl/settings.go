@@ -62,9 +62,16 @@ func (s *Settings) With(part string) bool {
 	return slices.Contains(s.CreateWith, withAll) || slices.Contains(s.CreateWith, WithSchema)
 }
 
+// WithRules reports whether createWith asks for all parts, and so for checks, other indexes, generated columns and custom types.
+func (s *Settings) WithRules() bool {
+	return !slices.ContainsFunc(tableParts, func(part string) bool { return !s.With(part) })
+}
+
+var tableParts = []string{WithKey, WithNotNull, WithComments, WithIndexes, WithDefaults, WithIdentity, WithForeignKeys}
+
 // Parts returns all parts that createWith asks for, and these further ones.
 func (s *Settings) Parts(more ...string) []string {
-	all := []string{WithKey, WithNotNull, WithComments, WithIndexes, WithDefaults, WithIdentity, WithForeignKeys, WithSchema, WithGrants}
+	all := append(slices.Clone(tableParts), WithSchema, WithGrants)
 	return slices.DeleteFunc(all, func(part string) bool { return !s.With(part) && !slices.Contains(more, part) })
 }
 

@@ -1,6 +1,7 @@
 package sqlddl
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -25,6 +26,26 @@ type Table struct {
 	Parents map[string][2]string `json:"parents,omitempty"`
 	// IsDeclared says that a design comes from a catalogue, and not from the columns of a file or a query.
 	IsDeclared bool `json:"declared,omitempty"`
+	// Rules follow the rows, so Dialect.Create leaves them out.
+	Rules []Rule `json:"rules,omitempty"`
+
+	// IsExact says that the table gets the whole form of its source. Only then the following fields are set.
+	IsExact bool `json:"exact,omitempty"`
+	// Options and Partitioning are those of plugins.Definition, as Shaper.Shape has left them.
+	Options      string `json:"options,omitempty"`
+	Partitioning string `json:"partitioning,omitempty"`
+	// RowKey has the unique columns by which a sync finds the rows of a table without a primary key.
+	RowKey []string `json:"row_key,omitempty"`
+	// KeepsOldRows tells Shaper.Shape that the table keeps rows that the source has deleted.
+	KeepsOldRows bool `json:"-"`
+}
+
+// IdentifyingKey returns the primary key, or the unique columns that stand for it.
+func (t *Table) IdentifyingKey() []string {
+	if len(t.Key) > 0 {
+		return t.Key
+	}
+	return t.RowKey
 }
 
 // Column is a column of a Table.
@@ -38,6 +59,14 @@ type Column struct {
 	// Default is the SQL after DEFAULT.
 	Default  string            `json:"default,omitempty"`
 	Identity *plugins.Identity `json:"identity,omitempty"`
+	// Generated is set if the server computes the column. Default is then empty.
+	Generated *plugins.Generated `json:"generated,omitempty"`
+	// IsCustom says that the database defines the type, or that it is translated. Later runs keep it so.
+	IsCustom bool `json:"custom,omitempty"`
+	// BaseType is the type on which a domain is based.
+	BaseType string `json:"base_type,omitempty"`
+	// Attributes are further words of the source for an exact table.
+	Attributes string `json:"attributes,omitempty"`
 	// Source is the reader's column, for Dialect.Fit.
 	Source plugins.Column `json:"-"`
 	// IsGiven says that the job or the source has declared the type, so that Dialect.Fit must keep it.
@@ -49,6 +78,11 @@ type Column struct {
 	// Rest is a note of Dialect.Inspect for Dialect.Alter, such as attributes that a change must repeat.
 	Rest string `json:"-"`
 }
+
+// ValueType returns the type that tells the Kind and the limits of the values.
+func (c Column) ValueType() string { return cmp.Or(c.BaseType, c.Type) }
+
+func (c Column) isAlways() bool { return c.Identity != nil && c.Identity.IsAlways }
 
 // Column finds a column by its exact name, or else ignoring case; nil if there is none.
 func (t *Table) Column(name string) *Column {
@@ -83,7 +117,7 @@ func IndexColumns(names []string) (columns []plugins.IndexColumn) {
 type Change struct {
 	// Old is the column as Dialect.Inspect has read it; nil if it is added.
 	Old *Column
-	// New is a copy of Old with a wider Type or without NotNull. If the source has lost the column, Default and Rest are
-	// empty, too.
+	// New is a copy of Old with a wider Type or without NotNull. If the source has lost the column, Default, Generated
+	// and Rest are empty, too.
 	New Column
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -130,6 +131,9 @@ func (s SQL) mergeDefinition(all, next *TableDefinition) {
 		if c.Type != other.Type || c.Collation != other.Collation || all.Product != next.Product {
 			c.Type, c.Collation = "", ""
 		}
+		if !reflect.DeepEqual(c.CustomType, other.CustomType) {
+			c.CustomType = nil
+		}
 		if !reflect.DeepEqual(c.Default, other.Default) {
 			c.Default = nil
 		}
@@ -141,6 +145,7 @@ func (s SQL) mergeDefinition(all, next *TableDefinition) {
 func (j Job) project(whole *TableDefinition, columns []plugins.Column) *plugins.Definition {
 	if whole.Repeats != "" {
 		whole.dropUniqueness()
+		whole.dropRules()
 	}
 	d := whole.Definition
 	d.Columns = make([]plugins.ColumnDefinition, len(columns))
@@ -156,7 +161,7 @@ func (j Job) project(whole *TableDefinition, columns []plugins.Column) *plugins.
 		}
 		c := whole.Declared[at]
 		if _, isRepeated := delivered[c.Name]; isRepeated {
-			c.Identity = nil
+			c.Identity, c.Attributes = nil, ""
 		} else {
 			delivered[c.Name] = columns[i].Name
 			d.Omitted = append(d.Omitted, c.Omitted...)
@@ -181,7 +186,21 @@ func (j Job) project(whole *TableDefinition, columns []plugins.Column) *plugins.
 		}
 	}
 	projectKeys(&d, delivered)
+	for _, c := range whole.Declared {
+		if delivered[c.Name] != c.Name {
+			schemachange.DropRulesOf(&d, c.Name)
+		}
+	}
 	return &d
+}
+
+// dropRules removes all that holds only for the rows of one table.
+func (d *TableDefinition) dropRules() {
+	d.Checks, d.Options, d.Partitioning = nil, "", ""
+	d.OtherIndexes = slices.DeleteFunc(d.OtherIndexes, func(index plugins.OtherIndex) bool { return index.Unique || index.IsConstraint })
+	for i := range d.Declared {
+		d.Declared[i].Generated, d.Declared[i].Attributes = nil, ""
+	}
 }
 
 // dropUniqueness turns the keys into plain indexes.

@@ -63,7 +63,7 @@ func (w *counterWork) warn(table sqlconn.Table, column, why string) {
 // planCounters finds the work of opCounters.
 func (m *Mapper) planCounters(ctx context.Context, s Catalogue, source []sqlconn.Counter) (work counterWork, _ error) {
 	p, err := m.tablePlan()
-	if err != nil || !m.movesCounters() || p != nil && p.Creates {
+	if err != nil || !m.movesCounters() || p != nil && p.Creates && !p.isExact() { // an exact table may share a sequence
 		return work, err
 	}
 	cr, isOwn := m.creatorOn(s), p != nil && p.Made != nil

@@ -25,6 +25,8 @@ type tablePlan struct {
 	Creates       bool `json:"creates,omitempty"`
 	Alters        bool `json:"alters,omitempty"`
 	CreatesSchema bool `json:"creates_schema,omitempty"`
+	// Vacates says that a partition which the source has detached still has the name of the missing table.
+	Vacates bool `json:"vacates,omitempty"`
 	// Known is what weft has made of the table before the run, and Made that after it. Both are nil in a table of the user.
 	Known *sqlddl.Made `json:"known,omitempty"`
 	Made  *sqlddl.Made `json:"mark,omitempty"`
@@ -107,6 +109,13 @@ func (m *Mapper) planTable(ctx context.Context, source []plugins.Column, listed 
 		return expectedTable{}, nil, err
 	}
 	place, err := cr.locate(ctx, m.Target)
+	vacate := ""
+	if err == nil {
+		vacate, err = cr.vacateStatement(ctx, place)
+	}
+	if vacate != "" {
+		place.Identity = ""
+	}
 	isMissing := place.Identity == ""
 	var known *sqlddl.Made
 	if err == nil {
@@ -128,12 +137,16 @@ func (m *Mapper) planTable(ctx context.Context, source []plugins.Column, listed 
 	m.keepChoices(known, source)
 	request := sqlddl.Request{Settings: m.Config.Settings, Name: m.Target, Columns: source, Definition: m.Setup.Definition,
 		Listed: listed, KeepsNames: m.Config.Names == sqlddl.NamesKeep, ManyTables: m.Setup.Table != "", NeedsKey: m.Config.Writes() != Insert || m.Config.Syncs(), UpdateKey: m.Config.updateKey,
-		IsNew: isMissing, Known: known}
+		IsNew: isMissing, Known: known, CanRebuild: m.canRebuild(), Rebuild: m.Setup.Migration.Rebuild,
+		KeepsOldRows: m.Config.Syncs() && !m.Config.Sync.Removes() || m.Config.Writes() != Insert && isMissing}
 	design, found, err := sqlddl.Design(ctx, cr.conn.Query, cr.dialect, request)
 	if err != nil || sqlddl.Failed(found) {
 		return expectedTable{}, found, m.System.WrapError("design table "+m.Target.String(), err)
 	}
-	p := &tablePlan{Design: design, Creates: isMissing, Known: known}
+	p := &tablePlan{Design: design, Creates: isMissing, Known: known, Vacates: vacate != ""}
+	if p.Vacates {
+		p.statements = []string{vacate}
+	}
 	t := expectedTable{}
 	for _, c := range design.Columns {
 		t.names = append(t.names, c.Name)
@@ -150,15 +163,22 @@ func (m *Mapper) planTable(ctx context.Context, source []plugins.Column, listed 
 		found = m.noteForeignTable() // the others concern a table that weft would create
 	}
 	for _, c := range design.Columns {
-		if t.Table == nil || p.Made == nil || !c.CoversSource || p.Made.Types[c.Name] != c.Type {
+		if t.Table == nil || p.Made == nil || p.Made.Types[c.Name] != c.Type {
 			continue
 		}
-		if i := columnIndex(t.Columns, c.Name); i >= 0 && sqlddl.Covers(t.Columns[i].Column, cr.dialect.Parse(c.Type)) {
-			t.Columns[i].coversSource = true
+		if i := columnIndex(t.Columns, c.Name); i >= 0 {
+			t.Columns[i].coversSource = c.CoversSource && sqlddl.Covers(t.Columns[i].Column, cr.dialect.Parse(c.ValueType()))
+			t.Columns[i].hasSourceDomain = c.BaseType != ""
 		}
 	}
 	m.plan = p
 	return t, append(found, more...), err
+}
+
+// canRebuild reports whether the run may build its table anew without being asked.
+func (m *Mapper) canRebuild() bool {
+	follows := m.Config.SchemaChange != sqlddl.ChangeFail && m.Config.SchemaChange != sqlddl.ChangeIgnore
+	return follows && m.Config.Staging() && m.System.Rebuilder != nil && m.Setup.Migration.HasAllRows
 }
 
 // noteUnusedDesign reports the settings of created tables in a job that neither creates nor changes one.
@@ -205,8 +225,10 @@ func (cr creator) planCreation(ctx context.Context, p *tablePlan, place sqlddl.P
 			created.Columns[i].Identity = &plugins.Identity{}
 		}
 	}
-	p.statements = slices.Concat(p.statements, cr.createStatements(design, created.Indexes), cr.laterStatements(design, created))
-	return cr.designedTable(design), found, nil
+	p.statements = append(p.statements, cr.createStatements(design, created.Indexes)...)
+	err = cr.planAdjustments(ctx, p)
+	p.statements = append(p.statements, cr.laterStatements(p, created)...)
+	return cr.designedTable(design), found, err
 }
 
 // designedTable describes a table that does not exist yet.
@@ -215,8 +237,8 @@ func (cr creator) designedTable(design *sqlddl.Table) *Table {
 	for _, c := range design.Columns {
 		t.Columns = append(t.Columns, expectedColumn(cr.dialect, c))
 	}
-	if len(design.Key) > 0 {
-		t.Keys = [][]string{design.Key}
+	if key := design.IdentifyingKey(); len(key) > 0 {
+		t.Keys = [][]string{key}
 	}
 	return t
 }
@@ -240,9 +262,9 @@ func (cr creator) checkOtherSpelling(ctx context.Context) []plugins.Finding {
 }
 
 func expectedColumn(d sqlddl.Dialect, c sqlddl.Column) TargetColumn {
-	column := d.Parse(c.Type)
+	column := d.Parse(c.ValueType())
 	column.Name, column.SourceType, column.Nullable = c.Name, c.Type, !c.NotNull
-	return TargetColumn{Column: column, Optional: !c.NotNull}
+	return TargetColumn{Column: column, Optional: !c.NotNull, Generated: c.Generated != nil}
 }
 
 // notWritten is the planned type of a source column that schemaChange ignore leaves out.

@@ -112,7 +112,12 @@ func (cr creator) createStatements(design *sqlddl.Table, indexes []plugins.Index
 // createTable first assumes that all is as the plan has found it, which saves a look into the catalogue.
 func (cr creator) createTable(ctx context.Context, p *tablePlan) error {
 	isFirst := !p.CreatesSchema
-	return cr.repeatAfterConflict(ctx, func() error {
+	err := cr.repeatAfterConflict(ctx, func() error {
+		if p.Vacates {
+			if err := cr.vacate(ctx); err != nil {
+				return err
+			}
+		}
 		if !isFirst {
 			return cr.createIfMissing(ctx, p)
 		}
@@ -122,6 +127,10 @@ func (cr creator) createTable(ctx context.Context, p *tablePlan) error {
 		p.hasIndexes = err == nil && len(early) == len(p.Design.Indexes)
 		return err
 	})
+	if err != nil {
+		return err
+	}
+	return cr.repeatAfterConflict(ctx, func() error { return cr.adjustBeforeRows(ctx, p) })
 }
 
 func (cr creator) createIfMissing(ctx context.Context, p *tablePlan) error {
@@ -171,9 +180,13 @@ const (
 )
 
 // laterStatements returns what follows the load into a table, for weft plan.
-func (cr creator) laterStatements(design, have *sqlddl.Table) (list []string) {
+func (cr creator) laterStatements(p *tablePlan, have *sqlddl.Table) (list []string) {
+	design := p.Design
 	if indexes := sqlddl.MissingIndexes(design, have); len(indexes) > 0 {
 		list = cr.dialect.AddIndexes(design, indexes)
+	}
+	for _, r := range have.MissingRules(cr.dialect.Traits(), p.rules()) {
+		list = append(list, cr.dialect.(sqlddl.RuleKeeper).AddRule(design, r)...)
 	}
 	list = append(list, cr.dialect.AfterLoad(sqlddl.Counters(design, have), 0)...)
 	keys := slices.DeleteFunc(cr.expectedForeignKeys(design), func(k plugins.ForeignKey) bool { return !have.Lacks(k) })
@@ -197,7 +210,7 @@ func (m *Mapper) tableOps(ctx context.Context, units []plugins.Manifest) (comple
 	if !p.Creates && !m.Config.Staging() || p.ComparedKey != nil {
 		rows = 0 // the server keeps the statistics of a table in use
 	}
-	if t := p.Design; p.followsParts() && p.changesTable() ||
+	if t := p.Design; p.followsParts() && p.changesTable() || len(p.rules()) > 0 || p.isExact() ||
 		len(t.Indexes) > 0 && !p.hasIndexes || len(t.ForeignKeys) > 0 && m.Setup.Table == "" || len(cr.dialect.AfterLoad(t, rows)) > 0 {
 		complete = []plugins.Op{{Do: opComplete, Label: "complete the indexes, counters and statistics of " + m.Target.String(), IsLong: true,
 			Data: fmt.Appendf(nil, `{"rows":%d}`, rows)}}
@@ -226,14 +239,14 @@ func (cr creator) applyTableOp(ctx context.Context, do string, rows int64) error
 	if err != nil {
 		return err
 	}
-	if err := cr.repeatAfterConflict(ctx, func() error { return cr.completeTable(ctx, design, rows) }); err != nil || cr.Setup.Table != "" {
+	if err := cr.repeatAfterConflict(ctx, func() error { return cr.completeTable(ctx, p, design, rows) }); err != nil || cr.Setup.Table != "" {
 		return err
 	}
 	return cr.addForeignKeys(ctx, p.Design, cr.expectedForeignKeys(p.Design))
 }
 
-// completeTable adds the missing indexes, sets the counters and collects statistics.
-func (cr creator) completeTable(ctx context.Context, design *sqlddl.Table, rows int64) error {
+// completeTable adds the missing indexes and rules of a design, sets the counters and collects statistics.
+func (cr creator) completeTable(ctx context.Context, p *tablePlan, design *sqlddl.Table, rows int64) error {
 	have, err := cr.inspect(ctx, cr.Target)
 	if err != nil {
 		return err
@@ -244,13 +257,22 @@ func (cr creator) completeTable(ctx context.Context, design *sqlddl.Table, rows 
 	if err != nil && cr.dialect.IsNameTaken(err) {
 		err = cr.addIndexesSingly(ctx, design)
 	}
+	if err == nil {
+		err = cr.addRules(ctx, have, p.rules())
+	}
+	if err == nil {
+		err = cr.adjustAfterRows(ctx, p)
+	}
+	if err == nil && p.isExact() { // a column may have got its counter just now
+		have, err = cr.inspect(ctx, cr.Target)
+	}
 	if err != nil {
 		return err
 	}
 	return cr.setCounters(ctx, cr.conn, cr.dialect.AfterLoad(sqlddl.Counters(design, have), rows)...)
 }
 
-// addIndexesSingly gives another name to each index whose name is taken.
+// addIndexesSingly finds a name for each index whose own is taken.
 func (cr creator) addIndexesSingly(ctx context.Context, design *sqlddl.Table) error {
 	for taken := ""; ; {
 		have, err := cr.inspect(ctx, cr.Target) // another run may have taken the name for this very index
@@ -262,18 +284,18 @@ func (cr creator) addIndexesSingly(ctx context.Context, design *sqlddl.Table) er
 			return nil
 		}
 		index := missing[0]
-		isRenamed := index.Name == taken
-		if isRenamed {
-			index.Name = cr.dialect.Traits().OtherName(cr.Target.Name, taken)
+		isSecondTry := index.Name == taken
+		if isSecondTry {
+			if index.Name, err = cr.findFreeName(ctx, taken); err != nil {
+				return err
+			}
 		}
 		err = execEach(ctx, cr.conn, cr.dialect.AddIndexes(design, []plugins.Index{index}))
-		switch {
-		case err != nil && (isRenamed || !cr.dialect.IsNameTaken(err)):
+		if err != nil && (isSecondTry || !cr.dialect.IsNameTaken(err)) {
 			return err
-		case err != nil:
+		}
+		if err != nil {
 			taken = index.Name
-		case isRenamed:
-			cr.Setup.Log.Warn("the name of an index is taken", "table", cr.Target.String(), "index", taken, "name", index.Name)
 		}
 	}
 }

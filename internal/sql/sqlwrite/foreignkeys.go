@@ -194,9 +194,23 @@ func (cr creator) missingForeignKeys(ctx context.Context, keys []plugins.Foreign
 		case k.References == nil:
 			cr.Setup.Log.Warn("a foreign key is not copied: the table that it refers to has no such unique key", "table", cr.Target.String(), "key", k.Name,
 				"refers", k.Table, "hint", "add key and indexes to createWith")
+		case joinsCustomTypeToText(have, other, k):
+			cr.Setup.Log.Warn("a foreign key is not copied: one of its tables has text in place of the type of the source", "table", cr.Target.String(), "key", k.Name,
+				"refers", k.Table, "hint", "--rebuild gives that table the type")
 		default:
 			missing = append(missing, k)
 		}
 	}
 	return missing, nil
+}
+
+// joinsCustomTypeToText reports whether one side of a key has a type such as an enum, and the other one has stayed text.
+func joinsCustomTypeToText(child, parent *sqlddl.Table, k plugins.ForeignKey) bool {
+	isUnfit := func(a, b *sqlddl.Column) bool { return a.IsCustom && b.Type == "text" }
+	for i, name := range k.Columns {
+		if from, to := child.Column(name), parent.Column(k.References[i]); isUnfit(to, from) || isUnfit(from, to) && !strings.HasSuffix(from.Type, "citext") {
+			return true
+		}
+	}
+	return false
 }

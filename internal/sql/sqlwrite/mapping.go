@@ -55,6 +55,9 @@ func (m Mapping) Map(source []plugins.Column) ([]plugins.Column, []plugins.Findi
 			from = c
 			from.Nullable = source[i].Nullable
 		}
+		if m.Columns[at].hasSourceDomain && !c.Nullable {
+			from.Nullable = false
+		}
 		converter, err := plugins.NewConverter(from, c, m.Zone)
 		if err != nil {
 			return nil, nil, err

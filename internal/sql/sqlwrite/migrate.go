@@ -62,7 +62,12 @@ func (w *Writer) alterTable(ctx context.Context, cr creator, p *tablePlan, made 
 	}
 	changes, dropped := sqlddl.ColumnChanges(cr.dialect, p.Migration.Steps, p.Design, have)
 	touched := touchedColumns(changes, dropped)
-	var statements []string
+	statements := cr.dropRuleStatements(have, p.Migration.LostRules)
+	for _, r := range p.Migration.LostRules {
+		if r.Kind != sqlddl.RuleCheck {
+			touched = append(touched, r.Columns...)
+		}
+	}
 	for _, index := range cr.lostIndexes(p, have) {
 		statements = append(statements, cr.dialect.DropIndex(have, index))
 		touched = append(touched, index.Columns[0].Name)
@@ -84,7 +89,16 @@ func (w *Writer) alterTable(ctx context.Context, cr creator, p *tablePlan, made 
 	if made == nil {
 		return cr.execTogether(ctx, statements, nil)
 	}
-	return cr.createdList().setAfter(ctx, statements, made)
+	if !p.followsParts() { // made will be final, so the next run would not look again
+		err = cr.adjustBeforeRows(ctx, p)
+	}
+	if err == nil {
+		err = cr.createdList().setAfter(ctx, statements, made)
+	}
+	if err != nil || !p.followsParts() {
+		return err
+	}
+	return cr.adjustBeforeRows(ctx, p)
 }
 
 // tightenTable gives the columns the attributes that the source has changed. None is worth a failed run.

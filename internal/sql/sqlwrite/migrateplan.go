@@ -35,6 +35,13 @@ func (cr creator) planChanges(ctx context.Context, p *tablePlan, next *sqlddl.Ma
 		}
 	}
 	p.Migration, p.Known, p.Made = &m, m.Before, m.After
+	if p.followsParts() && p.isExact() && !p.rebuilds() && p.changesTable() {
+		why, err := cr.dialect.(sqlddl.Shaper).WhyRebuilt(ctx, cr.conn.Query, p.Known.Design, p.Design)
+		if err != nil {
+			return nil, nil, cr.System.WrapError("look up table "+cr.Target.String(), err)
+		}
+		m.RebuildBecause(why)
+	}
 	for _, name := range m.Ignored { // it is treated like a column that the server computes
 		t.Columns = append(t.Columns, ignoredColumn(name))
 		found = append(found, sqlddl.Warning("", "column %q is not written: the table lacks it, and schemaChange is ignore", name))
@@ -54,7 +61,7 @@ func (cr creator) planChanges(ctx context.Context, p *tablePlan, next *sqlddl.Ma
 		p.statements = cr.createStatements(p.Design, nil)
 		return cr.designedTable(p.Design), found, nil
 	}
-	return t, found, cr.planAlter(p, t, have)
+	return t, found, cr.planAlter(ctx, p, t, have)
 }
 
 // refuseTakenColumns keeps a new column of the source from overwriting the values of the user's column of that name.
@@ -89,6 +96,7 @@ func (cr creator) keepChosenTypes(p *tablePlan, have *sqlddl.Table) {
 		}
 		if !sqlddl.SameType(old.Type, c.Type) && !cr.dialect.Covers(old.Type, c.Type) && cr.dialect.Parse(c.Type).Kind != plugins.KindJSON {
 			p.Design.Columns[i].Type, p.Design.Columns[i].Collation = old.Type, old.Collation
+			p.Design.Columns[i].BaseType = old.BaseType
 		}
 	}
 }
@@ -131,23 +139,33 @@ func (cr creator) alterStatements(have *sqlddl.Table, changes []sqlddl.Change, d
 			return nil, err
 		}
 	}
+	for _, c := range slices.Backward(dropped) { // a generated column holds the columns that it reads
+		if c.Generated != nil {
+			list = append(list, cr.dialect.DropColumn(have, c)...)
+		}
+	}
 	for _, c := range dropped {
-		list = append(list, cr.dialect.DropColumn(have, c)...)
+		if c.Generated == nil {
+			list = append(list, cr.dialect.DropColumn(have, c)...)
+		}
 	}
 	return list, nil
 }
 
 // planAlter lists the statements that change a table in place, and applies them to t.
-func (cr creator) planAlter(p *tablePlan, t *Table, have *sqlddl.Table) error {
+func (cr creator) planAlter(ctx context.Context, p *tablePlan, t *Table, have *sqlddl.Table) error {
+	p.statements = append(p.statements, cr.dropRuleStatements(have, p.Migration.LostRules)...)
+	for _, r := range p.Migration.LostRules {
+		stored, _ := have.StoredRule(cr.dialect.Traits(), r)
+		cr.forgetIndex(t, have, stored.Name)
+		have.Rules = slices.DeleteFunc(have.Rules, func(other sqlddl.Rule) bool { return other.Name == stored.Name })
+	}
 	for _, name := range p.Migration.LostKeys {
 		p.statements = append(p.statements, cr.dialect.DropForeignKey(cr.Target, name))
 	}
 	for _, index := range cr.lostIndexes(p, have) {
 		p.statements = append(p.statements, cr.dialect.DropIndex(have, index))
-		have.Indexes = slices.DeleteFunc(have.Indexes, func(other plugins.Index) bool { return other.Name == index.Name })
-		t.Keys = slices.DeleteFunc(t.Keys, func(key []string) bool {
-			return index.Unique && slices.Equal(key, sqlddl.ColumnsOf(index)) && !slices.Equal(key, have.Key)
-		})
+		cr.forgetIndex(t, have, index.Name)
 	}
 	changes, dropped := sqlddl.ColumnChanges(cr.dialect, p.Migration.Steps, p.Design, have)
 	statements, err := cr.alterStatements(have, changes, dropped)
@@ -169,10 +187,24 @@ func (cr creator) planAlter(p *tablePlan, t *Table, have *sqlddl.Table) error {
 	if p.Alters {
 		t.CheckColumns = nil // an account that may alter the table may write it
 	}
-	if p.Made != nil {
-		p.statements = append(p.statements, cr.laterStatements(p.Design, have)...)
+	if p.Made != nil && err == nil {
+		err = cr.planAdjustments(ctx, p)
+		p.statements = append(p.statements, cr.laterStatements(p, have)...)
 	}
 	return err
+}
+
+// forgetIndex removes an index that the run drops from both descriptions of the table.
+func (cr creator) forgetIndex(t *Table, have *sqlddl.Table, name string) {
+	i := slices.IndexFunc(have.Indexes, func(index plugins.Index) bool { return index.Name == name })
+	if i < 0 {
+		return
+	}
+	index := have.Indexes[i]
+	have.Indexes = slices.Delete(have.Indexes, i, i+1)
+	t.Keys = slices.DeleteFunc(t.Keys, func(key []string) bool {
+		return index.Unique && slices.Equal(key, sqlddl.ColumnsOf(index)) && !slices.Equal(key, have.Key)
+	})
 }
 
 // lostIndexes returns the indexes of a table that go before the rows. MySQL names the index that it makes for a foreign

@@ -53,6 +53,15 @@ type Rebuild struct {
 // Touched names the columns that get another type, or are dropped.
 func (r *Rebuild) Touched() []string { return touchedColumns(r.Changes, r.Dropped) }
 
+// computes reports whether the rebuilt table computes a column.
+func (r *Rebuild) computes(name string) bool {
+	stored, _ := r.rows.old.Column(name)
+	if i := slices.IndexFunc(r.Changes, func(c sqlddl.Change) bool { return c.New.Name == cmp.Or(stored.Name, name) }); i >= 0 {
+		return r.Changes[i].New.Generated != nil
+	}
+	return stored.Generated
+}
+
 // NeedsOldRows reports whether Fill reads the old table.
 func (r *Rebuild) NeedsOldRows() bool { return len(r.rows.columns) > 0 || r.rows.staying > 0 }
 
@@ -66,7 +75,7 @@ func (r *Rebuild) Confirm(ctx context.Context) error {
 	return r.writer.requireOwnRow(ctx, r.writer.session)
 }
 
-// IsOwn reports whether weft has made the index or the foreign key with a name.
+// IsOwn reports whether weft has made the index, the rule or the foreign key with a name.
 func (r *Rebuild) IsOwn(name string) bool {
 	w := r.writer
 	traits := w.System.DDL(w.session).Traits()
@@ -127,14 +136,15 @@ func (w *Writer) createDesignedStaging(ctx context.Context, s Session) error {
 	if place, err := cr.locate(ctx, w.LoadTable()); err != nil || place.Identity != "" {
 		return err
 	}
-	t := &sqlddl.Table{Name: w.LoadTable(), Collation: design.Collation, Key: design.Key, Columns: slices.Clone(design.Columns)}
+	t := &sqlddl.Table{Name: w.LoadTable(), Collation: design.Collation, Key: design.IdentifyingKey(), Columns: slices.Clone(design.Columns)}
 	for i := range t.Columns {
 		t.Columns[i].Identity, t.Columns[i].Comment = nil, ""
 	}
 	return cr.execTogether(ctx, cr.dialect.Create(t), nil)
 }
 
-// unlinkForRebuild drops the foreign keys that would hold the old table. It refuses a loss first, so that nothing changes then.
+// unlinkForRebuild drops the foreign keys that would hold the old table, and the rules that the source has lost. It refuses
+// a loss first, so that nothing changes then.
 func (w *Writer) unlinkForRebuild(ctx context.Context) error {
 	rebuilder := w.System.Rebuilder
 	if rebuilder.FindLoss != nil {
@@ -158,7 +168,12 @@ func (w *Writer) unlinkForRebuild(ctx context.Context) error {
 			return err
 		}
 	}
-	return w.patiently(ctx, func() error { return w.dropLinks(ctx, slices.Concat(own, foreign)) })
+	return w.patiently(ctx, func() error {
+		if err := w.dropLinks(ctx, slices.Concat(own, foreign)); err != nil {
+			return err
+		}
+		return w.creatorOn(w.session).dropRules(ctx, w.plan.Migration.LostRules)
+	})
 }
 
 // rebuild gives the target its new design and the staged rows. The staging table goes last, and so shows that all is done.

@@ -210,7 +210,7 @@ func (r *Rebuild) Fill(ctx context.Context, into, old string) error {
 	w, k := r.writer, r.rows
 	var from, to []string // a column of the user's table may differ in case
 	for _, c := range k.staged.Columns {
-		if stored, _ := k.old.Column(c.Name); !stored.Generated {
+		if stored, _ := k.old.Column(c.Name); !r.computes(c.Name) {
 			from = append(from, w.System.Quote(c.Name))
 			to = append(to, w.System.Quote(cmp.Or(stored.Name, c.Name)))
 		}

@@ -142,7 +142,7 @@ func (r *Rebuild) stayingQuery(old string, emptied []string) (columns []string, 
 	}
 	for _, c := range w.plan.Design.Columns {
 		stored, isOld := k.old.Column(c.Name)
-		if stored.Generated {
+		if r.computes(c.Name) {
 			continue
 		}
 		name, value := w.System.Quote(cmp.Or(stored.Name, c.Name)), "NULL"

@@ -34,14 +34,16 @@ func (w *Writer) mayRefill() bool { return w.Config.Staging() && w.System.Refill
 // replaceRows gives the target the rows of the staging table. A run with one table keeps the old rows if a foreign key
 // would not hold.
 func (w *Writer) replaceRows(ctx context.Context, s Session) error {
-	if p, err := w.tablePlan(); err != nil {
+	p, err := w.tablePlan()
+	if err != nil {
 		return err
-	} else if p.rebuilds() {
+	}
+	if p.rebuilds() {
 		return w.rebuild(ctx, s)
 	}
 	staging, replaced := w.stagingTables()
-	isLinked, err := false, error(nil)
-	if w.mayRefill() {
+	isLinked := w.mayRefill() && w.creatorOn(s).staysInPlace(p)
+	if w.mayRefill() && !isLinked {
 		isLinked, err = w.System.Refiller.IsLinked(ctx, s, w.Target)
 	}
 	if finder, ok := w.System.Refiller.(ViewFinder); ok && err == nil && !isLinked {

@@ -27,9 +27,18 @@ func (w *Writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 // prepareTable creates or changes the table, as the plan says.
 func (w *Writer) prepareTable(ctx context.Context) error {
 	p, err := w.tablePlan()
-	if err != nil || p == nil || !p.changesTable() {
+	if err != nil || p == nil {
 		return err
 	}
+	if p.changesTable() {
+		if err := w.changeTable(ctx, p); err != nil {
+			return err
+		}
+	}
+	return w.ddlError("change table "+w.Target.String(), w.liftNotValid(ctx, p))
+}
+
+func (w *Writer) changeTable(ctx context.Context, p *tablePlan) error {
 	cr, err := w.connectCreator(ctx)
 	if err != nil {
 		return err

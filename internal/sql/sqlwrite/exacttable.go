@@ -1,0 +1,170 @@
+package sqlwrite
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+)
+
+// This file runs the steps that give a table the exact form and the names of its source.
+
+// isExact reports whether the run gives a table of weft's the exact form of its source. p may be nil.
+func (p *tablePlan) isExact() bool {
+	return p != nil && p.Design.IsExact && p.Made != nil && p.Made.Design != nil && p.Made.Design.IsExact
+}
+
+// isPartitioned reports whether weft has given the table partitions. p may be nil.
+func (p *tablePlan) isPartitioned() bool { return p.isExact() && p.Design.Partitioning != "" }
+
+// staysInPlace reports whether the table must be refilled. A swap would lose its partitions, its options, or an object that needs it.
+// Where the names of checks are unique in a schema, it would lose these names too. p may be nil.
+func (cr creator) staysInPlace(p *tablePlan) bool {
+	if p == nil || p.Creates {
+		return p.isPartitioned()
+	}
+	isCheck := func(r sqlddl.Rule) bool { return r.Kind == sqlddl.RuleCheck }
+	return p.isExact() || cr.dialect.Traits().CheckNamesInSchema && slices.ContainsFunc(p.rules(), isCheck)
+}
+
+func (cr creator) adjustments(ctx context.Context, p *tablePlan, isLoaded bool) ([]sqlddl.Adjustment, error) {
+	if !p.isExact() || cr.Config.SchemaChange == sqlddl.ChangeIgnore && !p.Creates {
+		return nil, nil
+	}
+	old := new(sqlddl.Table)
+	if p.Known != nil && p.Known.Design != nil {
+		old = p.Known.Design
+	}
+	return cr.dialect.(sqlddl.Shaper).Adjust(ctx, cr.conn.Query, old, p.Design, isLoaded)
+}
+
+// planAdjustments lists the statements that precede the rows, for weft plan.
+func (cr creator) planAdjustments(ctx context.Context, p *tablePlan) error {
+	if !p.changesTable() {
+		return nil
+	}
+	list, err := cr.adjustments(ctx, p, false)
+	for _, a := range list {
+		p.statements = append(p.statements, a.Statements...)
+	}
+	return cr.System.WrapError("look up table "+cr.Target.String(), err)
+}
+
+// adjustBeforeRows gives the table what its rows need, such as partitions.
+func (cr creator) adjustBeforeRows(ctx context.Context, p *tablePlan) error {
+	list, err := cr.adjustments(ctx, p, false)
+	for _, a := range list {
+		if err := cr.execTogether(ctx, a.Statements, nil); err != nil {
+			return fmt.Errorf("%s: %w", a.What, err)
+		}
+	}
+	return err
+}
+
+// adjustAfterRows gives the table all else. The next run tries again what the server refuses.
+func (cr creator) adjustAfterRows(ctx context.Context, p *tablePlan) error {
+	list, err := cr.adjustments(ctx, p, true)
+	for _, a := range list {
+		err := cr.patiently(ctx, func() error {
+			if _, err := cr.freeName(ctx, a.Name); err != nil {
+				return err
+			}
+			return cr.repeatAfterRace(ctx, func() error { return cr.execTogether(ctx, a.Statements, nil) })
+		})
+		if err != nil && !cr.isPermanent(err) {
+			return err
+		}
+		if err != nil {
+			cr.Setup.Log.Warn(fmt.Sprintf("table %s does not get %s: %s", cr.Target, a.What, cr.whyRefused(err)), "hint", "each run tries that again")
+		}
+	}
+	return err
+}
+
+// repeatAfterRace runs a step once more if another table has just created the same object, such as a shared sequence.
+func (cr creator) repeatAfterRace(ctx context.Context, step func() error) error {
+	if err := step(); err == nil || ctx.Err() != nil || !cr.System.IsCreateConflict(err) {
+		return err
+	}
+	return step()
+}
+
+// findFreeName returns the name under which the table can get an index whose name is taken.
+func (cr creator) findFreeName(ctx context.Context, taken string) (string, error) {
+	isFreed, err := cr.freeName(ctx, taken)
+	if isFreed || err != nil {
+		return taken, err
+	}
+	name := cr.dialect.Traits().OtherName(cr.Target.Name, taken)
+	cr.Setup.Log.Warn("the name of an index is taken", "table", cr.Target.String(), "index", taken, "name", name)
+	return name, nil
+}
+
+// freeName takes a name away from an index or a sequence that weft has given another table. In the source that name is
+// unique too, so the other table has been renamed there, or has lost the index. It gets the name by which weft still knows it.
+func (cr creator) freeName(ctx context.Context, name string) (isFreed bool, _ error) {
+	renamer, canRename := cr.dialect.(sqlddl.Renamer)
+	source, traits := cr.Setup.Definition, cr.dialect.Traits()
+	if !canRename || name == "" || source == nil || source.System != traits.System || source.Name != cr.Target.Name {
+		return false, nil
+	}
+	taken := sqlconn.Table{Schema: cr.Target.Schema, Name: name}
+	holder, isImplied, err := renamer.FindHolder(ctx, cr.conn.Query, taken)
+	if err != nil || holder == "" {
+		return false, err
+	}
+	made, err := cr.madeOfOther(ctx, sqlconn.Table{Schema: cr.Target.Schema, Name: holder})
+	if err != nil || made == nil || !isImplied && !made.HasPart(traits, holder, name) {
+		return false, err
+	}
+	_, err = cr.conn.Exec(ctx, renamer.Rename(taken, traits.OtherName(holder, name)))
+	if err != nil && cr.isPermanent(err) { // the caller meets the name again
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// madeOfOther returns what weft has made of another table; nil if that is the user's.
+func (cr creator) madeOfOther(ctx context.Context, t sqlconn.Table) (*sqlddl.Made, error) {
+	other := *cr.Mapper
+	other.Target, other.plan = t, nil
+	cr.Mapper = &other
+	place, err := cr.locate(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	return cr.createdList().madeOf(ctx, place.Identity)
+}
+
+// vacateStatement returns the statement that frees the name of the target, if weft has made a partition of that name which
+// the source has detached; otherwise "". The rows of that partition belong to the run of its parent, which drops it.
+func (cr creator) vacateStatement(ctx context.Context, place sqlddl.Place) (string, error) {
+	vacator, ok := cr.dialect.(sqlddl.Vacator)
+	if !ok || !place.IsChild || cr.Setup.Definition == nil {
+		return "", nil
+	}
+	root, statement, err := vacator.Vacate(ctx, cr.conn.Query, cr.Target, cr.Setup.Definition)
+	if err != nil || statement == "" {
+		return "", cr.System.WrapError("look up table "+cr.Target.String(), err)
+	}
+	made, err := cr.madeOfOther(ctx, root)
+	if err != nil || made == nil || made.Design == nil || !made.Design.IsExact {
+		return "", err
+	}
+	return statement, nil
+}
+
+// vacate runs the result of vacateStatement, if the partition is still there.
+func (cr creator) vacate(ctx context.Context) error {
+	place, err := cr.locate(ctx, cr.Target)
+	if err != nil {
+		return err
+	}
+	statement, err := cr.vacateStatement(ctx, place)
+	if statement != "" {
+		_, err = cr.conn.Exec(ctx, statement)
+	}
+	return err
+}

@@ -1,0 +1,162 @@
+package postgresql
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// The partitions of an exact table follow its source. A new one precedes the rows. A lost one is dropped when the run has
+// deleted its rows, so the guard against mass deletes covers it. If rows must move between partitions, the table is built anew.
+
+// detachedPrefix begins the name of a lost partition that has given its own name to a table.
+const detachedPrefix = "_weft_detached_"
+
+func findPartition(list []partition, name sqlconn.Table) partition {
+	return findOne(list, func(p partition) bool { return p.table() == name })
+}
+
+func keysOfPartitions(list []partition) (keys []string) {
+	for _, p := range list {
+		keys = append(keys, p.Partitioning)
+	}
+	return keys
+}
+
+func (p partition) parentIn(t *sqlddl.Table) sqlconn.Table {
+	if p.Parent == nil {
+		return t.Name
+	}
+	return sqlconn.Table{Schema: p.Parent[0], Name: p.Parent[1]}
+}
+
+func hasRows(ctx context.Context, query sqlddl.Query, t sqlconn.Table, condition string) (bool, error) {
+	rows, err := query(ctx, "SELECT 1 FROM "+t.Quoted(quotes)+" WHERE "+condition+" LIMIT 1")
+	return len(rows) > 0, err
+}
+
+// whyRepartitioned names a partition of a design that cannot be added beside the rows of the table; "" if there is none.
+func whyRepartitioned(ctx context.Context, query sqlddl.Query, have *printedTable, design *sqlddl.Table) (string, error) {
+	wanted := decode[tableForm](design.Options).Partitions
+	rivals := slices.DeleteFunc(slices.Clone(have.Partitions), func(p partition) bool {
+		return p.Bound != "DEFAULT" && findPartition(wanted, p.table()).Name != ""
+	})
+	for _, p := range wanted {
+		if stored := findPartition(have.Partitions, p.table()); stored.Name != "" {
+			if stored.Bound != p.Bound || stored.Partitioning != p.Partitioning || !slices.Equal(stored.Parent, p.Parent) {
+				return "partition " + p.Name + " has other bounds in the source", nil
+			}
+			continue
+		}
+		partitioning := pick(p.Parent == nil, design.Partitioning, findPartition(wanted, p.parentIn(design)).Partitioning)
+		for _, rival := range rivals {
+			if !slices.Equal(rival.Parent, p.Parent) {
+				continue
+			}
+			isInTheWay, err := hasRows(ctx, query, rival.table(), conditionOf(partitioning, p.Bound))
+			if isInTheWay || isRefusal(err) {
+				return fmt.Sprintf("rows of partition %s may belong to the new partition %s", rival.Name, p.Name), nil
+			}
+			if err != nil {
+				return "", err
+			}
+		}
+	}
+	return "", nil
+}
+
+var rangeOfValues = lazyregexp.New(`^FOR VALUES FROM (\(.*\)) TO (\(.*\))$`)
+
+// conditionOf selects at least the rows that a partition takes.
+func conditionOf(partitioning, bound string) string {
+	key := partitioning[strings.IndexByte(partitioning, '('):]
+	if strings.Contains(key, " COLLATE ") || strings.Contains(key, "_ops") || strings.Contains(bound, "NULL") || strings.Count(bound, "VALUE") > 1 {
+		return "true"
+	}
+	if ends := rangeOfValues().FindStringSubmatch(bound); ends != nil {
+		return key + " >= " + ends[1] + " AND " + key + " < " + ends[2]
+	}
+	if list, isList := strings.CutPrefix(bound, "FOR VALUES IN "); isList {
+		return key + " IN " + list
+	}
+	return "true"
+}
+
+// adjustPartitions drops the empty partitions that weft has made and the source has lost, and adds the new ones.
+func adjustPartitions(ctx context.Context, query sqlddl.Query, have *printedTable, old, next *sqlddl.Table) (list []sqlddl.Adjustment, _ error) {
+	wanted, made := decode[tableForm](next.Options).Partitions, decode[tableForm](old.Options).Partitions
+	isUnfinished := strings.HasPrefix(old.Options, "?")
+	for _, p := range slices.Backward(have.Partitions) {
+		isOwn := isUnfinished || findPartition(made, p.table()).Name != "" || strings.HasPrefix(p.Name, detachedPrefix)
+		if !isOwn || findPartition(wanted, p.table()).Name != "" {
+			continue
+		}
+		isFilled, err := hasRows(ctx, query, p.table(), "true")
+		if err != nil && sqlState(err) != undefinedTable { // the run of a table with its name may have renamed it
+			return nil, err
+		}
+		if name := p.table().Quoted(quotes); !isFilled && err == nil { // the first two statements prove that it is still an empty partition
+			list = append(list, sqlddl.Adjustment{What: "rid of partition " + p.Name, Statements: []string{
+				"ALTER TABLE " + p.parentIn(next).Quoted(quotes) + " DETACH PARTITION " + name, "ALTER TABLE " + name + " ADD CHECK (false)", "DROP TABLE " + name}})
+		}
+	}
+	for _, p := range wanted {
+		if findPartition(have.Partitions, p.table()).Name != "" || have.Columns != nil && have.Partitioning == "" {
+			continue
+		}
+		statements, err := addPartition(ctx, query, p, p.parentIn(next))
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, sqlddl.Adjustment{What: "partition " + p.Name, Statements: statements})
+	}
+	return list, nil
+}
+
+// addPartition attaches a table that weft has created under that name, as the source has done. The table of a user stays apart.
+func addPartition(ctx context.Context, query sqlddl.Query, p partition, parent sqlconn.Table) ([]string, error) {
+	name, list := p.table().Quoted(quotes), sqlconn.Table{Schema: p.Schema, Name: sqlwrite.CreatedTable}
+	row, err := sqlconn.FirstRow(query(ctx, "SELECT "+regclass(p.table())+" IS NOT NULL AND "+regclass(list)+" IS NOT NULL, "+
+		"EXISTS (SELECT FROM pg_namespace WHERE nspname = "+sqltext.QuoteText(p.Schema)+")"))
+	var isOwn, hasSchema bool
+	if sqlconn.Scan(row, &isOwn, &hasSchema); isOwn {
+		isOwn, err = hasRows(ctx, query, list, "name = "+sqltext.QuoteText(p.Name)+" AND identity = "+regclass(p.table())+"::oid::text")
+	}
+	if isOwn {
+		return []string{"ALTER TABLE " + parent.Quoted(quotes) + " ATTACH PARTITION " + name + " " + p.Bound,
+			"DELETE FROM " + list.Quoted(quotes) + " WHERE name = " + sqltext.QuoteText(p.Name)}, nil
+	}
+	create := strings.TrimSpace("CREATE TABLE " + name + " PARTITION OF " + parent.Quoted(quotes) + " " + p.Bound + " " + p.Partitioning)
+	return pick(hasSchema, []string{create}, []string{"CREATE SCHEMA IF NOT EXISTS " + quote(p.Schema), create}), err
+}
+
+var _ sqlddl.Vacator = ddl{}
+
+// Vacate implements sqlddl.Vacator.
+func (d ddl) Vacate(ctx context.Context, query sqlddl.Query, name sqlconn.Table, source *plugins.Definition) (root sqlconn.Table, statement string, _ error) {
+	if source.System != d.Traits().System || source.Name != name.Name || source.Options == "" || decode[tableForm](source.Options).IsPartition {
+		return root, "", nil
+	}
+	row, err := sqlconn.FirstRow(query(ctx, "WITH RECURSIVE above (id, depth) AS (SELECT "+regclass(name)+"::oid, 0 "+
+		"UNION ALL SELECT inhparent, depth + 1 FROM pg_inherits JOIN above ON inhrelid = id) SELECT nspname, relname, "+regclass(name)+"::oid "+
+		"FROM above JOIN pg_class c ON c.oid = id JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind = 'p' AND depth > 0 ORDER BY depth DESC LIMIT 1"))
+	if row == nil {
+		return root, "", err
+	}
+	var id string
+	sqlconn.Scan(row, &root.Schema, &root.Name, &id)
+	indexes, err := readIndexes(ctx, query, name)
+	var statements []string
+	for i, index := range indexes {
+		statements = append(statements, d.Rename(sqlconn.Table{Schema: name.Schema, Name: index.Name}, fmt.Sprint(detachedPrefix, id, "_", i)))
+	}
+	return root, strings.Join(append(statements, d.Rename(name, detachedPrefix+id)), "; "), err
+}
