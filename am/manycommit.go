@@ -11,18 +11,21 @@ import (
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// commit adds the foreign keys between the tables, confirms the log range, and drops the targets of vanished tables.
+// commit adds the foreign keys and the objects that need the tables, confirms the log range, and drops the targets of
+// vanished tables.
 func (l *manyTables) commit(ctx context.Context) sched.Event {
 	m, runs := l.m, &l.m.tables
 	keys := group.ForeignKeys{Spec: m.o.Spec, Registry: m.o.Registry, Log: m.o.Log, Host: host{m}, TableOf: l.tableOf}
 	if runs.summary.succeeded < len(runs.summary.tables) {
 		if runs.halted == "" {
 			l.commitSucceeded(ctx, keys)
+			_ = l.copyObjects(ctx, sqlschema.AfterRows) // the run reports the failure of its tables
 		}
 		return sched.CommitFailed{Failure: runs.failure(m.o.Run, m.o.Spec)}
 	}
@@ -42,6 +45,9 @@ func (l *manyTables) commit(ctx context.Context) sched.Event {
 			continue
 		}
 		failed, failures = append(failed, table.Name), append(failures, why)
+	}
+	if err := l.copyObjects(ctx, sqlschema.AfterRows); err != nil {
+		return sched.CommitFailed{Failure: step.FailureOf(err)}
 	}
 	m.findLacks(ctx, func() (copies []catalogues.Copy) {
 		for _, one := range m.o.Spec.ForTables(runs.list.Tables) {
@@ -63,6 +69,9 @@ func (l *manyTables) commit(ctx context.Context) sched.Event {
 	}
 	if err == nil {
 		err = l.vanished.prune(ctx, runs.list.Tables)
+	}
+	if err == nil && len(l.vanished.staleTargets().DroppedTables) > 0 { // they no longer hold their types and schemas
+		err = l.copyObjects(ctx, sqlschema.AfterRows)
 	}
 	if err != nil {
 		return sched.CommitFailed{Failure: step.FailureOf(err)}

@@ -17,6 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
+	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
@@ -36,13 +37,21 @@ func (l *manyTables) findTables(ctx context.Context) (_ *tableList, err error) {
 	if err := l.findUnfinished(ctx, t); err != nil {
 		return nil, err
 	}
-	return t, l.vanished.retire(ctx, t.list.Tables)
+	if err := l.vanished.retire(ctx, t.list.Tables); err != nil {
+		return nil, err
+	}
+	return t, l.beginObjects(ctx, t.list.Tables)
 }
 
 func (l *manyTables) tablesOfFeed(t *tableList) []job.Table { return t.list.Tables }
 
 // arrange begins the snapshot of all tables, and orders them by their foreign keys.
 func (l *manyTables) arrange(ctx context.Context, t *tableList) error {
+	if l.m.feed.IsSync() && len(t.waiting) > 0 { // the log range may have a member that an enum has got meanwhile
+		if err := l.copyObjects(ctx, sqlschema.BeforeRows); err != nil {
+			return err
+		}
+	}
 	if err := l.prepareConsistency(ctx, t, l.m.stored); err != nil {
 		return err
 	}

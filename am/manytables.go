@@ -7,15 +7,18 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/internal/tablerun"
 	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/am/schemacopy"
 	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/am/tracker"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
+	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -25,6 +28,8 @@ type manyTables struct {
 	m        *Master
 	catalog  tables.Options
 	vanished vanishedTables
+	// objects is set when the tables are known, if the job copies the schema.
+	objects atomic.Pointer[schemacopy.Copier]
 	// writerOf is plugins.Setup.WriterOf. It is set before the first table is planned.
 	writerOf func(schema, table string) plugins.Config
 	// isUnchanged has the tables that have needed no slot. No foreign key begins or ends at them.
@@ -63,6 +68,11 @@ func (l *manyTables) configure(t *tableRun, o *tablerun.Options) {
 func (l *manyTables) runTable(ctx context.Context, t *tableRun) (_ *job.Result, err error) {
 	m, run := l.m, t.run
 	m.timeline.noteTable(run.Spec.TableName(), nil)
+	if t.replans > 0 { // the source has changed, and the table may need a new type
+		if err := l.copyObjects(ctx, sqlschema.BeforeRows); err != nil {
+			return nil, err
+		}
+	}
 	if err := l.createFolder(ctx, t); err != nil {
 		return nil, err
 	}

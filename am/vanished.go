@@ -9,14 +9,22 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/internal/step"
+	"github.com/weft-hadoop/weft/am/schemacopy"
 	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// LastSearch lets the rounds of a repeated run share a search for vanished tables. The zero value is ready.
+// LastSearch lets the rounds of a repeated run share a search for vanished tables, and a comparison of the objects beside
+// the tables. The zero value is ready.
 type LastSearch struct {
+	vanished lastVanished
+	objects  schemacopy.Memory
+}
+
+// lastVanished is the result of a search for vanished tables.
+type lastVanished struct {
 	expires time.Time
 	sources []string
 	stale   []job.StaleTable
@@ -42,7 +50,7 @@ const searchStep = "look for tables that have vanished from the source"
 // retire precedes the plans of all tables, because the foreign keys of a vanished table would refuse their
 // deletes. Only a run that prunes depends on its success.
 func (v *vanishedTables) retire(ctx context.Context, list []job.Table) error {
-	last, sources := cmp.Or(v.last, new(LastSearch)), tables.SourceNames(list)
+	last, sources := &cmp.Or(v.last, new(LastSearch)).vanished, tables.SourceNames(list)
 	if time.Now().Before(last.expires) && slices.Equal(last.sources, sources) {
 		v.setStale(job.StaleTargets{StaleTables: last.stale})
 		return nil
@@ -60,7 +68,7 @@ func (v *vanishedTables) retire(ctx context.Context, list []job.Table) error {
 		}
 		if err == nil {
 			expires := began.Add(max(searchInterval, searchPause*time.Since(began)))
-			*last = LastSearch{expires: expires, sources: sources, stale: v.staleTargets().StaleTables}
+			*last = lastVanished{expires: expires, sources: sources, stale: v.staleTargets().StaleTables}
 		}
 		return err
 	}
@@ -106,7 +114,7 @@ func (v *vanishedTables) prune(ctx context.Context, list []job.Table) error {
 		return nil
 	}
 	if v.last != nil {
-		*v.last = LastSearch{}
+		v.last.vanished = lastVanished{}
 	}
 	var found []tables.Vanished
 	failure := retry.Insist(ctx, v.Log, step.PlanDeadline, searchStep, func(ctx context.Context) (err error) {

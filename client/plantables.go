@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/am/schemacopy"
 	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -60,12 +61,24 @@ func (op *operation) planTables(ctx context.Context, spec, open *job.Spec, l tab
 	}
 	if l.pattern == "" {
 		all.Lacks = op.lacks(ctx, open, copies...)
+		op.planObjects(ctx, open, l.tables, all)
 		all.StaleTargets, err = op.planVanished(ctx, open, l.tables)
 	}
 	if err != nil && all.ExitCode == errcode.ExitOK { // otherwise the tables say more
 		return nil, err
 	}
 	return all, nil
+}
+
+// planObjects adds the statements for the objects beside the tables. As in a run, they are not worth a failure.
+func (op *operation) planObjects(ctx context.Context, open *job.Spec, list []job.Table, into *Plan) {
+	ctx, cancel := context.WithTimeout(ctx, time.Duration(open.Setting.Timeout.Call))
+	defer cancel()
+	var err error
+	into.DDL, err = schemacopy.Statements(ctx, schemacopy.Options(op.catalogueOptions(op.Pooled(open))), list)
+	if err != nil {
+		op.Log.Warn("the plan lacks the objects beside the tables: "+err.Error(), "subject", "schema")
+	}
 }
 
 // planVanished says what a run would do with the targets of vanished tables. As there, only --prune needs an answer.

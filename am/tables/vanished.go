@@ -104,7 +104,7 @@ type vanishedSearch struct {
 	servers tablesync.Servers
 }
 
-// FindVanished looks at weft's other tables in the schemas that a run writes. It needs no earlier run, and changes
+// FindVanished looks at weft's other tables in the schemas that a run writes, or would write. It needs no earlier run, and changes
 // nothing. It asks the source only if there are such tables.
 func FindVanished(ctx context.Context, o Options, list []job.Table) (found []Vanished, _ error) {
 	if o.Spec.Dialect != plugins.DialectNative {
@@ -113,7 +113,12 @@ func FindVanished(ctx context.Context, o Options, list []job.Table) (found []Van
 	s := &vanishedSearch{Options: o, source: &catalogue{list: func(schema string) ([]plugins.Table, error) {
 		return o.Spec.ListTables(ctx, o.Registry, o.Run, schema, o.Log)
 	}}}
-	for _, p := range placesOf(o, list) {
+	places := placesOf(o, list)
+	deserted, err := desertedPlaces(ctx, o, places)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range append(places, deserted...) {
 		var others []plugins.KeptTable
 		err := p.withKeeper(func(keeper plugins.TableKeeper) (err error) {
 			others, err = keeper.KeptTables(ctx, func(table string) bool { return p.written[strings.ToLower(table)] })

@@ -27,6 +27,11 @@ func (p *shownPlan) printTables(b *strings.Builder) {
 				isExact: r.Grade != "FAIL"})
 		}
 	}
+	if len(p.DDL) > 0 {
+		b.WriteString("\nstatements for the other objects:\n")
+	}
+	writeStatements(b, p.DDL)
+	statements += len(p.DDL)
 	fmt.Fprintf(b, "\n%s with about %d rows, %s", phrase.Plural(len(p.Tables), "table"), rows, phrase.Plural(statements, "statement"))
 	if failed > 0 {
 		fmt.Fprintf(b, "; %d cannot be moved", failed)

@@ -3,17 +3,18 @@ package cli
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // schemaLabels begin the lines about changed definitions. Each has the width of the labels around it.
-type schemaLabels struct{ altered, rebuilt, dropped, stale string }
+type schemaLabels struct{ created, altered, rebuilt, dropped, stale string }
 
 var (
-	doneLabels    = schemaLabels{"altered    ", "rebuilt    ", "dropped    ", "stale      "}
-	plannedLabels = schemaLabels{"alters      ", "rebuilds    ", "drops       ", "stale       "}
+	doneLabels    = schemaLabels{"created    ", "altered    ", "rebuilt    ", "dropped    ", "stale      "}
+	plannedLabels = schemaLabels{"creates     ", "alters      ", "rebuilds    ", "drops       ", "stale       "}
 )
 
 // writeSchemaReport prints a line for each changed table, and one for all that is stale. advice ends that line.
@@ -31,9 +32,21 @@ func writeSchemaReport(b *strings.Builder, r job.SchemaReport, labels schemaLabe
 	if len(r.DroppedTables) > 0 {
 		fmt.Fprintf(b, "%s%s\n", labels.dropped, escapeLineFeeds(strings.Join(r.DroppedTables, ", ")))
 	}
+	writeObjects := func(label string, names []string) {
+		if len(names) > 0 {
+			fmt.Fprintf(b, "%s%s\n", label, escapeLineFeeds(r.SomeObjects(names)))
+		}
+	}
+	writeObjects(labels.created, r.Objects.Created)
+	writeObjects(labels.altered, r.Objects.Altered)
+	writeObjects(labels.dropped, r.Objects.Dropped)
+	stale := slices.Clone(r.StaleTables)
+	for _, o := range r.Objects.Stale {
+		stale = append(stale, job.StaleTable{Target: o.Object, KeptBecause: o.KeptBecause})
+	}
 	var reasons []string
 	kept, mayDrop := map[string][]string{}, len(r.StaleColumns) > 0
-	for _, t := range r.StaleTables {
+	for _, t := range stale {
 		if t.KeptBecause == "" {
 			mayDrop = true
 			continue
@@ -50,7 +63,7 @@ func writeSchemaReport(b *strings.Builder, r job.SchemaReport, labels schemaLabe
 		fmt.Fprintf(b, "%s%s%s\n", labels.stale, escapeLineFeeds(stale), advice)
 	}
 	for _, why := range reasons {
-		fmt.Fprintf(b, "%*s= --prune keeps %s, because %s\n", len(labels.stale), "", someNames(kept[why]), why)
+		fmt.Fprintf(b, "%*s= --prune keeps %s, because %s\n", len(labels.stale), "", someNames(kept[why]), escapeLineFeeds(why))
 	}
 }
 

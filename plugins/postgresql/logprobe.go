@@ -30,7 +30,7 @@ const catalogueQuery = `SELECT concat_ws(' ',
 	(SELECT sum(a.xmin::text::bigint) FROM pg_attribute a JOIN pg_class c ON c.oid = attrelid WHERE attrelid >= 16384 AND attnum > 0 AND relpersistence <> 't'),
 	(SELECT sum(k.xmin::text::bigint) FROM pg_constraint k JOIN pg_class c ON c.oid = conrelid WHERE relpersistence <> 't'),
 	(SELECT sum(xmin::text::bigint) FROM pg_enum), (SELECT sum(xmin::text::bigint) FROM pg_inherits),
-	(SELECT sum(xmin::text::bigint) FROM pg_publication), (SELECT sum(xmin::text::bigint) FROM pg_publication_rel), %s)`
+	(SELECT sum(xmin::text::bigint) FROM pg_publication), (SELECT sum(xmin::text::bigint) FROM pg_publication_rel), %s, ` + objectsDigest + `)`
 
 // catalogueShare is the inverse of the share of time that Probe spends on the catalogue.
 const catalogueShare = 200

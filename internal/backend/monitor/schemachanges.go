@@ -70,6 +70,9 @@ func targetChanges(report job.SchemaReport, isTold map[string]bool) (changes []s
 	for _, table := range report.DroppedTables {
 		changes = append(changes, "the target "+validText(table)+" is dropped")
 	}
+	for _, line := range report.ObjectLines() {
+		changes = append(changes, "in the target, weft has "+validText(line))
+	}
 	return changes
 }
 

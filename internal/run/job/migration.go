@@ -36,6 +36,21 @@ type StaleTargets struct {
 	DroppedTables []string     `json:"dropped_tables,omitempty"`
 }
 
+// ObjectChanges say what a run has done to the views, types and other objects beside the tables. Each text is a kind and a name.
+type ObjectChanges struct {
+	Created []string      `json:"created,omitempty"`
+	Altered []string      `json:"altered,omitempty"`
+	Dropped []string      `json:"dropped,omitempty"`
+	Stale   []StaleObject `json:"stale,omitempty"`
+}
+
+// StaleObject is an object that weft has made, and that stays although the source has lost it.
+type StaleObject struct {
+	Object string `json:"object"`
+	// KeptBecause says why --prune does not drop it; "" if it does.
+	KeptBecause string `json:"kept_because,omitempty"`
+}
+
 // OnlyStale returns the changes of a table that has got none, but has these stale columns; nil without any.
 func OnlyStale(columns []string) *plugins.SchemaChanges {
 	if len(columns) == 0 {
@@ -57,6 +72,7 @@ type SchemaReport struct {
 	Altered []TableChanges
 	// StaleColumns have the name of their table, if the job has many.
 	StaleColumns []string
+	Objects      ObjectChanges
 }
 
 // Add adds the changes of a table, which may be nil.
@@ -75,13 +91,33 @@ func (r *SchemaReport) Add(table string, changes *plugins.SchemaChanges) {
 	}
 }
 
-// Stale names all stale tables and columns; "" if there are none.
+// Stale names all stale tables, columns and other objects; "" if there are none.
 func (r SchemaReport) Stale() string {
 	var tables []string
 	for _, t := range r.StaleTables {
 		tables = append(tables, t.Target)
 	}
-	return strings.Join(slices.Concat(listed("table", tables), listed("column", r.StaleColumns)), "; ")
+	parts := slices.Concat(listed("table", tables), listed("column", r.StaleColumns))
+	for _, o := range r.Objects.Stale {
+		parts = append(parts, o.Object)
+	}
+	return strings.Join(parts, "; ")
+}
+
+// SomeObjects joins the first names of some objects, and counts the others.
+func (SchemaReport) SomeObjects(names []string) string {
+	return Lack{Names: names, Count: len(names)}.Some()
+}
+
+// ObjectLines has a text such as "created view v, function f()" for each kind of change beside the tables.
+func (r SchemaReport) ObjectLines() (lines []string) {
+	verbs := []string{"created ", "altered ", "dropped "}
+	for i, names := range [][]string{r.Objects.Created, r.Objects.Altered, r.Objects.Dropped} {
+		if len(names) > 0 {
+			lines = append(lines, verbs[i]+r.SomeObjects(names))
+		}
+	}
+	return lines
 }
 
 // Brief says in one line which tables have changed, and what is stale.
@@ -94,7 +130,7 @@ func (r SchemaReport) Brief() string {
 			altered = append(altered, t.Table)
 		}
 	}
-	parts := slices.Concat(listed("rebuilt table", rebuilt), listed("altered table", altered), listed("dropped table", r.DroppedTables))
+	parts := slices.Concat(listed("rebuilt table", rebuilt), listed("altered table", altered), listed("dropped table", r.DroppedTables), r.ObjectLines())
 	if stale := r.Stale(); stale != "" {
 		parts = append(parts, "stale "+stale)
 	}
@@ -115,6 +151,9 @@ func listed(noun string, names []string) []string {
 // SchemaReportOf collects the changes of all tables of a run.
 func SchemaReportOf(r *Result) SchemaReport {
 	report := SchemaReport{StaleTargets: r.StaleTargets}
+	if r.ObjectChanges != nil {
+		report.Objects = *r.ObjectChanges
+	}
 	report.Add("", r.SchemaChanges)
 	for _, t := range r.Tables {
 		report.Add(t.Table, t.SchemaChanges)

@@ -71,4 +71,6 @@ type Target interface {
 	LoadObjectRecords(ctx context.Context, schema string) (map[string]string, error)
 	// StoreObjectRecords writes some records in one transaction. An empty text removes one.
 	StoreObjectRecords(ctx context.Context, schema string, records map[string]string) error
+	// DropObjectRecords drops the RecordTable of a schema, if there is one.
+	DropObjectRecords(ctx context.Context, schema string) error
 }

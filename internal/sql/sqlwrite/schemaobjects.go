@@ -114,6 +114,25 @@ func (w *Writer) StoreObjectRecords(ctx context.Context, schema string, records 
 	return w.System.WrapError("change "+cr.Target.String(), err)
 }
 
+// DropObjectRecords implements sqlschema.Target.
+func (w *Writer) DropObjectRecords(ctx context.Context, schema string) error {
+	cr, err := w.objectRecords(ctx, schema)
+	if err != nil || cr.isMissing(ctx, cr.conn, cr.Target) {
+		return err
+	}
+	_, err = cr.conn.Exec(ctx, w.System.DropTable(cr.quoted(cr.Target)))
+	return w.System.WrapError("drop "+cr.Target.String(), err)
+}
+
+// KeptSchemas returns the schemas in which weft has created tables, as far as the account may see them. Only the systems
+// that copy a schema can tell.
+func (w *Writer) KeptSchemas(ctx context.Context) ([]string, error) {
+	if w.SchemaSystem() == nil {
+		return nil, nil
+	}
+	return sqlconn.FirstColumn(w.QuerySchema(ctx, "SELECT table_schema FROM information_schema.tables WHERE table_name = '"+CreatedTable+"' ORDER BY 1"))
+}
+
 // createObjectRecords creates the record table and its schema, if they are missing.
 func (cr creator) createObjectRecords(ctx context.Context) error {
 	place, err := cr.dialect.Locate(ctx, cr.conn.Query, cr.Target)

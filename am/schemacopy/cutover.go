@@ -1,0 +1,137 @@
+package schemacopy
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
+)
+
+// Missing is an object of the source that the target lacks, or has in another form.
+type Missing struct {
+	// Kind is a noun in the singular, such as "view".
+	Kind   string `json:"kind"`
+	Name   string `json:"name"`
+	Reason string `json:"reason"`
+	// SQL creates it. It is empty if weft does not know how.
+	SQL string `json:"sql,omitempty"`
+	// AtCutover says that Finish will add it.
+	AtCutover bool `json:"at_cutover,omitempty"`
+	// OfTables says that it is a table, a column, an index or a constraint, which the run of a table makes.
+	OfTables bool `json:"of_tables,omitempty"`
+}
+
+// Plural returns the kind as job.Lack has it.
+func (m Missing) Plural() string {
+	switch kind := m.Kind; {
+	case strings.HasSuffix(kind, "y") && !strings.HasSuffix(kind, "ey"):
+		return strings.TrimSuffix(kind, "y") + "ies"
+	case strings.HasSuffix(kind, "x"), strings.HasSuffix(kind, "ss"):
+		return kind + "es"
+	case strings.HasSuffix(kind, "s"):
+		return kind
+	}
+	return m.Kind + "s"
+}
+
+// compare reads all that a plan needs.
+func (s *session) compare(ctx context.Context, tables []job.Table) (err error) {
+	if s.scope, err = s.findScope(ctx, s.Options, tables); err != nil {
+		return err
+	}
+	return s.read(ctx)
+}
+
+// Check returns what the target lacks of its source, also if the job does not ask for the objects. It changes nothing.
+// It returns nothing between two systems, and for a job with one table.
+func Check(ctx context.Context, o Options, tables []job.Table) ([]Missing, error) {
+	s := openSession(o, tables)
+	if s == nil {
+		return nil, nil
+	}
+	defer s.close()
+	s.withActions = true // for those that would be refused
+	if err := s.compare(ctx, tables); err != nil {
+		return nil, err
+	}
+	return s.check(), nil
+}
+
+// check takes the failures of earlier runs as the outcome of the next try.
+func (c *comparison) check() []Missing {
+	failures := map[id]string{}
+	for _, want := range c.wanted.ordered {
+		if r := c.records[want.ID]; r.Failure != "" && r.Failed == digest(want.Definition) {
+			failures[want.ID] = r.Failure
+		}
+	}
+	p := c.plan(sqlschema.AtCutover, failures)
+	isCreated := map[id]bool{}
+	for _, s := range p.steps {
+		isCreated[s.ID] = s.verb == creates
+		if s.verb != creates && s.verb != alters || s.Role == sqlschema.Action || isCreated[s.Of] {
+			continue
+		}
+		m := missingOf(s.object, "it waits for the cut-over")
+		if s.Due < sqlschema.AtCutover && len(s.after) == 1 {
+			m.Reason = "weft has not copied it yet"
+		}
+		m.AtCutover = true
+		p.missing = append(p.missing, m)
+	}
+	return p.missing
+}
+
+// Finish creates all that waits for the cut-over, refreshes the materialized views, and sets the sequences. It returns
+// what the target still lacks, and can be repeated after a kill. Where Check returns nothing, it does nothing.
+func Finish(ctx context.Context, o Options, tables []job.Table) ([]Missing, error) {
+	s := openSession(o, tables)
+	if s == nil {
+		return nil, nil
+	}
+	defer s.close()
+	s.withActions = true
+	if err := s.compare(ctx, tables); err != nil {
+		return nil, err
+	}
+	rest, err := s.converge(ctx, sqlschema.AtCutover)
+	for _, next := range rest.steps {
+		if next.Role != sqlschema.Action && (next.verb == creates || next.verb == alters) {
+			rest.missing = append(rest.missing, missingOf(next.object, "the target has it in another form after weft has set it"))
+		}
+	}
+	return rest.missing, err
+}
+
+// Forget removes the records of the objects that have come from the job's source, and drops a table of records that is
+// then empty. The objects are the user's from then on. It follows Finish, and can be repeated.
+func Forget(ctx context.Context, o Options, tables []job.Table) error {
+	s := openSession(o, tables)
+	if s == nil {
+		return nil
+	}
+	defer s.close()
+	if err := s.compare(ctx, tables); err != nil {
+		return err
+	}
+	var forgotten []record
+	isShared := map[string]bool{}
+	for _, r := range s.records {
+		if r.Origin == s.source.Origin && (s.wanted.has[r.ID] || s.source.byID[r.ID] == nil) {
+			forgotten = append(forgotten, record{ID: r.ID, schema: r.schema})
+		} else {
+			isShared[r.schema] = true
+		}
+	}
+	for _, schema := range s.recordSchemas() {
+		if isShared[schema] {
+			continue
+		}
+		if err := s.writer.DropObjectRecords(ctx, schema); err != nil {
+			return err
+		}
+	}
+	return s.records.store(ctx, s.writer, slices.DeleteFunc(forgotten, func(r record) bool { return !isShared[r.schema] }))
+}

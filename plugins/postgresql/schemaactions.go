@@ -1,0 +1,100 @@
+package postgresql
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+)
+
+// refreshes returns the actions that fill the materialized views which have rows in the source. A function in such a
+// view may rely on the usual search path.
+func refreshes(objects []sqlschema.Object) (actions []sqlschema.Object) {
+	byID := map[sqlschema.ID]*sqlschema.Object{}
+	for i, o := range objects {
+		if o.Role == sqlschema.Standalone {
+			byID[o.ID] = &objects[i]
+		}
+	}
+	refreshOf := func(view *sqlschema.Object) sqlschema.ID {
+		return sqlschema.ID{Kind: "rows", Name: "of " + view.String()}
+	}
+	for i, view := range objects {
+		if view.Kind != kindMaterialized || !view.HoldsData {
+			continue
+		}
+		action := sqlschema.Object{ID: refreshOf(&objects[i]), Role: sqlschema.Action, Due: sqlschema.AtCutover, Of: view.ID,
+			Create: []string{"SET LOCAL search_path TO DEFAULT", "REFRESH MATERIALIZED VIEW " + view.Name}}
+		isSeen := map[sqlschema.ID]bool{view.ID: true}
+		for open := slices.Clone(view.Needs); len(open) > 0; open = open[1:] {
+			switch need := byID[open[0]]; {
+			case need == nil || isSeen[need.ID]:
+			case need.Kind == kindMaterialized && need.HoldsData:
+				action.Needs = append(action.Needs, refreshOf(need))
+			default:
+				isSeen[need.ID] = true
+				open = append(open, need.Needs...)
+			}
+		}
+		actions = append(actions, action)
+	}
+	return actions
+}
+
+// freeSequencesQuery leaves out the sequence of an identity or of a serial column, which the run of its table sets.
+const freeSequencesQuery = `SELECT name, seqincrement, seqstart, seqcycle, EXISTS (SELECT FROM pg_depend
+			WHERE (refclassid, refobjid, classid) = ('pg_class'::regclass, seq.oid, 'pg_attrdef'::regclass)),
+		has_schema_privilege(relnamespace, 'USAGE') AND has_sequence_privilege(oid, 'SELECT'), quote_ident(current_user)
+	FROM seq WHERE deptype IS DISTINCT FROM 'i' AND NOT EXISTS (SELECT FROM pg_attrdef JOIN pg_attribute ON (attrelid, attnum) = (adrelid, adnum)
+		WHERE (adrelid, adnum) = (seq.refobjid, seq.refobjsubid) AND atttypid IN (20, 21, 23) AND pg_get_expr(adbin, adrelid) = format('nextval(%L::regclass)', name))
+	ORDER BY name`
+
+// sequencesPerQuery keeps the server's planner fast.
+const sequencesPerQuery = 500
+
+// sequenceValues returns the actions that give the other sequences the next value of the source. A sequence that the
+// target has used, or that numbers a column, only moves forwards.
+func sequenceValues(ctx context.Context, query sqlschema.Query) (actions []sqlschema.Object, _ error) {
+	sequences, err := query(ctx, schemaSession+schemaTables+freeSequencesQuery)
+	if err != nil {
+		return nil, err
+	}
+	var reads, conditions []string
+	for i, row := range sequences {
+		var name, account string
+		var step, start int64
+		var cycles, numbersColumn, isReadable bool
+		sqlconn.Scan(row, &name, &step, &start, &cycles, &numbersColumn, &isReadable, &account)
+		actions = append(actions, sqlschema.Object{ID: sqlschema.ID{Kind: "value", Name: "of sequence " + name}, Role: sqlschema.Action, Due: sqlschema.AtCutover,
+			Of: sqlschema.ID{Kind: "sequence", Name: name}})
+		condition := fmt.Sprintf("(value - last_value::numeric + (called::int - is_called::int) * %d::numeric) * %[1]d > 0", step)
+		if !numbersColumn {
+			condition += fmt.Sprintf(" OR NOT is_called AND last_value = %d", start)
+		}
+		conditions = append(conditions, pick(cycles, "true", condition))
+		if isReadable {
+			reads = append(reads, fmt.Sprintf("SELECT %d, last_value, is_called FROM %s", i, name))
+		} else {
+			actions[i].Refusal = "the account may not read it; in the source, run GRANT SELECT ON SEQUENCE " + name + " TO " + account
+		}
+	}
+	for some := range slices.Chunk(reads, sequencesPerQuery) {
+		rows, err := query(ctx, strings.Join(some, " UNION ALL "))
+		if err != nil {
+			return nil, err
+		}
+		for _, row := range rows {
+			var i, value int64
+			var isCalled bool
+			sqlconn.Scan(row, &i, &value, &isCalled)
+			name := actions[i].Of.Name
+			actions[i].Create = []string{fmt.Sprintf("SELECT setval(%s, value, called) FROM %s, (VALUES ('%d'::bigint, %t)) source (value, called) WHERE %s",
+				sqltext.QuoteText(name), name, value, isCalled, conditions[i])}
+		}
+	}
+	return actions, nil
+}

@@ -1,0 +1,157 @@
+package postgresql
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
+)
+
+// grantList returns the entries of the list acl as JSON. A role that has all privileges of an owner gets ALL, because
+// releases differ in their number.
+const grantList = `(SELECT json_agg(json_build_object('grantee', CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END, 'grantor', grantor::regrole,
+		'privileges', privileges, 'isGrantable', is_grantable) ORDER BY place)
+	FROM (SELECT grantee, grantor, is_grantable, min(ordinality) AS place,
+		CASE WHEN count(*) = (SELECT count(*) FROM aclexplode(acldefault(letter::"char", owner)) d WHERE d.grantee = owner) THEN ARRAY['ALL']
+			ELSE array_agg(privilege_type ORDER BY privilege_type) END AS privileges
+		FROM aclexplode(coalesce(acl, acldefault(letter::"char", owner))) WITH ORDINALITY GROUP BY 1, 2, 3) g)`
+
+// ownersQuery lists owners and privileges. letter is the argument of acldefault. Tables precede their sequences, whose
+// owner follows theirs.
+const ownersQuery = `SELECT format('%s:%s:%s', class, id, sub), json_build_object('kind', o.type, 'name', o.identity, 'access', json_build_object('owner', owner::regrole,
+		'column', quote_ident(attname), 'hasPrivileges', letter IS NOT NULL, 'isDefault', acl IS NULL OR acl = acldefault(letter::"char", owner),
+		'grants', CASE WHEN letter IS NOT NULL THEN ` + grantList + ` END))
+	FROM (SELECT 'pg_namespace'::regclass, oid, 0, nspowner, nspacl, 'n', NULL::name FROM pg_namespace WHERE oid IN (SELECT oid FROM ns)
+		UNION ALL SELECT 'pg_class', oid, 0, relowner, relacl, CASE relkind WHEN 'S' THEN 's' ELSE 'r' END, NULL FROM rel
+		UNION ALL SELECT 'pg_class', attrelid, attnum, relowner, attacl, 'c', attname FROM col WHERE cardinality(attacl) > 0
+		UNION ALL SELECT 'pg_type', oid, 0, typowner, typacl, 'T', NULL FROM typ
+		UNION ALL SELECT 'pg_proc', oid, 0, proowner, proacl, 'f', NULL FROM proc
+		UNION ALL SELECT tableoid, oid, 0, collowner, NULL, NULL, NULL FROM pg_collation WHERE oid >= 16384
+		UNION ALL SELECT tableoid, oid, 0, stxowner, NULL, NULL, NULL FROM pg_statistic_ext
+		UNION ALL SELECT tableoid, oid, 0, evtowner, NULL, NULL, NULL FROM pg_event_trigger) owned (class, id, sub, owner, acl, letter, attname),
+	pg_identify_object(class, id, 0) o WHERE o.identity IS NOT NULL AND (class, id) NOT IN (TABLE implied)`
+
+// defaultPrivilegesQuery has the address of a schema, or none.
+const defaultPrivilegesQuery = `SELECT coalesce('pg_namespace:' || nullif(defaclnamespace, 0) || ':0', ''), json_build_object('kind', CASE defaclobjtype
+			WHEN 'r' THEN 'TABLES' WHEN 'S' THEN 'SEQUENCES' WHEN 'f' THEN 'FUNCTIONS' WHEN 'T' THEN 'TYPES' WHEN 'n' THEN 'SCHEMAS' ELSE 'LARGE OBJECTS' END,
+		'name', concat('FOR ROLE ', owner::regrole, ' IN SCHEMA ' || nullif(defaclnamespace, 0)::regnamespace), 'access', json_build_object('owner', owner::regrole, 'grants', ` + grantList + `))
+	FROM pg_default_acl, LATERAL (SELECT defaclrole, defaclacl, replace(defaclobjtype::text, 'S', 's')) d (owner, acl, letter)`
+
+// access is the owner of an object, and its privileges. All names are quoted.
+type access struct {
+	Owner                    string
+	HasPrivileges, IsDefault bool
+	Grants                   []grant
+	// Column is set for the privileges of one column.
+	Column string
+	// Prefix precedes each statement, and On names the object in it.
+	Prefix, On string
+	// First are the statements before all others.
+	First []string
+}
+
+type grant struct {
+	Grantee, Grantor string
+	Privileges       []string
+	IsGrantable      bool
+}
+
+const everybody = "PUBLIC"
+
+func (a *access) privileges(names ...string) string {
+	suffix := pick(a.Column != "", " ("+a.Column+")", "")
+	return strings.Join(names, suffix+", ") + suffix
+}
+
+// revoke takes all privileges from the roles that have some here, and from some others.
+func (a *access) revoke(others ...string) string {
+	for _, g := range a.Grants {
+		others = append(others, g.Grantee)
+	}
+	slices.Sort(others)
+	return a.Prefix + "REVOKE " + a.privileges("ALL") + " ON " + a.On + " FROM " + strings.Join(slices.Compact(others), ", ") + " CASCADE"
+}
+
+// grant gives the privileges in their order. Those that the owner has not given come last, each from its grantor.
+func (a *access) grant() []string {
+	var own, others []string
+	for _, g := range a.Grants {
+		statement := a.Prefix + "GRANT " + a.privileges(g.Privileges...) + " ON " + a.On + " TO " + g.Grantee + pick(g.IsGrantable, " WITH GRANT OPTION", "")
+		if g.Grantor == a.Owner {
+			own = append(own, statement)
+		} else {
+			others = append(others, "SET LOCAL ROLE "+g.Grantor, statement)
+		}
+	}
+	return append(own, others...)
+}
+
+// needs returns the roles that the target must have. The account must have the privileges of the owner, so it keeps
+// its own access to the object.
+func (a *access) needs() []sqlschema.ID {
+	needs := []sqlschema.ID{{Kind: kindRole, Name: a.Owner}, {Kind: kindMembership, Name: a.Owner}}
+	for _, g := range a.Grants {
+		if g.Grantee != everybody {
+			needs = append(needs, sqlschema.ID{Kind: kindRole, Name: g.Grantee})
+		}
+	}
+	return needs
+}
+
+func (a *access) setting(kind, name string) sqlschema.Object {
+	detail, _ := json.Marshal(a) // it has only texts
+	return sqlschema.Object{ID: sqlschema.ID{Kind: kind, Name: name}, Role: sqlschema.Setting, Due: sqlschema.AfterRows, Needs: a.needs(),
+		Definition: strings.Join(a.grant(), "; "), Detail: string(detail)}
+}
+
+// ownerOf returns the owner in a row of ownersQuery.
+func ownerOf(row *schemaRow) sqlschema.Object {
+	owner := access{Owner: row.Access.Owner}
+	return sqlschema.Object{ID: sqlschema.ID{Kind: "owner", Name: "of " + row.Kind + " " + row.Name}, Role: sqlschema.Setting, Due: sqlschema.AfterRows, Needs: owner.needs(),
+		Definition: owner.Owner, Create: []string{"ALTER " + referenceTo(row.Kind, row.Name, nil) + " OWNER TO " + owner.Owner}}
+}
+
+// privilegesOf returns the privileges in a row of ownersQuery. They wait for the cut-over if they could refuse weft's
+// rows, or show rows that a policy will hide. Their first statement sets the owner, so that no other owner loses any.
+func privilegesOf(row *schemaRow, hasRowSecurity bool) sqlschema.Object {
+	a := row.Access
+	isRelation := row.Kind == "table" || strings.HasSuffix(row.Kind, "view")
+	a.On, a.First = pick(isRelation, "TABLE "+row.Name, referenceTo(row.Kind, row.Name, nil)), ownerOf(row).Create
+	o := a.setting(kindPrivileges, "on "+row.Kind+" "+row.Name+pick(a.Column != "", "."+a.Column, ""))
+	switch {
+	case a.Column != "":
+		o.Create, o.Drop = slices.Concat(a.First, a.grant()), []string{a.revoke()}
+	case !a.IsDefault:
+		o.Create = slices.Concat(a.First, []string{a.revoke(a.Owner, everybody)}, a.grant())
+	}
+	limitsOwner := a.Column == "" && !slices.ContainsFunc(a.Grants, func(g grant) bool { return g.Grantee == a.Owner && g.Privileges[0] == "ALL" })
+	admitsOthers := slices.ContainsFunc(a.Grants, func(g grant) bool { return g.Grantee != a.Owner })
+	if limitsOwner || hasRowSecurity && isRelation && admitsOthers {
+		o.Due = sqlschema.AtCutover
+	}
+	return o
+}
+
+// defaultPrivilegesOf returns a row of defaultPrivilegesQuery. They wait for the cut-over, because weft's own tables
+// would get them. Those of a schema add to those of the database, which replace the built-in ones.
+func defaultPrivilegesOf(row *schemaRow, isOfSchema bool) sqlschema.Object {
+	a := row.Access
+	a.Prefix, a.On = "ALTER DEFAULT PRIVILEGES "+row.Name+" ", row.Kind
+	o := a.setting("default privileges", "on "+row.Kind+" "+row.Name)
+	o.Due, o.Create, o.Drop = sqlschema.AtCutover, append([]string{a.revoke(a.Owner, everybody)}, a.grant()...), []string{a.revoke(a.Owner)}
+	if !isOfSchema {
+		everyone := pick(row.Kind == "FUNCTIONS" || row.Kind == "TYPES", ", "+everybody, "")
+		o.Drop = append(o.Drop, a.Prefix+"GRANT ALL ON "+a.On+" TO "+a.Owner+everyone)
+	}
+	return o
+}
+
+// alterPrivileges replaces the privileges of an object.
+func alterPrivileges(have, want sqlschema.Object) []string {
+	var old, next access
+	if json.Unmarshal([]byte(have.Detail), &old) != nil || json.Unmarshal([]byte(want.Detail), &next) != nil {
+		return nil
+	}
+	return slices.Concat(next.First, []string{old.revoke(next.Owner, everybody)}, next.grant())
+}
