@@ -202,8 +202,8 @@ func (s *schema) suite(settings string, mariaDB bool) *plugintest.Writer {
 	}
 }
 
-// dropAfterKills drops tables whose writers the test may have killed. MySQL 5.7 can leave a killed session in its wait for
-// the next request, with all its locks. The tables then stay, because no other test uses their names.
+// dropAfterKills drops tables whose writers the test may have killed. If KILL comes just after a reply, MySQL 5.7 may still
+// let that session wait for its next request. It keeps its locks until wait_timeout. The tables then stay; no other test has their names.
 func (s *schema) dropAfterKills(tables ...string) error {
 	err := s.do("SET lock_wait_timeout = 10", "DROP TABLE IF EXISTS "+strings.Join(tables, ", "), "SET lock_wait_timeout = DEFAULT")
 	if isLockConflict(err) && s.isMySQL57() && s.number("SELECT count(*) FROM information_schema.processlist WHERE command = 'Killed' AND db = ?", s.name) > 0 {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
@@ -109,6 +110,25 @@ func TestCopyLeavesRestoredTriggersOn(t *testing.T) {
 		target.Expect(activeTriggers(target), "stamp", "tidy")
 		target.Expect("SELECT count(*) FROM _weft_suspended", "0")
 	})
+}
+
+func TestCopyResumesTheTriggersOfAKilledCopy(t *testing.T) {
+	source, target := withNotes(dbrig.NewPostgres(t)).Exec("INSERT INTO note VALUES (1)"), withNotes(dbrig.NewPostgres(t))
+	target.Exec("CREATE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_advisory_xact_lock(57); RETURN NEW; END'",
+		"CREATE TRIGGER hold BEFORE INSERT ON note FOR EACH ROW EXECUTE FUNCTION hold()")
+	holder := dbrig.Must(target.Connections().Begin())(t)
+	dbrig.Must(holder.Exec("SELECT pg_advisory_xact_lock(57)"))(t)
+	killed := dbrig.NewUser(t, nil).Start("copy", source.URL(), target.URL(), "-t", "note")
+	target.AwaitTrue("EXISTS (SELECT FROM pg_locks WHERE locktype = 'advisory' AND objid = 57 AND NOT granted)")
+	killed.Signal(t, syscall.SIGKILL)
+	killed.Wait(t)
+	if err := holder.Rollback(); err != nil {
+		t.Fatal(err)
+	}
+	target.Expect(activeTriggers(target), "hold")
+	source.CopyTo(target, 0)
+	source.Equals(target, noteRows...)
+	target.Expect(activeTriggers(target), "hold", "stamp", "tidy")
 }
 
 func TestKilledSyncLosesNoTrigger(t *testing.T) {
