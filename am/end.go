@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/internal/tablerun"
 	"github.com/weft-hadoop/weft/am/sched"
@@ -84,16 +83,4 @@ func (m *Master) storeOpenError(ctx context.Context, t tablerun.Table, err error
 		}
 	}
 	return r, nil
-}
-
-// findLacks compares the catalogs of source and target, when all rows have arrived.
-func (m *Master) findLacks(ctx context.Context, copies func() []catalogues.Copy) {
-	if !m.o.Spec.IsCopy() || m.feed.ContinuesLog() {
-		return
-	}
-	o := catalogues.Options{Spec: m.o.Spec, Run: m.o.Run, Registry: m.o.Registry, Log: m.o.Log}
-	m.lacks = job.MaskLacks(catalogues.Lacks(ctx, o, copies()), m.o.Mask)
-	if err := m.o.Root.MarkKnownLacks(ctx, job.WithRoute(m.o.Spec.Name, m.o.Spec.Route), m.lacks); err != nil {
-		m.o.Log.Debug("remember what the target lacks", "err", err)
-	}
 }

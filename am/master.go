@@ -187,6 +187,9 @@ func (m *Master) begin() {
 		m.goroutines.Go(func() { m.watchRoom(m.working) })
 	}
 	m.goroutines.Go(func() { m.journal.WriteQueued(m.working, o.Spec.Setting.Channel, m.send) })
+	if o.Following != nil && o.Spec.IsCopy() {
+		host{m}.Go(func() { m.watchLacks(m.working) })
+	}
 	host{m}.Go(m.prepare)
 }
 

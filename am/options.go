@@ -81,10 +81,13 @@ type Following struct {
 	RetryPause time.Duration
 
 	state *feed.Following
+	lacks *lastComparison
 }
 
 // NewFollowing returns the state before the first round of a job with this interval.
-func NewFollowing(every time.Duration) *Following { return &Following{state: feed.NewFollowing(every)} }
+func NewFollowing(every time.Duration) *Following {
+	return &Following{state: feed.NewFollowing(every), lacks: newLastComparison()}
+}
 
 // HasCounters reports whether AdvanceCounters has work. It may be called during a round.
 func (f *Following) HasCounters() bool { return f.state.HasCounters() }

@@ -139,7 +139,7 @@ func (op *operation) catalogueOptions(open *job.Spec) catalogues.Options {
 // lacks returns what the target would lack after these copies. It leaves out those that could not be planned.
 func (op *operation) lacks(ctx context.Context, open *job.Spec, copies ...catalogues.Copy) []Lack {
 	copies = slices.DeleteFunc(copies, func(c catalogues.Copy) bool { return c.Spec == nil })
-	return job.MaskLacks(catalogues.Lacks(ctx, op.catalogueOptions(open), copies), op.Mask.Text)
+	return job.MaskLacks(catalogues.Compare(ctx, op.catalogueOptions(open), copies).Lacks, op.Mask.Text)
 }
 
 // makePlan plans one table, and fills in copied. It allows timeout.call for each call to source or target.

@@ -102,19 +102,23 @@ func (s side) list(ctx context.Context, r inventory.Request) (list []inventory.O
 	return list, err
 }
 
-// columns returns the names of a reader's columns before its transforms.
-func (s side) columns(ctx context.Context) (names []string, _ error) {
-	err := s.ask(func(l inventory.Lister) error {
-		describer, ok := l.(plugins.Describer)
-		if !ok {
-			return nil
-		}
-		columns, err := describer.Describe(ctx)
-		for _, c := range columns {
-			names = append(names, c.Name)
+// describe returns the columns of a reader before its transforms.
+func (s side) describe(ctx context.Context) (columns []plugins.Column, _ error) {
+	err := s.ask(func(l inventory.Lister) (err error) {
+		if describer, ok := l.(plugins.Describer); ok {
+			columns, err = describer.Describe(ctx)
 		}
 		return err
 	})
+	return columns, err
+}
+
+// columns returns the names of a reader's columns before its transforms.
+func (s side) columns(ctx context.Context) (names []string, _ error) {
+	columns, err := s.describe(ctx)
+	for _, c := range columns {
+		names = append(names, c.Name)
+	}
 	return names, err
 }
 
@@ -136,9 +140,13 @@ type contents map[inventory.Kind][]inventory.Object
 type schema struct {
 	tables map[string]contents
 	folded map[string]contents // by the name in lower case
+	// parents has the tables from which others inherit.
+	parents map[string]bool
 }
 
-func newSchema() *schema { return &schema{map[string]contents{}, map[string]contents{}} }
+func newSchema() *schema {
+	return &schema{map[string]contents{}, map[string]contents{}, map[string]bool{}}
+}
 
 func (s *schema) add(objects []inventory.Object) {
 	for _, o := range objects {
@@ -147,6 +155,9 @@ func (s *schema) add(objects []inventory.Object) {
 			s.folded[strings.ToLower(o.Table)] = s.tables[o.Table]
 		}
 		s.tables[o.Table][o.Kind] = append(s.tables[o.Table][o.Kind], o)
+		if o.Kind == inventory.Tables {
+			s.parents[o.Detail] = true
+		}
 	}
 }
 

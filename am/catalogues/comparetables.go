@@ -8,55 +8,103 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 )
 
-// compareTable returns the names of what one table has and another has not. A copy changes the names of keys and
-// checks, so keys are compared by their columns, and checks by their number.
-func compareTable(want, have contents, renames func() map[string]string) map[inventory.Kind][]string {
-	lacked, columns := map[inventory.Kind][]string{}, have.names(inventory.Columns)
-	inTarget := func(column string) string {
-		if column = strings.ToLower(column); column == "" || columns[column] {
-			return column
-		}
-		return cmp.Or(renames()[column], column)
-	}
+// compare returns the names of what a table of the source has and its target has not.
+func (p *tablePair) compare(want contents) map[inventory.Kind][]string {
+	lacked, columns := map[inventory.Kind][]string{}, p.have.names(inventory.Columns)
+	inTarget := func(column string) string { return p.inTarget(column, columns) }
 	inKey := map[string]bool{}
 	for _, o := range slices.Concat(want[inventory.Keys], want[inventory.ForeignKeys]) {
 		inKey[o.Detail] = true
 	}
 	for kind, substitutes := range map[inventory.Kind][]inventory.Kind{inventory.Columns: nil, inventory.Generated: nil, inventory.Sequences: nil,
-		inventory.Collations: nil, inventory.Defaults: {inventory.Sequences, inventory.Generated}} {
-		names := have.names(append(substitutes, kind)...)
+		inventory.Collations: nil, inventory.Enums: nil, inventory.Timestamps: nil, inventory.Defaults: {inventory.Sequences, inventory.Generated}} {
+		names := p.have.names(append(substitutes, kind)...)
 		for _, o := range want[kind] {
-			name := inTarget(o.Name)
-			if !names[name] && (kind == inventory.Columns || columns[name]) && (kind != inventory.Collations || inKey[o.Name]) {
+			switch name := inTarget(o.Name); {
+			case names[name], kind != inventory.Columns && !columns[name]:
+			case kind == inventory.Collations && !inKey[o.Name]:
+			case kind == inventory.Timestamps && p.have.names(inventory.Triggers)[updateTriggerName(name)]:
+			default:
 				lacked[kind] = append(lacked[kind], o.Name)
 			}
 		}
 	}
-	for _, kind := range []inventory.Kind{inventory.Versioning, inventory.Triggers, inventory.Policies, inventory.Checks} {
-		names := have.names(kind)
+	for _, kind := range []inventory.Kind{inventory.Versioning, inventory.Triggers, inventory.Policies} {
+		names := p.have.names(kind)
 		for _, o := range want[kind] {
-			if !names[strings.ToLower(o.Name)] && (kind != inventory.Checks || len(have[kind]) < len(want[kind])) {
+			if !names[strings.ToLower(o.Name)] {
 				lacked[kind] = append(lacked[kind], o.Name)
+			}
+		}
+	}
+	if len(p.have[inventory.Checks]) < len(want[inventory.Checks]) { // MySQL and SQLite number their checks
+		for _, o := range want[inventory.Checks] {
+			if !p.hasNamed(o.Name, inventory.Checks) {
+				lacked[inventory.Checks] = append(lacked[inventory.Checks], o.Name)
 			}
 		}
 	}
 	for kind, substitutes := range map[inventory.Kind][]inventory.Kind{inventory.Keys: nil, inventory.ForeignKeys: nil, inventory.Deferred: nil, inventory.Indexes: {inventory.Keys}} {
-		known := map[string]bool{}
-		for _, other := range append(substitutes, kind) {
-			for _, set := range columnSets(have[other], strings.ToLower) {
-				known[set] = true
-			}
+		lacked[kind] = p.compareKeys(columnSets(want[kind], inTarget), append(substitutes, kind))
+	}
+	return lacked
+}
+
+// inTarget returns the target's name of a column of the source, in lower case. columns are those of the target.
+func (p *tablePair) inTarget(column string, columns map[string]bool) string {
+	if column = strings.ToLower(column); column == "" || columns[column] {
+		return column
+	}
+	return cmp.Or(p.renames()[column], column)
+}
+
+// compareKeys returns the names of the wanted keys or indexes that the target has under none of some kinds. A copy may
+// change their names, so they are compared by their columns. The catalogues do not tell expressions and conditions
+// apart, so those are compared by their names, and then by their number.
+func (p *tablePair) compareKeys(want map[string]string, kinds []inventory.Kind) (lacked []string) {
+	haveCount, wantCount := map[string]int{}, map[string]int{}
+	for _, kind := range kinds {
+		for _, set := range columnSets(p.have[kind], strings.ToLower) {
+			haveCount[set]++
 		}
-		for name, set := range columnSets(want[kind], inTarget) {
-			if !known[set] {
-				lacked[kind] = append(lacked[kind], name)
-			}
+	}
+	for _, set := range want {
+		wantCount[set]++
+	}
+	for name, set := range want {
+		isPlain := set != "" && set[0] != 0
+		switch {
+		case isPlain && haveCount[set] > 0, haveCount[set] >= wantCount[set]:
+		case !isPrimaryKey(name) && p.hasNamed(name, kinds...):
+		default:
+			lacked = append(lacked, name)
 		}
 	}
 	return lacked
 }
 
-// columnSets returns one text for the columns of each key, by the name of the key.
+// isPrimaryKey reports whether a name is one that a server gives each primary key, whatever its columns are.
+func isPrimaryKey(name string) bool {
+	return name == "PRIMARY" || name == "primary key" || strings.HasSuffix(name, "_pkey") || strings.HasPrefix(name, "sqlite_autoindex_")
+}
+
+// hasNamed reports whether the target has an object with a name of the source. weft may have put the name of the table
+// before it and a suffix after it, or a hash after it.
+func (p *tablePair) hasNamed(name string, kinds ...inventory.Kind) bool {
+	const hashLength = 8
+	name = strings.ToLower(name)
+	for other := range p.have.names(kinds...) {
+		hash, isHashed := strings.CutPrefix(other, name+"_")
+		suffix, isPrefixed := strings.CutPrefix(other, strings.ToLower(p.target.Name)+"_"+name+"_")
+		if other == name || isPrefixed && !strings.Contains(suffix, "_") || isHashed && len(hash) == hashLength && strings.Trim(hash, "0123456789abcdef") == "" {
+			return true
+		}
+	}
+	return false
+}
+
+// columnSets returns one text for the columns of each key, by the name of the key. That of a key with an expression or
+// a condition is empty, or begins with the byte 0.
 func columnSets(parts []inventory.Object, rename func(string) string) map[string]string {
 	columns, sets := map[string][]string{}, map[string]string{}
 	for _, o := range parts {

@@ -1,7 +1,9 @@
 package catalogues
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -25,56 +28,127 @@ type Copy struct {
 	Planned []inventory.Object
 }
 
+// CopiesOf returns the copies of a job without their plans. tables is nil for a job with one table.
+func CopiesOf(spec *job.Spec, tables []job.Table) (copies []Copy) {
+	for _, one := range spec.TableJobs(tables) {
+		copies = append(copies, Copy{Spec: one, Plan: func() *job.Plan { return nil }})
+	}
+	return copies
+}
+
 // worstFirst orders the kinds of a list.
 var worstFirst = []inventory.Kind{inventory.Unknown, inventory.Schemas, inventory.Tables, inventory.Columns, inventory.Versioning, inventory.Views, inventory.Triggers,
 	inventory.Routines, inventory.Events, inventory.Policies, inventory.Keys, inventory.ForeignKeys, inventory.Checks, inventory.Generated, inventory.Defaults,
-	inventory.Sequences, inventory.Collations, inventory.Deferred, inventory.Partitions, inventory.Indexes}
+	inventory.Timestamps, inventory.Enums, inventory.Sequences, inventory.Collations, inventory.Deferred, inventory.Partitions, inventory.Indexes}
 
-// maxNames limits the names of one kind in a result.
-const maxNames = 1000
-
-// Lacks compares the catalogues of source and target, if the job is a copy from a database. It never fails: the list
-// says what could not be compared. Of a target that is no database it names only the schemas that are left out.
-func Lacks(ctx context.Context, o Options, copies []Copy) (list []job.Lack) {
-	if !o.Spec.IsCopy() || o.Spec.ReadsHistory(o.Registry) {
-		return nil
-	}
-	if limit := time.Duration(o.Spec.Setting.Timeout.Call); limit > 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, limit)
-		defer cancel()
-	}
-	c := &comparison{Options: o, sources: shelf{}, targets: shelf{}, schemas: map[string]*copiedSchema{}, lacked: map[inventory.Kind][]string{}}
-	if err := c.compare(ctx, copies); err != nil {
-		c.lack(inventory.Unknown, "a catalogue cannot be read: "+err.Error())
-	}
-	for _, kind := range worstFirst {
-		names := slices.Compact(slices.Sorted(slices.Values(c.lacked[kind])))
-		if len(names) > 0 {
-			list = append(list, job.Lack{Kind: string(kind), Count: len(names), Names: names[:min(len(names), maxNames)], Hint: c.hint(kind)})
-		}
-	}
-	return list
+// Report is the result of Compare.
+type Report struct {
+	Lacks []job.Lack
+	// Checks names the checks of the source that the target has.
+	Checks []string
 }
 
-// comparison is the state of Lacks.
+// Compare compares the catalogues of source and target, if the job is a copy from a database. It never fails: the list
+// says what could not be compared. Of a target that is no database it names only the schemas that are left out.
+func Compare(ctx context.Context, o Options, copies []Copy) Report {
+	ctx, cancel := o.limit(ctx)
+	defer cancel()
+	c := compareAll(ctx, o, copies)
+	lacks := Summary(c.items())
+	for i, l := range lacks {
+		lacks[i].Hint = c.hint(inventory.Kind(l.Kind))
+	}
+	slices.Sort(c.checks)
+	return Report{Lacks: lacks, Checks: slices.Compact(c.checks)}
+}
+
+// limit applies timeout.call.
+func (o Options) limit(ctx context.Context) (context.Context, context.CancelFunc) {
+	if limit := time.Duration(o.Spec.Setting.Timeout.Call); limit > 0 {
+		return context.WithTimeout(ctx, limit)
+	}
+	return context.WithCancel(ctx)
+}
+
+// compareAll returns a comparison that has the missing objects in their order, each once.
+func compareAll(ctx context.Context, o Options, copies []Copy) *comparison {
+	c := &comparison{Options: o, sources: shelf{}, targets: shelf{}, schemas: map[string]*copiedSchema{}}
+	if !o.Spec.IsCopy() || o.Spec.ReadsHistory(o.Registry) {
+		return c
+	}
+	if err := c.compare(ctx, copies); err != nil {
+		c.lackUnknown("a catalogue cannot be read: " + err.Error())
+	}
+	order := func(a, b missing) int {
+		return cmp.Or(cmp.Compare(rankOf(a.kind), rankOf(b.kind)), strings.Compare(a.Name, b.Name))
+	}
+	slices.SortStableFunc(c.missing, order)
+	c.missing = slices.CompactFunc(c.missing, func(a, b missing) bool { return order(a, b) == 0 })
+	return c
+}
+
+func rankOf(kind inventory.Kind) int { return slices.Index(worstFirst, kind) }
+
+// comparison is the state of Compare and Missing.
 type comparison struct {
 	Options
 	sources, targets shelf
 	schemas          map[string]*copiedSchema // of the source
 	unasked          map[inventory.Kind]string
-	lacked           map[inventory.Kind][]string
+	missing          []missing
+	checks           []string
+}
+
+// missing is an object of the source that the target has not.
+type missing struct {
+	Item
+	place
+	// pair is nil unless the object belongs to a copied table.
+	pair *tablePair
+}
+
+// place says where the catalogue of the source has an object. The table or the name may be empty.
+type place struct {
+	kind                inventory.Kind
+	schema, table, name string
+}
+
+// tablePair is a copied table with its target.
+type tablePair struct {
+	Copy
+	target sqlconn.Table
+	have   contents
+	// renames has the target's name of each column of the source, in lower case. It may need the source.
+	renames func() map[string]string
 }
 
 // copiedSchema is a schema of the source from which tables are copied.
 type copiedSchema struct {
+	reader  side
 	source  *schema
 	targets map[*schema]bool
 	tables  map[string]plugins.Table
 }
 
-func (c *comparison) lack(kind inventory.Kind, parts ...string) {
-	c.lacked[kind] = append(c.lacked[kind], strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "."))
+func (c *comparison) lack(p place, pair *tablePair) {
+	c.missing = append(c.missing, missing{Item{Kind: string(p.kind), Name: c.nameOf(p)}, p, pair})
+}
+
+func (c *comparison) lackUnknown(why string) { c.lack(place{kind: inventory.Unknown, name: why}, nil) }
+
+// nameOf names an object for the user. It leaves the schema out if the job has only one.
+func (c *comparison) nameOf(p place) string {
+	if len(c.schemas) == 1 {
+		p.schema = ""
+	}
+	return strings.Join(slices.DeleteFunc([]string{p.schema, p.table, p.name}, func(part string) bool { return part == "" }), ".")
+}
+
+func (c *comparison) items() (items []Item) {
+	for _, m := range c.missing {
+		items = append(items, m.Item)
+	}
+	return items
 }
 
 func (c *comparison) hint(kind inventory.Kind) string {
@@ -96,7 +170,7 @@ func (c *comparison) compare(ctx context.Context, copies []Copy) error {
 		}
 		for _, t := range sources[i] {
 			if c.schemas[t.Schema] == nil {
-				c.schemas[t.Schema] = &copiedSchema{targets: map[*schema]bool{}, tables: map[string]plugins.Table{}}
+				c.schemas[t.Schema] = &copiedSchema{reader: c.source(one.Spec), targets: map[*schema]bool{}, tables: map[string]plugins.Table{}}
 			}
 			c.schemas[t.Schema].tables[t.Name] = t
 		}
@@ -114,18 +188,10 @@ func (c *comparison) compare(ctx context.Context, copies []Copy) error {
 	}
 	for name, s := range c.schemas {
 		if hasTables && s.source != nil {
-			c.compareRest(c.prefix(name), s)
+			c.compareRest(name, s)
 		}
 	}
 	return nil
-}
-
-// prefix returns what stands before the names of a schema's objects.
-func (c *comparison) prefix(schema string) string {
-	if len(c.schemas) == 1 {
-		return ""
-	}
-	return schema
 }
 
 // compareSchemas names the schemas of the source's database that are neither copied nor in the target.
@@ -148,7 +214,7 @@ func (c *comparison) compareSchemas(ctx context.Context, one *job.Spec) error {
 	}
 	for _, s := range all {
 		if !known[strings.ToLower(s.Name)] {
-			c.lack(inventory.Schemas, s.Name)
+			c.lack(place{kind: inventory.Schemas, name: s.Name}, nil)
 		}
 	}
 	return err
@@ -171,7 +237,7 @@ func (c *comparison) compareCopy(ctx context.Context, one Copy, sources []plugin
 	for _, o := range one.Planned {
 		have[o.Kind] = append(slices.Clip(have[o.Kind]), o)
 	}
-	renames := sync.OnceValue(func() map[string]string { return renamesOf(one) })
+	pair := &tablePair{one, name, have, sync.OnceValue(func() map[string]string { return c.renamesOf(ctx, one) })}
 	for _, t := range sources {
 		source, err := c.sources.schemaOf(ctx, c.source(one.Spec), "", t.Schema, t.Name, c.Spec.HasTables() || len(sources) > 1)
 		if err != nil {
@@ -179,15 +245,25 @@ func (c *comparison) compareCopy(ctx context.Context, one Copy, sources []plugin
 		}
 		c.schemas[t.Schema].source, c.schemas[t.Schema].targets[target] = source, true
 		for _, o := range source.table("")[inventory.Unknown] {
-			c.lack(inventory.Unknown, o.Name)
+			c.lackUnknown(o.Name)
 		}
 		if len(have[inventory.Tables]) == 0 {
-			c.lack(inventory.Tables, c.prefix(t.Schema), t.Name)
+			c.lack(place{inventory.Tables, t.Schema, t.Name, ""}, pair)
 			continue
 		}
-		for kind, names := range compareTable(source.table(t.Name), have, renames) {
+		want := source.table(t.Name)
+		lacked := pair.compare(want)
+		if len(want[inventory.Partitions]) > 0 && len(have[inventory.Partitions]) == 0 && !target.parents[name.Name] {
+			lacked[inventory.Partitions] = []string{""}
+		}
+		for kind, names := range lacked {
 			for _, name := range names {
-				c.lack(kind, c.prefix(t.Schema), t.Name, name)
+				c.lack(place{kind, t.Schema, t.Name, name}, pair)
+			}
+		}
+		for _, check := range want[inventory.Checks] {
+			if !slices.Contains(lacked[inventory.Checks], check.Name) {
+				c.checks = append(c.checks, c.nameOf(place{inventory.Checks, t.Schema, t.Name, check.Name}))
 			}
 		}
 	}
@@ -195,7 +271,7 @@ func (c *comparison) compareCopy(ctx context.Context, one Copy, sources []plugin
 }
 
 // compareRest names what a schema has beside the copied tables. The target may have it under the same name.
-func (c *comparison) compareRest(prefix string, s *copiedSchema) {
+func (c *comparison) compareRest(schemaName string, s *copiedSchema) {
 	for name, table := range s.source.tables {
 		_, isCopied := s.tables[name]
 		for target := range s.targets {
@@ -204,11 +280,11 @@ func (c *comparison) compareRest(prefix string, s *copiedSchema) {
 		switch {
 		case name == "", isCopied, sqlconn.IsOwn(name):
 		case len(table[inventory.Views]) > 0:
-			c.lack(inventory.Views, prefix, name)
+			c.lack(place{inventory.Views, schemaName, name, ""}, nil)
 		case s.isPartOfCopied(table):
-			c.lack(inventory.Partitions, prefix, name)
+			c.lack(place{inventory.Partitions, schemaName, name, ""}, nil)
 		case len(table[inventory.Tables]) > 0:
-			c.lack(inventory.Tables, prefix, name)
+			c.lack(place{inventory.Tables, schemaName, name, ""}, nil)
 		}
 	}
 	for _, kind := range []inventory.Kind{inventory.Routines, inventory.Events, inventory.Sequences} {
@@ -218,7 +294,7 @@ func (c *comparison) compareRest(prefix string, s *copiedSchema) {
 		}
 		for _, o := range s.source.table("")[kind] {
 			if !have[strings.ToLower(o.Name)] {
-				c.lack(kind, prefix, o.Name)
+				c.lack(place{kind, schemaName, "", o.Name}, nil)
 			}
 		}
 	}
@@ -239,9 +315,12 @@ func (s *copiedSchema) isPartOfCopied(table contents) bool {
 	return false
 }
 
-// renamesOf returns the target's name of each column of the source that a plan writes. Both are in lower case.
-func renamesOf(one Copy) map[string]string {
+// renamesOf returns the target's name of each column of the source that a copy writes. Both are in lower case.
+func (o Options) renamesOf(ctx context.Context, one Copy) map[string]string {
 	plan := one.Plan()
+	if plan == nil {
+		plan = o.planNames(ctx, one.Spec)
+	}
 	if plan == nil || len(plan.Target) != len(plan.Columns) {
 		return nil
 	}
@@ -260,4 +339,29 @@ func renamesOf(one Copy) map[string]string {
 		}
 	}
 	return names
+}
+
+// planNames replaces the plan of a table that has had no run. The result has only the columns. It is nil if the job
+// renames none, or if the source cannot tell them.
+func (o Options) planNames(ctx context.Context, one *job.Spec) *job.Plan {
+	var writer struct{ Column []string }
+	isListed := json.Unmarshal(one.Writer.Config, &writer) == nil && len(writer.Column) > 0 && writer.Column[0] != "*"
+	if !isListed && !slices.ContainsFunc(one.Transforms, func(s transform.Step) bool { return len(s.Rename) > 0 }) {
+		return nil
+	}
+	plan := new(job.Plan)
+	columns, err := o.source(one).describe(ctx)
+	if err == nil {
+		_, err = one.SetColumns(plan, columns)
+	}
+	if err != nil {
+		return nil
+	}
+	plan.Target = slices.Clone(plan.Columns)
+	if isListed && len(writer.Column) == len(plan.Target) {
+		for i, name := range writer.Column {
+			plan.Target[i].Name = name
+		}
+	}
+	return plan
 }

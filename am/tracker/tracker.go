@@ -84,6 +84,10 @@ type Snapshot struct {
 	ElapsedSeconds float64 `json:"elapsed_seconds"`
 	// Warnings are those of this generation so far. Progress lines omit them.
 	Warnings []job.Warning `json:"warnings,omitempty"`
+	// Lacks says what the target of a repeated run lacks of its source, and Checks names the checks of the source that it
+	// has. Progress lines omit both.
+	Lacks  []job.Lack `json:"lacks,omitempty"`
+	Checks []string   `json:"checks,omitempty"`
 	// Rounds is set for a repeated run. The figures above are then those of its newest round.
 	Rounds *job.Rounds `json:"rounds,omitempty"`
 	// Tables is the progress of a run with many tables; otherwise nil.

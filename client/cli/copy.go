@@ -35,7 +35,7 @@ type copyFlags struct {
 
 // runOnly are flags whose effect a saved job does not have.
 var runOnly = []string{"run-id", "again", "accept-changed", "no-attach", "give-up", "from", "until", "accept-deleted", "fail-on-empty",
-	"rebuild", "prune"}
+	"rebuild", "prune", missingSQLFlag}
 
 // loadModes have one flag each.
 var loadModes = []plugins.LoadMode{plugins.LoadAppend, plugins.LoadReplace, plugins.LoadUpsert}
@@ -102,6 +102,7 @@ func (f *copyFlags) complete(e *env, cmd *cobra.Command) {
 	flags.BoolVar(&f.dryRun, "dry-run", false, "show the plan, and change nothing")
 	flags.BoolVar(&f.submit, "submit", false, "run on the cluster, as weft submit does")
 	addClusterFlag(cmd)
+	addMissingSQLFlag(cmd, &f.missingSQL)
 	flags.String("state-dir", "", "folder for the state of runs (default ~/.weft)")
 	flags.Lookup("dialect").Hidden = true // the job is native
 }
@@ -157,7 +158,7 @@ func (f *copyFlags) parse(cmd *cobra.Command, output string) (err error) {
 	flags.Visit(func(flag *pflag.Flag) {
 		list, isList := flag.Value.(pflag.SliceValue)
 		isEmpty := flag.Value.String() == "" || isList && (len(list.GetSlice()) == 0 || slices.Contains(list.GetSlice(), ""))
-		if isEmpty && (flag.Name == "save" || f.ofJob.Lookup(flag.Name) != nil) { // an unset variable of a script
+		if isEmpty && (flag.Name == "save" || flag.Name == missingSQLFlag || f.ofJob.Lookup(flag.Name) != nil) { // an unset variable of a script
 			err = fmt.Errorf("--%s is empty", flag.Name)
 		}
 		if f.onlySaves() && slices.Contains(runOnly, flag.Name) {
@@ -178,6 +179,8 @@ func (f *copyFlags) parse(cmd *cobra.Command, output string) (err error) {
 		return errors.New("-o properties is only for the result of a run")
 	case f.follow.detach && !f.submit:
 		return errors.New("--detach needs --submit")
+	case f.missingSQL != "" && (f.follow.detach || f.dryRun):
+		return errors.New("--missing-sql describes the target after the run, so it takes neither --detach nor --dry-run")
 	case flags.Changed(clusterFlag) && !f.submit:
 		return errors.New("--cluster needs --submit")
 	case f.limit < 1 && flags.Changed("limit"):

@@ -34,6 +34,8 @@ type env struct {
 	// endReason says why the run of this command has failed.
 	endReason plugins.Reason
 	pipes     pipes
+	// lacksChanged writes the file of --missing-sql; nil without that flag.
+	lacksChanged func()
 
 	output  string   // -o: text, json or properties
 	verbose bool     // -v

@@ -32,10 +32,11 @@ type progressStart interface{ First() <-chan struct{} }
 func (e *env) wait(ctx context.Context, run *client.Run, how string, kill bool) (*client.Result, error) {
 	latest := &latestProgress{first: make(chan struct{})}
 	var stop func()
-	printRound := e.roundPrinter(how)
+	printLacks, printRound := e.lackPrinter(how), e.roundPrinter(how)
 	announced := run.Backend == client.Local // it starts at once, so its first line is no news
 	result, err := run.Wait(ctx, client.WaitOptions{KillOnCancel: kill, Progress: func(p client.Progress) {
 		latest.Store(&p)
+		printLacks(p)
 		printRound(p)
 		if stop == nil {
 			stop = e.showProgress(latest, how)
@@ -148,7 +149,7 @@ func (n *masterRestarts) before(show func(client.Progress)) func(client.Progress
 
 // progressJSON prints one line, without warnings and the details of splits.
 func progressJSON(w io.Writer, s client.Progress) {
-	s.Detail, s.Warnings = nil, nil
+	s.Detail, s.Warnings, s.Lacks, s.Checks = nil, nil, nil, nil
 	if s.Stream != nil {
 		s.Stream = new(*s.Stream)
 		s.Stream.Tables = nil

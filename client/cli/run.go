@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/container"
+	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // runFlags are the flags of `weft run` and `weft submit`.
@@ -14,6 +15,8 @@ type runFlags struct {
 	job    jobFlags
 	start  startFlags
 	follow followFlags
+	// missingSQL is the file for what the target lacks. weft submit has no such flag.
+	missingSQL string
 }
 
 func newRunCommand(e *env) *cobra.Command {
@@ -38,6 +41,7 @@ it had succeeded, its result is printed again, unless --again KEY has a new KEY.
 	f.job.addDecisionFlags(cmd)
 	f.start.add(cmd)
 	f.follow.add(cmd)
+	addMissingSQLFlag(cmd, &f.missingSQL)
 	cmd.Flags().String("state-dir", "", "folder for the state of runs, also on an object store (default ~/.weft)")
 	cmd.Flags().BoolVar(&f.start.NoCheck, "no-check", false, "skip the check of source and target, and its warnings")
 	return e.withScheduled(cmd, &f)
@@ -58,6 +62,9 @@ func (e *env) start(cmd *cobra.Command, path string, f *runFlags) error {
 	run, err := e.client.Start(cmd.Context(), j, client.StartOptions(f.start))
 	if err != nil {
 		return err
+	}
+	if f.missingSQL != "" {
+		e.lacksChanged = func() { e.saveMissingSQL(cmd.Context(), j, f.missingSQL) }
 	}
 	return e.follow(cmd.Context(), run, &f.follow)
 }
@@ -80,6 +87,9 @@ func (e *env) follow(ctx context.Context, run *client.Run, f *followFlags) error
 	}
 	if err := e.endPipes(ctx, result); err != nil {
 		return err
+	}
+	if e.lacksChanged != nil && result.State == job.StateSucceeded {
+		e.lacksChanged()
 	}
 	return e.reportEnd(ctx, result, f.failOnEmpty)
 }

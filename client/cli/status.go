@@ -120,6 +120,7 @@ func statusText(l *client.Status) string {
 	if l.Tables != nil && l.Tables.Failed > 0 {
 		fmt.Fprintf(&b, "weft status %s --table '*' shows why tables have failed\n", l.RunID)
 	}
+	writeLacks(&b, "lacks", l.Lacks)
 	return b.String()
 }
 

@@ -118,6 +118,14 @@ func (v *runView) WarningText(w client.Warning) string { return v.Cause(w.Messag
 // SchemaReport says what a run that has ended has done to the definitions of its targets.
 func (v *runView) SchemaReport() job.SchemaReport { return job.SchemaReportOf(v.Status.Result) }
 
+// Lacks says what the target lacks. Of the active runs only a repeated one knows that.
+func (v *runView) Lacks() []client.Lack {
+	if v.Active() {
+		return v.Status.Lacks
+	}
+	return v.Status.Result.Lacks
+}
+
 // LackKey returns the key of the text that names what the target lacks.
 func (v *runView) LackKey(l client.Lack) string {
 	return "run.lack." + strings.Fields(l.Kind + " " + job.LackUnknown)[0]

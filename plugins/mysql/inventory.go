@@ -37,6 +37,9 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 		return inventory.Collect(ctx, query, []string{"SELECT 'schemas', '', schema_name, '" + inventory.Apart + "' FROM information_schema.schemata " +
 			"WHERE schema_name NOT IN ('information_schema', 'mysql', 'performance_schema', 'sys')"})
 	}
+	if r.Part == inventory.Definitions {
+		return listDefinitions(ctx, query, r)
+	}
 	args := []any{r.Schema}
 	from := func(view, schema, table string) string {
 		return " FROM information_schema." + view + " WHERE " + schema + " = " + schemaOrDefault + pick(r.Table == "", "", " AND "+table+" = ?")
@@ -66,6 +69,7 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 		"SELECT IF(non_unique, 'indexes', 'keys'), table_name, index_name, column_name" + of("statistics"),
 		"SELECT 'foreign keys', table_name, constraint_name, column_name" + foreignKeys,
 		"SELECT 'triggers', event_object_table, trigger_name" + from("triggers", "event_object_schema", "event_object_table"),
+		"SELECT 'partitions', table_name" + of("tables") + " AND create_options LIKE '%partitioned%'",
 		checks,
 	}
 	if server.hasSystemVersioning {
@@ -85,13 +89,15 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 		}
 		list = append(list, events...)
 	}
-	rows, err := query(ctx, "SELECT table_name, column_name, column_default, extra, collation_name, "+pick(server.showsGeneration, "generation_expression", "''")+of("columns"), args...)
+	rows, err := query(ctx, "SELECT table_name, column_name, column_default, extra, collation_name, data_type, "+pick(server.showsGeneration, "generation_expression", "''")+of("columns"), args...)
 	for _, row := range rows {
-		var table, name, value, extra, collation, expression string
-		sqlconn.Scan(row, &table, &name, &value, &extra, &collation, &expression)
+		var table, name, value, extra, collation, dataType, expression string
+		sqlconn.Scan(row, &table, &name, &value, &extra, &collation, &dataType, &expression)
 		for kind, has := range map[inventory.Kind]bool{inventory.Columns: true, inventory.Generated: expression != "",
 			inventory.Defaults:   row[2] != nil && !(server.showsNullAsWord && value == "NULL"),
 			inventory.Sequences:  strings.Contains(extra, "auto_increment"),
+			inventory.Enums:      dataType == "enum",
+			inventory.Timestamps: strings.Contains(strings.ToLower(extra), "on update"),
 			inventory.Collations: strings.HasSuffix(collation, "_ci")} {
 			if has {
 				list = append(list, inventory.Object{Kind: kind, Table: table, Name: name, Detail: expression})

@@ -16,6 +16,8 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 	case inventory.AllSchemas:
 		return inventory.Collect(ctx, query, []string{"SELECT 'schemas', NULL, username, '" + inventory.Apart + "' FROM all_users " +
 			"WHERE oracle_maintained = 'N' AND username IN (SELECT owner FROM all_tables)"})
+	case inventory.Definitions:
+		return nil, nil
 	case inventory.Derivations:
 		return inventory.Collect(ctx, query, []string{"SELECT 'views', view_name, NULL, text, owner FROM all_views WHERE owner" + owner,
 			"SELECT 'views', mview_name, NULL, query, owner FROM all_mviews WHERE owner" + owner,

@@ -40,6 +40,7 @@ UNION ALL SELECT 'sequences', relname, attname, '' FROM a WHERE more ->> 'attide
 UNION ALL SELECT CASE WHEN more ->> 'attgenerated' <> '' THEN 'generated columns' WHEN adbin::text ~ '^(.FUNCEXPR [^{]*)*.FUNCEXPR :funcid 1574 ' THEN 'sequences' ELSE 'defaults' END,
 		relname, attname, CASE WHEN more ->> 'attgenerated' <> '' THEN pg_get_expr(adbin, adrelid) END
 	FROM a JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum) WHERE CASE WHEN adbin::text ~ ':constisnull true' THEN pg_get_expr(adbin, adrelid) !~ '^NULL::' ELSE true END
+UNION ALL SELECT 'enums', relname, attname, '' FROM a WHERE atttypid IN (SELECT enumtypid FROM pg_enum)
 UNION ALL SELECT 'collations of keys', relname, attname, '' FROM a WHERE atttypid IN (SELECT oid FROM pg_type WHERE typname = 'citext')
 	OR attcollation IN (SELECT oid FROM pg_collation WHERE oid >= 16384 AND to_jsonb(pg_collation) ->> 'collisdeterministic' = 'false')
 UNION ALL SELECT CASE WHEN indisunique OR indisexclusion THEN 'keys' ELSE 'indexes' END, c.relname, (SELECT x.relname::text FROM pg_class x WHERE x.oid = indexrelid),
@@ -73,6 +74,14 @@ const withoutJIT = "SELECT set_config('jit', 'off', true) WHERE current_setting(
 // listObjects is an inventory.Func. Without a schema it lists what the search path finds.
 func listObjects(ctx context.Context, query inventory.Query, r inventory.Request) ([]inventory.Object, error) {
 	var statement string
+	template := contentsQuery
+	if r.Part == inventory.Definitions {
+		hasPartitions, err := sqlconn.FirstValue(query(ctx, "SELECT 1 FROM pg_proc WHERE proname = 'pg_get_partkeydef'"))
+		if err != nil {
+			return nil, err
+		}
+		template = definitionsQuery + pick(hasPartitions == "", "", partitionsQuery)
+	}
 	switch {
 	case r.Part == inventory.AllSchemas:
 		statement = "SELECT 'schemas', '', nspname, CASE WHEN nspname = current_schema() THEN '" + inventory.Current + "' END FROM pg_namespace " +
@@ -81,12 +90,12 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 	case r.Part == inventory.Derivations:
 		statement = derivationsQuery
 	case r.Table != "":
-		statement = fmt.Sprintf(contentsQuery, "oid = "+regclass(sqlconn.Table{Schema: r.Schema, Name: r.Table}), "false")
+		statement = fmt.Sprintf(template, "oid = "+regclass(sqlconn.Table{Schema: r.Schema, Name: r.Table}), "false")
 	case r.Schema == "":
-		statement = fmt.Sprintf(contentsQuery, "relnamespace IN ("+userSchemas+") AND pg_table_is_visible(oid)", "pronamespace IN ("+userSchemas+") AND pg_function_is_visible(oid)")
+		statement = fmt.Sprintf(template, "relnamespace IN ("+userSchemas+") AND pg_table_is_visible(oid)", "pronamespace IN ("+userSchemas+") AND pg_function_is_visible(oid)")
 	default:
 		schema := "(SELECT oid FROM pg_namespace WHERE nspname = " + sqltext.QuoteText(r.Schema) + ")"
-		statement = fmt.Sprintf(contentsQuery, "relnamespace = "+schema, "pronamespace = "+schema)
+		statement = fmt.Sprintf(template, "relnamespace = "+schema, "pronamespace = "+schema)
 	}
 	return inventory.Collect(ctx, query, []string{withoutJIT + statement})
 }

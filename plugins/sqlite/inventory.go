@@ -24,6 +24,9 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 	switch r.Part {
 	case inventory.AllSchemas:
 		return nil, nil
+	case inventory.Definitions:
+		return inventory.Collect(ctx, query, []string{`SELECT iif(type = 'index', 'keys', type || 's'), tbl_name, iif(type IN ('index', 'trigger'), name, ''), sql
+			FROM main.sqlite_schema WHERE sql IS NOT NULL AND (?1 = '' OR tbl_name = ?1 COLLATE NOCASE)`}, r.Table)
 	case inventory.Derivations:
 		return inventory.Collect(ctx, query, []string{`SELECT 'views', name, '', sql FROM main.sqlite_schema WHERE type IN ('view', 'table') AND rootpage = 0`,
 			`SELECT 'foreign keys', t.name, k."from", coalesce(k."to", (SELECT name FROM pragma_table_info(k."table") WHERE pk = k.seq + 1)), '', '', k."table"

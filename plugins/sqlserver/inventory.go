@@ -21,6 +21,8 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 	case inventory.AllSchemas:
 		return inventory.Collect(ctx, query, []string{`SELECT DISTINCT 'schemas', '', SCHEMA_NAME(o.schema_id), CASE WHEN SCHEMA_NAME(o.schema_id) = SCHEMA_NAME() THEN '` + inventory.Current + `' END` +
 			objects + `WHERE o.type = 'U' AND o.is_ms_shipped = 0`})
+	case inventory.Definitions:
+		return nil, nil
 	case inventory.Derivations:
 		return inventory.Collect(ctx, query, []string{
 			`SELECT 'views', o.name, '', OBJECT_DEFINITION(o.object_id), SCHEMA_NAME(o.schema_id)` + objects + `WHERE o.type = 'V' AND o.is_ms_shipped = 0`,

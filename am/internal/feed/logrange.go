@@ -119,18 +119,9 @@ func (f *Feed) IdleResult(table string) *job.Result {
 	return result
 }
 
-// ContinuesLog reports whether the run reads a log, and has no table that is new to it.
-func (f *Feed) ContinuesLog() bool {
-	if f.logRange == nil {
-		return false
-	}
-	for _, part := range f.logRange.Parts {
-		if part.From == "" && part.Unlogged == "" {
-			return false
-		}
-	}
-	return true
-}
+// HasSameCatalog reports whether the run is a round of a follower, and the source has had no schema change since the
+// round before. It follows Open.
+func (f *Feed) HasSameCatalog() bool { return f.sync != nil && f.sync.HasSameCatalog() }
 
 // LaterChanges returns the changes since the log range, of some tables of a sync and of those that foreign keys link to
 // them. It returns nil if the log cannot tell them all.

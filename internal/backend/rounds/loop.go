@@ -89,6 +89,8 @@ func (l *Loop) Snapshot() tracker.Snapshot {
 			DurationMillis: int64(1000 * s.ElapsedSeconds), Counters: s.Counters, Changes: &stream.Changes, Log: &stream.Log}
 		s.Rounds.LastSuccess = stream.AsOf
 	}
+	compared := l.o.Master.Following.Compared()
+	s.Lacks, s.Checks = compared.Lacks, compared.Checks
 	s.Beginning, s.ElapsedSeconds = "", time.Since(l.began).Seconds()
 	return s
 }
@@ -125,7 +127,7 @@ func (l *Loop) Run(ctx context.Context) (_ *job.Result, err error) {
 	}
 	r := &job.Result{RunID: o.Run, Job: o.Spec.Name, State: end.State, ExitCode: end.ExitCode, Cause: end.Cause, Reason: end.Reason, Hint: end.Hint,
 		DurationMillis: time.Since(l.began).Milliseconds(), MasterAttempts: l.generation, Warnings: end.Warnings, Tables: end.Tables,
-		Outputs: []string{}, Verify: "off", ApplicationID: o.Application, TrackingURL: o.TrackingURL}
+		Lacks: o.Following.Compared().Lacks, Outputs: []string{}, Verify: "off", ApplicationID: o.Application, TrackingURL: o.TrackingURL}
 	r.SetRounds(l.state)
 	if l.state.RunID != "" { // the id of the round would continue only that
 		r.Hint = strings.NewReplacer("resume "+l.state.RunID+" ", "resume "+o.Run+" ", "--run-id "+l.state.RunID, "--run-id "+o.Run).Replace(r.Hint)

@@ -2,6 +2,7 @@ package job
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -17,8 +18,29 @@ type Lack struct {
 	IsKnown bool `json:"known,omitempty"`
 }
 
-// LackUnknown is the Kind of what could not be compared.
-const LackUnknown = "unknown"
+// LackUnknown is the Kind of what could not be compared, and LackSchemas names schemas that the job leaves out.
+const (
+	LackUnknown = "unknown"
+	LackSchemas = "schemas"
+)
+
+// LacksBeyond returns the names that one list has, and another has not. The names of each kind must be sorted.
+func LacksBeyond(list, others []Lack) (beyond []Lack) {
+	for _, l := range list {
+		if at := slices.IndexFunc(others, func(other Lack) bool { return other.Kind == l.Kind }); at >= 0 {
+			other := others[at]
+			l.Names = slices.DeleteFunc(slices.Clone(l.Names), func(name string) bool {
+				place, isKnown := slices.BinarySearch(other.Names, name)
+				return isKnown || place == len(other.Names) && other.Count > len(other.Names) // it may be among those without names
+			})
+			l.Count = len(l.Names)
+		}
+		if l.Count > 0 {
+			beyond = append(beyond, l)
+		}
+	}
+	return beyond
+}
 
 // Some joins the first names, and counts the others.
 func (l Lack) Some() string {

@@ -37,12 +37,17 @@ const (
 	Generated Kind = "generated columns"
 	// Defaults is a column that has one.
 	Defaults Kind = "defaults"
+	// Enums is a column that takes only the members of a list.
+	Enums Kind = "enums"
+	// Timestamps is a column that each update sets to the current time, as ON UPDATE CURRENT_TIMESTAMP does in MySQL.
+	Timestamps Kind = "automatic timestamps"
 	// Sequences is a column that the server numbers, or a sequence without a Table.
 	Sequences Kind = "sequences"
 	// Collations is a column in which different texts can be equal.
 	Collations Kind = "collations of keys"
 	Deferred   Kind = "deferred constraints"
-	// Partitions are tables whose rows their parent has. In Derivations, Other is that parent.
+	// Partitions are tables whose rows their parent has. In Derivations, Other is that parent. In Contents it is a
+	// partitioned table of MySQL, without a Name.
 	Partitions Kind = "partitions"
 	Indexes    Kind = "indexes"
 	// Unknown says in Name what the catalogue has not shown.
@@ -83,6 +88,9 @@ const (
 	Derivations
 	// Planned are the Contents that a writer will give its table. It knows them after Map.
 	Planned
+	// Definitions have the SQL of the Contents in Detail, as far as the system shows it. The kind Columns serves all kinds
+	// that are columns, and Keys serves indexes, foreign keys and deferred constraints too.
+	Definitions
 )
 
 // Request selects objects. The Schema "" is that of the connection, and the Table "" means all.

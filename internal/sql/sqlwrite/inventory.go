@@ -3,6 +3,7 @@ package sqlwrite
 import (
 	"context"
 	"maps"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
@@ -52,6 +53,8 @@ func (m *Mapper) plannedObjects() (list []inventory.Object) {
 		add(p.loadsAnew() || p.Alters, inventory.Columns, c.Name, "")
 		add(p.loadsAnew() && c.Default != "", inventory.Defaults, c.Name, "")
 		add(p.loadsAnew() && c.Identity != nil, inventory.Sequences, c.Name, "")
+		add(p.loadsAnew() && strings.HasPrefix(c.Type, "enum("), inventory.Enums, c.Name, "")
+		add(p.loadsAnew() && strings.Contains(c.Default, "ON UPDATE "), inventory.Timestamps, c.Name, "")
 		add(p.loadsAnew() && c.IsGiven && c.Collation != "", inventory.Collations, c.Name, "")
 	}
 	if p.Made == nil {

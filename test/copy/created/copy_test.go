@@ -36,7 +36,8 @@ func TestCopyNamesWhatItLacks(t *testing.T) {
 		renamed := dbrig.NewJob(t, dbrig.Settings{"reader": source.Side(dbrig.Settings{"table": "t"}), "transform": dbrig.Settings{"rename": dbrig.Settings{"old": "new"}},
 			"writer": newDatabase(t).Side(dbrig.Settings{"table": "t", "create": "missing", "createWith": []string{"all"}})})
 		for verb, out := range map[string]string{"would lack": plan(renamed), "lacks": renamed.Run()} {
-			want := fmt.Sprintf("\n\nwarning    the target %[1]s triggers: t.bump\nwarning    the target %[1]s checks: t.%[2]s\nwarning    the target %[1]s generated columns: t.twice\n", verb, check)
+			want := fmt.Sprintf("\n\nwarning    the target %[1]s triggers: t.bump\nwarning    the target %[1]s checks: t.%[2]s\nwarning    the target %[1]s generated columns: t.twice\n"+
+				"           = --missing-sql FILE writes the reason and the SQL of each into a file to edit\n", verb, check)
 			if !strings.HasSuffix(out, want) {
 				t.Errorf("the output does not end with %s:\n%s", want, out)
 			}

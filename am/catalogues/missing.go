@@ -1,0 +1,200 @@
+package catalogues
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/sql/inventory"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/transform"
+)
+
+// Item is one object that the source has, and the target has not.
+type Item struct {
+	// Kind and Name are those of job.Lack.
+	Kind string `json:"kind"`
+	Name string `json:"name"`
+	// Reason says why the target has not got it.
+	Reason string `json:"reason,omitempty"`
+	// SQL is the source's own definition. It is empty if the source shows none, or if it may have a hidden value.
+	SQL string `json:"sql,omitempty"`
+	// Ready is SQL in the words of the target, to be run after the cut-over. Most items have none.
+	Ready string `json:"ready_sql,omitempty"`
+}
+
+// Missing compares the catalogues as Compare does, and explains each missing object. The worst come first. tables is nil
+// for a job with one table.
+func Missing(ctx context.Context, o Options, tables []job.Table) []Item {
+	ctx, cancel := o.limit(ctx)
+	defer cancel()
+	copies := CopiesOf(o.Spec, tables)
+	c := compareAll(ctx, o, copies)
+	if len(c.missing) == 0 {
+		return nil
+	}
+	e := &explainer{comparison: c, definitions: map[string]*schema{}, hidden: hiddenNames(copies)}
+	if config, err := copies[0].Spec.WriterConfig(o.Registry); err == nil {
+		settings, ok := config.(interface{ With(part string) bool })
+		e.asksForSchema = ok && settings.With(sqlddl.WithSchema)
+	}
+	for i := range c.missing {
+		e.explain(ctx, &c.missing[i])
+	}
+	return c.items()
+}
+
+// maxNames limits the names of one kind in a result.
+const maxNames = 1000
+
+// Summary groups the items of Missing by their kind.
+func Summary(items []Item) (list []job.Lack) {
+	for _, item := range items {
+		if len(list) == 0 || list[len(list)-1].Kind != item.Kind {
+			list = append(list, job.Lack{Kind: item.Kind})
+		}
+		l := &list[len(list)-1]
+		if l.Count++; l.Count <= maxNames {
+			l.Names = append(l.Names, item.Name)
+		}
+	}
+	return list
+}
+
+// explainer finds the reasons and the SQL of missing objects.
+type explainer struct {
+	*comparison
+	asksForSchema bool
+	// definitions has each schema of the source that was needed; nil for one that could not be read.
+	definitions map[string]*schema
+	// hidden has the columns that the job masks or drops in any table, in lower case.
+	hidden []string
+}
+
+func hiddenNames(copies []Copy) []string {
+	names := map[string]bool{}
+	for _, one := range copies {
+		for _, name := range transform.Steps(one.Spec.Transforms).Concealed() {
+			names[strings.ToLower(name)] = true
+		}
+	}
+	return slices.Collect(maps.Keys(names))
+}
+
+func (e *explainer) explain(ctx context.Context, m *missing) {
+	if m.kind == inventory.Unknown {
+		m.Reason = "the target may lack more"
+		return
+	}
+	m.Reason = cmp.Or(m.Reason, e.reasonOf(m))
+	if m.kind == inventory.Schemas {
+		return
+	}
+	if m.kind == inventory.Timestamps && e.Spec.Writer.Plugin == "postgresql" {
+		m.Ready = m.pair.updateTrigger(m.name)
+	}
+	switch m.SQL = cmp.Or(m.SQL, e.definitionOf(ctx, m)); {
+	case e.definitions[m.schema] == nil && m.SQL == "":
+		m.Reason += ". The source has not shown its definition"
+	case e.namesHidden(m.SQL):
+		m.SQL, m.Ready = "", ""
+		m.Reason += ". Its definition names a column that the job hides, so it is left out"
+	}
+}
+
+// namesHidden reports whether a definition may have values of a hidden column, such as a default or the bounds of a
+// partition. It looks for the name as a word, also within the body of a routine.
+func (e *explainer) namesHidden(sql string) bool {
+	sql = strings.ToLower(sql)
+	isWordByte := func(at int) bool {
+		return at >= 0 && at < len(sql) && (sql[at] == '_' || sql[at] >= 'a' && sql[at] <= 'z' || sql[at] >= '0' && sql[at] <= '9')
+	}
+	return sql != "" && slices.ContainsFunc(e.hidden, func(name string) bool {
+		if quote := strings.IndexAny(name, "\"`'"); quote >= 0 { // the definition doubles it
+			return strings.Contains(sql, name[:quote+1])
+		}
+		for at := range len(sql) {
+			if strings.HasPrefix(sql[at:], name) && !isWordByte(at-1) && !isWordByte(at+len(name)) {
+				return true
+			}
+		}
+		return false
+	})
+}
+
+// definedAs has the kinds whose SQL inventory.Definitions list under another kind.
+var definedAs = map[inventory.Kind]inventory.Kind{inventory.Generated: inventory.Columns, inventory.Defaults: inventory.Columns,
+	inventory.Timestamps: inventory.Columns, inventory.Enums: inventory.Columns, inventory.Collations: inventory.Columns,
+	inventory.Indexes: inventory.Keys, inventory.ForeignKeys: inventory.Keys, inventory.Deferred: inventory.Keys}
+
+// definitionOf returns the source's SQL of an object. A part that has none of its own gets that of its table.
+func (e *explainer) definitionOf(ctx context.Context, m *missing) string {
+	s, isRead := e.definitions[m.schema]
+	if !isRead {
+		request := inventory.Request{Part: inventory.Definitions, Schema: m.schema}
+		if copied := e.schemas[m.schema]; !e.Spec.HasTables() && len(copied.tables) == 1 {
+			request.Table = m.table
+		}
+		if objects, err := e.schemas[m.schema].reader.list(ctx, request); err == nil {
+			s = newSchema()
+			s.add(objects)
+		}
+		e.definitions[m.schema] = s
+	}
+	if s == nil {
+		return ""
+	}
+	kind := cmp.Or(definedAs[m.kind], m.kind)
+	if kind == inventory.Sequences && m.table != "" {
+		kind = inventory.Columns
+	}
+	var statements []string // overloaded routines have one name
+	for _, o := range s.table(m.table)[kind] {
+		if o.Name == m.name && o.Detail != "" {
+			statements = append(statements, o.Detail)
+		}
+	}
+	if whole := s.table(m.table)[inventory.Tables]; statements == nil && whole != nil {
+		return whole[0].Detail
+	}
+	return strings.Join(statements, ";\n")
+}
+
+// betweenSystems has the reason why a kind of objects does not reach another system.
+var betweenSystems = map[inventory.Kind]string{
+	inventory.Versioning: "a copy has only the current rows",
+	inventory.Views:      "weft does not translate the query of a view",
+	inventory.Triggers:   "weft does not translate triggers. Create it after the cut-over, or it would act on the copied rows",
+	inventory.Routines:   "weft does not translate functions and procedures",
+	inventory.Events:     "weft does not translate events. Schedule it after the cut-over",
+	inventory.Policies:   "weft does not translate row security. Create it after the cut-over",
+	inventory.Generated:  "the target has the values in a plain column, because weft does not translate the expression",
+	inventory.Timestamps: "the target has no ON UPDATE clause, so it needs a trigger. Create that after the cut-over",
+	inventory.Sequences:  "the target has no such counter",
+	inventory.Collations: "the source takes texts for equal that differ in case or accents, and the target tells them apart",
+	inventory.Deferred:   "the target checks this constraint at once",
+	inventory.Partitions: "weft does not translate partitions. The rows are in one table of the target",
+}
+
+// reasonOf returns the reason that follows from the kind of an object and from the settings of the job.
+func (e *explainer) reasonOf(m *missing) string {
+	source, target := e.Spec.Reader.Plugin, e.Spec.Writer.Plugin
+	switch {
+	case m.kind == inventory.Schemas, m.kind == inventory.Tables && m.pair == nil:
+		return "the job does not copy it"
+	case m.kind == inventory.Tables:
+		return "no run has created it yet"
+	case m.kind == inventory.Columns:
+		return "the job does not write it"
+	case e.unasked[m.kind] != "" && m.pair != nil:
+		return "the job does not ask for it: --with " + e.unasked[m.kind] + " does"
+	case source != target && betweenSystems[m.kind] != "":
+		return betweenSystems[m.kind]
+	case !e.asksForSchema && source == target && (source == "mysql" || source == "postgresql"):
+		return "the job does not ask for it: --with schema does"
+	}
+	return "weft has not created it. weft plan warns of each part that it leaves out of its own tables"
+}
