@@ -17,7 +17,9 @@ func TestFollowerSaysWhatItsTargetLacks(t *testing.T) {
 		command := append([]string{"sync", source.URL(), target.URL()}, dbrig.ByLog("--with", "identity")...)
 		follower := u.Start(append(command, "--every", "200ms", "--run-id", u.Loop, "--missing-sql", file)...)
 		follower.AwaitMessage(t, "the target lacks views: sold_out")
-		u.Says(0, "the target lacks views: sold_out", "status", u.Loop)
+		dbrig.Eventually(t, "the status has the view", func() bool {
+			return strings.Contains(u.Says(0, u.Loop, "status", u.Loop), "the target lacks views: sold_out")
+		})
 
 		target.Exec("CREATE VIEW sold_out AS SELECT id FROM t WHERE n = 0")
 		source.Exec("ALTER TABLE t ADD note int DEFAULT 5")
