@@ -57,6 +57,9 @@ func Compare(ctx context.Context, o Options, copies []Copy) Report {
 	lacks := Summary(c.items())
 	for i, l := range lacks {
 		lacks[i].Hint = c.hint(inventory.Kind(l.Kind))
+		if !slices.ContainsFunc(c.missing, func(m missing) bool { return m.Kind == l.Kind && !m.AtCutover }) {
+			lacks[i].Hint = "weft cutover adds them"
+		}
 	}
 	slices.Sort(c.checks)
 	return Report{Lacks: lacks, Checks: slices.Compact(c.checks)}
@@ -76,18 +79,28 @@ func compareAll(ctx context.Context, o Options, copies []Copy) *comparison {
 	if !o.Spec.IsCopy() || o.Spec.ReadsHistory(o.Registry) {
 		return c
 	}
-	if err := c.compare(ctx, copies); err != nil {
+	err := c.compare(ctx, copies)
+	if err == nil {
+		err = c.compareObjects(ctx, copies)
+	}
+	if err != nil {
 		c.lackUnknown("a catalogue cannot be read: " + err.Error())
 	}
 	order := func(a, b missing) int {
-		return cmp.Or(cmp.Compare(rankOf(a.kind), rankOf(b.kind)), strings.Compare(a.Name, b.Name))
+		return cmp.Or(cmp.Compare(rankOf(a.kind), rankOf(b.kind)), strings.Compare(a.Kind, b.Kind), strings.Compare(a.Name, b.Name))
 	}
 	slices.SortStableFunc(c.missing, order)
 	c.missing = slices.CompactFunc(c.missing, func(a, b missing) bool { return order(a, b) == 0 })
 	return c
 }
 
-func rankOf(kind inventory.Kind) int { return slices.Index(worstFirst, kind) }
+// rankOf puts the further kinds of schemacopy last.
+func rankOf(kind inventory.Kind) int {
+	if rank := slices.Index(worstFirst, kind); rank >= 0 {
+		return rank
+	}
+	return len(worstFirst)
+}
 
 // comparison is the state of Compare and Missing.
 type comparison struct {
@@ -105,6 +118,8 @@ type missing struct {
 	place
 	// pair is nil unless the object belongs to a copied table.
 	pair *tablePair
+	// isExplained says that the Item is complete.
+	isExplained bool
 }
 
 // place says where the catalogue of the source has an object. The table or the name may be empty.
@@ -131,7 +146,7 @@ type copiedSchema struct {
 }
 
 func (c *comparison) lack(p place, pair *tablePair) {
-	c.missing = append(c.missing, missing{Item{Kind: string(p.kind), Name: c.nameOf(p)}, p, pair})
+	c.missing = append(c.missing, missing{Item: Item{Kind: string(p.kind), Name: c.nameOf(p)}, place: p, pair: pair})
 }
 
 func (c *comparison) lackUnknown(why string) { c.lack(place{kind: inventory.Unknown, name: why}, nil) }

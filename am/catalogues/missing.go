@@ -24,6 +24,8 @@ type Item struct {
 	SQL string `json:"sql,omitempty"`
 	// Ready is SQL in the words of the target, to be run after the cut-over. Most items have none.
 	Ready string `json:"ready_sql,omitempty"`
+	// AtCutover says that weft cutover will add it.
+	AtCutover bool `json:"at_cutover,omitempty"`
 }
 
 // Missing compares the catalogues as Compare does, and explains each missing object. The worst come first. tables is nil
@@ -41,8 +43,16 @@ func Missing(ctx context.Context, o Options, tables []job.Table) []Item {
 		settings, ok := config.(interface{ With(part string) bool })
 		e.asksForSchema = ok && settings.With(sqlddl.WithSchema)
 	}
+	c.markSuspended(ctx, copies)
 	for i := range c.missing {
-		e.explain(ctx, &c.missing[i])
+		m := &c.missing[i]
+		if !m.isExplained {
+			e.explain(ctx, m)
+		}
+		if e.namesHidden(m.SQL) {
+			m.SQL, m.Ready = "", ""
+			m.Reason += ". Its definition names a column that the job hides, so it is left out"
+		}
 	}
 	return c.items()
 }
@@ -89,19 +99,15 @@ func (e *explainer) explain(ctx context.Context, m *missing) {
 		m.Reason = "the target may lack more"
 		return
 	}
-	m.Reason = cmp.Or(m.Reason, e.reasonOf(m))
+	m.Reason = e.reasonOf(m)
 	if m.kind == inventory.Schemas {
 		return
 	}
 	if m.kind == inventory.Timestamps && e.Spec.Writer.Plugin == "postgresql" {
 		m.Ready = m.pair.updateTrigger(m.name)
 	}
-	switch m.SQL = cmp.Or(m.SQL, e.definitionOf(ctx, m)); {
-	case e.definitions[m.schema] == nil && m.SQL == "":
+	if m.SQL = e.definitionOf(ctx, m); m.SQL == "" {
 		m.Reason += ". The source has not shown its definition"
-	case e.namesHidden(m.SQL):
-		m.SQL, m.Ready = "", ""
-		m.Reason += ". Its definition names a column that the job hides, so it is left out"
 	}
 }
 

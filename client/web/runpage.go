@@ -126,9 +126,16 @@ func (v *runView) Lacks() []client.Lack {
 	return v.Status.Result.Lacks
 }
 
-// LackKey returns the key of the text that names what the target lacks.
+// lackKinds are the kinds that have a text, whose key ends in their first word.
+var lackKinds = strings.Split("unknown,schemas,tables,columns,system versioning,views,triggers,routines,events,policies,keys,foreign keys,checks,"+
+	"generated columns,defaults,automatic timestamps,enums,sequences,collations of keys,deferred constraints,partitions,indexes", ",")
+
+// LackKey returns the key of the text that names what the target lacks; "" for a rare kind, which has none.
 func (v *runView) LackKey(l client.Lack) string {
-	return "run.lack." + strings.Fields(l.Kind + " " + job.LackUnknown)[0]
+	if !slices.Contains(lackKinds, l.Kind) {
+		return ""
+	}
+	return "run.lack." + strings.Fields(l.Kind)[0]
 }
 
 // warningReason lets the remarks about a plan keep their quotes, which are those of columns.

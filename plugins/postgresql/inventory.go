@@ -80,7 +80,7 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 		if err != nil {
 			return nil, err
 		}
-		template = definitionsQuery + pick(hasPartitions == "", "", partitionsQuery)
+		template = definitionsQuery + pick(hasPartitions == "", "", partitionDefinitionsQuery)
 	}
 	switch {
 	case r.Part == inventory.AllSchemas:

@@ -38,8 +38,8 @@ UNION ALL SELECT 'policies', relname, polname::text, concat('CREATE POLICY ', qu
 UNION ALL SELECT 'routines', '', proname::text, rtrim(pg_get_functiondef(oid), E'\n') FROM pg_proc p WHERE %[2]s AND oid NOT IN (SELECT aggfnoid FROM pg_aggregate)
 	AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_proc'::regclass AND objid = p.oid AND deptype IN ('e', 'i'))`
 
-// partitionsQuery continues definitionsQuery from PostgreSQL 10 on. The SQL of a partition names the key of its parent.
-const partitionsQuery = `
+// partitionDefinitionsQuery continues definitionsQuery from PostgreSQL 10 on. The SQL of a partition names the key of its parent.
+const partitionDefinitionsQuery = `
 UNION ALL SELECT 'partitions', c.relname, '', 'CREATE TABLE ' || name || ' PARTITION OF ' || inhparent::regclass || ' ' || pg_get_expr(relpartbound, c.oid) ||
 		' /* PARTITION BY ' || pg_get_partkeydef(inhparent) || ' */'
 	FROM c JOIN pg_class p USING (oid) JOIN pg_inherits ON inhrelid = c.oid WHERE relispartition`

@@ -14,7 +14,7 @@ func TestFollowerSaysWhatItsTargetLacks(t *testing.T) {
 	eachLoggedPair(t, func(t *testing.T, source, target *dbrig.Database) {
 		newTickets(source).Exec("CREATE VIEW sold_out AS SELECT id FROM t WHERE n = 0")
 		u, file := dbrig.NewUser(t, nil), filepath.Join(t.TempDir(), "missing.sql")
-		command := append([]string{"sync", source.URL(), target.URL()}, dbrig.ByLog("--with", "identity")...)
+		command := []string{"sync", source.URL(), target.URL(), "--by", "log", "--with", "identity"}
 		follower := u.Start(append(command, "--every", "200ms", "--run-id", u.Loop, "--missing-sql", file)...)
 		follower.AwaitMessage(t, "the target lacks views: sold_out")
 		dbrig.Eventually(t, "the status has the view", func() bool {

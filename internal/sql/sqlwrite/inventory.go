@@ -3,6 +3,7 @@ package sqlwrite
 import (
 	"context"
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
@@ -53,8 +54,9 @@ func (m *Mapper) plannedObjects() (list []inventory.Object) {
 		add(p.loadsAnew() || p.Alters, inventory.Columns, c.Name, "")
 		add(p.loadsAnew() && c.Default != "", inventory.Defaults, c.Name, "")
 		add(p.loadsAnew() && c.Identity != nil, inventory.Sequences, c.Name, "")
-		add(p.loadsAnew() && strings.HasPrefix(c.Type, "enum("), inventory.Enums, c.Name, "")
+		add(p.loadsAnew() && (c.IsCustom || strings.HasPrefix(c.Type, "enum(")), inventory.Enums, c.Name, "")
 		add(p.loadsAnew() && strings.Contains(c.Default, "ON UPDATE "), inventory.Timestamps, c.Name, "")
+		add(p.loadsAnew() && c.Generated != nil, inventory.Generated, c.Name, "")
 		add(p.loadsAnew() && c.IsGiven && c.Collation != "", inventory.Collations, c.Name, "")
 	}
 	if p.Made == nil {
@@ -64,6 +66,14 @@ func (m *Mapper) plannedObjects() (list []inventory.Object) {
 		add(index.Unique, inventory.Keys, "planned "+index.Name, sqlddl.ColumnsOf(index)...)
 		add(!index.Unique, inventory.Indexes, "planned "+index.Name, sqlddl.ColumnsOf(index)...)
 		add(index.Deferral != "", inventory.Deferred, "planned "+index.Name, sqlddl.ColumnsOf(index)...)
+	}
+	for _, r := range t.Rules {
+		if p.Known != nil && p.Known.Design != nil && slices.ContainsFunc(p.Known.Design.Rules, func(old sqlddl.Rule) bool { return old.Name == r.Name }) {
+			continue // the catalogue has it, and rules are counted
+		}
+		add(r.Kind == sqlddl.RuleCheck, inventory.Checks, r.Name, "")
+		add(r.ComparesRows(), inventory.Keys, r.Name, "")
+		add(r.Kind == sqlddl.RuleIndex && !r.Unique, inventory.Indexes, r.Name, "")
 	}
 	for _, k := range t.ForeignKeys {
 		add(true, inventory.ForeignKeys, "planned "+k.Name, k.Columns...)

@@ -34,7 +34,7 @@ func TestCopyNamesWhatItLacks(t *testing.T) {
 			"generated columns: t.twice", "defaults: t.n", "indexes: t.many"}, "-x", "other", "--drop", "t.gone")
 
 		renamed := dbrig.NewJob(t, dbrig.Settings{"reader": source.Side(dbrig.Settings{"table": "t"}), "transform": dbrig.Settings{"rename": dbrig.Settings{"old": "new"}},
-			"writer": newDatabase(t).Side(dbrig.Settings{"table": "t", "create": "missing", "createWith": []string{"all"}})})
+			"writer": newDatabase(t).Side(dbrig.Settings{"table": "t", "create": "missing", "createWith": []string{"key", "indexes", "defaults"}})})
 		for verb, out := range map[string]string{"would lack": plan(renamed), "lacks": renamed.Run()} {
 			want := fmt.Sprintf("\n\nwarning    the target %[1]s triggers: t.bump\nwarning    the target %[1]s checks: t.%[2]s\nwarning    the target %[1]s generated columns: t.twice\n"+
 				"           = --missing-sql FILE writes the reason and the SQL of each into a file to edit\n", verb, check)

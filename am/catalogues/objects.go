@@ -1,0 +1,86 @@
+package catalogues
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/am/schemacopy"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/sql/inventory"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// compareObjects lets schemacopy name the missing objects beside the tables, if the job copies them. It knows more
+// kinds, and why the target has refused one. A plan only leaves out those that the run will create.
+func (c *comparison) compareObjects(ctx context.Context, copies []Copy) error {
+	var tables []job.Table
+	for _, one := range copies {
+		if one.Spec.Table != nil {
+			tables = append(tables, *one.Spec.Table)
+		}
+	}
+	if len(tables) == 0 || !schemacopy.Applies(schemacopy.Options(c.Options), tables) {
+		return nil
+	}
+	isPlan := slices.ContainsFunc(copies, func(one Copy) bool { return one.Planned != nil })
+	c.missing = slices.DeleteFunc(c.missing, func(m missing) bool {
+		switch m.kind {
+		case inventory.Triggers, inventory.Events, inventory.Policies:
+			return !isPlan
+		case inventory.Sequences:
+			return m.table == ""
+		case inventory.Partitions, inventory.Enums:
+			return isPlan
+		}
+		return m.kind == inventory.Views || m.kind == inventory.Routines
+	})
+	if isPlan {
+		return nil
+	}
+	objects, err := schemacopy.Check(ctx, schemacopy.Options(c.Options), tables)
+	for _, o := range objects {
+		switch item := (Item{Kind: o.Plural(), Name: o.Name, Reason: o.Reason, SQL: o.SQL, AtCutover: o.AtCutover}); {
+		case o.Kind == job.LackUnknown:
+			c.lackUnknown(strings.TrimPrefix(o.Name+": "+o.Reason, ": "))
+		case !o.OfTables:
+			c.missing = append(c.missing, missing{Item: item, place: place{kind: inventory.Kind(item.Kind)}, isExplained: true})
+		}
+	}
+	return err
+}
+
+// markSuspended explains the triggers and events that a sync has taken out of the target until the cut-over.
+func (c *comparison) markSuspended(ctx context.Context, copies []Copy) {
+	mayBeSuspended := func(m missing) bool {
+		return !m.isExplained && (m.kind == inventory.Triggers || m.kind == inventory.Events)
+	}
+	if !slices.ContainsFunc(c.missing, mayBeSuspended) {
+		return
+	}
+	isRead, isSuspended := map[string]bool{"": true}, map[[2]string]bool{}
+	for _, one := range copies {
+		_ = c.target(one.Spec).ask(func(l inventory.Lister) error { // without an answer they count as missing
+			shared, ok := plugins.As[sqlwrite.SharedWriter](l)
+			if !ok || isRead[shared.Shared().TriggerSchema()] {
+				return nil
+			}
+			isRead[shared.Shared().TriggerSchema()] = true
+			triggers, err := shared.Shared().SuspendedTriggers(ctx)
+			for _, t := range triggers {
+				isSuspended[[2]string{t.Table, strings.ToLower(t.Name)}] = true
+			}
+			return err
+		})
+	}
+	for i, m := range c.missing {
+		table := ""
+		if m.pair != nil {
+			table = m.pair.target.Name
+		}
+		if mayBeSuspended(m) && isSuspended[[2]string{table, strings.ToLower(m.name)}] {
+			c.missing[i].Reason, c.missing[i].AtCutover, c.missing[i].isExplained = "weft has suspended it in the target until the cut-over", true, true
+		}
+	}
+}
