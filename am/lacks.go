@@ -2,6 +2,7 @@ package am
 
 import (
 	"context"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -57,7 +58,7 @@ func (m *Master) findLacks(ctx context.Context, copies func() []catalogues.Copy)
 	case !m.o.Spec.IsCopy():
 	case m.o.Following != nil:
 		m.lacks = m.compareIfDue(ctx, copies, func(c *comparison) bool {
-			c.isOutdated = c.isOutdated || !m.feed.HasSameCatalog()
+			c.isOutdated = c.isOutdated || !m.feed.HasSameCatalog() || m.mayHaveChangedTables()
 			return !c.isDone || !m.feed.IsSync()
 		})
 	default:
@@ -66,6 +67,15 @@ func (m *Master) findLacks(ctx context.Context, copies func() []catalogues.Copy)
 			m.o.Log.Debug("remember what the target lacks", "err", err)
 		}
 	}
+}
+
+// mayHaveChangedTables reports whether the run may have created or altered a table. It follows the runs of all tables.
+func (m *Master) mayHaveChangedTables() bool {
+	if !m.o.Spec.HasTables() {
+		return !m.feed.IsIdle("")
+	}
+	return len(m.tables.list.New) > 0 ||
+		slices.ContainsFunc(m.tables.summary.tables, func(t job.TableResult) bool { return t.SchemaChanges != nil && len(t.SchemaChanges.Steps) > 0 })
 }
 
 func (m *Master) compareCatalogs(ctx context.Context, copies []catalogues.Copy) catalogues.Report {
