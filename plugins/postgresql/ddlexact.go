@@ -263,6 +263,7 @@ func (d ddl) adjustCounter(t *sqlddl.Table, c sqlddl.Column, have printedColumn,
 		a.Name = pick(owned.Name != want.Name, want.Name, "")
 	} else {
 		add(form.Default != "" && have.Identity != "", alter+" DROP IDENTITY")
+		add(form.Default != "" && have.Identity != "" && !c.NotNull, alter+" DROP NOT NULL")
 		for _, q := range pick(form.IsIdentity || form.Default == "" && have.Identity != "", nil, form.Sequences) {
 			stored := findOne(have.Sequences, func(other sequence) bool { return have.Identity == "" && other.table() == q.table() })
 			add(stored.Name == "", "CREATE SEQUENCE IF NOT EXISTS "+q.table().Quoted(quotes)+" "+pick(d.flavor.lacksIdentity, "", q.Type+" ")+q.Options)

@@ -35,7 +35,8 @@ func Migrate(d Dialect, r schemachange.Request, have *Table, known, next *Made) 
 	r.Want, r.Have, r.IsDeclared = outlineOf(next.Design), outlineOf(have), next.IsDeclared
 	r.Widen = func(have, want schemachange.Column) (string, bool) { return widen(d, have.Type, want.Type) }
 	for i, c := range have.Columns {
-		r.Have.Columns[i].NotNull = c.NotNull && c.Identity == nil // a counter keeps it
+		isSerial := next.Design.IsExact && c.Default != ""
+		r.Have.Columns[i].NotNull = c.NotNull && (c.Identity == nil || isSerial) // any other counter keeps it
 	}
 	if known != nil {
 		m.Before = known.withDesign(next, have).withoutSetAside(d.Traits(), have)
