@@ -27,6 +27,9 @@ type tableForm struct {
 	KeyName    string      `json:"key_name,omitempty"`
 	KeyText    string      `json:"key_text,omitempty"`
 	Partitions []partition `json:"partitions,omitempty"`
+	// KeyReads and PartitionsRead are the columns that KeyText and the partitionings name. Only a definition has them.
+	KeyReads       []string `json:"key_reads,omitempty"`
+	PartitionsRead []string `json:"partitions_read,omitempty"`
 	// ForeignKeys are those with further attributes. A design has them among its other keys.
 	ForeignKeys []plugins.ForeignKey `json:"foreign_keys,omitempty"`
 }
@@ -48,6 +51,9 @@ func decode[T any](text string) (value T) {
 	return value
 }
 
+// text is empty for a column without further words.
+func (f columnForm) text() string { return strings.TrimPrefix(encode(f), "{}") }
+
 func formOfColumn(c sqlddl.Column) columnForm { return decode[columnForm](c.Attributes) }
 
 // isSerial reports whether a default numbers the column of an exact design, in place of an identity.
@@ -57,6 +63,18 @@ func formOfTable(t *printedTable) tableForm {
 	form := tableForm{IsPartition: t.IsPartition, KeyName: t.primaryKey().Name, Partitions: t.Partitions}
 	if text := t.indexConstraint(form.KeyName); strings.Count(text, "(") > 1 || !strings.HasSuffix(text, ")") {
 		form.KeyText = text
+	}
+	partitionings := t.Partitioning
+	for _, p := range t.Partitions {
+		partitionings += p.Partitioning
+	}
+	for _, c := range t.Columns {
+		if schemachange.Mentions(form.KeyText, c.Name) {
+			form.KeyReads = append(form.KeyReads, c.Name)
+		}
+		if schemachange.Mentions(partitionings, c.Name) {
+			form.PartitionsRead = append(form.PartitionsRead, c.Name)
+		}
 	}
 	return form
 }
@@ -87,15 +105,14 @@ func (ddl) Shape(ctx context.Context, query sqlddl.Query, t *sqlddl.Table, sourc
 	}
 	form := decode[tableForm](t.Options)
 	s.addForeignKeys(form.ForeignKeys)
-	form.ForeignKeys, form.IsPartition = nil, false
 	hasSourceKey := len(t.Key) > 0 && slices.Equal(t.Key, source.Key)
 	if !hasSourceKey || !s.keepsNames() {
 		form.KeyName = ""
 	}
-	if !hasSourceKey || t.KeepsOldRows || s.readsUnlike(form.KeyText) { // those rows are found by a key that is checked at once
+	if !hasSourceKey || t.KeepsOldRows || slices.ContainsFunc(form.KeyReads, s.isUnlike) { // those rows are found by a key that is checked at once
 		form.KeyText = ""
 	}
-	if t.Partitioning != "" && (!s.keepsNames() || len(t.Key) > 0 && !hasSourceKey || s.readsUnlike(t.Partitioning+" "+encode(keysOfPartitions(form.Partitions)))) {
+	if t.Partitioning != "" && (!s.keepsNames() || len(t.Key) > 0 && !hasSourceKey || slices.ContainsFunc(form.PartitionsRead, s.isUnlike)) {
 		t.Partitioning = ""
 		s.found = append(s.found, sqlddl.Warning("", "the table gets no partitions: its name, its key or a column of the partitioning differs from the source"))
 	}
@@ -108,7 +125,7 @@ func (ddl) Shape(ctx context.Context, query sqlddl.Query, t *sqlddl.Table, sourc
 			p.Parent[0] = s.mapSchema(p.Parent[0])
 		}
 	}
-	t.Options = encode(form)
+	t.Options = encode(tableForm{KeyName: form.KeyName, KeyText: form.KeyText, Partitions: form.Partitions})
 	return s.found, nil
 }
 
@@ -119,11 +136,10 @@ func (s *shaper) mapSchema(schema string) string {
 	return pick(schema == s.source.Schema, s.schema, schema)
 }
 
-// readsUnlike reports whether SQL of the source may name a column that has another name or type in the table.
-func (s *shaper) readsUnlike(text string) bool {
-	return slices.ContainsFunc(s.table.Columns, func(c sqlddl.Column) bool {
-		return (c.Name != c.Source.Name || !hasSourceType(c)) && schemachange.Mentions(text, c.Source.Name)
-	})
+// isUnlike reports whether the table lacks a column of the source, or has another name or type for it. A column that a
+// transform computes has another type.
+func (s *shaper) isUnlike(name string) bool {
+	return !slices.ContainsFunc(s.table.Columns, func(c sqlddl.Column) bool { return c.Name == name && c.Source.Name == name && hasSourceType(c) })
 }
 
 func hasSourceType(c sqlddl.Column) bool { return c.IsGiven && !c.IsOverridden }
@@ -150,7 +166,7 @@ func (s *shaper) shapeColumn(ctx context.Context, c *sqlddl.Column) error {
 		return err
 	}
 	form.Collation, form.NeedsObject = "", false
-	c.Attributes = strings.TrimPrefix(encode(form), "{}")
+	c.Attributes = form.text()
 	return nil
 }
 
@@ -184,14 +200,10 @@ func (s *shaper) shapeDefault(ctx context.Context, c *sqlddl.Column, form *colum
 // addForeignKeys replaces the plain keys by exact ones.
 func (s *shaper) addForeignKeys(exact []plugins.ForeignKey) {
 	t := s.table
-	isUnlike := func(name string) bool {
-		i := slices.IndexFunc(t.Columns, func(c sqlddl.Column) bool { return c.Name == name && c.Source.Name == name })
-		return i < 0 || s.source.Columns[i].Attributes == "" // a transform has changed it
-	}
 	for _, k := range exact {
 		i := slices.IndexFunc(t.ForeignKeys, func(other plugins.ForeignKey) bool { return other.Name == k.Name })
 		switch {
-		case slices.ContainsFunc(k.Columns, isUnlike), i < 0 && t.KeepsOldRows, i < 0 && !strings.Contains(k.Deferral, "NOT "):
+		case slices.ContainsFunc(k.Columns, s.isUnlike), i < 0 && t.KeepsOldRows, i < 0 && !strings.Contains(k.Deferral, "NOT "):
 			continue
 		case i < 0:
 			t.ForeignKeys = append(t.ForeignKeys, k)

@@ -24,13 +24,6 @@ func findPartition(list []partition, name sqlconn.Table) partition {
 	return findOne(list, func(p partition) bool { return p.table() == name })
 }
 
-func keysOfPartitions(list []partition) (keys []string) {
-	for _, p := range list {
-		keys = append(keys, p.Partitioning)
-	}
-	return keys
-}
-
 func (p partition) parentIn(t *sqlddl.Table) sqlconn.Table {
 	if p.Parent == nil {
 		return t.Name

@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -126,7 +127,22 @@ func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table)
 		form.ForeignKeys = append(form.ForeignKeys, addForeignKey(d, k, names)...)
 	}
 	d.Options, d.Partitioning = encode(form), printed.Partitioning
+	for _, c := range d.Declared {
+		if c.Nulled != "" {
+			dropRulesOfNulled(d, c.Name)
+		}
+	}
 	return d, nil
+}
+
+// dropRulesOfNulled removes what may not hold for a column in which the reader turns some values into NULL.
+func dropRulesOfNulled(d *sqlread.TableDefinition, column string) {
+	schemachange.DropRulesOf(&d.Definition, column)
+	for i, c := range d.Declared {
+		if c.Generated != nil && (c.Name == column || schemachange.Mentions(c.Generated.Expression, column)) {
+			d.Declared[i].Generated = nil
+		}
+	}
 }
 
 // addPrinted adds what only a copy within PostgreSQL can have of a column.
@@ -144,7 +160,7 @@ func addPrinted(c *sqlread.DeclaredColumn, from catalogueColumn, table *printedT
 	} else {
 		c.Generated = &plugins.Generated{Expression: asWritten(printed.Expression), IsStored: printed.Generated == storedColumn}
 	}
-	c.Attributes = encode(form)
+	c.Attributes = form.text()
 }
 
 func (r *Reader) declaredColumn(from catalogueColumn) sqlread.DeclaredColumn {
@@ -275,7 +291,7 @@ func addIndex(d *sqlread.TableDefinition, from catalogueIndex, table *printedTab
 			return
 		}
 	}
-	if printed.Name == "" { // it was dropped meanwhile
+	if printed.Text == "" { // it was dropped meanwhile
 		return
 	}
 	other := plugins.OtherIndex{Name: from.Name, Unique: from.Unique, Text: asWritten(printed.Text), Columns: printed.Columns, Condition: printed.Condition}
@@ -290,7 +306,7 @@ func addIndex(d *sqlread.TableDefinition, from catalogueIndex, table *printedTab
 
 func addChecks(d *sqlread.TableDefinition, table *printedTable) {
 	for _, k := range table.Constraints {
-		if k.Type != "c" {
+		if k.Type != "c" || k.Condition == "" { // one that was dropped meanwhile has none
 			continue
 		}
 		d.Omit("check constraint %s: it needs --with all, and a target that can have it", k.Name)

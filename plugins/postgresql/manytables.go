@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
@@ -53,10 +54,11 @@ func foldingOf(d plugins.Dialect) sqlread.Folding {
 	return nil
 }
 
-// listQuery has the columns of sqlread.ScanTables, then the object id. It
-// reads only statistics, which need no lock.
+// listQuery has the columns of sqlread.ScanTables, then the object id, and whether a table is partitioned or a partition.
+// It reads only statistics, which need no lock.
 const listQuery = `SELECT n.nspname, c.relname, GREATEST(c.reltuples::bigint, pg_stat_get_live_tuples(c.oid)),
-		NULLIF(c.relpages, 0)::bigint * current_setting('block_size')::int, c.relkind IN ('v', 'm', 'f'), c.oid
+		NULLIF(c.relpages, 0)::bigint * current_setting('block_size')::int, c.relkind IN ('v', 'm', 'f'), c.oid,
+		CASE WHEN c.relkind IN ('r', 'p') THEN c.relkind = 'p' OR EXISTS (SELECT FROM pg_inherits JOIN pg_class p ON p.oid = inhparent WHERE inhrelid = c.oid AND p.relkind = 'p') END
 	FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
 	WHERE c.relkind IN ('r', 'p', 'v', 'm', 'f') AND n.nspname = `
 
@@ -69,7 +71,7 @@ const inheritanceQuery = `SELECT i.inhrelid, i.inhparent, GREATEST(c.reltuples::
 
 // ListSchema implements sqlread.SchemaLister. A parent has the rows of its partitions and children, so those count
 // as views. But if one child differs, the parent lacks columns or has rows twice. Then each table of the family is
-// listed with its own rows.
+// listed with its own rows. So it is for all tables that inherit, if the job copies the schema.
 func (r *Reader) ListSchema(ctx context.Context, endpoint int, schema string) ([]plugins.Table, error) {
 	s, err := r.connect(ctx, endpoint)
 	if err != nil {
@@ -85,10 +87,12 @@ func (r *Reader) ListSchema(ctx context.Context, endpoint int, schema string) ([
 		return nil, err
 	}
 	relatives := relativesOf(links)
+	peer, _ := r.Setup.Peer.(*WriterConfig)
+	copiesSchema := peer != nil && peer.With(sqlddl.WithSchema)
 	for i := range list {
 		switch t, member := &list[i], relatives[sqlconn.Text(rows[i][5])]; {
 		case member == nil:
-		case member.differs:
+		case member.differs, copiesSchema && sqlconn.Text(rows[i][6]) == "f":
 			t.Data = ownRows
 		case len(member.parents) > 0:
 			t.IsView = true

@@ -137,7 +137,7 @@ func (w *Writer) refuseUnwritable(ctx context.Context) error {
 // RefuseStaging returns an error if the job uses staging and the swap would lose a property of the
 // target.
 func (w *Writer) RefuseStaging(ctx context.Context) error {
-	if !w.Config.Staging() {
+	if !w.Config.Staging() || !w.Config.Syncs() && w.plan.needsNoSwap() {
 		return nil
 	}
 	s, err := w.Connect(ctx)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // This file runs the steps that give a table the exact form and the names of its source.
@@ -27,6 +28,25 @@ func (cr creator) staysInPlace(p *tablePlan) bool {
 	}
 	isCheck := func(r sqlddl.Rule) bool { return r.Kind == sqlddl.RuleCheck }
 	return p.isExact() || cr.dialect.Traits().CheckNamesInSchema && slices.ContainsFunc(p.rules(), isCheck)
+}
+
+// needsNoSwap reports whether a copy replaces the rows in a way that keeps all of an exact table. p may be nil.
+func (p *tablePlan) needsNoSwap() bool {
+	return p.isPartitioned() && p.Creates || p.isExact() && p.rebuilds()
+}
+
+// whyExactIsRebuilt returns "" if the table can stay. A copy cannot refill one whose foreign keys the server would check
+// at once, as those of a partitioned table.
+func (cr creator) whyExactIsRebuilt(ctx context.Context, p *tablePlan) (string, error) {
+	if !cr.Config.Syncs() && cr.System.Rebuilder.KeepsForeignKeys {
+		if err := cr.System.CheckStaging(ctx, cr.conn, cr.Target); plugins.ReasonOf(err) == plugins.ReasonConfig {
+			return "no swap of tables can replace its rows", nil
+		}
+	}
+	if !p.changesTable() {
+		return "", nil
+	}
+	return cr.dialect.(sqlddl.Shaper).WhyRebuilt(ctx, cr.conn.Query, p.Known.Design, p.Design)
 }
 
 func (cr creator) adjustments(ctx context.Context, p *tablePlan, isLoaded bool) ([]sqlddl.Adjustment, error) {

@@ -55,7 +55,7 @@ func (m Mapping) Map(source []plugins.Column) ([]plugins.Column, []plugins.Findi
 			from = c
 			from.Nullable = source[i].Nullable
 		}
-		if m.Columns[at].hasSourceDomain && !c.Nullable {
+		if m.Columns[at].refusesNullLikeSource && !c.Nullable {
 			from.Nullable = false
 		}
 		converter, err := plugins.NewConverter(from, c, m.Zone)

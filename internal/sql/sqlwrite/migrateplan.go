@@ -35,8 +35,8 @@ func (cr creator) planChanges(ctx context.Context, p *tablePlan, next *sqlddl.Ma
 		}
 	}
 	p.Migration, p.Known, p.Made = &m, m.Before, m.After
-	if p.followsParts() && p.isExact() && !p.rebuilds() && p.changesTable() {
-		why, err := cr.dialect.(sqlddl.Shaper).WhyRebuilt(ctx, cr.conn.Query, p.Known.Design, p.Design)
+	if p.followsParts() && p.isExact() && !p.rebuilds() {
+		why, err := cr.whyExactIsRebuilt(ctx, p)
 		if err != nil {
 			return nil, nil, cr.System.WrapError("look up table "+cr.Target.String(), err)
 		}

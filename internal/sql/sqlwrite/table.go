@@ -79,8 +79,8 @@ type TargetColumn struct {
 
 	// coversSource says that weft has chosen the type for the source's, which may be narrower than the reader's Kind.
 	coversSource bool
-	// hasSourceDomain says that the column has the domain of the source, so it refuses NULL only if the source does.
-	hasSourceDomain bool
+	// refusesNullLikeSource says that the column has the domain or the NOT NULL of the source, whatever the reader says.
+	refusesNullLikeSource bool
 }
 
 // Column finds a column by its exact name, or else ignoring case.

@@ -94,7 +94,7 @@ func TestOmittedPartsAreReported(t *testing.T) {
 		CREATE UNIQUE INDEX partial ON t (a) WHERE id > 5;
 		CREATE INDEX unread ON t (id, a)`)
 	job := rig.Job{Name: "omitted", Reader: source.side(rig.Params{"table": "t", "column": []string{"m", "a", "b"}}),
-		Writer: newPostgres(t).side(rig.Params{"table": "t", "create": "missing", "createWith": []string{"all"}})}
+		Writer: newPostgres(t).side(rig.Params{"table": "t", "create": "missing", "createWith": []string{"key", "indexes"}})}
 	rig.New(t, nil, nil, &program).Weft(t, "plan", job.File(t)).Want(t, 0, "index lowered: it has an expression", "index partial: it has a condition", "check constraint short",
 		"type of column m", "expression of column b", "primary key: the job does not read its column id", "index unread: the job does not read its column id")
 }

@@ -1,0 +1,221 @@
+package schema
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/weft-hadoop/weft/test/rig/dbrig"
+)
+
+// customObjects are in both databases of the tests in this file.
+const customObjects = `CREATE EXTENSION citext; CREATE EXTENSION btree_gist;
+	CREATE TYPE rank AS ENUM ('low', 'mid', 'high'); CREATE TYPE pair AS (n int, r rank); CREATE TYPE span AS RANGE (subtype = float8);
+	CREATE DOMAIN amount AS numeric(8, 2) CHECK (VALUE >= 0); CREATE DOMAIN code AS varchar(5) NOT NULL DEFAULT 'a' CHECK (VALUE IN ('a', 'b'));
+	CREATE FUNCTION twice(int) RETURNS int LANGUAGE sql IMMUTABLE AS 'SELECT 2 * $1'`
+
+const club = `CREATE TABLE member (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, mail citext NOT NULL UNIQUE, nick text,
+		state varchar(9) CHECK (state IN ('new', 'old')), r rank, rs rank[], fee amount, c code, p pair, s span,
+		seats int CONSTRAINT some_seats CHECK (seats >= 0) NO INHERIT, double int GENERATED ALWAYS AS (twice(seats)) STORED, left_at date);
+	CREATE UNIQUE INDEX member_active ON member (seats) WHERE left_at IS NULL;
+	CREATE UNIQUE INDEX member_nick ON member (lower(nick));
+	CREATE UNIQUE INDEX member_cover ON member (fee) INCLUDE (left_at) NULLS NOT DISTINCT WITH (fillfactor = 70);
+	CREATE INDEX member_like ON member (state varchar_pattern_ops); CREATE INDEX member_state ON member (state);
+	INSERT INTO member (mail, nick, r, rs, fee, p, s, seats) VALUES ('Ada@x', 'A', 'high', '{low,high}', 1.5, (1, 'mid'), '[1,2)', 1), ('bo@x', 'B', NULL, NULL, NULL, NULL, NULL, 2);
+	CREATE TABLE booking (id int PRIMARY KEY, number int GENERATED ALWAYS AS IDENTITY, mail citext REFERENCES member (mail), room int, during int4range,
+		EXCLUDE USING gist (room WITH =, during WITH &&));
+	INSERT INTO booking (id, mail, room, during) VALUES (1, 'ada@x', 1, '[1,2)'), (2, NULL, 1, '[2,3)');
+	CREATE TABLE price (r rank PRIMARY KEY, n int); INSERT INTO price VALUES ('high', 1), ('low', 2);
+	CREATE TABLE debt (id int PRIMARY KEY, n int); INSERT INTO debt VALUES (1, -1); ALTER TABLE debt ADD CHECK (n > 0) NOT VALID`
+
+const ownTables = `SELECT oid FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p') AND relname NOT LIKE '\_weft\_%'`
+
+// rulesOf lists what --with all copies, as the server prints it.
+func rulesOf(d *dbrig.Database) []string {
+	return d.Rows(`SELECT concat_ws(' ', attrelid::regclass, attname, format_type(atttypid, atttypmod), attnotnull, attidentity, attgenerated, pg_get_expr(adbin, adrelid))
+			FROM pg_attribute LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum) WHERE attrelid IN (` + ownTables + `) AND attnum > 0 AND NOT attisdropped
+		UNION ALL SELECT concat_ws(' ', conrelid::regclass, conname, pg_get_constraintdef(oid)) FROM pg_constraint WHERE conrelid IN (` + ownTables + `)
+		UNION ALL SELECT pg_get_indexdef(indexrelid) FROM pg_index WHERE indrelid IN (` + ownTables + `) ORDER BY 1`)
+}
+
+func hasSameRows(source, target *dbrig.Database) {
+	target.T.Helper()
+	queries := source.Rows(`SELECT format('SELECT %L, to_jsonb(t)::text FROM ONLY %1$s t', oid::regclass) FROM (` + ownTables + `) own`)
+	source.Equals(target, strings.Join(queries, " UNION ALL ")+" ORDER BY 1, 2")
+}
+
+func hasRulesAndRows(source, target *dbrig.Database) {
+	target.T.Helper()
+	dbrig.Same(target.T, "the rules", rulesOf(source), rulesOf(target))
+	hasSameRows(source, target)
+}
+
+func newClub(source *dbrig.Database) (_, target *dbrig.Database) {
+	return source.Exec(customObjects, club), dbrig.NewPostgres(source.T).Exec(customObjects)
+}
+
+// syncsInPlace fails if the sync rebuilds a table.
+func syncsInPlace(source, target *dbrig.Database, flags ...string) {
+	target.T.Helper()
+	cmd, out := source.SyncCommand(target, flags...)
+	if err := cmd.Run(); err != nil || strings.Contains(out.String(), "rebuilt") {
+		target.T.Fatalf("weft sync %q ended with %v, want no rebuild:\n%s", flags, err, out)
+	}
+}
+
+func TestCopyHasTheRulesOfItsSource(t *testing.T) {
+	source, target := newClub(dbrig.NewPostgres(t))
+	for _, mode := range []string{"--append", "--replace"} {
+		source.CopyTo(target, 0, mode, "--with", "all")
+		hasRulesAndRows(source, target)
+	}
+	source.Exec("UPDATE booking SET room = 2 WHERE id = 1").CopyTo(target, 0, "--upsert", "--with", "all")
+	hasRulesAndRows(source, target)
+	dbrig.Says(t, source.Diff(target), 0, "4 of 4 tables equal")
+}
+
+func TestRulesFollowTheirSource(t *testing.T) {
+	source, target := newClub(dbrig.NewPostgres(t))
+	source.SyncSays(target, 0, "7 inserted", "--with", "all")
+	hasRulesAndRows(source, target)
+
+	// The rows violate the old rules, swap unique values, and change a row that violates a NOT VALID check.
+	source.Exec(`ALTER TABLE member DROP CONSTRAINT some_seats; DROP INDEX member_active; UPDATE member SET seats = -1, nick = nick || '.';
+		UPDATE member SET nick = CASE id WHEN 1 THEN 'b' ELSE 'a' END;
+		ALTER TABLE member ADD CONSTRAINT some_seats CHECK (seats < 0); CREATE INDEX member_active ON member (seats) WHERE left_at IS NULL;
+		ALTER TABLE member ALTER id SET GENERATED BY DEFAULT; ALTER TABLE price ADD half int GENERATED ALWAYS AS (n / 2) STORED;
+		ALTER TABLE debt ADD note text DEFAULT 'x'; UPDATE booking SET during = CASE id WHEN 1 THEN '[5,6)' ELSE '[1,2)' END::int4range`)
+	syncsInPlace(source, target)
+	hasRulesAndRows(source, target)
+
+	source.Exec(`ALTER TABLE member DROP double; ALTER TABLE member ALTER seats TYPE bigint; ALTER TABLE member ADD double int GENERATED ALWAYS AS (seats * 3) STORED;
+		ALTER TABLE price ALTER half DROP EXPRESSION; UPDATE price SET half = 9`)
+	source.CopySays(target, 2, "the table computes column", "--table", "price", "--upsert")
+	source.SyncSays(target, 0, "rebuilt")
+	hasRulesAndRows(source, target)
+
+	// Stale columns refuse no new row.
+	source.Exec("ALTER TABLE member DROP c, DROP double; INSERT INTO member (mail, fee, seats) VALUES ('c@x', 3, -3)")
+	syncsInPlace(source, target)
+	source.SyncSays(target, 0, dbrig.NoChanges, "--prune")
+	hasRulesAndRows(source, target)
+}
+
+func TestTablesWithRulesAreStreamed(t *testing.T) {
+	source, target := newClub(dbrig.NewLoggedPostgres(t))
+	source.SyncSays(target, 0, "7 inserted", dbrig.ByLog("--with", "all")...)
+	source.Exec(`UPDATE member SET seats = 5, r = 'mid', c = 'b' WHERE id = 2; UPDATE booking SET room = room + 1; UPDATE price SET r = 'mid' WHERE r = 'low'`)
+	source.Streams(target, "1 inserted, 3 updated, 1 deleted", "--with", "all")
+	hasRulesAndRows(source, target)
+	source.Exec("UPDATE booking SET number = DEFAULT").SyncSays(target, 0, "2 updated", dbrig.ByLog("--with", "all")...)
+	hasRulesAndRows(source, target)
+}
+
+func TestRuleThatTheTargetCannotHaveStopsNoRow(t *testing.T) {
+	const twice = "CREATE FUNCTION twice(int) RETURNS int LANGUAGE sql IMMUTABLE AS 'SELECT 2 * $1'"
+	source := dbrig.NewPostgres(t).Exec(twice, `CREATE TYPE rank AS ENUM ('low', 'high');
+		CREATE TABLE t (id int PRIMARY KEY CHECK (twice(id) > 0), r rank CHECK (r > 'low'), g int GENERATED ALWAYS AS (twice(id)) STORED);
+		CREATE INDEX doubled ON t (twice(id)); INSERT INTO t VALUES (1, 'high')`)
+	target := dbrig.NewPostgres(t).Exec("CREATE TYPE rank AS ENUM ('high', 'low')")
+	dbrig.Says(t, []string{"sync", source.URL(), target.URL(), "--with", "all"}, 0, "check constraint t_id_check is not copied", "index doubled is not copied",
+		`generated column "g" becomes a plain one`, `check constraint t_r_check is not copied: column "r" has another type`)
+	target.Expect("SELECT id, r, pg_typeof(r), g FROM t", "1|high|text|2")
+	syncsInPlace(source, target.Exec(twice))
+	target.Expect("SELECT conname FROM pg_constraint WHERE conrelid = 't'::regclass AND contype = 'c' UNION ALL SELECT 'doubled'::regclass::text", "t_id_check", "doubled")
+}
+
+// The first sync has all parts but one, as a table of weft 0.5.0 has none of the rules.
+func TestExistingColumnsKeepTheirFormUntilARebuild(t *testing.T) {
+	source, target := newClub(dbrig.NewPostgres(t))
+	source.SyncSays(target, 0, "7 inserted", "--with", "indexes,identity,foreignKeys")
+	source.Exec("CREATE TABLE prize (r rank PRIMARY KEY REFERENCES price)")
+	syncsInPlace(source, target, "--with", "all")
+	target.Expect("SELECT pg_typeof(r), pg_typeof(fee), 'member_nick'::regclass FROM member WHERE id = 1", "text|numeric|member_nick")
+	source.SyncSays(target, 0, "rebuilt", "--rebuild", "*")
+	hasRulesAndRows(source, target)
+}
+
+func TestNoRuleRefusesKeptOrChangedRows(t *testing.T) {
+	source := dbrig.NewPostgres(t).Exec(`CREATE TABLE t (id int PRIMARY KEY CHECK (id > 0), nick text, mail text CHECK (mail LIKE 'ada%'));
+		CREATE UNIQUE INDEX ON t (lower(nick)); INSERT INTO t VALUES (1, 'a', 'ada@x')`)
+	target := dbrig.NewPostgres(t)
+	flags := []string{"--with", "all", "--deletes", "keep", "--mask", "t.mail"}
+	source.SyncSays(target, 0, "index t_lower_idx is not copied: the table keeps rows", flags...)
+	source.Exec("DELETE FROM t; INSERT INTO t VALUES (2, 'A', 'ada@y')").SyncSays(target, 0, "1 inserted", flags...)
+	target.Expect("SELECT conname FROM pg_constraint WHERE conrelid = 't'::regclass AND contype = 'c'", "t_id_check")
+}
+
+func TestRenamedTableKeepsTheNamesOfItsIndexes(t *testing.T) {
+	source := dbrig.NewPostgres(t).Exec(`CREATE TABLE draft (id int PRIMARY KEY, title text, CONSTRAINT title_once UNIQUE (title));
+		CREATE INDEX by_title ON draft (title, id); CREATE INDEX by_lower ON draft (lower(title)); INSERT INTO draft VALUES (1, 'a')`)
+	target := dbrig.NewPostgres(t)
+	source.SyncSays(target, 0, "SUCCEEDED", "--with", "all")
+	source.Exec("ALTER TABLE draft RENAME TO version; ALTER INDEX draft_pkey RENAME TO version_pkey").SyncSays(target, 0, "dropped", "--with", "all", "--prune")
+	hasRulesAndRows(source, target)
+}
+
+// formOf adds to rulesOf what only --with schema copies.
+func formOf(d *dbrig.Database) []string {
+	return slices.Concat(rulesOf(d), d.Rows(`SELECT concat_ws(' ', relname, pg_get_partkeydef(c.oid), pg_get_expr(relpartbound, c.oid),
+			(SELECT string_agg(attname || ' ' || attcollation::regcollation, ',' ORDER BY attnum) FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped))
+			FROM pg_class c WHERE oid IN (`+ownTables+`)
+		UNION ALL SELECT concat_ws(' ', seqrelid::regclass, seqtypid::regtype, seqstart, seqmin, seqmax, seqcache,
+			(SELECT refobjid::regclass || deptype::text FROM pg_depend WHERE objid = seqrelid AND refobjsubid > 0)) FROM pg_sequence ORDER BY 1`))
+}
+
+func isExactCopy(source, target *dbrig.Database) {
+	target.T.Helper()
+	dbrig.Same(target.T, "the tables", formOf(source), formOf(target))
+	hasSameRows(source, target)
+}
+
+const ledger = `CREATE COLLATION plain FROM "C"; CREATE SEQUENCE shared START 100;
+	CREATE TABLE account (id int GENERATED BY DEFAULT AS IDENTITY (START 1000 MINVALUE 1000 CACHE 5 SEQUENCE NAME numbers) CONSTRAINT account_key PRIMARY KEY,
+		name text COLLATE plain DEFAULT 'x' || nextval('shared'), ticket bigint DEFAULT nextval('shared'), sum numeric DEFAULT '1e2');
+	INSERT INTO account DEFAULT VALUES;
+	CREATE TABLE alias (name text NOT NULL UNIQUE, n serial, account int); INSERT INTO alias (name, account) VALUES ('a', 5), ('b', 1000);
+	ALTER TABLE alias ADD FOREIGN KEY (account) REFERENCES account NOT VALID;
+	CREATE TABLE entry (id bigserial, at timestamptz, kind text, account int REFERENCES account MATCH FULL ON DELETE SET NULL (account),
+		PRIMARY KEY (id, at, kind) INCLUDE (account)) PARTITION BY RANGE (at);
+	CREATE TABLE entry_2020 PARTITION OF entry FOR VALUES FROM ('2020-01-01') TO ('2021-01-01');
+	CREATE TABLE entry_2021 PARTITION OF entry FOR VALUES FROM ('2021-01-01') TO ('2022-01-01') PARTITION BY LIST (kind);
+	CREATE TABLE entry_2021_a PARTITION OF entry_2021 FOR VALUES IN ('a'); CREATE TABLE entry_rest PARTITION OF entry DEFAULT;
+	CREATE INDEX entry_kind ON entry (kind) WHERE kind <> 'x'; ALTER INDEX entry_2020_kind_idx RENAME TO oddly;
+	INSERT INTO entry (at, kind, account) VALUES ('2020-05-05', 'a', 1000), ('2021-05-05', 'a', NULL), ('2025-05-05', 'b', NULL)`
+
+func TestSchemaMakesTablesExact(t *testing.T) {
+	source, target := dbrig.NewPostgres(t).Exec(ledger), dbrig.NewPostgres(t)
+	source.SyncSays(target, 0, "6 inserted", "--with", "all")
+	source.SyncSays(target, 0, "rebuilt", "--with", "schema")
+	isExactCopy(source, target)
+
+	source.Exec("ALTER TABLE account RENAME name TO title; ALTER TABLE entry RENAME account TO owner; ALTER TABLE alias RENAME TO nickname")
+	source.SyncSays(target, 0, "the columns have another order", "--with", "schema", "--prune")
+	isExactCopy(source, target)
+	source.Equals(target, "INSERT INTO nickname (name) VALUES ('c') RETURNING n", "SELECT nextval('shared')")
+
+	copied := dbrig.NewPostgres(t)
+	for range 2 {
+		source.Exec("WITH added AS (INSERT INTO account DEFAULT VALUES RETURNING id) UPDATE entry SET owner = (TABLE added)")
+		source.CopyTo(copied, 0, "--replace", "--with", "schema")
+		isExactCopy(source, copied)
+	}
+}
+
+func TestPartitionsFollowTheirSource(t *testing.T) {
+	source, target := dbrig.NewPostgres(t).Exec(ledger), dbrig.NewPostgres(t)
+	source.Exec("CREATE TABLE loose (LIKE entry INCLUDING DEFAULTS); INSERT INTO loose (at, kind) VALUES ('2019-05-05', 'a')")
+	source.SyncSays(target, 0, "7 inserted", "--with", "schema")
+	isExactCopy(source, target)
+
+	source.Exec(`CREATE TABLE entry_2022 PARTITION OF entry FOR VALUES FROM ('2022-01-01') TO ('2023-01-01'); INSERT INTO entry (at, kind) VALUES ('2022-05-05', 'a');
+		DROP TABLE entry_2021; ALTER TABLE entry DETACH PARTITION entry_2020; ALTER TABLE entry ATTACH PARTITION loose FOR VALUES FROM ('2019-01-01') TO ('2020-01-01')`)
+	syncsInPlace(source, target, "--with", "schema")
+	isExactCopy(source, target)
+	target.Expect(`SELECT count(*) FROM pg_class WHERE relname LIKE '\_weft\_detached%'`, "0")
+
+	source.Exec(`DELETE FROM entry_rest; CREATE TABLE entry_2025 PARTITION OF entry FOR VALUES FROM ('2025-01-01') TO ('2026-01-01');
+		INSERT INTO entry (at, kind) VALUES ('2025-05-05', 'b')`)
+	source.SyncSays(target, 0, "rows of partition entry_rest may belong to the new partition entry_2025", "--with", "schema")
+	isExactCopy(source, target)
+}
