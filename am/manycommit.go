@@ -25,7 +25,6 @@ func (l *manyTables) commit(ctx context.Context) sched.Event {
 	if runs.summary.succeeded < len(runs.summary.tables) {
 		if runs.halted == "" {
 			l.commitSucceeded(ctx, keys)
-			_ = l.copyObjects(ctx, sqlschema.AfterRows) // the run reports the failure of its tables
 		}
 		return sched.CommitFailed{Failure: runs.failure(m.o.Run, m.o.Spec)}
 	}
@@ -46,7 +45,10 @@ func (l *manyTables) commit(ctx context.Context) sched.Event {
 		}
 		failed, failures = append(failed, table.Name), append(failures, why)
 	}
-	if err := l.copyObjects(ctx, sqlschema.AfterRows); err != nil {
+	complete := slices.DeleteFunc(slices.Clone(runs.list.Tables), func(t job.Table) bool {
+		return m.feed.IsIdle(t.Name) || slices.Contains(failed, t.Name) || slices.Contains(outdated, t.Name)
+	})
+	if err := l.endObjects(ctx, complete); err != nil {
 		return sched.CommitFailed{Failure: step.FailureOf(err)}
 	}
 	m.findLacks(ctx, func() (copies []catalogues.Copy) {
@@ -100,6 +102,7 @@ func (l *manyTables) commitSucceeded(ctx context.Context, keys group.ForeignKeys
 		}
 	}
 	keys.AddBetween(ctx, changed, succeeded)
+	_ = l.endObjects(ctx, changed) // the run reports the failure of its tables
 	if !m.feed.IsSync() {
 		return
 	}

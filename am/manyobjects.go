@@ -19,6 +19,15 @@ func (l *manyTables) beginObjects(ctx context.Context, list []job.Table) error {
 	return l.copyObjects(ctx, sqlschema.BeforeRows)
 }
 
+// endObjects gives the target the objects that need the tables. complete are the tables that have had a run, and have
+// their foreign keys.
+func (l *manyTables) endObjects(ctx context.Context, complete []job.Table) error {
+	if copier := l.objects.Load(); copier != nil && l.m.feed.IsSync() {
+		copier.NotePlanned(complete)
+	}
+	return l.copyObjects(ctx, sqlschema.AfterRows)
+}
+
 // copyObjects does a stage of the copy of the schema. It fails only if the rows would fail too.
 func (l *manyTables) copyObjects(ctx context.Context, stage sqlschema.Stage) error {
 	copier := l.objects.Load()

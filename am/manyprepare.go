@@ -43,7 +43,12 @@ func (l *manyTables) findTables(ctx context.Context) (_ *tableList, err error) {
 	return t, l.beginObjects(ctx, t.list.Tables)
 }
 
-func (l *manyTables) tablesOfFeed(t *tableList) []job.Table { return t.list.Tables }
+func (l *manyTables) tablesOfFeed(t *tableList) []job.Table {
+	if copier := l.objects.Load(); copier != nil {
+		return copier.MarkRedefined(t.list.Tables)
+	}
+	return t.list.Tables
+}
 
 // arrange begins the snapshot of all tables, and orders them by their foreign keys.
 func (l *manyTables) arrange(ctx context.Context, t *tableList) error {

@@ -21,7 +21,9 @@ type Memory struct {
 	// settled has the version that the target had when each stage last found nothing more to do.
 	settled map[sqlschema.Stage]string
 	expires time.Time
-	stale   []job.StaleObject
+	// redefined has the tables that need a run, by their names in the job.
+	redefined map[string]record
+	stale     []job.StaleObject
 }
 
 // retryEvery is how often a repeated run tries again what the target has refused. A new privilege changes no version.
@@ -35,6 +37,9 @@ type Copier struct {
 
 	mu     sync.Mutex // held during a stage
 	memory *Memory
+	// redefined has the tables that this run was asked to plan. planned has the records of those for which it has done that.
+	redefined map[string]record
+	planned   []record
 
 	changesMu sync.Mutex
 	changes   map[id]*change
@@ -88,14 +93,20 @@ func (c *Copier) Sync(ctx context.Context, stage sqlschema.Stage) (err error) {
 		}
 	}
 	version, err := s.version(ctx, s.writer, s.scope.targetSchemas())
-	if err != nil || version != "" && version == m.settled[stage] {
+	if err != nil || version != "" && version == m.settled[stage] && len(c.planned) == 0 {
 		return err
 	}
 	s.source, s.wanted = m.source, m.wanted
 	if err := s.read(ctx); err != nil {
 		return err
 	}
-	m.source, m.wanted = s.source, s.wanted
+	if m.source == nil {
+		m.source, m.wanted, m.redefined = s.source, s.wanted, s.redefinedTables()
+	}
+	if err := s.records.store(ctx, s.writer, c.planned); err != nil {
+		return err
+	}
+	c.planned = nil
 	rest, err := s.converge(ctx, stage)
 	if err != nil {
 		return err

@@ -8,6 +8,7 @@
 //	catalogue.go  the objects of one side, and which of the source's the target should have
 //	record.go     what weft remembers of the objects that it has made
 //	plan.go       the comparison, which does no I/O; removal.go has its drops
+//	redefined.go  which tables need a run, because an index or a constraint has changed
 //	session.go    reads both sides, and runs the steps
 //	copier.go     the entry of a run, and cutover.go that of a cut-over
 package schemacopy

@@ -23,6 +23,8 @@ type record struct {
 	// Basis is a digest of the source's columns on which the object was made.
 	Basis string `json:"basis,omitempty"`
 	Memo  string `json:"memo,omitempty"`
+	// Parts is set only for a table. It is a digest of the columns, indexes and constraints that its last run has found.
+	Parts string `json:"parts,omitempty"`
 	// Failure is why the last run could not make the definition with the digest Failed.
 	Failure string `json:"failure,omitempty"`
 	Failed  string `json:"failed,omitempty"`
@@ -57,7 +59,7 @@ func (all records) store(ctx context.Context, target sqlschema.Target, next []re
 	bySchema := map[string]map[string]string{}
 	for _, r := range next {
 		old, isStored := all[r.ID]
-		isEmpty := !r.IsMade && r.Failure == ""
+		isEmpty := !r.IsMade && r.Failure == "" && r.Parts == ""
 		if r == old || isEmpty && !isStored {
 			continue
 		}

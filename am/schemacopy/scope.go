@@ -89,8 +89,8 @@ type scope struct {
 	renamed map[string]string
 	// patterns select further schemas, which have no tables.
 	patterns []string
-	// tables are those of the target that have the name and the rows of one source table.
-	tables map[sqlconn.Table]bool
+	// tables are those of the target that have the name and the rows of one source table, with their names in the job.
+	tables map[sqlconn.Table]string
 }
 
 // findScope asks the writer of each table for its target.
@@ -103,7 +103,7 @@ func (s *sides) findScope(ctx context.Context, o Options, tables []job.Table) (*
 	if err != nil {
 		return nil, err
 	}
-	found := &scope{schemas: map[string]string{}, renamed: map[string]string{}, tables: map[sqlconn.Table]bool{}}
+	found := &scope{schemas: map[string]string{}, renamed: map[string]string{}, tables: map[sqlconn.Table]string{}}
 	var database string
 	for _, one := range o.Spec.ForTables(tables) {
 		written, ok := targetOf(ctx, o, one)
@@ -126,7 +126,9 @@ func (s *sides) findScope(ctx context.Context, o Options, tables []job.Table) (*
 				continue
 			}
 			found.schemas[schema] = cmp.Or(found.schemas[schema], to.Schema)
-			found.tables[to] = len(one.Table.Sources) == 1 && from.Name == to.Name && found.schemas[schema] == to.Schema
+			if len(one.Table.Sources) == 1 && from.Name == to.Name && found.schemas[schema] == to.Schema {
+				found.tables[to] = one.Table.Name
+			}
 		}
 	}
 	for schema := range found.schemas {
@@ -174,6 +176,8 @@ func (s *scope) matches(schema string) bool {
 }
 
 // copies reports whether the job copies a table under its own name.
-func (s *scope) copies(table *object) bool {
+func (s *scope) copies(table *object) bool { return s.nameInJob(table) != "" }
+
+func (s *scope) nameInJob(table *object) string {
 	return s.tables[sqlconn.Table{Schema: table.Schema, Name: table.Table}]
 }

@@ -8,12 +8,12 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 )
 
-// grantList returns the entries of the list acl as JSON. A role that has all privileges of an owner gets ALL, because
+// grantList returns the entries of the list acl as JSON. An owner that has all privileges gets ALL, because
 // releases differ in their number.
 const grantList = `(SELECT json_agg(json_build_object('grantee', CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END, 'grantor', grantor::regrole,
 		'privileges', privileges, 'isGrantable', is_grantable) ORDER BY place)
 	FROM (SELECT grantee, grantor, is_grantable, min(ordinality) AS place,
-		CASE WHEN count(*) = (SELECT count(*) FROM aclexplode(acldefault(letter::"char", owner)) d WHERE d.grantee = owner) THEN ARRAY['ALL']
+		CASE WHEN grantee = owner AND count(*) = (SELECT count(*) FROM aclexplode(acldefault(letter::"char", owner)) d WHERE d.grantee = owner) THEN ARRAY['ALL']
 			ELSE array_agg(privilege_type ORDER BY privilege_type) END AS privileges
 		FROM aclexplode(coalesce(acl, acldefault(letter::"char", owner))) WITH ORDINALITY GROUP BY 1, 2, 3) g)`
 

@@ -120,7 +120,7 @@ var objectQueries = []string{
 
 	`SELECT address, json_build_object('kind', 'table', 'role', 'part', 'name', name, 'schema', nspname, 'bare', relname,
 		'of', (SELECT format('pg_class:%s:0', inhparent) FROM pg_inherits WHERE inhrelid = oid AND relispartition),
-		'definition', concat_ws(' ', CASE relpersistence WHEN 'u' THEN 'UNLOGGED' END, 'TABLE', pg_get_expr(relpartbound, oid),
+		'definition', concat_ws(' ', 'TABLE', pg_get_expr(relpartbound, oid),
 			CASE relkind WHEN 'p' THEN 'PARTITION BY ' || pg_get_partkeydef(oid) END))
 	FROM rel WHERE relkind IN ('r', 'p')`,
 

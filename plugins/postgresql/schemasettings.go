@@ -60,13 +60,17 @@ var settingQueries = []string{
 		FROM pg_options_to_table(reloptions || ARRAY(SELECT 'toast.' || unnest(t.reloptions) FROM pg_class t WHERE t.oid = rel.reltoastrelid))) o
 	WHERE relkind IN ('r', 'm') AND settings IS NOT NULL`,
 
-	// A sync cannot write a parent without its children, so tables inherit only from the cut-over on.
+	// A sync cannot write a parent without its children, so tables inherit only from the cut-over on. A crash would empty an
+	// unlogged mirror without a word.
 	`SELECT address, json_build_object('name', label || ' of ' || name, 'due', due, 'needs', needs, 'create', prefix || setting, 'drop', prefix || reset)
 	FROM rel, format('ALTER TABLE ONLY %s ', name) prefix, LATERAL (
 		SELECT 'REPLICA IDENTITY', 'after', NULL::text[], 'REPLICA IDENTITY ' || CASE relreplident WHEN 'f' THEN 'FULL' ELSE 'NOTHING' END, 'REPLICA IDENTITY DEFAULT'
 			WHERE relreplident IN ('f', 'n') AND relkind IN ('r', 'p')
 		UNION ALL SELECT '` + rowSecurity + `', 'cutover', NULL, 'ENABLE ROW LEVEL SECURITY', 'DISABLE ROW LEVEL SECURITY' WHERE relrowsecurity
 		UNION ALL SELECT 'forced row security', 'cutover', NULL, 'FORCE ROW LEVEL SECURITY', 'NO FORCE ROW LEVEL SECURITY' WHERE relforcerowsecurity
+		UNION ALL SELECT 'UNLOGGED', 'cutover', NULL, 'SET UNLOGGED', 'SET LOGGED' WHERE relpersistence = 'u' AND relkind = 'r'
+		UNION ALL SELECT 'ACCESS METHOD', 'after', ARRAY[format('pg_am:%s:0', relam)], format('SET ACCESS METHOD %I', amname), 'SET ACCESS METHOD heap'
+			FROM pg_am a WHERE a.oid = relam AND amname <> 'heap' AND relkind IN ('r', 'p')
 		UNION ALL SELECT 'type', 'cutover', ARRAY[format('pg_type:%s:0', reloftype)], 'OF ' || format_type(reloftype, NULL), 'NOT OF' WHERE reloftype <> 0
 		UNION ALL SELECT 'inheritance', 'cutover', array_agg(format('pg_class:%s:0', inhparent)), string_agg('INHERIT ' || inhparent::regclass, ', ' ORDER BY inhseqno),
 			string_agg('NO INHERIT ' || inhparent::regclass, ', ') FROM pg_inherits WHERE inhrelid = rel.oid AND NOT relispartition) s (label, due, needs, setting, reset)

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -36,6 +37,8 @@ type Table struct {
 	// Refusal says why reader or writer cannot take this table, and Hint what to do. Both are empty if they can.
 	Refusal string `json:"refusal,omitempty"`
 	Hint    string `json:"hint,omitempty"`
+	// IsRedefined tells a sync by log that the table needs a run, because its indexes or constraints have changed.
+	IsRedefined bool `json:"-"`
 }
 
 // isSmall returns plugins.Setup.IsSmall.
@@ -189,6 +192,7 @@ func (s *Spec) ListTables(ctx context.Context, registry *plugins.Registry, run, 
 	if err != nil {
 		return nil, err
 	}
+	setup.Peer, _ = s.peer(s.Writer, p.NewWriterConfig) // the writer's own check reports a mistake
 	return p.Source.List(ctx, config, setup, schema)
 }
 
@@ -261,6 +265,17 @@ func (s *Spec) SelectSource(registry *plugins.Registry, settings *jsontree.Node,
 	return stored, err
 }
 
+// sameSystemNamer is the settings of a writer that may name its tables in another way if the source is of its own system.
+type sameSystemNamer interface {
+	// NameWithinSystem changes the settings, and returns the same change as edits.
+	NameWithinSystem() plugins.Edits
+}
+
+func (s *Spec) readsWith(registry *plugins.Registry, p plugins.Plugin) bool {
+	reader, ok := registry.Reader(s.Reader.Plugin)
+	return ok && reader.Name == p.Name
+}
+
 // NameTarget returns the edits with which the writer writes to the target of a table, and the name of that target.
 func (s *Spec) NameTarget(registry *plugins.Registry, settings *jsontree.Node, as plugins.Table) (Edits, string, error) {
 	p, ok := registry.Writer(s.Writer.Plugin)
@@ -278,10 +293,15 @@ func (s *Spec) NameTarget(registry *plugins.Registry, settings *jsontree.Node, a
 	if err != nil {
 		return nil, "", err
 	}
+	var naming plugins.Edits
+	if namer, ok := config.(sameSystemNamer); ok && s.readsWith(registry, p) {
+		naming = namer.NameWithinSystem()
+	}
 	edits, target, err := p.Target(config, as)
 	if err != nil {
 		return nil, "", err
 	}
+	maps.Copy(edits, naming)
 	stored, _, err := s.withNames("writer", settings, edits, as)
 	return stored, target, err
 }

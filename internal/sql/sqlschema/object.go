@@ -18,6 +18,7 @@ func (id ID) String() string { return id.Kind + " " + id.Name }
 const (
 	KindSchema = "schema"
 	KindTable  = "table"
+	KindColumn = "column"
 )
 
 // Stage says when an object is created. An object also waits for all that it needs.

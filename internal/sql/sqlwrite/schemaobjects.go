@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 var _ sqlschema.Target = (*Writer)(nil)
@@ -40,6 +41,16 @@ func (w *Writer) QuerySchema(ctx context.Context, query string, args ...any) ([]
 // CopiesSchema implements sqlschema.Target.
 func (w *Writer) CopiesSchema() (objects, grants bool) {
 	return w.Config.With(sqlddl.WithSchema), w.Config.With(sqlddl.WithGrants)
+}
+
+// NameWithinSystem lets the tables and columns of a copied schema keep the case of their names, on which views and
+// functions rely. It returns that change of the settings.
+func (c *Config) NameWithinSystem() plugins.Edits {
+	if c.Names != "" || !c.With(sqlddl.WithSchema) {
+		return nil
+	}
+	c.Names = sqlddl.NamesKeep
+	return plugins.Edits{"/names": c.Names}
 }
 
 // objectLockTries limits the wait for the readers of an object, because the rows wait meanwhile.

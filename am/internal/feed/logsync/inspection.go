@@ -136,6 +136,9 @@ func (s *Sync) offerStream(ctx context.Context, in *inspection, all ways, kind d
 		e := in.stored[i].Inspected(in.Parts[t.name].TableState)
 		// The only table of a job is never idle without a stream, so each run has its preSql and its verification.
 		e.Stored.IsOfJob = in.stored[i].Log.Job == s.digest && (s.o.Spec.HasTables() || s.offersStream(t))
+		if t.spec.Table != nil && t.spec.Table.IsRedefined { // only a run brings an index or a check
+			e.Stored.IsOfJob = false
+		}
 		if s.offersStream(t) && !s.isResting[t.name] {
 			e.Stream = kind
 		}
