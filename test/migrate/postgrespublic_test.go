@@ -1,0 +1,44 @@
+//go:build long
+
+package migrate
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/weft-hadoop/weft/test/cluster"
+	"github.com/weft-hadoop/weft/test/rig/dbrig"
+)
+
+// publicSchemas are those of three applications, as their packages in testdata/requirements.txt have them.
+var publicSchemas = []struct {
+	name, from, to string
+	before, folder string
+	files          []string
+}{
+	{"MusicBrainz", "15", "18", "CREATE SCHEMA musicbrainz; SET search_path = musicbrainz, public;", "mbdata/sql",
+		[]string{"Extensions", "CreateCollations", "CreateTypes", "CreateTables", "CreatePrimaryKeys", "CreateFunctions", "CreateFKConstraints", "CreateViews", "CreateTriggers"}},
+	{"Procrastinate", "18", "18", "", "procrastinate/sql", []string{"schema"}},
+	{"Software Heritage", "15", "15", "", "swh/scheduler/sql", []string{"10-superuser-init", "30-schema", "40-func", "60-indexes"}},
+}
+
+func TestPublicSchemasOfPostgreSQL(t *testing.T) {
+	python := dbrig.Must(cluster.Python(t.Context(), "testdata/requirements.txt"))(t)
+	packages := dbrig.Must(filepath.Glob(filepath.Join(python, "..", "..", "lib", "*", "site-packages")))(t)[0]
+	for _, schema := range publicSchemas {
+		t.Run(schema.name, func(t *testing.T) {
+			source, target := newPostgres(t, schema.from), newPostgres(t, schema.to)
+			script := []string{schema.before}
+			for _, file := range schema.files {
+				script = append(script, string(dbrig.Must(os.ReadFile(filepath.Join(packages, schema.folder, file+".sql")))(t)))
+			}
+			source.script(strings.Join(script, "\n"))
+			wantNoErrors := target.watchLog()
+			source.syncTo(target)
+			source.finish(target)
+			wantNoErrors()
+		})
+	}
+}
