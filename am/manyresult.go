@@ -63,7 +63,7 @@ func (l *manyTables) result(final sched.Finish, log *changelog.Report) *job.Resu
 	if r.State == job.StateSucceeded && sum.Verify != "off" && sum.Verify != "" {
 		r.Verify, r.VerifyNote, r.Hash = sum.Verify, sum.VerifyNote, fmt.Sprintf("%016x", t.summary.hash)
 	}
-	if r.ExitCode == job.ExitUsage && (r.RowsRead > 0 || t.summary.succeeded > 0) { // ExitUsage promises that nothing was changed
+	if r.ExitCode == job.ExitUsage && (r.RowsRead > 0 || t.summary.succeeded > 0 || r.ObjectChanges.HasAny()) { // ExitUsage promises that nothing was changed
 		r.ExitCode = job.ExitFailed
 	}
 	m.feed.AddStreamed(r, t.summary.hash)

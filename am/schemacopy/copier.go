@@ -174,7 +174,7 @@ func (c *Copier) Changes() *job.ObjectChanges {
 			all.Dropped = append(all.Dropped, one.String())
 		}
 	}
-	if len(all.Created)+len(all.Altered)+len(all.Dropped)+len(all.Stale) == 0 {
+	if !all.HasAny() && len(all.Stale) == 0 {
 		return nil
 	}
 	return all

@@ -16,6 +16,7 @@ type comparison struct {
 	wanted         selection
 	records        records
 	alter          func(have, want object, memo string) sqlschema.Alteration
+	isRespelled    func(have, want object) bool
 	prunes         bool
 }
 
@@ -90,7 +91,10 @@ func (c *comparison) isCurrent(have, want *object) bool {
 		return true
 	}
 	r := c.records[have.ID]
-	return want.Role == sqlschema.Standalone && r.Source == digest(want.Definition) && r.Target == c.targetDigest(have)
+	if want.Role == sqlschema.Standalone && r.Source == digest(want.Definition) && r.Target == c.targetDigest(have) {
+		return true
+	}
+	return c.isRespelled != nil && c.isRespelled(*have, *want)
 }
 
 // alteration returns the change in place. A setting can always be set again.

@@ -34,7 +34,7 @@ func openSession(o Options, tables []job.Table) *session {
 	if s.sides == nil {
 		return nil
 	}
-	s.alter, s.prunes = s.system.Alter, o.Spec.Setting.Prune
+	s.alter, s.isRespelled, s.prunes = s.system.Alter, s.system.IsRespelled, o.Spec.Setting.Prune
 	return s
 }
 

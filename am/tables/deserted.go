@@ -6,16 +6,10 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/sql/inventory"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/namepattern"
 	"github.com/weft-hadoop/weft/plugins"
 )
-
-// schemaKeeper is a writer that knows the schemas in which weft has created tables.
-type schemaKeeper interface {
-	inventory.Lister
-	KeptSchemas(ctx context.Context) ([]string, error)
-}
 
 // anySchema stands for the name of a schema, to see where a rule puts that name.
 const anySchema = "weft0any0schema"
@@ -66,7 +60,7 @@ func keptSchemas(ctx context.Context, o Options, rule int) (names []string, err 
 		return nil, nil // and this
 	}
 	defer job.Close("writer", writer, &err)
-	keeper, ok := plugins.As[schemaKeeper](writer)
+	keeper, ok := plugins.As[sqlwrite.SchemaKeeper](writer)
 	if !ok {
 		return nil, nil
 	}

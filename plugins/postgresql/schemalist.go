@@ -167,6 +167,9 @@ func statementList(statement string) []string {
 }
 
 func (row *schemaRow) object() sqlschema.Object {
+	if row.Keyword != "ROUTINE" { // its body is the user's text
+		row.Create = asWritten(row.Create)
+	}
 	o := sqlschema.Object{ID: sqlschema.ID{Kind: row.Kind, Name: row.Name}, Role: roles[row.Role], Due: stages[row.Due], Schema: row.Schema,
 		Definition: *cmp.Or(row.Definition, &row.Create), Needs: row.Prerequisites, Create: statementList(row.Create), Drop: statementList(row.Drop),
 		HoldsData: row.HoldsData, Refusal: row.Refusal, Detail: row.Detail, Memo: row.Memo}

@@ -50,6 +50,17 @@ func TestEachKindOfPostgreSQLObject(t *testing.T) {
 	})
 }
 
+func TestRestoredPostgreSQLObjectsAreAccepted(t *testing.T) {
+	source, target := newPostgres(t, "15"), newPostgres(t, "18")
+	source.Exec(`CREATE TYPE mood AS ENUM ('sad'); CREATE DOMAIN answer AS varchar(3) CHECK (VALUE IN ('yes', 'no'));
+		CREATE TABLE t (id int PRIMARY KEY, mood mood, name varchar(9)); CREATE VIEW v AS SELECT id FROM t WHERE name IN ('a', 'b')`)
+	target.script(strings.Join(source.dump(target.server), "\n"))
+	source.script("ALTER TYPE mood ADD VALUE 'glad'; INSERT INTO t VALUES (1, 'glad')")
+	source.syncTo(target)
+	source.wantSameRows(target)
+	source.finish(target)
+}
+
 // changes follow testdata/objects.sql in this order. says is in the summary of the next sync.
 var changes = []struct{ sql, says string }{
 	{`ALTER TYPE mood ADD VALUE 'calm' BEFORE 'happy'; ALTER TYPE mood RENAME VALUE 'sad' TO 'x'; ALTER TYPE mood RENAME VALUE 'it''s ok' TO 'sad';

@@ -18,7 +18,7 @@ var publicSchemas = []struct {
 	before, folder string
 	files          []string
 }{
-	{"MusicBrainz", "15", "18", "CREATE SCHEMA musicbrainz; SET search_path = musicbrainz, public;", "mbdata/sql",
+	{"MusicBrainz", "15", "18", "CREATE SCHEMA musicbrainz; SET search_path = musicbrainz, public; SET check_function_bodies = off;", "mbdata/sql",
 		[]string{"Extensions", "CreateCollations", "CreateTypes", "CreateTables", "CreatePrimaryKeys", "CreateFunctions", "CreateFKConstraints", "CreateViews", "CreateTriggers"}},
 	{"Procrastinate", "18", "18", "", "procrastinate/sql", []string{"schema"}},
 	{"Software Heritage", "15", "15", "", "swh/scheduler/sql", []string{"10-superuser-init", "30-schema", "40-func", "60-indexes"}},

@@ -116,22 +116,26 @@ func (d *postgresDatabase) dump(of *cluster.Postgres) []string {
 	})
 }
 
-var notNullName = regexp.MustCompile(`CONSTRAINT ("[^"]+"|\w+) NOT NULL`)
+var (
+	notNullName = regexp.MustCompile(`CONSTRAINT ("[^"]+"|\w+) NOT NULL`)
+	listCasts   = strings.NewReplacer("::text[]", "", "::text", "", "(", "", ")", "")
+)
 
-// wantSameDump also accepts what a restore makes of the source's dump. A server respells some expressions, and a newer
-// one prints views in another way.
+// wantSameDump compares a newer release with what a restore makes of the source's dump, because it prints views in
+// another way. The list of an IN may then have its casts in other places.
 func (d *postgresDatabase) wantSameDump(target *postgresDatabase) {
 	d.T.Helper()
 	want, got := d.dump(target.server), target.dump(target.server)
-	if !slices.Equal(want, got) {
+	if d.server != target.server {
 		restored := &postgresDatabase{dbrig.PostgresOn(d.T, target.server), target.server}
 		restored.script(strings.Join(want, "\n"))
 		want = restored.dump(target.server)
-	}
-	if d.server != target.server { // only the newer release names these constraints
 		for _, lines := range [][]string{want, got} {
-			for i := range lines {
-				lines[i] = notNullName.ReplaceAllString(lines[i], "NOT NULL")
+			for i, line := range lines {
+				if strings.Contains(line, "::character varying") && strings.Contains(line, "ARRAY[") {
+					line = listCasts.Replace(line)
+				}
+				lines[i] = notNullName.ReplaceAllString(line, "NOT NULL") // only the newer release has these names
 			}
 		}
 	}

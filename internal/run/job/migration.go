@@ -44,6 +44,11 @@ type ObjectChanges struct {
 	Stale   []StaleObject `json:"stale,omitempty"`
 }
 
+// HasAny reports whether the run has changed an object. c may be nil.
+func (c *ObjectChanges) HasAny() bool {
+	return c != nil && len(c.Created)+len(c.Altered)+len(c.Dropped) > 0
+}
+
 // StaleObject is an object that weft has made, and that stays although the source has lost it.
 type StaleObject struct {
 	Object string `json:"object"`

@@ -45,6 +45,9 @@ type System struct {
 	CurrentSchemaSQL string
 	// KeepsSchemaNames says that List cannot give objects another schema. Request.Schemas then has no renamed one.
 	KeepsSchemaNames bool
+	// IsRespelled reports whether the target's object is the source's, although its definition is another text. It is
+	// optional, and serves the objects that the user has restored from a dump.
+	IsRespelled func(have, want Object) bool
 	// Alter returns what makes the target's object equal to the source's in place. memo is the Memo that the source's
 	// object had when weft last made it; "" if that is unknown. Alter is optional.
 	Alter func(have, want Object, memo string) Alteration

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
@@ -13,7 +14,17 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-var _ sqlschema.Target = (*Writer)(nil)
+var (
+	_ sqlschema.Target = (*Writer)(nil)
+	_ SchemaKeeper     = (*Writer)(nil)
+)
+
+// SchemaKeeper is a writer that knows the other schemas of its database.
+type SchemaKeeper interface {
+	inventory.Lister
+	// KeptSchemas returns those in which weft has created tables, as far as the account may see them.
+	KeptSchemas(ctx context.Context) ([]string, error)
+}
 
 // SchemaCopier is a Database that can get the objects of its source beside the tables.
 type SchemaCopier interface {
@@ -135,8 +146,7 @@ func (w *Writer) DropObjectRecords(ctx context.Context, schema string) error {
 	return w.System.WrapError("drop "+cr.Target.String(), err)
 }
 
-// KeptSchemas returns the schemas in which weft has created tables, as far as the account may see them. Only the systems
-// that copy a schema can tell.
+// KeptSchemas implements SchemaKeeper. Only the systems that copy a schema can tell.
 func (w *Writer) KeptSchemas(ctx context.Context) ([]string, error) {
 	if w.SchemaSystem() == nil {
 		return nil, nil

@@ -14,6 +14,7 @@ CREATE FUNCTION lib.slug(t text) RETURNS text LANGUAGE plpgsql IMMUTABLE SET sea
 CREATE DOMAIN even AS int DEFAULT 2 NOT NULL CONSTRAINT is_even CHECK (lib.is_even(VALUE));
 CREATE DOMAIN code AS varchar(8) COLLATE lib.plain;
 ALTER DOMAIN code ADD CONSTRAINT upper_case CHECK (VALUE = upper(VALUE)) NOT VALID;
+CREATE DOMAIN answer AS varchar(3) CHECK (VALUE IN ('yes', 'no'));
 COMMENT ON DOMAIN even IS 'even';
 COMMENT ON CONSTRAINT is_even ON DOMAIN even IS 'by a function';
 CREATE TYPE point2 AS (x int, "Y" text COLLATE "C", m mood);
@@ -82,6 +83,7 @@ CREATE VIEW happy WITH (security_barrier) AS SELECT id, name FROM person WHERE m
 ALTER VIEW happy ALTER name SET DEFAULT 'nobody';
 CREATE VIEW a_summary AS SELECT lib.glued(name) AS names, lib.tally(*) AS n FROM happy;
 CREATE VIEW grouped AS SELECT p.id, p.name, count(*) FROM person p JOIN event e USING (id) GROUP BY p.id;
+CREATE VIEW short AS SELECT id FROM person WHERE name::varchar(3) IN ('Ann', 'Bob');
 COMMENT ON VIEW happy IS 'few';
 COMMENT ON COLUMN happy.name IS 'of a view';
 CREATE MATERIALIZED VIEW z_moods WITH (fillfactor = 50) AS SELECT mood, count(*) AS n FROM person GROUP BY mood;
