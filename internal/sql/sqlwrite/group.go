@@ -83,6 +83,7 @@ func (g *group) run(ctx context.Context) (err error) {
 	defer g.returnSession(ctx)
 	for _, w := range g.writers {
 		if w != g.lead {
+			w.untagBeforeClose()
 			w.Disconnect()
 			w.session = g.session
 		}
