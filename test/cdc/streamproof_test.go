@@ -4,9 +4,12 @@ package cdc
 
 import (
 	"database/sql"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"testing"
+
+	"github.com/go-sql-driver/mysql"
 
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
@@ -16,6 +19,9 @@ import (
 const linkedTotal = "SELECT (SELECT sum(n) FROM accounts) + (SELECT sum(n) FROM cards) + (SELECT coalesce(sum(n), 0) FROM holds)"
 
 const bankAccounts = 2000
+
+// deadlockOfMySQL is the number of the error ER_LOCK_DEADLOCK.
+const deadlockOfMySQL = 1213
 
 func createLinkedBank(d *dbrig.Database) *dbrig.Database {
 	return d.Exec("CREATE TABLE accounts (id int PRIMARY KEY, n int NOT NULL)", "INSERT INTO accounts VALUES "+dbrig.Numbers(bankAccounts),
@@ -32,6 +38,9 @@ func transfer(db *sql.DB, random *rand.Rand, id *int) func() error {
 			UPDATE cards SET n = n + (SELECT coalesce(sum(n), 0) FROM holds) WHERE id = %[4]d; DELETE FROM holds;
 			INSERT INTO holds (id, card, n) VALUES (%[1]d, %[4]d, %[2]d); INSERT INTO journal SELECT %[1]d %% 7, 1 FROM beat WHERE %[1]d %% 50 = 0; COMMIT`,
 			*id, 1+random.IntN(99), 1+random.IntN(bankAccounts), 1+random.IntN(bankAccounts)))
+		if refused, ok := errors.AsType[*mysql.MySQLError](err); ok && refused.Number == deadlockOfMySQL {
+			return nil // an ALTER TABLE locks linked tables in another order, and the server has rolled the whole transfer back
+		}
 		return err
 	}
 }
