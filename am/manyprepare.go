@@ -33,6 +33,9 @@ func (l *manyTables) findTables(ctx context.Context) (_ *tableList, err error) {
 	if t.list, err = l.loadTables(ctx); err != nil {
 		return nil, err
 	}
+	if err := l.m.admit(ctx, t.list.Tables); err != nil {
+		return nil, err
+	}
 	l.writerOf = l.m.o.Spec.WritersBySource(l.m.o.Registry, t.list.Tables)
 	if err := l.findUnfinished(ctx, t); err != nil {
 		return nil, err

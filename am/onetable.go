@@ -33,7 +33,10 @@ type oneTable struct {
 	guarantee plugins.Guarantee
 }
 
-func (l *oneTable) findTables(context.Context) (*tableList, error) {
+func (l *oneTable) findTables(ctx context.Context) (*tableList, error) {
+	if err := l.m.admit(ctx, nil); err != nil {
+		return nil, err
+	}
 	list := &checkpoint.TableList{Tables: []job.Table{{}}}
 	return &tableList{list: list, summary: newTableSummary(l.m.o.Run, list.Tables), waiting: []waitingTable{{}}, plansFirst: true}, nil
 }

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/weft-hadoop/weft/am/cutover"
 	"github.com/weft-hadoop/weft/am/internal/feed"
 	"github.com/weft-hadoop/weft/am/internal/group"
 	"github.com/weft-hadoop/weft/am/internal/step"
@@ -108,6 +109,14 @@ func (m *Master) prepare() {
 			t.summary.add(w.index, m.feed.IdleResult(name))
 			m.feed.NoteEnded(name, job.StateSucceeded)
 		}
+	})
+}
+
+// admit precedes each change of the target, because a cut-over may have closed it. tables is nil unless the job has many.
+func (m *Master) admit(ctx context.Context, tables []job.Table) error {
+	return retry.Insist(ctx, m.o.Log, step.PlanDeadline, "look for the mark of a cut-over", func(ctx context.Context) error {
+		return cutover.Admit(ctx, cutover.Admission{Spec: m.o.Spec, Tables: tables, Run: m.o.Run, Registry: m.o.Registry, Log: m.o.Log,
+			IsNew: m.generation == 1 && m.o.Following == nil})
 	})
 }
 

@@ -121,7 +121,12 @@ func (o CopyOptions) FileName() string {
 
 // BuildCopy returns the job that copies a source to a target. It changes nothing. If a password is missing and the server
 // may not need one, it tries to log in without it.
-func (c *Client) BuildCopy(ctx context.Context, o CopyOptions) (_ *Copy, err error) {
+func (c *Client) BuildCopy(ctx context.Context, o CopyOptions) (*Copy, error) {
+	return c.buildCopy(ctx, o, false)
+}
+
+// buildCopy lets each side read its password from the variable of the other one if swapsPasswords is set.
+func (c *Client) buildCopy(ctx context.Context, o CopyOptions, swapsPasswords bool) (_ *Copy, err error) {
 	op := c.begin("")
 	defer op.end(&err)
 	b := &copyBuilder{CopyOptions: o, client: c, setting: map[string]any{}, transforms: map[string]*transformText{}}
@@ -133,7 +138,8 @@ func (c *Client) BuildCopy(ctx context.Context, o CopyOptions) (_ *Copy, err err
 	made := &Copy{Name: cmp.Or(o.Name, b.jobName())}
 	ends := slices.DeleteFunc([]*location{b.source, b.target}, func(l *location) bool { return !l.lacksPassword() })
 	for _, l := range ends {
-		l.Settings["password"] = "${env:" + passwordVariable(l.side) + "}"
+		l.hasOtherPassword = swapsPasswords
+		l.Settings["password"] = "${env:" + l.passwordVariable() + "}"
 	}
 	if err := b.check(b.text(made.Name)); err != nil {
 		return nil, err
@@ -399,8 +405,8 @@ func (b *copyBuilder) setWriter() error {
 	if len(b.Partition) > 0 {
 		t.Settings["partition"] = b.Partition
 	}
-	if slices.Contains(b.With, "all") {
-		t.Settings["createWith"] = []string{"all"}
+	if slices.Contains(b.With, "schema") || slices.Contains(b.With, "all") {
+		t.Settings["createWith"] = wholeParts(b.With)
 	} else if len(b.With) > 0 {
 		usual := []string{"key", "notNull", "comments"}
 		t.Settings["createWith"] = append(usual, slices.DeleteFunc(slices.Clone(b.With), func(part string) bool { return slices.Contains(usual, part) })...)
@@ -411,6 +417,18 @@ func (b *copyBuilder) setWriter() error {
 		}
 	}
 	return setAll(t.Settings, b.Writer, t.settings(), "--writer")
+}
+
+// wholeParts returns one spelling for all lists with all or schema, so that equal jobs have equal digests.
+func wholeParts(with []string) []string {
+	parts := []string{"all"}
+	if slices.Contains(with, "schema") {
+		parts[0] = "schema"
+	}
+	if slices.Contains(with, "grants") {
+		parts = append(parts, "grants")
+	}
+	return parts
 }
 
 func (b *copyBuilder) setTypes() error {

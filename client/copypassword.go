@@ -31,13 +31,21 @@ func (l *location) login() string {
 	return l.Login
 }
 
+// passwordVariable names the environment variable with the password of the location.
+func (l *location) passwordVariable() string {
+	if l.hasOtherPassword == (l.side == "reader") {
+		return passwordVariable("writer")
+	}
+	return passwordVariable("reader")
+}
+
 // noSchema has no tables, so listing it costs only the login.
 const noSchema = "_weft_login"
 
 // findPassword reports whether a location needs a password from the environment. An empty variable says that it does not.
 // all has the locations of the job.
 func (op *operation) findPassword(ctx context.Context, l *location, params map[string]string, all ...*location) (_ Password, isNeeded bool) {
-	p := Password{Login: l.login(), Variable: passwordVariable(l.side), account: op.accountOf(l.asSide(), sidesOf(all)...)}
+	p := Password{Login: l.login(), Variable: l.passwordVariable(), account: op.accountOf(l.asSide(), sidesOf(all)...)}
 	value, isDefined := op.Getenv(p.Variable)
 	if p.IsSet = value != ""; isDefined || !l.MayLackPassword {
 		return p, p.IsSet || !isDefined

@@ -24,6 +24,8 @@ type location struct {
 	connection siteconf.Connection
 	urls       *plugins.URLs
 	request    plugins.URLRequest
+	// hasOtherPassword says that its password is in the variable of the other side.
+	hasOtherPassword bool
 
 	// The rest is set by locate.
 	plugins.Address

@@ -67,6 +67,8 @@ func hintOf(r *job.Result) string {
 func resumeHint(r *job.Result) string {
 	withoutRows := "weft resume " + r.RunID + " --error-limit N continues without these rows"
 	switch {
+	case r.Reason == job.ReasonClosedMirror:
+		return ""
 	case r.Reason == job.ReasonErrorLimit && r.DirtyReasons[plugins.RowDelimiter] > 0:
 		return phrase.DirtyAdvice(plugins.RowDelimiter) + "; " + withoutRows
 	case r.Reason == job.ReasonErrorLimit && r.DirtyReasons[plugins.RowDuplicate] > 0 && r.Range != nil: // a changed row is read again

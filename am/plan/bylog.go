@@ -53,6 +53,9 @@ func (p changePlanner) planByLog(ctx context.Context, source cdc.Source) (decide
 	if err != nil {
 		return decide.Reason{}, err
 	}
+	if stored.IsHandedOver && p.target.TakesRowsAsTheyAre() && stored.HasSource(part.TableState) {
+		inspected.Stored.Fingerprint = next.Fingerprint
+	}
 	spooled := tablesync.Spooled(part)
 	if !part.HasColumns(p.source) {
 		spooled.DDL = nil
@@ -70,7 +73,7 @@ func (p changePlanner) planByLog(ctx context.Context, source cdc.Source) (decide
 	case decide.Stop:
 		return action.Why, refuseComparison(action.Why)
 	case decide.Apply:
-		next.Compared = stored.Compared
+		next.Compared, next.LacksRows = stored.Compared, stored.LacksRows
 	}
 	if part.Unlogged == "" {
 		next.Log.At = string(p.Window.End)

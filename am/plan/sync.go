@@ -43,12 +43,12 @@ func newSyncPlanner(ctx context.Context, o Options, made *Result, transforms *tr
 	origins := cmp.Or(o.Origins, new(Origins))
 	return tablesync.NewPlanner(ctx, writer, tablesync.PlanOptions{Spec: o.Spec, Registry: o.Registry, Plan: made.Plan, Transforms: transforms,
 		Servers: origins.Servers, FindCopy: origins.FindCopy, IsPreview: !o.ScansKeys,
-		IsFiltered: func(reader plugins.Reader) bool { return isFiltered(o.Spec, reader) },
+		IsFiltered: func(reader plugins.Reader) bool { return IsFiltered(o.Spec, reader) },
 		NewReader:  func() (plugins.Reader, error) { return o.Spec.NewReader(o.Registry, o.Run, made.Plan, o.Log) }})
 }
 
-// isFiltered reports whether a transform or the reader of a database has a condition. A query may have one.
-func isFiltered(spec *job.Spec, reader plugins.Reader) bool {
+// IsFiltered reports whether a transform or the reader of a database has a condition. A query may have one.
+func IsFiltered(spec *job.Spec, reader plugins.Reader) bool {
 	if database, ok := plugins.As[sqlread.SchemaLister](reader); ok && database.Shared().SelectsInSQL() {
 		return true
 	}

@@ -18,9 +18,12 @@ type followFlags struct {
 }
 
 func (f *followFlags) add(cmd *cobra.Command) {
-	flags := cmd.Flags()
-	flags.StringVar(&f.progress, "progress", "auto", "how to show progress on standard error: auto, json or none")
-	flags.BoolVar(&f.failOnEmpty, "fail-on-empty", false, "exit with code 9 if no row was written")
+	f.addProgress(cmd)
+	cmd.Flags().BoolVar(&f.failOnEmpty, "fail-on-empty", false, "exit with code 9 if no row was written")
+}
+
+func (f *followFlags) addProgress(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.progress, "progress", "auto", "how to show progress on standard error: auto, json or none")
 }
 
 func (f *followFlags) check() error { return checkProgressMode(f.progress) }

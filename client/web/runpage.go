@@ -24,6 +24,8 @@ func runRoutes() []route {
 		{"POST /runs/{id}/kill", starts, (*call).killRun},
 		{"POST /runs/{id}/resume", starts, (*call).resumeRun},
 		{"POST /runs/{id}/verify", connects, (*call).verifyRun},
+		{"POST /runs/{id}/cutover/check", connects, (*call).checkCutover},
+		{"POST /runs/{id}/cutover", starts, (*call).cutOver},
 		{"GET /runs/{id}/dirty", shows, (*call).dirtyPage},
 		{"GET /runs/{id}/dirty/rows", shows, (*call).dirtyRows},
 		{"GET /runs/{id}/dirty/export", shows, (*call).exportDirty},
@@ -80,6 +82,7 @@ type runView struct {
 	Job       *listedFile
 	CanRepeat bool
 	from, to  client.Endpoint
+	isSync    bool
 	// Total is the time of all executions, if an ended run had several.
 	Total time.Duration
 
@@ -201,6 +204,7 @@ func (c *call) readStatus(v *runView) (err error) {
 		v.Status.Job = cmp.Or(v.Status.Job, spec.Name)
 		v.Job, v.CanRepeat = c.jobOfRun(spec)
 		v.from, v.to = spec.Endpoints()
+		v.isSync = (*job.Spec)(spec).OnlySyncs()
 	}
 	r := v.Status.Result
 	if r != nil && r.State != client.Succeeded {

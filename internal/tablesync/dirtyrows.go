@@ -29,6 +29,9 @@ const (
 	maxDirtyKeyBytes = 12 << 10
 )
 
+// dirtyRowWords is part of each Position.WhyInvalid that dirty rows have caused.
+const dirtyRowWords = "dirty row"
+
 var errTooManyKeys = errors.New("the record has no room for the keys of the dirty rows")
 
 // KeyTexts returns the keys as strings. d may be nil.
@@ -54,6 +57,8 @@ func (r *Run) nextPosition(ctx context.Context, units iter.Seq[plugins.Manifest]
 	case next.Log.At == "" || r.plan.isOfRelease040:
 		return &Position{WhyInvalid: "the last sync had dirty rows"}, nil
 	case !r.plan.Table.HasKey && r.plan.Table.Key == nil: // no old version can stay, and only a comparison could find the row again
+		next = new(*next)
+		next.LacksRows = true
 		return next, nil
 	}
 	keys, err := r.dirtyKeys(ctx, slices.Collect(units))

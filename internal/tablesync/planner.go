@@ -215,6 +215,11 @@ func (p *Planner) checkMarks(ctx context.Context) error {
 // Key returns the indexes of the columns by which the target finds rows; nil if there are none.
 func (p *Planner) Key() []int { return p.plan.Table.Key }
 
+// TakesRowsAsTheyAre reports whether the job has no filter, no transform and no soft deletes.
+func (p *Planner) TakesRowsAsTheyAre() bool {
+	return DeviationOf(p.o.Spec, p.Settings.Settings, p.plan.IsFiltered, nil) == ""
+}
+
 // AltersTarget reports whether the run changes the columns of the target.
 func (p *Planner) AltersTarget() bool { return p.plan.Table.IsAltered }
 

@@ -49,6 +49,12 @@ type Position struct {
 	// DirtyRows is nil unless a sync by log has left out rows that it must try again.
 	DirtyRows *DirtyRows `json:"dirty,omitempty"`
 
+	// LacksRows says that a table without a key has had dirty rows since its last comparison.
+	LacksRows bool `json:"lacks_rows,omitempty"`
+	// IsHandedOver says that a cut-over has stored the position for the way back. It has no Fingerprint, and holds for each
+	// job that takes all rows as they are.
+	IsHandedOver bool `json:"handed_over,omitempty"`
+
 	// Audit is a copy from the record, in the result of Target.Position.
 	Audit audit.State `json:"-"`
 

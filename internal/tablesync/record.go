@@ -30,6 +30,8 @@ type record struct {
 
 	// Source is where the rows come from. It is nil in a record of weft 0.4.0.
 	Source *source `json:"source,omitempty"`
+	// Deviation says how the job of the last sync makes the target differ from that source. weft 0.5.0 has not stored it.
+	Deviation Deviation `json:"deviation,omitempty"`
 	// Rows and Sample describe what the last run has written that has read all rows.
 	Rows   int64  `json:"rows,omitempty"`
 	Sample sample `json:"sample,omitzero"`

@@ -139,6 +139,9 @@ func (r *Run) claim(ctx context.Context, now *loadedRecord) error {
 	now.IsCopy, now.IsFiltered, now.IsAppended = false, false, false
 	now.Columns, now.Audit = r.plan.Columns, r.plan.Audit
 	now.Source = cmp.Or(r.plan.Source, now.Source)
+	if _, isSQL := plugins.As[changelog.RecordReader](r.writer); isSQL { // only a cut-over reads it
+		now.Deviation = DeviationOf(r.o.Spec, r.settings, r.plan.IsFiltered, r.o.Plan.Source)
+	}
 	if mark := r.settings.MarkColumn(); mark != "" && !slices.Contains(now.MarkColumns, mark) {
 		now.MarkColumns = append(now.MarkColumns, mark)
 	}

@@ -55,6 +55,8 @@ type Loop struct {
 	// alive ends with Kill.
 	alive context.Context
 	kill  context.CancelCauseFunc
+	// hasRunRound says that a round of this generation has ended.
+	hasRunRound bool
 
 	mu         sync.Mutex // only Run changes these
 	master     *am.Master // of the newest round
@@ -164,6 +166,9 @@ func (l *Loop) repeat(ctx context.Context) (*job.Result, error) {
 		if err != nil && (result.ExitCode == job.ExitAuth || errors.Is(err, fs.ErrNotExist)) { // the tokens or the folder are gone
 			return nil, err
 		}
+		if result.Reason == job.ReasonClosedMirror {
+			return result, nil
+		}
 		l.change(func() { l.state.End(result, time.Now()) })
 		o.Log.Info("round ended", "round", l.state.Number, "state", result.State, "rows", result.RowsWritten, "err", result.Cause)
 		if l.needsUser(ctx, result) {
@@ -227,6 +232,11 @@ func (l *Loop) runAndReport(ctx context.Context, err error) (result *job.Result)
 	} else if err != nil {
 		l.o.Master.Log.Warn("end of a round", "err", err)
 	}
+	if result.Reason == job.ReasonClosedMirror && l.hasRunRound { // that is the planned end of a follower, and no failure
+		result = backend.KilledEarly(o.Run, o.Job, "weft cutover has closed the mirror")
+		result.Reason, result.Hint = job.ReasonClosedMirror, "the target belongs to the application now, so do not start this sync again"
+	}
+	l.hasRunRound = true
 	defer backend.DelayExit(ctx)()
 	if ctx.Err() != nil || errors.Is(err, am.ErrNotCurrent) { // the successor reports it
 		reports.End(nil, time.Now())

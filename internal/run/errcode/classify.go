@@ -128,6 +128,7 @@ var byReason = map[plugins.Reason]string{
 	plugins.ReasonRepeatedKey:  RepeatedKey,
 	plugins.ReasonOwnSource:    OwnSource,
 	plugins.ReasonLoss:         Loss,
+	job.ReasonClosedMirror:     ClosedMirror,
 	job.ReasonErrorLimit:       ErrorLimit,
 	job.ReasonKilled:           Killed,
 	job.ReasonMismatch:         Mismatch,

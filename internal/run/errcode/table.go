@@ -39,6 +39,7 @@ const (
 	RepeatedKey   = "E3033"
 	OwnSource     = "E3034"
 	Loss          = "E3035"
+	ClosedMirror  = "E3036"
 	EndTransient  = "E3098"
 	EndPermanent  = "E3099"
 	ErrorLimit    = "E4001"
@@ -121,6 +122,7 @@ func Table() []Entry {
 		{RepeatedKey, ExitUsage, "different rows of the source have one key in the target", "name a key that is unique in all rows"},
 		{OwnSource, ExitUsage, "the job would write into its own source", "choose another target"},
 		{Loss, ExitUsage, "following a change of the source would lose something that only the target has", "read what it is; to accept that, run it once with --rebuild TABLE"},
+		{ClosedMirror, ExitUsage, "a cut-over has closed the mirror, so its target belongs to an application", "remove the sync from its scheduler; --take-over overwrites the target again"},
 		{EndTransient, ExitTemporary, "temporary errors of the source or target occurred too often", "run again; accepted rows are not moved twice"},
 		{EndPermanent, ExitFailed, "the source or target reported an error", "read the message of the server"},
 		{ErrorLimit, ExitErrorLimit, "more dirty rows than errorLimit tolerates", "look at the dirty rows; repair them or raise the limit"},

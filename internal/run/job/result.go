@@ -198,6 +198,8 @@ const (
 	ReasonNoRoom plugins.Reason = "no room"
 	// ReasonRunning: the run is already running.
 	ReasonRunning plugins.Reason = "already running"
+	// ReasonClosedMirror: a cut-over has closed the target of a sync.
+	ReasonClosedMirror plugins.Reason = "closed mirror"
 )
 
 // The exit codes of the program and of a run. More may be added.
@@ -225,6 +227,7 @@ var exitCodes = map[plugins.Reason]int{
 	ReasonRunning:             ExitRunning,
 	ReasonDirtyRows:           ExitTemporary,
 	ReasonNoRoom:              ExitUsage,
+	ReasonClosedMirror:        ExitUsage,
 	plugins.ReasonAuth:        ExitAuth,
 	plugins.ReasonPermission:  ExitAuth,
 	plugins.ReasonConfig:      ExitUsage,

@@ -90,9 +90,7 @@ func (w *Writer) insertRecord(ctx context.Context, s Session, text string) error
 		_, err = s.Exec(ctx, insert, w.Target.Name, text)
 	}
 	if w.System.IsTableMissing(err) {
-		err = w.creatorOn(s).createOwnTable(ctx, list, "weft: where the rows of its tables come from", textColumn("name", 128),
-			plugins.Column{Name: "position", Kind: plugins.KindString, Nullable: true})
-		if err == nil {
+		if err = w.creatorOn(s).createSyncedTable(ctx, list); err == nil {
 			_, err = s.Exec(ctx, insert, w.Target.Name, text)
 		}
 	}
@@ -102,6 +100,11 @@ func (w *Writer) insertRecord(ctx context.Context, s Session, text string) error
 		}
 	}
 	return err
+}
+
+func (cr creator) createSyncedTable(ctx context.Context, list sqlconn.Table) error {
+	return cr.createOwnTable(ctx, list, "weft: where the rows of its tables come from", textColumn("name", 128),
+		plugins.Column{Name: "position", Kind: plugins.KindString, Nullable: true})
 }
 
 // RecordPlace implements plugins.RecordLister.

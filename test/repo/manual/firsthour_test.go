@@ -68,6 +68,18 @@ func TestFollowPagesWithDatabases(t *testing.T) {
 			})
 		})
 	}
+	t.Run("migrate-a-database", func(t *testing.T) {
+		if err := target.Exec(t.Context(), "", "CREATE DATABASE shop OWNER etl"); err != nil {
+			t.Fatal(err)
+		}
+		host, port, _ := strings.Cut(target.Addr(), ":")
+		term := openShop(t, source, "@db2/", "@"+target.Addr()+"/", "psql -h db2", "PGPASSWORD="+password+" psql -h "+host+" -p "+port)
+		t.Cleanup(func() { term.paste(t, "weft kill follow; wait") })
+		term.followAll(t, readPage(t, "docs/how-to/migrate-a-database.md").steps(t), map[string]string{
+			"--by log":    asRoot + ` -e "GRANT REPLICATION SLAVE, REPLICATION CLIENT, PROCESS ON *.* TO etl"`,
+			"weft status": awaitStatus("follows the log"),
+		})
+	})
 	t.Run("follow-a-log", func(t *testing.T) {
 		term := open(t)
 		t.Cleanup(func() { term.paste(t, "weft kill follow; wait") })

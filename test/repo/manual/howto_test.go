@@ -111,7 +111,7 @@ var withKerberos = howTo{
 var onlyChecked = []string{"kubernetes", "daily-load", "airflow", "oozie", "go-library", "web-ui"}
 
 // withoutHadoop are the how-to pages that have a test of their own.
-var withoutHadoop = []string{"failed-run", "follow-a-log", "iceberg"}
+var withoutHadoop = []string{"failed-run", "follow-a-log", "iceberg", "migrate-a-database"}
 
 func TestEveryHowToIsFollowed(t *testing.T) {
 	for _, p := range pagePaths(t) {

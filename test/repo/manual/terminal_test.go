@@ -73,7 +73,7 @@ func (term *terminal) must(t *testing.T, command string) string {
 	return output
 }
 
-var failure = regexp.MustCompile(`(?m)^(FAIL|DIFFERENT|KILLED|error\[)`)
+var failure = regexp.MustCompile(`(?m)^(FAIL|DIFFERENT|KILLED|NOT READY|error\[)`)
 
 // follow runs a step of a page, and compares its output and whether it fails.
 func (term *terminal) follow(t *testing.T, s step) {

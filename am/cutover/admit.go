@@ -1,0 +1,116 @@
+package cutover
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Admission describes a run that is about to change its target.
+type Admission struct {
+	Spec *job.Spec
+	// Tables is nil unless the job has many.
+	Tables   []job.Table
+	Run      string
+	Registry *plugins.Registry
+	Log      *slog.Logger
+	// IsNew is false for a resumed run, and for a round of a repeated one. Their --take-over may be older than the cut-over.
+	IsNew bool
+}
+
+// activePause is the time between two looks at an active cut-over.
+const activePause = 250 * time.Millisecond
+
+// Admit precedes all changes of a run. It waits while a cut-over of the job is active, and refuses a sync into a closed
+// mirror. With --take-over it opens that mirror again.
+func Admit(ctx context.Context, a Admission) (err error) {
+	if a.Spec.Dialect != plugins.DialectNative {
+		return nil
+	}
+	var lead *job.Spec
+	var targets []sqlconn.Table
+	takesOver := a.IsNew && !a.Spec.IsOfCutover
+	for _, spec := range a.Spec.TableJobs(a.Tables) {
+		writer, err := spec.NewWriter(a.Registry, a.Run, nil, a.Log)
+		if err != nil {
+			continue // the table's run reports it
+		}
+		database := sqlWriterOf(writer)
+		_ = writer.Close() // it has opened nothing
+		if database == nil {
+			return nil
+		}
+		if database.CutoverDatabase() != "" {
+			lead, targets = spec, append(targets, database.Target)
+			takesOver = takesOver && database.Config.Sync.TakeOver
+		}
+	}
+	if lead == nil {
+		return nil
+	}
+	writer, err := lead.NewWriter(a.Registry, a.Run, nil, a.Log)
+	if err != nil {
+		return err
+	}
+	defer job.Close("writer", writer, &err)
+	return a.admit(ctx, sqlWriterOf(writer), targets, takesOver)
+}
+
+func (a Admission) admit(ctx context.Context, database *sqlwrite.Writer, targets []sqlconn.Table, takesOver bool) error {
+	for hasWaited := false; !a.Spec.IsOfCutover; hasWaited = true {
+		isActive, err := database.IsCutoverActive(ctx)
+		if err != nil {
+			return ctx.Err() // the tables report a target that refuses the connection
+		}
+		if !isActive {
+			break
+		}
+		if !hasWaited {
+			a.Log.Warn("weft cutover is at work in the target, so this run waits for its end", "subject", "writer")
+		}
+		takesOver = false
+		if err := retry.Sleep(ctx, activePause); err != nil {
+			return err
+		}
+	}
+	marks, err := database.ReadList(ctx, sqlwrite.CutoverTable, targets)
+	if reason := plugins.ReasonOf(err); reason == plugins.ReasonPermission || reason == plugins.ReasonNotFound {
+		return nil // such an account cannot read the records either, so it changes no table that has rows
+	}
+	if err != nil {
+		return err
+	}
+	for _, t := range targets {
+		text, isClosed := marks[t]
+		if isClosed && takesOver {
+			a.Log.Warn("--take-over opens the mirror again that a cut-over has closed", "subject", "writer")
+			return database.RemoveFromList(ctx, sqlwrite.CutoverTable, targets)
+		}
+		if isClosed {
+			return closedError(t, parseMark(text))
+		}
+	}
+	return nil
+}
+
+func closedError(t sqlconn.Table, m mark) error {
+	return &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonClosedMirror,
+		Err: fmt.Errorf("weft cutover has closed this mirror on %s, so table %s belongs to the application", m.Closed.Format(time.DateTime+" MST"), t),
+		Hint: "nothing was changed; remove this sync from its scheduler. " +
+			"To overwrite the target with the source again, and lose what the application has written, sync once with --take-over and without --every"}
+}
+
+// sqlWriterOf returns nil unless the target is an SQL database.
+func sqlWriterOf(writer plugins.Writer) *sqlwrite.Writer {
+	if shared, ok := plugins.As[sqlwrite.SharedWriter](writer); ok {
+		return shared.Shared()
+	}
+	return nil
+}

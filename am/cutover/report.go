@@ -1,0 +1,125 @@
+package cutover
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/am/catalogues"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// The values of Report.State.
+const (
+	// Ready and NotReady are the answers of a dry run, and of a preparation.
+	Ready    = "ready"
+	NotReady = "not ready"
+	// Refused says that the mirror is still open, and that the source is still the application's database.
+	Refused = "refused"
+	// Unfinished says that the mirror is closed, but that the application must not start yet.
+	Unfinished = "unfinished"
+	Done       = "done"
+)
+
+// Report is the result of a cut-over. Its JSON form is that of `weft cutover -o json`.
+type Report struct {
+	// State is ready, not ready, refused, unfinished or done. ExitCode is 0 if it is ready or done.
+	State    string `json:"state"`
+	ExitCode int    `json:"exit_code"`
+	// Problems prevent the cut-over. Notes do not.
+	Problems []Finding `json:"problems"`
+	Notes    []Finding `json:"notes"`
+	// Missing has the objects that the target lacks, and that the cut-over cannot add.
+	Missing []catalogues.Item `json:"missing"`
+	Tables  []Proof           `json:"tables"`
+	// LagSeconds is the replication lag. Only a dry run of a sync by log has it.
+	LagSeconds *float64 `json:"lag_seconds,omitempty"`
+	// Runs are the syncs that this command has started, and Changes is their sum.
+	Runs    []string        `json:"runs,omitempty"`
+	Changes plugins.Changes `json:"changes"`
+	// Closed is when the mirror was closed; zero while it is open.
+	Closed time.Time `json:"closed,omitzero"`
+	// RemovedSlot is the replication slot that this command has removed from the source.
+	RemovedSlot string `json:"removed_slot,omitempty"`
+	// IsReversed says that a sync from the new database into the old one can begin without a copy.
+	IsReversed     bool  `json:"reversed,omitempty"`
+	DurationMillis int64 `json:"duration_ms"`
+}
+
+// Finding is one problem or one note.
+type Finding struct {
+	// Kind is a word for programs, such as "writes" or "missing".
+	Kind string `json:"kind"`
+	Text string `json:"text"`
+	Hint string `json:"hint,omitempty"`
+	// Tables has all tables that it concerns. Text names only the first ones.
+	Tables []string `json:"tables,omitempty"`
+}
+
+// Proof says when a table was last proved equal to its source.
+type Proof struct {
+	Table string `json:"table"`
+	// Proved is zero if the table has no proof yet. The log has shown all changes since then.
+	Proved     time.Time `json:"proved,omitzero"`
+	AgeSeconds *float64  `json:"age_seconds,omitempty"`
+}
+
+// OldestProof returns the table with the oldest proof, or one without any. It is zero without tables.
+func (r *Report) OldestProof() Proof {
+	if len(r.Tables) == 0 {
+		return Proof{}
+	}
+	return slices.MinFunc(r.Tables, func(a, b Proof) int { return a.Proved.Compare(b.Proved) })
+}
+
+// about returns a finding whose text has one %s for the names of some tables.
+func about(kind string, tables []string, format, hint string) Finding {
+	noun := "table "
+	if len(tables) > 1 {
+		noun = "tables "
+	}
+	return Finding{Kind: kind, Text: fmt.Sprintf(format, noun+job.Lack{Count: len(tables), Names: tables}.Some()), Hint: hint, Tables: tables}
+}
+
+// refuse adds a problem, unless tables is empty.
+func (r *Report) refuse(kind string, tables []string, format, hint string) {
+	if len(tables) > 0 {
+		r.Problems = append(r.Problems, about(kind, tables, format, hint))
+	}
+}
+
+// note adds a note, unless tables is empty.
+func (r *Report) note(kind string, tables []string, format, hint string) {
+	if len(tables) > 0 {
+		r.Notes = append(r.Notes, about(kind, tables, format, hint))
+	}
+}
+
+// refuseFor adds an error as a problem.
+func (r *Report) refuseFor(kind, prefix string, err error) {
+	f := plugins.FindingOf("", err)
+	r.Problems = append(r.Problems, Finding{Kind: kind, Text: prefix + f.Text, Hint: f.Hint})
+}
+
+// Mask removes secrets from all texts that may quote an error.
+func (r *Report) Mask(mask func(string) string) {
+	for _, list := range [][]Finding{r.Problems, r.Notes} {
+		for i, f := range list {
+			list[i].Text, list[i].Hint = mask(f.Text), mask(f.Hint)
+		}
+	}
+	for i, item := range r.Missing {
+		r.Missing[i].Name, r.Missing[i].Reason = mask(item.Name), mask(item.Reason)
+	}
+}
+
+// missingText names what the target lacks, kind by kind.
+func missingText(items []catalogues.Item) string {
+	var kinds []string
+	for _, lack := range catalogues.Summary(items) {
+		kinds = append(kinds, lack.Kind+": "+lack.Some())
+	}
+	return strings.Join(kinds, "; ")
+}

@@ -1,0 +1,183 @@
+package cutover
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/parallel"
+	"github.com/weft-hadoop/weft/internal/tablesync"
+	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
+)
+
+// This file prepares the way back: a sync from the new database into the old one, which begins without a copy.
+
+const wayBack = "the way back: "
+
+// reversal is the mirror in the other direction.
+type reversal struct {
+	*mirror
+	// forward has the table of the cut-over for each of these tables, by its index. It lacks those that only the new database has.
+	forward map[int]table
+	// states describes the tables by log in the new database, by their names in the run.
+	states map[string]cdc.TableState
+}
+
+// planReversal returns nil if it has added a problem to the report. It changes nothing.
+func (c *cutover) planReversal(ctx context.Context) (*reversal, error) {
+	back, err := newMirror(ctx, &c.Options, c.Reverse)
+	if err != nil {
+		return nil, c.refuseReverse(err)
+	}
+	r := &reversal{mirror: back, forward: map[int]table{}}
+	problems := len(c.report.Problems)
+	c.report.refuse("reverse", r.pair(c.tables), wayBack+"no table of that sync returns the rows of %s to where they came from",
+		"write a job for it, with the same addresses and a rule for each table whose name differs, and give it as --reverse-job FILE")
+	if back.byLog != nil {
+		if r.states, err = back.byLog.States(ctx); err != nil {
+			return nil, c.refuseReverse(err)
+		}
+	}
+	var unlogged, remedies []string
+	for i, t := range back.tables {
+		state, isByLog := r.states[t.spec.TableName()]
+		if _, isPaired := r.forward[i]; isPaired && isByLog && state.Unlogged != "" && state.Remedy != "" {
+			unlogged, remedies = append(unlogged, t.name), append(remedies, state.Remedy)
+		}
+	}
+	c.report.note("reverse", unlogged, wayBack+"the log of the target does not cover %s, so each sync back compares them",
+		"run in the target: "+strings.Join(remedies[:min(len(remedies), 3)], "; "))
+	err = back.eachSchema(back.tables, func(writer plugins.Writer, _ []string) error { return sqlWriterOf(writer).CheckSuspendAll(ctx) })
+	if err != nil || len(c.report.Problems) > problems {
+		return nil, c.refuseReverse(err)
+	}
+	return r, nil
+}
+
+// refuseReverse adds a lasting error to the problems, and returns any other.
+func (c *cutover) refuseReverse(err error) error {
+	if err == nil || plugins.ClassOf(err) == plugins.Transient || errors.Is(err, context.Canceled) {
+		return err
+	}
+	c.report.refuseFor("reverse", wayBack, err)
+	return nil
+}
+
+// pair fills forward. It returns the names of the tables that the way back does not return to their source.
+func (r *reversal) pair(tables []table) (unpaired []string) {
+	bySource := map[string][]int{}
+	for i, back := range r.tables {
+		bySource[back.from.Table] = append(bySource[back.from.Table], i)
+	}
+	for _, t := range tables {
+		candidates := bySource[t.to.Table]
+		at := slices.IndexFunc(candidates, func(i int) bool {
+			back := r.tables[i]
+			return len(t.sources) == 1 && len(back.sources) == 1 && isSameTable(back.from, t.to) && isSameTable(back.to, t.from)
+		})
+		if at < 0 {
+			unpaired = append(unpaired, t.name)
+			continue
+		}
+		r.forward[candidates[at]] = t
+	}
+	return unpaired
+}
+
+// isSameTable compares what two jobs say about a table. It does no I/O.
+func isSameTable(a, b plugins.Resource) bool {
+	shares := func(a, b []string) bool {
+		return len(a)+len(b) == 0 || slices.ContainsFunc(a, func(name string) bool { return slices.Contains(b, name) })
+	}
+	return a.Table == b.Table && a.Database == b.Database && shares(a.Servers, b.Servers) && shares(a.Schemas, b.Schemas)
+}
+
+// checkReverse needs the tables in the target, so it waits for their first copy.
+func (c *cutover) checkReverse(ctx context.Context) error {
+	if c.Reverse == nil || slices.ContainsFunc(c.tables, func(t table) bool { return !t.stored.HasRecord }) {
+		return nil
+	}
+	_, err := c.planReversal(ctx)
+	return err
+}
+
+// handoversAtOnce is the number of tables of the old database that are asked at the same time.
+const handoversAtOnce = 4
+
+// reverse makes the old database a mirror of the new one. Only the command that has closed the mirror knows that the
+// application has not started yet. After any other, the first sync back compares all tables.
+func (c *cutover) reverse(ctx context.Context) error {
+	if c.Reverse == nil || c.report.IsReversed {
+		return nil
+	}
+	c.Step("preparing the way back")
+	r, err := c.planReversal(ctx)
+	if r == nil {
+		return cmp.Or(err, errProblems)
+	}
+	err = r.eachSchema(r.tables, func(writer plugins.Writer, _ []string) error {
+		_, err := sqlWriterOf(writer).SuspendAllTriggers(ctx)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	var end cdc.Position
+	if isInTime := c.last != nil; isInTime && r.byLog != nil {
+		if end, err = r.byLog.End(ctx); err != nil {
+			return err
+		}
+	} else if r.byLog != nil {
+		c.report.Notes = append(c.report.Notes, Finding{Kind: "reverse",
+			Text: wayBack + "the application may have written to the target since the mirror was closed, so the first sync back compares all tables"})
+	}
+	if err := r.handOver(ctx, end, c.proved); err != nil {
+		return err
+	}
+	c.report.IsReversed = true
+	return c.setState(ctx, c.state)
+}
+
+// handOver gives the tables of the old database their records. It also removes the mark of an earlier cut-over into that database.
+func (r *reversal) handOver(ctx context.Context, end cdc.Position, proved map[sqlconn.Table]time.Time) error {
+	var mu sync.Mutex
+	var servers tablesync.Servers
+	records := map[sqlconn.Table]string{}
+	err := parallel.Each(ctx, handoversAtOnce, r.tables, func(ctx context.Context, i int, t table) error {
+		forward, isPaired := r.forward[i]
+		if !isPaired {
+			return nil
+		}
+		h := tablesync.Handover{Spec: t.spec, Servers: &servers, Proved: proved[forward.target]}
+		if state, isByLog := r.states[t.spec.TableName()]; isByLog && state.Unlogged == "" && t.deviation+forward.deviation == "" {
+			h.At, h.State = end, state
+		}
+		return r.withReader(t, func(reader plugins.Reader) error {
+			return r.withWriter(t, func(writer plugins.Writer) error {
+				target, _ := tablesync.TargetOf(writer) // each SQL writer is one
+				h.Reader = reader
+				text, err := target.HandoverRecord(ctx, h)
+				mu.Lock()
+				defer mu.Unlock()
+				records[t.target] = text
+				return err
+			})
+		})
+	})
+	if err != nil {
+		return err
+	}
+	return r.withDatabase(func(database *sqlwrite.Writer) error {
+		if err := database.WriteList(ctx, sqlwrite.SyncedTable, records); err != nil {
+			return err
+		}
+		return database.RemoveFromList(ctx, sqlwrite.CutoverTable, r.targets())
+	})
+}

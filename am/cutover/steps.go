@@ -1,0 +1,382 @@
+package cutover
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"time"
+
+	"github.com/weft-hadoop/weft/am/catalogues"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Options describe a cut-over.
+type Options struct {
+	// Spec is the job of the mirror, and Reverse that of the way back or nil. Both have their secrets in clear.
+	Spec, Reverse *job.Spec
+	Registry      *plugins.Registry
+	Log           *slog.Logger
+	// IsDryRun changes nothing. OnlyPrepares does what is possible while the application runs.
+	IsDryRun, OnlyPrepares bool
+	// ProofAge is the age from which on a proof is repeated. Idle is how long the source must have had no write.
+	ProofAge, Idle time.Duration
+	// AcceptsMissing goes on although the target lacks objects or counters.
+	AcceptsMissing bool
+	// DetectsWay lets the job compare its tables in place of reading the log, if the mirror has no position in one.
+	DetectsWay bool
+
+	// ListTables asks the source of a job for its tables.
+	ListTables func(context.Context, *job.Spec) ([]job.Table, error)
+	// Sync runs a job to its end.
+	Sync func(context.Context, *job.Spec) (*job.Result, error)
+	// Differing compares some tables of a job with their sources, and returns the names of the unequal ones in the run.
+	Differing func(context.Context, *job.Spec, []job.Table) ([]string, error)
+	// Step says what happens next.
+	Step func(format string, args ...any)
+}
+
+// cutover is the state of one Run.
+type cutover struct {
+	Options
+	*mirror
+	report *Report
+	began  time.Time
+	// state is that of the marks. proved has the time of each table's proof, by its target.
+	state  string
+	proved map[sqlconn.Table]time.Time
+	// followedLog says that the mirror was synced by log when it was closed.
+	followedLog bool
+	// last is the result of the last sync of this command; nil before the first. It has run between the two times.
+	last                 *job.Result
+	lastBegan, lastEnded time.Time
+}
+
+// errProblems ends the steps when the report has problems.
+var errProblems = errors.New("the cut-over has problems")
+
+// Run does the cut-over, or continues it. A problem that the user must solve is in the report, and is no error.
+func Run(ctx context.Context, o Options) (*Report, error) {
+	c := &cutover{Options: o, began: time.Now(), proved: map[sqlconn.Table]time.Time{},
+		report: &Report{Problems: []Finding{}, Notes: []Finding{}, Missing: []catalogues.Item{}}}
+	err := c.run(ctx)
+	if err != nil && !errors.Is(err, errProblems) {
+		if c.state == stateOpen {
+			return nil, err
+		}
+		c.report.ExitCode = job.ExitCode(job.StateFailed, plugins.ReasonOf(err))
+		c.report.refuseFor("error", "", err)
+	}
+	c.completeReport()
+	return c.report, nil
+}
+
+func (c *cutover) run(ctx context.Context) (err error) {
+	if c.mirror, err = newMirror(ctx, &c.Options, lastSync(c.Spec)); err != nil {
+		return err
+	}
+	if !c.IsDryRun {
+		announcer, err := c.announce(ctx)
+		if err != nil {
+			return err
+		}
+		defer announcer.Close() // the server ends the lock with the session
+	}
+	if err := c.readMarks(ctx); err != nil {
+		return err
+	}
+	if err := c.readMirror(ctx); err != nil {
+		return err
+	}
+	switch {
+	case c.state != stateOpen && (c.IsDryRun || c.OnlyPrepares):
+		c.report.Notes = append(c.report.Notes, Finding{Kind: "closed", Text: "the mirror is closed already"})
+		return nil
+	case c.state != stateOpen:
+		return c.untilProblem(ctx, c.finish, c.reverse, c.cleanUp)
+	case c.IsDryRun:
+		return each(ctx, c.checkMirror, c.checkSlot, c.forecast, c.checkRows, c.checkSchema, c.checkCounters, c.checkReverse)
+	case c.OnlyPrepares:
+		return c.untilProblem(ctx, c.checkMirror, c.checkSlot, c.catchUp, c.prove, c.checkTarget)
+	}
+	return c.untilProblem(ctx, c.checkMirror, c.checkSlot, c.checkOpenWrites, c.catchUp, c.checkTarget, c.checkIdle, c.proveAndCheck, c.compareUnlogged,
+		c.close, c.finish, c.reverse, c.cleanUp)
+}
+
+type step = func(context.Context) error
+
+// each runs steps until one has an error.
+func each(ctx context.Context, steps ...step) error {
+	for _, do := range steps {
+		if err := do(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// untilProblem runs steps until one has an error, or has added a problem to the report.
+func (c *cutover) untilProblem(ctx context.Context, steps ...step) error {
+	for _, do := range steps {
+		if err := do(ctx); err != nil {
+			return err
+		}
+		if len(c.report.Problems) > 0 {
+			return errProblems
+		}
+	}
+	return nil
+}
+
+// announce makes other syncs of the job wait, until the writer that it returns is closed.
+func (c *cutover) announce(ctx context.Context) (plugins.Writer, error) {
+	writer, err := c.tables[0].spec.NewWriter(c.Registry, runName, nil, c.Log)
+	if err != nil {
+		return nil, err
+	}
+	if err = awaitOtherCutover(ctx, sqlWriterOf(writer)); err == nil {
+		err = sqlWriterOf(writer).AnnounceCutover(ctx)
+	}
+	if err != nil {
+		_ = writer.Close() // err says more
+		return nil, err
+	}
+	return writer, nil
+}
+
+// awaitOtherCutover refuses a second cut-over. It waits a moment, because the session of a killed one does not end at once.
+func awaitOtherCutover(ctx context.Context, database *sqlwrite.Writer) error {
+	active := &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonRunning, Hint: "wait for its end", Err: errors.New("another weft cutover is at work in this target")}
+	soon := retry.Backoff{First: 100 * time.Millisecond, Most: time.Second, Tries: 6}
+	return soon.Do(ctx, func(err error) bool { return err == error(active) }, func() error {
+		if isActive, err := database.IsCutoverActive(ctx); !isActive {
+			return err
+		}
+		return active
+	})
+}
+
+// readMirror reads the records. A mirror without a position in a log goes on by comparisons, unless the user has chosen a way.
+func (c *cutover) readMirror(ctx context.Context) (err error) {
+	if err := c.readRecords(ctx); err != nil {
+		return err
+	}
+	followsLog := slices.ContainsFunc(c.tables, func(t table) bool { return t.hasPosition() || t.stored.Position.Audit.Repairs })
+	if !c.DetectsWay || followsLog || c.state != stateOpen && c.followedLog {
+		return nil
+	}
+	return c.relist(ctx, withoutLog(c.spec))
+}
+
+// relist takes the tables that the source has now.
+func (c *cutover) relist(ctx context.Context, spec *job.Spec) error {
+	listed, err := newMirror(ctx, &c.Options, spec)
+	if err != nil {
+		return err
+	}
+	c.mirror = listed
+	return c.readRecords(ctx)
+}
+
+// catchUp runs the first sync. A sync by a column sees no deletes, and only a comparison finds the corrected dirty row of a
+// table without a key.
+func (c *cutover) catchUp(ctx context.Context) error {
+	inexact := c.where(func(t table) bool { return t.stored.Position.Newest != nil || t.stored.Position.LacksRows })
+	if err := c.requireComparison(ctx, inexact, "the cut-over needs all rows"); err != nil {
+		return err
+	}
+	c.Step("catching up with the source")
+	return c.sync(ctx)
+}
+
+// syncTries is how often a cut-over starts a sync. The round of a follower that has just begun may still take a table from it.
+const syncTries = 3
+
+// sync runs the job, and reads its new records.
+func (c *cutover) sync(ctx context.Context) (err error) {
+	for try := 1; try <= syncTries; try++ {
+		c.lastBegan = time.Now()
+		if c.last, err = c.Sync(ctx, c.spec); err != nil {
+			return err
+		}
+		c.lastEnded = time.Now()
+		c.report.Runs = append(c.report.Runs, c.last.RunID)
+		c.report.Changes = *c.report.Changes.Plus(c.last.Changes)
+		if c.last.State != job.StateFailed || !mayComeFromOtherRun(c.last) {
+			break
+		}
+		if err := retry.Sleep(ctx, time.Second); err != nil {
+			return err
+		}
+	}
+	if c.last.State != job.StateSucceeded {
+		c.report.ExitCode = c.last.ExitCode
+		c.report.Problems = append(c.report.Problems, failureOf(c.last))
+		return errProblems
+	}
+	if len(c.last.Tables) != len(c.list) || len(c.last.NewTables)+len(c.last.VanishedTables) > 0 {
+		return c.relist(ctx, c.spec)
+	}
+	return c.readRecords(ctx)
+}
+
+func mayComeFromOtherRun(r *job.Result) bool {
+	isConflict := func(reason plugins.Reason) bool {
+		return slices.Contains([]plugins.Reason{plugins.ReasonGone, plugins.ReasonChanged, plugins.ReasonUnfinished, plugins.ReasonFenced}, reason)
+	}
+	return isConflict(r.Reason) || slices.ContainsFunc(r.Tables, func(t job.TableResult) bool { return isConflict(t.Reason) })
+}
+
+// failureOf describes a sync that has not succeeded, by its first failed table if it has one.
+func failureOf(r *job.Result) Finding {
+	f := Finding{Kind: "sync", Text: "the sync " + r.RunID + " has not succeeded: " + r.Cause, Hint: r.Hint}
+	for _, t := range r.Tables {
+		if t.Cause == "" {
+			continue
+		}
+		if f.Tables = append(f.Tables, t.Table); len(f.Tables) == 1 {
+			f.Text, f.Hint = f.Text+". Table "+t.Table+": "+t.Cause, t.Hint
+		}
+	}
+	return f
+}
+
+// isUnproved reports whether a table that follows the log must be compared.
+func (c *cutover) isUnproved(t table) bool {
+	state := t.stored.Position.Audit
+	hasDifferences := state.Differing > 0 || state.Unrepaired > 0 || state.NeedsComparison != "" || !state.Repairs && state.Pass.Found > 0
+	return t.hasPosition() && (hasDifferences || state.Proved.Before(c.began.Add(-c.ProofAge)))
+}
+
+// prove compares the tables whose proof is too old, and repairs their rows.
+func (c *cutover) prove(ctx context.Context) error {
+	unproved := c.where(c.isUnproved)
+	if len(unproved) == 0 {
+		return nil
+	}
+	c.Step("comparing %s with the source", phrase.Plural(len(unproved), "table"))
+	if err := c.requireComparison(ctx, unproved, "the cut-over needs a newer proof"); err != nil {
+		return err
+	}
+	if err := c.sync(ctx); err != nil {
+		return err
+	}
+	c.report.refuse("proof", c.namesWhere(c.isUnproved), "the comparison has left no proof of %s", "repeat the command")
+	return nil
+}
+
+// proveAndCheck repeats the checks that a comparison has outdated.
+func (c *cutover) proveAndCheck(ctx context.Context) error {
+	runs := len(c.report.Runs)
+	if err := c.prove(ctx); err != nil || len(c.report.Runs) == runs {
+		return err
+	}
+	c.report.Notes = c.report.Notes[:0]
+	return each(ctx, c.checkTarget, c.checkIdle)
+}
+
+// readMarks sets the state, and the proofs of a closed mirror.
+func (c *cutover) readMarks(ctx context.Context) error {
+	texts, err := c.readList(ctx, sqlwrite.CutoverTable)
+	for _, t := range c.tables {
+		if text, ok := texts[t.target]; ok {
+			m := parseMark(text)
+			c.state, c.proved[t.target], c.followedLog = m.State, m.Proved, m.FollowedLog
+			c.report.Closed, c.report.IsReversed = m.Closed, m.IsReversed
+		}
+	}
+	return err
+}
+
+// setState stores the marks of all tables.
+func (c *cutover) setState(ctx context.Context, state string) error {
+	texts := map[sqlconn.Table]string{}
+	for target, proved := range c.proved {
+		texts[target] = mark{State: state, Closed: c.report.Closed, Proved: proved, FollowedLog: c.followedLog, IsReversed: c.report.IsReversed}.text()
+	}
+	err := c.withDatabase(func(database *sqlwrite.Writer) error { return database.WriteList(ctx, sqlwrite.CutoverTable, texts) })
+	if err == nil {
+		c.state = state
+	}
+	return err
+}
+
+// provedAt returns the time of a table's proof in an open mirror.
+func (c *cutover) provedAt(t table) time.Time {
+	if t.hasPosition() || c.last == nil {
+		return t.stored.Position.Audit.Proved
+	}
+	return c.lastBegan.UTC() // each sync compares it
+}
+
+func (c *cutover) close(ctx context.Context) error {
+	c.Step("closing the mirror")
+	for _, t := range c.tables {
+		c.proved[t.target] = c.provedAt(t)
+	}
+	c.followedLog, c.report.Closed = c.byLog != nil, time.Now().UTC().Truncate(time.Second)
+	err := c.setState(ctx, stateClosed)
+	if err != nil {
+		c.report.Closed = time.Time{}
+	}
+	return err
+}
+
+// finish completes the schema, and checks the source once more.
+func (c *cutover) finish(ctx context.Context) error {
+	if c.state != stateClosed {
+		return nil
+	}
+	c.Step("adding triggers and events")
+	if err := c.untilProblem(ctx, c.finishSchema, c.checkLateWrites); err != nil {
+		return err
+	}
+	return c.setState(ctx, stateFinished)
+}
+
+func (c *cutover) cleanUp(ctx context.Context) error {
+	if c.state == stateDone {
+		return nil
+	}
+	if err := each(ctx, c.removeSlot, c.removeOwnTables); err != nil {
+		return err
+	}
+	return c.setState(ctx, stateDone)
+}
+
+func (c *cutover) completeReport() {
+	r := c.report
+	for _, t := range c.tables {
+		proof := Proof{Table: t.name, Proved: c.proved[t.target]}
+		if c.state == stateOpen {
+			proof.Proved = c.provedAt(t)
+		}
+		if !proof.Proved.IsZero() {
+			proof.AgeSeconds = new(max(time.Since(proof.Proved), 0).Round(time.Second).Seconds())
+		}
+		r.Tables = append(r.Tables, proof)
+	}
+	hasProblems := len(r.Problems) > 0
+	switch onlyChecks := c.IsDryRun || c.OnlyPrepares; {
+	case c.state == stateDone && !hasProblems:
+		r.State = Done
+	case c.state != stateOpen:
+		r.State = Unfinished
+	case onlyChecks && !hasProblems:
+		r.State = Ready
+	case onlyChecks:
+		r.State = NotReady
+	default:
+		r.State = Refused
+	}
+	if r.State != Done && r.State != Ready {
+		r.ExitCode = cmp.Or(r.ExitCode, job.ExitMismatch)
+	}
+	r.DurationMillis = time.Since(c.began).Milliseconds()
+}

@@ -1,0 +1,177 @@
+package cutover
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/am/schemacopy"
+	"github.com/weft-hadoop/weft/am/tables"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/tablesync"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// This file checks that the target has all rows and counters of its source.
+
+// refusedDeviations has the text of the problem for each way in which a target may lack rows or values.
+var refusedDeviations = []struct {
+	tablesync.Deviation
+	text, flags string
+}{
+	{tablesync.Masked, "the mirror masks or drops columns of %s", "--mask and --drop"},
+	{tablesync.SoftDeletes, "the mirror keeps the deleted rows of %s", "--deletes"},
+	{tablesync.Filtered, "the mirror filters the rows of %s", "--where"},
+}
+
+// checkMirror refuses a target that differs from its source on purpose, by this job or by its last sync.
+func (c *cutover) checkMirror(context.Context) error {
+	for _, refused := range refusedDeviations {
+		names := c.namesWhere(func(t table) bool { return t.deviates(refused.Deviation) })
+		c.report.refuse("mirror", names, refused.text, "an application needs the rows of its source: sync once without "+refused.flags+", and cut over without them")
+	}
+	forgotten := c.namesWhere(func(t table) bool { return t.stored.Deviation == tablesync.Transformed && t.deviation == "" })
+	c.report.refuse("mirror", forgotten, "the mirror transforms %s, and this job would undo that", "give the job file of the mirror, or repeat its --column")
+	return nil
+}
+
+// deviates reports whether the job or the last sync of a table has a deviation. Only a sync can tell a mask from a new column.
+func (t table) deviates(d tablesync.Deviation) bool {
+	mayBeNewColumn := d == tablesync.Masked && t.stored.Deviation == tablesync.Transformed
+	return t.stored.Deviation == d || t.deviation == d && !mayBeNewColumn
+}
+
+// forecast says in a dry run what would make the downtime long.
+func (c *cutover) forecast(ctx context.Context) error {
+	const prepare = "weft cutover --prepare does that while the application runs"
+	r := c.report
+	r.note("copy", c.namesWhere(func(t table) bool { return !t.stored.HasRecord }), "the cut-over must first copy %s", prepare)
+	r.note("proof", c.namesWhere(c.isUnproved), "the cut-over must compare %s, whose proof is older than "+c.ProofAge.String(), prepare)
+	r.note("compare", c.namesWhere(func(t table) bool { return t.stored.HasRecord && !t.hasPosition() }),
+		"no log covers %s, so the cut-over reads all rows there twice", "weft sync --by log makes the downtime independent of the rows")
+	r.note("job", c.namesWhere(c.isOfOtherJob), "the last sync of %s had other settings, so the cut-over must plan and perhaps rebuild that",
+		"give the follower --with schema, and give the cut-over the other flags of the follower")
+	return c.readLag(ctx)
+}
+
+// isOfOtherJob reports whether a table by log needs a run even without changes.
+func (c *cutover) isOfOtherJob(t table) bool {
+	return c.byLog != nil && t.hasPosition() && t.stored.Position.Log.Job != c.byLog.Digest()
+}
+
+// checkTarget follows a sync. It finds all problems at once, so that one downtime shows them all.
+func (c *cutover) checkTarget(ctx context.Context) error {
+	if stale := job.SchemaReportOf(c.last).Stale(); stale != "" {
+		c.report.Notes = append(c.report.Notes, Finding{Kind: "stale", Text: "the target keeps what the source has lost: " + stale, Hint: "--prune drops that"})
+	}
+	return each(ctx, c.checkMirror, c.checkRows, c.checkSchema, c.checkCounters, c.checkReverse)
+}
+
+// checkRows refuses dirty rows. The target has their old versions, or lacks them.
+func (c *cutover) checkRows(context.Context) error {
+	isDirty, hint := map[string]bool{}, "correct these rows in the source, or give their columns a type that holds them"
+	if c.last != nil {
+		isDirty[""] = c.last.RowsDirty > 0
+		for _, t := range c.last.Tables {
+			isDirty[t.Table] = t.RowsDirty > 0
+		}
+		hint += "; weft dirty " + c.last.RunID + " shows them"
+	}
+	c.report.refuse("dirty", c.namesWhere(func(t table) bool { return isDirty[t.spec.TableName()] || t.stored.HasDirtyRows }),
+		"the target is missing dirty rows of %s", hint)
+	return nil
+}
+
+// checkCounters finds the sequences and auto-increments that would give a number twice. Each sync sets them, so a dry run
+// only asks whether the account may read those of the source.
+func (c *cutover) checkCounters(ctx context.Context) error {
+	counters, err := c.sourceCounters(ctx)
+	if err != nil {
+		return err
+	}
+	var unreadable, reasons []string
+	for i, list := range counters {
+		for _, counter := range list {
+			if counter.Unreadable != "" {
+				unreadable, reasons = append(unreadable, c.tables[i].name), append(reasons, counter.Unreadable)
+			}
+		}
+	}
+	if unreadable != nil {
+		c.acceptable(about("counters", slices.Compact(unreadable), "the account cannot read the sequences of %s in the source", strings.Join(reasons[:min(len(reasons), 3)], "; ")))
+	}
+	if unreadable != nil || c.IsDryRun || c.OnlyPrepares { // beside a running application, the counters are always behind
+		return nil
+	}
+	return c.withDatabase(func(database *sqlwrite.Writer) error {
+		indexes, err := database.FindCountersBehind(ctx, c.targets(), counters)
+		var behind []string
+		for _, i := range indexes {
+			behind = append(behind, c.tables[i].name)
+		}
+		if behind != nil {
+			c.acceptable(about("counters", behind, "the counters of %s are behind the source, so the target would give a number twice",
+				"stop all writers of the source, and end long queries in the target. The warnings of the sync name a missing privilege"))
+		}
+		return err
+	})
+}
+
+// sourceCounters returns the counters of each table in the source. Merged tables have none.
+func (c *cutover) sourceCounters(ctx context.Context) (counters [][]sqlconn.Counter, _ error) {
+	counters = make([][]sqlconn.Counter, len(c.tables))
+	err := c.withReader(c.tables[0], func(reader plugins.Reader) (err error) {
+		lister, ok := plugins.As[sqlread.CounterLister](reader)
+		if !ok {
+			return nil
+		}
+		var sources []sqlconn.Table
+		for _, t := range c.tables {
+			sources = append(sources, sqlconn.Table{Schema: t.sources[0].Schema, Name: t.sources[0].Name})
+		}
+		counters, err = lister.ListCounters(ctx, sources)
+		return err
+	})
+	for i := range counters {
+		if len(c.tables[i].sources) > 1 {
+			counters[i] = nil
+		}
+	}
+	return counters, err
+}
+
+// acceptable adds a problem that --accept-missing turns into a note.
+func (c *cutover) acceptable(f Finding) {
+	if c.AcceptsMissing {
+		f.Hint = ""
+		c.report.Notes = append(c.report.Notes, f)
+		return
+	}
+	f.Hint += ". --accept-missing goes on without them"
+	c.report.Problems = append(c.report.Problems, f)
+}
+
+// removeOwnTables also forgets the stale tables of the mirror, which no sync will write again.
+func (c *cutover) removeOwnTables(ctx context.Context) error {
+	if err := schemacopy.Forget(ctx, c.schemaOptions(), c.list); err != nil {
+		return err
+	}
+	vanished, err := tables.FindVanished(ctx, tables.Options{Spec: c.spec, Run: runName, Registry: c.Registry, Log: c.Log}, c.list)
+	if err != nil {
+		return err
+	}
+	records, err := c.readList(ctx, sqlwrite.SyncedTable)
+	if err != nil {
+		return err
+	}
+	forgotten := c.targets()
+	for other := range records {
+		if slices.ContainsFunc(vanished, func(v tables.Vanished) bool { return v.IsOfJob && v.Target == other.String() }) {
+			forgotten = append(forgotten, other)
+		}
+	}
+	return c.withDatabase(func(database *sqlwrite.Writer) error { return database.ForgetTables(ctx, forgotten) })
+}
