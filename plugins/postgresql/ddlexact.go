@@ -268,7 +268,9 @@ func (d ddl) adjustCounter(t *sqlddl.Table, c sqlddl.Column, have printedColumn,
 		want := findOne(form.Sequences, func(q sequence) bool { return q.IsOwned })
 		isNew := have.Identity == ""
 		add(isNew, alter+" DROP DEFAULT")
-		add(isNew && owned.Name != "", "DROP SEQUENCE "+owned.table().Quoted(quotes))
+		for _, q := range have.Sequences { // the source has dropped that of its serial column
+			add(isNew && (q.IsOwned || q.table() == want.table()), "DROP SEQUENCE "+q.table().Quoted(quotes))
+		}
 		add(isNew, alter+" ADD "+generatedWhen(*c.Identity)+" AS IDENTITY (SEQUENCE NAME "+want.table().Quoted(quotes)+" "+want.Options+")")
 		add(!isNew && owned.Type+owned.Options != want.Type+want.Options, "ALTER SEQUENCE "+owned.table().Quoted(quotes)+" "+want.Type+" "+want.Options+" RESTART")
 		add(!isNew && owned.Name != want.Name, d.Rename(owned.table(), want.Name))

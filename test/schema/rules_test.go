@@ -189,6 +189,10 @@ func TestSchemaMakesTablesExact(t *testing.T) {
 	source.SyncSays(target, 0, "rebuilt", "--with", "schema")
 	isExactCopy(source, target)
 
+	source.Exec("ALTER TABLE alias ALTER n DROP DEFAULT; DROP SEQUENCE alias_n_seq; ALTER TABLE alias ALTER n ADD GENERATED ALWAYS AS IDENTITY (START 7)")
+	syncsInPlace(source, target, "--with", "schema")
+	isExactCopy(source, target)
+
 	source.Exec("ALTER TABLE account RENAME name TO title; ALTER TABLE entry RENAME account TO owner; ALTER TABLE alias RENAME TO nickname")
 	source.SyncSays(target, 0, "the columns have another order", "--with", "schema", "--prune")
 	isExactCopy(source, target)
