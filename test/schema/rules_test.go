@@ -143,6 +143,10 @@ func TestNoRuleRefusesKeptOrChangedRows(t *testing.T) {
 	source.SyncSays(target, 0, "index t_lower_idx is not copied: the table keeps rows", flags...)
 	source.Exec("DELETE FROM t; INSERT INTO t VALUES (2, 'A', 'ada@y')").SyncSays(target, 0, "1 inserted", flags...)
 	target.Expect("SELECT conname FROM pg_constraint WHERE conrelid = 't'::regclass AND contype = 'c'", "t_id_check")
+
+	recent, byColumn := dbrig.NewPostgres(t), []string{"--with", "all", "--by", "id"}
+	source.SyncSays(recent, 0, "index t_lower_idx is not copied", byColumn...)
+	source.Exec("DELETE FROM t; INSERT INTO t VALUES (3, 'a', 'ada@z')").SyncSays(recent, 0, "1 inserted", byColumn...)
 }
 
 func TestRenamedTableKeepsTheNamesOfItsIndexes(t *testing.T) {

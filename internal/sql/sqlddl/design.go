@@ -32,8 +32,9 @@ type Request struct {
 	Known *Made
 	// CanRebuild says that the run replaces all rows, and may build the table anew. Rebuild says that the user asks for that.
 	CanRebuild, Rebuild bool
-	// KeepsOldRows says that rows which the source has deleted stay in the table.
-	KeepsOldRows bool
+	// KeepsOldRows says that rows which the source has deleted stay in the table. MissesDeletes says that they stay
+	// until a sync compares all rows.
+	KeepsOldRows, MissesDeletes bool
 	// Translate may be nil. It is called only between systems.
 	Translate Translator
 }

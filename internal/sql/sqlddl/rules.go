@@ -259,7 +259,8 @@ func (d *designer) addRule(r Rule) {
 	isPlainTwin := func(index plugins.Index) bool { return r.Kind != RuleCheck && index.Name == r.Name }
 	hasTwin := slices.ContainsFunc(d.table.Indexes, isPlainTwin)
 	why := d.whyAnyUnlike(func(name string) bool { return slices.Contains(read, name) })
-	if why == "" && d.KeepsOldRows && (r.ComparesRows() || r.IsNotValid()) {
+	mayMeetOldRows := d.KeepsOldRows || d.MissesDeletes && !d.With(WithSchema)
+	if why == "" && (mayMeetOldRows && r.ComparesRows() || d.KeepsOldRows && r.IsNotValid()) {
 		why = "the table keeps rows that the source has deleted, and these could violate it"
 	}
 	switch {

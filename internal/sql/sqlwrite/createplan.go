@@ -138,7 +138,7 @@ func (m *Mapper) planTable(ctx context.Context, source []plugins.Column, listed 
 	request := sqlddl.Request{Settings: m.Config.Settings, Name: m.Target, Columns: source, Definition: m.Setup.Definition,
 		Listed: listed, KeepsNames: m.Config.Names == sqlddl.NamesKeep, ManyTables: m.Setup.Table != "", NeedsKey: m.Config.Writes() != Insert || m.Config.Syncs(), UpdateKey: m.Config.updateKey,
 		IsNew: isMissing, Known: known, CanRebuild: m.canRebuild(), Rebuild: m.Setup.Migration.Rebuild,
-		KeepsOldRows: m.Config.Syncs() && !m.Config.Sync.Removes() || m.Config.Writes() != Insert && isMissing}
+		KeepsOldRows: m.keepsOldRows(isMissing), MissesDeletes: m.Config.Sync.HasColumn()}
 	design, found, err := sqlddl.Design(ctx, cr.conn.Query, cr.dialect, request)
 	if err != nil || sqlddl.Failed(found) {
 		return expectedTable{}, found, m.System.WrapError("design table "+m.Target.String(), err)
@@ -173,6 +173,15 @@ func (m *Mapper) planTable(ctx context.Context, source []plugins.Column, listed 
 	}
 	m.plan = p
 	return t, append(found, more...), err
+}
+
+// keepsOldRows reports whether the job leaves rows in the table that the source has deleted. A run that only adds rows
+// gives no rule to an existing table, and must not take away those that it has.
+func (m *Mapper) keepsOldRows(isMissing bool) bool {
+	if m.Config.Syncs() {
+		return !m.Config.Sync.Removes()
+	}
+	return isMissing && (m.Config.Writes() != Insert || !m.Setup.Migration.HasAllRows)
 }
 
 // canRebuild reports whether the run may build its table anew without being asked.
