@@ -165,15 +165,14 @@ func (p *reshaping) clauses() (list []string) {
 			list = append(list, p.redefine(change)...)
 		}
 	}
+	drop(false)
 	var late []string
 	for _, c := range p.columns {
-		if p.isAdded(c) && c.Generated != nil && !p.Design.IsExact {
+		switch {
+		case !p.isAdded(c):
+		case c.Generated != nil && !p.Design.IsExact:
 			late = append(late, "ADD "+p.columnSQL(c))
-		}
-	}
-	drop(false)
-	for _, c := range p.columns {
-		if p.isAdded(c) && (c.Generated == nil || p.Design.IsExact) {
+		default:
 			list = append(list, "ADD "+p.columnSQL(c))
 		}
 	}
