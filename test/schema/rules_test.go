@@ -227,3 +227,10 @@ func TestPartitionsFollowTheirSource(t *testing.T) {
 	source.SyncSays(target, 0, "rows of partition entry_rest may belong to the new partition entry_2025", "--with", "schema")
 	isExactCopy(source, target)
 }
+
+func TestSchemaLeavesEachRowInItsTableOfAFamily(t *testing.T) {
+	source := dbrig.NewPostgres(t).Exec("CREATE TABLE log (id int); CREATE TABLE old_log () INHERITS (log); INSERT INTO log VALUES (1); INSERT INTO old_log VALUES (2)")
+	target := dbrig.NewPostgres(t)
+	source.SyncSays(target, 0, "2 inserted", "--with", "schema")
+	hasSameRows(source, target)
+}
