@@ -14,10 +14,12 @@ type Memory struct {
 	// tables is a digest of the job's tables, to which scope belongs.
 	tables string
 	scope  *scope
-	// source and wanted are those of the source with the version sourceVersion.
+	// source and wanted belong to sourceVersion, and target to targetVersion.
 	source        *catalogue
 	wanted        selection
 	sourceVersion string
+	target        *catalogue
+	targetVersion string
 	// settled has the version that the target had when each stage last found nothing more to do.
 	settled map[sqlschema.Stage]string
 	expires time.Time
@@ -97,9 +99,13 @@ func (c *Copier) Sync(ctx context.Context, stage sqlschema.Stage) (err error) {
 		return err
 	}
 	s.source, s.wanted = m.source, m.wanted
+	if version != "" && version == m.targetVersion {
+		s.target = m.target
+	}
 	if err := s.read(ctx); err != nil {
 		return err
 	}
+	m.target, m.targetVersion = s.target, version
 	if m.source == nil {
 		m.source, m.wanted, m.redefined = s.source, s.wanted, s.redefinedTables()
 	}
@@ -192,15 +198,14 @@ func Statements(ctx context.Context, o Options, tables []job.Table) ([]string, e
 	}
 	early := s.plan(sqlschema.BeforeRows, nil).steps
 	late := s.after(early).plan(sqlschema.AfterRows, nil).steps
-	return append(statementsOf(early, "before the tables"), statementsOf(late, "after the rows")...), nil
+	return append(headed("before the tables", early), headed("after the rows", late)...), nil
 }
 
-func statementsOf(steps []step, when string) (list []string) {
-	for _, s := range steps {
-		list = append(list, s.statements...)
-	}
+// headed returns the statements of some steps. The first has a comment.
+func headed(comment string, steps []step) []string {
+	list := statementsOf(steps)
 	if len(list) > 0 {
-		list[0] = "-- " + when + "\n" + list[0]
+		list[0] = "-- " + comment + "\n" + list[0]
 	}
 	return list
 }

@@ -39,6 +39,18 @@ type step struct {
 	after []id
 }
 
+// waitsFor reports whether a step depends on one that has failed, or was left out.
+func (s step) waitsFor(isUndone map[id]bool) bool {
+	return slices.ContainsFunc(s.after, func(earlier id) bool { return isUndone[earlier] })
+}
+
+func statementsOf(steps []step) (list []string) {
+	for _, s := range steps {
+		list = append(list, s.statements...)
+	}
+	return list
+}
+
 // plan is what a stage does to the target, and what remains after it.
 type plan struct {
 	steps   []step

@@ -43,13 +43,16 @@ func (s *session) request(schemas map[string]string) sqlschema.Request {
 	return sqlschema.Request{Schemas: schemas, WithGrants: grants}
 }
 
-// read reads both sides at the same time. It keeps a source that it has already.
+// read reads both sides at the same time, and the records. It keeps a side that it has already.
 func (s *session) read(ctx context.Context) error {
-	reads := []func(context.Context) error{s.readTarget}
+	var reads []func(context.Context) error
+	if s.target == nil {
+		reads = append(reads, s.readTarget)
+	}
 	if s.source == nil {
 		reads = append(reads, s.readSource)
 	}
-	err := parallel.Each(ctx, len(reads), reads, func(ctx context.Context, _ int, read func(context.Context) error) error { return read(ctx) })
+	err := parallel.Each(ctx, 2, reads, func(ctx context.Context, _ int, read func(context.Context) error) error { return read(ctx) })
 	if err != nil {
 		return err
 	}
@@ -151,12 +154,21 @@ func (s *session) run(ctx context.Context, steps []step) (succeeded []step, _ er
 		return nil, err
 	}
 	isUndone := map[id]bool{}
-	for _, next := range steps {
-		if slices.ContainsFunc(next.after, func(earlier id) bool { return isUndone[earlier] }) {
+	batchEnd, isBatchDone := 0, false
+	for i, next := range steps {
+		if i >= batchEnd {
+			batch := s.batchOf(steps[i:], isUndone)
+			batchEnd = i + len(batch)
+			isBatchDone = len(batch) > 1 && s.writer.ChangeSchema(ctx, statementsOf(batch)) == nil // otherwise each step tells its own error
+		}
+		if next.waitsFor(isUndone) {
 			isUndone[next.ID] = true
 			continue
 		}
-		err := s.writer.ChangeSchema(ctx, next.statements)
+		var err error
+		if !isBatchDone {
+			err = s.writer.ChangeSchema(ctx, next.statements)
+		}
 		if reason := plugins.ReasonOf(err); err != nil && (ctx.Err() != nil || reason == plugins.ReasonUnreachable || reason == plugins.ReasonAuth) {
 			return nil, err
 		}
@@ -171,6 +183,22 @@ func (s *session) run(ctx context.Context, steps []step) (succeeded []step, _ er
 		}
 	}
 	return succeeded, nil
+}
+
+// maxBatch limits the locks of one transaction.
+const maxBatch = 50
+
+// batchOf returns the first steps if they can share a transaction. That shortens a cut-over with many triggers.
+func (s *session) batchOf(steps []step, isUndone map[id]bool) []step {
+	steps = steps[:min(len(steps), maxBatch)]
+	end := slices.IndexFunc(steps, func(next step) bool {
+		isPlain := next.verb == creates && next.Role == sqlschema.Standalone && next.Due == sqlschema.AtCutover
+		return !s.system.IsTransactional || !isPlain || next.waitsFor(isUndone)
+	})
+	if end < 0 {
+		return steps
+	}
+	return steps[:end]
 }
 
 // recordsBefore returns the records that claim the objects of some steps.

@@ -2,7 +2,7 @@ package postgresql
 
 // The parts of the query that lists the objects of a database. Each returns an address and a schemaRow as JSON. An
 // address is "catalogue:oid:column", as pg_depend has it. The search path is empty, so the server writes all schemas.
-// to_jsonb reads the columns that some releases lack.
+// to_jsonb reads the columns that some releases lack. For attcompression an outer query has a substitute, which is faster.
 
 // schemaTables are the common table expressions of all parts. They leave out the members of extensions, and weft's tables.
 const schemaTables = `WITH ns AS (SELECT oid, nspname FROM pg_namespace WHERE oid IN (` + userSchemas + `)),
@@ -10,7 +10,7 @@ const schemaTables = `WITH ns AS (SELECT oid, nspname FROM pg_namespace WHERE oi
 	rel AS (SELECT c.*, c.oid::regclass::text AS name, nspname, format('pg_class:%s:0', c.oid) AS address FROM pg_class c JOIN ns ON ns.oid = relnamespace
 		WHERE c.oid >= 16384 AND relkind IN ('r', 'p', 'v', 'm', 'S', 'f') AND relname NOT LIKE '\_weft\_%' AND ('pg_class'::regclass, c.oid) NOT IN (TABLE implied)),
 	col AS (SELECT attrelid, attnum, attname, atttypid, atttypmod, attcollation, attnotnull, attgenerated, attstorage, attstattarget, attoptions, attacl,
-			CASE WHEN attlen = -1 AND attstorage <> 'p' THEN to_jsonb(a) ->> 'attcompression' END AS compression, typstorage, typcollation,
+			(SELECT (SELECT attcompression::text FROM (SELECT a.*) own) FROM (SELECT '' AS attcompression) older) AS compression, typstorage, typcollation,
 			name, relkind, relispartition, relowner, address AS parent, format('%s.%I', name, attname) AS fullname, format('pg_class:%s:%s', attrelid, attnum) AS address
 		FROM rel JOIN pg_attribute a ON attrelid = rel.oid JOIN pg_type t ON t.oid = atttypid WHERE attnum > 0 AND NOT attisdropped AND relkind IN ('r', 'p', 'v', 'm')),
 	typ AS (SELECT t.*, format_type(t.oid, NULL) AS name, nspname, format('pg_type:%s:0', t.oid) AS address FROM pg_type t JOIN ns ON ns.oid = typnamespace

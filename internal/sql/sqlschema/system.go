@@ -51,6 +51,8 @@ type System struct {
 	// Alter returns what makes the target's object equal to the source's in place. memo is the Memo that the source's
 	// object had when weft last made it; "" if that is unknown. Alter is optional.
 	Alter func(have, want Object, memo string) Alteration
+	// IsTransactional says that Run changes nothing if a statement fails. It may then get those of several objects.
+	IsTransactional bool
 	// Run executes the statements of one change, in one transaction if the server can. It leaves the session as it was.
 	Run func(ctx context.Context, c Conn, statements []string) error
 }
