@@ -128,3 +128,15 @@ func (s *sender) cascadeGuard(updates []string) []string {
 func isCascadeGuardError(err error) bool {
 	return isServerError(err, errOutOfRange) && strings.Contains(serverErrorOf(err).Message, cascadeSum)
 }
+
+var _ sqlwrite.DeleteRepeater = (*writeSession)(nil)
+
+// CanRepeatDelete implements sqlwrite.DeleteRepeater. The full-text index of MariaDB 10.11 does not roll back to a
+// savepoint, and the second delete of a row crashes the server.
+func (s *writeSession) CanRepeatDelete(ctx context.Context, t sqlconn.Table) (bool, error) {
+	if !s.flavor.isMariaDB() {
+		return true, nil
+	}
+	rows, err := s.Query(ctx, "SELECT 1 FROM information_schema.statistics WHERE "+thisTable+" AND index_type = 'FULLTEXT'", t.Schema, t.Name)
+	return len(rows) == 0 && err == nil, err
+}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -38,12 +39,27 @@ func tryAndUndo(ctx context.Context, s Session, change func() error) error {
 	return err
 }
 
+// DeleteRepeater is a Session whose server cannot delete the rows of some tables again after a rollback to a savepoint.
+type DeleteRepeater interface {
+	CanRepeatDelete(ctx context.Context, t sqlconn.Table) (bool, error)
+}
+
+// tryDelete is tryAndUndo for a delete from the target. It does nothing if the server could not repeat that.
+func (w *Writer) tryDelete(ctx context.Context, s Session, remove func() error) error {
+	if repeater, ok := s.(DeleteRepeater); ok {
+		if canRepeat, err := repeater.CanRepeatDelete(ctx, w.Target); !canRepeat {
+			return err
+		}
+	}
+	return tryAndUndo(ctx, s, remove)
+}
+
 // tryDeletes lets hidden keys refuse the deletes of a table. No visible key may refer to that table.
 func (m merge) tryDeletes(ctx context.Context) error {
 	if w := m.writer; !w.mayHideKeys() || len(m.key) == 0 || m.Deleted == 0 || !w.Config.Sync.Removes() {
 		return nil
 	}
-	return tryAndUndo(ctx, m.session, func() error { return m.delete(ctx) })
+	return m.writer.tryDelete(ctx, m.session, func() error { return m.delete(ctx) })
 }
 
 // runUnlinked is run for a table in which the session sees no foreign key.
@@ -62,7 +78,7 @@ func (t *appliedTable) execWithoutCascades(ctx context.Context, statement string
 		return err
 	}
 	if t.writer.mayHideKeys() {
-		err = tryAndUndo(ctx, t.session, exec)
+		err = t.writer.tryDelete(ctx, t.session, exec)
 	}
 	if err == nil {
 		err = t.writer.withoutCascades(ctx, t.session, exec)
