@@ -191,8 +191,14 @@ func (s *Spec) newSetup(run string, plan *Plan, log *slog.Logger) (plugins.Setup
 		Zone: zone, MaxRowBytes: max(s.Setting.MaxRowBytes, 1), Reads: s.reads(plan.StartLocation), StartLocation: plan.StartLocation, Until: plan.Limit,
 		Consistency: s.Setting.Consistency, Survey: plan.Survey, Inferred: string(plan.Inferred), Definition: plan.Definition, Table: s.TableName(), IsSmall: s.Table.isSmall(), Pool: s.Pool,
 		KeepsFilesWhole: plan.KeepsFilesWhole,
-		Syncs:           s.ComparesOwnSystem || s.Reader.Plugin == s.Writer.Plugin && s.OnlySyncs(),
+		Syncs:           s.ComparesOwnSystem || s.Reader.Plugin == s.Writer.Plugin && (s.OnlySyncs() || s.copiesSchema()),
 		Migration:       s.migration(plan), WriterOf: s.WriterOf, ReadsAll: s.readsAll(), ToolSessions: plan.toolSessions(s.Dialect), HashesDoubles: !plan.HashesDigits, Log: log}, nil
+}
+
+// copiesSchema reports whether the writer has createWith schema. An exact table then gets exact values, such as zero dates.
+func (s *Spec) copiesSchema() bool {
+	var writer struct{ CreateWith []string }
+	return json.Unmarshal(s.Writer.Config, &writer) == nil && slices.Contains(writer.CreateWith, "schema")
 }
 
 // UnusedWith warns of the reader's settings that have no effect with the file type that it has inferred.
