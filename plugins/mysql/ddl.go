@@ -36,13 +36,14 @@ func newDDL(session sqlwrite.Catalogue) sqlddl.Dialect {
 // Traits implements sqlddl.Dialect.
 func (d ddl) Traits() sqlddl.Traits {
 	return sqlddl.Traits{System: "mysql", Rules: d.rules, NameLimit: 64, CountsCharacters: true, IgnoresCase: true, ForeignKeyNamesInSchema: true,
-		RefersToAnyIndex: d.refersToAnyIndex, RefersToSameType: true, PaddedCollation: "utf8mb4_bin"}
+		RefersToAnyIndex: d.refersToAnyIndex, RefersToSameType: true, PaddedCollation: "utf8mb4_bin",
+		CheckNamesInSchema: !d.isMariaDB(), MovesColumns: true}
 }
 
 // IsNameTaken implements sqlddl.Dialect. InnoDB reports a taken name of a foreign key as its error 121.
 func (ddl) IsNameTaken(err error) bool {
-	const tableExists, columnExists, indexExists, constraintExists, cannotCreate, duplicateKey = 1050, 1060, 1061, 1826, 1005, 1022
-	return isServerError(err, tableExists, columnExists, indexExists, constraintExists, duplicateKey) ||
+	const tableExists, columnExists, indexExists, constraintExists, cannotCreate, duplicateKey, checkExists = 1050, 1060, 1061, 1826, 1005, 1022, 3822
+	return isServerError(err, tableExists, columnExists, indexExists, constraintExists, duplicateKey, checkExists) ||
 		isServerError(err, cannotCreate) && strings.Contains(err.Error(), ": 121")
 }
 
@@ -80,9 +81,9 @@ func createDatabaseHint(name string) string {
 	return "weft creates no databases; if the name is right, run CREATE DATABASE " + quote(name)
 }
 
-// Inspect implements sqlddl.Dialect. Rest is what follows type, collation and NULL in SHOW CREATE TABLE.
+// Inspect implements sqlddl.Dialect. Rest has the attributes of a column that no other field has.
 func (d ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table) (*sqlddl.Table, error) {
-	shown, err := sqlconn.FirstRow(query(ctx, "SHOW CREATE TABLE "+name.Quoted(quotes)))
+	shown, err := showTable(ctx, query, name, d.family)
 	if err != nil {
 		return nil, err
 	}
@@ -90,19 +91,16 @@ func (d ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table
 	if err != nil {
 		return nil, err
 	}
-	t, lines := &sqlddl.Table{}, strings.Split(sqlconn.Text(shown[1]), "\n")
+	t := &sqlddl.Table{}
 	for _, from := range columns {
-		c := sqlddl.Column{Name: from.name, Type: from.declared, Collation: from.collation, NotNull: !from.nullable, Comment: from.comment}
-		if c.Rest = attributesOf(c, lines); strings.HasPrefix(c.Rest, "DEFAULT ") && !strings.HasPrefix(c.Rest, "DEFAULT NULL") || from.has("on update") {
-			c.Default = c.Rest
-		}
+		c := inspectColumn(from, shown.column(from.name))
 		if from.has("auto_increment") {
-			c.Identity = &plugins.Identity{Next: "1"}
-			if m := shownCounter().FindStringSubmatch(sqlconn.Text(shown[1])); m != nil {
-				c.Identity.Next = m[1]
-			}
+			c.Identity = &plugins.Identity{Next: cmp.Or(findClause(shown.options, "AUTO_INCREMENT").skip(2).name(), "1")}
 		}
 		t.Columns = append(t.Columns, c)
+	}
+	for _, check := range shown.checks {
+		t.Rules = append(t.Rules, sqlddl.Rule{Kind: sqlddl.RuleCheck, Name: check.name})
 	}
 	indexes, err := readIndexes(ctx, query, name)
 	for _, from := range indexes {
@@ -113,7 +111,7 @@ func (d ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table
 		method := pick(from.method == "fulltext" || from.method == "spatial", from.method, "")
 		t.Indexes = append(t.Indexes, plugins.Index{Name: from.name, Unique: from.unique, Method: method, Columns: sqlddl.IndexColumns(from.columns)})
 	}
-	if err != nil || !strings.Contains(sqlconn.Text(shown[1]), " FOREIGN KEY ") {
+	if err != nil || shown.foreignKeys == nil {
 		return t, err
 	}
 	rows, err := aboutTable(query, name)(ctx, "SELECT constraint_name, referenced_table_name, column_name FROM information_schema.key_column_usage WHERE "+thisTable+
@@ -122,23 +120,25 @@ func (d ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table
 	return t, err
 }
 
-var (
-	shownCounter = lazyregexp.New(`(?m)^\) ENGINE=\w+ AUTO_INCREMENT=(\d+)`)
-	shownBasics  = lazyregexp.New(`^( CHARACTER SET \w+)?( COLLATE \w+)?( NOT NULL| NULL)? ?`)
-)
-
-// unknownAttributes is the Rest of a column whose line in SHOW CREATE TABLE weft cannot find.
+// unknownAttributes is the Rest of a column that weft cannot find in SHOW CREATE TABLE.
 const unknownAttributes = "?"
 
-func attributesOf(c sqlddl.Column, lines []string) string {
-	for _, line := range lines {
-		for _, name := range []string{quote(c.Name), `"` + strings.ReplaceAll(c.Name, `"`, `""`) + `"`} {
-			if rest, ok := strings.CutPrefix(line, "  "+name+" "+c.Type); ok {
-				return shownBasics().ReplaceAllString(strings.TrimSuffix(rest, ","), "")
-			}
-		}
+func inspectColumn(from catalogueColumn, shown *shownColumn) sqlddl.Column {
+	c := sqlddl.Column{Name: from.name, Type: from.declared, Collation: from.collation, NotNull: !from.nullable, Comment: from.comment, Rest: unknownAttributes}
+	if shown == nil {
+		return c
 	}
-	return unknownAttributes
+	expression, isStored := shown.generation()
+	if !expression.isEmpty() {
+		c.Generated = &plugins.Generated{Expression: expression.text(), IsStored: isStored}
+	} else if !findClause(shown.attributes, "GENERATED").isEmpty() { // a column of system versioning
+		return c
+	}
+	_, rest := filterClauses(shown.attributes, "CHARACTER", "COLLATE", "GENERATED", "NULL")
+	rest = slices.DeleteFunc(rest, func(attribute clause) bool { return attribute.is("NOT", "NULL") || attribute.is("DEFAULT", "NULL") })
+	defaults, _ := filterClauses(rest, "DEFAULT", "ON")
+	c.Rest, c.Default = joinClauses(rest, " "), strings.TrimPrefix(joinClauses(defaults, " "), "DEFAULT ")
+	return c
 }
 
 // columnSQL returns the definition of a column in a table with a default collation.
@@ -148,23 +148,30 @@ func (d ddl) columnSQL(c sqlddl.Column, inherited string) string {
 		charset, _, _ := strings.Cut(c.Collation, "_")
 		text += " CHARACTER SET " + plainOrQuoted(charset) + " COLLATE " + plainOrQuoted(c.Collation)
 	}
+	if g := c.Generated; g != nil {
+		text += " GENERATED ALWAYS AS (" + g.Expression + ") " + pick(g.IsStored, "STORED", "VIRTUAL")
+	}
 	if c.NotNull {
 		text += " NOT NULL"
-	} else if d.parse(c.Type).dataType == "timestamp" { // old servers take it for NOT NULL
+	} else if d.parse(c.Type).dataType == "timestamp" && (c.Generated == nil || !d.isMariaDB()) { // old servers take it for NOT NULL
 		text += " NULL"
 	}
 	switch {
 	case c.Rest != "": // it has the comment
-		return text + " " + strings.TrimPrefix(c.Rest, pick(c.NotNull, "DEFAULT NULL", ""))
+		return text + " " + c.Rest
 	case c.Identity != nil:
 		text += " AUTO_INCREMENT"
 	case c.Default != "":
-		text += pick(strings.HasPrefix(c.Default, onUpdate), " ", " DEFAULT ") + c.Default
+		text += " " + defaultSQL(c.Default)
 	}
 	if c.Comment != "" {
 		text += " COMMENT " + quoteText(c.Comment)
 	}
 	return text
+}
+
+func defaultSQL(text string) string {
+	return pick(text == "" || strings.HasPrefix(text, onUpdate), "", "DEFAULT ") + text
 }
 
 func plainOrQuoted(name string) string { return pick(quotes.IsExpression(name), quote(name), name) }
@@ -175,21 +182,28 @@ func (d ddl) Create(t *sqlddl.Table) []string { return d.CreateWithIndexes(t, ni
 // CreateWithIndexes implements sqlddl.IndexCreator. An identity must begin an index, so the table may need one more.
 func (d ddl) CreateWithIndexes(t *sqlddl.Table, indexes []plugins.Index) []string {
 	var more []string
+	form, body := formOfDesign(t), *t
+	if key := form.declarationOf(primaryKeyName); key != "" {
+		more, body.Key = []string{key}, nil
+	}
 	for _, index := range indexes {
-		more = append(more, indexSQL(index))
+		more = append(more, form.indexSQL(index))
 	}
 	for _, c := range t.Columns {
 		begins := func(index plugins.Index) bool { return index.Columns[0].Name == c.Name }
 		switch i := slices.IndexFunc(t.Indexes, begins); {
 		case c.Identity == nil, len(t.Key) > 0 && t.Key[0] == c.Name, slices.ContainsFunc(indexes, begins):
 		case i >= 0:
-			more = append(more, indexSQL(t.Indexes[i]))
+			more = append(more, form.indexSQL(t.Indexes[i]))
 		default:
-			more = append(more, "KEY ("+quote(c.Name)+")")
+			more = append(more, "KEY "+pick(t.IsExact, quote(counterIndex)+" ", "")+"("+quote(c.Name)+")")
 		}
 	}
 	charset, _, _ := strings.Cut(cmp.Or(t.Collation, "utf8mb4"), "_")
-	statement := d.CreateSQL(t, func(c sqlddl.Column) string { return d.columnSQL(c, t.Collation) }, more...) + " ENGINE = InnoDB CHARACTER SET " + plainOrQuoted(charset)
+	column := func(c sqlddl.Column) string {
+		return strings.TrimSpace(d.columnSQL(c, t.Collation) + " " + pick(t.IsExact, c.Attributes, ""))
+	}
+	statement := d.CreateSQL(&body, column, more...) + " ENGINE = InnoDB CHARACTER SET " + plainOrQuoted(charset)
 	if t.Collation != "" {
 		statement += " COLLATE " + plainOrQuoted(t.Collation)
 	}
@@ -199,7 +213,12 @@ func (d ddl) CreateWithIndexes(t *sqlddl.Table, indexes []plugins.Index) []strin
 	if t.Comment != "" {
 		statement += " COMMENT " + quoteText(t.Comment)
 	}
-	return []string{statement}
+	for _, option := range form.Options {
+		if isCommonOption(option) { // a server may refuse the others, so they follow the rows
+			statement += " " + option
+		}
+	}
+	return []string{strings.TrimSpace(statement + "\n" + t.Partitioning)}
 }
 
 func alterSQL(t *sqlddl.Table, clauses []string) []string {
@@ -215,7 +234,7 @@ func (d ddl) Alter(t *sqlddl.Table, changes []sqlddl.Change) ([]string, error) {
 	for _, change := range changes {
 		c := change.New
 		switch {
-		case change.Old != nil && (change.Old.Rest == unknownAttributes || strings.HasPrefix(change.Old.Rest, "GENERATED ")):
+		case change.Old != nil && (change.Old.Rest == unknownAttributes || change.Old.Generated != nil && (c.Generated == nil || c.Type != change.Old.Type)):
 			return nil, fmt.Errorf("weft cannot repeat the definition of column %q", c.Name)
 		case change.Old != nil:
 			clauses = append(clauses, "MODIFY "+d.columnSQL(c, ""))
@@ -234,21 +253,14 @@ func (d ddl) withCharset(c sqlddl.Column) sqlddl.Column {
 	return c
 }
 
-var (
-	hasCharset   = lazyregexp.New(`^(\w*(char|text)|enum|set)\b`)
-	shownComment = lazyregexp.New(`(^| )COMMENT '([^'\\]|\\.|'')*'$`)
-	shownCheck   = lazyregexp.New("(^| )CHECK \\(json_valid\\(.*$")
-)
+var hasCharset = lazyregexp.New(`^(\w*(char|text)|enum|set)\b`)
 
 // SetAttributes implements sqlddl.Dialect. MODIFY must repeat all that stays.
 func (d ddl) SetAttributes(t *sqlddl.Table, change sqlddl.Change) ([]string, error) {
 	c := &change.New
-	check := shownCheck().FindString(c.Rest) // it makes a text of MariaDB one of JSON, and must come last
-	rest := strings.TrimSuffix(c.Rest, check)
-	if c.Default != change.Old.Default {
-		rest = pick(c.Default == "" || strings.HasPrefix(c.Default, onUpdate), "", "DEFAULT ") + c.Default
-	}
-	c.Rest = shownComment().ReplaceAllString(rest, "") + " COMMENT " + quoteText(c.Comment) + " " + check
+	check, rest := filterClauses(parseAttributes(c.Rest), "CHECK") // MariaDB wants it last
+	_, rest = filterClauses(rest, "DEFAULT", "ON", "COMMENT")
+	c.Rest = defaultSQL(c.Default) + " " + joinClauses(rest, " ") + " COMMENT " + quoteText(c.Comment) + " " + joinClauses(check, " ")
 	return d.Alter(t, []sqlddl.Change{change})
 }
 
@@ -287,11 +299,12 @@ func indexSQL(index plugins.Index) string {
 // AddIndexes implements sqlddl.Dialect. One statement reads the table once, but takes only one full-text index.
 func (ddl) AddIndexes(t *sqlddl.Table, indexes []plugins.Index) []string {
 	var clauses, later []string
+	form := formOfDesign(t)
 	for _, index := range indexes {
 		if index.Method == "fulltext" {
-			later = append(later, alterSQL(t, []string{"ADD " + indexSQL(index)})...)
+			later = append(later, alterSQL(t, []string{"ADD " + form.indexSQL(index)})...)
 		} else {
-			clauses = append(clauses, "ADD "+indexSQL(index))
+			clauses = append(clauses, "ADD "+form.indexSQL(index))
 		}
 	}
 	return append(alterSQL(t, clauses), later...)

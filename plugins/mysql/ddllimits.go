@@ -28,6 +28,7 @@ func (d ddl) Fit(t *sqlddl.Table) []plugins.Finding {
 	if len(t.Columns) > maxColumns {
 		return []plugins.Finding{sqlddl.Failure("leave some out", "the source has %d columns, but a table has at most %d", len(t.Columns), maxColumns)}
 	}
+	d.fitRules(t)
 	found := slices.Concat(d.fitKeys(t), d.fitRow(t))
 	return slices.Concat(found, d.fitIndexes(t), d.fitIdentity(t), fitComments(t))
 }

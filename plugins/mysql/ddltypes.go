@@ -197,6 +197,7 @@ func (d ddl) Adapt(ctx context.Context, query sqlddl.Query, source *plugins.Defi
 		}
 		return isHidden
 	})
+	found = append(found, d.adaptRules(source)...)
 	if lacked != nil {
 		found = append(found, sqlddl.Warning("", "the target lacks the collation %s: texts are compared by their bytes (%s)", sqlconn.ShortList(lacked), d.binaryCollation))
 	}

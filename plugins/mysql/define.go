@@ -22,13 +22,14 @@ func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table)
 	if err != nil {
 		return nil, err
 	}
-	row, err := conn.queryRow(ctx, "SELECT table_schema, table_name, table_type, table_comment, table_collation, VERSION() FROM information_schema.tables WHERE "+thisTable, t.Schema, t.Name)
+	row, err := conn.queryRow(ctx, "SELECT table_schema, table_name, table_type, table_comment, table_collation, VERSION(), @@global.time_zone, @@system_time_zone "+
+		"FROM information_schema.tables WHERE "+thisTable, t.Schema, t.Name)
 	if err != nil || row == nil {
 		return nil, err
 	}
 	d := &sqlread.TableDefinition{Definition: plugins.Definition{System: "mysql"}}
-	var tableType, version string
-	sqlconn.Scan(row, &d.Schema, &d.Name, &tableType, &d.Comment, &d.Collation, &version)
+	var tableType, version, zone, systemZone string
+	sqlconn.Scan(row, &d.Schema, &d.Name, &tableType, &d.Comment, &d.Collation, &version, &zone, &systemZone)
 	d.Product = flavorOf(version).product
 	isView := strings.Contains(tableType, "VIEW")
 
@@ -43,17 +44,30 @@ func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table)
 		d.Comment = "" // it is "VIEW"
 		return d, nil
 	}
-	row, err = conn.queryRow(ctx, "SHOW CREATE TABLE "+t.Quoted(quotes))
+	server := familyOf(version)
+	shown, err := showTable(ctx, conn.query, t, server)
 	if isServerError(err, errTableDenied) {
 		d.Omit("primary key, indexes and defaults: the account has privileges only on columns of the table")
+		for i, c := range columns {
+			if c.has("virtual") || c.has("stored") || c.has("persistent") {
+				d.Declared[i].Omit("expression", becomesPlain)
+			}
+		}
 		return d, nil
 	}
-	if err != nil || len(row) < 2 {
+	if err != nil {
 		return nil, err
 	}
-	readCreateTable(d, sqlconn.Text(row[1]))
+	parts := partReader{TableDefinition: d, shown: shown, isUTC: slices.Contains([]string{"UTC", "+00:00"}, pick(zone == "SYSTEM", systemZone, zone)),
+		keepsZeroDates: func(column string) bool { return r.zeroPolicyOf(column) == zeroSpecial }}
+	parts.readParts()
+	if server.IsRelative() { // it has options and partitions of its own
+		d.Options, d.Partitioning = "", ""
+	}
 	return d, nil
 }
+
+const becomesPlain = "a generated column becomes a plain one"
 
 // declaredColumn describes a column for a definition.
 func (r *Reader) declaredColumn(from catalogueColumn, isView bool) sqlread.DeclaredColumn {
@@ -82,9 +96,6 @@ func (r *Reader) declaredColumn(from catalogueColumn, isView bool) sqlread.Decla
 	if from.has("on update") {
 		c.Default = &plugins.Default{UpdatesToNow: true}
 	}
-	if from.has("virtual") || from.has("stored") || from.has("persistent") {
-		c.Omit("expression", "a generated column becomes a plain one")
-	}
 	return c
 }
 
@@ -101,6 +112,10 @@ func baseType(declared string) string {
 func mayHideCharacters(text, collation string) bool {
 	return strings.Contains(text, "?") && slices.ContainsFunc([]string{"utf8mb4", "utf16", "utf32", "gb18030", "binary"},
 		func(charset string) bool { return strings.HasPrefix(collation, charset) })
+}
+
+func isZeroDate(text string) bool {
+	return strings.HasPrefix(text, "0000-") || strings.Contains(text, "-00")
 }
 
 // setDefault reads what follows DEFAULT.
@@ -126,7 +141,7 @@ func setDefault(c *sqlread.DeclaredColumn, value clause) {
 		d.IsNow = true
 	case len(value.tokens) == 1 && word[0] == '\'':
 		literal := unescape(value.text())
-		if c.Nulled != "" && (strings.HasPrefix(literal, "0000-") || strings.Contains(literal, "-00")) {
+		if c.Nulled != "" && isZeroDate(literal) {
 			return // the reader turns it into NULL
 		}
 		if mayHideCharacters(literal, pick(isBytes, "binary", c.Collation)) || isBytes && strings.ContainsFunc(literal, func(r rune) bool { return r > '~' }) {

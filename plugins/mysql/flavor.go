@@ -18,6 +18,15 @@ type flavor struct {
 	hashesLongKeys      bool // so a unique index may have any length
 	maxKeyColumns       int
 
+	enforcesChecks     bool // older servers accept a check, and ignore it
+	indexesExpressions bool
+	hasShowRoutine     bool   // the privilege SHOW_ROUTINE takes the place of SELECT on mysql.proc
+	hasSRID            bool   // as an attribute of a column
+	readsIntroducers   bool   // it stores _utf8mb4'é' in an expression unchanged
+	hidesColumns       bool   // with INVISIBLE
+	marksCollations    bool   // it shows whether a column has named its collation
+	hiddenIndex        string // the word that hides an index from the optimizer; "" if there is none
+
 	// The statements that show the end of the binary log, and the sources of a replica. MariaDB wants a further privilege for those.
 	showLogStatus, showReplicaStatus string
 
@@ -27,6 +36,8 @@ type flavor struct {
 	showsGeneration    bool   // columns has generation_expression
 	showsNullAsWord    bool   // column_default has the text NULL for no default
 }
+
+func (f flavor) isMariaDB() bool { return f.product == "mariadb" }
 
 // flavorOf reads VERSION(), or the version in a server's greeting. There MariaDB puts 5.5.5 before its own.
 func flavorOf(text string) flavor {
@@ -46,20 +57,31 @@ func flavorOf(text string) flavor {
 			takesLargeLiterals:  true,
 			hashesLongKeys:      version >= 10_04_03,
 			maxKeyColumns:       32,
+			enforcesChecks:      version >= 10_02_01,
+			hidesColumns:        version >= 10_03_03,
+			hiddenIndex:         pick(version >= 10_06_00, "IGNORED", ""),
 			showsChecksByTable:  version >= 10_03_10,
 			showsGeneration:     version >= 10_02_05,
 			showsNullAsWord:     true,
 		}
 	}
 	return flavor{
-		product:           "mysql",
-		binaryCollation:   pick(version >= 8_00_17, "utf8mb4_0900_bin", "utf8mb4_bin"),
-		showLogStatus:     pick(version >= 8_02_00, "SHOW BINARY LOG STATUS", "SHOW MASTER STATUS"),
-		showReplicaStatus: pick(version >= 8_00_22, "SHOW REPLICA STATUS", "SHOW SLAVE STATUS"),
-		innoDBTables:      pick(version >= 8_00_03, "innodb_tables", "innodb_sys_tables"),
-		refersToAnyIndex:  version < 8_04_00,
-		takesExpressions:  version >= 8_00_13,
-		maxKeyColumns:     16,
-		showsGeneration:   version >= 5_07_06,
+		product:            "mysql",
+		binaryCollation:    pick(version >= 8_00_17, "utf8mb4_0900_bin", "utf8mb4_bin"),
+		showLogStatus:      pick(version >= 8_02_00, "SHOW BINARY LOG STATUS", "SHOW MASTER STATUS"),
+		showReplicaStatus:  pick(version >= 8_00_22, "SHOW REPLICA STATUS", "SHOW SLAVE STATUS"),
+		innoDBTables:       pick(version >= 8_00_03, "innodb_tables", "innodb_sys_tables"),
+		refersToAnyIndex:   version < 8_04_00,
+		takesExpressions:   version >= 8_00_13,
+		maxKeyColumns:      16,
+		enforcesChecks:     version >= 8_00_16,
+		indexesExpressions: version >= 8_00_13,
+		hasSRID:            version >= 8_00_03,
+		readsIntroducers:   version >= 8_00_00,
+		hasShowRoutine:     version >= 8_00_20,
+		hidesColumns:       version >= 8_00_23,
+		marksCollations:    version >= 8_00_11,
+		hiddenIndex:        pick(version >= 8_00_00, "INVISIBLE", ""),
+		showsGeneration:    version >= 5_07_06,
 	}
 }

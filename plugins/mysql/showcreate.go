@@ -1,198 +1,184 @@
 package mysql
 
 import (
+	"cmp"
+	"context"
 	"slices"
-	"strconv"
 	"strings"
+	"unicode/utf8"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/plugins"
 )
 
-// shownSyntax is that of SHOW CREATE TABLE. Strings have escapes under every sql_mode. Names stand in double quotes
-// under ANSI_QUOTES.
-var shownSyntax = sqltext.Syntax{
-	Quotes:      "'\"`",
-	Escapes:     func(sql string, start int) bool { return sql[start] == '\'' },
-	LineComment: func(string) bool { return false },
+// shownTable is the answer of SHOW CREATE TABLE, in its parts.
+type shownTable struct {
+	columns []shownColumn
+	// indexes begin with the primary key.
+	indexes             []shownIndex
+	foreignKeys, checks []shownConstraint
+	periods             []string
+	// options are such as ROW_FORMAT=COMPACT. partitioning begins with PARTITION BY.
+	options      []clause
+	partitioning clause
 }
 
-// clause is a part of a statement.
-type clause struct {
-	sql    string
-	tokens []sqltext.Token
+// shownColumn is a column of a shownTable.
+type shownColumn struct {
+	name, declared string
+	attributes     []clause
 }
 
-// text returns the clause as it is written.
-func (c clause) text() string {
-	if len(c.tokens) == 0 {
-		return ""
+// shownIndex is an index of a shownTable.
+type shownIndex struct {
+	name string
+	// kind is the word before KEY in lower case, such as "primary" or "unique".
+	kind           string
+	whole          clause
+	parts, options []clause
+}
+
+// shownConstraint is a foreign key or a check of a shownTable. Its declaration follows its name.
+type shownConstraint struct {
+	name        string
+	declaration clause
+}
+
+const primaryKeyName = "PRIMARY"
+
+// withExactTexts lets the server print definitions as it has stored them. Otherwise sql_mode can hide table options, and
+// characters of four bytes become question marks.
+func withExactTexts(ctx context.Context, query sqlddl.Query, run func() error) error {
+	_, err := query(ctx, "SET @weft_shown_mode = @@sql_mode, @weft_shown_results = @@character_set_results, "+
+		"sql_mode = '', character_set_results = binary, sql_quote_show_create = 1")
+	if err != nil {
+		return err
 	}
-	last := c.tokens[len(c.tokens)-1]
-	return c.sql[c.tokens[0].Offset : last.Offset+len(last.Text)]
+	err = run()
+	_, restored := query(ctx, "SET sql_mode = @weft_shown_mode, character_set_results = @weft_shown_results")
+	return cmp.Or(err, restored)
 }
 
-// is reports whether the clause begins with these words.
-func (c clause) is(words ...string) bool {
-	return len(c.tokens) >= len(words) &&
-		slices.EqualFunc(c.tokens[:len(words)], words, func(t sqltext.Token, word string) bool { return strings.EqualFold(t.Text, word) })
-}
-
-func (c clause) skip(n int) clause { return clause{c.sql, c.tokens[min(n, len(c.tokens)):]} }
-
-// cut splits the clause before the first of the words that stands outside parentheses.
-func (c clause) cut(words ...string) (before, from clause) {
-	depth := 0
-	for i, t := range c.tokens {
-		if t.Text == ")" {
-			depth--
+// showTable reads a table. It changes the session only if the first answer may be inexact.
+func showTable(ctx context.Context, query sqlddl.Query, t sqlconn.Table, server family) (*shownTable, error) {
+	var text string
+	show := func() error {
+		row, err := sqlconn.FirstRow(query(ctx, "SHOW CREATE TABLE "+t.Quoted(quotes)))
+		if len(row) > 1 && (text == "" || utf8.ValidString(sqlconn.Text(row[1]))) {
+			text = sqlconn.Text(row[1])
 		}
-		if depth <= 0 && slices.ContainsFunc(words, func(word string) bool { return strings.EqualFold(t.Text, word) }) {
-			return clause{c.sql, c.tokens[:i]}, c.skip(i)
+		return err
+	}
+	err := show()
+	isExact := strings.HasPrefix(text, "CREATE TABLE `") && strings.Contains(text, " ENGINE=") && !strings.Contains(text, "?")
+	if err == nil && !isExact && !server.IsRelative() {
+		err = withExactTexts(ctx, query, show)
+	}
+	return parseTable(text), err
+}
+
+func parseTable(statement string) *shownTable {
+	body, rest := scanShown(statement).group()
+	options, partitioning := rest.cut("PARTITION")
+	t := &shownTable{options: parseOptions(options), partitioning: partitioning}
+	for _, item := range body.list() {
+		name := ""
+		if item.is("CONSTRAINT") {
+			name = item.skip(1).name()
+			item = item.skip(2)
 		}
-		if t.Text == "(" {
-			depth++
+		switch {
+		case item.is("FOREIGN", "KEY"):
+			t.foreignKeys = append(t.foreignKeys, shownConstraint{name, item})
+		case item.is("KEY"), item.skip(1).is("KEY"):
+			t.indexes = append(t.indexes, parseIndex(item))
+		case item.is("CHECK"):
+			t.checks = append(t.checks, shownConstraint{name, item})
+		case item.is("PERIOD", "FOR"):
+			t.periods = append(t.periods, item.skip(2).name())
+		default:
+			declared, attributes := item.skip(1).cut(attributeWords...)
+			t.columns = append(t.columns, shownColumn{item.name(), declared.text(), attributes.split(attributeWords...)})
 		}
 	}
-	return c, clause{}
+	return t
 }
 
-// group returns the content of the first parentheses, and what follows them.
-func (c clause) group() (inner, rest clause) {
-	_, from := c.cut("(")
-	inner, rest = from.cut(")")
-	return inner.skip(1), rest.skip(1)
-}
+// attributeWords begin the attributes of a column.
+var attributeWords = strings.Fields("CHARACTER COLLATE GENERATED NOT NULL DEFAULT ON AUTO_INCREMENT COMMENT CHECK INVISIBLE SRID REF_SYSTEM_ID " +
+	"COLUMN_FORMAT STORAGE ENGINE_ATTRIBUTE SECONDARY_ENGINE_ATTRIBUTE WITH WITHOUT")
 
-// list splits the clause at commas.
-func (c clause) list() []clause {
-	var list []clause
-	for len(c.tokens) > 0 {
-		item, rest := c.cut(",")
-		list, c = append(list, item), rest.skip(1)
+func parseAttributes(text string) []clause { return scanShown(text).split(attributeWords...) }
+
+// parseOptions cuts a list of table options after each value.
+func parseOptions(c clause) (options []clause) {
+	for !c.isEmpty() {
+		_, rest := c.cut("=")
+		switch {
+		case c.is("WITH", "SYSTEM", "VERSIONING"):
+			rest = c.skip(3)
+		case c.is("TABLESPACE"), c.is("STORAGE"):
+			rest = c.skip(2)
+		case rest.is("=", "("):
+			_, rest = rest.group()
+		default:
+			rest = rest.skip(2)
+		}
+		options = append(options, c.upTo(rest))
+		c = rest
 	}
-	return list
+	return options
 }
 
-// name returns the name with which the clause begins.
-func (c clause) name() string {
-	if len(c.tokens) == 0 {
-		return ""
+// indexOptionWords begin the options of an index that MySQL or MariaDB knows.
+var indexOptionWords = strings.Fields("USING KEY_BLOCK_SIZE WITH COMMENT INVISIBLE IGNORED")
+
+func parseIndex(item clause) shownIndex {
+	kind, rest := item.cut("KEY")
+	index := shownIndex{name: rest.skip(1).name(), kind: strings.ToLower(kind.name()), whole: item}
+	if index.kind == "primary" {
+		index.name = primaryKeyName
 	}
-	text := c.tokens[0].Text
-	if c.tokens[0].Kind == sqltext.Quoted {
-		text, _ = sqltext.Quotes(text[0]).Unquote(text)
-	}
-	return text
+	parts, options := item.group()
+	index.parts = parts.list()
+	index.options, _ = filterClauses(options.split(slices.Concat(indexOptionWords, []string{"BLOCK_SIZE", "LOCAL", "GLOBAL"})...), indexOptionWords...)
+	return index
 }
 
-func (c clause) names() []string {
-	var names []string
-	for _, item := range c.list() {
-		names = append(names, item.name())
+// column returns nil if the table lacks the column.
+func (t *shownTable) column(name string) *shownColumn {
+	if i := slices.IndexFunc(t.columns, func(c shownColumn) bool { return strings.EqualFold(c.name, name) }); i >= 0 {
+		return &t.columns[i]
+	}
+	return nil
+}
+
+// index returns nil if the table lacks the index.
+func (t *shownTable) index(name string) *shownIndex {
+	if i := slices.IndexFunc(t.indexes, func(index shownIndex) bool { return strings.EqualFold(index.name, name) }); i >= 0 {
+		return &t.indexes[i]
+	}
+	return nil
+}
+
+// columnsIn returns the columns that an expression reads.
+func (t *shownTable) columnsIn(expression clause) (names []string) {
+	for _, c := range t.columns {
+		if slices.ContainsFunc(expression.tokens, func(token sqltext.Token) bool { return strings.EqualFold(token.Text, quote(c.name)) }) {
+			names = append(names, c.name)
+		}
 	}
 	return names
 }
 
-var unescaper = strings.NewReplacer(`''`, `'`, `\'`, `'`, `\\`, `\`, `\n`, "\n", `\r`, "\r", `\0`, "\x00", `\Z`, "\x1a")
-
-// unescape returns the value of a string that SHOW CREATE TABLE has written.
-func unescape(quoted string) string { return unescaper.Replace(quoted[1 : len(quoted)-1]) }
-
-// readCreateTable adds the defaults, keys and indexes of a statement to d, which has the columns.
-func readCreateTable(d *sqlread.TableDefinition, statement string) {
-	body, options := clause{statement, slices.Collect(shownSyntax.Scan(statement))}.group()
-	for _, item := range body.list() {
-		name := ""
-		if item.is("CONSTRAINT") {
-			name, item = item.skip(1).name(), item.skip(2)
-		}
-		switch {
-		case item.is("PRIMARY", "KEY"):
-			// A key that is unique in a prefix is also unique in the whole value.
-			parts, _ := item.group()
-			if d.Key = parts.names(); strings.HasSuffix(parts.text(), "WITHOUT OVERLAPS") {
-				d.Key = nil
-				d.Omit("primary key: it has a period")
-			}
-		case item.is("KEY"):
-			readIndex(d, "", item.skip(1))
-		case item.skip(1).is("KEY") && !item.is("FOREIGN"):
-			readIndex(d, strings.ToLower(item.name()), item.skip(2))
-		case item.is("FOREIGN", "KEY"):
-			d.ForeignKeys = append(d.ForeignKeys, readForeignKey(name, d.Schema, item))
-		case item.is("CHECK"):
-			d.Omit("check constraint %s: weft copies no checks", name)
-		case item.is("PERIOD", "FOR"):
-		default:
-			if c := d.Column(item.name()); c != nil {
-				readColumn(c, item.skip(1))
-			}
-		}
-	}
-	_, counter := options.cut("AUTO_INCREMENT")
-	for _, c := range d.Declared {
-		if c.Identity != nil {
-			c.Identity.Next = counter.skip(2).name()
-		}
-	}
+// generation returns the expression of a generated column; an empty clause for any other.
+func (c shownColumn) generation() (expression clause, isStored bool) {
+	expression, rest := findClause(c.attributes, "GENERATED", "ALWAYS", "AS", "(").group()
+	return expression, rest.is("STORED") || rest.is("PERSISTENT")
 }
 
-// readColumn reads what follows the name of a column.
-func readColumn(c *sqlread.DeclaredColumn, item clause) {
-	if _, from := item.cut("DEFAULT"); len(from.tokens) > 1 {
-		value, _ := from.skip(1).cut("ON", "COMMENT", "CHECK", "INVISIBLE", "AUTO_INCREMENT", "WITHOUT", "WITH")
-		value.tokens = slices.DeleteFunc(slices.Clone(value.tokens), func(t sqltext.Token) bool { return t.Kind == sqltext.Comment })
-		if len(value.tokens) > 0 {
-			setDefault(c, value)
-		}
-	}
-	if _, check := item.cut("CHECK"); len(check.tokens) > 0 {
-		condition, _ := check.group()
-		if condition.is("json_valid", "(") && len(condition.tokens) == 4 && c.Type == "longtext" && c.Collation == "utf8mb4_bin" {
-			c.Type, c.Collation = "json", "" // MariaDB stores the type in this form
-		} else {
-			c.Omit("check constraint", "weft copies no checks")
-		}
-	}
-}
-
-// readIndex reads what follows KEY. kind is the word before it: "unique", "fulltext" or "spatial".
-func readIndex(d *sqlread.TableDefinition, kind string, item clause) {
-	index := plugins.Index{Name: item.name(), Unique: kind == "unique", Method: pick(kind == "unique", "", kind)}
-	parts, options := item.group()
-	if strings.Contains(options.text(), "WITH PARSER") {
-		d.Omit("index %s: it has a parser", index.Name)
-		return
-	}
-	for _, part := range parts.list() {
-		c := plugins.IndexColumn{Name: part.name(), Descending: strings.HasSuffix(part.text(), " DESC")}
-		if part.is("(") || d.Column(c.Name) == nil {
-			d.Omit("index %s: it has an expression", index.Name)
-			return
-		}
-		if length, _ := part.group(); index.Method == "" {
-			c.Prefix, _ = strconv.Atoi(length.text()) // 0 without one
-		}
-		index.Columns = append(index.Columns, c)
-	}
-	d.Indexes = append(d.Indexes, index)
-}
-
-// readForeignKey reads FOREIGN KEY (a) REFERENCES schema.table (b) ON DELETE CASCADE.
-func readForeignKey(name, schema string, item clause) plugins.ForeignKey {
-	columns, rest := item.group()
-	table := rest.skip(1)
-	if table.skip(1).is(".") {
-		schema, table = table.name(), table.skip(2)
-	}
-	references, rest := table.group()
-	key := plugins.ForeignKey{Name: name, Columns: columns.names(), Schema: schema, Table: table.name(), References: references.names()}
-	for rest.is("ON") {
-		action, next := rest.skip(2).cut("ON")
-		*pick(rest.is("ON", "DELETE"), &key.OnDelete, &key.OnUpdate) = sqlread.ReferentialAction(action.text())
-		rest = next
-	}
-	return key
+// hasExpression reports whether a part of the index is not a column.
+func (index shownIndex) hasExpression() bool {
+	return slices.ContainsFunc(index.parts, func(part clause) bool { return part.is("(") })
 }

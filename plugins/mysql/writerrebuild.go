@@ -4,12 +4,12 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
-	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -38,28 +38,6 @@ func keyDigest(columns []sqlwrite.TargetColumn) string {
 	return "UNHEX(SHA2(CONCAT_WS(',', " + strings.Join(texts, ", ") + "), 224))"
 }
 
-// shownIndex is an index beside the primary key, with its line in SHOW CREATE TABLE.
-type shownIndex struct{ name, firstColumn, definition string }
-
-var shownIndexStart = lazyregexp.New(`^  (?:[A-Z]+ )?KEY `)
-
-func shownIndexes(ctx context.Context, c sqlwrite.Conn, t *sqlddl.Table) (indexes []shownIndex, _ error) {
-	shown, err := sqlconn.FirstRow(c.Query(ctx, "SHOW CREATE TABLE "+t.Name.Quoted(quotes)))
-	if err != nil {
-		return nil, err
-	}
-	for line := range strings.SplitSeq(sqlconn.Text(shown[1]), "\n") {
-		start := shownIndexStart().FindString(line)
-		name, length := quotes.CutName(line[len(start):])
-		if start == "" || length == 0 {
-			continue
-		}
-		first, _ := quotes.CutName(strings.TrimPrefix(line[len(start)+length:], " ("))
-		indexes = append(indexes, shownIndex{name: name, firstColumn: first, definition: strings.TrimSuffix(line, ",")})
-	}
-	return indexes, nil
-}
-
 func rebuild(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error {
 	if isHidden, err := hasOnlyHiddenKeys(ctx, s, r.Have.Name); err != nil {
 		return err
@@ -67,23 +45,26 @@ func rebuild(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error
 		return sqlconn.Fatal("", plugins.ReasonPermission, "the table is as it was. "+seeChildrenHint,
 			"table %s must be built anew, and would lose the foreign key of a table that the account cannot see", r.Have.Name)
 	}
-	indexes, err := shownIndexes(ctx, s, r.Have)
+	d := newDDL(s).(ddl)
+	indexes, err := d.createSpare(ctx, s, r)
 	if err != nil {
 		return err
 	}
-	clauses, indexes := newDDL(s).(ddl).reshape(r, indexes)
 	table, next := r.Have.Name.Quoted(quotes), r.Spare.Quoted(quotes)
-	statements := append([]string{"CREATE TABLE " + next + " LIKE " + table}, alterSQL(&sqlddl.Table{Name: r.Spare}, clauses)...)
-	if err := sqlwrite.ExecAll(ctx, s, statements...); err != nil {
-		return err
-	}
 	if err := r.Fill(ctx, next, table); err != nil {
 		return err
 	}
 	for _, index := range indexes {
-		if err := r.Restore(ctx, "index", index.name, "ALTER TABLE "+next+" ADD"+index.definition); err != nil {
+		if err := r.Restore(ctx, "index", index.name, "ALTER TABLE "+next+" ADD "+index.whole.text()); err != nil {
 			return err
 		}
+	}
+	shown, err := showTable(ctx, s.Query, r.Spare, d.family)
+	if err == nil && shown.hasNeedlessCounterIndex() {
+		_, err = s.Exec(ctx, "ALTER TABLE "+next+" DROP KEY "+quote(counterIndex))
+	}
+	if err != nil {
+		return err
 	}
 	between := sqlconn.Table{Schema: r.Spare.Schema, Name: "_weft_" + strings.ToLower(rand.Text())}.Quoted(quotes)
 	return r.Patiently(ctx, func() error {
@@ -91,6 +72,68 @@ func rebuild(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error
 			return err
 		}
 		return sqlwrite.ExecAll(ctx, s, "RENAME TABLE "+table+" TO "+between+", "+next+" TO "+table+", "+between+" TO "+next)
+	})
+}
+
+// createSpare makes the empty copy with its new columns, key and form. It returns the indexes that the copy lacks.
+func (d ddl) createSpare(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) ([]shownIndex, error) {
+	old, err := showTable(ctx, s.Query, r.Have.Name, d.family)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := s.Exec(ctx, "CREATE TABLE "+r.Spare.Quoted(quotes)+" LIKE "+r.Have.Name.Quoted(quotes)); err != nil {
+		return nil, err
+	}
+	spare := *r.Design
+	spare.Name = r.Spare
+	statements, err := d.loosenSpare(ctx, s.Query, r, old)
+	if err != nil {
+		return nil, err
+	}
+	clauses, indexes := d.reshape(r, old.indexes)
+	if err := sqlwrite.ExecAll(ctx, s, slices.Concat(statements, alterSQL(&spare, clauses))...); err != nil || !spare.IsExact {
+		return indexes, err
+	}
+	adjustments, err := d.Adjust(ctx, s.Query, &sqlddl.Table{}, &spare, true)
+	for _, a := range adjustments {
+		if err := sqlwrite.ExecAll(ctx, s, a.Statements...); err != nil && serverErrorOf(err) == nil { // the end of the commit reports a refusal
+			return nil, err
+		}
+	}
+	return indexes, err
+}
+
+// loosenSpare returns the statements that remove what could refuse the new columns or rows. MySQL has given the copied
+// checks other names. Those of weft return under their own names at the end of the commit.
+func (d ddl) loosenSpare(ctx context.Context, query sqlddl.Query, r *sqlwrite.Rebuild, old *shownTable) (statements []string, _ error) {
+	spare := &sqlddl.Table{Name: r.Spare}
+	if r.Design.IsExact && !old.partitioning.isEmpty() {
+		statements = alterSQL(spare, []string{removePartitioning})
+	}
+	own := slices.DeleteFunc(slices.Clone(old.checks), func(check shownConstraint) bool { return !r.IsOwn(check.name) })
+	if len(own) == 0 {
+		return statements, nil
+	}
+	copied, err := showTable(ctx, query, r.Spare, d.family)
+	if err != nil {
+		return nil, err
+	}
+	for _, check := range copied.checks {
+		if i := slices.IndexFunc(own, func(o shownConstraint) bool { return o.declaration.text() == check.declaration.text() }); i >= 0 {
+			own = slices.Delete(own, i, i+1)
+			statements = append(statements, d.DropRule(spare, sqlddl.Rule{Kind: sqlddl.RuleCheck, Name: check.name})...)
+		}
+	}
+	return statements, nil
+}
+
+// counterIndex begins with the numbered column of a table while no other index does.
+const counterIndex = "_weft_counter"
+
+func (t *shownTable) hasNeedlessCounterIndex() bool {
+	own := t.index(counterIndex)
+	return own != nil && slices.ContainsFunc(t.indexes, func(other shownIndex) bool {
+		return other.name != counterIndex && other.parts[0].name() == own.parts[0].name()
 	})
 }
 
@@ -116,7 +159,14 @@ func (d ddl) reshape(r *sqlwrite.Rebuild, indexes []shownIndex) (clauses []strin
 			c.Rest = ""
 		}
 		isNumbered[c.Name] = c.Identity != nil
-		clauses = append(clauses, pick(change.Old == nil, "ADD ", "MODIFY ")+d.columnSQL(d.withCharset(c), ""))
+		switch declaration := d.columnSQL(d.withCharset(c), ""); {
+		case change.Old == nil:
+			clauses = append(clauses, "ADD "+declaration)
+		case isVirtual(*change.Old) == isVirtual(c):
+			clauses = append(clauses, "MODIFY "+declaration)
+		default: // no server changes that
+			clauses = append(clauses, "DROP "+quote(c.Name), "ADD "+declaration+placeOf(r.Have, c.Name, r.Dropped))
+		}
 	}
 	for _, c := range r.Dropped {
 		delete(isNumbered, c.Name)
@@ -127,17 +177,33 @@ func (d ddl) reshape(r *sqlwrite.Rebuild, indexes []shownIndex) (clauses []strin
 		delete(isNumbered, key[0])
 	}
 	for _, index := range indexes {
-		if isNumbered[index.firstColumn] {
-			delete(isNumbered, index.firstColumn)
-			continue
+		if index.name != primaryKeyName {
+			clauses = append(clauses, "DROP KEY "+quote(index.name))
 		}
-		clauses = append(clauses, "DROP KEY "+quote(index.name))
-		dropped = append(dropped, index)
+		if index.name != primaryKeyName && index.name != counterIndex {
+			dropped = append(dropped, index)
+		}
 	}
 	for name, needsIndex := range isNumbered {
 		if needsIndex {
-			clauses = append(clauses, "ADD KEY ("+quote(name)+")")
+			clauses = append(clauses, "ADD KEY "+quote(counterIndex)+" ("+quote(name)+")")
 		}
 	}
 	return clauses, dropped
+}
+
+func isVirtual(c sqlddl.Column) bool { return c.Generated != nil && !c.Generated.IsStored }
+
+// placeOf returns the words that put a column where it is now.
+func placeOf(t *sqlddl.Table, name string, dropped []sqlddl.Column) string {
+	place := " FIRST"
+	for _, c := range t.Columns {
+		if c.Name == name {
+			break
+		}
+		if !slices.ContainsFunc(dropped, func(other sqlddl.Column) bool { return other.Name == c.Name }) {
+			place = " AFTER " + quote(c.Name)
+		}
+	}
+	return place
 }

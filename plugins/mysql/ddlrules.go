@@ -1,0 +1,161 @@
+package mysql
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// This file gives a table checks, generated columns, and indexes with expressions or options.
+
+var (
+	_ sqlddl.RuleKeeper       = ddl{}
+	_ sqlddl.GenerationFitter = ddl{}
+)
+
+// AddRule implements sqlddl.RuleKeeper.
+func (d ddl) AddRule(t *sqlddl.Table, r sqlddl.Rule) []string {
+	if r.Kind == sqlddl.RuleCheck {
+		return alterSQL(t, []string{strings.TrimSpace("ADD CONSTRAINT " + quote(r.Name) + " CHECK (" + r.Text + ") " + r.Attributes)})
+	}
+	kind, rest := scanShown(r.Text).cut("(")
+	words := "ADD " + pick(r.Unique, "UNIQUE", kind.text())
+	return alterSQL(t, []string{strings.TrimSpace(words) + " KEY " + quote(r.Name) + " " + rest.text()})
+}
+
+// DropRule implements sqlddl.RuleKeeper.
+func (d ddl) DropRule(t *sqlddl.Table, r sqlddl.Rule) []string {
+	if r.Kind == sqlddl.RuleCheck {
+		return alterSQL(t, []string{pick(d.isMariaDB(), "DROP CONSTRAINT ", "DROP CHECK ") + quote(r.Name)})
+	}
+	return []string{d.DropIndex(t, plugins.Index{Name: r.Name})}
+}
+
+// adaptRules removes the rules that the server would ignore or refuse. The definition has a line in Omitted for each.
+func (d ddl) adaptRules(source *plugins.Definition) (found []plugins.Finding) {
+	source.Checks = slices.DeleteFunc(slices.Clone(source.Checks), func(check plugins.Check) bool {
+		return !d.enforcesChecks || d.isMariaDB() && check.Attributes != "" // it lacks NOT ENFORCED
+	})
+	for i, check := range source.Checks {
+		source.Checks[i].Expression = d.adaptExpression(source, check.Expression)
+	}
+	var indexes []plugins.OtherIndex
+	for _, other := range source.OtherIndexes {
+		index := parseIndex(scanShown("KEY i " + other.Text))
+		hasParser := !findClause(index.options, "WITH").isEmpty()
+		if d.family.IsRelative() || index.hasExpression() && !d.indexesExpressions || hasParser && source.Product != d.product {
+			continue
+		}
+		_, options := index.whole.group()
+		other.Text = strings.TrimSpace(strings.TrimSuffix(other.Text, options.text()) + d.indexOptions(index))
+		indexes = append(indexes, other)
+	}
+	source.OtherIndexes = indexes
+	for i := range source.Columns {
+		c := &source.Columns[i]
+		if c.Generated == nil {
+			continue
+		}
+		c.Generated = &plugins.Generated{Expression: d.adaptExpression(source, c.Generated.Expression), IsStored: c.Generated.IsStored}
+		if name := differingFunction(scanShown(c.Generated.Expression)); name != "" && source.Product != d.product {
+			found = append(found, sqlddl.Warning("", "a generated column becomes a plain one: %s has other results in MySQL than in MariaDB", name))
+			c.Generated = nil
+		}
+	}
+	return found
+}
+
+// adaptExpression removes the _utf8mb4 that MySQL 8 puts before each text. MariaDB would store _utf8mb4'é' as 'xC3xA9'.
+func (d ddl) adaptExpression(source *plugins.Definition, text string) string {
+	if d.readsIntroducers || source.Product == "mariadb" {
+		return text
+	}
+	c := scanShown(text)
+	text = c.sql
+	for i, t := range slices.Backward(c.tokens) {
+		if t.Text[0] == '\'' && i > 0 && c.tokens[i-1].Text[0] == '_' {
+			text = text[:c.tokens[i-1].Offset] + text[t.Offset:]
+		}
+	}
+	return text
+}
+
+// indexOptions returns those of an index in the words of this server.
+func (d ddl) indexOptions(index shownIndex) string {
+	hidden, options := filterClauses(index.options, "INVISIBLE", "IGNORED")
+	return strings.TrimSpace(joinClauses(options, " ") + " " + pick(hidden != nil, d.hiddenIndex, ""))
+}
+
+var differingFunctions = lazyregexp.New(`^(?i)(json_\w+|regexp\w*|st_\w+)$`)
+
+// differingFunction returns the first function of an expression whose results may differ between MySQL and MariaDB.
+func differingFunction(expression clause) string {
+	for _, t := range expression.tokens {
+		if differingFunctions().MatchString(t.Text) {
+			return t.Text
+		}
+	}
+	return ""
+}
+
+// FitGenerated implements sqlddl.GenerationFitter. It tries the expression in a temporary table.
+func (d ddl) FitGenerated(ctx context.Context, query sqlddl.Query, t *sqlddl.Table, g plugins.Generated) (plugins.Generated, string, error) {
+	switch {
+	case d.family.IsRelative():
+		return g, "weft creates none in " + d.family.Name, nil
+	case !d.showsGeneration:
+		return g, "the target is too old for that", nil
+	}
+	columns, expression := []string{"_weft_plain int"}, scanShown(g.Expression)
+	for _, c := range t.Columns {
+		if expression.mentions(c.Name) {
+			columns = append(columns, d.columnSQL(sqlddl.Column{Name: c.Name, Type: c.Type, Collation: c.Collation}, ""))
+		}
+	}
+	columns = append(columns, d.columnSQL(sqlddl.Column{Name: "_weft_generated", Type: "longblob", Generated: &g}, ""))
+	_, err := query(ctx, "CREATE TEMPORARY TABLE _weft_trial ("+strings.Join(columns, ", ")+") ENGINE = InnoDB")
+	if err == nil {
+		_, err = query(ctx, "DROP TEMPORARY TABLE _weft_trial")
+		return g, "", err
+	}
+	const errNoDatabase = 1046
+	if isServerError(err, errDatabaseDenied, errNoDatabase, errPreventedByOption) { // the account has no temporary tables
+		_, err = query(ctx, "SELECT "+g.Expression+" FROM (SELECT "+nullColumns(t)+") weft_trial WHERE FALSE")
+	}
+	if refusal := serverErrorOf(err); refusal != nil {
+		return g, "the target refuses it: " + refusal.Message, nil
+	}
+	return g, "", err
+}
+
+func nullColumns(t *sqlddl.Table) string {
+	columns := make([]string, len(t.Columns))
+	for i, c := range t.Columns {
+		columns[i] = "NULL AS " + quote(c.Name)
+	}
+	return strings.Join(columns, ", ")
+}
+
+// fitRules follows Shape, and the choice of the rules. MariaDB keeps the check of a column in that column, and has no
+// generated column that is NOT NULL.
+func (d ddl) fitRules(t *sqlddl.Table) {
+	for i := range t.Columns {
+		c := &t.Columns[i]
+		c.NotNull = c.NotNull && (c.Generated == nil || !d.isMariaDB())
+		check, words := filterClauses(parseAttributes(c.Attributes), "CHECK")
+		if check == nil {
+			continue
+		}
+		condition, _ := check[0].group()
+		at := slices.IndexFunc(t.Rules, func(r sqlddl.Rule) bool { return r.Name == c.Name && r.Text == condition.text() })
+		if at >= 0 && d.isMariaDB() {
+			t.Rules = slices.Delete(t.Rules, at, at+1)
+		} else {
+			c.Attributes = joinClauses(words, " ")
+		}
+	}
+}

@@ -1,0 +1,236 @@
+package mysql
+
+import (
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// tableForm is what a definition has in Options, as JSON. Only a target of this plugin reads it.
+type tableForm struct {
+	// Options are table options. They lack the engine, the counter, the character set and the comment.
+	Options []string `json:"options,omitempty"`
+	// Uncopied names what belongs to the source's server, such as a tablespace. Its values may be secret.
+	Uncopied []string `json:"uncopied,omitempty"`
+	// Indexes has the declaration of each index, in the server's order.
+	Indexes []string `json:"indexes,omitempty"`
+	// NoAction has texts such as "fk DELETE" for the foreign keys that spell out NO ACTION.
+	NoAction []string `json:"no_action,omitempty"`
+}
+
+// formIn returns the zero value for a text that is no tableForm.
+func formIn(options string) (form tableForm) {
+	_ = json.Unmarshal([]byte(options), &form)
+	return form
+}
+
+func (f tableForm) text() string {
+	text, _ := json.Marshal(f) // it has only texts
+	return string(text)
+}
+
+// partReader adds the parts of SHOW CREATE TABLE to a definition that has the columns.
+type partReader struct {
+	*sqlread.TableDefinition
+	shown *shownTable
+	form  tableForm
+	// isUTC says that the sessions of the server begin in UTC, as those of weft do.
+	isUTC bool
+	// keepsZeroDates reports whether the reader delivers the zero dates of a column.
+	keepsZeroDates func(column string) bool
+}
+
+func (p *partReader) readParts() {
+	for _, shown := range p.shown.columns {
+		if c := p.Column(shown.name); c != nil {
+			p.readColumn(c, shown)
+		}
+	}
+	for _, index := range p.shown.indexes {
+		p.readIndex(index)
+	}
+	for _, key := range p.shown.foreignKeys {
+		p.readForeignKey(key)
+	}
+	for _, check := range p.shown.checks {
+		p.readCheck(check)
+	}
+	for _, name := range p.shown.periods {
+		p.form.Uncopied = append(p.form.Uncopied, "PERIOD FOR "+name)
+	}
+	p.readOptions()
+	p.Options = p.form.text()
+	p.Partitioning = parsePartitioning(p.shown.partitioning).text()
+}
+
+// readColumn puts into Attributes what the other fields do not say. That includes NOT NULL and the zero default of a date.
+func (p *partReader) readColumn(c *sqlread.DeclaredColumn, shown shownColumn) {
+	words, _ := filterClauses(shown.attributes, exactWords...)
+	if collation := findClause(shown.attributes, "COLLATE"); c.Collation == p.Collation && !findClause(shown.attributes, "CHARACTER").isEmpty() && p.Product == "mysql" {
+		words = append(words, collation)
+	}
+	keepsDates := c.Nulled != "" && p.keepsZeroDates(c.Name)
+	if keepsDates && c.NotNull {
+		words = append(words, findClause(shown.attributes, "NOT", "NULL"))
+	}
+	if value := findClause(shown.attributes, "DEFAULT"); len(value.tokens) > 1 {
+		setDefault(c, value.skip(1))
+		switch sequence, _ := value.group(); {
+		case keepsDates && isZeroDate(value.skip(1).name()):
+			words = append(words, value)
+		case value.is("DEFAULT", "nextval", "(") && sequence.name() == p.Schema:
+			words = append(words, scanShown("DEFAULT nextval("+quote(sequence.skip(2).name())+")"))
+		}
+	}
+	if check := findClause(shown.attributes, "CHECK"); !check.isEmpty() {
+		condition, _ := check.group()
+		if condition.is("json_valid", "(") && len(condition.tokens) == 4 && c.Type == "longtext" && c.Collation == "utf8mb4_bin" {
+			c.Type, c.Collation = "json", "" // MariaDB stores the type in this form
+		} else {
+			p.readCheck(shownConstraint{c.Name, check})
+			words = append(words, check)
+		}
+	}
+	c.Attributes = joinClauses(words, " ")
+	if !findClause(shown.attributes, "GENERATED").isEmpty() {
+		c.Omit("expression", becomesPlain+p.readGeneration(c, shown))
+	}
+}
+
+// readGeneration leaves a column plain if the target could compute other values than the source has. It then returns why.
+func (p *partReader) readGeneration(c *sqlread.DeclaredColumn, shown shownColumn) (because string) {
+	expression, isStored := shown.generation()
+	inputs, words := p.shown.columnsIn(expression), expression.canonical()
+	needsZone := slices.ContainsFunc(inputs, func(name string) bool { return baseType(p.shown.column(name).declared) == "timestamp" }) ||
+		strings.Contains(words, "unix_timestamp (") || strings.Contains(words, "from_unixtime (")
+	switch {
+	case expression.isEmpty():
+		return ", because it belongs to system versioning"
+	case isStored && needsZone && !p.isUTC:
+		return ", because its stored values depend on the time zone of the source"
+	case !isShownExactly(expression):
+		return ", because the server does not show its expression exactly"
+	}
+	c.Generated = &plugins.Generated{Expression: expression.text(), IsStored: isStored}
+	return ""
+}
+
+// isShownExactly reports whether an expression means the same when it is sent back. MySQL prints each text in UTF-8,
+// but with the name of its own character set before it. MariaDB prints such a text with \x, which it cannot read.
+func isShownExactly(expression clause) bool {
+	for c := expression; len(c.tokens) > 1; c = c.skip(1) {
+		prefix, text := c.tokens[0], c.tokens[1].Text
+		isForeign := prefix.Kind == sqltext.Word && prefix.Text[0] == '_' && !strings.HasPrefix(prefix.Text, "_utf8")
+		if isForeign && text[0] == '\'' && strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf || r == '?' }) ||
+			prefix.Text[0] == '_' && strings.Contains(text, `\x`) {
+			return false
+		}
+	}
+	return true
+}
+
+func (p *partReader) readCheck(check shownConstraint) {
+	condition, rest := check.declaration.group()
+	if !isShownExactly(condition) {
+		p.Omit("check constraint %s: the server does not show it exactly", check.name)
+		return
+	}
+	p.Omit("check constraint %s: it needs --with all, and a target that can have it", check.name)
+	p.Checks = append(p.Checks, plugins.Check{Name: check.name, Expression: condition.text(), Columns: p.shown.columnsIn(condition), Attributes: rest.text()})
+}
+
+// readIndex describes an index with a comment or the like twice: plainly for all targets, and exactly for this system.
+func (p *partReader) readIndex(shown shownIndex) {
+	parts, _ := shown.whole.group()
+	if strings.HasSuffix(parts.text(), "WITHOUT OVERLAPS") {
+		p.Omit("%s: it has a period", pick(shown.kind == "primary", "primary key", "index "+shown.name))
+		return
+	}
+	p.form.Indexes = append(p.form.Indexes, shown.whole.text())
+	if shown.kind == "primary" { // a key that is unique in a prefix is also unique in the whole value
+		p.Key = parts.names()
+		return
+	}
+	isUnique := shown.kind == "unique"
+	method := pick(isUnique, "", shown.kind)
+	switch {
+	case shown.hasExpression():
+		p.Omit("index %s: it has an expression", shown.name)
+	case !findClause(shown.options, "WITH", "PARSER").isEmpty():
+		p.Omit("index %s: it has a parser", shown.name)
+	default:
+		p.Indexes = append(p.Indexes, plugins.Index{Name: shown.name, Unique: isUnique, Method: method, Columns: indexColumns(shown)})
+	}
+	special, _ := filterClauses(shown.options, "WITH", "COMMENT", "INVISIBLE", "IGNORED")
+	if special == nil && !shown.hasExpression() || !isShownExactly(parts) {
+		return
+	}
+	other := plugins.OtherIndex{Name: shown.name, Unique: isUnique, Columns: p.shown.columnsIn(parts),
+		Text: strings.TrimSpace(strings.ToUpper(method) + " (" + parts.text() + ") " + joinClauses(shown.options, " "))}
+	hasPrefix := slices.ContainsFunc(indexColumns(shown), func(c plugins.IndexColumn) bool { return c.Prefix > 0 })
+	if special == nil && !hasPrefix {
+		for _, part := range shown.parts {
+			other.Elements = append(other.Elements, part.text())
+		}
+	}
+	p.OtherIndexes = append(p.OtherIndexes, other)
+}
+
+func indexColumns(index shownIndex) (columns []plugins.IndexColumn) {
+	for _, part := range index.parts {
+		c := plugins.IndexColumn{Name: part.name(), Descending: strings.HasSuffix(part.text(), " DESC")}
+		if length, _ := part.group(); index.kind == "" || index.kind == "unique" {
+			c.Prefix, _ = strconv.Atoi(length.text()) // 0 without one
+		}
+		columns = append(columns, c)
+	}
+	return columns
+}
+
+// readForeignKey reads FOREIGN KEY (a) REFERENCES schema.table (b) ON DELETE CASCADE.
+func (p *partReader) readForeignKey(shown shownConstraint) {
+	columns, rest := shown.declaration.group()
+	schema, table := p.Schema, rest.skip(1)
+	if table.skip(1).is(".") {
+		schema, table = table.name(), table.skip(2)
+	}
+	references, rest := table.group()
+	key := plugins.ForeignKey{Name: shown.name, Columns: columns.names(), Schema: schema, Table: table.name(), References: references.names()}
+	actions, _ := filterClauses(rest.split("ON"), "ON")
+	for _, action := range actions {
+		*pick(action.is("ON", "DELETE"), &key.OnDelete, &key.OnUpdate) = sqlread.ReferentialAction(action.skip(2).text())
+		if action.skip(2).is("NO", "ACTION") {
+			p.form.NoAction = append(p.form.NoAction, key.Name+" "+action.skip(1).name())
+		}
+	}
+	p.ForeignKeys = append(p.ForeignKeys, key)
+}
+
+// readOptions takes those of InnoDB. A table of another engine gets its options with that engine, at the cut-over.
+func (p *partReader) readOptions() {
+	for _, c := range p.Declared {
+		if c.Identity != nil {
+			c.Identity.Next = findClause(p.shown.options, "AUTO_INCREMENT").skip(2).name()
+		}
+	}
+	_, options := filterClauses(p.shown.options, "ENGINE", "AUTO_INCREMENT", "DEFAULT", "COLLATE", "COMMENT")
+	local, options := filterClauses(options, "DATA", "INDEX", "TABLESPACE", "STORAGE", "CONNECTION", "UNION", "SECONDARY_ENGINE", "WITH")
+	for _, option := range local {
+		name, _ := option.cut("=")
+		p.form.Uncopied = append(p.form.Uncopied, name.text())
+	}
+	if findClause(p.shown.options, "ENGINE", "=", "InnoDB").isEmpty() {
+		return
+	}
+	for _, option := range options {
+		if !option.is("ENCRYPTION", "=", "'N'") { // the server shows it only in an encrypted database
+			p.form.Options = append(p.form.Options, option.text())
+		}
+	}
+}
