@@ -222,9 +222,9 @@ func (w *rangeReader) addUniqueKey(t *loggedTable) {
 	}
 }
 
-// mayConcern reports whether a definition may have created or altered a table in a schema that is read.
+// mayConcern reports whether a definition may have created or altered a table or another object in a schema that is read.
 func (w *rangeReader) mayConcern(database string, s loggedStatement) bool {
-	if s.has("TEMPORARY") || !s.has("TABLE", "TABLES", "INDEX", "VIEW", "DATABASE", "SCHEMA") {
+	if s.has("TEMPORARY") || !s.has("TABLE", "TABLES", "INDEX", "VIEW", "DATABASE", "SCHEMA", "PROCEDURE", "FUNCTION", "PACKAGE", "SEQUENCE", "TRIGGER", "EVENT") {
 		return false
 	}
 	isNamed := map[string]bool{strings.ToLower(database): true}

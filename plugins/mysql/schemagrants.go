@@ -1,0 +1,173 @@
+package mysql
+
+import (
+	"context"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
+)
+
+// This file reads the privileges of weft's own account, and lists those of all accounts on a database.
+
+// account is the one that weft uses.
+type account struct {
+	quoted string
+	grants []ownGrant
+	// isTrusted says that the binary log does not keep it from creating triggers.
+	isTrusted bool
+}
+
+// ownGrant is a line of SHOW GRANTS, which has the active roles too. database is a pattern. A star stands for all.
+type ownGrant struct {
+	privileges      []string
+	database, table string
+}
+
+func readAccount(ctx context.Context, query sqlschema.Query) (*account, error) {
+	row, err := sqlconn.FirstRow(query(ctx, "SELECT CURRENT_USER(), NOT @@log_bin OR @@log_bin_trust_function_creators"))
+	if err != nil {
+		return nil, err
+	}
+	a, name := &account{}, ""
+	sqlconn.Scan(row, &name, &a.isTrusted)
+	at := max(strings.LastIndex(name, "@"), 0)
+	a.quoted = quoteAccount(name[:at], name[min(at+1, len(name)):])
+	lines, err := sqlconn.FirstColumn(query(ctx, "SHOW GRANTS"))
+	for _, line := range lines {
+		grant := scanShown(line)
+		privileges, on := grant.skip(1).cut("ON")
+		if !grant.is("GRANT") || !on.skip(2).is(".") {
+			continue
+		}
+		g := ownGrant{database: on.skip(1).name(), table: on.skip(3).name()}
+		for _, privilege := range privileges.list() {
+			g.privileges = append(g.privileges, privilege.text())
+		}
+		a.grants = append(a.grants, g)
+	}
+	a.isTrusted = a.isTrusted || a.has("SUPER", "", "")
+	return a, err
+}
+
+// has reports whether the account has a privilege on a table. Empty names stand for the whole database or server.
+func (a *account) has(privilege, database, table string) bool {
+	return slices.ContainsFunc(a.grants, func(g ownGrant) bool {
+		return (slices.Contains(g.privileges, privilege) || slices.Contains(g.privileges, "ALL PRIVILEGES")) &&
+			(g.database == "*" || database != "" && matchesPattern(g.database, database)) && (g.table == "*" || g.table == table)
+	})
+}
+
+// matchesPattern reads _ and % as LIKE does.
+func matchesPattern(pattern, name string) bool {
+	expression := strings.NewReplacer(`\\_`, "_", `\\%`, "%", "_", ".", "%", ".*").Replace(regexp.QuoteMeta(pattern))
+	isMatch, _ := regexp.MatchString("^"+expression+"$", name) // the expression is valid
+	return isMatch
+}
+
+// quoteAccount takes an empty host for a role of MariaDB.
+func quoteAccount(user, host string) string {
+	return quote(user) + pick(host == "", "", "@"+quote(host))
+}
+
+func accountID(user, host string) sqlschema.ID {
+	return sqlschema.ID{Kind: "account", Name: user + pick(host == "", "", "@"+host)}
+}
+
+// listGrants lists the accounts, and one object for each privilege. So the target may have further ones.
+func (l *schemaLister) listGrants(ctx context.Context) error {
+	accounts, err := l.query(ctx, "SELECT user, host FROM mysql.user")
+	var routines [][]*string
+	if err == nil {
+		routines, err = l.query(ctx, "SELECT db, user, host, routine_name, routine_type, proc_priv FROM mysql.procs_priv")
+	}
+	isHidden := isServerError(err, errTableDenied, errDatabaseDenied, errColumnDenied)
+	if isHidden {
+		accounts, err = l.query(ctx, "SELECT SUBSTRING_INDEX(CURRENT_USER(), '@', 1), SUBSTRING_INDEX(CURRENT_USER(), '@', -1)")
+	}
+	for _, row := range accounts {
+		l.objects = append(l.objects, sqlschema.Object{ID: accountID(sqlconn.Text(row[0]), sqlconn.Text(row[1])), Role: sqlschema.Prerequisite})
+	}
+	for i := 0; i < len(l.databases) && err == nil; i++ {
+		db := l.databases[i]
+		if isHidden || !l.account.has("SELECT", "mysql", "") {
+			l.refuse(db, sqlschema.Object{ID: db.id("privilege", "*"), Due: sqlschema.AfterRows},
+				"the account sees only its own; run GRANT SELECT ON mysql.* TO "+l.account.quoted)
+		}
+		l.addRoutineGrants(db, routines)
+		err = l.listTableGrants(ctx, db)
+	}
+	return err
+}
+
+// listTableGrants lists the privileges on a database, its tables and their columns.
+func (l *schemaLister) listTableGrants(ctx context.Context, db *database) error {
+	rows, err := l.query(ctx, "SELECT grantee, privilege_type, is_grantable, table_schema, '', '' FROM information_schema.schema_privileges UNION ALL "+
+		"SELECT grantee, privilege_type, is_grantable, table_schema, table_name, '' FROM information_schema.table_privileges WHERE table_schema = ? UNION ALL "+
+		"SELECT grantee, privilege_type, is_grantable, table_schema, table_name, column_name FROM information_schema.column_privileges WHERE table_schema = ?", db.name, db.name)
+	isListed := map[sqlschema.ID]bool{}
+	for _, row := range rows {
+		var grantee, privilege, pattern, table, column string
+		var isGrantable bool
+		sqlconn.Scan(row, &grantee, &privilege, &isGrantable, &pattern, &table, &column)
+		user, host, _ := strings.Cut(grantee[1:len(grantee)-1], "'@'")
+		g := grant{user: user, host: host, on: db.quoted(table), onName: db.target + "." + table, of: db.id(db.relations[table], table)}
+		if table == "" {
+			isPlain := pattern == db.name // otherwise the copy must not match more databases than the source's pattern does
+			g.on = quote(pick(isPlain, db.target, strings.NewReplacer("_", `\_`, "%", `\%`).Replace(db.target))) + ".*"
+			g.onName, g.of = db.target+".*", sqlschema.ID{}
+		}
+		if !matchesPattern(pattern, db.name) || table != "" && db.relations[table] == "" {
+			continue
+		}
+		privileges := pick(privilege == "USAGE", nil, []string{privilege + pick(column == "", "", " ("+quote(column)+")")})
+		if isGrantable {
+			privileges = append(privileges, "GRANT OPTION")
+		}
+		for _, privilege := range privileges {
+			if o := g.object(privilege); !isListed[o.ID] {
+				isListed[o.ID] = true
+				l.add(db, o)
+			}
+		}
+	}
+	return err
+}
+
+func (l *schemaLister) addRoutineGrants(db *database, rows [][]*string) {
+	for _, row := range rows {
+		var g grant
+		var database, name, kind, privileges string
+		sqlconn.Scan(row, &database, &g.user, &g.host, &name, &kind, &privileges)
+		i := slices.IndexFunc(db.routines, func(r [2]string) bool { return strings.EqualFold(r[0], name) && strings.EqualFold(r[1], kind) })
+		if database != db.name || i < 0 {
+			continue
+		}
+		g.of = db.id(db.routines[i][1], db.routines[i][0])
+		g.on, g.onName = kind+" "+db.quoted(name), g.of.String()
+		for privilege := range strings.SplitSeq(strings.ToUpper(privileges), ",") {
+			if privilege != "" {
+				l.add(db, g.object(pick(privilege == "GRANT", "GRANT OPTION", privilege)))
+			}
+		}
+	}
+}
+
+// grant says who has privileges on what. on is quoted.
+type grant struct {
+	user, host, on, onName string
+	of                     sqlschema.ID
+}
+
+func (g grant) object(privilege string) sqlschema.Object {
+	to, what := accountID(g.user, g.host), privilege+" ON "+g.on
+	o := sqlschema.Object{ID: sqlschema.ID{Kind: "privilege", Name: privilege + " on " + g.onName + " for " + to.Name}, Role: sqlschema.Setting,
+		Due: sqlschema.AfterRows, Definition: "granted", Of: g.of, Needs: []sqlschema.ID{to},
+		Create: []string{"GRANT " + what + " TO " + quoteAccount(g.user, g.host)}, Drop: []string{"REVOKE " + what + " FROM " + quoteAccount(g.user, g.host)}}
+	if strings.HasPrefix(g.of.Kind, kindPackage) {
+		o.Create, o.Drop = slices.Insert(o.Create, 0, setSQLMode+"'ORACLE'"), slices.Insert(o.Drop, 0, setSQLMode+"'ORACLE'")
+	}
+	return o
+}

@@ -1,0 +1,79 @@
+package mysql
+
+import (
+	"context"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+)
+
+// This file lists the parts of all tables of a database. A table whose parts differ gets a run, even if no row has changed.
+
+// partQuery returns the table, the name and some properties of each part of a kind. A part may have several rows.
+type partQuery struct{ kind, text string }
+
+func (f flavor) partQueries() []partQuery {
+	const ofTables = " WHERE table_schema = ?"
+	hidden := map[string]string{"INVISIBLE": "is_visible = 'NO'", "IGNORED": "ignored = 'YES'", "": "FALSE"}[f.hiddenIndex]
+	list := []partQuery{
+		{"column", "SELECT table_name, column_name, IF(data_type = 'json', 'longtext', column_type), IF(data_type = 'json', 'utf8mb4_bin', collation_name), " +
+			"IF(is_nullable = 'NO', 'NOT NULL', ''), NULLIF(column_default, 'NULL'), extra, " + pick(f.showsGeneration, "generation_expression", "''") +
+			", column_comment FROM information_schema.columns" + ofTables},
+		{"index", "SELECT table_name, index_name, IF(non_unique, '', 'unique'), column_name, IF(index_type = 'SPATIAL', NULL, sub_part), IF(collation = 'D', 'DESC', ''), " +
+			"IF(" + hidden + ", 'invisible', ''), index_comment FROM information_schema.statistics" + ofTables + " ORDER BY 1, 2, seq_in_index"},
+		{"foreign key", "SELECT table_name, constraint_name, referenced_table_name, NULLIF(delete_rule, 'NO ACTION'), NULLIF(update_rule, 'NO ACTION') " +
+			"FROM information_schema.referential_constraints WHERE constraint_schema = ?"},
+		{"partition", "SELECT table_name, partition_name, partition_method, partition_expression, partition_description FROM information_schema.partitions" +
+			ofTables + " AND partition_name IS NOT NULL"},
+		{"table setting", "SELECT table_name, 'collation and comment', table_collation, table_comment FROM information_schema.tables" + ofTables},
+		{"table setting", "SELECT table_name, 'options', REPLACE(create_options, 'partitioned', '') FROM information_schema.tables" + ofTables + " AND engine = 'InnoDB'"},
+	}
+	switch {
+	case f.showsChecksByTable: // it stores the type json as a check
+		list = append(list, partQuery{"check", "SELECT table_name, constraint_name, check_clause FROM information_schema.check_constraints WHERE constraint_schema = ? " +
+			"AND check_clause <> CONCAT('json_valid(`', constraint_name, '`)')"})
+	case f.enforcesChecks && !f.isMariaDB():
+		list = append(list, partQuery{"check", "SELECT table_name, constraint_name, check_clause, NULLIF(enforced, 'YES') FROM information_schema.table_constraints " +
+			"JOIN information_schema.check_constraints USING (constraint_schema, constraint_name) WHERE constraint_schema = ? AND constraint_type = 'CHECK'"})
+	}
+	return list
+}
+
+// spelling matches what differs between versions and products in equal parts: quotes, parentheses, display widths, and
+// the character sets of texts. MySQL garbles the characters of an expression that are not ASCII.
+var spelling = lazyregexp.New(`(int|year)\(\d+\)|_(?:utf8\w*|latin1)\\?'|default_generated|\brestrict\b|mb3|[^ -~]|[()'"\\` + "`]")
+
+func withoutSpelling(text string) string {
+	return strings.Join(strings.Fields(spelling().ReplaceAllString(strings.ToLower(text), "$1")), " ")
+}
+
+func (l *schemaLister) listParts(ctx context.Context, db *database) error {
+	if l.isRelative { // its catalogue has other words
+		return nil
+	}
+	places := map[sqlschema.ID]int{}
+	for _, q := range l.flavor.partQueries() {
+		rows, err := l.query(ctx, q.text, db.name)
+		if err != nil {
+			return err
+		}
+		for _, row := range rows {
+			table := sqlconn.Text(row[0])
+			if db.relations[table] != sqlschema.KindTable {
+				continue
+			}
+			id := db.id(q.kind, table+"."+sqlconn.Text(row[1]))
+			if _, isListed := places[id]; !isListed {
+				places[id] = len(l.objects)
+				l.add(db, sqlschema.Object{ID: id, Role: sqlschema.TablePart, Of: db.id(sqlschema.KindTable, table)})
+			}
+			text := &l.objects[places[id]].Definition
+			for _, cell := range row[2:] {
+				*text = strings.TrimSpace(*text + " " + withoutSpelling(strings.ReplaceAll(sqlconn.Text(cell), quote(db.name)+".", "")))
+			}
+		}
+	}
+	return nil
+}
