@@ -238,9 +238,14 @@ func (d ddl) Adjust(ctx context.Context, query sqlddl.Query, old, next *sqlddl.T
 	if err != nil {
 		return nil, err
 	}
-	if list, err = adjustPartitions(ctx, query, have, old, next); err != nil {
+	partitions, err := adjustPartitions(ctx, query, have, old, next)
+	if err != nil {
 		return nil, err
 	}
+	if isLoaded || len(old.Columns) == 0 { // the server renames no NOT NULL that has another name in a partition
+		list = nameNotNulls(have, next)
+	}
+	list = append(list, partitions...)
 	for _, c := range next.Columns {
 		was := formOfColumn(*cmp.Or(old.Column(c.Name), new(sqlddl.Column)))
 		if stored := have.column(c.Name); isLoaded && stored.Name != "" || len(old.Columns) == 0 && isSerial(c) {
@@ -289,7 +294,20 @@ func (d ddl) adjustCounter(t *sqlddl.Table, c sqlddl.Column, have printedColumn,
 	return pick(a.Statements == nil, nil, []sqlddl.Adjustment{a})
 }
 
-// adjustNames names the primary key, the NOT NULL constraints, and the indexes that could not get their names before.
+// nameNotNulls first sets the old names aside, because a renamed column keeps its name, and another column may have that now.
+func nameNotNulls(have *printedTable, t *sqlddl.Table) []sqlddl.Adjustment {
+	var aside, final []string
+	rename := "ALTER TABLE " + t.Name.Quoted(quotes) + " RENAME CONSTRAINT "
+	for i, c := range t.Columns {
+		if from, to := have.notNullName(c.Name), formOfColumn(c).NotNullName; from != "" && to != "" && from != to {
+			spare := fmt.Sprint("_weft_not_null_", i)
+			aside, final = append(aside, rename+quote(from)+" TO "+spare), append(final, rename+spare+" TO "+quote(to))
+		}
+	}
+	return pick(aside == nil, nil, []sqlddl.Adjustment{{What: "the names of its NOT NULL constraints", Statements: append(aside, final...)}})
+}
+
+// adjustNames names the primary key, and the indexes that could not get their names before.
 func (d ddl) adjustNames(have *printedTable, t *sqlddl.Table) (list []sqlddl.Adjustment) {
 	rename := func(schema, from, to string) {
 		if from != "" && to != "" && from != to {
@@ -307,12 +325,6 @@ func (d ddl) adjustNames(have *printedTable, t *sqlddl.Table) (list []sqlddl.Adj
 	}
 	for _, name := range names {
 		rename(t.Name.Schema, have.index(d.Traits().OtherName(t.Name.Name, name)).Name, name)
-	}
-	for _, c := range t.Columns {
-		if from, to := have.notNullName(c.Name), formOfColumn(c).NotNullName; from != "" && to != "" && from != to {
-			list = append(list, sqlddl.Adjustment{What: "the name " + to,
-				Statements: []string{"ALTER TABLE " + t.Name.Quoted(quotes) + " RENAME CONSTRAINT " + quote(from) + " TO " + quote(to)}})
-		}
 	}
 	renamed := map[string]string{have.primaryKey().Name: form.KeyName}
 	for _, stored := range have.Partitions {

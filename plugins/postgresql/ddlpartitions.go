@@ -3,6 +3,7 @@ package postgresql
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -105,6 +106,7 @@ func adjustPartitions(ctx context.Context, query sqlddl.Query, have *printedTabl
 		if findPartition(have.Partitions, p.table()).Name != "" || have.Columns != nil && have.Partitioning == "" {
 			continue
 		}
+		maps.DeleteFunc(p.NotNulls, func(column, _ string) bool { return have.notNullName(column) == "" })
 		statements, err := addPartition(ctx, query, p, p.parentIn(next))
 		if err != nil {
 			return nil, err
@@ -123,12 +125,22 @@ func addPartition(ctx context.Context, query sqlddl.Query, p partition, parent s
 	if sqlconn.Scan(row, &isOwn, &hasSchema); isOwn {
 		isOwn, err = hasRows(ctx, query, list, "name = "+sqltext.QuoteText(p.Name)+" AND identity = "+regclass(p.table())+"::oid::text")
 	}
+	attach := "ALTER TABLE " + parent.Quoted(quotes) + " ATTACH PARTITION " + name + " " + p.Bound
 	if isOwn {
-		return []string{"ALTER TABLE " + parent.Quoted(quotes) + " ATTACH PARTITION " + name + " " + p.Bound,
-			"DELETE FROM " + list.Quoted(quotes) + " WHERE name = " + sqltext.QuoteText(p.Name)}, nil
+		return []string{attach, "DELETE FROM " + list.Quoted(quotes) + " WHERE name = " + sqltext.QuoteText(p.Name)}, nil
 	}
-	create := strings.TrimSpace("CREATE TABLE " + name + " PARTITION OF " + parent.Quoted(quotes) + " " + p.Bound + " " + p.Partitioning)
-	return pick(hasSchema, []string{create}, []string{"CREATE SCHEMA IF NOT EXISTS " + quote(p.Schema), create}), err
+	statements := pick(hasSchema, nil, []string{"CREATE SCHEMA IF NOT EXISTS " + quote(p.Schema)})
+	if len(p.NotNulls) == 0 {
+		return append(statements, strings.TrimSpace("CREATE TABLE "+name+" PARTITION OF "+parent.Quoted(quotes)+" "+p.Bound+" "+p.Partitioning)), err
+	}
+	// The NOT NULL of a partition can get its own name only before it is attached.
+	statements = append(statements, strings.TrimSpace("CREATE TABLE "+name+" (LIKE "+parent.Quoted(quotes)+
+		" INCLUDING DEFAULTS INCLUDING CONSTRAINTS INCLUDING GENERATED) "+p.Partitioning))
+	for _, column := range slices.Sorted(maps.Keys(p.NotNulls)) {
+		statements = append(statements, "ALTER TABLE "+name+" ALTER "+quote(column)+" DROP NOT NULL",
+			"ALTER TABLE "+name+" ADD CONSTRAINT "+quote(p.NotNulls[column])+" NOT NULL "+quote(column))
+	}
+	return append(statements, attach), err
 }
 
 var _ sqlddl.Vacator = ddl{}

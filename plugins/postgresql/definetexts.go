@@ -78,6 +78,8 @@ type partition struct {
 	Partitioning string   `json:"partitioning,omitempty"`
 	// Indexes has the names of those that belong to an index of the parent, by the name of that.
 	Indexes map[string]string `json:"indexes,omitempty"`
+	// NotNulls has the names of its NOT NULL constraints by column, where the parent has another name. ATTACH leaves them so.
+	NotNulls map[string]string `json:"not_nulls,omitempty"`
 }
 
 func (p partition) table() sqlconn.Table { return sqlconn.Table{Schema: p.Schema, Name: p.Name} }
@@ -126,6 +128,8 @@ const partitionsQuery = `CASE WHEN c.relkind = 'p' THEN (WITH RECURSIVE below (i
 	SELECT json_agg(json_build_object('schema', nspname, 'name', p.relname, 'bound', pg_get_expr(p.relpartbound, 0),
 		'partitioning', CASE WHEN p.relkind = 'p' THEN 'PARTITION BY ' || pg_get_partkeydef(id) END,
 		'parent', (SELECT json_build_array(nspname, relname) FROM pg_class r JOIN pg_namespace n ON n.oid = relnamespace WHERE r.oid = parent),
+		'not_nulls', (SELECT json_object_agg(attname, conname) FROM pg_constraint JOIN pg_attribute ON (attrelid, attnum) = (conrelid, conkey[1])
+			WHERE conrelid = id AND contype = 'n' AND coninhcount > 0 AND conname NOT IN (SELECT conname FROM pg_constraint WHERE conrelid = coalesce(parent, c.oid))),
 		'indexes', (SELECT json_object_agg((SELECT relname FROM pg_class WHERE oid = inhparent), (SELECT relname FROM pg_class WHERE oid = indexrelid))
 			FROM pg_index JOIN pg_inherits ON inhrelid = indexrelid WHERE indrelid = id)) ORDER BY depth, nspname, p.relname)
 	FROM below JOIN pg_class p ON p.oid = id JOIN pg_namespace n ON n.oid = p.relnamespace) END`

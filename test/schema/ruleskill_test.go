@@ -15,6 +15,8 @@ func TestExactTablesSurviveKills(t *testing.T) {
 	newest := dbrig.Shared.NewestPostgres(t)
 	source, target := dbrig.PostgresOn(t, newest).Exec(ledger), dbrig.PostgresOn(t, newest)
 	source.Exec("ALTER TABLE account ADD n int CONSTRAINT counted NOT NULL DEFAULT 1, ADD next int GENERATED ALWAYS AS (n + 1) VIRTUAL, ADD CHECK (n > 5) NOT ENFORCED")
+	source.Exec(`ALTER TABLE entry RENAME CONSTRAINT entry_at_not_null TO dated; CREATE TABLE attached (id bigint NOT NULL DEFAULT nextval('entry_id_seq'),
+		at timestamptz NOT NULL, kind text NOT NULL, account int); ALTER TABLE entry ATTACH PARTITION attached FOR VALUES FROM ('2010-01-01') TO ('2011-01-01')`)
 	source.SyncSays(target, 0, "6 inserted", "--with", "all")
 	random := rand.New(rand.NewPCG(uint64(*migrationSeeds), 2))
 	for i := range 4 * *migrationSeeds {
