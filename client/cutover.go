@@ -32,8 +32,8 @@ type CutoverOptions struct {
 	CompareAll bool
 	// Idle is how long the source must have had no write; 0 for DefaultIdle.
 	Idle time.Duration
-	// AcceptMissing goes on although the target lacks objects of the schema, or counters.
-	AcceptMissing bool
+	// AcceptMissing has the kinds of objects that the target may lack, such as "views" or "counters", or "all".
+	AcceptMissing []string
 	// DetectWay lets a job by log compare its tables instead, if the mirror has never followed a log.
 	DetectWay bool
 	// Reverse is a sync from the target into the source. The cut-over lets it begin without a copy, but does not start it.
@@ -93,7 +93,7 @@ func (op *operation) cutOver(ctx context.Context, spec *job.Spec, o CutoverOptio
 		return nil, usageError("cut over job "+spec.Name, "", "the age of a proof and the idle time must not be negative")
 	}
 	options := cutover.Options{Spec: op.Pooled(spec), Registry: op.Registry, Log: op.Log, IsDryRun: o.DryRun, OnlyPrepares: o.Prepare,
-		ProofAge: cmp.Or(o.ProofAge, DefaultProofAge), Idle: cmp.Or(o.Idle, DefaultIdle), AcceptsMissing: o.AcceptMissing, DetectsWay: o.DetectWay,
+		ProofAge: cmp.Or(o.ProofAge, DefaultProofAge), Idle: cmp.Or(o.Idle, DefaultIdle), Accepted: o.AcceptMissing, DetectsWay: o.DetectWay,
 		ListTables: op.ListTables, Differing: op.differingTables, Step: op.Step}
 	options.Sync = func(ctx context.Context, spec *job.Spec) (*Result, error) { return op.syncOnce(ctx, spec, o.Wait) }
 	if o.CompareAll {

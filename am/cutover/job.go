@@ -1,11 +1,9 @@
 package cutover
 
 import (
-	"bytes"
 	"encoding/json"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
@@ -19,20 +17,17 @@ import (
 func lastSync(spec *job.Spec) *job.Spec {
 	var writer struct {
 		CreateWith []string
-		Sync       struct{ By json.RawMessage }
+		Sync       rowsync.RecentSettings
 	}
 	_ = json.Unmarshal(spec.Writer.Config, &writer) // the writer reports wrong settings
-	edits := job.Edits{}
+	last := new(*spec)
 	if !slices.Contains(writer.CreateWith, sqlddl.WithSchema) {
-		edits["/createWith"], _ = json.Marshal(append(writer.CreateWith, sqlddl.WithSchema)) // strings always marshal
+		parts, _ := json.Marshal(append(writer.CreateWith, sqlddl.WithSchema)) // strings always marshal
+		last = withWriterEdits(spec, job.Edits{"/createWith": parts})
 	}
-	if writer.Sync.By != nil {
-		edits["/sync/compareEvery"] = json.RawMessage(`"` + audit.Never + `"`)
-	}
-	last := withWriterEdits(spec, edits)
 	last.IsOfCutover = true
 	last.Setting.Every = 0
-	if bytes.Contains(spec.Writer.Config, []byte(`"onGap"`)) {
+	if writer.Sync.OnGap == rowsync.FailOnGap {
 		last.Setting.Decisions.OnGap = rowsync.CompareOnGap
 	}
 	return last

@@ -3,6 +3,7 @@ package cutover
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/am/schemacopy"
@@ -30,7 +31,7 @@ func (c *cutover) checkSchema(ctx context.Context) error {
 	if c.last == nil && slices.ContainsFunc(c.tables, c.isOfOtherJob) {
 		hint = "a sync with --with schema, or weft cutover --prepare, adds all that weft can. For the rest, " + hint
 	}
-	c.acceptable(Finding{Kind: "missing", Text: "the target is missing " + missingText(c.report.Missing), Hint: hint})
+	c.refuseMissing(c.report.Missing, "the target is missing ", hint)
 	return ctx.Err()
 }
 
@@ -54,8 +55,43 @@ func (c *cutover) finishSchema(ctx context.Context) error {
 	}
 	if failed != nil {
 		c.report.Missing = append(c.report.Missing, failed...)
-		c.acceptable(Finding{Kind: "missing", Text: "weft could not add " + missingText(failed) + ". " + failed[0].Name + ": " + failed[0].Reason,
-			Hint: "remove the cause, or create them in the target, and repeat the command"})
+		c.refuseMissing(failed, "weft could not add ", failed[0].Name+": "+failed[0].Reason+". Remove the cause, or create them in the target, and repeat the command")
 	}
 	return err
+}
+
+// AllKinds in Options.Accepted accepts each missing object.
+const AllKinds = "all"
+
+// flagOf returns the word by which --accept-missing names a kind: "collations" for "collations of keys".
+func flagOf(kind string) string {
+	word, _, _ := strings.Cut(kind, " ")
+	return word
+}
+
+func (c *cutover) accepts(kind string) bool {
+	return slices.ContainsFunc(c.Accepted, func(accepted string) bool { return accepted == AllKinds || flagOf(accepted) == flagOf(kind) })
+}
+
+// refuseMissing adds a problem for the objects that the user has not accepted, and a note for the others.
+func (c *cutover) refuseMissing(items []catalogues.Item, prefix, hint string) {
+	var accepted, refused []catalogues.Item
+	words := slices.Clone(c.Accepted)
+	for _, item := range items {
+		if c.accepts(item.Kind) {
+			accepted = append(accepted, item)
+			continue
+		}
+		refused = append(refused, item)
+		if !slices.Contains(words, flagOf(item.Kind)) {
+			words = append(words, flagOf(item.Kind))
+		}
+	}
+	if accepted != nil {
+		c.report.Notes = append(c.report.Notes, Finding{Kind: "missing", Text: prefix + missingText(accepted)})
+	}
+	if refused != nil {
+		c.report.Problems = append(c.report.Problems, Finding{Kind: "missing", Text: prefix + missingText(refused),
+			Hint: hint + ". --accept-missing=" + strings.Join(words, ",") + " goes on without them"})
+	}
 }

@@ -27,8 +27,8 @@ type Options struct {
 	IsDryRun, OnlyPrepares bool
 	// ProofAge is the age from which on a proof is repeated. Idle is how long the source must have had no write.
 	ProofAge, Idle time.Duration
-	// AcceptsMissing goes on although the target lacks objects or counters.
-	AcceptsMissing bool
+	// Accepted has the kinds of objects that the target may lack, such as "views" or "counters", or AllKinds.
+	Accepted []string
 	// DetectsWay lets the job compare its tables in place of reading the log, if the mirror has no position in one.
 	DetectsWay bool
 
@@ -103,9 +103,9 @@ func (c *cutover) run(ctx context.Context) (err error) {
 	case c.IsDryRun:
 		return each(ctx, c.checkMirror, c.checkSlot, c.forecast, c.checkRows, c.checkSchema, c.checkCounters, c.checkReverse)
 	case c.OnlyPrepares:
-		return c.untilProblem(ctx, c.checkMirror, c.checkSlot, c.catchUp, c.prove, c.checkTarget)
+		return c.untilProblem(ctx, c.checkMirror, c.checkSlot, c.catchUp, c.prove, c.checkTarget, c.checkCounters)
 	}
-	return c.untilProblem(ctx, c.checkMirror, c.checkSlot, c.checkOpenWrites, c.catchUp, c.checkTarget, c.checkIdle, c.proveAndCheck, c.compareUnlogged,
+	return c.untilProblem(ctx, c.checkMirror, c.checkSlot, c.checkOpenWrites, c.catchUp, c.checkBoth, c.proveAndCheck, c.compareUnlogged,
 		c.close, c.finish, c.reverse, c.cleanUp)
 }
 
@@ -278,7 +278,12 @@ func (c *cutover) proveAndCheck(ctx context.Context) error {
 		return err
 	}
 	c.report.Notes = c.report.Notes[:0]
-	return each(ctx, c.checkTarget, c.checkIdle)
+	return c.checkBoth(ctx)
+}
+
+// checkBoth finds all problems at once, so that one downtime shows them all. The source is watched meanwhile.
+func (c *cutover) checkBoth(ctx context.Context) error {
+	return each(ctx, c.checkTarget, c.checkIdle, c.checkCounters)
 }
 
 // readMarks sets the state, and the proofs of a closed mirror.

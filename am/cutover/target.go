@@ -62,12 +62,12 @@ func (c *cutover) isOfOtherJob(t table) bool {
 	return c.byLog != nil && t.hasPosition() && t.stored.Position.Log.Job != c.byLog.Digest()
 }
 
-// checkTarget follows a sync. It finds all problems at once, so that one downtime shows them all.
+// checkTarget follows a sync.
 func (c *cutover) checkTarget(ctx context.Context) error {
 	if stale := job.SchemaReportOf(c.last).Stale(); stale != "" {
 		c.report.Notes = append(c.report.Notes, Finding{Kind: "stale", Text: "the target keeps what the source has lost: " + stale, Hint: "--prune drops that"})
 	}
-	return each(ctx, c.checkMirror, c.checkRows, c.checkSchema, c.checkCounters, c.checkReverse)
+	return each(ctx, c.checkMirror, c.checkRows, c.checkSchema, c.checkReverse)
 }
 
 // checkRows refuses dirty rows. The target has their old versions, or lacks them.
@@ -101,9 +101,10 @@ func (c *cutover) checkCounters(ctx context.Context) error {
 		}
 	}
 	if unreadable != nil {
-		c.acceptable(about("counters", slices.Compact(unreadable), "the account cannot read the sequences of %s in the source", strings.Join(reasons[:min(len(reasons), 3)], "; ")))
+		c.refuseCounters(about("counters", slices.Compact(unreadable), "the account cannot read the sequences of %s in the source", strings.Join(reasons[:min(len(reasons), 3)], "; ")))
 	}
-	if unreadable != nil || c.IsDryRun || c.OnlyPrepares { // beside a running application, the counters are always behind
+	isWritten := slices.ContainsFunc(c.report.Problems, func(f Finding) bool { return f.Kind == "writes" })
+	if unreadable != nil || c.IsDryRun || c.OnlyPrepares || isWritten { // beside a running application, the counters are always behind
 		return nil
 	}
 	return c.withDatabase(func(database *sqlwrite.Writer) error {
@@ -113,7 +114,7 @@ func (c *cutover) checkCounters(ctx context.Context) error {
 			behind = append(behind, c.tables[i].name)
 		}
 		if behind != nil {
-			c.acceptable(about("counters", behind, "the counters of %s are behind the source, so the target would give a number twice",
+			c.refuseCounters(about("counters", behind, "the counters of %s are behind the source, so the target would give a number twice",
 				"stop all writers of the source, and end long queries in the target. The warnings of the sync name a missing privilege"))
 		}
 		return err
@@ -143,14 +144,14 @@ func (c *cutover) sourceCounters(ctx context.Context) (counters [][]sqlconn.Coun
 	return counters, err
 }
 
-// acceptable adds a problem that --accept-missing turns into a note.
-func (c *cutover) acceptable(f Finding) {
-	if c.AcceptsMissing {
+// refuseCounters adds a problem, or a note if the user accepts it.
+func (c *cutover) refuseCounters(f Finding) {
+	if c.accepts(f.Kind) {
 		f.Hint = ""
 		c.report.Notes = append(c.report.Notes, f)
 		return
 	}
-	f.Hint += ". --accept-missing goes on without them"
+	f.Hint += ". --accept-missing=counters goes on without them"
 	c.report.Problems = append(c.report.Problems, f)
 }
 

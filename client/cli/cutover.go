@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/weft-hadoop/weft/am/cutover"
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -59,7 +60,8 @@ Name the SOURCE and TARGET of weft sync with the same flags, or its job file.`,
 	flags.DurationVar(&f.ProofAge, "proof-age", client.DefaultProofAge, "compare each table whose last audit is older than this `DURATION`")
 	flags.BoolVar(&f.CompareAll, "compare-all", false, "compare all rows now")
 	flags.DurationVar(&f.Idle, "idle", client.DefaultIdle, "the `DURATION` for which the source must have no write")
-	flags.BoolVar(&f.AcceptMissing, "accept-missing", false, "go on although the target is missing objects of the schema, or counters")
+	flags.StringSliceVar(&f.AcceptMissing, "accept-missing", nil, "go on although the target is missing objects of these `KINDS`, such as views,counters")
+	flags.Lookup("accept-missing").NoOptDefVal = cutover.AllKinds
 	addMissingSQLFlag(cmd, &f.missingSQL)
 	flags.BoolVar(&f.reverse, "reverse", false, "let a sync from the target back into the source begin without a copy")
 	flags.StringVar(&f.reverseJob, "reverse-job", "", "do that for the sync in this job `FILE`")

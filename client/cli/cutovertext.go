@@ -20,7 +20,7 @@ var cutoverHeadlines = map[string]string{
 }
 
 // shownProofs is the number of tables whose proofs the text lists.
-const shownProofs = 10
+const shownProofs = 5
 
 // cutoverText describes a cut-over. back is the command that starts the way back, or "".
 func cutoverText(r *client.Cutover, back string) string {

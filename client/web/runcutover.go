@@ -59,7 +59,10 @@ func (c *call) checkCutover() error { return c.showCutover(c.ctx, client.Cutover
 
 // cutOver goes on if the browser leaves, because the application is down meanwhile.
 func (c *call) cutOver() error {
-	o := client.CutoverOptions{AcceptMissing: c.r.PostFormValue("acceptMissing") == "1", CompareAll: c.r.PostFormValue("compareAll") == "1"}
+	o := client.CutoverOptions{CompareAll: c.r.PostFormValue("compareAll") == "1"}
+	if c.r.PostFormValue("acceptMissing") == "1" {
+		o.AcceptMissing = []string{cutover.AllKinds}
+	}
 	return c.showCutover(context.WithoutCancel(c.ctx), o)
 }
 

@@ -16,6 +16,9 @@ const HasNoKey = "it has no key"
 
 // ScheduleOf returns the schedule of the audit of a table that is synced by log.
 func ScheduleOf(spec *job.Spec, settings rowsync.RecentSettings) audit.Schedule {
+	if spec.IsOfCutover { // the cut-over proves the tables itself
+		settings.CompareEvery = audit.Never
+	}
 	return audit.NewSchedule(spec.Name+"/"+spec.TableName(), settings.CompareEvery, settings.OnGap == rowsync.FailOnGap)
 }
 

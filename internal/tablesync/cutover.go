@@ -117,6 +117,7 @@ func (t Target) HandoverRecord(ctx context.Context, h Handover) (string, error) 
 		from = &origin{Schema: table.Sources[0].Schema, Name: table.Sources[0].Name, IsMirrored: true}
 	}
 	r := record{Source: sourceOf(ctx, h.Spec.Reader.Plugin, h.Reader, from, h.Servers), Audit: audit.State{Repairs: true}}
+	r.KeepsTypes = h.Spec.Reader.Plugin != h.Spec.Writer.Plugin
 	if h.At == "" {
 		return r.text(), nil
 	}

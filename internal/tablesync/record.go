@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/transform/knowncolumns"
@@ -32,6 +33,7 @@ type record struct {
 	Source *source `json:"source,omitempty"`
 	// Deviation says how the job of the last sync makes the target differ from that source. weft 0.5.0 has not stored it.
 	Deviation Deviation `json:"deviation,omitempty"`
+	rowsync.KeptTypes
 	// Rows and Sample describe what the last run has written that has read all rows.
 	Rows   int64  `json:"rows,omitempty"`
 	Sample sample `json:"sample,omitzero"`

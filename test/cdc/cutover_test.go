@@ -123,6 +123,9 @@ func TestCutoverRefusesASourceThatIsWritten(t *testing.T) {
 	eachMove(t, func(t *testing.T, m move) {
 		f := followAs(m.User, m.source, m.target, "--with=schema")
 		f.awaitStream()
+		if out := m.cutOver(0, "READY", "--dry-run"); strings.Contains(out, "note") {
+			t.Errorf("the follower has the job of the cut-over, and fresh proofs:\n%s", out)
+		}
 		db := m.source.Connections()
 		stop := dbrig.KeepBusy(t, paced(func() error {
 			_, err := db.Exec("UPDATE orders SET n = n + 1")
@@ -203,8 +206,8 @@ func TestCutoverBetweenSystemsNamesWhatIsMissing(t *testing.T) {
 	m.sync(0, "SUCCEEDED")
 	m.cutOver(4, "the target is missing views: big; triggers: orders.note", "--dry-run")
 	m.target.Exec("CREATE VIEW big AS SELECT id FROM orders WHERE n > 1")
-	m.cutOver(4, "the target is missing triggers: orders.note")
-	m.cutOver(0, "DONE", "--accept-missing")
+	m.cutOver(4, "--accept-missing=views,triggers goes on", "--accept-missing=views")
+	m.cutOver(0, "DONE", "--accept-missing=triggers")
 	m.wantEqualRows()
 	m.target.Expect("INSERT INTO orders (n) VALUES (4) RETURNING id", "4")
 }
@@ -292,6 +295,7 @@ func TestCutoverStartsTheWayBackWithoutACopy(t *testing.T) {
 				if from != to {
 					flags = []string{"--accept-missing"}
 				}
+				m.source.Exec("CREATE TABLE notes (id smallint PRIMARY KEY, note text, at timestamp NULL)") // another system has wider types
 				m.sync(0, "SUCCEEDED")
 				catalogue := definitionsOf(m.source)
 				m.cutOver(0, "/"+m.source.Name+" --by log --every 1s", append(flags, "--reverse")...)

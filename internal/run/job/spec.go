@@ -61,7 +61,7 @@ type Spec struct {
 	Preview time.Duration `json:"-"`
 	// OnlyReads says that the writer is not asked, although the reader delivers its rows as it would for that writer.
 	OnlyReads bool `json:"-"`
-	// IsOfCutover says that a cut-over runs this sync, which therefore does not wait for that cut-over.
+	// IsOfCutover says that a cut-over runs this sync, which therefore has no audit and does not wait for that cut-over.
 	IsOfCutover bool `json:"-"`
 	// ComparesOwnSystem says that the rows are compared with those of the same plugin, so they are read as a sync reads them.
 	ComparesOwnSystem bool `json:"-"`

@@ -2,6 +2,7 @@ package sqlwrite
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"hash/fnv"
 	"maps"
@@ -9,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -55,6 +57,18 @@ func (w *Writer) IsCutoverActive(ctx context.Context) (bool, error) {
 		return false, err
 	}
 	return w.System.IsTagged(ctx, s, w.cutoverTag()), nil
+}
+
+// keepsTypes reports whether the record of the table has rowsync.KeptTypes.
+func (cr creator) keepsTypes(ctx context.Context) (bool, error) {
+	query := cr.inOwnTable(SyncedTable, "SELECT {position} FROM {} WHERE {name} = ?")
+	text, err := sqlconn.FirstValue(cr.ifExists(cr.conn, cr.ownTable(SyncedTable)).Query(ctx, query, cr.Target.Name))
+	if err != nil && !cr.System.IsTableMissing(err) {
+		return false, cr.System.WrapError("read "+SyncedTable, err)
+	}
+	var record rowsync.KeptTypes
+	_ = json.Unmarshal([]byte(text), &record) // a missing or damaged record keeps none
+	return record.KeepsTypes, nil
 }
 
 // namesBySchema groups the names of some tables.

@@ -25,6 +25,11 @@ func (cr creator) planChanges(ctx context.Context, p *tablePlan, next *sqlddl.Ma
 	request := schemachange.Request{Migration: cr.Setup.Migration, Name: "table " + cr.Target.String(), Policy: cr.Config.SchemaChange,
 		CanRebuild: cr.Config.Staging() && cr.System.Rebuilder != nil,
 		Obstacle:   func(steps []schemachange.Step) (string, error) { return cr.findObstacle(ctx, steps, p.Design, have) }}
+	if p.Known == nil && cr.Config.Syncs() && !request.Rebuild && !sqlddl.Holds(cr.dialect, have, p.Design) {
+		if request.KeepsTypes, err = cr.keepsTypes(ctx); err != nil {
+			return nil, nil, err
+		}
+	}
 	m, err := sqlddl.Migrate(cr.dialect, request, have, p.Known, next)
 	if err != nil {
 		return nil, nil, err

@@ -36,6 +36,8 @@ type Request struct {
 	CanRebuild bool
 	// ConvertsValues says that a type which cannot follow is no error: the rows that do not fit it are dirty.
 	ConvertsValues bool
+	// KeepsTypes says that no column gets a wider type. The rows that do not fit are dirty.
+	KeepsTypes bool
 
 	// Widen returns a type that holds the values of both columns, and to which the target can change have in place. That
 	// is have.Type if the column holds them already.
@@ -172,7 +174,7 @@ func (p *planner) compareColumn(have, want Column) {
 		case ok && p.mayRebuild && !p.isAlike(wider, made, want), !ok && isOwn:
 			p.add(Retype, have, want, "column %q needs %s, but is %s", have.Name, want.Type, have.Type)
 			return
-		case ok && wider != have.Type:
+		case ok && wider != have.Type && !p.KeepsTypes:
 			next.Type = wider
 			p.add(Widen, have, next, "column %q needs %s in place of %s", have.Name, wider, have.Type)
 		}
