@@ -282,7 +282,7 @@ func (l *schemaLister) addSettings() {
 	}
 	add(l.rows[sectionOwners], func(row *schemaRow, _ *sqlschema.Object) (sqlschema.Object, bool) {
 		_, isListed := l.byAddress[row.address]
-		return ownerOf(row), isListed && row.Access.Column == ""
+		return l.timed(ownerOf(row), row), isListed && row.Access.Column == ""
 	})
 	hasRowSecurity := false
 	add(l.rows[sectionSettings], func(row *schemaRow, _ *sqlschema.Object) (sqlschema.Object, bool) {
@@ -298,6 +298,20 @@ func (l *schemaLister) addSettings() {
 		return defaultPrivilegesOf(row, of != nil), true
 	})
 	add(l.rows[sectionComments], func(row *schemaRow, of *sqlschema.Object) (sqlschema.Object, bool) { return commentOf(row, of), true })
+}
+
+// timed gives an existing table and its sequences their owner before the rows. The run of a table can link a new
+// sequence to a column only if both have one owner.
+func (l *schemaLister) timed(owner sqlschema.Object, row *schemaRow) sqlschema.Object {
+	if row.Kind == sqlschema.KindTable {
+		owner.Due = sqlschema.BeforeRows
+	}
+	for _, d := range l.dependencies[row.address] {
+		if column := l.resolve(d[1:]); row.Kind == "sequence" && d[0] == 'a' && column != nil {
+			owner.Due, owner.Needs = sqlschema.BeforeRows, append(owner.Needs, column.Of)
+		}
+	}
+	return owner
 }
 
 // putEventTriggersLast keeps them from firing for the other statements of a cut-over.

@@ -72,7 +72,7 @@ var changes = []struct{ sql, says string }{
 		CREATE OR REPLACE FUNCTION lib.slug(t text) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT upper(t)'; REINDEX INDEX person_slug`, "dropped    domain constraint is_even"},
 	{`DROP VIEW grouped; CREATE VIEW named AS SELECT id, note FROM person; CREATE OR REPLACE VIEW moods AS SELECT *, 1 AS one FROM z_moods;
 		ALTER TABLE person RESET (fillfactor), ALTER note SET STORAGE EXTENDED, REPLICA IDENTITY DEFAULT; COMMENT ON VIEW happy IS NULL;
-		REVOKE USAGE ON SCHEMA lib FROM reader; ALTER VIEW happy OWNER TO test`, "dropped    view public.grouped"},
+		REVOKE USAGE ON SCHEMA lib FROM reader; ALTER VIEW happy OWNER TO test; ALTER TABLE person ADD number serial`, "dropped    view public.grouped"},
 	{`DROP VIEW named; ALTER TABLE person ALTER note TYPE varchar(9); CREATE VIEW named AS SELECT id, note FROM person`, "view public.named"},
 	{`DROP VIEW named; ALTER TABLE person DROP note; CREATE VIEW named AS SELECT id FROM person`, "view public.named"},
 	{`CREATE TYPE size AS ENUM ('s', 'm', 'l'); CREATE FUNCTION is_small(size) RETURNS boolean LANGUAGE sql IMMUTABLE AS $$SELECT $1::text = 's'$$;
