@@ -26,7 +26,7 @@ type tableForm struct {
 
 // formIn returns the zero value for a text that is no tableForm.
 func formIn(options string) (form tableForm) {
-	_ = json.Unmarshal([]byte(options), &form)
+	_ = json.Unmarshal([]byte(options), &form) // a killed run leaves a question mark
 	return form
 }
 
