@@ -27,7 +27,7 @@ func (c *Client) Missing(ctx context.Context, j *Job) (items []MissingItem, err 
 	if err != nil {
 		return nil, err
 	}
-	items = catalogues.Missing(ctx, op.catalogueOptions(op.Pooled(open)), l.tables)
+	items = catalogues.MissingWithAllReasons(ctx, op.catalogueOptions(op.Pooled(open)), l.tables)
 	for i, item := range items {
 		if item.Kind == job.LackUnknown { // it quotes an error
 			items[i].Name = op.Mask.Text(item.Name)

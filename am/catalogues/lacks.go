@@ -51,7 +51,7 @@ type Report struct {
 // Compare compares the catalogues of source and target, if the job is a copy from a database. It never fails: the list
 // says what could not be compared. Of a target that is no database it names only the schemas that are left out.
 func Compare(ctx context.Context, o Options, copies []Copy) Report {
-	ctx, cancel := o.limit(ctx)
+	ctx, cancel := o.withTimeout(ctx)
 	defer cancel()
 	c := compareAll(ctx, o, copies)
 	lacks := Summary(c.items())
@@ -65,8 +65,8 @@ func Compare(ctx context.Context, o Options, copies []Copy) Report {
 	return Report{Lacks: lacks, Checks: slices.Compact(c.checks)}
 }
 
-// limit applies timeout.call.
-func (o Options) limit(ctx context.Context) (context.Context, context.CancelFunc) {
+// withTimeout applies timeout.call.
+func (o Options) withTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
 	if limit := time.Duration(o.Spec.Setting.Timeout.Call); limit > 0 {
 		return context.WithTimeout(ctx, limit)
 	}

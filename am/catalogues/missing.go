@@ -6,11 +6,14 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/sql/sqltranslate"
 	"github.com/weft-hadoop/weft/internal/transform"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // Item is one object that the source has, and the target has not.
@@ -29,16 +32,26 @@ type Item struct {
 }
 
 // Missing compares the catalogues as Compare does, and explains each missing object. The worst come first. tables is nil
-// for a job with one table.
+// for a job with one table. It takes little time also with thousands of tables, but then some reasons are general ones.
 func Missing(ctx context.Context, o Options, tables []job.Table) []Item {
-	ctx, cancel := o.limit(ctx)
+	const designsFor = time.Second
+	return findMissing(ctx, o, tables, designsFor)
+}
+
+// MissingWithAllReasons is Missing without its limit, for a caller that can wait.
+func MissingWithAllReasons(ctx context.Context, o Options, tables []job.Table) []Item {
+	return findMissing(ctx, o, tables, 0)
+}
+
+func findMissing(ctx context.Context, o Options, tables []job.Table, limit time.Duration) []Item {
+	ctx, cancel := o.withTimeout(ctx)
 	defer cancel()
 	copies := CopiesOf(o.Spec, tables)
 	c := compareAll(ctx, o, copies)
 	if len(c.missing) == 0 {
 		return nil
 	}
-	e := &explainer{comparison: c, definitions: map[string]*schema{}, hidden: hiddenNames(copies)}
+	e := &explainer{comparison: c, definitions: map[string]*schema{}, hidden: hiddenNames(copies), findings: map[*tablePair][]plugins.Finding{}, limit: limit}
 	if config, err := copies[0].Spec.WriterConfig(o.Registry); err == nil {
 		settings, ok := config.(interface{ With(part string) bool })
 		e.asksForSchema = ok && settings.With(sqlddl.WithSchema)
@@ -82,6 +95,9 @@ type explainer struct {
 	definitions map[string]*schema
 	// hidden has the columns that the job masks or drops in any table, in lower case.
 	hidden []string
+	// findings are those of the designs of tables. The designs may take limit in all, unless that is 0.
+	findings     map[*tablePair][]plugins.Finding
+	limit, spent time.Duration
 }
 
 func hiddenNames(copies []Copy) []string {
@@ -99,7 +115,7 @@ func (e *explainer) explain(ctx context.Context, m *missing) {
 		m.Reason = "the target may lack more"
 		return
 	}
-	m.Reason = e.reasonOf(m)
+	m.Reason = e.reasonOf(ctx, m)
 	if m.kind == inventory.Schemas {
 		return
 	}
@@ -185,8 +201,8 @@ var betweenSystems = map[inventory.Kind]string{
 	inventory.Partitions: "weft does not translate partitions. The rows are in one table of the target",
 }
 
-// reasonOf returns the reason that follows from the kind of an object and from the settings of the job.
-func (e *explainer) reasonOf(m *missing) string {
+// reasonOf says why the target has not got an object.
+func (e *explainer) reasonOf(ctx context.Context, m *missing) string {
 	source, target := e.Spec.Reader.Plugin, e.Spec.Writer.Plugin
 	switch {
 	case m.kind == inventory.Schemas, m.kind == inventory.Tables && m.pair == nil:
@@ -201,6 +217,14 @@ func (e *explainer) reasonOf(m *missing) string {
 		return betweenSystems[m.kind]
 	case !e.asksForSchema && source == target && (source == "mysql" || source == "postgresql"):
 		return "the job does not ask for it: --with schema does"
+	case !e.asksForSchema && sqltranslate.Translates(source, target) && m.kind != inventory.ForeignKeys:
+		return "the job does not ask for translations: --with schema translates it if its meaning is certain"
+	}
+	if why := e.refusalOf(ctx, m); why != "" {
+		return why
+	}
+	if source != target && m.kind == inventory.Defaults {
+		return "weft translates only constants, the current time with an interval, random numbers and new UUIDs, and only if the target can hold them"
 	}
 	return "weft has not created it. weft plan warns of each part that it leaves out of its own tables"
 }

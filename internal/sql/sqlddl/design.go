@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltranslate"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -35,8 +36,8 @@ type Request struct {
 	// KeepsOldRows says that rows which the source has deleted stay in the table. MissesDeletes says that they stay
 	// until a sync compares all rows.
 	KeepsOldRows, MissesDeletes bool
-	// Translate may be nil. It is called only between systems.
-	Translate Translator
+	// IsUTC says that the job converts instants to the time of UTC.
+	IsUTC bool
 }
 
 // designer holds the state of Design.
@@ -48,6 +49,8 @@ type designer struct {
 	sameSystem bool
 	table      *Table
 	found      []plugins.Finding
+	// translation is nil unless parts of the source are translated.
+	translation *sqltranslate.Table
 }
 
 // Design returns the table that holds the rows of a source. The findings name every possible loss. The table is of no
@@ -61,10 +64,11 @@ func Design(ctx context.Context, query Query, dialect Dialect, r Request) (*Tabl
 		return nil, nil, err
 	}
 	d.chooseKey()
-	if err := d.translate(ctx, query); err != nil {
+	if err := d.translateTypes(ctx, query); err != nil {
 		return nil, nil, err
 	}
 	d.chooseTypes()
+	d.translateRules()
 	d.addAttributes()
 	if d.With(WithIndexes) {
 		d.addIndexes()

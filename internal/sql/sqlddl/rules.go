@@ -63,10 +63,6 @@ type GenerationFitter interface {
 	FitGenerated(ctx context.Context, query Query, t *Table, g plugins.Generated) (fit plugins.Generated, whyNot string, err error)
 }
 
-// Translator adds words of the target to the definition into, which has lost those of the source. t has the names of
-// the columns, and the key.
-type Translator func(ctx context.Context, query Query, r Request, t *Table, into *plugins.Definition) ([]plugins.Finding, error)
-
 // rulesOf returns the rules of a definition, with its names.
 func rulesOf(d *plugins.Definition) (rules []Rule) {
 	for _, c := range d.Checks {
@@ -160,36 +156,15 @@ func (d *designer) keepAllowedRules(i int) {
 	}
 }
 
-// translate lets Request.Translate add what it can say in the words of the target.
-func (d *designer) translate(ctx context.Context, query Query) error {
-	hasTranslation := slices.ContainsFunc(d.Known.design().Columns, func(c Column) bool { return c.IsCustom })
-	if d.sameSystem || d.Translate == nil || d.Definition == nil || !d.WithRules() && !hasTranslation {
-		return nil
-	}
-	plain := slices.Clone(d.source.Columns)
-	found, err := d.Translate(ctx, query, d.Request, d.table, &d.source)
-	d.report(found...)
-	for i := range d.source.Columns {
-		c, name := &d.source.Columns[i], d.table.Columns[i].Name
-		if !d.MayRetype(name) {
-			c.Type, c.Collation = "", ""
-		}
-		if !d.With(WithDefaults) || d.traits.DefaultsInCreate && !d.isFresh(name) && d.madeColumn(name).Default == "" {
-			c.Default = plain[i].Default
-		}
-	}
-	return err
-}
-
 // whyUnlike says how column i differs from that of the source, so that an expression of the source may not hold for
 // it; "" if it does not differ.
 func (d *designer) whyUnlike(i int) string {
 	c := d.table.Columns[i]
 	switch {
-	case c.IsOverridden, d.sameSystem && !c.IsGiven:
-		return fmt.Sprintf("column %q has another type in the target", c.Name)
-	case !d.sameSystem:
+	case !d.sameSystem: // the translation has looked at it
 		return ""
+	case c.IsOverridden, !c.IsGiven:
+		return fmt.Sprintf("column %q has another type in the target", c.Name)
 	case c.Name != c.Source.Name:
 		return fmt.Sprintf("column %q has another name in the target", c.Source.Name)
 	case c.Collation == "" && (d.Definition.Columns[i].Collation != "" || d.omits("collation of column "+c.Source.Name)):

@@ -63,6 +63,8 @@ type Column struct {
 	Generated *plugins.Generated `json:"generated,omitempty"`
 	// IsCustom says that the database defines the type, or that it is translated. Later runs keep it so.
 	IsCustom bool `json:"custom,omitempty"`
+	// Enum has the members of a translated enum.
+	Enum []string `json:"enum,omitempty"`
 	// BaseType is the type on which a domain is based.
 	BaseType string `json:"base_type,omitempty"`
 	// Attributes are further words of the source for an exact table.

@@ -138,7 +138,7 @@ func (m *Mapper) planTable(ctx context.Context, source []plugins.Column, listed 
 	request := sqlddl.Request{Settings: m.Config.Settings, Name: m.Target, Columns: source, Definition: m.Setup.Definition,
 		Listed: listed, KeepsNames: m.Config.Names == sqlddl.NamesKeep, ManyTables: m.Setup.Table != "", NeedsKey: m.Config.Writes() != Insert || m.Config.Syncs(), UpdateKey: m.Config.updateKey,
 		IsNew: isMissing, Known: known, CanRebuild: m.canRebuild(), Rebuild: m.Setup.Migration.Rebuild,
-		KeepsOldRows: m.keepsOldRows(isMissing), MissesDeletes: m.Config.Sync.HasColumn()}
+		KeepsOldRows: m.keepsOldRows(isMissing), MissesDeletes: m.Config.Sync.HasColumn(), IsUTC: m.Setup.Zone.String() == "UTC"}
 	design, found, err := sqlddl.Design(ctx, cr.conn.Query, cr.dialect, request)
 	if err != nil || sqlddl.Failed(found) {
 		return expectedTable{}, found, m.System.WrapError("design table "+m.Target.String(), err)
@@ -158,6 +158,9 @@ func (m *Mapper) planTable(ctx context.Context, source []plugins.Column, listed 
 		t.Table, more, err = cr.planCreation(ctx, p, place)
 	} else {
 		t.Table, more, err = cr.planChanges(ctx, p, made)
+	}
+	if err == nil {
+		err = cr.planTypes(ctx, p)
 	}
 	if err == nil && !isMissing && p.Known == nil {
 		found = m.noteForeignTable() // the others concern a table that weft would create

@@ -122,6 +122,9 @@ func (cr creator) createTable(ctx context.Context, p *tablePlan) error {
 			return cr.createIfMissing(ctx, p)
 		}
 		isFirst = false
+		if err := cr.createTypes(ctx, p.Design); err != nil {
+			return err
+		}
 		early := cr.earlyIndexes(p.Design)
 		err := cr.createdList().setAfter(ctx, cr.createStatements(p.Design, early), p.Made)
 		p.hasIndexes = err == nil && len(early) == len(p.Design.Indexes)
@@ -141,6 +144,9 @@ func (cr creator) createIfMissing(ctx context.Context, p *tablePlan) error {
 		}
 		return err
 	})
+	if err == nil {
+		err = cr.createTypes(ctx, p.Design)
+	}
 	if err != nil {
 		return err
 	}

@@ -58,7 +58,12 @@ func (w *Writer) changeTable(ctx context.Context, p *tablePlan) error {
 	}); err != nil {
 		return err
 	}
-	return w.ddlError("change table "+w.Target.String(), cr.repeatAfterConflict(ctx, func() error { return w.loosenTable(ctx, cr, p) }))
+	return w.ddlError("change table "+w.Target.String(), cr.repeatAfterConflict(ctx, func() error {
+		if err := cr.createTypes(ctx, p.Design); err != nil {
+			return err
+		}
+		return w.loosenTable(ctx, cr, p)
+	}))
 }
 
 var _ plugins.TableLinker = (*Writer)(nil)

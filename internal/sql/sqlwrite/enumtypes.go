@@ -1,0 +1,38 @@
+package sqlwrite
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+)
+
+// typeStatements returns those that the translated enums of a design still need.
+func (cr creator) typeStatements(ctx context.Context, design *sqlddl.Table) ([]string, error) {
+	creator, ok := cr.dialect.(sqlddl.TypeCreator)
+	if !ok {
+		return nil, nil
+	}
+	return creator.CreateTypes(ctx, cr.conn.Query, design)
+}
+
+// createTypes precedes each step that creates or changes the table. Its schema must exist.
+func (cr creator) createTypes(ctx context.Context, design *sqlddl.Table) error {
+	statements, err := cr.typeStatements(ctx, design)
+	if err != nil {
+		return err
+	}
+	return execEach(ctx, cr.conn, statements)
+}
+
+// planTypes adds the statements of createTypes to those that weft plan shows.
+func (cr creator) planTypes(ctx context.Context, p *tablePlan) error {
+	if p.Made == nil || !p.changesTable() {
+		return nil
+	}
+	statements, err := cr.typeStatements(ctx, p.Design)
+	at := slices.IndexFunc(p.statements, func(statement string) bool { return strings.HasPrefix(statement, "CREATE SCHEMA") })
+	p.statements = slices.Insert(p.statements, at+1, statements...)
+	return cr.System.WrapError("look up the types of table "+cr.Target.String(), err)
+}
