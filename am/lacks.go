@@ -103,6 +103,11 @@ func (m *Master) compareIfDue(ctx context.Context, copies func() []catalogues.Co
 	if ctx.Err() != nil {
 		return nil
 	}
+	if report.IsPartial && c.isDone { // what it could not compare is still missing
+		isUnknown := func(l job.Lack) bool { return l.Kind == job.LackUnknown }
+		report.Lacks = append(report.Lacks[:1], slices.DeleteFunc(slices.Clone(c.Lacks), isUnknown)...)
+		report.Checks = c.Checks
+	}
 	c = comparison{Report: report, ended: time.Now(), took: time.Since(began), isDone: true}
 	return c.Lacks
 }

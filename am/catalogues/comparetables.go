@@ -2,6 +2,7 @@ package catalogues
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -62,22 +63,30 @@ func (p *tablePair) inTarget(column string, columns map[string]bool) string {
 // change their names, so they are compared by their columns. The catalogues do not tell expressions and conditions
 // apart, so those are compared by their names, and then by their number.
 func (p *tablePair) compareKeys(want map[string]string, kinds []inventory.Kind) (lacked []string) {
-	haveCount, wantCount := map[string]int{}, map[string]int{}
+	have, hasSet := map[string]string{}, map[string]bool{}
 	for _, kind := range kinds {
-		for _, set := range columnSets(p.have[kind], strings.ToLower) {
-			haveCount[set]++
-		}
+		maps.Copy(have, columnSets(p.have[kind], strings.ToLower))
 	}
-	for _, set := range want {
-		wantCount[set]++
+	for _, set := range have {
+		hasSet[set] = true
 	}
+	unmatched := map[string][]string{}
 	for name, set := range want {
-		isPlain := set != "" && set[0] != 0
-		switch {
-		case isPlain && haveCount[set] > 0, haveCount[set] >= wantCount[set]:
-		case !isPrimaryKey(name) && p.hasNamed(name, kinds...):
-		default:
-			lacked = append(lacked, name)
+		if isPlain := set != "" && set[0] != 0; isPlain && hasSet[set] {
+			continue
+		}
+		if isPrimaryKey(name) || !p.hasNamed(name, kinds...) {
+			unmatched[set] = append(unmatched[set], name)
+		}
+		maps.DeleteFunc(have, func(other, _ string) bool { return p.isNamed(other, name) })
+	}
+	spare := map[string]int{}
+	for _, set := range have {
+		spare[set]++
+	}
+	for set, names := range unmatched {
+		if spare[set] < len(names) {
+			lacked = append(lacked, names...)
 		}
 	}
 	return lacked
@@ -88,19 +97,21 @@ func isPrimaryKey(name string) bool {
 	return name == "PRIMARY" || name == "primary key" || strings.HasSuffix(name, "_pkey") || strings.HasPrefix(name, "sqlite_autoindex_")
 }
 
-// hasNamed reports whether the target has an object with a name of the source. weft may have put the name of the table
-// before it and a suffix after it, or a hash after it.
+// hasNamed reports whether the target has an object of some kinds with a name of the source.
 func (p *tablePair) hasNamed(name string, kinds ...inventory.Kind) bool {
+	return slices.ContainsFunc(kinds, func(kind inventory.Kind) bool {
+		return slices.ContainsFunc(p.have[kind], func(o inventory.Object) bool { return p.isNamed(o.Name, name) })
+	})
+}
+
+// isNamed reports whether a name in the target stands for one of the source. weft may have put the name of the table
+// before that and a suffix after it, or a hash after it.
+func (p *tablePair) isNamed(inTarget, inSource string) bool {
 	const hashLength = 8
-	name = strings.ToLower(name)
-	for other := range p.have.names(kinds...) {
-		hash, isHashed := strings.CutPrefix(other, name+"_")
-		suffix, isPrefixed := strings.CutPrefix(other, strings.ToLower(p.target.Name)+"_"+name+"_")
-		if other == name || isPrefixed && !strings.Contains(suffix, "_") || isHashed && len(hash) == hashLength && strings.Trim(hash, "0123456789abcdef") == "" {
-			return true
-		}
-	}
-	return false
+	inTarget, inSource = strings.ToLower(inTarget), strings.ToLower(inSource)
+	hash, isHashed := strings.CutPrefix(inTarget, inSource+"_")
+	suffix, isPrefixed := strings.CutPrefix(inTarget, strings.ToLower(p.target.Name)+"_"+inSource+"_")
+	return inTarget == inSource || isPrefixed && !strings.Contains(suffix, "_") || isHashed && len(hash) == hashLength && strings.Trim(hash, "0123456789abcdef") == ""
 }
 
 // columnSets returns one text for the columns of each key, by the name of the key. That of a key with an expression or

@@ -14,6 +14,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/sql/sqltranslate"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -46,6 +48,8 @@ type Report struct {
 	Lacks []job.Lack
 	// Checks names the checks of the source that the target has.
 	Checks []string
+	// IsPartial says that a catalogue could not be read.
+	IsPartial bool
 }
 
 // Compare compares the catalogues of source and target, if the job is a copy from a database. It never fails: the list
@@ -62,7 +66,7 @@ func Compare(ctx context.Context, o Options, copies []Copy) Report {
 		}
 	}
 	slices.Sort(c.checks)
-	return Report{Lacks: lacks, Checks: slices.Compact(c.checks)}
+	return Report{Lacks: lacks, Checks: slices.Compact(c.checks), IsPartial: c.isPartial}
 }
 
 // withTimeout applies timeout.call.
@@ -79,11 +83,13 @@ func compareAll(ctx context.Context, o Options, copies []Copy) *comparison {
 	if !o.Spec.IsCopy() || o.Spec.ReadsHistory(o.Registry) {
 		return c
 	}
+	c.asksForSchema = len(copies) > 0 && o.asksForSchema(copies[0].Spec)
 	err := c.compare(ctx, copies)
 	if err == nil {
 		err = c.compareObjects(ctx, copies)
 	}
 	if err != nil {
+		c.isPartial = true
 		c.lackUnknown("a catalogue cannot be read: " + err.Error())
 	}
 	order := func(a, b missing) int {
@@ -92,6 +98,18 @@ func compareAll(ctx context.Context, o Options, copies []Copy) *comparison {
 	slices.SortStableFunc(c.missing, order)
 	c.missing = slices.CompactFunc(c.missing, func(a, b missing) bool { return order(a, b) == 0 })
 	return c
+}
+
+// asksForSchema reports whether the writer of a table has createWith schema.
+func (o Options) asksForSchema(one *job.Spec) bool {
+	config, err := one.WriterConfig(o.Registry)
+	settings, ok := config.(interface{ With(part string) bool })
+	return err == nil && ok && settings.With(sqlddl.WithSchema)
+}
+
+// mayTranslate reports whether the job would get translations if it asked for them.
+func (c *comparison) mayTranslate() bool {
+	return !c.asksForSchema && sqltranslate.Translates(c.Spec.Reader.Plugin, c.Spec.Writer.Plugin)
 }
 
 // rankOf puts the further kinds of schemacopy last.
@@ -105,11 +123,12 @@ func rankOf(kind inventory.Kind) int {
 // comparison is the state of Compare and Missing.
 type comparison struct {
 	Options
-	sources, targets shelf
-	schemas          map[string]*copiedSchema // of the source
-	unasked          map[inventory.Kind]string
-	missing          []missing
-	checks           []string
+	sources, targets         shelf
+	schemas                  map[string]*copiedSchema // of the source
+	unasked                  map[inventory.Kind]string
+	missing                  []missing
+	checks                   []string
+	asksForSchema, isPartial bool
 }
 
 // missing is an object of the source that the target has not.
@@ -172,6 +191,9 @@ func (c *comparison) hint(kind inventory.Kind) string {
 	}
 	if part := c.unasked[kind]; part != "" {
 		return fmt.Sprintf("--with %s asks for them in the tables that weft creates; in a job, createWith", part)
+	}
+	if c.mayTranslate() && (kind == inventory.Checks || kind == inventory.Enums) {
+		return "--with schema translates the simple ones; in a job, createWith"
 	}
 	return ""
 }

@@ -10,8 +10,6 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
-	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
-	"github.com/weft-hadoop/weft/internal/sql/sqltranslate"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -52,10 +50,6 @@ func findMissing(ctx context.Context, o Options, tables []job.Table, limit time.
 		return nil
 	}
 	e := &explainer{comparison: c, definitions: map[string]*schema{}, hidden: hiddenNames(copies), findings: map[*tablePair][]plugins.Finding{}, limit: limit}
-	if config, err := copies[0].Spec.WriterConfig(o.Registry); err == nil {
-		settings, ok := config.(interface{ With(part string) bool })
-		e.asksForSchema = ok && settings.With(sqlddl.WithSchema)
-	}
 	c.markSuspended(ctx, copies)
 	for i := range c.missing {
 		m := &c.missing[i]
@@ -90,7 +84,6 @@ func Summary(items []Item) (list []job.Lack) {
 // explainer finds the reasons and the SQL of missing objects.
 type explainer struct {
 	*comparison
-	asksForSchema bool
 	// definitions has each schema of the source that was needed; nil for one that could not be read.
 	definitions map[string]*schema
 	// hidden has the columns that the job masks or drops in any table, in lower case.
@@ -217,7 +210,7 @@ func (e *explainer) reasonOf(ctx context.Context, m *missing) string {
 		return betweenSystems[m.kind]
 	case !e.asksForSchema && source == target && (source == "mysql" || source == "postgresql"):
 		return "the job does not ask for it: --with schema does"
-	case !e.asksForSchema && sqltranslate.Translates(source, target) && m.kind != inventory.ForeignKeys:
+	case e.mayTranslate() && m.kind != inventory.ForeignKeys:
 		return "the job does not ask for translations: --with schema translates it if its meaning is certain"
 	}
 	if why := e.refusalOf(ctx, m); why != "" {

@@ -60,7 +60,7 @@ func definitionsOf(word, table, name, sql string) []inventory.Object {
 
 // partsOfTable returns a table, and a statement that adds each of its parts.
 func partsOfTable(table, sql string) []inventory.Object {
-	body, options := clause{sql, slices.Collect(shownSyntax.Scan(sql))}.group()
+	body, options := scanShown(sql).group()
 	if _, secret := options.cut("CONNECTION", "COMMENT", "`OPTION_LIST`"); len(secret.tokens) > 0 && !strings.HasPrefix(options.text(), "ENGINE=InnoDB") {
 		sql = sql[:secret.tokens[0].Offset] // engines for remote tables keep passwords there
 	}

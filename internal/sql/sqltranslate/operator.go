@@ -30,7 +30,7 @@ func (p *parser) comparable(list ...value) (_ []value, all value) {
 	switch {
 	case all.isFolded:
 		refuse("the systems differ in the case of some letters")
-	case all.class == uuid && !p.toMySQL(), all.class == enum && !p.toMySQL() && hasDistinctMembers(all):
+	case all.class == enum && !p.toMySQL() && hasDistinctMembers(all):
 	case all.equality == padded, all.equality == caseless && len(list) == 2 && slices.ContainsFunc(list, isEmpty):
 		for i, v := range list {
 			list[i] = trimmed(v)
@@ -38,6 +38,9 @@ func (p *parser) comparable(list ...value) (_ []value, all value) {
 	case all.equality == exact, all.equality == adopted && p.toMySQL():
 	default:
 		refuseCollation(all)
+	}
+	if slices.ContainsFunc(list[1:], func(v value) bool { return v.constant == nil }) {
+		list[0].column = nil // the collation of a column does not win over that of another one
 	}
 	list[0].sql = p.exactly(list[0])
 	return list, all

@@ -224,6 +224,12 @@ func (p *parser) unary() value {
 	for p.take("::") {
 		v = p.cast(v, p.typeName())
 	}
+	if !p.toMySQL() && p.take("collate") {
+		v = p.text(v)
+		if v.equality = equalityOfMySQL(p.next().Text); v.equality > padded {
+			refuseCollation(v)
+		}
+	}
 	return v
 }
 

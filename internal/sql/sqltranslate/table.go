@@ -178,6 +178,10 @@ func (t *Table) equalityOf(i int) equality {
 		subject := "collation of column " + t.Columns[i].Source.Name + ":"
 		return pick(slices.ContainsFunc(t.Source.Omitted, func(line string) bool { return strings.HasPrefix(line, subject) }), loose, exact)
 	}
+	return equalityOfMySQL(collation)
+}
+
+func equalityOfMySQL(collation string) equality {
 	switch charset, rules, _ := strings.Cut(collation, "_"); {
 	case !strings.HasPrefix(charset, "utf8") && charset != "ascii":
 	case rules == "0900_bin", rules == "nopad_bin":

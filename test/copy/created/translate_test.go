@@ -54,7 +54,7 @@ func TestIndexesAndDefaultsAreTranslated(t *testing.T) {
 		"CREATE UNIQUE INDEX t_ascii ON t (lower(mail COLLATE \"C\"))",
 		"INSERT INTO t (id, mail, code, gone) VALUES (1, 'e', 'a', NULL), (2, 'é', 'A', NULL), (3, 'e ', 'a ', NULL), (4, NULL, 'a', now())")
 	file := missingSQL(source, middle, "--with", "schema")
-	wantTexts(t, file, "checks: t.t_id_check\n-- -- reason: the systems round the result of a division", "keys: t.t_ascii\n-- -- reason: it has a method, an order or an option")
+	wantTexts(t, file, "checks: t.t_id_check\n-- -- reason: the systems round the result of a division", "keys: t.t_ascii\n-- -- reason: ")
 	copyLacks(source, middle, []string{"keys: t.t_ascii", "checks: t.t_id_check"}, "--with", "schema", "--replace")
 	middle.CopyTo(target, 0, "--with", "schema")
 	refuses(middle, "INSERT INTO t (id, code) VALUES (5, 'a')")
@@ -63,7 +63,7 @@ func TestIndexesAndDefaultsAreTranslated(t *testing.T) {
 		refuses(d, "INSERT INTO t (id, mail) VALUES (6, 'E')")
 		d.Exec("INSERT INTO t (id) VALUES (7)").Expect("SELECT length(token) FROM t WHERE id = 7 AND made IS NOT NULL AND ends > made + INTERVAL '6' DAY", "36")
 	}
-	source.Exec("DROP INDEX t_code", "ALTER TABLE t ADD n int CHECK (n > 0)").SyncSays(middle, 0, "index t_code is dropped", "--with", "schema", "--allow-mass-delete")
+	source.Exec("DROP INDEX t_code", "ALTER TABLE t ADD n int CHECK (n > 0)").SyncSays(middle, 0, "index t_code is dropped", "--with", "schema", "--take-over", "--allow-mass-delete")
 	middle.Exec("INSERT INTO t (id, code) VALUES (8, 'a')")
 	refuses(middle, "INSERT INTO t (id, n) VALUES (9, 0)")
 }

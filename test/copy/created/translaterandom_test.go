@@ -59,7 +59,7 @@ var grammar = map[string][]string{
 		"length(<T>)", "char_length(<T>)", "octet_length(<T>)", "coalesce(<N>, <N>)", "nullif(<N>, 1)", "CASE WHEN <C> THEN <N> END", "CASE i WHEN 1 THEN <N> ELSE <N> END",
 		"M:o", "M:(<C>)", "M:if(<C>, <N>, <N>)", "P:(<C>)::int", "P:num_nonnulls(i, v, d)", "P:(<N>)::int"},
 	"T": {"v", "x", "g", "c", "x", "c", "'a'", "'A'", "'a '", "'a''b'", "'á'", "trim(<T>)", "ltrim(<T>)", "rtrim(<T>)", "lower(<T>)", "coalesce(<T>, 'a')",
-		"CASE WHEN <C> THEN <T> ELSE <T> END", "P:m::text"},
+		"CASE WHEN <C> THEN <T> ELSE <T> END", "P:m::text", "M:(v COLLATE utf8mb4_bin)"},
 	"O": {"=", "<>", "<", "<=", ">", ">="},
 }
 
@@ -144,7 +144,7 @@ func judgeChecks(t *testing.T, source, target *dbrig.Database, random *rand.Rand
 	}
 	var plan struct{ Tables []struct{ DDL []string } }
 	out, _ := source.CopyTo(target, 0, "--with", "schema", "--dry-run")
-	if err := json.Unmarshal([]byte(out[strings.Index(out, "{\n"):]), &plan); err != nil {
+	if err := json.Unmarshal([]byte(out[strings.LastIndex("\n"+out, "\n{"):]), &plan); err != nil {
 		t.Fatalf("%v:\n%s", err, out)
 	}
 	if out, _ = source.CopyTo(target, 0, "--with", "schema"); strings.Contains(out, "each run tries to add it again") {
