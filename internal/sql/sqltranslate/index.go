@@ -48,6 +48,9 @@ func (t *Table) Index(index plugins.OtherIndex) (sql string, isWeaker bool, err 
 func (t *Table) readElement(source string, isUnique bool) element {
 	source, isDescending := strings.CutSuffix(source, " DESC")
 	p := t.newParser(source)
+	if isUnique && t.toMySQL() {
+		p.foldsUnder = "utf8mb4_bin" // under newer collations lower() cuts a text whose letters get more bytes, as Ⱥ does
+	}
 	e := element{p.whole(), source, pick(isDescending, " DESC", "")}
 	switch {
 	case e.class == null || e.constant != nil:
@@ -78,7 +81,7 @@ func (t *Table) indexInPostgreSQL(isUnique bool, elements []element) string {
 		parts = append(parts, "("+e.sql+")"+e.order)
 		if isUnique && e.isFolded {
 			p := t.newParser(e.source)
-			p.foldsASCII = true
+			p.foldsUnder = `"C"`
 			further = append(further, "("+p.whole().sql+")")
 		}
 	}

@@ -266,7 +266,7 @@ func (p *parser) trim(name string, arguments []value) value {
 
 func (p *parser) fold(name string, arguments []value) value {
 	v, isLower := p.text(arguments[0]), name[0] == 'l'
-	v.sql = pick(isLower, "lower(", "upper(") + v.sql + pick(p.foldsASCII, ` COLLATE "C")`, ")")
+	v.sql = pick(isLower, "lower(", "upper(") + v.sql + pick(p.foldsUnder == "", "", " COLLATE "+p.foldsUnder) + ")"
 	v.column, v.constant, v.isPadded, v.isFolded = nil, nil, false, true
 	v.hasPlainCase = v.hasPlainCase && (isLower || !p.toMySQL())
 	return v

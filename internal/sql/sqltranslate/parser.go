@@ -12,8 +12,10 @@ import (
 type parser struct {
 	*Table
 	tokens []sqltext.Token
-	// computes says that the expression has arithmetic. foldsASCII lets lower() change only the letters A to Z.
-	computes, foldsASCII bool
+	// computes says that the expression has arithmetic.
+	computes bool
+	// foldsUnder is the collation of the target under which lower() and upper() work; "" for that of their argument.
+	foldsUnder string
 }
 
 var mysqlSyntax = sqltext.Syntax{Quotes: "'\"`", Escapes: func(sql string, start int) bool { return sql[start] == '\'' }, LineComment: func(string) bool { return false }}

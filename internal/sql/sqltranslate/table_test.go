@@ -78,7 +78,7 @@ func TestChecksThatTheTargetCannotBear(t *testing.T) {
 func TestUniqueIndexOnLower(t *testing.T) {
 	index := plugins.OtherIndex{Unique: true, Elements: []string{"lower((v)::text)"}}
 	const refused = "refused: the target would take texts for equal"
-	for locale, wanted := range map[string]string{"c:C.UTF-8": "(((lower(`v`) COLLATE bin)))", "c:C": refused, "c:tr_TR.UTF-8": refused, "i:en_US.UTF-8": refused} {
+	for locale, wanted := range map[string]string{"c:C.UTF-8": "(((lower(`v` COLLATE utf8mb4_bin) COLLATE bin)))", "c:C": refused, "c:tr_TR.UTF-8": refused, "i:en_US.UTF-8": refused} {
 		table := newTable(postgresql, "v varchar")
 		table.Source.Collation = locale
 		got, _, err := table.Index(index)

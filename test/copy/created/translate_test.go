@@ -52,7 +52,7 @@ func TestIndexesAndDefaultsAreTranslated(t *testing.T) {
 		made timestamp DEFAULT (now() AT TIME ZONE 'utc'), ends timestamp DEFAULT now() + interval '7 days', CHECK (id / 2 >= 0))`,
 		"CREATE UNIQUE INDEX t_mail ON t (lower(mail))", "CREATE UNIQUE INDEX t_code ON t (code) WHERE gone IS NULL", "CREATE INDEX t_upper ON t (upper(mail)) WHERE id > 0",
 		"CREATE UNIQUE INDEX t_ascii ON t (lower(mail COLLATE \"C\"))",
-		"INSERT INTO t (id, mail, code, gone) VALUES (1, 'e', 'a', NULL), (2, 'é', 'A', NULL), (3, 'e ', 'a ', NULL), (4, NULL, 'a', now())")
+		"INSERT INTO t (id, mail, code, gone) VALUES (1, 'e', 'a', NULL), (2, 'é', 'A', NULL), (3, 'e ', 'a ', NULL), (4, NULL, 'a', now()), (-1, 'ȺȺa', NULL, NULL), (0, 'ȺȺb', NULL, NULL)")
 	file := missingSQL(source, middle, "--with", "schema")
 	wantTexts(t, file, "checks: t.t_id_check\n-- -- reason: the systems round the result of a division", "keys: t.t_ascii\n-- -- reason: ")
 	copyLacks(source, middle, []string{"keys: t.t_ascii", "checks: t.t_id_check"}, "--with", "schema", "--replace")
