@@ -230,19 +230,28 @@ func alterSQL(t *sqlddl.Table, clauses []string) []string {
 
 // Alter implements sqlddl.Dialect.
 func (d ddl) Alter(t *sqlddl.Table, changes []sqlddl.Change) ([]string, error) {
-	var clauses []string
+	var clauses, defaults []string
 	for _, change := range changes {
 		c := change.New
 		switch {
 		case change.Old != nil && (change.Old.Rest == unknownAttributes || change.Old.Generated != nil && (c.Generated == nil || c.Type != change.Old.Type)):
 			return nil, fmt.Errorf("weft cannot repeat the definition of column %q", c.Name)
+		case change.Old != nil && hasComputedDefault(d.columnSQL(c, "")):
+			defaults = append(defaults, "MODIFY "+d.columnSQL(c, ""))
 		case change.Old != nil:
 			clauses = append(clauses, "MODIFY "+d.columnSQL(c, ""))
 		default:
 			clauses = append(clauses, "ADD "+d.columnSQL(d.withCharset(c), ""))
 		}
 	}
-	return alterSQL(t, clauses), nil
+	return append(alterSQL(t, clauses), alterSQL(t, defaults)...), nil
+}
+
+// hasComputedDefault reports whether the declaration of a column has a default such as (uuid()). A server with a binary
+// log refuses that in a statement that adds any column.
+func hasComputedDefault(declaration string) bool {
+	_, from := scanShown(declaration).cut("DEFAULT")
+	return from.is("DEFAULT", "(")
 }
 
 // withCharset names the character set of a designed column, because an existing table may have another default.

@@ -90,8 +90,8 @@ func (d ddl) createSpare(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Re
 	if err != nil {
 		return nil, err
 	}
-	clauses, indexes := d.reshape(r, old.indexes)
-	if err := sqlwrite.ExecAll(ctx, s, slices.Concat(statements, alterSQL(&spare, clauses))...); err != nil || !spare.IsExact {
+	clauses, defaults, indexes := d.reshape(r, old.indexes)
+	if err := sqlwrite.ExecAll(ctx, s, slices.Concat(statements, alterSQL(&spare, clauses), alterSQL(&spare, defaults))...); err != nil || !spare.IsExact {
 		return indexes, err
 	}
 	adjustments, err := d.Adjust(ctx, s.Query, &sqlddl.Table{}, &spare, true)
@@ -138,7 +138,8 @@ func (t *shownTable) hasNeedlessCounterIndex() bool {
 }
 
 // reshape returns the clauses that give the empty copy its new columns and key, and the indexes that they drop.
-func (d ddl) reshape(r *sqlwrite.Rebuild, indexes []shownIndex) (clauses []string, dropped []shownIndex) {
+// The clauses in defaults need a statement of their own; see hasComputedDefault.
+func (d ddl) reshape(r *sqlwrite.Rebuild, indexes []shownIndex) (clauses, defaults []string, dropped []shownIndex) {
 	key := r.Have.Key
 	if r.ChangesKey {
 		key = r.Design.Key
@@ -159,6 +160,10 @@ func (d ddl) reshape(r *sqlwrite.Rebuild, indexes []shownIndex) (clauses []strin
 			c.Rest = ""
 		}
 		isNumbered[c.Name] = c.Identity != nil
+		if declaration := d.columnSQL(d.withCharset(c), ""); hasComputedDefault(declaration) {
+			defaults = append(defaults, "MODIFY "+declaration)
+			c.Default, c.Rest = "", ""
+		}
 		switch declaration := d.columnSQL(d.withCharset(c), ""); {
 		case change.Old == nil:
 			clauses = append(clauses, "ADD "+declaration)
@@ -189,7 +194,7 @@ func (d ddl) reshape(r *sqlwrite.Rebuild, indexes []shownIndex) (clauses []strin
 			clauses = append(clauses, "ADD KEY "+quote(counterIndex)+" ("+quote(name)+")")
 		}
 	}
-	return clauses, dropped
+	return clauses, defaults, dropped
 }
 
 func isVirtual(c sqlddl.Column) bool { return c.Generated != nil && !c.Generated.IsStored }

@@ -67,3 +67,12 @@ func TestIndexesAndDefaultsAreTranslated(t *testing.T) {
 	middle.Exec("INSERT INTO t (id, code) VALUES (8, 'a')")
 	refuses(middle, "INSERT INTO t (id, n) VALUES (9, 0)")
 }
+
+func TestServerWithABinaryLogTakesNewUUIDs(t *testing.T) {
+	source, target := dbrig.NewPostgres(t), dbrig.NewMySQL(t, dbrig.Shared.LoggedMySQL(t))
+	source.Exec("CREATE TABLE t (id int PRIMARY KEY, n int, a varchar(36) DEFAULT gen_random_uuid())", "INSERT INTO t VALUES (1)").SyncSays(target, 0, "1 inserted", "--with", "schema")
+	source.Exec("ALTER TABLE t ALTER a TYPE varchar(99), ADD b int").SyncSays(target, 0, "altered")
+	source.Exec("ALTER TABLE t ALTER n TYPE date USING NULL, ADD c uuid DEFAULT gen_random_uuid()").SyncSays(target, 0, "rebuilt")
+	target.Expect("SELECT @@log_bin", "1")
+	target.Exec("INSERT INTO t (id) VALUES (2)").Expect("SELECT length(a), length(c) FROM t", "36|36", "36|36")
+}
