@@ -197,7 +197,9 @@ func equalityOfMySQL(collation string) equality {
 // refusal is the panic with which a translation ends early. It never leaves the package.
 type refusal string
 
-func refuse(format string, args ...any) { panic(refusal(fmt.Sprintf(format, args...))) }
+func refuse(format string, args ...any) {
+	panic(refusal(fmt.Sprintf(format, args...))) // catch returns it as an error, so the grammar needs no checks
+}
 
 // catch turns a refusal into an error.
 func catch(err *error) {
@@ -206,7 +208,7 @@ func catch(err *error) {
 	case refusal:
 		*err = errors.New(string(caught))
 	default:
-		panic(caught)
+		panic(caught) // a bug, and no refusal
 	}
 }
 
