@@ -28,6 +28,8 @@ type reversal struct {
 	forward map[int]table
 	// states describes the tables by log in the new database, by their names in the run.
 	states map[string]cdc.TableState
+	// designs has what weft has made of the tables in the new database. It is nil between systems.
+	designs map[sqlconn.Table]string
 }
 
 // planReversal returns nil if it has added a problem to the report. It changes nothing.
@@ -138,6 +140,11 @@ func (c *cutover) reverse(ctx context.Context) error {
 		c.report.Notes = append(c.report.Notes, Finding{Kind: "reverse",
 			Text: wayBack + "the application may have written to the target since the mirror was closed, so the first sync back compares all tables"})
 	}
+	if c.spec.Reader.Plugin == c.spec.Writer.Plugin {
+		if r.designs, err = c.readList(ctx, sqlwrite.CreatedTable); err != nil {
+			return err
+		}
+	}
 	if err := r.handOver(ctx, end, c.proved); err != nil {
 		return err
 	}
@@ -161,6 +168,11 @@ func (r *reversal) handOver(ctx context.Context, end cdc.Position, proved map[sq
 		}
 		return r.withReader(t, func(reader plugins.Reader) error {
 			return r.withWriter(t, func(writer plugins.Writer) error {
+				if made, isOwn := r.designs[forward.target]; isOwn && t.deviation+forward.deviation == "" {
+					if err := sqlWriterOf(writer).AdoptTable(ctx, made); err != nil {
+						return err
+					}
+				}
 				target, _ := tablesync.TargetOf(writer) // each SQL writer is one
 				h.Reader = reader
 				text, err := target.HandoverRecord(ctx, h)

@@ -187,7 +187,7 @@ func (e *env) loadWayBack(cmd *cobra.Command, f *cutoverFlags) (command string, 
 
 // syncCommand returns the command line of a follower with the options that CopyOptions.Reversed sets.
 func syncCommand(o client.CopyOptions) string {
-	words := []string{"weft sync", job.ShellWord(o.Source), job.ShellWord(o.Target), "--by log --every 1s"}
+	words := []string{"weft sync", job.ShellWord(o.Source), job.ShellWord(o.Target), "--by log --with schema --every 1s"}
 	add := func(flag string, values []string) {
 		for _, value := range values {
 			words = append(words, flag, job.ShellWord(value))

@@ -298,14 +298,17 @@ func TestCutoverStartsTheWayBackWithoutACopy(t *testing.T) {
 				m.source.Exec("CREATE TABLE notes (id smallint PRIMARY KEY, note text, at timestamp NULL)") // another system has wider types
 				m.sync(0, "SUCCEEDED")
 				catalogue := definitionsOf(m.source)
-				m.cutOver(0, "/"+m.source.Name+" --by log --every 1s", append(flags, "--reverse")...)
+				m.cutOver(0, "/"+m.source.Name+" --by log --with schema --every 1s", append(flags, "--reverse")...)
 				m.target.Exec("INSERT INTO orders (n) VALUES (8)", "DELETE FROM orders WHERE id = 1")
-				if out := m.Says(0, "SUCCEEDED", "sync", m.target.URL(), m.source.URL(), "--by=log"); strings.Contains(out, "compared") {
+				if out := m.Says(0, "SUCCEEDED", "sync", m.target.URL(), m.source.URL(), "--by=log", "--with=schema"); strings.Contains(out, "compared") {
 					t.Errorf("the sync back has compared:\n%s", out)
 				}
 				m.wantEqualRows() // the old trigger has not fired
 				dbrig.Same(t, "the tables of the old database", catalogue, definitionsOf(m.source))
 
+				if from == to { // the cut-over back would refuse an old table that lacks the index
+					m.target.Exec("CREATE INDEX by_n ON orders (n)")
+				}
 				back := move{m.User, m.target, m.source}
 				back.cutOver(0, "DONE", flags...)
 				entries := m.source.Rows("SELECT count(*) + 1 FROM journal")
@@ -319,5 +322,7 @@ func TestCutoverStartsTheWayBackWithoutACopy(t *testing.T) {
 
 // definitionsOf returns the catalogue of a database without the tables of weft, and without counters.
 func definitionsOf(d *dbrig.Database) []string {
-	return slices.DeleteFunc(d.Catalogue(), func(line string) bool { return strings.Contains(line, "_weft_") || strings.Contains(line, "AUTO_INCREMENT=") })
+	return slices.DeleteFunc(d.Catalogue(), func(line string) bool {
+		return strings.Contains(line, "_weft_") || strings.Contains(line, "AUTO_INCREMENT=")
+	})
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -21,7 +22,7 @@ import (
 const CutoverTable = "_weft_cutover"
 
 // textColumns names the column with the text in each list that has one row for each table.
-var textColumns = map[string]string{SyncedTable: "position", CutoverTable: "mark"}
+var textColumns = map[string]string{SyncedTable: "position", CreatedTable: "mark", CutoverTable: "mark"}
 
 // CutoverDatabase is equal for the writers whose tables one cut-over can take. It is "" unless the job syncs into MySQL,
 // MariaDB or PostgreSQL. It does no I/O.
@@ -71,6 +72,20 @@ func (cr creator) keepsTypes(ctx context.Context) (bool, error) {
 	return record.KeepsTypes, nil
 }
 
+// AdoptTable makes the writer's table one of weft's own, so that it follows each migration. made is the text in CreatedTable
+// of its copy in the same system.
+func (w *Writer) AdoptTable(ctx context.Context, made string) error {
+	var design *sqlddl.Made
+	if err := json.Unmarshal([]byte(made), &design); err != nil {
+		return fmt.Errorf("read the design of table %s: %w", w.Target, err)
+	}
+	cr, err := w.connectCreator(ctx)
+	if err != nil {
+		return err
+	}
+	return w.System.WrapError("write "+CreatedTable, cr.createdList().setAfter(ctx, nil, design))
+}
+
 // namesBySchema groups the names of some tables.
 func namesBySchema(tables []sqlconn.Table) map[string][]string {
 	names := map[string][]string{}
@@ -86,7 +101,7 @@ func (w *Writer) inList(list, schema, statement string) string {
 	return w.beside(sqlconn.Table{Schema: schema}).inOwnTable(list, statement)
 }
 
-// ReadList returns all texts of SyncedTable or CutoverTable in the schemas of some tables, by their tables. It takes no lock.
+// ReadList returns all texts of SyncedTable, CreatedTable or CutoverTable in the schemas of some tables. It takes no lock.
 func (w *Writer) ReadList(ctx context.Context, list string, tables []sqlconn.Table) (map[sqlconn.Table]string, error) {
 	s, err := w.Connect(ctx)
 	if err != nil {
