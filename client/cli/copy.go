@@ -122,7 +122,7 @@ func (f *copyFlags) addJobFlags(cmd *cobra.Command) {
 	flags.StringVar(&f.Format, "format", "", "the `FORMAT` of written files: csv, tsv, jsonl, orc or parquet")
 	flags.BoolVar(&f.SingleFile, "single-file", false, "let a target such as orders.parquet be one file, and not a folder")
 	flags.BoolVar(&f.Nested, "nested", false, "write JSON columns and arrays as nested values in JSON Lines, and not as strings")
-	flags.StringSliceVar(&f.With, "with", nil, "also give created tables these `PARTS`: indexes, defaults, identity, foreignKeys, or all")
+	flags.StringSliceVar(&f.With, "with", nil, "also give created tables these `PARTS`: indexes, defaults, identity, foreignKeys, or all. schema adds views and the like, and grants privileges")
 	flags.StringArrayVar(&f.Types, "type", nil, "the type of created columns, by their name or their source's type, as `NAME=TYPE`: 'tinyint(1)=boolean'")
 	flags.StringVar(&f.Query, "query", "", "copy the result of this `SELECT`, which the source's database runs")
 	flags.StringVar(&f.Where, "where", "", "copy only the rows for which this SQL `CONDITION` is true")
@@ -140,7 +140,7 @@ func (f *copyFlags) addJobFlags(cmd *cobra.Command) {
 	flags.StringVar(&f.Name, "name", "", "the `NAME` of the job, on which incremental positions depend (default: DATABASE-to-PLUGIN)")
 	f.ofJob = flags
 	cmd.Flags().AddFlagSet(flags)
-	for name, values := range map[string][]string{"format": {"csv", "tsv", "jsonl", "orc", "parquet"}, "with": {"all", "indexes", "defaults", "identity", "foreignKeys"}} {
+	for name, values := range map[string][]string{"format": {"csv", "tsv", "jsonl", "orc", "parquet"}, "with": {"all", "schema", "grants", "indexes", "defaults", "identity", "foreignKeys"}} {
 		_ = cmd.RegisterFlagCompletionFunc(name, cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	}
 }

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/internal/transform/knowncolumns"
 	"github.com/weft-hadoop/weft/plugins"
 )
