@@ -55,7 +55,7 @@ func (f *Following) Compared() catalogues.Report { return f.lacks.result.Load().
 // last result.
 func (m *Master) findLacks(ctx context.Context, copies func() []catalogues.Copy) {
 	switch {
-	case !m.o.Spec.IsCopy():
+	case !m.o.Spec.IsCopy(), m.o.Spec.IsOfCutover: // a cut-over compares the catalogs itself
 	case m.o.Following != nil:
 		m.lacks = m.compareIfDue(ctx, copies, func(c *comparison) bool {
 			c.isOutdated = c.isOutdated || !m.feed.HasSameCatalog() || m.mayHaveChangedTables()

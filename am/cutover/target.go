@@ -160,11 +160,14 @@ func (c *cutover) removeOwnTables(ctx context.Context) error {
 	if err := schemacopy.Forget(ctx, c.schemaOptions(), c.list); err != nil {
 		return err
 	}
-	vanished, err := tables.FindVanished(ctx, tables.Options{Spec: c.spec, Run: runName, Registry: c.Registry, Log: c.Log}, c.list)
+	records, err := c.readList(ctx, sqlwrite.SyncedTable)
 	if err != nil {
 		return err
 	}
-	records, err := c.readList(ctx, sqlwrite.SyncedTable)
+	var vanished []tables.Vanished
+	if len(records) > len(c.tables) {
+		vanished, err = tables.FindVanished(ctx, tables.Options{Spec: c.spec, Run: runName, Registry: c.Registry, Log: c.Log}, c.list)
+	}
 	if err != nil {
 		return err
 	}

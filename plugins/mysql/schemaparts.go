@@ -35,11 +35,18 @@ func (f flavor) partQueries() []partQuery {
 		list = append(list, partQuery{"check", "SELECT table_name, constraint_name, check_clause FROM information_schema.check_constraints WHERE constraint_schema = ? " +
 			"AND check_clause <> CONCAT('json_valid(`', constraint_name, '`)')"})
 	case f.enforcesChecks && !f.isMariaDB():
-		list = append(list, partQuery{"check", "SELECT table_name, constraint_name, check_clause, NULLIF(enforced, 'YES') FROM information_schema.table_constraints " +
-			"JOIN information_schema.check_constraints USING (constraint_schema, constraint_name) WHERE constraint_schema = ? AND constraint_type = 'CHECK'"})
+		list = append(list, partQuery{"check", checksOfMySQL})
 	}
 	return list
 }
+
+// checksOfMySQL joins two lists that the server must build first, which DISTINCT and LIMIT enforce. It would otherwise read
+// all constraints for each check.
+const checksOfMySQL = `SELECT table_name, constraint_name, check_clause, NULLIF(enforced, 'YES')
+	FROM (SELECT DISTINCT constraint_schema, table_name, constraint_name, enforced FROM information_schema.table_constraints
+		WHERE constraint_schema = ? AND constraint_type = 'CHECK') owners
+	JOIN (SELECT constraint_schema, constraint_name, check_clause FROM information_schema.check_constraints LIMIT 4294967295) clauses
+	USING (constraint_schema, constraint_name)`
 
 // spelling matches what differs between versions and products in equal parts: quotes, parentheses, display widths, and
 // the character sets of texts. MySQL garbles the characters of an expression that are not ASCII.
