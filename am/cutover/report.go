@@ -119,6 +119,10 @@ func (r *Report) Mask(mask func(string) string) {
 func missingText(items []catalogues.Item) string {
 	var kinds []string
 	for _, lack := range catalogues.Summary(items) {
+		if lack.Kind == job.LackUnknown {
+			kinds = append(kinds, "objects that weft cannot see, because "+lack.Some())
+			continue
+		}
 		kinds = append(kinds, lack.Kind+": "+lack.Some())
 	}
 	return strings.Join(kinds, "; ")

@@ -47,20 +47,58 @@ func (c *cutover) planReversal(ctx context.Context) (*reversal, error) {
 			return nil, c.refuseReverse(err)
 		}
 	}
-	var unlogged, remedies []string
-	for i, t := range back.tables {
-		state, isByLog := r.states[t.spec.TableName()]
-		if _, isPaired := r.forward[i]; isPaired && isByLog && state.Unlogged != "" && state.Remedy != "" {
-			unlogged, remedies = append(unlogged, t.name), append(remedies, state.Remedy)
-		}
+	c.noteUnlogged(r)
+	if err := c.refuseOldTables(ctx, r); err != nil {
+		return nil, err
 	}
-	c.report.note("reverse", unlogged, wayBack+"the log of the target does not cover %s, so each sync back compares them",
-		"run in the target: "+strings.Join(remedies[:min(len(remedies), 3)], "; "))
 	err = back.eachSchema(back.tables, func(writer plugins.Writer, _ []string) error { return sqlWriterOf(writer).CheckSuspendAll(ctx) })
 	if err != nil || len(c.report.Problems) > problems {
 		return nil, c.refuseReverse(err)
 	}
 	return r, nil
+}
+
+// noteUnlogged names the tables that each sync back would compare, with the SQL that ends that. It leaves out those that
+// the log of the source has not covered either. Such a table may become UNLOGGED, which a published one cannot.
+func (c *cutover) noteUnlogged(r *reversal) {
+	var names, remedies []string
+	for i, t := range r.tables {
+		forward, isPaired := r.forward[i]
+		state := r.states[t.spec.TableName()]
+		wasLogged := forward.hasPosition() || c.byLog == nil
+		if isPaired && wasLogged && state.Unlogged != "" && state.Remedy != "" {
+			names, remedies = append(names, t.name), append(remedies, state.Remedy)
+		}
+	}
+	const shown = 20
+	hint := "run in the target: " + strings.Join(slices.Compact(remedies[:min(len(remedies), shown)]), "; ")
+	if len(remedies) > shown {
+		hint += ". The next dry run has the SQL for further tables"
+	}
+	c.report.note("reverse", names, wayBack+"the log of the target does not cover %s, so each sync back compares all rows there", hint)
+}
+
+// refuseOldTables adds a problem for the tables of the old database that no sync can write.
+func (c *cutover) refuseOldTables(ctx context.Context, r *reversal) error {
+	refusals := make([]error, len(r.tables))
+	err := parallel.Each(ctx, handoversAtOnce, r.tables, func(ctx context.Context, i int, t table) error {
+		err := r.withWriter(t, func(writer plugins.Writer) error { return sqlWriterOf(writer).CheckSyncInto(ctx) })
+		if plugins.ReasonOf(err) == plugins.ReasonConfig {
+			refusals[i], err = err, nil
+		}
+		return err
+	})
+	var names []string
+	for i, refusal := range refusals {
+		if refusal != nil {
+			names = append(names, r.tables[i].name)
+		}
+	}
+	if names != nil {
+		c.report.refuse("reverse", names, wayBack+"no sync can write %s of the old database: "+strings.ReplaceAll(cmp.Or(refusals...).Error(), "%", "%%"),
+			"cut over without --reverse. Then detach the child tables in the old database with ALTER TABLE ... NO INHERIT, and repeat the command with --reverse")
+	}
+	return err
 }
 
 // refuseReverse adds a lasting error to the problems, and returns any other.

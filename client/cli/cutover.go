@@ -139,7 +139,7 @@ func (e *env) cutOver(cmd *cobra.Command, f *cutoverFlags, list []string) error 
 	if err != nil {
 		return interrupted(cmd.Context(), err)
 	}
-	if f.missingSQL != "" {
+	if isChecked := len(report.Missing) > 0 || report.ExitCode == 0; f.missingSQL != "" && isChecked { // another problem may have come first
 		e.saveMissingItems(f.missingSQL, report.Missing)
 	}
 	return exitWith(report.ExitCode, e.print("result", report, func() string { return cutoverText(report, back) }))
@@ -187,7 +187,7 @@ func (e *env) loadWayBack(cmd *cobra.Command, f *cutoverFlags) (command string, 
 
 // syncCommand returns the command line of a follower with the options that CopyOptions.Reversed sets.
 func syncCommand(o client.CopyOptions) string {
-	words := []string{"weft sync", job.ShellWord(o.Source), job.ShellWord(o.Target), "--by log --with schema --every 1s"}
+	words := []string{"weft sync", job.ShellWord(o.Source), job.ShellWord(o.Target), "--by log --with", strings.Join(o.With, ","), "--every 1s"}
 	add := func(flag string, values []string) {
 		for _, value := range values {
 			words = append(words, flag, job.ShellWord(value))

@@ -349,7 +349,7 @@ type apiCopyInput struct {
 	Every           string            `json:"every" doc:"The interval at which the run repeats a sync or an incremental copy."`
 	Partition       []string          `json:"partition" doc:"Partition keys of Hive: dt=2026-03-01, or a column."`
 	Format          string            `json:"format" doc:"The format of written files."`
-	With            []string          `json:"with" doc:"What created tables also get: indexes, defaults, identity, foreignKeys, or all."`
+	With            []string          `json:"with" doc:"What created tables also get: indexes, defaults, identity, foreignKeys, or all. schema adds views and the like, and grants privileges."`
 	SingleFile      bool              `json:"single_file" doc:"Write one Parquet file in place of a folder."`
 	Nested          bool              `json:"nested" doc:"Write JSON columns and arrays as nested values in JSON Lines."`
 	Types           []string          `json:"types" doc:"The types of created columns, each as COLUMN=TYPE or SOURCETYPE=TYPE."`

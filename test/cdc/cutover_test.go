@@ -320,6 +320,27 @@ func TestCutoverStartsTheWayBackWithoutACopy(t *testing.T) {
 	}
 }
 
+func TestWayBackIntoTablesThatInheritIsRefusedUntilTheyDoNot(t *testing.T) {
+	source := dbrig.NewLoggedPostgres(t).Exec("CREATE TABLE parent (id int PRIMARY KEY); CREATE TABLE child (PRIMARY KEY (id)) INHERITS (parent)",
+		"INSERT INTO child VALUES (1)")
+	m := move{dbrig.NewUser(t, nil), source, dbrig.NewLoggedPostgres(t)}
+	m.sync(0, "SUCCEEDED")
+	m.cutOver(4, "no sync can write table parent", "--reverse")
+	m.cutOver(0, "DONE")
+	source.Exec("ALTER TABLE child NO INHERIT parent")
+	m.target.Exec("INSERT INTO parent VALUES (2); INSERT INTO child VALUES (3)")
+	m.cutOver(0, "way back", "--reverse")
+	move{m.User, m.target, source}.cutOver(0, "DONE")
+	m.target.Equals(source, "SELECT id, tableoid::regclass FROM parent ORDER BY id")
+}
+
+func TestWayBackLeavesAnUnloggedTableUnpublished(t *testing.T) {
+	target := dbrig.PostgresOn(t, dbrig.Shared.LoggedPostgres(t)).Exec("CREATE PUBLICATION weft")
+	m := newMove(t, dbrig.NewLoggedPostgres(t).Exec("CREATE UNLOGGED TABLE cache (id int PRIMARY KEY)"), target)
+	m.sync(0, "SUCCEEDED")
+	m.cutOver(0, "does not cover tables journal, orders, so", "--reverse", "--dry-run")
+}
+
 // definitionsOf returns the catalogue of a database without the tables of weft, and without counters.
 func definitionsOf(d *dbrig.Database) []string {
 	return slices.DeleteFunc(d.Catalogue(), func(line string) bool {

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -70,6 +70,19 @@ func (cr creator) keepsTypes(ctx context.Context) (bool, error) {
 	var record rowsync.KeptTypes
 	_ = json.Unmarshal([]byte(text), &record) // a missing or damaged record keeps none
 	return record.KeepsTypes, nil
+}
+
+// CheckSyncInto returns the error with which each sync would refuse the writer's table, such as one for a parent of inheritance.
+func (w *Writer) CheckSyncInto(ctx context.Context) error {
+	refuse := w.System.Merger.Refuse
+	if refuse == nil {
+		return nil
+	}
+	s, err := w.Connect(ctx)
+	if err != nil {
+		return err
+	}
+	return refuse(ctx, s, w.Target)
 }
 
 // AdoptTable makes the writer's table one of weft's own, so that it follows each migration. made is the text in CreatedTable
