@@ -144,7 +144,16 @@ func (c *cutover) checkReverse(ctx context.Context) error {
 	if c.Reverse == nil || slices.ContainsFunc(c.tables, func(t table) bool { return !t.stored.HasRecord }) {
 		return nil
 	}
-	_, err := c.planReversal(ctx)
+	var err error
+	c.back, err = c.planReversal(ctx)
+	return err
+}
+
+// notePosition takes the end of the log in the new database. It precedes the events, which may write as soon as they exist.
+func (c *cutover) notePosition(ctx context.Context) (err error) {
+	if c.back != nil && c.back.byLog != nil {
+		c.backFrom, err = c.back.byLog.End(ctx)
+	}
 	return err
 }
 
@@ -169,12 +178,7 @@ func (c *cutover) reverse(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var end cdc.Position
-	if isInTime := c.last != nil; isInTime && r.byLog != nil {
-		if end, err = r.byLog.End(ctx); err != nil {
-			return err
-		}
-	} else if r.byLog != nil {
+	if c.backFrom == "" && r.byLog != nil {
 		c.report.Notes = append(c.report.Notes, Finding{Kind: "reverse",
 			Text: wayBack + "the application may have written to the target since the mirror was closed, so the first sync back compares all tables"})
 	}
@@ -183,7 +187,7 @@ func (c *cutover) reverse(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := r.handOver(ctx, end, c.proved); err != nil {
+	if err := r.handOver(ctx, c.backFrom, c.proved); err != nil {
 		return err
 	}
 	c.report.IsReversed = true

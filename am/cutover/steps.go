@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // Options describe a cut-over.
@@ -56,6 +57,9 @@ type cutover struct {
 	// last is the result of the last sync of this command; nil before the first. It has run between the two times.
 	last                 *job.Result
 	lastBegan, lastEnded time.Time
+	// back is the checked way back, and backFrom the position at which it begins. Both are zero in a continued cut-over.
+	back     *reversal
+	backFrom cdc.Position
 }
 
 // errProblems ends the steps when the report has problems.
@@ -106,7 +110,7 @@ func (c *cutover) run(ctx context.Context) (err error) {
 		return c.untilProblem(ctx, c.checkMirror, c.checkSlot, c.catchUp, c.prove, c.checkTarget, c.checkCounters)
 	}
 	return c.untilProblem(ctx, c.checkMirror, c.checkSlot, c.checkOpenWrites, c.catchUp, c.checkBoth, c.proveAndCheck, c.compareUnlogged,
-		c.close, c.finish, c.reverse, c.cleanUp)
+		c.close, c.notePosition, c.finish, c.reverse, c.cleanUp)
 }
 
 type step = func(context.Context) error
