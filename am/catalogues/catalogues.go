@@ -142,10 +142,12 @@ type schema struct {
 	folded map[string]contents // by the name in lower case
 	// parents has the tables from which others inherit.
 	parents map[string]bool
+	// triggers is the cache of hasTrigger.
+	triggers map[string]bool
 }
 
 func newSchema() *schema {
-	return &schema{map[string]contents{}, map[string]contents{}, map[string]bool{}}
+	return &schema{tables: map[string]contents{}, folded: map[string]contents{}, parents: map[string]bool{}}
 }
 
 func (s *schema) add(objects []inventory.Object) {
@@ -190,7 +192,12 @@ type shelfKey struct {
 
 // schemaOf returns the schema of a table. Without isWhole it has only that table.
 func (s shelf) schemaOf(ctx context.Context, from side, database, schema, table string, isWhole bool) (*schema, error) {
-	key := shelfKey{database, inventory.Request{Schema: schema}}
+	return s.partOf(ctx, from, inventory.Contents, database, schema, table, isWhole)
+}
+
+// partOf is schemaOf for any part of the catalogue that belongs to tables.
+func (s shelf) partOf(ctx context.Context, from side, part inventory.Part, database, schema, table string, isWhole bool) (*schema, error) {
+	key := shelfKey{database, inventory.Request{Part: part, Schema: schema}}
 	if !isWhole {
 		key.Table = table
 	}

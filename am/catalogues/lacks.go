@@ -40,8 +40,8 @@ func CopiesOf(spec *job.Spec, tables []job.Table) (copies []Copy) {
 
 // worstFirst orders the kinds of a list.
 var worstFirst = []inventory.Kind{inventory.Unknown, inventory.Schemas, inventory.Tables, inventory.Columns, inventory.Versioning, inventory.Views, inventory.Triggers,
-	inventory.Routines, inventory.Events, inventory.Policies, inventory.Keys, inventory.ForeignKeys, inventory.Checks, inventory.Generated, inventory.Defaults,
-	inventory.Timestamps, inventory.Enums, inventory.Sequences, inventory.Collations, inventory.Deferred, inventory.Partitions, inventory.Indexes}
+	inventory.Routines, inventory.Events, inventory.Policies, inventory.Keys, inventory.ForeignKeys, inventory.KeyRules, inventory.Checks, inventory.NotNull, inventory.Limits,
+	inventory.Generated, inventory.Defaults, inventory.Timestamps, inventory.Enums, inventory.Sequences, inventory.Collations, inventory.Deferred, inventory.Partitions, inventory.Indexes}
 
 // Report is the result of Compare.
 type Report struct {
@@ -289,7 +289,11 @@ func (c *comparison) compareCopy(ctx context.Context, one Copy, sources []plugin
 			continue
 		}
 		want := source.table(t.Name)
-		lacked := pair.compare(want)
+		rest, err := c.compareRules(ctx, pair, t, want, scope.Database, target)
+		if err != nil {
+			return err
+		}
+		lacked := rest.compare(want)
 		if len(want[inventory.Partitions]) > 0 && len(have[inventory.Partitions]) == 0 && !target.parents[name.Name] {
 			lacked[inventory.Partitions] = []string{""}
 		}

@@ -23,7 +23,7 @@ type Item struct {
 	Reason string `json:"reason,omitempty"`
 	// SQL is the source's own definition. It is empty if the source shows none, or if it may have a hidden value.
 	SQL string `json:"sql,omitempty"`
-	// Ready is SQL in the words of the target, to be run after the cut-over. Most items have none.
+	// Ready is SQL in the words of the target. Most items have none. A trigger must wait until after the cut-over.
 	Ready string `json:"ready_sql,omitempty"`
 	// AtCutover says that weft cutover will add it.
 	AtCutover bool `json:"at_cutover,omitempty"`
@@ -56,7 +56,7 @@ func findMissing(ctx context.Context, o Options, tables []job.Table, limit time.
 		if !m.isExplained {
 			e.explain(ctx, m)
 		}
-		if e.namesHidden(m.SQL) {
+		if e.namesHidden(m.SQL) || isRule(m.kind) && e.namesHidden(m.name+" "+m.Ready) {
 			m.SQL, m.Ready = "", ""
 			m.Reason += ". Its definition names a column that the job hides, so it is left out"
 		}
@@ -108,7 +108,9 @@ func (e *explainer) explain(ctx context.Context, m *missing) {
 		m.Reason = "the target may lack more"
 		return
 	}
-	m.Reason = e.reasonOf(ctx, m)
+	if m.Reason == "" {
+		m.Reason = e.reasonOf(ctx, m)
+	}
 	if m.kind == inventory.Schemas {
 		return
 	}
@@ -143,7 +145,8 @@ func (e *explainer) namesHidden(sql string) bool {
 // definedAs has the kinds whose SQL inventory.Definitions list under another kind.
 var definedAs = map[inventory.Kind]inventory.Kind{inventory.Generated: inventory.Columns, inventory.Defaults: inventory.Columns,
 	inventory.Timestamps: inventory.Columns, inventory.Enums: inventory.Columns, inventory.Collations: inventory.Columns,
-	inventory.Indexes: inventory.Keys, inventory.ForeignKeys: inventory.Keys, inventory.Deferred: inventory.Keys}
+	inventory.Indexes: inventory.Keys, inventory.ForeignKeys: inventory.Keys, inventory.Deferred: inventory.Keys,
+	inventory.NotNull: inventory.Columns, inventory.Limits: inventory.Columns, inventory.KeyRules: inventory.Keys}
 
 // definitionOf returns the source's SQL of an object. A part that has none of its own gets that of its table.
 func (e *explainer) definitionOf(ctx context.Context, m *missing) string {

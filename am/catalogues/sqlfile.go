@@ -5,6 +5,8 @@ import (
 	"hash/crc32"
 	"strings"
 	"unicode"
+
+	"github.com/weft-hadoop/weft/internal/sql/inventory"
 )
 
 const fileHead = `What the target is missing of its source.
@@ -26,7 +28,11 @@ func SQLFile(items []Item) string {
 			writeStatement(&b, item.SQL)
 			continue
 		}
-		writeComment(&b, remark, strings.TrimSpace("the source has: "+item.SQL)+"\nready for the target, after the cut-over:")
+		when := ", after the cut-over"
+		if isRule(inventory.Kind(item.Kind)) {
+			when = ""
+		}
+		writeComment(&b, remark, strings.TrimSpace("the source has: "+item.SQL)+"\nready for the target"+when+":")
 		writeStatement(&b, item.Ready)
 	}
 	return b.String() + sealOf(b.String())

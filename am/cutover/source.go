@@ -65,7 +65,10 @@ func (c *cutover) checkIdle(ctx context.Context) error {
 	}
 	changed, err := c.changedTables(ctx)
 	c.report.refuse("writes", changed, "the source is still written: %s changed after the last sync", stopWriters)
-	return err
+	if err != nil {
+		return err
+	}
+	return c.checkSequences(ctx)
 }
 
 // checkLateWrites is the last look at the source, after the mirror was closed.
@@ -73,7 +76,10 @@ func (c *cutover) checkLateWrites(ctx context.Context) error {
 	changed, err := c.changedTables(ctx)
 	c.report.refuse("writes", changed, "the target is missing changes: %s changed in the source after the mirror was closed",
 		"stop that writer, and do not start the application on the target. weft sync with --take-over opens the mirror again; then repeat the cut-over")
-	return err
+	if err != nil {
+		return err
+	}
+	return c.checkSequences(ctx)
 }
 
 // changedTables returns the tables that the log has changed after their positions. It adds open writes to the problems.

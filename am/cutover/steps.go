@@ -60,6 +60,8 @@ type cutover struct {
 	// back is the checked way back, and backFrom the position at which it begins. Both are zero in a continued cut-over.
 	back     *reversal
 	backFrom cdc.Position
+	// watched has the free sequences of the source as they were after the last sync; nil before that.
+	watched *sequenceWatch
 }
 
 // errProblems ends the steps when the report has problems.
@@ -225,9 +227,14 @@ func (c *cutover) sync(ctx context.Context) (err error) {
 		return errProblems
 	}
 	if len(c.last.Tables) != len(c.list) || len(c.last.NewTables)+len(c.last.VanishedTables) > 0 {
-		return c.relist(ctx, c.spec)
+		err = c.relist(ctx, c.spec)
+	} else {
+		err = c.readRecords(ctx)
 	}
-	return c.readRecords(ctx)
+	if err != nil || c.OnlyPrepares {
+		return err
+	}
+	return c.watchSequences(ctx)
 }
 
 func mayComeFromOtherRun(r *job.Result) bool {
@@ -343,7 +350,7 @@ func (c *cutover) finish(ctx context.Context) error {
 		return nil
 	}
 	c.Step("adding triggers and events")
-	if err := c.untilProblem(ctx, c.finishSchema, c.checkLateWrites); err != nil {
+	if err := c.untilProblem(ctx, c.watchSequencesAgain, c.finishSchema, c.moveSequences, c.checkLateWrites); err != nil {
 		return err
 	}
 	return c.setState(ctx, stateFinished)

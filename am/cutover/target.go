@@ -88,6 +88,9 @@ func (c *cutover) checkRows(context.Context) error {
 // checkCounters finds the sequences and auto-increments that would give a number twice. Each sync sets them, so a dry run
 // only asks whether the account may read those of the source.
 func (c *cutover) checkCounters(ctx context.Context) error {
+	if err := c.moveSequences(ctx); err != nil {
+		return err
+	}
 	counters, err := c.sourceCounters(ctx)
 	if err != nil {
 		return err
@@ -148,11 +151,18 @@ func (c *cutover) sourceCounters(ctx context.Context) (counters [][]sqlconn.Coun
 func (c *cutover) refuseCounters(f Finding) {
 	if c.accepts(f.Kind) {
 		f.Hint = ""
-		c.report.Notes = append(c.report.Notes, f)
+		c.noteOnce(f)
 		return
 	}
 	f.Hint += ". --accept-missing=counters goes on without them"
 	c.report.Problems = append(c.report.Problems, f)
+}
+
+// noteOnce serves a check that runs before and after the mirror is closed.
+func (c *cutover) noteOnce(f Finding) {
+	if !slices.ContainsFunc(c.report.Notes, func(known Finding) bool { return known.Text == f.Text }) {
+		c.report.Notes = append(c.report.Notes, f)
+	}
 }
 
 // removeOwnTables also forgets the stale tables of the mirror, which no sync will write again.

@@ -19,6 +19,10 @@ func (r *Reader) ListObjects(ctx context.Context, request inventory.Request) ([]
 		return nil, err
 	}
 	list, err := listObjects(ctx, conn.query, request)
+	if err == nil && request.Part == inventory.Rules && request.Table == "" {
+		hidden, err := listHidden(ctx, conn.query, request.Schema)
+		return append(list, hidden...), wrapError("list privileges", err)
+	}
 	if err != nil || request.Part != inventory.Contents {
 		return list, wrapError("list objects", err)
 	}
@@ -58,6 +62,9 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 		return nil, err
 	}
 	server := flavorOf(version)
+	if r.Part == inventory.Rules {
+		return inventory.Collect(ctx, query, ruleQueries(server, from), args...)
+	}
 	checks := "SELECT 'checks', table_name, constraint_name" + of("table_constraints") + " AND constraint_type = 'CHECK'"
 	if server.showsChecksByTable { // it stores the type json as a check
 		checks = "SELECT 'checks', table_name, constraint_name" + from("check_constraints", "constraint_schema", "table_name") +

@@ -15,7 +15,8 @@ import (
 
 // This file lists the objects of databases for package sqlschema.
 
-var schemaSystem = &sqlschema.System{List: listSchemas, Alter: alterObject, Run: runObjectStatements, CurrentSchemaSQL: "SELECT DATABASE()"}
+var schemaSystem = &sqlschema.System{List: listSchemas, Alter: alterObject, Run: runObjectStatements, CurrentSchemaSQL: "SELECT DATABASE()",
+	Sequences: sequenceSystem{}}
 
 var (
 	_ sqlschema.Database    = (*Reader)(nil)

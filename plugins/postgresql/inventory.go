@@ -75,6 +75,9 @@ const withoutJIT = "SELECT set_config('jit', 'off', true) WHERE current_setting(
 func listObjects(ctx context.Context, query inventory.Query, r inventory.Request) ([]inventory.Object, error) {
 	var statement string
 	template := contentsQuery
+	if r.Part == inventory.Rules {
+		template = rulesQuery
+	}
 	if r.Part == inventory.Definitions {
 		hasPartitions, err := sqlconn.FirstValue(query(ctx, "SELECT 1 FROM pg_proc WHERE proname = 'pg_get_partkeydef'"))
 		if err != nil {

@@ -21,7 +21,7 @@ var (
 // schemaSystem copies the objects beside the tables. Definitions and the bodies of functions name their schemas, so a
 // schema keeps its name.
 var schemaSystem = &sqlschema.System{List: listSchema, Version: schemaVersion, IsRespelled: isRespelled, Alter: alterObject, Run: changeSchema,
-	CurrentSchemaSQL: "SELECT current_schema()", KeepsSchemaNames: true, IsTransactional: true}
+	CurrentSchemaSQL: "SELECT current_schema()", KeepsSchemaNames: true, IsTransactional: true, Sequences: sequenceSystem{}}
 
 // SchemaSystem implements sqlwrite.SchemaCopier.
 func (*writerDatabase) SchemaSystem() *sqlschema.System { return schemaSystem }

@@ -50,6 +50,12 @@ const (
 	// partitioned table of MySQL, without a Name.
 	Partitions Kind = "partitions"
 	Indexes    Kind = "indexes"
+	// NotNull is a column that refuses NULL, by itself or by its domain.
+	NotNull Kind = "not-null constraints"
+	// Limits is a column whose type refuses values that its type in another system takes. No catalogue lists it.
+	Limits Kind = "limits of types"
+	// KeyRules is a unique or foreign key with a clause in Detail, such as MatchFull or "ON DELETE CASCADE".
+	KeyRules Kind = "rules of keys"
 	// Unknown says in Name what the catalogue has not shown.
 	Unknown Kind = "unknown"
 )
@@ -60,6 +66,18 @@ const (
 	Apart = "apart"
 	// Current is the schema of the connection.
 	Current = "current"
+)
+
+// The details of KeyRules. A foreign key has OnDelete and OnUpdate only with an action, which follows them.
+const (
+	OnDelete         = "ON DELETE "
+	OnUpdate         = "ON UPDATE "
+	MatchFull        = "MATCH FULL"
+	NullsNotDistinct = "NULLS NOT DISTINCT"
+	// Prefix is followed by a length, a space and a column. The unique key compares only that beginning of the column.
+	Prefix = "prefix "
+	// CountsPerGroup has a column as its Name. MyISAM numbers it anew for each value of the columns before it in a key.
+	CountsPerGroup = "AUTO_INCREMENT per group"
 )
 
 // OwnRows is the plugins.Table.Data of a table that is read without the tables that inherit from it.
@@ -91,6 +109,9 @@ const (
 	// Definitions have the SQL of the Contents in Detail, as far as the system shows it. The kind Columns serves all kinds
 	// that are columns, and Keys serves indexes, foreign keys and deferred constraints too.
 	Definitions
+	// Rules complete the Contents for a move between MySQL and PostgreSQL; no other system knows them. They are NotNull,
+	// KeyRules, the Columns with their types in Detail, and the Checks with their conditions. A source adds what is Unknown.
+	Rules
 )
 
 // Request selects objects. The Schema "" is that of the connection, and the Table "" means all.

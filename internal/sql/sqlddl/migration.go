@@ -37,6 +37,9 @@ func Migrate(d Dialect, r schemachange.Request, have *Table, known, next *Made) 
 	for i, c := range have.Columns {
 		isSerial := next.Design.IsExact && c.Default != ""
 		r.Have.Columns[i].NotNull = c.NotNull && (c.Identity == nil || isSerial) // any other counter keeps it
+		if want, was := next.Design.Column(c.Name), known.design().Column(c.Name); want != nil && want.MayRefuseNull && was != nil && !was.NotNull {
+			r.Have.Columns[i].NotNull = false // only the user can have set it, so it stays
+		}
 	}
 	if known != nil {
 		m.Before = known.withDesign(next, have).withoutSetAside(d.Traits(), have)

@@ -77,6 +77,8 @@ type Column struct {
 	IsOverridden bool `json:"-"`
 	// CoversSource says that a type of exact numbers or JSON holds the source's, although the reader's Kind is wider, as for unsigned.
 	CoversSource bool `json:"-"`
+	// MayRefuseNull says that the source may have a NOT NULL which a translation leaves to the user.
+	MayRefuseNull bool `json:"-"`
 	// Rest is a note of Dialect.Inspect for Dialect.Alter, such as attributes that a change must repeat.
 	Rest string `json:"-"`
 }

@@ -3,6 +3,7 @@ package sqlddl
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltranslate"
@@ -112,6 +113,7 @@ func (d *designer) translateRules() {
 		to := &t.Columns[i]
 		to.Target, to.Collation, to.IsOverridden = d.dialect.Parse(c.Type), c.Collation, c.IsOverridden
 		to.Target.Name, to.Target.SourceType = c.Name, c.Type
+		d.table.Columns[i].MayRefuseNull = d.mayRefuseNull(i)
 	}
 	for i := range d.table.Columns {
 		if translated := t.Default(i); translated != nil {
@@ -131,6 +133,17 @@ func (d *designer) translateRules() {
 			d.translateIndex(index)
 		}
 	}
+}
+
+// mayRefuseNull reports whether a column may have a NOT NULL that its definition leaves out. A domain can have one. So can
+// a date, if the reader turns some dates into NULL.
+func (d *designer) mayRefuseNull(i int) bool {
+	if custom := d.Definition.Columns[i].CustomType; custom != nil && strings.Contains(custom.Definition, "NOT NULL") {
+		return true
+	}
+	kind := d.Columns[i].Kind
+	return kind >= plugins.KindDate && kind <= plugins.KindTimestamp &&
+		slices.ContainsFunc(d.Definition.Omitted, func(text string) bool { return strings.HasPrefix(text, "NOT NULL of") })
 }
 
 func (d *designer) translateIndex(index plugins.OtherIndex) {

@@ -55,6 +55,8 @@ type System struct {
 	IsTransactional bool
 	// Run executes the statements of one change, in one transaction if the server can. It leaves the session as it was.
 	Run func(ctx context.Context, c Conn, statements []string) error
+	// Sequences serves a move between systems, which copies no objects.
+	Sequences Sequences
 }
 
 // Database is a reader or a writer whose objects can be listed.

@@ -1,0 +1,133 @@
+package cutover
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/big"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// This file sets the sequences that the user has created in another system. Within one system schemacopy sets them.
+
+// moveSequences lets each sequence of the target go on where the source's of the same name stands. A dry run only reads
+// them. A job with one table moves no other objects.
+func (c *cutover) moveSequences(ctx context.Context) error {
+	if c.list == nil {
+		return nil
+	}
+	return c.withReader(c.tables[0], func(reader plugins.Reader) error {
+		return c.withDatabase(func(target *sqlwrite.Writer) error {
+			source, ok := plugins.As[sqlschema.Database](reader)
+			if !ok || source.SchemaSystem() == nil || target.SchemaSystem() == nil || source.SchemaSystem() == target.SchemaSystem() {
+				return nil
+			}
+			pairs, err := c.pairSequences(ctx, source, target)
+			var failed, reasons []string
+			for _, pair := range pairs {
+				if failure := pair.move(ctx, source, target, c.IsDryRun); failure != nil {
+					failed, reasons = append(failed, pair.to.Name), append(reasons, pair.to.Name+": "+failure.Error())
+				}
+			}
+			if failed != nil {
+				c.refuseCounters(Finding{Kind: "counters",
+					Text: "weft cannot set these sequences, so the target may give a number twice: " + job.Lack{Count: len(failed), Names: failed}.Some(),
+					Hint: strings.Join(reasons[:min(len(reasons), 3)], "; ") + ". Grant the privilege or alter the sequence, and repeat the command"})
+			}
+			return errors.Join(err, ctx.Err())
+		})
+	})
+}
+
+// sequencePair is a sequence of the source with the one that replaces it.
+type sequencePair struct{ from, to sqlconn.Table }
+
+// pairSequences finds the pairs in the schemas of the tables. The list of what is missing has the other sequences.
+func (m *mirror) pairSequences(ctx context.Context, source, target sqlschema.Database) (pairs []sequencePair, _ error) {
+	for _, both := range m.schemaPairs() {
+		have, err := target.SchemaSystem().Sequences.List(ctx, target.QuerySchema, both[1], false)
+		if err != nil {
+			return nil, err
+		}
+		if len(have) == 0 {
+			continue
+		}
+		want, err := source.SchemaSystem().Sequences.List(ctx, source.QuerySchema, both[0], false)
+		if err != nil {
+			return nil, err
+		}
+		for _, from := range want {
+			at := slices.IndexFunc(have, func(to sqlconn.Table) bool { return to.Name == from.Name })
+			if at < 0 {
+				at = slices.IndexFunc(have, func(to sqlconn.Table) bool { return strings.EqualFold(to.Name, from.Name) })
+			}
+			if at >= 0 {
+				pairs = append(pairs, sequencePair{from, have[at]})
+			}
+		}
+	}
+	return pairs, nil
+}
+
+// schemaPairs returns each schema of the source with the schema that gets its tables.
+func (m *mirror) schemaPairs() (schemas [][2]string) {
+	for _, t := range m.tables {
+		for _, from := range t.sources {
+			if both := [2]string{from.Schema, t.target.Schema}; !slices.Contains(schemas, both) {
+				schemas = append(schemas, both)
+			}
+		}
+	}
+	return schemas
+}
+
+// move also sets a sequence that seems to be far enough, because the state of MariaDB's includes its cache.
+func (p sequencePair) move(ctx context.Context, source sqlschema.Database, target sqlschema.Target, isDryRun bool) error {
+	want, err := readSequence(ctx, source, p.from)
+	if err != nil {
+		return fmt.Errorf("it cannot be read in the source: %w", err)
+	}
+	have, err := readSequence(ctx, target, p.to)
+	switch {
+	case err != nil:
+		return fmt.Errorf("it cannot be read in the target: %w", err)
+	case (have.Step < 0) != (want.Step < 0):
+		return errors.New("it counts in the other direction in the target")
+	case (sqlconn.Counter{Next: have.last, Step: have.Step}).IsBehind(want.Counter):
+		return fmt.Errorf("it ends at %s in the target, but the source has reached %s", have.last, want.Next)
+	case isDryRun:
+		return nil
+	}
+	if err := target.ChangeSchema(ctx, []string{target.SchemaSystem().Sequences.AdvanceSQL(p.to, want.Next)}); err != nil {
+		return fmt.Errorf("the target refuses %s: %w", want.Next, err)
+	}
+	if have, err = readSequence(ctx, target, p.to); err == nil && have.IsBehind(want.Counter) {
+		return fmt.Errorf("it has not reached %s in the target", want.Next)
+	}
+	return err
+}
+
+// sequenceState is the row of sqlschema.Sequences.StateSQL.
+type sequenceState struct {
+	sqlconn.Counter
+	last string
+}
+
+func readSequence(ctx context.Context, database sqlschema.Database, name sqlconn.Table) (state sequenceState, _ error) {
+	row, err := sqlconn.FirstRow(database.QuerySchema(ctx, database.SchemaSystem().Sequences.StateSQL(name)))
+	if err != nil {
+		return state, err
+	}
+	sqlconn.Scan(row, &state.Next, &state.Step, &state.last)
+	if _, isNumber := new(big.Int).SetString(state.Next, 10); !isNumber {
+		return state, errors.New("the server shows no number")
+	}
+	return state, nil
+}

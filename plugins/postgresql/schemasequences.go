@@ -1,0 +1,30 @@
+package postgresql
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+)
+
+// sequenceSystem implements sqlschema.Sequences.
+type sequenceSystem struct{}
+
+func (sequenceSystem) List(ctx context.Context, query sqlschema.Query, schema string, onlyFree bool) ([]sqlconn.Table, error) {
+	const isFree = " AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype IN ('a', 'i', 'e'))"
+	return sqlschema.NamesOf(query(ctx, "SELECT nspname, relname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind = 'S' AND "+
+		pick(schema == "", "pg_table_is_visible(c.oid)", "nspname = "+sqltext.QuoteText(schema))+pick(onlyFree, isFree, "")+" ORDER BY 2"))
+}
+
+func (sequenceSystem) StateSQL(sequence sqlconn.Table) string {
+	name := sequence.Quoted(quotes)
+	return fmt.Sprintf("SELECT last_value::numeric + is_called::int * increment AS upcoming, increment, "+
+		"CASE WHEN increment < 0 THEN minimum_value ELSE maximum_value END FROM %s AS counter, pg_sequence_parameters(%s::regclass) parameters", name, sqltext.QuoteText(name))
+}
+
+func (s sequenceSystem) AdvanceSQL(sequence sqlconn.Table, next string) string {
+	return fmt.Sprintf("SELECT setval(%s, '%s', false) FROM (%s) state WHERE ('%[2]s' - upcoming) * increment > 0",
+		sqltext.QuoteText(sequence.Quoted(quotes)), next, s.StateSQL(sequence))
+}
