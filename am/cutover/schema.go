@@ -4,9 +4,12 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/am/schemacopy"
+	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -16,35 +19,83 @@ func (m *mirror) schemaOptions() schemacopy.Options {
 	return schemacopy.Options{Spec: m.spec, Run: runName, Registry: m.registry, Log: m.log}
 }
 
-// checkSchema finds the objects that the target lacks, and that the cut-over cannot add.
+// checkSchema finds the objects that the target lacks, and that the cut-over cannot add. Within one system it also finds
+// all other differences.
 func (c *cutover) checkSchema(ctx context.Context) error {
 	if c.last == nil && slices.ContainsFunc(c.tables, func(t table) bool { return !t.stored.HasRecord }) {
 		c.report.Notes = append(c.report.Notes, Finding{Kind: "missing", Text: "the schema can be checked only when the target has all tables"})
 		return nil
 	}
+	var differences []schemacopy.Difference
+	var err error
+	var comparing sync.WaitGroup
+	comparing.Go(func() { differences, err = c.findDifferences(ctx) })
 	items := catalogues.Missing(ctx, catalogues.Options(c.schemaOptions()), c.list)
+	if comparing.Wait(); err != nil {
+		return err
+	}
 	c.report.Missing = slices.DeleteFunc(append(c.report.Missing[:0], items...), func(item catalogues.Item) bool { return item.AtCutover })
-	if len(c.report.Missing) == 0 {
-		return ctx.Err()
-	}
-	hint := "create them in the target: --missing-sql FILE writes their definitions, with the reason for each"
+	var first string
 	if c.last == nil && slices.ContainsFunc(c.tables, c.isOfOtherJob) {
-		hint = "a sync with --with schema, or weft cutover --prepare, adds all that weft can. For the rest, " + hint
+		first = "a sync with --with schema, or weft cutover --prepare, adds all that weft can. For the rest, "
 	}
-	c.refuseMissing(c.report.Missing, "the target is missing ", hint)
+	var large, others []catalogues.Item
+	for _, item := range c.report.Missing {
+		if item.Kind == sqlschema.KindLargeObjects {
+			large = append(large, item)
+		} else {
+			others = append(others, item)
+		}
+	}
+	c.refuseMissing(others, "the target is missing ", first+"create them in the target: --missing-sql FILE writes their definitions, with the reason for each")
+	c.refuseItems("missing", large, "weft neither copies nor compares ", largeObjectsHint, "then goes on")
+	c.refuseDifferences(differences, first)
 	return ctx.Err()
 }
 
-// finishSchema brings back the triggers that a sync has suspended, and then creates those that the target lacks.
-func (c *cutover) finishSchema(ctx context.Context) error {
-	err := c.eachSchema(c.tables, func(writer plugins.Writer, _ []string) error {
-		_, err := sqlWriterOf(writer).ResumeTriggers(ctx)
+const largeObjectsHint = "copy them when the writers of the source have stopped: run SELECT lo_unlink(oid) FROM pg_largeobject_metadata in the target, " +
+	"and then pg_dump -a -b -T '*.*' SOURCE | psql TARGET"
+
+// suspendedTriggers returns the triggers, rules and events that are suspended in the target.
+func (m *mirror) suspendedTriggers(ctx context.Context) (all []sqlwrite.Trigger, _ error) {
+	err := m.eachSchema(m.tables, func(writer plugins.Writer, _ []string) error {
+		list, err := sqlWriterOf(writer).SuspendedTriggers(ctx)
+		all = append(all, list...)
 		return err
 	})
+	return all, err
+}
+
+// resumeTriggers brings back all that is suspended in the target, except the outdated ones.
+func (m *mirror) resumeTriggers(ctx context.Context, outdated []sqlwrite.Trigger) error {
+	return m.eachSchema(m.tables, func(writer plugins.Writer, _ []string) error {
+		err := sqlWriterOf(writer).ForgetTriggers(ctx, outdated)
+		if err == nil {
+			_, err = sqlWriterOf(writer).ResumeTriggers(ctx)
+		}
+		return err
+	})
+}
+
+// finishSchema brings back the triggers that a sync has suspended. Then it creates those that the target lacks, and
+// replaces those that the source has changed.
+func (c *cutover) finishSchema(ctx context.Context) error {
+	suspended, err := c.suspendedTriggers(ctx)
 	if err != nil {
 		return err
 	}
+	outdated, err := schemacopy.Adopt(ctx, c.schemaOptions(), c.list, suspended)
+	if err != nil {
+		return err
+	}
+	resumeErr := c.resumeTriggers(ctx, outdated)
+	if resumeErr != nil && plugins.ClassOf(resumeErr) == plugins.Transient {
+		return resumeErr
+	}
 	left, err := schemacopy.Finish(ctx, c.schemaOptions(), c.list)
+	if err == nil && resumeErr != nil { // the old statement of a trigger may name a column that is gone. Now the new one exists
+		err = c.resumeTriggers(ctx, outdated)
+	}
 	var failed []catalogues.Item
 	for _, m := range left {
 		item := catalogues.Item{Kind: m.Plural(), Name: m.Name, Reason: m.Reason, SQL: m.SQL}
@@ -75,6 +126,12 @@ func (c *cutover) accepts(kind string) bool {
 
 // refuseMissing adds a problem for the objects that the user has not accepted, and a note for the others.
 func (c *cutover) refuseMissing(items []catalogues.Item, prefix, hint string) {
+	c.refuseItems("missing", items, prefix, hint, "goes on without them")
+}
+
+// refuseItems adds a problem of a kind for the objects that the user has not accepted, and a note for the others. effect
+// says what accepting them does.
+func (c *cutover) refuseItems(kind string, items []catalogues.Item, prefix, hint, effect string) {
 	var accepted, refused []catalogues.Item
 	words := slices.Clone(c.Accepted)
 	for _, item := range items {
@@ -88,10 +145,10 @@ func (c *cutover) refuseMissing(items []catalogues.Item, prefix, hint string) {
 		}
 	}
 	if accepted != nil {
-		c.report.Notes = append(c.report.Notes, Finding{Kind: "missing", Text: prefix + missingText(accepted)})
+		c.report.Notes = append(c.report.Notes, Finding{Kind: kind, Text: prefix + missingText(accepted)})
 	}
 	if refused != nil {
-		c.report.Problems = append(c.report.Problems, Finding{Kind: "missing", Text: prefix + missingText(refused),
-			Hint: hint + ". --accept-missing=" + strings.Join(words, ",") + " goes on without them"})
+		c.report.Problems = append(c.report.Problems, Finding{Kind: kind, Text: prefix + missingText(refused),
+			Hint: hint + ". --accept-missing=" + strings.Join(words, ",") + " " + effect})
 	}
 }

@@ -30,9 +30,9 @@ func (p *planner) planRemoval(have *object) {
 }
 
 // isLost reports whether weft has made an object from this source, which no longer has it.
-func (p *planner) isLost(have *object) bool {
-	r := p.records[have.ID]
-	return r.IsMade && r.Origin == p.source.Origin && p.source.byID[have.ID] == nil
+func (c *comparison) isLost(have *object) bool {
+	r := c.records[have.ID]
+	return r.IsMade && r.Origin == c.source.Origin && c.source.byID[have.ID] == nil
 }
 
 // usesChangingPart reports whether an object needs a column or another table part that differs from the source's.

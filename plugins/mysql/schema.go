@@ -15,8 +15,8 @@ import (
 
 // This file lists the objects of databases for package sqlschema.
 
-var schemaSystem = &sqlschema.System{List: listSchemas, Alter: alterObject, Run: runObjectStatements, CurrentSchemaSQL: "SELECT DATABASE()",
-	Sequences: sequenceSystem{}}
+var schemaSystem = &sqlschema.System{List: listSchemas, IsRespelled: isRespelled, IDOf: objectID, Alter: alterObject, Run: runObjectStatements,
+	CurrentSchemaSQL: "SELECT DATABASE()", Sequences: sequenceSystem{}}
 
 var (
 	_ sqlschema.Database    = (*Reader)(nil)
@@ -74,9 +74,12 @@ type database struct {
 	routines  [][2]string
 }
 
-func (db *database) id(kind, name string) sqlschema.ID {
-	return sqlschema.ID{Kind: kind, Name: db.target + "." + name}
+// objectID is sqlschema.System.IDOf.
+func objectID(kind, schema, name string) sqlschema.ID {
+	return sqlschema.ID{Kind: kind, Name: schema + "." + name}
 }
+
+func (db *database) id(kind, name string) sqlschema.ID { return objectID(kind, db.target, name) }
 
 func (db *database) quoted(name string) string { return quote(db.target) + "." + quote(name) }
 
@@ -90,7 +93,7 @@ func (db *database) has(name string) bool {
 func listSchemas(ctx context.Context, query sqlschema.Query, r sqlschema.Request) (*sqlschema.Listing, error) {
 	l := &schemaLister{Request: r, query: query}
 	err := withExactTexts(ctx, query, func() error { return l.list(ctx) })
-	return &sqlschema.Listing{Objects: l.objects}, err
+	return &sqlschema.Listing{Objects: l.objects, Product: pick(l.flavor.isMariaDB(), "mariadb", "mysql")}, err
 }
 
 func (l *schemaLister) list(ctx context.Context) error {

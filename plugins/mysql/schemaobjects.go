@@ -112,7 +112,7 @@ func (l *schemaLister) grantToShow(db *database, kind string) string {
 
 // refuseHidden stands for all objects of a kind, if the server shows the account not even their names.
 func (l *schemaLister) refuseHidden(db *database, kind string, due sqlschema.Stage) {
-	l.refuse(db, sqlschema.Object{ID: db.id(kind, "*"), Due: due}, "the account cannot see whether there are any; run "+l.grantToShow(db, kind))
+	l.refuse(db, sqlschema.Object{ID: db.id(kind, sqlschema.AllNames), Due: due}, "the account cannot see whether there are any; run "+l.grantToShow(db, kind))
 }
 
 // needPrivilege returns the need for what only some accounts may create, and lists it if this account may.
@@ -230,6 +230,8 @@ func (l *schemaLister) listEvents(ctx context.Context, db *database) error {
 		o := sqlschema.Object{ID: db.id(kindEvent, names[i]), Due: sqlschema.AtCutover, Needs: []sqlschema.ID{privilege}}
 		err = l.define(ctx, db, o, names[i], func(o *sqlschema.Object, text objectText) {
 			o.Definition = scanObject(o.Definition, text.sqlMode).withoutStatus()
+			_, status := text.cut("ENABLE", "DISABLE")
+			o.IsDisabled = status.is("DISABLE")
 		})
 	}
 	return err

@@ -20,11 +20,13 @@ func (f flavor) partQueries() []partQuery {
 	list := []partQuery{
 		{"column", "SELECT table_name, column_name, IF(data_type = 'json', 'longtext', column_type), IF(data_type = 'json', 'utf8mb4_bin', collation_name), " +
 			"IF(is_nullable = 'NO', 'NOT NULL', ''), NULLIF(column_default, 'NULL'), extra, " + pick(f.showsGeneration, "generation_expression", "''") +
-			", column_comment FROM information_schema.columns" + ofTables},
+			", column_comment FROM information_schema.columns" + ofTables + " ORDER BY 1, ordinal_position"},
 		{"index", "SELECT table_name, index_name, IF(non_unique, '', 'unique'), column_name, IF(index_type = 'SPATIAL', NULL, sub_part), IF(collation = 'D', 'DESC', ''), " +
 			"IF(" + hidden + ", 'invisible', ''), index_comment FROM information_schema.statistics" + ofTables + " ORDER BY 1, 2, seq_in_index"},
 		{"foreign key", "SELECT table_name, constraint_name, referenced_table_name, NULLIF(delete_rule, 'NO ACTION'), NULLIF(update_rule, 'NO ACTION') " +
 			"FROM information_schema.referential_constraints WHERE constraint_schema = ?"},
+		{"foreign key", "SELECT table_name, constraint_name, column_name, referenced_column_name FROM information_schema.key_column_usage" + ofTables +
+			" AND referenced_table_name IS NOT NULL ORDER BY 1, 2, ordinal_position"},
 		{"partition", "SELECT table_name, partition_name, partition_method, partition_expression, partition_description FROM information_schema.partitions" +
 			ofTables + " AND partition_name IS NOT NULL"},
 		{"table setting", "SELECT table_name, 'collation and comment', table_collation, table_comment FROM information_schema.tables" + ofTables},
@@ -32,10 +34,10 @@ func (f flavor) partQueries() []partQuery {
 	}
 	switch {
 	case f.showsChecksByTable: // it stores the type json as a check
-		list = append(list, partQuery{"check", "SELECT table_name, constraint_name, check_clause FROM information_schema.check_constraints WHERE constraint_schema = ? " +
+		list = append(list, partQuery{sqlschema.KindCheck, "SELECT table_name, constraint_name, check_clause FROM information_schema.check_constraints WHERE constraint_schema = ? " +
 			"AND check_clause <> CONCAT('json_valid(`', constraint_name, '`)')"})
 	case f.enforcesChecks && !f.isMariaDB():
-		list = append(list, partQuery{"check", checksOfMySQL})
+		list = append(list, partQuery{sqlschema.KindCheck, checksOfMySQL})
 	}
 	return list
 }
@@ -56,6 +58,37 @@ func withoutSpelling(text string) string {
 	return strings.Join(strings.Fields(spelling().ReplaceAllString(strings.ToLower(text), "$1")), " ")
 }
 
+// synonyms gives one name to the functions and operators that MySQL and MariaDB print differently.
+var synonyms = strings.NewReplacer(" ", "", "lcase", "lower", "ucase", "upper", "octet_length", "length", "character_length", "char_length",
+	"current_timestamp", "now", "substring", "substr")
+
+// isRespelled is sqlschema.System.IsRespelled.
+func isRespelled(have, want sqlschema.Object) bool {
+	plain := func(o sqlschema.Object) string {
+		return synonyms.Replace(strings.ReplaceAll(o.Definition, " mod ", "%"))
+	}
+	return want.Role == sqlschema.TablePart && plain(have) == plain(want)
+}
+
+// newPart returns a part without its definition. row is its first one in a partQuery.
+func (l *schemaLister) newPart(db *database, id sqlschema.ID, row []*string) sqlschema.Object {
+	table, name := sqlconn.Text(row[0]), quote(sqlconn.Text(row[1]))
+	part := sqlschema.Object{ID: id, Role: sqlschema.TablePart, Of: db.id(sqlschema.KindTable, table), Position: len(l.objects)}
+	var clause string
+	switch id.Kind {
+	case "index":
+		clause, part.ActsOnRows = "INDEX "+name, sqlconn.Text(row[2]) == "unique"
+	case "foreign key":
+		clause, part.ActsOnRows = "FOREIGN KEY "+name, true
+	case sqlschema.KindCheck:
+		clause, part.ActsOnRows = "CONSTRAINT "+name, true
+	default:
+		return part
+	}
+	part.Drop = []string{"ALTER TABLE " + db.quoted(table) + " DROP " + clause}
+	return part
+}
+
 func (l *schemaLister) listParts(ctx context.Context, db *database) error {
 	if l.isRelative { // its catalogue has other words
 		return nil
@@ -74,7 +107,7 @@ func (l *schemaLister) listParts(ctx context.Context, db *database) error {
 			id := db.id(q.kind, table+"."+sqlconn.Text(row[1]))
 			if _, isListed := places[id]; !isListed {
 				places[id] = len(l.objects)
-				l.add(db, sqlschema.Object{ID: id, Role: sqlschema.TablePart, Of: db.id(sqlschema.KindTable, table)})
+				l.add(db, l.newPart(db, id, row))
 			}
 			text := &l.objects[places[id]].Definition
 			for _, cell := range row[2:] {

@@ -47,7 +47,10 @@ type schemaRow struct {
 	Definition                   *string
 	Create, Drop, BeforeSetAside string
 	Refusal, Detail, Memo        string
-	HoldsData, IsNotNull         bool
+	HoldsData, ActsOnRows        bool
+	Position                     int
+	// AlterNotNull is set for a column that is NOT NULL. It begins the statements that set and drop that.
+	AlterNotNull string
 	// Of and Needs are addresses.
 	Of            string
 	Needs         []string
@@ -147,6 +150,7 @@ func (l *schemaLister) parse(rows [][]*string) error {
 			if err := json.Unmarshal([]byte(text), row); err != nil {
 				return fmt.Errorf("read the catalogue: %w", err)
 			}
+			row.Name = newKeyword().ReplaceAllString(row.Name, ".$1")
 			l.rows[section] = append(l.rows[section], row)
 		}
 	}
@@ -172,7 +176,7 @@ func (row *schemaRow) object() sqlschema.Object {
 	}
 	o := sqlschema.Object{ID: sqlschema.ID{Kind: row.Kind, Name: row.Name}, Role: roles[row.Role], Due: stages[row.Due], Schema: row.Schema,
 		Definition: *cmp.Or(row.Definition, &row.Create), Needs: row.Prerequisites, Create: statementList(row.Create), Drop: statementList(row.Drop),
-		HoldsData: row.HoldsData, Refusal: row.Refusal, Detail: row.Detail, Memo: row.Memo}
+		HoldsData: row.HoldsData, ActsOnRows: row.ActsOnRows, Position: row.Position, Refusal: row.Refusal, Detail: row.Detail, Memo: row.Memo}
 	if row.Keyword != "" {
 		o.Drop = []string{"DROP " + row.Keyword + " " + row.Name}
 	}
@@ -248,8 +252,9 @@ func (l *schemaLister) addObjects() {
 		o := &l.Objects[i]
 		slices.SortFunc(o.Needs[len(row.Prerequisites):], func(a, b sqlschema.ID) int { return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name)) })
 		o.Needs = slices.Compact(o.Needs)
-		if row.IsNotNull {
-			l.Objects = append(l.Objects, sqlschema.Object{ID: sqlschema.ID{Kind: "NOT NULL constraint", Name: o.Name}, Role: sqlschema.TablePart, Of: o.ID})
+		if row.AlterNotNull != "" {
+			l.Objects = append(l.Objects, sqlschema.Object{ID: sqlschema.ID{Kind: "NOT NULL constraint", Name: o.Name}, Role: sqlschema.TablePart, Of: o.ID,
+				ActsOnRows: true, Create: []string{row.AlterNotNull + "SET NOT NULL"}, Drop: []string{row.AlterNotNull + "DROP NOT NULL"}})
 		}
 	}
 }

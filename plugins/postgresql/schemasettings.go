@@ -9,7 +9,7 @@ import (
 // settingQueries list what a plain ALTER sets. The address is that of the object which has the setting. Most settings
 // are listed only if they differ from the default. Those with a detail are always listed, and alterObject sets them.
 var settingQueries = []string{
-	`SELECT address, json_build_object('name', label || ' of domain ' || name, 'create', prefix || setting, 'drop', prefix || reset)
+	`SELECT address, json_build_object('name', label || ' of domain ' || name, 'actsOnRows', true, 'create', prefix || setting, 'drop', prefix || reset)
 	FROM typ, format('ALTER DOMAIN %s ', name) prefix, LATERAL (VALUES ('DEFAULT', 'SET DEFAULT ' || pg_get_expr(typdefaultbin, 0), 'DROP DEFAULT'),
 		('NOT NULL', CASE WHEN typnotnull THEN 'SET NOT NULL' END, 'DROP NOT NULL')) s (label, setting, reset)
 	WHERE typtype = 'd' AND setting IS NOT NULL`,

@@ -116,6 +116,11 @@ func (d *mysqlDatabase) missing(target *mysqlDatabase, with ...string) []string 
 func (d *mysqlDatabase) finish(target *mysqlDatabase, with ...string) {
 	d.T.Helper()
 	o, list := d.jobTo(target, with)
+	for _, difference := range dbrig.Must(schemacopy.Differences(d.T.Context(), o, list, nil))(d.T) {
+		if difference.Table != "" && difference.Way != schemacopy.Translated {
+			d.T.Errorf("the cut-over would refuse %+v", difference)
+		}
+	}
 	if failed := dbrig.Must(schemacopy.Finish(d.T.Context(), o, list))(d.T); failed != nil {
 		d.T.Errorf("the target still lacks:\n%s", strings.Join(missingLines(failed), "\n"))
 	}

@@ -78,6 +78,9 @@ func (d *postgresDatabase) finish(target *postgresDatabase) {
 		t.Errorf("before the cut-over the target lacks:\n%s", strings.Join(lines, "\n"))
 	}
 	o, list := d.jobTo(target)
+	if differences := dbrig.Must(schemacopy.Differences(t.Context(), o, list, nil))(t); differences != nil {
+		t.Errorf("the cut-over would refuse %+v", differences)
+	}
 	if failed := dbrig.Must(schemacopy.Finish(t.Context(), o, list))(t); failed != nil {
 		t.Errorf("after the cut-over the target lacks:\n%s", strings.Join(missingLines(failed), "\n"))
 	}

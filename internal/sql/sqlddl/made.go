@@ -141,6 +141,28 @@ func (m *Made) withoutSetAside(traits Traits, have *Table) *Made {
 	return &result
 }
 
+// withUnknownParts forgets the form of all defaults, comments, NOT NULL constraints, rules and indexes, so that the run
+// makes them again. A restored table may have older ones under the source's names.
+func (m *Made) withUnknownParts(traits Traits, have *Table) *Made {
+	result := *m
+	result.Design = m.Design.clone()
+	t := result.Design
+	t.Comment = unknown
+	for i := range t.Columns {
+		c := &t.Columns[i]
+		c.Default, c.Comment, c.Attributes, c.NotNull = unknown, unknown, unknown, false
+	}
+	for i, r := range t.Rules {
+		if slices.ContainsFunc(have.Rules, func(stored Rule) bool { return traits.IsNamed(have.Name.Name, stored.Name, r.Name) }) {
+			t.Rules[i].Text = unknown
+		}
+	}
+	for i, index := range t.Indexes {
+		t.Indexes[i] = plugins.Index{Name: index.Name}
+	}
+	return &result
+}
+
 // collationOf returns the wanted collation, unless the stored column certainly has another one.
 func collationOf(stored, wanted Column) string {
 	spell := strings.NewReplacer("utf8mb3_", "utf8_").Replace

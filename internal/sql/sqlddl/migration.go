@@ -43,6 +43,9 @@ func Migrate(d Dialect, r schemachange.Request, have *Table, known, next *Made) 
 	}
 	if known != nil {
 		m.Before = known.withDesign(next, have).withoutSetAside(d.Traits(), have)
+		if r.Rebuild && next.Design.IsExact {
+			m.Before = m.Before.withUnknownParts(d.Traits(), have)
+		}
 		r.Made = m.Before.outline(next.Design, have)
 	}
 	if m.Plan, err = schemachange.Make(r); err != nil || known == nil {

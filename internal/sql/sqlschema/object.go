@@ -19,7 +19,14 @@ const (
 	KindSchema = "schema"
 	KindTable  = "table"
 	KindColumn = "column"
+	// KindCheck is a check of MySQL. Its servers differ in the names that they give and allow.
+	KindCheck = "check"
+	// KindLargeObjects stands for all large objects of PostgreSQL.
+	KindLargeObjects = "large objects"
 )
+
+// AllNames takes the place of the name in an object that stands for all of its kind, because the account cannot list them.
+const AllNames = "*"
 
 // Stage says when an object is created. An object also waits for all that it needs.
 type Stage int
@@ -83,6 +90,12 @@ type Object struct {
 	SetAside []string
 	// HoldsData says that only --prune drops it after the source has lost it.
 	HoldsData bool
+	// ActsOnRows says that it changes or refuses rows. An object that is due at the cut-over need not set it.
+	ActsOnRows bool
+	// IsDisabled is the status of an event, which its Definition leaves out.
+	IsDisabled bool
+	// Position orders the columns of a table.
+	Position int
 	// Refusal says why weft cannot copy it. It is then named as missing, unless the target has the same Definition.
 	Refusal string
 

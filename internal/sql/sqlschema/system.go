@@ -30,6 +30,8 @@ type Listing struct {
 	// Origin tells this database from other sources of the same target, and survives a failover. A run drops only
 	// objects that have come from its own source.
 	Origin string
+	// Product tells the servers of one system apart, as MySQL and MariaDB.
+	Product string
 	// Home is the schema that has the RecordTable of the whole target. If it is empty, each schema has its own.
 	Home string
 }
@@ -48,6 +50,9 @@ type System struct {
 	// IsRespelled reports whether the target's object is the source's, although its definition is another text. It is
 	// optional, and serves the objects that the user has restored from a dump.
 	IsRespelled func(have, want Object) bool
+	// IDOf returns the ID of a trigger or an event. It is set only if the catalogue does not show all that a sync has
+	// suspended.
+	IDOf func(kind, schema, name string) ID
 	// Alter returns what makes the target's object equal to the source's in place. memo is the Memo that the source's
 	// object had when weft last made it; "" if that is unknown. Alter is optional.
 	Alter func(have, want Object, memo string) Alteration

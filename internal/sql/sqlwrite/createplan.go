@@ -130,7 +130,7 @@ func (m *Mapper) planTable(ctx context.Context, source []plugins.Column, listed 
 		return expectedTable{}, nil, place.Denied
 	case m.Setup.Migration.Rebuild:
 	case !isMissing && known == nil && m.Config.SchemaChange == "":
-		return unchanged(m.noteForeignTable()...)
+		return unchanged(cr.noteForeignTable()...)
 	case !isMissing && m.Config.SchemaChange == "" && known.IsDeclared && m.Setup.Definition == nil:
 		return unchanged() // a file or a query that adds rows says nothing about the table's source
 	}
@@ -163,7 +163,7 @@ func (m *Mapper) planTable(ctx context.Context, source []plugins.Column, listed 
 		err = cr.planTypes(ctx, p)
 	}
 	if err == nil && !isMissing && p.Known == nil {
-		found = m.noteForeignTable() // the others concern a table that weft would create
+		found = cr.noteForeignTable() // the others concern a table that weft would create
 	}
 	for _, c := range design.Columns {
 		if t.Table == nil || p.Made == nil || p.Made.Types[c.Name] != c.Type {
@@ -209,9 +209,12 @@ func (m *Mapper) noteUnusedDesign() (found []plugins.Finding) {
 	return found
 }
 
-// noteForeignTable warns of settings that have no effect, because the table is not weft's.
-func (m *Mapper) noteForeignTable() []plugins.Finding {
-	if c := m.Config; !c.With(sqlddl.WithIndexes) && !c.With(sqlddl.WithForeignKeys) {
+// noteForeignTable warns of settings that have no effect, because the table is not weft's. A job that copies the whole
+// schema names the parts that are really missing.
+func (cr creator) noteForeignTable() []plugins.Finding {
+	c, source := cr.Config, cr.Setup.Definition
+	copiesSchema := c.With(sqlddl.WithSchema) && cr.Setup.Table != "" && source != nil && source.System == cr.dialect.Traits().System
+	if copiesSchema || !c.With(sqlddl.WithIndexes) && !c.With(sqlddl.WithForeignKeys) {
 		return nil
 	}
 	return []plugins.Finding{sqlddl.Warning("", "createWith adds no index and no foreign key to the table: weft has not created it, or somebody has changed it since")}

@@ -127,6 +127,22 @@ func (w *Writer) ResumeTriggers(ctx context.Context) (resumed []Trigger, _ error
 	return w.resume(ctx, notes)
 }
 
+// ForgetTriggers removes the notes of some suspended triggers in the schema of the table, so that they do not come back.
+func (w *Writer) ForgetTriggers(ctx context.Context, list []Trigger) error {
+	if len(list) == 0 {
+		return nil
+	}
+	notes, err := w.allTriggerNotes(ctx)
+	if err != nil {
+		return err
+	}
+	notes = slices.DeleteFunc(notes, func(n triggerNote) bool { return !slices.ContainsFunc(list, n.isSame) })
+	for _, t := range notes.triggers() {
+		w.Setup.Log.Warn(t.String()+" was suspended, and does not come back: the source has dropped or disabled it", "sql", strings.TrimSpace(t.SQL+" "+string(t.Statement)))
+	}
+	return w.storeTriggerNotes(ctx, nil, notes)
+}
+
 // CheckSuspendAll returns the refusal of SuspendAllTriggers, if there is one. It changes nothing.
 func (w *Writer) CheckSuspendAll(ctx context.Context) error {
 	_, err := w.prepareAllTriggers(ctx)
