@@ -4,6 +4,7 @@ import (
 	"database/sql"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sync/atomic"
 	"testing"
 
@@ -51,11 +52,13 @@ func TestReadersOfASyncByLogSeeWholeTransactions(t *testing.T) {
 			reader := target.Connections()
 			dbrig.KeepBusy(t, func() error { return requireNoTotal(reader, bankTotal) })
 			random := rand.New(rand.NewPCG(1, 2))
-			for range 3 {
+			for round := range 3 {
 				var requests atomic.Int64
 				due := random.Int64N(400)
 				source.KillSync(target, func([]byte) bool { return requests.Add(1) > due }, flags...)
-				source.SyncSays(target, 0, "SUCCEEDED", flags...)
+				// The killed job has another address, so its tables have left the stream. A kill may leave only some of them outside,
+				// and readers may see those apart from the others. A third job keeps all outside, where they commit together.
+				source.SyncSays(target, 0, "SUCCEEDED", append(slices.Clone(flags), fmt.Sprint("--reader=queryTimeOut=", 100+round))...)
 			}
 			stopWriter()
 			source.SyncSays(target, 0, "SUCCEEDED", flags...)
