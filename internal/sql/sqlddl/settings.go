@@ -85,6 +85,9 @@ func (s *Settings) Validate() (found []plugins.Finding) {
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "createWith", Hint: `add "key", or write ["all"]`,
 			Text: "the list replaces the default, so a created table gets no primary key"})
 	}
+	if s.With(WithGrants) && !s.With(WithSchema) {
+		found = append(found, plugins.Misconfigured("createWith", "grants copies owners and privileges only together with schema", `add "schema", as in --with schema,grants`))
+	}
 	if s.SchemaChange != "" {
 		found = append(found, sqlconn.OneOf("schemaChange", s.SchemaChange, ChangeAdd, ChangeFail, ChangeIgnore)...)
 	}
