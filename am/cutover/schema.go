@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/am/schemacopy"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
@@ -39,14 +40,18 @@ func (c *cutover) checkSchema(ctx context.Context) error {
 	if c.last == nil && slices.ContainsFunc(c.tables, c.isOfOtherJob) {
 		first = "a sync with --with schema, or weft cutover --prepare, adds all that weft can. For the rest, "
 	}
-	var large, others []catalogues.Item
+	var unseen, large, others []catalogues.Item
 	for _, item := range c.report.Missing {
-		if item.Kind == sqlschema.KindLargeObjects {
+		switch item.Kind {
+		case job.LackUnknown:
+			unseen = append(unseen, item)
+		case sqlschema.KindLargeObjects:
 			large = append(large, item)
-		} else {
+		default:
 			others = append(others, item)
 		}
 	}
+	c.refuseMissing(unseen, "the target may be missing ", "let the account read them")
 	c.refuseMissing(others, "the target is missing ", first+"create them in the target: --missing-sql FILE writes their definitions, with the reason for each")
 	c.refuseItems("missing", large, "weft neither copies nor compares ", largeObjectsHint, "then goes on")
 	c.refuseDifferences(differences, first)
