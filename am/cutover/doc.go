@@ -4,9 +4,9 @@
 //	announce   other syncs of the job wait from now on                        a lock of the session
 //	catch up   a last sync, with the whole schema                             steps.go
 //	prove      compare the tables whose proof is too old                      steps.go
-//	check      the source rests; no row, object or counter is missing         source.go, target.go
+//	check      the source rests; no row, object or counter is missing         source.go, target.go, schema.go
 //	close      mark the tables, so that each later sync is refused            mark.go, state closed
-//	finish     triggers, events and all else that must not act on a mirror    target.go
+//	finish     triggers, events and all else that must not act on a mirror    schema.go
 //	check      the source still rests                                         mark.go, state finished
 //	way back   give the old database the position of the new one              reverse.go
 //	clean up   remove the slot, and weft's tables except for the mark         mark.go, state done
