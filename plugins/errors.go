@@ -213,6 +213,11 @@ type RowError struct {
 	// Place, set by a reader, says where the row is without showing a value: "a.csv at byte 120". Cause says it too.
 	// It is all that is shown of Cause if a transform hides columns.
 	Place string
+	// Constraint names the constraint or the index that has refused the row, if the target tells it.
+	Constraint string
+	// Advice, set by a writer, says what to do without showing a value. Cause says it too.
+	// A repeated run shows Place, Constraint and Advice instead of Cause.
+	Advice string
 	// Raw is the row in its original form. A reader sets what it could read: a line of a file, or a
 	// JSON object of column texts. A writer sets it with RawOf if it changed the row before refusing
 	// it; BatchConverter and Refusals do that. Empty means that the row in the batch is unchanged.
