@@ -33,6 +33,8 @@ type Converter struct {
 	refusesCodes bool
 	// detour, if not nil, does all the work for a source with ReadAs.
 	detour *detour
+	// list, if not nil, does all the work for arrays that become lists.
+	list *listConverter
 
 	clock zoneClock
 	// parsed and spare receive the parsed and the converted values, and are then swapped with the
@@ -57,6 +59,9 @@ func NewConverter(from, to Column, zone *time.Location) (*Converter, error) {
 	}
 	if from.ReadAs != nil && to.ReadAs == nil {
 		return newDetour(from, to, zone)
+	}
+	if from.IsArray() && to.Kind == KindJSON && to.List != nil {
+		return newListConverter(from, to, zone)
 	}
 	rule, ok := ruleOf(from.Kind, to.Kind)
 	rule, ok = bitRule(from, to, rule, ok)
@@ -108,7 +113,7 @@ func (c *Converter) Lossy() string { return c.lossy }
 // Identity reports whether Convert does nothing: the kinds are equal, and the target has no
 // stricter limit.
 func (c *Converter) Identity() bool {
-	return c.convert == nil && c.detour == nil && !c.limited && (c.to.Nullable || !c.from.Nullable)
+	return c.convert == nil && c.detour == nil && c.list == nil && !c.limited && (c.to.Nullable || !c.from.Nullable)
 }
 
 // Convert converts the values of v in place. They must have the source's kind. It adds
@@ -117,6 +122,10 @@ func (c *Converter) Identity() bool {
 // result is in typed form.
 func (c *Converter) Convert(v *Vector, refused *Refusals) {
 	if c.Identity() {
+		return
+	}
+	if c.list != nil {
+		c.list.apply(v, refused)
 		return
 	}
 	if v.Nulls > 0 && !c.to.Nullable {

@@ -11,7 +11,7 @@ import (
 
 // Adjustment counts the values of one column that got the same change, such as rounding.
 // Only FlinkX and DataX jobs change values, as those tools do (Column.Rules). A native job
-// refuses the row instead.
+// refuses the row instead, except where a List says otherwise.
 type Adjustment struct {
 	// Column names the target's column.
 	Column string `json:"column"`

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -46,63 +47,22 @@ func jsonToLine(_ *Converter, dst, src *Vector, i int) problem {
 // arrayToJSON refuses an array that does not begin at 1, because a list cannot say so.
 func arrayToJSON(element string) func(*Converter, *Vector, *Vector, int) problem {
 	isBare := slices.Contains([]string{"smallint", "integer", "bigint", "oid", "numeric", "real", "double precision", "json", "jsonb"}, element)
-	var item []byte
+	appendElement := func(dst []byte, v *Vector, i int) []byte {
+		if element == "boolean" {
+			return strconv.AppendBool(dst, string(v.Bytes(i)) == "t")
+		}
+		if list := bytes.NewBuffer(dst); isBare && json.Compact(list, v.Bytes(i)) == nil { // NaN and Infinity become strings
+			return list.Bytes()
+		}
+		return appendJSONText(dst, string(v.Bytes(i)))
+	}
+	var array arrayText
 	return func(_ *Converter, dst, src *Vector, i int) problem {
-		text, list := src.Bytes(i), bytes.NewBuffer(dst.Data)
-		if !bytes.HasPrefix(text, []byte("{")) {
+		if !array.parse(src.Bytes(i)) {
 			return noForm
 		}
-		for len(text) > 0 {
-			if at := strings.IndexByte("{},", text[0]); at >= 0 {
-				list.WriteByte("[],"[at])
-				text = text[1:]
-				continue
-			}
-			isQuoted := text[0] == '"'
-			item, text = cutElement(item[:0], text)
-			switch {
-			case !isQuoted && string(item) == "NULL":
-				list.WriteString("null")
-			case element == "boolean":
-				list.WriteString(map[bool]string{true: "true", false: "false"}[string(item) == "t"])
-			case isBare && json.Compact(list, item) == nil: // NaN and Infinity become strings
-			default:
-				writeJSONString(list, item)
-			}
-		}
-		if !json.Valid(list.Bytes()[len(dst.Data):]) {
-			return noForm
-		}
-		dst.Data = list.Bytes()
+		dst.Data = array.appendList(dst.Data, &array.elements, appendElement)
 		dst.EndValue()
 		return fine
 	}
-}
-
-// cutElement appends the first element of the rest of an array, without its quotes and escapes.
-func cutElement(dst, text []byte) (element, rest []byte) {
-	if text[0] != '"' {
-		end := bytes.IndexAny(text, ",}")
-		if end < 0 {
-			end = len(text)
-		}
-		return append(dst, text[:end]...), text[end:]
-	}
-	for i := 1; i < len(text); i++ {
-		if text[i] == '"' {
-			return dst, text[i+1:]
-		}
-		if text[i] == '\\' && i+1 < len(text) {
-			i++
-		}
-		dst = append(dst, text[i])
-	}
-	return dst, nil
-}
-
-func writeJSONString(to *bytes.Buffer, text []byte) {
-	encoder := json.NewEncoder(to)
-	encoder.SetEscapeHTML(false)
-	_ = encoder.Encode(string(text)) // a string into memory
-	to.Truncate(to.Len() - len("\n"))
 }

@@ -29,6 +29,10 @@ type Column struct {
 	// Nested is the Hive type of a json column whose values are lists, maps or structs in the
 	// system's own form, such as "array<int>"; "" for all other columns.
 	Nested string `json:"nested,omitempty"`
+	// List is not nil for the arrays of PostgreSQL, and for the lists of a target that takes them.
+	List *List `json:"list,omitempty"`
+	// IsUUID says that each text of a source's string column is a UUID.
+	IsUUID bool `json:"uuid,omitempty"`
 	// Nullable says that NULL may occur.
 	Nullable bool `json:"nullable,omitempty"`
 	// SourceType is the declared type in the system's own words, such as

@@ -254,6 +254,11 @@ func describe(ctx context.Context, o Options, made *Result) (columns []plugins.C
 	if len(columns) == 0 {
 		return nil, fatal(plugins.ReasonSchema, "describe source: it has no columns")
 	}
+	if o.Spec.Dialect == plugins.DialectFlinkX || o.Spec.Dialect == plugins.DialectDataX {
+		for i, c := range columns {
+			columns[i] = c.AsText() // as those tools deliver arrays and UUIDs
+		}
+	}
 	_, isTable := plugins.As[plugins.Definer](reader)
 	made.hasTypes = isTable || plugins.SourceInfoOf(reader).HasTypes
 	made.Plan.HasAllRows = hasAllRows(o.Spec, reader)

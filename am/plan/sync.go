@@ -214,12 +214,16 @@ func (p changePlanner) fingerprint(reader any, column string) (string, error) {
 	for _, c := range p.plan.Target {
 		written = append(written, c.Name)
 	}
+	source := slices.Clone(p.source)
+	for i, c := range source {
+		source[i] = c.AsText() // as in the positions of weft 0.5.0
+	}
 	parts := []any{p.Spec.Reader.Plugin}
 	if database := databaseOf(reader); database != nil {
 		parts = append(parts, database.SelectedRows(), database.Job.Where, database.Job.Session)
 	} else {
 		parts = append(parts, reader.(cdc.Source).Selection()) // only a database or a source with a log has a position
 	}
-	text, err := json.Marshal(append(parts, column, p.source, steps, written, p.Spec.Setting.Zone, p.settings.Removes(), p.settings.MarkColumn()))
+	text, err := json.Marshal(append(parts, column, source, steps, written, p.Spec.Setting.Zone, p.settings.Removes(), p.settings.MarkColumn()))
 	return fmt.Sprintf("%x", sha256.Sum256(text)), err
 }

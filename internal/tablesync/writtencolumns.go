@@ -37,7 +37,7 @@ func nameDigest(c plugins.Column) string { return fmt.Sprintf("%.5x", sha256.Sum
 // typeDigest leaves out the limits of a type, because they change no value that fits.
 func typeDigest(c plugins.Column) string {
 	c.Name, c.SourceType, c.Length, c.Precision, c.Nullable = "", "", 0, 0, false
-	text, _ := json.Marshal(c) // the plan has it as JSON too
+	text, _ := json.Marshal(c.AsText()) // the plan has it as JSON too
 	return fmt.Sprintf("%.3x", sha256.Sum256(text))
 }
 

@@ -315,7 +315,7 @@ func (c *compiler) column(i int, computed Computed) error {
 		}
 		c.use(input)
 	}
-	r := result{Column: program.Result(), output: output{compute: program.Eval}, lineage: lineage{source: -1, isComputed: true}, namedAt: at}
+	r := result{Column: program.Result().AsText(), output: output{compute: program.Eval}, lineage: lineage{source: -1, isComputed: true}, namedAt: at}
 	r.Name, r.madeOf = computed.Name, c.computedFrom(inputs, e.ReadsOnlyThrough(maskingFunctions))
 	isNull := strings.EqualFold(strings.TrimSpace(computed.Expression), "null") // it can only be meant to blank a column
 	if c.step.IsSelect || !isNull && !slices.ContainsFunc(c.Columns, named(computed.Name)) {

@@ -90,7 +90,7 @@ func (r *Reader) TableColumns(ctx context.Context, endpoint int, t sqlconn.Table
 	for i, from := range columns {
 		base := from.dataType
 		c := sqlread.TableColumn{Name: from.name, Type: from.declared, Nullable: from.nullable, Length: from.characters,
-			ReversedUUID: base == "uuid", Hidden: from.has("invisible"), Invisible: from.has("invisible"), Denied: from.denied}
+			IsUUID: base == "uuid", ReversedUUID: base == "uuid", Hidden: from.has("invisible"), Invisible: from.has("invisible"), Denied: from.denied}
 		if c.Length >= mediumTextLength {
 			c.Length = 0
 		}

@@ -34,7 +34,10 @@ func (r *Reader) ResultColumns(ctx context.Context, endpoint int, query string) 
 	for i := range columns {
 		columns[i].Rules = plugins.RulesOf(r.Setup.Dialect, "postgresql")
 	}
-	return columns, nil
+	if r.Setup.Dialect == plugins.DialectFlinkX || r.Setup.Dialect == plugins.DialectDataX {
+		return columns, nil
+	}
+	return columns, r.describeArrays(ctx, endpoint, fields, columns)
 }
 
 // CheckQuery implements sqlread.Catalogue. It uses EXPLAIN, which also checks permissions.
@@ -72,7 +75,7 @@ func (r *Reader) describeQuery(ctx context.Context, endpoint int, query string) 
 	}
 	fields := make([]field, len(found))
 	for i, f := range found {
-		fields[i] = field{name: f.Name, oid: f.DataTypeOID, typmod: f.TypeModifier, nullable: true}
+		fields[i] = field{name: f.Name, oid: f.DataTypeOID, typmod: f.TypeModifier, nullable: true, table: f.TableOID, number: f.TableAttributeNumber}
 	}
 	return fields, nil
 }

@@ -40,6 +40,9 @@ type field struct {
 	// declaredType is the declared type in the server's words, if it was asked.
 	declaredType string
 	nullable     bool
+	// table and number name the column of a table whose values the field has; 0 for an expression.
+	table  uint32
+	number uint16
 }
 
 // typeCodec says how the values of a type are read.
@@ -108,7 +111,7 @@ func columnOf(f field, special specialPolicy) plugins.Column {
 	case oidVarbit:
 		c.Length, c.Bits = max(int(f.typmod), 0), -1
 	case oidUUID:
-		c.Length = 36
+		c.Length, c.IsUUID = 36, true
 	case oidTime, oidTimestamp, oidTimestamptz:
 		c.Scale = 6
 		if f.typmod >= 0 {

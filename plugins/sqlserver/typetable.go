@@ -77,6 +77,7 @@ func hasSevenDigits(declared string) bool {
 // column returns weft's column for the type.
 func (t sqlType) column(name string, nullable bool) plugins.Column {
 	c := plugins.Column{Name: name, Kind: cmp.Or(kinds[t.name], plugins.KindBytes), Length: t.length(), Nullable: nullable, SourceType: t.String()}
+	c.IsUUID = t.is("uniqueidentifier")
 	switch c.Kind {
 	case plugins.KindInt64:
 		c.Length = max(t.bytes, 2) // tinyint goes up to 255

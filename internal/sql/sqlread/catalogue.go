@@ -44,6 +44,8 @@ type TableColumn struct {
 	KeyKind plugins.Kind
 	// KeyType is the Type of a KeyColumn.
 	KeyType string
+	// IsUUID is plugins.Column.IsUUID, for a server whose results do not show it.
+	IsUUID bool
 	// ReversedUUID is copied to the KeyColumn.
 	ReversedUUID bool
 	// KeyExpression is the SQL of the value, if the name alone does not give it as KeyKind.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -106,6 +107,9 @@ func widenScale(c *plugins.Column, other plugins.Column) {
 
 // widen makes room in c for the values of the same column of another table. It changes no kind and no scale.
 func widen(c *plugins.Column, other plugins.Column) {
+	if c.IsUUID != other.IsUUID || !reflect.DeepEqual(c.List, other.List) {
+		*c = c.AsText()
+	}
 	if c.Kind != other.Kind {
 		return
 	}
@@ -162,6 +166,7 @@ func (s SQL) enrich(c *plugins.Column, origin string, list []TableColumn) {
 		c.Name = known.Name
 	}
 	c.SourceType = known.Type
+	c.IsUUID = c.IsUUID || known.IsUUID
 	c.Nullable = known.Nullable || known.BecomesNull
 	if isText := c.Kind == plugins.KindString || c.Kind == plugins.KindBytes; isText && known.Length > 0 {
 		c.Length = known.Length
