@@ -68,7 +68,8 @@ type waitingTable struct {
 	// laterParents are the tables to which it refers, but which are loaded after it.
 	laterParents []string
 	fenced       int // how often another master has taken its folder
-	replans      int // how often a schema change has outdated its plan
+	replans      int // how often a schema change or a misfit has outdated its plan
+	misfits      []job.Misfit
 }
 
 // tableRun is an active table.
@@ -239,7 +240,7 @@ func (m *Master) newRun(t *tableRun, table job.Table) error {
 		return err
 	}
 	o := tablerun.Options{Table: described, Parent: m.parent, Host: tableHost{host{m}, t}, Sched: m.schedConfig(), Range: m.feed.Range(),
-		Unplanned: t.unplanned, LaterParents: t.laterParents,
+		Unplanned: t.unplanned, LaterParents: t.laterParents, Misfits: t.misfits,
 		MayReplan: t.replans < maxReplans && m.o.Spec.Setting.Consistency != plugins.ConsistencySnapshot} // a snapshot is older than the change
 	m.layout.configure(t, &o)
 	t.run, t.offers, t.finished = tablerun.New(o), map[uint64]bool{}, make(chan struct{})
@@ -295,6 +296,7 @@ func (m *Master) tableEnded(t *tableRun, result *job.Result, err error) {
 		return
 	}
 	t.replans++
+	t.misfits = t.run.Misfits()
 	runs.waiting, runs.isCommitting = slices.Insert(runs.waiting, 0, t.waitingTable), false
 	m.pending = append(m.pending, sched.Fenced{}) // the machine of the run may still wait for that
 }

@@ -57,6 +57,13 @@ type Column struct {
 	KeepsSpelling bool `json:"keepsSpelling,omitempty"`
 	// SampledDigits is the precision that the sampled values of an inferred decimal need; otherwise 0.
 	SampledDigits int `json:"sampledDigits,omitempty"`
+	// Digits lets Map choose the type of a decimal by its values, if the target has none for all that it could have. The
+	// engine sets it, and only for Map.
+	Digits *Digits `json:"digits,omitempty"`
+	// Sizing is set in a column of a target whose type Map has chosen in that way.
+	Sizing *Sizing `json:"sizing,omitempty"`
+	// KeepsNaN lets a reader deliver the words NaN, Infinity and -Infinity as decimals. The engine sets it.
+	KeepsNaN bool `json:"keepsNaN,omitempty"`
 	// ShowsOffset says that the text of an instant ends with its offset, in a string column of a target.
 	ShowsOffset bool `json:"showsOffset,omitempty"`
 	// IsInline says that a json column of a target stands within a line of JSON. Its values lose their white space, and

@@ -37,8 +37,12 @@ type Options struct {
 	Streamed *cdc.TableState
 	// WantsDDL asks for Result.DDL and Result.Planned.
 	WantsDDL bool
-	// ScansKeys lets Make read the whole source, if different rows may have one key in the target.
+	// ScansKeys lets Make read the whole source, if different rows may have one key in the target, or if a type depends
+	// on its numbers.
 	ScansKeys bool
+	// MayReplan says that the master plans the table again if an attempt meets a misfit. Misfits are those of earlier plans.
+	MayReplan bool
+	Misfits   []job.Misfit
 	// IsAfterSnapshot says that the rows are read in a snapshot that is older than the plan.
 	IsAfterSnapshot bool
 	// SourceDigest, if not nil, gets job.Plan.SourceDigest as far as it is known, because Make may fail later.
@@ -139,8 +143,9 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 		return nil, err
 	}
 	var mapped []plugins.Finding
+	numbers := newNumberSizer(o, made, transforms)
 	if err = checkMarkColumn(writer, columns); err == nil {
-		plan.Target, mapped, err = mapColumns(ctx, writer, plan.Columns)
+		plan.Target, mapped, err = numbers.mapColumns(ctx, writer)
 	}
 	made.Findings = append(made.Findings, mapped...)
 	if err == nil {
@@ -183,6 +188,7 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	numbers.complete()
 	if transforms == nil {
 		plugins.FitSource(plan.Columns, plan.Target)
 	} else {

@@ -35,7 +35,7 @@ func MakeSketch(ctx context.Context, o Options) (*Sketch, error) {
 		s.Findings = append(s.Findings, s.Program.Warnings...)
 	}
 	if s.TransformError == nil && o.Spec.HasWriter() {
-		s.TargetError = s.mapTarget(ctx, o)
+		s.TargetError = s.mapTarget(ctx, o, newNumberSizer(o, made, s.Program))
 		if s.TargetError == nil && made.hasTypes {
 			s.TargetError = protectTexts(o.Spec, s.Plan)
 		}
@@ -43,7 +43,7 @@ func MakeSketch(ctx context.Context, o Options) (*Sketch, error) {
 	return s, nil
 }
 
-func (s *Sketch) mapTarget(ctx context.Context, o Options) (err error) {
+func (s *Sketch) mapTarget(ctx context.Context, o Options, numbers *numberSizer) (err error) {
 	plan := s.Plan
 	if plan.Definition, err = Define(ctx, o, plan); err != nil {
 		return err
@@ -53,7 +53,7 @@ func (s *Sketch) mapTarget(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	defer job.Close("writer", writer, &err)
-	if plan.Target, s.Mapped, err = mapColumns(ctx, writer, plan.Columns); err != nil {
+	if plan.Target, s.Mapped, err = numbers.mapColumns(ctx, writer); err != nil {
 		return err
 	}
 	if s.Program == nil {

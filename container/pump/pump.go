@@ -299,5 +299,6 @@ func attemptEndOf(ctx context.Context, err error) umbilical.AttemptEnd {
 	if classed, ok := errors.AsType[*plugins.Error](err); ok {
 		e.Hint = classed.Hint
 	}
+	e.Misfit, _ = errors.AsType[*job.Misfit](err)
 	return e
 }

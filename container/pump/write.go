@@ -137,6 +137,9 @@ func (p *pump) unitBytes() int64 {
 
 // writeBatch writes one batch and counts all its rows. Dirty rows are reported at once.
 func (p *pump) writeBatch(ctx context.Context, b *plugins.Batch) error {
+	if err := p.checkDigits(b); err != nil {
+		return err
+	}
 	u := &p.unit
 	refused, err := p.writeRows(ctx, b)
 	if err != nil {

@@ -33,7 +33,7 @@ func Plugin() plugins.Plugin {
 var system = &sqldriver.System{
 	URLs: urls, Parameters: parameters, Begin: "BEGIN IMMEDIATE", BeginSnapshot: "BEGIN", EndSnapshot: "ROLLBACK", IdleLimit: time.Second, OpensReadOnly: true,
 	// (a, b) > (1, 'x') becomes a range of the index.
-	SQL: sqlread.SQL{Quotes: quotes, Syntax: sqltext.Syntax{Quotes: "'\"`"}, CaseInsensitive: true, UnquotedInFlinkX: true, RowComparison: true, TimesAreText: true, Misordered: misordered, Literal: sqlread.StandardLiteral, KeyText: keyText},
+	SQL: sqlread.SQL{Quotes: quotes, Syntax: sqltext.Syntax{Quotes: "'\"`"}, CaseInsensitive: true, UnquotedInFlinkX: true, RowComparison: true, TimesAreText: true, DecimalsAreFloats: true, Misordered: misordered, Literal: sqlread.StandardLiteral, KeyText: keyText},
 	Writes: sqlwrite.System{
 		Dialect: sqlwrite.Dialect{Quotes: quotes, Placeholder: func(int) string { return "?" }, NameLimit: 128, NeedsWholeKey: true, TimesAreText: true,
 			CreateCheckpoints: createCheckpoints, Insert: sqlwrite.OnConflict, MaxParameters: 32_766, TotalChangesQuery: "SELECT total_changes()", AnyOrder: true},

@@ -22,6 +22,11 @@ import (
 // rows, the commit of a group. So a sync that has failed asks the source whether its table has changed. If it has, the run
 // discards its output, and the master plans the table again. That is safe, because a sync finds the differences again.
 // A job that appends would double its rows.
+//
+// A job.Misfit outdates a plan too. Only the plan of a run that can discard its output lets the attempts look for one.
+
+// Misfits returns those that the next plan of the table must make room for. It follows End.
+func (r *Run) Misfits() []job.Misfit { return slices.Concat(r.o.Misfits, r.misfits) }
 
 // ErrSourceChanged marks the failure of a group in which the source of one table has had a schema change.
 var ErrSourceChanged = errors.New("the schema of a linked table has changed in the source")
@@ -49,12 +54,12 @@ func (t Table) hasSourceChanged(ctx context.Context, digest string, inferred jso
 	return hasChanged
 }
 
-// MayBeOutdated reports whether End could find that a schema change has caused an outcome. It does no I/O.
+// MayBeOutdated reports whether End could find that a schema change or a misfit has caused an outcome. It does no I/O.
 func (r *Run) MayBeOutdated(final sched.Finish) bool {
-	return final.State == job.StateFailed && MayComeFromSchema(final.Failure.Reason) && r.Spec.OnlySyncs()
+	return final.State == job.StateFailed && MayComeFromSchema(final.Failure.Reason) && (r.Spec.OnlySyncs() || r.misfits != nil)
 }
 
-// isOutdated reports whether a sync has failed after a schema change, and whether its output can still be discarded.
+// isOutdated reports whether a run has failed after a schema change or a misfit, and whether its output can still be discarded.
 func (r *Run) isOutdated(ctx context.Context, final sched.Finish) bool {
 	switch {
 	case !r.MayBeOutdated(final) || ctx.Err() != nil:
@@ -65,7 +70,7 @@ func (r *Run) isOutdated(ctx context.Context, final sched.Finish) bool {
 		return r.hasSourceChanged(ctx, r.sourceDigest, nil)
 	}
 	_, err := r.Folder.Commit(ctx) // a commit that has begun must be completed
-	return errors.Is(err, fs.ErrNotExist) && r.hasSourceChanged(ctx, r.plan.SourceDigest, r.plan.Inferred)
+	return errors.Is(err, fs.ErrNotExist) && (r.misfits != nil || r.hasSourceChanged(ctx, r.plan.SourceDigest, r.plan.Inferred))
 }
 
 // giveUpPlan lets the next Run of the table make a new plan, and reports whether that has worked. Otherwise it corrects
@@ -85,7 +90,11 @@ func (r *Run) giveUpPlan(ctx context.Context, why *sched.Failure) bool {
 		why.Cause = cause + "; the table cannot be planned again: " + why.Cause
 		return false
 	}
-	r.Log.Info("the schema of the source has changed during the run, so the table is planned again", "err", why.Cause)
+	if r.misfits != nil {
+		r.Log.Info(r.misfits[0].Error() + ", so the table is planned again")
+	} else {
+		r.Log.Info("the schema of the source has changed during the run, so the table is planned again", "err", why.Cause)
+	}
 	return true
 }
 

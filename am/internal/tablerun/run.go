@@ -44,6 +44,8 @@ type Options struct {
 	ComparesSmall bool
 	// MayReplan says that the master starts another Run if a schema change outdates this one.
 	MayReplan bool
+	// Misfits are those that the earlier plans of the table have met.
+	Misfits []job.Misfit
 }
 
 // Run is one generation of the run of one table.
@@ -74,6 +76,7 @@ type Run struct {
 	machine   *sched.Machine
 	divisions divisionState
 	final     *sched.Finish
+	misfits   []job.Misfit // that the attempts of this plan have met
 
 	// Set by verifyTarget and commit, and read when they have ended.
 	unreadable      string // why the target cannot be read back as a whole; empty if it can
@@ -103,6 +106,9 @@ func (r *Run) IsActive() bool { return r.machine != nil && r.final == nil }
 // Step passes an event to the state machine of an active run, and starts the work on the table that follows from it. It
 // returns all effects. The master carries out those that concern slots and their calls.
 func (r *Run) Step(ev sched.Event) []sched.Effect {
+	if ended, ok := ev.(sched.AttemptEnded); ok && ended.Misfit != nil {
+		r.misfits = append(r.misfits, *ended.Misfit)
+	}
 	effects := r.machine.Step(time.Now(), ev)
 	for _, effect := range effects {
 		r.execute(r.working, effect)
@@ -170,7 +176,7 @@ func (r *Run) CommittingFiles() bool { return r.committingFiles.Load() }
 func (r *Run) IsUnchanged() bool { return r.unchanged != nil }
 
 // End follows the effect sched.Finish, and may block. It ends the goroutines of the run, tidies source and target, and
-// returns the outcome. mustReplan says that the outcome does not count, because a schema change has outdated the plan. A
+// returns the outcome. mustReplan says that the outcome does not count, because the plan is outdated. A
 // new Run then needs a new generation of the journal.
 func (r *Run) End(ctx context.Context) (final sched.Finish, mustReplan bool) {
 	final = *r.final

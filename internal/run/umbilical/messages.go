@@ -209,6 +209,8 @@ type AttemptEnd struct {
 	// Cause is the error as text, Hint says what to do. Secrets are masked.
 	Cause string `json:"cause,omitempty"`
 	Hint  string `json:"hint,omitempty"`
+	// Misfit is set if the error is one.
+	Misfit *job.Misfit `json:"misfit,omitempty"`
 	// The waits are the last ones of Progress. A short attempt sends them only here.
 	ReaderWait time.Duration `json:"reader_wait_ns,omitempty"`
 	WriterWait time.Duration `json:"writer_wait_ns,omitempty"`

@@ -33,6 +33,8 @@ type SQL struct {
 	InUnicode func(column string) string
 	// TimesAreText says that the database stores times as they were written, and compares their texts.
 	TimesAreText bool
+	// DecimalsAreFloats says that the database computes with decimals as with doubles.
+	DecimalsAreFloats bool
 	// Misordered returns the predicate for the values of a quoted column that are later than the time in a literal,
 	// although they do not sort after it. Only a database whose TimesAreText has it.
 	Misordered func(column, literal string) string

@@ -1,5 +1,6 @@
 // Package special carries the values that only their own system can store: MySQL's zero dates and days such as
-// 30 February, and PostgreSQL's infinity and NaN. A reader delivers them only if plugins.Setup.Syncs is set.
+// 30 February, and PostgreSQL's infinity and NaN. A reader delivers them only if plugins.Setup.Syncs is set,
+// or in a column with KeepsNaN.
 //
 // Their columns keep their kinds, so keys, hashes and stored plans need no second form. A decimal holds the word. A date
 // holds a reserved day more than 270,000 years ago, which neither system has. A datetime holds a time of such a day.
@@ -28,7 +29,8 @@ const (
 
 // IsKept reports whether a reader delivers the special values of a column. No expression can compute with them.
 func IsKept(setup plugins.Setup, column string) bool {
-	return setup.Syncs && (setup.Transform == nil || !setup.Transform.Uses(column))
+	keepsNaN := func(c plugins.Column) bool { return c.KeepsNaN && c.Name == column }
+	return (setup.Syncs || slices.ContainsFunc(setup.Columns, keepsNaN)) && (setup.Transform == nil || !setup.Transform.Uses(column))
 }
 
 // DaysOf returns the reserved day of a date that no calendar has. It takes the dates from 0000-00-00 to 9999-12-31.

@@ -1,0 +1,182 @@
+package plan
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/digits"
+	"github.com/weft-hadoop/weft/internal/tablesync"
+	"github.com/weft-hadoop/weft/internal/transform"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// A target may lack a type for all values that a decimal can have. Its writer then chooses one by the digits that the
+// values do have. The source is asked for those only with a reason:
+//
+//   - The writer creates the column.
+//   - An earlier plan of this run has met a value that does not fit.
+//   - The run could not be planned again if it met one, because it cannot take its rows back.
+
+// numberSizer tells a writer the digits of the decimals of a source.
+type numberSizer struct {
+	Options
+	plan       *job.Plan
+	transforms *transform.Program // nil if the job has none
+	// columns are those of the plan, with their Digits.
+	columns []plugins.Column
+	// canRepeat says that the run can discard its output, and read its source again.
+	canRepeat bool
+}
+
+func newNumberSizer(o Options, made *Result, transforms *transform.Program) *numberSizer {
+	s := &numberSizer{Options: o, plan: made.Plan, transforms: transforms, columns: made.Plan.Columns}
+	if made.hasTypes {
+		s.columns = o.Spec.WithDigits(s.columns)
+	}
+	return s
+}
+
+// mapColumns is the function of that name, with types that hold the numbers of the source.
+func (s *numberSizer) mapColumns(ctx context.Context, writer plugins.Writer) ([]plugins.Column, []plugins.Finding, error) {
+	target, found, err := mapColumns(ctx, writer, s.columns)
+	var sized, asked []int
+	for i, c := range target {
+		if c.Sizing != nil && c.Kind == plugins.KindDecimal {
+			sized = append(sized, i)
+		}
+	}
+	if err != nil || sized == nil {
+		return target, found, err
+	}
+	if !s.ScansKeys {
+		return target, append(found, noteUnmeasured(target)...), nil
+	}
+	source, err := s.inspectSource()
+	if err != nil {
+		return nil, nil, err
+	}
+	s.canRepeat = s.MayReplan && !source.mayHaveEffects && s.canDiscard(writer, source)
+	for _, i := range sized {
+		if target[i].Sizing.IsNew || s.Misfits != nil || !s.canRepeat {
+			asked = append(asked, i)
+		}
+	}
+	if asked == nil {
+		return target, found, nil
+	}
+	measured, err := s.measure(ctx, source, asked)
+	if err != nil {
+		return nil, nil, fmt.Errorf("find the digits of the numbers in the source: %w", err)
+	}
+	for n, i := range asked {
+		for _, misfit := range s.Misfits {
+			if misfit.Column == s.columns[i].Name {
+				measured[n] = digits.Max(measured[n], misfit.Digits)
+			}
+		}
+		s.columns[i].Digits = &measured[n]
+	}
+	if target, found, err = mapColumns(ctx, writer, s.columns); err != nil {
+		return nil, found, err
+	}
+	return target, append(found, s.reviewTypes(target)...), nil
+}
+
+// noteUnmeasured says, in a plan that no run follows, which types are only predicted.
+func noteUnmeasured(target []plugins.Column) (found []plugins.Finding) {
+	for _, c := range target {
+		if c.Sizing != nil && c.Sizing.IsNew {
+			found = append(found, plugins.Finding{Severity: plugins.Note, Key: "types",
+				Text: fmt.Sprintf("column %q: the run looks at the numbers first, and takes another type if they need it", c.Name)})
+		}
+	}
+	return found
+}
+
+// numberSource has the facts of a reader that decide how its numbers are measured.
+type numberSource struct {
+	mayHaveEffects, isIncremental bool
+	// isTable says that the rows are those which the SQL of the job selects.
+	isTable bool
+	// isTopic says that a sync reads changes, and cannot list the rows.
+	isTopic bool
+}
+
+func (s *numberSizer) inspectSource() (source numberSource, err error) {
+	reader, err := s.Spec.NewReader(s.Registry, s.Run, s.plan, nil)
+	if err != nil {
+		return source, err
+	}
+	defer job.Close("reader", reader, &err)
+	if database, ok := plugins.As[sqlread.SharedReader](reader); ok {
+		source.mayHaveEffects = database.Shared().MayHaveEffects()
+		source.isTable = s.plan.History == nil && s.Spec.Setting.Limit == 0 && !s.Spec.Setting.CurrentRows
+	}
+	if incremental, ok := plugins.As[plugins.IncrementalReader](reader); ok {
+		source.isIncremental = incremental.Grows() != ""
+	}
+	source.isTopic = s.Spec.OnlySyncs() && plugins.SourceInfoOf(reader).ForgetsRows
+	return source, nil
+}
+
+// canDiscard reports whether a second plan could neither double rows nor miss a position.
+func (s *numberSizer) canDiscard(writer plugins.Writer, source numberSource) bool {
+	info := plugins.TargetInfoOf(writer)
+	if info.Sync.IsOn {
+		return true
+	}
+	isStaged := info.IrreversibleRows == "" && (!info.WritesAtOnce || tablesync.Replaces(writer))
+	return isStaged && !source.isIncremental && s.plan.History == nil
+}
+
+// reviewTypes warns of the numbers that become text, and of the columns that the writer could not widen. The rows that do
+// not fit those are dirty.
+func (s *numberSizer) reviewTypes(target []plugins.Column) (found []plugins.Finding) {
+	for i, c := range target {
+		if c.Sizing != nil && c.Sizing.WhyText != "" && c.Kind == plugins.KindString {
+			found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "types", Reason: plugins.ReasonSchema,
+				Text: fmt.Sprintf("column %q: the numbers become text, because %s", c.Name, c.Sizing.WhyText),
+				Hint: "queries must cast the column to sort or sum it. --type gives it another type, and the rows that do not fit that are dirty"})
+		}
+		if c.Sizing == nil || c.Kind != plugins.KindDecimal || digits.Fit(*s.columns[i].Digits, c) {
+			continue
+		}
+		target[i].Sizing = nil
+		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "types", Reason: plugins.ReasonSchema,
+			Text: fmt.Sprintf("column %q: the source has %s, and this run cannot widen %s, so such rows are dirty", c.Name, digits.Describe(*s.columns[i].Digits), c.SourceType),
+			Hint: "copy all rows into a new table, or round the numbers with --column"})
+	}
+	return found
+}
+
+// complete follows the digests of the plan, which must not depend on it. It leaves a Sizing only where the containers watch
+// for numbers that do not fit. It lets the reader deliver NaN where a text holds it, or the next plan can choose one.
+func (s *numberSizer) complete() {
+	var keeping []int
+	for i, c := range s.plan.Target {
+		isWatched := s.canRepeat && c.Kind == plugins.KindDecimal
+		if c.Sizing != nil && (isWatched || c.Kind == plugins.KindString) {
+			keeping = append(keeping, i)
+		}
+		if !isWatched {
+			s.plan.Target[i].Sizing = nil
+		}
+	}
+	keepNaN(s.plan, s.transforms, keeping)
+}
+
+// keepNaN lets the reader deliver NaN and the infinities in some columns of a plan. transforms may be nil.
+func keepNaN(plan *job.Plan, transforms *transform.Program, columns []int) {
+	plan.Columns, plan.Source = slices.Clone(plan.Columns), slices.Clone(plan.Source)
+	for _, i := range columns {
+		switch {
+		case transforms == nil:
+			plan.Columns[i].KeepsNaN = true
+		case !transforms.IsComputed(i) && transforms.SourceOf(i) >= 0:
+			plan.Source[transforms.SourceOf(i)].KeepsNaN = true
+		}
+	}
+}

@@ -1,0 +1,21 @@
+package job
+
+import (
+	"fmt"
+
+	"github.com/weft-hadoop/weft/internal/support/digits"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Misfit is the error of an attempt that has met values for which weft has chosen too narrow a type. The master then plans
+// the table again, with a type that holds them.
+type Misfit struct {
+	// Column is the name in Plan.Columns.
+	Column string         `json:"column"`
+	Digits plugins.Digits `json:"digits"`
+}
+
+// Error implements error. It shows no value.
+func (m *Misfit) Error() string {
+	return fmt.Sprintf("column %q needs a wider type, because the source has %s", m.Column, digits.Describe(m.Digits))
+}

@@ -1,0 +1,106 @@
+package sqlread
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/digits"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// NaNKeeper is a Database whose decimals may be NaN or infinite.
+type NaNKeeper interface {
+	// KeepsNaN reports whether the reader delivers those values of a column as they are.
+	KeepsNaN(column string) bool
+}
+
+var errNotCounted = errors.New("the server cannot count the digits of the values that the reader delivers")
+
+// MayHaveEffects reports whether the job's own SQL could change anything when it runs.
+func (r *Reader) MayHaveEffects() bool {
+	texts := []string{r.Job.Where, r.Job.SelectedExpressions()}
+	for endpoint, e := range r.Job.Endpoints {
+		for i := range e.Queries {
+			query := r.Job.RawQuery(Split{Endpoint: endpoint, Table: i})
+			if start := strings.ToLower(query); !strings.Contains(start, "select") { // it names a procedure
+				return true
+			}
+			texts = append(texts, query)
+		}
+	}
+	for _, text := range texts {
+		if r.Job.Syntax.MayHaveEffects(text) {
+			return true
+		}
+	}
+	return false
+}
+
+// CountDigits lets the server find the digits of some decimal columns, in the rows that the run would read. It sends one
+// query for each of about so many splits. After an error the caller can still read the rows.
+func (r *Reader) CountDigits(ctx context.Context, columns []int, splits int) ([]plugins.Digits, error) {
+	if r.Job.DecimalsAreFloats {
+		return nil, errNotCounted
+	}
+	list, err := r.Splits(ctx, splits)
+	if err != nil {
+		return nil, err
+	}
+	var aggregates []string
+	for _, i := range columns {
+		name := r.Job.Quote(r.Setup.Columns[i].Name)
+		aggregates = append(aggregates, "MAX(ABS("+name+"))", "MAX("+fractionDigitsSQL(name)+")")
+	}
+	found := make([]plugins.Digits, len(columns))
+	for _, split := range list {
+		s, _, err := r.Job.ParseSplit(split, "")
+		if err != nil {
+			return nil, err
+		}
+		s.Ordered = false
+		query := "SELECT " + strings.Join(aggregates, ", ") + " FROM (" + r.Job.Statement(s, r.Setup.Columns, nil) + "\n) weft_numbers"
+		row, err := r.db.QueryRow(ctx, s.Endpoint, query)
+		if err != nil {
+			return nil, r.db.WrapError("count the digits in "+r.Job.Subject(s), err)
+		}
+		for n, i := range columns {
+			d, err := r.parseDigits(r.Setup.Columns[i].Name, row[2*n], row[2*n+1])
+			if err != nil {
+				return nil, err
+			}
+			found[n] = digits.Max(found[n], d)
+		}
+	}
+	return found, nil
+}
+
+// parseDigits takes the largest absolute value of a column, and its most digits after the point. Both are nil without rows.
+func (r *Reader) parseDigits(column string, largest, fraction *string) (d plugins.Digits, err error) {
+	if largest == nil {
+		return d, nil
+	}
+	d, ok := digits.Of([]byte(*largest))
+	if keeper, isKeeper := r.db.(NaNKeeper); !ok || d.HasNaN && (!isKeeper || !keeper.KeepsNaN(column)) {
+		return d, errNotCounted
+	}
+	d.Fraction, err = strconv.Atoi(sqlconn.Text(fraction))
+	return d, err
+}
+
+// fractionDigitsSQL returns standard SQL for the digits after the point of a value. It may give a few more above 40.
+func fractionDigitsSQL(name string) string {
+	const exact, most = 40, 76 // no target with a limit has more
+	var b strings.Builder
+	fmt.Fprintf(&b, "CASE WHEN %s IS NULL THEN 0", name)
+	for n := 0; n <= most; n++ {
+		if n <= exact || n%4 == 0 {
+			fmt.Fprintf(&b, " WHEN %[1]s = ROUND(%[1]s, %[2]d) THEN %[2]d", name, n)
+		}
+	}
+	fmt.Fprintf(&b, " ELSE %d END", most+1)
+	return b.String()
+}
