@@ -18,7 +18,7 @@ func (t *target) Contents(context.Context) (plugins.Contents, error) {
 		c.Key = t.config.ReplaceKey
 	}
 	c.NewReader = func(setup plugins.Setup) (plugins.Reader, error) {
-		return newReader(&ReaderConfig{Connection: t.config.Connection}, setup), nil
+		return newTargetReader(&ReaderConfig{Connection: t.config.Connection}, setup), nil
 	}
 	return c, nil
 }

@@ -26,11 +26,13 @@ type decoder struct {
 	maxBytes int
 	// hasIDTexts is that of all columns of the plan, of which a decoder may have only some.
 	hasIDTexts, isCanonical bool
+	isStrict                bool        // that of the reader
 	old                     *oldDecoder // nil in native jobs
 }
 
 func (r *reader) newDecoder(columns []plugins.Column) *decoder {
-	d := &decoder{columns: columns, maxBytes: r.setup.MaxRowBytes, hasIDTexts: hasIDTexts(r.setup.Columns), isCanonical: r.config.JSONFormat == canonical}
+	d := &decoder{columns: columns, maxBytes: r.setup.MaxRowBytes, hasIDTexts: hasIDTexts(r.setup.Columns), isCanonical: r.config.JSONFormat == canonical,
+		isStrict: r.isStrict}
 	for _, c := range columns {
 		d.paths = append(d.paths, fieldpath.Parse(c.Name))
 	}
@@ -54,6 +56,7 @@ func (d *decoder) appendRow(b *plugins.Batch, document bson.Raw) {
 			return
 		}
 	}
+	d.countReplacedBytes(b, document)
 	b.EndRow(len(document))
 }
 
@@ -83,6 +86,9 @@ func (d *decoder) appendField(v *plugins.Vector, i int, document bson.Raw) error
 		return appendID(v, document.Lookup(idField))
 	case c.Name != documentColumn:
 		field, exists, err := fieldpath.Find(fields{}, value, d.paths[i])
+		if err != nil && !d.isStrict && (c.Kind == plugins.KindString || c.Kind == plugins.KindJSON) { // the path has met an array
+			field, exists, err = gather(value, strings.Split(c.Name, "."))
+		}
 		if err != nil {
 			return err
 		}
@@ -91,6 +97,9 @@ func (d *decoder) appendField(v *plugins.Vector, i int, document bson.Raw) error
 			v.AppendNull()
 			return nil
 		}
+	}
+	if c.Kind != plugins.KindJSON && c.Name != idField && !d.isStrict {
+		return d.appendMixed(v, c, value)
 	}
 	if c.Kind != plugins.KindJSON || !d.isCanonical {
 		return appendValue(v, c, value)
@@ -156,7 +165,7 @@ func appendString(v *plugins.Vector, value bson.RawValue) error {
 	case subtype == bson.TypeBinaryUUID && len(data) == 16:
 		v.AppendString(binaryText(subtype, data))
 	default:
-		return fmt.Errorf("a value of the type %s is no string; the type json takes every value", value.Type)
+		return fmt.Errorf("a value of the type %s is no string; give the column the type of its values, or json", value.Type)
 	}
 	return nil
 }

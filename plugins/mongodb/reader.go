@@ -28,6 +28,8 @@ type reader struct {
 	cursor  *mongo.Cursor
 	queries []query // what remains of the split after the cursor
 	resumes bool
+	// isStrict is set if it reads a target, where a value of another type is a difference.
+	isStrict bool
 	// lastID is that of the last document of a split with an order.
 	lastID        bson.RawValue
 	looksForLongs bool
@@ -42,6 +44,12 @@ type query struct {
 
 func newReader(config *ReaderConfig, setup plugins.Setup) *reader {
 	return &reader{session: session{Connection: &config.Connection}, config: config, setup: setup}
+}
+
+func newTargetReader(config *ReaderConfig, setup plugins.Setup) *reader {
+	r := newReader(config, setup)
+	r.isStrict = true
+	return r
 }
 
 // SourceInfo implements plugins.SourceDescriber.

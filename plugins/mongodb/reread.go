@@ -42,7 +42,7 @@ func newRereader(config *ReaderConfig, columns []plugins.Column) (plugins.RunRea
 			return nil, fmt.Errorf("the spelling of column %s is not read back: %w", c.Name, plugins.ErrNotReadable)
 		}
 	}
-	return rereader{newReader(config, plugins.Setup{Columns: columns, MaxRowBytes: math.MaxInt32})}, nil
+	return rereader{newTargetReader(config, plugins.Setup{Columns: columns, MaxRowBytes: math.MaxInt32})}, nil
 }
 
 // Settled implements plugins.RunReader. The server changes no value.

@@ -101,7 +101,8 @@ func TestReaderKeepsOrRefusesValues(t *testing.T) {
 		`{"u":{"$uuid":"`+uuid+`"}}`, `{"a":[{"b":1}]}`, `{"a":{"b":1.234}}`, `{"u":1}`, `{"t":{"$date":{"$numberLong":"-62167219200000"}}}`)
 	checkReader(t, &ReaderConfig{Connection: *s.Connection, Query: `{"_id":{"$ne":9007199254740993}}`,
 		Column: []Column{{Name: "j", Type: "json"}, {Name: "a.b", Type: "decimal(5,2)"}, {Name: "u", Type: "string"}, {Name: "t", Type: "timestamp"}}},
-		[]string{plugintest.Row("1", null, null, null), plugintest.Row("[1]", "1.50", null, null), plugintest.Row(null, null, uuid, null)}, 4)
+		[]string{plugintest.Row("1", null, null, null), plugintest.Row("[1]", "1.50", null, null), plugintest.Row(null, null, uuid, null),
+			plugintest.Row(null, null, "1", null)}, 3)
 }
 
 func TestWritersConform(t *testing.T) {
