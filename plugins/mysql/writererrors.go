@@ -54,7 +54,7 @@ func isLockConflict(err error) bool { return isServerError(err, errLockWait, err
 var rowErrorCodes = map[int]plugins.RowCode{
 	1022: plugins.RowDuplicate, 1062: plugins.RowDuplicate, 1169: plugins.RowDuplicate, 1586: plugins.RowDuplicate,
 	1048: plugins.RowNull, 1263: plugins.RowNull, 1364: plugins.RowNull,
-	1406: plugins.RowTooLong, 1118: plugins.RowTooLarge, 1301: plugins.RowTooLarge,
+	1406: plugins.RowTooLong, 1118: plugins.RowTooLarge, 1301: plugins.RowTooLarge, 3157: plugins.RowTooLarge,
 	1264: plugins.RowOverflow, 1441: plugins.RowOverflow, 1690: plugins.RowOverflow, 1916: plugins.RowOverflow,
 	1300: plugins.RowEncoding, 1366: plugins.RowEncoding, 1977: plugins.RowEncoding, 3854: plugins.RowEncoding, 3988: plugins.RowEncoding,
 	1265: plugins.RowConversion, 1292: plugins.RowConversion, 1367: plugins.RowConversion, 1411: plugins.RowConversion,

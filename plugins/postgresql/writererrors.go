@@ -54,6 +54,9 @@ var rowErrorCodes = map[string]plugins.RowCode{
 // tsvector or regclass. Extensions such as hstore use XX000.
 var inputErrorStates = []string{"XX000", "42601", "42602", "42622", "42704", "42725", "42883", "42P01", "3F000"}
 
+// tooDeep comes from JSON with thousands of levels, or from a trigger that calls itself.
+const tooDeep = "54001"
+
 func rowErrorCode(err error) plugins.RowCode {
 	state := sqlState(err)
 	if len(state) != 5 {
@@ -61,6 +64,9 @@ func rowErrorCode(err error) plugins.RowCode {
 	}
 	if slices.Contains(inputErrorStates, state) && inCopiedRow(serverErrorOf(err).Where) {
 		return plugins.RowConversion
+	}
+	if state == tooDeep && inCopiedRow(serverErrorOf(err).Where) {
+		return plugins.RowTooLarge
 	}
 	if code, ok := rowErrorCodes[state]; ok {
 		return code

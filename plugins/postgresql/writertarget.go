@@ -112,6 +112,7 @@ func (s *writeSession) DescribeTable(ctx context.Context, t sqlconn.Table) (*sql
 func (c columnInfo) forWriting() sqlwrite.TargetColumn {
 	t := c.TargetColumn
 	t.Form, t.Checks, t.AllValid = formOf(c), checksOf(c), vectorCheckOf(c)
+	t.JSON.NeedsCharacters = c.oid == oidJSON // jsonb refuses such a value by itself
 	t.RejectsBlank = c.oid == oidMoney || c.oid == oidInterval || c.oid == oidTimetz
 	return t
 }

@@ -26,7 +26,7 @@ func targetColumn(c plugins.Column, hasDefault, isGenerated, isRowid bool) sqlwr
 			t.Form = sqlwrite.JSONContent // 1.50 becomes 1.5
 		}
 	case c.Kind == plugins.KindJSON:
-		t.Form = sqlwrite.JSONContent
+		t.Form, t.JSON.MaxDepth = sqlwrite.JSONContent, maxJSONDepth
 		if hasNumericAffinity(c.SourceType) {
 			t.Checks, t.Refuses = []sqlwrite.ValueCheck{checkJSONDigits}, longNumbers
 		}
@@ -57,6 +57,9 @@ func checkStaysText(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	}
 	return "", ""
 }
+
+// maxJSONDepth is the most levels that the JSON functions of SQLite read.
+const maxJSONDepth = 1000
 
 // exactDigits is how many digits SQLite keeps of a number that is no integer of 64 bits.
 const exactDigits = 15

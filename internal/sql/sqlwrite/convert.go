@@ -30,6 +30,7 @@ type Converter struct {
 	order       []int32
 	spare       []plugins.Vector // buffers for parsed columns
 	writer      *Writer
+	namedRows   int // the rows that reportReplaced has seen
 }
 
 // ValueCheck tests whether the server would refuse or silently change the converted value i. It returns
@@ -76,6 +77,7 @@ func (cv *Converter) Convert(b *plugins.Batch) {
 			cv.emptyToNull(&b.Columns[c], &cv.spare[c], b.Rows, func(text []byte) bool { return len(text) == 0 })
 		}
 		cv.runChecks(&b.Columns[c], cv.columns[c], cv.rules[c], b.Rows)
+		cv.keepQueryable(b, c)
 		cv.countReplaced(&b.Columns[c], &cv.columns[c], b.Rows)
 	}
 	cv.refuseNullKeys(b)

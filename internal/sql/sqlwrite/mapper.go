@@ -44,6 +44,11 @@ func (m *Mapper) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	}
 	mapping := Mapping{Table: m.Target.String(), Columns: t.Columns, Listed: listed, ByName: m.isNativeJob(), Zone: m.Setup.Zone,
 		Rules: plugins.RulesOf(m.Setup.Dialect, cmp.Or(t.System, StandardRules))}
+	for i, c := range source {
+		if isSourceKey(m.Setup, c) {
+			mapping.sourceKey = append(mapping.sourceKey, i)
+		}
+	}
 	if expected.names != nil {
 		mapping.Listed, mapping.ByName, source = nil, true, slices.Clone(source)
 		for i, name := range expected.names {

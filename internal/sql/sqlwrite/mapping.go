@@ -28,6 +28,9 @@ type Mapping struct {
 	Zone *time.Location
 	// Rules say how values are converted; "" in native jobs.
 	Rules plugins.Rules
+
+	// sourceKey has the places of the source's key among the reader's columns. They have no NULL, whatever the reader says.
+	sourceKey []int
 }
 
 // Map returns the target's columns for the reader's, as plugins.Mapper does.
@@ -55,7 +58,7 @@ func (m Mapping) Map(source []plugins.Column) ([]plugins.Column, []plugins.Findi
 			from = c
 			from.Nullable = source[i].Nullable
 		}
-		if m.Columns[at].refusesNullLikeSource && !c.Nullable {
+		if (m.Columns[at].refusesNullLikeSource || slices.Contains(m.sourceKey, i)) && !c.Nullable {
 			from.Nullable = false
 		}
 		converter, err := plugins.NewConverter(from, c, m.Zone)

@@ -63,6 +63,8 @@ type TargetColumn struct {
 	RejectsBlank bool
 	// Checks enforce limits that the conversion does not know.
 	Checks []ValueCheck
+	// JSON has the limits of the functions that read a column of JSON.
+	JSON JSONLimits
 	// Refuses names the values that the checks refuse, for the plan: "NaN and infinities". It may be empty.
 	Refuses string
 	// Round, if not nil, rounds a value that a check refuses for its precision, as the server

@@ -1,0 +1,137 @@
+package sqlwrite
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strconv"
+	"unicode/utf16"
+	"unicode/utf8"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// JSONLimits name the JSON that a column takes, but that the functions of its server cannot read. One such value would
+// make each query of a field fail for the whole table. Jobs of FlinkX and DataX write it all the same, and so does a
+// job whose source is the same system.
+type JSONLimits struct {
+	// NeedsCharacters says that they fail at \u0000, and at half of a surrogate pair. Both become U+FFFD.
+	NeedsCharacters bool
+	// MaxDepth is the most levels of arrays and objects; 0 for any. A deeper value makes its row dirty.
+	MaxDepth int
+}
+
+// maxNamedRows limits the warnings of one attempt.
+const maxNamedRows = 10
+
+// keepQueryable applies the JSONLimits of a column.
+func (cv *Converter) keepQueryable(b *plugins.Batch, column int) {
+	c, v := &cv.columns[column], &b.Columns[column]
+	if c.JSON == (JSONLimits{}) || c.Form == Computed || cv.rules[column] != "" || cv.writer.Setup.Peer != nil {
+		return
+	}
+	isOwnData := false
+	for i := range b.Rows {
+		if v.IsNull(i) || cv.refused.Has(i) {
+			continue
+		}
+		if most := c.JSON.MaxDepth; most > 0 && isDeeperThan(v.Bytes(i), most) {
+			advice := "give the column a type of texts with --type"
+			cv.Refuse(plugins.RowError{Index: i, Column: c.Name, Code: plugins.RowTooLarge, Advice: advice,
+				Cause: fmt.Sprintf("the JSON has more than %d levels, so queries of the whole table would fail; %s", most, advice)})
+		} else if c.JSON.NeedsCharacters && findNoCharacter(v.Bytes(i)) >= 0 {
+			if !isOwnData { // a dirty row needs its original
+				v.Data, isOwnData = slices.Clone(v.Data), true
+			}
+			replaceNoCharacters(v.Bytes(i))
+			cv.reportReplaced(b, i, c.Name)
+		}
+	}
+}
+
+// reportReplaced also warns, because a stream has no summary.
+func (cv *Converter) reportReplaced(b *plugins.Batch, row int, column string) {
+	cv.refused.Adjust(row, column, "NUL or half of a surrogate pair replaced by U+FFFD")
+	if cv.namedRows++; cv.namedRows > maxNamedRows {
+		return
+	}
+	setup, where := cv.writer.Setup, "a row"
+	var key []plugins.Column
+	var values []plugins.Vector
+	for i, c := range setup.Columns {
+		if isSourceKey(setup, c) && i < len(b.Columns) {
+			key, values = append(key, c), append(values, b.Columns[i])
+		}
+	}
+	if key != nil {
+		where = "the row " + plugins.RawOf(key, values, row)
+	}
+	setup.Log.Warn(fmt.Sprintf(`column %q gets U+FFFD for \u0000 or half of a surrogate pair in %s, because queries of the whole table would fail`, column, where),
+		"subject", "writer", "hint", fmt.Sprintf("correct the value in the source; or keep it as it is, with --type 'column %s=text'", column))
+}
+
+func isSourceKey(setup plugins.Setup, c plugins.Column) bool {
+	return setup.Definition != nil && slices.Contains(setup.Definition.Key, c.Name)
+}
+
+// escapeBytes is the length of \u0000.
+const escapeBytes = 6
+
+// escapedUnit returns the number of the escape with which a text begins; -1 if it begins otherwise.
+func escapedUnit(text []byte) rune {
+	if len(text) < escapeBytes || text[0] != '\\' || text[1] != 'u' {
+		return -1
+	}
+	n, err := strconv.ParseUint(string(text[2:escapeBytes]), 16, 16)
+	if err != nil {
+		return -1
+	}
+	return rune(n)
+}
+
+// findNoCharacter returns the place of the first escape of NUL or of half a surrogate pair; -1 if there is none.
+func findNoCharacter(text []byte) int {
+	for at := 0; at < len(text); {
+		next := bytes.IndexByte(text[at:], '\\')
+		if next < 0 {
+			break
+		}
+		at += next
+		switch unit := escapedUnit(text[at:]); {
+		case unit != 0 && !utf16.IsSurrogate(unit):
+			at += 2 // the second byte may be a backslash
+		case utf16.DecodeRune(unit, escapedUnit(text[at+escapeBytes:])) != utf8.RuneError:
+			at += 2 * escapeBytes
+		default:
+			return at
+		}
+	}
+	return -1
+}
+
+// replaceNoCharacters changes a text in place.
+func replaceNoCharacters(text []byte) {
+	for at := findNoCharacter(text); at >= 0; at = findNoCharacter(text) {
+		copy(text[at:], `\ufffd`)
+		text = text[at+escapeBytes:]
+	}
+}
+
+// isDeeperThan counts the levels of arrays and objects.
+func isDeeperThan(text []byte, most int) bool {
+	depth, isInString := 0, false
+	for i := 0; i < len(text) && depth <= most && len(text) > 2*most; i++ {
+		switch char := text[i]; {
+		case char == '\\':
+			i++
+		case char == '"':
+			isInString = !isInString
+		case isInString:
+		case char == '[' || char == '{':
+			depth++
+		case char == ']' || char == '}':
+			depth--
+		}
+	}
+	return depth > most
+}
