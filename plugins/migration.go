@@ -13,6 +13,9 @@ type Migration struct {
 	Prune bool
 	// Table is the name by which --rebuild selects this table, for hints.
 	Table string
+	// CanConvert says that the source lacks rows, but that the run could read those of the table and write them again. It
+	// is then planned a second time, with HasAllRows, if a column needs a type to which the table cannot change in place.
+	CanConvert bool
 }
 
 // SchemaChanges say how a run changes the definition of an existing table.
@@ -25,6 +28,27 @@ type SchemaChanges struct {
 	IsRebuilt bool `json:"rebuilt,omitempty"`
 	// StaleColumns stay, although the source has lost them.
 	StaleColumns []string `json:"stale_columns,omitempty"`
+	// BetterTypes names the columns that keep the type of an earlier release, although a new target would get another.
+	BetterTypes []BetterType `json:"better_types,omitempty"`
+	// ChosenTypes are the columns whose types the user has chosen, also in a new table. Only the planner reads it.
+	ChosenTypes []ChosenType `json:"-"`
+}
+
+// BetterType is a column that keeps its type until the user asks for a better one.
+type BetterType struct {
+	Column string `json:"column"`
+	Type   string `json:"type"`
+	Better string `json:"better"`
+	// Hint says how to ask.
+	Hint string `json:"hint"`
+}
+
+// ChosenType is a column whose type the user has chosen.
+type ChosenType struct {
+	SourceColumn string `json:"source_column"`
+	Column       string `json:"column"`
+	// Hint names the choice, and says how to end it. A run that fails shows it if the column has refused values.
+	Hint string `json:"hint"`
 }
 
 // TableKeeper is a SyncTarget that can find and drop other tables of its schema. The engine calls it on an unopened

@@ -102,9 +102,10 @@ func planRequests(o Options, plan *job.Plan) error {
 func noteSchemaChanges(ctx context.Context, o Options, plan *job.Plan, writer plugins.Writer) error {
 	info := plugins.TargetInfoOf(writer)
 	changes := info.SchemaChanges
-	if changes.IsRebuilt || len(changes.Steps)+len(changes.StaleColumns) > 0 {
+	if changes.IsRebuilt || len(changes.Steps)+len(changes.StaleColumns)+len(changes.BetterTypes) > 0 {
 		plan.SchemaChanges = &changes
 	}
+	plan.ChosenTypes = changes.ChosenTypes
 	if !o.Spec.Rebuilds() || changes.IsRebuilt || info.Sync.Table.IsNew {
 		return nil
 	}

@@ -10,11 +10,11 @@ import (
 )
 
 // schemaLabels begin the lines about changed definitions. Each has the width of the labels around it.
-type schemaLabels struct{ created, altered, rebuilt, dropped, stale string }
+type schemaLabels struct{ created, altered, rebuilt, dropped, stale, types string }
 
 var (
-	doneLabels    = schemaLabels{"created    ", "altered    ", "rebuilt    ", "dropped    ", "stale      "}
-	plannedLabels = schemaLabels{"creates     ", "alters      ", "rebuilds    ", "drops       ", "stale       "}
+	doneLabels    = schemaLabels{"created    ", "altered    ", "rebuilt    ", "dropped    ", "stale      ", "types      "}
+	plannedLabels = schemaLabels{"creates     ", "alters      ", "rebuilds    ", "drops       ", "stale       ", "types       "}
 )
 
 // writeSchemaReport prints a line for each changed table, and one for all that is stale. advice ends that line.
@@ -65,6 +65,31 @@ func writeSchemaReport(b *strings.Builder, r job.SchemaReport, labels schemaLabe
 	for _, why := range reasons {
 		fmt.Fprintf(b, "%*s= --prune keeps %s, because %s\n", len(labels.stale), "", someNames(kept[why]), escapeLineFeeds(why))
 	}
+	writeBetterTypes(b, r.Outdated, labels.types)
+}
+
+// mostOutdatedTables limits the lines about better types. -o json has all.
+const mostOutdatedTables = 10
+
+// writeBetterTypes names the columns that keep the type of an earlier release, and says how to get today's.
+func writeBetterTypes(b *strings.Builder, tables []job.TableChanges, label string) {
+	for _, t := range tables[:min(len(tables), mostOutdatedTables)] {
+		var columns, hints []string
+		for _, c := range t.BetterTypes {
+			columns = append(columns, fmt.Sprintf("column %q is %s, but %s is better", c.Column, c.Type, c.Better))
+			if !slices.Contains(hints, c.Hint) {
+				hints = append(hints, c.Hint)
+			}
+		}
+		text := strings.Join(columns, "; ")
+		if t.Table != "" {
+			text = "table " + t.Table + ": " + text
+		}
+		fmt.Fprintf(b, "%s%s\n%*s= %s\n", label, escapeLineFeeds(text), len(label), "", escapeLineFeeds(strings.Join(hints, "; ")))
+	}
+	if more := len(tables) - mostOutdatedTables; more > 0 {
+		fmt.Fprintf(b, "%s%d more tables have better types; -o json lists them\n", label, more)
+	}
 }
 
 // writeSchemaChanges is the part of a summary about definitions.
@@ -82,7 +107,7 @@ func (p *shownPlan) printSchemaChanges(b *strings.Builder) {
 	for _, t := range p.Tables {
 		report.Add(t.Table, t.SchemaChanges)
 	}
-	if report.Brief() != "" {
+	if report.Brief() != "" || len(report.Outdated) > 0 {
 		b.WriteByte('\n')
 		writeSchemaReport(b, report, plannedLabels, "")
 	}

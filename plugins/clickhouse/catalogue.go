@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -22,6 +23,9 @@ type column struct {
 	name, typeName string
 	// source is DEFAULT, MATERIALIZED, ALIAS, EPHEMERAL or empty. expression follows that word.
 	source, expression, comment string
+	// former is the other type that weft 0.5.0 gave a wanted column, without Nullable. choice is that of the setting types.
+	former string
+	choice schemachange.Choice
 }
 
 // binaryComment marks a String that weft has created for bytes.

@@ -118,6 +118,7 @@ type WriterConfig struct {
 	Column       Columns                `json:"column" type:"string or list of strings" level:"advanced" doc:"The table's column for each column of the reader. Default: the reader's names."`
 	Key          []string               `json:"key" doc:"The columns of ORDER BY in a new table. Default: the primary key of the source."`
 	Partition    []string               `json:"partition" doc:"The expressions of PARTITION BY in a new table, such as toYYYYMM(created)."`
+	Types        map[string]string      `json:"types" level:"advanced" doc:"The types of created columns, by the name or the type of the source's column: {\"price\": \"Decimal(12,2)\"}. auto gives a column the type that weft chooses."`
 	SchemaChange string                 `json:"schemaChange" values:"add,fail" doc:"add follows the changes of the source. It is the default for tables that weft has created or synced."`
 	AtLeastOnce  bool                   `json:"atLeastOnce" level:"advanced" doc:"Inserts directly into the table. That works with every engine, but a fault may double rows."`
 	PreSQL       jsonsetting.Strings    `json:"preSql" level:"advanced" type:"string or list of strings" doc:"SQL that runs once, before the first row. @table stands for the table."`
@@ -137,6 +138,7 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	f.refuse(c.Table == "", "table", "table is missing", "")
 	f.refuse(c.WriteMode != modeAppend && c.WriteMode != modeOverwrite && !c.syncs(), "writeMode", fmt.Sprintf("%q is none of append, overwrite, sync", c.WriteMode), "")
 	f.refuse(!slices.Contains([]string{"", "add", "fail"}, c.SchemaChange), "schemaChange", fmt.Sprintf("%q is none of add, fail", c.SchemaChange), "")
+	f = append(f, c.validateTypes()...)
 	if c.syncs() && len(f) == 0 {
 		return c.SyncSettings().ValidateFor(abilities)
 	}

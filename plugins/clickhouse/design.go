@@ -62,6 +62,10 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (target []plu
 	}
 	var wanted []column
 	if t == nil {
+		if found, err = w.chooseTypes(ctx, source, nil); err != nil {
+			return nil, nil, err
+		}
+		w.design.Changes.ChosenTypes = w.chosen.Describe()
 		wanted = w.wantedColumns(source, w.key())
 		if w.config.readsChanges() {
 			w.design.Key = w.uniqueKey(source, wanted, w.key())
@@ -119,7 +123,7 @@ func (w *writer) wantedColumns(source []plugins.Column, key []string) (wanted []
 		if next.comment = declared.Comment; c.Kind == plugins.KindBytes {
 			next.comment = binaryComment
 		}
-		wanted = append(wanted, next)
+		wanted = append(wanted, next.withChoice(w.chosen.Of[i], key))
 	}
 	return wanted
 }

@@ -29,14 +29,14 @@ type migrator struct {
 func outline(columns []column, key []string) *schemachange.Table {
 	t := &schemachange.Table{Key: key, IsKeyKnown: true}
 	for _, c := range columns {
-		t.Columns = append(t.Columns, schemachange.Column{Name: c.name, Type: withoutNull(c.typeName), NotNull: c.refusesNull()})
+		t.Columns = append(t.Columns, schemachange.Column{Name: c.name, Type: withoutNull(c.typeName), NotNull: c.refusesNull(), Former: c.former, Choice: c.choice})
 	}
 	return t
 }
 
 // madeOf returns what is stored for a new table.
 func (w *writer) madeOf(columns []column) *schemachange.Stored {
-	made := &schemachange.Stored{Table: *outline(columns, w.key()), IsSourceKey: len(w.config.Key) == 0}
+	made := &schemachange.Stored{Table: *outline(columns, w.key()), IsSourceKey: len(w.config.Key) == 0, Choices: w.chosen.Stored()}
 	for _, c := range columns {
 		made.FollowComment(c.name, "", c.comment)
 	}
@@ -47,6 +47,10 @@ func (w *writer) madeOf(columns []column) *schemachange.Stored {
 func (w *writer) migrate(ctx context.Context, t *table, source []plugins.Column) (written []column, _ []plugins.Finding, err error) {
 	m := &migrator{writer: w, table: t, source: source, next: slices.Clone(t.columns)}
 	if m.listed, err = w.findListed(ctx); err != nil {
+		return nil, nil, err
+	}
+	unmatched, err := w.chooseTypes(ctx, source, schemachange.ParseStored(m.listed.made))
+	if err != nil {
 		return nil, nil, err
 	}
 	m.makeRequest()
@@ -70,6 +74,9 @@ func (w *writer) migrate(ctx context.Context, t *table, source []plugins.Column)
 	}
 	m.noteMade()
 	w.design.Changes = m.plan.Changes()
+	if m.plan.Made != nil {
+		w.design.Changes.ChosenTypes = append(w.design.Changes.ChosenTypes, w.chosen.Describe()...)
+	}
 	for _, c := range m.wanted {
 		written = append(written, m.next[indexOf(m.next, c.name)])
 	}
@@ -81,13 +88,13 @@ func (w *writer) migrate(ctx context.Context, t *table, source []plugins.Column)
 		text := fmt.Sprintf("%s exists, so it keeps its PARTITION BY (%s)", w.subject(), t.partitionKey)
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "partition", Text: text, Hint: "remove the setting, or drop the table"})
 	}
-	return written, found, err
+	return written, slices.Concat(unmatched, m.plan.Findings, found), err
 }
 
 func (m *migrator) makeRequest() {
 	r := &m.request
 	*r = schemachange.Request{Migration: m.setup.Migration, Name: m.subject(), Policy: m.config.SchemaChange,
-		Have: outline(m.table.columns, keyColumns(m.table.sortingKey)), ConvertsValues: true, Widen: m.widen, Obstacle: m.obstacle,
+		Have: outline(m.table.columns, keyColumns(m.table.sortingKey)), ConvertsValues: true, Widen: m.widen, Obstacle: m.obstacle, Parse: m.valuesOf, IsNullInType: true,
 		IsDeclared: schemachange.HasDeclaredTypes(m.setup.Definition, m.source),
 		CanRebuild: m.config.WriteMode != modeAppend && m.isStaged() && m.listed.id != noID}
 	m.setWanted(m.key())
@@ -120,6 +127,9 @@ func (m *migrator) setWanted(key []string) {
 		}
 	}
 	m.request.Want = outline(m.wanted, key)
+	for i := range m.source {
+		m.request.Want.Columns[i].Source = &m.source[i]
+	}
 }
 
 // findMade also judges a table of weft 0.4.0, which listed those that it had created and those that it had taken over
@@ -128,7 +138,7 @@ func (m *migrator) findMade() *schemachange.Stored {
 	r := m.request
 	differs := func(want schemachange.Column) bool {
 		have := r.Have.Column(want.Name)
-		return have != nil && *have != want
+		return have != nil && (have.Name != want.Name || have.Type != want.Type && have.Type != want.Former || have.NotNull != want.NotNull && have.Type != want.Former)
 	}
 	switch {
 	case m.isOld(), r.Policy == schemachange.Fail && !r.CanRebuild: // added rows need only fit
@@ -136,7 +146,11 @@ func (m *migrator) findMade() *schemachange.Stored {
 	case m.listed.made != "" || m.listed.version == 0:
 		return schemachange.ParseStored(m.listed.made)
 	case r.CanRebuild && slices.Equal(r.Have.Key, r.Want.Key) && !slices.ContainsFunc(r.Want.Columns, differs):
-		return m.madeOf(m.wanted)
+		made := m.madeOf(m.wanted)
+		for i, c := range made.Columns {
+			made.Columns[i].Type = cmp.Or(r.Have.Column(c.Name), &c).Type
+		}
+		return made
 	}
 	return nil
 }
@@ -294,7 +308,7 @@ func (m *migrator) noteMade() {
 	} else if !schemachange.SameNames(made.Key, m.request.Have.Key) {
 		made.IsSourceKey = false
 	}
-	made.Table = *m.plan.Made
+	made.Table, made.Choices = *m.plan.Made, m.chosen.Stored()
 	if m.mayRebuild() {
 		m.followComments(&made)
 	}

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/garbage"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -23,6 +24,7 @@ type writer struct {
 	config   *WriterConfig
 	setup    plugins.Setup
 	design   design
+	chosen   schemachange.Chosen // set by Map
 	notebook plugins.Notebook
 	sync     plugins.SyncRun
 

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -17,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -270,12 +270,12 @@ func (c *WriterConfig) validateCreate(f *findings) {
 	if c.FileType = strings.ToLower(c.FileType); !slices.Contains([]string{"", orc, parquet, text}, c.FileType) {
 		f.fail("fileType", "create a table of another format in Hive", "file type %q is unknown: orc, parquet or text", c.FileType)
 	}
-	*f = append(*f, c.ddlSettings.Validate()...)
-	for _, key := range slices.Sorted(maps.Keys(c.Types)) {
-		if _, err := hivetype.ParseType(c.Types[key]); err != nil {
-			f.fail("types", "", "%.100q: %v", key, err)
-		}
-	}
+	parts := c.ddlSettings
+	parts.Types = nil // those of Hive are no SQL: map<string,int> has a comma
+	*f = slices.Concat(*f, parts.Validate(), schemachange.ValidateTypes(c.Types, "", func(typ string) error {
+		_, err := hivetype.ParseType(typ)
+		return err
+	}))
 	if c.createsTransactional() && c.Create != createManaged && c.Create != createNever {
 		f.fail("properties", `add "create": "managed"`, "an external table cannot be transactional")
 	}

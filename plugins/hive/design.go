@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -89,6 +90,7 @@ func (w *writer) designTable(d *definition, source []plugins.Column, release int
 	if lacking != nil {
 		d.report(plugins.Note, "createWith", "", "a Hive table gets no %s", strings.Join(lacking, ", "))
 	}
+	d.Changes.ChosenTypes = d.chosenTypes
 	d.made.Table, d.made.Declared = designOf(d.Columns), d.Declared
 	d.made.noteComments(d.Comment, designed)
 	d.Made, err = d.made.encode()
@@ -117,32 +119,54 @@ func (w *writer) designColumns(d *definition, source []plugins.Column) ([]metast
 	if source == nil {
 		return nil, nil
 	}
-	earlier := d.made.Types
-	d.made.Types = map[string]chosenType{}
-	overrides, found := w.config.Overrides(source, w.setup.Table != "")
-	d.findings = append(d.findings, found...)
 	of := w.sourceDefinition(source)
-	designed := make([]metastore.Column, len(source))
-	for i, c := range w.columnsFor(source) {
+	listed := w.columnsFor(source)
+	d.wanted = make([]schemachange.Column, len(source))
+	for i, c := range listed {
 		natural, _ := hivetype.Of(source[i])
 		if of != nil && of.System == "hive" {
 			natural = cmp.Or(of.Columns[i].Type, natural)
 		}
-		chosen := cmp.Or(c.Type, overrides[i])
-		if chosen == "" && earlier[c.Name].InPlaceOf == natural {
-			chosen = earlier[c.Name].Type
-		}
-		if chosen != "" {
-			d.made.Types[c.Name] = chosenType{Type: chosen, InPlaceOf: natural}
-		}
-		t, err := hivetype.ParseType(cmp.Or(chosen, natural))
+		d.wanted[i] = schemachange.Column{Name: c.Name, Type: natural, Source: &source[i]}
+	}
+	w.chooseTypes(d, source)
+	designed := make([]metastore.Column, len(source))
+	for i, c := range listed {
+		want := &d.wanted[i]
+		t, err := hivetype.ParseType(cmp.Or(want.Choice.Type, want.Type))
 		if err != nil {
 			return nil, w.fatal(plugins.ReasonSchema, "", "column %q: %w", c.Name, err)
 		}
 		respell(t)
-		designed[i] = metastore.Column{Name: c.Name, Type: t.String(), Comment: c.Comment}
+		want.Type = t.String()
+		designed[i] = metastore.Column{Name: c.Name, Type: want.Type, Comment: c.Comment}
 	}
 	return designed, nil
+}
+
+// chooseTypes gives each wanted column its choice.
+func (w *writer) chooseTypes(d *definition, source []plugins.Column) {
+	r := schemachange.ChoiceRequest{Types: w.config.Types, Source: source, Earlier: d.made.Choices,
+		IsDeclared: schemachange.HasDeclaredTypes(w.sourceDefinition(source), source), ManyTables: w.setup.Table != ""}
+	for _, want := range d.wanted {
+		r.Names = append(r.Names, want.Name)
+		if old, ok := d.made.Types[want.Name]; ok && old.InPlaceOf == cmp.Or(want.Former, want.Type) {
+			r.Earlier = append(r.Earlier, schemachange.Choice{Column: want.Name, Type: old.Type})
+		}
+	}
+	chosen, found := schemachange.Choose(r)
+	d.findings = append(d.findings, found...)
+	listed := w.columnsFor(source)
+	for i, c := range listed {
+		if c.Type != "" {
+			chosen.Of[i] = schemachange.Choice{Column: c.Name, Type: c.Type, IsInJob: true}
+		}
+		d.wanted[i].Choice = chosen.Of[i]
+	}
+	d.made.Choices, d.made.Types = chosen.Stored(), nil
+	d.chosenTypes = slices.DeleteFunc(chosen.Describe(), func(t plugins.ChosenType) bool { // --type does not change the column list
+		return listed[slices.Index(r.Names, t.Column)].Type != ""
+	})
 }
 
 // completeColumn gives a column that the run creates its comment, and says where it differs from what a user expects. The

@@ -25,12 +25,14 @@ type made struct {
 	Declared metastore.Declarations `json:"declared,omitzero"`
 	// Comments has a checksum of each comment, by the name of its column. The table has the name "".
 	Comments map[string]uint32 `json:"comments,omitempty"`
-	// With and Types are the choices of createWith and types. They hold for later jobs that make none.
-	With  []string              `json:"with"`
+	// With and Choices are the choices of createWith and types. They hold for later jobs that make none.
+	With    []string              `json:"with"`
+	Choices []schemachange.Choice `json:"choices,omitempty"`
+	// Types has the choices that weft 0.5.0 has stored, by the name of the column.
 	Types map[string]chosenType `json:"types,omitempty"`
 }
 
-// chosenType holds as long as the source keeps its type.
+// chosenType holds as long as weft 0.5.0 would give the column the type InPlaceOf.
 type chosenType struct {
 	Type      string `json:"type"`
 	InPlaceOf string `json:"for"`

@@ -70,6 +70,7 @@ func (w *writer) designChanges(ctx context.Context, d *definition, t *metastore.
 	if err != nil {
 		return nil, err
 	}
+	d.findings = append(d.findings, plan.Findings...)
 	for _, name := range plan.Ignored {
 		d.Ignored = append(d.Ignored, indexOf(designed, name))
 		d.report(plugins.Warn, "schemaChange", "", "column %q is not written: %s has no such column, and schemaChange is ignore", name, w.fullName())
@@ -81,6 +82,7 @@ func (w *writer) designChanges(ctx context.Context, d *definition, t *metastore.
 		return nil, err
 	}
 	if plan.Made != nil {
+		d.Changes.ChosenTypes = append(d.Changes.ChosenTypes, d.chosenTypes...)
 		if err := f.followAttributes(ctx, last, release); err != nil {
 			return nil, err
 		}
@@ -101,7 +103,10 @@ func (f *follower) makeRequest(ctx context.Context, policy string, isOwn bool) (
 	t, r := f.table, &f.request
 	wanted := slices.DeleteFunc(slices.Clone(f.designed), func(c metastore.Column) bool { return indexOf(t.PartitionKeys, c.Name) >= 0 })
 	*r = schemachange.Request{Migration: f.setup.Migration, Name: "table " + f.fullName(), Policy: policy, ConvertsValues: !f.isStrict,
-		Want: designOf(wanted), Have: designOf(t.Storage.Columns), Widen: f.widen, Obstacle: f.obstacle}
+		Want: designOf(wanted), Have: designOf(t.Storage.Columns), Widen: f.widen, Obstacle: f.obstacle, Parse: valuesOf}
+	for i, c := range wanted {
+		r.Want.Columns[i] = f.d.wanted[indexOf(f.designed, c.Name)]
+	}
 	switch {
 	case policy == schemachange.Fail: // each difference counts, whoever has made the column
 		r.Made = r.Have
@@ -184,6 +189,12 @@ func (f *follower) whyNotPruned() (why string, _ error) {
 		why = "Hive finds the columns of its old files by position"
 	}
 	return why, err
+}
+
+// valuesOf is schemachange.Request.Parse. A type that weft does not know has no Kind.
+func valuesOf(typ string) plugins.Column {
+	c, _ := columnOf(metastore.Column{Type: typ})
+	return c
 }
 
 func storedColumn(c schemachange.Column) metastore.Column {

@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -78,6 +79,8 @@ type definition struct {
 	// The rest is known only while the run is planned.
 	isHive4     bool
 	made        made
+	wanted      []schemachange.Column // for each column of the reader
+	chosenTypes []plugins.ChosenType
 	serde       string
 	constraints metastore.Constraints
 	findings    []plugins.Finding // about the design of the table

@@ -157,7 +157,7 @@ type WriterConfig struct {
 	Location     string                 `json:"location" level:"advanced" example:"hdfs://ns/t" doc:"The folder of a new table. Default: where the catalogue puts it."`
 	Properties   map[string]string      `json:"properties" level:"advanced" doc:"The TBLPROPERTIES of a new table. Those of weft's maintenance also reach an existing one."`
 	Names        string                 `json:"names" level:"advanced" values:"keep,lower" default:"keep" doc:"lower spells the table, its database and new columns without capital letters, as Trino needs it."`
-	Types        map[string]string      `json:"types" level:"advanced" doc:"The types of created columns, by the name or the type of the source's column: {\"time\": \"string\"}."`
+	Types        map[string]string      `json:"types" level:"advanced" doc:"The types of created columns, by the name or the type of the source's column: {\"time\": \"string\"}. auto gives a column the type that weft chooses."`
 	Compress     string                 `json:"compress" level:"advanced" values:"zstd,snappy,gzip,none" doc:"The codec of the Parquet files. Default: that of the table, or zstd."`
 	Sync         rowsync.RecentSettings `json:"sync" level:"advanced" doc:"The settings of mode sync."`
 	Keytab       string                 `json:"kerberosKeytabFilePath" level:"old" doc:"A keytab to log in with if the caller gives no credentials."`

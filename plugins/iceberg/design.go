@@ -23,6 +23,8 @@ type design struct {
 	// changes describe the difference.
 	changes []string
 	plan    schemachange.Plan
+	// found is what is wrong with the setting types.
+	found []plugins.Finding
 	// properties are those that the commit sets.
 	properties map[string]string
 	// former has the field that a rebuild replaces, by the id of the new one.
@@ -57,11 +59,12 @@ func (w *writer) newTable(columns []plugins.Column) (*metadata, error) {
 	m := &metadata{Version: 2, Current: noSnapshot, Location: strings.TrimRight(w.config.Location, "/"),
 		Properties: maps.Clone(maintainedProperties)}
 	m.Properties[createdProperty] = "true"
+	w.chooseTypes(columns, nil) // designFor has the findings
 	s, err := w.newSchema(m, columns, w.keyNames())
 	if err != nil {
 		return nil, err
 	}
-	made := &schemachange.Stored{Table: *s.outline(), IsSourceKey: w.hasSourceKey()}
+	made := &schemachange.Stored{Table: *s.outline(), IsSourceKey: w.hasSourceKey(), Choices: w.chosen.Stored()}
 	made.IsKeyKnown = true
 	for _, f := range s.Fields {
 		made.FollowComment(f.Name, "", f.Doc)
@@ -130,8 +133,13 @@ func (w *writer) newField(m *metadata, columns []plugins.Column, i int) (field, 
 			f.Type.name = "uuid"
 		}
 	}
-	if chosen, _ := w.chosenTypes(columns); chosen[i] != "" {
-		f.Type = fieldType{name: strings.ToLower(chosen[i])}
+	if text := w.chosen.Of[i].Type; text != "" {
+		chosen, err := parseChosenType(text)
+		if err != nil {
+			return f, err
+		}
+		m.LastColumn = f.ID // the parts of weft's own type have taken ids
+		f.Type = m.withIDs(chosen)
 	}
 	return f, nil
 }

@@ -107,24 +107,31 @@ func (m *migrator) makeRequest() (err error) {
 	w, r := m.w, &m.request
 	*r = schemachange.Request{Migration: w.setup.Migration, Name: w.subject(), Have: m.d.schema(m.d.SchemaID).outline(),
 		Policy: w.config.SchemaChange, IsDeclared: schemachange.HasDeclaredTypes(w.setup.Definition, m.columns),
-		CanRebuild: w.config.syncs() || w.config.WriteMode == modeOverwrite, ConvertsValues: true, Widen: m.widen}
+		CanRebuild: w.config.syncs() || w.config.WriteMode == modeOverwrite, ConvertsValues: true, Widen: m.widen, Parse: valuesOf}
 	r.Rebuild = r.Rebuild && w.survey.UUID != ""
 	if m.made = m.findMade(); m.made != nil {
 		r.Made = &m.made.Table
 	}
+	m.d.found = w.chooseTypes(m.columns, schemachange.ParseStored(m.d.Properties[madeProperty]))
 	if m.wanted, err = w.newSchema(new(metadata), m.columns, m.wantedKey()); err != nil {
 		return err
 	}
 	r.Want = m.wanted.outline()
 	for i := range r.Want.Columns {
 		want := &r.Want.Columns[i]
+		want.Choice, want.Source = w.chosen.Of[i], &m.columns[i]
 		at := indexOfName(m.d.fields, want.Name)
 		if at < 0 {
 			continue
 		}
 		have := m.d.fields[at]
 		want.NotNull = want.NotNull || have.Required && !m.columns[i].Nullable
-		if isPromotion(want.Type, have.Type.name) && (!r.Rebuild || m.d.isLaidOutBy(have)) {
+		if m.d.isLaidOutBy(have) && (isPromotion(want.Type, have.Type.name) || want.Former == have.Type.name) { // no rebuild can change it
+			want.Type, want.Former = have.Type.name, ""
+		}
+		made := r.Made.Column(want.Name)
+		isWeftsOwn := made != nil && (made.Type == have.Type.name || made.Left == have.Type.name)
+		if isWeftsOwn && isPromotion(want.Type, have.Type.name) && !r.Rebuild && !want.Choice.IsAuto && !want.Choice.IsInJob {
 			want.Type = have.Type.name // a field may stay wider
 		}
 	}
@@ -164,6 +171,9 @@ func (m *migrator) mayChange() bool {
 }
 
 func (m *migrator) widen(have, want schemachange.Column) (string, bool) {
+	if isPromotion(want.Type, have.Type) {
+		return have.Type, true
+	}
 	isInferred := m.columns[indexOfName(m.wanted.Fields, want.Name)].IsInferred
 	return want.Type, have.Type == want.Type || m.mayChange() && !isInferred && isPromotion(have.Type, want.Type)
 }
@@ -252,7 +262,7 @@ func (m *migrator) setIdentifier() {
 // noteMade sets the properties by which the next run knows what is weft's.
 func (m *migrator) noteMade() {
 	d, r, made := m.d, m.request, cmp.Or(m.made, new(schemachange.Stored))
-	made.Table = *d.plan.Made
+	made.Table, made.Choices = *d.plan.Made, m.w.chosen.Stored()
 	if r.CanRebuild && r.IsDeclared && r.HasAllRows && r.Policy != schemachange.Fail {
 		made.IsSourceKey = m.w.hasSourceKey()
 		m.followComments(made)

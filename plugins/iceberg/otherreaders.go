@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
-	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -20,21 +18,6 @@ func (c *WriterConfig) spelled(name string) string {
 		return strings.ToLower(name)
 	}
 	return name
-}
-
-var primitiveType = lazyregexp.New(`^(boolean|int|long|float|double|date|time|timestamp|timestamptz|string|uuid|binary|decimal\([1-9]\d?, ?\d\d?\))$`)
-
-func (c *WriterConfig) validateTypes() (f findings) {
-	for key, name := range c.Types {
-		f.refuse(!primitiveType().MatchString(strings.ToLower(strings.TrimSpace(name))), "types", fmt.Sprintf("%.100q: %.100q is no type of Iceberg", key, name),
-			"use boolean, int, long, float, double, decimal(P,S), date, time, timestamp, timestamptz, string, uuid or binary")
-	}
-	return f
-}
-
-// chosenTypes returns the type that the job gives each column; "" for none.
-func (w *writer) chosenTypes(columns []plugins.Column) ([]string, []plugins.Finding) {
-	return (&sqlddl.Settings{Types: w.config.Types}).Overrides(columns, w.setup.Table != "")
 }
 
 // readerFindings warns of what a run gives the table that another engine cannot read.

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -22,7 +23,8 @@ type writer struct {
 	config   *WriterConfig
 	setup    plugins.Setup
 	survey   survey
-	design   *design // nil until Map or load
+	design   *design             // nil until Map or load
+	chosen   schemachange.Chosen // set with design
 	notebook plugins.Notebook
 
 	sync         plugins.SyncRun
@@ -100,8 +102,7 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (_ []plugins.
 				Hint: fmt.Sprintf("if the column was renamed, add --column '%s=NEW_NAME'; or drop the table, and the next run creates it anew", name)})
 		}
 	}
-	_, unmatched := w.chosenTypes(source)
-	found = slices.Concat(found, unmatched, w.readerFindings(source))
+	found = slices.Concat(found, d.found, d.plan.Findings, w.readerFindings(source))
 	if source := w.setup.Definition; m.file == "" && source != nil && len(source.Omitted) > 0 && len(w.config.Partition) == 0 {
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Text: "the new " + w.subject() + " lacks " + strings.Join(source.Omitted, ", ")})
 	}
@@ -161,6 +162,15 @@ func (w *writer) load(ctx context.Context) error {
 	}
 	w.design, err = w.designFor(m, w.survey.Columns)
 	return err
+}
+
+// schemaChanges describes what Map has planned.
+func (w *writer) schemaChanges() plugins.SchemaChanges {
+	changes := w.design.plan.Changes()
+	if w.design.plan.Made != nil {
+		changes.ChosenTypes = slices.Concat(changes.ChosenTypes, w.chosen.Describe())
+	}
+	return changes
 }
 
 func (w *writer) schemaChanged() error {
@@ -272,7 +282,7 @@ func (w *writer) TargetInfo() plugins.TargetInfo {
 		info.LocalFiles = []string{folder}
 	}
 	if w.design != nil {
-		info.SchemaChanges = w.design.plan.Changes()
+		info.SchemaChanges = w.schemaChanges()
 	}
 	switch mode := w.config.WriteMode; {
 	case mode == modeAppend:

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/am/dirtytable"
@@ -97,6 +98,11 @@ func (r *Run) explainLimit(ctx context.Context, why *sched.Failure) {
 		if causes != "" {
 			why.Cause += "; in all: " + causes
 		}
+	}
+	if err == nil {
+		var hints []string
+		hints, err = r.chosenTypeHints(ctx, state.Units(r.splits.Len()))
+		why.Hint = strings.Join(append(hints, why.Hint), "; ")
 	}
 	if err != nil {
 		r.Log.Warn("causes of dirty rows not counted", "err", err)

@@ -78,6 +78,8 @@ type SchemaReport struct {
 	// StaleColumns have the name of their table, if the job has many.
 	StaleColumns []string
 	Objects      ObjectChanges
+	// Outdated has the tables with BetterTypes.
+	Outdated []TableChanges
 }
 
 // Add adds the changes of a table, which may be nil.
@@ -87,6 +89,9 @@ func (r *SchemaReport) Add(table string, changes *plugins.SchemaChanges) {
 	}
 	if changes.IsRebuilt || len(changes.Steps) > 0 {
 		r.Altered = append(r.Altered, TableChanges{table, *changes})
+	}
+	if len(changes.BetterTypes) > 0 {
+		r.Outdated = append(r.Outdated, TableChanges{table, *changes})
 	}
 	for _, column := range changes.StaleColumns {
 		if table != "" {

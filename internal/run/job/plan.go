@@ -42,8 +42,10 @@ type Plan struct {
 	HasAllRows bool `json:"has_all_rows,omitempty"`
 	// Prunes says that the run drops the columns that the source has lost.
 	Prunes bool `json:"prunes,omitempty"`
-	// SchemaChanges are those that the writer has planned; nil if there are none, and no column is stale.
+	// SchemaChanges are those that the writer has planned; nil if there are none, and nothing to say about a column.
 	SchemaChanges *plugins.SchemaChanges `json:"schema_changes,omitempty"`
+	// ChosenTypes are the columns whose types the user has chosen.
+	ChosenTypes []plugins.ChosenType `json:"chosen_types,omitempty"`
 	SyncWay
 	// Sync is what internal/tablesync has planned: for a sync, or for the record of a copy.
 	Sync json.RawMessage `json:"sync,omitempty"`

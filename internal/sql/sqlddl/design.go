@@ -63,6 +63,7 @@ func Design(ctx context.Context, query Query, dialect Dialect, r Request) (*Tabl
 	if err := d.adaptDefinition(ctx, query); err != nil {
 		return nil, nil, err
 	}
+	d.applyChoices()
 	d.chooseKey()
 	if err := d.translateTypes(ctx, query); err != nil {
 		return nil, nil, err
@@ -260,20 +261,15 @@ func (d *designer) keyColumns() []string {
 }
 
 func (d *designer) chooseTypes() {
-	given, found := d.Overrides(d.Columns, d.ManyTables)
-	d.report(found...)
 	d.table.Collation = d.source.Collation
 	inKeys := d.keyColumns()
 	var warnings, limits groups
 	for i := range d.table.Columns {
 		c, declared := &d.table.Columns[i], d.source.Columns[i]
 		inKey := slices.Contains(inKeys, c.Source.Name) || slices.Contains(d.table.Key, c.Name)
-		if given[i] == "" && d.Known != nil && slices.Contains(d.Known.Overridden, c.Name) {
-			given[i] = d.Known.Types[c.Name]
-		}
 		switch narrower := d.narrowerType(i); {
-		case given[i] != "":
-			c.Type, c.IsGiven, c.IsOverridden = given[i], true, true
+		case c.Choice.Type != "":
+			c.Type, c.IsGiven, c.IsOverridden = c.Choice.Type, true, true
 			if parsed := d.dialect.Parse(c.Type); parsed.Kind == plugins.KindString && parsed.Length > 0 && parsed.Bits == 0 && !strings.Contains(strings.ToLower(c.Type), " collate ") &&
 				!strings.Contains(strings.ToLower(c.Type), " set ") {
 				c.Collation = cmp.Or(declared.Collation, d.dialect.TypeOf(parsed, inKey).Collation)
@@ -289,7 +285,7 @@ func (d *designer) chooseTypes() {
 		case narrower != "":
 			c.Type, c.CoversSource = narrower, true
 		default:
-			chosen := d.typeOf(c.Source, declared.Referred, inKey)
+			chosen := d.keepFormerType(c, d.typeOf(c.Source, declared.Referred, inKey), inKey)
 			c.Type, c.Collation, c.CoversSource = chosen.Name, chosen.Collation, isInteger(c.Source)
 			warnings.add(chosen.Warning, c.Name)
 			limits.add(chosen.Limit, c.Name)

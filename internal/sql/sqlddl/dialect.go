@@ -131,6 +131,8 @@ type Type struct {
 	// rare values that it refuses or changes: "texts with the character 0 make dirty rows". Columns with equal texts are
 	// reported together.
 	Warning, Limit string
+	// Former, if not nil, is the type that weft 0.5.0 gave the column. An existing column keeps it until the user asks.
+	Former *Type
 }
 
 // Place is the answer of Dialect.Locate.

@@ -17,8 +17,11 @@ type Made struct {
 	// Types has those of the columns by their names, also of the stale ones.
 	Types      map[string]string `json:"types"`
 	IsDeclared bool              `json:"declared,omitempty"`
-	// Overridden names the columns whose types come from the setting types. Later runs keep these.
-	Overridden []string `json:"overridden,omitempty"`
+	// Choices are those of the setting types. Later runs keep these. weft 0.5.0 has stored only the names, in Overridden.
+	Choices    []schemachange.Choice `json:"choices,omitempty"`
+	Overridden []string              `json:"overridden,omitempty"`
+	// Left has schemachange.Column.Left by the name of the column.
+	Left map[string]string `json:"left,omitempty"`
 
 	// Design lacks the stale columns. weft 0.4.0 stored neither it nor the following fields.
 	Design *Table `json:"design,omitempty"`
@@ -34,12 +37,10 @@ const unknown = "?"
 
 // NewMade returns what a run with this request makes of its design.
 func NewMade(t *Table, r Request) *Made {
-	m := &Made{Types: map[string]string{}, IsDeclared: t.IsDeclared, With: r.Parts(), Key: r.UpdateKey, Design: t.clone()}
+	m := &Made{Types: map[string]string{}, IsDeclared: t.IsDeclared, With: r.Parts(), Key: r.UpdateKey, Design: t.clone(),
+		Choices: t.Chosen.Stored()}
 	for i, c := range t.Columns {
 		m.Types[c.Name] = c.Type
-		if c.IsOverridden {
-			m.Overridden = append(m.Overridden, c.Name)
-		}
 		if c.Identity != nil { // the counter moves each day
 			m.Design.Columns[i].Identity = &plugins.Identity{IsAlways: c.Identity.IsAlways}
 		}
@@ -177,10 +178,9 @@ func collationOf(stored, wanted Column) string {
 func (m *Made) OnTheWayTo(next *Made) *Made {
 	both := *next
 	both.Types, both.Design = maps.Clone(m.Types), next.Design.clone()
+	both.Left = m.Left
+	both.Choices = slices.DeleteFunc(m.choices(), func(c schemachange.Choice) bool { return c.Type == unknown }) // a new one may refuse the rows
 	for name, wanted := range next.Types {
-		if slices.Contains(next.Overridden, name) && m.Types[name] != wanted {
-			both.Overridden = slices.DeleteFunc(slices.Clone(both.Overridden), func(other string) bool { return other == name })
-		}
 		both.Types[name] = agreed(m.Types[name], wanted)
 	}
 	old, t := m.Design, both.Design

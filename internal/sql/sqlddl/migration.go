@@ -30,8 +30,9 @@ type Migration struct {
 // Migrate plans how the table have follows its design. r needs no tables and no Widen. known may be nil.
 func Migrate(d Dialect, r schemachange.Request, have *Table, known, next *Made) (m Migration, err error) {
 	if known == nil && r.Rebuild { // the user hands the columns of the source over
-		known = &Made{Types: next.Types}
+		known, r.IsHandedOver = &Made{Types: maps.Clone(next.Types)}, true
 	}
+	r.Parse, r.IsExact = d.Parse, next.Design.IsExact
 	r.Want, r.Have, r.IsDeclared = outlineOf(next.Design), outlineOf(have), next.IsDeclared
 	r.Widen = func(have, want schemachange.Column) (string, bool) { return widen(d, have.Type, want.Type) }
 	for i, c := range have.Columns {
@@ -51,13 +52,14 @@ func Migrate(d Dialect, r schemachange.Request, have *Table, known, next *Made) 
 	if m.Plan, err = schemachange.Make(r); err != nil || known == nil {
 		return m, err
 	}
+	left := m.noteTypes(d, r, next.Design, have)
 	m.Made = &schemachange.Table{Columns: slices.DeleteFunc(m.Made.Columns, func(c schemachange.Column) bool { return !c.IsStale })} // After has the others
 	if r.Policy == ChangeIgnore && !r.Rebuild {
 		m.Before, m.After = known, known
 		return m, refuseOtherGeneration(r, known.design(), next.Design, have)
 	}
 	m.After = new(*next)
-	m.After.Types = maps.Clone(next.Types)
+	m.After.Types, m.After.Left = maps.Clone(next.Types), left
 	for _, c := range m.Made.Columns {
 		m.After.Types[c.Name] = c.Type
 	}
@@ -70,6 +72,27 @@ func Migrate(d Dialect, r schemachange.Request, have *Table, known, next *Made) 
 	m.compareRules()
 	m.compareParts(d.Traits(), have)
 	return m, nil
+}
+
+// noteTypes completes the plan with the columns whose types differ from those of a new table. It returns Made.Left.
+func (m *Migration) noteTypes(d Dialect, r schemachange.Request, design, have *Table) (left map[string]string) {
+	for _, c := range design.Columns {
+		if stored := have.Column(c.Name); c.Better != "" && stored != nil && d.Covers(c.Type, stored.Type) && d.Covers(stored.Type, c.Type) {
+			m.BetterTypes = append(m.BetterTypes, r.BetterType(stored.Name, stored.Type, c.Better))
+		}
+	}
+	for _, step := range m.Steps {
+		if r.IsHandedOver && (step.Kind == schemachange.Retype || step.Kind == schemachange.Widen) { // the run may fail before this step
+			m.Before.Types[design.Column(step.Old.Name).Name] = step.Old.Type
+		}
+	}
+	left = map[string]string{}
+	for _, c := range m.Made.Columns {
+		if c.Left != "" {
+			left[c.Name] = c.Left
+		}
+	}
+	return left
 }
 
 // refuseOtherGeneration stops a run that cannot rebuild, if the table computes a column differently from its source.
@@ -107,7 +130,8 @@ func (m *Migration) RebuildBecause(why string) {
 func outlineOf(t *Table) *schemachange.Table {
 	outline := &schemachange.Table{Key: t.Key}
 	for _, c := range t.Columns {
-		outline.Columns = append(outline.Columns, schemachange.Column{Name: c.Name, Type: c.Type, NotNull: c.NotNull, Variant: variantOf(c)})
+		outline.Columns = append(outline.Columns, schemachange.Column{Name: c.Name, Type: c.Type, NotNull: c.NotNull, Variant: variantOf(c),
+			Former: c.Former, Choice: c.Choice, Source: &c.Source})
 	}
 	return outline
 }
@@ -115,7 +139,10 @@ func outlineOf(t *Table) *schemachange.Table {
 func (m *Made) outline(want, have *Table) *schemachange.Table {
 	outline := &schemachange.Table{Key: m.Design.Key, IsKeyKnown: true}
 	for _, name := range slices.Sorted(maps.Keys(m.Types)) {
-		c := schemachange.Column{Name: name, Type: m.Types[name], IsStale: m.Design.Column(name) == nil}
+		c := schemachange.Column{Name: name, Type: m.Types[name], IsStale: m.Design.Column(name) == nil, Left: m.Left[name]}
+		if stored := have.Column(name); stored != nil && (c.Type == unknown || c.Type == "json" && stored.Type == "longtext") { // MariaDB's json is a longtext
+			c.Left = stored.Type
+		}
 		if !c.IsStale {
 			c.Variant = variantOf(*m.Design.Column(name))
 		} else if stored, wanted := have.Column(name), want.Column(name); stored != nil && wanted != nil { // it has come back

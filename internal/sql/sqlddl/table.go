@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -38,6 +39,9 @@ type Table struct {
 	RowKey []string `json:"row_key,omitempty"`
 	// KeepsOldRows tells Shaper.Shape that the table keeps rows that the source has deleted.
 	KeepsOldRows bool `json:"-"`
+
+	// Chosen is what the setting types says about a design.
+	Chosen schemachange.Chosen `json:"-"`
 }
 
 // IdentifyingKey returns the primary key, or the unique columns that stand for it.
@@ -74,7 +78,11 @@ type Column struct {
 	// IsGiven says that the job or the source has declared the type, so that Dialect.Fit must keep it.
 	IsGiven bool `json:"given,omitempty"`
 	// IsOverridden says that the setting types has chosen the type, in this run or an earlier one.
-	IsOverridden bool `json:"-"`
+	IsOverridden bool                `json:"-"`
+	Choice       schemachange.Choice `json:"-"`
+	// Former is the other type that weft 0.5.0 gave the column. Better is today's, if the design keeps the former one.
+	Former string `json:"-"`
+	Better string `json:"-"`
 	// CoversSource says that a type of exact numbers or JSON holds the source's, although the reader's Kind is wider, as for unsigned.
 	CoversSource bool `json:"-"`
 	// MayRefuseNull says that the source may have a NOT NULL which a translation leaves to the user.

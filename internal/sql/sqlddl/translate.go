@@ -59,10 +59,8 @@ func (d *designer) translateTypes(ctx context.Context, query Query) error {
 	for _, c := range d.Columns {
 		d.translation.Columns = append(d.translation.Columns, sqltranslate.Column{Source: c})
 	}
-	given, _ := d.Overrides(d.Columns, d.ManyTables) // chooseTypes reports the findings
 	for i, c := range d.table.Columns {
-		isOverridden := given[i] != "" || d.Known != nil && slices.Contains(d.Known.Overridden, c.Name)
-		if !isOverridden && (d.With(WithSchema) && d.MayRetype(c.Name) || d.madeColumn(c.Name).Enum != nil) {
+		if c.Choice.Type == "" && (d.With(WithSchema) && d.MayRetype(c.Name) || d.madeColumn(c.Name).Enum != nil) {
 			if err := d.translateEnum(ctx, query, dialect, i); err != nil {
 				return err
 			}

@@ -317,7 +317,7 @@ func (m *Mapper) hasInferredType(column string) bool {
 		return false
 	}
 	_, isMade := m.plan.Made.Types[column]
-	return isMade && !m.plan.Made.IsDeclared && !slices.Contains(m.plan.Made.Overridden, column)
+	return isMade && !m.plan.Made.IsDeclared && !m.plan.Made.IsChosen(column)
 }
 
 // keepChoices lets a run that replaces all rows go on with what earlier runs have chosen. known may be nil.

@@ -47,6 +47,7 @@ func (cr creator) planChanges(ctx context.Context, p *tablePlan, next *sqlddl.Ma
 		}
 		m.RebuildBecause(why)
 	}
+	found = m.Findings
 	for _, name := range m.Ignored { // it is treated like a column that the server computes
 		t.Columns = append(t.Columns, ignoredColumn(name))
 		found = append(found, sqlddl.Warning("", "column %q is not written: the table lacks it, and schemaChange is ignore", name))
@@ -229,9 +230,15 @@ func (cr creator) isAmong(stored string, designed ...string) bool {
 }
 
 // schemaChanges describes what Map has planned.
-func (m *Mapper) schemaChanges() plugins.SchemaChanges {
-	if m.plan == nil || m.plan.Migration == nil {
-		return plugins.SchemaChanges{}
+func (m *Mapper) schemaChanges() (changes plugins.SchemaChanges) {
+	if m.plan == nil {
+		return changes
 	}
-	return m.plan.Migration.Changes()
+	if m.plan.Migration != nil {
+		changes = m.plan.Migration.Changes()
+	}
+	if m.plan.Made != nil {
+		changes.ChosenTypes = slices.Concat(changes.ChosenTypes, m.plan.Design.Chosen.Describe())
+	}
+	return changes
 }

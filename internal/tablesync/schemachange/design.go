@@ -3,6 +3,8 @@ package schemachange
 import (
 	"slices"
 	"strings"
+
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // Table is a design in the words of its target.
@@ -24,6 +26,17 @@ type Column struct {
 	Variant string `json:"variant,omitempty"`
 	// IsStale says, in a made design, that the source had lost the column already.
 	IsStale bool `json:"stale,omitempty"`
+	// Left is, in a made design, another type in which weft has left the column, such as a wider one. It is not the user's.
+	Left string `json:"left,omitempty"`
+
+	// The rest is set only in a wanted design.
+
+	// Former is the type that weft 0.5.0 gave the column, if that differs. An existing column keeps it until the user asks.
+	Former string `json:"-"`
+	// Choice is what the setting types says about the column.
+	Choice Choice `json:"-"`
+	// Source is the reader's column.
+	Source *plugins.Column `json:"-"`
 }
 
 // Column finds a column by its exact name, or else ignoring case; nil if there is none. t may be nil.

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -38,7 +37,15 @@ type Request struct {
 	ConvertsValues bool
 	// KeepsTypes says that no column gets a wider type. The rows that do not fit are dirty.
 	KeepsTypes bool
+	// IsHandedOver says that Rebuild takes a table of the user over. Make sets it if Made is nil.
+	IsHandedOver bool
+	// IsExact says that the table gets the very types of its source, in place of those of the user.
+	IsExact bool
+	// IsNullInType says that the type of a column tells whether it takes NULL. A type of the user then keeps that, too.
+	IsNullInType bool
 
+	// Parse returns the Kind and the limits of a type of the target. It is needed if the wanted columns have a Source.
+	Parse func(typ string) plugins.Column
 	// Widen returns a type that holds the values of both columns, and to which the target can change have in place. That
 	// is have.Type if the column holds them already.
 	Widen func(have, want Column) (wider string, ok bool)
@@ -55,11 +62,17 @@ type Plan struct {
 	Ignored []string `json:"ignored,omitempty"`
 	// Made is what the target stores for the next run; nil if the table is the user's.
 	Made *Table `json:"made,omitempty"`
+	// BetterTypes are the columns that keep the type of an earlier release.
+	BetterTypes []plugins.BetterType `json:"better_types,omitempty"`
+	// Findings name the types that the job asks for, and that the table does not get.
+	Findings []plugins.Finding `json:"-"`
+
+	usersTypes []plugins.ChosenType
 }
 
 // Changes describes the plan for the engine.
 func (p Plan) Changes() plugins.SchemaChanges {
-	c := plugins.SchemaChanges{IsRebuilt: p.WhyRebuilt != ""}
+	c := plugins.SchemaChanges{IsRebuilt: p.WhyRebuilt != "", BetterTypes: p.BetterTypes, ChosenTypes: p.usersTypes}
 	for _, step := range p.Steps {
 		c.Steps = append(c.Steps, step.Text)
 		if step.Kind == Add {
@@ -76,13 +89,16 @@ func (p Plan) Changes() plugins.SchemaChanges {
 
 // RebuildHint names the command that builds a table anew.
 func RebuildHint(m plugins.Migration) string {
-	name := m.Table
-	if strings.ContainsFunc(name, func(r rune) bool {
-		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("_.-", r)
+	return "run it once with --rebuild " + shellWord(m.Table)
+}
+
+func shellWord(text string) string {
+	if strings.ContainsFunc(text, func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("_.-=", r)
 	}) {
-		name = "'" + strings.ReplaceAll(name, "'", `'\''`) + "'"
+		return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 	}
-	return "run it once with --rebuild " + name
+	return text
 }
 
 // planner holds the state of Make.
@@ -91,8 +107,6 @@ type planner struct {
 	plan Plan
 	// mayRebuild says that the table is weft's, and that its source can fill a new one.
 	mayRebuild bool
-	// converted are the columns whose type stays behind that of the source.
-	converted []Column
 }
 
 // Make compares the designs. Its error says why the table cannot follow, and what to do.
@@ -102,6 +116,7 @@ func Make(r Request) (Plan, error) {
 		if !r.CanRebuild || !r.HasAllRows {
 			return Plan{}, refusal("leave --rebuild out, and change the table by hand", "this run cannot build %s anew: it does not replace all its rows", r.Name)
 		}
+		p.IsHandedOver = r.IsHandedOver || r.Made == nil
 		p.Made = cmp.Or(r.Made, new(Table))
 		p.Policy = Follow
 		p.IsDeclared = true
@@ -133,22 +148,20 @@ func (p *planner) add(kind Kind, old, next Column, format string, args ...any) {
 // compare lists the steps, whether or not they are allowed.
 func (p *planner) compare() {
 	isWanted := map[string]bool{} // by the names in the table
-	for _, want := range p.Want.Columns {
+	columns := slices.Clone(p.Want.Columns)
+	for i, want := range columns {
 		have := p.Have.Column(want.Name)
 		if have == nil || have.Name != want.Name && p.Want.Column(have.Name).Name == have.Name { // that one differs only in case
 			p.add(Add, Column{}, want, "column %q is new", want.Name)
 			continue
 		}
 		isWanted[have.Name] = true
-		p.compareColumn(*have, want)
+		p.compareColumn(*have, &columns[i])
 	}
 	if p.Made == nil {
 		return
 	}
-	p.plan.Made = &Table{Columns: slices.Clone(p.Want.Columns), Key: p.Want.Key, IsKeyKnown: true}
-	for _, have := range p.converted { // a later run may be able to follow
-		p.plan.Made.Column(have.Name).Type = have.Type
-	}
+	p.plan.Made = &Table{Columns: columns, Key: p.Want.Key, IsKeyKnown: true}
 	for _, have := range p.Have.Columns {
 		if made := p.Made.Column(have.Name); made != nil && !isWanted[have.Name] {
 			p.compareLost(have, *made)
@@ -157,47 +170,15 @@ func (p *planner) compare() {
 	p.compareKeys(slices.IndexFunc(p.Have.Key, func(name string) bool { return !isWanted[name] && p.Made.Column(name) != nil }))
 }
 
-// compareColumn leaves a type alone unless the source has changed it, because the user may have chosen it.
-func (p *planner) compareColumn(have, want Column) {
-	made, isOwn := p.Made.Column(want.Name), p.Made != nil && p.IsDeclared
-	next := have
-	want.Name = have.Name
-	if p.mayRebuild && made != nil && made.Variant != want.Variant {
-		p.add(Retype, have, want, "column %q becomes %s", have.Name, strings.TrimSpace(want.Type+" "+want.Variant))
-		return
-	}
-	if made == nil || made.Type != want.Type || p.Rebuild {
-		wider, ok := p.Widen(have, want)
-		switch {
-		case !ok && p.ConvertsValues && !p.mayRebuild && p.Policy != Fail:
-			p.converted = append(p.converted, have)
-		case ok && p.mayRebuild && !p.isAlike(wider, made, want), !ok && isOwn:
-			p.add(Retype, have, want, "column %q needs %s, but is %s", have.Name, want.Type, have.Type)
-			return
-		case ok && wider != have.Type && !p.KeepsTypes:
-			next.Type = wider
-			p.add(Widen, have, next, "column %q needs %s in place of %s", have.Name, wider, have.Type)
-		}
-	}
-	if isOwn && have.NotNull && !want.NotNull && !slices.Contains(p.Have.Key, have.Name) {
+// compareColumn notes in want what the next run must know.
+func (p *planner) compareColumn(have Column, want *Column) {
+	next, hasDecidedNull := p.compareType(have, want)
+	isOwn := p.Made != nil && p.IsDeclared
+	if isOwn && !hasDecidedNull && have.NotNull && !want.NotNull && !slices.Contains(p.Have.Key, have.Name) {
 		next.NotNull = false
 		p.add(AllowNull, have, next, "column %q may be NULL now", have.Name)
 	}
 }
-
-// isAlike reports whether a wider type is as good as the wanted one: it has another spelling, or only a larger size.
-// made may be nil. Its type is spelt like the wanted one, and that of the catalogue may not be.
-func (p *planner) isAlike(wider string, made *Column, want Column) bool {
-	if back, ok := p.Widen(want, Column{Name: want.Name, Type: wider}); wider == want.Type || ok && back == want.Type {
-		return true
-	}
-	differsInSize := func(other string) bool {
-		return strings.EqualFold(sizes().ReplaceAllString(other, ""), sizes().ReplaceAllString(want.Type, ""))
-	}
-	return !p.Rebuild && (differsInSize(wider) || made != nil && differsInSize(made.Type))
-}
-
-var sizes = lazyregexp.New(`\(\d[\d, ]*\)?`)
 
 // compareLost looks at a column that weft has made, and that the source lacks.
 func (p *planner) compareLost(have, made Column) {

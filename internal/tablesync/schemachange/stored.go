@@ -14,6 +14,8 @@ type Stored struct {
 	IsSourceKey bool `json:"source_key,omitempty"`
 	// Comments has the comments of the source, by column. The comment of the table has the empty name.
 	Comments map[string]string `json:"comments,omitempty"`
+	// Choices hold for later jobs that make none.
+	Choices []Choice `json:"choices,omitempty"`
 }
 
 // ParseStored returns nil if the text has no design.
@@ -22,6 +24,14 @@ func ParseStored(text string) (s *Stored) {
 		return nil
 	}
 	return s
+}
+
+// EarlierChoices returns ChoiceRequest.Earlier. s may be nil.
+func (s *Stored) EarlierChoices() []Choice {
+	if s == nil {
+		return nil
+	}
+	return s.Choices
 }
 
 // Text returns one line of JSON.

@@ -1,0 +1,81 @@
+package sqlddl
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// checkTypeText refuses a text that would be more than the type of one column in a statement.
+func checkTypeText(typ string) error {
+	syntax := sqltext.Syntax{Quotes: "'\"`"}
+	if why := syntax.Unbalanced(typ); why != "" {
+		return fmt.Errorf("%.100q is no type: %s", typ, why)
+	}
+	isMore := len(syntax.SplitList(typ)) > 1
+	for t := range syntax.Scan(typ) {
+		isMore = isMore || t.Kind == sqltext.Comment || t.Text == ";" || t.Text == "#"
+	}
+	if isMore {
+		return errors.New("write one type, without a comment or a semicolon")
+	}
+	return nil
+}
+
+// applyChoices gives each column what the setting types says about it, in this run or an earlier one.
+func (d *designer) applyChoices() {
+	r := schemachange.ChoiceRequest{Types: d.Types, Source: d.Columns, Earlier: d.Known.choices(), IsDeclared: d.Definition != nil, ManyTables: d.ManyTables}
+	for _, c := range d.table.Columns {
+		r.Names = append(r.Names, c.Name)
+	}
+	chosen, found := schemachange.Choose(r)
+	d.report(found...)
+	d.table.Chosen = chosen
+	for i := range d.table.Columns {
+		d.table.Columns[i].Choice = chosen.Of[i]
+	}
+}
+
+// choices also returns those that weft 0.5.0 has stored. m may be nil.
+func (m *Made) choices() []schemachange.Choice {
+	if m == nil {
+		return nil
+	}
+	choices := slices.Clone(m.Choices)
+	for _, name := range m.Overridden {
+		choices = append(choices, schemachange.Choice{Column: name, Type: m.Types[name]})
+	}
+	return choices
+}
+
+// IsChosen reports whether the setting types has given a column its type.
+func (m *Made) IsChosen(column string) bool {
+	return slices.ContainsFunc(m.choices(), func(c schemachange.Choice) bool { return c.Column == column })
+}
+
+// keepFormerType returns the type of an earlier release in place of today's, if the column has it and the user has not
+// asked for the better one. The design must have it, because the limits of keys and the defaults depend on it.
+func (d *designer) keepFormerType(c *Column, today Type, inKey bool) Type {
+	if today.Former == nil || today.Former.Name == today.Name {
+		return today
+	}
+	former := *today.Former
+	c.Former = former.Name
+	if d.Known == nil || d.Rebuild || c.Choice.IsAuto {
+		return today
+	}
+	made, isMade := d.Known.Types[c.Name]
+	isFitted := inKey && isMade && made != unknown && made != today.Name && // Dialect.Fit has given it a length
+		d.dialect.Parse(made).Kind == plugins.KindString && d.dialect.Parse(former.Name).Kind == plugins.KindString &&
+		d.dialect.Covers(former.Name, made)
+	if made != former.Name && !isFitted {
+		return today
+	}
+	c.Former, c.Better = "", today.Name
+	former.Warning = "" // the summary names the better type
+	return former
+}
