@@ -3,7 +3,6 @@ package mysql
 import (
 	"context"
 	"fmt"
-	"strconv"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
@@ -24,6 +23,8 @@ type binlog struct {
 	marks  map[sqlconn.Table]changelog.Mark // set by Recall
 	// answers has the results of askOnce.
 	answers map[string]string
+	// oldest is the first file that the server keeps, as Retention has last seen it.
+	oldest logPosition
 }
 
 var _ interface {
@@ -38,7 +39,7 @@ func (r *Reader) OpenLog(ctx context.Context, _ string) (cdc.Log, error) {
 		database: r.Job.Endpoints[0].Targets[0].Database}
 	rows, err := l.query(ctx, "SHOW GLOBAL VARIABLES WHERE variable_name IN ('version', 'log_bin', 'binlog_format', 'binlog_row_image', 'binlog_row_value_options', "+
 		"'server_id', 'server_uuid', 'lower_case_table_names', 'log_slave_updates', 'log_replica_updates', 'gtid_slave_pos', 'wsrep_on', "+
-		"'expire_logs_days', 'binlog_expire_logs_seconds', 'polardb_version', 'gtid_mode', 'wsrep_provider')")
+		"'expire_logs_days', 'binlog_expire_logs_seconds', 'polardb_version', 'gtid_mode', 'wsrep_provider', 'binlog_storage_engine')")
 	for _, row := range rows {
 		l.variables[sqlconn.Text(row[0])] = sqlconn.Text(row[1])
 	}
@@ -152,22 +153,6 @@ func (l *binlog) endOfFile(ctx context.Context) (logPosition, error) {
 	return s.logPosition, nil
 }
 
-// Retention implements cdc.Log. A file expires some time after its last change.
-func (l *binlog) Retention(ctx context.Context) (r cdc.Retention, _ error) {
-	files, err := l.query(ctx, "SHOW BINARY LOGS")
-	for _, file := range files {
-		var size int64
-		sqlconn.Scan(file[1:], &size)
-		r.RetainedBytes += size
-	}
-	seconds, _ := strconv.ParseFloat(l.variables["binlog_expire_logs_seconds"], 64) // a server may lack either
-	days, _ := strconv.ParseFloat(l.variables["expire_logs_days"], 64)              // likewise
-	if left := int64(max(seconds, days*86_400)); left > 0 {
-		r.LeftSeconds = &left
-	}
-	return r, err
-}
-
 // Check implements cdc.Log.
 func (l *binlog) Check(ctx context.Context, _ []cdc.Table) (found []plugins.Finding) {
 	add := func(severity plugins.Severity, text, hint string) {
@@ -175,6 +160,11 @@ func (l *binlog) Check(ctx context.Context, _ []cdc.Table) (found []plugins.Find
 	}
 	if l.variables["log_bin"] != "ON" {
 		add(plugins.Fail, "the binary log is off", "restart the server with log_bin, server_id = 1 and binlog_format = ROW")
+		return found
+	}
+	if engine := l.variables["binlog_storage_engine"]; engine != "" {
+		add(plugins.Fail, "binlog_storage_engine is "+engine+", and weft cannot read that format of the binary log",
+			"restart the server without binlog_storage_engine, or name a replica that has log_slave_updates and the usual format")
 		return found
 	}
 	for _, want := range [][2]string{{"binlog_format", "ROW"}, {"binlog_row_image", "FULL"}, {"binlog_row_value_options", ""}} {

@@ -100,6 +100,11 @@ func checkLostBinlog(t *testing.T, server *cluster.Database, reset string) {
 		renumbered.why = "" // its GTIDs find the position
 	}
 	follows(source, target, logCase{"DO 0", "purged"}, renumbered, increment)
+	// The server has just purged its log. So only minutes are left, although its settings promise days or set no limit.
+	cmd, out := source.Exec(increment.change).SyncCommand(target, "--by", "log", "-t", "t")
+	if err := cmd.Run(); err != nil || !regexp.MustCompile(` (\d+m)?\d+s left`).MatchString(out.String()) {
+		t.Errorf("the sync after a purge ended with %v:\n%s", err, out)
+	}
 }
 
 // syncWaits checks that a sync by log waits for a transaction, which release then ends.
