@@ -74,6 +74,8 @@ func TestRebuildKeepsOrNamesTheUsersParts(t *testing.T) {
 	must(t, server.Declare(t.Context(), s.user, "T", "PARTITION", ""))
 	n.Sync(0, "its partitions", "--deletes=mark", "--rebuild=public.t")
 	wantRows(t, s.stored(`"ID", "PRICE"`, "T"), "1|1", "2|2", "3|NULL", "4|NULL")
+	must(t, server.Declare(t.Context(), s.user, "T", "MVIEW_LOG", ""))
+	n.Sync(1, "DROP MATERIALIZED VIEW LOG ON", "--deletes=mark", "--rebuild=public.t")
 	must(t, server.Declare(t.Context(), s.user, "T", "POLICY", "YES"))
 	n.Sync(1, "a security policy", "--deletes=mark", "--rebuild=public.t")
 }

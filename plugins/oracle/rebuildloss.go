@@ -24,7 +24,6 @@ var losses = []string{
 	"SELECT 'trigger ' || trigger_name FROM all_triggers WHERE table_owner = :b1 AND table_name = :b2",
 	"SELECT DISTINCT 'its partitions' FROM all_tab_partitions WHERE table_owner = :b1 AND table_name = :b2",
 	"SELECT 'its organization as an index' FROM all_tables WHERE iot_type IS NOT NULL AND " + ofTable,
-	"SELECT 'its materialized view log' FROM all_mview_logs WHERE log_owner = :b1 AND master = :b2",
 	"SELECT DISTINCT 'its supplemental logging' FROM all_log_groups WHERE " + ofTable,
 	"SELECT 'audit policy ' || policy_name FROM all_audit_policies WHERE object_schema = :b1 AND object_name = :b2",
 	"SELECT 'the unusable index ' || index_name FROM all_indexes WHERE status = 'UNUSABLE' AND table_owner = :b1 AND table_name = :b2",
@@ -68,7 +67,21 @@ func findLoss(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, er
 	if protection != "" {
 		return "", protectedError(t, protection)
 	}
+	if err := o.refuseViewLog(ctx); err != nil {
+		return "", err
+	}
 	return o.findAll(ctx, losses...)
+}
+
+// refuseViewLog refuses a table with a materialized view log. The server does not rename such a table (ORA-26563).
+func (o object) refuseViewLog(ctx context.Context) error {
+	log, err := o.findAll(ctx, "SELECT master FROM all_mview_logs WHERE log_owner = :b1 AND master = :b2")
+	if err != nil || log == "" {
+		return err
+	}
+	return sqlconn.Fatal("", plugins.ReasonSchema,
+		"run DROP MATERIALIZED VIEW LOG ON "+o.Quoted(quotes)+", and then the job. Afterwards create the log again, and refresh its views completely",
+		"weft cannot build table %s anew: it has a materialized view log", o.Table)
 }
 
 func protectedError(t sqlconn.Table, protection string) error {
