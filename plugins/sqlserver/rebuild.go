@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
@@ -45,6 +46,22 @@ func refuseProtected(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (str
 		"weft cannot build table %s anew: it has %s", t, part)
 }
 
+// refuseHiddenRows finds a security policy that the account may not see, because the catalogue counts more rows than a
+// query. TRUNCATE would remove these rows. The count of the catalogue can be wrong, so it matters only for such an account.
+func refuseHiddenRows(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, visible string) error {
+	const query = "SELECT QUOTENAME(DB_NAME()) WHERE HAS_PERMS_BY_NAME(QUOTENAME(DB_NAME()), 'DATABASE', 'VIEW DEFINITION') = 0"
+	database, err := queryValue(ctx, c.Query, query)
+	if err != nil || database == "" {
+		return err
+	}
+	stored, err := rowCount(ctx, c, t)
+	if err != nil || strconv.FormatInt(stored, 10) == visible {
+		return err
+	}
+	return sqlconn.Fatal("", plugins.ReasonPermission, "let weft see the policies: GRANT VIEW DEFINITION ON DATABASE::"+database+" TO <user>",
+		"weft cannot build table %s anew: the account sees %s of its %d rows, so a security policy may hide some", t, visible, stored)
+}
+
 func rebuild(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error {
 	return r.Patiently(ctx, func() error {
 		return sqlwrite.WithTransaction(ctx, s, func() error { return rebuildInTransaction(ctx, s, r) })
@@ -56,7 +73,14 @@ func rebuildInTransaction(ctx context.Context, s sqlwrite.Session, r *sqlwrite.R
 	if err := r.Confirm(ctx); err != nil {
 		return err
 	}
-	if err := execAll(ctx, s, refillLock, "SELECT COUNT_BIG(*) FROM "+table+" WITH (TABLOCKX, HOLDLOCK)"); err != nil {
+	if err := execAll(ctx, s, refillLock); err != nil {
+		return err
+	}
+	visible, err := queryValue(ctx, s.Query, "SELECT COUNT_BIG(*) FROM "+table+" WITH (TABLOCKX, HOLDLOCK)")
+	if err != nil {
+		return err
+	}
+	if err := refuseHiddenRows(ctx, s, r.Have.Name, visible); err != nil {
 		return err
 	}
 	triggers, err := sqlconn.FirstColumn(s.Query(ctx, triggersQuery, table))

@@ -4,6 +4,7 @@ package sqlserver
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster/tds"
@@ -60,6 +61,24 @@ func TestRebuildKeepsOrNamesTheUsersParts(t *testing.T) {
 	n.Sync(1, "run the job again", "--deletes=mark", "--prune")
 	n.Sync(0, "SUCCEEDED", "--deletes=mark", "--prune")
 	s.equal(s.stored("SELECT name FROM sys.columns WHERE object_id = '~.t'::regclass ORDER BY 1"), "deleted_at", "id", "n", "own", "price")
+}
+
+func TestRebuildKeepsTheRowsThatAnUnseenPolicyHides(t *testing.T) {
+	s := newSchema(t, "CREATE LOGIN ~ WITH PASSWORD = 'p'")
+	s.stored("ALTER SCHEMA ~ OWNER TO ~")
+	s.stored("GRANT CREATE ON DATABASE " + tds.Database + " TO ~")
+	n := s.nightly()
+	n.Target = strings.Replace(n.Target, tds.User+"@", s.name+"@", 1)
+	n.Password = "p"
+	n.Change("CREATE TABLE t (id int PRIMARY KEY, n int)", "INSERT INTO t VALUES (1, 1), (2, 2)")
+	n.Sync(0, "2 inserted", "--deletes=mark")
+	n.Change("DELETE FROM t WHERE id = 2")
+	n.Sync(0, "1 deleted", "--deletes=mark")
+	s.stored("CREATE POLICY hides ON ~.t USING (deleted_at IS NULL)")
+	s.stored("ALTER TABLE ~.t ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY")
+	n.Change("ALTER TABLE t ALTER n TYPE varchar(9)")
+	n.Sync(6, "GRANT VIEW DEFINITION", "--deletes=mark")
+	s.equal(s.stored("SELECT id FROM ~.t ORDER BY id"), "1", "2")
 }
 
 func TestRebuildSurvivesAKill(t *testing.T) {

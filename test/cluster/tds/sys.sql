@@ -55,7 +55,9 @@ CREATE VIEW foreign_keys AS SELECT oid AS object_id, conname::text AS name, conr
   FROM pg_constraint WHERE contype = 'f';
 CREATE VIEW foreign_key_columns AS SELECT oid AS constraint_object_id, k.* FROM pg_constraint,
   unnest(conkey, confkey) WITH ORDINALITY k (parent_column_id, referenced_column_id, constraint_column_id) WHERE contype = 'f';
-CREATE VIEW security_predicates AS SELECT polrelid AS target_object_id FROM pg_policy;
+-- Only a superuser has VIEW DEFINITION on the database.
+CREATE FUNCTION sees_definitions() RETURNS boolean STABLE RETURN (SELECT rolsuper FROM pg_roles WHERE rolname = current_user);
+CREATE VIEW security_predicates AS SELECT polrelid AS target_object_id FROM pg_policy WHERE sees_definitions();
 
 -- switch_key disables, enables or checks a foreign key. A disabled key is dropped, and only its session can bring it back.
 CREATE PROCEDURE switch_key(t regclass, key text, action text) LANGUAGE plpgsql AS $$
@@ -166,7 +168,8 @@ CREATE VIEW identity_columns AS SELECT refobjid AS object_id, refobjsubid AS col
 CREATE FUNCTION has_perms_by_name(name text, class text, permission text) RETURNS int STABLE RETURN CASE class
   WHEN 'OBJECT' THEN has_table_privilege(object_id(name), replace(permission, 'ALTER', 'TRUNCATE'))
   WHEN 'SCHEMA' THEN has_schema_privilege((parse_ident(unbracket(name)))[1], 'CREATE')
-  WHEN 'DATABASE' THEN has_database_privilege((parse_ident(unbracket(name)))[1], 'CREATE') END::int;
+  WHEN 'DATABASE' THEN has_database_privilege((parse_ident(unbracket(name)))[1], 'CREATE')
+    AND (permission <> 'VIEW DEFINITION' OR sees_definitions()) END::int;
 CREATE FUNCTION has_perms_by_name(name text, text, permission text, part text, text) RETURNS int STABLE
   RETURN has_column_privilege(object_id(name), part, permission)::int;
 
