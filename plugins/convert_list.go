@@ -49,7 +49,7 @@ func (l *listConverter) apply(v *Vector, refused *Refusals) {
 		}
 		switch why := l.load(v.Bytes(i)); {
 		case why == "":
-			out.Data = l.array.appendList(out.Data, &l.values, appendListElement)
+			out.Data = l.array.appendList(out.Data, &l.values, AppendListElement)
 			out.EndValue()
 		case l.to.List.TextForMisfit:
 			out.Data = appendJSONText(out.Data, string(v.Bytes(i)))
@@ -141,8 +141,8 @@ func parseInstantElement(v *Vector, text []byte) bool {
 	return wallErr == nil && offsetErr == nil
 }
 
-// appendListElement appends a value that is not NULL as JSON.
-func appendListElement(dst []byte, v *Vector, i int) []byte {
+// AppendListElement appends a value that is not NULL, as the JSON of a List has it.
+func AppendListElement(dst []byte, v *Vector, i int) []byte {
 	start := len(dst)
 	switch v.Kind {
 	case KindBool, KindInt64, KindUint64, KindDecimal:

@@ -4,7 +4,7 @@ package plugins
 //
 // In a string column of a source, each text is an array as PostgreSQL spells it. In a json column of a target, a
 // Converter makes a list of JSON from such a text. Numbers and booleans in that list are those of JSON, bytes are
-// base64, and times follow ISO 8601.
+// base64, and times follow ISO 8601. In a json column of a source, it only tells weft diff the type of the elements.
 type List struct {
 	// Element describes the innermost values.
 	Element Column `json:"element"`
