@@ -64,7 +64,7 @@ type CopyOptions struct {
 	// Format is that of written files. With says what created tables get beside key, NOT NULL and comments.
 	Format string
 	With   []string
-	// SingleFile writes one Parquet file in place of a folder. Nested gives JSON Lines nested values.
+	// SingleFile writes one Parquet file in place of a folder. Nested gives files and topics nested values.
 	SingleFile, Nested bool
 	// Types has those of created columns, each as COLUMN=TYPE or SOURCETYPE=TYPE.
 	Types []string
@@ -390,13 +390,16 @@ func (b *copyBuilder) needsColumns() bool {
 
 func (b *copyBuilder) setWriter() error {
 	t := b.target
+	if b.Nested && t.has("nestedJson") && slices.Contains([]string{"", "parquet", "orc"}, t.Format) {
+		t.Settings["nestedJson"] = true
+	}
 	switch {
 	case b.Format != "" && t.Format == "":
 		return usageError("--format", "--reader fileType=... gives the format of files that are read", "%s has no formats of files", t.plugin.Name)
 	case b.SingleFile && t.Settings["singleFile"] == nil:
 		return usageError("--single-file", "end the target with a name such as orders.parquet or {table}.parquet", "the target is no file of Parquet or text")
 	case b.Nested && t.Settings["nestedJson"] == nil:
-		return usageError("--nested", "remove it", "the target is no JSON Lines on a disk, HDFS or an object store")
+		return usageError("--nested", "remove it", "the target is no JSON Lines, Parquet or ORC on a disk, HDFS or an object store, and no topic")
 	case len(b.Partition) > 0 && !t.has("partition"):
 		return usageError("--partition", "the path of a folder can name one: /data/{table}/dt=2026-03-01", "%s has no partitions", t.plugin.Name)
 	case len(b.With) > 0 && !t.has("createWith"):

@@ -73,7 +73,11 @@ func (s *Sketch) Expect(o Options, columns []plugins.Column) error {
 	if r, ok := plugins.As[plugins.SchemalessReader](reader); ok && r.HasNoSchema() {
 		s.Plan.Columns = nil
 		for _, c := range columns {
-			s.Plan.Columns = append(s.Plan.Columns, plugins.Column{Name: c.Name, Kind: c.Kind, Precision: c.Precision, Scale: c.Scale, Nullable: true})
+			expected := plugins.Column{Name: c.Name, Kind: c.Kind, Precision: c.Precision, Scale: c.Scale, Nullable: true}
+			if c.IsArray() { // the source may have its text, or a list of any depth
+				expected.List = &plugins.List{Element: c.List.Element}
+			}
+			s.Plan.Columns = append(s.Plan.Columns, expected)
 		}
 	}
 	return reader.Close()

@@ -121,7 +121,7 @@ func (f *copyFlags) addJobFlags(cmd *cobra.Command) {
 	flags.StringSliceVar(&f.Partition, "partition", nil, "partition `KEYS` of Hive or Iceberg: a column, dt=2026-03-01 in Hive, day(created) in Iceberg")
 	flags.StringVar(&f.Format, "format", "", "the `FORMAT` of written files: csv, tsv, jsonl, orc or parquet")
 	flags.BoolVar(&f.SingleFile, "single-file", false, "let a target such as orders.parquet be one file, and not a folder")
-	flags.BoolVar(&f.Nested, "nested", false, "write JSON columns and arrays as nested values in JSON Lines, and not as strings")
+	flags.BoolVar(&f.Nested, "nested", false, "write arrays as lists in files and topics, and JSON columns as nested values in JSON Lines")
 	flags.StringSliceVar(&f.With, "with", nil, "also give created tables these `PARTS`: indexes, defaults, identity, foreignKeys, or all. schema adds views and the like, and grants privileges")
 	flags.StringArrayVar(&f.Types, "type", nil, "the type of created columns, by their name or their source's type, as `NAME=TYPE`: 'tinyint(1)=boolean'")
 	flags.StringVar(&f.Query, "query", "", "copy the result of this `SELECT`, which the source's database runs")

@@ -215,6 +215,23 @@ func TestNestedValuesInJSONLines(t *testing.T) {
 	s.weft("copy", "dwh/t", filepath.Join(s.home, "t.csv"), "--nested").want(t, 2, "no JSON Lines")
 }
 
+func TestArraysBecomeListsInTypedFilesOnRequest(t *testing.T) {
+	t.Parallel()
+	s := newShop(t)
+	s.execInTarget("CREATE TABLE t (id int, n numeric(5,1)[][], s text[], b bytea[])",
+		`INSERT INTO t VALUES (1, '{{1.5,NULL}}', ARRAY['a"b', NULL], ARRAY['\x00ff'::bytea]), (2, '{}', NULL, NULL)`)
+	for _, format := range []string{"parquet", "orc"} {
+		texts, lists := filepath.Join(s.home, "texts."+format), filepath.Join(s.home, "lists."+format)
+		s.weft("copy", "dwh/t", texts).want(t, 0)
+		s.weft("copy", "dwh/t", texts, "--append", "--nested").want(t, 0)
+		s.weft("copy", texts, "-", "--format", "jsonl").want(t, 0, `"n":"{{1.5,NULL}}"`)
+		s.weft("copy", "dwh/t", lists, "--nested", "--setting", "verify=checksum").want(t, 0)
+		s.weft("diff", "dwh/t", lists).want(t, 0)
+		s.weft("copy", "dwh/t", lists, "--append").want(t, 0)
+		s.weft("copy", lists, "-", "--format", "jsonl").want(t, 0, `{"id":1,"n":[[1.5,null]],"s":["a\"b",null],"b":["AP8="]}`, `{"id":2,"n":[],"s":null,"b":null}`)
+	}
+}
+
 func TestOneParquetFile(t *testing.T) {
 	t.Parallel()
 	s := newShop(t)

@@ -351,7 +351,7 @@ type apiCopyInput struct {
 	Format          string            `json:"format" doc:"The format of written files."`
 	With            []string          `json:"with" doc:"What created tables also get: indexes, defaults, identity, foreignKeys, or all. schema adds views and the like, and grants privileges."`
 	SingleFile      bool              `json:"single_file" doc:"Write one Parquet file in place of a folder."`
-	Nested          bool              `json:"nested" doc:"Write JSON columns and arrays as nested values in JSON Lines."`
+	Nested          bool              `json:"nested" doc:"Write arrays as lists in files and topics, and JSON columns as nested values in JSON Lines."`
 	Types           []string          `json:"types" doc:"The types of created columns, each as COLUMN=TYPE or SOURCETYPE=TYPE."`
 	Query           string            `json:"query" doc:"A SELECT whose result is the source table."`
 	Where           string            `json:"where" doc:"An SQL condition on the rows."`

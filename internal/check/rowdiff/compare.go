@@ -191,6 +191,8 @@ func encode(dst []byte, columns []*normalizer, b *plugins.Batch, row int) []byte
 		if dst = append(dst, 0); !v.IsNull(row) {
 			dst = n.appendText(dst, v, row)
 			dst = slices.Replace(dst, start, start+1, binary.AppendUvarint(length[:0], uint64(len(dst)-start))...)
+		} else if n.list != nil && n.list.isEmptyForNull {
+			dst = append(dst[:start], byte(len("[]")+1), '[', ']')
 		}
 	}
 	return dst

@@ -35,11 +35,17 @@ type normalizer struct {
 	converter         *special.Converter
 	converted, parsed plugins.Vector
 	refused           plugins.Refusals
+	// list, if not nil, does all the work for an array and the list that it has become.
+	list *listNormalizer
 }
 
 func newNormalizer(index int, own, other plugins.Column, isTarget bool, zone *time.Location) (n *normalizer, err error) {
 	n = &normalizer{index: index, other: other.Kind, isPadded: isPadded(own) || isPadded(other), isUUID: isUUID(own) || isUUID(other)}
 	n.isBase64 = isTarget && own.IsInferred && other.Kind == plugins.KindBytes // as weft writes bytes into text files
+	if n.list = newListNormalizer(own, other, zone); n.list != nil {
+		n.hasRespelled = true
+		return n, nil
+	}
 	if !n.isBase64 && takesKindOf(own.Kind, other.Kind, isTarget) {
 		n.converter, err = special.NewConverter(own, Widened(other), zone)
 	}
@@ -71,7 +77,7 @@ func isPadded(c plugins.Column) bool {
 	return c.Length > 0 && hasType(c, "char", "character", "nchar", "bpchar")
 }
 
-func isUUID(c plugins.Column) bool { return hasType(c, "uuid", "uniqueidentifier") }
+func isUUID(c plugins.Column) bool { return c.IsUUID || hasType(c, "uuid", "uniqueidentifier") }
 
 // begin must be called for each batch, before appendText.
 func (n *normalizer) begin(b *plugins.Batch) {
@@ -88,6 +94,9 @@ func (n *normalizer) begin(b *plugins.Batch) {
 
 // appendText appends a value that is not NULL. One that the other kind cannot hold keeps its own text.
 func (n *normalizer) appendText(dst []byte, v *plugins.Vector, row int) []byte {
+	if n.list != nil {
+		return n.list.appendText(dst, v, row)
+	}
 	if n.converter != nil && !n.refused.Has(row) && !n.converted.IsNull(row) {
 		v = &n.converted
 	}

@@ -214,7 +214,7 @@ func haveOneType(a, b plugins.Column) bool {
 // type, and that the values of from keep their meaning in it. The converter refuses those that it would change.
 func (w *Writer) storedType(from, stored plugins.Column) (to plugins.Column, isPossible bool) {
 	to, err := hivetype.Parse(stored.SourceType)
-	if err != nil || to.Nested != "" {
+	if to = hivetype.TakingArrays(to, from); err != nil || to.Nested != "" && to.List == nil {
 		return to, false
 	}
 	if stored.Kind == plugins.KindTimestamp {

@@ -30,6 +30,9 @@ func (w *Writer) mapByJob(source []plugins.Column) ([]plugins.Column, []plugins.
 			Err: fmt.Errorf("the reader delivers %d columns, the writer's column lists %d", len(source), len(specs))}
 	}
 	findings := w.SyncFindings()
+	if c := w.config; c.NestedJSON && c.typed == nil && c.RowFormat != rowsJSON {
+		findings = append(findings, plugins.Finding{Severity: plugins.Warn, Key: "nestedJson", Hint: "remove it", Text: "nestedJson has no effect on delimited text"})
+	}
 	target := make([]plugins.Column, len(source))
 	for i, column := range source {
 		text, remark := w.typeOf(column)
@@ -58,7 +61,7 @@ func (w *Writer) mapByJob(source []plugins.Column) ([]plugins.Column, []plugins.
 		if to.Kind == plugins.KindTimestamp && w.config.typed == nil {
 			to.Kind = plugins.KindDatetime // text has no zone, and is read in that of the job
 		}
-		target[i] = w.fit(to, column)
+		target[i] = hivetype.TakingArrays(w.fit(to, column), column)
 		if w.config.typed != nil {
 			if column.Kind == plugins.KindBytes {
 				remark = "" // only text needs base64
@@ -125,6 +128,8 @@ func (w *Writer) showsOffset(from plugins.Column) bool {
 // typeOf returns the type of a column for which the job names none.
 func (w *Writer) typeOf(c plugins.Column) (text, remark string) {
 	switch {
+	case c.IsArray() && w.config.NestedJSON && w.config.typed != nil:
+		return hivetype.ListOf(c).String(), ""
 	case c.Kind == plugins.KindBytes && w.config.form.bytesAsText:
 		return "STRING", ""
 	case c.Kind == plugins.KindTime && w.setup.Dialect == plugins.DialectDataX && w.config.form.dates != nil:
