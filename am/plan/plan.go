@@ -144,10 +144,14 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	}
 	var mapped []plugins.Finding
 	numbers := newNumberSizer(o, made, transforms)
+	made.Findings = append(made.Findings, numbers.giveUpLists()...)
 	if err = checkMarkColumn(writer, columns); err == nil {
 		plan.Target, mapped, err = numbers.mapColumns(ctx, writer)
 	}
 	made.Findings = append(made.Findings, mapped...)
+	if err == nil {
+		err = numbers.watchLists(writer)
+	}
 	if err == nil {
 		mapped, err = checkComputedKey(o.Spec, writer, plan.Columns)
 		made.Findings = append(made.Findings, mapped...)

@@ -141,7 +141,11 @@ func (p *pump) writeBatch(ctx context.Context, b *plugins.Batch) error {
 		return err
 	}
 	u := &p.unit
+	arrays := p.keepArrays(b)
 	refused, err := p.writeRows(ctx, b)
+	if err == nil {
+		err = p.checkLists(arrays, refused)
+	}
 	if err != nil {
 		return err
 	}

@@ -13,9 +13,14 @@ type Misfit struct {
 	// Column is the name in Plan.Columns.
 	Column string         `json:"column"`
 	Digits plugins.Digits `json:"digits"`
+	// Arrays names the columns whose lists have refused an array. Column is then empty.
+	Arrays []string `json:"arrays,omitempty"`
 }
 
 // Error implements error. It shows no value.
 func (m *Misfit) Error() string {
+	if m.Arrays != nil {
+		return fmt.Sprintf("the lists of the columns %q cannot hold some arrays of the source", m.Arrays)
+	}
 	return fmt.Sprintf("column %q needs a wider type, because the source has %s", m.Column, digits.Describe(m.Digits))
 }
