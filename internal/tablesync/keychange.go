@@ -38,6 +38,9 @@ func (p *Planner) keyDigest() string {
 		if !slices.Contains(spelledAlike, c.Kind) {
 			parts = append(parts, fmt.Sprint(c.Kind, c.Scale))
 		}
+		if p.o.Plan.Target[i].IsUUID {
+			parts = append(parts, "uuid")
+		}
 	}
 	return digest(parts...)
 }

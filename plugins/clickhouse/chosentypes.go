@@ -79,11 +79,12 @@ func (c column) withChoice(choice schemachange.Choice, key []string) column {
 	case choice.Type == "":
 	case slices.Contains(key, c.name):
 		c.typeName = withoutNull(choice.Type)
-	case c.refusesNull():
+	case c.refusesNull(), c.isRequired:
 		c.typeName = choice.Type
 	default:
 		c.typeName = withNull(choice.Type)
 	}
+	c.comment = c.commentFor(c.typeName)
 	return c
 }
 

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -72,6 +73,8 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (target []plu
 		}
 		w.design.Statements = []string{"CREATE TABLE IF NOT EXISTS " + identifier(w.Table) + " " + w.newDefinition(wanted)}
 		w.design.Made = w.madeOf(wanted).Text()
+		w.noteOwnTypes(wanted, wanted, w.config.WriteMode != modeAppend && w.isStaged() && w.setup.Migration.HasAllRows &&
+			schemachange.HasDeclaredTypes(w.setup.Definition, source) && w.config.SchemaChange != schemachange.Fail)
 		if d := w.setup.Definition; d != nil && len(d.Omitted) > 0 {
 			found = append(found, plugins.Finding{Severity: plugins.Warn, Text: "the new " + w.subject() + " does not take over " + strings.Join(d.Omitted, ", ")})
 		}
@@ -83,10 +86,8 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (target []plu
 		if err != nil {
 			return nil, nil, err
 		}
-		if stored.layout == stringLayout && source[i].Kind == plugins.KindBytes {
-			stored.Kind = plugins.KindBytes
-		} else if stored.layout == timeLayout && source[i].Kind != plugins.KindTimestamp && source[i].Kind != plugins.KindString {
-			stored.Kind = plugins.KindDatetime
+		if stored.takeValuesOf(source[i]); stored.List != nil {
+			stored.List.MayBecomeText = w.mayRetype[c.name]
 		}
 		found = append(found, w.config.convertAsOldTool(source[i], stored, c)...)
 		target = append(target, stored.Column)
@@ -122,6 +123,9 @@ func (w *writer) wantedColumns(source []plugins.Column, key []string) (wanted []
 		}
 		if next.comment = declared.Comment; c.Kind == plugins.KindBytes {
 			next.comment = binaryComment
+		}
+		if declared.Type == "" || w.setup.Definition.System != "clickhouse" {
+			next = next.withOwnType(c, slices.Contains(key, next.name))
 		}
 		wanted = append(wanted, next.withChoice(w.chosen.Of[i], key))
 	}

@@ -55,7 +55,7 @@ func (t *valueType) encode(dst []byte, v *plugins.Vector, row int) ([]byte, erro
 			return extended, nil
 		}
 	}
-	return dst, fmt.Errorf("%.60q does not fit %s", plugins.AppendText(nil, v, row, plugins.AnyScale), t.SourceType)
+	return dst, fmt.Errorf("%.60q does not fit %s%s", plugins.AppendText(nil, v, row, plugins.AnyScale), t.SourceType, t.remedy())
 }
 
 func (t *valueType) encodeText(dst, text []byte) ([]byte, error) {

@@ -29,7 +29,7 @@ type migrator struct {
 func outline(columns []column, key []string) *schemachange.Table {
 	t := &schemachange.Table{Key: key, IsKeyKnown: true}
 	for _, c := range columns {
-		t.Columns = append(t.Columns, schemachange.Column{Name: c.name, Type: withoutNull(c.typeName), NotNull: c.refusesNull(), Former: c.former, Choice: c.choice})
+		t.Columns = append(t.Columns, schemachange.Column{Name: c.name, Type: withoutNull(c.typeName), NotNull: c.refusesNull() || c.isRequired, Former: c.former, Choice: c.choice})
 	}
 	return t
 }
@@ -80,6 +80,7 @@ func (w *writer) migrate(ctx context.Context, t *table, source []plugins.Column)
 	for _, c := range m.wanted {
 		written = append(written, m.next[indexOf(m.next, c.name)])
 	}
+	w.noteOwnTypes(m.wanted, written, m.mayRebuild())
 	if err := m.planViews(ctx); err != nil {
 		return nil, nil, err
 	}
@@ -214,7 +215,7 @@ func (m *migrator) widen(have, want schemachange.Column) (string, bool) {
 func (m *migrator) obstacle(steps []schemachange.Step) (string, error) {
 	for _, step := range steps {
 		isFree := step.Kind == schemachange.Retire && !step.Old.NotNull ||
-			step.Kind == schemachange.Add && m.wanted[indexOf(m.wanted, step.New.Name)].isNullable()
+			step.Kind == schemachange.Add && m.wanted[indexOf(m.wanted, step.New.Name)].beginsEmpty()
 		if !isFree && m.mayRebuild() {
 			return step.Text, nil
 		}
@@ -320,7 +321,7 @@ func (m *migrator) noteMade() {
 func (m *migrator) followComments(made *schemachange.Stored) {
 	for _, want := range m.wanted {
 		c := &m.next[indexOf(m.next, want.name)]
-		if next := made.FollowComment(c.name, c.comment, want.comment); next != c.comment {
+		if next := made.FollowComment(c.name, c.comment, want.commentFor(c.typeName)); next != c.comment {
 			c.comment = next
 			m.alter("COMMENT COLUMN " + identifier(c.name) + " " + literal(next))
 			m.plan.Steps = append(m.plan.Steps, schemachange.Step{Text: fmt.Sprintf("column %q has another comment", c.name)})

@@ -78,7 +78,7 @@ func (r *reader) Describe(ctx context.Context) (columns []plugins.Column, _ erro
 		if err != nil {
 			return nil, err
 		}
-		columns = append(columns, t.Column)
+		columns = append(columns, t.sourceColumn())
 	}
 	return columns, nil
 }

@@ -1,6 +1,7 @@
 package clickhouse
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -55,7 +56,7 @@ type valueType struct {
 
 const microsPerDay = 86_400_000_000
 
-// The days of Date32 and DateTime64 are 1900-01-01 to 2299-12-31.
+// The days of Date32 and DateTime64 are at least 1900-01-01 to 2299-12-31; see fardates.go.
 const firstDay, lastDay = -25567, 120529
 
 var integerName = lazyregexp.New(`^(U?)Int(8|16|32|64|128|256)$`)
@@ -225,8 +226,10 @@ func (c *client) typeOf(of column) (*valueType, error) {
 	if err != nil {
 		return nil, fatal(plugins.ReasonSchema, "leave it out. A query can read it with toString or finalizeAggregation", "column %q: %v", of.name, err)
 	}
-	if t.Name = of.name; t.layout == stringLayout && of.comment == binaryComment {
-		t.Kind = plugins.KindBytes
+	t.Name = of.name
+	element, _ := t.element()
+	if value := cmp.Or(element, t); value.layout == stringLayout && of.comment == binaryComment {
+		value.Kind = plugins.KindBytes
 	}
 	return t, nil
 }
@@ -243,6 +246,10 @@ func (c *client) plannedTypes(planned []plugins.Column, current []column) (types
 			return nil, err
 		}
 		t.Kind, t.zeroForNull = want.Kind, c.isOld() && want.Nullable && !t.Nullable
+		if element, _ := t.element(); element != nil && want.List != nil {
+			element.Kind = want.List.Element.Kind
+		}
+		t.setDays(firstFarDay, lastFarDay) // limitDates corrects that before a row is written
 		types = append(types, t)
 	}
 	return types, nil

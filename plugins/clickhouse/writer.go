@@ -21,12 +21,13 @@ import (
 // writer encodes rows and inserts them. The Store of a staged unit is its table.
 type writer struct {
 	client
-	config   *WriterConfig
-	setup    plugins.Setup
-	design   design
-	chosen   schemachange.Chosen // set by Map
-	notebook plugins.Notebook
-	sync     plugins.SyncRun
+	config    *WriterConfig
+	setup     plugins.Setup
+	design    design
+	chosen    schemachange.Chosen // set by Map
+	mayRetype map[string]bool     // set by noteOwnTypes
+	notebook  plugins.Notebook
+	sync      plugins.SyncRun
 
 	attempt   plugins.Attempt
 	types     []*valueType
@@ -37,6 +38,8 @@ type writer struct {
 	into      string
 	unitBytes int64
 	insert    backgroundInsert
+	// hasFarDates is nil until the server has been asked.
+	hasFarDates *bool
 }
 
 var _ interface {
@@ -111,6 +114,9 @@ func (w *writer) Write(ctx context.Context, b *plugins.Batch) error {
 	garbage.Limit()
 	w.refused.Reset(b.Rows)
 	w.converter.Convert(b, &w.refused)
+	if err := w.limitDates(ctx, b); err != nil {
+		return err
+	}
 	before := len(w.request)
 	if before > insertBytes/16 { // one step leaves less garbage than many
 		w.request = slices.Grow(w.request, max(0, insertBytes+plugins.DefaultBatchBytes-before))

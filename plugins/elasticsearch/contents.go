@@ -23,6 +23,9 @@ func (w *writer) Contents(ctx context.Context) (c plugins.Contents, _ error) {
 	if err := errors.Join(err, lister.Close()); err != nil {
 		return c, err
 	}
+	if err := w.chooseLists(ctx, l, w.setup.Columns, indices[0]); err != nil {
+		return c, err
+	}
 	columns := slices.Clone(w.setup.Columns)
 	for i, spec := range l.columns {
 		if spec.role() != "" || l.isField(i) {

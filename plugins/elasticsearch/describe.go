@@ -81,7 +81,11 @@ func (r *reader) describeColumn(spec textfile.ColumnSpec, list []*index) (column
 		if f.typ == "" {
 			continue
 		}
-		switch c, err := readColumn(spec, f, r.config.dialect); {
+		c, err := readColumn(spec, f, r.config.dialect)
+		if spec.Type == "" && r.config.dialect == plugins.DialectNative && slices.Contains(x.listFields(), spec.Name) {
+			c = listColumn(c)
+		}
+		switch {
 		case err != nil:
 			return c, err
 		case f.typ == "alias":

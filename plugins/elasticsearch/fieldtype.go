@@ -88,7 +88,7 @@ func fieldTypeOf(c plugins.Column) string {
 	case plugins.KindFloat64, plugins.KindDecimal:
 		return "double"
 	case plugins.KindString:
-		if c.Length == 0 || c.Length > keywordLength {
+		if !c.IsUUID && (c.Length == 0 || c.Length > keywordLength) {
 			return "text"
 		}
 	case plugins.KindBytes:

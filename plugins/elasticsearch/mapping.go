@@ -22,6 +22,9 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 		err = w.checkNames(ctx)
 	}
 	if err == nil {
+		err = w.chooseLists(ctx, l, source, x)
+	}
+	if err == nil {
 		err = w.simulateCreation(ctx, l, x)
 	}
 	var found findings
@@ -40,7 +43,7 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	target := make([]plugins.Column, len(source))
 	for i, spec := range l.columns {
 		if spec.role() == "" && !l.isField(i) {
-			target[i] = source[i]
+			target[i] = source[i].AsText()
 			continue
 		}
 		target[i] = w.mapColumn(&found, fmt.Sprintf("column[%d]", i), spec, source[i], x.field(spec.Name))
@@ -82,6 +85,9 @@ func (w *writer) mapColumn(found *findings, key string, spec Column, from plugin
 		case f.dynamic == "false":
 			found.add(plugins.Note, key, "column %q is stored but cannot be searched: the mapping takes no new fields", spec.Name)
 		}
+	}
+	if w.isList(spec, from) {
+		return w.mapList(found, key, spec, from, f)
 	}
 	if f.typ != "" || spec.role() == "" && w.config.WriteMode != modeDelete {
 		f = w.config.fieldFor(spec, from, f)
@@ -200,7 +206,11 @@ func (w *writer) missingMapping(l *layout, x *index) object {
 			continue
 		}
 		if f := x.field(spec.Name); l.isField(i) && f.typ == "" && f.dynamic == "true" && (!guided || spec.Type != "") {
-			_, properties[spec.Name] = newField(spec, w.setup.Columns[i])
+			if from := w.setup.Columns[i]; w.isList(spec, from) {
+				properties[spec.Name] = newListMapping(spec, from)
+			} else {
+				_, properties[spec.Name] = newField(spec, from)
+			}
 		}
 	}
 	return mapping

@@ -84,6 +84,9 @@ func (w *writer) ensureIndex(ctx context.Context, name string, l *layout, kept o
 	if x == nil {
 		return err
 	}
+	if err := w.noteLists(ctx, x); err != nil {
+		return err
+	}
 	mapping := w.missingMapping(l, x)
 	if len(mapping) == 1 && len(mapping["properties"].(object)) == 0 {
 		return nil

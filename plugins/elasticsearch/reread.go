@@ -10,9 +10,14 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Survey implements plugins.TargetRecorder. It says why the index cannot be compared with the rows
-// of the run; "" if it can.
+// Survey implements plugins.TargetRecorder.
 func (w *writer) Survey(ctx context.Context) (string, error) {
+	why, err := w.whyNotReadable(ctx)
+	return withLists(why, w.lists), err
+}
+
+// whyNotReadable says why the index cannot be compared with the rows of the run; "" if it can.
+func (w *writer) whyNotReadable(ctx context.Context) (string, error) {
 	if w.config.syncs() {
 		return "", nil
 	}

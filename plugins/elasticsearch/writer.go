@@ -22,6 +22,9 @@ type writer struct {
 	original     original
 	sync         plugins.SyncRun
 	syncKey      []int // the columns that make the key of a row, as Map has found them
+	// lists names the fields that get arrays as lists. betterTypes names those that keep their texts.
+	lists       []string
+	betterTypes []plugins.BetterType
 
 	attempt   plugins.Attempt
 	index     *index // as Open found it
@@ -43,6 +46,7 @@ var _ interface {
 
 func newWriter(config *WriterConfig, setup plugins.Setup) *writer {
 	w := &writer{config: config, setup: setup, client: newClient(&config.Connection, setup), secondClient: newClient(&config.Connection, setup)}
+	w.setup.Survey, w.lists = cutLists(setup.Survey)
 	w.useSourceKey()
 	return w
 }
@@ -167,5 +171,6 @@ func (w *writer) TargetInfo() plugins.TargetInfo {
 	return plugins.TargetInfo{Target: target, Resources: func() []plugins.Resource { return w.config.resources(w.config.Index) },
 		Guarantee: w.Guarantee, WritesAtOnce: true, IrreversibleRows: w.IrreversibleRows(),
 		Removal: w.Removal(), CountRemoved: w.CountRemoved, DeletedStore: w.DeletedStore,
-		FindRows: w.FindRows, Audit: w.Audit, Sync: w.syncInfo(), RestoreSettings: w.RestoreSettings}
+		FindRows: w.FindRows, Audit: w.Audit, Sync: w.syncInfo(), RestoreSettings: w.RestoreSettings,
+		SchemaChanges: plugins.SchemaChanges{BetterTypes: w.betterTypes}}
 }

@@ -9,6 +9,7 @@ import (
 	"unicode"
 	"unicode/utf16"
 
+	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
@@ -60,6 +61,8 @@ func (d *definition) report(severity plugins.Severity, key, hint, format string,
 
 // designTable returns the table that the run creates. source is nil as long as the reader's columns are unknown.
 func (w *writer) designTable(d *definition, source []plugins.Column, release int) (*metastore.Table, error) {
+	d.fileType = cmp.Or(w.config.FileType, orc)
+	d.mayRebuild = w.config.mode == filetarget.Overwrite && w.setup.Migration.HasAllRows && schemachange.HasDeclaredTypes(w.sourceDefinition(source), source)
 	designed, err := w.designColumns(d, source)
 	if err != nil {
 		return nil, err
@@ -128,6 +131,9 @@ func (w *writer) designColumns(d *definition, source []plugins.Column) ([]metast
 			natural = cmp.Or(of.Columns[i].Type, natural)
 		}
 		d.wanted[i] = schemachange.Column{Name: c.Name, Type: natural, Source: &source[i]}
+		if w.getsList(d, source[i], c.Name) {
+			d.wanted[i].Type, d.wanted[i].Former = hivetype.ListOf(source[i]).String(), "string"
+		}
 	}
 	w.chooseTypes(d, source)
 	designed := make([]metastore.Column, len(source))

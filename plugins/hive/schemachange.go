@@ -57,6 +57,7 @@ func (w *writer) designChanges(ctx context.Context, d *definition, t *metastore.
 		d.made = madeOf(t)
 	}
 	last := d.made
+	d.fileType = fileTypeOf(t)
 	designed, err := w.designColumns(d, source)
 	if err != nil {
 		return nil, err
@@ -66,6 +67,7 @@ func (w *writer) designChanges(ctx context.Context, d *definition, t *metastore.
 	if err := f.makeRequest(ctx, policy, isOwn); err != nil {
 		return nil, err
 	}
+	d.mayRebuild = f.mayRebuild
 	plan, err := f.plan()
 	if err != nil {
 		return nil, err

@@ -78,6 +78,8 @@ type definition struct {
 
 	// The rest is known only while the run is planned.
 	isHive4     bool
+	fileType    string
+	mayRebuild  bool // a later plan of this run could build the table anew
 	made        made
 	wanted      []schemachange.Column // for each column of the reader
 	chosenTypes []plugins.ChosenType

@@ -138,7 +138,7 @@ func (c *ReaderConfig) columns() (list []plugins.Column, _ error) {
 		if column.Kind == plugins.KindDatetime || column.Kind == plugins.KindTimestamp {
 			column.Scale = 3 // the server keeps milliseconds
 		}
-		column.Length = 0
+		column.Length, column.IsUUID = 0, strings.EqualFold(field.Type, "uuid")
 		list = append(list, column)
 	}
 	return list, nil

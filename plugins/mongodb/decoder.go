@@ -98,6 +98,9 @@ func (d *decoder) appendField(v *plugins.Vector, i int, document bson.Raw) error
 			return nil
 		}
 	}
+	if c.List != nil {
+		return appendStoredList(v, c, value)
+	}
 	if c.Kind != plugins.KindJSON && c.Name != idField && !d.isStrict {
 		return d.appendMixed(v, c, value)
 	}

@@ -29,7 +29,9 @@ func (w *directWriter) Map(ctx context.Context, source []plugins.Column) (_ []pl
 	if err != nil {
 		return nil, nil, err
 	}
-	err = w.plan(ctx, source)
+	if err = w.plan(ctx, source); err == nil {
+		source = w.layout.columns
+	}
 	if d := w.setup.Definition; d != nil && !w.survey.HadRows {
 		omitted := slices.Clone(d.Omitted)
 		for _, x := range d.Indexes {

@@ -26,17 +26,23 @@ func (t *target) narrowColumns(c *mongo.CollectionSpecification) (names []string
 
 // needsInt reports whether the JSON Schema of a collection takes an int for a field, but no long.
 func needsInt(c *mongo.CollectionSpecification, field string) bool {
+	types := declaredTypes(c, field)
+	return slices.Contains(types, "int") && !slices.Contains(types, "long") && !slices.Contains(types, "number")
+}
+
+// declaredTypes returns those that the JSON Schema of a collection takes for a field; nil if it names none. c may be nil.
+func declaredTypes(c *mongo.CollectionSpecification, field string) (types []string) {
 	if c == nil {
-		return false
+		return nil
 	}
 	declared := c.Options.Lookup("validator", "$jsonSchema", "properties", field, "bsonType")
-	var types []string
 	if one, ok := declared.StringValueOK(); ok {
-		types = []string{one}
-	} else if declared.Type != bson.TypeArray || declared.Unmarshal(&types) != nil {
-		return false
+		return []string{one}
 	}
-	return slices.Contains(types, "int") && !slices.Contains(types, "long") && !slices.Contains(types, "number")
+	if declared.Type != bson.TypeArray || declared.Unmarshal(&types) != nil {
+		return nil
+	}
+	return types
 }
 
 // narrowed turns the longs in a value into ints, as far as they fit.

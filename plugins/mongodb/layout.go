@@ -98,7 +98,7 @@ func (l layout) hasKeyOf(document bson.Raw) bool {
 		}
 		var v plugins.Vector
 		v.Reset(c.Kind)
-		if appendValue(&v, c, value) != nil || c.Kind == plugins.KindString && value.Type != bson.TypeString {
+		if appendValue(&v, c, value) != nil || c.Kind == plugins.KindString && value.Type != stringTypeOf(c) {
 			return false
 		}
 		fields[i] = bson.E{Key: c.Name, Value: value}
@@ -114,7 +114,7 @@ func (l layout) valueOf(b *plugins.Batch, column, row int) (any, error) {
 	if l.old != nil {
 		return l.old[column].valueOf(&l.columns[column], &b.Columns[column], row)
 	}
-	value, err := valueOf(&b.Columns[column], row)
+	value, err := ownValueOf(&l.columns[column], &b.Columns[column], row)
 	if l.isNarrow[column] {
 		value = narrowed(value)
 	}

@@ -38,7 +38,11 @@ func newRereader(config *ReaderConfig, columns []plugins.Column) (plugins.RunRea
 		return nil, fmt.Errorf("the fields of a job of FlinkX or DataX are not read back: %w", plugins.ErrNotReadable)
 	}
 	for _, c := range columns {
-		if c.Kind == plugins.KindJSON || c.Kind == plugins.KindDecimal && c.Precision == 0 {
+		value := c
+		if c.List != nil && c.List.TextForMisfit {
+			value = c.List.Element
+		}
+		if value.Kind == plugins.KindJSON || value.Kind == plugins.KindDecimal && value.Precision == 0 {
 			return nil, fmt.Errorf("the spelling of column %s is not read back: %w", c.Name, plugins.ErrNotReadable)
 		}
 	}

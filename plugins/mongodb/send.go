@@ -31,6 +31,11 @@ func (t *target) begin(ctx context.Context, a plugins.Attempt) (err error) {
 	if t.layout, _, err = t.layoutOf(columns); err != nil {
 		return err
 	}
+	if t.tool() == native && slices.ContainsFunc(columns, plugins.Column.IsArray) {
+		if t.converter, err = plugins.NewBatchConverter(columns, t.layout.columns, t.setup.Zone); err != nil {
+			return err
+		}
+	}
 	return t.connect(ctx)
 }
 

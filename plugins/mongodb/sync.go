@@ -17,7 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// recordsCollection has one document for each synced collection of its database.
+// recordsCollection has one document for each synced collection of its database, and the fieldTypes.
 const recordsCollection = "weft_sync"
 
 // keyOf returns the key of rowsync for an _id. The server takes equal numbers of different types for one id.

@@ -25,7 +25,7 @@ type target struct {
 
 	attempt   plugins.Attempt
 	layout    layout
-	converter *plugins.BatchConverter // nil in native jobs
+	converter *plugins.BatchConverter // nil in native jobs without lists
 	refused   plugins.Refusals
 	unitBytes int64
 }
@@ -39,6 +39,8 @@ type survey struct {
 	IsStaged bool `json:"staged,omitempty"`
 	// Ints is the result of narrowColumns.
 	Ints []string `json:"ints,omitempty"`
+	// Texts names the arrays and UUIDs whose fields keep their strings.
+	Texts []string `json:"texts,omitempty"`
 }
 
 func newWriter(config *WriterConfig, setup plugins.Setup) (plugins.Writer, error) {
@@ -72,7 +74,7 @@ func (t *target) layoutOf(columns []plugins.Column) (l layout, isImplied bool, e
 	case t.setup.Definition != nil && !t.survey.HasOwnIDs && len(t.config.ReplaceKey) == 0:
 		key, isImplied = t.setup.Definition.Key, true
 	}
-	if l, err = newLayout(columns, key, t.config.ReplaceKey); err == nil {
+	if l, err = newLayout(t.storedColumns(columns, slices.Concat(key, t.config.ReplaceKey)), key, t.config.ReplaceKey); err == nil {
 		l.old, err = t.config.oldEncoders()
 	}
 	for i, c := range columns { // the reader of a collection writes its ints as plain numbers of JSON
@@ -91,6 +93,9 @@ func (t *target) plan(ctx context.Context, columns []plugins.Column) error {
 		return fatal(plugins.ReasonSchema, "write to a new collection", "%s is a view, a time series, capped or clustered, or has a collation", t.namespace())
 	}
 	if err := t.refuseUnfinished(ctx); err != nil {
+		return err
+	}
+	if err := t.chooseTexts(ctx, c, columns); err != nil {
 		return err
 	}
 	if err := t.chooseKey(ctx, columns); err != nil {
@@ -152,7 +157,10 @@ func (t *target) prepare(ctx context.Context) error {
 	if err == nil && c == nil {
 		err = t.create(ctx, t.Collection, nil)
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return t.storeFieldTypes(ctx)
 }
 
 func (t *target) create(ctx context.Context, name string, with bson.D) error {
@@ -220,12 +228,13 @@ func (t *target) count(ctx context.Context, most int64) (int64, error) {
 
 func (t *target) info(audit func(context.Context, []plugins.Manifest) error) plugins.TargetInfo {
 	info := plugins.TargetInfo{
-		Target:       plugins.Target{Name: t.namespace(), Servers: t.Address},
-		Resources:    t.resources,
-		WritesAtOnce: !t.survey.IsStaged,
-		FindRows:     t.FindRows,
-		Sync:         t.syncInfo(),
-		Audit:        audit,
+		Target:        plugins.Target{Name: t.namespace(), Servers: t.Address},
+		Resources:     t.resources,
+		WritesAtOnce:  !t.survey.IsStaged,
+		FindRows:      t.FindRows,
+		Sync:          t.syncInfo(),
+		Audit:         audit,
+		SchemaChanges: plugins.SchemaChanges{BetterTypes: t.betterTypes()},
 		Guarantee: func() (plugins.Guarantee, string) {
 			if t.survey.IsStaged {
 				return plugins.ExactlyOnce, "the rows wait in a staging collection, and the commit merges the accepted ones by their _id"

@@ -57,6 +57,9 @@ func (ddl) TypeOf(c plugins.Column, inKey bool) sqlddl.Type {
 	if inKey && (c.Length == 0 || 4*c.Length > maxIndexBytes) {
 		t.Limit += ", and " + longKeys
 	}
+	if c.IsUUID {
+		return sqlddl.Type{Name: "uuid", Former: &t}
+	}
 	return t
 }
 

@@ -66,6 +66,9 @@ func (ddl) TypeOf(c plugins.Column, inKey bool) sqlddl.Type {
 	if inKey {
 		t.Collation, t.Limit = keyCollation, strings.TrimPrefix(t.Limit+"; keys that differ only in trailing spaces count as equal", "; ")
 	}
+	if c.IsUUID {
+		return sqlddl.Type{Name: "uniqueidentifier", Former: &t}
+	}
 	return t
 }
 

@@ -115,6 +115,8 @@ func readsBack(from, to plugins.Column) bool {
 		return to.Scale >= from.Scale
 	case from.Kind == plugins.KindBytes:
 		return !isFixed || hasType(from, "binary") && from.Length == to.Length
+	case from.IsUUID && strings.Contains(name, "uuid"): // both spell it in lower case
+		return true
 	case from.Kind == plugins.KindString:
 		isVariable := func(word string) bool { return strings.Contains(name, word) }
 		return name == "" || !isFixed && slices.ContainsFunc([]string{"string", "varchar", "varying", "text", "keyword"}, isVariable)

@@ -36,6 +36,7 @@ var rows = map[string]plugins.Column{
 	"time(3)":                  {Kind: plugins.KindTime, Scale: 3},
 	"datetime(3)":              {Kind: plugins.KindDatetime, Scale: 3},
 	"timestamp(3), an instant": {Kind: plugins.KindTimestamp, Scale: 3},
+	"UUID":                     {Kind: plugins.KindString, Length: 36, IsUUID: true},
 	"json":                     {Kind: plugins.KindJSON},
 }
 

@@ -1,0 +1,157 @@
+package elasticsearch
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Each field may have several values, so its type does not tell a list from the text of an array. The index therefore
+// names the fields in which weft writes lists.
+
+// listsKey is the key of these names in the mapping's _meta.
+const listsKey = "weft_lists"
+
+func (x *index) listFields() (names []string) {
+	for _, name := range x.mapping.Get("_meta." + listsKey).Array() {
+		names = append(names, name.Str)
+	}
+	return names
+}
+
+// chooseLists decides which arrays become lists. expected is the index that the run will write.
+func (w *writer) chooseLists(ctx context.Context, l *layout, source []plugins.Column, expected *index) error {
+	w.lists, w.betterTypes = nil, nil
+	if !slices.ContainsFunc(source, plugins.Column.IsArray) {
+		return nil
+	}
+	current, err := w.findIndex(ctx, w.config.name.wildcard()) // cleanup deletes it, but its types stay
+	if err != nil {
+		return err
+	}
+	// A rollover makes an index without the names.
+	keepsNames := !w.config.DataStream && (current == nil || current.name == w.config.Index || w.config.name.dated())
+	for i, spec := range l.columns {
+		if !source[i].IsArray() || !l.isField(i) || l.isKey(i) || spec.Array {
+			continue
+		}
+		f, isList := expected.field(spec.Name), false
+		if current != nil && current.field(spec.Name).typ != "" {
+			f = current.field(spec.Name)
+		}
+		switch {
+		case spec.JSONArray, current != nil && slices.Contains(current.listFields(), spec.Name):
+			isList = true
+		case f.typ != "" && !holdsText(f.typ):
+			isList = !f.isDate() || f.hasDefaultFormat()
+		case !keepsNames:
+		case f.typ == "" && f.dynamic == "true", current == nil:
+			isList = true
+		default:
+			if isList, err = w.isUnused(ctx, current); err != nil {
+				return err
+			}
+		}
+		if isList {
+			w.lists = append(w.lists, spec.Name)
+		} else if keepsNames && holdsText(f.typ) {
+			w.betterTypes = append(w.betterTypes, plugins.BetterType{Column: spec.Name, Type: f.typ,
+				Better: "a list of " + fieldTypeOf(source[i].List.Element), Hint: "delete the index, and run the job again"})
+		}
+	}
+	return nil
+}
+
+// isUnused reports whether an index has no documents, and has never been synced.
+func (w *writer) isUnused(ctx context.Context, x *index) (bool, error) {
+	if recordOf(x) != "" {
+		return false, nil
+	}
+	count, err := w.client.count(ctx, allOf(), w.config.name.wildcard())
+	return err == nil && count == 0, unlessForbidden(err)
+}
+
+// isList reports whether the arrays of a column become lists.
+func (w *writer) isList(spec Column, from plugins.Column) bool {
+	return from.IsArray() && slices.Contains(w.lists, spec.Name)
+}
+
+// mapList returns the column of a list. Its elements are sent as single values would be.
+func (w *writer) mapList(found *findings, key string, spec Column, from plugins.Column, f field) plugins.Column {
+	spec.JSONArray = false
+	f = w.config.fieldFor(spec, from.List.Element, f)
+	element := w.targetColumn(spec, from.List.Element, f)
+	element.Nullable = true
+	to := plugins.Column{Name: spec.Name, Kind: plugins.KindJSON, Nullable: true, SourceType: f.typ, List: &plugins.List{Element: element, TextForMisfit: true}}
+	if _, err := plugins.NewConverter(from, to, w.setup.Zone); err != nil {
+		found.add(plugins.Fail, key, "column %q: a field of type %s cannot hold %s", spec.Name, f.typ, from.SourceType)
+		(*found)[len(*found)-1].Hint = w.retypeHint(spec, from.List.Element, f)
+	}
+	return to
+}
+
+// newListMapping lets a document keep the text of an array that no list holds, and elements such as NaN.
+func newListMapping(spec Column, from plugins.Column) object {
+	f, mapping := newField(spec, from.List.Element)
+	if _, isSet := mapping["ignore_malformed"]; !isSet && (f.isDate() || isNumber(f.column().Kind)) {
+		mapping["ignore_malformed"] = true
+	}
+	return mapping
+}
+
+// noteLists adds the fields with lists to the names that an index has.
+func (w *writer) noteLists(ctx context.Context, x *index) error {
+	known := x.listFields()
+	names := slices.Compact(slices.Sorted(slices.Values(slices.Concat(known, w.lists))))
+	if len(names) == len(known) {
+		return nil
+	}
+	meta := metaOf(x)
+	meta[listsKey] = names
+	err := w.putMapping(ctx, x, object{"_meta": meta})
+	if statusOf(err) != http.StatusForbidden {
+		return err
+	}
+	for _, name := range w.lists {
+		isDeclared := slices.ContainsFunc(w.config.Column, func(c Column) bool { return c.Name == name && c.JSONArray })
+		if f := x.field(name); !isDeclared && (f.typ == "" || holdsText(f.typ)) {
+			return fatal(plugins.ReasonPermission, `let the user change the mapping, or give the column "json_array": true`,
+				"index %s cannot note that the field %q has lists: %v", x.name, name, err)
+		}
+	}
+	return nil
+}
+
+// withLists appends the fields with lists to a survey, as its second line.
+func withLists(survey string, lists []string) string {
+	if lists == nil {
+		return survey
+	}
+	names, _ := json.Marshal(lists) // they are texts
+	return survey + "\n" + string(names)
+}
+
+// cutLists undoes withLists.
+func cutLists(text string) (survey string, lists []string) {
+	survey, names, _ := strings.Cut(text, "\n")
+	for _, name := range gjson.Parse(names).Array() {
+		lists = append(lists, name.Str)
+	}
+	return survey, lists
+}
+
+// listColumn returns the column in which a reader delivers the lists of a field. Documents keep all digits of a number,
+// so the field does not tell the type of such elements.
+func listColumn(element plugins.Column) plugins.Column {
+	c := plugins.Column{Kind: plugins.KindJSON, Nullable: true, SourceType: element.SourceType}
+	if !isNumber(element.Kind) {
+		c.List = &plugins.List{Element: element}
+	}
+	return c
+}
