@@ -38,7 +38,7 @@ func (w *writer) note(ctx context.Context, name string) error {
 	return nil
 }
 
-// Apply implements plugins.Committer. No answer of the catalogue is trusted: only the table shows whether it has the commit.
+// Apply implements plugins.Committer. No status of the catalogue is trusted: only the metadata shows whether it has the commit.
 func (w *writer) Apply(ctx context.Context, op plugins.Op) error {
 	plan := &commitPlan{record: op.Record}
 	if err := json.Unmarshal(op.Data, plan); err != nil {
@@ -47,6 +47,9 @@ func (w *writer) Apply(ctx context.Context, op plugins.Op) error {
 	var failure error
 	for try := 0; ; try++ {
 		tried := w.design
+		if try == 0 || failure != nil {
+			w.shared.reloadNext()
+		}
 		isDone, err := w.isCommitted(ctx, plan)
 		if err != nil {
 			return err
@@ -58,6 +61,9 @@ func (w *writer) Apply(ctx context.Context, op plugins.Op) error {
 		if try == maxCommitTries || !mayPass {
 			return fmt.Errorf("commit to %s: %w", w.subject(), cmp.Or(failure, errConflict))
 		}
+		if plan, err = w.followCompaction(ctx, plan); err != nil {
+			return err
+		}
 		if failure = w.commit(ctx, plan); failure != nil {
 			if err := retry.Sleep(ctx, commitBackoff.Pause(try)); err != nil {
 				return err
@@ -66,6 +72,11 @@ func (w *writer) Apply(ctx context.Context, op plugins.Op) error {
 	}
 	if err := w.note(ctx, noteCommitted); err != nil {
 		return err
+	}
+	if isReplanned, err := w.notebook.Has(ctx, noteReplanned); err != nil {
+		return err
+	} else if isReplanned {
+		return w.keepCommittedFiles(ctx)
 	}
 	return w.cleanFolder(ctx, plan.Folder, plan.files())
 }
@@ -143,7 +154,8 @@ func (w *writer) commit(ctx context.Context, plan *commitPlan) error {
 	if err := w.note(ctx, noteSent); err != nil {
 		return err
 	}
-	return w.catalog.commit(ctx, d.base, c)
+	_, err = w.catalog.commit(ctx, d.base, c)
+	return err
 }
 
 // newSnapshots returns the snapshot that changes the rows. If the plan folds files, a snapshot of the kind replace follows.

@@ -16,6 +16,8 @@ type commitPlan struct {
 	Folder string `json:"folder"`
 	// Base is the snapshot on which the plan was made.
 	Base int64 `json:"base"`
+	// AllowsCompaction is what the table said then.
+	AllowsCompaction bool `json:"allows_compaction,omitempty"`
 	// stagedChange changes the rows.
 	stagedChange
 	// Folding follows it, and changes only files; nil if none is folded.
@@ -50,15 +52,33 @@ type stagedManifest struct {
 }
 
 // Plan implements plugins.Committer. A sync writes further files into the folder of the run.
-func (w *writer) Plan(ctx context.Context, units []plugins.Manifest) (_ []plugins.Op, err error) {
+func (w *writer) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.Op, error) {
 	if err := w.audit(ctx, units); err != nil {
 		return nil, err
 	}
+	plan, changes, err := w.planCommit(ctx, units)
+	if err != nil {
+		return nil, err
+	}
+	w.planAgain = func(ctx context.Context) (*commitPlan, error) {
+		next, _, err := w.planCommit(ctx, units)
+		return next, err
+	}
+	op := plugins.Op{Do: "snapshot", Label: fmt.Sprintf("commit snapshot %d to %s", w.snapshotID(), w.subject()), Output: w.subject(), IsLong: true,
+		Changes: changes, Data: []byte(jsonOf(plan))}
+	if w.config.syncs() {
+		op.Do = rowsync.OpSync
+	}
+	return []plugins.Op{op}, nil
+}
+
+// planCommit builds on the metadata of the design. Only a sync has changes.
+func (w *writer) planCommit(ctx context.Context, units []plugins.Manifest) (_ *commitPlan, changes *plugins.Changes, _ error) {
 	d := w.design
-	plan := &commitPlan{Basis: d.basis(), Folder: w.runFolder(d.metadata), Base: d.Current}
+	plan := &commitPlan{Basis: d.basis(), Folder: w.runFolder(d.metadata), Base: d.Current, AllowsCompaction: d.allowsCompaction()}
 	for _, unit := range units {
 		if store := storeOf(unit); unit.Store != "" && store.basis != plan.Basis {
-			return nil, w.schemaChanged()
+			return nil, nil, w.schemaChanged()
 		} else if store.manifest != "" {
 			plan.Manifests = append(plan.Manifests, stagedManifest{store.manifest, int64(d.SpecID)})
 		}
@@ -68,17 +88,14 @@ func (w *writer) Plan(ctx context.Context, units []plugins.Manifest) (_ []plugin
 	}
 	added, err := w.addedFiles(ctx, plan.stagedChange)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	op := plugins.Op{Do: "snapshot", Label: fmt.Sprintf("commit snapshot %d to %s", w.snapshotID(), w.subject()), Output: w.subject(), IsLong: true}
 	if w.config.syncs() {
-		op.Do = rowsync.OpSync
-		op.Changes, err = w.planSync(ctx, plan, units, added)
+		changes, err = w.planSync(ctx, plan, units, added)
 	} else {
 		_, err = w.removedFiles(ctx, plan, added) // a refusal is better now, while the run can still be given up
 	}
-	op.Data = []byte(jsonOf(plan))
-	return []plugins.Op{op}, err
+	return plan, changes, err
 }
 
 // stage lists the added files in the folder of the run.

@@ -87,6 +87,9 @@ func (t *table) readVector(ctx context.Context, f tableFile, deleted *roaring64.
 // maxKeyBytes limits the equality deletes in memory. With more, the key columns of the data file are read several times.
 const maxKeyBytes = 24 << 20
 
+// maxKnownKeyBytes limits scan.knownKeys. keyEntryBytes is what a key takes beside its text.
+const maxKnownKeyBytes, keyEntryBytes = 8 << 20, 48
+
 // matchEqualities applies delete files that have the same fields.
 func (t *table) matchEqualities(ctx context.Context, s *scan, data task, files []tableFile, deleted *roaring64.Bitmap) error {
 	var fields []field
@@ -113,13 +116,8 @@ func (t *table) matchEqualities(ctx context.Context, s *scan, data task, files [
 		})
 	}
 	for _, f := range files {
-		err := t.eachRow(ctx, exact, whole(f), fields, func(in *fileReader, row int) error {
-			if err := in.refusal(row); err != nil {
-				return err
-			}
-			const entryBytes = 48
-			key = appendTuple(key[:0], in.row, &in.chunk, row, columns)
-			if keys[string(key)], size = true, size+len(key)+entryBytes; size > maxKeyBytes {
+		err := t.eachDeletedKey(ctx, s, f, fields, func(deletedKey string) error {
+			if keys[deletedKey], size = true, size+len(deletedKey)+keyEntryBytes; size > maxKeyBytes {
 				return match()
 			}
 			return nil
@@ -129,4 +127,38 @@ func (t *table) matchEqualities(ctx context.Context, s *scan, data task, files [
 		}
 	}
 	return match()
+}
+
+// eachDeletedKey visits the keys of a file with equality deletes. The scan remembers them as far as they fit, because
+// the file applies to each older one of its partition.
+func (t *table) eachDeletedKey(ctx context.Context, s *scan, f tableFile, fields []field, visit func(string) error) error {
+	keys, isKnown := s.knownKeys[f.Path]
+	for _, key := range keys {
+		if err := visit(key); err != nil {
+			return err
+		}
+	}
+	if isKnown {
+		return nil
+	}
+	size, columns := s.knownBytes, upTo(len(fields))
+	var tuple []byte
+	err := t.eachRow(ctx, &scan{Mapping: s.Mapping}, whole(f), fields, func(in *fileReader, row int) error {
+		if err := in.refusal(row); err != nil {
+			return err
+		}
+		tuple = appendTuple(tuple[:0], in.row, &in.chunk, row, columns)
+		key := string(tuple)
+		if size += len(key) + keyEntryBytes; size <= maxKnownKeyBytes {
+			keys = append(keys, key)
+		}
+		return visit(key)
+	})
+	if err == nil && size <= maxKnownKeyBytes {
+		if s.knownKeys == nil {
+			s.knownKeys = map[string][]string{}
+		}
+		s.knownKeys[f.Path], s.knownBytes = keys, size
+	}
+	return err
 }

@@ -74,6 +74,7 @@ func (w *writer) newTable(columns []plugins.Column) (*metadata, error) {
 	}
 	m.Properties[madeProperty] = made.Text()
 	maps.Copy(m.Properties, w.config.Properties)
+	m.allowCompactionByDefault()
 	spec, err := parseSpec(w.config.Partition, s.Fields)
 	m.Schemas, m.Specs = []schema{s}, []partitionSpec{spec}
 	return m, err
@@ -213,7 +214,7 @@ func (w *writer) designFor(base *metadata, columns []plugins.Column) (d *design,
 
 // askForMaintenance gives an existing table those of the job's properties that turn the maintenance of weft on or off.
 func (w *writer) askForMaintenance(d *design) {
-	for _, name := range []string{maxSnapshotsProperty, foldsProperty, graceProperty} {
+	for _, name := range []string{maxSnapshotsProperty, foldsProperty, graceProperty, compactionProperty} {
 		if value, ok := w.config.Properties[name]; ok && value != d.Properties[name] {
 			d.Properties = maps.Clone(d.Properties)
 			if d.Properties == nil {

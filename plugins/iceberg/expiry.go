@@ -111,6 +111,11 @@ func (m *metadata) expiring(added int64) (expired []*snapshot, oldestKept *snaps
 		kept = min(kept, int64(first))
 	}
 	kept = max(kept, least-added, 1)
+	if m.allowsCompaction() {
+		if kept = max(kept, m.neededByCompaction(line)); int64(len(line))-kept < most/10 {
+			return nil, nil
+		}
+	}
 	if int64(len(line)) <= kept {
 		return nil, nil
 	}

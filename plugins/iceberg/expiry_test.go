@@ -206,7 +206,7 @@ func TestTagThatOvertakesAnExpiryStays(t *testing.T) {
 }
 
 func TestExpiryDoesNotReadTheMiddleOfTheHistory(t *testing.T) {
-	h := newHistory(t, `--writer=properties={"weft.max-snapshots": "9", "history.expire.min-snapshots-to-keep": "1", "weft.expired-files-kept-ms": "0", "weft.fold-files": "false"}`)
+	h := newHistory(t, `--writer=properties={"weft.max-snapshots": "9", "history.expire.min-snapshots-to-keep": "1", "weft.expired-files-kept-ms": "0", "weft.fold-files": "false", "weft.allow-compaction": "false"}`)
 	h.grow(10)
 	for _, list := range h.loaded().Get("metadata.snapshots.#.manifest-list").Array()[3:8] {
 		must(t, os.Remove(strings.TrimPrefix(list.Str, "file://")))

@@ -55,7 +55,11 @@ func (c *comparison) rowsLeft(file int) int64 {
 
 func (c *comparison) mayFold(file int) bool {
 	d := c.design
-	return strings.HasPrefix(c.scan.Tasks[file].Path, d.folder("data")+"/"+runFolderPrefix) && d.Properties[foldsProperty] != "false"
+	return d.isFileOfWeft(c.scan.Tasks[file].Path) && d.Properties[foldsProperty] != "false" && !d.allowsCompaction()
+}
+
+func (m *metadata) isFileOfWeft(location string) bool {
+	return strings.HasPrefix(location, m.folder("data")+"/"+runFolderPrefix)
 }
 
 // mustCopy reports whether the table forbids a delete file for an old one.

@@ -128,22 +128,23 @@ func (c hadoopCatalog) create(ctx context.Context, want *metadata) error {
 	return nil
 }
 
-func (c hadoopCatalog) commit(ctx context.Context, base *metadata, change change) error {
+func (c hadoopCatalog) commit(ctx context.Context, base *metadata, change change) (*metadata, error) {
 	if strings.EqualFold(base.Properties["write.metadata.compression-codec"], "gzip") { // the next version would have two names
-		return fatal(plugins.ReasonConfig, "set its property write.metadata.compression-codec to none", "%s compresses its metadata", c.subject())
+		return nil, fatal(plugins.ReasonConfig, "set its property write.metadata.compression-codec to none", "%s compresses its metadata", c.subject())
 	}
 	text, err := base.nextFile(change)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if name, err := c.newest(ctx, c.Table); name != path.Base(base.file) { // the next version may be deleted already
-		return cmp.Or(err, errConflict)
+		return nil, cmp.Or(err, errConflict)
 	}
-	if err := c.publish(ctx, versionOf(path.Base(base.file))+1, text); err != nil {
-		return err
+	version := versionOf(path.Base(base.file)) + 1
+	if err := c.publish(ctx, version, text); err != nil {
+		return nil, err
 	}
 	c.deleteOldVersions(ctx, base)
-	return nil
+	return parseMetadata(fmt.Sprintf("%s/metadata/v%d.metadata.json", c.location(c.Table), version), text)
 }
 
 func (c hadoopCatalog) publish(ctx context.Context, version int, text []byte) error {

@@ -123,25 +123,26 @@ func (c *hiveCatalog) create(ctx context.Context, want *metadata) error {
 	return err
 }
 
-func (c *hiveCatalog) commit(ctx context.Context, base *metadata, change change) error {
-	if err := c.commitUnderLock(ctx, base, change); err != nil {
-		return err
-	}
-	c.deleteOldVersions(ctx, base)
-	return nil
-}
-
-func (c *hiveCatalog) commitUnderLock(ctx context.Context, base *metadata, change change) error {
+func (c *hiveCatalog) commit(ctx context.Context, base *metadata, change change) (*metadata, error) {
 	number, _, _ := strings.Cut(path.Base(base.file), "-")
 	version, _ := strconv.Atoi(number) // it is only for people
 	file := metadataName(base.folder("metadata"), version+1)
 	text, err := base.nextFile(change)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if err := c.writeFile(ctx, file, text); err != nil {
-		return err
+		return nil, err
 	}
+	if err := c.commitUnderLock(ctx, base, file, change); err != nil {
+		return nil, err
+	}
+	c.deleteOldVersions(ctx, base)
+	return parseMetadata(file, text)
+}
+
+// commitUnderLock lets the table point to a new metadata file.
+func (c *hiveCatalog) commitUnderLock(ctx context.Context, base *metadata, file string, change change) error {
 	lock, err := c.client.Lock(ctx, c.Database, c.Table, c.agent)
 	if err != nil {
 		return err

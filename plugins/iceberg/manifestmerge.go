@@ -2,6 +2,7 @@ package iceberg
 
 import (
 	"context"
+	"slices"
 	"strings"
 )
 
@@ -9,7 +10,10 @@ import (
 // ones first. Those stay apart, because their files inherit the sequence number of the snapshot.
 func (w *writer) mergeManifests(ctx context.Context, snapshotID int64, list []manifest) (merged []manifest, _ error) {
 	m := w.design.metadata
-	if strings.EqualFold(m.Properties["commit.manifest-merge.enabled"], "false") || int64(len(list)) < m.setting("commit.manifest.min-count-to-merge", 100) {
+	// A compaction that repeats its commit looks for the outdated deletes only in the manifests where it has found them.
+	mustStay := func(of manifest) bool { return m.allowsCompaction() && number(of["content"]) != contentData }
+	mergeable := len(slices.DeleteFunc(slices.Clone(list), mustStay))
+	if strings.EqualFold(m.Properties["commit.manifest-merge.enabled"], "false") || int64(mergeable) < m.setting("commit.manifest.min-count-to-merge", 100) {
 		return list, nil
 	}
 	type kind struct{ spec, content int64 }
@@ -22,7 +26,7 @@ func (w *writer) mergeManifests(ctx context.Context, snapshotID int64, list []ma
 	open := map[kind]*bin{}
 	for _, of := range list {
 		size := number(of["manifest_length"])
-		if number(of["added_snapshot_id"]) == snapshotID || size > targetBytes/2 {
+		if number(of["added_snapshot_id"]) == snapshotID || size > targetBytes/2 || mustStay(of) {
 			merged = append(merged, of)
 			continue
 		}

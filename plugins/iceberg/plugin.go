@@ -28,11 +28,12 @@ type Connect = func(uris string, settings map[string]string) (*metastore.Client,
 type services struct {
 	find    fsys.Find
 	connect Connect
+	loads   *recentLoads
 }
 
 // Plugin returns the plugin "iceberg".
 func Plugin(find fsys.Find, connect Connect) plugins.Plugin {
-	s := services{find, connect}
+	s := services{find, connect, new(recentLoads)}
 	return plugins.Plugin{
 		Name:    "iceberg",
 		Summary: "reads and writes tables of Apache Iceberg",

@@ -31,6 +31,11 @@ type restCatalog struct {
 	bearer string
 	// tableToken takes its place for the table, if the server has handed one out.
 	tableToken string
+	storeGrant
+}
+
+// storeGrant has the settings in which a REST catalogue hands out keys of an object store.
+type storeGrant struct {
 	// defaults are the server's settings. vended is its last answer for the table, without the metadata.
 	defaults, vended gjson.Result
 	vendedAt         time.Time
@@ -214,6 +219,10 @@ func (c *restCatalog) load(ctx context.Context) (*metadata, error) {
 	}
 	c.vended, c.vendedAt = answer.Get("{config,storage-credentials}"), time.Now()
 	c.tableToken = answer.Get("config.token").Str
+	return metadataIn(answer)
+}
+
+func metadataIn(answer gjson.Result) (*metadata, error) {
 	return parseMetadata(answer.Get("metadata-location").Str, []byte(answer.Get("metadata").Raw))
 }
 
@@ -268,7 +277,7 @@ func (c *restCatalog) create(ctx context.Context, want *metadata) error {
 	return refusal
 }
 
-func (c *restCatalog) commit(ctx context.Context, base *metadata, change change) error {
+func (c *restCatalog) commit(ctx context.Context, base *metadata, change change) (*metadata, error) {
 	current := &base.Current
 	if base.Current == noSnapshot {
 		current = nil
@@ -292,7 +301,7 @@ func (c *restCatalog) commit(ctx context.Context, base *metadata, change change)
 	if len(change.expired) > 0 {
 		unmoved, err := c.guardRefs(ctx, change.expired)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		requirements = append(requirements, unmoved...)
 		updates = append(updates, object{"action": "remove-snapshots", "snapshot-ids": change.expired})
@@ -300,11 +309,14 @@ func (c *restCatalog) commit(ctx context.Context, base *metadata, change change)
 	if len(change.properties) > 0 {
 		updates = append(updates, object{"action": "set-properties", "updates": change.properties})
 	}
-	_, status, err := c.call(ctx, http.MethodPost, c.tablePath, object{"requirements": requirements, "updates": updates})
+	answer, status, err := c.call(ctx, http.MethodPost, c.tablePath, object{"requirements": requirements, "updates": updates})
 	if status == http.StatusConflict {
-		return errConflict
+		return nil, errConflict
+	} else if err != nil {
+		return nil, err
 	}
-	return err
+	next, _ := metadataIn(answer) // without it the table is loaded
+	return next, nil
 }
 
 // guardRefs returns the requirements that no tag or branch moves. A server drops those whose snapshot is removed.

@@ -87,6 +87,9 @@ func (w *writer) checkFence(ctx context.Context, a plugins.Attempt) error {
 }
 
 func (w *writer) audit(ctx context.Context, units []plugins.Manifest) error {
+	if w.sync.Reads == plugins.ReadsAllRows { // only such a run can go on after another writer has changed rows
+		w.shared.reloadNext()
+	}
 	if err := w.load(ctx); err != nil {
 		return err
 	}
@@ -136,7 +139,11 @@ func setOf(list []string) map[string]bool {
 }
 
 // Abort implements plugins.Committer. The run may have been killed after its commit, and its snapshot may have expired since.
-func (w *writer) Abort(ctx context.Context) error {
+func (w *writer) Abort(ctx context.Context) error { return w.keepCommittedFiles(ctx) }
+
+// keepCommittedFiles removes all else from the folder of the run.
+func (w *writer) keepCommittedFiles(ctx context.Context) error {
+	w.shared.reloadNext()
 	m, err := w.catalog.load(ctx)
 	if m == nil {
 		return err

@@ -19,6 +19,9 @@ type scan struct {
 
 	truncatesNanos bool
 	isOfOneFile    []bool // for each of Deletes
+	// knownKeys has the keys of files with equality deletes, by their paths. knownBytes is their size.
+	knownKeys  map[string][]string
+	knownBytes int
 }
 
 // mappedName gives an id to a column of files that have none.

@@ -34,6 +34,8 @@ type comparison struct {
 	limits  []*limit
 	changes plugins.Changes
 	oldRows int64
+	// hasRepeatedKeys says that the table has one of the compared keys twice.
+	hasRepeatedKeys bool
 	// freshSum adds the hashes of the run's rows. changedSum is what the changes add to those of the table.
 	freshSum, changedSum uint64
 	// unfit names, for each old row of the current chunk, a column whose new type cannot hold its value.
@@ -299,6 +301,7 @@ func (c *comparison) decide(key string, values []string) (err error) {
 		}
 		return fatal(plugins.ReasonRepeatedKey, "name a key that is unique in all rows, with --key", "several rows of the source have the key %.60q", texts)
 	}
+	c.hasRepeatedKeys = c.hasRepeatedKeys || len(old) > 1
 	hasOwnColumns, isRebuilt := c.design.hasOwnColumns(), c.design.isRebuilt()
 	if isRebuilt {
 		if old, err = c.singleOut(fresh, old); err != nil {

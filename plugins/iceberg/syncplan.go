@@ -77,6 +77,10 @@ func (w *writer) planSync(ctx context.Context, plan *commitPlan, units []plugins
 		return nil, err
 	}
 	plan.Digest = c.digestAfter(before.Digest)
+	retired, err := c.retireEqualityDeletes(ctx, live)
+	if err != nil {
+		return nil, err
+	}
 	if err := c.chooseFolded(ctx); err != nil {
 		return nil, err
 	}
@@ -87,10 +91,12 @@ func (w *writer) planSync(ctx context.Context, plan *commitPlan, units []plugins
 	var removed []string
 	if d.isRebuilt() {
 		removed = c.finishRebuild(live)
+	} else if err := c.deleteByKey(ctx, &added); err != nil {
+		return nil, err
 	} else if removed, err = c.writeDeletes(ctx, live, &added); err != nil {
 		return nil, err
 	}
-	if plan.stagedChange, err = w.stage(ctx, added, removed); err != nil {
+	if plan.stagedChange, err = w.stage(ctx, added, append(removed, retired...)); err != nil {
 		return nil, err
 	}
 	plan.Folding, err = c.fold(ctx, slices.Concat(live, added))
@@ -258,7 +264,8 @@ func (c *comparison) writeDeletes(ctx context.Context, live []entry, added *[]en
 		if !changed[task.Path] {
 			continue
 		}
-		if f.deleted.Or(f.changed); f.copied != nil || int64(f.deleted.Rank(uint64(task.Rows-1))) == task.Rows {
+		f.deleted.Or(f.changed)
+		if isEmpty := int64(f.deleted.Rank(uint64(task.Rows-1))) == task.Rows; f.copied != nil || isEmpty && !c.design.allowsCompaction() {
 			removed = append(removed, task.Path)
 			continue
 		}

@@ -85,7 +85,8 @@ func (t *table) stored(ctx context.Context, m *metadata) (storedRecord, error) {
 // storeAlone stores a record that is all that changes.
 func (t *table) storeAlone(ctx context.Context, m *metadata, r storedRecord) error {
 	if m.Properties[recordProperty] == "" || m.now()-m.LastUpdated >= commitIdleEvery.Milliseconds() {
-		return t.catalog.commit(ctx, m, change{properties: r.properties()})
+		_, err := t.catalog.commit(ctx, m, change{properties: r.properties()})
+		return err
 	}
 	return t.replaceFile(ctx, m.folder("metadata")+"/"+laterRecordFile, []byte(jsonOf(laterRecord{m.recordDigest(), r})))
 }
@@ -112,6 +113,9 @@ func (w *writer) LoadRecord(ctx context.Context) (plugins.SyncRecord, error) {
 // SwapRecord implements plugins.SyncTarget. The record stays tied to its snapshot, or to a later one with the same rows.
 func (w *writer) SwapRecord(ctx context.Context, c plugins.RecordChange) error {
 	return commitBackoff.Do(ctx, func(err error) bool { return errors.Is(err, errConflict) }, func() error {
+		if !w.shared.hasJustCommitted() {
+			w.shared.reloadNext()
+		}
 		m, err := w.existing(ctx, plugins.ReasonGone)
 		if err != nil {
 			return err
@@ -121,6 +125,7 @@ func (w *writer) SwapRecord(ctx context.Context, c plugins.RecordChange) error {
 			return err
 		}
 		if old.text() != c.Old {
+			w.shared.reloadNext() // the caller loads the record again
 			return plugins.ErrRecordChanged
 		}
 		next := storedRecord{Run: old.Run, Snapshot: old.Snapshot, Record: []byte(c.New), Digest: old.Digest}

@@ -240,6 +240,7 @@ func (c *comparison) addUpFindings(ctx context.Context, found *slotFindings) err
 	}
 	err := c.rows.Each(c.decide)
 	c.changes = *c.changes.Plus(&found.Changes)
+	c.hasRepeatedKeys = c.hasRepeatedKeys || found.Changes.Deleted > 0 // a slot deletes only the second row of a key
 	c.changes.Inserted -= found.Rewritten
 	c.freshSum += found.DroppedSum
 	return err

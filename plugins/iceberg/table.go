@@ -23,7 +23,8 @@ type catalog interface {
 	// create does nothing if it exists.
 	create(ctx context.Context, want *metadata) error
 	// commit returns errConflict if the table has changed since base. After any error the outcome is unknown.
-	commit(ctx context.Context, base *metadata, c change) error
+	// It returns the new metadata, or nil if the catalogue does not tell it.
+	commit(ctx context.Context, base *metadata, c change) (*metadata, error)
 	// drop does nothing if the table is missing.
 	drop(ctx context.Context) error
 	// list returns the tables of the database.
@@ -37,7 +38,9 @@ var errConflict = errors.New("another commit was faster")
 type table struct {
 	*Address
 	catalog catalog
-	find    fsys.Find
+	// shared is the catalog of a writer of a run; otherwise it is nil.
+	shared *sharingCatalog
+	find   fsys.Find
 	// storeKeys returns the settings of S3 that the catalogue hands out for a location. It may be nil.
 	storeKeys func(ctx context.Context, location string) (map[string]string, error)
 	// isWritten is set by a writer. isInPlace says that a Hadoop catalogue has found the table where its metadata says.

@@ -26,6 +26,8 @@ type writer struct {
 	design   *design             // nil until Map or load
 	chosen   schemachange.Chosen // set with design
 	notebook plugins.Notebook
+	// planAgain repeats Plan for the present design. It is nil if another writer has planned the commit.
+	planAgain func(context.Context) (*commitPlan, error)
 
 	sync         plugins.SyncRun
 	comparedRows *int64 // the live rows that the commit of a sync has found
@@ -55,6 +57,7 @@ func (s services) newWriter(config *WriterConfig, setup plugins.Setup) (plugins.
 	if hive, ok := w.catalog.(*hiveCatalog); ok {
 		hive.agent = fmt.Sprintf("weft-%x", w.snapshotID())
 	}
+	w.shareLoads(s.loads, setup.Run)
 	if setup.Survey == "" {
 		w.survey.Columns = setup.Columns
 		return w, nil
@@ -108,6 +111,7 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (_ []plugins.
 	}
 	if w.config.syncs() {
 		found = append(found, plugins.Finding{Severity: plugins.Note, Key: "writeMode", Text: "the sync compares the rows of " + w.subject() + ", and commits those that differ"})
+		found = append(found, w.warnOfEqualityDeletes()...)
 		err = w.checkSync()
 	}
 	return w.withOldRules(pick(d.columns, d.written)), found, err

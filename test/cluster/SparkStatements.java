@@ -22,7 +22,9 @@ public class SparkStatements {
           if (args[i].startsWith("SELECT")) System.out.println("row: " + row.mkString("|"));
         }
       } catch (Exception e) {
-        System.out.println(args[i] + ": " + e.toString().lines().findFirst().orElse(""));
+        for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+          System.out.println(args[i] + ": " + cause.toString().lines().findFirst().orElse(""));
+        }
         System.exit(1);
       }
     }
