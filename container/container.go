@@ -23,6 +23,7 @@ import (
 	"os"
 	"runtime/debug"
 	"slices"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -36,7 +37,9 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
 	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/internal/support/secretmask"
 	"github.com/weft-hadoop/weft/internal/tablesync"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -139,6 +142,9 @@ func (p *storedPlan) get(ctx context.Context, planned time.Time) (*job.Plan, err
 
 // slot moves one split at a time.
 type slot struct {
+	// keyOf returns the columns that identify the rows of the open table.
+	keyOf func(plugins.Split) []string
+
 	o       *Options
 	number  int
 	plan    *storedPlan
@@ -219,14 +225,22 @@ func (s *slot) move(ctx context.Context, a umbilical.Assignment) error {
 	if a.Table != nil {
 		log = log.With("table", a.Table.Table.Name)
 	}
+	var keyOf func() []string
+	if job.IsRoundID(s.o.Run) {
+		keyOf = sync.OnceValue(func() []string { return s.keyOf(a.Task.Split) })
+		log = slog.New(secretmask.Rewriting(phrase.WithoutRowValues, log.Handler()))
+	}
 	setting := s.o.Spec.Setting
 	ending := pump.Run(ctx, pump.Options{
 		Task: *a.Task, Container: s.o.ID, Plugins: s.plugins, Link: s.o.Link,
 		Dirty:   dirty.New(s.folder.FS, s.folder.DirtyDir(), a.Task.Attempt),
 		Limiter: s.limiter, UnitBytes: orMax(setting.UnitBytes), UnitInterval: interval(setting),
 		Checksum: setting.Verify != job.VerifyOff, Reread: setting.Verify == job.VerifyChecksum, MaxDirty: setting.ErrorLimit.Record,
-		StallAfter: time.Duration(setting.StallAfter), Lease: s.o.Lease, ReportEvery: s.o.ReportEvery, Log: log,
+		StallAfter: time.Duration(setting.StallAfter), Lease: s.o.Lease, ReportEvery: s.o.ReportEvery, Log: log, KeyOf: keyOf,
 	})
+	if keyOf != nil {
+		ending.Cause = phrase.WithoutRowValues(ending.Cause)
+	}
 	ending = s.attributeToRemoval(ending)
 	level := slog.LevelDebug
 	if ending.Outcome != umbilical.OutcomeDone {
@@ -286,6 +300,9 @@ func (s *slot) open(ctx context.Context, a umbilical.Assignment) (err error) {
 	needsView := tablesync.NeedsSnapshot(&plan)
 	if needsView {
 		syncing.Snapshot = view.Load
+	}
+	s.keyOf = func(split plugins.Split) []string {
+		return keyOfRows(&plan, split, func() (plugins.Reader, error) { return spec.NewReader(s.o.Registry, run, &plan, log) })
 	}
 	err = s.plugins.Replace(
 		func() (plugins.Reader, error) {

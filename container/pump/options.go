@@ -37,6 +37,10 @@ type Options struct {
 	// MaxDirty is the number of dirty rows after which the attempt drains; -1 is no limit.
 	MaxDirty int64
 
+	// KeyOf is set in a round of a repeated run. It returns the columns that identify the rows, or nil. The log and the
+	// status then show no other value of a row.
+	KeyOf func() []string
+
 	// Batches is the number of batches that circulate; default 3.
 	Batches int
 	// BatchRows and BatchBytes limit a batch; the defaults are those of package plugins.

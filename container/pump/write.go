@@ -157,7 +157,7 @@ func (p *pump) writeBatch(ctx context.Context, b *plugins.Batch) error {
 		p.addHash(b, refused)
 	}
 	if changed := b.Adjusted.Count(refused); len(changed) > 0 {
-		u.note(&plugins.Notes{Adjusted: changed})
+		u.note(&plugins.Notes{Adjusted: p.shownAdjustments(changed)})
 	}
 	u.rows += int64(b.Rows)
 	u.position = b.Position
@@ -230,22 +230,22 @@ func (p *pump) writeDirty(ctx context.Context, b *plugins.Batch, onWrite []plugi
 			row.SetOriginal(r, p.o.Task.Columns, b)
 		}
 		row.Column, row.Code, row.Cause = r.Column, r.Code, r.Cause
-		if err := p.addDirty(ctx, row); err != nil {
+		if err := p.addDirty(ctx, row, r); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (p *pump) addDirty(ctx context.Context, row dirty.Row) error {
+func (p *pump) addDirty(ctx context.Context, row dirty.Row, refusal plugins.RowError) error {
 	if err := p.o.Dirty.Add(ctx, row); err != nil {
 		return err
 	}
 	p.dirtyRows++
-	p.progress.refuse(row.Code, func() string { return sampleOf(row) })
+	p.progress.refuse(row.Code, func() string { return p.shownSample(row, refusal) })
 	note := plugins.DirtyNote{Rows: 1}
 	if p.unit.notes == nil || p.unit.notes.Dirty[row.Code].Rows == 0 {
-		note.Example = sampleOf(row)
+		note.Example = p.shownSample(row, refusal)
 	}
 	p.unit.note(&plugins.Notes{Dirty: map[plugins.RowCode]plugins.DirtyNote{row.Code: note}})
 	return nil

@@ -73,6 +73,17 @@ func isRowError(err error) bool {
 // at row 1" and "... for column `db`.`t`.`a` at row 1", in every language of the server.
 var quotedName = lazyregexp.New("'([^']+)'|`([^`]+)`")
 
+// namedConstraint finds the name in "Duplicate entry 'a' for key 't.name'", which has the table only in MySQL 8, in
+// "Check constraint 'name' is violated." and in "CONSTRAINT `name` failed".
+var namedConstraint = lazyregexp.New("(?s)^Duplicate entry .* for key '(?:[^'.]*\\.)?([^']+)'$|^Check constraint '([^']+)'|^[^']*?CONSTRAINT `([^`]+)`")
+
+func constraintIn(message string) string {
+	if m := namedConstraint().FindStringSubmatch(message); m != nil {
+		return m[1] + m[2] + m[3]
+	}
+	return ""
+}
+
 // rowError converts a server error to a refused row. The column is the last one in the message.
 // The message of a duplicate names a key instead.
 func rowError(l *sqlwrite.Load, err error) (row plugins.RowError, ok bool) {
@@ -88,6 +99,7 @@ func rowError(l *sqlwrite.Load, err error) (row plugins.RowError, ok bool) {
 	e := serverErrorOf(err)
 	row = plugins.RowError{Code: rowErrorCodes[e.Number], Cause: e.Message}
 	if row.Code == plugins.RowDuplicate || row.Code == plugins.RowConstraint {
+		row.Constraint = constraintIn(e.Message)
 		return row, true
 	}
 	for _, m := range quotedName().FindAllStringSubmatch(e.Message, -1) {

@@ -158,6 +158,10 @@ func rowError(l *sqlwrite.Load, err error) (row plugins.RowError, isRowError boo
 		return row, false
 	}
 	row.Cause = err.Error()
+	if _, name, ok := strings.Cut(row.Cause, " constraint ("); ok && code < 20000 { // "unique constraint (OWNER.NAME) violated"
+		name, _, _ = strings.Cut(name, ")")
+		_, row.Constraint, _ = strings.Cut(name, ".")
+	}
 	for _, c := range l.Table.Columns { // "OWNER"."TABLE"."COLUMN"
 		if strings.Contains(row.Cause, "."+quotes.Quote(l.Into.Name)+"."+quotes.Quote(c.Name)) {
 			row.Column = c.Name

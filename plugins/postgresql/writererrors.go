@@ -108,7 +108,7 @@ func rowError(l *sqlwrite.Load, err error) (row plugins.RowError, isRowError boo
 		return row, false
 	}
 	e := serverErrorOf(err)
-	row = plugins.RowError{Code: code, Column: e.ColumnName, Cause: e.Message}
+	row = plugins.RowError{Code: code, Column: e.ColumnName, Constraint: e.ConstraintName, Cause: e.Message}
 	if e.Detail != "" {
 		row.Cause += ": " + e.Detail
 	}

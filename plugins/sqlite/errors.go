@@ -82,6 +82,11 @@ func rowError(l *sqlwrite.Load, err error) (plugins.RowError, bool) {
 		return row, false
 	}
 	row.Cause = strings.ReplaceAll(err.Error(), unitTable, l.Into.Name)
+	if _, columns, ok := strings.Cut(row.Cause, "UNIQUE constraint failed: "); ok { // "t.a, t.b (2067)" stands for the index
+		columns, _, _ = strings.Cut(columns, " (")
+		table, _, _ := strings.Cut(columns, ".")
+		row.Constraint = strings.ReplaceAll(columns, table+".", "")
+	}
 	_, name, _ := strings.Cut(row.Cause, l.Into.Name+".") // "NOT NULL constraint failed: t.a (1299)"
 	name, _, _ = strings.Cut(name, " (")
 	if c, ok := l.Table.Column(name); ok && row.Code != plugins.RowDuplicate {

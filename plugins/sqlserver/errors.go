@@ -12,6 +12,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -110,8 +111,15 @@ func rowError(_ *sqlwrite.Load, err error) (plugins.RowError, bool) {
 		return plugins.RowError{}, false
 	}
 	code, ok := rowErrorCodes[list[0].Number]
-	return plugins.RowError{Code: code, Cause: fmt.Sprintf("%s (%d)", list[0].Message, list[0].Number)}, ok
+	row := plugins.RowError{Code: code, Cause: fmt.Sprintf("%s (%d)", list[0].Message, list[0].Number)}
+	if m := namedConstraint().FindStringSubmatch(list[0].Message); m != nil && slices.Contains([]int32{547, 1946, 2601, 2627}, list[0].Number) {
+		row.Constraint = m[1]
+	}
+	return row, ok
 }
+
+// namedConstraint finds the name of a constraint or an index in a message. It precedes the values.
+var namedConstraint = lazyregexp.New(`(?:constraint|index) ['"]([^'"]+)['"]`)
 
 // isTableMissing says that there is no such table. DROP TABLE says so with error 3701 of severity 11;
 // with severity 14 the permission is missing.

@@ -20,6 +20,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"strings"
 	"sync"
 	"time"
@@ -34,6 +35,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/timeline"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
 	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/internal/support/secretmask"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -68,6 +71,8 @@ type Loop struct {
 func New(o Options) *Loop {
 	l := &Loop{o: o, began: time.Now(), folder: o.Master.Root.Run(o.Master.Run)}
 	l.alive, l.kill = context.WithCancelCause(context.Background())
+	l.o.Master.Mask = func(text string) string { return phrase.WithoutRowValues(o.Master.Mask(text)) }
+	l.o.Master.Log = slog.New(secretmask.Rewriting(phrase.WithoutRowValues, o.Master.Log.Handler()))
 	l.o.Monitor.Endpoint = new(monitor.Endpoint)
 	l.o.Master.LastSearch = new(am.LastSearch)
 	l.o.Master.Following = am.NewFollowing(time.Duration(o.Master.Spec.Setting.Every))

@@ -3,6 +3,7 @@ package sqlwrite
 import (
 	"context"
 	"errors"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
@@ -114,6 +115,7 @@ func (l *Load) RefuseFor(index int, err error) {
 			e.Cause += ". If the source has moved this value while it was read, sync again"
 		}
 		e.Cause += l.writer.lostConstraintAdvice()
+		e.Advice = strings.TrimPrefix(l.writer.lostConstraintAdvice(), ". ")
 	}
 	e.Index = index
 	l.Refuse(e)

@@ -99,10 +99,15 @@ func (w *maskedWriter) Write(p []byte) (int, error) {
 
 // Handler returns a slog handler that masks the secrets in messages and attributes
 // and passes the records to next.
-func (s *Masker) Handler(next slog.Handler) slog.Handler { return &maskedHandler{s, next} }
+func (s *Masker) Handler(next slog.Handler) slog.Handler { return Rewriting(s.Text, next) }
+
+// Rewriting returns a slog handler that passes messages and attributes through mask, and the records to next.
+func Rewriting(mask func(string) string, next slog.Handler) slog.Handler {
+	return &maskedHandler{mask, next}
+}
 
 type maskedHandler struct {
-	mask *Masker
+	mask func(string) string
 	next slog.Handler
 }
 
@@ -113,7 +118,7 @@ func (h *maskedHandler) Enabled(ctx context.Context, level slog.Level) bool {
 }
 
 func (h *maskedHandler) Handle(ctx context.Context, r slog.Record) error {
-	clean := slog.NewRecord(r.Time, r.Level, h.mask.Text(r.Message), r.PC)
+	clean := slog.NewRecord(r.Time, r.Level, h.mask(r.Message), r.PC)
 	r.Attrs(func(a slog.Attr) bool {
 		clean.AddAttrs(h.attr(a))
 		return true
@@ -138,7 +143,7 @@ func (h *maskedHandler) WithGroup(name string) slog.Handler {
 func (h *maskedHandler) attr(a slog.Attr) slog.Attr {
 	switch value := a.Value.Resolve(); value.Kind() {
 	case slog.KindString, slog.KindAny:
-		return slog.String(a.Key, h.mask.Text(value.String()))
+		return slog.String(a.Key, h.mask(value.String()))
 	case slog.KindGroup:
 		group := value.Group()
 		clean := make([]slog.Attr, len(group))
