@@ -35,6 +35,8 @@ type design struct {
 	columns     []plugins.Column
 	// written has the field of each column of the job. key has indexes of fields, too.
 	written, key []int
+	// mayRetype is set by noteOwnTypes, for each column of the job.
+	mayRetype []bool
 }
 
 // basis names all that files depend on. It must not change between their writing and their commit.
@@ -123,7 +125,7 @@ func (w *writer) fieldNames(columns []plugins.Column) (names []string) {
 
 // newField returns an optional field for one of the job's columns, with the next ids of m.
 func (w *writer) newField(m *metadata, columns []plugins.Column, i int) (field, error) {
-	t, err := hivetype.TypeOf(columns[i])
+	t, err := w.ownTypeOf(columns[i], w.fieldNames(columns)[i])
 	if err != nil {
 		return field{}, err
 	}
@@ -158,6 +160,9 @@ func (m *metadata) numbered(name string, t *hivetype.Type) field {
 }
 
 func primitiveOf(c plugins.Column) string {
+	if c.IsUUID {
+		return "uuid"
+	}
 	name, _ := hivetype.Of(c)
 	name = strings.ToLower(name)
 	byKind := map[plugins.Kind]string{plugins.KindTime: "time", plugins.KindTimestamp: "timestamptz"}

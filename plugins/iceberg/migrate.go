@@ -90,6 +90,7 @@ func (w *writer) migrate(d *design, columns []plugins.Column) (err error) {
 		}
 		d.written = append(d.written, at)
 	}
+	m.noteOwnTypes()
 	if d.isRebuilt() {
 		m.setIdentifier()
 	}
@@ -120,6 +121,7 @@ func (m *migrator) makeRequest() (err error) {
 	for i := range r.Want.Columns {
 		want := &r.Want.Columns[i]
 		want.Choice, want.Source = w.chosen.Of[i], &m.columns[i]
+		want.Former = cmp.Or(want.Former, w.formerTypeOf(m.columns[i]))
 		at := indexOfName(m.d.fields, want.Name)
 		if at < 0 {
 			continue

@@ -30,7 +30,7 @@ func (w *writer) readerFindings(source []plugins.Column) (found []plugins.Findin
 	}
 	for i, at := range d.written {
 		f := d.fields[at]
-		if f.Type.name == "time" && (isNew || f.ID > d.base.LastColumn) {
+		if f.Type.hasTime() && (isNew || f.ID > d.base.LastColumn) {
 			found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "types", Hint: fmt.Sprintf("add --type 'column %s=string'", source[i].Name),
 				Text: fmt.Sprintf("Spark cannot read %s, because its column %q has the type time", w.subject(), f.Name)})
 		}

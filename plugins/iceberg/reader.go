@@ -77,6 +77,9 @@ func (r *reader) Describe(ctx context.Context) ([]plugins.Column, error) {
 		return nil, err
 	}
 	_, columns, err := rowType(s.fields)
+	for i := range columns {
+		columns[i].IsUUID = s.fields[i].Type.name == "uuid"
+	}
 	return columns, err
 }
 

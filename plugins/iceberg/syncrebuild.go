@@ -38,7 +38,7 @@ func (c *comparison) eachCompared(ctx context.Context, file int, part task, fiel
 			if f.ID == stored[i].ID {
 				continue
 			}
-			if err := c.retype(&in.chunk.Columns[i], in.columns[i], columns[i], types.Parts[i]); err != nil {
+			if err := c.retype(&in.chunk.Columns[i], c.asArrays(in.columns[i], f), columns[i], types.Parts[i]); err != nil {
 				return err
 			}
 		}
@@ -54,8 +54,9 @@ func (c *comparison) retype(v *plugins.Vector, from, to plugins.Column, t *hivet
 	}
 	from.KeepsSpelling = true
 	to.Nullable = true
+	to = hivetype.TakingArrays(to, from)
 	converter, err := plugins.NewConverter(from, to, c.setup.Zone)
-	canConvert := err == nil && t.Nesting == hivetype.Primitive // a nested value could lose parts unnoticed
+	canConvert := err == nil && (t.Nesting == hivetype.Primitive || to.List != nil) // a nested value could lose parts unnoticed
 	var refused plugins.Refusals
 	refused.Reset(v.Len())
 	if canConvert {

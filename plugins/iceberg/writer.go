@@ -114,7 +114,7 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (_ []plugins.
 		found = append(found, w.warnOfEqualityDeletes()...)
 		err = w.checkSync()
 	}
-	return w.withOldRules(pick(d.columns, d.written)), found, err
+	return w.withOldRules(d.targetFor(source)), found, err
 }
 
 func (w *writer) checkPartitions() error {
