@@ -153,9 +153,14 @@ func (t tablePair) compare(ctx context.Context, reporter *diffReporter, waits *f
 	for _, p := range o.Key {
 		r.Key = append(r.Key, source.columns[p[rowdiff.Source]].Name)
 	}
+	zones, err := target.useColumnZones(ctx, source.columns, pairs)
+	if err != nil {
+		return err
+	}
 	fitSides(source, target, pairs)
 	o.Values = slices.DeleteFunc(pairs, func(p rowdiff.Pair) bool { return slices.Contains(o.Key, p) })
 	o.Sides = [2]rowdiff.Side{source.compared(), target.compared()}
+	o.Sides[rowdiff.Target].Zones = zones
 	o.Rereads = target.sketch != nil && t.rereads
 	proved, err := compareChecksums(ctx, [2]diffSide{source, target}, &o)
 	if err != nil {

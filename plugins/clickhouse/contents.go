@@ -1,7 +1,9 @@
 package clickhouse
 
 import (
+	"cmp"
 	"context"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -24,4 +26,21 @@ var _ rowsync.Searcher = (*reader)(nil)
 func (r *reader) Narrow(_ context.Context, s rowsync.Search) error {
 	r.config.Column, r.config.Where = s.Columns, s.Condition(identifier)
 	return nil
+}
+
+// ColumnZones returns the zone of each column of times or of their arrays, by its name. weft diff asks for it.
+func (r *reader) ColumnZones(ctx context.Context) (map[string]*time.Location, error) {
+	columns, err := r.describe(ctx, r.from())
+	zones := map[string]*time.Location{}
+	for _, c := range columns {
+		t, err := r.typeOf(c)
+		if err != nil { // such a column is not read
+			continue
+		}
+		element, _ := t.element()
+		if value := cmp.Or(element, t); value.layout == timeLayout {
+			zones[c.name] = value.zone
+		}
+	}
+	return zones, err
 }

@@ -144,13 +144,13 @@ func TestTimeZones(t *testing.T) {
 	}
 }
 
-func TestDiffReadsTimesWithoutAZoneInThatOfTheJob(t *testing.T) {
+func TestDiffReadsTimesWithoutAZoneInThatOfTheColumn(t *testing.T) {
 	t.Parallel()
 	d := newDatabase(t, current, "CREATE TABLE b (id Int64, at DateTime) ENGINE = MergeTree ORDER BY id")
 	file := rig.File(t, "a.csv", "id,at\n1,2020-01-02 03:04:05\n")
 	weft(t, "copy", file, d.url("b")).Want(t, 0)
-	weft(t, "diff", file, d.url("b"), "--key=id").Want(t, 4)
-	weft(t, "diff", file, d.url("b"), "--key=id", "--setting=timezone=Asia/Shanghai").Want(t, 0)
+	weft(t, "diff", file, d.url("b"), "--key=id").Want(t, 0)
+	weft(t, "diff", file, d.url("b"), "--key=id", "--setting=timezone=Europe/Berlin").Want(t, 0)
 }
 
 func TestFileBecomesATable(t *testing.T) {

@@ -22,6 +22,8 @@ type ReadFunc func(ctx context.Context, visit func(*plugins.Batch) error) error
 // Side is the source or the target.
 type Side struct {
 	Columns []plugins.Column
+	// Zones has the zone of each column that has its own, by its name. A text of the other side is a time in that zone.
+	Zones map[string]*time.Location
 	// Read passes all rows.
 	Read ReadFunc
 	// ReadUnproved, if set, replaces the first Read. It leaves out the rows that are known to be equal, which are not counted.
@@ -125,7 +127,7 @@ func (c *comparison) read(ctx context.Context, side int, read ReadFunc, add func
 	var columns []*normalizer
 	for _, p := range slices.Concat(c.Key, c.Values) {
 		own, other := c.Sides[side].Columns[p[side]], c.Sides[1-side].Columns[p[1-side]]
-		n, err := newNormalizer(p[side], own, other, side == Target, c.Zone)
+		n, err := newNormalizer(p[side], own, other, side == Target, cmp.Or(c.Sides[1-side].Zones[other.Name], c.Zone))
 		if err != nil {
 			return err
 		}

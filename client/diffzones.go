@@ -1,0 +1,50 @@
+package client
+
+import (
+	"context"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/check/rowdiff"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// zonedReader reads a system whose columns of instants have zones, as ClickHouse does. Its writer stores a time without a
+// zone in that of the column, whatever the zone of the job is. If the plan gives such a column plugins.KindDatetime, the
+// reader delivers the clock of that zone.
+type zonedReader interface {
+	ColumnZones(context.Context) (map[string]*time.Location, error)
+}
+
+// useColumnZones lets a target deliver its times as they were written. It returns the zones for the texts of the source.
+func (s diffSide) useColumnZones(ctx context.Context, source []plugins.Column, pairs []rowdiff.Pair) (zones map[string]*time.Location, err error) {
+	if s.sketch == nil {
+		return nil, nil
+	}
+	reader, err := s.newReader()
+	if err != nil {
+		return nil, err
+	}
+	defer job.Close("reader", reader, &err)
+	zoned, ok := plugins.As[zonedReader](reader)
+	if !ok {
+		return nil, nil
+	}
+	if zones, err = zoned.ColumnZones(ctx); err != nil {
+		return nil, err
+	}
+	for _, p := range pairs {
+		own, other := &s.columns[p[rowdiff.Target]], source[p[rowdiff.Source]]
+		if zones[own.Name] == nil {
+			continue
+		}
+		if own.List != nil && other.List != nil {
+			own.List = new(*own.List)
+			own, other = &own.List.Element, other.List.Element
+		}
+		if own.Kind == plugins.KindTimestamp && (other.Kind == plugins.KindDatetime || other.Kind == plugins.KindDate) {
+			own.Kind = plugins.KindDatetime
+		}
+	}
+	return zones, nil
+}
