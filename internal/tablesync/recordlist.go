@@ -5,6 +5,7 @@ import (
 	"reflect"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -43,6 +44,9 @@ func (t Target) MoveLogCursors(ctx context.Context, entries []string, from, to L
 	}
 	if lister, ok := plugins.As[plugins.RecordLister](t.writer); ok {
 		return lister.ReplaceInRecords(ctx, entries, jsonText(from), jsonText(to))
+	}
+	if replacer, ok := plugins.As[rowsync.RecordReplacer](t.writer); ok {
+		return replacer.ReplaceInRecord(ctx, jsonText(from), jsonText(to))
 	}
 	return t.updateIf(ctx, func(c LogCursor) bool { return c == from }, func(p *Position) { p.Log = to })
 }

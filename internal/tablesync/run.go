@@ -85,6 +85,9 @@ func Attach(writer plugins.Writer, o Options) (*Run, error) {
 	r.keys.keyFolder = keyFolder{fs: o.Folder.FS, dir: o.Folder.KeyDir(), hasStates: r.deleter != nil}
 	r.plugin.UseSync(plugins.SyncRun{Reads: r.reads, Key: r.plan.Table.Key, Target: o.Plan.Target,
 		NoteRow: r.keys.add, Confirm: r.Confirm, CompareKeys: r.compareKeys, Deletions: r.deletions})
+	if user, ok := plugins.As[rowsync.RowFileUser](writer); ok && o.Spec.Setting.Verify != job.VerifyChecksum {
+		user.UseRowFiles(rowFiles{r.keys.keyFolder})
+	}
 	return r, r.plan.Checksums.limit(writer)
 }
 

@@ -2,18 +2,16 @@ package clickhouse
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/url"
-	"slices"
-	"strings"
 
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// A run that reads only changes stages its rows as any other. Its commit collects them in the table "all", and the keys of
-// the log in "keys". The server then finds the deleted rows, and adds all to the versioned table. Each statement may be
-// repeated, because a row with the same version replaces itself.
+// The commit of a run that reads only changes collects its rows in the table "all", and the keys of the log in "keys". The
+// server then finds the deleted rows. addversions.go adds both to the versioned table.
 
 // addsVersions reports whether the run adds to a versioned table, and replaces nothing.
 func (w *writer) addsVersions() bool {
@@ -51,7 +49,7 @@ func (w *writer) hasKeyIn(rows string) string {
 // isDeleted selects the rows whose keys the log has changed, and that the run has not delivered.
 func (w *writer) isDeleted() string {
 	keys := w.ownTable("keys")
-	return fmt.Sprintf("%s AND NOT %s AND NOT %s", w.hasKeyIn(keys), w.hasKeyIn(keys+" WHERE weft_stays"), w.hasKeyIn(w.ownTable("all")))
+	return fmt.Sprintf("%s AND NOT (%s) AND NOT (%s)", w.hasKeyIn(keys), w.hasKeyIn(keys+" WHERE weft_stays"), w.hasKeyIn(w.ownTable("all")))
 }
 
 // differs selects the delivered rows that must be written. A sync by a column reads the most recent ones again and again.
@@ -63,26 +61,39 @@ func (w *writer) differs() string {
 	return fmt.Sprintf("%s NOT IN (SELECT %[1]s FROM %s WHERE %s)", content, w.currentRows(true), w.hasKeyIn(w.ownTable("all")))
 }
 
-// planChanges collects the rows and the keys, and counts what they change.
-func (w *writer) planChanges(ctx context.Context, units []plugins.Manifest, staged []string, rows int64) (*plugins.Changes, error) {
+// planChanges collects the rows and the keys, and counts what they change. It returns the stores for addVersions.
+func (w *writer) planChanges(ctx context.Context, units []plugins.Manifest, rows int64) (_ *plugins.Changes, stores []string, _ error) {
+	deletions, err := w.sync.Deletions(ctx, units)
+	if err != nil {
+		return nil, nil, err
+	}
+	var changes *plugins.Changes
+	with, err := w.inlineChanges(ctx, units, deletions)
+	if err == nil {
+		changes, err = w.countChanges(ctx, with, rows)
+	}
+	if err == nil {
+		store, err := w.putFile(ctx, []byte(with))
+		return changes, []string{store}, err
+	}
+	// A server may also refuse the WITH clause, for its length or for one of its types.
+	if !errors.Is(err, errManyChanges) && !isRefusal(err) && plugins.ReasonOf(err) != plugins.ReasonPermission {
+		return nil, nil, err
+	}
+	if err := w.stageRows(ctx, units); err != nil {
+		return nil, nil, err
+	}
+	if err := w.stageKeys(ctx, deletions); err != nil {
+		return nil, nil, err
+	}
+	changes, err = w.countChanges(ctx, "", rows)
+	return changes, nil, err
+}
+
+func (w *writer) countChanges(ctx context.Context, with string, rows int64) (*plugins.Changes, error) {
 	all := w.ownTable("all")
-	if err := w.dropOwn(ctx, all); err != nil {
-		return nil, err
-	}
-	if err := w.createLike(ctx, all); err != nil {
-		return nil, err
-	}
-	for _, table := range staged {
-		if err := w.exec(ctx, "INSERT INTO %s SELECT * FROM %s", all, table); err != nil {
-			return nil, err
-		}
-	}
-	if err := w.stageKeys(ctx, units); err != nil {
-		return nil, err
-	}
-	current := w.currentRows(true)
-	counts, err := w.askList(ctx, "SELECT (SELECT count() FROM %s WHERE %s), (SELECT count() FROM %s WHERE %s), (SELECT count() FROM %[1]s WHERE %[5]s)",
-		current, w.hasKeyIn(all), all, w.differs(), w.isDeleted())
+	counts, err := w.askList(ctx, "%sSELECT (SELECT count() FROM %s WHERE %s), (SELECT count() FROM %s WHERE %s), (SELECT count() FROM %[2]s WHERE %[6]s)",
+		with, w.currentRows(true), w.hasKeyIn(all), all, w.differs(), w.isDeleted())
 	if err != nil {
 		return nil, err
 	}
@@ -91,8 +102,40 @@ func (w *writer) planChanges(ctx context.Context, units []plugins.Manifest, stag
 	return &plugins.Changes{Inserted: inserted, Updated: differing - inserted, Unchanged: rows - differing, Deleted: integer(counts[2])}, nil
 }
 
-// stageKeys makes the table "keys". A dirty row keeps its old version.
-func (w *writer) stageKeys(ctx context.Context, units []plugins.Manifest) error {
+// stageRows makes the table "all".
+func (w *writer) stageRows(ctx context.Context, units []plugins.Manifest) error {
+	all := w.ownTable("all")
+	err := w.dropOwn(ctx, all)
+	if err == nil {
+		err = w.createLike(ctx, all)
+	}
+	for i := 0; i < len(units) && err == nil; i++ {
+		if store := units[i].Store; isFile(store) {
+			err = w.stageFile(ctx, store, all)
+		} else if store != "" {
+			err = w.exec(ctx, "INSERT INTO %s SELECT * FROM %s", all, store)
+		}
+	}
+	return err
+}
+
+func (w *writer) stageFile(ctx context.Context, store, into string) error {
+	columns, err := w.describe(ctx, into)
+	if err == nil {
+		_, err = w.plannedTypes(w.sync.Target, columns)
+	}
+	if err != nil {
+		return err
+	}
+	rows, err := w.getFile(ctx, store)
+	if err != nil {
+		return err
+	}
+	return w.send(ctx, rows, url.Values{"query": {fmt.Sprintf("INSERT INTO %s (%s) FORMAT RowBinary", into, join(w.writtenNames(), identifier))}})
+}
+
+// stageKeys makes the table "keys".
+func (w *writer) stageKeys(ctx context.Context, deletions plugins.Deletions) error {
 	keys := w.ownTable("keys")
 	if err := w.dropOwn(ctx, keys); err != nil {
 		return err
@@ -102,56 +145,59 @@ func (w *writer) stageKeys(ctx context.Context, units []plugins.Manifest) error 
 	if err != nil {
 		return err
 	}
-	deletions, err := w.sync.Deletions(ctx, units)
-	if err != nil || deletions.IsOff {
-		return err
-	}
-	if err := w.insertKeys(ctx, deletions.Only, 0); err != nil || deletions.Except == nil {
-		return err
-	}
-	return w.insertKeys(ctx, deletions.Except, 1)
+	return w.encodeKeys(ctx, deletions, insertBytes, func(block []byte) error {
+		return w.send(ctx, block, url.Values{"query": {"INSERT INTO " + keys + " FORMAT RowBinary"}})
+	})
 }
 
-// insertKeys leaves out the keys that do not fit their columns, because no row can have them.
-func (w *writer) insertKeys(ctx context.Context, batches plugins.KeyBatches, stays byte) error {
-	from := mapped(w.design.Key, func(i int) plugins.Column { return w.setup.Columns[i] })
-	to := mapped(w.design.Key, func(i int) plugins.Column { return w.sync.Target[i] })
-	convert, err := plugins.NewBatchConverter(from, to, w.setup.Zone)
+func (w *writer) keyOf(columns []plugins.Column) []plugins.Column {
+	return mapped(w.design.Key, func(i int) plugins.Column { return columns[i] })
+}
+
+// encodeKeys passes the rows of the table "keys" to send, in blocks. The key of a dirty row stays, so that row keeps its
+// old version. It leaves out the keys that do not fit their columns, because no row can have them.
+func (w *writer) encodeKeys(ctx context.Context, deletions plugins.Deletions, blockBytes int, send func(block []byte) error) error {
+	if deletions.IsOff {
+		return nil
+	}
+	convert, err := plugins.NewBatchConverter(w.keyOf(w.setup.Columns), w.keyOf(w.sync.Target), w.setup.Zone)
 	if err != nil {
 		return err
 	}
-	stored, err := w.describe(ctx, identifier(w.Table))
+	t, err := w.existingTable(ctx, w.Table, plugins.ReasonGone)
 	if err != nil {
 		return err
 	}
-	types, err := w.plannedTypes(to, stored)
+	types, err := w.plannedTypes(w.keyOf(w.sync.Target), t.columns)
 	if err != nil {
 		return err
 	}
-	var request []byte
-	send := func() error {
-		body := request
-		request = nil
-		return w.send(ctx, body, url.Values{"query": {"INSERT INTO " + w.ownTable("keys") + " FORMAT RowBinary"}})
-	}
+	var block []byte
 	var refused plugins.Refusals
-	err = batches(ctx, func(b *plugins.Batch) error {
-		refused.Reset(b.Rows)
-		convert.Convert(b, &refused)
-		for row := range b.Rows {
-			if !refused.Has(row) {
-				request = appendKey(request, types, b, row, stays)
+	encode := func(batches plugins.KeyBatches, stays byte) error {
+		return batches(ctx, func(b *plugins.Batch) error {
+			refused.Reset(b.Rows)
+			convert.Convert(b, &refused)
+			for row := range b.Rows {
+				if !refused.Has(row) {
+					block = appendKey(block, types, b, row, stays)
+				}
 			}
-		}
-		if len(request) < insertBytes {
-			return nil
-		}
-		return send()
-	})
-	if err != nil || len(request) == 0 {
+			if len(block) < blockBytes {
+				return nil
+			}
+			full := block
+			block = nil
+			return send(full)
+		})
+	}
+	if err = encode(deletions.Only, 0); err == nil && deletions.Except != nil {
+		err = encode(deletions.Except, 1)
+	}
+	if err != nil || len(block) == 0 {
 		return err
 	}
-	return send()
+	return send(block)
 }
 
 func appendKey(request []byte, types []*valueType, b *plugins.Batch, row int, stays byte) []byte {
@@ -163,40 +209,4 @@ func appendKey(request []byte, types []*valueType, b *plugins.Batch, row int, st
 		}
 	}
 	return append(longer, stays)
-}
-
-// addVersions is the commit of such a run. The flagged copy of a deleted row has its values, so it gets into its partition.
-func (w *writer) addVersions(ctx context.Context, changes plugins.Changes) error {
-	rows, columns := w.ownTable("all"), w.writtenNames()
-	if c := w.design.Carry; c != nil {
-		joined := w.ownTable("joined")
-		if err := w.once(ctx, "joined", func() error { return w.carryValues(ctx, rows, joined) }); err != nil {
-			return err
-		}
-		rows, columns = joined, slices.Concat(c.Written, c.Kept)
-	}
-	if err := w.sync.Confirm(ctx); err != nil {
-		return err
-	}
-	if changes.Inserted+changes.Updated > 0 {
-		if err := w.insertVersions(ctx, columns, 0, rows+" WHERE "+w.differs()); err != nil {
-			return err
-		}
-	}
-	if changes.Deleted == 0 {
-		return nil
-	}
-	t, err := w.existingTable(ctx, w.Table, plugins.ReasonGone)
-	if err != nil {
-		return err
-	}
-	stored := slices.DeleteFunc(t.columns, func(c column) bool { return c.source != "" && c.source != "DEFAULT" })
-	return w.insertVersions(ctx, mapped(stored, func(c column) string { return c.name }), 1, w.currentRows(true)+" WHERE "+w.isDeleted())
-}
-
-func (w *writer) insertVersions(ctx context.Context, columns []string, isDeleted int, from string) error {
-	names := strings.Join(mapped(columns, identifier), ", ")
-	statement := fmt.Sprintf("INSERT INTO %s (%s, %s, %s) SELECT %[2]s, toUInt64(%[5]d), toUInt8(%d) FROM %s",
-		identifier(w.Table), names, versionColumn, deletedColumn, w.design.Version, isDeleted, from)
-	return w.send(ctx, []byte(statement), url.Values{"insert_allow_materialized_columns": {"1"}})
 }

@@ -123,7 +123,7 @@ func TestThirtyNightsByLog(t *testing.T) {
 			s.exec(migration)
 			flags = flags[:1]
 		}
-		if night > 1 && kill(1+random.Int32N(16), s.into(url, flags...)...) {
+		if night > 1 && kill(1+random.Int32N(6), s.into(url, flags...)...) {
 			kills++
 			s.exec("UPDATE t SET v = v + 1 WHERE id % 50 = 0") // the next run writes other values
 		}

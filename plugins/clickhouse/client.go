@@ -29,22 +29,9 @@ type client struct {
 	http *http.Client
 	// settings go with each statement. It is nil until the server has shown its own.
 	settings url.Values
-	// known has the server's values of the settings that weft cares for.
-	known map[string]string
-	zone  *time.Location // of the server
-}
-
-// wantedSettings override what a profile may set to cut a result, or to drop or delay a block, without an error.
-func wantedSettings(writes bool) map[string]string {
-	wanted := map[string]string{"limit": "0", "offset": "0", "skip_unavailable_shards": "0", "use_query_cache": "0"}
-	for _, limit := range strings.Fields("read result timeout group_by sort set join distinct transfer") {
-		wanted[limit+"_overflow_mode"], wanted[limit+"_overflow_mode_leaf"] = "throw", "throw"
-	}
-	if writes {
-		maps.Copy(wanted, map[string]string{"insert_deduplicate": "0", "deduplicate_insert": "disable", "async_insert": "0",
-			"insert_distributed_sync": "1", "max_partitions_per_insert_block": "0", "materialized_views_ignore_errors": "0", "flatten_nested": "0"})
-	}
-	return wanted
+	profile
+	// state is nil unless a sync has just read it; see state.go.
+	state *tableState
 }
 
 // connect may be repeated. It changes only the settings that differ, because a read-only user can change none.
@@ -60,25 +47,14 @@ func (c *client) connect(ctx context.Context) error {
 	transport := &http.Transport{TLSClientConfig: secure, DisableCompression: true, IdleConnTimeout: time.Second,
 		DialContext: (&net.Dialer{Timeout: 30 * time.Second}).DialContext}
 	c.http = &http.Client{Transport: transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
-	wanted := wantedSettings(c.writes)
-	c.settings, c.known = url.Values{"database": {c.Database}}, map[string]string{}
-	rows, err := c.ask(ctx, "SELECT timezone(), version(), arrayStringConcat(groupArray(concat(name, '=', value)), ' ') FROM system.settings WHERE name IN (%s)",
-		join(append(slices.Collect(maps.Keys(wanted)), "final", dropLimit), literal))
-	if err == nil && (len(rows) != 1 || len(rows[0]) != 3) {
-		err = fatal(plugins.ReasonConfig, "name its HTTP port, usually 8123", "%s does not answer as ClickHouse does", c.server())
-	}
-	if err == nil {
-		c.zone, err = time.LoadLocation(rows[0][0])
-	}
-	if err != nil {
+	c.settings = url.Values{"database": {c.Database}}
+	if c.profile, err = c.findProfile(ctx); err != nil {
 		c.settings = nil
 		return err
 	}
-	c.known["version"] = rows[0][1]
-	for _, pair := range strings.Fields(rows[0][2]) {
-		name, value, _ := strings.Cut(pair, "=")
-		if c.known[name] = value; wanted[name] != "" && wanted[name] != value {
-			c.settings.Set(name, wanted[name])
+	for name, wanted := range wantedSettings(c.writes) {
+		if value, isKnown := c.known[name]; isKnown && value != wanted {
+			c.settings.Set(name, wanted)
 		}
 	}
 	return nil
@@ -103,6 +79,9 @@ func (c *client) post(ctx context.Context, body []byte, more url.Values) (io.Rea
 	}
 	parameters := maps.Clone(c.settings)
 	maps.Copy(parameters, more)
+	if limit := integer(c.known[statementLimit]); c.writes && !more.Has("query") && limit > 0 && int64(len(body)) >= limit {
+		parameters.Set(statementLimit, strconv.Itoa(len(body)+1))
+	}
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, strings.TrimRight(c.Address, "/")+"/?"+parameters.Encode(), bytes.NewReader(body))
 	if err != nil {
 		return nil, err
@@ -138,6 +117,7 @@ func (c *client) exception(text string) error {
 	if m := exceptionText().FindStringSubmatch(text); m != nil {
 		text, code = m[0], integer(m[1])
 	}
+	text, _, _ = strings.Cut(text, inlineData) // the server may quote the statement
 	e := &plugins.Error{Class: plugins.Fatal, Op: "ask ClickHouse " + c.server(), Err: fmt.Errorf("%.600s", strings.ToValidUTF8(text, "?"))}
 	switch code {
 	case 192, 193, 194, 516:
@@ -178,6 +158,9 @@ func (c *client) whole(ctx context.Context, body []byte, more url.Values) (strin
 
 // send runs a statement that has no result. Any text is an error that came after the status.
 func (c *client) send(ctx context.Context, body []byte, more url.Values) error {
+	if c.state != nil { // a slot has none, and sends in the background
+		c.state = nil
+	}
 	text, err := c.whole(ctx, body, more)
 	if strings.TrimSpace(text) != "" {
 		return c.exception(text)
@@ -195,7 +178,12 @@ var unescape = strings.NewReplacer(`\\`, `\`, `\'`, `'`, "\\`", "`", `\t`, "\t",
 
 // ask returns the rows of a query of the catalogue.
 func (c *client) ask(ctx context.Context, format string, args ...any) (rows [][]string, _ error) {
-	text, err := c.whole(ctx, fmt.Appendf(nil, format+"\nFORMAT TabSeparated", args...), url.Values{})
+	query := fmt.Sprintf(format+"\nFORMAT TabSeparated", args...)
+	settings := url.Values{}
+	if c.writes {
+		settings = hidingRows(query)
+	}
+	text, err := c.whole(ctx, []byte(query), settings)
 	for line := range strings.Lines(text) {
 		row := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
 		for i := range row {
@@ -220,6 +208,7 @@ func (c *client) askNumber(ctx context.Context, format string, args ...any) (int
 
 // Check implements plugins.Checker.
 func (c *client) Check(ctx context.Context) []plugins.Finding {
+	profiles.Delete(c.login())
 	if err := c.connect(ctx); err != nil {
 		return []plugins.Finding{plugins.FindingOf("", err)}
 	}

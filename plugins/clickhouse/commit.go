@@ -33,7 +33,8 @@ func (w *writer) stagingOfSyncs() string {
 
 // dropEarlierStaging removes what failed syncs have left. This one takes the table from them, so none can be resumed.
 func (w *writer) dropEarlierStaging(ctx context.Context) error {
-	if !w.design.SortsStaging {
+	isEarlier := func(name string) bool { return strings.HasPrefix(name, w.stagingOfSyncs()) && name < w.ownTable("") }
+	if !w.design.SortsStaging || w.state.lacksStaging(isEarlier) {
 		return nil
 	}
 	return w.dropWhere(ctx, fmt.Sprintf("startsWith(name, %s) AND name < %s", literal(w.stagingOfSyncs()), literal(w.ownTable(""))))
@@ -69,6 +70,7 @@ func (w *writer) runStatements(ctx context.Context, key string, statements []str
 				return err
 			}
 			text, settings := w.userStatement(statement)
+			w.state = nil
 			_, err := w.whole(ctx, text, settings)
 			return err
 		})
@@ -82,12 +84,17 @@ func (w *writer) runStatements(ctx context.Context, key string, statements []str
 // Prepare implements plugins.Committer.
 func (w *writer) Prepare(ctx context.Context) error {
 	statements := slices.Concat(w.design.Statements, w.design.Rebuild.altersOf(w.model()))
-	if w.isStaged() {
+	if w.hasFence() {
 		statements = append(statements, fmt.Sprintf("CREATE TABLE IF NOT EXISTS %s (generation Int64, adopted String) ENGINE = MergeTree ORDER BY generation", w.ownTable("fence")))
-	} else if w.config.WriteMode == modeOverwrite {
+	} else if !w.isStaged() && w.config.WriteMode == modeOverwrite {
 		statements = append(statements, "TRUNCATE TABLE "+identifier(w.Table))
 	}
 	return w.once(ctx, "prepared", func() error {
+		if w.addsVersions() {
+			if err := w.keepState(ctx); err != nil {
+				return err
+			}
+		}
 		if err := w.dropEarlierStaging(ctx); err != nil {
 			return err
 		}
@@ -125,8 +132,15 @@ func attemptName(a plugins.Attempt) string {
 	return fmt.Sprintf("(%d %d %d)", a.Generation, a.Split.ID, a.Number)
 }
 
+// hasFence reports whether a table tells the slots of an earlier generation to stop. No commit takes their units, so a run
+// that adds versions does without it. The next sync drops what such a slot has staged.
+func (w *writer) hasFence() bool { return w.isStaged() && !w.addsVersions() }
+
 // Fence implements plugins.Committer.
 func (w *writer) Fence(ctx context.Context, generation int64, adopted []plugins.Attempt) error {
+	if !w.hasFence() {
+		return nil
+	}
 	if t, err := w.findTable(ctx, w.ownTable("fence")); t == nil {
 		return err
 	}
@@ -134,7 +148,7 @@ func (w *writer) Fence(ctx context.Context, generation int64, adopted []plugins.
 }
 
 func (w *writer) checkFence(ctx context.Context) error {
-	if !w.isStaged() {
+	if !w.hasFence() {
 		return nil
 	}
 	newest, err := w.askList(ctx, "SELECT generation, adopted FROM %s ORDER BY generation DESC LIMIT 1", w.ownTable("fence"))
@@ -152,7 +166,7 @@ func (w *writer) audit(ctx context.Context, units []plugins.Manifest) error {
 		return fatal(plugins.ReasonChanged, "start a new run", "%s now has a materialized view, which the staged rows would not reach", w.subject())
 	}
 	for _, unit := range units {
-		if unit.Store == "" {
+		if unit.Store == "" || isFile(unit.Store) {
 			continue
 		}
 		n, err := w.askNumber(ctx, "SELECT count() FROM %s", unit.Store)
@@ -167,6 +181,7 @@ func (w *writer) audit(ctx context.Context, units []plugins.Manifest) error {
 
 // Plan implements plugins.Committer.
 func (w *writer) Plan(ctx context.Context, units []plugins.Manifest) (_ []plugins.Op, err error) {
+	defer func() { err = w.explainFailure(ctx, err) }()
 	if err := w.audit(ctx, units); err != nil {
 		return nil, err
 	}
@@ -183,7 +198,7 @@ func (w *writer) Plan(ctx context.Context, units []plugins.Manifest) (_ []plugin
 	op := plugins.Op{Do: "move", Label: "complete the load of " + w.subject(), Output: w.subject(), IsLong: true}
 	if w.addsVersions() {
 		op.Do = rowsync.OpSync
-		if op.Changes, err = w.planChanges(ctx, units, tables, rows); err != nil {
+		if op.Changes, tables, err = w.planChanges(ctx, units, rows); err != nil {
 			return nil, err
 		}
 	} else if w.appendsLogged() {
@@ -207,14 +222,16 @@ func (w *writer) Apply(ctx context.Context, op plugins.Op) error {
 	}
 	publish := func() error { return w.publish(ctx, tables) }
 	if w.addsVersions() {
-		publish = func() error { return w.addVersions(ctx, *op.Changes) }
+		publish = func() error { return w.explainFailure(ctx, w.addVersions(ctx, *op.Changes, tables)) }
 	}
 	if w.isStaged() {
 		if err := w.once(ctx, "moved", publish); err != nil {
 			return err
 		}
-		if err := w.Abort(ctx); err != nil {
-			return err
+		if isInline := slices.ContainsFunc(tables, isFile); !isInline {
+			if err := w.Abort(ctx); err != nil {
+				return err
+			}
 		}
 	}
 	return w.runStatements(ctx, "postSql", w.config.PostSQL)

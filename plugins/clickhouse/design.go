@@ -24,10 +24,9 @@ type design struct {
 	KeepsAllRows bool   `json:"keeps_all_rows,omitempty"`
 
 	// Key has the indexes of the columns of ORDER BY; nil unless the table is versioned after the run. WasVersioned says so
-	// of the time before. Version is larger than that of each row.
+	// of the time before.
 	Key          []int `json:"key,omitempty"`
 	WasVersioned bool  `json:"was_versioned,omitempty"`
-	Version      int64 `json:"version,omitempty"`
 	// SwappedID is that of the table, if a sync exchanges it because it has several partitions.
 	SwappedID string `json:"swapped_id,omitempty"`
 	// SortsStaging says that the names of the run's tables tell their target and their age.
@@ -44,6 +43,13 @@ type design struct {
 
 // Map implements plugins.Mapper.
 func (w *writer) Map(ctx context.Context, source []plugins.Column) (target []plugins.Column, found []plugins.Finding, _ error) {
+	w.isPlanning = true
+	if err := w.loadState(ctx); err != nil {
+		return nil, nil, err
+	}
+	if err := w.refuseCloudSync(); err != nil {
+		return nil, nil, err
+	}
 	if err := w.refuseUnfinished(ctx); err != nil {
 		return nil, nil, err
 	}

@@ -137,10 +137,17 @@ func (w *writer) carryValues(ctx context.Context, loaded, into string) error {
 		return err
 	}
 	c := w.design.Carry
+	return w.exec(ctx, "INSERT INTO %s (%s) %s", into, join(slices.Concat(c.Written, c.Kept), identifier), w.carriedRows(loaded))
+}
+
+// carriedRows returns a query of the loaded rows with their old values.
+func (w *writer) carriedRows(loaded string) string {
+	c := w.design.Carry
 	written := join(c.Written, identifier)
-	var names, values string
+	var names, values, kept string
 	for i, value := range c.Values {
 		names += fmt.Sprintf(", weft_value_%d", i)
+		kept += fmt.Sprintf(", weft_value_%d AS %s", i, identifier(c.Kept[i]))
 		values += fmt.Sprintf(", %s AS weft_value_%d", value, i)
 	}
 	newRows := fmt.Sprintf("SELECT %s AS weft_key, %s FROM %s", c.NewKey, written, loaded)
@@ -148,6 +155,5 @@ func (w *writer) carryValues(ctx context.Context, loaded, into string) error {
 	if w.addsVersions() {
 		oldRows += " WHERE " + w.hasKeyIn(loaded)
 	}
-	return w.exec(ctx, "INSERT INTO %s (%s, %s) SELECT %s FROM (%s) AS weft_new ANY LEFT JOIN (%s) AS weft_old USING weft_key SETTINGS join_use_nulls = 0",
-		into, written, join(c.Kept, identifier), written+names, newRows, oldRows)
+	return fmt.Sprintf("SELECT %s FROM (%s) AS weft_new ANY LEFT JOIN (%s) AS weft_old USING weft_key SETTINGS join_use_nulls = 0", written+kept, newRows, oldRows)
 }

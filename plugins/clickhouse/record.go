@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -52,6 +53,9 @@ type listedTable struct {
 const madeByUser = "null"
 
 func (w *writer) findListed(ctx context.Context) (listed listedTable, err error) {
+	if w.state != nil {
+		return w.state.listed, nil
+	}
 	if listed.id, err = w.idOf(ctx, w.Table); err != nil || listed.id == "" {
 		return listed, err
 	}
@@ -65,16 +69,24 @@ func (w *writer) findListed(ctx context.Context) (listed listedTable, err error)
 		}
 		return name
 	})
-	row, err := w.askList(ctx, "SELECT planned, %s FROM %s WHERE name = %s AND id = %s ORDER BY planned DESC LIMIT 1",
-		columns, recordsTable, literal(w.Table), literal(listed.id))
-	if len(row) != 3 {
-		return listed, err
+	row, err := w.askList(ctx, "SELECT planned, %s FROM %s ORDER BY planned DESC LIMIT 1", columns, w.recordRows(listed.id))
+	if len(row) == 3 {
+		listed.setRow(row)
 	}
-	listed.version, listed.text, listed.made = integer(row[0]), row[1], row[2]
-	if listed.text+listed.made == "" && listed.version > createdVersion {
-		listed.text = fmt.Sprintf(`{"planned":%q}`, time.UnixMicro(listed.version).UTC().Format(time.RFC3339Nano))
+	return listed, err
+}
+
+// recordRows follows FROM in a query of the table's rows in recordsTable.
+func (w *writer) recordRows(id string) string {
+	return fmt.Sprintf("%s WHERE name = %s AND id = %s", recordsTable, literal(w.Table), literal(id))
+}
+
+// setRow takes the columns planned, record and design.
+func (l *listedTable) setRow(row []string) {
+	l.version, l.text, l.made = integer(row[0]), row[1], row[2]
+	if l.text+l.made == "" && l.version > createdVersion {
+		l.text = fmt.Sprintf(`{"planned":%q}`, time.UnixMicro(l.version).UTC().Format(time.RFC3339Nano))
 	}
-	return listed, nil
 }
 
 // createdVersion is that of the row which lists a new table, before it has a record.
@@ -99,7 +111,7 @@ func (w *writer) list(ctx context.Context, row listedTable) error {
 	for _, text := range []string{w.Table, row.id, row.text, row.made} {
 		values = append(binary.AppendUvarint(values, uint64(len(text))), text...)
 	}
-	return w.send(ctx, values, url.Values{"query": {"INSERT INTO " + recordsTable + " (planned, name, id, record, design) FORMAT RowBinary"}})
+	return w.sendAlone(ctx, values, url.Values{"query": {"INSERT INTO " + recordsTable + " (planned, name, id, record, design) FORMAT RowBinary"}})
 }
 
 // storeMade lists a table that the run has created, or changed in place.
@@ -134,14 +146,25 @@ func (w *writer) forgetReplaced(ctx context.Context) {
 	}
 }
 
-// LoadRecord implements plugins.SyncTarget.
+// LoadRecord implements plugins.SyncTarget. A plan and a run that adds versions get the record of their state, because
+// each of their writes has a guard.
 func (w *writer) LoadRecord(ctx context.Context) (plugins.SyncRecord, error) {
+	if !w.isPlanning && !w.addsVersions() {
+		w.state = nil
+	}
+	if err := w.keepState(ctx); err != nil {
+		return plugins.SyncRecord{}, err
+	}
 	listed, err := w.findListed(ctx)
 	return plugins.SyncRecord{Text: listed.text, IsCreated: listed.version != 0}, err
 }
 
 // SwapRecord implements plugins.SyncTarget.
 func (w *writer) SwapRecord(ctx context.Context, change plugins.RecordChange) error {
+	if s := w.state; s != nil && s.listed.version != 0 && s.listed.text == change.Old {
+		return w.swapGuarded(ctx, *s, change.New)
+	}
+	w.state = nil
 	listed, err := w.findListed(ctx)
 	if err != nil {
 		return err
@@ -152,7 +175,39 @@ func (w *writer) SwapRecord(ctx context.Context, change plugins.RecordChange) er
 	if listed.version == 0 {
 		listed.made = madeByUser
 	}
-	listed.version = max(time.Now().UnixMicro(), listed.version+1)
-	listed.text = change.New
+	listed.version, listed.text = listed.nextVersion(), change.New
 	return w.list(ctx, listed)
+}
+
+// nextVersion leaves one number free, for rowsLeftBehind.
+func (l listedTable) nextVersion() int64 { return max(time.Now().UnixMicro(), l.version+2) }
+
+const insertRecord = "INSERT INTO " + recordsTable + " (planned, name, id, record, design) "
+
+// swapGuarded compares and swaps in one statement.
+func (w *writer) swapGuarded(ctx context.Context, s tableState, text string) error {
+	version := s.listed.nextVersion()
+	statement := fmt.Appendf(nil, insertRecord+"SELECT %d, %s, %s, %s, (SELECT argMax(design, planned) FROM %s) WHERE %s",
+		version, literal(w.Table), literal(s.listed.id), literal(text), w.recordRows(s.listed.id), w.guard(s.table, s.listed))
+	if err := w.sendAlone(ctx, statement, url.Values{}); err != nil {
+		return err
+	}
+	s.listed.version, s.listed.text = version, text
+	w.state = &s
+	return nil
+}
+
+var _ rowsync.RecordReplacer = (*writer)(nil)
+
+// ReplaceInRecord implements rowsync.RecordReplacer.
+func (w *writer) ReplaceInRecord(ctx context.Context, from, to string) error {
+	newest := fmt.Sprintf("SELECT * FROM %s WHERE name = %s AND id IN (SELECT toString(uuid) FROM system.tables WHERE database = %s AND name = %[2]s) "+
+		"ORDER BY planned DESC LIMIT 1", recordsTable, literal(w.Table), literal(w.Database))
+	statement := fmt.Appendf(nil, insertRecord+"SELECT planned + 1, name, id, replaceAll(record, %s, %s), design FROM (%s) WHERE position(record, %[1]s) > 0",
+		literal(from), literal(to), newest)
+	err := w.sendAlone(ctx, statement, url.Values{})
+	if plugins.ReasonOf(err) == plugins.ReasonNotFound { // there is no record
+		return nil
+	}
+	return err
 }

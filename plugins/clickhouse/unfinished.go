@@ -23,6 +23,9 @@ func (w *writer) markCommit(ctx context.Context) error {
 
 // refuseUnfinished also refuses to replace the rows, because the other run would add its rest afterwards.
 func (w *writer) refuseUnfinished(ctx context.Context) error {
+	if w.state.lacksStaging(func(name string) bool { return strings.HasSuffix(name, w.markSuffix()) }) {
+		return nil
+	}
 	marks, err := w.ask(ctx, "SELECT table, name FROM system.columns WHERE database = %s AND table LIKE %s",
 		literal(w.Database), literal(stagingPrefix+"%"+w.markSuffix()))
 	for _, mark := range marks {

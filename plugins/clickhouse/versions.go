@@ -67,7 +67,6 @@ func (m *migrator) planVersions() error {
 	if m.wantsVersions() {
 		d.Key = m.uniqueKey(m.source, m.wanted, m.request.Want.Key)
 	}
-	d.Version = m.listed.version + 1
 	d.WasVersioned = m.table.isVersioned()
 	text := "the table keeps versions of its rows"
 	switch {

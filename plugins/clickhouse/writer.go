@@ -14,11 +14,12 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/garbage"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// writer encodes rows and inserts them. The Store of a staged unit is its table.
+// writer encodes rows and inserts them. The Store of a staged unit is its table, or its file.
 type writer struct {
 	client
 	config    *WriterConfig
@@ -28,6 +29,10 @@ type writer struct {
 	mayRetype map[string]bool     // set by noteOwnTypes
 	notebook  plugins.Notebook
 	sync      plugins.SyncRun
+	// files is nil unless small units stay in the run folder; see smallchanges.go.
+	files rowsync.RowFiles
+	// isPlanning says that Map was called.
+	isPlanning bool
 
 	attempt   plugins.Attempt
 	types     []*valueType
@@ -94,7 +99,13 @@ func (w *writer) Close() error {
 }
 
 func (w *writer) loadTypes(ctx context.Context, table string) error {
-	current, err := w.describe(ctx, identifier(table))
+	var current []column
+	err := w.connect(ctx)
+	if err == nil && w.files != nil && table == w.Table { // the commit compares the plan with the table
+		current = mapped(w.attempt.Target, func(c plugins.Column) column { return column{name: c.Name, typeName: c.SourceType} })
+	} else if err == nil {
+		current, err = w.describe(ctx, identifier(table))
+	}
 	if err == nil {
 		w.types, err = w.plannedTypes(w.attempt.Target, current)
 	}
@@ -182,6 +193,9 @@ func (w *writer) flush(ctx context.Context) error {
 
 // Seal implements plugins.Writer.
 func (w *writer) Seal(ctx context.Context, u plugins.Unit) (plugins.Manifest, error) {
+	if err := w.keepSmallUnit(ctx); err != nil {
+		return plugins.Manifest{}, err
+	}
 	err := cmp.Or(w.flush(ctx), w.insert.wait(ctx))
 	m := plugins.ManifestOf(w.attempt, u)
 	if m.Counters.BytesWritten = w.unitBytes; w.isStaged() {
@@ -239,6 +253,17 @@ func (w *writer) guarantee() (plugins.Guarantee, string) {
 }
 
 func (w *writer) countRows(ctx context.Context, most int64) (int64, error) {
+	if w.addsVersions() {
+		if err := w.keepState(ctx); err != nil {
+			return 0, err
+		}
+	}
+	switch s := w.state; {
+	case s != nil && !s.hasRows:
+		return 0, nil
+	case s != nil && most == 1:
+		return 1, nil
+	}
 	t, err := w.findTable(ctx, w.Table)
 	if t == nil {
 		return 0, err

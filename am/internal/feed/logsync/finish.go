@@ -35,7 +35,11 @@ func (s *Sync) Finish(ctx context.Context, w *changelog.LogRange) error {
 	if err != nil {
 		return err
 	}
-	return s.o.Spec.Spool.Remove(ctx)
+	if err := s.o.Spec.Spool.Remove(ctx); err != nil {
+		return err
+	}
+	s.purgeDeleted(ctx, s.tables)
+	return nil
 }
 
 // staysUnwritten reports whether a follower only remembers that a table is idle. A stream needs the true position in the
@@ -99,6 +103,7 @@ func (s *Sync) FinishWithout(ctx context.Context, w *changelog.LogRange, failed,
 	if err := s.advanceIdleCounters(ctx, w); err != nil {
 		return err
 	}
+	defer s.purgeDeleted(ctx, complete)
 	return s.withLog(ctx, func(log cdc.Log) error {
 		if err := s.moveCursors(ctx, log, w, complete); err != nil || slices.ContainsFunc(lagging, needsLog) {
 			return err

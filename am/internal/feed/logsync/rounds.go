@@ -33,6 +33,8 @@ type Rounds struct {
 	readAt time.Time
 	// changedAt has the last change of each table that this follower has met.
 	changedAt map[string]time.Time
+	// purgedAt is when the targets were last asked to remove deleted rows.
+	purgedAt time.Time
 }
 
 // knownPosition is the position up to which a table has all changes.

@@ -71,6 +71,7 @@ type table struct {
 	// database is equal for the tables that one stream can write. It is "" if the target takes no stream.
 	database        string
 	addsForeignKeys bool
+	purges          bool // the writer is a rowsync.Purger
 	// counterDatabase is "" unless the target is an SQL database whose sequences the job sets. target is the table there.
 	counterDatabase string
 	target          sqlconn.Table
@@ -129,6 +130,7 @@ func (s *Sync) describe(t *table) bool {
 		if database := sqlWriterOf(writer); database != nil {
 			t.counterDatabase, t.target = database.CounterDatabase(), database.Target
 		}
+		_, t.purges = plugins.As[rowsync.Purger](writer)
 		linker, ok := plugins.As[plugins.TableLinker](writer)
 		t.addsForeignKeys = ok && linker.Links()
 		return nil
