@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/tablesync/decide"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -39,7 +40,7 @@ func (p changePlanner) planTopic(ctx context.Context, made *Result, names []stri
 	p.target.SetPosition(next)
 	settings := tablesync.JobOf(p.Spec, p.settings)
 	settings.Kind = decide.Topic
-	r := &replay{changePlanner: p, made: made, source: source, topic: topic, part: part}
+	r := &replay{changePlanner: p, made: made, source: source, topic: topic, part: part, isFinished: stored.Log.Job != ""}
 	r.table, r.action = decide.After(decide.New(settings), inspected, tablesync.Spooled(part), decide.Planned{Fingerprint: next.Fingerprint})
 	return r.carryOut(ctx)
 }
@@ -88,6 +89,8 @@ type replay struct {
 	action decide.Action
 	// hasForgotten says that the topic has deleted its first records.
 	hasForgotten, isReplayed bool
+	// isFinished says that no run has failed since the position was stored.
+	isFinished bool
 }
 
 // carryOut answers the actions until the plan is complete. It returns why the plan reads all rows, if it does.
@@ -112,7 +115,14 @@ func (r *replay) carryOut(ctx context.Context) (_ decide.Reason, err error) {
 		r.plan.Logged.IsReplay = true
 		r.explainReplay()
 	}
+	r.plan.Logged.Topic = r.topicPlan(r.Window.End, r.isFinished && !r.isReplayed)
 	return decide.Reason{}, nil
+}
+
+// topicPlan takes the end of the changes, and whether they continue a position. A keyed store may be ahead of that.
+func (p changePlanner) topicPlan(end cdc.Position, continues bool) *changelog.TopicPlan {
+	return &changelog.TopicPlan{Key: p.target.Key(), End: end, IsExact: continues && !p.target.HasIDs(),
+		KeepsDeleted: p.settings.Deletes == rowsync.Keep, MarkColumn: p.settings.MarkColumn()}
 }
 
 func (r *replay) inspectTarget(ctx context.Context) error {

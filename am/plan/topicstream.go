@@ -26,6 +26,9 @@ func (p changePlanner) planStreamedTopic(made *Result, source cdc.Source, stored
 	if isSameJSON(p.plan.Inferred, stored.Inferred) {
 		p.plan.Logged, why = p.newChangePlan(cdc.TableState{}, false)
 	}
+	if p.plan.Logged != nil {
+		p.plan.Logged.Topic = p.topicPlan("", true)
+	}
 	made.streamed = p.describeStreamed(source)
 	_, action = decide.Decide(table, decide.Refused{Why: decide.Because(decide.CannotApply, why)})
 	return action.Why, nil

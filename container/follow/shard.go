@@ -91,6 +91,7 @@ func (f *Follower) decode(ctx context.Context, s *shard, changes []cdc.Change, i
 	if !s.table.hasKey() {
 		return s.decodeKeyless(ctx, changes, isUncertain, into, &counts.Counters)
 	}
+	s.changeReader.BlockTarget(f.whyTargetIsHidden(s.table))
 	isAwaited := false
 	keys, err := s.changeReader.Load(ctx, changes, func(ctx context.Context) error {
 		f.open.hasLookedUp = true
@@ -111,6 +112,14 @@ func (f *Follower) decode(ctx context.Context, s *shard, changes []cdc.Change, i
 		into.NewKeys = append(into.NewKeys, s.wholeKeys(keys))
 	}
 	return s.readLoaded(ctx, &into.Rows, &counts.Counters)
+}
+
+// whyTargetIsHidden returns nil if another connection sees the rows of a table as the open transaction has them.
+func (f *Follower) whyTargetIsHidden(t *table) error {
+	if _, isWritten := f.open.hasRows[t]; isWritten || len(f.open.hasRows) > 0 && f.applier.LocksDatabase() {
+		return errors.New("a change needs an unchanged value from the target, which has uncommitted rows")
+	}
+	return nil
 }
 
 func transactionsOf(changes []cdc.Change) (ids []string) {

@@ -29,6 +29,7 @@ type Program struct {
 	// Warnings name columns that are hashed or masked, and also reach the result without that.
 	Warnings []plugins.Finding
 
+	steps   Steps
 	source  []plugins.Column
 	lineage []lineage  // of Columns
 	origins [][]Origin // of Columns
@@ -55,7 +56,7 @@ type lineage struct {
 
 // Compile checks the steps against the columns of a source. Its errors point into the job file.
 func Compile(steps []Step, source []plugins.Column, env Env) (*Program, error) {
-	p := &Program{Columns: source, source: source, isUsed: make([]bool, len(source)), masked: make(map[int]string), exposed: make(map[int]string),
+	p := &Program{Columns: source, steps: steps, source: source, isUsed: make([]bool, len(source)), masked: make(map[int]string), exposed: make(map[int]string),
 		env: expr.Env{Zone: env.Zone, Now: env.Now, MaxRowBytes: env.MaxRowBytes, Keys: make(map[string]plugins.Secret)}}
 	for i := range source {
 		p.lineage, p.origins = append(p.lineage, lineage{source: i}), append(p.origins, []Origin{{Source: i}})

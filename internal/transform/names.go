@@ -49,6 +49,12 @@ func (s Step) replaces(is func(string) bool) bool {
 	return slices.ContainsFunc(s.Drop, is) || slices.ContainsFunc(s.Columns, func(c Computed) bool { return is(c.Name) })
 }
 
+// Ignores reports whether the result is certainly the same for any values of a column of the source.
+func (list Steps) Ignores(column string) bool {
+	isSelect := func(s Step) bool { return s.IsSelect }
+	return !list.Uses(column) && !slices.ContainsFunc(list, isSelect) && list.Hides(column)
+}
+
 // Hides reports whether a column of the source may not reach the result unchanged.
 func (list Steps) Hides(column string) bool {
 	for _, s := range list {

@@ -114,6 +114,9 @@ func (r *Reader) Open(ctx context.Context, split plugins.Split, from plugins.Pos
 	if err := r.BeginSplit(split); err != nil {
 		return err
 	}
+	if incomplete, ok := r.inner.(IncompleteReader); ok {
+		incomplete.UseProgram(r.program)
+	}
 	return r.inner.Open(ctx, split, from)
 }
 
@@ -206,6 +209,7 @@ func (r *Reader) transform(b *plugins.Batch) error {
 	if err := r.runStages(); err != nil {
 		return err
 	}
+	r.completeRows()
 	b.Rows, b.BytesRead, b.Position = len(r.origins), source.BytesRead, source.Position
 	b.Filtered = source.Filtered + int64(source.Rows-b.Rows-len(r.failed))
 	if r.isConcealed && b.Position != "" {

@@ -5,6 +5,9 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -42,8 +45,38 @@ func (w *writer) Contents(context.Context) (c plugins.Contents, _ error) {
 		}
 		c.Key = append(c.Key, c.Names[f.source])
 	}
-	c.NewReader = func(setup plugins.Setup) (plugins.Reader, error) { return newReader(config, setup, w.find) }
+	c.NewReader = func(setup plugins.Setup) (plugins.Reader, error) {
+		r, err := newReader(config, setup, w.find)
+		return &contentsReader{reader: r}, err
+	}
 	return c, nil
+}
+
+// contentsReader reads the whole table, or only some rows.
+type contentsReader struct {
+	*reader
+	// rows has a range for each; nil for all.
+	rows []hbaseclient.Range
+}
+
+var _ rowsync.KeySearcher = (*contentsReader)(nil)
+
+// SearchKeys implements rowsync.KeySearcher.
+func (r *contentsReader) SearchKeys(_ context.Context, keys []string) error {
+	r.rows = nil
+	for _, key := range keys {
+		row := *rowkey.Values(key)[0]
+		r.rows = append(r.rows, hbaseclient.Range{Start: []byte(row), Stop: []byte(row + "\x00")})
+	}
+	return nil
+}
+
+// Splits implements plugins.Splitter.
+func (r *contentsReader) Splits(ctx context.Context, want int) ([]plugins.Split, error) {
+	if r.rows == nil {
+		return r.reader.Splits(ctx, want)
+	}
+	return splitsOf(r.rows, "")
 }
 
 // readAs returns the field that decodes what f has encoded.

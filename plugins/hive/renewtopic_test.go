@@ -30,7 +30,7 @@ func TestSyncOfATopicKeepsTheRowsThatItHasForgotten(t *testing.T) {
 		sync := []string{"sync", topic, "hive://" + w.hive.MetastoreAddr + "/" + w.database, "--by=log", "--reader=changes=debezium", day(n), "--state-dir", t.TempDir()}
 		w.Weft(t, append(sync, flags...)...).Want(t, 0)
 	}
-	night(1, nil, "CREATE TABLE t (id int PRIMARY KEY, v int)", "INSERT INTO t VALUES (1, 1), (2, 2), (3, 3)")
+	night(1, nil, "CREATE TABLE t (id int PRIMARY KEY, v int, body text)", "INSERT INTO t VALUES (1, 1, 'a'), (2, 2, 'b'), (3, 3, 'c')")
 	ends, err := admin.ListEndOffsets(t.Context(), "t")
 	must(t, err)
 	deleted, err := admin.DeleteRecords(t.Context(), ends.Offsets())
@@ -38,9 +38,10 @@ func TestSyncOfATopicKeepsTheRowsThatItHasForgotten(t *testing.T) {
 	must(t, deleted.Error())
 
 	night(2, nil)
-	night(3, nil, "DELETE FROM t WHERE id = 2", "UPDATE t SET v = 30 WHERE id = 3")
-	night(4, nil, "ALTER TABLE t ADD added int", "INSERT INTO t VALUES (4, 4, 4), (5, 5, 5)")
+	night(3, nil, "DELETE FROM t WHERE id = 2", "UPDATE t SET v = 30, body = '__debezium_unavailable_value' WHERE id = 3")
+	night(4, nil, "ALTER TABLE t ADD added int", "INSERT INTO t (id, v, added) VALUES (4, 4, 4), (5, 5, 5)")
 	night(5, []string{"--where=id < 5"})
 	w.want(w.query("SELECT dt, id, v, added FROM t WHERE dt > '2'"), "3|1|1|NULL", "3|3|30|NULL",
 		"4|1|1|NULL", "4|3|30|NULL", "4|4|4|4", "4|5|5|5", "5|1|1|NULL", "5|3|30|NULL", "5|4|4|4")
+	w.want(w.query("SELECT dt, body FROM t WHERE id = 3 AND dt > '2'"), "3|c", "4|c", "5|c")
 }

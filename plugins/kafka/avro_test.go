@@ -39,7 +39,7 @@ func TestAvro(t *testing.T) {
 	must(t, err)
 	defer registry.Close()
 	for name, test := range map[string]func(*testing.T, string){"types": readAvroTypes, "versions": readAvroVersions, "keys": syncAvroKeys, "writing": writeAvro,
-		"stream": followAvro} {
+		"stream": followAvro, "unchanged": keepAvroValues} {
 		t.Run(name, func(t *testing.T) { test(t, registry.URL) })
 	}
 }

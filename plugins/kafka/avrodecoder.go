@@ -171,8 +171,8 @@ func (a *avroDecoder) split(ctx context.Context, data []byte) error {
 		if source.name != "" {
 			member = record[source.name]
 		}
-		if err := a.setMember(i, source.node, member); err != nil {
-			return a.unfit(i, err)
+		if err := a.unfit(i, a.setMember(i, source.node, member)); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -189,8 +189,12 @@ func (a *avroDecoder) setMember(i int, node *avro.SchemaNode, member any) error 
 		return nil
 	case a.paths[i].IsNested():
 		outer, _, _ := strings.Cut(a.columns[i].Name, ".")
-		object := append(appendAvroJSON(fmt.Appendf(nil, `{%q:`, outer), node, member), '}')
-		inner, _, err := fieldpath.Find(fieldpath.JSON{}, gjson.ParseBytes(object), a.paths[i])
+		whole := appendAvroJSON(nil, node, member)
+		if a.key != nil && isPlaceholder(whole) {
+			a.texts[i] = whole
+			return nil
+		}
+		inner, _, err := fieldpath.Find(fieldpath.JSON{}, gjson.ParseBytes(fmt.Appendf(nil, `{%q:%s}`, outer, whole)), a.paths[i])
 		a.setField(i, inner)
 		return err
 	case kind == plugins.KindJSON:

@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"cmp"
 	"encoding/base64"
 	"fmt"
 	"maps"
@@ -14,6 +15,7 @@ import (
 	"github.com/twmb/avro"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // appendAvroJSON appends a decoded value as JSON. A union has no wrapper, and bytes are base64.
@@ -53,6 +55,9 @@ func appendAvroText(dst []byte, node *avro.SchemaNode, value any) (_ []byte, isJ
 	case time.Duration:
 		return appendClock(dst, v), false
 	case time.Time:
+		if word := cmp.Or(infinityOf(plugins.KindDate, v.Unix()/86_400), infinityOf(plugins.KindDatetime, v.UnixMilli())); word != "" {
+			return append(dst, word...), false
+		}
 		return v.UTC().AppendFormat(dst, layoutOf(branchOf(node, "date", "timestamp", "local-timestamp").LogicalType)), false
 	case []any:
 		dst = append(dst, '[')

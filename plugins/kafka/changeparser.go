@@ -53,6 +53,8 @@ type changeParser struct {
 	gapRecord *kgo.Record
 	// shapes is nil unless a stream takes the changes.
 	shapes *shapeMarker
+	// lacksRecords says that compaction has removed unread records.
+	lacksRecords bool
 }
 
 func (r *reader) newParser(partitions int) *changeParser {
@@ -79,6 +81,9 @@ func (p *changeParser) pass(record *kgo.Record, add func(*cdc.Change) error) err
 		p.gap, p.gapRecord = fmt.Sprintf("at offset %d of partition %d, %s", record.Offset, record.Partition, why), record
 		return nil
 	}
+	if errors.Is(err, errOfMongoDB) {
+		return err
+	}
 	c := &p.change
 	c.Committed = record.Timestamp
 	if err != nil {
@@ -89,6 +94,9 @@ func (p *changeParser) pass(record *kgo.Record, add func(*cdc.Change) error) err
 		p.shapes.note(p.changeFormat, record)
 	}
 	for _, row := range changes {
+		if p.lacksRecords && mayHavePlaceholder(row.after) {
+			row.layout = gapLayout + row.layout
+		}
 		c.Op, c.Layout, c.Before, c.After = row.op, row.layout, c.Before[:0], c.After[:0]
 		if p.shapes != nil {
 			c.Layout = p.shapes.markedLayout(row.layout)
@@ -97,6 +105,7 @@ func (p *changeParser) pass(record *kgo.Record, add func(*cdc.Change) error) err
 			p.gap, p.gapRecord = "", nil
 		}
 		if row.key != nil {
+			p.flat.unwrapOtherKey(record)
 			record.Key = row.key
 		}
 		if row.before != nil || row.op == cdc.Delete {

@@ -209,7 +209,13 @@ func TestFlattenedRecordsOfDebezium(t *testing.T) {
 		return &kgo.Record{Key: fmt.Appendf(nil, schema, fmt.Sprintf(`{"id":%d}`, id)), Value: fmt.Appendf(nil, schema, row)}
 	}
 	topic := newTopic(t, 1).send(record(1, `{"day":1,"__deleted":"false"}`), record(2, `{"day":2}`), record(2, `{"__deleted":"true"}`), record(3, `{"day":3}`), record(3, "null"),
-		record(4, `{"v":"__debezium_unavailable_value"}`), record(5, `{"v":[95,95,100,101,98,101,122,105,117,109,95,117,110,97]}`))
+		record(4, `{"v":"__debezium_unavailable_value"}`), record(5, `{"v":["__debezium_unavailable_value"]}`),
+		record(6, `{"v":"__debezium_unavailable_value is a text"}`), record(6, `{"day":6,"v":"__debezium_unavailable_value"}`))
 	wantSame(t, newUser(t).lines(topic.url(), "--reader=changes=keys", "--reader=key=id", fields("id:int day:date v"), "--setting=errorLimit.record=2"),
-		[]string{`{"id":1,"day":"1970-01-02","v":null}`})
+		[]string{`{"id":1,"day":"1970-01-02","v":null}`, `{"id":6,"day":"1970-01-07","v":"__debezium_unavailable_value is a text"}`})
+}
+
+func TestEnvelopesOfMongoDBAreRefused(t *testing.T) {
+	topic := newTopic(t, 1).send(kgo.KeyStringRecord(`{"id":"1"}`, `{"op":"c","after":"{\"_id\": 1}","source":{"connector":"mongodb","collection":"t"}}`))
+	newUser(t).says(2, "connector for MongoDB are not supported", "sync", topic.url(), newSQLiteTarget(t).sync[0], "--by=log", "--reader=changes=debezium")
 }

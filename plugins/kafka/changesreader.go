@@ -13,6 +13,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/format/avrofile"
+	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -23,6 +24,8 @@ type changesReader struct {
 	// shape is nil until findShape.
 	shape *shape
 	rows  *changelog.FinalRows
+	// program is nil if the job has no transform.
+	program *transform.Program
 }
 
 var _ interface {
@@ -30,6 +33,7 @@ var _ interface {
 	changelog.Replayer
 	plugins.Definer
 	plugins.Inferrer
+	transform.IncompleteReader
 } = (*changesReader)(nil)
 
 // shape is what the records say about their table, in the form of the settings.
@@ -76,9 +80,17 @@ func (r *changesReader) sampleShape(ctx context.Context) (*shape, error) {
 	if r.topic.config.Changes == changesByKey {
 		return nil, nil
 	}
-	last, err := r.topic.lastRecords(ctx, func(record *kgo.Record) bool { return parser.shapeOf(record) != nil })
-	if len(last) == 0 {
-		return nil, err
+	var unsupported error
+	last, err := r.topic.lastRecords(ctx, func(record *kgo.Record) bool {
+		if debezium, ok := parser.changeFormat.(*debeziumFormat); ok {
+			if _, err := debezium.open(record); errors.Is(err, errOfMongoDB) {
+				unsupported = err
+			}
+		}
+		return unsupported != nil || parser.shapeOf(record) != nil
+	})
+	if len(last) == 0 || unsupported != nil {
+		return nil, cmp.Or(unsupported, err)
 	}
 	return parser.shapeOf(last[len(last)-1]), nil
 }
@@ -207,34 +219,64 @@ func (r *changesReader) Open(ctx context.Context, split plugins.Split, _ plugins
 	if !ok {
 		return fmt.Errorf("%s is no split of a topic of changes", split)
 	}
+	rows, gap, err := r.finalRows(ctx, r.topic.setup.Columns, func(offsets) offsets { return until })
+	if gap != "" {
+		return r.topic.refuseGap(gap)
+	}
+	if r.rows = rows; err == nil {
+		rows.Incomplete().UseProgram(r.program)
+	}
+	return err
+}
+
+// RowsAt implements changelog.Replayer.
+func (r *changesReader) RowsAt(ctx context.Context, end cdc.Position, columns []plugins.Column) (*changelog.FinalRows, error) {
+	rows, _, err := r.finalRows(ctx, columns, func(first offsets) offsets {
+		return offsets{first.topicID, parsePosition(end).next[digestOf(r.topic.Topic, first)]}
+	})
+	return rows, err
+}
+
+// finalRows returns the rows that the changes up to an end leave, or else says why the topic does not tell them.
+func (r *changesReader) finalRows(ctx context.Context, columns []plugins.Column, endOf func(first offsets) offsets) (_ *changelog.FinalRows, gap string, _ error) {
 	names, err := r.ChangeKey(ctx)
 	if err != nil {
-		return err
+		return nil, "", err
 	}
-	columns := r.topic.setup.Columns
 	var key []int
 	for _, name := range names {
 		key = append(key, indexOf(columns, name))
 	}
 	if slices.Contains(key, -1) {
-		return fatal(plugins.ReasonChanged, "start a new run", "the key of %s has changed during the run", r.topic.subject())
+		return nil, "", fatal(plugins.ReasonChanged, "start a new run", "the key of %s has changed during the run", r.topic.subject())
 	}
 	first, err := r.topic.offsetsAt(ctx, earliest)
-	if err == nil {
-		first, err = r.topic.startOfChanges(ctx, first, nil, until)
-	}
 	if err != nil {
-		return err
+		return nil, "", err
 	}
-	r.rows, err = changelog.OpenFinalRows(ctx, r, columns, key, func(add func(*cdc.Change) error) error {
-		parser := r.topic.newParser(len(until.next))
-		err := r.topic.eachMerged(ctx, first, until, func(record *kgo.Record) error { return parser.pass(record, add) })
-		if err != nil || parser.gap == "" {
-			return err
-		}
-		return r.topic.refuseGap(parser.gap)
+	until := endOf(first)
+	if first, err = r.topic.startOfChanges(ctx, first, nil, until); err != nil {
+		return nil, "", err
+	}
+	parser := r.topic.newParser(len(until.next))
+	rows, err := changelog.OpenFinalRows(ctx, r, columns, key, func(add func(*cdc.Change) error) error {
+		return r.topic.eachMerged(ctx, first, until, func(record *kgo.Record) error { return parser.pass(record, add) })
 	})
-	return err
+	switch {
+	case err != nil:
+		return nil, "", err
+	case parser.gap != "":
+		return nil, parser.gap, rows.Close()
+	}
+	return rows, "", nil
+}
+
+// UseProgram implements transform.IncompleteReader.
+func (r *changesReader) UseProgram(p *transform.Program) { r.program = p }
+
+// IncompleteRows implements transform.IncompleteReader.
+func (r *changesReader) IncompleteRows() []transform.IncompleteRow {
+	return r.rows.Incomplete().IncompleteRows()
 }
 
 // Read implements plugins.Reader.

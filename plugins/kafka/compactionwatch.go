@@ -19,6 +19,8 @@ type compactionWatch struct {
 	// debezium is nil for the other formats.
 	debezium *debeziumFormat
 	lost     string
+	// lacksRecords says that any partition does.
+	lacksRecords bool
 }
 
 type watchedPartition struct {
@@ -52,12 +54,12 @@ func (w *compactionWatch) note(partition int32, offset int64, written time.Time)
 	}
 	p := &w.partitions[partition]
 	if offset > p.next {
-		p.lacksRecords = true
+		p.lacksRecords, w.lacksRecords = true, true
 		if p.lastWritten.Before(w.expired) {
 			w.lost = "the last sync is older than delete.retention.ms, and compaction has removed unread records, which may have been tombstones"
 		}
 	}
-	p.next, p.lastWritten = offset+1, written
+	p.next, p.lastWritten = max(p.next, offset+1), written
 }
 
 // checkKey follows note, and precedes the parsing of the record.

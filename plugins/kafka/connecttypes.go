@@ -95,7 +95,7 @@ func (t *connectType) columnType() string {
 
 // appendPlain appends a value as JSON in which times and decimals are readable. t may be nil.
 func (t *connectType) appendPlain(dst []byte, value gjson.Result) (_ []byte, err error) {
-	if t == nil || value.Type == gjson.Null {
+	if t == nil || value.Type == gjson.Null || isPlaceholder(value.Raw) {
 		return append(dst, value.Raw...), nil
 	}
 	counted, isCounted := countedTimes[t.Name]
@@ -147,6 +147,8 @@ func (c countedTime) appendText(dst []byte, number string) []byte {
 	count, err := strconv.ParseInt(number, 10, 64)
 	switch {
 	case err != nil:
+	case infinityOf(c.kind, count) != "":
+		return append(dst, infinityOf(c.kind, count)...)
 	case c.kind == plugins.KindDate && count > -mostDays && count < mostDays:
 		return time.Unix(count*86_400, 0).UTC().AppendFormat(dst, time.DateOnly)
 	case c.kind == plugins.KindTime && count > math.MinInt64/int64(c.unit) && count < math.MaxInt64/int64(c.unit):

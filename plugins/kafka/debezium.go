@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/tidwall/gjson"
@@ -96,9 +97,11 @@ func (f *debeziumFormat) open(record *kgo.Record) (e envelope, err error) {
 			e.source = member
 		}
 	}
-	var database, schema string
+	var database, schema, connector string
 	for name, member := range e.source.ForEach {
 		switch name.Str {
+		case "connector":
+			connector = member.Str
 		case "db":
 			database = member.Str
 		case "schema":
@@ -107,12 +110,20 @@ func (f *debeziumFormat) open(record *kgo.Record) (e envelope, err error) {
 			e.name.table = member.Str
 		}
 	}
+	if connector == "mongodb" {
+		return envelope{}, errOfMongoDB
+	}
 	e.name.database = database + "." + schema
 	if f.table != "" && e.op != "" && e.name.table != "" {
 		e.isOfOtherTable = !isTable(f.table, database, e.name.table) && !isTable(f.table, schema, e.name.table)
 	}
 	return e, err
 }
+
+// errOfMongoDB is no dirty row, because it concerns all records.
+var errOfMongoDB = fatal(plugins.ReasonConfig,
+	"sync from mongodb:// with --by log. Or let the connector flatten its records with ExtractNewDocumentState, and set changes to keys",
+	"the envelopes of Debezium's connector for MongoDB are not supported")
 
 func layoutWith(schema *connectType) string {
 	if schema == nil {
@@ -146,6 +157,13 @@ func (f *debeziumFormat) parseFlattened(record *kgo.Record) (_ []rowChange, err 
 		c.op, c.after = cdc.Delete, nil
 	}
 	return f.changes[:1], nil
+}
+
+// unwrapOtherKey gives the other key of a record plain values, by the schema that the image of the record lacks.
+func (f *debeziumFormat) unwrapOtherKey(record *kgo.Record) {
+	if at := slices.IndexFunc(record.Headers, isKeyHeader); at >= 0 {
+		record.Headers[at].Value, _ = plainKey(record.Headers[at].Value, f.key.schema)
+	}
 }
 
 // unwrap appends the payload with plain values.
@@ -261,8 +279,9 @@ func (f *debeziumFormat) shapeOf(record *kgo.Record) *shape {
 }
 
 // explainSchemaless makes times and decimals readable by the types of their columns.
-func (d *imageDecoder) explainSchemaless() (err error) {
+func (d *imageDecoder) explainSchemaless() error {
 	for _, i := range d.fields {
+		var err error
 		c, text, start := d.columns[i], d.texts[i], len(d.room)
 		if len(text) == 0 {
 			continue
@@ -288,10 +307,10 @@ func (d *imageDecoder) explainSchemaless() (err error) {
 		default:
 			d.room, err = appendDecimal(d.room, string(text), c.Scale)
 		}
-		if err != nil {
-			return d.unfit(i, err)
-		}
 		d.texts[i] = d.room[start:]
+		if err := d.unfit(i, err); err != nil {
+			return err
+		}
 	}
 	return nil
 }

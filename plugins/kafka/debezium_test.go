@@ -63,9 +63,14 @@ func (w *watched) records(hasSchemas bool, statements ...string) (records []*kgo
 	all, err := w.debezium.Records(w.t.Context(), mark, hasSchemas)
 	must(w.t, err)
 	for _, record := range all {
-		if strings.HasSuffix(record.Topic, ".t") {
-			records = append(records, &kgo.Record{Key: record.Key, Value: record.Value})
+		if !strings.HasSuffix(record.Topic, ".t") {
+			continue
 		}
+		sent := &kgo.Record{Key: record.Key, Value: record.Value}
+		for _, header := range record.Headers {
+			sent.Headers = append(sent.Headers, kgo.RecordHeader{Key: header[0], Value: []byte(header[1])})
+		}
+		records = append(records, sent)
 	}
 	return records
 }
@@ -97,11 +102,54 @@ func TestSyncOfDebezium(t *testing.T) {
 		w.does(sync...)
 		w.wantEqual(target)
 	}
+	topic.forget()
 	topic.send(w.records(true, "UPDATE t SET small = 1")...)
-	w.says(3, "REPLICA IDENTITY FULL", sync...)
-	topic.send(w.records(true, "ALTER TABLE t REPLICA IDENTITY FULL", "UPDATE t SET small = 2")...)
 	w.does(sync...)
 	w.wantEqual(target)
+}
+
+func TestLargeValuesOfDebezium(t *testing.T) {
+	w, topic := newWatched(t), newTopic(t, 1)
+	target := w.newDatabase()
+	sync := []string{"sync", topic.url(), w.url(target), "--by=log", "--reader=changes=debezium"}
+	large := map[string]string{"words text": "x", "bytes bytea": "x::bytea", "document jsonb": "to_jsonb(x)", "tags hstore": "hstore('a', x)",
+		"texts text[]": "ARRAY[x]", "numbers bigint[]": "array_fill(1, '{999}')", "days date[]": "array_fill('2026-01-02'::date, '{999}')",
+		"blobs bytea[]": "ARRAY[x::bytea]", "ids uuid[]": "array_fill(md5('')::uuid, '{999}')"}
+	w.execute("CREATE EXTENSION hstore", "DROP TABLE t", "CREATE TABLE t (day date PRIMARY KEY, n int)")
+	values := []string{"'2026-01-01'", "0"}
+	for column, value := range large {
+		w.execute("ALTER TABLE t ADD "+column, "ALTER TABLE t ALTER "+strings.Fields(column)[0]+" SET STORAGE EXTERNAL")
+		values = append(values, value)
+	}
+	stored := func(columns string) string {
+		rows, err := w.server.Query(t.Context(), target, "SELECT string_agg(("+columns+")::text, ' ') FROM t")
+		must(t, err)
+		return *rows[0][0]
+	}
+	const all = "words, bytes, document, tags, texts, numbers, days, blobs, ids"
+	topic.send(w.records(true, "INSERT INTO t SELECT "+strings.Join(values, ", ")+" FROM repeat('x', 5000) x")...)
+	w.does(sync...)
+	want := stored(all)
+	topic.forget()
+	changes := w.records(true, "UPDATE t SET n = 1", "UPDATE t SET day = day + 1", "UPDATE t SET n = 2")
+	if last := changes[len(changes)-1].Value; len(gjson.GetBytes(last, "payload.after").Raw) > 1000 {
+		t.Fatalf("Debezium has sent a large value: %s", last)
+	}
+	topic.send(changes...)
+	w.streams(1, sync...)
+	wantSame(t, []string{stored("day, n"), stored(all)}, []string{"(2026-01-02,2)", want})
+}
+
+func TestInfinityOfDebezium(t *testing.T) {
+	w, topic := newWatched(t), newTopic(t, 1)
+	target := w.newDatabase()
+	const insert = "INSERT INTO t (id, ratio, day, coarse, fine, moment) VALUES (%d, '%[2]s', '%[2]s', '%[2]s', '%[2]s', '%[2]s')"
+	records := w.records(true, fmt.Sprintf(insert, 1, "infinity"), fmt.Sprintf(insert, 2, "-infinity"), "INSERT INTO t (id, ratio) VALUES (3, 'NaN')")
+	for _, some := range [][]*kgo.Record{records[:1], records[1:]} { // the second sync is a stream
+		w.does("sync", topic.send(some...).url(), w.url(target), "--by=log", "--reader=changes=debezium")
+	}
+	w.wantEqual(target)
+	w.does("diff", topic.url(), w.url(target), "--reader=changes=debezium")
 }
 
 func TestSyncOfDebeziumWithoutSchemas(t *testing.T) {

@@ -17,6 +17,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/weft-hadoop/weft/internal/format/fieldpath"
+	"github.com/weft-hadoop/weft/internal/support/special"
+	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -39,6 +41,10 @@ type decoder struct {
 	avro          *avroDecoder // nil for another format
 	// hasQuotedJSON says that a JSON column arrives as a string.
 	hasQuotedJSON bool
+	// ignored are the fields that the transform drops unseen. A value of them that cannot be read is NULL.
+	ignored []int
+	// keepsSpecial says for each column whether infinity and NaN reach the target.
+	keepsSpecial []bool
 
 	// texts has the fields of one record; nil for NULL.
 	texts   [][]byte
@@ -57,12 +63,14 @@ func (r *reader) newDecoder(ctx context.Context, columns []plugins.Column, key [
 		}
 	}
 	d.parts = make([]string, len(columns))
+	steps, _ := r.setup.Transform.(transform.Steps)
 	for i, c := range columns {
 		parser, err := plugins.NewConverter(plugins.Column{Name: c.Name, Kind: plugins.KindString, Nullable: true}, c, r.setup.Zone)
 		if err != nil {
 			return nil, err
 		}
 		d.parsers, d.paths = append(d.parsers, parser), append(d.paths, fieldpath.Parse(c.Name))
+		d.keepsSpecial = append(d.keepsSpecial, special.IsKept(r.setup, c.Name))
 		isKey := slices.Contains(key, c.Name)
 		if isKey {
 			d.key = append(d.key, i)
@@ -75,6 +83,10 @@ func (r *reader) newDecoder(ctx context.Context, columns []plugins.Column, key [
 			d.inKey = append(d.inKey, i)
 		}
 		d.fields, d.places[c.Name] = append(d.fields, i), i
+		isTwin := func(other plugins.Column) bool { return other.Name != c.Name && strings.EqualFold(other.Name, c.Name) }
+		if !isKey && steps.Ignores(c.Name) && !slices.ContainsFunc(r.setup.Columns, isTwin) { // Ignores takes any case
+			d.ignored = append(d.ignored, i)
+		}
 		if d.paths[i].IsNested() {
 			d.nested = append(d.nested, i)
 		}
@@ -94,18 +106,30 @@ func (r *reader) newDecoder(ctx context.Context, columns []plugins.Column, key [
 type dirtyError struct {
 	column string
 	code   plugins.RowCode
+	// advice is that of plugins.RowError.
+	advice string
 	error
+}
+
+func isDirty(err error) bool {
+	_, ok := errors.AsType[dirtyError](err)
+	return ok
 }
 
 func malformed(format string, args ...any) error {
 	return dirtyError{code: plugins.RowFormat, error: fmt.Errorf(format, args...)}
 }
 
+// unfit refuses the row for an error in column i, unless that is ignored.
 func (d *decoder) unfit(i int, err error) error {
-	if err == nil {
+	if err != nil && slices.Contains(d.ignored, i) {
+		d.texts[i] = nil
 		return nil
 	}
-	return dirtyError{d.columns[i].Name, plugins.RowConversion, err}
+	if err == nil || isDirty(err) {
+		return err
+	}
+	return dirtyError{column: d.columns[i].Name, code: plugins.RowConversion, error: err}
 }
 
 func (d *decoder) decode(ctx context.Context, b *plugins.Batch, record *kgo.Record) error {
@@ -119,11 +143,16 @@ func (d *decoder) decode(ctx context.Context, b *plugins.Batch, record *kgo.Reco
 // endRow follows split, which has returned err.
 func (d *decoder) endRow(b *plugins.Batch, record *kgo.Record, err error) error {
 	size := len(record.Key) + len(record.Value)
-	if err == nil && size > d.maxBytes && len(d.key) < len(d.columns) {
+	if err == nil && size > d.maxBytes && size-d.ignoredBytes() > d.maxBytes && len(d.key) < len(d.columns) {
 		err = dirtyError{code: plugins.RowTooLarge, error: fmt.Errorf("the record has %d bytes; maxRowBytes is %d", size, d.maxBytes)}
 	}
 	for i := 0; i < len(d.columns) && err == nil; i++ {
-		err = d.unfit(i, d.appendColumn(&b.Columns[i], i, record))
+		v := &b.Columns[i]
+		if failure := d.appendColumn(v, i, record); failure != nil {
+			v.Truncate(b.Rows)
+			v.AppendNull()
+			err = d.unfit(i, failure)
+		}
 	}
 	if err == nil {
 		b.EndRow(size)
@@ -134,9 +163,16 @@ func (d *decoder) endRow(b *plugins.Batch, record *kgo.Record, err error) error 
 		return err
 	}
 	place := fmt.Sprintf("partition %d, offset %d", record.Partition, record.Offset)
-	b.Refuse(plugins.RowError{Column: dirty.column, Code: dirty.code, Place: place, Cause: place + ": " + err.Error(),
+	b.Refuse(plugins.RowError{Column: dirty.column, Code: dirty.code, Advice: dirty.advice, Place: place, Cause: place + ": " + err.Error(),
 		Raw: plugins.CutRaw(strings.ToValidUTF8(string(record.Value), "\uFFFD")), Values: d.keyValues(record)}, size)
 	return nil
+}
+
+func (d *decoder) ignoredBytes() (size int) {
+	for _, i := range d.ignored {
+		size += len(d.texts[i])
+	}
+	return size
 }
 
 // keyValues returns plugins.RowError.Values.
@@ -158,8 +194,7 @@ func (d *decoder) keyValues(record *kgo.Record) string {
 
 // split fills texts. All fields of a tombstone are NULL, apart from those of its key.
 func (d *decoder) split(ctx context.Context, record *kgo.Record) (err error) {
-	clear(d.texts)
-	d.room = slices.Grow(d.room[:0], len(record.Value)+1)
+	d.clearTexts(len(record.Value))
 	switch {
 	case d.fields == nil || record.Value == nil:
 	case d.avro != nil:
@@ -170,6 +205,12 @@ func (d *decoder) split(ctx context.Context, record *kgo.Record) (err error) {
 		err = d.splitText(record.Value)
 	}
 	return cmp.Or(d.splitKey(ctx, record.Key), err)
+}
+
+// clearTexts precedes a value of some size.
+func (d *decoder) clearTexts(size int) {
+	clear(d.texts)
+	d.room = slices.Grow(d.room[:0], size+1)
 }
 
 func (d *decoder) splitText(value []byte) error {
@@ -201,11 +242,15 @@ func (d *decoder) splitJSON(value []byte) error {
 // findNested fills the fields with dots.
 func (d *decoder) findNested(object gjson.Result) error {
 	for _, i := range d.nested {
-		member, _, err := fieldpath.Find(fieldpath.JSON{}, object, d.paths[i])
-		if err != nil {
-			return d.unfit(i, err)
+		if outer, _, _ := strings.Cut(d.columns[i].Name, "."); d.key != nil && isPlaceholder(object.Get(gjson.Escape(outer)).Raw) {
+			d.texts[i] = []byte(placeholder)
+			continue
 		}
+		member, _, err := fieldpath.Find(fieldpath.JSON{}, object, d.paths[i])
 		d.setField(i, member)
+		if err := d.unfit(i, err); err != nil {
+			return err
+		}
 	}
 	return nil
 }
@@ -308,6 +353,9 @@ func (d *decoder) appendColumn(v *plugins.Vector, i int, record *kgo.Record) err
 }
 
 func (d *decoder) parse(v *plugins.Vector, i int, text []byte) error {
+	if isSpecial, err := d.appendSpecial(v, i, text); isSpecial {
+		return err
+	}
 	switch {
 	case text == nil:
 		v.AppendNull()

@@ -1,11 +1,8 @@
 package kafka
 
 import (
-	"bytes"
 	"context"
 	"encoding/binary"
-	"errors"
-	"slices"
 	"strings"
 	"time"
 
@@ -23,6 +20,10 @@ const (
 	unwrappedLayout = "unwrapped"
 	// refusedLayout precedes the reason why a record is no change.
 	refusedLayout = "refused: "
+	// gapLayout precedes the layout of a record with a placeholder, if compaction has removed unread records before it.
+	gapLayout = "after a gap "
+	// keyLayout precedes that of an image which has only a key, as a JSON object.
+	keyLayout = "key "
 )
 
 // appendImage appends a record with another value. Each text follows its length, which is -1 for NULL.
@@ -79,41 +80,53 @@ type imageDecoder struct {
 
 // Append implements cdc.Decoder.
 func (d *imageDecoder) Append(b *plugins.Batch, layout string, image []byte) error {
+	return d.appendRow(b, layout, image, false)
+}
+
+// AppendPartial implements changelog.PartialDecoder.
+func (d *imageDecoder) AppendPartial(b *plugins.Batch, layout string, image []byte) error {
+	return d.appendRow(b, layout, image, true)
+}
+
+func (d *imageDecoder) appendRow(b *plugins.Batch, layout string, image []byte, mayOmit bool) error {
 	layout, err := d.unmarked(layout)
 	if err != nil {
 		return err
 	}
-	parseImage(&d.record, image)
-	if why, isRefused := strings.CutPrefix(layout, refusedLayout); isRefused {
-		clear(d.texts)
-		return d.endRow(b, &d.record, malformed("%s", why))
-	}
-	d.hasQuotedJSON = layout == unwrappedLayout || d.config.hasRowsOfTables()
-	err = d.split(d.ctx, &d.record)
-	if err == nil && layout == schemalessLayout {
+	layout = strings.TrimPrefix(layout, gapLayout)
+	err = d.splitImage(layout, image)
+	omitted := d.findOmitted()
+	if err == nil && strings.TrimPrefix(layout, keyLayout) == schemalessLayout {
 		err = d.explainSchemaless()
 	}
 	if err == nil {
-		err = d.checkFields()
+		err = d.checkKey()
+	}
+	if err == nil && omitted != nil && !mayOmit {
+		err = d.refuseOmitted(omitted[0])
 	}
 	return d.endRow(b, &d.record, err)
 }
 
-// An update in PostgreSQL does not log a large value that is unchanged. Debezium sends a placeholder for it.
-// unavailable has its beginnings: as text, as bytes, as an array of numbers, and as a UUID.
-var unavailable = [][]byte{[]byte("__debezium_unavailable_value"), []byte("X19kZWJleml1bV91bmF2YWlsYWJsZV92YWx1ZQ=="),
-	[]byte("95,95,100,101,98,101,122,105,117,109,95,117,110,"), []byte("b68a35a7-17ad-35b3-af2a-ae46edb4545a")}
+// splitImage fills the record and the texts.
+func (d *imageDecoder) splitImage(layout string, image []byte) error {
+	parseImage(&d.record, image)
+	d.hasQuotedJSON = layout == unwrappedLayout || d.config.hasRowsOfTables()
+	if why, isRefused := strings.CutPrefix(layout, refusedLayout); isRefused {
+		d.clearTexts(0)
+		return malformed("%s", why)
+	}
+	if strings.HasPrefix(layout, keyLayout) {
+		d.clearTexts(len(d.record.Value))
+		return d.splitJSON(d.record.Value)
+	}
+	return d.split(d.ctx, &d.record)
+}
 
-func (d *imageDecoder) checkFields() error {
+func (d *imageDecoder) checkKey() error {
 	for _, i := range d.key {
 		if d.texts[i] == nil && d.parts[i] == "" {
 			return malformed("the change lacks the key column %s", d.columns[i].Name)
-		}
-	}
-	for _, i := range d.fields {
-		text := bytes.TrimLeft(d.texts[i], `[{"`)
-		if slices.ContainsFunc(unavailable, func(mark []byte) bool { return bytes.HasPrefix(text, mark) }) {
-			return d.unfit(i, errors.New("the value is left out by Debezium; give the table REPLICA IDENTITY FULL in PostgreSQL"))
 		}
 	}
 	return nil

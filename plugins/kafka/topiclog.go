@@ -252,7 +252,13 @@ func (r *reader) replay(ctx context.Context, stored cdc.Position, first, until o
 		for i := range from.next {
 			from.next[i] = max(from.next[i], after.of(i))
 		}
-		return r.passChanges(ctx, parser, new(compactionWatch), from, until, add)
+		unread := offsets{next: parsePosition(stored).next[digestOf(r.Topic, first)]}
+		watch, err := r.watchCompaction(ctx, parser, unread, time.Now())
+		if err != nil {
+			return "", err
+		}
+		watch.debezium = nil // only placeholders need the watch
+		return r.passChanges(ctx, parser, watch, from, until, add)
 	}
 	watch, err := r.watchCompaction(ctx, parser, from, time.Now())
 	if err == nil {
@@ -283,6 +289,7 @@ func (r *reader) passChanges(ctx context.Context, parser *changeParser, watch *c
 			return nil
 		}
 		watch.checkKey(record)
+		parser.lacksRecords = watch.lacksRecords
 		return parser.pass(record, addRow)
 	})
 	for partition, end := range until.next {

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Usage: DebeziumRecords PROPERTIES LAST_TEXT OUTPUT SCHEMAS. It writes the records that Kafka Connect would send, up to
- * one with that text. Each is a line with topic, key and value, separated by tabs.
+ * one with that text. Each is a line with topic, key, value, and the name and the value of each header, separated by tabs.
  */
 public class DebeziumRecords implements DebeziumEngine.ChangeConsumer<ChangeEvent<String, String>> {
   private final CompletableFuture<Void> done = new CompletableFuture<>();
@@ -34,7 +34,7 @@ public class DebeziumRecords implements DebeziumEngine.ChangeConsumer<ChangeEven
         System.exit(1);
       }
     };
-    try (var engine = DebeziumEngine.create(Json.class).using(properties).using(ended).notifying(reader).build()) {
+    try (var engine = DebeziumEngine.create(Json.class, Json.class, Json.class).using(properties).using(ended).notifying(reader).build()) {
       new Thread(engine).start();
       reader.done.get();
     }
@@ -48,7 +48,11 @@ public class DebeziumRecords implements DebeziumEngine.ChangeConsumer<ChangeEven
     boolean isLast = false;
     for (var event : events) {
       String value = Objects.toString(event.value(), "");
-      output.println(event.destination() + "\t" + Objects.toString(event.key(), "") + "\t" + value);
+      output.print(event.destination() + "\t" + Objects.toString(event.key(), "") + "\t" + value);
+      for (var header : event.headers()) {
+        output.print("\t" + header.getKey() + "\t" + header.getValue());
+      }
+      output.println();
       isLast |= value.contains(lastText);
       committer.markProcessed(event);
     }

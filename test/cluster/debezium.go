@@ -88,6 +88,8 @@ func (d *Debezium) Changes(ctx context.Context, lastID int64) ([]string, error) 
 type DebeziumRecord struct {
 	Topic      string
 	Key, Value []byte
+	// Headers has the name and the value of each.
+	Headers [][2]string
 }
 
 // Records returns the next changes as JSON, up to one that has a text. They include tombstones and truncates.
@@ -103,7 +105,11 @@ func (d *Debezium) Records(ctx context.Context, lastText string, hasSchemas bool
 	text, err := os.ReadFile(output)
 	for line := range strings.Lines(string(text)) {
 		parts := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
-		records = append(records, DebeziumRecord{parts[0], append([]byte(nil), parts[1]...), append([]byte(nil), parts[2]...)})
+		record := DebeziumRecord{Topic: parts[0], Key: append([]byte(nil), parts[1]...), Value: append([]byte(nil), parts[2]...)}
+		for header := range slices.Chunk(parts[3:], 2) {
+			record.Headers = append(record.Headers, [2]string(header))
+		}
+		records = append(records, record)
 	}
 	return records, err
 }

@@ -68,7 +68,7 @@ func (m *ChangeReader) Load(ctx context.Context, changes []cdc.Change, beforeLoo
 			return nil, fmt.Errorf("read a key from the log: %w", err)
 		}
 	}
-	m.loaded, m.beforeLookUp = &newest, beforeLookUp
+	m.loaded, m.loadedChanges, m.beforeLookUp = &newest, changes, beforeLookUp
 	return keys, nil
 }
 

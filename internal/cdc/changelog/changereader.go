@@ -26,6 +26,8 @@ type ChangePlan struct {
 	// LooksUpRows says that only the keys come from the log, because the schema has changed between the changes. A logged
 	// value may then belong to an earlier column with the same name.
 	LooksUpRows bool `json:"looks_up_rows,omitempty"`
+	// Topic is nil unless the source is a Replayer, and in the plans of weft 0.5.0.
+	Topic *TopicPlan `json:"topic,omitempty"`
 }
 
 // ChangeReader is the reader of a sync by log. It delivers the last state of each changed row that still exists. The commit
@@ -55,8 +57,11 @@ type ChangeReader struct {
 	snapshot    *RecordedSnapshot // nil unless the run needs it
 
 	// Set by Load and its like.
-	loaded       *imageList
-	beforeLookUp func(context.Context) error
+	loaded        *imageList
+	loadedChanges []cdc.Change
+	beforeLookUp  func(context.Context) error
+
+	completer
 }
 
 // imageSource delivers images until io.EOF.
@@ -116,7 +121,10 @@ func (m *ChangeReader) Open(ctx context.Context, _ plugins.Split, _ plugins.Posi
 	m.wanted, m.deletedKeys, m.isLookingUp = map[string]bool{}, 0, false
 	if m.loaded != nil {
 		m.images = m.loaded
-		return m.openDecoders(ctx)
+		if err := m.openDecoders(ctx); err != nil {
+			return err
+		}
+		return m.findUnchanged(ctx)
 	}
 	if m.rows, err = m.source.NewDecoder(ctx, m.columns); err != nil {
 		return err
@@ -126,7 +134,10 @@ func (m *ChangeReader) Open(ctx context.Context, _ plugins.Split, _ plugins.Posi
 		m.images = &imageCursor{Cursor: m.spool.Read(m.plan.Extent)}
 		return nil
 	}
-	return m.openImages(ctx)
+	if err := m.openImages(ctx); err != nil {
+		return err
+	}
+	return m.findUnchanged(ctx)
 }
 
 // openDecoders makes those that are missing.
@@ -211,7 +222,7 @@ func (m *ChangeReader) Read(ctx context.Context, b *plugins.Batch) error {
 	if m.images == nil {
 		return errors.New("read: no split is open")
 	}
-	if m.isLookingUp {
+	if m.incomplete = m.incomplete[:0]; m.isLookingUp {
 		return m.lookUp(ctx, b)
 	}
 	for !b.Full() && len(m.wanted) < keysPerLookUp {
@@ -231,6 +242,11 @@ func (m *ChangeReader) Read(ctx context.Context, b *plugins.Batch) error {
 	switch {
 	case b.RowsRead() > 0:
 		return nil
+	case len(m.postponed) > 0:
+		if err := m.retryPostponed(ctx); err != nil {
+			return err
+		}
+		return m.Read(ctx, b)
 	case len(m.wanted) == 0:
 		return io.EOF
 	}
@@ -252,6 +268,9 @@ func (m *ChangeReader) Read(ctx context.Context, b *plugins.Batch) error {
 
 // decode adds the row of an image to b, or its key to those that are looked up.
 func (m *ChangeReader) decode(b *plugins.Batch, i image) error {
+	if c := m.completions[i.place]; c != nil {
+		return m.appendCompleted(b, i, c)
+	}
 	if i.layout == deletedKeyLayout {
 		m.deletedKeys++
 	}
@@ -336,5 +355,6 @@ func (m *ChangeReader) ChangedKeys(ctx context.Context, visit func(keys *plugins
 // Close implements plugins.Reader.
 func (m *ChangeReader) Close() error {
 	m.closeImages()
+	m.values.close()
 	return m.inner.Close()
 }

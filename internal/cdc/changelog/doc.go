@@ -19,6 +19,7 @@
 //	cursor.go        its reader
 //	newest.go        the last change of each key
 //	changereader.go  the reader of a sync by log; batch.go gives it the changes of a stream
+//	unchanged.go     the values that a change of a topic leaves out
 //	facts.go         which changes of a table are gaps in a history
 //	ddl.go           how a plugin proves such a change harmless
 package changelog

@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/support/spill"
+	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -54,8 +55,14 @@ func OpenFinalRows(ctx context.Context, source cdc.Source, columns []plugins.Col
 // Read fills a batch, and returns io.EOF after the last row. It sets no position.
 func (f *FinalRows) Read(ctx context.Context, b *plugins.Batch) error { return f.changes.Read(ctx, b) }
 
-// Close removes the file.
-func (f *FinalRows) Close() error { return f.file.Close() }
+// Incomplete serves a transform that reads the rows.
+func (f *FinalRows) Incomplete() transform.IncompleteReader { return f.changes }
+
+// Close removes the files.
+func (f *FinalRows) Close() error {
+	f.changes.values.close()
+	return f.file.Close()
+}
 
 // oneFile is the folder of a Spool that has only an open file.
 type oneFile struct {

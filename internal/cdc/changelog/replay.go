@@ -3,6 +3,7 @@ package changelog
 import (
 	"context"
 
+	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
@@ -15,6 +16,9 @@ type Replayer interface {
 	ChangeKey(ctx context.Context) ([]string, error)
 	// HasForgotten reports whether the log has deleted its first changes.
 	HasForgotten(ctx context.Context) (bool, error)
+	// RowsAt returns the rows that all changes before a position leave, with some columns that include the key. It returns
+	// nil if the log does not tell them.
+	RowsAt(ctx context.Context, end cdc.Position, columns []plugins.Column) (*FinalRows, error)
 }
 
 // Oldest is the position before all changes that the log of a Replayer still has.

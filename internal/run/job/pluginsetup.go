@@ -75,7 +75,7 @@ func (s *Spec) newSourceReader(registry *plugins.Registry, run string, plan *Pla
 		if err != nil || plan == nil || plan.Logged == nil {
 			return reader, err
 		}
-		return changelog.NewChangeReader(reader, s.Spool, *plan.Logged, setup.Columns)
+		return s.newChangeReader(registry, run, plan, reader, setup.Columns)
 	}
 	if len(s.Transforms) == 0 {
 		return newReader(setup)
@@ -191,7 +191,7 @@ func (s *Spec) newSetup(run string, plan *Plan, log *slog.Logger) (plugins.Setup
 		Zone: zone, MaxRowBytes: max(s.Setting.MaxRowBytes, 1), Reads: s.reads(plan.StartLocation), StartLocation: plan.StartLocation, Until: plan.Limit,
 		Consistency: s.Setting.Consistency, Survey: plan.Survey, Inferred: string(plan.Inferred), Definition: plan.Definition, Table: s.TableName(), IsSmall: s.Table.isSmall(), Pool: s.Pool,
 		KeepsFilesWhole: plan.KeepsFilesWhole,
-		Syncs:           s.ComparesOwnSystem || s.Reader.Plugin == s.Writer.Plugin && (s.OnlySyncs() || s.copiesSchema()),
+		Syncs:           s.ComparesOwnSystem || SharesSpecialValues(s.Reader.Plugin, s.Writer.Plugin) && (s.OnlySyncs() || s.copiesSchema()),
 		Migration:       s.migration(plan), WriterOf: s.WriterOf, ReadsAll: s.readsAll(), ToolSessions: plan.toolSessions(s.Dialect), HashesDoubles: !plan.HashesDigits, Log: log}, nil
 }
 

@@ -4,14 +4,28 @@ import (
 	"context"
 	"strconv"
 	"strings"
+
+	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Searcher is a reader of plugins.Contents that can leave out what a search for the children of deleted rows does not
+// Searcher is a reader of plugins.Contents that can leave out what a search in the target does not
 // need. Any other reader delivers the whole target.
 type Searcher interface {
 	// Narrow precedes Splits. The reader then delivers exactly the columns of the search, and at least its rows. It must
 	// see all rows that were written before.
 	Narrow(ctx context.Context, s Search) error
+}
+
+// KeySearcher is a reader of plugins.Contents whose writer is an AuditedStore.
+type KeySearcher interface {
+	// SearchKeys precedes Splits, and may be repeated. The reader then delivers the rows with some keys of the KeyFinder.
+	SearchKeys(ctx context.Context, keys []string) error
+}
+
+// ValueSearcher is a Searcher whose server can look for lists of values.
+type ValueSearcher interface {
+	// SearchValues follows Narrow. The reader may leave out a row whose value is not in the list of its column.
+	SearchValues(lists []plugins.Comparison)
 }
 
 // Search says what a sync needs of its target. It names the columns as the reader does.

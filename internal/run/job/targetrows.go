@@ -1,0 +1,38 @@
+package job
+
+import (
+	"log/slog"
+
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/run/targetrows"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// TargetRows returns the target of a planned sync, for reading. It does no I/O.
+func (s *Spec) TargetRows(registry *plugins.Registry, run string, plan *Plan) (targetrows.Table, error) {
+	quiet := slog.New(slog.DiscardHandler) // the writer of the run has the same warnings
+	setup, err := s.newSetup(run, plan, quiet)
+	t := targetrows.Table{Setup: setup, Target: plan.Target,
+		NewWriter: func() (plugins.Writer, error) { return s.NewWriter(registry, run, plan, quiet) }}
+	if plan.Kept != nil {
+		t.Version = &plan.Kept.Version
+	}
+	return t, err
+}
+
+// newChangeReader wraps the reader of a plan that reads a log. columns are those of the reader.
+func (s *Spec) newChangeReader(registry *plugins.Registry, run string, plan *Plan, reader plugins.Reader, columns []plugins.Column) (plugins.Reader, error) {
+	changes, err := changelog.NewChangeReader(reader, s.Spool, *plan.Logged, columns)
+	if err != nil || plan.Logged.Topic == nil || plan.Sync == nil { // an unfinished plan may lack the version of its target
+		return changes, err
+	}
+	table, err := s.TargetRows(registry, run, plan)
+	changes.(*changelog.ChangeReader).UseTarget(targetrows.Finder{Table: table, Plan: *plan.Logged.Topic})
+	return changes, err
+}
+
+// SharesSpecialValues reports whether the target of one plugin can store the special values in the source of another.
+// Those in a topic come from PostgreSQL.
+func SharesSpecialValues(reader, writer string) bool {
+	return reader == writer || reader == "kafka" && writer == "postgresql"
+}

@@ -1,0 +1,15 @@
+package sqlread
+
+import (
+	"context"
+
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
+)
+
+var _ rowsync.Searcher = (*Reader)(nil)
+
+// Narrow implements rowsync.Searcher. The reader selects only Setup.Columns anyway.
+func (r *Reader) Narrow(_ context.Context, s rowsync.Search) error {
+	r.Job.Where = s.Condition(r.Job.Quote)
+	return nil
+}
