@@ -67,6 +67,6 @@ func (o Options) design(ctx context.Context, one *job.Spec) (_ []plugins.Finding
 	if !ok {
 		return nil, nil
 	}
-	_, found, err := mapper.Map(ctx, plan.Columns)
+	_, found, err := mapper.Map(ctx, one.WithDigits(plan.Columns))
 	return found, err
 }

@@ -41,7 +41,7 @@ func newNumberSizer(o Options, made *Result, transforms *transform.Program) *num
 
 // mapColumns is the function of that name, with types that hold the numbers of the source.
 func (s *numberSizer) mapColumns(ctx context.Context, writer plugins.Writer) ([]plugins.Column, []plugins.Finding, error) {
-	target, found, err := mapColumns(ctx, writer, s.columns)
+	target, found, err := s.mapOnce(ctx, writer)
 	var sized, asked []int
 	for i, c := range target {
 		if c.Sizing != nil && c.Kind == plugins.KindDecimal {
@@ -79,16 +79,35 @@ func (s *numberSizer) mapColumns(ctx context.Context, writer plugins.Writer) ([]
 		}
 		s.columns[i].Digits = &measured[n]
 	}
-	if target, found, err = mapColumns(ctx, writer, s.columns); err != nil {
+	if target, found, err = s.mapOnce(ctx, writer); err != nil {
 		return nil, found, err
 	}
 	return target, append(found, s.reviewTypes(target)...), nil
 }
 
+// mapOnce leaves out the warning that a column refuses longer numbers, where weft would widen it for them.
+func (s *numberSizer) mapOnce(ctx context.Context, writer plugins.Writer) ([]plugins.Column, []plugins.Finding, error) {
+	target, found, err := mapColumns(ctx, writer, s.columns)
+	for i, to := range target {
+		if to.Sizing == nil || to.Kind != plugins.KindDecimal {
+			continue
+		}
+		from := s.columns[i]
+		from.Nullable = false // a warning that also names NULL stays
+		converter, err := plugins.NewConverter(from, to, nil)
+		if err != nil {
+			return nil, nil, err
+		}
+		text := fmt.Sprintf("column %q: %s", to.Name, converter.Lossy())
+		found = slices.DeleteFunc(found, func(f plugins.Finding) bool { return f.Text == text })
+	}
+	return target, found, err
+}
+
 // noteUnmeasured says, in a plan that no run follows, which types are only predicted.
 func noteUnmeasured(target []plugins.Column) (found []plugins.Finding) {
 	for _, c := range target {
-		if c.Sizing != nil && c.Sizing.IsNew {
+		if c.Sizing != nil && c.Sizing.IsNew && c.Kind == plugins.KindDecimal {
 			found = append(found, plugins.Finding{Severity: plugins.Note, Key: "types",
 				Text: fmt.Sprintf("column %q: the run looks at the numbers first, and takes another type if they need it", c.Name)})
 		}

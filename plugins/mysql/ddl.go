@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -37,7 +38,7 @@ func newDDL(session sqlwrite.Catalogue) sqlddl.Dialect {
 func (d ddl) Traits() sqlddl.Traits {
 	return sqlddl.Traits{System: "mysql", Rules: d.rules, NameLimit: 64, CountsCharacters: true, IgnoresCase: true, ForeignKeyNamesInSchema: true,
 		RefersToAnyIndex: d.refersToAnyIndex, RefersToSameType: true, PaddedCollation: "utf8mb4_bin",
-		CheckNamesInSchema: !d.isMariaDB(), MovesColumns: true}
+		CheckNamesInSchema: !d.isMariaDB(), MovesColumns: true, Numbers: schemachange.NumberLimits{Digits: maxDecimalDigits, Scale: maxDecimalScale}}
 }
 
 // IsNameTaken implements sqlddl.Dialect. InnoDB reports a taken name of a foreign key as its error 121.

@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -29,7 +30,8 @@ func newDDL(c sqlwrite.Catalogue) sqlddl.Dialect {
 
 // Traits implements sqlddl.Dialect.
 func (d *ddl) Traits() sqlddl.Traits {
-	t := sqlddl.Traits{System: urls.Name, Fold: strings.ToUpper, NameLimit: 30, IndexNamesInSchema: true, ForeignKeyNamesInSchema: true, EmptyIsNull: true}
+	t := sqlddl.Traits{System: urls.Name, Fold: strings.ToUpper, NameLimit: 30, IndexNamesInSchema: true, ForeignKeyNamesInSchema: true, EmptyIsNull: true,
+		Numbers: schemachange.NumberLimits{Digits: numberDigits, Scale: numberDigits, Floating: "NUMBER"}}
 	if d.hasLongNames {
 		t.NameLimit = targetNames.MaxBytes
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -22,7 +23,8 @@ func newDDL(sqlwrite.Catalogue) sqlddl.Dialect { return ddl{sqlddl.Standard{Quot
 // Traits implements sqlddl.Dialect.
 func (ddl) Traits() sqlddl.Traits {
 	return sqlddl.Traits{System: "sqlite", IgnoresCase: true, IndexNamesInSchema: true, Transactional: true, ForeignKeysInCreate: true, DefaultsInCreate: true,
-		Deferrals: []string{sqlddl.Deferred}, PaddedCollation: "RTRIM", NumbersOnlySignedKey: true}
+		Deferrals: []string{sqlddl.Deferred}, PaddedCollation: "RTRIM", NumbersOnlySignedKey: true,
+		Numbers: schemachange.NumberLimits{Digits: exactDigits, Scale: exactDigits, Floating: "NUMERIC", IntegerDigits: 18}}
 }
 
 // IsNameTaken implements sqlddl.Dialect. These errors have no codes.

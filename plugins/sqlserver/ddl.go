@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -22,7 +23,8 @@ func newDDL(sqlwrite.Catalogue) sqlddl.Dialect { return ddl{sqlddl.Standard{Quot
 
 // Traits implements sqlddl.Dialect.
 func (ddl) Traits() sqlddl.Traits {
-	return sqlddl.Traits{RefersToSameType: true, System: urls.Name, NameLimit: 128, CountsCharacters: true, IgnoresCase: true, ForeignKeyNamesInSchema: true, Transactional: true}
+	return sqlddl.Traits{RefersToSameType: true, System: urls.Name, NameLimit: 128, CountsCharacters: true, IgnoresCase: true, ForeignKeyNamesInSchema: true, Transactional: true,
+		Numbers: schemachange.NumberLimits{Digits: maxDigits, Scale: maxDigits}}
 }
 
 // IsNameTaken implements sqlddl.Dialect.

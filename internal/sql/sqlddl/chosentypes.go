@@ -75,7 +75,7 @@ func (d *designer) keepFormerType(c *Column, today Type, inKey bool) Type {
 	if made != former.Name && !isFitted {
 		return today
 	}
-	c.Former, c.Better = "", today.Name
+	c.Former, c.Better, c.IsMeasured = "", today.Name, false
 	former.Warning = "" // the summary names the better type
 	return former
 }

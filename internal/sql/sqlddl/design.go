@@ -285,7 +285,7 @@ func (d *designer) chooseTypes() {
 		case narrower != "":
 			c.Type, c.CoversSource = narrower, true
 		default:
-			chosen := d.keepFormerType(c, d.typeOf(c.Source, declared.Referred, inKey), inKey)
+			chosen := d.keepFormerType(c, d.typeOf(c, declared.Referred, inKey), inKey)
 			c.Type, c.Collation, c.CoversSource = chosen.Name, chosen.Collation, isInteger(c.Source)
 			warnings.add(chosen.Warning, c.Name)
 			limits.add(chosen.Limit, c.Name)
@@ -296,12 +296,16 @@ func (d *designer) chooseTypes() {
 }
 
 // typeOf chooses the type of a column from another system. A column of a foreign key must fit the one to which it refers.
-func (d *designer) typeOf(source plugins.Column, referred *plugins.Column, inKey bool) Type {
+func (d *designer) typeOf(c *Column, referred *plugins.Column, inKey bool) Type {
+	source := c.Source
 	model := *cmp.Or(referred, &source)
 	if d.traits.RefersToSameType && d.With(WithForeignKeys) && isExact(source) && isExact(model) {
 		source = model
+		if referred != nil && model.Kind == plugins.KindDecimal { // an integer gets the usual type of such a parent
+			source.Digits = cmp.Or(c.Source.Digits, new(plugins.Digits))
+		}
 	}
-	t := d.dialect.TypeOf(source, inKey)
+	t := d.numberType(c, source, d.dialect.TypeOf(source, inKey), inKey)
 	if d.isPadded(model) && d.traits.PaddedCollation != "" {
 		t.Collation, t.Limit = d.traits.PaddedCollation, ""
 	} else if d.isPadded(source) {

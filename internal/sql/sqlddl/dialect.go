@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -107,6 +108,8 @@ type Traits struct {
 	NumbersOnlySignedKey bool
 	// Deferrals are the values of plugins.ForeignKey.Deferral that have an effect.
 	Deferrals []string
+	// Numbers is zero if the server has a type for any decimal.
+	Numbers schemachange.NumberLimits
 	// PaddedCollation ignores spaces at the end of a text, and nothing else. It may be empty.
 	PaddedCollation string
 }

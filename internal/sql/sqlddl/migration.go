@@ -34,7 +34,13 @@ func Migrate(d Dialect, r schemachange.Request, have *Table, known, next *Made) 
 	}
 	r.Parse, r.IsExact = d.Parse, next.Design.IsExact
 	r.Want, r.Have, r.IsDeclared = outlineOf(next.Design), outlineOf(have), next.IsDeclared
-	r.Widen = func(have, want schemachange.Column) (string, bool) { return widen(d, have.Type, want.Type) }
+	r.Widen = func(old, want schemachange.Column) (string, bool) {
+		wider, ok := widen(d, old.Type, want.Type)
+		if !ok && becomesText(d, want) && !(r.CanRebuild && r.HasAllRows) && !have.isSearchedBy(old.Name) {
+			return want.Type, true
+		}
+		return wider, ok
+	}
 	for i, c := range have.Columns {
 		isSerial := next.Design.IsExact && c.Default != ""
 		r.Have.Columns[i].NotNull = c.NotNull && (c.Identity == nil || isSerial) // any other counter keeps it
@@ -131,7 +137,7 @@ func outlineOf(t *Table) *schemachange.Table {
 	outline := &schemachange.Table{Key: t.Key}
 	for _, c := range t.Columns {
 		outline.Columns = append(outline.Columns, schemachange.Column{Name: c.Name, Type: c.Type, NotNull: c.NotNull, Variant: variantOf(c),
-			Former: c.Former, Choice: c.Choice, Source: &c.Source})
+			IsMeasured: c.IsMeasured, Former: c.Former, Choice: c.Choice, Source: &c.Source})
 	}
 	return outline
 }
@@ -144,7 +150,7 @@ func (m *Made) outline(want, have *Table) *schemachange.Table {
 			c.Left = stored.Type
 		}
 		if !c.IsStale {
-			c.Variant = variantOf(*m.Design.Column(name))
+			c.Variant, c.IsMeasured = variantOf(*m.Design.Column(name)), m.Design.Column(name).IsMeasured
 		} else if stored, wanted := have.Column(name), want.Column(name); stored != nil && wanted != nil { // it has come back
 			c.Variant = collationOf(*stored, *wanted)
 		}
@@ -243,6 +249,8 @@ func ColumnChanges(d Dialect, steps []schemachange.Step, want, have *Table) (cha
 			case schemachange.Add, schemachange.Widen:
 				if wider, ok := widen(d, old.Type, step.New.Type); ok {
 					next.Type = wider
+				} else if becomesText(d, step.New) {
+					next.Type = step.New.Type
 				}
 			case schemachange.AllowNull:
 				next.NotNull = false

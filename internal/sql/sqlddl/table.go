@@ -80,6 +80,9 @@ type Column struct {
 	// IsOverridden says that the setting types has chosen the type, in this run or an earlier one.
 	IsOverridden bool                `json:"-"`
 	Choice       schemachange.Choice `json:"-"`
+	// IsMeasured says that the type follows from the values of the source. Only a design has its Sizing.
+	IsMeasured bool            `json:"measured,omitempty"`
+	Sizing     *plugins.Sizing `json:"-"`
 	// Former is the other type that weft 0.5.0 gave the column. Better is today's, if the design keeps the former one.
 	Former string `json:"-"`
 	Better string `json:"-"`

@@ -38,6 +38,10 @@ type tablePlan struct {
 	// ComparesContents says that the server compares the whole rows of an existing table without a key.
 	ComparesContents bool `json:"compares_contents,omitempty"`
 
+	// IgnoresZeros says that 9.5 and 9.50 are equal in a decimal without a scale. The source is a former mirror of this
+	// table, in which each number has got the zeros of a fixed scale.
+	IgnoresZeros bool `json:"ignores_zeros,omitempty"`
+
 	newKey         []string // the key by which later syncs will compare a new table
 	oldMarkColumns []string // those in which weft 0.4.0 has marked deleted rows
 	statements     []string // for weft plan

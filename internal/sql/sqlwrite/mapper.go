@@ -74,6 +74,9 @@ func (m *Mapper) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	}
 	for i, c := range target {
 		target[i].IsInferred = source[i].IsInferred && m.hasInferredType(c.Name)
+		if m.plan != nil {
+			target[i].Sizing = m.plan.Design.Columns[i].Sizing
+		}
 		if m.System.EmptyIsNull && canBeEmpty(c) && canBeEmpty(source[i]) {
 			found = append(found, plugins.Finding{Severity: plugins.Note, Key: fmt.Sprintf("column[%d]", i), Text: fmt.Sprintf("column %q: an empty value becomes NULL", c.Name)})
 		}

@@ -25,10 +25,11 @@ func (cr creator) planChanges(ctx context.Context, p *tablePlan, next *sqlddl.Ma
 	request := schemachange.Request{Migration: cr.Setup.Migration, Name: "table " + cr.Target.String(), Policy: cr.Config.SchemaChange,
 		CanRebuild: cr.Config.Staging() && cr.System.Rebuilder != nil,
 		Obstacle:   func(steps []schemachange.Step) (string, error) { return cr.findObstacle(ctx, steps, p.Design, have) }}
-	if p.Known == nil && cr.Config.Syncs() && !request.Rebuild && !sqlddl.Holds(cr.dialect, have, p.Design) {
+	if p.Known == nil && cr.Config.Syncs() && !request.Rebuild && (!sqlddl.Holds(cr.dialect, have, p.Design) || mayPadNumbers(p.Design, t)) {
 		if request.KeepsTypes, err = cr.keepsTypes(ctx); err != nil {
 			return nil, nil, err
 		}
+		p.IgnoresZeros = request.KeepsTypes
 	}
 	m, err := sqlddl.Migrate(cr.dialect, request, have, p.Known, next)
 	if err != nil {
@@ -69,6 +70,16 @@ func (cr creator) planChanges(ctx context.Context, p *tablePlan, next *sqlddl.Ma
 	}
 	return t, found, cr.planAlter(ctx, p, t, have)
 }
+
+// mayPadNumbers reports whether the source could add zeros to a decimal that has no scale in the table.
+func mayPadNumbers(design *sqlddl.Table, t *Table) bool {
+	return slices.ContainsFunc(design.Columns, func(c sqlddl.Column) bool {
+		stored, _ := t.Column(c.Name)
+		return c.Source.Kind == plugins.KindDecimal && hasAnyScale(stored.Column)
+	})
+}
+
+func hasAnyScale(c plugins.Column) bool { return c.Kind == plugins.KindDecimal && c.Precision == 0 }
 
 // refuseTakenColumns keeps a new column of the source from overwriting the values of the user's column of that name.
 func (cr creator) refuseTakenColumns(ctx context.Context, p *tablePlan, have *sqlddl.Table) error {

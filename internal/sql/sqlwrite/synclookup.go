@@ -38,6 +38,10 @@ type targetRows struct {
 
 // readTarget returns a reader of some columns of the target, which include the key. t describes the target or its copy.
 func (w *Writer) readTarget(ctx context.Context, t *Table, columns []plugins.Column, key []string) (_ *targetRows, err error) {
+	p, err := w.tablePlan()
+	if err != nil {
+		return nil, err
+	}
 	r := &targetRows{isLive: w.isLiveIn(t)}
 	columns, forms := slices.Clone(columns), make([]ReadBackForm, len(columns))
 	for i := range columns {
@@ -46,6 +50,9 @@ func (w *Writer) readTarget(ctx context.Context, t *Table, columns []plugins.Col
 			forms[i] = c.Form
 		} else {
 			r.mayRespell = true
+		}
+		if p != nil && p.IgnoresZeros && hasAnyScale(columns[i]) {
+			forms[i] = JSONContent
 		}
 		columns[i].Nullable = true
 	}

@@ -37,7 +37,7 @@ func (p *planner) compareType(have Column, want *Column) (next Column, hasDecide
 			p.add(Retype, have, wanted, "column %q needs %s, but is %s", have.Name, want.Type, have.Type)
 			return wanted, true
 		case ok && wider != have.Type && !p.KeepsTypes:
-			next.Type = wider
+			next.Type, next.IsMeasured = wider, want.IsMeasured
 			p.add(Widen, have, next, "column %q needs %s in place of %s", have.Name, wider, have.Type)
 		}
 	}
@@ -85,7 +85,7 @@ func (p *planner) keepFormerType(have Column, made, want *Column) {
 	if made != nil && hasFormer {
 		p.plan.BetterTypes = append(p.plan.BetterTypes, p.BetterType(have.Name, have.Type, want.Type))
 	}
-	want.Type = want.Former
+	want.Type, want.IsMeasured = want.Former, false
 }
 
 // BetterType describes a column that keeps the type of an earlier release.

@@ -28,6 +28,8 @@ type Column struct {
 	IsStale bool `json:"stale,omitempty"`
 	// Left is, in a made design, another type in which weft has left the column, such as a wider one. It is not the user's.
 	Left string `json:"left,omitempty"`
+	// IsMeasured says that weft has chosen the type by the values of the source; see NumberLimits.
+	IsMeasured bool `json:"measured,omitempty"`
 
 	// The rest is set only in a wanted design.
 

@@ -2,6 +2,7 @@ package schemachange
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/weft-hadoop/weft/internal/support/digits"
 	"github.com/weft-hadoop/weft/plugins"
@@ -23,85 +24,135 @@ const usualPrecision = 38
 // spareDigits is the least room that a usual type leaves on each side of the point.
 const spareDigits = 4
 
-// Concerns reports whether the type of a column follows from its values, because no type holds all that it could have.
-func (l NumberLimits) Concerns(source plugins.Column) bool {
-	isInteger := source.Scale == 0 && source.Precision <= l.IntegerDigits
-	holdsAll := source.Precision > 0 && (source.Precision <= l.Digits && source.Scale <= l.Scale || isInteger)
-	return l.Digits > 0 && source.Digits != nil && source.Kind == plugins.KindDecimal && !holdsAll
+// NumberRequest asks for the type of one column, in a table that is weft's or is created.
+type NumberRequest struct {
+	plugins.Migration
+	// CanRebuild says that the run can build the table anew, and keeps no row that the source lacks.
+	CanRebuild bool
+	// Parse is that of Request.
+	Parse  func(typ string) plugins.Column
+	Source plugins.Column
+	Choice Choice
+	// Made is nil if weft has not made the column yet.
+	Made *Column
 }
 
 // NumberType is the type for the numbers of one column.
 type NumberType struct {
-	// Precision is 0 for NumberLimits.Floating.
-	Precision, Scale int
-	// Sizing has a WhyText if only a text holds the numbers.
+	// Column is that of the source, with the precision and the scale of the type. Both are 0 for NumberLimits.Floating.
+	// It is unchanged if IsText is set.
+	Column plugins.Column
+	IsText bool
 	plugins.Sizing
 }
 
-// Choose returns the type of a column that the limits concern. made is the decimal that weft has given the column, or nil.
-// That type stays while it holds the numbers. hasAllRows says that the run can build the table anew from its source.
-func (l NumberLimits) Choose(source plugins.Column, made *plugins.Column, hasAllRows bool) NumberType {
-	need := *source.Digits
-	t := NumberType{Sizing: plugins.Sizing{IsNew: made == nil, MostDigits: l.Digits, MostIntegerDigits: l.IntegerDigits}}
-	if made == nil {
-		return l.holding(t, source, need)
+// NumberTypes has the results of TypeFor by the index of the column. It may be nil.
+type NumberTypes map[int]*NumberType
+
+// Mark gives the columns that Map returns their Sizing.
+func (n NumberTypes) Mark(target []plugins.Column) {
+	for i, t := range n {
+		if t != nil {
+			target[i].Sizing = &t.Sizing
+		}
 	}
-	if digits.Fit(need, plugins.Column{Precision: made.Precision, Scale: made.Scale, Sizing: &t.Sizing}) {
-		t.Precision, t.Scale = made.Precision, made.Scale
+}
+
+// TypeFor returns nil unless the type of a column follows from its values, because no type holds all that it could have. A
+// type that weft has chosen in this way stays while it holds the numbers.
+func (l NumberLimits) TypeFor(r NumberRequest) *NumberType {
+	source := r.Source
+	isInteger := source.Scale == 0 && source.Precision <= l.IntegerDigits
+	holdsAll := source.Precision > 0 && (source.Precision <= l.Digits && source.Scale <= l.Scale || isInteger)
+	if l.Digits == 0 || source.Digits == nil || holdsAll || r.Choice.Type != "" {
+		return nil
+	}
+	var made plugins.Column
+	if r.Made != nil && r.Made.IsMeasured && !r.Rebuild {
+		made = r.Parse(r.Made.Type)
+	}
+	t := NumberType{Column: source, Sizing: plugins.Sizing{MostDigits: l.Digits, MostIntegerDigits: l.IntegerDigits}}
+	switch made.Kind {
+	case plugins.KindString:
+		t.IsText = true
+	case plugins.KindDecimal:
+		t = l.following(t, made, r.CanRebuild && r.HasAllRows)
+	default:
+		t.IsNew = true
+		t = l.holding(t, *source.Digits)
+	}
+	return &t
+}
+
+// following prefers a type that also holds all values of the made one, because only that needs no rebuild.
+func (l NumberLimits) following(t NumberType, made plugins.Column, mayRebuild bool) NumberType {
+	need := *t.Column.Digits
+	if made.Sizing = &t.Sizing; digits.Fit(need, made) {
+		t.Column.Precision, t.Column.Scale = made.Precision, made.Scale
 		return t
 	}
-	if l.Floating != "" {
-		return l.holding(t, source, need)
-	}
-	withOld := digits.Max(need, plugins.Digits{Whole: made.Precision - made.Scale, Fraction: made.Scale})
-	wider, anew := l.holding(t, source, withOld), l.holding(t, source, need)
-	switch {
-	case wider.WhyText == "" && wider.Scale >= made.Scale:
-		return wider
-	case hasAllRows || anew.WhyText != "":
+	anew := l.holding(t, need)
+	if l.Floating != "" || anew.IsText {
 		return anew
 	}
-	t.WhyText = fmt.Sprintf("the source has %s, and the old rows may need all of decimal(%d,%d)", digits.Describe(need), made.Precision, made.Scale)
+	if wider := l.holding(t, digits.Max(need, plugins.Digits{Whole: made.Precision - made.Scale, Fraction: made.Scale})); !wider.IsText {
+		return wider
+	}
+	if mayRebuild {
+		return anew
+	}
+	return t.asText("the source has %s, and the old rows may need all of decimal(%d,%d)", digits.Describe(need), made.Precision, made.Scale)
+}
+
+func (t NumberType) asText(format string, args ...any) NumberType {
+	t.IsText, t.WhyText = true, fmt.Sprintf(format, args...)
 	return t
 }
 
 // holding gives t the first usual type that has room to spare. Otherwise both sides of the point share the spare digits.
-func (l NumberLimits) holding(t NumberType, source plugins.Column, need plugins.Digits) NumberType {
+func (l NumberLimits) holding(t NumberType, need plugins.Digits) NumberType {
 	switch {
 	case need.IsUnknown:
-		t.WhyText = "weft could learn their digits only by running the query twice"
-		return t
+		return t.asText("weft could learn their digits only by running the query twice")
 	case need.HasNaN:
-		t.WhyText = "the source has " + digits.Describe(need)
-		return t
+		return t.asText("the source has %s", digits.Describe(need))
 	case need.Fraction > l.Scale || !digits.Fit(need, plugins.Column{Sizing: &t.Sizing}):
-		t.WhyText = fmt.Sprintf("the source has %s, and the target's numbers end at %s", digits.Describe(need), l)
-		return t
+		return t.asText("the source has %s, and the target's numbers end at %s", digits.Describe(need), l.describe())
 	case l.Floating != "":
+		t.Column.Precision, t.Column.Scale = 0, 0
 		return t
 	}
-	mostScale := l.Scale
-	if source.Precision > 0 {
-		mostScale = min(mostScale, max(source.Scale, need.Fraction))
+	c, mostScale := &t.Column, l.Scale
+	if c.Precision > 0 {
+		mostScale = min(mostScale, max(c.Scale, need.Fraction))
 	}
 	usual := [][2]int{{usualPrecision, 18}}
-	if l.Digits > usualPrecision { // the second holds the first, and a product of the first still has 18 whole digits
+	if l.Digits > usualPrecision { // the second holds the first, and a product of two of the first still has 18 whole digits
 		usual = [][2]int{{usualPrecision, 10}, {l.Digits, 30}}
 	}
 	for _, size := range usual {
-		t.Precision, t.Scale = size[0], min(size[1], mostScale)
-		if need.Whole+spareDigits <= t.Precision-t.Scale && min(need.Fraction+spareDigits, mostScale) <= t.Scale {
+		c.Precision, c.Scale = size[0], min(size[1], mostScale)
+		if need.Whole+spareDigits <= c.Precision-c.Scale && min(need.Fraction+spareDigits, mostScale) <= c.Scale {
 			return t
 		}
 	}
-	t.Scale = min(need.Fraction+(l.Digits-need.Whole-need.Fraction)/2, mostScale)
+	c.Scale = min(need.Fraction+(l.Digits-need.Whole-need.Fraction)/2, mostScale)
 	return t
 }
 
-// String completes the sentence "numbers end at ...".
-func (l NumberLimits) String() string {
+// describe completes the sentence "numbers end at ...".
+func (l NumberLimits) describe() string {
 	if l.Scale < l.Digits {
 		return fmt.Sprintf("%d digits, or %d after the point", l.Digits, l.Scale)
 	}
 	return fmt.Sprintf("%d digits", l.Digits)
+}
+
+// hasOutgrown reports whether the values need another type than weft has measured. That is a reason to rebuild even where
+// no catalogue declares the types, as for a query.
+func (r Request) hasOutgrown() bool {
+	return slices.ContainsFunc(r.Want.Columns, func(want Column) bool {
+		made := r.Made.Column(want.Name)
+		return want.IsMeasured && made != nil && made.IsMeasured && made.Type != want.Type
+	})
 }

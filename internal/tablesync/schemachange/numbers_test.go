@@ -42,9 +42,10 @@ func TestNumberTypeHoldsTheValuesWithRoom(t *testing.T) {
 			source = c.declared
 		}
 		source.Digits = &c.need
-		chosen := c.limits.Choose(*source, c.made, !c.appends)
-		got := fmt.Sprintf("%d,%d", chosen.Precision, chosen.Scale)
-		if chosen.WhyText != "" {
+		chosen := c.limits.TypeFor(NumberRequest{Migration: plugins.Migration{HasAllRows: true}, CanRebuild: !c.appends, Source: *source,
+			Made: &Column{IsMeasured: c.made != nil}, Parse: func(string) plugins.Column { return *c.made }})
+		got := fmt.Sprintf("%d,%d", chosen.Column.Precision, chosen.Column.Scale)
+		if chosen.IsText {
 			got = "text"
 		}
 		if got != c.want {

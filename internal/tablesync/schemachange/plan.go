@@ -122,6 +122,7 @@ func Make(r Request) (Plan, error) {
 		p.IsDeclared = true
 		p.plan.WhyRebuilt = "the run asks for it"
 	}
+	p.IsDeclared = p.IsDeclared || r.CanRebuild && r.HasAllRows && r.hasOutgrown()
 	p.mayRebuild = r.CanRebuild && r.HasAllRows && p.IsDeclared && p.Made != nil && p.Policy != Fail && p.Policy != Ignore
 	if !p.mayRebuild && len(r.Want.Columns) > 0 && !slices.ContainsFunc(r.Want.Columns, func(c Column) bool { return r.Have.Column(c.Name) != nil }) {
 		return Plan{}, refusal("give the columns the names of the table, as the header of a file does, or write to a new table",

@@ -1,0 +1,71 @@
+package sync
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/weft-hadoop/weft/test/cluster"
+	"github.com/weft-hadoop/weft/test/rig/dbrig"
+	"github.com/weft-hadoop/weft/test/rig/syncrig"
+)
+
+func TestNumbersStayNumbers(t *testing.T) {
+	for name, digits := range map[string]int{"mariadb": 65, "sqlite": 15} {
+		t.Run(name, func(t *testing.T) {
+			d := dbrig.Systems[name](t)
+			target := syncrig.NumberTarget{Digits: digits, WidensInPlace: name == "mariadb",
+				URL:   func(table string) string { return d.URL() + "/" + table },
+				Table: func(table string) string { return table },
+				Ask: func(queries []string) (rows []string) {
+					for _, query := range queries {
+						rows = append(rows, d.Rows(query)...)
+					}
+					return rows
+				}}
+			if name == "mariadb" {
+				target.Password = cluster.DatabasePassword
+			}
+			syncrig.ProveNumbers(t, &dbrig.Program, &dbrig.Shared, target)
+		})
+	}
+}
+
+const typeOfAmount = "SELECT column_type FROM information_schema.columns WHERE table_schema = database() AND table_name = 't' AND column_name = 'amount'"
+
+func TestAppendedNumbersAreNeitherDoubledNorLost(t *testing.T) {
+	u, source, target := dbrig.NewUser(t, nil), dbrig.NewPostgres(t), dbrig.NewMariaDB(t)
+	appends := func(value, text, typ string) {
+		t.Helper()
+		source.Exec("DROP TABLE IF EXISTS t", "CREATE TABLE t AS SELECT '"+value+"'::numeric AS amount")
+		u.Says(0, text, "copy", source.URL()+"/t", target.URL()+"/t", "--append")
+		target.Expect(typeOfAmount, typ)
+	}
+	appends("9.5", "", "decimal(38,10)")
+	appends("1e-12", "", "decimal(65,30)")
+	appends("1", "", "decimal(65,30)")
+	appends("NaN", "the numbers become text, because the source has NaN", "longtext")
+	target.Expect("SELECT trim(TRAILING '0' FROM amount) FROM t ORDER BY 1", "0.000000000001", "1.", "9.5", "NaN")
+}
+
+func TestQueryWithEffectsRunsOnce(t *testing.T) {
+	u, target := dbrig.NewUser(t, nil), dbrig.NewSQLite(t)
+	source := dbrig.NewMariaDB(t).Exec("CREATE TABLE calls (n int) ENGINE = MyISAM",
+		"CREATE FUNCTION bill() RETURNS decimal(30,2) BEGIN INSERT INTO calls VALUES (1); RETURN 9.5; END")
+	u.Says(0, "only by running the query twice", "copy", source.URL(), target.URL()+"/t", "--query", "SELECT bill() AS amount")
+	source.Expect("SELECT count(*) FROM calls", "1")
+	target.Expect("SELECT amount FROM t", "9.50")
+}
+
+func TestUsersTypeOfNumbersIsNotWidened(t *testing.T) {
+	u, target := dbrig.NewUser(t, nil), dbrig.NewMariaDB(t)
+	source := dbrig.NewPostgres(t).Exec("CREATE TABLE t (id int PRIMARY KEY, amount numeric)", "INSERT INTO t VALUES (1, 9.5)")
+	sync := []string{"sync", source.URL() + "/t", target.URL() + "/t"}
+	u.Says(0, "", append(sync, "--type", "amount=decimal(6,2)")...)
+	source.Exec("UPDATE t SET amount = 9.555")
+	u.Says(3, "has more digits than decimal(6,2) keeps", sync...)
+	u.Says(0, "", append(sync, "--type", "amount=auto")...)
+	target.Expect(typeOfAmount, "decimal(38,10)")
+	if said := u.Says(0, "1 unchanged", append(sync, "--type", "amount=auto")...); strings.Contains(said, "looking at the numbers") {
+		t.Errorf("the sync has measured the source again: %s", said)
+	}
+}
