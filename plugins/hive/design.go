@@ -61,7 +61,7 @@ func (d *definition) report(severity plugins.Severity, key, hint, format string,
 
 // designTable returns the table that the run creates. source is nil as long as the reader's columns are unknown.
 func (w *writer) designTable(d *definition, source []plugins.Column, release int) (*metastore.Table, error) {
-	d.fileType = cmp.Or(w.config.FileType, orc)
+	d.fileType, d.isWefts = cmp.Or(w.config.FileType, orc), true
 	d.mayRebuild = w.config.mode == filetarget.Overwrite && w.setup.Migration.HasAllRows && schemachange.HasDeclaredTypes(w.sourceDefinition(source), source)
 	designed, err := w.designColumns(d, source)
 	if err != nil {
@@ -136,6 +136,9 @@ func (w *writer) designColumns(d *definition, source []plugins.Column) ([]metast
 		}
 	}
 	w.chooseTypes(d, source)
+	if d.isWefts {
+		w.sizeNumbers(d)
+	}
 	designed := make([]metastore.Column, len(source))
 	for i, c := range listed {
 		want := &d.wanted[i]
@@ -183,7 +186,7 @@ func (w *writer) completeColumn(d *definition, source []plugins.Column, i int, t
 		to.Comment = d.fitComment(fmt.Sprintf("column %q", to.Name), of.Columns[i].Comment, columnCommentLength)
 	}
 	switch {
-	case from.Kind == plugins.KindDecimal && to.Type == "string" && (from.Precision == 0 || from.Precision > 38):
+	case from.Kind == plugins.KindDecimal && to.Type == "string" && d.numbers[i] == nil && (from.Precision == 0 || from.Precision > 38):
 		d.report(plugins.Warn, key, fmt.Sprintf(`give it a type that holds its values: "types": {%q: "decimal(38,10)"}`, from.Name),
 			"column %q: the numbers become text, because Hive's DECIMAL ends at 38 digits", to.Name)
 	case from.Kind == plugins.KindTime && to.Type == "string":

@@ -57,16 +57,19 @@ func (w *writer) designChanges(ctx context.Context, d *definition, t *metastore.
 		d.made = madeOf(t)
 	}
 	last := d.made
-	d.fileType = fileTypeOf(t)
+	d.fileType, d.Keys, d.isWefts = fileTypeOf(t), t.PartitionKeys, isOwn || w.setup.Migration.Rebuild
+	canRebuild, err := w.canRebuild(ctx, d, t)
+	if err != nil {
+		return nil, err
+	}
+	d.canRebuild = canRebuild
 	designed, err := w.designColumns(d, source)
 	if err != nil {
 		return nil, err
 	}
 	f := &follower{writer: w, d: d, table: t, source: source, designed: designed,
 		isStrict: w.setup.Table != "" || w.config.SchemaChange != ""}
-	if err := f.makeRequest(ctx, policy, isOwn); err != nil {
-		return nil, err
-	}
+	f.makeRequest(policy, isOwn)
 	d.mayRebuild = f.mayRebuild
 	plan, err := f.plan()
 	if err != nil {
@@ -101,7 +104,7 @@ func (w *writer) designChanges(ctx context.Context, d *definition, t *metastore.
 }
 
 // makeRequest finds out how far the run may change the table.
-func (f *follower) makeRequest(ctx context.Context, policy string, isOwn bool) (err error) {
+func (f *follower) makeRequest(policy string, isOwn bool) {
 	t, r := f.table, &f.request
 	wanted := slices.DeleteFunc(slices.Clone(f.designed), func(c metastore.Column) bool { return indexOf(t.PartitionKeys, c.Name) >= 0 })
 	*r = schemachange.Request{Migration: f.setup.Migration, Name: "table " + f.fullName(), Policy: policy, ConvertsValues: !f.isStrict,
@@ -118,12 +121,9 @@ func (f *follower) makeRequest(ctx context.Context, policy string, isOwn bool) (
 	hasCatalogue := f.sourceDefinition(f.source) != nil && !slices.ContainsFunc(f.source, func(c plugins.Column) bool { return c.IsInferred })
 	isMirror := f.isStrict || f.config.mode == filetarget.Overwrite // a plain append may come from any source
 	r.IsDeclared = r.Rebuild || isOwn && policy == schemachange.Follow && hasCatalogue && isMirror
-	if r.CanRebuild, err = f.canRebuild(ctx, f.d, t); err != nil {
-		return err
-	}
+	r.CanRebuild = f.d.canRebuild
 	f.mayRebuild = r.CanRebuild && r.HasAllRows && r.IsDeclared
 	f.mayRewrite = !f.mayRebuild && canRewrite(t)
-	return nil
 }
 
 // designOfRelease040 stands in for a design that was not stored. Only the columns of the source count as weft's. A type

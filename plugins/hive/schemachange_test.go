@@ -56,17 +56,17 @@ func TestCreatedFromTheCatalogue(t *testing.T) {
 		s := w.newSource("CREATE TABLE Orders (ID int PRIMARY KEY COMMENT 'it''s\nthe key', name varchar(9) NOT NULL COMMENT '"+long+"', big decimal(50,2), flag tinyint(1)) CHARSET utf8mb4 COMMENT '订单'",
 			"INSERT INTO Orders VALUES (1, 'a', 1.5, 1)")
 		job := jobOf(s.side("Orders"), w.side("t", params{"partition": "dt=1", "types": params{"tinyint(1)": "boolean"}}))
-		w.Weft(t, "plan", job.File(t)).Want(t, 0, "the numbers become text", `the comment of column "name" is cut`)
+		w.Weft(t, "plan", job.File(t)).Want(t, 0, "the run looks at the numbers first", `the comment of column "name" is cut`)
 		w.Run(t, w.call(job)).Want(t, 0)
 		w.want([]string{w.shape("t"), w.table("t").Parameters["comment"]},
-			`id int COMMENT 'it\'s the key', name string COMMENT '`+long[:3*columnCommentLength]+`', big string, flag boolean; key [id dt]; not null [id name]`, "订单")
+			`id int COMMENT 'it\'s the key', name string COMMENT '`+long[:3*columnCommentLength]+`', big decimal(38,2), flag boolean; key [id dt]; not null [id name]`, "订单")
 
 		// Hive must not trust the key: an append repeats it.
 		w.Run(t, w.call(job)).Want(t, 0)
 		w.want(w.query("SELECT id, dt, name, count(*) FROM t GROUP BY id, dt, name"), "1|1|a|2")
 
 		w.move(s.side("Orders"), w.side("bare", params{"createWith": []string{}}))
-		w.want([]string{w.shape("bare")}, "id int, name string, big string, flag tinyint; key []; not null []")
+		w.want([]string{w.shape("bare")}, "id int, name string, big decimal(38,2), flag tinyint; key []; not null []")
 
 		w.query("CREATE TABLE own (id int, v varchar(3) COMMENT 'c', PRIMARY KEY (id) DISABLE NOVALIDATE RELY)")
 		w.move(w.side("own", nil), w.side("copied", nil))

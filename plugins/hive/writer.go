@@ -180,6 +180,7 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 		return slices.ContainsFunc(d.Defaults, func(c defaulted) bool { return strings.HasPrefix(f.Text, fmt.Sprintf("column %q:", c.Name)) })
 	})
 	target, found = target[:len(source)], slices.Concat(found, d.findings, w.constraintFindings(), w.readerFindings())
+	d.numbers.Mark(target)
 	found = d.noteOwnLists(target, source, found)
 	for i, c := range target {
 		target[i].Nullable = c.Nullable && !slices.Contains(d.constraints.NotNull, d.Written[i].Name)

@@ -77,10 +77,14 @@ type definition struct {
 	Ignored []int `json:"ignored,omitempty"`
 
 	// The rest is known only while the run is planned.
-	isHive4     bool
-	fileType    string
-	mayRebuild  bool // a later plan of this run could build the table anew
-	made        made
+	isHive4    bool
+	fileType   string
+	mayRebuild bool // a later plan of this run could build the table anew
+	canRebuild bool // schemachange.Request.CanRebuild
+	made       made
+	// isWefts says that weft creates the table, has done so, or takes it over. Only such a table has numbers.
+	isWefts     bool
+	numbers     schemachange.NumberTypes
 	wanted      []schemachange.Column // for each column of the reader
 	chosenTypes []plugins.ChosenType
 	serde       string
