@@ -184,11 +184,36 @@ func (s *numberSizer) complete() {
 			s.plan.Target[i].Sizing = nil
 		}
 	}
-	keepNaN(s.plan, s.transforms, keeping)
+	s.keepNaN(s.plan, s.transforms, keeping)
+}
+
+// keepAllNaN lets a source without a writer deliver NaN, because the other side of weft diff may have it as a text.
+func (s *Sketch) keepAllNaN(o Options) {
+	var decimals []int
+	for i, c := range s.Plan.Columns {
+		if c.Kind == plugins.KindDecimal {
+			decimals = append(decimals, i)
+		}
+	}
+	o.keepNaN(s.Plan, s.Program, decimals)
+}
+
+// hasNaN reports whether the decimals of the source may be NaN. It does no I/O.
+func (o Options) hasNaN(plan *job.Plan) bool {
+	reader, err := o.Spec.NewReader(o.Registry, o.Run, plan, nil)
+	if err != nil { // the next reader reports it
+		return false
+	}
+	defer reader.Close() // it has not connected
+	_, ok := plugins.As[sqlread.NaNKeeper](reader)
+	return ok
 }
 
 // keepNaN lets the reader deliver NaN and the infinities in some columns of a plan. transforms may be nil.
-func keepNaN(plan *job.Plan, transforms *transform.Program, columns []int) {
+func (o Options) keepNaN(plan *job.Plan, transforms *transform.Program, columns []int) {
+	if columns == nil || !o.hasNaN(plan) {
+		return
+	}
 	plan.Columns, plan.Source = slices.Clone(plan.Columns), slices.Clone(plan.Source)
 	for _, i := range columns {
 		switch {

@@ -30,7 +30,7 @@ func (s *numberSizer) measure(ctx context.Context, source numberSource, columns 
 		s.Log.Info("looking at the numbers of the source, to choose types that hold them")
 	}
 	probe := *s.plan
-	keepNaN(&probe, s.transforms, columns)
+	s.keepNaN(&probe, s.transforms, columns)
 	if own := s.ownColumns(columns); source.isTable && own != nil {
 		measured, err := s.askServer(ctx, &probe, own)
 		if err == nil || ctx.Err() != nil {

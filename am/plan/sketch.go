@@ -39,6 +39,8 @@ func MakeSketch(ctx context.Context, o Options) (*Sketch, error) {
 		if s.TargetError == nil && made.hasTypes {
 			s.TargetError = protectTexts(o.Spec, s.Plan)
 		}
+	} else if s.TransformError == nil {
+		s.keepAllNaN(o)
 	}
 	return s, nil
 }

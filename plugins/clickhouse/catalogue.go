@@ -26,6 +26,8 @@ type column struct {
 	// former is the other type that weft 0.5.0 gave a wanted column, without Nullable. choice is that of the setting types.
 	former string
 	choice schemachange.Choice
+	// isMeasured says that the type of a wanted column follows from its values.
+	isMeasured bool
 	// isRequired says that the source of a wanted Array has no NULL, which its type cannot show.
 	isRequired bool
 }

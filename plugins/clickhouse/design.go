@@ -73,6 +73,7 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (target []plu
 			return nil, nil, err
 		}
 		w.design.Changes.ChosenTypes = w.chosen.Describe()
+		w.sizeNumbers(source, nil, false)
 		wanted = w.wantedColumns(source, w.key())
 		if w.config.readsChanges() {
 			w.design.Key = w.uniqueKey(source, wanted, w.key())
@@ -98,6 +99,7 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (target []plu
 		found = append(found, w.config.convertAsOldTool(source[i], stored, c)...)
 		target = append(target, stored.Column)
 	}
+	w.numbers.Mark(target)
 	if w.config.syncs() {
 		found = append(found, plugins.Finding{Severity: plugins.Note, Key: "writeMode", Text: "a sync that reads all rows replaces those of " + w.subject()})
 	}
@@ -114,7 +116,7 @@ func (w *writer) key() []string {
 // wantedColumns returns the columns that a new table would have.
 func (w *writer) wantedColumns(source []plugins.Column, key []string) (wanted []column) {
 	for i, c := range source {
-		next := column{name: c.Name, typeName: typeFor(c)}
+		next := column{name: c.Name, typeName: typeFor(c)}.withNumberType(w.numbers[i])
 		if len(w.config.Column) > 0 {
 			next.name = w.config.Column[i]
 		}

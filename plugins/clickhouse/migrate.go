@@ -29,7 +29,8 @@ type migrator struct {
 func outline(columns []column, key []string) *schemachange.Table {
 	t := &schemachange.Table{Key: key, IsKeyKnown: true}
 	for _, c := range columns {
-		t.Columns = append(t.Columns, schemachange.Column{Name: c.name, Type: withoutNull(c.typeName), NotNull: c.refusesNull() || c.isRequired, Former: c.former, Choice: c.choice})
+		t.Columns = append(t.Columns, schemachange.Column{Name: c.name, Type: withoutNull(c.typeName), NotNull: c.refusesNull() || c.isRequired,
+			IsMeasured: c.isMeasured, Former: c.former, Choice: c.choice})
 	}
 	return t
 }
@@ -98,6 +99,10 @@ func (m *migrator) makeRequest() {
 		Have: outline(m.table.columns, keyColumns(m.table.sortingKey)), ConvertsValues: true, Widen: m.widen, Obstacle: m.obstacle, Parse: m.valuesOf, IsNullInType: true,
 		IsDeclared: schemachange.HasDeclaredTypes(m.setup.Definition, m.source),
 		CanRebuild: m.config.WriteMode != modeAppend && m.isStaged() && m.listed.id != noID}
+	m.numbers = nil
+	if stored := schemachange.ParseStored(m.listed.made); stored != nil || r.Rebuild { // the table of a user gets none
+		m.sizeNumbers(m.source, &cmp.Or(stored, new(schemachange.Stored)).Table, r.CanRebuild && m.config.SyncSettings().Removes())
+	}
 	m.setWanted(m.key())
 	if m.made = m.findMade(); m.made != nil {
 		r.Made = &m.made.Table
@@ -208,7 +213,8 @@ func (m *migrator) widen(have, want schemachange.Column) (string, bool) {
 		return have.Type, true
 	}
 	isInferred := m.source[indexOf(m.wanted, want.Name)].IsInferred
-	return want.Type, m.mayChange() && !isInferred && holds(want.Type, have.Type) && m.canModify(have.Name)
+	isWider := holds(want.Type, have.Type) || want.IsMeasured && want.Type == "String" && strings.HasPrefix(have.Type, "Decimal")
+	return want.Type, m.mayChange() && !isInferred && isWider && m.canModify(have.Name)
 }
 
 // obstacle prefers a rebuild to all steps that would rewrite the old rows, or show invented values in them.

@@ -25,8 +25,9 @@ type writer struct {
 	config    *WriterConfig
 	setup     plugins.Setup
 	design    design
-	chosen    schemachange.Chosen // set by Map
-	mayRetype map[string]bool     // set by noteOwnTypes
+	chosen    schemachange.Chosen      // set by Map
+	numbers   schemachange.NumberTypes // set by Map
+	mayRetype map[string]bool          // set by noteOwnTypes
 	notebook  plugins.Notebook
 	sync      plugins.SyncRun
 	// files is nil unless small units stay in the run folder; see smallchanges.go.

@@ -62,12 +62,14 @@ func (w *writer) newTable(columns []plugins.Column) (*metadata, error) {
 		Properties: maps.Clone(maintainedProperties)}
 	m.Properties[createdProperty] = "true"
 	w.chooseTypes(columns, nil) // designFor has the findings
+	w.sizeNumbers(columns, nil, false)
 	s, err := w.newSchema(m, columns, w.keyNames())
 	if err != nil {
 		return nil, err
 	}
 	made := &schemachange.Stored{Table: *s.outline(), IsSourceKey: w.hasSourceKey(), Choices: w.chosen.Stored()}
 	made.IsKeyKnown = true
+	w.markMeasured(&made.Table)
 	for _, f := range s.Fields {
 		made.FollowComment(f.Name, "", f.Doc)
 	}
@@ -125,7 +127,11 @@ func (w *writer) fieldNames(columns []plugins.Column) (names []string) {
 
 // newField returns an optional field for one of the job's columns, with the next ids of m.
 func (w *writer) newField(m *metadata, columns []plugins.Column, i int) (field, error) {
-	t, err := w.ownTypeOf(columns[i], w.fieldNames(columns)[i])
+	values := columns[i]
+	if number := w.numbers[i]; number != nil {
+		values = number.Column
+	}
+	t, err := w.ownTypeOf(values, w.fieldNames(columns)[i])
 	if err != nil {
 		return field{}, err
 	}

@@ -114,10 +114,19 @@ func (m *migrator) makeRequest() (err error) {
 		r.Made = &m.made.Table
 	}
 	m.d.found = w.chooseTypes(m.columns, schemachange.ParseStored(m.d.Properties[madeProperty]))
+	switch canRebuild := r.CanRebuild && w.config.SyncSettings().Removes(); {
+	case w.survey.UUID == "": // the made design is that of this plan
+		w.sizeNumbers(m.columns, nil, canRebuild)
+	case m.made != nil || r.Rebuild:
+		w.sizeNumbers(m.columns, r.Made, canRebuild)
+	default: // the table of a user gets none
+		w.numbers = nil
+	}
 	if m.wanted, err = w.newSchema(new(metadata), m.columns, m.wantedKey()); err != nil {
 		return err
 	}
 	r.Want = m.wanted.outline()
+	w.markMeasured(r.Want)
 	for i := range r.Want.Columns {
 		want := &r.Want.Columns[i]
 		want.Choice, want.Source = w.chosen.Of[i], &m.columns[i]
@@ -129,7 +138,7 @@ func (m *migrator) makeRequest() (err error) {
 		have := m.d.fields[at]
 		want.NotNull = want.NotNull || have.Required && !m.columns[i].Nullable
 		if m.d.isLaidOutBy(have) && (isPromotion(want.Type, have.Type.name) || want.Former == have.Type.name) { // no rebuild can change it
-			want.Type, want.Former = have.Type.name, ""
+			want.Type, want.Former, want.IsMeasured = have.Type.name, "", want.IsMeasured && want.Former != have.Type.name
 		}
 		made := r.Made.Column(want.Name)
 		isWeftsOwn := made != nil && (made.Type == have.Type.name || made.Left == have.Type.name)

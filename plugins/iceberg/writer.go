@@ -23,8 +23,9 @@ type writer struct {
 	config   *WriterConfig
 	setup    plugins.Setup
 	survey   survey
-	design   *design             // nil until Map or load
-	chosen   schemachange.Chosen // set with design
+	design   *design                  // nil until Map or load
+	chosen   schemachange.Chosen      // set with design
+	numbers  schemachange.NumberTypes // set with design
 	notebook plugins.Notebook
 	// planAgain repeats Plan for the present design. It is nil if another writer has planned the commit.
 	planAgain func(context.Context) (*commitPlan, error)
@@ -114,7 +115,9 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (_ []plugins.
 		found = append(found, w.warnOfEqualityDeletes()...)
 		err = w.checkSync()
 	}
-	return w.withOldRules(d.targetFor(source)), found, err
+	target := w.withOldRules(d.targetFor(source))
+	w.numbers.Mark(target)
+	return target, found, err
 }
 
 func (w *writer) checkPartitions() error {

@@ -17,12 +17,3 @@ func (s *Spec) WithDigits(columns []plugins.Column) []plugins.Column {
 	}
 	return columns
 }
-
-// keepingNaN returns columns whose reader delivers NaN and the infinities in all decimals.
-func keepingNaN(columns []plugins.Column) []plugins.Column {
-	columns = slices.Clone(columns)
-	for i, c := range columns {
-		columns[i].KeepsNaN = c.Kind == plugins.KindDecimal
-	}
-	return columns
-}

@@ -30,9 +30,6 @@ func (s *Spec) newTransformed(newReader func(plugins.Setup) (plugins.Reader, err
 // SetColumns gives a new plan the columns of the source, and those that the transforms make of them. It returns the
 // compiled transforms; nil if the job has none.
 func (s *Spec) SetColumns(plan *Plan, source []plugins.Column) (*transform.Program, error) {
-	if !s.HasWriter() { // the other side of weft diff may have NaN as a text
-		source = keepingNaN(source)
-	}
 	if plan.Columns = source; len(s.Transforms) == 0 {
 		return nil, nil
 	}
