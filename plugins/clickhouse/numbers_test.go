@@ -11,7 +11,7 @@ import (
 
 func TestNumbersStayNumbers(t *testing.T) {
 	d := newDatabase(t, current)
-	syncrig.ProveNumbers(t, &program, &servers, syncrig.NumberTarget{URL: d.url, Digits: 76, WidensInPlace: true,
+	syncrig.ProveNumbers(t, &program, &servers, syncrig.NumberTarget{URL: d.url, Digits: 76, WidensInPlace: true, Rewrites: true,
 		Table: func(table string) string {
 			if strings.Contains(d.run("SHOW CREATE TABLE "+table), "ReplacingMergeTree") {
 				return table + " FINAL"

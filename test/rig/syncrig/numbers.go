@@ -25,6 +25,8 @@ type NumberTarget struct {
 	// Digits is the most that its numbers have. WidensInPlace says that a run which adds rows can widen its first type.
 	Digits        int
 	WidensInPlace bool
+	// Rewrites says that a sync without a log writes all rows anew.
+	Rewrites bool
 }
 
 // numberCase fills the table (id, amount) of a source with 9.5 and 100, and with one more value before a second run.
@@ -126,8 +128,11 @@ func ProveNumbers(t *testing.T, program *rig.Program, servers *cluster.Shared, t
 		if c.command[0] == "sync" {
 			source(fmt.Sprintf("UPDATE %s SET amount = amount + 1 WHERE id = %s", c.table, keys[0]))
 			source(fmt.Sprintf("DELETE FROM %s WHERE id = %s", c.table, keys[1]))
-			said := run()
-			if said += run(`"inserted":0`, `"deleted":0`); strings.Contains(said, "schema_changes") || strings.Contains(said, measures) {
+			said, nothing := run(), []string{`"inserted":0`, `"updated":0`, `"deleted":0`}
+			if target.Rewrites && !slices.Contains(c.command, "--by=log") {
+				nothing = nil
+			}
+			if said += run(nothing...); strings.Contains(said, "schema_changes") || strings.Contains(said, measures) {
 				t.Errorf("%s: a later sync looks at the types again: %s", c.table, said)
 			}
 		}
