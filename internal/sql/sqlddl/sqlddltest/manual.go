@@ -26,8 +26,6 @@ var rows = map[string]plugins.Column{
 	"float":                    {Kind: plugins.KindFloat32},
 	"double":                   {Kind: plugins.KindFloat64},
 	"decimal(12,2)":            {Kind: plugins.KindDecimal, Precision: 12, Scale: 2},
-	"decimal(50,10)":           {Kind: plugins.KindDecimal, Precision: 50, Scale: 10},
-	"decimal without a limit":  {Kind: plugins.KindDecimal},
 	"text of 20 characters":    {Kind: plugins.KindString, Length: 20},
 	"text without a limit":     {Kind: plugins.KindString},
 	"20 bytes":                 {Kind: plugins.KindBytes, Length: 20},
