@@ -70,7 +70,12 @@ type ReaderConfig struct {
 	Column []Column `json:"column" type:"list of strings or objects" doc:"The fields to read. Without it, a row has _id and the whole document."`
 	// JSONFormat is empty unless the job has chosen.
 	JSONFormat string `json:"jsonFormat" values:"relaxed,canonical" default:"relaxed" doc:"The form of Extended JSON. canonical keeps the type of each number. relaxed has plain numbers."`
+
+	isInSync bool
 }
+
+// UseInSync implements job.SyncedSource. A mirror is no backup, so it needs no warning of how its numbers would come back.
+func (c *ReaderConfig) UseInSync() { c.isInSync = true }
 
 const canonical = "canonical"
 

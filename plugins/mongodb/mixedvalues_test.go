@@ -59,7 +59,7 @@ func TestMixedDocumentsLeaveAMirrorThatCanBeQueried(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			database, err := pg.NewDatabase(t.Context())
 			must(t, err)
-			s := open(t, "mirrored", name, `{"_id":"a","zip":"01067","n":1,"at":{"$date":"2026-01-01T00:00:00Z"}}`)
+			s := open(t, "mirrored", name, `{"_id":"a","zip":"01067","n":{"$numberLong":"1"},"at":{"$date":"2026-01-01T00:00:00Z"}}`)
 			r, state, password := rig.New(t, nil, nil, &program), t.TempDir(), rig.File(t, "password", cluster.DatabasePassword)
 			move := func(table string, flags ...string) rig.Ran {
 				target := fmt.Sprintf("postgresql://%s@%s/%s/%s", cluster.DatabaseUser, pg.Addr(), database, table)

@@ -139,7 +139,8 @@ func (r *reader) open(ctx context.Context, part idRange, last bson.Raw, conditio
 		r.decoder.old, err = newOldDecoder(r.config, r.setup)
 		return err
 	}
-	r.looksForLongs = r.config.JSONFormat == "" && r.setup.Log != nil && slices.ContainsFunc(r.setup.Columns, func(c plugins.Column) bool { return c.Kind == plugins.KindJSON })
+	r.looksForLongs = r.config.JSONFormat == "" && !r.config.isInSync && r.setup.Log != nil &&
+		slices.ContainsFunc(r.setup.Columns, func(c plugins.Column) bool { return c.Kind == plugins.KindJSON })
 	projection := projectionOf(r.setup.Columns)
 	for i, q := range r.queries {
 		if projection != nil {

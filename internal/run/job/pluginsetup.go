@@ -57,6 +57,9 @@ func (s *Spec) newSourceReader(registry *plugins.Registry, run string, plan *Pla
 	if err != nil {
 		return nil, err
 	}
+	if c, ok := config.(SyncedSource); ok && s.OnlySyncs() {
+		c.UseInSync()
+	}
 	if setup.Peer, err = s.peer(s.Writer, p.NewWriterConfig); err != nil {
 		return nil, err
 	}
