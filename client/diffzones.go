@@ -6,15 +6,9 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/check/rowdiff"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
-
-// zonedReader reads a system whose columns of instants have zones, as ClickHouse does. Its writer stores a time without a
-// zone in that of the column, whatever the zone of the job is. If the plan gives such a column plugins.KindDatetime, the
-// reader delivers the clock of that zone.
-type zonedReader interface {
-	ColumnZones(context.Context) (map[string]*time.Location, error)
-}
 
 // useColumnZones lets a target deliver its times as they were written. It returns the zones for the texts of the source.
 func (s diffSide) useColumnZones(ctx context.Context, source []plugins.Column, pairs []rowdiff.Pair) (zones map[string]*time.Location, err error) {
@@ -26,7 +20,7 @@ func (s diffSide) useColumnZones(ctx context.Context, source []plugins.Column, p
 		return nil, err
 	}
 	defer job.Close("reader", reader, &err)
-	zoned, ok := plugins.As[zonedReader](reader)
+	zoned, ok := plugins.As[rowsync.ZonedReader](reader)
 	if !ok {
 		return nil, nil
 	}

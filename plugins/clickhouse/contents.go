@@ -28,7 +28,9 @@ func (r *reader) Narrow(_ context.Context, s rowsync.Search) error {
 	return nil
 }
 
-// ColumnZones returns the zone of each column of times or of their arrays, by its name. weft diff asks for it.
+var _ rowsync.ZonedReader = (*reader)(nil)
+
+// ColumnZones implements rowsync.ZonedReader.
 func (r *reader) ColumnZones(ctx context.Context) (map[string]*time.Location, error) {
 	columns, err := r.describe(ctx, r.from())
 	zones := map[string]*time.Location{}
