@@ -46,7 +46,7 @@ func checkRequest(o Options, flag string, more func(plugins.Reader, plugins.Writ
 		return noEffect(flag, "the job is one of FlinkX or DataX")
 	case !tablesync.Replaces(writer):
 		return noEffect(flag, "the run neither syncs nor replaces the rows of its target")
-	case !hasAllRows(o.Spec, reader):
+	case !hasAllRows(o.Spec, reader) && !(flag == "rebuild" && canConvert(reader, writer)):
 		return noEffect(flag, "an increment, a history, a trial or a topic may lack rows of the target")
 	}
 	return more(reader, writer)

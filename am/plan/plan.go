@@ -53,6 +53,9 @@ type Options struct {
 	Root *checkpoint.Root
 	// Log takes lifecycle events; nil for none.
 	Log *slog.Logger
+
+	// converts says that an earlier plan has met schemachange.ErrNeedsRows.
+	converts bool
 }
 
 // Result is a plan with its findings, size and guarantee.
@@ -93,9 +96,7 @@ func wantedSplits(s job.Setting) int {
 	return s.Channel * splitsPerSlot
 }
 
-// Make creates the plan. Its error has a class and a reason, and lists all findings
-// with severity Fail.
-func Make(ctx context.Context, o Options) (*Result, error) {
+func makePlan(ctx context.Context, o Options) (*Result, error) {
 	plan := o.Start.NewPlan(o.Run)
 	plan.HashesDigits = true
 	made := &Result{Plan: plan}
@@ -112,6 +113,9 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	o.noteColumns(made, columns, err)
 	if err == nil {
 		err = planHistory(o, made)
+	}
+	if err == nil {
+		err = allowConversion(ctx, o, plan, columns)
 	}
 	if errors.Is(err, plugins.ErrNoRows) {
 		columns, err = columnsWithoutRows(ctx, o, plan, err)
@@ -224,6 +228,9 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	made.Findings = append(made.Findings, mapped...)
 	newWriter := func() (plugins.Writer, error) { return o.Spec.NewWriter(o.Registry, o.Run, plan, o.Log) }
 	if err := syncing.PlanKept(ctx, newWriter, wantedSplits(o.Spec.Setting)); err != nil {
+		return nil, err
+	}
+	if err := planConverted(ctx, o, plan); err != nil {
 		return nil, err
 	}
 	if made.UsesChecksums, err = syncing.PlanChecksums(ctx, newWriter); err != nil {

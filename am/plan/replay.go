@@ -116,6 +116,9 @@ func (r *replay) carryOut(ctx context.Context) (_ decide.Reason, err error) {
 		r.explainReplay()
 	}
 	r.plan.Logged.Topic = r.topicPlan(r.Window.End, r.isFinished && !r.isReplayed)
+	if isConversion(r.plan) {
+		return decide.Because(decide.SchemaChanged, "the target is built anew from its rows and the changes"), nil
+	}
 	return decide.Reason{}, nil
 }
 

@@ -82,5 +82,5 @@ func (p *Planner) UpdatesInPlace() bool {
 
 // AppliesTopic reports whether the sync changes only the rows for which a topic still has records.
 func (p *Planner) AppliesTopic() bool {
-	return p.plan.Next != nil && p.plan.Next.Replays && p.o.Plan.IsByLog
+	return p.plan.Next != nil && p.plan.Next.Replays && (p.o.Plan.IsByLog || p.o.Plan.Logged != nil)
 }

@@ -233,7 +233,7 @@ func (p *Planner) StoredPosition(ctx context.Context) (Position, error) {
 	why := ""
 	switch {
 	case stored.IsMissing() || err != nil:
-	case plugins.TargetInfoOf(p.writer).SchemaChanges.IsRebuilt:
+	case plugins.TargetInfoOf(p.writer).SchemaChanges.IsRebuilt && !p.o.Plan.Converts:
 		why = "the target is rebuilt"
 	case unusable != "":
 		why = unusable
@@ -262,7 +262,7 @@ func (p *Planner) TakesReplay(ctx context.Context) (hasRows bool, whyNot string,
 		return false, "", err
 	case p.base != nil:
 		return true, cmp.Or(stored.WhyInvalid, unusable), nil
-	case !table.HasKey:
+	case !table.HasKey && !p.o.Plan.Converts: // a rebuild compares no rows
 		unusable = noKey
 	case table.Key == nil:
 		unusable = "different rows may get the same key in the target"

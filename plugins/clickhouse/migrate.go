@@ -88,7 +88,7 @@ func (w *writer) migrate(ctx context.Context, t *table, source []plugins.Column)
 	found, err := m.planOwnColumns(ctx)
 	if len(w.config.Partition) > 0 && compact(unwrapped(t.partitionKey, "")) != compact(strings.Join(w.config.Partition, ",")) {
 		text := fmt.Sprintf("%s exists, so it keeps its PARTITION BY (%s)", w.subject(), t.partitionKey)
-		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "partition", Text: text, Hint: "remove the setting, or drop the table"})
+		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "partition", Text: text, Hint: "remove the setting, or " + schemachange.DropHint(w.setup.Migration)})
 	}
 	return written, slices.Concat(unmatched, m.plan.Findings, found), err
 }

@@ -238,7 +238,7 @@ func (m *migrator) add(name string) error {
 func (m *migrator) retype(at int, step schemachange.Step) error {
 	d, old := m.d, m.d.fields[at]
 	if d.isLaidOutBy(old) {
-		return fatal(plugins.ReasonSchema, "drop the table, and the next run creates it anew; or cast the column to its old type with --column, which may round its values",
+		return fatal(plugins.ReasonSchema, schemachange.DropHint(m.w.setup.Migration)+"; or cast the column to its old type with --column, which may round its values",
 			"%s, and %s is partitioned or sorted by it", step.Text, m.w.subject())
 	}
 	f, err := m.w.newField(d.metadata, m.columns, indexOfName(m.wanted.Fields, old.Name))

@@ -103,7 +103,7 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (_ []plugins.
 		if at >= 0 && !slices.Contains(d.written, at) {
 			name := d.fields[at].Name
 			found = append(found, plugins.Finding{Severity: plugins.Warn, Text: fmt.Sprintf("%s is partitioned by %q, which the source lacks, so new rows share one partition", w.subject(), name),
-				Hint: fmt.Sprintf("if the column was renamed, add --column '%s=NEW_NAME'; or drop the table, and the next run creates it anew", name)})
+				Hint: fmt.Sprintf("if the column was renamed, add --column '%s=NEW_NAME'; or %s", name, schemachange.DropHint(w.setup.Migration))})
 		}
 	}
 	found = slices.Concat(found, d.found, d.plan.Findings, w.readerFindings(source))
@@ -128,7 +128,7 @@ func (w *writer) checkPartitions() error {
 	}
 	isSame := func(a, b partitionField) bool { return a.Source == b.Source && a.Transform == b.Transform }
 	if len(wanted.Fields) > 0 && !slices.EqualFunc(wanted.Fields, d.spec(d.SpecID).Fields, isSame) {
-		return fatal(plugins.ReasonConfig, "leave out partition; or drop the table, and the next run creates it anew", "%s has other partitions than the job", w.subject())
+		return fatal(plugins.ReasonConfig, "leave out partition; or "+schemachange.DropHint(w.setup.Migration), "%s has other partitions than the job", w.subject())
 	}
 	_, err = w.newDataFiles(d.written)
 	return err

@@ -179,7 +179,7 @@ var keyedStores = map[string]func(*testing.T) target{
 		_, err = server.CreateTable(t.Context(), "t")
 		must(t, err)
 		url := "hbase://" + server.Quorum + "/default/t"
-		return target{[]string{url, "--writer=family=a"}, []string{url, `--reader=column=["rowkey","a:n","a:body"]`}, true}
+		return target{[]string{url, "--writer=family=a"}, []string{url, `--reader=column=[{"name":"rowkey"},{"name":"a:n"},{"name":"a:body"}]`}, true}
 	},
 }
 

@@ -85,7 +85,7 @@ func (o object) refuseViewLog(ctx context.Context) error {
 }
 
 func protectedError(t sqlconn.Table, protection string) error {
-	return sqlconn.Fatal("", plugins.ReasonSchema, "remove that for one run, or drop the table",
+	return sqlconn.Fatal("", plugins.ReasonSchema, "remove that for one run, or copy the rows into a new table",
 		"weft cannot build table %s anew: it has %s", t, protection)
 }
 

@@ -144,7 +144,7 @@ func rebuild(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error
 		return err
 	}
 	if refusal != "" {
-		return sqlconn.Fatal("", plugins.ReasonSchema, "change the table by hand, or drop it", "weft cannot build a table anew that %s", refusal)
+		return sqlconn.Fatal("", plugins.ReasonSchema, "change the table by hand, or copy its rows into a new one", "weft cannot build a table anew that %s", refusal)
 	}
 	return r.Patiently(ctx, func() error {
 		return sqlwrite.WithTransaction(ctx, s, func() error { return rebuildInTransaction(ctx, s, r) })

@@ -42,7 +42,7 @@ func refuseProtected(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (str
 	case part == "":
 		return "", err
 	}
-	return "", sqlconn.Fatal("", plugins.ReasonSchema, "remove that for one run, or drop the table",
+	return "", sqlconn.Fatal("", plugins.ReasonSchema, "remove that for one run, or copy the rows into a new table",
 		"weft cannot build table %s anew: it has %s", t, part)
 }
 

@@ -56,7 +56,7 @@ func (r *Run) rowsOf(id int) int64 {
 // mayDivide reports whether the job and its target allow to divide splits. With one slot the order of rows is kept.
 func (r *Run) mayDivide() bool {
 	keepsOrder := r.plan.KeepsOrder || plugins.TargetInfoOf(r.committer).KeepsOrder
-	hasOneReader := r.plan.Kept == nil // the source could not divide the earlier rows of the target
+	hasOneReader := r.plan.Kept == nil && r.plan.Converted == nil // the source could not divide the earlier rows of the target
 	return r.Spec.Setting.Channel > 1 && hasOneReader && !r.Spec.Setting.KeepSplits && !keepsOrder
 }
 

@@ -55,6 +55,8 @@ type ChangeReader struct {
 	// deletedKeys counts the wanted keys that are known to be gone at the end of the log range.
 	deletedKeys int
 	snapshot    *RecordedSnapshot // nil unless the run needs it
+	// isRefused has the places of the images of a Replayer that were dirty.
+	isRefused map[uint64]bool
 
 	// Set by Load and its like.
 	loaded        *imageList
@@ -118,7 +120,7 @@ func (m *ChangeReader) Splits(context.Context, int) ([]plugins.Split, error) {
 
 // Open implements plugins.Reader.
 func (m *ChangeReader) Open(ctx context.Context, _ plugins.Split, _ plugins.Position) (err error) {
-	m.wanted, m.deletedKeys, m.isLookingUp = map[string]bool{}, 0, false
+	m.wanted, m.deletedKeys, m.isLookingUp, m.isRefused = map[string]bool{}, 0, false, map[uint64]bool{}
 	if m.loaded != nil {
 		m.images = m.loaded
 		if err := m.openDecoders(ctx); err != nil {
@@ -231,7 +233,10 @@ func (m *ChangeReader) Read(ctx context.Context, b *plugins.Batch) error {
 			break
 		}
 		if err == nil && i.isAfter() {
-			err = m.decode(b, i)
+			refused := len(b.Refused)
+			if err = m.decode(b, i); m.isReplayer && len(b.Refused) > refused {
+				m.isRefused[i.place] = true
+			}
 		} else if err == nil && m.isReplayer {
 			err = m.refuseUnreadableKey(b, i)
 		}
@@ -326,7 +331,7 @@ func (m *ChangeReader) lookUp(ctx context.Context, b *plugins.Batch) error {
 	return nil
 }
 
-// ChangedKeys passes the key of each changed row to visit, once.
+// ChangedKeys passes the key of each changed row to visit, once. It leaves out the dirty rows that Read has met in a Replayer.
 func (m *ChangeReader) ChangedKeys(ctx context.Context, visit func(keys *plugins.Batch) error) error {
 	if m.plan.Changes == 0 || m.plan.IsAppend() {
 		return nil
@@ -339,7 +344,7 @@ func (m *ChangeReader) ChangedKeys(ctx context.Context, visit func(keys *plugins
 		if err == io.EOF {
 			return visit(keys)
 		}
-		if err == nil {
+		if err == nil && !m.isRefused[i.place] {
 			err = m.keys.Append(keys, i.layout, i.data)
 		}
 		if err == nil && keys.Full() {

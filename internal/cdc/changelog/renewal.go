@@ -50,12 +50,20 @@ type Renewal struct {
 // RenewalOptions describe a Renewal.
 type RenewalOptions struct {
 	Plan KeptPlan
-	// Target has the written columns.
-	Target []plugins.Column
-	Zone   *time.Location
+	// Columns are those of the changes, and Target those of the earlier rows.
+	Columns, Target []plugins.Column
+	Zone            *time.Location
 	// NewChanges makes a reader that has a ChangeReader. NewKept is plugins.Renewer.ReadVersion.
 	NewChanges func() (plugins.Reader, error)
 	NewKept    func(context.Context) (plugins.Reader, error)
+	// KeepsDirtyRows lets a row keep its old version if the reader refuses its last change.
+	KeepsDirtyRows bool
+}
+
+// KeptConverter is a result of NewKept whose rows have other types than RenewalOptions.Target. Read converts only their key.
+type KeptConverter interface {
+	// ConvertKept converts the other columns. It does not get the rows that changes replace.
+	ConvertKept(b *plugins.Batch) error
 }
 
 // NewRenewal does no I/O.
@@ -91,16 +99,44 @@ func (r *Renewal) Open(ctx context.Context, split plugins.Split, from plugins.Po
 			return err
 		}
 	}
-	return blameKept(r.kept.Open(ctx, split, from))
+	return r.blameKept(r.kept.Open(ctx, split, from))
 }
 
-// blameKept leaves the failures as they are that would also keep a run from writing.
-func blameKept(err error) error {
+// blameKept leaves the failures as they are that would also keep a run from writing. A conversion has no other
+// source for its rows.
+func (r *Renewal) blameKept(err error) error {
+	_, isConversion := r.kept.(KeptConverter)
 	isOfSite := slices.Contains([]plugins.Reason{plugins.ReasonAuth, plugins.ReasonUnreachable}, plugins.ReasonOf(err))
-	if err == nil || err == io.EOF || isOfSite || errors.Is(err, context.Canceled) {
+	if err == nil || err == io.EOF || isOfSite || isConversion || errors.Is(err, context.Canceled) {
 		return err
 	}
 	return &plugins.Error{Class: plugins.ClassOf(err), Reason: plugins.ReasonOf(err), Op: "read the rows of the last sync", Hint: KeptRowsHint, Err: err}
+}
+
+// pauser returns nil unless the reader of the open split can pause. A writer may wait for its lock, as in SQLite.
+func (r *Renewal) pauser() plugins.Pauser {
+	open := r.changes
+	if r.isKept {
+		open = r.kept
+	}
+	pauser, _ := plugins.As[plugins.Pauser](open)
+	return pauser
+}
+
+// Patience implements plugins.Pauser.
+func (r *Renewal) Patience() time.Duration {
+	if pauser := r.pauser(); pauser != nil {
+		return pauser.Patience()
+	}
+	return 0
+}
+
+// Pause implements plugins.Pauser.
+func (r *Renewal) Pause(ctx context.Context) error {
+	if pauser := r.pauser(); pauser != nil {
+		return pauser.Pause(ctx)
+	}
+	return nil
 }
 
 // loadChangedKeys converts the keys as the writer has converted those of the earlier rows.
@@ -113,6 +149,11 @@ func (r *Renewal) loadChangedKeys(ctx context.Context) (err error) {
 	changes, _ := plugins.As[*ChangeReader](reader) // NewChanges promises one
 	if changes.plan.Changes == 0 || changes.plan.IsAppend() {
 		return nil
+	}
+	if r.o.KeepsDirtyRows {
+		if err := readChanges(ctx, reader, r.o.Columns); err != nil {
+			return err
+		}
 	}
 	var written []plugins.Column
 	var key rowkey.Key
@@ -151,11 +192,33 @@ func (r *Renewal) Read(ctx context.Context, b *plugins.Batch) error {
 		return r.changes.Read(ctx, b)
 	}
 	if err := r.kept.Read(ctx, b); err != nil {
-		return blameKept(err)
+		return r.blameKept(err)
 	}
 	if len(b.Refused) > 0 {
-		return blameKept(&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMismatch, Err: fmt.Errorf("a row is dirty (%s)", b.Refused[0].Code)})
+		return r.blameKept(&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMismatch, Err: fmt.Errorf("a row is dirty (%s)", b.Refused[0].Code)})
 	}
+	if err := r.removeChanged(b); err != nil {
+		return err
+	}
+	if converter, ok := r.kept.(KeptConverter); ok {
+		return converter.ConvertKept(b)
+	}
+	return nil
+}
+
+// readChanges lets the ChangeReader in a reader find out which changes it refuses.
+func readChanges(ctx context.Context, reader plugins.Reader, columns []plugins.Column) error {
+	err := reader.Open(ctx, plugins.Split{Data: []byte("{}")}, "")
+	for b := plugins.NewBatch(columns); err == nil; b.Reset(columns) {
+		err = reader.Read(ctx, b)
+	}
+	if err == io.EOF {
+		return nil
+	}
+	return err
+}
+
+func (r *Renewal) removeChanged(b *plugins.Batch) error {
 	if r.changed == nil {
 		return nil
 	}

@@ -225,7 +225,10 @@ func (m *ChangeReader) rejectionOf(i image) (func() *plugins.RowError, error) {
 	}
 	alone := plugins.NewBatch(m.columns)
 	err := m.rows.Append(alone, i.layout, i.data)
-	return func() *plugins.RowError { return &alone.Refused[0] }, err
+	return func() *plugins.RowError {
+		m.isRefused[i.place] = true
+		return &alone.Refused[0]
+	}, err
 }
 
 // retryPostponed follows the last image. It lets the postponed ones come again.

@@ -11,7 +11,7 @@ import (
 // migration says how far the run may change its table.
 func (s *Spec) migration(plan *Plan) plugins.Migration {
 	table := cmp.Or(s.TableName(), cmp.Or(plan.Definition, new(plugins.Definition)).Name, MatchAll)
-	return plugins.Migration{HasAllRows: plan.HasAllRows, Rebuild: s.Rebuilds(), Prune: plan.Prunes, Table: table}
+	return plugins.Migration{HasAllRows: plan.HasAllRows || plan.Converts, CanConvert: plan.CanConvert, Rebuild: s.Rebuilds(), Prune: plan.Prunes, Table: table}
 }
 
 // Rebuilds reports whether the job of one table is asked to build it anew.

@@ -40,6 +40,10 @@ type Plan struct {
 	Survey string `json:"survey,omitempty"`
 	// HasAllRows says that the source can deliver all rows of the target again.
 	HasAllRows bool `json:"has_all_rows,omitempty"`
+	// CanConvert says that the source is a topic of changes, and that the rows of the target can be read beside it.
+	// Converts says that the run may build the table anew from both.
+	CanConvert bool `json:"can_convert,omitempty"`
+	Converts   bool `json:"converts,omitempty"`
 	// Prunes says that the run drops the columns that the source has lost.
 	Prunes bool `json:"prunes,omitempty"`
 	// SchemaChanges are those that the writer has planned; nil if there are none, and nothing to say about a column.
@@ -56,6 +60,8 @@ type Plan struct {
 	UnreadRows int64 `json:"unread_rows,omitempty"`
 	// Kept is set beside Logged if the run also writes the unchanged rows of the target again.
 	Kept *changelog.KeptPlan `json:"kept,omitempty"`
+	// Converted is set beside Logged if the run builds the table anew. Those rows have the types of Columns.
+	Converted *changelog.KeptPlan `json:"converted,omitempty"`
 	// History is set if the changes of a log become rows.
 	History *changelog.HistoryPlan `json:"history,omitempty"`
 	// Splits in the order of their ids.

@@ -23,6 +23,9 @@ import (
 // NewReader creates a reader for a run, without I/O. During planning, plan may be nil or
 // incomplete.
 func (s *Spec) NewReader(registry *plugins.Registry, run string, plan *Plan, log *slog.Logger) (plugins.Reader, error) {
+	if plan != nil && plan.Converted != nil && plan.Logged != nil {
+		return s.newConversion(registry, run, plan, log)
+	}
 	if plan == nil || plan.Kept == nil {
 		return s.newSourceReader(registry, run, plan, log)
 	}
@@ -40,7 +43,8 @@ func (s *Spec) NewReader(registry *plugins.Registry, run string, plan *Plan, log
 		renewer, _ := plugins.As[plugins.Renewer](writer) // only such a plan has Kept
 		return renewer.ReadVersion(ctx, plan.Kept.Version, plan.Target)
 	}
-	return changelog.NewRenewal(changelog.RenewalOptions{Plan: *plan.Kept, Target: plan.Target, Zone: setup.Zone, NewChanges: newChanges, NewKept: newKept})
+	return changelog.NewRenewal(changelog.RenewalOptions{Plan: *plan.Kept, Columns: plan.Columns, Target: plan.Target, Zone: setup.Zone, NewChanges: newChanges, NewKept: newKept,
+		KeepsDirtyRows: s.keepsDirtyRows(plan)})
 }
 
 func (s *Spec) newSourceReader(registry *plugins.Registry, run string, plan *Plan, log *slog.Logger) (plugins.Reader, error) {

@@ -1,6 +1,7 @@
 package job
 
 import (
+	"context"
 	"log/slog"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
@@ -29,6 +30,29 @@ func (s *Spec) newChangeReader(registry *plugins.Registry, run string, plan *Pla
 	table, err := s.TargetRows(registry, run, plan)
 	changes.(*changelog.ChangeReader).UseTarget(targetrows.Finder{Table: table, Plan: *plan.Logged.Topic})
 	return changes, err
+}
+
+// newConversion makes the reader of a plan with Converted.
+func (s *Spec) newConversion(registry *plugins.Registry, run string, plan *Plan, log *slog.Logger) (plugins.Reader, error) {
+	table, err := s.TargetRows(registry, run, plan)
+	if err != nil {
+		return nil, err
+	}
+	return changelog.NewRenewal(changelog.RenewalOptions{Plan: *plan.Converted, Columns: plan.Columns, Target: plan.Columns, Zone: table.Setup.Zone,
+		KeepsDirtyRows: s.keepsDirtyRows(plan),
+		NewChanges:     func() (plugins.Reader, error) { return s.newSourceReader(registry, run, plan, log) },
+		NewKept: func(ctx context.Context) (plugins.Reader, error) {
+			rows, err := table.OpenConverted(ctx, plan.Converted.Key)
+			if err != nil {
+				return nil, err
+			}
+			return rows, nil
+		}})
+}
+
+// keepsDirtyRows reports whether the run may tolerate dirty rows that nobody can correct in the source.
+func (s *Spec) keepsDirtyRows(plan *Plan) bool {
+	return plan.Logged != nil && plan.Logged.Topic != nil && s.Setting.ErrorLimit.Record != 0
 }
 
 // SharesSpecialValues reports whether the target of one plugin can store the special values in the source of another.

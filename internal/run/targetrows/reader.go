@@ -135,6 +135,9 @@ func (r *Reader) describe(ctx context.Context) (columns []plugins.Column, err er
 	return columns, nil
 }
 
+// Unwrap returns the reader of the target's plugin; see plugins.As.
+func (r *Reader) Unwrap() plugins.Reader { return r.inner }
+
 // Stored describes column n as the target has it. It returns false if the target lacks it.
 func (r *Reader) Stored(n int) (plugins.Column, bool) {
 	if r.places[n] < 0 {

@@ -32,7 +32,7 @@ func (p *planner) compareType(have Column, want *Column) (next Column, hasDecide
 		wider, ok := p.Widen(have, wanted)
 		switch {
 		case !ok && p.ConvertsValues && !p.mayRebuild && p.Policy != Fail:
-			want.Type = have.Type // a later run may be able to follow
+			want.Type, p.lacksType = have.Type, true // a later run may be able to follow
 		case ok && p.mayRebuild && !p.isAlike(wider, made, wanted, p.Rebuild || isAsked), !ok && p.Made != nil && p.IsDeclared:
 			p.add(Retype, have, wanted, "column %q needs %s, but is %s", have.Name, want.Type, have.Type)
 			return wanted, true
@@ -95,7 +95,7 @@ func (r Request) BetterType(column, typ, better string) plugins.BetterType {
 
 // retypeHint says how the columns of this table get the types of a new one.
 func (r Request) retypeHint() string {
-	if r.CanRebuild && r.HasAllRows {
+	if r.CanRebuild && (r.HasAllRows || r.CanConvert) {
 		return RebuildHint(r.Migration)
 	}
 	return "change the column in the target, or write to a new table"
@@ -132,6 +132,7 @@ func (p *planner) noteUsersType(have, want Column) {
 }
 
 func (p *planner) noteUnmetChoice(have, want Column) {
+	p.lacksType = true
 	p.plan.Findings = append(p.plan.Findings, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonSchema, Key: "types", Hint: p.retypeHint(),
 		Text: fmt.Sprintf("column %q of %s stays %s, although the job asks for %s", have.Name, p.Name, have.Type, want.Type)})
 }

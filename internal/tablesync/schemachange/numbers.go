@@ -76,7 +76,7 @@ func (l NumberLimits) TypeFor(r NumberRequest) *NumberType {
 	case plugins.KindString:
 		t.IsText = true
 	case plugins.KindDecimal:
-		t = l.following(t, made, r.CanRebuild && r.HasAllRows)
+		t = l.following(t, made, r.CanRebuild && CanRefill(r.Migration))
 	default:
 		t.IsNew = true
 		t = l.holding(t, *source.Digits)

@@ -107,6 +107,8 @@ type planner struct {
 	plan Plan
 	// mayRebuild says that the table is weft's, and that its source can fill a new one.
 	mayRebuild bool
+	// lacksType says that a column keeps a type other than the one it needs, or the one that the job asks for.
+	lacksType bool
 }
 
 // Make compares the designs. Its error says why the table cannot follow, and what to do.
@@ -131,6 +133,9 @@ func Make(r Request) (Plan, error) {
 	p.compare()
 	if p.Policy == Ignore {
 		return p.ignored(), nil
+	}
+	if p.lacksType && p.mayConvert() {
+		return Plan{}, ErrNeedsRows
 	}
 	if err := p.chooseWay(); err != nil {
 		return Plan{}, err
@@ -249,8 +254,13 @@ func (p *planner) chooseWay() (err error) {
 		p.plan.WhyRebuilt = why
 		return nil
 	}
-	hint := `change the table by hand, or write to a new one. If you drop it, a copy creates it anew; with "schemaChange": "ignore" the values that do not fit make dirty rows`
-	if p.CanRebuild && p.HasAllRows {
+	hint := "change the table by hand, or " + DropHint(p.Migration) + `; with "schemaChange": "ignore" the values that do not fit make dirty rows`
+	switch {
+	case p.mayConvert():
+		return ErrNeedsRows
+	case p.CanRebuild && p.CanConvert:
+		hint = "to build the table anew from its own rows, " + RebuildHint(p.Migration)
+	case p.CanRebuild && p.HasAllRows:
 		hint = "to build the table anew from its source, " + RebuildHint(p.Migration)
 	}
 	return refusal(hint, "the source no longer fits %s: %s", p.Name, strings.Join(notInPlace, "; "))
