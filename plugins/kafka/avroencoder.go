@@ -29,6 +29,9 @@ func avroTypeOf(c plugins.Column) any {
 	decimal := func(precision, scale int) any {
 		return map[string]any{"type": "bytes", "logicalType": "decimal", "precision": precision, "scale": scale}
 	}
+	if isList(c) {
+		return map[string]any{"type": "array", "items": []any{"null", avroTypeOf(itemsOf(c))}}
+	}
 	switch c.Kind {
 	case plugins.KindBool:
 		return "boolean"
@@ -125,16 +128,25 @@ func (w *writer) registerAvroSchema(ctx context.Context, e *encoder) (int, error
 }
 
 func (e *encoder) appendAvro(dst []byte, b *plugins.Batch, row int) (_ []byte, err error) {
-	const nullBranch, valueBranch = 0, 2
 	dst = appendFrame(dst, e.schemaID)
 	for _, i := range e.fields {
-		if b.Columns[i].IsNull(row) {
-			dst = append(dst, nullBranch)
-		} else if dst, err = e.appendAvroValue(append(dst, valueBranch), e.columns[i], &b.Columns[i], row); err != nil {
+		if dst, err = e.appendOptionalAvro(dst, e.columns[i], &b.Columns[i], row); err != nil {
 			return dst, fmt.Errorf("column %q: %w", e.columns[i].Name, err)
 		}
 	}
 	return dst, nil
+}
+
+// appendOptionalAvro appends a union of null and the type of a column.
+func (e *encoder) appendOptionalAvro(dst []byte, c plugins.Column, v *plugins.Vector, row int) ([]byte, error) {
+	const nullBranch, valueBranch = 0, 2
+	switch {
+	case v.IsNull(row):
+		return append(dst, nullBranch), nil
+	case isList(c):
+		return e.appendAvroList(append(dst, valueBranch), c, v.Bytes(row))
+	}
+	return e.appendAvroValue(append(dst, valueBranch), c, v, row)
 }
 
 const microsPerDay = 86_400_000_000

@@ -195,6 +195,7 @@ type WriterConfig struct {
 	MaxMessageBytes    int      `json:"maxMessageBytes" level:"advanced" range:"1024,67108864" doc:"The largest batch. A row that needs more is dirty."`
 	TransactionTimeout int      `json:"transactionTimeout" level:"advanced" range:"1,86400" doc:"Seconds after which the brokers abort an open unit."`
 	Schemas            bool     `json:"schemas" when:"format=debezium" level:"advanced" doc:"Puts the schema into each key and value, as schemas.enable of Kafka Connect does."`
+	NestedJSON         bool     `json:"nestedJson" when:"format!=text" level:"advanced" doc:"Writes the arrays of PostgreSQL as lists, and not as strings."`
 
 	ProducerSettings       map[string]string `json:"producerSettings" level:"old" doc:"The properties of Java's client."`
 	Column                 []any             `json:"column" level:"old" doc:"The names of the fields in a job of Addax."`
@@ -214,6 +215,7 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 		f.refuse(value < lowest || value > highest, key, fmt.Sprintf("%d is not between %d and %d", value, lowest, highest), "")
 	}
 	f.refuse(c.Format != formatDebezium && c.Decimals != "", "decimals", "only the JSON of Debezium has this setting", "remove it")
+	f.refuse(c.NestedJSON && (c.Format == formatText || c.isOld()), "nestedJson", "these records have no lists", "remove it")
 	within("partitions", c.Partitions, 0, 10000)
 	within("maxMessageBytes", c.MaxMessageBytes, 1<<10, 64<<20)
 	within("transactionTimeout", c.TransactionTimeout, 1, 86400)

@@ -44,10 +44,13 @@ func newDebeziumEncoder(config *WriterConfig, columns []plugins.Column, source *
 		return nil, err
 	}
 	for i, c := range columns {
-		e.types = append(e.types, connectTypeOf(c, config.Decimals))
 		if !slices.Contains(history.AddedNames(), c.Name) {
 			e.fields = append(e.fields, i)
 		}
+	}
+	e.columns = e.withLists()
+	for _, c := range e.columns {
+		e.types = append(e.types, fieldTypeOf(c, config.Decimals))
 	}
 	schema := ""
 	if source.System == "postgresql" {
@@ -137,7 +140,7 @@ func (e *debeziumEncoder) appendStruct(dst []byte, columns []int, b *plugins.Bat
 	dst = append(dst, '{')
 	for _, i := range columns {
 		dst = append(hivetype.AppendString(dst, e.columns[i].Name), ':')
-		if dst, err = e.appendValue(dst, &e.types[i], &b.Columns[i], row); err != nil {
+		if dst, err = e.appendField(dst, &e.types[i], e.columns[i], &b.Columns[i], row); err != nil {
 			return dst, fmt.Errorf("column %q: %w", e.columns[i].Name, err)
 		}
 		dst = append(dst, ',')

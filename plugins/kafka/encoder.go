@@ -65,6 +65,7 @@ func newEncoder(config *WriterConfig, columns []plugins.Column, source *plugins.
 			e.fields, e.labels = append(e.fields, i), append(e.labels, append(hivetype.AppendString(nil, c.Name), ':'))
 		}
 	}
+	e.columns = e.withLists()
 	return e, nil
 }
 

@@ -28,6 +28,7 @@ type writer struct {
 
 	attempt  plugins.Attempt
 	encoder  *encoder
+	lists    *plugins.BatchConverter // nil without nestedJson
 	producer *kgo.Client
 	refused  plugins.Refusals
 	unit     *openUnit // nil before its first record
@@ -90,6 +91,9 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 		return nil, nil, err
 	}
 	found, err := w.planRetention(ctx, exists)
+	if e.old == nil {
+		source = e.columns
+	}
 	return slices.Clone(source), found, err
 }
 
@@ -120,6 +124,11 @@ func (w *writer) Open(ctx context.Context, a plugins.Attempt) (_ *plugins.Manife
 	w.attempt = a
 	if w.encoder, err = newEncoder(w.config, a.Columns, w.setup.Definition); err != nil {
 		return nil, err
+	}
+	if w.config.NestedJSON {
+		if w.lists, err = plugins.NewBatchConverter(a.Columns, w.encoder.columns, w.setup.Zone); err != nil {
+			return nil, err
+		}
 	}
 	if err := w.checkFence(ctx); err != nil {
 		return nil, err
@@ -158,10 +167,16 @@ func (w *writer) Write(ctx context.Context, b *plugins.Batch) error {
 	}
 	garbage.Limit()
 	w.refused.Reset(b.Rows)
+	if w.lists != nil {
+		w.lists.Convert(b, &w.refused)
+	}
 	sending, cancel := context.WithCancel(context.WithoutCancel(ctx)) // the records outlive this call
 	defer context.AfterFunc(ctx, cancel)()
 	records, room := make([]kgo.Record, b.Rows), make([]byte, 0, 2*b.BytesRead)
 	for row := range records {
+		if w.refused.Has(row) {
+			continue
+		}
 		record := &records[row]
 		var err error
 		if room, err = w.encoder.encode(record, room, b, row); err != nil {

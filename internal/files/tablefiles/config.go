@@ -133,7 +133,7 @@ type WriterConfig struct {
 	OnDelimiter      string                `json:"onDelimiter" when:"fileType!=orc,parquet,avro rowFormat!=json" weft:"anycase" values:"dirty,escape,replace" default:"dirty" doc:"For values with a delimiter, a line end or the NULL marker. dirty sets the row aside. escape writes them as LazySimpleSerDe reads them, but line ends only with escapeCrlf. replace puts replacement in their place. FlinkX and DataX jobs write them unchanged by default."`
 	Replacement      string                `json:"replacement" when:"fileType!=orc,parquet,avro onDelimiter=replace" level:"advanced" doc:"What onDelimiter replace puts in. It may be empty."`
 	WriteSuccessFile bool                  `json:"writeSuccessFile" level:"advanced" doc:"Writes a file _SUCCESS with run, rows, bytes and files when all files are visible."`
-	NestedJSON       bool                  `json:"nestedJson" when:"rowFormat=json" level:"advanced" doc:"Writes JSON columns and the arrays of PostgreSQL as nested values, and not as strings."`
+	NestedJSON       bool                  `json:"nestedJson" level:"advanced" doc:"Writes JSON columns and the arrays of PostgreSQL as nested values, and not as strings."`
 	NameSettings
 
 	RowGroupSize     any `json:"rowGroupSize" weft:"ignored,alias=rowGroupSIze" doc:"a row group has 32 MiB, which bounds the memory"`
