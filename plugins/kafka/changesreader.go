@@ -181,6 +181,9 @@ func (r *changesReader) Describe(ctx context.Context) ([]plugins.Column, error) 
 		const hint = `check changes and sourceTable, and set key for a table without one. For records without schemas, list the columns: --reader 'column=[{"name":"id","type":"bigint"}]'`
 		return nil, fatal(plugins.ReasonSchema, hint, "%s has no change that shows the types of its columns", subject)
 	}
+	for i := range columns {
+		columns[i].Nullable = columns[i].Nullable || config.SpecialValue == specialNull && hasSpecialValues(columns[i].Kind)
+	}
 	key, err := r.ChangeKey(ctx)
 	if err != nil {
 		return nil, err
@@ -310,6 +313,9 @@ func (r *changesReader) Selection() string {
 	parts := []any{c.Topic, c.Changes, c.SourceTable, c.Format, c.FieldDelimiter, c.NullFormat, c.Decimals, c.Column, c.Key}
 	if c.Format == formatAvro {
 		parts = append(parts, r.topic.setup.Columns)
+	}
+	if c.SpecialValue == specialNull {
+		parts = append(parts, c.SpecialValue)
 	}
 	return jsonOf(parts)
 }

@@ -99,6 +99,7 @@ type ReaderConfig struct {
 	Changes       string         `json:"changes" values:"keys,debezium,canal" doc:"Says that the records change rows: each replaces the row of its key, or is the JSON of Debezium or Canal. The reader then delivers the rows that they leave."`
 	Key           []string       `json:"key" level:"advanced" doc:"The columns by which changes find their rows. Default: the key that the records name, or else _key."`
 	SourceTable   string         `json:"sourceTable" when:"changes=debezium,canal" doc:"The table whose changes are read, as DATABASE.TABLE. It may have the wildcards * and ?."`
+	SpecialValue  string         `json:"specialValue" when:"changes=keys,debezium,canal" level:"advanced" values:"error,null" doc:"How infinite dates and times, and NaN and infinity in decimals, are read: as a dirty row or as NULL. By default a sync into PostgreSQL keeps them, and elsewhere the row is dirty."`
 	Tombstones    string         `json:"tombstones" level:"advanced" values:"keep,skip" doc:"What happens to a record without a value. keep makes its fields NULL."`
 	OrderByTime   bool           `json:"orderByTime" level:"advanced" doc:"Reads all partitions as one split, and merges them by the times of their records."`
 	IncreColumn   string         `json:"increColumn" values:"offset" also:"_offset" doc:"Makes the job incremental: each run continues at the offsets where the last one has ended."`
@@ -146,6 +147,8 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 func (c *ReaderConfig) validateChanges() (f findings) {
 	f.oneOf("changes", cmp.Or(c.Changes, changesByKey), changesByKey, formatDebezium, changesOfCanal)
 	f.refuse(c.Changes == "" && c.Key != nil, "key", "only a topic of changes has a key", "set changes to keys")
+	f.oneOf("specialValue", cmp.Or(c.SpecialValue, specialError), specialError, specialNull)
+	f.refuse(c.Changes == "" && c.SpecialValue != "", "specialValue", "only a topic of changes has this setting", "remove it")
 	f.refuse(c.Changes != formatDebezium && c.Decimals != "", "decimals", "only the JSON of Debezium has this setting", "remove it")
 	f.refuse(!c.hasRowsOfTables() && c.SourceTable != "", "sourceTable", "only the records of Debezium and Canal name their table", "remove it")
 	if c.Changes == "" {

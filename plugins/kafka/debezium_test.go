@@ -150,6 +150,13 @@ func TestInfinityOfDebezium(t *testing.T) {
 	}
 	w.wantEqual(target)
 	w.does("diff", topic.url(), w.url(target), "--reader=changes=debezium")
+
+	other := newSQLiteTarget(t)
+	sync := []string{"sync", topic.url(), other.sync[0], "--by=log", "--reader=changes=debezium", fields("id day coarse moment:string")}
+	w.says(3, "specialValue=null", sync...)
+	w.does(append(sync, "--reader=specialValue=null")...)
+	wantSame(t, w.lines(other.read[0], "--where=id < 3"),
+		[]string{`{"id":1,"day":null,"coarse":null,"moment":"infinity"}`, `{"id":2,"day":null,"coarse":null,"moment":"-infinity"}`})
 }
 
 func TestSyncOfDebeziumWithoutSchemas(t *testing.T) {

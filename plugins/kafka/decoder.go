@@ -70,7 +70,7 @@ func (r *reader) newDecoder(ctx context.Context, columns []plugins.Column, key [
 			return nil, err
 		}
 		d.parsers, d.paths = append(d.parsers, parser), append(d.paths, fieldpath.Parse(c.Name))
-		d.keepsSpecial = append(d.keepsSpecial, special.IsKept(r.setup, c.Name))
+		d.keepsSpecial = append(d.keepsSpecial, r.config.SpecialValue == "" && special.IsKept(r.setup, c.Name))
 		isKey := slices.Contains(key, c.Name)
 		if isKey {
 			d.key = append(d.key, i)

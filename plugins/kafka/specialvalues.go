@@ -3,10 +3,14 @@ package kafka
 import (
 	"errors"
 	"math"
+	"slices"
 
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )
+
+// The values of ReaderConfig.SpecialValue.
+const specialError, specialNull = "error", "null"
 
 // The words of PostgreSQL for the values that no other system has.
 const infinity, minusInfinity = "infinity", "-infinity"
@@ -34,7 +38,7 @@ func infinityOf(kind plugins.Kind, count int64) string {
 }
 
 const specialAdvice = "the value is infinity or NaN, which only a sync into PostgreSQL keeps. " +
-	"Give the column the type string in the setting column"
+	"Read it as NULL with --reader specialValue=null, or give the column the type string in the setting column"
 
 func hasSpecialValues(kind plugins.Kind) bool {
 	return kind == plugins.KindDate || kind == plugins.KindDatetime || kind == plugins.KindTimestamp || kind == plugins.KindDecimal
@@ -51,6 +55,8 @@ func (d *decoder) appendSpecial(v *plugins.Vector, i int, text []byte) (isSpecia
 	}
 	switch {
 	case !isSpecial:
+	case d.config.SpecialValue == specialNull && !slices.Contains(d.key, i):
+		v.AppendNull()
 	case !d.keepsSpecial[i]:
 		return true, dirtyError{column: d.columns[i].Name, code: plugins.RowConversion, advice: specialAdvice, error: errors.New(specialAdvice)}
 	case v.Kind == plugins.KindDecimal:
