@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/tablesync"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -129,5 +130,6 @@ func (l *manyTables) foreignKeyFailure(names []string, failures []sched.Failure)
 	if sum.RecentTables > 0 || l.m.feed.Range() != nil {
 		why.Hint = tablesync.CompareHint
 	}
+	why.Hint += schemachange.WithoutKeysAdvice(failures[0].Hint)
 	return why
 }

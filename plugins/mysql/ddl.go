@@ -38,6 +38,7 @@ func newDDL(session sqlwrite.Catalogue) sqlddl.Dialect {
 func (d ddl) Traits() sqlddl.Traits {
 	return sqlddl.Traits{System: "mysql", Rules: d.rules, NameLimit: 64, CountsCharacters: true, IgnoresCase: true, ForeignKeyNamesInSchema: true,
 		RefersToAnyIndex: d.refersToAnyIndex, RefersToSameType: true, PaddedCollation: "utf8mb4_bin",
+		IndexesPrefixes: true, IgnoresEndSpaces: d.binaryCollation == "utf8mb4_bin",
 		CheckNamesInSchema: !d.isMariaDB(), MovesColumns: true, Numbers: schemachange.NumberLimits{Digits: maxDecimalDigits, Scale: maxDecimalScale}}
 }
 
@@ -101,7 +102,8 @@ func (d ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table
 		t.Columns = append(t.Columns, c)
 	}
 	for _, check := range shown.checks {
-		t.Rules = append(t.Rules, sqlddl.Rule{Kind: sqlddl.RuleCheck, Name: check.name})
+		_, condition := check.declaration.cut("CHECK")
+		t.Rules = append(t.Rules, sqlddl.Rule{Kind: sqlddl.RuleCheck, Name: check.name, Text: condition.text()})
 	}
 	indexes, err := readIndexes(ctx, query, name)
 	for _, from := range indexes {

@@ -28,7 +28,7 @@ func newDDL(c sqlwrite.Catalogue) sqlddl.Dialect {
 // Traits implements sqlddl.Dialect.
 func (ddl) Traits() sqlddl.Traits {
 	return sqlddl.Traits{System: "postgresql", Fold: strings.ToLower, NameLimit: 63, IndexNamesInSchema: true, Transactional: true,
-		Deferrals: []string{sqlddl.Deferrable, sqlddl.Deferred}}
+		Deferrals: []string{sqlddl.Deferrable, sqlddl.Deferred}, IndexEntryBytes: 2704}
 }
 
 // IsNameTaken implements sqlddl.Dialect.

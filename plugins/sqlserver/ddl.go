@@ -23,7 +23,8 @@ func newDDL(sqlwrite.Catalogue) sqlddl.Dialect { return ddl{sqlddl.Standard{Quot
 
 // Traits implements sqlddl.Dialect.
 func (ddl) Traits() sqlddl.Traits {
-	return sqlddl.Traits{RefersToSameType: true, System: urls.Name, NameLimit: 128, CountsCharacters: true, IgnoresCase: true, ForeignKeyNamesInSchema: true, Transactional: true,
+	return sqlddl.Traits{RefersToSameType: true, System: urls.Name, NameLimit: 128, CountsCharacters: true, IgnoresCase: true, IgnoresEndSpaces: true,
+		ForeignKeyNamesInSchema: true, Transactional: true,
 		Numbers: schemachange.NumberLimits{Digits: maxDigits, Scale: maxDigits}}
 }
 
@@ -88,7 +89,7 @@ func (ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table) 
 			t.Indexes[i].IsConstraint = index.isConstraint
 		}
 		if index.unique && index.filtered {
-			t.Indexes = append(t.Indexes, plugins.Index{Name: index.name, Method: uniqueUnlessNull, Columns: sqlddl.IndexColumns(index.columns)})
+			t.Indexes = append(t.Indexes, plugins.Index{Name: index.name, Method: sqlddl.UniqueUnlessNull, Columns: sqlddl.IndexColumns(index.columns)})
 		}
 	}
 	return t, err
@@ -176,7 +177,7 @@ func (d ddl) Alter(t *sqlddl.Table, changes []sqlddl.Change) (list []string, _ e
 func (d ddl) AddIndexes(t *sqlddl.Table, indexes []plugins.Index) (list []string) {
 	for _, index := range indexes {
 		var conditions []string
-		if index.Method == uniqueUnlessNull {
+		if index.Method == sqlddl.UniqueUnlessNull {
 			for _, name := range nullable(t, sqlddl.ColumnsOf(index)) {
 				conditions = append(conditions, quotes.Quote(name)+" IS NOT NULL")
 			}

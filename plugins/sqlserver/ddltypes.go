@@ -206,8 +206,8 @@ func (ddl) Fit(t *sqlddl.Table) (found []plugins.Finding) {
 			found = append(found, sqlddl.Warning(shorter, "the unique index %s is not copied: it has a column that SQL Server cannot index", index.Name))
 		case size < 0, size > maxIndexBytes && isForeign && !index.Unique:
 			found = append(found, sqlddl.Warning("", "index %s is not copied: an index takes %d bytes", index.Name, maxIndexBytes))
-		case index.Unique && isForeign && len(nullable(t, names)) > 0:
-			index.Unique, index.Method = false, uniqueUnlessNull
+		case index.Unique && isForeign && len(nullable(t, names)) > 0: // SQL Server takes NULLs for equal, and other systems do not
+			index.Unique, index.Method = false, sqlddl.UniqueUnlessNull
 			fallthrough
 		default:
 			kept = append(kept, index)
@@ -216,10 +216,6 @@ func (ddl) Fit(t *sqlddl.Table) (found []plugins.Finding) {
 	t.Indexes = kept
 	return append(found, fitActions(t)...)
 }
-
-// uniqueUnlessNull is the Method of a unique index without the rows that have NULL in it. SQL Server takes NULLs for equal,
-// and other systems do not. It is not marked as Unique, because no foreign key can refer to it.
-const uniqueUnlessNull = "unique unless null"
 
 // nullable returns those of the columns that take NULL.
 func nullable(t *sqlddl.Table, columns []string) []string {

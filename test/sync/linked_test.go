@@ -139,11 +139,11 @@ func TestKeyThatIsNotValidatedStillGuardsAChildOfTheUser(t *testing.T) {
 	target.Expect("SELECT id FROM t", "1")
 }
 
-func TestHintGivesUpAKeyThatOnlyTheSourceCanHave(t *testing.T) {
+func TestSyncGivesUpAKeyThatOnlyTheSourceCanHave(t *testing.T) {
 	source, target := dbrig.NewMariaDB(t), dbrig.NewPostgres(t)
 	source.Exec("CREATE TABLE p (id char(2) PRIMARY KEY)", "CREATE TABLE c (id int PRIMARY KEY, p char(2), FOREIGN KEY (p) REFERENCES p (id))",
 		"INSERT INTO p VALUES ('DE')").SyncSays(target, 0, "1 inserted", "--with=all")
-	source.Exec("INSERT INTO c VALUES (1, 'de')").SyncSays(target, 1, "--with key,notNull,indexes")
-	source.SyncSays(target, 0, "1 inserted", "--rebuild=c", "--with", "key,notNull,indexes")
+	source.Exec("INSERT INTO c VALUES (1, 'de')").SyncSays(target, 0, "a row whose parent it does not find in the source")
+	target.Expect("SELECT id, p FROM c", "1|de")
 	source.SyncSays(target, 0, dbrig.NoChanges)
 }

@@ -85,7 +85,10 @@ func Design(ctx context.Context, query Query, dialect Dialect, r Request) (*Tabl
 	}
 	d.addRules()
 	d.reportOmitted()
-	return d.table, append(d.found, dialect.Fit(d.table)...), nil
+	d.report(dialect.Fit(d.table)...)
+	d.findRisks()
+	d.keepConcessions()
+	return d.table, d.found, nil
 }
 
 // Failed reports whether a finding is a Fail.
@@ -427,7 +430,7 @@ func (d *designer) removePrefixes(index *plugins.Index) bool {
 		if c.Prefix == 0 {
 			continue
 		}
-		if d.table.Column(c.Name).Source.Length == 0 {
+		if d.mayExceedIndex(*index, d.table.Column(c.Name)) {
 			d.report(Warning("", "index %s is not copied: it has the first %d characters of %s, and the target indexes only whole values", index.Name, c.Prefix, c.Name))
 			return false
 		}

@@ -106,6 +106,12 @@ type Traits struct {
 	RefersToSameType bool
 	// NumbersOnlySignedKey says that only a primary key of one signed integer can be an identity.
 	NumbersOnlySignedKey bool
+	// IndexesPrefixes says that an index can have the beginnings of long values, and that a foreign key needs an index.
+	IndexesPrefixes bool
+	// IndexEntryBytes is the size of the largest entry of an index, if the server checks that only for each row.
+	IndexEntryBytes int
+	// IgnoresEndSpaces says that no collation tells texts apart that differ only in the spaces at their end.
+	IgnoresEndSpaces bool
 	// Deferrals are the values of plugins.ForeignKey.Deferral that have an effect.
 	Deferrals []string
 	// Numbers is zero if the server has a type for any decimal.

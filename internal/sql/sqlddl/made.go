@@ -287,8 +287,10 @@ func (t Traits) IsNamed(table, stored, designed string) bool {
 
 // HasPart reports whether weft has made the index, the rule or the foreign key with a name. m may be nil.
 func (m *Made) HasPart(t Traits, table, name string) bool {
-	return m != nil && m.Design != nil &&
-		(slices.ContainsFunc(m.Design.Indexes, func(x plugins.Index) bool { return t.IsNamed(table, name, x.Name) }) ||
-			slices.ContainsFunc(m.Design.Rules, func(r Rule) bool { return t.IsNamed(table, name, r.Name) }) ||
-			slices.ContainsFunc(m.Design.ForeignKeys, func(k plugins.ForeignKey) bool { return t.IsNamed(table, name, k.Name) }))
+	hasIt := func(design *Table) bool {
+		return slices.ContainsFunc(design.Indexes, func(x plugins.Index) bool { return t.IsNamed(table, name, x.Name) }) ||
+			slices.ContainsFunc(design.Rules, func(r Rule) bool { return t.IsNamed(table, name, r.Name) }) ||
+			slices.ContainsFunc(design.ForeignKeys, func(k plugins.ForeignKey) bool { return t.IsNamed(table, name, k.Name) })
+	}
+	return hasIt(m.design()) || slices.ContainsFunc(m.Concessions(), func(c Concession) bool { return c.Pending != nil && hasIt(c.Pending) })
 }

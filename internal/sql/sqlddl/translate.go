@@ -83,6 +83,9 @@ func (d *designer) translateEnum(ctx context.Context, query Query, dialect Trans
 		d.refuseTranslation(subject, "weft finds the rows by it")
 		return nil
 	}
+	if slices.ContainsFunc(d.earlierConcessions(), Concession{Kind: OfEmptyMember, Name: c.Name}.Is) {
+		members = withEmptyMember(members)
+	}
 	e := Enum{Table: d.Name, Column: c.Name, Members: members, MayRetype: d.IsNew || d.Rebuild || d.CanRebuild && !d.KeepsOldRows}
 	if made := d.Known.design().Column(c.Name); made != nil && made.Enum != nil {
 		e.MadeType = made.Type

@@ -336,7 +336,7 @@ func (w *Writer) apply(ctx context.Context, s Session, do string, d opData) erro
 	_, replaced := w.stagingTables()
 	switch do {
 	case opSwap:
-		err := w.replaceRows(ctx, s)
+		err := w.conceding(ctx, w.blameStaged, func() error { return w.replaceRows(ctx, s) })
 		if err == nil && w.Setup.Table == "" { // Link looks when all tables have their rows
 			w.warnOfOrphans(ctx)
 		}
@@ -357,7 +357,12 @@ func (w *Writer) apply(ctx context.Context, s Session, do string, d opData) erro
 		return w.drop(ctx, s, replaced)
 	case opPostSQL:
 		return w.runOnce(ctx, s, d.Number, d.Statement)
-	case opComplete, opStoreDesign:
+	case opComplete:
+		if err := w.adoptConcessions(ctx); err != nil {
+			return err
+		}
+		return w.conceding(ctx, w.blameMissingIndex, func() error { return w.creatorOn(s).applyTableOp(ctx, do, d.Rows) })
+	case opStoreDesign:
 		return w.creatorOn(s).applyTableOp(ctx, do, d.Rows)
 	case opForget:
 		return DefaultBackoff().Do(ctx, w.System.IsLockConflict, func() error { return w.Checkpoints().Delete(ctx, s) })

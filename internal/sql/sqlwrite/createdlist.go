@@ -78,15 +78,25 @@ func (m createdList) madeOf(ctx context.Context, identity string) (*sqlddl.Made,
 }
 
 // setAfter runs statements, and then stores what weft has made. Both are one transaction if the server can do that.
+// It keeps the concessions that the slots of the run have stored.
 func (m createdList) setAfter(ctx context.Context, statements []string, made *sqlddl.Made) error {
-	text, err := json.Marshal(made)
-	if err != nil {
-		return err
-	}
+	return m.store(ctx, statements, func(row []*string) *sqlddl.Made { return m.withConcessionsOfRun(made, row) })
+}
+
+// replaceAfter is setAfter without regard to the stored design.
+func (m createdList) replaceAfter(ctx context.Context, statements []string, made *sqlddl.Made) error {
+	return m.store(ctx, statements, func([]*string) *sqlddl.Made { return made })
+}
+
+func (m createdList) store(ctx context.Context, statements []string, next func(row []*string) *sqlddl.Made) error {
 	row, err := m.read(ctx)
 	if m.System.IsTableMissing(err) {
 		err = m.create(ctx)
 	}
+	if err != nil {
+		return err
+	}
+	text, err := json.Marshal(next(row))
 	if err != nil {
 		return err
 	}

@@ -30,6 +30,8 @@ type tablePlan struct {
 	// Known is what weft has made of the table before the run, and Made that after it. Both are nil in a table of the user.
 	Known *sqlddl.Made `json:"known,omitempty"`
 	Made  *sqlddl.Made `json:"mark,omitempty"`
+	// Risks are those of Design.
+	Risks sqlddl.Risks `json:"risks,omitzero"`
 	// Migration is how an existing table follows its source. The plans of weft 0.4.0 have none.
 	Migration *sqlddl.Migration `json:"migration,omitempty"`
 	// ComparedKey is the key by which a sync compares the columns Written. It is empty for a new table, and for one without a key.
@@ -147,7 +149,7 @@ func (m *Mapper) planTable(ctx context.Context, source []plugins.Column, listed 
 	if err != nil || sqlddl.Failed(found) {
 		return expectedTable{}, found, m.System.WrapError("design table "+m.Target.String(), err)
 	}
-	p := &tablePlan{Design: design, Creates: isMissing, Known: known, Vacates: vacate != ""}
+	p := &tablePlan{Design: design, Risks: design.Risks, Creates: isMissing, Known: known, Vacates: vacate != ""}
 	if p.Vacates {
 		p.statements = []string{vacate}
 	}

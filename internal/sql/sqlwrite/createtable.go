@@ -127,7 +127,7 @@ func (cr creator) createTable(ctx context.Context, p *tablePlan) error {
 		}
 		early := cr.earlyIndexes(p.Design)
 		err := cr.createdList().setAfter(ctx, cr.createStatements(p.Design, early), p.Made)
-		p.hasIndexes = err == nil && len(early) == len(p.Design.Indexes)
+		p.hasIndexes = err == nil && len(early) == len(p.Design.Indexes) && len(p.Risks.Wider) == 0 // a wider column needs other indexes
 		return err
 	})
 	if err != nil {
@@ -152,7 +152,8 @@ func (cr creator) createIfMissing(ctx context.Context, p *tablePlan) error {
 	}
 	statements := cr.createStatements(p.Design, nil)
 	if place.Identity != "" {
-		if err := cr.checkCreated(ctx, p.Design); err != nil {
+		row, _ := cr.createdList().read(ctx) // setAfter reports an error
+		if err := cr.checkCreated(ctx, cr.withConcessionsOfRun(&sqlddl.Made{Design: p.Design}, row).Design); err != nil {
 			return err
 		}
 		if statements = statements[1:]; cr.dialect.Traits().Transactional { // otherwise the comments may be missing

@@ -106,7 +106,7 @@ func (cr creator) link(ctx context.Context, p *tablePlan, writerOf func(schema, 
 	if classed, ok := errors.AsType[*plugins.Error](err); ok && classed.Hint == "" && classed.Class != plugins.Transient {
 		classed.Hint = "all rows are in the table. If some refer to missing rows, delete them or add those, and resume the run. " +
 			"consistency snapshot reads all tables as of one moment"
-		if cr.Config.Syncs() && cr.Setup.Migration.HasAllRows {
+		if cr.Setup.Migration.HasAllRows {
 			classed.Hint += ". " + cr.withoutForeignKeysAdvice()
 		}
 	}
@@ -115,7 +115,7 @@ func (cr creator) link(ctx context.Context, p *tablePlan, writerOf func(schema, 
 
 // withoutForeignKeysAdvice is for keys that hold only in the source, as between texts that it takes for equal.
 func (m *Mapper) withoutForeignKeysAdvice() string {
-	return "To do without the foreign keys of this table, write --with key,notNull,indexes, and " + schemachange.RebuildHint(m.Setup.Migration)
+	return schemachange.WithoutKeys + " of table " + m.Target.Name + ", write --with key,notNull,indexes, and " + schemachange.RebuildHint(m.Setup.Migration)
 }
 
 // targetOf returns the table of another writer, if a foreign key can reach it.
@@ -194,6 +194,9 @@ func (cr creator) missingForeignKeys(ctx context.Context, keys []plugins.Foreign
 		case k.References == nil:
 			cr.Setup.Log.Warn("a foreign key is not copied: the table that it refers to has no such unique key", "table", cr.Target.String(), "key", k.Name,
 				"refers", k.Table, "hint", "add key and indexes to createWith")
+		case cr.hasLargeColumn(have, k.Columns) || cr.hasLargeColumn(other, k.References):
+			cr.Setup.Log.Warn("a foreign key is not copied: one of its columns has a type for long values, which no key can have", "table", cr.Target.String(), "key", k.Name,
+				"refers", k.Table, "hint", "if the source has no such values, --rebuild gives that table a shorter type")
 		case joinsCustomTypeToText(have, other, k):
 			cr.Setup.Log.Warn("a foreign key is not copied: one of its tables has text in place of the type of the source", "table", cr.Target.String(), "key", k.Name,
 				"refers", k.Table, "hint", "--rebuild gives that table the type")
@@ -202,6 +205,15 @@ func (cr creator) missingForeignKeys(ctx context.Context, keys []plugins.Foreign
 		}
 	}
 	return missing, nil
+}
+
+// hasLargeColumn reports whether one of some columns can only be indexed in part. A foreign key needs whole values.
+func (cr creator) hasLargeColumn(t *sqlddl.Table, columns []string) bool {
+	return cr.dialect.Traits().IndexesPrefixes && slices.ContainsFunc(columns, func(name string) bool {
+		declared := t.Column(name).Type
+		return sqlddl.SameType(declared, cr.dialect.TypeOf(plugins.Column{Kind: plugins.KindString}, false).Name) ||
+			sqlddl.SameType(declared, cr.dialect.TypeOf(plugins.Column{Kind: plugins.KindBytes}, false).Name)
+	})
 }
 
 // joinsCustomTypeToText reports whether one side of a key has a type such as an enum, and the other one has stayed text.

@@ -56,7 +56,7 @@ func (w *Writer) ApplyTogether(ctx context.Context, all plugins.Group) error {
 	if !slices.ContainsFunc(g.writers, (*Writer).hasStagedChanges) { // they still show their last state
 		return nil
 	}
-	err := w.System.WrapError("apply the changes to "+sqlconn.ShortList(names), g.run(ctx))
+	err := w.System.WrapError("apply the changes to "+sqlconn.ShortList(names), g.runConceding(ctx))
 	if err == nil || errors.Is(err, plugins.ErrGroupIncomplete) || !w.isPermanent(err) {
 		return err
 	}

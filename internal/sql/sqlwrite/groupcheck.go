@@ -120,7 +120,11 @@ func (g *group) settleLinks(ctx context.Context) error {
 	if err := g.giveUpViolated(ctx); err != nil {
 		return err
 	}
-	return g.violationsError()
+	violations := g.violationsError()
+	if errors.Is(violations, plugins.ErrGroupIncomplete) {
+		return violations
+	}
+	return cmp.Or(g.findOrphansOfSource(ctx), violations)
 }
 
 // giveUpViolated drops the violated keys of the tables for which the user has asked for a rebuild.

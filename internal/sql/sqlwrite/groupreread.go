@@ -89,7 +89,7 @@ func (g *group) rereadOrphans(ctx context.Context, l *groupLink, orphans [][]*st
 		case l.reread[child] && l.to == nil:
 			return errors.New("the run does not sync the parent")
 		case l.reread[child]:
-			return errors.New("the job does not find it in the source")
+			return errOrphanInSource
 		default:
 			children[child] = row[width:]
 		}

@@ -183,6 +183,9 @@ func (w *Writer) rebuild(ctx context.Context, s Session) error {
 	if place, err := cr.locate(ctx, staging); err != nil || place.Identity == "" {
 		return err
 	}
+	if err := w.adoptConcessions(ctx); err != nil {
+		return err
+	}
 	rows, err := w.findKeptRows(ctx)
 	if err != nil {
 		return err

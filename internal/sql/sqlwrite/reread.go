@@ -101,11 +101,24 @@ func describeReadBack(ctx context.Context, table TableReader, columns []plugins.
 		}
 		lister.Shared().Setup.Columns = from
 	}
-	convert, err := plugins.NewBatchConverter(from, columns, zone)
+	convert, err := plugins.NewBatchConverter(from, withLimitsOf(from, columns), zone)
 	if err != nil {
 		return nil, nil, errors.Join(err, table.Close())
 	}
 	return from, convert, nil
+}
+
+// withLimitsOf returns the planned columns without the limits that a table has given up during the run.
+func withLimitsOf(stored, planned []plugins.Column) []plugins.Column {
+	columns := slices.Clone(planned)
+	for i := range min(len(stored), len(columns)) {
+		c := &columns[i]
+		if (c.Kind == plugins.KindString || c.Kind == plugins.KindBytes) && sqlddl.Covers(stored[i], *c) {
+			c.Length = stored[i].Length
+		}
+		c.Nullable = c.Nullable || stored[i].Nullable
+	}
+	return columns
 }
 
 // Reread returns a reader that converts the rows of table to the written columns and compares them

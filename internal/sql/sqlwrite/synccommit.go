@@ -99,7 +99,7 @@ func (w *Writer) applySync(ctx context.Context, s Session, units []plugins.Manif
 		return err
 	}
 	if !isDone {
-		if err := w.changeRows(ctx, s, key != nil, units); err != nil {
+		if err := w.conceding(ctx, w.blameStaged, func() error { return w.changeRows(ctx, s, key != nil, units) }); err != nil {
 			return w.explainTakeOver(ctx, err)
 		}
 		if err := w.notebook.Add(ctx, noteSynced); err != nil && !errors.Is(err, fs.ErrExist) {

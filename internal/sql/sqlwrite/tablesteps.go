@@ -30,6 +30,11 @@ func (w *Writer) prepareTable(ctx context.Context) error {
 	if err != nil || p == nil {
 		return err
 	}
+	if hasPending(p.Known) {
+		if err := w.adoptConcessions(ctx); err != nil {
+			return err
+		}
+	}
 	if p.changesTable() {
 		if err := w.changeTable(ctx, p); err != nil {
 			return err
@@ -81,6 +86,9 @@ func (w *Writer) Link(ctx context.Context, writerOf func(schema, table string) p
 	if err != nil || p == nil || p.Made == nil {
 		return err
 	}
+	if err := w.adoptForLinks(ctx); err != nil {
+		return err
+	}
 	return w.addLinks(ctx, p, writerOf)
 }
 
@@ -92,9 +100,19 @@ func (w *Writer) LinkCreated(ctx context.Context, writerOf func(schema, table st
 	if err != nil || p == nil || !p.Creates {
 		return err
 	}
+	if err := w.adoptForLinks(ctx); err != nil {
+		return err
+	}
 	design := *p.Design
 	design.ForeignKeys = slices.DeleteFunc(slices.Clone(design.ForeignKeys), func(k plugins.ForeignKey) bool { return writerOf(k.Schema, k.Table) == nil })
 	return w.addLinks(ctx, &tablePlan{Design: &design, Made: p.Made}, writerOf)
+}
+
+func (w *Writer) adoptForLinks(ctx context.Context) error {
+	if len(w.plan.Design.ForeignKeys) == 0 {
+		return nil
+	}
+	return w.adoptConcessions(ctx)
 }
 
 func (w *Writer) addLinks(ctx context.Context, p *tablePlan, writerOf func(schema, table string) plugins.Config) error {

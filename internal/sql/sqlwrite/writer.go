@@ -150,6 +150,7 @@ func (w *Writer) prepareAttempt(ctx context.Context, a plugins.Attempt) error {
 	if t.Unwritable != nil {
 		return t.Unwritable
 	}
+	a.Target = w.afterConcessions(a.Target, t)
 	load := &Load{System: &w.System, Session: w.session, Config: w.Config, Table: t, Into: w.LoadTable(), Native: w.isNativeJob(),
 		IsStreamed: w.isStreamed, attempt: a}
 	columns, sent, err := w.columnsOf(t, a)
@@ -247,6 +248,9 @@ func (w *Writer) Write(ctx context.Context, b *plugins.Batch) (err error) {
 		if err := w.sender.Send(ctx, b, rows); err != nil {
 			return w.explainTakeOver(ctx, w.failSession(fmt.Sprintf("write %d rows to %s", len(rows), w.LoadTable()), err))
 		}
+	}
+	if err := w.concedeToRows(ctx, b); err != nil {
+		return err
 	}
 	load.UnitRows += int64(len(rows))
 	if w.comparer != nil {

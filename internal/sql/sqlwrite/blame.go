@@ -1,0 +1,422 @@
+package sqlwrite
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// This file finds the part of weft's that has refused a valid row of the source. A duplicate is valid only if the target
+// can be stricter than the source. Any other comes from a value that has moved while the source was read.
+
+const whyTooLong = "the source has a value that is too long for it"
+
+// suspects has the parts of a table. It reads the catalogue only when a refusal needs that.
+type suspects struct {
+	creator
+	writer *Writer
+	// refuser is the table that has refused the row: the target, or its staging table.
+	target, refuser *sqlddl.Table
+	isStaging       bool
+}
+
+func (w *Writer) newSuspects(ctx context.Context, isStaging bool) (*suspects, error) {
+	cr, err := w.connectCreator(ctx)
+	return &suspects{creator: cr, writer: w, isStaging: isStaging}, err
+}
+
+func (s *suspects) load(ctx context.Context) (err error) {
+	if s.refuser != nil {
+		return nil
+	}
+	if s.target, err = s.inspect(ctx, s.Target); err != nil || !s.isStaging {
+		s.refuser = s.target
+		return err
+	}
+	s.refuser, err = s.inspect(ctx, s.writer.LoadTable())
+	return err
+}
+
+// blameRows returns what the table must give up for the refused rows of a batch. The other rows get an advice if weft
+// cannot help them.
+func (w *Writer) blameRows(ctx context.Context, b *plugins.Batch) (found []sqlddl.Concession, _ error) {
+	s, err := w.newSuspects(ctx, w.Config.Staging())
+	if err != nil {
+		return nil, err
+	}
+	obstacles := map[[2]string]string{}
+	rows := w.load.refused.Rows()
+	for i, row := range rows {
+		c, advice, err := s.blameRow(ctx, b, row)
+		if err != nil {
+			return nil, err
+		}
+		if c != nil {
+			id := [2]string{c.Kind, c.Name}
+			if _, isKnown := obstacles[id]; !isKnown {
+				if obstacles[id], err = s.findObstacle(ctx, *c); err != nil {
+					return nil, err
+				}
+			}
+			if advice = obstacles[id]; advice == "" && !slices.ContainsFunc(found, c.Is) {
+				found = append(found, *c)
+			}
+		}
+		if advice != "" {
+			rows[i].Advice, rows[i].Cause = advice, row.Cause+". "+advice
+		}
+	}
+	return found, nil
+}
+
+func (s *suspects) blameRow(ctx context.Context, b *plugins.Batch, row plugins.RowError) (_ *sqlddl.Concession, advice string, _ error) {
+	p, load := s.plan, s.writer.load
+	valueOf := func(name string) (value []byte, isThere bool) {
+		i := slices.IndexFunc(load.Columns, func(c SentColumn) bool { return c.Name == name })
+		if i < 0 {
+			return nil, false
+		}
+		v := &b.Columns[load.Columns[i].BatchIndex]
+		if !v.InData() || v.IsNull(row.Index) {
+			return nil, false
+		}
+		return v.Bytes(row.Index), true
+	}
+	switch {
+	case row.Code == plugins.RowNull:
+		return s.blameNull(row.Column), "", nil
+	case row.Code == plugins.RowTooLong && p.Risks.Wider[row.Column] != nil:
+		if slices.Contains(p.Made.Design.IdentifyingKey(), row.Column) {
+			return nil, s.keyAdvice(), nil
+		}
+		stored, _ := load.Table.Column(row.Column)
+		return s.blameLength(row.Column, stored.Length), "", nil
+	case row.Code == plugins.RowConversion:
+		c, err := s.blameEnum(ctx, valueOf)
+		return c, "", err
+	case row.Code == plugins.RowDuplicate && !s.Config.Staging(): // a run that adds rows may add one twice
+		return nil, "", nil
+	}
+	exceeds := func(columns []string) (bool, error) {
+		size := 0
+		for _, name := range columns {
+			value, _ := valueOf(name)
+			size += len(value)
+		}
+		return size > s.dialect.Traits().IndexEntryBytes-entryOverhead*len(columns), nil
+	}
+	if isInKey, _ := exceeds(p.Made.Design.IdentifyingKey()); isInKey && row.Code == plugins.RowTooLarge && s.dialect.Traits().IndexEntryBytes > 0 {
+		advice = s.keyAdvice()
+	}
+	c, err := s.blamePart(ctx, row, exceeds)
+	return c, advice, err
+}
+
+// entryOverhead is the most that a column adds to an entry of an index, beside the bytes of a text.
+const entryOverhead = 24
+
+func (s *suspects) keyAdvice() string {
+	return fmt.Sprintf("The key (%s) has no room for this value, and weft never drops the key. "+
+		"A sync with --key and other columns gives the table another key. --setting errorLimit.record=N leaves N such rows out",
+		strings.Join(s.plan.Made.Design.IdentifyingKey(), ", "))
+}
+
+func (s *suspects) concession(kind, name, why string) *sqlddl.Concession {
+	return new(s.plan.Made.Design.NewConcession(kind, name, why))
+}
+
+// blameNull concerns a source that declares NOT NULL, and has a NULL all the same.
+func (s *suspects) blameNull(name string) *sqlddl.Concession {
+	p := s.plan
+	designed, made := p.Design.Column(name), p.Made.Design.Column(name)
+	stored, _ := s.writer.load.Table.Column(name)
+	if designed == nil || made == nil || !designed.NotNull || !made.NotNull || stored.Nullable || designed.Identity != nil || designed.BaseType != "" ||
+		slices.Contains(slices.Concat(p.Made.Design.IdentifyingKey(), p.ComparedKey), made.Name) {
+		return nil
+	}
+	return s.concession(sqlddl.OfNotNull, made.Name, "the source has a NULL there")
+}
+
+// blameLength returns nil if the user has given the column its length, or if it is wide already.
+func (s *suspects) blameLength(name string, length int) *sqlddl.Concession {
+	wider, made := s.plan.Risks.Wider[name], s.plan.Made.Design.Column(name)
+	if made == nil || sqlddl.SameType(made.Type, wider.Type) || s.dialect.Parse(made.Type).Length != length {
+		return nil
+	}
+	c := s.concession(sqlddl.OfLength, name, "the source has a value that is too long for a key")
+	c.Wider = wider
+	return c
+}
+
+// blameEnum concerns the empty text that MySQL stores in place of an invalid member.
+func (s *suspects) blameEnum(ctx context.Context, valueOf func(column string) ([]byte, bool)) (*sqlddl.Concession, error) {
+	for _, c := range s.plan.Made.Design.Columns {
+		if value, isThere := valueOf(c.Name); !c.IsEnum() || !isThere || len(value) > 0 || !s.plan.Design.IsDeclared ||
+			slices.Contains(s.plan.Made.Overridden, c.Name) {
+			continue
+		}
+		if err := s.load(ctx); err != nil {
+			return nil, err
+		}
+		stored := s.refuser.Column(c.Name)
+		if stored == nil || !sqlddl.SameType(stored.Type, c.Type) && c.Enum == nil {
+			continue
+		}
+		missing, err := s.typeStatements(ctx, &sqlddl.Table{Columns: []sqlddl.Column{c.WithEmptyMember()}})
+		if err != nil || len(missing) > 0 || stored.WithEmptyMember().Type != stored.Type {
+			return s.concession(sqlddl.OfEmptyMember, c.Name, "the source has that in place of an invalid value"), err
+		}
+	}
+	return nil, nil
+}
+
+// blamePart concerns indexes and rules. exceeds reports whether the values of some columns may be too long for an index.
+func (s *suspects) blamePart(ctx context.Context, row plugins.RowError, exceeds func(columns []string) (bool, error)) (*sqlddl.Concession, error) {
+	made := s.plan.Made.Design
+	isTooLong := row.Code == plugins.RowTooLarge || row.Code == plugins.RowTooLong
+	isUnnamed := row.Constraint == ""
+	if len(made.Indexes)+len(made.Rules) == 0 || isUnnamed && (row.Code != plugins.RowTooLarge || s.dialect.Traits().IndexEntryBytes == 0) {
+		return nil, nil
+	}
+	if err := s.load(ctx); err != nil {
+		return nil, err
+	}
+	names := s.target.Twins(s.refuser, row.Constraint)
+	for _, index := range s.target.Indexes {
+		if isUnnamed || index.Unique && row.Constraint == strings.Join(sqlddl.ColumnsOf(index), ", ") { // SQLite names the columns
+			names = append(names, index.Name)
+		}
+	}
+	isGuilty := func(designed string, columns []string) (bool, error) {
+		if !isUnnamed {
+			return slices.ContainsFunc(names, func(name string) bool { return s.isAmong(name, designed) }), nil
+		}
+		if _, isThere := s.target.StoredRule(s.dialect.Traits(), sqlddl.Rule{Kind: sqlddl.RuleIndex, Name: designed}); !isThere {
+			return false, nil
+		}
+		return exceeds(columns)
+	}
+	for _, index := range made.Indexes {
+		c := s.concessionOfIndex(index, row.Code)
+		if c == nil || isUnnamed && index.Method != "" {
+			continue
+		}
+		if ok, err := isGuilty(index.Name, sqlddl.ColumnsOf(index)); ok || err != nil {
+			return c, err
+		}
+	}
+	for _, r := range made.Rules {
+		why, isIndex := "", r.Kind != sqlddl.RuleCheck
+		switch {
+		case isIndex && isTooLong && (!isUnnamed || s.plan.Risks.IsTranslated):
+			why = whyTooLong
+		case isIndex && row.Code == plugins.RowDuplicate && s.plan.Risks.IsTranslated:
+			why = whyCoarser
+		case !isIndex && row.Code == plugins.RowConstraint && slices.ContainsFunc(s.plan.Design.Rules, func(own sqlddl.Rule) bool { return own.Text == r.Text }):
+			why = "a row of the source violates it in the target"
+		default:
+			continue
+		}
+		if ok, err := isGuilty(r.Name, r.Columns); ok || err != nil {
+			return s.concession(sqlddl.OfRule, r.Name, why), err
+		}
+	}
+	return nil, nil
+}
+
+const whyCoarser = "the target takes values for equal that the source tells apart"
+
+// concessionOfIndex returns what an index must give up if it is the one that has refused a row; nil if it stays.
+func (s *suspects) concessionOfIndex(index plugins.Index, code plugins.RowCode) *sqlddl.Concession {
+	p, columns := s.plan, sqlddl.ColumnsOf(index)
+	identifies := func(key []string) bool {
+		return index.Unique && len(key) == len(columns) && !slices.ContainsFunc(key, func(name string) bool { return !slices.Contains(columns, name) })
+	}
+	switch isDuplicate := code == plugins.RowDuplicate && sqlddl.RefusesDuplicates(index); {
+	case identifies(p.Made.Design.RowKey), len(p.Made.Design.Key) == 0 && identifies(p.ComparedKey):
+		return nil
+	case code == plugins.RowTooLarge || code == plugins.RowTooLong:
+		return s.concession(sqlddl.OfIndex, index.Name, whyTooLong)
+	case isDuplicate && s.hasDeletedRows() && !s.isStaging:
+		return s.concession(sqlddl.OfUniqueness, index.Name, "a row of the source has the value of a marked or kept row")
+	case isDuplicate && p.Risks.AnyIsCoarser(columns):
+		return s.concession(sqlddl.OfUniqueness, index.Name, whyCoarser)
+	}
+	return nil
+}
+
+// findObstacle returns an advice if a concession would touch a part of the user, or if the server cannot make it.
+func (s *suspects) findObstacle(ctx context.Context, c sqlddl.Concession) (advice string, _ error) {
+	if err := s.load(ctx); err != nil {
+		return "", err
+	}
+	const format = "weft would change the table, so that %s. It cannot, because %s"
+	c.Pending = sqlddl.LostBy(c, s.plan.Made.Design)
+	if _, err := s.loosenColumn(c, s.target); err != nil {
+		return fmt.Sprintf(format, c, err) + s.retypeAdvice(c), nil
+	}
+	for _, index := range s.target.Indexes {
+		isOwn := s.plan.Made.HasPart(s.dialect.Traits(), s.Target.Name, index.Name) || s.plan.Known.HasPart(s.dialect.Traits(), s.Target.Name, index.Name)
+		if c.Kind == sqlddl.OfLength && !isOwn && slices.Contains(sqlddl.ColumnsOf(index), c.Name) {
+			return fmt.Sprintf(format, c, "your index "+index.Name+" has that column. Drop that index"), nil
+		}
+	}
+	_, foreign, err := s.writer.linksOf(ctx, s.isLinkInTheWay(c))
+	if len(foreign) > 0 { // it may be one of weft's that its child has just given up
+		_, foreign, err = s.writer.linksOf(ctx, s.isLinkInTheWay(c))
+	}
+	if len(foreign) > 0 {
+		advice = fmt.Sprintf(format, c, "your foreign key "+foreign[0].name+" needs it as it is. Drop that key")
+	}
+	return advice, err
+}
+
+// retypeAdvice names the flag for a type that the server cannot change in place.
+func (s *suspects) retypeAdvice(c sqlddl.Concession) string {
+	if c.Kind != sqlddl.OfLength || s.writer.load == nil {
+		return ""
+	}
+	a := s.writer.load.attempt
+	at := slices.IndexFunc(a.Target, func(planned plugins.Column) bool { return planned.Name == c.Name })
+	return fmt.Sprintf(". A sync or a replacing copy with --type '%s=%s' builds the table anew", a.Columns[at].Name, c.Wider.Type)
+}
+
+// blameStaged concerns a failure on the way of the staged rows into the table.
+func (w *Writer) blameStaged(ctx context.Context, failure error) (*sqlddl.Concession, error) {
+	return w.blameChanges(ctx, failure, false)
+}
+
+// blameChanges is blameStaged. mayBeOthers says that the failure may be that of another table, whose index has the same name.
+func (w *Writer) blameChanges(ctx context.Context, failure error, mayBeOthers bool) (*sqlddl.Concession, error) {
+	row, isRowError := w.System.RowError(&Load{Table: new(Table)}, failure)
+	if !isRowError || mayBeOthers && row.Code != plugins.RowDuplicate { // the staging table would have refused any other row
+		return nil, nil
+	}
+	s, err := w.newSuspects(ctx, false)
+	if err != nil {
+		return nil, err
+	}
+	staging := w.quoted(w.LoadTable())
+	hasRow := func(from string) (bool, error) {
+		rows, err := s.conn.Query(ctx, w.System.Limit("SELECT 1 AS one FROM "+from, 1))
+		return len(rows) > 0, err
+	}
+	c, err := s.blamePart(ctx, row, func(columns []string) (bool, error) {
+		sizes := JoinEach("COALESCE(OCTET_LENGTH(CAST(%s AS text)), 0)", w.quotedColumns(columns), " + ")
+		return hasRow(fmt.Sprintf("%s WHERE %s > %d", staging, sizes, s.dialect.Traits().IndexEntryBytes))
+	})
+	if err != nil || c == nil {
+		return nil, err
+	}
+	if index := w.plan.Made.Design.Index(c.Name); index != nil && mayBeOthers {
+		columns, key := w.quotedColumns(sqlddl.ColumnsOf(*index)), w.quotedColumns(w.plan.ComparedKey)
+		from := staging + " s, " + w.quoted(w.Target) + " t WHERE " + equal("s", columns, "t", columns)
+		if len(key) > 0 {
+			from += " AND NOT " + exists(staging+" x", equal("x", key, "t", key))
+		}
+		if collides, err := hasRow(from); !collides {
+			return nil, err
+		}
+	}
+	return s.unlessObstructed(ctx, c)
+}
+
+func (m *Mapper) quotedColumns(names []string) (quoted []string) {
+	for _, name := range names {
+		quoted = append(quoted, m.System.Quote(name))
+	}
+	return quoted
+}
+
+// unlessObstructed returns a concession that weft can make. It warns of any other.
+func (s *suspects) unlessObstructed(ctx context.Context, c *sqlddl.Concession) (*sqlddl.Concession, error) {
+	advice, err := s.findObstacle(ctx, *c)
+	if advice != "" {
+		s.Setup.Log.Warn(advice, "subject", "writer")
+		return nil, err
+	}
+	return c, err
+}
+
+// blameMissingIndex concerns a failure after the load. It adds the indexes one by one, to see which one the rows do not fit.
+func (w *Writer) blameMissingIndex(ctx context.Context, _ error) (*sqlddl.Concession, error) {
+	s, err := w.newSuspects(ctx, false)
+	if err == nil {
+		err = s.load(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	p := w.plan
+	for _, index := range sqlddl.MissingIndexes(p.Design, s.target) {
+		failure := execEach(ctx, s.conn, s.dialect.AddIndexes(p.Design, []plugins.Index{index}))
+		if failure == nil {
+			continue
+		}
+		if !w.isPermanent(failure) {
+			return nil, failure
+		}
+		row, _ := w.System.RowError(&Load{Table: new(Table)}, failure)
+		isOwnDuplicate := row.Code == plugins.RowDuplicate && (w.hasDeletedRows() || !p.Creates && !w.Config.Staging()) // the user can delete it
+		if c := s.concessionOfIndex(index, row.Code); c != nil && !isOwnDuplicate {
+			return c, nil
+		}
+		for _, name := range sqlddl.ColumnsOf(index) { // the column is older than its key, and has stayed wide
+			if wider := p.Risks.Wider[name]; wider != nil && sqlddl.SameType(s.target.Column(name).Type, wider.Type) {
+				c := s.concession(sqlddl.OfLength, name, "it may have values that are too long for a key")
+				c.Wider = wider
+				return c, nil
+			}
+		}
+	}
+	return nil, nil
+}
+
+// errOrphanInSource says that a row and its missing parent have both been read again.
+var errOrphanInSource = errors.New("the job does not find it in the source")
+
+// orphansError ends a try of a group, so that a foreign key of weft's can go.
+type orphansError struct {
+	child *Writer
+	key   string
+}
+
+func (e *orphansError) Error() string {
+	return "the source has rows that violate the foreign key " + e.key
+}
+
+// findOrphansOfSource returns an orphansError for a key of weft's that does not hold in the rows of the source.
+// The engine plans the tables again if the source has changed its keys.
+func (g *group) findOrphansOfSource(ctx context.Context) error {
+	for _, l := range g.links {
+		if !errors.Is(l.unmended, errOrphanInSource) || !l.mustHold() && !l.isPlanned {
+			continue
+		}
+		w := l.from.writer
+		if !w.mayConcede() || !w.Config.Sync.Removes() {
+			continue
+		}
+		cr := w.creatorOn(g.session)
+		for _, k := range w.plan.Made.Design.ForeignKeys {
+			if cr.isAmong(l.name, k.Name) && !cr.dialect.Traits().ForeignKeysInCreate && !strings.Contains(k.Deferral, "NOT ") { // NOT VALID, NOT ENFORCED
+				if source, ok := g.Source.(interface{ HasSchemaChanged(context.Context) bool }); ok && source.HasSchemaChanged(ctx) {
+					return nil
+				}
+				return &orphansError{child: w, key: k.Name}
+			}
+		}
+	}
+	return nil
+}
+
+func (w *Writer) blameOrphans(e *orphansError) *sqlddl.Concession {
+	if e.child != w {
+		return nil
+	}
+	return new(w.plan.Made.Design.NewConcession(sqlddl.OfForeignKey, e.key, "the job reads a row whose parent it does not find in the source"))
+}
