@@ -258,7 +258,7 @@ func TestAuditAndDiffFindAKeyWithTwoCodes(t *testing.T) {
 func TestAuditFindsASecondSpellingOfAKey(t *testing.T) {
 	source, target := dbrig.NewLoggedPostgres(t), dbrig.NewMariaDB(t)
 	source.Exec("CREATE TABLE t (id numeric PRIMARY KEY, n int)", "INSERT INTO t VALUES (1.5, 1), (2, 2), (3.10, 3), (10, 4)")
-	source.SyncSays(target, 0, "4 inserted", dbrig.ByLog()...)
+	source.SyncSays(target, 0, "4 inserted", dbrig.ByLog("--type=id=varchar(20)")...)
 	findsNoDrift(source, target)
 	for _, twin := range []string{"02", "1.50"} {
 		target.Exec("INSERT INTO t VALUES ('" + twin + "', 9)")

@@ -129,7 +129,7 @@ func ProveNumbers(t *testing.T, program *rig.Program, servers *cluster.Shared, t
 			source(fmt.Sprintf("UPDATE %s SET amount = amount + 1 WHERE id = %s", c.table, keys[0]))
 			source(fmt.Sprintf("DELETE FROM %s WHERE id = %s", c.table, keys[1]))
 			said, nothing := run(), []string{`"inserted":0`, `"updated":0`, `"deleted":0`}
-			if target.Rewrites && !slices.Contains(c.command, "--by=log") {
+			if target.Rewrites && (!slices.Contains(c.command, "--by=log") || c.keyType == "numeric") { // Hive compares a table with such a key
 				nothing = nil
 			}
 			if said += run(nothing...); strings.Contains(said, "schema_changes") || strings.Contains(said, measures) {
