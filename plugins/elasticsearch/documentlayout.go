@@ -49,7 +49,7 @@ func (m *member) add(path string, column int) bool {
 }
 
 func newLayout(c *WriterConfig, source []plugins.Column) (*layout, error) {
-	l := &layout{columns: c.Column, source: -1, date: -1}
+	l := &layout{columns: slices.Clone(c.Column), source: -1, date: -1}
 	if len(c.Column) == 0 {
 		for _, column := range source {
 			l.columns = append(l.columns, Column{Name: column.Name})
@@ -58,6 +58,7 @@ func newLayout(c *WriterConfig, source []plugins.Column) (*layout, error) {
 	if len(l.columns) != len(source) {
 		return nil, fatal(plugins.ReasonSchema, "", "the reader delivers %d columns, the writer's column lists %d", len(source), len(l.columns))
 	}
+	l.chooseTypes(c, source)
 	for i, column := range l.columns {
 		switch column.role() {
 		case metaID:

@@ -40,6 +40,7 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	if err != nil {
 		return nil, nil, err
 	}
+	found = append(found, w.checkChosenTypes(l, source, x)...)
 	target := make([]plugins.Column, len(source))
 	for i, spec := range l.columns {
 		if spec.role() == "" && !l.isField(i) {
@@ -202,7 +203,7 @@ func (w *writer) missingMapping(l *layout, x *index) object {
 		mapping["dynamic"] = w.config.MappingDynamic
 	}
 	for i, spec := range l.columns {
-		if inherits && (w.setup.Transform == nil || !w.setup.Transform.Changes(spec.Name)) {
+		if inherits && spec.Type == "" && (w.setup.Transform == nil || !w.setup.Transform.Changes(spec.Name)) {
 			continue
 		}
 		if f := x.field(spec.Name); l.isField(i) && f.typ == "" && f.dynamic == "true" && (!guided || spec.Type != "") {

@@ -29,6 +29,7 @@ type WriterConfig struct {
 	Index         string                 `json:"index" level:"required" doc:"An index, alias or data stream. logs-{created|yyyy.MM.dd} takes the date from a column, in the job's time zone."`
 	Type          string                 `json:"type" weft:"alias=indexType" level:"advanced" doc:"The mapping type of a new index in Elasticsearch 6. Default: _doc."`
 	Column        []Column               `json:"column" type:"list of strings or objects" doc:"A field for each column of the reader, by position. Default: the reader's names."`
+	Types         map[string]string      `json:"types" level:"advanced" doc:"The types of created columns, by the name or the type of the source's column: {\"price\": \"decimal(12,2)\", \"tinyint(1)\": \"boolean\"}. auto gives a column the type that weft chooses."`
 	IDColumn      []textfile.ColumnSpec  `json:"idColumn" type:"list of strings or numbers or objects" keys:"name,index,value" doc:"The columns of the document id. Default: the column _id."`
 	IDDelimiter   string                 `json:"idDelimiter" weft:"alias=keyDelimiter" level:"advanced" doc:"The string between the parts of an id. Inside a part it gets a backslash."`
 	RoutingColumn []textfile.ColumnSpec  `json:"routingColumn" weft:"alias=esPartitionColumn" level:"advanced" type:"list of strings or numbers or objects" keys:"name,index,value" doc:"The columns of the routing value. Default: the column _routing."`
@@ -89,6 +90,7 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	}
 	modes := []string{modeIndex, modeCreate, modeUpdate, modeUpsert, modeDelete, modeSync}
 	c.validateSync(&f)
+	f = append(f, c.validateTypes()...)
 	f.refuse(!slices.Contains(modes, c.WriteMode), "writeMode", fmt.Sprintf("writeMode %q is none of %s", c.WriteMode, strings.Join(modes, ", ")), "")
 	f.refuse(c.DataStream && c.WriteMode != modeCreate, "writeMode", "a data stream only takes writeMode create", "")
 	f.refuse(c.Pipeline != "" && !c.replaces(), "pipeline", "a pipeline needs writeMode index or create", "")

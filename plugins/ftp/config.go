@@ -245,6 +245,7 @@ type WriterConfig struct {
 	Sync        rowsync.Settings `json:"sync" keys:"allowMassDelete,takeOver,replaceOldDay" when:"writeMode=sync" level:"advanced" doc:"The settings of writeMode sync. That mode overwrites, but refuses foreign files and a mass delete."`
 	Files
 	Column      []textfile.ColumnSpec `json:"column" level:"advanced" type:"list of strings or objects" keys:"name,type" doc:"Names and types, matched with the reader's columns by position. Default: the reader's columns."`
+	Types       map[string]string     `json:"types" level:"advanced" doc:"The types of created columns, by the name or the type of the source's column: {\"price\": \"decimal(12,2)\", \"tinyint(1)\": \"boolean\"}. auto gives a column the type that weft chooses."`
 	Header      Header                `json:"header" when:"fileType!=orc,parquet,avro" type:"boolean or string or list of strings" doc:"The first line of each file: true for the names of the columns, or a list of names."`
 	DateFormat  string                `json:"dateFormat" when:"fileType!=orc,parquet,avro" weft:"alias=format" level:"advanced" doc:"How dates and times are written: a pattern of yyyy MM dd HH mm ss SSS."`
 	ByteCoding  string                `json:"byteEncoding" when:"dialect=datax fileType!=orc,parquet" weft:"anycase" level:"old" values:"base64" doc:"Without it DataX jobs write bytes as text. Other jobs always write base64."`
@@ -288,7 +289,7 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	files.DefaultsOf(c.dialect)
 	files.Naming = c.naming(&f, c.Files.validate(&f, c.dialect))
 	files.SingleFile, files.Sync = c.SingleFile, c.Sync
-	files.MixedSchemas = c.MixedSchemas
+	files.MixedSchemas, files.Types = c.MixedSchemas, c.Types
 	files.Path, files.WriteMode, files.MaxFileSize = c.location(&f, c.Path), c.WriteMode, c.MaxFileSize
 	files.FileType, files.Compress, files.Encoding, files.Settings = c.FileType, c.Compress, c.Encoding, c.Settings
 	files.FieldDelimiter, files.NullFormat, files.Column = c.FieldDelimiter, c.NullFormat, c.Column

@@ -51,6 +51,9 @@ func (w *writer) designChanges(ctx context.Context, d *definition, t *metastore.
 		policy = schemachange.Follow
 	}
 	if policy == "" {
+		if !isOwn {
+			d.findings = append(d.findings, schemachange.UnusedChoices(w.config.Types, source, w.setup.Migration)...)
+		}
 		return t, nil
 	}
 	if isOwn {

@@ -56,3 +56,23 @@ func TestRebuildKeepsTheTypesOfTheUser(t *testing.T) {
 		target.Expect(typesOfT, "integer", "character varying(36)", "character varying(20)", "character varying(5)", "integer")
 	}
 }
+
+func TestFilesKeepTheirTypesUntilTheUserAsks(t *testing.T) {
+	source := dbrig.NewPostgres(t).Exec("CREATE TABLE t (amount numeric, tags int[])", "INSERT INTO t VALUES (9.5, '{1,2}'), (100, '{3}')")
+	file, back := t.TempDir()+"/t.parquet", dbrig.NewPostgres(t)
+	export := []string{"copy", source.URL() + "/t", file, "--replace"}
+	dbrig.Says(t, export, 0, `column "amount" is string, but decimal(38,18) is better`, "--type 'column tags=array<int>'")
+	dbrig.Says(t, append(export, "--type=amount=numbr"), 2, "write a type as Hive does")
+	dbrig.Says(t, append(export, "--type=numeric=bigint"), 3, "because of --type numeric=bigint")
+	dbrig.Says(t, append(export, "--type=column amount=decimal(38,18)", "--type=column tags=array<int>"), 0)
+	dbrig.Says(t, []string{"copy", file, back.URL() + "/t"}, 0)
+	back.Expect("SELECT amount::float8, tags::json->>0 FROM t ORDER BY amount", "9.5|1", "100|3")
+}
+
+func TestWrongTypeChangesNothing(t *testing.T) {
+	source, target := dbrig.NewMariaDB(t).Exec(dbrig.NumberedTable, "INSERT INTO t VALUES (1, 1)"), dbrig.NewPostgres(t)
+	source.SyncSays(target, 2, "write one type", "--type=n=int, more int")
+	source.SyncSays(target, 2, "closes nothing", "--type=n=int); DROP TABLE t; SELECT (1")
+	source.SyncSays(target, 2, `the target has no type "bolean"`, "--type=n=bolean")
+	target.Expect("SELECT count(*) FROM pg_tables WHERE schemaname = 'public'", "0")
+}

@@ -164,7 +164,7 @@ func (w *Writer) followTypes(f filesource.File, stored, source, target []plugins
 			continue
 		}
 		to, isPossible := w.storedType(source[i], stored[place])
-		if isDeclared := len(w.config.Column) > 0 && w.config.Column[i].Type != ""; isDeclared || !isPossible {
+		if w.declaredType(i) != "" || !isPossible {
 			return nil, otherSchema(f, mixHint, "column %q is %s there, and would be %s in the new files", written.Name, stored[place].SourceType, written.SourceType)
 		}
 		to.Name = target[i].Name

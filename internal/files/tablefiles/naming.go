@@ -15,7 +15,8 @@ type NameSettings struct {
 	SingleFile string `json:"singleFile" doc:"The whole name of one file of text or Parquet that gets all rows. It is written even without rows."`
 	MarkerFile string `json:"markerFile" weft:"alias=finishedFileName" level:"advanced" doc:"The name of an empty file that is removed when the commit begins, and written last."`
 
-	MixedSchemas bool `json:"mixedSchemas" level:"advanced" doc:"Lets an append write other columns, types or delimiters than the files in its folder have."`
+	Types        map[string]string `json:"types" level:"advanced" doc:"The types of created columns, by the name or the type of the source's column: {\"price\": \"decimal(12,2)\", \"tinyint(1)\": \"boolean\"}. auto gives a column the type that weft chooses."`
+	MixedSchemas bool              `json:"mixedSchemas" level:"advanced" doc:"Lets an append write other columns, types or delimiters than the files in its folder have."`
 }
 
 // Naming says how written files are named.
@@ -32,6 +33,7 @@ const maxNameBytes = 200
 
 // validateNames returns what is wrong with the NameSettings.
 func (c *WriterConfig) validateNames() (findings []plugins.Finding) {
+	findings = c.validateTypes()
 	for _, s := range []struct{ key, name string }{{"singleFile", c.SingleFile}, {"markerFile", c.MarkerFile}} {
 		if strings.ContainsAny(s.name, "/\\\r\n\x00") || s.name == "." || s.name == ".." || len(s.name) > maxNameBytes {
 			findings = append(findings, fail(s.key, "folders belong in path", "%.60q cannot be the name of a file", s.name))

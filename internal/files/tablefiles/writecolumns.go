@@ -18,6 +18,7 @@ func (w *Writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 		return nil, nil, err
 	}
 	followed, err := w.followFolder(ctx, source, target)
+	w.noteBetterTypes(source, target)
 	return target, append(findings, followed...), err
 }
 
@@ -29,19 +30,19 @@ func (w *Writer) mapByJob(source []plugins.Column) ([]plugins.Column, []plugins.
 		return nil, nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Op: "match columns",
 			Err: fmt.Errorf("the reader delivers %d columns, the writer's column lists %d", len(source), len(specs))}
 	}
-	findings := w.SyncFindings()
+	findings := append(w.SyncFindings(), w.chooseTypes(source)...)
 	if c := w.config; c.NestedJSON && c.typed == nil && c.RowFormat != rowsJSON {
 		findings = append(findings, plugins.Finding{Severity: plugins.Warn, Key: "nestedJson", Hint: "remove it", Text: "nestedJson has no effect on delimited text"})
 	}
 	target := make([]plugins.Column, len(source))
 	for i, column := range source {
 		text, remark := w.typeOf(column)
-		name, isDeclared := column.Name, false
+		name, isDeclared := column.Name, w.declaredType(i) != ""
 		if len(specs) > 0 {
 			name = specs[i].Name
-			if isDeclared = specs[i].Type != ""; isDeclared {
-				text, remark = specs[i].Type, ""
-			}
+		}
+		if isDeclared {
+			text, remark = w.declaredType(i), ""
 		}
 		to, err := hivetype.Parse(text)
 		if err != nil {

@@ -6,6 +6,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -15,6 +16,10 @@ type Writer struct {
 	config *WriterConfig
 	setup  plugins.Setup
 	find   fsys.Find
+
+	// Map sets these.
+	chosen      schemachange.Chosen
+	betterTypes []plugins.BetterType
 }
 
 var (
@@ -43,6 +48,7 @@ func (w *Writer) Format() fileformat.Format {
 // TargetInfo implements plugins.TargetDescriber.
 func (w *Writer) TargetInfo() plugins.TargetInfo {
 	info := w.Writer.TargetInfo()
+	info.SchemaChanges = plugins.SchemaChanges{BetterTypes: w.betterTypes, ChosenTypes: w.chosen.Describe()}
 	if info.LocalFiles = w.config.local(w.config.Path); w.config.given != "" {
 		info.LocalFiles = []string{w.config.given}
 	}

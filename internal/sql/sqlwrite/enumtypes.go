@@ -26,10 +26,16 @@ func (cr creator) createTypes(ctx context.Context, design *sqlddl.Table) error {
 	return execEach(ctx, cr.conn, statements)
 }
 
-// planTypes adds the statements of createTypes to those that weft plan shows.
+// planTypes adds the statements of createTypes to those that weft plan shows. It refuses a chosen type that the target
+// lacks, unless the job copies the schema, which may have that type.
 func (cr creator) planTypes(ctx context.Context, p *tablePlan) error {
 	if p.Made == nil || !p.changesTable() {
 		return nil
+	}
+	if !cr.Config.With(sqlddl.WithSchema) {
+		if err := sqlddl.CheckChosenTypes(ctx, cr.conn.Query, cr.dialect, p.Design); err != nil {
+			return cr.System.WrapError("", err)
+		}
 	}
 	statements, err := cr.typeStatements(ctx, p.Design)
 	at := slices.IndexFunc(p.statements, func(statement string) bool { return strings.HasPrefix(statement, "CREATE SCHEMA") })

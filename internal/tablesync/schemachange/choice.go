@@ -147,6 +147,15 @@ func (c Chosen) Describe() (types []plugins.ChosenType) {
 	return types
 }
 
+// UnusedChoices warns if the setting types concerns a table that weft has not created, and that the run leaves as it is.
+func UnusedChoices(types map[string]string, source []plugins.Column, m plugins.Migration) []plugins.Finding {
+	if chosen, _ := Choose(ChoiceRequest{Types: types, Source: source, ManyTables: true}); chosen.Stored() == nil {
+		return nil
+	}
+	return []plugins.Finding{{Severity: plugins.Warn, Key: "types", Text: "types has no effect, because weft has not created the table",
+		Hint: "change the table by hand; or, in a sync or a copy with --replace, " + RebuildHint(m)}}
+}
+
 // IsAuto reports whether a value of the setting types is Auto.
 func IsAuto(typ string) bool { return strings.EqualFold(strings.TrimSpace(typ), Auto) }
 
