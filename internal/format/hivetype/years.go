@@ -68,5 +68,5 @@ func farYear(text []byte) bool {
 
 func refuseYear(to plugins.Column, v *plugins.Vector, i int, refused *plugins.Refusals) {
 	refused.Add(plugins.RowError{Index: i, Column: to.Name, Code: plugins.RowOverflow,
-		Cause: fmt.Sprintf("%q is outside the years 0001 to 9999 that %s holds", plugins.AppendText(nil, v, i, max(to.Scale, 0)), to.SourceType)})
+		Cause: fmt.Sprintf("%q is outside the years 0001 to 9999 that %s holds; --type can make the column a string", plugins.AppendText(nil, v, i, max(to.Scale, 0)), to.SourceType)})
 }

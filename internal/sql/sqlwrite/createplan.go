@@ -140,6 +140,9 @@ func (m *Mapper) planTable(ctx context.Context, source []plugins.Column, listed 
 	case !isMissing && m.Config.SchemaChange == "" && known.IsDeclared && m.Setup.Definition == nil:
 		return unchanged() // a file or a query that adds rows says nothing about the table's source
 	}
+	if source, err = cr.fitUUIDsToParents(ctx, source, known); err != nil {
+		return expectedTable{}, nil, m.System.WrapError("design table "+m.Target.String(), err)
+	}
 	m.keepChoices(known, source)
 	request := sqlddl.Request{Settings: m.Config.Settings, Name: m.Target, Columns: source, Definition: m.Setup.Definition,
 		Listed: listed, KeepsNames: m.Config.Names == sqlddl.NamesKeep, ManyTables: m.Setup.Table != "", NeedsKey: m.Config.Writes() != Insert || m.Config.Syncs(), UpdateKey: m.Config.updateKey,
