@@ -136,7 +136,7 @@ func (m *Mapper) planTable(ctx context.Context, source []plugins.Column, listed 
 		return expectedTable{}, nil, place.Denied
 	case m.Setup.Migration.Rebuild:
 	case !isMissing && known == nil && m.Config.SchemaChange == "":
-		return unchanged(cr.noteForeignTable()...)
+		return unchanged(append(cr.noteForeignTable(), schemachange.UnusedChoices(m.Config.Types, source, m.Setup.Migration)...)...)
 	case !isMissing && m.Config.SchemaChange == "" && known.IsDeclared && m.Setup.Definition == nil:
 		return unchanged() // a file or a query that adds rows says nothing about the table's source
 	}
