@@ -82,7 +82,7 @@ const canonical = "canonical"
 // Column is a field that is read.
 type Column struct {
 	Name string `json:"name" doc:"The name of the field. Dots lead into nested documents, and numbers to the items of arrays."`
-	Type string `json:"type" doc:"The type of the field, by default string. A value of another type makes the row dirty."`
+	Type string `json:"type" doc:"The type of the field, by default string, which takes every value. A value that another type cannot hold makes the row dirty."`
 
 	Splitter string  `json:"splitter" level:"old" doc:"The text between the items of an array."`
 	Value    *string `json:"value" level:"old" type:"string or number or boolean" doc:"The value for a missing field, or for a column without a name."`
