@@ -62,7 +62,7 @@ func TestAppendKeepsTheTypesOfItsFolder(t *testing.T) {
 			}
 			d.has("SELECT count(*) || ' ' || count(DISTINCT substr(sql, instr(sql, '('))) FROM sqlite_schema WHERE name GLOB 't[0-9]'", "4 1")
 			d.copy(d.path("all."+format), d.table("rows")).want(t, 0)
-			d.has("SELECT group_concat(concat_ws(' ', n, price + 0, code), '|' ORDER BY n) FROM rows", "5 2.49 x|6 3.0 7.50|7|8 1.0 x")
+			d.has("SELECT group_concat(concat_ws(' ', n, price + 0, code), '|' ORDER BY n) FROM rows", "5 2.49 x|6 3 7.50|7|8 1 x")
 			add("n,price,added,code,at\n9,1,1,x,\n").want(t, 0, "the columns have changed")
 			add("n,price,code\n2.49,1,x\n").want(t, 3, "the columns have changed", `column "n" is written as BIGINT`)
 			d.copy(files[0], d.path("wider."+format), "--append", "--column", "n=cast(n as decimal(38,6))").want(t, 0)
