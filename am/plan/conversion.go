@@ -35,6 +35,9 @@ func canConvert(reader plugins.Reader, writer plugins.Writer) bool {
 
 // allowConversion precedes the transforms. In a plan that converts, the old rows may lack a value in any column but the key.
 func allowConversion(ctx context.Context, o Options, plan *job.Plan, columns []plugins.Column) (err error) {
+	if !o.Spec.OnlySyncs() {
+		return nil
+	}
 	reader, err := o.Spec.NewReader(o.Registry, o.Run, plan, o.Log)
 	if err != nil {
 		return err
