@@ -52,6 +52,11 @@ type Report struct {
 	IsPartial bool
 }
 
+// Lacks returns the list of Compare.
+func Lacks(ctx context.Context, o Options, copies []Copy) (list []job.Lack) {
+	return Compare(ctx, o, copies).Lacks
+}
+
 // Compare compares the catalogues of source and target, if the job is a copy from a database. It never fails: the list
 // says what could not be compared. Of a target that is no database it names only the schemas that are left out.
 func Compare(ctx context.Context, o Options, copies []Copy) Report {

@@ -15,7 +15,7 @@ import (
 func (s *numberSizer) giveUpLists() (found []plugins.Finding) {
 	s.columns = slices.Clone(s.columns)
 	for i, c := range s.columns {
-		if !slices.ContainsFunc(s.Misfits, func(m job.Misfit) bool { return slices.Contains(m.Arrays, c.Name) }) {
+		if !slices.ContainsFunc(s.misfits(), func(m job.Misfit) bool { return slices.Contains(m.Arrays, c.Name) }) {
 			continue
 		}
 		s.columns[i] = c.AsText()

@@ -60,7 +60,7 @@ func (s *numberSizer) mapColumns(ctx context.Context, writer plugins.Writer) ([]
 	}
 	s.canRepeat = s.MayReplan && !source.mayHaveEffects && s.canDiscard(writer, source)
 	for _, i := range sized {
-		if target[i].Sizing.IsNew || s.Misfits != nil || !s.canRepeat {
+		if target[i].Sizing.IsNew || s.misfits() != nil || !s.canRepeat {
 			asked = append(asked, i)
 		}
 	}
@@ -72,7 +72,7 @@ func (s *numberSizer) mapColumns(ctx context.Context, writer plugins.Writer) ([]
 		return nil, nil, fmt.Errorf("find the digits of the numbers in the source: %w", err)
 	}
 	for n, i := range asked {
-		for _, misfit := range s.Misfits {
+		for _, misfit := range s.misfits() {
 			if misfit.Column == s.columns[i].Name {
 				measured[n] = digits.Max(measured[n], misfit.Digits)
 			}

@@ -40,9 +40,10 @@ type Options struct {
 	// ScansKeys lets Make read the whole source, if different rows may have one key in the target, or if a type depends
 	// on its numbers.
 	ScansKeys bool
-	// MayReplan says that the master plans the table again if an attempt meets a misfit. Misfits are those of earlier plans.
+	// MayReplan says that the master plans the table again if an attempt meets a misfit.
 	MayReplan bool
-	Misfits   []job.Misfit
+	// Discarded describes the earlier plans of this run. It may be nil.
+	Discarded *DiscardedPlans
 	// IsAfterSnapshot says that the rows are read in a snapshot that is older than the plan.
 	IsAfterSnapshot bool
 	// SourceDigest, if not nil, gets job.Plan.SourceDigest as far as it is known, because Make may fail later.
@@ -56,6 +57,19 @@ type Options struct {
 
 	// converts says that an earlier plan has met schemachange.ErrNeedsRows.
 	converts bool
+}
+
+// DiscardedPlans are those that a run has given up.
+type DiscardedPlans struct {
+	// Misfits are the values that these plans had no room for.
+	Misfits []job.Misfit
+}
+
+func (o Options) misfits() []job.Misfit {
+	if o.Discarded == nil {
+		return nil
+	}
+	return o.Discarded.Misfits
 }
 
 // Result is a plan with its findings, size and guarantee.

@@ -156,7 +156,7 @@ func (r *Run) makePlan(ctx context.Context) (*job.Plan, error) {
 		made, err = plan.Make(ctx, plan.Options{Spec: r.Spec, Run: r.ID, Registry: r.Registry,
 			IsAfterSnapshot: r.o.Unplanned != nil,
 			Start:           start, Window: r.o.Range, ScansKeys: true,
-			MayReplan: r.o.MayReplan, Misfits: r.o.Misfits,
+			MayReplan: r.o.MayReplan, Discarded: &plan.DiscardedPlans{Misfits: r.o.Misfits},
 			SourceDigest: &r.sourceDigest,
 			Origins:      &plan.Origins{Servers: &r.o.Parent.servers, FindCopy: r.Root.FindCopy, Histories: &r.o.Parent.histories},
 			Root:         &r.Root, Log: r.Log})
