@@ -91,6 +91,7 @@ func (l *manyTables) addStreamed(r *job.Result, index int) {
 	if m.o.Spec.Setting.Verify != job.VerifyOff {
 		t.Verify = "conserved"
 	}
+	t.SchemaChanges = counts.WithBetterTypes(t.SchemaChanges)
 	r.Outputs = append(r.Outputs, t.Target)
 	if m.o.Observer == nil {
 		return

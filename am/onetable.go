@@ -217,8 +217,9 @@ func (l *oneTable) result(final sched.Finish, log *changelog.Report) *job.Result
 func (l *oneTable) addIdle(r *job.Result) {
 	m, idle := l.m, l.m.feed.IdleResult("")
 	l.describeTarget()
-	r.IsByLog, r.SchemaChanges, r.Guarantee = true, idle.SchemaChanges, string(l.guarantee)
-	if counts, _ := m.feed.Streamed(""); counts.Plan != nil {
+	counts, _ := m.feed.Streamed("")
+	r.IsByLog, r.SchemaChanges, r.Guarantee = true, counts.WithBetterTypes(idle.SchemaChanges), string(l.guarantee)
+	if counts.Plan != nil {
 		m.parent.Planned(m.o.Spec, counts.Plan)
 	}
 	if r.State != job.StateSucceeded {

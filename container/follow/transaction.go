@@ -252,6 +252,7 @@ func (f *Follower) committed(position cdc.Position) {
 		for t, counts := range done.counts {
 			sum := s.Tables[t.Table.Name]
 			sum.Add(*counts)
+			sum.Planned = t.plan.Plan.SchemaChanges
 			if sum.Plan == nil && f.o.Task.SendsPlans {
 				sum.Plan = &job.Plan{Run: t.plan.Run, Columns: t.plan.Plan.Columns, Source: t.plan.Source, Target: t.plan.Target}
 			}

@@ -123,6 +123,20 @@ type StreamedCounts struct {
 	Hash uint64 `json:"hash,string"`
 	// Plan has only the columns.
 	Plan *Plan `json:"plan,omitempty"`
+	// Planned has what the plan of the stream says about the columns; nil if it says nothing.
+	Planned *plugins.SchemaChanges `json:"planned,omitempty"`
+}
+
+// WithBetterTypes returns the changes of an idle table, which may be nil, with the better types that the stream has found.
+func (c StreamedCounts) WithBetterTypes(idle *plugins.SchemaChanges) *plugins.SchemaChanges {
+	if c.Planned == nil || len(c.Planned.BetterTypes) == 0 {
+		return idle
+	}
+	changes := &plugins.SchemaChanges{BetterTypes: c.Planned.BetterTypes}
+	if idle != nil {
+		changes.StaleColumns = idle.StaleColumns
+	}
+	return changes
 }
 
 // Add adds the counts of later batches.
@@ -133,6 +147,9 @@ func (c *StreamedCounts) Add(more StreamedCounts) {
 	c.Hash += more.Hash
 	if more.Plan != nil {
 		c.Plan = more.Plan
+	}
+	if more.Planned != nil {
+		c.Planned = more.Planned
 	}
 }
 
