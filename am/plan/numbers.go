@@ -41,6 +41,11 @@ func newNumberSizer(o Options, made *Result, transforms *transform.Program) *num
 
 // mapColumns is the function of that name, with types that hold the numbers of the source.
 func (s *numberSizer) mapColumns(ctx context.Context, writer plugins.Writer) ([]plugins.Column, []plugins.Finding, error) {
+	target, found, err := s.mapMeasured(ctx, writer)
+	return target, append(found, warnOfTexts(target)...), err
+}
+
+func (s *numberSizer) mapMeasured(ctx context.Context, writer plugins.Writer) ([]plugins.Column, []plugins.Finding, error) {
 	target, found, err := s.mapOnce(ctx, writer)
 	var sized, asked []int
 	for i, c := range target {
@@ -151,15 +156,20 @@ func (s *numberSizer) canDiscard(writer plugins.Writer, source numberSource) boo
 	return isStaged && !source.isIncremental && s.plan.History == nil
 }
 
-// reviewTypes warns of the numbers that become text, and of the columns that the writer could not widen. The rows that do
-// not fit those are dirty.
-func (s *numberSizer) reviewTypes(target []plugins.Column) (found []plugins.Finding) {
-	for i, c := range target {
+func warnOfTexts(target []plugins.Column) (found []plugins.Finding) {
+	for _, c := range target {
 		if c.Sizing != nil && c.Sizing.WhyText != "" && c.Kind == plugins.KindString {
 			found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "types", Reason: plugins.ReasonSchema,
 				Text: fmt.Sprintf("column %q: the numbers become text, because %s", c.Name, c.Sizing.WhyText),
 				Hint: "queries must cast the column to sort or sum it. --type gives it another type, and the rows that do not fit that are dirty"})
 		}
+	}
+	return found
+}
+
+// reviewTypes warns of the columns that the writer could not widen. The rows that do not fit those are dirty.
+func (s *numberSizer) reviewTypes(target []plugins.Column) (found []plugins.Finding) {
+	for i, c := range target {
 		if c.Sizing == nil || c.Kind != plugins.KindDecimal || digits.Fit(*s.columns[i].Digits, c) {
 			continue
 		}

@@ -130,7 +130,7 @@ func TestRebuildKeepsWhatTheUserHasAdded(t *testing.T) {
 	}
 	u.Exec("DROP TABLE t; CREATE TABLE t (other INTEGER PRIMARY KEY); INSERT INTO t VALUES (5)")
 	u.Fails("would lose the values of `note`", prune)
-	u.Sync(prune, rebuild).Want(t, 0)
+	u.Sync(prune, rebuild).Want(t, 0, "does not keep the values of `note`")
 	u.Sync().Want(t, 0)
 	d.want("SELECT other, note FROM t", "5\t")
 }

@@ -82,6 +82,7 @@ func (m *migrator) chooseMatch(ctx context.Context, c *carry) error {
 		}
 	}
 	if m.request.Rebuild {
+		m.setup.Log.Warn(fmt.Sprintf("the rebuilt table does not keep the values of %s: no key matches its old rows with the new ones", join(c.Kept, identifier)))
 		return nil
 	}
 	if m.request.CanRebuild && m.request.HasAllRows {

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
@@ -27,6 +28,8 @@ type design struct {
 	found []plugins.Finding
 	// properties are those that the commit sets.
 	properties map[string]string
+	// lost has the losses of which a rebuild has warned.
+	lost sync.Map
 	// former has the field that a rebuild replaces, by the id of the new one.
 	former      map[int]field
 	identifiers []int
@@ -62,7 +65,7 @@ func (w *writer) newTable(columns []plugins.Column) (*metadata, error) {
 		Properties: maps.Clone(maintainedProperties)}
 	m.Properties[createdProperty] = "true"
 	w.chooseTypes(columns, nil) // designFor has the findings
-	w.sizeNumbers(columns, nil, false)
+	w.sizeNumbers(columns, nil, nil, false)
 	s, err := w.newSchema(m, columns, w.keyNames())
 	if err != nil {
 		return nil, err

@@ -116,9 +116,9 @@ func (m *migrator) makeRequest() (err error) {
 	m.d.found = w.chooseTypes(m.columns, schemachange.ParseStored(m.d.Properties[madeProperty]))
 	switch canRebuild := r.CanRebuild && w.config.SyncSettings().Removes(); {
 	case w.survey.UUID == "": // the made design is that of this plan
-		w.sizeNumbers(m.columns, nil, canRebuild)
+		w.sizeNumbers(m.columns, nil, nil, canRebuild)
 	case m.made != nil || r.Rebuild:
-		w.sizeNumbers(m.columns, r.Made, canRebuild)
+		w.sizeNumbers(m.columns, r.Have, r.Made, canRebuild)
 	default: // the table of a user gets none
 		w.numbers = nil
 	}
@@ -313,9 +313,12 @@ func (m *migrator) checkBranches() error {
 	return nil
 }
 
-// refuseLoss returns nil if the run has accepted that a rebuild loses something.
+// refuseLoss only warns if the run has accepted that a rebuild loses something.
 func (w *writer) refuseLoss(d *design, what string) error {
 	if w.setup.Migration.Rebuild {
+		if _, hasWarned := d.lost.LoadOrStore(what, true); !hasWarned {
+			w.setup.Log.Warn("the rebuilt table does not keep " + what)
+		}
 		return nil
 	}
 	return fatal(plugins.ReasonLoss, "the table is unchanged. To accept the loss, "+schemachange.RebuildHint(w.setup.Migration),

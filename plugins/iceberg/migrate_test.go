@@ -104,12 +104,12 @@ func TestRebuildKeepsWhatOnlyTheTableHas(t *testing.T) {
 	u.Fails("in marked or kept rows", mark)
 	u.Fails("would keep its mark", prune)
 	sameRows(t, "Java", tb.contents(), before)
-	u.Sync(mark, rebuild, prune).Want(t, 0)
+	u.Sync(mark, rebuild, prune).Want(t, 0, "the rebuilt table does not keep the values of")
 	has(`[1,1,false,null]`, `[2,null,true,null]`, `[3,3,true,null]`, `[4,4,true,null]`, `[5,5,true,"mine"]`)
 
 	remake(u, "other INTEGER PRIMARY KEY, v INTEGER", "(7, 1)")
 	u.Fails("--rebuild t", mark)
-	u.Sync(mark, rebuild).Want(t, 0)
+	u.Sync(mark, rebuild).Want(t, 0, "does not keep marked or kept rows")
 	tb.has(`[null,1,null,null,7]`)
 }
 

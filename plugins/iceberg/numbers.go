@@ -7,12 +7,16 @@ import (
 
 var numberLimits = schemachange.NumberLimits{Digits: 38, Scale: 38}
 
-// sizeNumbers chooses the types of the decimals that no decimal of Iceberg holds for certain. made is nil for a new table.
-func (w *writer) sizeNumbers(columns []plugins.Column, made *schemachange.Table, canRebuild bool) {
+// sizeNumbers chooses the types of the decimals that no decimal of Iceberg holds for certain. have and made are nil for a new table.
+func (w *writer) sizeNumbers(columns []plugins.Column, have, made *schemachange.Table, canRebuild bool) {
 	w.numbers = schemachange.NumberTypes{}
 	for i, name := range w.fieldNames(columns) {
-		w.numbers[i] = numberLimits.TypeFor(schemachange.NumberRequest{Migration: w.setup.Migration, CanRebuild: canRebuild,
-			Source: columns[i], Choice: w.chosen.Of[i], Made: made.Column(name), Parse: valuesOf})
+		r := schemachange.NumberRequest{Migration: w.setup.Migration, CanRebuild: canRebuild,
+			Source: columns[i], Choice: w.chosen.Of[i], Made: made.Column(name), Parse: valuesOf}
+		if old := have.Column(name); old != nil && !w.config.SyncSettings().Removes() {
+			r.KeptType = old.Type
+		}
+		w.numbers[i] = numberLimits.TypeFor(r)
 	}
 }
 

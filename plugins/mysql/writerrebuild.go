@@ -33,7 +33,11 @@ func keyDigest(columns []sqlwrite.TargetColumn) string {
 	var texts []string
 	for _, c := range columns {
 		text := pick(c.Kind == plugins.KindString && c.Bits == 0, "CONVERT(%s USING utf8mb4)", "CAST(%s AS BINARY)")
-		texts = append(texts, "IFNULL(HEX("+fmt.Sprintf(text, quote(c.Name))+"), 'N')")
+		value := quote(c.Name)
+		if c.IgnoresZeros {
+			value = fmt.Sprintf("IF(LOCATE('.', %[1]s) > 0, TRIM(TRAILING '.' FROM TRIM(TRAILING '0' FROM %[1]s)), CONCAT(%[1]s))", value)
+		}
+		texts = append(texts, "IFNULL(HEX("+fmt.Sprintf(text, value)+"), 'N')")
 	}
 	return "UNHEX(SHA2(CONCAT_WS(',', " + strings.Join(texts, ", ") + "), 224))"
 }

@@ -94,7 +94,7 @@ func keepsValues(old, next sqlddl.Column) bool {
 	if to.is("char", "varchar", "text") && old.Collation != next.Collation {
 		return false
 	}
-	return ddl{}.Covers(next.Type, old.Type) || kinds[from.name] == plugins.KindInt64 && to.is("nvarchar")
+	return ddl{}.Covers(next.Type, old.Type) || (kinds[from.name] == plugins.KindInt64 || from.is("decimal", "numeric")) && to.is("nvarchar")
 }
 
 // keyDigest is sqlwrite.Rebuilder.KeyText. No collation applies to a hash.

@@ -69,3 +69,50 @@ func TestUsersTypeOfNumbersIsNotWidened(t *testing.T) {
 		t.Errorf("the sync has measured the source again: %s", said)
 	}
 }
+
+func TestRebuildKeepsTheNumbersOfDeletedRows(t *testing.T) {
+	for _, deletes := range []string{"--deletes=mark", "--deletes=keep"} {
+		target := dbrig.NewMariaDB(t)
+		source := dbrig.NewPostgres(t).Exec("CREATE TABLE t (id numeric PRIMARY KEY, amount numeric, special numeric)",
+			"INSERT INTO t VALUES (10, 1 / 3.0, 'NaN'), (20, 2, 2), (30, 3, 3)")
+		source.SyncSays(target, 0, "", deletes)
+		source.Exec("DELETE FROM t WHERE id = 10", "INSERT INTO t VALUES (1e-12, 4, 4)") // the key gets another scale
+		source.SyncSays(target, 0, "the marked or kept rows may have any value of longtext", deletes, "--rebuild=t")
+		target.Expect("SELECT amount, special FROM t WHERE id = 10", "0.333333333333333333330000000000|NaN")
+		target.Expect("SELECT count(*) FROM t", "4")
+		source.SyncSays(target, 0, dbrig.NoChanges, deletes)
+	}
+}
+
+func TestForeignKeyFollowsAWiderParent(t *testing.T) {
+	const keys = "SELECT count(*) FROM information_schema.referential_constraints WHERE constraint_schema = database()"
+	const leftOut, longKey = "its numbers have different types in the two tables", "INSERT INTO p VALUES (0.12345678901)"
+	for _, isFirst := range []bool{true, false} {
+		target := dbrig.NewMariaDB(t)
+		source := dbrig.NewPostgres(t).Exec("CREATE TABLE p (id numeric PRIMARY KEY)", "INSERT INTO p VALUES (1)",
+			"CREATE TABLE t (id int PRIMARY KEY, amount numeric REFERENCES p, n int REFERENCES p)", "INSERT INTO t VALUES (1, 1, 1)")
+		if !isFirst {
+			source.SyncSays(target, 0, "", "--with=all")
+			target.Expect(keys, "2")
+		}
+		source.Exec(longKey)
+		source.SyncSays(target, 0, "", "--with=all") // the child may be planned before its parent is wider
+		source.SyncSays(target, 0, "", "--with=all")
+		target.Expect(keys, "2")
+		target.Expect(typeOfAmount, "decimal(65,30)")
+		target.Exec("INSERT INTO t VALUES (2, 0.12345678901, 1)")
+		source.Exec("INSERT INTO p VALUES ('NaN')")
+		source.SyncSays(target, 0, leftOut, "--with=all")
+		target.Expect("SELECT count(*) FROM p", "3")
+	}
+}
+
+func TestStreamNamesTheBetterType(t *testing.T) {
+	target := dbrig.NewMariaDB(t)
+	source := dbrig.NewLoggedPostgres(t).Exec("CREATE TABLE t (id numeric PRIMARY KEY)", "INSERT INTO t VALUES ('NaN')")
+	flags := source.WithSlot(nil)
+	source.SyncSays(target, 0, "", dbrig.ByLog(flags...)...)
+	target.Exec(`UPDATE _weft_created SET mark = replace(mark, ',"measured":true', '')`) // as weft 0.5.0 has stored it
+	source.Exec("INSERT INTO t VALUES (1)")
+	source.Streams(target, `column "id" is varchar(768), but decimal(38,10) is better`, flags...)
+}

@@ -36,6 +36,10 @@ type Request struct {
 	// KeepsOldRows says that rows which the source has deleted stay in the table. MissesDeletes says that they stay
 	// until a sync compares all rows.
 	KeepsOldRows, MissesDeletes bool
+	// Have is the existing table, if the user asks to rebuild it and it keeps old rows. Otherwise it is nil.
+	Have *Table
+	// ParentTypes has the types that the target gives the parents of long decimals, by the source's name of the child column.
+	ParentTypes map[string]string
 	// IsUTC says that the job converts instants to the time of UTC.
 	IsUTC bool
 }

@@ -14,7 +14,7 @@ func (d *designer) numberType(c *Column, source plugins.Column, text Type, inKey
 		return text
 	}
 	r := schemachange.NumberRequest{Migration: plugins.Migration{Rebuild: d.Rebuild, HasAllRows: true}, CanRebuild: d.CanRebuild && !d.KeepsOldRows,
-		Source: source, Choice: c.Choice, Parse: d.dialect.Parse}
+		Source: source, Choice: c.Choice, Parse: d.dialect.Parse, KeptType: d.keptType(c.Name)}
 	if made := d.Known.design().Column(c.Name); made != nil && !d.IsNew {
 		r.Made = &schemachange.Column{Type: d.Known.Types[made.Name], IsMeasured: made.IsMeasured}
 	}
@@ -34,8 +34,23 @@ func (d *designer) numberType(c *Column, source plugins.Column, text Type, inKey
 	case t.Column.Precision > 0:
 		chosen = d.dialect.TypeOf(t.Column, inKey)
 	}
+	if parent := d.ParentTypes[c.Source.Name]; parent != "" && d.dialect.Covers(parent, chosen.Name) {
+		chosen.Name = parent
+	}
 	chosen.Former = &text
 	return chosen
+}
+
+// keptType returns NumberRequest.KeptType.
+func (d *designer) keptType(column string) string {
+	switch {
+	case !d.KeepsOldRows || d.IsNew:
+	case d.Have != nil && d.Have.Column(column) != nil:
+		return d.Have.Column(column).Type
+	case d.Known != nil && d.Known.Types[column] != unknown:
+		return d.Known.Types[column]
+	}
+	return ""
 }
 
 // becomesText reports whether a type of numbers makes way for a text that weft has chosen by the values.

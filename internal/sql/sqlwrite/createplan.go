@@ -148,6 +148,9 @@ func (m *Mapper) planTable(ctx context.Context, source []plugins.Column, listed 
 		Listed: listed, KeepsNames: m.Config.Names == sqlddl.NamesKeep, ManyTables: m.Setup.Table != "", NeedsKey: m.Config.Writes() != Insert || m.Config.Syncs(), UpdateKey: m.Config.updateKey,
 		IsNew: isMissing, Known: known, CanRebuild: m.canRebuild(), Rebuild: m.Setup.Migration.Rebuild,
 		KeepsOldRows: m.keepsOldRows(isMissing), MissesDeletes: m.Config.Sync.HasColumn(), IsUTC: m.Setup.Zone.String() == "UTC"}
+	if err := cr.addExistingTypes(ctx, &request); err != nil {
+		return expectedTable{}, nil, m.System.WrapError("design table "+m.Target.String(), err)
+	}
 	design, found, err := sqlddl.Design(ctx, cr.conn.Query, cr.dialect, request)
 	if err != nil || sqlddl.Failed(found) {
 		return expectedTable{}, found, m.System.WrapError("design table "+m.Target.String(), err)

@@ -200,6 +200,9 @@ func (cr creator) missingForeignKeys(ctx context.Context, keys []plugins.Foreign
 		case joinsCustomTypeToText(have, other, k):
 			cr.Setup.Log.Warn("a foreign key is not copied: one of its tables has text in place of the type of the source", "table", cr.Target.String(), "key", k.Name,
 				"refers", k.Table, "hint", "--rebuild gives that table the type")
+		case cr.joinsUnlikeDecimals(have, other, k):
+			cr.Setup.Log.Warn("a foreign key is not copied: its numbers have different types in the two tables", "table", cr.Target.String(), "key", k.Name,
+				"refers", k.Table, "hint", "the next run adds it if it can widen the column to the type of its parent. Otherwise give both columns one type with --type")
 		default:
 			missing = append(missing, k)
 		}

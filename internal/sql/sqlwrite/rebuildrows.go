@@ -123,7 +123,13 @@ func columnsNamed(t *Table, names []string) (columns []TargetColumn) {
 // merging it into the query, so that it gets an index.
 func (k *keptRows) side(t *Table, from string, columns ...string) string {
 	system := &k.writer.System
-	list := append([]string{system.Rebuilder.KeyText(columnsNamed(t, k.match)) + " AS weft_match"}, columns...)
+	match := columnsNamed(t, k.match)
+	for i, c := range match { // a long decimal gets the zeros of the scale that weft has chosen
+		old, _ := k.old.Column(c.Name)
+		designed := k.writer.plan.Design.Column(c.Name)
+		match[i].IgnoresZeros = designed != nil && designed.IsMeasured && old.Kind == plugins.KindDecimal
+	}
+	list := append([]string{system.Rebuilder.KeyText(match) + " AS weft_match"}, columns...)
 	return "(" + system.Limit("SELECT "+strings.Join(list, ", ")+" FROM "+from, math.MaxInt) + ")"
 }
 

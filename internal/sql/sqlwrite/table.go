@@ -57,6 +57,8 @@ type TargetColumn struct {
 	// server does not replace NULL. Only jobs of FlinkX and DataX send NULL to such a column.
 	NullReplacement string
 
+	// IgnoresZeros tells Rebuilder.KeyText that the values are numbers, and that 9.5 equals 9.50.
+	IgnoresZeros bool
 	// Form is the part of a value that can be read back.
 	Form ReadBackForm
 	// RejectsBlank is true if the type is sent as text but does not accept blank text.

@@ -35,6 +35,8 @@ type NumberRequest struct {
 	Choice Choice
 	// Made is nil if weft has not made the column yet.
 	Made *Column
+	// KeptType is the type of the existing column, if the table keeps rows that the source has deleted.
+	KeptType string
 }
 
 // NumberType is the type for the numbers of one column.
@@ -79,9 +81,31 @@ func (l NumberLimits) TypeFor(r NumberRequest) *NumberType {
 		t = l.following(t, made, r.CanRebuild && CanRefill(r.Migration))
 	default:
 		t.IsNew = true
-		t = l.holding(t, *source.Digits)
+		t = l.afresh(t, r)
 	}
 	return &t
+}
+
+// afresh chooses a type by the source. Nobody measures the marked and kept rows, so it also holds all values of their type.
+func (l NumberLimits) afresh(t NumberType, r NumberRequest) NumberType {
+	need := *t.Column.Digits
+	anew := l.holding(t, need)
+	if r.KeptType == "" || anew.IsText {
+		return anew
+	}
+	if kept := r.Parse(r.KeptType); isExact(kept) {
+		old := plugins.Digits{Whole: wholeDigits(kept)}
+		if kept.Kind == plugins.KindDecimal {
+			old.Fraction = kept.Scale
+		}
+		if l.Floating != "" || digits.Fit(old, anew.Column) {
+			return anew
+		}
+		if wider := l.holding(t, digits.Max(need, old)); !wider.IsText {
+			return wider
+		}
+	}
+	return t.asText("the marked or kept rows may have any value of %s", r.KeptType)
 }
 
 // following prefers a type that also holds all values of the made one, because only that needs no rebuild.

@@ -53,3 +53,19 @@ func TestNumberTypeHoldsTheValuesWithRoom(t *testing.T) {
 		}
 	}
 }
+
+func TestNumberTypeHoldsTheKeptRows(t *testing.T) {
+	for want, kept := range map[string]plugins.Column{
+		"38,18": {Kind: plugins.KindDecimal, Precision: 12, Scale: 2},
+		"38,28": {Kind: plugins.KindDecimal, Precision: 38, Scale: 28},
+		"38,5":  {Kind: plugins.KindDecimal, Precision: 30},
+		"0,0":   {Kind: plugins.KindString},
+	} {
+		source := plugins.Column{Kind: plugins.KindDecimal, Digits: &plugins.Digits{Whole: 2, Fraction: 2}}
+		chosen := NumberLimits{Digits: 38, Scale: 38}.TypeFor(NumberRequest{Migration: plugins.Migration{Rebuild: true}, Source: source,
+			KeptType: "old", Parse: func(string) plugins.Column { return kept }})
+		if got := fmt.Sprintf("%d,%d", chosen.Column.Precision, chosen.Column.Scale); got != want || chosen.IsText != (want == "0,0") {
+			t.Errorf("beside %+v: got %s, want %s", kept, got, want)
+		}
+	}
+}
