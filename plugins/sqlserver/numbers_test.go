@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/cluster/tds"
 	"github.com/weft-hadoop/weft/test/rig/syncrig"
@@ -27,4 +28,12 @@ func TestNumbersStayNumbers(t *testing.T) {
 			}
 			return rows
 		}})
+}
+
+func TestKeptDecimalsPassIntoAText(t *testing.T) {
+	for old, want := range map[string]bool{"decimal(38,18)": true, "money": false} { // the server rounds the text of money
+		if got := keepsValues(sqlddl.Column{Type: old}, sqlddl.Column{Type: "nvarchar(max)"}); got != want {
+			t.Errorf("%s keeps its values: got %t, want %t", old, got, want)
+		}
+	}
 }
