@@ -116,3 +116,15 @@ func TestStreamNamesTheBetterType(t *testing.T) {
 	source.Exec("INSERT INTO t VALUES (1)")
 	source.Streams(target, `column "id" is varchar(768), but decimal(38,10) is better`, flags...)
 }
+
+func TestChosenDecimalTakesTheTextsOfMarkedRows(t *testing.T) {
+	const mark = "--deletes=mark"
+	target := dbrig.NewMariaDB(t)
+	source := dbrig.NewPostgres(t).Exec("CREATE TABLE t (id int PRIMARY KEY, amount numeric)", "INSERT INTO t VALUES (1, 19.999), (2, 2), (3, 3)")
+	source.SyncSays(target, 0, "", mark, "--type=amount=longtext")
+	source.Exec("DELETE FROM t WHERE id = 1")
+	source.SyncSays(target, 0, "1 deleted", mark)
+	source.SyncSays(target, 1, "the exact values of column", mark, "--type=amount=decimal(9,2)")
+	source.SyncSays(target, 0, "", mark, "--type=amount=decimal(38,10)")
+	target.Expect("SELECT amount FROM t WHERE id = 1", "19.9990000000")
+}

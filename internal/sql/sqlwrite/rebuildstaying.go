@@ -98,6 +98,7 @@ func (r *Rebuild) refuseRounded(ctx context.Context, into, old, name string) err
 		value := w.System.Quote(name)
 		from += " WHERE " + value + " IS NOT NULL"
 		if !slices.Contains(roundedKinds[group], before.Kind) {
+			c.IgnoresZeros = after.Kind == plugins.KindDecimal
 			value = w.System.Rebuilder.KeyText([]TargetColumn{c})
 		}
 		return k.side(t, from, value+" AS weft_value")
