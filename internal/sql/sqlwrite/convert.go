@@ -3,6 +3,7 @@ package sqlwrite
 import (
 	"bytes"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"unicode/utf8"
@@ -31,6 +32,8 @@ type Converter struct {
 	spare       []plugins.Vector // buffers for parsed columns
 	writer      *Writer
 	namedRows   int // the rows that reportReplaced has seen
+	// hasRounded has the columns of which reportRoundedJSON has warned.
+	hasRounded []int
 }
 
 // ValueCheck tests whether the server would refuse or silently change the converted value i. It returns
@@ -78,6 +81,7 @@ func (cv *Converter) Convert(b *plugins.Batch) {
 		}
 		cv.runChecks(&b.Columns[c], cv.columns[c], cv.rules[c], b.Rows)
 		cv.keepQueryable(b, c)
+		cv.reportRoundedJSON(b, c)
 		cv.countReplaced(&b.Columns[c], &cv.columns[c], b.Rows)
 	}
 	cv.refuseNullKeys(b)
@@ -157,11 +161,18 @@ func (cv *Converter) runChecks(v *plugins.Vector, c TargetColumn, rules plugins.
 				cv.CountRounded(i, c.Name)
 			case code != "" && cv.writer.Setup.Syncs && v.Kind != plugins.KindDecimal && special.Is(v, i):
 				// Such a date is outside of every range, so the server decides.
+			case code != "" && isNotFinite(v, i):
+				advice := fmt.Sprintf("A column of texts keeps it: --type 'column %s=text'", c.Name)
+				cv.Refuse(plugins.RowError{Index: i, Column: c.Name, Code: code, Cause: cause + ". " + advice, Advice: advice})
 			case code != "":
 				cv.Refuse(plugins.RowError{Index: i, Column: c.Name, Code: code, Cause: cause})
 			}
 		}
 	}
+}
+
+func isNotFinite(v *plugins.Vector, i int) bool {
+	return (v.Kind == plugins.KindFloat32 || v.Kind == plugins.KindFloat64) && (math.IsNaN(v.Floats[i]) || math.IsInf(v.Floats[i], 0))
 }
 
 // Refuse refuses a row of the batch that was converted.

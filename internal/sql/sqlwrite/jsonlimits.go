@@ -55,7 +55,13 @@ func (cv *Converter) reportReplaced(b *plugins.Batch, row int, column string) {
 	if cv.namedRows++; cv.namedRows > maxNamedRows {
 		return
 	}
-	setup, where := cv.writer.Setup, "a row"
+	cv.writer.Setup.Log.Warn(fmt.Sprintf(`column %q gets U+FFFD for \u0000 or half of a surrogate pair in %s, because queries of the whole table would fail`, column, cv.nameRow(b, row)),
+		"subject", "writer", "hint", fmt.Sprintf("correct the value in the source; or keep it as it is, with --type 'column %s=text'", column))
+}
+
+// nameRow names a row by the key of the source, if that has one.
+func (cv *Converter) nameRow(b *plugins.Batch, row int) string {
+	setup := cv.writer.Setup
 	var key []plugins.Column
 	var values []plugins.Vector
 	for i, c := range setup.Columns {
@@ -63,11 +69,10 @@ func (cv *Converter) reportReplaced(b *plugins.Batch, row int, column string) {
 			key, values = append(key, c), append(values, b.Columns[i])
 		}
 	}
-	if key != nil {
-		where = "the row " + plugins.RawOf(key, values, row)
+	if key == nil {
+		return "a row"
 	}
-	setup.Log.Warn(fmt.Sprintf(`column %q gets U+FFFD for \u0000 or half of a surrogate pair in %s, because queries of the whole table would fail`, column, where),
-		"subject", "writer", "hint", fmt.Sprintf("correct the value in the source; or keep it as it is, with --type 'column %s=text'", column))
+	return "the row " + plugins.RawOf(key, values, row)
 }
 
 func isSourceKey(setup plugins.Setup, c plugins.Column) bool {
