@@ -62,6 +62,13 @@ func (w *writer) asArrays(old plugins.Column, f field) plugins.Column {
 	return old
 }
 
+// takesArrayTexts reports whether a rebuild changes old lists to a text, in which the new rows have arrays of PostgreSQL.
+func (w *writer) takesArrayTexts(old plugins.Column, next field) bool {
+	d, at := w.setup.Definition, slices.Index(w.design.written, indexOfID(w.design.fields, next.ID))
+	hasTexts := d != nil && d.System == "postgresql" && at >= 0 && w.survey.Columns[at].Kind == plugins.KindString
+	return hasTexts && next.Type.name == "string" && hivetype.ListIn(old) != nil
+}
+
 // hasTime reports whether a type has a time of day at any depth.
 func (t fieldType) hasTime() bool {
 	return t.name == "time" || slices.ContainsFunc(t.parts, func(part field) bool { return part.Type.hasTime() })

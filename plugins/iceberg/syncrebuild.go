@@ -38,6 +38,12 @@ func (c *comparison) eachCompared(ctx context.Context, file int, part task, fiel
 			if f.ID == stored[i].ID {
 				continue
 			}
+			if c.takesArrayTexts(in.columns[i], f) {
+				if err := hivetype.SpellArrays(&in.chunk.Columns[i], in.columns[i]); err != nil {
+					return err
+				}
+				continue
+			}
 			if err := c.retype(&in.chunk.Columns[i], c.asArrays(in.columns[i], f), columns[i], types.Parts[i]); err != nil {
 				return err
 			}
