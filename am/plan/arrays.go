@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -21,9 +22,22 @@ func (s *numberSizer) giveUpLists() (found []plugins.Finding) {
 		s.columns[i] = c.AsText()
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "types", Reason: plugins.ReasonSchema,
 			Text: fmt.Sprintf("column %q: the arrays become text, because a list cannot hold one of them", c.Name),
-			Hint: "look for other dimensions, a first index other than 1, and elements such as infinity. After you have changed these, --rebuild brings the lists back"})
+			Hint: "look for " + oddElements(c) + ", other dimensions, and a first index other than 1. After you have changed these, --rebuild brings the lists back"})
 	}
 	return found
+}
+
+// oddElements names the elements that the lists for a column of arrays refuse.
+func oddElements(c plugins.Column) string {
+	if !c.IsArray() || c.List.Element.Kind != plugins.KindDecimal {
+		return "elements such as infinity"
+	}
+	if c.List.Element.Precision != 0 {
+		return "NaN"
+	}
+	element := hivetype.ElementOf(c)
+	return fmt.Sprintf("numbers with more than %d digits after the point or %d before it (--type can give the list more), NaN",
+		element.Scale, element.Precision-element.Scale)
 }
 
 // watchLists leaves plugins.List.MayBecomeText only in a run that can be planned again.

@@ -30,6 +30,8 @@ type column struct {
 	isMeasured bool
 	// isRequired says that the source of a wanted Array has no NULL, which its type cannot show.
 	isRequired bool
+	// hasOddArrays says that a wanted column is a text because an Array has refused a value.
+	hasOddArrays bool
 }
 
 // binaryComment marks a String that weft has created for bytes.

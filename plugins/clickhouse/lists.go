@@ -4,11 +4,13 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // withOwnType gives a wanted column of texts the type of its UUIDs or arrays. A sorting key cannot have NULL in an array.
 func (c column) withOwnType(source plugins.Column, isInKey bool) column {
+	c.hasOddArrays = schemachange.HasOddArrays(source)
 	switch {
 	case source.IsUUID:
 		c.typeName, c.former = strings.Replace(c.typeName, "String", "UUID", 1), "String"

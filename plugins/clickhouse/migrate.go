@@ -30,7 +30,7 @@ func outline(columns []column, key []string) *schemachange.Table {
 	t := &schemachange.Table{Key: key, IsKeyKnown: true}
 	for _, c := range columns {
 		t.Columns = append(t.Columns, schemachange.Column{Name: c.name, Type: withoutNull(c.typeName), NotNull: c.refusesNull() || c.isRequired,
-			IsMeasured: c.isMeasured, Former: c.former, Choice: c.choice})
+			IsMeasured: c.isMeasured, HasOddArrays: c.hasOddArrays, Former: c.former, Choice: c.choice})
 	}
 	return t
 }

@@ -95,6 +95,11 @@ func (w *writer) designTable(d *definition, source []plugins.Column, release int
 	}
 	d.Changes.ChosenTypes = d.chosenTypes
 	d.made.Table, d.made.Declared = designOf(d.Columns), d.Declared
+	for _, want := range d.wanted {
+		if c := d.made.Table.Column(want.Name); c != nil {
+			c.HasOddArrays = schemachange.HasOddArrays(*want.Source)
+		}
+	}
 	d.made.noteComments(d.Comment, designed)
 	d.Made, err = d.made.encode()
 	return w.newTable(d), err

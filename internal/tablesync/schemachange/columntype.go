@@ -82,10 +82,16 @@ func (p *planner) keepFormerType(have Column, made, want *Column) {
 	if made == nil && !hasFormer || made != nil && made.Type != want.Former {
 		return
 	}
-	if made != nil && hasFormer {
+	want.HasOddArrays = made != nil && made.HasOddArrays // a rebuild would meet those again
+	if made != nil && hasFormer && !want.HasOddArrays {
 		p.plan.BetterTypes = append(p.plan.BetterTypes, p.BetterType(have.Name, have.Type, want.Type))
 	}
 	want.Type, want.IsMeasured = want.Former, false
+}
+
+// HasOddArrays reports whether the engine passes the arrays of a source's column as texts, because no list holds them.
+func HasOddArrays(source plugins.Column) bool {
+	return source.Kind == plugins.KindString && source.List == nil && strings.HasSuffix(source.SourceType, "[]")
 }
 
 // BetterType describes a column that keeps the type of an earlier release.

@@ -30,6 +30,8 @@ type Column struct {
 	Left string `json:"left,omitempty"`
 	// IsMeasured says that weft has chosen the type by the values of the source; see NumberLimits.
 	IsMeasured bool `json:"measured,omitempty"`
+	// HasOddArrays says, in a made design, that the column is a text because a list has refused one of its arrays.
+	HasOddArrays bool `json:"odd_arrays,omitempty"`
 
 	// The rest is set only in a wanted design.
 

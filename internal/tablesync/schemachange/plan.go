@@ -156,6 +156,7 @@ func (p *planner) compare() {
 	isWanted := map[string]bool{} // by the names in the table
 	columns := slices.Clone(p.Want.Columns)
 	for i, want := range columns {
+		columns[i].HasOddArrays = want.Source != nil && HasOddArrays(*want.Source)
 		have := p.Have.Column(want.Name)
 		if have == nil || have.Name != want.Name && p.Want.Column(have.Name).Name == have.Name { // that one differs only in case
 			p.add(Add, Column{}, want, "column %q is new", want.Name)
