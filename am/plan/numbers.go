@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/digits"
+	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
@@ -187,7 +188,7 @@ func (s *numberSizer) complete() {
 	var keeping []int
 	for i, c := range s.plan.Target {
 		isWatched := s.canRepeat && c.Kind == plugins.KindDecimal
-		if c.Sizing != nil && (isWatched || c.Kind == plugins.KindString) {
+		if c.Sizing != nil && (isWatched || c.Kind == plugins.KindString) || s.takesWords(i) {
 			keeping = append(keeping, i)
 		}
 		if !isWatched {
@@ -197,15 +198,25 @@ func (s *numberSizer) complete() {
 	s.keepNaN(s.plan, s.transforms, keeping)
 }
 
-// keepAllNaN lets a source without a writer deliver NaN, because the other side of weft diff may have it as a text.
+// spellingWriters convert with the package special. Any other would write infinity as a day of the distant past.
+var spellingWriters = []string{"clickhouse", "iceberg", "mysql", "oracle", "postgresql", "sqlite", "sqlserver"}
+
+// takesWords reports whether column i of the target gets infinity and NaN as texts.
+func (s *numberSizer) takesWords(i int) bool {
+	to := s.plan.Target[i]
+	return to.Kind == plugins.KindString && to.Rules == "" && slices.Contains(spellingWriters, s.Spec.Writer.Plugin) &&
+		i < len(s.plan.Columns) && special.MayBeIn(s.plan.Columns[i].Kind)
+}
+
+// keepAllNaN lets a source without a writer deliver NaN and infinity, because the other side of weft diff may have them as texts.
 func (s *Sketch) keepAllNaN(o Options) {
-	var decimals []int
+	var keeping []int
 	for i, c := range s.Plan.Columns {
-		if c.Kind == plugins.KindDecimal {
-			decimals = append(decimals, i)
+		if special.MayBeIn(c.Kind) {
+			keeping = append(keeping, i)
 		}
 	}
-	o.keepNaN(s.Plan, s.Program, decimals)
+	o.keepNaN(s.Plan, s.Program, keeping)
 }
 
 // hasNaN reports whether the decimals of the source may be NaN. It does no I/O.

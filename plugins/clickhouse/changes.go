@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/url"
 
+	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -160,7 +161,7 @@ func (w *writer) encodeKeys(ctx context.Context, deletions plugins.Deletions, bl
 	if deletions.IsOff {
 		return nil
 	}
-	convert, err := plugins.NewBatchConverter(w.keyOf(w.setup.Columns), w.keyOf(w.sync.Target), w.setup.Zone)
+	convert, err := special.NewBatchConverter(w.keyOf(w.setup.Columns), w.keyOf(w.sync.Target), plugins.Setup{Zone: w.setup.Zone})
 	if err != nil {
 		return err
 	}

@@ -60,3 +60,16 @@ func TestFirstSyncGivesOddArraysATextColumn(t *testing.T) {
 	a.Agrees().Want(t, 0, "the arrays become text")
 	d.want("SELECT ints, toTypeName(words) FROM t WHERE n = 3", "{{1},{2}}\tArray(Nullable(String))")
 }
+
+func TestLongElementsNameTheirDigits(t *testing.T) {
+	d := newDatabase(t, current)
+	d.arrays().ProveLongElements("Array(Nullable(Decimal(38, 20)))")
+	d.want("SELECT amounts[1] FROM t WHERE n = 3", "0.33333333333333333333")
+}
+
+func TestColumnOfTextsTakesInfinity(t *testing.T) {
+	d := newDatabase(t, current)
+	d.arrays().ProveInfinity("String")
+	d.want("SELECT max(if(n = 3, concat(day, ' ', until), '')), max(if(n = 4, concat(day, ' ', until), '')), countIf(since = 'infinity') FROM t FINAL",
+		"infinity -infinity\t-infinity infinity\t1")
+}

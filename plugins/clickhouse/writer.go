@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/garbage"
+	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
@@ -37,7 +38,7 @@ type writer struct {
 
 	attempt   plugins.Attempt
 	types     []*valueType
-	converter *plugins.BatchConverter
+	converter *special.BatchConverter
 	refused   plugins.Refusals
 	// request has the rows that are not sent yet. into is the table of the unit; "" before its first row.
 	request   []byte
@@ -71,7 +72,7 @@ func (w *writer) isStaged() bool { return w.design.Direct == "" }
 func (w *writer) Open(ctx context.Context, a plugins.Attempt) (_ *plugins.Manifest, err error) {
 	w.insert.abandon()
 	w.attempt, w.request, w.into, w.unitBytes = a, w.request[:0], "", 0
-	if w.converter, err = plugins.NewBatchConverter(a.Columns, a.Target, w.setup.Zone); err != nil {
+	if w.converter, err = special.NewBatchConverter(a.Columns, a.Target, plugins.Setup{Zone: w.setup.Zone}); err != nil {
 		return nil, err
 	}
 	if w.config.EmptyAsNull {

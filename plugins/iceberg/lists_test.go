@@ -32,3 +32,35 @@ func TestRebuildGivesMarkedRowsTheirLists(t *testing.T) {
 	a.Agrees(mark, "--rebuild=t")
 	sameRows(t, "weft", tb.read(`--reader=column=["n","ints"]`, "--where=n = 2"), []string{"[2,[100]]"})
 }
+
+func TestMarkedRowsGetTheTextsOfTheirArrays(t *testing.T) {
+	tb := newTable(t)
+	a := syncrig.New(t, &program, tb.url()).UseArrays()
+	flags := []string{"--deletes=mark", "--setting=timezone=Asia/Tokyo"}
+	a.Exec("UPDATE t SET reals = '{0.1,1e6,123456,1e-5,NaN}', amounts = '{9.5,100,0}' WHERE n = 1")
+	a.Agrees(flags...)
+	a.Exec("UPDATE t SET id = gen_random_uuid() WHERE n < 3; UPDATE t SET words = '{{a},{b}}', moments = '{infinity}' WHERE n = 3")
+	a.Agrees(flags...)
+	chosen := strings.Fields("ints amounts prices reals flags days clocks raws ids moods documents smalls cells")
+	for _, name := range chosen {
+		flags = append(flags, "--type=column "+name+"=string")
+	}
+	a.Agrees(flags...)
+	live := tb.read("--drop=id", "--drop=deleted_at", "--where=n < 3 and deleted_at is null")
+	if len(live) != 2 {
+		t.Fatalf("the live rows are %q", live)
+	}
+	sameRows(t, "weft", tb.read("--drop=id", "--drop=deleted_at", "--where=deleted_at is not null"), live)
+}
+
+func TestLongElementsNameTheirDigits(t *testing.T) {
+	tb := newTable(t)
+	syncrig.New(t, &program, tb.url()).UseArrays().ProveLongElements("list<decimal(38,20)>")
+}
+
+func TestColumnOfTextsTakesInfinity(t *testing.T) {
+	tb := newTable(t)
+	syncrig.New(t, &program, tb.url()).UseArrays().ProveInfinity("string")
+	sameRows(t, "weft", tb.read(`--reader=column=["n","day","until","since"]`, "--where=n between 3 and 6"),
+		[]string{`[3,"infinity","-infinity","2024-01-01"]`, `[4,"-infinity","infinity","2024-01-01"]`, `[6,null,null,"infinity"]`})
+}

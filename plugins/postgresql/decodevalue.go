@@ -41,9 +41,12 @@ const (
 	outOfRange
 )
 
+const specialAdvice = "--reader specialValue=null reads it as NULL. " +
+	"A database keeps it with --type 'column COLUMN=text' (ClickHouse: String, Iceberg: string)"
+
 var refusals = map[decodeResult]sqlread.Refusal{
 	notUTF8:      {Code: plugins.RowEncoding, Text: "the bytes are no UTF-8 text"},
-	specialValue: {Code: plugins.RowConversion, Text: "infinity or NaN, which specialValue: error refuses"},
+	specialValue: {Code: plugins.RowConversion, Text: "infinity or NaN, which specialValue: error refuses", Advice: specialAdvice},
 	outOfRange:   {Code: plugins.RowOverflow, Text: "a time beyond the year 294246"},
 }
 

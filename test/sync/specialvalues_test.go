@@ -34,3 +34,21 @@ func TestSpecialValuesReachOtherTypes(t *testing.T) {
 	source.SyncSays(target, 3, "specialValue", "--reader=specialValue=error")
 	source.Exec("UPDATE t SET d = 'NaN'").SyncSays(target, 3, "range of money")
 }
+
+func TestColumnsOfTextsKeepInfinityAndNaN(t *testing.T) {
+	source := dbrig.NewLoggedPostgres(t).Exec("CREATE TABLE t (id int PRIMARY KEY, a date, b timestamptz, c numeric(5,1), f float8)",
+		"INSERT INTO t VALUES (1, 'infinity', '-infinity', 'NaN', 1), (2, '2024-01-02', NULL, 1.5, 'NaN')")
+	target := dbrig.NewMariaDB(t)
+	source.SyncSays(target, 3, "--type 'column a=text'")
+	texts := []string{"--type=column a=text", "--type=column b=text", "--type=column c=text"}
+	source.SyncSays(target, 3, "--type 'column f=text'", texts...)
+	source.SyncSays(target, 0, "2 inserted", append(texts, "--type=column f=text")...)
+	target.Expect("SELECT a, b, c, f FROM t ORDER BY id", "infinity|-infinity|NaN|1", "2024-01-02|NULL|1.5|NaN")
+	source.SyncSays(target, 0, dbrig.NoChanges)
+	dbrig.Says(t, source.Diff(target), 0)
+
+	source.SyncSays(target, 0, dbrig.NoChanges, source.WithSlot([]string{"--by=log"})...)
+	source.SyncSays(target, 0, dbrig.NoChanges, source.WithSlot(dbrig.ByLog())...)
+	source.Exec("UPDATE t SET a = '-infinity', b = 'infinity' WHERE id = 2").Streams(target, "1 updated", source.WithSlot(nil)...)
+	target.Expect("SELECT a, b FROM t WHERE id = 2", "-infinity|infinity")
+}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/internal/support/spill"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/plugins"
@@ -161,7 +162,7 @@ func (r *Renewal) loadChangedKeys(ctx context.Context) (err error) {
 		written = append(written, r.o.Target[i])
 		key = append(key, rowkey.KeyColumn{Index: n, Scale: timeDigits})
 	}
-	convert, err := plugins.NewBatchConverter(changes.KeyColumns(), written, r.o.Zone)
+	convert, err := special.NewBatchConverter(changes.KeyColumns(), written, plugins.Setup{Zone: r.o.Zone})
 	if err != nil {
 		return err
 	}

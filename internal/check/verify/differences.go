@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -112,7 +113,7 @@ func (o Options) visitSource(ctx context.Context, p part, v visit) (missing int6
 			return 0, err
 		}
 		w := rowReader{columns: o.Plan.ColumnsOf(split.ID), settled: p.settled, visit: v}
-		if w.convert, err = plugins.NewBatchConverter(w.columns, o.Plan.Target, zone); err != nil {
+		if w.convert, err = special.NewBatchConverter(w.columns, o.Plan.Target, plugins.Setup{Zone: zone}); err != nil {
 			return 0, err
 		}
 		w.left = o.Units[i].Counters.RowsRead

@@ -4,13 +4,14 @@ import (
 	"context"
 	"io"
 
+	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // rowReader visits the rows of one plugins.Reader.
 type rowReader struct {
 	columns []plugins.Column
-	convert *plugins.BatchConverter             // nil: the rows already have the columns of the target
+	convert *special.BatchConverter             // nil: the rows already have the columns of the target
 	settled func(*plugins.Batch) *plugins.Batch // nil: values are compared unchanged
 	left    int64                               // number of rows still to read; -1 for all
 	visit   visit

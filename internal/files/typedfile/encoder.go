@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/support/garbage"
+	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -61,7 +62,7 @@ func (f *Format) Traits() fileformat.Traits {
 
 // NewEncoder implements fileformat.Format.
 func (f *Format) NewEncoder(a plugins.Attempt) (fileformat.Encoder, error) {
-	converter, err := plugins.NewBatchConverter(a.Columns, a.Target, f.Zone)
+	converter, err := special.NewBatchConverter(a.Columns, a.Target, plugins.Setup{Zone: f.Zone})
 	if err != nil {
 		return nil, err
 	}
@@ -93,7 +94,7 @@ func (f *Format) NewEncoder(a plugins.Attempt) (fileformat.Encoder, error) {
 type encoder struct {
 	format    *Format
 	target    []plugins.Column
-	converter *plugins.BatchConverter
+	converter *special.BatchConverter
 	nested    *hivetype.Normalizer
 	// spares take the values of columns in text form. Each column has its own, because
 	// plugins.Refusals looks at the old values when a later column refuses a row.

@@ -3,6 +3,7 @@ package sqlread
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
@@ -13,6 +14,8 @@ import (
 type Refusal struct {
 	Code plugins.RowCode
 	Text string
+	// Advice names a remedy, or is empty. COLUMN in it stands for the name of the column.
+	Advice string
 }
 
 // WireRows reads rows in the format of a server's protocol. Its methods accept the prefix of a row.
@@ -42,7 +45,12 @@ func (d *WireDecoder) RefuseValue(b *plugins.Batch, row []byte, name string, c p
 	if why == (Refusal{}) {
 		return fmt.Errorf("read row: column %s: not what the protocol says", name)
 	}
-	return d.refuse(b, row, len(row), plugins.RowError{Column: name, Code: why.Code, Cause: fmt.Sprintf("column %s (%s): %s", name, c.SourceType, why.Text)})
+	e := plugins.RowError{Column: name, Code: why.Code, Cause: fmt.Sprintf("column %s (%s): %s", name, c.SourceType, why.Text)}
+	if why.Advice != "" {
+		e.Advice = strings.ReplaceAll(why.Advice, "COLUMN", name)
+		e.Cause += ". " + e.Advice
+	}
+	return d.refuse(b, row, len(row), e)
 }
 
 // RefuseLarge records a row that is larger than the limit, and of which only a prefix was kept.

@@ -98,12 +98,14 @@ type BatchConverter struct {
 	keeping []*Converter
 }
 
-// NewBatchConverter is plugins.NewBatchConverter. The result keeps special values if the setup has them.
+// NewBatchConverter is plugins.NewBatchConverter. The result keeps special values if the setup has them. It always
+// spells those of a date that becomes a text.
 func NewBatchConverter(from, to []plugins.Column, setup plugins.Setup) (_ *BatchConverter, err error) {
 	c := &BatchConverter{keeping: make([]*Converter, min(len(from), len(to)))}
 	to = slices.Clone(to)
 	for i := range c.keeping {
-		if !setup.Syncs || from[i].Kind != plugins.KindDecimal && unitsPerDay(from[i].Kind) == 0 {
+		becomesText := unitsPerDay(from[i].Kind) > 0 && to[i].Kind == plugins.KindString && to[i].Rules == ""
+		if !becomesText && !(setup.Syncs && MayBeIn(from[i].Kind)) {
 			continue
 		}
 		if c.keeping[i], err = NewConverter(from[i], to[i], setup.Zone); err != nil {

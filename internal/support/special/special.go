@@ -58,6 +58,9 @@ func unitsPerDay(kind plugins.Kind) int64 {
 	return 0
 }
 
+// MayBeIn reports whether a kind has special values.
+func MayBeIn(kind plugins.Kind) bool { return kind == plugins.KindDecimal || unitsPerDay(kind) > 0 }
+
 // AppendDay appends the beginning of a day to a vector of dates, datetimes or timestamps.
 func AppendDay(v *plugins.Vector, days int64) { v.AppendInt(days * unitsPerDay(v.Kind)) }
 

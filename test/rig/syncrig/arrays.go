@@ -118,6 +118,48 @@ func (a *Arrays) ProveOddArrays() {
 	a.rests(byLog)
 }
 
+// advisesNoRebuild expects that two syncs name no better type.
+func (a *Arrays) advisesNoRebuild() {
+	a.t.Helper()
+	for range 2 {
+		if ran := a.Agrees(); gjson.Get(ran.Stdout, "schema_changes.better_types").Exists() {
+			a.t.Fatalf("the summary names a type that cannot hold the arrays: %s", ran.Stdout)
+		}
+	}
+}
+
+// ProveLongElements fills an empty target with a quotient in an array. It stays a text until --type names a longer list.
+func (a *Arrays) ProveLongElements(longerList string) {
+	a.Exec("UPDATE t SET amounts = ARRAY[1/3.0] WHERE n = 3")
+	a.Agrees().Want(a.t, 0, "more than 18 digits after the point")
+	a.advisesNoRebuild()
+	a.Agrees("--rebuild=t").Want(a.t, 0, "the arrays become text")
+	a.advisesNoRebuild()
+	a.Agrees("--type", "column amounts="+longerList)
+}
+
+// ProveInfinity fills an empty target, and then follows both remedies for infinity. textType is the target's type of texts.
+// The rows 3 and 4 end with the words in day and until.
+func (a *Arrays) ProveInfinity(textType string) {
+	const byLog = "--by=log"
+	a.Exec("ALTER TABLE t DROP CONSTRAINT t_pkey, ADD since date NOT NULL DEFAULT '2024-01-01', ADD PRIMARY KEY (id, since)")
+	a.Agrees(byLog)
+	a.Exec("UPDATE t SET day = 'infinity', until = '-infinity' WHERE n = 3")
+	a.Sync(byLog).Want(a.t, 3, "--reader specialValue=null", "--type 'column day=text'")
+	a.Agrees(byLog, "--reader=specialValue=null")
+
+	texts := []string{byLog, "--type=column day=" + textType, "--type=column until=" + textType, "--type=column since=" + textType}
+	a.Agrees(texts...)
+	a.Exec("UPDATE t SET day = '-infinity', until = 'infinity' WHERE n = 4")
+	a.Agrees(byLog, noGap)
+	a.Exec("UPDATE t SET since = 'infinity' WHERE n IN (5, 6)")
+	a.Agrees(texts...)
+	a.Exec("DELETE FROM t WHERE n = 5")
+	a.Agrees(texts...)
+	a.rests(texts...)
+	a.SyncAndVerify(byLog)
+}
+
 // ProveKeptTexts fills an empty target with texts, as weft 0.5.0 did. They stay, and the summary names the better types.
 func (a *Arrays) ProveKeptTexts() {
 	a.Agrees("--column=words=cast(words as string)", "--column=ints=cast(ints as string)", "--column=other=cast(other as string)")
