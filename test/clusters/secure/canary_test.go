@@ -234,6 +234,7 @@ func (h *hunt) copies(t *testing.T) {
 		"copy a/orders b/first --dry-run -o json", "copy a/orders b/first --state-dir state", "copy " + url("byurl") + "/orders b/second --save state/job.json --submit"} {
 		h.call(t, 0, strings.Fields(args)...)
 	}
+	h.call(t, 6, "cutover", "a/orders", "b/synced", "--state-dir", "state") // it logs in to both sides, and lacks the privilege PROCESS
 	h.call(t, errcode.ExitOf(errcode.Auth), "connections", "test", "wrong")
 	h.call(t, 2, "copy", url("byurl:"+h.passwords[3].text), "b")
 	h.call(t, 2, "slots", "a")
