@@ -77,7 +77,8 @@ const placeholderAdvice = "Debezium has left an unchanged large value out, and n
 	"Give the table REPLICA IDENTITY FULL in PostgreSQL and update the row there, or leave the column out with --drop"
 
 func (d *imageDecoder) refuseOmitted(column int) error {
-	return dirtyError{column: d.columns[column].Name, code: plugins.RowConversion, advice: placeholderAdvice, error: errors.New(placeholderAdvice)}
+	cause := errors.New("the value is missing: " + placeholderAdvice)
+	return dirtyError{column: d.columns[column].Name, code: plugins.RowConversion, advice: placeholderAdvice, error: cause}
 }
 
 // Omitted implements changelog.PartialDecoder. Append reports what is wrong with an image.
