@@ -53,7 +53,7 @@ func (m *metadata) withIDs(t fieldType) fieldType {
 // valuesOf is schemachange.Request.Parse. It takes what fieldType.spelling returns. An unknown type has no Kind.
 func valuesOf(spelling string) plugins.Column {
 	if strings.Contains(spelling, "<") {
-		return plugins.Column{Kind: plugins.KindJSON}
+		return plugins.Column{Kind: plugins.KindJSON, Nested: spelling}
 	}
 	t, err := field{Type: fieldType{name: spelling}}.tree()
 	if err != nil {

@@ -30,6 +30,8 @@ func fitOf(target, source plugins.Column) fit {
 	isText := func(c plugins.Column) bool { return c.Kind == plugins.KindString || c.Kind == plugins.KindJSON }
 	isInstant := func(c plugins.Column) bool { return c.Kind == plugins.KindDatetime || c.Kind == plugins.KindTimestamp }
 	switch {
+	case source.Nested != "" && target.Nested != "" && source.Nested != target.Nested: // such as lists of texts and of numbers
+		return otherKind
 	case isInteger(source) && isInteger(target):
 		return holds(cmp.Or(target.Length, 8) >= cmp.Or(source.Length, 8))
 	case isExact(source) && isExact(target):
