@@ -30,7 +30,7 @@ func fitOf(target, source plugins.Column) fit {
 	isText := func(c plugins.Column) bool { return c.Kind == plugins.KindString || c.Kind == plugins.KindJSON }
 	isInstant := func(c plugins.Column) bool { return c.Kind == plugins.KindDatetime || c.Kind == plugins.KindTimestamp }
 	switch {
-	case source.Nested != "" && target.Nested != "" && source.Nested != target.Nested: // such as lists of texts and of numbers
+	case hasNestedTexts(source) && nestedType(target) != "" && !hasNestedTexts(target):
 		return otherKind
 	case isInteger(source) && isInteger(target):
 		return holds(cmp.Or(target.Length, 8) >= cmp.Or(source.Length, 8))
@@ -51,6 +51,18 @@ func fitOf(target, source plugins.Column) fit {
 		return suitable
 	}
 	return otherKind
+}
+
+// nestedType returns the type of a list, a map or a struct; "" for other columns. ClickHouse has it only in its own words.
+func nestedType(c plugins.Column) string {
+	if c.Nested == "" && c.Kind == plugins.KindJSON && strings.Contains(c.SourceType, "(") {
+		return c.SourceType
+	}
+	return c.Nested
+}
+
+func hasNestedTexts(c plugins.Column) bool {
+	return strings.Contains(strings.ToLower(nestedType(c)), "string")
 }
 
 func isInteger(c plugins.Column) bool {
