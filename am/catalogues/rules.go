@@ -21,7 +21,7 @@ func isRule(kind inventory.Kind) bool {
 // rule is one that the column or the key in the target has not got. The user may have replaced it.
 type rule struct {
 	kind inventory.Kind
-	// name is that of the column or the key in the source. clause tells the rules of one key apart.
+	// name identifies the column or the key in the source. clause tells the rules of one key apart.
 	name, clause  string
 	reason, ready string
 	// substitute is the name of a check, a key or a trigger in the target that replaces the rule.
@@ -36,7 +36,7 @@ type ruleComparison struct {
 	*tablePair
 	// want has the inventory.Contents of the source's table. The other two have the inventory.Rules.
 	want, wantRules, haveRules contents
-	// columns are those of the target, in lower case.
+	// columns has the names of the target's columns, in lower case.
 	columns map[string]bool
 	isMySQL bool // the target
 }
@@ -67,7 +67,8 @@ func (c *comparison) compareRules(ctx context.Context, pair *tablePair, t plugin
 	for _, one := range slices.DeleteFunc(rules, r.takeOtherCheck) {
 		c.lack(place{one.kind, t.Schema, t.Name, one.name}, pair)
 		m := &c.missing[len(c.missing)-1]
-		if m.Reason, m.Ready = one.reason, one.ready; one.clause != "" {
+		m.Reason, m.Ready = one.reason, one.ready
+		if one.clause != "" {
 			m.Name += " (" + one.clause + ")"
 		}
 	}

@@ -19,7 +19,8 @@ import (
 // with severity Fail.
 func Make(ctx context.Context, o Options) (*Result, error) {
 	made, err := makePlan(ctx, o)
-	if o.converts = errors.Is(err, schemachange.ErrNeedsRows); o.converts && o.Streamed == nil {
+	o.converts = errors.Is(err, schemachange.ErrNeedsRows)
+	if o.converts && o.Streamed == nil {
 		return makePlan(ctx, o)
 	}
 	return made, err
@@ -53,7 +54,8 @@ func allowConversion(ctx context.Context, o Options, plan *job.Plan, columns []p
 	}
 	defer job.Close("writer", writer, &err)
 	plan.CanConvert = canConvert(reader, writer)
-	if plan.Converts = plan.CanConvert && o.Streamed == nil && (o.converts || o.Spec.Rebuilds()); !plan.Converts {
+	plan.Converts = plan.CanConvert && o.Streamed == nil && (o.converts || o.Spec.Rebuilds())
+	if !plan.Converts {
 		return nil
 	}
 	key, err := topic.ChangeKey(ctx)

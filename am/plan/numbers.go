@@ -26,7 +26,7 @@ type numberSizer struct {
 	Options
 	plan       *job.Plan
 	transforms *transform.Program // nil if the job has none
-	// columns are those of the plan, with their Digits.
+	// columns has the plan's columns, with their Digits.
 	columns []plugins.Column
 	// canRepeat says that the run can discard its output, and read its source again.
 	canRepeat bool

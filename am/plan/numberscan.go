@@ -83,7 +83,8 @@ func (s *numberSizer) readNumbers(ctx context.Context, probe *job.Plan, columns 
 		for n, i := range columns {
 			measured[n] = digits.Max(measured[n], digits.In(&b.Columns[i]))
 		}
-		if rows += b.Rows; s.canRepeat && rows >= digitSampleRows || time.Now().After(deadline) {
+		rows += b.Rows
+		if s.canRepeat && rows >= digitSampleRows || time.Now().After(deadline) {
 			return errEnoughDigits
 		}
 		return nil

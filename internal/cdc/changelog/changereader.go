@@ -224,7 +224,8 @@ func (m *ChangeReader) Read(ctx context.Context, b *plugins.Batch) error {
 	if m.images == nil {
 		return errors.New("read: no split is open")
 	}
-	if m.incomplete = m.incomplete[:0]; m.isLookingUp {
+	m.incomplete = m.incomplete[:0]
+	if m.isLookingUp {
 		return m.lookUp(ctx, b)
 	}
 	for !b.Full() && len(m.wanted) < keysPerLookUp {

@@ -47,7 +47,8 @@ type keyMoves struct {
 }
 
 func (m *keyMoves) next(count *int) *version {
-	if *count++; *count > len(m.versions) {
+	*count++
+	if *count > len(m.versions) {
 		m.versions = append(m.versions, &version{kind: movedVersion})
 	}
 	return m.versions[*count-1]
@@ -92,7 +93,8 @@ func (m *ChangeReader) keysOf(i image) (own, other string, _ error) {
 	if own = string(key); err != nil {
 		return "", "", err
 	}
-	if i.layout, i.data = m.partial.OtherKey(i.layout, i.data); i.data != nil {
+	i.layout, i.data = m.partial.OtherKey(i.layout, i.data)
+	if i.data != nil {
 		key, err = m.keyOf(i)
 		other = string(key)
 	}
@@ -110,7 +112,8 @@ func (m *ChangeReader) traceLineage(ctx context.Context) (*lineage, error) {
 		if err != nil || l.keys[own] == nil {
 			return err
 		}
-		if l.images++; !i.isAfter() {
+		l.images++
+		if !i.isAfter() {
 			l.remove(i.place, own, other)
 			return nil
 		}

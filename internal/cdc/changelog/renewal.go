@@ -51,7 +51,7 @@ type Renewal struct {
 // RenewalOptions describe a Renewal.
 type RenewalOptions struct {
 	Plan KeptPlan
-	// Columns are those of the changes, and Target those of the earlier rows.
+	// Columns describes the changes, and Target describes the earlier rows.
 	Columns, Target []plugins.Column
 	Zone            *time.Location
 	// NewChanges makes a reader that has a ChangeReader. NewKept is plugins.Renewer.ReadVersion.

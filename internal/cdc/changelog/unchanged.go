@@ -117,7 +117,8 @@ func (m *ChangeReader) findUnchanged(ctx context.Context) error {
 	m.completions, m.postponed = nil, nil
 	m.isLastTry = m.plan.Topic == nil || m.plan.Topic.End == "" || m.plan.IsReplay
 	m.values.close()
-	if m.partial, _ = m.rows.(PartialDecoder); m.partial == nil || len(m.keyColumns) == 0 {
+	m.partial, _ = m.rows.(PartialDecoder)
+	if m.partial == nil || len(m.keyColumns) == 0 {
 		return nil
 	}
 	l, err := m.traceLineage(ctx)

@@ -42,7 +42,8 @@ type normalizer struct {
 func newNormalizer(index int, own, other plugins.Column, isTarget bool, zone *time.Location) (n *normalizer, err error) {
 	n = &normalizer{index: index, other: other.Kind, isPadded: isPadded(own) || isPadded(other), isUUID: isUUID(own) || isUUID(other)}
 	n.isBase64 = isTarget && own.IsInferred && other.Kind == plugins.KindBytes // as weft writes bytes into text files
-	if n.list = newListNormalizer(own, other, zone); n.list != nil {
+	n.list = newListNormalizer(own, other, zone)
+	if n.list != nil {
 		n.hasRespelled = true
 		return n, nil
 	}

@@ -13,7 +13,7 @@ import (
 // from then on. A concession ends when the source changes the part, and with a rebuild that the user asks for.
 type Concession struct {
 	Kind string `json:"kind"`
-	// Name is that of the part as it was designed, or of the column.
+	// Name is the designed name of the part, or the name of the column.
 	Name string `json:"name"`
 	// Form describes the part that has refused the row.
 	Form string `json:"form,omitempty"`
@@ -202,7 +202,7 @@ func (m *Made) Concede(c Concession) *Made {
 	return &next
 }
 
-// Concessions returns those of a stored design. m may be nil.
+// Concessions lists the parts of a stored design that have given way to a row. m may be nil.
 func (m *Made) Concessions() []Concession { return m.design().Concessions }
 
 // LostBy returns the indexes, rules and foreign keys that a concession takes from some designs, or changes in them.

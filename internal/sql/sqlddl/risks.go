@@ -57,7 +57,8 @@ func (d *designer) keepKeyLength(c *Column) {
 	isInKey := slices.ContainsFunc(old.Indexes, func(x plugins.Index) bool { return RefusesDuplicates(x) && slices.Contains(ColumnsOf(x), c.Name) }) ||
 		slices.ContainsFunc(old.ForeignKeys, func(k plugins.ForeignKey) bool { return slices.Contains(k.Columns, c.Name) })
 	narrowed := *c
-	if narrowed.Type = made.Type; isInKey && d.widerForm(narrowed) != nil {
+	narrowed.Type = made.Type
+	if isInKey && d.widerForm(narrowed) != nil {
 		*c = narrowed
 	}
 }

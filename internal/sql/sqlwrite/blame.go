@@ -63,7 +63,8 @@ func (w *Writer) blameRows(ctx context.Context, b *plugins.Batch) (found []sqldd
 					return nil, err
 				}
 			}
-			if advice = obstacles[id]; advice == "" && !slices.ContainsFunc(found, c.Is) {
+			advice = obstacles[id]
+			if advice == "" && !slices.ContainsFunc(found, c.Is) {
 				found = append(found, *c)
 			}
 		}

@@ -263,12 +263,13 @@ func (cr creator) isLinkInTheWay(c sqlddl.Concession) func(name string, isChild 
 	}
 }
 
-// loosenStatements returns those that a concession still needs in table t, which is the target or its staging table. twinOf
-// returns the name in t of a part of the target; "" if t lacks it.
+// loosenStatements returns the SQL that a concession still needs in table t. That table is the target or its staging table.
+// twinOf returns the name in t of a part of the target; "" if t lacks it.
 func (cr creator) loosenStatements(c sqlddl.Concession, target, t *sqlddl.Table, twinOf func(name string) string) (list []string, _ error) {
 	for _, r := range c.Pending.Rules {
 		if stored, isThere := target.StoredRule(cr.dialect.Traits(), r); isThere {
-			if stored.Name = twinOf(stored.Name); stored.Name != "" {
+			stored.Name = twinOf(stored.Name)
+			if stored.Name != "" {
 				list = append(list, cr.dialect.(sqlddl.RuleKeeper).DropRule(t, stored)...)
 			}
 		}

@@ -52,7 +52,8 @@ func (cv *Converter) keepQueryable(b *plugins.Batch, column int) {
 // reportReplaced also warns, because a stream has no summary.
 func (cv *Converter) reportReplaced(b *plugins.Batch, row int, column string) {
 	cv.refused.Adjust(row, column, "NUL or half of a surrogate pair replaced by U+FFFD")
-	if cv.namedRows++; cv.namedRows > maxNamedRows {
+	cv.namedRows++
+	if cv.namedRows > maxNamedRows {
 		return
 	}
 	cv.writer.Setup.Log.Warn(fmt.Sprintf(`column %q gets U+FFFD for \u0000 or half of a surrogate pair in %s, because queries of the whole table would fail`, column, cv.nameRow(b, row)),

@@ -111,7 +111,8 @@ func (l NumberLimits) afresh(t NumberType, r NumberRequest) NumberType {
 // following prefers a type that also holds all values of the made one, because only that needs no rebuild.
 func (l NumberLimits) following(t NumberType, made plugins.Column, mayRebuild bool) NumberType {
 	need := *t.Column.Digits
-	if made.Sizing = &t.Sizing; digits.Fit(need, made) {
+	made.Sizing = &t.Sizing
+	if digits.Fit(need, made) {
 		t.Column.Precision, t.Column.Scale = made.Precision, made.Scale
 		return t
 	}
