@@ -100,6 +100,9 @@ func TestValuesAreThoseThatTheLoaderAccepts(t *testing.T) {
 				if strings.HasPrefix(o.Type, "list of") {
 					value = []string{word}
 				}
+				if o.Key == "createWith" && word == "grants" { // the loader refuses it alone
+					value = []string{"schema", word}
+				}
 				if got := s.accepts(t, o.Key, value); got != want {
 					t.Errorf("%s %s: the loader accepts %q: %v, but the tags say %v", s, o.Key, word, got, want)
 				}

@@ -78,6 +78,7 @@ var companions = map[string][]object{
 	"catalogType":        {{"uri": "http://h"}},
 	"compress":           {{"fileType": "orc"}, {"fileType": "parquet"}, {"fileFormat": "orc"}, {"fileFormat": "parquet"}},
 	"changes":            {{"sourceTable": "d.t"}},
+	"specialValue":       {{"changes": "debezium"}},
 	"decimals":           {{"changes": "debezium"}, {"format": "debezium"}},
 	"format":             {{"registry": "http://h"}},
 	"dateOrder":          {{"column": []any{object{"name": "a", "type": "date"}}}},
