@@ -258,11 +258,28 @@ func TestAuditAndDiffFindAKeyWithTwoCodes(t *testing.T) {
 func TestAuditFindsASecondSpellingOfAKey(t *testing.T) {
 	source, target := dbrig.NewLoggedPostgres(t), dbrig.NewMariaDB(t)
 	source.Exec("CREATE TABLE t (id numeric PRIMARY KEY, n int)", "INSERT INTO t VALUES (1.5, 1), (2, 2), (3.10, 3), (10, 4)")
-	source.SyncSays(target, 0, "4 inserted", dbrig.ByLog("--type=id=varchar(20)")...)
-	findsNoDrift(source, target)
+	const asText = "--type=id=varchar(20)"
+	source.SyncSays(target, 0, "4 inserted", dbrig.ByLog(asText)...)
+	findsNoDrift(source, target, asText)
 	for _, twin := range []string{"02", "1.50"} {
 		target.Exec("INSERT INTO t VALUES ('" + twin + "', 9)")
-		source.SyncSays(target, 0, "drift in t", dbrig.ByLog(auditNow)...)
+		source.SyncSays(target, 0, "drift in t", dbrig.ByLog(asText, auditNow)...)
 		source.Equals(target, "SELECT n FROM t ORDER BY n")
 	}
+}
+
+// MariaDB stores the key 3.10 as 3.1000000000.
+func TestAuditRepairsATableWithALongDecimalKey(t *testing.T) {
+	source, target := dbrig.NewLoggedPostgres(t), dbrig.NewMariaDB(t)
+	source.Exec("CREATE TABLE t (id numeric PRIMARY KEY, n int)", "INSERT INTO t VALUES (1.5, 1), (2, 2), (3.10, 3), (10, 4)")
+	source.SyncSays(target, 0, "4 inserted", dbrig.ByLog()...)
+	source.Exec("UPDATE t SET id = 2.00 WHERE id = 2", "INSERT INTO t VALUES (7.250, 5)")
+	findsNoDrift(source, target)
+
+	target.Exec("UPDATE t SET n = 9 WHERE id = 3.1", "DELETE FROM t WHERE id = 1.5", "INSERT INTO t VALUES (2.5, 9)")
+	if keys := audits(source, target); len(keys) != 3 {
+		t.Errorf("the audit has reported %q, want a changed, a missing and an extra row", keys)
+	}
+	source.Equals(target, "SELECT n FROM t ORDER BY id")
+	findsNoDrift(source, target)
 }

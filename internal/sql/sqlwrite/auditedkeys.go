@@ -26,8 +26,10 @@ func isReversible(from, to plugins.Column, form ReadBackForm, zone *time.Locatio
 	case plugins.KindInt64, plugins.KindUint64, plugins.KindBool:
 		return isExactNumber(to) || to.Kind == plugins.KindBool && from.Kind == to.Kind || to.Kind == plugins.KindString
 	case plugins.KindDecimal:
-		keepsDigits := to.Kind == plugins.KindDecimal && to.Precision == 0 || isExactNumber(to) && from.Precision > 0 && to.Scale >= from.Scale
-		return keepsDigits || to.Kind == plugins.KindString
+		isUnlimited := to.Kind == plugins.KindDecimal && to.Precision == 0
+		hasAllDigits := from.Precision > 0 && to.Scale >= from.Scale
+		refusesMoreDigits := to.Rules == "" // only the rules of FlinkX and DataX round
+		return isUnlimited || isExactNumber(to) && (hasAllDigits || refusesMoreDigits) || to.Kind == plugins.KindString
 	case plugins.KindDatetime, plugins.KindTimestamp:
 		return keepsOrder(from, to, zone) && to.Scale >= from.Scale
 	case plugins.KindTime:
