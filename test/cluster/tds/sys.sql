@@ -107,11 +107,15 @@ END $$;
 CREATE VIEW triggers AS SELECT tgname::text AS name, tgrelid AS parent_id, 0 AS is_disabled
   FROM pg_trigger WHERE NOT tgisinternal AND tgname <> 'ignore_dup_key';
 
+-- The translation turns "a IS NOT NULL" into "NOT a IS NULL", which the filter of an index may not have in SQL Server.
+CREATE FUNCTION filter_text(text) RETURNS text LANGUAGE sql
+  RETURN regexp_replace($1, '\(NOT \("?([^"()]+)"? IS NULL\)\)', '([\1] IS NOT NULL)', 'g');
+
 -- The name of an index in PostgreSQL has a number after a slash, because it must be unique in the schema.
 CREATE VIEW indexes AS SELECT (SELECT split_part(relname, '/', 1) FROM pg_class WHERE oid = indexrelid) AS name, indrelid AS object_id, indexrelid AS index_id, indisunique AS is_unique, indisprimary AS is_primary_key,
   EXISTS (SELECT FROM pg_constraint WHERE conindid = indexrelid AND contype = 'u') AS is_unique_constraint,
   CASE WHEN indisprimary AND obj_description(indrelid, 'pg_class')::json->>'heap' = 'false' THEN 1 ELSE 2 END AS type,
-  indpred IS NOT NULL AS has_filter, pg_get_expr(indpred, indrelid) AS filter_definition, 0 AS is_disabled, 0 AS is_hypothetical,
+  indpred IS NOT NULL AS has_filter, filter_text(pg_get_expr(indpred, indrelid)) AS filter_definition, 0 AS is_disabled, 0 AS is_hypothetical,
   EXISTS (SELECT FROM pg_trigger WHERE tgrelid = indrelid AND tgname = 'ignore_dup_key') AS ignore_dup_key FROM pg_index;
 CREATE VIEW index_columns AS SELECT indrelid AS object_id, indexrelid AS index_id, column_id, key_ordinal, false AS is_included_column,
   (SELECT count(*) FROM pg_attribute WHERE attrelid = indrelid AND attnum = column_id
