@@ -91,6 +91,8 @@ type Column struct {
 	Better string `json:"-"`
 	// CoversSource says that a type of exact numbers or JSON holds the source's, although the reader's Kind is wider, as for unsigned.
 	CoversSource bool `json:"-"`
+	// IsNarrowed says that the type has a length only because a key needs one, and that this is the longest possible.
+	IsNarrowed bool `json:"-"`
 	// MayRefuseNull says that the source may have a NOT NULL which a translation leaves to the user.
 	MayRefuseNull bool `json:"-"`
 	// Rest is a note of Dialect.Inspect for Dialect.Alter, such as attributes that a change must repeat.

@@ -183,6 +183,7 @@ func (m *Mapper) planTable(ctx context.Context, source []plugins.Column, listed 
 		}
 		if i := columnIndex(t.Columns, c.Name); i >= 0 {
 			t.Columns[i].coversSource = c.CoversSource && sqlddl.Covers(t.Columns[i].Column, cr.dialect.Parse(c.ValueType()))
+			t.Columns[i].isNarrowed = c.IsNarrowed
 			t.Columns[i].refusesNullLikeSource = c.BaseType != "" || design.IsExact && c.NotNull
 		}
 	}

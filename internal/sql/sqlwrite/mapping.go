@@ -67,7 +67,8 @@ func (m Mapping) Map(source []plugins.Column) ([]plugins.Column, []plugins.Findi
 		}
 		if lossy := converter.Lossy(); lossy != "" {
 			severity := plugins.Warn
-			if source[i].IsInferred && m.Rules == "" { // such a type is wider than its values, so it foretells no dirty row
+			isWiderThanValues := source[i].IsInferred || m.Columns[at].isNarrowed // such a source foretells no dirty row
+			if isWiderThanValues && m.Rules == "" {
 				severity = plugins.Note
 			}
 			found = append(found, plugins.Finding{Severity: severity, Reason: plugins.ReasonSchema,

@@ -83,6 +83,8 @@ type TargetColumn struct {
 
 	// coversSource says that weft has chosen the type for the source's, which may be narrower than the reader's Kind.
 	coversSource bool
+	// isNarrowed says that weft has given the column a length, because a key needs one.
+	isNarrowed bool
 	// refusesNullLikeSource says that the column has the domain or the NOT NULL of the source, whatever the reader says.
 	refusesNullLikeSource bool
 }
