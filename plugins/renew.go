@@ -26,8 +26,8 @@ type Version struct {
 	IsOwn bool
 	// Load returns its record, and a text that is the Op.Identity of its commit as long as all its files are unchanged.
 	Load func(context.Context) (_ SyncRecord, identity string, _ error)
-	// IsWidened may be nil. It reports whether the table has only got further columns since a commit with this identity.
-	// ReadVersion gives them NULL.
+	// IsWidened may be nil. It reports whether the table has only got further columns or wider types since a commit with this
+	// identity. ReadVersion gives the new columns NULL.
 	IsWidened func(ctx context.Context, identity string) (bool, error)
 	// Swap is SyncTarget.SwapRecord for its record.
 	Swap func(context.Context, RecordChange) error

@@ -109,7 +109,7 @@ func (w *writer) prepareTable(ctx context.Context) (err error) {
 		err = w.create(ctx)
 	case d.Way == byRebuild:
 		return nil
-	case d.Way == byRewrite || d.IsHalfRewritten:
+	case d.rewritesFiles():
 		err = w.alterWithFiles(ctx)
 	default:
 		err = w.alter(ctx)
@@ -161,6 +161,13 @@ func (w *writer) alterTable(ctx context.Context, client *metastore.Client, t *me
 	maps.Copy(t.Parameters, d.madeProperties())
 	if d.Way == byRewrite {
 		t.Parameters[rewritingProperty] = "true"
+	}
+	if d.Way == byRewrite && w.syncsTopic() && !sameColumns(now, t.Storage.Columns) {
+		converted, err := w.convertedVersions(ctx)
+		if err != nil {
+			return err
+		}
+		t.Parameters[convertedProperty] = converted
 	}
 	oldComment := t.Parameters["comment"]
 	setComment(t, *cmp.Or(d.NewComment, &oldComment))

@@ -114,18 +114,6 @@ func (w *writer) layoutDigest(columns []metastore.Column) string {
 	return fmt.Sprintf("%.8x", sha256.Sum256([]byte(settings)))
 }
 
-// earlierColumns returns the first columns of the table if a text has their layoutDigest, and otherwise all. The lines of a
-// text file must have all.
-func (w *writer) earlierColumns(identity string) []metastore.Column {
-	columns := w.planned.Columns
-	for n := len(columns); n > 0 && w.planned.Format.FileType != text; n-- {
-		if strings.Contains(identity, "-"+w.layoutDigest(columns[:n])) {
-			return columns[:n]
-		}
-	}
-	return columns
-}
-
 // Versions implements plugins.Renewer. Hive names the files of a transactional table, so they prove nothing.
 func (w *writer) Versions(ctx context.Context) (versions []plugins.Version, _ error) {
 	if err := w.load(ctx); err != nil || w.planned.IsNew {
@@ -147,10 +135,7 @@ func (w *writer) Versions(ctx context.Context) (versions []plugins.Version, _ er
 
 func (w *writer) versionOf(name string) plugins.Version {
 	d := w.planned.ofVersion(name)
-	isWidened := func(ctx context.Context, identity string) (bool, error) {
-		files, err := w.digestOf(ctx, d)
-		return identity == fmt.Sprintf("%x-%s", uint64(files), w.layoutDigest(w.earlierColumns(identity))), err
-	}
+	isWidened := func(ctx context.Context, identity string) (bool, error) { return w.hasSameRows(ctx, d, identity) }
 	folder := w.folder.WithRecordOf(d.recordScope())
 	load := func(ctx context.Context) (plugins.SyncRecord, string, error) {
 		record, err := folder.LoadRecord(ctx)
@@ -222,26 +207,62 @@ func (w *writer) ReadVersion(ctx context.Context, name string, columns []plugins
 	if err != nil {
 		return nil, err
 	}
-	stored := w.earlierColumns(record.Text)
+	stored := w.storedColumns(record.Text)
 	inFiles := slices.DeleteFunc(slices.Clone(columns), func(c plugins.Column) bool { return indexOf(stored, c.Name) < 0 })
 	files := w.files
 	newFiles := func(context.Context, int) (fileReader, error) {
 		return fileReader{files.Rereader(inFiles), inFiles}, nil
 	}
-	return &versionReader{partReader{columns: columns, newFiles: newFiles}, lister}, nil
+	return &versionReader{partReader: partReader{columns: columns, newFiles: newFiles}, lister: lister, listsLate: w.planned.rewritesFiles()}, nil
 }
 
 // versionReader reads the files of a version. lister finds and cuts them.
 type versionReader struct {
 	partReader
 	lister *reader
+	// listsLate says that the run replaces the files after its plan is made. The version is then one split, which Open lists.
+	listsLate bool
 }
+
+// unlisted is the data of that split.
+const unlisted = `{"unlisted":true}`
 
 // minSplitBytes keeps a small table from getting one more file each night.
 const minSplitBytes = 4 << 20
 
 // Splits implements plugins.Splitter.
 func (r *versionReader) Splits(ctx context.Context, want int) ([]plugins.Split, error) {
+	if r.listsLate {
+		return []plugins.Split{{Label: "converted files of " + r.lister.fullName(), Rows: -1, Data: []byte(unlisted)}}, nil
+	}
+	return r.list(ctx, want)
+}
+
+// Open implements plugins.Reader.
+func (r *versionReader) Open(ctx context.Context, split plugins.Split, from plugins.Position) error {
+	if string(split.Data) != unlisted {
+		return r.partReader.Open(ctx, split, from)
+	}
+	splits, err := r.list(ctx, 1)
+	if err != nil {
+		return err
+	}
+	var all splitData
+	for _, s := range splits {
+		var some splitData
+		if err := json.Unmarshal(s.Data, &some); err != nil {
+			return err
+		}
+		all.Keys, all.Layouts = some.Keys, some.Layouts // a rewrite refuses a table with several formats
+		all.Parts = append(all.Parts, some.Parts...)
+	}
+	if split.Data, err = json.Marshal(all); err != nil {
+		return err
+	}
+	return r.partReader.Open(ctx, split, from)
+}
+
+func (r *versionReader) list(ctx context.Context, want int) ([]plugins.Split, error) {
 	defer r.lister.Close() // it has only read
 	l, err := r.lister.list(ctx)
 	if err != nil {

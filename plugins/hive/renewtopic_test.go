@@ -44,4 +44,17 @@ func TestSyncOfATopicKeepsTheRowsThatItHasForgotten(t *testing.T) {
 	w.want(w.query("SELECT dt, id, v, added FROM t WHERE dt > '2'"), "3|1|1|NULL", "3|3|30|NULL",
 		"4|1|1|NULL", "4|3|30|NULL", "4|4|4|4", "4|5|5|5", "5|1|1|NULL", "5|3|30|NULL", "5|4|4|4")
 	w.want(w.query("SELECT dt, body FROM t WHERE id = 3 AND dt > '2'"), "3|c", "4|c", "5|c")
+
+	retype := func(statement string) { // the history stops at such a statement, but Debezium goes on
+		t.Helper()
+		w.change(statement)
+		w.Weft(t, append(history, "--on-gap=skip")...).Want(t, 0)
+	}
+	retype("ALTER TABLE t MODIFY v bigint, ADD later int")
+	night(6, []string{"--where=id < 5"}, "UPDATE t SET v = 5000000000, later = 6 WHERE id = 4")
+	retype("ALTER TABLE t MODIFY v varchar(20)")
+	night(7, []string{"--where=id < 5"}, "UPDATE t SET v = 'text', body = '__debezium_unavailable_value' WHERE id = 3")
+	night(8, []string{"--where=id < 5"})
+	w.want(w.query("SELECT dt, id, v, body, later FROM t WHERE dt IN ('6', '8')"),
+		"6|1|1|a|NULL", "6|3|30|c|NULL", "6|4|5000000000|NULL|6", "8|1|1|a|NULL", "8|3|text|c|NULL", "8|4|5000000000|NULL|6")
 }

@@ -275,7 +275,8 @@ func (f *follower) takeSteps(ctx context.Context, plan schemachange.Plan) error 
 		case schemachange.Drop:
 			d.Columns = slices.Delete(d.Columns, at, at+1)
 		}
-		if f.mayRewrite && f.whyFilesChange(step) != "" {
+		isReadBack := step.Kind == schemachange.Widen && f.syncsTopic() // the sync reads only files that have the table's types
+		if f.mayRewrite && (f.whyFilesChange(step) != "" || isReadBack) {
 			d.Way = byRewrite
 		}
 	}

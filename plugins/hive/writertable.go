@@ -67,6 +67,8 @@ type definition struct {
 	Changes plugins.SchemaChanges `json:"changes,omitzero"`
 	// IsHalfRewritten says that an earlier run has not replaced all files that it has converted.
 	IsHalfRewritten bool `json:"halfRewritten,omitempty"`
+	// Converted is the table's convertedProperty before the run.
+	Converted string `json:"converted,omitempty"`
 	// Redeclares says that Declared differs from what weft has declared before.
 	Redeclares bool `json:"redeclares,omitempty"`
 	// NewComment, if not nil, replaces the comment of an existing table.
@@ -116,6 +118,7 @@ func (w *writer) define(ctx context.Context, source []plugins.Column) (*definiti
 		} else if err == nil {
 			d.isHive4 = t.IsOfHive4()
 			d.IsHalfRewritten = t.Parameters[rewritingProperty] != "" && canRewrite(t)
+			d.Converted = t.Parameters[convertedProperty]
 		}
 		return err
 	})
