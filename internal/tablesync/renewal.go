@@ -105,7 +105,8 @@ func keepsValuesApart(from, to plugins.Column) bool {
 	case isAny(from, plugins.KindInt64, plugins.KindUint64):
 		return isAny(to, plugins.KindInt64, plugins.KindUint64, plugins.KindDecimal) || to.Kind == plugins.KindString && to.Length == 0
 	case from.Kind == plugins.KindDecimal:
-		return to.Kind == from.Kind && from.Precision > 0 && to.Scale >= from.Scale
+		refusesMoreDigits := to.Rules == "" // only the rules of FlinkX and DataX round
+		return to.Kind == from.Kind && (refusesMoreDigits || from.Precision > 0 && to.Scale >= from.Scale)
 	case isAny(from, plugins.KindDatetime, plugins.KindTimestamp):
 		return isAny(to, plugins.KindDatetime, plugins.KindTimestamp) && to.Scale >= from.Scale
 	case to.Kind == plugins.KindString:
