@@ -98,6 +98,7 @@ func (w *writer) designTable(d *definition, source []plugins.Column, release int
 	for _, want := range d.wanted {
 		if c := d.made.Table.Column(want.Name); c != nil {
 			c.HasOddArrays = schemachange.HasOddArrays(*want.Source)
+			c.IsMeasured = want.IsMeasured
 		}
 	}
 	d.made.noteComments(d.Comment, designed)

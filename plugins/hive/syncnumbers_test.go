@@ -12,7 +12,7 @@ import (
 
 func TestNumbersStayNumbers(t *testing.T) {
 	w := newWorld(t, cluster.Hive4)
-	syncrig.ProveNumbers(t, &program, &shared, syncrig.NumberTarget{Digits: 38, Rewrites: true,
+	syncrig.ProveNumbers(t, &program, &shared, syncrig.NumberTarget{Digits: 38, Rewrites: true, HasNoKeys: true,
 		URL:   func(table string) string { return "hive://" + w.hive.MetastoreAddr + "/" + w.database + "/" + table },
 		Table: func(table string) string { return w.database + "." + table },
 		Ask: func(queries []string) (lines []string) {

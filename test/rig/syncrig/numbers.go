@@ -27,6 +27,8 @@ type NumberTarget struct {
 	WidensInPlace bool
 	// Rewrites says that a sync without a log writes all rows anew.
 	Rewrites bool
+	// HasNoKeys says that its tables have no keys, so that it refuses --key.
+	HasNoKeys bool
 }
 
 // numberCase fills the table (id, amount) of a source with 9.5 and 100, and with one more value before a second run.
@@ -101,6 +103,9 @@ func ProveNumbers(t *testing.T, program *rig.Program, servers *cluster.Shared, t
 		if c.command == nil {
 			c.command = []string{"sync"}
 		}
+		if target.HasNoKeys {
+			c.command = slices.DeleteFunc(slices.Clone(c.command), func(arg string) bool { return strings.HasPrefix(arg, "--key") })
+		}
 		run := func(texts ...string) string {
 			t.Helper()
 			ran := weft(c.command, places, []string{state, "-o", "json"})
@@ -129,7 +134,7 @@ func ProveNumbers(t *testing.T, program *rig.Program, servers *cluster.Shared, t
 			source(fmt.Sprintf("UPDATE %s SET amount = amount + 1 WHERE id = %s", c.table, keys[0]))
 			source(fmt.Sprintf("DELETE FROM %s WHERE id = %s", c.table, keys[1]))
 			said, nothing := run(), []string{`"inserted":0`, `"updated":0`, `"deleted":0`}
-			if target.Rewrites && (!slices.Contains(c.command, "--by=log") || c.keyType == "numeric") { // Hive compares a table with such a key
+			if target.Rewrites && !slices.Contains(c.command, "--by=log") {
 				nothing = nil
 			}
 			if said += run(nothing...); strings.Contains(said, "schema_changes") || strings.Contains(said, measures) {
