@@ -141,7 +141,7 @@ func (c *Client) buildCopy(ctx context.Context, o CopyOptions, swapsPasswords bo
 		l.hasOtherPassword = swapsPasswords
 		l.Settings["password"] = "${env:" + l.passwordVariable() + "}"
 	}
-	if err := b.check(b.text(made.Name)); err != nil {
+	if err := c.checkBuilt(b.FileName(), b.text(made.Name), b.Params); err != nil {
 		return nil, err
 	}
 	for _, l := range ends {
@@ -522,10 +522,9 @@ func (b *copyBuilder) text(name string) []byte {
 	return jobFile(name, b.setting, content)
 }
 
-// check refuses a job with mistakes or with a secret in clear text. The values of variables may come later.
-func (b *copyBuilder) check(text []byte) error {
-	c := b.client
-	_, found := jobfile.Parse(b.FileName(), text, jobfile.Options{Params: b.Params, Registry: c.registry, Site: c.config.Site, Getenv: c.config.Getenv})
+// checkBuilt refuses a job with mistakes or with a secret in clear text. The values of variables may come later.
+func (c *Client) checkBuilt(file string, text []byte, params map[string]string) error {
+	_, found := jobfile.Parse(file, text, jobfile.Options{Params: params, Registry: c.registry, Site: c.config.Site, Getenv: c.config.Getenv})
 	for _, d := range found {
 		if d.Code == diag.CodePlainSecret {
 			return usageError(strings.Replace(strings.TrimPrefix(d.Key, "job.content[0]."), ".parameter.", " ", 1),
@@ -533,7 +532,7 @@ func (b *copyBuilder) check(text []byte) error {
 		}
 	}
 	if found = slices.DeleteFunc(found, func(d Diagnostic) bool { return d.Code == diag.CodeMissingVariable }); diag.Failed(found) {
-		return &backend.DiagnosticsError{What: b.FileName(), List: found}
+		return &backend.DiagnosticsError{What: file, List: found}
 	}
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -21,6 +22,8 @@ type jobFlags struct {
 	params  []string
 	dialect string
 	load    client.LoadOptions
+	// hidesNotes is for a job that weft has written, whose notes do not concern the user's command.
+	hidesNotes bool
 }
 
 // add adds all flags.
@@ -53,7 +56,7 @@ func (f *jobFlags) addFileFlags(cmd *cobra.Command) {
 func (e *env) loadJob(cmd *cobra.Command, path string, f *jobFlags) (*client.Job, error) {
 	j, err := e.readJob(cmd, path, f)
 	if err == nil {
-		e.printDiagnostics(j.Diagnostics)
+		e.printDiagnostics(slices.DeleteFunc(slices.Clone(j.Diagnostics), func(d client.Diagnostic) bool { return f.hidesNotes && d.Severity == plugins.Note }))
 	}
 	return j, err
 }

@@ -23,7 +23,7 @@ func newRootCommand(e *env) *cobra.Command {
 		Long: `weft keeps tables equal to their source, follows the log of a database, and
 copies tables and files. It connects databases, Hadoop, search indices and object
 stores, and runs on this machine, on YARN or on Kubernetes. It also runs the job
-files of FlinkX and DataX.`,
+files of FlinkX and DataX, and the commands of Sqoop.`,
 		Example: `  weft sync mysql://etl@db1/shop postgresql://etl@dwh/reports
   weft sync mysql://etl@db1/shop postgresql://etl@dwh/reports --by log --every 100ms
   weft copy orders.csv sqlite:shop.db/orders
@@ -65,6 +65,7 @@ files of FlinkX and DataX.`,
 		newSyncCommand(e),
 		newDiffCommand(e),
 		newCutoverCommand(e),
+		newSqoopCommand(e),
 		newUICommand(e),
 		newConnectionsCommand(e),
 		newSlotsCommand(e),

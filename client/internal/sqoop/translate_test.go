@@ -1,0 +1,266 @@
+package sqoop
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// fakeSite has one table of the database, and the table of Hive named existing. It connects to nothing.
+type fakeSite struct {
+	// zone is the answer of MySQL about its time zone.
+	zone []string
+}
+
+func (fakeSite) Columns(context.Context, Side) ([]plugins.Column, error) {
+	return []plugins.Column{
+		{Name: "id", Kind: plugins.KindInt64, Length: 4, SourceType: "int"},
+		{Name: "name", Kind: plugins.KindString, Nullable: true, SourceType: "varchar(9)"},
+		{Name: "total", Kind: plugins.KindDecimal, Precision: 20, Scale: 2, Nullable: true, SourceType: "decimal(20,2)"},
+		{Name: "changed", Kind: plugins.KindTimestamp, Scale: 6, SourceType: "timestamp(6)"},
+	}, nil
+}
+
+func (s fakeSite) FirstRow(_ context.Context, reader Side) ([]string, error) {
+	switch query := reader.Settings["customSql"].(string); {
+	case strings.Contains(query, "information_schema") && strings.Contains(query, "'changed'"):
+		return []string{"changed"}, nil
+	case strings.Contains(query, "information_schema"):
+		return []string{""}, nil
+	case s.zone != nil:
+		return s.zone, nil
+	}
+	return []string{"SYSTEM", "0", "0"}, nil
+}
+
+func (fakeSite) Tables(context.Context, Side, string) ([]plugins.Table, error) {
+	return []plugins.Table{{Name: "t"}, {Name: "u"}}, nil
+}
+
+func (fakeSite) HiveTable(_ context.Context, database, name string) (*metastore.Table, error) {
+	columns := map[string][]metastore.Column{
+		"existing": {{Name: "nr", Type: "int"}, {Name: "name", Type: "string"}, {Name: "total", Type: "double"}, {Name: "changed", Type: "timestamp"}},
+		"moved":    {{Name: "name", Type: "string"}, {Name: "id", Type: "int"}},
+	}[name]
+	if columns == nil {
+		return nil, nil
+	}
+	return &metastore.Table{Database: database, Name: name, Storage: metastore.Storage{Columns: columns}, Parameters: map[string]string{"serialization.null.format": ""}}, nil
+}
+
+func (fakeSite) Path(_ context.Context, name string) (string, error) {
+	if path.IsAbs(name) {
+		return name, nil
+	}
+	return "/user/etl/" + name, nil
+}
+
+func (fakeSite) ReadFile(context.Context, string) ([]byte, error) { return []byte("tiger\n"), nil }
+
+func (fakeSite) Password(_ context.Context, _ Side, given string, mayAsk bool) (Reference, error) {
+	if given == "" && !mayAsk {
+		return "", nil
+	}
+	return "${env:PASSWORD}", nil
+}
+
+func noFlags(string) (exists, hasValue bool) { return false, false }
+
+// outcome returns the job of a command as JSON, or else its error with the hint. In line, ~ is a space within an argument.
+func outcome(site fakeSite, line string) (text string, isRefused bool) {
+	args := strings.Fields(line)
+	for i := range args {
+		args[i] = strings.ReplaceAll(args[i], "~", " ")
+	}
+	if !strings.Contains(line, "--connect ") {
+		args = slices.Insert(args, 1, "--connect", "jdbc:mysql://localhost/shop")
+	}
+	args, _, err := Split(args, noFlags)
+	var c *Command
+	if err == nil {
+		c, err = Parse(args)
+	}
+	var j *Job
+	if err == nil {
+		j, err = Translate(context.Background(), c, Request{Position: "p", MachineZone: utc}, site)
+	}
+	if err != nil {
+		return fmt.Sprint(err, "; ", errcode.ReportOf(err).Hint), true
+	}
+	var b strings.Builder
+	encoder := json.NewEncoder(&b)
+	encoder.SetEscapeHTML(false)
+	if err := encoder.Encode(j); err != nil {
+		return err.Error(), true
+	}
+	return b.String(), false
+}
+
+func TestTranslations(t *testing.T) {
+	const files, hive, export = "import --table t ", "import --table t --hive-import ", "export --table t --export-dir /in "
+	for line, want := range map[string]string{
+		files:                                  `"markerFile":"_SUCCESS","nullFormat":"null","path":"/user/etl/t","writeMode":"nonConflict"`,
+		files + "--warehouse-dir /w/ --append": `"path":"/w/t","writeMode":"append"`,
+		files + "-m1 -Dmapred.job.queue.name=etl":    `"speed":{"channel":1},"yarn":{"queue":"etl"}`,
+		files + "--m 2 --split-by o.ID":              `"splitPk":"id"`,
+		files + "-z":                                 `"compress":"gzip"`,
+		files + `--fields-terminated-by \001`:        `"fieldDelimiter":"\u0001"`,
+		files + `--fields-terminated-by "\0x7c"`:     `"fieldDelimiter":"|"`,
+		files + `--fields-terminated-by ||`:          `takes only its first character`,
+		files + `--null-string \\N`:                  "coalesce(cast(`total` as string), 'null')",
+		files + `--null-string \N`:                   `"nullFormat":"\\N"`,
+		files + "--hive-table x":                     "--hive-table has no effect without --hive-import",
+		files + "--password-alias shop":              `"password":"${secret:shop}"`,
+		files + "--password-file file:///etc/pw":     `"password":"file:/etc/pw"`,
+		files + "--password-file /user/etl/pw":       `"password":"${env:PASSWORD}"`,
+		files + "--as-parquetfile":                   "would lose its microseconds",
+		files + "--verbose --outdir x -libjars a -P": `"password":"${env:PASSWORD}"`,
+
+		files + "--compression-codec org.apache.hadoop.io.compress.SnappyCodec":                       `"compress":"snappy"`,
+		files + "--as-parquetfile --map-column-java changed=Long":                                     "unix_timestamp(`changed`) * 1000 +",
+		files + "--driver com.mysql.jdbc.Driver -D mapreduce.map.memory.mb=1":                         `"table":"t"`,
+		files + "--connect jdbc:postgresql://localhost/shop -- --schema Sales":                        `"table":"\"Sales\".t"`,
+		files + "--connect jdbc:sqlserver://localhost;password=tiger;database=shop":                   `"url":"jdbc:sqlserver://localhost;database=shop"`,
+		files + "--incremental append --check-column id --last-value 7 --merge-key id":                `--merge-key has no effect`,
+		files + "--incremental append --check-column changed --last-value 2026-03-01":                 `"startLocation":"2026-03-01 00:00:00"`,
+		files + "--incremental lastmodified --check-column changed --last-value 2026-03-01":           `"startLocation":"2026-02-28 23:59:59.999999"`,
+		files + "--incremental lastmodified --check-column changed --last-value 0 --where a~or~b":     "\"table\":\"t\",\"url\":\"jdbc:mysql://localhost/shop\",\"where\":\"(a or b) AND (`changed` < CURRENT_TIMESTAMP)\"",
+		"import --target-dir /q --query select~*~from~t~where~$CONDITIONS;":                           `"customSql":"select * from t where (1 = 1)"`,
+		"import-all-tables --hive-import --exclude-tables t":                                          `"table":"default.{table}"`,
+		export + "--connection-manager org.apache.sqoop.manager.MySQLManager --batch --null-string x": "--null-string has no effect in an export",
+
+		hive:                              `"fieldDelimiter":"\u0001","fileType":"text","schemaChange":"ignore","table":"default.t"`,
+		hive + `--lines-terminated-by \n`: `"fieldDelimiter":","`,
+		hive + "--hive-table ODS.Orders":  `"table":"ods.orders"`,
+		hive + "--create-hive-table --hive-overwrite":    `"writeMode":"nonConflict"`,
+		hive + "--external-table-dir /x":                 `"create":"external"`,
+		hive + "--hive-table existing":                   `"column":["nr","name","total","changed"]`,
+		hive + "--hive-table existing --null-string=":    "\"Expressions\":{\"total\":\"cast(`total` as double)\"}",
+		hive + "--null-string=":                          "coalesce(cast(`name` as string), '')",
+		hive + "--map-column-hive total=DECIMAL(22%2C2)": `"column total":"decimal(22,2)"`,
+	} {
+		if got, isRefused := outcome(fakeSite{}, line); isRefused || !strings.Contains(got, want) {
+			t.Errorf("%s\nwant %s\nin   %s", line, want, got)
+		}
+	}
+}
+
+func TestRefusals(t *testing.T) {
+	const files = "import --table t "
+	for line, want := range map[string]string{
+		"eval":                             "weft does not have this tool",
+		"import":                           "it needs --table or --query",
+		files + "--tabel x":                `did you mean "table"?`,
+		files + "--table u":                "--table: it has two values",
+		files + "--where --append":         "--where: its value is missing",
+		files + "--target-dir=":            "--target-dir: its value is empty",
+		files + "--export-dir /x":          "--export-dir: weft sqoop import does not have",
+		files + "--exec x":                 "--exec: it cannot stand here",
+		files + "-m 0":                     "--num-mappers: want a number",
+		files + "-conf site.xml":           "-conf: weft does not have",
+		files + "--driver com.ibm.Db2":     "--driver: it is not the usual driver",
+		files + "--last-value 3":           "it needs --incremental",
+		files + `--lines-terminated-by \r`: "--lines-terminated-by: weft ends rows only",
+		files + "--compression-codec lzop": "weft does not write lzop",
+
+		files + "--append --delete-target-dir":                                          "it cannot be used with --append",
+		files + "--map-column-java total=Integer":                                       "cannot map total",
+		files + "--hive-import --hive-table moved":                                      "Sqoop would load it into another column",
+		files + "--hive-import --hive-overwrite --incremental append --check-column id": "it cannot be used with --incremental",
+		files + "--hive-import --merge-key id":                                          "weft sync",
+		files + "-D mapreduce.map.java.opts=-Duser.timezone=GMT":                        "--setting timezone",
+		files + "--connect jdbc:db2://localhost/shop":                                   "weft has no JDBC",
+		files + "--connect jdbc:postgresql://localhost/shop --direct":                   "--direct: it changes the output",
+		"export --table t --export-dir /in --direct":                                    "--direct: the loader",
+		"export --table t --export-dir /in --update-key id,name,total,changed":          "no column to update",
+		"export --table t --export-dir /in --update-key id --update-mode merge":         "want updateonly or allowinsert",
+
+		// None of these may repeat the password.
+		files + "--password a tiger":                           "the argument after --password",
+		files + "--password~tiger":                             "two arguments",
+		files + "-Ptiger":                                      "two arguments",
+		files + "-D fs.s3a.secret.key=tiger":                   "-D fs.s3a.secret.key: weft does not apply",
+		files + "--connect jdbc:oracle:thin:scott/tiger@db:1/": "a login that weft cannot take out",
+	} {
+		if got, isRefused := outcome(fakeSite{}, line); !isRefused || !strings.Contains(got, want) || strings.Contains(got, "tiger") {
+			t.Errorf("%s\nwant %s\nin   %s", line, want, got)
+		}
+	}
+	for name, o := range options {
+		if got, _ := outcome(fakeSite{}, files+"--"+name+" x"); o.refusal != "" && !strings.Contains(got, "--"+name+": weft does not have this option; "+o.refusal) {
+			t.Errorf("--%s: %s", name, got)
+		}
+	}
+}
+
+func TestZoneOfMySQL(t *testing.T) {
+	east := fakeSite{zone: []string{"SYSTEM", "28800", "28800"}}
+	const query = "import --target-dir /q --query "
+	for _, tt := range []struct {
+		site       fakeSite
+		line, want string
+	}{
+		{east, "import --table t --where id>1", `"timezone":"Etc/GMT-8"`},
+		{east, query + "select~id,~t.changed~as~c,~changed~from~t", `"timezone":"Etc/GMT-8"`},
+		{east, query + "select~id,~date(changed)~from~t", "changed depends on the time zone"},
+		{east, query + "select~id~from~t~where~changed>1", "changed depends on the time zone"},
+		{east, "import --table t --where day=CURDATE()", "CURDATE depends on the time zone"},
+		{fakeSite{}, "import --table t --where day=CURDATE()", `"where":"day=CURDATE()"`},
+		{fakeSite{zone: []string{"Europe/Berlin", "3600", "7200"}}, "import --table t", `"timezone":"Europe/Berlin"`},
+		{fakeSite{zone: []string{"SYSTEM", "3600", "7200"}}, "import --table t", "add --setting timezone=ZONE"},
+	} {
+		if got, _ := outcome(tt.site, tt.line); !strings.Contains(got, tt.want) {
+			t.Errorf("%s\nwant %s\nin   %s", tt.line, tt.want, got)
+		}
+	}
+}
+
+func TestSplit(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "options")
+	if err := os.WriteFile(file, []byte("# login\r\nimport\r\n\r\n  --where\n\"a = 'b'\"\n--query\nselect \\\n  1\n--save\nx\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	findFlag := func(name string) (exists, hasValue bool) { return name == "save" || name == "verbose", name == "save" }
+	own, flags, err := Split([]string{"--options-file", file, "--password", "--save", "--verbose", "-D", "job.verify=off", "-Dmapred.job.name=n", "-jt", "local"}, findFlag)
+	wantOwn := []string{"import", "--where", "a = 'b'", "--query", "select 1", "--password", "--save", "--verbose", "-Dmapred.job.name=n"}
+	if err != nil || !slices.Equal(own, wantOwn) || !slices.Equal(flags, []string{"--save", "x", "-D", "job.verify=off", "--local"}) {
+		t.Errorf("%q, %q, %v", own, flags, err)
+	}
+	for _, text := range []string{"'open\n", "more\\\n"} {
+		if args, err := readOptions(text); err == nil {
+			t.Errorf("%q gives %q", text, args)
+		}
+	}
+}
+
+// A saved job of this release must open in each later one.
+func TestSavedJobTakesOptions(t *testing.T) {
+	var saved Command
+	if err := json.Unmarshal([]byte(`{"tool": "import", "options": {"P": "", "table": "t", "where": "a = 1"}, "queue": "etl", "position": "job-1"}`), &saved); err != nil {
+		t.Fatal(err)
+	}
+	override := func(line string) (*Command, error) {
+		exec, err := Parse(strings.Fields(line))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return saved.Override(exec)
+	}
+	const want = "import -Dmapreduce.job.queuename=etl --password-file /pw --table u --where 'a = 1'"
+	if c, err := override("job --exec night -- --table u --password-file /pw"); err != nil || c.String() != want || c.Position != "job-1" || c.JobName() != "sqoop-job-night" {
+		t.Errorf("%+v, %v", c, err)
+	}
+	if _, err := override("job --exec night -- --last-value 3"); err == nil {
+		t.Error("the run would ignore --last-value")
+	}
+}

@@ -1,0 +1,86 @@
+package sqoop
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// update translates --update-key.
+func (t *translation) update(ctx context.Context, load *Load, columns []column) error {
+	if !t.has("update-key") {
+		return nil
+	}
+	var key []string
+	for _, name := range t.list("update-key") {
+		i := slices.IndexFunc(columns, func(c column) bool { return strings.EqualFold(c.Name, name) })
+		if i < 0 {
+			return refuse("--update-key", "name exported columns", "there is no column %q", name)
+		}
+		key = append(key, columns[i].Name)
+	}
+	load.Writer.Settings["writeMode"] = "update"
+	load.Writer.Settings["updateKey"] = key
+	if t.Options["update-mode"] == "allowinsert" {
+		return nil
+	}
+	return t.updateOnly(ctx, load, columns, key)
+}
+
+// updateOnly loads a work table, updates the target from it in one statement, and drops it.
+func (t *translation) updateOnly(ctx context.Context, load *Load, columns []column, key []string) error {
+	if t.system.plugin != mysql && t.system.plugin != postgresql {
+		return refuse("--update-key", "add --update-mode allowinsert, if rows with new keys may be inserted", "weft has updateonly only for MySQL and PostgreSQL")
+	}
+	settings := load.Writer.Settings
+	var conditions, assignments []string
+	for _, c := range columns {
+		load.setType(c, c.SourceType)
+		name := t.system.quote(c.Name)
+		if !slices.Contains(key, c.Name) {
+			assignments = append(assignments, name+" = w."+name)
+			continue
+		}
+		value, err := t.inCollation(ctx, c, "w."+name)
+		if err != nil {
+			return err
+		}
+		conditions = append(conditions, "t."+name+" = "+value)
+	}
+	if len(assignments) == 0 {
+		return refuse("--update-key", "name fewer columns", "it leaves no column to update")
+	}
+	target, join := t.system.quote(t.Options["table"]), strings.Join(conditions, " AND ")
+	if t.has("schema") {
+		target = t.system.quote(t.Options["schema"]) + "." + target
+	}
+	statement := fmt.Sprintf("UPDATE %s t SET %s FROM @table w WHERE %s", target, strings.Join(assignments, ", "), join)
+	if t.system.plugin == mysql {
+		statement = fmt.Sprintf("UPDATE %s t JOIN @table w ON %s SET t.%s", target, join, strings.Join(assignments, ", t."))
+	}
+	// Exports of other rows may run at the same time, so each has its own table.
+	hash := sha256.Sum256(fmt.Append(nil, statement, load.Reader.Settings))
+	settings["table"] = t.tableSetting(fmt.Sprintf("weft_update_%.8x", hash))
+	settings["create"] = "missing"
+	settings["createWith"] = []string{"key"}
+	settings["preSql"] = []string{"DELETE FROM @table"}
+	settings["postSql"] = []string{statement, "DROP TABLE IF EXISTS @table"}
+	return nil
+}
+
+// inCollation lets MySQL compare a value as it compares those of a key column of the target.
+func (t *translation) inCollation(ctx context.Context, c column, value string) (string, error) {
+	if t.system.plugin != mysql || c.Kind != plugins.KindString {
+		return value, nil
+	}
+	row, err := t.site.FirstRow(ctx, t.server.with(Settings{"customSql": fmt.Sprintf(
+		"SELECT CHARSET(MIN(%s)) AS characters, COLLATION(MIN(%[1]s)) AS rules FROM %s WHERE 1 = 0", t.system.quote(c.Name), t.tableSetting(t.system.quote(t.Options["table"])))}))
+	if err != nil {
+		return "", err
+	}
+	return fmt.Sprintf("CONVERT(%s USING %s) COLLATE %s", value, row[0], row[1]), nil
+}

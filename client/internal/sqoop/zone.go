@@ -1,0 +1,169 @@
+package sqoop
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+const utc = "UTC"
+
+// MachineZone returns the name of this machine's time zone. variable is the value of TZ.
+func MachineZone(variable string) string {
+	link, _ := os.Readlink("/etc/localtime") // a machine may lack either
+	file, _ := os.ReadFile("/etc/timezone")
+	for _, name := range []string{strings.TrimPrefix(variable, ":"), link, strings.TrimSpace(string(file))} {
+		if _, after, ok := strings.Cut(name, "zoneinfo/"); ok {
+			name = after
+		}
+		if _, err := time.LoadLocation(name); err == nil && name != "" {
+			return shortZone(name)
+		}
+	}
+	return fixedZone(offsetsOf(time.Local))
+}
+
+func shortZone(name string) string {
+	if name == "Etc/UTC" {
+		return utc
+	}
+	return name
+}
+
+// seasons returns a day of this winter and one of this summer.
+func seasons() [2]time.Time {
+	year := time.Now().Year()
+	return [2]time.Time{time.Date(year, time.January, 15, 0, 0, 0, 0, time.UTC), time.Date(year, time.July, 15, 0, 0, 0, 0, time.UTC)}
+}
+
+// offsetsOf returns the seconds by which a zone is ahead of UTC in both seasons.
+func offsetsOf(zone *time.Location) (offsets [2]int) {
+	for i, day := range seasons() {
+		_, offsets[i] = day.In(zone).Zone()
+	}
+	return offsets
+}
+
+// fixedZone names the zone that is always the same whole hours from UTC; "" if the offsets are others.
+func fixedZone(offsets [2]int) string {
+	const hour = 3600
+	switch {
+	case offsets == [2]int{}:
+		return utc
+	case offsets[0] == offsets[1] && offsets[0]%hour == 0:
+		return fmt.Sprintf("Etc/GMT%+d", -offsets[0]/hour) // these names have the opposite sign
+	}
+	return ""
+}
+
+// askServerZone sets serverZone to that of MySQL's sessions. A zone without a known name is "SYSTEM".
+func (t *translation) askServerZone(ctx context.Context) error {
+	if t.serverZone != "" {
+		return nil
+	}
+	query := "SELECT @@global.time_zone AS zone"
+	for i, day := range seasons() {
+		query += fmt.Sprintf(", TIMESTAMPDIFF(SECOND, '%s', %s) AS offset%d", day.Format(time.DateTime), inServerZone("'"+day.Format(time.DateTime)+"'"), i)
+	}
+	row, err := t.site.FirstRow(ctx, t.server.with(Settings{"customSql": query}))
+	if err != nil {
+		return err
+	}
+	var offsets [2]int
+	if _, err := fmt.Sscan(strings.Join(row[1:], " "), &offsets[0], &offsets[1]); err != nil {
+		return fmt.Errorf("ask for the time zone of the server: %w", err)
+	}
+	t.serverZone = "SYSTEM"
+	for _, name := range []string{utc, row[0], t.MachineZone, fixedZone(offsets)} {
+		if zone, err := time.LoadLocation(name); err == nil && name != "" && offsetsOf(zone) == offsets {
+			t.serverZone = name
+			break
+		}
+	}
+	return nil
+}
+
+// inServerZone converts a time of weft's session of MySQL to the wall clock that Sqoop's session has.
+func inServerZone(expression string) string {
+	return "CONVERT_TZ(" + expression + ", '+00:00', @@global.time_zone)"
+}
+
+// chooseZone gives the job the zone in which Sqoop shows the instants of these columns. That is the server's for MySQL, and
+// the machine's for other databases. mysqldump shows them in UTC.
+func (t *translation) chooseZone(ctx context.Context, columns []plugins.Column) error {
+	i := slices.IndexFunc(columns, func(c plugins.Column) bool { return c.Kind == plugins.KindTimestamp })
+	if i < 0 || t.Zone != "" {
+		return nil
+	}
+	if t.usesDump() {
+		t.zone = utc
+	} else if t.system.plugin == mysql {
+		if err := t.askServerZone(ctx); err != nil {
+			return err
+		}
+		t.zone = strings.TrimPrefix(t.serverZone, "SYSTEM")
+	}
+	if t.zone == "" {
+		return refuse("column "+columns[i].Name, "add --setting timezone=ZONE, such as Europe/Berlin", "the time zone in which Sqoop shows it has no known name")
+	}
+	return nil
+}
+
+// setZone writes the zone into the job. JDBC gives it to the sessions of PostgreSQL, too.
+func (t *translation) setZone() {
+	if t.zone == "" || t.zone == utc && t.Zone == "" {
+		return
+	}
+	t.job.Setting["timezone"] = t.zone
+	if t.system.plugin != postgresql {
+		return
+	}
+	sides := []Side{t.job.Reader}
+	if t.IsExport() {
+		sides[0] = t.job.Writer
+	}
+	if keys := t.job.MergeKeys; keys != nil {
+		sides = append(sides, keys[0].Reader)
+	}
+	for _, side := range sides {
+		side.Settings["session"] = []string{"SET TimeZone = " + textLiteral(t.zone)}
+	}
+}
+
+var (
+	sqlWord = lazyregexp.New(`[\pL\pN_$]+`)
+	// clockFunction matches the functions of MySQL whose results depend on the zone of the session.
+	clockFunction = lazyregexp.New(`(?i)\b(?:(?:now|sysdate|curdate|curtime|from_unixtime|unix_timestamp)\s*\(|current_(?:date|time|timestamp)\b|localtime(?:stamp)?\b)`)
+	// plainList matches the beginning of a query, as far as that only names columns.
+	plainList = lazyregexp.New("(?is)^\\s*select\\s+(?:[\\pL\\pN_$.`*]+(?:\\s+(?:as\\s+)?[\\pL\\pN_$`]+)??\\s*(?:,\\s*|\\bfrom\\b))*")
+)
+
+// checkSessionZone refuses SQL that would select other rows in weft's session of MySQL, which is in UTC.
+func (t *translation) checkSessionZone(ctx context.Context) error {
+	query := t.Options["query"]
+	text := strings.Join([]string{t.Options["where"], t.Options["boundary-query"], query[len(plainList().FindString(query)):]}, " ")
+	if t.system.plugin != mysql || t.UTCSession || t.usesDump() || strings.TrimSpace(text) == "" {
+		return nil
+	}
+	if err := t.askServerZone(ctx); err != nil || t.serverZone == utc {
+		return err
+	}
+	found := strings.TrimRight(clockFunction().FindString(text), "( ")
+	if found == "" {
+		words := "('" + strings.Join(sqlWord().FindAllString(text+" "+t.Options["table"], -1), "', '") + "')"
+		row, err := t.site.FirstRow(ctx, t.server.with(Settings{"customSql": "SELECT MIN(column_name) AS name FROM information_schema.columns " +
+			"WHERE data_type = 'timestamp' AND (table_schema = DATABASE() OR table_schema IN " + words + ") AND table_name IN " + words + " AND column_name IN " + words}))
+		if err != nil || row[0] == "" {
+			return err
+		}
+		found = row[0]
+	}
+	return refuse("the SQL of the command", "write "+inServerZone("X")+" for each TIMESTAMP column or NOW() in it, and add --utc-session",
+		"%s depends on the time zone of the session, which is UTC in weft and that of the server in Sqoop", found)
+}

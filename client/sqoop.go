@@ -1,0 +1,198 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"regexp"
+	"strings"
+
+	"github.com/weft-hadoop/weft/client/internal/sqoop"
+	"github.com/weft-hadoop/weft/internal/jobfile"
+	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
+)
+
+// SqoopFile is the file name of a translated job in diagnostics.
+const SqoopFile = "job of weft sqoop"
+
+// SqoopOptions describe a command of Sqoop. They are the arguments and flags of weft sqoop.
+type SqoopOptions struct {
+	// Args are those of Sqoop, with the content of options files. They begin with import, import-all-tables, export or job.
+	Args []string
+	// Backend has the saved jobs.
+	Backend Backend
+	// RunID is that of the run, if it has one. Each run of an incremental import that is not saved has its own position.
+	RunID string
+	// IsKept says that the job will be run from a file. It then has one position for all runs, and no check before a merge.
+	IsKept bool
+	// AppliesDeletes lets --merge-key remove the rows that the source lacks.
+	AppliesDeletes bool
+	// UTCSession says that the SQL of the command is written for a session of MySQL in UTC.
+	UTCSession bool
+	// Reader, Writer and Setting have further settings of the job, each as KEY=VALUE.
+	Reader, Writer, Setting []string
+	// AskPasswords, if set, returns the password of -P if the environment lacks it, by its variable.
+	AskPasswords func(context.Context, []Password) (map[string]string, error)
+}
+
+// Sqoop is the job of a command of Sqoop. Pass Text and Secrets to [Client.Load].
+type Sqoop struct {
+	Copy
+	// Secrets has the password by its variable, unless the environment has it.
+	Secrets map[string]string
+
+	translated *sqoop.Job
+}
+
+// BuildSqoop returns the job of an import, an export, or job --exec. It asks the database and Hive for their columns, and
+// changes nothing. It refuses a merge that would lose rows of its folder.
+func (c *Client) BuildSqoop(ctx context.Context, o SqoopOptions) (_ *Sqoop, err error) {
+	op := c.begin("")
+	defer op.end(&err)
+	command, err := sqoop.Parse(o.Args)
+	if err == nil && command.Action != "" {
+		command, err = op.commandOfSavedJob(ctx, o.Backend, command)
+	}
+	if err != nil {
+		return nil, err
+	}
+	site := &sqoopSite{SqoopOptions: o, op: op, built: &Sqoop{Secrets: map[string]string{}}, side: "reader"}
+	if command.IsExport() {
+		site.side = "writer"
+	}
+	defer site.close()
+	op.Secrets = site.built.Secrets
+	translated, err := sqoop.Translate(ctx, command, site.request(), site)
+	if err != nil {
+		return nil, err
+	}
+	built := site.built
+	built.Name, built.translated = translated.Name, translated
+	if built.Text, err = site.text(translated); err != nil {
+		return nil, err
+	}
+	op.Warn(translated.Warnings...)
+	if translated.MergeKeys != nil && !o.AppliesDeletes {
+		err = site.checkMerge(ctx, translated)
+	}
+	return built, err
+}
+
+// LastSqoopValue returns the --last-value of the import after a run of a job; "" if it has none.
+func (c *Client) LastSqoopValue(ctx context.Context, on Backend, built *Sqoop) (string, error) {
+	if built.translated.CheckColumn == nil {
+		return "", nil
+	}
+	j, err := c.Load(SqoopFile, LoadOptions{Text: built.Text, Secrets: built.Secrets})
+	if err != nil {
+		return "", err
+	}
+	position, err := c.PositionOf(ctx, on, j)
+	if err != nil {
+		return "", err
+	}
+	return built.translated.LastValue(position.Location), nil
+}
+
+func (s *sqoopSite) request() sqoop.Request {
+	variable, _ := s.op.Getenv("TZ")
+	r := sqoop.Request{Position: "run-" + cmp.Or(s.RunID, strings.ToLower(rand.Text())), MachineZone: sqoop.MachineZone(variable), UTCSession: s.UTCSession}
+	if s.IsKept {
+		r.Position = "sqoop"
+	}
+	if site := s.op.Site; site.Origin("job.timezone") != "" {
+		r.Zone = site.Job.Timezone
+	}
+	r.Zone = cmp.Or(valueIn(s.Setting, "timezone"), r.Zone)
+	return r
+}
+
+// valueIn returns the last value of a key in a list of KEY=VALUE.
+func valueIn(pairs []string, key string) (value string) {
+	for _, pair := range pairs {
+		if text, ok := strings.CutPrefix(pair, key+"="); ok {
+			value = text
+		}
+	}
+	return value
+}
+
+// text returns the job file, with the user's settings.
+func (s *sqoopSite) text(j *sqoop.Job) ([]byte, error) {
+	reader, err := s.sideOf("reader", j.Reader, s.Reader)
+	if err != nil {
+		return nil, err
+	}
+	writer, err := s.sideOf("writer", j.Writer, s.Writer)
+	if err != nil {
+		return nil, err
+	}
+	content := withExpressions(object{{"reader", reader}, {"writer", writer}}, j.Load)
+	var rules []object
+	for _, table := range j.Tables {
+		rule := object{{"match", Literal(regexp.QuoteMeta(table.Table))}}
+		if table.Schema != "" {
+			rule = append(rule, member{"schema", Literal(table.Schema)})
+		}
+		if len(table.Writer.Settings) > 0 {
+			rule = append(rule, member{"writer", literals(table.Writer.Settings)})
+		}
+		rules = append(rules, withExpressions(rule, table))
+	}
+	if len(rules) > 0 {
+		content = append(content, member{"tables", rules})
+	}
+	setting := literals(j.Setting).(map[string]any)
+	if err := setAll(setting, s.Setting, jobfile.JobSettings(), "--setting"); err != nil {
+		return nil, err
+	}
+	text := jobFile(j.Name, setting, content)
+	return text, s.op.client.checkBuilt(SqoopFile, text, nil)
+}
+
+// sideOf returns a reader or a writer of a job file. more has the user's settings.
+func (s *sqoopSite) sideOf(role string, side sqoop.Side, more []string) (object, error) {
+	p, _ := s.op.Registry.Reader(side.Plugin) // each of these plugins has both sides
+	known := jsonconfig.DescribePlugin(p).Reader
+	if role == "writer" {
+		known = jsonconfig.DescribePlugin(p).Writer
+	}
+	settings := literals(side.Settings).(map[string]any)
+	err := setAll(settings, more, known, "--"+role)
+	order := []string{"url", "username", "password", "table", "path"}
+	return object{{"name", side.Plugin}, {"parameter", ordered(settings, order)}}, err
+}
+
+func withExpressions(content object, load sqoop.Load) object {
+	if len(load.Expressions) == 0 {
+		return content
+	}
+	return append(content, member{"transform", object{{"columns", literals(load.Expressions)}}})
+}
+
+// literals returns a copy of a setting in which no text is a variable.
+func literals(setting any) any {
+	switch value := setting.(type) {
+	case string:
+		return Literal(value)
+	case []string:
+		var list []any
+		for _, item := range value {
+			list = append(list, Literal(item))
+		}
+		return list
+	case []any:
+		var list []any
+		for _, item := range value {
+			list = append(list, literals(item))
+		}
+		return list
+	case map[string]any:
+		settings := map[string]any{}
+		for key, item := range value {
+			settings[Literal(key)] = literals(item)
+		}
+		return settings
+	}
+	return setting
+}

@@ -1,0 +1,201 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/client/internal/sqoop"
+	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/hadoop"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// sqoopSite answers the questions of one translation.
+type sqoopSite struct {
+	SqoopOptions
+	op    *operation
+	built *Sqoop
+	// side is that of the database: reader or writer.
+	side      string
+	metastore *metastore.Client
+}
+
+var _ sqoop.Site = (*sqoopSite)(nil)
+
+// outline returns a job that only reads.
+func (s *sqoopSite) outline(load sqoop.Load, setting sqoop.Settings, rules ...object) (*Outline, error) {
+	var more []string
+	if load.Reader.Plugin != "hdfs" {
+		more = loginSettings(map[string][]string{"reader": s.Reader, "writer": s.Writer}[s.side])
+	}
+	reader, err := s.sideOf("reader", load.Reader, more)
+	if err != nil {
+		return nil, err
+	}
+	content := withExpressions(object{{"reader", reader}}, load)
+	if len(rules) > 0 {
+		content = append(content, member{"tables", rules})
+	}
+	c := s.op.client
+	return c.LoadOutline(SqoopFile, LoadOptions{Text: jobFile("sqoop", setting, content), Secrets: s.built.Secrets})
+}
+
+// loginSettings returns those of the user's settings that say how a server is reached.
+func loginSettings(pairs []string) []string {
+	return slices.DeleteFunc(slices.Clone(pairs), func(pair string) bool {
+		key, _, _ := strings.Cut(pair, "=")
+		key, _, _ = strings.Cut(key, ".")
+		return !slices.Contains([]string{"username", "password", "tls", "ssh", "connectTimeout", "queryTimeOut", "session", "zeroDate"}, key)
+	})
+}
+
+// Columns implements sqoop.Site.
+func (s *sqoopSite) Columns(ctx context.Context, reader sqoop.Side) ([]plugins.Column, error) {
+	outline, err := s.outline(sqoop.Load{Reader: reader}, nil)
+	if err != nil {
+		return nil, err
+	}
+	columns, err := s.op.client.Columns(ctx, outline, nil)
+	if err != nil {
+		return nil, err
+	}
+	return columns.source, nil
+}
+
+// FirstRow implements sqoop.Site.
+func (s *sqoopSite) FirstRow(ctx context.Context, reader sqoop.Side) ([]string, error) {
+	outline, err := s.outline(sqoop.Load{Reader: reader}, nil)
+	if err != nil {
+		return nil, err
+	}
+	preview, err := s.op.client.Preview(ctx, outline, nil)
+	if err != nil {
+		return nil, err
+	}
+	if len(preview.Rows) == 0 || preview.Rows[0].Before == nil {
+		return nil, fmt.Errorf("%s has returned no readable row", reader.Settings["customSql"])
+	}
+	row := make([]string, len(preview.Before))
+	for i, value := range preview.Rows[0].Before {
+		if value != nil {
+			row[i] = *value
+		}
+	}
+	return row, nil
+}
+
+// Tables implements sqoop.Site.
+func (s *sqoopSite) Tables(ctx context.Context, reader sqoop.Side, schema string) (tables []plugins.Table, err error) {
+	rule := object{{"match", "*"}}
+	if schema != "" {
+		rule = append(rule, member{"schema", Literal(schema)})
+	}
+	outline, err := s.outline(sqoop.Load{Reader: reader}, nil, rule)
+	if err != nil {
+		return nil, err
+	}
+	catalogue, err := s.op.client.Catalogue(ctx, outline)
+	if err != nil {
+		return nil, err
+	}
+	all, err := catalogue.Tables(outline)
+	for _, table := range all {
+		if table.IsSelected() {
+			tables = append(tables, table.Table)
+		}
+	}
+	return tables, err
+}
+
+// HiveTable implements sqoop.Site.
+func (s *sqoopSite) HiveTable(ctx context.Context, database, name string) (table *metastore.Table, err error) {
+	if s.metastore == nil {
+		if s.metastore, err = s.op.Files.Metastore(valueIn(s.Writer, "metastore"), nil); err != nil {
+			return nil, usageError("the metastore of Hive", "--writer metastore=thrift://HOST:9083 names it, too", "%w", err)
+		}
+	}
+	if table, err = s.metastore.Table(ctx, database, name); errors.Is(err, metastore.ErrNotFound) {
+		return nil, nil
+	}
+	return table, err
+}
+
+func (s *sqoopSite) close() {
+	if s.metastore != nil {
+		_ = s.metastore.Close() // it has only read
+	}
+}
+
+// Path implements sqoop.Site. A relative path is in the user's home folder, and on a local disk in the working folder.
+func (s *sqoopSite) Path(_ context.Context, path string) (string, error) {
+	if scheme, _, hasScheme := strings.Cut(path, ":/"); hasScheme && !strings.Contains(scheme, "/") || strings.HasPrefix(path, "/") {
+		return path, nil
+	}
+	if !s.op.Files.Configured() {
+		path, err := filepath.Abs(path)
+		return "file://" + path, err
+	}
+	cluster, err := hadoop.Open(hadoop.Options{Env: s.op.Getenv, Login: s.op.Login, RetryFor: hadoop.RetryTimeout, Log: s.op.Log})
+	if err != nil {
+		return "", err
+	}
+	path, err = cluster.Staging(cluster.User, path)
+	return path, errors.Join(err, cluster.Close())
+}
+
+// maxPasswordBytes limits the file of --password-file.
+const maxPasswordBytes = 1 << 16
+
+// ReadFile implements sqoop.Site.
+func (s *sqoopSite) ReadFile(ctx context.Context, path string) ([]byte, error) {
+	files, name, err := s.open(ctx, path)
+	if err != nil {
+		return nil, err
+	}
+	return fsys.ReadFile(ctx, files, name, maxPasswordBytes)
+}
+
+// open returns the file system of a path of Hadoop, and its name there.
+func (s *sqoopSite) open(ctx context.Context, path string) (fsys.FS, string, error) {
+	path, err := s.Path(ctx, path)
+	if err != nil {
+		return nil, "", err
+	}
+	opener, err := s.op.Files.Opener(fsys.Settings{})
+	if err != nil {
+		return nil, "", err
+	}
+	return opener.Open(ctx, path)
+}
+
+// Password implements sqoop.Site.
+func (s *sqoopSite) Password(ctx context.Context, server sqoop.Side, given string, mayAsk bool) (sqoop.Reference, error) {
+	user, _ := server.Settings["username"].(string)
+	side := job.Side{Plugin: server.Plugin, Config: json.RawMessage(jobText(server.Settings, ""))}
+	p := Password{Login: cmp.Or(user, "the user of the URL"), Variable: passwordVariable(s.side), account: s.op.accountOf(side, side)}
+	value, _ := s.op.Getenv(p.Variable)
+	p.IsSet = value != ""
+	switch {
+	case given != "":
+		s.op.Mask.Add(given)
+		s.built.Secrets[p.Variable] = given
+	case !p.IsSet && !mayAsk:
+		return "", nil
+	case !p.IsSet && s.AskPasswords != nil:
+		typed, err := s.AskPasswords(ctx, []Password{p})
+		if err != nil {
+			return "", err
+		}
+		s.built.Secrets[p.Variable] = typed[p.Variable]
+	}
+	s.built.Passwords = []Password{p}
+	return sqoop.Reference("${env:" + p.Variable + "}"), nil
+}
