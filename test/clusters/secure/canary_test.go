@@ -186,6 +186,7 @@ func TestSecretsAreNowhere(t *testing.T) {
 	}
 	h.positions(t)
 	h.copies(t)
+	h.sqoop(t)
 	h.unattended(t)
 	h.masked(t)
 	h.pages(t)
@@ -240,6 +241,19 @@ func (h *hunt) copies(t *testing.T) {
 	h.call(t, 2, "slots", "a")
 	h.call(t, 2, "diff", "a", "b", "--target-reader", "password="+h.passwords[3].text)
 	h.call(t, 2, "copy", "a", "b", "--writer", "password="+h.passwords[3].text)
+}
+
+// sqoop gives a password on the command line. The saved job and the imported files are in alice's home folder on HDFS.
+func (h *hunt) sqoop(t *testing.T) {
+	t.Helper()
+	password := h.passwords[3].text
+	call := func(code int, line string) { h.call(t, code, strings.Fields("sqoop "+line)...) }
+	load := "import --connect jdbc:mysql://" + h.DB.Addr() + "/" + h.table.Schema + " --username byurl --table orders --columns id -m 1 --password " + password
+	call(0, "job --create orders -- "+load+" --incremental append --check-column id")
+	call(0, "job --exec orders -- --password "+password)
+	call(0, "job --show orders")
+	call(0, load+" --save state/sqoop.json")
+	call(2, load+" "+password)
 }
 
 // masked moves a table whose key is hashed and whose phone is dropped. Reader, transform and writer each refuse a row. The
