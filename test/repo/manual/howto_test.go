@@ -80,7 +80,8 @@ var howTos = []howTo{{
 	target: `devcluster compare --table shop.orders --columns id,customer --path /data/flinkx/orders/pt=20260301`,
 }, {
 	page:   "migrate-from-sqoop",
-	target: `devcluster compare --table shop.orders --columns id,customer,amount --where 'amount > 10' --delimiter $'\t' --path /data/sqoop/orders`,
+	source: `devcluster mysql "SELECT * FROM shop.orders WHERE amount > 10"`,
+	target: `devcluster mysql "SELECT * FROM shop.large_orders"`,
 }, {
 	page:   "repair-dirty-rows",
 	setup:  `devcluster mysql "UPDATE shop.orders SET customer = 'Northern Lights Trading Company' WHERE id IN (17, 2042)"`,
