@@ -26,6 +26,12 @@ const (
 	metastoreSASL       = "hive.metastore.sasl.enabled"
 	metastoreTLS        = "hive.metastore.use.SSL"
 	metastoreTruststore = "hive.metastore.truststore.path"
+
+	metastoreCallTimeout    = "hive.metastore.client.socket.timeout"
+	metastoreConnectTimeout = "hive.metastore.client.connection.timeout"
+	metastoreConnectTries   = "hive.metastore.connect.retries"
+	metastoreCallRetries    = "hive.metastore.failure.retries"
+	metastoreRetryDelay     = "hive.metastore.client.connect.retry.delay"
 )
 
 // metastoreTrustPassword stays on this machine, see keepCertificates.
@@ -37,6 +43,11 @@ var hiveKeys = map[string]string{
 	metastoreSASL:                       "metastore.sasl.enabled",
 	metastoreTLS:                        "metastore.use.SSL",
 	metastoreTruststore:                 "metastore.truststore.path",
+	metastoreCallTimeout:                "metastore.client.socket.timeout",
+	metastoreConnectTimeout:             "metastore.client.connection.timeout",
+	metastoreConnectTries:               "metastore.connect.retries",
+	metastoreCallRetries:                "metastore.failure.retries",
+	metastoreRetryDelay:                 "metastore.client.connect.retry.delay",
 	serverPrincipal:                     serverPrincipal,
 	"hive.metastore.kerberos.principal": "metastore.kerberos.principal",
 	"hive.metastore.token.signature":    "metastore.token.signature",
@@ -151,6 +162,9 @@ func metastoreOf(conf *hadoopconf.Conf, uris string) (o metastore.Options, secur
 	if len(o.URIs) == 0 {
 		return o, false, fmt.Errorf("%s is not set: HIVE_CONF_DIR names the folder of hive-site.xml", metastoreURIs)
 	}
+	if err := setMetastoreLimits(conf, &o); err != nil {
+		return o, false, err
+	}
 	encrypted, tlsErr := conf.Bool(metastoreTLS, false)
 	secured, err = conf.Bool(metastoreSASL, false)
 	if err := errors.Join(tlsErr, err); err != nil || !encrypted {
@@ -161,6 +175,20 @@ func metastoreOf(conf *hadoopconf.Conf, uris string) (o metastore.Options, secur
 		return o, false, fmt.Errorf("%s: %w", metastoreTruststore, err)
 	}
 	return o, secured, nil
+}
+
+// setMetastoreLimits takes the timeouts and retries from the site. A bare number means seconds, as in Hive.
+// Without the settings a call is tried once at each server, because a run repeats its steps itself.
+func setMetastoreLimits(conf *hadoopconf.Conf, o *metastore.Options) error {
+	var errs [5]error
+	var connectTries int
+	o.CallTimeout, errs[0] = conf.Duration(metastoreCallTimeout, 0, time.Second)
+	o.ConnectTimeout, errs[1] = conf.Duration(metastoreConnectTimeout, 0, time.Second)
+	o.RetryDelay, errs[2] = conf.Duration(metastoreRetryDelay, time.Second, time.Second)
+	o.Retries, errs[3] = conf.Int(metastoreCallRetries, 0)
+	connectTries, errs[4] = conf.Int(metastoreConnectTries, 1)
+	o.Retries = max(o.Retries, connectTries-1)
+	return errors.Join(errs[:]...)
 }
 
 // actAs logs in as a proxy user. The metastore accepts only a token for that, so actAs first fetches one from the

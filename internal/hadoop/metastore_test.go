@@ -57,6 +57,9 @@ func TestSettingsOfHive(t *testing.T) {
 	<property><name>metastore.thrift.uris</name><value>thrift://hms1:9083</value></property>
 	<property><name>hive.metastore.sasl.enabled</name><value>true</value></property>
 	<property><name>hive.metastore.kerberos.principal</name><value>hive/_HOST@A</value></property>
+	<property><name>hive.metastore.client.socket.timeout</name><value>1800</value></property>
+	<property><name>metastore.client.connect.retry.delay</name><value>5s</value></property>
+	<property><name>hive.metastore.connect.retries</name><value>24</value></property>
 	<property><name>javax.jdo.option.ConnectionPassword</name><value>tiger-7</value></property></configuration>`
 	if err := os.WriteFile(filepath.Join(dir, "hive-site.xml"), []byte(text), 0o600); err != nil {
 		t.Fatal(err)
@@ -73,6 +76,9 @@ func TestSettingsOfHive(t *testing.T) {
 	o, secured, err := metastoreOf(conf, "")
 	if diff := cmp.Diff([]string{"hms1:9083"}, o.URIs); diff != "" || o.TLS != nil || !secured || err != nil {
 		t.Errorf("addresses %v, secured %t, %v", o.URIs, secured, err)
+	}
+	if o.CallTimeout != 30*time.Minute || o.RetryDelay != 5*time.Second || o.Retries != 23 {
+		t.Errorf("a call may take %s, and has %d retries after %s", o.CallTimeout, o.Retries, o.RetryDelay)
 	}
 	if got := conf.String("hive.metastore.kerberos.principal", ""); got != "hive/_HOST@B" {
 		t.Errorf("principal %s", got)

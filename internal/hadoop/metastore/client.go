@@ -13,8 +13,11 @@ import (
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 )
 
-// DefaultCallTimeout limits one call to one server, with the time for connecting.
-const DefaultCallTimeout = 30 * time.Second
+// DefaultCallTimeout limits one call to one server. It is Hive's default of hive.metastore.client.socket.timeout.
+const DefaultCallTimeout = 10 * time.Minute
+
+// DefaultConnectTimeout limits a connection with its login, so that a dead server soon gives way to the next one.
+const DefaultConnectTimeout = 30 * time.Second
 
 // Options say how to reach a metastore.
 type Options struct {
@@ -25,9 +28,14 @@ type Options struct {
 	// (hive.metastore.execute.setugi), and folders that it creates belong to this user. If
 	// it is empty, they belong to the user of the server.
 	User string
-	// CallTimeout limits one call to one server; default 30 s. A call that changes many partitions gets
+	// CallTimeout limits one call to one server; default 10 minutes. A call that changes many partitions gets
 	// this time again for each PartitionsPerCall.
 	CallTimeout time.Duration
+	// ConnectTimeout limits a new connection with its login; default 30 s.
+	ConnectTimeout time.Duration
+	// Retries says how often a call goes through all servers again if none has answered. RetryDelay is the pause before that.
+	Retries    int
+	RetryDelay time.Duration
 	// Secure authenticates new connections, see thrift.SASL; nil for none.
 	Secure thrift.Secure
 	// TLS encrypts new connections; nil for none.
@@ -57,6 +65,9 @@ func New(o Options) (*Client, error) {
 	}
 	if o.CallTimeout <= 0 {
 		o.CallTimeout = DefaultCallTimeout
+	}
+	if o.ConnectTimeout <= 0 {
+		o.ConnectTimeout = DefaultConnectTimeout
 	}
 	return &Client{o: o, addresses: addresses}, nil
 }
@@ -114,6 +125,21 @@ func (c *Client) call(ctx context.Context, op string, m method, args thrift.Stru
 func (c *Client) callWithin(ctx context.Context, timeout time.Duration, op string, m method, args thrift.Struct) (thrift.Struct, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	for retries := c.o.Retries; ; retries-- {
+		result, isAnswered, err := c.callEach(ctx, timeout, op, m, args)
+		if isAnswered || retries <= 0 {
+			return result, err
+		}
+		select {
+		case <-ctx.Done():
+			return nil, err
+		case <-time.After(c.o.RetryDelay):
+		}
+	}
+}
+
+// callEach tries one server after the other, until one answers.
+func (c *Client) callEach(ctx context.Context, timeout time.Duration, op string, m method, args thrift.Struct) (_ thrift.Struct, isAnswered bool, _ error) {
 	var failures []error
 	tries := len(c.addresses)
 	if c.conn != nil {
@@ -122,10 +148,10 @@ func (c *Client) callWithin(ctx context.Context, timeout time.Duration, op strin
 	for range tries {
 		result, err := c.callOnce(ctx, timeout, m.name, args)
 		if err == nil {
-			return result, m.thrown(op, result)
+			return result, true, m.thrown(op, result)
 		}
 		if isRefusal(err) {
-			return nil, transport(op, err)
+			return nil, true, transport(op, err)
 		}
 		failures = append(failures, err, c.drop())
 		if ctx.Err() != nil {
@@ -133,7 +159,7 @@ func (c *Client) callWithin(ctx context.Context, timeout time.Duration, op strin
 		}
 		c.next++
 	}
-	return nil, transport(op, errors.Join(failures...))
+	return nil, false, transport(op, errors.Join(failures...))
 }
 
 func (m method) thrown(op string, result thrift.Struct) error {
@@ -177,6 +203,9 @@ func (c *Client) explain(err error) error {
 
 // connect opens a connection and sends the user name.
 func (c *Client) connect(ctx context.Context, address string) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, c.o.ConnectTimeout,
+		fmt.Errorf("no connection to metastore %s within %s: %w", address, c.o.ConnectTimeout, context.DeadlineExceeded))
+	defer cancel()
 	secure := c.o.Secure
 	if c.o.TLS != nil {
 		secure = thrift.TLS(c.o.TLS, secure)

@@ -138,6 +138,23 @@ func TestCancelled(t *testing.T) {
 	}
 }
 
+func TestCallHasTheRetriesOfTheSite(t *testing.T) {
+	for retries, wantsAnswer := range map[int]bool{1: false, 2: true} {
+		hangUps := 2
+		c := open(t, "thrift://"+fake(t, func(method string, _ thrift.Struct) (thrift.Struct, *thrift.Exception) {
+			if method != "set_ugi" && hangUps > 0 {
+				hangUps--
+				return nil, nil
+			}
+			return thrift.Struct{}, nil
+		}))
+		c.o.Retries = retries
+		if _, err := c.call(t.Context(), "ask", method{name: "get_database"}, nil); (err == nil) != wantsAnswer {
+			t.Errorf("with %d retries the call has ended with %v", retries, err)
+		}
+	}
+}
+
 // fake starts a metastore that answers with a function. If the function returns neither a result
 // nor an exception, it closes the connection.
 func fake(t *testing.T, answer func(method string, args thrift.Struct) (thrift.Struct, *thrift.Exception)) string {
