@@ -2,6 +2,7 @@ package dirtytable
 
 import (
 	"cmp"
+	"encoding/json"
 	"strconv"
 	"strings"
 	"time"
@@ -60,7 +61,7 @@ type rowFormat struct {
 // append appends a row as a line of the table.
 func (f *rowFormat) append(dst []byte, r *dirty.Row) []byte {
 	for i, value := range []string{f.run, f.application, strconv.Itoa(r.Split), f.source(r), r.Position(), f.key(r), r.Column,
-		string(r.Code), f.message(r), f.mask(string(r.Original())), r.Time.UTC().Format("2006-01-02 15:04:05.000")} {
+		string(r.Code), f.message(r), f.mask(string(rowJSON(r))), r.Time.UTC().Format("2006-01-02 15:04:05.000")} {
 		if i > 0 {
 			dst = append(dst, delimiter)
 		}
@@ -96,11 +97,33 @@ func (f *rowFormat) source(r *dirty.Row) string {
 	return f.mask(f.sources[r.Split])
 }
 
+// rawField has the text of a row in the source, if the other fields do not show all of it.
+const rawField = "_raw"
+
+// rowJSON returns the row as an object, also if the reader has refused it. Only a row without any known field is a string.
+func rowJSON(r *dirty.Row) json.RawMessage {
+	if r.Value != nil {
+		return r.Value
+	}
+	if strings.HasPrefix(r.Raw, "{") && json.Valid([]byte(r.Raw)) {
+		return json.RawMessage(r.Raw)
+	}
+	fields := r.Texts()
+	if len(fields) == 0 {
+		return r.Original()
+	}
+	fields[rawField] = &r.Raw
+	return dirty.JSON(fields)
+}
+
 // key is the key as a JSON object, "" if it is not known.
 func (f *rowFormat) key(r *dirty.Row) string {
-	fields := r.Fields()
-	if r.Split < 0 || r.Split >= len(f.keys) || len(f.keys[r.Split]) == 0 || fields == nil {
+	if r.Split < 0 || r.Split >= len(f.keys) || len(f.keys[r.Split]) == 0 {
 		return ""
+	}
+	fields := r.Fields()
+	if fields == nil { // the reader has refused the row
+		fields = r.Texts()
 	}
 	key := make(map[string]*string)
 	for _, name := range f.keys[r.Split] {
