@@ -97,7 +97,7 @@ func (s *starter) refuseToChangeActive(jobChanged bool) error {
 	return problem
 }
 
-// findNewStart returns the restart that the options request for an inactive run, or nil.
+// findNewStart returns the restart that the options or a retry need for an inactive run, or nil.
 func (s *starter) findNewStart(ctx context.Context, stored *job.Spec, succeeded, changed bool) (*newStart, error) {
 	seen, last, err := s.Folder.NewestSubmission(ctx)
 	if err != nil {
@@ -118,7 +118,7 @@ func (s *starter) findNewStart(ctx context.Context, stored *job.Spec, succeeded,
 	case changed:
 		return n, nil
 	}
-	return nil, nil
+	return s.findRetry(ctx, n)
 }
 
 // keepRules gives the job of a run that continues the zone and the dialect with which it has begun, because

@@ -14,7 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// newStart restarts an existing run, for --again or --accept-changed.
+// newStart restarts an existing run, for --again, --accept-changed or a retry.
 type newStart struct {
 	// openRun has the old job. open is the new one, with its secrets in clear.
 	*openRun
@@ -28,6 +28,20 @@ type newStart struct {
 	seen int64
 	// tables is set for a run with many tables.
 	tables *tableStarts
+	// isRetry says that the job is unchanged, and that its plan would fail again. failedTables names the tables with such a plan.
+	isRetry      bool
+	failedTables map[string]bool
+}
+
+// owner names the cause of the new start in the journal.
+func (n *newStart) owner() string {
+	switch {
+	case n.isRetry:
+		return "retry"
+	case n.succeeded:
+		return "--again"
+	}
+	return "--accept-changed"
 }
 
 // checkAgain refuses to move rows again that would be in the target twice.
@@ -129,8 +143,14 @@ func (n *newStart) setAside(ctx context.Context) (aside string, err error) {
 	if n.tables != nil {
 		return n.tables.restart(ctx)
 	}
+	if n.isRetry {
+		if aside, err = n.startOver(ctx, n.owner()); err == nil {
+			n.op.Step("run %s is planned again, because its old plan would fail in the same way; its journal was moved to %s", n.id, aside)
+		}
+		return aside, err
+	}
 	if !n.succeeded {
-		return n.startFromScratch(ctx, "--accept-changed")
+		return n.startFromScratch(ctx, n.owner())
 	}
 	aside, err = checkpoint.StartAgain(ctx, n.folder, "weft --again")
 	if err != nil {

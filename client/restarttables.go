@@ -129,6 +129,11 @@ func (s *tableStarts) checkTable(ctx context.Context, n *newStart, t *job.Table,
 	case !progress.succeeded && (changed || s.succeeded):
 		return discardTable, n.checkFromScratch(ctx)
 	case !changed && !s.succeeded:
+		if s.isRetry {
+			if step, err := s.retryStep(ctx, n.openRun, t.Name); step != keepTable || err != nil {
+				return step, err
+			}
+		}
 		t.Listed = old.Listed // its rows keep the time of their run
 		return keepTable, nil
 	case !again:
@@ -167,10 +172,7 @@ func (r *openRun) checkDropped(ctx context.Context, progress tableProgress) (tab
 
 // restart carries out the steps, and moves the state of the run itself aside.
 func (s *tableStarts) restart(ctx context.Context) (aside string, err error) {
-	flag := "--accept-changed"
-	if s.succeeded {
-		flag = "--again"
-	}
+	flag := s.owner()
 	var restarted atomic.Int64
 	err = backend.EachTable(ctx, s.touched, func(ctx context.Context, i int, _ job.Table) error {
 		if s.steps[i] == keepTable {
@@ -193,6 +195,11 @@ func (s *tableStarts) restart(ctx context.Context) (aside string, err error) {
 	}
 	if err != nil {
 		return "", fmt.Errorf("begin run %s again: %w", s.id, err)
+	}
+	if s.isRetry {
+		s.op.Step("run %s plans %s again, because the old plans would fail in the same way; tables that have succeeded stay", s.id,
+			phrase.Plural(int(restarted.Load()), "table"))
+		return aside, nil
 	}
 	s.op.Step("run %s has %s now; as %s says, the earlier state of %s was moved aside", s.id, phrase.Plural(len(s.list), "table"), flag,
 		phrase.Plural(int(restarted.Load()), "table"))

@@ -1,0 +1,56 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+)
+
+// A scheduler repeats the same command. The old plan would count the dirty row that the source no longer has.
+func TestRetrySucceedsAfterADirtyRowIsCorrected(t *testing.T) {
+	for name, command := range map[string][]string{
+		"a sync of many tables": {"sync", "shop", "dwh"},
+		"a sync of one table":   {"sync", "shop/due", "dwh/due"},
+		"a replacing copy":      {"copy", "shop", "dwh", "--replace"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newShop(t)
+			s.exec("CREATE TABLE due (id int PRIMARY KEY, day date)",
+				"SET STATEMENT sql_mode = 'ALLOW_INVALID_DATES' FOR INSERT INTO due VALUES (1, '2026-03-05'), (2, '2026-02-30')")
+			task := append(command, "--run-id", "night", "--accept-changed", "--again", "0")
+			s.weft(task...).want(t, 3)
+			s.weft(task...).want(t, 3, "would fail in the same way")
+
+			s.exec("UPDATE due SET day = '2026-02-28' WHERE id = 2", "DELETE FROM orders")
+			s.weft(task...).want(t, 0)
+			s.has("SELECT string_agg(day::text, ' ' ORDER BY id) FROM due", "2026-03-05 2026-02-28")
+			if !strings.Contains(command[1], "/") { // it had succeeded in the first try
+				s.has("SELECT count(*) FROM orders", "100")
+			}
+			s.weft(task...).want(t, 0, "nothing was moved this time")
+		})
+	}
+}
+
+func TestRetryDoesNotAddRowsTwice(t *testing.T) {
+	s := newShop(t)
+	s.execInTarget("CREATE TABLE orders (id int CHECK (id <> 100), note text, total numeric(8,2))")
+	task := []string{"copy", "shop/orders", "dwh/orders", "--append", "--run-id", "night", "--setting", "unitBytes=200", "--setting", "speed.channel=1"}
+	s.weft(task...).want(t, 3)
+	s.has("SELECT count(*) > 0 FROM orders", "t")
+	if again := s.weft(task...).want(t, 3); strings.Contains(again.stderr, "planned again") {
+		t.Errorf("the retry has left its plan:\n%s", again.stderr)
+	}
+	s.has("SELECT count(*) - count(DISTINCT id) FROM orders", "0")
+}
+
+func TestRetrySucceedsAfterAnEmptiedSourceIsFilled(t *testing.T) {
+	n := newNights(t)
+	n.sync("/t", "2026-03-01/").want(t, 0)
+	n.change("ALTER TABLE t RENAME TO kept")
+	n.change("CREATE TABLE t (id integer PRIMARY KEY, day text)")
+	n.sync("/t", "2026-03-02/", "--run-id", "night").want(t, 2, "E3030")
+	n.change("INSERT INTO t SELECT * FROM kept")
+	n.sync("/t", "2026-03-02/", "--run-id", "night").want(t, 0)
+	n.wantRows("2026-03-02", 2000)
+}

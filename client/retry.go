@@ -1,0 +1,110 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// A scheduler repeats its command with the same run id. After an outage the run continues with its plan. After other
+// failures that plan would fail again, even if somebody has corrected the source: it counts the old dirty rows, and names
+// the old files and columns. So such a retry plans the failed tables again, unless that could double a row.
+
+// outlastsItsCause reports whether a run would fail for the same reason again if it continued with its plan.
+func outlastsItsCause(reason plugins.Reason, spec *job.Spec) bool {
+	switch reason {
+	case job.ReasonErrorLimit, plugins.ReasonMassDelete, plugins.ReasonChanged, plugins.ReasonSchema, plugins.ReasonRepeatedKey,
+		plugins.ReasonSnapshotLost, plugins.ReasonMismatch:
+		return true
+	case plugins.ReasonGone: // any other job may have lost rows that somebody has deleted on purpose
+		return spec.OnlySyncs()
+	}
+	return false
+}
+
+// findRetry returns the new start of a failed run whose job is unchanged; nil if the run continues.
+func (s *starter) findRetry(ctx context.Context, n *newStart) (*newStart, error) {
+	if s.resume != nil || s.result == nil || s.result.State != job.StateFailed || s.Spec.Repeats() || s.Spec.ReadsHistory(s.op.Registry) {
+		return nil, nil
+	}
+	if isAnswered, err := answersFailure(ctx, n.folder, n.spec, n.open); isAnswered || err != nil {
+		return nil, err
+	}
+	n.isRetry = true
+	if n.spec.HasTables() {
+		return n.findRetryOfTables(ctx, s.result.Tables)
+	}
+	if !outlastsItsCause(s.result.Reason, n.spec) {
+		return nil, nil
+	}
+	if canRetry, err := n.canPlanAgain(ctx); !canRetry || err != nil {
+		return nil, err
+	}
+	return n, nil
+}
+
+// answersFailure reports whether the job has a new error limit or a new decision, with which the old plan may succeed.
+func answersFailure(ctx context.Context, folder checkpoint.Folder, stored, open *job.Spec) (bool, error) {
+	earlier, err := folder.Changes(ctx)
+	if err != nil {
+		return false, err
+	}
+	limits := cmp.Or(earlier.Limits, stored.Setting.Limits())
+	decisions := stored.Setting.Decisions.And(earlier.Decisions)
+	return open.Setting.Limits().ErrorLimit != limits.ErrorLimit || decisions.And(open.Setting.Decisions) != decisions, nil
+}
+
+// canPlanAgain reports whether a run has neither begun its commit nor written rows that it cannot take back.
+func (r *openRun) canPlanAgain(ctx context.Context) (bool, error) {
+	progress, err := r.progress(ctx)
+	if err != nil || progress.committing || progress.succeeded {
+		return false, err
+	}
+	err = r.refuseDuplicates(ctx)
+	if problem, ok := errors.AsType[*errcode.Error](err); ok && problem.Code == errcode.Checkpoint {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+func (n *newStart) findRetryOfTables(ctx context.Context, results []job.TableResult) (*newStart, error) {
+	n.failedTables = map[string]bool{}
+	for _, t := range results {
+		if t.State == job.StateFailed && outlastsItsCause(t.Reason, n.spec) {
+			n.failedTables[t.Table] = true
+		}
+	}
+	stored, err := n.storedTables(ctx, "")
+	if err != nil {
+		return nil, err
+	}
+	hasRefusal := slices.ContainsFunc(stored.tables, func(t job.Table) bool { return t.Refusal != "" }) // only a new list ends it
+	if len(n.failedTables) == 0 && !hasRefusal {
+		return nil, nil
+	}
+	if err := n.checkTables(ctx, false, false); err != nil {
+		return nil, err
+	}
+	if !hasRefusal && !slices.Contains(n.tables.steps, discardTable) {
+		return nil, nil
+	}
+	return n, nil
+}
+
+// retryStep decides about an unfinished table in a retry. A sync plans all of them again, because linked tables must
+// read the same part of the log.
+func (s *tableStarts) retryStep(ctx context.Context, table *openRun, name string) (tableStep, error) {
+	if !s.failedTables[name] && !s.spec.OnlySyncs() {
+		return keepTable, nil
+	}
+	if canRetry, err := table.canPlanAgain(ctx); !canRetry || err != nil {
+		return keepTable, err
+	}
+	return discardTable, nil
+}
