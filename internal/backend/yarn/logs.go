@@ -1,19 +1,15 @@
 package yarn
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
-	"net/http"
-	"slices"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/backend/yarn/containerlog"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
-	"github.com/weft-hadoop/weft/yarnrpc/record"
 	"github.com/weft-hadoop/weft/yarnrpc/rm"
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
@@ -117,99 +113,4 @@ func noLogsError(application string, status rm.LogStatus, wait time.Duration, ca
 		problem.Code = errcode.ClusterDenied
 	}
 	return problem
-}
-
-// Deadlines of the web service of a NodeManager: to connect and begin to answer,
-// and for all logs of one container.
-const (
-	nodeAnswer   = 10 * time.Second
-	nodeDeadline = 5 * time.Minute
-)
-
-// containerAddress is a container and the web address of its node, if known.
-type containerAddress struct {
-	id   yarnid.Container
-	node string
-}
-
-// runningLogs visits the logs of an active run: of running containers, and of the masters of
-// earlier app attempts.
-func (f *clusterRun) runningLogs(ctx context.Context, r backend.LogRequest) error {
-	list, err := f.containers(ctx)
-	if err != nil {
-		return err
-	}
-	if only := r.Container; only != "" {
-		list = slices.DeleteFunc(list, func(l containerAddress) bool { return l.id.String() != only })
-		if len(list) == 0 {
-			id, err := yarnid.ParseContainer(only)
-			if err != nil {
-				return errcode.New(errcode.Usage, "--container "+only, err)
-			}
-			list = []containerAddress{{id: id}}
-		}
-	}
-	client, err := f.cluster.WebClient(nodeAnswer)
-	if err != nil {
-		return err
-	}
-	defer client.CloseIdleConnections()
-	var last error
-	for _, l := range list {
-		if err := f.containerLogs(ctx, client, l, r); err != nil {
-			f.session.Log.Warn("logs of a container are missing", "err", err)
-			last = err
-		}
-	}
-	if last != nil && r.Seen() == 0 {
-		return errcode.New(errcode.NotFound, "logs of "+f.application(), last)
-	}
-	return nil
-}
-
-// containers lists what may have logs, in the order of their ids.
-func (f *clusterRun) containers(ctx context.Context) ([]containerAddress, error) {
-	attempts, err := f.yarn.Attempts(ctx, f.report.ID)
-	if err != nil {
-		return nil, fmt.Errorf("list app attempts of %s: %w", f.application(), err)
-	}
-	var list []containerAddress
-	for _, attempt := range attempts {
-		running, err := f.yarn.Containers(ctx, attempt.ID)
-		if err != nil {
-			return nil, fmt.Errorf("list containers of %v: %w", attempt.ID, err)
-		}
-		for _, c := range running {
-			list = append(list, containerAddress{id: c.ID, node: c.NodeHTTP})
-		}
-		known := slices.ContainsFunc(list, func(l containerAddress) bool { return l.id == attempt.Master })
-		if !known && attempt.Master != (yarnid.Container{}) {
-			list = append(list, containerAddress{id: attempt.Master})
-		}
-	}
-	slices.SortFunc(list, func(a, b containerAddress) int {
-		return cmp.Or(cmp.Compare(a.id.Attempt.Number, b.id.Attempt.Number), cmp.Compare(a.id.ID, b.id.ID))
-	})
-	return list, nil
-}
-
-// containerLogs visits the logs of one container. If its node is unknown, it tries all nodes.
-func (b *Backend) containerLogs(ctx context.Context, client *http.Client, l containerAddress, r backend.LogRequest) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, nodeDeadline, fmt.Errorf("not read within %s", nodeDeadline))
-	defer cancel()
-	if l.node != "" {
-		return containerlog.WalkRunning(ctx, client, l.node, l.id.String(), r.Visit)
-	}
-	nodes, err := b.yarn.Nodes(ctx, record.NodeRunning)
-	if err != nil {
-		return fmt.Errorf("list nodes: %w", err)
-	}
-	last := fmt.Errorf("no node has %v", l.id)
-	for _, node := range nodes {
-		address := b.cluster.Conf.WebScheme() + "://" + node.HTTP
-		if last = containerlog.WalkRunning(ctx, client, address, l.id.String(), r.Visit); last == nil {
-			return nil
-		}
-	}
-	return last
 }
