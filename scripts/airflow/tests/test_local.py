@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+import sqlite3
+from contextlib import closing
+from typing import TYPE_CHECKING, Any
 
+from airflow.models.variable import Variable
 from airflow.utils.state import TaskInstanceState
 from jobs import write_empty_job, write_job
 from scheduler import Task
@@ -15,6 +18,31 @@ if TYPE_CHECKING:
 def files(folder: Path) -> set[tuple[str, int]]:
     """Return the visible files of a folder, each with the moment of its last change."""
     return {(f.name, f.stat().st_mtime_ns) for f in folder.iterdir() if f.name[0] not in "._"}
+
+
+def query(database: Path, statement: str) -> list[Any]:
+    """Run one statement in a database of SQLite."""
+    with closing(sqlite3.connect(database)) as connection, connection:
+        return connection.execute(statement).fetchall()
+
+
+def test_variable_gives_a_decision_to_one_run(tmp_path: Path) -> None:
+    source, target = tmp_path / "source.db", tmp_path / "target.db"
+    for database, rows in (source, "(1), (2), (3)"), (target, "(9)"):
+        query(database, "CREATE TABLE t (id integer PRIMARY KEY)")
+        query(database, f"INSERT INTO t VALUES {rows}")  # noqa: S608
+    task = Task("locations", {"source": f"sqlite://{source}/t", "target": f"sqlite://{target}/t", "above": 1})
+    assert task.run() == "failed"
+
+    Variable.set(f"weft:{task.weft_run}", "--take-over --where=false")
+    task.clear()
+    assert task.run() == "failed"
+    assert query(target, "SELECT id FROM t") == [(9,)]
+
+    Variable.set(f"weft:{task.weft_run}", "--take-over")
+    task.clear()
+    assert task.run() == "success"
+    assert query(target, "SELECT id FROM t ORDER BY id") == [(2,), (3,)]
 
 
 def test_clear_loads_again_and_retry_does_not(target: Path, tmp_path: Path) -> None:

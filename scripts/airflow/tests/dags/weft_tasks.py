@@ -27,3 +27,13 @@ def dag(name: str, **options: Any) -> DAG:
 local = dag("local", local=True, skip_on_empty=True)
 cluster = dag("cluster", weft_conn_id="weft_cluster")
 deferred = dag("deferred", weft_conn_id="weft_cluster", deferrable=True)
+
+with DAG("locations", schedule=None) as locations:
+    WeftOperator(
+        task_id="load",
+        command="sync",
+        source="{{ dag_run.conf['source'] }}",
+        target="{{ dag_run.conf['target'] }}",
+        flags=["--where", "id > {{ dag_run.conf['above'] }}"],
+        local=True,
+    )

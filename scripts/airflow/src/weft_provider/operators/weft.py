@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+import shlex
 import time
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, NoReturn
+from typing import TYPE_CHECKING, Any, Literal, NoReturn
 
 from airflow.providers.common.compat.sdk import (
     AirflowException,
     AirflowFailException,
     AirflowSkipException,
     BaseOperator,
+    Variable,
     conf,
 )
 
@@ -30,11 +32,27 @@ EXIT_EMPTY = 9
 PERMANENT = frozenset({2, 3, 4, 6, 11})
 """Exit codes after which the same command would fail again."""
 
+DECISIONS = (
+    "--accept-deleted",
+    "--allow-mass-delete",
+    "--give-up",
+    "--on-gap",
+    "--prune",
+    "--rebuild",
+    "--replace-old-day",
+    "--take-over",
+)
+"""The flags that the hints of weft offer for one run. A variable of Airflow can pass only these."""
+
 
 class WeftOperator(BaseOperator):
     """Runs a weft job. Its XCom is the result that weft prints.
 
     :param job: path of the job file, on the worker.
+    :param command: ``copy`` or ``sync``, for a task with ``source`` and ``target`` in place of a job file.
+    :param source: location of the source, without a password.
+    :param target: location of the target, without a password.
+    :param flags: further arguments for weft.
     :param job_params: values of the job's variables. They are visible in the list of processes.
     :param run_id: id of the run. A retry with the same id continues the run.
     :param env: environment variables for weft, such as the passwords that the job refers to.
@@ -45,7 +63,7 @@ class WeftOperator(BaseOperator):
     :param deferrable: free the worker while the job runs on the cluster.
     """
 
-    template_fields: Sequence[str] = ("job", "job_params", "run_id", "env")
+    template_fields: Sequence[str] = ("job", "source", "target", "flags", "job_params", "run_id", "env")
     operator_extra_links = (WeftLink(),)
     page = ""
     """Address of the run's page, as soon as it is known."""
@@ -53,7 +71,11 @@ class WeftOperator(BaseOperator):
     def __init__(  # noqa: PLR0913
         self,
         *,
-        job: str,
+        job: str | None = None,
+        command: Literal["copy", "sync"] | None = None,
+        source: str | None = None,
+        target: str | None = None,
+        flags: Sequence[str] = (),
         job_params: Mapping[str, Any] | None = None,
         run_id: str = RUN_ID,
         env: Mapping[str, str] | None = None,
@@ -65,7 +87,15 @@ class WeftOperator(BaseOperator):
         **kwargs: Any,
     ) -> None:
         super().__init__(**kwargs)
+        has_locations = command in {"copy", "sync"} and source is not None and target is not None
+        has_only_job = job is not None and command is None and source is None and target is None
+        if not has_only_job and (job is not None or not has_locations):
+            raise ValueError('give either job, or source, target and the command "copy" or "sync"')
         self.job = job
+        self.command = command
+        self.source = source
+        self.target = target
+        self.flags = flags
         self.job_params = job_params
         self.run_id = run_id
         self.env = env
@@ -82,13 +112,15 @@ class WeftOperator(BaseOperator):
 
     def execute(self, context: Context) -> dict[str, Any]:
         """Run the job, or go on with the run of an earlier try."""
-        args = ["run" if self.local else "submit", f"--run-id={self.run_id}", "--accept-changed"]
+        verb, operands = self._verb_and_operands()
+        args = [*verb, f"--run-id={self.run_id}", "--accept-changed"]
         # Both numbers stay the same in a retry. One of them changes when somebody clears the task.
         args.append(f"--again={context['dag_run'].clear_number}.{context['ti'].max_tries}")
         args += [f"--param={name}={value}" for name, value in (self.job_params or {}).items()]
+        args += [*map(str, self.flags), *self._decisions()]
         if self.deferrable:
             args.append("--detach")
-        answer = self.hook.run([*args, "--", self.job], lambda application: self._store_page(context, application))
+        answer = self.hook.run([*args, "--", *operands], lambda application: self._store_page(context, application))
         if self.deferrable and answer.exit_code == 0 and not answer.ended:
             self._defer(context)
         return self._finish(answer)
@@ -100,6 +132,33 @@ class WeftOperator(BaseOperator):
     def on_kill(self) -> None:
         """End the run together with the task."""
         self.hook.kill()
+
+    def _verb_and_operands(self) -> tuple[list[str], list[str]]:
+        if self.command is None:
+            return ["run" if self.local else "submit"], [str(self.job)]
+        return [self.command] if self.local else [self.command, "--submit"], [str(self.source), str(self.target)]
+
+    @property
+    def decision_variable(self) -> str:
+        """The name of the variable of Airflow whose flags only this run gets."""
+        return f"weft:{self.run_id}"
+
+    def _decisions(self) -> list[str]:
+        flags = shlex.split(Variable.get(self.decision_variable, ""))
+        for flag in flags:
+            if flag.partition("=")[0] not in DECISIONS:
+                raise AirflowFailException(
+                    f"the variable {self.decision_variable} has {flag}; it can have only {', '.join(DECISIONS)}, "
+                    "with = before a value"
+                )
+        return flags
+
+    def _explain(self, answer: Answer) -> str:
+        """Say why the run has failed, and how the task can take the flag of its hint."""
+        if not any(flag in answer.reason for flag in DECISIONS):
+            return answer.reason
+        command = f"airflow variables set -- {shlex.quote(self.decision_variable)} FLAG"
+        return f"{answer.reason}. To give a flag to this run alone, run {command}, and clear the task"
 
     def _defer(self, context: Context) -> NoReturn:
         deadline = None
@@ -130,5 +189,5 @@ class WeftOperator(BaseOperator):
         if answer.exit_code == EXIT_EMPTY:
             raise AirflowSkipException(answer.reason)
         if answer.exit_code in PERMANENT:
-            raise AirflowFailException(answer.reason)
-        raise AirflowException(answer.reason)
+            raise AirflowFailException(self._explain(answer))
+        raise AirflowException(self._explain(answer))
