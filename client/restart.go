@@ -199,8 +199,9 @@ func (r *openRun) refuseSucceeded(ctx context.Context) error {
 
 // startOver removes the output of a run from its target, and moves its state aside.
 func (r *openRun) startOver(ctx context.Context, flag string) (aside string, err error) {
+	needsFence := r.mayHaveAttempts(ctx)
 	aside, err = checkpoint.StartOver(ctx, r.folder, "weft "+flag, func(ctx context.Context, generation int64) error {
-		return r.removeOutput(ctx, generation)
+		return r.removeOutput(ctx, generation, needsFence)
 	})
 	if err != nil {
 		return "", fmt.Errorf("begin run %s from scratch: %w", r.id, err)
@@ -257,8 +258,20 @@ func (r *openRun) refuseDuplicates(ctx context.Context) error {
 	return problem
 }
 
+// mayHaveAttempts is false if no plan of the run has got as far as to prepare its target.
+func (r *openRun) mayHaveAttempts(ctx context.Context) bool {
+	if _, err := r.folder.Discarded(ctx); !errors.Is(err, fs.ErrNotExist) {
+		return true
+	}
+	if state, err := checkpoint.ReadState(ctx, r.folder); err == nil {
+		return state.Prepared || len(state.Splits) > 0
+	}
+	_, err := r.folder.Plan(ctx) // the journal is damaged, or an earlier start from scratch has stopped halfway
+	return !errors.Is(err, fs.ErrNotExist)
+}
+
 // removeOutput takes away what the run has made in its target and not committed.
-func (r *openRun) removeOutput(ctx context.Context, generation int64) (err error) {
+func (r *openRun) removeOutput(ctx context.Context, generation int64, needsFence bool) (err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, backend.TargetDeadline, fmt.Errorf("the target did not answer within %s", backend.TargetDeadline))
 	defer cancel()
 	plan, err := r.folder.Plan(ctx)
@@ -281,7 +294,7 @@ func (r *openRun) removeOutput(ctx context.Context, generation int64) (err error
 		r.op.Log.Warn("the rows written so far stay in the target, which cannot remove them", "run", r.id, "plugin", r.spec.Writer.Plugin)
 		return nil
 	}
-	if err := committer.Fence(ctx, generation, nil); err != nil {
+	if err := committer.Fence(ctx, generation, nil); err != nil && needsFence { // otherwise the target may lack its checkpoints
 		return fmt.Errorf("fence target: %w", err)
 	}
 	if err := committer.Abort(ctx); err != nil {

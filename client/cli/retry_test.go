@@ -54,3 +54,26 @@ func TestRetrySucceedsAfterAnEmptiedSourceIsFilled(t *testing.T) {
 	n.sync("/t", "2026-03-02/", "--run-id", "night").want(t, 0)
 	n.wantRows("2026-03-02", 2000)
 }
+
+// The first try has created nothing in the target, not even the table of checkpoints.
+func TestRetryOfARunThatWasRefused(t *testing.T) {
+	t.Run("with a decision", func(t *testing.T) {
+		t.Parallel()
+		s := newShop(t)
+		s.execInTarget("CREATE TABLE orders (id int PRIMARY KEY, note text, total numeric(8,2))", "INSERT INTO orders VALUES (-1)")
+		task := []string{"sync", "shop/orders", "dwh/orders", "--run-id", "night", "--accept-changed"}
+		s.weft(task...).want(t, 1, "E3031")
+		s.weft(append(task, "--take-over")...).want(t, 0)
+		s.hasOrders("orders")
+	})
+	t.Run("after an ALTER", func(t *testing.T) {
+		t.Parallel()
+		s := newShop(t)
+		s.execInTarget("CREATE TABLE orders (id int PRIMARY KEY, note text)")
+		task := []string{"copy", "shop/orders", "dwh/orders", "--run-id", "night", "--no-check"}
+		s.weft(task...).want(t, 2, "total")
+		s.execInTarget("ALTER TABLE orders ADD total numeric(8,2)")
+		s.weft(task...).want(t, 0)
+		s.hasOrders("orders")
+	})
+}
