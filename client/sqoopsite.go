@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
 )
 
 // sqoopSite answers the questions of one translation.
@@ -136,12 +137,21 @@ func (s *sqoopSite) close() {
 
 // Path implements sqoop.Site. A relative path is in the user's home folder, and on a local disk in the working folder.
 func (s *sqoopSite) Path(_ context.Context, path string) (string, error) {
-	if scheme, _, hasScheme := strings.Cut(path, ":/"); hasScheme && !strings.Contains(scheme, "/") || strings.HasPrefix(path, "/") {
+	if scheme, _, hasScheme := strings.Cut(path, ":/"); hasScheme && !strings.Contains(scheme, "/") {
 		return path, nil
 	}
-	if !s.op.Files.Configured() {
+	conf, err := hadoopconf.FromEnvironment(s.op.Getenv)
+	if err != nil && !errors.Is(err, hadoopconf.ErrNotConfigured) {
+		return "", err
+	}
+	if err != nil || strings.HasPrefix(conf.DefaultFS(), "file:") {
+		s.op.Warn(job.Warning{Subject: "sqoop", Message: "no site file names an HDFS, so " + path + " is on this machine",
+			Hint: "HADOOP_CONF_DIR names the folder of the site files; write file:// before a local path"})
 		path, err := filepath.Abs(path)
 		return "file://" + path, err
+	}
+	if strings.HasPrefix(path, "/") {
+		return path, nil
 	}
 	cluster, err := hadoop.Open(hadoop.Options{Env: s.op.Getenv, Login: s.op.Login, RetryFor: hadoop.RetryTimeout, Log: s.op.Log})
 	if err != nil {

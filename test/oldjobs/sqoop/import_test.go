@@ -47,6 +47,14 @@ func TestImportFromPostgres(t *testing.T) {
 			(2, NULL, NULL, NULL, '2024-01-02 00:00:00.5+00', NULL, NULL), (3, false, 0, '2024-01-02', '2024-01-01 15:00:00+00', '00:00', 'early')`)}
 	r.both("import --table Orders --target-dir DIR/TOOL/orders -m 2", "--where", "seen >= '2024-01-02'")
 	r.sameFiles("orders")
+
+	r.Exec("CREATE SCHEMA sales", `CREATE TABLE sales."Items" AS TABLE "Orders"`)
+	r.both("import --table Items --target-dir DIR/TOOL/items --split-by id -m 2", "--boundary-query", "SELECT 2, 3", "--", "--schema", "sales")
+	r.sameFiles("items")
+	r.weft(0, "3 written", "import-all-tables --warehouse-dir DIR/all -- --schema sales")
+	if lines := r.lines("all/Items"); len(lines) != 3 {
+		t.Errorf("the schema has %q", lines)
+	}
 }
 
 func TestImportIntoHive(t *testing.T) {
@@ -70,6 +78,12 @@ func TestImportIntoHive(t *testing.T) {
 	r.both("import --hive-import --hive-database DB_TOOL --hive-table own --target-dir DIR/TOOL/own -m 1 --fields-terminated-by | --null-string none --null-non-string 0",
 		"--query", "SELECT id, name, price, changed, day FROM t WHERE id < 5 AND $CONDITIONS")
 	r.sameInHive("own")
+
+	r.both(`import --table t --columns id,price,changed,ratio --where id<5 --hive-import --hive-database DB_TOOL --hive-table chosen --target-dir DIR/TOOL/tmp2 -m 1 -z
+		--external-table-dir file://DIR/TOOL/external --map-column-hive price=DECIMAL(12%2C2),changed=TIMESTAMP,ratio=STRING --null-non-string \\N`)
+	r.sameInHive("chosen")
+	r.weft(0, "SUCCEEDED", "import --table t --columns id,price,flag,day --hive-import --hive-table DB_weft.parquet --as-parquetfile --where id=1")
+	dbrig.Same(t, "Parquet", []string{"1|19.90|true|1704124800000"}, r.inHive("SELECT * FROM "+r.Name+"_weft.`parquet`"))
 
 	r.weft(0, "SUCCEEDED", "import-all-tables --hive-import --hive-database DB_weft --hive-drop-import-delims --hive-partition-key dt --hive-partition-value 3")
 	rowsOf := func(day string) []string {

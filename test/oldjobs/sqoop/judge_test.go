@@ -14,7 +14,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -110,7 +109,7 @@ func sqoop(t *testing.T, args ...string) (log string, statements []string) {
 	j := started
 	j.count++
 	classes := filepath.Join(j.dir, fmt.Sprint("classes", j.count))
-	args = append(slices.Clone(args), "--bindir", classes, "--outdir", classes)
+	args = beforeExtra(args, "--bindir", classes, "--outdir", classes)
 	if _, err := fmt.Fprintln(j.commands, strings.Join(args, "\x00")); err != nil {
 		t.Fatal(err)
 	}

@@ -93,7 +93,16 @@ func (r *trial) command(tool, line string, more ...string) []string {
 	if r.Plugin == "mysql" {
 		url += "?useSSL=false&characterEncoding=UTF-8"
 	}
-	return append(args, "--connect", url, "--username", "test", "--password", "test")
+	return beforeExtra(args, "--connect", url, "--username", "test", "--password", "test")
+}
+
+// beforeExtra adds options to a command, before the -- that begins those of a connector.
+func beforeExtra(args []string, options ...string) []string {
+	place := slices.Index(args, "--schema") - 1
+	if place < 0 {
+		place = len(args)
+	}
+	return slices.Insert(slices.Clone(args), place, options...)
 }
 
 // weft runs weft sqoop, checks its exit code and a text, and returns all that it prints.

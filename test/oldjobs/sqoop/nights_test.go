@@ -155,3 +155,16 @@ func TestPasswordIsNotKept(t *testing.T) {
 	call("saved the job", "import --save file.yaml --connect "+url+" --password-file file://"+r.dir+"/password")
 	r.program(0, "3 written", "run", "file.yaml")
 }
+
+// Like Sqoop, weft finds the site files without HADOOP_CONF_DIR. It connects to no NameNode here.
+func TestPathsFollowTheSite(t *testing.T) {
+	r := newTrial(t, ordersTable)
+	const save = "import --table t --save -"
+	r.weft(0, "so t is on this machine", save)
+	r.write("hadoop/etc/hadoop/core-site.xml", "<configuration><property><name>fs.defaultFS</name><value>hdfs://localhost:1</value></property></configuration>")
+	cmd, out := r.process(append([]string{"sqoop"}, r.command("weft", save)...)...)
+	cmd.Env = append(cmd.Env, "HADOOP_HOME="+r.dir+"/hadoop", "HADOOP_USER_NAME=etl")
+	if err := cmd.Run(); err != nil || !strings.Contains(out.String(), `"hdfs://localhost:1/user/etl/t"`) {
+		t.Errorf("%v:\n%s", err, out)
+	}
+}
