@@ -17,10 +17,10 @@ func TestLogsOfAnActiveRunHaveEachContainerOnce(t *testing.T) {
 	must(t, master.Kill())
 	d.awaitLog(t, "generation 2")
 
-	logs := d.Weft(t, "logs", d.run)
+	logs := d.Weft(t, "logs", d.run, "--all") // a worker may have logged nothing itself
 	logs.Want(t, 0)
 	for _, id := range []string{worker.ID, master.ID, living.ID, d.awaitMaster(t).ID} {
-		if n := strings.Count(logs.Stdout, id+" stderr ==="); n != 1 {
+		if n := strings.Count(logs.Stdout, id+" launch_container.sh ==="); n != 1 {
 			t.Errorf("the log of %s is printed %d times\n%s", id, n, logs.Stderr)
 		}
 	}
