@@ -227,6 +227,7 @@ func (w *writer) planFiles(ctx context.Context, units []plugins.Manifest, loaded
 	if err := w.planVersion(ctx, &plan); err != nil {
 		return nil, err
 	}
+	w.removeDroppedRecords(ctx)
 	var uncount, register []plugins.Op
 	for changes := range slices.Chunk(plan.Changes, partitionsPerOp) {
 		data, err := json.Marshal(w.entriesOf(changes, stored))

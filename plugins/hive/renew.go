@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -21,6 +22,9 @@ var _ plugins.Renewer = (*writer)(nil)
 
 // listedVersions lets a sync continue after two commits that were cut off, or after two days were dropped.
 const listedVersions = 3
+
+// listedOtherVersions keeps the list within the limit of its file. It is enough for 100 further series.
+const listedOtherVersions = 100 * listedVersions
 
 // versionKeys returns the keys to which the job gives values, and those values.
 func (d *definition) versionKeys() (keys []metastore.Column, values []string) {
@@ -63,16 +67,32 @@ func (d *definition) recordScope() string {
 	return d.staticName()
 }
 
-// versionNames returns the list of the job. A table with only one version needs none.
-func (w *writer) versionNames(ctx context.Context) (names []string, _ error) {
+// versionNames returns the newest versions of the job's series. A table with only one version needs no list.
+func (w *writer) versionNames(ctx context.Context) ([]string, error) {
 	if w.planned.versionName() == "" {
 		return []string{""}, nil
 	}
+	names, _, err := w.loadVersionList(ctx)
+	return names, err
+}
+
+// loadVersionList divides the list of the job. Jobs with the same name may fill other series, such as market=us beside market=cn.
+func (w *writer) loadVersionList(ctx context.Context) (ofSeries, ofOthers []string, _ error) {
+	var names []string
 	text, err := w.folder.LoadVersions(ctx, w.setup.Job)
 	if err != nil || json.Unmarshal([]byte(text), &names) != nil { // without a list, the source is read
-		return nil, err
+		return nil, nil, err
 	}
-	return slices.DeleteFunc(names, func(name string) bool { return w.planned.ofVersion(name) == nil }), nil
+	for _, name := range names {
+		switch {
+		case w.planned.ofVersion(name) == nil:
+		case rowsync.AreOfOtherSeries(name, w.planned.versionName()):
+			ofOthers = append(ofOthers, name)
+		default:
+			ofSeries = append(ofSeries, name)
+		}
+	}
+	return ofSeries, ofOthers, nil
 }
 
 // planVersion gives the operation with the record its identity, and lists the version before it. A sync without a log does
@@ -88,12 +108,12 @@ func (w *writer) planVersion(ctx context.Context, plan *filetarget.TablePlan) er
 	if own == "" {
 		return nil
 	}
-	names, err := w.versionNames(ctx)
+	names, others, err := w.loadVersionList(ctx)
 	if err != nil {
 		return err
 	}
 	names = slices.Insert(slices.DeleteFunc(names, func(name string) bool { return name == own }), 0, own)
-	text, err := json.Marshal(names[:min(len(names), listedVersions)])
+	text, err := json.Marshal(slices.Concat(names[:min(len(names), listedVersions)], others[:min(len(others), listedOtherVersions)]))
 	if err != nil {
 		return err
 	}

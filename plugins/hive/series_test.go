@@ -5,6 +5,7 @@ package hive
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -88,4 +89,26 @@ func TestDailySnapshotsOfAHistory(t *testing.T) {
 	}
 	merge(1).Want(t, 0, "stays as it is")
 	w.want(w.query("SELECT * FROM t"), "1|2026-03-01", "2|2026-03-02")
+}
+
+func TestTwoSyncsIntoOneTableKeepTheirSeries(t *testing.T) {
+	w := newLoggedWorld(t, cluster.Hive3)
+	w.change("CREATE TABLE t (id int PRIMARY KEY, region char(2))", "INSERT INTO t VALUES (1, 'cn'), (2, 'us')")
+	night := func(day int, want string) {
+		t.Helper()
+		for _, market := range []string{"cn", "us"} {
+			w.renew(want, march(day)+",market="+market, "--where=region = '"+market+"'")
+		}
+	}
+	night(1, "1 inserted")
+	w.change("INSERT INTO t VALUES (3, 'cn'), (4, 'us')")
+	night(2, "1 inserted, 0 updated, 0 deleted, 1 unchanged")
+
+	w.query("ALTER TABLE t DROP PARTITION (dt='2026-03-01')")
+	night(3, "2 unchanged")
+	w.want(w.query("SELECT id, market FROM t WHERE dt = '2026-03-03'"), "1|cn", "3|cn", "2|us", "4|us")
+	records, err := filepath.Glob(w.folder("t") + "/.weft-synced-????????????????")
+	if err != nil || len(records) != 4 {
+		t.Errorf("four partitions have the records %q: %v", records, err)
+	}
 }

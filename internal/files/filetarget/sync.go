@@ -9,6 +9,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -53,8 +54,50 @@ const (
 
 // recordName begins like the folder of a run, which all readers skip. Each Single, prefix and partition has its own record.
 func (t *Target) recordName() string {
-	sum := sha256.Sum256([]byte(cmp.Or(t.SyncScope, t.Partition) + "/" + t.scope()))
-	return path.Join(t.at.Name, fmt.Sprintf("%s%x", recordPrefix, sum[:8]))
+	return path.Join(t.at.Name, t.recordFileOf(cmp.Or(t.SyncScope, t.Partition)))
+}
+
+func (t *Target) recordFileOf(syncScope string) string {
+	sum := sha256.Sum256([]byte(syncScope + "/" + t.scope()))
+	return fmt.Sprintf("%s%x", recordPrefix, sum[:8])
+}
+
+// RemoveOtherRecords removes the records of all but the Target's own Settings.SyncScope and the given ones. It leaves a
+// record that is as new as the newest of those, because its commit may be under way.
+func (t *Target) RemoveOtherRecords(ctx context.Context, scopes []string) error {
+	if err := t.openFS(ctx); err != nil {
+		return err
+	}
+	entries, err := t.fs.List(ctx, t.at.Name)
+	if err != nil {
+		return ignoreMissing(err)
+	}
+	isKept := make(map[string]bool, len(scopes))
+	for _, scope := range scopes {
+		isKept[t.recordFileOf(scope)] = true
+	}
+	own := path.Base(t.recordName())
+	var newest time.Time
+	var others []fsys.Info
+	for _, e := range entries {
+		isRecord := !e.Dir && len(e.Name) == len(own) && strings.HasPrefix(e.Name, recordPrefix)
+		switch {
+		case !isRecord || e.Name == own:
+		case !isKept[e.Name]:
+			others = append(others, e)
+		case e.ModTime.After(newest):
+			newest = e.ModTime
+		}
+	}
+	for _, e := range others {
+		if !e.ModTime.Before(newest) {
+			continue
+		}
+		if err := ignoreMissing(t.fs.Remove(ctx, path.Join(t.at.Name, e.Name))); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 var _ plugins.SyncTarget = (*Target)(nil)

@@ -63,6 +63,8 @@ type level struct {
 	text string
 	// pattern has a group for each number of the date. It is nil in a level without one.
 	pattern *regexp.Regexp
+	// undated is the text without its date.
+	undated string
 }
 
 func levelsOf(name string) (levels []level) {
@@ -79,10 +81,11 @@ func levelsOf(name string) (levels []level) {
 		if hasYear && levels[i-1].pattern != nil {
 			forms = append(forms, bareNumber())
 		}
-		l := level{text: text}
+		l := level{text: text, undated: text}
 		for _, form := range forms {
 			if at := form.FindStringSubmatchIndex(text); at != nil {
 				l.pattern = patternOf(text[:at[2]], text[at[2]:at[3]], text[at[3]:])
+				l.undated = text[:at[2]] + text[at[3]:]
 				hasYear = true
 				break
 			}
@@ -90,6 +93,14 @@ func levelsOf(name string) (levels []level) {
 		levels = append(levels, l)
 	}
 	return levels
+}
+
+// AreOfOtherSeries reports whether two names have dates, and differ in more than those.
+func AreOfOtherSeries(a, b string) bool {
+	hasDate := func(l level) bool { return l.pattern != nil }
+	left, right := levelsOf(a), levelsOf(b)
+	return slices.ContainsFunc(left, hasDate) && slices.ContainsFunc(right, hasDate) &&
+		!slices.EqualFunc(left, right, func(l, r level) bool { return l.undated == r.undated })
 }
 
 // patternOf matches the names with another date in the same spelling.
