@@ -112,9 +112,9 @@ func (n *nodeLogs) containers(ctx context.Context) ([]containerAddress, error) {
 // grantLine is what a master logs for each container that it starts, as text or as JSON.
 var grantLine = regexp.MustCompile(`"container granted".*\bcontainer"?[=:]"?(container_\w+).*\bnode"?[=:]"?([^\s",}]+)`)
 
-// grantedTo returns the containers that the log of a master names. The later visit of that log reports a failure.
+// grantedTo returns the containers that the log of a master names.
 func (n *nodeLogs) grantedTo(ctx context.Context, master containerAddress) (granted []containerAddress) {
-	_ = n.visit(ctx, master, func(_, _ string, log io.Reader) error {
+	findGrants := func(_, _ string, log io.Reader) error {
 		lines := bufio.NewReaderSize(log, 64<<10)
 		for {
 			line, _, err := lines.ReadLine() // a longer line comes in pieces
@@ -127,7 +127,8 @@ func (n *nodeLogs) grantedTo(ctx context.Context, master containerAddress) (gran
 				}
 			}
 		}
-	})
+	}
+	_ = n.visit(ctx, master, findGrants) // the later visit of this log reports a failure
 	return granted
 }
 
