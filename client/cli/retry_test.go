@@ -38,10 +38,13 @@ func TestRetryDoesNotAddRowsTwice(t *testing.T) {
 	task := []string{"copy", "shop/orders", "dwh/orders", "--append", "--run-id", "night", "--setting", "unitBytes=200", "--setting", "speed.channel=1"}
 	s.weft(task...).want(t, 3)
 	s.has("SELECT count(*) > 0 FROM orders", "t")
-	if again := s.weft(task...).want(t, 3); strings.Contains(again.stderr, "planned again") {
-		t.Errorf("the retry has left its plan:\n%s", again.stderr)
-	}
+	s.weft(task...).want(t, 3, "keeps its plan", "delete them from the target")
 	s.has("SELECT count(*) - count(DISTINCT id) FROM orders", "0")
+
+	s.exec("DELETE FROM orders WHERE id = 100")
+	s.execInTarget("DELETE FROM orders")
+	s.weft(task...).want(t, 0)
+	s.hasOrders("orders")
 }
 
 func TestRetrySucceedsAfterAnEmptiedSourceIsFilled(t *testing.T) {
