@@ -56,7 +56,10 @@ func (c *Client) BuildSqoop(ctx context.Context, o SqoopOptions) (_ *Sqoop, err 
 	if err != nil {
 		return nil, err
 	}
-	site := &sqoopSite{SqoopOptions: o, op: op, built: &Sqoop{Secrets: map[string]string{}}, side: "reader"}
+	if command.Position != "" && valueIn(o.Reader, "positionName") != "" {
+		return nil, usageError("--reader positionName", "delete the job, and create it again", "the next run of a saved job would go back to its old position")
+	}
+	site := &sqoopSite{SqoopOptions: o, op: op, built: &Sqoop{Secrets: map[string]string{}}, side: "reader", workDir: command.WorkDir}
 	if command.IsExport() {
 		site.side = "writer"
 	}

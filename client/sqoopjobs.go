@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"net/url"
+	"os"
 	"path"
 	"slices"
 	"strings"
@@ -52,6 +53,9 @@ func (c *Client) SaveSqoopJob(ctx context.Context, on Backend, args []string) (e
 		return err
 	}
 	command.Position = "job-" + strings.ToLower(rand.Text()[:10])
+	if command.WorkDir, err = os.Getwd(); err != nil {
+		return err
+	}
 	text, err := json.MarshalIndent(command, "", "  ")
 	if err != nil {
 		return err

@@ -37,6 +37,9 @@ func (s *sqoopSite) checkMerge(ctx context.Context, j *sqoop.Job) error {
 		compared.Sides[i] = side.compared()
 	}
 	counts, err := rowdiff.Compare(ctx, compared)
+	if err == nil && counts.RepeatedKeys > 0 {
+		return usageError("--merge-key", "name a column whose values are unique", "several rows have the same key (%d); Sqoop would keep only one of them", counts.RepeatedKeys)
+	}
 	if lost := counts.Extra + counts.Unreadable; err == nil && lost > 0 {
 		return usageError("--merge-key", hint, "the folder has rows whose keys the source lacks (%d); Sqoop keeps them, but weft replaces the files", lost)
 	}

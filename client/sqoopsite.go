@@ -24,6 +24,8 @@ type sqoopSite struct {
 	SqoopOptions
 	op    *operation
 	built *Sqoop
+	// workDir is the folder in which the job was saved; empty for another command.
+	workDir string
 	// side is that of the database: reader or writer.
 	side      string
 	metastore *metastore.Client
@@ -137,6 +139,11 @@ func (s *sqoopSite) close() {
 
 // Path implements sqoop.Site. A relative path is in the user's home folder, and on a local disk in the working folder.
 func (s *sqoopSite) Path(_ context.Context, path string) (string, error) {
+	return s.resolve(s.workDir, path)
+}
+
+// resolve returns the location of a path. An empty workDir stands for the working folder of this process.
+func (s *sqoopSite) resolve(workDir, path string) (string, error) {
 	if scheme, _, hasScheme := strings.Cut(path, ":/"); hasScheme && !strings.Contains(scheme, "/") {
 		return path, nil
 	}
@@ -147,6 +154,9 @@ func (s *sqoopSite) Path(_ context.Context, path string) (string, error) {
 	if err != nil || strings.HasPrefix(conf.DefaultFS(), "file:") {
 		s.op.Warn(job.Warning{Subject: "sqoop", Message: "no site file names an HDFS, so " + path + " is on this machine",
 			Hint: "HADOOP_CONF_DIR names the folder of the site files; write file:// before a local path"})
+		if !filepath.IsAbs(path) {
+			path = filepath.Join(workDir, path)
+		}
 		path, err := filepath.Abs(path)
 		return "file://" + path, err
 	}
@@ -175,7 +185,7 @@ func (s *sqoopSite) ReadFile(ctx context.Context, path string) ([]byte, error) {
 
 // open returns the file system of a path of Hadoop, and its name there.
 func (s *sqoopSite) open(ctx context.Context, path string) (fsys.FS, string, error) {
-	path, err := s.Path(ctx, path)
+	path, err := s.resolve("", path)
 	if err != nil {
 		return nil, "", err
 	}

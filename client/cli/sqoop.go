@@ -184,6 +184,7 @@ func (e *env) runSqoop(cmd *cobra.Command, command *sqoop.Command, f *sqoopFlags
 		return e.plan(cmd, client.SqoopFile, &f.job, "")
 	}
 	f.start.Backend = f.Backend
+	f.start.AcceptChanged = f.start.RunID != "" // the same command gives another job after a schema change
 	if err := e.start(cmd, client.SqoopFile, &f.runFlags); err != nil {
 		return e.reportSqoopFailure(interrupted(ctx, err), command)
 	}
@@ -209,6 +210,8 @@ func (e *env) reportSqoopFailure(err error, command *sqoop.Command) error {
 	switch {
 	case hasRows:
 		e.say("   = note: --delete-target-dir or --append loads a folder that has files; --create-hive-table and --create-hcatalog-table refuse a table with rows\n")
+	case e.endReason == plugins.ReasonPosition && command.Action == "exec":
+		e.say("   = note: a saved job starts anew if you delete it and create it again, with or without --last-value\n")
 	case code == errcode.ExitUsage:
 		e.say("   = note: weft sqoop takes a setting as --reader KEY=VALUE, --writer KEY=VALUE or --setting KEY=VALUE\n")
 	case code == errcode.ExitErrorLimit && !command.IsExport():

@@ -20,6 +20,8 @@ type Command struct {
 	Queue   string            `json:"queue,omitempty"`
 	// Position is the name of a saved job's position. A job that is created again gets a new one.
 	Position string `json:"position,omitempty"`
+	// WorkDir is the folder in which a job was saved. Its relative folders on a local disk begin there.
+	WorkDir string `json:"workDir,omitempty"`
 
 	// Action is create, exec, show, delete or list in sqoop job. Name is that of the saved job.
 	Action string `json:"-"`
@@ -83,12 +85,14 @@ func isOption(arg string) bool {
 }
 
 func unknownOption(name string) error {
-	if strings.HasPrefix(name, "password") || strings.HasPrefix(name, "P") { // the rest may be the password
-		return refuse("--password", "write the option and its value as two arguments", "an unknown option begins like this one")
-	}
 	name, _, _ = strings.Cut(name, " ")
 	hint := spelling.DidYouMean(name, slices.Sorted(maps.Keys(options)))
-	if _, isKnown := options[name]; isKnown {
+	_, isKnown := options[name]
+	isLikeMySQL := strings.HasPrefix(name, "p") && hint == "" && !isKnown
+	if strings.HasPrefix(name, "password") || strings.HasPrefix(name, "P") || isLikeMySQL { // the rest may be the password
+		return refuse("--password", "write the option and its value as two arguments", "an unknown option begins like this one")
+	}
+	if isKnown {
 		hint = "write the option and its value as two arguments; in an options file, on two lines"
 	}
 	return refuse("--"+name, cmp.Or(hint, "weft sqoop --help"), "unknown option")
@@ -162,6 +166,9 @@ func (c *Command) Override(exec *Command) (*Command, error) {
 	merged.Options = maps.Clone(c.Options)
 	if slices.ContainsFunc(passwordOptions, exec.has) {
 		maps.DeleteFunc(merged.Options, func(name, _ string) bool { return slices.Contains(passwordOptions, name) })
+	}
+	if slices.ContainsFunc([]string{"target-dir", "warehouse-dir", "export-dir"}, exec.has) {
+		merged.WorkDir = ""
 	}
 	maps.Copy(merged.Options, exec.Options)
 	merged.Name, merged.Password, merged.Queue = exec.Name, exec.Password, cmp.Or(exec.Queue, c.Queue)

@@ -127,6 +127,35 @@ func TestRetries(t *testing.T) {
 	r.weft(0, "1 written", load+" --delete-target-dir --utc-session", "--where", "CONVERT_TZ(changed, '+00:00', @@global.time_zone) >= '2024-01-03 09:00'")
 }
 
+func TestSavedJobKeepsItsFolderAndItsPosition(t *testing.T) {
+	r := newTrial(t, ordersTable, ordersRows)
+	const exec = "job --exec local -- --password test"
+	r.weft(0, "saved the job", "job --create local -- import --table t --target-dir relative --incremental append --check-column id")
+	cmd, out := r.process(strings.Fields("sqoop " + exec)...)
+	cmd.Dir = t.TempDir()
+	if err := cmd.Run(); err != nil || len(r.lines("relative")) != 3 {
+		t.Errorf("the run in another folder has ended with %v, and left %q:\n%s", err, r.lines("relative"), out)
+	}
+
+	r.weft(2, "delete the job, and create it again", exec+" --reader positionName=other")
+}
+
+func TestRetryAfterASchemaChange(t *testing.T) {
+	r := newTrial(t, "CREATE TABLE t (id int PRIMARY KEY, name varchar(9))", "INSERT INTO t VALUES (1, 'a,b')")
+	const load = "import --table t --target-dir DIR/t --run-id night"
+	r.weft(3, "", load)
+	r.Exec("UPDATE t SET name = 'ab'", "ALTER TABLE t ADD changed datetime")
+	r.weft(0, "1 written", load)
+	dbrig.Same(t, "the folder", []string{"1,ab,null"}, r.lines("t"))
+}
+
+func TestMergeKeyMustBeUnique(t *testing.T) {
+	r := newTrial(t, ordersTable, ordersRows, "UPDATE t SET name = 'same'")
+	const merge = "import --table t --target-dir DIR/t --incremental lastmodified --check-column changed --merge-key name"
+	r.weft(0, "SUCCEEDED", merge) // Sqoop merges nothing into a new folder
+	r.weft(2, "several rows have the same key", merge)
+}
+
 func TestPasswordIsNotKept(t *testing.T) {
 	const password = "canary-7f3a91"
 	r := newTrial(t, ordersTable, ordersRows, "CREATE USER keeper IDENTIFIED BY '"+password+"'", "GRANT SELECT ON *.* TO keeper")
@@ -139,6 +168,9 @@ func TestPasswordIsNotKept(t *testing.T) {
 	}
 	call("the command has a password", "import --connect "+url+" --password "+password)
 	call("the command has a password", "import --connect "+url+"?password="+password)
+	if out := r.program(2, "an unknown option", "sqoop", "import", "-p"+password); strings.Contains(out, password) {
+		t.Errorf("the password is in:\n%s", out)
+	}
 	call("WEFT_SOURCE_PASSWORD", "import --save job.json --connect "+url+" --password "+password)
 	call("saved the job", "job --create kept -- import --connect "+url+" --password "+password)
 	err := filepath.WalkDir(r.dir, func(path string, entry fs.DirEntry, err error) error {
