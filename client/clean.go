@@ -26,18 +26,23 @@ type CleanOptions struct {
 
 // Clean finds what old runs have left behind: their folders, their leftovers in sources and targets, and uploaded
 // programs. It never touches an active run, or one whose unfinished commit must be resumed.
-func (c *Client) Clean(ctx context.Context, o CleanOptions) (_ *CleanReport, err error) {
+func (c *Client) Clean(ctx context.Context, o CleanOptions) (*CleanReport, error) {
+	return c.clean(ctx, place{backend: o.Backend}, o.Remove, nil)
+}
+
+// clean is Clean. own is nil, or selects the runs for the setting clean.auto.
+func (c *Client) clean(ctx context.Context, at place, remove bool, own *ownRuns) (_ *CleanReport, err error) {
 	op := c.begin("")
 	defer op.end(&err)
-	cl := &cleaner{site: op.Site.Clean, yes: o.Remove, now: time.Now(), left: &targetCleaner{op: op, yes: o.Remove}}
-	err = op.withBackend(place{backend: o.Backend}, func(b backend.Backend) (err error) {
+	cl := &cleaner{site: op.Site.Clean, yes: remove, own: own, now: time.Now(), left: &targetCleaner{op: op, yes: remove}}
+	err = op.withBackend(at, func(b backend.Backend) (err error) {
 		if cl.root, err = b.Root(ctx); err != nil {
 			return err
 		}
 		cl.hold = func(ctx context.Context, run string) (string, io.Closer, error) {
-			return op.hold(ctx, b, o.Backend, cl.root, run)
+			return op.hold(ctx, b, at.backend, cl.root, run)
 		}
-		if o.Backend.IsCluster() {
+		if at.backend.IsCluster() {
 			cl.forget = func(run string) error {
 				if keeper, ok := b.(backend.Forgetter); ok {
 					if err := keeper.Forget(ctx, run); err != nil {
@@ -104,6 +109,8 @@ type cleaner struct {
 	site siteconf.Clean
 	yes  bool
 	now  time.Time
+	// own is nil if the runs of all jobs are cleaned.
+	own *ownRuns
 	// hold is that of the back end.
 	hold func(ctx context.Context, run string) (who string, release io.Closer, err error)
 	// left knows what runs leave in their targets.
@@ -146,8 +153,12 @@ func (c *cleaner) cleanRun(ctx context.Context, run string, folder checkpoint.Fo
 	if err := folder.CheckFormat(ctx); errors.Is(err, checkpoint.ErrRemoving) {
 		return c.remove(ctx, CleanItem{What: "run", Run: run, Path: folder.Dir, Why: "its removal was interrupted"})
 	}
-	if touched, err := folder.Touched(ctx); err == nil && c.now.Sub(touched) < time.Duration(c.site.Runs) {
+	touched, err := folder.Touched(ctx)
+	if err == nil && c.now.Sub(touched) < time.Duration(c.site.Runs) {
 		c.report.Young++ // without a walk through the folders of all its tables
+		return nil
+	}
+	if c.own != nil && !c.own.has(ctx, run, folder) {
 		return nil
 	}
 	size, err := fsys.Measure(ctx, folder.FS, folder.Dir)
@@ -175,6 +186,12 @@ func (c *cleaner) cleanRun(ctx context.Context, run string, folder checkpoint.Fo
 		c.report.kept(it, err.Error())
 		return nil
 	}
+	isPacked := c.own != nil && !c.own.isSync
+	if isPacked && (result == nil || result.State != job.StateSucceeded) {
+		c.report.kept(it, "it has not succeeded, and can still be resumed; weft clean removes it")
+		return nil
+	}
+	touched, _ = folder.Touched(ctx) // after the hold, which may have written a file
 	found, err := c.left.clean(ctx, run, folder)
 	for _, f := range found {
 		c.report.removed(f)
@@ -185,6 +202,14 @@ func (c *cleaner) cleanRun(ctx context.Context, run string, folder checkpoint.Fo
 	}
 	if result != nil {
 		it.Why = string(result.State)
+	}
+	if isPacked {
+		if err := c.root.PackRun(ctx, run); err != nil {
+			return err
+		}
+	}
+	if now, err := folder.Touched(ctx); c.own != nil && (err != nil || now.After(touched)) {
+		return nil // a scheduler is starting it again, or another start has removed it
 	}
 	if c.yes && c.forget != nil {
 		if err := c.forget(run); err != nil {

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/backend"
@@ -34,7 +35,7 @@ func (s *starter) decide(ctx context.Context) (decision, error) {
 	}
 	stored, err := s.Spec, error(nil)
 	if s.resume == nil {
-		stored, err = s.op.StoredSpec(ctx, s.Folder, s.Run)
+		stored, err = s.storedSpec(ctx)
 	}
 	if err != nil {
 		return startNew, backend.IgnoreMissing(err)
@@ -79,6 +80,18 @@ func (s *starter) decide(ctx context.Context) (decision, error) {
 		s.Changes, err = changesOfJob(ctx, s.Folder, stored, s.Spec)
 	}
 	return continueRun, err
+}
+
+// storedSpec returns the job of the run. It restores a folder that the setting clean.auto has packed.
+func (s *starter) storedSpec(ctx context.Context) (*job.Spec, error) {
+	stored, err := s.op.StoredSpec(ctx, s.Folder, s.Run)
+	if !errors.Is(err, fs.ErrNotExist) {
+		return stored, err
+	}
+	if err := s.root.UnpackRun(ctx, s.Run); err != nil {
+		return nil, err
+	}
+	return s.op.StoredSpec(ctx, s.Folder, s.Run)
 }
 
 // refuseToChangeActive returns an error if the caller wants the active run to be different.

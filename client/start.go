@@ -66,7 +66,7 @@ func (c *Client) Start(ctx context.Context, j *Job, o StartOptions) (run *Run, e
 	}
 	s := &starter{op: op, at: at, isNew: o.RunID == "", acceptChanged: o.AcceptChanged,
 		Launch: backend.Launch{Run: id, Again: o.Again, NoAttach: o.NoAttach, NoCheck: o.NoCheck}}
-	return s.start(ctx, func() (err error) {
+	run, err = s.start(ctx, func() (err error) {
 		if s.Spec, err = op.ResolveSecrets(ctx, spec); err != nil {
 			return err
 		}
@@ -77,6 +77,10 @@ func (c *Client) Start(ctx context.Context, j *Job, o StartOptions) (run *Run, e
 		}
 		return op.giveUp(ctx, s.Spec, o.GiveUp)
 	})
+	if err == nil {
+		op.cleanOwnRuns(ctx, s.Spec, run)
+	}
+	return run, err
 }
 
 // runIDOf returns the id for a name that the caller has given; a new one without a name.

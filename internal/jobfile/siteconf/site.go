@@ -79,6 +79,7 @@ type Programs struct {
 type Clean struct {
 	Runs     jsonconfig.Duration `json:"runs" doc:"How long the folder of an ended run stays."`
 	Binaries jsonconfig.Duration `json:"binaries" doc:"How long an uploaded program stays that no run uses."`
+	Auto     bool                `json:"auto" doc:"Each start of a job cleans the old runs of that job. It keeps what prevents a doubled load."`
 }
 
 // Kerberos is the default login for secure clusters. The command line overrides it.

@@ -31,6 +31,7 @@ const (
 	commitName = "commit.json"
 	resultName = "result.json"
 	dirtyName  = "dirty"
+	keysName   = "synckeys"
 )
 
 // Numbered names inside a run folder.
@@ -68,7 +69,7 @@ func (f Folder) Create(ctx context.Context) error {
 }
 
 // KeyDir is where a sync keeps the keys of its rows until its commit.
-func (f Folder) KeyDir() string { return path.Join(f.Dir, "synckeys") }
+func (f Folder) KeyDir() string { return path.Join(f.Dir, keysName) }
 
 // DirtyDir is the folder of dirty rows.
 func (f Folder) DirtyDir() string { return path.Join(f.Dir, dirtyName) }
@@ -199,6 +200,7 @@ func ignoreAbsent(err error) error {
 // and ~/.weft locally.
 //
 //	<root>/runs/<run id>/          a run folder
+//	<root>/succeeded/<run id>.zip  a run folder that clean.auto has packed
 //	<root>/known-columns/<job>/<table>.json the columns of a source, if the job hides some
 //	<root>/known-tables/<job>.json the source tables of the newest run of a job with many tables
 //	<root>/successes/<job>.json    when a monitored job and its tables have last succeeded

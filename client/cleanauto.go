@@ -1,0 +1,65 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
+)
+
+// With the setting clean.auto, each start of a job cleans the old runs of that job. Nobody looks at the result, so it keeps
+// more than weft clean does:
+//
+//	a sync                  is removed, because a sync under the same id doubles no row
+//	another succeeded run   is packed, so that a scheduler can still repeat its id
+//	another failed run      stays, because only its folder knows which rows it has written
+
+// autoCleanDeadline limits how long a start is delayed. The next start goes on.
+const autoCleanDeadline = 2 * time.Minute
+
+// ownRuns selects the earlier runs of one job.
+type ownRuns struct {
+	job     string
+	isSync  bool
+	current string
+}
+
+// has reports whether the setting may clean a run. A copy may have the name of the sync that needs its record.
+func (o *ownRuns) has(ctx context.Context, run string, folder checkpoint.Folder) bool {
+	spec, err := folder.Spec(ctx)
+	return err == nil && run != o.current && spec.Name == o.job && spec.OnlySyncs() == o.isSync
+}
+
+// cleanOwnRuns follows the start of a run. A failure only leaves some files.
+func (op *operation) cleanOwnRuns(ctx context.Context, spec *job.Spec, run *Run) {
+	if !op.Site.Clean.Auto {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, autoCleanDeadline)
+	defer cancel()
+	own := &ownRuns{job: spec.Name, isSync: spec.OnlySyncs(), current: run.ID}
+	report, err := op.client.clean(ctx, run.at, true, own)
+	if err != nil {
+		if !errors.Is(ctx.Err(), context.Canceled) {
+			op.Log.Warn("old runs of the job are not cleaned: "+err.Error(), "hint", "weft clean tries it for all jobs")
+		}
+		return
+	}
+	runs := 0
+	for _, item := range report.Removed {
+		if item.What == "run" {
+			runs++
+		}
+	}
+	if runs > 0 {
+		op.Step("clean.auto has cleaned %s of this job", phrase.Plural(runs, "old run"))
+	}
+	for _, item := range report.Kept {
+		if item.What == "run" {
+			op.Step("clean.auto keeps the old run %s: %s", item.Run, item.Why)
+		}
+	}
+}
