@@ -46,6 +46,8 @@ type CopyOptions struct {
 	AllowMassDelete, TakeOver bool
 	// ReplaceOldDay lets a sync replace the snapshot of a day although it has written a later one.
 	ReplaceOldDay bool
+	// KeepDays is the number of daily snapshots that stay. A sync removes its older ones. 0 keeps all.
+	KeepDays int
 	// By has the columns by which a sync reads only recent rows. LookBack and CompareEvery are the flags that go with it.
 	By                     []string
 	LookBack, CompareEvery string
@@ -338,6 +340,9 @@ func (b *copyBuilder) setSync() error {
 	settings["lookBack"], settings["compareEvery"], settings["onGap"] = b.LookBack, b.CompareEvery, b.OnGap
 	if len(b.By) > 0 {
 		settings["by"] = b.By
+	}
+	if b.KeepDays != 0 {
+		settings["keepDays"] = b.KeepDays
 	}
 	if b.AuditBudget != 0 {
 		settings["auditBudget"] = b.AuditBudget

@@ -61,6 +61,15 @@ func oldDays(r *job.Result) (tables int) {
 	return tables
 }
 
+// removedDays returns the most old days that the sync has removed from one table.
+func removedDays(r *job.Result) int {
+	days := r.RemovedDays
+	for _, t := range r.Tables {
+		days = max(days, t.RemovedDays)
+	}
+	return days
+}
+
 func hasRowsOfOldDay(r *job.Result) bool {
 	return oldDays(r) > 0 && r.Changes != nil && r.Changes.Unchanged > 0
 }
@@ -120,6 +129,9 @@ func writeSummary(w io.Writer, r *job.Result) error {
 	}
 	if tables := oldDays(r); tables > 0 {
 		fmt.Fprintf(&b, "old day    kept in %s: a later day exists, so nothing was written there\n", phrase.Plural(tables, "table"))
+	}
+	if days := removedDays(r); days > 0 {
+		fmt.Fprintf(&b, "removed    %s, because of --keep-days\n", phrase.Plural(days, "old day"))
 	}
 	if r.Log != nil {
 		fmt.Fprintf(&b, "log        %s\n", logText(r))

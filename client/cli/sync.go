@@ -48,6 +48,7 @@ targets take --by.`,
 	f.ofJob.StringVar(&f.Deletes, "deletes", "", "the `WAY` for rows that the source no longer has: apply (default), mark or keep")
 	f.ofJob.StringVar(&f.DeletedColumn, "deleted-column", "", "the `COLUMN` in which --deletes mark writes the time (default deleted_at)")
 	addSyncGuardFlags(f.ofJob, &f.AllowMassDelete, &f.TakeOver, &f.ReplaceOldDay)
+	f.ofJob.IntVar(&f.KeepDays, "keep-days", 0, "keep the last `N` daily snapshots, and remove the older partitions, folders or files of this sync")
 	f.ofJob.StringSliceVar(&f.By, "by", nil, "the `WAY` to find changes: compare (default), log, or a column that grows; TABLE.WAY for one table")
 	f.ofJob.StringVar(&f.OnGap, "on-gap", "", "the `ACTION` if the log lacks changes of a table: compare (default) or fail; skip for a topic")
 	f.ofJob.StringVar(&f.LookBack, "look-back", "", "the `DISTANCE` that --by reads again, for late commits (default 1h, or 1000 for numbers)")

@@ -138,3 +138,60 @@ func TestResumedRunLeavesAnOldDay(t *testing.T) {
 	weftAt(t, n.dir, nil, "resume", "late", "--from-scratch").want(t, 0, "stays as it is")
 	n.wantRows("2026-03-01.csv", 2000)
 }
+
+func TestKeepDaysRemovesTheOldestSnapshots(t *testing.T) {
+	t.Parallel()
+	for target, source := range map[string]string{"out/dt=2026-03-%02d/": "/t", "out/t-202603%02d.csv": "/t", "out/2026/03/%02d/": ""} {
+		n := newNights(t)
+		day := func(number int) string { return fmt.Sprintf(target, number) }
+		sync := func(number int, flags ...string) ran {
+			return n.sync(source, day(number), append(flags, "--format=csv")...)
+		}
+		weftAt(t, n.dir, nil, "copy", "sqlite://"+n.dir+"/shop.db"+source, n.dir+"/"+day(1), "--format=csv").want(t, 0)
+		for _, number := range []int{2, 3, 4, 9} {
+			sync(number).want(t, 0)
+		}
+
+		// The days after an outage count, and not those of the calendar.
+		sync(20, "--keep-days=3").want(t, 0, "removed    2 old days")
+		for number, rows := range map[int]int{1: 2000, 2: 0, 3: 0, 4: 2000, 9: 2000, 20: 2000} {
+			n.wantRows(day(number), rows)
+		}
+		if _, err := os.Stat(filepath.Join(n.dir, day(3))); !os.IsNotExist(err) {
+			t.Errorf("%s is still there: %v", day(3), err)
+		}
+
+		// A refused day removes nothing, and a back-fill no later day.
+		n.change("DELETE FROM t WHERE id > 10")
+		sync(21, "--keep-days=1").want(t, 1, "E3030")
+		sync(3, "--keep-days=1", "--allow-mass-delete").want(t, 0)
+		n.wantRows(day(4), 2000)
+	}
+}
+
+func TestKeepDaysCountsTheHoursOfADayOnce(t *testing.T) {
+	t.Parallel()
+	n := newNights(t)
+	for _, hour := range []string{"01-22", "01-23", "02-00", "02-01", "03-00"} {
+		n.sync("/t", "2026-03-"+hour+".csv", "--keep-days=2").want(t, 0)
+	}
+	for hour, rows := range map[string]int{"01-22": 0, "01-23": 0, "02-00": 2000, "02-01": 2000, "03-00": 2000} {
+		n.wantRows("2026-03-"+hour+".csv", rows)
+	}
+	if records, _ := filepath.Glob(n.dir + "/.weft-synced-*"); len(records) != 3 {
+		t.Errorf("three files have the records %q", records)
+	}
+}
+
+func TestKeepDaysLeavesTheDaysOfAnotherSource(t *testing.T) {
+	t.Parallel()
+	n := newNights(t)
+	n.change("CREATE TABLE other AS SELECT * FROM t")
+	n.sync("/other", "2026-03-01.csv").want(t, 0)
+	n.sync("/t", "2026-03-02.csv", "--keep-days=1").want(t, 0)
+	n.wantRows("2026-03-01.csv", 2000)
+
+	n.sync("/t", "latest.csv", "--keep-days=1").want(t, 2, "has no date")
+	n.sync("/t", "2026-03-03.csv", "--keep-days=-1").want(t, 2, "no number of days")
+	weftAt(t, n.dir, nil, "sync", "sqlite://"+n.dir+"/shop.db/t", "sqlite://"+n.dir+"/2026-03-01.db/t", "--keep-days=1").want(t, 2, "--keep-days")
+}

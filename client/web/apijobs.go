@@ -339,6 +339,7 @@ type apiCopyInput struct {
 	AllowMassDelete bool              `json:"allow_mass_delete" doc:"Let a sync delete more than half of a large table."`
 	TakeOver        bool              `json:"take_over" doc:"Let a sync change rows that weft has not written."`
 	ReplaceOldDay   bool              `json:"replace_old_day" doc:"Let a sync replace the snapshot of a day although it has written a later one."`
+	KeepDays        int               `json:"keep_days" doc:"How many daily snapshots stay. A sync removes its older ones."`
 	By              []string          `json:"by" doc:"The columns by which a sync reads only recent rows."`
 	LookBack        string            `json:"look_back" doc:"How far below its position such a sync reads."`
 	CompareEvery    string            `json:"compare_every" doc:"How often such a sync compares all rows."`

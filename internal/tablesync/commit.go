@@ -47,7 +47,11 @@ func (r *Run) PlanCommit(ctx context.Context, units iter.Seq[plugins.Manifest], 
 			return nil, err
 		}
 	}
-	return ops, r.checkDeletes(ctx, *ops[at].Changes)
+	if err := r.checkDeletes(ctx, *ops[at].Changes); err != nil {
+		return nil, err
+	}
+	removal, err := r.planRemoval(ctx)
+	return append(ops, removal...), err
 }
 
 // addRecord claims and completes the record in one step.
@@ -116,6 +120,9 @@ func (r *Run) Close() {
 
 // Apply does one operation of the commit. applyOwn lets the writer do it.
 func (r *Run) Apply(ctx context.Context, op plugins.Op, applyOwn func() error) error {
+	if op.Do == opRemoveDays {
+		return r.removeDays(ctx, op)
+	}
 	if !r.IsSync() || op.Changes == nil || r.info().CommitsRecord {
 		return applyOwn()
 	}

@@ -42,7 +42,8 @@ type Run struct {
 	settings rowsync.Settings
 	reads    plugins.SyncReads
 
-	wasReread bool // see NoteReread
+	wasReread   bool // see NoteReread
+	removedDays int  // see RemovedDays
 
 	keys    keyWriter
 	deleter plugins.KeyDeleter     // nil unless the writer is one

@@ -142,13 +142,12 @@ const replaceOldDayHint = "to give it the rows that the source has now, run it o
 
 // planDay follows checkOwner. It notes the selection, and finds out whether the target is an old day.
 func (p *Planner) planDay(ctx context.Context) error {
-	target, ok := plugins.As[rowsync.SeriesTarget](p.writer)
-	if !ok {
-		return nil
-	}
-	series, err := target.Series(ctx)
-	if err != nil || series.Year() == 0 {
+	series, err := p.seriesOf(ctx)
+	if err != nil {
 		return err
+	}
+	if series.Year() == 0 {
+		return p.checkKeepDays()
 	}
 	p.plan.Selection = selectionOf(p.o.Spec, p.plan.Source, series.Year())
 	p.plan.Source.Selection = p.plan.Selection.Digest
@@ -170,7 +169,7 @@ func (p *Planner) planDay(ctx context.Context) error {
 		p.dayWarning = fmt.Sprintf("%s gets the rows that the source has now, although the later day %s exists", name, later)
 		return nil
 	}
-	if isStopped, err := target.HasStoppedCommit(ctx, own.Run, own.Planned); err != nil {
+	if isStopped, err := series.HasStoppedCommit(ctx, series.Name, own.Run, own.Planned); err != nil {
 		return err
 	} else if isStopped {
 		return fatal(plugins.ReasonUnfinished, "weft resume "+job.WithoutTableRuns(own.Run)+" completes it; "+replaceOldDayHint,

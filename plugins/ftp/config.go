@@ -242,7 +242,7 @@ type WriterConfig struct {
 	SingleFile  string           `json:"singleFile" doc:"The whole name of one text file that gets all rows. It is written even without rows."`
 	FTPFileName string           `json:"ftpFileName" when:"singleFile=" level:"old" doc:"ChunJun's name of the file. With several channels, a.csv gives a_0_0.csv, a_1_0.csv and so on."`
 	WriteMode   string           `json:"writeMode" weft:"anycase" values:"append,overwrite,nonConflict,sync" also:"insert,truncate" default:"append" doc:"append adds files. overwrite replaces the files that are there. nonConflict refuses to run if there are any."`
-	Sync        rowsync.Settings `json:"sync" keys:"allowMassDelete,takeOver,replaceOldDay" when:"writeMode=sync" level:"advanced" doc:"The settings of writeMode sync. That mode overwrites, but refuses foreign files and a mass delete."`
+	Sync        rowsync.Settings `json:"sync" keys:"allowMassDelete,takeOver,replaceOldDay,keepDays" when:"writeMode=sync" level:"advanced" doc:"The settings of writeMode sync. That mode overwrites, but refuses foreign files and a mass delete."`
 	Files
 	Column      []textfile.ColumnSpec `json:"column" level:"advanced" type:"list of strings or objects" keys:"name,type" doc:"Names and types, matched with the reader's columns by position. Default: the reader's columns."`
 	Types       map[string]string     `json:"types" level:"advanced" doc:"The types of created columns, by the name or the type of the source's column: {\"price\": \"decimal(12,2)\", \"tinyint(1)\": \"boolean\"}. auto gives a column the type that weft chooses."`

@@ -51,7 +51,9 @@ func (w *writer) Series(ctx context.Context) (rowsync.Series, error) {
 	swap := func(ctx context.Context, name string, change plugins.RecordChange) error {
 		return w.swapRecordOf(ctx, d.ofVersion(name), change)
 	}
-	return rowsync.Series{Name: d.versionName(), List: list, LoadRecord: load, SwapRecord: swap}, nil
+	remover := &dayRemover{w: w}
+	return rowsync.Series{Name: d.versionName(), List: list, LoadRecord: load, SwapRecord: swap,
+		HasStoppedCommit: w.hasStoppedCommit, Folders: remover.folders, Remove: remover.remove}, nil
 }
 
 // swapRecordOf replaces the record of any version of the table.
@@ -98,10 +100,11 @@ func (w *writer) versionsWithoutPartitions(ctx context.Context, t *metastore.Tab
 	return w.versionNames(ctx)
 }
 
-// HasStoppedCommit implements rowsync.SeriesTarget. A transactional table gets its rows in one transaction.
-func (w *writer) HasStoppedCommit(ctx context.Context, run string, planned time.Time) (bool, error) {
-	if err := w.load(ctx); err != nil || w.planned.IsStaged {
-		return false, err
+// hasStoppedCommit is rowsync.Series.HasStoppedCommit. The commits of all days work in the folder of the table. A
+// transactional table gets its rows in one transaction.
+func (w *writer) hasStoppedCommit(ctx context.Context, _, run string, planned time.Time) (bool, error) {
+	if w.planned.IsStaged {
+		return false, nil
 	}
 	return w.folder.HasStoppedCommit(ctx, run, planned)
 }

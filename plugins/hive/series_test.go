@@ -112,3 +112,41 @@ func TestTwoSyncsIntoOneTableKeepTheirSeries(t *testing.T) {
 		t.Errorf("four partitions have the records %q: %v", records, err)
 	}
 }
+
+func TestKeepDaysDropsOldPartitions(t *testing.T) {
+	w := newWorld(t, cluster.Hive3)
+	const columns = " (id bigint) PARTITIONED BY (dt string, name string) STORED AS ORC"
+	w.query("CREATE EXTERNAL TABLE routed"+columns, "CREATE TABLE acid"+columns+" TBLPROPERTIES ('transactional'='true')")
+	file := rig.File(t, "rows.csv", "id,name\n1,a\n2,b\n")
+	night := func(table string, day int, flags ...string) rig.Ran {
+		return w.Weft(t, slices.Concat([]string{"sync", file, "hive://" + w.hive.MetastoreAddr + "/" + w.database + "/" + table, "--keep-days=2",
+			march(day) + ",name", "--type=id=bigint", "--state-dir", w.state, "--writer=jdbcUrl=" + w.hive.JDBCURL()}, flags)...)
+	}
+	for _, table := range []string{"routed", "acid"} {
+		w.query("ALTER TABLE " + table + " ADD PARTITION (dt='2026-02-01', name='foreign')")
+		night(table, 1).Want(t, 0)
+		night(table, 2).Want(t, 0)
+		night(table, 3).Want(t, 0, "removed    1 old day")
+		w.want(w.query("SHOW PARTITIONS "+table), "dt=2026-02-01/name=foreign",
+			"dt=2026-03-02/name=a", "dt=2026-03-02/name=b", "dt=2026-03-03/name=a", "dt=2026-03-03/name=b")
+	}
+	records := slices.DeleteFunc(w.query("SHOW TBLPROPERTIES acid"), func(row string) bool { return !strings.HasPrefix(row, syncPropertyPrefix) })
+	if len(records) != 2 {
+		t.Errorf("two days have the records %q", records)
+	}
+
+	// The run is killed after it has dropped the partitions, and another partition uses one of their folders.
+	folder := w.folder("routed")
+	w.query("ALTER TABLE routed ADD PARTITION (dt='pinned', name='a') LOCATION 'file://" + folder + "/dt=2026-03-02/name=a'")
+	program.PointsFor(t).Kill(t, "sync.remove.data.before", 0)
+	night("routed", 4, "--run-id=killed").Want(t, -1)
+	night("routed", 4, "--run-id=killed").Want(t, 0, "removed    1 old day")
+	w.want(w.query("SELECT id, dt FROM routed WHERE dt NOT IN ('2026-03-03', '2026-03-04')"), "1|pinned")
+	folders, err := filepath.Glob(folder + "/dt=2026-03-0[12]/*")
+	if err != nil || len(folders) != 1 {
+		t.Errorf("the old days have the folders %q, want only the pinned one: %v", folders, err)
+	}
+	if records, err := filepath.Glob(folder + "/.weft-synced-????????????????"); err != nil || len(records) != 2 {
+		t.Errorf("two days have the records %q: %v", records, err)
+	}
+}

@@ -33,28 +33,44 @@ func (t *Target) Series(ctx context.Context) (rowsync.Series, error) {
 		}
 		return names, filesource.Classed("list the other days of the target", ignoreUnseen(err))
 	}
-	recordOf := func(name string) string {
-		other := &Target{at: t.at}
-		other.at.Name = name
-		if scope != "" {
-			other.at.Name, other.Scope = path.Dir(name), path.Base(name)
-		}
-		return other.recordName()
-	}
 	load := func(ctx context.Context, name string) (plugins.SyncRecord, error) {
-		text, err := t.readRecordFile(ctx, recordOf(name))
+		text, err := t.readRecordFile(ctx, t.ofDay(name).recordName())
 		return plugins.SyncRecord{Text: text}, ignoreUnseen(err)
 	}
 	swap := func(ctx context.Context, name string, change plugins.RecordChange) error {
 		if stored, err := load(ctx, name); err != nil || stored.Text != change.Old {
 			return cmp.Or(err, plugins.ErrRecordChanged)
 		}
-		return filesource.Classed("write the record of "+name, t.publisher().writeWhole(ctx, recordOf(name), []byte(change.New)))
+		return filesource.Classed("write the record of "+name, t.publisher().writeWhole(ctx, t.ofDay(name).recordName(), []byte(change.New)))
 	}
-	return rowsync.Series{Name: own, List: list, LoadRecord: load, SwapRecord: swap}, nil
+	hasStoppedCommit := func(ctx context.Context, name, run string, planned time.Time) (bool, error) {
+		return t.ofDay(name).HasStoppedCommit(ctx, run, planned)
+	}
+	noFolders := func(context.Context, string) ([]string, error) { return nil, nil }
+	remove := func(ctx context.Context, name string, _ []string) error { return t.removeDay(ctx, name) }
+	return rowsync.Series{Name: own, List: list, LoadRecord: load, SwapRecord: swap,
+		HasStoppedCommit: hasStoppedCommit, Folders: noFolders, Remove: remove}, nil
 }
 
-// HasStoppedCommit implements rowsync.SeriesTarget. A commit writes the record first, and cleans the folder of its run last.
+// ofDay returns the Target of another day of the series. It follows openFS.
+func (t *Target) ofDay(name string) *Target {
+	day := &Target{Settings: t.Settings, fs: t.fs, at: t.at, store: t.store}
+	day.at.Name = name
+	scope := t.scope()
+	if scope == "" {
+		return day
+	}
+	day.at.Name = path.Dir(name)
+	if scope == t.Single.Name {
+		day.Single.Name = path.Base(name)
+	} else {
+		day.Scope = path.Base(name)
+		day.Prefix = day.Scope + strings.TrimPrefix(t.Prefix, scope)
+	}
+	return day
+}
+
+// HasStoppedCommit is rowsync.Series.HasStoppedCommit for the own day. A commit writes the record first, and cleans the folder of its run last.
 func (t *Target) HasStoppedCommit(ctx context.Context, run string, planned time.Time) (bool, error) {
 	const op = "look for an unfinished commit"
 	if err := t.openFS(ctx); err != nil {

@@ -33,13 +33,24 @@ func (t Table) NewestRecord(ctx context.Context) (string, error) {
 	return string(data), filesource.Classed("read the record of the last sync", ignoreUnseen(err))
 }
 
-// Drop removes the files in the locations of a dropped table, its records, and the folders that become empty. It spares
-// locations outside the table's folder, which others may use.
+// Drop removes the files in the locations of a dropped table, and its records.
 func (t Table) Drop(ctx context.Context, locations []string) error {
 	records, err := t.records(ctx)
 	if err != nil {
 		return err
 	}
+	if err := t.RemoveFolders(ctx, locations); err != nil {
+		return err
+	}
+	for _, record := range records {
+		err = errors.Join(err, ignoreMissing(t.fs.Remove(ctx, path.Join(t.at.Name, record.Name))))
+	}
+	return filesource.Classed("remove "+t.Location, errors.Join(err, ignoreMissing(t.removeIfEmpty(ctx, t.at.Name))))
+}
+
+// RemoveFolders removes the files in the locations of dropped partitions, and the folders that become empty. It spares
+// locations outside the table's folder, which others may use.
+func (t Table) RemoveFolders(ctx context.Context, locations []string) error {
 	for _, location := range locations {
 		if dir, err := t.nameOf(ctx, location); err != nil || !fsys.Within(dir, t.at.Name) {
 			continue
@@ -57,8 +68,5 @@ func (t Table) Drop(ctx context.Context, locations []string) error {
 			return err
 		}
 	}
-	for _, record := range records {
-		err = errors.Join(err, ignoreMissing(t.fs.Remove(ctx, path.Join(t.at.Name, record.Name))))
-	}
-	return filesource.Classed("remove "+t.Location, errors.Join(err, ignoreMissing(t.removeIfEmpty(ctx, t.at.Name))))
+	return nil
 }

@@ -2,6 +2,7 @@ package metastore
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/url"
 	"slices"
@@ -79,6 +80,17 @@ func (c *Client) Partition(ctx context.Context, database, table string, values .
 		return nil, err
 	}
 	return partitionOf(r.Struct(0)), nil
+}
+
+// DropPartition drops a partition, which may be missing. Its files stay.
+func (c *Client) DropPartition(ctx context.Context, t *Table, p *Partition) error {
+	m := method{"drop_partition", []string{noSuchObject, metaException}}
+	_, err := c.call(ctx, fmt.Sprintf("drop partition (%s) of %s", strings.Join(p.Values, ", "), t), m,
+		thrift.Struct{{ID: 1, Value: t.Database}, {ID: 2, Value: t.Name}, {ID: 3, Value: thrift.Strings(p.Values...)}, {ID: 4, Value: false}})
+	if errors.Is(err, ErrNotFound) {
+		return nil
+	}
+	return err
 }
 
 // PartitionNames returns the Directory of each partition of a table.

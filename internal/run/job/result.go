@@ -128,6 +128,8 @@ type SyncWay struct {
 	IsIdle  bool `json:"idle,omitempty"`
 	// IsOldDay says that the target has stayed as it is, because the sync has written a later day.
 	IsOldDay bool `json:"old_day,omitempty"`
+	// RemovedDays counts the old days that the sync has removed because of its setting keepDays.
+	RemovedDays int `json:"removed_days,omitempty"`
 	// CurrentAsOf says that a merged history has had all changes that were committed before. It is zero if that is unknown.
 	CurrentAsOf time.Time `json:"current_as_of,omitzero"`
 }

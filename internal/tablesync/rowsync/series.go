@@ -17,8 +17,6 @@ import (
 type SeriesTarget interface {
 	// Series returns the series of that name. It follows Map.
 	Series(ctx context.Context) (Series, error)
-	// HasStoppedCommit reports whether the run that has written the record has not come to the end of its commit.
-	HasStoppedCommit(ctx context.Context, run string, planned time.Time) (bool, error)
 }
 
 // Series has the partitions, folders or files whose names differ only in their date. The names say nothing of the job that
@@ -32,6 +30,12 @@ type Series struct {
 	LoadRecord func(ctx context.Context, name string) (plugins.SyncRecord, error)
 	// SwapRecord replaces the record of a day that has one, as plugins.SyncTarget.SwapRecord does.
 	SwapRecord func(ctx context.Context, name string, change plugins.RecordChange) error
+	// HasStoppedCommit reports whether the run that has written the record of a day has not come to the end of its commit.
+	HasStoppedCommit func(ctx context.Context, name, run string, planned time.Time) (bool, error)
+	// Folders returns the folders of a day that its name does not tell.
+	Folders func(ctx context.Context, name string) ([]string, error)
+	// Remove removes a day with its record and those folders. It may be repeated.
+	Remove func(ctx context.Context, name string, folders []string) error
 }
 
 // Day is one member of a Series. It may also be an hour or a month.
@@ -135,12 +139,39 @@ func (s Series) Year() int {
 		if l.pattern == nil {
 			continue
 		}
-		if first := l.pattern.FindStringSubmatch(l.text)[1]; len(first) >= 4 && !finerLevel().MatchString(l.text) {
-			year, _ := strconv.Atoi(first[:4]) // the pattern takes only digits
+		if l.hasYear() {
+			year, _ := strconv.Atoi(l.pattern.FindStringSubmatch(l.text)[1][:4]) // the pattern takes only digits
 			return year
 		}
 	}
 	return 0
+}
+
+// hasYear reports whether a level with a pattern begins a date.
+func (l level) hasYear() bool {
+	return len(l.pattern.FindStringSubmatch(l.text)[1]) >= 4 && !finerLevel().MatchString(l.text)
+}
+
+// DateOf returns the digits of year, month and day in the name of a Day. All hours of a day have the same ones.
+func (s Series) DateOf(name string) string {
+	const dateLength = len("20260301")
+	texts := strings.Split(name, "/")
+	date := ""
+	for i, l := range levelsOf(s.Name) {
+		if l.pattern == nil {
+			continue
+		}
+		if l.hasYear() { // as in 2026/2026-03-01
+			date = ""
+		}
+		for _, number := range l.pattern.FindStringSubmatch(texts[i])[1:] {
+			if len(number) == 1 {
+				date += "0"
+			}
+			date += number
+		}
+	}
+	return date[:min(len(date), dateLength)]
 }
 
 // Days yields the days, the newest first, and none if the name has no date. It lists only the levels with a date, and

@@ -43,3 +43,18 @@ func TestDaysOfASeries(t *testing.T) {
 		}
 	}
 }
+
+func TestDateOfADay(t *testing.T) {
+	for _, c := range []struct{ own, other, want string }{
+		{"dt=2026-03-01", "dt=2026-3-9", "20260309"},
+		{"dt=2026030105", "dt=2026022823", "20260228"},
+		{"dt=20260301/hr=23/market=cn", "dt=20260302/hr=00/market=cn", "20260302"},
+		{"year=2026/month=9/day=1/hour=2030", "year=2025/month=12/day=31/hour=2030", "20251231"},
+		{"/in/2026/2026-03-01.csv", "/in/2026/2026-03-02.csv", "20260302"},
+		{"month=2026-03", "month=2026-02", "202602"},
+	} {
+		if got := (Series{Name: c.own}).DateOf(c.other); got != c.want {
+			t.Errorf("beside %s, %s has the date %s, want %s", c.own, c.other, got, c.want)
+		}
+	}
+}

@@ -14,6 +14,7 @@ type Settings struct {
 	AllowMassDelete bool   `json:"allowMassDelete" level:"advanced" doc:"Lets a sync delete more than half of a table with 1,000 rows or more."`
 	TakeOver        bool   `json:"takeOver" level:"advanced" doc:"Lets the first sync change a table with rows that weft has not written."`
 	ReplaceOldDay   bool   `json:"replaceOldDay" level:"hidden" level.hive:"advanced" level.hdfs:"advanced" level.txtfile:"advanced" level.ftp:"advanced" level.sftp:"advanced" doc:"Lets a sync replace the snapshot of a day although it has written a later one."`
+	KeepDays        int    `json:"keepDays" level:"hidden" level.hive:"advanced" level.hdfs:"advanced" level.txtfile:"advanced" level.ftp:"advanced" level.sftp:"advanced" doc:"How many daily snapshots stay. A sync removes its older partitions, folders or files. 0 keeps all."`
 }
 
 // The values of Settings.Deletes.
@@ -30,6 +31,8 @@ func (s Settings) Validate() []plugins.Finding {
 		return []plugins.Finding{plugins.Misconfigured("sync.deletes", fmt.Sprintf("%q is none of apply, mark, keep", s.Deletes), "")}
 	case s.DeletedColumn != "" && s.Deletes != Mark:
 		return []plugins.Finding{plugins.Misconfigured("sync.deletedColumn", "only deletes mark uses this column", `add "deletes": "mark", or --deletes mark`)}
+	case s.KeepDays < 0:
+		return []plugins.Finding{plugins.Misconfigured("sync.keepDays", fmt.Sprintf("%d is no number of days", s.KeepDays), "0 keeps all days")}
 	}
 	return nil
 }
