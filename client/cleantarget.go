@@ -74,7 +74,7 @@ func (t *targetCleaner) clean(ctx context.Context, run string, folder checkpoint
 }
 
 func (t *targetCleaner) cleanTable(ctx context.Context, r *openRun, succeeded bool) (found []CleanItem, err error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, backend.TargetDeadline, fmt.Errorf("the target did not answer within %s", backend.TargetDeadline))
+	ctx, cancel := backend.TargetDeadline(ctx, r.spec)
 	defer cancel()
 	commit, err := r.folder.Commit(ctx)
 	switch {

@@ -272,7 +272,7 @@ func (r *openRun) mayHaveAttempts(ctx context.Context) bool {
 
 // removeOutput takes away what the run has made in its target and not committed.
 func (r *openRun) removeOutput(ctx context.Context, generation int64, needsFence bool) (err error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, backend.TargetDeadline, fmt.Errorf("the target did not answer within %s", backend.TargetDeadline))
+	ctx, cancel := backend.TargetDeadline(ctx, r.spec)
 	defer cancel()
 	plan, err := r.folder.Plan(ctx)
 	if errors.Is(err, checkpoint.ErrCorrupt) || errors.Is(err, fs.ErrNotExist) {

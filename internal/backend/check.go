@@ -87,7 +87,8 @@ func (c *Checks) WithDeadline(ctx context.Context, subject string, limit jsoncon
 	}()
 	err := fn(part)
 	if err != nil && part.Err() != nil && ctx.Err() == nil {
-		c.Add(plugins.Fail, errcode.Deadline, subject, fmt.Sprintf("no answer within %v (timeout.call): %v", bound, err), "")
+		c.Add(plugins.Fail, errcode.Deadline, subject, fmt.Sprintf("no answer within %v (timeout.call): %v", bound, err),
+			"if the server is only slow, allow more time, as with -D timeout.call=10m")
 		return
 	}
 	if err != nil {

@@ -167,13 +167,19 @@ func (s *Session) secretEnvironment(ctx context.Context) job.Environment {
 	return world
 }
 
-// TargetDeadline limits the calls to one target.
-const TargetDeadline = 2 * time.Minute
+// TargetDeadline limits the calls to the target of a job outside of its run. That is two minutes, or a longer timeout.call.
+func TargetDeadline(ctx context.Context, spec *job.Spec) (context.Context, context.CancelFunc) {
+	limit := 2 * time.Minute
+	if spec != nil {
+		limit = max(limit, time.Duration(spec.Setting.Timeout.Call))
+	}
+	return context.WithTimeoutCause(ctx, limit, fmt.Errorf("the target did not answer within %s; the setting timeout.call allows more", limit))
+}
 
 // WithTarget calls fn with a writer of a run's target, within TargetDeadline. planned is the time
 // of the plan, which some targets use in names.
 func (s *Session) WithTarget(ctx context.Context, open *job.Spec, run string, planned time.Time, fn func(context.Context, plugins.Writer) error) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, TargetDeadline, fmt.Errorf("the target did not answer within %s", TargetDeadline))
+	ctx, cancel := TargetDeadline(ctx, open)
 	defer cancel()
 	writer, err := open.NewWriter(s.Registry, run, &job.Plan{Created: planned}, s.Log)
 	if err != nil {

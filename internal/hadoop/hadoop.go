@@ -137,6 +137,9 @@ func (c *Cluster) RM() (*rm.Client, error) {
 		return nil, err
 	}
 	options := yarnrpc.Options{Addresses: addresses, User: c.User, Logger: c.log, RetryFor: c.retryFor}
+	if options.ConnectTimeout, options.CallTimeout, err = c.Conf.RPCTimeouts(); err != nil {
+		return nil, err
+	}
 	if c.identity != nil {
 		options.RealUser, options.NewTokens = c.identity.RealUser(), c.identity.Renewed()
 		if options.Auth, err = c.identity.ResourceManager(c.Conf); err != nil {

@@ -194,6 +194,14 @@ func withPort(addr string, port int) (string, error) {
 	return net.JoinHostPort(host, strconv.Itoa(n)), nil
 }
 
+// RPCTimeouts reads the limits of one connection and of one call: ipc.client.connect.timeout and
+// ipc.client.rpc-timeout.ms. Each is 0 if the site sets no positive one.
+func (c *Conf) RPCTimeouts() (connect, call time.Duration, _ error) {
+	connect, connectErr := c.Duration("ipc.client.connect.timeout", 0, time.Millisecond)
+	call, callErr := c.Duration("ipc.client.rpc-timeout.ms", 0, time.Millisecond)
+	return max(connect, 0), max(call, 0), errors.Join(connectErr, callErr)
+}
+
 // Failover is the retry policy for a list of servers.
 type Failover struct {
 	SleepBase time.Duration // wait after the first round; doubles from there, with jitter

@@ -67,7 +67,7 @@ func (l *Loop) removeLeftovers(ctx context.Context, run string) error {
 
 // cleanTable removes uncommitted output and exports, or the files that a commit has replaced.
 func (l *Loop) cleanTable(ctx context.Context, run string, spec *job.Spec) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, backend.TargetDeadline)
+	ctx, cancel := backend.TargetDeadline(ctx, spec)
 	defer cancel()
 	o := l.o.Master
 	folder := o.Root.Run(run)

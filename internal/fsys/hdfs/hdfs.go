@@ -48,6 +48,8 @@ type Options struct {
 	BlockSizeBytes int64
 	// umask applies to new files and folders (fs.permissions.umask-mode).
 	umask uint32
+	// writeRetries is how many further pipelines are tried for a new block (dfs.client.block.write.retries).
+	writeRetries int
 }
 
 // FS is one HDFS nameservice. Close it when done. Safe for many goroutines.
@@ -147,6 +149,15 @@ func withDefaults(conf *hadoopconf.Conf, o Options) (Options, error) {
 	if o.umask, err = conf.Umask(); err != nil {
 		return o, err
 	}
+	if o.writeRetries, err = conf.Int("dfs.client.block.write.retries", 3); err != nil {
+		return o, err
+	}
+	connect, call, err := conf.RPCTimeouts()
+	if err != nil {
+		return o, err
+	}
+	o.RPC.ConnectTimeout = cmp.Or(o.RPC.ConnectTimeout, connect)
+	o.RPC.CallTimeout = cmp.Or(o.RPC.CallTimeout, call)
 	return o, setRetries(conf, &o.RPC)
 }
 

@@ -30,6 +30,7 @@ func TestOptionsComeFromTheConfiguration(t *testing.T) {
 	conf := hadoopconf.New(nil)
 	for key, value := range map[string]string{
 		"fs.defaultFS": "hdfs://nn1:8020", "dfs.replication": "2", "dfs.blocksize": "64m", "dfs.client.socket-timeout": "5000",
+		"ipc.client.connect.timeout": "40000", "ipc.client.rpc-timeout.ms": "300000", "dfs.client.block.write.retries": "6",
 		"dfs.client.failover.sleep.base.millis": "1000", "dfs.client.failover.sleep.max.millis": "4000", "dfs.client.failover.max.attempts": "5",
 	} {
 		conf.Set(key, value, "test.xml")
@@ -40,6 +41,9 @@ func TestOptionsComeFromTheConfiguration(t *testing.T) {
 	}
 	if o.Replication != 1 || o.BlockSizeBytes != 64<<20 || o.IOTimeout != 5*time.Second || o.CloseTimeout != time.Minute {
 		t.Errorf("options = %+v", o)
+	}
+	if o.RPC.ConnectTimeout != 40*time.Second || o.RPC.CallTimeout != 5*time.Minute || o.writeRetries != 6 {
+		t.Errorf("limits = %+v", o)
 	}
 	// Five attempts: pauses of 1, 2, 4, 4 and 4 s.
 	if o.RPC.RetryFor != 15*time.Second || o.RPC.BackoffBase != time.Second || o.RPC.BackoffMax != 4*time.Second || o.RPC.User != "alice" {

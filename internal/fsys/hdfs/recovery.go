@@ -14,15 +14,12 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/nn"
 )
 
-// setupTries is how many pipelines are tried for a new block, each without the
-// nodes that failed (dfs.client.block.write.retries: 3 after the first).
-const setupTries = 4
-
 // open gets the next block of the file and a pipeline for it. Nodes that cannot
 // be reached are left out of the next try.
 func (s *stream) open(ctx context.Context) error {
 	var cause error
-	for range setupTries {
+	tries := 1 + max(s.fs.opts.writeRetries, 0)
+	for range tries {
 		located, err := s.addBlock(ctx, cause)
 		if err != nil {
 			return err
@@ -44,7 +41,7 @@ func (s *stream) open(ctx context.Context) error {
 			s.exclude = append(s.exclude, located.Replicas[bad].Node)
 		}
 	}
-	return fmt.Errorf("%w: %d pipelines failed, the last: %w", fsys.ErrUnavailable, setupTries, cause)
+	return fmt.Errorf("%w: %d pipelines failed, the last: %w", fsys.ErrUnavailable, tries, cause)
 }
 
 // busyTimeout limits how long addBlock waits for nodes other than the failed ones. The NameNode

@@ -24,7 +24,7 @@ const batchPackets = 8
 //
 //	none -- first packet: addBlock, connect --> streaming -- end: drained --> closing -- acked --> none
 //	   ^ \ node fails: abandon, exclude it,       |  ^ node fails: new stamp,    | node fails: new stamp,
-//	   +--+ at most setupTries times              +--+ survivors, send again     +--> survivors close it
+//	   +--+ at most writeRetries times            +--+ survivors, send again     +--> survivors close it
 //
 // The stream fails, and the file is broken, if no node of a block is left or the lease is lost.
 type stream struct {
