@@ -61,8 +61,8 @@ files of FlinkX and DataX, and the commands of Sqoop.`,
 	root.SetUsageTemplate(root.UsageTemplate() + exitTable())
 	root.AddGroup(&cobra.Group{ID: groupJob, Title: "Jobs:"}, &cobra.Group{ID: groupRun, Title: "Runs:"})
 	root.AddCommand(
-		newCopyCommand(e),
-		newSyncCommand(e),
+		withFlagGroups(newCopyCommand(e)),
+		withFlagGroups(newSyncCommand(e)),
 		newDiffCommand(e),
 		newCutoverCommand(e),
 		newSqoopCommand(e),
