@@ -10,6 +10,7 @@
 // Further tests run the console blocks, and compare what they print. The short ones follow the READMEs, the first tutorial,
 // and the guides that need at most MariaDB and PostgreSQL. The long ones follow the tutorial with Hive and the other guides.
 //
+//   - The first block of any page is run if it begins with "$ printf". It may need only the binary.
 //   - A json block is saved as a file if the text before it ends with "`NAME.json`:".
 //   - "..." stands for any lines, or within a line for any text. Times, ports and ids may differ.
 //   - A command must succeed, unless its shown output has FAIL, FAILED, DIFFERENT, KILLED or error[ at the start of a line.
