@@ -165,9 +165,9 @@ func TestDocumentsNameWhatExists(t *testing.T) {
 	}
 }
 
-// The three indexes of the manual lead to every page.
+// The two indexes of the manual lead to every page.
 func TestIndexNamesEveryPage(t *testing.T) {
-	indexes := []string{"docs/README.md", "docs/topics.md", "docs/internals/README.md"}
+	indexes := []string{"docs/README.md", "docs/internals/README.md"}
 	isNamed := make(map[string]bool)
 	for _, index := range pages(t, indexes...) {
 		text, err := os.ReadFile(index)

@@ -24,6 +24,7 @@ func addOrders(from, to int) string {
 
 // howTo is what happens around the commands of a page. All its fields are shell commands.
 type howTo struct {
+	// page is the name of a page in docs/how-to, or a path from docs without the extension.
 	page  string
 	setup string
 	// before has commands that run once, before the first command of the page that contains the key.
@@ -83,7 +84,7 @@ var howTos = []howTo{{
 	source: `devcluster mysql "SELECT * FROM shop.orders WHERE amount > 10"`,
 	target: `devcluster mysql "SELECT * FROM shop.large_orders"`,
 }, {
-	page:   "repair-dirty-rows",
+	page:   "reference/dirty-rows",
 	setup:  `devcluster mysql "UPDATE shop.orders SET customer = 'Northern Lights Trading Company' WHERE id IN (17, 2042)"`,
 	source: `devcluster mysql "SELECT id, REPLACE(customer, ' Trading Company', ''), amount, created_at FROM shop.orders"`,
 	target: `devcluster mysql "SELECT * FROM shop.archive"`,
@@ -103,13 +104,13 @@ var howTos = []howTo{{
 }}
 
 var withKerberos = howTo{
-	page:   "kerberos-and-schedulers",
+	page:   "reference/kerberos",
 	source: `devcluster mysql "SELECT *, '2026-03-01' FROM shop.orders"`,
 	target: `devcluster hive "SELECT * FROM ods.nightly_orders"`,
 }
 
 // onlyChecked are the how-to pages that need more than the servers of the demo.
-var onlyChecked = []string{"kubernetes", "daily-load", "airflow", "oozie", "go-library", "web-ui"}
+var onlyChecked = []string{"airflow", "oozie", "go-library", "web-ui"}
 
 // withoutHadoop are the how-to pages that have a test of their own.
 var withoutHadoop = []string{"failed-run", "follow-a-log", "iceberg", "migrate-a-database"}
@@ -128,7 +129,11 @@ func (h howTo) follow(t *testing.T, term *terminal) {
 	term.must(t, "cd '"+t.TempDir()+"' && "+shop)
 	term.must(t, `devcluster hive "CREATE DATABASE IF NOT EXISTS ods"`)
 	term.must(t, h.setup)
-	term.followAll(t, readPage(t, "docs/how-to/"+h.page+".md").steps(t), h.before)
+	folder := "docs/how-to/"
+	if strings.Contains(h.page, "/") {
+		folder = "docs/"
+	}
+	term.followAll(t, readPage(t, folder+h.page+".md").steps(t), h.before)
 	if h.source == "" {
 		term.must(t, h.target)
 		return
