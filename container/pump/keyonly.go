@@ -14,15 +14,15 @@ import (
 
 // shownSample describes a dirty row for the log, the status and the error of the run.
 func (p *pump) shownSample(row dirty.Row, refusal plugins.RowError) string {
-	if p.o.KeyOf == nil {
-		return sampleOf(row)
-	}
 	text := string(row.Code)
 	if row.Column != "" {
 		text = "column " + row.Column + ": " + text
 	}
 	if refusal.Constraint != "" {
 		text += " (" + refusal.Constraint + ")"
+	}
+	if p.o.KeyOf == nil {
+		return text + ": " + causeAndValues(row)
 	}
 	switch key := keyText(row, p.o.KeyOf()); {
 	case key != "":

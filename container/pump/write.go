@@ -259,8 +259,8 @@ func (u *unit) note(more *plugins.Notes) {
 	u.notes.Add(more)
 }
 
-// sampleOf describes a dirty row in at most a few hundred characters.
-func sampleOf(r dirty.Row) string {
+// causeAndValues describes a dirty row in at most a few hundred characters.
+func causeAndValues(r dirty.Row) string {
 	what := r.Raw
 	if what == "" {
 		what = string(r.Value)
@@ -268,10 +268,7 @@ func sampleOf(r dirty.Row) string {
 	if len(what) > 200 {
 		what = what[:200] + "…"
 	}
-	if r.Column != "" {
-		return fmt.Sprintf("column %s: %s: %s: %s", r.Column, r.Code, r.Cause, what)
-	}
-	return fmt.Sprintf("%s: %s: %s", r.Code, r.Cause, what)
+	return r.Cause + ": " + what
 }
 
 // addHash adds the hashes of the written rows to that of the unit. Write may have changed the

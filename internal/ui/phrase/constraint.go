@@ -1,0 +1,27 @@
+package phrase
+
+import (
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+)
+
+// namedConstraint finds the name of a constraint. The first form is weft's example of a dirty row. The others are the
+// messages of PostgreSQL, MySQL, MariaDB, SQLite, SQL Server and Oracle, which a failed commit passes on.
+var namedConstraint = lazyregexp.New(`\bfor example (?:column [^:]*: )?[a-z_]+ \(([^:]+?)\): ` +
+	`|violates [a-z -]*constraint "([^"]+)"` +
+	`|Check constraint '([^']+)'` +
+	"|CONSTRAINT `([^`]+)`" +
+	`|CHECK constraint failed: (.+?) \(\d+\)` +
+	`|(?:CHECK|KEY|REFERENCE) constraint ['"]([^'"]+)['"]` +
+	`|constraint \(([^()]+)\) violated`)
+
+// ConstraintIn returns the name of the constraint that has refused a row, from the cause of a failure. It returns "" if
+// the cause names none. The first name counts, because the values of the row follow it.
+func ConstraintIn(cause string) string {
+	found := namedConstraint().FindStringSubmatch(cause)
+	if found == nil {
+		return ""
+	}
+	return strings.Join(found[1:], "")
+}
