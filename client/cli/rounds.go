@@ -7,14 +7,20 @@ import (
 
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/plugins"
 )
+
+// roundCounts shows the changes of a sync, or else the written rows.
+func roundCounts(c *plugins.Changes, written int64) string {
+	if c != nil {
+		return fmt.Sprintf("%d inserted, %d updated, %d deleted", c.Inserted, c.Updated, c.Deleted)
+	}
+	return fmt.Sprintf("%d rows written", written)
+}
 
 // roundText says how a round has ended.
 func roundText(r *job.RoundEnd) string {
-	what := fmt.Sprintf("%d rows written", r.RowsWritten)
-	if c := r.Changes; c != nil {
-		what = fmt.Sprintf("%d inserted, %d updated, %d deleted", c.Inserted, c.Updated, c.Deleted)
-	}
+	what := roundCounts(r.Changes, r.RowsWritten)
 	if r.RowsDirty > 0 {
 		what += fmt.Sprintf(", %d dirty", r.RowsDirty)
 	}
@@ -38,6 +44,9 @@ func writeLastRound(b *strings.Builder, r *job.Rounds, width int) {
 	}
 	fmt.Fprintf(b, "%-*s%s\n", width, "last", roundText(r.Last))
 	fmt.Fprintf(b, "%-*sweft status %s\n", width, "details", r.Last.RunID)
+	if t := r.Total; t != nil {
+		fmt.Fprintf(b, "%-*s%s since the last start\n", width, "in all", roundCounts(t.Changes, t.RowsWritten))
+	}
 	if r.Last.Log == nil {
 		return
 	}

@@ -65,11 +65,13 @@ type Loop struct {
 	master     *am.Master // of the newest round
 	state      job.Rounds
 	generation int64
+	total      *total // Snapshot also changes it
 }
 
 // New returns a Loop that has not begun.
 func New(o Options) *Loop {
 	l := &Loop{o: o, began: time.Now(), folder: o.Master.Root.Run(o.Master.Run)}
+	l.total = newTotal(o.Master.Spec.OnlySyncs(), l.began)
 	l.alive, l.kill = context.WithCancelCause(context.Background())
 	l.o.Master.Mask = func(text string) string { return phrase.WithoutRowValues(o.Master.Mask(text)) }
 	l.o.Master.Log = slog.New(secretmask.Rewriting(phrase.WithoutRowValues, o.Master.Log.Handler()))
@@ -90,7 +92,16 @@ func (l *Loop) Snapshot() tracker.Snapshot {
 	if l.master != nil {
 		s = l.master.Snapshot()
 	}
+	var streamed *plugins.Changes
+	if s.Stream != nil {
+		streamed = &s.Stream.Changes
+	}
+	total := l.total.with(s.RunID, streamed, s.RowsWritten, time.Now())
 	s.RunID, s.State, s.Attempt, s.Rounds = l.o.Master.Run, string(job.StateRunning), l.generation, new(l.state)
+	s.Rounds.Total = total
+	if s.Percent >= 100 { // only the round is complete
+		s.Percent = -1
+	}
 	if stream := s.Stream; stream != nil && !stream.AsOf.IsZero() && l.state.Next.IsZero() { // such a round lasts for minutes
 		s.Rounds.Last = &job.RoundEnd{Number: l.state.Number, RunID: l.state.RunID, State: job.StateSucceeded, Ended: stream.AsOf,
 			DurationMillis: int64(1000 * s.ElapsedSeconds), Counters: s.Counters, Changes: &stream.Changes, Log: &stream.Log}
@@ -136,6 +147,7 @@ func (l *Loop) Run(ctx context.Context) (_ *job.Result, err error) {
 		DurationMillis: time.Since(l.began).Milliseconds(), MasterAttempts: l.generation, Warnings: end.Warnings, Tables: end.Tables,
 		Lacks: o.Following.Compared().Lacks, Outputs: []string{}, Verify: "off", ApplicationID: o.Application, TrackingURL: o.TrackingURL}
 	r.SetRounds(l.state)
+	l.change(func() { r.Rounds.Total = l.total.sum() })
 	if l.state.RunID != "" { // the id of the round would continue only that
 		r.Hint = strings.NewReplacer("resume "+l.state.RunID+" ", "resume "+o.Run+" ", "--run-id "+l.state.RunID, "--run-id "+o.Run).Replace(r.Hint)
 	}
@@ -170,6 +182,9 @@ func (l *Loop) repeat(ctx context.Context) (*job.Result, error) {
 		}
 		if err != nil && (result.ExitCode == job.ExitAuth || errors.Is(err, fs.ErrNotExist)) { // the tokens or the folder are gone
 			return nil, err
+		}
+		if err == nil {
+			l.change(func() { l.total.end(l.state.RunID, result, time.Now()) })
 		}
 		if result.Reason == job.ReasonClosedMirror {
 			return result, nil

@@ -22,6 +22,25 @@ type Rounds struct {
 	// Last is the newest round that has ended, and LastSuccess the end of the newest one that has succeeded.
 	Last        *RoundEnd `json:"last,omitempty"`
 	LastSuccess time.Time `json:"last_success,omitzero"`
+	// Total counts all rounds since the run was last started or resumed. It is nil if its process has died.
+	Total *RoundTotal `json:"total,omitempty"`
+}
+
+// RoundTotal is what several rounds have done to the target.
+type RoundTotal struct {
+	// Changes has the committed changes of a sync. Any other job counts RowsWritten.
+	Changes     *plugins.Changes `json:"changes,omitempty"`
+	RowsWritten int64            `json:"rows_written,omitempty"`
+	// RowsPerSecond is the rate of these rows in the last minute. It is 0 after the end of the run.
+	RowsPerSecond float64 `json:"rows_per_second"`
+}
+
+// Rows counts the inserted, updated, deleted and written rows.
+func (t RoundTotal) Rows() int64 {
+	if c := t.Changes; c != nil {
+		return c.Inserted + c.Updated + c.Deleted
+	}
+	return t.RowsWritten
 }
 
 // RoundEnd is how one round has ended. The folder of its run has the whole Result.
