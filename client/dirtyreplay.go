@@ -49,6 +49,17 @@ func (r *Run) ReplayDirty(ctx context.Context, file string, o DirtyOptions) (out
 	return out, err
 }
 
+// CanReplayDirty reports whether ReplayDirty takes the dirty rows of the selected table. It does not take those of a sync,
+// because the next sync would undo the replay.
+func (r *Run) CanReplayDirty(ctx context.Context) (can bool, err error) {
+	err = r.withDirtyRows(ctx, DirtyOptions{}, func(d *dirtyRun) error {
+		one, err := d.oneTable(ctx)
+		can = err == nil && refuseReplayOfSync(one.spec) == nil
+		return err
+	})
+	return can, err
+}
+
 // storedPasswords returns the references of the named connections and of Draft.SetSecret, by their secrets.
 func (c *Client) storedPasswords() map[string]string {
 	var references []string

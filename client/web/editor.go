@@ -29,6 +29,7 @@ func editorRoutes() []route {
 		{"POST /editor/ddl", edits | connects, withEditor((*call).showDDL)},
 		{"POST /editor/check", edits | connects, withEditor((*call).checkDraft)},
 		{"POST /editor/start/{backend}", edits | connects | starts, withEditor((*call).startDraft)},
+		{"POST /editor/schedule/{backend}", edits | starts, withEditor((*call).scheduleDraft)},
 	}
 }
 
@@ -47,7 +48,7 @@ func editorSteps() []step {
 		{"target", showTarget, editTarget},
 		mappingStep("tables"),
 		mappingStep("columns"),
-		{"review", showReview, editReview},
+		{"review", showReview, editWhen},
 	}
 }
 

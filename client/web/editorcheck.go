@@ -80,7 +80,7 @@ func (c *call) checkDraft(e *editor) error {
 
 // wizardHint names the control that does what a hint says with a flag or a setting.
 func (c *call) wizardHint(hint string) string {
-	for _, known := range [][2]string{{"--take-over", "takeOver"}, {"--with ", "createAll"}, {"--append", "mode"},
+	for _, known := range [][2]string{{"--take-over", "takeOver"}, {"--with ", "createAll"}, {"--append", "mode"}, {"or remove every", "every"},
 		{"set sheet", "sheet"}, {"set encoding", "encoding"}, {"an indexed column in splitPk", "split"}} {
 		if strings.Contains(hint, known[0]) {
 			return c.text("review.hint." + known[1])

@@ -1,7 +1,6 @@
 package web
 
 import (
-	"net/http"
 	"slices"
 
 	"github.com/weft-hadoop/weft/client"
@@ -21,6 +20,8 @@ type reviewView struct {
 	// Unchosen lists the empty sides. CanCheck says that the text has no mistake.
 	Unchosen             []string
 	CanCheck, HasCluster bool
+	// When is nil if the forms cannot change the text.
+	When *whenView
 }
 
 type labelledField struct {
@@ -36,6 +37,9 @@ func showReview(e *editor) (any, error) {
 		_, v.Mode = e.draft.Modes(e.text)
 	}
 	all := e.fields(client.SettingPath(), client.JobSettings())
+	if v.IsNative && !e.text.IsYAML() {
+		v.When = e.showWhen(takeFields(&all, "every")[0], v.Mode)
+	}
 	for _, key := range [][2]string{{"speed", "channel"}, {"speed", "record"}, {"speed", "bytes"}, {"errorLimit", "record"}, {"errorLimit", "percentage"}} {
 		if i := slices.IndexFunc(all, func(f field) bool { return f.Key == key[0] }); i >= 0 {
 			for _, f := range takeFields(&all[i].Fields, key[1]) {
@@ -46,8 +50,6 @@ func showReview(e *editor) (any, error) {
 	v.Other = groupFields("setting-other", slices.DeleteFunc(all, func(f field) bool { return f.Kind == "object" && len(f.Fields) == 0 }))
 	return v, nil
 }
-
-func editReview(e *editor) error { return e.refusal(http.StatusBadRequest, "editor.unchanged", "") }
 
 // planView has the tables of a plan, also of a job with one. Those that fail come first, and More are left out.
 type planView struct {

@@ -58,7 +58,7 @@ type columnRow struct {
 	isText  bool
 }
 
-// masks returns those to choose from. A text is masked with stars, which other types cannot hold.
+// masks returns those to choose from, the keyed ones first. A text is masked with stars, which other types cannot hold.
 func (r *columnRow) masks(keys []string) []client.Mask {
 	list := client.Masks(r.Name, keys)
 	for i, mask := range list {
@@ -66,6 +66,7 @@ func (r *columnRow) masks(keys []string) []client.Mask {
 			list[i].Expression = strings.TrimSuffix(mask.Expression, ")") + ", '*', '*', '*')"
 		}
 	}
+	slices.SortStableFunc(list, func(a, b client.Mask) int { return min(len(b.Key), 1) - min(len(a.Key), 1) })
 	return list
 }
 
@@ -175,6 +176,9 @@ func (m *mapping) editColumns(e *client.RuleEditor, label string, columns *clien
 		*e.Text = *m.text // without the new rule
 		return nil
 	}
+	if err := m.addMaskKey(e.Text, columns, value); err != nil {
+		return err
+	}
 	outline, err := m.load(e.Text)
 	if err != nil || columns.TransformError != nil {
 		return err
@@ -240,7 +244,7 @@ func (m *mapping) listColumns(v *columnsView, transform *client.TransformEditor)
 	v.Rows, v.Page = cutPage(found, page)
 	for i := range v.Rows {
 		row := &v.Rows[i]
-		if row.ColumnEdit, row.Masks = transform.Column(row.Written), row.masks(v.Map.Keys); v.Mistake.Subject == row.Written && v.Mistake.Act != "add" && v.Mistake.Act != "filter" {
+		if row.ColumnEdit, row.Masks = transform.Column(row.Written), row.masks(offeredKeys(v.Map)); v.Mistake.Subject == row.Written && v.Mistake.Act != "add" && v.Mistake.Act != "filter" {
 			row.Mistake = v.Mistake
 		}
 		if row.Mistake.Act == "compute" {

@@ -17,5 +17,5 @@ func TestRefusedTableIsRebuiltByItsButton(t *testing.T) {
 		t.Fatal(err)
 	}
 	run := u.takeAction(u.startByPage("a.json", text), "must be rebuilt", "Rebuild from the source")
-	u.get(run.Link("")).want(200, "<dt>Rebuilt</dt>", "the key is", "<dt>Stale tables</dt>").lacks(`id="failure"`)
+	u.get(run.Link("")).want(200, "<dt>Rebuilt</dt>", "the key is", "<dt>Tables dropped in the source</dt>").lacks(`id="failure"`)
 }

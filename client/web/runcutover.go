@@ -14,7 +14,7 @@ var cutoverTargets = []string{"mysql", "postgresql"}
 
 // OffersCutover reports whether the run is a follower whose target an application can take over.
 func (v *runView) OffersCutover() bool {
-	return v.Status.Rounds != nil && v.isSync && slices.Contains(cutoverTargets, v.to.Plugin)
+	return v.Status.Rounds != nil && v.IsSync && slices.Contains(cutoverTargets, v.to.Plugin)
 }
 
 // cutoverView is the result of a cut-over, or of its dry run.

@@ -21,6 +21,8 @@ type dirtyTable struct {
 	Name   string
 	Rows   int64
 	Groups []client.DirtyGroup
+	// IsSynced says that the rows cannot be replayed, because the next sync would undo that.
+	IsSynced bool
 }
 
 // dirtyView is the page of the dirty rows.
@@ -66,6 +68,10 @@ func (c *call) dirtyPage() error {
 		data.Replay = replayFolder(run.Run)
 	}
 	data.Tables, data.Pager = pageOf(c, tables, 20)
+	for _, t := range data.Tables {
+		canReplay, err := run.WithTable(t.Name).CanReplayDirty(c.ctx)
+		t.IsSynced = err == nil && !canReplay // after an error the button tells the cause
+	}
 	return c.page(view{Title: c.text("course.dirty"), Section: "runs", Template: "dirty", Data: data})
 }
 

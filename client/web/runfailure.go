@@ -8,11 +8,13 @@ import (
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// The actions beside those of weft resume. All need the job's file.
+// The actions beside those of weft resume. All but stepShowDirty need the job's file.
 const (
+	stepShowDirty  client.NextStep = "dirty"
 	stepEdit       client.NextStep = "edit"
 	stepAgain      client.NextStep = "again"
 	stepNewLogin   client.NextStep = "login" // continues the run with the password that the job has now
@@ -28,11 +30,13 @@ type runFailure struct {
 	// With many tables, these are of the first Table with the most frequent cause, and Summary names all failed ones.
 	Code, Cause, Hint string
 	Table, Summary    string
+	// Constraint is the name of the one that has refused a row, if the target has told it.
+	Constraint string
 	// Connections are those whose login may have been refused.
 	Connections []string
 	// Rebuild has the tables whose hints ask for that.
 	Rebuild []string
-	// Action is the main button. It is empty if no button helps.
+	// Action is the first button. It is empty if no button helps. It never leaves rows of the source out.
 	Action     client.NextStep
 	OtherSteps []client.NextStep
 	// Limit is the error limit to propose.
@@ -90,7 +94,7 @@ func leadingCause(r *client.Result) client.TableResult {
 func (v *runView) failureOf(r *client.Result) *runFailure {
 	lead := leadingCause(r)
 	f := &runFailure{Kind: causeKind(lead), Code: errcode.OfReason(lead.Reason), Cause: v.Cause(lead.Cause, lead.Reason),
-		Hint: cmp.Or(lead.Hint, r.Hint), Table: lead.Table, Limit: max(2*r.RowsDirty, 100)}
+		Hint: cmp.Or(lead.Hint, r.Hint), Table: lead.Table, Constraint: phrase.ConstraintIn(lead.Cause), Limit: max(2*r.RowsDirty, 100)}
 	if f.IsPercent = strings.Contains(lead.Cause, "errorLimit.percentage"); f.IsPercent {
 		f.Limit = min(200*r.RowsDirty/max(r.RowsRead, 1)+1, 100)
 	}
@@ -105,16 +109,27 @@ func (v *runView) failureOf(r *client.Result) *runFailure {
 		f.Summary, suggested = v.Cause(r.Cause, r.Reason), slices.DeleteFunc(suggested, isForOneTable) // the table's row has those
 	}
 	main, others := actionsFor(f.Kind, suggested, r.RowsWritten > 0 || r.Uncounted != "")
-	if i := slices.IndexFunc(main, v.canTake); i >= 0 {
+	if f.Kind == "dirty" && v.IsSync { // a resumed run keeps its dirty rows, and a new one reads them again
+		main = slices.Insert(main, 0, stepAgain)
+	}
+	if i := slices.IndexFunc(main, func(step client.NextStep) bool { return v.canTake(step) && !leavesRowsOut(step) }); i >= 0 {
 		f.Action = main[i]
 	}
 	for _, step := range slices.Concat(main, others) {
-		if step != f.Action && step != stepAgain && v.canTake(step) && !slices.Contains(f.OtherSteps, step) { // the head has Run again
+		if step != f.Action && !isInHead(step) && v.canTake(step) && !slices.Contains(f.OtherSteps, step) {
 			f.OtherSteps = append(f.OtherSteps, step)
 		}
 	}
 	return f
 }
+
+// leavesRowsOut reports whether rows of the source are missing in the target after a step.
+func leavesRowsOut(step client.NextStep) bool {
+	return step == client.StepErrorLimit || step == client.StepAcceptDeleted
+}
+
+// isInHead reports whether the head of the page has a button for a step.
+func isInHead(step client.NextStep) bool { return step == stepAgain || step == stepShowDirty }
 
 func tablesToRebuild(r *client.Result) (names []string) {
 	if len(r.Tables) == 0 {
@@ -154,7 +169,7 @@ func actionsFor(kind string, suggested []client.NextStep, hasWritten bool) (main
 	case kind == "keys":
 		return steps{stepEdit}, suggested
 	case kind == "dirty" && slices.Contains(suggested, client.StepErrorLimit):
-		return steps{client.StepErrorLimit}, slices.Concat(suggested, others)
+		return steps{stepShowDirty}, slices.Concat(suggested, others)
 	case needsFlag:
 		return suggested, others
 	case kind == "auth" && hasWritten:

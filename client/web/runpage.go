@@ -82,7 +82,8 @@ type runView struct {
 	Job       *listedFile
 	CanRepeat bool
 	from, to  client.Endpoint
-	isSync    bool
+	// IsSync says that all tables of the job are synced.
+	IsSync bool
 	// Total is the time of all executions, if an ended run had several.
 	Total time.Duration
 
@@ -101,6 +102,12 @@ func (v *runView) MayDouble() bool {
 
 // Active reports whether the run has not ended.
 func (v *runView) Active() bool { return v.Status.Result == nil }
+
+// CountsChanges reports whether the page shows changed rows in place of written ones. The written rows of a sync include
+// those that are unchanged, and those that a failed table has only staged.
+func (v *runView) CountsChanges() bool {
+	return !v.Active() && (v.IsSync || v.Status.Result.Changes != nil)
+}
 
 // Duration returns how long the last execution of an ended run took.
 func (v *runView) Duration() time.Duration {
@@ -158,7 +165,7 @@ func (v *runView) HasValues() bool {
 	if r := v.Status.Result; r != nil {
 		return has(r.Cause, r.Reason) || slices.ContainsFunc(r.Tables, func(t client.TableResult) bool { return t.Cause != "" && has(t.Cause, t.Reason) })
 	}
-	return v.Status.Tables != nil && v.Status.Tables.Failed > 0
+	return v.Status.Tables != nil && v.Status.Tables.Failed > 0 || v.FailedRound() != nil
 }
 
 func (c *call) runPage() (err error) {
@@ -204,7 +211,7 @@ func (c *call) readStatus(v *runView) (err error) {
 		v.Status.Job = cmp.Or(v.Status.Job, spec.Name)
 		v.Job, v.CanRepeat = c.jobOfRun(spec)
 		v.from, v.to = spec.Endpoints()
-		v.isSync = (*job.Spec)(spec).OnlySyncs()
+		v.IsSync = (*job.Spec)(spec).OnlySyncs()
 	}
 	r := v.Status.Result
 	if r != nil && r.State != client.Succeeded {

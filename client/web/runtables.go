@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
 )
 
 // runTables is one page of the tables of a run.
@@ -37,6 +38,9 @@ func (t runTable) Changed() int64 { return changedRows(t.TableResult) }
 
 // Kind returns runFailure.Kind for this table.
 func (t runTable) Kind() string { return causeKind(t.TableResult) }
+
+// Constraint returns the name of the constraint that has refused a row of this table, or "".
+func (t runTable) Constraint() string { return phrase.ConstraintIn(t.Cause) }
 
 // Duration returns how long the table took; negative if that is unknown.
 func (t runTable) Duration() time.Duration {

@@ -86,9 +86,12 @@ func TestResumeFailedRunAndReplayItsDirtyRows(t *testing.T) {
 	page.Click("#values")
 	page.WaitText("#run-tables", "<img src=x")
 
+	page.WaitText("#action", "Show the dirty rows")
+	page.Click("#other-steps summary")
 	page.Type(`#failure input[name="amount"]`, "2")
 	page.Wait(`document.querySelector('#failure input[name="amount"]').focus() ?? true`)
 	page.Press(kb.Enter)
+	page.Click("#question-yes")
 	page.WaitText("#run-state", "Succeeded")
 	c.wantCopied("customers", 50)
 	c.wantCopied("orders", 48)

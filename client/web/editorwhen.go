@@ -1,0 +1,130 @@
+package web
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"slices"
+
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// When a job runs. Only whenContinuous is in the text of the job, as its setting every.
+const (
+	whenOnce       = "once"
+	whenScheduled  = "schedule"
+	whenContinuous = "continuous"
+)
+
+// The wizard proposes these intervals. Without a log, each iteration queries all tables.
+const (
+	intervalWithLog    = "1s"
+	intervalWithoutLog = "1m"
+)
+
+// logSources are the plugins whose changes a sync can read from a log.
+var logSources = []string{"mysql", "postgresql", "mongodb"}
+
+var everyPath = client.SettingPath("every")
+
+// whenView is the choice of the step "review" between once, on a schedule and continuously.
+type whenView struct {
+	Choice string
+	// Every is the control of the interval.
+	Every              field
+	OffersLog, UsesLog bool
+	// At and Scheduler fill the form of the schedule. IsInstalled says that they are those of the job's schedule.
+	At          string
+	Scheduler   client.Scheduler
+	IsInstalled bool
+	File        string
+	// Warning is the key of a text that says why the job does not suit the choice. It may be empty.
+	Warning string
+}
+
+// draftSchedule is what an open page knows of the schedule of its job.
+type draftSchedule struct {
+	isChosen  bool
+	installed *client.Schedule
+}
+
+// schedule asks cron and systemd once for each page. If they do not answer, the job counts as having no schedule.
+func (e *editor) schedule() draftSchedule {
+	s, _ := stateOf[recent[draftSchedule]](e.Server).get(e.id, false, func() (s draftSchedule, err error) {
+		if e.draft.File() != "" {
+			s.installed, err = e.client.InstalledSchedule(e.ctx, e.name())
+		}
+		s.isChosen = s.installed != nil
+		return s, err
+	})
+	return s
+}
+
+func (e *editor) showWhen(every field, mode plugins.LoadMode) *whenView {
+	v := &whenView{Choice: whenOnce, Every: every, UsesLog: e.text.UsesLog(), At: "0 2 * * *", Scheduler: client.Cron, File: e.draft.File()}
+	schedule := e.schedule()
+	if s := schedule.installed; s != nil {
+		v.At, v.Scheduler, v.IsInstalled = s.At, s.Scheduler, true
+	}
+	isFullCopy := !e.text.IsIncremental() && mode != plugins.LoadSync
+	switch {
+	case every.IsSet:
+		ability := e.draft.SyncAbility(e.text)
+		v.Choice = whenContinuous
+		v.OffersLog = v.UsesLog || ability.IsSync && ability.HasWays && slices.Contains(logSources, e.draft.Side(e.text, "reader").Plugin)
+		if isFullCopy && mode != "" {
+			v.Warning = "when.needsSync"
+		}
+	case schedule.isChosen:
+		v.Choice = whenScheduled
+		if isFullCopy && (mode == plugins.LoadEmpty || mode == plugins.LoadAppend) {
+			v.Warning = "when.warn." + string(mode)
+		}
+	}
+	return v
+}
+
+func (e *editor) proposedInterval() string {
+	if e.text.UsesLog() {
+		return intervalWithLog
+	}
+	return intervalWithoutLog
+}
+
+// editWhen carries out a change of the choice, or of the check box for the log.
+func editWhen(e *editor) error {
+	switch value := e.r.PostFormValue(e.changed); e.changed {
+	case "when":
+		s := e.schedule()
+		s.isChosen = value == whenScheduled
+		_, _ = stateOf[recent[draftSchedule]](e.Server).get(e.id, true, func() (draftSchedule, error) { return s, nil }) // it cannot fail
+		if value != whenContinuous {
+			return e.text.Remove(everyPath)
+		}
+		return e.text.Set(everyPath, cmp.Or(e.text.Text(everyPath), e.proposedInterval()))
+	case "useLog":
+		isProposed := e.text.Text(everyPath) == e.proposedInterval()
+		if err := e.text.SetUsesLog(value != ""); err != nil || !isProposed {
+			return err
+		}
+		return e.text.Set(everyPath, e.proposedInterval())
+	}
+	return e.refusal(http.StatusBadRequest, "editor.unchanged", "")
+}
+
+// scheduleDraft saves the text, installs its schedule as weft schedule does, and shows the page of the job.
+func (c *call) scheduleDraft(e *editor) error {
+	if _, err := e.load(); err != nil {
+		return err
+	}
+	if err := e.save(); err != nil {
+		return err
+	}
+	o := c.scheduleOptions()
+	o.Submit, o.Params = c.r.PathValue("backend") == "cluster", e.draft.Params(e.text)
+	if _, err := c.client.InstallSchedule(c.ctx, e.name(), o); err != nil {
+		return err
+	}
+	return c.redirect("/job?file=" + url.QueryEscape(e.file()))
+}

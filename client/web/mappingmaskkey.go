@@ -1,0 +1,37 @@
+package web
+
+import (
+	"crypto/rand"
+	"slices"
+
+	"github.com/weft-hadoop/weft/client"
+)
+
+// newMaskKey is the name of the key that the wizard creates for a job that has none.
+const newMaskKey = "mask"
+
+// offeredKeys returns the names of the keys for which the wizard offers keyed masks.
+func offeredKeys(columns *client.ColumnMap) []string {
+	if len(columns.Keys) == 0 {
+		return []string{newMaskKey}
+	}
+	return columns.Keys
+}
+
+// addMaskKey gives a job its first key, if an expression is one of the keyed masks that the wizard offers for a column.
+// The key is random, and is stored like a password.
+func (m *mapping) addMaskKey(text *client.JobText, columns *client.ColumnMap, expression string) error {
+	isKeyed := func(mask client.Mask) bool { return mask.Key != "" && mask.Expression == expression }
+	offersIt := func(c client.MappedColumn) bool {
+		return c.Source != nil && slices.ContainsFunc(client.Masks(c.Source.Name, offeredKeys(columns)), isKeyed)
+	}
+	if len(columns.Keys) > 0 || !slices.ContainsFunc(columns.Columns, offersIt) {
+		return nil
+	}
+	return m.draft.SetSecret(text, client.ContentPath("transform", "keys", newMaskKey), rand.Text()+rand.Text())
+}
+
+// IsKeyed reports whether the column has one of the keyed masks.
+func (r columnRow) IsKeyed() bool {
+	return slices.ContainsFunc(r.Masks, func(mask client.Mask) bool { return mask.Key != "" && mask.Expression == r.Way })
+}
