@@ -69,7 +69,7 @@ func (r *openRun) canPlanAgain(ctx context.Context) (bool, error) {
 	err = r.refuseDuplicates(ctx)
 	if problem, ok := errors.AsType[*errcode.Error](err); ok && problem.Code == errcode.Checkpoint {
 		r.op.Step("run %s keeps its plan and its dirty rows, because it has added rows that weft cannot take back; "+
-			"to read the source anew, delete them from the target and repeat this command", r.id)
+			"to read the source again, delete them from the target and repeat this command", r.id)
 		return false, nil
 	}
 	return err == nil, err

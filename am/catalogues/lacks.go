@@ -95,7 +95,7 @@ func compareAll(ctx context.Context, o Options, copies []Copy) *comparison {
 	}
 	if err != nil {
 		c.isPartial = true
-		c.lackUnknown("a catalogue cannot be read: " + err.Error())
+		c.lackUnknown("a catalog cannot be read: " + err.Error())
 	}
 	order := func(a, b missing) int {
 		return cmp.Or(cmp.Compare(rankOf(a.kind), rankOf(b.kind)), strings.Compare(a.Kind, b.Kind), strings.Compare(a.Name, b.Name))

@@ -191,7 +191,7 @@ var betweenSystems = map[inventory.Kind]string{
 	inventory.Policies:   "weft does not translate row security. Create it after the cut-over",
 	inventory.Generated:  "the target has the values in a plain column, because weft does not translate the expression",
 	inventory.Timestamps: "the target has no ON UPDATE clause, so it needs a trigger. Create that after the cut-over",
-	inventory.Sequences:  "the target has no such counter",
+	inventory.Sequences:  "the target has no such sequence or auto-increment",
 	inventory.Collations: "the source takes texts for equal that differ in case or accents, and the target tells them apart",
 	inventory.Deferred:   "the target checks this constraint at once",
 	inventory.Partitions: "weft does not translate partitions. The rows are in one table of the target",

@@ -33,7 +33,7 @@ func (r ruleComparison) rulesOfKeys() (rules []rule) {
 	}
 	for _, o := range r.want[inventory.Sequences] {
 		if r.wantRules.hasClause(o.Name, inventory.CountsPerGroup) {
-			rules = append(rules, r.triggerRule(o.Name, inventory.CountsPerGroup, "_per_group", "the target has one counter for all rows"))
+			rules = append(rules, r.triggerRule(o.Name, inventory.CountsPerGroup, "_per_group", "the target has one sequence for all rows"))
 		}
 	}
 	return rules

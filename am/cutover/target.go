@@ -117,7 +117,7 @@ func (c *cutover) checkCounters(ctx context.Context) error {
 			behind = append(behind, c.tables[i].name)
 		}
 		if behind != nil {
-			c.refuseCounters(about("counters", behind, "the counters of %s are behind the source, so the target would give a number twice",
+			c.refuseCounters(about("counters", behind, "the sequences or auto-increments of %s are behind the source, so the target would give a number twice",
 				"stop all writers of the source, and end long queries in the target. The warnings of the sync name a missing privilege"))
 		}
 		return err

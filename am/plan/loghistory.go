@@ -38,7 +38,7 @@ func planHistory(o Options, made *Result) error {
 		return nil
 	} else if o.Window == nil {
 		made.Findings = append(made.Findings, plugins.Finding{Severity: plugins.Note, Key: "history",
-			Text: "these splits are those of a first copy; other runs read only the log"})
+			Text: "these splits are those of an initial load; other runs read only the log"})
 		return nil
 	}
 	part := o.Window.Parts[o.Spec.TableName()]

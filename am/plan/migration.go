@@ -115,5 +115,5 @@ func noteSchemaChanges(ctx context.Context, o Options, plan *job.Plan, writer pl
 			return err
 		}
 	}
-	return noEffect("rebuild", o.Spec.Writer.Plugin+" has no definition of this target to build anew")
+	return noEffect("rebuild", o.Spec.Writer.Plugin+" has no definition of this target to rebuild")
 }

@@ -117,7 +117,7 @@ func (r *replay) carryOut(ctx context.Context) (_ decide.Reason, err error) {
 	}
 	r.plan.Logged.Topic = r.topicPlan(r.Window.End, r.isFinished && !r.isReplayed)
 	if isConversion(r.plan) {
-		return decide.Because(decide.SchemaChanged, "the target is built anew from its rows and the changes"), nil
+		return decide.Because(decide.SchemaChanged, "the target is rebuilt from its rows and the changes"), nil
 	}
 	return decide.Reason{}, nil
 }

@@ -80,8 +80,8 @@ func (f *cutoverFlags) addSyncFlags(cmd *cobra.Command) {
 	}
 	flags.Lookup("with").Usage = "the `PARTS` of the sync; schema is always among them, and grants adds owners and privileges"
 	flags.StringArrayVarP(&sync.job.params, "param", "p", nil, "value of a variable, as name=value")
-	flags.BoolVar(&sync.job.load.Prune, "prune", false, "drop weft's tables and columns that the source has lost")
-	flags.StringArrayVar(&sync.job.load.Rebuild, "rebuild", nil, "build this `TABLE` anew from its source")
+	flags.BoolVar(&sync.job.load.Prune, "prune", false, "drop weft's tables and columns that were dropped in the source")
+	flags.StringArrayVar(&sync.job.load.Rebuild, "rebuild", nil, "rebuild this `TABLE` from its source")
 	flags.BoolVar(&sync.job.load.AllowMassDelete, "allow-mass-delete", false, "let the last sync delete more than half of a table")
 	sync.follow.addProgress(cmd)
 	flags.String("state-dir", "", "folder for the state of runs (default ~/.weft)")

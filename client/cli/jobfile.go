@@ -34,14 +34,14 @@ func (f *jobFlags) add(cmd *cobra.Command) {
 	flags.StringVar(&f.load.Until, "until", "", "back-fill an incremental job: read the rows up to and including this `VALUE` (default: the position)")
 	flags.BoolVar(&f.load.Poll, "poll", false, "repeat a polling job of FlinkX or ChunJun at its pollingInterval, until the run is killed")
 	flags.BoolVar(&f.load.AcceptDeleted, "accept-deleted", false, "with --from, --until or --again: you have removed the rows from the target that the run would write twice")
-	flags.StringArrayVar(&f.load.Rebuild, "rebuild", nil, "in a sync or a replacing copy, build this `TABLE` anew from its source; '*' for all")
-	flags.BoolVar(&f.load.Prune, "prune", false, "in a sync or a replacing copy, drop weft's tables and columns that the source has lost")
+	flags.StringArrayVar(&f.load.Rebuild, "rebuild", nil, "in a sync or a replacing copy, rebuild this `TABLE` from its source; '*' for all")
+	flags.BoolVar(&f.load.Prune, "prune", false, "in a sync or a replacing copy, drop weft's tables and columns that were dropped in the source")
 }
 
 // addDecisionFlags adds the flags that lift a guard once. weft copy and weft sync have their own, which change the job.
 func (f *jobFlags) addDecisionFlags(cmd *cobra.Command) {
 	addSyncGuardFlags(cmd.Flags(), &f.load.AllowMassDelete, &f.load.TakeOver, &f.load.ReplaceOldDay)
-	cmd.Flags().StringVar(&f.load.OnGap, "on-gap", "", "the `ACTION` if the log lacks changes: compare or skip in a sync; restart or skip in a history")
+	cmd.Flags().StringVar(&f.load.OnGap, "on-gap", "", "the `ACTION` if changes are missing in the log: compare or skip in a sync; restart or skip in a history")
 }
 
 // addFileFlags adds the flags that say how the file is read.

@@ -17,7 +17,7 @@ import (
 const missingSQLFlag = "missing-sql"
 
 func addMissingSQLFlag(cmd *cobra.Command, path *string) {
-	cmd.Flags().StringVar(path, missingSQLFlag, "", "write what the target lacks into this `FILE` of SQL to edit, with the reason for each item")
+	cmd.Flags().StringVar(path, missingSQLFlag, "", "write what is missing in the target into this `FILE` of SQL to edit, with the reason for each item")
 }
 
 // saveMissingSQL writes what the target of a job lacks into a file. A failure is only a warning, because the rows have

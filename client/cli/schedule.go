@@ -31,7 +31,7 @@ func newScheduleCommand(e *env) *cobra.Command {
 installs one of the first two for this user, in place of the file's earlier schedule.
 Without --at, shows the installed schedule. Without a job, lists all.
 
-Scheduled runs of one file do not overlap. They lack the variables of your shell, so
+Scheduled runs of one file do not overlap. They do not get the variables of your shell, so
 passwords must be in files.`,
 		Example: `  weft schedule orders.json --at '0 2 * * *' --install
   weft schedule orders.json --at @hourly --for systemd

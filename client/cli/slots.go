@@ -15,8 +15,8 @@ func newSlotsCommand(e *env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "slots SOURCE",
 		Short: "List or remove the replication slots of PostgreSQL",
-		Long: `PostgreSQL keeps its log for each slot, until its disk is full. So remove the slot of a
-job that reads the log when you retire that job. The names of weft's own begin with weft_.`,
+		Long: `PostgreSQL keeps its WAL for each slot, until its disk is full. So remove the slot of a
+CDC job when you retire that job. The names of weft's own begin with weft_.`,
 		Example:           "  weft slots postgresql://etl@db1/shop\n  weft slots shop --drop weft_nightly_437dc39b",
 		GroupID:           groupJob,
 		Args:              oneArg("source"),

@@ -204,7 +204,7 @@ func (p *Planner) checkMarks(ctx context.Context) error {
 		}
 		if isMarked {
 			hint := fmt.Sprintf("add --deletes mark --deleted-column %[1]s. "+
-				"To delete the marked rows instead, sync once with --deletes apply --column '%[1]s=cast(null as timestamp)'", column)
+				"To delete the soft-deleted rows instead, sync once with --deletes apply --column '%[1]s=cast(null as timestamp)'", column)
 			return fatal(plugins.ReasonConfig, hint,
 				"an earlier sync has marked the deleted rows of %s in %q, and a row that comes back would keep its mark", p.info().Name, column)
 		}

@@ -93,7 +93,7 @@ func (w *writer) createModel(ctx context.Context) error {
 	}
 	if r.Plainer == nil {
 		return fatal(plugins.ReasonLoss, "the table is unchanged. To give that part up, "+schemachange.RebuildHint(w.setup.Migration),
-			"%s must be built anew (%s), and cannot keep a part of its definition: %v", w.subject(), r.Why, err)
+			"%s must be rebuilt (%s), and cannot keep a part of its definition: %v", w.subject(), r.Why, err)
 	}
 	for i := 0; i < len(r.Plainer) && isRefusal(err); i++ {
 		w.setup.Log.Warn("the rebuilt table cannot keep its whole definition", "why", err)
@@ -128,7 +128,7 @@ func (w *writer) checkReplaced(ctx context.Context) error {
 	}
 	id, err := w.idOf(ctx, w.Table)
 	if err == nil && (id != oldID || r != nil && t.digest() != r.OldDigest || t.feedsViews) {
-		return fatal(plugins.ReasonChanged, "start a new run", "%s was changed while this run built it anew", w.subject())
+		return fatal(plugins.ReasonChanged, "start a new run", "%s was changed while this run rebuilt it", w.subject())
 	}
 	return err
 }

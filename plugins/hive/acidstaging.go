@@ -181,7 +181,7 @@ func (w *writer) planStaged(ctx context.Context, units []plugins.Manifest, loade
 	if there, err := w.hasCheckpoint(ctx); err != nil {
 		return nil, err
 	} else if !there {
-		return nil, w.fatal(plugins.ReasonGone, "nothing was changed; weft resume "+w.setup.Run+" --from-scratch begins anew", "the run's checkpoint table %s is gone", w.quotedCheckpoint())
+		return nil, w.fatal(plugins.ReasonGone, "nothing was changed; weft resume "+w.setup.Run+" --from-scratch starts again", "the run's checkpoint table %s is gone", w.quotedCheckpoint())
 	}
 	what := insertion{Partitions: len(loaded)}
 	units = slices.Clone(units)

@@ -25,17 +25,17 @@ const catalogREST, catalogHive, catalogHadoop = "rest", "hive", "hadoop"
 type Address struct {
 	Table        string                    `json:"table" weft:"alias=tableName" level:"required" doc:"database.table, or a table of database."`
 	Database     string                    `json:"database" doc:"The namespace of the table. Dots separate its levels."`
-	URI          string                    `json:"uri" example:"http://host:8181" doc:"The URL of a REST catalogue, or thrift://host:9083 for a Hive metastore."`
-	CatalogType  string                    `json:"catalogType" weft:"anycase" values:"rest,hive,hadoop" doc:"The kind of catalogue. By default uri decides. Without uri, hive takes the metastore of the site."`
-	Warehouse    string                    `json:"warehouse" doc:"The folder of a Hadoop catalogue, or the name by which a REST server knows its catalogue."`
-	Username     string                    `json:"username" doc:"The id of an OAuth client, for a REST catalogue."`
+	URI          string                    `json:"uri" example:"http://host:8181" doc:"The URL of a REST catalog, or thrift://host:9083 for a Hive metastore."`
+	CatalogType  string                    `json:"catalogType" weft:"anycase" values:"rest,hive,hadoop" doc:"The kind of catalog. By default uri decides. Without uri, hive takes the metastore of the site."`
+	Warehouse    string                    `json:"warehouse" doc:"The folder of a Hadoop catalog, or the name by which a REST server knows its catalog."`
+	Username     string                    `json:"username" doc:"The id of an OAuth client, for a REST catalog."`
 	Password     plugins.Secret            `json:"password" doc:"The secret of that client."`
 	Scope        string                    `json:"scope" level:"advanced" default:"catalog" doc:"The OAuth scope that the client asks for."`
-	TokenURI     string                    `json:"tokenUri" level:"advanced" doc:"The URL that issues OAuth tokens. Default: that of the catalogue."`
-	Token        plugins.Secret            `json:"token" level:"advanced" doc:"A bearer token for a REST catalogue, in the place of a client."`
-	CA           string                    `json:"ca" level:"advanced" doc:"A PEM file with the authorities that may sign the catalogue's certificate. Default: those of the system."`
-	Headers      map[string]plugins.Secret `json:"headers" level:"advanced" doc:"Further HTTP headers for a REST catalogue, by their names."`
-	Proxy        string                    `json:"proxy" level:"advanced" example:"http://proxy:3128" doc:"The URL of an HTTP proxy for a REST catalogue, or environment for HTTPS_PROXY, HTTP_PROXY and NO_PROXY."`
+	TokenURI     string                    `json:"tokenUri" level:"advanced" doc:"The URL that issues OAuth tokens. Default: that of the catalog."`
+	Token        plugins.Secret            `json:"token" level:"advanced" doc:"A bearer token for a REST catalog, in the place of a client."`
+	CA           string                    `json:"ca" level:"advanced" doc:"A PEM file with the authorities that may sign the catalog's certificate. Default: those of the system."`
+	Headers      map[string]plugins.Secret `json:"headers" level:"advanced" doc:"Further HTTP headers for a REST catalog, by their names."`
+	Proxy        string                    `json:"proxy" level:"advanced" example:"http://proxy:3128" doc:"The URL of an HTTP proxy for a REST catalog, or environment for HTTPS_PROXY, HTTP_PROXY and NO_PROXY."`
 	HadoopConfig map[string]any            `json:"hadoopConfig" level:"advanced" doc:"Hadoop and Hive settings that override the site's."`
 
 	dialect plugins.Dialect
@@ -87,7 +87,7 @@ func (a *Address) Validate() []plugins.Finding {
 	implied := map[string]string{"http": catalogREST, "https": catalogREST, "thrift": catalogHive, "": catalogHadoop}[scheme]
 	switch a.CatalogType = cmp.Or(strings.ToLower(a.CatalogType), implied); a.CatalogType {
 	case catalogREST:
-		f.refuse(implied != catalogREST || strings.ContainsAny(a.URI, "@?#"), "uri", "a REST catalogue needs a URL without user and parameters", "write https://host:8181/path")
+		f.refuse(implied != catalogREST || strings.ContainsAny(a.URI, "@?#"), "uri", "a REST catalog needs a URL without user and parameters", "write https://host:8181/path")
 		_, err := a.proxy()
 		f.refuse(err != nil, "proxy", fmt.Sprint(err), "write http://host:3128, or environment")
 		return f
@@ -97,12 +97,12 @@ func (a *Address) Validate() []plugins.Finding {
 		f.refuse(err != nil, "uri", fmt.Sprint(err), "")
 		f.refuse(!hiveName().MatchString(a.fullName()), "table", "a name in a metastore has only letters, digits and _", "choose another with --as")
 	case catalogHadoop:
-		f.refuse(a.Warehouse == "", "warehouse", "the job names no catalogue", `set uri, or warehouse for a Hadoop catalogue, or "catalogType": "hive"`)
+		f.refuse(a.Warehouse == "", "warehouse", "the job names no catalog", `set uri, or warehouse for a Hadoop catalog, or "catalogType": "hive"`)
 	default:
-		f.refuse(true, "catalogType", "the catalogue is none of rest, hive, hadoop", "begin uri with http://, https:// or thrift://")
+		f.refuse(true, "catalogType", "the catalog is none of rest, hive, hadoop", "begin uri with http://, https:// or thrift://")
 	}
 	f.refuse(a.Username+a.TokenURI+a.CA+a.Proxy != "" || !a.Token.Empty() || len(a.Headers) > 0, "catalogType",
-		"only a REST catalogue has username, token, tokenUri, ca, headers and proxy", "remove them")
+		"only a REST catalog has username, token, tokenUri, ca, headers and proxy", "remove them")
 	return f
 }
 
@@ -154,7 +154,7 @@ type WriterConfig struct {
 	Key          []string               `json:"key" doc:"The columns that identify a row. Default: the primary key of the source, or else the identifier of the table."`
 	Partition    []string               `json:"partition" doc:"The partitions of a new table, such as city, day(created) or bucket(16, id)."`
 	SchemaChange string                 `json:"schemaChange" values:"add,fail" doc:"add follows the changes of the source. It is the default for tables that weft has created."`
-	Location     string                 `json:"location" level:"advanced" example:"hdfs://ns/t" doc:"The folder of a new table. Default: where the catalogue puts it."`
+	Location     string                 `json:"location" level:"advanced" example:"hdfs://ns/t" doc:"The folder of a new table. Default: where the catalog puts it."`
 	Properties   map[string]string      `json:"properties" level:"advanced" doc:"The TBLPROPERTIES of a new table. Those of weft's maintenance also reach an existing one."`
 	Names        string                 `json:"names" level:"advanced" values:"keep,lower" default:"keep" doc:"lower spells the table, its database and new columns without capital letters, as Trino needs it."`
 	Types        map[string]string      `json:"types" level:"advanced" doc:"The types of created columns, by the name or the type of the source's column: {\"time\": \"string\"}. auto gives a column the type that weft chooses."`
@@ -193,9 +193,9 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	oneOf("compress", cmp.Or(c.Compress, "zstd"), codecs...)
 	f.refuse(c.Properties["format-version"] != "", "properties", "weft creates tables of version 2", "remove format-version")
 	f.refuse(c.Location != "" && (c.CatalogType == catalogHadoop || !strings.Contains(c.Location, ":/")), "location",
-		"location needs a scheme, and a REST or Hive catalogue", "")
+		"location needs a scheme, and a REST or Hive catalog", "")
 	f.refuse(c.CatalogType == catalogHadoop && c.Warehouse != "" && !strings.HasPrefix(c.Warehouse, "hdfs:") && !strings.HasPrefix(c.Warehouse, "file:///"), "warehouse",
-		"a Hadoop catalogue can lose commits on other file systems than HDFS and local disks", "begin warehouse with hdfs:// or file:///, or use a REST or Hive catalogue")
+		"a Hadoop catalog can lose commits on other file systems than HDFS and local disks", "begin warehouse with hdfs:// or file:///, or use a REST or Hive catalog")
 	return f
 }
 

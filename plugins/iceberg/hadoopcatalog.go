@@ -46,7 +46,7 @@ func (c hadoopCatalog) newest(ctx context.Context, table string) (name string, _
 		if versionOf(e.Name) > versionOf(name) {
 			name = e.Name
 		} else if versionOf(e.Name) == 0 && strings.HasPrefix(e.Name, "0000") && strings.Count(e.Name, "-") == 5 && strings.HasSuffix(e.Name, ".metadata.json") {
-			return "", fatal(plugins.ReasonConfig, "name that catalogue in uri", "%s belongs to a REST or Hive catalogue", c.location(table))
+			return "", fatal(plugins.ReasonConfig, "name that catalog in uri", "%s belongs to a REST or Hive catalog", c.location(table))
 		}
 	}
 	return name, err
@@ -110,7 +110,7 @@ func (c hadoopCatalog) checkPlace(ctx context.Context, recorded string) error {
 	if unseen != nil && plugins.ClassOf(unseen) == plugins.Transient && !errors.Is(unseen, fs.ErrNotExist) {
 		return unseen
 	} else if unseen != nil {
-		return fatal(plugins.ReasonConfig, "move the folder back, or delete "+own+": the next run creates the table anew",
+		return fatal(plugins.ReasonConfig, "move the folder back, or delete "+own+": the next run creates the table again",
 			"%s was copied or moved: its metadata names the files in %s", own, recorded)
 	}
 	c.isInPlace.Store(true)

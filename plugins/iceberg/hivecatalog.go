@@ -60,7 +60,7 @@ func (c *hiveCatalog) load(ctx context.Context) (*metadata, error) {
 	case err != nil:
 		return nil, err
 	case !isIceberg(entry) || entry.Parameters[metadataParameter] == "":
-		return nil, fatal(plugins.ReasonSchema, "use the plugin hive, or the catalogue that owns the table", "%s is no table of Iceberg's Hive catalogue", c.subject())
+		return nil, fatal(plugins.ReasonSchema, "use the plugin hive, or the catalog that owns the table", "%s is no table of Iceberg's Hive catalog", c.subject())
 	}
 	return c.readMetadata(ctx, entry.Parameters[metadataParameter])
 }

@@ -211,7 +211,7 @@ func (m *migrator) apply(step schemachange.Step) error {
 		}
 	case schemachange.Drop:
 		if d.isLaidOutBy(d.fields[at]) {
-			return fatal(plugins.ReasonSchema, "leave --prune out, or drop the table: the next run creates it anew",
+			return fatal(plugins.ReasonSchema, "leave --prune out, or drop the table: the next run creates it again",
 				"the column %q cannot be dropped, because %s is partitioned or sorted by it", name, m.w.subject())
 		}
 		d.fields = slices.Delete(d.fields, at, at+1)
@@ -322,5 +322,5 @@ func (w *writer) refuseLoss(d *design, what string) error {
 		return nil
 	}
 	return fatal(plugins.ReasonLoss, "the table is unchanged. To accept the loss, "+schemachange.RebuildHint(w.setup.Migration),
-		"%s must be built anew (%s), and cannot keep %s", w.subject(), d.plan.WhyRebuilt, what)
+		"%s must be rebuilt (%s), and cannot keep %s", w.subject(), d.plan.WhyRebuilt, what)
 }

@@ -109,7 +109,7 @@ func locateCatalog(a *plugins.Address, base, more string, parameters url.Values)
 	}
 	names, err := urlpath.Names(u.Path)
 	if err != nil || u.Host == "" || len(names) > 2 {
-		return cmp.Or(err, errors.New("the URL has a host, a database and a table; the path of the catalogue is ?prefix=/path"))
+		return cmp.Or(err, errors.New("the URL has a host, a database and a table; the path of the catalog is ?prefix=/path"))
 	}
 	names = append(names, "", "")
 	a.Database, a.Table = names[0], names[1]

@@ -66,7 +66,7 @@ func (c *restCatalog) connect(ctx context.Context) error {
 	}
 	if moved := answer.Get("overrides.uri").Str; moved != "" {
 		if strings.HasPrefix(c.URI, "https:") && !strings.HasPrefix(moved, "https:") {
-			return fatal(plugins.ReasonConfig, "correct the catalogue's setting uri", "the catalogue names an address without TLS for itself: %.200s", moved)
+			return fatal(plugins.ReasonConfig, "correct the catalog's setting uri", "the catalog names an address without TLS for itself: %.200s", moved)
 		}
 		root = strings.TrimRight(moved, "/") + "/v1/"
 	}
@@ -166,7 +166,7 @@ func (c *restCatalog) request(ctx context.Context, method, address string, heade
 		defer response.Body.Close()
 		body, err = io.ReadAll(io.LimitReader(response.Body, maxMetadataBytes))
 	}
-	e := &plugins.Error{Class: plugins.Fatal, Op: "ask the catalogue " + request.URL.Host, Err: err}
+	e := &plugins.Error{Class: plugins.Fatal, Op: "ask the catalog " + request.URL.Host, Err: err}
 	if errors.As(err, new(*tls.CertificateVerificationError)) {
 		e.Reason, e.Hint = plugins.ReasonAuth, "the setting ca names the authority that has signed its certificate"
 		return answer, 0, e
@@ -215,7 +215,7 @@ func (c *restCatalog) load(ctx context.Context) (*metadata, error) {
 		return nil, err
 	}
 	if answer.Get("config.scan-planning-mode").Str == "server" {
-		return nil, fatal(plugins.ReasonPermission, "", "the catalogue demands that it plans the scans of %s, which weft does not support", c.subject())
+		return nil, fatal(plugins.ReasonPermission, "", "the catalog demands that it plans the scans of %s, which weft does not support", c.subject())
 	}
 	c.vended, c.vendedAt = answer.Get("{config,storage-credentials}"), time.Now()
 	c.tableToken = answer.Get("config.token").Str

@@ -67,14 +67,14 @@ func (t *table) Check(ctx context.Context) []plugins.Finding {
 	if _, err := t.catalog.load(ctx); err != nil {
 		return []plugins.Finding{plugins.FindingOf("", err)}
 	}
-	return []plugins.Finding{{Text: "the catalogue answers for " + t.subject()}}
+	return []plugins.Finding{{Text: "the catalog answers for " + t.subject()}}
 }
 
 // existing loads a table that must be there.
 func (t *table) existing(ctx context.Context, reason plugins.Reason) (*metadata, error) {
 	m, err := t.catalog.load(ctx)
 	if m == nil && err == nil {
-		err = fatal(reason, "check its name and its catalogue, and start a new run", "%s does not exist", t.subject())
+		err = fatal(reason, "check its name and its catalog, and start a new run", "%s does not exist", t.subject())
 	}
 	return m, err
 }

@@ -33,7 +33,7 @@ func (w *writer) Prepare(ctx context.Context) error {
 		other, err = w.runWithRecords(ctx, func(g runGroup) bool { return !g.isOwn })
 	}
 	if other != "" {
-		hint := fmt.Sprintf("weft resume %[1]s continues it. --give-up %[1]s starts anew, and leaves its records in the topic", other)
+		hint := fmt.Sprintf("weft resume %[1]s continues it. --give-up %[1]s starts again, and leaves its records in the topic", other)
 		return fatal(plugins.ReasonUnfinished, hint, "run %s of this job has not finished, and has written records to %s", other, w.subject())
 	} else if err != nil {
 		return err

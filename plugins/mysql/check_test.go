@@ -34,7 +34,7 @@ func testCheck(t *testing.T, s *schema, mariaDB bool) {
 		`{"table": "good"}`:                          {"OK  connected to ", "OK table table good: about 1 rows, 3 columns, read in the order of (id)"},
 		`{"table": "good", "splitPk": "v"}`:          {"OK", "OK table table good: about 1 rows", "WARN splitPk table good: no index begins with v"},
 		`{"table": "nokey"}`:                         {"OK", "OK table table nokey: about 0 rows, 1 columns, read as one split"},
-		`{"table": "aria"}`:                          {"OK", "OK table table aria: about 0 rows, 1 columns, cut by (id); a split that fails starts anew"},
+		`{"table": "aria"}`:                          {"OK", "OK table table aria: about 0 rows, 1 columns, cut by (id); a split that fails starts again"},
 		`{"table": "seen"}`:                          {"OK", "OK table table seen: rows unknown", "WARN table table seen: there is no primary key"},
 		`{"customSql": "SELECT 1 a"}`:                {"OK", "OK customSql query 1 can be run"},
 		`{"table": "good", "increColumn": "at"}`:     {"OK", "OK", "WARN increColumn table good: there are rows whose at is NULL"},

@@ -163,7 +163,7 @@ func testMap(t *testing.T, s *schema, _ bool) {
 		{`{"column": ["name", "n", "g"]}`, source("a", "b", "c"), plugins.DialectFlinkX, "column g is computed"},
 		{`{"column": ["name"]}`, source("a"), plugins.DialectFlinkX, "takes no row without n"},
 		{`{"column": ["name", "n"]}`, source("a"), plugins.DialectFlinkX, "the reader delivers 1 columns"},
-		{`{"column": ["name", "n"], "writeMode": "update"}`, source("a", "b"), plugins.DialectFlinkX, "would insert every row anew"},
+		{`{"column": ["name", "n"], "writeMode": "update"}`, source("a", "b"), plugins.DialectFlinkX, "would insert every row again"},
 		{`{"column": ["id", "name", "n"], "writeMode": "update"}`, source("a", "b", "c"), plugins.DialectFlinkX, "id name n"},
 		{`{"table": "keyless", "writeMode": "replace"}`, source("n"), plugins.DialectNative, "has no unique key"},
 		{`{"table": "partly", "writeMode": "update"}`, source("k1"), plugins.DialectNative, "k1"},

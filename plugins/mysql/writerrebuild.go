@@ -47,7 +47,7 @@ func rebuild(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error
 		return err
 	} else if isHidden {
 		return sqlconn.Fatal("", plugins.ReasonPermission, "the table is as it was. "+seeChildrenHint,
-			"table %s must be built anew, and would lose the foreign key of a table that the account cannot see", r.Have.Name)
+			"table %s must be rebuilt, and would lose the foreign key of a table that the account cannot see", r.Have.Name)
 	}
 	d := newDDL(s).(ddl)
 	indexes, err := d.createSpare(ctx, s, r)

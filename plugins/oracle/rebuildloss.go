@@ -58,7 +58,7 @@ func findLoss(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, er
 		return "", err
 	}
 	if o.Name != t.Name || o.Schema != schema {
-		return "", misconfigured("name the table "+o.String()+" in the job", "weft cannot build a table anew through the synonym %s", t)
+		return "", misconfigured("name the table "+o.String()+" in the job", "weft cannot rebuild a table through the synonym %s", t)
 	}
 	protection, err := o.findAll(ctx, protections...)
 	if err != nil {
@@ -81,12 +81,12 @@ func (o object) refuseViewLog(ctx context.Context) error {
 	}
 	return sqlconn.Fatal("", plugins.ReasonSchema,
 		"run DROP MATERIALIZED VIEW LOG ON "+o.Quoted(quotes)+", and then the job. Afterwards create the log again, and refresh its views completely",
-		"weft cannot build table %s anew: it has a materialized view log", o.Table)
+		"weft cannot rebuild table %s: it has a materialized view log", o.Table)
 }
 
 func protectedError(t sqlconn.Table, protection string) error {
 	return sqlconn.Fatal("", plugins.ReasonSchema, "remove that for one run, or copy the rows into a new table",
-		"weft cannot build table %s anew: it has %s", t, protection)
+		"weft cannot rebuild table %s: it has %s", t, protection)
 }
 
 // refuseRedacted finds a redaction policy that the dictionary hides. The server lets no ordinary account copy its columns.

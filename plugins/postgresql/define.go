@@ -92,7 +92,7 @@ func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table)
 	}
 	var constraints []catalogueConstraint
 	if err := json.Unmarshal([]byte(cmp.Or(constraintList, "[]")), &constraints); err != nil {
-		return nil, fmt.Errorf("read the catalogue: %w", err)
+		return nil, fmt.Errorf("read the catalog: %w", err)
 	}
 	columns, err := readColumns(ctx, s.lookUp, regclass(t), withDeclarations)
 	if err != nil {

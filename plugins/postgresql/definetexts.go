@@ -161,7 +161,7 @@ func queryWithSchemas(ctx context.Context, query sqlddl.Query, subject, statemen
 	}
 	text := cmp.Or(sqlconn.Text(rows[len(rows)-1][0]), "null") // a writer returns the rows of all statements
 	if err := json.Unmarshal([]byte(text), into); err != nil {
-		return fmt.Errorf("read the catalogue: %w", err)
+		return fmt.Errorf("read the catalog: %w", err)
 	}
 	return nil
 }

@@ -64,7 +64,7 @@ func (f flavor) checkRelease() error {
 		return nil
 	}
 	return sqlconn.Fatal("", plugins.ReasonConfig, "use a newer server; from this one weft can at most read a query",
-		"the server is %s with the catalogue of version %s, and weft needs that of PostgreSQL 9.5 or later for tables", cmp.Or(f.Name, "PostgreSQL"), f.release)
+		"the server is %s with the catalog of version %s, and weft needs that of PostgreSQL 9.5 or later for tables", cmp.Or(f.Name, "PostgreSQL"), f.release)
 }
 
 // checkFlavor refuses a server whose tables weft could read or write wrongly. Relatives have modes that imitate Oracle or MySQL.

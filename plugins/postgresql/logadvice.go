@@ -249,7 +249,7 @@ func (l *changeLog) remedyOf(members []candidate) (remedy, caution string) {
 	remedy = strings.Join(p.statements(l.publication, hasStored), "; ")
 	if p.whyOnlyKeyed != "" {
 		cautions = append(cautions, "Publishing would make UPDATE fail while its key is dropped, because "+p.whyOnlyKeyed)
-		remedy = "only if no migration updates or deletes rows while it replaces the key: " + remedy
+		remedy = "only if no schema change updates or deletes rows while it replaces the key: " + remedy
 	} else if p.needsStored {
 		cautions = append(cautions, virtualColumnCaution)
 	}

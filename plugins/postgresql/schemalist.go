@@ -148,7 +148,7 @@ func (l *schemaLister) parse(rows [][]*string) error {
 			l.Origin, l.Home = row.address, text
 		default:
 			if err := json.Unmarshal([]byte(text), row); err != nil {
-				return fmt.Errorf("read the catalogue: %w", err)
+				return fmt.Errorf("read the catalog: %w", err)
 			}
 			row.Name = newKeyword().ReplaceAllString(row.Name, ".$1")
 			l.rows[section] = append(l.rows[section], row)

@@ -144,7 +144,7 @@ func rebuild(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error
 		return err
 	}
 	if refusal != "" {
-		return sqlconn.Fatal("", plugins.ReasonSchema, "change the table by hand, or copy its rows into a new one", "weft cannot build a table anew that %s", refusal)
+		return sqlconn.Fatal("", plugins.ReasonSchema, "change the table by hand, or copy its rows into a new one", "weft cannot rebuild a table that %s", refusal)
 	}
 	return r.Patiently(ctx, func() error {
 		return sqlwrite.WithTransaction(ctx, s, func() error { return rebuildInTransaction(ctx, s, r) })
@@ -171,7 +171,7 @@ func rebuildInTransaction(ctx context.Context, s sqlwrite.Session, r *sqlwrite.R
 	for _, p := range slices.Backward(parts) {
 		if _, err := s.Exec(ctx, p.drop); plugins.ReasonOf(wrapWriteError("", err)) == plugins.ReasonPermission {
 			return sqlconn.Fatal("", plugins.ReasonPermission, "make the account a member of its owner's role, or let the owner drop it",
-				"the table must be built anew, and with it %s %s: %w", p.kind, p.name, err)
+				"the table must be rebuilt, and with it %s %s: %w", p.kind, p.name, err)
 		} else if err != nil {
 			return err
 		}

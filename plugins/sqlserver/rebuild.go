@@ -43,7 +43,7 @@ func refuseProtected(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (str
 		return "", err
 	}
 	return "", sqlconn.Fatal("", plugins.ReasonSchema, "remove that for one run, or copy the rows into a new table",
-		"weft cannot build table %s anew: it has %s", t, part)
+		"weft cannot rebuild table %s: it has %s", t, part)
 }
 
 // refuseHiddenRows finds a security policy that the account may not see, because the catalogue counts more rows than a
@@ -59,7 +59,7 @@ func refuseHiddenRows(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, vis
 		return err
 	}
 	return sqlconn.Fatal("", plugins.ReasonPermission, "let weft see the policies: GRANT VIEW DEFINITION ON DATABASE::"+database+" TO <user>",
-		"weft cannot build table %s anew: the account sees %s of its %d rows, so a security policy may hide some", t, visible, stored)
+		"weft cannot rebuild table %s: the account sees %s of its %d rows, so a security policy may hide some", t, visible, stored)
 }
 
 func rebuild(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error {
@@ -166,7 +166,7 @@ func explainObstacle(op string, err error) error {
 		return wrapped
 	}
 	return sqlconn.Fatal("", plugins.ReasonSchema, "the table is as it was. Drop or change what is in the way, and run the job again",
-		"the table must be built anew, but weft cannot %s: %w", op, oneLine{err})
+		"the table must be rebuilt, but weft cannot %s: %w", op, oneLine{err})
 }
 
 // viewsAbove selects the views, as o, that use a table or a view. The function needs the schema.

@@ -66,7 +66,7 @@ func TestAdvisedSQLKeepsTheSourceWritable(t *testing.T) {
 			"SUCCEEDED", "CREATE TABLE rest PARTITION OF t DEFAULT; INSERT INTO t VALUES (2, 2); " + replaceKey},
 		adviceCase{"columns in another publication", dbrig.NumberedTable + "; CREATE PUBLICATION narrow FOR TABLE t (id)", "SUCCEEDED", ""},
 		adviceCase{"only updates in another publication", dbrig.NumberedTable + "; CREATE PUBLICATION narrow FOR TABLE t (id) WITH (publish = 'update')",
-			"only if no migration", "ALTER TABLE t DROP CONSTRAINT t_pkey; DELETE FROM t; ALTER TABLE t ADD PRIMARY KEY (id)"},
+			"only if no schema change", "ALTER TABLE t DROP CONSTRAINT t_pkey; DELETE FROM t; ALTER TABLE t ADD PRIMARY KEY (id)"},
 		adviceCase{"unlogged", "CREATE UNLOGGED TABLE t (id int, n int)", "SUCCEEDED", ""},
 		adviceCase{"child without a key", dbrig.NumberedTable + "; CREATE TABLE child () INHERITS (t)", "inherit from it", ""},
 		adviceCase{"partitions without a key", "CREATE TABLE t (id int, n int) PARTITION BY LIST (id); " +

@@ -21,7 +21,7 @@ func TestAdvisedSQLKeepsGeneratedColumnsWritable(t *testing.T) {
 		adviceCase{"stored and full", table + "STORED, PRIMARY KEY (id))" + full, "SUCCEEDED", ""},
 		adviceCase{"stored without a key", table + "STORED)", "SUCCEEDED", ""},
 		adviceCase{"stored key", table + "STORED PRIMARY KEY)", "SUCCEEDED", ""},
-		adviceCase{"virtual beside a key", table + "VIRTUAL, PRIMARY KEY (id))", "only if no migration", replaceKey},
+		adviceCase{"virtual beside a key", table + "VIRTUAL, PRIMARY KEY (id))", "only if no schema change", replaceKey},
 		adviceCase{"later stored column", dbrig.NumberedTable, "SUCCEEDED", "ALTER TABLE t ADD g int GENERATED ALWAYS AS (n * 2) STORED; " + replaceKey},
 		adviceCase{"virtual and full", table + "VIRTUAL, PRIMARY KEY (id))" + full, "would make UPDATE fail", ""},
 		adviceCase{"virtual without a key", table + "VIRTUAL)", "would make UPDATE fail", ""})

@@ -153,7 +153,7 @@ func TestSyncGivesUpWhileTheSchemaKeepsChanging(t *testing.T) {
 			m.moment.Store(nil)
 		}
 	}))
-	m.says(1, "sync again when the migration has ended", "sync", "/t")
+	m.says(1, "sync again when the schema change has ended", "sync", "/t")
 	m.says(0, "3 inserted", "sync", "/t")
 }
 

@@ -98,7 +98,7 @@ func TestRebuildKeepsWhatTheSourceCannotGiveBack(t *testing.T) {
 			"CREATE VIEW report AS SELECT id, n FROM t", "CREATE VIEW above AS SELECT n FROM report")
 		source.Exec(retypeN, "ALTER TABLE t DROP old, ALTER id TYPE varchar(9), ADD added int NOT NULL DEFAULT 5",
 			"DELETE FROM t WHERE id = '3'", "INSERT INTO t VALUES ('x', '007')")
-		source.SyncSays(target, 0, "anew, because", "--deletes=mark", "--dry-run")
+		source.SyncSays(target, 0, "is rebuilt, because", "--deletes=mark", "--dry-run")
 		source.SyncSays(target, 0, "1 inserted, 2 updated, 1 deleted", "--deletes=mark")
 		target.Expect("SELECT id, n, old, own, added FROM t ORDER BY id", "1|1|7|1|5", "2|2|7|2|5", "3|3|7|3|NULL", "x|007|NULL|9|5")
 		target.Expect("SELECT id FROM t WHERE deleted_at IS NOT NULL", "3")

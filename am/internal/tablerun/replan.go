@@ -77,7 +77,7 @@ func (r *Run) isOutdated(ctx context.Context, final sched.Finish) bool {
 // the hint of the failure.
 func (r *Run) giveUpPlan(ctx context.Context, why *sched.Failure) bool {
 	if !r.o.MayReplan {
-		why.Hint = "the schema of the source has changed during the run; sync again when the migration has ended"
+		why.Hint = "the schema of the source has changed during the run; sync again when the schema change has ended"
 		return false
 	}
 	err := r.o.Host.ConfirmCurrent(ctx)

@@ -58,7 +58,7 @@ func targetChanges(report job.SchemaReport, isTold map[string]bool) (changes []s
 			target += " of " + table
 		}
 		if t.IsRebuilt {
-			changes = append(changes, target+" is built anew")
+			changes = append(changes, target+" is rebuilt")
 		}
 		if isTold[table] {
 			continue

@@ -109,7 +109,7 @@ func (l *listing) read(ctx context.Context, dir string) (map[string]int64, error
 }
 
 func (t *Target) gone(cause error) error {
-	hint := fmt.Sprintf("nothing was changed; put it back and resume, or weft resume %s --from-scratch begins anew", t.Run)
+	hint := fmt.Sprintf("nothing was changed; put it back and resume, or weft resume %s --from-scratch starts again", t.Run)
 	if t.at.Scheme == "file" {
 		hint += ". With weft submit, a local path must be on a disk that all nodes or pods share"
 	}

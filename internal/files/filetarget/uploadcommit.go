@@ -89,7 +89,7 @@ func (t uploader) audit(ctx context.Context, files []sealedFile) error {
 	}
 	if at := slices.Index(open, false); at >= 0 {
 		return filesource.Fatal(plugins.ReasonGone, "audit "+t.at.String(),
-			fmt.Sprintf("nothing was changed; weft resume %s --from-scratch begins anew. %s", t.Run, lifecycleHint),
+			fmt.Sprintf("nothing was changed; weft resume %s --from-scratch starts again. %s", t.Run, lifecycleHint),
 			fmt.Errorf("the upload of %s was accepted, and the store has it no more", t.location(uploads[at].Name)))
 	}
 	return nil

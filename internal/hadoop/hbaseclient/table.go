@@ -28,7 +28,7 @@ func ParseTable(text string) (Table, error) {
 		return Table{}, fmt.Errorf("%.80q is not the name of a table: write table or namespace:table, with letters, digits, _, . and -", text)
 	}
 	if t == metaTable {
-		return Table{}, fmt.Errorf("%s is HBase's own catalogue and cannot be copied", text)
+		return Table{}, fmt.Errorf("%s is HBase's own catalog and cannot be copied", text)
 	}
 	return t, nil
 }

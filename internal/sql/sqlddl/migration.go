@@ -108,7 +108,7 @@ func refuseOtherGeneration(r schemachange.Request, old, next, have *Table) error
 		if was != nil && was.Generated != nil && stored != nil && stored.Generated != nil && generationOf(*was) != generationOf(c) {
 			return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema,
 				Err:  fmt.Errorf("the source no longer fits %s: the table computes column %q, and the source has other values there", r.Name, c.Name),
-				Hint: "make it a plain column in the target, or let a sync or a copy with --replace build the table anew"}
+				Hint: "make it a plain column in the target, or let a sync or a copy with --replace rebuild the table"}
 		}
 	}
 	return nil

@@ -84,7 +84,7 @@ func (j Job) checkKey(key string, s Split, t Table) []plugins.Finding {
 	}
 	switch {
 	case len(names) == 0 && k.Denied != "":
-		warn(key, "the account may not read column "+k.Denied+" of the key; the table is read as one split, which starts anew after a failure", "grant SELECT on it")
+		warn(key, "the account may not read column "+k.Denied+" of the key; the table is read as one split, which starts again after a failure", "grant SELECT on it")
 	case len(names) == 0 && j.SplitPk != "":
 		warn("splitPk", "values of this type cannot be cut into ranges; the table is read as one split", "use a number, time or text column with an index")
 	case len(names) == 0 && t.Rows >= 0 && t.Rows < fewRows:
@@ -94,13 +94,13 @@ func (j Job) checkKey(key string, s Split, t Table) []plugins.Finding {
 		if j.BlockRange != nil {
 			hint += ", or use consistency: snapshot"
 		}
-		warn(key, "there is no primary key, and no unique one without NULLs; the table is read as one split, which starts anew after a failure", hint)
+		warn(key, "there is no primary key, and no unique one without NULLs; the table is read as one split, which starts again after a failure", hint)
 	case !k.Indexed:
 		warn("splitPk", "no index begins with "+names[0]+"; every split scans the whole table", "split by an indexed column, or use one channel")
 	case k.Ordered:
 		found[0].Text += fmt.Sprintf(", read in the order of (%s)", strings.Join(names, ", "))
 	default:
-		found[0].Text += fmt.Sprintf(", cut by (%s); a split that fails starts anew", strings.Join(names, ", "))
+		found[0].Text += fmt.Sprintf(", cut by (%s); a split that fails starts again", strings.Join(names, ", "))
 	}
 	return found
 }

@@ -272,7 +272,7 @@ func TestCheck(t *testing.T) {
 		"OK : connected",
 		"FAIL column[1]: there is no column nmae did you mean name?",
 		"OK table: table s.a: about 700000 rows, 3 columns",
-		"WARN table: table s.a: there is no primary key, and no unique one without NULLs; the table is read as one split, which starts anew after a failure name an indexed column in splitPk",
+		"WARN table: table s.a: there is no primary key, and no unique one without NULLs; the table is read as one split, which starts again after a failure name an indexed column in splitPk",
 		"WARN increColumn: table s.a: there are rows whose at is NULL; no run will ever read them",
 		"FAIL table: look up table b: gone",
 	}

@@ -284,7 +284,7 @@ func (s *suspects) retypeAdvice(c sqlddl.Concession) string {
 	}
 	a := s.writer.load.attempt
 	at := slices.IndexFunc(a.Target, func(planned plugins.Column) bool { return planned.Name == c.Name })
-	return fmt.Sprintf(". A sync or a replacing copy with --type '%s=%s' builds the table anew", a.Columns[at].Name, c.Wider.Type)
+	return fmt.Sprintf(". A sync or a replacing copy with --type '%s=%s' rebuilds the table", a.Columns[at].Name, c.Wider.Type)
 }
 
 // blameStaged concerns a failure on the way of the staged rows into the table.

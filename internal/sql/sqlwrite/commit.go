@@ -199,7 +199,7 @@ func (w *Writer) explainMissingCheckpoints(err error) error {
 	if !w.System.IsTableMissing(err) {
 		return err
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Hint: "start the run anew after checking the target",
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Hint: "start the run again after checking the target",
 		Err: fmt.Errorf("the table of checkpoints is gone: %w", err)}
 }
 

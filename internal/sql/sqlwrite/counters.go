@@ -56,7 +56,7 @@ type counterWork struct {
 
 func (w *counterWork) warn(table sqlconn.Table, column, why string) {
 	if why != "" {
-		w.warnings = append(w.warnings, fmt.Sprintf("the counter of %s.%s may be behind that of the source: %s", table, column, why))
+		w.warnings = append(w.warnings, fmt.Sprintf("the sequence or auto-increment of %s.%s may be behind that of the source: %s", table, column, why))
 	}
 }
 
@@ -94,7 +94,7 @@ func (m *Mapper) planCounters(ctx context.Context, s Catalogue, source []sqlconn
 		if !m.System.RedefinesCounters || m.Config.With(sqlddl.WithIdentity) {
 			design.Columns = append(design.Columns, sqlddl.Column{Name: c.Name, Identity: &plugins.Identity{Next: wanted.Next, Step: wanted.Step}})
 		} else if (sqlconn.Counter{Next: c.Identity.Next, Step: c.Identity.Step}).IsBehind(wanted) {
-			work.warn(m.Target, c.Name, "weft must define the identity anew to set it. To allow that, add --with key,identity")
+			work.warn(m.Target, c.Name, "weft must define the identity again to set it. To allow that, add --with key,identity")
 		}
 	}
 	work.statements = cr.dialect.AfterLoad(sqlddl.Counters(design, have), 0)
@@ -162,6 +162,6 @@ func (m *Mapper) warnOfCounters(err error) error {
 	if err = m.System.WrapError("set the counters of "+m.Target.String(), err); err == nil || plugins.ClassOf(err) == plugins.Transient || errors.Is(err, context.Canceled) {
 		return err
 	}
-	m.Setup.Log.Warn("a counter may be behind the rows, so that the next number is taken: "+err.Error(), "hint", "let the owner of the table set its sequence")
+	m.Setup.Log.Warn("a sequence or auto-increment may be behind the rows, so that the next number is taken: "+err.Error(), "hint", "let the owner of the table set its sequence")
 	return nil
 }

@@ -172,7 +172,7 @@ func (c Checkpoints) explain(r *checkpointRow, a plugins.Attempt, m plugins.Mani
 	}
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged,
 		Err:  fmt.Errorf("%s holds unit %d of it, where unit %d was to follow unit %d", c.Table, r.sequence, m.Sequence, m.Sequence-1),
-		Hint: "the target was restored or its checkpoints were changed while the run was away; start the run anew after checking the target"}
+		Hint: "the target was restored or its checkpoints were changed while the run was away; start the run again after checking the target"}
 }
 
 // Committed reports whether m was committed, after the answer to COMMIT was lost. conn is a new

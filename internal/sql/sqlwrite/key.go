@@ -130,7 +130,7 @@ func (m *Mapper) checkKey(t *Table, target []plugins.Column) []plugins.Finding {
 		return []plugins.Finding{plugins.Misconfigured("writeMode", fmt.Sprintf("the job writes no unique key of table %s as a whole, by which %s could find rows: %s",
 			t, m.Config.Writes(), strings.Join(list, ", ")), "write all columns of the key, or use insert")}
 	case !t.canMatch(target):
-		return []plugins.Finding{plugins.Misconfigured("writeMode", fmt.Sprintf("table %s has no unique key that the job writes: %s would insert every row anew, each time it runs",
+		return []plugins.Finding{plugins.Misconfigured("writeMode", fmt.Sprintf("table %s has no unique key that the job writes: %s would insert every row again, each time it runs",
 			t, m.Config.Writes()), "write the columns of the key, give the table one, or use insert")}
 	}
 	return nil

@@ -150,7 +150,7 @@ func (w *Writer) checkRowsExist(ctx context.Context, s Session, units []plugins.
 	now := w.System.TableIdentity(ctx, s, w.LoadTable())
 	replaced := o.Identity != "" && now != "" && now != o.Identity
 	if (replaced || w.hasTooFewRows(ctx, s, units)) && w.firstRowsGone(ctx, s, committed) || replaced && w.countsTooFewRows(ctx, s, committed, units) {
-		return w.missingRowsError("it was truncated, or made anew, after the run had committed rows: they are gone",
+		return w.missingRowsError("it was truncated, or created again, after the run had committed rows: they are gone",
 			"delete what is there of the run, then weft resume %[1]s --from-scratch moves all rows again")
 	}
 	return nil

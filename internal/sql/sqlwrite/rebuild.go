@@ -127,7 +127,7 @@ func (w *Writer) lose(what, why string) error {
 		return nil
 	}
 	return sqlconn.Fatal("", plugins.ReasonLoss, "the table is as it was. To go on without that, "+schemachange.RebuildHint(w.Setup.Migration),
-		"table %s must be built anew, because %s. That cannot keep %s: %s", w.Target, w.plan.Migration.WhyRebuilt, what, why)
+		"table %s must be rebuilt, because %s. That cannot keep %s: %s", w.Target, w.plan.Migration.WhyRebuilt, what, why)
 }
 
 // createDesignedStaging makes the staging table of a rebuild. It has only the columns and the key.

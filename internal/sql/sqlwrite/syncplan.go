@@ -95,7 +95,7 @@ func (m *Mapper) planSync(ctx context.Context, t *Table, target []plugins.Column
 			"deletes are marked in %q, but the job writes no such column of times that takes NULL", mark)}, nil
 	case m.plan.rebuilds():
 		m.plan.newKey = key
-		return []plugins.Finding{syncNote("builds %s anew, because %s", t, m.plan.Migration.WhyRebuilt)}, nil
+		return []plugins.Finding{syncNote("table %s is rebuilt, because %s", t, m.plan.Migration.WhyRebuilt)}, nil
 	case m.plan.Creates:
 		m.plan.newKey = key
 		return []plugins.Finding{syncNote("creates %s, and loads all rows", t)}, nil

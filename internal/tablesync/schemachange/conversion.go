@@ -22,7 +22,7 @@ func CanRefill(m plugins.Migration) bool { return m.HasAllRows && !m.CanConvert 
 // DropHint is a way out of a change that a table refuses. It never loses rows that the source cannot send again.
 func DropHint(m plugins.Migration) string {
 	if CanRefill(m) {
-		return "drop the table, and the next run creates it anew"
+		return "drop the table, and the next run creates it again"
 	}
 	return "copy its rows into a new table, and go on with that"
 }

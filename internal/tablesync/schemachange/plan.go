@@ -116,7 +116,7 @@ func Make(r Request) (Plan, error) {
 	p := &planner{Request: r}
 	if r.Rebuild {
 		if !r.CanRebuild || !r.HasAllRows {
-			return Plan{}, refusal("leave --rebuild out, and change the table by hand", "this run cannot build %s anew: it does not replace all its rows", r.Name)
+			return Plan{}, refusal("leave --rebuild out, and change the table by hand", "this run cannot rebuild %s: it does not replace all its rows", r.Name)
 		}
 		p.IsHandedOver = r.IsHandedOver || r.Made == nil
 		p.Made = cmp.Or(r.Made, new(Table))
@@ -260,9 +260,9 @@ func (p *planner) chooseWay() (err error) {
 	case p.mayConvert():
 		return ErrNeedsRows
 	case p.CanRebuild && p.CanConvert:
-		hint = "to build the table anew from its own rows, " + RebuildHint(p.Migration)
+		hint = "to rebuild the table from its own rows, " + RebuildHint(p.Migration)
 	case p.CanRebuild && p.HasAllRows:
-		hint = "to build the table anew from its source, " + RebuildHint(p.Migration)
+		hint = "to rebuild the table from its source, " + RebuildHint(p.Migration)
 	}
 	return refusal(hint, "the source no longer fits %s: %s", p.Name, strings.Join(notInPlace, "; "))
 }

@@ -60,7 +60,7 @@ func TestCatalogueThatHidesTriggersIsNamed(t *testing.T) {
 
 func TestCatalogueThatCannotBeReadFailsNoCopy(t *testing.T) {
 	source, target := dbrig.NewPostgres(t).Exec("CREATE TABLE t (id int PRIMARY KEY)", "INSERT INTO t VALUES (1)", "GRANT SELECT ON t TO PUBLIC", "REVOKE SELECT ON pg_policy FROM PUBLIC"), dbrig.NewSQLite(t)
-	source.AsOwner().CopySays(target, 0, "a catalogue cannot be read")
+	source.AsOwner().CopySays(target, 0, "a catalog cannot be read")
 	target.Expect("SELECT id FROM t", "1")
 }
 
