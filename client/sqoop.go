@@ -29,6 +29,8 @@ type SqoopOptions struct {
 	AppliesDeletes bool
 	// UTCSession says that the SQL of the command is written for a session of MySQL in UTC.
 	UTCSession bool
+	// DropsExtraFields lets an export ignore the fields of a line after its last column.
+	DropsExtraFields bool
 	// Reader, Writer and Setting have further settings of the job, each as KEY=VALUE.
 	Reader, Writer, Setting []string
 	// AskPasswords, if set, returns the password of -P if the environment lacks it, by its variable.
@@ -100,6 +102,7 @@ func (c *Client) LastSqoopValue(ctx context.Context, on Backend, built *Sqoop) (
 func (s *sqoopSite) request() sqoop.Request {
 	variable, _ := s.op.Getenv("TZ")
 	r := sqoop.Request{Position: "run-" + cmp.Or(s.RunID, strings.ToLower(rand.Text())), MachineZone: sqoop.MachineZone(variable), UTCSession: s.UTCSession}
+	r.DropsExtraFields, r.MixesLayouts = s.DropsExtraFields, valueIn(s.Writer, "mixedSchemas") == "true"
 	if s.IsKept {
 		r.Position = "sqoop"
 	}
@@ -130,7 +133,7 @@ func (s *sqoopSite) text(j *sqoop.Job) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	content := withExpressions(object{{"reader", reader}, {"writer", writer}}, j.Load)
+	content := withTransform(object{{"reader", reader}, {"writer", writer}}, j.Load)
 	var rules []object
 	for _, table := range j.Tables {
 		rule := object{{"match", Literal(regexp.QuoteMeta(table.Table))}}
@@ -140,7 +143,7 @@ func (s *sqoopSite) text(j *sqoop.Job) ([]byte, error) {
 		if len(table.Writer.Settings) > 0 {
 			rule = append(rule, member{"writer", literals(table.Writer.Settings)})
 		}
-		rules = append(rules, withExpressions(rule, table))
+		rules = append(rules, withTransform(rule, table))
 	}
 	if len(rules) > 0 {
 		content = append(content, member{"tables", rules})
@@ -166,11 +169,24 @@ func (s *sqoopSite) sideOf(role string, side sqoop.Side, more []string) (object,
 	return object{{"name", side.Plugin}, {"parameter", ordered(settings, order)}}, err
 }
 
-func withExpressions(content object, load sqoop.Load) object {
-	if len(load.Expressions) == 0 {
+func withTransform(content object, load sqoop.Load) object {
+	var transform object
+	if load.Where != "" {
+		transform = append(transform, member{"where", Literal(load.Where)})
+	}
+	if len(load.Expressions) > 0 {
+		transform = append(transform, member{"columns", literals(load.Expressions)})
+	}
+	if len(load.Rename) > 0 {
+		transform = append(transform, member{"rename", literals(load.Rename)})
+	}
+	if len(load.Drop) > 0 {
+		transform = append(transform, member{"drop", literals(load.Drop)})
+	}
+	if len(transform) == 0 {
 		return content
 	}
-	return append(content, member{"transform", object{{"columns", literals(load.Expressions)}}})
+	return append(content, member{"transform", transform})
 }
 
 // literals returns a copy of a setting in which no text is a variable.

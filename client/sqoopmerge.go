@@ -3,21 +3,19 @@ package client
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/weft-hadoop/weft/client/internal/sqoop"
-	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/check/rowdiff"
-	"github.com/weft-hadoop/weft/internal/fsys"
 )
 
 // checkMerge refuses to replace a folder that has keys which the source lacks. Sqoop would keep their rows.
 func (s *sqoopSite) checkMerge(ctx context.Context, j *sqoop.Job) error {
-	const hint = "--deletes apply removes such rows. To keep them, import with --append in place of --merge-key, and select the newest row of each key in Hive"
+	const hint = "--deletes apply removes such rows. To keep them, replace --merge-key by --append, set --last-value above the newest value in the folder, " +
+		"and select the newest row of each key in Hive. An older --last-value adds rows a second time. For that, delete a saved job and create it again"
 	if s.IsKept {
 		return usageError("--merge-key", hint, "a job file would remove the rows that the source has deleted, which Sqoop keeps")
 	}
-	if hasFiles, err := s.hasFiles(ctx, j.Writer.Settings["path"].(string)); err != nil || !hasFiles {
+	if entries, err := s.List(ctx, j.Writer.Settings["path"].(string)); err != nil || !slices.ContainsFunc(entries, sqoop.IsData) {
 		return err
 	}
 	compared := rowdiff.Options{Key: []rowdiff.Pair{{0, 0}}, Mark: -1, Report: func(rowdiff.Row) error { return nil }}
@@ -44,16 +42,4 @@ func (s *sqoopSite) checkMerge(ctx context.Context, j *sqoop.Job) error {
 		return usageError("--merge-key", hint, "the folder has rows whose keys the source lacks (%d); Sqoop keeps them, but weft replaces the files", lost)
 	}
 	return err
-}
-
-// hasFiles reports whether a folder has anything that is neither hidden nor empty.
-func (s *sqoopSite) hasFiles(ctx context.Context, folder string) (bool, error) {
-	files, name, err := s.open(ctx, folder)
-	if err != nil {
-		return false, err
-	}
-	entries, err := files.List(ctx, name)
-	return slices.ContainsFunc(entries, func(entry fsys.Info) bool {
-		return !strings.HasPrefix(entry.Name, "_") && !strings.HasPrefix(entry.Name, ".") && (entry.Dir || entry.Size > 0)
-	}), backend.IgnoreMissing(err)
 }

@@ -6,11 +6,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/client/internal/sqoop"
+	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/hadoop"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
@@ -36,14 +38,17 @@ var _ sqoop.Site = (*sqoopSite)(nil)
 // outline returns a job that only reads.
 func (s *sqoopSite) outline(load sqoop.Load, setting sqoop.Settings, rules ...object) (*Outline, error) {
 	var more []string
-	if load.Reader.Plugin != "hdfs" {
+	switch {
+	case load.Reader.Plugin != "hdfs":
 		more = loginSettings(map[string][]string{"reader": s.Reader, "writer": s.Writer}[s.side])
+	case s.side == "writer": // the files of an export
+		more = s.Reader
 	}
 	reader, err := s.sideOf("reader", load.Reader, more)
 	if err != nil {
 		return nil, err
 	}
-	content := withExpressions(object{{"reader", reader}}, load)
+	content := withTransform(object{{"reader", reader}}, load)
 	if len(rules) > 0 {
 		content = append(content, member{"tables", rules})
 	}
@@ -71,6 +76,20 @@ func (s *sqoopSite) Columns(ctx context.Context, reader sqoop.Side) ([]plugins.C
 		return nil, err
 	}
 	return columns.source, nil
+}
+
+// Fields implements sqoop.Site.
+func (s *sqoopSite) Fields(ctx context.Context, reader sqoop.Side) (names []string, _ error) {
+	reader.Settings = maps.Clone(reader.Settings)
+	reader.Settings["column"] = []string{"*"}
+	columns, err := s.Columns(ctx, reader)
+	if reason := plugins.ReasonOf(err); reason == plugins.ReasonSchema || reason == plugins.ReasonNotFound {
+		return nil, nil // there is no line, or no file
+	}
+	for _, c := range columns {
+		names = append(names, c.Name)
+	}
+	return names, err
 }
 
 // FirstRow implements sqoop.Site.
@@ -181,6 +200,16 @@ func (s *sqoopSite) ReadFile(ctx context.Context, path string) ([]byte, error) {
 		return nil, err
 	}
 	return fsys.ReadFile(ctx, files, name, maxPasswordBytes)
+}
+
+// List implements sqoop.Site.
+func (s *sqoopSite) List(ctx context.Context, folder string) ([]fsys.Info, error) {
+	files, name, err := s.open(ctx, folder)
+	if err != nil {
+		return nil, err
+	}
+	entries, err := files.List(ctx, name)
+	return entries, backend.IgnoreMissing(err)
 }
 
 // open returns the file system of a path of Hadoop, and its name there.

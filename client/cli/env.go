@@ -33,7 +33,9 @@ type env struct {
 	rows io.Writer // standard output as it is
 	// endReason says why the run of this command has failed.
 	endReason plugins.Reason
-	pipes     pipes
+	// rowsHint, if set, says in the options of the command what to do about a target that has rows.
+	rowsHint string
+	pipes    pipes
 	// lacksChanged writes the file of --missing-sql; nil without that flag.
 	lacksChanged func()
 

@@ -63,6 +63,7 @@ In a scheduler add --run-id, so that a retry continues the run and adds no row t
 	flags.BoolVar(&f.job.load.AllowMassDelete, "allow-mass-delete", false, "let --merge-key remove more than half of the rows")
 	flags.BoolVar(&f.job.load.AcceptDeleted, "accept-deleted", false, "with --again: you have removed the rows from the target that the run would write twice")
 	flags.BoolVar(&f.UTCSession, "utc-session", false, "the SQL of the command is written for a session of MySQL in UTC")
+	flags.BoolVar(&f.DropsExtraFields, "drop-extra-fields", false, "let an export ignore the fields of a line after its last column, as Sqoop does")
 	flags.StringArrayVar(&f.Reader, "reader", nil, "any setting of the reader, as `KEY=VALUE`; see weft plugins show")
 	flags.StringArrayVar(&f.Writer, "writer", nil, "any setting of the writer, as `KEY=VALUE`")
 	flags.StringArrayVar(&f.Setting, "setting", nil, "any key of job.setting, as `KEY=VALUE`: errorLimit.record=10")
@@ -111,7 +112,7 @@ func (f *sqoopFlags) parse(cmd *cobra.Command, list []string) (err error) {
 // argument returns what stands for the job file in the commands of hints.
 func (f *sqoopFlags) argument(cmd *cobra.Command, command *sqoop.Command) string {
 	words := []string{"<(weft sqoop", command.String()}
-	for _, name := range []string{"local", "state-dir", "deletes", "utc-session", "reader", "writer", "setting"} {
+	for _, name := range []string{"local", "state-dir", "deletes", "utc-session", "drop-extra-fields", "reader", "writer", "setting"} {
 		flag := cmd.Flags().Lookup(name)
 		values := []string{flag.Value.String()}
 		if list, ok := flag.Value.(pflag.SliceValue); ok {
@@ -185,6 +186,9 @@ func (e *env) runSqoop(cmd *cobra.Command, command *sqoop.Command, f *sqoopFlags
 	}
 	f.start.Backend = f.Backend
 	f.start.AcceptChanged = f.start.RunID != "" // the same command gives another job after a schema change
+	if command.RefusesRows() {
+		e.rowsHint = command.HintOfRows()
+	}
 	if err := e.start(cmd, client.SqoopFile, &f.runFlags); err != nil {
 		return e.reportSqoopFailure(interrupted(ctx, err), command)
 	}
@@ -202,23 +206,44 @@ func (e *env) runSqoop(cmd *cobra.Command, command *sqoop.Command, f *sqoopFlags
 
 // reportSqoopFailure prints an error, and then names Sqoop's options, because the hints of plugins name their settings.
 func (e *env) reportSqoopFailure(err error, command *sqoop.Command) error {
-	hasRows := e.endReason == plugins.ReasonExists
-	if checks, ok := errors.AsType[*backend.ChecksError](err); ok {
-		hasRows = slices.ContainsFunc(checks.Results, func(r client.CheckResult) bool { return r.Code == errcode.OfReason(plugins.ReasonExists) })
+	if checks, ok := errors.AsType[*backend.ChecksError](err); ok && e.rowsHint != "" {
+		for i, result := range checks.Results {
+			if result.Code == errcode.OfReason(plugins.ReasonExists) && strings.Contains(result.Message, "nonConflict") {
+				checks.Results[i].Hint = e.rowsHint
+			}
+		}
 	}
 	code := e.reportError(err)
 	switch {
-	case hasRows:
-		e.say("   = note: --delete-target-dir or --append loads a folder that has files; --create-hive-table and --create-hcatalog-table refuse a table with rows\n")
 	case e.endReason == plugins.ReasonPosition && command.Action == "exec":
 		e.say("   = note: a saved job starts anew if you delete it and create it again, with or without --last-value\n")
 	case code == errcode.ExitUsage:
 		e.say("   = note: weft sqoop takes a setting as --reader KEY=VALUE, --writer KEY=VALUE or --setting KEY=VALUE\n")
-	case code == errcode.ExitErrorLimit && !command.IsExport():
+	case code == errcode.ExitErrorLimit && command.IsExport():
+		e.say("   = note: a line with too many fields is dirty, because a value may have the delimiter; --drop-extra-fields loads the first fields of each line, as Sqoop does\n")
+	case code == errcode.ExitErrorLimit:
 		e.say("   = note: for delimiters in values add --hive-drop-import-delims, --escaped-by or another --fields-terminated-by; for the text null add --null-string; " +
 			"for other values than 0 and 1 in a TINYINT(1) add tinyInt1isBit=false to the URL, and give it that type in Hive\n")
 	}
 	return exitWith(code, nil)
+}
+
+// useRowsHint puts rowsHint in place of the hints of a run that has found rows in its target.
+func (e *env) useRowsHint(r *job.Result) {
+	if e.rowsHint == "" {
+		return
+	}
+	hasRows := func(reason plugins.Reason, cause string) bool {
+		return reason == plugins.ReasonExists && (strings.Contains(cause, "nonConflict") || strings.Contains(cause, "is not empty"))
+	}
+	if hasRows(r.Reason, r.Cause) {
+		r.Hint = e.rowsHint
+	}
+	for i, table := range r.Tables {
+		if hasRows(table.Reason, table.Cause) {
+			r.Tables[i].Hint, r.Hint = e.rowsHint, e.rowsHint
+		}
+	}
 }
 
 // manageSqoopJobs creates, shows, lists or deletes saved jobs.

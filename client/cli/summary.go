@@ -29,6 +29,7 @@ func (e *env) reportEnd(ctx context.Context, r *job.Result, failOnEmpty bool) er
 		r.ExitCode = errcode.ExitEmpty
 	}
 	e.endReason = r.Reason
+	e.useRowsHint(r)
 	e.warn(r.Warnings...)
 	r.Warnings = e.warnings.List()
 	printErr := e.printResult(r) // print the cause even if this fails

@@ -2,7 +2,6 @@ package sqoop
 
 import (
 	"context"
-	"fmt"
 	"strings"
 
 	"github.com/weft-hadoop/weft/plugins"
@@ -77,59 +76,4 @@ func (t *translation) readHive(load *Load, target []plugins.Column) error {
 		load.Reader.Settings["partitionFilter"] = strings.Join(keys, " and ")
 	}
 	return err
-}
-
-// readText sets the reader of --export-dir. Fields go into the columns by position, and missing ones are NULL.
-func (t *translation) readText(ctx context.Context, load *Load, columns []column) error {
-	path, err := t.site.Path(ctx, t.Options["export-dir"])
-	if err != nil {
-		return err
-	}
-	if err := t.checkLineEnd(t.inputOption("lines-terminated-by")); err != nil {
-		return err
-	}
-	delimiter, err := t.character(t.inputOption("fields-terminated-by"), ",")
-	if err != nil {
-		return err
-	}
-	var markers [2]string
-	for i, name := range []string{"null-string", "null-non-string"} {
-		if t.has(name) && !t.has("input-"+name) {
-			t.warn("use --input-"+name, "--%s has no effect in an export, as in Sqoop", name)
-		}
-		if markers[i], err = t.javaText("input-"+name, sqoopNull); err != nil {
-			return err
-		}
-	}
-	var fields []any
-	for i, c := range columns {
-		fields = append(fields, Settings{"name": c.Name, "index": i, "type": "string"})
-		load.replace(c, fieldValue(c, markers[0], markers[1]))
-	}
-	load.Reader = Side{"hdfs", Settings{"path": []string{path}, "column": fields, "fieldDelimiter": delimiter, "nullFormat": markers[0], "missingColumns": "null"}}
-	load.Writer.Settings["emptyAsNull"] = true
-	return nil
-}
-
-// inputOption returns the option that counts in an export. One for output stands in for a missing one for input.
-func (t *translation) inputOption(name string) string {
-	if t.has("input-" + name) {
-		return "input-" + name
-	}
-	return name
-}
-
-// fieldValue returns the expression that reads a field as Sqoop does. The reader has already made NULL of ofString.
-func fieldValue(c column, ofString, ofOther string) string {
-	value := c.name()
-	if !c.isString && ofOther != ofString && ofOther != "" {
-		value = fmt.Sprintf("nullif(%s, %s)", value, textLiteral(ofOther))
-	}
-	switch {
-	case c.Kind == plugins.KindBytes:
-		return fmt.Sprintf("unhex(replace(nullif(%s, ''), ' ', ''))", value)
-	case c.isBoolean:
-		return fmt.Sprintf("case when lower(%s) in ('true', 't', 'yes', 'on') then '1' when lower(%[1]s) in ('false', 'f', 'no', 'off') then '0' else nullif(%[1]s, '') end", value)
-	}
-	return value
 }

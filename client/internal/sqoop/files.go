@@ -36,7 +36,10 @@ func (t *translation) writeFiles(ctx context.Context, load *Load, columns []colu
 		return err
 	}
 	if !t.has("as-parquetfile") {
-		return t.writeText(load, columns)
+		if err := t.writeText(load, columns); err != nil || !t.appends() {
+			return err
+		}
+		return t.keepLayout(ctx, load.Writer.Settings, columns)
 	}
 	load.Writer.Settings["fileType"] = "parquet"
 	for _, c := range columns {
@@ -49,8 +52,12 @@ func (t *translation) writeFiles(ctx context.Context, load *Load, columns []colu
 	return nil
 }
 
-func (t *translation) appends() bool {
-	return t.has("append") || t.Options["incremental"] == "append"
+func (c *Command) appends() bool {
+	return c.has("append") || c.Options["incremental"] == "append"
+}
+
+func (c *Command) merges() bool {
+	return c.has("merge-key") && c.Options["incremental"] == "lastmodified" && !c.appends()
 }
 
 // compress translates --compress and --compression-codec, which takes the class or the short name of a codec.

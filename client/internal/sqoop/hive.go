@@ -98,7 +98,7 @@ func (t *translation) setHiveTable(ctx context.Context, load *Load) (err error) 
 	settings["create"] = "managed"
 	settings["createWith"] = []string{"comments"}
 	settings["schemaChange"] = "ignore"
-	switch mustBeNew := t.has("create-hcatalog-table") || t.has("hive-import") && t.has("create-hive-table"); {
+	switch mustBeNew := t.RefusesRows(); {
 	case mustBeNew && t.has("incremental"):
 		t.job.Setting["requireEmptyTarget"] = true
 	case mustBeNew:
@@ -167,6 +167,9 @@ func (t *translation) matchColumns(load *Load, columns []column, table *metastor
 				"column %s is number %d in the source and number %d in Hive, so Sqoop would load it into another column", c.Name, i+1, place+1)
 		case !byName && i < len(stored):
 			targets[i], isRenamed = stored[i], isRenamed || place < 0
+			if place < 0 && strings.EqualFold(columns[0].Name, stored[0].Name) { // a table with names of its own needs no warning
+				t.warn("if it is another column, list the columns with --columns or --query", "column %s goes into %s of table %s, by its position as in Sqoop", c.Name, stored[i].Name, table)
+			}
 		case load.Writer.Settings["schemaChange"] != nil:
 			t.warn("add it to that table in Hive", "table %s has no column for %s, so its values are left out", table, c.Name)
 		}

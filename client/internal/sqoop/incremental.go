@@ -15,8 +15,7 @@ const timeLayout = "2006-01-02 15:04:05.999999"
 // increment translates --incremental. all has the check column, and written the columns of the target.
 func (t *translation) increment(load *Load, all []plugins.Column, written []column) error {
 	mode := t.Options["incremental"]
-	merges := t.has("merge-key") && mode == "lastmodified" && !t.appends()
-	if t.has("merge-key") && !merges {
+	if t.has("merge-key") && !t.merges() {
 		t.warn("", "--merge-key has no effect, as in Sqoop: it needs --incremental lastmodified without --append")
 	}
 	if mode == "" {
@@ -29,7 +28,7 @@ func (t *translation) increment(load *Load, all []plugins.Column, written []colu
 		return refuse("--incremental", "", "want append or lastmodified")
 	case i < 0:
 		return refuse("--check-column", "name a column of the table, or of the query's result", "there is no column %q", name)
-	case merges:
+	case t.merges():
 		return t.merge(load, written)
 	}
 	check := column{Column: all[i]}

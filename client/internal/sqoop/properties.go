@@ -33,7 +33,7 @@ func (c *Command) setProperty(text string) error {
 	case slices.Contains(queueProperties, key):
 		c.Queue = value
 	case strings.Contains(text, "user.timezone"):
-		return refuse("-D "+key, "remove it, and add --setting timezone=ZONE", "it sets the time zone of Java")
+		return refuse("-D "+key, "remove it, and give weft that zone in the variable TZ", "it sets the time zone of Java")
 	case strings.Contains(key, "output") && strings.Contains(key, "compress") && !strings.Contains(key, ".map."):
 		return refuse("-D "+key, "use --compression-codec", "weft does not take the compression from a property")
 	case !slices.ContainsFunc(idleProperties, func(start string) bool { return strings.HasPrefix(key, start) }):

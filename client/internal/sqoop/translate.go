@@ -10,6 +10,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -46,6 +47,10 @@ type Site interface {
 	// Path makes a path of Hadoop absolute. ReadFile reads a small file there.
 	Path(ctx context.Context, path string) (string, error)
 	ReadFile(ctx context.Context, path string) ([]byte, error)
+	// List returns the entries of a folder; none if it is missing.
+	List(ctx context.Context, folder string) ([]fsys.Info, error)
+	// Fields returns the names that a reader of text files gives to "*"; none if there is no line.
+	Fields(ctx context.Context, reader Side) ([]string, error)
 	// Password returns a reference to the password for a server, or "" if there is none. Unless it is given, it comes from the
 	// environment, or with mayAsk from the terminal.
 	Password(ctx context.Context, server Side, given string, mayAsk bool) (Reference, error)
@@ -59,6 +64,9 @@ type Request struct {
 	Zone, MachineZone string
 	// UTCSession says that the SQL of the command is written for a session of MySQL in UTC.
 	UTCSession bool
+	// DropsExtraFields lets an export ignore the fields after its last column. MixesLayouts lets an import append other
+	// columns than its folder has.
+	DropsExtraFields, MixesLayouts bool
 }
 
 // Job is a native job.
@@ -83,6 +91,10 @@ type Load struct {
 	Reader, Writer Side
 	// Expressions replace columns, by their names.
 	Expressions Settings
+	// Where, Rename and Drop are those of the transform.
+	Where  string
+	Rename Settings
+	Drop   []string
 }
 
 // translation is the state of one Translate.
@@ -96,6 +108,8 @@ type translation struct {
 	server Side
 	// zone is that of the job. serverZone is that of MySQL, once it is known.
 	zone, serverZone string
+	// serverOffsets are those of serverZone in the seasons.
+	serverOffsets []int
 }
 
 // defaultMappers is Sqoop's default of --num-mappers.

@@ -1,6 +1,7 @@
 package sqoop
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/plugins"
@@ -18,8 +20,9 @@ import (
 
 // fakeSite has one table of the database, and the table of Hive named existing. It connects to nothing.
 type fakeSite struct {
-	// zone is the answer of MySQL about its time zone.
-	zone []string
+	// zoneName is MySQL's name of its time zone, and zone is what that means. The default is UTC.
+	zoneName, zone string
+	machineZone    string
 }
 
 func (fakeSite) Columns(context.Context, Side) ([]plugins.Column, error) {
@@ -37,11 +40,17 @@ func (s fakeSite) FirstRow(_ context.Context, reader Side) ([]string, error) {
 		return []string{"changed"}, nil
 	case strings.Contains(query, "information_schema"):
 		return []string{""}, nil
-	case s.zone != nil:
-		return s.zone, nil
 	}
-	return []string{"SYSTEM", "0", "0"}, nil
+	row := []string{cmp.Or(s.zoneName, "SYSTEM")}
+	for _, offset := range offsetsOfName(cmp.Or(s.zone, utc)) {
+		row = append(row, fmt.Sprint(offset))
+	}
+	return row, nil
 }
+
+func (fakeSite) List(context.Context, string) ([]fsys.Info, error) { return nil, nil }
+
+func (fakeSite) Fields(context.Context, Side) ([]string, error) { return nil, nil }
 
 func (fakeSite) Tables(context.Context, Side, string) ([]plugins.Table, error) {
 	return []plugins.Table{{Name: "t"}, {Name: "u"}}, nil
@@ -50,6 +59,7 @@ func (fakeSite) Tables(context.Context, Side, string) ([]plugins.Table, error) {
 func (fakeSite) HiveTable(_ context.Context, database, name string) (*metastore.Table, error) {
 	columns := map[string][]metastore.Column{
 		"existing": {{Name: "nr", Type: "int"}, {Name: "name", Type: "string"}, {Name: "total", Type: "double"}, {Name: "changed", Type: "timestamp"}},
+		"older":    {{Name: "id", Type: "int"}, {Name: "name", Type: "string"}, {Name: "total", Type: "double"}, {Name: "dropped", Type: "string"}},
 		"moved":    {{Name: "name", Type: "string"}, {Name: "id", Type: "int"}},
 	}[name]
 	if columns == nil {
@@ -92,7 +102,7 @@ func outcome(site fakeSite, line string) (text string, isRefused bool) {
 	}
 	var j *Job
 	if err == nil {
-		j, err = Translate(context.Background(), c, Request{Position: "p", MachineZone: utc}, site)
+		j, err = Translate(context.Background(), c, Request{Position: "p", MachineZone: cmp.Or(site.machineZone, utc)}, site)
 	}
 	if err != nil {
 		return fmt.Sprint(err, "; ", errcode.ReportOf(err).Hint), true
@@ -146,6 +156,7 @@ func TestTranslations(t *testing.T) {
 		hive + "--external-table-dir /x":                 `"create":"external"`,
 		hive + "--hive-table existing":                   `"column":["nr","name","total","changed"]`,
 		hive + "--hive-table existing --null-string=":    "\"Expressions\":{\"total\":\"cast(`total` as double)\"}",
+		hive + "--hive-table older":                      "column changed goes into dropped",
 		hive + "--null-string=":                          "coalesce(cast(`name` as string), '')",
 		hive + "--map-column-hive total=DECIMAL(22%2C2)": `"column total":"decimal(22,2)"`,
 	} {
@@ -178,7 +189,7 @@ func TestRefusals(t *testing.T) {
 		files + "--hive-import --hive-table moved":                                      "Sqoop would load it into another column",
 		files + "--hive-import --hive-overwrite --incremental append --check-column id": "it cannot be used with --incremental",
 		files + "--hive-import --merge-key id":                                          "weft sync",
-		files + "-D mapreduce.map.java.opts=-Duser.timezone=GMT":                        "--setting timezone",
+		files + "-D mapreduce.map.java.opts=-Duser.timezone=GMT":                        "the variable TZ",
 		files + "--connect jdbc:db2://localhost/shop":                                   "weft has no JDBC",
 		files + "--connect jdbc:postgresql://localhost/shop --direct":                   "--direct: it changes the output",
 		"export --table t --export-dir /in --direct":                                    "--direct: the loader",
@@ -204,7 +215,8 @@ func TestRefusals(t *testing.T) {
 }
 
 func TestZoneOfMySQL(t *testing.T) {
-	east := fakeSite{zone: []string{"SYSTEM", "28800", "28800"}}
+	east := fakeSite{zone: "+08:00"}
+	const url = "import --table t --connect jdbc:mysql://localhost/shop?"
 	const query = "import --target-dir /q --query "
 	for _, tt := range []struct {
 		site       fakeSite
@@ -216,8 +228,23 @@ func TestZoneOfMySQL(t *testing.T) {
 		{east, query + "select~id~from~t~where~changed>1", "changed depends on the time zone"},
 		{east, "import --table t --where day=CURDATE()", "CURDATE depends on the time zone"},
 		{fakeSite{}, "import --table t --where day=CURDATE()", `"where":"day=CURDATE()"`},
-		{fakeSite{zone: []string{"Europe/Berlin", "3600", "7200"}}, "import --table t", `"timezone":"Europe/Berlin"`},
-		{fakeSite{zone: []string{"SYSTEM", "3600", "7200"}}, "import --table t", "add --setting timezone=ZONE"},
+		{fakeSite{zoneName: "Europe/Berlin", zone: "Europe/Berlin"}, "import --table t", `"timezone":"Europe/Berlin"`},
+		{fakeSite{zone: "Europe/Berlin"}, "import --table t", "add --setting timezone=ZONE"},
+		{fakeSite{zone: "Asia/Shanghai"}, "import --table t", "add --setting timezone=ZONE"},
+		{fakeSite{zone: "Asia/Shanghai", machineZone: "Asia/Shanghai"}, "import --table t", `"timezone":"Asia/Shanghai"`},
+		{fakeSite{zone: "+03:00", machineZone: "Europe/Moscow"}, "import --table t", `"timezone":"Etc/GMT-3"`},
+
+		{fakeSite{zone: "+08:00", machineZone: "Asia/Shanghai"}, url + "serverTimezone=GMT%2B8", `"timezone":"Etc/GMT-8"`},
+		{east, url + "serverTimezone=UTC&useLegacyDatetimeCode=false&useJDBCCompliantTimezoneShift=true", `"timezone":"Etc/GMT-8"`},
+		{east, url + "connectionTimeZone=LOCAL --driver com.mysql.cj.jdbc.Driver", `"timezone":"Etc/GMT-8"`},
+		{east, url + "serverTimezone=GMT%2B8", "serverTimezone in --connect: with it"},
+		{east, url + "serverTimezone=CTT", "serverTimezone in --connect: with it"},
+		{east, url + "connectionTimeZone=SERVER", "connectionTimeZone in --connect: with it"},
+		{east, url + "useLegacyDatetimeCode=false", "useLegacyDatetimeCode in --connect: with it"},
+		{east, url + "useTimezone=true", "useTimezone in --connect: with it"},
+		{east, url + "forceConnectionTimeZoneToSession=true", "forceConnectionTimeZoneToSession in --connect: with it"},
+		{east, "import --table t --driver com.mysql.cj.jdbc.Driver", "--driver: with it"},
+		{fakeSite{machineZone: "Europe/Berlin"}, url + "useGmtMillisForDatetimes=true", "useGmtMillisForDatetimes in --connect: with it"},
 	} {
 		if got, _ := outcome(tt.site, tt.line); !strings.Contains(got, tt.want) {
 			t.Errorf("%s\nwant %s\nin   %s", tt.line, tt.want, got)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -26,7 +27,7 @@ func MachineZone(variable string) string {
 			return shortZone(name)
 		}
 	}
-	return fixedZone(offsetsOf(time.Local))
+	return fixedZone(thisYear(offsetsOf(time.Local)))
 }
 
 func shortZone(name string) string {
@@ -36,30 +37,37 @@ func shortZone(name string) string {
 	return name
 }
 
-// seasons returns a day of this winter and one of this summer.
-func seasons() [2]time.Time {
-	year := time.Now().Year()
-	return [2]time.Time{time.Date(year, time.January, 15, 0, 0, 0, 0, time.UTC), time.Date(year, time.July, 15, 0, 0, 0, 0, time.UTC)}
+// seasons returns a day of each winter and each summer in which MySQL has had a TIMESTAMP. Zones that agree today may have
+// differed: +08:00 has never had the summer time of Asia/Shanghai.
+func seasons() (days []time.Time) {
+	const firstYear, lastYear = 1970, 2037
+	for year := firstYear; year <= min(time.Now().Year(), lastYear); year++ {
+		days = append(days, time.Date(year, time.January, 15, 0, 0, 0, 0, time.UTC), time.Date(year, time.July, 15, 0, 0, 0, 0, time.UTC))
+	}
+	return days
 }
 
-// offsetsOf returns the seconds by which a zone is ahead of UTC in both seasons.
-func offsetsOf(zone *time.Location) (offsets [2]int) {
-	for i, day := range seasons() {
-		_, offsets[i] = day.In(zone).Zone()
+// offsetsOf returns the seconds by which a zone is ahead of UTC in the seasons.
+func offsetsOf(zone *time.Location) (offsets []int) {
+	for _, day := range seasons() {
+		_, offset := day.In(zone).Zone()
+		offsets = append(offsets, offset)
 	}
 	return offsets
 }
 
+func thisYear(offsets []int) []int { return offsets[max(0, len(offsets)-2):] }
+
 // fixedZone names the zone that is always the same whole hours from UTC; "" if the offsets are others.
-func fixedZone(offsets [2]int) string {
+func fixedZone(offsets []int) string {
 	const hour = 3600
 	switch {
-	case offsets == [2]int{}:
+	case slices.Min(offsets) != slices.Max(offsets), offsets[0]%hour != 0:
+		return ""
+	case offsets[0] == 0:
 		return utc
-	case offsets[0] == offsets[1] && offsets[0]%hour == 0:
-		return fmt.Sprintf("Etc/GMT%+d", -offsets[0]/hour) // these names have the opposite sign
 	}
-	return ""
+	return fmt.Sprintf("Etc/GMT%+d", -offsets[0]/hour) // these names have the opposite sign
 }
 
 // askServerZone sets serverZone to that of MySQL's sessions. A zone without a known name is "SYSTEM".
@@ -75,13 +83,16 @@ func (t *translation) askServerZone(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var offsets [2]int
-	if _, err := fmt.Sscan(strings.Join(row[1:], " "), &offsets[0], &offsets[1]); err != nil {
-		return fmt.Errorf("ask for the time zone of the server: %w", err)
+	for _, text := range row[1:] {
+		offset, err := strconv.Atoi(text)
+		if err != nil {
+			return fmt.Errorf("ask for the time zone of the server: %w", err)
+		}
+		t.serverOffsets = append(t.serverOffsets, offset)
 	}
 	t.serverZone = "SYSTEM"
-	for _, name := range []string{utc, row[0], t.MachineZone, fixedZone(offsets)} {
-		if zone, err := time.LoadLocation(name); err == nil && name != "" && offsetsOf(zone) == offsets {
+	for _, name := range []string{utc, row[0], t.MachineZone, fixedZone(t.serverOffsets)} {
+		if zone, err := time.LoadLocation(name); err == nil && name != "" && slices.Equal(offsetsOf(zone), t.serverOffsets) {
 			t.serverZone = name
 			break
 		}
@@ -97,6 +108,9 @@ func inServerZone(expression string) string {
 // chooseZone gives the job the zone in which Sqoop shows the instants of these columns. That is the server's for MySQL, and
 // the machine's for other databases. mysqldump shows them in UTC.
 func (t *translation) chooseZone(ctx context.Context, columns []plugins.Column) error {
+	if err := t.checkShift(ctx, columns); err != nil {
+		return err
+	}
 	i := slices.IndexFunc(columns, func(c plugins.Column) bool { return c.Kind == plugins.KindTimestamp })
 	if i < 0 || t.Zone != "" {
 		return nil

@@ -27,7 +27,7 @@ func TestExport(t *testing.T) {
 	r.Exec("UPDATE sqoop JOIN t USING (id) SET sqoop.changed = t.changed")
 	r.sameTables()
 
-	r.write("new/000000_0", "bea\t1\tunused\n\\N\t3\nnull\t6\n")
+	r.write("new/000000_0", "bea\t1\tunused\n\\N\t3\tunused\nnull\t6\n")
 	r.both(`export --table TOOL --export-dir DIR/new --columns name,id --fields-terminated-by \t --input-null-string \\N --update-key id --update-mode allowinsert -m 1`)
 	r.sameTables()
 
@@ -91,4 +91,68 @@ func TestKilledUpdateIsRetried(t *testing.T) {
 			return
 		}
 	}
+}
+
+func TestExtraFields(t *testing.T) {
+	r := newTrial(t, "CREATE TABLE sqoop (id int PRIMARY KEY, name varchar(9), city varchar(9))", "CREATE TABLE weft LIKE sqoop")
+	const export = "export --table TOOL -m 1 --export-dir DIR/"
+
+	// A name has the delimiter, so Sqoop loads its second half as the city.
+	r.write("broken/part", "1,ann,Rome\n2,bea,Oslo\n3,Doe,J.,null\n4,Roe,R.,\n5,short\n")
+	r.sqoop(export + "broken")
+	r.Expect("SELECT city FROM sqoop WHERE id = 3", "J.")
+	r.weft(3, "the line has 4 fields instead of 3", export+"broken")
+	r.Exec("DELETE FROM weft")
+	r.weft(0, "3 written, 2 dirty", export+"broken --columns id,name,city --setting errorLimit.record=2")
+	r.Exec("DELETE FROM weft")
+	r.weft(0, "5 written", export+"broken --drop-extra-fields")
+	r.sameTables()
+
+	r.write("first/part", "3,Doe,J.,Bern\n1,ann,Rome\n2,bea,Oslo\n")
+	r.weft(2, "its first line has 4 fields, but most others have 3", export+"first --columns id,name,city")
+
+	r.write("wide/dt=1/part", "6,eve,Bern,x\n7,fay,Riga,y\n")
+	r.weft(2, "its lines have 4 fields, but the table has 3 columns", export+"wide")
+	r.weft(0, "--columns takes the first 2", export+"wide --columns id,name")
+	r.Expect("SELECT * FROM weft WHERE id > 5", "6|eve|NULL", "7|fay|NULL")
+
+	// The next night has other columns, or no rows.
+	r.Exec("ALTER TABLE weft RENAME COLUMN city TO town, ADD note text", "DELETE FROM weft")
+	r.weft(0, "2 written", export+"wide")
+	r.Expect("SELECT * FROM weft", "6|eve|Bern|x", "7|fay|Riga|y")
+	r.write("empty/part", "")
+	r.weft(0, "0 written", export+"empty")
+	r.weft(0, "extra field", export+"missing --save -")
+}
+
+// A folder such as dt=1 gives no value, as in Sqoop.
+func TestMissingFields(t *testing.T) {
+	r := newTrial(t, "CREATE TABLE sqoop (id int PRIMARY KEY, c0 varchar(9), z int DEFAULT 7, dt varchar(9), raw varbinary(9), a date)", "CREATE TABLE weft LIKE sqoop",
+		"INSERT INTO sqoop (id, dt) VALUES (1, 'old')", "INSERT INTO weft SELECT * FROM sqoop")
+	r.write("in/dt=1/part", "1,ann\n2,bea\n")
+	r.weft(0, "SUCCEEDED", "export --table weft --export-dir DIR/in --update-key id")
+	r.Expect("SELECT * FROM weft", "1|ann|NULL|NULL|NULL|NULL")
+	r.weft(0, "SUCCEEDED", "export --table weft --export-dir DIR/in --update-key id --update-mode allowinsert")
+	r.sqoop("export --table sqoop --export-dir DIR/in/dt=1 --update-key id --update-mode allowinsert -m 1")
+	r.sameTables()
+
+	// A later file may have all fields, but not more.
+	r.write("in/dt=2/part", "3,cid,3,null,,null\n4,Doe,4,5,,null,null\n")
+	r.weft(0, "3 written, 1 dirty", "export --table weft --export-dir DIR/in --update-key id --update-mode allowinsert --setting errorLimit.record=1")
+	r.Expect("SELECT * FROM weft WHERE id > 2", "3|cid|3|NULL||NULL")
+}
+
+func TestEmptyBinaryValue(t *testing.T) {
+	r := newTrial(t, "CREATE TABLE t (id int PRIMARY KEY, raw varbinary(9), n int)", "INSERT INTO t VALUES (1, '', 1), (2, NULL, NULL), (3, 'a', 3)",
+		"CREATE TABLE sqoop LIKE t", "CREATE TABLE weft LIKE t")
+	const query = "SELECT id, HEX(raw), n FROM "
+	r.both("import --table t --target-dir DIR/TOOL/t -m 1")
+	r.sameFiles("t")
+	r.both("export --table TOOL --export-dir DIR/sqoop/t -m 1 --input-null-string", "")
+	r.Expect(query+"sqoop", "1|NULL|1", "2|NULL|NULL", "3|61|3")
+	r.Expect(query+"weft", "1||1", "2|NULL|NULL", "3|61|3")
+
+	r.write("blank/part", "1,,\n")
+	r.weft(0, "1 written", "export --table weft --export-dir DIR/blank --update-key id --input-null-non-string", "")
+	r.Expect(query+"weft WHERE id = 1", "1|NULL|NULL")
 }

@@ -109,14 +109,3 @@ func TestValuesThatSqoopDamages(t *testing.T) {
 	r.weft(3, "--hive-drop-import-delims", "import --table t --target-dir DIR/broken")
 	r.weft(3, "tinyInt1isBit=false", "import --table t --hive-import --hive-table DB_weft.flags")
 }
-
-// Sqoop's HCatalog is not among the jars, so the source is the judge here.
-func TestHCatalog(t *testing.T) {
-	r := newTrial(t, typesTable, typesRows, "CREATE TABLE back LIKE t").withHive()
-	const table = " --hcatalog-database DB_weft --hcatalog-table t --hcatalog-partition-keys dt --hcatalog-partition-values "
-	r.weft(2, "", "import --table t"+table+"1")
-	r.weft(0, "SUCCEEDED", "import --table t --create-hcatalog-table"+table+"1", "--hcatalog-storage-stanza", `stored as orc tblproperties ("orc.compress"="SNAPPY")`)
-	r.weft(0, "SUCCEEDED", "import --table t"+table+"2")
-	r.weft(0, "SUCCEEDED", "export --table back"+table+"2")
-	dbrig.Same(t, "the exported rows", r.Rows("SELECT * FROM t"), r.Rows("SELECT * FROM back"))
-}

@@ -19,11 +19,13 @@ import (
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
 
+const serverZone = "+02:00"
+
 var (
 	mariaDB *cluster.Database
 	// startMariaDB starts a server that is neither in UTC nor in the zone of the machine.
 	startMariaDB = sync.OnceValue(func() (err error) {
-		mariaDB, err = cluster.StartMariaDB(context.Background(), cluster.DatabaseOptions{Server: map[string]string{"default-time-zone": "+02:00"}})
+		mariaDB, err = cluster.StartMariaDB(context.Background(), cluster.DatabaseOptions{Server: map[string]string{"default-time-zone": serverZone}})
 		return err
 	})
 )
@@ -46,6 +48,8 @@ type trial struct {
 	*dbrig.Database
 	dir  string
 	hive *cluster.Hive
+	// parameters are added to the URL of MySQL.
+	parameters string
 }
 
 func newTrial(t *testing.T, statements ...string) *trial {
@@ -91,7 +95,7 @@ func (r *trial) command(tool, line string, more ...string) []string {
 	}
 	url := "jdbc:" + r.Plugin + "://" + r.Address + "/" + r.Name
 	if r.Plugin == "mysql" {
-		url += "?useSSL=false&characterEncoding=UTF-8"
+		url += "?useSSL=false&characterEncoding=UTF-8" + r.parameters
 	}
 	return beforeExtra(args, "--connect", url, "--username", "test", "--password", "test")
 }

@@ -171,6 +171,15 @@ func TestPasswordIsNotKept(t *testing.T) {
 	if out := r.program(2, "an unknown option", "sqoop", "import", "-p"+password); strings.Contains(out, password) {
 		t.Errorf("the password is in:\n%s", out)
 	}
+	r.write("../options", "--password\n"+password+"\n") // outside of the folder that is searched
+	call("the command has a password", "import --connect "+url+" --options-file ../options")
+	call("the command has a password", "import --dry-run --connect "+url+" --password="+password)
+	for code, rest := range map[int]string{2: " --reader password=" + password, 3: " --fields-terminated-by a --null-string NULL --null-non-string NULL"} {
+		line := "sqoop import --username keeper --table t --target-dir failed --connect " + url + " --password " + password + rest
+		if out := r.program(code, "", strings.Fields(line)...); strings.Contains(out, password) {
+			t.Errorf("the password is in:\n%s", out)
+		}
+	}
 	call("WEFT_SOURCE_PASSWORD", "import --save job.json --connect "+url+" --password "+password)
 	call("saved the job", "job --create kept -- import --connect "+url+" --password "+password)
 	err := filepath.WalkDir(r.dir, func(path string, entry fs.DirEntry, err error) error {

@@ -1,23 +1,46 @@
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Paths;
+import java.util.Arrays;
 import org.apache.hadoop.conf.Configuration;
+import org.apache.sqoop.mapreduce.hcat.SqoopHCatUtilities;
 
-/** Runs each line of standard input as a command of Sqoop, and prints its exit code. NUL separates the arguments. */
+/**
+ * Runs each line of standard input as a command of Sqoop, and prints its exit code. NUL separates the arguments. The argument
+ * -Dhive.metastore.uris=URI also counts for the statements of HCatalog, which run in this process.
+ */
 public class SqoopCommands {
   public static void main(String[] unused) throws Exception {
     PrintStream answers = System.out;
     System.setOut(System.err);
+    Files.write(Paths.get("log4j.properties"), Arrays.asList("log4j.rootLogger=WARN,log", "log4j.appender.log=org.apache.log4j.ConsoleAppender",
+        "log4j.appender.log.target=System.err", "log4j.appender.log.layout=org.apache.log4j.SimpleLayout"));
+    org.apache.log4j.PropertyConfigurator.configure("log4j.properties");
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    SqoopHCatUtilities.setTestMode(true);
+    System.setProperty("hive.cbo.enable", "false"); // Calcite is not among the jars
+    System.setProperty("hive.log4j.file", "log4j.properties");
+    for (String key : new String[] {"hive.exec.scratchdir", "hive.exec.local.scratchdir", "hive.downloaded.resources.dir"}) {
+      System.setProperty(key, System.getProperty("user.dir") + "/" + key);
+    }
     BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, "UTF-8"));
     for (String line; (line = commands.readLine()) != null; ) {
       Thread.currentThread().setContextClassLoader(loader);
+      SqoopHCatUtilities.instance().setConfigured(false);
       Configuration conf = new Configuration();
       conf.set("mapreduce.jobtracker.address", "local");
       conf.set("mapreduce.client.completion.pollinterval", "50");
       conf.set("hadoop.tmp.dir", System.getProperty("user.dir") + "/hadoop");
       conf.set("mapreduce.jobtracker.staging.root.dir", System.getProperty("user.dir") + "/staging");
-      answers.println(org.apache.sqoop.Sqoop.runTool(line.split("\0", -1), conf));
+      String[] args = line.split("\0", -1);
+      for (String arg : args) {
+        if (arg.startsWith("-Dhive.metastore.uris=")) {
+          System.setProperty("hive.metastore.uris", arg.split("=", 2)[1]);
+        }
+      }
+      answers.println(org.apache.sqoop.Sqoop.runTool(args, conf));
       answers.flush();
     }
     System.exit(0);
