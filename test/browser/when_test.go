@@ -12,8 +12,8 @@ import (
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
-// The follower has a keyed mask. A constraint of the target stops it for a while.
-func TestWizardStartsAFollower(t *testing.T) {
+// The wizard starts the follower, with a keyed mask. A constraint of the target stops it for a while.
+func TestTourOfAFollower(t *testing.T) {
 	u, source, ctx := newUser(t, nil), shared.LoggedPostgres(t), t.Context()
 	shop, err := source.NewDatabase(ctx)
 	u.must(err)
@@ -35,6 +35,7 @@ func TestWizardStartsAFollower(t *testing.T) {
 	page.WaitText("#f-setting-every", "1s")
 	page.WaitText("#editor-checked", "ready to run", "Reads the log (CDC)")
 	pictures.stop("continuous")
+	page.Type("#editor-file", "shop-mirror")
 	page.click("#editor-run")
 	page.Wait(`location.pathname.startsWith("/runs/")`)
 	run := Eval[string](page.Page, `location.pathname.slice("/runs/".length)`)
