@@ -18,6 +18,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -76,7 +77,38 @@ func (s *Masker) Text(text string) string {
 	if s.replacer == nil {
 		return text
 	}
-	return s.replacer.Replace(text)
+	masked := s.replacer.Replace(text)
+	if masked == text {
+		return text
+	}
+	var b strings.Builder
+	done := 0
+	for _, at := range ownWord().FindAllStringIndex(text, -1) {
+		if s.enclosesItsSecrets(text, at[0], at[1]) {
+			b.WriteString(s.replacer.Replace(text[done:at[0]]))
+			b.WriteString(text[at[0]:at[1]])
+			done = at[1]
+		}
+	}
+	b.WriteString(s.replacer.Replace(text[done:]))
+	return b.String()
+}
+
+// ownWord matches a run id that weft has made, and the name of a plugin. A password such as postgres is a part of them by
+// chance. A mask there would break each hint with the id, and tell the password to everybody who knows the word.
+var ownWord = lazyregexp.New(`\b[a-z0-9][a-z0-9._-]{0,40}-\d{8}-\d{6}\.\d{3}-[a-z2-7]{8}\b|\bpostgresql\b`)
+
+// enclosesItsSecrets reports whether each secret that touches text[start:end] is a shorter part of it.
+func (s *Masker) enclosesItsSecrets(text string, start, end int) bool {
+	for _, secret := range s.secrets {
+		for at := max(start-len(secret)+1, 0); at < end; at++ {
+			isInside := at >= start && at+len(secret) <= end && len(secret) < end-start
+			if !isInside && strings.HasPrefix(text[at:], secret) {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // Writer returns a writer that masks the secrets in each Write and passes the text to

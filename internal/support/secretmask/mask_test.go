@@ -75,3 +75,20 @@ func TestManyGoroutines(t *testing.T) {
 	}
 	wg.Wait()
 }
+
+func TestWordsOfWeftKeepTheirLetters(t *testing.T) {
+	const run = "rows-to-postgresql-20261229-163745.367-agtiu34j"
+	for _, c := range []struct{ secret, text, want string }{
+		{"postgres", "weft dirty " + run + " as postgres", "weft dirty " + run + " as ******"},
+		{"postgres", "postgresql://etl:postgres@db1", "postgresql://etl:******@db1"},
+		{"postgresql", "password postgresql", "password ******"},
+		{"my postgresql!", "password my postgresql!", "password ******"},
+		{run, "token " + run, "token ******"},
+	} {
+		var s Masker
+		s.Add(c.secret)
+		if got := s.Text(c.text); got != c.want {
+			t.Errorf("the secret %q turns %q into %q, want %q", c.secret, c.text, got, c.want)
+		}
+	}
+}
