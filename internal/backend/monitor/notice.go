@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -87,7 +88,11 @@ func (n Notice) lines() (lines []string) {
 			add("weft repairs them. The log of the run has their keys.")
 		}
 	case job.EventSchema:
-		add("weft: the source of job %s has changed", n.Job)
+		if slices.ContainsFunc(n.Changes, isChangeOfSource) {
+			add("weft: the source of job %s has changed", n.Job)
+		} else { // the job may have asked for it
+			add("weft: job %s has changed the schema of its target", n.Job)
+		}
 		lines = append(lines, firstOf(n.Changes)...)
 	default:
 		add("weft: this is a test notice")

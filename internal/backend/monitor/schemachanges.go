@@ -76,6 +76,11 @@ func targetChanges(report job.SchemaReport, isTold map[string]bool) (changes []s
 	return changes
 }
 
+// isChangeOfSource tells the texts of tableChanges and columnChanges from those of targetChanges. The state stores only texts.
+func isChangeOfSource(change string) bool {
+	return strings.HasPrefix(change, "table ") || strings.HasPrefix(change, "column ")
+}
+
 func tableChanges(state *checkpoint.Notices, r *job.Result) (changes []string) {
 	if len(r.Tables) == 0 {
 		return nil
