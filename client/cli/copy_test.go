@@ -306,3 +306,16 @@ func TestSameRunIDTakesACorrectedPassword(t *testing.T) {
 	weftAt(t, s.home, []string{"WEFT_TARGET_PASSWORD=wrong"}, args...).want(t, 6, "weft resume typo --new-password")
 	weftAt(t, s.home, []string{"WEFT_TARGET_PASSWORD=" + copyPassword}, args...).want(t, 0)
 }
+
+func TestFileWithoutNamesGetsAHintThatWorks(t *testing.T) {
+	t.Parallel()
+	n := newNights(t)
+	if err := os.WriteFile(n.dir+"/rows.csv", []byte("2001,2026-03-02\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	load := func(flags ...string) ran {
+		return weftAt(t, n.dir, nil, append([]string{"copy", n.dir + "/rows.csv", "sqlite://" + n.dir + "/shop.db/t", "--append", "--reader=header=false"}, flags...)...)
+	}
+	load().want(t, 2, `"column": ["id", "day"]`)
+	load(`--writer=column=["id", "day"]`).want(t, 0)
+}

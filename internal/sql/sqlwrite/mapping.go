@@ -3,6 +3,7 @@ package sqlwrite
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -122,10 +123,34 @@ func (m Mapping) choose(source []plugins.Column) ([]int, []plugins.Finding) {
 		for i := range names {
 			names[i] = source[i].Name
 		}
+		if m.areUnnamed(names) {
+			return nil, []plugins.Finding{m.unnamedFinding()}
+		}
 	default:
 		return m.byPosition(source)
 	}
 	return m.find(names)
+}
+
+// areUnnamed reports whether the names are those that the fields of a file without a header get, and the table has none of them.
+func (m Mapping) areUnnamed(names []string) bool {
+	for i, name := range names {
+		if name != fmt.Sprintf("c%d", i) || columnIndex(m.Columns, name) >= 0 {
+			return false
+		}
+	}
+	return len(names) > 0
+}
+
+func (m Mapping) unnamedFinding() plugins.Finding {
+	var quoted []string
+	for _, c := range m.Columns {
+		if !c.Generated && !c.Invisible {
+			quoted = append(quoted, strconv.Quote(c.Name))
+		}
+	}
+	return schemaFinding("column", fmt.Sprintf("table %s has no column c0, as weft calls the first field of a file without names", m.Table),
+		`give the writer the column of each field, in the order of the fields, such as "column": [`+strings.Join(quoted, ", ")+"]")
 }
 
 // byPosition takes the first list that fits the source: the columns of SELECT * (generated ones
