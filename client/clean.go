@@ -42,16 +42,7 @@ func (c *Client) clean(ctx context.Context, at place, remove bool, own *ownRuns)
 		cl.hold = func(ctx context.Context, run string) (string, io.Closer, error) {
 			return op.hold(ctx, b, at.backend, cl.root, run)
 		}
-		if at.backend.IsCluster() {
-			cl.forget = func(run string) error {
-				if keeper, ok := b.(backend.Forgetter); ok {
-					if err := keeper.Forget(ctx, run); err != nil {
-						return err
-					}
-				}
-				return op.ForgetKeytabs(run)
-			}
-		}
+		cl.forget = func(run string) error { return op.forgetRun(ctx, b, at.backend, run) }
 		return cl.clean(ctx)
 	})
 	if err != nil {
@@ -61,6 +52,19 @@ func (c *Client) clean(ctx context.Context, at place, remove bool, own *ownRuns)
 		cl.report.Kept[i].Why = op.Mask.Text(kept.Why)
 	}
 	return &cl.report, nil
+}
+
+// forgetRun removes what this machine and a cluster keep of a run beside its folder.
+func (op *operation) forgetRun(ctx context.Context, b backend.Backend, on Backend, run string) error {
+	if !on.IsCluster() {
+		return nil
+	}
+	if keeper, ok := b.(backend.Forgetter); ok {
+		if err := keeper.Forget(ctx, run); err != nil {
+			return err
+		}
+	}
+	return op.ForgetKeytabs(run)
 }
 
 // CleanReport says what Clean has found.

@@ -25,14 +25,27 @@ type FindOptions struct {
 	// Wait is how long to wait for an unknown run on the cluster. Its client may still be checking the job, and
 	// creates the run folder only after that.
 	Wait time.Duration
+	// OrJob takes an id that no run has for the name of a job, and finds the newest run of that job.
+	OrJob bool
 }
 
 // Find returns a run by its id, or by the id of one of its applications. It also finds a run that its cluster has
 // forgotten, as long as that has its folder. The code of an unknown run is E6004, or E2205 if the cluster
 // had to be asked and none is configured. The id of a table's run finds its parent, as with [Run.WithTable].
-func (c *Client) Find(ctx context.Context, id string, o FindOptions) (run *Run, err error) {
+func (c *Client) Find(ctx context.Context, id string, o FindOptions) (*Run, error) {
+	run, err := c.findByID(ctx, id, o)
+	if problem, ok := errors.AsType[*Error](err); !ok || !o.OrJob || problem.Code != string(errcode.UnknownApp) && problem.Code != string(errcode.NoHadoopConf) {
+		return run, err
+	}
+	if newest, _ := c.findNewestOfJob(ctx, id, o); newest != nil { // otherwise the first error says more
+		return newest, nil
+	}
+	return nil, err
+}
+
+func (c *Client) findByID(ctx context.Context, id string, o FindOptions) (run *Run, err error) {
 	if parent, _, isTable := job.CutTableRun(id); isTable {
-		if run, err = c.Find(ctx, parent, o); err != nil {
+		if run, err = c.findByID(ctx, parent, o); err != nil {
 			return nil, err
 		}
 		return run.WithTable(id), nil

@@ -29,11 +29,13 @@ type dirtyFlags struct {
 
 func newDirtyCommand(e *env) *cobra.Command {
 	var f dirtyFlags
+	f.OrJob = true
 	cmd := &cobra.Command{
-		Use:   "dirty RUN",
+		Use:   "dirty RUN|JOB",
 		Short: "Show, export or reload the rows that a run refused",
 		Long: `Shows the dirty rows of a run, each of them once, however often the run was resumed.
-It reads them from the run folder, until weft clean removes that.
+It reads them from the run folder, until weft clean removes that. The name of a job
+stands for its newest run.
 
 --export FILE writes them to a .csv or .jsonl file. A .csv file has the columns of the
 row first, then the reason. Rows that could not be read have no columns, and of values

@@ -91,15 +91,23 @@ func (f *findFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.stateDir, "state-dir", "", "state folder of weft run (default ~/.weft)")
 }
 
-// find finds the run that an argument names.
-func (e *env) find(cmd *cobra.Command, id string, f *findFlags) (*client.Run, error) {
+// resolve sets the back end that the flags select.
+func (f *findFlags) resolve(e *env, cmd *cobra.Command) error {
 	switch onCluster := cmd.Flags().Changed(clusterFlag); {
 	case f.stateDir != "" && onCluster:
-		return nil, usage(cmd, errors.New("--cluster and --state-dir exclude each other"))
+		return usage(cmd, errors.New("--cluster and --state-dir exclude each other"))
 	case f.stateDir != "":
 		f.Backend = client.Local
 	case onCluster:
 		f.Backend = e.client.Cluster()
+	}
+	return nil
+}
+
+// find finds the run that an argument names.
+func (e *env) find(cmd *cobra.Command, id string, f *findFlags) (*client.Run, error) {
+	if err := f.resolve(e, cmd); err != nil {
+		return nil, err
 	}
 	run, err := e.client.Find(cmd.Context(), id, f.FindOptions)
 	if err == nil && f.table != "" {

@@ -12,14 +12,15 @@ import (
 
 func newLogsCommand(e *env) *cobra.Command {
 	var o client.LogOptions
-	where := findFlags{FindOptions: client.FindOptions{ClusterFirst: true}}
+	where := findFlags{FindOptions: client.FindOptions{OrJob: true, ClusterFirst: true}}
 	cmd := &cobra.Command{
-		Use:   "logs RUN|APPLICATION",
+		Use:   "logs RUN|APPLICATION|JOB",
 		Short: "Print the logs of a run's containers",
 		Long: `Prints the logs of a run's containers: of an active run from the NodeManagers, of one
 that has ended from YARN's log aggregation. Aggregation takes a moment after the end;
 --wait limits how long weft waits for it. On Kubernetes the logs come from the pods, and
-from the run folder once these are gone. A local run has one log, in its folder.
+from the run folder once these are gone. A local run has one log, in its folder. The name
+of a job stands for its newest run.
 
 --failed prints only logs with an error, and of these only the end. Secrets of the run
 are masked if you may read its run folder.`,

@@ -18,13 +18,13 @@ import (
 func newStatusCommand(e *env) *cobra.Command {
 	var watched bool
 	var progress string
-	where := findFlags{FindOptions: client.FindOptions{ClusterFirst: true}}
+	where := findFlags{FindOptions: client.FindOptions{ClusterFirst: true, OrJob: true}}
 	cmd := &cobra.Command{
-		Use:   "status RUN|APPLICATION",
+		Use:   "status RUN|APPLICATION|JOB",
 		Short: "Show the progress or the result of a run",
 		Long: `Shows the progress of an active run, on the cluster or on this machine; the exit code
 is 0. For a run that has ended it prints the same result as weft submit or weft run,
-with the same exit code.
+with the same exit code. The name of a job stands for its newest run.
 
 With --watch it shows progress until the run has ended. Ctrl-C ends only the display,
 not the run.

@@ -126,6 +126,24 @@ func parseRecord(stored plugins.SyncRecord) loadedRecord {
 	return loadedRecord{record: r, stored: stored, exists: true, allowsMassDeletes: r.AllowsMassDeletes}
 }
 
+// Owner says who depends on a record.
+type Owner struct {
+	// HasAppends says that the record has the position of an incremental job or of a history.
+	HasAppends bool
+	// StreamEntry names the entry of the same list that has the cursor of the table's stream; "" if there is none.
+	StreamEntry string
+}
+
+// OwnerOf reads the text of a record.
+func OwnerOf(text string) Owner {
+	r := parseRecord(plugins.SyncRecord{Text: text})
+	owner := Owner{HasAppends: len(r.Appends) > 0}
+	if r.Position != nil && r.Position.Log.Stream != "" {
+		owner.StreamEntry = (&listedCursor{name: r.Position.Log.Stream}).entry()
+	}
+	return owner
+}
+
 // Target is a writer that can sync.
 type Target struct {
 	writer any

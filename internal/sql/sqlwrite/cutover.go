@@ -226,7 +226,9 @@ func (w *Writer) ForgetTables(ctx context.Context, tables []sqlconn.Table) error
 		}
 	}
 	for schema := range namesBySchema(tables) {
-		if !w.isMissing(ctx, w.session, sqlconn.Table{Schema: schema, Name: SyncedTable}) { // another job may begin a run at any time
+		list := sqlconn.Table{Schema: schema, Name: SyncedTable}
+		_, err := w.ifExists(w.session, list).Query(ctx, "SELECT 1 FROM "+w.quoted(list)+" WHERE 1 = 0")
+		if !w.System.IsTableMissing(err) { // another job may begin a run at any time
 			continue
 		}
 		for _, name := range []string{w.Config.CheckpointTable, SuspendedTable} {

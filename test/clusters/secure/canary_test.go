@@ -180,7 +180,8 @@ func TestSecretsAreNowhere(t *testing.T) {
 	}
 	h.call(t, 0, "plan", h.jobs(t, "copied")[1], "-o", "json")
 	h.call(t, 2, "verify", "planted-0", "--staging", staging) // rows that are written by their key are not compared
-	for _, args := range []string{"resume planted-0 --staging " + staging, "dirty planted-0 --replay --staging " + staging, "list --all", "clean", "doctor --container",
+	for _, args := range []string{"resume planted-0 --staging " + staging, "dirty planted-0 --replay --staging " + staging, "list --all", "clean",
+		"retire " + h.jobs(t, "copied")[1], "doctor --container",
 		"plugins list", "schema", "role", "completion bash", "version", "help"} {
 		h.call(t, 0, strings.Fields(args)...)
 	}

@@ -1,0 +1,153 @@
+package retire
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/am/schemacopy"
+	"github.com/weft-hadoop/weft/am/tables"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/tablesync"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// The reasons for which something stays in a target.
+const (
+	inTheTable  = "it is stored with the rows, and lets a later sync continue"
+	hasPosition = "its position keeps a later start from adding the rows again"
+	ofOtherJob  = "another job has written the table since"
+	notResumed  = "it could change the rows; weft cutover resumes it, and _weft_suspended has its SQL"
+)
+
+// Target finds what the job keeps in its targets. Only SQL databases have tables of weft beside those of the user.
+func Target(ctx context.Context, o Options) (items []Item, _ error) {
+	databases := map[string]*database{}
+	for _, spec := range o.Spec.TableJobs(o.Tables) {
+		err := withWriter(o, spec, func(writer plugins.Writer) error {
+			if shared, ok := plugins.As[sqlwrite.SharedWriter](writer); ok {
+				list, _ := shared.Shared().RecordPlace()
+				list += shared.Shared().Target.Schema
+				if databases[list] == nil {
+					databases[list] = &database{Options: o, lead: spec}
+				}
+				databases[list].targets = append(databases[list].targets, shared.Shared().Target)
+			} else if info := plugins.TargetInfoOf(writer).Sync; info.IsOn {
+				items = append(items, Item{Where: "target", What: "record", Name: info.Name, Stays: inTheTable})
+			}
+			return nil
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	for _, list := range slices.Sorted(maps.Keys(databases)) {
+		d := databases[list]
+		err := withWriter(o, d.lead, func(writer plugins.Writer) error {
+			shared, _ := plugins.As[sqlwrite.SharedWriter](writer)
+			found, err := d.retire(ctx, shared.Shared())
+			items = append(items, found...)
+			return err
+		})
+		if err != nil {
+			return items, err
+		}
+	}
+	isOwn := !slices.ContainsFunc(items, func(i Item) bool { return i.Stays == ofOtherJob })
+	if o.Remove && len(databases) > 0 && isOwn {
+		err := schemacopy.Forget(ctx, schemacopy.Options{Spec: o.Spec, Run: runName, Registry: o.Registry, Log: o.Log}, o.Tables)
+		if err != nil { // the source may be gone for good
+			items = append(items, Item{Where: "target", What: "record", Name: "views and routines in _weft_objects", Stays: err.Error()})
+		}
+	}
+	return items, nil
+}
+
+func withWriter(o Options, spec *job.Spec, use func(plugins.Writer) error) (err error) {
+	writer, err := spec.NewWriter(o.Registry, runName, nil, o.Log)
+	if err != nil {
+		return err
+	}
+	defer job.Close("writer", writer, &err)
+	return use(writer)
+}
+
+// database has the targets of a job in one schema. lead is the job of the first one.
+type database struct {
+	Options
+	lead    *job.Spec
+	targets []sqlconn.Table
+}
+
+func (d *database) retire(ctx context.Context, w *sqlwrite.Writer) (items []Item, _ error) {
+	records, err := w.ReadList(ctx, sqlwrite.SyncedTable, d.targets)
+	if err != nil {
+		return nil, err
+	}
+	created, err := w.ReadList(ctx, sqlwrite.CreatedTable, d.targets)
+	if err != nil {
+		return nil, err
+	}
+	var forgotten []sqlconn.Table
+	for _, t := range slices.Concat(d.targets, d.vanished(ctx, records)) {
+		if records[t] == "" && created[t] == "" {
+			forgotten = append(forgotten, t) // a failed run may have left an empty table of checkpoints
+			continue
+		}
+		item := Item{Where: "target", What: "record", Name: "table " + t.String() + " of " + addressOf(w)}
+		switch owner := tablesync.OwnerOf(records[t]); {
+		case owner.HasAppends:
+			item.Stays = hasPosition
+		case slices.Contains(d.LaterTargets, t.String()), slices.Contains(d.LaterTargets, t.Name):
+			item.Stays = ofOtherJob
+		default:
+			forgotten = append(forgotten, t)
+			if owner.StreamEntry != "" {
+				forgotten = append(forgotten, sqlconn.Table{Schema: t.Schema, Name: owner.StreamEntry})
+			}
+		}
+		items = append(items, item)
+	}
+	triggers, err := w.SuspendedTriggers(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, trigger := range triggers {
+		if trigger.Table == "" || slices.ContainsFunc(d.targets, func(t sqlconn.Table) bool { return t.Name == trigger.Table }) {
+			items = append(items, Item{Where: "target", What: "suspended", Name: trigger.String(), Stays: notResumed})
+		}
+	}
+	if !d.Remove {
+		return items, nil
+	}
+	return items, w.ForgetTables(ctx, forgotten)
+}
+
+// addressOf returns the server of a writer with its database, or its database file.
+func addressOf(w *sqlwrite.Writer) string {
+	r := plugins.ResourcesOf(w)[0]
+	if strings.HasSuffix(r.Dataset.Namespace, r.Database) {
+		return r.Dataset.Namespace
+	}
+	return r.Dataset.Namespace + "/" + r.Database
+}
+
+// vanished returns the tables that the job has written, and that its source has lost since. Without the source it finds none.
+func (d *database) vanished(ctx context.Context, records map[sqlconn.Table]string) (found []sqlconn.Table) {
+	if len(records) <= len(d.targets) || !d.Spec.HasTables() {
+		return nil
+	}
+	lost, err := tables.FindVanished(ctx, tables.Options{Spec: d.Spec, Run: runName, Registry: d.Registry, Log: d.Log}, d.Tables)
+	if err != nil {
+		d.Log.Info("the records of tables that the source has lost are not looked for", "why", err)
+	}
+	for other := range records {
+		if slices.ContainsFunc(lost, func(v tables.Vanished) bool { return v.IsOfJob && v.Target == other.String() }) {
+			found = append(found, other)
+		}
+	}
+	return found
+}
