@@ -74,11 +74,20 @@ type CopyOptions struct {
 	Query string
 	// Where is a condition on the rows.
 	Where string
+	// TableWhere has conditions for single tables, each as TABLE:CONDITION.
+	TableWhere []string
+	// Subset is TABLE or TABLE:CONDITION. Only these rows are copied, with their children and the parents that they need.
+	// SubsetRows limits the rows of that table, and SubsetWhole names tables of which all rows are copied.
+	Subset      string
+	SubsetRows  int64
+	SubsetWhole []string
 	// Incremental is the column by which later copies find new rows. The first copy starts above After.
 	// With many tables it may be a list of TABLE.COLUMN, with commas.
 	Incremental, After string
 	// Drop and Mask have columns, and Columns has NAME=EXPRESSION. With many tables, TABLE. before a name selects one.
 	Drop, Mask, Columns []string
+	// MaskKey refers to a secret, with which Mask keeps unique values unique.
+	MaskKey string
 	// HMACKeys has the keys of hmac, each as NAME=REFERENCE.
 	HMACKeys []string
 	// Reader, Writer and Setting have further settings of the job, each as KEY=VALUE.
@@ -132,7 +141,7 @@ func (c *Client) buildCopy(ctx context.Context, o CopyOptions, swapsPasswords bo
 	op := c.begin("")
 	defer op.end(&err)
 	b := &copyBuilder{CopyOptions: o, client: c, setting: map[string]any{}, transforms: map[string]*transformText{}}
-	for _, step := range []func() error{b.findEnds, b.checkBy, b.setHistory, b.setCurrent, b.setMode, b.setSync, b.setReader, b.setWriter, b.setTypes, b.setTransforms, b.setRules, b.setSettings, b.nameTarget} {
+	for _, step := range []func() error{b.findEnds, b.checkBy, b.setHistory, b.setCurrent, b.setMode, b.setSync, b.setReader, b.setTableConditions, b.setSubset, b.setWriter, b.setTypes, b.setTransforms, b.setRules, b.setSettings, b.nameTarget} {
 		if err := step(); err != nil {
 			return nil, err
 		}
@@ -170,6 +179,8 @@ type copyBuilder struct {
 	setting    map[string]any
 	// increments has the reader's settings of each table that Incremental names.
 	increments map[string]object
+	// conditions has that of each table that TableWhere names.
+	conditions map[string]string
 }
 
 // findEnds locates source and target, and decides whether the job has one table or many.
@@ -328,8 +339,8 @@ func (b *copyBuilder) setHistory() error {
 	if b.OnGap != "" {
 		s.Settings["onGap"], b.OnGap = b.OnGap, ""
 	}
-	if b.Where != "" { // these rows may lack the values of the condition
-		b.transformOf("").where, b.Where = "_op IN ('delete', 'truncate') OR ("+b.Where+")", ""
+	if b.Where != "" {
+		b.transformOf("").where, b.Where = inHistory(b.Where), ""
 	}
 	return nil
 }
@@ -389,7 +400,7 @@ func (b *copyBuilder) needsColumns() bool {
 		key, _, _ := strings.Cut(setting, "=")
 		return slices.Contains([]string{"column", "fieldTypes", "dateOrder", "nullValues", "decimalSeparator", "idColumn", "replaceKey", "writeMode"}, key)
 	}
-	return b.Mode == plugins.LoadUpsert || b.Mode == plugins.LoadSync || b.Where != "" || len(b.Drop)+len(b.Mask)+len(b.Columns) > 0 ||
+	return b.Mode == plugins.LoadUpsert || b.Mode == plugins.LoadSync || b.Where != "" || len(b.TableWhere)+len(b.Drop)+len(b.Mask)+len(b.Columns) > 0 ||
 		len(b.Key) > 0 && !slices.Equal(b.Key, []string{"_id"}) || slices.ContainsFunc(slices.Concat(b.Reader, b.Writer), namesField)
 }
 

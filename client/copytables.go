@@ -75,19 +75,23 @@ func (b *copyBuilder) setRules() error {
 	for _, table := range named {
 		match := patterns([]string{table})
 		switch {
+		case b.Merge && b.conditions[table] != "":
+			return usageError("--merge", "use --where", "merged tables have one condition, but %s has its own", table)
 		case b.Merge:
 			return usageError("--merge", "leave the table's name out", "merged tables have the same columns, but those of %s are changed", table)
 		case isPattern(table) && len(named) > 1: // a table gets only the first rule that matches it
-			return usageError("TABLE.COLUMN", "write the names of these tables out", "the pattern %s may also match another table whose columns are changed", table)
+			return usageError("TABLE.COLUMN", "write the names of these tables out", "the pattern %s may also match another table that has its own columns or condition", table)
 		case !isAll && !slices.Contains(selected, match[0]):
-			return usageError("--table", "add --table "+job.ShellWord(table), "columns of %s are changed, but it is not selected by its name", table)
+			return usageError("--table", "add --table "+job.ShellWord(table), "%s has its own columns or condition, but it is not selected by its name", table)
 		}
 		taken, err := regexp.Compile("^(?:" + match[0] + ")$")
 		selected = slices.DeleteFunc(selected, func(entry string) bool {
 			return entry == match[0] || err == nil && !isPattern(entry) && taken.MatchString(entry)
 		})
 		var own []member
-		if reader := b.increments[table]; reader != nil {
+		if reader, err := b.readerOf(table); err != nil {
+			return err
+		} else if reader != nil {
 			own = append(own, member{"reader", reader})
 		}
 		if transform := b.transforms[table].object(); transform != nil {
@@ -187,7 +191,7 @@ func (b *copyBuilder) hiddenColumn(text string) (*transformText, string) {
 // then stand beside it.
 func (b *copyBuilder) shareTransformOfAll() {
 	all := b.transforms[job.MatchAll]
-	if all == nil || len(b.transforms) == 1 && len(b.Tables) == 0 {
+	if all == nil || b.conditions[job.MatchAll] != "" || len(b.transforms) == 1 && len(b.Tables) == 0 {
 		return
 	}
 	if shared := b.transformOf(""); len(shared.columns)+len(shared.drop) == 0 {
@@ -201,16 +205,12 @@ func (b *copyBuilder) setTransforms() error {
 		t, name := b.hiddenColumn(text)
 		t.drop = append(t.drop, name)
 	}
-	for _, text := range b.Mask {
-		t, name := b.hiddenColumn(text)
-		if slices.ContainsFunc(b.Key, func(key string) bool { return strings.EqualFold(key, name) }) {
-			return usageError("--mask", "use another key, or hide this one with hmac, which keeps different values apart", "%s is in --key: rows with the same mask would count as one", name)
-		}
-		t.columns = append(t.columns, member{name, "mask(`" + strings.ReplaceAll(name, "`", "``") + "`)"})
+	if err := b.setMasks(); err != nil {
+		return err
 	}
 	for _, text := range b.HMACKeys {
 		name, reference, _ := strings.Cut(text, "=")
-		if name == "" || !strings.HasPrefix(reference, "file:") && !strings.HasPrefix(reference, "${env:") && !strings.HasPrefix(reference, "${secret:") {
+		if name == "" || !isReference(reference) {
 			return usageError("--hmac-key", "write 'NAME=${env:VARIABLE}', NAME=file:/path or 'NAME=${secret:ALIAS}'", "want NAME=REFERENCE, because other users of this machine can see a key in clear text")
 		}
 		t := b.transformOf("")

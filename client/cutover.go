@@ -92,6 +92,9 @@ func (op *operation) cutOver(ctx context.Context, spec *job.Spec, o CutoverOptio
 	if o.ProofAge < 0 || o.Idle < 0 {
 		return nil, usageError("cut over job "+spec.Name, "", "the age of a proof and the idle time must not be negative")
 	}
+	if spec.Setting.Subset != nil {
+		return nil, usageError("cut over job "+spec.Name, "remove the subset from the job", "the target of a subset lacks rows of the source")
+	}
 	options := cutover.Options{Spec: op.Pooled(spec), Registry: op.Registry, Log: op.Log, IsDryRun: o.DryRun, OnlyPrepares: o.Prepare,
 		ProofAge: cmp.Or(o.ProofAge, DefaultProofAge), Idle: cmp.Or(o.Idle, DefaultIdle), Accepted: o.AcceptMissing, DetectsWay: o.DetectWay,
 		ListTables: op.ListTables, Differing: op.differingTables, Step: op.Step}

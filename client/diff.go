@@ -19,6 +19,8 @@ type DiffOptions struct {
 	Merge                         bool
 	Partition                     []string
 	Params                        map[string]string
+	TableWhere                    []string
+	MaskKey                       string
 	// Key identifies a row. The default is the primary key of the source, or else that of the target.
 	Key []string
 	// Deletes and DeletedColumn are those of the sync that writes the target. Marked or kept rows are ignored.

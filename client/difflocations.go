@@ -22,9 +22,9 @@ import (
 func (d *differ) buildJobs(ctx context.Context) (err error) {
 	b := &copyBuilder{client: d.op.client, setting: map[string]any{}, transforms: map[string]*transformText{},
 		CopyOptions: CopyOptions{Tables: d.Tables, Exclude: d.Exclude, Schemas: d.Schemas, As: d.As, Where: d.Where, Query: d.Query, Key: d.Key,
-			Drop: d.Drop, Mask: d.Mask, Columns: d.Columns, HMACKeys: d.HMACKeys, Reader: d.Reader, Merge: d.Merge}}
+			Drop: d.Drop, Mask: d.Mask, Columns: d.Columns, HMACKeys: d.HMACKeys, TableWhere: d.TableWhere, MaskKey: d.MaskKey, Reader: d.Reader, Merge: d.Merge}}
 	d.ends = b
-	for _, step := range []func() error{d.findEnds, b.setReader, b.setTransforms, b.setRules, d.setSettings, d.setPartition} {
+	for _, step := range []func() error{d.findEnds, b.setReader, b.setTableConditions, b.setTransforms, b.setRules, d.setSettings, d.setPartition} {
 		if err := step(); err != nil {
 			return err
 		}

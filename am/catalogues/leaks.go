@@ -34,6 +34,9 @@ func searchLeaks(ctx context.Context, o Options, tables []*job.Spec) ([]*member,
 		return nil, nil
 	}
 	for _, m := range s.members {
+		if err == nil {
+			err = s.checkMaskedKeys(m)
+		}
 		for _, secret := range m.steps.Concealed() {
 			if err == nil {
 				err = s.follow(m, secret)
@@ -166,7 +169,11 @@ func (s *leakSearch) follow(m *member, secret string) error {
 	}
 	for _, k := range s.ways.referrers[own] {
 		if other := s.byName[keyOf(k.Schema, k.Table)]; strings.EqualFold(k.Detail, secret) && other.shows(k.Name) {
-			return refuse(alike+". hmac gives equal values the same result. "+asItIs, "the foreign key %s.%s has the same values", other.Name, k.Name)
+			hint := alike + ". With --mask-key, equal values get the same mask. " + asItIs
+			if m.steps.UniqueMaskKey(secret) != "" {
+				hint = s.maskReferrersHint(m, secret)
+			}
+			return refuse(hint, "the foreign key %s.%s has the same values", other.Name, k.Name)
 		}
 	}
 	for _, v := range s.ways.viewsOn(holders) {

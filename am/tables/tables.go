@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/catalogues"
+	"github.com/weft-hadoop/weft/am/subset"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -84,7 +85,10 @@ func List(ctx context.Context, o Options) ([]job.Table, error) {
 	if err := cmp.Or(refuseDuplicates(list), checkRebuild(o, list), checkPrune(o, list)); err != nil {
 		return nil, err
 	}
-	return list, refuseOwnSources(ctx, o, list)
+	if err := refuseOwnSources(ctx, o, list); err != nil {
+		return list, err
+	}
+	return list, subset.Select(ctx, subset.Options(o), list)
 }
 
 // nameOf returns the name of a table in a run. It has the schema only if the rule names it.

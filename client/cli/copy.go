@@ -138,6 +138,7 @@ func (f *copyFlags) addJobFlags(cmd *cobra.Command) {
 	flags.StringArrayVar(&f.Setting, "setting", nil, "any key of job.setting, as `KEY=VALUE`: errorLimit.record=10")
 	flags.IntVar(&f.Slots, "slots", 0, "the number of slots (default: one for each core, from 2 to 8; on a cluster 8)")
 	flags.StringVar(&f.Name, "name", "", "the `NAME` of the job, on which incremental positions depend (default: DATABASE-to-PLUGIN)")
+	f.addStagingFlags(flags)
 	f.ofJob = flags
 	cmd.Flags().AddFlagSet(flags)
 	for name, values := range map[string][]string{"format": {"csv", "tsv", "jsonl", "orc", "parquet"}, "with": {"all", "schema", "grants", "indexes", "defaults", "identity", "foreignKeys"}} {
@@ -185,6 +186,8 @@ func (f *copyFlags) parse(cmd *cobra.Command, output string) (err error) {
 		return errors.New("--cluster needs --submit")
 	case f.limit < 1 && flags.Changed("limit"):
 		return fmt.Errorf("--limit %d: want at least 1", f.limit)
+	case f.SubsetRows < 1 && flags.Changed("subset-rows"):
+		return fmt.Errorf("--subset-rows %d: want at least 1", f.SubsetRows)
 	case f.Slots < 1 && flags.Changed("slots"):
 		return fmt.Errorf("--slots %d: want at least 1", f.Slots)
 	}

@@ -356,11 +356,16 @@ type apiCopyInput struct {
 	Types           []string          `json:"types" doc:"The types of created columns, each as COLUMN=TYPE or SOURCETYPE=TYPE."`
 	Query           string            `json:"query" doc:"A SELECT whose result is the source table."`
 	Where           string            `json:"where" doc:"An SQL condition on the rows."`
+	TableWhere      []string          `json:"table_where" doc:"Conditions for single tables, each as TABLE:CONDITION."`
+	Subset          string            `json:"subset" doc:"TABLE or TABLE:CONDITION. Only these rows are copied, with their children and the parents that they need."`
+	SubsetRows      int64             `json:"subset_rows" doc:"The largest number of start rows of the subset."`
+	SubsetWhole     []string          `json:"subset_whole" doc:"Tables of which the subset has all rows."`
 	Incremental     string            `json:"incremental" doc:"The column by which later copies find new rows."`
 	After           string            `json:"after" doc:"The first incremental copy starts above this value."`
 	Drop            []string          `json:"drop" doc:"Columns to leave out, each as COLUMN or TABLE.COLUMN."`
 	Mask            []string          `json:"mask" doc:"Columns whose letters and digits are replaced."`
 	Columns         []string          `json:"columns" doc:"Changed or added columns, each as NAME=EXPRESSION."`
+	MaskKey         string            `json:"mask_key" doc:"A reference to the secret with which masks keep unique values unique."`
 	HMACKeys        []string          `json:"hmac_keys" doc:"Keys for hmac, each as NAME=REFERENCE."`
 	Reader          []string          `json:"reader" doc:"Settings of the reader, each as KEY=VALUE."`
 	Writer          []string          `json:"writer" doc:"Settings of the writer, each as KEY=VALUE."`

@@ -30,6 +30,7 @@ type nativeSetting struct {
 	Prune        *bool                `json:"prune" level:"advanced" doc:"Drops the tables and columns that weft has created, and that the source has lost."`
 	RequireEmpty *bool                `json:"requireEmptyTarget" level:"advanced" doc:"The run fails before it writes if its target has rows. With many tables that holds for each. An incremental job needs an empty target only while it has no position and no startLocation."`
 	Limit        *int64               `json:"limit" level:"advanced" range:"1,1125899906842624" doc:"A trial reads only so many rows of each table, in one slot. Default: all."`
+	Subset       *job.Subset          `json:"subset" level:"advanced" doc:"Copies some rows of one table, their children by foreign keys, and the parents that these need."`
 	Every        *jsonconfig.Duration `json:"every" level:"advanced" doc:"Repeats a sync or an incremental job at this interval, such as 15m, until the run is killed. Default: the job runs once."`
 	DivideSplits *bool                `json:"divideSplits" level:"advanced" default:"true" doc:"Idle slots take over parts of splits that would end much later than the others."`
 	StallAfter   *jsonconfig.Duration `json:"stallAfter" level:"advanced" doc:"A split that makes no progress for this time is started again. At least 1s."`
@@ -167,7 +168,7 @@ func (l *loader) ownKeys(shape *nativeSetting) {
 	set(&s.OnTableError, shape.OnTableError)
 	set(&s.CurrentRows, shape.CurrentRows)
 	set(&s.MergeDuplicateKeys, shape.MergeKeys)
-	s.Rebuild = shape.Rebuild
+	s.Rebuild, s.Subset = shape.Rebuild, shape.Subset
 	set(&s.Prune, shape.Prune)
 	set(&s.RequireEmptyTarget, shape.RequireEmpty)
 	set(&s.Limit, shape.Limit)

@@ -41,6 +41,7 @@ func (l *loader) skeleton(root *jsontree.Node) {
 	l.setting(jobNode.Get("setting"), l.commonZone(root))
 	if content := l.content(jobNode); isBinlogJob(content, l.Dialect) {
 		l.binlogJob(content)
+		l.checkSubset(jobNode.Get("setting"), content)
 	} else if content != nil {
 		hasPairs := content.Get("tables") == nil && l.hasPairs(content)
 		l.hasRules = hasPairs || content.Get("tables") != nil || l.readerOnly
@@ -54,6 +55,7 @@ func (l *loader) skeleton(root *jsontree.Node) {
 		} else if l.hasRules {
 			l.rules(content)
 		}
+		l.checkSubset(jobNode.Get("setting"), content)
 		l.checkIncrementalOverwrite(content)
 		l.applyPolling(content)
 		l.noteVariables()

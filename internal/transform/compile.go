@@ -52,6 +52,8 @@ type lineage struct {
 	source int
 	// isComputed is false if it has the values of that column.
 	isComputed bool
+	// isMaskedUniquely says that it has the unique masks of that column's values, so that its keys still hold.
+	isMaskedUniquely bool
 }
 
 // Compile checks the steps against the columns of a source. Its errors point into the job file.
@@ -230,7 +232,7 @@ func mistake(at, hint, format string, args ...any) error {
 }
 
 // maskingFunctions usually serve to hide their argument.
-var maskingFunctions = []string{"md5", "sha", "sha1", "sha2", "sha256", "hmac", "mask", "mask_first_n", "mask_last_n", "mask_show_first_n", "mask_show_last_n", "mask_hash"}
+var maskingFunctions = []string{"md5", "sha", "sha1", "sha2", "sha256", "hmac", "mask", "mask_first_n", "mask_last_n", "mask_show_first_n", "mask_show_last_n", "mask_hash", expr.UniqueMask}
 
 // expression compiles a text. what names it in messages.
 func (c *compiler) expression(text string, place Place, what string,
@@ -333,6 +335,10 @@ func (c *compiler) column(i int, computed Computed) error {
 	if was := c.Columns[input]; isNull {
 		r.Column, r.compute = was, nullsOf(was.Kind)
 		r.Nullable, r.Constant = true, nil
+	}
+	r.isMaskedUniquely = uniqueMaskKey(computed) != "" && !c.lineage[input].isComputed
+	if was := c.Columns[input]; r.isMaskedUniquely && takesUniqueMask(was) {
+		r.Column = was
 	}
 	r.Name, r.source, r.namedAt = c.Columns[input].Name, c.lineage[input].source, ""
 	c.results[input] = r

@@ -67,7 +67,7 @@ func (r *Reader) Define(ctx context.Context) (*plugins.Definition, error) {
 	if source == nil || err != nil {
 		return nil, err
 	}
-	return r.program.define(source), nil
+	return r.program.define(source), r.program.checkSelfReferences(source)
 }
 
 func (p *Program) define(source *plugins.Definition) *plugins.Definition {
@@ -79,6 +79,8 @@ func (p *Program) define(source *plugins.Definition) *plugins.Definition {
 	for i, l := range p.lineage {
 		switch {
 		case l.source < 0:
+		case l.isMaskedUniquely:
+			d.Columns[i] = defineMasked(p.source[l.source], source.Columns[l.source])
 		case l.isComputed:
 			d.Columns[i].Comment = source.Columns[l.source].Comment
 		default:
@@ -95,14 +97,14 @@ func (p *Program) define(source *plugins.Definition) *plugins.Definition {
 		}
 	}
 	d.ChangeKey, _ = p.resultNames(source.ChangeKey)
-	if d.Key, _ = p.resultNames(source.Key); len(d.Key) < len(source.Key) {
+	if d.Key, _ = renameAll(source.Key, p.keyName); len(d.Key) < len(source.Key) {
 		omit("the primary key")
 	}
 	for _, index := range source.Indexes {
 		index.Columns = slices.Clone(index.Columns)
 		isKept := true
 		for i := 0; i < len(index.Columns) && isKept; i++ {
-			index.Columns[i].Name, isKept = p.resultName(index.Columns[i].Name)
+			index.Columns[i].Name, isKept = p.keyName(index.Columns[i].Name)
 		}
 		if isKept {
 			d.Indexes = append(d.Indexes, index)
@@ -112,9 +114,9 @@ func (p *Program) define(source *plugins.Definition) *plugins.Definition {
 	}
 	for _, key := range source.ForeignKeys {
 		var isKept bool
-		key.Columns, isKept = p.resultNames(key.Columns)
-		if isKept && key.Table == source.Name && (key.Schema == "" || key.Schema == source.Schema) {
-			key.References, isKept = p.resultNames(key.References)
+		key.Columns, isKept = renameAll(key.Columns, p.keyName)
+		if isKept && refersToItself(source, key) {
+			key.References, isKept = renameAll(key.References, p.keyName)
 		}
 		if isKept {
 			d.ForeignKeys = append(d.ForeignKeys, key)
@@ -140,8 +142,12 @@ func (p *Program) resultName(name string) (string, bool) {
 
 // resultNames is resultName for all of the columns, or none.
 func (p *Program) resultNames(names []string) (renamed []string, ok bool) {
+	return renameAll(names, p.resultName)
+}
+
+func renameAll(names []string, rename func(string) (string, bool)) (renamed []string, ok bool) {
 	for _, name := range names {
-		if name, ok = p.resultName(name); !ok {
+		if name, ok = rename(name); !ok {
 			return nil, false
 		}
 		renamed = append(renamed, name)

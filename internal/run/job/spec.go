@@ -118,6 +118,8 @@ type Setting struct {
 	Decisions Decisions `json:"decisions,omitzero"`
 	// Limit is the number of rows that a trial reads of each table; 0 for all.
 	Limit int64 `json:"limit,omitempty"`
+	// Subset is nil if each table gives all rows that its own condition selects.
+	Subset *Subset `json:"subset,omitempty"`
 	// Every is the interval at which the run repeats the job; 0 runs it once.
 	Every jsonconfig.Duration `json:"every,omitempty"`
 	// KeepSplits forbids to divide running splits. It is the opposite of the job's divideSplits.

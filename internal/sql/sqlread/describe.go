@@ -1,6 +1,7 @@
 package sqlread
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -182,11 +183,33 @@ func (r *Reader) catalogueColumns(ctx context.Context, s Split) ([]TableColumn, 
 	return r.db.TableColumns(ctx, s.Endpoint, e.Tables[s.Table])
 }
 
-// explainMissing adds a similar name to a "no such table" error.
+// worksWithoutCondition reports whether the job has a condition, and the server takes the query without it.
+func (r *Reader) worksWithoutCondition(ctx context.Context, s Split) bool {
+	if r.Job.Where == "" {
+		return false
+	}
+	plain := r.Job
+	plain.Config = new(*plain.Config)
+	plain.Where = ""
+	_, err := r.db.ResultColumns(ctx, s.Endpoint, plain.Statement(s, nil, nil))
+	return err == nil
+}
+
+// explainMissing adds a similar name to a "no such table" error, unless the job's condition is the cause.
 func (r *Reader) explainMissing(ctx context.Context, s Split, err error) error {
 	var classed *plugins.Error
 	e := r.Job.Endpoints[s.Endpoint]
-	if !r.db.IsTableMissing(err) || !errors.As(err, &classed) || len(e.Tables) == 0 {
+	if !errors.As(err, &classed) || len(e.Tables) == 0 {
+		return err
+	}
+	if classed.Class == plugins.Fatal && classed.Reason != plugins.ReasonAuth && r.worksWithoutCondition(ctx, s) {
+		classed.Hint = cmp.Or(classed.Hint, "correct the condition")
+		if r.Setup.Table != "" {
+			classed.Hint = "--where applies to every table, and --table-where 'TABLE:CONDITION' to one; in a job file, give the reader of a rule its own where"
+		}
+		return err
+	}
+	if !r.db.IsTableMissing(err) {
 		return err
 	}
 	table := e.Tables[s.Table]

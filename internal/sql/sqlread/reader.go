@@ -63,7 +63,7 @@ func (r *Reader) Explain(split plugins.Split) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("explain %s: %w", split, err)
 	}
-	return r.Job.Statement(s, r.Setup.Columns, nil), nil
+	return r.Job.shown().Statement(s, r.Setup.Columns, nil), nil
 }
 
 // Key is plugins.SourceInfo.Key.

@@ -37,7 +37,7 @@ func (r *Reader) selectedRows() selectedRows {
 	j := r.Job
 	rows := selectedRows{PositionName: j.PositionName, Labels: j.labels()}
 	if !j.HasQueries() {
-		rows.Condition = sqltext.Mask(j.Where, j.Quotes)
+		rows.Condition = j.storedCondition()
 	}
 	for _, e := range j.Endpoints {
 		rows.Servers = append(rows.Servers, selectedServer{Addresses: e.Addresses(), Scope: e.Scope(j.Session)})

@@ -3,6 +3,7 @@ package sqlwrite
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
@@ -110,7 +111,12 @@ func (l *Load) RefuseFor(index int, err error) {
 	if errors.Is(err, ErrRowSkipped) {
 		e = plugins.RowError{Code: plugins.RowConstraint, Cause: err.Error()}
 	}
-	if l.Config.Syncs() && l.writer.comparer != nil && (e.Code == plugins.RowDuplicate || e.Code == plugins.RowConstraint) {
+	if e.Code == plugins.RowDuplicate && l.writer != nil {
+		e.Advice = l.writer.repeatedMaskAdvice(slices.Concat(l.Table.Keys, l.Table.OtherKeys), e.Cause)
+	}
+	if e.Code == plugins.RowDuplicate && e.Advice != "" {
+		e.Cause = strings.TrimSuffix(e.Cause, ".") + ". " + e.Advice
+	} else if l.Config.Syncs() && l.writer.comparer != nil && (e.Code == plugins.RowDuplicate || e.Code == plugins.RowConstraint) {
 		if e.Code == plugins.RowDuplicate {
 			e.Cause += ". If the source has moved this value while it was read, sync again"
 		}

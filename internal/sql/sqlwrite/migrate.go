@@ -262,6 +262,9 @@ func (w *Writer) explainConstraint(failure error) error {
 	}
 	if w.isViolation(failure) {
 		classed.Hint = "the table has its old rows" + w.lostConstraintAdvice()
+		if advice := w.repeatedMaskAdvice(nil, failure.Error()); advice != "" {
+			classed.Hint = "the table has its old rows. " + advice
+		}
 	}
 	return failure
 }

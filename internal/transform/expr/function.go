@@ -142,6 +142,7 @@ func functionTable() map[string]function {
 		"mask_last_n":       {"value, [integer], " + maskWith, maskPart(func(size, n int64) (int64, int64) { return size - n, size })},
 		"mask_show_first_n": {"value, [integer], " + maskWith, maskPart(func(size, n int64) (int64, int64) { return n, size })},
 		"mask_show_last_n":  {"value, [integer], " + maskWith, maskPart(func(size, n int64) (int64, int64) { return 0, size - n })},
+		UniqueMask:          {"value, text", maskUnique},
 		"mask_hash":         {"data", digest("sha256")},
 
 		"source_schema": {"", origin(func(env *Env) string { return env.Schema })},

@@ -61,7 +61,8 @@ func checksum(c *compiler, args []*node) *node {
 	return c.measure(typeBigint, args[0], func(text []byte) int64 { return int64(crc32.ChecksumIEEE(text)) })
 }
 
-func keyedDigest(c *compiler, args []*node) *node {
+// secretKey returns the key that the second argument names.
+func (c *compiler) secretKey(args []*node) []byte {
 	key, ok := c.env.Keys[c.fixedText(args, 1, "name of the key", "")]
 	if !ok {
 		// The message does not repeat the name, because it may be the key itself.
@@ -69,14 +70,21 @@ func keyedDigest(c *compiler, args []*node) *node {
 		if len(c.env.Keys) > 0 {
 			names = strings.Join(slices.Sorted(maps.Keys(c.env.Keys)), ", ")
 		}
-		return c.refuse(args[1].at, "hmac takes the name of one of the transform's keys (%s), not the key itself", names)
+		c.refuse(args[1].at, "%s takes the name of one of the transform's keys (%s), not the key itself", c.what, names)
+	} else if key.Empty() {
+		c.refuse(args[1].at, "this key is empty")
 	}
-	if key.Empty() {
-		return c.refuse(args[1].at, "this key is empty")
+	return []byte(key.Reveal())
+}
+
+func keyedDigest(c *compiler, args []*node) *node {
+	key := c.secretKey(args)
+	if c.err != nil {
+		return c.nullOf(typeString)
 	}
 	newHash := algorithm(strings.ToLower(c.fixedText(args, 2, "algorithm", "sha256")))
 	if newHash == nil {
 		return c.refuse(args[2].at, "hmac takes the algorithm md5, sha1, sha224, sha256, sha384 or sha512")
 	}
-	return c.hexDigest(args[0], hmac.New(newHash, []byte(key.Reveal())))
+	return c.hexDigest(args[0], hmac.New(newHash, key))
 }

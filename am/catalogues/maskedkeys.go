@@ -1,0 +1,39 @@
+package catalogues
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// checkMaskedKeys refuses a foreign key with a unique mask if the column to which it refers lacks that mask. Its values
+// would refer to other rows.
+func (s *leakSearch) checkMaskedKeys(parent *member) error {
+	for _, k := range s.ways.referrers[keyOf(parent.Schema, parent.Name)] {
+		child := s.byName[keyOf(k.Schema, k.Table)]
+		if child == nil {
+			continue
+		}
+		key, parentKey := child.steps.UniqueMaskKey(k.Name), parent.steps.UniqueMaskKey(k.Detail)
+		if key != "" && key != parentKey && (parentKey != "" || parent.shows(k.Detail)) {
+			referred := parent.Name + "." + k.Detail
+			return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "transform",
+				Hint: "mask both with the same key: add --mask " + job.ShellWord(referred),
+				Err:  fmt.Errorf("%s.%s refers to %s, but the job masks them differently, so rows would refer to other rows", child.Name, k.Name, referred)}
+		}
+	}
+	return nil
+}
+
+// maskReferrersHint names the flag that masks all columns which refer to one with a unique mask.
+func (s *leakSearch) maskReferrersHint(parent *member, column string) string {
+	flags := ""
+	for _, k := range s.ways.referrers[keyOf(parent.Schema, parent.Name)] {
+		if child := s.byName[keyOf(k.Schema, k.Table)]; strings.EqualFold(k.Detail, column) && child.shows(k.Name) {
+			flags += " --mask " + job.ShellWord(child.Name+"."+k.Name)
+		}
+	}
+	return "mask the columns that refer to it with the same key: add" + flags
+}

@@ -1,0 +1,12 @@
+package cli
+
+import "github.com/spf13/pflag"
+
+// addStagingFlags adds the flags that choose and mask the rows of a staging copy.
+func (f *copyFlags) addStagingFlags(flags *pflag.FlagSet) {
+	flags.StringArrayVar(&f.TableWhere, "table-where", nil, "copy only the rows of one table for which a condition is true, as `TABLE:CONDITION`")
+	flags.StringVar(&f.Subset, "subset", "", "copy the rows of this `TABLE[:CONDITION]`, their children by foreign keys, and the parents that these need")
+	flags.Int64Var(&f.SubsetRows, "subset-rows", 0, "start the subset at only `N` rows, those with the lowest primary keys")
+	flags.StringSliceVar(&f.SubsetWhole, "subset-whole", nil, "add all rows of these `TABLES` to the subset")
+	flags.StringVar(&f.MaskKey, "mask-key", "", "let --mask keep unique values unique and joins intact, with the secret key at this `REFERENCE`: file:mask.key")
+}

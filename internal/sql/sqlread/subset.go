@@ -1,0 +1,117 @@
+package sqlread
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// subsetMark begins the condition of a table in a subset. That has thousands of keys, which a transform may hide, so it
+// is neither shown in a plan nor stored in a target.
+const subsetMark = "/* subset */ "
+
+// InSubset returns the condition of a table in a subset. own is the job's condition for the table, and may be empty.
+func InSubset(rows, own string) string { return subsetMark + both("("+rows+")", own) }
+
+// storedCondition returns the job's condition as a target may store it.
+func (j Job) storedCondition() string {
+	if strings.HasPrefix(j.Where, subsetMark) {
+		return sqltext.Digest(j.Where)
+	}
+	return sqltext.Mask(j.Where, j.Quotes)
+}
+
+// shown returns the job as a plan shows it.
+func (j Job) shown() Job {
+	if strings.HasPrefix(j.Where, subsetMark) {
+		j.Config = new(*j.Config)
+		j.Where = "/* the rows of the subset */"
+	}
+	return j
+}
+
+// FirstRows returns the condition for the rows with the lowest keys among those that meet a condition.
+func (j Job) FirstRows(key []string, condition string, rows int64) string {
+	names := make([]string, len(key))
+	for i, name := range key {
+		names[i] = j.Quote(name)
+	}
+	return fmt.Sprintf("(%s) IN (SELECT %[1]s FROM (SELECT %[1]s FROM %s WHERE %s ORDER BY %[1]s LIMIT %[4]d) weft_first)",
+		strings.Join(names, ", "), j.FromItem(Split{}), both("1 = 1", condition), rows)
+}
+
+// VisitRows passes the batches of the rows that meet a condition to visit. The condition replaces that of the job.
+func (r *Reader) VisitRows(ctx context.Context, condition string, visit func(*plugins.Batch) error) error {
+	r.Job.Where = condition
+	if err := r.Open(ctx, plugins.Split{Label: r.Job.Subject(Split{}), Data: []byte("{}")}, ""); err != nil {
+		return err
+	}
+	for b := plugins.NewBatch(r.Setup.Columns); ; b.Reset(r.Setup.Columns) {
+		switch err := r.Read(ctx, b); {
+		case err == io.EOF:
+			return nil
+		case err != nil:
+			return err
+		case len(b.Refused) > 0:
+			return sqlconn.Fatal("read the keys of "+r.Job.Subject(Split{}), plugins.ReasonSchema, "correct the value, or leave the table out",
+				"weft cannot read a value of the column %s", b.Refused[0].Column)
+		}
+		if err := visit(b); err != nil {
+			return err
+		}
+	}
+}
+
+// Among returns the condition for the rows in which some columns have one of the keys. rowkey.Key has made those from
+// the columns readAs, which may belong to another table. There is at least one key, and none has a NULL.
+func (r *Reader) Among(ctx context.Context, columns, readAs []plugins.Column, keys []string) (string, error) {
+	searched := make([]KeyColumn, len(columns))
+	for i, c := range columns {
+		if !r.canSearch(c) || !r.canSearch(readAs[i]) {
+			return "", sqlconn.Fatal("find rows of "+r.Job.Subject(Split{}), plugins.ReasonSchema, "leave the table out",
+				"weft cannot search the key column %s by its values, because it has the type %q, and those have the type %q", c.Name, c.SourceType, readAs[i].SourceType)
+		}
+		searched[i] = KeyColumn{Name: c.Name, Kind: readAs[i].Kind}
+	}
+	searched, err := r.markLossy(ctx, searched)
+	if err != nil {
+		return "", err
+	}
+	return r.Job.among(searched, keys), nil
+}
+
+// mostAlternatives is the largest number of values of a key's first column that are compared one by one.
+const mostAlternatives = 32
+
+// among is OneOf for many keys. It groups composite keys by their first column, and nests the groups. So the server makes
+// few comparisons for each row, and the condition stays within SQLite's limit of depth.
+func (s SQL) among(columns []KeyColumn, keys []string) string {
+	if len(columns) == 1 {
+		return s.OneOf(columns, keys)
+	}
+	rests := map[string][]string{}
+	for _, key := range keys {
+		first := string(rowkey.JoinKey(*rowkey.Values(key)[0]))
+		rests[first] = append(rests[first], key[len(first):])
+	}
+	var nest func(firsts []string) string
+	nest = func(firsts []string) string {
+		if len(firsts) == 1 {
+			return s.OneOf(columns[:1], firsts) + " AND " + s.among(columns[1:], rests[firsts[0]])
+		}
+		var parts []string
+		for part := range slices.Chunk(firsts, (len(firsts)+mostAlternatives-1)/mostAlternatives) {
+			parts = append(parts, nest(part))
+		}
+		return s.OneOf(columns[:1], firsts) + " AND (" + strings.Join(parts, " OR ") + ")"
+	}
+	return "(" + nest(slices.Sorted(maps.Keys(rests))) + ")"
+}

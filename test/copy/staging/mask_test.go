@@ -1,0 +1,59 @@
+package staging
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/weft-hadoop/weft/test/rig/dbrig"
+)
+
+func maskKey(t *testing.T) string {
+	path := filepath.Join(t.TempDir(), "mask.key")
+	if err := os.WriteFile(path, []byte("a secret of the test"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return "--mask-key=file:" + path
+}
+
+// newPeople has a key that refers to a narrower one, and narrow texts that the plain mask would make equal.
+func newPeople(d *dbrig.Database) *dbrig.Database {
+	return d.Exec("CREATE TABLE people (id int PRIMARY KEY, boss int, email varchar(9) NOT NULL UNIQUE, n int, FOREIGN KEY (boss) REFERENCES people (id))",
+		"CREATE TABLE calls (n int PRIMARY KEY, person int, email varchar(30), FOREIGN KEY (person) REFERENCES people (id), FOREIGN KEY (email) REFERENCES people (email))",
+		"INSERT INTO people VALUES (2147483647, NULL, 'ann@x.org', 1), (5000, 2147483647, 'bob@x.org', 2), (5001, 5000, 'cid@x.org', 3)",
+		"INSERT INTO calls VALUES (1, 5000, 'ann@x.org'), (2, 5001, NULL), (3, 2147483647, 'cid@x.org')")
+}
+
+func TestKeyedMaskKeepsKeysAndJoins(t *testing.T) {
+	dbrig.EachSystem(t, func(t *testing.T, newDatabase func(*testing.T) *dbrig.Database) {
+		source, target, key := newPeople(newDatabase(t)), newDatabase(t), maskKey(t)
+		source.SyncSays(target, 2, "--mask calls.person", key, "--mask", "people.id")
+		source.SyncSays(target, 2, "add --mask people.id", key, "--mask", "calls.person")
+		masks := []string{key, "--mask", "people.id,people.boss,calls.person,*.email"}
+		flags := append([]string{"--with", "all"}, masks...)
+		source.SyncSays(target, 0, "", flags...)
+		source.SyncSays(target, 0, dbrig.NoChanges, flags...)
+		source.Exec("UPDATE people SET n = 4 WHERE n = 3", "DELETE FROM calls WHERE n = 1", "INSERT INTO people VALUES (77, 5001, 'dan@x.org', 5)")
+		source.SyncSays(target, 0, " 1 inserted, 1 updated, 1 deleted", flags...)
+		source.Equals(target, "SELECT p.n, b.n FROM people p JOIN people b ON b.id = p.boss ORDER BY 1",
+			"SELECT c.n, p.n, e.n FROM calls c JOIN people p ON p.id = c.person LEFT JOIN people e ON e.email = c.email ORDER BY 1")
+		target.Expect("SELECT count(*) FROM people WHERE email LIKE '___@_.___' AND email NOT LIKE '%x.org' AND id NOT IN (5000, 5001, 2147483647)", "4")
+		if got := countForeignKeys(target); got != "3" {
+			t.Errorf("the target has %s foreign keys", got)
+		}
+		dbrig.Says(t, source.Diff(target, masks...), 0)
+		dbrig.Says(t, []string{"copy", source.URL() + "/people", newDatabase(t).URL(), key, "--mask", "id"}, 2, "masks them differently")
+	})
+}
+
+func TestRepeatedMaskIsNamedAsTheCause(t *testing.T) {
+	dbrig.EachSystem(t, func(t *testing.T, newDatabase func(*testing.T) *dbrig.Database) {
+		const table = "CREATE TABLE people (id int PRIMARY KEY, email varchar(9), CONSTRAINT one UNIQUE (email))"
+		source := newDatabase(t).Exec(table, "INSERT INTO people VALUES (1, 'ann@x.org'), (2, 'bob@x.org')")
+		dbrig.Says(t, []string{"copy", source.URL(), newDatabase(t).Exec(table).URL(), "--mask", "people.email"}, 3, "--mask-key")
+		target := newDatabase(t).Exec(table)
+		source.SyncSays(target, 3, "--mask-key", "--mask", "people.email")
+		source.SyncSays(target, 0, "", "--mask", "people.email", maskKey(t))
+		target.Expect("SELECT count(DISTINCT email) FROM people WHERE email NOT LIKE '%x.org'", "2")
+	})
+}
