@@ -98,7 +98,7 @@ func (s *search) withReader(t *table, columns []plugins.Column, do func(*sqlread
 }
 
 func (s *search) define(ctx context.Context, t *table) error {
-	err := s.withReader(t, nil, func(r *sqlread.Reader) (err error) {
+	return s.withReader(t, nil, func(r *sqlread.Reader) (err error) {
 		switch {
 		case r.Grows() != "":
 			return refusal("remove it; a sync keeps a subset current", "a subset takes no --incremental, because a row can enter it without a change of its own")
@@ -106,15 +106,10 @@ func (s *search) define(ctx context.Context, t *table) error {
 			return refusal("write one job for each server", "a subset follows foreign keys within one server")
 		}
 		t.where = r.Job.Where
-		t.described, err = r.Describe(ctx)
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	return s.withReader(t, t.described, func(r *sqlread.Reader) error {
-		definition, err := r.Define(ctx)
-		t.definition = cmp.Or(definition, new(plugins.Definition))
+		if t.described, err = r.Describe(ctx); err != nil {
+			return err
+		}
+		t.definition, err = r.DefineKeys(ctx)
 		return err
 	})
 }

@@ -339,6 +339,7 @@ func addForeignKey(d *sqlread.TableDefinition, from catalogueConstraint, names m
 		return nil
 	case !from.Valid, d.Repeats != "":
 		d.Omit("foreign key %s: the source has not checked it for all rows", from.Name)
+		d.UncheckedKeys = append(d.UncheckedKeys, key)
 	default:
 		if from.Match == "f" {
 			d.Omit("foreign key %s: it is copied without MATCH FULL", from.Name)

@@ -29,6 +29,8 @@ type TableDefinition struct {
 	Declared []DeclaredColumn
 	// Repeats says why the keys may repeat in the rows that are read; "" if they cannot.
 	Repeats string
+	// UncheckedKeys are the foreign keys that some rows may violate. The Definition lacks them.
+	UncheckedKeys []plugins.ForeignKey
 }
 
 // DeclaredColumn is a column of a TableDefinition. Its Default may have both a Literal and an Expression. Define keeps

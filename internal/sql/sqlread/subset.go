@@ -38,6 +38,20 @@ func (j Job) shown() Job {
 	return j
 }
 
+// DefineKeys returns a definition of the reader's table with its unique keys and all its foreign keys, also those that
+// the server has not checked. The Database must be a TableDefiner.
+func (r *Reader) DefineKeys(ctx context.Context) (*plugins.Definition, error) {
+	d, err := r.db.(TableDefiner).DefineTable(ctx, 0, r.Job.Endpoints[0].Tables[0])
+	if err != nil || d == nil {
+		return new(plugins.Definition), r.db.WrapError("define "+r.Job.Subject(Split{}), err)
+	}
+	if d.Repeats != "" {
+		d.dropUniqueness()
+	}
+	d.ForeignKeys = append(d.ForeignKeys, d.UncheckedKeys...)
+	return &d.Definition, nil
+}
+
 // FirstRows returns the condition for the rows with the lowest keys among those that meet a condition.
 func (j Job) FirstRows(key []string, condition string, rows int64) string {
 	names := make([]string, len(key))
@@ -88,30 +102,47 @@ func (r *Reader) Among(ctx context.Context, columns, readAs []plugins.Column, ke
 	return r.Job.among(searched, keys), nil
 }
 
-// mostAlternatives is the largest number of values of a key's first column that are compared one by one.
+// mostAlternatives is the largest number of groups of keys that are compared one by one.
 const mostAlternatives = 32
 
-// among is OneOf for many keys. It groups composite keys by their first column, and nests the groups. So the server makes
-// few comparisons for each row, and the condition stays within SQLite's limit of depth.
+// among is OneOf for many keys. It groups composite keys by the column with the fewest values, and nests the groups. So
+// the server makes few comparisons for each row, and the condition stays within SQLite's limit of depth.
 func (s SQL) among(columns []KeyColumn, keys []string) string {
 	if len(columns) == 1 {
 		return s.OneOf(columns, keys)
 	}
-	rests := map[string][]string{}
-	for _, key := range keys {
-		first := string(rowkey.JoinKey(*rowkey.Values(key)[0]))
-		rests[first] = append(rests[first], key[len(first):])
+	by, groups := 0, groupKeys(keys, 0)
+	for i := 1; i < len(columns); i++ {
+		if other := groupKeys(keys, i); len(other) < len(groups) {
+			by, groups = i, other
+		}
 	}
-	var nest func(firsts []string) string
-	nest = func(firsts []string) string {
-		if len(firsts) == 1 {
-			return s.OneOf(columns[:1], firsts) + " AND " + s.among(columns[1:], rests[firsts[0]])
+	others := slices.Delete(slices.Clone(columns), by, by+1)
+	var nest func(values []string) string
+	nest = func(values []string) string {
+		condition := s.OneOf(columns[by:by+1], values)
+		if len(values) == 1 {
+			return condition + " AND " + s.among(others, groups[values[0]])
 		}
 		var parts []string
-		for part := range slices.Chunk(firsts, (len(firsts)+mostAlternatives-1)/mostAlternatives) {
+		for part := range slices.Chunk(values, (len(values)+mostAlternatives-1)/mostAlternatives) {
 			parts = append(parts, nest(part))
 		}
-		return s.OneOf(columns[:1], firsts) + " AND (" + strings.Join(parts, " OR ") + ")"
+		return condition + " AND (" + strings.Join(parts, " OR ") + ")"
 	}
-	return "(" + nest(slices.Sorted(maps.Keys(rests))) + ")"
+	return "(" + nest(slices.Sorted(maps.Keys(groups))) + ")"
+}
+
+// groupKeys maps each value of one column, as a key, to the rest of the keys that have it.
+func groupKeys(keys []string, column int) map[string][]string {
+	groups := map[string][]string{}
+	for _, key := range keys {
+		var values []string
+		for _, value := range rowkey.Values(key) {
+			values = append(values, *value)
+		}
+		group := string(rowkey.JoinKey(values[column]))
+		groups[group] = append(groups[group], string(rowkey.JoinKey(slices.Delete(values, column, column+1)...)))
+	}
+	return groups
 }

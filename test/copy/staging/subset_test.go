@@ -84,6 +84,15 @@ func TestResumedSubsetKeepsItsRows(t *testing.T) {
 	expectTwoGermans(target)
 }
 
+func TestSubsetFollowsKeysThatAreNotValidated(t *testing.T) {
+	source, target := newShop(dbrig.NewPostgres(t)), dbrig.NewPostgres(t)
+	source.Exec("CREATE TABLE notes (customer int, order_id int)", "INSERT INTO notes VALUES (3, 14), (4, 99), (7, 12)",
+		"ALTER TABLE notes ADD FOREIGN KEY (customer) REFERENCES customers NOT VALID, ADD FOREIGN KEY (order_id) REFERENCES orders NOT VALID")
+	source.CopyTo(target, 0, twoGermans...)
+	target.Expect("SELECT customer FROM notes ORDER BY 1", "3", "4")
+	target.Expect("SELECT id FROM orders ORDER BY 1", "10", "11", "14")
+}
+
 func TestSubsetRefusesWhatItCannotDo(t *testing.T) {
 	source, target := newShop(dbrig.NewPostgres(t)), dbrig.NewPostgres(t)
 	for want, flags := range map[string][]string{
