@@ -97,7 +97,7 @@ func (m *Master) relay(e sched.Relay) {
 	}
 }
 
-// eventOf turns the call of an attempt into an event for its table, and tells the tracker of the run.
+// eventOf turns the call of an attempt into an event for its table, and tells the trackers of the run and of the table.
 func (t *tableRun) eventOf(r umbilical.Request, whole *tracker.Tracker) sched.Event {
 	offset := t.index << 32 // the tracker tells attempts apart by their splits
 	switch {
@@ -105,11 +105,17 @@ func (t *tableRun) eventOf(r umbilical.Request, whole *tracker.Tracker) sched.Ev
 		p := *r.Progress
 		p.Split += offset
 		whole.Report(p)
+		if t.tracker != nil {
+			t.tracker.Report(*r.Progress)
+		}
 		return sched.Reported{ID: r.ID, Progress: *r.Progress}
 	case r.AttemptEnd != nil:
 		e := *r.AttemptEnd
 		e.Split += offset
 		whole.End(e)
+		if t.tracker != nil {
+			t.tracker.End(*r.AttemptEnd)
+		}
 		return sched.AttemptEnded{ID: r.ID, AttemptEnd: *r.AttemptEnd}
 	}
 	t.offers[r.ID] = true

@@ -9,11 +9,12 @@
 // Tracker returns a Snapshot with stable JSON keys. The progress line, `--progress json` and
 // /api/v1/status all show the same Snapshot.
 //
-// The percentage is the share of rows that were moved, by the estimate of each split. It reaches
-// 100 only when all splits are done. Rates are those of the last ten seconds.
+// The percentage is the share of rows that were moved, by the estimate of each split. For files it
+// is the share of their bytes. It reaches 100 only when all splits are done. Rates are those of the last ten seconds.
 package tracker
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -144,11 +145,12 @@ type sample struct {
 	waits   wait
 }
 
-// wait adds up how long both sides waited.
+// wait adds up how long both sides waited. For one attempt, it also says how far the reader is.
 type wait struct {
 	attempt               int
 	reader, writer, limit time.Duration
 	hasEnded              bool
+	read                  umbilical.Extent
 }
 
 // New returns a Tracker. fixed carries RunID, Job, Attempt and DirtyLimit.
@@ -156,22 +158,23 @@ func New(fixed Snapshot, now time.Time) *Tracker {
 	return &Tracker{begin: fixed, start: now, waits: map[int]wait{}}
 }
 
-// Report records the waiting times of an attempt.
+// Report records the waiting times of an attempt, and how far its reader is.
 func (t *Tracker) Report(p umbilical.Progress) {
 	old := t.waits[p.Split]
+	read := cmp.Or(p.Read, old.read)
 	if old.attempt != p.Attempt {
 		old = wait{}
 	}
 	t.sum.reader += p.ReaderWait - old.reader
 	t.sum.writer += p.WriterWait - old.writer
 	t.sum.limit += p.LimitWait - old.limit
-	t.waits[p.Split] = wait{attempt: p.Attempt, reader: p.ReaderWait, writer: p.WriterWait, limit: p.LimitWait, hasEnded: old.hasEnded}
+	t.waits[p.Split] = wait{attempt: p.Attempt, reader: p.ReaderWait, writer: p.WriterWait, limit: p.LimitWait, hasEnded: old.hasEnded, read: read}
 }
 
 // End records the last waiting times of an attempt.
 func (t *Tracker) End(e umbilical.AttemptEnd) {
-	if e.ReaderWait+e.WriterWait+e.LimitWait > 0 { // an attempt that has failed to open has none
-		t.Report(umbilical.Progress{Sender: e.Sender, ReaderWait: e.ReaderWait, WriterWait: e.WriterWait, LimitWait: e.LimitWait})
+	if e.ReaderWait+e.WriterWait+e.LimitWait > 0 || e.Read.Total > 0 { // an attempt that has failed to open has none
+		t.Report(umbilical.Progress{Sender: e.Sender, Read: e.Read, ReaderWait: e.ReaderWait, WriterWait: e.WriterWait, LimitWait: e.LimitWait})
 	}
 	if w, ok := t.waits[e.Split]; ok && w.attempt == e.Attempt {
 		w.hasEnded = true
@@ -207,7 +210,7 @@ func (t *Tracker) Observe(now time.Time, state string, s sched.Status) Snapshot 
 		snap.Detail = append(snap.Detail, Split{ID: split.ID, State: split.State, Attempt: split.Attempt,
 			Container: split.Container, Failures: split.Failures, Cause: split.Cause, Counters: split.Counters})
 	}
-	snap.Percent = percent(s.Splits, s.Unlisted)
+	snap.Percent = percent(t.weighedBySize(s), s.Unlisted)
 	snap.Phase, snap.MissingContainers = phaseOf(s.Phase), s.Missing
 	if t.rates(&snap, now); snap.Phase == "recovering" { // the rows of adopted attempts were moved before
 		t.samples = nil

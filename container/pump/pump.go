@@ -92,7 +92,7 @@ func Run(ctx context.Context, o Options) umbilical.AttemptEnd {
 	helpers.Wait()
 	last := p.makeReport()
 	ending.Sender, ending.Dirty, ending.Sample = last.Sender, last.Dirty, last.Sample
-	ending.Discarded = p.discarded
+	ending.Discarded, ending.Read = p.discarded, last.Read
 	ending.ReaderWait, ending.WriterWait, ending.LimitWait = last.ReaderWait, last.WriterWait, last.LimitWait
 	return ending
 }
@@ -131,7 +131,7 @@ func (p *pump) move(ctx context.Context) error {
 func (p *pump) cycle(ctx context.Context) error {
 	p.watchdog.progress(&p.watchdog.reader)
 	p.watchdog.progress(&p.watchdog.writer)
-	loop := newReadLoop(&p.o, &p.waits, p.watchdog)
+	loop := newReadLoop(&p.o, &p.waits, &p.progress, p.watchdog)
 	work, abort := context.WithCancelCause(ctx)
 	over := make(chan struct{}) // closed when no call is under way
 	var watching sync.WaitGroup

@@ -20,6 +20,7 @@ import (
 type readLoop struct {
 	o               *Options
 	waits           *waits
+	progress        *progress
 	watchdog        *watchdog
 	from            plugins.Position // where the cycle starts
 	singleRowsUntil int64            // batches of one row up to this many rows
@@ -41,8 +42,8 @@ type readLoop struct {
 	maxIdle  time.Duration  // how long it can wait between two reads; 0 for no limit
 }
 
-func newReadLoop(o *Options, w *waits, watch *watchdog) *readLoop {
-	loop := &readLoop{o: o, waits: w, watchdog: watch,
+func newReadLoop(o *Options, w *waits, shown *progress, watch *watchdog) *readLoop {
+	loop := &readLoop{o: o, waits: w, progress: shown, watchdog: watch,
 		free:     make(chan *plugins.Batch, o.Batches),
 		full:     make(chan *plugins.Batch, o.Batches),
 		failures: o.failures()}
@@ -111,6 +112,7 @@ func (loop *readLoop) readFrom(ctx context.Context, at *plugins.Position) error 
 		}
 		*at = b.Position
 		loop.send(b)
+		loop.progress.measure(reader)
 	}
 }
 

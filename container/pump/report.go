@@ -86,7 +86,7 @@ type waits struct {
 	limit  atomic.Int64 // the reader waited for the speed limit
 }
 
-// progress is what report sends. The writing side updates it once for each batch.
+// progress is what report sends. Each side updates it once for each batch.
 type progress struct {
 	mu       sync.Mutex
 	place    umbilical.UnitStart // where the unit begins
@@ -95,6 +95,7 @@ type progress struct {
 	reached  plugins.Position
 	dirty    map[plugins.RowCode]int64
 	sample   string
+	read     umbilical.Extent // the reading side sets it
 }
 
 // begin starts a new unit. Place and counters change together, so that no report mixes two
@@ -117,6 +118,19 @@ func (l *progress) count(c plugins.Counters, reached plugins.Position) {
 	l.mu.Lock()
 	l.counters, l.reached = c, reached
 	l.mu.Unlock()
+}
+
+// measuredReader is a reader that knows how far it is in the open split.
+type measuredReader interface{ Progress() (done, total int64) }
+
+// measure notes how far a reader is, if it knows that.
+func (l *progress) measure(reader plugins.Reader) {
+	if r, ok := plugins.As[measuredReader](reader); ok {
+		done, total := r.Progress()
+		l.mu.Lock()
+		l.read = umbilical.Extent{Done: done, Total: total}
+		l.mu.Unlock()
+	}
 }
 
 // refuse counts a dirty row of the attempt. The first one becomes the sample.
@@ -146,5 +160,5 @@ func (p *pump) makeReport() umbilical.Progress {
 	defer p.progress.mu.Unlock()
 	return umbilical.Progress{Sender: p.sender, UnitStart: p.progress.place, Accepted: p.progress.accepted, Counters: p.progress.counters,
 		ReaderWait: time.Duration(p.waits.reader.Load()), WriterWait: time.Duration(p.waits.writer.Load()), LimitWait: time.Duration(p.waits.limit.Load()),
-		Reached: p.progress.reached, Dirty: codes, Sample: sample}
+		Reached: p.progress.reached, Read: p.progress.read, Dirty: codes, Sample: sample}
 }

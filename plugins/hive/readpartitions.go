@@ -24,6 +24,8 @@ type splitData struct {
 	Parts   []part   `json:"parts"`
 	// Export is set in place of the others until the rows are exported. No stored plan has it.
 	Export *export `json:"export,omitempty"`
+
+	starts []int64 // the bytes before each part, for Progress
 }
 
 // part is some files of one partition.

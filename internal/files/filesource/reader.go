@@ -32,6 +32,9 @@ type Reader struct {
 	file   fsys.File // nil between pieces
 	// rows counts the rows read from the open piece. again is the number of rows to skip on resume.
 	rows, again int64
+	// starts has the bytes before each piece, for Progress. skipped are those before the offset from.
+	starts  []int64
+	skipped int64
 
 	keepsFilesApart bool
 	lastFile        string // the path of the piece that has given the last rows
@@ -62,7 +65,10 @@ func (r *Reader) Open(ctx context.Context, split plugins.Split, from plugins.Pos
 		return err
 	}
 	if r.traits.Resumable {
-		return r.openPiece(ctx, offset)
+		if err = r.openPiece(ctx, offset); err == nil && r.at == 0 && offset == r.from {
+			r.skipped = r.bytesReadOfPiece()
+		}
+		return err
 	}
 	r.again = offset
 	return r.openPiece(ctx, 0)
@@ -263,5 +269,6 @@ func (r *Reader) closeFile() error {
 func (r *Reader) Close() error {
 	err := r.closeFile()
 	r.pieces, r.at, r.again = nil, 0, 0
+	r.starts, r.skipped = nil, 0
 	return err
 }

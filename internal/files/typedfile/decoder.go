@@ -27,6 +27,8 @@ type decoder struct {
 	// first row behind the open group.
 	group, last int
 	row, end    int64
+	// firstRow and endRow are the numbers of the first row of the piece, and of the first row behind it.
+	firstRow, endRow int64
 
 	refused plugins.Refusals
 }
@@ -34,6 +36,7 @@ type decoder struct {
 var (
 	_ fileformat.Decoder = (*decoder)(nil)
 	_ fileformat.Cutter  = (*decoder)(nil)
+	_ fileformat.Gauge   = (*decoder)(nil)
 )
 
 // NewDecoder returns a decoder of the fields.
@@ -57,6 +60,11 @@ func (d *decoder) Finish(*plugins.Batch) {}
 // Offset implements fileformat.Decoder.
 func (d *decoder) Offset() int64 { return d.row }
 
+// Share implements fileformat.Gauge.
+func (d *decoder) Share(fileformat.Piece, int64) float64 {
+	return float64(d.row-d.firstRow) / float64(max(d.endRow-d.firstRow, 1))
+}
+
 // Open implements fileformat.Decoder.
 func (d *decoder) Open(_ context.Context, file io.Reader, p fileformat.Piece, offset int64) error {
 	var err error
@@ -73,8 +81,9 @@ func (d *decoder) Open(_ context.Context, file io.Reader, p fileformat.Piece, of
 		d.row += d.groups[d.group].Rows
 		d.group++
 	}
-	d.last = d.group
+	d.last, d.firstRow, d.endRow = d.group, d.row, d.row
 	for d.last < len(d.groups) && (p.IsWhole() || d.groups[d.last].Offset < p.End) {
+		d.endRow += d.groups[d.last].Rows
 		d.last++
 	}
 	for ; offset > 0 && d.group < d.last && offset >= d.row+d.groups[d.group].Rows; d.group++ {

@@ -96,6 +96,12 @@ type Decoder interface {
 	Finish(b *plugins.Batch)
 }
 
+// Gauge is a Decoder that knows how far it is in the open piece.
+type Gauge interface {
+	// Share returns about how much of the piece has been read, from 0 to 1. size is that of the file. It does no I/O.
+	Share(p Piece, size int64) float64
+}
+
 // Cutter is the Decoder of a splittable and resumable format that knows where a piece can be cut after a row.
 type Cutter interface {
 	// Cuts looks at a piece of a file of size bytes, and reads no rows. offset is that of the row, or 0 for the

@@ -54,6 +54,9 @@ type archive struct {
 	fileErr error
 	entries []*zip.File
 	buffer  *bufio.Reader // makes few and large requests to the file system
+	// starts has the unpacked bytes before each entry, and unpackedBytes those of all entries.
+	starts        []int64
+	unpackedBytes int64
 	// firstLine is that of the first entry.
 	firstLine []byte
 }
@@ -82,7 +85,8 @@ func openArchive(file randomFile, o Options) (*Text, error) {
 		if why, hint := whyUnreadable(entry); why != "" {
 			return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "read " + o.Name, Hint: hint, Err: errors.New(why)}
 		}
-		a.entries = append(a.entries, entry)
+		a.entries, a.starts = append(a.entries, entry), append(a.starts, a.unpackedBytes)
+		a.unpackedBytes += int64(entry.UncompressedSize64)
 	}
 	switch {
 	case len(a.entries) >= maxEntries:

@@ -62,6 +62,9 @@ func (r *limitedReader) Read(ctx context.Context, b *plugins.Batch) error {
 	return err
 }
 
+// Progress returns how many rows of the limit have been read, and the limit.
+func (r *limitedReader) Progress() (done, total int64) { return r.limit - r.left, r.limit }
+
 // openNext returns io.EOF after the last split.
 func (r *limitedReader) openNext(ctx context.Context) (err error) {
 	if _, isExported := plugins.As[plugins.Exporter](r.Reader); !r.isListed && !isExported {

@@ -128,6 +128,8 @@ type Progress struct {
 	Counters plugins.Counters `json:"counters"`
 	// Reached is the position after these rows; empty if the reader has none.
 	Reached plugins.Position `json:"reached,omitempty"`
+	// Read says how far the reader is in the split, if it knows that.
+	Read Extent `json:"read,omitzero"`
 	// ReaderWait is how long the reader of this attempt has waited for the writer,
 	// WriterWait how long the writer has waited for the reader.
 	ReaderWait time.Duration `json:"reader_wait_ns"`
@@ -211,7 +213,8 @@ type AttemptEnd struct {
 	Hint  string `json:"hint,omitempty"`
 	// Misfit is set if the error is one.
 	Misfit *job.Misfit `json:"misfit,omitempty"`
-	// The waits are the last ones of Progress. A short attempt sends them only here.
+	// Read and the waits are the last ones of Progress. A short attempt sends them only here.
+	Read       Extent        `json:"read,omitzero"`
 	ReaderWait time.Duration `json:"reader_wait_ns,omitempty"`
 	WriterWait time.Duration `json:"writer_wait_ns,omitempty"`
 	LimitWait  time.Duration `json:"limit_wait_ns,omitempty"`
@@ -242,3 +245,9 @@ const (
 	// OutcomeStopped: the attempt was told to stop, was fenced, or lost its lease.
 	OutcomeStopped Outcome = "stopped"
 )
+
+// Extent is the part of a split that has been read, and its size. For files both are bytes.
+type Extent struct {
+	Done  int64 `json:"done"`
+	Total int64 `json:"total"`
+}
