@@ -82,6 +82,10 @@ func (c *Client) findRequested(side string, request plugins.URLRequest) (*locati
 		hint := spelling.DidYouMean(first, slices.Sorted(maps.Keys(c.config.Site.Latest().Connections)))
 		return nil, l.refuse(cmp.Or(hint, "weft connections lists the names; write ./"+first+" for a new folder"), "%q is neither a connection, nor a file or folder", first)
 	default:
+		if !isURL {
+			l.request.URL = withSQLiteScheme(text)
+			scheme, _ = siteconf.SchemeOf(l.request.URL)
+		}
 		p, ok := c.registry.ForScheme(scheme)
 		if !ok {
 			return nil, l.refuse(c.schemeHint(scheme), "no plugin has URLs that begin with %s:", scheme)
