@@ -121,7 +121,7 @@ func (t *Types) add(c *column, text []byte, origin Origin) {
 	if len(text) == 0 || len(text) > maxNumberBytes {
 		text = []byte("text")
 	}
-	if c.count <= HeadRows && looksTyped(string(text)) {
+	if c.count <= HeadRows && text[0] != '=' && looksTyped(string(text)) { // a formula is plainly a text
 		c.lookalikes++
 		if t.isReadable(text) {
 			c.readable++
