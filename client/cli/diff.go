@@ -161,7 +161,7 @@ func (e *env) printDiff(rows int, all bool, compare comparison) error {
 	if err != nil {
 		return err
 	}
-	return exitWith(d.ExitCode, e.print("result", d, func() string { return diffText(d) }))
+	return exitWith(d.ExitCode, e.print("result", d, func() string { return diffText(d, e.isPlain(e.stdout)) }))
 }
 
 func (e *env) printAllDifferences(compare comparison) error {
@@ -178,6 +178,6 @@ func (e *env) printAllDifferences(compare comparison) error {
 	if err := cmp.Or(err, out.Flush()); err != nil {
 		return err
 	}
-	e.say(diffText(d))
+	e.say(diffText(d, e.isPlain(e.stderr)))
 	return exitWith(d.ExitCode, nil)
 }

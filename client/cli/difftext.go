@@ -12,7 +12,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 )
 
-func diffText(d *client.Diff) string {
+// diffText describes a comparison. isPlain is for a terminal, here and below.
+func diffText(d *client.Diff, isPlain bool) string {
 	var b strings.Builder
 	header := []string{"TABLE", "STATE", "EQUAL", "CHANGED", "MISSING", "EXTRA"}
 	writeRows(&b, header, d.Tables, 0, func(t client.TableDiff) []string {
@@ -23,7 +24,7 @@ func diffText(d *client.Diff) string {
 		if t.State == "equal" {
 			equal++
 		}
-		for i, line := range diffDetails(t, "--all") {
+		for i, line := range diffDetails(t, "--all", isPlain) {
 			if i == 0 {
 				fmt.Fprintf(&b, "\n%s:\n", oneLine(t.Table))
 			}
@@ -38,7 +39,7 @@ func diffText(d *client.Diff) string {
 }
 
 // diffDetails returns the notes on a table, and its rows. all is the command or the flag that prints all rows.
-func diffDetails(t client.TableDiff, all string) (lines []string) {
+func diffDetails(t client.TableDiff, all string, isPlain bool) (lines []string) {
 	if t.State == "missing" {
 		return []string{"the target has no table " + t.Target}
 	}
@@ -61,7 +62,7 @@ func diffDetails(t client.TableDiff, all string) (lines []string) {
 	note(len(t.Key) == 0 && t.Missing > 0 && t.Extra > 0, "without a key, a changed row counts as missing and extra; --key names one")
 	notes := len(lines)
 	for _, row := range t.Rows {
-		lines = append(lines, diffRowText(row))
+		lines = append(lines, diffRowText(row, isPlain))
 	}
 	slices.Sort(lines[notes:])
 	more := t.Differences() - int64(len(t.Rows))
@@ -69,13 +70,17 @@ func diffDetails(t client.TableDiff, all string) (lines []string) {
 	return lines
 }
 
-func diffRowText(row client.DiffRow) string {
+func diffRowText(row client.DiffRow, isPlain bool) string {
 	parts := []string{fmt.Sprintf("%-7s", row.Kind), valuesText(row.Key), row.Cause}
 	if row.Kind == "changed" {
+		format := "%s: %s -> %s"
+		if isPlain {
+			format = "%s: %s in the source, %s in the target"
+		}
 		for _, name := range slices.Sorted(maps.Keys(row.Source)) {
 			source, target := row.Source[name], row.Target[name]
 			at := firstDifference(source, target)
-			parts = append(parts, name+": "+valueAround(source, at)+" -> "+valueAround(target, at))
+			parts = append(parts, fmt.Sprintf(format, name, valueAround(source, at), valueAround(target, at)))
 		}
 	} else {
 		parts = append(parts, valuesText(row.Source), valuesText(row.Target))

@@ -75,7 +75,7 @@ func (e *env) showProgress(of progressSource, how string) (stop func()) {
 	}
 	block := &e.block
 	e.screen.Lock()
-	*block = liveBlock{w: e.mask.Writer(unescaped(e.stderr)), columns: func() int { return terminalWidth(e.stderr) }}
+	*block = liveBlock{w: e.mask.Writer(unescaped(e.stderr)), columns: func() int { return terminalWidth(e.stderr) }, isPlain: e.isPlain(e.stderr)}
 	e.screen.Unlock()
 	switch {
 	case how == "json":
@@ -233,6 +233,7 @@ func ofLimit(limit int64) string {
 type liveBlock struct {
 	w       io.Writer  // not a controlEscaper: clear moves the cursor
 	columns func() int // how wide the terminal is; 0 if that is not known
+	isPlain bool
 	lines   int
 }
 
@@ -240,7 +241,11 @@ func (l *liveBlock) show(s client.Progress) {
 	l.clear()
 	const width = 30
 	full := int(max(s.Percent, 0) / 100 * width)
-	text := fmt.Sprintf("[%s%s]  %s\n%s\n", strings.Repeat("#", full), strings.Repeat(".", width-full), s.RunID, progressLine(s))
+	line := progressLine
+	if l.isPlain {
+		line = plainProgressLine
+	}
+	text := fmt.Sprintf("[%s%s]  %s\n%s\n", strings.Repeat("#", full), strings.Repeat(".", width-full), s.RunID, line(s))
 	if s.Tables != nil {
 		for _, t := range s.Tables.Active[:min(len(s.Tables.Active), shownNames)] {
 			text += fmt.Sprintf("%s%s  rows %s\n", oneLine(t.Name), percentOf(t.Percent), shortCount(t.RowsRead))

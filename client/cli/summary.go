@@ -98,6 +98,9 @@ func (e *env) printResult(r *job.Result) error {
 	if hasOnlyCause(r) {
 		return e.printText("summary", fmt.Sprintf("%s  %s in %s\n", r.State, r.RunID, time.Duration(r.DurationMillis)*time.Millisecond))
 	}
+	if e.isPlain(e.stdout) {
+		return e.printText("summary", plainSummary(r))
+	}
 	return writeSummary(e.mask.Writer(e.stdout), r)
 }
 

@@ -109,7 +109,7 @@ func writeDiff(b *strings.Builder, prefix string, v *client.Verification) {
 	for _, m := range v.Mismatches {
 		fmt.Fprintf(b, "%s%d changed, %d missing, %d extra; %s\n", prefix, d.Changed, d.Missing, d.Extra, m.Cause)
 	}
-	for _, line := range diffDetails(*d, "weft diff --all") {
+	for _, line := range diffDetails(*d, "weft diff --all", false) {
 		fmt.Fprintf(b, "  %s\n", oneLine(line))
 	}
 }

@@ -3,8 +3,10 @@ package cli
 import (
 	"io"
 	"log/slog"
+	"strings"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -13,7 +15,9 @@ import (
 func (e *env) show(event client.Event) {
 	switch event.Kind {
 	case client.EventStep:
-		e.say(event.Message + "\n")
+		if !e.isPlain(e.stderr) || !strings.HasSuffix(event.Message, backend.NewRun) { // the progress names the run
+			e.say(event.Message + "\n")
+		}
 	case client.EventNote:
 		e.say(lineOf(plugins.Note, event.Warning).String())
 	case client.EventWarning:

@@ -15,9 +15,12 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
+// NewRun ends the step with which ReportResumePoint announces a run that has no past.
+const NewRun = "starts from scratch: it is new"
+
 // ReportResumePoint says where a run starts or continues, and why. Unreadable state is an error.
 func (s *Session) ReportResumePoint(ctx context.Context, l *Launch) (err error) {
-	text := "starts from scratch: it is new"
+	text := NewRun
 	if !l.Fresh {
 		if text, err = resumePoint(ctx, l.Folder, l.Run); err != nil {
 			return err
