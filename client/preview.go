@@ -36,11 +36,19 @@ const previewTime = 20 * time.Second
 // Preview reads up to 20 rows of a table, within 20 seconds and about 8 MiB. t is nil for an outline that IsSingle. It
 // changes nothing, and refuses settings that could. It ignores the position of an incremental job.
 func (c *Client) Preview(ctx context.Context, d *Outline, t *SourceTable) (p *Preview, err error) {
-	limit := min(previewTime, time.Duration(d.job.spec.Setting.Timeout.Call))
+	return c.preview(ctx, d, t, min(previewTime, time.Duration(d.job.spec.Setting.Timeout.Call)), plan.ShortPreview)
+}
+
+// forPreview returns a copy of a job that reads with one slot, for a limited time, and cannot change its source.
+func forPreview(open *job.Spec, limit time.Duration) *job.Spec {
+	limited := *open
+	limited.Preview, limited.Setting.Channel, limited.Setting.Consistency = limit, 1, plugins.ConsistencySplit
+	return &limited
+}
+
+func (c *Client) preview(ctx context.Context, d *Outline, t *SourceTable, limit time.Duration, most plan.PreviewLimits) (p *Preview, err error) {
 	err = c.ask(ctx, d, "preview", limit, func(ctx context.Context, op *operation, open *job.Spec) error {
-		limited := *open
-		limited.Preview, limited.Setting.Channel, limited.Setting.Consistency = limit, 1, plugins.ConsistencySplit
-		one, err := op.specOf(&limited, t)
+		one, err := op.specOf(forPreview(open, limit), t)
 		if err != nil {
 			return err
 		}
@@ -49,7 +57,7 @@ func (c *Client) Preview(ctx context.Context, d *Outline, t *SourceTable) (p *Pr
 		if err != nil {
 			return err
 		}
-		rows, err := plan.Preview(ctx, o, sketch)
+		rows, err := plan.Preview(ctx, o, sketch, most)
 		if err != nil {
 			return err
 		}

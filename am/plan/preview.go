@@ -1,10 +1,12 @@
 package plan
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,15 +16,20 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// The limits of a preview.
-const (
-	PreviewRows = 20
-	// previewBytes ends the reading after the row that passes it. previewValueBytes cuts each value.
-	previewBytes      = 8 << 20
-	previewValueBytes = 256
-	// previewSplits is how many splits, such as empty files, are opened in search of rows.
-	previewSplits = 100
-)
+// PreviewLimits say how much a preview reads.
+type PreviewLimits struct {
+	Rows int
+	// Bytes ends the reading after the batch that passes it.
+	Bytes int64
+	// ValueBytes cuts each value. Splits is how many splits, such as empty files, are opened in search of rows. 0 is no limit.
+	ValueBytes, Splits int
+	// SkipsFiltered leaves out the rows that a condition refuses, and reads on. Rows then have no Before, and only
+	// their texts count as Bytes.
+	SkipsFiltered bool
+}
+
+// ShortPreview has the limits for a web page.
+var ShortPreview = PreviewLimits{Rows: 20, Bytes: 8 << 20, ValueBytes: 256, Splits: 100}
 
 // Row is a row of a preview. A nil value is NULL.
 type Row struct {
@@ -36,8 +43,18 @@ type Row struct {
 	Dirty    string `json:"dirty,omitempty"`
 }
 
+// Bytes is the size of the texts that the writer gets.
+func (r Row) Bytes() (size int64) {
+	for _, text := range r.After {
+		if text != nil {
+			size += int64(len(*text))
+		}
+	}
+	return size
+}
+
 // Preview reads the first rows of the source of a Sketch. o.Spec.Preview must be set.
-func Preview(ctx context.Context, o Options, s *Sketch) (rows []Row, err error) {
+func Preview(ctx context.Context, o Options, s *Sketch, limits PreviewLimits) (rows []Row, err error) {
 	if s.TransformError != nil {
 		return nil, s.TransformError
 	}
@@ -50,7 +67,7 @@ func Preview(ctx context.Context, o Options, s *Sketch) (rows []Row, err error) 
 		return nil, err
 	}
 	defer job.Close("reader", reader, &err)
-	p := previewer{source: plan.Source, result: plan.Columns}
+	p := previewer{limits: limits, source: plan.Source, result: plan.Columns}
 	if p.reader, _ = reader.(*transform.Reader); p.reader == nil {
 		p.source, p.reader = plan.Columns, transform.NewReader(reader, transform.Options{Source: plan.Columns})
 	}
@@ -61,7 +78,7 @@ func Preview(ctx context.Context, o Options, s *Sketch) (rows []Row, err error) 
 	if _, err := p.reader.Export(ctx, plan.Splits, func(string) error { return errExport }); err != nil {
 		return nil, err
 	}
-	for _, split := range plan.Splits[:min(len(plan.Splits), previewSplits)] {
+	for _, split := range plan.Splits[:min(len(plan.Splits), cmp.Or(limits.Splits, len(plan.Splits)))] {
 		if p.isFull() {
 			break
 		}
@@ -69,7 +86,7 @@ func Preview(ctx context.Context, o Options, s *Sketch) (rows []Row, err error) 
 			return nil, fmt.Errorf("read the first rows: %w", err)
 		}
 	}
-	return p.rows[:min(len(p.rows), PreviewRows)], nil
+	return p.rows[:min(len(p.rows), limits.Rows)], nil
 }
 
 // errExport stops an export before it creates its place.
@@ -77,6 +94,7 @@ var errExport = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfi
 	Err: errors.New("the server would have to export the whole source first")}
 
 type previewer struct {
+	limits         PreviewLimits
 	reader         *transform.Reader
 	source, result []plugins.Column
 	converter      *plugins.BatchConverter // nil if the target is unknown
@@ -84,16 +102,16 @@ type previewer struct {
 	bytes          int64
 }
 
-func (p *previewer) isFull() bool { return len(p.rows) >= PreviewRows || p.bytes >= previewBytes }
+func (p *previewer) isFull() bool { return len(p.rows) >= p.limits.Rows || p.bytes >= p.limits.Bytes }
 
 func (p *previewer) read(ctx context.Context, split plugins.Split) error {
 	if err := p.reader.Open(ctx, split, ""); err != nil {
 		return err
 	}
-	for !p.isFull() {
-		b := plugins.NewBatch(p.result)
-		b.MaxRows = PreviewRows - len(p.rows)
-		var places []int // in rows, of the rows of the source
+	for skipped := 0; !p.isFull(); {
+		b, first := plugins.NewBatch(p.result), len(p.rows)
+		b.MaxRows = min(b.MaxRows, p.limits.Rows-first+skipped) // a search for rare rows takes ever larger batches
+		var places []int                                        // in rows, of the rows of the source
 		trace, err := p.reader.ReadTraced(ctx, b, func(source *plugins.Batch) { places = p.addSource(source) })
 		if err == io.EOF {
 			return nil
@@ -106,7 +124,7 @@ func (p *previewer) read(ctx context.Context, split plugins.Split) error {
 		}
 		for i, origin := range trace.Origins {
 			row := &p.rows[places[origin]]
-			row.Filtered, row.After = false, textsOf(p.result, b, i)
+			row.Filtered, row.After = false, p.textsOf(p.result, b, i)
 		}
 		if p.converter != nil {
 			var refused plugins.Refusals
@@ -116,20 +134,40 @@ func (p *previewer) read(ctx context.Context, split plugins.Split) error {
 				p.rows[places[trace.Origins[e.Index]]].Dirty = causeOf(e)
 			}
 		}
+		if p.limits.SkipsFiltered {
+			skipped += p.dropFiltered(first)
+		}
 	}
 	return nil
+}
+
+// dropFiltered removes the filtered rows from an index on, and returns their number. It counts the bytes of the others.
+func (p *previewer) dropFiltered(first int) (dropped int) {
+	kept := slices.DeleteFunc(p.rows[first:], func(r Row) bool { return r.Filtered })
+	for _, row := range kept {
+		p.bytes += row.Bytes()
+	}
+	dropped, p.rows = len(p.rows)-first-len(kept), p.rows[:first+len(kept)]
+	return dropped
 }
 
 // addSource adds the rows of a batch as filtered, and those that the reader has refused as dirty.
 func (p *previewer) addSource(source *plugins.Batch) (places []int) {
 	first := len(p.rows)
-	p.rows, p.bytes = append(p.rows, make([]Row, source.Rows+len(source.Refused))...), p.bytes+source.BytesRead
+	p.rows = append(p.rows, make([]Row, source.Rows+len(source.Refused))...)
 	for _, e := range source.Refused {
 		p.rows[first+e.Index].Dirty = causeOf(e)
 	}
 	for i := range source.Rows {
 		places = append(places, first+source.RowNumber(i))
-		p.rows[places[i]] = Row{Before: textsOf(p.source, source, i), Filtered: true}
+		p.rows[places[i]].Filtered = true
+	}
+	if p.limits.SkipsFiltered {
+		return places
+	}
+	p.bytes += source.BytesRead
+	for i, place := range places {
+		p.rows[place].Before = p.textsOf(p.source, source, i)
 	}
 	return places
 }
@@ -142,13 +180,13 @@ func causeOf(e plugins.RowError) string {
 }
 
 // textsOf returns the values of a row for people.
-func textsOf(columns []plugins.Column, b *plugins.Batch, row int) []*string {
+func (p *previewer) textsOf(columns []plugins.Column, b *plugins.Batch, row int) []*string {
 	texts := make([]*string, len(columns))
 	for i, c := range columns {
 		if v := &b.Columns[i]; !v.IsNull(row) {
 			text := special.AppendText(nil, v, row, c.Scale)
-			if len(text) > previewValueBytes {
-				texts[i] = new(strings.ToValidUTF8(string(text[:previewValueBytes]), "") + "…")
+			if most := p.limits.ValueBytes; most > 0 && len(text) > most {
+				texts[i] = new(strings.ToValidUTF8(string(text[:most]), "") + "…")
 			} else {
 				texts[i] = new(strings.ToValidUTF8(string(text), "\ufffd"))
 			}

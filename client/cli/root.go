@@ -59,8 +59,11 @@ files of FlinkX and DataX, and the commands of Sqoop.`,
 		return flagUsage(cmd, err)
 	})
 	root.SetUsageTemplate(root.UsageTemplate() + exitTable())
-	root.AddGroup(&cobra.Group{ID: groupJob, Title: "Jobs:"}, &cobra.Group{ID: groupRun, Title: "Runs:"})
+	root.AddGroup(&cobra.Group{ID: groupLook, Title: "Look at data:"}, &cobra.Group{ID: groupJob, Title: "Jobs:"}, &cobra.Group{ID: groupRun, Title: "Runs:"})
 	root.AddCommand(
+		newLsCommand(e),
+		newDescribeCommand(e),
+		newHeadCommand(e),
 		withFlagGroups(newCopyCommand(e)),
 		withFlagGroups(newSyncCommand(e)),
 		newDiffCommand(e),
@@ -108,8 +111,9 @@ files of FlinkX and DataX, and the commands of Sqoop.`,
 
 // The groups of the help.
 const (
-	groupJob = "job"
-	groupRun = "run"
+	groupLook = "look"
+	groupJob  = "job"
+	groupRun  = "run"
 )
 
 // withoutSettings keeps a command and those below it from reading the site's

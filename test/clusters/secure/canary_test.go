@@ -232,6 +232,7 @@ func (h *hunt) copies(t *testing.T) {
 	defer func() { h.env = before }()
 	h.env = slices.Concat(before, []string{"WEFT_CONF_DIR=" + filepath.Dir(site), "WEFT_SOURCE_PASSWORD=" + h.passwords[3].text})
 	for _, args := range []string{"connections", "connections list -o json", "connections test a b", "connections tables a -o json",
+		"ls a", "describe a/orders -o json", "head " + url("byurl") + "/orders",
 		"sync a/orders b/synced --state-dir state", "diff a/orders b/synced -o json", "diff " + url("byurl") + "/orders b/synced --all",
 		"copy a/orders b/first --dry-run -o json", "copy a/orders b/first --state-dir state", "copy " + url("byurl") + "/orders b/second --save state/job.json --submit"} {
 		h.call(t, 0, strings.Fields(args)...)

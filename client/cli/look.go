@@ -1,0 +1,119 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/jobfile"
+)
+
+// lookFlags are the flags that weft ls, weft describe and weft head share.
+type lookFlags struct {
+	client.LookOptions
+	params []string
+}
+
+const lookHelp = `
+
+A location is a source of weft copy: a URL, a local path, or the name of a connection
+with a path after it. The command changes nothing, and starts no run.`
+
+// complete gives one of these commands its argument, its flags and its action.
+func (f *lookFlags) complete(e *env, cmd *cobra.Command, show func(context.Context, *client.Look) error) *cobra.Command {
+	cmd.GroupID, cmd.Args, cmd.Long = groupLook, oneArg("location"), cmd.Long+lookHelp
+	cmd.ValidArgsFunction = e.completeConnections(1, cobra.ShellCompDirectiveDefault)
+	cmd.Flags().StringArrayVar(&f.Reader, "reader", nil, "any setting of the reader, as `KEY=VALUE`; see weft plugins show")
+	cmd.Flags().StringArrayVarP(&f.params, "param", "p", nil, "value of a variable, as name=value")
+	cmd.RunE = func(cmd *cobra.Command, list []string) (err error) {
+		for name, value := range map[string]string{"query": f.Query, "where": f.Where} {
+			if value == "" && cmd.Flags().Changed(name) { // an unset variable of a script
+				return usage(cmd, fmt.Errorf("--%s is empty", name))
+			}
+		}
+		if f.Params, err = jobfile.ParseParams(f.params); err != nil {
+			return usage(cmd, err)
+		}
+		ctx := cmd.Context()
+		defer e.pipes.close()
+		if f.Source, err = e.readPipe(ctx, list[0]); err != nil {
+			return err
+		}
+		look, err := e.client.Look(ctx, f.LookOptions)
+		if err != nil {
+			return err
+		}
+		if look.Secrets, err = e.askPasswords(ctx, look.Passwords); err != nil {
+			return err
+		}
+		return show(ctx, look)
+	}
+	return cmd
+}
+
+func (f *lookFlags) addQueryFlag(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.Query, "query", "", "look at the result of this `SELECT`, which the database runs")
+}
+
+func newLsCommand(e *env) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:        "ls LOCATION",
+		Short:      "List the tables of a database, or the files of a folder",
+		Long:       "Lists the tables and schemas of a database, the files of a folder or a pattern, or the\nsheets of a workbook. weft list shows runs.",
+		Example:    "  weft ls mysql://etl@db1/shop\n  weft ls dwh/sales/\n  weft ls 's3://exports/orders/*.csv'\n  weft ls shop.db",
+		SuggestFor: []string{"tables", "dir"},
+	}
+	return new(lookFlags).complete(e, cmd, func(ctx context.Context, look *client.Look) error {
+		entries, err := look.List(ctx)
+		if err != nil {
+			return err
+		}
+		return e.print("entries", map[string]any{"entries": entries}, func() string { return entriesText(entries) })
+	})
+}
+
+func newDescribeCommand(e *env) *cobra.Command {
+	var f lookFlags
+	cmd := &cobra.Command{
+		Use:        "describe LOCATION",
+		Short:      "Show the columns and types of a table or a file",
+		Long:       "Shows the columns of a table with their types and its primary key. For CSV, JSON and Excel\nfiles it shows the types that weft infers, which are those that a copy would use.",
+		Example:    "  weft describe mysql://etl@db1/shop/orders\n  weft describe orders.csv\n  weft describe orders.csv --reader 'nullValues=[\"N/A\"]'",
+		SuggestFor: []string{"columns", "inspect"},
+	}
+	f.addQueryFlag(cmd)
+	return f.complete(e, cmd, func(ctx context.Context, look *client.Look) error {
+		d, err := look.Describe(ctx)
+		if err != nil {
+			return err
+		}
+		return e.print("columns", d, func() string { return descriptionText(d) })
+	})
+}
+
+func newHeadCommand(e *env) *cobra.Command {
+	var f lookFlags
+	var rows int
+	var isFull bool
+	cmd := &cobra.Command{
+		Use:        "head LOCATION",
+		Short:      "Show the first rows of a table or a file",
+		Long:       "Shows the first rows as weft reads them. weft copy LOCATION - prints all rows as CSV.",
+		Example:    "  weft head orders.csv\n  weft head shop/orders -n 3 --where 'total > 100'\n  weft head shop --query 'select status, count(*) from orders group by status'",
+		SuggestFor: []string{"cat", "show", "preview", "sample", "select"},
+	}
+	cmd.Flags().IntVarP(&rows, "limit", "n", 10, "show `N` rows")
+	cmd.Flags().StringVar(&f.Where, "where", "", "show only rows for which this SQL `CONDITION` is true")
+	cmd.Flags().BoolVar(&isFull, "full", false, "do not shorten long values")
+	f.addQueryFlag(cmd)
+	return f.complete(e, cmd, func(ctx context.Context, look *client.Look) error {
+		h, err := look.Head(ctx, rows)
+		if err != nil {
+			return err
+		}
+		e.warnOfRemarks(h.Remarks)
+		return e.print("rows", h, func() string { return e.headText(h, isFull) })
+	})
+}
