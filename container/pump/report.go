@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/container/speedlimit"
+	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -120,12 +121,9 @@ func (l *progress) count(c plugins.Counters, reached plugins.Position) {
 	l.mu.Unlock()
 }
 
-// measuredReader is a reader that knows how far it is in the open split.
-type measuredReader interface{ Progress() (done, total int64) }
-
 // measure notes how far a reader is, if it knows that.
 func (l *progress) measure(reader plugins.Reader) {
-	if r, ok := plugins.As[measuredReader](reader); ok {
+	if r, ok := plugins.As[filesource.MeasuredReader](reader); ok {
 		done, total := r.Progress()
 		l.mu.Lock()
 		l.read = umbilical.Extent{Done: done, Total: total}

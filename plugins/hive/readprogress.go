@@ -2,7 +2,9 @@ package hive
 
 import "github.com/weft-hadoop/weft/internal/files/filesource"
 
-// Progress returns about how many bytes of the open split have been read, and how many it has.
+var _ filesource.MeasuredReader = (*partReader)(nil)
+
+// Progress implements filesource.MeasuredReader. It counts bytes.
 func (r *partReader) Progress() (done, total int64) {
 	s := &r.split
 	if s.starts == nil {

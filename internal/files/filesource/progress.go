@@ -2,7 +2,15 @@ package filesource
 
 import "github.com/weft-hadoop/weft/internal/format/fileformat"
 
-// Progress returns about how many bytes of the open split have been read, and how many it has.
+// MeasuredReader is a reader that knows how far it is in the open split.
+type MeasuredReader interface {
+	// Progress returns about how much of the split has been read, and how much it has. It does no I/O.
+	Progress() (done, total int64)
+}
+
+var _ MeasuredReader = (*Reader)(nil)
+
+// Progress implements MeasuredReader. It counts bytes.
 func (r *Reader) Progress() (done, total int64) {
 	if r.starts == nil {
 		r.starts = make([]int64, len(r.pieces)+1)

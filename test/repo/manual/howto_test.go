@@ -113,7 +113,7 @@ var withKerberos = howTo{
 var onlyChecked = []string{"airflow", "oozie", "go-library", "web-ui"}
 
 // withoutHadoop are the how-to pages that have a test of their own.
-var withoutHadoop = []string{"failed-run", "follow-a-log", "iceberg", "migrate-a-database"}
+var withoutHadoop = []string{"failed-run", "follow-a-log", "iceberg", "look-at-data", "migrate-a-database"}
 
 func TestEveryHowToIsFollowed(t *testing.T) {
 	for _, p := range pagePaths(t) {
