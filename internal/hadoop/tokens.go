@@ -34,8 +34,11 @@ func (t Tokens) Credentials() *token.Credentials {
 
 // End returns the earliest time at which a token reaches its maximum lifetime, and its service. The time is zero if no token
 // expires.
-func (t Tokens) End() (end time.Time, service string) {
-	for _, e := range t.tokens {
+func (t Tokens) End() (end time.Time, service string) { return EndOf(t.tokens) }
+
+// EndOf is Tokens.End for the tokens that a process has got.
+func EndOf(tokens []token.Entry) (end time.Time, service string) {
+	for _, e := range tokens {
 		id, err := e.Token.Delegation()
 		if err == nil && id.MaxDate.Unix() > 0 && (end.IsZero() || id.MaxDate.Before(end)) {
 			end, service = id.MaxDate, e.Token.Service

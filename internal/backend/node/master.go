@@ -85,6 +85,7 @@ func (p *Process) Coordinate(ctx context.Context, m Master) (*job.Result, error)
 		pagesErr = web.Page{Snapshot: master.Snapshot, History: master.History}.Serve(serving, m.Pages, m.Proxy)
 	})
 	beside.Go(func() { p.renewTokens(serving) })
+	beside.Go(func() { p.stopBeforeTokensEnd(serving, master) })
 	if m.Beside != nil {
 		beside.Go(func() { m.Beside(serving, master) })
 	}

@@ -3,11 +3,14 @@ package node
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync/atomic"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/hadoop"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/yarnrpc/token"
 )
 
@@ -76,6 +79,24 @@ func (p *Process) renewTokens(ctx context.Context) {
 	if err := p.renewal.cluster.Close(); err != nil {
 		p.Session.Log.Debug("close the connections of the keytab", "err", err)
 	}
+}
+
+// timeToStop is how long before the end of its tokens a repeated run stops. With short lifetimes it is a quarter of the rest.
+const timeToStop = 10 * time.Minute
+
+// stopBeforeTokensEnd stops a repeated run that cannot replace its tokens, while it can still store its result. Later each round
+// would fail, and the run would look active and move nothing.
+func (p *Process) stopBeforeTokensEnd(ctx context.Context, master backend.Coordinator) {
+	if !p.Spec.Repeats() || p.ReplacesTokens() || p.Credentials == nil {
+		return
+	}
+	end, _ := hadoop.EndOf(p.Credentials.Without(token.KindAMRM).Tokens)
+	rest := time.Until(end)
+	if end.IsZero() || retry.Sleep(ctx, rest-min(rest/4, timeToStop)) != nil {
+		return
+	}
+	const cause = "the tokens of the run reach their maximum lifetime at %s; with --principal and --keytab it gets new ones"
+	master.Kill(job.ReasonKilled, fmt.Sprintf(cause, end.UTC().Format(time.RFC3339)), 0)
 }
 
 // Tokens returns the newest tokens and keys of a master.
