@@ -6,6 +6,7 @@ import (
 	"errors"
 	"log/slog"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/support/retry"
@@ -173,12 +174,23 @@ func (k *Keeper) replace(ctx context.Context) {
 	}
 }
 
+// otherRenewer is in the error of a server if a token names another renewer. Each token that Oozie gets from Hive does.
+const otherRenewer = "non-matching renewer"
+
+// never is longer than any run.
+const never = 100 * 365 * 24 * time.Hour
+
 // postpone sets the next try of a service that has failed.
 func (k *Keeper) postpone(s *issuerState, err error) {
 	pause := min(max(cmp.Or(s.interval/20, time.Duration(s.failures)*shortestPause), shortestPause), longestPause)
 	warning := "no new token: weft tries again"
 	s.failures++
-	if k.current != nil { // every try fails if another user is the renewer, as may happen under Oozie
+	if k.current != nil && strings.Contains(err.Error(), otherRenewer) {
+		k.log.Info("the token lasts one renew interval, because only another user may renew it", "service", s.Name())
+		s.due = time.Now().Add(never)
+		return
+	}
+	if k.current != nil {
 		pause, warning = retry.Backoff{First: shortestPause, Most: time.Hour}.Pause(s.failures), "the token is not renewed: weft tries again"
 	}
 	if s.failures == 1 {
