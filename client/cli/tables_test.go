@@ -155,7 +155,8 @@ func TestFailedTablesAreShownAndResumed(t *testing.T) {
 	if got := s.weft("status r -o json").tables(t, "state"); got != "a=FAILED b=FAILED c=SUCCEEDED" {
 		t.Error(got)
 	}
-	s.weft("status r -o properties").want(t, errcode.ExitErrorLimit, "tables_total=3\n", "tables_failed=2\n", "failed_tables=a,b\n")
+	s.weft("status r -o properties").want(t, errcode.ExitErrorLimit, "tables_total=3\n", "tables_failed=2\n", "failed_tables=a,b\n",
+		"failed_table_cause=a: ")
 	s.weft("status r --table c").want(t, 0, "table c -> c", "3 written")
 	s.weft("status "+job.TableRun("r", "b")).want(t, errcode.ExitErrorLimit, "table b -> b", "error[E4001]")
 	s.weft("logs r --table b").want(t, 0, "table=b").lacks(t, "table=a")

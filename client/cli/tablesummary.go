@@ -88,16 +88,18 @@ func writeTables(b *strings.Builder, run string, tables []job.TableResult, limit
 // tableProperties stand for the tables of a result in -o properties, which has no lists of objects.
 func tableProperties(tables []job.TableResult) []property {
 	var failed []string
-	succeeded := 0
+	succeeded, firstCause := 0, ""
 	for _, t := range tables {
 		switch t.State {
 		case job.StateSucceeded:
 			succeeded++
 		case job.StateFailed:
 			failed = append(failed, t.Table)
+			firstCause = cmp.Or(firstCause, t.Table+": "+t.Cause)
 		}
 	}
-	return countProperties(len(tables), succeeded, len(failed), property{"failed_tables", strings.Join(failed, ",")})
+	return countProperties(len(tables), succeeded, len(failed), property{"failed_tables", strings.Join(failed, ",")},
+		property{"failed_table_cause", firstCause})
 }
 
 func countProperties(total, succeeded, failed int, more ...property) []property {

@@ -29,6 +29,12 @@ def test_exit_codes(codes: tuple[int, ...], expected: type[AirflowException]) ->
         assert raised.type is expected
 
 
+def test_error_has_the_cause_of_a_table() -> None:
+    tables = [{"table": "a", "state": "SUCCEEDED"}, {"table": "b", "state": "FAILED", "cause": "no such column"}]
+    printed = {"state": "FAILED", "cause": "1 of 2 tables failed: b", "tables": tables}
+    assert _answer(1, json.dumps(printed).encode()).reason.endswith("failed: b; b: no such column")
+
+
 def test_program_is_missing(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("AIRFLOW_CONN_NO_WEFT", '{"conn_type": "weft", "extra": {"binary": "/no/weft"}}')
     with pytest.raises(AirflowException, match=r"cannot start /no/weft: .* set its path in connection no_weft"):

@@ -57,6 +57,10 @@ class Answer:
         error = self.result.get("error") or {}
         mistakes = [d["message"] for d in self.result.get("diagnostics", ()) if d["severity"] == "error"]
         cause = self.result.get("cause") or error.get("message") or "; ".join(mistakes) or "see the log above"
+        tables = self.result.get("tables")
+        failed = [table for table in tables if table.get("cause")] if isinstance(tables, list) else []
+        if failed:  # the cause of the run only names them
+            cause += f"; {failed[0]['table']}: {failed[0]['cause']}"
         hint = self.result.get("hint") or error.get("hint")
         return f"weft ended with exit code {self.exit_code}: {cause}" + (f" ({hint})" if hint else "")
 

@@ -28,6 +28,7 @@ if TYPE_CHECKING:
 
 RUN_ID = "{{ ti.dag_id }}/{{ ti.task_id }}/{{ ti.run_id }}/{{ ti.map_index }}"
 
+EXIT_DIRTY = 3
 EXIT_EMPTY = 9
 PERMANENT = frozenset({2, 3, 4, 6, 11})
 """Exit codes after which the same command would fail again."""
@@ -43,6 +44,9 @@ DECISIONS = (
     "--take-over",
 )
 """The flags that the hints of weft offer for one run. A variable of Airflow can pass only these."""
+
+ERROR_LIMITS = ("--setting=errorLimit.record", "--setting=errorLimit.percentage")
+"""The flags that take the place of ``weft resume --error-limit`` in a task without a job file."""
 
 
 class WeftOperator(BaseOperator):
@@ -145,19 +149,23 @@ class WeftOperator(BaseOperator):
 
     def _decisions(self) -> list[str]:
         flags = shlex.split(Variable.get(self.decision_variable, ""))
+        allowed = DECISIONS + ERROR_LIMITS if self.command else DECISIONS
         for flag in flags:
-            if flag.partition("=")[0] not in DECISIONS:
+            if not any(flag == name or flag.startswith(f"{name}=") for name in allowed):
                 raise AirflowFailException(
-                    f"the variable {self.decision_variable} has {flag}; it can have only {', '.join(DECISIONS)}, "
+                    f"the variable {self.decision_variable} has {flag}; it can have only {', '.join(allowed)}, "
                     "with = before a value"
                 )
         return flags
 
     def _explain(self, answer: Answer) -> str:
         """Say why the run has failed, and how the task can take the flag of its hint."""
+        command = f"airflow variables set -- {shlex.quote(self.decision_variable)} FLAG"
+        if answer.exit_code == EXIT_DIRTY:
+            way = f"run {command} with {ERROR_LIMITS[0]}=N" if self.command else "raise errorLimit in the job"
+            return f"{answer.reason}. Correct the rows, or {way} to leave them out. Then clear the task"
         if not any(flag in answer.reason for flag in DECISIONS):
             return answer.reason
-        command = f"airflow variables set -- {shlex.quote(self.decision_variable)} FLAG"
         return f"{answer.reason}. To give a flag to this run alone, run {command}, and clear the task"
 
     def _defer(self, context: Context) -> NoReturn:
