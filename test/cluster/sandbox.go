@@ -112,6 +112,16 @@ func (s *sandbox) markedEnv(env []string) []string {
 	return append([]string{"WEFT_CLUSTER_DIR=" + s.dir}, env...)
 }
 
+// lastErrors returns the last errors in the log of each process.
+func (s *sandbox) lastErrors() (text string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, p := range s.procs {
+		text += p.name + ":\n" + p.lastErrors() + "\n"
+	}
+	return text
+}
+
 // close ends every process of the sandbox and removes the work folder, or gives it back to its Pool. Further calls do nothing.
 func (s *sandbox) close() error {
 	s.mu.Lock()

@@ -54,7 +54,7 @@ def _airflow() -> Iterator[None]:
     from scheduler import read_dags
 
     shutil.copytree(TESTS / "dags", HOME / "dags")
-    (example,) = re.findall(r"```python\n(.*?)```", PAGE.read_text(), re.DOTALL)
+    example = re.findall(r"```python\n(.*?)```", PAGE.read_text(), re.DOTALL)[0]  # TestAirflowWeek runs the other one
     (HOME / "dags" / "orders.py").write_text(example)
     initdb()
     read_dags()

@@ -35,7 +35,8 @@ const (
 // shortLived starts a cluster whose tokens end soon. The keys that sign the tokens of ApplicationMasters and NodeManagers change
 // as often as Hadoop permits: the interval must be more than three times that after which the node or the master is taken for
 // dead. The node must fetch the program within that time, so data transfer is not encrypted.
-func shortLived(t *testing.T) *cluster.SecureHadoop {
+// With replaces, the ResourceManager gets new tokens of HDFS for its nodes.
+func shortLived(t *testing.T, replaces bool) *cluster.SecureHadoop {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), startLimit)
 	defer cancel()
@@ -53,6 +54,7 @@ func shortLived(t *testing.T) *cluster.SecureHadoop {
 			"dfs.namenode.delegation.key.update-interval":  millis(tokenLife),
 		},
 		YarnSite: map[string]string{
+			"yarn.resourcemanager.proxy-user-privileges.enabled":                     strconv.FormatBool(replaces),
 			"yarn.resourcemanager.delegation.token.renew-interval":                   millis(renewInterval),
 			"yarn.resourcemanager.delegation.token.max-lifetime":                     millis(tokenLife),
 			"yarn.resourcemanager.delegation.key.update-interval":                    millis(tokenLife),
@@ -74,7 +76,7 @@ func shortLived(t *testing.T) *cluster.SecureHadoop {
 // A run into an encryption zone lasts several times as long as every token that it gets. The KDC is away for a part of that, and
 // replaces the user's key. Nothing fails, no unit is written twice, and the keytab is gone at the end.
 func TestRunOutlivesItsTokens(t *testing.T) {
-	h := shortLived(t)
+	h := shortLived(t, false)
 	if err := errors.Join(h.Mkdir(t.Context(), "/user/alice", "alice", "700"), h.Zone(t.Context(), "/out", "alice", cluster.ZoneKey)); err != nil {
 		t.Fatal(err)
 	}

@@ -63,7 +63,7 @@ func TestMain(m *testing.M) {
 			}
 		}
 	}
-	if err := errors.Join(closeStrict(), databases.Close(), program.Close()); err != nil {
+	if err := errors.Join(closeFurther(), databases.Close(), program.Close()); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		code = max(code, 1)
 	}

@@ -34,7 +34,7 @@ var sharedOozie = sync.OnceValues(func() (*cluster.Oozie, error) {
 	}
 	o, err := cluster.StartOozie(ctx, h)
 	if err == nil {
-		strictServers = append(strictServers, o)
+		furtherServers = append(furtherServers, o)
 	}
 	return o, err
 })
@@ -56,22 +56,28 @@ func startWorkflow(t *testing.T, file string, j rig.Job) workflow {
 	}
 	folder := "/user/alice/" + t.Name()
 	upload(t, h, folder, filepath.Join(workflows, file), filepath.Join(workflows, "capture.sh"), program.Path(t), j.File(t))
-	text, err := os.ReadFile(filepath.Join(workflows, "job.properties"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	edited := strings.NewReplacer("namenode.example.com:8020", h.NNAddr, "resourcemanager.example.com:8032", h.RMAddr,
-		"weft-workflow", t.Name(), "capture.xml", file).Replace(string(text))
-	w := workflow{oozie: o, properties: map[string]string{"user.name": "alice"}}
-	for line := range strings.Lines(edited) {
-		if key, value, ok := strings.Cut(strings.TrimSpace(line), "="); ok && !strings.HasPrefix(key, "#") {
-			w.properties[key] = value
-		}
-	}
+	w := workflow{oozie: o, properties: shippedProperties(t, h, "job.properties", "weft-workflow", t.Name(), "capture.xml", file)}
 	if w.id, err = o.Run(t.Context(), w.properties); err != nil {
 		t.Fatal(err)
 	}
 	return w
+}
+
+// shippedProperties reads a shipped file for alice, with the addresses of a cluster. It replaces more texts as strings.NewReplacer does.
+func shippedProperties(t *testing.T, h *cluster.SecureHadoop, file string, oldnew ...string) map[string]string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(workflows, file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	oldnew = append(oldnew, "namenode.example.com:8020", h.NNAddr, "resourcemanager.example.com:8032", h.RMAddr)
+	properties := map[string]string{"user.name": "alice"}
+	for line := range strings.Lines(strings.NewReplacer(oldnew...).Replace(string(text))) {
+		if key, value, ok := strings.Cut(strings.TrimSpace(line), "="); ok && !strings.HasPrefix(key, "#") {
+			properties[key] = value
+		}
+	}
+	return properties
 }
 
 func upload(t *testing.T, h *cluster.SecureHadoop, folder string, files ...string) {
@@ -171,14 +177,14 @@ func TestOozieSubmit(t *testing.T) {
 	r.NothingLeft(t, target)
 }
 
-// runningApplication waits until an application of a job has a container beside its ApplicationMaster.
-func runningApplication(t *testing.T, r *rig.Rig, job string) (app rig.App) {
+// runningApplication waits until an application has a container beside its ApplicationMaster. name is a part of its name.
+func runningApplication(t *testing.T, r *rig.Rig, name string) (app rig.App) {
 	t.Helper()
-	err := cluster.Await(t.Context(), actionLimit, "a container of "+job, func(context.Context) error {
+	err := cluster.Await(t.Context(), actionLimit, "a container of "+name, func(context.Context) error {
 		containers, err := r.Hadoop.Containers()
 		for _, c := range containers {
 			if id, err := yarnid.ParseContainer(c.ID); err == nil && !c.AM() {
-				if app = r.App(t, id.Attempt.App.String()); strings.Contains(app.Name, job) {
+				if app = r.App(t, id.Attempt.App.String()); strings.Contains(app.Name, name) {
 					return nil
 				}
 			}

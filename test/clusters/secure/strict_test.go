@@ -33,15 +33,15 @@ var sharedStrict = sync.OnceValues(func() (*cluster.SecureHadoop, error) {
 	if err != nil {
 		return nil, err
 	}
-	strictServers = append(strictServers, h)
+	furtherServers = append(furtherServers, h)
 	return h, h.Mkdir(ctx, "/user/alice", "alice", "700")
 })
 
-// strictServers are the strict cluster and its Oozie, if they were started.
-var strictServers []io.Closer
+// furtherServers are those that tests have started beside the shared cluster and its Hive.
+var furtherServers []io.Closer
 
-func closeStrict() (err error) {
-	for _, server := range strictServers {
+func closeFurther() (err error) {
+	for _, server := range furtherServers {
 		err = errors.Join(err, server.Close())
 	}
 	return err
