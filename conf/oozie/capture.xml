@@ -14,6 +14,7 @@
       <exec>capture.sh</exec>
       <argument>submit</argument>
       <argument>job.json</argument>
+      <argument>-Dclean.auto=true</argument>
       <!-- A rerun of the workflow continues a run that has failed, and repeats one that has succeeded. -->
       <argument>--run-id=${wf:id()}-load</argument>
       <argument>--again=${wf:run()}</argument>
@@ -34,7 +35,9 @@
   </decision>
 
   <kill name="failed">
-    <message>weft ended with exit code ${wf:actionData('load')['exit_code']}: ${wf:actionData('load')['cause']}. ${wf:actionData('load')['hint']}</message>
+    <message>weft ended with exit code ${wf:actionData('load')['exit_code']}: ${wf:actionData('load')['cause']}
+${wf:actionData('load')['failed_table_cause']}
+${wf:actionData('load')['hint']}</message>
   </kill>
   <kill name="launcher-failed">
     <message>${wf:errorMessage('load')}</message>

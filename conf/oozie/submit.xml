@@ -14,6 +14,7 @@
       <exec>weft</exec>
       <argument>submit</argument>
       <argument>job.json</argument>
+      <argument>-Dclean.auto=true</argument>
       <!-- A rerun of the workflow continues a run that has failed, and repeats one that has succeeded. -->
       <argument>--run-id=${wf:id()}-load</argument>
       <argument>--again=${wf:run()}</argument>

@@ -20,6 +20,9 @@ import (
 //go:embed oozie.xml
 var ooziePom string
 
+//go:embed hcat.xml
+var hcatPom string
+
 //go:embed JHSCredentials.java
 var jhsCredentials string
 
@@ -36,7 +39,7 @@ type Oozie struct {
 	box *sandbox
 }
 
-// StartOozie starts an Oozie server for a Hadoop without HA. The first call on a machine fetches 130 MB of jars. The caller must
+// StartOozie starts an Oozie server for a Hadoop without HA. The first call on a machine fetches 180 MB of jars. The caller must
 // Close.
 func StartOozie(ctx context.Context, h *SecureHadoop) (*Oozie, error) {
 	box, err := newSandbox("oozie")
@@ -73,6 +76,12 @@ func (o *Oozie) bringUp(ctx context.Context, h *SecureHadoop) error {
 	if err != nil {
 		return err
 	}
+	hcat, err := cachedFolder(ctx, o.box.cache, "hcat-"+shortHash(hcatPom), 3*fetchLimit, func(ctx context.Context, dir string) error {
+		return mavenJars(ctx, o.box.cache, h.kit.jvm, hcatPom, dir)
+	})
+	if err != nil {
+		return err
+	}
 	launcher, err := os.ReadFile(filepath.Join(dir, "jars", "oozie-sharelib-oozie-5.2.1.jar"))
 	if err != nil {
 		return err
@@ -86,7 +95,7 @@ func (o *Oozie) bringUp(ctx context.Context, h *SecureHadoop) error {
 	argv := slices.Concat(h.kit.jvm.serverArgv(o.box.dir, 512), h.kit.flags, []string{"--add-opens", "java.base/java.net=ALL-UNNAMED",
 		"-Doozie.home.dir=" + o.box.dir, "-Doozie.config.dir=" + o.box.path("conf"), "-Doozie.log.dir=" + o.box.path("log"),
 		"-Doozie.data.dir=" + o.box.path("data"), "-Doozie.log4j.file=log4j.properties", "-Dderby.system.durability=test",
-		"-cp", dir + "/classes:" + dir + "/jars/*:" + o.box.path("conf"), "org.apache.oozie.server.EmbeddedOozieServer"})
+		"-cp", dir + "/classes:" + dir + "/jars/*:" + o.box.path("conf") + ":" + hcat + "/jars/*", "org.apache.oozie.server.EmbeddedOozieServer"})
 	server := o.box.newProcess("oozie", argv, h.kit.env(o.box.dir, ""))
 	if err := server.start(); err != nil {
 		return err
@@ -123,12 +132,15 @@ func (o *Oozie) configure(ctx context.Context, h *SecureHadoop, jars string) err
 		return err
 	}
 	const access = "oozie.service.HadoopAccessorService."
-	return writeSites(conf, map[string]props{"oozie-site.xml": {
-		"oozie.http.hostname":                             "127.0.0.1",
-		"oozie.http.port":                                 strconv.Itoa(port),
-		"oozie.base.url":                                  o.url,
-		"oozie.service.JPAService.create.db.schema":       "true",
-		"oozie.service.WorkflowAppService.system.libpath": shareLib,
+	hive := props{"hive.metastore.uri.selection": "SEQUENTIAL"} // the random choice of Hive 3 fails on Java 17
+	return writeSites(conf, map[string]props{"hive-site.xml": hive, "oozie-site.xml": {
+		"oozie.credentials.credentialclasses":                              "hcat=org.apache.oozie.action.hadoop.HCatCredentials",
+		"oozie.service.CoordMaterializeTriggerService.scheduling.interval": "2",
+		"oozie.http.hostname":                                              "127.0.0.1",
+		"oozie.http.port":                                                  strconv.Itoa(port),
+		"oozie.base.url":                                                   o.url,
+		"oozie.service.JPAService.create.db.schema":                        "true",
+		"oozie.service.WorkflowAppService.system.libpath":                  shareLib,
 		// The callback of a launcher may come before YARN knows of its end.
 		"oozie.service.ActionCheckerService.action.check.interval": "5",
 		"oozie.service.ActionCheckerService.action.check.delay":    "5",
@@ -154,7 +166,7 @@ type Action struct {
 	Data string
 }
 
-// Run starts a workflow as "oozie job -run" does, and returns its id. The property user.name says for whom.
+// Run starts a workflow or a coordinator as "oozie job -run" does, and returns its id. The property user.name says for whom.
 func (o *Oozie) Run(ctx context.Context, properties map[string]string) (string, error) {
 	answer, err := o.send(ctx, http.MethodPost, "/v2/jobs?action=start", properties["user.name"], props(properties).xml())
 	if err != nil {
@@ -189,6 +201,41 @@ func (o *Oozie) Rerun(ctx context.Context, id string, properties map[string]stri
 	_, err := o.send(ctx, http.MethodPut, "/v2/job/"+id+"?action=rerun", properties["user.name"], props(properties).xml())
 	return err
 }
+
+// CoordinatorAction is one period of a coordinator.
+type CoordinatorAction struct {
+	ID, Status string
+	// ExternalID is its newest workflow.
+	ExternalID string
+}
+
+// CoordinatorAction is "oozie job -info COORDINATOR@NUMBER". The first action has the number 1.
+func (o *Oozie) CoordinatorAction(ctx context.Context, coordinator string, number int) (a CoordinatorAction, err error) {
+	err = getJSON(ctx, fmt.Sprintf("%s/v2/job/%s@%d?show=info", o.url, coordinator, number), &a)
+	return a, err
+}
+
+// RerunAction is "oozie job -rerun COORDINATOR -action NUMBER".
+func (o *Oozie) RerunAction(ctx context.Context, coordinator string, number int, user string) error {
+	const path = "/v2/job/%s?action=coord-rerun&type=action&scope=%d&refresh=false&nocleanup=false"
+	_, err := o.send(ctx, http.MethodPut, fmt.Sprintf(path, coordinator, number), user, "")
+	return err
+}
+
+// KillAction is "oozie job -kill COORDINATOR -action NUMBER".
+func (o *Oozie) KillAction(ctx context.Context, coordinator string, number int, user string) error {
+	_, err := o.send(ctx, http.MethodPut, fmt.Sprintf("/v2/job/%s?action=kill&type=action&scope=%d", coordinator, number), user, "")
+	return err
+}
+
+// Change is "oozie job -change COORDINATOR -value VALUE".
+func (o *Oozie) Change(ctx context.Context, coordinator, value, user string) error {
+	_, err := o.send(ctx, http.MethodPut, "/v2/job/"+coordinator+"?action=change&value="+url.QueryEscape(value), user, "")
+	return err
+}
+
+// Errors returns the last errors in the log of the server.
+func (o *Oozie) Errors() string { return o.box.lastErrors() }
 
 func (o *Oozie) send(ctx context.Context, method, path, user, body string) ([]byte, error) {
 	req, err := http.NewRequestWithContext(ctx, method, o.url+path+"&user.name="+url.QueryEscape(user), strings.NewReader(body))
