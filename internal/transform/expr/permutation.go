@@ -41,7 +41,7 @@ func (p *permutation) shuffle(shape []byte, digits []digit) {
 		p.stream.Reset()
 		_, _ = p.stream.Write(p.buffer) // a hash has no errors
 		for i, d := range changed {
-			_, _ = p.stream.Read(p.buffer[:4])
+			_, _ = p.stream.Read(p.buffer[:4]) // its output has no end
 			changed[i].value = (d.value + int(binary.BigEndian.Uint32(p.buffer)%uint32(d.radix))) % d.radix
 		}
 		changed, hashed = hashed, changed
