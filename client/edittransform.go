@@ -117,8 +117,8 @@ func (e *TransformEditor) set(path JobPath, value string) error {
 	return cmp.Or(e.text.Remove(path), e.text.removeEmpty(path[:len(path)-1]), e.text.removeEmpty(e.path))
 }
 
-// Mask is a usual way to hide the values of a column. Kind is all, last, first, sha256, md5, hmac or null. Key is that
-// of hmac.
+// Mask is a usual way to hide the values of a column. Kind is all, last, first, sha256, md5, hmac, unique or null.
+// Key names the key of hmac and unique.
 type Mask struct{ Kind, Key, Expression string }
 
 // Masks returns the usual masks for a column. keys are those of the job.
@@ -135,7 +135,8 @@ func Masks(column string, keys []string) []Mask {
 		{Kind: "sha256", Expression: "sha256(" + column + ")"},
 		{Kind: "md5", Expression: "md5(" + column + ")"}}
 	for _, key := range keys {
-		list = append(list, Mask{"hmac", key, "hmac(" + column + ", '" + strings.NewReplacer(`\`, `\\`, "'", `\'`).Replace(key) + "')"})
+		arguments := "(" + column + ", '" + strings.NewReplacer(`\`, `\\`, "'", `\'`).Replace(key) + "')"
+		list = append(list, Mask{"hmac", key, "hmac" + arguments}, Mask{"unique", key, "mask_unique" + arguments})
 	}
 	return append(list, Mask{Kind: "null", Expression: "NULL"})
 }
