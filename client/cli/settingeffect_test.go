@@ -161,7 +161,7 @@ var readerChanges = changes{
 	"currency": `"currency": "EUR"`, "century": `"century": 1900`,
 	"orc": `"orc": {"truncateNanos": "no switch"}`, "parquet": `"parquet": {"truncateNanos": "no switch"}`,
 	"infer": `"infer": true`, "fieldTypes": `"fieldTypes": {"name": "int"}`, "sheet": `"sheet": "none"`,
-	"documents": moot, "inferRows": `"inferRows": 1`, "mergedCells": `"mergedCells": "repeat"`, "maxUnpackedMiB": `"maxUnpackedMiB": 1`,
+	"documents": moot, "rowsPath": `"rowsPath": "none"`, "flatten": moot, "inferRows": `"inferRows": 1`, "mergedCells": `"mergedCells": "repeat"`, "maxUnpackedMiB": `"maxUnpackedMiB": 1`,
 }
 
 // readerSamples returns a folder with files for which each setting of a reader matters.

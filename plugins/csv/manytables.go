@@ -36,9 +36,10 @@ func (s tableSource) List(ctx context.Context, config plugins.Config, setup plug
 
 // Select implements plugins.TableSource.
 func (tableSource) Select(config plugins.Config, tables []plugins.Table) (plugins.Edits, error) {
-	catalogue, err := filesource.NewCatalogue(config.(*Config).Path)
+	c := config.(*Config)
+	catalogue, err := filesource.NewCatalogue(c.Path)
 	if err != nil {
 		return nil, err
 	}
-	return catalogue.Select(tables)
+	return c.SelectMerged(catalogue, tables, c.Column)
 }

@@ -80,7 +80,7 @@ type ReaderConfig struct {
 	CSVReader      map[string]any        `json:"csvReaderConfig" when:"fileType!=orc,parquet,avro,json,jsonl,ndjson,xlsx,sequence" weft:"alias=fileConfig" level:"old" doc:"DataX's and ChunJun's useTextQualifier, textQualifier, escapeMode, delimiter, trimWhitespace and skipEmptyRecords."`
 	Fallback       *string               `json:"nullIsReplacedWithValue" when:"fileType!=orc,parquet,avro" level:"old" doc:"In ChunJun jobs, the value of empty fields."`
 	ListHidden     bool                  `json:"listHiddenFiles" level:"old" doc:"In FlinkX and DataX jobs, false leaves out names that begin with a dot."`
-	MissingColumns string                `json:"missingColumns" weft:"anycase" level:"advanced" values:"null" doc:"With \"null\", a column that an ORC, Parquet or Avro file lacks is NULL."`
+	MissingColumns string                `json:"missingColumns" weft:"anycase" level:"advanced" values:"null" doc:"With \"null\", files are joined by their column names, and a column that a file lacks is NULL. Text files need a header."`
 	csvreader.Saved
 	typedfile.Settings
 	filesource.Selection
@@ -183,8 +183,8 @@ func (c *ReaderConfig) validateTable(f findings, locations []string) []plugins.F
 	t.Path, t.Column, t.Compress, t.Encoding = locations, c.Column, c.Compress, c.Encoding
 	t.Selection, t.MissingColumns = c.Selection, c.MissingColumns
 	t.HeaderLines, t.SkipLastLines, t.Spelling = c.SkipLines, c.SkipLastLines, c.Spelling
-	if c.Infer || c.SkipEmptyRows || c.Sheet != "" || c.MergedCells != "" || len(c.FieldTypes) > 0 {
-		f.fail("fileType", "remove these settings", "%s files have no infer, fieldTypes, skipEmptyRows, sheet and mergedCells", c.FileType)
+	if c.Infer || c.SkipEmptyRows || c.Sheet != "" || c.MergedCells != "" || len(c.FieldTypes) > 0 || c.RowsPath != "" || c.Flatten {
+		f.fail("fileType", "remove these settings", "%s files have no infer, fieldTypes, rowsPath, flatten, skipEmptyRows, sheet and mergedCells", c.FileType)
 	}
 	if c.FileType == "json" {
 		t.RowFormat = "json"

@@ -38,11 +38,12 @@ func (s tableSource) List(ctx context.Context, config plugins.Config, setup plug
 
 // Select implements plugins.TableSource.
 func (tableSource) Select(config plugins.Config, tables []plugins.Table) (plugins.Edits, error) {
-	catalogue, err := filesource.NewCatalogue(config.(*ReaderConfig).Path)
+	c := config.(*ReaderConfig)
+	catalogue, err := filesource.NewCatalogue(c.Path)
 	if err != nil {
 		return nil, err
 	}
-	return catalogue.Select(tables)
+	return c.SelectMerged(catalogue, tables, c.Column)
 }
 
 // targetOf implements plugins.TableTarget.

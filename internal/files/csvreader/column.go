@@ -39,7 +39,7 @@ func pattern(c textfile.ColumnSpec) (*textfile.DatePattern, error) {
 // field is where the value of one column comes from in the file that is open.
 type field struct {
 	plugins.Column
-	// index is the place in the row; -1 for a constant.
+	// index is the place in the row; -1 for a constant, and absent for a column that the file lacks.
 	index int
 	// charset is what the file is saved in.
 	charset textfile.Charset
@@ -66,14 +66,18 @@ func (l *layout) bind(f *file) error {
 	var err error
 	names, hint := newHeader(f.header), ""
 	if c.found != nil && c.everything() {
-		if places, l.unused, err = c.found.places(names, l.width); err != nil {
-			hint = "list the columns that all files have in column, or read the files in separate jobs"
-		}
+		places, l.unused, err = c.found.places(names, l.width, c.joinsByName())
 	} else {
 		places = make([]int, len(l.columns))
 		for i := 0; i < len(places) && err == nil; i++ {
 			places[i], err = c.place(i, l.columns[i], names)
 		}
+		if err == nil && names != nil && c.everything() && c.isNative() {
+			err = refuseUnread(names, places)
+		}
+	}
+	if err != nil && c.everything() && c.isNative() && !c.joinsByName() {
+		hint = filesource.JoinHint
 	}
 	if err == nil {
 		l.fields, err = f.fields(c, l.columns, places)
@@ -81,7 +85,7 @@ func (l *layout) bind(f *file) error {
 	if err != nil {
 		return filesource.Fatal(plugins.ReasonSchema, "open "+f.name(), hint, err)
 	}
-	return nil
+	return checkJoined(f, places)
 }
 
 // fields returns the fields of columns that are at these places.
@@ -98,6 +102,11 @@ func (f *file) fields(c *Config, columns []plugins.Column, places []int) (_ []fi
 		}
 		if c.Fallback != nil {
 			fields[i].fallback = []byte(*c.Fallback)
+		}
+		if places[i] == absent {
+			if value, isNull, ok := filesource.Partition(f.path, column.Name); ok && !isNull && !strings.Contains(column.Name, "/") {
+				fields[i].Constant = &value
+			}
 		}
 		if c.everything() {
 			continue
@@ -141,6 +150,9 @@ func (c *Config) place(i int, column plugins.Column, names *header) (int, error)
 	} else if len(places) > 1 {
 		return 0, fmt.Errorf("column %q is there %d times (%s): give its index", column.Name, len(places), names)
 	}
+	if len(places) == 0 && c.joinsByName() {
+		return absent, nil
+	}
 	if len(places) == 0 {
 		return 0, fmt.Errorf("no column %q in the header (%s)%s", column.Name, names, names.hint())
 	}
@@ -162,6 +174,10 @@ func (f *field) refuseAmbiguous(row [][]byte) *plugins.RowError {
 
 // append appends the row's value, as text, to the column's vector.
 func (f *field) append(v *plugins.Vector, row [][]byte) *plugins.RowError {
+	if f.index < 0 && f.Constant == nil {
+		v.AppendNull()
+		return nil
+	}
 	if f.index < 0 {
 		v.AppendString(*f.Constant)
 		return nil

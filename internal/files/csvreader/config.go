@@ -30,7 +30,7 @@ type Config struct {
 	DefaultFS      string                `json:"defaultFS" level:"advanced" doc:"The file system of paths such as hdfs:///data. Default: the site's fs.defaultFS."`
 	HadoopConfig   map[string]any        `json:"hadoopConfig" level:"advanced" doc:"Hadoop settings that override the site's."`
 	CSVReader      map[string]any        `json:"csvReaderConfig" when:"fileType!=orc,parquet,avro,jsonl,json,ndjson,xlsx" level:"old" doc:"DataX's useTextQualifier, textQualifier, escapeMode, delimiter, trimWhitespace and skipEmptyRecords. Other keys give a warning."`
-	MissingColumns string                `json:"missingColumns" when:"fileType=,orc,parquet,avro" weft:"anycase" level:"advanced" values:"null" doc:"With \"null\", a column that an ORC, Parquet or Avro file lacks is NULL."`
+	MissingColumns string                `json:"missingColumns" weft:"anycase" level:"advanced" values:"null" doc:"With \"null\", files are joined by their column names, and a column that a file lacks is NULL. Text files need a header."`
 	Saved
 	typedfile.Settings
 	filesource.Selection
@@ -166,8 +166,8 @@ func (c *Config) Validate() []plugins.Finding {
 	case c.MissingColumns == "":
 	case !strings.EqualFold(c.MissingColumns, "null"):
 		bad("missingColumns", `use "null", or leave it out`, "missingColumns %q is unknown", c.MissingColumns)
-	case c.typed == nil && (!c.Infer || c.FileType != ""):
-		bad("missingColumns", "leave it out, or read the files with the hdfs plugin", "here missingColumns is only for ORC, Parquet and Avro")
+	case c.typed == nil && (!c.isNative() || !c.Infer && !c.Header):
+		bad("missingColumns", "set header to true in the reader csv, or read the files with the hdfs plugin", "here missingColumns needs files that name their columns")
 	case slices.ContainsFunc(c.Column, func(s textfile.ColumnSpec) bool { return s.Name == "" && s.Value == nil && s.FromFile == "" }):
 		bad("column", "", "each column needs a name: with missingColumns columns are found by their names")
 	}

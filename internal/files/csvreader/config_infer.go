@@ -18,6 +18,8 @@ type Saved struct {
 	InferRows     int               `json:"inferRows" when:"fileType!=orc,parquet,avro" level:"advanced" level.txtfile:"hidden" range:"0" doc:"The number of rows from which types are inferred. 0 reads all files completely, before the run."`
 	FieldTypes    map[string]string `json:"fieldTypes" level:"advanced" level.txtfile:"hidden" doc:"Types that replace inferred ones, by the name of the column: {\"zip\": \"string\"}."`
 	Documents     bool              `json:"documents" level:"advanced" level.txtfile:"hidden" doc:"Reads JSON whose first object has an _id as whole documents, in the columns _id and _document. Other files are read as usual."`
+	RowsPath      string            `json:"rowsPath" level.txtfile:"hidden" doc:"The keys that lead to the list of rows in a JSON object, with dots between them: data for {\"data\": [...]}."`
+	Flatten       bool              `json:"flatten" level.txtfile:"hidden" doc:"Makes a column of each key of a nested JSON object, such as address_city. Lists stay JSON."`
 	SkipLines     int               `json:"skipLines" range:"0" doc:"The number of title lines above the header, or above the first row, in each file."`
 	SkipLastLines int               `json:"skipLastLines" range:"0,1000" doc:"The number of lines to skip at the end of each file, such as totals. Empty lines do not count."`
 	SkipEmptyRows bool              `json:"skipEmptyRows" level:"advanced" doc:"Leaves out rows that have only delimiters, and counts them as filtered. With infer the default is true."`
@@ -73,7 +75,7 @@ func fileTypeOf(name string) string {
 // settingsOf lists the settings that each kind of file has, of those that not all have.
 var settingsOf = map[string][]string{
 	"csv":     {"fieldTypes", "skipLines", "skipLastLines", "skipEmptyRows", "decimalSeparator", "thousandsSeparator", "currency", "dateOrder", "century", "nullValues"},
-	jsonLines: {"fieldTypes", "skipLines", "skipLastLines", "decimalSeparator", "thousandsSeparator", "currency", "dateOrder", "century", "nullValues"},
+	jsonLines: {"rowsPath", "flatten", "fieldTypes", "skipLines", "skipLastLines", "decimalSeparator", "thousandsSeparator", "currency", "dateOrder", "century", "nullValues"},
 	workbook:  {"fieldTypes", "skipLines", "skipLastLines", "decimalSeparator", "thousandsSeparator", "currency", "dateOrder", "century", "nullValues", "sheet", "mergedCells"},
 }
 
@@ -103,7 +105,7 @@ func (c *Config) useFileType(bad badFunc) {
 	if c.Infer && c.FileType == "" {
 		return // the names of the files will decide
 	}
-	for _, key := range slices.Concat(settingsOf[workbook], []string{"skipEmptyRows"}) {
+	for _, key := range slices.Concat(settingsOf[workbook], []string{"skipEmptyRows", "rowsPath", "flatten"}) {
 		if c.Has(key) && !slices.Contains(settingsOf[kind], key) {
 			bad(key, "remove it", "%s files have no setting %s", kind, key)
 		}
@@ -127,6 +129,7 @@ func (c *Config) validateSaved(bad badFunc) {
 			bad("fieldTypes", "", "column %q: %v", name, err)
 		}
 	}
+	c.validateNesting(bad)
 	within := func(key string, n, least, most int) {
 		if n < least || n > most {
 			bad(key, fmt.Sprintf("use %d to %d", least, most), "%s is %d", key, n)
@@ -140,6 +143,23 @@ func (c *Config) validateSaved(bad badFunc) {
 	}
 	if !slices.Contains([]string{"", "first", "repeat"}, c.MergedCells) {
 		bad("mergedCells", "use first or repeat", "mergedCells %q is unknown", c.MergedCells)
+	}
+}
+
+// validateNesting checks rowsPath and flatten. A path may also be written as in JSONPath or jq: $.data[*] or .data[].
+func (c *Config) validateNesting(bad badFunc) {
+	if given := c.RowsPath; given != "" {
+		keys := strings.TrimPrefix(strings.TrimPrefix(given, "$."), ".")
+		c.RowsPath = strings.TrimSuffix(strings.TrimSuffix(keys, "[*]"), "[]")
+		if slices.Contains(strings.Split(c.RowsPath, "."), "") {
+			bad("rowsPath", "write keys with dots between them, such as result.items", "%q has an empty key", given)
+		}
+		if c.SkipLines > 0 {
+			bad("skipLines", "remove it", "with rowsPath a file begins with its JSON object")
+		}
+	}
+	if c.Flatten && !c.everything() {
+		bad("flatten", "remove column, and drop the columns that you do not need", "flatten reads all keys, so it takes no list of columns")
 	}
 }
 

@@ -8,7 +8,7 @@
 //
 // The job lists the columns, by number or by name in the header line. Without a list
 // they are all columns of the first file, as text. Each file is read by its own header,
-// so the order of the columns may differ between files.
+// so the order of the columns may differ between files. With missingColumns they are the columns of all files (join.go).
 //
 //	split = some of the files      position = "<file in the split>:<offset of the next row>"
 //

@@ -19,7 +19,7 @@ const idKey, documentKey = "_id", "_document"
 
 // findDocuments looks at the first object of the sample.
 func (s *sampler) findDocuments(ctx context.Context, c *Config) error {
-	if !c.Documents || !c.everything() || len(s.WithFolderColumns(nil)) > 0 {
+	if !c.Documents || c.Flatten || !c.everything() || len(s.WithFolderColumns(nil)) > 0 {
 		return nil
 	}
 	o := newObjects(c)
@@ -73,7 +73,7 @@ func (l *documentLayout) Begin(text *textfile.Text, _ fileformat.Piece) (*textfi
 func (l *documentLayout) Append(b *plugins.Batch, row textfile.Row) *plugins.RowError {
 	s, err := hivetype.Scan(row.Raw)
 	if err != nil {
-		return broken("the line is not JSON: %v", err)
+		return broken("%s", hivetype.WhyBroken(err))
 	}
 	if s.Token()[0] != '{' {
 		return broken("the line is not a JSON object")

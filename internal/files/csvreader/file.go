@@ -92,6 +92,7 @@ func (l *layout) Options(p fileformat.Piece) (textfile.Options, error) {
 	o := textfile.Options{Name: p.Path, Codec: codec, Charset: c.charset, FooterLines: c.SkipLastLines}
 	if c.FileType == jsonLines {
 		o.UnwrapsList = c.found != nil && c.found.HasLists
+		o.RowsPath = c.RowsPath
 		o.Lines, o.HeaderLines = !o.UnwrapsList, c.SkipLines
 	} else if c.found != nil {
 		o.BrokenHint = "; check quote, escapeChar and fieldDelimiter"
@@ -207,6 +208,8 @@ func (l *layout) Plain() *textfile.PlainLayout {
 	for _, f := range l.fields {
 		column := textfile.PlainColumn{Field: f.index, IsText: !f.trim}
 		switch {
+		case f.index < 0 && f.Constant == nil:
+			return nil
 		case f.index < 0:
 			column.Constant = new(plugins.Vector)
 			column.Constant.Reset(plugins.KindString)

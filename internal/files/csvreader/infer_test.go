@@ -136,6 +136,9 @@ func TestInferShape(t *testing.T) {
 		{"given delimiter", "a,b;c\n1,y;z\n", `,"fieldDelimiter":","`, "a bigint|b;c string\n1|y;z"},
 		{"total", "id,name\n1,a\n2,b\nTotal:,2\n\n", "", "error: *skipLastLines"},
 		{"remark", "id,name\n1,a\n2,b\nExported by Ann,\n", "", "error: *skipLastLines"},
+		{"a word and a gap in a row", "id,name,age,note\n1,a,41,x\n2,b,42,\n3,c,unknown,\n", "", "id bigint|name string|age string|note string\n1|a|41|x\n2|b|42|\\N\n3|c|unknown|\\N"},
+		{"a word for an id", "id,name,age,note\n1,a,41,x\n2,b,42,\nxx,c,43,\n", "", "id string|name string|age bigint|note string\n1|a|41|x\n2|b|42|\\N\nxx|c|43|\\N"},
+		{"a label and numbers", "id,name,a,b\n1,a,1,2\n2,b,3,4\nAverage,,2,3\n", "", "error: *skipLastLines"},
 		{"total skipped", "id,name\n1,a\n2,b\n,\nTotal,2\n\n", `,"skipLastLines":1`, want},
 		{"total without a label", "a,b,c\nx,2,10\ny,3,20\n,5,30\n", "", "error: *skipLastLines"},
 		{"total kept", "a,b\nx,1\nTotal,2\n", `,"skipLastLines":0`, "a string|b bigint\nx|1\nTotal|2"},
@@ -183,6 +186,9 @@ func TestInferTypes(t *testing.T) {
 		{"1~-20", "", "bigint~1~-20"},
 		{"1~007", "", "string~1~007"},
 		{"+49301~+1555", "", "string~+49301~+1555"},
+		{"-337,49~+50,00~+1.050,10", "", "decimal(38,2)~-337.49~50.00~1050.10"},
+		{"+1.50~-2.25", "", "decimal(38,2)~1.50~-2.25"},
+		{"+1.5555551234~+1.200", "", "string~+1.5555551234~+1.200"},
 		{"12E3~5", "", "string~12E3~5"},
 		{"9223372036854775807", "", "bigint~9223372036854775807"},
 		{"1~9223372036854775808", "", "string~1~9223372036854775808"},
@@ -323,6 +329,37 @@ func TestSettingsWithoutInference(t *testing.T) {
 	}
 }
 
+func TestFilesAreJoinedByName(t *testing.T) {
+	const first, infer = "id,name,\n1,a,\n", `,"infer":true`
+	for _, c := range []tableCase{
+		{"a new column", "ID,day,name\n2,2024-03-01,b\n", infer, "id bigint|name string|day date\n1|a|\\N\n2|b|2024-03-01"},
+		{"a missing column", "id\n2\n", infer, "id bigint|name string\n1|a\n2|\\N"},
+		{"a name twice", "name,name\nb,c\n", infer, "id bigint|name string|name_2 string\n1|a|\\N\n\\N|b|c"},
+		{"listed columns", "x,id\n7,2\n", infer + `,"column":["id","x"]`, "id bigint|x bigint\n1|\\N\n2|7"},
+		{"no inference", "x,id\n7,2\n", `,"header":true`, "id text|name text| text|x text\n1|a|\\N|\\N\n2|\\N|\\N|7"},
+		{"no header", "2,b\n", infer, "error: *none of the columns"},
+		{"another delimiter", "id;name\n2;b\n", infer, "error: *none of the columns"},
+		{"another delimiter, listed", "id;name\n2;b\n", infer + `,"column":["id"]`, "error: *none of the columns"},
+	} {
+		c.settings += `,"missingColumns":"null"`
+		c.check(t, map[string]string{"a.csv": first, "b.csv": c.text})
+	}
+	grown := map[string]string{"a.csv": "id\n1\n", "b.csv": "id,x\n2,7\n"}
+	tableCase{"no inference drops no column", "", `,"header":true`, "error: *set missingColumns"}.check(t, grown)
+}
+
+func TestNewColumnOutsideTheSampleIsFound(t *testing.T) {
+	files := map[string]string{"0001.csv": "id,x\n1,7\n"}
+	for i := 0; i < 2200; i += 2 {
+		files[fmt.Sprintf("%04d.csv", i)] = "id\n1\n"
+	}
+	r := readerOf(t, write(t, files), `{"path":["DIR"],"infer":true,"missingColumns":"null"}`)
+	columns, err := r.Describe(t.Context())
+	if _, findings := r.Inferred(); err != nil || len(columns) != 2 || !strings.Contains(fmt.Sprint(findings), `"x" (1100 of 1101 files)`) {
+		t.Errorf("%v, %v, %v", columns, findings, err)
+	}
+}
+
 func TestOneWideRowAddsNoColumn(t *testing.T) {
 	inferAll(t, "f.csv", []tableCase{{"as many of each width", "id,name\n1,a\n2,b,9\n", "", "id bigint|name string\n1|a\n! *fields"}})
 }
@@ -333,6 +370,7 @@ func TestGuessesThatLoseSomethingWarn(t *testing.T) {
 		"header.csv":  {"size,10,20\na,1,2\n", "no header was found"},
 		"total.csv":   {"a,n\nx,10\ny,20\nz,5\nAll,35\n", "may be a total"},
 		"remark.csv":  {"a,n,m\nx,1,1\ny,2,2\nSource: shop,,\n", "may be a remark"},
+		"word.csv":    {"a,n,m\nx,1,1\ny,2,2\nz,none,\n", "may be a remark"},
 		"sums.csv":    {"a,n,m\nx,1,1\ny,2,2\n合计金额,3,3,\n", "may be a total"},
 		"answer.json": {`{"data": [{"a": 1}, {"a": 2}]}`, "is one object"},
 		"zeros.csv":   {"id,v\n1,2.10\n2,3.1\n", "filled with zeros"},

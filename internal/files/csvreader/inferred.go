@@ -135,12 +135,15 @@ func (r *Reader) Inferred() (json.RawMessage, []plugins.Finding) {
 		return nil, nil
 	}
 	settings, _ := json.Marshal(r.config.found) // it has only texts and numbers
+	if r.typed != nil {
+		return settings, r.typed.Findings
+	}
 	return settings, r.findings
 }
 
 // places returns the field of each column in a file with a header, and the fields that no column has. These
-// have no name, and must be empty.
-func (f *inferred) places(names *header, width int) (places, unused []int, err error) {
+// have no name, and must be empty. mayLack allows a file without some of the columns.
+func (f *inferred) places(names *header, width int, mayLack bool) (places, unused []int, err error) {
 	isUsed := map[int]bool{}
 	for i, name := range f.Fields {
 		place := f.Places[i]
@@ -151,10 +154,14 @@ func (f *inferred) places(names *header, width int) (places, unused []int, err e
 			for len(all) > 0 && isUsed[all[0]] {
 				all = all[1:]
 			}
-			if len(all) == 0 {
+			if len(all) == 0 && !mayLack {
 				return nil, nil, fmt.Errorf("no column %q in the header (%s), unlike the first file", name, names)
 			}
-			place = all[0]
+			if place = absent; len(all) > 0 {
+				place = all[0]
+			}
+		case mayLack && (place >= width || place < len(names.names) && names.names[place] != ""):
+			place = absent
 		case place < len(names.names) && names.names[place] != "":
 			return nil, nil, fmt.Errorf("column %d has a name, unlike that of the first file", place+1)
 		}

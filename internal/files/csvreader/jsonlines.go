@@ -25,11 +25,14 @@ type objects struct {
 	values [][]byte
 	// filled has the places of those that are there.
 	filled []int
+	// flattens reads the keys of nested objects. path has those that lead to the current value.
+	flattens bool
+	path     []byte
 }
 
 // newObjects returns the objects of the listed columns, or else of the inferred ones.
 func newObjects(c *Config) *objects {
-	o := &objects{places: map[string]int{}}
+	o := &objects{places: map[string]int{}, flattens: c.Flatten}
 	if c.everything() {
 		for _, key := range c.found.Fields {
 			o.addKey(key)
@@ -59,7 +62,7 @@ func broken(format string, args ...any) *plugins.RowError {
 func (o *objects) split(line []byte, mayGrow bool) *plugins.RowError {
 	s, err := hivetype.Scan(line)
 	if err != nil {
-		return broken("the line is not JSON: %v", err)
+		return broken("%s", hivetype.WhyBroken(err))
 	}
 	if s.Token()[0] != '{' {
 		return broken("the line is not a JSON object")
@@ -67,9 +70,27 @@ func (o *objects) split(line []byte, mayGrow bool) *plugins.RowError {
 	for _, place := range o.filled {
 		o.values[place] = nil
 	}
-	o.filled = o.filled[:0]
+	o.filled, o.path = o.filled[:0], o.path[:0]
+	return o.readKeys(&s, mayGrow)
+}
+
+// readKeys reads an object after its first bracket.
+func (o *objects) readKeys(s *hivetype.Scanner, mayGrow bool) *plugins.RowError {
+	outer := len(o.path)
 	for token := s.Token(); !hivetype.IsEnd(token); token = s.Token() {
-		key, value := hivetype.Unquote(token), s.Value()
+		key := hivetype.Unquote(token)
+		if o.flattens {
+			o.path = append(o.path[:outer], key...)
+			key = o.path
+			if inner := *s; inner.Token()[0] == '{' {
+				*s, o.path = inner, append(o.path, keyStep...)
+				if e := o.readKeys(s, mayGrow); e != nil {
+					return e
+				}
+				continue
+			}
+		}
+		value := s.Value()
 		place, ok := o.places[string(key)]
 		switch {
 		case ok:
@@ -81,11 +102,13 @@ func (o *objects) split(line []byte, mayGrow bool) *plugins.RowError {
 			place = o.addKey(string(key))
 		case value[0] == 'n':
 			continue // nothing is lost
+		case o.flattens:
+			return broken("the key %.60q is not among those of the first rows: set inferRows to 0", dotted(string(key)))
 		default:
 			return broken("the key %.60q is not among those of the first rows: set inferRows to 0, or list the keys to read in column", key)
 		}
 		if o.values[place] != nil {
-			return broken("the key %.60q is there twice", key)
+			return broken("the key %.60q is there twice", dotted(string(key)))
 		}
 		o.values[place], o.filled = value, append(o.filled, place)
 	}

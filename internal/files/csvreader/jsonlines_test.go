@@ -27,11 +27,56 @@ func TestJSONLines(t *testing.T) {
 		{"a cut list", `[{"a":1},{"a":2}`, "", "error: *not closed"},
 		{"a list that is cut after the sample", `[{"a":1},{"a":2},`, `,"inferRows":1`, "error: *not closed"},
 		{"more after a list", `[{"a":1}] {"a":2}`, "", "error: *follows the JSON list"},
-		{"an indented object", "{\n" + `"data": [{"a":1}]` + "\n}", "", "error: *spans several lines"},
+		{"an indented object", "{\n" + `"data": [{"a":1}]` + "\n}", "", `error: *set rowsPath to "data"`},
+		{"an indented row", "{\n" + `"a": 1` + "\n}", "", "error: *spans several lines"},
+		{"deep nesting", `{"a":1}` + "\n" + `{"a":` + strings.Repeat("[", 10_001) + strings.Repeat("]", 10_001) + "}", "", "a bigint\n1\n! *nested more than 10,000"},
 		{"numbers are no codes", `{"a":1.1}` + "\n" + `{"a":1.10}`, "", "a decimal(38,6)\n1.100000\n1.100000"},
 		{"a type for a renamed key", `{"a":1,"A":2}`, `,"fieldTypes":{"A_2":"string"}`, "a bigint|A_2 string\n1|2"},
 		{"a number in a text", `{"a":1.5}`, `,"decimalSeparator":",","fieldTypes":{"a":"string"}`, "a string\n1.5"},
 		{"decimal commas in strings", `{"a":1.25,"b":"2,50"}`, `,"decimalSeparator":","`, "a decimal(38,2)|b decimal(38,2)\n1.25|2.50"},
+	})
+}
+
+func TestRowsAtAPath(t *testing.T) {
+	const data, want = `,"rowsPath":"data"`, "a bigint\n1\n2"
+	inferAll(t, "f.json", []tableCase{
+		{"one line", `{"data":[{"a":1},{"a":2}]}`, data, want},
+		{"other keys", "\ufeff{\r\n" + `"meta": {"data": [{"a": 9}]}, "x": "data", "y": ["data", {"data": [{"a": 8}]}], "z": "\"data\":[\\",` +
+			"\r\n" + `"d\u0061ta" : [ {"a": 1},` + "\r\n" + `{"a": 2} ], "database": [{"a": 7}]}`, data, want},
+		{"pages", `{"data":[{"a":1}]}` + "\n" + `{"data":[]}{"data":[{"a":2}],"next":null}`, data, want},
+		{"a nested list", `{"items":[{"a":9}],"r":{"n":{},"items":[{"a":1},{"a":2}]}}`, `,"rowsPath":"$.r.items[*]"`, want},
+		{"a key with a dot", `{"r.items":[{"a":1},{"a":2}]}`, `,"rowsPath":".r.items[]"`, want},
+		{"a page without rows", `{"data":[{"a":1},{"a":2}]} {"error":"too many requests"}`, data + `,"inferRows":1`, `error: *no list at "data"`},
+		{"no list", `{"data":null}`, data, "error: *is not a list"},
+		{"a list on the way", `{"r":[{"items":[{"a":1}]}]}`, `,"rowsPath":"r.items"`, "error: *no list at"},
+		{"two lists", `{"data":[{"a":1}],"data":[{"a":2}]}`, data, "error: *twice"},
+		{"cut in the list", `{"data":[{"a":1},`, data, "error: *not closed"},
+		{"cut after the list", `{"data":[{"a":1}],"n":`, data, "error: *not closed"},
+		{"a plain list", `[{"a":1}]`, data, "error: *remove rowsPath"},
+		{"the hint names the longest list", `{"errors":[{}],"r":{"items":[` + "\n" + `{"a":1},` + "\n" + `{"a":2}` + "\n]}}", "", `error: *set rowsPath to "r.items"`},
+	})
+	inferAll(t, "f.csv", []tableCase{{"no JSON", "a\n1\n", data, "error: *no setting rowsPath"}})
+}
+
+func TestRowsAtAPathConformance(t *testing.T) {
+	var want, objects []string
+	for i := range 60 {
+		objects, want = append(objects, fmt.Sprintf("{\n \"o\": {\"n\": %d}\n}", i)), append(want, plugintest.Row(fmt.Sprint(i)))
+	}
+	page := func(objects []string) string { return `{"n": 20, "data": [` + strings.Join(objects, ",") + "]}\n" }
+	conform(t, map[string]string{"a.json": page(objects[:20]) + page(objects[20:40]), "b.json.gz": gzipped(t, page(objects[40:]))},
+		`,"rowsPath":"data","flatten":true`, want, 0)
+}
+
+func TestFlatten(t *testing.T) {
+	const flatten = `,"flatten":true`
+	inferAll(t, "f.jsonl", []tableCase{
+		{"objects and lists", `{"id":1,"to":null}` + "\n" + `{"to":{"city":"Rome","at":{"x":1},"tags":[{"a":1}]},"id":2}` + "\n" + `{"id":3,"to":{}}`, flatten,
+			"id bigint|to_city string|to_at_x bigint|to_tags json\n" + `1|\N|\N|\N` + "\n" + `2|Rome|1|[{"a":1}]` + "\n" + `3|\N|\N|\N`},
+		{"an object or a text", `{"a":"x"}` + "\n" + `{"a":{"b":1}}`, flatten, "a string|a_b bigint\nx|\\N\n\\N|1"},
+		{"one name for two keys", `{"a":{"b":1}}` + "\n" + `{"A_b":2}`, flatten, `error: *"a.b" and "A_b" would both be`},
+		{"one name after the sample", `{"a":{"b":1}}` + "\n" + `{"a_b":2}`, flatten + `,"inferRows":1`, "a_b bigint\n1\n! *inferRows"},
+		{"a type", `{"a":{"b":1}}`, flatten + `,"fieldTypes":{"a_b":"string"}`, "a_b string\n1"},
 	})
 }
 

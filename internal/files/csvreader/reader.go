@@ -69,7 +69,7 @@ func (r *Reader) Describe(ctx context.Context) ([]plugins.Column, error) {
 }
 
 // describeFiles returns the columns of the files. If the job lists none, they come from the header or the first rows of
-// the first non-empty file.
+// the first non-empty file, or from the headers of all files if these are joined by name.
 func (r *Reader) describeFiles(ctx context.Context) ([]plugins.Column, error) {
 	if err := r.settle(ctx); err != nil {
 		return nil, err
@@ -110,6 +110,8 @@ func (r *Reader) discover(ctx context.Context) ([]plugins.Column, error) {
 		return nil, err
 	}
 	cause := fmt.Errorf("%w, and the job lists no columns", plugins.ErrNoRows)
+	var columns []plugins.Column
+	var union filesource.ColumnUnion
 	for s := range files.All() {
 		names, err := r.namesOf(ctx, s)
 		if broken, ok := errors.AsType[*textfile.LineError](err); ok && !r.config.Header {
@@ -117,13 +119,17 @@ func (r *Reader) discover(ctx context.Context) ([]plugins.Column, error) {
 		} else if err != nil {
 			return nil, err
 		}
-		if len(names) == 0 {
-			continue
-		}
-		columns := make([]plugins.Column, len(names))
+		isFirst, added := len(columns) == 0, union.Add(names)
 		for i, name := range names {
-			columns[i] = plugins.Column{Name: name, Kind: plugins.KindString, Nullable: true, SourceType: "text"}
+			if isFirst || slices.Contains(added, i) {
+				columns = append(columns, plugins.Column{Name: name, Kind: plugins.KindString, Nullable: true, SourceType: "text"})
+			}
 		}
+		if len(columns) > 0 && !r.config.joinsByName() {
+			break
+		}
+	}
+	if len(columns) > 0 {
 		return columns, nil
 	}
 	return nil, filesource.Fatal(plugins.ReasonSchema, "describe columns", "list the columns in column", cause)

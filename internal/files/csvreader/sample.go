@@ -60,6 +60,9 @@ func (s *sampler) infer(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if config.joinsByName() && config.typed == nil && !s.skipsTypes { // any file may have a new column
+		s.sample = slices.Collect(files.All())
+	}
 	steps := []func(context.Context, *Config) error{s.findEncoding, s.findShape, s.findTypes}
 	switch {
 	case config.typed != nil:

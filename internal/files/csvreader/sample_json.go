@@ -3,6 +3,7 @@ package csvreader
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -17,6 +18,7 @@ import (
 // findLists looks for files of JSON that begin with a list.
 func (s *sampler) findLists(ctx context.Context, c *Config) error {
 	const blankBytes = 4096
+	s.found.HasLists = c.RowsPath != ""
 	for _, f := range s.sample {
 		if c.SkipLines > 0 || s.found.HasLists {
 			break
@@ -41,7 +43,8 @@ func (t *typeSample) readJSON(ctx context.Context, source filesource.File) error
 		_, _, isSeen[i] = filesource.Partition(source.Path(), key) // the folder gives the value
 	}
 	var firstBroken error
-	objects := 0
+	objects, lines := 0, 0
+	isSpread := false // the first line is not a whole value
 	err := t.withText(ctx, t.config, source, func(text *textfile.Text) (bool, error) {
 		rows := textfile.NewDecoder(text, textfile.Hive(), text.Start(), textfile.MaxRowBytes(t.setup))
 		for err := rows.SkipLines(t.config.SkipLines); err == nil; err = ctx.Err() {
@@ -49,11 +52,16 @@ func (t *typeSample) readJSON(ctx context.Context, source filesource.File) error
 			switch _, isBroken := errors.AsType[*textfile.LineError](err); {
 			case err == io.EOF:
 				return true, nil
-			case isBroken || err == nil && len(bytes.TrimSpace(row.Raw)) == 0:
+			case isBroken:
+				lines++
 				continue
 			case err != nil:
 				return false, err
+			case len(bytes.TrimSpace(row.Raw)) == 0:
+				continue
 			}
+			lines++
+			isSpread = isSpread || lines == 1 && !json.Valid(row.Raw)
 			if e := o.split(row.Raw, true); len(o.keys) > maxColumns {
 				return false, filesource.Fatal(plugins.ReasonSchema, "read "+text.Name, "list the keys to read in column", fmt.Errorf("the objects have more than %d keys", maxColumns))
 			} else if e == nil {
@@ -70,12 +78,14 @@ func (t *typeSample) readJSON(ctx context.Context, source filesource.File) error
 		}
 		return false, ctx.Err()
 	})
+	isRow := lines == 1 && objects == 1 && t.rowsLeft > 0
+	if isSpread || lines > 0 && objects == 0 || isRow && source == t.sample[0] {
+		if err := t.suggestRowsPath(ctx, source, isRow); err != nil {
+			return err
+		}
+	}
 	if err == nil && objects == 0 {
 		return firstBroken
-	}
-	if at := slices.IndexFunc(o.values, isListOfObjects); at >= 0 && objects == 1 && len(t.sample) == 1 {
-		t.warn("path", "if the rows are in that list, jq -c '.KEY[]' makes JSON Lines of them",
-			"%s is one object, and so one row, although its key %.60q has a list of objects", source.Path(), o.keys[at])
 	}
 	if at := slices.Index(isSeen, false); at >= 0 && o.folded != nil && source == t.sample[0] {
 		t.warn("column", "check its name", "the first rows of %s have no key %q; the column is NULL in such rows", source.Path(), o.keys[at])
@@ -83,14 +93,29 @@ func (t *typeSample) readJSON(ctx context.Context, source filesource.File) error
 	return err
 }
 
-func isListOfObjects(value []byte) bool {
-	elements, isList := bytes.CutPrefix(value, []byte("["))
-	return isList && bytes.HasPrefix(bytes.TrimSpace(elements), []byte("{"))
+// suggestRowsPath names the list of rows in a file that is one object. It only warns if that object can be read as a row.
+func (t *typeSample) suggestRowsPath(ctx context.Context, source filesource.File, isRow bool) error {
+	if t.found.HasLists || t.config.SkipLines > 0 {
+		return nil
+	}
+	return t.withText(ctx, t.config, source, func(text *textfile.Text) (bool, error) {
+		path := textfile.FindRowsPath(io.LimitReader(text, headBytes))
+		hint := fmt.Sprintf("if the rows are in that list, set rowsPath to %.200q", path)
+		switch {
+		case path == "":
+		case isRow:
+			t.warn("rowsPath", hint, "%s is one object, and so one row, although its key %.200q has a list of objects", text.Name, path)
+		default:
+			return false, filesource.Fatal(plugins.ReasonConfig, "read "+text.Name, hint,
+				fmt.Errorf("the file is not one row on each line: it has an object whose key %.200q has a list of objects", path))
+		}
+		return false, nil
+	})
 }
 
 func notJSONLines(name, why string) error {
 	return filesource.Fatal(plugins.ReasonConfig, "read "+name,
-		"weft reads one list of objects, or one object on each line; jq -c . puts objects on lines, and jq -c '.data[]' those of the list in the key data", errors.New(why))
+		"weft reads one list of objects, or one object on each line; rowsPath names a list inside an object, and jq -c . puts objects on lines", errors.New(why))
 }
 
 // addObject adds the values of the last line. isSeen is for the keys of listed columns.
@@ -116,10 +141,17 @@ func (t *typeSample) addObject(o *objects, isSeen []bool) {
 }
 
 // addKeyColumns makes a column of each key. A name depends on all keys, so it waits for the end of the sample.
-func (t *typeSample) addKeyColumns() {
-	for i, name := range infer.Names(t.found.Fields) {
+func (t *typeSample) addKeyColumns() (err error) {
+	names := t.found.Fields
+	if t.config.Flatten {
+		if names, err = flatNames(names); err != nil {
+			return err
+		}
+	}
+	for i, name := range infer.Names(names) {
 		if t.addColumn(textfile.ColumnSpec{Name: name}); !t.isAsked[i] {
 			t.types.Forget(i)
 		}
 	}
+	return nil
 }

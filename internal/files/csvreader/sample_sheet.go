@@ -63,10 +63,10 @@ func (t *typeSample) readSheet(ctx context.Context, source filesource.File) erro
 		l, err := t.begin(f)
 		var fields [][]byte
 		var footer infer.Footer
-		for isRemark, more := false, true; err == nil && more; err = ctx.Err() {
+		for looks, more := noRemark, true; err == nil && more; err = ctx.Err() {
 			row, err := s.next()
 			if err == io.EOF {
-				return t.checkFooter(s.path, &footer, isRemark)
+				return t.checkFooter(s.path, &footer, looks)
 			} else if err != nil {
 				return err
 			}
@@ -85,7 +85,7 @@ func (t *typeSample) readSheet(ctx context.Context, source filesource.File) erro
 				}
 			}
 			footer.Add(fields)
-			isRemark, more = t.add(l, fields, origins), t.take(size)
+			looks, more = t.add(l, fields, origins), t.take(size)
 		}
 		return err
 	})

@@ -32,6 +32,8 @@ type typeSample struct {
 	hasLineEnds   bool
 	joining       string
 	repeatsHeader bool
+	// union has the names in the headers, if the files are joined by them.
+	union filesource.ColumnUnion
 }
 
 // findTypes finds the columns, their types, and the spelling of numbers and dates.
@@ -66,7 +68,9 @@ func (s *sampler) findTypes(ctx context.Context, c *Config) error {
 	}
 	switch {
 	case c.FileType == jsonLines && c.everything():
-		t.addKeyColumns()
+		if err := t.addKeyColumns(); err != nil {
+			return err
+		}
 	case c.FileType == jsonLines || c.FileType == workbook || !s.config.infersQuote() || t.hasLineEnds:
 	case t.joining != "":
 		return unclear("the quote of "+t.joining, &infer.Unclear{Why: joinedRows, Hint: joinedRowsHint})
@@ -76,6 +80,7 @@ func (s *sampler) findTypes(ctx context.Context, c *Config) error {
 	if len(t.columns) == 0 {
 		return filesource.Fatal(plugins.ReasonSchema, "describe columns", "list the columns in column", fmt.Errorf("%w, and the job lists no columns", plugins.ErrNoRows))
 	}
+	t.findings = append(t.findings, t.union.Findings()...)
 	return t.decide()
 }
 
@@ -90,8 +95,13 @@ func (t *typeSample) addColumn(spec textfile.ColumnSpec) {
 	t.columns, t.specs = append(t.columns, column), append(t.specs, spec)
 }
 
-// begin finds the columns in a file. Without a list, the first file gives them.
+// begin finds the columns in a file. Without a list, the first file gives them, and later ones may add some.
 func (t *typeSample) begin(f *file) (*layout, error) {
+	if t.config.joinsByName() && t.config.everything() && f.header != nil {
+		if err := t.addNewColumns(f); err != nil {
+			return nil, err
+		}
+	}
 	if len(t.columns) == 0 {
 		if f.width > maxColumns {
 			return nil, filesource.Fatal(plugins.ReasonSchema, "infer the types of "+f.path, "check fieldDelimiter", fmt.Errorf("the file has more than %d columns", maxColumns))
@@ -113,9 +123,19 @@ func (t *typeSample) take(size int) bool {
 	return t.rowsLeft > 0 && t.bytesLeft > 0
 }
 
-// add adds the values of a row. origins may be nil. isRemark says that the row lacks a value, and has a
-// word in a column of numbers or dates.
-func (t *typeSample) add(l *layout, fields [][]byte, origins []infer.Origin) (isRemark bool) {
+// remark says how much a row looks like a total or a remark.
+type remark int
+
+const (
+	noRemark remark = iota
+	// possibleRemark lacks a value, and has a word in a column of numbers or dates.
+	possibleRemark
+	// likelyRemark also begins with that word, and has little else.
+	likelyRemark
+)
+
+// add adds the values of a row. origins may be nil.
+func (t *typeSample) add(l *layout, fields [][]byte, origins []infer.Origin) (looks remark) {
 	hasGap := false
 	for i := range l.fields {
 		at := l.fields[i].index
@@ -123,23 +143,27 @@ func (t *typeSample) add(l *layout, fields [][]byte, origins []infer.Origin) (is
 	}
 	for i := range l.fields {
 		f := &l.fields[i]
-		if !t.isAsked[i] || f.index >= len(fields) {
+		if !t.isAsked[i] || f.index < 0 || f.index >= len(fields) {
 			continue
 		}
 		origin := infer.Untyped
 		if origins != nil {
 			origin = origins[f.index]
 		}
-		isRemark = isRemark || hasGap && t.types.Breaks(i, fields[f.index])
+		if hasGap && t.types.Breaks(i, fields[f.index]) {
+			if looks = max(looks, possibleRemark); infer.IsLabel(fields, f.index) {
+				looks = likelyRemark
+			}
+		}
 		t.types.Add(i, fields[f.index], origin)
 	}
-	return isRemark
+	return looks
 }
 
 // addTo is add for a row that is far from the end of its file.
 func (t *typeSample) addTo(buffer *infer.Buffer, l *layout, fields [][]byte) {
 	for i := range l.fields {
-		if at := l.fields[i].index; t.isAsked[i] && at < len(fields) {
+		if at := l.fields[i].index; t.isAsked[i] && at >= 0 && at < len(fields) {
 			buffer.Add(i, fields[at])
 		}
 	}
@@ -158,7 +182,7 @@ func (t *typeSample) readText(ctx context.Context, source filesource.File) error
 			buffer = t.types.NewBuffer()
 			defer buffer.Flush()
 		}
-		var isRemark, hasOtherWidth bool // of the last row
+		looks, hasOtherWidth := noRemark, false // of the last row
 		for err == nil {
 			var row textfile.Row
 			row, err = f.rows.Next()
@@ -169,7 +193,7 @@ func (t *typeSample) readText(ctx context.Context, source filesource.File) error
 				if hasOtherWidth && !t.config.Has("skipLastLines") {
 					t.warn("skipLastLines", "set skipLastLines to the number of such lines", "the last line of %s has other fields than the rows, and may be a total", text.Name)
 				}
-				return true, t.checkFooter(text.Name, &footer, isRemark)
+				return true, t.checkFooter(text.Name, &footer, looks)
 			case err != nil:
 				continue
 			case isEmpty(row.Fields):
@@ -178,7 +202,7 @@ func (t *typeSample) readText(ctx context.Context, source filesource.File) error
 				if buffer != nil {
 					t.addTo(buffer, l, row.Fields)
 				} else {
-					isRemark = t.add(l, row.Fields, nil)
+					looks = t.add(l, row.Fields, nil)
 					footer.Add(row.Fields)
 				}
 				t.warnOfRepeatedHeader(f, row.Fields)
@@ -212,18 +236,20 @@ func (t *typeSample) warnOfRepeatedHeader(f *file, fields [][]byte) {
 		"a row of %s repeats the header, and is read as data", f.name())
 }
 
-// checkFooter refuses a file that ends with a total or a remark, and warns if it may. isRemark is the last answer of add.
-func (t *typeSample) checkFooter(name string, footer *infer.Footer, isRemark bool) error {
+// checkFooter refuses a file that ends with a total or a remark, and warns if it may. looks is the last answer of add.
+func (t *typeSample) checkFooter(name string, footer *infer.Footer, looks remark) error {
 	const key, hint = "skipLastLines", "set skipLastLines to the number of such lines, or to 0 if they are rows"
 	switch {
 	case t.config.Has(key):
-	case isRemark, footer.IsTotal():
+	case looks == likelyRemark, footer.IsTotal():
 		return textfile.TotalError(name)
 	case slices.ContainsFunc(t.findings, func(f plugins.Finding) bool { return f.Key == key }):
 	case footer.MayBeTotal():
 		t.warn(key, hint, "the last row of %s is read as data, but may be a total: it has the sum of the rows above", name)
 	case footer.MayHaveRemark():
 		t.warn(key, hint, "the last line of %s is read as data, but may be a remark: only its first field has a value", name)
+	case looks == possibleRemark:
+		t.warn(key, hint, "the last row of %s is read as data, but may be a remark: it lacks a value, and has a word among numbers or dates", name)
 	}
 	return nil
 }
@@ -284,14 +310,19 @@ func (t *typeSample) decide() error {
 	}
 	all, fields, unknown := t.columns, t.found.Fields, maps.Clone(c.FieldTypes)
 	t.columns, t.found.Fields, t.found.Places = nil, nil, nil
+	parents := parentKeys(fields)
 	t.found.AmbiguousMarks = map[int]string{}
 	for i, spec := range t.specs {
 		delete(unknown, all[i].Name)
 		if c.everything() {
-			if c.Header && fields[i] == "" && t.types.IsEmpty(i) && spec.Type == "" {
+			if (c.Header && fields[i] == "" || c.Flatten && parents[fields[i]]) && t.types.IsEmpty(i) && spec.Type == "" {
 				continue
 			}
-			t.found.Fields, t.found.Places = append(t.found.Fields, fields[i]), append(t.found.Places, i)
+			place := i
+			if c.FileType == jsonLines { // a dropped key leaves no gap
+				place = len(t.found.Fields)
+			}
+			t.found.Fields, t.found.Places = append(t.found.Fields, fields[i]), append(t.found.Places, place)
 		}
 		dialect := t.setup.Dialect
 		isInferred := spec.Type == "" && t.isAsked[i]

@@ -48,7 +48,7 @@ func (s *Source) bind(fields []Field, columns []plugins.Column, path string, isS
 	}
 	for i := 0; isStar && len(b.places) < len(columns) && i < len(columns); i++ {
 		if !slices.Contains(b.places, i) {
-			return nil, fmt.Errorf("the file has the column %q, and the first file does not: list the columns that you want", columns[i].Name)
+			return nil, fmt.Errorf("%w %q, and the first file does not", errOtherColumn, columns[i].Name)
 		}
 	}
 	var err error

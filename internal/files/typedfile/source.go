@@ -37,6 +37,8 @@ type Source struct {
 	MissingIsNull bool
 	// FoldersFill gives such a column the value of the partition folder of its name instead, if there is one.
 	FoldersFill bool
+	// Findings are the warnings of Describe.
+	Findings []plugins.Finding
 }
 
 // Field is where the values of a column come from.
@@ -240,13 +242,19 @@ func missing(f *Field, columns []plugins.Column) error {
 	return fmt.Errorf("%w %s; it has %.300s", errNoColumn, what, strings.Join(names, ", "))
 }
 
-var errNoColumn = errors.New("the file has no column")
+var (
+	errNoColumn    = errors.New("the file has no column")
+	errOtherColumn = errors.New("the file has the column")
+)
 
 // mismatch is the error of a file whose columns do not fit the job.
 func (s *Source) mismatch(op string, err error) error {
 	hint := ""
 	if errors.Is(err, errNoColumn) && !s.MissingIsNull {
 		hint = `if the file is older than the column, give the reader "missingColumns": "null"`
+	}
+	if errors.Is(err, errOtherColumn) && !s.MissingIsNull {
+		hint = filesource.JoinHint
 	}
 	return filesource.Fatal(plugins.ReasonSchema, op, hint, err)
 }
@@ -296,6 +304,12 @@ func (s *Source) openTyped(file io.Reader) (fileformat.TypedFile, error) {
 func (s *Source) Describe(ctx context.Context, files *filesource.FileList) ([]plugins.Column, error) {
 	if err := s.checkSettings(); err != nil {
 		return nil, filesource.Fatal(plugins.ReasonConfig, "open source", "", err)
+	}
+	if s.joinsByName() {
+		if columns, err := s.columnsOfAll(ctx, files); err != nil || len(columns) > 0 {
+			fields, _ := s.Fields(columns, false) // only a list of columns can be wrong
+			return columnsOf(fields), err
+		}
 	}
 	for f := range files.All() {
 		if fields, err := s.inspect(ctx, f, nil); err != nil || fields != nil {
@@ -365,7 +379,7 @@ func (s *Source) inspect(ctx context.Context, f filesource.File, fields []Field)
 	}
 	var bound *binding
 	if err == nil {
-		bound, err = s.bind(fields, typed.Columns(), f.Path(), s.everything())
+		bound, err = s.bind(fields, typed.Columns(), f.Path(), s.everything() && !s.joinsByName())
 	}
 	if err != nil {
 		return nil, s.mismatch("read "+f.Path(), err)

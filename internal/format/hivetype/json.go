@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"strings"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -15,12 +16,26 @@ type Scanner struct{ rest []byte }
 // Scan checks the syntax of text, so that the methods of the result cannot fail.
 func Scan(text []byte) (Scanner, error) {
 	if !json.Valid(text) {
-		return Scanner{}, json.Unmarshal(text, new(json.RawMessage))
+		err := json.Unmarshal(text, new(json.RawMessage))
+		if strings.Contains(err.Error(), "exceeded max depth") { // encoding/json reports its limit as a mistake in the syntax
+			err = errTooDeep
+		}
+		return Scanner{}, err
 	}
 	if !plugins.ValidUTF8(text) {
 		return Scanner{}, errors.New("the text is not valid UTF-8")
 	}
 	return Scanner{text}, nil
+}
+
+var errTooDeep = errors.New("the JSON is nested more than 10,000 levels deep, which is weft's limit")
+
+// WhyBroken says why Scan has refused a line.
+func WhyBroken(err error) string {
+	if errors.Is(err, errTooDeep) {
+		return err.Error()
+	}
+	return "the line is not JSON: " + err.Error()
 }
 
 func isSeparator(c byte) bool { return c <= ' ' || c == ',' || c == ':' }

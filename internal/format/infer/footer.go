@@ -60,6 +60,25 @@ func (e *Footer) Add(fields [][]byte) {
 	}
 }
 
+// IsLabel reports whether the word at a place begins a total or a remark. It is the first value of its row, and the
+// row is half empty or has no other word.
+func IsLabel(fields [][]byte, place int) bool {
+	var filled, words int
+	for i, field := range fields {
+		cell := string(bytes.TrimSpace(field))
+		if cell == "" {
+			continue
+		}
+		if i < place {
+			return false
+		}
+		if filled++; !looksTyped(cell) {
+			words++
+		}
+	}
+	return words == 1 || 2*filled <= len(fields)
+}
+
 // IsTotal reports whether the last row has the sum of the rows above, and is the only one without a first value.
 func (e *Footer) IsTotal() bool { return e.addends >= 2 && e.lacksLabel && !e.hadNoLabel }
 

@@ -31,7 +31,7 @@ const maxNumberBytes = 80
 
 // measureOf measures a result of textfile.AppendNumber.
 func measureOf(text []byte) measure {
-	digits := bytes.TrimPrefix(text, []byte("-"))
+	digits := withoutSign(text)
 	m := measure{isValid: !isCode(text), whole: textfile.CountDigits(digits)}
 	rest := digits[m.whole:]
 	if m.hasPoint = len(rest) > 0 && rest[0] == '.'; m.hasPoint {
@@ -71,11 +71,21 @@ func (n *numbers) add(m measure) {
 	n.count, n.whole, n.scale = n.count+1, max(n.whole, m.whole), max(n.scale, m.scale)
 }
 
-// isCode reports whether a number would lose something as a number: 007, +49301234 and 12E3.
+// isCode reports whether a number would lose something as a number: 007, +49301234 and 12E3. An amount such as +50.00
+// has one or two digits after its point, and so is no phone number.
 func isCode(text []byte) bool {
-	digits := bytes.TrimPrefix(text, []byte("-"))
+	digits := withoutSign(text)
 	n := textfile.CountDigits(digits)
-	return n > 1 && digits[0] == '0' || len(text) > 0 && text[0] == '+' || n+1 < len(digits) && digits[n] == 'E' && digits[n+1]-'0' <= 9
+	rest := len(digits) - n
+	isAmount := (rest == len(".0") || rest == len(".00")) && digits[n] == '.'
+	return n > 1 && digits[0] == '0' || len(text) > 0 && text[0] == '+' && !isAmount || n+1 < len(digits) && digits[n] == 'E' && digits[n+1]-'0' <= 9
+}
+
+func withoutSign(text []byte) []byte {
+	if len(text) > 0 && (text[0] == '-' || text[0] == '+') {
+		return text[1:]
+	}
+	return text
 }
 
 // exactDigits is the number of digits that every double keeps.

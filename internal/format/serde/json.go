@@ -79,7 +79,7 @@ func newRewriter(c plugins.Column, parsesRawBytes bool) *hivetype.Appender {
 func (f *jsonLines) Split(line []byte) ([][]byte, *plugins.RowError) {
 	s, err := hivetype.Scan(line)
 	if err != nil {
-		return nil, &plugins.RowError{Code: plugins.RowFormat, Cause: fmt.Sprintf("the line is not JSON: %v", err)}
+		return nil, &plugins.RowError{Code: plugins.RowFormat, Cause: hivetype.WhyBroken(err)}
 	}
 	if s.Token()[0] != '{' {
 		return nil, &plugins.RowError{Code: plugins.RowFormat, Cause: "the line is not a JSON object"}

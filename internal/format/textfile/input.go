@@ -34,6 +34,8 @@ type Options struct {
 	// UnwrapsList puts each element on a line, if the text is a JSON list. Offsets then count the bytes of
 	// those lines, so it excludes Lines.
 	UnwrapsList bool
+	// RowsPath has the keys that lead to that list, if it is inside an object.
+	RowsPath string
 	// BrokenHint follows the cause of a row that cannot be cut into fields.
 	BrokenHint string
 }
@@ -134,6 +136,9 @@ func (t *Text) begin(source int64) (err error) {
 		t.text = &footerReader{r: t.text, name: t.Name, lines: t.FooterLines}
 	} else if t.RefusesTotal {
 		t.text = &totalWatcher{r: t.text, name: t.Name}
+	}
+	if t.RowsPath != "" {
+		t.text = &pathReader{r: t.text, name: t.Name, path: t.RowsPath}
 	}
 	if t.UnwrapsList {
 		t.text = &listReader{r: t.text, name: t.Name}

@@ -387,6 +387,8 @@ func unknownFunction(name token) *Error {
 		return errorAt(name.at, "there is no function %s: a row must get the same value when weft reads it again, so use a hash of its key", name.key)
 	case "count", "sum", "avg", "min", "max", "row_number":
 		return errorAt(name.at, "there is no function %s: an expression sees one row, so aggregate in the reader's query", name.key)
+	case "json_extract", "json_extract_scalar", "json_extract_string", "json_extract_path", "json_extract_path_text", "jsonb_extract_path_text", "json_value", "json_query":
+		return errorAt(name.at, "there is no function %s: write get_json_object(COLUMN, '$.key.inner_key')", name.key)
 	}
 	if nearest := spelling.Nearest(name.key, functionNames()); nearest != "" {
 		return errorAt(name.at, "there is no function %.40q: did you mean %s?", name.text, nearest)

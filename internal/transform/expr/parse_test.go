@@ -78,6 +78,7 @@ func TestMistakesOfTypesHaveTheirPlace(t *testing.T) {
 		{"regexp_replace(s, 'a', §'$1')", "number of a group"},
 		{"s like 'a' escape §'ab'", "one character"},
 		{"get_json_object(j, §'a.b')", "JSON path"},
+		{"§JSON_EXTRACT(j, '$.a')", "write get_json_object("},
 		{"date_format(day, §'YYYY')", "letter Y"},
 		{"to_date(s, §'yy-MM-dd')", "century"},
 		{"to_date(s, §'yyyy hh')", "AM or PM"},
