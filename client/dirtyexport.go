@@ -10,11 +10,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/dirty"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/support/formula"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -172,7 +172,7 @@ func (d *dirtyRun) writeCSV(out *bufio.Writer, w *DirtyExport, forPeople bool) f
 			record = append(record, &r.Raw)
 		}
 		for _, value := range record {
-			if value != nil && isFormula(*value) {
+			if value != nil && formula.Is([]byte(*value)) {
 				w.Formulas++
 			}
 		}
@@ -180,20 +180,11 @@ func (d *dirtyRun) writeCSV(out *bufio.Writer, w *DirtyExport, forPeople bool) f
 	}
 }
 
-// isFormula reports whether a spreadsheet would execute a value.
-func isFormula(value string) bool {
-	if value == "" || !strings.Contains("=+-@\t\r", value[:1]) {
-		return false
-	}
-	_, err := strconv.ParseFloat(value, 64)
-	return err != nil // -5 is a number
-}
-
 // writeInertRecord is writeRecord with formulas turned into text.
 func writeInertRecord(out *bufio.Writer, values []*string) error {
 	for i, value := range values {
-		if value != nil && (isFormula(*value) || isFormula(strings.TrimLeft(*value, " \n"))) {
-			values[i] = new("'" + *value)
+		if value != nil {
+			values[i] = new(formula.Escape(*value))
 		}
 	}
 	return writeRecord(out, values)

@@ -59,7 +59,7 @@ var writerChanges = changes{
 	"onDelimiter": `"onDelimiter": "replace"`, "replacement": `"replacement": "_"`, "writeSuccessFile": `"writeSuccessFile": true`,
 	"singleFile": `"singleFile": "all.txt"`, "markerFile": `"markerFile": "done"`, "dateFormat": `"dateFormat": "yyyy/MM/dd"`,
 	"fileFormat": `"fileFormat": "csv"`, "header": `"header": true`, "extension": `"extension": ".dat"`, "byteEncoding": `"byteEncoding": "base64"`,
-	"lineDelimiter": `"lineDelimiter": "\r\n"`, "sync": `"sync": {"takeOver": true}`, "types": `"types": {"id": "decimal(9,2)"}`,
+	"escapeFormulas": moot, "lineDelimiter": `"lineDelimiter": "\r\n"`, "sync": `"sync": {"takeOver": true}`, "types": `"types": {"id": "decimal(9,2)"}`,
 }
 
 // txtfileKeys are the settings that the writer txtfile does not share with hdfs.

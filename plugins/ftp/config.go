@@ -22,7 +22,7 @@ import (
 
 // Files has the file settings that reader and writer share.
 type Files struct {
-	FileType       string `json:"fileType" weft:"anycase,alias=fileFormat" values:"csv,text,json,jsonl,xlsx,orc,parquet,avro,sequence" values.writer:"csv,text,json,orc,parquet" also:"txt" also.reader:"txt,ndjson" doc:"The format of the files. text has no quotes. json has one object in each line." doc.reader:"The format of the files. text has no quotes. json and jsonl have one object in each line: json is read as by Hive, and jsonl infers its columns."`
+	FileType       string `json:"fileType" weft:"anycase,alias=fileFormat" values:"csv,text,json,jsonl,xlsx,orc,parquet,avro,sequence" values.writer:"csv,text,json,orc,parquet,xlsx" also:"txt" also.reader:"txt,ndjson" doc:"The format of the files. text has no quotes. json has one object in each line." doc.reader:"The format of the files. text has no quotes. json and jsonl have one object in each line: json is read as by Hive, and jsonl infers its columns."`
 	FieldDelimiter string `json:"fieldDelimiter" when:"fileType!=orc,parquet,avro,json,jsonl,ndjson,xlsx" weft:"filled" doc:"A literal string between the fields. \\t and \\u0001 are understood."`
 	NullFormat     string `json:"nullFormat" when:"fileType!=orc,parquet,avro,json,jsonl,ndjson,xlsx" level:"advanced" doc:"The string that stands for NULL. Default: an empty field. In CSV an empty string is then \"\"."`
 	Encoding       string `json:"encoding" when:"fileType!=orc,parquet,avro,xlsx" default:"UTF-8" doc:"The character set of the content, such as GBK or Windows-1252."`
@@ -246,15 +246,16 @@ type WriterConfig struct {
 	Files
 	Column      []textfile.ColumnSpec `json:"column" level:"advanced" type:"list of strings or objects" keys:"name,type" doc:"Names and types, matched with the reader's columns by position. Default: the reader's columns."`
 	Types       map[string]string     `json:"types" level:"advanced" doc:"The types of created columns, by the name or the type of the source's column: {\"price\": \"decimal(12,2)\", \"tinyint(1)\": \"boolean\"}. auto gives a column the type that weft chooses."`
-	Header      Header                `json:"header" when:"fileType!=orc,parquet,avro" type:"boolean or string or list of strings" doc:"The first line of each file: true for the names of the columns, or a list of names."`
-	DateFormat  string                `json:"dateFormat" when:"fileType!=orc,parquet,avro" weft:"alias=format" level:"advanced" doc:"How dates and times are written: a pattern of yyyy MM dd HH mm ss SSS."`
-	ByteCoding  string                `json:"byteEncoding" when:"dialect=datax fileType!=orc,parquet" weft:"anycase" level:"old" values:"base64" doc:"Without it DataX jobs write bytes as text. Other jobs always write base64."`
+	Header      Header                `json:"header" when:"fileType!=orc,parquet,avro,xlsx" type:"boolean or string or list of strings" doc:"The first line of each file: true for the names of the columns, or a list of names."`
+	DateFormat  string                `json:"dateFormat" when:"fileType!=orc,parquet,avro,xlsx" weft:"alias=format" level:"advanced" doc:"How dates and times are written: a pattern of yyyy MM dd HH mm ss SSS."`
+	ByteCoding  string                `json:"byteEncoding" when:"dialect=datax fileType!=orc,parquet,xlsx" weft:"anycase" level:"old" values:"base64" doc:"Without it DataX jobs write bytes as text. Other jobs always write base64."`
 	LineEnd     string                `json:"lineDelimiter" level:"advanced" doc:"Ends each row: \"\\n\" or \"\\r\\n\". DataX jobs with csv take only \"\\n\". FlinkX jobs ignore it with a warning."`
 	MaxFileSize int64                 `json:"maxFileSize" when:"singleFile=" level:"advanced" doc:"The size in bytes at which the next file begins."`
-	OnDelimiter string                `json:"onDelimiter" when:"fileType!=orc,parquet,json" weft:"anycase" level:"advanced" values:"dirty,escape,replace" default:"dirty" doc:"For values of fileType text with a delimiter or a line end: sets the row aside, escapes them, or puts replacement in their place."`
-	Replacement string                `json:"replacement" when:"fileType!=orc,parquet,avro onDelimiter=replace" level:"advanced" doc:"What onDelimiter replace puts in. It may be empty."`
+	OnDelimiter string                `json:"onDelimiter" when:"fileType!=orc,parquet,json,xlsx" weft:"anycase" level:"advanced" values:"dirty,escape,replace" default:"dirty" doc:"For values of fileType text with a delimiter or a line end: sets the row aside, escapes them, or puts replacement in their place."`
+	Replacement string                `json:"replacement" when:"fileType!=orc,parquet,avro,xlsx onDelimiter=replace" level:"advanced" doc:"What onDelimiter replace puts in. It may be empty."`
 
-	MixedSchemas bool `json:"mixedSchemas" level:"advanced" doc:"Lets an append write other columns, types or delimiters than the files in its folder have."`
+	EscapeFormulas bool `json:"escapeFormulas" doc:"Puts ' before each text of a CSV file that a spreadsheet would execute as a formula, such as =1+1."`
+	MixedSchemas   bool `json:"mixedSchemas" level:"advanced" doc:"Lets an append write other columns, types or delimiters than the files in its folder have."`
 	typedfile.Settings
 
 	FirstLineHeader any `json:"isFirstLineHeader" weft:"ignored" doc:"FlinkX writes no header either; see header"`
@@ -289,7 +290,7 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	files.DefaultsOf(c.dialect)
 	files.Naming = c.naming(&f, c.Files.validate(&f, c.dialect))
 	files.SingleFile, files.Sync = c.SingleFile, c.Sync
-	files.MixedSchemas, files.Types = c.MixedSchemas, c.Types
+	files.MixedSchemas, files.Types, files.EscapeFormulas = c.MixedSchemas, c.Types, c.EscapeFormulas
 	files.Path, files.WriteMode, files.MaxFileSize = c.location(&f, c.Path), c.WriteMode, c.MaxFileSize
 	files.FileType, files.Compress, files.Encoding, files.Settings = c.FileType, c.Compress, c.Encoding, c.Settings
 	files.FieldDelimiter, files.NullFormat, files.Column = c.FieldDelimiter, c.NullFormat, c.Column
@@ -309,7 +310,7 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	c.files = files
 	return append(f, slices.DeleteFunc(files.Validate(), func(found plugins.Finding) bool {
 		// FlinkX too writes NULL as an empty text. The loader reports a nullFormat that a job gives for typed files.
-		return found.Key == "nullFormat" && (c.dialect == plugins.DialectFlinkX || c.FileType == "orc" || c.FileType == "parquet")
+		return found.Key == "nullFormat" && (c.dialect == plugins.DialectFlinkX || c.FileType == "orc" || c.FileType == "parquet" || c.FileType == "xlsx")
 	})...)
 }
 

@@ -119,6 +119,9 @@ func (p *planner) add(do, label string, steps any) {
 	op := plugins.Op{Do: do, Label: label, Data: data}
 	if do == doMove || do == doMoves || do == doPublish || do == doComplete {
 		op.Output = p.at.String()
+		if s := p.Single; s.Name != "" && s.Channels <= 1 && !s.Evades { // the name of the only file is certain
+			op.Output = p.at.Join(s.Name).String()
+		}
 	}
 	p.ops = append(p.ops, op)
 }

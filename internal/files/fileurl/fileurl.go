@@ -2,7 +2,6 @@ package fileurl
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"path"
 	"strings"
@@ -56,7 +55,16 @@ type Target struct {
 }
 
 // IsText reports whether the files have lines.
-func (t *Target) IsText() bool { return t.Format != "orc" && t.Format != "parquet" }
+func (t *Target) IsText() bool {
+	return t.Format != "orc" && t.Format != "parquet" && t.Format != "xlsx"
+}
+
+const formatHint = "end the name of the file with .csv, .tsv, .jsonl, .xlsx, .orc or .parquet"
+
+// wrongFormat returns an error with a hint of its own, because the rest of the URL is right.
+func wrongFormat(hint, format string, args ...any) error {
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: hint, Err: fmt.Errorf(format, args...)}
+}
 
 // TargetOf reads a path that may be written. A name with an extension is one file, and a slash at the end makes a folder
 // with one folder for each table. usual is the default format.
@@ -67,6 +75,10 @@ func TargetOf(location string, r plugins.URLRequest, usual string) (Target, erro
 		if n = nameOf(location); n.format == "" { // a dot in the name of a table
 			n = name{}
 		}
+		if n.format == "" && r.Format == "xlsx" { // a table is one workbook, not a folder of parts
+			location += ".xlsx"
+			n = nameOf(location)
+		}
 	}
 	t := Target{Folder: location, Codec: n.codec}
 	t.Format, t.IsFolder = cmp.Or(r.Format, n.format, usual), !n.hasExtension
@@ -75,14 +87,14 @@ func TargetOf(location string, r plugins.URLRequest, usual string) (Target, erro
 	}
 	switch {
 	case t.Format != "csv" && t.Format != "tsv" && t.Format != "jsonl" && t.IsText():
-		return t, fmt.Errorf("weft writes csv, tsv, jsonl, orc and parquet, not %s", t.Format)
+		return t, wrongFormat(formatHint, "weft writes csv, tsv, jsonl, xlsx, orc and parquet, not %s", t.Format)
 	case n.hasExtension && n.format == "" && r.Format == "":
-		return t, errors.New("the file extension names no format: give the format, or end the name of a folder with a slash")
+		return t, wrongFormat(formatHint, "the file extension names no format: give the format, or end the name of a folder with a slash")
 	case n.format != "" && n.format != t.Format && !strings.HasSuffix(strings.ToLower(location), ".txt"):
-		return t, fmt.Errorf("the file extension means %s, but the format is %s", n.format, t.Format)
+		return t, wrongFormat("change one of them", "the file extension means %s, but the format is %s", n.format, t.Format)
 	case n.codec == "zip" || n.codec != "" && !t.IsText():
-		return t, fmt.Errorf("weft does not pack %s files with %s", t.Format, n.codec)
-	case n.hasExtension && (t.IsText() || r.SingleFile && t.Format == "parquet"): // otherwise the name is that of a folder
+		return t, wrongFormat("remove the last file extension; text files may end with .gz, .zst or .bz2", "weft does not pack %s files with %s", t.Format, n.codec)
+	case n.hasExtension && (t.IsText() || t.Format == "xlsx" || r.SingleFile && t.Format == "parquet"): // otherwise the name is that of a folder
 		i := strings.LastIndexByte(location, '/')
 		t.Folder, t.File = cmp.Or(location[:i+1], "."), location[i+1:]
 	}
@@ -102,7 +114,7 @@ func TargetOf(location string, r plugins.URLRequest, usual string) (Target, erro
 		t.Settings["fieldDelimiter"], t.Settings["header"] = "\t", true
 	case "csv":
 		t.Settings["header"] = true
-	case "orc", "parquet":
+	case "orc", "parquet", "xlsx":
 		t.Settings["fileType"] = t.Format
 	}
 	return t, nil

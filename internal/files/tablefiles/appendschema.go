@@ -30,7 +30,7 @@ const (
 // followFolder gives target the types of the folder. source are the reader's columns.
 func (w *Writer) followFolder(ctx context.Context, source, target []plugins.Column) ([]plugins.Finding, error) {
 	c := w.config
-	if c.MixedSchemas || plugins.RulesOf(w.setup.Dialect, "text") != "" || c.typed == nil && c.RowFormat != "" {
+	if c.MixedSchemas || c.writesWorkbook() || plugins.RulesOf(w.setup.Dialect, "text") != "" || c.typed == nil && c.RowFormat != "" {
 		return nil, nil
 	}
 	files, err := w.NewestKept(ctx, filesToTry, w.mayHaveFormat)
@@ -267,6 +267,9 @@ func (w *Writer) compareFirstRow(f filesource.File, first []string, target []plu
 	c := w.config
 	_, all := c.order(target)
 	names, hasHeader := namesOf(all), c.form.headOfNames || len(c.form.head) > 0
+	for i := range names {
+		names[i] = c.headerName(names[i])
+	}
 	if len(c.form.head) > 0 {
 		text, err := textfile.Open(bytes.NewReader(c.form.head), textfile.Options{Own: true})
 		if err == nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/format/xlsxfile"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -22,13 +23,13 @@ import (
 // Place has the settings that reader and writer share: file system and file format.
 type Place struct {
 	DefaultFS      string         `json:"defaultFS" level.txtfile:"advanced" doc:"The file system of paths that name none, such as hdfs://ns1 or file:///. Default: the site's fs.defaultFS." doc.txtfile:"The file system of a path such as hdfs:///data."`
-	FileType       string         `json:"fileType" weft:"anycase" level.txtfile:"advanced" values:"text,orc,parquet,avro,sequence" also.reader:"seq,sequencefile" values.writer:"text,orc,parquet" doc:"The format of the files."`
-	FieldDelimiter string         `json:"fieldDelimiter" when:"fileType!=orc,parquet,avro rowFormat!=json" weft:"filled,alias=columnDelimiter" doc:"A literal string between the fields, not a set of characters. \\001, \\u0001 and \\t are understood."`
+	FileType       string         `json:"fileType" weft:"anycase" level.txtfile:"advanced" values:"text,orc,parquet,avro,sequence" also.reader:"seq,sequencefile" values.writer:"text,orc,parquet,xlsx" doc:"The format of the files."`
+	FieldDelimiter string         `json:"fieldDelimiter" when:"fileType!=orc,parquet,avro rowFormat!=json" when.writer:"fileType!=orc,parquet,avro,xlsx rowFormat!=json" weft:"filled,alias=columnDelimiter" doc:"A literal string between the fields, not a set of characters. \\001, \\u0001 and \\t are understood."`
 	NullFormat     string         `json:"nullFormat" when:"rowFormat!=json,opencsv" doc:"The string that stands for NULL. If it is empty, an empty string is read as NULL."`
-	Encoding       string         `json:"encoding" when:"fileType!=orc,parquet,avro" weft:"alias=charsetName" level:"advanced" default:"UTF-8" doc:"The character set, such as GB18030 or Windows-1252. A byte order mark in a file overrides it."`
+	Encoding       string         `json:"encoding" when:"fileType!=orc,parquet,avro" when.writer:"fileType!=orc,parquet,avro,xlsx" weft:"alias=charsetName" level:"advanced" default:"UTF-8" doc:"The character set, such as GB18030 or Windows-1252. A byte order mark in a file overrides it."`
 	HadoopConfig   map[string]any `json:"hadoopConfig" level:"advanced" doc:"Hadoop settings that override the site's. hadoop.user.name sets the user."`
-	EscapeChar     string         `json:"escapeChar" when:"fileType!=orc,parquet,avro rowFormat!=json" level:"advanced" doc:"The escape.delim of the Hive table. With onDelimiter escape the default is a backslash."`
-	EscapeCRLF     bool           `json:"escapeCrlf" when:"fileType!=orc,parquet,avro rowFormat!=json,opencsv" level:"advanced" level.reader:"hidden" doc:"The serialization.escape.crlf of the Hive table. Leave it off for Hive 1, which ignores that property and shows n or r for a line end."`
+	EscapeChar     string         `json:"escapeChar" when:"fileType!=orc,parquet,avro rowFormat!=json" when.writer:"fileType!=orc,parquet,avro,xlsx rowFormat!=json" level:"advanced" doc:"The escape.delim of the Hive table. With onDelimiter escape the default is a backslash."`
+	EscapeCRLF     bool           `json:"escapeCrlf" when:"fileType!=orc,parquet,avro rowFormat!=json,opencsv" when.writer:"fileType!=orc,parquet,avro,xlsx rowFormat!=json,opencsv" level:"advanced" level.reader:"hidden" doc:"The serialization.escape.crlf of the Hive table. Leave it off for Hive 1, which ignores that property and shows n or r for a line end."`
 	HaveKerberos   bool           `json:"haveKerberos" level:"old" doc:"Turns Kerberos on for the job's HDFS if there are no site files."`
 	Keytab         string         `json:"kerberosKeytabFilePath" level:"old" doc:"A keytab to log in with if the caller gives no credentials."`
 	Principal      string         `json:"kerberosPrincipal" level:"old" doc:"The principal of that keytab. Default: its first."`
@@ -89,14 +90,16 @@ func (p *Place) unusedNullFormat(d plugins.Dialect) []plugins.Finding {
 	return []plugins.Finding{{Severity: plugins.Warn, Key: "nullFormat", Text: fmt.Sprintf("nullFormat has no effect on %s files, which store NULL as such", p.FileType)}}
 }
 
-// validate adds to findings what is wrong with the place.
-func (p *Place) validate(findings []plugins.Finding) []plugins.Finding {
+// validate adds to findings what is wrong with the place. own is a format that only this side has, or nil.
+func (p *Place) validate(findings []plugins.Finding, own *fileformat.TypedFormat) []plugins.Finding {
 	bad := func(key, hint, format string, args ...any) {
 		findings = append(findings, fail(key, hint, format, args...))
 	}
 	var hint string
 	var err error
-	if p.typed, hint, err = typedfile.Find(p.FileType); err != nil && !p.isSequence() && !p.isCSV {
+	if p.typed, hint, err = typedfile.Find(p.FileType); own != nil && strings.EqualFold(p.FileType, own.Name) {
+		p.typed = own
+	} else if err != nil && !p.isSequence() && !p.isCSV {
 		if strings.EqualFold(p.FileType, "csv") {
 			hint = "text takes fields without quotes; the csv plugin reads quoted ones, on HDFS too"
 		}
@@ -130,8 +133,8 @@ type WriterConfig struct {
 	FullColumnType   []string              `json:"fullColumnType" when:"fullColumnName!=" level:"advanced" doc:"The types of fullColumnName."`
 	Compress         string                `json:"compress" weft:"anycase" values:"none,gzip,bzip2,deflate,snappy,lz4,zstd,zlib" also:"gz,bz2,bzip,default,hadoop-snappy,framing-snappy,zst,zstandard,lz4_raw,uncompressed,org.apache.hadoop.io.compress.*" doc:"The compression. Default: none for text, zlib for ORC, snappy for Parquet. bzip2 and deflate are only for text."`
 	MaxFileSize      int64                 `json:"maxFileSize" when:"singleFile=" level:"advanced" doc:"The size in bytes at which the next file begins. The row that reaches it is the last one."`
-	OnDelimiter      string                `json:"onDelimiter" when:"fileType!=orc,parquet,avro rowFormat!=json" weft:"anycase" values:"dirty,escape,replace" default:"dirty" doc:"For values with a delimiter, a line end or the NULL marker. dirty sets the row aside. escape writes them as LazySimpleSerDe reads them, but line ends only with escapeCrlf. replace puts replacement in their place. FlinkX and DataX jobs write them unchanged by default."`
-	Replacement      string                `json:"replacement" when:"fileType!=orc,parquet,avro onDelimiter=replace" level:"advanced" doc:"What onDelimiter replace puts in. It may be empty."`
+	OnDelimiter      string                `json:"onDelimiter" when:"fileType!=orc,parquet,avro,xlsx rowFormat!=json" weft:"anycase" values:"dirty,escape,replace" default:"dirty" doc:"For values with a delimiter, a line end or the NULL marker. dirty sets the row aside. escape writes them as LazySimpleSerDe reads them, but line ends only with escapeCrlf. replace puts replacement in their place. FlinkX and DataX jobs write them unchanged by default."`
+	Replacement      string                `json:"replacement" when:"fileType!=orc,parquet,avro,xlsx onDelimiter=replace" level:"advanced" doc:"What onDelimiter replace puts in. It may be empty."`
 	WriteSuccessFile bool                  `json:"writeSuccessFile" level:"advanced" doc:"Writes a file _SUCCESS with run, rows, bytes and files when all files are visible."`
 	NestedJSON       bool                  `json:"nestedJson" level:"advanced" doc:"Writes JSON columns and the arrays of PostgreSQL as nested values, and not as strings."`
 	NameSettings
@@ -168,6 +171,8 @@ type form struct {
 	headOfNames bool
 	// bytesAsText writes bytes as the text that they are; else as base64.
 	bytesAsText bool
+	// escapesFormulas puts a quote before texts that a spreadsheet would execute.
+	escapesFormulas bool
 }
 
 // text returns the text format of the files.
@@ -199,7 +204,7 @@ func (c *WriterConfig) DefaultsOf(d plugins.Dialect) {
 
 // Validate implements plugins.Config.
 func (c *WriterConfig) Validate() []plugins.Finding {
-	findings := c.validate(nil)
+	findings := c.validate(nil, &xlsxfile.Format)
 	findings = append(findings, c.validateNames()...)
 	findings = append(findings, c.unusedNullFormat(c.dialect)...)
 	for i := range c.Column {
@@ -230,7 +235,7 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	sync, found := filetarget.ParseSync(c.WriteMode, c.Sync)
 	c.sync, findings = sync, append(findings, found...)
 	if c.isSequence() || c.typed != nil && c.typed.Create == nil {
-		bad("fileType", "use text, orc or parquet", "file type %q is not supported for writing", c.FileType)
+		bad("fileType", "use text, orc, parquet or xlsx", "file type %q is not supported for writing", c.FileType)
 		return findings
 	}
 	if c.typed != nil {
@@ -374,7 +379,7 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 	if c.SkipHeader && !c.isOlder {
 		c.HeaderLines = max(c.HeaderLines, 1)
 	}
-	findings := c.validate(nil)
+	findings := c.validate(nil, nil)
 	if c.dialect != plugins.DialectDataX {
 		findings = append(findings, c.unusedNullFormat(c.dialect)...)
 	}

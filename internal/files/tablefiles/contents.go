@@ -3,6 +3,7 @@ package tablefiles
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"slices"
 
 	"github.com/weft-hadoop/weft/plugins"
@@ -12,11 +13,14 @@ var _ plugins.ComparableWriter = (*Writer)(nil)
 
 // Contents implements plugins.ComparableWriter. The files are read in the form that the job writes.
 func (w *Writer) Contents(ctx context.Context) (c plugins.Contents, _ error) {
+	if err := w.CheckRereadable(); err != nil {
+		return c, err
+	}
+	if w.config.form.escapesFormulas {
+		return c, fmt.Errorf("escapeFormulas changes values: %w", plugins.ErrNotReadable)
+	}
 	codec := ""
 	if w.config.typed == nil {
-		if err := w.CheckRereadable(); err != nil {
-			return c, err
-		}
 		codec = string(w.config.codec)
 	}
 	columns, _, err := w.mapByJob(w.setup.Columns)

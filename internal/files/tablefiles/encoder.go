@@ -43,6 +43,9 @@ func (f *format) NewEncoder(a plugins.Attempt) (fileformat.Encoder, error) {
 	}
 	order, columns := f.config.order(a.Target)
 	e := &encoder{format: f, target: a.Target, converter: converter, empty: newEmptyFields(a)}
+	if f.config.form.escapesFormulas {
+		e.formulas = make(formulaEscaper, len(a.Target))
+	}
 	e.lineEncoder, err = f.config.newLineEncoder(a.Target, textfile.EncoderOptions{
 		Format:      text,
 		OnDelimiter: policy,
@@ -70,6 +73,7 @@ type encoder struct {
 	target    []plugins.Column
 	converter *plugins.BatchConverter
 	empty     emptyFields
+	formulas  formulaEscaper
 	head      []byte
 }
 
@@ -84,6 +88,7 @@ func (e *encoder) Begin(b *plugins.Batch, refused *plugins.Refusals) {
 		times.Check(e.target, b, refused)
 	}
 	e.format.config.charset.Refuse(b, e.target, refused)
+	e.formulas.escape(b)
 	e.lineEncoder.Begin(e.empty.restore(b), refused)
 }
 

@@ -12,7 +12,7 @@ import (
 
 // NameSettings are the writer's settings for the programs that receive its files.
 type NameSettings struct {
-	SingleFile string `json:"singleFile" doc:"The whole name of one file of text or Parquet that gets all rows. It is written even without rows."`
+	SingleFile string `json:"singleFile" doc:"The whole name of one file of text, Parquet or xlsx that gets all rows. It is written even without rows."`
 	MarkerFile string `json:"markerFile" weft:"alias=finishedFileName" level:"advanced" doc:"The name of an empty file that is removed when the commit begins, and written last."`
 
 	Types        map[string]string `json:"types" level:"advanced" doc:"The types of created columns, by the name or the type of the source's column: {\"price\": \"decimal(12,2)\", \"tinyint(1)\": \"boolean\"}. auto gives a column the type that weft chooses."`

@@ -18,7 +18,7 @@ var _ plugins.Rereader = (*Writer)(nil)
 // Reread implements plugins.Rereader. A sealed file is in the folder of its
 // attempt until the commit, and under its final name from then on.
 func (w *Writer) Reread(ctx context.Context, unit plugins.Manifest, columns []plugins.Column) (plugins.Reader, plugins.Split, error) {
-	if w.config.typed != nil {
+	if w.config.typed != nil && !w.config.writesWorkbook() {
 		return w.reread(ctx, unit, columns, "")
 	}
 	if err := w.CheckRereadable(); err != nil {
@@ -33,6 +33,8 @@ func (w *Writer) Reread(ctx context.Context, unit plugins.Manifest, columns []pl
 // CheckRereadable refuses the settings that make the values of a text file ambiguous.
 func (w *Writer) CheckRereadable() error {
 	switch {
+	case w.config.writesWorkbook():
+		return errWorkbookNotReadable
 	case w.config.typed != nil:
 	case w.config.format().Null == "" && w.config.form.quote == 0:
 		return fmt.Errorf("nullFormat is empty: %w", plugins.ErrNotReadable)

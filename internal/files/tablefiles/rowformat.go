@@ -17,8 +17,8 @@ type RowSettings struct {
 	RowFormat           string `json:"rowFormat" weft:"anycase" level:"advanced" values:"delimited,opencsv,json" default:"delimited" doc:"The form of the lines of text files: that of Hive's LazySimpleSerDe, OpenCSVSerde or JsonSerDe."`
 	QuoteChar           string `json:"quoteChar" level:"advanced" doc:"The quote of rowFormat opencsv. Default: the double quote."`
 	JSONBinary          string `json:"jsonBinary" when:"rowFormat=json" level:"advanced" values:"base64,text" default:"base64" doc:"How rowFormat json stores bytes."`
-	CollectionDelimiter string `json:"collectionDelimiter" when:"fileType!=orc,parquet,avro rowFormat!=json,opencsv" level:"advanced" doc:"The character between the elements of arrays, maps and structs, usually \\002. Without it they are JSON."`
-	MapKeyDelimiter     string `json:"mapKeyDelimiter" when:"fileType!=orc,parquet,avro rowFormat!=json,opencsv collectionDelimiter!=" level:"advanced" default:"\\003" doc:"The character between a key of a map and its value."`
+	CollectionDelimiter string `json:"collectionDelimiter" when:"fileType!=orc,parquet,avro rowFormat!=json,opencsv" when.writer:"fileType!=orc,parquet,avro,xlsx rowFormat!=json,opencsv" level:"advanced" doc:"The character between the elements of arrays, maps and structs, usually \\002. Without it they are JSON."`
+	MapKeyDelimiter     string `json:"mapKeyDelimiter" when:"fileType!=orc,parquet,avro rowFormat!=json,opencsv collectionDelimiter!=" when.writer:"fileType!=orc,parquet,avro,xlsx rowFormat!=json,opencsv collectionDelimiter!=" level:"advanced" default:"\\003" doc:"The character between a key of a map and its value."`
 	// OnlyFinite is set by writers whose JSON rows cannot have NaN or infinity.
 	OnlyFinite bool `json:"-"`
 	// Times is set by writers whose table has the property timestamp.formats.

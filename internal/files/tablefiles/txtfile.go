@@ -20,13 +20,14 @@ import (
 // UnstructuredStorageWriterUtil.
 type TxtfileConfig struct {
 	WriterConfig
-	DateFormat string `json:"dateFormat" when:"fileType!=orc,parquet,avro" weft:"alias=format" doc:"How dates and times are written: a pattern of yyyy MM dd HH mm ss SSS."`
-	FileFormat string `json:"fileFormat" when:"fileType!=orc,parquet,avro" weft:"anycase" values:"text,csv" default:"text" doc:"csv quotes the values that contain a delimiter, a quote or a line end."`
-	Header     Header `json:"header" when:"fileType!=orc,parquet,avro" type:"boolean or string or number or list of strings" doc:"The first line of each file: true for the names of the columns, or a list of names. In DataX jobs a run without rows writes only this line."`
-	Extension  string `json:"extension" level:"advanced" doc:"The file extension, such as .csv. That of the compression follows it."`
-	Suffix     any    `json:"suffix" weft:"ignored" doc:"the file extension says how the file is compressed"`
-	ByteCoding string `json:"byteEncoding" when:"dialect=datax fileType!=orc,parquet,avro" weft:"anycase" level:"old" values:"base64" doc:"Without it DataX jobs write bytes as text. Other jobs always write base64."`
-	LineEnd    string `json:"lineDelimiter" level:"advanced" doc:"Ends each row: \"\\n\" or \"\\r\\n\". DataX jobs with csv take only \"\\n\"."`
+	DateFormat     string `json:"dateFormat" when:"fileType!=orc,parquet,avro,xlsx" weft:"alias=format" doc:"How dates and times are written: a pattern of yyyy MM dd HH mm ss SSS."`
+	FileFormat     string `json:"fileFormat" when:"fileType!=orc,parquet,avro,xlsx" weft:"anycase" values:"text,csv" default:"text" doc:"csv quotes the values that contain a delimiter, a quote or a line end."`
+	Header         Header `json:"header" when:"fileType!=orc,parquet,avro,xlsx" type:"boolean or string or number or list of strings" doc:"The first line of each file: true for the names of the columns, or a list of names. In DataX jobs a run without rows writes only this line."`
+	EscapeFormulas bool   `json:"escapeFormulas" doc:"Puts ' before each text of a CSV file that a spreadsheet would execute as a formula, such as =1+1."`
+	Extension      string `json:"extension" level:"advanced" doc:"The file extension, such as .csv. That of the compression follows it."`
+	Suffix         any    `json:"suffix" weft:"ignored" doc:"the file extension says how the file is compressed"`
+	ByteCoding     string `json:"byteEncoding" when:"dialect=datax fileType!=orc,parquet,avro,xlsx" weft:"anycase" level:"old" values:"base64" doc:"Without it DataX jobs write bytes as text. Other jobs always write base64."`
+	LineEnd        string `json:"lineDelimiter" level:"advanced" doc:"Ends each row: \"\\n\" or \"\\r\\n\". DataX jobs with csv take only \"\\n\"."`
 
 	isOlder bool // see plugins.OlderConfig
 }
@@ -130,6 +131,9 @@ func (c *TxtfileConfig) Validate() []plugins.Finding {
 		}
 		c.given, c.Path = c.Path, "file://"+name
 	}
+	if c.form.escapesFormulas = c.EscapeFormulas; c.EscapeFormulas && (c.form.quote == 0 || c.typed != nil || c.CollectionDelimiter != "") {
+		findings = append(findings, fail("escapeFormulas", "remove it, or write CSV; the texts of a workbook are never formulas", "escapeFormulas is only for CSV files"))
+	}
 	findings = append(findings, c.validateDates()...)
 	if c.RowFormat != "" && (c.DateFormat != "" || c.form.quote != 0 || len(c.Header.Names) > 0 || c.Header.OfColumns) {
 		findings = append(findings, fail("rowFormat", "", "dateFormat, fileFormat and header need delimited rows"))
@@ -192,7 +196,7 @@ func (c *WriterConfig) headOf(names []string) ([]byte, error) {
 	}
 	b := plugins.NewBatch(columns)
 	for i, name := range names {
-		b.Columns[i].AppendString(name)
+		b.Columns[i].AppendString(c.headerName(name))
 	}
 	b.EndRow(0)
 	var refused plugins.Refusals

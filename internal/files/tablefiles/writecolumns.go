@@ -18,7 +18,9 @@ func (w *Writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 		return nil, nil, err
 	}
 	followed, err := w.followFolder(ctx, source, target)
-	w.noteBetterTypes(source, target)
+	if !w.config.writesWorkbook() {
+		w.noteBetterTypes(source, target)
+	}
 	return target, append(findings, followed...), err
 }
 
@@ -31,8 +33,8 @@ func (w *Writer) mapByJob(source []plugins.Column) ([]plugins.Column, []plugins.
 			Err: fmt.Errorf("the reader delivers %d columns, the writer's column lists %d", len(source), len(specs))}
 	}
 	findings := append(w.SyncFindings(), w.chooseTypes(source)...)
-	if c := w.config; c.NestedJSON && c.typed == nil && c.RowFormat != rowsJSON {
-		findings = append(findings, plugins.Finding{Severity: plugins.Warn, Key: "nestedJson", Hint: "remove it", Text: "nestedJson has no effect on delimited text"})
+	if c := w.config; c.NestedJSON && (c.typed == nil || c.writesWorkbook()) && c.RowFormat != rowsJSON {
+		findings = append(findings, plugins.Finding{Severity: plugins.Warn, Key: "nestedJson", Hint: "remove it", Text: "nestedJson has no effect on delimited text and workbooks"})
 	}
 	target := make([]plugins.Column, len(source))
 	for i, column := range source {
@@ -69,6 +71,10 @@ func (w *Writer) mapByJob(source []plugins.Column) ([]plugins.Column, []plugins.
 			}
 			target[i] = typedfile.Target(w.config.typed, w.setup.Dialect, target[i])
 		}
+		if w.config.writesWorkbook() && !isDeclared {
+			target[i], remark = workbookColumn(column)
+			target[i].Name = name
+		}
 		converter, err := plugins.NewConverter(column, target[i], w.setup.Zone)
 		if err != nil {
 			return nil, nil, err
@@ -78,6 +84,9 @@ func (w *Writer) mapByJob(source []plugins.Column) ([]plugins.Column, []plugins.
 			lossy = ""
 		}
 		findings = append(findings, remarks(i, target[i], remark, lossy)...)
+	}
+	if w.config.writesWorkbook() {
+		return target, findings, w.acceptsWorkbook(target)
 	}
 	if w.config.typed != nil {
 		return target, findings, w.typed().Accepts(target)

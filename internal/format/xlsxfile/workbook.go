@@ -2,6 +2,8 @@
 // Only the shared strings, the formats and the merged ranges are in memory.
 //
 // A damaged workbook is an error, never a shorter sheet. A cell without a usable value says why.
+//
+// [Format] writes workbooks, also as a stream.
 package xlsxfile
 
 import (

@@ -1,0 +1,48 @@
+package tablefiles
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/format/xlsxfile"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// A workbook is written like the other typed files, but it is no table of Hive. Its cells have no declared types.
+
+func (c *WriterConfig) writesWorkbook() bool { return c.typed == &xlsxfile.Format }
+
+// workbookColumn returns the column of a workbook for which the job gives no type.
+func workbookColumn(from plugins.Column) (to plugins.Column, remark string) {
+	to = plugins.Column{Kind: from.Kind, Nullable: true, SourceType: "number"}
+	switch from.Kind {
+	case plugins.KindInt64, plugins.KindUint64, plugins.KindDecimal, plugins.KindFloat32, plugins.KindFloat64:
+	case plugins.KindBool:
+		to.SourceType = "boolean"
+	case plugins.KindDate:
+		to.SourceType = "date"
+	case plugins.KindTime:
+		to.SourceType, to.Scale = "time", plugins.AnyScale
+	case plugins.KindTimestamp:
+		to.Kind, to.SourceType, to.Scale = plugins.KindDatetime, "date and time", plugins.AnyScale
+		remark = "an instant becomes the wall clock of the job's zone"
+	case plugins.KindDatetime:
+		to.SourceType, to.Scale = "date and time", plugins.AnyScale
+	case plugins.KindBytes:
+		to.SourceType, remark = "text", "written as base64"
+	default:
+		to.Kind, to.SourceType = plugins.KindString, "text"
+	}
+	return to, remark
+}
+
+// acceptsWorkbook refuses columns that a sheet cannot have.
+func (w *Writer) acceptsWorkbook(target []plugins.Column) error {
+	if _, err := xlsxfile.Format.Create(io.Discard, target, w.typed().Options); err != nil {
+		return filesource.Fatal(plugins.ReasonSchema, "match columns", "drop or rename such columns, or write CSV", err)
+	}
+	return nil
+}
+
+var errWorkbookNotReadable = fmt.Errorf("a workbook has no types of columns: %w", plugins.ErrNotReadable)
