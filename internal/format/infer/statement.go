@@ -160,6 +160,8 @@ func (c *column) whyText() *Unclear {
 		}
 		return &Unclear{fmt.Sprintf("column %q is text, because its dates have no year of four digits", c.name),
 			"if they end with the year, set dateOrder to " + order + ", and century to 2000 or 1900"}
+	case 2*c.readable > min(c.count, HeadRows) && c.showsComma && !c.showsPoint:
+		return &Unclear{why, `give it a type in fieldTypes, and set decimalSeparator to ","; the values that do not fit then make dirty rows, which say why`}
 	case 2*c.readable > min(c.count, HeadRows):
 		return &Unclear{why, "give it a type in fieldTypes; the values that do not fit then make dirty rows, which say why"}
 	}

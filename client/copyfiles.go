@@ -1,0 +1,83 @@
+package client
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// The options of a copy that only files have.
+
+// addSources makes one table of several files, as a pattern does.
+func (b *copyBuilder) addSources() error {
+	if len(b.MoreSources) == 0 {
+		return nil
+	}
+	if err := b.refuseSourceAsTarget(); err != nil {
+		return err
+	}
+	var paths []string
+	for _, name := range slices.Concat([]string{b.Source}, b.MoreSources) {
+		l, err := b.client.findLocation("reader", name, "")
+		if err != nil {
+			return err
+		}
+		own, _ := l.Settings["path"].([]string)
+		if l.name != "" || l.plugin.Name != "csv" || len(own) != 1 {
+			return l.refuse("give one source and one target; --table selects several tables", "only paths of files can be several sources")
+		}
+		if !slices.Equal(partitionsOf(name), partitionsOf(b.Source)) {
+			return l.refuse("put the pattern in quotes, and weft makes columns of these folders",
+				"the files are in different folders such as dt=1, whose values would be lost")
+		}
+		paths = append(paths, own[0])
+	}
+	b.source.Settings["path"], b.source.Table, b.source.IsFolder = paths, "*", false
+	return nil
+}
+
+// partitionsOf returns the parts of a path such as dt=1.
+func partitionsOf(path string) []string {
+	if info, err := os.Stat(path); err != nil || !info.IsDir() {
+		path = filepath.Dir(path)
+	}
+	return slices.DeleteFunc(strings.Split(path, "/"), func(part string) bool { return !strings.Contains(part, "=") })
+}
+
+// refuseSourceAsTarget refuses a target that the shell may have made of the same pattern as the sources. A pattern
+// gives only paths that exist, and either all or none of them end with a slash.
+func (b *copyBuilder) refuseSourceAsTarget() error {
+	info, err := os.Lstat(b.Target)
+	if err != nil || strings.HasSuffix(b.Target, "/") && !strings.HasSuffix(b.Source, "/") {
+		return nil
+	}
+	whole, err := filepath.Abs(b.Target)
+	if err != nil {
+		return err
+	}
+	if info.IsDir() {
+		whole += "/"
+	}
+	return usageError("target", "add the target at the end; or, to write into that path, give it as file://"+whole,
+		"%s exists, and may be the last of the sources", b.Target)
+}
+
+// mergeFiles lets --merge join the files of a pattern by their column names. Those of a folder are tables, which a rule merges.
+func (b *copyBuilder) mergeFiles() {
+	if s := b.source; b.Merge && !s.IsFolder && s.Settings["infer"] == true && strings.ContainsAny(s.Table, "*?[") {
+		s.Settings["missingColumns"], b.Merge = "null", false
+	}
+}
+
+func (b *copyBuilder) setEscapeFormulas() error {
+	t := b.target
+	switch {
+	case !b.EscapeFormulas || t.Format == "xlsx": // its texts are never formulas
+	case !t.has("escapeFormulas") || t.Format != "csv" && t.Format != "tsv":
+		return usageError("--escape-formulas", "remove it, or add --format csv", "the target is no CSV or TSV file")
+	default:
+		t.Settings["escapeFormulas"] = true
+	}
+	return nil
+}
