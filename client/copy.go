@@ -27,6 +27,8 @@ import (
 type CopyOptions struct {
 	// Source and Target are URLs, local paths, or names of connections with a path after them.
 	Source, Target string
+	// MoreSources are further paths of files. With Source they are one table, as the files of a pattern are.
+	MoreSources []string
 	// Name is the name of the job. By default it follows from the source's database and the target's plugin.
 	Name string
 	// Tables selects tables, and Exclude leaves some out. Both have names and patterns. The default is all tables.
@@ -68,6 +70,8 @@ type CopyOptions struct {
 	With   []string
 	// SingleFile writes one Parquet file in place of a folder. Nested gives files and topics nested values.
 	SingleFile, Nested bool
+	// EscapeFormulas puts a quote before the texts of a CSV file that a spreadsheet would execute.
+	EscapeFormulas bool
 	// Types has those of created columns, each as COLUMN=TYPE or SOURCETYPE=TYPE.
 	Types []string
 	// Query is a SELECT whose result is the source table.
@@ -141,7 +145,7 @@ func (c *Client) buildCopy(ctx context.Context, o CopyOptions, swapsPasswords bo
 	op := c.begin("")
 	defer op.end(&err)
 	b := &copyBuilder{CopyOptions: o, client: c, setting: map[string]any{}, transforms: map[string]*transformText{}}
-	for _, step := range []func() error{b.findEnds, b.checkBy, b.setHistory, b.setCurrent, b.setMode, b.setSync, b.setReader, b.setTableConditions, b.setSubset, b.setWriter, b.setTypes, b.setTransforms, b.setRules, b.setSettings, b.nameTarget} {
+	for _, step := range []func() error{b.findEnds, b.checkBy, b.setHistory, b.setCurrent, b.setMode, b.setSync, b.setReader, b.setTableConditions, b.setSubset, b.setEscapeFormulas, b.setWriter, b.setTypes, b.setTransforms, b.setRules, b.setSettings, b.nameTarget} {
 		if err := step(); err != nil {
 			return nil, err
 		}
@@ -188,6 +192,10 @@ func (b *copyBuilder) findEnds() (err error) {
 	if b.source, err = b.client.findLocation("reader", b.Source, ""); err != nil {
 		return err
 	}
+	if err := b.addSources(); err != nil {
+		return err
+	}
+	b.mergeFiles()
 	if b.target, err = b.client.findRequested("writer", plugins.URLRequest{URL: b.Target, Writes: true, Format: b.Format, SingleFile: b.SingleFile, Nested: b.Nested}); err != nil {
 		return err
 	}
@@ -398,7 +406,7 @@ func (b *copyBuilder) setReader() error {
 func (b *copyBuilder) needsColumns() bool {
 	namesField := func(setting string) bool {
 		key, _, _ := strings.Cut(setting, "=")
-		return slices.Contains([]string{"column", "fieldTypes", "dateOrder", "nullValues", "decimalSeparator", "idColumn", "replaceKey", "writeMode"}, key)
+		return slices.Contains([]string{"column", "flatten", "fieldTypes", "dateOrder", "nullValues", "decimalSeparator", "idColumn", "replaceKey", "writeMode"}, key)
 	}
 	return b.Mode == plugins.LoadUpsert || b.Mode == plugins.LoadSync || b.Where != "" || len(b.TableWhere)+len(b.Drop)+len(b.Mask)+len(b.Columns) > 0 ||
 		len(b.Key) > 0 && !slices.Equal(b.Key, []string{"_id"}) || slices.ContainsFunc(slices.Concat(b.Reader, b.Writer), namesField)

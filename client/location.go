@@ -2,6 +2,7 @@ package client
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"os"
 	"os/user"
@@ -127,7 +128,11 @@ func (c *Client) userName() string {
 // locate asks the plugin what the request of a location means.
 func (c *Client) locate(l *location) (err error) {
 	if l.Address, err = l.urls.Locate(l.request); err != nil {
-		return l.refuse("a URL looks like "+l.urls.Example, "%w", err)
+		hint := "a URL looks like " + l.urls.Example
+		if own, ok := errors.AsType[*plugins.Error](err); ok {
+			hint = cmp.Or(own.Hint, hint)
+		}
+		return l.refuse(hint, "%w", err)
 	}
 	scheme, _ := siteconf.SchemeOf(l.request.URL)
 	owner, _ := c.registry.ForScheme(scheme)

@@ -55,6 +55,7 @@ URL, a local path, or the name of a connection with a path after it:
   mongodb://host/shop/orders    iceberg://lake/orders               kafka://host:9092/orders
   clickhouse://etl@host/shop
 
+Several files, as in weft copy *.csv TARGET, are one table.
 - is standard input or standard output. Other pipes work as files do.
 
 A target that has rows is refused, unless --append, --replace or --upsert says what
@@ -87,10 +88,10 @@ func (f *copyFlags) addCurrentFlag() {
 
 // complete gives the command copy or sync its arguments, its flags and its action.
 func (f *copyFlags) complete(e *env, cmd *cobra.Command) {
-	cmd.GroupID, cmd.Args = groupJob, args(cobra.ExactArgs(2))
+	cmd.GroupID, cmd.Args = groupJob, args(cobra.MinimumNArgs(2))
 	cmd.ValidArgsFunction = e.completeConnections(2, cobra.ShellCompDirectiveDefault)
 	cmd.RunE = func(cmd *cobra.Command, list []string) error {
-		f.Source, f.Target = list[0], list[1]
+		f.setLocations(list)
 		return e.copy(cmd, f)
 	}
 	f.addJobFlags(cmd)
@@ -113,14 +114,15 @@ func (f *copyFlags) addJobFlags(cmd *cobra.Command) {
 	flags.StringArrayVarP(&f.Exclude, "exclude", "x", nil, "leave out these `TABLES`")
 	flags.StringArrayVar(&f.Schemas, "schema", nil, "copy these `SCHEMAS` of the source: names or patterns, with commas; '*' for all")
 	flags.StringVar(&f.As, "as", "", "the `NAME` of each target table, such as shop_{table}")
-	flags.BoolVar(&f.Merge, "merge", false, "copy all selected tables into one")
+	flags.BoolVar(&f.Merge, "merge", false, "copy all selected tables or files into one table, with the columns of all")
 	flags.Bool(string(plugins.LoadAppend), false, "keep the rows that the target has")
 	flags.Bool(string(plugins.LoadReplace), false, "replace all rows of each target table, partition or folder")
 	flags.Bool(string(plugins.LoadUpsert), false, "update the rows whose key the target has, and add the others")
 	flags.StringSliceVar(&f.Key, "key", nil, "the `COLUMNS` that identify a row in the target (default: its primary key)")
 	flags.StringSliceVar(&f.Partition, "partition", nil, "partition `KEYS` of Hive or Iceberg: a column, dt=2026-03-01 in Hive, day(created) in Iceberg")
-	flags.StringVar(&f.Format, "format", "", "the `FORMAT` of written files: csv, tsv, jsonl, orc or parquet")
+	flags.StringVar(&f.Format, "format", "", "the `FORMAT` of written files: csv, tsv, jsonl, xlsx, orc or parquet")
 	flags.BoolVar(&f.SingleFile, "single-file", false, "let a target such as orders.parquet be one file, and not a folder")
+	flags.BoolVar(&f.EscapeFormulas, "escape-formulas", false, "make CSV safe for spreadsheets: put ' before each text that would be a formula, such as =1+1")
 	flags.BoolVar(&f.Nested, "nested", false, "write arrays as lists in files and topics, and JSON columns as nested values in JSON Lines")
 	flags.StringSliceVar(&f.With, "with", nil, "also give created tables these `PARTS`: indexes, defaults, identity, foreignKeys, or all. schema adds views and the like, and grants privileges")
 	flags.StringArrayVar(&f.Types, "type", nil, "the type of created columns, by their name or their source's type, as `NAME=TYPE`: 'tinyint(1)=boolean'")
@@ -141,7 +143,7 @@ func (f *copyFlags) addJobFlags(cmd *cobra.Command) {
 	f.addStagingFlags(flags)
 	f.ofJob = flags
 	cmd.Flags().AddFlagSet(flags)
-	for name, values := range map[string][]string{"format": {"csv", "tsv", "jsonl", "orc", "parquet"}, "with": {"all", "schema", "grants", "indexes", "defaults", "identity", "foreignKeys"}} {
+	for name, values := range map[string][]string{"format": {"csv", "tsv", "jsonl", "xlsx", "orc", "parquet"}, "with": {"all", "schema", "grants", "indexes", "defaults", "identity", "foreignKeys"}} {
 		_ = cmd.RegisterFlagCompletionFunc(name, cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	}
 }
@@ -197,7 +199,10 @@ func (f *copyFlags) parse(cmd *cobra.Command, output string) (err error) {
 
 // argument returns what stands for the job file in the commands of hints.
 func (f *copyFlags) argument() string {
-	words := []string{job.ShellWord(f.Source), job.ShellWord(f.Target)}
+	var words []string
+	for _, location := range slices.Concat([]string{f.Source}, f.MoreSources, []string{f.Target}) {
+		words = append(words, job.ShellWord(location))
+	}
 	f.ofJob.VisitAll(func(flag *pflag.Flag) {
 		values := []string{flag.Value.String()}
 		if list, ok := flag.Value.(pflag.SliceValue); ok {
@@ -275,6 +280,9 @@ func (e *env) copy(cmd *cobra.Command, f *copyFlags) error {
 		err = explainRows(e.start(cmd, f.FileName(), &f.runFlags))
 	}
 	code := e.reportError(interrupted(ctx, err))
+	if e.endReason == plugins.ReasonExists && f.mayLackTarget() {
+		e.say("   = note: if both are sources, as from a pattern, add the target: --replace would overwrite the second file\n")
+	}
 	isMissing := e.endReason == plugins.ReasonNotFound || plugins.ReasonOf(err) == plugins.ReasonNotFound
 	if code == errcode.ExitUsage && !isMissing { // hints of plugins name their settings
 		e.say("   = note: weft " + cmd.Name() + " takes a setting as --reader KEY=VALUE, --writer KEY=VALUE or --setting KEY=VALUE\n")

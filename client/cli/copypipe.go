@@ -23,6 +23,8 @@ func (f *copyFlags) checkPipes(cmd *cobra.Command) error {
 	const useFile = "use a file in place of the pipe"
 	isIncremental := f.Incremental != "" || slices.ContainsFunc(f.Reader, func(s string) bool { return strings.HasPrefix(s, "increColumn=") })
 	switch i := slices.IndexFunc(notWithPipes, cmd.Flags().Changed); {
+	case len(f.MoreSources) > 0 && (isPipe(f.Source) || slices.ContainsFunc(f.MoreSources, isPipe)):
+		return pipeError("source", useFile, errors.New("a pipe cannot be one of several sources"))
 	case i >= 0 && (isPipe(f.Source) || isPipe(f.Target)):
 		return pipeError("--"+notWithPipes[i], useFile, errors.New("a pipe can be used only once, and only by this process"))
 	case !isPipe(f.Target):
@@ -57,7 +59,7 @@ func (e *env) replacePipes(cmd *cobra.Command, f *copyFlags) (o client.CopyOptio
 	}
 	t, err := fileurl.TargetOf(name, plugins.URLRequest{}, "csv")
 	if err != nil || name != filepath.Base(name) {
-		return o, pipeError("--format", "use csv, tsv or jsonl, also with .gz or .zst, or orc or parquet", fmt.Errorf("weft cannot write %s", f.Format))
+		return o, pipeError("--format", "use csv, tsv or jsonl, also with .gz or .zst, or xlsx, orc or parquet", fmt.Errorf("weft cannot write %s", f.Format))
 	}
 	o.SingleFile = o.SingleFile || t.Format == "parquet"
 	if t.Format == "orc" { // such files cannot be joined

@@ -326,6 +326,7 @@ func (c *call) apiShowPosition(in *apiPositionInput) (*apiNextPositions, error) 
 type apiCopyInput struct {
 	Source          string            `json:"source" required:"true" doc:"A URL, a path, or a connection with a path after it."`
 	Target          string            `json:"target" required:"true" doc:"A URL, a path, or a connection with a path after it."`
+	MoreSources     []string          `json:"more_sources" doc:"Further paths of files, which are one table with the source."`
 	Name            string            `json:"name" doc:"The name of the job."`
 	Tables          []string          `json:"tables" doc:"Names and patterns; default all."`
 	Exclude         []string          `json:"exclude" doc:"Names and patterns of tables to leave out."`
@@ -353,6 +354,7 @@ type apiCopyInput struct {
 	With            []string          `json:"with" doc:"What created tables also get: indexes, defaults, identity, foreignKeys, or all. schema adds views and the like, and grants privileges."`
 	SingleFile      bool              `json:"single_file" doc:"Write one Parquet file in place of a folder."`
 	Nested          bool              `json:"nested" doc:"Write arrays as lists in files and topics, and JSON columns as nested values in JSON Lines."`
+	EscapeFormulas  bool              `json:"escape_formulas" doc:"Put a quote before the texts of a CSV file that a spreadsheet would execute."`
 	Types           []string          `json:"types" doc:"The types of created columns, each as COLUMN=TYPE or SOURCETYPE=TYPE."`
 	Query           string            `json:"query" doc:"A SELECT whose result is the source table."`
 	Where           string            `json:"where" doc:"An SQL condition on the rows."`
