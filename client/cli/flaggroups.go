@@ -16,7 +16,7 @@ var flagGroups = []struct{ title, names string }{
 	{"Select tables and rows", "schema table-where subset subset-rows subset-whole query limit current"},
 	{"Rename, mask and change columns", "as merge drop mask mask-key column hmac-key"},
 	{"Created tables and schema changes", "with type partition missing-sql rebuild prune"},
-	{"Files", "format single-file nested escape-formulas escape-formulas"},
+	{"Files", "format single-file nested escape-formulas"},
 	{"Incremental loads and change data capture (CDC)", "incremental after from until accept-deleted history on-gap look-back compare-every audit-budget poll"},
 	{"Deletes and overwrites", "deletes deleted-column allow-mass-delete take-over keep-days replace-old-day"},
 	{"Speed and clusters", "slots submit cluster detach"},
