@@ -200,7 +200,11 @@ func (r *openRun) refuseSucceeded(ctx context.Context) error {
 // startOver removes the output of a run from its target, and moves its state aside.
 func (r *openRun) startOver(ctx context.Context, flag string) (aside string, err error) {
 	needsFence := r.mayHaveAttempts(ctx)
-	aside, err = checkpoint.StartOver(ctx, r.folder, "weft "+flag, func(ctx context.Context, generation int64) error {
+	startOver := checkpoint.StartOver
+	if r.syncsRows(ctx) {
+		startOver = checkpoint.StartSyncOver
+	}
+	aside, err = startOver(ctx, r.folder, "weft "+flag, func(ctx context.Context, generation int64) error {
 		return r.removeOutput(ctx, generation, needsFence)
 	})
 	if err != nil {

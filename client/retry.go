@@ -17,13 +17,15 @@ import (
 // the old files and columns. So such a retry plans the failed tables again, unless that could double a row.
 
 // outlastsItsCause reports whether a run would fail for the same reason again if it continued with its plan.
-func outlastsItsCause(reason plugins.Reason, spec *job.Spec) bool {
+func outlastsItsCause(reason plugins.Reason, exitCode int, spec *job.Spec) bool {
 	switch reason {
 	case job.ReasonErrorLimit, plugins.ReasonMassDelete, plugins.ReasonChanged, plugins.ReasonSchema, plugins.ReasonRepeatedKey,
 		plugins.ReasonSnapshotLost, plugins.ReasonMismatch:
 		return true
 	case plugins.ReasonGone: // any other job may have lost rows that somebody has deleted on purpose
 		return spec.OnlySyncs()
+	case plugins.ReasonUnknown: // a trigger or a constraint of the target may have refused the staged rows
+		return exitCode == job.ExitFailed && spec.OnlySyncs()
 	}
 	return false
 }
@@ -40,7 +42,7 @@ func (s *starter) findRetry(ctx context.Context, n *newStart) (*newStart, error)
 	if n.spec.HasTables() {
 		return n.findRetryOfTables(ctx, s.result.Tables)
 	}
-	if !outlastsItsCause(s.result.Reason, n.spec) {
+	if !outlastsItsCause(s.result.Reason, s.result.ExitCode, n.spec) {
 		return nil, nil
 	}
 	if canRetry, err := n.canPlanAgain(ctx); !canRetry || err != nil {
@@ -60,10 +62,10 @@ func answersFailure(ctx context.Context, folder checkpoint.Folder, stored, open 
 	return open.Setting.Limits().ErrorLimit != limits.ErrorLimit || decisions.And(open.Setting.Decisions) != decisions, nil
 }
 
-// canPlanAgain reports whether a run has neither begun its commit nor written rows that it cannot take back.
+// canPlanAgain reports whether a run has neither a commit that must be completed nor rows that it cannot take back.
 func (r *openRun) canPlanAgain(ctx context.Context) (bool, error) {
 	progress, err := r.progress(ctx)
-	if err != nil || progress.committing || progress.succeeded {
+	if err != nil || progress.succeeded || progress.committing && !r.syncsRows(ctx) {
 		return false, err
 	}
 	err = r.refuseDuplicates(ctx)
@@ -78,7 +80,7 @@ func (r *openRun) canPlanAgain(ctx context.Context) (bool, error) {
 func (n *newStart) findRetryOfTables(ctx context.Context, results []job.TableResult) (*newStart, error) {
 	n.failedTables = map[string]bool{}
 	for _, t := range results {
-		if t.State == job.StateFailed && outlastsItsCause(t.Reason, n.spec) {
+		if t.State == job.StateFailed && outlastsItsCause(t.Reason, t.ExitCode, n.spec) {
 			n.failedTables[t.Table] = true
 		}
 	}

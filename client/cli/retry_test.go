@@ -80,3 +80,21 @@ func TestRetryOfARunThatWasRefused(t *testing.T) {
 		s.hasOrders("orders")
 	})
 }
+
+func TestRetryOfASyncWhoseCommitWasRefused(t *testing.T) {
+	t.Parallel()
+	for _, table := range []string{"/t", ""} {
+		n := newNights(t)
+		n.change("CREATE TABLE child (id integer PRIMARY KEY, t integer REFERENCES t)")
+		n.mirror("sync", table).want(t, 0)
+		n.change("ATTACH '" + n.dir + "/mirror.db' AS mirror; CREATE TRIGGER mirror.closed BEFORE INSERT ON t WHEN NEW.day = 'never' " +
+			"BEGIN SELECT RAISE(ABORT, 'wrong day'); END; DETACH mirror")
+		n.change("INSERT INTO t VALUES (2001, 'never'); INSERT INTO child VALUES (1, 2001)")
+		n.mirror("sync", table, "--run-id=night").want(t, 1, "wrong day")
+		n.mirror("sync", table, "--run-id=night").want(t, 1, "wrong day")
+
+		n.change("UPDATE t SET day = '2026-03-02' WHERE id = 2001")
+		n.mirror("sync", table, "--run-id=night").want(t, 0, "2000 unchanged")
+		weftAt(t, n.dir, nil, "diff", "sqlite://"+n.dir+"/shop.db"+table, "sqlite://"+n.dir+"/mirror.db"+table).want(t, 0)
+	}
+}

@@ -49,6 +49,12 @@ func StartOver(ctx context.Context, f Folder, owner string, forget func(ctx cont
 	return restart(ctx, f, owner, f.checkUncommitted, forget)
 }
 
+// StartSyncOver is like StartOver, but also gives up a commit that has begun. It is for a sync that changes single rows,
+// because the next plan finds the rows that still differ.
+func StartSyncOver(ctx context.Context, f Folder, owner string, forget func(ctx context.Context, generation int64) error) (backup string, err error) {
+	return restart(ctx, f, owner, func(context.Context) error { return nil }, forget)
+}
+
 // ErrNotSucceeded: only a run that has succeeded is run again.
 var ErrNotSucceeded = errors.New("the run has not succeeded")
 
