@@ -190,8 +190,8 @@ func (c *cleaner) cleanRun(ctx context.Context, run string, folder checkpoint.Fo
 		c.report.kept(it, err.Error())
 		return nil
 	}
-	isPacked := c.own != nil && !c.own.isSync
-	if isPacked && (result == nil || result.State != job.StateSucceeded) {
+	isPacked := c.own != nil && result != nil && result.State == job.StateSucceeded
+	if c.own != nil && !isPacked && !c.own.isSync {
 		c.report.kept(it, "it has not succeeded, and can still be resumed; weft clean removes it")
 		return nil
 	}

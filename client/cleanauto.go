@@ -13,9 +13,9 @@ import (
 // With the setting clean.auto, each start of a job cleans the old runs of that job. Nobody looks at the result, so it keeps
 // more than weft clean does:
 //
-//	a sync                  is removed, because a sync under the same id doubles no row
-//	another succeeded run   is packed, so that a scheduler can still repeat its id
-//	another failed run      stays, because only its folder knows which rows it has written
+//	a run that has succeeded   is packed, so that a scheduler that repeats its id moves no old rows again
+//	a failed sync              is removed, because the next sync needs nothing of it
+//	another failed run         stays, because only its folder knows which rows it has written
 
 // autoCleanDeadline limits how long a start is delayed. The next start goes on.
 const autoCleanDeadline = 2 * time.Minute

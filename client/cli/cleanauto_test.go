@@ -2,7 +2,6 @@ package cli
 
 import (
 	"os"
-	"path/filepath"
 	"slices"
 	"testing"
 )
@@ -63,7 +62,5 @@ func TestJobCleansOnlyItsOwnRuns(t *testing.T) {
 	run("sync", "shop", "wednesday", cleansAtOnce).want(t, 0, "has cleaned 2 old runs")
 	run("copy", "shop", "thursday", "--append", cleansAtOnce).want(t, 0, "keeps the old run failed")
 	n.wantRunFolders("failed", "other", "thursday", "wednesday")
-	if packed, _ := filepath.Glob(n.dir + "/state/succeeded/*"); len(packed) > 0 {
-		t.Errorf("the syncs have left %q", packed)
-	}
+	run("sync", "shop", "monday").want(t, 0, "nothing was moved this time")
 }
