@@ -190,6 +190,10 @@ func TestKeepDaysLeavesTheDaysOfAnotherSource(t *testing.T) {
 	n.sync("/other", "2026-03-01.csv").want(t, 0)
 	n.sync("/t", "2026-03-02.csv", "--keep-days=1").want(t, 0)
 	n.wantRows("2026-03-01.csv", 2000)
+	n.sync("/t", "2026-03-03.csv", "--keep-days=1", "--where=id > 5").want(t, 0)
+	n.change("DELETE FROM t")
+	n.sync("/t", "2026-03-04.csv", "--keep-days=1", "--allow-mass-delete").want(t, 0)
+	n.wantRows("2026-03-02.csv", 2000)
 
 	n.sync("/t", "latest.csv", "--keep-days=1").want(t, 2, "has no date")
 	n.sync("/t", "2026-03-03.csv", "--keep-days=-1").want(t, 2, "no number of days")

@@ -50,7 +50,7 @@ func (r *Run) PlanCommit(ctx context.Context, units iter.Seq[plugins.Manifest], 
 	if err := r.checkDeletes(ctx, *ops[at].Changes); err != nil {
 		return nil, err
 	}
-	removal, err := r.planRemoval(ctx)
+	removal, err := r.planRemoval(ctx, countersOf(units))
 	return append(ops, removal...), err
 }
 

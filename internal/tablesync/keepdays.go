@@ -39,9 +39,10 @@ func (p *Planner) checkKeepDays() error {
 		"--keep-days cannot find the other days of %s, because its name has no date that begins with the year", p.info().Name)
 }
 
-// planRemoval returns the operation that removes the expired days; none if there are none.
-func (r *Run) planRemoval(ctx context.Context) ([]plugins.Op, error) {
-	if r.settings.KeepDays == 0 {
+// planRemoval returns the operation that removes the expired days; none if there are none. A day without rows removes no
+// other, because its source may be broken.
+func (r *Run) planRemoval(ctx context.Context, written plugins.Counters) ([]plugins.Op, error) {
+	if r.settings.KeepDays == 0 || written.RowsWritten == 0 {
 		return nil, nil
 	}
 	series, err := r.seriesOf(ctx)
@@ -73,7 +74,7 @@ func (r *Run) findExpiredDays(ctx context.Context, series rowsync.Series) (expir
 			return nil, err
 		}
 		other := parseRecord(stored)
-		if other.Source == nil || other.IsCopy || !other.Source.isSameAs(r.plan.Source) {
+		if other.Source == nil || other.IsCopy || !r.plan.isOfSameJob(other.record) {
 			continue
 		}
 		if len(keptDates) < r.settings.KeepDays {
@@ -95,6 +96,12 @@ func (r *Run) findExpiredDays(ctx context.Context, series rowsync.Series) (expir
 		expired = append(expired, expiredDay{Name: day.Name, Run: other.Run, Planned: other.Planned, Folders: folders})
 	}
 	return expired, nil
+}
+
+// isOfSameJob reports whether another day has the source and the condition of this run. A condition with a date changes each day.
+func (p *syncPlan) isOfSameJob(other record) bool {
+	isSameSelection := p.Selection.HasDate || other.Source.Selection == p.Selection.Digest || other.Source.Selection == ""
+	return other.Source.isSameAs(p.Source) && isSameSelection
 }
 
 // removeDays applies opRemoveDays. The new day is visible by now, so a day that weft may not remove fails no run.
