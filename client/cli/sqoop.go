@@ -186,6 +186,9 @@ func (e *env) runSqoop(cmd *cobra.Command, command *sqoop.Command, f *sqoopFlags
 	}
 	f.start.Backend = f.Backend
 	f.start.AcceptChanged = f.start.RunID != "" // the same command gives another job after a schema change
+	if command.AppendsFromLastValue() && !load.AcceptDeleted { // the imports of later days have the rows after its range
+		f.start.Again = ""
+	}
 	if command.RefusesRows() {
 		e.rowsHint = command.HintOfRows()
 	}

@@ -30,6 +30,11 @@ type Command struct {
 	Password string `json:"-"`
 }
 
+// AppendsFromLastValue reports whether the command is an incremental import that is not saved, and that adds its rows.
+func (c *Command) AppendsFromLastValue() bool {
+	return c.Action == "" && c.Options["incremental"] != "" && c.Options["merge-key"] == ""
+}
+
 // Parse reads the arguments that Split has left to Sqoop. Its errors repeat no value, because any may be a password.
 func Parse(args []string) (*Command, error) {
 	c := &Command{Options: map[string]string{}}
