@@ -145,7 +145,7 @@ func (n *newStart) setAside(ctx context.Context) (aside string, err error) {
 	}
 	if n.isRetry {
 		if aside, err = n.startOver(ctx, n.owner()); err == nil {
-			n.op.Step("run %s is planned again, because its old plan would fail in the same way; its journal was moved to %s", n.id, aside)
+			n.op.Step("run %s is planned again, because its old plan would fail in the same way or is outdated; its journal was moved to %s", n.id, aside)
 		}
 		return aside, err
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
@@ -30,19 +31,45 @@ func outlastsItsCause(reason plugins.Reason, exitCode int, spec *job.Spec) bool 
 	return false
 }
 
-// findRetry returns the new start of a failed run whose job is unchanged; nil if the run continues.
+// findRetry returns the new start of an unfinished run whose job is unchanged; nil if the run continues.
 func (s *starter) findRetry(ctx context.Context, n *newStart) (*newStart, error) {
-	if s.resume != nil || s.result == nil || s.result.State != job.StateFailed || s.Spec.Repeats() || s.Spec.ReadsHistory(s.op.Registry) {
+	if s.Spec.Repeats() || s.Spec.ReadsHistory(s.op.Registry) {
 		return nil, nil
 	}
-	if isAnswered, err := answersFailure(ctx, n.folder, n.spec, n.open); isAnswered || err != nil {
-		return nil, err
+	n.failedTables = map[string]bool{}
+	if !n.spec.OnlySyncs() { // the record in the target tells a sync of later runs
+		outdated, replacedBy, err := n.outdatedTables(ctx, s.at)
+		if err != nil {
+			return nil, err
+		}
+		if s.resume != nil && replacedBy != "" {
+			return nil, replacedSinceError(n.id, replacedBy)
+		}
+		maps.Copy(n.failedTables, outdated)
+	}
+	if s.resume != nil {
+		return nil, nil
+	}
+	hasFailed := s.result != nil && s.result.State == job.StateFailed
+	if hasFailed {
+		isAnswered, err := answersFailure(ctx, n.folder, n.spec, n.open)
+		if err != nil {
+			return nil, err
+		}
+		hasFailed = !isAnswered
+	}
+	if !hasFailed && len(n.failedTables) == 0 {
+		return nil, nil
 	}
 	n.isRetry = true
 	if n.spec.HasTables() {
-		return n.findRetryOfTables(ctx, s.result.Tables)
+		var results []job.TableResult
+		if hasFailed {
+			results = s.result.Tables
+		}
+		return n.findRetryOfTables(ctx, results)
 	}
-	if !outlastsItsCause(s.result.Reason, s.result.ExitCode, n.spec) {
+	if len(n.failedTables) == 0 && !outlastsItsCause(s.result.Reason, s.result.ExitCode, n.spec) {
 		return nil, nil
 	}
 	if canRetry, err := n.canPlanAgain(ctx); !canRetry || err != nil {
@@ -78,7 +105,6 @@ func (r *openRun) canPlanAgain(ctx context.Context) (bool, error) {
 }
 
 func (n *newStart) findRetryOfTables(ctx context.Context, results []job.TableResult) (*newStart, error) {
-	n.failedTables = map[string]bool{}
 	for _, t := range results {
 		if t.State == job.StateFailed && outlastsItsCause(t.Reason, t.ExitCode, n.spec) {
 			n.failedTables[t.Table] = true

@@ -98,3 +98,59 @@ func TestRetryOfASyncWhoseCommitWasRefused(t *testing.T) {
 		weftAt(t, n.dir, nil, "diff", "sqlite://"+n.dir+"/shop.db"+table, "sqlite://"+n.dir+"/mirror.db"+table).want(t, 0)
 	}
 }
+
+// failOnce lets a copy of t fail after its plan, by a time limit that the next command lacks.
+func (n *nights) failOnce(args ...string) {
+	n.t.Helper()
+	n.weft(append(args, "--setting=speed.record=500", "--setting=unitInterval=1s", "--setting=timeout.run=3s")...).want(n.t, 10)
+}
+
+func TestRetryOfAnOldNightKeepsTheNewerRows(t *testing.T) {
+	t.Parallel()
+	for name, table := range map[string]string{"one table": "/t", "many tables": ""} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			n := newNights(t)
+			n.change("INSERT INTO t SELECT id + 2000, day FROM t")
+			source, target := "sqlite://"+n.dir+"/shop.db"+table, "sqlite://"+n.dir+"/mirror.db"+table
+			night := func(run string) []string { return []string{"copy", source, target, "--replace", "--run-id", run} }
+			n.failOnce(night("monday")...)
+			n.change("UPDATE t SET day = '2026-03-02'")
+			n.weft(night("tuesday")...).want(t, 0)
+
+			n.weft("resume", "monday").want(t, 1, "run tuesday has replaced the target since", "--from-scratch")
+			n.weft(night("monday")...).want(t, 0)
+			weftAt(t, n.dir, nil, "diff", source, target).want(t, 0)
+		})
+	}
+}
+
+func TestRetryOfAnOvertakenIncrement(t *testing.T) {
+	t.Parallel()
+	n := newNights(t)
+	n.change("INSERT INTO t SELECT id + 2000, day FROM t")
+	night := func(run string) []string {
+		return []string{"copy", "sqlite://" + n.dir + "/shop.db/t", n.dir + "/out/", "--format=csv", "--incremental=id", "--run-id", run}
+	}
+	n.failOnce(night("monday")...)
+	n.weft(night("tuesday")...).want(t, 0)
+	n.change("INSERT INTO t VALUES (4001, '2026-03-02')")
+	n.weft(night("monday")...).want(t, 0, "is planned again")
+	n.wantRows("out", 4001)
+}
+
+func TestClearedCopyReplacesItsOwnFiles(t *testing.T) {
+	t.Parallel()
+	n := newNights(t)
+	load := func(key string) ran {
+		return n.weft("copy", "sqlite://"+n.dir+"/shop.db/t", n.dir+"/out/", "--format=csv", "--run-id=monday", "--again", key)
+	}
+	load("0").want(t, 0)
+	n.change("DELETE FROM t WHERE id = 1")
+	load("1").want(t, 0)
+	n.wantRows("out", 1999)
+
+	write(t, n.dir+"/out/t/foreign.csv", "1,2026-03-01\n")
+	load("2").want(t, 1, "E3005")
+	n.wantRows("out", 2000)
+}
