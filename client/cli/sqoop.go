@@ -185,7 +185,7 @@ func (e *env) runSqoop(cmd *cobra.Command, command *sqoop.Command, f *sqoopFlags
 		return e.plan(cmd, client.SqoopFile, &f.job, "")
 	}
 	f.start.Backend = f.Backend
-	f.start.AcceptChanged = f.start.RunID != "" // the same command gives another job after a schema change
+	f.start.AcceptChanged = f.start.RunID != ""                // the same command gives another job after a schema change
 	if command.AppendsFromLastValue() && !load.AcceptDeleted { // the imports of later days have the rows after its range
 		f.start.Again = ""
 	}
