@@ -108,7 +108,7 @@ func TestInserts(t *testing.T) {
 		execAll(t, d, `CREATE TABLE t (id INTEGER PRIMARY KEY, n text, d text, s text, "at" text)`, "INSERT INTO t VALUES (1, '0', 'old', 'old', '')")
 		c.settings.BatchSize = 100
 		w := &Writer{Mapper: Mapper{System: system, Config: &c.settings}}
-		l := &Load{System: &w.System, Session: testSession{d}, Config: w.Config}
+		l := &Load{System: &w.System, Session: testSession{d}, Config: w.Config, Table: new(Table)}
 		if c.settings.writes != Insert {
 			l.Key = []int{0}
 		}
