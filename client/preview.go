@@ -57,7 +57,7 @@ func (c *Client) preview(ctx context.Context, d *Outline, t *SourceTable, limit 
 		if err != nil {
 			return err
 		}
-		rows, err := plan.Preview(ctx, o, sketch, most)
+		rows, err := plan.PreviewWithin(ctx, o, sketch, most)
 		if err != nil {
 			return err
 		}

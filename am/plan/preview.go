@@ -28,8 +28,11 @@ type PreviewLimits struct {
 	SkipsFiltered bool
 }
 
+// PreviewRows is the number of rows of a ShortPreview.
+const PreviewRows = 20
+
 // ShortPreview has the limits for a web page.
-var ShortPreview = PreviewLimits{Rows: 20, Bytes: 8 << 20, ValueBytes: 256, Splits: 100}
+var ShortPreview = PreviewLimits{Rows: PreviewRows, Bytes: 8 << 20, ValueBytes: 256, Splits: 100}
 
 // Row is a row of a preview. A nil value is NULL.
 type Row struct {
@@ -54,7 +57,12 @@ func (r Row) Bytes() (size int64) {
 }
 
 // Preview reads the first rows of the source of a Sketch. o.Spec.Preview must be set.
-func Preview(ctx context.Context, o Options, s *Sketch, limits PreviewLimits) (rows []Row, err error) {
+func Preview(ctx context.Context, o Options, s *Sketch) ([]Row, error) {
+	return PreviewWithin(ctx, o, s, ShortPreview)
+}
+
+// PreviewWithin is Preview with other limits.
+func PreviewWithin(ctx context.Context, o Options, s *Sketch, limits PreviewLimits) (rows []Row, err error) {
 	if s.TransformError != nil {
 		return nil, s.TransformError
 	}
