@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/retry"
@@ -93,7 +94,12 @@ func (t Target) AllowMassDeletes(ctx context.Context, isAllowed bool) error {
 			wasStored, r.allowsMassDeletes = r.allowsMassDeletes == isAllowed, isAllowed
 			return nil
 		})
-		if _, isLocked := plugins.As[plugins.RecordLister](t.writer); isLocked || wasStored || err != nil {
+		list, isLocked := plugins.As[plugins.RecordLister](t.writer)
+		if changer, ok := plugins.As[changelog.RecordChanger](t.writer); ok && isLocked && errors.Is(err, plugins.ErrRecordChanged) {
+			_, entry := list.RecordPlace()
+			return changer.ChangeRecords(ctx, permissionEdit(entry, isAllowed))
+		}
+		if isLocked || wasStored || err != nil {
 			return err
 		}
 		// Most other targets cannot compare and swap in one step. So a run may overwrite the record that it has just read.
@@ -102,6 +108,18 @@ func (t Target) AllowMassDeletes(ctx context.Context, isAllowed bool) error {
 		}
 	}
 	return plugins.ErrRecordChanged
+}
+
+// permissionEdit changes a record under its lock. A busy follower may replace the record between each read and its swap.
+func permissionEdit(entry string, isAllowed bool) changelog.RecordEdit {
+	return changelog.RecordEdit{Entries: []string{entry}, Change: func(text string) string {
+		r := parseRecord(plugins.SyncRecord{Text: text})
+		if !r.exists {
+			return text
+		}
+		r.allowsMassDeletes = isAllowed
+		return r.text()
+	}}
 }
 
 // load returns the record that a run changes. The record of a day gets the permission of its series.

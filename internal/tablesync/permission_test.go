@@ -1,8 +1,11 @@
 package tablesync
 
 import (
+	"context"
+	"slices"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -34,5 +37,39 @@ func TestPermissionOutlivesANewRecord(t *testing.T) {
 	r.record = record{Run: "new"}
 	if got, want := r.text(), `{"run":"new","mass_deletes":true}`; got != want {
 		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+// busyRecord is a target whose follower replaces the record before each swap.
+type busyRecord struct {
+	plugins.SyncTarget
+	plugins.RecordLister
+	text string
+}
+
+func (b *busyRecord) LoadRecord(context.Context) (plugins.SyncRecord, error) {
+	return plugins.SyncRecord{Text: b.text}, nil
+}
+
+func (b *busyRecord) SwapRecord(context.Context, plugins.RecordChange) error {
+	b.text = `{"run":"follower"}`
+	return plugins.ErrRecordChanged
+}
+
+func (b *busyRecord) RecordPlace() (list, entry string) { return "list", "t" }
+
+func (b *busyRecord) ChangeRecords(_ context.Context, edit changelog.RecordEdit) error {
+	if slices.Equal(edit.Entries, []string{"t"}) {
+		b.text = edit.Change(b.text)
+	}
+	return nil
+}
+
+func TestPermissionIsStoredBesideABusyFollower(t *testing.T) {
+	writer := &busyRecord{text: `{"run":"first"}`}
+	target, _ := TargetOf(writer)
+	err := target.AllowMassDeletes(t.Context(), true)
+	if want := `{"run":"follower","mass_deletes":true}`; err != nil || writer.text != want {
+		t.Errorf("the record is %s, want %s: %v", writer.text, want, err)
 	}
 }
