@@ -86,8 +86,22 @@ func (s *search) checkLost(ctx context.Context, loads []load) error {
 	if err != nil || lost == "" {
 		return err
 	}
-	return s.object(fmt.Sprintf("%s lets the next run start from the beginning. If the old rows are not needed, %s continues after them", s.resetCommand(), s.setCommand(s.Location)),
+	return s.object(fmt.Sprintf("%s. If the old rows are not needed, %s continues after them", s.reloadHint(loads), s.setCommand(s.Location)),
 		"%s, but earlier runs have written the rows up to %s there: this run would add only the newer ones", lost, s.Location)
+}
+
+// reloadHint says how a lost target gets its rows back. A reset would also read those that are in the folders of other days.
+func (s *search) reloadHint(loads []load) string {
+	written := filter(loads, func(l load) bool { return l.hasRows() && l.Rows > 0 && l.mayOverlap() })
+	here := filter(written, func(l load) bool { return l.inTarget })
+	if len(here) == 0 || len(here) == len(written) || !hasTime(fullName(s.Stream.Target)) {
+		return s.resetCommand() + " lets the next run start from the beginning"
+	}
+	flags := "--until " + job.ShellWord(here[len(here)-1].Until) + " --accept-deleted"
+	if here[0].From != "" {
+		flags = "--from " + job.ShellWord(here[0].From) + " " + flags
+	}
+	return "a new run with " + flags + " reads the rows of this target again"
 }
 
 // checkBypassed objects if a run without increColumn has written to the target since the last incremental one.

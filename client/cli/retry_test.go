@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"os"
 	"strings"
 	"testing"
 )
@@ -153,4 +154,22 @@ func TestClearedCopyReplacesItsOwnFiles(t *testing.T) {
 	write(t, n.dir+"/out/t/foreign.csv", "1,2026-03-01\n")
 	load("2").want(t, 1, "E3005")
 	n.wantRows("out", 2000)
+}
+
+func TestHintRestoresTheDeletedDayOfAnIncrement(t *testing.T) {
+	t.Parallel()
+	n := newNights(t)
+	night := func(day string, flags ...string) ran {
+		return n.weft(append([]string{"copy", "sqlite://" + n.dir + "/shop.db/t", n.dir + "/" + day + "/", "--format=csv", "--incremental=id"}, flags...)...)
+	}
+	for _, day := range []string{"2026-03-01", "2026-03-02", "2026-03-03"} {
+		night(day).want(t, 0)
+		n.change("INSERT INTO t (day) VALUES ('" + day + "'), ('" + day + "')")
+	}
+	if err := os.RemoveAll(n.dir + "/2026-03-02"); err != nil {
+		t.Fatal(err)
+	}
+	night("2026-03-02").want(t, 2, "a new run with --from 2000 --until 2002 --accept-deleted reads")
+	night("2026-03-02", "--from", "2000", "--until", "2002", "--accept-deleted").want(t, 0)
+	n.wantRows("2026-03-02", 2)
 }

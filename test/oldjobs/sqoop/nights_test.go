@@ -138,6 +138,12 @@ func TestSavedJobKeepsItsFolderAndItsPosition(t *testing.T) {
 	}
 
 	r.weft(2, "delete the job, and create it again", exec+" --reader positionName=other")
+
+	// A back-fill restores a deleted folder.
+	if err := os.RemoveAll(r.dir + "/relative"); err != nil {
+		t.Fatal(err)
+	}
+	r.weft(0, "2 written", exec+" --from 1 --until 3 --accept-deleted")
 }
 
 func TestRetryAfterASchemaChange(t *testing.T) {
