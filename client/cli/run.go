@@ -17,6 +17,8 @@ type runFlags struct {
 	follow followFlags
 	// missingSQL is the file for what the target lacks. weft submit has no such flag.
 	missingSQL string
+	// runsOnce says that a run which has succeeded is not repeated for --again.
+	runsOnce bool
 }
 
 func newRunCommand(e *env) *cobra.Command {
@@ -59,7 +61,11 @@ func (e *env) start(cmd *cobra.Command, path string, f *runFlags) error {
 	if err := f.follow.check(); err != nil {
 		return err
 	}
-	run, err := e.client.Start(cmd.Context(), j, client.StartOptions(f.start))
+	options := client.StartOptions(f.start)
+	if f.runsOnce {
+		options.Again = ""
+	}
+	run, err := e.client.Start(cmd.Context(), j, options)
 	if err != nil {
 		return err
 	}

@@ -187,10 +187,9 @@ func (e *env) runSqoop(cmd *cobra.Command, command *sqoop.Command, f *sqoopFlags
 		return e.plan(cmd, client.SqoopFile, &f.job, "")
 	}
 	f.start.Backend = f.Backend
-	f.start.AcceptChanged = f.start.RunID != ""                // the same command gives another job after a schema change
-	if command.AppendsFromLastValue() && !load.AcceptDeleted { // the imports of later days have the rows after its range
-		f.start.Again = ""
-	}
+	f.start.AcceptChanged = f.start.RunID != "" // the same command gives another job after a schema change
+	// The imports of later days have the rows after the range of this one.
+	f.runsOnce = command.AppendsFromLastValue() && !load.AcceptDeleted
 	if command.RefusesRows() {
 		e.rowsHint = command.HintOfRows()
 	}

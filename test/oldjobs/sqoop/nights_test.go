@@ -44,6 +44,9 @@ func TestIncrementalImports(t *testing.T) {
 	for _, again := range []string{"1", "1", "2"} {
 		r.weft(0, "--last-value 5", byID, id, "--run-id", "id", "--again", again)
 	}
+	r.Exec("INSERT INTO t VALUES (6, 'next day', NOW() + INTERVAL 1 HOUR)")
+	r.weft(0, "nothing was moved this time", byID, id, "--run-id", "id", "--again", "3")
+	r.Exec("DELETE FROM t WHERE id = 6")
 	if got := r.lines("weft/id"); len(got) != 4 {
 		t.Errorf("by id: %q", got)
 	}
