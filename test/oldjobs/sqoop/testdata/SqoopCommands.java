@@ -20,6 +20,7 @@ public class SqoopCommands {
     org.apache.log4j.PropertyConfigurator.configure("log4j.properties");
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
     SqoopHCatUtilities.setTestMode(true);
+    org.apache.sqoop.hive.HiveImport.setTestMode(true); // it then calls the program hive, although HCatalog brings the classes of Hive
     System.setProperty("hive.cbo.enable", "false"); // Calcite is not among the jars
     System.setProperty("hive.log4j.file", "log4j.properties");
     for (String key : new String[] {"hive.exec.scratchdir", "hive.exec.local.scratchdir", "hive.downloaded.resources.dir"}) {
