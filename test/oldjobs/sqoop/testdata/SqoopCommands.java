@@ -36,6 +36,12 @@ public class SqoopCommands {
       conf.set("hadoop.tmp.dir", System.getProperty("user.dir") + "/hadoop");
       conf.set("mapreduce.jobtracker.staging.root.dir", System.getProperty("user.dir") + "/staging");
       String[] args = line.split("\0", -1);
+      // Hadoop starts a local job before it hands the credentials over, so a quick task would find no password there.
+      int connect = Arrays.asList(args).indexOf("--connect");
+      int password = Arrays.asList(args).indexOf("--password");
+      if (connect >= 0 && password >= 0) {
+        args[connect + 1] += (args[connect + 1].contains("?") ? "&" : "?") + "password=" + args[password + 1];
+      }
       for (String arg : args) {
         if (arg.startsWith("-Dhive.metastore.uris=")) {
           System.setProperty("hive.metastore.uris", arg.split("=", 2)[1]);
