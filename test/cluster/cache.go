@@ -7,21 +7,9 @@ import (
 	"os"
 	"path/filepath"
 	"time"
-)
 
-// cacheDir returns the folder that keeps jars, unpacked servers and initialised data folders between runs. It may be
-// deleted while no test runs.
-func cacheDir() (string, error) {
-	base, err := os.UserCacheDir()
-	if err != nil { // no HOME: a folder that the next run finds again
-		base = filepath.Join(os.TempDir(), fmt.Sprintf("weft-cache-%d", os.Getuid()))
-	}
-	dir := filepath.Join(base, "weft-test")
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return "", fmt.Errorf("make cache folder: %w", err)
-	}
-	return dir, nil
-}
+	"github.com/weft-hadoop/weft/internal/support/testenv"
+)
 
 // prepareLimit bounds a preparation that downloads nothing. The longest takes half a minute on an idle machine.
 const prepareLimit = 10 * time.Minute
@@ -33,6 +21,7 @@ func cachedFolder(ctx context.Context, cache, name string, limit time.Duration, 
 	if isDir(dir) {
 		return dir, nil
 	}
+	defer testenv.Preparing()()
 	l, err := lock(ctx, dir+".lock", 2*limit) // longer than its holder may build
 	if err != nil {
 		return "", err
@@ -59,7 +48,7 @@ func cachedFolder(ctx context.Context, cache, name string, limit time.Duration, 
 // WithCachedFile calls use with the path of a file in the cache, which may be missing. No other process uses the file meanwhile.
 // limit bounds the wait for them.
 func WithCachedFile(ctx context.Context, name string, limit time.Duration, use func(path string) error) error {
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return err
 	}

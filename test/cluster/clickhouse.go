@@ -10,6 +10,8 @@ import (
 	"net/url"
 	"os"
 	"strings"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 const (
@@ -55,7 +57,7 @@ func StartClickHouse(ctx context.Context, zone string) (*ClickHouse, error) {
 
 // StartOldClickHouse starts Debian's server 18.16 in a time zone. It also has the read-only user "reader" with the password "right".
 func StartOldClickHouse(ctx context.Context, zone string) (*ClickHouse, error) {
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return nil, err
 	}

@@ -4,12 +4,14 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // Program returns the path of a program or another file of a Debian package, which it installs if necessary.
 // name is a name in PATH, or a glob of absolute paths.
 func Program(ctx context.Context, name, pkg string) (string, error) {
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return "", err
 	}
@@ -22,7 +24,7 @@ func Program(ctx context.Context, name, pkg string) (string, error) {
 
 // RunJava runs a Java source file with one library, "group:artifact:version", and returns what it printed.
 func RunJava(ctx context.Context, artifact, source string, args ...string) (string, error) {
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return "", err
 	}

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"sync"
 	"syscall"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // The leaf queues of every Hadoop. They have 70 and 30 percent of the capacity, and each may grow to 100.
@@ -45,7 +47,7 @@ func StartHadoop(ctx context.Context, opts HadoopOptions) (*Hadoop, error) {
 	if err != nil {
 		return nil, err
 	}
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return nil, err
 	}

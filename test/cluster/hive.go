@@ -10,6 +10,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // hiveLimit is how long a Hive may take to start. It needs 14 s on an idle machine, nearly all of it CPU time.
@@ -61,7 +63,7 @@ type Hive struct {
 func StartHive(ctx context.Context, opts HiveOptions) (*Hive, error) {
 	setDefault(&opts.Version, Hive4)
 	setDefault(&opts.DefaultFS, "file:///")
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,8 @@ package cluster
 
 import (
 	"context"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // listenerPom names the jars of the listener that writes the notification log of Hive 3.
@@ -20,7 +22,7 @@ const listenerPom = `<project xmlns="http://maven.apache.org/POM/4.0.0">
 // likeHDP gives Hive 3 the settings of HDP 3: managed tables must be transactional and are so by default, and the
 // metastore keeps a notification log.
 func (l *hiveLayout) likeHDP(ctx context.Context, kit *hiveKit) error {
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return err
 	}

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 //go:embed HiveLogins.java
@@ -43,7 +45,7 @@ type HiveLogins struct {
 
 // StartHiveLogins starts the servers. hadoop holds the tables; with nil they are on the local file system.
 func StartHiveLogins(ctx context.Context, kdc *KDC, hadoop *SecureHadoop) (*HiveLogins, error) {
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // installLimit bounds the installation of Debian packages.
@@ -38,7 +40,7 @@ func (t tool) find() string {
 
 // Install makes sure that the machine has a program of a Debian package.
 func Install(ctx context.Context, program, pkg string) error {
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return err
 	}
@@ -48,6 +50,7 @@ func Install(ctx context.Context, program, pkg string) error {
 // install installs missing tools with apt-get. Without root it returns an error that shows the command. It waits for
 // the installations of other tests first, because apt-get unpacks a program long before that program works.
 func install(ctx context.Context, cache string, tools ...tool) error {
+	defer testenv.Preparing()()
 	l, err := lock(ctx, filepath.Join(cache, "install.lock"), 2*installLimit)
 	if err != nil {
 		return err

@@ -9,6 +9,8 @@ import (
 	"sort"
 	"strings"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 //go:embed pom.xml
@@ -59,6 +61,7 @@ func runMaven(ctx context.Context, cache string, j jvm, dir string, args ...stri
 
 // retryDownload tries a download up to three times. fetchLimit applies to each try.
 func retryDownload(ctx context.Context, fetch func(context.Context) error) error {
+	defer testenv.Preparing()()
 	var err error
 	for range 3 {
 		tryCtx, cancel := context.WithTimeout(ctx, fetchLimit)

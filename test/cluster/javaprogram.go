@@ -3,6 +3,8 @@ package cluster
 import (
 	"context"
 	"slices"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // JavaProgram compiles one class against the jars of a pom, and returns the command that runs it.
@@ -17,7 +19,7 @@ func Java8Program(ctx context.Context, pom, class, source string) ([]string, err
 }
 
 func javaProgram(ctx context.Context, find func(context.Context, string) (jvm, error), pom, class, source string, flags ...string) ([]string, error) {
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,8 @@ import (
 	"os"
 	"slices"
 	"strings"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 //go:embed kafka.xml
@@ -88,7 +90,7 @@ func StartKafkaWith(ctx context.Context, properties string) (*Kafka, error) {
 }
 
 func (k *Kafka) fetch(ctx context.Context) error {
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return err
 	}

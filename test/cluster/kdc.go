@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 const (
@@ -143,7 +145,7 @@ func startKDC(ctx context.Context, opts KDCOptions, create func(*KDC, context.Co
 }
 
 func installKDC(ctx context.Context) error {
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return err
 	}

@@ -13,6 +13,8 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // isolatedRoot is the variable that gives the unpacked packages to a process in the namespaces.
@@ -43,7 +45,7 @@ func RunIsolated(run func() int, hadoops ...HadoopOptions) int {
 
 func restartIsolated(hadoops []HadoopOptions) error {
 	ctx := context.Background()
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/scripts/image/oci"
 )
 
@@ -34,7 +35,7 @@ func (k kubernetesKit) path() string {
 func (k kubernetesKit) cni() string { return k.conda + "/lib/cni" }
 
 func fetchKubernetes(ctx context.Context) (kit kubernetesKit, err error) {
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return kit, err
 	}

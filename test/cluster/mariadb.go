@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"sort"
 	"strings"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // The programs of a MariaDB server, and the client that benchmarks compare with. The package mariadb-server is not
@@ -28,7 +30,7 @@ type DatabaseOptions struct {
 // StartMariaDB starts a private MariaDB with durability turned off (safe against SIGKILL of the server, not against
 // power loss), UTC as its time zone, utf8mb4 and LOAD DATA LOCAL allowed. ctx limits only the start.
 func StartMariaDB(ctx context.Context, opts DatabaseOptions) (*Database, error) {
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return nil, err
 	}

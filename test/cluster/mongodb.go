@@ -12,6 +12,8 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 const mongoPackage = "mongodb=8.0.23"
@@ -58,7 +60,7 @@ func StartGuardedMongoDB(ctx context.Context) (*MongoDB, error) {
 
 // launchMongod does not wait for the server. prepare returns its further flags.
 func launchMongod(ctx context.Context, prepare func(*sandbox) ([]string, error)) (*MongoDB, *process, error) {
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -132,7 +134,7 @@ func (m *MongoDB) Close() error { return m.box.close() }
 
 // MongoTools returns the folder with mongoimport and mongoexport.
 func MongoTools(ctx context.Context) (string, error) {
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return "", err
 	}

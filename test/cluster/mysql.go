@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // MySQLVersion names a release series of MySQL.
@@ -32,7 +34,7 @@ func StartMySQL(ctx context.Context, version MySQLVersion, opts DatabaseOptions)
 	if mysqlPackages[version] == "" {
 		return nil, errors.New("unknown version")
 	}
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return nil, err
 	}

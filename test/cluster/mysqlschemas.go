@@ -6,11 +6,13 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // MySQLDump returns the path of mysqldump for MySQL 8.4. MariaDB's program cannot read the routines of that server.
 func MySQLDump(ctx context.Context) (string, error) {
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return "", err
 	}
@@ -30,7 +32,7 @@ func MySQLSchema(ctx context.Context, debianPackage string) ([]byte, error) {
 	if err := refuseInShort(debianPackage); err != nil {
 		return nil, err
 	}
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return nil, err
 	}

@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // nodeLimit bounds the installation of packages from npm.
@@ -17,7 +19,7 @@ func NodeModules(ctx context.Context, folder string) (string, error) {
 	if err := refuseInShort("Node.js"); err != nil {
 		return "", err
 	}
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return "", err
 	}

@@ -8,6 +8,8 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // seekdbPackage is the wheel in which the makers of OceanBase publish its engine as one server.
@@ -44,7 +46,7 @@ func seekdbFolder(ctx context.Context) (string, error) {
 	if err := refuseInShort("OceanBase"); err != nil {
 		return "", err
 	}
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return "", err
 	}

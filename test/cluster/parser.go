@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // The packages with the parsers of Oracle and Microsoft, and the compiler for the latter.
@@ -48,7 +50,7 @@ func firstFile(pattern ...string) (string, error) {
 // RunWithSQLcl runs a Java source file with the parser, the JDBC driver and the character sets of Oracle's SQLcl,
 // and returns its output.
 func RunWithSQLcl(ctx context.Context, source string, args ...string) (string, error) {
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return "", err
 	}
@@ -74,7 +76,7 @@ func RunWithSQLcl(ctx context.Context, source string, args ...string) (string, e
 
 // RunWithScriptDom runs a C# source file with Microsoft's parser of T-SQL, and returns its output.
 func RunWithScriptDom(ctx context.Context, source string, args ...string) (string, error) {
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return "", err
 	}

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // PostgresOptions are settings for StartPostgres. The zero value suits most tests.
@@ -49,7 +51,7 @@ type Postgres struct {
 // against power loss), UTC as its time zone, UTF-8 and the collation of code points. The server refuses to run as root:
 // then it runs as the user postgres, which the Debian package makes. ctx limits only the start.
 func StartPostgres(ctx context.Context, opts PostgresOptions) (*Postgres, error) {
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return nil, err
 	}

@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // prometheusProgram returns a program of Debian's packages. They are unpacked, because an installation starts servers.
@@ -21,7 +23,7 @@ if [ -n "$(apt-cache -o Dir::State::lists="$PWD/lists" -o Dir::Cache="$PWD" sear
 for deb in *.deb; do dpkg -x "$deb" root; done
 cp root/usr/bin/promtool root/usr/bin/prometheus-pushgateway ..
 cd .. && rm -r apt`
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return "", err
 	}

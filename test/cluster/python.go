@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // pythonLimit bounds the installation of the packages of a Python environment.
@@ -28,7 +30,7 @@ func pythonWith(ctx context.Context, list []byte) (string, error) {
 	if err := refuseInShort("Python"); err != nil {
 		return "", err
 	}
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return "", err
 	}

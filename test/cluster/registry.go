@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 const apicurioVersion = "2.3.1.Final"
@@ -21,7 +23,7 @@ type Registry struct {
 
 // StartRegistry starts one on loopback.
 func StartRegistry(ctx context.Context) (_ *Registry, err error) {
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return nil, err
 	}

@@ -11,6 +11,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 //go:embed reap.sh
@@ -43,7 +45,7 @@ func newSandbox(kind string) (*sandbox, error) {
 	if err := refuseInShort(kind); err != nil {
 		return nil, err
 	}
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return nil, err
 	}

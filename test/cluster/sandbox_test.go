@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // victimEnv makes this test binary a process that starts servers and waits to be killed.
@@ -144,7 +146,7 @@ func TestReaperSparesClients(t *testing.T) {
 }
 
 func TestPortsAreReserved(t *testing.T) {
-	cache, err := cacheDir() // with other locks it would probe the ports of other tests
+	cache, err := testenv.CacheDir() // with other locks it would probe the ports of other tests
 	if err != nil {
 		t.Fatal(err)
 	}

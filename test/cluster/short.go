@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"os"
 	"slices"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // ShortVariable is set while the short tests run. They may use only what PrepareShort fetches.
@@ -33,7 +35,7 @@ func shortTools(ctx context.Context) []tool {
 // PrepareShort installs the Debian packages and fetches the jars that the short tests need. It announces each step that is
 // necessary. Without root it returns an error with the command that installs all missing packages.
 func PrepareShort(ctx context.Context, announce func(string)) error {
-	cache, err := cacheDir()
+	cache, err := testenv.CacheDir()
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/fsys/faultpoint"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
@@ -67,6 +68,7 @@ func (p *Program) Close() error {
 
 // build puts the program into a new folder, which is also that of its fault points.
 func (p *Program) build() (string, error) {
+	defer testenv.Preparing()()
 	dir, err := os.MkdirTemp("", "weft-program-")
 	if err != nil {
 		return "", err

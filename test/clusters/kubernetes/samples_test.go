@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/cluster/compare"
 	"github.com/weft-hadoop/weft/test/cluster/dataset"
@@ -24,6 +25,7 @@ const root = "../../.."
 // buildImage runs scripts/image for this processor, and returns the archive and its hash.
 func buildImage(t *testing.T) (string, [32]byte) {
 	t.Helper()
+	defer testenv.Preparing()()
 	archive := filepath.Join(t.TempDir(), "image.tar")
 	cmd := exec.CommandContext(t.Context(), "go", "run", "./scripts/image", "-version", "released", "-goarch", runtime.GOARCH, "-out", archive)
 	cmd.Dir = root

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // releases have their exported names in testdata/VERSION.api. To add one, run
@@ -33,6 +35,7 @@ func TestReleasedAPIIsKept(t *testing.T) {
 
 func compareAPI(t *testing.T, release string) {
 	releasedAPI := "test/repo/lint/testdata/" + release + ".api"
+	defer testenv.Preparing()()
 	cmd := exec.Command("go", "tool", "apidiff", "-m", "-incompatible", releasedAPI, strings.TrimSuffix(module, "/"))
 	cmd.Dir = root
 	var problems strings.Builder

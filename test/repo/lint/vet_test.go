@@ -8,10 +8,13 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // Both sizes of the suite are checked. The tag long only adds files, apart from the packages that have a file with !long.
 func TestVetAndStaticcheck(t *testing.T) {
+	defer testenv.Preparing()()
 	var differing []string
 	for _, f := range parsed(t) {
 		if bytes.HasPrefix(f.Source, []byte("//go:build !long\n")) {

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/rig"
 	"github.com/weft-hadoop/weft/yarnrpc/yarntest"
 )
@@ -49,6 +50,7 @@ var build = sync.OnceValue(func() error {
 		os.WriteFile(dir+"/go.sum", sum, 0o600), os.WriteFile(dir+"/squares/squares.go", []byte(plugin), 0o600)); err != nil {
 		return err
 	}
+	defer testenv.Preparing()()
 	cmd := exec.Command("go", "build", "-trimpath", "-ldflags", "-s -w", "-o", "bin/", "./...")
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), "CGO_ENABLED=0", "GOWORK=off")
 	if out, err := cmd.CombinedOutput(); err != nil {

@@ -7,6 +7,7 @@
 //	suite changed   the tests that the uncommitted changes and the newest commits can affect
 //
 // parts.txt cuts the tests of a package into named parts. A suite is one part of one package.
-// times.txt has the time and CPU of each suite. It puts slow suites first, and says which ones fit into a time limit.
+// times.txt has the time and CPU of each suite. It puts slow suites first, says which ones fit into a time limit,
+// and tells when a suite hangs.
 // All suites of a run borrow their servers from one cluster.Pool.
 package main

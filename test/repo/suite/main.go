@@ -15,6 +15,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
@@ -71,6 +72,9 @@ func parseArguments(args []string) (options, error) {
 	if o.record && isFiltered(o.goFlags) {
 		return o, errors.New("RECORD needs all tests of a suite: drop the flags that choose among them")
 	}
+	if o.record {
+		o.goFlags = slices.Concat([]string{"-count=1"}, o.goFlags) // a cached result has no time
+	}
 	return o, nil
 }
 
@@ -100,11 +104,14 @@ func (o options) run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	report := newReport(out, o.goFlags)
-	tester := &tester{root: ".", lanes: o.lanes, flags: o.goFlags, environ: []string{pool.Environ()}, report: report}
+	tester := &tester{root: ".", lanes: o.lanes, flags: o.goFlags, environ: []string{pool.Environ()}, report: report, isPreparing: testenv.IsPreparing}
+	if !hasOwnTimeout(o.goFlags) {
+		tester.limitOf = hangLimit
+	}
 	tester.runPlan(ctx, plan, o.deadline)
 	err = errors.Join(pool.Close(), context.Cause(ctx))
 	if o.record {
-		err = errors.Join(err, report.recordIn(times).write(timesFile))
+		err = errors.Join(err, report.record(timesFile))
 	}
 	return errors.Join(err, report.finish())
 }

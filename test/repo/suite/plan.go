@@ -27,6 +27,9 @@ type suite struct {
 // isRequired reports whether the suite runs to its end, whatever the time limit is.
 func (s suite) isRequired() bool { return s.key.part == short || s.why == always }
 
+// fitsInto reports whether the suite would end in this time, also on a machine that is twice as slow.
+func (s suite) fitsInto(left time.Duration) bool { return 2*s.expected <= left }
+
 // needsTag reports whether a suite that is not short is built with the tag long. Without the tag, it may use only the servers of make test.
 func (s suite) needsTag() bool {
 	return s.tagAddsServers || slices.ContainsFunc(s.tests, func(t test) bool { return t.needsTag })
@@ -74,7 +77,7 @@ func (o options) allSuites(packages []*pkg, times timeTable) (p plan) {
 			key := suiteKey{dir: pkg.dir, part: part}
 			s := suite{pkg: pkg, key: key, tests: tests, expected: times.expected(key)}
 			switch {
-			case !within(o.folder, pkg.dir), o.part != "" && o.part != part:
+			case !within(o.folder, pkg.dir), !o.choosesPart(key, times):
 			case part == short:
 				p.short = append(p.short, s)
 			default:
@@ -86,6 +89,16 @@ func (o options) allSuites(packages []*pkg, times timeTable) (p plan) {
 		slices.SortFunc(suites, func(a, b suite) int { return cmp.Or(cmp.Compare(b.expected, a.expected), a.key.compare(b.key)) })
 	}
 	return p
+}
+
+// estimated is the value of PART that chooses the suites whose time was never measured.
+const estimated = "estimated"
+
+func (o options) choosesPart(key suiteKey, times timeTable) bool {
+	if o.part == estimated {
+		return !times.isMeasured(key)
+	}
+	return o.part == "" || o.part == key.part
 }
 
 // affectedBy keeps the affected suites. The long ones that are nearest to the change come first, and of those the quickest.
@@ -109,7 +122,7 @@ func (p plan) print(out io.Writer, lanes int, deadline time.Time) {
 	for _, s := range slices.Concat(p.short, p.long) {
 		why := string(s.why)
 		slices.Sort(busy)
-		if s.isRequired() || deadline.IsZero() || busy[0]+s.expected <= time.Until(deadline) {
+		if s.isRequired() || deadline.IsZero() || s.fitsInto(time.Until(deadline)-busy[0]) {
 			busy[0] += s.expected
 		} else {
 			why = strings.TrimSpace(why + " (does not fit)")

@@ -38,6 +38,12 @@ type result struct {
 	timing
 	began          time.Time
 	passed, failed int // tests, without subtests
+	// pid is the process that runs the test program. It is 0 before its start, and after the suite was found to hang.
+	pid int
+	// spent is the time of the test program, without that of downloads and builds.
+	spent time.Duration
+	// running has the tests and subtests that have begun and do not wait for their turn.
+	running map[string]bool
 	// output has the lines of each test that has not ended. The key "" has those of the test program.
 	output map[string]*strings.Builder
 
@@ -58,7 +64,8 @@ func (r *report) print(text string) {
 func (r *report) resultOf(key suiteKey) *result {
 	at := slices.IndexFunc(r.results, func(s *result) bool { return s.key == key })
 	if at < 0 {
-		at, r.results = len(r.results), append(r.results, &result{key: key, began: time.Now(), output: make(map[string]*strings.Builder)})
+		at = len(r.results)
+		r.results = append(r.results, &result{key: key, began: time.Now(), running: make(map[string]bool), output: make(map[string]*strings.Builder)})
 	}
 	return r.results[at]
 }
@@ -69,6 +76,12 @@ func (r *report) note(key suiteKey, e event) {
 	defer r.mu.Unlock()
 	s := r.resultOf(key)
 	test, subtest, _ := strings.Cut(e.Test, "/")
+	switch e.Action {
+	case "run", "cont":
+		s.running[e.Test] = true
+	case "pause", "pass", "fail":
+		delete(s.running, e.Test)
+	}
 	switch {
 	case e.Action == "output":
 		if r.verbose {
@@ -98,6 +111,9 @@ func (s *result) keep(test, line string, store bool) {
 	var cpu float64
 	if _, err := fmt.Sscanf(line, cpuLine, &cpu); err == nil {
 		s.cpu = seconds(cpu)
+		return
+	}
+	if _, err := fmt.Sscanf(line, processLine, &s.pid); err == nil {
 		return
 	}
 	s.isCached = s.isCached || test == "" && strings.Contains(line, "\t(cached)")
@@ -143,6 +159,34 @@ func (r *report) havePassed(suites []suite) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return !slices.ContainsFunc(suites, func(s suite) bool { return !r.resultOf(s.key).hasPassed })
+}
+
+// spend adds to the time of a suite whose test program runs. It returns the sum and the process, or zeros if none runs.
+func (r *report) spend(key suiteKey, step time.Duration) (spent time.Duration, pid int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, s := range r.results {
+		if s.key == key && !s.hasEnded {
+			if s.pid != 0 {
+				s.spent += step
+			}
+			return s.spent, s.pid
+		}
+	}
+	return 0, 0
+}
+
+// hang fails a suite that takes too long, and names its running tests.
+func (r *report) hang(key suiteKey, expected time.Duration) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	s := r.resultOf(key)
+	s.pid = 0
+	s.failed++
+	running := cmp.Or(strings.Join(slices.Sorted(maps.Keys(s.running)), ", "), "none")
+	fmt.Fprintf(r.out, "%s %s hangs: it has run for %s, and usually takes %s. Its running tests: %s\n",
+		r.clock(), key, s.spent.Round(time.Second), expected.Round(time.Second), running)
+	fmt.Fprintln(r.out, "Its goroutines follow. If the suite is only slow, add -timeout=1h to TESTFLAGS, and measure it again with RECORD=1.")
 }
 
 // abort fails a suite that has no result.
@@ -203,6 +247,15 @@ func (r *report) progress() string {
 		}
 	}
 	return fmt.Sprintf("%s ...  %s\n", r.clock(), cmp.Or(strings.Join(running, "; "), "compiling, or starting servers"))
+}
+
+// record writes the measured times into the file. It reads the file again, because another run may have recorded meanwhile.
+func (r *report) record(file string) error {
+	times, err := readTimes(file)
+	if err != nil {
+		return err
+	}
+	return r.recordIn(times).write(file)
 }
 
 // recordIn puts the times of the suites that have passed into the table.

@@ -27,7 +27,20 @@ type tester struct {
 	flags   []string
 	environ []string
 	report  *report
+	// limitOf returns the time after which a suite hangs. It is nil if there is no such limit.
+	limitOf func(suite) time.Duration
+	// isPreparing reports whether a download or a build is under way.
+	isPreparing func() bool
 }
+
+// invocation is what one `go test` needs for its suites.
+type invocation struct {
+	flags   []string
+	environ []string
+}
+
+// onlyShortServers keeps tests from using a server that make test does not have.
+const onlyShortServers = cluster.ShortVariable + "=1"
 
 // runPlan runs the short suites, and then the long ones. The deadline applies to the suites that are not required.
 func (t *tester) runPlan(ctx context.Context, p plan, deadline time.Time) {
@@ -35,7 +48,7 @@ func (t *tester) runPlan(ctx context.Context, p plan, deadline time.Time) {
 	if len(p.short) > 0 {
 		// Short tests mostly wait, so one more of them runs.
 		flags := []string{"-p", strconv.Itoa(t.lanes + 1), "-skip", patternOf(testsOutside(p.short))}
-		t.goTest(ctx, p.short, flags, cluster.ShortVariable+"=1")
+		t.goTest(ctx, p.short, time.Time{}, invocation{flags: flags, environ: []string{onlyShortServers}})
 	}
 	waiting := make(chan suite, len(p.long))
 	for _, s := range p.long {
@@ -55,23 +68,22 @@ func (t *tester) runPlan(ctx context.Context, p plan, deadline time.Time) {
 	lanes.Wait()
 }
 
-// runLong starts a suite only if it is expected to end in time. It stops the suite at the deadline.
+// runLong runs a suite, or leaves it out if it may not end before the deadline.
 func (t *tester) runLong(ctx context.Context, s suite, deadline time.Time) {
-	if !s.isRequired() && !deadline.IsZero() {
-		if time.Until(deadline) < s.expected {
-			t.report.leaveOut(s.key, fmt.Sprintf("it takes %s", s.expected.Round(time.Second)))
-			return
-		}
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithDeadline(ctx, deadline)
-		defer cancel()
+	if s.isRequired() {
+		deadline = time.Time{}
 	}
-	flags := []string{"-run", patternOf(namesOf(s.tests))}
+	if !deadline.IsZero() && !s.fitsInto(time.Until(deadline)) {
+		t.report.leaveOut(s.key, fmt.Sprintf("it takes %s", s.expected.Round(time.Second)))
+		return
+	}
+	call := invocation{flags: []string{"-run", patternOf(namesOf(s.tests))}}
 	if s.needsTag() {
-		t.goTest(ctx, []suite{s}, append(flags, "-tags", "long"))
+		call.flags = append(call.flags, "-tags", "long")
 	} else {
-		t.goTest(ctx, []suite{s}, flags, cluster.ShortVariable+"=1")
+		call.environ = append(call.environ, onlyShortServers)
 	}
+	t.goTest(ctx, []suite{s}, deadline, call)
 }
 
 // testsOutside returns the names that one `go test` of short suites must skip. A name that is short in any of the
@@ -97,15 +109,18 @@ func testsOutside(suites []suite) (names []string) {
 func patternOf(names []string) string { return "^(" + strings.Join(names, "|") + ")$" }
 
 // goTest runs suites of different packages in one `go test`. Each of them gets a result in the report.
-func (t *tester) goTest(ctx context.Context, suites []suite, flags []string, environ ...string) {
+func (t *tester) goTest(ctx context.Context, suites []suite, deadline time.Time, call invocation) {
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	go t.watch(ctx, suites, deadline, stop)
 	self, err := os.Executable()
 	if err == nil {
-		args := slices.Concat([]string{"test", "-json", "-vet=off", "-timeout", "80m", "-exec", "'" + self + "' " + measureCommand}, flags)
+		args := slices.Concat([]string{"test", "-json", "-vet=off", "-timeout", "80m", "-exec", "'" + self + "' " + measureCommand}, call.flags)
 		for _, s := range suites {
 			args = append(args, "./"+s.dir)
 		}
 		cmd := exec.CommandContext(ctx, "go", append(args, t.flags...)...)
-		cmd.Dir, cmd.Env = t.root, slices.Concat(os.Environ(), t.environ, environ)
+		cmd.Dir, cmd.Env = t.root, slices.Concat(os.Environ(), t.environ, call.environ)
 		err = eachLine(cmd, func(line []byte) {
 			if ctx.Err() == nil { // what fails because it is stopped has not failed
 				t.follow(suites, line)
@@ -117,9 +132,10 @@ func (t *tester) goTest(ctx context.Context, suites []suite, flags []string, env
 	}
 	for _, s := range suites {
 		switch {
-		case t.report.hasEnded(s.key), errors.Is(ctx.Err(), context.Canceled): // the user has interrupted the run
-		case ctx.Err() != nil:
+		case t.report.hasEnded(s.key):
+		case errors.Is(context.Cause(ctx), errDeadline):
 			t.report.stop(s.key)
+		case ctx.Err() != nil: // the user has interrupted the run
 		default:
 			t.report.abort(s.key, cmp.Or(err, errors.New("go test printed no result")))
 		}

@@ -9,9 +9,16 @@ import (
 
 // run returns the output of a plan, and its error.
 func (m *module) run(p plan, deadline time.Time, flags ...string) (*report, string, error) {
+	return m.runWith(tester{flags: flags, limitOf: hangLimit, isPreparing: never}, p, deadline)
+}
+
+func never() bool { return false }
+
+func (m *module) runWith(t tester, p plan, deadline time.Time) (*report, string, error) {
 	var out strings.Builder
-	report := newReport(&out, flags)
-	(&tester{root: m.root, lanes: 2, flags: flags, environ: []string{"WEFT_TEST_SHORT="}, report: report}).runPlan(m.t.Context(), p, deadline)
+	report := newReport(&out, t.flags)
+	t.root, t.lanes, t.environ, t.report = m.root, 2, []string{"WEFT_TEST_SHORT="}, report
+	t.runPlan(m.t.Context(), p, deadline)
 	err := report.finish()
 	return report, out.String(), err
 }
@@ -59,14 +66,6 @@ func TestTimeLimitNeverLeavesOutTheCore(t *testing.T) {
 		t.Error("the run has passed")
 	}
 	wantLines(t, out, "lost row", `^left out for lack of time.*\n +other \(long\) +it takes 5m0s`, `^0 passed, 1 failed$`)
-}
-
-func TestDeadlineStopsASuite(t *testing.T) {
-	t.Parallel()
-	m := newModule(t, map[string]string{"hangs/a_test.go": longTest(`<-time.After(time.Hour)`)})
-	_, out, err := m.run(m.plan(timeTable{{"hangs", long}: {}}, "long"), time.Now().Add(3*time.Second))
-	m.must(err)
-	wantLines(t, out, `hangs \(long\) +stopped after`, `^0 passed, 0 failed$`)
 }
 
 func TestFlagsCannotMakeAnEmptyRunPass(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 const timesFile = "test/repo/suite/times.txt"
 
 const timesHeader = `# The seconds that each suite took on two cores beside other suites, and the CPU seconds of its test program and its own
-# servers. "make test-all RECORD=1 TESTFLAGS=-count=1" measures them again. A CPU of -1 marks an estimated time.
+# servers. "make test-all RECORD=1" measures them again. A CPU of -1 marks an estimated time; PART=estimated runs those.
 `
 
 // suiteKey names a suite.
@@ -46,6 +46,11 @@ func (t timeTable) expected(key suiteKey) time.Duration {
 		return known.wall
 	}
 	return unknownLongSuite
+}
+
+func (t timeTable) isMeasured(key suiteKey) bool {
+	known, ok := t[key]
+	return ok && known.cpu >= 0
 }
 
 func readTimes(file string) (timeTable, error) {
