@@ -178,7 +178,7 @@ func TestIndexNamesEveryPage(t *testing.T) {
 			isNamed[filepath.Join(filepath.Dir(index), string(match[1]))] = true
 		}
 	}
-	for _, page := range pages(t, "docs/*.md", "docs/*/*.md", "plugins/*/README.md") {
+	for _, page := range append(pages(t, "docs/*.md", "docs/*/*.md"), pagesOfPlugins(t)...) {
 		if !isNamed[page] {
 			t.Errorf("none of %v names %s", indexes, page)
 		}
@@ -197,6 +197,15 @@ func pages(t *testing.T, patterns ...string) []string {
 		all = append(all, found...)
 	}
 	return all
+}
+
+func pagesOfPlugins(t *testing.T) []string {
+	t.Helper()
+	found, err := GlobPlugins(root, "README.md")
+	if err != nil || len(found) == 0 {
+		t.Fatalf("no plugin has a README.md: %v", err)
+	}
+	return found
 }
 
 // testName finds the tests that documents name as their proof.
@@ -232,7 +241,7 @@ func TestDocumentsNameTestsThatExist(t *testing.T) {
 // docs/compatibility.md.
 func TestUserPagesNameNoTests(t *testing.T) {
 	anyTest := regexp.MustCompile(`\b(Test|Fuzz|Benchmark)[A-Z]\w+|\w+_test\.go`)
-	for _, page := range pages(t, "README.md", "docs/*.md", "docs/how-to/*.md", "docs/reference/*.md", "plugins/*/README.md") {
+	for _, page := range append(pages(t, "README.md", "docs/*.md", "docs/how-to/*.md", "docs/reference/*.md"), pagesOfPlugins(t)...) {
 		if filepath.Base(page) == "compatibility.md" {
 			continue
 		}

@@ -69,7 +69,8 @@ func groupOf(dir string) (group string, layer int) {
 	}
 	if group == "plugins" && dir != group {
 		_, layer = groupOf("am")
-		group = "plugins/" + strings.Split(dir, "/")[1]
+		name, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(dir, "plugins/"), "internal/"), "/")
+		group = "plugins/" + name
 	}
 	return group, layer
 }
@@ -125,7 +126,7 @@ func TestTopLevel(t *testing.T) {
 
 // Every plugin runs the conformance suite.
 func TestPluginsConform(t *testing.T) {
-	folders, err := filepath.Glob(root + "/plugins/*/doc.go")
+	folders, err := GlobPlugins(root, "doc.go")
 	if err != nil {
 		t.Fatal(err)
 	}

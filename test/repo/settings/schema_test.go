@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/test/repo/lint"
 )
 
 // compile also checks the schema against that of draft 7.
@@ -52,10 +53,10 @@ func validate(t *testing.T, schema *jsonschema.Schema, text []byte) error {
 
 func TestSampleJobsAreValid(t *testing.T) {
 	schema := compile(t, builtIns())
-	for _, pattern := range []string{"conf/jobs/*.json", "plugins/*/sample*.json", "internal/jobfile/testdata/good/*.json"} {
-		paths, err := filepath.Glob(filepath.Join(root, pattern))
+	check := func(paths []string, err error) {
+		t.Helper()
 		if err != nil || len(paths) < 5 {
-			t.Fatalf("%s has only %d jobs: %v", pattern, len(paths), err)
+			t.Fatalf("found only the jobs %q: %v", paths, err)
 		}
 		for _, path := range paths {
 			text, err := os.ReadFile(path)
@@ -67,6 +68,9 @@ func TestSampleJobsAreValid(t *testing.T) {
 			}
 		}
 	}
+	check(filepath.Glob(root + "/conf/jobs/*.json"))
+	check(filepath.Glob(root + "/internal/jobfile/testdata/good/*.json"))
+	check(lint.GlobPlugins(root, "sample*.json"))
 }
 
 func TestSchemaAndLoaderAgreeOnJobs(t *testing.T) {

@@ -3,7 +3,6 @@ package settings
 import (
 	"fmt"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/test/repo/lint"
 )
 
 // marked finds a generated table. "a b without c d" selects the settings that a and b have in common,
@@ -20,7 +20,7 @@ import (
 var marked = regexp.MustCompile(`(?s)(<!-- make generate: settings of (.*?) -->\n).*?(<!-- end of settings -->)`)
 
 func TestTablesAreCurrent(t *testing.T) {
-	pages, err := filepath.Glob(root + "/plugins/*/README.md")
+	pages, err := lint.GlobPlugins(root, "README.md")
 	if err != nil {
 		t.Fatal(err)
 	}
