@@ -11,7 +11,8 @@ const schemaTables = `WITH ns AS (SELECT oid, nspname FROM pg_namespace WHERE oi
 	implied AS (SELECT classid, objid FROM pg_depend WHERE objid >= 16384 AND objsubid = 0 AND (deptype = 'e' OR deptype = 'i' AND classid <> 'pg_class'::regclass)),
 	rel AS (SELECT c.*, c.oid::regclass::text AS name, nspname, format('pg_class:%s:0', c.oid) AS address FROM pg_class c JOIN ns ON ns.oid = relnamespace
 		WHERE c.oid >= 16384 AND relkind IN ('r', 'p', 'v', 'm', 'S', 'f') AND relname NOT LIKE '\_weft\_%' AND ('pg_class'::regclass, c.oid) NOT IN (TABLE implied)),
-	col AS (SELECT attrelid, attnum, attname, atttypid, atttypmod, attcollation, attnotnull, attgenerated, attstorage, attstattarget, attoptions, attacl,
+	col AS (SELECT attrelid, attnum, attname, atttypid, atttypmod, attcollation, attnotnull, attgenerated, attstorage, attstattarget, attacl,
+			` + userOptionsOfColumn + ` AS attoptions,
 			(SELECT (SELECT attcompression::text FROM (SELECT a.*) own) FROM (SELECT '' AS attcompression) older) AS compression, typstorage, typcollation,
 			name, relkind, relispartition, relowner, address AS parent, format('%s.%I', name, attname) AS fullname, format('pg_class:%s:%s', attrelid, attnum) AS address
 		FROM rel JOIN pg_attribute a ON attrelid = rel.oid JOIN pg_type t ON t.oid = atttypid WHERE attnum > 0 AND NOT attisdropped AND relkind IN ('r', 'p', 'v', 'm')),

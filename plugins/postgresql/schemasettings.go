@@ -91,6 +91,11 @@ var settingQueries = []string{
 	format('ALTER TABLE ONLY %s %s %s %I', name, CASE state WHEN 'D' THEN 'DISABLE' WHEN 'R' THEN 'ENABLE REPLICA' WHEN 'A' THEN 'ENABLE ALWAYS' ELSE 'ENABLE' END, kind, bare) statement`,
 }
 
+// userOptionsOfColumn is attoptions with only the options that a user can set, or NULL. The server keeps its own there
+// too: PostgreSQL 15.20 gives each column pg_attver.
+const userOptionsOfColumn = `CASE WHEN attoptions IS NOT NULL THEN nullif(ARRAY(SELECT entry FROM unnest(attoptions) entry
+	WHERE split_part(entry, '=', 1) IN ('n_distinct', 'n_distinct_inherited') ORDER BY 1), '{}') END`
+
 // storageWords opens a parenthesis, in which the operator ->> finds the word for a code of the catalogue.
 const storageWords = `('{"p": "PLAIN", "e": "EXTERNAL", "m": "MAIN", "x": "EXTENDED"}'::json`
 
