@@ -82,3 +82,29 @@ func TestSyncByColumnRepairsForeignKeys(t *testing.T) {
 		target.Expect("SELECT id FROM t ORDER BY id", "2", "3", "4")
 	}
 }
+
+// A sync by a column sees no deletes. So it cannot tell a new key Red from a key red that has changed its case.
+func TestSyncByColumnKeepsKeysApartThatDifferInCase(t *testing.T) {
+	const caseless = "CREATE TABLE t (k varchar(9) COLLATE utf8mb4_general_ci PRIMARY KEY, n bigint)"
+	const rows = "SELECT k, n FROM t ORDER BY n"
+	flags := []string{"--by", "n", "--look-back", "0", "--writer", "schemaChange=ignore"}
+	begin := func(source *dbrig.Database, table string) (target *dbrig.Database) {
+		target = dbrig.NewMariaDB(source.T).Exec(caseless)
+		source.Exec(table, "INSERT INTO t VALUES ('red', 1), ('blue', 2)").SyncSays(target, 0, "2 inserted", flags...)
+		return target
+	}
+	t.Run("the source tells them apart", func(t *testing.T) {
+		source := dbrig.NewPostgres(t)
+		target := begin(source, "CREATE TABLE t (k varchar(9) PRIMARY KEY, n bigint)")
+		source.Exec("INSERT INTO t VALUES ('Red', 3)").SyncSays(target, 4, "only the target takes for equal", flags...)
+		target.Expect(rows, "red|1", "blue|2")
+		source.Exec("DELETE FROM t WHERE k = 'red'").SyncSays(target, 0, "1 inserted, 0 updated, 1 deleted", flags...)
+		target.Expect(rows, "blue|2", "Red|3")
+	})
+	t.Run("the source has the same collation", func(t *testing.T) {
+		source := dbrig.NewMariaDB(t)
+		target := begin(source, caseless)
+		source.Exec("UPDATE t SET k = 'Red', n = 3 WHERE n = 1").SyncSays(target, 0, "0 inserted, 1 updated", flags...)
+		target.Expect(rows, "blue|2", "Red|3")
+	})
+}

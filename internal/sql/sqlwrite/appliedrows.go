@@ -37,11 +37,6 @@ func (t *appliedTable) findTraits(ctx context.Context) (err error) {
 	return err
 }
 
-// hasCollation reports whether the server may take two values of a column for equal that the source tells apart.
-func hasCollation(c plugins.Column) bool {
-	return c.Kind == plugins.KindString && c.SourceType != "uuid"
-}
-
 // ConvertKeys implements sqlapply.Table.
 func (t *appliedTable) ConvertKeys(keys *plugins.Batch) (stored, normal []string) {
 	return convertKeys(keys, t.keyConverter, t.key, t.written(t.key))

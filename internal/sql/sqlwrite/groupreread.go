@@ -137,7 +137,7 @@ func (g *group) replace(ctx context.Context, m *groupTable, keys [][]*string) (e
 	if columns == nil {
 		err = m.unstage(ctx, "1 = 1")
 	} else {
-		err = m.remove(ctx, columns, keys)
+		keys, err = m.remove(ctx, columns, keys)
 	}
 	if err == nil {
 		err = g.restage(ctx, m, columns, keys)
@@ -148,28 +148,59 @@ func (g *group) replace(ctx context.Context, m *groupTable, keys [][]*string) (e
 	return err
 }
 
-// remove takes the rows with certain values out of the future rows.
-func (m *groupTable) remove(ctx context.Context, columns []int, texts [][]*string) error {
+// remove takes the rows with certain keys out of the future rows. The target also removes those whose keys it takes for
+// equal, so remove returns all keys that must be read again.
+func (m *groupTable) remove(ctx context.Context, columns []int, texts [][]*string) (removed [][]*string, _ error) {
+	if len(texts) == 0 {
+		return nil, nil
+	}
 	f, err := m.newFinder(ctx, columns)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	values, err := parseValues(texts, m.writer.plan.Written, columns)
 	if err != nil {
-		return err
+		return nil, err
+	}
+	others, err := m.futureSpellings(ctx, f, values)
+	if err != nil {
+		return nil, err
 	}
 	for keys := range slices.Chunk(f.keys(values), keysPerStatement) {
 		condition := f.sql.OneOf(f.named, keys)
 		if err := m.unstage(ctx, condition); err != nil {
-			return err
+			return nil, err
 		}
 		if m.hasKey() && m.writer.Config.Sync.Deletes != rowsync.Keep {
 			if err := m.stageDeletes(ctx, condition); err != nil {
-				return err
+				return nil, err
 			}
 		}
 	}
-	return nil
+	return slices.Concat(texts, others), nil
+}
+
+// removeEarlierVersions forgets the staged changes of the rows with some keys. A future row with another spelling of such
+// a key must make room too, so its key is returned.
+func (m *groupTable) removeEarlierVersions(ctx context.Context, f *finder, keys *plugins.Batch) (displaced [][]*string, _ error) {
+	displaced, err := m.futureSpellings(ctx, f, keys)
+	if err == nil {
+		displaced, err = m.remove(ctx, f.columns, displaced)
+	}
+	if err != nil {
+		return nil, err
+	}
+	var deleted [][]*string // unstage takes these deletes back, although they are of other rows
+	if m.hasKey() {
+		if deleted, err = m.otherSpellings(ctx, f, keys, m.deletes+" c WHERE "); err != nil {
+			return nil, err
+		}
+	}
+	if err := m.unstage(ctx, f.sql.OneOf(f.named, f.keys(keys))); err != nil {
+		return nil, err
+	}
+	_, err = m.remove(ctx, f.columns, deleted)
+	return displaced, err
 }
 
 // unstage forgets the staged changes of some rows.
@@ -289,7 +320,7 @@ func (m *groupTable) makeRoom(ctx context.Context, b *plugins.Batch, rows []int3
 		return nil, err
 	}
 	isOwn := byKey.selects(b, rows)
-	if err := m.unstage(ctx, isOwn); err != nil {
+	if displaced, err = m.removeEarlierVersions(ctx, byKey, byKey.pickRows(b, rows)); err != nil {
 		return nil, err
 	}
 	selected := "SELECT " + strings.Join(m.texts(m.quotedNames(key), key), ", ") + " FROM "
@@ -309,7 +340,7 @@ func (m *groupTable) makeRoom(ctx context.Context, b *plugins.Batch, rows []int3
 		}
 		others, err := m.session.Query(ctx, query)
 		if err == nil {
-			err = m.remove(ctx, key, others)
+			others, err = m.remove(ctx, key, others)
 		}
 		if err != nil {
 			return nil, err

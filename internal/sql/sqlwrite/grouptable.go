@@ -195,6 +195,9 @@ func (m *groupTable) recount(ctx context.Context) (err error) {
 	if !m.hasKey() {
 		return m.countKeyless(ctx)
 	}
+	if err := m.refuseMergedKeys(ctx); err != nil {
+		return err
+	}
 	oldRows := m.Updated + m.Deleted + m.Unchanged + m.kept
 	isDeleted := exists(m.deletes+" d", equal("d", m.key, "s", m.key))
 	row, err := sqlconn.FirstRow(m.session.Query(ctx, "SELECT staged.n, (SELECT COUNT(*) FROM "+m.deletes+"), "+

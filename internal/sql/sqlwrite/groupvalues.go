@@ -155,6 +155,23 @@ func (f *finder) pick(b *plugins.Batch) *plugins.Batch {
 	return picked
 }
 
+// pickRows returns a copy of the finder's columns in some rows of a whole batch.
+func (f *finder) pickRows(b *plugins.Batch, rows []int32) *plugins.Batch {
+	picked := &plugins.Batch{Rows: len(rows), Columns: make([]plugins.Vector, len(f.columns))}
+	for n, i := range f.columns {
+		from, to := &b.Columns[i], &picked.Columns[n]
+		if from.Text {
+			to.ResetText(from.Kind)
+		} else {
+			to.Reset(from.Kind)
+		}
+		for _, row := range rows {
+			to.Append(from, int(row))
+		}
+	}
+	return picked
+}
+
 // keys returns one key for each row of a batch that has only the finder's columns.
 func (f *finder) keys(values *plugins.Batch) []string {
 	keys := make([]string, values.Rows)
@@ -166,10 +183,5 @@ func (f *finder) keys(values *plugins.Batch) []string {
 
 // selects returns the condition for the values in some rows of a whole batch.
 func (f *finder) selects(b *plugins.Batch, rows []int32) string {
-	values := f.pick(b)
-	keys := make([]string, len(rows))
-	for n, row := range rows {
-		keys[n] = string(f.key.Append(nil, values, int(row)))
-	}
-	return f.sql.OneOf(f.named, keys)
+	return f.sql.OneOf(f.named, f.keys(f.pickRows(b, rows)))
 }

@@ -204,8 +204,12 @@ func (m merge) write(ctx context.Context) error {
 	return m.insert(ctx)
 }
 
-// refuseOverwrites keeps a new row of the log from overwriting another one whose key only the target takes for equal.
+// refuseOverwrites keeps a new row from overwriting another one whose key only the target takes for equal. A sync that
+// compares all rows needs no such check, because requireResult misses the overwritten row.
 func (m merge) refuseOverwrites(ctx context.Context) error {
+	if m.writer.sync.Reads == plugins.ReadsRecentRows && m.Updated > 0 {
+		return m.refuseMergedRecentKeys(ctx)
+	}
 	if !m.writer.isLogged() || m.writer.Config.Sync.Deletes == rowsync.Keep || len(m.textKey()) == 0 {
 		return nil
 	}

@@ -1,0 +1,142 @@
+package sqlwrite
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// The collation of a target may take two keys for equal that the source tells apart, such as red and Red. A condition for
+// one of them then also finds the other. This file tells such spellings apart, so that no row takes the place of another.
+
+// hasCollation reports whether the server may take two values of a column for equal that the source tells apart.
+func hasCollation(c plugins.Column) bool {
+	return c.Kind == plugins.KindString && c.SourceType != "uuid" && c.SourceType != "inet"
+}
+
+// otherSpellings returns the keys of the rows that the target finds for some keys, although they are spelled in another way.
+// Each of selections is a table with the alias c, and the beginning of its WHERE clause.
+func (m *groupTable) otherSpellings(ctx context.Context, f *finder, keys *plugins.Batch, selections ...string) ([][]*string, error) {
+	written := m.writer.plan.Written
+	if !slices.ContainsFunc(pickColumns(written, f.columns), hasCollation) {
+		return nil, nil
+	}
+	isAsked := map[string]bool{}
+	for _, key := range f.keys(f.Settled(keys)) {
+		isAsked[key] = true
+	}
+	selected := "SELECT " + strings.Join(m.texts(m.quotedNames(f.columns), f.columns), ", ") + " FROM "
+	var others [][]*string
+	for some := range slices.Chunk(f.keys(keys), keysPerStatement) {
+		for _, selection := range selections {
+			rows, err := m.session.Query(ctx, selected+selection+f.sql.OneOf(f.named, some))
+			if err != nil {
+				return nil, err
+			}
+			found, err := parseValues(rows, written, f.columns)
+			if err != nil {
+				return nil, err
+			}
+			for i, key := range f.keys(f.Settled(found)) {
+				if !isAsked[key] {
+					others = append(others, rows[i])
+				}
+			}
+		}
+	}
+	return others, nil
+}
+
+// futureSpellings is otherSpellings for the future rows. It leaves out the rows that the target keeps although the source has
+// deleted them, because reading them again cannot change them.
+func (m *groupTable) futureSpellings(ctx context.Context, f *finder, keys *plugins.Batch) ([][]*string, error) {
+	selections := []string{m.staging + " c WHERE "}
+	if m.hasKey() && m.writer.Config.Sync.Deletes != rowsync.Keep {
+		isDeleted := exists(m.deletes+" d", equal("d", m.key, "c", m.key))
+		selections = append(selections, m.into+" c WHERE "+m.isLive()+" AND NOT "+isDeleted+" AND ")
+	}
+	return m.otherSpellings(ctx, f, keys, selections...)
+}
+
+// hasRespelledKey reports whether a staged row would overwrite a row of the target whose key is spelled in another way.
+// A row in the table of deletes does not count.
+func (m merge) hasRespelledKey(ctx context.Context) (bool, error) {
+	w, merger := m.writer, m.writer.System.Merger
+	var texts []TargetColumn
+	for _, c := range pickColumns(w.plan.Written, w.SyncKey()) {
+		if stored, _ := m.table.Column(c.Name); hasCollation(c) {
+			texts = append(texts, stored)
+		}
+	}
+	if len(texts) == 0 || merger.Content == nil {
+		return false, nil
+	}
+	if merger.HasContent != nil {
+		if isExact, err := merger.HasContent(ctx, m.session, texts); err != nil || !isExact {
+			return false, err
+		}
+	}
+	spelling := merger.Content(texts)
+	staged := "(SELECT " + strings.Join(m.key, ", ") + ", " + spelling + " AS weft_spelling FROM " + m.staging + ") s"
+	condition := exists(m.into+" t", m.sameKey+" AND "+m.isLive()+" AND "+spelling+" <> s.weft_spelling")
+	if m.hasDeletesTable {
+		condition += " AND NOT " + exists(m.deletes+" d", equal("d", m.key, "s", m.key))
+	}
+	rows, err := queryNumber(ctx, m.session, "SELECT COUNT(*) FROM "+staged+" WHERE "+condition)
+	return rows > 0, err
+}
+
+// refuseMergedKeys fails if a staged row would overwrite another row of the source. It serves the counts that come from a
+// join in the target, which cannot tell an insert of Red from an update of red.
+func (m merge) refuseMergedKeys(ctx context.Context) error {
+	if isRespelled, err := m.hasRespelledKey(ctx); err != nil || !isRespelled {
+		return err
+	}
+	return sqlconn.Fatal("", plugins.ReasonMismatch, "the table has its old rows; sync again. If that fails too, the source has both keys: "+
+		"give the key of the target a binary collation", "a row would overwrite another one whose key only the target takes for equal, such as red and Red")
+}
+
+// refuseMergedRecentKeys is refuseMergedKeys for a sync by a column, which sees no deletes. If both sides have the same
+// collation, the source cannot have both spellings, so the key has changed and the row is the same.
+func (m merge) refuseMergedRecentKeys(ctx context.Context) error {
+	refusal := m.refuseMergedKeys(ctx)
+	if plugins.ReasonOf(refusal) != plugins.ReasonMismatch {
+		return refusal
+	}
+	if isSame, err := m.writer.hasKeyCollationOfSource(ctx, m.session); isSame || err != nil {
+		return err
+	}
+	return refusal
+}
+
+// hasKeyCollationOfSource reports whether source and target are known to take the same keys for equal.
+func (w *Writer) hasKeyCollationOfSource(ctx context.Context, s Session) (bool, error) {
+	source, cr := w.Setup.Definition, w.creatorOn(s)
+	if source == nil || source.System != cr.dialect.Traits().System || len(source.Columns) != len(w.plan.Written) {
+		return false, nil
+	}
+	target, err := cr.inspect(ctx, w.Target)
+	if err != nil {
+		return false, err
+	}
+	for _, i := range w.SyncKey() {
+		written := w.plan.Written[i]
+		if !hasCollation(written) {
+			continue
+		}
+		at := slices.IndexFunc(target.Columns, func(c sqlddl.Column) bool { return c.Name == written.Name })
+		if at < 0 || sqlddl.IsCaseSensitive(source, w.Setup.Columns, i) {
+			return false, nil
+		}
+		if !strings.EqualFold(cmp.Or(source.Columns[i].Collation, source.Collation), cmp.Or(target.Columns[at].Collation, target.Collation)) {
+			return false, nil
+		}
+	}
+	return true, nil
+}
