@@ -31,6 +31,7 @@ type Master struct {
 	goroutines sync.WaitGroup      // all goroutines of Run
 	heartbeat  heartbeat
 	timeline   timelineWriter
+	slowWays   slowWays
 
 	// Set by Run, before the loop.
 	working context.Context // of the goroutines
@@ -86,6 +87,7 @@ func New(o Options) *Master {
 	}
 	o.Root = o.Root.Of(o.Spec)
 	m := &Master{o: o, start: time.Now(), folder: o.Root.Run(o.Run), posted: step.NewQueue[func()]()}
+	m.o.Log = m.slowWays.listenTo(o.Log, o.Mask)
 	m.snap.m, m.timeline.o = m, &m.o
 	m.tables.byRun, m.tables.bySlot = map[string]*tableRun{}, map[job.SlotID]*tableRun{}
 	m.heartbeat.kick = make(chan struct{}, 1)

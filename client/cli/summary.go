@@ -150,6 +150,7 @@ func writeSummary(w io.Writer, r *job.Result) error {
 	if r.Remedy != "" {
 		fmt.Fprintf(&b, "remedy     %s\n", escapeLineFeeds(r.Remedy))
 	}
+	writeSlowWays(&b, r.Slower)
 	writeSchemaChanges(&b, r)
 	if r.Range != nil {
 		fmt.Fprintf(&b, "range      %s\n", escapeLineFeeds(r.Range.String()))
@@ -223,6 +224,24 @@ func writeVerified(b *strings.Builder, r *job.Result) {
 		b.WriteString(" (each row that was read is accounted for)")
 	}
 	b.WriteByte('\n')
+}
+
+// maxSlowWays is how many slower ways a summary names.
+const maxSlowWays = 3
+
+// writeSlowWays says where the run has fallen back to a slower way, and why.
+func writeSlowWays(b *strings.Builder, ways []job.SlowWay) {
+	for i, way := range ways {
+		if i == maxSlowWays {
+			b.WriteString("           ... and more (-o json names them)\n")
+			break
+		}
+		text := way.Message
+		if way.Table != "" {
+			text = way.Table + ": " + text
+		}
+		fmt.Fprintf(b, "slower     %s\n", escapeLineFeeds(text))
+	}
 }
 
 // maxAdjusted is how many changes a summary names.

@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/internal/support/slowway"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -103,7 +104,8 @@ func (r *Run) giveUpPlan(ctx context.Context, why *sched.Failure) bool {
 		why.Cause = cause + "; the table cannot be planned again: " + why.Cause
 		return false
 	}
-	r.Log.Info(cmp.Or(r.knownFlaw(), "the schema of the source has changed during the run, so the table is planned again"), "err", why.Cause)
+	flaw := cmp.Or(r.knownFlaw(), "the schema of the source has changed during the run, so the table is planned again")
+	slowway.Report(r.Log, flaw+": "+why.Cause)
 	return true
 }
 

@@ -73,6 +73,8 @@ type Result struct {
 	// Warnings are those of the job file, of the checks and of the run. The stored result of a run on
 	// YARN has only those of its last ApplicationMaster and its containers.
 	Warnings []Warning `json:"warnings,omitempty"`
+	// Slower says where the last ApplicationMaster has fallen back to a slower way.
+	Slower []SlowWay `json:"slower,omitempty"`
 	// Range is what an incremental run reads; nil for other jobs.
 	Range *ReadRange `json:"range,omitempty"`
 	// Tables has the tables of a run with many tables. The counters above are their sums.
@@ -92,6 +94,13 @@ type Result struct {
 	// ApplicationID and TrackingURL are YARN's; empty after `weft run`.
 	ApplicationID string `json:"application_id"`
 	TrackingURL   string `json:"tracking_url"`
+}
+
+// SlowWay says what a run has done in place of a faster way, and why.
+type SlowWay struct {
+	// Table is the table that it is about, in a job with many tables.
+	Table   string `json:"table,omitempty"`
+	Message string `json:"message"`
 }
 
 // TableResult is how one table of a run has ended. The folder of its run has the whole Result.
