@@ -7,6 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/slowway"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -22,23 +23,27 @@ var (
 const laterKeyRows = 100_000
 
 // canBuildKeyLater asks the writer, after Map.
-func canBuildKeyLater(ctx context.Context, o Options, plan *job.Plan, writer plugins.Writer) (bool, error) {
+func canBuildKeyLater(ctx context.Context, o Options, plan *job.Plan, writer plugins.Writer) (sqlwrite.LaterKey, error) {
 	target, isDatabase := plugins.As[sqlwrite.SharedWriter](writer)
 	readsTable := plan.History == nil && plan.Logged == nil && o.Spec.Setting.Limit == 0 && !o.Spec.Setting.CurrentRows
 	if !o.MayLoadAgain || !isDatabase || !readsTable || o.Start != nil {
-		return false, nil
+		return sqlwrite.LaterKey{}, nil
 	}
 	return target.Shared().CanBuildKeyLater(ctx)
 }
 
 // planInitialLoad follows the splits. It may replace them, and set Result.SnapshotHolder.
-func planInitialLoad(ctx context.Context, o Options, made *Result) (err error) {
+func planInitialLoad(ctx context.Context, o Options, made *Result, key sqlwrite.LaterKey) (err error) {
 	plan, setting := made.Plan, o.Spec.Setting
 	var rows int64
 	for _, s := range plan.Splits {
 		rows += s.Rows
 	}
-	if rows < laterKeyRows || plan.KeepsOrder {
+	if !key.IsUseful || rows < laterKeyRows || plan.KeepsOrder {
+		return nil
+	}
+	if key.Obstacle != "" {
+		slowway.Report(o.Log, "the new table is loaded with its key in place, because "+key.Obstacle)
 		return nil
 	}
 	reader, err := o.Spec.NewReader(o.Registry, o.Run, plan, o.Log)

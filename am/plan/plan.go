@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
@@ -209,9 +210,9 @@ func makePlan(ctx context.Context, o Options) (*Result, error) {
 		made.Planned, err = l.ListObjects(ctx, inventory.Request{Part: inventory.Planned})
 	}
 	plan.KeepsFilesWhole = err == nil && dependsOnOrder(o.Spec, writer, key)
-	var isInitialLoad bool
+	var laterKey sqlwrite.LaterKey
 	if err == nil {
-		isInitialLoad, err = canBuildKeyLater(ctx, o, plan, writer)
+		laterKey, err = canBuildKeyLater(ctx, o, plan, writer)
 	}
 	made.Guarantee, made.GuaranteeReason = GuaranteeOf(writer)
 	job.Close("writer", writer, &err)
@@ -258,10 +259,8 @@ func makePlan(ctx context.Context, o Options) (*Result, error) {
 	if made.UsesChecksums, err = syncing.PlanChecksums(ctx, newWriter); err != nil {
 		return nil, err
 	}
-	if isInitialLoad {
-		if err := planInitialLoad(ctx, o, made); err != nil {
-			return nil, err
-		}
+	if err := planInitialLoad(ctx, o, made, laterKey); err != nil {
+		return nil, err
 	}
 	made.Size = SizeOf(o.Spec.Setting, len(plan.Splits))
 	return made, nil

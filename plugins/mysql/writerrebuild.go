@@ -16,16 +16,28 @@ import (
 // A table is built anew as a copy, which one RENAME puts in its place. Views and privileges know a table by its name, so
 // they stay. Triggers and foreign keys would follow the old table.
 
-var rebuilder = &sqlwrite.Rebuilder{Run: rebuild, FindLoss: findTrigger, KeyText: keyDigest}
+var rebuilder = &sqlwrite.Rebuilder{Run: rebuild, FindLoss: findLoss, KeyText: keyDigest}
 
 // withShortWaits is sqlwrite.System.WithShortWaits.
 func withShortWaits(ctx context.Context, c sqlwrite.Conn, run func() error) error {
 	return withVariable(ctx, c, "lock_wait_timeout", "2", run)
 }
 
-func findTrigger(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {
-	name, err := triggerOf(ctx, c, t)
-	return pick(name == "", "", "its triggers, such as "+name), err
+// findLoss is sqlwrite.Rebuilder.FindLoss.
+func findLoss(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {
+	tableType, err := specialTypeOf(ctx, c, t)
+	if err != nil {
+		return "", err
+	}
+	trigger, err := triggerOf(ctx, c, t)
+	var lost []string
+	if tableType != "" {
+		lost = append(lost, "the history of a "+tableType+" table")
+	}
+	if trigger != "" {
+		lost = append(lost, "its triggers, such as "+trigger)
+	}
+	return strings.Join(lost, " and "), err
 }
 
 // keyDigest is short, because the server gives a derived table no index on a long text.
@@ -73,6 +85,13 @@ func rebuild(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error
 	between := sqlconn.Table{Schema: r.Spare.Schema, Name: "_weft_" + strings.ToLower(rand.Text())}.Quoted(quotes)
 	return r.Patiently(ctx, func() error {
 		if err := r.Confirm(ctx); err != nil {
+			return err
+		}
+		old, err := showTable(ctx, s.Query, r.Have.Name, d.family)
+		if err == nil && old.nextID() > shown.nextID() {
+			err = setNextID(ctx, s, r.Spare, old.nextID())
+		}
+		if err != nil {
 			return err
 		}
 		return sqlwrite.ExecAll(ctx, s, "RENAME TABLE "+table+" TO "+between+", "+next+" TO "+table+", "+between+" TO "+next)

@@ -30,6 +30,7 @@ const (
 	invalidCharacter        = "22021"
 	untranslatableCharacter = "22P05"
 	uniqueViolation         = "23505"
+	dependentObjectsExist   = "2BP01"
 	invalidCatalogName      = "3D000"
 	serializationFailure    = "40001"
 	completionUnknown       = "40003"

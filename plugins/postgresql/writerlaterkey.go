@@ -11,20 +11,20 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 )
 
-var keyBuilder = &sqlwrite.KeyBuilder{IsUsable: canBuildKeyLater, CreateStaging: createKeylessStaging, AddKey: addPrimaryKey, SwapOrInsert: swapOrInsert}
+var keyBuilder = &sqlwrite.KeyBuilder{IsUsable: gainsByLaterKey, FindObstacle: findLogReaders, CreateStaging: createKeylessStaging,
+	AddKey: addPrimaryKey, SwapOrInsert: swapOrInsert}
 
-// canBuildKeyLater leaves out the relatives, whose storage may depend on the key. It also leaves out a database with a
-// publication or a logical replication slot, whose readers would get the rows under the name of the staging table.
-func canBuildKeyLater(ctx context.Context, c sqlwrite.Conn, isDirect bool) (bool, error) {
-	server := flavorBehind(c)
-	if server.IsRelative() {
-		return false, nil
+// gainsByLaterKey leaves out the relatives, whose storage may depend on the key.
+func gainsByLaterKey(c sqlwrite.Conn) bool { return !flavorBehind(c).IsRelative() }
+
+// findLogReaders names a publication or a logical replication slot of the database. Their readers would get the rows under
+// the name of the staging table.
+func findLogReaders(ctx context.Context, c sqlwrite.Conn) (string, error) {
+	if flavorBehind(c).lacksPublications {
+		return "", nil
 	}
-	if !isDirect || server.lacksPublications {
-		return true, nil
-	}
-	readers, err := c.Query(ctx, "SELECT 1 FROM pg_publication UNION ALL SELECT 1 FROM pg_replication_slots WHERE database = current_database() LIMIT 1")
-	return len(readers) == 0, err
+	return sqlconn.FirstValue(c.Query(ctx, "SELECT 'its database has the publication ' || pubname FROM pg_publication "+
+		"UNION ALL SELECT 'its database has the replication slot ' || slot_name FROM pg_replication_slots WHERE database = current_database() LIMIT 1"))
 }
 
 func createKeylessStaging(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table) error {
@@ -53,7 +53,7 @@ func addPrimaryKey(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, design
 	return err
 }
 
-func swapOrInsert(ctx context.Context, c sqlwrite.Conn, target, staging, replaced sqlconn.Table, columns string, approve func() error) error {
+func swapOrInsert(ctx context.Context, c sqlwrite.Conn, target, staging, replaced sqlconn.Table, columns string, approve func(why string) error) error {
 	if _, err := c.Exec(ctx, "LOCK TABLE "+target.Quoted(quotes)+" IN ACCESS EXCLUSIVE MODE"); err != nil {
 		return err
 	}
@@ -61,16 +61,16 @@ func swapOrInsert(ctx context.Context, c sqlwrite.Conn, target, staging, replace
 	if err != nil {
 		return err
 	}
+	why := "another session has added rows"
 	if len(rows) == 0 {
 		err := sqlwrite.WithSavepoint(ctx, c, "weft_swap", func() error { return swapTables(ctx, c, target, staging, replaced) })
-		if err == nil {
-			return sqlwrite.ExecAll(ctx, c, "DROP TABLE "+replaced.Quoted(quotes))
-		}
-		if !errors.Is(err, sqlwrite.ErrTablesDiffer) {
+		unsafe, isUnsafe := errors.AsType[*sqlwrite.UnsafeSwapError](err)
+		if !isUnsafe {
 			return err
 		}
+		why = unsafe.Why
 	}
-	if err := approve(); err != nil {
+	if err := approve(why); err != nil {
 		return err
 	}
 	return moveRows(ctx, c, target, staging, columns)

@@ -17,7 +17,8 @@ import (
 // A table is built anew in place, in one transaction. So it keeps its owner, privileges, policies and publications. The
 // parts that would stop the change are dropped, and made again from their definitions.
 
-var rebuilder = &sqlwrite.Rebuilder{Run: rebuild, KeepsForeignKeys: true, FindObstacle: findDependent, KeyText: keyTextOf, Cast: castFor}
+var rebuilder = &sqlwrite.Rebuilder{Run: rebuild, KeepsForeignKeys: true, FindObstacle: findDependent, KeyText: keyTextOf, Cast: castFor,
+	RevokePrivileges: revokePrivileges}
 
 // withShortWaits is sqlwrite.System.WithShortWaits.
 func withShortWaits(ctx context.Context, c sqlwrite.Conn, run func() error) error {

@@ -204,12 +204,19 @@ func (p *reshaping) recreate(ctx context.Context, s sqlwrite.Session) error {
 			return err
 		}
 	}
-	grants, err := ownerStatements(ctx, s, p.Have.Name, p.Have.Name)
+	owner, err := ownerStatements(ctx, s, p.Have.Name, p.Have.Name)
+	if err != nil {
+		return err
+	}
+	grants, err := grantStatements(ctx, s, p.Have.Name, p.Have.Name)
 	if err != nil {
 		return err
 	}
 	table := p.Have.Name.Quoted(quotes)
 	if err := sqlwrite.ExecAll(ctx, s, append([]string{"DROP TABLE " + table}, p.Create(p.keyed())...)...); err != nil {
+		return err
+	}
+	if err := revokePrivileges(ctx, s, p.Have.Name); err != nil {
 		return err
 	}
 	adjustments, err := p.Adjust(ctx, s.Query, new(sqlddl.Table), p.Design, false)
@@ -221,7 +228,7 @@ func (p *reshaping) recreate(ctx context.Context, s sqlwrite.Session) error {
 		statements = append(statements, a.Statements...)
 	}
 	statements = append(statements, "TRUNCATE "+table) // an attached table has rows
-	return sqlwrite.ExecAll(ctx, s, append(statements, grants...)...)
+	return sqlwrite.ExecAll(ctx, s, slices.Concat(statements, owner, grants)...)
 }
 
 // redefine returns the clauses of ALTER TABLE that give a plain column of an empty table any other definition.

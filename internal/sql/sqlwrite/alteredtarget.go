@@ -15,9 +15,6 @@ import (
 // are still alike. Otherwise the target stays, and gets the staged rows. This file refuses the changes that could make
 // these rows wrong.
 
-// ErrTablesDiffer says that a swap has changed nothing, because the target differs from its staging table in more than its rows.
-var ErrTablesDiffer = errors.New("the table differs from its staging table")
-
 // approveTarget fails unless the target would store the rows of the staging table as they are. The caller has locked the target.
 func (w *Writer) approveTarget(ctx context.Context, s Session, staged *Table) error {
 	if w.System.FindInterference == nil {

@@ -3,7 +3,6 @@ package sqlwrite
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
@@ -19,16 +18,6 @@ func (p *tablePlan) isExact() bool {
 
 // isPartitioned reports whether weft has given the table partitions. p may be nil.
 func (p *tablePlan) isPartitioned() bool { return p.isExact() && p.Design.Partitioning != "" }
-
-// staysInPlace reports whether the table must be refilled. A swap would lose its partitions, its options, or an object that needs it.
-// Where the names of checks are unique in a schema, it would lose these names too. p may be nil.
-func (cr creator) staysInPlace(p *tablePlan) bool {
-	if p == nil || p.Creates {
-		return p.isPartitioned()
-	}
-	isCheck := func(r sqlddl.Rule) bool { return r.Kind == sqlddl.RuleCheck }
-	return p.isExact() || cr.dialect.Traits().CheckNamesInSchema && slices.ContainsFunc(p.rules(), isCheck)
-}
 
 // needsNoSwap reports whether a copy replaces the rows in a way that keeps all of an exact table. p may be nil.
 func (p *tablePlan) needsNoSwap() bool {

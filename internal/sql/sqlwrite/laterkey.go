@@ -24,16 +24,18 @@ import (
 
 // KeyBuilder is the SQL with which a new table gets its primary key after its rows.
 type KeyBuilder struct {
-	// IsUsable reports whether the server gains by that. isDirect says that the job has not asked for a staging table.
-	IsUsable func(ctx context.Context, c Conn, isDirect bool) (bool, error)
+	// IsUsable reports whether the server gains by that.
+	IsUsable func(c Conn) bool
+	// FindObstacle says why a job that has not asked for a staging table must not get one; "" if it may.
+	FindObstacle func(ctx context.Context, c Conn) (string, error)
 	// CreateStaging is Stager.CreateStaging without the indexes.
 	CreateStaging func(ctx context.Context, c Conn, target, staging sqlconn.Table) error
 	// AddKey gives a table the primary key of a design, unless it has one. Its error may wrap ErrKeyRefused.
 	AddKey func(ctx context.Context, c Conn, t sqlconn.Table, design *sqlddl.Table) error
 	// SwapOrInsert is Stager.Swap for a target that is still empty and unaltered. Any other target keeps all that it has,
-	// and gets these quoted columns of the staged rows if approve agrees. The staging table is gone afterwards. It runs in
-	// the open transaction.
-	SwapOrInsert func(ctx context.Context, c Conn, target, staging, replaced sqlconn.Table, columns string, approve func() error) error
+	// and gets these quoted columns of the staged rows if approve agrees. approve gets the reason for that.
+	// The staging table is gone afterwards. SwapOrInsert runs in the open transaction.
+	SwapOrInsert func(ctx context.Context, c Conn, target, staging, replaced sqlconn.Table, columns string, approve func(why string) error) error
 }
 
 // AllRowsTimeout limits each step in which the server works on all staged rows.
@@ -42,20 +44,31 @@ const AllRowsTimeout = 24 * time.Hour
 // ErrKeyRefused says that the rows of a load do not fit its key, or that the server may not sort so many.
 var ErrKeyRefused = errors.New("the key cannot be built from the rows")
 
-// CanBuildKeyLater reports whether the run creates a table that could get its key after its rows. It follows Map.
-func (w *Writer) CanBuildKeyLater(ctx context.Context) (bool, error) {
+// LaterKey is the answer of CanBuildKeyLater.
+type LaterKey struct {
+	// IsUseful says that the run creates a table whose rows would arrive faster before its key.
+	IsUseful bool
+	// Obstacle, if not empty, says why the table must have its key from the start all the same.
+	Obstacle string
+}
+
+// CanBuildKeyLater finds out whether the run creates a table that could get its key after its rows. It follows Map.
+func (w *Writer) CanBuildKeyLater(ctx context.Context) (LaterKey, error) {
 	p, c := w.plan, w.Config
 	isNewWithKey := p != nil && p.Creates && len(p.Design.Key) > 0 && p.Design.Partitioning == ""
 	isPlainLoad := c.ExactlyOnce && c.Writes() == Insert && len(c.PreSQL) == 0 && w.isNativeJob()
 	if w.System.KeyBuilder == nil || w.Setup.IsSmall || !isNewWithKey || !isPlainLoad {
-		return false, nil
+		return LaterKey{}, nil
 	}
 	s, err := w.Connect(ctx)
-	if err != nil {
-		return false, err
+	if err != nil || !w.System.KeyBuilder.IsUsable(s) {
+		return LaterKey{}, err
 	}
-	isUsable, err := w.System.KeyBuilder.IsUsable(ctx, s, !c.Staging())
-	return isUsable, w.System.WrapError("look up table "+w.Target.String(), err)
+	if c.Staging() {
+		return LaterKey{IsUseful: true}, nil
+	}
+	obstacle, err := w.System.KeyBuilder.FindObstacle(ctx, s)
+	return LaterKey{IsUseful: true, Obstacle: obstacle}, w.System.WrapError("look up table "+w.Target.String(), err)
 }
 
 // BuildKeyLater follows New if the plan of the run says so.
@@ -104,7 +117,10 @@ func (w *Writer) addStagedRows(ctx context.Context, s Session) error {
 	if err != nil {
 		return err
 	}
-	approve := func() error { return w.approveTarget(ctx, s, t) }
+	approve := func(why string) error {
+		w.reportRefill(why)
+		return w.approveTarget(ctx, s, t)
+	}
 	err = WithTransaction(ctx, s, func() error {
 		if err := w.System.KeyBuilder.SwapOrInsert(ctx, s, w.Target, staging, replaced, w.System.QuoteAll(t.writableNames()), approve); err != nil {
 			return err

@@ -23,6 +23,8 @@ type Rebuilder struct {
 	KeepsForeignKeys bool
 	// FindLoss, if not nil, names a part of the table that Run would lose, as in "trigger t"; "" if there is none.
 	FindLoss func(ctx context.Context, c Conn, t sqlconn.Table) (string, error)
+	// RevokePrivileges, if not nil, keeps other accounts from reading a new table.
+	RevokePrivileges func(ctx context.Context, c Conn, t sqlconn.Table) error
 	// FindObstacle, if not nil, says why ALTER TABLE can neither change the type of some columns nor drop them; "" if it can.
 	FindObstacle func(ctx context.Context, c Conn, t sqlconn.Table, columns []string) (string, error)
 	// KeyText returns an expression that is equal for two rows if these columns have the same texts, whatever their types.
@@ -132,15 +134,24 @@ func (w *Writer) lose(what, why string) error {
 
 // createDesignedStaging makes the staging table of a rebuild. It has only the columns and the key.
 func (w *Writer) createDesignedStaging(ctx context.Context, s Session) error {
-	cr, design := w.creatorOn(s), w.plan.Design
-	if place, err := cr.locate(ctx, w.LoadTable()); err != nil || place.Identity != "" {
-		return err
+	cr := w.creatorOn(s)
+	place, err := cr.locate(ctx, w.LoadTable())
+	if err == nil && place.Identity == "" {
+		err = cr.execTogether(ctx, cr.dialect.Create(w.designOfStaging()), nil)
 	}
+	if revoke := w.System.Rebuilder.RevokePrivileges; err == nil && revoke != nil {
+		return revoke(ctx, s, w.LoadTable())
+	}
+	return err
+}
+
+func (w *Writer) designOfStaging() *sqlddl.Table {
+	design := w.plan.Design
 	t := &sqlddl.Table{Name: w.LoadTable(), Collation: design.Collation, Key: design.IdentifyingKey(), Columns: slices.Clone(design.Columns)}
 	for i := range t.Columns {
 		t.Columns[i].Identity, t.Columns[i].Comment = nil, ""
 	}
-	return cr.execTogether(ctx, cr.dialect.Create(t), nil)
+	return t
 }
 
 // unlinkForRebuild drops the foreign keys that would hold the old table, and the rules that the source has lost. It refuses

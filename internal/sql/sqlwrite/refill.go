@@ -38,23 +38,20 @@ func (w *Writer) replaceRows(ctx context.Context, s Session) error {
 		return w.rebuild(ctx, s)
 	}
 	staging, replaced := w.stagingTables()
-	isLinked := w.mayRefill() && w.creatorOn(s).staysInPlace(p)
-	if w.mayRefill() && !isLinked {
-		isLinked, err = w.System.Refiller.IsLinked(ctx, s, w.Target)
-	}
-	if w.mayHideKeys() && err == nil && !isLinked {
-		isLinked, err = w.System.Linker.HasAnyKey(ctx, s, w.Target)
-	}
+	why, err := w.whyInPlace(ctx, s, p)
 	if err != nil {
 		return err
 	}
 	markApplied := func() error { return w.markApplied(ctx, s) }
-	if !isLinked {
-		if err := w.System.Swap(ctx, s, w.Target, staging, replaced, markApplied); !errors.Is(err, ErrTablesDiffer) {
+	if why == "" {
+		err := w.System.Swap(ctx, s, w.Target, staging, replaced, markApplied)
+		unsafe, isUnsafe := errors.AsType[*UnsafeSwapError](err)
+		if !isUnsafe {
 			return err
 		}
-		w.Setup.Log.Debug("the table is refilled, because it differs from its staging table", "table", w.Target.String())
+		why = unsafe.Why
 	}
+	w.reportRefill(why)
 	t, err := s.DescribeTable(ctx, staging)
 	if err != nil {
 		return err
@@ -68,6 +65,25 @@ func (w *Writer) replaceRows(ctx context.Context, s Session) error {
 			return w.checkKeys(ctx, s, "the table has its old rows; replace the tables on both sides of the key in one copy")
 		})
 	})
+}
+
+// whyInPlace says why no swap is tried; "" if one is. A swap would lose foreign keys, and the partitions and options of a
+// table that has the exact form of its source. p may be nil.
+func (w *Writer) whyInPlace(ctx context.Context, s Session, p *tablePlan) (string, error) {
+	if !w.mayRefill() {
+		return "", nil
+	}
+	if p.isPartitioned() || p.isExact() && !p.Creates {
+		return "it has the exact form of its source", nil
+	}
+	isLinked, err := w.System.Refiller.IsLinked(ctx, s, w.Target)
+	if err == nil && !isLinked && w.mayHideKeys() {
+		isLinked, err = w.System.Linker.HasAnyKey(ctx, s, w.Target)
+	}
+	if err != nil || !isLinked {
+		return "", err
+	}
+	return "foreign keys link it to other tables", nil
 }
 
 // checkRefilled checks the foreign keys of a table when all tables of its run have their new rows.

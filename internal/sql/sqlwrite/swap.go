@@ -6,6 +6,7 @@ import (
 	"io/fs"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/slowway"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -17,6 +18,21 @@ import (
 
 // ErrStagingGone says that a swap has changed nothing, because its staging table has gone while it waited.
 var ErrStagingGone = errors.New("the staging table is gone")
+
+// UnsafeSwapError says that a swap has changed nothing, because weft cannot show that the new table would have all that
+// the old one has beside its rows. The table stays in place then, and gets the staged rows.
+type UnsafeSwapError struct {
+	// Why completes a sentence about the table, as in "it has foreign keys".
+	Why string
+}
+
+// Error implements error.
+func (e *UnsafeSwapError) Error() string { return "the table cannot be swapped, because " + e.Why }
+
+// reportRefill tells the summary why the target gets its rows by INSERT.
+func (w *Writer) reportRefill(why string) {
+	slowway.Report(w.Setup.Log, "table "+w.Target.String()+" is refilled in place, and not swapped, because "+why)
+}
 
 // noteSwapped says that opSwap is done.
 const noteSwapped = "swapped"

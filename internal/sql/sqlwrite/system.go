@@ -97,9 +97,9 @@ type Stager interface {
 	CheckStaging(ctx context.Context, c Conn, target sqlconn.Table) error
 	// CreateStaging makes the staging table like the target, if it is not there.
 	CreateStaging(ctx context.Context, c Conn, target, staging sqlconn.Table) error
-	// Swap atomically renames target to replaced, and staging to target. Or it moves the rows into the target, and calls
-	// markApplied in the same transaction. It returns ErrStagingGone if staging is missing.
-	// It returns ErrTablesDiffer if a rename would change more than the rows. Such a System has a Refiller.
+	// Swap atomically renames target to replaced, and staging to target. Or it moves the rows into the target. If it leaves
+	// no table replaced, it calls markApplied in the same transaction. It returns ErrStagingGone if staging is missing.
+	// It returns an UnsafeSwapError if a rename could change more than the rows. Such a System has a Refiller.
 	Swap(ctx context.Context, c Conn, target, staging, replaced sqlconn.Table, markApplied func() error) error
 }
 

@@ -23,6 +23,7 @@ func TestMySQL(t *testing.T) {
 			}
 			checkStillOwn(source, target)
 			checkMySQLLimits(t, newDatabase)
+			checkReplaceKeepsIDsAndChecks(newDatabase(t))
 			checkFollowing(t, newDatabase)
 			stores, cycle := newStores(t), withCycles(newDatabase(t))
 			stores.CopyTo(cycle, 0, "--upsert")

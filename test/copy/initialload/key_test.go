@@ -134,7 +134,7 @@ func TestPublishedDatabaseGetsItsRowsDirectly(t *testing.T) {
 			l.target = dbrig.NewLoggedPostgres(t).Exec("DROP PUBLICATION weft", statement)
 			l.targetURL, l.toTarget = behindProxy(l.target)
 			built := before(l.toTarget, buildsKey, nil)
-			l.Says(0, "SUCCEEDED", l.copyArgs()...)
+			l.Says(0, "slower     t: the new table is loaded with its key in place, because its database has the", l.copyArgs()...)
 			l.source.Equals(l.target, sumOfRows, primaryKey)
 			if built.Load() > 0 {
 				t.Error("the readers of the log have got the rows of a staging table")
