@@ -35,6 +35,7 @@ type detachedRequest struct {
 	// Spec is the job as it was loaded, so a later change of its file has no effect. It is nil for a resume.
 	Spec        *job.Spec
 	Diagnostics []wholeDiagnostic
+	MayBeCut    bool
 	Start       StartOptions
 
 	Run, Table string
@@ -183,7 +184,7 @@ func (r *detachedRequest) begin(ctx context.Context, more []plugins.Plugin) (*Ru
 		return nil, err
 	}
 	if r.Spec != nil {
-		j := &Job{Name: r.Spec.Name, Diagnostics: convertDiagnostics[Diagnostic](r.Diagnostics), spec: r.Spec, secrets: r.Secrets, table: r.Table}
+		j := &Job{Name: r.Spec.Name, Diagnostics: convertDiagnostics[Diagnostic](r.Diagnostics), spec: r.Spec, secrets: r.Secrets, table: r.Table, mayBeCut: r.MayBeCut}
 		run, err := c.Start(ctx, j, r.Start)
 		if o := r.Start; errors.Is(err, local.ErrActive) && !o.NoAttach && !o.AcceptChanged && o.Again == "" { // so the job is the same
 			return &Run{ID: job.ID(o.RunID)}, nil // without a Backend, nobody waits for it here

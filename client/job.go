@@ -42,6 +42,9 @@ type LoadOptions struct {
 	OnGap                     string
 	// ReplaceOldDay lets a sync replace the snapshot of a day although it has written a later one.
 	ReplaceOldDay bool
+	// MayBeCut says that the source has the output of another program, which may have failed halfway. A start is then
+	// refused if it would leave a large target with less than half of its rows, as a sync is.
+	MayBeCut bool
 	// Secrets are values for ${env:NAME} in the job's secrets, such as passwords that the user has typed. They
 	// override the environment.
 	Secrets map[string]string
@@ -59,6 +62,8 @@ type Job struct {
 	spec    *job.Spec // with references to secrets
 	secrets map[string]string
 	table   string // see WithTable
+
+	mayBeCut bool // see LoadOptions
 }
 
 // Load reads a job file of weft, FlinkX or DataX. It connects to nothing and resolves no secrets. If the file
@@ -70,7 +75,7 @@ func (c *Client) Load(file string, o LoadOptions) (*Job, error) {
 		return nil, publicError(errcode.New(errcode.Usage, "--dialect "+string(o.Dialect), errors.New("want native, flinkx or datax")), nil)
 	}
 	how := jobfile.Options{Params: o.Params, Registry: c.registry, Site: c.config.Site, Strict: o.Strict, Poll: o.Poll, Getenv: c.config.Getenv, Dialect: o.Dialect}
-	j := &Job{secrets: maps.Clone(o.Secrets)}
+	j := &Job{secrets: maps.Clone(o.Secrets), mayBeCut: o.MayBeCut}
 	if o.Text == nil {
 		j.spec, j.Diagnostics = jobfile.Load(file, how)
 	} else {

@@ -112,6 +112,12 @@ func (c *Client) Plan(ctx context.Context, j *Job) (p *Plan, err error) {
 	if p, err = one.makePlan(ctx, &copied); err != nil {
 		return nil, err
 	}
+	if j.mayBeCut && p.ExitCode == errcode.ExitOK {
+		if err := op.refuseCutSource(ctx, open); err != nil {
+			found := []plugins.Finding{plugins.FindingOf("", err)}
+			p.Target, p.ExitCode = append(p.Target, op.remarksOf(found)...), exitCodeOf(found)
+		}
+	}
 	p.Job, p.Lacks = (*Spec)(spec.Masked()), op.lacks(ctx, one.spec, copied)
 	return p, nil
 }

@@ -51,7 +51,7 @@ func (c *Client) Start(ctx context.Context, j *Job, o StartOptions) (run *Run, e
 	at := c.placeOf(cmp.Or(o.Backend, Local), j.spec.Setting)
 	if o.Detach {
 		return c.detach(ctx, detachedRequest{Spec: j.spec, Diagnostics: convertDiagnostics[wholeDiagnostic](j.Diagnostics),
-			Secrets: j.secrets, Table: j.table, Start: o, Find: at.findOptions()})
+			Secrets: j.secrets, Table: j.table, MayBeCut: j.mayBeCut, Start: o, Find: at.findOptions()})
 	}
 	id := runIDOf(j, o.RunID)
 	op := c.begin(id)
@@ -74,6 +74,11 @@ func (c *Client) Start(ctx context.Context, j *Job, o StartOptions) (run *Run, e
 		}
 		if !o.NoCheck {
 			if err := op.checkOptionalColumns(ctx, s.Spec); err != nil {
+				return err
+			}
+		}
+		if j.mayBeCut {
+			if err := op.refuseCutSource(ctx, s.Spec); err != nil {
 				return err
 			}
 		}

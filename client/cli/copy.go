@@ -31,6 +31,8 @@ type copyFlags struct {
 	save           string
 	dryRun, submit bool
 	limit          int64
+	// allowsShortPipe is --allow-mass-delete of weft copy. That of weft sync is a part of the job.
+	allowsShortPipe bool
 }
 
 // runOnly are flags whose effect a saved job does not have.
@@ -79,6 +81,7 @@ and WEFT_TARGET_PASSWORD. After a failure, weft resume RUN continues the copy.`,
 	f.ofJob.Lookup("history").NoOptDefVal = "copy"
 	f.ofJob.StringVar(&f.OnGap, "on-gap", "", "the `ACTION` if a history would lack changes: fail (default), restart or skip")
 	cmd.Flags().AddFlagSet(f.ofJob)
+	cmd.Flags().BoolVar(&f.allowsShortPipe, "allow-mass-delete", false, "let a pipe replace a target of 1,000 rows or more with less than half as many")
 	return cmd
 }
 
@@ -268,6 +271,7 @@ func (e *env) copy(cmd *cobra.Command, f *copyFlags) error {
 		return err
 	}
 	load.Text, load.Argument = built.Text, f.argument()
+	load.MayBeCut = isPipe(f.Source) && !f.allowsShortPipe
 	if f.save != "" {
 		if err := saveJob(f.save, built.Text); err != nil {
 			return err

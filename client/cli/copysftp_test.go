@@ -32,4 +32,10 @@ func TestCopyOverSFTP(t *testing.T) {
 	saved := t.TempDir() + "/job.json"
 	s.weft(append(login("--writer"), "sync", "shop/orders", url, "--save", saved)...).want(t, 0)
 	s.weft("diff", saved).want(t, 0)
+
+	p := newPipeUser(t)
+	replace := append(login("--writer"), "copy", "-", url, "--replace")
+	p.weft(numberedRows(1000), replace...).want(t, 0)
+	p.weft(numberedRows(10), replace...).want(t, 2, "has only 10 rows", "at least 1000")
+	p.weft(numberedRows(500), replace...).want(t, 0)
 }

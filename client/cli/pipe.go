@@ -99,7 +99,7 @@ func (e *env) readPipe(ctx context.Context, location string) (string, error) {
 	if isStdin(location) || filepath.Base(filepath.Dir(location)) == "fd" {
 		name = "stdin"
 	}
-	path, err := e.pipes.newFile("weft-input-", name)
+	path, err := e.pipes.newFile(job.InputFolderPrefix, name)
 	if err != nil {
 		return "", err
 	}

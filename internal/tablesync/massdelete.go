@@ -19,7 +19,7 @@ func (r *Run) adviseOnMassDelete(ctx context.Context) (string, error) {
 	switch stored, err := r.MassDeletes(ctx); {
 	case err != nil || stored.AreAllowed:
 		return "", err
-	case !stored.HasRecord:
+	case !stored.HasRecord, r.o.Spec.ReadsPipe(): // no other command can name a job with a pipe
 		return massDeleteAdvice, nil
 	}
 	return massDeleteAdvice + ", which needs a follower to be stopped. To allow it in this table for good, also beside a follower, run: " +
@@ -52,6 +52,9 @@ func MayBeMassDelete(s rowsync.Settings, c plugins.Changes, hasKey bool) bool {
 func IsMassDelete(c plugins.Changes, hasKey bool, oldRows int64) bool {
 	return oldRows >= largeTable && lostRows(c, hasKey) > oldRows/2
 }
+
+// LeastForMassDelete returns the smallest size of a table for which IsMassDelete holds if newRows replace all its rows.
+func LeastForMassDelete(newRows int64) int64 { return max(largeTable, 2*newRows+1) }
 
 // checkDeletes refuses a mass delete.
 func (r *Run) checkDeletes(ctx context.Context, c plugins.Changes) error {

@@ -5,8 +5,10 @@ package hive
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
@@ -136,5 +138,37 @@ func TestNewFolderStaysPrivate(t *testing.T) {
 		if must(t, err); info.Mode().Perm() != 0o700 {
 			t.Errorf("%s: the folder has the mode %s", commit, info.Mode())
 		}
+	}
+}
+
+func TestBrokenPipeKeepsEachLargePartition(t *testing.T) {
+	w := newWorld(t, cluster.Hive4)
+	replace := func(rows, table string, flags ...string) rig.Ran {
+		t.Helper()
+		pipe := filepath.Join(t.TempDir(), "rows.csv")
+		must(t, syscall.Mkfifo(pipe, 0o600))
+		written := make(chan error, 1)
+		go func() { written <- os.WriteFile(pipe, []byte("id,name\n"+rows), 0o600) }()
+		to := "hive://" + w.hive.MetastoreAddr + "/" + w.database + "/" + table
+		ran := w.Weft(t, slices.Concat([]string{"copy", pipe, to, "--replace", "--writer=jdbcUrl=" + w.hive.JDBCURL()}, flags)...)
+		must(t, <-written)
+		return ran
+	}
+	w.query("CREATE TABLE acid (id bigint, name string) STORED AS ORC TBLPROPERTIES ('transactional'='true')")
+	many := strings.Repeat("5,many\n", 1000)
+	for table, flags := range map[string][]string{"plain": {"--format=text"}, "fixed": {"--partition=p=a"}, "acid": nil} {
+		replace(many, table, flags...).Want(t, 0)
+		replace("2,b\n", table, flags...).Want(t, 2, "has only 1 row", "at least 1000")
+		replace("2,b\n", table, append(flags, "--allow-mass-delete")...).Want(t, 0)
+	}
+	replace(many, "fixed", "--partition=p=a").Want(t, 0)
+	replace("2,b\n", "fixed", "--partition=p=b").Want(t, 0)
+
+	replace(many+strings.Repeat("6,\n", 1000)+"7,few\n", "routed", "--partition=name").Want(t, 0)
+	replace("8,few\n9,new\n", "routed").Want(t, 0)
+	replace(strings.Repeat("8,few\n", 3000)+"1,many\n", "routed").Want(t, 2, "has only 1 row for partition name=many")
+	replace("1,\n", "routed").Want(t, 2, "has only 1 row for partition name="+metastore.DefaultPartition)
+	if rows := w.read("routed", nil); len(rows) != 2002 {
+		t.Errorf("the table has %d rows, want 2002", len(rows))
 	}
 }

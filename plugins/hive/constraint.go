@@ -144,9 +144,14 @@ func (d *definition) withDefaults(a plugins.Attempt) (plugins.Attempt, error) {
 
 // writeWithDefaults writes a batch to which it adds the columns with a default.
 func (w *writer) writeWithDefaults(ctx context.Context, b *plugins.Batch) error {
+	return w.planned.passWithDefaults(b, func(b *plugins.Batch) error { return w.rows.Write(ctx, b) })
+}
+
+// passWithDefaults adds the columns with a default to a batch while visit has it.
+func (d *definition) passWithDefaults(b *plugins.Batch, visit func(*plugins.Batch) error) error {
 	own := b.Columns
 	b.Columns = slices.Clone(own)
-	for _, c := range w.planned.Defaults {
+	for _, c := range d.Defaults {
 		var v plugins.Vector
 		v.Reset(plugins.KindString)
 		for range b.Rows {
@@ -154,7 +159,7 @@ func (w *writer) writeWithDefaults(ctx context.Context, b *plugins.Batch) error 
 		}
 		b.Columns = append(b.Columns, v)
 	}
-	err := w.rows.Write(ctx, b)
+	err := visit(b)
 	copy(own, b.Columns) // the engine hashes the converted values
 	b.Columns = own
 	return err

@@ -10,6 +10,14 @@ import (
 // PipeFolderPrefix begins the name of the temporary folder that a copy into a pipe writes.
 const PipeFolderPrefix = "weft-pipe-output-"
 
+// InputFolderPrefix begins the name of the temporary folder that has the rows of a pipe.
+const InputFolderPrefix = "weft-input-"
+
+// ReadsPipe reports whether the source of the job was a pipe.
+func (s *Spec) ReadsPipe() bool {
+	return bytes.Contains(s.Reader.Config, []byte("/"+InputFolderPrefix))
+}
+
 // WritesPipe reports whether the job is a copy into a pipe.
 func (s *Spec) WritesPipe() bool {
 	return strings.HasPrefix(s.Arguments, CopyArgument) && bytes.Contains(s.Writer.Config, []byte("/"+PipeFolderPrefix))
