@@ -159,6 +159,9 @@ func (c *Client) buildCopy(ctx context.Context, o CopyOptions, swapsPasswords bo
 	if err := c.checkBuilt(b.FileName(), b.text(made.Name), b.Params); err != nil {
 		return nil, err
 	}
+	if err := b.checkMode(made.Name); err != nil {
+		return nil, err
+	}
 	for _, l := range ends {
 		if password, isNeeded := op.findPassword(ctx, l, o.Params, b.source, b.target); isNeeded {
 			made.Passwords = append(made.Passwords, password)
@@ -185,6 +188,8 @@ type copyBuilder struct {
 	increments map[string]object
 	// conditions has that of each table that TableWhere names.
 	conditions map[string]string
+	// hasDefaultParts says that With has only what a subset needs.
+	hasDefaultParts bool
 }
 
 // findEnds locates source and target, and decides whether the job has one table or many.
@@ -284,7 +289,9 @@ func (b *copyBuilder) setMode() error {
 		verb := map[plugins.LoadMode]string{plugins.LoadEmpty: "tell whether it has rows", plugins.LoadReplace: "replace rows", plugins.LoadAppend: "append rows"}[mode]
 		return t.refuse("it takes "+strings.Join(flags, " or "), "%s cannot %s here", t.plugin.Name, cmp.Or(verb, string(mode)))
 	}
-	maps.Copy(t.Settings, settings)
+	for key, value := range settings {
+		t.setDefault(key, value) // checkMode limits the keys that replace it
+	}
 	if len(b.Key) > 0 && t.Key == nil {
 		return usageError("--key", "", "the rows of %s have no key", t.plugin.Name)
 	} else if len(b.Key) > 0 {
@@ -397,9 +404,9 @@ func (b *copyBuilder) setReader() error {
 		b.transformOf("").where = b.Where
 	}
 	if b.target.TakesDocuments && s.has("documents") && !b.needsColumns() {
-		s.Settings["documents"] = true
+		s.setDefault("documents", true)
 	}
-	return setAll(s.Settings, b.Reader, s.settings(), "--reader")
+	return s.setAll(b.Reader)
 }
 
 // needsColumns reports whether the copy refers to single fields of its rows, or keeps other fields of the target.
@@ -438,12 +445,15 @@ func (b *copyBuilder) setWriter() error {
 		usual := []string{"key", "notNull", "comments"}
 		t.Settings["createWith"] = append(usual, slices.DeleteFunc(slices.Clone(b.With), func(part string) bool { return slices.Contains(usual, part) })...)
 	}
+	if b.hasDefaultParts {
+		t.setDefault("createWith", t.Settings["createWith"])
+	}
 	for _, setting := range b.Writer {
 		if key, _, _ := strings.Cut(setting, "="); b.Mode == plugins.LoadSync && t.Modes[b.Mode][key] != nil {
 			return usageError("--writer", "remove it, or use weft copy", "a sync sets %s by itself", key)
 		}
 	}
-	return setAll(t.Settings, b.Writer, t.settings(), "--writer")
+	return t.setAll(b.Writer)
 }
 
 // wholeParts returns one spelling for all lists with all or schema, so that equal jobs have equal digests.
@@ -460,6 +470,7 @@ func wholeParts(with []string) []string {
 
 func (b *copyBuilder) setTypes() error {
 	t := b.target
+	var pairs []string
 	for _, pair := range b.Types {
 		key, typ, _ := strings.Cut(pair, "=")
 		_, isJSON := t.Settings["types"].(json.RawMessage)
@@ -468,12 +479,15 @@ func (b *copyBuilder) setTypes() error {
 			return usageError("--type", "--column 'NAME=cast(NAME as TYPE)' converts values", "%s has no declared types", t.plugin.Name)
 		case key == "" || typ == "":
 			return usageError("--type", "write 'price=decimal(12,2)' or 'tinyint(1)=boolean'", "%q needs a column or a type, = and the new type", pair)
+		case slices.ContainsFunc(b.Types, func(other string) bool { return other != pair && strings.HasPrefix(other, key+"=") }):
+			return usageError("--type", "remove one of them", "%s has two types", key)
 		case isJSON:
 			return usageError("--type", "remove one of them", "--writer types also sets the types")
 		}
-		set(t.Settings, "", "types."+key, typ, t.settings())
+		pairs = append(pairs, "types."+pair)
 	}
-	return nil
+	always := func(string, any) bool { return true }
+	return (&settingsEditor{flag: "--type", known: t.settings(), isFixed: always}).setAll(t.Settings, pairs)
 }
 
 // The default numbers of slots. Small tables have fewer splits, and a run asks only for the containers that it can use.
@@ -492,7 +506,8 @@ func (b *copyBuilder) setSettings() error {
 	if slots != 0 {
 		b.setting["speed"] = map[string]any{"channel": slots}
 	}
-	return setAll(b.setting, b.Setting, jobfile.JobSettings(), "--setting")
+	isOfFlag := func(key string, _ any) bool { return key != "requireEmptyTarget" }
+	return (&settingsEditor{flag: "--setting", known: jobfile.JobSettings(), isFixed: isOfFlag}).setAll(b.setting, b.Setting)
 }
 
 // nameTarget replaces {table} in the writer of a job with one table. The target gets the name that a rule would give it.

@@ -66,7 +66,8 @@ func (b *copyBuilder) refuseSourceAsTarget() error {
 // mergeFiles lets --merge join the files of a pattern by their column names. Those of a folder are tables, which a rule merges.
 func (b *copyBuilder) mergeFiles() {
 	if s := b.source; b.Merge && !s.IsFolder && s.Settings["infer"] == true && strings.ContainsAny(s.Table, "*?[") {
-		s.Settings["missingColumns"], b.Merge = "null", false
+		s.setDefault("missingColumns", "null")
+		b.Merge = false
 	}
 }
 

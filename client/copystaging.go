@@ -100,6 +100,7 @@ func (b *copyBuilder) setSubset() error {
 	}
 	b.setting["subset"] = subset
 	if slices.Contains(linkingWriters, b.target.plugin.Name) {
+		b.hasDefaultParts = len(b.With) == 0
 		others := slices.DeleteFunc(slices.Clone(b.With), func(part string) bool { return part == "indexes" || part == "foreignKeys" })
 		b.With = append(others, "indexes", "foreignKeys")
 	}

@@ -31,6 +31,8 @@ type location struct {
 	// The rest is set by locate.
 	plugins.Address
 	plugin plugins.Plugin
+	// defaults are the Settings that no flag has asked for.
+	defaults plugins.Settings
 }
 
 // role names a side for people.
@@ -92,6 +94,9 @@ func (c *Client) findRequested(side string, request plugins.URLRequest) (*locati
 			return nil, l.refuse(c.schemeHint(scheme), "no plugin has URLs that begin with %s:", scheme)
 		}
 		l.urls = p.URLs
+		if err := l.checkParameters(); err != nil {
+			return nil, err
+		}
 	}
 	return l, c.locate(l)
 }
@@ -149,6 +154,7 @@ func (c *Client) locate(l *location) (err error) {
 	if l.name != "" {
 		l.leaveToConnection()
 	}
+	l.defaults = maps.Clone(l.Settings)
 	return nil
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/support/override"
 	"github.com/weft-hadoop/weft/internal/support/secrettext"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -69,11 +70,16 @@ func (f *connectionFlags) edit(name, url string, stdin io.Reader) (client.Connec
 		return edit, errors.New("--password takes file:/path, '${env:NAME}' or -, because other users can see the command line")
 	}
 	edit.Values = append(edit.Values, passwordValue(password))
+	given := map[string]string{}
 	for i, pair := range f.parameters {
 		key, text, ok := strings.Cut(pair, "=")
 		if !ok || key == "" || text == "" { // the text may be a password
 			return edit, fmt.Errorf("--parameter number %d: want KEY=VALUE", i+1)
 		}
+		if old, isRepeated := given[key]; isRepeated && old != text && !override.IsHarmless(key) {
+			return edit, fmt.Errorf("--parameter %s is given twice with different values", key)
+		}
+		given[key] = text
 		path := client.JobPath{"parameter"}
 		for step := range strings.SplitSeq(key, ".") {
 			path = path.To(step)

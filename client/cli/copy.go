@@ -130,7 +130,7 @@ func (f *copyFlags) addJobFlags(cmd *cobra.Command) {
 	flags.StringSliceVar(&f.With, "with", nil, "also give created tables these `PARTS`: indexes, defaults, identity, foreignKeys, or all. schema adds views and the like, and grants privileges")
 	flags.StringArrayVar(&f.Types, "type", nil, "the type of created columns, by their name or their source's type, as `NAME=TYPE`: 'tinyint(1)=boolean'")
 	flags.StringVar(&f.Query, "query", "", "copy the result of this `SELECT`, which the source's database runs")
-	flags.StringVar(&f.Where, "where", "", "copy only the rows for which this SQL `CONDITION` is true")
+	addWhereFlag(flags, &f.Where, "copy only the rows for which this SQL `CONDITION` is true")
 	flags.StringVar(&f.Incremental, "incremental", "", "copy only the rows in which this `COLUMN` has grown since the last copy; TABLE.COLUMN,... for some tables")
 	flags.StringVar(&f.After, "after", "", "let the first incremental copy start above this `VALUE`")
 	flags.StringSliceVar(&f.Drop, "drop", nil, "leave out these `COLUMNS`, each as COLUMN, TABLE.COLUMN, or *.COLUMN for the tables that have it")

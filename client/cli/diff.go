@@ -81,7 +81,7 @@ A job file names both sides, with their tables, filters, masks and keys. It take
 	flags.StringArrayVarP(&params, "param", "p", nil, "value of a variable, as name=value")
 	flags.StringSliceVar(&o.Key, "key", nil, "the `COLUMNS` that identify a row (default: the primary key of either side)")
 	flags.StringVar(&o.Query, "query", "", "take the result of this `SELECT` as the source")
-	flags.StringVar(&o.Where, "where", "", "read only the source's rows for which this SQL `CONDITION` is true")
+	addWhereFlag(flags, &o.Where, "read only the source's rows for which this SQL `CONDITION` is true")
 	flags.StringArrayVar(&o.TableWhere, "table-where", nil, "read only the rows of one table for which a condition is true, as `TABLE:CONDITION`")
 	flags.StringSliceVar(&o.Drop, "drop", nil, "leave out these `COLUMNS`, each as COLUMN or TABLE.COLUMN")
 	flags.StringSliceVar(&o.Mask, "mask", nil, "replace the letters and digits in these `COLUMNS` of the source")

@@ -105,7 +105,7 @@ func newHeadCommand(e *env) *cobra.Command {
 		SuggestFor: []string{"cat", "show", "preview", "sample", "select"},
 	}
 	cmd.Flags().IntVarP(&rows, "limit", "n", 10, "show `N` rows")
-	cmd.Flags().StringVar(&f.Where, "where", "", "show only rows for which this SQL `CONDITION` is true")
+	addWhereFlag(cmd.Flags(), &f.Where, "show only rows for which this SQL `CONDITION` is true")
 	cmd.Flags().BoolVar(&isFull, "full", false, "do not shorten long values")
 	f.addQueryFlag(cmd)
 	return f.complete(e, cmd, func(ctx context.Context, look *client.Look) error {

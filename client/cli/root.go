@@ -106,6 +106,7 @@ files of FlinkX and DataX, and the commands of Sqoop.`,
 			withoutSettings(cmd)
 		}
 	}
+	refuseRepeatedFlags(root)
 	return root
 }
 
@@ -144,6 +145,11 @@ func usage(cmd *cobra.Command, err error) error {
 
 // flagUsage is usage with the nearest flag for an unknown one.
 func flagUsage(cmd *cobra.Command, err error) error {
+	if repeated, ok := errors.AsType[*repeatedFlagError](err); ok {
+		problem := errcode.New(errcode.Usage, cmd.CommandPath(), repeated)
+		problem.Hint = repeated.hint
+		return problem
+	}
 	unknown, ok := errors.AsType[*pflag.NotExistError](err)
 	if !ok {
 		return usage(cmd, err)

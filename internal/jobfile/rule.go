@@ -139,6 +139,7 @@ func (l *loader) ruleEdits(rule *jsontree.Node, path, which string) job.Edits {
 	all, edits := l.spec.Secrets, job.Edits{}
 	p, _ := l.findPlugin(which, map[string]string{"reader": l.spec.Reader.Plugin, "writer": l.spec.Writer.Plugin}[which])
 	l.spec.Secrets = slices.Clip(all[:secrets])
+	l.refuseTwoSpellings(p, which, n, path+"."+which+".")
 	for i := range n.Members {
 		m := &n.Members[i]
 		pointer := "/" + jsontree.EscapePointer(m.Key)

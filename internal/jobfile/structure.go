@@ -260,6 +260,7 @@ func (l *loader) settings(which string, name, parameter *jsontree.Node) job.Side
 	}
 	fresh := config()
 	l.configs[which] = reflect.TypeOf(fresh)
+	l.refuseTwoSpellings(p, which, parameter, prefix)
 	l.dropTransformerTable(parameter, prefix)
 	l.translateOwnKeys(which, name, parameter, prefix)
 	l.parseObjectsInText(parameter)

@@ -394,6 +394,9 @@ func ParseParams(args []string) (map[string]string, error) {
 			if isDataX {
 				value = unquote(value)
 			}
+			if old, isRepeated := params[name]; isRepeated && old != value {
+				return nil, fmt.Errorf("parameter %s is given twice with different values", name)
+			}
 			params[name] = value
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/override"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -219,7 +220,7 @@ const DefaultConfDir = "/etc/weft/conf"
 // a suggestion. Later sources cannot change keys that a file lists under "final". The Site
 // is usable even after errors.
 func Load(o Options) (*Site, []diag.Diagnostic) {
-	l := &loader{site: New(), env: make(map[string]string)}
+	l := &loader{site: New(), env: make(map[string]string), defined: make(map[string]string)}
 	for _, pair := range o.Environ {
 		name, value, _ := strings.Cut(pair, "=")
 		l.env[name] = value
@@ -256,6 +257,8 @@ type loader struct {
 	site  *Site
 	env   map[string]string
 	found []diag.Diagnostic
+	// defined has the values of -D by their keys.
+	defined map[string]string
 }
 
 func (l *loader) fail(code, text, hint string) {
@@ -445,12 +448,16 @@ func variableName(key string) string {
 func (l *loader) define(define string) {
 	key, value, ok := strings.Cut(define, "=")
 	key = strings.TrimSpace(key)
+	old, isRepeated := l.defined[key]
 	switch _, known := l.field(key); {
 	case !ok:
 		l.fail(diag.CodeSiteValue, fmt.Sprintf("-D %s: want section.key=value", define), "")
 	case !known:
 		l.fail(diag.CodeSiteKey, fmt.Sprintf("-D %s: no such setting", key), spelling.DidYouMean(key, l.keys()))
+	case isRepeated && old != value && !override.IsHarmless(key):
+		l.fail(diag.CodeSiteValue, fmt.Sprintf("-D %s is given twice with different values", key), "remove one of them")
 	default:
+		l.defined[key] = value
 		l.layer(key, value, "-D")
 	}
 }
