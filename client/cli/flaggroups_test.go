@@ -28,8 +28,8 @@ func TestHelpShowsEachFlagOnceInItsGroup(t *testing.T) {
 				t.Errorf("weft %s --%s: hidden is %v, but the help has %v", verb, flag.Name, flag.Hidden, shown)
 			}
 		})
-		if hasDeletes := strings.Contains(help, "\nDeletes and overwrites:\n"); hasDeletes != (verb == "sync") {
-			t.Errorf("weft %s shows an empty group, or lacks one:\n%s", verb, help)
+		if first := map[string]string{"copy": "allow-mass-delete", "sync": "deletes"}[verb]; !strings.Contains(help, "\nDeletes and overwrites:\n      --"+first+" ") {
+			t.Errorf("the group of deletes of weft %s does not begin with --%s:\n%s", verb, first, help)
 		}
 	}
 }
