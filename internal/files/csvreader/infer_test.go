@@ -437,6 +437,8 @@ func TestPlanFixesWhatWasInferred(t *testing.T) {
 
 func FuzzInfer(f *testing.F) {
 	f.Add("Orders;;\n\nid;at;price\n1;13.2.2024 9:05;1.234,50\n2;;-1e5\n", false)
+	f.Add("0\n\v", false)
+	f.Add("n\n1\n\u00a0\n2\n", false)
 	f.Add("1,\"a\nb\",true\r2,M\xfc,false", false)
 	f.Add(`{"a":1.5,"b":{"c":[]},"A":"2024-03-01"}`+"\n"+`{"":null}`, true)
 	f.Fuzz(func(t *testing.T, text string, isJSON bool) {

@@ -196,7 +196,7 @@ func (t *typeSample) readText(ctx context.Context, source filesource.File) error
 				return true, t.checkFooter(text.Name, &footer, looks)
 			case err != nil:
 				continue
-			case isEmpty(row.Fields):
+			case l.hasNoValues(row.Fields):
 				continue
 			case l.width == 0 || len(row.Fields) == l.width:
 				if buffer != nil {
@@ -257,6 +257,18 @@ func (t *typeSample) checkFooter(name string, footer *infer.Footer, looks remark
 // isEmpty reports whether all fields of a row are blank.
 func isEmpty(fields [][]byte) bool {
 	return !slices.ContainsFunc(fields, func(field []byte) bool { return len(bytes.TrimSpace(field)) > 0 })
+}
+
+// hasNoValues reports whether a row is blank, and gives its columns no values. Reading trims only spaces and tabs.
+// So another blank, such as a no-break space, is a value if its row is read.
+func (l *layout) hasNoValues(fields [][]byte) bool {
+	if !isEmpty(fields) {
+		return false
+	}
+	isLeftOut := l.config.SkipEmptyRows && len(fields) > 1
+	hasOtherWidth := l.width > 0 && len(fields) != l.width
+	hasOtherBlanks := slices.ContainsFunc(fields, func(field []byte) bool { return len(trim(field)) > 0 })
+	return isLeftOut || hasOtherWidth || !hasOtherBlanks
 }
 
 // warnOfRepeatedNames names the columns that got a number. A transform that masks the first one does not mask them.
