@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -180,6 +181,7 @@ func TestCommandsQuoteNamesAndValues(t *testing.T) {
 	d.SetParam("w", value)
 	d.SetParam("login", "HUSH")
 	commands := d.Commands(path, text)
+	testenv.Need(t, "sh")
 	out, err := exec.CommandContext(t.Context(), "sh", "-c", `weft() { printf '%s\n' "$@"; }; `+commands.Run).Output()
 	if want := "run\n" + path + "\n-p\nw=" + value + "\n-p\nlogin=...\n"; err != nil || string(out) != want {
 		t.Errorf("the shell passes %q: %v", out, err)

@@ -18,6 +18,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/sys/unix"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
@@ -153,6 +154,7 @@ func copyIncrements(t *testing.T, s *shop) {
 	if refused.code == 0 || hint == "" {
 		t.Fatalf("no hint: %+v", refused)
 	}
+	testenv.Need(t, "bash")
 	shell := exec.CommandContext(t.Context(), "bash", "-c", `weft() { "$0" "$@"; }; `+hint, os.Args[0])
 	shell.Env = append(spawn(t, s.home).Env, "SHOP="+copyPassword)
 	if out, err := shell.CombinedOutput(); err != nil || !strings.Contains(string(out), "of job other") {

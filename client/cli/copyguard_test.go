@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // TestCopyGuards has the copies that would lose or double rows, and follows the hints of their refusals.
@@ -34,6 +36,7 @@ func (s *shop) follow(refused ran, before, pattern, value string) {
 	if refused.code == 0 || hint == "" {
 		s.t.Fatalf("no hint %s: %+v", pattern, refused)
 	}
+	testenv.Need(s.t, "bash")
 	shell := exec.CommandContext(s.t.Context(), "bash", "-c", `weft() { "$0" "$@"; }; `+before+strings.Replace(hint, "VALUE", value, 1), os.Args[0])
 	shell.Env = append(spawn(s.t, s.home).Env, "SHOP="+copyPassword)
 	if out, err := shell.CombinedOutput(); err != nil {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
@@ -25,6 +26,7 @@ func TestDoctorWithoutCluster(t *testing.T) {
 
 // Each wrong key counts towards locking the account, so the later checks must not run.
 func TestDoctorStopsAtAnOutdatedKeytab(t *testing.T) {
+	testenv.Need(t, "Kerberos")
 	kdc, err := cluster.StartKDC(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -17,6 +17,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig"
@@ -53,6 +54,7 @@ type server struct {
 // serverOf starts a version at its first use. The short queue lets tests overload the node.
 func serverOf(t *testing.T, version string) server {
 	t.Helper()
+	testenv.Need(t, "Elasticsearch")
 	if started[version] == nil {
 		s, err := cluster.StartSearch(context.Background(), cluster.SearchVersion(version),
 			"thread_pool.write.size=1", "thread_pool.write.queue_size=4", "http.max_content_length=2mb")

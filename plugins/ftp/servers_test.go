@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/hadoop"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig"
@@ -44,6 +45,7 @@ func must(t *testing.T, err error) {
 
 func newSite(t *testing.T, kind cluster.FileServerKind) *site {
 	t.Helper()
+	testenv.Need(t, "a file server")
 	server, err := cluster.StartFileServer(t.Context(), kind)
 	must(t, err)
 	t.Cleanup(func() { must(t, server.Close()) })

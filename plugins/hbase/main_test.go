@@ -21,6 +21,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/plugintest"
 	"github.com/weft-hadoop/weft/test/cluster"
@@ -70,6 +71,7 @@ func equal[T any](t testing.TB, got, want T) {
 
 func server(t testing.TB) *cluster.HBase {
 	t.Helper()
+	testenv.Need(t, "HBase")
 	must(t, start())
 	return started
 }

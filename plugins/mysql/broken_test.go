@@ -20,6 +20,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/dirty"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig/proxy"
@@ -246,6 +247,7 @@ func testWithoutAKey(t *testing.T, s *schema, _ bool) {
 // is open meanwhile, the server cuts nobody off, and nothing is read twice.
 func TestF19SlowWriter(t *testing.T) {
 	t.Parallel()
+	testenv.Need(t, "MariaDB")
 	db, err := cluster.StartMariaDB(t.Context(), cluster.DatabaseOptions{})
 	if err != nil {
 		t.Fatal(err)
@@ -314,6 +316,7 @@ func aborted(t *testing.T, db *cluster.Database) int {
 // A network that swallows everything, and a server that is frozen, are found out
 // by the reader's deadline for silence, within twice of it, and are got over.
 func TestF25HalfOpen(t *testing.T) {
+	testenv.Need(t, "MariaDB")
 	db, err := cluster.StartMariaDB(t.Context(), cluster.DatabaseOptions{})
 	if err != nil {
 		t.Fatal(err)

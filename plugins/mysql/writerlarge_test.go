@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster"
 )
@@ -18,10 +19,12 @@ func TestRowsAsLargeAsTheServerTakes(t *testing.T) {
 		t.Run("beside a duplicate", func(t *testing.T) { testLargeRowBesideADuplicate(t, schemaOf(t, db), limit) })
 	}
 	t.Run("mariadb", func(t *testing.T) {
+		testenv.Need(t, "a server")
 		db, err := cluster.StartMariaDB(t.Context(), options)
 		test(t, ownServer(t, db, err))
 	})
 	onEachMySQL(t, func(t *testing.T, version cluster.MySQLVersion) {
+		testenv.Need(t, "a server")
 		db, err := cluster.StartMySQL(t.Context(), version, options)
 		test(t, ownServer(t, db, err))
 	})

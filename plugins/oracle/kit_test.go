@@ -17,6 +17,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite/sqlwritetest"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster/tns"
 	"github.com/weft-hadoop/weft/test/rig"
@@ -55,6 +56,7 @@ func newSchema(t *testing.T, statements ...string) *schema {
 	t.Helper()
 	var err error
 	if server == nil {
+		testenv.Need(t, "a server")
 		server, err = tns.Start(t.Context())
 		must(t, err)
 	}

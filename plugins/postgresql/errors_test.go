@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster"
 )
@@ -17,6 +18,7 @@ import (
 func TestServerKilledInMidRead(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
+	testenv.Need(t, "PostgreSQL")
 	db, err := cluster.StartPostgres(ctx, cluster.PostgresOptions{})
 	if err != nil {
 		t.Fatal(err)

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster"
 )
@@ -11,6 +12,7 @@ import (
 // startServer starts a server of the test's own.
 func startServer(t *testing.T, opts cluster.PostgresOptions) *cluster.Postgres {
 	t.Helper()
+	testenv.Need(t, "PostgreSQL")
 	db, err := cluster.StartPostgres(t.Context(), opts)
 	if err != nil {
 		t.Fatal(err)

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster/tds"
 	"github.com/weft-hadoop/weft/test/rig"
@@ -53,6 +54,7 @@ type schema struct {
 
 func newSchema(t *testing.T, statements ...string) *schema {
 	t.Helper()
+	testenv.Need(t, "a server")
 	if err := start(); err != nil {
 		t.Fatal(err)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
@@ -157,6 +158,7 @@ func TestAuditReadsOnlyRangesWithOtherChecksums(t *testing.T) {
 func TestAuditWaitsForACommitThatIsLoggedButInvisible(t *testing.T) {
 	o := cluster.PostgresOptions{Server: map[string]string{"wal_level": "logical", "max_wal_senders": "4",
 		"synchronous_standby_names": "'absent'", "synchronous_commit": "local"}}
+	testenv.Need(t, "PostgreSQL")
 	server := dbrig.Must(cluster.StartPostgres(t.Context(), o))(t)
 	t.Cleanup(func() { server.Close() })
 	source := dbrig.PostgresOn(t, server).Exec(dbrig.NumberedTable, "INSERT INTO t VALUES (1, 1), (2, 2)", "CREATE PUBLICATION weft FOR TABLE t")

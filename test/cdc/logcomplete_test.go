@@ -6,6 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
@@ -68,6 +69,7 @@ func TestOnlyOrdinaryTablesOfPostgreSQLFollowTheLog(t *testing.T) {
 func TestFollowerReleasesNoCommitThatWaitsForAStandby(t *testing.T) {
 	o := cluster.PostgresOptions{Server: map[string]string{"wal_level": "logical", "max_wal_senders": "4",
 		"synchronous_standby_names": "'*'", "synchronous_commit": "local"}}
+	testenv.Need(t, "PostgreSQL")
 	server := dbrig.Must(cluster.StartPostgres(t.Context(), o))(t)
 	t.Cleanup(func() { server.Close() })
 	source, target := dbrig.PostgresOn(t, server).Exec(firstSync.change, "CREATE PUBLICATION weft FOR TABLE t"), dbrig.NewPostgres(t)
@@ -111,6 +113,7 @@ func TestLogNoticesChangesThroughAMergeTable(t *testing.T) {
 func TestSyncByLogNoticesStatementsThatAFilterDrops(t *testing.T) {
 	o := cluster.Replicated(2)
 	o.Server["binlog_format"], o.Server["binlog_ignore_db"] = "ROW", "mysql"
+	testenv.Need(t, "MariaDB")
 	server := dbrig.Must(cluster.StartMariaDB(t.Context(), o))(t)
 	t.Cleanup(func() { server.Close() })
 	source, target := dbrig.NewLoggedMySQL(t, server), dbrig.NewSQLite(t)
@@ -124,6 +127,7 @@ func TestSyncByLogNoticesStatementsThatAFilterDrops(t *testing.T) {
 func TestSyncByLogRefusesAReplicaWithoutGTIDsThatLogsNothing(t *testing.T) {
 	o := cluster.Replicated(2)
 	o.Server["binlog_format"] = "ROW"
+	testenv.Need(t, "MariaDB")
 	server := dbrig.Must(cluster.StartMariaDB(t.Context(), o))(t)
 	t.Cleanup(func() { server.Close() })
 	source, target := dbrig.NewLoggedMySQL(t, server).Exec(firstSync.change), dbrig.NewSQLite(t)

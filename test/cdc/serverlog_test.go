@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
@@ -68,6 +69,7 @@ func wantNoComplaints(t *testing.T, log string, complaint *regexp.Regexp) {
 }
 
 func TestHealthyRunsLeaveNoErrorInTheLogOfPostgreSQL(t *testing.T) {
+	testenv.Need(t, "PostgreSQL")
 	server := dbrig.Must(cluster.StartPostgres(t.Context(), cluster.PostgresOptions{}))(t)
 	t.Cleanup(func() { server.Close() })
 	before := dbrig.Must(server.Log())(t)
@@ -78,6 +80,7 @@ func TestHealthyRunsLeaveNoErrorInTheLogOfPostgreSQL(t *testing.T) {
 func TestHealthyRunsLeaveNoErrorInTheLogOfMariaDB(t *testing.T) {
 	o := cluster.DatabaseOptions{Server: map[string]string{"performance_schema": "ON", "log_warnings": "2",
 		"ssl": "0", "ssl-ca": "", "ssl-cert": "", "ssl-key": ""}}
+	testenv.Need(t, "MariaDB")
 	server := dbrig.Must(cluster.StartMariaDB(t.Context(), o))(t)
 	t.Cleanup(func() { server.Close() })
 	admin := dbrig.NewMySQL(t, server).Exec("TRUNCATE performance_schema.events_statements_summary_by_digest")

@@ -21,7 +21,9 @@
 //     the servers is killed.
 //   - Maven and apt-get fetch large files once for each machine, into the cache folder of the user (weft-test). File locks
 //     protect the folder, so many test programs may start at the same time. If something cannot be fetched, the error says
-//     what to install. No test is skipped.
+//     what to install.
+//   - Under `go test -short` no server starts. Shared skips the test, and a function such as StartMariaDB returns an error.
+//     A test calls testenv.Need before such a function. Without that flag no test is skipped.
 //
 // A Hadoop with two NodeManagers needs 1.2 GB of memory. On a machine with less than 2 GB of free memory it may be too slow for
 // the tests. On two cores run at most two of them at the same time.

@@ -13,6 +13,8 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // FileServerKind names a program and its protocol.
@@ -98,6 +100,7 @@ func Hidden(address string) string { return HiddenHost + address[strings.LastInd
 // StartJumpHost starts an OpenSSH that forwards to some addresses, until the test ends.
 func StartJumpHost(t testing.TB, addresses ...string) *FileServer {
 	t.Helper()
+	testenv.Need(t, "OpenSSH")
 	s, err := StartFileServer(t.Context(), OpenSSH)
 	if err != nil {
 		t.Fatal(err)

@@ -50,6 +50,9 @@ func Install(ctx context.Context, program, pkg string) error {
 // install installs missing tools with apt-get. Without root it returns an error that shows the command. It waits for
 // the installations of other tests first, because apt-get unpacks a program long before that program works.
 func install(ctx context.Context, cache string, tools ...tool) error {
+	if err := testenv.RefuseWithGoAlone("packages of Debian"); err != nil {
+		return err
+	}
 	defer testenv.Preparing()()
 	l, err := lock(ctx, filepath.Join(cache, "install.lock"), 2*installLimit)
 	if err != nil {

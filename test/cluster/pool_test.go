@@ -6,9 +6,12 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 func TestPoolLendsAServerToOneBorrowerAtATime(t *testing.T) {
+	testenv.Need(t, "a server")
 	pool, err := StartPool()
 	if err != nil {
 		t.Fatal(err)
@@ -72,6 +75,7 @@ func (p *Pool) hasIdle(spec serverSpec) func(context.Context) error {
 }
 
 func TestShortTestsGetNoFurtherServers(t *testing.T) {
+	testenv.Need(t, "the servers of make test")
 	t.Setenv(ShortVariable, "1")
 	_, store := StartObjectStore(t.Context(), ObjectStoreOptions{})
 	_, files := StartFileServer(t.Context(), OpenSSH)

@@ -10,6 +10,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // firstStartLimit bounds a shared start, which may have to download everything first.
@@ -57,6 +59,7 @@ type starter func(context.Context) (io.Closer, error)
 // get returns the server for spec. If its start fails, every test that uses it fails.
 func (s *Shared) get(t testing.TB, spec any, start starter) io.Closer {
 	t.Helper()
+	testenv.Need(t, "a server")
 	entry, _ := s.servers.LoadOrStore(spec, new(lazy))
 	l := entry.(*lazy)
 	l.mu.Lock()

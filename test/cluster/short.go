@@ -15,8 +15,11 @@ const ShortVariable = "WEFT_TEST_SHORT"
 // shortServers are the kinds of sandbox that a short test may have.
 var shortServers = []string{"db", "pg", "kdc", "hadoop"}
 
-// refuseInShort keeps a server or a download out of `make test`.
+// refuseInShort keeps further servers and downloads out of `make test`, and all of them out of `go test -short`.
 func refuseInShort(what string) error {
+	if err := testenv.RefuseWithGoAlone(what); err != nil {
+		return err
+	}
 	if os.Getenv(ShortVariable) == "" || slices.Contains(shortServers, what) {
 		return nil
 	}

@@ -39,6 +39,7 @@ type Program struct {
 // Path returns the path of the binary.
 func (p *Program) Path(t testing.TB) string {
 	t.Helper()
+	testenv.Need(t, "the built program")
 	p.once.Do(func() { p.dir, p.err = p.build() })
 	if p.err != nil {
 		t.Fatal(p.err)

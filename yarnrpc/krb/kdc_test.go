@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/yarnrpc/krb"
 )
@@ -31,6 +32,7 @@ func TestMain(m *testing.M) {
 
 func kdc(t *testing.T) *cluster.KDC {
 	t.Helper()
+	testenv.Need(t, "Kerberos")
 	k, err := shared()
 	if err != nil {
 		t.Fatal(err)

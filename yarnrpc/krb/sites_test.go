@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/yarnrpc/krb"
 )
@@ -26,6 +27,7 @@ func must(t *testing.T, err error) {
 
 func start(t *testing.T, opts cluster.KDCOptions) *cluster.KDC {
 	t.Helper()
+	testenv.Need(t, "Kerberos")
 	k, err := cluster.StartKDCWith(t.Context(), opts)
 	must(t, err)
 	t.Cleanup(func() { must(t, k.Close()) })

@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/hold"
 	"github.com/weft-hadoop/weft/internal/fsys/mem"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 func TestOneOwnerOnAStore(t *testing.T) {
@@ -58,6 +59,7 @@ func TestOneTakeoverForEachSighting(t *testing.T) {
 }
 
 func TestEndedProcessIsReplacedAtOnce(t *testing.T) {
+	testenv.Need(t, "the program true")
 	ended := exec.Command("true")
 	if err := ended.Run(); err != nil {
 		t.Fatal(err)

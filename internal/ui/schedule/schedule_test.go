@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // sunday is the time from which nextTimes count.
@@ -43,6 +45,7 @@ func TestWordsPassCronAndShell(t *testing.T) {
 	if strings.Count(text, "%") != strings.Count(text, `\%`) || strings.Contains(text, `\\`) {
 		t.Errorf("cron would change %s", text)
 	}
+	testenv.Need(t, "sh")
 	out, err := exec.Command("sh", "-c", "printf '%s|' "+strings.ReplaceAll(text, `\%`, "%")).Output()
 	if err != nil || string(out) != strings.Join(words, "|")+"|" {
 		t.Errorf("%s, %v", out, err)

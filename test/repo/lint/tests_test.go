@@ -4,8 +4,11 @@ import (
 	"go/ast"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 func TestTestsDoNotSleepOrSkip(t *testing.T) {
@@ -21,12 +24,19 @@ func TestTestsDoNotSleepOrSkip(t *testing.T) {
 			switch {
 			case sel.Sel.Name == "Sleep" && isIdent(sel.X, "time"):
 				t.Errorf("%s:%d: no sleeping: wait for the event", f.Path, f.Line(sel.Pos()))
-			case f.Test() && strings.HasPrefix(sel.Sel.Name, "Skip") && isTestValue(sel.X):
-				t.Errorf("%s:%d: no skipping: what a test needs is there or the run fails", f.Path, f.Line(sel.Pos()))
+			case skips(f, sel) && f.Path != "internal/support/testenv/need.go":
+				t.Errorf("%s:%d: no skipping: call testenv.Need, which skips only under go test -short", f.Path, f.Line(sel.Pos()))
 			}
 			return true
 		})
 	}
+}
+
+// skips reports whether a file with tests or their helpers skips a test, or asks for the flag -short.
+func skips(f *File, sel *ast.SelectorExpr) bool {
+	isSkip := strings.HasPrefix(sel.Sel.Name, "Skip") && isTestValue(sel.X)
+	isShort := sel.Sel.Name == "Short" && isIdent(sel.X, "testing")
+	return (isSkip || isShort) && (f.Test() || slices.Contains(f.Imports(), "testing"))
 }
 
 func isIdent(expr ast.Expr, name string) bool {
@@ -35,6 +45,9 @@ func isIdent(expr ast.Expr, name string) bool {
 }
 
 func isTestValue(expr ast.Expr) bool {
+	if field, ok := expr.(*ast.SelectorExpr); ok {
+		return field.Sel.Name == "t" || field.Sel.Name == "T"
+	}
 	return isIdent(expr, "t") || isIdent(expr, "b") || isIdent(expr, "f") || isIdent(expr, "tb")
 }
 
@@ -53,6 +66,7 @@ func TestNothingUnfinished(t *testing.T) {
 
 // The repository carries no trace of the machine it was written on.
 func TestNoTraces(t *testing.T) {
+	testenv.Need(t, "git")
 	out, err := exec.Command("git", "-C", root, "grep", "-nIE", `/`+`work/(main|shared|\.)|maven`+`\.org|proxy\.gol`+`ang|dist/`+`doc`, "--", ".").Output()
 	if err == nil {
 		t.Errorf("traces of a machine or registry:\n%s", out)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
@@ -41,6 +42,7 @@ func TestFollowFailedRun(t *testing.T) {
 
 func TestFollowPagesWithDatabases(t *testing.T) {
 	source := startSource(t)
+	testenv.Need(t, "PostgreSQL")
 	target, err := cluster.StartPostgres(t.Context(), cluster.PostgresOptions{})
 	if err != nil {
 		t.Fatal(err)
@@ -102,6 +104,7 @@ const asRoot = "mysql -h db1 -u root -p"
 func startSource(t *testing.T) *cluster.Database {
 	t.Helper()
 	logged := map[string]string{"server-id": "1", "skip-log-bin": "", "log-bin": "binlog", "binlog_format": "ROW"}
+	testenv.Need(t, "MariaDB")
 	source, err := cluster.StartMariaDB(t.Context(), cluster.DatabaseOptions{Server: logged})
 	if err != nil {
 		t.Fatal(err)

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // terminal is a bash into which a reader pastes one command after the other.
@@ -25,6 +27,7 @@ type terminal struct {
 // openTerminal starts a shell in the root of the repository, with more environment variables.
 func openTerminal(t *testing.T, env ...string) *terminal {
 	t.Helper()
+	testenv.Need(t, "bash")
 	cmd := exec.Command("bash", "--norc")
 	cmd.Dir, cmd.Env, cmd.Stderr = root, append(os.Environ(), env...), os.Stderr
 	keys, err := cmd.StdinPipe()

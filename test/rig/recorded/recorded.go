@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/tidwall/gjson"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig"
 )
@@ -83,6 +84,7 @@ func (j Job) Run(t *testing.T, variables rig.Params) Rows {
 
 // Each calls run for each job, and compares the rows that it returns.
 func Each(t *testing.T, program *rig.Program, run func(*testing.T, Job) Rows) {
+	testenv.Need(t, "MariaDB")
 	db, err := cluster.StartMariaDB(t.Context(), cluster.DatabaseOptions{})
 	must(t, err)
 	t.Cleanup(func() { must(t, db.Close()) })

@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/local"
 	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 func TestProgramsOfBothArchitecturesAreFound(t *testing.T) {
@@ -62,6 +63,7 @@ func TestProgramsOfBothArchitecturesAreFound(t *testing.T) {
 }
 
 func TestEachNodeStartsTheProgramOfItsProcessor(t *testing.T) {
+	testenv.Need(t, "bash")
 	opener := fsys.NewOpener("file:///", map[string]fsys.Connect{"file": local.Connect})
 	place, err := UploadPrograms(t.Context(), opener, t.TempDir(), map[string]string{
 		"x86_64": program(t, "#!/bin/sh\necho amd \"$@\""), "aarch64": program(t, "#!/bin/sh\necho arm \"$@\"")}, "a")
