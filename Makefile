@@ -47,10 +47,10 @@ test-changed: ## run the tests that uncommitted changes and the newest COMMITS=1
 test-all: ## run all tests, with all servers (PKG and TESTFLAGS as above)
 	@$(call suite,all)
 
-test-long: ## run what make test leaves out (MINUTES=40: the core, and what else fits into this time; PART=core: one part; LIST=1: only list the parts)
+test-long: ## run what make test leaves out (MINUTES=40: the core, and what else fits into this time; PART=core, race or fuzz: one part; LIST=1: only list the parts)
 	@$(call suite,long -commits $(or $(COMMITS),30) $(if $(MINUTES),-minutes $(MINUTES)))
 
-race: ## run tests with the race detector (needs gcc)
+race: ## run all tests of the engine and the plugins with the race detector (needs gcc); CI runs make test-long PART=race
 	CGO_ENABLED=1 $(GO) test -race -tags long -timeout 30m -p 2 ./am/... ./container/... ./internal/... ./plugins/... ./yarnrpc/...
 
 fault: ## run the long fault tests: simulations (SEEDS=10000), random kills (KILLS=100), ApplicationMaster kills (MASTERS=30), runs on Kubernetes (ROUNDS=100); SECURE=1 runs all fault tests with Kerberos

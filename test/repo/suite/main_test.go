@@ -4,6 +4,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 func TestMain(m *testing.M) {
@@ -20,6 +22,7 @@ type module struct {
 }
 
 func newModule(t *testing.T, files map[string]string) *module {
+	testenv.Need(t, "git")
 	m := &module{t, t.TempDir()}
 	m.git("init", "-q")
 	m.write("go.mod", "module example.com/m\n\ngo 1.26\n")

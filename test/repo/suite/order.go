@@ -19,13 +19,14 @@ const (
 // Otherwise a row of large changes would keep the suites of unchanged packages from ever running.
 const changedShare = 0.75
 
-// orderForCI puts the core first. The suites with changed tests follow, then those of changed packages, and then all others.
+// orderForCI puts the core, the race detector and a turn of fuzzing first. The suites with changed tests follow, then those of changed packages, and then all others.
 // The rotation orders the suites within each of the last three groups.
 func (o options) orderForCI(suites []suite, g graph, h history) []suite {
 	var ordered, others []suite
+	fuzzTargets, suites := o.fuzzTargetsOf(suites, h.commits)
 	timeLeft := time.Until(o.deadline).Seconds() * float64(o.lanes)
-	for _, s := range suites {
-		if s.key.part != core {
+	for _, s := range slices.Concat(suites, fuzzTargets) {
+		if s.key.part != core && !s.repeatsTests() {
 			others = append(others, s)
 			continue
 		}

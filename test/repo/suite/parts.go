@@ -19,6 +19,8 @@ const (
 	short = "short"
 	// core is the part that runs in each run of CI, whatever the time limit is.
 	core = "core"
+	// race runs in each run of CI, with the race detector. Its tests also stay in their own parts.
+	race = "race"
 	// long gets each test with the tag long that no rule takes.
 	long = "long"
 )
@@ -94,13 +96,21 @@ func (p *pkg) cutIntoParts(rules []rule) error {
 		p.parts[part] = append(p.parts[part], t)
 		return part
 	}
-	longRules := slices.DeleteFunc(slices.Clone(rules), func(r rule) bool { return r.part == short })
+	raceRules := slices.DeleteFunc(slices.Clone(rules), func(r rule) bool { return r.part != race })
+	usualRules := slices.DeleteFunc(slices.Clone(rules), func(r rule) bool { return r.part == race })
+	longRules := slices.DeleteFunc(slices.Clone(usualRules), func(r rule) bool { return r.part == short })
 	for _, t := range p.tests {
+		if isFuzzTarget(t.name) {
+			add(t, nil, t.name)
+		}
 		if t.needsTag {
 			add(t, longRules, long)
 			continue
 		}
-		part := add(t, rules, short)
+		if _, ok := ruleFor(t, raceRules); ok {
+			add(t, raceRules, race)
+		}
+		part := add(t, usualRules, short)
 		if part == short && p.tagAddsServers {
 			add(t, longRules, long)
 		}

@@ -54,7 +54,7 @@ func TestEachPartHasATimeWithinTheLimit(t *testing.T) {
 	p := m.plan(times, "all")
 	for _, s := range slices.Concat(p.short, p.long) {
 		delete(unused, s.key)
-		if _, isKnown := times[s.key]; !isKnown && s.key.part != short {
+		if _, isKnown := times[s.key]; !isKnown && s.key.part != short && !s.key.isFuzzing() {
 			t.Errorf("%s has no time: run make test-long PKG=%s PART=%s RECORD=1", s.key, s.dir, s.key.part)
 		}
 		if s.key.part != core && s.expected > longestPart {

@@ -27,12 +27,16 @@ type suite struct {
 // isRequired reports whether the suite runs to its end, whatever the time limit is.
 func (s suite) isRequired() bool { return s.key.part == short || s.why == always }
 
+// repeatsTests reports whether the tests of the suite are also in another one.
+func (s suite) repeatsTests() bool { return s.key.part == race || s.key.isFuzzing() }
+
 // fitsInto reports whether the suite would end in this time, also on a machine that is twice as slow.
 func (s suite) fitsInto(left time.Duration) bool { return 2*s.expected <= left }
 
 // needsTag reports whether a suite that is not short is built with the tag long. Without the tag, it may use only the servers of make test.
 func (s suite) needsTag() bool {
-	return s.tagAddsServers || slices.ContainsFunc(s.tests, func(t test) bool { return t.needsTag })
+	runsOnMoreServers := s.tagAddsServers && !s.repeatsTests()
+	return runsOnMoreServers || slices.ContainsFunc(s.tests, func(t test) bool { return t.needsTag })
 }
 
 // plan has the suites of a run, in the order of their start.
@@ -95,10 +99,15 @@ func (o options) allSuites(packages []*pkg, times timeTable) (p plan) {
 const estimated = "estimated"
 
 func (o options) choosesPart(key suiteKey, times timeTable) bool {
-	if o.part == estimated {
-		return !times.isMeasured(key)
+	switch o.part {
+	case "":
+		return true
+	case estimated:
+		return !times.isMeasured(key) && !key.isFuzzing()
+	case fuzz:
+		return key.isFuzzing()
 	}
-	return o.part == "" || o.part == key.part
+	return o.part == key.part
 }
 
 // affectedBy keeps the affected suites. The long ones that are nearest to the change come first, and of those the quickest.
@@ -108,6 +117,8 @@ func (p plan) affectedBy(g graph, h history) plan {
 	isUnaffected := func(s suite) bool { return effectOn(s) == unaffected }
 	p.short = slices.DeleteFunc(p.short, isUnaffected)
 	p.long = slices.DeleteFunc(p.long, isUnaffected)
+	// The race detector and fuzzing repeat other tests. They would take the time of the suites that are further away.
+	p.long = slices.DeleteFunc(p.long, func(s suite) bool { return s.repeatsTests() && effectOn(s) > inside })
 	slices.SortStableFunc(p.long, func(a, b suite) int {
 		return cmp.Or(cmp.Compare(effectOn(a), effectOn(b)), cmp.Compare(a.expected, b.expected))
 	})
@@ -144,7 +155,12 @@ func (p plan) prepare(ctx context.Context, out io.Writer) error {
 			fmt.Fprintln(out, "You are not root. The long suites cannot install Debian packages, and those on Kubernetes will fail.")
 		}
 	}
-	usesServers := func(s suite) bool { return slices.Contains(s.testImports, "test/cluster") }
+	if slices.ContainsFunc(p.long, func(s suite) bool { return s.key.part == race }) {
+		if err := cluster.Install(ctx, "gcc", "build-essential"); err != nil {
+			return fmt.Errorf("the race detector needs a C compiler: %w", err)
+		}
+	}
+	usesServers := func(s suite) bool { return !s.key.isFuzzing() && slices.Contains(s.testImports, "test/cluster") }
 	if !slices.ContainsFunc(slices.Concat(p.short, p.long), usesServers) {
 		return nil
 	}

@@ -79,7 +79,7 @@ func (r *report) note(key suiteKey, e event) {
 	switch e.Action {
 	case "run", "cont":
 		s.running[e.Test] = true
-	case "pause", "pass", "fail":
+	case "pause", "pass", "fail", "skip":
 		delete(s.running, e.Test)
 	}
 	switch {
@@ -88,6 +88,9 @@ func (r *report) note(key suiteKey, e event) {
 			fmt.Fprint(r.out, e.Output)
 		}
 		s.keep(test, e.Output, !r.verbose)
+	case e.Action == "skip" && test != "":
+		s.failed++
+		fmt.Fprintf(r.out, "%s %s is skipped in %s, but each test must run. Only plain go test takes -short.\n", r.clock(), e.Test, key)
 	case e.Action != "pass" && e.Action != "fail", subtest != "":
 	case test == "":
 		s.wall = seconds(e.Elapsed)
@@ -261,7 +264,7 @@ func (r *report) record(file string) error {
 // recordIn puts the times of the suites that have passed into the table.
 func (r *report) recordIn(times timeTable) timeTable {
 	for _, s := range r.results {
-		if s.hasPassed && !s.isCached {
+		if s.hasPassed && !s.isCached && !s.key.isFuzzing() {
 			times[s.key] = s.timing
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -36,6 +37,7 @@ type tester struct {
 // invocation is what one `go test` needs for its suites.
 type invocation struct {
 	flags   []string
+	args    []string // go to the test program unchanged
 	environ []string
 }
 
@@ -48,7 +50,7 @@ func (t *tester) runPlan(ctx context.Context, p plan, deadline time.Time) {
 	if len(p.short) > 0 {
 		// Short tests mostly wait, so one more of them runs.
 		flags := []string{"-p", strconv.Itoa(t.lanes + 1), "-skip", patternOf(testsOutside(p.short))}
-		t.goTest(ctx, p.short, time.Time{}, invocation{flags: flags, environ: []string{onlyShortServers}})
+		t.goTest(ctx, p.short, time.Time{}, invocation{flags: flags, environ: append(filesInMemory(), onlyShortServers)})
 	}
 	waiting := make(chan suite, len(p.long))
 	for _, s := range p.long {
@@ -78,6 +80,18 @@ func (t *tester) runLong(ctx context.Context, s suite, deadline time.Time) {
 		return
 	}
 	call := invocation{flags: []string{"-run", patternOf(namesOf(s.tests))}}
+	switch {
+	case s.key.part == race:
+		call.flags, call.environ = append(call.flags, "-race"), append(filesInMemory(), "CGO_ENABLED=1")
+	case s.key.isFuzzing():
+		corpus, err := os.MkdirTemp("", "weft-fuzz-")
+		if err != nil {
+			t.report.abort(s.key, err)
+			return
+		}
+		defer os.RemoveAll(corpus)
+		call = fuzzing(s.key.part, corpus)
+	}
 	if s.needsTag() {
 		call.flags = append(call.flags, "-tags", "long")
 	} else {
@@ -119,7 +133,11 @@ func (t *tester) goTest(ctx context.Context, suites []suite, deadline time.Time,
 		for _, s := range suites {
 			args = append(args, "./"+s.dir)
 		}
-		cmd := exec.CommandContext(ctx, "go", append(args, t.flags...)...)
+		args = append(args, t.flags...)
+		if len(call.args) > 0 {
+			args = slices.Concat(args, []string{"-args"}, call.args)
+		}
+		cmd := exec.CommandContext(ctx, "go", args...)
 		cmd.Dir, cmd.Env = t.root, slices.Concat(os.Environ(), t.environ, call.environ)
 		err = eachLine(cmd, func(line []byte) {
 			if ctx.Err() == nil { // what fails because it is stopped has not failed
@@ -161,9 +179,12 @@ func (t *tester) follow(suites []suite, line []byte) {
 	}
 	if key.dir == "" {
 		t.report.print(e.Output) // also the errors of the compiler
-	} else {
-		t.report.note(key, e)
+		return
 	}
+	if key.isFuzzing() {
+		e.Output = withFailingInput(filepath.Join(t.root, key.dir), e.Output)
+	}
+	t.report.note(key, e)
 }
 
 // stopLimit is the time that the processes of a stopped suite get to clean up.

@@ -39,16 +39,17 @@ func TestEveryKindOfFailureFailsTheRun(t *testing.T) {
 		"good/b_test.go":   longTest(`if os.Getenv("WEFT_TEST_SHORT") != "" { t.Error("short") }`),
 		"fails/a_test.go":  shortTest(`t.Run("part", func(t *testing.T) { t.Error("wrong row") })`),
 		"exits/a_test.go":  shortTest(`println("last words"); os.Exit(3)`),
+		"skips/a_test.go":  shortTest(`t.Run("part", func(t *testing.T) { t.SkipNow() })`),
 		"broken/a_test.go": shortTest(`unknown()`),
 	})
 	m.write("silent/a_test.go", shortTest("")+"func TestMain(*testing.M) {}\n")
 	m.write("tagged/a_test.go", "// A comment.\n\n//go:build long && linux\n\n"+testFile("TestLong", `t.Error("wrong tag")`))
 	report, out, err := m.run(m.plan(nil, "all"), time.Time{}, "-count=1")
-	if err == nil || !strings.Contains(err.Error(), "broken, exits, fails, silent, tagged (long)") {
+	if err == nil || !strings.Contains(err.Error(), "broken, exits, fails, silent, skips, tagged (long)") {
 		t.Errorf("got %v", err)
 	}
 	wantLines(t, out, `ok +good +\S+s +CPU +\S+s`, `ok +good \(long\)`, `TestShort fails in fails`, "wrong row", "last words", "undefined: unknown",
-		"silent has run none", `^the slowest suites`, `^2 passed, 5 failed$`)
+		"silent has run none", `^the slowest suites`, "TestShort/part is skipped", `^3 passed, 6 failed$`)
 	if strings.Contains(out, "unwanted") {
 		t.Errorf("the log of a passed test is printed:\n%s", out)
 	}
@@ -108,4 +109,16 @@ func TestShortAndLongRunsTogetherRunEachTestOnce(t *testing.T) {
 	if p := m.plan(nil, "all", "-part", "wide"); len(p.short) > 0 || names(p.long) != "matrix" {
 		t.Errorf("one part runs %q and %q", names(p.short), names(p.long))
 	}
+}
+
+func TestRaceDetectorRepeatsTestsWhateverTheTimeLimitIs(t *testing.T) {
+	t.Parallel()
+	const twoWriters = `n, done := 0, make(chan bool); go func() { n++; close(done) }(); n++; <-done`
+	m := newModule(t, map[string]string{partsFile: "p race\n\t*_test.go\n", "p/a_test.go": shortTest(twoWriters)})
+	_, out, err := m.run(m.plan(nil, "short"), time.Time{})
+	m.must(err)
+	wantLines(t, out, `^1 passed, 0 failed$`)
+
+	_, out, _ = m.run(m.plan(nil, "long", "-minutes", "0"), time.Now())
+	wantLines(t, out, `DATA RACE`, `FAIL p \(race\)`, `^0 passed, 1 failed$`)
 }

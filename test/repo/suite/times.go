@@ -42,6 +42,9 @@ const longestPart = 8 * time.Minute
 const unknownLongSuite = 5 * time.Minute
 
 func (t timeTable) expected(key suiteKey) time.Duration {
+	if key.isFuzzing() {
+		return fuzzTime
+	}
 	if known, ok := t[key]; ok || key.part == short {
 		return known.wall
 	}
