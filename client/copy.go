@@ -92,6 +92,8 @@ type CopyOptions struct {
 	Drop, Mask, Columns []string
 	// MaskKey refers to a secret, with which Mask keeps unique values unique.
 	MaskKey string
+	// Pseudonyms is the version of the results of MaskKey and mask_unique. With 0 the job names none. Give a new job [NewestPseudonyms].
+	Pseudonyms int
 	// HMACKeys has the keys of hmac, each as NAME=REFERENCE.
 	HMACKeys []string
 	// Reader, Writer and Setting have further settings of the job, each as KEY=VALUE.
@@ -110,6 +112,8 @@ type Copy struct {
 	Text []byte
 	// Passwords are those that Text refers to by an environment variable.
 	Passwords []Password
+	// HasPseudonyms says that the job calls mask_unique.
+	HasPseudonyms bool
 }
 
 // Password is one that the job of a copy needs.
@@ -150,7 +154,7 @@ func (c *Client) buildCopy(ctx context.Context, o CopyOptions, swapsPasswords bo
 			return nil, err
 		}
 	}
-	made := &Copy{Name: cmp.Or(o.Name, b.jobName())}
+	made := &Copy{Name: cmp.Or(o.Name, b.jobName()), HasPseudonyms: b.callsUniqueMask()}
 	ends := slices.DeleteFunc([]*location{b.source, b.target}, func(l *location) bool { return !l.lacksPassword() })
 	for _, l := range ends {
 		l.hasOtherPassword = swapsPasswords

@@ -110,8 +110,17 @@ func (b *copyBuilder) setSubset() error {
 // maskKeyName is the name of MaskKey among the keys of the transform.
 const maskKeyName = "mask"
 
-// setMasks reads Mask and MaskKey.
+// setMasks reads Mask, MaskKey and Pseudonyms.
 func (b *copyBuilder) setMasks() error {
+	switch {
+	case b.Pseudonyms == 0:
+	case b.Pseudonyms < transform.FirstPseudonyms || b.Pseudonyms > NewestPseudonyms:
+		return usageError("--pseudonyms", "", "want a version from %d to %d", transform.FirstPseudonyms, NewestPseudonyms)
+	case b.MaskKey == "" && len(b.HMACKeys) == 0:
+		return usageError("--pseudonyms", "name the key", "it needs --mask-key")
+	default:
+		b.transformOf("").pseudonyms = b.Pseudonyms
+	}
 	if b.MaskKey != "" {
 		switch {
 		case len(b.Mask) == 0:

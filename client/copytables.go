@@ -139,6 +139,7 @@ type transformText struct {
 	columns        object
 	drop, optional []string
 	keys           object
+	pseudonyms     int
 }
 
 func (t *transformText) object() (o object) {
@@ -156,6 +157,9 @@ func (t *transformText) object() (o object) {
 	}
 	if len(t.keys) > 0 {
 		o = append(o, member{"keys", t.keys})
+	}
+	if t.pseudonyms != 0 {
+		o = append(o, member{"pseudonyms", t.pseudonyms})
 	}
 	return o
 }

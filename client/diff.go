@@ -21,6 +21,8 @@ type DiffOptions struct {
 	Params                        map[string]string
 	TableWhere                    []string
 	MaskKey                       string
+	// Pseudonyms is the version of the results of MaskKey. The default is that in the record of the target, or else the newest one.
+	Pseudonyms int
 	// Key identifies a row. The default is the primary key of the source, or else that of the target.
 	Key []string
 	// Deletes and DeletedColumn are those of the sync that writes the target. Marked or kept rows are ignored.

@@ -22,7 +22,7 @@ import (
 func (d *differ) buildJobs(ctx context.Context) (err error) {
 	b := &copyBuilder{client: d.op.client, setting: map[string]any{}, transforms: map[string]*transformText{},
 		CopyOptions: CopyOptions{Tables: d.Tables, Exclude: d.Exclude, Schemas: d.Schemas, As: d.As, Where: d.Where, Query: d.Query, Key: d.Key,
-			Drop: d.Drop, Mask: d.Mask, Columns: d.Columns, HMACKeys: d.HMACKeys, TableWhere: d.TableWhere, MaskKey: d.MaskKey, Reader: d.Reader, Merge: d.Merge}}
+			Drop: d.Drop, Mask: d.Mask, Columns: d.Columns, HMACKeys: d.HMACKeys, TableWhere: d.TableWhere, MaskKey: d.MaskKey, Pseudonyms: d.Pseudonyms, Reader: d.Reader, Merge: d.Merge}}
 	d.ends = b
 	for _, step := range []func() error{d.findEnds, b.setReader, b.setTableConditions, b.setTransforms, b.setRules, d.setSettings, d.setPartition} {
 		if err := step(); err != nil {
@@ -247,14 +247,18 @@ func (d *differ) findTargets(ctx context.Context, list tableList, result *Diff) 
 func (d *differ) pairTables(ctx context.Context, t *openRun, targetJob *job.Spec) (p tablePair, err error) {
 	p = tablePair{isMissing: targetJob == nil, askedKey: d.Key, settings: d.syncSettings(),
 		rereads: d.ends.target.Settings["path"] == nil, hasFamilies: d.ends.target.has("family")}
-	if p.source, err = t.op.describeSide(ctx, t.spec); err != nil {
+	if d.ends.target.plugin.NewWriter != nil {
+		p.newWriter = func() (plugins.Writer, error) { return t.op.writerOfSameTable(targetJob, d.ends.target.plugin) }
+	}
+	source, err := withPseudonymsOfTarget(ctx, t.spec, p)
+	if err != nil {
+		return p, fmt.Errorf("read the record of the target: %w", err)
+	}
+	if p.source, err = t.op.describeSide(ctx, source); err != nil {
 		return p, err
 	}
 	if p.target, err = t.op.describeSide(ctx, targetJob); err != nil {
 		return p, fmt.Errorf("read the target: %w", err)
-	}
-	if d.ends.target.plugin.NewWriter != nil {
-		p.newWriter = func() (plugins.Writer, error) { return t.op.writerOfSameTable(targetJob, d.ends.target.plugin) }
 	}
 	return p, nil
 }

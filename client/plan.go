@@ -87,6 +87,9 @@ func (c *Client) Plan(ctx context.Context, j *Job) (p *Plan, err error) {
 	op := c.begin("")
 	defer op.end(&err)
 	spec, err := op.use(j)
+	if err == nil {
+		spec, err = op.withLocalPseudonyms(ctx, spec)
+	}
 	if err != nil {
 		return nil, err
 	}

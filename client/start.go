@@ -72,6 +72,9 @@ func (c *Client) Start(ctx context.Context, j *Job, o StartOptions) (run *Run, e
 		if s.Spec, err = op.ResolveSecrets(ctx, spec); err != nil {
 			return err
 		}
+		if err := s.choosePseudonyms(ctx); err != nil {
+			return err
+		}
 		if !o.NoCheck {
 			if err := op.checkOptionalColumns(ctx, s.Spec); err != nil {
 				return err

@@ -35,6 +35,9 @@ type maskGuard struct {
 // keep the clear values of one. Otherwise it stores the columns twice: the record outlasts the state folder, and the
 // state folder serves targets that are new each day.
 func guardMasks(ctx context.Context, o Options, made *Result, transforms *transform.Program, record *tablesync.Planner) error {
+	if err := guardPseudonyms(ctx, o, made, transforms, record); err != nil {
+		return err
+	}
 	if err := guardHistory(ctx, o, made); err != nil {
 		return err
 	}
@@ -62,8 +65,8 @@ func guardMasks(ctx context.Context, o Options, made *Result, transforms *transf
 	if err != nil {
 		return err
 	}
-	list := g.source.List()
-	if earlier == "" && !g.mayHide() {
+	list := g.source.List().WithPseudonyms(transforms.Pseudonyms())
+	if earlier == "" && !g.mayHide() && transforms.Pseudonyms() == 0 {
 		return nil
 	}
 	record.SetColumns(list.WithNewMasks(newMasks))

@@ -255,6 +255,11 @@ func (e *env) copy(cmd *cobra.Command, f *copyFlags) error {
 		options.Setting = append(slices.Clone(options.Setting), fmt.Sprint("limit=", f.limit))
 	}
 	built, err := e.client.BuildCopy(ctx, options)
+	if err == nil && f.save != "" && options.Pseudonyms == 0 && built.HasPseudonyms { // a job file must name their version
+		if options.Pseudonyms, err = e.client.PseudonymsOfCommand(cmd.Context(), built.Name, f.argument()); err == nil {
+			built, err = e.client.BuildCopy(ctx, options)
+		}
+	}
 	if err != nil {
 		return err
 	}

@@ -86,6 +86,7 @@ A job file names both sides, with their tables, filters, masks and keys. It take
 	flags.StringSliceVar(&o.Drop, "drop", nil, "leave out these `COLUMNS`, each as COLUMN or TABLE.COLUMN")
 	flags.StringSliceVar(&o.Mask, "mask", nil, "replace the letters and digits in these `COLUMNS` of the source")
 	flags.StringVar(&o.MaskKey, "mask-key", "", "the `REFERENCE` of the secret key with which the copy has masked: file:mask.key")
+	flags.IntVar(&o.Pseudonyms, "pseudonyms", 0, "the `VERSION` of the results of --mask-key; by default that which the target has recorded, or else 2")
 	flags.StringArrayVar(&o.Columns, "column", nil, "change or add a column of the source, as `NAME=EXPRESSION`")
 	flags.StringArrayVar(&o.HMACKeys, "hmac-key", nil, "a key for hmac in --column, as `NAME=REFERENCE`")
 	flags.StringVar(&o.Deletes, "deletes", "", "the `WAY` of the sync: mark ignores the target's marked rows, and keep its extra rows")

@@ -14,7 +14,7 @@ import (
 var flagGroups = []struct{ title, names string }{
 	{"Common flags", "table exclude where key append replace upsert by every dry-run save"},
 	{"Select tables and rows", "schema table-where subset subset-rows subset-whole query limit current"},
-	{"Rename, mask and change columns", "as merge drop mask mask-key column hmac-key"},
+	{"Rename, mask and change columns", "as merge drop mask mask-key pseudonyms column hmac-key"},
 	{"Created tables and schema changes", "with type partition missing-sql rebuild prune"},
 	{"Files", "format single-file nested escape-formulas"},
 	{"Incremental loads and change data capture (CDC)", "incremental after from until accept-deleted history on-gap look-back compare-every audit-budget poll"},

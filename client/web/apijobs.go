@@ -368,6 +368,7 @@ type apiCopyInput struct {
 	Mask            []string          `json:"mask" doc:"Columns whose letters and digits are replaced."`
 	Columns         []string          `json:"columns" doc:"Changed or added columns, each as NAME=EXPRESSION."`
 	MaskKey         string            `json:"mask_key" doc:"A reference to the secret with which masks keep unique values unique."`
+	Pseudonyms      int               `json:"pseudonyms" range:"1,2" doc:"The version of the results of mask_key. Give a new job 2; without it the job has version 1."`
 	HMACKeys        []string          `json:"hmac_keys" doc:"Keys for hmac, each as NAME=REFERENCE."`
 	Reader          []string          `json:"reader" doc:"Settings of the reader, each as KEY=VALUE."`
 	Writer          []string          `json:"writer" doc:"Settings of the writer, each as KEY=VALUE."`

@@ -19,7 +19,7 @@ func offeredKeys(columns *client.ColumnMap) []string {
 }
 
 // addMaskKey gives a job its first key, if an expression is one of the keyed masks that the wizard offers for a column.
-// The key is random, and is stored like a password.
+// The key is random, and is stored like a password. A job without a key has written no pseudonyms, so it gets the newest ones.
 func (m *mapping) addMaskKey(text *client.JobText, columns *client.ColumnMap, expression string) error {
 	isKeyed := func(mask client.Mask) bool { return mask.Key != "" && mask.Expression == expression }
 	offersIt := func(c client.MappedColumn) bool {
@@ -27,6 +27,9 @@ func (m *mapping) addMaskKey(text *client.JobText, columns *client.ColumnMap, ex
 	}
 	if len(columns.Keys) > 0 || !slices.ContainsFunc(columns.Columns, offersIt) {
 		return nil
+	}
+	if err := text.Set(client.ContentPath("transform", "pseudonyms"), client.NewestPseudonyms); err != nil {
+		return err
 	}
 	return m.draft.SetSecret(text, client.ContentPath("transform", "keys", newMaskKey), rand.Text()+rand.Text())
 }

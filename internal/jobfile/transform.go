@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
@@ -34,6 +35,8 @@ func transformSchema(hasKeys bool) schema {
 	}
 	if hasKeys {
 		properties["keys"] = texts("Secrets for hmac by their names, as references such as ${env:NAME}.")
+		properties["pseudonyms"] = schema{"description": "The version of the results of mask_unique. The default is 1; only 2 is safe for UUIDs, hashes and tokens.",
+			"type": []string{"integer", "null"}, "minimum": transform.FirstPseudonyms, "maximum": transform.NewestPseudonyms}
 	}
 	s := closed(properties)
 	s["description"], s["type"] = "Filters rows and changes columns. The transform of a rule follows that of the job.", []string{"object", "null"}
@@ -54,7 +57,7 @@ func (l *loader) transform(n *jsontree.Node, path string) job.Transform {
 	if n.Kind == jsontree.Null || !l.isObject(n, path, `"transform"`) {
 		return t
 	}
-	known := []string{"where", "columns", "rename", "drop", "optional", "keys"}
+	known := []string{"where", "columns", "rename", "drop", "optional", "keys", "pseudonyms"}
 	for i := range n.Members {
 		m := &n.Members[i]
 		key := path + "." + m.Key
@@ -79,6 +82,8 @@ func (l *loader) transform(n *jsontree.Node, path string) job.Transform {
 			t.Optional = l.optionalColumns(n, key)
 		case m.Key == "keys":
 			t.Keys = l.transformKeys(m, key)
+		case m.Key == "pseudonyms":
+			l.pseudonyms(&t, m, key)
 		}
 	}
 	return t
@@ -205,6 +210,19 @@ func (l *loader) transformKeys(m *jsontree.Member, key string) map[string]string
 		l.spec.Secrets = append(l.spec.Secrets, job.KeyPointer+jsontree.EscapePointer(k.Key))
 	}
 	return keys
+}
+
+// pseudonyms reads their version. All tables of a job have the same one, because they may be joined.
+func (l *loader) pseudonyms(t *job.Transform, m *jsontree.Member, key string) {
+	switch version, _ := strconv.Atoi(m.Value.Text); {
+	case key != contentPath+"transform.pseudonyms":
+		l.fail(diag.KeyPlace(m), diag.CodeValue, key, `a rule cannot have "pseudonyms"`, `move it to the "transform" beside reader and writer`)
+	case version < transform.FirstPseudonyms || version > transform.NewestPseudonyms:
+		l.fail(diag.Whole(m.Value), diag.CodeValue, key, fmt.Sprintf(`"pseudonyms" must be a version from %d to %d`, transform.FirstPseudonyms, transform.NewestPseudonyms), "")
+	default:
+		t.SetPseudonyms(version)
+		l.spec.HasChosenPseudonyms = true
+	}
 }
 
 // placeAt returns the place of an offset in the expanded text.

@@ -42,6 +42,8 @@ type Program struct {
 	masked, exposed map[int]string
 	stages          []*stage
 	env             expr.Env
+	// masksTexts says that mask_unique may get a text.
+	masksTexts bool
 	// These are the places of source_schema(), source_table() and source_file(); empty if they are not called.
 	schemaCall, tableCall, fileCall string
 }
@@ -59,7 +61,7 @@ type lineage struct {
 // Compile checks the steps against the columns of a source. Its errors point into the job file.
 func Compile(steps []Step, source []plugins.Column, env Env) (*Program, error) {
 	p := &Program{Columns: source, steps: steps, source: source, isUsed: make([]bool, len(source)), masked: make(map[int]string), exposed: make(map[int]string),
-		env: expr.Env{Zone: env.Zone, Now: env.Now, MaxRowBytes: env.MaxRowBytes, Keys: make(map[string]plugins.Secret)}}
+		env: expr.Env{Zone: env.Zone, Now: env.Now, MaxRowBytes: env.MaxRowBytes, Keys: make(map[string]plugins.Secret), Pseudonyms: Steps(steps).Pseudonyms()}}
 	for i := range source {
 		p.lineage, p.origins = append(p.lineage, lineage{source: i}), append(p.origins, []Origin{{Source: i}})
 	}
@@ -301,6 +303,7 @@ func (c *compiler) column(i int, computed Computed) error {
 	if err != nil {
 		return err
 	}
+	c.notePseudonyms(e, program)
 	inputs := program.Inputs()
 	if _, isBare := e.Column(); isBare && c.step.IsSelect {
 		c.pass(inputs[0])

@@ -17,6 +17,8 @@ type Step struct {
 	Optional []string `json:"optional,omitempty"`
 	// Keys are the secrets of HMAC, by name. Later steps use them too.
 	Keys map[string]string `json:"keys,omitempty"`
+	// Pseudonyms is the version of the results of mask_unique, in all steps. It is 0 for the first one.
+	Pseudonyms int `json:"pseudonyms,omitempty"`
 	// IsSelect marks the transformSql of ChunJun. Columns are then the whole result, and "*" stands for all columns.
 	IsSelect bool `json:"select,omitempty"`
 	// Transformer is one of DataX. The step then has nothing else.

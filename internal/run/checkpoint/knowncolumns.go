@@ -2,7 +2,10 @@ package checkpoint
 
 import (
 	"context"
+	"crypto/sha256"
+	"fmt"
 	"path"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -30,4 +33,47 @@ func (r Root) PutKnownColumns(ctx context.Context, name, table string, list know
 		return err
 	}
 	return f.put(ctx, file, list)
+}
+
+// Pseudonyms returns the newest version of pseudonyms that a table of a job has; 0 if none has any.
+func (r Root) Pseudonyms(ctx context.Context, name string) (version int, _ error) {
+	f, _ := r.knownColumns(name, "")
+	entries, err := f.FS.List(ctx, f.Dir)
+	if err != nil {
+		return 0, ignoreAbsent(err)
+	}
+	for _, e := range entries {
+		if !strings.HasSuffix(e.Name, ".json") { // an unfinished write
+			continue
+		}
+		list, err := get[knowncolumns.List](ctx, f, e.Name)
+		if err != nil {
+			return 0, err
+		}
+		version = max(version, list.Pseudonyms())
+	}
+	return version, nil
+}
+
+func (r Root) targetPseudonyms(target string) (Folder, string) {
+	return Folder{FS: r.FS, Dir: path.Join(r.Dir, "pseudonyms")}, fmt.Sprintf("%.16x.json", sha256.Sum256([]byte(target)))
+}
+
+// TargetPseudonyms returns what PutTargetPseudonyms has stored last; 0 if there is nothing.
+func (r Root) TargetPseudonyms(ctx context.Context, target string) (int, error) {
+	f, file := r.targetPseudonyms(target)
+	version, err := get[int](ctx, f, file)
+	if err != nil {
+		return 0, ignoreAbsent(err)
+	}
+	return *version, nil
+}
+
+// PutTargetPseudonyms stores the version of the pseudonyms that a run of any job writes into a target.
+func (r Root) PutTargetPseudonyms(ctx context.Context, target string, version int) error {
+	f, file := r.targetPseudonyms(target)
+	if err := fsys.MkdirAll(ctx, f.FS, f.Dir, dirPerm); err != nil {
+		return err
+	}
+	return f.put(ctx, file, version)
 }

@@ -23,10 +23,15 @@ func (s *Spec) WritesPipe() bool {
 	return strings.HasPrefix(s.Arguments, CopyArgument) && bytes.Contains(s.Writer.Config, []byte("/"+PipeFolderPrefix))
 }
 
+// IsCommand reports whether weft copy or weft sync has built the job for this run.
+func (s *Spec) IsCommand() bool {
+	return strings.HasPrefix(s.Arguments, CopyArgument) || strings.HasPrefix(s.Arguments, SyncArgument)
+}
+
 // SeriesName is the same for the runs whose tables are compared. Unrelated copies may have one Name, which positions
 // depend on. So their source, their target and their selection count too.
 func (s *Spec) SeriesName() string {
-	if !strings.HasPrefix(s.Arguments, CopyArgument) && !strings.HasPrefix(s.Arguments, SyncArgument) {
+	if !s.IsCommand() {
 		return s.Name
 	}
 	parts := strings.Split(strings.ReplaceAll(s.Arguments, "'", ""), " --")

@@ -22,6 +22,8 @@ type Spec struct {
 	Writer Side `json:"writer"`
 	// Transforms change the rows between them, one after the other.
 	Transforms []Transform `json:"transforms,omitempty"`
+	// HasChosenPseudonyms says that the user has named the version of the pseudonyms in Transforms.
+	HasChosenPseudonyms bool `json:"chosen_pseudonyms,omitempty"`
 	// Rules select the tables of a job with many tables. Reader and Writer are then their defaults.
 	Rules []Rule `json:"tables,omitempty"`
 	// Binlog is set in a job of FlinkX with a binlogreader.

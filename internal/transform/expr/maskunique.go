@@ -12,6 +12,12 @@ import (
 // UniqueMask is the name of the mask that gives different values different results.
 const UniqueMask = "mask_unique"
 
+// The versions of the results of UniqueMask. The first one keeps the pattern of letters and digits in ids; see maskids.go.
+const (
+	FirstPseudonyms  = 1
+	NewestPseudonyms = 2
+)
+
 // UniqueMaskOf returns the column and the name of the key, if the expression is only a call of UniqueMask on a column.
 func (e *Expr) UniqueMaskOf() (column, key string, ok bool) {
 	s := e.root
@@ -26,7 +32,7 @@ func maskUnique(c *compiler, args []*node) *node {
 	if c.err != nil {
 		return c.nullOf(typeString)
 	}
-	m := &uniqueMask{permutation: newPermutation(key), alphabets: map[alphabetName][]rune{}}
+	m := &uniqueMask{permutation: newPermutation(key), alphabets: map[alphabetName][]rune{}, mixesIDs: c.env.Pseudonyms > FirstPseudonyms}
 	switch typ := a.typ; {
 	case typ.Kind == plugins.KindBytes:
 		return c.mapTexts(typ, a, m.appendBytes)
@@ -45,6 +51,7 @@ func maskUnique(c *compiler, args []*node) *node {
 type uniqueMask struct {
 	*permutation
 	alphabets map[alphabetName][]rune
+	mixesIDs  bool
 }
 
 func (m *uniqueMask) appendBytes(dst, value []byte) []byte {
@@ -67,12 +74,14 @@ func (m *uniqueMask) appendText(dst, value []byte) []byte {
 	switch {
 	case isPlainInteger(text):
 		dst = m.appendInteger(dst, text)
+	case m.mixesIDs:
+		dst = m.appendWithIDs(dst, text)
 	case isUUID(text):
-		dst = append(dst, m.replaceCharacters(text, true)...)
+		dst = append(dst, m.replaceCharacters(text, true, nil)...)
 	default:
-		text = m.replaceCharacters(text, false)
+		text = m.replaceCharacters(text, false, nil)
 		for isPlainInteger(text) || isUUID(text) {
-			text = m.replaceCharacters(text, false)
+			text = m.replaceCharacters(text, false, nil)
 		}
 		dst = append(dst, text...)
 	}
@@ -92,7 +101,7 @@ func isPlainInteger(text []byte) bool {
 }
 
 func isUUID(text []byte) bool {
-	if len(text) != 36 {
+	if len(text) != uuidLength {
 		return false
 	}
 	for i, b := range text {
@@ -139,8 +148,8 @@ func (m *uniqueMask) appendInteger(dst, text []byte) []byte {
 const uuidVersion, uuidVariant = 14, 19
 
 // replaceCharacters gives each letter and digit another one of its alphabet. It does not look at case, so texts that
-// differ only in case keep differing only in case.
-func (m *uniqueMask) replaceCharacters(text []byte, isHex bool) []byte {
+// differ only in case keep differing only in case. It leaves the ids in kept as they are.
+func (m *uniqueMask) replaceCharacters(text []byte, isHex bool, kept []foundID) []byte {
 	type place struct {
 		start, end int
 		alphabet   []rune
@@ -156,7 +165,11 @@ func (m *uniqueMask) replaceCharacters(text []byte, isHex bool) []byte {
 		if isHex && lower >= 'a' {
 			alphabet = alphabet[:6]
 		}
-		if alphabet == nil || isHex && (at == uuidVersion || at == uuidVariant) {
+		if len(kept) > 0 && at >= kept[0].end {
+			kept = kept[1:]
+		}
+		isKept := len(kept) > 0 && at >= kept[0].start
+		if alphabet == nil || isKept || isHex && (at == uuidVersion || at == uuidVariant) {
 			shape = utf8.AppendRune(shape, lower)
 		} else {
 			index, _ := slices.BinarySearch(alphabet, lower)

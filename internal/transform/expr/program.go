@@ -17,6 +17,8 @@ type Env struct {
 	Schema, Table, File string
 	// Keys are the keys of hmac by name.
 	Keys map[string]plugins.Secret
+	// Pseudonyms is the version of the results of mask_unique. 0 means the first one. Compile reads it.
+	Pseudonyms int
 	// MaxRowBytes limits the size of a value. 0 means 64 MiB.
 	MaxRowBytes int
 	// ExpandsCase lets upper and lower map a character to several, as Java does: ß becomes SS. Compile reads it.

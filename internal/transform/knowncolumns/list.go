@@ -92,7 +92,7 @@ func (l List) Cut(bytes int) List {
 	most := max(bytes-len(cutMark), 0) / entryBytes
 	entries := l.entries()
 	for i := len(entries) - 1; i >= 0 && len(entries) > most; i-- {
-		if !entries[i].role.isHidden() {
+		if entries[i].mayBeForgotten() {
 			entries = slices.Delete(entries, i, i+1)
 		}
 	}

@@ -13,7 +13,7 @@ func (l List) MayHaveShown(column string) bool {
 		return l == ""
 	}
 	// Cut forgets hidden columns only after all others.
-	return slices.ContainsFunc(entries, func(e entry) bool { return !e.role.isHidden() })
+	return slices.ContainsFunc(entries, entry.mayBeForgotten)
 }
 
 // WithNewMasks adds the columns that a run hides for the first time. If that run fails, their clear values remain.

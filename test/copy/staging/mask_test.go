@@ -57,3 +57,31 @@ func TestRepeatedMaskIsNamedAsTheCause(t *testing.T) {
 		target.Expect("SELECT count(DISTINCT email) FROM people WHERE email NOT LIKE '%x.org'", "2")
 	})
 }
+
+const maskedUUIDs = "CREATE TABLE t (id uuid PRIMARY KEY, n int); INSERT INTO t SELECT md5(n::text)::uuid, n FROM generate_series(1, 3) n"
+
+func TestCommandKeepsItsPseudonymsUntilTheUserChooses(t *testing.T) {
+	source, target := dbrig.NewPostgres(t).Exec(maskedUUIDs), dbrig.NewPostgres(t)
+	command := []string{"sync", source.URL(), target.URL(), maskKey(t), "--mask=*.id"}
+	state := "--state-dir=" + t.TempDir()
+	dbrig.Says(t, append(command, state, "--pseudonyms=1"), 0)
+	source.Exec("CREATE TABLE later AS SELECT id FROM t")
+	dbrig.Says(t, append(command, state), 0, "--pseudonyms 2 gives safe ones", "3 inserted, 0 updated, 0 deleted")
+	target.Expect("SELECT count(*) FROM t JOIN later USING (id)", "3")
+	dbrig.Says(t, source.Diff(target, command[3:]...), 0)
+	dbrig.Says(t, append(command, "--state-dir="+t.TempDir()), 2, "--pseudonyms 1 keeps them")
+	dbrig.Says(t, append(command, state, "--pseudonyms=2"), 0, "6 inserted, 0 updated, 6 deleted")
+	dbrig.Says(t, append(command, state), 0, dbrig.NoChanges)
+}
+
+func TestUpsertNeverMixesPseudonyms(t *testing.T) {
+	source, target := dbrig.NewPostgres(t).Exec(maskedUUIDs), dbrig.NewPostgres(t).Exec("CREATE TABLE t (id uuid PRIMARY KEY, n int)")
+	command := []string{"copy", source.URL() + "/t", target.URL() + "/t", "--upsert", maskKey(t), "--mask=id"}
+	state := "--state-dir=" + t.TempDir()
+	dbrig.Says(t, append(command, state, "--pseudonyms=1"), 0)
+	dbrig.Says(t, append(command, state, "--pseudonyms=2"), 2, "doubles rows")
+	dbrig.Says(t, append(command, "--state-dir="+t.TempDir()), 2, "does not know the version")
+	dbrig.Says(t, append(command, "--save=-"), 0, `"pseudonyms": 2`)
+	dbrig.Says(t, append(command, state), 0)
+	target.Expect("SELECT count(*) FROM t", "3")
+}
