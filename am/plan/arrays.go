@@ -14,7 +14,6 @@ import (
 
 // giveUpLists hides from the writer that the refused columns of earlier plans have arrays.
 func (s *numberSizer) giveUpLists() (found []plugins.Finding) {
-	s.columns = slices.Clone(s.columns)
 	for i, c := range s.columns {
 		if !slices.ContainsFunc(s.misfits(), func(m job.Misfit) bool { return slices.Contains(m.Arrays, c.Name) }) {
 			continue

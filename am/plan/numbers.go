@@ -7,10 +7,12 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/cells"
 	"github.com/weft-hadoop/weft/internal/support/digits"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/transform"
+	"github.com/weft-hadoop/weft/internal/transform/expr"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -34,20 +36,34 @@ type numberSizer struct {
 
 func newNumberSizer(o Options, made *Result, transforms *transform.Program) *numberSizer {
 	s := &numberSizer{Options: o, plan: made.Plan, transforms: transforms, columns: made.Plan.Columns}
-	if made.hasTypes {
-		s.columns = o.Spec.WithDigits(s.columns)
+	s.columns = slices.Clone(s.columns)
+	for i, c := range o.Spec.WithDigits(s.columns) {
+		if isComputed := transforms != nil && transforms.IsComputed(i); made.hasTypes || isComputed && made.Plan.Inferred != nil {
+			s.columns[i] = c
+		}
 	}
 	return s
 }
 
 // mapColumns is the function of that name, with types that hold the numbers of the source.
 func (s *numberSizer) mapColumns(ctx context.Context, writer plugins.Writer) ([]plugins.Column, []plugins.Finding, error) {
+	if err := s.sizeUntyped(ctx, writer); err != nil {
+		return nil, nil, err
+	}
 	target, found, err := s.mapMeasured(ctx, writer)
-	return target, append(found, warnOfTexts(target)...), err
+	if err != nil {
+		return target, found, err
+	}
+	untyped, err := s.warnOfUntyped(ctx, writer, target)
+	return target, slices.Concat(found, s.warnOfTexts(target), untyped), err
 }
 
 func (s *numberSizer) mapMeasured(ctx context.Context, writer plugins.Writer) ([]plugins.Column, []plugins.Finding, error) {
 	target, found, err := s.mapOnce(ctx, writer)
+	if err == nil && slices.ContainsFunc(target, cells.IsWatched) {
+		texts, err := s.sizeCells(writer, target)
+		return target, append(found, texts...), err
+	}
 	var sized, asked []int
 	for i, c := range target {
 		if c.Sizing != nil && c.Kind == plugins.KindDecimal {
@@ -95,7 +111,7 @@ func (s *numberSizer) mapMeasured(ctx context.Context, writer plugins.Writer) ([
 func (s *numberSizer) mapOnce(ctx context.Context, writer plugins.Writer) ([]plugins.Column, []plugins.Finding, error) {
 	target, found, err := mapColumns(ctx, writer, s.columns)
 	for i, to := range target {
-		if to.Sizing == nil || to.Kind != plugins.KindDecimal {
+		if to.Sizing == nil || to.Kind != plugins.KindDecimal || cells.IsWatched(to) {
 			continue
 		}
 		from := s.columns[i]
@@ -157,15 +173,36 @@ func (s *numberSizer) canDiscard(writer plugins.Writer, source numberSource) boo
 	return isStaged && !source.isIncremental && s.plan.History == nil
 }
 
-func warnOfTexts(target []plugins.Column) (found []plugins.Finding) {
-	for _, c := range target {
+func (s *numberSizer) warnOfTexts(target []plugins.Column) (found []plugins.Finding) {
+	for i, c := range target {
 		if c.Sizing != nil && c.Sizing.WhyText != "" && c.Kind == plugins.KindString {
 			found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "types", Reason: plugins.ReasonSchema,
 				Text: fmt.Sprintf("column %q: the numbers become text, because %s", c.Name, c.Sizing.WhyText),
-				Hint: "queries must cast the column to sort or sum it. --type gives it another type, and the rows that do not fit that are dirty"})
+				Hint: "queries must cast the column to sort or sum it. " + hintForNumbers(s.columns[i])})
 		}
 	}
 	return found
+}
+
+// hintForNumbers says how a column that has become a text stays one of numbers.
+func hintForNumbers(c plugins.Column) string {
+	const otherType = "--type gives it another type, and the rows that do not fit that are dirty"
+	if c.Digits != nil && c.Digits.HasNaN {
+		return "--reader specialValue=null reads those values as NULL. " + otherType
+	}
+	return columnFlag(c.Name, "cast("+expr.Quote(c.Name)+" as double)") + " rounds it to numbers. " + otherType
+}
+
+// hintForMisfits says how the numbers of a source get into a decimal that is too narrow.
+func hintForMisfits(from, to plugins.Column) string {
+	const anew = "copy all rows into a new table or folder"
+	switch {
+	case from.Digits.HasNaN:
+		return anew + ", or read those values as NULL with --reader specialValue=null"
+	case to.Precision == 0 || from.Digits.Whole > to.Precision-to.Scale:
+		return anew + ", or round the numbers with --column"
+	}
+	return anew + ", or round the numbers with " + columnFlag(from.Name, fmt.Sprintf("round(%s, %d)", expr.Quote(from.Name), to.Scale))
 }
 
 // reviewTypes warns of the columns that the writer could not widen. The rows that do not fit those are dirty.
@@ -177,7 +214,7 @@ func (s *numberSizer) reviewTypes(target []plugins.Column) (found []plugins.Find
 		target[i].Sizing = nil
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "types", Reason: plugins.ReasonSchema,
 			Text: fmt.Sprintf("column %q: the source has %s, and this run cannot widen %s, so such rows are dirty", c.Name, digits.Describe(*s.columns[i].Digits), c.SourceType),
-			Hint: "copy all rows into a new table, or round the numbers with --column"})
+			Hint: hintForMisfits(s.columns[i], c)})
 	}
 	return found
 }
@@ -187,8 +224,8 @@ func (s *numberSizer) reviewTypes(target []plugins.Column) (found []plugins.Find
 func (s *numberSizer) complete() {
 	var keeping []int
 	for i, c := range s.plan.Target {
-		isWatched := s.canRepeat && c.Kind == plugins.KindDecimal
-		if c.Sizing != nil && (isWatched || c.Kind == plugins.KindString) || s.takesWords(i) {
+		isWatched := s.canRepeat && (c.Kind == plugins.KindDecimal || cells.IsWatched(c))
+		if c.Sizing != nil && !cells.IsWatched(c) && (isWatched || c.Kind == plugins.KindString) || s.takesWords(i) {
 			keeping = append(keeping, i)
 		}
 		if !isWatched {

@@ -57,10 +57,10 @@ func (s *numberSizer) ownColumns(columns []int) (own []int) {
 		return columns
 	}
 	for _, i := range columns {
-		if s.transforms.IsComputed(i) || s.transforms.SourceOf(i) < 0 || s.Spec.Filter() != "" {
+		if s.sourceColumn(i) < 0 || s.Spec.Filter() != "" {
 			return nil
 		}
-		own = append(own, s.transforms.SourceOf(i))
+		own = append(own, s.sourceColumn(i))
 	}
 	return own
 }

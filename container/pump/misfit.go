@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/cells"
 	"github.com/weft-hadoop/weft/internal/support/digits"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -11,13 +12,31 @@ import (
 // checkDigits ends the run before the writer refuses a number whose column the next plan can widen.
 func (p *pump) checkDigits(b *plugins.Batch) error {
 	for i, to := range p.o.Task.Target {
-		if to.Sizing == nil || digits.AllFit(&b.Columns[i], to) {
+		if to.Sizing == nil || cells.IsWatched(to) || digits.AllFit(&b.Columns[i], to) {
 			continue
 		}
 		misfit := &job.Misfit{Column: p.o.Task.Columns[i].Name, Digits: digits.In(&b.Columns[i])}
 		return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Err: misfit, Hint: "start the job again"}
 	}
 	return nil
+}
+
+// checkCells ends the run if a workbook has got a text in a column of numbers or times. The writer has converted the batch.
+func (p *pump) checkCells(b *plugins.Batch, refused []plugins.RowError) error {
+	var misfit job.Misfit
+	for i, to := range p.o.Task.Target {
+		for row := 0; cells.IsWatched(to) && row < b.Rows; row++ {
+			isRow := func(r plugins.RowError) bool { return r.Index == row }
+			if v := &b.Columns[i]; !v.IsNull(row) && !cells.Holds(v, row) && !slices.ContainsFunc(refused, isRow) {
+				misfit.Cells = append(misfit.Cells, p.o.Task.Columns[i].Name)
+				break
+			}
+		}
+	}
+	if misfit.Cells == nil {
+		return nil
+	}
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Err: &misfit, Hint: "start the job again"}
 }
 
 func mayBecomeText(c plugins.Column) bool { return c.List != nil && c.List.MayBecomeText }

@@ -1,6 +1,7 @@
 package pump
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -144,7 +145,7 @@ func (p *pump) writeBatch(ctx context.Context, b *plugins.Batch) error {
 	arrays := p.keepArrays(b)
 	refused, err := p.writeRows(ctx, b)
 	if err == nil {
-		err = p.checkLists(arrays, refused)
+		err = cmp.Or(p.checkLists(arrays, refused), p.checkCells(b, refused))
 	}
 	if err != nil {
 		return err

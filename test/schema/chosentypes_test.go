@@ -57,11 +57,11 @@ func TestRebuildKeepsTheTypesOfTheUser(t *testing.T) {
 	}
 }
 
-func TestFilesKeepTheirTypesUntilTheUserAsks(t *testing.T) {
+func TestFilesTakeTheTypesThatTheUserAsksFor(t *testing.T) {
 	source := dbrig.NewPostgres(t).Exec("CREATE TABLE t (amount numeric, tags int[])", "INSERT INTO t VALUES (9.5, '{1,2}'), (100, '{3}')")
 	file, back := t.TempDir()+"/t.parquet", dbrig.NewPostgres(t)
 	export := []string{"copy", source.URL() + "/t", file, "--replace"}
-	dbrig.Says(t, export, 0, `column "amount" is string, but decimal(38,18) is better`, "--type 'column tags=array<int>'")
+	dbrig.Says(t, export, 0, "--type 'column tags=array<int>'")
 	dbrig.Says(t, append(export, "--type=amount=numbr"), 2, "write a type as Hive does")
 	dbrig.Says(t, append(export, "--type=numeric=bigint"), 3, "because of --type numeric=bigint")
 	dbrig.Says(t, append(export, "--type=column amount=decimal(38,18)", "--type=column tags=array<int>"), 0)

@@ -13,10 +13,35 @@ import (
 
 // NewestKept returns some of the files that an append adds to, the newest first. It leaves out empty files, and those whose
 // names accept refuses. It lists the target once, and opens no file.
-func (t *Target) NewestKept(ctx context.Context, most int, accept func(name string) bool) (newest []filesource.File, _ error) {
+func (t *Target) NewestKept(ctx context.Context, most int, accept func(name string) bool) ([]filesource.File, error) {
 	if t.Mode != Append || t.Single.Name != "" {
 		return nil, nil
 	}
+	return t.NewestFiles(ctx, most, accept)
+}
+
+// NewestOfOtherDay is NewestKept for the newest other day with files, if the target has a date in its name.
+func (t *Target) NewestOfOtherDay(ctx context.Context, most int, accept func(name string) bool) ([]filesource.File, error) {
+	series, err := t.Series(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for day, err := range series.Days(ctx) {
+		if err != nil {
+			return nil, err
+		}
+		if day.Order == 0 {
+			continue
+		}
+		if files, err := t.ofDay(day.Name).NewestFiles(ctx, most, accept); err != nil || len(files) > 0 {
+			return files, err
+		}
+	}
+	return nil, nil
+}
+
+// NewestFiles is NewestKept for each mode.
+func (t *Target) NewestFiles(ctx context.Context, most int, accept func(name string) bool) (newest []filesource.File, _ error) {
 	if err := t.openFS(ctx); err != nil {
 		return nil, err
 	}

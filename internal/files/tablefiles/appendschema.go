@@ -160,18 +160,27 @@ func (w *Writer) followTypes(f filesource.File, stored, source, target []plugins
 		if order != nil {
 			i = order[at]
 		}
-		if place < 0 || i < 0 || haveOneType(written, stored[place]) {
+		if place < 0 || i < 0 {
+			continue
+		}
+		isMeasured := target[i].Sizing != nil
+		if haveOneType(written, stored[place]) {
+			if isMeasured {
+				target[i].Sizing = keptSizing(target[i])
+			}
 			continue
 		}
 		to, isPossible := w.storedType(source[i], stored[place])
 		if w.declaredType(i) != "" || !isPossible {
 			return nil, otherSchema(f, mixHint, "column %q is %s there, and would be %s in the new files", written.Name, stored[place].SourceType, written.SourceType)
 		}
-		to.Name = target[i].Name
+		if to.Name = target[i].Name; isMeasured {
+			to.Sizing = keptSizing(to)
+		}
 		target[i] = to
 		findings = append(findings, plugins.Finding{Severity: plugins.Note, Reason: plugins.ReasonSchema, Key: fmt.Sprintf("column[%d]", i),
 			Text: fmt.Sprintf("column %q is written as %s, as in %s", to.Name, to.SourceType, f.Name)})
-		if converter, _ := plugins.NewConverter(source[i], to, w.setup.Zone); converter.Lossy() != "" { // storedType has made it before
+		if converter, _ := plugins.NewConverter(source[i], to, w.setup.Zone); converter.Lossy() != "" && to.Sizing == nil { // storedType has made it before
 			last := &findings[len(findings)-1]
 			last.Severity, last.Text, last.Hint = plugins.Warn, last.Text+": "+converter.Lossy(), widenHint
 		}

@@ -39,7 +39,7 @@ func (w *Writer) declaredType(i int) string {
 }
 
 // usualDecimal is advised for numbers without a limit. A value with more digits makes its row dirty.
-const usualDecimal = "decimal(38,18)"
+const usualDecimal = "decimal(38,20)"
 
 // noteBetterTypes names the texts of Parquet and ORC files that could be numbers or lists. Other programs read these
 // files, so only the user may change their types.
@@ -55,7 +55,7 @@ func (w *Writer) noteBetterTypes(source, target []plugins.Column) {
 			continue
 		case c.IsArray():
 			better.Better = hivetype.ListOf(c).String()
-		case c.Kind == plugins.KindDecimal && c.Precision == 0:
+		case c.Kind == plugins.KindDecimal && c.Precision == 0 && !isSizedAfresh(target[i]): // the plan warns of a new text
 			better.Better = usualDecimal
 		default:
 			continue

@@ -31,6 +31,9 @@ func (w *Writer) Contents(ctx context.Context) (c plugins.Contents, _ error) {
 		c.Names = append(c.Names, column.Name)
 	}
 	list, err := w.VisibleFiles(ctx, codec)
+	if err == nil {
+		err = w.readAsNumbers(ctx, columns)
+	}
 	if err != nil {
 		return c, err
 	}

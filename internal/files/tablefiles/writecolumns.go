@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/typedfile"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/support/cells"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -18,10 +19,14 @@ func (w *Writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 		return nil, nil, err
 	}
 	followed, err := w.followFolder(ctx, source, target)
+	if findings = append(findings, followed...); err == nil {
+		followed, err = w.followEarlierNumbers(ctx, source, target)
+		findings = append(findings, followed...)
+	}
 	if !w.config.writesWorkbook() {
 		w.noteBetterTypes(source, target)
 	}
-	return target, append(findings, followed...), err
+	return target, append(findings, w.warnOfJSONTexts(source, target)...), err
 }
 
 // mapByJob matches the job's columns with the reader's by position. If the job lists none, it uses the reader's names
@@ -43,8 +48,14 @@ func (w *Writer) mapByJob(source []plugins.Column) ([]plugins.Column, []plugins.
 		if len(specs) > 0 {
 			name = specs[i].Name
 		}
+		var sizing *plugins.Sizing
 		if isDeclared {
 			text, remark = w.declaredType(i), ""
+		} else if measured := w.measuredType(column); measured != nil {
+			text, _ = hivetype.Of(measured.Column)
+			if remark, sizing = "", &measured.Sizing; measured.IsText {
+				text = "STRING"
+			}
 		}
 		to, err := hivetype.Parse(text)
 		if err != nil {
@@ -75,12 +86,15 @@ func (w *Writer) mapByJob(source []plugins.Column) ([]plugins.Column, []plugins.
 			target[i], remark = workbookColumn(column)
 			target[i].Name = name
 		}
+		if target[i].Sizing = sizing; w.config.writesWorkbook() {
+			cells.Watch(&target[i])
+		}
 		converter, err := plugins.NewConverter(column, target[i], w.setup.Zone)
 		if err != nil {
 			return nil, nil, err
 		}
 		lossy := converter.Lossy()
-		if target[i].IsInline { // an array of the server always has a form in JSON
+		if target[i].IsInline || sizing != nil { // an array of the server always has a form in JSON, and the plan watches measured numbers
 			lossy = ""
 		}
 		findings = append(findings, remarks(i, target[i], remark, lossy)...)

@@ -26,7 +26,8 @@ type TypedFormat struct {
 	ReaderSwitches []string
 	// Check returns what is wrong with the options of a writer. It does no I/O.
 	Check func(TypedOptions) error
-	// Refuse refuses the rows with values that fit their column, but not the format. It may be nil.
+	// Refuse refuses the rows with values that fit their column, but not the format. It also counts the values that
+	// the format changes. It may be nil.
 	Refuse func(o TypedOptions, c plugins.Column, v *plugins.Vector, refused *plugins.Refusals)
 	// Create begins a file with the columns, all of which may be NULL. Its bytes go to w. Check and
 	// Create are nil for a format that is only read.

@@ -4,35 +4,69 @@ import (
 	"bytes"
 	"encoding/base64"
 	"fmt"
-	"math"
 	"strconv"
 	"unicode/utf16"
 	"unicode/utf8"
 
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
+	"github.com/weft-hadoop/weft/internal/support/cells"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// A value becomes a number or a date only if Excel keeps it exactly. Each other value is a text with all its digits.
+// Fractions are rounded to what a cell holds. A value that no cell of its kind holds is a text with all its digits. That
+// happens only in a run that cannot start again with a column of texts. Both count as adjusted.
 
 const (
 	// maxCellLength counts in UTF-16, as Excel does.
 	maxCellLength = 32767
 	// maxScale is the most digits after the point that a format can show.
 	maxScale = 30
-	// Excel's days begin in 1900. Those before March are off by one, because it takes that year for a leap year.
-	unixEpochDay, firstExactDay, lastExactDay = 25569, 61, 2958465
 
 	microsPerMilli  = 1000
 	microsPerSecond = 1000 * microsPerMilli
 	microsPerDay    = 24 * 3600 * microsPerSecond
 )
 
-// refuseTexts refuses the rows with a text that a cell cannot hold.
-func refuseTexts(_ fileformat.TypedOptions, c plugins.Column, v *plugins.Vector, refused *plugins.Refusals) {
-	if !v.InData() {
+// checkCells refuses the texts that a cell cannot hold, and counts the other values that a cell changes.
+func checkCells(_ fileformat.TypedOptions, c plugins.Column, v *plugins.Vector, refused *plugins.Refusals) {
+	if v.InData() && v.Kind != plugins.KindDecimal {
+		refuseTexts(c, v, refused)
 		return
 	}
+	for i := range v.Len() {
+		if change, after := changeOf(v, i); change != "" {
+			if a := refused.Adjust(i, c.Name, change); a != nil {
+				a.Show(plugins.AppendText(nil, v, i, plugins.AnyScale), after())
+			}
+		}
+	}
+}
+
+// changeOf says how a cell changes a value; "" if it keeps it. after returns the text of the result, if that is another one.
+func changeOf(v *plugins.Vector, i int) (change string, after func() []byte) {
+	switch {
+	case v.IsNull(i):
+	case !cells.Holds(v, i):
+		return "written as text, which sums and filters skip: it is " + cells.Misfits(v.Kind), func() []byte { return nil }
+	case v.Kind == plugins.KindDecimal:
+		if rounded, isRounded := cells.RoundNumber(v.Bytes(i)); isRounded {
+			return "rounded to 15 digits", func() []byte { return rounded }
+		}
+	case v.Kind == plugins.KindDatetime, v.Kind == plugins.KindTimestamp, v.Kind == plugins.KindTime:
+		if micros := cells.RoundTime(v.Ints[i]); micros != v.Ints[i] {
+			return "rounded to milliseconds", func() []byte {
+				var rounded plugins.Vector
+				rounded.Reset(v.Kind)
+				rounded.AppendInt(micros)
+				return plugins.AppendText(nil, &rounded, 0, plugins.AnyScale)
+			}
+		}
+	}
+	return "", nil
+}
+
+// refuseTexts refuses the rows with a text that a cell cannot hold.
+func refuseTexts(c plugins.Column, v *plugins.Vector, refused *plugins.Refusals) {
 	for i := range v.Len() {
 		text := v.Bytes(i)
 		if v.Kind == plugins.KindBytes {
@@ -72,30 +106,24 @@ type cellWriter struct{ text []byte }
 
 func (w *cellWriter) append(dst []byte, v *plugins.Vector, i int) []byte {
 	w.text = plugins.AppendText(w.text[:0], v, i, plugins.AnyScale)
+	if !cells.Holds(v, i) {
+		return appendTextCell(dst, w.text, textStyle)
+	}
 	switch v.Kind {
 	case plugins.KindBool:
 		return fmt.Appendf(dst, ` t="b"><v>%d</v></c>`, min(uint64(v.Ints[i]), 1))
 	case plugins.KindInt64, plugins.KindUint64, plugins.KindDecimal:
-		if scale, isExact := scaleOf(w.text); isExact {
-			return appendNumberCell(dst, w.text, integerStyle+scale)
-		}
+		number, _ := cells.RoundNumber(w.text)
+		_, fraction, _ := bytes.Cut(number, []byte("."))
+		return appendNumberCell(dst, number, integerStyle+min(len(fraction), maxScale))
 	case plugins.KindFloat32, plugins.KindFloat64:
-		if x := math.Abs(v.Floats[i]); x == 0 || x > 1e-307 && x < 1e308 {
-			return appendNumberCell(dst, w.text, generalStyle)
-		}
+		return appendNumberCell(dst, w.text, generalStyle)
 	case plugins.KindDate:
-		if day := v.Ints[i] + unixEpochDay; day >= firstExactDay && day <= lastExactDay {
-			return w.appendDays(dst, float64(day), dateStyle)
-		}
+		return w.appendDays(dst, float64(v.Ints[i]+cells.UnixEpochDay), dateStyle)
 	case plugins.KindDatetime, plugins.KindTimestamp:
-		micros := v.Ints[i] + unixEpochDay*microsPerDay
-		if day := micros / microsPerDay; day >= firstExactDay && day <= lastExactDay && micros%microsPerMilli == 0 {
-			return w.appendClock(dst, micros, datetimeStyle, datetimeMillisStyle)
-		}
+		return w.appendClock(dst, cells.RoundTime(v.Ints[i])+cells.UnixEpochDay*microsPerDay, datetimeStyle, datetimeMillisStyle)
 	case plugins.KindTime:
-		if micros := v.Ints[i]; micros >= 0 && micros < microsPerDay && micros%microsPerMilli == 0 {
-			return w.appendClock(dst, micros, timeStyle, timeMillisStyle)
-		}
+		return w.appendClock(dst, cells.RoundTime(v.Ints[i]), timeStyle, timeMillisStyle)
 	}
 	return appendTextCell(dst, w.text, textStyle)
 }
@@ -111,18 +139,6 @@ func (w *cellWriter) appendClock(dst []byte, micros int64, style, styleWithMilli
 func (w *cellWriter) appendDays(dst []byte, days float64, style int) []byte {
 	w.text = strconv.AppendFloat(w.text[:0], days, 'f', -1, 64)
 	return appendNumberCell(dst, w.text, style)
-}
-
-// scaleOf returns the digits after the point of a number. isExact says that Excel keeps all its digits.
-func scaleOf(number []byte) (scale int, isExact bool) {
-	whole, fraction, _ := bytes.Cut(bytes.TrimPrefix(number, []byte("-")), []byte("."))
-	needed := bytes.TrimRight(fraction, "0")
-	digits := len(bytes.TrimLeft(needed, "0"))
-	if whole := bytes.TrimLeft(whole, "0"); len(whole) > 0 {
-		digits = len(whole) + len(needed)
-	}
-	isNumber := len(bytes.Trim(number, "-.0123456789")) == 0 // a decimal may be NaN
-	return min(len(fraction), maxScale), isNumber && digits <= shownDigits && len(needed) <= maxScale
 }
 
 func appendNumberCell(dst, number []byte, style int) []byte {

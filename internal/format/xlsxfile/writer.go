@@ -16,7 +16,7 @@ import (
 )
 
 // Format writes workbooks with one sheet, whose first row has the names of the columns. It reads none: use [Open].
-var Format = fileformat.TypedFormat{Name: "xlsx", Extension: ".xlsx", Check: checkOptions, Refuse: refuseTexts, Create: create, Join: join}
+var Format = fileformat.TypedFormat{Name: "xlsx", Extension: ".xlsx", Check: checkOptions, Refuse: checkCells, Create: create, Join: join}
 
 // Limits of a written sheet. Excel has the first one. Beyond the second one the archive would need Zip64.
 const (

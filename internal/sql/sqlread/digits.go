@@ -46,36 +46,66 @@ func (r *Reader) CountDigits(ctx context.Context, columns []int, splits int) ([]
 	if r.Job.DecimalsAreFloats {
 		return nil, errNotCounted
 	}
-	list, err := r.Splits(ctx, splits)
-	if err != nil {
-		return nil, err
-	}
 	var aggregates []string
 	for _, i := range columns {
 		name := r.Job.Quote(r.Setup.Columns[i].Name)
 		aggregates = append(aggregates, "MAX(ABS("+name+"))", "MAX("+fractionDigitsSQL(name)+")")
 	}
 	found := make([]plugins.Digits, len(columns))
+	err := r.aggregate(ctx, aggregates, splits, func(row []*string) error {
+		for n, i := range columns {
+			d, err := r.parseDigits(r.Setup.Columns[i].Name, row[2*n], row[2*n+1])
+			if err != nil {
+				return err
+			}
+			found[n] = digits.Max(found[n], d)
+		}
+		return nil
+	})
+	return found, err
+}
+
+// AreNumbers reports for some untyped columns of SQLite whether they have values, and only finite numbers.
+func (r *Reader) AreNumbers(ctx context.Context, columns []int) ([]bool, error) {
+	var aggregates []string
+	for _, i := range columns { // each text and blob is larger than all numbers, and + keeps a cast from converting these
+		aggregates = append(aggregates, "MIN(+"+r.Job.Quote(r.Setup.Columns[i].Name)+" BETWEEN -1e308 AND 1e308)")
+	}
+	areNumbers, hasOthers := make([]bool, len(columns)), make([]bool, len(columns))
+	err := r.aggregate(ctx, aggregates, 1, func(row []*string) error {
+		for n, all := range row {
+			if all != nil {
+				hasOthers[n] = hasOthers[n] || *all != "1"
+				areNumbers[n] = !hasOthers[n]
+			}
+		}
+		return nil
+	})
+	return areNumbers, err
+}
+
+// aggregate passes on the results of some aggregates for each of about so many splits.
+func (r *Reader) aggregate(ctx context.Context, aggregates []string, splits int, visit func(row []*string) error) error {
+	list, err := r.Splits(ctx, splits)
+	if err != nil {
+		return err
+	}
 	for _, split := range list {
 		s, _, err := r.Job.ParseSplit(split, "")
 		if err != nil {
-			return nil, err
+			return err
 		}
 		s.Ordered = false
 		query := "SELECT " + strings.Join(aggregates, ", ") + " FROM (" + r.Job.Statement(s, r.Setup.Columns, nil) + "\n) weft_numbers"
 		row, err := r.db.QueryRow(ctx, s.Endpoint, query)
 		if err != nil {
-			return nil, r.db.WrapError("count the digits in "+r.Job.Subject(s), err)
+			return r.db.WrapError("count the digits in "+r.Job.Subject(s), err)
 		}
-		for n, i := range columns {
-			d, err := r.parseDigits(r.Setup.Columns[i].Name, row[2*n], row[2*n+1])
-			if err != nil {
-				return nil, err
-			}
-			found[n] = digits.Max(found[n], d)
+		if err := visit(row); err != nil {
+			return err
 		}
 	}
-	return found, nil
+	return nil
 }
 
 // parseDigits takes the largest absolute value of a column, and its most digits after the point. Both are nil without rows.

@@ -4,6 +4,7 @@ package digits
 import (
 	"bytes"
 	"fmt"
+	"strconv"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -22,6 +23,18 @@ func Of(text []byte) (_ plugins.Digits, ok bool) {
 	}
 	fraction := bytes.TrimRight(text[min(point+1, len(text)):], "0")
 	return plugins.Digits{Whole: len(bytes.TrimLeft(text[:point], "0")), Fraction: len(fraction)}, true
+}
+
+// ofValue also takes the text of a float, such as 1e-07 in an untyped column of SQLite. NULL has no digits.
+func ofValue(v *plugins.Vector, i int) plugins.Digits {
+	d, ok := Of(v.Bytes(i))
+	if ok {
+		return d
+	}
+	if x, err := strconv.ParseFloat(string(v.Bytes(i)), 64); err == nil {
+		d, _ = Of(strconv.AppendFloat(nil, x, 'f', -1, 64))
+	}
+	return d
 }
 
 // Max returns the digits that the numbers of both need.
@@ -46,8 +59,7 @@ func Fit(d plugins.Digits, c plugins.Column) bool {
 // In returns the digits of all values of a vector of decimals.
 func In(v *plugins.Vector) (all plugins.Digits) {
 	for i := range v.Len() {
-		d, _ := Of(v.Bytes(i)) // NULL has no digits
-		all = Max(all, d)
+		all = Max(all, ofValue(v, i))
 	}
 	return all
 }
@@ -55,7 +67,7 @@ func In(v *plugins.Vector) (all plugins.Digits) {
 // AllFit reports whether a column holds each value of a vector of decimals.
 func AllFit(v *plugins.Vector, c plugins.Column) bool {
 	for i := range v.Len() {
-		if d, _ := Of(v.Bytes(i)); !Fit(d, c) {
+		if !Fit(ofValue(v, i), c) {
 			return false
 		}
 	}

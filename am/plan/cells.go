@@ -1,0 +1,49 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/cells"
+	"github.com/weft-hadoop/weft/internal/transform/expr"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// A spreadsheet skips the texts in a column of numbers or dates. So if a cell cannot hold one value, the table is planned
+// again, and the whole column becomes a text.
+
+// sizeCells changes the columns of a workbook that earlier plans had no room in.
+func (s *numberSizer) sizeCells(writer plugins.Writer, target []plugins.Column) (found []plugins.Finding, _ error) {
+	for i, c := range target {
+		name := s.columns[i].Name
+		if !slices.ContainsFunc(s.misfits(), func(m job.Misfit) bool { return slices.Contains(m.Cells, name) }) {
+			continue
+		}
+		target[i] = plugins.Column{Name: c.Name, Kind: plugins.KindString, Nullable: true, SourceType: "text"}
+		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "types", Reason: plugins.ReasonSchema, Hint: hintForCells(name, c.Kind),
+			Text: fmt.Sprintf("column %q: all its cells are text, because it has %s", c.Name, cells.Misfits(c.Kind))})
+	}
+	source, err := s.inspectSource()
+	s.canRepeat = s.MayReplan && !source.mayHaveEffects && s.canDiscard(writer, source)
+	return found, err
+}
+
+func hintForCells(column string, kind plugins.Kind) string {
+	const leavesOut = " leaves such cells empty, and keeps the kind of the others"
+	name := expr.Quote(column)
+	switch kind {
+	case plugins.KindFloat32, plugins.KindFloat64:
+		return columnFlag(column, fmt.Sprintf("if(abs(%[1]s) < 1e307, %[1]s, NULL)", name)) + leavesOut
+	case plugins.KindDate, plugins.KindDatetime, plugins.KindTimestamp:
+		return columnFlag(column, fmt.Sprintf("if(year(%[1]s) > 1900, %[1]s, NULL)", name)) + leavesOut
+	case plugins.KindTime:
+		return "to compute with it, let a query deliver its seconds"
+	}
+	return "to sum it, " + columnFlag(column, "cast("+name+" as double)") + " rounds it to numbers"
+}
+
+// columnFlag returns the words that give a column an expression.
+func columnFlag(column, expression string) string {
+	return "--column " + job.ShellWord(column+"="+expression)
+}
