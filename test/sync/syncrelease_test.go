@@ -1,7 +1,6 @@
 package sync
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,6 +16,7 @@ var storedTables = []syncrig.StoredCase{syncrig.Created, syncrig.TakenOver, sync
 
 func TestSyncContinuesRelease040InSQLite(t *testing.T) { continueInSQLite(t, syncrig.Release040) }
 func TestSyncContinuesRelease050InSQLite(t *testing.T) { continueInSQLite(t, syncrig.Release050) }
+func TestSyncContinuesRelease060InSQLite(t *testing.T) { continueInSQLite(t, syncrig.Release060) }
 
 func continueInSQLite(t *testing.T, release syncrig.Release) {
 	release.Continue(t, &dbrig.Program, "sqlite", storedSQLite, storedTables...)
@@ -30,14 +30,18 @@ func TestSyncContinuesRelease050OnServers(t *testing.T) {
 	continueOnServers(t, syncrig.Release050, append([]syncrig.StoredCase{syncrig.Migrated}, storedTables...)...)
 }
 
+func TestSyncContinuesRelease060OnServers(t *testing.T) {
+	continueOnServers(t, syncrig.Release060, append([]syncrig.StoredCase{syncrig.Migrated}, storedTables...)...)
+}
+
 func continueOnServers(t *testing.T, release syncrig.Release, cases ...syncrig.StoredCase) {
 	for _, system := range []string{"mariadb", "postgresql"} {
 		t.Run(system, func(t *testing.T) {
 			release.Continue(t, &dbrig.Program, system, func(t *testing.T, _ string) syncrig.StoredTarget {
 				d := dbrig.Systems[system](t)
 				target := storedTarget(d, d.URL()+"/t", "--writer", "password=file:"+rig.File(t, "password", "test"))
-				target.Save = func() (records, rows string) { return saveSynced(d) }
-				target.Restore = func(records, rows string) { restoreSynced(d, records, rows) }
+				target.Save = func() (records, rows string) { return syncrig.SaveTables(d) }
+				target.Restore = func(records, rows string) { syncrig.RestoreTables(d, records, rows) }
 				return target
 			}, cases...)
 		})
@@ -46,6 +50,7 @@ func continueOnServers(t *testing.T, release syncrig.Release, cases ...syncrig.S
 
 func TestSyncContinuesRelease040InFiles(t *testing.T) { continueInFiles(t, syncrig.Release040) }
 func TestSyncContinuesRelease050InFiles(t *testing.T) { continueInFiles(t, syncrig.Release050) }
+func TestSyncContinuesRelease060InFiles(t *testing.T) { continueInFiles(t, syncrig.Release060) }
 
 func continueInFiles(t *testing.T, release syncrig.Release) {
 	for kind, name := range map[string]string{"folder": "out", "file": "out/t.csv"} {
@@ -61,6 +66,9 @@ func TestSyncContinuesRelease040RunsIntoSQLite(t *testing.T) {
 func TestSyncContinuesRelease050RunsIntoSQLite(t *testing.T) {
 	continueRunsIntoSQLite(t, syncrig.Release050)
 }
+func TestSyncContinuesRelease060RunsIntoSQLite(t *testing.T) {
+	continueRunsIntoSQLite(t, syncrig.Release060)
+}
 
 func continueRunsIntoSQLite(t *testing.T, release syncrig.Release) {
 	noted := syncrig.Moment{Name: "in-commit", Point: "sync.close.data.after", Skip: 3}
@@ -75,6 +83,9 @@ func TestSyncContinuesRelease040RunsIntoAFolder(t *testing.T) {
 func TestSyncContinuesRelease050RunsIntoAFolder(t *testing.T) {
 	continueRunsIntoAFolder(t, syncrig.Release050)
 }
+func TestSyncContinuesRelease060RunsIntoAFolder(t *testing.T) {
+	continueRunsIntoAFolder(t, syncrig.Release060)
+}
 
 func continueRunsIntoAFolder(t *testing.T, release syncrig.Release) {
 	oldAndNewFiles := syncrig.Moment{Name: "in-commit", Point: "sync.rename.replaced.before"}
@@ -82,12 +93,15 @@ func continueRunsIntoAFolder(t *testing.T, release syncrig.Release) {
 		syncrig.InUnit, syncrig.BeforeCommit, syncrig.CommitPlanned, oldAndNewFiles, syncrig.CommitDone)...)
 }
 
-func TestCopyContinuesRelease050(t *testing.T) {
+func TestCopyContinuesRelease050(t *testing.T) { continueCopies(t, syncrig.Release050) }
+func TestCopyContinuesRelease060(t *testing.T) { continueCopies(t, syncrig.Release060) }
+
+func continueCopies(t *testing.T, release syncrig.Release) {
 	t.Run("sqlite", func(t *testing.T) {
-		syncrig.Release050.Continue(t, &dbrig.Program, "sqlite", storedSQLite, syncrig.Copied, syncrig.Increment, syncrig.DirtyRows)
+		release.Continue(t, &dbrig.Program, "sqlite", storedSQLite, syncrig.Copied, syncrig.Increment, syncrig.DirtyRows)
 	})
 	t.Run("folder", func(t *testing.T) {
-		syncrig.Release050.Continue(t, &dbrig.Program, "folder", storedFiles("out"), append(syncrig.UnfinishedReplace(
+		release.Continue(t, &dbrig.Program, "folder", storedFiles("out"), append(syncrig.UnfinishedReplace(
 			syncrig.Moment{Name: "commit-planned", Point: "copy.rename.commit.after"},
 			syncrig.Moment{Name: "before-removal", Point: "copy.rename.replaced.before"},
 			syncrig.Moment{Name: "after-removal", Point: "copy.rename.replaced.after"}), syncrig.Increment)...)
@@ -141,69 +155,4 @@ func storedTarget(d *dbrig.Database, args ...string) syncrig.StoredTarget {
 			return rows
 		},
 	}
-}
-
-// ownIdentity returns the part of the identity of t that no other table can get: its oid, or its time of creation.
-func ownIdentity(d *dbrig.Database) string {
-	if d.Plugin == "postgresql" {
-		return d.Rows("SELECT 't'::regclass::oid")[0]
-	}
-	return "created " + d.Rows(`SELECT UNIX_TIMESTAMP(create_time) FROM information_schema.tables
-		WHERE table_schema = DATABASE() AND table_name = 't'`)[0]
-}
-
-// creations returns "name|CREATE TABLE ..." for each table.
-func creations(d *dbrig.Database) (tables []string) {
-	if d.Plugin == "postgresql" {
-		return d.Rows(`SELECT relname, format('CREATE TABLE %I (%s, %s)', relname,
-			(SELECT string_agg(concat_ws(' ', quote_ident(attname), format_type(atttypid, atttypmod),
-					CASE WHEN attnotnull THEN 'NOT NULL' END, 'DEFAULT ' || pg_get_expr(adbin, adrelid)), ', ' ORDER BY attnum)
-				FROM pg_attribute LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum) WHERE attrelid = c.oid AND attnum > 0),
-			(SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = c.oid AND contype = 'p'))
-			FROM pg_class c WHERE relnamespace = 'public'::regnamespace AND relkind = 'r' ORDER BY 1`)
-	}
-	for _, name := range d.Rows("SHOW TABLES") {
-		tables = append(tables, d.Rows("SHOW CREATE TABLE "+name)...)
-	}
-	return tables
-}
-
-// literalRows returns the rows of a table as VALUES takes them.
-func literalRows(d *dbrig.Database, table string) (rows []string) {
-	for _, row := range dbrig.Must(d.Query("SELECT * FROM " + table))(d.T) {
-		values := slices.Repeat([]string{"NULL"}, len(row))
-		for i, cell := range row {
-			if cell != nil {
-				values[i] = "'" + strings.ReplaceAll(*cell, "'", "''") + "'"
-			}
-			if d.Plugin == "mysql" {
-				values[i] = strings.ReplaceAll(values[i], `\`, `\\`)
-			}
-		}
-		rows = append(rows, "("+strings.Join(values, ", ")+")")
-	}
-	return rows
-}
-
-// saveSynced returns the statements that make weft's own tables, and those that make t.
-func saveSynced(d *dbrig.Database) (records, rows string) {
-	for _, table := range creations(d) {
-		name, script, _ := strings.Cut(table, "|")
-		if values := literalRows(d, name); values != nil {
-			script += fmt.Sprintf(";\nINSERT INTO %s VALUES\n%s", name, strings.Join(values, ",\n"))
-		}
-		if name == "t" {
-			rows = script
-		} else {
-			records += script + ";\n"
-		}
-	}
-	identity := ownIdentity(d)
-	return strings.NewReplacer(`'`+identity, `'{identity}`, `"`+identity, `"{identity}`).Replace(records), rows
-}
-
-func restoreSynced(d *dbrig.Database, records, rows string) {
-	d.Exec(strings.Split(rows, ";\n")...)
-	records = strings.ReplaceAll(records, "{identity}", ownIdentity(d))
-	d.Exec(strings.Split(strings.TrimSuffix(records, ";\n"), ";\n")...)
 }

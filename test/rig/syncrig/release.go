@@ -123,7 +123,7 @@ func (u *storedUser) oldSync(code int, flags ...string) {
 }
 
 func (u *storedUser) killOldSync(at Moment, flags ...string) {
-	u.killOld(at, u.command("sync", flags...))
+	u.KillOld(at, u.command("sync", flags...))
 }
 
 // wantChanges expects success with the numbers of inserted, updated, deleted and unchanged rows.

@@ -152,7 +152,7 @@ func killSecondSync(at Moment, flags ...string) func(*storedUser) {
 }
 
 func (u *storedUser) resume() rig.Ran {
-	return u.Run("resume", killedRun, StateFlag, "-o", "json")
+	return u.Run("resume", KilledRun, StateFlag, "-o", "json")
 }
 
 func (u *storedUser) proveNewSync() {

@@ -67,7 +67,7 @@ func UnfinishedReplace(moments ...Moment) (cases []StoredCase) {
 		record := func(u *storedUser) {
 			u.oldCopy()
 			u.exec(laterChanges)
-			u.killOld(at, u.command("copy", "--replace"))
+			u.KillOld(at, u.command("copy", "--replace"))
 		}
 		cases = append(cases, StoredCase{name, record, func(u *storedUser) {
 			u.resume().Want(u.t, 0)
@@ -81,4 +81,48 @@ func UnfinishedReplace(moments ...Moment) (cases []StoredCase) {
 		}})
 	}
 	return cases
+}
+
+// A table of SQLite seems large if its last id is high and its file is large. PostgreSQL then builds the key of its copy after
+// the rows, which needs format 5.
+const (
+	seemsLarge = "INSERT INTO t VALUES (200000, 'a', NULL); CREATE TABLE padding AS SELECT zeroblob(2000000)"
+	largeRows  = "1=a 200000=a 2=a 3=a 4=a"
+)
+
+// LaterKey is a finished copy that has built its key after its rows. The run is verified, and a sync takes its table.
+var LaterKey = StoredCase{"later-key", func(u *storedUser) {
+	u.exec(seemsLarge)
+	u.oldCopy("--run-id="+FinishedRun, "--setting=verify=checksum")
+}, func(u *storedUser) {
+	u.WantFormat(FinishedRun, 5)
+	u.Run("verify", FinishedRun, StateFlag).Want(u.t, 0)
+	u.Run("resume", FinishedRun, StateFlag).Want(u.t, 0)
+	u.has(largeRows)
+	u.proveKeyedTable()
+}}
+
+// UnfinishedLaterKey resumes copies whose rows are in a staging table without a key.
+func UnfinishedLaterKey(moments ...Moment) (cases []StoredCase) {
+	for _, at := range moments {
+		cases = append(cases, StoredCase{"later-key-killed-" + at.Name, func(u *storedUser) {
+			u.exec(seemsLarge)
+			u.KillOld(at, u.command("copy"))
+		}, func(u *storedUser) {
+			u.WantFormat(KilledRun, 5)
+			u.resume().Want(u.t, 0)
+			u.has(largeRows)
+			u.proveKeyedTable()
+		}})
+	}
+	return cases
+}
+
+// proveKeyedTable needs weft's record of the table for a sync, and its key for an upsert.
+func (u *storedUser) proveKeyedTable() {
+	u.exec(laterChanges)
+	u.wantChanges(u.sync(StateFlag), "[1,2,1,2]")
+	u.exec("UPDATE t SET v = 'c'")
+	u.copy("--upsert").Want(u.t, 0)
+	u.has("200000=c 2=c 3=c 4=c 5=c")
 }

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/tidwall/gjson"
+
 	"github.com/weft-hadoop/weft/internal/fsys/faultpoint"
 	"github.com/weft-hadoop/weft/test/rig"
 )
@@ -27,6 +29,7 @@ type Release struct {
 var (
 	Release040 = newRelease("0.4.0")
 	Release050 = newRelease("0.5.0")
+	Release060 = newRelease("0.6.0")
 )
 
 func newRelease(version string) Release {
@@ -40,7 +43,11 @@ func (r Release) Records() bool { return *r.program != "" }
 // StateFlag puts the state folder into the working folder.
 const StateFlag = "--state-dir=" + WorkingFolder + "/state"
 
-const killedRun = "killed"
+// The ids of the runs that today's program looks at.
+const (
+	KilledRun   = "killed"
+	FinishedRun = "finished"
+)
 
 // StoredFolder is the working folder of one case. A release fills it, and today's program continues there.
 type StoredFolder struct {
@@ -88,13 +95,21 @@ func (f *StoredFolder) wantExit(cmd *exec.Cmd, code int) {
 	}
 }
 
-// killOld leaves the folder of killedRun.
-func (f *StoredFolder) killOld(at Moment, args []string) {
+// KillOld runs the release up to a moment. It leaves the folder of KilledRun.
+func (f *StoredFolder) KillOld(at Moment, args []string) {
 	points := f.t.TempDir()
 	f.writeFile(points+"/armed/"+at.Point, fmt.Sprint("kill ", at.Skip))
 	f.must(os.Mkdir(points+"/hit", 0o755))
 	f.must(os.WriteFile(points+"/weft", append([]byte(f.readFile(*f.release.killable)), faultpoint.Trailer(points)...), 0o755))
-	f.wantExit(f.commandOf(points+"/weft", append(args, StateFlag, "--run-id", killedRun)), -1)
+	f.wantExit(f.commandOf(points+"/weft", append(args, StateFlag, "--run-id", KilledRun)), -1)
+}
+
+// WantFormat checks that the folder of a stored run has the format that its case is about.
+func (f *StoredFolder) WantFormat(run string, want int64) {
+	f.t.Helper()
+	if got := gjson.Get(f.readFile(f.Dir+"/state/runs/"+run+"/format.json"), "format").Int(); got != want {
+		f.t.Fatalf("the run %s has format %d, want %d", run, got, want)
+	}
 }
 
 // EditJSON changes each file *.json of the folder.
