@@ -85,7 +85,16 @@ type serverLimits struct {
 	packetBytes       int    // the most that we put into one INSERT
 	rollbackOnTimeout bool
 	canLoad           bool
+	refusesLoad       bool // only local_infile keeps the session from LOAD DATA
 	nullBecomesNow    bool // an INSERT stores the current time for NULL in a TIMESTAMP NOT NULL
+}
+
+// explainSlowLoad is sqlwrite.System.ExplainSlowLoad.
+func explainSlowLoad(session sqlwrite.Session) string {
+	if s, ok := session.(*writeSession); ok && s.refusesLoad {
+		return "the rows are sent by INSERT, and not by LOAD DATA, because the server has local_infile off"
+	}
+	return ""
 }
 
 // querySettings reads the serverLimits. It tests whether fractional seconds are rounded (MySQL) or cut
@@ -107,7 +116,8 @@ func (s *writeSession) querySettings(ctx context.Context) error {
 	if s.config.BatchByteSize > 0 {
 		s.packetBytes = min(s.packetBytes, s.config.BatchByteSize)
 	}
-	s.canLoad = localInfile && !s.family.loadMayCommit && s.config.LoadData == loadAuto && s.config.Writes() != sqlwrite.Upsert
+	wantsLoad := !s.family.loadMayCommit && s.config.LoadData == loadAuto && s.config.Writes() != sqlwrite.Upsert
+	s.canLoad, s.refusesLoad = wantsLoad && localInfile, wantsLoad && !localInfile
 	s.rules = pick(strings.HasSuffix(withoutFraction, "00"), "mariadb", "mysql")
 	if binlog && strings.EqualFold(binlogFormat, "STATEMENT") {
 		return nil

@@ -16,6 +16,7 @@ var writerSystem = sqlwrite.System{
 	Merger: &sqlwrite.Merger{HasChecksums: true, Update: updateJoined, CountsOnlyChanges: true, JoinsInDelete: true, Content: rowContent, DeleteEach: deleteEach},
 	Linker: linker, Rebuilder: rebuilder, WithShortWaits: withShortWaits, Briefly: briefly,
 	Suspender: suspender, Triggers: triggerSuspender, ListCounters: listCounters, FindTable: findTable, ShowState: showTargetState, FindInterference: findInterference,
+	ExplainSlowLoad: explainSlowLoad,
 	ErrorClassifier: sqlwrite.ErrorClassifier{IsLockConflict: isLockConflict, IsCreateConflict: isLockConflict, RowError: rowError, WrapError: wrapWriteError,
 		IsTableMissing:  func(err error) bool { return isServerError(err, errNoSuchTable) },
 		IsCommitUnknown: func(err error) bool { return isServerError(err, errShutdown, errConnectionKilled) },

@@ -3,8 +3,8 @@ package mysql
 import (
 	"context"
 	"fmt"
-	"strconv"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/slowway"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -258,6 +259,7 @@ func (w *Writer) Plan(ctx context.Context, units []plugins.Manifest) (_ []plugin
 		if err != nil {
 			return nil, err
 		}
+		w.reportSlowLoad(s, units)
 		err = w.Checkpoints().Complete(ctx, s, units)
 		if err == nil {
 			err = w.checkRowsExist(ctx, s, units, false)
@@ -309,6 +311,24 @@ func (w *Writer) Plan(ctx context.Context, units []plugins.Manifest) (_ []plugin
 		add(opForget, "remove the run's checkpoints beside "+w.Target.String(), output, opData{})
 	}
 	return ops, errors.Join(errs...)
+}
+
+// noticeableRows is the size of a load from which a slower way to send its rows is worth a line in the summary.
+const noticeableRows = 50_000
+
+// reportSlowLoad tells the summary if the server has kept a large load from the fastest way.
+func (w *Writer) reportSlowLoad(s Session, units []plugins.Manifest) {
+	var rows int64
+	for _, unit := range units {
+		rows += unit.Counters.RowsWritten
+	}
+	isComparison := w.Config.Syncs() && w.plan != nil && w.plan.ComparedKey != nil // it sends only the rows that differ
+	if w.System.ExplainSlowLoad == nil || rows < noticeableRows || isComparison {
+		return
+	}
+	if why := w.System.ExplainSlowLoad(s); why != "" {
+		slowway.Report(w.Setup.Log, why)
+	}
 }
 
 // Apply implements plugins.Committer.

@@ -23,6 +23,8 @@ type System struct {
 	// FindInterference names a part of a table that acts when the table is emptied and filled, as in "the trigger t"; "" if
 	// there is none. It is nil unless Stager.Swap renames tables.
 	FindInterference func(ctx context.Context, c Conn, t sqlconn.Table) (string, error)
+	// ExplainSlowLoad, if not nil, says why a session cannot send rows in the fastest way; "" if it can. It does no I/O.
+	ExplainSlowLoad func(Session) string
 	// FindTable returns false only for a table that certainly does not exist, and does not fail for one. It is nil if the
 	// server logs no failed statements.
 	FindTable func(ctx context.Context, c Conn, t sqlconn.Table) (mayExist bool, _ error)
