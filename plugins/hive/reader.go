@@ -191,7 +191,11 @@ func (r *reader) choose(ctx context.Context, client *metastore.Client, stored *m
 	if err != nil {
 		return err
 	}
-	if r.columns != nil && !slices.Equal(r.columns, columns) {
+	isSame := func(planned, now plugins.Column) bool {
+		planned.KeepsSpelling = now.KeepsSpelling // the plan sets it for a text that becomes a number
+		return planned == now
+	}
+	if r.columns != nil && !slices.EqualFunc(r.columns, columns, isSame) {
 		return r.fatal(plugins.ReasonChanged, "start the job again", "it was altered while the run was planned")
 	}
 	passes, err := parseFilter(r.config.PartitionFilter, keyIn(t.PartitionKeys))
