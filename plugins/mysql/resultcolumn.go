@@ -201,6 +201,8 @@ func typeName(d columnDefinition) string {
 		return "enum"
 	case d.flags&flagSet != 0:
 		return "set"
+	case d.typ == typeTiny && d.length == 1: // only this width has a meaning: it marks a flag
+		name = "tinyint(1)"
 	case d.typ == typeDecimal || d.typ == typeNewDecimal:
 		name = fmt.Sprintf("decimal(%d,%d)", precision(d), d.decimals)
 	case d.charset == charsetBinary && (d.typ >= typeTinyBlob && d.typ <= typeBlob):
