@@ -90,7 +90,8 @@ func TestEachSettingOfTheMySQLWriterActsOrIsReported(t *testing.T) {
 		`CREATE TRIGGER noted BEFORE INSERT ON t FOR EACH ROW
 			INSERT INTO sent SELECT NOW(6), IF(variable_value > 0, 'load', 'rows') FROM information_schema.session_status WHERE variable_name = 'COM_LOAD'`)
 	login := `"url": "` + strings.Replace(s.url, "copier@", "guest@", 1) + `", `
-	all := sqlWriterChanges.only(changes{"loadData": `"loadData": "never"`, "batchSize": `"batchSize": 7`, "batchByteSize": `"batchByteSize": 500`})
+	all := sqlWriterChanges.only(changes{"loadData": `"loadData": "never"`, "batchSize": `"batchSize": 7`, "batchByteSize": `"batchByteSize": 500`,
+		"autoIncrement": moot})
 	// LOAD DATA needs the two limits only for a batch that it must repeat with INSERT.
 	loaded := changes{"batchSize": moot, "batchByteSize": moot}
 	for mode, more := range map[string]changes{`"writeMode": "insert"`: loaded, `"writeMode": "replace"`: loaded, `"writeMode": "update"`: nil,

@@ -55,7 +55,7 @@ var _ sqlwrite.SessionReuser = (*writerDatabase)(nil)
 
 // SessionKey implements sqlwrite.SessionReuser.
 func (d *writerDatabase) SessionKey() string {
-	return fmt.Sprint("mysql ", d.zone, d.config.LoadData, d.config.BatchByteSize, d.config.Writes())
+	return fmt.Sprint("mysql ", d.zone, d.config.LoadData, d.config.BatchByteSize, d.config.Writes(), d.config.AutoIncrement, d.config.InsertUpdates)
 }
 
 // Reset implements sqlwrite.SessionReuser.

@@ -3,6 +3,7 @@ package mysql
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
@@ -70,8 +71,32 @@ func (s *sender) WantsLargeBatches() bool { return s.canLoad && s.tableInfo.tran
 
 // CheckBatch implements sqlwrite.Sender.
 func (s *sender) CheckBatch(_ context.Context, b *plugins.Batch) error {
+	if s.config.AutoIncrement == numberZero {
+		s.clearZeros(b)
+	}
 	s.findLarge(b)
 	return nil
+}
+
+// clearZeros makes NULL of 0 in the AUTO_INCREMENT column. The server then numbers the row, and weft does not look for it
+// under the key 0 later.
+func (s *sender) clearZeros(b *plugins.Batch) {
+	at := slices.IndexFunc(s.columns, func(c targetColumn) bool { return c.NullReplacement == sqlwrite.NextNumber })
+	if at < 0 {
+		return
+	}
+	v := &b.Columns[s.columns[at].batchIndex]
+	var cleared plugins.Vector
+	cleared.Reset(v.Kind)
+	isFloat := v.Kind == plugins.KindFloat32 || v.Kind == plugins.KindFloat64
+	for i := range b.Rows {
+		if v.IsNull(i) || isFloat && v.Floats[i] == 0 || !isFloat && !v.InData() && v.Ints[i] == 0 {
+			cleared.AppendNull()
+		} else {
+			cleared.Append(v, i)
+		}
+	}
+	*v = cleared
 }
 
 // Send implements sqlwrite.Sender.

@@ -55,7 +55,7 @@ func hasOnlyHiddenKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (b
 // preventCascades precedes the first row of a copy that overwrites rows in place. Jobs of FlinkX and DataX cascade as
 // they do in those tools.
 func (s *sender) preventCascades(ctx context.Context) error {
-	mode := s.Config.Writes()
+	mode := s.config.statementMode(s.Config.Writes())
 	if !s.Native || s.IsStreamed || s.Config.Staging() || mode == sqlwrite.Insert || !s.tableInfo.transactional {
 		return nil
 	}

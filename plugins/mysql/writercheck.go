@@ -40,7 +40,7 @@ func (s *writeSession) checkPrivileges(ctx context.Context, w *sqlwrite.Writer, 
 	name := quote(table.columns[0].Name) // without a column list MySQL requires INSERT on all columns
 	into := " INTO " + w.Target.Quoted(quotes) + " (" + name + ") VALUES (DEFAULT)"
 	statement := "INSERT" + into
-	switch s.config.Writes() {
+	switch s.config.statementMode(s.config.Writes()) {
 	case sqlwrite.Replace:
 		statement = "REPLACE" + into
 	case sqlwrite.Upsert:
@@ -76,7 +76,7 @@ func (s *writeSession) checkColumns(ctx context.Context, t sqlconn.Table, column
 		names, values, updates = append(names, quote(c)), append(values, "NULL"), append(updates, quote(c)+" = NULL")
 	}
 	statement := "EXPLAIN INSERT INTO " + t.Quoted(quotes) + " (" + strings.Join(names, ", ") + ") VALUES (" + strings.Join(values, ", ") + ")"
-	if s.config.Writes() == sqlwrite.Upsert {
+	if s.config.statementMode(s.config.Writes()) == sqlwrite.Upsert {
 		statement += " ON DUPLICATE KEY UPDATE " + strings.Join(updates, ", ")
 	}
 	if _, err := s.Query(ctx, statement); isServerError(err, errColumnDenied) {

@@ -22,6 +22,9 @@ type WriterConfig struct {
 	UpdateKey     json.RawMessage `json:"updateKey" level:"advanced" type:"string or object or list of strings" doc:"The key of a table that weft creates for update or replace. In an existing table the server finds rows by every unique key. With update in a native job, a row is dirty if the row that it finds differs in this key."`
 	BatchByteSize int             `json:"batchByteSize" level:"advanced" range:"0" doc:"The most bytes of one INSERT. Default: what the server allows, at most 8 MiB."`
 	LoadData      string          `json:"loadData" level:"advanced" values:"auto,never" doc:"auto uses LOAD DATA LOCAL if the server allows it (local_infile)."`
+	AutoIncrement string          `json:"autoIncrement" level:"advanced" values:"keep,number" doc:"What happens to 0 in an AUTO_INCREMENT column: keep stores it, and number lets the server give the row the next number. Such a row is new in each run, unless another unique key finds it."`
+	// InsertUpdates is for rows that the server numbers. They have no key yet, so the job cannot be repeated as an upsert can.
+	InsertUpdates bool `json:"insertUpdates" level:"hidden" doc:"With writeMode insert, a row whose key exists updates that row, as in an export of Sqoop with allowinsert."`
 
 	sqlwrite.Ignored
 }
@@ -32,8 +35,22 @@ const (
 	loadNever = "never"
 )
 
+// Values of the setting autoIncrement.
+const (
+	keepZero   = "keep"
+	numberZero = "number"
+)
+
 func newWriterConfig() plugins.Config {
-	return &WriterConfig{Config: sqlwrite.NewConfig(1024), LoadData: loadAuto}
+	return &WriterConfig{Config: sqlwrite.NewConfig(1024), LoadData: loadAuto, AutoIncrement: keepZero}
+}
+
+// statementMode returns the mode whose statement sends the rows.
+func (c *WriterConfig) statementMode(mode sqlwrite.Mode) sqlwrite.Mode {
+	if c.InsertUpdates && mode == sqlwrite.Insert {
+		return sqlwrite.Upsert
+	}
+	return mode
 }
 
 // server returns the connection settings as a reader's Config.
@@ -65,6 +82,10 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 			Text: "the session stays strict, whatever sql_mode says: a value that does not fit its column makes a dirty row, and is not cut or replaced",
 			Hint: "cut or replace such values in the reader's SQL: LEFT(name, 20), COALESCE(n, 0)"})
 	}
+	if c.AutoIncrement == numberZero && c.Syncs() {
+		found = append(found, plugins.Misconfigured("autoIncrement", "a sync cannot find a row again that the server has numbered", "remove it"))
+	}
+	found = append(found, sqlconn.OneOf("autoIncrement", c.AutoIncrement, keepZero, numberZero)...)
 	return append(found, sqlconn.OneOf("loadData", c.LoadData, loadAuto, loadNever)...)
 }
 

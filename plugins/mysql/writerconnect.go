@@ -116,7 +116,7 @@ func (s *writeSession) querySettings(ctx context.Context) error {
 	if s.config.BatchByteSize > 0 {
 		s.packetBytes = min(s.packetBytes, s.config.BatchByteSize)
 	}
-	wantsLoad := !s.family.loadMayCommit && s.config.LoadData == loadAuto && s.config.Writes() != sqlwrite.Upsert
+	wantsLoad := !s.family.loadMayCommit && s.config.LoadData == loadAuto && s.config.statementMode(s.config.Writes()) != sqlwrite.Upsert
 	s.canLoad, s.refusesLoad = wantsLoad && localInfile, wantsLoad && !localInfile
 	s.rules = pick(strings.HasSuffix(withoutFraction, "00"), "mariadb", "mysql")
 	if binlog && strings.EqualFold(binlogFormat, "STATEMENT") {

@@ -30,7 +30,7 @@ func (s *sender) insertSQL() (head, tail string) {
 		updates = append(updates, names[i]+" = "+value)
 	}
 	verb := "INSERT"
-	switch s.Config.Writes() {
+	switch s.config.statementMode(s.Config.Writes()) {
 	case sqlwrite.Replace:
 		verb = "REPLACE"
 	case sqlwrite.Upsert:
@@ -183,7 +183,7 @@ func (s *sender) send(ctx context.Context, packet []byte, rows int) error {
 		if err == nil && s.MustExist { // an insert counts as 1, and an update as 2
 			return sqlwrite.CheckRowCount(int64(got.rows), 2*int64(rows))
 		}
-		if err != nil || s.Config.Writes() == sqlwrite.Upsert { // an update to the same values counts as 0
+		if err != nil || s.config.statementMode(s.Config.Writes()) == sqlwrite.Upsert { // an update to the same values counts as 0
 			return err
 		}
 		return sqlwrite.CheckRowCount(int64(got.rows), int64(rows))
