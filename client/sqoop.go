@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/client/internal/sqoop"
@@ -103,6 +104,8 @@ func (s *sqoopSite) request() sqoop.Request {
 	variable, _ := s.op.Getenv("TZ")
 	r := sqoop.Request{Position: "run-" + cmp.Or(s.RunID, strings.ToLower(rand.Text())), MachineZone: sqoop.MachineZone(variable), UTCSession: s.UTCSession}
 	r.DropsExtraFields, r.MixesLayouts = s.DropsExtraFields, valueIn(s.Writer, "mixedSchemas") == "true"
+	r.AutoIncrement, r.IsKept = valueIn(s.Writer, "autoIncrement"), s.IsKept
+	r.DescribesFiles = slices.ContainsFunc([]string{"fileType", "rowFormat", "escapeChar", "column"}, func(key string) bool { return valueIn(s.Reader, key) != "" })
 	if s.IsKept {
 		r.Position = "sqoop"
 	}

@@ -20,15 +20,7 @@ func (s *sqoopSite) checkMerge(ctx context.Context, j *sqoop.Job) error {
 	}
 	compared := rowdiff.Options{Key: []rowdiff.Pair{{0, 0}}, Mark: -1, Report: func(rowdiff.Row) error { return nil }}
 	for i, keys := range j.MergeKeys {
-		outline, err := s.outline(keys, j.Setting)
-		if err != nil {
-			return err
-		}
-		open, err := s.op.ResolveSecrets(ctx, outline.job.spec)
-		if err != nil {
-			return err
-		}
-		side, err := s.op.describeSide(ctx, open)
+		side, err := s.describe(ctx, keys, j.Setting)
 		if err != nil {
 			return err
 		}

@@ -39,9 +39,9 @@ var _ sqoop.Site = (*sqoopSite)(nil)
 func (s *sqoopSite) outline(load sqoop.Load, setting sqoop.Settings, rules ...object) (*Outline, error) {
 	var more []string
 	switch {
-	case load.Reader.Plugin != "hdfs":
+	case load.Reader.Plugin != "hdfs" && load.Reader.Plugin != "hive":
 		more = loginSettings(map[string][]string{"reader": s.Reader, "writer": s.Writer}[s.side])
-	case s.side == "writer": // the files of an export
+	case s.side == "writer": // the source of an export
 		more = s.Reader
 	}
 	reader, err := s.sideOf("reader", load.Reader, more)
@@ -139,15 +139,21 @@ func (s *sqoopSite) Tables(ctx context.Context, reader sqoop.Side, schema string
 
 // HiveTable implements sqoop.Site.
 func (s *sqoopSite) HiveTable(ctx context.Context, database, name string) (table *metastore.Table, err error) {
-	if s.metastore == nil {
-		if s.metastore, err = s.op.Files.Metastore(valueIn(s.Writer, "metastore"), nil); err != nil {
-			return nil, usageError("the metastore of Hive", "--writer metastore=thrift://HOST:9083 names it, too", "%w", err)
-		}
+	if err := s.connectHive(); err != nil {
+		return nil, usageError("the metastore of Hive", "--writer metastore=thrift://HOST:9083 names it, too", "%w", err)
 	}
 	if table, err = s.metastore.Table(ctx, database, name); errors.Is(err, metastore.ErrNotFound) {
 		return nil, nil
 	}
 	return table, err
+}
+
+func (s *sqoopSite) connectHive() (err error) {
+	if s.metastore == nil {
+		ofHive := map[string][]string{"reader": s.Writer, "writer": s.Reader}[s.side]
+		s.metastore, err = s.op.Files.Metastore(valueIn(ofHive, "metastore"), nil)
+	}
+	return err
 }
 
 func (s *sqoopSite) close() {

@@ -41,7 +41,7 @@ func (s *numberSizer) measure(ctx context.Context, source numberSource, columns 
 		}
 	}
 	measured, err := s.readNumbers(ctx, &probe, columns)
-	if errors.Is(err, errNeedsRun) {
+	if errors.Is(err, ErrNeedsRun) {
 		return s.unmeasured(columns), nil
 	}
 	return measured, err

@@ -27,6 +27,12 @@ func (s *Sketch) PrimaryKey(ctx context.Context, o Options) (_ []string, err err
 	return definition.Key, err
 }
 
+// Splits divides the source as a run would.
+func (s *Sketch) Splits(ctx context.Context, o Options) ([]plugins.Split, error) {
+	err := planSplits(ctx, o, s.Plan, nil)
+	return s.Plan.Splits, err
+}
+
 // ReadAll passes all rows of the source to visit, without a run. It changes nothing.
 func (s *Sketch) ReadAll(ctx context.Context, o Options, visit func(*plugins.Batch) error) (err error) {
 	if err := planSplits(ctx, o, s.Plan, nil); err != nil {
@@ -38,7 +44,7 @@ func (s *Sketch) ReadAll(ctx context.Context, o Options, visit func(*plugins.Bat
 	}
 	defer job.Close("reader", reader, &err)
 	if exporter, ok := plugins.As[plugins.Exporter](reader); ok {
-		if _, err := exporter.Export(ctx, s.Plan.Splits, func(string) error { return errNeedsRun }); err != nil {
+		if _, err := exporter.Export(ctx, s.Plan.Splits, func(string) error { return ErrNeedsRun }); err != nil {
 			return err
 		}
 	}
@@ -67,5 +73,6 @@ func (s *Sketch) ReadSplits(ctx context.Context, reader plugins.Reader, splits [
 	return nil
 }
 
-var errNeedsRun = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: "copy it into files with weft copy, and read those",
+// ErrNeedsRun is the error of ReadAll for a source that only a run can read.
+var ErrNeedsRun = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: "copy it into files with weft copy, and read those",
 	Err: errors.New("the server would have to export the whole table first")}

@@ -172,6 +172,7 @@ type WriterConfig struct {
 	MaxOpenFiles  int                    `json:"maxOpenFiles" level:"advanced" range:"1,256" doc:"The open files of each slot. An ORC or Parquet file holds about 24 MiB in memory. Rows of further partitions wait on the local disk."`
 	OnDelimiter   string                 `json:"onDelimiter" level:"advanced" values:"dirty,replace" default:"dirty" doc:"For values with a delimiter or line end that a text table does not escape: sets the row aside, or puts replacement in their place."`
 	Replacement   string                 `json:"replacement" level:"advanced" doc:"What onDelimiter replace puts in."`
+	AllDigits     []string               `json:"allDigits" level:"hidden" doc:"The FLOAT and DOUBLE columns of a text table whose fields get all digits of the source, as in an import of Sqoop. Hive rounds them when it reads."`
 	typedfile.Settings
 
 	PreSQL      sqlwrite.Statements `json:"preSql" level:"advanced" type:"string or list of strings" doc:"HiveQL that runs once, before the first row. @table stands for the table."`

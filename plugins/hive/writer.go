@@ -148,6 +148,10 @@ func (w *writer) filesConfig(d *definition) (*tablefiles.WriterConfig, error) {
 				return nil, w.fatal(plugins.ReasonSchema, "", "%w", err)
 			}
 			types[column.Name] = typed.SourceType
+			isFloat := typed.Kind == plugins.KindFloat32 || typed.Kind == plugins.KindFloat64
+			if isFloat && !f.isTyped() && slices.Contains(job.AllDigits, column.Name) {
+				types[column.Name] = "string"
+			}
 		}
 	}
 	for _, column := range d.inFiles() {

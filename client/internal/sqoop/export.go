@@ -2,9 +2,6 @@ package sqoop
 
 import (
 	"context"
-	"strings"
-
-	"github.com/weft-hadoop/weft/plugins"
 )
 
 // export translates sqoop export.
@@ -16,8 +13,6 @@ func (t *translation) export(ctx context.Context) error {
 	case t.has("direct") && !t.has("update-key") && !t.has("driver"):
 		return refuse("--direct", `remove it; if NULL is \N in the files, add --input-null-string '\\N' --input-null-non-string '\\N'`,
 			"the loader of the database has its own rules for NULL, escapes and existing keys")
-	case t.has("escaped-by"):
-		return refuse("--escaped-by", options["input-escaped-by"].refusal, "weft does not have this option in an export")
 	}
 	load := &t.job.Load
 	load.Writer = t.server.with(Settings{"table": t.tableSetting(t.Options["table"])})
@@ -36,20 +31,41 @@ func (t *translation) export(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	var values []exportedValue
 	if t.has("hcatalog-table") {
-		err = t.readHive(load, target)
+		values, err = t.readHive(ctx, load, columns)
 	} else {
-		err = t.readText(ctx, load, columns)
+		values, err = t.readText(ctx, load, columns)
 	}
 	if err != nil {
 		return err
 	}
-	if t.system.plugin == mysql {
-		if err := t.warnOfDefaults(ctx); err != nil {
-			return err
-		}
+	for _, v := range values {
+		load.replace(v.source, v.expression)
 	}
-	return t.update(ctx, load, columns)
+	if err := t.update(ctx, load, columns); err != nil || t.system.plugin != mysql {
+		return err
+	}
+	if err := t.warnOfDefaults(ctx); err != nil {
+		return err
+	}
+	return t.numberRows(ctx, load, columns, values)
+}
+
+// exportedValue says how an export gets the value of one column of the target.
+type exportedValue struct {
+	// source is the column of the reader, of which expression makes the value.
+	source     column
+	expression string
+	// selected is an entry of the reader's setting column that delivers only source.
+	selected any
+}
+
+// scan passes the values as texts, until visit returns false. NULL is nil.
+func (t *translation) scan(ctx context.Context, reader Side, v exportedValue, visit func(text []byte) bool) error {
+	load := Load{Reader: reader.with(Settings{"column": []any{v.selected}})}
+	load.replace(v.source, "cast("+v.expression+" as string)")
+	return t.site.Scan(ctx, load, func(row [][]byte) bool { return visit(row[0]) })
 }
 
 // warnOfDefaults says that MySQL fills a DATETIME with the time in UTC, if its sessions usually have another zone.
@@ -59,21 +75,4 @@ func (t *translation) warnOfDefaults(ctx context.Context) error {
 	}
 	t.warn("--utc-session turns this warning off", "weft's session of MySQL is in UTC, so a default or a trigger that puts the current time into a DATETIME gives the time in UTC")
 	return nil
-}
-
-// readHive sets the reader of --hcatalog-table, which matches columns by name.
-func (t *translation) readHive(load *Load, target []plugins.Column) error {
-	database, name := t.hiveName("")
-	load.Reader = Side{"hive", Settings{"table": database + "." + name, "column": namesOf(target)}}
-	keys, values, err := t.partition()
-	for i := range keys {
-		if strings.ContainsAny(values[i], `'\`) || !plainName().MatchString(keys[i]) {
-			return refuse("partition "+keys[i], "select it with --reader partitionFilter=...", "its name or its value has a special character")
-		}
-		keys[i] += " = '" + values[i] + "'"
-	}
-	if len(keys) > 0 {
-		load.Reader.Settings["partitionFilter"] = strings.Join(keys, " and ")
-	}
-	return err
 }

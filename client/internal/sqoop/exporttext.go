@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -20,45 +21,112 @@ const extraField = "extra field"
 // Sqoop drops the fields after the last column. But a value with the delimiter also adds a field, and moves the later values
 // into wrong columns. So such a row is dirty. The reader of "*" does that if the first lines have a field for each column.
 // Otherwise an expression does it, which is slower, and hides the values of a dirty row.
-func (t *translation) readText(ctx context.Context, load *Load, columns []column) error {
+func (t *translation) readText(ctx context.Context, load *Load, columns []column) ([]exportedValue, error) {
 	path, err := t.site.Path(ctx, t.Options["export-dir"])
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if err := t.checkLineEnd(t.inputOption("lines-terminated-by")); err != nil {
-		return err
-	}
-	delimiter, err := t.character(t.inputOption("fields-terminated-by"), ",")
+	form, err := t.formOfCommand()
 	if err != nil {
-		return err
+		return nil, err
 	}
-	var markers [2]string
-	for i, name := range []string{"null-string", "null-non-string"} {
-		if t.has(name) && !t.has("input-"+name) {
-			t.warn("use --input-"+name, "--%s has no effect in an export, as in Sqoop", name)
-		}
-		if markers[i], err = t.javaText("input-"+name, sqoopNull); err != nil {
-			return err
-		}
+	files := Side{"hdfs", Settings{"path": []string{path}, "fieldDelimiter": form.delimiter}}
+	if err := t.fitToFiles(ctx, &form, files, columns); err != nil {
+		return nil, err
 	}
-	files := Side{"hdfs", Settings{"path": []string{path}, "fieldDelimiter": delimiter}}
+	files = files.with(form.settings())
 	load.Reader = files.with(Settings{"missingColumns": "null"})
 	load.Writer.Settings["emptyAsNull"] = true
 	fields, err := t.chooseFields(ctx, load, files, columns)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	// The reader must not make NULL of an extra field, nor of an empty binary value.
-	ofReader := markers[0]
-	if load.Where != "" || ofReader == "" && slices.ContainsFunc(columns, func(c column) bool { return c.Kind == plugins.KindBytes }) {
-		ofReader = strings.ReplaceAll(noMarker, delimiter, "")
-	}
+	ofReader := form.nullOfReader(columns, load.Where != "")
 	load.Reader.Settings["nullFormat"] = ofReader
+	values := make([]exportedValue, len(columns))
 	for i, c := range columns {
 		c.Name = fields[i]
-		load.replace(c, fieldValue(c, markers[0], markers[1], ofReader))
+		values[i] = exportedValue{source: c, expression: form.fieldValue(c, i, ofReader), selected: textField(c.Name, i)}
 	}
-	return nil
+	return values, nil
+}
+
+// textForm says how the files of an export spell their values.
+type textForm struct {
+	delimiter, escape string
+	// ofString and ofOther are the command's texts for NULL.
+	ofString, ofOther string
+	// ofTable is the text for NULL of the Hive table that has the files; nil if the command alone counts.
+	ofTable *string
+	// escapesNull says that Sqoop has written files. It escapes its text for NULL like a value, which weft and Hive do not.
+	escapesNull bool
+	encoding    string
+	headerLines int
+	// base64Fields has the places of the fields in which a binary value may be Base64, as in a BINARY column of Hive.
+	base64Fields []int
+}
+
+// formOfCommand returns the form that the options describe.
+func (t *translation) formOfCommand() (form textForm, err error) {
+	if err := t.checkLineEnd(t.inputOption("lines-terminated-by")); err != nil {
+		return form, err
+	}
+	if form.delimiter, err = t.character(t.inputOption("fields-terminated-by"), ","); err != nil {
+		return form, err
+	}
+	if name := t.inputOption("escaped-by"); !noCharacter().MatchString(t.Options[name]) {
+		if form.escape, err = t.character(name, ""); err != nil {
+			return form, err
+		}
+	}
+	for _, name := range []string{"null-string", "null-non-string"} {
+		if t.has(name) && !t.has("input-"+name) {
+			t.warn("use --input-"+name, "--%s has no effect in an export, as in Sqoop", name)
+		}
+	}
+	if form.ofString, err = t.javaText("input-null-string", sqoopNull); err != nil {
+		return form, err
+	}
+	form.ofOther, err = t.javaText("input-null-non-string", sqoopNull)
+	return form, err
+}
+
+// noCharacter matches the character with the code 0, which means none in Sqoop.
+var noCharacter = lazyregexp.New(`^\\0x?0*$`)
+
+// settings returns those of the reader that find the fields of a line.
+func (f textForm) settings() Settings {
+	settings := Settings{}
+	if f.escape != "" {
+		settings["escapeChar"] = f.escape
+	}
+	if f.encoding != "" {
+		settings["encoding"] = f.encoding
+	}
+	if f.headerLines > 0 {
+		settings["headerLines"] = f.headerLines
+	}
+	return settings
+}
+
+// nullOfReader returns the text of which the reader makes NULL. Expressions look for the others.
+func (f textForm) nullOfReader(columns []column, checksExtraField bool) string {
+	text := f.ofString
+	if f.ofTable != nil {
+		text = *f.ofTable
+	}
+	// The reader must not make NULL of an extra field, nor of an empty binary value. But only the reader can tell NULL from
+	// the same text with an escape character in it.
+	hidesField := checksExtraField && f.escape == ""
+	hidesBytes := text == "" && slices.ContainsFunc(columns, func(c column) bool { return c.Kind == plugins.KindBytes })
+	if hidesField || hidesBytes {
+		return strings.ReplaceAll(noMarker, f.delimiter, "")
+	}
+	return text
+}
+
+func textField(name string, place int) Settings {
+	return Settings{"name": name, "index": place, "type": "string"}
 }
 
 // chooseFields gives the reader its columns, and returns their names.
@@ -88,7 +156,7 @@ func listFields(load *Load, columns []column) (names []string) {
 	var listed []any
 	for i, c := range columns {
 		names = append(names, c.Name)
-		listed = append(listed, Settings{"name": c.Name, "index": i, "type": "string"})
+		listed = append(listed, textField(c.Name, i))
 	}
 	load.Reader.Settings["column"] = listed
 	return names
@@ -129,25 +197,48 @@ func (t *translation) inputOption(name string) string {
 	return name
 }
 
-// fieldValue returns the expression that reads a field as Sqoop does, except that an empty binary value stays one. ofString
-// and ofOther are the texts for NULL. The reader has already made NULL of ofReader.
-func fieldValue(c column, ofString, ofOther, ofReader string) string {
-	value, marker := c.name(), ofOther
+// fieldValue returns the expression that reads a field as Sqoop does, except that an empty binary value stays one. The
+// reader has already made NULL of ofReader.
+func (f textForm) fieldValue(c column, place int, ofReader string) string {
+	value, marker := c.name(), f.ofOther
 	if c.isString {
-		marker = ofString
+		marker = f.ofString
 	}
-	isBlankNull := marker == "" && !c.isString && c.Kind != plugins.KindBytes // emptyAsNull does that
-	if marker != ofReader && !isBlankNull {
-		value = fmt.Sprintf("nullif(%s, %s)", value, textLiteral(marker))
+	var markers []string
+	if isBlankNull := marker == "" && !c.isString && c.Kind != plugins.KindBytes; !isBlankNull { // emptyAsNull does that
+		markers = append(markers, marker)
 	}
-	if ofString != marker && ofString != ofReader && ofString != "" { // as the reader does if it has this text
-		value = fmt.Sprintf("nullif(%s, %s)", value, textLiteral(ofString))
+	if f.ofString != "" { // as the reader does if it has this text
+		markers = append(markers, f.ofString)
+	}
+	if f.ofTable != nil {
+		markers = append(markers, *f.ofTable)
+	}
+	for i, text := range markers {
+		// Sqoop writes \N as \\N. From weft and Hive that is a value, but only a string can have it.
+		isEscaped := f.escape != "" && strings.Contains(text, f.escape) && (f.escapesNull || !c.isString)
+		if (text != ofReader || isEscaped) && !slices.Contains(markers[:i], text) {
+			value = fmt.Sprintf("nullif(%s, %s)", value, textLiteral(text))
+		}
 	}
 	switch {
+	case c.Kind == plugins.KindBytes && slices.Contains(f.base64Fields, place):
+		return fmt.Sprintf("case when %s rlike '%s' then %s else unbase64(%[1]s) end", value, hexBytes, fromHex(value))
 	case c.Kind == plugins.KindBytes:
-		return fmt.Sprintf("unhex(replace(%s, ' ', ''))", value)
+		return fromHex(value)
 	case c.isBoolean:
-		return fmt.Sprintf("case when lower(%s) in ('true', 't', 'yes', 'on') then '1' when lower(%[1]s) in ('false', 'f', 'no', 'off') then '0' else nullif(%[1]s, '') end", value)
+		return fromFlag(value)
 	}
 	return value
+}
+
+// hexBytes matches a binary value as Sqoop writes it. No text in Base64 looks like that, because it has a multiple of four
+// characters, and no space.
+const hexBytes = `^[0-9a-f]{2}( [0-9a-f]{2})*$`
+
+func fromHex(text string) string { return fmt.Sprintf("unhex(replace(%s, ' ', ''))", text) }
+
+// fromFlag returns the expression that makes 1 and 0 of Sqoop's words for a flag.
+func fromFlag(text string) string {
+	return fmt.Sprintf("case when lower(%s) in ('true', 't', 'yes', 'on') then '1' when lower(%[1]s) in ('false', 'f', 'no', 'off') then '0' else nullif(%[1]s, '') end", text)
 }

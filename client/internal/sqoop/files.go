@@ -11,6 +11,9 @@ import (
 // tableName stands for each table in the target of import-all-tables.
 const tableName = "{table}"
 
+// successMarker is the empty file with which an import ends, unless it appends.
+const successMarker = "_SUCCESS"
+
 // writeFiles sets the writer of an import into a folder.
 func (t *translation) writeFiles(ctx context.Context, load *Load, columns []column) error {
 	folder := load.Table
@@ -24,7 +27,7 @@ func (t *translation) writeFiles(ctx context.Context, load *Load, columns []colu
 	if err != nil {
 		return err
 	}
-	load.Writer = Side{"hdfs", Settings{"path": path, "writeMode": "nonConflict", "markerFile": "_SUCCESS"}}
+	load.Writer = Side{"hdfs", Settings{"path": path, "writeMode": "nonConflict", "markerFile": successMarker}}
 	switch {
 	case t.appends():
 		load.Writer.Settings["writeMode"] = "append"
@@ -34,6 +37,11 @@ func (t *translation) writeFiles(ctx context.Context, load *Load, columns []colu
 	}
 	if err := t.compress(load); err != nil {
 		return err
+	}
+	if t.appends() {
+		if err := t.keepDigitsOfFolder(ctx, path, columns); err != nil {
+			return err
+		}
 	}
 	if !t.has("as-parquetfile") {
 		if err := t.writeText(load, columns); err != nil || !t.appends() {
@@ -148,6 +156,8 @@ func (t *translation) typed(c column, typ string) string {
 		return t.text(c)
 	case isText(typ) && c.Kind != plugins.KindString && c.Kind != plugins.KindJSON:
 		return "cast(" + c.name() + " as string)"
+	case typ == "boolean" && c.isBoolean && c.Kind == plugins.KindString:
+		return "cast(" + c.name() + " as boolean)"
 	case typ == "bigint" && c.isTime():
 		return t.milliseconds(c)
 	case isDouble && c.Kind == plugins.KindDecimal:

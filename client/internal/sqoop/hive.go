@@ -61,11 +61,19 @@ func (t *translation) writeHive(ctx context.Context, load *Load, columns []colum
 		return err
 	}
 	for i, c := range columns {
+		if c.isBoolean && c.Kind == plugins.KindString && isText(targets[i].Type) && chosen[c.Name] == "" && isCreatedByWeft(table) {
+			c = c.inDigits() // 0.6.0 has created a STRING for a BIT(1) of PostgreSQL, and has filled it with digits
+		}
 		typ := cmp.Or(chosen[c.Name], t.hiveType(c))
 		if load.Writer.Settings["create"] != "never" {
 			load.setType(c, typ)
 		}
-		expression, err := t.hiveValue(c, cmp.Or(targets[i].Type, typ), table)
+		typ = cmp.Or(targets[i].Type, typ)
+		if losesDigits(c, typ) && t.writesText(table) {
+			listed, _ := load.Writer.Settings["allDigits"].([]string)
+			load.Writer.Settings["allDigits"] = append(listed, strings.ToLower(cmp.Or(targets[i].Name, c.Name)))
+		}
+		expression, err := t.hiveValue(c, typ, table)
 		if err != nil {
 			return err
 		}
@@ -198,8 +206,23 @@ func (t *translation) chosenTypes(columns []column) (map[string]string, error) {
 	return chosen, nil
 }
 
-// doubleDigits is the number of decimal digits that a double always keeps.
-const doubleDigits = 15
+// The numbers of decimal digits that a double and a float always keep.
+const doubleDigits, floatDigits = 15, 6
+
+// losesDigits reports whether a type of Hive may round the decimals of a column.
+func losesDigits(c column, typ string) bool {
+	kept := map[string]int{"double": doubleDigits, "float": floatDigits}[typ]
+	return kept > 0 && c.Kind == plugins.KindDecimal && (c.Precision == 0 || c.Precision > kept)
+}
+
+// writesText reports whether --hive-import puts delimited text into the folder of the table, which may not exist yet.
+// Sqoop writes all digits there, whatever the type of a column is, and an export of the folder returns them.
+func (t *translation) writesText(table *metastore.Table) bool {
+	if t.has("hcatalog-table") || t.has("as-parquetfile") {
+		return false
+	}
+	return table == nil || isDelimitedText(table) && !table.Transactional()
+}
 
 // hiveType returns the type that Sqoop gives a new column. It is "" for weft's type, where that of Sqoop loses values.
 func (t *translation) hiveType(c column) string {
@@ -225,13 +248,17 @@ func (t *translation) hiveType(c column) string {
 
 // hiveValue returns the expression that gives a column of this type the value which Hive shows after Sqoop.
 func (t *translation) hiveValue(c column, typ string, table *metastore.Table) (string, error) {
-	if typ == "double" && c.Kind == plugins.KindDecimal && (c.Precision == 0 || c.Precision > doubleDigits) {
+	if typ == "double" && losesDigits(c, typ) {
 		t.warn("give it the type DECIMAL in Hive", "column %s is a DOUBLE in Hive, which keeps only %d of its digits", c.Name, doubleDigits)
 	}
 	if t.has("as-parquetfile") {
 		return t.typed(c, typ), nil
 	}
-	expression, err := t.withoutDelimiters(c, t.typed(c, typ))
+	expression := t.typed(c, typ)
+	if losesDigits(c, typ) && t.writesText(table) {
+		expression = c.name()
+	}
+	expression, err := t.withoutDelimiters(c, expression)
 	if err != nil || t.has("hcatalog-table") {
 		return expression, err
 	}
@@ -254,10 +281,6 @@ func (t *translation) hiveValue(c column, typ string, table *metastore.Table) (s
 
 // isNullMarker reports whether a table declares a text as its own for NULL.
 func isNullMarker(table *metastore.Table, text string) bool {
-	const key = "serialization.null.format"
-	marker, ok := table.Parameters[key]
-	if !ok {
-		marker, ok = table.Storage.Parameters[key]
-	}
+	marker, ok := property(table, nullProperty)
 	return ok && marker == text
 }

@@ -165,7 +165,7 @@ func (t *translation) shareWriter() {
 	shared := t.job.Tables[0].Writer.with(nil)
 	for _, load := range t.job.Tables {
 		maps.DeleteFunc(shared.Settings, func(key string, value any) bool {
-			return key == "types" || key == "column" || !reflect.DeepEqual(value, load.Writer.Settings[key])
+			return key == "types" || key == "column" || key == "allDigits" || !reflect.DeepEqual(value, load.Writer.Settings[key])
 		})
 	}
 	for _, load := range t.job.Tables {

@@ -60,7 +60,7 @@ var options = func() map[string]option {
 	add([]string{toolImport}, "", `query= where= split-by= boundary-query= target-dir= append delete-target-dir incremental= check-column=
 		last-value= merge-key= hive-table= external-table-dir= map-column-hive= create-hcatalog-table hcatalog-storage-stanza=`)
 	add([]string{toolImportAll}, "", "exclude-tables=")
-	add([]string{toolExport}, "", "export-dir= update-key= update-mode=")
+	add([]string{toolExport}, "", "export-dir= input-escaped-by= update-key= update-mode=")
 	add([]string{ToolJob}, "", "create= exec= show= delete= list")
 
 	// These cannot change the result.
@@ -70,7 +70,7 @@ var options = func() map[string]option {
 
 	add(nil, "write text or Parquet: --as-textfile, --as-parquetfile", "as-avrodatafile as-sequencefile")
 	add(nil, "remove it, and add --escaped-by '\\\\'; weft copy --format csv writes fields in quotes", "enclosed-by= optionally-enclosed-by= mysql-delimiters")
-	add(nil, "load such files with weft copy, which reads quotes and has --reader escapeChar=...", "input-enclosed-by= input-optionally-enclosed-by= input-escaped-by=")
+	add(nil, "load such files with weft copy, which reads quotes", "input-enclosed-by= input-optionally-enclosed-by=")
 	add(nil, "remove it: a retry with the same --run-id adds no row twice. But the rows become visible in several transactions", "staging-table= clear-staging-table")
 	add(nil, "export into a table, and call the procedure with --writer postSql=...", "call=")
 	add(nil, "use --create-hcatalog-table, and replace the rows with --writer writeMode=overwrite", "drop-and-create-hcatalog-table")

@@ -3,6 +3,7 @@ package sqoop
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -40,10 +41,18 @@ type Site interface {
 	// Columns returns those that a reader delivers, and FirstRow the texts of its first row. NULL is an empty text.
 	Columns(ctx context.Context, reader Side) ([]plugins.Column, error)
 	FirstRow(ctx context.Context, reader Side) ([]string, error)
+	// Scan passes the rows of a load until visit returns false. Its columns must be strings. NULL is nil, and a missing
+	// source has no rows. The error is ErrNoScan if only a run can read the source.
+	Scan(ctx context.Context, load Load, visit func(row [][]byte) bool) error
+	// Files returns the locations of the files that a reader takes; none if its folder is missing.
+	Files(ctx context.Context, reader Side) ([]string, error)
 	// Tables lists a schema of a database, or that of its URL.
 	Tables(ctx context.Context, reader Side, schema string) ([]plugins.Table, error)
 	// HiveTable returns nil if there is no such table.
 	HiveTable(ctx context.Context, database, name string) (*metastore.Table, error)
+	// HiveTableAt returns the table whose folder is this one or has it; nil if there is none, or no metastore. It looks
+	// only at tables that are named like a part of the path, unless searchesAll is set.
+	HiveTableAt(ctx context.Context, folder string, searchesAll bool) (*metastore.Table, error)
 	// Path makes a path of Hadoop absolute. ReadFile reads a small file there.
 	Path(ctx context.Context, path string) (string, error)
 	ReadFile(ctx context.Context, path string) ([]byte, error)
@@ -56,6 +65,9 @@ type Site interface {
 	Password(ctx context.Context, server Side, given string, mayAsk bool) (Reference, error)
 }
 
+// ErrNoScan is an error of Site.Scan.
+var ErrNoScan = errors.New("only a run can read the source")
+
 // Request has what a translation needs beside the command.
 type Request struct {
 	// Position is the name of the position of an incremental import that is not saved.
@@ -67,6 +79,12 @@ type Request struct {
 	// DropsExtraFields lets an export ignore the fields after its last column. MixesLayouts lets an import append other
 	// columns than its folder has.
 	DropsExtraFields, MixesLayouts bool
+	// AutoIncrement is the setting of that name, if the user gives it to the writer.
+	AutoIncrement string
+	// DescribesFiles says that settings of the user tell the reader of an export what form its files have.
+	DescribesFiles bool
+	// IsKept says that the job will be run from a file, so its source will have other rows than today.
+	IsKept bool
 }
 
 // Job is a native job.
@@ -110,6 +128,8 @@ type translation struct {
 	zone, serverZone string
 	// serverOffsets are those of serverZone in the seasons.
 	serverOffsets []int
+	// isImported says that imports of weft or Sqoop have written all files of an export.
+	isImported bool
 }
 
 // defaultMappers is Sqoop's default of --num-mappers.

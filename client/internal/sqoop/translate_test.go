@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -23,9 +24,21 @@ type fakeSite struct {
 	// zoneName is MySQL's name of its time zone, and zone is what that means. The default is UTC.
 	zoneName, zone string
 	machineZone    string
+
+	// columns replace the usual ones. counter names that with AUTO_INCREMENT, whose next number is 10.
+	columns           []plugins.Column
+	counter, sqlModes string
+	// files has the lines of the files in the folder /in, by their names. Their delimiter is a comma.
+	files map[string]string
+	// table is the table of Hive that has this folder.
+	table   *metastore.Table
+	request Request
 }
 
-func (fakeSite) Columns(context.Context, Side) ([]plugins.Column, error) {
+func (s fakeSite) Columns(context.Context, Side) ([]plugins.Column, error) {
+	if s.columns != nil {
+		return s.columns, nil
+	}
 	return []plugins.Column{
 		{Name: "id", Kind: plugins.KindInt64, Length: 4, SourceType: "int"},
 		{Name: "name", Kind: plugins.KindString, Nullable: true, SourceType: "varchar(9)"},
@@ -36,6 +49,10 @@ func (fakeSite) Columns(context.Context, Side) ([]plugins.Column, error) {
 
 func (s fakeSite) FirstRow(_ context.Context, reader Side) ([]string, error) {
 	switch query := reader.Settings["customSql"].(string); {
+	case strings.Contains(query, "'auto_increment'"):
+		return []string{s.counter, s.sqlModes, "8.4.0"}, nil
+	case strings.Contains(query, "MIN(auto_increment)"):
+		return []string{"10"}, nil
 	case strings.Contains(query, "information_schema") && strings.Contains(query, "'changed'"):
 		return []string{"changed"}, nil
 	case strings.Contains(query, "information_schema"):
@@ -48,7 +65,46 @@ func (s fakeSite) FirstRow(_ context.Context, reader Side) ([]string, error) {
 	return row, nil
 }
 
-func (fakeSite) List(context.Context, string) ([]fsys.Info, error) { return nil, nil }
+func (s fakeSite) List(context.Context, string) (entries []fsys.Info, _ error) {
+	for _, name := range slices.Sorted(maps.Keys(s.files)) {
+		entries = append(entries, fsys.Info{Name: name, Size: int64(len(s.files[name]))})
+	}
+	return entries, nil
+}
+
+func (s fakeSite) Files(ctx context.Context, _ Side) (locations []string, _ error) {
+	entries, err := s.List(ctx, "/in")
+	for _, entry := range entries {
+		if IsData(entry) {
+			locations = append(locations, "hdfs://ns1/in/"+entry.Name)
+		}
+	}
+	return locations, err
+}
+
+// Scan knows no escapes and no expressions.
+func (s fakeSite) Scan(_ context.Context, load Load, visit func([][]byte) bool) error {
+	for _, name := range slices.Sorted(maps.Keys(s.files)) {
+		for line := range strings.FieldsSeq(s.files[name]) {
+			fields := strings.Split(line, ",")
+			var row [][]byte
+			for _, listed := range load.Reader.Settings["column"].([]any) {
+				place := listed.(Settings)["index"].(int)
+				if row = append(row, nil); place < len(fields) && fields[place] != load.Reader.Settings["nullFormat"] {
+					row[len(row)-1] = []byte(fields[place])
+				}
+			}
+			if !visit(row) {
+				return nil
+			}
+		}
+	}
+	return nil
+}
+
+func (s fakeSite) HiveTableAt(context.Context, string, bool) (*metastore.Table, error) {
+	return s.table, nil
+}
 
 func (fakeSite) Fields(context.Context, Side) ([]string, error) { return nil, nil }
 
@@ -56,7 +112,10 @@ func (fakeSite) Tables(context.Context, Side, string) ([]plugins.Table, error) {
 	return []plugins.Table{{Name: "t"}, {Name: "u"}}, nil
 }
 
-func (fakeSite) HiveTable(_ context.Context, database, name string) (*metastore.Table, error) {
+func (s fakeSite) HiveTable(_ context.Context, database, name string) (*metastore.Table, error) {
+	if s.table != nil {
+		return s.table, nil
+	}
 	columns := map[string][]metastore.Column{
 		"existing": {{Name: "nr", Type: "int"}, {Name: "name", Type: "string"}, {Name: "total", Type: "double"}, {Name: "changed", Type: "timestamp"}},
 		"older":    {{Name: "id", Type: "int"}, {Name: "name", Type: "string"}, {Name: "total", Type: "double"}, {Name: "dropped", Type: "string"}},
@@ -102,7 +161,8 @@ func outcome(site fakeSite, line string) (text string, isRefused bool) {
 	}
 	var j *Job
 	if err == nil {
-		j, err = Translate(context.Background(), c, Request{Position: "p", MachineZone: cmp.Or(site.machineZone, utc)}, site)
+		site.request.Position, site.request.MachineZone = "p", cmp.Or(site.machineZone, utc)
+		j, err = Translate(context.Background(), c, site.request, site)
 	}
 	if err != nil {
 		return fmt.Sprint(err, "; ", errcode.ReportOf(err).Hint), true

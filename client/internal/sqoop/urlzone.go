@@ -14,6 +14,15 @@ import (
 
 // urlParameters returns the parameters of --connect by their names in lower case.
 func (c *Command) urlParameters() map[string]string {
+	return c.parameters(strings.ToLower)
+}
+
+// exactParameters returns them by their names as they are written. Connector/J ignores a name in another case.
+func (c *Command) exactParameters() map[string]string {
+	return c.parameters(func(name string) string { return name })
+}
+
+func (c *Command) parameters(spell func(name string) string) map[string]string {
 	parameters := map[string]string{}
 	_, query, _ := strings.Cut(c.Options["connect"], "?")
 	for pair := range strings.SplitSeq(query, "&") {
@@ -21,7 +30,7 @@ func (c *Command) urlParameters() map[string]string {
 		if plain, err := url.PathUnescape(value); err == nil {
 			value = plain
 		}
-		parameters[strings.ToLower(name)] = value
+		parameters[spell(name)] = value
 	}
 	return parameters
 }

@@ -20,10 +20,13 @@ type column struct {
 // classify applies Sqoop's rules and --map-column-java.
 func (t *translation) classify(source []plugins.Column) ([]column, error) {
 	columns := make([]column, len(source))
-	takesBits := t.system.plugin == mysql && !strings.Contains(t.Options["connect"], "tinyInt1isBit=false")
 	for i, c := range source {
-		isFlag := takesBits && c.SourceType == "tinyint(1)" || c.Kind == plugins.KindInt64 && c.Bits == 1
-		columns[i] = column{Column: c, isString: c.Kind == plugins.KindString || c.Kind == plugins.KindJSON, isBoolean: isFlag || c.Kind == plugins.KindBool}
+		isFlag, err := t.isFlag(c)
+		if err != nil {
+			return nil, err
+		}
+		isText := c.Kind == plugins.KindString || c.Kind == plugins.KindJSON
+		columns[i] = column{Column: c, isString: isText && !isFlag, isBoolean: isFlag}
 	}
 	for _, pair := range t.list("map-column-java") {
 		name, class, _ := strings.Cut(pair, "=")
@@ -75,6 +78,8 @@ func (t *translation) text(c column) string {
 		return name
 	case c.isBoolean && c.isInteger():
 		return fmt.Sprintf("case %s when 0 then 'false' when 1 then 'true' else cast(%[1]s as string) end", name)
+	case c.isBoolean && c.Kind == plugins.KindString:
+		return fmt.Sprintf("case %s when '0' then 'false' when '1' then 'true' else %[1]s end", name)
 	case c.hasTimeOfDay() && c.Scale == 0:
 		return fmt.Sprintf("concat(cast(%s as string), '.0')", name)
 	case c.hasTimeOfDay():
@@ -104,7 +109,7 @@ func (t *translation) milliseconds(c column) string {
 
 // withoutDelimiters applies --hive-drop-import-delims or --hive-delims-replacement to the expression of a column.
 func (t *translation) withoutDelimiters(c column, expression string) (string, error) {
-	isText := c.Kind == plugins.KindString || c.Kind == plugins.KindJSON
+	isText := c.Kind == plugins.KindString && !c.isBoolean || c.Kind == plugins.KindJSON
 	if !isText || !t.has("hive-drop-import-delims") && !t.has("hive-delims-replacement") {
 		return expression, nil
 	}

@@ -95,14 +95,17 @@ func (c *Client) Database(ctx context.Context, name string) (Database, error) {
 	return Database{Name: s.String(1), Location: s.String(3), IsOfHive3: s.Has(8), IsOfHive4: s.Has(11), HasManagedFolder: s.Has(10)}, nil
 }
 
+// capabilities returns those of this client. Without INSERT_ONLY_TABLES the server refuses to describe such a table.
+func capabilities() thrift.Struct {
+	return thrift.Struct{{ID: 1, Value: &thrift.List{Elem: thrift.TypeI32, Items: []thrift.Value{int32(2)}}}}
+}
+
 // Table returns a table. The error wraps ErrNotFound if there is none.
 func (c *Client) Table(ctx context.Context, database, name string) (*Table, error) {
 	op := fmt.Sprintf("get table %s.%s", database, name)
 	exceptions := []string{metaException, noSuchObject}
 	request := thrift.Struct{{ID: 1, Value: database}, {ID: 2, Value: name}}
-	// Without the capability INSERT_ONLY_TABLES the server refuses to describe such a table.
-	capabilities := thrift.Struct{{ID: 1, Value: &thrift.List{Elem: thrift.TypeI32, Items: []thrift.Value{int32(2)}}}}
-	r, err := c.call(ctx, op, method{"get_table_req", exceptions}, thrift.Struct{{ID: 1, Value: request.With(3, capabilities)}})
+	r, err := c.call(ctx, op, method{"get_table_req", exceptions}, thrift.Struct{{ID: 1, Value: request.With(3, capabilities())}})
 	if err == nil {
 		return tableOf(r.Struct(0).Struct(1)), nil
 	}

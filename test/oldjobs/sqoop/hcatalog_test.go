@@ -54,4 +54,9 @@ func TestHCatalog(t *testing.T) {
 	dbrig.Same(t, "the way back", r.Rows("SELECT * FROM t"), r.Rows("SELECT * FROM weft"))
 	r.Exec("UPDATE sqoop JOIN t USING (id) SET sqoop.changed = t.changed") // its driver sends MariaDB no fractions
 	r.sameTables()
+
+	// The metastore of Hive 1 has other calls that find the table of a folder.
+	r.weft(0, "SUCCEEDED", "import --table t --where id<5 --hive-import --hive-table DB_weft.escaped")
+	r.Exec("CREATE TABLE back LIKE t")
+	r.returns("WHERE id < 5", "--export-dir "+r.folderOf("escaped")+` --input-fields-terminated-by \001`)
 }

@@ -1,0 +1,137 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/client/internal/sqoop"
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// describe prepares the reading of a load. Its sketch is nil if the source has no rows.
+func (s *sqoopSite) describe(ctx context.Context, load sqoop.Load, setting sqoop.Settings) (diffSide, error) {
+	outline, err := s.outline(load, setting)
+	if err != nil {
+		return diffSide{}, err
+	}
+	open, err := s.op.ResolveSecrets(ctx, outline.job.spec)
+	if err != nil {
+		return diffSide{}, err
+	}
+	return s.op.describeSide(ctx, open)
+}
+
+// withoutMissing drops the error of a source that does not exist. The run reports it, and a job file may be saved before
+// its source exists.
+func withoutMissing(err error) error {
+	if plugins.ReasonOf(err) == plugins.ReasonNotFound || errors.Is(err, filesource.ErrNoFiles) {
+		return nil
+	}
+	return err
+}
+
+var errScanEnded = errors.New("the scan has ended")
+
+// Scan implements sqoop.Site.
+func (s *sqoopSite) Scan(ctx context.Context, load sqoop.Load, visit func(row [][]byte) bool) error {
+	if s.side == "writer" && valueIn(s.Reader, "column") != "" { // it would replace the columns of the load
+		return sqoop.ErrNoScan
+	}
+	side, err := s.describe(ctx, load, nil)
+	if err != nil {
+		return withoutMissing(err)
+	}
+	row := make([][]byte, len(side.columns))
+	err = side.read(ctx, func(b *plugins.Batch) error {
+		for i := range b.Rows {
+			for c := range row {
+				if row[c] = nil; !b.Columns[c].IsNull(i) {
+					row[c] = b.Columns[c].Bytes(i)
+				}
+			}
+			if !visit(row) {
+				return errScanEnded
+			}
+		}
+		return nil
+	})
+	switch {
+	case errors.Is(err, errScanEnded):
+		return nil
+	case errors.Is(err, plan.ErrNeedsRun):
+		return sqoop.ErrNoScan
+	}
+	return withoutMissing(err)
+}
+
+// Files implements sqoop.Site.
+func (s *sqoopSite) Files(ctx context.Context, reader sqoop.Side) (locations []string, _ error) {
+	side, err := s.describe(ctx, sqoop.Load{Reader: reader}, nil)
+	if err != nil || side.sketch == nil {
+		return nil, withoutMissing(err)
+	}
+	splits, err := side.sketch.Splits(ctx, side.options)
+	if err != nil {
+		return nil, withoutMissing(err)
+	}
+	for _, split := range splits {
+		files, err := filesource.ParseFiles(split.Data)
+		if err != nil {
+			return nil, err
+		}
+		for _, file := range files {
+			locations = append(locations, file.Path())
+		}
+	}
+	return locations, nil
+}
+
+// The limits of a search for the table of a folder: by its name, and among all tables.
+const nameSearchTime, fullSearchTime = 30 * time.Second, 10 * time.Minute
+
+// HiveTableAt implements sqoop.Site.
+func (s *sqoopSite) HiveTableAt(ctx context.Context, folder string, searchesAll bool) (*metastore.Table, error) {
+	if uris, err := s.op.Files.MetastoreURIs(); err != nil || uris == "" {
+		return nil, err
+	}
+	if err := s.connectHive(); err != nil {
+		return nil, err
+	}
+	var names []string
+	for part := range strings.SplitSeq(strings.ToLower(folder), "/") {
+		if part != "" && !strings.ContainsAny(part, `=:.*|?+\()[]{}^$`) { // the metastore would take these for a pattern
+			names = append(names, part)
+		}
+	}
+	table, err := s.searchHive(ctx, folder, strings.Join(names, "|"), nameSearchTime)
+	if table == nil && err == nil && searchesAll {
+		return s.searchHive(ctx, folder, "*", fullSearchTime)
+	}
+	return table, err
+}
+
+// searchHive returns the table of a folder among those whose names match a pattern. Of several it prefers the innermost,
+// and then the oldest, because a later table over the same folder mostly serves for reading.
+func (s *sqoopSite) searchHive(ctx context.Context, folder, pattern string, limit time.Duration) (*metastore.Table, error) {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	var found []*metastore.Table
+	err := s.metastore.EachTable(ctx, pattern, func(table *metastore.Table) {
+		if sqoop.IsWithin(folder, table.Storage.Location) {
+			found = append(found, table)
+		}
+	})
+	if err != nil || len(found) == 0 {
+		return nil, err
+	}
+	return slices.MinFunc(found, func(a, b *metastore.Table) int {
+		return cmp.Or(cmp.Compare(len(b.Storage.Location), len(a.Storage.Location)), cmp.Compare(a.Created(), b.Created()))
+	}), nil
+}
