@@ -14,7 +14,7 @@ import (
 )
 
 // A job file that names no version of pseudonyms has the first one. A command has no file that could tell its age. So it
-// keeps the version of its earlier runs, and gets the newest one if it has had none.
+// keeps the version of its earlier runs, also of those with another date in the target. It gets the newest one if it has had none.
 
 // NewestPseudonyms is the version of the results of mask_unique that a new job should have.
 const NewestPseudonyms = transform.NewestPseudonyms
@@ -38,6 +38,9 @@ func (op *operation) localPseudonyms(ctx context.Context, command *job.Spec) (in
 // pseudonymsIn returns one version for all tables of a command, because they may be joined.
 func pseudonymsIn(ctx context.Context, root checkpoint.Root, command *job.Spec) (int, error) {
 	earlier, err := root.Pseudonyms(ctx, command.SeriesName())
+	if earlier == 0 && err == nil {
+		earlier, err = root.PseudonymsOfNamesakes(ctx, command)
+	}
 	if err != nil {
 		return 0, fmt.Errorf("find the pseudonyms of earlier runs: %w", err)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/internal/transform/knowncolumns"
 )
 
@@ -36,8 +37,36 @@ func (r Root) PutKnownColumns(ctx context.Context, name, table string, list know
 }
 
 // Pseudonyms returns the newest version of pseudonyms that a table of a job has; 0 if none has any.
-func (r Root) Pseudonyms(ctx context.Context, name string) (version int, _ error) {
+func (r Root) Pseudonyms(ctx context.Context, name string) (int, error) {
 	f, _ := r.knownColumns(name, "")
+	return pseudonymsIn(ctx, f)
+}
+
+// PseudonymsOfNamesakes is Pseudonyms for all commands with the job name of a command. A nightly command whose target has
+// a date is such a namesake of its earlier runs.
+func (r Root) PseudonymsOfNamesakes(ctx context.Context, command *job.Spec) (version int, _ error) {
+	own, _ := r.knownColumns(command.SeriesName(), "")
+	parent := path.Dir(own.Dir)
+	entries, err := r.FS.List(ctx, parent)
+	if err != nil {
+		return 0, ignoreAbsent(err)
+	}
+	for _, e := range entries {
+		if !command.IsSeriesOfNamesake(e.Name) {
+			continue
+		}
+		found, err := pseudonymsIn(ctx, Folder{FS: r.FS, Dir: path.Join(parent, e.Name)})
+		if err != nil {
+			return 0, err
+		}
+		if version = max(version, found); version == transform.NewestPseudonyms {
+			break
+		}
+	}
+	return version, nil
+}
+
+func pseudonymsIn(ctx context.Context, f Folder) (version int, _ error) {
 	entries, err := f.FS.List(ctx, f.Dir)
 	if err != nil {
 		return 0, ignoreAbsent(err)

@@ -46,3 +46,12 @@ func (s *Spec) SeriesName() string {
 	}
 	return fmt.Sprintf("%.6x-%s", sha256.Sum256([]byte(identity)), s.Name)
 }
+
+// IsSeriesOfNamesake reports whether a text is the ID of the SeriesName of a command with the same Name.
+func (s *Spec) IsSeriesOfNamesake(id string) bool {
+	const hashDigits = 12
+	if len(id) <= hashDigits || id[hashDigits] != '-' {
+		return false
+	}
+	return id == ID(id[:hashDigits]+"-"+s.Name)
+}

@@ -3,6 +3,8 @@ package staging
 import (
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
@@ -84,4 +86,16 @@ func TestUpsertNeverMixesPseudonyms(t *testing.T) {
 	dbrig.Says(t, append(command, "--save=-"), 0, `"pseudonyms": 2`)
 	dbrig.Says(t, append(command, state), 0)
 	target.Expect("SELECT count(*) FROM t", "3")
+}
+
+func TestNightlyExportKeepsItsPseudonymsInANewFile(t *testing.T) {
+	source, folder := dbrig.NewPostgres(t).Exec(maskedUUIDs), t.TempDir()
+	flags := []string{maskKey(t), "--mask=id", "--slots=1", "--state-dir=" + t.TempDir()}
+	export := func(name string, more ...string) []string {
+		path := filepath.Join(folder, name)
+		dbrig.Says(t, slices.Concat([]string{"copy", source.URL() + "/t", path}, flags, more), 0)
+		return strings.Fields(string(dbrig.Must(os.ReadFile(path))(t)))
+	}
+	dbrig.Same(t, "the rows of the second night", export("2026-03-01.csv", "--pseudonyms=1"), export("2026-03-02.csv"))
+	dbrig.Same(t, "the rows after the user's choice", export("2026-03-03.csv", "--pseudonyms=2"), export("2026-03-04.csv"))
 }
