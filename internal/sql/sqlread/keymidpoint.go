@@ -14,13 +14,17 @@ import (
 // enough. Only the server knows the collation of text, so Midpoints also tries prefixes of low
 // followed by letters from all over the alphabet.
 func Midpoints(column KeyColumn, low, high string) []string {
+	areUUIDs := isUUID().MatchString(low) && isUUID().MatchString(high)
+	if column.ReversedUUID && !areUUIDs {
+		return nil
+	}
 	var list []string
 	if column.ReversedUUID {
 		list = betweenUUIDs(low, high)
 	}
 	for _, percent := range []int{50, 25, 75} {
 		guess, ok := Midpoint(column.Kind, low, high, percent)
-		if column.ReversedUUID || column.Kind == plugins.KindString && isUUID().MatchString(low) && isUUID().MatchString(high) { // a type uuid takes no other text
+		if column.ReversedUUID || column.Kind == plugins.KindString && areUUIDs { // a type uuid takes no other text
 			guess, ok = middleUUID(low, high, percent)
 		}
 		if ok && !slices.Contains(list, guess) {
@@ -54,9 +58,6 @@ var isUUID = lazyregexp.New(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 
 // betweenUUIDs returns midpoints for a server that compares the last group of a UUID first.
 func betweenUUIDs(low, high string) []string {
-	if !isUUID().MatchString(low) || !isUUID().MatchString(high) {
-		return nil
-	}
 	var list []string
 	for _, percent := range []int{50, 25, 75} {
 		if guess, ok := middleUUID(reverseUUIDGroups(low), reverseUUIDGroups(high), percent); ok {

@@ -149,6 +149,7 @@ func FuzzBetween(f *testing.F) {
 	f.Add(uint8(plugins.KindString), "a", "中", false)
 	f.Add(uint8(plugins.KindBytes), "00", "ff", false)
 	f.Add(uint8(plugins.KindString), "123e4567-e89b-12d3-a456-426655440000", "223e4567-e89b-12d3-a456-426655440000", true)
+	f.Add(uint8(plugins.KindString), "123e4567-e89b-12d89b-13-a456-4266554400", "223e4567-e89b-12d3-a456-426655440000", true)
 	f.Fuzz(func(t *testing.T, kind uint8, low, high string, turned bool) {
 		Midpoints(KeyColumn{Kind: plugins.Kind(kind % 14), ReversedUUID: turned}, low, high)
 	})
