@@ -150,7 +150,7 @@ func TestLock(t *testing.T) {
 }
 
 func TestMissingPackages(t *testing.T) {
-	got := missingPackages([]tool{{"sh", "dash"}, {"no-such-program-1", "p"}, {"no-such-program-2", "p"}, {"/no/such/*/java", "q"}})
+	got := missingPackages([]tool{{"go", "golang"}, {"no-such-program-1", "p"}, {"no-such-program-2", "p"}, {"/no/such/*/java", "q"}})
 	if diff := cmp.Diff([]string{"p", "q"}, got); diff != "" {
 		t.Error(diff)
 	}
