@@ -199,8 +199,10 @@ func hintForMisfits(from, to plugins.Column) string {
 	switch {
 	case from.Digits.HasNaN:
 		return anew + ", or read those values as NULL with --reader specialValue=null"
-	case to.Precision == 0 || from.Digits.Whole > to.Precision-to.Scale:
+	case to.Precision == 0:
 		return anew + ", or round the numbers with --column"
+	case from.Digits.Whole > to.Precision-to.Scale: // rounding frees no digit before the point
+		return anew
 	}
 	return anew + ", or round the numbers with " + columnFlag(from.Name, fmt.Sprintf("round(%s, %d)", expr.Quote(from.Name), to.Scale))
 }

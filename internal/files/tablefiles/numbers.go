@@ -31,8 +31,12 @@ func (w *Writer) measuredType(source plugins.Column) *schemachange.NumberType {
 		return nil
 	}
 	t := numberLimits.TypeFor(schemachange.NumberRequest{Source: source})
-	if t != nil && !t.IsText && source.Precision == 0 && source.Digits.Whole+spareWholeDigits <= decimalDigits-quotientScale {
-		t.Column.Scale = max(t.Column.Scale, quotientScale)
+	if t == nil || t.IsText || source.Precision > 0 {
+		return t
+	}
+	hasRoom := source.Digits.Whole+spareWholeDigits <= decimalDigits-quotientScale
+	if hasRoom && source.Digits.Fraction <= quotientScale {
+		t.Column.Scale = quotientScale
 	}
 	return t
 }
