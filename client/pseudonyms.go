@@ -38,7 +38,7 @@ func (op *operation) localPseudonyms(ctx context.Context, command *job.Spec) (in
 // pseudonymsIn returns one version for all tables of a command, because they may be joined.
 func pseudonymsIn(ctx context.Context, root checkpoint.Root, command *job.Spec) (int, error) {
 	earlier, err := root.Pseudonyms(ctx, command.SeriesName())
-	if earlier == 0 && err == nil {
+	if earlier == 0 && err == nil && nightlyNumbers().MatchString(command.Arguments) {
 		earlier, err = root.PseudonymsOfNamesakes(ctx, command)
 	}
 	if err != nil {
