@@ -218,12 +218,21 @@ func TestTicketsThatEndedMeanwhile(t *testing.T) {
 	}
 }
 
+// copyCache puts a ticket cache in another place, which may be on another file system.
+func copyCache(cache, path string) error {
+	content, err := os.ReadFile(strings.TrimPrefix(cache, "FILE:"))
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(path, content, 0o600)
+}
+
 // A login from a collection of caches does not become another user after a kinit.
 func TestCacheInAFolderKeepsItsPrincipal(t *testing.T) {
 	file, dir := keytab(t, "folder", "gina", "hank", "nn/folder"), t.TempDir()
 	kinit := func(user string) {
 		cache, err := kdc(t).Ticket(t.Context(), user, file, 0)
-		if err := errors.Join(err, os.Rename(strings.TrimPrefix(cache, "FILE:"), filepath.Join(dir, "tkt1")),
+		if err := errors.Join(err, copyCache(cache, filepath.Join(dir, "tkt1")),
 			os.WriteFile(filepath.Join(dir, "primary"), []byte("tkt1\n"), 0o600)); err != nil {
 			t.Fatal(err)
 		}

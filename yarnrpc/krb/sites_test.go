@@ -237,7 +237,7 @@ func TestDefaultFileFollowsAnEmptyDefaultCache(t *testing.T) {
 	_, err := krb.New(krb.Options{Env: variables(conf, "")})
 	wantError(t, err, "kinit", "no ticket cache DIR:"+dir+"/"+uid)
 	cache, err := kdc(t).Ticket(t.Context(), "lena", keytab(t, "lena", "lena"), 0)
-	must(t, errors.Join(err, os.Rename(cache, *krb.FileCache+uid)))
+	must(t, errors.Join(err, copyCache(cache, *krb.FileCache+uid)))
 	if l, err := krb.New(krb.Options{Env: variables(conf, "")}); err != nil || l.String() != "lena@TEST.LOCAL by ticket cache "+*krb.FileCache+uid {
 		t.Errorf("with the file: %v, %v", l, err)
 	}
