@@ -33,6 +33,7 @@ type flavor struct {
 	// What information_schema shows:
 	innoDBTables       string // the view with the ids of tables
 	showsChecksByTable bool   // check_constraints has table_name
+	showsHistograms    bool   // column_statistics exists
 	showsGeneration    bool   // columns has generation_expression
 	showsNullAsWord    bool   // column_default has the text NULL for no default
 }
@@ -67,6 +68,7 @@ func flavorOf(text string) flavor {
 	}
 	return flavor{
 		product:            "mysql",
+		showsHistograms:    version >= 8_00_03,
 		binaryCollation:    pick(version >= 8_00_17, "utf8mb4_0900_bin", "utf8mb4_bin"),
 		showLogStatus:      pick(version >= 8_02_00, "SHOW BINARY LOG STATUS", "SHOW MASTER STATUS"),
 		showReplicaStatus:  pick(version >= 8_00_22, "SHOW REPLICA STATUS", "SHOW SLAVE STATUS"),

@@ -49,13 +49,25 @@ func specialTypeOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (strin
 	return sqlconn.FirstValue(c.Query(ctx, "SELECT LOWER(table_type) FROM information_schema.tables WHERE "+thisTable+" AND table_type <> 'BASE TABLE'", t.Schema, t.Name))
 }
 
-// requirePlainTable returns a sqlwrite.UnsafeSwapError for a table that may have more than its current rows, such as a history.
+// requirePlainTable returns a sqlwrite.UnsafeSwapError for a table that has more than SHOW CREATE TABLE and its rows tell:
+// a history, or the histograms that a user has asked for.
 func requirePlainTable(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error {
 	tableType, err := specialTypeOf(ctx, c, t)
-	if err != nil || tableType == "" {
+	if err != nil {
 		return err
 	}
-	return &sqlwrite.UnsafeSwapError{Why: "it is " + tableType}
+	if tableType != "" {
+		return &sqlwrite.UnsafeSwapError{Why: "it is " + tableType}
+	}
+	if s := c.(*writeSession); !s.flavor.showsHistograms || s.family.IsRelative() {
+		return nil
+	}
+	column, err := sqlconn.FirstValue(c.Query(ctx, "SELECT column_name FROM information_schema.column_statistics WHERE schema_name = "+schemaOrDefault+
+		" AND table_name = ? LIMIT 1", t.Schema, t.Name))
+	if err != nil || column == "" {
+		return err
+	}
+	return &sqlwrite.UnsafeSwapError{Why: "it has a histogram of column " + column}
 }
 
 // prepareSuccessor gives the table next, whose likeness is staged, the AUTO_INCREMENT of the table old. It returns a
@@ -139,7 +151,7 @@ func likenessOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (likeness
 	var checks []string
 	for _, check := range shown.checks {
 		name := check.name
-		if number, isGenerated := strings.CutPrefix(name, t.Name+"_chk_"); isGenerated && c.(*writeSession).flavor.product != "mariadb" {
+		if number, isGenerated := strings.CutPrefix(name, t.Name+"_chk_"); isGenerated && !c.(*writeSession).flavor.isMariaDB() {
 			name = "_chk_" + number
 		}
 		checks = append(checks, name)

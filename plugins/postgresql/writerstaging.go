@@ -26,7 +26,7 @@ var lostBySwap = append([]property{
 var boundToTable = []property{
 	{"rules", "SELECT rulename FROM pg_rewrite WHERE ev_class = %[1]s"},
 	{"row security policies", "SELECT polname FROM pg_policy WHERE polrelid = %[1]s"},
-	{"publications", "SELECT prpubid::text FROM pg_publication_rel WHERE prrelid = %[1]s"},
+	{"publications", "SELECT pubname FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid WHERE prrelid = %[1]s"},
 	{"privileges on single columns", "SELECT attname FROM pg_attribute WHERE attrelid = %[1]s AND attacl IS NOT NULL"},
 }
 

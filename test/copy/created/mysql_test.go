@@ -24,6 +24,11 @@ func TestMySQL(t *testing.T) {
 			checkStillOwn(source, target)
 			checkMySQLLimits(t, newDatabase)
 			checkReplaceKeepsIDsAndChecks(newDatabase(t))
+			if version == cluster.MySQL84 {
+				measured := newDatabase(t).Exec("CREATE TABLE t (id int PRIMARY KEY, n int)", "INSERT INTO t VALUES (1, 1)", "ANALYZE TABLE t UPDATE HISTOGRAM ON n")
+				replaceRows(measured)
+				measured.Expect("SELECT column_name FROM information_schema.column_statistics WHERE schema_name = DATABASE() AND table_name = 't'", "n")
+			}
 			checkFollowing(t, newDatabase)
 			stores, cycle := newStores(t), withCycles(newDatabase(t))
 			stores.CopyTo(cycle, 0, "--upsert")
