@@ -3,6 +3,7 @@ package sqlwrite
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -79,6 +80,9 @@ func (w *Writer) SwapRecord(ctx context.Context, change plugins.RecordChange) er
 			return err
 		})
 	})
+	if errors.Is(err, plugins.ErrRecordChanged) { // WrapError would return a copy, which the caller could not recognize
+		return err
+	}
 	return w.System.WrapError("store the record in "+SyncedTable, err)
 }
 
