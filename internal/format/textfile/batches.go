@@ -1,6 +1,7 @@
 package textfile
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -236,7 +237,7 @@ func (d *BatchDecoder) next(b *plugins.Batch) error {
 	for !b.Full() {
 		start := d.offset
 		if start > d.end {
-			return io.EOF
+			return cmp.Or(d.rows.followOpenQuote(), io.EOF)
 		}
 		if d.nextBlock(b) {
 			continue

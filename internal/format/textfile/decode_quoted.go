@@ -3,6 +3,7 @@ package textfile
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -94,6 +95,18 @@ func (d *Decoder) checkOpenQuote(line []byte, next int) error {
 		default:
 			d.openUntil = 0
 			return nil
+		}
+	}
+	return nil
+}
+
+// followOpenQuote drops rows until checkOpenQuote has decided about a quote that is still open. It is called at the end of a
+// piece, because the next piece does not know of that quote, and would take the lines of its value for rows.
+func (d *Decoder) followOpenQuote() error {
+	for d.openUntil != 0 {
+		_, err := d.Next()
+		if _, isBroken := errors.AsType[*LineError](err); err != nil && !isBroken {
+			return err
 		}
 	}
 	return nil
