@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/tablesync"
+	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -173,7 +174,7 @@ func (s *auditedStream) AwaitVisible(ctx context.Context) error {
 func (s *auditedStream) IsRedefined(ctx context.Context, index int) (isRedefined bool, err error) {
 	err = s.withLog(ctx, func(log cdc.Log) error {
 		states, err := s.follower.inspect(ctx, log)
-		isRedefined = err == nil && whyChanged(s.follower.tables[index], states[index]) != ""
+		isRedefined = err == nil && !decide.WhyLeavesStream(s.follower.tables[index].State, states[index]).IsZero()
 		return err
 	})
 	return isRedefined, err

@@ -187,8 +187,8 @@ func (f *Follower) inspectSource(ctx context.Context) error {
 	for i, state := range states {
 		t := f.tables[i]
 		t.now = state
-		if why := whyChanged(t, state); why != "" {
-			f.leave(t, why)
+		if why := decide.WhyLeavesStream(t.State, state); !why.IsZero() {
+			f.leave(t, why.Text)
 		}
 	}
 	f.linkCascades()
@@ -201,15 +201,6 @@ func (f *Follower) inspect(ctx context.Context, log cdc.Log) ([]cdc.TableState, 
 		sources = append(sources, t.Shards)
 	}
 	return changelog.InspectShards(ctx, log, sources)
-}
-
-// whyChanged says why a table in this state cannot stay in the stream; "" if it can.
-func whyChanged(t *table, state cdc.TableState) string {
-	state.Partitioning = nil // the master has chosen what becomes of the partitions
-	stored := decide.Position{IsInStream: true, IsOfJob: true, Source: t.State}
-	stored.Source.Partitioning = nil
-	_, action := decide.Decide(decide.New(decide.Job{}), decide.Inspected{Stored: stored, Source: state, Stream: decide.EndlessStream})
-	return action.Why.Text
 }
 
 // openLog also returns the function that closes the log and its reader.

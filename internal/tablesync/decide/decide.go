@@ -100,11 +100,13 @@ func (t Table) chooseReader() (State, Action) {
 		maintenance.Dropped = dropped
 		stored.Storage, stored.Dependencies = in.Source.Storage, in.Source.Dependencies
 	}
-	why := cmp.Or(t.left, changedDigest(stored, in.Source), Because(Unordered, in.Source.Unordered), t.whyNeedsRun())
+	why := cmp.Or(t.left, WhyLeavesStream(stored, in.Source), t.whyNeedsRun())
 	switch {
 	case !why.IsZero():
-	case in.Stream == NoStreamOffered:
+	case in.Stream == NoStreamOffered || !t.job.TakesStream():
 		why = Because(NoStream, "the job or its target takes no stream")
+	case t.remembered.isResting():
+		why = Because(NoStream, "a stream would cost more than it saves")
 	case in.Stream == EndlessStream && maintenance != nil:
 		why = Because(NeedsRun, "its partitions have changed")
 	case in.Stored.IsOldFormat:
@@ -121,6 +123,10 @@ func (t Table) whyNeedsRun() Reason {
 	switch {
 	case !stored.IsOfJob:
 		return Because(NeedsRun, "no run of this job has succeeded yet")
+	case t.job.HasOneTable && !t.job.TakesStream(): // such as preSql and the verification
+		return Because(NeedsRun, "each run of the job has work of its own")
+	case t.inspected.IsRedefined:
+		return Because(NeedsRun, "its indexes or constraints have changed")
 	case t.job.Rebuilds || t.job.Prunes && stored.HasStaleColumns:
 		return Because(NeedsRun, "the job asks for a change of the target table")
 	case !stored.DirtyRowsTried.IsZero() && stored.DirtyRowsTried.Before(t.job.RetriesBefore):

@@ -10,29 +10,43 @@ import (
 type Event interface{ addTo(*Table) }
 
 // Inspected tells the stored position, and what the catalog of the source says now. It replaces all earlier events but
-// LeftStream.
+// LeftStream and Remembered.
 type Inspected struct {
 	Now    time.Time
 	Stored Position
 	Source cdc.TableState
-	// Stream says what a stream could do with this table.
+	// Stream says which stream the run is about to start.
 	Stream StreamKind
-	// IsAudited says that a stream checks the table in ranges. It needs no turn for a comparison while it can stay in a stream.
+	// IsAudited says that a stream would check the table in ranges.
 	IsAudited bool
+	// IsRedefined says that an index or a constraint of the source table has changed since its last run.
+	IsRedefined bool
 }
 
-// StreamKind says which stream is offered to a table.
+// StreamKind says which stream a run starts.
 type StreamKind int
 
 // The kinds of streams.
 const (
-	// NoStreamOffered: the job, the source or the target has no stream.
+	// NoStreamOffered: the caller starts no stream, or has given up after several failures.
 	NoStreamOffered StreamKind = iota
 	// StreamToEnd stops at a known position. So it can store the partitions that the table has there.
 	StreamToEnd
 	// EndlessStream waits for new changes.
 	EndlessStream
 )
+
+// Remembered tells what a follower knows about the table from its earlier rounds.
+type Remembered struct {
+	// HasPosition says that the follower need not read the position from the target. IsRecordBehind says that the record
+	// there still has an older one.
+	HasPosition, IsRecordBehind bool
+	HasChangedLately            bool
+	// HasOwnRecord says that the record of the table is in no list with those of other tables.
+	HasOwnRecord bool
+	// OthersEndStream says that the stream ends in each round, because some table of the run cannot follow the log.
+	OthersEndStream bool
+}
 
 // LeftStream says that the table must stay outside of the stream.
 type LeftStream struct{ Why Reason }
@@ -90,7 +104,11 @@ type Replayed struct {
 	IsTruncated bool
 }
 
-func (e Inspected) addTo(t *Table)       { *t = Table{job: t.job, left: t.left, inspected: e} }
+func (e Inspected) addTo(t *Table) {
+	*t = Table{job: t.job, left: t.left, remembered: t.remembered, inspected: e}
+}
+
+func (e Remembered) addTo(t *Table)      { t.remembered = e }
 func (e LeftStream) addTo(t *Table)      { t.left = e.Why }
 func (e Streamed) addTo(t *Table)        { t.isStreamed = true }
 func (e Spooled) addTo(t *Table)         { t.spooled = &e }

@@ -16,13 +16,21 @@ func (t Table) gapInPosition() Reason {
 	stored, source := t.inspected.Stored, t.inspected.Source
 	switch {
 	case source.Unlogged != "":
-		return Reason{Code: NotLogged, Text: source.Unlogged, Remedy: source.Remedy}
+		return notLogged(source)
 	case !stored.Invalid.IsZero():
 		return stored.Invalid
 	case stored.At == "" && !stored.IsInStream:
 		return ReasonNoPosition
 	}
 	return Reason{}
+}
+
+// notLogged says why the log never has all changes of a table.
+func notLogged(source cdc.TableState) Reason {
+	if source.Unlogged == "" {
+		return Reason{}
+	}
+	return Reason{Code: NotLogged, Text: source.Unlogged, Remedy: source.Remedy}
 }
 
 // gapInLog looks at the spooled range. A classification of the schema changes takes the place of the digests.
@@ -87,12 +95,13 @@ func (t Table) gapInPlan() Reason {
 // dueComparison returns the reason for which a sync checks the table by an ordinary comparison now.
 func (t Table) dueComparison() Reason {
 	state, now := t.inspected.Stored.Audit, t.inspected.Now
+	staysInAudit := t.inspected.IsAudited && t.inspected.Stream != NoStreamOffered && t.left.IsZero()
 	switch turn := t.job.Audit.Turn(state, now); {
 	case t.job.Kind != Sync || turn.IsZero():
 		return Reason{}
 	case state.NeedsComparison != "":
 		return Because(ComparisonDue, state.NeedsComparison)
-	case now.Before(turn) || t.inspected.IsAudited && t.left.IsZero():
+	case now.Before(turn) || staysInAudit:
 		return Reason{}
 	}
 	return Because(ComparisonDue, "its comparison is due, once in "+t.job.Audit.PeriodText())

@@ -20,6 +20,9 @@ type Job struct {
 	Rebuilds, Prunes bool
 	// RetriesBefore lets the dirty rows of a table be tried again if their last try is older.
 	RetriesBefore time.Time
+	// HasOneTable says that the job names one table, and has no rules that select tables.
+	HasOneTable bool
+	Stream      StreamSupport
 }
 
 // Kind says what a job does with the changes.
@@ -90,8 +93,9 @@ type Table struct {
 
 	job       Job
 	inspected Inspected
-	// left says why the table must stay outside of the stream. A new inspection does not end that.
-	left Reason
+	// left says why the table must stay outside of the stream. It outlasts an inspection, and so does remembered.
+	left       Reason
+	remembered Remembered
 
 	// These are the events since the last inspection. Each is nil or zero until it has come.
 	isStreamed bool

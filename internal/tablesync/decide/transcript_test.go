@@ -119,7 +119,9 @@ func (l line) ago(key, otherwise string) time.Time {
 
 func (l line) job(kind Kind) Job {
 	return Job{Kind: kind, OnGap: OnGap(l.text("on-gap", "")), IsMergeable: l.has("mergeable"), Audit: l.schedule(),
-		Rebuilds: l.has("rebuild"), Prunes: l.has("prune"), RetriesBefore: l.ago("retries-before", "0s")}
+		Rebuilds: l.has("rebuild"), Prunes: l.has("prune"), RetriesBefore: l.ago("retries-before", "0s"), HasOneTable: l.has("only-table"),
+		Stream: StreamSupport{HasSlot: !l.has("no-slot"), Database: l.text("database", "db1"), ReadsSnapshot: l.has("snapshot"),
+			VerifiesChecksums: l.has("verify-checksum")}}
 }
 
 // schedule has the phase 0, so a table takes its turn at each multiple of the period.
@@ -134,6 +136,9 @@ func (l line) event(t *testing.T) Event {
 	switch l.verb {
 	case "inspected":
 		return l.inspected()
+	case "remembered":
+		return Remembered{HasPosition: l.has("has-position"), IsRecordBehind: l.has("record-behind"), HasChangedLately: l.has("changed-lately"),
+			HasOwnRecord: l.has("own-record"), OthersEndStream: l.has("others-end-stream")}
 	case "left":
 		return LeftStream{Because(StreamRefused, l.text("why", ""))}
 	case "streamed":
@@ -173,7 +178,8 @@ func (l line) inspected() Inspected {
 		Definition: l.text("definition", "d1"), Storage: l.text("storage", "s1"), Dependencies: l.text("types", "t1"),
 		Partitioning: partitions(l.text("has-days", ""))}
 	streams := map[string]StreamKind{"": StreamToEnd, "endless": EndlessStream, "none": NoStreamOffered}
-	return Inspected{Now: now, Stored: stored, Source: source, Stream: streams[l.text("stream", "")], IsAudited: l.has("audited")}
+	return Inspected{Now: now, Stored: stored, Source: source, Stream: streams[l.text("stream", "")], IsAudited: l.has("audited"),
+		IsRedefined: l.has("redefined")}
 }
 
 // partitions has one for each digit, from that day to the next.

@@ -40,7 +40,7 @@ func (s *Sync) auditOf(in *inspection, i int) audit.Table {
 		a.Schedule = audit.OfTopic
 	case unlogged != "":
 		a.NoStream, a.EachRun = unlogged, true
-	case !s.offersStream(t):
+	case !t.job.TakesStream():
 		a.NoStream = "its target or its job takes no stream"
 	}
 	return a
@@ -109,10 +109,10 @@ func (s *Sync) shareOfRun(in *inspection, indexes []int) *job.AuditTask {
 }
 
 // audit does the share of the run. It returns an inspection after that, at whose end the streamed tables are again.
-func (s *Sync) audit(ctx context.Context, log cdc.Log, in *inspection, all ways) (*inspection, error) {
+func (s *Sync) audit(ctx context.Context, log cdc.Log, in *inspection, all decide.Ways) (*inspection, error) {
 	var current []int
 	for i := range all {
-		if all[i].State == decide.Following || all[i].action.Do == decide.Stream {
+		if all[i].State == decide.Following || all[i].Action.Do == decide.Stream {
 			current = append(current, i)
 		}
 	}
@@ -136,15 +136,15 @@ func (s *Sync) audit(ctx context.Context, log cdc.Log, in *inspection, all ways)
 }
 
 // auditOnce lets a slot audit until its share is done, or until something else ends the stream.
-func (s *Sync) auditOnce(ctx context.Context, log cdc.Log, all ways) (state job.StreamState, isOver bool, _ error) {
+func (s *Sync) auditOnce(ctx context.Context, log cdc.Log, all decide.Ways) (state job.StreamState, isOver bool, _ error) {
 	in, err := s.inspect(ctx, log, decide.EndlessStream)
 	if err == nil {
-		err = s.offerStream(ctx, in, all, decide.EndlessStream)
+		err = s.tellInspected(ctx, in, all, decide.EndlessStream)
 	}
 	if err != nil {
 		return state, true, err
 	}
-	task := s.shareOfRun(in, all.streamed())
+	task := s.shareOfRun(in, all.Streamed())
 	if task == nil {
 		return state, true, nil
 	}

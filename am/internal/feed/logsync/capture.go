@@ -76,7 +76,7 @@ func (s *Sync) capture(ctx context.Context, log cdc.Log) (*changelog.LogRange, e
 		if err := s.tellSpooled(ctx, log, in, all, i); err != nil {
 			return nil, err
 		}
-		part.IsIdle, part.IsNew = all[i].action.Do == decide.Skip, stored.IsMissing()
+		part.IsIdle, part.IsNew = all[i].Action.Do == decide.Skip, stored.IsMissing()
 		part.StaleColumns, part.IsExact, part.Inferred = stored.StaleColumns, stored.Log.IsExact, stored.Inferred
 		part.Audit = new(s.auditOf(in, i))
 		s.comparesNone = s.comparesNone && (all[i].State != decide.Comparing || part.Unlogged != "")
@@ -90,18 +90,18 @@ func (s *Sync) capture(ctx context.Context, log cdc.Log) (*changelog.LogRange, e
 
 // tellSpooled tells a table what the log has had for it. It asks the source about schema changes only if the table needs
 // a run, or if its stored description is out of date.
-func (s *Sync) tellSpooled(ctx context.Context, log cdc.Log, in *inspection, all ways, i int) error {
+func (s *Sync) tellSpooled(ctx context.Context, log cdc.Log, in *inspection, all decide.Ways, i int) error {
 	t, stored := s.tables[i], in.stored[i]
 	part := in.Parts[t.name]
-	all.tell(i, tablesync.Spooled(part))
-	if part.Unlogged != "" || all[i].action.Do == decide.Skip && !stored.Schema.IsOutdated(part.TableState) {
+	all.Tell(i, tablesync.Spooled(part))
+	if part.Unlogged != "" || all[i].Action.Do == decide.Skip && !stored.Schema.IsOutdated(part.TableState) {
 		return nil
 	}
 	if err := part.ClassifyForSync(ctx, log, t.shards[0], stored.Schema, stored.Storage); err != nil {
 		return err
 	}
 	part.KeptValues = part.KeptValues && !stored.HasSource(part.TableState) // otherwise nothing needs that proof
-	all.tell(i, tablesync.Spooled(part))
+	all.Tell(i, tablesync.Spooled(part))
 	return nil
 }
 

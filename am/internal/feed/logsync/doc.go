@@ -1,7 +1,7 @@
-// Package logsync is the part of a sync by log that all tables of a run share. It asks package decide what becomes of each
-// table, and carries that out:
+// Package logsync is the part of a sync by log that all tables of a run share. It gathers the facts, asks package decide what
+// becomes of each table, and carries that out:
 //
-//	inspection.go    reads the stored and the current positions
+//	inspection.go    reads the stored and the current positions, and tells them to package decide
 //	stream.go        lets a slot stream tables up to the end of the log; release.go takes them back from that stream
 //	audit.go         lets the stream check its tables against the source
 //	capture.go       gives the other tables their own runs, and finds the idle tables; spool.go stores their changes

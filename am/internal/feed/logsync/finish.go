@@ -46,7 +46,8 @@ func (s *Sync) Finish(ctx context.Context, w *changelog.LogRange) error {
 // record, and one statement moves all positions of a shared list.
 func (s *Sync) staysUnwritten(t table, w *changelog.LogRange) bool {
 	_, isRemembered := s.o.Rounds.lookUp(s.digest, t.name)
-	return isRemembered && w.IsIdle(t.name) && t.list == t.entry && (!s.offersStream(t) || s.isResting[t.name])
+	hasOwnRecord, mayStream := t.list == t.entry, t.job.OffersStream(s.remembered[t.name])
+	return isRemembered && w.IsIdle(t.name) && hasOwnRecord && !mayStream
 }
 
 // rememberIdle gives the idle tables the end of the log range, unless the stream has taken them beyond it.

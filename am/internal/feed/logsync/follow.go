@@ -31,23 +31,15 @@ func (s *Sync) Follow(w *changelog.LogRange) func(ctx context.Context, due <-cha
 	if !s.o.Rounds.streamsOn() {
 		return nil
 	}
-	// Nothing tells yet to which tables the foreign keys of a new one will lead.
-	isAnyNew := slices.ContainsFunc(s.tables, func(t table) bool {
-		part := w.Parts[t.name]
-		return t.addsForeignKeys && part != nil && part.Unlogged == "" && part.IsNew
-	})
-	f := &following{Sync: s, ways: s.newWays()}
-	offered := 0
+	rounds := make([]decide.Round, len(s.tables))
 	for i, t := range s.tables {
-		switch {
-		case isAnyNew:
-			f.ways.tell(i, decide.LeftStream{Why: decide.Because(decide.Linked, "a new table may get a foreign key to it")})
-		case !w.IsIdle(t.name):
-			f.ways.tell(i, decide.LeftStream{Why: decide.Because(decide.NeedsRun, "it has a run in this round")})
-		case s.offersStream(t) && !s.isResting[t.name]:
-			offered++
-		}
+		part := w.Parts[t.name]
+		isLogged := part != nil && part.Unlogged == ""
+		rounds[i] = decide.Round{IsIdle: w.IsIdle(t.name), IsNew: isLogged && part.IsNew, AddsForeignKeys: t.addsForeignKeys}
 	}
+	f := &following{Sync: s, ways: s.newWays()}
+	s.tellRemembered(f.ways)
+	offered := f.ways.BeginEndlessStream(rounds)
 	if offered == 0 {
 		return nil
 	}
@@ -58,7 +50,7 @@ func (s *Sync) Follow(w *changelog.LogRange) func(ctx context.Context, due <-cha
 // following is the endless stream of one round.
 type following struct {
 	*Sync
-	ways ways
+	ways decide.Ways
 	// hasAllTables says that no other table needs a round.
 	hasAllTables bool
 }
@@ -107,9 +99,9 @@ func (f *following) attempt(ctx context.Context, log cdc.Log, due <-chan struct{
 	}
 	in, err := f.inspect(ctx, log, decide.EndlessStream)
 	if err == nil {
-		err = f.offerStream(ctx, in, f.ways, decide.EndlessStream)
+		err = f.tellInspected(ctx, in, f.ways, decide.EndlessStream)
 	}
-	streamed := f.ways.streamed()
+	streamed := f.ways.Streamed()
 	if err != nil || len(streamed) == 0 {
 		return true, err
 	}

@@ -24,39 +24,27 @@ type inspection struct {
 	catalog string
 }
 
-// ways has the state machine of each of Sync.tables, and its newest action. It outlasts an inspection, so that a table which
-// has left the stream stays outside.
-type ways []way
-
-type way struct {
-	decide.Table
-	action decide.Action
-}
-
-func (s *Sync) newWays() ways {
-	all := make(ways, len(s.tables))
+// newWays makes the state machine of each of Sync.tables. The machines outlast an inspection, so that a table which has left
+// the stream stays outside.
+func (s *Sync) newWays() decide.Ways {
+	all := make(decide.Ways, len(s.tables))
 	for i, t := range s.tables {
-		settings := tablesync.JobOf(t.spec, t.settings)
-		settings.RetriesBefore = s.o.Rounds.retriesBefore(s.began)
-		if t.isTopic {
-			settings.Kind = decide.Topic
-		}
-		all[i].Table = decide.New(settings)
+		all[i] = decide.Way{Name: t.name, Table: decide.New(t.job)}
 	}
 	return all
 }
 
-// tell passes an event to the state machine of a table.
-func (w ways) tell(i int, e decide.Event) { w[i].Table, w[i].action = decide.Decide(w[i].Table, e) }
-
-// streamed returns the indexes of the tables that the stream gets.
-func (w ways) streamed() (indexes []int) {
-	for i := range w {
-		if w[i].action.Do == decide.Stream {
-			indexes = append(indexes, i)
-		}
+// jobOf returns what decides the way of a table, beside the state of its source and its target.
+func (s *Sync) jobOf(t table) decide.Job {
+	j, setting := tablesync.JobOf(t.spec, t.settings), s.o.Spec.Setting
+	if t.isTopic {
+		j.Kind = decide.Topic
 	}
-	return indexes
+	j.RetriesBefore = s.o.Rounds.retriesBefore(s.began)
+	j.HasOneTable = !s.o.Spec.HasTables()
+	j.Stream = decide.StreamSupport{HasSlot: s.o.RunStream != nil, Database: t.database,
+		ReadsSnapshot: setting.Consistency == plugins.ConsistencySnapshot, VerifiesChecksums: setting.Verify == job.VerifyChecksum}
+	return j
 }
 
 // inspect ends the streams of earlier runs, and then reads both sides for a kind of stream.
@@ -88,7 +76,7 @@ func (s *Sync) inspect(ctx context.Context, log cdc.Log, kind decide.StreamKind)
 		return nil, err
 	}
 	for _, t := range s.tables {
-		if !s.offersStream(t) { // only a stream follows partitions
+		if !t.job.TakesStream() { // only a stream follows partitions
 			in.Parts[t.name].Partitioning = nil
 		}
 	}
@@ -112,70 +100,40 @@ func (s *Sync) readPositions(ctx context.Context, indexes []int, stored []tables
 	})
 }
 
-// offersStream reports whether the job and the target of a table have a stream.
-func (s *Sync) offersStream(t table) bool {
-	setting := s.o.Spec.Setting
-	return t.database != "" && s.o.RunStream != nil && setting.Consistency != plugins.ConsistencySnapshot && setting.Verify != job.VerifyChecksum
-}
-
-// findResting sets Sync.isResting. A table with a record of its own costs several requests when it joins or leaves a stream.
-// If some other table ends the stream in each round, a follower offers it only to those that have changed lately.
-func (s *Sync) findResting(in *inspection) {
-	endsEachRound := len(s.tables) < s.tableCount || slices.ContainsFunc(s.tables, func(t table) bool { return in.Parts[t.name].Unlogged != "" })
-	s.isResting = map[string]bool{}
+// recallRounds sets Sync.remembered.
+func (s *Sync) recallRounds(in *inspection) {
+	isUnlogged := func(t table) bool { return in.Parts[t.name].Unlogged != "" }
+	othersEndStream := len(s.tables) < s.tableCount || slices.ContainsFunc(s.tables, isUnlogged)
+	s.remembered = map[string]decide.Remembered{}
 	for _, t := range s.tables {
-		known, isRemembered := s.o.Rounds.lookUp(s.digest, t.name)
-		isQuiet := isRemembered && endsEachRound && !s.o.Rounds.hasChangedLately(t.name)
-		s.isResting[t.name] = t.list == t.entry && (isQuiet || known.written != nil)
+		known, hasPosition := s.o.Rounds.lookUp(s.digest, t.name)
+		s.remembered[t.name] = decide.Remembered{HasPosition: hasPosition, IsRecordBehind: known.written != nil,
+			HasChangedLately: s.o.Rounds.hasChangedLately(t.name), HasOwnRecord: t.list == t.entry, OthersEndStream: othersEndStream}
 	}
 }
 
-// offerStream tells each table the inspection. Afterwards the tables with the action Stream can share one stream.
-func (s *Sync) offerStream(ctx context.Context, in *inspection, all ways, kind decide.StreamKind) error {
+// tellRemembered tells each table what recallRounds has found.
+func (s *Sync) tellRemembered(all decide.Ways) {
+	for i, t := range s.tables {
+		all.Tell(i, s.remembered[t.name])
+	}
+}
+
+// tellInspected tells each table the inspection. Afterwards the tables with the action Stream can share one stream.
+func (s *Sync) tellInspected(ctx context.Context, in *inspection, all decide.Ways, kind decide.StreamKind) error {
+	events := make([]decide.Inspected, len(s.tables))
 	for i, t := range s.tables {
 		e := in.stored[i].Inspected(in.Parts[t.name].TableState)
-		// The only table of a job is never idle without a stream, so each run has its preSql and its verification.
-		e.Stored.IsOfJob = in.stored[i].Log.Job == s.digest && (s.o.Spec.HasTables() || s.offersStream(t))
-		if t.spec.Table != nil && t.spec.Table.IsRedefined { // only a run brings an index or a check
-			e.Stored.IsOfJob = false
-		}
-		if s.offersStream(t) && !s.isResting[t.name] {
-			e.Stream = kind
-		}
-		e.IsAudited = kind != decide.NoStreamOffered && s.isAudited(in, i)
-		all.tell(i, e)
+		e.Stored.IsOfJob = in.stored[i].Log.Job == s.digest
+		e.Stream, e.IsAudited = kind, s.isAudited(in, i)
+		e.IsRedefined = t.spec.Table != nil && t.spec.Table.IsRedefined
+		events[i] = e
 	}
-	streamed := all.streamed()
-	for _, i := range streamed {
-		if s.tables[i].database != s.tables[streamed[0]].database {
-			all.tell(i, decide.LeftStream{Why: decide.Because(decide.NoStream, "the stream writes into another database")})
-		}
-	}
-	return s.keepLinkedTogether(ctx, all)
-}
-
-// keepLinkedTogether takes the tables out of the stream that foreign keys link to a table outside. They commit with its run.
-func (s *Sync) keepLinkedTogether(ctx context.Context, all ways) error {
-	streamed := all.streamed()
-	if len(streamed) == 0 || len(streamed) == s.tableCount {
+	if needsForeignKeys := all.Inspect(events, s.tableCount); !needsForeignKeys {
 		return nil
 	}
-	indexOf := map[string]int{}
-	for _, i := range streamed {
-		indexOf[s.tables[i].name] = i
-	}
-	groups, err := s.linkedGroups(ctx, s.tables[streamed[0]])
-	for _, group := range groups {
-		outside := slices.IndexFunc(group, func(name string) bool {
-			_, isStreamed := indexOf[name]
-			return !isStreamed
-		})
-		for _, name := range group {
-			if i, isStreamed := indexOf[name]; isStreamed && outside >= 0 {
-				all.tell(i, decide.LeftStream{Why: decide.Because(decide.Linked, "foreign keys link it to "+group[outside])})
-			}
-		}
-	}
+	groups, err := s.linkedGroups(ctx, s.tables[all.Streamed()[0]])
+	all.KeepLinkedTogether(groups)
 	return err
 }
 
@@ -193,7 +151,8 @@ func (s *Sync) linkedGroups(ctx context.Context, lead table) ([][]string, error)
 			if _, ok := tablesync.StreamTargetOf(writer); ok {
 				foreignKeys[spec.TableName()], err = applier.ForeignKeyIDs(ctx, writer)
 			}
-			if job.Close("writer", writer, &err); err != nil {
+			job.Close("writer", writer, &err)
+			if err != nil {
 				return err
 			}
 		}

@@ -146,6 +146,9 @@ func (r *Rounds) noteChanged(table string) {
 }
 
 func (r *Rounds) hasChangedLately(table string) bool {
+	if r == nil {
+		return false
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return time.Since(r.changedAt[table]) < rememberFor

@@ -13,7 +13,7 @@ import (
 
 // fill spools the changes of some tables. It leaves out those that their targets have already, and adds the keys of the
 // rows that cascades have reached.
-func (s *Sync) fill(ctx context.Context, log cdc.Log, in *inspection, all ways, starts []changelog.Start) error {
+func (s *Sync) fill(ctx context.Context, log cdc.Log, in *inspection, all decide.Ways, starts []changelog.Start) error {
 	o := cascades.Options{Run: s.o.Run, Registry: s.o.Registry, Log: s.o.Log, LogRange: in.LogRange, Spool: s.o.Spec.Spool}
 	o.Continues = func(i int) bool {
 		table, _ := decide.Decide(all[i].Table, tablesync.Spooled(in.Parts[s.tables[i].name]))

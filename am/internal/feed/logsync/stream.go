@@ -24,19 +24,20 @@ type StreamRunner func(ctx context.Context, task *job.StreamTask, stop <-chan st
 const maxFailures = 3
 
 // catchUp streams as many tables as it can up to the end of the log. It returns the inspection with that end.
-func (s *Sync) catchUp(ctx context.Context, log cdc.Log, all ways) (*inspection, error) {
+func (s *Sync) catchUp(ctx context.Context, log cdc.Log, all decide.Ways) (*inspection, error) {
 	for failures := 0; ; {
 		in, err := s.inspect(ctx, log, decide.StreamToEnd)
 		if err != nil {
 			return nil, err
 		}
-		s.findResting(in)
+		s.recallRounds(in)
+		s.tellRemembered(all)
 		kind := decide.StreamToEnd
 		if failures == maxFailures {
 			kind = decide.NoStreamOffered
 		}
-		err = s.offerStream(ctx, in, all, kind)
-		streamed := all.streamed()
+		err = s.tellInspected(ctx, in, all, kind)
+		streamed := all.Streamed()
 		if err != nil || !slices.ContainsFunc(streamed, func(i int) bool { return in.starts[i].From != in.End }) {
 			return in, err
 		}
@@ -63,15 +64,15 @@ func (s *Sync) catchUp(ctx context.Context, log cdc.Log, all ways) (*inspection,
 }
 
 // noteStreamed moves the parts of some tables to the end of the log range.
-func (s *Sync) noteStreamed(in *inspection, all ways, streamed []int) {
+func (s *Sync) noteStreamed(in *inspection, all decide.Ways, streamed []int) {
 	for _, i := range streamed {
 		part := in.Parts[s.tables[i].name]
 		s.wasCurrent[part.From] = true
-		if all[i].action.Maintenance != nil { // only then has the stream stored the new digests
+		if all[i].Action.Maintenance != nil { // only then has the stream stored the new digests
 			in.stored[i].FollowMaintenance(part.TableState)
 		}
 		part.From, part.Seen = in.End, cdc.Position(in.stored[i].Log.Seen)
-		all.tell(i, decide.Streamed{})
+		all.Tell(i, decide.Streamed{})
 	}
 }
 
@@ -88,14 +89,14 @@ type attempt struct {
 const nameSeparator = "-"
 
 // newAttempt takes the tables with the action Stream. Those with the same list of records and the same position share a cursor.
-func (s *Sync) newAttempt(log cdc.Log, in *inspection, all ways) (_ *attempt, err error) {
+func (s *Sync) newAttempt(log cdc.Log, in *inspection, all decide.Ways) (_ *attempt, err error) {
 	a := &attempt{StreamTask: &job.StreamTask{Token: strings.ToLower(rand.Text()), End: in.End, Catalogue: in.catalog}}
 	if a.Consumer, err = s.consumer(); err != nil {
 		return nil, err
 	}
 	a.Confirms = true
 	for i, t := range s.tables {
-		a.Confirms = a.Confirms && (all[i].action.Do == decide.Stream || in.Parts[t.name].Unlogged != "")
+		a.Confirms = a.Confirms && (all[i].Action.Do == decide.Stream || in.Parts[t.name].Unlogged != "")
 	}
 	offsetOf := func(i int) cdc.Offset {
 		offset, _ := log.OffsetOf(in.starts[i].From, in.End)
@@ -106,7 +107,7 @@ func (s *Sync) newAttempt(log cdc.Log, in *inspection, all ways) (_ *attempt, er
 		at   tablesync.LogCursor
 	}
 	cursors := map[group]int{}
-	oldestFirst := slices.SortedStableFunc(slices.Values(all.streamed()), func(a, b int) int { return cmp.Compare(offsetOf(a), offsetOf(b)) })
+	oldestFirst := slices.SortedStableFunc(slices.Values(all.Streamed()), func(a, b int) int { return cmp.Compare(offsetOf(a), offsetOf(b)) })
 	for _, i := range oldestFirst {
 		t, stored := s.tables[i], in.stored[i]
 		g := group{t.list, stored.Log}
@@ -116,7 +117,7 @@ func (s *Sync) newAttempt(log cdc.Log, in *inspection, all ways) (_ *attempt, er
 				Seen: in.starts[i].Seen, Job: g.at.Job, IsExact: g.at.IsExact})
 			a.members = append(a.members, nil)
 		}
-		streamed := s.streamedTable(t, in.Parts[t.name], stored, all[i].action.Maintenance)
+		streamed := s.streamedTable(t, in.Parts[t.name], stored, all[i].Action.Maintenance)
 		streamed.Cursor = cursors[g]
 		a.Tables, a.indexes = append(a.Tables, streamed), append(a.indexes, i)
 		a.members[cursors[g]] = append(a.members[cursors[g]], i)
@@ -140,7 +141,7 @@ func (s *Sync) streamedTable(t table, part *changelog.Part, stored tablesync.Pos
 }
 
 // runAttempt leaves the tables with ordinary cursors again, and puts these into the inspection. failure says why the slot has failed.
-func (s *Sync) runAttempt(ctx context.Context, log cdc.Log, in *inspection, all ways, a *attempt, stop <-chan struct{}) (state job.StreamState, failure, _ error) {
+func (s *Sync) runAttempt(ctx context.Context, log cdc.Log, in *inspection, all decide.Ways, a *attempt, stop <-chan struct{}) (state job.StreamState, failure, _ error) {
 	for _, i := range a.indexes {
 		s.o.Rounds.Forget(s.tables[i].name)
 	}
@@ -160,7 +161,7 @@ func (s *Sync) runAttempt(ctx context.Context, log cdc.Log, in *inspection, all 
 			in.stored[i].Log = tablesync.LogCursor{Stream: a.Cursors[n].Name}
 			if why, hasLeft := state.Left[s.tables[i].name]; hasLeft {
 				s.o.Log.Info("the table leaves the stream", "table", s.tables[i].name, "why", why)
-				all.tell(i, decide.LeftStream{Why: decide.Because(decide.StreamRefused, why)})
+				all.Tell(i, decide.LeftStream{Why: decide.Because(decide.StreamRefused, why)})
 			}
 		}
 	}
@@ -185,9 +186,9 @@ func (s *Sync) runAttempt(ctx context.Context, log cdc.Log, in *inspection, all 
 const releaseWait = 3 * time.Second
 
 // rememberStreamed notes the positions of the tables that have stayed in the stream, and whose partitions are the same.
-func (s *Sync) rememberStreamed(in *inspection, all ways) {
-	for _, i := range all.streamed() {
-		if stored := in.stored[i]; stored.Log.At != "" && all[i].action.Maintenance == nil {
+func (s *Sync) rememberStreamed(in *inspection, all decide.Ways) {
+	for _, i := range all.Streamed() {
+		if stored := in.stored[i]; stored.Log.At != "" && all[i].Action.Maintenance == nil {
 			s.o.Rounds.remember(s.digest, s.tables[i].name, knownPosition{Position: stored})
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/tablesync"
+	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
@@ -50,8 +51,8 @@ type Sync struct {
 
 	// comparesNone says that no table which follows the log is compared.
 	comparesNone bool
-	// isResting has the tables to which this round offers no stream, because that would cost more than it saves.
-	isResting map[string]bool
+	// remembered has an entry for each table. It also holds for the later streams of this round.
+	remembered map[string]decide.Remembered
 	// wasCurrent has the positions from which the stream has brought tables to the end.
 	wasCurrent map[cdc.Position]bool
 	// hasSeenDDL says that the stream has met a schema change. isListComplete says that no table can be missing in the list.
@@ -66,6 +67,7 @@ type table struct {
 	settings rowsync.RecentSettings
 	shards   []cdc.Table
 	isTopic  bool
+	job      decide.Job
 	// list names the list of records that has its position, and entry its record there.
 	list, entry string
 	// database is equal for the tables that one stream can write. It is "" if the target takes no stream.
@@ -89,6 +91,7 @@ func New(o Options) *Sync {
 			len(s.tables) > 0 && t.shards[0].Server != s.tables[0].shards[0].Server {
 			continue // its plan says why it is compared
 		}
+		t.job = s.jobOf(t)
 		s.tables = append(s.tables, t)
 		for _, shard := range t.shards {
 			seen[shard] = true
