@@ -4,6 +4,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 )
 
 // Canal labels a statement with only one of its tables, and with none if it cannot parse it. So weft reads the statement.
@@ -27,10 +29,25 @@ type statementJudge struct {
 	first tableName
 }
 
+// tableName has no database if that is unknown.
+type tableName struct{ database, table string }
+
+// readTable takes the name of a table, whose default database is given.
+func readTable(s *sqltext.Tokens, database string) (name tableName) {
+	name.database, name.table = s.ReadTable(database)
+	return name
+}
+
+// scanMySQL leaves out semicolons, and lets each dot be a token.
+func scanMySQL(statement string) sqltext.Tokens {
+	tokens := sqltext.MySQL.MySQLTokens(statement).SplitDots()
+	return slices.DeleteFunc(tokens, func(t sqltext.Token) bool { return t.Text == ";" })
+}
+
 // effectOf returns the effect of a message without rows on the tables of a pattern.
 func (m canalMessage) effectOf(pattern string) statementEffect {
 	j, s := statementJudge{pattern: pattern}, scanMySQL(m.statement)
-	if !s.has(".") { // otherwise the label may have the database of a qualified name
+	if !s.Has(".") { // otherwise the label may have the database of a qualified name
 		j.database = m.label.database
 	}
 	if m.kind == "ALTER" || m.kind == "TRUNCATE" || m.kind == "ERASE" || m.kind == "CREATE" {
@@ -66,8 +83,8 @@ func (j statementJudge) empties(name tableName) statementEffect {
 }
 
 // firstName reads the name of the first table.
-func (j statementJudge) firstName(s *mysqlTokens) tableName {
-	name := s.name(j.database)
+func (j statementJudge) firstName(s *sqltext.Tokens) tableName {
+	name := readTable(s, j.database)
 	if name.database == "" && name.table == j.first.table {
 		return j.first
 	}
@@ -81,28 +98,28 @@ var harmlessVerbs = strings.Fields("BEGIN COMMIT SAVEPOINT RELEASE GRANT REVOKE 
 var objectKinds = strings.Fields("TABLE TABLES DATABASE SCHEMA TEMPORARY INDEX VIEW TRIGGER PROCEDURE FUNCTION PACKAGE EVENT " +
 	"USER ROLE SEQUENCE SERVER TABLESPACE INSTANCE REFERENCE RESOURCE")
 
-func (j statementJudge) statement(s mysqlTokens) statementEffect {
-	kind := s.index(objectKinds...)
+func (j statementJudge) statement(s sqltext.Tokens) statementEffect {
+	kind := s.Index(objectKinds...)
 	switch {
-	case s.hasAt(0, "SET") && s.hasAt(1, "STATEMENT") && s.has("FOR"):
-		return j.statement(s[s.index("FOR")+1:])
-	case s.hasAt(0, harmlessVerbs...):
+	case s.Begins("SET") && s.From(1).Begins("STATEMENT") && s.Has("FOR"):
+		return j.statement(s[s.Index("FOR")+1:])
+	case s.Begins(harmlessVerbs...):
 		return keepsRows
-	case s.hasAt(0, "CREATE", "ALTER", "DROP", "RENAME") && kind > 0:
+	case s.Begins("CREATE", "ALTER", "DROP", "RENAME") && kind > 0:
 		return j.definition(s[:kind+1], s[kind+1:])
-	case s.skip("TRUNCATE"):
-		s.skip("TABLE")
+	case s.Skip("TRUNCATE"):
+		s.Skip("TABLE")
 		return j.empties(j.firstName(&s))
-	case s.hasAt(0, "INSERT", "REPLACE", "UPDATE", "DELETE", "LOAD", "WITH", "REPAIR") && !s.isUnterminated():
+	case s.Begins("INSERT", "REPLACE", "UPDATE", "DELETE", "LOAD", "WITH", "REPAIR") && !s.IsUnterminated():
 		return j.namesIn(s)
 	}
 	return mayChangeRows // such as a ROLLBACK of rows that Canal has sent, or the call of a function
 }
 
 // namesIn takes each word for the name of a table that may change.
-func (j statementJudge) namesIn(s mysqlTokens) (effect statementEffect) {
+func (j statementJudge) namesIn(s sqltext.Tokens) (effect statementEffect) {
 	for len(s) > 0 {
-		if name := s.name(j.database); name.table != "" {
+		if name := readTable(&s, j.database); name.table != "" {
 			effect = max(effect, j.changes(name))
 		}
 	}
@@ -110,41 +127,41 @@ func (j statementJudge) namesIn(s mysqlTokens) (effect statementEffect) {
 }
 
 // definition judges CREATE, ALTER, DROP and RENAME. head ends with the kind of the object.
-func (j statementJudge) definition(head, rest mysqlTokens) (effect statementEffect) {
+func (j statementJudge) definition(head, rest sqltext.Tokens) (effect statementEffect) {
 	switch {
-	case head.has("DATABASE", "SCHEMA") && head.has("DROP", "REPLACE"):
+	case head.Has("DATABASE", "SCHEMA") && head.Has("DROP", "REPLACE"):
 		_, table, _ := strings.Cut(j.pattern, ".")
 		if isPattern(table) {
 			table = ""
 		}
-		return j.empties(tableName{rest.name("").table, table})
-	case !head.has("TABLE", "TABLES"):
+		return j.empties(tableName{readTable(&rest, "").table, table})
+	case !head.Has("TABLE", "TABLES"):
 		return keepsRows
-	case rest.isUnterminated():
+	case rest.IsUnterminated():
 		return mayChangeRows
-	case head.has("RENAME"):
+	case head.Has("RENAME"):
 		return j.rename(rest)
-	case head.has("ALTER"):
+	case head.Has("ALTER"):
 		return j.alter(head, rest)
-	case head.has("CREATE") && rest.has("SELECT"):
+	case head.Has("CREATE") && rest.Has("SELECT"):
 		return j.changes(j.firstName(&rest))
-	case head.has("REPLACE"):
+	case head.Has("REPLACE"):
 		return j.empties(j.firstName(&rest))
-	case head.has("DROP"):
+	case head.Has("DROP"):
 		effect = j.empties(j.firstName(&rest))
-		for rest.skip(",") {
-			effect = max(effect, j.empties(rest.name(j.database)))
+		for rest.Skip(",") {
+			effect = max(effect, j.empties(readTable(&rest, j.database)))
 		}
 	}
 	return effect
 }
 
-func (j statementJudge) rename(pairs mysqlTokens) (effect statementEffect) {
+func (j statementJudge) rename(pairs sqltext.Tokens) (effect statementEffect) {
 	var names []tableName
-	for _, pair := range pairs.items() {
-		from := pair.name(j.database)
-		pair = pair[pair.index("TO")+1:]
-		names = append(names, from, pair.name(j.database))
+	for _, pair := range pairs.Items() {
+		from := readTable(&pair, j.database)
+		pair = pair[pair.Index("TO")+1:]
+		names = append(names, from, readTable(&pair, j.database))
 	}
 	if isOnlineSwap(names) {
 		names = names[1:3] // the table itself keeps its rows
@@ -167,24 +184,24 @@ func isOnlineSwap(names []tableName) bool {
 	return isGhost || isPercona
 }
 
-func (j statementJudge) alter(head, rest mysqlTokens) (effect statementEffect) {
+func (j statementJudge) alter(head, rest sqltext.Tokens) (effect statementEffect) {
 	altered := j.changes(j.firstName(&rest))
-	if head.has("IGNORE") { // it deletes the rows that violate a new key
+	if head.Has("IGNORE") { // it deletes the rows that violate a new key
 		effect = altered
 	}
-	if rest.skip("WAIT") {
-		rest.identifier()
+	if rest.Skip("WAIT") {
+		rest.ReadName()
 	}
-	rest.skip("NOWAIT")
-	for _, clause := range rest.items() {
-		isOfPartitions := clause.hasAt(1, "PARTITION")
+	rest.Skip("NOWAIT")
+	for _, clause := range rest.Items() {
+		isOfPartitions := clause.From(1).Begins("PARTITION")
 		switch {
-		case clause.hasAt(0, "RENAME") && !clause.hasAt(1, "COLUMN", "INDEX", "KEY"):
-			clause.skipAll("RENAME", "TO", "AS", "=")
-			effect = max(effect, altered, j.changes(clause.name(j.database)))
-		case clause.has("TABLE"): // a partition is exchanged with a table, or one is converted into the other
-			clause = clause[clause.index("TABLE")+1:]
-			effect = max(effect, altered, j.changes(clause.name(j.database)))
+		case clause.Begins("RENAME") && !clause.From(1).Begins("COLUMN", "INDEX", "KEY"):
+			clause.SkipAll("RENAME", "TO", "AS", "=")
+			effect = max(effect, altered, j.changes(readTable(&clause, j.database)))
+		case clause.Has("TABLE"): // a partition is exchanged with a table, or one is converted into the other
+			clause = clause[clause.Index("TABLE")+1:]
+			effect = max(effect, altered, j.changes(readTable(&clause, j.database)))
 		case isOfPartitions && !keepsPartitions(clause, rest), !isOfPartitions && !isHarmlessClause(clause):
 			effect = max(effect, altered)
 		}
@@ -196,11 +213,11 @@ func (j statementJudge) alter(head, rest mysqlTokens) (effect statementEffect) {
 }
 
 // keepsPartitions reports whether a clause on partitions keeps all rows. all is the whole list of clauses.
-func keepsPartitions(clause, all mysqlTokens) bool {
-	if clause.hasAt(0, "REORGANIZE") {
-		return !all.has("IN") // new lists of values may leave rows out
+func keepsPartitions(clause, all sqltext.Tokens) bool {
+	if clause.Begins("REORGANIZE") {
+		return !all.Has("IN") // new lists of values may leave rows out
 	}
-	return clause.hasAt(0, "ADD", "COALESCE", "ANALYZE", "CHECK", "OPTIMIZE", "REBUILD")
+	return clause.Begins("ADD", "COALESCE", "ANALYZE", "CHECK", "OPTIMIZE", "REBUILD")
 }
 
 // harmlessClauses begin the clauses of ALTER TABLE that neither add nor remove a row.
@@ -212,14 +229,14 @@ var harmlessClauses = strings.Fields("ADD ALTER CHANGE MODIFY DROP RENAME CONVER
 // storingEngines keep the rows that they get.
 var storingEngines = strings.Fields("INNODB MYISAM ARIA ROCKSDB TOKUDB XENGINE ARCHIVE")
 
-func isHarmlessClause(clause mysqlTokens) bool {
-	isOfColumn := clause.hasAt(0, "ADD", "ALTER", "CHANGE", "MODIFY", "DROP", "RENAME") // it may be called engine
-	if at := clause.index("ENGINE"); at >= 0 && !isOfColumn {
+func isHarmlessClause(clause sqltext.Tokens) bool {
+	isOfColumn := clause.Begins("ADD", "ALTER", "CHANGE", "MODIFY", "DROP", "RENAME") // it may be called engine
+	if at := clause.Index("ENGINE"); at >= 0 && !isOfColumn {
 		engine := clause[at:]
-		engine.skipAll("ENGINE", "=")
-		if !slices.Contains(storingEngines, strings.ToUpper(engine.identifier())) {
+		engine.SkipAll("ENGINE", "=")
+		if !slices.Contains(storingEngines, strings.ToUpper(engine.ReadName())) {
 			return false
 		}
 	}
-	return len(clause) == 0 || clause.hasAt(0, harmlessClauses...)
+	return len(clause) == 0 || clause.Begins(harmlessClauses...)
 }

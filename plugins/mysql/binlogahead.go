@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 )
 
 // redefinitions says where the log has last replaced or removed a table, a view or a trigger. The catalogue describes a
@@ -68,9 +69,9 @@ func (r *redefinitions) addQuery(ctx context.Context, l *binlog, e event, at log
 	if q.isUnreadable {
 		r.last[sqlconn.Table{}] = at
 	}
-	for _, s := range []loggedStatement{q.statement, q.generated} {
-		s, _ = s.withoutSettings()
-		for _, name := range s.redefined(q.origin.database) {
+	for _, s := range []sqltext.Tokens{q.statement, q.generated} {
+		s, _ = withoutSettings(s)
+		for _, name := range redefined(s, q.origin.database) {
 			r.last[l.nameOf(name.Schema, name.Name)] = at
 		}
 	}
@@ -78,37 +79,37 @@ func (r *redefinitions) addQuery(ctx context.Context, l *binlog, e event, at log
 }
 
 // redefined returns the names for redefinitions.last.
-func (s loggedStatement) redefined(database string) (names []sqlconn.Table) {
-	if !s.begins("CREATE", "ALTER", "DROP", "RENAME") {
+func redefined(s sqltext.Tokens, database string) (names []sqlconn.Table) {
+	if !s.Begins("CREATE", "ALTER", "DROP", "RENAME") {
 		return nil
 	}
-	at := s.index(objectKinds...)
+	at := s.Index(objectKinds...)
 	if at < 0 {
 		return []sqlconn.Table{{}}
 	}
 	head, rest := s[:at+1], s[at+1:]
 	switch {
-	case head.begins("CREATE") && !head.has("REPLACE"):
+	case head.Begins("CREATE") && !head.Has("REPLACE"):
 		return nil
-	case head.has("DATABASE", "SCHEMA"):
-		_, name := rest.name("")
+	case head.Has("DATABASE", "SCHEMA"):
+		_, name := rest.ReadTable("")
 		return []sqlconn.Table{{Schema: name}}
-	case head.has("TRIGGER"):
-		schema, _ := rest.name(database)
+	case head.Has("TRIGGER"):
+		schema, _ := rest.ReadTable(database)
 		names = []sqlconn.Table{{Schema: schema}}
-		if rest.has("ON") { // a trigger belongs to the database of its table
-			rest = rest[rest.index("ON")+1:]
-			schema, _ = rest.name(database)
+		if rest.Has("ON") { // a trigger belongs to the database of its table
+			rest = rest[rest.Index("ON")+1:]
+			schema, _ = rest.ReadTable(database)
 			names = append(names, sqlconn.Table{Schema: schema})
 		}
 		return names
-	case !head.has("TABLE", "TABLES", "VIEW"):
+	case !head.Has("TABLE", "TABLES", "VIEW"):
 		return nil
-	case head.begins("DROP", "RENAME"):
-		return rest.listedNames(database)
+	case head.Begins("DROP", "RENAME"):
+		return listedNames(rest, database)
 	}
-	schema, name := rest.name(database)
-	if head.begins("ALTER") && head.has("TABLE") && !rest.has("RENAME", "ENGINE") {
+	schema, name := rest.ReadTable(database)
+	if head.Begins("ALTER") && head.Has("TABLE") && !rest.Has("RENAME", "ENGINE") {
 		return nil
 	}
 	return []sqlconn.Table{{Schema: schema, Name: name}}

@@ -3,6 +3,8 @@ package mysql
 import (
 	"slices"
 	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 )
 
 // alteration is one ALTER TABLE. It knows the clauses that leave each value as it is; any other one may change rows.
@@ -24,18 +26,18 @@ type alteration struct {
 }
 
 // keepsRows applies the clauses to the shape, and reports whether all rows keep their values.
-func (a *alteration) keepsRows(s loggedStatement) bool {
-	if s.skip("WAIT") {
-		s.skipToken()
+func (a *alteration) keepsRows(s sqltext.Tokens) bool {
+	if s.Skip("WAIT") {
+		s.SkipToken()
 	}
-	s.skip("NOWAIT")
-	if s.isUnterminated() || !s.namesOnlyLoggingEngines() || a.dropsMisfits && s.has("PARTITION") {
+	s.Skip("NOWAIT")
+	if s.IsUnterminated() || !namesOnlyLoggingEngines(s) || a.dropsMisfits && s.Has("PARTITION") {
 		return false
 	}
 	// A new default character set also holds for the columns that precede it in the statement.
-	var others []loggedStatement
-	for _, clause := range s.items() {
-		if clause.begins("ADD", "DROP", "MODIFY", "CHANGE", "ALTER", "RENAME") {
+	var others []sqltext.Tokens
+	for _, clause := range s.Items() {
+		if clause.Begins("ADD", "DROP", "MODIFY", "CHANGE", "ALTER", "RENAME") {
 			others = append(others, clause)
 		} else if !a.applyOptions(clause) {
 			return false
@@ -50,12 +52,12 @@ func (a *alteration) keepsRows(s loggedStatement) bool {
 }
 
 // namesOnlyLoggingEngines also looks at the engines of partitions. BLACKHOLE would drop all rows.
-func (s loggedStatement) namesOnlyLoggingEngines() bool {
-	for s.has("ENGINE") {
-		s = s[s.index("ENGINE")+1:]
-		s.skip("=")
+func namesOnlyLoggingEngines(s sqltext.Tokens) bool {
+	for s.Has("ENGINE") {
+		s = s[s.Index("ENGINE")+1:]
+		s.Skip("=")
 		name := s
-		if len(name) > 0 && !slices.Contains(loggingEngines, strings.ToLower(name.identifier())) && !s.beginsWithType() && !s.begins(",", ")") {
+		if len(name) > 0 && !slices.Contains(loggingEngines, strings.ToLower(name.ReadName())) && !beginsWithType(s) && !s.Begins(",", ")") {
 			return false
 		}
 	}
@@ -63,7 +65,7 @@ func (s loggedStatement) namesOnlyLoggingEngines() bool {
 }
 
 // beginsWithType tells a column with the name engine from the option.
-func (s loggedStatement) beginsWithType() bool { return s.readType().isLiteral() }
+func beginsWithType(s sqltext.Tokens) bool { return readType(&s).isLiteral() }
 
 // tableOptions have one value, and concern only how rows are stored or described.
 var tableOptions = strings.Fields("ALGORITHM LOCK ENGINE COMMENT AUTO_INCREMENT AVG_ROW_LENGTH CHECKSUM TABLE_CHECKSUM COMPRESSION DELAY_KEY_WRITE " +
@@ -71,25 +73,25 @@ var tableOptions = strings.Fields("ALGORITHM LOCK ENGINE COMMENT AUTO_INCREMENT 
 	"ROW_FORMAT STATS_AUTO_RECALC STATS_PERSISTENT STATS_SAMPLE_PAGES TRANSACTIONAL TABLESPACE AUTOEXTEND_SIZE")
 
 // applyOptions takes the clauses that need no comma between them.
-func (a *alteration) applyOptions(s loggedStatement) bool {
+func (a *alteration) applyOptions(s sqltext.Tokens) bool {
 	for len(s) > 0 {
 		switch {
-		case s.skip("FORCE", "DEFAULT"):
-		case s.skip(tableOptions...), s.skip("ENABLE", "DISABLE", "WITH", "WITHOUT", "REMOVE"):
-			s.skip("=")
-			s.skipToken()
-		case s.begins("CHARACTER", "CHARSET", "COLLATE"):
-			if !a.setCharset(s.readCharset()) {
+		case s.Skip("FORCE", "DEFAULT"):
+		case s.Skip(tableOptions...), s.Skip("ENABLE", "DISABLE", "WITH", "WITHOUT", "REMOVE"):
+			s.Skip("=")
+			s.SkipToken()
+		case s.Begins("CHARACTER", "CHARSET", "COLLATE"):
+			if !a.setCharset(readCharset(&s)) {
 				return false
 			}
-		case s.skip("CONVERT"):
-			if !s.skip("TO") || !a.convert(s.readCharset()) {
+		case s.Skip("CONVERT"):
+			if !s.Skip("TO") || !a.convert(readCharset(&s)) {
 				return false
 			}
-		case s.skip("COALESCE", "REBUILD", "OPTIMIZE", "ANALYZE", "CHECK"): // REORGANIZE drops the rows that no new list has
-			return s.begins("PARTITION")
-		case s.skip("PARTITION", "ORDER"):
-			return s.begins("BY")
+		case s.Skip("COALESCE", "REBUILD", "OPTIMIZE", "ANALYZE", "CHECK"): // REORGANIZE drops the rows that no new list has
+			return s.Begins("PARTITION")
+		case s.Skip("PARTITION", "ORDER"):
+			return s.Begins("BY")
 		default:
 			return false
 		}
@@ -98,11 +100,11 @@ func (a *alteration) applyOptions(s loggedStatement) bool {
 }
 
 // readCharset reads a character set, a collation, or both.
-func (s *loggedStatement) readCharset() (charset string) {
-	for s.skip("CHARACTER", "CHARSET", "COLLATE") {
-		s.skip("SET")
-		s.skip("=")
-		if name := charsetName(s.identifier()); charset == "" {
+func readCharset(s *sqltext.Tokens) (charset string) {
+	for s.Skip("CHARACTER", "CHARSET", "COLLATE") {
+		s.Skip("SET")
+		s.Skip("=")
+		if name := charsetName(s.ReadName()); charset == "" {
 			charset = name
 		}
 	}
@@ -131,75 +133,74 @@ func (a *alteration) convert(charset string) bool {
 }
 
 // applyClause refuses each change of the primary key, by which a history names its rows.
-func (a *alteration) applyClause(s loggedStatement) bool {
-	if s.has("PRIMARY", "`PRIMARY`", `"PRIMARY"`) {
+func (a *alteration) applyClause(s sqltext.Tokens) bool {
+	if s.Has("PRIMARY", "`PRIMARY`", `"PRIMARY"`) {
 		return false
 	}
 	switch {
-	case s.skip("ADD"):
+	case s.Skip("ADD"):
 		return a.add(s)
-	case s.skip("DROP"):
-		if s.skip("FOREIGN", "CONSTRAINT") { // the key may have cascaded before
+	case s.Skip("DROP"):
+		if s.Skip("FOREIGN", "CONSTRAINT") { // the key may have cascaded before
 			return a.shape.hasNotes && !a.shape.hasNewCascade
 		}
-		return s.begins("INDEX", "KEY", "CHECK") || a.dropColumn(s)
-	case s.skip("RENAME"):
-		return s.begins("INDEX", "KEY")
-	case s.skip("ALTER"):
-		if s.skip("INDEX", "KEY") {
+		return s.Begins("INDEX", "KEY", "CHECK") || a.dropColumn(s)
+	case s.Skip("RENAME"):
+		return s.Begins("INDEX", "KEY")
+	case s.Skip("ALTER"):
+		if s.Skip("INDEX", "KEY") {
 			return true
 		}
-		if s.skip("CHECK", "CONSTRAINT") {
+		if s.Skip("CHECK", "CONSTRAINT") {
 			return !a.dropsMisfits
 		}
-		s.skipColumnWords()
-		s.identifier()
-		return s.skip("SET", "DROP") && s.begins("DEFAULT")
+		skipColumnWords(&s)
+		s.ReadName()
+		return s.Skip("SET", "DROP") && s.Begins("DEFAULT")
 	}
-	isChange := s.begins("CHANGE")
-	s.skipToken()
-	s.skipColumnWords()
+	isChange := s.Begins("CHANGE")
+	s.SkipToken()
+	skipColumnWords(&s)
 	old := s
 	if isChange {
-		s.identifier()
+		s.ReadName()
 	}
-	c, ok := s.readColumn()
-	return ok && c.name == old.identifier() && a.modify(c)
+	c, ok := readColumn(s)
+	return ok && c.name == old.ReadName() && a.modify(c)
 }
 
-func (s *loggedStatement) skipColumnWords() {
-	for s.skip("COLUMN", "IF", "NOT", "EXISTS") {
-	}
+func skipColumnWords(s *sqltext.Tokens) {
+	s.SkipAll("COLUMN", "IF", "NOT", "EXISTS")
 }
 
 // constraintKinds follow the name of a constraint, which is optional.
 var constraintKinds = []string{"UNIQUE", "FOREIGN", "CHECK"}
 
-func (a *alteration) add(s loggedStatement) bool {
-	if s.skip("CONSTRAINT") && s.has(constraintKinds...) {
-		s = s[s.index(constraintKinds...):]
+func (a *alteration) add(s sqltext.Tokens) bool {
+	if s.Skip("CONSTRAINT") && s.Has(constraintKinds...) {
+		s = s[s.Index(constraintKinds...):]
 	}
 	switch {
-	case s.begins("INDEX", "KEY", "FULLTEXT", "SPATIAL", "PARTITION"):
+	case s.Begins("INDEX", "KEY", "FULLTEXT", "SPATIAL", "PARTITION"):
 		return true
-	case s.begins("UNIQUE"):
+	case s.Begins("UNIQUE"):
 		return a.addUniqueKey()
-	case s.begins("CHECK"):
+	case s.Begins("CHECK"):
 		return !a.dropsMisfits
-	case s.begins("FOREIGN"):
-		a.shape.hasNewCascade = a.shape.hasNewCascade || s.has("CASCADE", "SET")
+	case s.Begins("FOREIGN"):
+		a.shape.hasNewCascade = a.shape.hasNewCascade || s.Has("CASCADE", "SET")
 		return a.shape.isRecalled && !a.dropsMisfits
 	}
-	s.skipColumnWords()
-	columns := []loggedStatement{s}
-	if s.begins("(") {
-		columns = s.group().items()
+	skipColumnWords(&s)
+	columns := []sqltext.Tokens{s}
+	if s.Begins("(") {
+		columns = s.ReadGroup().Items()
 		if len(s) > 0 {
 			return false
 		}
 	}
 	for _, text := range columns {
-		if c, ok := text.readColumn(); !ok || !a.addColumn(c) {
+		if c, ok := readColumn(text); !ok || !a.addColumn(c) {
 			return false
 		}
 	}
@@ -234,12 +235,12 @@ func (a *alteration) addColumn(c definedColumn) bool {
 }
 
 // dropColumn accepts a column that the catalog does not have again. A new column of that name would have other values.
-func (a *alteration) dropColumn(s loggedStatement) bool {
-	if a.current == nil || !a.shape.isRecalled || s.begins("PARTITION", "SYSTEM", "PERIOD") {
+func (a *alteration) dropColumn(s sqltext.Tokens) bool {
+	if a.current == nil || !a.shape.isRecalled || s.Begins("PARTITION", "SYSTEM", "PERIOD") {
 		return false
 	}
-	s.skipColumnWords()
-	name := s.identifier()
+	skipColumnWords(&s)
+	name := s.ReadName()
 	at := a.shape.index(name)
 	if at < 0 || len(s) > 0 || a.current.index(name) >= 0 {
 		return false

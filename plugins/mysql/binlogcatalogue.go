@@ -240,9 +240,9 @@ func (in *inspection) describe(ctx context.Context, schema string, names []any) 
 }
 
 func traitsOf(isNullable bool, extra string) columnTraits {
-	words := scanStatement(syntax, extra)
-	isStored := !words.has("GENERATED", "VIRTUAL", "PERSISTENT")
-	return columnTraits{IsStored: isStored, IsPlain: isStored && !words.has("INVISIBLE"), IsNotNull: !isNullable, IsAutoIncrement: words.has("AUTO_INCREMENT")}
+	words := syntax.MySQLTokens(extra)
+	isStored := !words.Has("GENERATED", "VIRTUAL", "PERSISTENT")
+	return columnTraits{IsStored: isStored, IsPlain: isStored && !words.Has("INVISIBLE"), IsNotNull: !isNullable, IsAutoIncrement: words.Has("AUTO_INCREMENT")}
 }
 
 // whyUnlogged returns cdc.TableState.Unlogged and Remedy. No remedy removes data, such as the old rows of a versioned table.

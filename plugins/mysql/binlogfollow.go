@@ -1,6 +1,7 @@
 package mysql
 
 import (
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
@@ -44,7 +45,7 @@ func (w *rangeReader) reshape(t *loggedTable, shape *tableShape) {
 }
 
 // alter applies the clauses of ALTER TABLE to a table.
-func (w *rangeReader) alter(t *loggedTable, origin statementOrigin, clauses loggedStatement, why string) {
+func (w *rangeReader) alter(t *loggedTable, origin statementOrigin, clauses sqltext.Tokens, why string) {
 	f := w.followed(t)
 	a := &alteration{shape: f.shape.clone(), flavor: w.log.flavor, sqlMode: origin.sqlMode}
 	if t.mark.At == "" { // only a history has a position in its mark
@@ -59,7 +60,7 @@ func (w *rangeReader) alter(t *loggedTable, origin statementOrigin, clauses logg
 	case keepsRows && w.isStopped(t) && !a.shape.hasNewCascade:
 	case keepsRows && !w.isStopped(t):
 		w.reshape(t, a.shape)
-	case f.shape.hasNotes && !clauses.has("FOREIGN", "CONSTRAINT", "REFERENCES"):
+	case f.shape.hasNotes && !clauses.Has("FOREIGN", "CONSTRAINT", "REFERENCES"):
 		// ALTER TABLE does not cascade, and the cascades of the rows before it are known.
 		f.isAltered = true
 		for _, place := range w.places[t] {

@@ -24,7 +24,7 @@ type nameScope struct {
 // nameSearch finds the tables in a statement, in the body of a trigger, or in the query of a view. It may take other
 // names for tables, but it misses none.
 type nameSearch struct {
-	rest     loggedStatement
+	rest     sqltext.Tokens
 	database string
 	scopes   []nameScope
 	// previous is the token before rest, in upper case.
@@ -34,24 +34,24 @@ type nameSearch struct {
 }
 
 // namedTables returns false if a statement may call a stored routine, or if weft cannot read it.
-func (s loggedStatement) namedTables(database string) ([]namedTable, bool) {
+func namedTables(s sqltext.Tokens, database string) ([]namedTable, bool) {
 	search := &nameSearch{rest: s, database: database, scopes: make([]nameScope, 1)}
 	for len(search.rest) > 0 {
 		if !search.step() {
 			return nil, false
 		}
 	}
-	return search.tables, !s.isUnterminated()
+	return search.tables, !s.IsUnterminated()
 }
 
 func (n *nameSearch) step() bool {
 	token, scope := n.rest[0], &n.scopes[len(n.scopes)-1]
-	if n.expectsTable && !n.rest.begins("(", "SELECT", "VALUES") {
+	if n.expectsTable && !n.rest.Begins("(", "SELECT", "VALUES") {
 		return n.readTable(scope)
 	}
 	word, previous, wasExpected := strings.ToUpper(token.Text), n.previous, n.expectsTable
 	n.rest, n.previous, n.expectsTable = n.rest[1:], word, false
-	isCall := token.Kind != sqltext.Symbol && n.rest.begins("(")
+	isCall := token.Kind != sqltext.Symbol && n.rest.Begins("(")
 	switch {
 	case previous == ".": // even a reserved word is a name here
 		return !isCall
@@ -92,21 +92,20 @@ func (n *nameSearch) step() bool {
 var endsOfTables = strings.Fields("WHERE SET GROUP ORDER LIMIT HAVING UNION VALUES UPDATE")
 
 func (n *nameSearch) readTable(scope *nameScope) bool {
-	for n.rest.skip("LOW_PRIORITY", "HIGH_PRIORITY", "DELAYED", "IGNORE", "INTO") {
-	}
-	if n.rest.begins("(") {
+	n.rest.SkipAll("LOW_PRIORITY", "HIGH_PRIORITY", "DELAYED", "IGNORE", "INTO")
+	if n.rest.Begins("(") {
 		return true
 	}
 	n.expectsTable, n.previous = false, ""
-	if n.rest.skip("DUAL") {
+	if n.rest.Skip("DUAL") {
 		return true
 	}
 	if len(n.rest) == 0 || n.rest[0].Kind == sqltext.Symbol {
 		return false
 	}
-	schema, name := n.rest.name(n.database)
+	schema, name := n.rest.ReadTable(n.database)
 	n.tables = append(n.tables, namedTable{schema, name, !scope.isQuery})
-	return !scope.listsTables || !n.rest.begins("(") // that would be a function
+	return !scope.listsTables || !n.rest.Begins("(") // that would be a function
 }
 
 // isBuiltIn reports whether a word before a parenthesis cannot be a stored function. A space after the name of some

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -53,22 +54,22 @@ func columnBound(function, bound string) (value string, ok bool) {
 }
 
 // addPartitionChange passes the clauses of an ALTER TABLE to a sink that follows partitions. It reports whether they do no more.
-func (w *rangeReader) addPartitionChange(t *loggedTable, s loggedStatement) (isAll bool, _ error) {
+func (w *rangeReader) addPartitionChange(t *loggedTable, s sqltext.Tokens) (isAll bool, _ error) {
 	needsGap := func(place int) bool { return !w.tables[place].FollowsPartitions }
-	if len(w.places[t]) == 0 || slices.ContainsFunc(w.places[t], needsGap) || !s.has("PARTITION", "PARTITIONING") {
+	if len(w.places[t]) == 0 || slices.ContainsFunc(w.places[t], needsGap) || !s.Has("PARTITION", "PARTITIONING") {
 		return false, nil
 	}
 	c := &w.change
 	c.Op, c.Before, c.After, c.Cascades, c.Partitions = cdc.ReshapePartitions, nil, nil, false, nil
 	defer func() { c.Partitions = nil }()
 	switch verb := s[:1]; {
-	case len(s) < 3 || !s[1:].begins("PARTITION"):
-	case verb.has("ADD", "REBUILD", "OPTIMIZE", "ANALYZE", "CHECK"):
+	case len(s) < 3 || !s[1:].Begins("PARTITION"):
+	case verb.Has("ADD", "REBUILD", "OPTIMIZE", "ANALYZE", "CHECK"):
 		return false, nil
-	case verb.has("DROP"):
-		c.Op, c.Partitions = cdc.DropPartitions, s[2:].partitionNames()
-	case verb.has("REORGANIZE") && s.has("INTO") && s.namesOnlyLoggingEngines():
-		c.Partitions = s[2:s.index("INTO")].partitionNames()
+	case verb.Has("DROP"):
+		c.Op, c.Partitions = cdc.DropPartitions, listedPartitions(s[2:])
+	case verb.Has("REORGANIZE") && s.Has("INTO") && namesOnlyLoggingEngines(s):
+		c.Partitions = listedPartitions(s[2:s.Index("INTO")])
 	}
 	if c.Op == cdc.DropPartitions && c.Partitions == nil {
 		return false, nil
@@ -76,15 +77,14 @@ func (w *rangeReader) addPartitionChange(t *loggedTable, s loggedStatement) (isA
 	return c.Partitions != nil, w.add(t)
 }
 
-// partitionNames returns nil unless the statement is a list of names.
-func (s loggedStatement) partitionNames() (names []string) {
-	for s.skip("IF", "EXISTS") {
-	}
-	for _, item := range s.items() {
+// listedPartitions returns nil unless the statement is a list of names.
+func listedPartitions(s sqltext.Tokens) (names []string) {
+	s.SkipAll("IF", "EXISTS")
+	for _, item := range s.Items() {
 		if len(item) != 1 {
 			return nil
 		}
-		names = append(names, strings.ToLower(item.identifier()))
+		names = append(names, strings.ToLower(item.ReadName()))
 	}
 	return names
 }

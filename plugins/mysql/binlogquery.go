@@ -34,7 +34,7 @@ func (w *rangeReader) addQuery(ctx context.Context, e event) error {
 type loggedQuery struct {
 	origin statementOrigin
 	// statement is nil for BEGIN and COMMIT. generated is its other reading, if the server may have written it.
-	statement, generated loggedStatement
+	statement, generated sqltext.Tokens
 	isUnreadable         bool
 }
 
@@ -71,10 +71,10 @@ func (l *binlog) readQuery(ctx context.Context, e event) (q loggedQuery, err err
 		return q, err
 	}
 	if text != string(s.p) && mayBeGenerated(s.p) {
-		q.generated = scanStatement(session.syntax(), string(s.p))
+		q.generated = session.syntax().MySQLTokens(string(s.p))
 	}
 	q.origin.isGhostSwap = strings.HasPrefix(text, ghostSwap)
-	q.statement = scanStatement(session.syntax(), text)
+	q.statement = session.syntax().MySQLTokens(text)
 	return q, nil
 }
 

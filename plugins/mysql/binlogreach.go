@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 )
 
 // statementReach finds the tables that a statement in place of rows can have changed: those that it names, and those
@@ -22,7 +23,7 @@ type statementReach struct {
 const statementGap = "the log has a statement in place of its rows (binlog_format)"
 
 // addRowStatement gives a gap to the tables that a statement can reach.
-func (w *rangeReader) addRowStatement(ctx context.Context, origin statementOrigin, s loggedStatement) error {
+func (w *rangeReader) addRowStatement(ctx context.Context, origin statementOrigin, s sqltext.Tokens) error {
 	r := &statementReach{w: w, origin: origin, seen: map[namedTable]bool{}}
 	if origin.sqlMode&modeOracle != 0 { // a call needs no parentheses there
 		r.doubt = "weft cannot read it"
@@ -40,8 +41,8 @@ func (w *rangeReader) addRowStatement(ctx context.Context, origin statementOrigi
 }
 
 // follow visits the tables of a statement. isWrittenView says that it is the query of a view that may be written.
-func (r *statementReach) follow(ctx context.Context, database string, s loggedStatement, isWrittenView bool) error {
-	tables, ok := s.namedTables(database)
+func (r *statementReach) follow(ctx context.Context, database string, s sqltext.Tokens, isWrittenView bool) error {
+	tables, ok := namedTables(s, database)
 	if !ok {
 		r.doubt = "it may call a stored routine"
 	}
@@ -88,8 +89,8 @@ func (r *statementReach) visit(ctx context.Context, name sqlconn.Table, mayBeWri
 // reachedTable is what the catalogue says about a table or a view that a statement names.
 type reachedTable struct {
 	// query is nil unless it is a view.
-	query    loggedStatement
-	triggers []loggedStatement
+	query    sqltext.Tokens
+	triggers []sqltext.Tokens
 	// doubt says why it may lead to any table. doubtIfWritten does so for a statement that changes it.
 	doubt, doubtIfWritten string
 }
@@ -159,7 +160,7 @@ func (l *binlog) describeView(ctx context.Context, name sqlconn.Table) (*reached
 	if query == "" {
 		return &reachedTable{doubt: "the account lacks the privilege SHOW VIEW for " + name.String()}, err
 	}
-	return &reachedTable{query: scanStatement(syntax, query)}, nil
+	return &reachedTable{query: syntax.MySQLTokens(query)}, nil
 }
 
 func (l *binlog) describeTriggers(ctx context.Context, name sqlconn.Table) (*reachedTable, error) {
@@ -179,13 +180,13 @@ func (l *binlog) describeTriggers(ctx context.Context, name sqlconn.Table) (*rea
 		}
 		var modes, text string
 		sqlconn.Scan(row, new(string), &modes, &text)
-		s := scanStatement(syntax, text)
+		s := syntax.MySQLTokens(text)
 		// The meaning of a backslash, of a bracket and of a bare name depends on the mode.
-		if strings.Contains(text, `\`) || strings.Contains(modes, "ORACLE") || strings.Contains(modes, "MSSQL") || !s.has("EACH") {
+		if strings.Contains(text, `\`) || strings.Contains(modes, "ORACLE") || strings.Contains(modes, "MSSQL") || !s.Has("EACH") {
 			t.doubtIfWritten = "weft cannot read the trigger " + trigger
 			break
 		}
-		t.triggers = append(t.triggers, s[s.index("EACH")+1:])
+		t.triggers = append(t.triggers, s[s.Index("EACH")+1:])
 	}
 	return t, nil
 }
@@ -194,14 +195,14 @@ func (l *binlog) describeTriggers(ctx context.Context, name sqlconn.Table) (*rea
 // leaves the triggers out, and gives no error.
 func (l *binlog) showsTriggers(grants []string, name sqlconn.Table) (isGranted bool) {
 	for _, grant := range grants {
-		s := scanStatement(syntax, grant)
-		if s.begins("REVOKE") {
+		s := syntax.MySQLTokens(grant)
+		if s.Begins("REVOKE") {
 			return false
 		}
-		if on := s.index("ON"); on > 0 && s[:on].has("ALL", "TRIGGER") {
+		if on := s.Index("ON"); on > 0 && s[:on].Has("ALL", "TRIGGER") {
 			s = s[on+1:]
-			isEverywhere := s.begins("*")
-			schema, table := s.name("")
+			isEverywhere := s.Begins("*")
+			schema, table := s.ReadTable("")
 			scope := l.nameOf(strings.ReplaceAll(schema, `\_`, "_"), table)
 			isGranted = isGranted || isEverywhere || scope == name || scope.Schema == name.Schema && table == "*"
 		}

@@ -70,49 +70,49 @@ type definedColumn struct {
 }
 
 // readColumn reads a whole definition. ok is false if that has a part whose effect is unknown, or that can give rows values.
-func (s loggedStatement) readColumn() (c definedColumn, ok bool) {
-	c.name = s.identifier()
-	c.declaredType = s.readType()
+func readColumn(s sqltext.Tokens) (c definedColumn, ok bool) {
+	c.name = s.ReadName()
+	c.declaredType = readType(&s)
 	c.IsPlain, c.IsStored = true, true
 	for len(s) > 0 {
 		switch {
-		case s.skip("NULL"):
+		case s.Skip("NULL"):
 			c.saysNull = true
-		case s.skip("NOT"):
+		case s.Skip("NOT"):
 			c.IsNotNull = true
-			if !s.skip("NULL") {
+			if !s.Skip("NULL") {
 				return c, false
 			}
-		case s.skip("DEFAULT"):
-			c.hasDefault = !s.begins("NULL")
-			s.skipValue()
-		case s.skip("ON"):
-			s.skip("UPDATE")
-			s.skipValue()
-		case s.skip("COMMENT", "COLUMN_FORMAT", "STORAGE", "SRID"):
-			s.skipValue()
-		case s.skip("CHARACTER", "CHARSET"):
-			s.skip("SET")
-			c.charset = charsetName(s.identifier())
-		case s.skip("COLLATE"):
-			if collation := s.identifier(); c.charset == "" {
+		case s.Skip("DEFAULT"):
+			c.hasDefault = !s.Begins("NULL")
+			skipValue(&s)
+		case s.Skip("ON"):
+			s.Skip("UPDATE")
+			skipValue(&s)
+		case s.Skip("COMMENT", "COLUMN_FORMAT", "STORAGE", "SRID"):
+			skipValue(&s)
+		case s.Skip("CHARACTER", "CHARSET"):
+			s.Skip("SET")
+			c.charset = charsetName(s.ReadName())
+		case s.Skip("COLLATE"):
+			if collation := s.ReadName(); c.charset == "" {
 				c.charset = charsetName(collation)
 			}
-		case s.skip("AUTO_INCREMENT"):
+		case s.Skip("AUTO_INCREMENT"):
 			c.IsAutoIncrement = true
-		case s.skip("UNIQUE"):
-			s.skip("KEY")
+		case s.Skip("UNIQUE"):
+			s.Skip("KEY")
 			c.IsUnique = true
-		case s.skip("CHECK"):
-			s.group()
+		case s.Skip("CHECK"):
+			s.ReadGroup()
 			c.hasCheck = true
-		case s.skip("INVISIBLE"):
+		case s.Skip("INVISIBLE"):
 			c.IsPlain = false
-		case s.skip("FIRST"):
+		case s.Skip("FIRST"):
 			c.isFirst = true
-		case s.skip("AFTER"):
-			c.after = s.identifier()
-		case !s.skip("BINARY", "VISIBLE"):
+		case s.Skip("AFTER"):
+			c.after = s.ReadName()
+		case !s.Skip("BINARY", "VISIBLE"):
 			return c, false
 		}
 	}
@@ -120,18 +120,15 @@ func (s loggedStatement) readColumn() (c definedColumn, ok bool) {
 }
 
 // skipValue skips a literal, a call, or an expression in parentheses.
-func (s *loggedStatement) skipValue() {
-	for s.skip("-", "+", ".") {
-	}
-	if s.begins("(") {
-		s.group()
+func skipValue(s *sqltext.Tokens) {
+	s.SkipAll("-", "+", ".")
+	if s.Begins("(") {
+		s.ReadGroup()
 		return
 	}
-	s.skipToken()
+	s.SkipToken()
 	if len(*s) > 0 && (*s)[0].Kind == sqltext.Quoted { // as in b'1'
-		s.skipToken()
+		s.SkipToken()
 	}
-	s.group()
+	s.ReadGroup()
 }
-
-func (s *loggedStatement) skipToken() { *s = (*s)[min(1, len(*s)):] }

@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
@@ -30,33 +31,33 @@ type statementOrigin struct {
 }
 
 // withoutSettings splits SET STATEMENT ... FOR.
-func (s loggedStatement) withoutSettings() (statement, settings loggedStatement) {
-	if rest := s; rest.skip("SET") && rest.skip("STATEMENT") && rest.has("FOR") {
-		statement, inner := rest[rest.index("FOR")+1:].withoutSettings()
-		return statement, append(inner, rest[:rest.index("FOR")]...)
+func withoutSettings(s sqltext.Tokens) (statement, settings sqltext.Tokens) {
+	if rest := s; rest.Skip("SET") && rest.Skip("STATEMENT") && rest.Has("FOR") {
+		statement, inner := withoutSettings(rest[rest.Index("FOR")+1:])
+		return statement, append(inner, rest[:rest.Index("FOR")]...)
 	}
 	return s, nil
 }
 
-func (w *rangeReader) addStatement(ctx context.Context, origin statementOrigin, s loggedStatement) error {
-	s, settings := s.withoutSettings()
-	if settings.has("SQL_MODE") {
+func (w *rangeReader) addStatement(ctx context.Context, origin statementOrigin, s sqltext.Tokens) error {
+	s, settings := withoutSettings(s)
+	if settings.Has("SQL_MODE") {
 		origin.sqlMode = origin.sqlMode&^modesStrict | modePadChar
 	}
 	switch whole := s; {
-	case len(s) == 0, s.skip("COMMIT", "SAVEPOINT", "RELEASE", "GRANT", "REVOKE", "FLUSH", "OPTIMIZE", "INSTALL", "UNINSTALL"):
-	case s.skip("SET") && s.skip("PASSWORD", "DEFAULT"):
-	case s.skip("ANALYZE") && s.skip("TABLE", "TABLES"):
-	case s.skip("ROLLBACK"):
+	case len(s) == 0, s.Skip("COMMIT", "SAVEPOINT", "RELEASE", "GRANT", "REVOKE", "FLUSH", "OPTIMIZE", "INSTALL", "UNINSTALL"):
+	case s.Skip("SET") && s.Skip("PASSWORD", "DEFAULT"):
+	case s.Skip("ANALYZE") && s.Skip("TABLE", "TABLES"):
+	case s.Skip("ROLLBACK"):
 		w.gapInTransaction("the log has rows that were rolled back")
-	case s.skip("XA"):
+	case s.Skip("XA"):
 		w.addXA(s)
-	case s.skip("TRUNCATE"):
-		s.skip("TABLE")
+	case s.Skip("TRUNCATE"):
+		s.Skip("TABLE")
 		return w.addTruncate(ctx, w.nameAt(&s, origin.database))
-	case whole.begins("CREATE", "ALTER", "DROP", "RENAME", "REPAIR"):
+	case whole.Begins("CREATE", "ALTER", "DROP", "RENAME", "REPAIR"):
 		return w.addDefinition(ctx, origin, whole)
-	case s.begins("INSERT", "REPLACE", "UPDATE", "DELETE", "SELECT"):
+	case s.Begins("INSERT", "REPLACE", "UPDATE", "DELETE", "SELECT"):
 		return w.addRowStatement(ctx, origin, s)
 	default:
 		w.gapInAll(statementGap + ", which weft cannot read")
@@ -65,8 +66,8 @@ func (w *rangeReader) addStatement(ctx context.Context, origin statementOrigin, 
 }
 
 // nameAt reads the name of a table.
-func (w *rangeReader) nameAt(s *loggedStatement, database string) sqlconn.Table {
-	return w.checkedName(s.name(database))
+func (w *rangeReader) nameAt(s *sqltext.Tokens, database string) sqlconn.Table {
+	return w.checkedName(s.ReadTable(database))
 }
 
 func (w *rangeReader) checkedName(schema, name string) sqlconn.Table {
@@ -97,8 +98,8 @@ func (w *rangeReader) addTruncate(ctx context.Context, name sqlconn.Table) error
 }
 
 // addXA notices the commit of a transaction whose rows an earlier log range had.
-func (w *rangeReader) addXA(s loggedStatement) {
-	verb, id := strings.ToUpper(s.identifier()), ""
+func (w *rangeReader) addXA(s sqltext.Tokens) {
+	verb, id := strings.ToUpper(s.ReadName()), ""
 	for _, t := range s {
 		id += t.Text
 	}
@@ -114,12 +115,12 @@ func (w *rangeReader) addXA(s loggedStatement) {
 var objectKinds = strings.Fields("TABLE TABLES DATABASE SCHEMA INDEX VIEW TRIGGER PROCEDURE FUNCTION PACKAGE EVENT USER ROLE SEQUENCE SERVER " +
 	"TABLESPACE INSTANCE REFERENCE RESOURCE TEMPORARY")
 
-func (w *rangeReader) addDefinition(ctx context.Context, origin statementOrigin, s loggedStatement) error {
+func (w *rangeReader) addDefinition(ctx context.Context, origin statementOrigin, s sqltext.Tokens) error {
 	clear(w.merges.engines)
 	if w.mayConcern(origin.database, s) {
 		w.sink.Redefined()
 	}
-	at := s.index(objectKinds...)
+	at := s.Index(objectKinds...)
 	if at < 0 {
 		w.gapInAll("the log has a statement that weft does not know")
 		return nil
@@ -127,45 +128,45 @@ func (w *rangeReader) addDefinition(ctx context.Context, origin statementOrigin,
 	head, rest, database := s[:at+1], s[at+1:], origin.database
 	why := "the log has " + strings.ToUpper(s[0].Text+" "+s[at].Text) + ", which may have changed its rows"
 	switch {
-	case head.has("DATABASE", "SCHEMA") && head.has("DROP", "REPLACE"):
-		_, dropped := rest.name("")
+	case head.Has("DATABASE", "SCHEMA") && head.Has("DROP", "REPLACE"):
+		_, dropped := rest.ReadTable("")
 		for name, t := range w.log.tables {
 			if strings.EqualFold(name.Schema, dropped) || !utf8.ValidString(dropped) {
 				w.gap(t, why)
 			}
 		}
-	case head.has("TRIGGER") && head.has("DROP"):
+	case head.Has("TRIGGER") && head.Has("DROP"):
 		w.addDroppedTrigger(database, rest)
-	case head.has("TRIGGER"):
+	case head.Has("TRIGGER"):
 		w.addCreatedTrigger(database, rest)
-	case head.has("CREATE") && head.has("TABLE", "TEMPORARY"):
-		rest.skip("TABLE")
+	case head.Has("CREATE") && head.Has("TABLE", "TEMPORARY"):
+		rest.Skip("TABLE")
 		name := w.nameAt(&rest, database)
-		if head.has("REPLACE") && head.has("TABLE") {
+		if head.Has("REPLACE") && head.Has("TABLE") {
 			w.gapAt(name, why)
 		}
-		if rest.has("SELECT") {
+		if rest.Has("SELECT") {
 			w.gapAt(name, statementGap)
-			return w.addRowStatement(ctx, origin, rest[rest.index("SELECT"):])
+			return w.addRowStatement(ctx, origin, rest[rest.Index("SELECT"):])
 		}
 		w.addCreatedTable(database, name, rest)
-	case head.has("UNIQUE") && rest.has("ON"):
-		rest = rest[rest.index("ON")+1:]
+	case head.Has("UNIQUE") && rest.Has("ON"):
+		rest = rest[rest.Index("ON")+1:]
 		name := w.nameAt(&rest, database)
 		w.forgetShadow(name)
 		w.addUniqueKey(w.log.tables[name])
-	case head.has("INDEX") && head.has("DROP") && rest.has("`PRIMARY`", `"PRIMARY"`) && rest.has("ON"):
-		rest = rest[rest.index("ON")+1:]
+	case head.Has("INDEX") && head.Has("DROP") && rest.Has("`PRIMARY`", `"PRIMARY"`) && rest.Has("ON"):
+		rest = rest[rest.Index("ON")+1:]
 		w.gapAt(w.nameAt(&rest, database), "its primary key was dropped")
-	case !head.has("TABLE", "TABLES"):
-	case head.has("ALTER"):
-		return w.addAlter(origin, rest, head.has("IGNORE"), why)
+	case !head.Has("TABLE", "TABLES"):
+	case head.Has("ALTER"):
+		return w.addAlter(origin, rest, head.Has("IGNORE"), why)
 	default:
-		names := rest.listedNames(database)
+		names := listedNames(rest, database)
 		for i, name := range names {
 			names[i] = w.checkedName(name.Schema, name.Name)
 		}
-		if head.has("RENAME") && w.swap(origin, names) {
+		if head.Has("RENAME") && w.swap(origin, names) {
 			names = names[1:3]
 		}
 		for _, name := range names {
@@ -176,10 +177,10 @@ func (w *rangeReader) addDefinition(ctx context.Context, origin statementOrigin,
 }
 
 // listedNames returns the tables of DROP, RENAME or REPAIR. It takes their options for names too.
-func (s loggedStatement) listedNames(database string) (names []sqlconn.Table) {
+func listedNames(s sqltext.Tokens, database string) (names []sqlconn.Table) {
 	for len(s) > 0 {
-		if !s.skip(",", "TO") {
-			schema, name := s.name(database)
+		if !s.Skip(",", "TO") {
+			schema, name := s.ReadTable(database)
 			names = append(names, sqlconn.Table{Schema: schema, Name: name})
 		}
 	}
@@ -187,7 +188,7 @@ func (s loggedStatement) listedNames(database string) (names []sqlconn.Table) {
 }
 
 // addAlter takes ALTER TABLE from the name of the table on.
-func (w *rangeReader) addAlter(origin statementOrigin, s loggedStatement, ignoresErrors bool, why string) error {
+func (w *rangeReader) addAlter(origin statementOrigin, s sqltext.Tokens, ignoresErrors bool, why string) error {
 	name := w.nameAt(&s, origin.database)
 	if isAll, err := w.addPartitionChange(w.log.tables[name], s); isAll || err != nil {
 		return err
@@ -198,13 +199,13 @@ func (w *rangeReader) addAlter(origin statementOrigin, s loggedStatement, ignore
 	} else if t := w.log.tables[name]; t != nil {
 		w.alter(t, origin, s, why)
 	}
-	if at := s.index("TABLE"); at >= 0 { // one that is exchanged with a partition
+	if at := s.Index("TABLE"); at >= 0 { // one that is exchanged with a partition
 		other := s[at+1:]
 		w.gapAt(w.nameAt(&other, origin.database), why)
 	}
-	for _, clause := range s.items() {
-		if clause.skip("RENAME") && !clause.begins("COLUMN", "INDEX", "KEY") {
-			clause.skip("TO", "AS")
+	for _, clause := range s.Items() {
+		if clause.Skip("RENAME") && !clause.Begins("COLUMN", "INDEX", "KEY") {
+			clause.Skip("TO", "AS")
 			w.gapAt(name, why)
 			w.gapAt(w.nameAt(&clause, origin.database), why)
 		}
@@ -223,14 +224,14 @@ func (w *rangeReader) addUniqueKey(t *loggedTable) {
 }
 
 // mayConcern reports whether a definition may have created or altered a table or another object in a schema that is read.
-func (w *rangeReader) mayConcern(database string, s loggedStatement) bool {
-	if s.has("TEMPORARY") || !s.has("TABLE", "TABLES", "INDEX", "VIEW", "DATABASE", "SCHEMA", "PROCEDURE", "FUNCTION", "PACKAGE", "SEQUENCE", "TRIGGER", "EVENT") {
+func (w *rangeReader) mayConcern(database string, s sqltext.Tokens) bool {
+	if s.Has("TEMPORARY") || !s.Has("TABLE", "TABLES", "INDEX", "VIEW", "DATABASE", "SCHEMA", "PROCEDURE", "FUNCTION", "PACKAGE", "SEQUENCE", "TRIGGER", "EVENT") {
 		return false
 	}
 	isNamed := map[string]bool{strings.ToLower(database): true}
 	for len(s) > 0 {
 		rest := s
-		isNamed[strings.ToLower(cmp.Or(rest.identifier(), database))] = true
+		isNamed[strings.ToLower(cmp.Or(rest.ReadName(), database))] = true
 		s = s[1:]
 	}
 	for name := range w.log.tables {

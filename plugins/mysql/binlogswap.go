@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 )
 
 // pt-online-schema-change and gh-ost create a shadow table like the original, alter it, fill it, and swap the two. The log
@@ -57,20 +58,20 @@ func (w *rangeReader) forgetShadow(name sqlconn.Table) {
 }
 
 // addCreatedTable notices the first steps of a tool. pt-online-schema-change repeats the definition of the original.
-func (w *rangeReader) addCreatedTable(database string, name sqlconn.Table, rest loggedStatement) {
+func (w *rangeReader) addCreatedTable(database string, name sqlconn.Table, rest sqltext.Tokens) {
 	w.forgetShadow(name)
 	if t := w.originalOf(name, perconaSuffix); t != nil {
 		f := w.followed(t)
 		f.shadows[name.Name] = &shadowTable{Shape: f.shape.clone()}
 	}
-	if t := w.originalOf(name, ghostSuffix); t != nil && rest.skip("LIKE") && w.log.tables[w.nameAt(&rest, database)] == t {
+	if t := w.originalOf(name, ghostSuffix); t != nil && rest.Skip("LIKE") && w.log.tables[w.nameAt(&rest, database)] == t {
 		f := w.followed(t)
 		f.shadows[name.Name] = &shadowTable{Shape: f.shape.clone()}
 	}
 }
 
 // alterShadow judges an ALTER TABLE as if the original got it.
-func (w *rangeReader) alterShadow(origin statementOrigin, name sqlconn.Table, clauses loggedStatement) {
+func (w *rangeReader) alterShadow(origin statementOrigin, name sqlconn.Table, clauses sqltext.Tokens) {
 	shadow, shadows := w.shadowAt(name)
 	if shadow == nil {
 		return
@@ -83,12 +84,12 @@ func (w *rangeReader) alterShadow(origin statementOrigin, name sqlconn.Table, cl
 }
 
 // addCreatedTrigger takes the statement from the name of the trigger on.
-func (w *rangeReader) addCreatedTrigger(database string, s loggedStatement) {
-	_, trigger := s.name(database)
-	if !strings.HasPrefix(trigger, "pt_osc_") || !s.has("INTO", "FROM") {
+func (w *rangeReader) addCreatedTrigger(database string, s sqltext.Tokens) {
+	_, trigger := s.ReadTable(database)
+	if !strings.HasPrefix(trigger, "pt_osc_") || !s.Has("INTO", "FROM") {
 		return
 	}
-	s = s[s.index("INTO", "FROM")+1:]
+	s = s[s.Index("INTO", "FROM")+1:]
 	if shadow, _ := w.shadowAt(w.nameAt(&s, database)); shadow != nil {
 		triggers := map[string]bool{trigger: true}
 		maps.Copy(triggers, shadow.Triggers)
@@ -97,8 +98,8 @@ func (w *rangeReader) addCreatedTrigger(database string, s loggedStatement) {
 }
 
 // addDroppedTrigger forgets a shadow table that no longer gets the changes of its original.
-func (w *rangeReader) addDroppedTrigger(database string, s loggedStatement) {
-	schema, trigger := s.name(database)
+func (w *rangeReader) addDroppedTrigger(database string, s sqltext.Tokens) {
+	schema, trigger := s.ReadTable(database)
 	for t := range w.places {
 		if t.name.Schema == w.log.nameOf(schema, "").Schema {
 			maps.DeleteFunc(w.followed(t).shadows, func(_ string, shadow *shadowTable) bool { return shadow.Triggers[trigger] })

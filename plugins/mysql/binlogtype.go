@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 )
 
 // declaredType is the type of a column, in one form for the catalogue and for statements.
@@ -33,21 +35,21 @@ var (
 )
 
 // readType reads a type up to its attributes.
-func (s *loggedStatement) readType() (t declaredType) {
-	name := strings.ToLower(s.identifier())
+func readType(s *sqltext.Tokens) (t declaredType) {
+	name := strings.ToLower(s.ReadName())
 	t.name = cmp.Or(typeSynonyms[name], loggedSynonyms[name], name)
 	if name == "nchar" || name == "nvarchar" {
 		t.charset = "utf8mb3"
 	}
 	t.size = defaultSizes[t.name]
 	if t.name == "double" {
-		s.skip("PRECISION")
+		s.Skip("PRECISION")
 	}
-	switch arguments := s.group(); {
+	switch arguments := s.ReadGroup(); {
 	case t.hasMembers():
 		for _, member := range arguments {
 			if member.Text != "," {
-				t.members = append(t.members, strings.ReplaceAll(member.Text, dollar, "$"))
+				t.members = append(t.members, member.Text)
 			}
 		}
 	case len(arguments) > 0 && integerBytes[t.name] == 0: // the width of an integer only concerns its display
@@ -56,16 +58,16 @@ func (s *loggedStatement) readType() (t declaredType) {
 			t.scale, _ = strconv.Atoi(arguments[2].Text) // likewise
 		}
 	}
-	for s.begins("SIGNED", "UNSIGNED", "ZEROFILL") {
-		t.isUnsigned = t.isUnsigned || !s.begins("SIGNED")
-		s.identifier()
+	for s.Begins("SIGNED", "UNSIGNED", "ZEROFILL") {
+		t.isUnsigned = t.isUnsigned || !s.Begins("SIGNED")
+		s.ReadName()
 	}
 	return t
 }
 
 func (c loggedColumn) declaredType() declaredType {
-	declared := scanStatement(syntax, c.Declared)
-	t := declared.readType()
+	declared := syntax.MySQLTokens(c.Declared)
+	t := readType(&declared)
 	t.charset = charsetName(c.Charset)
 	return t
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
@@ -97,13 +98,13 @@ func (d ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table
 	for _, from := range columns {
 		c := inspectColumn(from, shown.column(from.name))
 		if from.has("auto_increment") {
-			c.Identity = &plugins.Identity{Next: cmp.Or(findClause(shown.options, "AUTO_INCREMENT").skip(2).name(), "1")}
+			c.Identity = &plugins.Identity{Next: cmp.Or(findClause(shown.options, "AUTO_INCREMENT").From(2).Name(), "1")}
 		}
 		t.Columns = append(t.Columns, c)
 	}
 	for _, check := range shown.checks {
-		_, condition := check.declaration.cut("CHECK")
-		t.Rules = append(t.Rules, sqlddl.Rule{Kind: sqlddl.RuleCheck, Name: check.name, Text: condition.text()})
+		_, condition := check.declaration.Cut("CHECK")
+		t.Rules = append(t.Rules, sqlddl.Rule{Kind: sqlddl.RuleCheck, Name: check.name, Text: condition.Text()})
 	}
 	indexes, err := readIndexes(ctx, query, name)
 	for _, from := range indexes {
@@ -132,13 +133,15 @@ func inspectColumn(from catalogueColumn, shown *shownColumn) sqlddl.Column {
 		return c
 	}
 	expression, isStored := shown.generation()
-	if !expression.isEmpty() {
-		c.Generated = &plugins.Generated{Expression: expression.text(), IsStored: isStored}
-	} else if !findClause(shown.attributes, "GENERATED").isEmpty() { // a column of system versioning
+	if !expression.IsEmpty() {
+		c.Generated = &plugins.Generated{Expression: expression.Text(), IsStored: isStored}
+	} else if !findClause(shown.attributes, "GENERATED").IsEmpty() { // a column of system versioning
 		return c
 	}
 	_, rest := filterClauses(shown.attributes, "CHARACTER", "COLLATE", "GENERATED", "NULL")
-	rest = slices.DeleteFunc(rest, func(attribute clause) bool { return attribute.is("NOT", "NULL") || attribute.is("DEFAULT", "NULL") })
+	rest = slices.DeleteFunc(rest, func(attribute sqltext.Tokens) bool {
+		return attribute.HasPrefix("NOT", "NULL") || attribute.HasPrefix("DEFAULT", "NULL")
+	})
 	defaults, _ := filterClauses(rest, "DEFAULT", "ON")
 	c.Rest, c.Default = joinClauses(rest, " "), strings.TrimPrefix(joinClauses(defaults, " "), "DEFAULT ")
 	return c
@@ -253,8 +256,8 @@ func (d ddl) Alter(t *sqlddl.Table, changes []sqlddl.Change) ([]string, error) {
 // hasComputedDefault reports whether the declaration of a column has a default such as (uuid()). A server with a binary
 // log refuses that in a statement that adds any column.
 func hasComputedDefault(declaration string) bool {
-	_, from := scanShown(declaration).cut("DEFAULT")
-	return from.is("DEFAULT", "(")
+	_, from := scanShown(declaration).Cut("DEFAULT")
+	return from.HasPrefix("DEFAULT", "(")
 }
 
 // withCharset names the character set of a designed column, because an existing table may have another default.

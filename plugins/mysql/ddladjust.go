@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 )
 
 // This file compares SHOW CREATE TABLE with an exact design. A server may respell an expression or ignore an option. So
@@ -25,9 +26,9 @@ func (d ddl) WhyRebuilt(ctx context.Context, query sqlddl.Query, old, next *sqld
 	for _, shown := range have.columns {
 		c := next.Column(shown.name)
 		switch {
-		case c == nil && old.Column(shown.name) != nil && method.skip(3).mentions(shown.name):
+		case c == nil && old.Column(shown.name) != nil && method.From(3).Mentions(shown.name):
 			return "the source has lost the column " + quote(shown.name) + ", by which the table is partitioned", nil
-		case c != nil && findClause(shown.attributes, "SRID").text() != findClause(parseAttributes(c.Attributes), "SRID").text():
+		case c != nil && findClause(shown.attributes, "SRID").Text() != findClause(parseAttributes(c.Attributes), "SRID").Text():
 			return "column " + quote(c.Name) + " has another SRID", nil
 		}
 	}
@@ -64,7 +65,7 @@ func (d ddl) Adjust(ctx context.Context, query sqlddl.Query, old, next *sqlddl.T
 	a.add("the order and the attributes of its source's columns", a.columnClauses()...)
 	a.add("the options of its source", a.optionClauses()...)
 	a.add("the order and the options of its source's indexes", a.indexClauses()...)
-	if old.Partitioning == next.Partitioning && stored.method.isEmpty() == wanted.method.isEmpty() && partitionNames(stored.parts) == partitionNames(wanted.parts) {
+	if old.Partitioning == next.Partitioning && stored.method.IsEmpty() == wanted.method.IsEmpty() && partitionNames(stored.parts) == partitionNames(wanted.parts) {
 		return a.steps, nil
 	}
 	clauses, err := settlePartitions(stored, wanted, func(partition string) (bool, error) {
@@ -95,17 +96,17 @@ func (a *adjuster) checkOf(shown shownColumn, c *sqlddl.Column) string {
 	switch {
 	case c.Type == "json" && a.jsonIsText:
 		return "CHECK (json_valid(" + quote(shown.name) + "))"
-	case was.Attributes == c.Attributes && was.Type == c.Type && !stored.isEmpty():
-		return stored.text()
+	case was.Attributes == c.Attributes && was.Type == c.Type && !stored.IsEmpty():
+		return stored.Text()
 	}
-	return wanted.text()
+	return wanted.Text()
 }
 
 // checkRemovals returns the clauses that remove the checks of columns which could refuse the new rows.
 func (a *adjuster) checkRemovals() (clauses []string) {
 	for _, shown := range a.have.columns {
 		check, others := filterClauses(shown.attributes, "CHECK")
-		if c := a.next.Column(shown.name); c != nil && check != nil && check[0].text() != a.checkOf(shown, c) {
+		if c := a.next.Column(shown.name); c != nil && check != nil && check[0].Text() != a.checkOf(shown, c) {
 			clauses = append(clauses, "MODIFY "+a.declaration(shown, others))
 		}
 	}
@@ -113,23 +114,23 @@ func (a *adjuster) checkRemovals() (clauses []string) {
 }
 
 // declaration repeats a column with other attributes. MySQL shows a collation that the column has only inherited.
-func (a *adjuster) declaration(shown shownColumn, attributes []clause) string {
-	if findClause(attributes, "CHARACTER").isEmpty() && findClause(attributes, "COLLATE").skip(1).name() == a.next.Collation &&
-		findClause(a.have.options, "COLLATE").skip(2).name() == a.next.Collation {
+func (a *adjuster) declaration(shown shownColumn, attributes []sqltext.Tokens) string {
+	if findClause(attributes, "CHARACTER").IsEmpty() && findClause(attributes, "COLLATE").From(1).Name() == a.next.Collation &&
+		findClause(a.have.options, "COLLATE").From(2).Name() == a.next.Collation {
 		_, attributes = filterClauses(attributes, "COLLATE")
 	}
 	return strings.TrimSpace(quote(shown.name) + " " + shown.declared + " " + joinClauses(attributes, " "))
 }
 
 // wantedAttributes returns those of a stored column, with the exact words of its design.
-func (a *adjuster) wantedAttributes(shown shownColumn, c *sqlddl.Column) []clause {
+func (a *adjuster) wantedAttributes(shown shownColumn, c *sqlddl.Column) []sqltext.Tokens {
 	words := parseAttributes(c.Attributes)
 	texts, rest := filterClauses(shown.attributes, "CHARACTER", "COLLATE")
 	if a.marksCollations && c.Collation == a.next.Collation && a.hasDefaultCollation(shown) {
 		texts = nil
-		if named := findClause(words, "COLLATE"); !named.isEmpty() {
+		if named := findClause(words, "COLLATE"); !named.IsEmpty() {
 			charset, _, _ := strings.Cut(c.Collation, "_")
-			texts = []clause{scanShown("CHARACTER SET " + charset), named}
+			texts = []sqltext.Tokens{scanShown("CHARACTER SET " + charset), named}
 		}
 	}
 	_, rest = filterClauses(rest, append([]string{"CHECK"}, exactWords...)...)
@@ -140,10 +141,10 @@ func (a *adjuster) wantedAttributes(shown shownColumn, c *sqlddl.Column) []claus
 // hasDefaultCollation reports whether both a stored column and its table have the collation of the designed table.
 func (a *adjuster) hasDefaultCollation(shown shownColumn) bool {
 	charset, _, _ := strings.Cut(a.next.Collation, "_")
-	isTables := findClause(a.have.options, "DEFAULT", "CHARSET").skip(3).name() == charset &&
-		cmp.Or(findClause(a.have.options, "COLLATE").skip(2).name(), a.next.Collation) == a.next.Collation
-	return isTables && cmp.Or(findClause(shown.attributes, "COLLATE").skip(1).name(), a.next.Collation) == a.next.Collation &&
-		cmp.Or(findClause(shown.attributes, "CHARACTER").skip(2).name(), charset) == charset
+	isTables := findClause(a.have.options, "DEFAULT", "CHARSET").From(3).Name() == charset &&
+		cmp.Or(findClause(a.have.options, "COLLATE").From(2).Name(), a.next.Collation) == a.next.Collation
+	return isTables && cmp.Or(findClause(shown.attributes, "COLLATE").From(1).Name(), a.next.Collation) == a.next.Collation &&
+		cmp.Or(findClause(shown.attributes, "CHARACTER").From(2).Name(), charset) == charset
 }
 
 // columnClauses repeats each column that has another place or other attributes. It never changes a type.
@@ -171,7 +172,7 @@ func (a *adjuster) columnClauses() (clauses []string) {
 func hasSameWords(a, b string) bool {
 	sorted := func(text string) (words []string) {
 		for _, attribute := range parseAttributes(text) {
-			words = append(words, attribute.canonical())
+			words = append(words, attribute.Canonical())
 		}
 		return slices.Sorted(slices.Values(words))
 	}
@@ -185,15 +186,15 @@ var otherResets = map[string]string{"COMPRESSION": "''", "ENCRYPTION": "'N'", "A
 func (a *adjuster) optionClauses() (clauses []string) {
 	wanted := formOfDesign(a.next).Options
 	for _, option := range wanted {
-		if !slices.ContainsFunc(a.have.options, func(stored clause) bool { return strings.EqualFold(stored.text(), option) }) {
+		if !slices.ContainsFunc(a.have.options, func(stored sqltext.Tokens) bool { return strings.EqualFold(stored.Text(), option) }) {
 			clauses = append(clauses, option)
 		}
 	}
 	isKnown, before := !strings.HasPrefix(a.old.Options, "?"), formIn(a.old.Options).Options
 	for _, stored := range a.have.options {
-		name := optionName(stored.text())
+		name := optionName(stored.Text())
 		isIt := func(option string) bool { return optionName(option) == name }
-		reset := cmp.Or(commonOptions[name], otherResets[name], pick(stored.tokens[0].Text[0] == '`', "DEFAULT", ""))
+		reset := cmp.Or(commonOptions[name], otherResets[name], pick(stored[0].Text[0] == '`', "DEFAULT", ""))
 		if reset != "" && !slices.ContainsFunc(wanted, isIt) && (slices.ContainsFunc(before, isIt) || !isKnown && commonOptions[name] != "") {
 			clauses = append(clauses, name+" = "+reset)
 		}
@@ -217,18 +218,18 @@ func (a *adjuster) indexClauses() (clauses []string) {
 	isMoved := false
 	for i, index := range wanted {
 		declaration := a.have.index(index.name).whole
-		isChanged := !index.hasExpression() && before.declarationOf(index.name) != index.whole.text() && declaration.canonical() != index.whole.canonical()
+		isChanged := !index.hasExpression() && before.declarationOf(index.name) != index.whole.Text() && declaration.Canonical() != index.whole.Canonical()
 		if isChanged {
 			declaration = index.whole
 		}
 		if index.name == primaryKeyName {
 			if isChanged {
-				clauses = append(clauses, "DROP PRIMARY KEY", "ADD "+declaration.text())
+				clauses = append(clauses, "DROP PRIMARY KEY", "ADD "+declaration.Text())
 			}
 			continue
 		}
 		if isMoved = isMoved || isChanged || stored[i].name != index.name; isMoved {
-			clauses = append(clauses, "DROP KEY "+quote(index.name), "ADD "+declaration.text())
+			clauses = append(clauses, "DROP KEY "+quote(index.name), "ADD "+declaration.Text())
 		}
 	}
 	if a.have.hasNeedlessCounterIndex() {
@@ -238,5 +239,5 @@ func (a *adjuster) indexClauses() (clauses []string) {
 		return nil
 	}
 	// MySQL skips a statement that only moves indexes.
-	return append(clauses, "COMMENT "+cmp.Or(findClause(a.have.options, "COMMENT").skip(2).text(), "''"))
+	return append(clauses, "COMMENT "+cmp.Or(findClause(a.have.options, "COMMENT").From(2).Text(), "''"))
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 )
 
 // The partitions of a table follow those of its source in two steps, and neither removes a row. Before the rows the table
@@ -12,7 +14,7 @@ import (
 // partitioning is a clause that begins with PARTITION BY. The zero value stands for a table without partitions.
 type partitioning struct {
 	// method is all that precedes the list of partitions.
-	method clause
+	method sqltext.Tokens
 	parts  []partition
 }
 
@@ -25,25 +27,25 @@ type partition struct {
 	values []string
 }
 
-func parsePartitioning(c clause) (p partitioning) {
+func parsePartitioning(c sqltext.Tokens) (p partitioning) {
 	rest := c
-	for !rest.isEmpty() && !rest.is("(", "PARTITION") {
-		rest = rest.skip(1)
+	for !rest.IsEmpty() && !rest.HasPrefix("(", "PARTITION") {
+		rest = rest.From(1)
 	}
-	p.method = c.upTo(rest)
-	list, _ := rest.group()
-	for _, item := range list.list() {
-		part := partition{name: item.skip(1).name(), declaration: withoutPlacement(item)}
-		switch bound := item.skip(2); {
-		case bound.is("VALUES", "LESS", "THAN", "MAXVALUE"):
+	p.method = c.UpTo(rest)
+	list, _ := rest.Group()
+	for _, item := range list.List() {
+		part := partition{name: item.From(1).Name(), declaration: withoutPlacement(item)}
+		switch bound := item.From(2); {
+		case bound.HasPrefix("VALUES", "LESS", "THAN", "MAXVALUE"):
 			part.values = []string{"MAXVALUE"}
-		case bound.is("VALUES", "LESS"):
-			inner, _ := bound.group()
-			part.values = []string{inner.text()}
-		case bound.is("VALUES", "IN"):
-			inner, _ := bound.group()
-			for _, value := range inner.list() {
-				part.values = append(part.values, value.text())
+		case bound.HasPrefix("VALUES", "LESS"):
+			inner, _ := bound.Group()
+			part.values = []string{inner.Text()}
+		case bound.HasPrefix("VALUES", "IN"):
+			inner, _ := bound.Group()
+			for _, value := range inner.List() {
+				part.values = append(part.values, value.Text())
 			}
 		}
 		p.parts = append(p.parts, part)
@@ -52,30 +54,30 @@ func parsePartitioning(c clause) (p partitioning) {
 }
 
 // withoutPlacement returns the text of a partition without the options that say where it is stored.
-func withoutPlacement(c clause) string {
-	var kept []clause
-	for rest := c; !rest.isEmpty(); {
+func withoutPlacement(c sqltext.Tokens) string {
+	var kept []sqltext.Tokens
+	for rest := c; !rest.IsEmpty(); {
 		length := 0
 		switch {
-		case rest.is("ENGINE", "="), rest.is("TABLESPACE", "="):
+		case rest.HasPrefix("ENGINE", "="), rest.HasPrefix("TABLESPACE", "="):
 			length = 3
-		case rest.skip(1).is("DIRECTORY", "="):
+		case rest.From(1).HasPrefix("DIRECTORY", "="):
 			length = 4
 		}
 		if length > 0 {
-			kept = append(kept, c.upTo(rest))
-			c = rest.skip(length)
+			kept = append(kept, c.UpTo(rest))
+			c = rest.From(length)
 		}
-		rest = rest.skip(max(length, 1))
+		rest = rest.From(max(length, 1))
 	}
 	return strings.TrimSpace(joinClauses(append(kept, c), " "))
 }
 
 func (p partitioning) text() string {
 	if p.parts == nil {
-		return p.method.text()
+		return p.method.Text()
 	}
-	return p.method.text() + " " + partitionList(p.parts)
+	return p.method.Text() + " " + partitionList(p.parts)
 }
 
 func partitionList(parts []partition) string {
@@ -94,13 +96,13 @@ func partitionNames(parts []partition) string {
 	return quotes.QuoteAll(names)
 }
 
-func (p partitioning) is(method string) bool { return p.method.is("PARTITION", "BY", method) }
+func (p partitioning) is(method string) bool { return p.method.HasPrefix("PARTITION", "BY", method) }
 
 // hasBounds reports whether a row can lack a partition.
 func (p partitioning) hasBounds() bool { return p.is("RANGE") || p.is("LIST") }
 
 func (p partitioning) hasMethodOf(other partitioning) bool {
-	return p.method.canonical() == other.method.canonical()
+	return p.method.Canonical() == other.method.Canonical()
 }
 
 func (p partitioning) equals(other partitioning) bool {
@@ -108,7 +110,7 @@ func (p partitioning) equals(other partitioning) bool {
 }
 
 func (p partition) equals(other partition) bool {
-	return scanShown(p.declaration).canonical() == scanShown(other.declaration).canonical()
+	return scanShown(p.declaration).Canonical() == scanShown(other.declaration).Canonical()
 }
 
 // takesAll reports whether the partition takes each row that the earlier ones refuse.
@@ -128,7 +130,7 @@ const removePartitioning = "REMOVE PARTITIONING"
 // widenPartitions returns the clause after which a table takes all rows that fit want; "" if it does so now.
 func widenPartitions(have, want partitioning) string {
 	switch {
-	case have.method.isEmpty(), !have.hasBounds() && have.hasMethodOf(want):
+	case have.method.IsEmpty(), !have.hasBounds() && have.hasMethodOf(want):
 		return ""
 	case !have.hasMethodOf(want):
 		return removePartitioning
@@ -169,7 +171,7 @@ func settlePartitions(have, want partitioning, isEmpty func(partition string) (b
 	switch {
 	case have.equals(want):
 		return nil, nil
-	case want.method.isEmpty():
+	case want.method.IsEmpty():
 		return []string{removePartitioning}, nil
 	case !have.hasMethodOf(want) || !have.hasBounds():
 		return []string{want.text()}, nil

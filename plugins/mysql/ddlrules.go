@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -22,9 +23,9 @@ func (d ddl) AddRule(t *sqlddl.Table, r sqlddl.Rule) []string {
 	if r.Kind == sqlddl.RuleCheck {
 		return alterSQL(t, []string{strings.TrimSpace("ADD CONSTRAINT " + quote(r.Name) + " CHECK (" + r.Text + ") " + r.Attributes)})
 	}
-	kind, rest := scanShown(r.Text).cut("(")
-	words := "ADD " + pick(r.Unique, "UNIQUE", kind.text())
-	return alterSQL(t, []string{strings.TrimSpace(words) + " KEY " + quote(r.Name) + " " + rest.text()})
+	kind, rest := scanShown(r.Text).Cut("(")
+	words := "ADD " + pick(r.Unique, "UNIQUE", kind.Text())
+	return alterSQL(t, []string{strings.TrimSpace(words) + " KEY " + quote(r.Name) + " " + rest.Text()})
 }
 
 // DropRule implements sqlddl.RuleKeeper.
@@ -46,12 +47,12 @@ func (d ddl) adaptRules(source *plugins.Definition) (found []plugins.Finding) {
 	var indexes []plugins.OtherIndex
 	for _, other := range source.OtherIndexes {
 		index := parseIndex(scanShown("KEY i " + other.Text))
-		hasParser := !findClause(index.options, "WITH").isEmpty()
+		hasParser := !findClause(index.options, "WITH").IsEmpty()
 		if d.family.IsRelative() || index.hasExpression() && !d.indexesExpressions || hasParser && source.Product != d.product {
 			continue
 		}
-		_, options := index.whole.group()
-		other.Text = strings.TrimSpace(strings.TrimSuffix(other.Text, options.text()) + d.indexOptions(index))
+		_, options := index.whole.Group()
+		other.Text = strings.TrimSpace(strings.TrimSuffix(other.Text, options.Text()) + d.indexOptions(index))
 		indexes = append(indexes, other)
 	}
 	source.OtherIndexes = indexes
@@ -74,11 +75,11 @@ func (d ddl) adaptExpression(source *plugins.Definition, text string) string {
 	if d.readsIntroducers || source.Product == "mariadb" {
 		return text
 	}
-	c := scanShown(text)
-	text = c.sql
-	for i, t := range slices.Backward(c.tokens) {
-		if t.Text[0] == '\'' && i > 0 && c.tokens[i-1].Text[0] == '_' {
-			text = text[:c.tokens[i-1].Offset] + text[t.Offset:]
+	text = shownSyntax.UnwrapMySQLComments(text)
+	c := shownSyntax.Tokens(text)
+	for i, t := range slices.Backward(c) {
+		if t.Text[0] == '\'' && i > 0 && c[i-1].Text[0] == '_' {
+			text = text[:c[i-1].Offset] + text[t.Offset:]
 		}
 	}
 	return text
@@ -93,8 +94,8 @@ func (d ddl) indexOptions(index shownIndex) string {
 var differingFunctions = lazyregexp.New(`^(?i)(json_\w+|regexp\w*|st_\w+)$`)
 
 // differingFunction returns the first function of an expression whose results may differ between MySQL and MariaDB.
-func differingFunction(expression clause) string {
-	for _, t := range expression.tokens {
+func differingFunction(expression sqltext.Tokens) string {
+	for _, t := range expression {
 		if differingFunctions().MatchString(t.Text) {
 			return t.Text
 		}
@@ -112,7 +113,7 @@ func (d ddl) FitGenerated(ctx context.Context, query sqlddl.Query, t *sqlddl.Tab
 	}
 	columns, expression := []string{"_weft_plain int"}, scanShown(g.Expression)
 	for _, c := range t.Columns {
-		if expression.mentions(c.Name) {
+		if expression.Mentions(c.Name) {
 			columns = append(columns, d.columnSQL(sqlddl.Column{Name: c.Name, Type: c.Type, Collation: c.Collation}, ""))
 		}
 	}
@@ -150,8 +151,8 @@ func (d ddl) fitRules(t *sqlddl.Table) {
 		if check == nil {
 			continue
 		}
-		condition, _ := check[0].group()
-		at := slices.IndexFunc(t.Rules, func(r sqlddl.Rule) bool { return r.Name == c.Name && r.Text == condition.text() })
+		condition, _ := check[0].Group()
+		at := slices.IndexFunc(t.Rules, func(r sqlddl.Rule) bool { return r.Name == c.Name && r.Text == condition.Text() })
 		if at >= 0 && d.isMariaDB() {
 			t.Rules = slices.Delete(t.Rules, at, at+1)
 		} else {

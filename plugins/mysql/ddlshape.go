@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -63,29 +64,29 @@ func (s *shaper) shapeColumn(ctx context.Context, query sqlddl.Query, i int) err
 		s.source.Columns[i].Generated = nil
 		s.leaveOut("the expression of column "+quote(c.Name), "MariaDB has no generated column in a primary key")
 	}
-	var kept []clause
+	var kept []sqltext.Tokens
 	for _, word := range parseAttributes(c.Attributes) {
 		switch {
-		case word.is("INVISIBLE") && s.hidesColumns:
+		case word.HasPrefix("INVISIBLE") && s.hidesColumns:
 			kept = append(kept, word)
 		case !c.IsGiven || c.IsOverridden:
-		case word.is("NOT", "NULL"):
+		case word.HasPrefix("NOT", "NULL"):
 			c.NotNull = true
 			s.settleNotNull()
-		case word.is("DEFAULT", "nextval"):
+		case word.HasPrefix("DEFAULT", "nextval"):
 			if err := s.takeSequence(ctx, query, c, word); err != nil {
 				return err
 			}
-		case word.is("DEFAULT"):
-			c.Default = strings.TrimSpace(word.skip(1).text() + " " + c.Default) // ON UPDATE may follow
-		case word.is("COLLATE"):
-			if s.marksCollations && word.skip(1).name() == c.Collation {
+		case word.HasPrefix("DEFAULT"):
+			c.Default = strings.TrimSpace(word.From(1).Text() + " " + c.Default) // ON UPDATE may follow
+		case word.HasPrefix("COLLATE"):
+			if s.marksCollations && word.From(1).Name() == c.Collation {
 				kept = append(kept, word)
 			}
-		case word.is("CHECK"), !s.isOtherProduct() && !word.is("INVISIBLE") && (s.hasSRID || !word.is("SRID")):
+		case word.HasPrefix("CHECK"), !s.isOtherProduct() && !word.HasPrefix("INVISIBLE") && (s.hasSRID || !word.HasPrefix("SRID")):
 			kept = append(kept, word)
 		default:
-			s.leaveOut(word.text()+" in column "+quote(c.Name), "the target lacks that")
+			s.leaveOut(word.Text()+" in column "+quote(c.Name), "the target lacks that")
 		}
 	}
 	c.Attributes = joinClauses(kept, " ")
@@ -97,9 +98,9 @@ func (s *shaper) settleNotNull() {
 }
 
 // takeSequence gives a column the default that calls a sequence of MariaDB, if the target has that sequence.
-func (s *shaper) takeSequence(ctx context.Context, query sqlddl.Query, c *sqlddl.Column, word clause) error {
-	name, _ := word.group()
-	sequence := sqlconn.Table{Schema: s.table.Name.Schema, Name: name.name()}
+func (s *shaper) takeSequence(ctx context.Context, query sqlddl.Query, c *sqlddl.Column, word sqltext.Tokens) error {
+	name, _ := word.Group()
+	sequence := sqlconn.Table{Schema: s.table.Name.Schema, Name: name.Name()}
 	kind, err := sqlconn.FirstValue(query(ctx, "SELECT table_type FROM information_schema.tables WHERE "+thisTable, sequence.Schema, sequence.Name))
 	if kind == "SEQUENCE" {
 		c.Default = "nextval(" + sequence.Quoted(quotes) + ")"
@@ -124,7 +125,7 @@ func (s *shaper) shapeForeignKeys(noAction []string) {
 var commonOptions = map[string]string{"ROW_FORMAT": "DEFAULT", "STATS_PERSISTENT": "DEFAULT", "STATS_AUTO_RECALC": "DEFAULT", "STATS_SAMPLE_PAGES": "DEFAULT",
 	"PACK_KEYS": "DEFAULT", "KEY_BLOCK_SIZE": "0", "MAX_ROWS": "0", "MIN_ROWS": "0", "AVG_ROW_LENGTH": "0", "CHECKSUM": "0", "DELAY_KEY_WRITE": "0"}
 
-func optionName(option string) string { return strings.ToUpper(scanShown(option).name()) }
+func optionName(option string) string { return strings.ToUpper(scanShown(option).Name()) }
 
 // isCommonOption is false for ROW_FORMAT=FIXED and the like, which a table keeps from an earlier engine.
 func isCommonOption(option string) bool {
@@ -150,9 +151,9 @@ func (s *shaper) shapeIndexes(declarations []string) (kept []string) {
 	for _, text := range declarations {
 		index := parseIndex(scanShown(text))
 		if s.isOtherProduct() || s.hiddenIndex == "" {
-			_, options := index.whole.group()
-			index.options = slices.DeleteFunc(index.options, func(option clause) bool { return option.is("USING", "HASH") }) // MariaDB's unique key of any length
-			text = strings.TrimSpace(index.whole.upTo(options).text() + " " + s.indexOptions(index))
+			_, options := index.whole.Group()
+			index.options = slices.DeleteFunc(index.options, func(option sqltext.Tokens) bool { return option.HasPrefix("USING", "HASH") }) // MariaDB's unique key of any length
+			text = strings.TrimSpace(index.whole.UpTo(options).Text() + " " + s.indexOptions(index))
 		}
 		columns := sqlddl.ColumnsOf(plugins.Index{Columns: indexColumns(index)})
 		isIt := func(other plugins.Index) bool {
@@ -178,7 +179,7 @@ func (s *shaper) shapeIndexes(declarations []string) (kept []string) {
 func (s *shaper) whyUnpartitioned() string {
 	p := parsePartitioning(scanShown(s.table.Partitioning))
 	switch {
-	case p.method.isEmpty():
+	case p.method.IsEmpty():
 		return ""
 	case s.family.IsRelative():
 		return "weft creates none in " + s.family.Name
@@ -192,7 +193,7 @@ func (s *shaper) whyUnpartitioned() string {
 		return "it has another primary key"
 	}
 	for _, c := range s.table.Columns {
-		if p.method.skip(3).mentions(c.Source.Name) && (!s.isAsInSource(c.Source.Name) || len(s.table.Key) > 0 && !slices.Contains(s.table.Key, c.Name)) {
+		if p.method.From(3).Mentions(c.Source.Name) && (!s.isAsInSource(c.Source.Name) || len(s.table.Key) > 0 && !slices.Contains(s.table.Key, c.Name)) {
 			return "column " + quote(c.Source.Name) + " has another name or type, or is not in the primary key"
 		}
 	}

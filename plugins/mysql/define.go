@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -119,28 +120,28 @@ func isZeroDate(text string) bool {
 }
 
 // setDefault reads what follows DEFAULT.
-func setDefault(c *sqlread.DeclaredColumn, value clause) {
-	text, base := value.text(), baseType(c.Type)
+func setDefault(c *sqlread.DeclaredColumn, value sqltext.Tokens) {
+	text, base := value.Text(), baseType(c.Type)
 	isBytes := strings.HasSuffix(base, "binary") || strings.HasSuffix(base, "blob")
 	d := plugins.Default{Expression: text, UpdatesToNow: c.Default != nil}
-	for len(value.tokens) > 2 && value.is("(") { // MySQL 8 has DEFAULT (_utf8mb4'a') and DEFAULT (curdate())
-		inner, rest := value.group()
-		if len(rest.tokens) > 0 {
+	for len(value) > 2 && value.HasPrefix("(") { // MySQL 8 has DEFAULT (_utf8mb4'a') and DEFAULT (curdate())
+		inner, rest := value.Group()
+		if len(rest) > 0 {
 			break
 		}
 		value = inner
 	}
-	if len(value.tokens) == 2 && strings.HasPrefix(value.tokens[0].Text, "_utf8") {
-		value = value.skip(1)
+	if len(value) == 2 && strings.HasPrefix(value[0].Text, "_utf8") {
+		value = value.From(1)
 	}
-	word := strings.ToLower(value.text())
+	word := strings.ToLower(value.Text())
 	switch name, digits, _ := strings.Cut(strings.TrimSuffix(word, ")"), "("); {
 	case word == "null":
 		return
 	case slices.Contains([]string{"current_timestamp", "now", "curdate", "curtime"}, name) && len(digits) <= 1:
 		d.IsNow = true
-	case len(value.tokens) == 1 && word[0] == '\'':
-		literal := unescape(value.text())
+	case len(value) == 1 && word[0] == '\'':
+		literal := unescape(value.Text())
 		if c.Nulled != "" && isZeroDate(literal) {
 			return // the reader turns it into NULL
 		}

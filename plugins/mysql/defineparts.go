@@ -72,25 +72,25 @@ func (p *partReader) readParts() {
 // readColumn puts into Attributes what the other fields do not say. That includes NOT NULL and the zero default of a date.
 func (p *partReader) readColumn(c *sqlread.DeclaredColumn, shown shownColumn) {
 	words, _ := filterClauses(shown.attributes, exactWords...)
-	if collation := findClause(shown.attributes, "COLLATE"); c.Collation == p.Collation && !findClause(shown.attributes, "CHARACTER").isEmpty() && p.Product == "mysql" {
+	if collation := findClause(shown.attributes, "COLLATE"); c.Collation == p.Collation && !findClause(shown.attributes, "CHARACTER").IsEmpty() && p.Product == "mysql" {
 		words = append(words, collation)
 	}
 	keepsDates := c.Nulled != "" && p.keepsZeroDates(c.Name)
 	if keepsDates && c.NotNull {
 		words = append(words, findClause(shown.attributes, "NOT", "NULL"))
 	}
-	if value := findClause(shown.attributes, "DEFAULT"); len(value.tokens) > 1 {
-		setDefault(c, value.skip(1))
-		switch sequence, _ := value.group(); {
-		case keepsDates && isZeroDate(value.skip(1).name()):
+	if value := findClause(shown.attributes, "DEFAULT"); len(value) > 1 {
+		setDefault(c, value.From(1))
+		switch sequence, _ := value.Group(); {
+		case keepsDates && isZeroDate(value.From(1).Name()):
 			words = append(words, value)
-		case value.is("DEFAULT", "nextval", "(") && sequence.name() == p.Schema:
-			words = append(words, scanShown("DEFAULT nextval("+quote(sequence.skip(2).name())+")"))
+		case value.HasPrefix("DEFAULT", "nextval", "(") && sequence.Name() == p.Schema:
+			words = append(words, scanShown("DEFAULT nextval("+quote(sequence.From(2).Name())+")"))
 		}
 	}
-	if check := findClause(shown.attributes, "CHECK"); !check.isEmpty() {
-		condition, _ := check.group()
-		if condition.is("json_valid", "(") && len(condition.tokens) == 4 && c.Type == "longtext" && c.Collation == "utf8mb4_bin" {
+	if check := findClause(shown.attributes, "CHECK"); !check.IsEmpty() {
+		condition, _ := check.Group()
+		if condition.HasPrefix("json_valid", "(") && len(condition) == 4 && c.Type == "longtext" && c.Collation == "utf8mb4_bin" {
 			c.Type, c.Collation = "json", "" // MariaDB stores the type in this form
 		} else {
 			p.readCheck(shownConstraint{c.Name, check})
@@ -98,7 +98,7 @@ func (p *partReader) readColumn(c *sqlread.DeclaredColumn, shown shownColumn) {
 		}
 	}
 	c.Attributes = joinClauses(words, " ")
-	if !findClause(shown.attributes, "GENERATED").isEmpty() {
+	if !findClause(shown.attributes, "GENERATED").IsEmpty() {
 		c.Omit("expression", becomesPlain+p.readGeneration(c, shown))
 	}
 }
@@ -106,26 +106,26 @@ func (p *partReader) readColumn(c *sqlread.DeclaredColumn, shown shownColumn) {
 // readGeneration leaves a column plain if the target could compute other values than the source has. It then returns why.
 func (p *partReader) readGeneration(c *sqlread.DeclaredColumn, shown shownColumn) (because string) {
 	expression, isStored := shown.generation()
-	inputs, words := p.shown.columnsIn(expression), expression.canonical()
+	inputs, words := p.shown.columnsIn(expression), expression.Canonical()
 	needsZone := slices.ContainsFunc(inputs, func(name string) bool { return baseType(p.shown.column(name).declared) == "timestamp" }) ||
 		strings.Contains(words, "unix_timestamp (") || strings.Contains(words, "from_unixtime (")
 	switch {
-	case expression.isEmpty():
+	case expression.IsEmpty():
 		return ", because it belongs to system versioning"
 	case isStored && needsZone && !p.isUTC:
 		return ", because its stored values depend on the time zone of the source"
 	case !isShownExactly(expression):
 		return ", because the server does not show its expression exactly"
 	}
-	c.Generated = &plugins.Generated{Expression: expression.text(), IsStored: isStored}
+	c.Generated = &plugins.Generated{Expression: expression.Text(), IsStored: isStored}
 	return ""
 }
 
 // isShownExactly reports whether an expression means the same when it is sent back. MySQL prints each text in UTF-8,
 // but with the name of its own character set before it. MariaDB prints such a text with \x, which it cannot read.
-func isShownExactly(expression clause) bool {
-	for c := expression; len(c.tokens) > 1; c = c.skip(1) {
-		prefix, text := c.tokens[0], c.tokens[1].Text
+func isShownExactly(expression sqltext.Tokens) bool {
+	for c := expression; len(c) > 1; c = c.From(1) {
+		prefix, text := c[0], c[1].Text
 		isForeign := prefix.Kind == sqltext.Word && prefix.Text[0] == '_' && !strings.HasPrefix(prefix.Text, "_utf8")
 		if isForeign && text[0] == '\'' && strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf || r == '?' }) ||
 			prefix.Text[0] == '_' && strings.Contains(text, `\x`) {
@@ -136,25 +136,25 @@ func isShownExactly(expression clause) bool {
 }
 
 func (p *partReader) readCheck(check shownConstraint) {
-	condition, rest := check.declaration.group()
+	condition, rest := check.declaration.Group()
 	if !isShownExactly(condition) {
 		p.Omit("check constraint %s: the server does not show it exactly", check.name)
 		return
 	}
 	p.Omit("check constraint %s: it needs --with all, and a target that can have it", check.name)
-	p.Checks = append(p.Checks, plugins.Check{Name: check.name, Expression: condition.text(), Columns: p.shown.columnsIn(condition), Attributes: rest.text()})
+	p.Checks = append(p.Checks, plugins.Check{Name: check.name, Expression: condition.Text(), Columns: p.shown.columnsIn(condition), Attributes: rest.Text()})
 }
 
 // readIndex describes an index with a comment or the like twice: plainly for all targets, and exactly for this system.
 func (p *partReader) readIndex(shown shownIndex) {
-	parts, _ := shown.whole.group()
-	if strings.HasSuffix(parts.text(), "WITHOUT OVERLAPS") {
+	parts, _ := shown.whole.Group()
+	if strings.HasSuffix(parts.Text(), "WITHOUT OVERLAPS") {
 		p.Omit("%s: it has a period", pick(shown.kind == "primary", "primary key", "index "+shown.name))
 		return
 	}
-	p.form.Indexes = append(p.form.Indexes, shown.whole.text())
+	p.form.Indexes = append(p.form.Indexes, shown.whole.Text())
 	if shown.kind == "primary" { // a key that is unique in a prefix is also unique in the whole value
-		p.Key = parts.names()
+		p.Key = parts.Names()
 		return
 	}
 	isUnique := shown.kind == "unique"
@@ -162,7 +162,7 @@ func (p *partReader) readIndex(shown shownIndex) {
 	switch {
 	case shown.hasExpression():
 		p.Omit("index %s: it has an expression", shown.name)
-	case !findClause(shown.options, "WITH", "PARSER").isEmpty():
+	case !findClause(shown.options, "WITH", "PARSER").IsEmpty():
 		p.Omit("index %s: it has a parser", shown.name)
 	default:
 		p.Indexes = append(p.Indexes, plugins.Index{Name: shown.name, Unique: isUnique, Method: method, Columns: indexColumns(shown)})
@@ -172,11 +172,11 @@ func (p *partReader) readIndex(shown shownIndex) {
 		return
 	}
 	other := plugins.OtherIndex{Name: shown.name, Unique: isUnique, Columns: p.shown.columnsIn(parts),
-		Text: strings.TrimSpace(strings.ToUpper(method) + " (" + parts.text() + ") " + joinClauses(shown.options, " "))}
+		Text: strings.TrimSpace(strings.ToUpper(method) + " (" + parts.Text() + ") " + joinClauses(shown.options, " "))}
 	hasPrefix := slices.ContainsFunc(indexColumns(shown), func(c plugins.IndexColumn) bool { return c.Prefix > 0 })
 	if special == nil && !hasPrefix {
 		for _, part := range shown.parts {
-			other.Elements = append(other.Elements, part.text())
+			other.Elements = append(other.Elements, part.Text())
 		}
 	}
 	p.OtherIndexes = append(p.OtherIndexes, other)
@@ -184,9 +184,9 @@ func (p *partReader) readIndex(shown shownIndex) {
 
 func indexColumns(index shownIndex) (columns []plugins.IndexColumn) {
 	for _, part := range index.parts {
-		c := plugins.IndexColumn{Name: part.name(), Descending: strings.HasSuffix(part.text(), " DESC")}
-		if length, _ := part.group(); index.kind == "" || index.kind == "unique" {
-			c.Prefix, _ = strconv.Atoi(length.text()) // 0 without one
+		c := plugins.IndexColumn{Name: part.Name(), Descending: strings.HasSuffix(part.Text(), " DESC")}
+		if length, _ := part.Group(); index.kind == "" || index.kind == "unique" {
+			c.Prefix, _ = strconv.Atoi(length.Text()) // 0 without one
 		}
 		columns = append(columns, c)
 	}
@@ -195,18 +195,18 @@ func indexColumns(index shownIndex) (columns []plugins.IndexColumn) {
 
 // readForeignKey reads FOREIGN KEY (a) REFERENCES schema.table (b) ON DELETE CASCADE.
 func (p *partReader) readForeignKey(shown shownConstraint) {
-	columns, rest := shown.declaration.group()
-	schema, table := p.Schema, rest.skip(1)
-	if table.skip(1).is(".") {
-		schema, table = table.name(), table.skip(2)
+	columns, rest := shown.declaration.Group()
+	schema, table := p.Schema, rest.From(1)
+	if table.From(1).HasPrefix(".") {
+		schema, table = table.Name(), table.From(2)
 	}
-	references, rest := table.group()
-	key := plugins.ForeignKey{Name: shown.name, Columns: columns.names(), Schema: schema, Table: table.name(), References: references.names()}
-	actions, _ := filterClauses(rest.split("ON"), "ON")
+	references, rest := table.Group()
+	key := plugins.ForeignKey{Name: shown.name, Columns: columns.Names(), Schema: schema, Table: table.Name(), References: references.Names()}
+	actions, _ := filterClauses(rest.SplitBefore("ON"), "ON")
 	for _, action := range actions {
-		*pick(action.is("ON", "DELETE"), &key.OnDelete, &key.OnUpdate) = sqlread.ReferentialAction(action.skip(2).text())
-		if action.skip(2).is("NO", "ACTION") {
-			p.form.NoAction = append(p.form.NoAction, key.Name+" "+action.skip(1).name())
+		*pick(action.HasPrefix("ON", "DELETE"), &key.OnDelete, &key.OnUpdate) = sqlread.ReferentialAction(action.From(2).Text())
+		if action.From(2).HasPrefix("NO", "ACTION") {
+			p.form.NoAction = append(p.form.NoAction, key.Name+" "+action.From(1).Name())
 		}
 	}
 	p.ForeignKeys = append(p.ForeignKeys, key)
@@ -216,21 +216,21 @@ func (p *partReader) readForeignKey(shown shownConstraint) {
 func (p *partReader) readOptions() {
 	for _, c := range p.Declared {
 		if c.Identity != nil {
-			c.Identity.Next = findClause(p.shown.options, "AUTO_INCREMENT").skip(2).name()
+			c.Identity.Next = findClause(p.shown.options, "AUTO_INCREMENT").From(2).Name()
 		}
 	}
 	_, options := filterClauses(p.shown.options, "ENGINE", "AUTO_INCREMENT", "DEFAULT", "COLLATE", "COMMENT")
 	local, options := filterClauses(options, "DATA", "INDEX", "TABLESPACE", "STORAGE", "CONNECTION", "UNION", "SECONDARY_ENGINE", "WITH")
 	for _, option := range local {
-		name, _ := option.cut("=")
-		p.form.Uncopied = append(p.form.Uncopied, name.text())
+		name, _ := option.Cut("=")
+		p.form.Uncopied = append(p.form.Uncopied, name.Text())
 	}
-	if findClause(p.shown.options, "ENGINE", "=", "InnoDB").isEmpty() {
+	if findClause(p.shown.options, "ENGINE", "=", "InnoDB").IsEmpty() {
 		return
 	}
 	for _, option := range options {
-		if !option.is("ENCRYPTION", "=", "'N'") { // the server shows it only in an encrypted database
-			p.form.Options = append(p.form.Options, option.text())
+		if !option.HasPrefix("ENCRYPTION", "=", "'N'") { // the server shows it only in an encrypted database
+			p.form.Options = append(p.form.Options, option.Text())
 		}
 	}
 }

@@ -46,11 +46,4 @@ func literal(kind plugins.Kind, text string) string {
 }
 
 // syntax describes strings, names and comments. A backslash escapes only in strings.
-var syntax = sqltext.Syntax{Quotes: "'\"`", Escapes: func(text string, start int) bool { return text[start] != '`' }, LineComment: isLineComment}
-
-// isLineComment reports whether text begins with a line comment. In MySQL, 5--3 has none ("Comment
-// Syntax").
-func isLineComment(text string) bool {
-	rest, dashes := strings.CutPrefix(text, "--")
-	return strings.HasPrefix(text, "#") || dashes && (rest == "" || rest[0] <= ' ')
-}
+var syntax = sqltext.MySQL

@@ -60,26 +60,26 @@ func definitionsOf(word, table, name, sql string) []inventory.Object {
 
 // partsOfTable returns a table, and a statement that adds each of its parts.
 func partsOfTable(table, sql string) []inventory.Object {
-	body, options := scanShown(sql).group()
-	if _, secret := options.cut("CONNECTION", "COMMENT", "`OPTION_LIST`"); len(secret.tokens) > 0 && !strings.HasPrefix(options.text(), "ENGINE=InnoDB") {
-		sql = sql[:secret.tokens[0].Offset] // engines for remote tables keep passwords there
+	body, options := scanShown(sql).Group()
+	if _, secret := options.Cut("CONNECTION", "COMMENT", "`OPTION_LIST`"); len(secret) > 0 && !strings.HasPrefix(options.Text(), "ENGINE=InnoDB") {
+		sql = sql[:secret[0].Offset] // engines for remote tables keep passwords there
 	}
 	list := []inventory.Object{{Kind: inventory.Tables, Table: table, Detail: sql}}
-	for _, item := range body.list() {
-		kind, name := inventory.Columns, item.name()
+	for _, item := range body.List() {
+		kind, name := inventory.Columns, item.Name()
 		switch {
-		case item.is("CONSTRAINT"):
-			kind, name = pick(item.skip(2).is("CHECK"), inventory.Checks, inventory.Keys), item.skip(1).name()
-		case item.is("PRIMARY", "KEY"):
+		case item.HasPrefix("CONSTRAINT"):
+			kind, name = pick(item.From(2).HasPrefix("CHECK"), inventory.Checks, inventory.Keys), item.From(1).Name()
+		case item.HasPrefix("PRIMARY", "KEY"):
 			kind = inventory.Keys
-		case item.is("KEY"):
-			kind, name = inventory.Keys, item.skip(1).name()
-		case item.skip(1).is("KEY"):
-			kind, name = inventory.Keys, item.skip(2).name()
+		case item.HasPrefix("KEY"):
+			kind, name = inventory.Keys, item.From(1).Name()
+		case item.From(1).HasPrefix("KEY"):
+			kind, name = inventory.Keys, item.From(2).Name()
 		}
-		part := inventory.Object{Kind: kind, Table: table, Name: name, Detail: "ALTER TABLE " + quote(table) + " ADD " + item.text()}
+		part := inventory.Object{Kind: kind, Table: table, Name: name, Detail: "ALTER TABLE " + quote(table) + " ADD " + item.Text()}
 		list = append(list, part)
-		if _, check := item.cut("CHECK"); kind == inventory.Columns && len(check.tokens) > 0 { // MariaDB names it after its column
+		if _, check := item.Cut("CHECK"); kind == inventory.Columns && len(check) > 0 { // MariaDB names it after its column
 			part.Kind = inventory.Checks
 			list = append(list, part)
 		}

@@ -247,7 +247,7 @@ func runObjectStatements(ctx context.Context, c sqlschema.Conn, statements []str
 // collation of a session decides only how two constants are compared.
 func execOrAdapt(ctx context.Context, c sqlschema.Conn, statement string) error {
 	_, err := c.Exec(ctx, statement)
-	value := scanShown(statement).skip(3).name
+	value := scanShown(statement).From(3).Name
 	switch {
 	case serverErrorOf(err) == nil:
 	case strings.HasPrefix(statement, setSQLMode):

@@ -38,13 +38,13 @@ func readAccount(ctx context.Context, query sqlschema.Query) (*account, error) {
 	lines, err := sqlconn.FirstColumn(query(ctx, "SHOW GRANTS"))
 	for _, line := range lines {
 		grant := scanShown(line)
-		privileges, on := grant.skip(1).cut("ON")
-		if !grant.is("GRANT") || !on.skip(2).is(".") {
+		privileges, on := grant.From(1).Cut("ON")
+		if !grant.HasPrefix("GRANT") || !on.From(2).HasPrefix(".") {
 			continue
 		}
-		g := ownGrant{database: on.skip(1).name(), table: on.skip(3).name()}
-		for _, privilege := range privileges.list() {
-			g.privileges = append(g.privileges, privilege.text())
+		g := ownGrant{database: on.From(1).Name(), table: on.From(3).Name()}
+		for _, privilege := range privileges.List() {
+			g.privileges = append(g.privileges, privilege.Text())
 		}
 		a.grants = append(a.grants, g)
 	}

@@ -166,8 +166,8 @@ func (l *schemaLister) listRelations(ctx context.Context, db *database) (err err
 func (l *schemaLister) listSequence(ctx context.Context, db *database, name string) error {
 	id := db.id(kindSequence, name)
 	err := l.define(ctx, db, sqlschema.Object{ID: id, HoldsData: true}, name, func(o *sqlschema.Object, text objectText) {
-		options, _ := scanShown(text.sql).skip(3).cut("ENGINE")
-		o.Detail = "ALTER SEQUENCE " + db.quoted(name) + " " + options.text()
+		options, _ := scanShown(text.sql).From(3).Cut("ENGINE")
+		o.Detail = "ALTER SEQUENCE " + db.quoted(name) + " " + options.Text()
 	})
 	if err != nil || !l.WithActions {
 		return err
@@ -230,8 +230,8 @@ func (l *schemaLister) listEvents(ctx context.Context, db *database) error {
 		o := sqlschema.Object{ID: db.id(kindEvent, names[i]), Due: sqlschema.AtCutover, Needs: []sqlschema.ID{privilege}}
 		err = l.define(ctx, db, o, names[i], func(o *sqlschema.Object, text objectText) {
 			o.Definition = scanObject(o.Definition, text.sqlMode).withoutStatus()
-			_, status := text.cut("ENABLE", "DISABLE")
-			o.IsDisabled = status.is("DISABLE")
+			_, status := text.Cut("ENABLE", "DISABLE")
+			o.IsDisabled = status.HasPrefix("DISABLE")
 		})
 	}
 	return err

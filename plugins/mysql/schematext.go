@@ -12,8 +12,8 @@ import (
 
 // objectText is such a statement, without its comments in the tokens.
 type objectText struct {
-	clause
-	sqlMode string
+	sqltext.Tokens
+	sql, sqlMode string
 }
 
 // scanObject reads a statement as the server does under a sql_mode.
@@ -24,62 +24,52 @@ func scanObject(text, sqlMode string) objectText {
 			session.sqlMode |= bit
 		}
 	}
-	letters := []byte(text) // the scanner would cut a name at $, and take 2024db.t for a number
-	for i, b := range letters {
-		if b == '$' || b >= '0' && b <= '9' {
-			letters[i] = 'x'
-		}
-	}
-	var tokens []sqltext.Token
-	for t := range session.syntax().Scan(string(letters)) {
-		if t.Text = text[t.Offset : t.Offset+len(t.Text)]; t.Kind != sqltext.Comment {
-			tokens = append(tokens, t)
-		}
-	}
-	return objectText{clause{text, tokens}, sqlMode}
+	own := session.syntax()
+	own.Letters = "$0123456789" // otherwise the scanner would cut a name at $, and take 2024db.t for a number
+	return objectText{own.Tokens(text), text, sqlMode}
 }
 
 // isString reports whether token i is a string, and no name.
 func (t objectText) isString(i int) bool {
-	first := t.tokens[i].Text[0]
+	first := t.Tokens[i].Text[0]
 	return first == '\'' || first == '"' && !strings.Contains(t.sqlMode, "ANSI_QUOTES")
 }
 
 // definerClause returns DEFINER=`user`@`host`, and what follows it. The server puts it near the beginning.
-func (t objectText) definerClause() (definer, rest clause) {
+func (t objectText) definerClause() (definer, rest sqltext.Tokens) {
 	for _, at := range []int{1, 4} { // ALGORITHM=MERGE may precede it
-		if definer = t.skip(at); definer.is("DEFINER", "=") {
-			rest = definer.skip(pick(definer.skip(3).is("@"), 5, 3)) // a role of MariaDB has no host
-			return definer.upTo(rest), rest
+		if definer = t.From(at); definer.HasPrefix("DEFINER", "=") {
+			rest = definer.From(pick(definer.From(3).HasPrefix("@"), 5, 3)) // a role of MariaDB has no host
+			return definer.UpTo(rest), rest
 		}
 	}
-	return clause{}, t.clause
+	return nil, t.Tokens
 }
 
 func (t objectText) definer() (user, host string) {
 	definer, _ := t.definerClause()
-	return definer.skip(2).name(), definer.skip(4).name()
+	return definer.From(2).Name(), definer.From(4).Name()
 }
 
 func (t objectText) withoutDefiner() objectText {
 	definer, rest := t.definerClause()
-	if definer.isEmpty() || rest.isEmpty() {
+	if definer.IsEmpty() || rest.IsEmpty() {
 		return t
 	}
-	return scanObject(t.sql[:definer.tokens[0].Offset]+t.sql[rest.tokens[0].Offset:], t.sqlMode)
+	return scanObject(t.sql[:definer[0].Offset]+t.sql[rest[0].Offset:], t.sqlMode)
 }
 
 // after returns the text that follows the first of a word.
 func (t objectText) after(word string) string {
-	_, from := t.cut(word)
-	return from.skip(1).text()
+	_, from := t.Cut(word)
+	return from.From(1).Text()
 }
 
 // withoutStatus returns the text of an event without ENABLE or DISABLE.
 func (t objectText) withoutStatus() string {
-	schedule, status := t.cut("ENABLE", "DISABLE")
-	_, rest := status.cut("COMMENT", "DO")
-	return schedule.text() + " " + rest.text()
+	schedule, status := t.Cut("ENABLE", "DISABLE")
+	_, rest := status.Cut("COMMENT", "DO")
+	return schedule.Text() + " " + rest.Text()
 }
 
 // databaseNamed returns nil if the listing has no database of that name.
@@ -94,19 +84,19 @@ func (l *schemaLister) databaseNamed(name string) *database {
 // databaseAt returns the database that token i names before a dot; nil if it names none. In shop.id the first name may
 // also be a table or an alias. If the statement has such a one, the second name decides.
 func (l *schemaLister) databaseAt(t objectText, i int) *database {
-	if !t.skip(i+1).is(".") || t.isString(i) || i > 0 && t.skip(i-1).is(".") {
+	if !t.From(i+1).HasPrefix(".") || t.isString(i) || i > 0 && t.From(i-1).HasPrefix(".") {
 		return nil
 	}
-	name := t.skip(i).name()
+	name := t.From(i).Name()
 	db := l.databaseNamed(name)
-	if db == nil || t.skip(i+3).is(".") || db.has(t.skip(i+2).name()) {
+	if db == nil || t.From(i+3).HasPrefix(".") || db.has(t.From(i+2).Name()) {
 		return db
 	}
 	if strings.EqualFold(name, "new") || strings.EqualFold(name, "old") {
 		return nil
 	}
-	for other := range t.tokens {
-		if !t.isString(other) && !t.skip(other+1).is(".") && strings.EqualFold(t.skip(other).name(), name) {
+	for other := range t.Tokens {
+		if !t.isString(other) && !t.From(other+1).HasPrefix(".") && strings.EqualFold(t.From(other).Name(), name) {
 			return nil
 		}
 	}
@@ -117,7 +107,7 @@ func (l *schemaLister) databaseAt(t objectText, i int) *database {
 func (l *schemaLister) renamed(t objectText, nameOf func(*database) string) string {
 	var text strings.Builder
 	end := 0
-	for i, token := range t.tokens {
+	for i, token := range t.Tokens {
 		db := l.databaseAt(t, i)
 		if db == nil || nameOf(db) == db.name {
 			continue
@@ -126,7 +116,7 @@ func (l *schemaLister) renamed(t objectText, nameOf func(*database) string) stri
 		end = token.Offset + len(token.Text)
 		switch name := nameOf(db); {
 		case name == "":
-			end = t.tokens[i+1].Offset + 1
+			end = t.Tokens[i+1].Offset + 1
 		case token.Kind == sqltext.Word && !quotes.IsExpression(name) && strings.ContainsAny(name, "_0123456789"): // few keywords have these
 			text.WriteString(name)
 		case token.Text[0] == '"':
@@ -140,13 +130,13 @@ func (l *schemaLister) renamed(t objectText, nameOf func(*database) string) stri
 
 // databaseInStrings returns a renamed database whose objects a routine may use by PREPARE or EXECUTE; "" if there is none.
 func (l *schemaLister) databaseInStrings(t objectText) string {
-	isDynamic := slices.ContainsFunc(t.tokens, func(token sqltext.Token) bool { return strings.EqualFold(token.Text, "EXECUTE") })
-	for i, token := range t.tokens {
+	isDynamic := t.Has("EXECUTE")
+	for i, token := range t.Tokens {
 		if !isDynamic || !t.isString(i) {
 			continue
 		}
 		inner := scanObject(strings.ReplaceAll(token.Text[1:len(token.Text)-1], "'", " "), "ANSI_QUOTES")
-		for at := range inner.tokens {
+		for at := range inner.Tokens {
 			if db := l.databaseAt(inner, at); db != nil && db.target != db.name {
 				return db.name
 			}
@@ -158,20 +148,20 @@ func (l *schemaLister) databaseInStrings(t objectText) string {
 // needsOfView returns the relations and the functions that a view uses, as far as they are in the listing.
 func (l *schemaLister) needsOfView(own *database, t objectText) (needs []sqlschema.ID) {
 	isRelation := false
-	for rest := t.clause; !rest.isEmpty(); rest = rest.skip(1) {
-		if rest.tokens[0].Kind != sqltext.Quoted {
-			isRelation = rest.is("from") || rest.is("join") || rest.is("straight_join") || isRelation && rest.is("(")
+	for rest := t.Tokens; !rest.IsEmpty(); rest = rest.From(1) {
+		if rest[0].Kind != sqltext.Quoted {
+			isRelation = rest.HasPrefix("from") || rest.HasPrefix("join") || rest.HasPrefix("straight_join") || isRelation && rest.HasPrefix("(")
 			continue
 		}
 		db := own
-		if rest.skip(1).is(".") {
-			db, rest = l.databaseNamed(rest.name()), rest.skip(2)
+		if rest.From(1).HasPrefix(".") {
+			db, rest = l.databaseNamed(rest.Name()), rest.From(2)
 		}
-		switch name := rest.name(); {
-		case db == nil || rest.skip(1).is("."):
+		switch name := rest.Name(); {
+		case db == nil || rest.From(1).HasPrefix("."):
 		case isRelation && db.relations[name] != "":
 			needs = append(needs, db.id(db.relations[name], name))
-		case rest.skip(1).is("(") && slices.Contains(db.routines, [2]string{name, kindFunction}):
+		case rest.From(1).HasPrefix("(") && slices.Contains(db.routines, [2]string{name, kindFunction}):
 			needs = append(needs, db.id(kindFunction, name))
 		}
 		isRelation = false

@@ -20,14 +20,14 @@ type shownTable struct {
 	foreignKeys, checks []shownConstraint
 	periods             []string
 	// options are such as ROW_FORMAT=COMPACT. partitioning begins with PARTITION BY.
-	options      []clause
-	partitioning clause
+	options      []sqltext.Tokens
+	partitioning sqltext.Tokens
 }
 
 // shownColumn is a column of a shownTable.
 type shownColumn struct {
 	name, declared string
-	attributes     []clause
+	attributes     []sqltext.Tokens
 }
 
 // shownIndex is an index of a shownTable.
@@ -35,14 +35,14 @@ type shownIndex struct {
 	name string
 	// kind is the word before KEY in lower case, such as "primary" or "unique".
 	kind           string
-	whole          clause
-	parts, options []clause
+	whole          sqltext.Tokens
+	parts, options []sqltext.Tokens
 }
 
 // shownConstraint is a foreign key or a check of a shownTable. Its declaration follows its name.
 type shownConstraint struct {
 	name        string
-	declaration clause
+	declaration sqltext.Tokens
 }
 
 const primaryKeyName = "PRIMARY"
@@ -85,27 +85,27 @@ func showCreateTable(ctx context.Context, query sqlddl.Query, t sqlconn.Table, s
 }
 
 func parseTable(statement string) *shownTable {
-	body, rest := scanShown(statement).group()
-	options, partitioning := rest.cut("PARTITION")
+	body, rest := scanShown(statement).Group()
+	options, partitioning := rest.Cut("PARTITION")
 	t := &shownTable{options: parseOptions(options), partitioning: partitioning}
-	for _, item := range body.list() {
+	for _, item := range body.List() {
 		name := ""
-		if item.is("CONSTRAINT") {
-			name = item.skip(1).name()
-			item = item.skip(2)
+		if item.HasPrefix("CONSTRAINT") {
+			name = item.From(1).Name()
+			item = item.From(2)
 		}
 		switch {
-		case item.is("FOREIGN", "KEY"):
+		case item.HasPrefix("FOREIGN", "KEY"):
 			t.foreignKeys = append(t.foreignKeys, shownConstraint{name, item})
-		case item.is("KEY"), item.skip(1).is("KEY"):
+		case item.HasPrefix("KEY"), item.From(1).HasPrefix("KEY"):
 			t.indexes = append(t.indexes, parseIndex(item))
-		case item.is("CHECK"):
+		case item.HasPrefix("CHECK"):
 			t.checks = append(t.checks, shownConstraint{name, item})
-		case item.is("PERIOD", "FOR"):
-			t.periods = append(t.periods, item.skip(2).name())
+		case item.HasPrefix("PERIOD", "FOR"):
+			t.periods = append(t.periods, item.From(2).Name())
 		default:
-			declared, attributes := item.skip(1).cut(attributeWords...)
-			t.columns = append(t.columns, shownColumn{item.name(), declared.text(), attributes.split(attributeWords...)})
+			declared, attributes := item.From(1).Cut(attributeWords...)
+			t.columns = append(t.columns, shownColumn{item.Name(), declared.Text(), attributes.SplitBefore(attributeWords...)})
 		}
 	}
 	return t
@@ -115,23 +115,25 @@ func parseTable(statement string) *shownTable {
 var attributeWords = strings.Fields("CHARACTER COLLATE GENERATED NOT NULL DEFAULT ON AUTO_INCREMENT COMMENT CHECK INVISIBLE SRID REF_SYSTEM_ID " +
 	"COLUMN_FORMAT STORAGE ENGINE_ATTRIBUTE SECONDARY_ENGINE_ATTRIBUTE WITH WITHOUT")
 
-func parseAttributes(text string) []clause { return scanShown(text).split(attributeWords...) }
+func parseAttributes(text string) []sqltext.Tokens {
+	return scanShown(text).SplitBefore(attributeWords...)
+}
 
 // parseOptions cuts a list of table options after each value.
-func parseOptions(c clause) (options []clause) {
-	for !c.isEmpty() {
-		_, rest := c.cut("=")
+func parseOptions(c sqltext.Tokens) (options []sqltext.Tokens) {
+	for !c.IsEmpty() {
+		_, rest := c.Cut("=")
 		switch {
-		case c.is("WITH", "SYSTEM", "VERSIONING"):
-			rest = c.skip(3)
-		case c.is("TABLESPACE"), c.is("STORAGE"):
-			rest = c.skip(2)
-		case rest.is("=", "("):
-			_, rest = rest.group()
+		case c.HasPrefix("WITH", "SYSTEM", "VERSIONING"):
+			rest = c.From(3)
+		case c.HasPrefix("TABLESPACE"), c.HasPrefix("STORAGE"):
+			rest = c.From(2)
+		case rest.HasPrefix("=", "("):
+			_, rest = rest.Group()
 		default:
-			rest = rest.skip(2)
+			rest = rest.From(2)
 		}
-		options = append(options, c.upTo(rest))
+		options = append(options, c.UpTo(rest))
 		c = rest
 	}
 	return options
@@ -140,15 +142,15 @@ func parseOptions(c clause) (options []clause) {
 // indexOptionWords begin the options of an index that MySQL or MariaDB knows.
 var indexOptionWords = strings.Fields("USING KEY_BLOCK_SIZE WITH COMMENT INVISIBLE IGNORED")
 
-func parseIndex(item clause) shownIndex {
-	kind, rest := item.cut("KEY")
-	index := shownIndex{name: rest.skip(1).name(), kind: strings.ToLower(kind.name()), whole: item}
+func parseIndex(item sqltext.Tokens) shownIndex {
+	kind, rest := item.Cut("KEY")
+	index := shownIndex{name: rest.From(1).Name(), kind: strings.ToLower(kind.Name()), whole: item}
 	if index.kind == "primary" {
 		index.name = primaryKeyName
 	}
-	parts, options := item.group()
-	index.parts = parts.list()
-	index.options, _ = filterClauses(options.split(slices.Concat(indexOptionWords, []string{"BLOCK_SIZE", "LOCAL", "GLOBAL"})...), indexOptionWords...)
+	parts, options := item.Group()
+	index.parts = parts.List()
+	index.options, _ = filterClauses(options.SplitBefore(slices.Concat(indexOptionWords, []string{"BLOCK_SIZE", "LOCAL", "GLOBAL"})...), indexOptionWords...)
 	return index
 }
 
@@ -169,9 +171,9 @@ func (t *shownTable) index(name string) *shownIndex {
 }
 
 // columnsIn returns the columns that an expression reads.
-func (t *shownTable) columnsIn(expression clause) (names []string) {
+func (t *shownTable) columnsIn(expression sqltext.Tokens) (names []string) {
 	for _, c := range t.columns {
-		if slices.ContainsFunc(expression.tokens, func(token sqltext.Token) bool { return strings.EqualFold(token.Text, quote(c.name)) }) {
+		if expression.Has(quote(c.name)) {
 			names = append(names, c.name)
 		}
 	}
@@ -179,12 +181,12 @@ func (t *shownTable) columnsIn(expression clause) (names []string) {
 }
 
 // generation returns the expression of a generated column; an empty clause for any other.
-func (c shownColumn) generation() (expression clause, isStored bool) {
-	expression, rest := findClause(c.attributes, "GENERATED", "ALWAYS", "AS", "(").group()
-	return expression, rest.is("STORED") || rest.is("PERSISTENT")
+func (c shownColumn) generation() (expression sqltext.Tokens, isStored bool) {
+	expression, rest := findClause(c.attributes, "GENERATED", "ALWAYS", "AS", "(").Group()
+	return expression, rest.HasPrefix("STORED") || rest.HasPrefix("PERSISTENT")
 }
 
 // hasExpression reports whether a part of the index is not a column.
 func (index shownIndex) hasExpression() bool {
-	return slices.ContainsFunc(index.parts, func(part clause) bool { return part.is("(") })
+	return slices.ContainsFunc(index.parts, func(part sqltext.Tokens) bool { return part.HasPrefix("(") })
 }

@@ -71,7 +71,7 @@ func rebuild(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error
 		return err
 	}
 	for _, index := range indexes {
-		if err := r.Restore(ctx, "index", index.name, "ALTER TABLE "+next+" ADD "+index.whole.text()); err != nil {
+		if err := r.Restore(ctx, "index", index.name, "ALTER TABLE "+next+" ADD "+index.whole.Text()); err != nil {
 			return err
 		}
 	}
@@ -130,7 +130,7 @@ func (d ddl) createSpare(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Re
 // checks other names. Those of weft return under their own names at the end of the commit.
 func (d ddl) loosenSpare(ctx context.Context, query sqlddl.Query, r *sqlwrite.Rebuild, old *shownTable) (statements []string, _ error) {
 	spare := &sqlddl.Table{Name: r.Spare}
-	if r.Design.IsExact && !old.partitioning.isEmpty() {
+	if r.Design.IsExact && !old.partitioning.IsEmpty() {
 		statements = alterSQL(spare, []string{removePartitioning})
 	}
 	own := slices.DeleteFunc(slices.Clone(old.checks), func(check shownConstraint) bool { return !r.IsOwn(check.name) })
@@ -142,7 +142,7 @@ func (d ddl) loosenSpare(ctx context.Context, query sqlddl.Query, r *sqlwrite.Re
 		return nil, err
 	}
 	for _, check := range copied.checks {
-		if i := slices.IndexFunc(own, func(o shownConstraint) bool { return o.declaration.text() == check.declaration.text() }); i >= 0 {
+		if i := slices.IndexFunc(own, func(o shownConstraint) bool { return o.declaration.Text() == check.declaration.Text() }); i >= 0 {
 			own = slices.Delete(own, i, i+1)
 			statements = append(statements, d.DropRule(spare, sqlddl.Rule{Kind: sqlddl.RuleCheck, Name: check.name})...)
 		}
@@ -156,7 +156,7 @@ const counterIndex = "_weft_counter"
 func (t *shownTable) hasNeedlessCounterIndex() bool {
 	own := t.index(counterIndex)
 	return own != nil && slices.ContainsFunc(t.indexes, func(other shownIndex) bool {
-		return other.name != counterIndex && other.parts[0].name() == own.parts[0].name()
+		return other.name != counterIndex && other.parts[0].Name() == own.parts[0].Name()
 	})
 }
 

@@ -102,8 +102,8 @@ func setNextID(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, id uint64)
 // nextID returns the AUTO_INCREMENT of a table; 0 if it has none, or has never used it.
 func (t *shownTable) nextID() uint64 {
 	for _, option := range t.options {
-		if option.is("AUTO_INCREMENT", "=") {
-			id, _ := strconv.ParseUint(option.skip(2).text(), 10, 64) // the server has printed a number
+		if option.HasPrefix("AUTO_INCREMENT", "=") {
+			id, _ := strconv.ParseUint(option.From(2).Text(), 10, 64) // the server has printed a number
 			return id
 		}
 	}

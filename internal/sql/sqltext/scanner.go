@@ -14,6 +14,8 @@ type Syntax struct {
 	Escapes func(sql string, start int) bool
 	// LineComment reports whether a text begins with a line comment. If it is nil, -- begins one.
 	LineComment func(text string) bool
+	// Letters are further characters that count as letters of a name, such as $.
+	Letters string
 }
 
 // Token is a part of an SQL text, as it is written.
@@ -21,6 +23,8 @@ type Token struct {
 	Kind   Kind
 	Text   string
 	Offset int
+	// statement is the text in which Offset counts.
+	statement string
 }
 
 // Kind is the class of a Token.
@@ -47,7 +51,7 @@ func (s Syntax) Scan(sql string) iter.Seq[Token] {
 				continue
 			}
 			kind, end := s.tokenAt(sql, start)
-			if !yield(Token{kind, sql[start:end], start}) {
+			if !yield(Token{kind, sql[start:end], start, sql}) {
 				return
 			}
 			start = end
@@ -84,9 +88,10 @@ func (s Syntax) tokenAt(sql string, start int) (kind Kind, end int) {
 			return Quoted, start + length
 		}
 		return Unterminated, len(sql)
-	case isWordByte(c):
+	case s.isWordByte(c):
+		isNumber := c >= '0' && c <= '9' && strings.IndexByte(s.Letters, c) < 0
 		end = start
-		for end < len(sql) && (isWordByte(sql[end]) || sql[end] == '.' && c >= '0' && c <= '9') {
+		for end < len(sql) && (s.isWordByte(sql[end]) || sql[end] == '.' && isNumber) {
 			end++
 		}
 		return Word, end
@@ -99,8 +104,9 @@ func (s Syntax) tokenAt(sql string, start int) (kind Kind, end int) {
 	return Symbol, start + 1
 }
 
-func isWordByte(c byte) bool {
-	return c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c == '_' || c == '@' || c >= 0x80
+func (s Syntax) isWordByte(c byte) bool {
+	isAlphanumeric := c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
+	return isAlphanumeric || c == '_' || c == '@' || c >= 0x80 || strings.IndexByte(s.Letters, c) >= 0
 }
 
 // quotedLength returns the length of the string or name with which text begins; 0 if it has no end.
