@@ -19,10 +19,8 @@ type migrator struct {
 	source []plugins.Column
 	// wanted has the column of a new table for each of source. next has all columns that the table will have.
 	wanted, next []column
-	// made is nil if the table is the user's.
-	made    *schemachange.Stored
-	request schemachange.Request
-	plan    schemachange.Plan
+	driver       *schemachange.Driver
+	plan         schemachange.Plan
 }
 
 // outline returns columns as the planner sees them.
@@ -58,7 +56,8 @@ func (w *writer) migrate(ctx context.Context, t *table, source []plugins.Column)
 	if err := m.checkColumns(); err != nil {
 		return nil, nil, err
 	}
-	if m.plan, err = schemachange.Make(m.request); err != nil {
+	m.plan, err = m.driver.Plan()
+	if err != nil {
 		return nil, nil, err
 	}
 	m.applySteps()
@@ -81,7 +80,7 @@ func (w *writer) migrate(ctx context.Context, t *table, source []plugins.Column)
 	for _, c := range m.wanted {
 		written = append(written, m.next[indexOf(m.next, c.name)])
 	}
-	w.noteOwnTypes(m.wanted, written, m.mayRebuild())
+	w.noteOwnTypes(m.wanted, written, m.driver.MayRebuild())
 	if err := m.planViews(ctx); err != nil {
 		return nil, nil, err
 	}
@@ -94,22 +93,19 @@ func (w *writer) migrate(ctx context.Context, t *table, source []plugins.Column)
 }
 
 func (m *migrator) makeRequest() {
-	r := &m.request
-	*r = schemachange.Request{Migration: m.setup.Migration, Name: m.subject(), Policy: m.config.SchemaChange,
-		Have: outline(m.table.columns, keyColumns(m.table.sortingKey)), ConvertsValues: true, Widen: m.widen, Obstacle: m.obstacle, Parse: m.valuesOf, IsNullInType: true,
-		IsDeclared: schemachange.HasDeclaredTypes(m.setup.Definition, m.source),
-		CanRebuild: m.config.WriteMode != modeAppend && m.isStaged() && m.listed.id != noID}
+	r := schemachange.NewDriver(schemachange.Request{Migration: m.setup.Migration, Name: m.subject(), Policy: m.config.SchemaChange,
+		Have: outline(m.table.columns, keyColumns(m.table.sortingKey)), CanRebuild: m.config.WriteMode != modeAppend && m.isStaged() && m.listed.id != noID,
+		ConvertsValues: true, IsNullInType: true, Widen: m.widen, Obstacle: m.obstacle, Parse: m.valuesOf}, m.setup.Definition, m.source)
+	m.driver = r
 	m.numbers = nil
 	if stored := schemachange.ParseStored(m.listed.made); stored != nil || r.Rebuild { // the table of a user gets none
 		m.sizeNumbers(m.source, &cmp.Or(stored, new(schemachange.Stored)).Table, r.CanRebuild && m.config.SyncSettings().Removes())
 	}
 	m.setWanted(m.key())
-	if m.made = m.findMade(); m.made != nil {
-		r.Made = &m.made.Table
-	}
+	r.SetStored(m.findMade())
 	m.setWanted(m.wantedKey())
 	for i, c := range m.table.columns {
-		if c.source != "" && indexOf(m.wanted, c.name) < 0 || !m.mayRebuild() && !m.canModify(c.name) {
+		if c.source != "" && indexOf(m.wanted, c.name) < 0 || !m.driver.MayRebuild() && !m.canModify(c.name) {
 			r.Have.Columns[i].NotNull = false // so the planner does not ask for NULL
 		}
 	}
@@ -120,7 +116,7 @@ func (m *migrator) setWanted(key []string) {
 	m.wanted = m.wantedColumns(m.source, key)
 	key = slices.Clone(key)
 	for i, c := range m.wanted {
-		have := m.request.Have.Column(c.name)
+		have := m.driver.Have.Column(c.name)
 		if have == nil || indexOf(m.wanted, have.Name) >= 0 {
 			continue
 		}
@@ -132,22 +128,23 @@ func (m *migrator) setWanted(key []string) {
 			m.wanted[i].typeName = withoutNull(c.typeName)
 		}
 	}
-	m.request.Want = outline(m.wanted, key)
-	for i := range m.source {
-		m.request.Want.Columns[i].Source = &m.source[i]
-	}
+	m.driver.SetWanted(outline(m.wanted, key))
 }
 
 // findMade also judges a table of weft 0.4.0, which listed those that it had created and those that it had taken over
 // alike. Such a table is weft's if it has the key and the types that weft would give it.
 func (m *migrator) findMade() *schemachange.Stored {
-	r := m.request
+	r := m.driver
 	differs := func(want schemachange.Column) bool {
 		have := r.Have.Column(want.Name)
-		return have != nil && (have.Name != want.Name || have.Type != want.Type && have.Type != want.Former || have.NotNull != want.NotNull && have.Type != want.Former)
+		if have == nil {
+			return false
+		}
+		hasOtherType := have.Type != want.Type || have.NotNull != want.NotNull
+		return have.Name != want.Name || hasOtherType && have.Type != want.Former
 	}
 	switch {
-	case m.isOld(), r.Policy == schemachange.Fail && !r.CanRebuild: // added rows need only fit
+	case m.isOld():
 		return nil
 	case m.listed.made != "" || m.listed.version == 0:
 		return schemachange.ParseStored(m.listed.made)
@@ -161,33 +158,30 @@ func (m *migrator) findMade() *schemachange.Stored {
 	return nil
 }
 
-func (m *migrator) mayRebuild() bool {
-	r := m.request
-	return r.CanRebuild && r.HasAllRows && (r.Rebuild || r.IsDeclared && m.made != nil && r.Policy != schemachange.Fail)
-}
-
 func (m *migrator) mayChange() bool {
-	return m.request.Rebuild || m.request.Policy == schemachange.Follow || m.request.Policy == "" && m.listed.version != 0
+	isListed := m.listed.version != 0
+	return m.driver.IsToldToFollow() || m.driver.Policy == "" && isListed
 }
 
 // followsKey reports whether ORDER BY is that of a new table. One that an earlier job or the user has chosen stays.
 func (m *migrator) followsKey() bool {
-	have := m.request.Have.Key
-	isLost := func(name string) bool { return m.request.Made.Column(name) != nil && indexOf(m.wanted, name) < 0 }
+	have := m.driver.Have.Key
+	isLost := func(name string) bool { return m.driver.Made.Column(name) != nil && indexOf(m.wanted, name) < 0 }
 	switch {
-	case !m.mayRebuild() || m.table.mergesRows() && !m.table.isVersioned():
+	case !m.driver.MayRebuild() || m.table.mergesRows() && !m.table.isVersioned():
 		return false
-	case len(m.config.Key) > 0, m.needsSourceKey(), m.request.Rebuild && len(m.key()) > 0, slices.ContainsFunc(have, isLost):
+	case len(m.config.Key) > 0, m.needsSourceKey(), m.driver.Rebuild && len(m.key()) > 0, slices.ContainsFunc(have, isLost):
 		return true
 	}
-	return m.made != nil && m.made.IsSourceKey && schemachange.SameNames(m.made.Key, have)
+	made := m.driver.Stored
+	return made != nil && made.IsSourceKey && schemachange.SameNames(made.Key, have)
 }
 
 func (m *migrator) wantedKey() []string {
 	if m.followsKey() {
 		return m.key()
 	}
-	return m.request.Have.Key
+	return m.driver.Have.Key
 }
 
 func (m *migrator) checkColumns() error {
@@ -196,8 +190,7 @@ func (m *migrator) checkColumns() error {
 		case at >= 0 && m.table.columns[at].isComputed():
 			return fatal(plugins.ReasonSchema, "leave it out with --drop", "the server computes the column %q of %s", c.name, m.subject())
 		case at < 0 && !m.mayChange():
-			return fatal(plugins.ReasonSchema, "add it with --writer schemaChange=add, or leave it out with --drop",
-				"%s has no column %q", m.subject(), c.name)
+			return m.driver.RefuseNewColumn(c.name)
 		}
 	}
 	return nil
@@ -222,7 +215,7 @@ func (m *migrator) obstacle(steps []schemachange.Step) (string, error) {
 	for _, step := range steps {
 		isFree := step.Kind == schemachange.Retire && !step.Old.NotNull ||
 			step.Kind == schemachange.Add && m.wanted[indexOf(m.wanted, step.New.Name)].beginsEmpty()
-		if !isFree && m.mayRebuild() {
+		if !isFree && m.driver.MayRebuild() {
 			return step.Text, nil
 		}
 	}
@@ -247,7 +240,7 @@ func (m *migrator) applySteps() {
 			}
 		}
 	}
-	if m.mayRebuild() {
+	if m.driver.MayRebuild() {
 		m.followNulls()
 	}
 }
@@ -255,9 +248,9 @@ func (m *migrator) applySteps() {
 // followNulls does what only new rows allow: it forbids NULL where the source has begun to, and in a new key.
 func (m *migrator) followNulls() {
 	for _, want := range m.wanted {
-		c, made := &m.next[indexOf(m.next, want.name)], m.request.Made.Column(want.name)
-		isInKey := slices.Contains(m.request.Want.Key, c.name)
-		isNewRule := m.request.Rebuild || made != nil && !made.NotNull || isInKey && m.isRekeyed()
+		c, made := &m.next[indexOf(m.next, want.name)], m.driver.Made.Column(want.name)
+		isInKey := slices.Contains(m.driver.Want.Key, c.name)
+		isNewRule := m.driver.Rebuild || made != nil && !made.NotNull || isInKey && m.isRekeyed()
 		switch {
 		case want.refusesNull() && c.isNullable() && isNewRule:
 			c.typeName = withoutNull(c.typeName)
@@ -306,18 +299,17 @@ func (m *migrator) planAlters() {
 
 // noteMade sets what the run stores for the next one.
 func (m *migrator) noteMade() {
-	if m.plan.Made == nil {
+	made := m.driver.NextDesign(m.plan, m.chosen)
+	if made == nil {
 		return
 	}
-	made := *cmp.Or(m.made, new(schemachange.Stored))
 	if m.followsKey() {
 		made.IsSourceKey = len(m.config.Key) == 0
-	} else if !schemachange.SameNames(made.Key, m.request.Have.Key) {
+	} else if last := m.driver.Stored; last != nil && !schemachange.SameNames(last.Key, m.driver.Have.Key) {
 		made.IsSourceKey = false
 	}
-	made.Table, made.Choices = *m.plan.Made, m.chosen.Stored()
-	if m.mayRebuild() {
-		m.followComments(&made)
+	if m.driver.MayRebuild() {
+		m.followComments(made)
 	}
 	if text := made.Text(); text != m.listed.made {
 		m.design.Made = text
@@ -327,10 +319,9 @@ func (m *migrator) noteMade() {
 func (m *migrator) followComments(made *schemachange.Stored) {
 	for _, want := range m.wanted {
 		c := &m.next[indexOf(m.next, want.name)]
-		if next := made.FollowComment(c.name, c.comment, want.commentFor(c.typeName)); next != c.comment {
+		if next, isChanged := m.plan.FollowComment(made, c.name, c.comment, want.commentFor(c.typeName)); isChanged {
 			c.comment = next
 			m.alter("COMMENT COLUMN " + identifier(c.name) + " " + literal(next))
-			m.plan.Steps = append(m.plan.Steps, schemachange.Step{Text: fmt.Sprintf("column %q has another comment", c.name)})
 		}
 	}
 }

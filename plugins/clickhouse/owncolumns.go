@@ -65,8 +65,8 @@ func (m *migrator) chooseMatch(ctx context.Context, c *carry) error {
 		keys = append(keys, d.Key)
 	}
 	keys = append(keys, m.config.Key)
-	if m.made != nil && m.made.IsSourceKey {
-		keys = append(keys, m.made.Key)
+	if made := m.driver.Stored; made != nil && made.IsSourceKey {
+		keys = append(keys, made.Key)
 	}
 	hint := "drop that column, or give it a DEFAULT"
 	if !slices.ContainsFunc(c.Kept, m.isUsers) {
@@ -81,11 +81,11 @@ func (m *migrator) chooseMatch(ctx context.Context, c *carry) error {
 			return err
 		}
 	}
-	if m.request.Rebuild {
+	if m.driver.Rebuild {
 		m.setup.Log.Warn(fmt.Sprintf("the rebuilt table does not keep the values of %s: no key matches its old rows with the new ones", join(c.Kept, identifier)))
 		return nil
 	}
-	if m.request.CanRebuild && m.request.HasAllRows {
+	if m.driver.CanRebuild && m.driver.HasAllRows {
 		hint += ". To empty it, " + schemachange.RebuildHint(m.setup.Migration)
 	}
 	return fatal(plugins.ReasonSchema, hint, "the sync would lose the values of %s, which only %s has: no key matches its old rows with the new ones",
@@ -102,7 +102,7 @@ func (m *migrator) matchBy(ctx context.Context, c *carry, key []string) (bool, e
 	var old, next []string
 	isLost := "0"
 	for _, name := range key {
-		have := m.request.Have.Column(name)
+		have := m.driver.Have.Column(name)
 		if have == nil || !slices.Contains(c.Written, have.Name) {
 			return false, nil
 		}

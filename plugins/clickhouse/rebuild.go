@@ -41,7 +41,7 @@ func (m *migrator) planRebuild() {
 	m.design.Rebuild = r
 	d := parseDefinition(m.table.definition)
 	if m.isRekeyed() {
-		d.orderBy(m.request.Want.Key)
+		d.orderBy(m.driver.Want.Key)
 	}
 	if m.design.Key != nil {
 		d.setEngine(versionedEngine)
@@ -55,7 +55,7 @@ func (m *migrator) planRebuild() {
 		return fmt.Sprintf("(%s) %s", strings.Join(append([]string{columns}, others...), ", "), strings.Join(d.storage, " "))
 	}
 	r.Definition = create(join(m.next, d.declaration), d.others...)
-	if !m.request.Rebuild {
+	if !m.driver.Rebuild {
 		return
 	}
 	var plain []column

@@ -58,24 +58,24 @@ func (m *migrator) wantsVersions() bool { return m.config.readsChanges() || m.ta
 
 // needsSourceKey reports whether only another ORDER BY lets the table have versions.
 func (m *migrator) needsSourceKey() bool {
-	return m.wantsVersions() && m.uniqueKey(m.source, m.wanted, m.request.Have.Key) == nil && m.uniqueKey(m.source, m.wanted, m.key()) != nil
+	return m.wantsVersions() && m.uniqueKey(m.source, m.wanted, m.driver.Have.Key) == nil && m.uniqueKey(m.source, m.wanted, m.key()) != nil
 }
 
 // planVersions gives the table another engine if the job or the key of the source asks for that.
 func (m *migrator) planVersions() error {
 	d := &m.design
 	if m.wantsVersions() {
-		d.Key = m.uniqueKey(m.source, m.wanted, m.request.Want.Key)
+		d.Key = m.uniqueKey(m.source, m.wanted, m.driver.Want.Key)
 	}
 	d.WasVersioned = m.table.isVersioned()
 	text := "the table keeps versions of its rows"
 	switch {
-	case d.WasVersioned == (d.Key != nil) && !(m.needsSourceKey() && !m.mayRebuild()):
+	case d.WasVersioned == (d.Key != nil) && !(m.needsSourceKey() && !m.driver.MayRebuild()):
 		return nil
-	case d.WasVersioned && !m.mayRebuild():
+	case d.WasVersioned && !m.driver.MayRebuild():
 		return fatal(plugins.ReasonSchema, "write to another table, or "+schemachange.RebuildHint(m.setup.Migration),
 			"%s keeps one row for each value of its ORDER BY, but that is no unique key of this source", m.subject())
-	case !m.mayRebuild():
+	case !m.driver.MayRebuild():
 		return fatal(plugins.ReasonSchema, "to let weft change its engine, "+schemachange.RebuildHint(m.setup.Migration),
 			"a sync with --by needs a ReplacingMergeTree of weft, and %s is none", m.subject())
 	case d.WasVersioned:

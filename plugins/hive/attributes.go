@@ -16,7 +16,7 @@ import (
 // table has stored.
 func (f *follower) followAttributes(ctx context.Context, last made, release int) error {
 	d, of := f.d, f.sourceDefinition(f.source)
-	if of == nil || !f.request.IsDeclared && d.Before == nil {
+	if of == nil || !f.driver.IsDeclared && d.Before == nil {
 		return nil
 	}
 	if last.Table == nil {
@@ -38,7 +38,7 @@ func (f *follower) followAttributes(ctx context.Context, last made, release int)
 		d.Redeclares = true
 		f.addStep("the NOT NULL columns become (%s)", strings.Join(d.Declared.NotNull, ", "))
 	}
-	if !f.request.IsDeclared || !d.with(sqlddl.WithComments) {
+	if !f.driver.IsDeclared || !d.with(sqlddl.WithComments) {
 		return nil
 	}
 	return f.followComments(ctx, of, last)
@@ -63,7 +63,7 @@ func (f *follower) followComments(ctx context.Context, of *plugins.Definition, l
 	}
 	if f.config.Comment == "" && follows("", f.table.Parameters["comment"], ofTable) {
 		d.NewComment = &ofTable
-		f.addStep("the table has another comment")
+		f.addStep("%s", schemachange.CommentChange(""))
 	}
 	wanted = slices.DeleteFunc(wanted, func(c metastore.Column) bool {
 		at := indexOf(d.Columns, c.Name)
@@ -78,7 +78,7 @@ func (f *follower) followComments(ctx context.Context, of *plugins.Definition, l
 	d.Before = f.table.Storage.Columns
 	for _, c := range wanted {
 		d.Columns[indexOf(d.Columns, c.Name)].Comment = c.Comment
-		f.addStep("column %q has another comment", c.Name)
+		f.addStep("%s", schemachange.CommentChange(c.Name))
 	}
 	return nil
 }

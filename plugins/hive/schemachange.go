@@ -33,7 +33,7 @@ type follower struct {
 	source []plugins.Column
 	// designed has the column that a new table would get for each one of source.
 	designed []metastore.Column
-	request  schemachange.Request
+	driver   *schemachange.Driver
 
 	// isStrict says that a type which the table cannot take stops the run. Otherwise the run converts its values.
 	isStrict bool
@@ -108,10 +108,12 @@ func (w *writer) designChanges(ctx context.Context, d *definition, t *metastore.
 
 // makeRequest finds out how far the run may change the table.
 func (f *follower) makeRequest(policy string, isOwn bool) {
-	t, r := f.table, &f.request
+	t := f.table
 	wanted := slices.DeleteFunc(slices.Clone(f.designed), func(c metastore.Column) bool { return indexOf(t.PartitionKeys, c.Name) >= 0 })
-	*r = schemachange.Request{Migration: f.setup.Migration, Name: "table " + f.fullName(), Policy: policy, ConvertsValues: !f.isStrict,
-		Want: designOf(wanted), Have: designOf(t.Storage.Columns), Widen: f.widen, Obstacle: f.obstacle, Parse: valuesOf}
+	r := schemachange.NewDriver(schemachange.Request{Migration: f.setup.Migration, Name: "table " + f.fullName(), Policy: policy,
+		Want: designOf(wanted), Have: designOf(t.Storage.Columns), CanRebuild: f.d.canRebuild,
+		ConvertsValues: !f.isStrict, Widen: f.widen, Obstacle: f.obstacle, Parse: valuesOf}, f.sourceDefinition(f.source), f.source)
+	f.driver = r
 	for i, c := range wanted {
 		r.Want.Columns[i] = f.d.wanted[indexOf(f.designed, c.Name)]
 	}
@@ -121,11 +123,10 @@ func (f *follower) makeRequest(policy string, isOwn bool) {
 	case isOwn:
 		r.Made = cmp.Or(f.d.made.Table, designOfRelease040(t, wanted))
 	}
-	hasCatalogue := f.sourceDefinition(f.source) != nil && !slices.ContainsFunc(f.source, func(c plugins.Column) bool { return c.IsInferred })
 	isMirror := f.isStrict || f.config.mode == filetarget.Overwrite // a plain append may come from any source
-	r.IsDeclared = r.Rebuild || isOwn && policy == schemachange.Follow && hasCatalogue && isMirror
-	r.CanRebuild = f.d.canRebuild
-	f.mayRebuild = r.CanRebuild && r.HasAllRows && r.IsDeclared
+	followsSource := isOwn && policy == schemachange.Follow && isMirror
+	r.IsDeclared = r.Rebuild || r.IsDeclared && followsSource
+	f.mayRebuild = r.MayRebuild()
 	f.mayRewrite = !f.mayRebuild && canRewrite(t)
 }
 
@@ -147,8 +148,8 @@ func (f *follower) plan() (schemachange.Plan, error) {
 	if err != nil {
 		return schemachange.Plan{}, err
 	}
-	f.request.Prune = f.request.Prune && whyKept == ""
-	plan, err := schemachange.Make(f.request)
+	f.driver.Prune = f.driver.Prune && whyKept == ""
+	plan, err := f.driver.Plan()
 	if refusal, ok := errors.AsType[*plugins.Error](err); ok && f.blocked.Name != "" {
 		refusal.Hint = f.keepTypeHint(f.blocked.Name, f.blocked.Type) + "; or " + refusal.Hint
 	}
@@ -162,10 +163,10 @@ func (f *follower) keepTypeHint(column, kept string) string {
 	return fmt.Sprintf(`keep the column with "types": {%q: %q}`, f.source[indexOf(f.designed, column)].Name, kept)
 }
 
-// checkPartitionKeys refuses another type of a key, which never changes. A table that follows a catalogue goes on
+// checkPartitionKeys refuses another type of a key, which never changes. A table that follows a catalog goes on
 // as long as the values fit.
 func (f *follower) checkPartitionKeys() error {
-	if !f.isStrict || f.request.IsDeclared || f.request.Policy == schemachange.Ignore {
+	if !f.isStrict || f.driver.IsDeclared || f.driver.Policy == schemachange.Ignore {
 		return nil
 	}
 	for _, key := range f.table.PartitionKeys {
@@ -180,7 +181,7 @@ func (f *follower) checkPartitionKeys() error {
 // whyNotPruned says why a run that prunes cannot drop columns; "" if it can.
 func (f *follower) whyNotPruned() (why string, _ error) {
 	switch {
-	case !f.request.Prune:
+	case !f.driver.Prune:
 		return "", nil
 	case f.table.Transactional():
 		return "Hive drops no column of a transactional table", nil
@@ -196,7 +197,7 @@ func (f *follower) whyNotPruned() (why string, _ error) {
 	return why, err
 }
 
-// valuesOf is schemachange.Request.Parse. A type that weft does not know has no Kind.
+// valuesOf returns the Kind and the limits of a type. A type that weft does not know has no Kind.
 func valuesOf(typ string) plugins.Column {
 	c, _ := columnOf(metastore.Column{Type: typ})
 	return c
@@ -206,7 +207,8 @@ func storedColumn(c schemachange.Column) metastore.Column {
 	return metastore.Column{Name: c.Name, Type: c.Type}
 }
 
-// widen is schemachange.Request.Widen. It leaves it to obstacle to refuse a type, because that can give the reason.
+// widen returns a type that holds the values of both columns. It leaves it to obstacle to refuse a type, because that can
+// give the reason.
 func (f *follower) widen(have, want schemachange.Column) (string, bool) {
 	old, next := storedColumn(have), storedColumn(want)
 	if covers(old, next) {
@@ -221,9 +223,9 @@ func (f *follower) widen(have, want schemachange.Column) (string, bool) {
 	return want.Type, true
 }
 
-// commonType returns the type in which a column that follows a catalogue keeps its old rows beside the new ones.
+// commonType returns the type in which a column that follows a catalog keeps its old rows beside the new ones.
 func (f *follower) commonType(have, want metastore.Column) (string, bool) {
-	if !f.request.IsDeclared || f.mayRebuild || isBucketColumn(f.table, have.Name) {
+	if !f.driver.IsDeclared || f.mayRebuild || isBucketColumn(f.table, have.Name) {
 		return "", false
 	}
 	common, ok := commonType(have, want, f.mayRewrite)
@@ -241,7 +243,7 @@ func (f *follower) whyFilesChange(step schemachange.Step) string {
 	return ""
 }
 
-// obstacle is schemachange.Request.Obstacle.
+// obstacle says why Hive cannot do the steps in place; "" if it can.
 func (f *follower) obstacle(steps []schemachange.Step) (string, error) {
 	for _, step := range steps {
 		why := f.whyFilesChange(step)
@@ -280,7 +282,7 @@ func (f *follower) takeSteps(ctx context.Context, plan schemachange.Plan) error 
 			d.Way = byRewrite
 		}
 	}
-	if f.request.Rebuild && !t.Transactional() {
+	if f.driver.Rebuild && !t.Transactional() {
 		slices.SortStableFunc(d.Columns, func(a, b metastore.Column) int { return f.placeOf(a) - f.placeOf(b) })
 	}
 	if sameColumns(d.Columns, t.Storage.Columns) {
@@ -331,7 +333,7 @@ func (f *follower) risksConstraints(ctx context.Context) (isAtRisk bool, _ error
 func (f *follower) noteMade(design *schemachange.Table) error {
 	f.d.made.Table = design
 	data, err := f.d.made.encode()
-	if !bytes.Equal(data, readLongProperty(f.table.Parameters, madeProperty)) || f.request.Rebuild {
+	if !bytes.Equal(data, readLongProperty(f.table.Parameters, madeProperty)) || f.driver.Rebuild {
 		f.d.Made = data
 	}
 	return err

@@ -33,12 +33,10 @@ func (w *writer) formerTypeOf(c plugins.Column) string {
 
 // noteOwnTypes notes the fields to which the next plan of this run could give another type, because weft has chosen theirs.
 func (m *migrator) noteOwnTypes() {
-	r := m.request
-	mayRebuild := r.CanRebuild && r.HasAllRows && r.IsDeclared && m.d.plan.Made != nil && r.Policy != schemachange.Fail
 	m.d.mayRetype = nil
 	for i, want := range m.wanted.Fields {
 		isOwn := m.w.chosen.Of[i].Type == "" && want.Type.spelling() == m.d.fields[m.d.written[i]].Type.spelling()
-		m.d.mayRetype = append(m.d.mayRetype, mayRebuild && isOwn)
+		m.d.mayRetype = append(m.d.mayRetype, m.followsCatalog() && isOwn)
 	}
 }
 

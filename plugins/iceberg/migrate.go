@@ -63,10 +63,9 @@ type migrator struct {
 	w       *writer
 	d       *design
 	columns []plugins.Column
-	request schemachange.Request
-	// wanted is the schema of a new table. made is nil if the table is the user's.
+	driver  *schemachange.Driver
+	// wanted is the schema of a new table.
 	wanted schema
-	made   *schemachange.Stored
 }
 
 // migrate sets the fields, the identifier and the written columns of a design.
@@ -75,7 +74,8 @@ func (w *writer) migrate(d *design, columns []plugins.Column) (err error) {
 	if err := m.makeRequest(); err != nil {
 		return err
 	}
-	if d.plan, err = schemachange.Make(m.request); err != nil {
+	d.plan, err = m.driver.Plan()
+	if err != nil {
 		return err
 	}
 	for _, step := range d.plan.Steps {
@@ -94,9 +94,7 @@ func (w *writer) migrate(d *design, columns []plugins.Column) (err error) {
 	if d.isRebuilt() {
 		m.setIdentifier()
 	}
-	if d.plan.Made != nil {
-		m.noteMade()
-	}
+	m.noteMade()
 	return m.checkBranches()
 }
 
@@ -105,19 +103,18 @@ func sameFieldError(name string) error {
 }
 
 func (m *migrator) makeRequest() (err error) {
-	w, r := m.w, &m.request
-	*r = schemachange.Request{Migration: w.setup.Migration, Name: w.subject(), Have: m.d.schema(m.d.SchemaID).outline(),
-		Policy: w.config.SchemaChange, IsDeclared: schemachange.HasDeclaredTypes(w.setup.Definition, m.columns),
-		CanRebuild: w.config.syncs() || w.config.WriteMode == modeOverwrite, ConvertsValues: true, Widen: m.widen, Parse: valuesOf}
+	w := m.w
+	r := schemachange.NewDriver(schemachange.Request{Migration: w.setup.Migration, Name: w.subject(), Policy: w.config.SchemaChange,
+		Have: m.d.schema(m.d.SchemaID).outline(), CanRebuild: w.config.syncs() || w.config.WriteMode == modeOverwrite,
+		ConvertsValues: true, Widen: m.widen, Parse: valuesOf}, w.setup.Definition, m.columns)
+	m.driver = r
 	r.Rebuild = r.Rebuild && w.survey.UUID != ""
-	if m.made = m.findMade(); m.made != nil {
-		r.Made = &m.made.Table
-	}
+	r.SetStored(m.findMade())
 	m.d.found = w.chooseTypes(m.columns, schemachange.ParseStored(m.d.Properties[madeProperty]))
 	switch canRebuild := r.CanRebuild && w.config.SyncSettings().Removes(); {
 	case w.survey.UUID == "": // the made design is that of this plan
 		w.sizeNumbers(m.columns, nil, nil, canRebuild)
-	case m.made != nil || r.Rebuild:
+	case r.Stored != nil || r.Rebuild:
 		w.sizeNumbers(m.columns, r.Have, r.Made, canRebuild)
 	default: // the table of a user gets none
 		w.numbers = nil
@@ -125,11 +122,11 @@ func (m *migrator) makeRequest() (err error) {
 	if m.wanted, err = w.newSchema(new(metadata), m.columns, m.wantedKey()); err != nil {
 		return err
 	}
-	r.Want = m.wanted.outline()
+	r.SetWanted(m.wanted.outline())
 	w.markMeasured(r.Want)
 	for i := range r.Want.Columns {
 		want := &r.Want.Columns[i]
-		want.Choice, want.Source = w.chosen.Of[i], &m.columns[i]
+		want.Choice = w.chosen.Of[i]
 		want.Former = cmp.Or(want.Former, w.formerTypeOf(m.columns[i]))
 		at := indexOfName(m.d.fields, want.Name)
 		if at < 0 {
@@ -150,11 +147,9 @@ func (m *migrator) makeRequest() (err error) {
 }
 
 func (m *migrator) findMade() *schemachange.Stored {
-	made, isFixed := schemachange.ParseStored(m.d.Properties[madeProperty]), m.request.Policy == schemachange.Fail
-	switch {
-	case isFixed && !m.request.CanRebuild: // added rows need only fit
-		return nil
-	case made == nil && !isFixed && m.d.Properties[createdProperty] != "": // weft 0.4.0 has made at least the first schema
+	made := schemachange.ParseStored(m.d.Properties[madeProperty])
+	isOfRelease040 := made == nil && m.d.Properties[createdProperty] != ""
+	if isOfRelease040 && m.driver.Policy != schemachange.Fail { // that release has made at least the first schema
 		return &schemachange.Stored{Table: *m.d.schema(0).outline()}
 	}
 	return made
@@ -162,23 +157,29 @@ func (m *migrator) findMade() *schemachange.Stored {
 
 // wantedKey keeps the identifier if neither job nor source has a key, unless the source has given it up.
 func (m *migrator) wantedKey() (key []string) {
-	isFromSource := m.made != nil && m.made.IsSourceKey || m.request.Rebuild
-	if len(m.w.keyNames()) > 0 || isFromSource && m.request.IsDeclared {
+	made := m.driver.Stored
+	isFromSource := made != nil && made.IsSourceKey || m.driver.Rebuild
+	if len(m.w.keyNames()) > 0 || isFromSource && m.driver.IsDeclared {
 		return m.w.keyNames()
 	}
 	for i, name := range m.w.fieldNames(m.columns) {
-		if have := m.request.Have.Column(name); have != nil && slices.Contains(m.request.Have.Key, have.Name) {
+		if have := m.driver.Have.Column(name); have != nil && slices.Contains(m.driver.Have.Key, have.Name) {
 			key = append(key, m.columns[i].Name)
 		}
 	}
-	if len(key) != len(m.request.Have.Key) {
+	if len(key) != len(m.driver.Have.Key) {
 		return nil
 	}
 	return key
 }
 
 func (m *migrator) mayChange() bool {
-	return m.made != nil || m.request.Rebuild || m.request.Policy == schemachange.Follow
+	return m.driver.Stored != nil || m.driver.IsToldToFollow()
+}
+
+// followsCatalog reports whether the table takes its types, its key and its comments from the catalog of the source.
+func (m *migrator) followsCatalog() bool {
+	return m.driver.MayRebuild() && m.driver.IsDeclared && m.driver.Policy != schemachange.Fail
 }
 
 func (m *migrator) widen(have, want schemachange.Column) (string, bool) {
@@ -225,8 +226,7 @@ func (m *migrator) add(name string) error {
 		return sameFieldError(name)
 	}
 	if !m.mayChange() {
-		return fatal(plugins.ReasonSchema, "add it with --writer schemaChange=add, or leave it out with --drop",
-			"%s has no column %q", m.w.subject(), name)
+		return m.driver.RefuseNewColumn(name)
 	}
 	f, err := m.w.newField(m.d.metadata, m.columns, indexOfName(m.wanted.Fields, name))
 	m.d.fields = append(m.d.fields, f)
@@ -264,17 +264,19 @@ func (m *migrator) setIdentifier() {
 	switch {
 	case sameIDs(old, d.identifiers):
 	case d.identifiers == nil:
-		m.describe("DROP IDENTIFIER FIELDS %s", strings.Join(m.request.Have.Key, ", "))
+		m.describe("DROP IDENTIFIER FIELDS %s", strings.Join(m.driver.Have.Key, ", "))
 	default:
-		m.describe("SET IDENTIFIER FIELDS %s", strings.Join(m.request.Want.Key, ", "))
+		m.describe("SET IDENTIFIER FIELDS %s", strings.Join(m.driver.Want.Key, ", "))
 	}
 }
 
 // noteMade sets the properties by which the next run knows what is weft's.
 func (m *migrator) noteMade() {
-	d, r, made := m.d, m.request, cmp.Or(m.made, new(schemachange.Stored))
-	made.Table, made.Choices = *d.plan.Made, m.w.chosen.Stored()
-	if r.CanRebuild && r.IsDeclared && r.HasAllRows && r.Policy != schemachange.Fail {
+	d, made := m.d, m.driver.NextDesign(m.d.plan, m.w.chosen)
+	if made == nil {
+		return
+	}
+	if m.followsCatalog() {
 		made.IsSourceKey = m.w.hasSourceKey()
 		m.followComments(made)
 	}
@@ -287,17 +289,14 @@ func (m *migrator) followComments(made *schemachange.Stored) {
 	d := m.d
 	for i, want := range m.wanted.Fields {
 		f := &d.fields[d.written[i]]
-		if next := made.FollowComment(f.Name, f.Doc, want.Doc); next != f.Doc {
+		if next, isChanged := d.plan.FollowComment(made, f.Name, f.Doc, want.Doc); isChanged {
 			f.Doc = next
 			m.describe("ALTER COLUMN %s COMMENT %q", f.Name, next)
-			d.plan.Steps = append(d.plan.Steps, schemachange.Step{Text: fmt.Sprintf("column %q has another comment", f.Name)})
 		}
 	}
-	have := d.Properties["comment"]
-	if next := made.FollowComment("", have, m.w.setup.Definition.Comment); next != have {
+	if next, isChanged := d.plan.FollowComment(made, "", d.Properties["comment"], m.w.setup.Definition.Comment); isChanged {
 		d.properties["comment"] = next
 		m.describe("SET TBLPROPERTIES (comment = %q)", next)
-		d.plan.Steps = append(d.plan.Steps, schemachange.Step{Text: "the table has another comment"})
 	}
 }
 
