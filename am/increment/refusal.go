@@ -10,10 +10,6 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-func fatal(reason plugins.Reason, format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: reason, Err: fmt.Errorf(format, args...)}
-}
-
 // decideHint says how to answer the doubt about a position that is at a location.
 func (s *search) decideHint(location string) string {
 	return fmt.Sprintf("nothing was changed; if the target has the rows of this run up to %s, %s continues there. If it has none of them, %s reads them all. "+

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -13,7 +14,7 @@ func CheckRepeatable(ctx context.Context, o Options) error {
 		return nil
 	}
 	if o.Spec.Range != nil {
-		return fatal(plugins.ReasonConfig, "--from, --until: the job has the setting every, so each round would write this range again")
+		return fault.Fatal(plugins.ReasonConfig, "", "--from, --until: the job has the setting every, so each round would write this range again")
 	}
 	s, err := identify(ctx, o, o.Spec)
 	if err != nil {

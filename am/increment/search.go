@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -36,7 +37,7 @@ type Options struct {
 }
 
 // ErrNotIncremental is the error for a job without positions.
-var ErrNotIncremental = fatal(plugins.ReasonConfig, "the job is not incremental: its reader has no increColumn")
+var ErrNotIncremental = fault.Fatal(plugins.ReasonConfig, "", "the job is not incremental: its reader has no increColumn")
 
 // search looks for the position of a job among those that are stored.
 type search struct {
@@ -68,7 +69,7 @@ func FindStart(ctx context.Context, o Options) (_ *StartPoint, err error) {
 	defer job.Close("reader", s.reader, &err)
 	defer func() { err = s.hideValues(err) }()
 	if o.Spec.Range != nil && (s.Stream == nil || s.ranges == nil) {
-		return nil, fatal(plugins.ReasonConfig, "--from, --until: plugin %s cannot read a range", o.Spec.Reader.Plugin)
+		return nil, fault.Fatal(plugins.ReasonConfig, "", "--from, --until: plugin %s cannot read a range", o.Spec.Reader.Plugin)
 	}
 	if s.Stream == nil {
 		p, err := s.Root.Position(ctx, o.Spec.Name, s.SourceKey)

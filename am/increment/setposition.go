@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys/hold"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -26,7 +27,7 @@ func SetPosition(ctx context.Context, o Options, value string) (was string, p ch
 	}
 	defer job.Close("reader", s.reader, &err)
 	if s.ranges == nil {
-		return "", p, fatal(plugins.ReasonConfig, "plugin %s cannot set a position", o.Spec.Reader.Plugin)
+		return "", p, fault.Fatal(plugins.ReasonConfig, "", "plugin %s cannot set a position", o.Spec.Reader.Plugin)
 	}
 	if p.Location, err = s.locate(ctx, "--at", value); err != nil {
 		return "", p, err
@@ -40,7 +41,7 @@ func SetPosition(ctx context.Context, o Options, value string) (was string, p ch
 	}
 	defer func() { err = errors.Join(err, held.Release(context.WithoutCancel(ctx))) }()
 	if outdated, err := s.Outdated(ctx, o); err != nil || outdated {
-		return "", p, cmp.Or(err, fatal(job.ReasonRunning, "a run has just moved a position of the job; repeat the command"))
+		return "", p, cmp.Or(err, fault.Fatal(job.ReasonRunning, "", "a run has just moved a position of the job; repeat the command"))
 	}
 	if err := s.overrule(ctx, p.Location); err != nil {
 		return "", p, err

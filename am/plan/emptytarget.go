@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -26,7 +27,7 @@ func RequireEmpty(ctx context.Context, spec *job.Spec, plan *job.Plan, writer pl
 	}
 	findRows := plugins.TargetInfoOf(writer).FindRows
 	if findRows == nil {
-		return fatal(plugins.ReasonConfig, "the job has requireEmptyTarget, but the writer %s cannot tell whether its target has rows", spec.Writer.Plugin)
+		return fault.Fatal(plugins.ReasonConfig, "", "the job has requireEmptyTarget, but the writer %s cannot tell whether its target has rows", spec.Writer.Plugin)
 	}
 	target, err := findRows(ctx)
 	if err != nil || target == "" {

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -43,7 +44,7 @@ func planHistory(o Options, made *Result) error {
 	}
 	part := o.Window.Parts[o.Spec.TableName()]
 	if part == nil || part.History == nil {
-		return fatal(plugins.ReasonPosition, "the run has not read the log for this table; the next run of the job does")
+		return fault.Fatal(plugins.ReasonPosition, "", "the run has not read the log for this table; the next run of the job does")
 	}
 	made.Plan.History = part.History
 	return nil

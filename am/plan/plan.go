@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
@@ -125,14 +126,14 @@ func describe(ctx context.Context, o Options, made *Result) (columns []plugins.C
 	}
 	d, ok := plugins.As[plugins.Describer](reader)
 	if !ok {
-		return nil, fatal(plugins.ReasonConfig, "describe source: plugin %s cannot tell its columns", o.Spec.Reader.Plugin)
+		return nil, fault.Fatal(plugins.ReasonConfig, "", "describe source: plugin %s cannot tell its columns", o.Spec.Reader.Plugin)
 	}
 	columns, err = d.Describe(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("describe source: %w", err)
 	}
 	if len(columns) == 0 {
-		return nil, fatal(plugins.ReasonSchema, "describe source: it has no columns")
+		return nil, fault.Fatal(plugins.ReasonSchema, "", "describe source: it has no columns")
 	}
 	if o.Spec.Dialect == plugins.DialectFlinkX || o.Spec.Dialect == plugins.DialectDataX {
 		for i, c := range columns {
@@ -187,10 +188,6 @@ func needsDefinition(writer plugins.Writer) bool {
 	}
 	keyed, ok := plugins.As[plugins.SourceKeyUser](writer)
 	return ok && keyed.NeedsSourceKey()
-}
-
-func fatal(reason plugins.Reason, format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: reason, Err: fmt.Errorf(format, args...)}
 }
 
 // mapColumns asks the writer for the target's columns.

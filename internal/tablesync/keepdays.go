@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -35,7 +36,7 @@ func (p *Planner) checkKeepDays() error {
 	if p.Settings.KeepDays == 0 {
 		return nil
 	}
-	return fatal(plugins.ReasonConfig, "write each day into a partition, folder or file with its date, such as dt=2026-03-01, or remove --keep-days",
+	return fault.Fatal(plugins.ReasonConfig, "write each day into a partition, folder or file with its date, such as dt=2026-03-01, or remove --keep-days",
 		"--keep-days cannot find the other days of %s, because its name has no date that begins with the year", p.info().Name)
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -60,5 +61,5 @@ func (p *Planner) checkKey(ctx context.Context) error {
 	}
 	const hint = "name the old key with --key, or sync once with --deletes apply, which also deletes the kept rows. " +
 		"If the key has the same values, as after a rename, sync once with --take-over"
-	return fatal(plugins.ReasonSchema, hint, "the key has changed, so %s would keep each row under its old key, too", p.info().Name)
+	return fault.Fatal(plugins.ReasonSchema, hint, "the key has changed, so %s would keep each row under its old key, too", p.info().Name)
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -23,7 +24,7 @@ import (
 const takeOverHint = `a sync overwrites and deletes rows. To allow that, run it once with --take-over`
 
 func (t Target) foreignRowsError() error {
-	return fatal(plugins.ReasonForeignRows, takeOverHint, "%s has rows, and weft has no record of a sync or a full copy into it", t.info().Name)
+	return fault.Fatal(plugins.ReasonForeignRows, takeOverHint, "%s has rows, and weft has no record of a sync or a full copy into it", t.info().Name)
 }
 
 // checkOwner applies these rules. For another source it only sets p.stranger, because the splits are not planned yet.
@@ -48,10 +49,10 @@ func (p *Planner) checkOwner(ctx context.Context) error {
 		}
 	}
 	if !p.isOwnSource(r) {
-		p.stranger = fatal(plugins.ReasonForeignRows, "give each source its own target. If this one replaces the other, run it once with --take-over",
+		p.stranger = fault.Fatal(plugins.ReasonForeignRows, "give each source its own target. If this one replaces the other, run it once with --take-over",
 			"%s has the rows of another source, %s", p.info().Name, r.Source.Name)
 	} else if r.IsFiltered {
-		p.stranger = fatal(plugins.ReasonForeignRows, takeOverHint,
+		p.stranger = fault.Fatal(plugins.ReasonForeignRows, takeOverHint,
 			"%s has the rows of a filtered copy, and the source lacks some of them, so it may be an archive", p.info().Name)
 	}
 	return nil
@@ -93,10 +94,10 @@ func (p *Planner) checkCopy(ctx context.Context, copied record) error {
 	case err != nil:
 		return err
 	case rows > copied.Rows:
-		return fatal(plugins.ReasonForeignRows, takeOverHint,
+		return fault.Fatal(plugins.ReasonForeignRows, takeOverHint,
 			"%s has more rows than the %d of its recorded copy, so it may be an archive", p.info().Name, copied.Rows)
 	case copied.IsAppended:
-		return fatal(plugins.ReasonForeignRows, takeOverHint, "several copies have added rows to %s, so it may be an archive", p.info().Name)
+		return fault.Fatal(plugins.ReasonForeignRows, takeOverHint, "several copies have added rows to %s, so it may be an archive", p.info().Name)
 	case rows < copied.Rows && p.plan.Copy != nil: // a run folder does not notice that its target was made again
 		return p.foreignRowsError()
 	}
@@ -147,7 +148,7 @@ func (r *Run) recheckOwner(ctx context.Context, now *loadedRecord) error {
 		if now.Source == nil || r.plan.isOfRelease040 || isAdmitted(r.plan.Admitted) || isAdmitted(r.plan.Source) {
 			return nil
 		}
-		return fatal(plugins.ReasonForeignRows, "give each source its own target",
+		return fault.Fatal(plugins.ReasonForeignRows, "give each source its own target",
 			"since this run was planned, %s has got the rows of another source, %s", r.info().Name, now.Source.Name)
 	}
 	if hasRows, err := r.hasRows(ctx); !hasRows {

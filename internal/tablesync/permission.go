@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
@@ -89,7 +90,7 @@ func (t Target) AllowMassDeletes(ctx context.Context, isAllowed bool) error {
 		wasStored := false
 		err = updateIn(ctx, store, func(r *loadedRecord) error {
 			if !r.exists {
-				return fatal(plugins.ReasonGone, "sync it first", "%s has no record of a sync", t.info().Name)
+				return fault.Fatal(plugins.ReasonGone, "sync it first", "%s has no record of a sync", t.info().Name)
 			}
 			wasStored, r.allowsMassDeletes = r.allowsMassDeletes == isAllowed, isAllowed
 			return nil

@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/internal/transform"
@@ -165,17 +166,17 @@ func (p *Planner) describeSource(ctx context.Context) (err error) {
 // checkAbilities refuses settings that the target, or this table of it, cannot follow.
 func (p *Planner) checkAbilities(info plugins.SyncInfo) error {
 	if found := p.Settings.ValidateFor(info.SyncAbilities); len(found) > 0 {
-		return fatal(plugins.ReasonConfig, found[0].Hint, "%s", found[0].Text)
+		return fault.Fatal(plugins.ReasonConfig, found[0].Hint, "%s", found[0].Text)
 	}
 	const keyHint = "name a key with --key"
 	switch {
 	case p.o.Plan.StartLocation != "" && p.Settings.Deletes != rowsync.Keep:
-		return fatal(plugins.ReasonConfig, "remove increColumn from the reader", "the run reads only new rows, and would replace all rows with them")
+		return fault.Fatal(plugins.ReasonConfig, "remove increColumn from the reader", "the run reads only new rows, and would replace all rows with them")
 	case info.Table.HasKey || info.Table.Key != nil:
 	case info.WithoutKey == "":
-		return fatal(plugins.ReasonConfig, keyHint, "the rows have no key, which a sync into %s needs", info.Name)
+		return fault.Fatal(plugins.ReasonConfig, keyHint, "the rows have no key, which a sync into %s needs", info.Name)
 	case !p.Settings.Removes():
-		return fatal(plugins.ReasonConfig, keyHint, "deletes can be marked or kept only in rows with a key")
+		return fault.Fatal(plugins.ReasonConfig, keyHint, "deletes can be marked or kept only in rows with a key")
 	}
 	if mark := p.Settings.MarkColumn(); mark != "" && !p.writes(mark) {
 		return rowsync.NoMarkColumnError(mark)
@@ -205,7 +206,7 @@ func (p *Planner) checkMarks(ctx context.Context) error {
 		if isMarked {
 			hint := fmt.Sprintf("add --deletes mark --deleted-column %[1]s. "+
 				"To delete the soft-deleted rows instead, sync once with --deletes apply --column '%[1]s=cast(null as timestamp)'", column)
-			return fatal(plugins.ReasonConfig, hint,
+			return fault.Fatal(plugins.ReasonConfig, hint,
 				"an earlier sync has marked the deleted rows of %s in %q, and a row that comes back would keep its mark", p.info().Name, column)
 		}
 	}

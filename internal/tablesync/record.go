@@ -233,7 +233,3 @@ func (t Target) countRows(ctx context.Context, most int64) (rows int64, _ error)
 func contractError(missing string) error {
 	return &plugins.Error{Class: plugins.Bug, Err: fmt.Errorf("the writer syncs, but lacks %s", missing)}
 }
-
-func fatal(reason plugins.Reason, hint, format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: reason, Hint: hint, Err: fmt.Errorf(format, args...)}
-}

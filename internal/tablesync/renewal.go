@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -147,7 +148,7 @@ func (p *Planner) PlanKept(ctx context.Context, newWriter func() (plugins.Writer
 	if now, err := findBase(ctx, renewer); err != nil {
 		return err
 	} else if now.name != p.base.name || now.Identity != p.base.Identity {
-		return fatal(plugins.ReasonChanged, "sync again", "%s has changed while the run was planned", describeVersion(p.base.name))
+		return fault.Fatal(plugins.ReasonChanged, "sync again", "%s has changed while the run was planned", describeVersion(p.base.name))
 	}
 	plan.Kept = &changelog.KeptPlan{Version: p.base.name, Rows: p.base.Rows, Key: p.Key(), FirstSplit: len(plan.Splits)}
 	for _, split := range splits {
@@ -171,7 +172,7 @@ func (r *Run) countRenewal(ctx context.Context, units iter.Seq[plugins.Manifest]
 		}
 	}
 	if found := c.Unchanged + c.Deleted; found != kept.Rows {
-		failure := fatal(plugins.ReasonMismatch, changelog.KeptRowsHint, "the last sync has written %d rows into %s, but this one could take over %d",
+		failure := fault.Fatal(plugins.ReasonMismatch, changelog.KeptRowsHint, "the last sync has written %d rows into %s, but this one could take over %d",
 			kept.Rows, describeVersion(kept.Version), found)
 		return c, errors.Join(failure, r.DistrustKept(ctx))
 	}

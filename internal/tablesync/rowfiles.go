@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -41,7 +42,7 @@ func (f rowFiles) Get(ctx context.Context, name string) ([]byte, error) {
 	data, err := fsys.ReadFile(ctx, f.fs, file, maxRowFileBytes)
 	switch {
 	case errors.Is(err, fs.ErrNotExist), err == nil && !strings.HasSuffix(name, checksumSuffix(data)):
-		return nil, fatal(plugins.ReasonGone, "sync again", "the file %s with changed rows is missing or damaged", file)
+		return nil, fault.Fatal(plugins.ReasonGone, "sync again", "the file %s with changed rows is missing or damaged", file)
 	case err != nil:
 		return nil, fmt.Errorf("read rows from the run folder: %w", err)
 	}

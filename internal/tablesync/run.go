@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -107,9 +108,9 @@ func (r *Run) isOvertaken(now *loadedRecord) bool {
 
 func (r *Run) lostError(now *loadedRecord) error {
 	if !now.exists {
-		return fatal(plugins.ReasonGone, "sync again", "%s was deleted or restored during the run", r.info().Name)
+		return fault.Fatal(plugins.ReasonGone, "sync again", "%s was deleted or restored during the run", r.info().Name)
 	}
-	return fatal(plugins.ReasonGone, "sync again", "a later run has taken %s over", r.info().Name)
+	return fault.Fatal(plugins.ReasonGone, "sync again", "a later run has taken %s over", r.info().Name)
 }
 
 // Begin follows Prepare. It takes the target from all earlier runs, and may be repeated.
@@ -129,7 +130,7 @@ func (r *Run) claim(ctx context.Context, now *loadedRecord) error {
 	case r.isOvertaken(now):
 		return r.lostError(now)
 	case r.reads != plugins.ReadsAllRows && !r.isReplay() && (now.stored.IsEdited || !reflect.DeepEqual(now.Position, r.plan.Found)):
-		return fatal(plugins.ReasonChanged, "sync again", "the position of the table has changed since this run was planned")
+		return fault.Fatal(plugins.ReasonChanged, "sync again", "the position of the table has changed since this run was planned")
 	}
 	if err := r.recheckOwner(ctx, now); err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -172,7 +173,7 @@ func (p *Planner) planDay(ctx context.Context) error {
 	if isStopped, err := series.HasStoppedCommit(ctx, series.Name, own.Run, own.Planned); err != nil {
 		return err
 	} else if isStopped {
-		return fatal(plugins.ReasonUnfinished, "weft resume "+job.WithoutTableRuns(own.Run)+" completes it; "+replaceOldDayHint,
+		return fault.Fatal(plugins.ReasonUnfinished, "weft resume "+job.WithoutTableRuns(own.Run)+" completes it; "+replaceOldDayHint,
 			"%s is an old day, but its commit has stopped halfway", name)
 	}
 	p.o.Plan.IsOldDay, p.plan.OldDayRows = true, own.Rows
@@ -228,6 +229,6 @@ func (r *Run) checkDay(ctx context.Context, now loadedRecord, c plugins.Changes)
 		return err
 	}
 	resume := "weft resume " + r.o.Plan.Run
-	return fatal(plugins.ReasonChanged, resume+" --from-scratch leaves it as it is, and "+resume+" --replace-old-day replaces it",
+	return fault.Fatal(plugins.ReasonChanged, resume+" --from-scratch leaves it as it is, and "+resume+" --replace-old-day replaces it",
 		"%s has become an old day since this run was planned, because the later day %s exists", r.nameOfDay(series), later)
 }

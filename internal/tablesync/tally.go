@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/spill"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/plugins"
@@ -138,13 +139,13 @@ func (t *tally) count(key string, values []string) error {
 			}
 		}
 	case len(values) > 1 && values[1][0] != targetRow:
-		return fatal(plugins.ReasonRepeatedKey,
+		return fault.Fatal(plugins.ReasonRepeatedKey,
 			"name a key that is unique in all rows, with --key; in a job, updateKey",
 			"several rows of the source have the key %s", describe(key))
 	case len(values) > 2:
-		return fatal(plugins.ReasonMismatch, "delete these rows, and sync again", "several rows of the target have the key %s", describe(key))
+		return fault.Fatal(plugins.ReasonMismatch, "delete these rows, and sync again", "several rows of the target have the key %s", describe(key))
 	case len(values) == 1 && first == equalRow:
-		return fatal(plugins.ReasonChanged, "sync again", "the row with the key %s has left the target since it was compared", describe(key))
+		return fault.Fatal(plugins.ReasonChanged, "sync again", "the row with the key %s has left the target since it was compared", describe(key))
 	case len(values) == 1:
 		t.changes.Inserted++
 	case first == differentRow:

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -67,7 +68,7 @@ func (w *writer) spell(ctx context.Context, choice schemachange.Choice) (string,
 		_, err = parseType(rows[0][1], w.zone)
 	}
 	if err != nil {
-		return "", fatal(plugins.ReasonConfig, typesHint, "types: %.100q cannot be %.100q: %v", choice.Key, choice.Type, err)
+		return "", fault.Fatal(plugins.ReasonConfig, typesHint, "types: %.100q cannot be %.100q: %v", choice.Key, choice.Type, err)
 	}
 	return rows[0][1], nil
 }

@@ -242,7 +242,3 @@ func mapped[T, U any](list []T, change func(T) U) []U {
 func join[T any](list []T, spell func(T) string) string {
 	return strings.Join(mapped(list, spell), ", ")
 }
-
-func fatal(reason plugins.Reason, hint, format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: reason, Hint: hint, Err: fmt.Errorf(format, args...)}
-}

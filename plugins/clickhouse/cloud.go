@@ -1,6 +1,9 @@
 package clickhouse
 
-import "github.com/weft-hadoop/weft/plugins"
+import (
+	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/plugins"
+)
 
 // refuseCloudSync refuses a sync before it creates a table. ClickHouse Cloud turns each MergeTree into a Shared engine. Its
 // replicas answer in turn, so neither the staging tables nor the guards of a sync would hold.
@@ -8,6 +11,6 @@ func (w *writer) refuseCloudSync() error {
 	if !w.config.syncs() || w.known[cloudMode] != "1" {
 		return nil
 	}
-	return fatal(plugins.ReasonConfig, "use weft copy --replace --writer atLeastOnce=true",
+	return fault.Fatal(plugins.ReasonConfig, "use weft copy --replace --writer atLeastOnce=true",
 		"a sync cannot promise the rows of %s, because ClickHouse Cloud gives each table a Shared engine", w.subject())
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/commitstatus"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -66,7 +67,7 @@ func (w *writer) runStatements(ctx context.Context, key string, statements []str
 		err := w.once(ctx, done, func() error {
 			if err := w.notebook.Add(ctx, begun); errors.Is(err, fs.ErrExist) {
 				hint := fmt.Sprintf("to run it again, delete %s; to skip it, create the empty file %s. Then resume", w.notebook.Path(begun), w.notebook.Path(done))
-				return fatal(plugins.ReasonUnfinished, hint, "statement %d of %s has failed or was interrupted", i+1, key)
+				return fault.Fatal(plugins.ReasonUnfinished, hint, "statement %d of %s has failed or was interrupted", i+1, key)
 			} else if err != nil {
 				return err
 			}
@@ -154,7 +155,7 @@ func (w *writer) checkFence(ctx context.Context) error {
 	}
 	newest, err := w.askList(ctx, "SELECT generation, adopted FROM %s ORDER BY generation DESC LIMIT 1", w.ownTable("fence"))
 	if len(newest) == 2 && integer(newest[0]) > w.attempt.Generation && !strings.Contains(newest[1], attemptName(w.attempt)) {
-		return fatal(plugins.ReasonFenced, "", "generation %s has taken the run over", newest[0])
+		return fault.Fatal(plugins.ReasonFenced, "", "generation %s has taken the run over", newest[0])
 	}
 	return err
 }
@@ -164,7 +165,7 @@ func (w *writer) audit(ctx context.Context, units []plugins.Manifest) error {
 	if t, err := w.existingTable(ctx, w.Table, plugins.ReasonGone); err != nil {
 		return err
 	} else if t.feedsViews && w.isStaged() {
-		return fatal(plugins.ReasonChanged, "start a new run", "%s now has a materialized view, which the staged rows would not reach", w.subject())
+		return fault.Fatal(plugins.ReasonChanged, "start a new run", "%s now has a materialized view, which the staged rows would not reach", w.subject())
 	}
 	for _, unit := range units {
 		if unit.Store == "" || isFile(unit.Store) {
@@ -172,7 +173,7 @@ func (w *writer) audit(ctx context.Context, units []plugins.Manifest) error {
 		}
 		n, err := w.askNumber(ctx, "SELECT count() FROM %s", unit.Store)
 		if plugins.ReasonOf(err) == plugins.ReasonNotFound || err == nil && w.design.KeepsAllRows && n != unit.Counters.RowsWritten {
-			return fatal(plugins.ReasonGone, "start a new run", "the staging table %s has %d of its %d rows", unit.Store, n, unit.Counters.RowsWritten)
+			return fault.Fatal(plugins.ReasonGone, "start a new run", "the staging table %s has %d of its %d rows", unit.Store, n, unit.Counters.RowsWritten)
 		} else if err != nil {
 			return err
 		}

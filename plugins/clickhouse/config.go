@@ -10,6 +10,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -73,17 +74,8 @@ func (c *Connection) subject() string {
 	return "table " + c.Database + "." + c.Table
 }
 
-// findings collects what is wrong with the settings.
-type findings []plugins.Finding
-
-func (f *findings) refuse(isWrong bool, key, text, hint string) {
-	if isWrong {
-		*f = append(*f, plugins.Misconfigured(key, text, hint))
-	}
-}
-
-func (c *Connection) validate() (f findings) {
-	f.refuse(c.server() == "", "address", "address is no URL, or has a user or parameters", "write http://host:8123")
+func (c *Connection) validate() (f fault.Findings) {
+	f.Refuse(c.server() == "", "address", "address is no URL, or has a user or parameters", "write http://host:8123")
 	return f
 }
 
@@ -104,7 +96,7 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 		return f
 	}
 	f := c.validate()
-	f.refuse((c.Table == "") == (c.Query == ""), "table", "the reader needs either table or query", "")
+	f.Refuse((c.Table == "") == (c.Query == ""), "table", "the reader needs either table or query", "")
 	return f
 }
 
@@ -135,9 +127,9 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 		return f
 	}
 	f := append(c.validate(), c.Sync.Validate()...)
-	f.refuse(c.Table == "", "table", "table is missing", "")
-	f.refuse(c.WriteMode != modeAppend && c.WriteMode != modeOverwrite && !c.syncs(), "writeMode", fmt.Sprintf("%q is none of append, overwrite, sync", c.WriteMode), "")
-	f.refuse(!slices.Contains([]string{"", "add", "fail"}, c.SchemaChange), "schemaChange", fmt.Sprintf("%q is none of add, fail", c.SchemaChange), "")
+	f.Refuse(c.Table == "", "table", "table is missing", "")
+	f.Refuse(c.WriteMode != modeAppend && c.WriteMode != modeOverwrite && !c.syncs(), "writeMode", fmt.Sprintf("%q is none of append, overwrite, sync", c.WriteMode), "")
+	f.Refuse(!slices.Contains([]string{"", "add", "fail"}, c.SchemaChange), "schemaChange", fmt.Sprintf("%q is none of add, fail", c.SchemaChange), "")
 	f = append(f, c.validateTypes()...)
 	if c.syncs() && len(f) == 0 {
 		return c.SyncSettings().ValidateFor(abilities)

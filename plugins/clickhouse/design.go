@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -61,7 +62,7 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (target []plu
 		return nil, nil, err
 	}
 	if n := len(w.config.Column); n > 0 && n != len(source) {
-		return nil, nil, fatal(plugins.ReasonSchema, "", "the reader has %d columns, but the writer names %d", len(source), n)
+		return nil, nil, fault.Fatal(plugins.ReasonSchema, "", "the reader has %d columns, but the writer names %d", len(source), n)
 	}
 	w.design = design{IsNew: t == nil, SortsStaging: w.config.syncs()}
 	if err := w.chooseWay(cmp.Or(t, &table{engine: "MergeTree"})); err != nil {
@@ -207,18 +208,18 @@ func (w *writer) chooseWay(t *table) error {
 	}
 	switch {
 	case w.config.syncs() && t.feedsViews:
-		return fatal(plugins.ReasonConfig, "make them refreshable views: CREATE MATERIALIZED VIEW ... REFRESH EVERY 1 HOUR",
+		return fault.Fatal(plugins.ReasonConfig, "make them refreshable views: CREATE MATERIALIZED VIEW ... REFRESH EVERY 1 HOUR",
 			"a sync replaces the rows of %s, but its materialized views would keep the old ones", w.subject())
 	case w.config.readsChanges() && w.release() < firstVersionedRelease:
-		return fatal(plugins.ReasonConfig, "leave --by out", "a sync with --by needs version %d of the server", firstVersionedRelease)
+		return fault.Fatal(plugins.ReasonConfig, "leave --by out", "a sync with --by needs version %d of the server", firstVersionedRelease)
 	case w.config.WriteMode == modeAppend && t.isVersioned():
-		return fatal(plugins.ReasonConfig, "use weft sync, or add --replace", "a sync keeps versions in %s, and these would hide added rows", w.subject())
+		return fault.Fatal(plugins.ReasonConfig, "use weft sync, or add --replace", "a sync keeps versions in %s, and these would hide added rows", w.subject())
 	case w.config.syncs() && (d.Direct != "" || t.mergesRows() && !t.isVersioned()):
-		return fatal(plugins.ReasonConfig, "sync into a plain MergeTree table, or use weft copy", "a sync cannot promise the rows of %s, because %s", w.subject(), cmp.Or(d.Direct, "its engine merges rows"))
+		return fault.Fatal(plugins.ReasonConfig, "sync into a plain MergeTree table, or use weft copy", "a sync cannot promise the rows of %s, because %s", w.subject(), cmp.Or(d.Direct, "its engine merges rows"))
 	case w.config.WriteMode == modeOverwrite && (t.feedsViews || !strings.HasSuffix(t.engine, "MergeTree") && !strings.HasSuffix(t.engine, "Log") && t.engine != "Memory"):
-		return fatal(plugins.ReasonConfig, "append, and empty all these tables in preSql", "%s passes its rows to other tables, which would keep the old ones", w.subject())
+		return fault.Fatal(plugins.ReasonConfig, "append, and empty all these tables in preSql", "%s passes its rows to other tables, which would keep the old ones", w.subject())
 	case d.Direct != "" && !d.ReplacesRows && !w.config.AtLeastOnce && !w.isOld():
-		return fatal(plugins.ReasonConfig, `to accept that, add --writer atLeastOnce=true; in a job, "atLeastOnce": true`, "a fault could double rows in %s, because %s", w.subject(), d.Direct)
+		return fault.Fatal(plugins.ReasonConfig, `to accept that, add --writer atLeastOnce=true; in a job, "atLeastOnce": true`, "a fault could double rows in %s, because %s", w.subject(), d.Direct)
 	}
 	return nil
 }

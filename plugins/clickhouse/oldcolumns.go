@@ -3,6 +3,7 @@ package clickhouse
 import (
 	"fmt"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -30,7 +31,7 @@ func (c *WriterConfig) resolveColumns(t *table) error {
 	switch c.Column = c.Column.names(); {
 	case !c.isOld():
 	case t == nil:
-		return fatal(plugins.ReasonNotFound, "create it before the job", "%s does not exist", c.subject())
+		return fault.Fatal(plugins.ReasonNotFound, "create it before the job", "%s does not exist", c.subject())
 	case len(c.Column) == 0:
 		c.Column = starNames(t.columns)
 	}

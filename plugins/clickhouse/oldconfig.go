@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
@@ -52,15 +53,15 @@ var (
 func bareName(name string) string { return strings.Trim(name, "`\" ") }
 
 // adoptOldConnection fills the native settings. It may be repeated.
-func (c *Connection) adoptOldConnection() (f findings) {
+func (c *Connection) adoptOldConnection() (f fault.Findings) {
 	if len(c.Old) == 0 {
 		return nil
 	}
 	old := c.Old[0]
-	f.refuse(!c.isOld(), "connection", "only jobs of DataX and FlinkX have connection", "use address, database and table")
-	f.refuse(len(c.Old) > 1 || len(old.Table)+len(old.QuerySQL) > 1, "connection", "connection has several servers, tables or queries",
+	f.Refuse(!c.isOld(), "connection", "only jobs of DataX and FlinkX have connection", "use address, database and table")
+	f.Refuse(len(c.Old) > 1 || len(old.Table)+len(old.QuerySQL) > 1, "connection", "connection has several servers, tables or queries",
 		"write one job for each, or one query with UNION ALL")
-	f.refuse(len(old.JdbcURL) != 1, "connection[0].jdbcUrl", "jdbcUrl must have exactly one URL", "")
+	f.Refuse(len(old.JdbcURL) != 1, "connection[0].jdbcUrl", "jdbcUrl must have exactly one URL", "")
 	if f != nil {
 		return f
 	}
@@ -72,7 +73,7 @@ func (c *Connection) adoptOldConnection() (f findings) {
 		return f
 	}
 	name := oldTableName().FindStringSubmatch(old.Table[0])
-	f.refuse(name == nil, "connection[0].table", fmt.Sprintf("%q is not the name of one table", old.Table[0]),
+	f.Refuse(name == nil, "connection[0].table", fmt.Sprintf("%q is not the name of one table", old.Table[0]),
 		"put an unusual name into backticks; a reader can have a query instead")
 	if name != nil {
 		c.Database, c.Table = cmp.Or(bareName(name[1]), old.Schema, c.urlDatabase), bareName(name[2])
@@ -86,7 +87,7 @@ const tuningParameters = `socket_timeout connection_timeout connect_timeout data
 	useUnicode characterEncoding rewriteBatchedStatements`
 
 // adoptURL quotes no value, because a URL may have a password.
-func (c *Connection) adoptURL(text string) (f findings) {
+func (c *Connection) adoptURL(text string) (f fault.Findings) {
 	const key = "connection[0].jdbcUrl"
 	prefix := jdbcPrefix().FindStringSubmatch(text)
 	u, err := url.Parse(jdbcPrefix().ReplaceAllString(text, "//"))
@@ -95,7 +96,7 @@ func (c *Connection) adoptURL(text string) (f findings) {
 		parameters, err = url.ParseQuery(u.RawQuery)
 	}
 	if prefix == nil || err != nil || u.Hostname() == "" || u.User != nil || strings.Contains(u.Host, ",") {
-		f.refuse(true, key, "jdbcUrl is not the URL of one server", "write jdbc:clickhouse://host:8123/database")
+		f.Refuse(true, key, "jdbcUrl is not the URL of one server", "write jdbc:clickhouse://host:8123/database")
 		return f
 	}
 	scheme, port := "http", "8123"
@@ -108,7 +109,7 @@ func (c *Connection) adoptURL(text string) (f findings) {
 		switch name + "=" + strings.ToLower(parameters.Get(name)) {
 		case "ssl=true", "ssl=false", "sslmode=strict", "use_server_time_zone=true":
 		default:
-			f.refuse(!slices.Contains(strings.Fields(tuningParameters), name), key, fmt.Sprintf("the parameter %s of jdbcUrl is not supported", name),
+			f.Refuse(!slices.Contains(strings.Fields(tuningParameters), name), key, fmt.Sprintf("the parameter %s of jdbcUrl is not supported", name),
 				"remove it. Use username, password and ca beside connection, and the user's profile for settings of the server")
 		}
 	}
@@ -116,7 +117,7 @@ func (c *Connection) adoptURL(text string) (f findings) {
 }
 
 // adoptOldKeys may be repeated.
-func (c *ReaderConfig) adoptOldKeys() (f findings) {
+func (c *ReaderConfig) adoptOldKeys() (f fault.Findings) {
 	if f = c.adoptOldConnection(); f != nil || len(c.Old) == 0 {
 		return f
 	}
@@ -157,16 +158,16 @@ func (c *ReaderConfig) selectByQuery(list string) {
 }
 
 // adoptOldKeys may be repeated.
-func (c *WriterConfig) adoptOldKeys() (f findings) {
+func (c *WriterConfig) adoptOldKeys() (f fault.Findings) {
 	if f = c.adoptOldConnection(); f != nil || !c.isOld() {
 		return f
 	}
 	if mode := strings.ToLower(strings.TrimSpace(c.WriteMode)); mode == "insert" || mode == "" {
 		c.WriteMode = modeAppend
 	}
-	f.refuse(c.WriteMode != modeAppend, "writeMode", fmt.Sprintf("DataX and FlinkX have no mode %q for ClickHouse", c.WriteMode),
+	f.Refuse(c.WriteMode != modeAppend, "writeMode", fmt.Sprintf("DataX and FlinkX have no mode %q for ClickHouse", c.WriteMode),
 		`write insert. To replace all rows, add "preSql": ["TRUNCATE TABLE @table"]`)
-	f.refuse(len(c.Column) == 0, "column", "column is missing", `list the table's columns, or write ["*"]`)
+	f.Refuse(len(c.Column) == 0, "column", "column is missing", `list the table's columns, or write ["*"]`)
 	for i, name := range c.Column {
 		c.Column[i] = bareName(name)
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -88,7 +89,7 @@ func (m *migrator) chooseMatch(ctx context.Context, c *carry) error {
 	if m.driver.CanRebuild && m.driver.HasAllRows {
 		hint += ". To empty it, " + schemachange.RebuildHint(m.setup.Migration)
 	}
-	return fatal(plugins.ReasonSchema, hint, "the sync would lose the values of %s, which only %s has: no key matches its old rows with the new ones",
+	return fault.Fatal(plugins.ReasonSchema, hint, "the sync would lose the values of %s, which only %s has: no key matches its old rows with the new ones",
 		join(c.Kept, identifier), m.subject())
 }
 

@@ -8,6 +8,7 @@ import (
 	"net"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/urlpath"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -76,7 +77,7 @@ func (tableSource) List(ctx context.Context, config plugins.Config, _ plugins.Se
 	c := client{Connection: &config.(*ReaderConfig).Connection}
 	defer c.Close()
 	if found := c.validate(); found != nil {
-		return nil, fatal(plugins.ReasonConfig, found[0].Hint, "%s", found[0].Text)
+		return nil, fault.Fatal(plugins.ReasonConfig, found[0].Hint, "%s", found[0].Text)
 	}
 	schema = cmp.Or(schema, c.Database)
 	rows, err := c.ask(ctx, "SELECT name, match(engine, '(MergeTree|^Log|TinyLog|StripeLog|Memory|Distributed)$') FROM system.tables WHERE database = %s ORDER BY name", literal(schema))
@@ -92,9 +93,9 @@ func (tableSource) List(ctx context.Context, config plugins.Config, _ plugins.Se
 func (tableSource) Select(config plugins.Config, tables []plugins.Table) (plugins.Edits, error) {
 	c := config.(*ReaderConfig)
 	if c.Table+c.Query != "" {
-		return nil, fatal(plugins.ReasonConfig, "remove it", "the reader names a table or a query, but the job has tables")
+		return nil, fault.Fatal(plugins.ReasonConfig, "remove it", "the reader names a table or a query, but the job has tables")
 	} else if len(tables) != 1 {
-		return nil, fatal(plugins.ReasonConfig, "write a query with the function merge", "several tables of ClickHouse cannot be read as one")
+		return nil, fault.Fatal(plugins.ReasonConfig, "write a query with the function merge", "several tables of ClickHouse cannot be read as one")
 	}
 	return plugins.Edits{"/database": cmp.Or(tables[0].Schema, c.Database), "/table": tables[0].Name}, nil
 }

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -65,7 +66,7 @@ func (c *client) findProfile(ctx context.Context) (p profile, _ error) {
 		return p, err
 	}
 	if len(rows) != 1 || len(rows[0]) != 3 {
-		return p, fatal(plugins.ReasonConfig, "name its HTTP port, usually 8123", "%s does not answer as ClickHouse does", c.server())
+		return p, fault.Fatal(plugins.ReasonConfig, "name its HTTP port, usually 8123", "%s does not answer as ClickHouse does", c.server())
 	}
 	if p.zone, err = time.LoadLocation(rows[0][0]); err != nil {
 		return p, err

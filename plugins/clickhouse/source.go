@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -69,7 +70,7 @@ func (r *reader) Describe(ctx context.Context) (columns []plugins.Column, _ erro
 	for _, name := range names {
 		at := indexOf(all, name)
 		if at < 0 {
-			return nil, fatal(plugins.ReasonSchema, "correct the setting column; an expression needs a query", "%s has no column %q", r.subject(), name)
+			return nil, fault.Fatal(plugins.ReasonSchema, "correct the setting column; an expression needs a query", "%s has no column %q", r.subject(), name)
 		}
 		if slices.Contains(r.config.BinaryColumns, name) {
 			all[at].comment = binaryComment
@@ -117,7 +118,7 @@ func (r *reader) Splits(ctx context.Context, want int) (list []plugins.Split, er
 	p.Final = r.config.Final && t.mergesRows()
 	p.AllFinal = r.config.Final && slices.Contains([]string{"Distributed", "Merge", "MaterializedView"}, t.engine)
 	if p.AllFinal && r.known["final"] == "" {
-		return nil, fatal(plugins.ReasonConfig, `write a query with FINAL, or set "final": false`, "the tables behind %s may have rows that are not merged yet", r.subject())
+		return nil, fault.Fatal(plugins.ReasonConfig, `write a query with FINAL, or set "final": false`, "the tables behind %s may have rows that are not merged yet", r.subject())
 	}
 	conditions, err := r.ranges(ctx, t, want)
 	if conditions == nil && err == nil && !p.Final && strings.HasSuffix(t.engine, "MergeTree") { // FINAL merges across partitions
@@ -143,7 +144,7 @@ func (r *reader) ranges(ctx context.Context, t *table, want int) ([]string, erro
 	at := indexOf(columns, name)
 	if at < 0 || !integerName().MatchString(strings.TrimSuffix(strings.TrimPrefix(columns[at].typeName, "Nullable("), ")")) {
 		if r.config.SplitPk != "" && !r.isOld() { // DataX also splits by texts
-			return nil, fatal(plugins.ReasonConfig, "name another column, or remove splitPk", "%s has no column of integers called %q", r.subject(), name)
+			return nil, fault.Fatal(plugins.ReasonConfig, "name another column, or remove splitPk", "%s has no column of integers called %q", r.subject(), name)
 		}
 		return nil, nil
 	}

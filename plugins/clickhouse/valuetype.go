@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -224,7 +225,7 @@ func unquoted(text string) string {
 func (c *client) typeOf(of column) (*valueType, error) {
 	t, err := parseType(of.typeName, c.zone)
 	if err != nil {
-		return nil, fatal(plugins.ReasonSchema, "leave it out. A query can read it with toString or finalizeAggregation", "column %q: %v", of.name, err)
+		return nil, fault.Fatal(plugins.ReasonSchema, "leave it out. A query can read it with toString or finalizeAggregation", "column %q: %v", of.name, err)
 	}
 	t.Name = of.name
 	element, _ := t.element()
@@ -239,7 +240,7 @@ func (c *client) plannedTypes(planned []plugins.Column, current []column) (types
 	for _, want := range planned {
 		at := indexOf(current, want.Name)
 		if at < 0 || compact(current[at].typeName) != compact(want.SourceType) {
-			return nil, fatal(plugins.ReasonChanged, "start a new run", "the column %q of %s is no longer of the type %s", want.Name, c.subject(), want.SourceType)
+			return nil, fault.Fatal(plugins.ReasonChanged, "start a new run", "the column %q of %s is no longer of the type %s", want.Name, c.subject(), want.SourceType)
 		}
 		t, err := c.typeOf(current[at])
 		if err != nil {

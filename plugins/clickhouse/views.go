@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -110,7 +111,7 @@ func (w *writer) checkViews(ctx context.Context) error {
 		}
 		_, isCast, err := w.fitted(ctx, v, withTable(v.query, name, w.model()))
 		if isRefusal(err) || err == nil && isCast && !wasCast && !v.canBeRenewed() {
-			return fatal(plugins.ReasonLoss, "the table is unchanged. Drop that view, or "+schemachange.RebuildHint(w.setup.Migration)+" and correct the view",
+			return fault.Fatal(plugins.ReasonLoss, "the table is unchanged. Drop that view, or "+schemachange.RebuildHint(w.setup.Migration)+" and correct the view",
 				"%s must be rebuilt (%s), and the view %s does not fit its new columns", w.subject(), w.design.Rebuild.Why, v.name)
 		} else if err != nil {
 			return err

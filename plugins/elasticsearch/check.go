@@ -9,16 +9,17 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // check connects and then calls more, which returns the setting that its error is about.
-func (c *client) check(ctx context.Context, more func(*findings) (key string, err error)) []plugins.Finding {
+func (c *client) check(ctx context.Context, more func(*fault.Findings) (key string, err error)) []plugins.Finding {
 	if err := c.connect(ctx); err != nil {
 		return []plugins.Finding{plugins.FindingOf("address", err)}
 	}
-	var found findings
-	found.add(plugins.OK, "address", "connected to %s at %s", c.version.name, c.config.nodes[c.node].Host)
+	var found fault.Findings
+	found.Report(plugins.OK, "address", "connected to %s at %s", c.version.name, c.config.nodes[c.node].Host)
 	if key, err := more(&found); err != nil {
 		found = append(found, plugins.FindingOf(key, err))
 	}
@@ -27,7 +28,7 @@ func (c *client) check(ctx context.Context, more func(*findings) (key string, er
 
 // Check implements plugins.Checker.
 func (r *reader) Check(ctx context.Context) []plugins.Finding {
-	return r.client.check(ctx, func(found *findings) (string, error) {
+	return r.client.check(ctx, func(found *fault.Findings) (string, error) {
 		list, err := r.sources(ctx)
 		if err != nil {
 			return "index", err
@@ -36,10 +37,10 @@ func (r *reader) Check(ctx context.Context) []plugins.Finding {
 		if err != nil {
 			return "query", err
 		}
-		found.add(plugins.OK, "index", "%s has %d documents to read", strings.Join(r.config.Index, ","), count)
+		found.Report(plugins.OK, "index", "%s has %d documents to read", strings.Join(r.config.Index, ","), count)
 		for _, x := range list {
 			if x.mapping.Get("_source.excludes.0").Exists() || x.mapping.Get("_source.includes.0").Exists() {
-				found.add(plugins.Warn, "index", "index %s leaves some fields out of _source; they are read as NULL", x.name)
+				found.Report(plugins.Warn, "index", "index %s leaves some fields out of _source; they are read as NULL", x.name)
 				break
 			}
 		}
@@ -47,7 +48,7 @@ func (r *reader) Check(ctx context.Context) []plugins.Finding {
 			return slices.Contains([]string{"false", "runtime"}, x.mapping.Get("dynamic").String())
 		}
 		if i := slices.IndexFunc(list, storesUnmapped); i >= 0 && len(r.config.Column) == 0 && !r.readsDocuments(ctx) {
-			found.add(plugins.Warn, "column", "documents of index %s can have fields that its mapping lacks; to read them, name them or _source in column", list[i].name)
+			found.Report(plugins.Warn, "column", "documents of index %s can have fields that its mapping lacks; to read them, name them or _source in column", list[i].name)
 		}
 		r.checkDerived(found, list)
 		return "index", r.checkClosed(ctx, found, list)
@@ -55,11 +56,11 @@ func (r *reader) Check(ctx context.Context) []plugins.Finding {
 }
 
 // checkDerived warns of columns whose values a search shows, but the documents lack.
-func (r *reader) checkDerived(found *findings, list []*index) {
+func (r *reader) checkDerived(found *fault.Findings, list []*index) {
 	for _, spec := range r.config.Column {
 		for _, x := range list {
 			if how := x.derivation(spec.Name); how != "" && spec.Value == nil {
-				found.add(plugins.Warn, "column", "field %q of index %s %s; weft reads _source, and so NULL where a document lacks the field", spec.Name, x.name, how)
+				found.Report(plugins.Warn, "column", "field %q of index %s %s; weft reads _source, and so NULL where a document lacks the field", spec.Name, x.name, how)
 				break
 			}
 		}
@@ -67,7 +68,7 @@ func (r *reader) checkDerived(found *findings, list []*index) {
 }
 
 // checkClosed warns of closed indices that a pattern matches. The server leaves them out without a word.
-func (r *reader) checkClosed(ctx context.Context, found *findings, open []*index) error {
+func (r *reader) checkClosed(ctx context.Context, found *fault.Findings, open []*index) error {
 	names := strings.Join(r.config.Index, ",")
 	if !strings.Contains(names, "*") && names != "_all" {
 		return nil
@@ -78,7 +79,7 @@ func (r *reader) checkClosed(ctx context.Context, found *findings, open []*index
 		delete(closed, x.name)
 	}
 	if len(closed) > 0 {
-		found.add(plugins.Warn, "index", "closed indices are not read: %.300s; open them, or leave them out of index", strings.Join(slices.Sorted(maps.Keys(closed)), ", "))
+		found.Report(plugins.Warn, "index", "closed indices are not read: %.300s; open them, or leave them out of index", strings.Join(slices.Sorted(maps.Keys(closed)), ", "))
 	}
 	return unlessForbidden(err)
 }
@@ -91,7 +92,7 @@ func (r *reader) readsDocuments(ctx context.Context) bool {
 
 // Check implements plugins.Checker.
 func (w *writer) Check(ctx context.Context) []plugins.Finding {
-	return w.client.check(ctx, func(found *findings) (string, error) {
+	return w.client.check(ctx, func(found *fault.Findings) (string, error) {
 		if _, err := w.expectedIndex(ctx); err != nil {
 			return "index", err
 		}
@@ -103,7 +104,7 @@ func (w *writer) Check(ctx context.Context) []plugins.Finding {
 func (w *writer) checkNames(ctx context.Context) error {
 	for _, alias := range w.config.Alias {
 		if list, _ := w.client.indices(ctx, alias); alias == w.config.Index || len(list) == 1 && list[0].name == alias {
-			return fatal(plugins.ReasonExists, "choose another alias", "alias %s is the name of an index", alias)
+			return fault.Fatal(plugins.ReasonExists, "choose another alias", "alias %s is the name of an index", alias)
 		}
 	}
 	name := w.config.Pipeline
@@ -112,26 +113,26 @@ func (w *writer) checkNames(ctx context.Context) error {
 	}
 	_, err := w.client.call(ctx, "look up pipeline "+name, "GET", "/_ingest/pipeline"+pathOf(name), nil)
 	if statusOf(err) == http.StatusNotFound {
-		return fatal(plugins.ReasonNotFound, "", "pipeline %s does not exist", name)
+		return fault.Fatal(plugins.ReasonNotFound, "", "pipeline %s does not exist", name)
 	}
 	return unlessForbidden(err)
 }
 
-func (w *writer) checkIndex(ctx context.Context, found *findings) error {
+func (w *writer) checkIndex(ctx context.Context, found *fault.Findings) error {
 	x, err := w.findIndex(ctx, w.config.name.wildcard())
 	switch {
 	case err != nil:
 		return err
 	case x == nil:
-		found.add(plugins.Note, "index", "index %s does not exist and will be created", w.config.Index)
+		found.Report(plugins.Note, "index", "index %s does not exist and will be created", w.config.Index)
 		return nil
 	case w.config.Cleanup:
-		found.add(plugins.Note, "cleanup", "index %s will be deleted and created again", x.name)
+		found.Report(plugins.Note, "cleanup", "index %s will be deleted and created again", x.name)
 	case strings.EqualFold(x.settings.Get("translog.durability").Str, "async"):
-		found.add(plugins.Warn, "index", "index %s has translog.durability async: a node that crashes loses documents that it has confirmed", x.name)
+		found.Report(plugins.Warn, "index", "index %s has translog.durability async: a node that crashes loses documents that it has confirmed", x.name)
 	}
 	if saved := metaOf(x)[savedSettings]; saved != nil && !w.config.FastLoad {
-		found.add(plugins.Warn, "index", "a run with fastLoad has turned off refresh and replicas of index %s and has not restored %s", x.name, saved)
+		found.Report(plugins.Warn, "index", "a run with fastLoad has turned off refresh and replicas of index %s and has not restored %s", x.name, saved)
 	}
 	if w.config.DataStream || w.config.name.dated() { // a probe could create an index or end in a failure store
 		return nil
@@ -139,7 +140,7 @@ func (w *writer) checkIndex(ctx context.Context, found *findings) error {
 	if err := w.probe(ctx, x); err != nil {
 		return err
 	}
-	found.add(plugins.OK, "index", "index %s can be written", x.name)
+	found.Report(plugins.OK, "index", "index %s can be written", x.name)
 	return nil
 }
 

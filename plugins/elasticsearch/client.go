@@ -19,6 +19,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -163,7 +164,7 @@ func (c *client) exchange(ctx context.Context, r request) (string, error) {
 		transport.TLSClientConfig, err = c.config.TLS.Config(node.Host)
 	}
 	if err != nil {
-		return "", fatal(plugins.ReasonConfig, "", "%w", err)
+		return "", fault.Fatal(plugins.ReasonConfig, "", "%w", err)
 	}
 	response, err := transport.RoundTrip(req)
 	if err != nil {
@@ -193,7 +194,7 @@ func readAnswer(response *http.Response, limit int) (string, error) {
 			return text.String(), err
 		}
 	}
-	return "", fatal(plugins.ReasonConfig, "", "%w: it has more than %d bytes", errAnswerTooLarge, limit)
+	return "", fault.Fatal(plugins.ReasonConfig, "", "%w: it has more than %d bytes", errAnswerTooLarge, limit)
 }
 
 func (c *client) httpRequest(ctx context.Context, node *url.URL, r request) (_ *http.Request, err error) {

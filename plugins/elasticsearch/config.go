@@ -12,6 +12,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -53,38 +54,24 @@ func (c *Connection) timeout() time.Duration {
 	return time.Duration(c.Timeout) * time.Second
 }
 
-// findings collects the results of a validation or a check.
-type findings []plugins.Finding
-
-// refuse adds a wrong setting if wrong is true.
-func (f *findings) refuse(wrong bool, key, text, hint string) {
-	if wrong {
-		*f = append(*f, plugins.Misconfigured(key, text, hint))
-	}
-}
-
-func (f *findings) add(severity plugins.Severity, key, format string, args ...any) {
-	*f = append(*f, plugins.Finding{Severity: severity, Reason: plugins.ReasonSchema, Key: key, Text: fmt.Sprintf(format, args...)})
-}
-
-func (c *Connection) validate() findings {
-	f := findings(c.TLS.Validate("tls.mode"))
+func (c *Connection) validate() fault.Findings {
+	f := fault.Findings(c.TLS.Validate("tls.mode"))
 	addresses := slices.Concat(c.Address, c.Hosts)
-	f.refuse(len(addresses) == 0, "address", "address is missing", `name a node: "address": "http://host:9200"`)
+	f.Refuse(len(addresses) == 0, "address", "address is missing", `name a node: "address": "http://host:9200"`)
 	c.nodes = nil
 	for i, address := range addresses {
 		node, err := c.parseAddress(address)
 		if err != nil {
-			f.refuse(true, "address", fmt.Sprintf("address %d %v", i+1, err), "")
+			f.Refuse(true, "address", fmt.Sprintf("address %d %v", i+1, err), "")
 			continue
 		}
 		c.nodes = append(c.nodes, node)
 	}
-	f.refuse(len(c.SSLConfig) > 0, "sslConfig", "sslConfig is not supported, and without it the login would be sent unencrypted",
+	f.Refuse(len(c.SSLConfig) > 0, "sslConfig", "sslConfig is not supported, and without it the login would be sent unencrypted",
 		`begin the addresses with https://, and name the PEM file of the certificate authority in "tls": {"ca": ...}`)
-	f.refuse(c.Username != "" && !c.APIKey.Empty(), "apiKey", "the job has both username and apiKey", "remove one of them")
-	f.refuse(c.Timeout < 1 || c.Timeout > 1e9, "timeout", fmt.Sprintf("timeout is %d; it must be from 1 to 1000000000", c.Timeout), "")
-	f.refuse(c.RetryFor < 0 || c.RetryFor > 86400, "retryFor", fmt.Sprintf("retryFor is %d; it must be from 0 to 86400", c.RetryFor), "")
+	f.Refuse(c.Username != "" && !c.APIKey.Empty(), "apiKey", "the job has both username and apiKey", "remove one of them")
+	f.Refuse(c.Timeout < 1 || c.Timeout > 1e9, "timeout", fmt.Sprintf("timeout is %d; it must be from 1 to 1000000000", c.Timeout), "")
+	f.Refuse(c.RetryFor < 0 || c.RetryFor > 86400, "retryFor", fmt.Sprintf("retryFor is %d; it must be from 0 to 86400", c.RetryFor), "")
 	return f
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -29,7 +30,7 @@ func (w *writer) Contents(ctx context.Context) (c plugins.Contents, _ error) {
 	columns := slices.Clone(w.setup.Columns)
 	for i, spec := range l.columns {
 		if spec.role() != "" || l.isField(i) {
-			columns[i] = w.mapColumn(new(findings), "", spec, columns[i], indices[0].field(spec.Name))
+			columns[i] = w.mapColumn(new(fault.Findings), "", spec, columns[i], indices[0].field(spec.Name))
 		}
 	}
 	if columns, err = w.readBackColumns(l, columns); err != nil {

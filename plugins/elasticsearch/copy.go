@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -105,7 +106,7 @@ func isCopiedText(c plugins.Column) bool {
 }
 
 // checkIDs warns if documents of the sources can become one document of the target.
-func (w *writer) checkIDs(ctx context.Context, found *findings, l *layout, columns []plugins.Column, target *index) error {
+func (w *writer) checkIDs(ctx context.Context, found *fault.Findings, l *layout, columns []plugins.Column, target *index) error {
 	r := w.sourceReader()
 	if r == nil || len(l.id) != 1 || l.id[0].column < 0 || columns[l.id[0].column].Name != metaID {
 		return nil
@@ -117,16 +118,16 @@ func (w *writer) checkIDs(ctx context.Context, found *findings, l *layout, colum
 	}
 	names := strings.Join(r.config.Index, ",")
 	if len(sources) > 1 && w.config.creates() {
-		found.add(plugins.Warn, "index", `%s has %d indices, and documents with the same _id become one; "idColumn": ["_index", "_id"] keeps them apart`, names, len(sources))
+		found.Report(plugins.Warn, "index", `%s has %d indices, and documents with the same _id become one; "idColumn": ["_index", "_id"] keeps them apart`, names, len(sources))
 	}
 	routed, err := r.client.count(ctx, r.query(object{"exists": object{"field": metaRouting}}), r.config.Index...)
 	const shards = "number_of_shards"
 	switch own := target.settings.Get(shards); {
 	case routed == 0:
 	case len(l.routing) == 0:
-		found.add(plugins.Warn, "column", "%d documents of %s lose their routing, and those with the same _id become one; add the column _routing", routed, names)
+		found.Report(plugins.Warn, "column", "%d documents of %s lose their routing, and those with the same _id become one; add the column _routing", routed, names)
 	case target.uuid() != "" && own.Int() != sources[0].settings.Get(shards).Int():
-		found.add(plugins.Warn, "index", "%s and %s differ in their number of shards, so documents with the same _id and different routing can become one", names, target.name)
+		found.Report(plugins.Warn, "index", "%s and %s differ in their number of shards, so documents with the same _id and different routing can become one", names, target.name)
 	}
 	return err
 }

@@ -9,12 +9,13 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // checkCopiedFields looks at the fields that a copy moves inside an object or a whole document. weft does
 // not convert them, so the target may understand the same text in another way.
-func (w *writer) checkCopiedFields(ctx context.Context, found *findings, l *layout, columns []plugins.Column, target *index) error {
+func (w *writer) checkCopiedFields(ctx context.Context, found *fault.Findings, l *layout, columns []plugins.Column, target *index) error {
 	r := w.sourceReader()
 	if r == nil || w.config.Pipeline != "" || w.config.WriteMode == modeDelete {
 		return nil
@@ -51,10 +52,10 @@ func (w *writer) checkCopiedFields(ctx context.Context, found *findings, l *layo
 						severity = plugins.Fail
 					}
 				}
-				found.add(severity, "index", "field %q of index %s has the date format %s, and the target would read other times with its format %s; "+
+				found.Report(severity, "index", "field %q of index %s has the date format %s, and the target would read other times with its format %s; "+
 					"to convert them, name the field with its dots in the reader's column", path, x.name, cmp.Or(from.format, defaultDateFormat), cmp.Or(to.format, defaultDateFormat))
 			case inherits && from.typ != to.typ:
-				found.add(plugins.Warn, "index", "field %q is %s in index %s, but the target gets the type %s from another source; "+
+				found.Report(plugins.Warn, "index", "field %q is %s in index %s, but the target gets the type %s from another source; "+
 					"to choose the type, create the target first", path, from.typ, x.name, to.typ)
 			default:
 				continue

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -150,7 +151,7 @@ func (c *cursor) nextOfScroll(ctx context.Context) (_ []string, err error) {
 		answer, err = c.client.send(ctx, request{op: c.op, method: "POST", path: "/_search/scroll",
 			body: object{"scroll": keepAlive, "scroll_id": c.id}, limit: c.limit()})
 		if errors.Is(err, errAnswerTooLarge) {
-			err = fatal(plugins.ReasonConfig, fmt.Sprintf("set batchSize to less than %d", c.size), "%w", err)
+			err = fault.Fatal(plugins.ReasonConfig, fmt.Sprintf("set batchSize to less than %d", c.size), "%w", err)
 		}
 	}
 	if err != nil {

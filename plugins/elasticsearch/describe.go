@@ -10,6 +10,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -18,11 +19,11 @@ import (
 func (r *reader) sources(ctx context.Context) ([]*index, error) {
 	list, err := r.client.indices(ctx, r.config.Index...)
 	if err == nil && len(list) == 0 {
-		return nil, fatal(plugins.ReasonNotFound, "", "no index matches %s", strings.Join(r.config.Index, ","))
+		return nil, fault.Fatal(plugins.ReasonNotFound, "", "no index matches %s", strings.Join(r.config.Index, ","))
 	}
 	for _, x := range list {
 		if x.mapping.Get("_source.enabled").Type == gjson.False {
-			return nil, fatal(plugins.ReasonSchema, "", "index %s cannot be read: its mapping turns off _source", x.name)
+			return nil, fault.Fatal(plugins.ReasonSchema, "", "index %s cannot be read: its mapping turns off _source", x.name)
 		}
 	}
 	return list, err
@@ -89,11 +90,11 @@ func (r *reader) describeColumn(spec textfile.ColumnSpec, list []*index) (column
 		case err != nil:
 			return c, err
 		case f.typ == "alias":
-			return c, fatal(plugins.ReasonSchema, "name the field that it points to", "field %q of index %s is an alias, which documents do not contain", spec.Name, x.name)
+			return c, fault.Fatal(plugins.ReasonSchema, "name the field that it points to", "field %q of index %s is an alias, which documents do not contain", spec.Name, x.name)
 		case first == "":
 			column, first = c, x.name
 		case c.Kind != column.Kind:
-			return c, fatal(plugins.ReasonSchema, hint, "field %q is %s in index %s and %s in index %s", spec.Name, column.Kind, first, c.Kind, x.name)
+			return c, fault.Fatal(plugins.ReasonSchema, hint, "field %q is %s in index %s and %s in index %s", spec.Name, column.Kind, first, c.Kind, x.name)
 		case c.Length != column.Length:
 			column.Length = 0
 		}
@@ -103,11 +104,11 @@ func (r *reader) describeColumn(spec textfile.ColumnSpec, list []*index) (column
 		return column, nil
 	case r.config.dialect != plugins.DialectNative: // the old tools read NULL
 	case list[0].multiFieldParent(spec.Name) != "":
-		return column, fatal(plugins.ReasonSchema, fmt.Sprintf("read %q", list[0].multiFieldParent(spec.Name)),
+		return column, fault.Fatal(plugins.ReasonSchema, fmt.Sprintf("read %q", list[0].multiFieldParent(spec.Name)),
 			"field %q of index %s is a multi-field, which documents do not contain", spec.Name, list[0].name)
 	case spec.Type == "":
 		help := strings.TrimSpace(spelling.DidYouMean(spec.Name, allFieldNames(list)) + " if documents have it nevertheless, " + hint)
-		return column, fatal(plugins.ReasonNotFound, help, "the mapping of %s has no field %q", strings.Join(r.config.Index, ","), spec.Name)
+		return column, fault.Fatal(plugins.ReasonNotFound, help, "the mapping of %s has no field %q", strings.Join(r.config.Index, ","), spec.Name)
 	}
 	return readColumn(spec, field{}, r.config.dialect)
 }

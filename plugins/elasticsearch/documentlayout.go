@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -56,7 +57,7 @@ func newLayout(c *WriterConfig, source []plugins.Column) (*layout, error) {
 		}
 	}
 	if len(l.columns) != len(source) {
-		return nil, fatal(plugins.ReasonSchema, "", "the reader delivers %d columns, the writer's column lists %d", len(source), len(l.columns))
+		return nil, fault.Fatal(plugins.ReasonSchema, "", "the reader delivers %d columns, the writer's column lists %d", len(source), len(l.columns))
 	}
 	l.chooseTypes(c, source)
 	for i, column := range l.columns {
@@ -71,7 +72,7 @@ func newLayout(c *WriterConfig, source []plugins.Column) (*layout, error) {
 			l.source = i
 		default:
 			if !l.document.add(column.Name, i) {
-				return nil, fatal(plugins.ReasonSchema, `give it another name in the writer's "column"`,
+				return nil, fault.Fatal(plugins.ReasonSchema, `give it another name in the writer's "column"`,
 					"column %q cannot be a field: the name has an empty part, or collides with another column", column.Name)
 			}
 		}
@@ -84,17 +85,17 @@ func newLayout(c *WriterConfig, source []plugins.Column) (*layout, error) {
 	}
 	switch {
 	case slices.ContainsFunc(l.document.members, func(m *member) bool { return m.name == metaIndex }):
-		return nil, fatal(plugins.ReasonSchema, `give it another name in the writer's "column"`, "column _index cannot be a field: the name is reserved")
+		return nil, fault.Fatal(plugins.ReasonSchema, `give it another name in the writer's "column"`, "column _index cannot be a field: the name is reserved")
 	case l.source >= 0 && len(l.document.members) > 0:
-		return nil, fatal(plugins.ReasonSchema, "", "column _source is the whole document, so %q cannot be a field", l.document.members[0].name)
+		return nil, fault.Fatal(plugins.ReasonSchema, "", "column _source is the whole document, so %q cannot be a field", l.document.members[0].name)
 	case len(l.id) == 0 && c.syncs():
-		return nil, fatal(plugins.ReasonConfig, `name its columns with --key; in a job, "idColumn"`, "a sync needs a document id, and the source delivers no primary key")
+		return nil, fault.Fatal(plugins.ReasonConfig, `name its columns with --key; in a job, "idColumn"`, "a sync needs a document id, and the source delivers no primary key")
 	case len(l.id) == 0 && !c.replaces():
-		return nil, fatal(plugins.ReasonConfig, `name its columns in "idColumn"`, "writeMode %s needs a document id", c.WriteMode)
+		return nil, fault.Fatal(plugins.ReasonConfig, `name its columns in "idColumn"`, "writeMode %s needs a document id", c.WriteMode)
 	case len(l.id) > 0 && !slices.ContainsFunc(l.id, func(p keyPart) bool { return p.column >= 0 }):
-		return nil, fatal(plugins.ReasonConfig, "", "idColumn has only constants, so all rows would be one document")
+		return nil, fault.Fatal(plugins.ReasonConfig, "", "idColumn has only constants, so all rows would be one document")
 	case len(l.version) > 0 && (len(l.id) == 0 || c.WriteMode != modeIndex):
-		return nil, fatal(plugins.ReasonConfig, "", "a version column needs a document id and writeMode index")
+		return nil, fault.Fatal(plugins.ReasonConfig, "", "a version column needs a document id and writeMode index")
 	}
 	return l, nil
 }
@@ -133,7 +134,7 @@ func (l *layout) parts(setting string, specs []textfile.ColumnSpec) (_ []keyPart
 	for i, spec := range specs {
 		switch {
 		case spec.Index >= len(l.columns):
-			err = fatal(plugins.ReasonConfig, "the first column has index 0", "%s has index %d, but there are %d columns", setting, spec.Index, len(l.columns))
+			err = fault.Fatal(plugins.ReasonConfig, "the first column has index 0", "%s has index %d, but there are %d columns", setting, spec.Index, len(l.columns))
 		case spec.Index >= 0:
 			parts[i].column = spec.Index
 		case spec.Value != nil:
@@ -156,5 +157,5 @@ func (l *layout) find(setting, name string) (int, error) {
 		}
 		names = append(names, c.Name)
 	}
-	return 0, fatal(plugins.ReasonConfig, spelling.DidYouMean(name, names), "%s names the column %q, which the writer does not have", setting, name)
+	return 0, fault.Fatal(plugins.ReasonConfig, spelling.DidYouMean(name, names), "%s names the column %q, which the writer does not have", setting, name)
 }

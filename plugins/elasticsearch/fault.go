@@ -22,10 +22,6 @@ import (
 
 var errOtherServer = errors.New("the answer is not one of Elasticsearch or OpenSearch")
 
-func fatal(reason plugins.Reason, hint, format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: reason, Hint: hint, Err: fmt.Errorf(format, args...)}
-}
-
 // serverError is the server's refusal of a request, or of one document of a bulk request.
 type serverError struct {
 	status int

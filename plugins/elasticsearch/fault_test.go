@@ -60,7 +60,7 @@ func TestF40OverloadedNode(t *testing.T) {
 func TestF40LostAnswers(t *testing.T) {
 	s := firstServer(t)
 	index := s.name()
-	address := s.faulty("_bulk", map[int]fault{2: cutAnswer, 4: answerWith(503, "<html>"), 6: answerWith(429, ""), 8: answerWith(200, `{"errors":false,"items":[]}`)})
+	address := s.faulty("_bulk", map[int]injectedFault{2: cutAnswer, 4: answerWith(503, "<html>"), 6: answerWith(429, ""), 8: answerWith(200, `{"errors":false,"items":[]}`)})
 	copying(t, numbers(100), s.side(index, inSteps.And(address).And(rig.Params{"writeMode": "create"})), nil).moves(100, 0)
 	s.hasNumbers(index, 100)
 }
@@ -83,7 +83,7 @@ func TestSilentNodeIsLeftForTheNext(t *testing.T) {
 func TestF40SlowNode(t *testing.T) {
 	s := firstServer(t)
 	index := s.create(1, `{"properties":{"id":{"type":"long"}}}`)
-	address := s.faulty("_bulk", map[int]fault{2: func(w http.ResponseWriter, r *http.Request, node http.Handler) {
+	address := s.faulty("_bulk", map[int]injectedFault{2: func(w http.ResponseWriter, r *http.Request, node http.Handler) {
 		node.ServeHTTP(httptest.NewRecorder(), r)
 		neverAnswer(w, r, node)
 	}})
@@ -115,7 +115,7 @@ func TestF40NodeIsKilled(t *testing.T) {
 	to := s.name()
 	var restart sync.WaitGroup
 	defer restart.Wait()
-	address := s.faulty("_bulk", map[int]fault{5: s.after(func() error {
+	address := s.faulty("_bulk", map[int]injectedFault{5: s.after(func() error {
 		err := s.Kill()
 		restart.Go(func() {
 			if err := s.Start(context.Background()); err != nil {
@@ -139,7 +139,7 @@ func TestF40WritesAreRefused(t *testing.T) {
 		if block != "" {
 			refusal = s.afterCall("PUT", "/"+index+"/_settings", `{"index.blocks.`+block+`":true}`)
 		}
-		u := copying(t, numbers(100), s.side(index, inSteps.And(s.faulty("_bulk", map[int]fault{3: refusal}))), allowDirty)
+		u := copying(t, numbers(100), s.side(index, inSteps.And(s.faulty("_bulk", map[int]injectedFault{3: refusal}))), allowDirty)
 		ran := u.run()
 		if ran.Code == 0 || !strings.Contains(ran.Stdout+ran.Stderr, code) || ran.Result(t).RowsDirty > 0 {
 			t.Fatalf("block %q: %+v", block, ran)
@@ -155,7 +155,7 @@ func TestF40WritesAreRefused(t *testing.T) {
 func TestIndexIsDeletedDuringTheRun(t *testing.T) {
 	s := firstServer(t)
 	index := s.name()
-	address := s.faulty("_bulk", map[int]fault{3: s.afterCall("DELETE", "/"+index, "")})
+	address := s.faulty("_bulk", map[int]injectedFault{3: s.afterCall("DELETE", "/"+index, "")})
 	copying(t, numbers(50), s.side(index, inSteps.And(address)), rig.Params{"verify": "count"}).run().Want(t, 1, "was deleted during the run")
 }
 
@@ -164,7 +164,7 @@ func TestReaderSurvivesBrokenAnswers(t *testing.T) {
 	index, ids := s.numbered(1, 200)
 	partial := answerWith(200, `{"_shards":{"total":1,"successful":0,"failed":1},"hits":{"hits":[]}}`)
 	for _, scroll := range []bool{false, true} {
-		address, dir := s.faulty("_search", map[int]fault{5: cutAnswer, 12: partial, 16: forbid}), t.TempDir()
+		address, dir := s.faulty("_search", map[int]injectedFault{5: cutAnswer, 12: partial, 16: forbid}), t.TempDir()
 		u := copying(t, s.side(index, address.And(rig.Params{"column": []string{"n"}, "batchSize": 10, "scroll": scroll})), rig.Text("file://"+dir, nil), nil)
 		if ran := u.run(); ran.Code == 0 || !strings.Contains(ran.Stdout+ran.Stderr, "E3003") {
 			t.Fatalf("with a revoked privilege: %+v", ran)
@@ -198,7 +198,7 @@ func TestF40FastLoadRestoresSettings(t *testing.T) {
 		killedAt := func(path string, n int) user {
 			reached, arrive := context.WithCancel(t.Context())
 			defer arrive()
-			u := load(s.faulty(path, map[int]fault{n: func(w http.ResponseWriter, r *http.Request, node http.Handler) {
+			u := load(s.faulty(path, map[int]injectedFault{n: func(w http.ResponseWriter, r *http.Request, node http.Handler) {
 				arrive()
 				neverAnswer(w, r, node)
 			}}))
@@ -219,7 +219,7 @@ func TestF40FastLoadRestoresSettings(t *testing.T) {
 		restored("after a death in the commit")
 		s.hasNumbers(index, 50)
 		killedAt("_bulk", 3)
-		if ran := load(s.faulty("_bulk", map[int]fault{3: forbid})).run(); ran.Code == 0 {
+		if ran := load(s.faulty("_bulk", map[int]injectedFault{3: forbid})).run(); ran.Code == 0 {
 			t.Fatal("the run succeeded without permission")
 		}
 		restored("after an abandoned run and a failed one")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -83,14 +84,14 @@ func (w *writer) isList(spec Column, from plugins.Column) bool {
 }
 
 // mapList returns the column of a list. Its elements are sent as single values would be.
-func (w *writer) mapList(found *findings, key string, spec Column, from plugins.Column, f field) plugins.Column {
+func (w *writer) mapList(found *fault.Findings, key string, spec Column, from plugins.Column, f field) plugins.Column {
 	spec.JSONArray = false
 	f = w.config.fieldFor(spec, from.List.Element, f)
 	element := w.targetColumn(spec, from.List.Element, f)
 	element.Nullable = true
 	to := plugins.Column{Name: spec.Name, Kind: plugins.KindJSON, Nullable: true, SourceType: f.typ, List: &plugins.List{Element: element, TextForMisfit: true}}
 	if _, err := plugins.NewConverter(from, to, w.setup.Zone); err != nil {
-		found.add(plugins.Fail, key, "column %q: a field of type %s cannot hold %s", spec.Name, f.typ, from.SourceType)
+		found.Report(plugins.Fail, key, "column %q: a field of type %s cannot hold %s", spec.Name, f.typ, from.SourceType)
 		(*found)[len(*found)-1].Hint = w.retypeHint(spec, from.List.Element, f)
 	}
 	return to
@@ -121,7 +122,7 @@ func (w *writer) noteLists(ctx context.Context, x *index) error {
 	for _, name := range w.lists {
 		isDeclared := slices.ContainsFunc(w.config.Column, func(c Column) bool { return c.Name == name && c.JSONArray })
 		if f := x.field(name); !isDeclared && (f.typ == "" || holdsText(f.typ)) {
-			return fatal(plugins.ReasonPermission, `let the user change the mapping, or give the column "json_array": true`,
+			return fault.Fatal(plugins.ReasonPermission, `let the user change the mapping, or give the column "json_array": true`,
 				"index %s cannot note that the field %q has lists: %v", x.name, name, err)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -18,7 +19,7 @@ func (tableSource) List(ctx context.Context, config plugins.Config, setup plugin
 	connection := config.(*ReaderConfig).Connection
 	for _, f := range connection.validate() {
 		if f.Severity == plugins.Fail {
-			return nil, fatal(plugins.ReasonConfig, f.Hint, "%s", f.Text)
+			return nil, fault.Fatal(plugins.ReasonConfig, f.Hint, "%s", f.Text)
 		}
 	}
 	if schema != "" {
@@ -78,12 +79,12 @@ func (c *client) allNames(ctx context.Context) (isAlias map[string]bool, err err
 // Select implements plugins.TableSource.
 func (tableSource) Select(config plugins.Config, tables []plugins.Table) (plugins.Edits, error) {
 	if len(config.(*ReaderConfig).Index) > 0 {
-		return nil, fatal(plugins.ReasonConfig, "remove it: the rules in tables select the indices", "the reader names an index, but the job has tables")
+		return nil, fault.Fatal(plugins.ReasonConfig, "remove it: the rules in tables select the indices", "the reader names an index, but the job has tables")
 	}
 	names := make([]string, len(tables))
 	for i, t := range tables {
 		if err := checkIndexName(t.Name); err != nil {
-			return nil, fatal(plugins.ReasonConfig, "skip it with a rule", "index %q %w", t.Name, err)
+			return nil, fault.Fatal(plugins.ReasonConfig, "skip it with a rule", "index %q %w", t.Name, err)
 		}
 		names[i] = t.Name
 	}
@@ -95,17 +96,17 @@ func targetOf(config plugins.Config, t plugins.Table) (plugins.Edits, string, er
 	const hint = "give the table another name with as in its rule"
 	template := cmp.Or(config.(*WriterConfig).Index, "{table}")
 	if t.Schema == "" && strings.Contains(template, "{schema}") {
-		return nil, "", fatal(plugins.ReasonConfig, "leave {schema} out", "the source has no schemas")
+		return nil, "", fault.Fatal(plugins.ReasonConfig, "leave {schema} out", "the source has no schemas")
 	}
 	index := strings.NewReplacer("{table}", strings.ToLower(t.Name), "{schema}", strings.ToLower(t.Schema)).Replace(template)
 	if plain := strings.NewReplacer("{table}", "", "{schema}", "").Replace(template); strings.Count(index, "{") != strings.Count(plain, "{") {
-		return nil, "", fatal(plugins.ReasonConfig, hint, "index %q has a brace, which would begin a date", index)
+		return nil, "", fault.Fatal(plugins.ReasonConfig, hint, "index %q has a brace, which would begin a date", index)
 	}
 	if strings.HasPrefix(index, ".") && !strings.HasPrefix(template, ".") {
-		return nil, "", fatal(plugins.ReasonConfig, hint, "index %q begins with a dot, as the server's own do", index)
+		return nil, "", fault.Fatal(plugins.ReasonConfig, hint, "index %q begins with a dot, as the server's own do", index)
 	}
 	if _, err := parseIndexName(index); err != nil {
-		return nil, "", fatal(plugins.ReasonConfig, hint, "index %q %w", index, err)
+		return nil, "", fault.Fatal(plugins.ReasonConfig, hint, "index %q %w", index, err)
 	}
 	return plugins.Edits{"/index": index}, index, nil
 }

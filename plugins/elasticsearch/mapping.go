@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -27,7 +28,7 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	if err == nil {
 		err = w.simulateCreation(ctx, l, x)
 	}
-	var found findings
+	var found fault.Findings
 	if err == nil {
 		err = w.checkIDs(ctx, &found, l, source, x)
 	}
@@ -50,13 +51,13 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 		target[i] = w.mapColumn(&found, fmt.Sprintf("column[%d]", i), spec, source[i], x.field(spec.Name))
 	}
 	if l.date >= 0 && !isDated(target[l.date].Kind) {
-		found.add(plugins.Fail, "index", "the index name needs a date, but column %q is written as %s", target[l.date].Name, target[l.date].Kind)
+		found.Report(plugins.Fail, "index", "the index name needs a date, but column %q is written as %s", target[l.date].Name, target[l.date].Kind)
 	}
 	if x.mapping.Get("_routing.required").Bool() && len(l.routing) == 0 {
-		found.add(plugins.Fail, "routingColumn", "index %s requires routing, but the job has no routingColumn", x.name)
+		found.Report(plugins.Fail, "routingColumn", "index %s requires routing, but the job has no routingColumn", x.name)
 	}
 	if _, err := l.find("", "@timestamp"); err != nil && w.config.DataStream && w.config.Template != "" && w.config.Pipeline == "" && l.source < 0 {
-		found.add(plugins.Fail, "column", "a data stream needs a column with the name @timestamp")
+		found.Report(plugins.Fail, "column", "a data stream needs a column with the name @timestamp")
 	}
 	w.syncKey = w.distinctKey(l)
 	return target, found, nil
@@ -78,13 +79,13 @@ func (w *writer) UpsertKey() (key, caseless []int) {
 	return key, nil
 }
 
-func (w *writer) mapColumn(found *findings, key string, spec Column, from plugins.Column, f field) plugins.Column {
+func (w *writer) mapColumn(found *fault.Findings, key string, spec Column, from plugins.Column, f field) plugins.Column {
 	if f.typ == "" && spec.role() == "" && w.config.WriteMode != modeDelete {
 		switch {
 		case f.dynamic == "strict" && w.config.Pipeline == "":
-			found.add(plugins.Fail, key, "column %q: the mapping of %s does not have this field and does not allow it", spec.Name, w.config.Index)
+			found.Report(plugins.Fail, key, "column %q: the mapping of %s does not have this field and does not allow it", spec.Name, w.config.Index)
 		case f.dynamic == "false":
-			found.add(plugins.Note, key, "column %q is stored but cannot be searched: the mapping takes no new fields", spec.Name)
+			found.Report(plugins.Note, key, "column %q is stored but cannot be searched: the mapping takes no new fields", spec.Name)
 		}
 	}
 	if w.isList(spec, from) {
@@ -103,24 +104,24 @@ func (w *writer) mapColumn(found *findings, key string, spec Column, from plugin
 	input, _ := spec.dateInput()
 	switch formats, _ := parseDateFormats(f.format); {
 	case err != nil, to.Kind == plugins.KindJSON && from.Kind != plugins.KindJSON && from.Kind != plugins.KindString:
-		found.add(plugins.Fail, key, "column %q: a field of type %s cannot hold %s", spec.Name, to.SourceType, cmp.Or(from.SourceType, from.Kind.String()))
+		found.Report(plugins.Fail, key, "column %q: a field of type %s cannot hold %s", spec.Name, to.SourceType, cmp.Or(from.SourceType, from.Kind.String()))
 		(*found)[len(*found)-1].Hint = w.retypeHint(spec, from, f)
 	case isDated(to.Kind) && len(formats) == 0:
-		found.add(plugins.Fail, key, "column %q: weft cannot write the date format %q; let the reader deliver the text", spec.Name, f.format)
+		found.Report(plugins.Fail, key, "column %q: weft cannot write the date format %q; let the reader deliver the text", spec.Name, f.format)
 	case to.Kind == plugins.KindString && spec.readsDates() && len(input) == 0:
-		found.add(plugins.Fail, key, "column %q: weft cannot read texts with the date format %q; let the reader deliver a date", spec.Name, spec.Format)
+		found.Report(plugins.Fail, key, "column %q: weft cannot read texts with the date format %q; let the reader deliver a date", spec.Name, spec.Format)
 	case from.Kind == plugins.KindJSON && holdsText(to.SourceType) && to.Kind == plugins.KindString && !spec.Array && w.config.dialect == plugins.DialectNative:
-		found.add(plugins.Warn, key, `column %q: a JSON list becomes one text; to store its items, give the column "json_array": true`, spec.Name)
+		found.Report(plugins.Warn, key, `column %q: a JSON list becomes one text; to store its items, give the column "json_array": true`, spec.Name)
 	case converter.Lossy() != "" && (to.Kind != plugins.KindTimestamp || !isDated(from.Kind) || to.Scale < 6 || w.setup.Zone.String() != "UTC"):
-		found.add(plugins.Warn, key, "column %q: %s", spec.Name, converter.Lossy())
+		found.Report(plugins.Warn, key, "column %q: %s", spec.Name, converter.Lossy())
 	case to.Kind == plugins.KindJSON && spec.role() == "" && !isCopiedText(from):
-		found.add(plugins.Note, key, "column %q: the JSON value null becomes NULL, and line ends between values become spaces", spec.Name)
+		found.Report(plugins.Note, key, "column %q: the JSON value null becomes NULL, and line ends between values become spaces", spec.Name)
 	case to.Kind == plugins.KindDecimal && f.isFloat() && (from.Precision == 0 || from.Precision > doubleDigits):
-		found.add(plugins.Note, key, "column %q: documents keep all digits, but searches use the nearest %s", spec.Name, f.typ)
+		found.Report(plugins.Note, key, "column %q: documents keep all digits, but searches use the nearest %s", spec.Name, f.typ)
 	case to.Kind == plugins.KindFloat32, to.Kind == plugins.KindFloat64:
-		found.add(plugins.Note, key, "column %q: a document refuses NaN and infinities", spec.Name)
+		found.Report(plugins.Note, key, "column %q: a document refuses NaN and infinities", spec.Name)
 	case from.Kind == plugins.KindUint64 && f.typ == "keyword":
-		found.add(plugins.Note, key, `column %q is a keyword and sorts as text; type long or unsigned_long makes it a number`, spec.Name)
+		found.Report(plugins.Note, key, `column %q is a keyword and sorts as text; type long or unsigned_long makes it a number`, spec.Name)
 	}
 	return to
 }

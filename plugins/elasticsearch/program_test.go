@@ -111,12 +111,12 @@ func (s server) gateway(intercept func(w http.ResponseWriter, r *http.Request, n
 	return g
 }
 
-// fault happens instead of a request.
-type fault func(w http.ResponseWriter, r *http.Request, node http.Handler)
+// injectedFault happens instead of a request.
+type injectedFault func(w http.ResponseWriter, r *http.Request, node http.Handler)
 
 // faulty returns the setting address of a gateway with faults at some of the requests
 // whose path contains a text. They count from 1, without the probe of a check. The test fails if a fault does not happen.
-func (s server) faulty(path string, faults map[int]fault) rig.Params {
+func (s server) faulty(path string, faults map[int]injectedFault) rig.Params {
 	var mu sync.Mutex
 	seen := 0
 	s.t.Cleanup(func() {
@@ -145,7 +145,7 @@ func (s server) faulty(path string, faults map[int]fault) rig.Params {
 	return rig.Params{"address": g.URL}
 }
 
-func answerWith(status int, body string) fault {
+func answerWith(status int, body string) injectedFault {
 	return func(w http.ResponseWriter, _ *http.Request, _ http.Handler) { http.Error(w, body, status) }
 }
 
@@ -154,7 +154,7 @@ var forbid = answerWith(403, `{"error":{"type":"security_exception","reason":"th
 func neverAnswer(_ http.ResponseWriter, r *http.Request, _ http.Handler) { <-r.Context().Done() }
 
 // after returns a fault that does something before the request goes to the node.
-func (s server) after(action func() error) fault {
+func (s server) after(action func() error) injectedFault {
 	return func(w http.ResponseWriter, r *http.Request, node http.Handler) {
 		if err := action(); err != nil {
 			s.t.Error(err)
@@ -163,7 +163,7 @@ func (s server) after(action func() error) fault {
 	}
 }
 
-func (s server) afterCall(method, path, body string) fault {
+func (s server) afterCall(method, path, body string) injectedFault {
 	return s.after(func() error {
 		_, err := s.Call(context.Background(), method, path, body)
 		return err

@@ -10,6 +10,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -98,7 +99,7 @@ func (r *reader) Open(ctx context.Context, split plugins.Split, from plugins.Pos
 	}
 	found := slices.IndexFunc(list, func(x *index) bool { return x.uuid() == s.UUID })
 	if found < 0 {
-		return fatal(plugins.ReasonChanged, "start a new run", "index %s was replaced after the run was planned", s.Index)
+		return fault.Fatal(plugins.ReasonChanged, "start a new run", "index %s was replaced after the run was planned", s.Index)
 	}
 	if r.decoder, err = newDecoder(r.setup, r.config.Column, list[found]); err != nil {
 		return err
@@ -114,13 +115,13 @@ func (r *reader) Open(ctx context.Context, split plugins.Split, from plugins.Pos
 // updated document gets a new sequence number and would be read twice.
 func (r *reader) checkUnchanged(ctx context.Context, split plugins.Split) error {
 	if r.cursor.scroll {
-		return fatal(plugins.ReasonChanged, "start a new run", "resume %s: it was begun with a point in time, which is no longer available", split)
+		return fault.Fatal(plugins.ReasonChanged, "start a new run", "resume %s: it was begun with a point in time, which is no longer available", split)
 	}
 	count, err := r.cursor.countUpTo(ctx, r.at.sequence)
 	if err != nil || count == r.at.count {
 		return err
 	}
-	return fatal(plugins.ReasonChanged, `start a new run; set "scroll": true for an index whose documents change during the run`,
+	return fault.Fatal(plugins.ReasonChanged, `start a new run; set "scroll": true for an index whose documents change during the run`,
 		"resume %s: %d documents were read, but the index now has %d up to that position", split, r.at.count, count)
 }
 
@@ -140,7 +141,7 @@ func (r *reader) Read(ctx context.Context, b *plugins.Batch) (err error) {
 	for ; len(r.hits) > 0 && !b.Full(); r.hits = r.hits[1:] {
 		sequence := r.decoder.decode(b, r.hits[0])
 		if !r.cursor.scroll && sequence <= r.at.sequence {
-			return fatal(plugins.ReasonConfig, `set "scroll": true`, "the documents of %s have no ascending sequence numbers", strings.Join(r.config.Index, ","))
+			return fault.Fatal(plugins.ReasonConfig, `set "scroll": true`, "the documents of %s have no ascending sequence numbers", strings.Join(r.config.Index, ","))
 		}
 		r.at = position{sequence, r.at.count + 1}
 	}

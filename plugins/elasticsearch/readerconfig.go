@@ -8,6 +8,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -24,14 +25,14 @@ type ReaderConfig struct {
 }
 
 // translateSearch takes the query out of Addax's search.
-func (c *ReaderConfig) translateSearch(f *findings) {
+func (c *ReaderConfig) translateSearch(f *fault.Findings) {
 	if len(c.Search) == 0 {
 		return
 	}
-	f.refuse(len(c.Search) > 1, "search", "search has several searches, and weft reads one", `join their queries: {"query": {"bool": {"should": [...]}}}`)
-	f.refuse(!c.Scroll, "search", "without scroll Addax reads only the first page of a search, and weft reads all documents", `set "scroll": true`)
+	f.Refuse(len(c.Search) > 1, "search", "search has several searches, and weft reads one", `join their queries: {"query": {"bool": {"should": [...]}}}`)
+	f.Refuse(!c.Scroll, "search", "without scroll Addax reads only the first page of a search, and weft reads all documents", `set "scroll": true`)
 	for key, value := range gjson.ParseBytes(c.Search[0]).ForEach {
-		f.refuse(!slices.Contains([]string{"query", "size", "sort", "_source"}, key.Str), "search", fmt.Sprintf("%q in search is not supported", key.Str), "remove it")
+		f.Refuse(!slices.Contains([]string{"query", "size", "sort", "_source"}, key.Str), "search", fmt.Sprintf("%q in search is not supported", key.Str), "remove it")
 		if key.Str == "query" {
 			c.Query = Object(value.Raw)
 		}
@@ -44,20 +45,20 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 	c.translateSearch(&f)
 	if len(c.Index) == 0 && c.dialect == plugins.DialectFlinkX {
 		c.Index = Names{"*"}
-		f.add(plugins.Warn, "index", "index is missing, so the job reads all indices, as FlinkX does")
+		f.Report(plugins.Warn, "index", "index is missing, so the job reads all indices, as FlinkX does")
 	}
-	f.refuse(len(c.Index) == 0, "index", "index is missing", "")
+	f.Refuse(len(c.Index) == 0, "index", "index is missing", "")
 	for _, name := range c.Index {
 		if err := checkIndexName(strings.ReplaceAll(strings.TrimPrefix(name, "-"), "*", "x")); err != nil {
-			f.refuse(true, "index", fmt.Sprintf("index %q %v", name, err), "")
+			f.Refuse(true, "index", fmt.Sprintf("index %q %v", name, err), "")
 		}
 	}
-	f.refuse(c.BatchSize < 0, "batchSize", "batchSize must not be negative", "")
+	f.Refuse(c.BatchSize < 0, "batchSize", "batchSize must not be negative", "")
 	switch keys := gjson.ParseBytes(c.Query).Map(); {
 	case len(keys) == 0:
 		c.Query = nil
 	case len(keys) > 1:
-		f.refuse(true, "query", "query must have exactly one key, such as bool, term or range", "")
+		f.Refuse(true, "query", "query must have exactly one key, such as bool, term or range", "")
 	case keys["query"].IsObject(): // the body of a search
 		c.Query = Object(keys["query"].Raw)
 	}
@@ -72,11 +73,11 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 			c.Column[i].Value = nil // user interfaces of FlinkX write "value": "" for a field
 		case c.isFlinkX():
 			c.Column[i].Value = nil
-			f.add(plugins.Warn, key, "the column reads the field %q, as in FlinkX; for the constant, remove its name", spec.Name)
+			f.Report(plugins.Warn, key, "the column reads the field %q, as in FlinkX; for the constant, remove its name", spec.Name)
 		}
-		f.refuse(spec.Name == "" && spec.Value == nil, key, "the column has neither name nor value", "")
+		f.Refuse(spec.Name == "" && spec.Value == nil, key, "the column has neither name nor value", "")
 		if _, err := readColumn(spec, field{}, c.dialect); err != nil {
-			f.refuse(true, key, err.Error(), "")
+			f.Refuse(true, key, err.Error(), "")
 		}
 	}
 	return f

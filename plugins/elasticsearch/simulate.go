@@ -5,6 +5,7 @@ import (
 	"math"
 	"net/http"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -37,7 +38,7 @@ func (w *writer) simulateCreation(ctx context.Context, l *layout, x *index) erro
 // errMapping explains that the server has refused the settings or fields of the target.
 func (w *writer) errMapping(err error) error {
 	if w.original.fields != nil {
-		return fatal(plugins.ReasonSchema, `create the index with all its fields before the run, or set "dynamic": true`, "copy the mapping of the source: %w", err)
+		return fault.Fatal(plugins.ReasonSchema, `create the index with all its fields before the run, or set "dynamic": true`, "copy the mapping of the source: %w", err)
 	}
-	return fatal(plugins.ReasonSchema, `correct "settings", or the type and mapping of the column`, "%w", err)
+	return fault.Fatal(plugins.ReasonSchema, `correct "settings", or the type and mapping of the column`, "%w", err)
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -52,7 +53,7 @@ func (r *reader) Splits(ctx context.Context, want int) ([]plugins.Split, error) 
 		indirect := r.isIndirect(x)
 		count := int(x.settings.Get("number_of_shards").Int())
 		if count < 1 {
-			return nil, fatal(plugins.ReasonConfig, "", "index %s cannot be read: the server does not tell its number of shards", x.name)
+			return nil, fault.Fatal(plugins.ReasonConfig, "", "index %s cannot be read: the server does not tell its number of shards", x.name)
 		}
 		for shard := range count {
 			shards = append(shards, shardSlice{Index: x.name, UUID: x.uuid(), Shard: shard, Indirect: indirect})

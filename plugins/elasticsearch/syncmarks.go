@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -32,7 +33,7 @@ func (w *writer) markField(x *index) (Column, error) {
 	}
 	spec := l.columns[at]
 	if !l.isField(at) || strings.ContainsAny(spec.Name, ".*") || !w.config.fieldFor(spec, w.setup.Columns[at], x.field(spec.Name)).isDate() {
-		return Column{}, fatal(plugins.ReasonConfig, "name a new field without dots, with --deleted-column",
+		return Column{}, fault.Fatal(plugins.ReasonConfig, "name a new field without dots, with --deleted-column",
 			"deletes cannot be marked in %q: it is no date field at the top of the document", spec.Name)
 	}
 	return spec, nil

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/syncconfig"
@@ -12,16 +13,16 @@ import (
 
 func (c *WriterConfig) syncs() bool { return c.WriteMode == modeSync }
 
-func (c *WriterConfig) validateSync(f *findings) {
+func (c *WriterConfig) validateSync(f *fault.Findings) {
 	*f = append(*f, c.Sync.ValidateMode("writeMode", c.syncs(), c.dialect)...)
 	if !c.syncs() {
 		return
 	}
-	f.refuse(c.name.dated(), "index", "a sync needs one index, not a name with a date", "")
-	f.refuse(c.Pipeline != "", "pipeline", "a sync cannot compare documents that a pipeline changes", "use a transform")
-	f.refuse(len(c.URLParams) > 0, "urlParams", "a sync cannot tell what urlParams do to its documents", "remove it")
-	f.refuse(c.Cleanup, "cleanup", "cleanup deletes the documents that a sync compares", "remove it")
-	f.refuse(c.FastLoad, "fastLoad", "fastLoad would rebuild all replicas in each sync", "remove it")
+	f.Refuse(c.name.dated(), "index", "a sync needs one index, not a name with a date", "")
+	f.Refuse(c.Pipeline != "", "pipeline", "a sync cannot compare documents that a pipeline changes", "use a transform")
+	f.Refuse(len(c.URLParams) > 0, "urlParams", "a sync cannot tell what urlParams do to its documents", "remove it")
+	f.Refuse(c.Cleanup, "cleanup", "cleanup deletes the documents that a sync compares", "remove it")
+	f.Refuse(c.FastLoad, "fastLoad", "fastLoad would rebuild all replicas in each sync", "remove it")
 }
 
 var _ syncconfig.Config = (*WriterConfig)(nil)
@@ -75,16 +76,16 @@ func (w *writer) useSourceKey() {
 	w.config = &config
 }
 
-func (w *writer) planSync(found *findings, l *layout, x *index) error {
+func (w *writer) planSync(found *fault.Findings, l *layout, x *index) error {
 	if err := w.checkComparable(x); err != nil {
 		return err
 	}
 	if _, err := w.markField(x); err != nil {
 		return err
 	}
-	found.add(plugins.Note, "writeMode", "the sync compares the documents of %s by their ids", x.name)
+	found.Report(plugins.Note, "writeMode", "the sync compares the documents of %s by their ids", x.name)
 	if l.source >= 0 {
-		found.add(plugins.Note, "column", "the sync copies whole documents; to keep fields that only the target has, name the reader's columns")
+		found.Report(plugins.Note, "column", "the sync copies whole documents; to keep fields that only the target has, name the reader's columns")
 	}
 	return nil
 }
@@ -94,14 +95,14 @@ func (w *writer) checkComparable(x *index) error {
 	const hint = "sync into another index, or use weft copy"
 	for _, setting := range []string{"default_pipeline", "final_pipeline"} {
 		if name := x.settings.Get(setting).Str; name != "" && name != "_none" {
-			return fatal(plugins.ReasonConfig, hint, "a sync cannot compare index %s: its %s changes the documents", x.name, setting)
+			return fault.Fatal(plugins.ReasonConfig, hint, "a sync cannot compare index %s: its %s changes the documents", x.name, setting)
 		}
 	}
 	switch {
 	case x.name != w.config.Index:
-		return fatal(plugins.ReasonConfig, "name the index "+x.name, "%s is an alias; a sync needs an index", w.config.Index)
+		return fault.Fatal(plugins.ReasonConfig, "name the index "+x.name, "%s is an alias; a sync needs an index", w.config.Index)
 	case x.changesSource(), x.rebuildsDocuments():
-		return fatal(plugins.ReasonConfig, hint, "a sync cannot compare index %s: its _source does not keep documents as they were sent", x.name)
+		return fault.Fatal(plugins.ReasonConfig, hint, "a sync cannot compare index %s: its _source does not keep documents as they were sent", x.name)
 	}
 	return nil
 }

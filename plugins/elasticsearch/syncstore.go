@@ -8,6 +8,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -147,5 +148,5 @@ func (w *writer) DeleteKeys(ctx context.Context, keys []string) error {
 	if err := b.flush(ctx); err != nil || len(b.refused) == 0 {
 		return err
 	}
-	return fatal(plugins.ReasonMismatch, "", "index %s refuses to delete a document: %s", x.name, b.refused[0].Cause)
+	return fault.Fatal(plugins.ReasonMismatch, "", "index %s refuses to delete a document: %s", x.name, b.refused[0].Cause)
 }

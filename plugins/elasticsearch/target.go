@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -28,7 +29,7 @@ func (w *writer) findIndex(ctx context.Context, name string) (*index, error) {
 		}
 	}
 	if len(list) > 1 && list[0].aliases[name].Exists() {
-		return nil, fatal(plugins.ReasonConfig, "name one index, or set is_write_index in the alias", "alias %s has %d indices and no write index", name, len(list))
+		return nil, fault.Fatal(plugins.ReasonConfig, "name one index, or set is_write_index in the alias", "alias %s has %d indices and no write index", name, len(list))
 	}
 	return list[len(list)-1], nil
 }
@@ -42,16 +43,16 @@ func (w *writer) expectedIndex(ctx context.Context) (*index, error) {
 	case err != nil:
 		return nil, err
 	case x == nil && !c.creates():
-		return nil, fatal(plugins.ReasonNotFound, "", "index %s does not exist, so it has no documents to %s", c.Index, c.WriteMode)
+		return nil, fault.Fatal(plugins.ReasonNotFound, "", "index %s does not exist, so it has no documents to %s", c.Index, c.WriteMode)
 	case x == nil && name != strings.ToLower(name):
-		return nil, fatal(plugins.ReasonConfig, "", "index %s cannot be created: its name must be in lower case", c.Index)
+		return nil, fault.Fatal(plugins.ReasonConfig, "", "index %s cannot be created: its name must be in lower case", c.Index)
 	case x == nil:
 	case x.dataStream != "" && x.name != c.Index && !c.DataStream:
-		return nil, fatal(plugins.ReasonConfig, `set "dataStream": true`, "%s is a data stream", c.Index)
+		return nil, fault.Fatal(plugins.ReasonConfig, `set "dataStream": true`, "%s is a data stream", c.Index)
 	case x.dataStream == "" && c.DataStream:
-		return nil, fatal(plugins.ReasonConfig, `remove "dataStream"`, "%s is not a data stream", c.Index)
+		return nil, fault.Fatal(plugins.ReasonConfig, `remove "dataStream"`, "%s is not a data stream", c.Index)
 	case x.name != c.Index && (c.Cleanup || c.FastLoad || len(c.Alias) > 0):
-		return nil, fatal(plugins.ReasonConfig, "name the index "+x.name, "%s is an alias; cleanup, fastLoad and alias need an index", c.Index)
+		return nil, fault.Fatal(plugins.ReasonConfig, "name the index "+x.name, "%s is an alias; cleanup, fastLoad and alias need an index", c.Index)
 	case !c.Cleanup:
 		return x, nil
 	}
@@ -63,13 +64,13 @@ func (w *writer) templatedIndex(ctx context.Context, name string) (*index, error
 	c := w.config
 	if !w.client.version.hasComposableTemplates() {
 		if c.DataStream {
-			return nil, fatal(plugins.ReasonConfig, "", "weft cannot create a data stream on %s", w.client.version.name)
+			return nil, fault.Fatal(plugins.ReasonConfig, "", "weft cannot create a data stream on %s", w.client.version.name)
 		}
 		return &index{name: name}, nil
 	}
 	answer, err := w.client.call(ctx, "look up the template of index "+name, "POST", "/_index_template/_simulate_index"+pathOf(name), nil)
 	if err == nil && c.DataStream && c.Template == "" && !answer.Get("template").Exists() {
-		return nil, fatal(plugins.ReasonNotFound, `create one, or name a new one in "template"`, "data stream %s does not exist, and no index template matches it", c.Index)
+		return nil, fault.Fatal(plugins.ReasonNotFound, `create one, or name a new one in "template"`, "data stream %s does not exist, and no index template matches it", c.Index)
 	}
 	return newIndex(name, answer.Get("template"), w.client.version), unlessForbidden(err)
 }
@@ -84,7 +85,7 @@ func (w *writer) preparedIndex(ctx context.Context) (*index, error) {
 }
 
 func (w *writer) errDeleted() error {
-	return fatal(plugins.ReasonGone, "start a new run", "index %s was deleted during the run", w.config.Index)
+	return fault.Fatal(plugins.ReasonGone, "start a new run", "index %s was deleted during the run", w.config.Index)
 }
 
 // mappingType returns the type of the documents in Elasticsearch 6. An index has only one.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -61,7 +62,7 @@ func (c *client) connect(ctx context.Context) error {
 		v.name, supported = "OpenSearch "+number, v.major <= 3
 	}
 	if !supported {
-		return fatal(plugins.ReasonConfig, "weft supports Elasticsearch 6 to 9 and OpenSearch 1 to 3", "%s is not supported", v.name)
+		return fault.Fatal(plugins.ReasonConfig, "weft supports Elasticsearch 6 to 9 and OpenSearch 1 to 3", "%s is not supported", v.name)
 	}
 	c.version = v
 	return nil

@@ -61,7 +61,7 @@ func TestFailureStoreMakesRowsDirty(t *testing.T) {
 		"mappings":{"properties":{"n":{"type":"ip"}}},"data_stream_options":{"failure_store":{"enabled":true}}}}`)
 	s.call("POST", "/"+name+"/_doc", `{"@timestamp":"2024-01-30"}`) // creates the stream; the node lacks the call for that
 	rows := csvRows(t, "n @timestamp:timestamp", "10.0.0.1|2024-01-31 15:00:00Z", "none|2024-01-31 15:00:00Z", "10.0.0.3|2024-01-31 15:00:00Z")
-	u := copying(t, rows, s.side(name, s.faulty("_bulk", map[int]fault{1: intoFailureStore}).And(rig.Params{"dataStream": true})), allowDirty)
+	u := copying(t, rows, s.side(name, s.faulty("_bulk", map[int]injectedFault{1: intoFailureStore}).And(rig.Params{"dataStream": true})), allowDirty)
 	u.moves(2, 1)
 	u.on("dirty").Want(t, 0, "none", "failure store")
 	if n := len(s.hits(name)); n != 3 {

@@ -83,7 +83,7 @@ func TestPipelineWithoutIDs(t *testing.T) {
 	s.call("PUT", "/_ingest/pipeline/"+name, `{"processors":[]}`)
 	u.Weft(t, "plan", u.file).Want(t, 0, "at-least-once", "idColumn")
 	u.moves(5, 0)
-	address := s.faulty("_bulk", map[int]fault{1: s.afterCall("DELETE", "/_ingest/pipeline/"+name, "")})
+	address := s.faulty("_bulk", map[int]injectedFault{1: s.afterCall("DELETE", "/_ingest/pipeline/"+name, "")})
 	copying(t, numbers(5), s.side(name, address.And(rig.Params{"pipeline": name})), allowDirty).run().Want(t, 2, "pipeline with id ["+name+"]")
 	if n := len(s.hits(name)); n != 5 {
 		t.Errorf("%d documents, want 5", n)
@@ -221,7 +221,7 @@ func TestLargeBatchIsSentAsTwoRequests(t *testing.T) {
 	}
 	index := s.create(1, `{"properties":{"ip":{"type":"ip"}}}`)
 	// The first request only ends because the second one fails.
-	address := s.faulty("_bulk", map[int]fault{1: neverAnswer, 2: forbid, 3: answerWith(429, "")})
+	address := s.faulty("_bulk", map[int]injectedFault{1: neverAnswer, 2: forbid, 3: answerWith(429, "")})
 	u := copying(t, csvRows(t, "_id ip", lines...), s.side(index, address), allowDirty.And(rig.Params{"verify": "count", "speed": rig.Params{"channel": 1}}))
 	if ran := u.run(); ran.Code == 0 || !strings.Contains(ran.Stdout+ran.Stderr, "E3003") {
 		t.Fatalf("with a revoked privilege: %+v", ran)

@@ -86,40 +86,40 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	c.translateOldKeys()
 	var err error
 	if c.name, err = parseIndexName(c.Index); err != nil {
-		f.refuse(true, "index", fmt.Sprintf("index %q %v", c.Index, err), "")
+		f.Refuse(true, "index", fmt.Sprintf("index %q %v", c.Index, err), "")
 	}
 	modes := []string{modeIndex, modeCreate, modeUpdate, modeUpsert, modeDelete, modeSync}
 	c.validateSync(&f)
 	f = append(f, c.validateTypes()...)
-	f.refuse(!slices.Contains(modes, c.WriteMode), "writeMode", fmt.Sprintf("writeMode %q is none of %s", c.WriteMode, strings.Join(modes, ", ")), "")
-	f.refuse(c.DataStream && c.WriteMode != modeCreate, "writeMode", "a data stream only takes writeMode create", "")
-	f.refuse(c.Pipeline != "" && !c.replaces(), "pipeline", "a pipeline needs writeMode index or create", "")
-	f.refuse(c.Cleanup && !c.creates(), "cleanup", "cleanup leaves no documents to "+c.WriteMode, "")
+	f.Refuse(!slices.Contains(modes, c.WriteMode), "writeMode", fmt.Sprintf("writeMode %q is none of %s", c.WriteMode, strings.Join(modes, ", ")), "")
+	f.Refuse(c.DataStream && c.WriteMode != modeCreate, "writeMode", "a data stream only takes writeMode create", "")
+	f.Refuse(c.Pipeline != "" && !c.replaces(), "pipeline", "a pipeline needs writeMode index or create", "")
+	f.Refuse(c.Cleanup && !c.creates(), "cleanup", "cleanup leaves no documents to "+c.WriteMode, "")
 	if c.DataStream || c.name.dated() {
 		const needsOne = " needs one index, not a data stream or a name with a date"
-		f.refuse(c.Cleanup, "cleanup", "cleanup"+needsOne, "")
-		f.refuse(c.FastLoad, "fastLoad", "fastLoad"+needsOne, "")
-		f.refuse(len(c.Alias) > 0, "alias", "alias"+needsOne, "")
+		f.Refuse(c.Cleanup, "cleanup", "cleanup"+needsOne, "")
+		f.Refuse(c.FastLoad, "fastLoad", "fastLoad"+needsOne, "")
+		f.Refuse(len(c.Alias) > 0, "alias", "alias"+needsOne, "")
 	}
 	for _, alias := range c.Alias {
 		if err := checkIndexName(strings.ToLower(alias)); err != nil {
-			f.refuse(true, "alias", fmt.Sprintf("alias %q %v", alias, err), "")
+			f.Refuse(true, "alias", fmt.Sprintf("alias %q %v", alias, err), "")
 		}
 	}
 	if err := checkIndexName(c.Template); c.Template != "" && err != nil {
-		f.refuse(true, "template", fmt.Sprintf("template %q %v", c.Template, err), "")
+		f.Refuse(true, "template", fmt.Sprintf("template %q %v", c.Template, err), "")
 	}
-	f.refuse(!slices.Contains([]string{"", "append", "exclusive"}, c.AliasMode), "aliasMode", "aliasMode must be append or exclusive", "")
-	f.refuse(!slices.Contains([]string{"", "true", "false", "strict", "runtime"}, c.MappingDynamic), "dstDynamic", "dstDynamic must be true, false, strict or runtime", "")
-	f.refuse(c.BatchSize < 1, "batchSize", "batchSize must be at least 1", "")
-	f.refuse(c.DeleteBy != nil, "deleteBy", "deleteBy is not supported", `delete these rows in a second job with "writeMode": "delete"`)
-	f.refuse(c.dialect == plugins.DialectNative && len(c.IDColumn) > 1 && (c.IDDelimiter == "" || strings.Contains(c.IDDelimiter, `\`)),
+	f.Refuse(!slices.Contains([]string{"", "append", "exclusive"}, c.AliasMode), "aliasMode", "aliasMode must be append or exclusive", "")
+	f.Refuse(!slices.Contains([]string{"", "true", "false", "strict", "runtime"}, c.MappingDynamic), "dstDynamic", "dstDynamic must be true, false, strict or runtime", "")
+	f.Refuse(c.BatchSize < 1, "batchSize", "batchSize must be at least 1", "")
+	f.Refuse(c.DeleteBy != nil, "deleteBy", "deleteBy is not supported", `delete these rows in a second job with "writeMode": "delete"`)
+	f.Refuse(c.dialect == plugins.DialectNative && len(c.IDColumn) > 1 && (c.IDDelimiter == "" || strings.Contains(c.IDDelimiter, `\`)),
 		"idDelimiter", "idDelimiter must not be empty or contain a backslash: different rows could get the same id", "")
 	for i, column := range c.Column {
 		if err := column.validate(); err != nil {
-			f.refuse(true, fmt.Sprintf("column[%d]", i), err.Error(), "")
+			f.Refuse(true, fmt.Sprintf("column[%d]", i), err.Error(), "")
 		}
-		f.refuse(column.Array && c.Splitter == "", "splitter", "splitter must not be empty", "")
+		f.Refuse(column.Array && c.Splitter == "", "splitter", "splitter must not be empty", "")
 	}
 	return f
 }

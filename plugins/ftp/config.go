@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/tablefiles"
 	"github.com/weft-hadoop/weft/internal/files/typedfile"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/syncconfig"
@@ -42,19 +43,19 @@ func (c *Files) UseOlderRules() { c.isOlder = true }
 func newFiles() Files { return Files{FileType: "csv", FieldDelimiter: ","} }
 
 // validate returns the markers.
-func (c *Files) validate(f *findings, dialect plugins.Dialect) filesource.Markers {
+func (c *Files) validate(f *fault.Findings, dialect plugins.Dialect) filesource.Markers {
 	switch end := textfile.ParseDelimiter(c.LineDelimiter); {
 	case dialect != plugins.DialectFlinkX || c.isOlder:
 		c.FieldDelimiter = cmp.Or(c.LineDelimiter, c.FieldDelimiter)
 	case end != "" && end != "\n" && end != "\r\n":
-		f.fail("columnDelimiter", "remove it; fieldDelimiter stands between the fields", "in ChunJun columnDelimiter ends a line, and weft takes only LF or CR LF, not %q", end)
+		f.Fail("columnDelimiter", "remove it; fieldDelimiter stands between the fields", "in ChunJun columnDelimiter ends a line, and weft takes only LF or CR LF, not %q", end)
 	}
 	if c.FileType = strings.ToLower(c.FileType); c.FileType == "txt" || c.FileType == "" {
 		c.FileType = "text"
 	}
 	c.FieldDelimiter = cmp.Or(c.FieldDelimiter, ",")
-	f.checkName("markerSuffix", c.MarkerSuffix)
-	f.checkName("markerFile", c.MarkerFile)
+	checkName(f, "markerSuffix", c.MarkerSuffix)
+	checkName(f, "markerFile", c.MarkerFile)
 	return filesource.Markers{Suffix: c.MarkerSuffix, File: c.MarkerFile}
 }
 
@@ -62,9 +63,9 @@ func (c *Files) validate(f *findings, dialect plugins.Dialect) filesource.Marker
 const maxNameBytes = 200
 
 // checkName checks a setting that becomes part of the name of a file.
-func (f *findings) checkName(key, name string) {
+func checkName(f *fault.Findings, key, name string) {
 	if strings.ContainsAny(name, "/\\\r\n\x00") || name == "." || name == ".." || len(name) > maxNameBytes {
-		f.fail(key, "folders belong in path", "%.60q cannot be part of the name of a file", name)
+		f.Fail(key, "folders belong in path", "%.60q cannot be part of the name of a file", name)
 	}
 }
 
@@ -109,7 +110,7 @@ func (c *ReaderConfig) DefaultsOf(d plugins.Dialect) {
 
 // Validate implements plugins.Config.
 func (c *ReaderConfig) Validate() []plugins.Finding {
-	var f findings
+	var f fault.Findings
 	c.Server.validate(&f)
 	c.markers = c.Files.validate(&f, c.dialect)
 	if c.dialect == plugins.DialectNative && !c.ListHidden {
@@ -157,7 +158,7 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 
 // pathRule returns what paths mean in the job's tool. DataX lists folders on an FTP server without
 // asking for hidden names.
-func (c *ReaderConfig) pathRule(f *findings) filesource.ServerPaths {
+func (c *ReaderConfig) pathRule(f *fault.Findings) filesource.ServerPaths {
 	rule := filesource.ServerPaths{Regexp: c.dialect == plugins.DialectFlinkX,
 		SkipsDotNames: !c.ListHidden || c.dialect == plugins.DialectDataX && c.Protocol != "sftp"}
 	for _, name := range c.Path {
@@ -178,13 +179,13 @@ func withFileName(columns []textfile.ColumnSpec) []textfile.ColumnSpec {
 	return columns
 }
 
-func (c *ReaderConfig) validateTable(f findings, locations []string) []plugins.Finding {
+func (c *ReaderConfig) validateTable(f fault.Findings, locations []string) []plugins.Finding {
 	t := tablefiles.NewReaderConfig()
 	t.Path, t.Column, t.Compress, t.Encoding = locations, c.Column, c.Compress, c.Encoding
 	t.Selection, t.MissingColumns = c.Selection, c.MissingColumns
 	t.HeaderLines, t.SkipLastLines, t.Spelling = c.SkipLines, c.SkipLastLines, c.Spelling
 	if c.Infer || c.SkipEmptyRows || c.Sheet != "" || c.MergedCells != "" || len(c.FieldTypes) > 0 || c.RowsPath != "" || c.Flatten {
-		f.fail("fileType", "remove these settings", "%s files have no infer, fieldTypes, rowsPath, flatten, skipEmptyRows, sheet and mergedCells", c.FileType)
+		f.Fail("fileType", "remove these settings", "%s files have no infer, fieldTypes, rowsPath, flatten, skipEmptyRows, sheet and mergedCells", c.FileType)
 	}
 	if c.FileType == "json" {
 		t.RowFormat = "json"
@@ -192,7 +193,7 @@ func (c *ReaderConfig) validateTable(f findings, locations []string) []plugins.F
 		t.FileType, t.FieldDelimiter, t.NullFormat = c.FileType, c.FieldDelimiter, c.NullFormat
 	}
 	if c.Header {
-		f.fail("header", "remove it", "%s files have no header", c.FileType)
+		f.Fail("header", "remove it", "%s files have no header", c.FileType)
 	}
 	f = append(f, c.Unused(fmt.Sprintf("with fileType %q", c.FileType), "inferRows", "nullIsReplacedWithValue")...)
 	c.files = t
@@ -202,14 +203,14 @@ func (c *ReaderConfig) validateTable(f findings, locations []string) []plugins.F
 // literalOf converts a FlinkX delimiter, which is a regular expression, to the text that it
 // matches. `\|` and `[|]` mean |. So does a bare |, although FlinkX then splits after every
 // character.
-func literalOf(f *findings, delimiter string) string {
+func literalOf(f *fault.Findings, delimiter string) string {
 	pattern, err := regexp.Compile(delimiter)
 	if err != nil || !strings.ContainsAny(delimiter, `\[`) {
 		return delimiter
 	}
 	literal, isWhole := pattern.LiteralPrefix()
 	if !isWhole {
-		f.fail("fieldDelimiter", "give the text that stands between the fields", "the regular expression %q matches more than one text", delimiter)
+		f.Fail("fieldDelimiter", "give the text that stands between the fields", "the regular expression %q matches more than one text", delimiter)
 		return delimiter
 	}
 	return strings.ReplaceAll(literal, `\`, `\\`)
@@ -280,7 +281,7 @@ func (c *WriterConfig) DefaultsOf(d plugins.Dialect) {
 
 // Validate implements plugins.Config.
 func (c *WriterConfig) Validate() []plugins.Finding {
-	var f findings
+	var f fault.Findings
 	c.Server.validate(&f)
 	files := &tablefiles.TxtfileConfig{WriterConfig: *tablefiles.NewWriterConfig(),
 		DateFormat: c.DateFormat, LineEnd: c.LineEnd, ByteCoding: c.ByteCoding, Header: tablefiles.Header{OfColumns: c.Header.ofColumns, Names: c.Header.names}}
@@ -304,7 +305,7 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	case "csv":
 		files.FileType, files.FileFormat = "text", "csv"
 		if c.OnDelimiter != "" {
-			f.fail("onDelimiter", `remove it, or set fileType to "text"`, "csv puts values with a delimiter in quotes")
+			f.Fail("onDelimiter", `remove it, or set fileType to "text"`, "csv puts values with a delimiter in quotes")
 		}
 	}
 	c.files = files
@@ -328,10 +329,10 @@ func withDistinctNames(columns []textfile.ColumnSpec) []textfile.ColumnSpec {
 	return columns
 }
 
-func (c *WriterConfig) naming(f *findings, markers filesource.Markers) tablefiles.Naming {
+func (c *WriterConfig) naming(f *fault.Findings, markers filesource.Markers) tablefiles.Naming {
 	n := tablefiles.Naming{Suffix: strings.TrimSpace(c.Suffix), Markers: markers}
 	if name := strings.TrimSpace(c.FTPFileName); name != "" {
-		f.checkName("ftpFileName", name)
+		checkName(f, "ftpFileName", name)
 		n.Single = filetarget.Single{Name: name, ClearsFolder: c.dialect == plugins.DialectFlinkX && c.FileName == "",
 			Evades: strings.EqualFold(c.WriteMode, "insert"), Evasion: n.Suffix}
 	}
@@ -341,23 +342,23 @@ func (c *WriterConfig) naming(f *findings, markers filesource.Markers) tablefile
 	if (c.FileType == "csv" || c.FileType == "json") && c.dialect == plugins.DialectNative {
 		n.Suffix = cmp.Or(n.Suffix, "."+c.FileType)
 	}
-	f.checkName("fileName", c.FileName)
-	f.checkName("suffix", c.Suffix)
+	checkName(f, "fileName", c.FileName)
+	checkName(f, "suffix", c.Suffix)
 	if len(c.FileName+c.Suffix+c.MarkerSuffix) > maxNameBytes {
-		f.fail("fileName", "", "fileName, suffix and markerSuffix together are longer than %d bytes", maxNameBytes)
+		f.Fail("fileName", "", "fileName, suffix and markerSuffix together are longer than %d bytes", maxNameBytes)
 	}
 	if c.names != nil {
 		if _, err := c.names.NewEncoder().String(c.FileName + c.Suffix + c.MarkerSuffix + c.MarkerFile + c.SingleFile + c.FTPFileName); err != nil {
-			f.fail("controlEncoding", "", "fileName, suffix or a marker has a character that does not exist in %s", c.ControlEncoding)
+			f.Fail("controlEncoding", "", "fileName, suffix or a marker has a character that does not exist in %s", c.ControlEncoding)
 		}
 	}
 	if c.FileName != "" {
 		if n.Prefix = c.FileName + "__"; filesource.Hidden(c.FileName) {
-			f.fail("fileName", "do not begin it with . or _", "%q is no name of visible files", c.FileName)
+			f.Fail("fileName", "do not begin it with . or _", "%q is no name of visible files", c.FileName)
 		}
 	}
 	if markers.Suffix != "" && strings.HasSuffix(cmp.Or(c.SingleFile, c.FTPFileName, n.Suffix), markers.Suffix) {
-		f.fail("markerSuffix", "", "data files end in %q too", markers.Suffix)
+		f.Fail("markerSuffix", "", "data files end in %q too", markers.Suffix)
 	}
 	return n
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/files/tablefiles"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -24,7 +25,7 @@ func (s tableSource) List(ctx context.Context, config plugins.Config, setup plug
 	if err != nil {
 		return nil, err
 	}
-	var f findings
+	var f fault.Findings
 	c.Server.validate(&f)
 	location := c.location(&f, folder)
 	for _, found := range f {

@@ -22,6 +22,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys/ftp"
 	"github.com/weft-hadoop/weft/internal/fsys/remote"
 	"github.com/weft-hadoop/weft/internal/fsys/sftp"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
 	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 	"github.com/weft-hadoop/weft/plugins"
@@ -63,30 +64,23 @@ func newServer(protocol string) Server {
 	return Server{Protocol: protocol, Timeout: defaultTimeoutMillis, ConnectPattern: "PASV", dialect: plugins.DialectNative}
 }
 
-// findings collects what is wrong with settings.
-type findings []plugins.Finding
-
-func (f *findings) fail(key, hint, format string, args ...any) {
-	*f = append(*f, plugins.Misconfigured(key, fmt.Sprintf(format, args...), hint))
-}
-
-func (s *Server) validate(f *findings) {
+func (s *Server) validate(f *fault.Findings) {
 	s.Host = strings.Trim(s.Host, " []")
 	if s.Host == "" || net.ParseIP(s.Host) == nil && strings.ContainsAny(s.Host, ":/@?#% \t\r\n") {
-		f.fail("host", "protocol, port, username and path are settings of their own", "host must be the name or the address of the server")
+		f.Fail("host", "protocol, port, username and path are settings of their own", "host must be the name or the address of the server")
 		s.Host = "invalid" // the paths are checked all the same
 	}
 	if s.Port < 0 || s.Port > 65535 {
-		f.fail("port", "", "port %d is not between 1 and 65535", s.Port)
+		f.Fail("port", "", "port %d is not between 1 and 65535", s.Port)
 	}
 	if s.Username == "" {
-		f.fail("username", `public FTP servers take "anonymous"`, "no username")
+		f.Fail("username", `public FTP servers take "anonymous"`, "no username")
 	}
 	if s.dialect != plugins.DialectNative { // their usual 5 s are too short for a server that syncs a large file
 		s.Timeout = min(max(s.Timeout, defaultTimeoutMillis), maxTimeoutMillis)
 	}
 	if s.Timeout < 1000 || s.Timeout > maxTimeoutMillis {
-		f.fail("timeout", "it counts milliseconds", "timeout %d is not between 1000 and %d", s.Timeout, maxTimeoutMillis)
+		f.Fail("timeout", "it counts milliseconds", "timeout %d is not between 1000 and %d", s.Timeout, maxTimeoutMillis)
 	}
 	s.validateNames(f)
 	switch s.Protocol = strings.ToLower(strings.TrimSpace(s.Protocol)); s.Protocol {
@@ -95,33 +89,33 @@ func (s *Server) validate(f *findings) {
 	case "sftp":
 		s.validateSFTP(f)
 	default:
-		f.fail("protocol", "use ftp, ftps or sftp", "protocol %q is unknown", s.Protocol)
+		f.Fail("protocol", "use ftp, ftps or sftp", "protocol %q is unknown", s.Protocol)
 		s.Protocol = "ftp"
 	}
 	if s.Protocol != "ftps" && (s.ImplicitTLS || s.TLS != tlsconfig.TLS{}) {
-		f.fail("protocol", `set protocol to "ftps"`, "protocol %s does not use tls and implicitTls", s.Protocol)
+		f.Fail("protocol", `set protocol to "ftps"`, "protocol %s does not use tls and implicitTls", s.Protocol)
 	}
 }
 
-func (s *Server) validateNames(f *findings) {
+func (s *Server) validateNames(f *fault.Findings) {
 	names, err := htmlindex.Get(cmp.Or(s.ControlEncoding, "UTF-8"))
 	slash := ""
 	if err == nil {
 		slash, err = names.NewDecoder().String("/")
 	}
 	if err != nil || slash != "/" {
-		f.fail("controlEncoding", "use a name such as UTF-8, GBK, GB18030 or Big5", "%q is not a character set for file names", s.ControlEncoding)
+		f.Fail("controlEncoding", "use a name such as UTF-8, GBK, GB18030 or Big5", "%q is not a character set for file names", s.ControlEncoding)
 	} else if names != unicode.UTF8 {
 		s.names = names
 	}
 }
 
-func (s *Server) validateFTP(f *findings) {
+func (s *Server) validateFTP(f *fault.Findings) {
 	if s.ConnectPattern = strings.ToUpper(cmp.Or(s.ConnectPattern, "PASV")); s.ConnectPattern != "PASV" && s.ConnectPattern != "PORT" {
-		f.fail("connectPattern", "use PASV or PORT", "connectPattern %q is unknown", s.ConnectPattern)
+		f.Fail("connectPattern", "use PASV or PORT", "connectPattern %q is unknown", s.ConnectPattern)
 	}
 	if len(s.HostKey) > 0 || s.KnownHosts != "" || !s.PrivateKey.Empty() {
-		f.fail("protocol", `set protocol to "sftp"`, "protocol %s does not use hostKey, knownHosts and privateKey", s.Protocol)
+		f.Fail("protocol", `set protocol to "sftp"`, "protocol %s does not use hostKey, knownHosts and privateKey", s.Protocol)
 	}
 	if s.ImplicitTLS {
 		s.Port = cmp.Or(s.Port, implicitTLSPort)
@@ -132,28 +126,28 @@ func (s *Server) validateFTP(f *findings) {
 	s.ImplicitTLS = s.ImplicitTLS || s.Port == implicitTLSPort
 	s.TLS.Mode = cmp.Or(s.TLS.Mode, tlsconfig.VerifyFull)
 	if s.TLS.Mode == tlsconfig.Off || s.TLS.Mode == tlsconfig.Preferred {
-		f.fail("tls.mode", "use verify-full, verify-ca or required", "FTPS always encrypts, so it has no mode %s", s.TLS.Mode)
+		f.Fail("tls.mode", "use verify-full, verify-ca or required", "FTPS always encrypts, so it has no mode %s", s.TLS.Mode)
 	}
 	*f = append(*f, s.TLS.Validate("tls.mode")...)
 }
 
-func (s *Server) validateSFTP(f *findings) {
+func (s *Server) validateSFTP(f *fault.Findings) {
 	s.Port = cmp.Or(s.Port, 22)
 	if strings.Contains(s.PrivateKeyPath, "\n") && s.PrivateKey.Empty() { // it was file:/path, which stands for the content
 		s.PrivateKey, s.PrivateKeyPath = plugins.NewSecret(s.PrivateKeyPath), ""
 	}
 	switch {
 	case !s.PrivateKey.Empty() && s.PrivateKeyPath != "":
-		f.fail("privateKeyPath", "remove one of them", "privateKey and privateKeyPath are both set")
+		f.Fail("privateKeyPath", "remove one of them", "privateKey and privateKeyPath are both set")
 	case s.PrivateKey.Empty() && s.PrivateKeyPath == "" && s.Password.Empty():
-		f.fail("password", "", "SFTP needs password or privateKey")
+		f.Fail("password", "", "SFTP needs password or privateKey")
 	}
 	fingerprint := regexp.MustCompile(`^SHA256:[A-Za-z0-9+/]{43}$`)
 	for i, key := range s.HostKey {
 		if s.HostKey[i] = strings.TrimSuffix(strings.TrimSpace(key), "="); s.HostKey[i] == sftp.AnyHostKey {
 			*f = append(*f, plugins.Finding{Severity: plugins.Warn, Key: "hostKey", Text: "the host key is not checked: another machine could pose as the server"})
 		} else if !fingerprint.MatchString(s.HostKey[i]) {
-			f.fail("hostKey", "without hostKey, weft check --connect shows the fingerprint of an unknown server", "hostKey must be SHA256: and 43 characters, as ssh-keygen -l prints it")
+			f.Fail("hostKey", "without hostKey, weft check --connect shows the fingerprint of an unknown server", "hostKey must be SHA256: and 43 characters, as ssh-keygen -l prints it")
 		}
 	}
 }
@@ -161,12 +155,12 @@ func (s *Server) validateSFTP(f *findings) {
 func (s *Server) address() string { return net.JoinHostPort(s.Host, strconv.Itoa(s.Port)) }
 
 // location checks a path of the job, and returns it with scheme and server.
-func (s *Server) location(f *findings, name string) string {
+func (s *Server) location(f *fault.Findings, name string) string {
 	clean, err := fsys.Clean(name)
 	if err != nil {
-		f.fail("path", `give the whole path on the server without "..", such as /data/in`, "%v", err)
+		f.Fail("path", `give the whole path on the server without "..", such as /data/in`, "%v", err)
 	} else if strings.ContainsAny(name, "\r\n") {
-		f.fail("path", "", "the path %q has a line end", name)
+		f.Fail("path", "", "the path %q has a line end", name)
 	}
 	return s.Protocol + "://" + s.address() + clean
 }

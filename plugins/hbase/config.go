@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -36,33 +37,16 @@ func (c *Config) isOld() bool {
 	return c.dialect == plugins.DialectFlinkX || c.dialect == plugins.DialectDataX
 }
 
-func (c *Config) validate(f *findings) {
+func (c *Config) validate(f *fault.Findings) {
 	var err error
 	if c.table, err = hbaseclient.ParseTable(c.Table); c.Table == "" {
 		err = errors.New("table is missing")
 	}
-	f.check("table", err)
+	f.Check("table", err)
 	c.charset, err = textfile.FindCharset(c.Encoding)
-	f.check("encoding", err)
+	f.Check("encoding", err)
 	if digit, err := c.charset.Append(nil, []byte("0")); err != nil || string(digit) != "0" {
-		f.fail("encoding", "%s is not supported for cells: use a character set that contains ASCII, such as UTF-8 or GBK", c.charset)
-	}
-}
-
-// findings collects what is wrong with settings.
-type findings []plugins.Finding
-
-func (f *findings) fail(key, format string, args ...any) {
-	*f = append(*f, plugins.Misconfigured(key, fmt.Sprintf(format, args...), ""))
-}
-
-func (f *findings) warn(key, format string, args ...any) {
-	*f = append(*f, plugins.Finding{Severity: plugins.Warn, Key: key, Text: fmt.Sprintf(format, args...)})
-}
-
-func (f *findings) check(key string, err error) {
-	if err != nil {
-		f.fail(key, "%v", err)
+		f.Fail("encoding", "", "%s is not supported for cells: use a character set that contains ASCII, such as UTF-8 or GBK", c.charset)
 	}
 }
 

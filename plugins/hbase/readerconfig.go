@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -67,41 +68,41 @@ func (c *ReaderConfig) readsVersions() bool { return strings.EqualFold(c.Mode, m
 
 // Validate implements plugins.Config.
 func (c *ReaderConfig) Validate() []plugins.Finding {
-	var f findings
+	var f fault.Findings
 	c.validate(&f)
 	if len(c.Column) == 0 {
-		f.fail("column", `column is missing: HBase has no list of columns, so name them, such as {"name": "info:age", "type": "int"}`)
+		f.Fail("column", "", `column is missing: HBase has no list of columns, so name them, such as {"name": "info:age", "type": "int"}`)
 	}
 	var err error
 	c.fields = make([]readField, len(c.Column))
 	for i, column := range c.Column {
 		c.fields[i], err = c.fieldOf(column, i)
-		f.check(columnKey(i), err)
+		f.Check(columnKey(i), err)
 		if cell := c.fields[i].cell; err == nil && cell != "" && !cell.IsFamily() && (cell.Qualifier() == "" || strings.HasSuffix(column.Name, "*")) {
-			f.warn(columnKey(i), "%s is the one cell with the qualifier %q; %s reads the whole family", column.Name, cell.Qualifier(), cell.WholeFamily())
+			f.Warn(columnKey(i), "%s is the one cell with the qualifier %q; %s reads the whole family", column.Name, cell.Qualifier(), cell.WholeFamily())
 		}
 	}
 	c.Range.Start, c.Range.End = cmp.Or(c.Range.Start, c.Start), cmp.Or(c.Range.End, c.End)
 	c.Range.IsBinary = c.Range.IsBinary || c.IsBinaryKey
 	c.keys, err = c.Range.keys()
-	f.check("range", err)
+	f.Check("range", err)
 	for _, key := range []string{c.Range.Start, c.Range.End, c.Range.Prefix} {
 		if raw, err := unescape(key); err == nil && string(raw) != key && !c.Range.IsBinary {
-			f.warn("range", `the key %.60s is taken as text; to read \xNN as a byte, set "isBinaryRowkey": true`, key)
+			f.Warn("range", `the key %.60s is taken as text; to read \xNN as a byte, set "isBinaryRowkey": true`, key)
 		}
 	}
 	if _, _, err := c.TimeRange.millis(time.UTC); !errors.Is(err, errEmptyTimeRange) { // that depends on the zone
-		f.check("timeRange", err)
+		f.Check("timeRange", err)
 	}
 	switch {
 	case c.MaxVersion < -1 || c.MaxVersion > math.MaxInt32:
-		f.fail("maxVersion", "maxVersion is %d: write a number of versions, or -1 for all", c.MaxVersion)
+		f.Fail("maxVersion", "", "maxVersion is %d: write a number of versions, or -1 for all", c.MaxVersion)
 	case c.readsVersions():
-		f.check("column", checkVersionFields(c.fields))
+		f.Check("column", checkVersionFields(c.fields))
 	case c.Mode != "" && !strings.EqualFold(c.Mode, modeNormal):
-		f.fail("mode", "mode %q is not known: use %s or %s", c.Mode, modeNormal, modeVersions)
+		f.Fail("mode", "", "mode %q is not known: use %s or %s", c.Mode, modeNormal, modeVersions)
 	case c.MaxVersion != 0 && c.MaxVersion != 1 && !c.isOld():
-		f.fail("maxVersion", "maxVersion needs the mode %s", modeVersions)
+		f.Fail("maxVersion", "", "maxVersion needs the mode %s", modeVersions)
 	}
 	return f
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -28,7 +29,7 @@ type layout struct {
 	// target has one column for each source column. A column that is used with several types is
 	// unchanged here; each field converts it.
 	target   []plugins.Column
-	findings findings
+	findings fault.Findings
 }
 
 func newLayout(c *WriterConfig, source []plugins.Column, zone *time.Location) (*layout, error) {
@@ -288,7 +289,7 @@ func (l *layout) fixTarget() error {
 		from, to := l.source[i], unconverted(l.source[i])
 		switch {
 		case len(fields) == 0:
-			l.findings.warn("column", "column %q of the reader is not written", from.Name)
+			l.findings.Warn("column", "column %q of the reader is not written", from.Name)
 		case slices.ContainsFunc(fields, func(f *writeField) bool { return !sameType(f.column, fields[0].column) }):
 			to.Name = fields[0].column.Name
 		default:
@@ -310,10 +311,10 @@ func (l *layout) prepareField(f *writeField, source, target plugins.Column) erro
 		return err
 	}
 	if lossy := converter.Lossy(); lossy != "" {
-		l.findings.warn("column", "column %q: %s", f.column.Name, lossy)
+		l.findings.Warn("column", "column %q: %s", f.column.Name, lossy)
 	}
 	if l.config.isOld() && !f.binary && (isDated(source.Kind) || isFloat(source.Kind)) && slices.Contains(l.keyFields, f) {
-		l.findings.warn("rowkeyColumn", "column %q: the text of a %s may differ from what the job's tool wrote; compare a row key before you load into its table", f.column.Name, source.Kind)
+		l.findings.Warn("rowkeyColumn", "column %q: the text of a %s may differ from what the job's tool wrote; compare a row key before you load into its table", f.column.Name, source.Kind)
 	}
 	if f == l.version {
 		return f.prepare(target, l.versionZone())

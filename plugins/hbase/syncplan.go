@@ -5,6 +5,7 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/syncconfig"
@@ -16,11 +17,11 @@ var errNoSyncKey = errors.New("a sync needs a row key, and the source delivers n
 
 func (c *WriterConfig) syncs() bool { return strings.EqualFold(c.Mode, modeSync) }
 
-func (c *WriterConfig) validateSync(f *findings) {
+func (c *WriterConfig) validateSync(f *fault.Findings) {
 	*f = append(*f, c.Sync.ValidateMode("mode", c.syncs(), c.dialect)...)
 	refuse := func(isSet bool, key, why string) {
 		if isSet && c.syncs() {
-			f.fail(key, "%s: remove %s", why, key)
+			f.Fail(key, "", "%s: remove %s", why, key)
 		}
 	}
 	refuse(c.Version != Version{}, "versionColumn", "a sync must choose timestamps above those of the table")

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -99,26 +100,26 @@ func (c *WriterConfig) DefaultsOf(d plugins.Dialect) {
 
 // Validate implements plugins.Config.
 func (c *WriterConfig) Validate() []plugins.Finding {
-	var f findings
+	var f fault.Findings
 	c.validate(&f)
 	c.validateColumns(&f)
 	c.validateKey(&f)
 	c.validateVersion(&f)
 	c.validateSync(&f)
 	if c.NullMode = strings.ToLower(cmp.Or(c.NullMode, nullSkip)); c.NullMode != nullSkip && c.NullMode != nullEmpty {
-		f.fail("nullMode", "nullMode %q is not known: use skip or empty", c.NullMode)
+		f.Fail("nullMode", "", "nullMode %q is not known: use skip or empty", c.NullMode)
 	}
 	switch {
 	case c.writesVersions() && (len(c.Column) > 0 || c.key != nil || c.Version != Version{} || c.Family != ""):
-		f.fail("mode", "the mode %s takes row key, column and timestamp from each row: remove column, family, rowkeyColumn and versionColumn", modeVersions)
+		f.Fail("mode", "", "the mode %s takes row key, column and timestamp from each row: remove column, family, rowkeyColumn and versionColumn", modeVersions)
 	case c.Mode != "" && !strings.EqualFold(c.Mode, modeNormal) && !c.writesVersions() && !c.syncs():
-		f.fail("mode", "mode %q is not known: use %s, %s or %s", c.Mode, modeNormal, modeVersions, modeSync)
+		f.Fail("mode", "", "mode %q is not known: use %s, %s or %s", c.Mode, modeNormal, modeVersions, modeSync)
 	}
 	if c.TTL < 0 || c.TTL > maxTTL {
-		f.fail("ttl", "ttl is %d: write from 1 to %d milliseconds", c.TTL, int64(maxTTL))
+		f.Fail("ttl", "", "ttl is %d: write from 1 to %d milliseconds", c.TTL, int64(maxTTL))
 	}
 	if !c.WAL {
-		f.warn("walFlag", "without the write-ahead log a region server that dies loses rows, also after the run has succeeded")
+		f.Warn("walFlag", "without the write-ahead log a region server that dies loses rows, also after the run has succeeded")
 	}
 	return f
 }
@@ -136,9 +137,9 @@ func (c *WriterConfig) cellOf(name string) (hbaseclient.Column, error) {
 	return hbaseclient.ParseColumn(c.Family + ":" + name)
 }
 
-func (c *WriterConfig) validateColumns(f *findings) {
+func (c *WriterConfig) validateColumns(f *fault.Findings) {
 	if strings.Contains(c.Family, ":") {
-		f.fail("family", "the name of a family has no colon")
+		f.Fail("family", "", "the name of a family has no colon")
 	}
 	for i := range c.Column {
 		spec := &c.Column[i]
@@ -146,16 +147,16 @@ func (c *WriterConfig) validateColumns(f *findings) {
 			spec.Index = nil
 		}
 		if spec.Name == "" {
-			f.fail(columnKey(i), "the column has no name: write family:qualifier")
+			f.Fail(columnKey(i), "", "the column has no name: write family:qualifier")
 		}
 		if strings.Contains(spec.Name, "$(") && c.dialect == plugins.DialectFlinkX {
-			f.fail(columnKey(i), "%q takes its qualifier from another column, which is not supported", spec.Name)
+			f.Fail(columnKey(i), "", "%q takes its qualifier from another column, which is not supported", spec.Name)
 		}
 		if (spec.Index == nil) != (c.Column[0].Index == nil) {
-			f.fail(columnKey(i), "either all columns have an index, or none")
+			f.Fail(columnKey(i), "", "either all columns have an index, or none")
 		}
 		_, err := c.cellOf(spec.Name)
-		f.check(columnKey(i), cmp.Or(err, c.checkType(spec.Type, spec.Binary)))
+		f.Check(columnKey(i), cmp.Or(err, c.checkType(spec.Type, spec.Binary)))
 	}
 }
 
@@ -170,7 +171,7 @@ func (c *WriterConfig) checkType(name string, binary *bool) error {
 	return err
 }
 
-func (c *WriterConfig) validateKey(f *findings) {
+func (c *WriterConfig) validateKey(f *fault.Findings) {
 	const setting = "rowkeyColumn"
 	parts := c.RowKey
 	if len(parts) == 0 {
@@ -180,13 +181,13 @@ func (c *WriterConfig) validateKey(f *findings) {
 	switch c.key = nil; {
 	case len(parts) == 0:
 		if len(c.Column) > 0 && !slices.ContainsFunc(c.Column, isRowKeyColumn) && !c.syncs() {
-			f.check(setting, errNoRowKey)
+			f.Check(setting, errNoRowKey)
 		}
 		return
 	case parts[0].expression != "":
 		c.keyHasNoCells = c.dialect == plugins.DialectFlinkX && len(c.RowKey) > 0 // ChunJun writes them
 		c.key, err = parseKeyExpression(parts[0].expression, c.dialect == plugins.DialectFlinkX)
-		f.check(setting, err)
+		f.Check(setting, err)
 		return
 	case c.dialect == plugins.DialectFlinkX:
 		c.keyHasNoCells = len(c.RowKey) > 0
@@ -194,7 +195,7 @@ func (c *WriterConfig) validateKey(f *findings) {
 		if err == nil {
 			c.key, err = parseKeyExpression(expression, true)
 		}
-		f.check(setting, err)
+		f.Check(setting, err)
 		return
 	}
 	for i, part := range parts {
@@ -202,11 +203,11 @@ func (c *WriterConfig) validateKey(f *findings) {
 		if err != nil || index < -1 || index == -1 && part.Value == nil {
 			err = errors.New("a part of the row key needs the index of a column, from 0, or a value")
 		}
-		f.check(fmt.Sprintf("%s[%d]", setting, i), cmp.Or(err, c.checkType(part.Type, part.Binary)))
+		f.Check(fmt.Sprintf("%s[%d]", setting, i), cmp.Or(err, c.checkType(part.Type, part.Binary)))
 		c.key = append(c.key, keyTerm{part: &parts[i], index: index})
 	}
 	if !slices.ContainsFunc(c.key, func(t keyTerm) bool { return t.index >= 0 }) {
-		f.check(setting, errConstantKey)
+		f.Check(setting, errConstantKey)
 	}
 }
 
@@ -234,7 +235,7 @@ var errNoRowKey = errors.New(`the row key is missing: set rowkeyColumn, such as 
 
 func isRowKeyColumn(c WriterColumn) bool { return strings.EqualFold(c.Name, rowKeyName) }
 
-func (c *WriterConfig) validateVersion(f *findings) {
+func (c *WriterConfig) validateVersion(f *fault.Findings) {
 	v := &c.Version
 	*v = Version{cmp.Or(v.Index, c.VersionIndex), cmp.Or(v.Name, c.VersionName), cmp.Or(v.Value, c.VersionValue)}
 	if v.Index != nil && *v.Index == -1 { // in DataX this means that value is used
@@ -244,9 +245,9 @@ func (c *WriterConfig) validateVersion(f *findings) {
 	case fromColumn && c.isOld():
 		v.Value = ""
 	case fromColumn && v.Value != "", v.Index != nil && v.Name != "":
-		f.fail("versionColumn", "versionColumn takes only one of index, name and value")
+		f.Fail("versionColumn", "", "versionColumn takes only one of index, name and value")
 	case v.Value != "" && v.Value != versionNow:
 		_, err := parseTimestamp(string(v.Value), time.UTC)
-		f.check("versionColumn", err)
+		f.Check("versionColumn", err)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
@@ -54,27 +55,20 @@ func (a *Address) subject() string {
 	return "table " + a.fullName()
 }
 
-// findings collects what is wrong with the settings.
-type findings []plugins.Finding
-
-func (f *findings) fail(key, hint, format string, args ...any) {
-	*f = append(*f, plugins.Misconfigured(key, fmt.Sprintf(format, args...), hint))
-}
-
-func (a *Address) validate(f *findings) {
+func (a *Address) validate(f *fault.Findings) {
 	var qualified bool
 	if a.database, a.name, qualified = strings.Cut(strings.ToLower(strings.ReplaceAll(a.Table, "`", "")), "."); !qualified {
 		a.database, a.name = strings.ToLower(cmp.Or(a.Database, "default")), a.database
 	} else if a.Database != "" && !strings.EqualFold(a.Database, a.database) {
-		f.fail("database", "leave out one of them", "database is %.300q, but the table is in %.300q", a.Database, a.database)
+		f.Fail("database", "leave out one of them", "database is %.300q, but the table is in %.300q", a.Database, a.database)
 	}
 	if a.Table == "" {
-		f.fail("table", `name it: "table": "sales.orders"`, "no table")
+		f.Fail("table", `name it: "table": "sales.orders"`, "no table")
 	} else if !isPlainName(a.database) || !isPlainName(a.name) {
-		f.fail("table", "write database.table, with letters, digits and _", "%.300q is no name of a Hive table", a.fullName())
+		f.Fail("table", "write database.table, with letters, digits and _", "%.300q is no name of a Hive table", a.fullName())
 	}
 	if _, err := metastore.ParseURIs(a.Metastore); err != nil {
-		f.fail("metastore", "", "%v", err)
+		f.Fail("metastore", "", "%v", err)
 	}
 }
 
@@ -104,7 +98,7 @@ func (c *Column) UnmarshalJSON(data []byte) error {
 }
 
 // validColumns returns the list with names in lower case, as Hive has them; nil for all columns.
-func validColumns(f *findings, list []Column) []Column {
+func validColumns(f *fault.Findings, list []Column) []Column {
 	if len(list) == 0 || len(list) == 1 && list[0].Name == "*" {
 		return nil
 	}
@@ -112,13 +106,13 @@ func validColumns(f *findings, list []Column) []Column {
 	for i := range list {
 		c, key := &list[i], fmt.Sprintf("column[%d]", i)
 		if c.Name = strings.ToLower(strings.Trim(c.Name, "`")); c.Name == "" {
-			f.fail(key, "", "the column has no name")
+			f.Fail(key, "", "the column has no name")
 		} else if seen[c.Name] {
-			f.fail(key, "", "column %q is given twice", c.Name)
+			f.Fail(key, "", "column %q is given twice", c.Name)
 		}
 		seen[c.Name] = true
 		if _, err := hivetype.Parse(c.Type); err != nil && c.Type != "" {
-			f.fail(key+".type", "", "column %q: %v", c.Name, err)
+			f.Fail(key+".type", "", "column %q: %v", c.Name, err)
 		}
 	}
 	return list
@@ -208,7 +202,7 @@ const (
 
 // Validate implements plugins.Config.
 func (c *WriterConfig) Validate() []plugins.Finding {
-	var f findings
+	var f fault.Findings
 	c.serverLogin = serverLogin{c.JDBCURL, c.Username, c.Password}
 	if c.translateFlinkX(&f); len(f) > 0 {
 		return f
@@ -219,40 +213,40 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	c.validateCreate(&f)
 	var err error
 	if c.mode, err = filetarget.ParseMode(c.WriteMode); err != nil {
-		f.fail("writeMode", "", "%v", err)
+		f.Fail("writeMode", "", "%v", err)
 	}
 	c.validateSync(&f)
 	if c.MaxPartitions < 1 || c.MaxPartitions > mostGroups {
-		f.fail("maxPartitions", "", "maxPartitions is %d; it must be 1 to %d", c.MaxPartitions, mostGroups)
+		f.Fail("maxPartitions", "", "maxPartitions is %d; it must be 1 to %d", c.MaxPartitions, mostGroups)
 	}
 	if c.Commit = strings.ToLower(c.Commit); c.Commit != commitRename && c.Commit != commitSwitch {
-		f.fail("commit", "", "commit %q is unknown: rename or switch", c.Commit)
+		f.Fail("commit", "", "commit %q is unknown: rename or switch", c.Commit)
 	} else if c.Commit == commitSwitch && c.MaxPartitions > partitionsPerOp {
-		f.fail("maxPartitions", "load fewer partitions in one run", "maxPartitions is %d; a commit can switch %d partitions at once", c.MaxPartitions, partitionsPerOp)
+		f.Fail("maxPartitions", "load fewer partitions in one run", "maxPartitions is %d; a commit can switch %d partitions at once", c.MaxPartitions, partitionsPerOp)
 	}
 	if c.MaxOpenFiles < 1 || c.MaxOpenFiles > mostOpenFiles {
-		f.fail("maxOpenFiles", "", "maxOpenFiles is %d; it must be 1 to %d", c.MaxOpenFiles, mostOpenFiles)
+		f.Fail("maxOpenFiles", "", "maxOpenFiles is %d; it must be 1 to %d", c.MaxOpenFiles, mostOpenFiles)
 	}
 	if !slices.Contains([]string{"", "dirty", "replace"}, c.OnDelimiter) {
-		f.fail("onDelimiter", "values are escaped if the table has an escape character", "onDelimiter %q is unknown: dirty or replace", c.OnDelimiter)
+		f.Fail("onDelimiter", "values are escaped if the table has an escape character", "onDelimiter %q is unknown: dirty or replace", c.OnDelimiter)
 	}
 	return f
 }
 
-func (c *WriterConfig) validatePartition(f *findings) {
+func (c *WriterConfig) validatePartition(f *fault.Findings) {
 	c.keys, c.static = nil, map[string]string{}
 	for _, entry := range c.Partition {
 		key, value, isStatic := strings.Cut(entry, "=")
 		key = strings.ToLower(strings.TrimSpace(key))
 		switch {
 		case !isPlainName(key), strings.Contains(value, "=") && strings.ContainsAny(value, ",/"):
-			f.fail("partition", `give each key its own entry: ["dt=2026-03-01", "region"]`, "%.100q is not one partition key", entry)
+			f.Fail("partition", `give each key its own entry: ["dt=2026-03-01", "region"]`, "%.100q is not one partition key", entry)
 		case slices.Contains(c.keys, key):
-			f.fail("partition", "", "partition key %q is given twice", key)
+			f.Fail("partition", "", "partition key %q is given twice", key)
 		case isStatic && value == "":
-			f.fail("partition", "is a variable empty?", "partition key %q has an empty value", key)
+			f.Fail("partition", "is a variable empty?", "partition key %q has an empty value", key)
 		case isStatic && strings.Trim(value, `'" `) != value:
-			f.fail("partition", "write dt=2026-03-01", "the value in %.100q has quotes or spaces around it", entry)
+			f.Fail("partition", "write dt=2026-03-01", "the value in %.100q has quotes or spaces around it", entry)
 		case isStatic:
 			c.static[key] = value
 		}
@@ -264,12 +258,12 @@ func (c *WriterConfig) createsTransactional() bool {
 	return properties(c.Properties).isTrue("transactional")
 }
 
-func (c *WriterConfig) validateCreate(f *findings) {
+func (c *WriterConfig) validateCreate(f *fault.Findings) {
 	if c.Create = strings.ToLower(c.Create); !slices.Contains([]string{"", createExternal, createManaged, createNever}, c.Create) {
-		f.fail("create", "", "create %q is unknown: external, managed or never", c.Create)
+		f.Fail("create", "", "create %q is unknown: external, managed or never", c.Create)
 	}
 	if c.FileType = strings.ToLower(c.FileType); !slices.Contains([]string{"", orc, parquet, text}, c.FileType) {
-		f.fail("fileType", "create a table of another format in Hive", "file type %q is unknown: orc, parquet or text", c.FileType)
+		f.Fail("fileType", "create a table of another format in Hive", "file type %q is unknown: orc, parquet or text", c.FileType)
 	}
 	parts := c.ddlSettings
 	parts.Types = nil // those of Hive are no SQL: map<string,int> has a comma
@@ -278,9 +272,9 @@ func (c *WriterConfig) validateCreate(f *findings) {
 		return err
 	}))
 	if c.createsTransactional() && c.Create != createManaged && c.Create != createNever {
-		f.fail("properties", `add "create": "managed"`, "an external table cannot be transactional")
+		f.Fail("properties", `add "create": "managed"`, "an external table cannot be transactional")
 	}
 	if d := textfile.ParseDelimiter(c.FieldDelimiter); len(d) > 1 && c.FileType == text && c.TablesColumn == nil {
-		f.fail("fieldDelimiter", "", "the delimiter %q has %d bytes; Hive uses only one", d, len(d))
+		f.Fail("fieldDelimiter", "", "the delimiter %q has %d bytes; Hive uses only one", d, len(d))
 	}
 }

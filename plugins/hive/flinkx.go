@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -30,13 +31,13 @@ type FlinkX struct {
 }
 
 // translateFlinkX fills in the native settings that a job with tablesColumn means.
-func (c *WriterConfig) translateFlinkX(f *findings) {
+func (c *WriterConfig) translateFlinkX(f *fault.Findings) {
 	if c.AnalyticalRules != "" {
-		f.fail("analyticalRules", "write one job for each table", "weft does not choose a table for each row")
+		f.Fail("analyticalRules", "write one job for each table", "weft does not choose a table for each row")
 	}
 	if c.TablesColumn == nil {
 		if c.PartitionType != "" {
-			f.fail("partitionType", `name the partition: "partition": ["pt=20260301"]`, "partitionType needs tablesColumn")
+			f.Fail("partitionType", `name the partition: "partition": ["pt=20260301"]`, "partitionType needs tablesColumn")
 		}
 		return
 	}
@@ -45,7 +46,7 @@ func (c *WriterConfig) translateFlinkX(f *findings) {
 	}
 	c.Create, c.FileType = cmp.Or(c.Create, createManaged), cmp.Or(c.FileType, text)
 	if c.PartitionType = strings.ToUpper(cmp.Or(c.PartitionType, "DAY")); c.clockPartition(time.Time{}) == "" {
-		f.fail("partitionType", "", "partitionType %q is unknown: DAY, HOUR or MINUTE", c.PartitionType)
+		f.Fail("partitionType", "", "partitionType %q is unknown: DAY, HOUR or MINUTE", c.PartitionType)
 	}
 	var tables map[string][]struct{ Key, Type, Comment string }
 	data, err := json.Marshal(c.TablesColumn)
@@ -53,9 +54,9 @@ func (c *WriterConfig) translateFlinkX(f *findings) {
 		data = []byte(quoted)
 	}
 	if err != nil || json.Unmarshal(data, &tables) != nil {
-		f.fail("tablesColumn", "", `tablesColumn must be JSON such as {"orders": [{"key": "id", "type": "int"}]}`)
+		f.Fail("tablesColumn", "", `tablesColumn must be JSON such as {"orders": [{"key": "id", "type": "int"}]}`)
 	} else if len(tables) != 1 {
-		f.fail("tablesColumn", "write one job for each table", "tablesColumn names %d tables", len(tables))
+		f.Fail("tablesColumn", "write one job for each table", "tablesColumn names %d tables", len(tables))
 	}
 	for name, columns := range tables {
 		if c.Table, c.Column = name, nil; !strings.Contains(name, ".") {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -32,9 +33,9 @@ type ReaderConfig struct {
 
 // Validate implements plugins.Config.
 func (c *ReaderConfig) Validate() []plugins.Finding {
-	var f findings
+	var f fault.Findings
 	if c.Via = strings.ToLower(cmp.Or(c.Via, viaAuto)); !slices.Contains([]string{viaAuto, viaFiles, viaServer}, c.Via) {
-		f.fail("via", "", "via %q is unknown: auto, files or hiveserver", c.Via)
+		f.Fail("via", "", "via %q is unknown: auto, files or hiveserver", c.Via)
 	}
 	if c.Query == "" {
 		c.validate(&f)
@@ -43,28 +44,28 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 	}
 	c.Column = validColumns(&f, c.Column)
 	if _, err := parseFilter(c.PartitionFilter, anyKey); err != nil {
-		f.fail("partitionFilter", filterHint, "%v", err)
+		f.Fail("partitionFilter", filterHint, "%v", err)
 	}
 	if _, err := fsys.Parse(cmp.Or(c.ExportDir, defaultExportDir)); err != nil {
-		f.fail("exportDir", "", "%v", err)
+		f.Fail("exportDir", "", "%v", err)
 	} else if isPattern(c.ExportDir) {
-		f.fail("exportDir", "", "%s", patternProblem(c.ExportDir))
+		f.Fail("exportDir", "", "%s", patternProblem(c.ExportDir))
 	}
 	return f
 }
 
-func (c *ReaderConfig) validateQuery(f *findings) {
+func (c *ReaderConfig) validateQuery(f *fault.Findings) {
 	if c.Table != "" {
-		f.fail("query", "leave out one of them", "the job has a table and a query")
+		f.Fail("query", "leave out one of them", "the job has a table and a query")
 	}
 	if c.Via == viaFiles {
-		f.fail("via", "leave it out", "only HiveServer2 can run a query")
+		f.Fail("via", "leave it out", "only HiveServer2 can run a query")
 	}
 	if c.Database != "" && !isPlainName(c.Database) {
-		f.fail("database", "", "%.300q is no name of a database", c.Database)
+		f.Fail("database", "", "%.300q is no name of a database", c.Database)
 	}
 	var err error
 	if c.query, err = parseQuery(c.Query); err != nil {
-		f.fail("query", "write one SELECT statement", "%v", err)
+		f.Fail("query", "write one SELECT statement", "%v", err)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/syncconfig"
 )
@@ -22,7 +23,7 @@ import (
 var abilities = plugins.SyncAbilities{WithKey: plugins.SyncReplace, WithoutKey: plugins.SyncReplace, Renews: true}
 
 // validateSync also lets a sync follow the columns of its source in any table.
-func (c *WriterConfig) validateSync(f *findings) {
+func (c *WriterConfig) validateSync(f *fault.Findings) {
 	sync, found := filetarget.ParseSyncFor(abilities, c.WriteMode, c.Sync)
 	c.sync, *f = sync, append(*f, found...)
 	if sync != nil {

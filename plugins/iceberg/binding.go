@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/typedfile"
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -42,11 +43,11 @@ func bind(file fileformat.TypedFile, o fileformat.TypedOptions, fields []field, 
 		stored.Names = append(stored.Names, c.Name)
 	}
 	if i := slices.Index(stored.Parts, nil); i >= 0 {
-		return nil, nil, fatal(plugins.ReasonSchema, "", "column %q has a type that weft cannot read", stored.Names[i])
+		return nil, nil, fault.Fatal(plugins.ReasonSchema, "", "column %q has a type that weft cannot read", stored.Names[i])
 	}
 	if !slices.ContainsFunc(stored.Parts, func(t *hivetype.Type) bool { return t.ID != 0 }) {
 		if mapping == nil {
-			return nil, nil, fatal(plugins.ReasonSchema, "set the table's property schema.name-mapping.default", "the file has no field ids, and the table no name mapping")
+			return nil, nil, fault.Fatal(plugins.ReasonSchema, "set the table's property schema.name-mapping.default", "the file has no field ids, and the table no name mapping")
 		}
 		applyMapping(stored, mapping)
 	}
@@ -110,7 +111,7 @@ func absentValue(f field, t *hivetype.Type, constants map[int][]byte) (v *plugin
 		}
 	}
 	if err != nil {
-		return nil, fatal(plugins.ReasonSchema, "", "the file lacks the field %q: %v", f.Name, err)
+		return nil, fault.Fatal(plugins.ReasonSchema, "", "the file lacks the field %q: %v", f.Name, err)
 	}
 	return v, nil
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
@@ -25,7 +26,7 @@ func parseChosenType(text string) (fieldType, error) {
 	return t, nil
 }
 
-func (c *WriterConfig) validateTypes() findings {
+func (c *WriterConfig) validateTypes() fault.Findings {
 	const hint = "use boolean, int, long, float, double, decimal(P,S), date, time, timestamp, timestamptz, string, uuid, binary or list<TYPE>"
 	return schemachange.ValidateTypes(c.Types, hint, func(text string) error {
 		_, err := parseChosenType(text)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -108,7 +109,7 @@ func (w *writer) isCommitted(ctx context.Context, plan *commitPlan) (bool, error
 		return err == nil, err
 	}
 	hint := fmt.Sprintf("if the table has the rows of the run, create the empty file %s; if not, delete %s. Then resume", w.notebook.Path(noteCommitted), w.notebook.Path(noteSent))
-	return false, fatal(plugins.ReasonUnfinished, hint, "snapshots of %s have expired since the commit was sent, so its outcome is unknown", w.subject())
+	return false, fault.Fatal(plugins.ReasonUnfinished, hint, "snapshots of %s have expired since the commit was sent, so its outcome is unknown", w.subject())
 }
 
 func (w *writer) commit(ctx context.Context, plan *commitPlan) error {

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -120,7 +121,7 @@ func (w *writer) addedFiles(ctx context.Context, c stagedChange) (added []entry,
 		added = append(added, entries...)
 	}
 	if len(added) != len(c.Added) {
-		return nil, fatal(plugins.ReasonGone, "start a new run", "the manifests in %s have %d of the %d files", w.runFolder(w.design.metadata), len(added), len(c.Added))
+		return nil, fault.Fatal(plugins.ReasonGone, "start a new run", "the manifests in %s have %d of the %d files", w.runFolder(w.design.metadata), len(added), len(c.Added))
 	}
 	return added, nil
 }
@@ -128,7 +129,7 @@ func (w *writer) addedFiles(ctx context.Context, c stagedChange) (added []entry,
 // removedFiles returns the files that the commit takes out of the current snapshot. It fails if others have changed their rows.
 func (w *writer) removedFiles(ctx context.Context, plan *commitPlan, added []entry) (map[string]bool, error) {
 	m := w.design.metadata
-	overtaken := fatal(plugins.ReasonChanged, "this run has changed nothing; start a new one", "another writer has changed rows of %s that this run replaces", w.subject())
+	overtaken := fault.Fatal(plugins.ReasonChanged, "this run has changed nothing; start a new one", "another writer has changed rows of %s that this run replaces", w.subject())
 	switch {
 	case w.config.WriteMode == modeAppend:
 		return nil, nil
@@ -159,7 +160,7 @@ func (w *writer) replacedFiles(ctx context.Context, snapshot int64, added []entr
 		if w.config.WriteMode == modeOverwrite || loaded[e.partition] {
 			replaced[e.Path] = true
 		} else if e.spec != m.SpecID && e.Content == contentData {
-			return nil, fatal(plugins.ReasonSchema, "let Spark call rewrite_data_files with rewrite-all, or overwrite the whole table",
+			return nil, fault.Fatal(plugins.ReasonSchema, "let Spark call rewrite_data_files with rewrite-all, or overwrite the whole table",
 				"%s has files of an earlier partitioning, whose rows would stay beside the new ones", w.subject())
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/RoaringBitmap/roaring/v2/roaring64"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -56,7 +57,7 @@ func (m *metadata) neededByCompaction(line []*snapshot) int64 {
 func (c *comparison) canDeleteByKey() bool {
 	d := c.design
 	isUnfit := func(t *hivetype.Type) bool { return t.Nesting != hivetype.Primitive || isFloat(t.Value.Kind) }
-	return d.allowsCompaction() && !d.copiesOnWrite() && d.key != nil && !c.hasRepeatedKeys && !slices.ContainsFunc(pick(d.row.Parts, d.key), isUnfit)
+	return d.allowsCompaction() && !d.copiesOnWrite() && d.key != nil && !c.hasRepeatedKeys && !slices.ContainsFunc(pick.At(d.row.Parts, d.key), isUnfit)
 }
 
 // deleteByKey writes one file of equality deletes for each partition. It leaves the other changed rows to writeDeletes.
@@ -101,7 +102,7 @@ func (c *comparison) writeEmptyFile(ctx context.Context, p partition, added *[]e
 
 // writeKeys deletes the changed rows of some files of one partition.
 func (c *comparison) writeKeys(ctx context.Context, p partition, files []int, added *[]entry) error {
-	key := pick(c.design.fields, c.design.key)
+	key := pick.At(c.design.fields, c.design.key)
 	row, columns, err := rowType(key)
 	if err != nil {
 		return err

@@ -11,6 +11,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
@@ -62,46 +63,37 @@ func (a *Address) servers() []string {
 	return servers
 }
 
-// findings collects what is wrong with the settings.
-type findings []plugins.Finding
-
-func (f *findings) refuse(isWrong bool, key, text, hint string) {
-	if isWrong {
-		*f = append(*f, plugins.Misconfigured(key, text, hint))
-	}
-}
-
 var hiveName = lazyregexp.New(`^\w+\.\w+$`)
 
 // Validate implements plugins.Config.
 func (a *Address) Validate() []plugins.Finding {
-	var f findings
+	var f fault.Findings
 	if dot := strings.LastIndex(a.Table, "."); dot >= 0 && a.Database == "" {
 		a.Database, a.Table = a.Table[:dot], a.Table[dot+1:]
 	}
-	if f.refuse(a.Table == "" || a.Database == "", "table", "the table or its database is missing", `name both: "table": "sales.orders"`); f != nil {
+	if f.Refuse(a.Table == "" || a.Database == "", "table", "the table or its database is missing", `name both: "table": "sales.orders"`); f != nil {
 		return f
 	}
-	f.refuse(strings.Contains(a.fullName(), "/") || strings.Contains(a.fullName(), ".."), "table", "the name has a slash or an empty part", "choose another with --as")
+	f.Refuse(strings.Contains(a.fullName(), "/") || strings.Contains(a.fullName(), ".."), "table", "the name has a slash or an empty part", "choose another with --as")
 	scheme, _, _ := strings.Cut(a.URI, "://")
 	implied := map[string]string{"http": catalogREST, "https": catalogREST, "thrift": catalogHive, "": catalogHadoop}[scheme]
 	switch a.CatalogType = cmp.Or(strings.ToLower(a.CatalogType), implied); a.CatalogType {
 	case catalogREST:
-		f.refuse(implied != catalogREST || strings.ContainsAny(a.URI, "@?#"), "uri", "a REST catalog needs a URL without user and parameters", "write https://host:8181/path")
+		f.Refuse(implied != catalogREST || strings.ContainsAny(a.URI, "@?#"), "uri", "a REST catalog needs a URL without user and parameters", "write https://host:8181/path")
 		_, err := a.proxy()
-		f.refuse(err != nil, "proxy", fmt.Sprint(err), "write http://host:3128, or environment")
+		f.Refuse(err != nil, "proxy", fmt.Sprint(err), "write http://host:3128, or environment")
 		return f
 	case catalogHive:
 		a.Database, a.Table = strings.ToLower(a.Database), strings.ToLower(a.Table)
 		_, err := metastore.ParseURIs(a.URI)
-		f.refuse(err != nil, "uri", fmt.Sprint(err), "")
-		f.refuse(!hiveName().MatchString(a.fullName()), "table", "a name in a metastore has only letters, digits and _", "choose another with --as")
+		f.Refuse(err != nil, "uri", fmt.Sprint(err), "")
+		f.Refuse(!hiveName().MatchString(a.fullName()), "table", "a name in a metastore has only letters, digits and _", "choose another with --as")
 	case catalogHadoop:
-		f.refuse(a.Warehouse == "", "warehouse", "the job names no catalog", `set uri, or warehouse for a Hadoop catalog, or "catalogType": "hive"`)
+		f.Refuse(a.Warehouse == "", "warehouse", "the job names no catalog", `set uri, or warehouse for a Hadoop catalog, or "catalogType": "hive"`)
 	default:
-		f.refuse(true, "catalogType", "the catalog is none of rest, hive, hadoop", "begin uri with http://, https:// or thrift://")
+		f.Refuse(true, "catalogType", "the catalog is none of rest, hive, hadoop", "begin uri with http://, https:// or thrift://")
 	}
-	f.refuse(a.Username+a.TokenURI+a.CA+a.Proxy != "" || !a.Token.Empty() || len(a.Headers) > 0, "catalogType",
+	f.Refuse(a.Username+a.TokenURI+a.CA+a.Proxy != "" || !a.Token.Empty() || len(a.Headers) > 0, "catalogType",
 		"only a REST catalog has username, token, tokenUri, ca, headers and proxy", "remove them")
 	return f
 }
@@ -170,7 +162,7 @@ func (c *WriterConfig) syncs() bool { return c.WriteMode == modeSync }
 
 // Validate implements plugins.Config.
 func (c *WriterConfig) Validate() []plugins.Finding {
-	var f findings
+	var f fault.Findings
 	if c.isOldJob() {
 		f = c.adoptOldSettings()
 	} else if c.WriteMode == modeTruncate {
@@ -185,16 +177,16 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	f = slices.Concat(f, c.Address.Validate(), c.validateTypes())
 	f = append(f, c.Sync.ValidateMode("writeMode", c.syncs(), c.dialect)...)
 	oneOf := func(key, value string, values ...string) {
-		f.refuse(!slices.Contains(values, value), key, fmt.Sprintf("%q is none of %s", value, strings.Join(values, ", ")), "")
+		f.Refuse(!slices.Contains(values, value), key, fmt.Sprintf("%q is none of %s", value, strings.Join(values, ", ")), "")
 	}
 	oneOf("writeMode", c.WriteMode, modeAppend, modeOverwrite, modePartitions, modeSync)
 	oneOf("schemaChange", cmp.Or(c.SchemaChange, "add"), "add", "fail")
 	oneOf("names", cmp.Or(c.Names, namesKeep), namesKeep, namesLower)
 	oneOf("compress", cmp.Or(c.Compress, "zstd"), codecs...)
-	f.refuse(c.Properties["format-version"] != "", "properties", "weft creates tables of version 2", "remove format-version")
-	f.refuse(c.Location != "" && (c.CatalogType == catalogHadoop || !strings.Contains(c.Location, ":/")), "location",
+	f.Refuse(c.Properties["format-version"] != "", "properties", "weft creates tables of version 2", "remove format-version")
+	f.Refuse(c.Location != "" && (c.CatalogType == catalogHadoop || !strings.Contains(c.Location, ":/")), "location",
 		"location needs a scheme, and a REST or Hive catalog", "")
-	f.refuse(c.CatalogType == catalogHadoop && c.Warehouse != "" && !strings.HasPrefix(c.Warehouse, "hdfs:") && !strings.HasPrefix(c.Warehouse, "file:///"), "warehouse",
+	f.Refuse(c.CatalogType == catalogHadoop && c.Warehouse != "" && !strings.HasPrefix(c.Warehouse, "hdfs:") && !strings.HasPrefix(c.Warehouse, "file:///"), "warehouse",
 		"a Hadoop catalog can lose commits on other file systems than HDFS and local disks", "begin warehouse with hdfs:// or file:///, or use a REST or Hive catalog")
 	return f
 }

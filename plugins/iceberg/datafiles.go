@@ -16,6 +16,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/format/parquetfile"
+	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -50,14 +52,14 @@ func (w *writer) newDataFiles(given []int) (f *dataFiles, err error) {
 		if p.Transform == "void" {
 			at = -1
 		} else if apply != nil && p.Transform == "identity" && strings.HasPrefix(d.fields[at].Type.name, "fixed") {
-			return nil, fatal(plugins.ReasonSchema, "partition by a bucket of it", "the partition %s has the type fixed, which engines store in different ways", p.Name)
+			return nil, fault.Fatal(plugins.ReasonSchema, "partition by a bucket of it", "the partition %s has the type fixed, which engines store in different ways", p.Name)
 		} else if apply == nil {
 			source, _ := d.field(p.Source)
-			return nil, fatal(plugins.ReasonSchema, "choose another column or transform", "the partition %s cannot be computed: its field is nested, or its type %s has no %s", p.Name, source.Type.name, p.Transform)
+			return nil, fault.Fatal(plugins.ReasonSchema, "choose another column or transform", "the partition %s cannot be computed: its field is nested, or its type %s has no %s", p.Name, source.Type.name, p.Transform)
 		}
 		f.sources, f.transforms = append(f.sources, slices.Index(given, at)), append(f.transforms, apply)
 	}
-	for i, t := range pick(d.row.Parts, given) {
+	for i, t := range pick.At(d.row.Parts, given) {
 		if t.Nesting != hivetype.Primitive || t.FixedBytes > 0 || t.IsRequired || t.Value.Kind == plugins.KindTime {
 			if f.checked[i], err = hivetype.NewValues(t); err != nil {
 				return nil, err

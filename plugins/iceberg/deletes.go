@@ -8,6 +8,8 @@ import (
 	"io"
 
 	"github.com/RoaringBitmap/roaring/v2/roaring64"
+
+	"github.com/weft-hadoop/weft/internal/support/fault"
 )
 
 // The fields of a file with position deletes.
@@ -35,7 +37,7 @@ func (t *table) deletedRows(ctx context.Context, s *scan, data task) (*roaring64
 		}
 	}
 	if len(vectors) > 1 {
-		return nil, fatal("", "", "the table is damaged: %s has %d deletion vectors", data.Path, len(vectors))
+		return nil, fault.Fatal("", "", "the table is damaged: %s has %d deletion vectors", data.Path, len(vectors))
 	} else if len(vectors) == 1 {
 		if err := t.readVector(ctx, vectors[0], deleted); err != nil {
 			return nil, err
@@ -63,7 +65,7 @@ func (t *table) deletedRows(ctx context.Context, s *scan, data task) (*roaring64
 
 // readVector reads a blob that has its length, a magic number, a bitmap and a checksum.
 func (t *table) readVector(ctx context.Context, f tableFile, deleted *roaring64.Bitmap) error {
-	damaged := fatal("", "", "the deletion vector at byte %d of %s is damaged", f.Offset, f.Path)
+	damaged := fault.Fatal("", "", "the deletion vector at byte %d of %s is damaged", f.Offset, f.Path)
 	if f.Length < 20 || f.Length > maxMetadataBytes {
 		return damaged
 	}
@@ -97,7 +99,7 @@ func (t *table) matchEqualities(ctx context.Context, s *scan, data task, files [
 		fields = append(fields, s.Keys[indexOfID(s.Keys, id)])
 	}
 	if fields == nil {
-		return fatal("", "", "the equality deletes of %s name no field", files[0].Path)
+		return fault.Fatal("", "", "the equality deletes of %s name no field", files[0].Path)
 	}
 	exact := &scan{Mapping: s.Mapping} // a time that lost its nanoseconds would match other rows
 	keys, size, columns := map[string]bool{}, 0, upTo(len(fields))

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -51,13 +52,6 @@ func (d *design) isRebuilt() bool { return d.plan.WhyRebuilt != "" }
 
 // hasOwnColumns reports whether the table has columns that the job does not write.
 func (d *design) hasOwnColumns() bool { return len(d.written) < len(d.fields) }
-
-func pick[T any](all []T, indexes []int) (some []T) {
-	for _, i := range indexes {
-		some = append(some, all[i])
-	}
-	return some
-}
 
 // newTable returns the metadata of a table for the job's columns.
 func (w *writer) newTable(columns []plugins.Column) (*metadata, error) {
@@ -197,7 +191,7 @@ func (m *metadata) useSchema(s schema) {
 // designFor fits a table to the job's columns.
 func (w *writer) designFor(base *metadata, columns []plugins.Column) (d *design, err error) {
 	if base.Version > 2 {
-		return nil, fatal(plugins.ReasonSchema, "write to a table of version 2", "%s has the format version %d, which weft only reads", w.subject(), base.Version)
+		return nil, fault.Fatal(plugins.ReasonSchema, "write to a table of version 2", "%s has the format version %d, which weft only reads", w.subject(), base.Version)
 	}
 	next, s := *base, base.schema(base.SchemaID)
 	d = &design{metadata: &next, base: base, fields: slices.Clone(s.Fields), identifiers: s.Identifiers,
@@ -209,7 +203,7 @@ func (w *writer) designFor(base *metadata, columns []plugins.Column) (d *design,
 	next.useSchema(schema{Type: "struct", Fields: d.fields, Identifiers: d.identifiers})
 	for i, f := range d.fields {
 		if f.Required && !slices.Contains(d.written, i) {
-			return nil, fatal(plugins.ReasonSchema, "add it with --column, or make it optional", "the rows lack the required column %q of %s", f.Name, w.subject())
+			return nil, fault.Fatal(plugins.ReasonSchema, "add it with --column, or make it optional", "the rows lack the required column %q of %s", f.Name, w.subject())
 		}
 		if len(w.keyNames()) == 0 && slices.Contains(d.identifiers, f.ID) {
 			d.key = append(d.key, i)
@@ -218,7 +212,7 @@ func (w *writer) designFor(base *metadata, columns []plugins.Column) (d *design,
 	for _, name := range w.keyNames() {
 		at := slices.IndexFunc(columns, func(c plugins.Column) bool { return c.Name == name })
 		if at < 0 {
-			return nil, fatal(plugins.ReasonConfig, "correct --key; in a job, key", "the key has the column %q, but the rows do not", name)
+			return nil, fault.Fatal(plugins.ReasonConfig, "correct --key; in a job, key", "the key has the column %q, but the rows do not", name)
 		}
 		d.key = append(d.key, d.written[at])
 	}
@@ -241,7 +235,7 @@ func (w *writer) askForMaintenance(d *design) {
 
 func (w *writer) matchColumns(d *design, columns []plugins.Column) error {
 	if n := len(w.config.Column.names()); n > 0 && n != len(columns) {
-		return fatal(plugins.ReasonSchema, "", "the reader has %d columns, but the writer names %d", len(columns), n)
+		return fault.Fatal(plugins.ReasonSchema, "", "the reader has %d columns, but the writer names %d", len(columns), n)
 	} else if w.isOldJob() {
 		return w.matchByPosition(d, columns)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/garbage"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -36,7 +37,7 @@ type fileReader struct {
 func (t *table) openTask(ctx context.Context, s *scan, task task, fields []field) (_ *fileReader, err error) {
 	format, _, _ := typedfile.Find(task.Format)
 	if format == nil {
-		return nil, fatal(plugins.ReasonSchema, "", "%s has the format %s, which weft cannot read", task.Path, task.Format)
+		return nil, fault.Fatal(plugins.ReasonSchema, "", "%s has the format %s, which weft cannot read", task.Path, task.Format)
 	}
 	r := &fileReader{task: task}
 	if r.file, err = t.openFile(ctx, task.Path); err != nil {
@@ -60,7 +61,7 @@ func (t *table) openTask(ctx context.Context, s *scan, task task, fields []field
 		return nil, err
 	}
 	if task.Content != contentData && len(r.places) < len(fields) {
-		return nil, fatal("", "", "the delete file lacks one of its columns")
+		return nil, fault.Fatal("", "", "the delete file lacks one of its columns")
 	}
 	return r, r.seek()
 }
@@ -77,7 +78,7 @@ func (r *fileReader) seek() error {
 		rows += g.Rows
 	}
 	if r.first = r.task.From; rows != r.task.Rows {
-		return fatal("", "", "the file has %d rows, but its manifest says %d", rows, r.task.Rows)
+		return fault.Fatal("", "", "the file has %d rows, but its manifest says %d", rows, r.task.Rows)
 	} else if rows == 0 {
 		return nil
 	}
@@ -100,7 +101,7 @@ func (r *fileReader) next(mostRows, mostBytes int) error {
 			return nil
 		}
 		if r.group++; err == io.EOF && r.group == len(r.groups) {
-			err = fatal("", "", "it ends after %d of its %d rows", r.first, r.task.Rows)
+			err = fault.Fatal("", "", "it ends after %d of its %d rows", r.first, r.task.Rows)
 		} else if err == io.EOF {
 			err = r.typed.Seek(r.places, r.group, 0)
 		}
@@ -120,7 +121,7 @@ func (r *fileReader) refusal(row int) error {
 	}
 	list := r.refused.Rows()
 	e := list[slices.IndexFunc(list, func(e plugins.RowError) bool { return e.Index == row })]
-	return fatal(plugins.ReasonSchema, "", "row %d of %s, column %s: %s", r.number(row), r.task.Path, e.Column, e.Cause)
+	return fault.Fatal(plugins.ReasonSchema, "", "row %d of %s, column %s: %s", r.number(row), r.task.Path, e.Column, e.Cause)
 }
 
 func (r *fileReader) close() {

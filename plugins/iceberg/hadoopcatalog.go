@@ -15,6 +15,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -46,7 +47,7 @@ func (c hadoopCatalog) newest(ctx context.Context, table string) (name string, _
 		if versionOf(e.Name) > versionOf(name) {
 			name = e.Name
 		} else if versionOf(e.Name) == 0 && strings.HasPrefix(e.Name, "0000") && strings.Count(e.Name, "-") == 5 && strings.HasSuffix(e.Name, ".metadata.json") {
-			return "", fatal(plugins.ReasonConfig, "name that catalog in uri", "%s belongs to a REST or Hive catalog", c.location(table))
+			return "", fault.Fatal(plugins.ReasonConfig, "name that catalog in uri", "%s belongs to a REST or Hive catalog", c.location(table))
 		}
 	}
 	return name, err
@@ -110,7 +111,7 @@ func (c hadoopCatalog) checkPlace(ctx context.Context, recorded string) error {
 	if unseen != nil && plugins.ClassOf(unseen) == plugins.Transient && !errors.Is(unseen, fs.ErrNotExist) {
 		return unseen
 	} else if unseen != nil {
-		return fatal(plugins.ReasonConfig, "move the folder back, or delete "+own+": the next run creates the table again",
+		return fault.Fatal(plugins.ReasonConfig, "move the folder back, or delete "+own+": the next run creates the table again",
 			"%s was copied or moved: its metadata names the files in %s", own, recorded)
 	}
 	c.isInPlace.Store(true)
@@ -130,7 +131,7 @@ func (c hadoopCatalog) create(ctx context.Context, want *metadata) error {
 
 func (c hadoopCatalog) commit(ctx context.Context, base *metadata, change change) (*metadata, error) {
 	if strings.EqualFold(base.Properties["write.metadata.compression-codec"], "gzip") { // the next version would have two names
-		return nil, fatal(plugins.ReasonConfig, "set its property write.metadata.compression-codec to none", "%s compresses its metadata", c.subject())
+		return nil, fault.Fatal(plugins.ReasonConfig, "set its property write.metadata.compression-codec to none", "%s compresses its metadata", c.subject())
 	}
 	text, err := base.nextFile(change)
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
@@ -60,7 +61,7 @@ func (c *hiveCatalog) load(ctx context.Context) (*metadata, error) {
 	case err != nil:
 		return nil, err
 	case !isIceberg(entry) || entry.Parameters[metadataParameter] == "":
-		return nil, fatal(plugins.ReasonSchema, "use the plugin hive, or the catalog that owns the table", "%s is no table of Iceberg's Hive catalog", c.subject())
+		return nil, fault.Fatal(plugins.ReasonSchema, "use the plugin hive, or the catalog that owns the table", "%s is no table of Iceberg's Hive catalog", c.subject())
 	}
 	return c.readMetadata(ctx, entry.Parameters[metadataParameter])
 }
@@ -182,7 +183,7 @@ func (c *hiveCatalog) awaitLock(ctx context.Context, lock int64) error {
 	if errors.Is(err, metastore.ErrNotFound) {
 		return errConflict
 	} else if !isHeld && err == nil {
-		return fatal(plugins.ReasonTimeout, "SHOW LOCKS in Hive names its holder; then resume the run", "%s has been locked for %s", c.subject(), lockWait)
+		return fault.Fatal(plugins.ReasonTimeout, "SHOW LOCKS in Hive names its holder; then resume the run", "%s has been locked for %s", c.subject(), lockWait)
 	}
 	return err
 }

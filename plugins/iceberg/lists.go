@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -42,7 +43,7 @@ func (m *migrator) noteOwnTypes() {
 
 // targetFor returns the written columns. Their lists take the arrays of the source.
 func (d *design) targetFor(source []plugins.Column) []plugins.Column {
-	target := pick(d.columns, d.written)
+	target := pick.At(d.columns, d.written)
 	for i := range target {
 		if target[i] = hivetype.TakingArrays(target[i], source[i]); target[i].List != nil {
 			target[i].List.MayBecomeText = d.mayRetype[i]

@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/avro/ocf"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -81,7 +82,7 @@ func (t *table) readRecords(ctx context.Context, location string, visit func(*oc
 	}
 	in, err := ocf.NewReader(bytes.NewReader(data), ocf.WithSchemaOpts(avro.WithLaxNames(nil)))
 	if err != nil {
-		return fatal("", "", "%s is damaged: %v", location, err)
+		return fault.Fatal("", "", "%s is damaged: %v", location, err)
 	}
 	defer in.Close()
 	for {
@@ -89,7 +90,7 @@ func (t *table) readRecords(ctx context.Context, location string, visit func(*oc
 		if err := in.Decode(&record); err == io.EOF {
 			return nil
 		} else if err != nil {
-			return fatal("", "", "%s is damaged: %v", location, err)
+			return fault.Fatal("", "", "%s is damaged: %v", location, err)
 		}
 		if err := visit(in, record); err != nil {
 			return err
@@ -102,7 +103,7 @@ func (t *table) manifests(ctx context.Context, s *snapshot) (list []manifest, _ 
 	if s == nil {
 		return nil, nil
 	} else if s.ManifestList == "" {
-		return nil, fatal(plugins.ReasonSchema, "let Spark call rewrite_manifests", "snapshot %d has no manifest list", s.ID)
+		return nil, fault.Fatal(plugins.ReasonSchema, "let Spark call rewrite_manifests", "snapshot %d has no manifest list", s.ID)
 	}
 	err := t.readRecords(ctx, s.ManifestList, func(_ *ocf.Reader, record object) error {
 		for _, state := range stateNames {
@@ -134,7 +135,7 @@ func (t *table) entries(ctx context.Context, m *metadata, of manifest) (list []e
 		}
 		e := entryOf(record, of)
 		if len(stored) != len(spec.Fields) || e.Path == "" || e.Content > contentEquality || e.details["key_metadata"] != nil {
-			return fatal(plugins.ReasonSchema, "", "the manifest %s has a file that is encrypted, or of an unknown kind or partitioning", location)
+			return fault.Fatal(plugins.ReasonSchema, "", "the manifest %s has a file that is encrypted, or of an unknown kind or partitioning", location)
 		}
 		var tuple []byte
 		values, _ := e.details["partition"].(object)
@@ -147,7 +148,7 @@ func (t *table) entries(ctx context.Context, m *metadata, of manifest) (list []e
 		return nil
 	})
 	if want := number(of["added_files_count"]) + number(of["existing_files_count"]); err == nil && int64(len(list)) < want {
-		err = fatal("", "", "the manifest %s has %d of its %d files", location, len(list), want)
+		err = fault.Fatal("", "", "the manifest %s has %d of its %d files", location, len(list), want)
 	}
 	return list, err
 }

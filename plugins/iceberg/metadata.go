@@ -10,6 +10,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -79,7 +80,7 @@ func (l *snapshotList) UnmarshalJSON(text []byte) error {
 func parseMetadata(file string, text []byte) (*metadata, error) {
 	m := &metadata{file: file, text: text, Current: noSnapshot}
 	if err := json.Unmarshal(text, m); err != nil {
-		return nil, fatal("", "", "the metadata %s is damaged: %v", file, err)
+		return nil, fault.Fatal("", "", "the metadata %s is damaged: %v", file, err)
 	}
 	if m.Schemas == nil {
 		m.Schemas, m.SchemaID = []schema{m.OnlySchema}, m.OnlySchema.ID
@@ -95,11 +96,11 @@ func parseMetadata(file string, text []byte) (*metadata, error) {
 	m.Location = strings.TrimRight(m.Location, "/")
 	switch {
 	case m.Version < 1 || m.Version > 3:
-		return nil, fatal(plugins.ReasonSchema, "", "%s has the format version %d; weft reads 1 to 3", file, m.Version)
+		return nil, fault.Fatal(plugins.ReasonSchema, "", "%s has the format version %d; weft reads 1 to 3", file, m.Version)
 	case m.Properties["encryption.key-id"] != "":
-		return nil, fatal(plugins.ReasonSchema, "let Spark write a copy without encryption", "the table of %s is encrypted", file)
+		return nil, fault.Fatal(plugins.ReasonSchema, "let Spark write a copy without encryption", "the table of %s is encrypted", file)
 	case m.schema(m.SchemaID).Fields == nil, m.Current != noSnapshot && m.snapshot(m.Current) == nil:
-		return nil, fatal("", "", "the metadata %s lacks its current schema or snapshot", file)
+		return nil, fault.Fatal("", "", "the metadata %s lacks its current schema or snapshot", file)
 	}
 	return m, nil
 }

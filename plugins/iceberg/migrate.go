@@ -10,6 +10,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -99,7 +100,7 @@ func (w *writer) migrate(d *design, columns []plugins.Column) (err error) {
 }
 
 func sameFieldError(name string) error {
-	return fatal(plugins.ReasonSchema, "rename one with a transform", "two columns would be the field %q", name)
+	return fault.Fatal(plugins.ReasonSchema, "rename one with a transform", "two columns would be the field %q", name)
 }
 
 func (m *migrator) makeRequest() (err error) {
@@ -212,7 +213,7 @@ func (m *migrator) apply(step schemachange.Step) error {
 		}
 	case schemachange.Drop:
 		if d.isLaidOutBy(d.fields[at]) {
-			return fatal(plugins.ReasonSchema, "leave --prune out, or drop the table: the next run creates it again",
+			return fault.Fatal(plugins.ReasonSchema, "leave --prune out, or drop the table: the next run creates it again",
 				"the column %q cannot be dropped, because %s is partitioned or sorted by it", name, m.w.subject())
 		}
 		d.fields = slices.Delete(d.fields, at, at+1)
@@ -238,7 +239,7 @@ func (m *migrator) add(name string) error {
 func (m *migrator) retype(at int, step schemachange.Step) error {
 	d, old := m.d, m.d.fields[at]
 	if d.isLaidOutBy(old) {
-		return fatal(plugins.ReasonSchema, schemachange.DropHint(m.w.setup.Migration)+"; or cast the column to its old type with --column, which may round its values",
+		return fault.Fatal(plugins.ReasonSchema, schemachange.DropHint(m.w.setup.Migration)+"; or cast the column to its old type with --column, which may round its values",
 			"%s, and %s is partitioned or sorted by it", step.Text, m.w.subject())
 	}
 	f, err := m.w.newField(d.metadata, m.columns, indexOfName(m.wanted.Fields, old.Name))
@@ -320,6 +321,6 @@ func (w *writer) refuseLoss(d *design, what string) error {
 		}
 		return nil
 	}
-	return fatal(plugins.ReasonLoss, "the table is unchanged. To accept the loss, "+schemachange.RebuildHint(w.setup.Migration),
+	return fault.Fatal(plugins.ReasonLoss, "the table is unchanged. To accept the loss, "+schemachange.RebuildHint(w.setup.Migration),
 		"%s must be rebuilt (%s), and cannot keep %s", w.subject(), d.plan.WhyRebuilt, what)
 }

@@ -6,11 +6,12 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // adoptOldSettings gives the settings the meaning that they have in Addax or ChunJun. It may be repeated.
-func (c *WriterConfig) adoptOldSettings() (f findings) {
+func (c *WriterConfig) adoptOldSettings() (f fault.Findings) {
 	c.oldMode = cmp.Or(c.oldMode, strings.ToLower(c.WriteMode), modeAppend)
 	tool, replacing, meaning := "Addax", modeTruncate, modeOverwrite
 	if c.dialect == plugins.DialectFlinkX {
@@ -25,7 +26,7 @@ func (c *WriterConfig) adoptOldSettings() (f findings) {
 		c.WriteMode = meaning
 	case modeAppend, "insert":
 	default:
-		f.refuse(true, "writeMode", fmt.Sprintf("%s has no mode %q, and appends the rows", tool, c.oldMode),
+		f.Refuse(true, "writeMode", fmt.Sprintf("%s has no mode %q, and appends the rows", tool, c.oldMode),
 			"write append to keep that, or "+replacing+" to replace rows")
 	}
 	return f
@@ -35,11 +36,11 @@ func (c *WriterConfig) adoptOldSettings() (f findings) {
 func (w *writer) matchByPosition(d *design, columns []plugins.Column) error {
 	const hint = "list all columns of the table in its order, in the reader and in the writer"
 	if len(columns) != len(d.fields) {
-		return fatal(plugins.ReasonSchema, hint, "the reader has %d columns, but %s has %d", len(columns), w.subject(), len(d.fields))
+		return fault.Fatal(plugins.ReasonSchema, hint, "the reader has %d columns, but %s has %d", len(columns), w.subject(), len(d.fields))
 	}
 	for i, name := range w.config.Column.names() {
 		if indexOfName(d.fields, name) != i {
-			return fatal(plugins.ReasonSchema, hint, "the job's tool writes by position, so it puts the column %q into %q", name, d.fields[i].Name)
+			return fault.Fatal(plugins.ReasonSchema, hint, "the job's tool writes by position, so it puts the column %q into %q", name, d.fields[i].Name)
 		}
 	}
 	row, _, err := rowType(d.fields)
@@ -48,7 +49,7 @@ func (w *writer) matchByPosition(d *design, columns []plugins.Column) error {
 	}
 	for i, part := range row.Parts {
 		if part.Nesting == hivetype.Array && w.dialect == plugins.DialectDataX {
-			return fatal(plugins.ReasonSchema, "use a native job whose reader delivers JSON arrays",
+			return fault.Fatal(plugins.ReasonSchema, "use a native job whose reader delivers JSON arrays",
 				"the list %q is not supported: Addax fills it by cutting a text at its commas", d.fields[i].Name)
 		}
 	}

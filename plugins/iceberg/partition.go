@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/murmur3"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -59,12 +60,12 @@ func parseSpec(entries []string, fields []field) (partitionSpec, error) {
 		}
 		at := indexOfName(fields, column)
 		if at < 0 {
-			return spec, fatal(plugins.ReasonConfig, hint, "the partition %q names no column of the table", entry)
+			return spec, fault.Fatal(plugins.ReasonConfig, hint, "the partition %q names no column of the table", entry)
 		}
 		p.Source, p.Name = fields[at].ID, fields[at].Name+suffix
 		isTaken := slices.ContainsFunc(spec.Fields, func(other partitionField) bool { return other.Name == p.Name })
 		if isTaken || suffix != "" && indexOfName(fields, p.Name) >= 0 {
-			return spec, fatal(plugins.ReasonConfig, "rename the column, or remove the partition", "the partition %q needs the name %s, which is taken", entry, p.Name)
+			return spec, fault.Fatal(plugins.ReasonConfig, "rename the column, or remove the partition", "the partition %q needs the name %s, which is taken", entry, p.Name)
 		}
 		spec.Fields = append(spec.Fields, p)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/urlpath"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -124,7 +125,7 @@ func (s services) List(ctx context.Context, config plugins.Config, _ plugins.Set
 	a := config.(*ReaderConfig).Address
 	a.Database, a.Table = cmp.Or(schema, a.Database), "any"
 	if found := a.Validate(); len(found) > 0 {
-		return nil, fatal(plugins.ReasonConfig, found[0].Hint, "%s", found[0].Text)
+		return nil, fault.Fatal(plugins.ReasonConfig, found[0].Hint, "%s", found[0].Text)
 	}
 	catalog := s.table(&a).catalog
 	names, err := catalog.list(ctx)
@@ -138,9 +139,9 @@ func (s services) List(ctx context.Context, config plugins.Config, _ plugins.Set
 // Select implements plugins.TableSource.
 func (services) Select(config plugins.Config, tables []plugins.Table) (plugins.Edits, error) {
 	if config.(*ReaderConfig).Table != "" {
-		return nil, fatal(plugins.ReasonConfig, "remove table", "the reader names a table, but the job has tables")
+		return nil, fault.Fatal(plugins.ReasonConfig, "remove table", "the reader names a table, but the job has tables")
 	} else if len(tables) != 1 {
-		return nil, fatal(plugins.ReasonConfig, "give each its own target", "several tables of Iceberg cannot be read as one")
+		return nil, fault.Fatal(plugins.ReasonConfig, "give each its own target", "several tables of Iceberg cannot be read as one")
 	}
 	return plugins.Edits{"/database": tables[0].Schema, "/table": tables[0].Name}, nil
 }
@@ -151,10 +152,10 @@ func targetOf(config plugins.Config, t plugins.Table) (plugins.Edits, string, er
 	a, fill := c.Address, strings.NewReplacer("{table}", t.Name, "{schema}", t.Schema).Replace
 	a.Database, a.Table = c.spelled(fill(a.Database)), c.spelled(fill(cmp.Or(a.Table, "{table}")))
 	if found := a.Validate(); len(found) > 0 {
-		return nil, "", fatal(plugins.ReasonConfig, found[0].Hint, "%s", found[0].Text)
+		return nil, "", fault.Fatal(plugins.ReasonConfig, found[0].Hint, "%s", found[0].Text)
 	}
 	if c.Location != "" && !strings.Contains(c.Location, "{table}") {
-		return nil, "", fatal(plugins.ReasonConfig, "end it with /{table}", "all tables would have the same location")
+		return nil, "", fault.Fatal(plugins.ReasonConfig, "end it with /{table}", "all tables would have the same location")
 	}
 	return plugins.Edits{"/database": a.Database, "/table": a.Table, "/location": fill(c.Location)}, a.fullName(), nil
 }

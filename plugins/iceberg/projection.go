@@ -6,6 +6,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -17,7 +18,7 @@ func projectionOf(stored, want *hivetype.Type, f field) (projection, error) {
 	if isPairs {
 		stored = stored.Parts[0]
 	} else if stored.Nesting != want.Nesting {
-		return nil, fatal(plugins.ReasonSchema, "", "field %q is %s in the file, and %s in the table", f.Name, stored, want)
+		return nil, fault.Fatal(plugins.ReasonSchema, "", "field %q is %s in the file, and %s in the table", f.Name, stored, want)
 	} else if want.Nesting == hivetype.Primitive {
 		return leafProjection(stored, want)
 	}

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -88,5 +89,5 @@ func (m *metadata) unreadable(s *snapshot, err error) error {
 	if name := m.namedSnapshots()[s.ID]; name != "" {
 		subject += fmt.Sprintf(" of %q", name)
 	}
-	return fatal(plugins.ReasonGone, damagedSnapshotHint, "%s has lost a file: %v", subject, err)
+	return fault.Fatal(plugins.ReasonGone, damagedSnapshotHint, "%s has lost a file: %v", subject, err)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/RoaringBitmap/roaring/v2/roaring64"
 	"github.com/tidwall/gjson"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -51,7 +52,7 @@ func (r *reader) selection(ctx context.Context) (s selection, err error) {
 		ref := gjson.ParseBytes(s.Refs[name])
 		id, _ := strconv.ParseInt(cmp.Or(ref.Get("snapshot-id").Raw, name), 10, 64) // no snapshot has the id 0
 		if s.pinned = s.snapshot(id); s.pinned == nil {
-			return s, fatal(plugins.ReasonNotFound, "correct the setting snapshot", "%s has no snapshot, branch or tag %q", r.subject(), name)
+			return s, fault.Fatal(plugins.ReasonNotFound, "correct the setting snapshot", "%s has no snapshot, branch or tag %q", r.subject(), name)
 		}
 		if s.pinned.SchemaID != nil && ref.Get("type").Str != "branch" {
 			schema = s.schema(*s.pinned.SchemaID)
@@ -63,7 +64,7 @@ func (r *reader) selection(ctx context.Context) (s selection, err error) {
 	for _, name := range r.config.Column.names() {
 		at := indexOfName(schema.Fields, name)
 		if at < 0 {
-			return s, fatal(plugins.ReasonSchema, "correct the setting column", "%s has no column %q", r.subject(), name)
+			return s, fault.Fatal(plugins.ReasonSchema, "correct the setting column", "%s has no column %q", r.subject(), name)
 		}
 		s.fields = append(s.fields, schema.Fields[at])
 	}
@@ -113,7 +114,7 @@ func (r *reader) Splits(ctx context.Context, want int) (list []plugins.Split, _ 
 	_, columns, err := rowType(s.fields)
 	isSame := func(a, b plugins.Column) bool { return a.Name == b.Name && a.SourceType == b.SourceType }
 	if r.setup.Columns != nil && !slices.EqualFunc(columns, r.setup.Columns, isSame) {
-		return nil, cmp.Or(err, fatal(plugins.ReasonChanged, "run the job again", "the columns of %s have changed while the run was planned", r.subject()))
+		return nil, cmp.Or(err, fault.Fatal(plugins.ReasonChanged, "run the job again", "the columns of %s have changed while the run was planned", r.subject()))
 	}
 	limits := limitsOfFilter(r.setup, s.fields)
 	files, err := r.liveFiles(ctx, s.metadata, s.pinned, idsOf(limits)...)
@@ -163,7 +164,7 @@ func (r *reader) Read(ctx context.Context, b *plugins.Batch) error {
 			r.endTask()
 			r.task++
 		case errors.Is(err, fs.ErrNotExist):
-			return fatal(plugins.ReasonSnapshotLost, "start a new run", "a file of the snapshot is gone, perhaps because that has expired: %v", err)
+			return fault.Fatal(plugins.ReasonSnapshotLost, "start a new run", "a file of the snapshot is gone, perhaps because that has expired: %v", err)
 		case err != nil:
 			return err
 		}

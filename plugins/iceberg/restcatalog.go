@@ -19,6 +19,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -66,7 +67,7 @@ func (c *restCatalog) connect(ctx context.Context) error {
 	}
 	if moved := answer.Get("overrides.uri").Str; moved != "" {
 		if strings.HasPrefix(c.URI, "https:") && !strings.HasPrefix(moved, "https:") {
-			return fatal(plugins.ReasonConfig, "correct the catalog's setting uri", "the catalog names an address without TLS for itself: %.200s", moved)
+			return fault.Fatal(plugins.ReasonConfig, "correct the catalog's setting uri", "the catalog names an address without TLS for itself: %.200s", moved)
 		}
 		root = strings.TrimRight(moved, "/") + "/v1/"
 	}
@@ -215,7 +216,7 @@ func (c *restCatalog) load(ctx context.Context) (*metadata, error) {
 		return nil, err
 	}
 	if answer.Get("config.scan-planning-mode").Str == "server" {
-		return nil, fatal(plugins.ReasonPermission, "", "the catalog demands that it plans the scans of %s, which weft does not support", c.subject())
+		return nil, fault.Fatal(plugins.ReasonPermission, "", "the catalog demands that it plans the scans of %s, which weft does not support", c.subject())
 	}
 	c.vended, c.vendedAt = answer.Get("{config,storage-credentials}"), time.Now()
 	c.tableToken = answer.Get("config.token").Str

@@ -10,6 +10,7 @@ import (
 	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -73,7 +74,7 @@ func (w *writer) Fence(ctx context.Context, generation int64, adopted []plugins.
 func (w *writer) checkFence(ctx context.Context, a plugins.Attempt) error {
 	entries, err := w.listFolder(ctx, w.fences(w.design.metadata))
 	if len(entries) == 0 {
-		return cmp.Or(err, fatal(plugins.ReasonGone, "start a new run", "the folder %s was deleted", w.runFolder(w.design.metadata)))
+		return cmp.Or(err, fault.Fatal(plugins.ReasonGone, "start a new run", "the folder %s was deleted", w.runFolder(w.design.metadata)))
 	}
 	var newest int64
 	for _, e := range entries {
@@ -81,7 +82,7 @@ func (w *writer) checkFence(ctx context.Context, a plugins.Attempt) error {
 		newest = max(newest, generation)
 	}
 	if newest > a.Generation && !slices.ContainsFunc(entries, func(e fsys.Info) bool { return e.Name == adoptionName(newest, a) }) {
-		return fatal(plugins.ReasonFenced, "", "generation %d has taken the run over", newest)
+		return fault.Fatal(plugins.ReasonFenced, "", "generation %d has taken the run over", newest)
 	}
 	return nil
 }
@@ -110,7 +111,7 @@ func (w *writer) requireFiles(ctx context.Context, files []string) error {
 		found[e.Name] = true
 	}
 	if i := slices.IndexFunc(files, func(file string) bool { return !found[path.Base(file)] }); i >= 0 && err == nil {
-		return fatal(plugins.ReasonGone, "start a new run", "the file %s was deleted before its commit", files[i])
+		return fault.Fatal(plugins.ReasonGone, "start a new run", "the file %s was deleted before its commit", files[i])
 	}
 	return err
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -51,7 +52,7 @@ func whole(f tableFile) task { return task{tableFile: f, To: f.Rows} }
 func newScan(m *metadata, fields []field, files []entry) (*scan, error) {
 	s := &scan{Fields: fields}
 	if err := json.Unmarshal([]byte(cmp.Or(m.Properties["schema.name-mapping.default"], "null")), &s.Mapping); err != nil {
-		return nil, fatal(plugins.ReasonSchema, "", "the name mapping of the table is damaged: %v", err)
+		return nil, fault.Fatal(plugins.ReasonSchema, "", "the name mapping of the table is damaged: %v", err)
 	}
 	var sequences []int64
 	scopes := map[any][]int{} // the deletes of a path, of a partition, or of the whole table
@@ -76,7 +77,7 @@ func newScan(m *metadata, fields []field, files []entry) (*scan, error) {
 		if e.Content != contentData || e.Rows == 0 {
 			continue
 		} else if e.Rows < 0 {
-			return nil, fatal(plugins.ReasonSchema, "let Spark call rewrite_data_files", "the table does not know how many rows %s has", e.Path)
+			return nil, fault.Fatal(plugins.ReasonSchema, "let Spark call rewrite_data_files", "the table does not know how many rows %s has", e.Path)
 		}
 		t := task{tableFile: e.tableFile, To: e.Rows, partition: e.partition, bounds: e.bounds, Constants: map[int][]byte{}}
 		for i, value := range splitTuple(e.tuple) {
@@ -95,7 +96,7 @@ func newScan(m *metadata, fields []field, files []entry) (*scan, error) {
 func (s *scan) addKeys(m *metadata, deletes entry) error {
 	for _, id := range deletes.EqualityIDs {
 		if !slices.ContainsFunc(m.Schemas, func(s schema) bool { return indexOfID(s.Fields, id) >= 0 }) {
-			return fatal(plugins.ReasonSchema, "let Spark call rewrite_data_files", "%s deletes rows by the nested or unknown field %d", deletes.Path, id)
+			return fault.Fatal(plugins.ReasonSchema, "let Spark call rewrite_data_files", "%s deletes rows by the nested or unknown field %d", deletes.Path, id)
 		}
 		if indexOfID(s.Keys, id) < 0 {
 			f, _ := m.field(id)

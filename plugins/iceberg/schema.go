@@ -11,6 +11,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -111,7 +112,7 @@ func (f field) tree() (t *hivetype.Type, err error) {
 	case hiveNames[name] != "" || strings.HasPrefix(name, "decimal("):
 		t.Value, err = hivetype.Parse(cmp.Or(hiveNames[name], name))
 	default:
-		err = fatal(plugins.ReasonSchema, `a reader can list the other columns in "column"`, "field %q has the type %s, which weft does not support", f.Name, name)
+		err = fault.Fatal(plugins.ReasonSchema, `a reader can list the other columns in "column"`, "field %q has the type %s, which weft does not support", f.Name, name)
 	}
 	return t, err
 }

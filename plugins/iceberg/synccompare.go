@@ -11,6 +11,8 @@ import (
 
 	"github.com/RoaringBitmap/roaring/v2/roaring64"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/spill"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -92,7 +94,7 @@ func noteOf(value string) rowNote {
 func (w *writer) newComparison(ctx context.Context, fresh []entry, with *snapshot) (_ *comparison, live []entry, err error) {
 	d := w.design
 	var keyIDs []int
-	for _, f := range pick(d.fields, d.key) {
+	for _, f := range pick.At(d.fields, d.key) {
 		keyIDs = append(keyIDs, f.ID)
 	}
 	if live, err = w.liveFiles(ctx, d.metadata, with, keyIDs...); err != nil {
@@ -195,11 +197,11 @@ func (c *comparison) addKeys(ctx context.Context, batches plugins.KeyBatches, la
 		return nil
 	}
 	d := c.design
-	row, target, err := rowType(pick(d.fields, d.key))
+	row, target, err := rowType(pick.At(d.fields, d.key))
 	if err != nil {
 		return err
 	}
-	converter, err := c.format().NewEncoder(plugins.Attempt{Columns: pick(c.setup.Columns, c.SyncKey()), Target: target})
+	converter, err := c.format().NewEncoder(plugins.Attempt{Columns: pick.At(c.setup.Columns, c.SyncKey()), Target: target})
 	if err != nil {
 		return err
 	}
@@ -226,7 +228,7 @@ func (c *comparison) wantedPart(ctx context.Context, file task) (task, error) {
 	part, columns := file, upTo(len(c.design.key))
 	part.From, part.To = file.To, 0
 	var key []byte
-	err := c.eachRow(ctx, c.scan, file, pick(c.design.fields, c.design.key), func(in *fileReader, row int) error {
+	err := c.eachRow(ctx, c.scan, file, pick.At(c.design.fields, c.design.key), func(in *fileReader, row int) error {
 		if key = appendTuple(key[:0], in.row, &in.chunk, row, columns); c.wanted.Contains(c.hashOf(key)) {
 			part.From, part.To = min(part.From, int64(in.number(row))), int64(in.number(row))+1
 		}
@@ -249,7 +251,7 @@ func (c *comparison) addFile(ctx context.Context, file int) (err error) {
 	var key, value []byte
 	var hashes []uint64
 	keyColumns, all, mark := c.SyncKey(), upTo(len(d.written)), slices.Index(d.written, c.mark)
-	return c.eachCompared(ctx, file, task, pick(d.fields, d.written), func(in *fileReader, row int) error {
+	return c.eachCompared(ctx, file, task, pick.At(d.fields, d.written), func(in *fileReader, row int) error {
 		if row == 0 {
 			hashes = plugins.HashRows(hashes, &in.chunk)
 		}
@@ -299,7 +301,7 @@ func (c *comparison) decide(key string, values []string) (err error) {
 		for i, value := range splitTuple(key) {
 			texts = append(texts, textOf(c.design.row.Parts[c.design.key[i]], value))
 		}
-		return fatal(plugins.ReasonRepeatedKey, "name a key that is unique in all rows, with --key", "several rows of the source have the key %.60q", texts)
+		return fault.Fatal(plugins.ReasonRepeatedKey, "name a key that is unique in all rows, with --key", "several rows of the source have the key %.60q", texts)
 	}
 	c.hasRepeatedKeys = c.hasRepeatedKeys || len(old) > 1
 	hasOwnColumns, isRebuilt := c.design.hasOwnColumns(), c.design.isRebuilt()

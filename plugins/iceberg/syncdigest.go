@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync"
 
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -19,7 +20,7 @@ type rowDigest struct {
 // digestAfter returns that of the rows after the commit; nil if it is unknown. before may be nil.
 func (c *comparison) digestAfter(before *rowDigest) *rowDigest {
 	next := &rowDigest{Sum: c.freshSum}
-	for _, f := range pick(c.design.fields, c.design.written) {
+	for _, f := range pick.At(c.design.fields, c.design.written) {
 		next.Fields = append(next.Fields, f.ID)
 	}
 	switch {

@@ -11,6 +11,7 @@ import (
 	"github.com/RoaringBitmap/roaring/v2/roaring64"
 	"github.com/google/uuid"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -155,7 +156,7 @@ func (w *writer) loadFindings(ctx context.Context, units []plugins.Manifest) (*s
 			return nil, err
 		}
 		if err := all.add(text); err != nil {
-			return nil, fatal(plugins.ReasonGone, "start a new run", "%s is damaged: %v", location, err)
+			return nil, fault.Fatal(plugins.ReasonGone, "start a new run", "%s is damaged: %v", location, err)
 		}
 	}
 	all.isComplete = all.isComplete && len(all.equal) > 0 && w.design.Current == w.survey.Snapshot
@@ -206,7 +207,7 @@ func (w *writer) borrowedFiles(ctx context.Context, found *slotFindings) (files 
 	for _, b := range found.borrowed {
 		e, isKnown := byPath[b.path]
 		if !isKnown {
-			return nil, fatal(plugins.ReasonChanged, "this run has changed nothing; start a new one", "the snapshot of %s with which the run has compared its rows has expired", w.subject())
+			return nil, fault.Fatal(plugins.ReasonChanged, "this run has changed nothing; start a new one", "the snapshot of %s with which the run has compared its rows has expired", w.subject())
 		}
 		files = append(files, e)
 	}

@@ -3,7 +3,6 @@ package iceberg
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"maps"
 	"path"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -74,7 +74,7 @@ func (t *table) Check(ctx context.Context) []plugins.Finding {
 func (t *table) existing(ctx context.Context, reason plugins.Reason) (*metadata, error) {
 	m, err := t.catalog.load(ctx)
 	if m == nil && err == nil {
-		err = fatal(reason, "check its name and its catalog, and start a new run", "%s does not exist", t.subject())
+		err = fault.Fatal(reason, "check its name and its catalog, and start a new run", "%s does not exist", t.subject())
 	}
 	return m, err
 }
@@ -187,8 +187,4 @@ func (t *table) remove(ctx context.Context, location string) error {
 		return err
 	}
 	return filesource.Classed(location, files.RemoveAll(ctx, name))
-}
-
-func fatal(reason plugins.Reason, hint, format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: reason, Hint: hint, Err: fmt.Errorf(format, args...)}
 }

@@ -12,6 +12,8 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
+	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -128,7 +130,7 @@ func (w *writer) checkPartitions() error {
 	}
 	isSame := func(a, b partitionField) bool { return a.Source == b.Source && a.Transform == b.Transform }
 	if len(wanted.Fields) > 0 && !slices.EqualFunc(wanted.Fields, d.spec(d.SpecID).Fields, isSame) {
-		return fatal(plugins.ReasonConfig, "leave out partition; or "+schemachange.DropHint(w.setup.Migration), "%s has other partitions than the job", w.subject())
+		return fault.Fatal(plugins.ReasonConfig, "leave out partition; or "+schemachange.DropHint(w.setup.Migration), "%s has other partitions than the job", w.subject())
 	}
 	_, err = w.newDataFiles(d.written)
 	return err
@@ -165,7 +167,7 @@ func (w *writer) load(ctx context.Context) error {
 		return err
 	}
 	if w.survey.UUID != "" && w.survey.UUID != m.UUID {
-		return fatal(plugins.ReasonGone, "start a new run", "%s was dropped during the run", w.subject())
+		return fault.Fatal(plugins.ReasonGone, "start a new run", "%s was dropped during the run", w.subject())
 	}
 	w.design, err = w.designFor(m, w.survey.Columns)
 	return err
@@ -181,7 +183,7 @@ func (w *writer) schemaChanges() plugins.SchemaChanges {
 }
 
 func (w *writer) schemaChanged() error {
-	return fatal(plugins.ReasonChanged, "start a new run", "the columns or partitions of %s have changed during the run", w.subject())
+	return fault.Fatal(plugins.ReasonChanged, "start a new run", "the columns or partitions of %s have changed during the run", w.subject())
 }
 
 // Open implements plugins.Writer.
@@ -193,7 +195,7 @@ func (w *writer) Open(ctx context.Context, a plugins.Attempt) (_ *plugins.Manife
 		return nil, err
 	}
 	isSame := func(a, b plugins.Column) bool { return a.SourceType == b.SourceType && a.Nullable == b.Nullable }
-	if !slices.EqualFunc(a.Target, pick(w.design.columns, w.design.written), isSame) {
+	if !slices.EqualFunc(a.Target, pick.At(w.design.columns, w.design.written), isSame) {
 		return nil, w.schemaChanged()
 	}
 	if w.files, err = w.newDataFiles(w.design.written); err != nil {
@@ -261,7 +263,7 @@ func (w *writer) Reread(ctx context.Context, unit plugins.Manifest, _ []plugins.
 	if err := own.load(ctx); err != nil {
 		return nil, plugins.Split{}, errors.Join(err, own.Close())
 	}
-	s := scan{Fields: pick(own.design.fields, own.design.written)}
+	s := scan{Fields: pick.At(own.design.fields, own.design.written)}
 	for _, f := range unit.Files {
 		s.Tasks = append(s.Tasks, whole(tableFile{Path: f.Path, Format: "PARQUET", Rows: f.Rows}))
 	}

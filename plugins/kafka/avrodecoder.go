@@ -13,6 +13,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/format/avrofile"
 	"github.com/weft-hadoop/weft/internal/format/fieldpath"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -222,7 +223,7 @@ func (a *avroDecoder) mappingOf(schema *avroSchema) (*avroMapping, error) {
 			return c.Name == field.Name || slices.Contains(a.known[c.Name].Aliases, field.Name)
 		}
 		if a.readsAll && !slices.ContainsFunc(a.all, isRead) {
-			return nil, fatal(plugins.ReasonChanged, "start a new run. If that fails too, list the wanted fields in column",
+			return nil, fault.Fatal(plugins.ReasonChanged, "start a new run. If that fails too, list the wanted fields in column",
 				"schema %d has the field %s, which the topic did not have when the run was planned", schema.id, field.Name)
 		}
 	}
@@ -240,7 +241,7 @@ func (a *avroDecoder) mappingOf(schema *avroSchema) (*avroMapping, error) {
 		}
 		missing, err := known.defaultValue()
 		if err != nil {
-			return nil, fatal(plugins.ReasonSchema, "", "read the default of the field %s: %v", name, err)
+			return nil, fault.Fatal(plugins.ReasonSchema, "", "read the default of the field %s: %v", name, err)
 		}
 		mapping = append(mapping, avroSource{missing: missing, node: &known.Type})
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/sr"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -79,7 +80,7 @@ func (w *writer) avroSchemaOf(ctx context.Context, e *encoder) (_ sr.Schema, isF
 	for _, i := range e.fields {
 		c := e.columns[i]
 		if !avroName().MatchString(c.Name) {
-			return sr.Schema{}, false, fatal(plugins.ReasonSchema, "give it another name with --column and --drop", "a field of Avro has a name of ASCII letters, digits and _, so it cannot be %q", c.Name)
+			return sr.Schema{}, false, fault.Fatal(plugins.ReasonSchema, "give it another name with --column and --drop", "a field of Avro has a name of ASCII letters, digits and _, so it cannot be %q", c.Name)
 		}
 		fields = append(fields, map[string]any{"name": c.Name, "type": []any{"null", avroTypeOf(c)}, "default": nil})
 	}
@@ -113,7 +114,7 @@ func (w *writer) checkAvroSchema(ctx context.Context, e *encoder) error {
 	if err != nil || result.Is {
 		return w.registry.failure("check the schema for "+subject, err)
 	}
-	return fatal(plugins.ReasonSchema, incompatibleHint, "the columns do not fit the subject %s of the schema registry. %.500s", subject, strings.Join(result.Messages, "; "))
+	return fault.Fatal(plugins.ReasonSchema, incompatibleHint, "the columns do not fit the subject %s of the schema registry. %.500s", subject, strings.Join(result.Messages, "; "))
 }
 
 // registerAvroSchema returns the id of the schema. It may be repeated.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/format/avrofile"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
@@ -115,7 +116,7 @@ func (r *changesReader) ChangeKey(ctx context.Context) ([]string, error) {
 	case r.shape.Key != nil:
 		return r.shape.Key, nil
 	case config.Changes != changesByKey:
-		return nil, fatal(plugins.ReasonSchema, "name its columns with --reader key=COLUMNS", "no record of %s names the key of its table", r.topic.subject())
+		return nil, fault.Fatal(plugins.ReasonSchema, "name its columns with --reader key=COLUMNS", "no record of %s names the key of its table", r.topic.subject())
 	}
 	columns, err := r.avroKeyColumns(ctx)
 	if columns == nil || slices.ContainsFunc(config.Column, func(c Column) bool { return c.Name == keyColumn }) {
@@ -179,7 +180,7 @@ func (r *changesReader) Describe(ctx context.Context) ([]plugins.Column, error) 
 		return nil, err
 	} else if columns == nil {
 		const hint = `check changes and sourceTable, and set key for a table without one. For records without schemas, list the columns: --reader 'column=[{"name":"id","type":"bigint"}]'`
-		return nil, fatal(plugins.ReasonSchema, hint, "%s has no change that shows the types of its columns", subject)
+		return nil, fault.Fatal(plugins.ReasonSchema, hint, "%s has no change that shows the types of its columns", subject)
 	}
 	for i := range columns {
 		columns[i].Nullable = columns[i].Nullable || config.SpecialValue == specialNull && hasSpecialValues(columns[i].Kind)
@@ -191,7 +192,7 @@ func (r *changesReader) Describe(ctx context.Context) ([]plugins.Column, error) 
 	for _, name := range key {
 		i := indexOf(columns, name)
 		if i < 0 {
-			return nil, fatal(plugins.ReasonConfig, "add it to column, or name the fields of the key with --reader key=COLUMNS", "the changes of %s find their rows by %s, which is no column", subject, name)
+			return nil, fault.Fatal(plugins.ReasonConfig, "add it to column, or name the fields of the key with --reader key=COLUMNS", "the changes of %s find their rows by %s, which is no column", subject, name)
 		}
 		columns[i].Nullable = false
 	}
@@ -251,7 +252,7 @@ func (r *changesReader) finalRows(ctx context.Context, columns []plugins.Column,
 		key = append(key, indexOf(columns, name))
 	}
 	if slices.Contains(key, -1) {
-		return nil, "", fatal(plugins.ReasonChanged, "start a new run", "the key of %s has changed during the run", r.topic.subject())
+		return nil, "", fault.Fatal(plugins.ReasonChanged, "start a new run", "the key of %s has changed during the run", r.topic.subject())
 	}
 	first, err := r.topic.offsetsAt(ctx, earliest)
 	if err != nil {

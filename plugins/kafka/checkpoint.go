@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -140,7 +141,7 @@ func (w *writer) Fence(ctx context.Context, generation int64, adopted []plugins.
 func (w *writer) checkFence(ctx context.Context) error {
 	generation, adopted, err := w.readFence(ctx)
 	if generation > w.attempt.Generation && !slices.Contains(adopted, attemptName(w.attempt)) {
-		return fatal(plugins.ReasonFenced, "", "generation %d has taken the run over", generation)
+		return fault.Fatal(plugins.ReasonFenced, "", "generation %d has taken the run over", generation)
 	}
 	return cmp.Or(err, w.audit(ctx, nil))
 }
@@ -148,7 +149,7 @@ func (w *writer) checkFence(ctx context.Context) error {
 func (w *writer) audit(ctx context.Context, _ []plugins.Manifest) error {
 	begun, err := w.load(ctx, w.group(begunGroup))
 	if begun == "" && err == nil {
-		return fatal(plugins.ReasonGone, "start a new run; the records of this one stay", "the checkpoints of the run have expired, or were deleted with or without %s", w.subject())
+		return fault.Fatal(plugins.ReasonGone, "start a new run; the records of this one stay", "the checkpoints of the run have expired, or were deleted with or without %s", w.subject())
 	}
 	return err
 }

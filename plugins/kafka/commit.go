@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/weft-hadoop/weft/internal/run/commitstatus"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -35,7 +36,7 @@ func (w *writer) Prepare(ctx context.Context) error {
 	}
 	if other != "" {
 		hint := fmt.Sprintf("weft resume %[1]s continues it. --give-up %[1]s starts again, and leaves its records in the topic", other)
-		return fatal(plugins.ReasonUnfinished, hint, "run %s of this job has not finished, and has written records to %s", other, w.subject())
+		return fault.Fatal(plugins.ReasonUnfinished, hint, "run %s of this job has not finished, and has written records to %s", other, w.subject())
 	} else if err != nil {
 		return err
 	}

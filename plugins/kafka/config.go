@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/format/fieldpath"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
@@ -61,34 +62,21 @@ func defaultConnection() Connection {
 
 func (c *Connection) subject() string { return "topic " + c.Topic }
 
-// findings collects what is wrong with the settings.
-type findings []plugins.Finding
-
-func (f *findings) refuse(isWrong bool, key, text, hint string) {
-	if isWrong {
-		*f = append(*f, plugins.Misconfigured(key, text, hint))
-	}
-}
-
-func (f *findings) oneOf(key, value string, values ...string) {
-	f.refuse(!slices.Contains(values, value), key, fmt.Sprintf("%q is none of %s", value, strings.Join(values, ", ")), "")
-}
-
 var topicName = lazyregexp.New(`^[\w.-]{1,249}$`)
 
 var registryURL = lazyregexp.New(`^https?://[^/@?#\s]+(/[^?#\s]*)?$`)
 
-func (c *Connection) validate() (f findings) {
-	f.refuse(len(c.Brokers) == 0 || strings.ContainsAny(strings.Join(c.Brokers, ""), "/@,"), "brokers", "brokers is no list of hosts with ports", `write ["host:9092"]`)
-	f.refuse(!topicName().MatchString(c.Topic), "topic", "a topic has a name of 1 to 249 letters, digits, dots, - and _", "--as chooses another")
-	f.refuse(c.FieldDelimiter == "", "fieldDelimiter", "fieldDelimiter is empty", "")
-	f.refuse(!c.TLS && !strings.HasPrefix(c.Registry, "https://") && c.CA+c.Cert != "", "tls", "ca and cert need tls", "begin the URL with kafka+tls://")
-	f.oneOf("format", c.Format, formatJSON, formatText, formatAvro, formatDebezium)
-	f.oneOf("decimals", cmp.Or(c.Decimals, preciseDecimals), preciseDecimals, stringDecimals)
-	f.refuse(c.Format == formatAvro && !registryURL().MatchString(c.Registry), "registry", "the format avro needs the URL of a schema registry, without a user",
+func (c *Connection) validate() (f fault.Findings) {
+	f.Refuse(len(c.Brokers) == 0 || strings.ContainsAny(strings.Join(c.Brokers, ""), "/@,"), "brokers", "brokers is no list of hosts with ports", `write ["host:9092"]`)
+	f.Refuse(!topicName().MatchString(c.Topic), "topic", "a topic has a name of 1 to 249 letters, digits, dots, - and _", "--as chooses another")
+	f.Refuse(c.FieldDelimiter == "", "fieldDelimiter", "fieldDelimiter is empty", "")
+	f.Refuse(!c.TLS && !strings.HasPrefix(c.Registry, "https://") && c.CA+c.Cert != "", "tls", "ca and cert need tls", "begin the URL with kafka+tls://")
+	f.OneOf("format", c.Format, formatJSON, formatText, formatAvro, formatDebezium)
+	f.OneOf("decimals", cmp.Or(c.Decimals, preciseDecimals), preciseDecimals, stringDecimals)
+	f.Refuse(c.Format == formatAvro && !registryURL().MatchString(c.Registry), "registry", "the format avro needs the URL of a schema registry, without a user",
 		"set registry to a URL such as http://registry:8081; registryUsername names the user")
-	f.refuse(c.Format != formatAvro && c.Registry != "", "format", "only the format avro has a registry", "set format to avro")
-	f.oneOf("mechanism", c.Mechanism, mechanismSHA512, mechanismSHA256, mechanismPlain, mechanismKerberos)
+	f.Refuse(c.Format != formatAvro && c.Registry != "", "format", "only the format avro has a registry", "set format to avro")
+	f.OneOf("mechanism", c.Mechanism, mechanismSHA512, mechanismSHA256, mechanismPlain, mechanismKerberos)
 	return f
 }
 
@@ -135,30 +123,30 @@ func (c *Column) UnmarshalJSON(data []byte) error {
 func (c *ReaderConfig) Validate() []plugins.Finding {
 	f := append(c.adoptOldKeys(), c.validate()...)
 	_, err := c.columns(nil)
-	f.refuse(err != nil, "column", fmt.Sprint(err), "")
-	f.refuse(c.IncreColumn == "" && c.PositionName != "", "positionName", "only an incremental job stores offsets", `add "increColumn": "offset"`)
-	f.oneOf("tombstones", c.Tombstones, "keep", "skip")
-	f.oneOf("increColumn", cmp.Or(c.IncreColumn, "offset"), "offset", offsetColumn)
-	f.oneOf("reread", cmp.Or(string(c.Reread), "all"), "window", "all", "nothing")
-	f.refuse(c.Format == formatDebezium, "format", "the format debezium is one of the writer", "set changes to debezium instead")
+	f.Refuse(err != nil, "column", fmt.Sprint(err), "")
+	f.Refuse(c.IncreColumn == "" && c.PositionName != "", "positionName", "only an incremental job stores offsets", `add "increColumn": "offset"`)
+	f.OneOf("tombstones", c.Tombstones, "keep", "skip")
+	f.OneOf("increColumn", cmp.Or(c.IncreColumn, "offset"), "offset", offsetColumn)
+	f.OneOf("reread", cmp.Or(string(c.Reread), "all"), "window", "all", "nothing")
+	f.Refuse(c.Format == formatDebezium, "format", "the format debezium is one of the writer", "set changes to debezium instead")
 	return append(f, c.validateChanges()...)
 }
 
-func (c *ReaderConfig) validateChanges() (f findings) {
-	f.oneOf("changes", cmp.Or(c.Changes, changesByKey), changesByKey, formatDebezium, changesOfCanal)
-	f.refuse(c.Changes == "" && c.Key != nil, "key", "only a topic of changes has a key", "set changes to keys")
-	f.oneOf("specialValue", cmp.Or(c.SpecialValue, specialError), specialError, specialNull)
-	f.refuse(c.Changes == "" && c.SpecialValue != "", "specialValue", "only a topic of changes has this setting", "remove it")
-	f.refuse(c.Changes != formatDebezium && c.Decimals != "", "decimals", "only the JSON of Debezium has this setting", "remove it")
-	f.refuse(!c.hasRowsOfTables() && c.SourceTable != "", "sourceTable", "only the records of Debezium and Canal name their table", "remove it")
+func (c *ReaderConfig) validateChanges() (f fault.Findings) {
+	f.OneOf("changes", cmp.Or(c.Changes, changesByKey), changesByKey, formatDebezium, changesOfCanal)
+	f.Refuse(c.Changes == "" && c.Key != nil, "key", "only a topic of changes has a key", "set changes to keys")
+	f.OneOf("specialValue", cmp.Or(c.SpecialValue, specialError), specialError, specialNull)
+	f.Refuse(c.Changes == "" && c.SpecialValue != "", "specialValue", "only a topic of changes has this setting", "remove it")
+	f.Refuse(c.Changes != formatDebezium && c.Decimals != "", "decimals", "only the JSON of Debezium has this setting", "remove it")
+	f.Refuse(!c.hasRowsOfTables() && c.SourceTable != "", "sourceTable", "only the records of Debezium and Canal name their table", "remove it")
 	if c.Changes == "" {
 		return f
 	}
 	_, badPattern := path.Match(c.SourceTable, "")
-	f.refuse((c.Changes == changesOfCanal || c.SourceTable != "") && (badPattern != nil || !strings.Contains(c.SourceTable, ".")), "sourceTable",
+	f.Refuse((c.Changes == changesOfCanal || c.SourceTable != "") && (badPattern != nil || !strings.Contains(c.SourceTable, ".")), "sourceTable",
 		"the topic may have the changes of many tables", "set sourceTable to DATABASE.TABLE")
-	f.refuse(c.Changes != changesByKey && c.Format != formatJSON, "format", "weft reads the changes of Debezium and Canal only as JSON", "remove format")
-	f.refuse(c.IncreColumn != "" || c.StartLocation == "latest" || c.Tombstones == "skip", "changes", "the rows of a topic of changes come from all of its records",
+	f.Refuse(c.Changes != changesByKey && c.Format != formatJSON, "format", "weft reads the changes of Debezium and Canal only as JSON", "remove format")
+	f.Refuse(c.IncreColumn != "" || c.StartLocation == "latest" || c.Tombstones == "skip", "changes", "the rows of a topic of changes come from all of its records",
 		"remove increColumn, tombstones and the startLocation latest. weft sync --by log reads only new changes")
 	return f
 }
@@ -213,12 +201,12 @@ type WriterConfig struct {
 // Validate implements plugins.Config.
 func (c *WriterConfig) Validate() []plugins.Finding {
 	f := append(c.adoptOldKeys(), c.validate()...)
-	f.oneOf("compress", c.Compress, slices.Sorted(maps.Keys(codecs))...)
+	f.OneOf("compress", c.Compress, slices.Sorted(maps.Keys(codecs))...)
 	within := func(key string, value, lowest, highest int) {
-		f.refuse(value < lowest || value > highest, key, fmt.Sprintf("%d is not between %d and %d", value, lowest, highest), "")
+		f.Refuse(value < lowest || value > highest, key, fmt.Sprintf("%d is not between %d and %d", value, lowest, highest), "")
 	}
-	f.refuse(c.Format != formatDebezium && c.Decimals != "", "decimals", "only the JSON of Debezium has this setting", "remove it")
-	f.refuse(c.NestedJSON && (c.Format == formatText || c.isOld()), "nestedJson", "these records have no lists", "remove it")
+	f.Refuse(c.Format != formatDebezium && c.Decimals != "", "decimals", "only the JSON of Debezium has this setting", "remove it")
+	f.Refuse(c.NestedJSON && (c.Format == formatText || c.isOld()), "nestedJson", "these records have no lists", "remove it")
 	within("partitions", c.Partitions, 0, 10000)
 	within("maxMessageBytes", c.MaxMessageBytes, 1<<10, 64<<20)
 	within("transactionTimeout", c.TransactionTimeout, 1, 86400)

@@ -12,6 +12,7 @@ import (
 	"github.com/tidwall/gjson"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -121,7 +122,7 @@ func (f *debeziumFormat) open(record *kgo.Record) (e envelope, err error) {
 }
 
 // errOfMongoDB is no dirty row, because it concerns all records.
-var errOfMongoDB = fatal(plugins.ReasonConfig,
+var errOfMongoDB = fault.Fatal(plugins.ReasonConfig,
 	"sync from mongodb:// with --by log. Or let the connector flatten its records with ExtractNewDocumentState, and set changes to keys",
 	"the envelopes of Debezium's connector for MongoDB are not supported")
 

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -82,7 +83,7 @@ func (w *writer) checkBrokers(ctx context.Context) error {
 		if replicas, _ := strconv.Atoi(settings[setting]); replicas > len(cluster.Brokers) && w.lacksTopic(ctx, topic) {
 			const hint = "for one broker, set transaction.state.log.replication.factor, transaction.state.log.min.isr and offsets.topic.replication.factor " +
 				"to 1 in its server.properties, and restart it"
-			return fatal(plugins.ReasonConfig, hint, "weft writes in transactions, but %s is %d, and the cluster has only %d of these brokers", setting, replicas, len(cluster.Brokers))
+			return fault.Fatal(plugins.ReasonConfig, hint, "weft writes in transactions, but %s is %d, and the cluster has only %d of these brokers", setting, replicas, len(cluster.Brokers))
 		}
 	}
 	return nil

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -121,7 +122,7 @@ func (r *reader) Locate(ctx context.Context, value string) (string, error) {
 	if value != "earliest" {
 		at, err := time.ParseInLocation(time.DateTime[:min(max(len(value), len(time.DateOnly)), len(time.DateTime))], value, r.setup.Zone)
 		if err != nil {
-			return "", fatal(plugins.ReasonConfig, "write earliest, latest, or a time such as 2026-03-01 08:00:00", "%q is no place in a topic", value)
+			return "", fault.Fatal(plugins.ReasonConfig, "write earliest, latest, or a time such as 2026-03-01 08:00:00", "%q is no place in a topic", value)
 		}
 		millis = max(at.UnixMilli(), 0)
 	}
@@ -191,12 +192,12 @@ func (r *reader) findRange(ctx context.Context) error {
 	}
 	const anew = "to read it from its beginning, save the job with --save JOB, and call weft position set JOB --at earliest"
 	if from.topicID != until.topicID || len(from.next) > len(until.next) {
-		return fatal(plugins.ReasonPosition, anew, "%s was created again since the last run", r.subject())
+		return fault.Fatal(plugins.ReasonPosition, anew, "%s was created again since the last run", r.subject())
 	}
 	kept, lost := offsets{topicID: from.topicID}, int64(0)
 	for i, end := range until.next {
 		if from.of(i) > end {
-			return fatal(plugins.ReasonPosition, anew, "partition %d of %s ends at %d, before the stored offset %d", i, r.subject(), end, from.of(i))
+			return fault.Fatal(plugins.ReasonPosition, anew, "partition %d of %s ends at %d, before the stored offset %d", i, r.subject(), end, from.of(i))
 		}
 		kept.next, lost = append(kept.next, max(from.of(i), first.of(i))), lost+max(0, first.of(i)-from.of(i))
 		if r.setup.Until != nil {
@@ -205,7 +206,7 @@ func (r *reader) findRange(ctx context.Context) error {
 		}
 	}
 	if lost > 0 {
-		return fatal(plugins.ReasonPosition, "to go on without them, save the job with --save JOB, and call weft position set JOB --at "+kept.String(),
+		return fault.Fatal(plugins.ReasonPosition, "to go on without them, save the job with --save JOB, and call weft position set JOB --at "+kept.String(),
 			"%s has deleted up to %d records that the job has not read", r.subject(), lost)
 	}
 	r.from, r.until = from, until

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -31,11 +32,11 @@ const harmlessProperties = `acks retries retry.backoff.ms batch.size linger.ms b
 
 // adoptProperties fills the native settings from those of Java's client. It quotes no value, because some are secrets.
 // adoptOwn reports whether the reader or writer has taken a property.
-func (c *Connection) adoptProperties(key string, properties map[string]string, adoptOwn func(name, value string) bool) (f findings) {
-	if f.refuse(len(properties) > 0 && len(c.Properties) > 0, key, "the job also has properties", "remove one of them"); len(properties) == 0 {
+func (c *Connection) adoptProperties(key string, properties map[string]string, adoptOwn func(name, value string) bool) (f fault.Findings) {
+	if f.Refuse(len(properties) > 0 && len(c.Properties) > 0, key, "the job also has properties", "remove one of them"); len(properties) == 0 {
 		key, properties = "properties", c.Properties
 	}
-	f.refuse(!c.isOld() && len(properties)+len(c.BrokerList) > 0, key, "only old jobs have brokerList and the properties of Java's client", "use brokers, tls and username")
+	f.Refuse(!c.isOld() && len(properties)+len(c.BrokerList) > 0, key, "only old jobs have brokerList and the properties of Java's client", "use brokers, tls and username")
 	if list := cmp.Or(properties["bootstrap.servers"], c.BrokerList); list != "" {
 		c.Brokers = strings.Fields(strings.ReplaceAll(list, ",", " "))
 	}
@@ -46,16 +47,16 @@ func (c *Connection) adoptProperties(key string, properties map[string]string, a
 			c.ServiceName = value
 		case "security.protocol":
 			value = strings.ToUpper(value)
-			f.oneOf(key, value, "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL")
+			f.OneOf(key, value, "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL")
 			if c.TLS = c.TLS || strings.HasSuffix(value, "SSL"); strings.HasPrefix(value, "SASL") {
 				c.Mechanism = cmp.Or(properties["sasl.mechanism"], mechanismKerberos)
-				f.refuse(!c.adoptLogin(properties["sasl.jaas.config"]), key, "weft finds no login that it understands in sasl.jaas.config",
+				f.Refuse(!c.adoptLogin(properties["sasl.jaas.config"]), key, "weft finds no login that it understands in sasl.jaas.config",
 					"remove it, and write username and password or keytab beside topic")
 			}
 		default:
 			isText := strings.HasSuffix(name, "serializer") && strings.HasPrefix(value, "org.apache.kafka.common.serialization.String")
 			isKnown := isText || slices.Contains(strings.Fields(harmlessProperties), name) || adoptOwn(name, value)
-			f.refuse(!isKnown, key, fmt.Sprintf("the property %s is not supported", name), "remove it. For Java's key stores, write ca, cert and certKey beside topic")
+			f.Refuse(!isKnown, key, fmt.Sprintf("the property %s is not supported", name), "remove it. For Java's key stores, write ca, cert and certKey beside topic")
 		}
 	}
 	return f
@@ -95,40 +96,40 @@ func (c *Connection) adoptLogin(entry string) bool {
 }
 
 // adoptOldKeys may be repeated.
-func (c *ReaderConfig) adoptOldKeys() findings {
+func (c *ReaderConfig) adoptOldKeys() fault.Findings {
 	f := c.adoptProperties("consumerSettings", c.ConsumerSettings, func(name, value string) bool {
 		return name == "isolation.level" && value == "read_committed"
 	})
 	if !c.isOld() {
-		f.refuse(c.Codec != "", "codec", "only jobs of FlinkX have codec", "use format")
+		f.Refuse(c.Codec != "", "codec", "only jobs of FlinkX have codec", "use format")
 		return f
 	}
-	f.refuse(c.IncreColumn+c.StartLocation == "", "", "this reader waits for new records, but a run of weft ends at the last one",
+	f.Refuse(c.IncreColumn+c.StartLocation == "", "", "this reader waits for new records, but a run of weft ends at the last one",
 		`add "increColumn": "offset", and repeat the job. Its first run reads the whole topic, unless startLocation is latest or a time`)
-	f.refuse(len(c.Column) == 0, "column", "column is missing", `list the fields, or write [{"name": "_value"}] for the whole value`)
+	f.Refuse(len(c.Column) == 0, "column", "column is missing", `list the fields, or write [{"name": "_value"}] for the whole value`)
 	hasFields := slices.ContainsFunc(c.Column, func(field Column) bool { return !isOfRecord(plugins.Column{Name: field.Name}) })
-	f.refuse(c.dialect == plugins.DialectFlinkX && hasFields && c.Codec != formatJSON, "codec", "only the codec json has fields", `write "codec": "json"`)
+	f.Refuse(c.dialect == plugins.DialectFlinkX && hasFields && c.Codec != formatJSON, "codec", "only the codec json has fields", `write "codec": "json"`)
 	return f
 }
 
 // adoptOldKeys may be repeated.
-func (c *WriterConfig) adoptOldKeys() findings {
+func (c *WriterConfig) adoptOldKeys() fault.Findings {
 	f := c.adoptProperties("producerSettings", c.ProducerSettings, c.adoptProducerProperty)
 	hasFlinkXKeys := len(c.TableFields)+len(c.PartitionAssignColumns)+len(c.RecordsOf) > 0 || c.DataCompelOrder
 	if !c.isOld() {
-		f.refuse(hasFlinkXKeys || len(c.Column) > 0, "", "only old jobs have column, tableFields, partitionAssignColumns, dataCompelOrder and recordsOf",
+		f.Refuse(hasFlinkXKeys || len(c.Column) > 0, "", "only old jobs have column, tableFields, partitionAssignColumns, dataCompelOrder and recordsOf",
 			"use key, and rename columns with a transform")
 		return f
 	}
-	f.refuse(c.Key != nil || c.Format != formatJSON, "", "an old job writes the records of its tool", "remove key and format")
+	f.Refuse(c.Key != nil || c.Format != formatJSON, "", "an old job writes the records of its tool", "remove key and format")
 	key, names := c.oldNames()
-	f.refuse(len(names) == 0 || slices.Contains(names, "*") || slices.Contains(names, ""), key, key+" must name the fields of a record", "list one name for each column of the reader")
-	f.refuse(len(slices.Compact(slices.Sorted(slices.Values(names)))) < len(names), key, "two fields have the same name", "rename one")
+	f.Refuse(len(names) == 0 || slices.Contains(names, "*") || slices.Contains(names, ""), key, key+" must name the fields of a record", "list one name for each column of the reader")
+	f.Refuse(len(slices.Compact(slices.Sorted(slices.Values(names)))) < len(names), key, "two fields have the same name", "rename one")
 	if c.dialect == plugins.DialectFlinkX {
-		f.refuse(c.RecordsOf != toolFlinkX && c.RecordsOf != toolChunJun, "recordsOf", "FlinkX and ChunJun write different keys, times and NULLs for this job",
+		f.Refuse(c.RecordsOf != toolFlinkX && c.RecordsOf != toolChunJun, "recordsOf", "FlinkX and ChunJun write different keys, times and NULLs for this job",
 			`add "recordsOf": "flinkx" or "recordsOf": "chunjun"`)
 		for _, name := range c.PartitionAssignColumns {
-			f.refuse(!slices.Contains(names, name), "partitionAssignColumns", fmt.Sprintf("tableFields has no %q", name), "")
+			f.Refuse(!slices.Contains(names, name), "partitionAssignColumns", fmt.Sprintf("tableFields has no %q", name), "")
 		}
 	}
 	return f

@@ -9,6 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -26,11 +27,11 @@ func newOldEncoder(config *WriterConfig, columns []plugins.Column) (*encoder, er
 	key, names := config.oldNames()
 	e := &oldEncoder{config: config, columns: columns, names: names}
 	if len(names) < len(columns) || e.isAddax() && len(names) > len(columns) {
-		return nil, fatal(plugins.ReasonSchema, "list one name for each", "%s has %d names, but the reader has %d columns", key, len(names), len(columns))
+		return nil, fault.Fatal(plugins.ReasonSchema, "list one name for each", "%s has %d names, but the reader has %d columns", key, len(names), len(columns))
 	}
 	for i, c := range columns {
 		if c.Bits > 1 {
-			return nil, fatal(plugins.ReasonSchema, "cast it to a number in the query", "the old tools have no common form for the bits of %q", c.Name)
+			return nil, fault.Fatal(plugins.ReasonSchema, "cast it to a number in the query", "the old tools have no common form for the bits of %q", c.Name)
 		}
 		e.fields = append(e.fields, i)
 		isAlwaysKey := config.RecordsOf == toolFlinkX && slices.Contains([]string{"database", "schema", "table"}, names[i])

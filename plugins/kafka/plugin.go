@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/urlpath"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -78,7 +79,7 @@ func (tableSource) List(ctx context.Context, config plugins.Config, _ plugins.Se
 	defer s.Close()
 	s.Topic = "list"
 	if found := s.validate(); found != nil {
-		return nil, fatal(plugins.ReasonConfig, found[0].Hint, "%s", found[0].Text)
+		return nil, fault.Fatal(plugins.ReasonConfig, found[0].Hint, "%s", found[0].Text)
 	}
 	if err := s.connect(ctx); err != nil || schema != "" {
 		return nil, err
@@ -93,9 +94,9 @@ func (tableSource) List(ctx context.Context, config plugins.Config, _ plugins.Se
 // Select implements plugins.TableSource.
 func (tableSource) Select(config plugins.Config, tables []plugins.Table) (plugins.Edits, error) {
 	if config.(*ReaderConfig).Topic != "" {
-		return nil, fatal(plugins.ReasonConfig, "remove topic", "the reader names a topic, but the job has tables")
+		return nil, fault.Fatal(plugins.ReasonConfig, "remove topic", "the reader names a topic, but the job has tables")
 	} else if len(tables) != 1 {
-		return nil, fatal(plugins.ReasonConfig, "give each its own target", "several topics cannot be read as one")
+		return nil, fault.Fatal(plugins.ReasonConfig, "give each its own target", "several topics cannot be read as one")
 	}
 	return plugins.Edits{"/topic": tables[0].Name}, nil
 }
@@ -104,7 +105,7 @@ func (tableSource) Select(config plugins.Config, tables []plugins.Table) (plugin
 func targetOf(config plugins.Config, t plugins.Table) (plugins.Edits, string, error) {
 	name := strings.NewReplacer("{table}", t.Name, "{schema}", t.Schema).Replace(cmp.Or(config.(*WriterConfig).Topic, "{table}"))
 	if !topicName().MatchString(name) {
-		return nil, "", fatal(plugins.ReasonConfig, "give the table a rule with another topic", "%q cannot be the name of a topic", name)
+		return nil, "", fault.Fatal(plugins.ReasonConfig, "give the table a rule with another topic", "%q cannot be the name of a topic", name)
 	}
 	return plugins.Edits{"/topic": name}, name, nil
 }

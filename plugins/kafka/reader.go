@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/garbage"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
@@ -87,7 +88,7 @@ func (r *reader) Describe(ctx context.Context) (known []plugins.Column, err erro
 	case len(r.config.Column) > 0:
 		return r.config.columns(known)
 	case r.Format == formatAvro && known == nil:
-		return nil, fatal(plugins.ReasonNotFound, "check registry, or list the fields in column", "%s has no Avro record, and the registry no subject %s-value", r.subject(), r.Topic)
+		return nil, fault.Fatal(plugins.ReasonNotFound, "check registry, or list the fields in column", "%s has no Avro record, and the registry no subject %s-value", r.subject(), r.Topic)
 	case r.Format == formatAvro:
 		return known, nil
 	case r.setup.Peer != nil:
@@ -142,7 +143,7 @@ func (r *reader) Open(ctx context.Context, split plugins.Split, from plugins.Pos
 func (r *reader) findLeaders(ctx context.Context) error {
 	topic, err := r.topic(ctx)
 	if err == nil && r.rest.TopicID != "" && r.rest.TopicID != hex.EncodeToString(topic.TopicID[:]) {
-		return fatal(plugins.ReasonChanged, "start a new run", "%s was created again during the run", r.subject())
+		return fault.Fatal(plugins.ReasonChanged, "start a new run", "%s was created again during the run", r.subject())
 	}
 	r.topicID, r.leaders = topic.TopicID, map[int32]int32{}
 	for _, p := range topic.Partitions {
@@ -196,7 +197,7 @@ func (r *reader) fetch(ctx context.Context, s *span) error {
 		got, next = kgo.ProcessFetchPartition(options, &answer.Topics[0].Partitions[0], decompressor(), nil)
 	}
 	if errors.Is(got.Err, kerr.OffsetOutOfRange) {
-		return fatal(plugins.ReasonChanged, "start a new run", "partition %d of %s has deleted offset %d during the run", s.Partition, r.subject(), s.From)
+		return fault.Fatal(plugins.ReasonChanged, "start a new run", "partition %d of %s has deleted offset %d during the run", s.Partition, r.subject(), s.From)
 	} else if got.Err != nil || next <= s.From {
 		if got.Err == nil && r.rest.Producer != nil { // the unit is committed, but lies behind another open transaction
 			r.isolation = readUncommitted

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/avro"
 	"github.com/twmb/franz-go/pkg/sr"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -47,7 +48,7 @@ func (s *session) openRegistry() (*registry, error) {
 	}
 	secure, err := tlsconfig.TLS{Mode: tlsconfig.VerifyFull, CA: s.CA, Cert: s.Cert, Key: s.CertKey}.Config(":0") // the client names the host
 	if err != nil {
-		return nil, fatal(plugins.ReasonConfig, "", "%v", err)
+		return nil, fault.Fatal(plugins.ReasonConfig, "", "%v", err)
 	}
 	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: secure, IdleConnTimeout: 5 * time.Second}
 	options := []sr.ClientOpt{sr.URLs(strings.TrimSuffix(s.Registry, "/")), sr.UserAgent("weft"), sr.HTTPClient(&http.Client{Transport: transport, Timeout: time.Minute})}
@@ -56,7 +57,7 @@ func (s *session) openRegistry() (*registry, error) {
 	}
 	client, err := sr.NewClient(options...)
 	if err != nil {
-		return nil, fatal(plugins.ReasonConfig, "correct registry", "%v", err)
+		return nil, fault.Fatal(plugins.ReasonConfig, "correct registry", "%v", err)
 	}
 	s.registry = &registry{url: s.Registry, client: client, byID: map[int]*avroSchema{}}
 	return s.registry, nil
@@ -134,7 +135,7 @@ func (g *registry) parse(ctx context.Context, id int, stored sr.Schema) (*avroSc
 
 func (g *registry) parseWithReferences(ctx context.Context, stored sr.Schema, cache *avro.SchemaCache, isParsed map[sr.SchemaReference]bool) (*avro.Schema, error) {
 	if stored.Type != sr.TypeAvro {
-		return nil, fatal(plugins.ReasonSchema, "remove format, and read _value as bytes", "it is %s, and weft reads only Avro", stored.Type)
+		return nil, fault.Fatal(plugins.ReasonSchema, "remove format, and read _value as bytes", "it is %s, and weft reads only Avro", stored.Type)
 	}
 	for _, reference := range stored.References {
 		if isParsed[reference] {
@@ -151,7 +152,7 @@ func (g *registry) parseWithReferences(ctx context.Context, stored sr.Schema, ca
 	}
 	parsed, err := cache.Parse(stored.Schema, avro.WithLaxNames(nil))
 	if err != nil {
-		return nil, fatal(plugins.ReasonSchema, "", "%v", err)
+		return nil, fault.Fatal(plugins.ReasonSchema, "", "%v", err)
 	}
 	return parsed, nil
 }

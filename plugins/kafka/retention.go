@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -184,7 +185,7 @@ func (w *writer) refuseExpired(records []kgo.Record) error {
 		at := records[row].Timestamp
 		if !w.refused.Has(row) && !at.IsZero() && now-at.UnixMilli() > w.maxAgeMillis {
 			const hint = "raise retention.ms of the topic, or set it to -1. With --drop _timestamp the records get the current time"
-			return fatal(plugins.ReasonConfig, hint, "%s would delete a record of %s at once, because its retention.ms is %d",
+			return fault.Fatal(plugins.ReasonConfig, hint, "%s would delete a record of %s at once, because its retention.ms is %d",
 				w.subject(), at.UTC().Format(time.RFC3339), w.maxAgeMillis)
 		}
 	}

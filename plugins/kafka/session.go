@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"fmt"
 	"strings"
 	"time"
 
@@ -15,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 	"github.com/weft-hadoop/weft/plugins"
@@ -37,7 +37,7 @@ func (c *Connection) newClient(more ...kgo.Opt) (*kgo.Client, error) {
 	if c.TLS {
 		secure, err := tlsconfig.TLS{Mode: tlsconfig.VerifyFull, CA: c.CA, Cert: c.Cert, Key: c.CertKey}.Config(":0") // the client names each host
 		if err != nil {
-			return nil, fatal(plugins.ReasonConfig, "", "%v", err)
+			return nil, fault.Fatal(plugins.ReasonConfig, "", "%v", err)
 		}
 		options = append(options, kgo.DialTLSConfig(secure))
 	}
@@ -169,8 +169,4 @@ var patience = retry.Backoff{First: 20 * time.Millisecond, Most: 2 * time.Second
 
 func insist(ctx context.Context, call func() error) error {
 	return patience.Do(ctx, func(err error) bool { return kerr.IsRetriable(err) || errors.Is(err, kerr.ConcurrentTransactions) }, call)
-}
-
-func fatal(reason plugins.Reason, hint, format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: reason, Hint: hint, Err: fmt.Errorf(format, args...)}
 }

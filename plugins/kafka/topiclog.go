@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
@@ -335,7 +336,7 @@ func (r *reader) lastGap(ctx context.Context, until offsets) (why string, after 
 func (r *reader) refuseGap(why string) error {
 	const hint = "load the target from the database, unless you have done so since. Then sync with --take-over --reader 'startLocation=TIME', " +
 		"where TIME is when that load began, such as 2026-03-01 08:00:00"
-	return fatal(plugins.ReasonPosition, hint, "%s does not tell the rows of its table: %s", r.subject(), why)
+	return fault.Fatal(plugins.ReasonPosition, hint, "%s does not tell the rows of its table: %s", r.subject(), why)
 }
 
 // startOfChanges returns the offsets of startLocation, or else the first ones. They are not after stored, which may be nil.

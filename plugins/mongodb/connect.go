@@ -16,6 +16,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/readpref"
 	"go.mongodb.org/mongo-driver/v2/mongo/writeconcern"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -54,7 +55,7 @@ func (s *session) connect(ctx context.Context) error {
 	s.collection = client.Database(s.Database).Collection(s.Collection)
 	if s.server.Role == "isdbgrid" {
 		_ = s.Close() // it has done nothing
-		return fatal(plugins.ReasonConfig, "", "%s is in a sharded cluster, which weft does not support: _id may not be unique there", s.namespace())
+		return fault.Fatal(plugins.ReasonConfig, "", "%s is in a sharded cluster, which weft does not support: _id may not be unique there", s.namespace())
 	}
 	return nil
 }
@@ -132,7 +133,7 @@ func (s *session) clientOptions(parameters url.Values) (*options.ClientOptions, 
 	}
 	o := options.Client().SetAppName("weft").SetServerSelectionTimeout(15 * time.Second).ApplyURI(u.String())
 	if err := o.Validate(); err != nil && !strings.Contains(err.Error(), "lookup ") {
-		return nil, fatal(plugins.ReasonConfig, "check the parameters of the URL", "%v", err)
+		return nil, fault.Fatal(plugins.ReasonConfig, "check the parameters of the URL", "%v", err)
 	} else if err != nil {
 		return nil, &plugins.Error{Class: plugins.Transient, Reason: plugins.ReasonUnreachable, Err: err}
 	}

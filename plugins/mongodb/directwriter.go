@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -146,5 +147,5 @@ func (w *directWriter) audit(ctx context.Context, units []plugins.Manifest) erro
 }
 
 func (w *directWriter) gone() error {
-	return fatal(plugins.ReasonGone, "start a new run", "collection %s was dropped during the run", w.namespace())
+	return fault.Fatal(plugins.ReasonGone, "start a new run", "collection %s was dropped during the run", w.namespace())
 }

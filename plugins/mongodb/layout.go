@@ -8,6 +8,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -40,7 +41,7 @@ func newLayout(columns []plugins.Column, key, match []string) (l layout, err err
 	for _, c := range columns {
 		isReserved := c.Name == bsonColumn || c.Name == documentColumn || c.Name == idField && !slices.Equal(key, []string{idField})
 		if isReserved || c.Name == "" || c.Name[0] == '$' || strings.Contains(c.Name, ".") || slices.Contains(names, c.Name) {
-			return l, fatal(plugins.ReasonSchema, "rename it with a transform", "column %q cannot be a field: its name is empty, repeated or reserved, or has a dot", c.Name)
+			return l, fault.Fatal(plugins.ReasonSchema, "rename it with a transform", "column %q cannot be a field: its name is empty, repeated or reserved, or has a dot", c.Name)
 		}
 		names = append(names, c.Name)
 	}
@@ -54,10 +55,10 @@ func (l layout) find(key []string) (indexes []int, _ error) {
 	for _, name := range key {
 		i := slices.IndexFunc(l.columns, func(c plugins.Column) bool { return c.Name == name })
 		if i < 0 {
-			return nil, fatal(plugins.ReasonConfig, "correct --key; in a job, idColumn or replaceKey", "the key has the column %s, but the rows do not", name)
+			return nil, fault.Fatal(plugins.ReasonConfig, "correct --key; in a job, idColumn or replaceKey", "the key has the column %s, but the rows do not", name)
 		}
 		if l.columns[i].Kind == plugins.KindJSON && name != idField {
-			return nil, fatal(plugins.ReasonSchema, "give it another type", "the key %s is JSON", name)
+			return nil, fault.Fatal(plugins.ReasonSchema, "give it another type", "the key %s is JSON", name)
 		}
 		indexes = append(indexes, i)
 	}

@@ -12,6 +12,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/readpref"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/plugins"
@@ -56,7 +57,7 @@ func (r *reader) OpenLog(ctx context.Context, _ string) (cdc.Log, error) {
 		return nil, err
 	}
 	if !r.isDirect && r.preference.Mode() != readpref.PrimaryMode {
-		return nil, fatal(plugins.ReasonConfig, "remove readPreference; to spare the primary, name one secondary alone",
+		return nil, fault.Fatal(plugins.ReasonConfig, "remove readPreference; to spare the primary, name one secondary alone",
 			"a sync by log must read one member, because another may lack changes before its position")
 	}
 	return &oplog{session: &r.session}, nil

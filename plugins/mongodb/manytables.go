@@ -8,6 +8,7 @@ import (
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -19,7 +20,7 @@ func (tableSource) List(ctx context.Context, config plugins.Config, _ plugins.Se
 	connection := config.(*ReaderConfig).Connection
 	connection.Collection = "*"
 	if found := connection.Validate(); len(found) > 0 {
-		return nil, fatal(plugins.ReasonConfig, found[0].Hint, "%s", found[0].Text)
+		return nil, fault.Fatal(plugins.ReasonConfig, found[0].Hint, "%s", found[0].Text)
 	}
 	if schema != "" {
 		return nil, nil
@@ -46,10 +47,10 @@ func isOwnCollection(name string) bool {
 // Select implements plugins.TableSource.
 func (tableSource) Select(config plugins.Config, tables []plugins.Table) (plugins.Edits, error) {
 	if config.(*ReaderConfig).Collection != "" {
-		return nil, fatal(plugins.ReasonConfig, "remove collection", "the reader names a collection, but the job has tables")
+		return nil, fault.Fatal(plugins.ReasonConfig, "remove collection", "the reader names a collection, but the job has tables")
 	}
 	if len(tables) != 1 {
-		return nil, fatal(plugins.ReasonConfig, "give each its own target", "several collections cannot be read as one")
+		return nil, fault.Fatal(plugins.ReasonConfig, "give each its own target", "several collections cannot be read as one")
 	}
 	return plugins.Edits{"/collection": tables[0].Name}, nil
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -80,7 +81,7 @@ func (c *WriterConfig) mapFields(source []plugins.Column) (target []plugins.Colu
 		return source, nil, nil
 	}
 	if len(source) != len(c.Column) {
-		return nil, nil, fatal(plugins.ReasonSchema, "name one field for each column of the reader", "the reader has %d columns, but the writer has %d", len(source), len(c.Column))
+		return nil, nil, fault.Fatal(plugins.ReasonSchema, "name one field for each column of the reader", "the reader has %d columns, but the writer has %d", len(source), len(c.Column))
 	}
 	for i, f := range c.Column {
 		to, warning := f.columnFor(c.tool(), source[i])

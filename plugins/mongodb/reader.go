@@ -16,6 +16,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -61,7 +62,7 @@ func (r *reader) SourceInfo() plugins.SourceInfo {
 func (r *reader) existing(ctx context.Context) (*mongo.CollectionSpecification, error) {
 	c, err := r.specification(ctx)
 	if err == nil && c == nil {
-		err = fatal(plugins.ReasonNotFound, "check its name and its database", "collection %s does not exist", r.namespace())
+		err = fault.Fatal(plugins.ReasonNotFound, "check its name and its database", "collection %s does not exist", r.namespace())
 	}
 	return c, err
 }
@@ -106,7 +107,7 @@ func (r *reader) Open(ctx context.Context, split plugins.Split, from plugins.Pos
 		return err
 	}
 	if part.UUID != nil && (c.UUID == nil || !bytes.Equal(c.UUID.Data, part.UUID)) {
-		return fatal(plugins.ReasonChanged, "start a new run", "collection %s was replaced after the run was planned", r.namespace())
+		return fault.Fatal(plugins.ReasonChanged, "start a new run", "collection %s was replaced after the run was planned", r.namespace())
 	}
 	return r.open(ctx, part, last, nil)
 }

@@ -3,7 +3,6 @@ package mongodb
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -126,8 +125,4 @@ func (s *session) failure(verb string, err error) error {
 		e.Class, e.Reason = plugins.Transient, plugins.ReasonUnreachable
 	}
 	return e
-}
-
-func fatal(reason plugins.Reason, hint, format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: reason, Hint: hint, Err: fmt.Errorf(format, args...)}
 }

@@ -18,6 +18,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -111,7 +112,7 @@ func (w *stagedWriter) UnitBytes() int64 {
 // Write implements plugins.Writer.
 func (w *stagedWriter) Write(ctx context.Context, b *plugins.Batch) error {
 	if int(w.rows)+b.Rows > maxUnitRows {
-		return fatal(plugins.ReasonConfig, "name a key, or split the source", "a split that cannot resume has more than %d rows without a key", maxUnitRows)
+		return fault.Fatal(plugins.ReasonConfig, "name a key, or split the source", "a split that cannot resume has more than %d rows without a key", maxUnitRows)
 	}
 	err := w.insert(ctx, w.staging(), w.encode(b))
 	return cmp.Or(err, w.refused.Err())
@@ -129,7 +130,7 @@ func (w *stagedWriter) readFence(ctx context.Context) (f fence, _ error) {
 	}
 	err := w.staging().FindOne(ctx, withID(fenceID)).Decode(&f)
 	if errors.Is(err, mongo.ErrNoDocuments) {
-		return f, fatal(plugins.ReasonGone, "start a new run", "the staging collection %s was dropped", w.stagingName())
+		return f, fault.Fatal(plugins.ReasonGone, "start a new run", "the staging collection %s was dropped", w.stagingName())
 	}
 	return f, w.failure("read the staged rows of", err)
 }
@@ -137,7 +138,7 @@ func (w *stagedWriter) readFence(ctx context.Context) (f fence, _ error) {
 func (w *stagedWriter) checkFence(ctx context.Context) error {
 	f, err := w.readFence(ctx)
 	if f.Generation > w.attempt.Generation && !slices.Contains(f.Adopted, attemptName(w.attempt)) {
-		return fatal(plugins.ReasonFenced, "", "generation %d has taken the run over", f.Generation)
+		return fault.Fatal(plugins.ReasonFenced, "", "generation %d has taken the run over", f.Generation)
 	}
 	return err
 }
@@ -197,7 +198,7 @@ func (w *stagedWriter) audit(ctx context.Context, units []plugins.Manifest) erro
 			return w.failure("count", err)
 		}
 		if n != unit.Counters.RowsWritten {
-			return fatal(plugins.ReasonGone, "start a new run", "collection %s has %d of the %d documents of a unit", w.stagingName(), n, unit.Counters.RowsWritten)
+			return fault.Fatal(plugins.ReasonGone, "start a new run", "collection %s has %d of the %d documents of a unit", w.stagingName(), n, unit.Counters.RowsWritten)
 		}
 	}
 	return nil
@@ -297,7 +298,7 @@ func (t *target) refuseUnfinished(ctx context.Context) error {
 		err := database.Collection(name).FindOne(ctx, bson.M{idField: fenceID, "appendsTo": t.Collection}).Decode(&other)
 		if err == nil {
 			hint := fmt.Sprintf("weft resume %s completes it. To give it up, delete its documents and drop the collection %s", other.Run, name)
-			return fatal(plugins.ReasonUnfinished, hint, "run %s has not finished its commit, so %s may have a part of its rows", other.Run, t.namespace())
+			return fault.Fatal(plugins.ReasonUnfinished, hint, "run %s has not finished its commit, so %s may have a part of its rows", other.Run, t.namespace())
 		} else if !errors.Is(err, mongo.ErrNoDocuments) {
 			return t.failure("read the staged rows of", err)
 		}

@@ -12,6 +12,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -72,7 +73,7 @@ func (t *target) syncRows(ctx context.Context, rows []encodedRow) error {
 	err := t.each(ctx, withKeys(keys), options.Find(), func(stored bson.Raw) error {
 		i, ok := places[string(keyOf(stored.Lookup(idField)))]
 		if !ok {
-			return fatal(plugins.ReasonSchema, t.reloadHint(), "an _id in %s has another type of number than its row", t.namespace())
+			return fault.Fatal(plugins.ReasonSchema, t.reloadHint(), "an _id in %s has another type of number than its row", t.namespace())
 		}
 		states[i] = plugins.RowDifferent
 		if t.layout.isStoredIn(rows[i].document, stored) {

@@ -9,6 +9,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -90,7 +91,7 @@ func (t *target) plan(ctx context.Context, columns []plugins.Column) error {
 		return err
 	}
 	if c != nil && !isPlain(c) {
-		return fatal(plugins.ReasonSchema, "write to a new collection", "%s is a view, a time series, capped or clustered, or has a collation", t.namespace())
+		return fault.Fatal(plugins.ReasonSchema, "write to a new collection", "%s is a view, a time series, capped or clustered, or has a collation", t.namespace())
 	}
 	if err := t.refuseUnfinished(ctx); err != nil {
 		return err
@@ -107,13 +108,13 @@ func (t *target) plan(ctx context.Context, columns []plugins.Column) error {
 	}
 	const hint = "name a key with --key; in a job, with idColumn"
 	if t.config.WriteMode == modeUpsert || t.config.syncs() && !t.config.Sync.Removes() {
-		return fatal(plugins.ReasonConfig, hint, "the rows have no key by which their documents can be found")
+		return fault.Fatal(plugins.ReasonConfig, hint, "the rows have no key by which their documents can be found")
 	}
 	indexes, err := t.indexes(ctx)
 	unique := slices.DeleteFunc(indexes, func(x index) bool { return !x.Unique })
 	t.survey.IsStaged = len(unique) == 0
 	if !t.survey.IsStaged && (t.config.syncs() || !slices.ContainsFunc(unique, index.hasAllDocuments)) {
-		return fatal(plugins.ReasonConfig, hint, "the rows have no key, but %s has the unique index %s", t.namespace(), unique[0].Name)
+		return fault.Fatal(plugins.ReasonConfig, hint, "the rows have no key, but %s has the unique index %s", t.namespace(), unique[0].Name)
 	}
 	return err
 }
@@ -144,7 +145,7 @@ func (t *target) chooseKey(ctx context.Context, columns []plugins.Column) (err e
 			if t.config.syncs() {
 				hint = "name the old key with --key, or " + t.reloadHint()
 			}
-			return fatal(plugins.ReasonSchema, hint,
+			return fault.Fatal(plugins.ReasonSchema, hint,
 				"the documents of %s have another kind of key than the rows, so rows would not meet their documents", t.namespace())
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -43,7 +44,7 @@ func (r *Reader) OpenLog(ctx context.Context, _ string) (cdc.Log, error) {
 	for _, row := range rows {
 		l.variables[sqlconn.Text(row[0])] = sqlconn.Text(row[1])
 	}
-	family := pick(l.variables["polardb_version"] != "", polarDB, familyOf(l.variables["version"]).Family)
+	family := pick.If(l.variables["polardb_version"] != "", polarDB, familyOf(l.variables["version"]).Family)
 	if err := family.CheckLog(); err != nil {
 		return nil, err
 	}
@@ -127,7 +128,7 @@ func (l *binlog) status(ctx context.Context) (s binlogStatus, _ error) {
 
 // End implements cdc.Log.
 func (l *binlog) End(ctx context.Context) (cdc.Position, error) {
-	end, err := pick(l.hasGTIDs(), l.endWithGTIDs, l.endOfFile)(ctx)
+	end, err := pick.If(l.hasGTIDs(), l.endWithGTIDs, l.endOfFile)(ctx)
 	if err != nil {
 		return "", err
 	}

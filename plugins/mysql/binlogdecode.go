@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -127,7 +128,7 @@ func (d *logDecoder) Append(b *plugins.Batch, layout string, image []byte) (err 
 // rewriterOf chooses how a column of the log becomes one of a result. Their types differ if the table has changed since.
 func (d *logDecoder) rewriterOf(c loggedColumn, result columnDefinition) rewriteFunc {
 	isUnsigned := strings.Contains(c.Declared, " unsigned")
-	when := func(holds bool, rewrite rewriteFunc) rewriteFunc { return pick(holds, rewrite, rewriteNothing) }
+	when := func(holds bool, rewrite rewriteFunc) rewriteFunc { return pick.If(holds, rewrite, rewriteNothing) }
 	switch isSame := c.Type == result.typ; c.Type {
 	case typeFloat, typeDouble:
 		return when(isSame && isUnsigned == result.unsigned(), rewriteUnchanged)
@@ -169,7 +170,7 @@ func integerRewriter(isUnsigned bool, result columnDefinition) rewriteFunc {
 			n |= ^uint64(0) << (8 * len(value))
 			magnitude = ^n
 		}
-		if size == 0 || isNegative && result.unsigned() || bits.Len64(magnitude) > 8*size-pick(result.unsigned(), 0, 1) {
+		if size == 0 || isNegative && result.unsigned() || bits.Len64(magnitude) > 8*size-pick.If(result.unsigned(), 0, 1) {
 			return dst, cdc.ErrIncomplete
 		}
 		return binary.LittleEndian.AppendUint64(dst, n)[:len(dst)+size], nil

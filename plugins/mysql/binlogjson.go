@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
@@ -93,8 +94,8 @@ func (j *jsonPrinter) value(kind byte, p []byte) {
 //
 //	| count | bytes | for each key: offset, length of 2 | for each value: type, offset | keys | values |
 func (j *jsonPrinter) members(p []byte, isObject bool, size int) {
-	count, brackets := j.number(p, 0, size), pick(isObject, "{}", "[]")
-	key, entry := 2*size, 2*size+pick(isObject, count*(size+2), 0)
+	count, brackets := j.number(p, 0, size), pick.If(isObject, "{}", "[]")
+	key, entry := 2*size, 2*size+pick.If(isObject, count*(size+2), 0)
 	j.text = append(j.text, brackets[0])
 	for i := 0; i < count && j.err == nil; i, key, entry = i+1, key+size+2, entry+size+1 {
 		if i > 0 {
@@ -105,7 +106,7 @@ func (j *jsonPrinter) members(p []byte, isObject bool, size int) {
 			j.text = append(j.text, ": "...)
 		}
 		kind, offset := j.number(p, entry, 1), entry+1
-		if kind < jsonLiteral || kind > pick(size == 2, jsonUint16, jsonUint32) {
+		if kind < jsonLiteral || kind > pick.If(size == 2, jsonUint16, jsonUint32) {
 			offset = max(j.number(p, entry+1, size), offset) // so that no value contains itself
 		}
 		j.value(byte(kind), j.part(p, offset, len(p)-offset))
@@ -161,7 +162,7 @@ func (j *jsonPrinter) opaque(typ int, p []byte) {
 		c := resultColumn{columnDefinition: columnDefinition{typ: byte(typ), decimals: 6}}
 		j.quote(c.appendCivilText(nil, t))
 	case typeTime:
-		j.text = fmt.Appendf(j.text, `"%s%02d:%02d:%02d.%06d"`, pick(signed < 0, "-", ""), n>>36, t.minute, t.second, t.micros)
+		j.text = fmt.Appendf(j.text, `"%s%02d:%02d:%02d.%06d"`, pick.If(signed < 0, "-", ""), n>>36, t.minute, t.second, t.micros)
 	default:
 		if j.text = fmt.Appendf(j.text, `"base64:type%d:%s"`, typ, base64.StdEncoding.EncodeToString(p)); len(p) > base64Line || typ == typeVarString {
 			j.err = cdc.ErrIncomplete

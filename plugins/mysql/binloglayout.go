@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // The types that only the log has.
@@ -68,11 +70,11 @@ func (c *loggedColumn) readMetadata(s *packetParser) {
 	case typeBlob, typeGeometry, typeJSON, typeVector:
 		c.LengthBytes = s.uint8()
 	case typeVarchar:
-		c.LengthBytes = pick(s.uint16() > 255, 2, 1)
+		c.LengthBytes = pick.If(s.uint16() > 255, 2, 1)
 	case typeString: // two bits of the real type extend the length
 		first := s.uint8()
 		if c.Type, c.Bytes = byte(first|0x30), s.uint8()|(first&0x30^0x30)<<4; c.Type == typeString {
-			c.LengthBytes = pick(c.Bytes > 255, 2, 1)
+			c.LengthBytes = pick.If(c.Bytes > 255, 2, 1)
 		}
 	}
 }

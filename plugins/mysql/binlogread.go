@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
@@ -183,7 +184,7 @@ func (w *rangeReader) addRows(e event, first byte) (err error) {
 	}
 	c.Op = []cdc.Op{cdc.Insert, cdc.Update, cdc.Delete}[e.kind()-first]
 	columns, isWhole := s.length(), true
-	for range pick(c.Op == cdc.Update, 2, 1) {
+	for range pick.If(c.Op == cdc.Update, 2, 1) {
 		present := s.bytes((columns + 7) / 8)
 		for i := 0; i < columns && !s.malformed; i++ {
 			isWhole = isWhole && hasBit(present, i)

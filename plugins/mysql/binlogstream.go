@@ -14,6 +14,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
@@ -100,7 +101,7 @@ func (l *binlog) dumpAs(ctx context.Context, from logPosition, serverID uint32) 
 	}
 	s := &eventStream{conn: conn, stop: conn.in.CancelOn(ctx), file: from.file, waits: serverID != 0}
 	request := binary.LittleEndian.AppendUint32(nil, uint32(from.offset))
-	request = binary.LittleEndian.AppendUint16(request, pick[uint16](serverID == 0, endsWithLog, 0))
+	request = binary.LittleEndian.AppendUint16(request, pick.If[uint16](serverID == 0, endsWithLog, 0))
 	request = binary.LittleEndian.AppendUint32(request, serverID)
 	for err = conn.send(commandBinlogDump, string(request)+from.file); err == nil; {
 		var e event
@@ -164,7 +165,7 @@ func (s *eventStream) next(ctx context.Context) (event, error) {
 	case e.kind() == eventFormat:
 		s.created, s.hasChecksum = e.seconds(), content[len(content)-1] == 1
 	case e.kind() == eventRotate: // one that the server makes up has a checksum by other rules
-		body := pick(isChecked, content, e).body()
+		body := pick.If(isChecked, content, e).body()
 		body.bytes(8)
 		s.file = string(body.p)
 	case s.hasChecksum && !isChecked:

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
@@ -153,17 +154,17 @@ func firstCharacterBytes(charset string, text []byte) int {
 	case "utf32":
 		return 4
 	case "utf16":
-		return pick(first&0xfc == 0xd8, 4, 2)
+		return pick.If(first&0xfc == 0xd8, 4, 2)
 	case "utf16le":
-		return pick(second&0xfc == 0xd8, 4, 2)
+		return pick.If(second&0xfc == 0xd8, 4, 2)
 	case "gbk", "gb2312", "big5", "euckr":
-		return pick(first > 0x80, 2, 1)
+		return pick.If(first > 0x80, 2, 1)
 	case "gb18030":
-		return pick(first > 0x80, pick(second <= '9', 4, 2), 1)
+		return pick.If(first > 0x80, pick.If(second <= '9', 4, 2), 1)
 	case "sjis", "cp932":
-		return pick(first > 0x80 && first < 0xa0 || first >= 0xe0, 2, 1)
+		return pick.If(first > 0x80 && first < 0xa0 || first >= 0xe0, 2, 1)
 	case "ujis", "eucjpms":
-		return pick(first > 0x80, pick(first == 0x8f, 3, 2), 1)
+		return pick.If(first > 0x80, pick.If(first == 0x8f, 3, 2), 1)
 	}
 	return 1
 }

@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"strconv"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // This file reads the times of the log (MySQL, "Date and Time Data Type Representation").
 
 func rewriteYear(dst, value []byte) ([]byte, error) {
-	return binary.LittleEndian.AppendUint16(dst, pick(value[0] == 0, 0, 1900+uint16(value[0]))), nil
+	return binary.LittleEndian.AppendUint16(dst, pick.If(value[0] == 0, 0, 1900+uint16(value[0]))), nil
 }
 
 // appendBinary appends what binaryDatetime reads.
@@ -67,6 +69,6 @@ func rewriteTime(dst, value []byte) ([]byte, error) {
 	n := int(max(signed, -signed))
 	clock, micros := n>>(8*fractionBytes), n&(1<<(8*fractionBytes)-1)*fractionUnits[fractionBytes&3]
 	hours := clock >> 12
-	dst = binary.LittleEndian.AppendUint32(append(dst, 12, pick[byte](signed < 0, 1, 0)), uint32(hours/24))
+	dst = binary.LittleEndian.AppendUint32(append(dst, 12, pick.If[byte](signed < 0, 1, 0)), uint32(hours/24))
 	return binary.LittleEndian.AppendUint32(append(dst, byte(hours%24), byte(clock>>6&63), byte(clock&63)), uint32(micros)), nil
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // declaredType is the type of a column, in one form for the catalogue and for statements.
@@ -81,13 +82,13 @@ func (t declaredType) column(name string) loggedColumn {
 	case t.size > 0:
 		declared += fmt.Sprintf("(%d,%d)", t.size, t.scale)
 	}
-	return loggedColumn{Name: name, DataType: t.name, Declared: declared + pick(t.isUnsigned, " unsigned", ""), Charset: t.charset}
+	return loggedColumn{Name: name, DataType: t.name, Declared: declared + pick.If(t.isUnsigned, " unsigned", ""), Charset: t.charset}
 }
 
 // charsetName takes the name of a character set or of a collation. Servers differ in the name of utf8mb3.
 func charsetName(name string) string {
 	charset, _, _ := strings.Cut(strings.ToLower(name), "_")
-	return pick(charset == "utf8", "utf8mb3", charset)
+	return pick.If(charset == "utf8", "utf8mb3", charset)
 }
 
 func (t declaredType) hasMembers() bool { return t.name == "enum" || t.name == "set" }

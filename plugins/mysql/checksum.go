@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlsum"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -67,7 +68,7 @@ func fieldSQL(c plugins.Column, form sqlsum.Form, zero zeroPolicy) string {
 			return text
 		}
 		return fmt.Sprintf("CASE WHEN MONTH(%[1]s) * DAYOFMONTH(%[1]s) = 0 THEN %[2]s "+
-			"WHEN DAYOFMONTH(%[1]s) <= 28 OR DAYOFMONTH(%[1]s) <= DAYOFMONTH(LAST_DAY(%[1]s)) THEN %[3]s END", name, pick(zero == zeroNull, "''", "NULL"), text)
+			"WHEN DAYOFMONTH(%[1]s) <= 28 OR DAYOFMONTH(%[1]s) <= DAYOFMONTH(LAST_DAY(%[1]s)) THEN %[3]s END", name, pick.If(zero == zeroNull, "''", "NULL"), text)
 	case plugins.KindBytes:
 		return "SHA2(" + name + ", 256)"
 	}

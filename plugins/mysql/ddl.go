@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -112,7 +113,7 @@ func (d ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table
 			t.Key = from.columns
 			continue
 		}
-		method := pick(from.method == "fulltext" || from.method == "spatial", from.method, "")
+		method := pick.If(from.method == "fulltext" || from.method == "spatial", from.method, "")
 		t.Indexes = append(t.Indexes, plugins.Index{Name: from.name, Unique: from.unique, Method: method, Columns: sqlddl.IndexColumns(from.columns)})
 	}
 	if err != nil || shown.foreignKeys == nil {
@@ -155,7 +156,7 @@ func (d ddl) columnSQL(c sqlddl.Column, inherited string) string {
 		text += " CHARACTER SET " + plainOrQuoted(charset) + " COLLATE " + plainOrQuoted(c.Collation)
 	}
 	if g := c.Generated; g != nil {
-		text += " GENERATED ALWAYS AS (" + g.Expression + ") " + pick(g.IsStored, "STORED", "VIRTUAL")
+		text += " GENERATED ALWAYS AS (" + g.Expression + ") " + pick.If(g.IsStored, "STORED", "VIRTUAL")
 	}
 	if c.NotNull {
 		text += " NOT NULL"
@@ -177,10 +178,10 @@ func (d ddl) columnSQL(c sqlddl.Column, inherited string) string {
 }
 
 func defaultSQL(text string) string {
-	return pick(text == "" || strings.HasPrefix(text, onUpdate), "", "DEFAULT ") + text
+	return pick.If(text == "" || strings.HasPrefix(text, onUpdate), "", "DEFAULT ") + text
 }
 
-func plainOrQuoted(name string) string { return pick(quotes.IsExpression(name), quote(name), name) }
+func plainOrQuoted(name string) string { return pick.If(quotes.IsExpression(name), quote(name), name) }
 
 // Create implements sqlddl.Dialect.
 func (d ddl) Create(t *sqlddl.Table) []string { return d.CreateWithIndexes(t, nil) }
@@ -202,12 +203,12 @@ func (d ddl) CreateWithIndexes(t *sqlddl.Table, indexes []plugins.Index) []strin
 		case i >= 0:
 			more = append(more, form.indexSQL(t.Indexes[i]))
 		default:
-			more = append(more, "KEY "+pick(t.IsExact, quote(counterIndex)+" ", "")+"("+quote(c.Name)+")")
+			more = append(more, "KEY "+pick.If(t.IsExact, quote(counterIndex)+" ", "")+"("+quote(c.Name)+")")
 		}
 	}
 	charset, _, _ := strings.Cut(cmp.Or(t.Collation, "utf8mb4"), "_")
 	column := func(c sqlddl.Column) string {
-		return strings.TrimSpace(d.columnSQL(c, t.Collation) + " " + pick(t.IsExact, c.Attributes, ""))
+		return strings.TrimSpace(d.columnSQL(c, t.Collation) + " " + pick.If(t.IsExact, c.Attributes, ""))
 	}
 	statement := d.CreateSQL(&body, column, more...) + " ENGINE = InnoDB CHARACTER SET " + plainOrQuoted(charset)
 	if t.Collation != "" {
@@ -305,10 +306,10 @@ func (ddl) DropForeignKey(t sqlconn.Table, name string) string {
 func indexSQL(index plugins.Index) string {
 	columns := make([]string, len(index.Columns))
 	for i, c := range index.Columns {
-		columns[i] = quote(c.Name) + pick(c.Prefix > 0 && index.Method == "", fmt.Sprintf("(%d)", c.Prefix), "") + pick(c.Descending, " DESC", "")
+		columns[i] = quote(c.Name) + pick.If(c.Prefix > 0 && index.Method == "", fmt.Sprintf("(%d)", c.Prefix), "") + pick.If(c.Descending, " DESC", "")
 	}
 	kind := map[string]string{"fulltext": "FULLTEXT ", "spatial": "SPATIAL "}[index.Method]
-	return pick(index.Unique, "UNIQUE ", kind) + "KEY " + quote(index.Name) + " (" + strings.Join(columns, ", ") + ")"
+	return pick.If(index.Unique, "UNIQUE ", kind) + "KEY " + quote(index.Name) + " (" + strings.Join(columns, ", ") + ")"
 }
 
 // AddIndexes implements sqlddl.Dialect. One statement reads the table once, but takes only one full-text index.

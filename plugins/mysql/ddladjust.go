@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // This file compares SHOW CREATE TABLE with an exact design. A server may respell an expression or ignore an option. So
@@ -50,7 +51,7 @@ func (d ddl) Adjust(ctx context.Context, query sqlddl.Query, old, next *sqlddl.T
 	}
 	have, err := showTable(ctx, query, next.Name, d.family)
 	if err != nil { // CREATE TABLE gives a planned table all that its rows need
-		return nil, pick(!isLoaded && isServerError(err, errNoSuchTable), nil, err)
+		return nil, pick.If(!isLoaded && isServerError(err, errNoSuchTable), nil, err)
 	}
 	a := &adjuster{ddl: d, have: have, old: old, next: next}
 	stored, wanted := parsePartitioning(have.partitioning), parsePartitioning(scanShown(next.Partitioning))
@@ -76,7 +77,7 @@ func (d ddl) Adjust(ctx context.Context, query sqlddl.Query, old, next *sqlddl.T
 	for _, clause := range clauses {
 		step.Statements = append(step.Statements, alterSQL(next, []string{clause})...)
 	}
-	return pick(clauses == nil, a.steps, append(a.steps, step)), err
+	return pick.If(clauses == nil, a.steps, append(a.steps, step)), err
 }
 
 // add makes one statement of some clauses.
@@ -160,7 +161,7 @@ func (a *adjuster) columnClauses() (clauses []string) {
 		shown := stored[at]
 		wanted := a.declaration(shown, a.wantedAttributes(shown, c))
 		if at > 0 || !hasSameWords(wanted, a.declaration(shown, shown.attributes)) {
-			clauses = append(clauses, "MODIFY "+wanted+pick(at > 0, place, ""))
+			clauses = append(clauses, "MODIFY "+wanted+pick.If(at > 0, place, ""))
 		}
 		stored = slices.Delete(stored, at, at+1)
 		place = " AFTER " + quote(shown.name)
@@ -194,7 +195,7 @@ func (a *adjuster) optionClauses() (clauses []string) {
 	for _, stored := range a.have.options {
 		name := optionName(stored.Text())
 		isIt := func(option string) bool { return optionName(option) == name }
-		reset := cmp.Or(commonOptions[name], otherResets[name], pick(stored[0].Text[0] == '`', "DEFAULT", ""))
+		reset := cmp.Or(commonOptions[name], otherResets[name], pick.If(stored[0].Text[0] == '`', "DEFAULT", ""))
 		if reset != "" && !slices.ContainsFunc(wanted, isIt) && (slices.ContainsFunc(before, isIt) || !isKnown && commonOptions[name] != "") {
 			clauses = append(clauses, name+" = "+reset)
 		}

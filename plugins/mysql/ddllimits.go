@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -138,7 +139,7 @@ func (d ddl) fitKeys(t *sqlddl.Table) []plugins.Finding {
 	}
 	for i := range t.Columns {
 		if c := &t.Columns[i]; room[c.Name] > 0 {
-			c.Type = pick(c.Type == "longblob", fmt.Sprintf("varbinary(%d)", room[c.Name]), fmt.Sprintf("varchar(%d)", room[c.Name]/4))
+			c.Type = pick.If(c.Type == "longblob", fmt.Sprintf("varbinary(%d)", room[c.Name]), fmt.Sprintf("varchar(%d)", room[c.Name]/4))
 			c.IsNarrowed = true
 			found = append(found, plugins.Finding{Severity: plugins.Note, Key: "types", Hint: "the setting types chooses another length",
 				Text: fmt.Sprintf("column %q becomes %s, because it is part of a key", c.Name, c.Type)})
@@ -173,9 +174,9 @@ func (d ddl) fitRow(t *sqlddl.Table) []plugins.Finding {
 				break
 			}
 			c := &t.Columns[widest]
-			c.Type, sizes[widest], moved = pick(strings.HasPrefix(c.Type, "varchar"), "text", "blob"), 0, append(moved, fmt.Sprintf("%q", c.Name))
+			c.Type, sizes[widest], moved = pick.If(strings.HasPrefix(c.Type, "varchar"), "text", "blob"), 0, append(moved, fmt.Sprintf("%q", c.Name))
 			if c.Default != "" && !d.takesLargeLiterals {
-				c.Default = pick(d.takesExpressions, "("+c.Default+")", "")
+				c.Default = pick.If(d.takesExpressions, "("+c.Default+")", "")
 			}
 		}
 	}
@@ -236,7 +237,7 @@ func (d ddl) fitIdentity(t *sqlddl.Table) (found []plugins.Finding) {
 
 func fitComments(t *sqlddl.Table) (found []plugins.Finding) {
 	fit := func(comment *string, limit int, of string) {
-		kept := []rune(strings.Map(func(r rune) rune { return pick(r > 0xffff, '?', r) }, *comment))
+		kept := []rune(strings.Map(func(r rune) rune { return pick.If(r > 0xffff, '?', r) }, *comment))
 		if text := string(kept[:min(len(kept), limit)]); text != *comment {
 			*comment = text
 			found = append(found, sqlddl.Warning("", "the comment of %s is changed: the target keeps %d characters, and none of four bytes", of, limit))

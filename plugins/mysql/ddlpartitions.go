@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // The partitions of a table follow those of its source in two steps, and neither removes a row. Before the rows the table
@@ -159,11 +160,11 @@ func widenPartitions(have, want partitioning) string {
 		case len(values) == 0:
 			continue
 		case isTaken || len(values) < len(part.values):
-			part.declaration = fmt.Sprintf("PARTITION _weft_%d VALUES %s (%s)", len(have.parts)+len(parts), pick(have.is("RANGE"), "LESS THAN", "IN"), strings.Join(values, ","))
+			part.declaration = fmt.Sprintf("PARTITION _weft_%d VALUES %s (%s)", len(have.parts)+len(parts), pick.If(have.is("RANGE"), "LESS THAN", "IN"), strings.Join(values, ","))
 		}
 		parts = append(parts, part)
 	}
-	return pick(parts == nil, "", "ADD PARTITION "+partitionList(parts))
+	return pick.If(parts == nil, "", "ADD PARTITION "+partitionList(parts))
 }
 
 // settlePartitions returns the clauses that give a table exactly the partitions of want. Each needs a statement of its own.
@@ -185,7 +186,7 @@ func settlePartitions(have, want partitioning, isEmpty func(partition string) (b
 				return nil, err
 			}
 		}
-		list := pick(isUnused, &dropped, &kept)
+		list := pick.If(isUnused, &dropped, &kept)
 		*list = append(*list, part)
 	}
 	rest, isPossible := reorganize(kept, want)
@@ -209,14 +210,14 @@ func reorganize(old []partition, want partitioning) (clause string, isPossible b
 		old, next = old[1:], next[1:]
 	}
 	if len(old) == 0 {
-		return pick(len(next) == 0, "", "ADD PARTITION "+partitionList(next)), true
+		return pick.If(len(next) == 0, "", "ADD PARTITION "+partitionList(next)), true
 	}
 	covers := func(old, next []partition) bool {
 		if len(old) == 0 || len(next) == 0 {
 			return false
 		}
-		needed := valuesOf(pick(want.is("RANGE"), old[len(old)-1:], old))
-		offered := valuesOf(pick(want.is("RANGE"), next[len(next)-1:], next))
+		needed := valuesOf(pick.If(want.is("RANGE"), old[len(old)-1:], old))
+		offered := valuesOf(pick.If(want.is("RANGE"), next[len(next)-1:], next))
 		hasDefault := slices.ContainsFunc(slices.Concat(old, next), func(p partition) bool { return p.values == nil })
 		return !hasDefault && !slices.ContainsFunc(needed, func(value string) bool { return !slices.Contains(offered, value) })
 	}

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // partitionsOf reads "RANGE a:10 b:MAXVALUE" or "LIST a:1,2 b:3".
@@ -12,7 +14,7 @@ func partitionsOf(text string) partitioning {
 	var parts []string
 	for part := range strings.FieldsSeq(rest) {
 		name, values, _ := strings.Cut(part, ":")
-		parts = append(parts, "PARTITION "+name+" VALUES "+pick(method == "RANGE", "LESS THAN", "IN")+" ("+values+") ENGINE = InnoDB")
+		parts = append(parts, "PARTITION "+name+" VALUES "+pick.If(method == "RANGE", "LESS THAN", "IN")+" ("+values+") ENGINE = InnoDB")
 	}
 	return parsePartitioning(scanShown("/*!50100 PARTITION BY " + method + " (id) (" + strings.Join(parts, ",\n") + ") */"))
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -24,14 +25,14 @@ func (d ddl) AddRule(t *sqlddl.Table, r sqlddl.Rule) []string {
 		return alterSQL(t, []string{strings.TrimSpace("ADD CONSTRAINT " + quote(r.Name) + " CHECK (" + r.Text + ") " + r.Attributes)})
 	}
 	kind, rest := scanShown(r.Text).Cut("(")
-	words := "ADD " + pick(r.Unique, "UNIQUE", kind.Text())
+	words := "ADD " + pick.If(r.Unique, "UNIQUE", kind.Text())
 	return alterSQL(t, []string{strings.TrimSpace(words) + " KEY " + quote(r.Name) + " " + rest.Text()})
 }
 
 // DropRule implements sqlddl.RuleKeeper.
 func (d ddl) DropRule(t *sqlddl.Table, r sqlddl.Rule) []string {
 	if r.Kind == sqlddl.RuleCheck {
-		return alterSQL(t, []string{pick(d.isMariaDB(), "DROP CONSTRAINT ", "DROP CHECK ") + quote(r.Name)})
+		return alterSQL(t, []string{pick.If(d.isMariaDB(), "DROP CONSTRAINT ", "DROP CHECK ") + quote(r.Name)})
 	}
 	return []string{d.DropIndex(t, plugins.Index{Name: r.Name})}
 }
@@ -88,7 +89,7 @@ func (d ddl) adaptExpression(source *plugins.Definition, text string) string {
 // indexOptions returns those of an index in the words of this server.
 func (d ddl) indexOptions(index shownIndex) string {
 	hidden, options := filterClauses(index.options, "INVISIBLE", "IGNORED")
-	return strings.TrimSpace(joinClauses(options, " ") + " " + pick(hidden != nil, d.hiddenIndex, ""))
+	return strings.TrimSpace(joinClauses(options, " ") + " " + pick.If(hidden != nil, d.hiddenIndex, ""))
 }
 
 var differingFunctions = lazyregexp.New(`^(?i)(json_\w+|regexp\w*|st_\w+)$`)

@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -201,7 +202,7 @@ func (s *shaper) whyUnpartitioned() string {
 }
 
 // formOfDesign returns the zero value unless a design is exact.
-func formOfDesign(t *sqlddl.Table) tableForm { return formIn(pick(t.IsExact, t.Options, "")) }
+func formOfDesign(t *sqlddl.Table) tableForm { return formIn(pick.If(t.IsExact, t.Options, "")) }
 
 // declarationOf returns "" if the form lacks the index.
 func (f tableForm) declarationOf(name string) string {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -26,18 +27,18 @@ func (d ddl) TypeOf(c plugins.Column, inKey bool) sqlddl.Type {
 		return sqlddl.Type{Name: "tinyint(1)"}
 	case plugins.KindInt64, plugins.KindUint64:
 		name := []string{1: "tinyint", "smallint", "mediumint", "int", "bigint", "bigint", "bigint", "bigint"}[sqlddl.IntegerBytes(c)]
-		return sqlddl.Type{Name: name + pick(c.Kind == plugins.KindUint64, " unsigned", "")}
+		return sqlddl.Type{Name: name + pick.If(c.Kind == plugins.KindUint64, " unsigned", "")}
 	case plugins.KindFloat32, plugins.KindFloat64:
-		return sqlddl.Type{Name: pick(c.Kind == plugins.KindFloat32, "float", "double"), Limit: "NaN and infinities make dirty rows"}
+		return sqlddl.Type{Name: pick.If(c.Kind == plugins.KindFloat32, "float", "double"), Limit: "NaN and infinities make dirty rows"}
 	case plugins.KindDecimal:
 		if c.Precision > 0 && c.Precision <= maxDecimalDigits && c.Scale <= maxDecimalScale {
 			return sqlddl.Type{Name: fmt.Sprintf("decimal(%d,%d)", c.Precision, c.Scale)}
 		}
-		t := d.TypeOf(plugins.Column{Kind: plugins.KindString, Length: pick(c.Precision > 0, c.Precision+3, 0)}, inKey) // a sign, 0 and the point
+		t := d.TypeOf(plugins.Column{Kind: plugins.KindString, Length: pick.If(c.Precision > 0, c.Precision+3, 0)}, inKey) // a sign, 0 and the point
 		t.Warning = "the numbers become text, because they may have more than 65 digits, or 30 after the point"
 		return t
 	case plugins.KindBytes:
-		return sqlddl.Type{Name: pick(c.Length > 0 && c.Length <= maxVarbinary, fmt.Sprintf("varbinary(%d)", c.Length), "longblob")}
+		return sqlddl.Type{Name: pick.If(c.Length > 0 && c.Length <= maxVarbinary, fmt.Sprintf("varbinary(%d)", c.Length), "longblob")}
 	case plugins.KindDate:
 		return sqlddl.Type{Name: "date", Limit: years}
 	case plugins.KindTime:
@@ -47,19 +48,19 @@ func (d ddl) TypeOf(c plugins.Column, inKey bool) sqlddl.Type {
 	case plugins.KindTimestamp:
 		return sqlddl.Type{Name: withSecondDigits("datetime", c), Limit: "instants become times in the job's zone (UTC by default), because timestamp ends in 2038; " + years}
 	case plugins.KindJSON:
-		return sqlddl.Type{Name: "json", Limit: pick(d.jsonIsText, "JSON that is nested 32 deep makes dirty rows",
+		return sqlddl.Type{Name: "json", Limit: pick.If(d.jsonIsText, "JSON that is nested 32 deep makes dirty rows",
 			"the server sorts keys, keeps one of equal keys, and rounds long numbers; JSON that is nested over 100 deep makes dirty rows")}
 	}
-	t := sqlddl.Type{Name: pick(c.Length > 0 && c.Length <= maxVarchar, fmt.Sprintf("varchar(%d)", c.Length), "longtext")}
+	t := sqlddl.Type{Name: pick.If(c.Length > 0 && c.Length <= maxVarchar, fmt.Sprintf("varchar(%d)", c.Length), "longtext")}
 	if inKey {
 		t.Collation = d.binaryCollation
-		t.Limit = pick(t.Collation == "utf8mb4_bin", "keys that differ only in trailing spaces count as duplicates", "")
+		t.Limit = pick.If(t.Collation == "utf8mb4_bin", "keys that differ only in trailing spaces count as duplicates", "")
 	}
 	return t
 }
 
 func withSecondDigits(name string, c plugins.Column) string {
-	return pick(sqlddl.SecondDigits(c) > 0, fmt.Sprintf("%s(%d)", name, sqlddl.SecondDigits(c)), name)
+	return pick.If(sqlddl.SecondDigits(c) > 0, fmt.Sprintf("%s(%d)", name, sqlddl.SecondDigits(c)), name)
 }
 
 // typeSynonyms are the other names of types that the setting types may use.
@@ -79,7 +80,7 @@ func (d ddl) parse(declared string) (c columnInfo) {
 	size := numbers[0]
 	switch c.dataType {
 	case "json":
-		c.dataType = pick(d.jsonIsText, "longtext", "json")
+		c.dataType = pick.If(d.jsonIsText, "longtext", "json")
 	case "decimal", "numeric":
 		size = cmp.Or(size, 10)
 	case "bit", "char", "binary":
@@ -110,7 +111,7 @@ func (d ddl) Covers(wide, narrow string) bool {
 	case isLarge(w) && isLarge(n):
 		return w.octets >= n.octets
 	case isLarge(w):
-		return w.octets >= pick(n.Kind == plugins.KindString, 4, 1)*cmp.Or(n.Length, maxVarchar)
+		return w.octets >= pick.If(n.Kind == plugins.KindString, 4, 1)*cmp.Or(n.Length, maxVarchar)
 	case w.Kind == plugins.KindString || w.Kind == plugins.KindBytes: // char drops spaces, and binary adds zeros
 		return w.dataType == "varchar" || w.dataType == "varbinary" || w.dataType == "char" && n.dataType == "char"
 	}
@@ -130,12 +131,12 @@ func (d ddl) Default(c sqlddl.Column, def plugins.Default) string {
 		if isFloat := parsed.Kind == plugins.KindFloat32 || parsed.Kind == plugins.KindFloat64; isFloat && text[0] == '\'' { // NaN
 			text = ""
 		} else if largeTypeBytes[parsed.dataType] > 0 && !d.takesLargeLiterals {
-			text = pick(d.takesExpressions, "("+text+")", "")
+			text = pick.If(d.takesExpressions, "("+text+")", "")
 		}
 	case def.IsNow && (parsed.dataType == "datetime" || parsed.dataType == "timestamp"):
 		text = now
 	case def.IsNow && d.takesExpressions:
-		text = "(" + pick(parsed.dataType == "date", "CURRENT_DATE", withSecondDigits("CURRENT_TIME", parsed.Column)) + ")"
+		text = "(" + pick.If(parsed.dataType == "date", "CURRENT_DATE", withSecondDigits("CURRENT_TIME", parsed.Column)) + ")"
 	}
 	if def.UpdatesToNow && (parsed.dataType == "datetime" || parsed.dataType == "timestamp") {
 		text = strings.TrimSpace(text + " " + onUpdate + now)
@@ -183,7 +184,7 @@ func (d ddl) Adapt(ctx context.Context, query sqlddl.Query, source *plugins.Defi
 		c := &source.Columns[i]
 		c.Collation = adapt(c.Collation)
 		if name := baseType(c.Type); slices.Contains([]string{"uuid", "inet4", "inet6"}, name) && !accepts("CAST(NULL AS "+name+")") {
-			c.Type = pick(name == "uuid", "char(36)", "varchar(45)")
+			c.Type = pick.If(name == "uuid", "char(36)", "varchar(45)")
 			found = append(found, sqlddl.Warning("", "the target lacks the type %s: the values become text", name))
 		}
 		if def := c.Default; def != nil && def.Expression != "" && (isOther || def.Literal == nil && !def.IsNow && !accepts(def.Expression)) {

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"math"
 
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -13,11 +14,11 @@ import (
 func binaryDecode(d columnDefinition, c plugins.Column) func(*resultColumn, *plugins.Vector, []byte, int) decodeResult {
 	switch d.typ {
 	case typeTiny:
-		return pick(d.unsigned(), binaryUint8, binaryInt8)
+		return pick.If(d.unsigned(), binaryUint8, binaryInt8)
 	case typeShort, typeYear:
-		return pick(d.unsigned() || d.typ == typeYear, binaryUint16, binaryInt16)
+		return pick.If(d.unsigned() || d.typ == typeYear, binaryUint16, binaryInt16)
 	case typeLong, typeInt24:
-		return pick(d.unsigned(), binaryUint32, binaryInt32)
+		return pick.If(d.unsigned(), binaryUint32, binaryInt32)
 	case typeLongLong:
 		return binaryInt64
 	case typeFloat:
@@ -30,13 +31,6 @@ func binaryDecode(d columnDefinition, c plugins.Column) func(*resultColumn, *plu
 		return binaryTime
 	}
 	return lengthDecode(c.Kind, d.typ)
-}
-
-func pick[T any](first bool, a, b T) T {
-	if first {
-		return a
-	}
-	return b
 }
 
 // lengthDecode decodes what both protocols send as a length-encoded string.

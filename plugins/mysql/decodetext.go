@@ -3,6 +3,7 @@ package mysql
 import (
 	"strconv"
 
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -54,7 +55,7 @@ func textFloat(c *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult
 	if end < 0 {
 		return malformed
 	}
-	x, err := strconv.ParseFloat(string(p[from:end]), pick(c.column.Kind == plugins.KindFloat32, 32, 64))
+	x, err := strconv.ParseFloat(string(p[from:end]), pick.If(c.column.Kind == plugins.KindFloat32, 32, 64))
 	if err != nil {
 		return noNumber
 	}
@@ -97,7 +98,7 @@ func textTime(_ *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult 
 		return noDate
 	}
 	micros := int64(t.hour*3600+t.minute*60+t.second)*microsPerSecond + int64(t.micros)
-	v.AppendInt(pick(negative, -micros, micros))
+	v.AppendInt(pick.If(negative, -micros, micros))
 	return end
 }
 

@@ -3,6 +3,7 @@ package mysql
 import (
 	"encoding/binary"
 
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -103,7 +104,7 @@ func (c *resultColumn) appendZero(v *plugins.Vector, next decodeResult) decodeRe
 		return zeroDate
 	case zeroMin:
 		days := plugins.DaysOf(1, 1, 1)
-		v.AppendInt(pick(c.column.Kind == plugins.KindDate, days, days*microsPerDay))
+		v.AppendInt(pick.If(c.column.Kind == plugins.KindDate, days, days*microsPerDay))
 	default:
 		v.AppendNull()
 		if c.onZero != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -59,7 +60,7 @@ func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table)
 	if err != nil {
 		return nil, err
 	}
-	parts := partReader{TableDefinition: d, shown: shown, isUTC: slices.Contains([]string{"UTC", "+00:00"}, pick(zone == "SYSTEM", systemZone, zone)),
+	parts := partReader{TableDefinition: d, shown: shown, isUTC: slices.Contains([]string{"UTC", "+00:00"}, pick.If(zone == "SYSTEM", systemZone, zone)),
 		keepsZeroDates: func(column string) bool { return r.zeroPolicyOf(column) == zeroSpecial }}
 	parts.readParts()
 	if server.IsRelative() { // it has options and partitions of its own
@@ -77,7 +78,7 @@ func (r *Reader) declaredColumn(from catalogueColumn, isView bool) sqlread.Decla
 	c.Collation, c.NotNull, c.Comment = from.collation, !from.nullable, from.comment
 	switch base := baseType(c.Type); base {
 	case "date", "datetime", "timestamp":
-		c.Nulled = pick(r.zeroPolicy() == zeroNull, "zero dates (zeroDate)", "")
+		c.Nulled = pick.If(r.zeroPolicy() == zeroNull, "zero dates (zeroDate)", "")
 	case "enum", "set":
 		if mayHideCharacters(c.Type, c.Collation) {
 			c.Type = ""
@@ -145,11 +146,11 @@ func setDefault(c *sqlread.DeclaredColumn, value sqltext.Tokens) {
 		if c.Nulled != "" && isZeroDate(literal) {
 			return // the reader turns it into NULL
 		}
-		if mayHideCharacters(literal, pick(isBytes, "binary", c.Collation)) || isBytes && strings.ContainsFunc(literal, func(r rune) bool { return r > '~' }) {
+		if mayHideCharacters(literal, pick.If(isBytes, "binary", c.Collation)) || isBytes && strings.ContainsFunc(literal, func(r rune) bool { return r > '~' }) {
 			c.Omit("default", "the server does not show it exactly")
 			return
 		}
-		d.Literal = new(pick(isBytes, base64.StdEncoding.EncodeToString([]byte(literal)), literal))
+		d.Literal = new(pick.If(isBytes, base64.StdEncoding.EncodeToString([]byte(literal)), literal))
 	case strings.HasPrefix(word, "b'"):
 		if n, err := strconv.ParseUint(strings.Trim(word[1:], "'"), 2, 64); err == nil && base == "bit" {
 			d.Literal = new(strconv.FormatUint(n, 10))

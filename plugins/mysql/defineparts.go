@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -149,7 +150,7 @@ func (p *partReader) readCheck(check shownConstraint) {
 func (p *partReader) readIndex(shown shownIndex) {
 	parts, _ := shown.whole.Group()
 	if strings.HasSuffix(parts.Text(), "WITHOUT OVERLAPS") {
-		p.Omit("%s: it has a period", pick(shown.kind == "primary", "primary key", "index "+shown.name))
+		p.Omit("%s: it has a period", pick.If(shown.kind == "primary", "primary key", "index "+shown.name))
 		return
 	}
 	p.form.Indexes = append(p.form.Indexes, shown.whole.Text())
@@ -158,7 +159,7 @@ func (p *partReader) readIndex(shown shownIndex) {
 		return
 	}
 	isUnique := shown.kind == "unique"
-	method := pick(isUnique, "", shown.kind)
+	method := pick.If(isUnique, "", shown.kind)
 	switch {
 	case shown.hasExpression():
 		p.Omit("index %s: it has an expression", shown.name)
@@ -204,7 +205,7 @@ func (p *partReader) readForeignKey(shown shownConstraint) {
 	key := plugins.ForeignKey{Name: shown.name, Columns: columns.Names(), Schema: schema, Table: table.Name(), References: references.Names()}
 	actions, _ := filterClauses(rest.SplitBefore("ON"), "ON")
 	for _, action := range actions {
-		*pick(action.HasPrefix("ON", "DELETE"), &key.OnDelete, &key.OnUpdate) = sqlread.ReferentialAction(action.From(2).Text())
+		*pick.If(action.HasPrefix("ON", "DELETE"), &key.OnDelete, &key.OnUpdate) = sqlread.ReferentialAction(action.From(2).Text())
 		if action.From(2).HasPrefix("NO", "ACTION") {
 			p.form.NoAction = append(p.form.NoAction, key.Name+" "+action.From(1).Name())
 		}

@@ -3,6 +3,8 @@ package mysql
 import (
 	"fmt"
 	"strings"
+
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // flavor says what a server can do. Only family also looks at its version.
@@ -48,7 +50,7 @@ func flavorOf(text string) flavor {
 	if strings.Contains(text, "MariaDB") {
 		return flavor{
 			product:             "mariadb",
-			binaryCollation:     pick(version >= 10_02_02, "utf8mb4_nopad_bin", "utf8mb4_bin"),
+			binaryCollation:     pick.If(version >= 10_02_02, "utf8mb4_nopad_bin", "utf8mb4_bin"),
 			showLogStatus:       "SHOW MASTER STATUS",
 			innoDBTables:        "innodb_sys_tables",
 			jsonIsText:          true,
@@ -60,7 +62,7 @@ func flavorOf(text string) flavor {
 			maxKeyColumns:       32,
 			enforcesChecks:      version >= 10_02_01,
 			hidesColumns:        version >= 10_03_03,
-			hiddenIndex:         pick(version >= 10_06_00, "IGNORED", ""),
+			hiddenIndex:         pick.If(version >= 10_06_00, "IGNORED", ""),
 			showsChecksByTable:  version >= 10_03_10,
 			showsGeneration:     version >= 10_02_05,
 			showsNullAsWord:     true,
@@ -69,10 +71,10 @@ func flavorOf(text string) flavor {
 	return flavor{
 		product:            "mysql",
 		showsHistograms:    version >= 8_00_03,
-		binaryCollation:    pick(version >= 8_00_17, "utf8mb4_0900_bin", "utf8mb4_bin"),
-		showLogStatus:      pick(version >= 8_02_00, "SHOW BINARY LOG STATUS", "SHOW MASTER STATUS"),
-		showReplicaStatus:  pick(version >= 8_00_22, "SHOW REPLICA STATUS", "SHOW SLAVE STATUS"),
-		innoDBTables:       pick(version >= 8_00_03, "innodb_tables", "innodb_sys_tables"),
+		binaryCollation:    pick.If(version >= 8_00_17, "utf8mb4_0900_bin", "utf8mb4_bin"),
+		showLogStatus:      pick.If(version >= 8_02_00, "SHOW BINARY LOG STATUS", "SHOW MASTER STATUS"),
+		showReplicaStatus:  pick.If(version >= 8_00_22, "SHOW REPLICA STATUS", "SHOW SLAVE STATUS"),
+		innoDBTables:       pick.If(version >= 8_00_03, "innodb_tables", "innodb_sys_tables"),
 		refersToAnyIndex:   version < 8_04_00,
 		takesExpressions:   version >= 8_00_13,
 		maxKeyColumns:      16,
@@ -83,7 +85,7 @@ func flavorOf(text string) flavor {
 		hasShowRoutine:     version >= 8_00_20,
 		hidesColumns:       version >= 8_00_23,
 		marksCollations:    version >= 8_00_11,
-		hiddenIndex:        pick(version >= 8_00_00, "INVISIBLE", ""),
+		hiddenIndex:        pick.If(version >= 8_00_00, "INVISIBLE", ""),
 		showsGeneration:    version >= 5_07_06,
 	}
 }

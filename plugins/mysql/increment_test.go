@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -139,7 +140,7 @@ func testIncrementOfTextInFlinkX(t *testing.T, s *schema, _ bool) {
 func TestIncrementOfTableThatCountsAgain(t *testing.T) {
 	onServers(t, func(t *testing.T, s *schema, _ bool) {
 		for _, numbered := range []bool{true, false} {
-			s.exec("DROP TABLE IF EXISTS i", "CREATE TABLE i (id int PRIMARY KEY "+pick(numbered, "AUTO_INCREMENT", "")+", v int)", "INSERT INTO i VALUES (1, 1), (2, 2), (3, 3)")
+			s.exec("DROP TABLE IF EXISTS i", "CREATE TABLE i (id int PRIMARY KEY "+pick.If(numbered, "AUTO_INCREMENT", "")+", v int)", "INSERT INTO i VALUES (1, 1), (2, 2), (3, 3)")
 			want := func(restarted bool, what string) {
 				t.Helper()
 				r := s.reader(`{"table": "i", "increColumn": "id", "where": "v > 0"}`, func(u *plugins.Setup) { u.StartLocation = "3" })

@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 var _ inventory.Lister = (*Reader)(nil)
@@ -46,7 +47,7 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 	}
 	args := []any{r.Schema}
 	from := func(view, schema, table string) string {
-		return " FROM information_schema." + view + " WHERE " + schema + " = " + schemaOrDefault + pick(r.Table == "", "", " AND "+table+" = ?")
+		return " FROM information_schema." + view + " WHERE " + schema + " = " + schemaOrDefault + pick.If(r.Table == "", "", " AND "+table+" = ?")
 	}
 	if r.Table != "" {
 		args = append(args, r.Table)
@@ -96,7 +97,7 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 		}
 		list = append(list, events...)
 	}
-	rows, err := query(ctx, "SELECT table_name, column_name, column_default, extra, collation_name, data_type, "+pick(server.showsGeneration, "generation_expression", "''")+of("columns"), args...)
+	rows, err := query(ctx, "SELECT table_name, column_name, column_default, extra, collation_name, data_type, "+pick.If(server.showsGeneration, "generation_expression", "''")+of("columns"), args...)
 	for _, row := range rows {
 		var table, name, value, extra, collation, dataType, expression string
 		sqlconn.Scan(row, &table, &name, &value, &extra, &collation, &dataType, &expression)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // listDefinitions returns inventory.Definitions. Only SHOW CREATE has them completely. It leaves out an object that the
@@ -69,7 +70,7 @@ func partsOfTable(table, sql string) []inventory.Object {
 		kind, name := inventory.Columns, item.Name()
 		switch {
 		case item.HasPrefix("CONSTRAINT"):
-			kind, name = pick(item.From(2).HasPrefix("CHECK"), inventory.Checks, inventory.Keys), item.From(1).Name()
+			kind, name = pick.If(item.From(2).HasPrefix("CHECK"), inventory.Checks, inventory.Keys), item.From(1).Name()
 		case item.HasPrefix("PRIMARY", "KEY"):
 			kind = inventory.Keys
 		case item.HasPrefix("KEY"):

@@ -6,6 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -117,7 +118,7 @@ func TestKindsOfQuery(t *testing.T) { onServers(t, testKindsOfQuery) }
 
 func testKindsOfQuery(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE q (id int primary key, d decimal(10,2), n varchar(5))", "INSERT INTO q VALUES (1, 1.5, 'a'), (2, NULL, NULL)")
-	count := pick(s.isMySQL57(), "(SELECT COUNT(*) FROM q)", "COUNT(*) OVER ()")
+	count := pick.If(s.isMySQL57(), "(SELECT COUNT(*) FROM q)", "COUNT(*) OVER ()")
 	r := s.reader(`{"customSql": "SELECT id, d/3 AS e, CONCAT(n, '!') c, NULL z, ` + count + ` w FROM q ORDER BY id;"}`)
 	rows, _ := readAll(t, r, splitsOf(t, r, 4))
 	if diff := cmp.Diff([]string{"1|0.500000|a!|NULL|2", "2|NULL|NULL|NULL|2"}, rows); diff != "" {

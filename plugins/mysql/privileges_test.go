@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster"
 )
@@ -49,7 +50,7 @@ func TestIndexesThatAreNotUsed(t *testing.T) {
 }
 
 func testIndexesThatAreNotUsed(t *testing.T, s *schema, mariaDB bool) {
-	unused := pick(mariaDB, "IGNORED", "INVISIBLE")
+	unused := pick.If(mariaDB, "IGNORED", "INVISIBLE")
 	s.exec("CREATE TABLE x (id INT PRIMARY KEY, a INT, b INT NOT NULL, INDEX by_a (a) "+unused+", UNIQUE by_b (b) "+unused+")",
 		"INSERT INTO x VALUES (1, 1, 1), (2, 2, 2), (3, NULL, 3), (4, 4, 4)",
 		"CREATE TABLE y (a INT, b INT, UNIQUE (a), INDEX by_b (b) "+unused+")", "INSERT INTO y SELECT a, b FROM x")

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -18,7 +19,7 @@ const rawValueBytes = 4096
 // did not select help to find the row, so they are included unless HideKeys is set.
 func (d *decoder) Raw(p []byte) string {
 	var members []string
-	i := pick(d.textProtocol, 0, 1+d.bitmapBytes)
+	i := pick.If(d.textProtocol, 0, 1+d.bitmapBytes)
 
 	for k := range d.columns {
 		c := d.columns[k].asText()
@@ -39,7 +40,7 @@ func (d *decoder) Raw(p []byte) string {
 // rawValue renders column k at p[i] as JSON and returns the index after it.
 func (d *decoder) rawValue(c resultColumn, k int, p []byte, i int) (string, int) {
 	if d.isNull(p, k, i) {
-		return "null", pick(d.textProtocol, i+1, i)
+		return "null", pick.If(d.textProtocol, i+1, i)
 	}
 	if i >= len(p) {
 		return "", malformed

@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -71,7 +72,7 @@ func (r *Reader) zeroPolicy() zeroPolicy { return zeroPolicy(r.config.ZeroDate) 
 // zeroPolicyOf is the policy for the values of one column. Its description still follows zeroPolicy, so that a copy and
 // a sync create the same table, and stored positions stay valid.
 func (r *Reader) zeroPolicyOf(column string) zeroPolicy {
-	return pick(r.config.mayKeepDates && special.IsKept(r.Setup, column), zeroSpecial, r.zeroPolicy())
+	return pick.If(r.config.mayKeepDates && special.IsKept(r.Setup, column), zeroSpecial, r.zeroPolicy())
 }
 
 // BeginSplit implements sqlread.RowSource. The connection of the previous split is used again if that

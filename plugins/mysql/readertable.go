@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -128,7 +129,7 @@ func keyKind(base, declared string) plugins.Kind {
 	case "tinyint", "smallint", "mediumint", "int", "year", "bit":
 		return plugins.KindInt64
 	case "bigint":
-		return pick(strings.Contains(declared, "unsigned"), plugins.KindUint64, plugins.KindInt64)
+		return pick.If(strings.Contains(declared, "unsigned"), plugins.KindUint64, plugins.KindInt64)
 	case "decimal":
 		return plugins.KindDecimal
 	case "char", "varchar", "uuid", "inet4", "inet6":

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -96,7 +97,7 @@ func columnOf(d columnDefinition, zero zeroPolicy) plugins.Column {
 	case typeYear:
 		c.Kind, c.Length = plugins.KindInt64, 2
 	case typeBit:
-		c.Kind, c.Bits = pick(d.length >= 64, plugins.KindUint64, plugins.KindInt64), int(d.length)
+		c.Kind, c.Bits = pick.If(d.length >= 64, plugins.KindUint64, plugins.KindInt64), int(d.length)
 	case typeFloat:
 		c.Kind = plugins.KindFloat32
 	case typeDouble:

@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // This file lists the objects of databases for package sqlschema.
@@ -93,7 +94,7 @@ func (db *database) has(name string) bool {
 func listSchemas(ctx context.Context, query sqlschema.Query, r sqlschema.Request) (*sqlschema.Listing, error) {
 	l := &schemaLister{Request: r, query: query}
 	err := withExactTexts(ctx, query, func() error { return l.list(ctx) })
-	return &sqlschema.Listing{Objects: l.objects, Product: pick(l.flavor.isMariaDB(), "mariadb", "mysql")}, err
+	return &sqlschema.Listing{Objects: l.objects, Product: pick.If(l.flavor.isMariaDB(), "mariadb", "mysql")}, err
 }
 
 func (l *schemaLister) list(ctx context.Context) error {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // This file reads the privileges of weft's own account, and lists those of all accounts on a database.
@@ -69,11 +70,11 @@ func matchesPattern(pattern, name string) bool {
 
 // quoteAccount takes an empty host for a role of MariaDB.
 func quoteAccount(user, host string) string {
-	return quote(user) + pick(host == "", "", "@"+quote(host))
+	return quote(user) + pick.If(host == "", "", "@"+quote(host))
 }
 
 func accountID(user, host string) sqlschema.ID {
-	return sqlschema.ID{Kind: "account", Name: user + pick(host == "", "", "@"+host)}
+	return sqlschema.ID{Kind: "account", Name: user + pick.If(host == "", "", "@"+host)}
 }
 
 // listGrants lists the accounts, and one object for each privilege. So the target may have further ones.
@@ -116,13 +117,13 @@ func (l *schemaLister) listTableGrants(ctx context.Context, db *database) error 
 		g := grant{user: user, host: host, on: db.quoted(table), onName: db.target + "." + table, of: db.id(db.relations[table], table)}
 		if table == "" {
 			isPlain := pattern == db.name // otherwise the copy must not match more databases than the source's pattern does
-			g.on = quote(pick(isPlain, db.target, strings.NewReplacer("_", `\_`, "%", `\%`).Replace(db.target))) + ".*"
+			g.on = quote(pick.If(isPlain, db.target, strings.NewReplacer("_", `\_`, "%", `\%`).Replace(db.target))) + ".*"
 			g.onName, g.of = db.target+".*", sqlschema.ID{}
 		}
 		if !matchesPattern(pattern, db.name) || table != "" && db.relations[table] == "" {
 			continue
 		}
-		privileges := pick(privilege == "USAGE", nil, []string{privilege + pick(column == "", "", " ("+quote(column)+")")})
+		privileges := pick.If(privilege == "USAGE", nil, []string{privilege + pick.If(column == "", "", " ("+quote(column)+")")})
 		if isGrantable {
 			privileges = append(privileges, "GRANT OPTION")
 		}
@@ -149,7 +150,7 @@ func (l *schemaLister) addRoutineGrants(db *database, rows [][]*string) {
 		g.on, g.onName = kind+" "+db.quoted(name), g.of.String()
 		for privilege := range strings.SplitSeq(strings.ToUpper(privileges), ",") {
 			if privilege != "" {
-				l.add(db, g.object(pick(privilege == "GRANT", "GRANT OPTION", privilege)))
+				l.add(db, g.object(pick.If(privilege == "GRANT", "GRANT OPTION", privilege)))
 			}
 		}
 	}

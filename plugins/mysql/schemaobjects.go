@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // This file lists views, sequences, routines, triggers and events.
@@ -24,7 +25,7 @@ type shownObject struct {
 func (l *schemaLister) show(ctx context.Context, db *database, kind, name string) (s shownObject, refusal string, _ error) {
 	row, err := sqlconn.FirstRow(l.query(ctx, "SHOW CREATE "+strings.ToUpper(kind)+" "+quote(db.name)+"."+quote(name)))
 	if e := serverErrorOf(err); e != nil && !isLockConflict(err) && !isServerError(err, errShutdown, errConnectionKilled, errInterrupted) {
-		return s, pick(isServerError(err, errTableDenied, errDatabaseDenied, errPrivilegeNeeded), "", "the server does not show it: "+e.Message), nil
+		return s, pick.If(isServerError(err, errTableDenied, errDatabaseDenied, errPrivilegeNeeded), "", "the server does not show it: "+e.Message), nil
 	}
 	if err != nil || row == nil {
 		return s, "", err
@@ -51,7 +52,7 @@ func (l *schemaLister) define(ctx context.Context, db *database, o sqlschema.Obj
 		o.Drop = slices.Insert(o.Drop, 0, setSQLMode+"'ORACLE'")
 	}
 	if shown.text == "" {
-		l.refuse(db, o, pick(refusal == "", "the account may not read its definition; run "+l.grantToShow(db, o.Kind), refusal))
+		l.refuse(db, o, pick.If(refusal == "", "the account may not read its definition; run "+l.grantToShow(db, o.Kind), refusal))
 		return nil
 	}
 	text := scanObject(shown.text, shown.sqlMode)
@@ -65,7 +66,7 @@ func (l *schemaLister) define(ctx context.Context, db *database, o sqlschema.Obj
 	}
 	o.Create = db.statementsFor(shown, l.renamed(text, func(other *database) string { return other.target }))
 	// SHOW CREATE VIEW leaves out the name of the session's database.
-	o.Definition = l.renamed(text, func(other *database) string { return pick(other == db, "", other.target) })
+	o.Definition = l.renamed(text, func(other *database) string { return pick.If(other == db, "", other.target) })
 	if complete != nil {
 		complete(&o, text)
 	}

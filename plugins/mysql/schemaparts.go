@@ -7,6 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // This file lists the parts of all tables of a database. A table whose parts differ gets a run, even if no row has changed.
@@ -19,7 +20,7 @@ func (f flavor) partQueries() []partQuery {
 	hidden := map[string]string{"INVISIBLE": "is_visible = 'NO'", "IGNORED": "ignored = 'YES'", "": "FALSE"}[f.hiddenIndex]
 	list := []partQuery{
 		{"column", "SELECT table_name, column_name, IF(data_type = 'json', 'longtext', column_type), IF(data_type = 'json', 'utf8mb4_bin', collation_name), " +
-			"IF(is_nullable = 'NO', 'NOT NULL', ''), NULLIF(column_default, 'NULL'), extra, " + pick(f.showsGeneration, "generation_expression", "''") +
+			"IF(is_nullable = 'NO', 'NOT NULL', ''), NULLIF(column_default, 'NULL'), extra, " + pick.If(f.showsGeneration, "generation_expression", "''") +
 			", column_comment FROM information_schema.columns" + ofTables + " ORDER BY 1, ordinal_position"},
 		{"index", "SELECT table_name, index_name, IF(non_unique, '', 'unique'), column_name, IF(index_type = 'SPATIAL', NULL, sub_part), IF(collation = 'D', 'DESC', ''), " +
 			"IF(" + hidden + ", 'invisible', ''), index_comment FROM information_schema.statistics" + ofTables + " ORDER BY 1, 2, seq_in_index"},

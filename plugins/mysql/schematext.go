@@ -6,6 +6,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // This file reads and edits the statement that creates an object. It keeps all bytes that it need not change.
@@ -39,7 +40,7 @@ func (t objectText) isString(i int) bool {
 func (t objectText) definerClause() (definer, rest sqltext.Tokens) {
 	for _, at := range []int{1, 4} { // ALGORITHM=MERGE may precede it
 		if definer = t.From(at); definer.HasPrefix("DEFINER", "=") {
-			rest = definer.From(pick(definer.From(3).HasPrefix("@"), 5, 3)) // a role of MariaDB has no host
+			rest = definer.From(pick.If(definer.From(3).HasPrefix("@"), 5, 3)) // a role of MariaDB has no host
 			return definer.UpTo(rest), rest
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -61,7 +62,7 @@ func TestSessionOfTheJob(t *testing.T) {
 			l := s.start(fmt.Sprint("r", i), source, own, settings)
 			l.must(l.write(t.Context(), 0, 2, func(b *plugins.Batch, row int) {
 				b.Columns[0].AppendInt(int64(row))
-				b.Columns[1].AppendString(pick(row == 0, `é\`, "中"))
+				b.Columns[1].AppendString(pick.If(row == 0, `é\`, "中"))
 				b.Columns[2].AppendInt(1e15)
 			}))
 			_, err := l.seal(t.Context())

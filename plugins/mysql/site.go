@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -80,7 +81,7 @@ func (q siteQuery) feeds(ctx context.Context, upstream string) (bool, error) {
 	}
 	// A copy of the disk keeps server_uuid. It differs in that it has no replica, which not each account may see.
 	isNew := strings.Contains(flavorOf(row[1]).showReplicaStatus, "REPLICA")
-	replica, err := q(ctx, pick(isNew, "SHOW REPLICAS", "SHOW SLAVE HOSTS"))
+	replica, err := q(ctx, pick.If(isNew, "SHOW REPLICAS", "SHOW SLAVE HOSTS"))
 	if serverErrorOf(err) != nil {
 		return true, nil
 	}

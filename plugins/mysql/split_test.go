@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -57,7 +58,7 @@ var keyCases = []keyCase{
 	{"dense int", "k int", "PRIMARY KEY (k)", "", true, func(r *rand.Rand) string { return strconv.Itoa(r.IntN(1200)) }},
 	{"sparse bigint", "k bigint", "PRIMARY KEY (k)", "", true, number64},
 	{"unsigned bigint", "k bigint unsigned", "PRIMARY KEY (k)", "k", true, func(r *rand.Rand) string {
-		return strconv.FormatUint(pick(r.IntN(2) == 0, r.Uint64(), uint64(r.IntN(500))), 10)
+		return strconv.FormatUint(pick.If(r.IntN(2) == 0, r.Uint64(), uint64(r.IntN(500))), 10)
 	}},
 	{"decimal", "k decimal(20,3)", "PRIMARY KEY (k)", "", true, func(r *rand.Rand) string { return fmt.Sprintf("%d.%03d", r.IntN(100000)-50000, r.IntN(1000)) }},
 	{"general_ci", "k varchar(20) COLLATE utf8mb4_general_ci", "PRIMARY KEY (k)", "", true, func(r *rand.Rand) string { return word(r, 8) }},
@@ -72,7 +73,7 @@ var keyCases = []keyCase{
 	{"varbinary", "k varbinary(8)", "PRIMARY KEY (k)", "", true, func(r *rand.Rand) string { return fmt.Sprintf("x'%X'", strconv.Itoa(r.IntN(1<<20))) }},
 	{"binary", "k binary(16)", "PRIMARY KEY (k)", "", true, func(r *rand.Rand) string { return fmt.Sprintf("x'%016X%016X'", r.Uint64(), r.Uint64()) }},
 	{"date", "k date", "PRIMARY KEY (k)", "", true, func(r *rand.Rand) string {
-		return pick(r.IntN(50) == 0, "'0000-00-00'", fmt.Sprintf("'%d-%02d-%02d'", 1990+r.IntN(60), 1+r.IntN(12), 1+r.IntN(28)))
+		return pick.If(r.IntN(50) == 0, "'0000-00-00'", fmt.Sprintf("'%d-%02d-%02d'", 1990+r.IntN(60), 1+r.IntN(12), 1+r.IntN(28)))
 	}},
 	{"datetime(6)", "k datetime(6)", "PRIMARY KEY (k)", "", true, func(r *rand.Rand) string {
 		return fmt.Sprintf("'2024-01-01' + INTERVAL %d MICROSECOND", r.Int64N(1<<uint(10+r.IntN(40))))
@@ -81,14 +82,14 @@ var keyCases = []keyCase{
 		return fmt.Sprintf("FROM_UNIXTIME(%d.%03d)", 1+r.Int64N(2_000_000_000), r.IntN(1000))
 	}},
 	{"time", "k time(2)", "PRIMARY KEY (k)", "", true, func(r *rand.Rand) string {
-		return fmt.Sprintf("'%s%d:%02d:%02d.%02d'", pick(r.IntN(2) == 0, "-", ""), r.IntN(838), r.IntN(60), r.IntN(60), r.IntN(100))
+		return fmt.Sprintf("'%s%d:%02d:%02d.%02d'", pick.If(r.IntN(2) == 0, "-", ""), r.IntN(838), r.IntN(60), r.IntN(60), r.IntN(100))
 	}},
 	{"year and bit", "k year, l bit(9)", "PRIMARY KEY (k, l)", "", true, func(r *rand.Rand) string { return fmt.Sprintf("%d, %d", 1970+r.IntN(50), r.IntN(512)) }},
 	{"uuid", "k uuid", "PRIMARY KEY (k)", "", true, func(r *rand.Rand) string {
 		return fmt.Sprintf("'%08x-1234-11ee-8123-%012x'", r.Uint32(), r.Uint64()>>16)
 	}},
 	{"skewed tenants", "k int, l int", "PRIMARY KEY (k, l)", "", true, func(r *rand.Rand) string {
-		return fmt.Sprintf("%d, %d", pick(r.IntN(10) > 0, 7, r.IntN(100)), r.IntN(100000))
+		return fmt.Sprintf("%d, %d", pick.If(r.IntN(10) > 0, 7, r.IntN(100)), r.IntN(100000))
 	}},
 	{"text and number", "k varchar(10), l bigint unsigned", "PRIMARY KEY (k, l)", "", true, func(r *rand.Rand) string {
 		return fmt.Sprintf("%s, %d", word(r, 3), r.Uint64()>>uint(r.IntN(64)))
@@ -101,12 +102,12 @@ var keyCases = []keyCase{
 	}},
 	{"no primary, unique", "k int NOT NULL", "UNIQUE KEY u (k)", "", true, number64},
 	{"null and repeats", "k int", "KEY x (k)", "k", false, func(r *rand.Rand) string {
-		return pick(r.IntN(5) == 0, "NULL", strconv.Itoa(r.IntN(40)-20))
+		return pick.If(r.IntN(5) == 0, "NULL", strconv.Itoa(r.IntN(40)-20))
 	}},
 	{"null and repeated text", "k varchar(9) COLLATE utf8mb4_unicode_ci", "KEY x (k, n)", "k", false, func(r *rand.Rand) string {
-		return pick(r.IntN(5) == 0, "NULL", word(r, 3))
+		return pick.If(r.IntN(5) == 0, "NULL", word(r, 3))
 	}},
-	{"no index", "k int", "KEY x (n)", "k", false, func(r *rand.Rand) string { return pick(r.IntN(9) == 0, "NULL", number64(r)) }},
+	{"no index", "k int", "KEY x (n)", "k", false, func(r *rand.Rand) string { return pick.If(r.IntN(9) == 0, "NULL", number64(r)) }},
 	{"prefix index", "k varchar(50)", "PRIMARY KEY (k(3))", "", false, func(r *rand.Rand) string { return word(r, 5) }},
 	{"no key at all", "k int", "KEY x (n)", "", false, number64},
 	{"float key", "k double", "PRIMARY KEY (k)", "", false, number64},
@@ -124,7 +125,7 @@ func testSplitsAreTheTable(t *testing.T, s *schema, mariaDB bool) {
 	}
 	for i, c := range keyCases {
 		if onlyMariaDB := c.name == "uuid" || c.name == "uca nopad"; onlyMariaDB && !mariaDB {
-			c.columns, c.values = "k varchar(20) COLLATE "+pick(s.isMySQL57(), "utf8mb4_unicode_520_ci", "utf8mb4_0900_ai_ci"), func(r *rand.Rand) string { return word(r, 8) }
+			c.columns, c.values = "k varchar(20) COLLATE "+pick.If(s.isMySQL57(), "utf8mb4_unicode_520_ci", "utf8mb4_0900_ai_ci"), func(r *rand.Rand) string { return word(r, 8) }
 		}
 		t.Run(c.name, func(t *testing.T) {
 			t.Logf("WEFT_SEED=%d", seed)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -32,7 +33,7 @@ func (z sessionZone) statements() []sessionStatement {
 
 // kindOf returns the kind in which values are read and written.
 func (z sessionZone) kindOf(kind plugins.Kind) plugins.Kind {
-	return pick(z == ofServer && kind == plugins.KindTimestamp, plugins.KindDatetime, kind)
+	return pick.If(z == ofServer && kind == plugins.KindTimestamp, plugins.KindDatetime, kind)
 }
 
 // keyKind returns the kind of an index column. In a zone with summer time one hour has the same
@@ -45,7 +46,7 @@ func (z sessionZone) keyKind(ctx context.Context, conn *catalogConn, kind plugin
 	if err != nil {
 		return kind, err
 	}
-	return pick(sqlconn.Text(row[0]) == "1", plugins.KindDatetime, plugins.KindInvalid), nil
+	return pick.If(sqlconn.Text(row[0]) == "1", plugins.KindDatetime, plugins.KindInvalid), nil
 }
 
 // dialect returns the SQL of sessions in the zone. Positions and bounds of the kind timestamp are in UTC in both zones.
@@ -68,7 +69,7 @@ func compareInstant(k sqlread.KeyColumn, operator, text string) string {
 	}
 	column, value := quote(k.Name), "CAST("+literal(k.Kind, text)+" AS DATETIME(6))"
 	wall := "CONVERT_TZ(" + value + ", '+00:00', @@session.time_zone)"
-	near := pick(operator[0] == '<', " <= "+wall+" + INTERVAL 1 HOUR", " >= "+wall+" - INTERVAL 1 HOUR")
+	near := pick.If(operator[0] == '<', " <= "+wall+" + INTERVAL 1 HOUR", " >= "+wall+" - INTERVAL 1 HOUR")
 	return fmt.Sprintf("(%s%s AND COALESCE(UNIX_TIMESTAMP(%[1]s), 0) * 1000000 %[3]s TIMESTAMPDIFF(MICROSECOND, %s, %s))",
 		column, near, operator, epoch, value)
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // triggerLookup implements sqlwrite.TriggerLookup, on the connection of a reader or of a writer. The catalogue leaves out the
@@ -51,7 +52,7 @@ func (l triggerLookup) HidesTrigger(ctx context.Context, schema, name string) (b
 func (l triggerLookup) Events(ctx context.Context, schema string) (list []sqlwrite.Event, areHidden bool, _ error) {
 	rows, err := l.query(ctx, "SELECT event_schema, event_name, status = 'ENABLED', event_definition FROM information_schema.events WHERE event_schema = "+schemaOrDefault, schema)
 	if err == nil && len(rows) == 0 {
-		_, err = l.query(ctx, "SHOW EVENTS"+pick(schema == "", "", " FROM "+quote(schema)))
+		_, err = l.query(ctx, "SHOW EVENTS"+pick.If(schema == "", "", " FROM "+quote(schema)))
 	}
 	if serverErrorOf(err) != nil && !isLockConflict(err) { // a server that refuses these for another reason has no scheduler that works
 		return nil, isServerError(err, errDatabaseDenied), nil

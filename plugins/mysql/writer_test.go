@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/plugintest"
 )
@@ -195,7 +196,7 @@ func (s *schema) suite(settings string, mariaDB bool) *plugintest.Writer {
 			last := len(values) - 1
 			values[last] = strings.NewReplacer("true", "1", "false", "0").Replace(values[last])
 			if !mariaDB {
-				values[last-1] = strings.Replace(values[last-1], "-1.5e3", pick(s.isMySQL57(), "-1500", "-1500.0"), 1)
+				values[last-1] = strings.Replace(values[last-1], "-1.5e3", pick.If(s.isMySQL57(), "-1500", "-1500.0"), 1)
 			}
 			return plugintest.Row(values...)
 		},

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -181,7 +182,7 @@ func appendDatetime(dst []byte, micros int64) []byte {
 	}
 	fraction := rest % microsPerSecond
 	seconds := rest / microsPerSecond
-	dst = appendDate(append(dst, pick[byte](fraction == 0, 7, 11)), days)
+	dst = appendDate(append(dst, pick.If[byte](fraction == 0, 7, 11)), days)
 	dst = append(dst, byte(seconds/3600), byte(seconds/60%60), byte(seconds%60))
 	if fraction == 0 {
 		return dst
@@ -198,7 +199,7 @@ func appendTime(dst []byte, micros int64) []byte {
 	}
 	fraction := micros % microsPerSecond
 	seconds := micros / microsPerSecond
-	dst = append(dst, pick[byte](fraction == 0, 8, 12), negative)
+	dst = append(dst, pick.If[byte](fraction == 0, 8, 12), negative)
 	dst = binary.LittleEndian.AppendUint32(dst, uint32(seconds/86_400))
 	dst = append(dst, byte(seconds/3600%24), byte(seconds/60%60), byte(seconds%60))
 	if fraction == 0 {

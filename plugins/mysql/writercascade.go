@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -117,7 +118,7 @@ func (s *sender) cascadeGuard(updates []string) []string {
 	var changes []string
 	for _, column := range s.fixedColumns {
 		name := quote(column)
-		value := pick(s.Config.KeepsOld(), "COALESCE(VALUES("+name+"), "+name+")", "VALUES("+name+")")
+		value := pick.If(s.Config.KeepsOld(), "COALESCE(VALUES("+name+"), "+name+")", "VALUES("+name+")")
 		changes = append(changes, "CAST("+name+" AS BINARY) <> CAST("+value+" AS BINARY) IS TRUE", name+" IS NOT NULL AND "+value+" IS NULL")
 	}
 	name := quote(s.fixedColumns[0])

@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -16,7 +17,7 @@ func (s *writeSession) ServerVersion(ctx context.Context) (string, error) {
 	if err != nil || len(rows) != 1 {
 		return "", err
 	}
-	way := pick(s.family.needsTextInserts, "rows go by INSERT", "rows go by prepared INSERT")
+	way := pick.If(s.family.needsTextInserts, "rows go by INSERT", "rows go by prepared INSERT")
 	if s.canLoad {
 		way = "rows go by LOAD DATA LOCAL"
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -118,7 +119,7 @@ func (s *writeSession) querySettings(ctx context.Context) error {
 	}
 	wantsLoad := !s.family.loadMayCommit && s.config.LoadData == loadAuto && s.config.statementMode(s.config.Writes()) != sqlwrite.Upsert
 	s.canLoad, s.refusesLoad = wantsLoad && localInfile, wantsLoad && !localInfile
-	s.rules = pick(strings.HasSuffix(withoutFraction, "00"), "mariadb", "mysql")
+	s.rules = pick.If(strings.HasSuffix(withoutFraction, "00"), "mariadb", "mysql")
 	if binlog && strings.EqualFold(binlogFormat, "STATEMENT") {
 		return nil
 	}

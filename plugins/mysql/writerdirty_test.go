@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -130,7 +131,7 @@ func testValuesThatDoNotFit(t *testing.T, s *schema, mariaDB bool) {
 		{"dt0", "2024-02-29 23:59:59", "2024-02-29 23:59:59.1", plugins.RowPrecision},
 		{"dt3", "2024-02-29 23:59:59.999", "2024-02-29 23:59:59.9999", plugins.RowPrecision},
 		{"ts", "2038-01-19 03:14:07", "1970-01-01 00:00:00", plugins.RowOverflow},
-		{"t6", pick(mariaDB, "-838:59:59.999999", "-838:59:59"), "839:00:00", plugins.RowOverflow},
+		{"t6", pick.If(mariaDB, "-838:59:59.999999", "-838:59:59"), "839:00:00", plugins.RowOverflow},
 		{"e", "b", "c", plugins.RowConversion}, {"e", "a", "2", plugins.RowConversion}, {"en", "1", " +2 ", plugins.RowConversion},
 		{"st", "1", "3", plugins.RowConversion}, {"st", "b,a", "0", plugins.RowConversion}, {"nn", "7", "", plugins.RowNull},
 	} {

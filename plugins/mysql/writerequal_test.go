@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite/sqlwritetest"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -17,7 +18,7 @@ import (
 func TestCopyBetweenEqualTables(t *testing.T) { onServers(t, testCopyBetweenEqualTables) }
 
 func testCopyBetweenEqualTables(t *testing.T, s *schema, _ bool) {
-	invisible := pick(s.isMySQL57(), "", "my_row_id bigint unsigned NOT NULL AUTO_INCREMENT INVISIBLE PRIMARY KEY, ")
+	invisible := pick.If(s.isMySQL57(), "", "my_row_id bigint unsigned NOT NULL AUTO_INCREMENT INVISIBLE PRIMARY KEY, ")
 	s.exec("CREATE TABLE source ("+invisible+"g int AS (a + 1) STORED, a int, v varchar(9) AS (CONCAT(b, '!')) VIRTUAL, b varchar(8), k int UNIQUE)",
 		"INSERT INTO source (a, b, k) VALUES (5, 'x', 1), (6, NULL, 2)")
 	want := s.rows("SELECT * FROM " + s.name + ".source ORDER BY k")

@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite/sqlwritetest"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -35,7 +36,7 @@ func testNamedKeyDecidesWhichRowIsUpdated(t *testing.T, s *schema, _ bool) {
 				t.Fatal(err)
 			}
 			refused := sqlwritetest.Move(t, w.(*sqlwrite.Writer), r.Setup.Columns, b)
-			if len(refused) != pick(dialect == plugins.DialectNative, 1, 0) || len(refused) > 0 && refused[0].Code != plugins.RowDuplicate {
+			if len(refused) != pick.If(dialect == plugins.DialectNative, 1, 0) || len(refused) > 0 && refused[0].Code != plugins.RowDuplicate {
 				t.Errorf("%s, %s: refused %+v", key, dialect, refused)
 			}
 			if diff := cmp.Diff([][]string{{want}}, s.rows("SELECT CAST(id + 0 AS SIGNED) FROM "+s.name+".target WHERE u = 16 OR v = 0")); diff != "" {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -138,7 +139,7 @@ func (s *sender) insertText(ctx context.Context, b *plugins.Batch, rows []int32)
 	head, tail := s.insertSQL()
 	dst := append(append(s.packet[:0], 0, 0, 0, 0, commandQuery), head...)
 	for n, i := range rows {
-		dst = append(dst, pick(n == 0, "(", ",(")...)
+		dst = append(dst, pick.If(n == 0, "(", ",(")...)
 		for c := range s.columns {
 			if c > 0 {
 				dst = append(dst, ',')

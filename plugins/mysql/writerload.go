@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -42,7 +43,7 @@ func (s *sender) loadSQL() string {
 	if len(set) > 0 {
 		tail = " SET " + strings.Join(set, ", ")
 	}
-	replace := pick(s.Config.Writes() == sqlwrite.Replace, "REPLACE ", "")
+	replace := pick.If(s.Config.Writes() == sqlwrite.Replace, "REPLACE ", "")
 	return "LOAD DATA LOCAL INFILE '" + loadFile + "' " + replace + "INTO TABLE " + s.Into.Quoted(quotes) + " CHARACTER SET " + s.loadCharset() +
 		" FIELDS TERMINATED BY '\\t' ESCAPED BY '\\\\' LINES TERMINATED BY '\\n' (" + strings.Join(fields, ", ") + ")" + tail
 }

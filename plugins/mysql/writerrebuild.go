@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -44,7 +45,7 @@ func findLoss(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, er
 func keyDigest(columns []sqlwrite.TargetColumn) string {
 	var texts []string
 	for _, c := range columns {
-		text := pick(c.Kind == plugins.KindString && c.Bits == 0, "CONVERT(%s USING utf8mb4)", "CAST(%s AS BINARY)")
+		text := pick.If(c.Kind == plugins.KindString && c.Bits == 0, "CONVERT(%s USING utf8mb4)", "CAST(%s AS BINARY)")
 		value := quote(c.Name)
 		if c.IgnoresZeros {
 			value = fmt.Sprintf("IF(LOCATE('.', %[1]s) > 0, TRIM(TRAILING '.' FROM TRIM(TRAILING '0' FROM %[1]s)), CONCAT(%[1]s))", value)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -54,7 +55,7 @@ func lockName(tag uint64) string { return fmt.Sprintf("weft.%016x", tag) }
 
 // Tag implements sqlwrite.SessionTagger. It waits briefly for an evicted session to end.
 func (writerSQL) Tag(ctx context.Context, c sqlwrite.Conn, tag uint64) {
-	_, _ = c.Exec(ctx, "DO GET_LOCK(?, ?)", lockName(tag), pick(keepsLocks(c), 0, 3)) // best effort
+	_, _ = c.Exec(ctx, "DO GET_LOCK(?, ?)", lockName(tag), pick.If(keepsLocks(c), 0, 3)) // best effort
 }
 
 // Untag implements sqlwrite.SessionTagger.

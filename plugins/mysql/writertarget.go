@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -160,7 +161,7 @@ var roundedFloat = lazyregexp.New(`^(?i)(?:float|double)\((\d+),(\d+)\)`)
 // setKind sets the column's kind and limits from its declared type.
 func (c *columnInfo) setKind(characters, precision, scale, fraction int) {
 	if width := integerBytes[c.dataType]; width > 0 {
-		c.Kind, c.Length = pick(c.unsigned, plugins.KindUint64, plugins.KindInt64), width
+		c.Kind, c.Length = pick.If(c.unsigned, plugins.KindUint64, plugins.KindInt64), width
 		return
 	}
 	if m := roundedFloat().FindStringSubmatch(c.SourceType); m != nil {
@@ -193,7 +194,7 @@ func (c *columnInfo) setKind(characters, precision, scale, fraction int) {
 	case "binary", "varbinary":
 		c.Kind, c.Length = plugins.KindBytes, c.octets
 	case "tinyblob", "blob", "mediumblob", "longblob":
-		c.Kind, c.Length = plugins.KindBytes, pick(c.octets >= 1<<30, 0, c.octets)
+		c.Kind, c.Length = plugins.KindBytes, pick.If(c.octets >= 1<<30, 0, c.octets)
 	case "char", "varchar":
 		c.Kind, c.Length = plugins.KindString, characters
 	case "tinytext", "text", "mediumtext", "longtext", "enum", "set", "uuid", "inet4", "inet6":

@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -146,7 +147,7 @@ var errDroppedMeanwhile = &plugins.Error{Class: plugins.Transient, Reason: plugi
 
 // refuseDeniedTrigger gives the error of a missing privilege its hint. It returns any other error as it is.
 func refuseDeniedTrigger(t sqlwrite.Trigger, err error) error {
-	otherwise := ". Or " + pick(t.Kind == sqlwrite.KindEvent, "disable", "drop") + " the " + t.Kind + " in the target"
+	otherwise := ". Or " + pick.If(t.Kind == sqlwrite.KindEvent, "disable", "drop") + " the " + t.Kind + " in the target"
 	switch {
 	case isServerError(err, errLogNeedsSuper):
 		return sqlwrite.RefuseTrigger(t, "set log_bin_trust_function_creators = 1 in the target, or grant the account SUPER"+otherwise, err)

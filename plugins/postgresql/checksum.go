@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlsum"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -104,7 +105,7 @@ func (c summedColumn) textField(form sqlsum.Form) string {
 	} else if c.oid == oidBPChar && !(c.isPadded() && form.TrimsPadding) {
 		text = "textin(bpcharout(" + name + "))" // a cast removes the spaces at the end
 	}
-	return fmt.Sprintf("octet_length(%s)::text || ':' || %s", pick(c.isUTF8, text, "convert_to("+text+", 'UTF8')"), text)
+	return fmt.Sprintf("octet_length(%s)::text || ':' || %s", pick.If(c.isUTF8, text, "convert_to("+text+", 'UTF8')"), text)
 }
 
 // RowHash implements sqlsum.Server.

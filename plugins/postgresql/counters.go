@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 var _ sqlddl.CounterMover = ddl{}
@@ -51,7 +52,7 @@ func (d ddl) MoveCounters(ctx context.Context, query sqlddl.Query, t sqlconn.Tab
 				return nil, err
 			}
 			if isFull == "1" {
-				widen = fmt.Sprintf("ALTER SEQUENCE %s AS %s %s %d; ", sequence, columnType, pick(step > 0, "MAXVALUE", "MINVALUE"), wider)
+				widen = fmt.Sprintf("ALTER SEQUENCE %s AS %s %s %d; ", sequence, columnType, pick.If(step > 0, "MAXVALUE", "MINVALUE"), wider)
 				end = wider
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -49,7 +50,7 @@ func (ddl) Locate(ctx context.Context, query sqlddl.Query, t sqlconn.Table) (pla
 		"current_setting('search_path'), pg_is_in_recovery() OR current_setting('transaction_read_only') = 'on', quote_ident(current_user), "+
 		"EXISTS (SELECT FROM pg_inherits WHERE inhrelid = "+regclass(t)+"), "+isIndexOrSequence(t)+
 		" FROM (SELECT) AS one LEFT JOIN pg_namespace n ON n.nspname = "+
-		pick(t.Schema == "", "current_schema()", sqltext.QuoteText(t.Schema))))
+		pick.If(t.Schema == "", "current_schema()", sqltext.QuoteText(t.Schema))))
 	if err != nil {
 		return place, err
 	}
@@ -102,7 +103,7 @@ func (ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table) 
 	t := &sqlddl.Table{Columns: make([]sqlddl.Column, len(columns))}
 	for i, c := range columns {
 		t.Columns[i] = sqlddl.Column{Name: c.name, Type: c.declared, NotNull: c.notNull, Default: c.expression, Collation: c.collation,
-			IsCustom: c.oid >= firstUserOID, BaseType: pick(c.baseType != c.declared, c.baseType, "")}
+			IsCustom: c.oid >= firstUserOID, BaseType: pick.If(c.baseType != c.declared, c.baseType, "")}
 		if c.ownedSequence != "" {
 			t.Columns[i].Identity = &plugins.Identity{IsAlways: c.identity == "a"}
 		}
@@ -134,7 +135,7 @@ func (ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table) 
 func (d ddl) columnSQL(c sqlddl.Column) string {
 	c.Type, c.Collation = c.Type+collateSQL(c.Collation), ""
 	if g := c.Generated; g != nil {
-		c.Type += " GENERATED ALWAYS AS (" + g.Expression + ") " + pick(g.IsStored, "STORED", "VIRTUAL")
+		c.Type += " GENERATED ALWAYS AS (" + g.Expression + ") " + pick.If(g.IsStored, "STORED", "VIRTUAL")
 	}
 	return d.ColumnSQL(c, d.identitySQL(c))
 }
@@ -144,7 +145,7 @@ func collateSQL(collation string) string {
 	if collation == "" {
 		return ""
 	}
-	return " COLLATE " + pick(strings.HasPrefix(collation, `"`), collation, quote(collation))
+	return " COLLATE " + pick.If(strings.HasPrefix(collation, `"`), collation, quote(collation))
 }
 
 // identitySQL returns "" unless the column is an identity.
@@ -152,7 +153,7 @@ func (d ddl) identitySQL(c sqlddl.Column) string {
 	if c.Identity == nil || !d.takesIdentity(c) || isSerial(c) {
 		return ""
 	}
-	return generatedWhen(*c.Identity) + " AS IDENTITY" + pick(c.Identity.Step != 0, fmt.Sprintf(" (INCREMENT BY %d)", c.Identity.Step), "")
+	return generatedWhen(*c.Identity) + " AS IDENTITY" + pick.If(c.Identity.Step != 0, fmt.Sprintf(" (INCREMENT BY %d)", c.Identity.Step), "")
 }
 
 func keySQL(t *sqlddl.Table) string {
@@ -215,7 +216,7 @@ func (d ddl) AddIndexes(t *sqlddl.Table, indexes []plugins.Index) (list []string
 			list = append(list, strings.TrimSpace("ALTER TABLE "+t.Name.Quoted(quotes)+" ADD CONSTRAINT "+quote(index.Name)+" UNIQUE ("+quotes.QuoteAll(sqlddl.ColumnsOf(index))+") "+index.Deferral))
 			continue
 		}
-		list = append(list, d.IndexSQL(t, index, pick(index.Method == "", "", " USING "+quote(index.Method))))
+		list = append(list, d.IndexSQL(t, index, pick.If(index.Method == "", "", " USING "+quote(index.Method))))
 	}
 	return list
 }
@@ -235,7 +236,7 @@ func (d ddl) AfterLoad(t *sqlddl.Table, rows int64) (list []string) {
 			last, beyond, within, first, end = "min", "least", "greatest", "seqmax", "seqmin"
 		}
 		id := sequenceOf(t.Name, c.Name) + "::regclass"
-		next := pick(d.flavor.lacksIdentity, "nextval(seqrelid)", fmt.Sprint("pg_sequence_last_value(seqrelid)::numeric + ", step))
+		next := pick.If(d.flavor.lacksIdentity, "nextval(seqrelid)", fmt.Sprint("pg_sequence_last_value(seqrelid)::numeric + ", step))
 		list = append(list, fmt.Sprintf("SELECT setval(seqrelid, %[1]s(n, %[2]s)::bigint, n <> %[1]s(n, %[2]s)) FROM %[11]s, "+
 			"%[3]s((SELECT %[4]s(%[5]s) FROM %[6]s)::numeric + %[7]d, %[12]s, %[8]s, %[9]s) n WHERE seqrelid = %[10]s",
 			within, end, beyond, last, quote(c.Name), t.Name.Quoted(quotes), step, cmp.Or(c.Identity.Next, "NULL"), first, id, d.flavor.sequences(id), next))

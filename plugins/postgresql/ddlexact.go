@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -133,7 +134,7 @@ func (s *shaper) keepsNames() bool { return s.table.Name.Name == s.source.Name }
 
 // mapSchema lets what is beside the source be beside the table.
 func (s *shaper) mapSchema(schema string) string {
-	return pick(schema == s.source.Schema, s.schema, schema)
+	return pick.If(schema == s.source.Schema, s.schema, schema)
 }
 
 // isUnlike reports whether the table lacks a column of the source, or has another name or type for it. A column that a
@@ -279,19 +280,19 @@ func (d ddl) adjustCounter(t *sqlddl.Table, c sqlddl.Column, have printedColumn,
 		add(isNew, alter+" ADD "+generatedWhen(*c.Identity)+" AS IDENTITY (SEQUENCE NAME "+want.table().Quoted(quotes)+" "+want.Options+")")
 		add(!isNew && owned.Type+owned.Options != want.Type+want.Options, "ALTER SEQUENCE "+owned.table().Quoted(quotes)+" "+want.Type+" "+want.Options+" RESTART")
 		add(!isNew && owned.Name != want.Name, d.Rename(owned.table(), want.Name))
-		a.Name = pick(owned.Name != want.Name, want.Name, "")
+		a.Name = pick.If(owned.Name != want.Name, want.Name, "")
 	} else {
 		add(form.Default != "" && have.Identity != "", alter+" DROP IDENTITY")
 		add(form.Default != "" && have.Identity != "" && !c.NotNull, alter+" DROP NOT NULL")
-		for _, q := range pick(form.IsIdentity || form.Default == "" && have.Identity != "", nil, form.Sequences) {
+		for _, q := range pick.If(form.IsIdentity || form.Default == "" && have.Identity != "", nil, form.Sequences) {
 			stored := findOne(have.Sequences, func(other sequence) bool { return have.Identity == "" && other.table() == q.table() })
-			add(stored.Name == "", "CREATE SEQUENCE IF NOT EXISTS "+q.table().Quoted(quotes)+" "+pick(d.flavor.lacksIdentity, "", q.Type+" ")+q.Options)
+			add(stored.Name == "", "CREATE SEQUENCE IF NOT EXISTS "+q.table().Quoted(quotes)+" "+pick.If(d.flavor.lacksIdentity, "", q.Type+" ")+q.Options)
 			add(q.IsOwned && !stored.IsOwned, "ALTER SEQUENCE "+q.table().Quoted(quotes)+" OWNED BY "+t.Name.Quoted(quotes)+"."+quote(c.Name))
 		}
 		add(form.Default != "" && form.Default != asWritten(have.Expression), alter+" SET DEFAULT "+form.Default)
 		add(form.Default == "" && c.Default == "" && was.Default != "" && was.Default == asWritten(have.Expression), alter+" DROP DEFAULT")
 	}
-	return pick(a.Statements == nil, nil, []sqlddl.Adjustment{a})
+	return pick.If(a.Statements == nil, nil, []sqlddl.Adjustment{a})
 }
 
 // nameNotNulls first sets the old names aside, because a renamed column keeps its name, and another column may have that now.
@@ -304,7 +305,7 @@ func nameNotNulls(have *printedTable, t *sqlddl.Table) []sqlddl.Adjustment {
 			aside, final = append(aside, rename+quote(from)+" TO "+spare), append(final, rename+spare+" TO "+quote(to))
 		}
 	}
-	return pick(aside == nil, nil, []sqlddl.Adjustment{{What: "the names of its NOT NULL constraints", Statements: append(aside, final...)}})
+	return pick.If(aside == nil, nil, []sqlddl.Adjustment{{What: "the names of its NOT NULL constraints", Statements: append(aside, final...)}})
 }
 
 // adjustNames names the primary key, and the indexes that could not get their names before.

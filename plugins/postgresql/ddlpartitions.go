@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -50,7 +51,7 @@ func whyRepartitioned(ctx context.Context, query sqlddl.Query, have *printedTabl
 			}
 			continue
 		}
-		partitioning := pick(p.Parent == nil, design.Partitioning, findPartition(wanted, p.parentIn(design)).Partitioning)
+		partitioning := pick.If(p.Parent == nil, design.Partitioning, findPartition(wanted, p.parentIn(design)).Partitioning)
 		for _, rival := range rivals {
 			if !slices.Equal(rival.Parent, p.Parent) {
 				continue
@@ -129,7 +130,7 @@ func addPartition(ctx context.Context, query sqlddl.Query, p partition, parent s
 	if isOwn {
 		return []string{attach, "DELETE FROM " + list.Quoted(quotes) + " WHERE name = " + sqltext.QuoteText(p.Name)}, nil
 	}
-	statements := pick(hasSchema, nil, []string{"CREATE SCHEMA IF NOT EXISTS " + quote(p.Schema)})
+	statements := pick.If(hasSchema, nil, []string{"CREATE SCHEMA IF NOT EXISTS " + quote(p.Schema)})
 	if len(p.NotNulls) == 0 {
 		return append(statements, strings.TrimSpace("CREATE TABLE "+name+" PARTITION OF "+parent.Quoted(quotes)+" "+p.Bound+" "+p.Partitioning)), err
 	}

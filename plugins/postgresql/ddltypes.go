@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -29,16 +30,16 @@ func (ddl) TypeOf(c plugins.Column, inKey bool) sqlddl.Type {
 	case plugins.KindBool:
 		return sqlddl.Type{Name: "boolean"}
 	case plugins.KindInt64, plugins.KindUint64:
-		bytes := sqlddl.IntegerBytes(c) + pick(c.Kind == plugins.KindUint64, 1, 0)
+		bytes := sqlddl.IntegerBytes(c) + pick.If(c.Kind == plugins.KindUint64, 1, 0)
 		return sqlddl.Type{Name: []string{1: "smallint", "smallint", "integer", "integer", "bigint", "bigint", "bigint", "bigint", "numeric(20,0)"}[bytes]}
 	case plugins.KindFloat32:
 		return sqlddl.Type{Name: "real"}
 	case plugins.KindFloat64:
 		return sqlddl.Type{Name: "double precision"}
 	case plugins.KindDecimal:
-		return sqlddl.Type{Name: pick(c.Precision > 0 && c.Precision <= maxNumericDigits, fmt.Sprintf("numeric(%d,%d)", c.Precision, c.Scale), "numeric")}
+		return sqlddl.Type{Name: pick.If(c.Precision > 0 && c.Precision <= maxNumericDigits, fmt.Sprintf("numeric(%d,%d)", c.Precision, c.Scale), "numeric")}
 	case plugins.KindBytes:
-		return sqlddl.Type{Name: "bytea", Limit: pick(inKey && (c.Length == 0 || c.Length > maxIndexBytes), longKeys, "")}
+		return sqlddl.Type{Name: "bytea", Limit: pick.If(inKey && (c.Length == 0 || c.Length > maxIndexBytes), longKeys, "")}
 	case plugins.KindDate:
 		return sqlddl.Type{Name: "date"}
 	case plugins.KindTime:
@@ -53,7 +54,7 @@ func (ddl) TypeOf(c plugins.Column, inKey bool) sqlddl.Type {
 		}
 	}
 	isBounded := c.Length > 0 && c.Length <= maxVarchar && !strings.HasSuffix(c.SourceType, "text")
-	t := sqlddl.Type{Name: pick(isBounded, fmt.Sprintf("varchar(%d)", c.Length), "text"), Limit: "texts with a NUL character make dirty rows"}
+	t := sqlddl.Type{Name: pick.If(isBounded, fmt.Sprintf("varchar(%d)", c.Length), "text"), Limit: "texts with a NUL character make dirty rows"}
 	if inKey && (c.Length == 0 || 4*c.Length > maxIndexBytes) {
 		t.Limit += ", and " + longKeys
 	}

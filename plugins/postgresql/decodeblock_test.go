@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -37,7 +38,7 @@ func TestBlockDecodesAsSingleRows(t *testing.T) {
 				t.Fatal(err)
 			}
 			taken := block.decodeBlock(&copyOut{in: in, started: true}, got, nil, 1<<20)
-			if taken != good || got.Rows != pick(good, len(rows), 0) || got.Columns[0].Len() != got.Rows || len(in.Unread()) != pick(good, 0, len(sent)) {
+			if taken != good || got.Rows != pick.If(good, len(rows), 0) || got.Columns[0].Len() != got.Rows || len(in.Unread()) != pick.If(good, 0, len(sent)) {
 				t.Fatalf("byte %d is %#x: taken %t with %d rows, want %t", at, b, taken, got.Rows, good)
 			}
 			if good && (!slices.Equal(plugins.HashRows(nil, got), plugins.HashRows(nil, want)) || !slices.Equal(block.LastRow, single.LastRow) || got.BytesRead != want.BytesRead) {

@@ -6,6 +6,7 @@ import (
 	"math"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -194,11 +195,11 @@ func (c *resultColumn) appendSpecial(v *plugins.Vector, name string) decodeResul
 	case c.special != specialKeep:
 		return specialValue
 	case v.Kind != plugins.KindDecimal:
-		special.AppendDay(v, pick[int64](isNegative, special.MinusInfinity, special.Infinity))
+		special.AppendDay(v, pick.If[int64](isNegative, special.MinusInfinity, special.Infinity))
 	case name == "NaN":
 		v.AppendString(name)
 	default:
-		v.AppendString(pick(isNegative, "-Infinity", "Infinity"))
+		v.AppendString(pick.If(isNegative, "-Infinity", "Infinity"))
 	}
 	return decoded
 }

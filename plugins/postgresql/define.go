@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -48,7 +49,7 @@ const firstUserOID = 16384
 type deferral struct{ Deferrable, Deferred bool }
 
 func (d deferral) clause() string {
-	return pick(d.Deferred, sqlddl.Deferred, pick(d.Deferrable, sqlddl.Deferrable, ""))
+	return pick.If(d.Deferred, sqlddl.Deferred, pick.If(d.Deferrable, sqlddl.Deferrable, ""))
 }
 
 // catalogueConstraint is a foreign key in the result of definitionQuery.
@@ -206,7 +207,7 @@ func (c catalogueColumn) sequence() string {
 	if c.identity != "" {
 		return c.ownedSequence
 	}
-	return pick(codecOf(c.oid).kind == plugins.KindInt64, c.defaultSequence(), "")
+	return pick.If(codecOf(c.oid).kind == plugins.KindInt64, c.defaultSequence(), "")
 }
 
 // defaultSequence returns the sequence whose next value is the column's default; "" if there is none.
@@ -298,7 +299,7 @@ func addIndex(d *sqlread.TableDefinition, from catalogueIndex, table *printedTab
 	if text := table.indexConstraint(from.Name); text != "" {
 		other.IsConstraint, other.Text = true, asWritten(text)
 	}
-	if printed.Text == "USING btree ("+strings.Join(printed.Elements, ", ")+")"+pick(from.partial, " WHERE "+printed.Condition, "") && !from.exclusion {
+	if printed.Text == "USING btree ("+strings.Join(printed.Elements, ", ")+")"+pick.If(from.partial, " WHERE "+printed.Condition, "") && !from.exclusion {
 		other.Elements = printed.Elements
 	}
 	d.OtherIndexes = append(d.OtherIndexes, other)
@@ -311,13 +312,13 @@ func addChecks(d *sqlread.TableDefinition, table *printedTable) {
 		}
 		d.Omit("check constraint %s: it needs --with all, and a target that can have it", k.Name)
 		d.Checks = append(d.Checks, plugins.Check{Name: k.Name, Expression: asWritten(k.Condition), Columns: k.Columns,
-			Attributes: strings.TrimSpace(pick(k.IsNotInherited, "NO INHERIT ", "") + validityOf(k.IsValid, k.IsEnforced))})
+			Attributes: strings.TrimSpace(pick.If(k.IsNotInherited, "NO INHERIT ", "") + validityOf(k.IsValid, k.IsEnforced))})
 	}
 }
 
 // validityOf returns the last words in the declaration of a constraint.
 func validityOf(isValid, isEnforced bool) string {
-	return pick(isEnforced, pick(isValid, "", sqlddl.NotValid), "NOT ENFORCED")
+	return pick.If(isEnforced, pick.If(isValid, "", sqlddl.NotValid), "NOT ENFORCED")
 }
 
 // referentialActions are the codes of pg_constraint. That of NO ACTION is missing.
@@ -355,7 +356,7 @@ func addForeignKey(d *sqlread.TableDefinition, from catalogueConstraint, names m
 	if from.Valid && from.Match != "f" && from.Cleared == nil {
 		return nil
 	}
-	key.Deferral = pick(from.Match == "f", matchFull, "") + strings.TrimSpace(key.Deferral+" "+validityOf(from.Valid, !from.IsIgnored))
+	key.Deferral = pick.If(from.Match == "f", matchFull, "") + strings.TrimSpace(key.Deferral+" "+validityOf(from.Valid, !from.IsIgnored))
 	if from.Cleared != nil {
 		key.OnDelete += " (" + quotes.QuoteAll(namesOf(from.Cleared)) + ")"
 	}

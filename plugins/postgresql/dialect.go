@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -33,7 +34,7 @@ func literal(kind plugins.Kind, text string) string {
 		return `'\x` + text + "'"
 	case plugins.KindTimestamp: // in UTC, whatever the zone of the session
 		if day, isBC := strings.CutSuffix(yearWithEra(text), " BC"); strings.Contains(day, ":") {
-			return sqltext.QuoteText(day + "+00" + pick(isBC, " BC", ""))
+			return sqltext.QuoteText(day + "+00" + pick.If(isBC, " BC", ""))
 		}
 	case plugins.KindDate, plugins.KindDatetime:
 		return sqltext.QuoteText(yearWithEra(text))
@@ -86,10 +87,3 @@ var syntax = sqltext.Syntax{Quotes: `'"`,
 	Escapes: func(text string, start int) bool {
 		return text[start] == '\'' && start > 0 && (text[start-1] == 'E' || text[start-1] == 'e')
 	}}
-
-func pick[T any](first bool, a, b T) T {
-	if first {
-		return a
-	}
-	return b
-}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -82,7 +83,7 @@ func (s *session) checkFlavor(ctx context.Context) error {
 
 // overriding lets an INSERT set identity columns.
 func overriding(c sqlwrite.Conn) string {
-	return pick(flavorBehind(c).lacksIdentity, "", " OVERRIDING SYSTEM VALUE")
+	return pick.If(flavorBehind(c).lacksIdentity, "", " OVERRIDING SYSTEM VALUE")
 }
 
 // logPosition is SQL for the end of the log.

@@ -3,6 +3,7 @@ package postgresql
 import (
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -15,7 +16,7 @@ func TestIncrementOfTableThatCountsAgain(t *testing.T) {
 		s.exec("DROP TABLE IF EXISTS i", "CREATE TABLE i (id "+kind+" PRIMARY KEY, v int)")
 		insert := func(values ...string) {
 			for i, v := range values {
-				s.exec(pick(numbered, "INSERT INTO i (v) VALUES ("+v+")", "INSERT INTO i VALUES ("+string(rune('1'+i))+", "+v+")"))
+				s.exec(pick.If(numbered, "INSERT INTO i (v) VALUES ("+v+")", "INSERT INTO i VALUES ("+string(rune('1'+i))+", "+v+")"))
 			}
 		}
 		insert("1", "2", "3")

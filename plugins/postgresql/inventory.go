@@ -7,6 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 var _ inventory.Lister = (*Reader)(nil)
@@ -83,7 +84,7 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 		if err != nil {
 			return nil, err
 		}
-		template = definitionsQuery + pick(hasPartitions == "", "", partitionDefinitionsQuery)
+		template = definitionsQuery + pick.If(hasPartitions == "", "", partitionDefinitionsQuery)
 	}
 	switch {
 	case r.Part == inventory.AllSchemas:

@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -160,7 +161,7 @@ func (l *changeLog) createSlot(ctx context.Context) error {
 	if err := l.awaitTransactions(ctx, "true"); err != nil { // this wait says what it waits for
 		return err
 	}
-	failover := pick(l.version >= failoverVersion, ", failover => true", "")
+	failover := pick.If(l.version >= failoverVersion, ", failover => true", "")
 	return l.scan(ctx, "SELECT pg_create_logical_replication_slot("+sqltext.QuoteText(l.slot)+", 'pgoutput'"+failover+")")
 }
 
@@ -211,7 +212,7 @@ type logPosition struct {
 const afterSuffix = " after"
 
 func (p logPosition) text() cdc.Position {
-	return cdc.Position(fmt.Sprintf("%s %s %s %d%s", lsnText(p.lsn), p.server, p.marker, p.marked, pick(p.isAfter, afterSuffix, "")))
+	return cdc.Position(fmt.Sprintf("%s %s %s %d%s", lsnText(p.lsn), p.server, p.marker, p.marked, pick.If(p.isAfter, afterSuffix, "")))
 }
 
 func lsnText(lsn uint64) string { return fmt.Sprintf("%X/%X", lsn>>32, uint32(lsn)) }
@@ -220,7 +221,7 @@ func lsnText(lsn uint64) string { return fmt.Sprintf("%X/%X", lsn>>32, uint32(ls
 func offsetBefore(lsn uint64) cdc.Offset { return cdc.Offset(2 * lsn) }
 
 func (p logPosition) offset() cdc.Offset {
-	return offsetBefore(p.lsn) + pick[cdc.Offset](p.isAfter, 1, 0)
+	return offsetBefore(p.lsn) + pick.If[cdc.Offset](p.isAfter, 1, 0)
 }
 
 // parseLogPosition returns the zero value for the position of another system.

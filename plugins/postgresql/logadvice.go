@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // This file has the SQL that weft advises for publishing tables. It must keep them writable. The server refuses UPDATE
@@ -75,7 +76,7 @@ func (l *changeLog) candidatesOf(ctx context.Context, tables []*loggedTable, pub
 	if ids == nil {
 		return candidates, nil
 	}
-	hasSchema := pick(l.version >= schemaPublicationVersion,
+	hasSchema := pick.If(l.version >= schemaPublicationVersion,
 		"EXISTS (SELECT FROM pg_publication_namespace WHERE pnpubid = p.oid AND pnnspid = a.relnamespace)", "false")
 	rows, err := l.query(ctx, "SELECT set_config('jit', 'off', true); "+
 		fmt.Sprintf(candidatesQuery, strings.Join(ids, ","), sqltext.QuoteText(publication), hasSchema))

@@ -11,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -138,7 +139,7 @@ func (l *changeLog) Inspect(ctx context.Context, tables []cdc.Table) ([]cdc.Tabl
 	for i, t := range tables {
 		names[i] = sqltext.QuoteText(sqlconn.Table{Schema: t.Schema, Name: t.Name}.Quoted(quotes))
 	}
-	schema := pick(l.version >= schemaPublicationVersion, "(SELECT oid FROM pg_publication_namespace WHERE pnpubid = p.oid AND pnnspid = relnamespace)", "NULL")
+	schema := pick.If(l.version >= schemaPublicationVersion, "(SELECT oid FROM pg_publication_namespace WHERE pnpubid = p.oid AND pnnspid = relnamespace)", "NULL")
 	rows, err := sqlconn.FirstColumn(l.query(ctx, "SELECT set_config('jit', 'off', true); "+
 		fmt.Sprintf(membersQuery, strings.Join(names, ", "), sqltext.QuoteText(l.publication), schema,
 			typesQuery, fmt.Sprintf(routeQuery, schema), lineageQuery)))
@@ -201,7 +202,7 @@ func tableOf(members []member) *loggedTable {
 const columnFact = "column "
 
 func membershipFact(m member) string {
-	return pick(m.IsRoot, "the table or its publication", "partition "+m.Name)
+	return pick.If(m.IsRoot, "the table or its publication", "partition "+m.Name)
 }
 
 func fileFact(m member) string { return "the file of " + m.Name }
@@ -247,7 +248,7 @@ func (l *changeLog) Check(ctx context.Context, tables []cdc.Table) (found []plug
 	other := l.publication + "_all"
 	if err == nil && (!hasPublication || !publishesAll) {
 		if _, err = l.Inspect(ctx, tables); err == nil {
-			create, err = l.createPublication(ctx, pick(hasPublication, other, l.publication))
+			create, err = l.createPublication(ctx, pick.If(hasPublication, other, l.publication))
 		}
 	}
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
@@ -73,7 +74,7 @@ func (m member) isStranger(earlier map[string]cdc.Fact) bool {
 	if !existed {
 		return !m.isBornInside()
 	}
-	identity := strings.Fields(m.Membership)[:pick(m.IsRoot, 1, 2)]
+	identity := strings.Fields(m.Membership)[:pick.If(m.IsRoot, 1, 2)]
 	return !strings.HasPrefix(before.Digest+" ", strings.Join(identity, " ")+" ")
 }
 

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // This file decides whether all rows of a table have passed the log. It accepts only what is known to be complete.
@@ -18,12 +20,12 @@ const extensionQuery = `SELECT extname FROM pg_depend JOIN pg_extension e ON e.o
 
 // whyNotOrdinary returns "" only for a permanent heap that no extension manages, and for the parent of partitions.
 func (m member) whyNotOrdinary() string {
-	subject := pick(m.IsRoot, "the table", "its partition "+m.Name)
+	subject := pick.If(m.IsRoot, "the table", "its partition "+m.Name)
 	switch {
 	case m.IsChild:
 		return "other tables inherit from it"
 	case m.Kind != "r" && m.Kind != "p":
-		return pick(m.IsRoot, "a view or a foreign table has no log", subject+" is a foreign table, which has no log")
+		return pick.If(m.IsRoot, "a view or a foreign table has no log", subject+" is a foreign table, which has no log")
 	case !m.IsPermanent:
 		return subject + " is unlogged"
 	case m.AccessMethod != "":

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // A stream moves its slot by reporting a flushed LSN. With synchronous_standby_names = '*' the server takes that for the
@@ -30,7 +31,7 @@ func (s *logStream) confirmApplied(ctx context.Context) {
 	if err != nil || slices.ContainsFunc(s.held.open, func(id string) bool { return slices.Contains(open, id) }) {
 		return
 	}
-	if safe := pick(len(open) == 0, applied, s.held.lsn); safe > s.confirmed {
+	if safe := pick.If(len(open) == 0, applied, s.held.lsn); safe > s.confirmed {
 		s.sendStatus(safe)
 		s.confirmed = safe
 	}

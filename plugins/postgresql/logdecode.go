@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -72,7 +73,7 @@ func (r *Reader) NewDecoder(ctx context.Context, columns []plugins.Column) (_ cd
 			return nil, sqlconn.Fatal("", plugins.ReasonChanged, "run the job again", "column %s: %w", c.Name, err)
 		}
 		result[i] = resultColumn{name: f.name, column: c, batchIndex: selected[i], special: r.specialOf(c.Name), oid: f.oid, isText: true,
-			decode: pick(hasCast[f.name], parseNothing, textParser(f.oid, moneyScale))}
+			decode: pick.If(hasCast[f.name], parseNothing, textParser(f.oid, moneyScale))}
 	}
 	d.decoder = newDecoder(result, 0)
 	return d, nil
@@ -92,7 +93,7 @@ func (d *logDecoder) placesIn(layout string) []int {
 	for _, name := range d.names {
 		place := slices.Index(logged, name)
 		if place < 0 {
-			place = pick(hasOthers || d.isGenerated[name], notLogged, addedLater)
+			place = pick.If(hasOthers || d.isGenerated[name], notLogged, addedLater)
 		}
 		places = append(places, place)
 	}

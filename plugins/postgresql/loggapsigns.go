@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
@@ -26,7 +27,7 @@ func (w *rangeReader) noteDescribed(oid uint32) {
 	if w.isStream { // only a history asks
 		return
 	}
-	transaction := pick(w.isInside, w.change.Transaction, "")
+	transaction := pick.If(w.isInside, w.change.Transaction, "")
 	for _, table := range w.relations[oid].tables {
 		described := w.tables[table].described
 		described[transaction] = append(described[transaction], oid)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
@@ -52,14 +53,14 @@ func (l *changeLog) Probe(ctx context.Context) (cdc.Probe, error) {
 	}
 	end := offsetBefore(uint64(lsn))
 	if began := time.Now(); end != l.probed.End && began.After(l.probed.next) {
-		schemas := pick(l.version >= schemaPublicationVersion, "(SELECT sum(xmin::text::bigint) FROM pg_publication_namespace)", "NULL")
+		schemas := pick.If(l.version >= schemaPublicationVersion, "(SELECT sum(xmin::text::bigint) FROM pg_publication_namespace)", "NULL")
 		if err := l.scan(ctx, fmt.Sprintf(catalogueQuery, schemas), &l.probed.Catalogue); err != nil {
 			return cdc.Probe{}, err
 		}
 		l.probed.End = end
 		l.probed.next = began.Add(min(catalogueShare*time.Since(began), maxCataloguePause))
 	}
-	return cdc.Probe{End: pick(isAsked, 0, end), Catalogue: l.probed.Catalogue}, nil
+	return cdc.Probe{End: pick.If(isAsked, 0, end), Catalogue: l.probed.Catalogue}, nil
 }
 
 const maxCataloguePause = 10 * time.Second

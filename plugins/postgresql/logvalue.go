@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -38,20 +39,20 @@ func textParser(oid uint32, moneyScale int) decodeFunc {
 func parseNothing(*resultColumn, *plugins.Vector, []byte) decodeResult { return malformed }
 
 func parseBool(_ *resultColumn, v *plugins.Vector, p []byte) decodeResult {
-	v.AppendInt(pick[int64](string(p) == "t", 1, 0))
-	return pick(string(p) == "t" || string(p) == "f", decoded, malformed)
+	v.AppendInt(pick.If[int64](string(p) == "t", 1, 0))
+	return pick.If(string(p) == "t" || string(p) == "f", decoded, malformed)
 }
 
 func parseInteger(_ *resultColumn, v *plugins.Vector, p []byte) decodeResult {
 	n, err := strconv.ParseInt(string(p), 10, 64)
 	v.AppendInt(n)
-	return pick(err == nil, decoded, malformed)
+	return pick.If(err == nil, decoded, malformed)
 }
 
 func parseFloat(_ *resultColumn, v *plugins.Vector, p []byte) decodeResult {
-	f, err := strconv.ParseFloat(string(p), pick(v.Kind == plugins.KindFloat32, 32, 64))
+	f, err := strconv.ParseFloat(string(p), pick.If(v.Kind == plugins.KindFloat32, 32, 64))
 	v.AppendFloat(f)
-	return pick(err == nil, decoded, malformed)
+	return pick.If(err == nil, decoded, malformed)
 }
 
 func parseNumeric(c *resultColumn, v *plugins.Vector, p []byte) decodeResult {
@@ -59,17 +60,17 @@ func parseNumeric(c *resultColumn, v *plugins.Vector, p []byte) decodeResult {
 		return c.appendSpecial(v, string(p))
 	}
 	v.AppendBytes(p)
-	return pick(len(p) > 0 && len(bytes.Trim(p, "-.0123456789")) == 0, decoded, malformed)
+	return pick.If(len(p) > 0 && len(bytes.Trim(p, "-.0123456789")) == 0, decoded, malformed)
 }
 
 // parseMoney reads the digits and the sign of any locale.
 func parseMoney(v *plugins.Vector, p []byte, scale int) decodeResult {
-	digits := strings.Map(func(r rune) rune { return pick(r >= '0' && r <= '9', r, -1) }, string(p))
+	digits := strings.Map(func(r rune) rune { return pick.If(r >= '0' && r <= '9', r, -1) }, string(p))
 	point := len(digits) - scale
 	if point < 1 {
 		return malformed
 	}
-	v.AppendString(pick(bytes.ContainsAny(p, "-("), "-", "") + strings.TrimSuffix(digits[:point]+"."+digits[point:], "."))
+	v.AppendString(pick.If(bytes.ContainsAny(p, "-("), "-", "") + strings.TrimSuffix(digits[:point]+"."+digits[point:], "."))
 	return decoded
 }
 
@@ -121,7 +122,7 @@ func (t *timeText) clock() int64 {
 func parseTime(_ *resultColumn, v *plugins.Vector, p []byte) decodeResult {
 	t := timeText(p)
 	v.AppendInt(t.clock())
-	return pick(len(t) == 0, decoded, malformed)
+	return pick.If(len(t) == 0, decoded, malformed)
 }
 
 // lastWholeYear is the last one whose microseconds since 1970 fit into 64 bits.
@@ -142,7 +143,7 @@ func parseTimestamp(c *resultColumn, v *plugins.Vector, p []byte) decodeResult {
 	} else if t.skip('-') {
 		micros += t.clock()
 	}
-	midnight := time.Date(pick(isBC, 1-year, year), time.Month(month), day, 0, 0, 0, 0, time.UTC).Unix()
+	midnight := time.Date(pick.If(isBC, 1-year, year), time.Month(month), day, 0, 0, 0, 0, time.UTC).Unix()
 	switch {
 	case digits < 4 || day == 0 || len(t) > 0:
 		return malformed

@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -77,7 +78,7 @@ func (r *Reader) ListSchema(ctx context.Context, endpoint int, schema string) ([
 	if err != nil {
 		return nil, err
 	}
-	rows, err := s.query(ctx, listQuery+pick(schema == "", "current_schema()", sqltext.QuoteText(schema)))
+	rows, err := s.query(ctx, listQuery+pick.If(schema == "", "current_schema()", sqltext.QuoteText(schema)))
 	list, err := sqlread.ScanTables(rows, err)
 	if err != nil {
 		return nil, err

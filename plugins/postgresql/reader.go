@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -66,7 +67,7 @@ func (r *Reader) special() specialPolicy { return r.config.special() }
 
 // specialOf is the policy for the values of one column.
 func (r *Reader) specialOf(column string) specialPolicy {
-	return pick(r.config.SpecialValue == "" && special.IsKept(r.Setup, column), specialKeep, r.special())
+	return pick.If(r.config.SpecialValue == "" && special.IsKept(r.Setup, column), specialKeep, r.special())
 }
 
 // BeginSplit implements sqlread.RowSource. It opens the split's view and chooses the decoders. It reuses the
@@ -103,7 +104,7 @@ func (r *Reader) BeginSplit(ctx context.Context, split sqlread.Split) error {
 	if err != nil {
 		return err
 	}
-	keys := pick(split.Ordered, len(split.Key), 0)
+	keys := pick.If(split.Ordered, len(split.Key), 0)
 	r.query, r.wrapWithCasts = withCasts(r.query, fields, keys)
 	r.decoder = newDecoder(columns, keys)
 	r.decoder.HideKeys = r.Job.SelectedExpressions() != ""
@@ -120,7 +121,7 @@ func (r *Reader) StartQuery(ctx context.Context, s sqlread.Split, after sqlread.
 		query = r.wrapWithCasts(query)
 	}
 	if !r.inSplitTx && r.snapshotToken == "" {
-		if _, err := r.beginLocked(ctx, s, "BEGIN READ ONLY", pick(s.Ordered, "; "+forceIndexScan, "")); err != nil {
+		if _, err := r.beginLocked(ctx, s, "BEGIN READ ONLY", pick.If(s.Ordered, "; "+forceIndexScan, "")); err != nil {
 			return err
 		}
 		r.inPageTx = true

@@ -6,6 +6,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -34,7 +35,7 @@ func (r *Reader) lockSQL(split sqlread.Split) string {
 	if r.cannotLock || len(e.Queries) > 0 || r.session.flavor.IsRelative() {
 		return ""
 	}
-	only := pick(r.Job.Only || r.SelectsInSQL() || split.Increment != nil, "ONLY ", "")
+	only := pick.If(r.Job.Only || r.SelectsInSQL() || split.Increment != nil, "ONLY ", "")
 	return "; LOCK TABLE " + only + e.Tables[split.Table].Quoted(quotes) + " IN ACCESS SHARE MODE"
 }
 
@@ -55,7 +56,7 @@ func (r *Reader) checkNotAltered(ctx context.Context, split sqlread.Split) error
 		return nil
 	}
 	table := regclass(tables[split.Table])
-	query := fmt.Sprintf(rewrittenSQL, table, pick(r.Job.Only, " AND false", ""))
+	query := fmt.Sprintf(rewrittenSQL, table, pick.If(r.Job.Only, " AND false", ""))
 	if !r.session.flavor.IsRelative() {
 		query += fmt.Sprintf(renamedSQL, table)
 	}

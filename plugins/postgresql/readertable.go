@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -31,7 +32,7 @@ func (r *Reader) ListTables(ctx context.Context, endpoint int, t sqlconn.Table) 
 		return nil, err
 	}
 	return sqlconn.FirstColumn(s.query(ctx, "SELECT c.relname FROM pg_class c WHERE c.relkind IN ('r', 'p', 'v', 'm', 'f') "+
-		"AND c.relnamespace = (SELECT oid FROM pg_namespace WHERE nspname = "+pick(t.Schema == "", "current_schema()", sqltext.QuoteText(t.Schema))+") "+
+		"AND c.relnamespace = (SELECT oid FROM pg_namespace WHERE nspname = "+pick.If(t.Schema == "", "current_schema()", sqltext.QuoteText(t.Schema))+") "+
 		"AND has_table_privilege(c.oid, 'SELECT')"))
 }
 
@@ -115,7 +116,7 @@ func keyKind(oid uint32) plugins.Kind {
 
 // sourceIndex describes a B-tree for readers. A parent's index does not cover child tables, whose rows are read too.
 func (index catalogueIndex) sourceIndex(isParent bool) sqlread.Index {
-	n := pick(isParent, 1, len(index.Columns))
+	n := pick.If(isParent, 1, len(index.Columns))
 	return sqlread.Index{Columns: sqlddl.ColumnsOf(index.Index)[:n], Usable: index.usable[:n],
 		Unique: index.Unique && !slices.Contains(index.notNull[:n], false), Ordered: !isParent, Partial: isParent}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // refreshes returns the actions that fill the materialized views which have rows in the source. A function in such a
@@ -75,7 +76,7 @@ func sequenceValues(ctx context.Context, query sqlschema.Query) (actions []sqlsc
 		if !numbersColumn {
 			condition += fmt.Sprintf(" OR NOT is_called AND last_value = %d", start)
 		}
-		conditions = append(conditions, pick(cycles, "true", condition))
+		conditions = append(conditions, pick.If(cycles, "true", condition))
 		if isReadable {
 			reads = append(reads, fmt.Sprintf("SELECT %d, last_value, is_called FROM %s", i, name))
 		} else {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // alterObject is sqlschema.System.Alter.
@@ -146,7 +147,7 @@ func alterSequence(have, want sqlschema.Object) (statements []string) {
 			next.Min, next.Max, old.Name, prefix+next.Options)))
 	}
 	if old.IsUnlogged != next.IsUnlogged {
-		statements = append(statements, prefix+pick(next.IsUnlogged, "SET UNLOGGED", "SET LOGGED"))
+		statements = append(statements, prefix+pick.If(next.IsUnlogged, "SET UNLOGGED", "SET LOGGED"))
 	}
 	if old.Bare != next.Bare {
 		statements = append(statements, prefix+"RENAME TO "+next.Bare)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // grantList returns the entries of the list acl as JSON. An owner that has all privileges gets ALL, because
@@ -60,7 +61,7 @@ type grant struct {
 const everybody = "PUBLIC"
 
 func (a *access) privileges(names ...string) string {
-	suffix := pick(a.Column != "", " ("+a.Column+")", "")
+	suffix := pick.If(a.Column != "", " ("+a.Column+")", "")
 	return strings.Join(names, suffix+", ") + suffix
 }
 
@@ -77,7 +78,7 @@ func (a *access) revoke(others ...string) string {
 func (a *access) grant() []string {
 	var own, others []string
 	for _, g := range a.Grants {
-		statement := a.Prefix + "GRANT " + a.privileges(g.Privileges...) + " ON " + a.On + " TO " + g.Grantee + pick(g.IsGrantable, " WITH GRANT OPTION", "")
+		statement := a.Prefix + "GRANT " + a.privileges(g.Privileges...) + " ON " + a.On + " TO " + g.Grantee + pick.If(g.IsGrantable, " WITH GRANT OPTION", "")
 		if g.Grantor == a.Owner {
 			own = append(own, statement)
 		} else {
@@ -117,8 +118,8 @@ func ownerOf(row *schemaRow) sqlschema.Object {
 func privilegesOf(row *schemaRow, hasRowSecurity bool) sqlschema.Object {
 	a := row.Access
 	isRelation := row.Kind == "table" || strings.HasSuffix(row.Kind, "view")
-	a.On, a.First = pick(isRelation, "TABLE "+row.Name, referenceTo(row.Kind, row.Name, nil)), ownerOf(row).Create
-	o := a.setting(kindPrivileges, "on "+row.Kind+" "+row.Name+pick(a.Column != "", "."+a.Column, ""))
+	a.On, a.First = pick.If(isRelation, "TABLE "+row.Name, referenceTo(row.Kind, row.Name, nil)), ownerOf(row).Create
+	o := a.setting(kindPrivileges, "on "+row.Kind+" "+row.Name+pick.If(a.Column != "", "."+a.Column, ""))
 	switch {
 	case a.Column != "":
 		o.Create, o.Drop = slices.Concat(a.First, a.grant()), []string{a.revoke()}
@@ -141,7 +142,7 @@ func defaultPrivilegesOf(row *schemaRow, isOfSchema bool) sqlschema.Object {
 	o := a.setting("default privileges", "on "+row.Kind+" "+row.Name)
 	o.Due, o.Create, o.Drop = sqlschema.AtCutover, append([]string{a.revoke(a.Owner, everybody)}, a.grant()...), []string{a.revoke(a.Owner)}
 	if !isOfSchema {
-		everyone := pick(row.Kind == "FUNCTIONS" || row.Kind == "TYPES", ", "+everybody, "")
+		everyone := pick.If(row.Kind == "FUNCTIONS" || row.Kind == "TYPES", ", "+everybody, "")
 		o.Drop = append(o.Drop, a.Prefix+"GRANT ALL ON "+a.On+" TO "+a.Owner+everyone)
 	}
 	return o

@@ -12,6 +12,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 )
 
@@ -156,7 +157,7 @@ func (l *schemaLister) parse(rows [][]*string) error {
 	}
 	for _, list := range l.rows {
 		slices.SortFunc(list, func(a, b *schemaRow) int {
-			isSequence := func(row *schemaRow) int { return pick(row.Kind == "sequence", 1, 0) } // its owner follows that of its table
+			isSequence := func(row *schemaRow) int { return pick.If(row.Kind == "sequence", 1, 0) } // its owner follows that of its table
 			return cmp.Or(a.query-b.query, isSequence(a)-isSequence(b), cmp.Compare(a.Name, b.Name), cmp.Compare(a.address, b.address))
 		})
 	}
@@ -322,7 +323,7 @@ func (l *schemaLister) timed(owner sqlschema.Object, row *schemaRow) sqlschema.O
 // putEventTriggersLast keeps them from firing for the other statements of a cut-over.
 func (l *schemaLister) putEventTriggersLast() {
 	rank := func(o sqlschema.Object) int {
-		return pick(o.Kind == kindEventTrigger || o.Of.Kind == kindEventTrigger, 1, 0)
+		return pick.If(o.Kind == kindEventTrigger || o.Of.Kind == kindEventTrigger, 1, 0)
 	}
 	if slices.ContainsFunc(l.Objects, func(o sqlschema.Object) bool { return rank(o) > 0 }) {
 		slices.SortStableFunc(l.Objects, func(a, b sqlschema.Object) int { return rank(a) - rank(b) })

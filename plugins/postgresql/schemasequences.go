@@ -7,6 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // sequenceSystem implements sqlschema.Sequences.
@@ -15,7 +16,7 @@ type sequenceSystem struct{}
 func (sequenceSystem) List(ctx context.Context, query sqlschema.Query, schema string, onlyFree bool) ([]sqlconn.Table, error) {
 	const isFree = " AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype IN ('a', 'i', 'e'))"
 	return sqlschema.NamesOf(query(ctx, "SELECT nspname, relname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind = 'S' AND "+
-		pick(schema == "", "pg_table_is_visible(c.oid)", "nspname = "+sqltext.QuoteText(schema))+pick(onlyFree, isFree, "")+" ORDER BY 2"))
+		pick.If(schema == "", "pg_table_is_visible(c.oid)", "nspname = "+sqltext.QuoteText(schema))+pick.If(onlyFree, isFree, "")+" ORDER BY 2"))
 }
 
 func (sequenceSystem) StateSQL(sequence sqlconn.Table) string {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -46,7 +47,7 @@ func TestKeysAreCutAndResumed(t *testing.T) {
 				got = append(got, readWithBreak(t, r, split)...)
 			}
 			slices.SortFunc(got, func(a, b string) int { return len(a) - len(b) })
-			slices.SortStableFunc(got, func(a, b string) int { return pick(len(a) == len(b), strings.Compare(a, b), len(a)-len(b)) })
+			slices.SortStableFunc(got, func(a, b string) int { return pick.If(len(a) == len(b), strings.Compare(a, b), len(a)-len(b)) })
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("rows (-want +got):\n%.2000s", diff)
 			}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/plugintest"
 )
@@ -206,7 +207,7 @@ func (s *schema) suite(settings, extra string) *plugintest.Writer {
 				case i == 0:
 					b.Columns[i].AppendInt(int64(key))
 				case columns[i].Name == "s":
-					b.Columns[i].AppendString(pick(key%2 == 1, "\x00", strings.Repeat("x", 61)))
+					b.Columns[i].AppendString(pick.If(key%2 == 1, "\x00", strings.Repeat("x", 61)))
 				default:
 					b.Columns[i].AppendNull()
 				}

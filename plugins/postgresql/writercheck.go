@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -46,7 +47,7 @@ func (s *writeSession) checkPrivileges(ctx context.Context, w *sqlwrite.Writer, 
 	}
 	checkpoints := sqlconn.Table{Schema: w.Target.Schema, Name: s.config.CheckpointTable}
 	rows, err := s.Query(ctx, "SELECT "+regclass(checkpoints)+" IS NULL, has_schema_privilege("+
-		pick(checkpoints.Schema == "", "current_schema()", sqltext.QuoteText(checkpoints.Schema))+", 'CREATE')")
+		pick.If(checkpoints.Schema == "", "current_schema()", sqltext.QuoteText(checkpoints.Schema))+", 'CREATE')")
 	var isMissing, mayCreate bool
 	if err == nil {
 		sqlconn.Scan(rows[0], &isMissing, &mayCreate)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -25,7 +26,7 @@ func (s *sender) prepareCopy(ctx context.Context) error {
 	for i, c := range s.columns {
 		names[i] = quote(c.Name)
 	}
-	format := pick(s.binary, "binary", "text")
+	format := pick.If(s.binary, "binary", "text")
 	list := strings.Join(names, ", ")
 	s.mergeSQL, s.distinctKeysSQL = "", ""
 	if s.IsStreamed && s.Config.Writes() != sqlwrite.Insert {
@@ -111,7 +112,7 @@ func (s *sender) whereSameIdentity() string {
 			names = append(names, s.Into.Quoted(quotes)+"."+quote(c.Name)+" = EXCLUDED."+quote(c.Name))
 		}
 	}
-	return pick(names == nil, "", " WHERE "+strings.Join(names, " AND "))
+	return pick.If(names == nil, "", " WHERE "+strings.Join(names, " AND "))
 }
 
 // Send implements sqlwrite.Sender. A merge takes only the last row of each key. If a NULL keeps the

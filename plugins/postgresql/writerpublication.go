@@ -7,6 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -23,7 +24,7 @@ func warnOfPublication(ctx context.Context, c sqlwrite.Conn, target sqlconn.Tabl
 	if server := flavorBehind(c); server.lacksPublications || server.IsRelative() {
 		return nil, nil
 	}
-	schema := pick(target.Schema == "", "current_schema()", sqltext.QuoteText(target.Schema))
+	schema := pick.If(target.Schema == "", "current_schema()", sqltext.QuoteText(target.Schema))
 	names, err := sqlconn.FirstColumn(c.Query(ctx, fmt.Sprintf(widePublicationQuery, schema)))
 	if err != nil || len(names) == 0 {
 		return nil, wrapWriteError("look for publications", err)

@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -37,7 +38,7 @@ func withShortWaits(ctx context.Context, c sqlwrite.Conn, run func() error) erro
 func keyTextOf(columns []sqlwrite.TargetColumn) string {
 	var names []string
 	for _, c := range columns {
-		names = append(names, pick(c.Kind == plugins.KindTimestamp, "("+quote(c.Name)+" AT TIME ZONE 'UTC')", quote(c.Name)))
+		names = append(names, pick.If(c.Kind == plugins.KindTimestamp, "("+quote(c.Name)+" AT TIME ZONE 'UTC')", quote(c.Name)))
 	}
 	return "ROW(" + sqlwrite.JoinEach("%s::text", names, ", ") + `)::text COLLATE "C"`
 }
@@ -139,7 +140,7 @@ func findParts(ctx context.Context, c sqlwrite.Conn, r *reshaping) (parts []part
 func rebuild(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error {
 	id := regclass(r.Have.Name)
 	refusal, err := sqlconn.FirstValue(s.Query(ctx, "SELECT 'has partitions or inherits' FROM pg_inherits WHERE "+id+" IN (inhrelid, inhparent) "+
-		pick(r.Design.IsExact, "AND NOT (inhparent = "+id+" AND (SELECT relkind FROM pg_class WHERE oid = inhparent) = 'p') ", "")+
+		pick.If(r.Design.IsExact, "AND NOT (inhparent = "+id+" AND (SELECT relkind FROM pg_class WHERE oid = inhparent) = 'p') ", "")+
 		"UNION ALL SELECT 'hides rows from the account' WHERE row_security_active("+id+")"))
 	if err != nil {
 		return err

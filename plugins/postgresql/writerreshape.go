@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 )
 
@@ -76,7 +77,7 @@ func (p *reshaping) listColumns() {
 
 // findMoved repeats its search, because a generated column must follow the columns that it reads.
 func (p *reshaping) findMoved() {
-	first := pick(p.Design.IsExact, sqlddl.FirstMisplaced(p.Design, p.Have), len(p.Design.Columns))
+	first := pick.If(p.Design.IsExact, sqlddl.FirstMisplaced(p.Design, p.Have), len(p.Design.Columns))
 	for count := -1; count != len(p.moved); {
 		count = len(p.moved)
 		for i, c := range p.columns {
@@ -89,7 +90,7 @@ func (p *reshaping) findMoved() {
 			readsChanged := isDesigned && c.Generated != nil && stored.Generated != nil && slices.ContainsFunc(slices.Concat(p.Touched(), p.moved), isRead)
 			if isRedefined || readsChanged || isDesigned && i >= first {
 				p.moved = append(p.moved, c.Name)
-				first = pick(p.Design.IsExact, min(first, i), first)
+				first = pick.If(p.Design.IsExact, min(first, i), first)
 			}
 		}
 	}

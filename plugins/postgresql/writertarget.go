@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -139,7 +140,7 @@ func (s *writeSession) checkWritable(table *tableInfo) error {
 
 func (s *writeSession) noSuchTableError(ctx context.Context, op string, t sqlconn.Table) error {
 	rows, err := s.Query(ctx, "SELECT c.relname FROM pg_class c WHERE c.relkind IN ('r', 'p') AND c.relnamespace = "+
-		"(SELECT oid FROM pg_namespace WHERE nspname = "+pick(t.Schema == "", "current_schema()", sqltext.QuoteText(t.Schema))+")")
+		"(SELECT oid FROM pg_namespace WHERE nspname = "+pick.If(t.Schema == "", "current_schema()", sqltext.QuoteText(t.Schema))+")")
 	if err != nil {
 		return wrapWriteError(op, err)
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -67,7 +68,7 @@ func (s *sender) sendStreamed(ctx context.Context, b *plugins.Batch, rows []int3
 		statement = append(append(statement[:0], s.beforeValues...), " VALUES "...)
 		n := 0
 		for ; n < len(rows) && (n == 0 || len(statement) < statementBytes); n++ {
-			statement = s.appendValues(append(statement, pick(n == 0, "", ",")...), b, int(rows[n]))
+			statement = s.appendValues(append(statement, pick.If(n == 0, "", ",")...), b, int(rows[n]))
 		}
 		statement = append(statement, s.afterValues...)
 		s.UnitBytes += int64(len(statement))
@@ -109,7 +110,7 @@ func (s *sender) prepareByCopy(names, key []string) {
 	}
 	columns := strings.Join(names, ", ")
 	load := fmt.Sprintf("CREATE TEMP TABLE IF NOT EXISTS %[1]s AS SELECT %[2]s FROM %[3]s WITH NO DATA; TRUNCATE %[1]s; COPY %[1]s FROM STDIN (FORMAT %[4]s); ",
-		updates, columns, into, pick(s.binary, "binary", "text"))
+		updates, columns, into, pick.If(s.binary, "binary", "text"))
 	s.upsertSQL = load + s.beforeValues + " SELECT " + columns + " FROM " + updates + s.afterValues
 	s.updateSQL = load + joinByIndex("off") + "; " + update
 }
@@ -147,7 +148,7 @@ func (s *sender) updateByCopy(ctx context.Context, b *plugins.Batch, rows []int3
 func (s *sender) appendValues(dst []byte, b *plugins.Batch, i int) []byte {
 	for n := range s.columns {
 		c, v := &s.columns[n], &b.Columns[s.columns[n].batchIndex]
-		dst = append(dst, pick(n == 0, "(", ",")...)
+		dst = append(dst, pick.If(n == 0, "(", ",")...)
 		if v.IsNull(i) {
 			dst = append(dst, "NULL"...)
 			continue

@@ -2,13 +2,13 @@ package s3
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -51,13 +51,13 @@ type ownKeys map[tool]string
 var storeKeys = ownKeys{addax: "region pathStyleAccessEnabled", chunJun: "region pathStyleAccessEnabled Protocol", dataX: "proxyPassword"}
 
 // reportForeign reports the settings that only another tool has. An old job runs without them, as it does in its tool.
-func (s *Store) reportForeign(f *findings, own ownKeys) {
+func (s *Store) reportForeign(f *fault.Findings, own ownKeys) {
 	for _, key := range s.given {
 		has := func(t tool) bool { return slices.Contains(strings.Fields(own[t]), key) }
 		switch {
 		case has(s.tool) || !has(addax) && !has(dataX) && !has(chunJun):
 		case s.dialect == plugins.DialectNative:
-			f.fail(key, "remove it", "%s is no setting of this plugin in a native job", key)
+			f.Fail(key, "remove it", "%s is no setting of this plugin in a native job", key)
 		default:
 			*f = append(*f, plugins.Finding{Severity: plugins.Warn, Key: key, Text: key + " has no effect: the tool of this job does not use it either", Hint: "remove it"})
 		}
@@ -74,15 +74,8 @@ func (s *Store) useDialect(d plugins.Dialect) {
 	}
 }
 
-// findings collects what is wrong with settings.
-type findings []plugins.Finding
-
-func (f *findings) fail(key, hint, format string, args ...any) {
-	*f = append(*f, plugins.Misconfigured(key, fmt.Sprintf(format, args...), hint))
-}
-
 // addRenamed adds the findings about the settings of a reader or writer of files. renamed has their keys in this plugin.
-func (f *findings) addRenamed(more []plugins.Finding, renamed map[string]string) {
+func addRenamed(f *fault.Findings, more []plugins.Finding, renamed map[string]string) {
 	for _, found := range more {
 		key, _, _ := strings.Cut(found.Key, "[")
 		found.Key = cmp.Or(renamed[key], found.Key)
@@ -90,26 +83,26 @@ func (f *findings) addRenamed(more []plugins.Finding, renamed map[string]string)
 	}
 }
 
-func (s *Store) validate(f *findings) {
+func (s *Store) validate(f *fault.Findings) {
 	if s.tool == dataX && s.dialect == plugins.DialectFlinkX {
-		f.fail("", "for a job of DataX add --dialect datax; otherwise use hdfswriter with an oss:// path", "the oss plugin of FlinkX is not supported")
+		f.Fail("", "for a job of DataX add --dialect datax; otherwise use hdfswriter with an oss:// path", "the oss plugin of FlinkX is not supported")
 	}
 	if s.Bucket = strings.TrimSpace(s.Bucket); s.Bucket == "" || strings.ContainsAny(s.Bucket, ":/@?#% \t\r\n") {
-		f.fail("bucket", "endpoint and object are settings of their own", "bucket must be the name of a bucket")
+		f.Fail("bucket", "endpoint and object are settings of their own", "bucket must be the name of a bucket")
 		s.Bucket = "invalid" // the objects are checked all the same
 	}
 	if strings.Contains(s.Endpoint, "@") {
-		f.fail("endpoint", "", "an endpoint has no user and no password")
+		f.Fail("endpoint", "", "an endpoint has no user and no password")
 	}
 	switch isChunJun := s.tool == chunJun; {
 	case isChunJun && s.AccessID != "":
-		f.fail("accessId", "for a job of Addax add --dialect datax", "ChunJun has the id of the key in accessKey, and its secret in secretKey")
+		f.Fail("accessId", "for a job of Addax add --dialect datax", "ChunJun has the id of the key in accessKey, and its secret in secretKey")
 	case !isChunJun && !s.SecretKey.Empty():
-		f.fail("secretKey", "for a job of ChunJun add --dialect flinkx", "here the id of the key is accessId, and its secret is accessKey")
+		f.Fail("secretKey", "for a job of ChunJun add --dialect flinkx", "here the id of the key is accessId, and its secret is accessKey")
 	case isChunJun && s.AccessKey.Empty() != s.SecretKey.Empty():
-		f.fail("secretKey", "", "accessKey and secretKey belong together")
+		f.Fail("secretKey", "", "accessKey and secretKey belong together")
 	case !isChunJun && s.AccessKey.Empty() != (s.AccessID == ""):
-		f.fail("accessKey", "", "accessId and accessKey belong together")
+		f.Fail("accessKey", "", "accessId and accessKey belong together")
 	}
 	s.reportForeign(f, storeKeys)
 	s.FieldDelimiter = cmp.Or(s.FieldDelimiter, ",")
@@ -124,16 +117,16 @@ func (s *Store) root() string {
 }
 
 // name returns the name of an object in the bucket's file system. It refuses a key that would mean another object there.
-func (s *Store) name(f *findings, key, object string) string {
+func (s *Store) name(f *fault.Findings, key, object string) string {
 	name := "/" + object
 	clean, err := fsys.Clean(name)
 	switch {
 	case strings.TrimSpace(object) == "":
-		f.fail(key, "", "the name of an object is empty")
+		f.Fail(key, "", "the name of an object is empty")
 	case err != nil:
-		f.fail(key, "", "%q: %v", object, err)
+		f.Fail(key, "", "%q: %v", object, err)
 	case strings.HasPrefix(object, "/") || clean != strings.TrimSuffix(name, "/"):
-		f.fail(key, "write it as folder/name", "%q begins with a slash, or has a part that is empty, . or ..", object)
+		f.Fail(key, "write it as folder/name", "%q begins with a slash, or has a part that is empty, . or ..", object)
 	default:
 		return name
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -30,13 +31,13 @@ func (n names) apply(t *filetarget.Settings) {
 const maxNameBytes = 200
 
 // split returns the folder and the last part of an object's name. That part is empty if the name ends with a slash.
-func (c *WriterConfig) split(f *findings, object, suffix string) (folder, base string) {
+func (c *WriterConfig) split(f *fault.Findings, object, suffix string) (folder, base string) {
 	folder, base = path.Split(c.name(f, "object", object))
 	if base != "" && filesource.Hidden(base) {
-		f.fail("object", "do not begin it with . or _", "%q is no name of visible objects", base)
+		f.Fail("object", "do not begin it with . or _", "%q is no name of visible objects", base)
 	}
 	if strings.ContainsAny(suffix, "/\\:\r\n\x00") || len(base+suffix) > maxNameBytes {
-		f.fail("suffix", "", "%.60q cannot be the last part of a name", base+suffix)
+		f.Fail("suffix", "", "%.60q cannot be the last part of a name", base+suffix)
 	}
 	return path.Clean(folder), base
 }
@@ -51,24 +52,24 @@ func separated(base, separator string) string {
 }
 
 // nameAsAddax puts the run's part before the extension.
-func (c *WriterConfig) nameAsAddax(f *findings, isTyped bool) names {
+func (c *WriterConfig) nameAsAddax(f *fault.Findings, isTyped bool) names {
 	folder, base := c.split(f, c.Object, "")
 	extension := path.Ext(base)
 	stem, isOld := strings.TrimSuffix(base, extension), c.dialect == plugins.DialectDataX
 	if isOld && strings.Contains(folder+stem, ".") {
-		f.fail("object", "write _ for the other dots, or use txtfilewriter or hdfswriter with an s3:// path",
+		f.Fail("object", "write _ for the other dots, or use txtfilewriter or hdfswriter with an s3:// path",
 			"Addax cuts the name at its first dot, so it takes %q for the same object as others that begin like it", c.Object)
 	}
 	if isOld && c.WriteMode == "overwrite" {
-		f.fail("writeMode", `write "truncate" to replace them, or "append"`, "with overwrite, Addax keeps the old objects")
+		f.Fail("writeMode", `write "truncate" to replace them, or "append"`, "with overwrite, Addax keeps the old objects")
 	}
 	return names{folder: folder, mode: c.WriteMode, prefix: separated(stem, "_"), extension: extension, scope: stem, scopeExtension: extension, emptyObject: isTyped}
 }
 
 // nameAsDataX follows osswriter, which leaves ORC and Parquet to hdfswriter.
-func (c *WriterConfig) nameAsDataX(f *findings, format string) names {
+func (c *WriterConfig) nameAsDataX(f *fault.Findings, format string) names {
 	if c.dialect == plugins.DialectDataX && c.WriteMode == "overwrite" {
-		f.fail("writeMode", `write "truncate" to replace the old objects`, "DataX refuses overwrite")
+		f.Fail("writeMode", `write "truncate" to replace the old objects`, "DataX refuses overwrite")
 	}
 	if format == "orc" || format == "parquet" {
 		dir, base := path.Split(strings.TrimSpace(c.Object))
@@ -80,7 +81,7 @@ func (c *WriterConfig) nameAsDataX(f *findings, format string) names {
 	folder, base := c.split(f, c.Object, suffix)
 	if c.Single {
 		if c.WriteMode == "append" {
-			f.fail("writeMode", `write "truncate" or "nonConflict"`, "nothing can be appended to the object of writeSingleObject")
+			f.Fail("writeMode", `write "truncate" or "nonConflict"`, "nothing can be appended to the object of writeSingleObject")
 		}
 		return c.oneObject(f, folder, base, false)
 	}
@@ -90,17 +91,17 @@ func (c *WriterConfig) nameAsDataX(f *findings, format string) names {
 	return names{folder: folder, mode: c.WriteMode, prefix: separated(base, "__"), scope: base, extension: suffix, emptyObject: c.EmptyObject}
 }
 
-func (c *WriterConfig) oneObject(f *findings, folder, name string, emptyObject bool) names {
+func (c *WriterConfig) oneObject(f *fault.Findings, folder, name string, emptyObject bool) names {
 	if name == "" {
-		f.fail("object", "", "%q names a folder, and the job writes one object", c.Object)
+		f.Fail("object", "", "%q names a folder, and the job writes one object", c.Object)
 	}
 	return names{folder: folder, mode: c.WriteMode, single: name, emptyObject: emptyObject}
 }
 
 // nameAsChunJun takes every mode but overwrite for append, as ChunJun does.
-func (c *WriterConfig) nameAsChunJun(f *findings) names {
+func (c *WriterConfig) nameAsChunJun(f *fault.Findings) names {
 	if c.WriteMode == "truncate" || c.WriteMode == "nonconflict" {
-		f.fail("writeMode", `write "overwrite" or "append"`, "ChunJun takes %s for append", c.WriteMode)
+		f.Fail("writeMode", `write "overwrite" or "append"`, "ChunJun takes %s for append", c.WriteMode)
 	}
 	suffix := c.Suffix
 	if strings.TrimSpace(suffix) == "" {

@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/files/tablefiles"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -48,24 +49,24 @@ func (c *ReaderConfig) DefaultsOf(d plugins.Dialect) { c.useDialect(d) }
 
 // Validate implements plugins.Config.
 func (c *ReaderConfig) Validate() []plugins.Finding {
-	var f findings
+	var f fault.Findings
 	c.Store.validate(&f)
 	c.reportForeign(&f, readerKeys)
 	key, objects := "object", c.Object
 	if c.tool == chunJun {
 		key, objects = "objects", c.Objects
 	} else if len(c.Objects) > 0 {
-		f.fail("objects", "for a job of ChunJun add --dialect flinkx", "here the setting is called object")
+		f.Fail("objects", "for a job of ChunJun add --dialect flinkx", "here the setting is called object")
 	}
 	format := strings.ToLower(strings.TrimSpace(c.FileFormat))
 	switch {
 	case format == "" || format == "csv" || format == "text":
 	case c.tool != dataX:
-		f.fail("fileFormat", "use the plugin hdfs with an s3:// path", "this reader takes only text")
+		f.Fail("fileFormat", "use the plugin hdfs with an s3:// path", "this reader takes only text")
 	case format == "orc" || format == "parquet":
 		return c.validateTable(f, format)
 	default:
-		f.fail("fileFormat", "use csv, text, orc or parquet", "file format %q is not supported", c.FileFormat)
+		f.Fail("fileFormat", "use csv, text, orc or parquet", "file format %q is not supported", c.FileFormat)
 	}
 	files := c.newFiles()
 	rule := filesource.ObjectPaths{Patterns: map[string]filesource.ObjectPattern{}, MayBeEmpty: c.SuccessOnNoObject && c.tool == dataX}
@@ -76,7 +77,7 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 		at := fmt.Sprintf("%s[%d]", key, i)
 		name := c.name(&f, at, object)
 		if strings.HasSuffix(name, "/") {
-			f.fail(at, "add * for the objects in it, or .* in a job of ChunJun", "%q is a folder, and no object", object)
+			f.Fail(at, "add * for the objects in it, or .* in a job of ChunJun", "%q is a folder, and no object", object)
 		}
 		rule.Patterns[path.Clean(name)] = c.pattern(&f, name)
 		files.Path = append(files.Path, c.root()+name)
@@ -87,7 +88,7 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 		files.NullFormat = c.NullFormat
 	}
 	c.files = files
-	f.addRenamed(files.Validate(), map[string]string{"path": key})
+	addRenamed(&f, files.Validate(), map[string]string{"path": key})
 	return f
 }
 
@@ -118,7 +119,7 @@ func (c *ReaderConfig) newFiles() *csvreader.Config {
 }
 
 // pattern returns the objects that a name selects in the tool.
-func (c *ReaderConfig) pattern(f *findings, name string) filesource.ObjectPattern {
+func (c *ReaderConfig) pattern(f *fault.Findings, name string) filesource.ObjectPattern {
 	switch {
 	case c.tool == dataX:
 		return filesource.WildcardPattern(name, ".?")
@@ -133,14 +134,14 @@ func (c *ReaderConfig) pattern(f *findings, name string) filesource.ObjectPatter
 	}
 	filter, err := regexp.Compile(c.ObjectsRegex)
 	if err != nil {
-		f.fail("objectsRegex", "write it without look-ahead and back references", "%v", err)
+		f.Fail("objectsRegex", "write it without look-ahead and back references", "%v", err)
 	}
 	prefix, _, _ := strings.Cut(name, ".*")
 	return filesource.ObjectPattern{Prefix: prefix, Match: func(name string) bool { return !c.UseV2 || filter.MatchString(path.Base(name)) }}
 }
 
 // validateTable follows ossreader, which leaves ORC and Parquet to hdfsreader.
-func (c *ReaderConfig) validateTable(f findings, format string) []plugins.Finding {
+func (c *ReaderConfig) validateTable(f fault.Findings, format string) []plugins.Finding {
 	t := tablefiles.NewReaderConfig()
 	t.DefaultsOf(c.dialect)
 	key, names := "path", []string(c.Path)
@@ -155,6 +156,6 @@ func (c *ReaderConfig) validateTable(f findings, format string) []plugins.Findin
 		t.NullFormat = c.NullFormat
 	}
 	c.files = t
-	f.addRenamed(t.Validate(), map[string]string{"path": key, "fileType": "fileFormat"})
+	addRenamed(&f, t.Validate(), map[string]string{"path": key, "fileType": "fileFormat"})
 	return f
 }

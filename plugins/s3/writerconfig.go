@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/files/tablefiles"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -75,7 +76,7 @@ func (c *WriterConfig) encryption() map[string]string {
 }
 
 // format returns text, csv, orc or parquet, and the key that says so.
-func (c *WriterConfig) format(f *findings) (format, key string) {
+func (c *WriterConfig) format(f *fault.Findings) (format, key string) {
 	known := []string{"text", "orc", "parquet"}
 	switch {
 	case c.tool == chunJun && c.Quotes:
@@ -88,7 +89,7 @@ func (c *WriterConfig) format(f *findings) (format, key string) {
 		format, key, known = c.FileFormat, "fileFormat", append(known, "csv")
 	}
 	if format = cmp.Or(strings.ToLower(strings.TrimSpace(format)), "text"); !slices.Contains(known, format) {
-		f.fail(key, "use "+strings.Join(known, ", "), "format %q is not supported", format)
+		f.Fail(key, "use "+strings.Join(known, ", "), "format %q is not supported", format)
 		format = "text"
 	}
 	return format, key
@@ -96,14 +97,14 @@ func (c *WriterConfig) format(f *findings) (format, key string) {
 
 // Validate implements plugins.Config.
 func (c *WriterConfig) Validate() []plugins.Finding {
-	var f findings
+	var f fault.Findings
 	c.Store.validate(&f)
 	c.reportForeign(&f, writerKeys)
 	format, formatKey := c.format(&f)
 	isTyped := format == "orc" || format == "parquet"
 	c.WriteMode = strings.ToLower(strings.TrimSpace(c.WriteMode))
 	if c.WriteMode == filetarget.SyncMode {
-		f.fail("writeMode", "use txtfile or hdfs with an s3:// or oss:// path", "this writer cannot sync")
+		f.Fail("writeMode", "use txtfile or hdfs with an s3:// or oss:// path", "this writer cannot sync")
 	}
 	switch c.tool {
 	case addax:
@@ -125,7 +126,7 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	} else {
 		c.useText(&f, text, format)
 	}
-	f.addRenamed(slices.DeleteFunc(validate(), func(found plugins.Finding) bool { return found.Key == "nullFormat" && found.Severity == plugins.Warn }),
+	addRenamed(&f, slices.DeleteFunc(validate(), func(found plugins.Finding) bool { return found.Key == "nullFormat" && found.Severity == plugins.Warn }),
 		map[string]string{"path": "object", "singleFile": "object", "fileType": formatKey})
 	return f
 }
@@ -146,12 +147,12 @@ func (c *WriterConfig) useTyped(format string) {
 // mostMiB keeps an object within the 10,000 parts of an upload.
 const mostMiB = 1 << 15
 
-func (c *WriterConfig) useText(f *findings, text *tablefiles.TxtfileConfig, format string) {
+func (c *WriterConfig) useText(f *fault.Findings, text *tablefiles.TxtfileConfig, format string) {
 	text.FileFormat, text.FieldDelimiter, text.Encoding = format, c.FieldDelimiter, c.Encoding
 	text.NullFormat, text.DateFormat, text.Header = c.NullFormat, c.DateFormat, c.Header
 	switch isCompressed := c.Compress != "" && !strings.EqualFold(c.Compress, "none"); {
 	case isCompressed && (c.tool == dataX || c.dialect == plugins.DialectNative):
-		f.fail("compress", "remove it, or use txtfilewriter with an s3:// or oss:// path", "this writer does not compress text")
+		f.Fail("compress", "remove it, or use txtfilewriter with an s3:// or oss:// path", "this writer does not compress text")
 	case isCompressed:
 		*f = append(*f, plugins.Finding{Severity: plugins.Warn, Key: "compress", Text: "compress has no effect: the tool of this job does not compress text",
 			Hint: "remove it, or use txtfilewriter with an s3:// path"})

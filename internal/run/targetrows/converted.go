@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -111,6 +112,6 @@ func (c *Converted) refuseFirst(b *plugins.Batch) error {
 	for _, i := range c.key {
 		key = append(key, b.Columns[i])
 	}
-	row := plugins.RawOf(pick(c.table.Setup.Columns, c.key), key, first.Index)
+	row := plugins.RawOf(pick.At(c.table.Setup.Columns, c.key), key, first.Index)
 	return refusal(keepHint(first.Column), "the row %s has a value in the column %q that does not fit its new type", row, first.Column)
 }

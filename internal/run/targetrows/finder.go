@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
@@ -30,7 +31,7 @@ type visitor = func(*plugins.Batch, *plugins.Refusals) error
 // Find implements changelog.TargetRows.
 func (f Finder) Find(ctx context.Context, keys changelog.Values, columns []int, visit func(*plugins.Batch, []bool) error) (err error) {
 	written := slices.Concat(f.Plan.Key, columns)
-	wanted := pick(f.Setup.Columns, written)
+	wanted := pick.At(f.Setup.Columns, written)
 	mark := indexOf(f.Setup.Columns, f.Plan.MarkColumn)
 	if mark >= 0 {
 		written = append(written, mark)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -237,7 +238,7 @@ func (r *Reader) Each(ctx context.Context, visit func(b *plugins.Batch, refused 
 
 // eachOpen is Each for the open split.
 func (r *Reader) eachOpen(ctx context.Context, visit func(*plugins.Batch, *plugins.Refusals) error) (err error) {
-	columns := pick(r.table.Setup.Columns, r.written)
+	columns := pick.At(r.table.Setup.Columns, r.written)
 	var refused plugins.Refusals
 	for b := plugins.NewBatch(columns); err == nil; b.Reset(columns) {
 		if err = r.Read(ctx, b); err == io.EOF {
@@ -252,13 +253,6 @@ func (r *Reader) eachOpen(ctx context.Context, visit func(*plugins.Batch, *plugi
 		}
 	}
 	return err
-}
-
-func pick(all []plugins.Column, indexes []int) (picked []plugins.Column) {
-	for _, i := range indexes {
-		picked = append(picked, all[i])
-	}
-	return picked
 }
 
 // Close implements plugins.Reader.

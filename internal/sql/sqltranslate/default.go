@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -34,20 +35,20 @@ func (t *Table) Default(i int) *plugins.Default {
 	case anyNow().MatchString(words) && (isTime || to.Kind == plugins.KindDate), today().MatchString(words) && to.Kind == plugins.KindDate:
 		d.IsNow = true
 	case words == "json_object", words == "json_array":
-		d.Literal = new(pick(words == "json_object", "{}", "[]"))
+		d.Literal = new(pick.If(words == "json_object", "{}", "[]"))
 	case t.toMySQL() && t.Target.ExactCollation == "": // such a server has no expressions in defaults
 		d.Literal = t.constantOf(source.Expression, to.Kind)
 	case newUUID().MatchString(words) && t.Target.MakesUUIDs && to.Kind == plugins.KindString && (to.Length == 0 || to.Length >= 36):
-		d.Expression = pick(t.toMySQL(), "(uuid())", "gen_random_uuid()")
+		d.Expression = pick.If(t.toMySQL(), "(uuid())", "gen_random_uuid()")
 	case (words == "random" || words == "rand") && to.Kind == plugins.KindFloat64:
-		d.Expression = pick(t.toMySQL(), "(rand())", "random()")
+		d.Expression = pick.If(t.toMySQL(), "(rand())", "random()")
 	case nowInUTC().MatchString(words) && t.Columns[i].Source.Kind == plugins.KindDatetime:
-		d.Expression = pick(t.toMySQL(), "(utc_timestamp(6))", "(now() AT TIME ZONE 'UTC')")
+		d.Expression = pick.If(t.toMySQL(), "(utc_timestamp(6))", "(now() AT TIME ZONE 'UTC')")
 	case laterTime().MatchString(words) && isTime:
-		d.Expression = t.later(pick(t.toMySQL(), "now(6)", "now()"), laterTime().FindStringSubmatch(words))
+		d.Expression = t.later(pick.If(t.toMySQL(), "now(6)", "now()"), laterTime().FindStringSubmatch(words))
 	case laterDate().MatchString(words) && to.Kind == plugins.KindDate && t.toMySQL() != strings.Contains(words, "interval"): // curdate() + 1 is a number in MySQL
 		found := laterDate().FindStringSubmatch(words)
-		d.Expression = fmt.Sprintf(pick(t.toMySQL(), "(curdate() %s INTERVAL %s DAY)", "(CURRENT_DATE %s %s)"), found[1], found[2]+found[3])
+		d.Expression = fmt.Sprintf(pick.If(t.toMySQL(), "(curdate() %s INTERVAL %s DAY)", "(CURRENT_DATE %s %s)"), found[1], found[2]+found[3])
 	default:
 		d.Literal = t.constantOf(source.Expression, to.Kind)
 	}
@@ -59,7 +60,7 @@ func (t *Table) Default(i int) *plugins.Default {
 
 // later adds an interval to a time. found is a match of laterTime.
 func (t *Table) later(now string, found []string) string {
-	count, unit := found[2]+found[4], strings.Replace(found[3]+found[5], "mon", "month", pick(found[5] == "", 0, 1))
+	count, unit := found[2]+found[4], strings.Replace(found[3]+found[5], "mon", "month", pick.If(found[5] == "", 0, 1))
 	if count == "" {
 		seconds := 0
 		for _, digits := range found[6:] {
@@ -68,7 +69,7 @@ func (t *Table) later(now string, found []string) string {
 		}
 		count, unit = strconv.Itoa(seconds), "second"
 	}
-	return fmt.Sprintf(pick(t.toMySQL(), "(%s %s INTERVAL %s %s)", "(%s %s INTERVAL '%s %s')"), now, found[1], count, unit)
+	return fmt.Sprintf(pick.If(t.toMySQL(), "(%s %s INTERVAL %s %s)", "(%s %s INTERVAL '%s %s')"), now, found[1], count, unit)
 }
 
 // constantOf returns the text of an expression that is a constant with casts; otherwise nil.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -33,7 +34,7 @@ func (t *Table) Index(index plugins.OtherIndex) (sql string, isWeaker bool, err 
 	for _, source := range index.Elements {
 		e := t.readElement(source, index.Unique)
 		elements = append(elements, e)
-		bytes += pick(e.isText(), pick(e.length == 0, maxMySQLKey+1, 4*e.length), scalarBytes)
+		bytes += pick.If(e.isText(), pick.If(e.length == 0, maxMySQLKey+1, 4*e.length), scalarBytes)
 		isWeaker = isWeaker || index.Unique && e.class == text && (e.equality > exact || e.isFolded && !t.toMySQL())
 	}
 	if t.toMySQL() {
@@ -51,7 +52,7 @@ func (t *Table) readElement(source string, isUnique bool) element {
 	if isUnique && t.toMySQL() {
 		p.foldsUnder = "utf8mb4_bin" // under newer collations lower() cuts a text whose letters get more bytes, as Ⱥ does
 	}
-	e := element{p.whole(), source, pick(isDescending, " DESC", "")}
+	e := element{p.whole(), source, pick.If(isDescending, " DESC", "")}
 	switch {
 	case e.class == null || e.constant != nil:
 		refuse("it has a constant")
@@ -104,7 +105,7 @@ func (t *Table) indexInMySQL(index plugins.OtherIndex, elements []element, isLon
 			refuse("the target cannot index an expression on the long texts of %s; --type can give it a varchar", e)
 		case isLong && e.class != enum:
 			prefix := min(maxMySQLKey/4/len(elements), 255)
-			parts = append(parts, fmt.Sprintf("%s(%d)", sql, pick(e.length > 0, min(e.length, prefix), prefix)))
+			parts = append(parts, fmt.Sprintf("%s(%d)", sql, pick.If(e.length > 0, min(e.length, prefix), prefix)))
 			continue
 		}
 		if i == 0 && index.Unique && index.Condition != "" {

@@ -3,6 +3,8 @@ package sqltranslate
 import (
 	"slices"
 	"strings"
+
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // connect joins two conditions with AND or OR.
@@ -80,7 +82,7 @@ func (p *parser) compare(a value, operator string, b value) value {
 func (p *parser) same(a, b value) value {
 	list, all := p.comparable(a, b)
 	refuseNulled(all)
-	return derive(boolean, "("+list[0].sql+pick(p.toMySQL(), " <=> ", " IS NOT DISTINCT FROM ")+list[1].sql+")", all)
+	return derive(boolean, "("+list[0].sql+pick.If(p.toMySQL(), " <=> ", " IS NOT DISTINCT FROM ")+list[1].sql+")", all)
 }
 
 func (p *parser) in(v value, members []value) value {
@@ -253,7 +255,7 @@ func (p *parser) length(name string, arguments []value) value {
 	case countsBytes && (v.hasOtherBytes || v.isPadded):
 		refuse("%s has other bytes in the target", v)
 	}
-	n := derive(number, pick(countsBytes, "octet_length(", "char_length(")+v.sql+")", v)
+	n := derive(number, pick.If(countsBytes, "octet_length(", "char_length(")+v.sql+")", v)
 	n.whole = 10
 	return n
 }
@@ -266,7 +268,7 @@ func (p *parser) trim(name string, arguments []value) value {
 
 func (p *parser) fold(name string, arguments []value) value {
 	v, isLower := p.text(arguments[0]), name[0] == 'l'
-	v.sql = pick(isLower, "lower(", "upper(") + v.sql + pick(p.foldsUnder == "", "", " COLLATE "+p.foldsUnder) + ")"
+	v.sql = pick.If(isLower, "lower(", "upper(") + v.sql + pick.If(p.foldsUnder == "", "", " COLLATE "+p.foldsUnder) + ")"
 	v.column, v.constant, v.isPadded, v.isFolded = nil, nil, false, true
 	v.hasPlainCase = v.hasPlainCase && (isLower || !p.toMySQL())
 	return v
@@ -290,7 +292,7 @@ func (p *parser) ifElse(_ string, arguments []value) value {
 func (p *parser) countNulls(name string, arguments []value) value {
 	tests := make([]string, len(arguments))
 	for i, v := range arguments {
-		tests[i] = "(" + v.sql + pick(name == "num_nulls", " IS NULL)", " IS NOT NULL)")
+		tests[i] = "(" + v.sql + pick.If(name == "num_nulls", " IS NULL)", " IS NOT NULL)")
 	}
 	return value{sql: "(" + strings.Join(tests, " + ") + ")", class: number, whole: 3}
 }

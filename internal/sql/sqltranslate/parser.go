@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // parser reads one expression as the source's server has printed it. MariaDB prints only the parentheses that its
@@ -21,7 +22,7 @@ type parser struct {
 var mysqlSyntax = sqltext.Syntax{Quotes: "'\"`", Escapes: func(sql string, start int) bool { return sql[start] == '\'' }, LineComment: func(string) bool { return false }}
 
 func (t *Table) newParser(expression string) *parser {
-	return &parser{Table: t, tokens: slices.Collect(pick(t.toMySQL(), sqltext.Syntax{Quotes: `'"`}, mysqlSyntax).Scan(expression))}
+	return &parser{Table: t, tokens: slices.Collect(pick.If(t.toMySQL(), sqltext.Syntax{Quotes: `'"`}, mysqlSyntax).Scan(expression))}
 }
 
 // take skips some words if they come next.
@@ -66,7 +67,7 @@ func refuseToken(t sqltext.Token) {
 	case "~", "regexp":
 		refuse("the systems have different rules for regular expressions and patterns")
 	}
-	refuse("weft does not translate %s here", pick(t.Kind == sqltext.Word || t.Kind == sqltext.Symbol, t.Text, "a quoted text"))
+	refuse("weft does not translate %s here", pick.If(t.Kind == sqltext.Word || t.Kind == sqltext.Symbol, t.Text, "a quoted text"))
 }
 
 // whole reads an expression up to the end of the text.
@@ -130,7 +131,7 @@ func (p *parser) comparison() value {
 		case p.take("is", "not", "null"):
 			v = p.negate(p.isNull(v))
 		case p.take("is"):
-			test := pick(p.take("not"), "NOT ", "") + pick(p.take("true"), "TRUE", "FALSE")
+			test := pick.If(p.take("not"), "NOT ", "") + pick.If(p.take("true"), "TRUE", "FALSE")
 			if strings.HasSuffix(test, "FALSE") {
 				p.expect("false")
 			}
@@ -205,7 +206,7 @@ func (p *parser) sum() value {
 func (p *parser) product() value {
 	v := p.unary()
 	for operator := p.takeAny("*", "%", "mod"); operator != ""; operator = p.takeAny("*", "%", "mod") {
-		v = p.compute(v, pick(operator == "*", "*", "%"), p.unary())
+		v = p.compute(v, pick.If(operator == "*", "*", "%"), p.unary())
 	}
 	return v
 }
@@ -218,7 +219,7 @@ func (p *parser) unary() value {
 		v := p.unary()
 		if v.class == number && v.constant != nil {
 			digits, isNegative := strings.CutPrefix(*v.constant, "-")
-			return numberOf(pick(isNegative, "", "-") + digits)
+			return numberOf(pick.If(isNegative, "", "-") + digits)
 		}
 		return p.compute(numberOf("0"), "-", v)
 	}

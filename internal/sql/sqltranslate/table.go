@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -56,7 +57,7 @@ type Column struct {
 func (t *Table) toMySQL() bool { return t.Source.System == postgresql }
 
 func (t *Table) quote(name string) string {
-	return sqltext.Quotes(pick[byte](t.toMySQL(), '`', '"')).Quote(name)
+	return sqltext.Quotes(pick.If[byte](t.toMySQL(), '`', '"')).Quote(name)
 }
 
 // indexOf finds a column by its name in the source; -1 if there is none.
@@ -122,9 +123,9 @@ func (t *Table) column(name string) value {
 		v.class, v.members, v.length = enum, members, len(slices.MaxFunc(members, func(a, b string) int { return len(a) - len(b) }))
 		v.equality = t.equalityOf(i)
 	case from == plugins.KindBool:
-		v.sql, v.class = pick(t.toMySQL(), "("+v.sql+" <> 0)", v.sql), boolean
+		v.sql, v.class = pick.If(t.toMySQL(), "("+v.sql+" <> 0)", v.sql), boolean
 	case isInteger && strings.Contains(base, "int"):
-		v.class, v.whole = number, pick(base == "bigint", 20, 10)
+		v.class, v.whole = number, pick.If(base == "bigint", 20, 10)
 	case from == plugins.KindDecimal && to == plugins.KindDecimal && base != "money" && c.Source.Precision > 0 && c.Source.Scale >= 0:
 		v.class, v.whole, v.scale, v.isDecimal = number, max(c.Source.Precision-c.Source.Scale, 0), c.Source.Scale, true
 	case (from == plugins.KindFloat32 || from == plugins.KindFloat64) && !hasSize: // MySQL compares float(7,2) with a tolerance
@@ -176,7 +177,7 @@ func (t *Table) equalityOf(i int) equality {
 	collation := t.Source.Columns[i].Collation
 	if t.toMySQL() { // only a collation that the database defines can ignore differences
 		subject := "collation of column " + t.Columns[i].Source.Name + ":"
-		return pick(slices.ContainsFunc(t.Source.Omitted, func(line string) bool { return strings.HasPrefix(line, subject) }), loose, exact)
+		return pick.If(slices.ContainsFunc(t.Source.Omitted, func(line string) bool { return strings.HasPrefix(line, subject) }), loose, exact)
 	}
 	return equalityOfMySQL(collation)
 }
@@ -210,11 +211,4 @@ func catch(err *error) {
 	default:
 		panic(caught) // a bug, and no refusal
 	}
-}
-
-func pick[T any](condition bool, ifTrue, ifFalse T) T {
-	if condition {
-		return ifTrue
-	}
-	return ifFalse
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // class is a kind of values that both systems compare alike.
@@ -105,7 +106,7 @@ func numberOf(digits string) value {
 	if found == nil {
 		refuse("weft translates only numbers without an exponent, and with at most 35 digits")
 	}
-	return value{sql: pick(digits[0] == '-', "("+digits+")", digits), class: number, constant: &digits,
+	return value{sql: pick.If(digits[0] == '-', "("+digits+")", digits), class: number, constant: &digits,
 		whole: len(found[1]), scale: len(found[2]), isDecimal: found[2] != ""}
 }
 
@@ -159,7 +160,7 @@ func (p *parser) number(v value) value {
 	case number:
 		return v
 	case boolean:
-		n := derive(number, v.sql+pick(p.toMySQL(), "", "::integer"), v)
+		n := derive(number, v.sql+pick.If(p.toMySQL(), "", "::integer"), v)
 		n.whole = 1
 		return n
 	}
@@ -210,7 +211,7 @@ func (p *parser) unify(list []value) value {
 			refuse("it mixes texts of two collations")
 		}
 		all.whole, all.scale, all.isDecimal = max(all.whole, v.whole), max(all.scale, v.scale), all.isDecimal || v.isDecimal
-		all.equality, all.length = max(all.equality, v.equality), pick(all.length == 0 || v.length == 0, 0, max(all.length, v.length))
+		all.equality, all.length = max(all.equality, v.equality), pick.If(all.length == 0 || v.length == 0, 0, max(all.length, v.length))
 		all.isPadded, all.isFolded = all.isPadded || v.isPadded, all.isFolded || v.isFolded
 		all.hasOtherBytes, all.hasPlainCase = all.hasOtherBytes || v.hasOtherBytes, all.hasPlainCase && v.hasPlainCase
 		list[i] = v
@@ -237,7 +238,7 @@ func (p *parser) convert(v, to value) value {
 	case v.class == other:
 		refuse("it needs the values of %s", v)
 	default:
-		refuse("it mixes %s with a value of another type", pick(v.name == "", to, v))
+		refuse("it mixes %s with a value of another type", pick.If(v.name == "", to, v))
 	}
 	return v
 }
@@ -259,5 +260,5 @@ func (p *parser) widened(v value, digits int) (sql string, isDecimal bool) {
 	case p.toMySQL():
 		return fmt.Sprintf("CAST(%s AS DECIMAL(%d,%d))", v.sql, v.whole+v.scale, v.scale), true
 	}
-	return v.sql + pick(digits <= maxIntegerDigits, "::bigint", "::numeric"), digits > maxIntegerDigits
+	return v.sql + pick.If(digits <= maxIntegerDigits, "::bigint", "::numeric"), digits > maxIntegerDigits
 }

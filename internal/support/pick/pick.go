@@ -1,0 +1,18 @@
+// Package pick chooses among values within an expression.
+package pick
+
+// If returns one of two values. Both are evaluated before the call.
+func If[T any](condition bool, ifTrue, ifFalse T) T {
+	if condition {
+		return ifTrue
+	}
+	return ifFalse
+}
+
+// At returns the elements at some indexes, in their order. It returns nil for no indexes.
+func At[T any](all []T, indexes []int) (picked []T) {
+	for _, i := range indexes {
+		picked = append(picked, all[i])
+	}
+	return picked
+}
