@@ -3,9 +3,8 @@ package am
 import (
 	"context"
 
+	"github.com/weft-hadoop/weft/am/internal/targetdb"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
-	"github.com/weft-hadoop/weft/plugins"
 )
 
 // warnOfSuspendedTriggers names what earlier runs have suspended in the target of a sync. The master does it, because an idle
@@ -30,14 +29,14 @@ func (m *Master) warnOfSuspendedTriggers(ctx context.Context, tables []job.Table
 	}
 	isAsked := map[string]bool{"": true}
 	for _, spec := range m.o.Spec.TableJobs(firsts) {
-		writer, err := spec.NewWriter(m.o.Registry, m.o.Run, nil, m.o.Log)
+		db, err := targetdb.Open(spec, m.o.Registry, m.o.Run, m.o.Log)
 		if err != nil {
-			continue // the run of the table reports it
+			continue // the target is no SQL database, or the run of the table reports the error
 		}
-		if target, ok := plugins.As[sqlwrite.SharedWriter](writer); ok && !isAsked[target.Shared().TriggerSchema()] {
-			isAsked[target.Shared().TriggerSchema()] = true
-			target.Shared().WarnOfSuspendedTriggers(ctx)
+		if !isAsked[db.Triggers().Schema()] {
+			isAsked[db.Triggers().Schema()] = true
+			db.Triggers().WarnOfSuspended(ctx)
 		}
-		_ = writer.Close() // it has only read
+		_ = db.Close() // it has only read
 	}
 }

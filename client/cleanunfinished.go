@@ -7,7 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/commitstatus"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -53,8 +53,8 @@ func guardedRowsError(run, rows string) error {
 // keepCheckpoints takes the place of abort for a run with such rows whose job is retired.
 func (t *targetCleaner) keepCheckpoints(ctx context.Context, r *openRun) ([]CleanItem, error) {
 	err := t.withCommitter(ctx, r, func(ctx context.Context, committer plugins.Committer) error {
-		if database, ok := plugins.As[sqlwrite.SharedWriter](committer); ok && t.yes {
-			return database.Shared().RestoreTable(ctx)
+		if database, ok := plugins.As[sqltarget.Abandoner](committer); ok && t.yes {
+			return database.RestoreTable(ctx)
 		}
 		return nil
 	})
@@ -75,8 +75,8 @@ func (t *targetCleaner) canAbortCommit(ctx context.Context, r *openRun) (can boo
 		return false
 	}
 	err := t.withCommitter(ctx, r, func(ctx context.Context, committer plugins.Committer) (err error) {
-		if database, ok := plugins.As[sqlwrite.SharedWriter](committer); ok {
-			can, err = database.Shared().CanAbortCommit(ctx)
+		if database, ok := plugins.As[sqltarget.Abandoner](committer); ok {
+			can, err = database.CanAbortCommit(ctx)
 		}
 		return err
 	})

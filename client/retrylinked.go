@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -85,8 +85,8 @@ func (r *openRun) findTies(ctx context.Context) (ties []string, hasKeys bool, er
 		return nil, false, err
 	}
 	defer job.Close("writer", writer, &err)
-	if shared, ok := plugins.As[sqlwrite.SharedWriter](writer); ok {
-		return shared.Shared().TiesOfReplaced(ctx)
+	if lister, ok := plugins.As[sqltarget.ReplacedKeyLister](writer); ok {
+		return lister.ForeignKeysOfReplaced(ctx)
 	}
 	return nil, false, nil
 }

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/am/internal/targetdb"
 	"github.com/weft-hadoop/weft/am/schemacopy"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
-	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 )
 
 // compareObjects lets schemacopy name the missing objects beside the tables, if the job copies them. It knows more
@@ -61,13 +61,12 @@ func (c *comparison) markSuspended(ctx context.Context, copies []Copy) {
 	}
 	isRead, isSuspended := map[string]bool{"": true}, map[[2]string]bool{}
 	for _, one := range copies {
-		_ = c.target(one.Spec).ask(func(l inventory.Lister) error { // without an answer they count as missing
-			shared, ok := plugins.As[sqlwrite.SharedWriter](l)
-			if !ok || isRead[shared.Shared().TriggerSchema()] {
+		_ = targetdb.With(one.Spec, c.Registry, c.Run, c.Log, func(db *sqldb.Database) error { // without an answer they count as missing
+			if isRead[db.Triggers().Schema()] {
 				return nil
 			}
-			isRead[shared.Shared().TriggerSchema()] = true
-			triggers, err := shared.Shared().SuspendedTriggers(ctx)
+			isRead[db.Triggers().Schema()] = true
+			triggers, err := db.Triggers().Suspended(ctx)
 			for _, t := range triggers {
 				isSuspended[[2]string{t.Table, strings.ToLower(t.Name)}] = true
 			}

@@ -2,13 +2,15 @@ package cutover
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"time"
 
+	"github.com/weft-hadoop/weft/am/internal/targetdb"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -30,7 +32,7 @@ const activePause = 250 * time.Millisecond
 
 // Admit precedes all changes of a run. It waits while a cut-over of the job is active, and refuses a sync into a closed
 // mirror. With --take-over it opens that mirror again.
-func Admit(ctx context.Context, a Admission) (err error) {
+func Admit(ctx context.Context, a Admission) error {
 	if a.Spec.Dialect != plugins.DialectNative {
 		return nil
 	}
@@ -38,15 +40,14 @@ func Admit(ctx context.Context, a Admission) (err error) {
 	var targets []sqlconn.Table
 	takesOver := a.IsNew && !a.Spec.IsOfCutover
 	for _, spec := range a.Spec.TableJobs(a.Tables) {
-		writer, err := spec.NewWriter(a.Registry, a.Run, nil, a.Log)
+		database, err := targetdb.Open(spec, a.Registry, a.Run, a.Log)
+		if errors.Is(err, targetdb.ErrNoDatabase) {
+			return nil
+		}
 		if err != nil {
 			continue // the table's run reports it
 		}
-		database := sqlWriterOf(writer)
-		_ = writer.Close() // it has opened nothing
-		if database == nil {
-			return nil
-		}
+		_ = database.Close() // it has opened nothing
 		if database.CutoverDatabase() != "" {
 			lead, targets = spec, append(targets, database.Target)
 			takesOver = takesOver && database.Config.Sync.TakeOver
@@ -55,15 +56,12 @@ func Admit(ctx context.Context, a Admission) (err error) {
 	if lead == nil {
 		return nil
 	}
-	writer, err := lead.NewWriter(a.Registry, a.Run, nil, a.Log)
-	if err != nil {
-		return err
-	}
-	defer job.Close("writer", writer, &err)
-	return a.admit(ctx, sqlWriterOf(writer), targets, takesOver)
+	return targetdb.With(lead, a.Registry, a.Run, a.Log, func(database *sqldb.Database) error {
+		return a.admit(ctx, database, targets, takesOver)
+	})
 }
 
-func (a Admission) admit(ctx context.Context, database *sqlwrite.Writer, targets []sqlconn.Table, takesOver bool) error {
+func (a Admission) admit(ctx context.Context, database *sqldb.Database, targets []sqlconn.Table, takesOver bool) error {
 	for hasWaited := false; !a.Spec.IsOfCutover; hasWaited = true {
 		isActive, err := database.IsCutoverActive(ctx)
 		if err != nil {
@@ -80,7 +78,7 @@ func (a Admission) admit(ctx context.Context, database *sqlwrite.Writer, targets
 			return err
 		}
 	}
-	marks, err := database.ReadList(ctx, sqlwrite.CutoverTable, targets)
+	marks, err := database.ReadList(ctx, sqldb.CutoverTable, targets)
 	if reason := plugins.ReasonOf(err); reason == plugins.ReasonPermission || reason == plugins.ReasonNotFound {
 		return nil // such an account cannot read the records either, so it changes no table that has rows
 	}
@@ -91,7 +89,7 @@ func (a Admission) admit(ctx context.Context, database *sqlwrite.Writer, targets
 		text, isClosed := marks[t]
 		if isClosed && takesOver {
 			a.Log.Warn("--take-over opens the mirror again that a cut-over has closed", "subject", "writer")
-			return database.RemoveFromList(ctx, sqlwrite.CutoverTable, targets)
+			return database.RemoveFromList(ctx, sqldb.CutoverTable, targets)
 		}
 		if isClosed {
 			return closedError(t, parseMark(text))
@@ -105,12 +103,4 @@ func closedError(t sqlconn.Table, m mark) error {
 		Err: fmt.Errorf("weft cutover has closed this mirror on %s, so table %s belongs to the application", m.Closed.Format(time.DateTime+" MST"), t),
 		Hint: "nothing was changed; remove this sync from its scheduler. " +
 			"To overwrite the target with the source again, and lose what the application has written, sync once with --take-over and without --every"}
-}
-
-// sqlWriterOf returns nil unless the target is an SQL database.
-func sqlWriterOf(writer plugins.Writer) *sqlwrite.Writer {
-	if shared, ok := plugins.As[sqlwrite.SharedWriter](writer); ok {
-		return shared.Shared()
-	}
-	return nil
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/am/schemacopy"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 )
 
@@ -26,7 +26,7 @@ func (c *cutover) findDifferences(ctx context.Context) ([]schemacopy.Difference,
 	if err != nil || !slices.ContainsFunc(list, func(d schemacopy.Difference) bool { return d.Way == schemacopy.Translated }) {
 		return list, err
 	}
-	created, err := c.readList(ctx, sqlwrite.CreatedTable)
+	created, err := c.readList(ctx, sqldb.CreatedTable)
 	isOwn := map[string]bool{}
 	for _, t := range c.tables {
 		_, isOwn[t.name] = created[t.target]

@@ -13,7 +13,7 @@ const (
 	stateDone     = "done"
 )
 
-// mark is the text of a table in sqlwrite.CutoverTable. One transaction writes the marks of all tables of a mirror.
+// mark is the text of a table in sqldb.CutoverTable. One transaction writes the marks of all tables of a mirror.
 type mark struct {
 	State  string    `json:"state"`
 	Closed time.Time `json:"closed"`

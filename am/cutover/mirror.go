@@ -9,11 +9,12 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/am/internal/feed/logsync"
+	"github.com/weft-hadoop/weft/am/internal/targetdb"
 	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
@@ -86,12 +87,14 @@ func newMirror(ctx context.Context, o *Options, spec *job.Spec) (_ *mirror, err 
 // describe does no I/O.
 func (m *mirror) describe(spec *job.Spec) (t table, err error) {
 	t.spec = spec
-	err = m.withWriter(t, func(writer plugins.Writer) error {
-		database := sqlWriterOf(writer)
-		if database == nil || database.CutoverDatabase() == "" {
-			return usageError("weft sync --save writes such a job", "a cut-over needs a job that syncs into MySQL, MariaDB or PostgreSQL")
+	refusal := usageError("weft sync --save writes such a job", "a cut-over needs a job that syncs into MySQL, MariaDB or PostgreSQL")
+	err = m.withDatabaseOf(t, func(database *sqldb.Database) error {
+		if database.CutoverDatabase() == "" {
+			return refusal
 		}
-		t.target, t.name, t.to = database.Target, cmp.Or(spec.TableName(), database.Target.Name), plugins.ResourcesOf(writer)[0]
+		t.target = database.Target
+		t.name = cmp.Or(spec.TableName(), database.Target.Name)
+		t.to = database.Resources()[0]
 		return m.withReader(t, func(reader plugins.Reader) error {
 			source, ok := plugins.As[sqlread.SharedReader](reader)
 			if !ok || len(plugins.ResourcesOf(reader)) == 0 {
@@ -105,6 +108,9 @@ func (m *mirror) describe(spec *job.Spec) (t table, err error) {
 			return nil
 		})
 	})
+	if errors.Is(err, targetdb.ErrNoDatabase) {
+		return t, refusal
+	}
 	return t, err
 }
 
@@ -117,31 +123,33 @@ func (m *mirror) withReader(t table, use func(plugins.Reader) error) (err error)
 	return use(reader)
 }
 
-func (m *mirror) withWriter(t table, use func(plugins.Writer) error) (err error) {
-	writer, err := t.spec.NewWriter(m.registry, runName, nil, m.log)
-	if err != nil {
-		return err
-	}
-	defer job.Close("writer", writer, &err)
-	return use(writer)
+// withDatabaseOf calls use with the target's database, as the job of one table sees it.
+func (m *mirror) withDatabaseOf(t table, use func(*sqldb.Database) error) error {
+	return targetdb.With(t.spec, m.registry, runName, m.log, use)
 }
 
-// withDatabase calls use with a writer of the target's database.
-func (m *mirror) withDatabase(use func(*sqlwrite.Writer) error) error {
-	return m.withWriter(m.tables[0], func(writer plugins.Writer) error { return use(sqlWriterOf(writer)) })
+// withDatabase calls use with the target's database.
+func (m *mirror) withDatabase(use func(*sqldb.Database) error) error {
+	return m.withDatabaseOf(m.tables[0], use)
 }
 
-// eachSchema calls use once for each schema of the target that has some of the tables.
-func (m *mirror) eachSchema(tables []table, use func(writer plugins.Writer, names []string) error) (err error) {
-	names, leads := map[string][]string{}, []table{}
+// bySchema groups some tables by their schema in the target. The groups keep the order of their first tables.
+func bySchema(tables []table) (groups [][]table) {
 	for _, t := range tables {
-		if names[t.target.Schema] == nil {
-			leads = append(leads, t)
+		at := slices.IndexFunc(groups, func(group []table) bool { return group[0].target.Schema == t.target.Schema })
+		if at < 0 {
+			groups = append(groups, []table{t})
+		} else {
+			groups[at] = append(groups[at], t)
 		}
-		names[t.target.Schema] = append(names[t.target.Schema], t.target.Name)
 	}
-	for _, lead := range leads {
-		err = errors.Join(err, m.withWriter(lead, func(writer plugins.Writer) error { return use(writer, names[lead.target.Schema]) }))
+	return groups
+}
+
+// eachSchema calls use once for each schema of the target that has some of the mirror's tables.
+func (m *mirror) eachSchema(use func(*sqldb.Database) error) (err error) {
+	for _, group := range bySchema(m.tables) {
+		err = errors.Join(err, m.withDatabaseOf(group[0], use))
 	}
 	return err
 }
@@ -167,7 +175,7 @@ func (m *mirror) namesWhere(isWanted func(table) bool) (names []string) {
 }
 
 func (m *mirror) readList(ctx context.Context, list string) (texts map[sqlconn.Table]string, _ error) {
-	err := m.withDatabase(func(database *sqlwrite.Writer) (err error) {
+	err := m.withDatabase(func(database *sqldb.Database) (err error) {
 		texts, err = database.ReadList(ctx, list, m.targets())
 		return err
 	})
@@ -176,7 +184,7 @@ func (m *mirror) readList(ctx context.Context, list string) (texts map[sqlconn.T
 
 // readRecords sets table.stored. It disturbs no follower.
 func (m *mirror) readRecords(ctx context.Context) error {
-	texts, err := m.readList(ctx, sqlwrite.SyncedTable)
+	texts, err := m.readList(ctx, sqldb.SyncedTable)
 	for i, t := range m.tables {
 		m.tables[i].stored = tablesync.StandingOf(texts[t.target], func(entry string) string { return texts[sqlconn.Table{Schema: t.target.Schema, Name: entry}] })
 	}
@@ -192,9 +200,16 @@ func (m *mirror) positions() logsync.Positions {
 }
 
 // requireComparison makes the next sync compare some tables.
-func (m *mirror) requireComparison(ctx context.Context, tables []table, why string) error {
-	return m.eachSchema(tables, func(writer plugins.Writer, names []string) error {
-		target, _ := tablesync.TargetOf(writer) // each SQL writer is one
-		return target.RequireComparison(ctx, names, why)
-	})
+func (m *mirror) requireComparison(ctx context.Context, tables []table, why string) (err error) {
+	for _, group := range bySchema(tables) {
+		var names []string
+		for _, t := range group {
+			names = append(names, t.target.Name)
+		}
+		err = errors.Join(err, group[0].spec.WithWriter(m.registry, runName, m.log, func(writer plugins.Writer) error {
+			target, _ := tablesync.TargetOf(writer) // each SQL writer is one
+			return target.RequireComparison(ctx, names, why)
+		}))
+	}
+	return err
 }

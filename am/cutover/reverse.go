@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -51,7 +51,7 @@ func (c *cutover) planReversal(ctx context.Context) (*reversal, error) {
 	if err := c.refuseOldTables(ctx, r); err != nil {
 		return nil, err
 	}
-	err = back.eachSchema(back.tables, func(writer plugins.Writer, _ []string) error { return sqlWriterOf(writer).CheckSuspendAll(ctx) })
+	err = back.eachSchema(func(database *sqldb.Database) error { return database.Triggers().CheckSuspendAll(ctx) })
 	if err != nil || len(c.report.Problems) > problems {
 		return nil, c.refuseReverse(err)
 	}
@@ -82,7 +82,7 @@ func (c *cutover) noteUnlogged(r *reversal) {
 func (c *cutover) refuseOldTables(ctx context.Context, r *reversal) error {
 	refusals := make([]error, len(r.tables))
 	err := parallel.Each(ctx, handoversAtOnce, r.tables, func(ctx context.Context, i int, t table) error {
-		err := r.withWriter(t, func(writer plugins.Writer) error { return sqlWriterOf(writer).CheckSyncInto(ctx) })
+		err := r.withDatabaseOf(t, func(database *sqldb.Database) error { return database.CheckSyncInto(ctx) })
 		if plugins.ReasonOf(err) == plugins.ReasonConfig {
 			refusals[i], err = err, nil
 		}
@@ -171,8 +171,8 @@ func (c *cutover) reverse(ctx context.Context) error {
 	if r == nil {
 		return cmp.Or(err, errProblems)
 	}
-	err = r.eachSchema(r.tables, func(writer plugins.Writer, _ []string) error {
-		_, err := sqlWriterOf(writer).SuspendAllTriggers(ctx)
+	err = r.eachSchema(func(database *sqldb.Database) error {
+		_, err := database.Triggers().SuspendAll(ctx)
 		return err
 	})
 	if err != nil {
@@ -183,7 +183,7 @@ func (c *cutover) reverse(ctx context.Context) error {
 			Text: wayBack + "the application may have written to the target since the mirror was closed, so the first sync back compares all tables"})
 	}
 	if c.spec.Reader.Plugin == c.spec.Writer.Plugin {
-		if r.designs, err = c.readList(ctx, sqlwrite.CreatedTable); err != nil {
+		if r.designs, err = c.readList(ctx, sqldb.CreatedTable); err != nil {
 			return err
 		}
 	}
@@ -209,12 +209,13 @@ func (r *reversal) handOver(ctx context.Context, end cdc.Position, proved map[sq
 			h.At, h.State = end, state
 		}
 		return r.withReader(t, func(reader plugins.Reader) error {
-			return r.withWriter(t, func(writer plugins.Writer) error {
-				if made, isOwn := r.designs[forward.target]; isOwn && t.deviation+forward.deviation == "" {
-					if err := sqlWriterOf(writer).AdoptTable(ctx, made); err != nil {
-						return err
-					}
+			if made, isOwn := r.designs[forward.target]; isOwn && t.deviation+forward.deviation == "" {
+				err := r.withDatabaseOf(t, func(database *sqldb.Database) error { return database.AdoptTable(ctx, made) })
+				if err != nil {
+					return err
 				}
+			}
+			return t.spec.WithWriter(r.registry, runName, r.log, func(writer plugins.Writer) error {
 				target, _ := tablesync.TargetOf(writer) // each SQL writer is one
 				h.Reader = reader
 				text, err := target.HandoverRecord(ctx, h)
@@ -228,10 +229,10 @@ func (r *reversal) handOver(ctx context.Context, end cdc.Position, proved map[sq
 	if err != nil {
 		return err
 	}
-	return r.withDatabase(func(database *sqlwrite.Writer) error {
-		if err := database.WriteList(ctx, sqlwrite.SyncedTable, records); err != nil {
+	return r.withDatabase(func(database *sqldb.Database) error {
+		if err := database.WriteList(ctx, sqldb.SyncedTable, records); err != nil {
 			return err
 		}
-		return database.RemoveFromList(ctx, sqlwrite.CutoverTable, r.targets())
+		return database.RemoveFromList(ctx, sqldb.CutoverTable, r.targets())
 	})
 }

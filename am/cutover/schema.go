@@ -9,8 +9,8 @@ import (
 	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/am/schemacopy"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -62,9 +62,9 @@ const largeObjectsHint = "copy them when the writers of the source have stopped:
 	"and then pg_dump -a -b -T '*.*' SOURCE | psql TARGET"
 
 // suspendedTriggers returns the triggers, rules and events that are suspended in the target.
-func (m *mirror) suspendedTriggers(ctx context.Context) (all []sqlwrite.Trigger, _ error) {
-	err := m.eachSchema(m.tables, func(writer plugins.Writer, _ []string) error {
-		list, err := sqlWriterOf(writer).SuspendedTriggers(ctx)
+func (m *mirror) suspendedTriggers(ctx context.Context) (all []sqldb.Trigger, _ error) {
+	err := m.eachSchema(func(database *sqldb.Database) error {
+		list, err := database.Triggers().Suspended(ctx)
 		all = append(all, list...)
 		return err
 	})
@@ -72,11 +72,11 @@ func (m *mirror) suspendedTriggers(ctx context.Context) (all []sqlwrite.Trigger,
 }
 
 // resumeTriggers brings back all that is suspended in the target, except the outdated ones.
-func (m *mirror) resumeTriggers(ctx context.Context, outdated []sqlwrite.Trigger) error {
-	return m.eachSchema(m.tables, func(writer plugins.Writer, _ []string) error {
-		err := sqlWriterOf(writer).ForgetTriggers(ctx, outdated)
+func (m *mirror) resumeTriggers(ctx context.Context, outdated []sqldb.Trigger) error {
+	return m.eachSchema(func(database *sqldb.Database) error {
+		err := database.Triggers().Forget(ctx, outdated)
 		if err == nil {
-			_, err = sqlWriterOf(writer).ResumeTriggers(ctx)
+			_, err = database.Triggers().ResumeAll(ctx)
 		}
 		return err
 	})

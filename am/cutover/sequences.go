@@ -10,8 +10,8 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -24,7 +24,7 @@ func (c *cutover) moveSequences(ctx context.Context) error {
 		return nil
 	}
 	return c.withReader(c.tables[0], func(reader plugins.Reader) error {
-		return c.withDatabase(func(target *sqlwrite.Writer) error {
+		return c.withDatabase(func(target *sqldb.Database) error {
 			source, ok := plugins.As[sqlschema.Database](reader)
 			if !ok || source.SchemaSystem() == nil || target.SchemaSystem() == nil || source.SchemaSystem() == target.SchemaSystem() {
 				return nil

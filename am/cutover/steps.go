@@ -9,9 +9,10 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/catalogues"
+	"github.com/weft-hadoop/weft/am/internal/targetdb"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
@@ -140,24 +141,24 @@ func (c *cutover) untilProblem(ctx context.Context, steps ...step) error {
 	return nil
 }
 
-// announce makes other syncs of the job wait, until the writer that it returns is closed.
-func (c *cutover) announce(ctx context.Context) (plugins.Writer, error) {
-	writer, err := c.tables[0].spec.NewWriter(c.Registry, runName, nil, c.Log)
+// announce makes other syncs of the job wait, until the database that it returns is closed.
+func (c *cutover) announce(ctx context.Context) (*sqldb.Database, error) {
+	database, err := targetdb.Open(c.tables[0].spec, c.Registry, runName, c.Log)
 	if err != nil {
 		return nil, err
 	}
-	if err = awaitOtherCutover(ctx, sqlWriterOf(writer)); err == nil {
-		err = sqlWriterOf(writer).AnnounceCutover(ctx)
+	if err = awaitOtherCutover(ctx, database); err == nil {
+		err = database.AnnounceCutover(ctx)
 	}
 	if err != nil {
-		_ = writer.Close() // err says more
+		_ = database.Close() // err says more
 		return nil, err
 	}
-	return writer, nil
+	return database, nil
 }
 
 // awaitOtherCutover refuses a second cut-over. It waits a moment, because the session of a killed one does not end at once.
-func awaitOtherCutover(ctx context.Context, database *sqlwrite.Writer) error {
+func awaitOtherCutover(ctx context.Context, database *sqldb.Database) error {
 	active := &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonRunning, Hint: "wait for its end", Err: errors.New("another weft cutover is at work in this target")}
 	soon := retry.Backoff{First: 100 * time.Millisecond, Most: time.Second, Tries: 6}
 	return soon.Do(ctx, func(err error) bool { return err == error(active) }, func() error {
@@ -299,7 +300,7 @@ func (c *cutover) checkBoth(ctx context.Context) error {
 
 // readMarks sets the state, and the proofs of a closed mirror.
 func (c *cutover) readMarks(ctx context.Context) error {
-	texts, err := c.readList(ctx, sqlwrite.CutoverTable)
+	texts, err := c.readList(ctx, sqldb.CutoverTable)
 	for _, t := range c.tables {
 		if text, ok := texts[t.target]; ok {
 			m := parseMark(text)
@@ -316,7 +317,7 @@ func (c *cutover) setState(ctx context.Context, state string) error {
 	for target, proved := range c.proved {
 		texts[target] = mark{State: state, Closed: c.report.Closed, Proved: proved, FollowedLog: c.followedLog, IsReversed: c.report.IsReversed}.text()
 	}
-	err := c.withDatabase(func(database *sqlwrite.Writer) error { return database.WriteList(ctx, sqlwrite.CutoverTable, texts) })
+	err := c.withDatabase(func(database *sqldb.Database) error { return database.WriteList(ctx, sqldb.CutoverTable, texts) })
 	if err == nil {
 		c.state = state
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -110,8 +110,8 @@ func (c *cutover) checkCounters(ctx context.Context) error {
 	if unreadable != nil || c.IsDryRun || c.OnlyPrepares || isWritten { // beside a running application, the counters are always behind
 		return nil
 	}
-	return c.withDatabase(func(database *sqlwrite.Writer) error {
-		indexes, err := database.FindCountersBehind(ctx, c.targets(), counters)
+	return c.withDatabase(func(database *sqldb.Database) error {
+		indexes, err := database.FindSequencesBehind(ctx, c.targets(), counters)
 		var behind []string
 		for _, i := range indexes {
 			behind = append(behind, c.tables[i].name)
@@ -170,7 +170,7 @@ func (c *cutover) removeOwnTables(ctx context.Context) error {
 	if err := schemacopy.Forget(ctx, c.schemaOptions(), c.list); err != nil {
 		return err
 	}
-	records, err := c.readList(ctx, sqlwrite.SyncedTable)
+	records, err := c.readList(ctx, sqldb.SyncedTable)
 	if err != nil {
 		return err
 	}
@@ -187,5 +187,5 @@ func (c *cutover) removeOwnTables(ctx context.Context) error {
 			forgotten = append(forgotten, other)
 		}
 	}
-	return c.withDatabase(func(database *sqlwrite.Writer) error { return database.ForgetTables(ctx, forgotten) })
+	return c.withDatabase(func(database *sqldb.Database) error { return database.ForgetTables(ctx, forgotten) })
 }

@@ -66,7 +66,7 @@ func (s *search) checkLost(ctx context.Context, loads []load) error {
 		return nil
 	}
 	var lost string
-	err := s.withWriter(s.Spec, s.Run, func(w plugins.Writer) error {
+	err := s.Spec.WithWriter(s.Registry, s.Run, s.Log, func(w plugins.Writer) error {
 		if finder, ok := plugins.As[plugins.MissingFinder](w); ok {
 			if name, err := finder.FindMissing(ctx); name != "" || err != nil {
 				lost = name + " is missing"

@@ -107,7 +107,7 @@ func (s *search) readLastRun(ctx context.Context, p checkpoint.Position, n *job.
 		s.Log.Debug("the last run of an earlier weft is unknown", "run", p.Run, "err", err)
 		return false
 	}
-	err := s.withWriter(spec, p.Run, func(writer plugins.Writer) error {
+	err := spec.WithWriter(s.Registry, p.Run, s.Log, func(writer plugins.Writer) error {
 		n.Number, n.Kind, n.Planned, n.From = 2, job.NewRows, made.Created, made.StartLocation
 		n.Rows, n.Removal = commit.Counters.RowsWritten, plugins.RemovalOf(writer)
 		return nil

@@ -214,7 +214,7 @@ func (s *search) hasTimeOfVariable(text string) bool {
 }
 
 func (s *search) countRemoved(ctx context.Context, most int64) (count int64, err error) {
-	err = s.withWriter(s.Spec, s.Run, func(writer plugins.Writer) (err error) {
+	err = s.Spec.WithWriter(s.Registry, s.Run, s.Log, func(writer plugins.Writer) (err error) {
 		count = -1
 		if countRemoved := plugins.TargetInfoOf(writer).CountRemoved; countRemoved != nil {
 			count, err = countRemoved(ctx, most)

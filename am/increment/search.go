@@ -163,7 +163,7 @@ func identify(ctx context.Context, o Options, spec *job.Spec) (*search, error) {
 		return s, nil
 	}
 	s.Stream = &job.Stream{Source: s.comparer.Stream(), Writer: spec.Writer.Plugin}
-	err = s.withWriter(spec, o.Run, func(writer plugins.Writer) (err error) {
+	err = spec.WithWriter(s.Registry, o.Run, s.Log, func(writer plugins.Writer) (err error) {
 		s.Stream.Target, err = targetOf(ctx, writer)
 		s.Stream.TargetFile = fileOf(writer, s.Stream.Target)
 		s.removal, s.writesFolder = plugins.RemovalOf(writer), writesFolder(writer)
@@ -179,16 +179,6 @@ func identify(ctx context.Context, o Options, spec *job.Spec) (*search, error) {
 	s.Stream.ID = cmp.Or(s.Stream.Source.Name, generatedID(*s.Stream))
 	s.Stream.SourceKey = s.SourceKey
 	return s, nil
-}
-
-// withWriter calls use with a writer that only answers questions.
-func (o Options) withWriter(spec *job.Spec, run string, use func(plugins.Writer) error) (err error) {
-	writer, err := spec.NewWriter(o.Registry, run, nil, o.Log)
-	if err != nil {
-		return err
-	}
-	defer job.Close("writer", writer, &err)
-	return use(writer)
 }
 
 // writesFolder reports whether targetOf names a folder.

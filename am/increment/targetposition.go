@@ -45,7 +45,7 @@ func (s *search) storedPositionFile() checkpoint.StoredPositionFile {
 
 // withRecord calls use with what the record of the target says.
 func (s *search) withRecord(ctx context.Context, use func(*tablesync.Appends, tablesync.AppendsFound) error) error {
-	return s.withWriter(s.Spec, s.Run, func(w plugins.Writer) error {
+	return s.Spec.WithWriter(s.Registry, s.Run, s.Log, func(w plugins.Writer) error {
 		appends, err := tablesync.AppendsOf(ctx, s.Spec, w, s.Log)
 		if err != nil || appends == nil {
 			return err

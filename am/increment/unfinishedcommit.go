@@ -68,7 +68,7 @@ func (s *search) stoppedInCommit(ctx context.Context, run string) (isStopped boo
 	if !isUnfinished {
 		return false, err
 	}
-	err = s.withWriter(s.Spec, s.Run, func(w plugins.Writer) error {
+	err = s.Spec.WithWriter(s.Registry, s.Run, s.Log, func(w plugins.Writer) error {
 		isStopped = plugins.TargetInfoOf(w).CheckCommit != nil // folders and Hive tables
 		return nil
 	})

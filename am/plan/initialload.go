@@ -6,6 +6,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/slowway"
 	"github.com/weft-hadoop/weft/plugins"
@@ -15,7 +16,7 @@ import (
 // its blocks in the order of its file. Both may fail late, so the run must be able to read its source again.
 
 var (
-	_ job.LaterKeyWriter = (*sqlwrite.Writer)(nil)
+	_ job.LaterKeyWriter = (*sqltarget.Writer)(nil)
 	_ job.BlockReader    = (*sqlread.Reader)(nil)
 )
 
@@ -24,12 +25,12 @@ const laterKeyRows = 100_000
 
 // canBuildKeyLater asks the writer, after Map.
 func canBuildKeyLater(ctx context.Context, o Options, plan *job.Plan, writer plugins.Writer) (sqlwrite.LaterKey, error) {
-	target, isDatabase := plugins.As[sqlwrite.SharedWriter](writer)
+	target, isDatabase := plugins.As[sqltarget.LaterKeyBuilder](writer)
 	readsTable := plan.History == nil && plan.Logged == nil && o.Spec.Setting.Limit == 0 && !o.Spec.Setting.CurrentRows
 	if !o.MayLoadAgain || !isDatabase || !readsTable || o.Start != nil {
 		return sqlwrite.LaterKey{}, nil
 	}
-	return target.Shared().CanBuildKeyLater(ctx)
+	return target.CanBuildKeyLater(ctx)
 }
 
 // planInitialLoad follows the splits. It may replace them, and set Result.SnapshotHolder.

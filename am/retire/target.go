@@ -2,15 +2,17 @@ package retire
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/am/internal/targetdb"
 	"github.com/weft-hadoop/weft/am/schemacopy"
 	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -27,28 +29,31 @@ const (
 func Target(ctx context.Context, o Options) (items []Item, _ error) {
 	databases := map[string]*database{}
 	for _, spec := range o.Spec.TableJobs(o.Tables) {
-		err := withWriter(o, spec, func(writer plugins.Writer) error {
-			if shared, ok := plugins.As[sqlwrite.SharedWriter](writer); ok {
-				list, _ := shared.Shared().RecordPlace()
-				list += shared.Shared().Target.Schema
-				if databases[list] == nil {
-					databases[list] = &database{Options: o, lead: spec}
-				}
-				databases[list].targets = append(databases[list].targets, shared.Shared().Target)
-			} else if info := plugins.TargetInfoOf(writer).Sync; info.IsOn {
-				items = append(items, Item{Where: "target", What: "record", Name: info.Name, Stays: inTheTable})
+		err := targetdb.With(spec, o.Registry, runName, o.Log, func(db *sqldb.Database) error {
+			list, _ := db.RecordPlace()
+			list += db.Target.Schema
+			if databases[list] == nil {
+				databases[list] = &database{Options: o, lead: spec}
 			}
+			databases[list].targets = append(databases[list].targets, db.Target)
 			return nil
 		})
+		if errors.Is(err, targetdb.ErrNoDatabase) {
+			err = spec.WithWriter(o.Registry, runName, o.Log, func(writer plugins.Writer) error {
+				if info := plugins.TargetInfoOf(writer).Sync; info.IsOn {
+					items = append(items, Item{Where: "target", What: "record", Name: info.Name, Stays: inTheTable})
+				}
+				return nil
+			})
+		}
 		if err != nil {
 			return nil, err
 		}
 	}
 	for _, list := range slices.Sorted(maps.Keys(databases)) {
 		d := databases[list]
-		err := withWriter(o, d.lead, func(writer plugins.Writer) error {
-			shared, _ := plugins.As[sqlwrite.SharedWriter](writer)
-			found, err := d.retire(ctx, shared.Shared())
+		err := targetdb.With(d.lead, o.Registry, runName, o.Log, func(db *sqldb.Database) error {
+			found, err := d.retire(ctx, db)
 			items = append(items, found...)
 			return err
 		})
@@ -66,15 +71,6 @@ func Target(ctx context.Context, o Options) (items []Item, _ error) {
 	return items, nil
 }
 
-func withWriter(o Options, spec *job.Spec, use func(plugins.Writer) error) (err error) {
-	writer, err := spec.NewWriter(o.Registry, runName, nil, o.Log)
-	if err != nil {
-		return err
-	}
-	defer job.Close("writer", writer, &err)
-	return use(writer)
-}
-
 // database has the targets of a job in one schema. lead is the job of the first one.
 type database struct {
 	Options
@@ -82,12 +78,12 @@ type database struct {
 	targets []sqlconn.Table
 }
 
-func (d *database) retire(ctx context.Context, w *sqlwrite.Writer) (items []Item, _ error) {
-	records, err := w.ReadList(ctx, sqlwrite.SyncedTable, d.targets)
+func (d *database) retire(ctx context.Context, db *sqldb.Database) (items []Item, _ error) {
+	records, err := db.ReadList(ctx, sqldb.SyncedTable, d.targets)
 	if err != nil {
 		return nil, err
 	}
-	created, err := w.ReadList(ctx, sqlwrite.CreatedTable, d.targets)
+	created, err := db.ReadList(ctx, sqldb.CreatedTable, d.targets)
 	if err != nil {
 		return nil, err
 	}
@@ -97,7 +93,7 @@ func (d *database) retire(ctx context.Context, w *sqlwrite.Writer) (items []Item
 			forgotten = append(forgotten, t) // a failed run may have left an empty table of checkpoints
 			continue
 		}
-		item := Item{Where: "target", What: "record", Name: "table " + t.String() + " of " + addressOf(w)}
+		item := Item{Where: "target", What: "record", Name: "table " + t.String() + " of " + addressOf(db)}
 		switch owner := tablesync.OwnerOf(records[t]); {
 		case owner.HasAppends:
 			item.Stays = hasPosition
@@ -111,7 +107,7 @@ func (d *database) retire(ctx context.Context, w *sqlwrite.Writer) (items []Item
 		}
 		items = append(items, item)
 	}
-	triggers, err := w.SuspendedTriggers(ctx)
+	triggers, err := db.Triggers().Suspended(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -123,12 +119,12 @@ func (d *database) retire(ctx context.Context, w *sqlwrite.Writer) (items []Item
 	if !d.Remove {
 		return items, nil
 	}
-	return items, w.ForgetTables(ctx, forgotten)
+	return items, db.ForgetTables(ctx, forgotten)
 }
 
-// addressOf returns the server of a writer with its database, or its database file.
-func addressOf(w *sqlwrite.Writer) string {
-	r := plugins.ResourcesOf(w)[0]
+// addressOf returns the server with its database, or its database file.
+func addressOf(db *sqldb.Database) string {
+	r := db.Resources()[0]
 	if strings.HasSuffix(r.Dataset.Namespace, r.Database) {
 		return r.Dataset.Namespace
 	}

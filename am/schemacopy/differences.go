@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 )
 
 // This file finds how a target would still differ from its source after Finish. That happens when the user has restored
@@ -41,7 +41,7 @@ type Difference struct {
 
 // Differences returns the table parts that differ, and the objects that only the target has. suspended has the triggers
 // and events that the cut-over will resume. It changes nothing. Where Check returns nothing, it returns nothing too.
-func Differences(ctx context.Context, o Options, tables []job.Table, suspended []sqlwrite.Trigger) ([]Difference, error) {
+func Differences(ctx context.Context, o Options, tables []job.Table, suspended []sqldb.Trigger) ([]Difference, error) {
 	s := openSession(o, tables)
 	if s == nil {
 		return nil, nil

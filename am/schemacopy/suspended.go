@@ -5,14 +5,14 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 )
 
 // Adopt lets the suspended triggers and events of MySQL follow their source, because the target's catalogue does not show
 // what they would become. It records the triggers as weft's, so that Finish replaces those that the source has changed.
 // It returns those that must not be resumed: triggers that the source has dropped, and events that it has disabled.
 // It can be repeated. Between two systems it does nothing.
-func Adopt(ctx context.Context, o Options, tables []job.Table, suspended []sqlwrite.Trigger) (outdated []sqlwrite.Trigger, _ error) {
+func Adopt(ctx context.Context, o Options, tables []job.Table, suspended []sqldb.Trigger) (outdated []sqldb.Trigger, _ error) {
 	s := openSession(o, tables)
 	if s == nil {
 		return nil, nil
@@ -27,7 +27,7 @@ func Adopt(ctx context.Context, o Options, tables []job.Table, suspended []sqlwr
 	var adopted []record
 	for _, t := range suspended {
 		switch want := s.source.byID[s.system.IDOf(t.Kind, t.Schema, t.Name)]; {
-		case t.Kind == sqlwrite.KindEvent && want != nil && want.IsDisabled:
+		case t.Kind == sqldb.KindEvent && want != nil && want.IsDisabled:
 			outdated = append(outdated, t)
 		case s.scope.tables[sqlconn.Table{Schema: t.Schema, Name: t.Table}] == "", s.source.hides(t.Kind, t.Schema):
 		case want == nil:

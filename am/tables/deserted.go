@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/namepattern"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -60,7 +60,7 @@ func keptSchemas(ctx context.Context, o Options, rule int) (names []string, err 
 		return nil, nil // and this
 	}
 	defer job.Close("writer", writer, &err)
-	keeper, ok := plugins.As[sqlwrite.SchemaKeeper](writer)
+	keeper, ok := plugins.As[sqldb.SchemaKeeper](writer)
 	if !ok {
 		return nil, nil
 	}

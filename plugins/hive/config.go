@@ -13,8 +13,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
@@ -169,9 +169,9 @@ type WriterConfig struct {
 	AllDigits     []string               `json:"allDigits" level:"hidden" doc:"The FLOAT and DOUBLE columns of a text table whose fields get all digits of the source, as in an import of Sqoop. Hive rounds them when it reads."`
 	typedfile.Settings
 
-	PreSQL      sqlwrite.Statements `json:"preSql" level:"advanced" type:"string or list of strings" doc:"HiveQL that runs once, before the first row. @table stands for the table."`
-	PostSQL     sqlwrite.Statements `json:"postSql" level:"advanced" type:"string or list of strings" doc:"HiveQL that runs once, after the commit."`
-	StagingPath string              `json:"stagingPath" level:"advanced" doc:"The folder in which the rows of a transactional table wait. Default: that of the database's external tables."`
+	PreSQL      sqlconfig.Statements `json:"preSql" level:"advanced" type:"string or list of strings" doc:"HiveQL that runs once, before the first row. @table stands for the table."`
+	PostSQL     sqlconfig.Statements `json:"postSql" level:"advanced" type:"string or list of strings" doc:"HiveQL that runs once, after the commit."`
+	StagingPath string               `json:"stagingPath" level:"advanced" doc:"The folder in which the rows of a transactional table wait. Default: that of the database's external tables."`
 
 	Create         string            `json:"create" weft:"anycase" values:"external,managed,never" default:"external" doc:"How a table that does not exist is created."`
 	FileType       string            `json:"fileType" weft:"anycase" values:"orc,parquet,text" default:"orc" doc:"The format of a new table."`

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
@@ -31,7 +31,7 @@ var (
 	_ sqlddl.IndexCreator = ddl{}
 )
 
-func newDDL(session sqlwrite.Catalogue) sqlddl.Dialect {
+func newDDL(session sqldb.Catalog) sqlddl.Dialect {
 	s := session.(*writeSession)
 	return ddl{Standard: sqlddl.Standard{Quotes: quotes}, flavor: s.flavor, family: s.family, zone: s.zone, rules: s.rules}
 }
@@ -349,17 +349,17 @@ func (ddl) AfterLoad(t *sqlddl.Table, _ int64) []string {
 	return nil
 }
 
-var parents = sqlwrite.Parents{Unchecked: "SET foreign_key_checks = 0", Empty: "TRUNCATE @table",
-	Query: func(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) ([][]*string, error) {
+var parents = sqldb.Parents{Unchecked: "SET foreign_key_checks = 0", Empty: "TRUNCATE @table",
+	Query: func(ctx context.Context, c sqldb.Conn, t sqlconn.Table) ([][]*string, error) {
 		return c.Query(ctx, "SELECT constraint_name, referenced_table_name, delete_rule IN ('CASCADE', 'SET NULL'), @@foreign_key_checks "+
 			"FROM information_schema.referential_constraints WHERE constraint_schema = "+schemaOrDefault+" AND table_name = ? "+
 			"AND (referenced_table_name <> table_name OR unique_constraint_schema <> constraint_schema) ORDER BY 1", t.Schema, t.Name)
 	},
-	SelfKeys: func(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) ([][]*string, error) {
+	SelfKeys: func(ctx context.Context, c sqldb.Conn, t sqlconn.Table) ([][]*string, error) {
 		return c.Query(ctx, "SELECT constraint_name, column_name, referenced_column_name FROM information_schema.key_column_usage WHERE "+thisTable+
 			" AND referenced_table_name = table_name AND referenced_table_schema = table_schema ORDER BY constraint_name, ordinal_position", t.Schema, t.Name)
 	},
-	Names: func(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) ([][]*string, error) {
+	Names: func(ctx context.Context, c sqldb.Conn, t sqlconn.Table) ([][]*string, error) {
 		own, err := c.Query(ctx, "SELECT CONCAT(table_schema, '.', table_name), 0 FROM information_schema.tables WHERE "+thisTable, t.Schema, t.Name)
 		if err != nil || len(own) == 0 {
 			return nil, err

@@ -3,9 +3,9 @@ package mysql
 import (
 	"context"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -44,7 +44,7 @@ func (r *Reader) ListSchema(ctx context.Context, endpoint int, schema string) ([
 
 // targetOf implements plugins.TableTarget. MySQL has no usual case, so names stay as they are.
 func targetOf(config plugins.Config, t plugins.Table) (plugins.Edits, string, error) {
-	return config.(*WriterConfig).Target(system, sqlwrite.TargetNames{MaxCharacters: writerSystem.NameLimit}, t)
+	return config.(*WriterConfig).Target(system, sqlconfig.TargetNames{MaxCharacters: writerSystem.NameLimit}, t)
 }
 
 var _ plugins.AbsenceProver = (*Reader)(nil)

@@ -6,7 +6,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite/sqlwritetest"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/plugintest"
@@ -18,7 +19,7 @@ func TestManyTables(t *testing.T) {
 		for i, name := range names {
 			s.exec(fmt.Sprintf("CREATE TABLE %s (id int PRIMARY KEY) SELECT %d AS id", quote(name), i))
 		}
-		s.exec("CREATE VIEW v AS SELECT 1", createCheckpoints(sqlwrite.CheckpointTable))
+		s.exec("CREATE VIEW v AS SELECT 1", createCheckpoints(sqlconfig.CheckpointTable))
 		url := fmt.Sprintf(`"jdbc:mysql://%s/%s?useSSL=false"`, s.db.Addr(), s.name)
 		for dialect, server := range map[plugins.Dialect]string{plugins.DialectNative: `"url": ` + url, plugins.DialectDataX: `"connection": [{"jdbcUrl": [` + url + `]}]`} {
 			settings := `{"username": "test", "password": "test", ` + server + `}`
@@ -73,7 +74,7 @@ func (s *schema) moveOne(t *testing.T, many func(*plugins.Setup), run, settings 
 	if err != nil {
 		t.Fatal(err)
 	}
-	w, columns := made.(*sqlwrite.Writer), []plugins.Column{{Name: "id", Kind: plugins.KindInt64}}
+	w, columns := made.(*sqltarget.Writer), []plugins.Column{{Name: "id", Kind: plugins.KindInt64}}
 	id, b := sessionOf(t, w).id, plugins.NewBatch(columns)
 	b.Columns[0].AppendInt(1)
 	b.EndRow(8)
@@ -120,7 +121,7 @@ func TestTablesOfALongRunIDKeepTheirCheckpoints(t *testing.T) {
 		})
 	}
 	group.Wait()
-	if left := s.number("SELECT COUNT(*) FROM " + s.name + "." + sqlwrite.CheckpointTable); left != 0 {
+	if left := s.number("SELECT COUNT(*) FROM " + s.name + "." + sqlconfig.CheckpointTable); left != 0 {
 		t.Errorf("%d checkpoints are left", left)
 	}
 }

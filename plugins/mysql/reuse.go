@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -51,20 +51,20 @@ func (r *Reader) releaseConnections() {
 	}
 }
 
-var _ sqlwrite.SessionReuser = (*writerDatabase)(nil)
+var _ sqldb.SessionReuser = (*writerDatabase)(nil)
 
-// SessionKey implements sqlwrite.SessionReuser.
+// SessionKey implements sqldb.SessionReuser.
 func (d *writerDatabase) SessionKey() string {
 	return fmt.Sprint("mysql ", d.zone, d.config.LoadData, d.config.BatchByteSize, d.config.Writes(), d.config.AutoIncrement, d.config.InsertUpdates)
 }
 
-// Reset implements sqlwrite.SessionReuser.
-func (d *writerDatabase) Reset(ctx context.Context, s sqlwrite.Session) error {
+// Reset implements sqldb.SessionReuser.
+func (d *writerDatabase) Reset(ctx context.Context, s sqldb.Session) error {
 	return s.(*writeSession).closeStatements(ctx)
 }
 
-// Reuse implements sqlwrite.SessionReuser.
-func (d *writerDatabase) Reuse(ctx context.Context, s sqlwrite.Session) error {
+// Reuse implements sqldb.SessionReuser.
+func (d *writerDatabase) Reuse(ctx context.Context, s sqldb.Session) error {
 	s.(*writeSession).config = d.config
 	_, err := s.Exec(ctx, "DO 0")
 	return err

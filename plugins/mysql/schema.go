@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
@@ -20,14 +20,14 @@ var schemaSystem = &sqlschema.System{List: listSchemas, IsRespelled: isRespelled
 	CurrentSchemaSQL: "SELECT DATABASE()", Sequences: sequenceSystem{}}
 
 var (
-	_ sqlschema.Database    = (*Reader)(nil)
-	_ sqlwrite.SchemaCopier = (*writerDatabase)(nil)
+	_ sqlschema.Database = (*Reader)(nil)
+	_ sqldb.SchemaCopier = (*writerDatabase)(nil)
 )
 
 // SchemaSystem implements sqlschema.Database.
 func (*Reader) SchemaSystem() *sqlschema.System { return schemaSystem }
 
-// SchemaSystem implements sqlwrite.SchemaCopier.
+// SchemaSystem implements sqldb.SchemaCopier.
 func (*writerDatabase) SchemaSystem() *sqlschema.System { return schemaSystem }
 
 // QuerySchema implements sqlschema.Database.

@@ -5,20 +5,20 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
-// triggerLookup implements sqlwrite.TriggerLookup, on the connection of a reader or of a writer. The catalogue leaves out the
+// triggerLookup implements sqldb.TriggerLookup, on the connection of a reader or of a writer. The catalogue leaves out the
 // triggers and events that an account has no privilege for. SHOW fails for them instead.
 type triggerLookup struct{ query inventory.Query }
 
-func newTriggerLookup(query inventory.Query) sqlwrite.TriggerLookup { return triggerLookup{query} }
+func newTriggerLookup(query inventory.Query) sqldb.TriggerLookup { return triggerLookup{query} }
 
-var _ sqlwrite.TriggerSource = (*Reader)(nil)
+var _ sqldb.TriggerSource = (*Reader)(nil)
 
-// TriggerLookup implements sqlwrite.TriggerSource.
-func (r *Reader) TriggerLookup(ctx context.Context) (sqlwrite.TriggerLookup, error) {
+// TriggerLookup implements sqldb.TriggerSource.
+func (r *Reader) TriggerLookup(ctx context.Context) (sqldb.TriggerLookup, error) {
 	conn, err := r.catalogConn(ctx, 0)
 	if err != nil {
 		return nil, err
@@ -26,7 +26,7 @@ func (r *Reader) TriggerLookup(ctx context.Context) (sqlwrite.TriggerLookup, err
 	return triggerLookup{conn.query}, nil
 }
 
-// Place implements sqlwrite.TriggerLookup.
+// Place implements sqldb.TriggerLookup.
 func (l triggerLookup) Place(ctx context.Context, schema string) (string, error) {
 	row, err := sqlconn.FirstRow(l.query(ctx, "SELECT @@hostname, @@port, @@datadir, "+schemaOrDefault, schema))
 	place := ""
@@ -36,7 +36,7 @@ func (l triggerLookup) Place(ctx context.Context, schema string) (string, error)
 	return place, err
 }
 
-// HidesTrigger implements sqlwrite.TriggerLookup.
+// HidesTrigger implements sqldb.TriggerLookup.
 func (l triggerLookup) HidesTrigger(ctx context.Context, schema, name string) (bool, error) {
 	_, err := l.query(ctx, "SHOW CREATE TRIGGER "+sqlconn.Table{Schema: schema, Name: name}.Quoted(quotes))
 	switch {
@@ -48,8 +48,8 @@ func (l triggerLookup) HidesTrigger(ctx context.Context, schema, name string) (b
 	return false, err
 }
 
-// Events implements sqlwrite.TriggerLookup.
-func (l triggerLookup) Events(ctx context.Context, schema string) (list []sqlwrite.Event, areHidden bool, _ error) {
+// Events implements sqldb.TriggerLookup.
+func (l triggerLookup) Events(ctx context.Context, schema string) (list []sqldb.Event, areHidden bool, _ error) {
 	rows, err := l.query(ctx, "SELECT event_schema, event_name, status = 'ENABLED', event_definition FROM information_schema.events WHERE event_schema = "+schemaOrDefault, schema)
 	if err == nil && len(rows) == 0 {
 		_, err = l.query(ctx, "SHOW EVENTS"+pick.If(schema == "", "", " FROM "+quote(schema)))
@@ -58,7 +58,7 @@ func (l triggerLookup) Events(ctx context.Context, schema string) (list []sqlwri
 		return nil, isServerError(err, errDatabaseDenied), nil
 	}
 	for _, row := range rows {
-		e := sqlwrite.Event{Trigger: sqlwrite.Trigger{Kind: sqlwrite.KindEvent}}
+		e := sqldb.Event{Trigger: sqldb.Trigger{Kind: sqldb.KindEvent}}
 		sqlconn.Scan(row, &e.Schema, &e.Name, &e.IsEnabled, &e.Body)
 		list = append(list, e)
 	}

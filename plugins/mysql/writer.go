@@ -5,20 +5,33 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // NewWriter returns the writer of a validated config. It does no I/O.
 func NewWriter(config plugins.Config, setup plugins.Setup) (plugins.Writer, error) {
+	return sqltarget.FromConfig[*WriterConfig]("mysql", config, setup)
+}
+
+// OpenDatabase returns the database of the job's table, for weft's own use. It does no I/O.
+func (c *WriterConfig) OpenDatabase(setup plugins.Setup) (*sqldb.Database, error) {
+	if c.Writes() == "" {
+		return nil, sqlconfig.ErrNotValidated
+	}
+	endpoint, err := c.Endpoint(setup.Dialect)
+	if err != nil {
+		return nil, err
+	}
 	system := writerSystem
 	if setup.Table != "" {
 		system.TableInspector = oneOfMany{}
 	}
-	return sqlwrite.NewFromConfig("mysql", system, config, setup, func(c *WriterConfig, endpoint sqlconn.Endpoint) sqlwrite.Database {
-		return &writerDatabase{config: c, endpoint: endpoint, zone: zoneOf(setup), keepsDates: setup.Syncs}
-	})
+	connector := &writerDatabase{config: c, endpoint: endpoint, zone: zoneOf(setup), keepsDates: setup.Syncs}
+	return sqldb.New(system, connector, &c.Config, endpoint, setup), nil
 }
 
 // sender sends rows by LOAD DATA under a savepoint, or by INSERTs.
@@ -60,7 +73,7 @@ func (s *writeSession) newSender(table *tableInfo, l *sqlwrite.Load) *sender {
 	}
 	if l.IsStreamed { // the session keeps the prepared statements of only one table
 		to.noPrepare = true
-		to.canLoad = to.canLoad && l.Config.Writes() != sqlwrite.Upsert
+		to.canLoad = to.canLoad && l.Config.Writes() != sqlconfig.Upsert
 	}
 	to.loadStatement = to.loadSQL()
 	return to
@@ -81,7 +94,7 @@ func (s *sender) CheckBatch(_ context.Context, b *plugins.Batch) error {
 // clearZeros makes NULL of 0 in the AUTO_INCREMENT column. The server then numbers the row, and weft does not look for it
 // under the key 0 later.
 func (s *sender) clearZeros(b *plugins.Batch) {
-	at := slices.IndexFunc(s.columns, func(c targetColumn) bool { return c.NullReplacement == sqlwrite.NextNumber })
+	at := slices.IndexFunc(s.columns, func(c targetColumn) bool { return c.NullReplacement == sqldb.NextNumber })
 	if at < 0 {
 		return
 	}

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/plugintest"
@@ -61,14 +61,14 @@ func (s *schema) writerConfig(settings ...string) *WriterConfig {
 }
 
 // newWriter returns a writer of its own.
-func (s *schema) newWriter(run string, settings ...string) (*sqlwrite.Writer, error) {
+func (s *schema) newWriter(run string, settings ...string) (*sqltarget.Writer, error) {
 	setup := s.setup()
 	setup.Run = run
 	w, err := NewWriter(s.writerConfig(settings...), setup)
 	if err != nil {
 		return nil, err
 	}
-	return w.(*sqlwrite.Writer), nil
+	return w.(*sqltarget.Writer), nil
 }
 
 // rowsOf reads a table through another driver and protocol, as plugintest

@@ -5,8 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -27,7 +28,7 @@ const errNoSuchColumnToDrop = 1091
 
 // askForKeys sends an ALTER TABLE that always fails, because it drops a column that does not exist. The server looks for
 // foreign keys before it notices that. It also finds hidden ones. An account without ALTER learns nothing.
-func askForKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (hasKeys, hasNone bool, _ error) {
+func askForKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (hasKeys, hasNone bool, _ error) {
 	if s, ok := c.(*writeSession); ok && s.family.Name != "" { // a relative may not refuse it in the same way
 		return false, false, nil
 	}
@@ -38,14 +39,14 @@ func askForKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (hasKeys,
 	return isServerError(err, errIsReferenced, errIsReferencedByKey, errKeysNeedEngine), isServerError(err, errNoSuchColumnToDrop), nil
 }
 
-// hasAnyKey is sqlwrite.Linker.HasAnyKey.
-func hasAnyKey(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (bool, error) {
+// hasAnyKey is sqldb.Linker.HasAnyKey.
+func hasAnyKey(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (bool, error) {
 	hasKeys, _, err := askForKeys(ctx, c, t)
 	return hasKeys, err
 }
 
 // hasOnlyHiddenKeys reports whether a hidden table refers to one in which the account sees no foreign key.
-func hasOnlyHiddenKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (bool, error) {
+func hasOnlyHiddenKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (bool, error) {
 	if hasKeys, err := hasAnyKey(ctx, c, t); !hasKeys {
 		return false, err
 	}
@@ -57,18 +58,18 @@ func hasOnlyHiddenKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (b
 // they do in those tools.
 func (s *sender) preventCascades(ctx context.Context) error {
 	mode := s.config.statementMode(s.Config.Writes())
-	if !s.Native || s.IsStreamed || s.Config.Staging() || mode == sqlwrite.Insert || !s.tableInfo.transactional {
+	if !s.Native || s.IsStreamed || s.Config.Staging() || mode == sqlconfig.Insert || !s.tableInfo.transactional {
 		return nil
 	}
 	unique := s.otherUniqueColumns()
-	if mode == sqlwrite.Upsert && unique == nil {
+	if mode == sqlconfig.Upsert && unique == nil {
 		return nil
 	}
 	op, t := "look up the foreign keys to "+s.Into.String(), s.tableInfo.table
 	if areOn, err := sqlconn.FirstValue(s.session.Query(ctx, "SELECT @@foreign_key_checks")); areOn != "1" {
 		return wrapWriteError(op, err)
 	}
-	if mode == sqlwrite.Replace {
+	if mode == sqlconfig.Replace {
 		return wrapWriteError(op, s.prepareReplace(ctx))
 	}
 	isHidden, err := hasOnlyHiddenKeys(ctx, s.session, t)
@@ -130,9 +131,9 @@ func isCascadeGuardError(err error) bool {
 	return isServerError(err, errOutOfRange) && strings.Contains(serverErrorOf(err).Message, cascadeSum)
 }
 
-var _ sqlwrite.DeleteRepeater = (*writeSession)(nil)
+var _ sqldb.DeleteRepeater = (*writeSession)(nil)
 
-// CanRepeatDelete implements sqlwrite.DeleteRepeater. The full-text index of MariaDB 10.11 does not roll back to a
+// CanRepeatDelete implements sqldb.DeleteRepeater. The full-text index of MariaDB 10.11 does not roll back to a
 // savepoint, and the second delete of a row crashes the server.
 func (s *writeSession) CanRepeatDelete(ctx context.Context, t sqlconn.Table) (bool, error) {
 	if !s.flavor.isMariaDB() {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite/sqlwritetest"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -27,7 +27,7 @@ func testKeyInAnotherCaseIsDirty(t *testing.T, s *schema, _ bool) {
 	if err := errors.Join(err, r.Open(t.Context(), whole()[0], ""), r.Read(t.Context(), b)); err != nil {
 		t.Fatal(err)
 	}
-	if refused := sqlwritetest.Move(t, w.(*sqlwrite.Writer), setup.Columns, b); len(refused) != 1 || refused[0].Code != plugins.RowDuplicate {
+	if refused := sqlwritetest.Move(t, w.(*sqltarget.Writer), setup.Columns, b); len(refused) != 1 || refused[0].Code != plugins.RowDuplicate {
 		t.Errorf("refused %+v", refused)
 	}
 	if diff := cmp.Diff([][]string{{"DE", "1"}, {"FR", "2"}}, s.rows("SELECT k, v FROM "+s.name+".target ORDER BY k")); diff != "" {

@@ -5,13 +5,14 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// ServerVersion implements sqlwrite.Session. It also names the load method.
+// ServerVersion implements sqldb.Session. It also names the load method.
 func (s *writeSession) ServerVersion(ctx context.Context) (string, error) {
 	rows, err := s.Query(ctx, versionQuery)
 	if err != nil || len(rows) != 1 {
@@ -26,25 +27,25 @@ func (s *writeSession) ServerVersion(ctx context.Context) (string, error) {
 
 // check looks at the server and the privileges of the account. Nothing is written:
 // statements are explained, not run.
-func (s *writeSession) check(ctx context.Context, w *sqlwrite.Writer, key string, table *tableInfo) []plugins.Finding {
+func (s *writeSession) check(ctx context.Context, db *sqldb.Database, key string, table *tableInfo) []plugins.Finding {
 	var found []plugins.Finding
 	if s.ReadOnly(ctx) {
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonPermission, Key: key,
 			Text: "the server is read-only", Hint: "name the server that takes writes"})
 	}
-	found = append(found, s.checkPrivileges(ctx, w, key, table)...)
+	found = append(found, s.checkPrivileges(ctx, db, key, table)...)
 	return append(found, s.checkMode(table)...)
 }
 
 // checkPrivileges tests permissions with EXPLAIN.
-func (s *writeSession) checkPrivileges(ctx context.Context, w *sqlwrite.Writer, key string, table *tableInfo) []plugins.Finding {
+func (s *writeSession) checkPrivileges(ctx context.Context, db *sqldb.Database, key string, table *tableInfo) []plugins.Finding {
 	name := quote(table.columns[0].Name) // without a column list MySQL requires INSERT on all columns
-	into := " INTO " + w.Target.Quoted(quotes) + " (" + name + ") VALUES (DEFAULT)"
+	into := " INTO " + db.Target.Quoted(quotes) + " (" + name + ") VALUES (DEFAULT)"
 	statement := "INSERT" + into
 	switch s.config.statementMode(s.config.Writes()) {
-	case sqlwrite.Replace:
+	case sqlconfig.Replace:
 		statement = "REPLACE" + into
-	case sqlwrite.Upsert:
+	case sqlconfig.Upsert:
 		statement += " ON DUPLICATE KEY UPDATE " + name + " = VALUES(" + name + ")"
 	}
 	// Error 1143 is about one column, which the job may not write at all.
@@ -55,7 +56,7 @@ func (s *writeSession) checkPrivileges(ctx context.Context, w *sqlwrite.Writer, 
 	if !s.config.ExactlyOnce {
 		return []plugins.Finding{ok}
 	}
-	c := w.Checkpoints()
+	c := db.Checkpoints()
 	for _, statement := range []string{"INSERT INTO " + c.Table + " () VALUES ()", "UPDATE " + c.Table + " SET split = 0 WHERE split = -9",
 		"DELETE FROM " + c.Table + " WHERE split = -9"} {
 		_, err := s.Query(ctx, "EXPLAIN "+statement)
@@ -70,14 +71,14 @@ func (s *writeSession) checkPrivileges(ctx context.Context, w *sqlwrite.Writer, 
 	return []plugins.Finding{ok}
 }
 
-// checkColumns implements sqlwrite.Table.CheckColumns. An upsert also updates the key columns.
+// checkColumns implements sqldb.Table.CheckColumns. An upsert also updates the key columns.
 func (s *writeSession) checkColumns(ctx context.Context, t sqlconn.Table, columns []string) error {
 	var names, values, updates []string
 	for _, c := range columns {
 		names, values, updates = append(names, quote(c)), append(values, "NULL"), append(updates, quote(c)+" = NULL")
 	}
 	statement := "EXPLAIN INSERT INTO " + t.Quoted(quotes) + " (" + strings.Join(names, ", ") + ") VALUES (" + strings.Join(values, ", ") + ")"
-	if s.config.statementMode(s.config.Writes()) == sqlwrite.Upsert {
+	if s.config.statementMode(s.config.Writes()) == sqlconfig.Upsert {
 		statement += " ON DUPLICATE KEY UPDATE " + strings.Join(updates, ", ")
 	}
 	if _, err := s.Query(ctx, statement); isServerError(err, errColumnDenied) {
@@ -106,9 +107,9 @@ func (s *writeSession) checkMode(table *tableInfo) []plugins.Finding {
 		return []plugins.Finding{{Severity: plugins.Warn, Key: "writeMode", Text: fmt.Sprintf("table %s %s", table.table, text), Hint: hint}}
 	}
 	switch {
-	case s.config.Writes() == sqlwrite.Insert:
+	case s.config.Writes() == sqlconfig.Insert:
 		return nil
-	case len(table.keys) > 1 && s.config.Writes() == sqlwrite.Upsert:
+	case len(table.keys) > 1 && s.config.Writes() == sqlconfig.Upsert:
 		return warn(fmt.Sprintf("has %d unique keys: a row that matches two existing rows updates only one", len(table.keys)), "")
 	}
 	return nil

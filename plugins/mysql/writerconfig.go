@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -18,7 +18,7 @@ import (
 // mysqlwriter keys work unchanged; README.md and
 // docs/reference/databases.md explain every key.
 type WriterConfig struct {
-	sqlwrite.Config
+	sqlconfig.Config
 	UpdateKey     json.RawMessage `json:"updateKey" level:"advanced" type:"string or object or list of strings" doc:"The key of a table that weft creates for update or replace. In an existing table the server finds rows by every unique key. With update in a native job, a row is dirty if the row that it finds differs in this key."`
 	BatchByteSize int             `json:"batchByteSize" level:"advanced" range:"0" doc:"The most bytes of one INSERT. Default: what the server allows, at most 8 MiB."`
 	LoadData      string          `json:"loadData" level:"advanced" values:"auto,never" doc:"auto uses LOAD DATA LOCAL if the server allows it (local_infile)."`
@@ -26,7 +26,7 @@ type WriterConfig struct {
 	// InsertUpdates is for rows that the server numbers. They have no key yet, so the job cannot be repeated as an upsert can.
 	InsertUpdates bool `json:"insertUpdates" level:"hidden" doc:"With writeMode insert, a row whose key exists updates that row, as in an export of Sqoop with allowinsert."`
 
-	sqlwrite.Ignored
+	sqlconfig.Ignored
 }
 
 // Values of the setting loadData.
@@ -42,13 +42,13 @@ const (
 )
 
 func newWriterConfig() plugins.Config {
-	return &WriterConfig{Config: sqlwrite.NewConfig(1024), LoadData: loadAuto, AutoIncrement: keepZero}
+	return &WriterConfig{Config: sqlconfig.NewConfig(1024), LoadData: loadAuto, AutoIncrement: keepZero}
 }
 
 // statementMode returns the mode whose statement sends the rows.
-func (c *WriterConfig) statementMode(mode sqlwrite.Mode) sqlwrite.Mode {
-	if c.InsertUpdates && mode == sqlwrite.Insert {
-		return sqlwrite.Upsert
+func (c *WriterConfig) statementMode(mode sqlconfig.Mode) sqlconfig.Mode {
+	if c.InsertUpdates && mode == sqlconfig.Insert {
+		return sqlconfig.Upsert
 	}
 	return mode
 }
@@ -74,7 +74,7 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 		found = append(found, plugins.Misconfigured("batchByteSize", fmt.Sprintf("%d is no number of bytes", c.BatchByteSize), ""))
 	}
 	found = append(found, c.KeyUnusedByReplace()...)
-	if c.LoadData == loadNever && c.Writes() == sqlwrite.Upsert {
+	if c.LoadData == loadNever && c.Writes() == sqlconfig.Upsert {
 		found = append(found, c.Unused("loadData", "with writeMode update, which always uses INSERT"))
 	}
 	if slices.ContainsFunc(c.Session, endsStrictMode) {
@@ -98,8 +98,8 @@ func endsStrictMode(statement string) bool {
 	return m != nil && !strings.Contains(m[1], "STRICT_") && !strings.Contains(m[1], "TRADITIONAL")
 }
 
-// Endpoint implements sqlwrite.Settings: it returns the server with its one table.
+// Endpoint implements sqlconfig.Settings: it returns the server with its one table.
 func (c *WriterConfig) Endpoint(d plugins.Dialect) (sqlconn.Endpoint, error) {
 	endpoints, _ := c.server().endpoints()
-	return sqlwrite.OneEndpoint(endpoints, d)
+	return sqlconfig.OneEndpoint(endpoints, d)
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -29,7 +29,7 @@ func TestWriterConfigOfOldJobs(t *testing.T) {
 				t.Errorf("%s: %s: %s", name, f.Key, f.Text)
 			}
 		}
-		if c.Writes() != sqlwrite.Upsert || !c.ExactlyOnce || len(c.PreSQL) != 1 || c.KeepsOld() != (name == "chunjun") {
+		if c.Writes() != sqlconfig.Upsert || !c.ExactlyOnce || len(c.PreSQL) != 1 || c.KeepsOld() != (name == "chunjun") {
 			t.Errorf("%s: %+v", name, c)
 		}
 		if _, err := NewWriter(c, plugins.Setup{Run: "r"}); err != nil {

@@ -5,8 +5,9 @@ import (
 	"context"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -20,13 +21,13 @@ type writerDatabase struct {
 	keepsDates bool
 }
 
-// Name implements sqlwrite.Database.
+// Name implements sqldb.Connector.
 func (d *writerDatabase) Name() string {
 	return cmp.Or(d.endpoint.Tables[0].Schema, d.endpoint.Targets[0].Database) + "." + d.endpoint.Tables[0].Name
 }
 
-// Dial implements sqlwrite.Database.
-func (d *writerDatabase) Dial(ctx context.Context, t sqlconn.Target, address string) (sqlwrite.Session, error) {
+// Dial implements sqldb.Connector.
+func (d *writerDatabase) Dial(ctx context.Context, t sqlconn.Target, address string) (sqldb.Session, error) {
 	login, err := d.config.Login(system, d.endpoint, t, address)
 	if err != nil {
 		return nil, err
@@ -70,7 +71,7 @@ func writerSetup(zone sessionZone, fromJob []string) []sessionStatement {
 		"'NO_BACKSLASH_ESCAPES', ''), 'EMPTY_STRING_IS_NULL', ''), '" + strictSQLMode + "')"})
 }
 
-// ReadOnly implements sqlwrite.Session: the server takes no writes from
+// ReadOnly implements sqldb.Session: the server takes no writes from
 // ordinary accounts.
 func (s *writeSession) ReadOnly(ctx context.Context) bool {
 	rows, err := s.Query(ctx, "SELECT @@global.read_only")
@@ -90,8 +91,8 @@ type serverLimits struct {
 	nullBecomesNow    bool // an INSERT stores the current time for NULL in a TIMESTAMP NOT NULL
 }
 
-// explainSlowLoad is sqlwrite.System.ExplainSlowLoad.
-func explainSlowLoad(session sqlwrite.Session) string {
+// explainSlowLoad is sqldb.System.ExplainSlowLoad.
+func explainSlowLoad(session sqldb.Session) string {
 	if s, ok := session.(*writeSession); ok && s.refusesLoad {
 		return "the rows are sent by INSERT, and not by LOAD DATA, because the server has local_infile off"
 	}
@@ -117,7 +118,7 @@ func (s *writeSession) querySettings(ctx context.Context) error {
 	if s.config.BatchByteSize > 0 {
 		s.packetBytes = min(s.packetBytes, s.config.BatchByteSize)
 	}
-	wantsLoad := !s.family.loadMayCommit && s.config.LoadData == loadAuto && s.config.statementMode(s.config.Writes()) != sqlwrite.Upsert
+	wantsLoad := !s.family.loadMayCommit && s.config.LoadData == loadAuto && s.config.statementMode(s.config.Writes()) != sqlconfig.Upsert
 	s.canLoad, s.refusesLoad = wantsLoad && localInfile, wantsLoad && !localInfile
 	s.rules = pick.If(strings.HasSuffix(withoutFraction, "00"), "mariadb", "mysql")
 	if binlog && strings.EqualFold(binlogFormat, "STATEMENT") {

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -87,7 +87,7 @@ func testBisectionIsCheap(t *testing.T, s *schema, _ bool) {
 }
 
 // questions is the number of statements the session has sent.
-func questions(t *testing.T, w *sqlwrite.Writer) int {
+func questions(t *testing.T, w *sqltarget.Writer) int {
 	t.Helper()
 	rows, err := sessionOf(t, w).Query(context.Background(), "SHOW SESSION STATUS LIKE 'Questions'")
 	if err != nil {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite/sqlwritetest"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
@@ -33,7 +33,7 @@ func testCopyBetweenEqualTables(t *testing.T, s *schema, _ bool) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			w := made.(*sqlwrite.Writer)
+			w := made.(*sqltarget.Writer)
 			copyAll(t, r, r.Setup.Columns, w)
 			if diff := cmp.Diff(want, s.rows("SELECT * FROM "+s.name+".target ORDER BY k")); diff != "" {
 				t.Errorf("%s, %s (-want +got):\n%s", dialect, settings, diff)
@@ -43,7 +43,7 @@ func testCopyBetweenEqualTables(t *testing.T, s *schema, _ bool) {
 }
 
 // copyAll moves all rows as one unit.
-func copyAll(t *testing.T, r plugins.Reader, columns []plugins.Column, w *sqlwrite.Writer) {
+func copyAll(t *testing.T, r plugins.Reader, columns []plugins.Column, w *sqltarget.Writer) {
 	t.Helper()
 	b := plugins.NewBatch(columns)
 	if err := errors.Join(r.Open(t.Context(), whole()[0], ""), r.Read(t.Context(), b)); err != nil {

@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -86,7 +86,7 @@ func constraintIn(message string) string {
 
 // rowError converts a server error to a refused row. The column is the last one in the message.
 // The message of a duplicate names a key instead.
-func rowError(l *sqlwrite.Load, err error) (row plugins.RowError, ok bool) {
+func rowError(l *sqldb.LoadTarget, err error) (row plugins.RowError, ok bool) {
 	if !isRowError(err) {
 		return row, false
 	}

@@ -5,7 +5,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite/sqlwritetest"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
@@ -35,7 +35,7 @@ func testNamedKeyDecidesWhichRowIsUpdated(t *testing.T, s *schema, _ bool) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			refused := sqlwritetest.Move(t, w.(*sqlwrite.Writer), r.Setup.Columns, b)
+			refused := sqlwritetest.Move(t, w.(*sqltarget.Writer), r.Setup.Columns, b)
 			if len(refused) != pick.If(dialect == plugins.DialectNative, 1, 0) || len(refused) > 0 && refused[0].Code != plugins.RowDuplicate {
 				t.Errorf("%s, %s: refused %+v", key, dialect, refused)
 			}

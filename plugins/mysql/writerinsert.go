@@ -5,7 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -32,9 +33,9 @@ func (s *sender) insertSQL() (head, tail string) {
 	}
 	verb := "INSERT"
 	switch s.config.statementMode(s.Config.Writes()) {
-	case sqlwrite.Replace:
+	case sqlconfig.Replace:
 		verb = "REPLACE"
-	case sqlwrite.Upsert:
+	case sqlconfig.Upsert:
 		tail = " ON DUPLICATE KEY UPDATE " + strings.Join(s.cascadeGuard(s.keyGuard(updates)), ", ")
 	}
 	return verb + " INTO " + s.Into.Quoted(quotes) + " (" + strings.Join(names, ", ") + ") VALUES ", tail
@@ -160,7 +161,7 @@ func (s *sender) send(ctx context.Context, packet []byte, rows int) error {
 	again := func(err error) bool {
 		return isServerError(err, errLockWait) && !s.rollbackOnTimeout || isServerError(err, errDeadlock) && first
 	}
-	return sqlwrite.DefaultBackoff().Do(ctx, again, func() error {
+	return sqldb.DefaultBackoff().Do(ctx, again, func() error {
 		if !s.session.inTransaction {
 			if err := s.Begin(ctx); err != nil {
 				return err
@@ -182,12 +183,12 @@ func (s *sender) send(ctx context.Context, packet []byte, rows int) error {
 			return errCommittedUnasked
 		}
 		if err == nil && s.MustExist { // an insert counts as 1, and an update as 2
-			return sqlwrite.CheckRowCount(int64(got.rows), 2*int64(rows))
+			return sqldb.CheckRowCount(int64(got.rows), 2*int64(rows))
 		}
-		if err != nil || s.config.statementMode(s.Config.Writes()) == sqlwrite.Upsert { // an update to the same values counts as 0
+		if err != nil || s.config.statementMode(s.Config.Writes()) == sqlconfig.Upsert { // an update to the same values counts as 0
 			return err
 		}
-		return sqlwrite.CheckRowCount(int64(got.rows), int64(rows))
+		return sqldb.CheckRowCount(int64(got.rows), int64(rows))
 	})
 }
 

@@ -6,14 +6,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // loading is one attempt of a run on a table.
 type loading struct {
 	t       testing.TB
-	w       *sqlwrite.Writer
+	w       *sqltarget.Writer
 	source  []plugins.Column
 	attempt plugins.Attempt
 	unit    plugins.Unit
@@ -22,7 +22,7 @@ type loading struct {
 
 // prepared returns a writer that has done what the master does before it hands
 // out work, and the target's columns.
-func (s *schema) prepared(run string, source []plugins.Column, settings ...string) (*sqlwrite.Writer, []plugins.Column) {
+func (s *schema) prepared(run string, source []plugins.Column, settings ...string) (*sqltarget.Writer, []plugins.Column) {
 	s.t.Helper()
 	w, err := s.newWriter(run, settings...)
 	if err != nil {
@@ -124,7 +124,7 @@ func pairRow(b *plugins.Batch, row int) {
 }
 
 // applyAll plans and applies the commit.
-func applyAll(t testing.TB, w *sqlwrite.Writer, units ...plugins.Manifest) {
+func applyAll(t testing.TB, w *sqltarget.Writer, units ...plugins.Manifest) {
 	t.Helper()
 	ops, err := w.Plan(t.Context(), units)
 	if err != nil {
@@ -154,9 +154,9 @@ func mappedText(target []plugins.Column, found []plugins.Finding) string {
 func contains(text, part string) bool { return strings.Contains(text, part) }
 
 // sessionOf returns the writer's connection.
-func sessionOf(t testing.TB, w *sqlwrite.Writer) *writeSession {
+func sessionOf(t testing.TB, w *sqltarget.Writer) *writeSession {
 	t.Helper()
-	s, err := w.Connect(t.Context())
+	s, err := w.DB.Connect(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

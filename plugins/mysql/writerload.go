@@ -6,7 +6,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -43,7 +44,7 @@ func (s *sender) loadSQL() string {
 	if len(set) > 0 {
 		tail = " SET " + strings.Join(set, ", ")
 	}
-	replace := pick.If(s.Config.Writes() == sqlwrite.Replace, "REPLACE ", "")
+	replace := pick.If(s.Config.Writes() == sqlconfig.Replace, "REPLACE ", "")
 	return "LOAD DATA LOCAL INFILE '" + loadFile + "' " + replace + "INTO TABLE " + s.Into.Quoted(quotes) + " CHARACTER SET " + s.loadCharset() +
 		" FIELDS TERMINATED BY '\\t' ESCAPED BY '\\\\' LINES TERMINATED BY '\\n' (" + strings.Join(fields, ", ") + ")" + tail
 }
@@ -87,7 +88,7 @@ func (s *sender) loadAll(ctx context.Context, b *plugins.Batch, rows []int32) er
 	if err := s.Begin(ctx); err != nil {
 		return err
 	}
-	err := sqlwrite.WithSavepoint(ctx, s.session, "weft_batch", func() error {
+	err := sqldb.WithSavepoint(ctx, s.session, "weft_batch", func() error {
 		got, err := s.session.load(ctx, s.loadStatement, func() error { return s.sendRows(rows) })
 		if err != nil {
 			return err
@@ -95,7 +96,7 @@ func (s *sender) loadAll(ctx context.Context, b *plugins.Batch, rows []int32) er
 		if !s.session.inTransaction {
 			return errCommittedUnasked
 		}
-		return checkLoaded(got, len(rows), s.Config.Writes() == sqlwrite.Replace)
+		return checkLoaded(got, len(rows), s.Config.Writes() == sqlconfig.Replace)
 	})
 	switch {
 	case err == nil:

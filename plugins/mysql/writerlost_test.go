@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig/proxy"
@@ -126,7 +126,7 @@ func TestSessionOfAMasterIsEnded(t *testing.T) { onServers(t, testSessionOfAMast
 
 func testSessionOfAMasterIsEnded(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE led" + pair)
-	hold := func(w *sqlwrite.Writer) {
+	hold := func(w *sqltarget.Writer) {
 		for _, statement := range []string{"BEGIN", "SELECT 1 FROM _weft_checkpoint WHERE run = 'led' FOR UPDATE"} {
 			if _, err := sessionOf(t, w).Query(t.Context(), statement); err != nil {
 				t.Fatal(err)
@@ -136,9 +136,9 @@ func testSessionOfAMasterIsEnded(t *testing.T, s *schema, _ bool) {
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second) // shorter than a wait for a lock
 	defer cancel()
 	first, _ := s.prepared("led", pairColumns(), `{"table": "led"}`)
-	for i, call := range []func(w *sqlwrite.Writer) error{
-		func(w *sqlwrite.Writer) error { return w.Prepare(ctx) },
-		func(w *sqlwrite.Writer) error { return w.Fence(ctx, 3, nil) },
+	for i, call := range []func(w *sqltarget.Writer) error{
+		func(w *sqltarget.Writer) error { return w.Prepare(ctx) },
+		func(w *sqltarget.Writer) error { return w.Fence(ctx, 3, nil) },
 	} {
 		hold(first)
 		next, err := s.newWriter("led", `{"table": "led"}`)

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -118,7 +118,7 @@ func testRowsAreProcessedMeanwhile(t *testing.T, s *schema, _ bool) {
 }
 
 // reading returns a writer whose run reads certain rows.
-func (s *schema) reading(run, rows string, settings ...string) *sqlwrite.Writer {
+func (s *schema) reading(run, rows string, settings ...string) *sqltarget.Writer {
 	s.t.Helper()
 	w, err := s.newWriter(run, settings...)
 	if err != nil {

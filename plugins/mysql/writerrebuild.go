@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -17,15 +17,15 @@ import (
 // A table is built anew as a copy, which one RENAME puts in its place. Views and privileges know a table by its name, so
 // they stay. Triggers and foreign keys would follow the old table.
 
-var rebuilder = &sqlwrite.Rebuilder{Run: rebuild, FindLoss: findLoss, KeyText: keyDigest}
+var rebuilder = &sqldb.Rebuilder{Run: rebuild, FindLoss: findLoss, KeyText: keyDigest}
 
-// withShortWaits is sqlwrite.System.WithShortWaits.
-func withShortWaits(ctx context.Context, c sqlwrite.Conn, run func() error) error {
+// withShortWaits is sqldb.System.WithShortWaits.
+func withShortWaits(ctx context.Context, c sqldb.Conn, run func() error) error {
 	return withVariable(ctx, c, "lock_wait_timeout", "2", run)
 }
 
-// findLoss is sqlwrite.Rebuilder.FindLoss.
-func findLoss(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {
+// findLoss is sqldb.Rebuilder.FindLoss.
+func findLoss(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (string, error) {
 	tableType, err := specialTypeOf(ctx, c, t)
 	if err != nil {
 		return "", err
@@ -42,7 +42,7 @@ func findLoss(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, er
 }
 
 // keyDigest is short, because the server gives a derived table no index on a long text.
-func keyDigest(columns []sqlwrite.TargetColumn) string {
+func keyDigest(columns []sqldb.TargetColumn) string {
 	var texts []string
 	for _, c := range columns {
 		text := pick.If(c.Kind == plugins.KindString && c.Bits == 0, "CONVERT(%s USING utf8mb4)", "CAST(%s AS BINARY)")
@@ -55,7 +55,7 @@ func keyDigest(columns []sqlwrite.TargetColumn) string {
 	return "UNHEX(SHA2(CONCAT_WS(',', " + strings.Join(texts, ", ") + "), 224))"
 }
 
-func rebuild(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error {
+func rebuild(ctx context.Context, s sqldb.Session, r *sqldb.Rebuild) error {
 	if isHidden, err := hasOnlyHiddenKeys(ctx, s, r.Have.Name); err != nil {
 		return err
 	} else if isHidden {
@@ -95,12 +95,12 @@ func rebuild(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error
 		if err != nil {
 			return err
 		}
-		return sqlwrite.ExecAll(ctx, s, "RENAME TABLE "+table+" TO "+between+", "+next+" TO "+table+", "+between+" TO "+next)
+		return sqldb.ExecAll(ctx, s, "RENAME TABLE "+table+" TO "+between+", "+next+" TO "+table+", "+between+" TO "+next)
 	})
 }
 
 // createSpare makes the empty copy with its new columns, key and form. It returns the indexes that the copy lacks.
-func (d ddl) createSpare(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) ([]shownIndex, error) {
+func (d ddl) createSpare(ctx context.Context, s sqldb.Session, r *sqldb.Rebuild) ([]shownIndex, error) {
 	old, err := showTable(ctx, s.Query, r.Have.Name, d.family)
 	if err != nil {
 		return nil, err
@@ -115,12 +115,12 @@ func (d ddl) createSpare(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Re
 		return nil, err
 	}
 	clauses, defaults, indexes := d.reshape(r, old.indexes)
-	if err := sqlwrite.ExecAll(ctx, s, slices.Concat(statements, alterSQL(&spare, clauses), alterSQL(&spare, defaults))...); err != nil || !spare.IsExact {
+	if err := sqldb.ExecAll(ctx, s, slices.Concat(statements, alterSQL(&spare, clauses), alterSQL(&spare, defaults))...); err != nil || !spare.IsExact {
 		return indexes, err
 	}
 	adjustments, err := d.Adjust(ctx, s.Query, &sqlddl.Table{}, &spare, true)
 	for _, a := range adjustments {
-		if err := sqlwrite.ExecAll(ctx, s, a.Statements...); err != nil && serverErrorOf(err) == nil { // the end of the commit reports a refusal
+		if err := sqldb.ExecAll(ctx, s, a.Statements...); err != nil && serverErrorOf(err) == nil { // the end of the commit reports a refusal
 			return nil, err
 		}
 	}
@@ -129,7 +129,7 @@ func (d ddl) createSpare(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Re
 
 // loosenSpare returns the statements that remove what could refuse the new columns or rows. MySQL has given the copied
 // checks other names. Those of weft return under their own names at the end of the commit.
-func (d ddl) loosenSpare(ctx context.Context, query sqlddl.Query, r *sqlwrite.Rebuild, old *shownTable) (statements []string, _ error) {
+func (d ddl) loosenSpare(ctx context.Context, query sqlddl.Query, r *sqldb.Rebuild, old *shownTable) (statements []string, _ error) {
 	spare := &sqlddl.Table{Name: r.Spare}
 	if r.Design.IsExact && !old.partitioning.IsEmpty() {
 		statements = alterSQL(spare, []string{removePartitioning})
@@ -163,7 +163,7 @@ func (t *shownTable) hasNeedlessCounterIndex() bool {
 
 // reshape returns the clauses that give the empty copy its new columns and key, and the indexes that they drop.
 // The clauses in defaults need a statement of their own; see hasComputedDefault.
-func (d ddl) reshape(r *sqlwrite.Rebuild, indexes []shownIndex) (clauses, defaults []string, dropped []shownIndex) {
+func (d ddl) reshape(r *sqldb.Rebuild, indexes []shownIndex) (clauses, defaults []string, dropped []shownIndex) {
 	key := r.Have.Key
 	if r.ChangesKey {
 		key = r.Design.Key

@@ -8,13 +8,13 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // keyCatalogue returns a table with a row for each foreign key that the account can see. The referential_constraints of
 // MariaDB lack the tables that the account may only read.
-func keyCatalogue(c sqlwrite.Conn) string {
+func keyCatalogue(c sqldb.Conn) string {
 	if s, ok := c.(*writeSession); ok && s.flavor.product == "mariadb" {
 		return "(SELECT constraint_schema, table_name, constraint_name, referenced_table_schema AS unique_constraint_schema, referenced_table_name " +
 			"FROM information_schema.key_column_usage WHERE referenced_table_name IS NOT NULL AND ordinal_position = 1) foreign_keys"
@@ -23,19 +23,19 @@ func keyCatalogue(c sqlwrite.Conn) string {
 }
 
 // keysOf returns the schema, the table and the name of each foreign key that begins or ends at a table.
-func keysOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) ([][]*string, error) {
+func keysOf(ctx context.Context, c sqldb.Conn, t sqlconn.Table) ([][]*string, error) {
 	return c.Query(ctx, "SELECT constraint_schema, table_name, constraint_name FROM "+keyCatalogue(c)+" WHERE constraint_schema = "+schemaOrDefault+
 		" AND table_name = ? OR unique_constraint_schema = "+schemaOrDefault+" AND referenced_table_name = ? ORDER BY 1, 2, 3", t.Schema, t.Name, t.Schema, t.Name)
 }
 
-// IsLinked implements sqlwrite.Refiller.
-func (writerSQL) IsLinked(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (bool, error) {
+// IsLinked implements sqldb.Refiller.
+func (writerSQL) IsLinked(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (bool, error) {
 	keys, err := keysOf(ctx, c, t)
 	return len(keys) > 0, err
 }
 
-// Refill implements sqlwrite.Refiller.
-func (w writerSQL) Refill(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table, columns string, approve, check func() error) error {
+// Refill implements sqldb.Refiller.
+func (w writerSQL) Refill(ctx context.Context, c sqldb.Conn, target, staging sqlconn.Table, columns string, approve, check func() error) error {
 	into, from := target.Quoted(quotes), staging.Quoted(quotes)
 	err := w.WithoutKeys(ctx, c, target, func() error {
 		if _, err := c.Query(ctx, "SELECT 1 FROM "+into+" WHERE 1 = 0 FOR UPDATE"); err != nil { // ALTER TABLE waits from now on
@@ -46,8 +46,8 @@ func (w writerSQL) Refill(ctx context.Context, c sqlwrite.Conn, target, staging 
 		}
 		s := c.(*writeSession)
 		defer func(usual time.Duration) { s.timeout = usual }(s.timeout)
-		s.timeout = sqlwrite.AllRowsTimeout // the server is silent until it has been through all rows
-		return sqlwrite.ExecAll(ctx, c, "DELETE FROM "+into, "INSERT INTO "+into+" ("+columns+") SELECT "+columns+" FROM "+from)
+		s.timeout = sqldb.AllRowsTimeout // the server is silent until it has been through all rows
+		return sqldb.ExecAll(ctx, c, "DELETE FROM "+into, "INSERT INTO "+into+" ("+columns+") SELECT "+columns+" FROM "+from)
 	}, check)
 	if err == nil {
 		_, err = c.Exec(ctx, "DROP TABLE IF EXISTS "+from)
@@ -55,9 +55,9 @@ func (w writerSQL) Refill(ctx context.Context, c sqlwrite.Conn, target, staging 
 	return err
 }
 
-// WithoutKeys implements sqlwrite.Refiller.
-func (writerSQL) WithoutKeys(ctx context.Context, c sqlwrite.Conn, _ sqlconn.Table, change, check func() error) error {
-	return sqlwrite.WithTransaction(ctx, c, func() error {
+// WithoutKeys implements sqldb.Refiller.
+func (writerSQL) WithoutKeys(ctx context.Context, c sqldb.Conn, _ sqlconn.Table, change, check func() error) error {
+	return sqldb.WithTransaction(ctx, c, func() error {
 		if err := withVariable(ctx, c, "foreign_key_checks", "0", change); err != nil {
 			return err
 		}
@@ -65,9 +65,9 @@ func (writerSQL) WithoutKeys(ctx context.Context, c sqlwrite.Conn, _ sqlconn.Tab
 	})
 }
 
-// CheckKeys implements sqlwrite.Refiller. A run calls it for each table, after all of them have their rows. The server
+// CheckKeys implements sqldb.Refiller. A run calls it for each table, after all of them have their rows. The server
 // opens every table to find the keys to one, so a session asks only once which tables have any.
-func (writerSQL) CheckKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error {
+func (writerSQL) CheckKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table) error {
 	s := c.(*writeSession)
 	if s.linkedNames == nil {
 		rows, err := c.Query(ctx, "SELECT table_name, referenced_table_name FROM "+keyCatalogue(c))
@@ -82,17 +82,17 @@ func (writerSQL) CheckKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table
 	if !s.linkedNames[strings.ToLower(t.Name)] {
 		return nil
 	}
-	return checkKeys(ctx, c, t, sqlwrite.SkipNone)
+	return checkKeys(ctx, c, t, sqldb.SkipNone)
 }
 
 // checkKeys looks for rows without their parent, because the server cannot check a key again. It does nothing in a
 // session that has the checks off.
-func checkKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, skips func(child sqlconn.Table) bool) error {
+func checkKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table, skips func(child sqlconn.Table) bool) error {
 	keys, err := keysOf(ctx, c, t)
 	if err != nil {
 		return err
 	}
-	var found sqlwrite.Violations
+	var found sqldb.Violations
 	for _, key := range keys {
 		var child, parent sqlconn.Table
 		var name string

@@ -1,19 +1,20 @@
 package mysql
 
 import (
+	"github.com/weft-hadoop/weft/internal/sql/readback"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Reader implements sqlwrite.Database.
+// Reader implements sqldb.Connector.
 func (d *writerDatabase) Reader(columns sqlconn.Columns, setup plugins.Setup) (plugins.Reader, error) {
 	return d.reader(zeroError, columns, setup)
 }
 
-var _ sqlwrite.DateTextDatabase = (*writerDatabase)(nil)
+var _ sqldb.DateTextConnector = (*writerDatabase)(nil)
 
-// DateTextReader implements sqlwrite.DateTextDatabase.
+// DateTextReader implements sqldb.DateTextConnector.
 func (d *writerDatabase) DateTextReader(columns sqlconn.Columns, setup plugins.Setup) (plugins.Reader, error) {
 	return d.reader(zeroKeep, columns, setup)
 }
@@ -26,20 +27,20 @@ func (d *writerDatabase) reader(zero zeroPolicy, columns sqlconn.Columns, setup 
 }
 
 // formOf returns the form in which a column is verified.
-func formOf(c columnInfo) sqlwrite.ReadBackForm {
+func formOf(c columnInfo) readback.Form {
 	switch {
 	case c.Generated:
-		return sqlwrite.Computed
+		return readback.Computed
 	case c.dataType == "char":
-		return sqlwrite.WithoutSpacePadding
+		return readback.WithoutSpacePadding
 	case c.dataType == "binary":
-		return sqlwrite.WithoutZeroPadding
+		return readback.WithoutZeroPadding
 	case c.dataType == "json":
-		return sqlwrite.RoundedJSON
+		return readback.RoundedJSON
 	case c.dataType == "uuid":
-		return sqlwrite.CanonicalUUID
+		return readback.CanonicalUUID
 	case c.dataType == "enum" || c.dataType == "set" || c.dataType == "inet4" || c.dataType == "inet6" || roundedFloat().MatchString(c.SourceType):
-		return sqlwrite.NotNullOnly
+		return readback.NotNullOnly
 	}
-	return sqlwrite.Exact
+	return readback.Exact
 }

@@ -16,7 +16,7 @@ import (
 	library "github.com/go-mysql-org/go-mysql/mysql"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 )
 
 // writeSession is a writer's connection, with one transaction at a time. The library runs ordinary
@@ -41,7 +41,7 @@ type writeSession struct {
 	linkedNames map[string]bool
 }
 
-var _ sqlwrite.Session = (*writeSession)(nil)
+var _ sqldb.Session = (*writeSession)(nil)
 
 // dialSession connects, logs in and prepares the session, all within login.ConnectTimeout. local
 // allows LOAD DATA LOCAL; the server only ever gets the data passed to load. multiStatements allows
@@ -86,7 +86,7 @@ func writerOptions(local, multiStatements bool) client.Option {
 	}
 }
 
-// Close implements sqlwrite.Session.
+// Close implements sqldb.Session.
 func (s *writeSession) Close() {
 	if s.family.keepsLocks && !s.inTransaction {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
@@ -99,10 +99,10 @@ func (s *writeSession) Close() {
 	_ = s.library.Close() // the server rolls back what is open
 }
 
-// Broken implements sqlwrite.Session.
+// Broken implements sqldb.Session.
 func (s *writeSession) Broken() bool { return s.broken }
 
-// InTransaction implements sqlwrite.Session.
+// InTransaction implements sqldb.Session.
 func (s *writeSession) InTransaction() bool { return s.inTransaction }
 
 // beginRequest applies s.limit and ctx to one request. finish finishes the request and returns its final
@@ -138,7 +138,7 @@ func (s *writeSession) beginRequest(ctx context.Context) (finish func(error) err
 	}, nil
 }
 
-// Exec implements sqlwrite.Conn: the statement as text, with the arguments
+// Exec implements sqldb.Conn: the statement as text, with the arguments
 // written into it.
 func (s *writeSession) Exec(ctx context.Context, statement string, args ...any) (int64, error) {
 	r, err := s.run(ctx, statement, args)
@@ -187,7 +187,7 @@ func (s *writeSession) execute(text string) (*library.Result, error) {
 	return first, cmp.Or(err, failed)
 }
 
-// Query implements sqlwrite.Conn.
+// Query implements sqldb.Conn.
 func (s *writeSession) Query(ctx context.Context, query string, args ...any) ([][]*string, error) {
 	r, err := s.run(ctx, query, args)
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
@@ -17,8 +17,8 @@ import (
 // plain table, which has nothing but its definition, its rows and its AUTO_INCREMENT. The staging table must have the same
 // definition, and it gets that AUTO_INCREMENT.
 
-// Swap implements sqlwrite.Stager, by one RENAME.
-func (writerSQL) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, replaced sqlconn.Table, _ func() error) error {
+// Swap implements sqldb.Stager, by one RENAME.
+func (writerSQL) Swap(ctx context.Context, c sqldb.Conn, target, staging, replaced sqlconn.Table, _ func() error) error {
 	staged, err := likenessOf(ctx, c, staging)
 	if err == nil {
 		err = requirePlainTable(ctx, c, target)
@@ -32,32 +32,32 @@ func (writerSQL) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, rep
 	if err != nil {
 		rows, qerr := c.Query(ctx, "SELECT 1 FROM information_schema.tables WHERE "+thisTable, staging.Schema, staging.Name)
 		if qerr == nil && len(rows) == 0 {
-			return sqlwrite.ErrStagingGone
+			return sqldb.ErrStagingGone
 		}
 		return errors.Join(err, qerr)
 	}
 	// No lock lasts from the comparison to the RENAME, which may have waited for an ALTER TABLE or an INSERT.
 	err = prepareSuccessor(ctx, c, replaced, target, &staged)
-	if _, isUnsafe := errors.AsType[*sqlwrite.UnsafeSwapError](err); isUnsafe {
+	if _, isUnsafe := errors.AsType[*sqldb.UnsafeSwapError](err); isUnsafe {
 		return cmp.Or(shiftNames(ctx, c, replaced, target, staging), err)
 	}
 	return err
 }
 
 // specialTypeOf returns the type of a table in lower case, such as "system versioned"; "" for a plain table.
-func specialTypeOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {
+func specialTypeOf(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (string, error) {
 	return sqlconn.FirstValue(c.Query(ctx, "SELECT LOWER(table_type) FROM information_schema.tables WHERE "+thisTable+" AND table_type <> 'BASE TABLE'", t.Schema, t.Name))
 }
 
-// requirePlainTable returns a sqlwrite.UnsafeSwapError for a table that has more than SHOW CREATE TABLE and its rows tell:
+// requirePlainTable returns a sqldb.UnsafeSwapError for a table that has more than SHOW CREATE TABLE and its rows tell:
 // a history, or the histograms that a user has asked for.
-func requirePlainTable(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error {
+func requirePlainTable(ctx context.Context, c sqldb.Conn, t sqlconn.Table) error {
 	tableType, err := specialTypeOf(ctx, c, t)
 	if err != nil {
 		return err
 	}
 	if tableType != "" {
-		return &sqlwrite.UnsafeSwapError{Why: "it is " + tableType}
+		return &sqldb.UnsafeSwapError{Why: "it is " + tableType}
 	}
 	if s := c.(*writeSession); !s.flavor.showsHistograms || s.family.IsRelative() {
 		return nil
@@ -67,12 +67,12 @@ func requirePlainTable(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) er
 	if err != nil || column == "" {
 		return err
 	}
-	return &sqlwrite.UnsafeSwapError{Why: "it has a histogram of column " + column}
+	return &sqldb.UnsafeSwapError{Why: "it has a histogram of column " + column}
 }
 
 // prepareSuccessor gives the table next, whose likeness is staged, the AUTO_INCREMENT of the table old. It returns a
-// sqlwrite.UnsafeSwapError if old has another definition, or a trigger.
-func prepareSuccessor(ctx context.Context, c sqlwrite.Conn, old, next sqlconn.Table, staged *likeness) error {
+// sqldb.UnsafeSwapError if old has another definition, or a trigger.
+func prepareSuccessor(ctx context.Context, c sqldb.Conn, old, next sqlconn.Table, staged *likeness) error {
 	trigger, err := triggerOf(ctx, c, old)
 	if err != nil {
 		return err
@@ -82,11 +82,11 @@ func prepareSuccessor(ctx context.Context, c sqlwrite.Conn, old, next sqlconn.Ta
 	case err != nil:
 		return err
 	case trigger != "":
-		return &sqlwrite.UnsafeSwapError{Why: "it has the trigger " + trigger}
+		return &sqldb.UnsafeSwapError{Why: "it has the trigger " + trigger}
 	case !slices.Equal(have.lines, staged.lines):
-		return &sqlwrite.UnsafeSwapError{Why: "its definition differs from that of a copy"}
+		return &sqldb.UnsafeSwapError{Why: "its definition differs from that of a copy"}
 	case !slices.Equal(have.checks, staged.checks):
-		return &sqlwrite.UnsafeSwapError{Why: "its checks have other names than those of a copy"}
+		return &sqldb.UnsafeSwapError{Why: "its checks have other names than those of a copy"}
 	case have.nextID <= staged.nextID:
 		return nil
 	}
@@ -95,8 +95,8 @@ func prepareSuccessor(ctx context.Context, c sqlwrite.Conn, old, next sqlconn.Ta
 }
 
 // setNextID sets the AUTO_INCREMENT of a table. The server keeps it above the rows.
-func setNextID(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, id uint64) error {
-	return sqlwrite.ExecAll(ctx, c, "ALTER TABLE "+t.Quoted(quotes)+" AUTO_INCREMENT = "+strconv.FormatUint(id, 10))
+func setNextID(ctx context.Context, c sqldb.Conn, t sqlconn.Table, id uint64) error {
+	return sqldb.ExecAll(ctx, c, "ALTER TABLE "+t.Quoted(quotes)+" AUTO_INCREMENT = "+strconv.FormatUint(id, 10))
 }
 
 // nextID returns the AUTO_INCREMENT of a table; 0 if it has none, or has never used it.
@@ -111,8 +111,8 @@ func (t *shownTable) nextID() uint64 {
 }
 
 // shiftNames puts the table next in the place of the target, which gets the name aside.
-func shiftNames(ctx context.Context, c sqlwrite.Conn, next, target, aside sqlconn.Table) error {
-	return sqlwrite.ExecAll(ctx, c, "RENAME TABLE "+target.Quoted(quotes)+" TO "+aside.Quoted(quotes)+", "+next.Quoted(quotes)+" TO "+target.Quoted(quotes))
+func shiftNames(ctx context.Context, c sqldb.Conn, next, target, aside sqlconn.Table) error {
+	return sqldb.ExecAll(ctx, c, "RENAME TABLE "+target.Quoted(quotes)+" TO "+aside.Quoted(quotes)+", "+next.Quoted(quotes)+" TO "+target.Quoted(quotes))
 }
 
 // comparedApart matches what the lines of a likeness leave out. That is the counters, the names of checks, and what
@@ -129,7 +129,7 @@ type likeness struct {
 	nextID uint64
 }
 
-func likenessOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (likeness, error) {
+func likenessOf(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (likeness, error) {
 	text, err := showCreateTable(ctx, c.Query, t, c.(*writeSession).family)
 	if err != nil {
 		return likeness{}, err
@@ -160,8 +160,8 @@ func likenessOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (likeness
 	return likeness{lines: append(columns, others...), checks: checks, nextID: shown.nextID()}, nil
 }
 
-// findInterference is sqlwrite.System.FindInterference.
-func findInterference(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {
+// findInterference is sqldb.System.FindInterference.
+func findInterference(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (string, error) {
 	return sqlconn.FirstValue(c.Query(ctx, "SELECT CONCAT('the trigger ', trigger_name) FROM information_schema.triggers WHERE event_object_schema = "+schemaOrDefault+
 		" AND event_object_table = ? AND event_manipulation <> 'UPDATE' LIMIT 1", t.Schema, t.Name))
 }

@@ -6,17 +6,17 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// updateJoined is sqlwrite.Merger.Update. It begins with the staged rows, which have no statistics yet.
+// updateJoined is sqldb.Merger.Update. It begins with the staged rows, which have no statistics yet.
 func updateJoined(t, s, condition string, columns []string) string {
-	return "UPDATE " + s + " s STRAIGHT_JOIN " + t + " t ON " + condition + " SET " + sqlwrite.JoinEach("t.%[1]s = s.%[1]s", columns, ", ")
+	return "UPDATE " + s + " s STRAIGHT_JOIN " + t + " t ON " + condition + " SET " + sqldb.JoinEach("t.%[1]s = s.%[1]s", columns, ", ")
 }
 
-// rowContent is sqlwrite.Merger.Content. Long values are hashed singly, because their sum may exceed max_allowed_packet.
-func rowContent(columns []sqlwrite.TargetColumn) string {
+// rowContent is sqldb.Merger.Content. Long values are hashed singly, because their sum may exceed max_allowed_packet.
+func rowContent(columns []sqldb.TargetColumn) string {
 	values := make([]string, len(columns))
 	for i, c := range columns {
 		value := quote(c.Name)
@@ -34,24 +34,24 @@ func rowContent(columns []sqlwrite.TargetColumn) string {
 }
 
 // linker turns the keys off in the session, which any account may do, and which stops no reader.
-var linker = &sqlwrite.Linker{Keys: allKeys, HasAnyKey: hasAnyKey, Text: sqlwrite.BytesAsHex("HEX(%s)"),
-	KeysOff: func(ctx context.Context, c sqlwrite.Conn, _ []sqlconn.Table, _ func(string), change func() error) error {
+var linker = &sqldb.Linker{Keys: allKeys, HasAnyKey: hasAnyKey, Text: sqldb.BytesAsHex("HEX(%s)"),
+	KeysOff: func(ctx context.Context, c sqldb.Conn, _ []sqlconn.Table, _ func(string), change func() error) error {
 		return withVariable(ctx, c, "foreign_key_checks", "0", change)
 	}}
 
-func allKeys(ctx context.Context, c sqlwrite.Conn) ([][]*string, error) {
+func allKeys(ctx context.Context, c sqldb.Conn) ([][]*string, error) {
 	return c.Query(ctx, `SELECT table_schema, table_name, constraint_name, referenced_table_schema, referenced_table_name,
 		column_name, referenced_column_name, @@foreign_key_checks, 0, @@lower_case_table_names > 0
 		FROM information_schema.key_column_usage WHERE referenced_table_name IS NOT NULL ORDER BY 1, 2, 3, ordinal_position`)
 }
 
-// briefly is sqlwrite.System.Briefly. MariaDB need not wait at all; the least time of MySQL is one second.
-func briefly(ctx context.Context, c sqlwrite.Conn, run func() error) error {
+// briefly is sqldb.System.Briefly. MariaDB need not wait at all; the least time of MySQL is one second.
+func briefly(ctx context.Context, c sqldb.Conn, run func() error) error {
 	return withVariable(ctx, c, "lock_wait_timeout", "IF(@@version LIKE '%MariaDB%', 0, 1)", run)
 }
 
 // withVariable gives a variable of the session another value for the time of run.
-func withVariable(ctx context.Context, c sqlwrite.Conn, name, value string, run func() error) error {
+func withVariable(ctx context.Context, c sqldb.Conn, name, value string, run func() error) error {
 	if _, err := c.Exec(ctx, "SET @weft_"+name+" = @@"+name+", "+name+" = "+value); err != nil {
 		return err
 	}
@@ -60,9 +60,9 @@ func withVariable(ctx context.Context, c sqlwrite.Conn, name, value string, run 
 	return cmp.Or(err, restored)
 }
 
-// deleteEach is sqlwrite.Merger.DeleteEach. Each statement scans the table. So only the contents of which some rows
+// deleteEach is sqldb.Merger.DeleteEach. Each statement scans the table. So only the contents of which some rows
 // stay get one of their own, with a limit.
-func deleteEach(ctx context.Context, c sqlwrite.Conn, table, gone, content string) (deleted int64, _ error) {
+func deleteEach(ctx context.Context, c sqldb.Conn, table, gone, content string) (deleted int64, _ error) {
 	counted := "(SELECT " + content + " AS weft_content, COUNT(*) AS weft_rows FROM " + gone + " GROUP BY 1) g"
 	staying, err := c.Query(ctx, "SELECT HEX(weft_content), weft_rows FROM "+table+" JOIN "+counted+" ON weft_content = "+content+
 		" GROUP BY weft_content, weft_rows HAVING COUNT(*) > weft_rows")

@@ -5,20 +5,20 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // writerSystem describes MySQL to package sqlwrite.
-var writerSystem = sqlwrite.System{
-	Dialect:       sqlwrite.Dialect{Quotes: quotes, Placeholder: func(int) string { return "?" }, NameLimit: 64, LockClause: " FOR UPDATE", CreateCheckpoints: createCheckpoints},
+var writerSystem = sqldb.System{
+	Dialect:       sqldb.Dialect{Quotes: quotes, Placeholder: func(int) string { return "?" }, NameLimit: 64, LockClause: " FOR UPDATE", CreateCheckpoints: createCheckpoints},
 	SessionTagger: writerSQL{}, Stager: writerSQL{}, TableInspector: writerSQL{}, FindTrigger: triggerOf, DDL: newDDL, Inventory: listObjects, Parents: parents, DateTextsOf: "mysql", Refiller: writerSQL{},
-	Merger: &sqlwrite.Merger{HasChecksums: true, Update: updateJoined, CountsOnlyChanges: true, JoinsInDelete: true, Content: rowContent, DeleteEach: deleteEach},
+	Merger: &sqldb.Merger{HasChecksums: true, Update: updateJoined, CountsOnlyChanges: true, JoinsInDelete: true, Content: rowContent, DeleteEach: deleteEach},
 	Linker: linker, Rebuilder: rebuilder, WithShortWaits: withShortWaits, Briefly: briefly,
 	Suspender: suspender, Triggers: triggerSuspender, ListCounters: listCounters, FindTable: findTable, ShowState: showTargetState, FindInterference: findInterference,
 	ExplainSlowLoad: explainSlowLoad,
-	ErrorClassifier: sqlwrite.ErrorClassifier{IsLockConflict: isLockConflict, IsCreateConflict: isLockConflict, RowError: rowError, WrapError: wrapWriteError,
+	ErrorClassifier: sqldb.ErrorClassifier{IsLockConflict: isLockConflict, IsCreateConflict: isLockConflict, RowError: rowError, WrapError: wrapWriteError,
 		IsTableMissing:  func(err error) bool { return isServerError(err, errNoSuchTable) },
 		IsCommitUnknown: func(err error) bool { return isServerError(err, errShutdown, errConnectionKilled) },
 	},
@@ -27,9 +27,9 @@ var writerSystem = sqlwrite.System{
 // isOwnGrant begins the condition for the privileges of the account itself, without those of its roles.
 const isOwnGrant = "grantee = CONCAT('''', REPLACE(CURRENT_USER(), '@', '''@'''), '''') AND privilege_type = "
 
-// findTable is sqlwrite.System.FindTable. The catalogue hides a table from an account that has no privilege for it. So a
+// findTable is sqldb.System.FindTable. The catalogue hides a table from an account that has no privilege for it. So a
 // table is certainly missing only if the account may read its whole database.
-func findTable(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (bool, error) {
+func findTable(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (bool, error) {
 	if s, ok := c.(*writeSession); ok && s.family.Name != "" { // the catalogue of a relative may lag behind
 		return true, nil
 	}
@@ -53,18 +53,18 @@ type writerSQL struct{}
 // lockName is the user lock by which a session is tagged.
 func lockName(tag uint64) string { return fmt.Sprintf("weft.%016x", tag) }
 
-// Tag implements sqlwrite.SessionTagger. It waits briefly for an evicted session to end.
-func (writerSQL) Tag(ctx context.Context, c sqlwrite.Conn, tag uint64) {
+// Tag implements sqldb.SessionTagger. It waits briefly for an evicted session to end.
+func (writerSQL) Tag(ctx context.Context, c sqldb.Conn, tag uint64) {
 	_, _ = c.Exec(ctx, "DO GET_LOCK(?, ?)", lockName(tag), pick.If(keepsLocks(c), 0, 3)) // best effort
 }
 
-// Untag implements sqlwrite.SessionTagger.
-func (writerSQL) Untag(ctx context.Context, c sqlwrite.Conn, tag uint64) {
+// Untag implements sqldb.SessionTagger.
+func (writerSQL) Untag(ctx context.Context, c sqldb.Conn, tag uint64) {
 	_, _ = c.Exec(ctx, "DO RELEASE_LOCK(?)", lockName(tag)) // best effort: it ends with the session, too
 }
 
-// KillTagged implements sqlwrite.SessionTagger.
-func (writerSQL) KillTagged(ctx context.Context, c sqlwrite.Conn, tag uint64) string {
+// KillTagged implements sqldb.SessionTagger.
+func (writerSQL) KillTagged(ctx context.Context, c sqldb.Conn, tag uint64) string {
 	session := lockHolder(ctx, c, tag)
 	if session == "" {
 		return ""
@@ -75,18 +75,18 @@ func (writerSQL) KillTagged(ctx context.Context, c sqlwrite.Conn, tag uint64) st
 	return session
 }
 
-// IsTagged implements sqlwrite.SessionTagger.
-func (writerSQL) IsTagged(ctx context.Context, c sqlwrite.Conn, tag uint64) bool {
+// IsTagged implements sqldb.SessionTagger.
+func (writerSQL) IsTagged(ctx context.Context, c sqldb.Conn, tag uint64) bool {
 	return lockHolder(ctx, c, tag) != ""
 }
 
-func keepsLocks(c sqlwrite.Conn) bool {
+func keepsLocks(c sqldb.Conn) bool {
 	s, ok := c.(*writeSession)
 	return ok && s.family.keepsLocks
 }
 
 // lockHolder returns the other session that has a tag, "" if there is none.
-func lockHolder(ctx context.Context, c sqlwrite.Conn, tag uint64) string {
+func lockHolder(ctx context.Context, c sqldb.Conn, tag uint64) string {
 	rows, err := c.Query(ctx, "SELECT NULLIF(IS_USED_LOCK(?), CONNECTION_ID())", lockName(tag))
 	if err == nil && len(rows) == 1 && rows[0][0] != nil && keepsLocks(c) {
 		rows, err = c.Query(ctx, "SELECT id FROM information_schema.processlist WHERE id = ? AND user = SUBSTRING_INDEX(USER(), '@', 1)", *rows[0][0])
@@ -97,8 +97,8 @@ func lockHolder(ctx context.Context, c sqlwrite.Conn, tag uint64) string {
 	return sqlconn.Text(rows[0][0])
 }
 
-// CheckStaging implements sqlwrite.Stager.
-func (writerSQL) CheckStaging(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table) error {
+// CheckStaging implements sqldb.Stager.
+func (writerSQL) CheckStaging(ctx context.Context, c sqldb.Conn, target sqlconn.Table) error {
 	trigger, err := triggerOf(ctx, c, target)
 	if err != nil || trigger == "" {
 		return wrapWriteError("look up triggers of "+target.String(), err)
@@ -107,20 +107,20 @@ func (writerSQL) CheckStaging(ctx context.Context, c sqlwrite.Conn, target sqlco
 		"it has triggers (%s), which a swap of tables would lose", trigger)
 }
 
-func triggerOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {
+func triggerOf(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (string, error) {
 	return sqlconn.FirstValue(c.Query(ctx, "SELECT trigger_name FROM information_schema.triggers WHERE event_object_schema = "+schemaOrDefault+" AND event_object_table = ? LIMIT 1", t.Schema, t.Name))
 }
 
-// CreateStaging implements sqlwrite.Stager.
-func (writerSQL) CreateStaging(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table) error {
+// CreateStaging implements sqldb.Stager.
+func (writerSQL) CreateStaging(ctx context.Context, c sqldb.Conn, target, staging sqlconn.Table) error {
 	_, err := c.Exec(ctx, "CREATE TABLE IF NOT EXISTS "+staging.Quoted(quotes)+" LIKE "+target.Quoted(quotes))
 	return err
 }
 
-// TableIdentity implements sqlwrite.TableInspector. It uses the InnoDB ids of the table and its partitions,
+// TableIdentity implements sqldb.TableInspector. It uses the InnoDB ids of the table and its partitions,
 // which need the PROCESS privilege. Otherwise it uses the creation time. TRUNCATE does not change
 // that, so it adds the server's TRUNCATE count.
-func (writerSQL) TableIdentity(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) string {
+func (writerSQL) TableIdentity(ctx context.Context, c sqldb.Conn, t sqlconn.Table) string {
 	for _, catalogue := range []struct{ table, name string }{
 		{"innodb_sys_tables", "CONVERT(CONVERT(%s USING filename) USING binary)"}, // MariaDB
 		{"innodb_tables", "%s"}, // MySQL has no function that encodes special characters in names
@@ -139,8 +139,8 @@ func (writerSQL) TableIdentity(ctx context.Context, c sqlwrite.Conn, t sqlconn.T
 // its tables.
 type oneOfMany struct{ writerSQL }
 
-// TableIdentity implements sqlwrite.TableInspector, without the InnoDB ids.
-func (oneOfMany) TableIdentity(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) string {
+// TableIdentity implements sqldb.TableInspector, without the InnoDB ids.
+func (oneOfMany) TableIdentity(ctx context.Context, c sqldb.Conn, t sqlconn.Table) string {
 	rows, err := c.Query(ctx, "SELECT create_time FROM information_schema.tables WHERE "+thisTable, t.Schema, t.Name)
 	if err != nil || len(rows) != 1 || rows[0][0] == nil {
 		return ""
@@ -152,11 +152,11 @@ func (oneOfMany) TableIdentity(ctx context.Context, c sqlwrite.Conn, t sqlconn.T
 	return identity
 }
 
-// SetQueryTimeout implements sqlwrite.TableInspector.
-func (writerSQL) SetQueryTimeout(ctx context.Context, c sqlwrite.Conn, seconds int) {
+// SetQueryTimeout implements sqldb.TableInspector.
+func (writerSQL) SetQueryTimeout(ctx context.Context, c sqldb.Conn, seconds int) {
 	const limits = "SET SESSION wait_timeout = 28800 /*M!100101 , max_statement_time = %d */ /*!50708 , max_execution_time = %d */"
 	_, _ = c.Exec(ctx, fmt.Sprintf(limits, seconds, 1000*seconds)) // best effort
 }
 
-// BytesLiteral implements sqlwrite.TableInspector.
+// BytesLiteral implements sqldb.TableInspector.
 func (writerSQL) BytesLiteral(digits string) string { return "x'" + digits + "'" }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/pick"
@@ -26,7 +27,7 @@ type tableInfo struct {
 
 // columnInfo is one column of the table, with what matters for writing.
 type columnInfo struct {
-	sqlwrite.TargetColumn
+	sqldb.TargetColumn
 	dataType string // bigint
 	charset  string // of texts
 	octets   int    // most bytes of a text or blob; 0 if unknown
@@ -69,13 +70,13 @@ func (s *writeSession) queryTableInfo(ctx context.Context, t sqlconn.Table) (*ta
 	return table, wrapWriteError(op, err)
 }
 
-// DescribeTable implements sqlwrite.Session.
-func (s *writeSession) DescribeTable(ctx context.Context, t sqlconn.Table) (*sqlwrite.Table, error) {
+// DescribeTable implements sqldb.Session.
+func (s *writeSession) DescribeTable(ctx context.Context, t sqlconn.Table) (*sqldb.Table, error) {
 	table, err := s.queryTableInfo(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	columns := make([]sqlwrite.TargetColumn, len(table.columns))
+	columns := make([]sqldb.TargetColumn, len(table.columns))
 	for i, c := range table.columns {
 		columns[i] = c.TargetColumn
 		columns[i].Form, columns[i].Checks, columns[i].AllValid = formOf(c), checksOf(c), allWithinTemporalLimits(c.Kind)
@@ -83,21 +84,24 @@ func (s *writeSession) DescribeTable(ctx context.Context, t sqlconn.Table) (*sql
 			columns[i].Refuses = "NaN and infinities"
 		}
 	}
-	return &sqlwrite.Table{Table: table.table, Columns: columns, Keys: table.keys, System: s.rules, Unwritable: s.checkWritable(table),
+	return &sqldb.Table{Table: table.table, Columns: columns, Keys: table.keys, System: s.rules, Unwritable: s.checkWritable(table),
 		ChecksUpdates: table.transactional && !s.family.IsRelative(),
-		NewSender: func(ctx context.Context, l *sqlwrite.Load) (sqlwrite.Sender, error) {
-			to := s.newSender(table, l)
-			if err := to.preventCascades(ctx); err != nil {
-				return nil, err
-			}
-			return to, s.closeStatements(ctx)
-		},
+		Native:        table,
 		CheckColumns: func(ctx context.Context, inserted, _ []string) error {
 			return s.checkColumns(ctx, table.table, inserted)
 		},
-		Check: func(ctx context.Context, w *sqlwrite.Writer, key string) []plugins.Finding {
-			return s.check(ctx, w, key, table)
+		Check: func(ctx context.Context, db *sqldb.Database, key string) []plugins.Finding {
+			return s.check(ctx, db, key, table)
 		}}, nil
+}
+
+// NewSender implements sqlwrite.SenderMaker.
+func (s *writeSession) NewSender(ctx context.Context, l *sqlwrite.Load) (sqlwrite.Sender, error) {
+	to := s.newSender(l.Table.Native.(*tableInfo), l)
+	if err := to.preventCascades(ctx); err != nil {
+		return nil, err
+	}
+	return to, s.closeStatements(ctx)
 }
 
 // stagingEngines have transactions, and keep the rows in the table itself. With another engine, such as FEDERATED or Spider,
@@ -127,7 +131,7 @@ func (s *writeSession) noSuchTableError(ctx context.Context, op string, t sqlcon
 	if err != nil {
 		return wrapWriteError(op, err)
 	}
-	return sqlwrite.NoSuchTableError(t, rows, "create it, or grant the account INSERT on it")
+	return sqldb.NoSuchTableError(t, rows, "create it, or grant the account INSERT on it")
 }
 
 // targetColumn describes a column for writers.
@@ -144,7 +148,7 @@ func (s *writeSession) targetColumn(from catalogueColumn) columnInfo {
 	_, _ = fmt.Sscanf(strings.ToLower(from.declared), from.dataType+"(%d)", &fraction) // a time without digits has whole seconds
 	c.setKind(from.characters, from.precision, from.scale, fraction)
 	if autoIncrement {
-		c.NullReplacement = sqlwrite.NextNumber
+		c.NullReplacement = sqldb.NextNumber
 	} else if s.nullBecomesNow && c.Kind == plugins.KindTimestamp && !c.Nullable && !c.Generated {
 		c.NullReplacement = "the current time"
 	}

@@ -3,7 +3,7 @@ package mysql
 import (
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -18,7 +18,7 @@ func TestStagingNeedsAnEngineWithItsOwnRows(t *testing.T) {
 		{"FEDERATED", "staging", true},
 		{"SPIDER", "sync", true},
 	} {
-		s := &writeSession{config: &WriterConfig{Config: sqlwrite.Config{Mode: c.mode, ExactlyOnce: true}}}
+		s := &writeSession{config: &WriterConfig{Config: sqlconfig.Config{Mode: c.mode, ExactlyOnce: true}}}
 		err := s.checkWritable(&tableInfo{engine: c.engine, transactional: true})
 		if isRefused := plugins.ReasonOf(err) == plugins.ReasonConfig; isRefused != c.isRefused {
 			t.Errorf("%s in mode %s: %v", c.engine, c.mode, err)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite/sqlwritetest"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -53,7 +53,7 @@ func testToolsConvertAsTheServer(t *testing.T, s *schema, _ bool) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			sqlwritetest.Move(t, made.(*sqlwrite.Writer), columns, b)
+			sqlwritetest.Move(t, made.(*sqltarget.Writer), columns, b)
 			want, got := s.rows("SELECT id, c FROM "+s.name+".told ORDER BY id"), s.rows("SELECT id, c FROM "+s.name+".moved ORDER BY id")
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("%s into %s: %q (-server +weft):\n%s", source.column.Kind, kind, source.values, diff)
@@ -98,14 +98,14 @@ func testToolsLetTheServerReplaceNull(t *testing.T, s *schema, _ bool) {
 }
 
 // dataXWriter returns the writer of a DataX job into the table moved. DataX ignores spaces around names.
-func (s *schema) dataXWriter(t *testing.T, run string) *sqlwrite.Writer {
+func (s *schema) dataXWriter(t *testing.T, run string) *sqltarget.Writer {
 	setup := s.setup()
 	setup.Run, setup.Dialect = run, plugins.DialectDataX
 	made, err := NewWriter(s.writerConfig(`{"table": "moved", "column": [" c "]}`), setup)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return made.(*sqlwrite.Writer)
+	return made.(*sqltarget.Writer)
 }
 
 func TestWarningOfALaxSession(t *testing.T) {

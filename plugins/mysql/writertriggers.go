@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
@@ -18,7 +18,7 @@ import (
 
 // The server cannot disable a trigger. So weft stores its statement, drops it, and creates it again as mysqldump would. An
 // event is disabled. ALTER EVENT also gives it the account and the character set of the session, so both are repeated.
-var triggerSuspender = &sqlwrite.TriggerSuspender{List: listTriggers, Prepare: prepareTrigger, Suspend: suspendTriggers, Resume: resumeTriggers,
+var triggerSuspender = &sqldb.TriggerSuspender{List: listTriggers, Prepare: prepareTrigger, Suspend: suspendTriggers, Resume: resumeTriggers,
 	Lookup: newTriggerLookup}
 
 // Numbers of the server's errors about triggers and events.
@@ -31,8 +31,8 @@ const (
 	errNoSuchOtherMaria = 4031
 )
 
-// listTriggers is sqlwrite.TriggerSuspender.List.
-func listTriggers(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (list []sqlwrite.Trigger, mayHide bool, _ error) {
+// listTriggers is sqldb.TriggerSuspender.List.
+func listTriggers(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (list []sqldb.Trigger, mayHide bool, _ error) {
 	query, args := "SELECT event_object_schema, event_object_table, trigger_name, event_manipulation <> 'INSERT' FROM information_schema.triggers "+
 		"WHERE event_object_schema = "+schemaOrDefault, []any{t.Schema}
 	if t.Name != "" {
@@ -41,7 +41,7 @@ func listTriggers(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (list [
 	}
 	rows, err := c.Query(ctx, query, args...)
 	for _, row := range rows {
-		trigger := sqlwrite.Trigger{Kind: sqlwrite.KindTrigger}
+		trigger := sqldb.Trigger{Kind: sqldb.KindTrigger}
 		sqlconn.Scan(row, &trigger.Schema, &trigger.Table, &trigger.Name, &trigger.IgnoresInserts)
 		list = append(list, trigger)
 	}
@@ -58,7 +58,7 @@ func listTriggers(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (list [
 }
 
 // roleShowsTriggers reports whether an active role of the account has the privilege TRIGGER for a whole database.
-func roleShowsTriggers(ctx context.Context, c sqlwrite.Conn, schema string) (bool, error) {
+func roleShowsTriggers(ctx context.Context, c sqldb.Conn, schema string) (bool, error) {
 	schema, err := sqlconn.FirstValue(c.Query(ctx, "SELECT "+schemaOrDefault, schema))
 	if err != nil {
 		return false, err
@@ -68,9 +68,9 @@ func roleShowsTriggers(ctx context.Context, c sqlwrite.Conn, schema string) (boo
 	return catalogue.showsTriggers(grants, catalogue.nameOf(schema, "*")), err
 }
 
-// prepareTrigger is sqlwrite.TriggerSuspender.Prepare.
-func prepareTrigger(ctx context.Context, c sqlwrite.Conn, t *sqlwrite.Trigger) error {
-	if t.Kind == sqlwrite.KindEvent {
+// prepareTrigger is sqldb.TriggerSuspender.Prepare.
+func prepareTrigger(ctx context.Context, c sqldb.Conn, t *sqldb.Trigger) error {
+	if t.Kind == sqldb.KindEvent {
 		return refuseDeniedTrigger(*t, prepareEvent(ctx, c, t))
 	}
 	rows, err := c.Query(ctx, "SELECT trigger_name, action_timing, event_manipulation, definer FROM information_schema.triggers "+
@@ -103,7 +103,7 @@ func prepareTrigger(ctx context.Context, c sqlwrite.Conn, t *sqlwrite.Trigger) e
 }
 
 // readTrigger reads the statement of a trigger, in the bytes that its creator has sent.
-func readTrigger(ctx context.Context, c sqlwrite.Conn, t *sqlwrite.Trigger) error {
+func readTrigger(ctx context.Context, c sqldb.Conn, t *sqldb.Trigger) error {
 	return withVariable(ctx, c, "character_set_results", "binary", func() error {
 		row, err := sqlconn.FirstRow(c.Query(ctx, "SHOW CREATE TRIGGER "+quote(t.Schema)+"."+quote(t.Name)))
 		if err != nil {
@@ -120,7 +120,7 @@ func readTrigger(ctx context.Context, c sqlwrite.Conn, t *sqlwrite.Trigger) erro
 }
 
 // prepareEvent makes the statement that enables an event. The trial names an event that does not exist.
-func prepareEvent(ctx context.Context, c sqlwrite.Conn, t *sqlwrite.Trigger) error {
+func prepareEvent(ctx context.Context, c sqldb.Conn, t *sqldb.Trigger) error {
 	row, err := sqlconn.FirstRow(c.Query(ctx, "SELECT definer, sql_mode, character_set_client, collation_connection FROM information_schema.events "+
 		"WHERE event_schema = ? AND event_name = ?", t.Schema, t.Name))
 	if err != nil {
@@ -146,13 +146,13 @@ const enableEvent = " ENABLE"
 var errDroppedMeanwhile = &plugins.Error{Class: plugins.Transient, Reason: plugins.ReasonChanged, Err: errors.New("another session has just dropped it")}
 
 // refuseDeniedTrigger gives the error of a missing privilege its hint. It returns any other error as it is.
-func refuseDeniedTrigger(t sqlwrite.Trigger, err error) error {
-	otherwise := ". Or " + pick.If(t.Kind == sqlwrite.KindEvent, "disable", "drop") + " the " + t.Kind + " in the target"
+func refuseDeniedTrigger(t sqldb.Trigger, err error) error {
+	otherwise := ". Or " + pick.If(t.Kind == sqldb.KindEvent, "disable", "drop") + " the " + t.Kind + " in the target"
 	switch {
 	case isServerError(err, errLogNeedsSuper):
-		return sqlwrite.RefuseTrigger(t, "set log_bin_trust_function_creators = 1 in the target, or grant the account SUPER"+otherwise, err)
+		return sqldb.RefuseTrigger(t, "set log_bin_trust_function_creators = 1 in the target, or grant the account SUPER"+otherwise, err)
 	case isServerError(err, errPrivilegeNeeded, errTableDenied, errDatabaseDenied):
-		return sqlwrite.RefuseTrigger(t, "grant the account the privilege that the server names"+otherwise, err)
+		return sqldb.RefuseTrigger(t, "grant the account the privilege that the server names"+otherwise, err)
 	}
 	return err
 }
@@ -174,7 +174,7 @@ func sessionOfTrigger(mode, charset, collation string) string {
 }
 
 // encodeFor returns a text in the character set of a trigger's statement.
-func encodeFor(ctx context.Context, c sqlwrite.Conn, t sqlwrite.Trigger, text string) ([]byte, error) {
+func encodeFor(ctx context.Context, c sqldb.Conn, t sqldb.Trigger, text string) ([]byte, error) {
 	digits, err := sqlconn.FirstValue(c.Query(ctx, "SELECT HEX(CONVERT(? USING "+quote(t.Charset)+"))", text))
 	if err != nil {
 		return nil, err
@@ -183,7 +183,7 @@ func encodeFor(ctx context.Context, c sqlwrite.Conn, t sqlwrite.Trigger, text st
 }
 
 // execAsCreator runs a statement in the database and with the settings of the session that has created a trigger.
-func execAsCreator(ctx context.Context, c sqlwrite.Conn, t sqlwrite.Trigger, statement string) error {
+func execAsCreator(ctx context.Context, c sqldb.Conn, t sqldb.Trigger, statement string) error {
 	row, err := sqlconn.FirstRow(c.Query(ctx, "SELECT @@sql_mode, @@character_set_client, @@collation_connection, DATABASE()"))
 	if err != nil {
 		return err
@@ -195,14 +195,14 @@ func execAsCreator(ctx context.Context, c sqlwrite.Conn, t sqlwrite.Trigger, sta
 		before = slices.Insert(before, 0, "USE "+quote(t.Schema))
 		after = append(after, "USE "+quote(cmp.Or(database, t.Schema)))
 	}
-	err = sqlwrite.ExecAll(ctx, c, before...)
-	return cmp.Or(err, sqlwrite.ExecAll(ctx, c, after...))
+	err = sqldb.ExecAll(ctx, c, before...)
+	return cmp.Or(err, sqldb.ExecAll(ctx, c, after...))
 }
 
-// suspendTriggers is sqlwrite.TriggerSuspender.Suspend.
-func suspendTriggers(ctx context.Context, c sqlwrite.Conn, list []sqlwrite.Trigger) (err error) {
+// suspendTriggers is sqldb.TriggerSuspender.Suspend.
+func suspendTriggers(ctx context.Context, c sqldb.Conn, list []sqldb.Trigger) (err error) {
 	for _, t := range list {
-		if t.Kind == sqlwrite.KindEvent {
+		if t.Kind == sqldb.KindEvent {
 			err = execAsCreator(ctx, c, t, strings.TrimSuffix(string(t.Statement), enableEvent)+" DISABLE")
 		} else {
 			_, err = c.Exec(ctx, "DROP TRIGGER IF EXISTS "+quote(t.Schema)+"."+quote(t.Name))
@@ -214,8 +214,8 @@ func suspendTriggers(ctx context.Context, c sqlwrite.Conn, list []sqlwrite.Trigg
 	return nil
 }
 
-// resumeTriggers is sqlwrite.TriggerSuspender.Resume.
-func resumeTriggers(ctx context.Context, c sqlwrite.Conn, list []sqlwrite.Trigger) error {
+// resumeTriggers is sqldb.TriggerSuspender.Resume.
+func resumeTriggers(ctx context.Context, c sqldb.Conn, list []sqldb.Trigger) error {
 	for _, t := range list {
 		statement, err := withOrder(ctx, c, t)
 		if err == nil {
@@ -224,7 +224,7 @@ func resumeTriggers(ctx context.Context, c sqlwrite.Conn, list []sqlwrite.Trigge
 		switch {
 		case err == nil, isServerError(err, errTriggerExists):
 		case isServerError(err, errNoSuchEvent), isServerError(err, errNoSuchTable) && isTableGone(ctx, c, t):
-			return sqlwrite.ErrTriggerGone
+			return sqldb.ErrTriggerGone
 		default:
 			return err
 		}
@@ -233,7 +233,7 @@ func resumeTriggers(ctx context.Context, c sqlwrite.Conn, list []sqlwrite.Trigge
 }
 
 // isTableGone looks again, because the answer makes weft forget the only copy of a trigger.
-func isTableGone(ctx context.Context, c sqlwrite.Conn, t sqlwrite.Trigger) bool {
+func isTableGone(ctx context.Context, c sqldb.Conn, t sqldb.Trigger) bool {
 	rows, err := c.Query(ctx, "SELECT 1 FROM information_schema.tables WHERE "+thisTable, t.Schema, t.Table)
 	return err == nil && len(rows) == 0
 }
@@ -241,7 +241,7 @@ func isTableGone(ctx context.Context, c sqlwrite.Conn, t sqlwrite.Trigger) bool 
 var forEachRow = lazyregexp.New(`(?i)\bFOR\s+EACH\s+ROW\b`)
 
 // withOrder returns the statement of a trigger. It adds PRECEDES if the table has a trigger that must fire later.
-func withOrder(ctx context.Context, c sqlwrite.Conn, t sqlwrite.Trigger) (string, error) {
+func withOrder(ctx context.Context, c sqldb.Conn, t sqldb.Trigger) (string, error) {
 	statement := string(t.Statement)
 	place := forEachRow().FindStringIndex(statement)
 	if len(t.Later) == 0 || place == nil {

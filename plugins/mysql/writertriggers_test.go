@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 )
 
 // triggerCatalogue returns all that mysqldump would print of the triggers and events.
@@ -22,7 +22,7 @@ func (s *schema) triggerCatalogue() (lines []string) {
 	return lines
 }
 
-func (s *schema) triggerWriter() *sqlwrite.Writer {
+func (s *schema) triggerWriter() *sqltarget.Writer {
 	w, err := s.newWriter("triggers", `{"table": "t"}`)
 	if err != nil {
 		s.t.Fatal(err)
@@ -45,7 +45,7 @@ func TestSuspendedTriggersComeBackExactly(t *testing.T) {
 			"CREATE TRIGGER m BEFORE INSERT ON t FOR EACH ROW SET NEW.v = CONCAT(NEW.v, 'é')")
 		want, w := s.triggerCatalogue(), s.triggerWriter()
 		for _, count := range []int{5, 0} {
-			if list, err := w.SuspendAllTriggers(t.Context()); err != nil || len(list) != count {
+			if list, err := w.DB.Triggers().SuspendAll(t.Context()); err != nil || len(list) != count {
 				t.Fatalf("suspended %v, want %d: %v", list, count, err)
 			}
 		}
@@ -59,13 +59,13 @@ func TestSuspendedTriggersComeBackExactly(t *testing.T) {
 
 		// Three triggers fail. The user then creates the last one, and the others come back in front of it.
 		s.exec("ALTER TABLE t CHANGE v old varchar(20) CHARACTER SET utf8mb4")
-		if resumed, err := w.ResumeTriggers(t.Context()); err == nil || !strings.Contains(err.Error(), "trigger t.z") || len(resumed) != 2 {
+		if resumed, err := w.DB.Triggers().ResumeAll(t.Context()); err == nil || !strings.Contains(err.Error(), "trigger t.z") || len(resumed) != 2 {
 			t.Fatalf("resumed %v without their column: %v", resumed, err)
 		}
 		s.exec("ALTER TABLE t CHANGE old v varchar(20) CHARACTER SET utf8mb4",
 			"CREATE TRIGGER m BEFORE INSERT ON t FOR EACH ROW SET NEW.v = CONCAT(NEW.v, 'é')")
 		for _, count := range []int{3, 0} {
-			if list, err := w.ResumeTriggers(t.Context()); err != nil || len(list) != count {
+			if list, err := w.DB.Triggers().ResumeAll(t.Context()); err != nil || len(list) != count {
 				t.Fatalf("resumed %v, want %d: %v", list, count, err)
 			}
 		}
@@ -83,14 +83,14 @@ func TestTriggerOfADroppedTableIsForgotten(t *testing.T) {
 	s := newSchema(t)
 	s.exec("CREATE TABLE t (id int)", "CREATE TRIGGER a BEFORE INSERT ON t FOR EACH ROW SET @a = 1")
 	w := s.triggerWriter()
-	if _, err := w.SuspendAllTriggers(t.Context()); err != nil {
+	if _, err := w.DB.Triggers().SuspendAll(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	s.exec("DROP TABLE t")
-	if resumed, err := w.ResumeTriggers(t.Context()); err != nil || len(resumed) > 0 {
+	if resumed, err := w.DB.Triggers().ResumeAll(t.Context()); err != nil || len(resumed) > 0 {
 		t.Fatalf("resumed %v: %v", resumed, err)
 	}
-	if left, err := w.SuspendedTriggers(t.Context()); err != nil || len(left) > 0 {
+	if left, err := w.DB.Triggers().Suspended(t.Context()); err != nil || len(left) > 0 {
 		t.Errorf("%v are left: %v", left, err)
 	}
 }

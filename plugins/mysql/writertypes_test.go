@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite/sqlwritetest"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -43,14 +43,14 @@ func testEveryTypeByEveryPath(t *testing.T, s *schema, mariaDB bool) {
 			{Name: "insert", Settings: `"exactlyOnce": false, "loadData": "never"`}, {Name: "staging", Settings: `"mode": "staging"`},
 			{Name: "updated", Settings: `"writeMode": "update"`, Twice: true}, {Name: "replaced", Settings: `"writeMode": "replace"`, Twice: true}},
 		Sent: func(w plugins.Writer, what string) {
-			m := w.(*sqlwrite.Writer).Sender().(*sender)
+			m := w.(*sqltarget.Writer).Sender().(*sender)
 			if m.loadFailures > 0 {
 				t.Errorf("%s: LOAD DATA was taken back, though each row can be inserted", what)
 			}
 			m.loadFailures, m.loadPause = 0, 0
 		},
 		Alone: func(w plugins.Writer, b *plugins.Batch) bool {
-			m := w.(*sqlwrite.Writer).Sender().(*sender)
+			m := w.(*sqltarget.Writer).Sender().(*sender)
 			if !m.canLoad {
 				return false
 			}

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -26,8 +26,8 @@ const (
 )
 
 // checksOf returns checks for the limits that the conversion does not know.
-func checksOf(c columnInfo) []sqlwrite.ValueCheck {
-	var list []sqlwrite.ValueCheck
+func checksOf(c columnInfo) []sqldb.ValueCheck {
+	var list []sqldb.ValueCheck
 	switch c.Kind {
 	case plugins.KindFloat32, plugins.KindFloat64:
 		list = append(list, checkFinite)
@@ -74,17 +74,17 @@ func checkJSONNumber(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	if _, unsigned := strconv.ParseUint(string(value), 10, 64); unsigned == nil || err != nil || !ok || exact.Cmp(kept) == 0 {
 		return "", "" // or the server refuses it
 	}
-	return plugins.RowPrecision, sqlwrite.QuoteValue(v, i) + " has more digits than a number in JSON keeps"
+	return plugins.RowPrecision, sqldb.QuoteValue(v, i) + " has more digits than a number in JSON keeps"
 }
 
-func integerChecks(c columnInfo) []sqlwrite.ValueCheck {
+func integerChecks(c columnInfo) []sqldb.ValueCheck {
 	switch {
 	case c.dataType == "year":
-		return []sqlwrite.ValueCheck{func(v *plugins.Vector, i int) (plugins.RowCode, string) {
+		return []sqldb.ValueCheck{func(v *plugins.Vector, i int) (plugins.RowCode, string) {
 			return outOfRangeIf(v.Ints[i] != 0 && (v.Ints[i] < 1901 || v.Ints[i] > 2155), c, v, i)
 		}}
 	case c.dataType == "bit" && c.Precision < 64:
-		return []sqlwrite.ValueCheck{func(v *plugins.Vector, i int) (plugins.RowCode, string) {
+		return []sqldb.ValueCheck{func(v *plugins.Vector, i int) (plugins.RowCode, string) {
 			return outOfRangeIf(uint64(v.Ints[i])>>c.Precision != 0, c, v, i)
 		}}
 	}
@@ -116,8 +116,8 @@ func temporalLimits(kind plugins.Kind) (low, high int64) {
 	return first, last
 }
 
-func textChecks(c columnInfo) []sqlwrite.ValueCheck {
-	var list []sqlwrite.ValueCheck
+func textChecks(c columnInfo) []sqldb.ValueCheck {
+	var list []sqldb.ValueCheck
 	// In other character sets only the server knows the size of a text. It is at least a byte per character.
 	if c.Length == 0 && c.octets > 0 && c.octets < 1<<30 && c.dataType != "enum" && c.dataType != "set" {
 		list = append(list, func(v *plugins.Vector, i int) (plugins.RowCode, string) {
@@ -126,7 +126,7 @@ func textChecks(c columnInfo) []sqlwrite.ValueCheck {
 				n = utf8.RuneCount(v.Bytes(i))
 			}
 			if n > c.octets {
-				return plugins.RowTooLong, fmt.Sprintf("%s has %d bytes, %s takes %d", sqlwrite.QuoteValue(v, i), n, c.SourceType, c.octets)
+				return plugins.RowTooLong, fmt.Sprintf("%s has %d bytes, %s takes %d", sqldb.QuoteValue(v, i), n, c.SourceType, c.octets)
 			}
 			return "", ""
 		})
@@ -138,7 +138,7 @@ func textChecks(c columnInfo) []sqlwrite.ValueCheck {
 		list = append(list, func(v *plugins.Vector, i int) (plugins.RowCode, string) {
 			for _, b := range v.Bytes(i) {
 				if b >= 0xf0 { // first of four bytes
-					return plugins.RowEncoding, fmt.Sprintf("%s has a character of four bytes, which the character set %s of the column cannot hold", sqlwrite.QuoteValue(v, i), c.charset)
+					return plugins.RowEncoding, fmt.Sprintf("%s has a character of four bytes, which the character set %s of the column cannot hold", sqldb.QuoteValue(v, i), c.charset)
 				}
 			}
 			return "", ""
@@ -149,7 +149,7 @@ func textChecks(c columnInfo) []sqlwrite.ValueCheck {
 
 // checkEnumNumber refuses a number that is not a member of an ENUM or SET. The server would treat it
 // as an index or bit mask ("The ENUM Type", "The SET Type").
-func checkEnumNumber(c columnInfo) sqlwrite.ValueCheck {
+func checkEnumNumber(c columnInfo) sqldb.ValueCheck {
 	_, list, _ := strings.Cut(c.SourceType, "('")
 	members := make(map[string]bool)
 	for _, member := range strings.Split(strings.TrimSuffix(list, "')"), "','") {
@@ -160,7 +160,7 @@ func checkEnumNumber(c columnInfo) sqlwrite.ValueCheck {
 		if !readsAsNumber(value) || members[string(value)] {
 			return "", ""
 		}
-		return plugins.RowConversion, fmt.Sprintf("%s is no member of %s", sqlwrite.QuoteValue(v, i), c.SourceType)
+		return plugins.RowConversion, fmt.Sprintf("%s is no member of %s", sqldb.QuoteValue(v, i), c.SourceType)
 	}
 }
 
@@ -180,7 +180,7 @@ func readsAsNumber(text []byte) bool {
 
 func checkFinite(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	if x := v.Floats[i]; math.IsNaN(x) || math.IsInf(x, 0) {
-		return plugins.RowOverflow, sqlwrite.QuoteValue(v, i) + " cannot be stored in MySQL"
+		return plugins.RowOverflow, sqldb.QuoteValue(v, i) + " cannot be stored in MySQL"
 	}
 	return "", ""
 }
@@ -189,5 +189,5 @@ func outOfRangeIf(bad bool, c columnInfo, v *plugins.Vector, i int) (plugins.Row
 	if !bad {
 		return "", ""
 	}
-	return plugins.RowOverflow, fmt.Sprintf("%s is outside the range of %s", sqlwrite.QuoteValue(v, i), c.SourceType)
+	return plugins.RowOverflow, fmt.Sprintf("%s is outside the range of %s", sqldb.QuoteValue(v, i), c.SourceType)
 }

@@ -6,7 +6,7 @@ import (
 
 	ora "github.com/sijms/go-ora/v2"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -24,7 +24,7 @@ func (t dataType) maxBindBytes() int {
 // array returns the values of a column as one array bind, and their size. All but bytes are
 // texts: the driver encodes some numbers wrongly, and takes the character set of an array from its
 // last value, even if that is nil. An empty value is NULL.
-func (s *sender) array(c *sqlwrite.SentColumn, v *plugins.Vector, rows []int32) (array any, size int) {
+func (s *sender) array(c *sqldb.SentColumn, v *plugins.Vector, rows []int32) (array any, size int) {
 	t := typeOf(c.Column)
 	if t.isLOB && len(rows) == 1 && isLonger(v, rows[0], t.maxBindBytes()) {
 		value := v.Bytes(int(rows[0]))

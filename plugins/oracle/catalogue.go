@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -158,7 +158,7 @@ func describeTable(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Tab
 
 // addDefaultsOnNull marks the columns with DEFAULT ON NULL. The dictionary lists them as NOT NULL.
 func (o object) addDefaultsOnNull(ctx context.Context, table *sqldriver.Table) error {
-	if !slices.ContainsFunc(table.Columns, func(c sqlwrite.TargetColumn) bool { return c.Optional && !c.Nullable }) {
+	if !slices.ContainsFunc(table.Columns, func(c sqldb.TargetColumn) bool { return c.Optional && !c.Nullable }) {
 		return nil
 	}
 	names, err := sqlconn.FirstColumn(o.query(ctx, "SELECT column_name FROM all_tab_cols WHERE owner = :b1 AND table_name = :b2 AND default_on_null = 'YES'"))

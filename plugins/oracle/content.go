@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 )
 
 // partsPerHash keeps a joined text below 4,000 bytes. The longest part is the DUMP of a NUMBER, with about 100.
@@ -16,7 +16,7 @@ func hashOf(expression string) string { return "RAWTOHEX(STANDARD_HASH(" + expre
 
 // valueContent returns a short text for the stored bytes of a column, so that no format or collation of the session counts.
 // It is "" for a type that has none, such as a LOB.
-func valueContent(c sqlwrite.TargetColumn) string {
+func valueContent(c sqldb.TargetColumn) string {
 	family, _, _ := strings.Cut(typeName(c.SourceType), " ")
 	switch family {
 	case "VARCHAR2", "CHAR", "NVARCHAR2", "NCHAR", "RAW":
@@ -27,20 +27,20 @@ func valueContent(c sqlwrite.TargetColumn) string {
 	return ""
 }
 
-// rowContent is sqlwrite.Merger.Content.
-func rowContent(columns []sqlwrite.TargetColumn) string {
+// rowContent is sqldb.Merger.Content.
+func rowContent(columns []sqldb.TargetColumn) string {
 	var parts []string
 	for _, c := range columns {
 		parts = append(parts, "NVL("+valueContent(c)+", '-')")
 	}
-	return sqlwrite.HashInGroups(parts, partsPerHash, func(some []string) string {
+	return sqldb.HashInGroups(parts, partsPerHash, func(some []string) string {
 		return hashOf(strings.Join(some, " || '/' || "))
 	})
 }
 
-// hasContent is sqlwrite.Merger.HasContent. Oracle 11 lacks STANDARD_HASH.
-func hasContent(ctx context.Context, c sqlwrite.Conn, columns []sqlwrite.TargetColumn) (bool, error) {
-	if slices.ContainsFunc(columns, func(c sqlwrite.TargetColumn) bool { return valueContent(c) == "" }) {
+// hasContent is sqldb.Merger.HasContent. Oracle 11 lacks STANDARD_HASH.
+func hasContent(ctx context.Context, c sqldb.Conn, columns []sqldb.TargetColumn) (bool, error) {
+	if slices.ContainsFunc(columns, func(c sqldb.TargetColumn) bool { return valueContent(c) == "" }) {
 		return false, nil
 	}
 	hash, err := sqlconn.FirstValue(c.Query(ctx, "SELECT "+hashOf("dummy")+" FROM dual"))

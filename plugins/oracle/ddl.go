@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -19,12 +19,12 @@ import (
 // ddl is the sqlddl.Dialect of Oracle. Until Locate has asked the server, it uses what every server has.
 type ddl struct {
 	sqlddl.Standard
-	conn sqlwrite.Catalogue
+	conn sqldb.Catalog
 	// hasIdentities is true since Oracle 12.1, hasLongNames since 12.2. isUnicode says that VARCHAR2 has every character.
 	hasIdentities, hasLongNames, isUnicode bool
 }
 
-func newDDL(c sqlwrite.Catalogue) sqlddl.Dialect {
+func newDDL(c sqldb.Catalog) sqlddl.Dialect {
 	return &ddl{Standard: sqlddl.Standard{Quotes: quotes}, conn: c}
 }
 

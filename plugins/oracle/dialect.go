@@ -5,9 +5,9 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -88,7 +88,7 @@ func keyText(kind plugins.Kind, expression string) string {
 }
 
 // equals compares with a literal. A bind would not be equal to a CHAR with its padding.
-func equals(c sqlwrite.TargetColumn, text string) string {
+func equals(c sqldb.TargetColumn, text string) string {
 	if !typeOf(c.Column).isKey {
 		return ""
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/sijms/go-ora/v2/network"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -144,7 +144,7 @@ var rowErrorCodes = map[plugins.RowCode][]int{
 	plugins.RowConversion: {1410, 1476, 1839, 1841, 1843, 1847, 1850, 1851, 1852, 1867, 19032, 31011, 40441, 40587, 64464},
 }
 
-func rowError(l *sqlwrite.Load, err error) (row plugins.RowError, isRowError bool) {
+func rowError(l *sqldb.LoadTarget, err error) (row plugins.RowError, isRowError bool) {
 	code := codeOf(err)
 	if code >= 20000 && code <= 20999 { // a trigger has raised it
 		row.Code = plugins.RowConstraint

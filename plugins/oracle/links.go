@@ -4,13 +4,13 @@ import (
 	"context"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 )
 
 // linker locks a child table, because a row that is locked FOR UPDATE can still get children. No lock stops a query.
-var linker = &sqlwrite.Linker{Keys: allKeys, Resolve: resolveName, KeysOffBlocks: true, Text: keyText,
+var linker = &sqldb.Linker{Keys: allKeys, Resolve: resolveName, KeysOffBlocks: true, Text: keyText,
 	LockChild:  "LOCK TABLE %s IN EXCLUSIVE MODE",
-	Savepoints: sqlwrite.Savepoints{Set: "SAVEPOINT", Undo: "ROLLBACK TO SAVEPOINT"}}
+	Savepoints: sqldb.Savepoints{Set: "SAVEPOINT", Undo: "ROLLBACK TO SAVEPOINT"}}
 
 // allKeysSQL calls a key opaque if a policy may hide rows of one of its tables.
 const allKeysSQL = `SELECT r.owner, r.table_name, r.constraint_name, p.owner, p.table_name, c.column_name, p.column_name,
@@ -24,13 +24,13 @@ const allKeysSQL = `SELECT r.owner, r.table_name, r.constraint_name, p.owner, p.
 	JOIN all_cons_columns p ON p.owner = r.r_owner AND p.constraint_name = r.r_constraint_name AND p.position = c.position
 	WHERE r.constraint_type = 'R' ORDER BY r.owner, r.table_name, r.constraint_name, c.position`
 
-// allKeys is sqlwrite.Linker.Keys.
-func allKeys(ctx context.Context, c sqlwrite.Conn) ([][]*string, error) {
+// allKeys is sqldb.Linker.Keys.
+func allKeys(ctx context.Context, c sqldb.Conn) ([][]*string, error) {
 	return c.Query(ctx, allKeysSQL)
 }
 
-// resolveName is sqlwrite.Linker.Resolve. The job may name a synonym, or leave the owner out.
-func resolveName(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (sqlconn.Table, error) {
+// resolveName is sqldb.Linker.Resolve. The job may name a synonym, or leave the owner out.
+func resolveName(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (sqlconn.Table, error) {
 	o, err := resolve(ctx, c.Query, t)
 	return o.Table, err
 }

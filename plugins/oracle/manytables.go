@@ -4,15 +4,15 @@ import (
 	"context"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // targetNames have the limit of version 12.2. Older servers refuse more than 30 bytes themselves.
-var targetNames = sqlwrite.TargetNames{Naming: sqlconn.Naming{FoldName: strings.ToUpper}, MaxBytes: 128}
+var targetNames = sqlconfig.TargetNames{Naming: sqlconn.Naming{FoldName: strings.ToUpper}, MaxBytes: 128}
 
 // listSchema leaves out the recycle bin, temporary tables, and tables that are part of another object. Materialized
 // views count as views.

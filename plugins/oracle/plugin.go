@@ -4,9 +4,9 @@ import (
 	_ "embed"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -26,12 +26,12 @@ func Plugin() plugins.Plugin {
 var system = &sqldriver.System{
 	URLs: urls, Parameters: parameters, Begin: begin, Ping: "SELECT 1 FROM DUAL", Unpaged: true, Fold: folding,
 	SQL: sqlread.SQL{Quotes: quotes, Paging: paging, Syntax: syntax, Literal: literal, KeyText: keyText},
-	Writes: sqlwrite.System{
-		Dialect: sqlwrite.Dialect{Quotes: quotes, Paging: paging, Placeholder: placeholder, NameLimit: 30, LockClause: " FOR UPDATE WAIT 10",
+	Writes: sqldb.System{
+		Dialect: sqldb.Dialect{Quotes: quotes, Paging: paging, Placeholder: placeholder, NameLimit: 30, LockClause: " FOR UPDATE WAIT 10",
 			ExpressionTextLimit: 2000, EmptyIsNull: true, NeedsWholeKey: true, AnyOrder: true, CreateCheckpoints: createCheckpoints, DropFormat: "DROP TABLE %s PURGE", Equals: equals},
 		SessionTagger: sessionTagger{}, TableInspector: tableInspector{}, FindTrigger: triggerOf, Inventory: listObjects, DDL: newDDL,
 		Merger: merger, Linker: linker, Suspender: suspender, Rebuilder: rebuilder, WithShortWaits: withShortWaits, RedefinesCounters: true,
-		ErrorClassifier: sqlwrite.ErrorClassifier{IsLockConflict: isLockConflict, IsCreateConflict: isCreateConflict, IsTableMissing: isTableMissing, IsCommitUnknown: isCommitUnknown, RowError: rowError, WrapError: wrapError},
+		ErrorClassifier: sqldb.ErrorClassifier{IsLockConflict: isLockConflict, IsCreateConflict: isCreateConflict, IsTableMissing: isTableMissing, IsCommitUnknown: isCommitUnknown, RowError: rowError, WrapError: wrapError},
 	},
 	Open: open, DescribeServer: describeServer, QueryColumns: queryColumns, ListTables: listTables, ListSchema: listSchema, TargetNames: targetNames, DescribeTable: describeTable, DefineTable: defineTable, SelectExpression: selectExpression, Extend: newReader,
 	NewSender: newSender, CheckPrivileges: checkPrivileges, ReadOnly: isStandby, CreateLike: createLike, RefuseStaging: refuseStaging, LockFormat: "LOCK TABLE %s IN EXCLUSIVE MODE",

@@ -263,6 +263,6 @@ func TestSilentServerTimesOut(t *testing.T) {
 	server.Pause()
 	defer server.Resume()
 	wantError(t, r.Read(t.Context(), plugins.NewBatch(r.Setup.Columns)), plugins.Transient, plugins.ReasonTimeout)
-	_, err := s.writer(`{"connectTimeout": 1}`).Connect(t.Context())
+	_, err := s.writer(`{"connectTimeout": 1}`).DB.Connect(t.Context())
 	wantError(t, err, plugins.Transient, plugins.ReasonTimeout)
 }

@@ -6,25 +6,26 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/readback"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // Each statement of DDL commits, so a table is built anew as a copy. Two renames put it in place. The complete copy
 // waits under a name that every run knows. So whoever misses the table between the renames can do the second one.
 
-var rebuilder = &sqlwrite.Rebuilder{Run: rebuild, FindLoss: findLoss, KeyText: matchText, KeepsValues: keepsValues}
+var rebuilder = &sqldb.Rebuilder{Run: rebuild, FindLoss: findLoss, KeyText: matchText, KeepsValues: keepsValues}
 
-// withShortWaits is sqlwrite.System.WithShortWaits. By default DDL does not wait for a lock, and it stops no reader.
-func withShortWaits(_ context.Context, _ sqlwrite.Conn, run func() error) error { return run() }
+// withShortWaits is sqldb.System.WithShortWaits. By default DDL does not wait for a lock, and it stops no reader.
+func withShortWaits(_ context.Context, _ sqldb.Conn, run func() error) error { return run() }
 
 // successorOf names the complete copy of a table.
 func successorOf(t sqlconn.Table) sqlconn.Table {
 	const shortestLimit = 30
-	t.Name, _ = sqlwrite.StagingNames("", t.Name, shortestLimit)
+	t.Name, _ = sqldb.StagingNames("", t.Name, shortestLimit)
 	return t
 }
 
@@ -33,7 +34,7 @@ func renameSQL(from, to sqlconn.Table) string {
 }
 
 // completeSwap gives the name of a missing table to its successor, if it has one.
-func completeSwap(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error {
+func completeSwap(ctx context.Context, c sqldb.Conn, t sqlconn.Table) error {
 	rows, err := c.Query(ctx, "SELECT 1 FROM all_tables WHERE owner = "+ownerSQL+" AND table_name = :b2", t.Schema, successorOf(t).Name)
 	if err != nil || len(rows) == 0 {
 		return err
@@ -45,7 +46,7 @@ func completeSwap(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error {
 	return err
 }
 
-func rebuild(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error {
+func rebuild(ctx context.Context, s sqldb.Session, r *sqldb.Rebuild) error {
 	o, err := resolve(ctx, s.Query, r.Have.Name)
 	if err != nil {
 		return err
@@ -62,8 +63,8 @@ func rebuild(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error
 
 // tableCopy is the table that a rebuild makes, under the spare name.
 type tableCopy struct {
-	*sqlwrite.Rebuild
-	conn sqlwrite.Conn
+	*sqldb.Rebuild
+	conn sqldb.Conn
 	old  object
 	name string // quoted
 	// names has those of the user's indexes and constraints, by their temporary ones. The old table still holds them.
@@ -105,7 +106,7 @@ func (t *tableCopy) create(ctx context.Context) error {
 	if space != "" {
 		create += " TABLESPACE " + quotes.Quote(space)
 	}
-	return sqlwrite.ExecAll(ctx, t.conn, append([]string{create}, d.CommentsSQL(t.Spare, t.Have.Comment, columns...)...)...)
+	return sqldb.ExecAll(ctx, t.conn, append([]string{create}, d.CommentsSQL(t.Spare, t.Have.Comment, columns...)...)...)
 }
 
 // columns returns those of the copy, with their definitions. A counter goes on where the old one is.
@@ -180,7 +181,7 @@ func (t *tableCopy) swap(ctx context.Context) error {
 		if err := t.Confirm(ctx); err != nil {
 			return err
 		}
-		return sqlwrite.ExecAll(ctx, t.conn, block)
+		return sqldb.ExecAll(ctx, t.conn, block)
 	})
 }
 
@@ -191,14 +192,14 @@ func executeSQL(statements ...string) (text string) {
 	return text
 }
 
-// keepsValues is sqlwrite.Rebuilder.KeepsValues. Other conversions round, or depend on the formats of the session.
+// keepsValues is sqldb.Rebuilder.KeepsValues. Other conversions round, or depend on the formats of the session.
 func keepsValues(old, next sqlddl.Column) bool {
 	from, to := parseType(old.Type), parseType(next.Type)
 	return new(ddl).Covers(next.Type, old.Type) || from.name == "NUMBER" && from.scale == 0 && strings.HasSuffix(to.name, "VARCHAR2")
 }
 
-// matchText is sqlwrite.Rebuilder.KeyText. Oracle 11 has no hash for it. The server refuses a text that gets too long.
-func matchText(columns []sqlwrite.TargetColumn) string {
+// matchText is sqldb.Rebuilder.KeyText. Oracle 11 has no hash for it. The server refuses a text that gets too long.
+func matchText(columns []sqldb.TargetColumn) string {
 	var parts []string
 	for _, c := range columns {
 		name := quotes.Quote(c.Name)
@@ -206,7 +207,7 @@ func matchText(columns []sqlwrite.TargetColumn) string {
 		switch t := typeOf(c.Column); {
 		case t.isLOB:
 			text = keyText(c.Kind, "DBMS_LOB.SUBSTR("+name+", 4000, 1)")
-		case t.form == sqlwrite.WithoutSpacePadding:
+		case t.form == readback.WithoutSpacePadding:
 			text = "RTRIM(" + name + ")"
 		case text == name && !t.isNational:
 			text = "TO_CHAR(" + name + ")"

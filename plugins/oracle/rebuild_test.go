@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/test/cluster/tns"
 	"github.com/weft-hadoop/weft/test/rig/migrationrig"
 )
@@ -109,7 +109,7 @@ func TestRebuildSurvivesHalfASwap(t *testing.T) {
 		s.exec(<-firstRename)
 		repair()
 		wantRows(t, s.stored("*", "T"), "1|1|7")
-		wantRows(t, s.listed("NULL", "ALL_TABLES", "true"), "T", "CHILD", "_weft_checkpoint", sqlwrite.CreatedTable, sqlwrite.SyncedTable)
+		wantRows(t, s.listed("NULL", "ALL_TABLES", "true"), "T", "CHILD", "_weft_checkpoint", sqldb.CreatedTable, sqldb.SyncedTable)
 		wantRows(t, s.listed("NULL", "ALL_CONSTRAINTS", `"CONSTRAINT_TYPE" = 'R'`), "CHILD")
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -47,8 +47,8 @@ func (o object) findAll(ctx context.Context, queries ...string) (string, error) 
 	return strings.Join(all, ", "), nil
 }
 
-// findLoss is sqlwrite.Rebuilder.FindLoss.
-func findLoss(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {
+// findLoss is sqldb.Rebuilder.FindLoss.
+func findLoss(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (string, error) {
 	o, err := resolve(ctx, c.Query, t)
 	if err != nil {
 		return "", err
@@ -92,7 +92,7 @@ func protectedError(t sqlconn.Table, protection string) error {
 // refuseRedacted finds a redaction policy that the dictionary hides. The server lets no ordinary account copy its columns.
 func (t *tableCopy) refuseRedacted(ctx context.Context) error {
 	const redactedObject = 28081
-	err := sqlwrite.ExecAll(ctx, t.conn, "CREATE TABLE "+t.name+" AS SELECT * FROM "+t.old.Quoted(quotes)+" WHERE 1 = 0",
+	err := sqldb.ExecAll(ctx, t.conn, "CREATE TABLE "+t.name+" AS SELECT * FROM "+t.old.Quoted(quotes)+" WHERE 1 = 0",
 		"DROP TABLE "+t.name+" PURGE")
 	if hasCode(err, redactedObject) {
 		return protectedError(t.old.Table, "a redaction policy")

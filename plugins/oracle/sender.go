@@ -5,6 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -16,7 +19,7 @@ const maxArrayRows = 10_000
 type sender struct {
 	*sqlwrite.Load
 	// columns has LOBs and LONGs last, as Oracle demands (ORA-24816). longest has their maxBindBytes.
-	columns        []sqlwrite.SentColumn
+	columns        []sqldb.SentColumn
 	bindLimits     []int
 	shortStatement string // the statement of rows without long values
 	// defaults are those of the table's columns; only replace needs them.
@@ -26,7 +29,7 @@ type sender struct {
 	offsets []int
 }
 
-func newSender(ctx context.Context, _ *sqlwrite.DB, l *sqlwrite.Load) (sqlwrite.Sender, error) {
+func newSender(ctx context.Context, _ *sqldriver.DB, l *sqlwrite.Load) (sqlwrite.Sender, error) {
 	s := &sender{Load: l}
 	for _, unbounded := range []bool{false, true} {
 		for _, c := range l.Columns {
@@ -35,7 +38,7 @@ func newSender(ctx context.Context, _ *sqlwrite.DB, l *sqlwrite.Load) (sqlwrite.
 			}
 		}
 	}
-	if l.Config.Writes() == sqlwrite.Replace {
+	if l.Config.Writes() == sqlconfig.Replace {
 		o, err := resolve(ctx, l.Session.Query, l.Into)
 		if err == nil {
 			s.defaults, err = o.defaults(ctx)
@@ -123,5 +126,5 @@ func (s *sender) execute(ctx context.Context, statement string, b *plugins.Batch
 	if s.UnitBytes += int64(total); s.Key != nil && !strings.Contains(statement, whenMatched) { // existing rows are not counted
 		return nil
 	}
-	return sqlwrite.CheckRowCount(n, int64(len(rows)))
+	return sqldb.CheckRowCount(n, int64(len(rows)))
 }

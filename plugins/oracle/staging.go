@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -25,7 +25,7 @@ func isIdentity(sql string) bool { return strings.Contains(sql, "ISEQ$$") }
 
 // createLike makes the staging table in one statement. CREATE TABLE AS SELECT would lose defaults, keys
 // and checks, so that a bad row would fail the commit instead of becoming dirty.
-func createLike(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table) error {
+func createLike(ctx context.Context, c sqldb.Conn, target, staging sqlconn.Table) error {
 	o, err := resolve(ctx, c.Query, target)
 	if err != nil {
 		return err
@@ -65,7 +65,7 @@ func (o object) definitions(ctx context.Context) (parts []string, err error) {
 
 // columnDefinition declares a column like a stored one. sql is its default or its expression. An identity gets a
 // sequence of its own, which starts as counter says.
-func columnDefinition(c sqlwrite.TargetColumn, sql string, counter *plugins.Identity) string {
+func columnDefinition(c sqldb.TargetColumn, sql string, counter *plugins.Identity) string {
 	part := quotes.Quote(c.Name) + " " + c.SourceType
 	switch {
 	case c.Generated:
@@ -85,7 +85,7 @@ func columnDefinition(c sqlwrite.TargetColumn, sql string, counter *plugins.Iden
 
 // refuseStaging returns an error if DELETE and INSERT ... SELECT cannot replace the rows of
 // the table.
-func refuseStaging(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table) error {
+func refuseStaging(ctx context.Context, c sqldb.Conn, target sqlconn.Table) error {
 	const hint = "use mode direct"
 	o, err := resolve(ctx, c.Query, target)
 	if err == nil {

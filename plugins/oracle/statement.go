@@ -6,20 +6,21 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/readback"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 )
 
 // statement returns the INSERT or MERGE of one row. isLong says which columns are bound as LOBs.
 func (s *sender) statement(isLong func(column int) bool) string {
 	var names, values []string
-	inserts := s.Config.Writes() == sqlwrite.Insert
+	inserts := s.Config.Writes() == sqlconfig.Insert
 	for i := range s.columns {
 		c := &s.columns[i]
 		t := typeOf(c.Column)
 		switch {
 		case t.isLOB && t.fetch == "" && (inserts || isLong(i)):
 			t.bind = ""
-		case t.form == sqlwrite.WithoutSpacePadding && slices.Contains(s.Key, c.BatchIndex): // a VARCHAR2 is not equal to a padded CHAR
+		case t.form == readback.WithoutSpacePadding && slices.Contains(s.Key, c.BatchIndex): // a VARCHAR2 is not equal to a padded CHAR
 			t.bind = "CAST(%s AS " + c.SourceType + ")"
 		}
 		names, values = append(names, quotes.Quote(c.Name)), append(values, fmt.Sprintf(cmp.Or(t.bind, "%s"), placeholder(i+1)))
@@ -48,7 +49,7 @@ func (s *sender) merge(names, values []string) string {
 	}
 	for _, c := range s.Table.Columns {
 		keeps := c.Generated || isIdentity(s.defaults[c.Name]) // ORA-32796
-		if name := quotes.Quote(c.Name); s.Config.Writes() == sqlwrite.Replace && !keeps && !slices.Contains(names, name) {
+		if name := quotes.Quote(c.Name); s.Config.Writes() == sqlconfig.Replace && !keeps && !slices.Contains(names, name) {
 			set = append(set, "t."+name+" = DEFAULT")
 		}
 	}

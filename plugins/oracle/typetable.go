@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/readback"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -21,7 +21,7 @@ type dataType struct {
 	// bytes in parameter %s. Both are empty if nothing has to be done.
 	fetch, bind string
 	// form is what Oracle keeps of a value.
-	form sqlwrite.ReadBackForm
+	form readback.Form
 }
 
 const bindInstant = "FROM_TZ(TO_TIMESTAMP(%s, " + timestampFormat + "), '+00:00')"
@@ -35,9 +35,9 @@ var dataTypes = map[string]dataType{
 	"BOOLEAN":       {kind: plugins.KindBool, fetch: "TO_NUMBER(%s)", bind: "TO_BOOLEAN(%s)"},
 
 	"VARCHAR2":  {kind: plugins.KindString, isKey: true},
-	"CHAR":      {kind: plugins.KindString, isKey: true, form: sqlwrite.WithoutSpacePadding},
+	"CHAR":      {kind: plugins.KindString, isKey: true, form: readback.WithoutSpacePadding},
 	"NVARCHAR2": {kind: plugins.KindString, isNational: true},
-	"NCHAR":     {kind: plugins.KindString, isNational: true, form: sqlwrite.WithoutSpacePadding},
+	"NCHAR":     {kind: plugins.KindString, isNational: true, form: readback.WithoutSpacePadding},
 	"LONG":      {kind: plugins.KindString},
 	"CLOB":      {kind: plugins.KindString, isLOB: true, bind: "TO_CLOB(%s)"},
 	"NCLOB":     {kind: plugins.KindString, isLOB: true, isNational: true, bind: "TO_NCLOB(%s)"},
@@ -46,15 +46,15 @@ var dataTypes = map[string]dataType{
 	"BLOB":      {kind: plugins.KindBytes, isLOB: true, bind: "TO_BLOB(%s)"},
 	"ROWID":     {kind: plugins.KindString, bind: "CHARTOROWID(%s)"},
 	"UROWID":    {kind: plugins.KindString},
-	"XMLTYPE":   {kind: plugins.KindString, isLOB: true, fetch: "XMLSERIALIZE(CONTENT %s AS CLOB)", bind: "XMLPARSE(DOCUMENT %s)", form: sqlwrite.NotNullOnly},
-	"JSON":      {kind: plugins.KindJSON, isLOB: true, fetch: "JSON_SERIALIZE(%s RETURNING CLOB)", bind: "JSON(%s)", form: sqlwrite.JSONContent},
+	"XMLTYPE":   {kind: plugins.KindString, isLOB: true, fetch: "XMLSERIALIZE(CONTENT %s AS CLOB)", bind: "XMLPARSE(DOCUMENT %s)", form: readback.NotNullOnly},
+	"JSON":      {kind: plugins.KindJSON, isLOB: true, fetch: "JSON_SERIALIZE(%s RETURNING CLOB)", bind: "JSON(%s)", form: readback.JSONContent},
 
 	"DATE":                           {kind: plugins.KindDatetime, isKey: true, bind: "TO_DATE(%s, " + dateFormat + ")"},
 	"TIMESTAMP":                      {kind: plugins.KindDatetime, isKey: true, bind: "TO_TIMESTAMP(%s, " + timestampFormat + ")"},
 	"TIMESTAMP WITH TIME ZONE":       {kind: plugins.KindTimestamp, isKey: true, fetch: "SYS_EXTRACT_UTC(%s)", bind: bindInstant},
 	"TIMESTAMP WITH LOCAL TIME ZONE": {kind: plugins.KindTimestamp, isKey: true, fetch: "SYS_EXTRACT_UTC(%s)", bind: bindInstant},
-	"INTERVAL YEAR TO MONTH":         {kind: plugins.KindString, bind: "TO_YMINTERVAL(%s)", form: sqlwrite.NotNullOnly},
-	"INTERVAL DAY TO SECOND":         {kind: plugins.KindString, bind: "TO_DSINTERVAL(%s)", form: sqlwrite.NotNullOnly},
+	"INTERVAL YEAR TO MONTH":         {kind: plugins.KindString, bind: "TO_YMINTERVAL(%s)", form: readback.NotNullOnly},
+	"INTERVAL DAY TO SECOND":         {kind: plugins.KindString, bind: "TO_DSINTERVAL(%s)", form: readback.NotNullOnly},
 }
 
 // typeName takes the lengths out of a declared type.

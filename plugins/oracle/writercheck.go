@@ -6,9 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -27,19 +28,19 @@ var privilegeProbes = map[string]string{
 }
 
 // checkPrivileges implements sqldriver.System.CheckPrivileges.
-func checkPrivileges(ctx context.Context, c sqlwrite.Conn, w *sqlwrite.Writer, t *sqlwrite.Table, key string) []plugins.Finding {
+func checkPrivileges(ctx context.Context, c sqldb.Conn, db *sqldb.Database, t *sqldb.Table, key string) []plugins.Finding {
 	needed := []string{"INSERT"}
-	if w.Config.Staging() {
+	if db.Config.Staging() {
 		needed = append(needed, "DELETE")
 	}
-	if w.Config.Syncs() || !w.Config.Staging() && w.Config.Writes() != sqlwrite.Insert {
+	if db.Config.Syncs() || !db.Config.Staging() && db.Config.Writes() != sqlconfig.Insert {
 		needed = append(needed, "UPDATE")
 	}
-	found := probePrivileges(ctx, c, key, t.Quoted(quotes), probeColumns(w, t), needed...)
-	if !w.Config.ExactlyOnce {
+	found := probePrivileges(ctx, c, key, t.Quoted(quotes), probeColumns(db, t), needed...)
+	if !db.Config.ExactlyOnce {
 		return found
 	}
-	checkpoints := w.Checkpoints().Table
+	checkpoints := db.Checkpoints().Table
 	switch _, err := c.Query(ctx, "SELECT 1 FROM "+checkpoints+" WHERE 1 = 0"); {
 	case isTableMissing(err):
 		found = append(found, mayCreate(ctx, c, "checkpointTable", t.Schema, checkpoints,
@@ -49,7 +50,7 @@ func checkPrivileges(ctx context.Context, c sqlwrite.Conn, w *sqlwrite.Writer, t
 	default:
 		found = append(found, probePrivileges(ctx, c, "checkpointTable", checkpoints, []string{"run"}, "INSERT", "UPDATE", "DELETE")...)
 	}
-	if w.Config.Staging() {
+	if db.Config.Staging() {
 		found = append(found, mayCreate(ctx, c, "mode", t.Schema, "the staging table", "use mode direct")...)
 	}
 	return found
@@ -57,8 +58,8 @@ func checkPrivileges(ctx context.Context, c sqlwrite.Conn, w *sqlwrite.Writer, t
 
 // probeColumns returns the columns that the job lists. Without a list it returns one that has no
 // default, and so is neither virtual nor an identity column.
-func probeColumns(w *sqlwrite.Writer, t *sqlwrite.Table) (names []string) {
-	for _, spec := range w.Config.Column {
+func probeColumns(db *sqldb.Database, t *sqldb.Table) (names []string) {
+	for _, spec := range db.Config.Column {
 		name, _ := quotes.Unquote(spec.Name)
 		if c, ok := t.Column(name); ok {
 			names = append(names, c.Name)
@@ -67,12 +68,12 @@ func probeColumns(w *sqlwrite.Writer, t *sqlwrite.Table) (names []string) {
 	if len(names) > 0 {
 		return names
 	}
-	at := slices.IndexFunc(t.Columns, func(c sqlwrite.TargetColumn) bool { return c.OmittedIsUnique || !c.Optional })
+	at := slices.IndexFunc(t.Columns, func(c sqldb.TargetColumn) bool { return c.OmittedIsUnique || !c.Optional })
 	return []string{t.Columns[max(at, 0)].Name}
 }
 
 // probePrivileges runs the trials of privileges, and rolls back what statement triggers may have done.
-func probePrivileges(ctx context.Context, c sqlwrite.Conn, key, table string, columns []string, privileges ...string) (found []plugins.Finding) {
+func probePrivileges(ctx context.Context, c sqldb.Conn, key, table string, columns []string, privileges ...string) (found []plugins.Finding) {
 	for _, privilege := range privileges {
 		_, err := c.Exec(ctx, begin)
 		if err == nil {
@@ -92,7 +93,7 @@ func probePrivileges(ctx context.Context, c sqlwrite.Conn, key, table string, co
 }
 
 // mayCreate reports that the account cannot create a table in a schema.
-func mayCreate(ctx context.Context, c sqlwrite.Conn, key, schema, table, otherwise string) []plugins.Finding {
+func mayCreate(ctx context.Context, c sqldb.Conn, key, schema, table, otherwise string) []plugins.Finding {
 	rows, err := c.Query(ctx, "SELECT privilege FROM session_privs WHERE privilege = 'CREATE ANY TABLE' "+
 		"OR privilege = 'CREATE TABLE' AND "+ownerSQL+" = SYS_CONTEXT('USERENV', 'SESSION_USER')", schema)
 	switch {

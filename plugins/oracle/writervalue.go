@@ -8,7 +8,8 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/readback"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -17,23 +18,23 @@ type charsets struct{ database, national int }
 
 // targetColumn says how a column is written. The checks refuse what Oracle or the driver would change
 // without an error.
-func targetColumn(c plugins.Column, d declaration, sets charsets, hasDefault, isVirtual bool) sqlwrite.TargetColumn {
+func targetColumn(c plugins.Column, d declaration, sets charsets, hasDefault, isVirtual bool) sqldb.TargetColumn {
 	kind := typeOf(c)
-	t := sqlwrite.TargetColumn{Column: c, Form: kind.form, Generated: isVirtual, Optional: c.Nullable || hasDefault,
-		OmittedIsUnique: c.Nullable && !hasDefault, RejectsBlank: kind.form == sqlwrite.NotNullOnly}
+	t := sqldb.TargetColumn{Column: c, Form: kind.form, Generated: isVirtual, Optional: c.Nullable || hasDefault,
+		OmittedIsUnique: c.Nullable && !hasDefault, RejectsBlank: kind.form == readback.NotNullOnly}
 	switch {
 	case isVirtual:
-		t.Form = sqlwrite.Computed
+		t.Form = readback.Computed
 	case c.Kind == plugins.KindDecimal && d.scale == anyScale:
-		t.Form, t.Checks = sqlwrite.JSONContent, []sqlwrite.ValueCheck{d.checkDigits} // 1.50 becomes 1.5
+		t.Form, t.Checks = readback.JSONContent, []sqldb.ValueCheck{d.checkDigits} // 1.50 becomes 1.5
 	case d.name == "NUMBER" && d.scale < 0:
-		t.Checks = []sqlwrite.ValueCheck{d.checkNegativeScale}
+		t.Checks = []sqldb.ValueCheck{d.checkNegativeScale}
 	case isTime(c.Kind):
-		t.Checks = []sqlwrite.ValueCheck{checkYear}
+		t.Checks = []sqldb.ValueCheck{checkYear}
 	case strings.HasPrefix(d.name, "INTERVAL DAY"):
-		t.Checks = []sqlwrite.ValueCheck{d.checkFraction}
+		t.Checks = []sqldb.ValueCheck{d.checkFraction}
 	case c.Kind == plugins.KindString || c.Kind == plugins.KindJSON:
-		t.Checks = []sqlwrite.ValueCheck{d.textCheck(sets)}
+		t.Checks = []sqldb.ValueCheck{d.textCheck(sets)}
 		if sets.database != al32utf8 && !kind.isNational {
 			t.Refuses = "characters that the character set of the database lacks"
 		} else if d.countsBytes {
@@ -59,7 +60,7 @@ func (d declaration) checkDigits(v *plugins.Vector, i int) (plugins.RowCode, str
 	}
 	switch digits = strings.TrimRight(digits, "0"); {
 	case digits != "" && (exponent > largest || exponent < smallest):
-		return plugins.RowOverflow, fmt.Sprintf("%s is out of the range of %s", sqlwrite.QuoteValue(v, i), d)
+		return plugins.RowOverflow, fmt.Sprintf("%s is out of the range of %s", sqldb.QuoteValue(v, i), d)
 	case len(digits) > limit:
 		return d.rounds(v, i)
 	}
@@ -68,7 +69,7 @@ func (d declaration) checkDigits(v *plugins.Vector, i int) (plugins.RowCode, str
 
 func checkYear(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	if year := time.UnixMicro(v.Ints[i]).UTC().Year(); year < 1 || year > 9999 {
-		return plugins.RowOverflow, sqlwrite.QuoteValue(v, i) + " is not within the years 1 to 9999"
+		return plugins.RowOverflow, sqldb.QuoteValue(v, i) + " is not within the years 1 to 9999"
 	}
 	return "", ""
 }
@@ -90,12 +91,12 @@ func (d declaration) checkFraction(v *plugins.Vector, i int) (plugins.RowCode, s
 }
 
 func (d declaration) rounds(v *plugins.Vector, i int) (plugins.RowCode, string) {
-	return plugins.RowPrecision, fmt.Sprintf("%s has more digits than %s keeps", sqlwrite.QuoteValue(v, i), d)
+	return plugins.RowPrecision, fmt.Sprintf("%s has more digits than %s keeps", sqldb.QuoteValue(v, i), d)
 }
 
 // textCheck refuses texts that have too many bytes, and characters that the driver would
 // replace by a question mark.
-func (d declaration) textCheck(sets charsets) sqlwrite.ValueCheck {
+func (d declaration) textCheck(sets charsets) sqldb.ValueCheck {
 	kind, charset := dataTypes[d.name], sets.database
 	if kind.isNational {
 		charset = sets.national
@@ -111,11 +112,11 @@ func (d declaration) textCheck(sets charsets) sqlwrite.ValueCheck {
 		if charset == al16utf16 || charset != al32utf8 && utf8.RuneCount(stored) < len(stored) {
 			text, c := string(stored), converterOf(charset) // the login fails if there is none
 			if stored = c.Encode(text); c.Decode(stored) != text || !isUnicode(charset) && strings.ContainsRune(text, utf8.RuneError) {
-				return plugins.RowEncoding, sqlwrite.QuoteValue(v, i) + " has characters that the character set of the database lacks"
+				return plugins.RowEncoding, sqldb.QuoteValue(v, i) + " has characters that the character set of the database lacks"
 			}
 		}
 		if d.characters > 0 && len(stored) > d.bytes {
-			return plugins.RowTooLong, fmt.Sprintf("%s has %d bytes, %s takes %d", sqlwrite.QuoteValue(v, i), len(stored), d, d.bytes)
+			return plugins.RowTooLong, fmt.Sprintf("%s has %d bytes, %s takes %d", sqldb.QuoteValue(v, i), len(stored), d, d.bytes)
 		}
 		return "", ""
 	}

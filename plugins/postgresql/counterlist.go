@@ -25,7 +25,7 @@ func (r *Reader) ListCounters(ctx context.Context, tables []sqlconn.Table) ([][]
 	return counters, r.WrapError("read the sequences of the source", err)
 }
 
-// listTargetCounters is sqlwrite.System.ListCounters.
+// listTargetCounters is sqldb.System.ListCounters.
 func listTargetCounters(ctx context.Context, query sqlddl.Query, tables []sqlconn.Table) ([][]sqlconn.Counter, error) {
 	return listCounters(ctx, query, tables, true)
 }

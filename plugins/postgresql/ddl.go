@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -22,7 +22,7 @@ type ddl struct {
 
 var _ sqlddl.Adapter = ddl{}
 
-func newDDL(c sqlwrite.Catalogue) sqlddl.Dialect {
+func newDDL(c sqldb.Catalog) sqlddl.Dialect {
 	return ddl{sqlddl.Standard{Quotes: quotes}, flavorBehind(c)}
 }
 
@@ -247,13 +247,13 @@ func (d ddl) AfterLoad(t *sqlddl.Table, rows int64) (list []string) {
 	return list
 }
 
-var parents = sqlwrite.Parents{Unchecked: "SET session_replication_role = replica", Empty: "DELETE FROM @table",
+var parents = sqldb.Parents{Unchecked: "SET session_replication_role = replica", Empty: "DELETE FROM @table",
 	Unprivileged: "That needs a superuser or a grant. Otherwise " + withoutUnchecked,
-	Query: func(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) ([][]*string, error) {
+	Query: func(ctx context.Context, c sqldb.Conn, t sqlconn.Table) ([][]*string, error) {
 		return c.Query(ctx, "SELECT conname, confrelid::regclass, confdeltype IN ('c', 'n', 'd'), current_setting('session_replication_role') <> 'replica' "+
 			"FROM pg_constraint WHERE conrelid = "+regclass(t)+" AND contype = 'f' AND confrelid <> conrelid ORDER BY 1")
 	},
-	Names: func(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) ([][]*string, error) {
+	Names: func(ctx context.Context, c sqldb.Conn, t sqlconn.Table) ([][]*string, error) {
 		return c.Query(ctx, "WITH RECURSIVE lineage(id, depth) AS (SELECT oid, 0 FROM pg_class WHERE oid = "+regclass(t)+
 			" UNION SELECT inhparent, depth + 1 FROM pg_inherits JOIN lineage ON inhrelid = id) "+
 			"SELECT id, false, depth FROM lineage UNION SELECT confrelid, true, 1 FROM pg_constraint WHERE conrelid = "+regclass(t)+

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
@@ -119,7 +119,7 @@ func adjustPartitions(ctx context.Context, query sqlddl.Query, have *printedTabl
 
 // addPartition attaches a table that weft has created under that name, as the source has done. The table of a user stays apart.
 func addPartition(ctx context.Context, query sqlddl.Query, p partition, parent sqlconn.Table) ([]string, error) {
-	name, list := p.table().Quoted(quotes), sqlconn.Table{Schema: p.Schema, Name: sqlwrite.CreatedTable}
+	name, list := p.table().Quoted(quotes), sqlconn.Table{Schema: p.Schema, Name: sqldb.CreatedTable}
 	row, err := sqlconn.FirstRow(query(ctx, "SELECT "+regclass(p.table())+" IS NOT NULL AND "+regclass(list)+" IS NOT NULL, "+
 		"EXISTS (SELECT FROM pg_namespace WHERE nspname = "+sqltext.QuoteText(p.Schema)+")"))
 	var isOwn, hasSchema bool

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -82,7 +82,7 @@ func (s *session) checkFlavor(ctx context.Context) error {
 }
 
 // overriding lets an INSERT set identity columns.
-func overriding(c sqlwrite.Conn) string {
+func overriding(c sqldb.Conn) string {
 	return pick.If(flavorBehind(c).lacksIdentity, "", " OVERRIDING SYSTEM VALUE")
 }
 

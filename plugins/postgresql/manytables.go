@@ -6,11 +6,11 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -152,7 +152,7 @@ func (r *relative) total() (rows, bytes int64) {
 func targetOf(config plugins.Config, t plugins.Table) (plugins.Edits, string, error) {
 	c := config.(*WriterConfig)
 	naming := sqlconn.Naming{Schema: c.Schema, FoldSetting: foldingOf(c.Dialect()), FoldName: strings.ToLower}
-	return c.Target(system, sqlwrite.TargetNames{Naming: naming, MaxBytes: writerSystem.NameLimit}, t)
+	return c.Target(system, sqlconfig.TargetNames{Naming: naming, MaxBytes: writerSystem.NameLimit}, t)
 }
 
 var _ plugins.AbsenceProver = (*Reader)(nil)

@@ -7,8 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite/sqlwritetest"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/plugintest"
@@ -24,7 +25,7 @@ func TestManyTables(t *testing.T) {
 	for i, name := range names {
 		s.exec(fmt.Sprintf("CREATE TABLE public.%s AS SELECT %d AS id", quote(name), i))
 	}
-	s.exec("CREATE VIEW v AS SELECT 1", createCheckpoints(sqlwrite.CheckpointTable))
+	s.exec("CREATE VIEW v AS SELECT 1", createCheckpoints(sqlconfig.CheckpointTable))
 	for _, dialect := range []plugins.Dialect{plugins.DialectNative, plugins.DialectDataX} {
 		plugintest.Run(t, plugintest.Suite{Tables: &plugintest.Tables{Plugin: Plugin(), Dialect: dialect, Reader: s.withoutTable(), Writer: s.withoutTable(), Names: names}})
 	}
@@ -98,8 +99,8 @@ func TestTablesShareCleanConnections(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		w, columns := made.(*sqlwrite.Writer), []plugins.Column{{Name: "id", Kind: plugins.KindInt64}}
-		session, err := w.Connect(t.Context())
+		w, columns := made.(*sqltarget.Writer), []plugins.Column{{Name: "id", Kind: plugins.KindInt64}}
+		session, err := w.DB.Connect(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -3,8 +3,9 @@ package postgresql
 import (
 	"context"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 )
 
 // This file passes connections from one table of a run to the next.
@@ -40,21 +41,21 @@ func (r *Reader) releaseSessions() {
 	}
 }
 
-var _ sqlwrite.SessionReuser = (*writerDatabase)(nil)
+var _ sqldb.SessionReuser = (*writerDatabase)(nil)
 
-// SessionKey implements sqlwrite.SessionReuser.
+// SessionKey implements sqldb.SessionReuser.
 func (d *writerDatabase) SessionKey() string { return "postgresql " + d.zone }
 
-// Reset implements sqlwrite.SessionReuser.
-func (d *writerDatabase) Reset(ctx context.Context, s sqlwrite.Session) (err error) {
-	if d.config.Writes() != sqlwrite.Insert {
+// Reset implements sqldb.SessionReuser.
+func (d *writerDatabase) Reset(ctx context.Context, s sqldb.Session) (err error) {
+	if d.config.Writes() != sqlconfig.Insert {
 		_, err = s.Exec(ctx, "DROP TABLE IF EXISTS "+incomingTable)
 	}
 	return err
 }
 
-// Reuse implements sqlwrite.SessionReuser.
-func (d *writerDatabase) Reuse(ctx context.Context, s sqlwrite.Session) error {
+// Reuse implements sqldb.SessionReuser.
+func (d *writerDatabase) Reuse(ctx context.Context, s sqldb.Session) error {
 	own := s.(*writeSession)
 	own.config, own.hasSavepoint = d.config, false
 	_, err := s.Exec(ctx, emptyQuery)

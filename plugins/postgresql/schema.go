@@ -7,15 +7,15 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 var (
-	_ sqlschema.Database    = (*Reader)(nil)
-	_ sqlwrite.SchemaCopier = (*writerDatabase)(nil)
+	_ sqlschema.Database = (*Reader)(nil)
+	_ sqldb.SchemaCopier = (*writerDatabase)(nil)
 )
 
 // schemaSystem copies the objects beside the tables. Definitions and the bodies of functions name their schemas, so a
@@ -23,7 +23,7 @@ var (
 var schemaSystem = &sqlschema.System{List: listSchema, Version: schemaVersion, IsRespelled: isRespelled, Alter: alterObject, Run: changeSchema,
 	CurrentSchemaSQL: "SELECT current_schema()", KeepsSchemaNames: true, IsTransactional: true, Sequences: sequenceSystem{}}
 
-// SchemaSystem implements sqlwrite.SchemaCopier.
+// SchemaSystem implements sqldb.SchemaCopier.
 func (*writerDatabase) SchemaSystem() *sqlschema.System { return schemaSystem }
 
 // SchemaSystem implements sqlschema.Database.

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 )
 
 var _ sqlread.StateShower = (*Reader)(nil)
@@ -22,8 +22,8 @@ func (r *Reader) ShowState(ctx context.Context, t sqlconn.Table) (string, error)
 	return showState(ctx, s.lookUp, t, s.flavor)
 }
 
-// showTargetState is sqlwrite.System.ShowState.
-func showTargetState(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {
+// showTargetState is sqldb.System.ShowState.
+func showTargetState(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (string, error) {
 	return showState(ctx, c.Query, t, flavorBehind(c))
 }
 

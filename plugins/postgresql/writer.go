@@ -3,16 +3,29 @@ package postgresql
 import (
 	"context"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // NewWriter returns the writer of a validated config. It does no I/O.
 func NewWriter(config plugins.Config, setup plugins.Setup) (plugins.Writer, error) {
-	return sqlwrite.NewFromConfig("postgresql", writerSystem, config, setup, func(c *WriterConfig, endpoint sqlconn.Endpoint) sqlwrite.Database {
-		return &writerDatabase{config: c, endpoint: endpoint, zone: sessionZone(setup)}
-	})
+	return sqltarget.FromConfig[*WriterConfig]("postgresql", config, setup)
+}
+
+// OpenDatabase returns the database of the job's table, for weft's own use. It does no I/O.
+func (c *WriterConfig) OpenDatabase(setup plugins.Setup) (*sqldb.Database, error) {
+	if c.Writes() == "" {
+		return nil, sqlconfig.ErrNotValidated
+	}
+	endpoint, err := c.Endpoint(setup.Dialect)
+	if err != nil {
+		return nil, err
+	}
+	connector := &writerDatabase{config: c, endpoint: endpoint, zone: sessionZone(setup)}
+	return sqldb.New(writerSystem, connector, &c.Config, endpoint, setup), nil
 }
 
 // sender sends rows by COPY FROM STDIN under a savepoint.

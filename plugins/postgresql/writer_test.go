@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/plugintest"
@@ -57,7 +57,7 @@ func (s *schema) writerConfig(settings ...string) *WriterConfig {
 }
 
 // newWriter returns a writer of its own.
-func (s *schema) newWriter(run string, settings ...string) *sqlwrite.Writer {
+func (s *schema) newWriter(run string, settings ...string) *sqltarget.Writer {
 	s.t.Helper()
 	setup := s.setup()
 	setup.Run = run
@@ -70,7 +70,7 @@ func (s *schema) newWriter(run string, settings ...string) *sqlwrite.Writer {
 			s.t.Error(err)
 		}
 	})
-	return w.(*sqlwrite.Writer)
+	return w.(*sqltarget.Writer)
 }
 
 // number asks for one number.

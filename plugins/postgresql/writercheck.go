@@ -6,14 +6,15 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// ServerVersion implements sqlwrite.Session.
+// ServerVersion implements sqldb.Session.
 func (s *writeSession) ServerVersion(ctx context.Context) (string, error) {
 	rows, err := s.Query(ctx, "SELECT current_setting('server_version')")
 	if err != nil || len(rows) != 1 {
@@ -23,19 +24,19 @@ func (s *writeSession) ServerVersion(ctx context.Context) (string, error) {
 }
 
 // check looks at the server and the privileges of the account. Nothing is written.
-func (s *writeSession) check(ctx context.Context, w *sqlwrite.Writer, key string, table *tableInfo) []plugins.Finding {
+func (s *writeSession) check(ctx context.Context, db *sqldb.Database, key string, table *tableInfo) []plugins.Finding {
 	var found []plugins.Finding
 	if s.ReadOnly(ctx) {
 		found = append(found, plugins.Finding{Severity: plugins.Fail, Reason: plugins.ReasonPermission, Key: key,
 			Text: "the server only reads: it is a standby, or default_transaction_read_only is on", Hint: "name the server that takes writes"})
 	}
-	return append(found, s.checkPrivileges(ctx, w, key, table)...)
+	return append(found, s.checkPrivileges(ctx, db, key, table)...)
 }
 
 // checkPrivileges asks what the account may do.
-func (s *writeSession) checkPrivileges(ctx context.Context, w *sqlwrite.Writer, key string, table *tableInfo) []plugins.Finding {
+func (s *writeSession) checkPrivileges(ctx context.Context, db *sqldb.Database, key string, table *tableInfo) []plugins.Finding {
 	wanted := []string{"INSERT"}
-	if s.config.Writes() != sqlwrite.Insert {
+	if s.config.Writes() != sqlconfig.Insert {
 		wanted = append(wanted, "UPDATE", "SELECT")
 	}
 	found := s.missingPrivileges(ctx, key, table.table.String(), regclass(table.table), wanted)
@@ -45,7 +46,7 @@ func (s *writeSession) checkPrivileges(ctx context.Context, w *sqlwrite.Writer, 
 	if !s.config.ExactlyOnce {
 		return found
 	}
-	checkpoints := sqlconn.Table{Schema: w.Target.Schema, Name: s.config.CheckpointTable}
+	checkpoints := sqlconn.Table{Schema: db.Target.Schema, Name: s.config.CheckpointTable}
 	rows, err := s.Query(ctx, "SELECT "+regclass(checkpoints)+" IS NULL, has_schema_privilege("+
 		pick.If(checkpoints.Schema == "", "current_schema()", sqltext.QuoteText(checkpoints.Schema))+", 'CREATE')")
 	var isMissing, mayCreate bool
@@ -65,7 +66,7 @@ func (s *writeSession) checkPrivileges(ctx context.Context, w *sqlwrite.Writer, 
 	return found
 }
 
-// checkColumns implements sqlwrite.Table.CheckColumns.
+// checkColumns implements sqldb.Table.CheckColumns.
 func (s *writeSession) checkColumns(ctx context.Context, t sqlconn.Table, inserted, updated []string) error {
 	rows, err := s.Query(ctx, "SELECT p, attname, quote_ident(current_user) FROM pg_attribute, unnest(ARRAY['INSERT', 'UPDATE', 'SELECT']) AS p WHERE attrelid = "+regclass(t)+
 		" AND attnum > 0 AND NOT has_column_privilege(attrelid, attnum, p) AND has_any_column_privilege(attrelid, p) ORDER BY attnum, p")

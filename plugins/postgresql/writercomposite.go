@@ -5,7 +5,7 @@ import (
 	"context"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -58,7 +58,7 @@ func (s *sender) checkFields(ctx context.Context, c *columnInfo, v textValues) e
 }
 
 // fieldCheck returns the check of a field that needs no server, or nil.
-func fieldCheck(c *columnInfo) sqlwrite.ValueCheck {
+func fieldCheck(c *columnInfo) sqldb.ValueCheck {
 	switch {
 	case c.oid == oidMoney:
 		return c.money.checkNested

@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite/sqlwritetest"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -48,7 +48,7 @@ func TestRoundingOfCompositeFields(t *testing.T) {
 			t.Fatal(err)
 		}
 		b := n.batch("4|NULL", "5|"+c[1], "6|"+c[2])
-		refused := sqlwritetest.Move(t, w.(*sqlwrite.Writer), n.columns, b)
+		refused := sqlwritetest.Move(t, w.(*sqltarget.Writer), n.columns, b)
 		if got := b.Adjusted.Count(nil); len(got) != 1 || got[0].Values != 1 || got[0].Before == "" || s.number("SELECT COUNT(*) FROM t") != 5 {
 			t.Errorf("%q in DataX: adjusted %v, refused %v; want all rows and one adjusted value", c, got, refused)
 		}

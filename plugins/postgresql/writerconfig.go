@@ -3,9 +3,9 @@ package postgresql
 import (
 	"encoding/json"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -13,14 +13,14 @@ import (
 // postgresqlwriter keys work unchanged; README.md and
 // docs/reference/databases.md explain every key.
 type WriterConfig struct {
-	sqlwrite.Config
+	sqlconfig.Config
 	Schema string `json:"schema" doc:"The schema of tables that are named without one. Default: the URL's currentSchema, which may list several, or the search path."`
 
 	BatchByteSize json.RawMessage `json:"batchByteSize" weft:"ignored" doc:"rows go by COPY, which has no batches"`
-	sqlwrite.Ignored
+	sqlconfig.Ignored
 }
 
-func newWriterConfig() plugins.Config { return &WriterConfig{Config: sqlwrite.NewConfig(16384)} }
+func newWriterConfig() plugins.Config { return &WriterConfig{Config: sqlconfig.NewConfig(16384)} }
 
 // server returns the connection settings as a reader's Config.
 func (c *WriterConfig) server() *Config {
@@ -37,12 +37,12 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	return c.Config.Validate(endpoints, found, writerSystem.NameLimit)
 }
 
-// Endpoint implements sqlwrite.Settings: it returns the server with its one table, named as the dialect has it.
+// Endpoint implements sqlconfig.Settings: it returns the server with its one table, named as the dialect has it.
 func (c *WriterConfig) Endpoint(d plugins.Dialect) (sqlconn.Endpoint, error) {
 	s := c.server()
 	if folds(d) {
 		s = s.folded()
 	}
 	endpoints, _ := s.endpoints()
-	return sqlwrite.OneEndpoint(endpoints, d)
+	return sqlconfig.OneEndpoint(endpoints, d)
 }

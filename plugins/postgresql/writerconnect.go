@@ -6,7 +6,7 @@ import (
 	"errors"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -17,7 +17,7 @@ type writerDatabase struct {
 	zone     string // the result of sessionZone
 }
 
-// Name implements sqlwrite.Database.
+// Name implements sqldb.Connector.
 func (d *writerDatabase) Name() string {
 	at, t := d.endpoint.Targets[0], d.endpoint.Tables[0]
 	return at.Database + "." + cmp.Or(t.Schema, at.Schema, "public") + "." + t.Name
@@ -30,8 +30,8 @@ const deniedSessionHint = "remove the statement from session, or let a superuser
 // withoutUnchecked is how the owner of tables replaces their rows with the foreign keys on.
 const withoutUnchecked = "empty them all with one TRUNCATE, and copy with --append"
 
-// Dial implements sqlwrite.Database.
-func (d *writerDatabase) Dial(ctx context.Context, t sqlconn.Target, address string) (sqlwrite.Session, error) {
+// Dial implements sqldb.Connector.
+func (d *writerDatabase) Dial(ctx context.Context, t sqlconn.Target, address string) (sqldb.Session, error) {
 	login, err := d.config.Login(system, d.endpoint, t, address)
 	if err != nil {
 		return nil, err
@@ -61,7 +61,7 @@ func writeSetup(zone string, fromJob []string) []string {
 		"SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') = 'off'", fromJob)
 }
 
-// ReadOnly implements sqlwrite.Session.
+// ReadOnly implements sqldb.Session.
 func (s *writeSession) ReadOnly(ctx context.Context) bool {
 	rows, err := s.Query(ctx, "SELECT pg_is_in_recovery() OR current_setting('transaction_read_only') = 'on'")
 	return err == nil && len(rows) == 1 && sqlconn.Text(rows[0][0]) == "t"

@@ -9,7 +9,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
@@ -29,10 +31,10 @@ func (s *sender) prepareCopy(ctx context.Context) error {
 	format := pick.If(s.binary, "binary", "text")
 	list := strings.Join(names, ", ")
 	s.mergeSQL, s.distinctKeysSQL = "", ""
-	if s.IsStreamed && s.Config.Writes() != sqlwrite.Insert {
+	if s.IsStreamed && s.Config.Writes() != sqlconfig.Insert {
 		s.prepareValues(names)
 	}
-	if s.IsStreamed || s.Config.Writes() == sqlwrite.Insert {
+	if s.IsStreamed || s.Config.Writes() == sqlconfig.Insert {
 		s.copySQL = "COPY " + s.Into.Quoted(quotes) + " (" + list + ") FROM STDIN (FORMAT " + format + ")"
 		return nil
 	}
@@ -73,7 +75,7 @@ func (s *sender) merge(names []string) string {
 			set = append(set, name+" = "+value)
 		}
 	}
-	if s.Config.Writes() == sqlwrite.Replace {
+	if s.Config.Writes() == sqlconfig.Replace {
 		for _, c := range s.tableInfo.columns {
 			if !c.Generated && !c.identityAlways && !slices.Contains(names, quote(c.Name)) {
 				set = append(set, quote(c.Name)+" = DEFAULT")
@@ -136,7 +138,7 @@ func (s *sender) Send(ctx context.Context, b *plugins.Batch, rows []int32) error
 func (s *sender) sendInParts(ctx context.Context, b *plugins.Batch, rows []int32) error {
 	for part := range slices.Chunk(rows, s.Config.BatchSize) {
 		err := s.Bisect(ctx, part, nil, func(ctx context.Context, rows []int32) error {
-			return sqlwrite.DefaultBackoff().Do(ctx, isLockConflict, func() error { return s.send(ctx, b, rows) })
+			return sqldb.DefaultBackoff().Do(ctx, isLockConflict, func() error { return s.send(ctx, b, rows) })
 		})
 		if err != nil {
 			return err
@@ -155,7 +157,7 @@ func (s *sender) send(ctx context.Context, b *plugins.Batch, rows []int32) error
 	begin := "SAVEPOINT weft_batch; "
 	switch {
 	case !s.session.InTransaction() && (s.UnitRows > 0 || s.session.hasSavepoint):
-		return sqlwrite.ErrTransactionEnded
+		return sqldb.ErrTransactionEnded
 	case !s.session.InTransaction():
 		begin = "BEGIN; " + begin
 	case s.session.hasSavepoint:
@@ -201,12 +203,12 @@ func (s *sender) checkDoubled(ctx context.Context) error {
 		"a child table already has a row with the key, and PostgreSQL would add a second one")
 }
 
-// checkSkipped is called if the table took fewer rows than were sent. It returns sqlwrite.ErrRowSkipped if a
+// checkSkipped is called if the table took fewer rows than were sent. It returns sqldb.ErrRowSkipped if a
 // trigger dropped them. In a merge, duplicate keys also lower the count.
 func (s *sender) checkSkipped(ctx context.Context, taken int64) error {
 	switch {
 	case s.mergeSQL == "":
-		return sqlwrite.ErrRowSkipped
+		return sqldb.ErrRowSkipped
 	case s.distinctKeysSQL == "":
 		return nil
 	}
@@ -217,7 +219,7 @@ func (s *sender) checkSkipped(ctx context.Context, taken int64) error {
 	if sqlconn.Text(rows[0][0]) == strconv.FormatInt(taken, 10) {
 		return nil
 	}
-	return sqlwrite.ErrRowSkipped
+	return sqldb.ErrRowSkipped
 }
 
 // rowsOf returns a function for copyIn that appends the next row, with header and trailer.

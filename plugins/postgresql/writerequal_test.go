@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite/sqlwritetest"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -31,7 +31,7 @@ func TestCopyBetweenEqualTables(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			copyAll(t, r, r.Setup.Columns, made.(*sqlwrite.Writer))
+			copyAll(t, r, r.Setup.Columns, made.(*sqltarget.Writer))
 			if diff := cmp.Diff(want, s.rows("SELECT * FROM target ORDER BY userid")); diff != "" {
 				t.Errorf("%s, %s (-want +got):\n%s", dialect, settings, diff)
 			}
@@ -40,7 +40,7 @@ func TestCopyBetweenEqualTables(t *testing.T) {
 }
 
 // copyAll moves all rows as one unit.
-func copyAll(t *testing.T, r plugins.Reader, columns []plugins.Column, w *sqlwrite.Writer) {
+func copyAll(t *testing.T, r plugins.Reader, columns []plugins.Column, w *sqltarget.Writer) {
 	t.Helper()
 	b := plugins.NewBatch(columns)
 	if err := errors.Join(r.Open(t.Context(), whole()[0], ""), r.Read(t.Context(), b)); err != nil {

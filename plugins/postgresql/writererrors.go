@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -87,7 +87,7 @@ func inCopiedRow(where string) bool {
 }
 
 // columnIn finds the column that such a context names: the first name in it.
-func columnIn(where string, columns []sqlwrite.SentColumn) string {
+func columnIn(where string, columns []sqldb.SentColumn) string {
 	found := copiedRow().FindStringSubmatch(where)
 	if found == nil {
 		return ""
@@ -102,7 +102,7 @@ func columnIn(where string, columns []sqlwrite.SentColumn) string {
 }
 
 // rowError converts a server error to a refused row.
-func rowError(l *sqlwrite.Load, err error) (row plugins.RowError, isRowError bool) {
+func rowError(l *sqldb.LoadTarget, err error) (row plugins.RowError, isRowError bool) {
 	code := rowErrorCode(err)
 	if code == "" {
 		return row, false

@@ -7,19 +7,19 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 )
 
-var keyBuilder = &sqlwrite.KeyBuilder{IsUsable: gainsByLaterKey, FindObstacle: findLogReaders, CreateStaging: createKeylessStaging,
+var keyBuilder = &sqldb.KeyBuilder{IsUsable: gainsByLaterKey, FindObstacle: findLogReaders, CreateStaging: createKeylessStaging,
 	AddKey: addPrimaryKey, SwapOrInsert: swapOrInsert}
 
 // gainsByLaterKey leaves out the relatives, whose storage may depend on the key.
-func gainsByLaterKey(c sqlwrite.Conn) bool { return !flavorBehind(c).IsRelative() }
+func gainsByLaterKey(c sqldb.Conn) bool { return !flavorBehind(c).IsRelative() }
 
 // findLogReaders names a publication or a logical replication slot of the database. Their readers would get the rows under
 // the name of the staging table.
-func findLogReaders(ctx context.Context, c sqlwrite.Conn) (string, error) {
+func findLogReaders(ctx context.Context, c sqldb.Conn) (string, error) {
 	if flavorBehind(c).lacksPublications {
 		return "", nil
 	}
@@ -27,20 +27,20 @@ func findLogReaders(ctx context.Context, c sqlwrite.Conn) (string, error) {
 		"UNION ALL SELECT 'its database has the replication slot ' || slot_name FROM pg_replication_slots WHERE database = current_database() LIMIT 1"))
 }
 
-func createKeylessStaging(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table) error {
+func createKeylessStaging(ctx context.Context, c sqldb.Conn, target, staging sqlconn.Table) error {
 	return createLike(ctx, c, target, staging, "INCLUDING ALL EXCLUDING INDEXES")
 }
 
 // execOnAllRows runs a statement without queryTimeOut, because the server is silent until it has been through all rows.
-func execOnAllRows(ctx context.Context, c sqlwrite.Conn, statement string) error {
+func execOnAllRows(ctx context.Context, c sqldb.Conn, statement string) error {
 	in := c.(*writeSession).in
 	defer func(usual time.Duration) { in.IdleTimeout = usual }(in.IdleTimeout)
-	in.IdleTimeout = sqlwrite.AllRowsTimeout
+	in.IdleTimeout = sqldb.AllRowsTimeout
 	_, err := c.Exec(ctx, statement)
 	return err
 }
 
-func addPrimaryKey(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, design *sqlddl.Table) error {
+func addPrimaryKey(ctx context.Context, c sqldb.Conn, t sqlconn.Table, design *sqlddl.Table) error {
 	keys, err := c.Query(ctx, "SELECT 1 FROM pg_index WHERE indisprimary AND indrelid = "+regclass(t))
 	if err != nil || len(keys) > 0 {
 		return err
@@ -48,12 +48,12 @@ func addPrimaryKey(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, design
 	const limitExceeded = "53400"
 	err = execOnAllRows(ctx, c, "ALTER TABLE "+t.Quoted(quotes)+" ADD "+keySQL(design))
 	if sqlState(err) == limitExceeded { // a key that is in place needs no temporary file
-		return fmt.Errorf("%w (temp_file_limit)", sqlwrite.ErrKeyRefused)
+		return fmt.Errorf("%w (temp_file_limit)", sqldb.ErrKeyRefused)
 	}
 	return err
 }
 
-func swapOrInsert(ctx context.Context, c sqlwrite.Conn, target, staging, replaced sqlconn.Table, columns string, approve func(why string) error) error {
+func swapOrInsert(ctx context.Context, c sqldb.Conn, target, staging, replaced sqlconn.Table, columns string, approve func(why string) error) error {
 	if _, err := c.Exec(ctx, "LOCK TABLE "+target.Quoted(quotes)+" IN ACCESS EXCLUSIVE MODE"); err != nil {
 		return err
 	}
@@ -63,8 +63,8 @@ func swapOrInsert(ctx context.Context, c sqlwrite.Conn, target, staging, replace
 	}
 	why := "another session has added rows"
 	if len(rows) == 0 {
-		err := sqlwrite.WithSavepoint(ctx, c, "weft_swap", func() error { return swapTables(ctx, c, target, staging, replaced) })
-		unsafe, isUnsafe := errors.AsType[*sqlwrite.UnsafeSwapError](err)
+		err := sqldb.WithSavepoint(ctx, c, "weft_swap", func() error { return swapTables(ctx, c, target, staging, replaced) })
+		unsafe, isUnsafe := errors.AsType[*sqldb.UnsafeSwapError](err)
 		if !isUnsafe {
 			return err
 		}

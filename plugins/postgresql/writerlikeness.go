@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 )
 
 // A staging table takes the place of its target only if weft can show that nothing else is lost:
@@ -65,8 +65,8 @@ var identityAspect = aspect{"the sequence of its identity column differs from th
 // subscriptionAspect is not in pg_depend.
 var subscriptionAspect = aspect{"a subscription writes to it", `ARRAY(SELECT srrelid FROM pg_subscription_rel WHERE srrelid = t.oid)`}
 
-// requireAlike returns a sqlwrite.UnsafeSwapError if two tables differ in more than their rows and names.
-func requireAlike(ctx context.Context, c sqlwrite.Conn, a, b sqlconn.Table) error {
+// requireAlike returns a sqldb.UnsafeSwapError if two tables differ in more than their rows and names.
+func requireAlike(ctx context.Context, c sqldb.Conn, a, b sqlconn.Table) error {
 	server, compared := flavorBehind(c), slices.Clone(aspects)
 	if !server.lacksIdentity {
 		compared = append(compared, identityAspect)
@@ -84,14 +84,14 @@ func requireAlike(ctx context.Context, c sqlwrite.Conn, a, b sqlconn.Table) erro
 	}
 	for i, one := range compared {
 		if sqlconn.Text(forms[i]) != "1" {
-			return &sqlwrite.UnsafeSwapError{Why: one.why}
+			return &sqldb.UnsafeSwapError{Why: one.why}
 		}
 	}
 	return nil
 }
 
-// findInterference is sqlwrite.System.FindInterference. The bits 4 and 32 of a trigger's type stand for INSERT and TRUNCATE.
-func findInterference(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {
+// findInterference is sqldb.System.FindInterference. The bits 4 and 32 of a trigger's type stand for INSERT and TRUNCATE.
+func findInterference(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (string, error) {
 	id := regclass(t)
 	return sqlconn.FirstValue(c.Query(ctx, "SELECT 'the trigger ' || tgname FROM pg_trigger WHERE tgrelid = "+id+" AND NOT tgisinternal AND tgtype & 36 <> 0 AND tgenabled IN "+firesInSession+
 		" UNION ALL SELECT 'the rule ' || rulename FROM pg_rewrite WHERE ev_class = "+id+" AND ev_type = '3' AND ev_enabled IN "+firesInSession+

@@ -8,14 +8,14 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-var linker = &sqlwrite.Linker{Keys: allKeys, Relatives: partitionRelatives, KeysOff: keysOff, KeysOffBlocks: true,
-	Analyze: "ANALYZE", Text: sqlwrite.BytesAsHex("encode(%s, 'hex')")}
+var linker = &sqldb.Linker{Keys: allKeys, Relatives: partitionRelatives, KeysOff: keysOff, KeysOffBlocks: true,
+	Analyze: "ANALYZE", Text: sqldb.BytesAsHex("encode(%s, 'hex')")}
 
 // allKeysSQL takes uncheckedNote. It leaves out the keys that the server derives for partitions. A query also finds the rows
 // of inheriting tables, to which no key applies, so such a key is opaque.
@@ -34,11 +34,11 @@ const allKeysSQL = `SELECT cs.nspname, child.relname, conname, ps.nspname, paren
 	JOIN pg_class parent ON parent.oid = confrelid JOIN pg_namespace ps ON ps.oid = parent.relnamespace
 	ORDER BY 1, 2, 3, i`
 
-func allKeys(ctx context.Context, c sqlwrite.Conn) ([][]*string, error) {
+func allKeys(ctx context.Context, c sqldb.Conn) ([][]*string, error) {
 	return c.Query(ctx, fmt.Sprintf(allKeysSQL, sqltext.QuoteText(uncheckedNote)))
 }
 
-func partitionRelatives(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) ([][]*string, error) {
+func partitionRelatives(ctx context.Context, c sqldb.Conn, t sqlconn.Table) ([][]*string, error) {
 	const query = withRelatedSQL + `SELECT nspname, relname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
 		WHERE c.oid IN (TABLE related) AND c.oid <> %[1]s::oid`
 	return c.Query(ctx, fmt.Sprintf(query, "("+regclass(t)+")"))
@@ -50,23 +50,23 @@ var lockPauses = retry.Backoff{First: 200 * time.Millisecond, Most: 3 * time.Sec
 // triesBeforeNotice take about two seconds.
 const triesBeforeNotice = 4
 
-// keysOff is sqlwrite.Linker.KeysOff. A session that waits for an exclusive lock blocks all later readers. So each try
+// keysOff is sqldb.Linker.KeysOff. A session that waits for an exclusive lock blocks all later readers. So each try
 // waits only briefly, and a failed one frees the locks that it has got.
-func keysOff(ctx context.Context, c sqlwrite.Conn, tables []sqlconn.Table, waits func(holders string), change func() error) error {
+func keysOff(ctx context.Context, c sqldb.Conn, tables []sqlconn.Table, waits func(holders string), change func() error) error {
 	usual, err := sqlconn.FirstValue(c.Query(ctx, "SHOW lock_timeout"))
 	if err != nil {
 		return err
 	}
 	for try := 1; ; try++ {
 		var dropped droppedKeys
-		err := sqlwrite.WithSavepoint(ctx, c, "weft_locks", func() (err error) {
+		err := sqldb.WithSavepoint(ctx, c, "weft_locks", func() (err error) {
 			if _, err := c.Exec(ctx, "SET LOCAL lock_timeout = '200ms'"); err != nil {
 				return err
 			}
 			if dropped, err = dropKeysOf(ctx, c, tables); err != nil {
 				return err
 			}
-			return sqlwrite.ExecAll(ctx, c, "SET LOCAL lock_timeout = "+sqltext.QuoteText(usual))
+			return sqldb.ExecAll(ctx, c, "SET LOCAL lock_timeout = "+sqltext.QuoteText(usual))
 		})
 		if err == nil {
 			return dropped.addAfter(ctx, c, change)
@@ -95,7 +95,7 @@ func keysOff(ctx context.Context, c sqlwrite.Conn, tables []sqlconn.Table, waits
 }
 
 // lockHolders names the other sessions with locks on some tables or their neighbours. Their queries may have secrets.
-func lockHolders(ctx context.Context, c sqlwrite.Conn, tables []sqlconn.Table) (string, error) {
+func lockHolders(ctx context.Context, c sqldb.Conn, tables []sqlconn.Table) (string, error) {
 	var oids []string
 	for _, t := range tables {
 		oids = append(oids, regclass(t))

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
@@ -97,14 +98,14 @@ var (
 )
 
 // timeCheck returns checkTimeText, and also refuses an offset or a date that the type would drop.
-func (c columnInfo) timeCheck() sqlwrite.ValueCheck {
+func (c columnInfo) timeCheck() sqldb.ValueCheck {
 	dropsOffset, dropsDay := zonelessTypes().MatchString(c.bareType), strings.HasPrefix(c.bareType, "time with")
 	return func(v *plugins.Vector, i int) (plugins.RowCode, string) {
 		switch {
 		case dropsOffset && timeOffset().Match(v.Bytes(i)):
-			return plugins.RowPrecision, sqlwrite.QuoteValue(v, i) + " has an offset, which " + c.bareType + " does not keep"
+			return plugins.RowPrecision, sqldb.QuoteValue(v, i) + " has an offset, which " + c.bareType + " does not keep"
 		case dropsDay && calendarDay().Match(v.Bytes(i)):
-			return plugins.RowPrecision, sqlwrite.QuoteValue(v, i) + " has a date, which " + c.bareType + " does not keep"
+			return plugins.RowPrecision, sqldb.QuoteValue(v, i) + " has a date, which " + c.bareType + " does not keep"
 		}
 		return checkTimeText(v, i)
 	}
@@ -114,10 +115,10 @@ func (c columnInfo) timeCheck() sqlwrite.ValueCheck {
 func checkTimeText(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	value := v.Bytes(i)
 	if !fractionWithin(value, 6) {
-		return plugins.RowPrecision, sqlwrite.QuoteValue(v, i) + " has more digits than microseconds"
+		return plugins.RowPrecision, sqldb.QuoteValue(v, i) + " has more digits than microseconds"
 	}
 	if bytes.ContainsAny(value, "wyWY") && relativeTime().Match(value) {
-		return plugins.RowConversion, sqlwrite.QuoteValue(v, i) + " means another time on each day"
+		return plugins.RowConversion, sqldb.QuoteValue(v, i) + " means another time on each day"
 	}
 	return "", ""
 }
@@ -225,7 +226,7 @@ func (s *sender) checkValues(ctx context.Context, c *columnInfo, exact exactFunc
 		Insert:     func(ctx context.Context, from, to int) error { return s.checkOnServer(ctx, c, v, unsure[from:to]) },
 		IsRowError: s.IsRowError,
 		Refuse: func(at int, err error) {
-			e, _ := rowError(s.Load, err)
+			e, _ := rowError(&s.LoadTarget, err)
 			s.reportValue(v, unsure[at], "", e)
 		},
 	}.Run(ctx, len(unsure))
@@ -251,7 +252,7 @@ func (s *sender) checkOnServer(ctx context.Context, c *columnInfo, v textValues,
 		return err
 	}
 	if s.session.InTransaction() {
-		if err := sqlwrite.WithSavepoint(ctx, s.session, "weft_exact", ask); err != nil {
+		if err := sqldb.WithSavepoint(ctx, s.session, "weft_exact", ask); err != nil {
 			return err
 		}
 		if _, err := s.session.Exec(ctx, "RELEASE SAVEPOINT weft_exact"); err != nil {
@@ -267,7 +268,7 @@ func (s *sender) checkOnServer(ctx context.Context, c *columnInfo, v textValues,
 		}
 		row := rows[n-1]
 		s.reportValue(v, row, sqlconn.Text(r[1]), plugins.RowError{Code: plugins.RowPrecision,
-			Cause: fmt.Sprintf("%s does not fit %s, which would store %q", sqlwrite.QuoteValue(v.Vector, row), c.SourceType, sqlconn.Text(r[1]))})
+			Cause: fmt.Sprintf("%s does not fit %s, which would store %q", sqldb.QuoteValue(v.Vector, row), c.SourceType, sqlconn.Text(r[1]))})
 	}
 	return nil
 }

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -56,7 +56,7 @@ func (m money) units(value []byte) (int64, error) {
 
 func (m money) checkRange(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	if _, err := m.units(v.Bytes(i)); err != nil {
-		return plugins.RowOverflow, sqlwrite.QuoteValue(v, i) + " is outside the range of money"
+		return plugins.RowOverflow, sqldb.QuoteValue(v, i) + " is outside the range of money"
 	}
 	return "", ""
 }
@@ -87,11 +87,11 @@ func isFraction(value []byte) bool {
 func (m money) checkText(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	value, point := v.Bytes(i), m.point
 	if !bytes.ContainsAny(value, "0123456789") {
-		return plugins.RowConversion, sqlwrite.QuoteValue(v, i) + " is no amount" // the server takes it for 0
+		return plugins.RowConversion, sqldb.QuoteValue(v, i) + " is no amount" // the server takes it for 0
 	}
 	if isFraction(value) {
 		if point != "." && len(value)-bytes.IndexByte(value, '.') == len(".000") {
-			return plugins.RowConversion, fmt.Sprintf("%s may have a fraction or mean thousands, as lc_monetary of the server has it", sqlwrite.QuoteValue(v, i))
+			return plugins.RowConversion, fmt.Sprintf("%s may have a fraction or mean thousands, as lc_monetary of the server has it", sqldb.QuoteValue(v, i))
 		}
 		point = "."
 	}
@@ -102,19 +102,19 @@ func (m money) checkText(v *plugins.Vector, i int) (plugins.RowCode, string) {
 		}
 	}
 	if !endsInThousands(whole) {
-		return plugins.RowConversion, sqlwrite.QuoteValue(v, i) + " has a comma or point that does not fit the lc_monetary of the server" // which leaves it out
+		return plugins.RowConversion, sqldb.QuoteValue(v, i) + " has a comma or point that does not fit the lc_monetary of the server" // which leaves it out
 	}
 	if at < 0 || significantDigits(value[at+len(point):]) <= m.scale {
 		return "", ""
 	}
-	return plugins.RowPrecision, fmt.Sprintf("%s has more digits than money keeps", sqlwrite.QuoteValue(v, i))
+	return plugins.RowPrecision, fmt.Sprintf("%s has more digits than money keeps", sqldb.QuoteValue(v, i))
 }
 
 // checkNested is keeps for an amount in an array or composite value, where appendText does not
 // replace the decimal point.
 func (m money) checkNested(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	if m.point != "." && isFraction(v.Bytes(i)) {
-		return plugins.RowConversion, sqlwrite.QuoteValue(v, i) + " has a point that does not fit the lc_monetary of the server"
+		return plugins.RowConversion, sqldb.QuoteValue(v, i) + " has a point that does not fit the lc_monetary of the server"
 	}
 	return m.checkText(v, i)
 }

@@ -114,7 +114,7 @@ func TestUnfinishedRun(t *testing.T) {
 		w := s.newWriter(run, `{"table": "twice"}`)
 		w.Setup.Reads = rows
 		err := w.Prepare(t.Context())
-		w.Disconnect()
+		w.DB.Disconnect()
 		return err
 	}
 	first := s.newWriter("first", `{"table": "twice"}`)
@@ -127,7 +127,7 @@ func TestUnfinishedRun(t *testing.T) {
 	if err := prepare("early", "a"); plugins.ReasonOf(err) != plugins.ReasonUnfinished || !strings.Contains(err.Error(), "under way") {
 		t.Errorf("beside a living run: %v, want an error: unfinished", err)
 	}
-	first.Disconnect()
+	first.DB.Disconnect()
 	if err := prepare("early", "a"); err != nil {
 		t.Errorf("beside a run that has written nothing: %v", err)
 	}
@@ -142,7 +142,7 @@ func TestUnfinishedRun(t *testing.T) {
 	}
 	n.write("1|a")
 	n.seal()
-	first.Disconnect()
+	first.DB.Disconnect()
 	if err := prepare("second", "b"); err != nil {
 		t.Errorf("a run that reads other rows: %v", err)
 	}

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -19,8 +19,8 @@ const widePublicationQuery = `SELECT pubname FROM pg_publication p WHERE pubname
 		AND onSchema.refclassid = 'pg_namespace'::regclass AND onSchema.refobjid = (SELECT oid FROM pg_namespace WHERE nspname = %s)))
 	ORDER BY 1 LIMIT 1`
 
-// warnOfPublication is sqlwrite.System.WarnOfStaging. The rows in the target are right, so it refuses nothing.
-func warnOfPublication(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table) ([]plugins.Finding, error) {
+// warnOfPublication is sqldb.System.WarnOfStaging. The rows in the target are right, so it refuses nothing.
+func warnOfPublication(ctx context.Context, c sqldb.Conn, target sqlconn.Table) ([]plugins.Finding, error) {
 	if server := flavorBehind(c); server.lacksPublications || server.IsRelative() {
 		return nil, nil
 	}

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -18,11 +18,11 @@ import (
 // A table is built anew in place, in one transaction. So it keeps its owner, privileges, policies and publications. The
 // parts that would stop the change are dropped, and made again from their definitions.
 
-var rebuilder = &sqlwrite.Rebuilder{Run: rebuild, KeepsForeignKeys: true, FindObstacle: findDependent, KeyText: keyTextOf, Cast: castFor,
+var rebuilder = &sqldb.Rebuilder{Run: rebuild, KeepsForeignKeys: true, FindObstacle: findDependent, KeyText: keyTextOf, Cast: castFor,
 	RevokePrivileges: revokePrivileges}
 
-// withShortWaits is sqlwrite.System.WithShortWaits.
-func withShortWaits(ctx context.Context, c sqlwrite.Conn, run func() error) error {
+// withShortWaits is sqldb.System.WithShortWaits.
+func withShortWaits(ctx context.Context, c sqldb.Conn, run func() error) error {
 	usual, err := sqlconn.FirstValue(c.Query(ctx, "SHOW lock_timeout"))
 	if err == nil {
 		_, err = c.Exec(ctx, "SET lock_timeout = '1500ms'") // autovacuum gives way after one second
@@ -31,16 +31,16 @@ func withShortWaits(ctx context.Context, c sqlwrite.Conn, run func() error) erro
 		return err
 	}
 	err = run()
-	return cmp.Or(err, sqlwrite.ExecAll(ctx, c, "SET lock_timeout = "+sqltext.QuoteText(usual)))
+	return cmp.Or(err, sqldb.ExecAll(ctx, c, "SET lock_timeout = "+sqltext.QuoteText(usual)))
 }
 
 // keyTextOf leaves out the zone of an instant, so that it matches the timestamp that it was before.
-func keyTextOf(columns []sqlwrite.TargetColumn) string {
+func keyTextOf(columns []sqldb.TargetColumn) string {
 	var names []string
 	for _, c := range columns {
 		names = append(names, pick.If(c.Kind == plugins.KindTimestamp, "("+quote(c.Name)+" AT TIME ZONE 'UTC')", quote(c.Name)))
 	}
-	return "ROW(" + sqlwrite.JoinEach("%s::text", names, ", ") + `)::text COLLATE "C"`
+	return "ROW(" + sqldb.JoinEach("%s::text", names, ", ") + `)::text COLLATE "C"`
 }
 
 // castFor leaves the length of a text to INSERT, because a cast would cut it without an error.
@@ -63,7 +63,7 @@ func usesColumns(t sqlconn.Table, columns []string) string {
 
 // findDependent names a view, a trigger or a generated column that uses one of the columns. Before PostgreSQL 15 such a
 // column depends on them itself.
-func findDependent(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, columns []string) (string, error) {
+func findDependent(ctx context.Context, c sqldb.Conn, t sqlconn.Table, columns []string) (string, error) {
 	return sqlconn.FirstValue(c.Query(ctx, "SELECT replace(pg_describe_object(classid, objid, 0), 'rule _RETURN on ', '') || ' uses a changed column' "+
 		"FROM pg_depend WHERE (classid IN ('pg_rewrite'::regclass, 'pg_trigger'::regclass) OR classid = 'pg_attrdef'::regclass AND deptype = 'n' "+
 		"OR classid = 'pg_class'::regclass AND objid = refobjid AND objsubid > 0) AND "+usesColumns(t, columns)+" ORDER BY 1 LIMIT 1"))
@@ -119,7 +119,7 @@ const viewsSQL = `WITH RECURSIVE used(id, depth) AS (
 		LATERAL (SELECT CASE relkind WHEN 'm' THEN 'MATERIALIZED VIEW' ELSE 'VIEW' END) AS words (kind)
 	WHERE relkind IN ('v', 'm') ORDER BY depth, name`
 
-func findParts(ctx context.Context, c sqlwrite.Conn, r *reshaping) (parts []part, _ error) {
+func findParts(ctx context.Context, c sqldb.Conn, r *reshaping) (parts []part, _ error) {
 	for _, query := range []string{fmt.Sprintf(tablePartsSQL, regclass(r.Have.Name)), fmt.Sprintf(viewsSQL, r.dependency())} {
 		rows, err := c.Query(ctx, query)
 		if err != nil {
@@ -137,7 +137,7 @@ func findParts(ctx context.Context, c sqlwrite.Conn, r *reshaping) (parts []part
 	return parts, nil
 }
 
-func rebuild(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error {
+func rebuild(ctx context.Context, s sqldb.Session, r *sqldb.Rebuild) error {
 	id := regclass(r.Have.Name)
 	refusal, err := sqlconn.FirstValue(s.Query(ctx, "SELECT 'has partitions or inherits' FROM pg_inherits WHERE "+id+" IN (inhrelid, inhparent) "+
 		pick.If(r.Design.IsExact, "AND NOT (inhparent = "+id+" AND (SELECT relkind FROM pg_class WHERE oid = inhparent) = 'p') ", "")+
@@ -149,17 +149,17 @@ func rebuild(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error
 		return sqlconn.Fatal("", plugins.ReasonSchema, "change the table by hand, or copy its rows into a new one", "weft cannot rebuild a table that %s", refusal)
 	}
 	return r.Patiently(ctx, func() error {
-		return sqlwrite.WithTransaction(ctx, s, func() error { return rebuildInTransaction(ctx, s, r) })
+		return sqldb.WithTransaction(ctx, s, func() error { return rebuildInTransaction(ctx, s, r) })
 	})
 }
 
-func rebuildInTransaction(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error {
+func rebuildInTransaction(ctx context.Context, s sqldb.Session, r *sqldb.Rebuild) error {
 	table, old := r.Have.Name.Quoted(quotes), r.Spare.Quoted(quotes)
 	if err := r.Confirm(ctx); err != nil {
 		return err
 	}
 	// Tables may share a view, so one is built at a time.
-	if err := sqlwrite.ExecAll(ctx, s, "SELECT pg_advisory_xact_lock(hashtext('weft: rebuild'), 0)", "LOCK TABLE "+table); err != nil {
+	if err := sqldb.ExecAll(ctx, s, "SELECT pg_advisory_xact_lock(hashtext('weft: rebuild'), 0)", "LOCK TABLE "+table); err != nil {
 		return err
 	}
 	reshaping, err := planReshaping(ctx, s, r)
@@ -179,7 +179,7 @@ func rebuildInTransaction(ctx context.Context, s sqlwrite.Session, r *sqlwrite.R
 		}
 	}
 	if r.NeedsOldRows() {
-		if err := sqlwrite.ExecAll(ctx, s, "CREATE UNLOGGED TABLE "+old+" AS TABLE "+table, "ANALYZE "+old); err != nil {
+		if err := sqldb.ExecAll(ctx, s, "CREATE UNLOGGED TABLE "+old+" AS TABLE "+table, "ANALYZE "+old); err != nil {
 			return err
 		}
 	}
@@ -194,5 +194,5 @@ func rebuildInTransaction(ctx context.Context, s sqlwrite.Session, r *sqlwrite.R
 			return err
 		}
 	}
-	return sqlwrite.ExecAll(ctx, s, "DROP TABLE IF EXISTS "+old)
+	return sqldb.ExecAll(ctx, s, "DROP TABLE IF EXISTS "+old)
 }

@@ -5,8 +5,8 @@ import (
 	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 )
 
 // keysOf selects the foreign keys that begin or end at a table. pg_constraint has no index for the second.
@@ -22,19 +22,19 @@ const uncheckedNote = "weft validates this key at the end of its run. "
 // refillLock lets one table be refilled at a time, because each locks its neighbours.
 const refillLock = "SELECT pg_advisory_xact_lock(hashtext('weft refill'))"
 
-// IsLinked implements sqlwrite.Refiller.
-func (writerSQL) IsLinked(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (bool, error) {
+// IsLinked implements sqldb.Refiller.
+func (writerSQL) IsLinked(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (bool, error) {
 	rows, err := c.Query(ctx, "SELECT 1"+keysOf(t)+" LIMIT 1")
 	return len(rows) > 0, err
 }
 
-// Refill implements sqlwrite.Refiller.
-func (w writerSQL) Refill(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table, columns string, approve, check func() error) error {
+// Refill implements sqldb.Refiller.
+func (w writerSQL) Refill(ctx context.Context, c sqldb.Conn, target, staging sqlconn.Table, columns string, approve, check func() error) error {
 	return w.WithoutKeys(ctx, c, target, func() error {
 		if err := approve(); err != nil {
 			return err
 		}
-		if err := sqlwrite.ExecAll(ctx, c, "LOCK TABLE "+staging.Quoted(quotes)+" IN ACCESS EXCLUSIVE MODE", "TRUNCATE "+target.Quoted(quotes)); err != nil {
+		if err := sqldb.ExecAll(ctx, c, "LOCK TABLE "+staging.Quoted(quotes)+" IN ACCESS EXCLUSIVE MODE", "TRUNCATE "+target.Quoted(quotes)); err != nil {
 			return err
 		}
 		return moveRows(ctx, c, target, staging, columns)
@@ -42,17 +42,17 @@ func (w writerSQL) Refill(ctx context.Context, c sqlwrite.Conn, target, staging 
 }
 
 // moveRows inserts some quoted columns of the staged rows into the target, and drops the staging table.
-func moveRows(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table, columns string) error {
+func moveRows(ctx context.Context, c sqldb.Conn, target, staging sqlconn.Table, columns string) error {
 	into, from := target.Quoted(quotes), staging.Quoted(quotes)
 	if err := execOnAllRows(ctx, c, "INSERT INTO "+into+" ("+columns+")"+overriding(c)+" SELECT "+columns+" FROM "+from); err != nil {
 		return err
 	}
-	return sqlwrite.ExecAll(ctx, c, "DROP TABLE "+from)
+	return sqldb.ExecAll(ctx, c, "DROP TABLE "+from)
 }
 
-// WithoutKeys implements sqlwrite.Refiller.
-func (writerSQL) WithoutKeys(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table, change, check func() error) error {
-	return sqlwrite.WithTransaction(ctx, c, func() error {
+// WithoutKeys implements sqldb.Refiller.
+func (writerSQL) WithoutKeys(ctx context.Context, c sqldb.Conn, target sqlconn.Table, change, check func() error) error {
+	return sqldb.WithTransaction(ctx, c, func() error {
 		dropped, err := dropKeysOf(ctx, c, []sqlconn.Table{target})
 		if err != nil {
 			return err
@@ -68,11 +68,11 @@ func (writerSQL) WithoutKeys(ctx context.Context, c sqlwrite.Conn, target sqlcon
 // add them again. Other sessions always see the keys, which check all of their changes.
 type droppedKeys struct {
 	plain       []string // the statements that add them as NOT VALID
-	partitioned []sqlwrite.SuspendedKey
+	partitioned []sqldb.SuspendedKey
 }
 
 // dropKeysOf locks some tables and their neighbours, and drops the keys between them.
-func dropKeysOf(ctx context.Context, c sqlwrite.Conn, tables []sqlconn.Table) (dropped droppedKeys, _ error) {
+func dropKeysOf(ctx context.Context, c sqldb.Conn, tables []sqlconn.Table) (dropped droppedKeys, _ error) {
 	for _, t := range tables {
 		if _, err := c.Exec(ctx, refillLock+"; LOCK TABLE "+t.Quoted(quotes)+" IN ACCESS EXCLUSIVE MODE"); err != nil {
 			return dropped, err
@@ -105,20 +105,20 @@ func dropKeysOf(ctx context.Context, c sqlwrite.Conn, tables []sqlconn.Table) (d
 }
 
 // addAfter changes the rows, and adds the keys again. The server checks those of partitioned tables at once.
-func (d droppedKeys) addAfter(ctx context.Context, c sqlwrite.Conn, change func() error) error {
+func (d droppedKeys) addAfter(ctx context.Context, c sqldb.Conn, change func() error) error {
 	if err := change(); err != nil {
 		return err
 	}
-	if err := sqlwrite.ExecAll(ctx, c, append([]string{"SET CONSTRAINTS ALL IMMEDIATE"}, d.plain...)...); err != nil {
+	if err := sqldb.ExecAll(ctx, c, append([]string{"SET CONSTRAINTS ALL IMMEDIATE"}, d.plain...)...); err != nil {
 		return err
 	}
-	return sqlwrite.CheckEachKey(d.partitioned, isKeyViolation, func(k sqlwrite.SuspendedKey) error {
-		return sqlwrite.WithSavepoint(ctx, c, "weft_key", func() error { return addKey(ctx, c, k.Owner(sqlconn.Table{}), k) })
+	return sqldb.CheckEachKey(d.partitioned, isKeyViolation, func(k sqldb.SuspendedKey) error {
+		return sqldb.WithSavepoint(ctx, c, "weft_key", func() error { return addKey(ctx, c, k.Owner(sqlconn.Table{}), k) })
 	})
 }
 
-// CheckKeys implements sqlwrite.Refiller. Each text is one transaction, unless one is open.
-func (writerSQL) CheckKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error {
+// CheckKeys implements sqldb.Refiller. Each text is one transaction, unless one is open.
+func (writerSQL) CheckKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table) error {
 	const comment = "obj_description(oid, 'pg_constraint')"
 	statements, err := sqlconn.FirstColumn(c.Query(ctx, "SELECT format('ALTER TABLE %1$s VALIDATE CONSTRAINT %2$I; COMMENT ON CONSTRAINT %2$I ON %1$s IS %3$L', conrelid::regclass, conname, "+
 		"substr("+comment+", "+strconv.Itoa(len(uncheckedNote)+1)+"))"+keysOf(t)+" AND strpos("+comment+", "+sqltext.QuoteText(uncheckedNote)+") = 1 ORDER BY oid"))

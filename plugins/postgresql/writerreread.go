@@ -1,12 +1,12 @@
 package postgresql
 
 import (
+	"github.com/weft-hadoop/weft/internal/sql/readback"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Reader implements sqlwrite.Database.
+// Reader implements sqldb.Connector.
 func (d *writerDatabase) Reader(columns sqlconn.Columns, setup plugins.Setup) (plugins.Reader, error) {
 	c := d.config.server()
 	c.Column = columns
@@ -14,18 +14,18 @@ func (d *writerDatabase) Reader(columns sqlconn.Columns, setup plugins.Setup) (p
 }
 
 // formOf returns the form in which a column is verified.
-func formOf(c columnInfo) sqlwrite.ReadBackForm {
+func formOf(c columnInfo) readback.Form {
 	switch {
 	case c.Generated:
-		return sqlwrite.Computed
+		return readback.Computed
 	case c.oid == oidBPChar:
-		return sqlwrite.WithoutSpacePadding
+		return readback.WithoutSpacePadding
 	case c.oid == oidJSONB:
-		return sqlwrite.JSONContent
+		return readback.JSONContent
 	case c.oid == oidUUID:
-		return sqlwrite.CanonicalUUID
+		return readback.CanonicalUUID
 	case encoders[c.oid] == nil: // the server may reformat the text
-		return sqlwrite.NotNullOnly
+		return readback.NotNullOnly
 	}
-	return sqlwrite.Exact
+	return readback.Exact
 }

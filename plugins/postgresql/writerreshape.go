@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 )
@@ -17,7 +17,7 @@ import (
 // table with partitions is dropped and created again.
 type reshaping struct {
 	ddl
-	*sqlwrite.Rebuild
+	*sqldb.Rebuild
 	printed *printedTable
 	// columns are all that the table will have. moved names those that are dropped and added again.
 	columns           []sqlddl.Column
@@ -25,7 +25,7 @@ type reshaping struct {
 	rekeys, recreates bool
 }
 
-func planReshaping(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) (_ *reshaping, err error) {
+func planReshaping(ctx context.Context, s sqldb.Session, r *sqldb.Rebuild) (_ *reshaping, err error) {
 	p := &reshaping{ddl: ddl{sqlddl.Standard{Quotes: quotes}, flavorBehind(s)}, Rebuild: r}
 	if p.printed, err = readPrinted(ctx, s.Query, p.flavor, r.Have.Name); err != nil {
 		return nil, err
@@ -126,7 +126,7 @@ func (p *reshaping) dependency() string {
 }
 
 // run needs the table without its parts.
-func (p *reshaping) run(ctx context.Context, s sqlwrite.Session) error {
+func (p *reshaping) run(ctx context.Context, s sqldb.Session) error {
 	for _, c := range p.printed.Columns { // other tables may call the sequence of a column that is dropped
 		for _, q := range c.Sequences {
 			if q.IsOwned && c.Identity == "" && (p.recreates || p.isMoved(c.Name)) {
@@ -144,7 +144,7 @@ func (p *reshaping) run(ctx context.Context, s sqlwrite.Session) error {
 	for _, clause := range p.clauses() { // one statement would put them into its own order
 		statements = append(statements, "ALTER TABLE "+table+" "+clause)
 	}
-	return sqlwrite.ExecAll(ctx, s, statements...)
+	return sqldb.ExecAll(ctx, s, statements...)
 }
 
 // clauses returns those of ALTER TABLE. Generated columns go first and come last, because they hold the others.
@@ -195,7 +195,7 @@ func (p *reshaping) keyed() *sqlddl.Table {
 }
 
 // recreate keeps the owner and the privileges of the table.
-func (p *reshaping) recreate(ctx context.Context, s sqlwrite.Session) error {
+func (p *reshaping) recreate(ctx context.Context, s sqldb.Session) error {
 	for _, a := range boundToTable {
 		name, err := sqlconn.FirstValue(s.Query(ctx, fmt.Sprintf(a.query, regclass(p.Have.Name))+" LIMIT 1"))
 		if name != "" {
@@ -214,7 +214,7 @@ func (p *reshaping) recreate(ctx context.Context, s sqlwrite.Session) error {
 		return err
 	}
 	table := p.Have.Name.Quoted(quotes)
-	if err := sqlwrite.ExecAll(ctx, s, append([]string{"DROP TABLE " + table}, p.Create(p.keyed())...)...); err != nil {
+	if err := sqldb.ExecAll(ctx, s, append([]string{"DROP TABLE " + table}, p.Create(p.keyed())...)...); err != nil {
 		return err
 	}
 	if err := revokePrivileges(ctx, s, p.Have.Name); err != nil {
@@ -229,7 +229,7 @@ func (p *reshaping) recreate(ctx context.Context, s sqlwrite.Session) error {
 		statements = append(statements, a.Statements...)
 	}
 	statements = append(statements, "TRUNCATE "+table) // an attached table has rows
-	return sqlwrite.ExecAll(ctx, s, slices.Concat(statements, owner, grants)...)
+	return sqldb.ExecAll(ctx, s, slices.Concat(statements, owner, grants)...)
 }
 
 // redefine returns the clauses of ALTER TABLE that give a plain column of an empty table any other definition.

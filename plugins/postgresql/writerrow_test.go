@@ -10,14 +10,14 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // writing is a run with one attempt on one table.
 type writing struct {
 	t       testing.TB
-	w       *sqlwrite.Writer
+	w       *sqltarget.Writer
 	columns []plugins.Column
 	attempt plugins.Attempt
 	unit    plugins.Unit
@@ -408,9 +408,9 @@ func awaitRow(ctx context.Context, s *schema, query string) error {
 }
 
 // sessionOf returns the writer's connection.
-func sessionOf(t testing.TB, w *sqlwrite.Writer) *writeSession {
+func sessionOf(t testing.TB, w *sqltarget.Writer) *writeSession {
 	t.Helper()
-	s, err := w.Connect(t.Context())
+	s, err := w.DB.Connect(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

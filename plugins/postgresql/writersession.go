@@ -13,8 +13,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 )
 
 // writeSession is a writer's connection, with one transaction at a time. pgconn does login and
@@ -30,12 +30,12 @@ type writeSession struct {
 	config       *WriterConfig
 }
 
-var _ sqlwrite.Session = (*writeSession)(nil)
+var _ sqldb.Session = (*writeSession)(nil)
 
-// Broken implements sqlwrite.Session.
+// Broken implements sqldb.Session.
 func (s *writeSession) Broken() bool { return s.broken }
 
-// Close implements sqlwrite.Session.
+// Close implements sqldb.Session.
 func (s *writeSession) Close() {
 	s.discard()
 	s.close()
@@ -73,7 +73,7 @@ func (r result) rowsAffected() int64 {
 	return n
 }
 
-// InTransaction implements sqlwrite.Session.
+// InTransaction implements sqldb.Session.
 func (s *writeSession) InTransaction() bool { return s.txStatus == txOpen || s.txStatus == txFailed }
 
 // beginRequest applies the timeout and ctx to one request. finish finishes the request and returns its final
@@ -153,7 +153,7 @@ func (s *writeSession) readResponse(ctx context.Context) (result, error) {
 	}
 }
 
-// Exec implements sqlwrite.Conn. It returns an error if COMMIT rolled back a failed transaction,
+// Exec implements sqldb.Conn. It returns an error if COMMIT rolled back a failed transaction,
 // which the server reports as success.
 func (s *writeSession) Exec(ctx context.Context, statement string, args ...any) (int64, error) {
 	text, err := writerSystem.Interpolate(statement, args, sqltext.QuoteText)
@@ -172,7 +172,7 @@ func (s *writeSession) Exec(ctx context.Context, statement string, args ...any) 
 
 var errNotCommitted = errors.New("the server rolled the transaction back at COMMIT")
 
-// Query implements sqlwrite.Conn.
+// Query implements sqldb.Conn.
 func (s *writeSession) Query(ctx context.Context, query string, args ...any) ([][]*string, error) {
 	text, err := writerSystem.Interpolate(query, args, sqltext.QuoteText)
 	if err != nil {

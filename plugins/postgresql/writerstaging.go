@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -30,8 +30,8 @@ var boundToTable = []property{
 	{"privileges on single columns", "SELECT attname FROM pg_attribute WHERE attrelid = %[1]s AND attacl IS NOT NULL"},
 }
 
-// CheckStaging implements sqlwrite.Stager.
-func (writerSQL) CheckStaging(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table) error {
+// CheckStaging implements sqldb.Stager.
+func (writerSQL) CheckStaging(ctx context.Context, c sqldb.Conn, target sqlconn.Table) error {
 	op := "prepare the staging of " + target.String()
 	for _, a := range lostBySwap {
 		if a.what == "publications" && flavorBehind(c).lacksPublications {
@@ -49,14 +49,14 @@ func (writerSQL) CheckStaging(ctx context.Context, c sqlwrite.Conn, target sqlco
 	return nil
 }
 
-// CreateStaging implements sqlwrite.Stager: with the target's owner and comment.
-func (writerSQL) CreateStaging(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table) error {
+// CreateStaging implements sqldb.Stager: with the target's owner and comment.
+func (writerSQL) CreateStaging(ctx context.Context, c sqldb.Conn, target, staging sqlconn.Table) error {
 	return createLike(ctx, c, target, staging, "INCLUDING ALL")
 }
 
 // createLike creates a staging table with some parts of its target, which are options of LIKE.
-func createLike(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table, parts string) error {
-	return sqlwrite.WithTransaction(ctx, c, func() error {
+func createLike(ctx context.Context, c sqldb.Conn, target, staging sqlconn.Table, parts string) error {
+	return sqldb.WithTransaction(ctx, c, func() error {
 		if _, err := c.Exec(ctx, "CREATE TABLE IF NOT EXISTS "+staging.Quoted(quotes)+" (LIKE "+target.Quoted(quotes)+" "+parts+")"); err != nil {
 			return err
 		}
@@ -67,7 +67,7 @@ func createLike(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Ta
 		if err != nil {
 			return err
 		}
-		if err := sqlwrite.ExecAll(ctx, c, statements...); err != nil {
+		if err := sqldb.ExecAll(ctx, c, statements...); err != nil {
 			return err
 		}
 		return copyOptions(ctx, c, target, staging)
@@ -77,7 +77,7 @@ func createLike(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Ta
 // copyOptions gives a table the storage parameters and the full replica identity of its model, so that the two can be swapped.
 // It also gives the sequence of each identity column the type of that column. LIKE makes it a bigint with the limits of its
 // model, and such a sequence would not grow with its column.
-func copyOptions(ctx context.Context, c sqlwrite.Conn, model, t sqlconn.Table) error {
+func copyOptions(ctx context.Context, c sqldb.Conn, model, t sqlconn.Table) error {
 	if server := flavorBehind(c); server.lacksIdentity || server.IsRelative() {
 		return nil
 	}
@@ -90,5 +90,5 @@ func copyOptions(ctx context.Context, c sqlwrite.Conn, model, t sqlconn.Table) e
 	if err != nil {
 		return err
 	}
-	return sqlwrite.ExecAll(ctx, c, statements...)
+	return sqldb.ExecAll(ctx, c, statements...)
 }

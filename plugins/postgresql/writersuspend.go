@@ -6,14 +6,14 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // suspender drops keys, because only a superuser can turn them off.
-var suspender = &sqlwrite.Suspender{Keys: suspendableKeys, Drop: dropKey, Add: addKey, Validate: validateKeys}
+var suspender = &sqldb.Suspender{Keys: suspendableKeys, Drop: dropKey, Add: addKey, Validate: validateKeys}
 
 // suspendableKeysSQL ends before the oid of the table.
 const suspendableKeysSQL = `SELECT conname, confrelid, confrelid = conrelid,
@@ -29,14 +29,14 @@ const suspendableKeysSQL = `SELECT conname, confrelid, confrelid = conrelid,
 	WHERE contype = 'f' AND current_setting('session_replication_role') <> 'replica' AND conrelid = `
 
 // suspendableKeys reads the definitions without a search path, so that they name the same parent in any later session.
-func suspendableKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (keys []sqlwrite.SuspendedKey, _ error) {
+func suspendableKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (keys []sqldb.SuspendedKey, _ error) {
 	oid, err := sqlconn.FirstValue(c.Query(ctx, "SELECT conrelid FROM pg_constraint WHERE contype = 'f' AND conrelid = "+regclass(t)+" LIMIT 1"))
 	if err != nil || oid == "" {
 		return nil, err
 	}
-	err = sqlwrite.WithTransaction(ctx, c, func() (err error) {
+	err = sqldb.WithTransaction(ctx, c, func() (err error) {
 		if _, err = c.Exec(ctx, "SET LOCAL search_path = ''"); err == nil {
-			keys, err = sqlwrite.ScanSuspendedKeys(queryDefinitions(ctx, c, suspendableKeysSQL+oid+" ORDER BY 1"))
+			keys, err = sqldb.ScanSuspendedKeys(queryDefinitions(ctx, c, suspendableKeysSQL+oid+" ORDER BY 1"))
 		}
 		return err
 	})
@@ -46,7 +46,7 @@ func suspendableKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (key
 // queryDefinitions runs a query whose fourth column comes from pg_get_constraintdef. That function sees a newer catalogue
 // than its statement, and returns NULL for a key that another session has dropped meanwhile. The key may be back under
 // another oid, so the whole query is repeated.
-func queryDefinitions(ctx context.Context, c sqlwrite.Conn, query string) ([][]*string, error) {
+func queryDefinitions(ctx context.Context, c sqldb.Conn, query string) ([][]*string, error) {
 	const definition, tries = 3, 10
 	for range tries {
 		rows, err := c.Query(ctx, query)
@@ -58,7 +58,7 @@ func queryDefinitions(ctx context.Context, c sqlwrite.Conn, query string) ([][]*
 		Err: errors.New("another session keeps dropping foreign keys of the table")}
 }
 
-func dropKey(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, k sqlwrite.SuspendedKey) error {
+func dropKey(ctx context.Context, c sqldb.Conn, t sqlconn.Table, k sqldb.SuspendedKey) error {
 	_, err := c.Exec(ctx, "ALTER TABLE "+t.Quoted(quotes)+" DROP CONSTRAINT IF EXISTS "+quote(k.Name))
 	return err
 }
@@ -67,7 +67,7 @@ func dropKey(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, k sqlwrite.S
 var keyDefinition = lazyregexp.New(`^FOREIGN KEY ([\w .]|"[^"]*"|\(([\w ,]|"[^"]*")+\))+$`)
 
 // addKey does nothing if the table is gone. It checks the rows at once for one of partitionKeys.
-func addKey(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, k sqlwrite.SuspendedKey) error {
+func addKey(ctx context.Context, c sqldb.Conn, t sqlconn.Table, k sqldb.SuspendedKey) error {
 	if err := freeKeyName(ctx, c, t, k.Name); err != nil {
 		return err
 	}
@@ -89,16 +89,16 @@ func addKey(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, k sqlwrite.Su
 }
 
 // freeKeyName renames a key that the server has derived for a partition, and to which it has given the name of a dropped one.
-func freeKeyName(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, name string) error {
+func freeKeyName(ctx context.Context, c sqldb.Conn, t sqlconn.Table, name string) error {
 	renames, err := sqlconn.FirstColumn(c.Query(ctx, "SELECT format('ALTER TABLE %s RENAME CONSTRAINT %I TO %I', conrelid::regclass, conname, 'fkey_' || oid) "+
 		"FROM pg_constraint WHERE contype = 'f' AND coninhcount > 0 AND conrelid = "+regclass(t)+" AND conname = "+sqltext.QuoteText(name)))
 	if err != nil {
 		return err
 	}
-	return sqlwrite.ExecAll(ctx, c, renames...)
+	return sqldb.ExecAll(ctx, c, renames...)
 }
 
-func validateKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, keys []sqlwrite.SuspendedKey, _ func(sqlconn.Table) bool) error {
+func validateKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table, keys []sqldb.SuspendedKey, _ func(sqlconn.Table) bool) error {
 	var statements []string
 	for _, k := range keys {
 		if k.Table == "" { // addKey has checked the others
@@ -113,11 +113,11 @@ const foreignKeyViolation = "23503"
 func isKeyViolation(err error) bool { return sqlState(err) == foreignKeyViolation }
 
 // validateEach runs statements that validate one key each, and names all keys that do not hold.
-func validateEach(ctx context.Context, c sqlwrite.Conn, statements []string) error {
-	return sqlwrite.CheckEachKey(statements, isKeyViolation, func(statement string) error {
-		validate := func() error { return sqlwrite.ExecAll(ctx, c, statement) }
+func validateEach(ctx context.Context, c sqldb.Conn, statements []string) error {
+	return sqldb.CheckEachKey(statements, isKeyViolation, func(statement string) error {
+		validate := func() error { return sqldb.ExecAll(ctx, c, statement) }
 		if c.(*writeSession).InTransaction() {
-			return sqlwrite.WithSavepoint(ctx, c, "weft_key", validate)
+			return sqldb.WithSavepoint(ctx, c, "weft_key", validate)
 		}
 		return validate()
 	})

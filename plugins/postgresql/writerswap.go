@@ -5,22 +5,22 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 )
 
-// Swap implements sqlwrite.Stager, in one transaction.
+// Swap implements sqldb.Stager, in one transaction.
 //
 // The new table gets the privileges of the old one. Owned sequences move to it, identity columns keep their counters, and
 // indexes their names. The old table is dropped in the same transaction.
-func (writerSQL) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, replaced sqlconn.Table, markApplied func() error) error {
-	return sqlwrite.WithTransaction(ctx, c, func() error {
+func (writerSQL) Swap(ctx context.Context, c sqldb.Conn, target, staging, replaced sqlconn.Table, markApplied func() error) error {
+	return sqldb.WithTransaction(ctx, c, func() error {
 		rows, err := c.Query(ctx, "SELECT "+regclass(staging)+" IS NULL")
 		if err != nil {
 			return err
 		}
 		if sqlconn.Text(rows[0][0]) == "t" {
-			return sqlwrite.ErrStagingGone
+			return sqldb.ErrStagingGone
 		}
 		if err := swapTables(ctx, c, target, staging, replaced); err != nil {
 			return err
@@ -30,7 +30,7 @@ func (writerSQL) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, rep
 }
 
 // swapTables is Swap in the open transaction, which the caller rolls back after an error.
-func swapTables(ctx context.Context, c sqlwrite.Conn, target, staging, replaced sqlconn.Table) error {
+func swapTables(ctx context.Context, c sqldb.Conn, target, staging, replaced sqlconn.Table) error {
 	for _, statement := range []string{
 		"LOCK TABLE " + target.Quoted(quotes) + " IN ACCESS EXCLUSIVE MODE",
 		"ALTER TABLE " + target.Quoted(quotes) + " RENAME TO " + quote(replaced.Name),
@@ -66,7 +66,7 @@ func swapTables(ctx context.Context, c sqlwrite.Conn, target, staging, replaced 
 	}
 	_, err = c.Exec(ctx, "DROP TABLE "+replaced.Quoted(quotes))
 	if sqlState(err) == dependentObjectsExist {
-		return &sqlwrite.UnsafeSwapError{Why: "another object needs its row type or its sequence"}
+		return &sqldb.UnsafeSwapError{Why: "another object needs its row type or its sequence"}
 	}
 	return err
 }
@@ -79,7 +79,7 @@ const namedParts = `(SELECT *, row_number() OVER (PARTITION BY what ORDER BY id)
 
 // takeOverNames gives the indexes and sequences of a table the names that they had in the table that it has replaced. The
 // server has named them after the staging table.
-func takeOverNames(ctx context.Context, c sqlwrite.Conn, from, to sqlconn.Table) error {
+func takeOverNames(ctx context.Context, c sqldb.Conn, from, to sqlconn.Table) error {
 	rows, err := c.Query(ctx, "SELECT format('ALTER TABLE %s RENAME TO %I; ALTER TABLE %s RENAME TO %I', o.id::regclass, '_weft_old_' || o.id, m.id::regclass, "+
 		"(SELECT relname FROM pg_class WHERE oid = o.id)) FROM "+fmt.Sprintf(namedParts, regclass(from))+" o JOIN "+fmt.Sprintf(namedParts, regclass(to))+" m USING (what, n)")
 	for _, r := range rows {

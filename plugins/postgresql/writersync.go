@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -17,12 +17,12 @@ const (
 	stateExclusion = "23P01"
 )
 
-var merger = &sqlwrite.Merger{HasChecksums: true, Update: sqlwrite.UpdateFrom("UPDATE"), Overriding: overriding, Refuse: refuseSync, Content: rowContent,
-	DeleteEach:    sqlwrite.DeleteNumbered("tableoid", "ctid"),
+var merger = &sqldb.Merger{HasChecksums: true, Update: sqldb.UpdateFrom("UPDATE"), Overriding: overriding, Refuse: refuseSync, Content: rowContent,
+	DeleteEach:    sqldb.DeleteNumbered("tableoid", "ctid"),
 	NeedsReinsert: func(err error) bool { return sqlState(err) == stateGeneratedAlways || sqlState(err) == stateExclusion }}
 
-// rowContent is sqlwrite.Merger.Content. It is the text of the row itself, because old servers have only MD5.
-func rowContent(columns []sqlwrite.TargetColumn) string {
+// rowContent is sqldb.Merger.Content. It is the text of the row itself, because old servers have only MD5.
+func rowContent(columns []sqldb.TargetColumn) string {
 	names := make([]string, len(columns))
 	for i, c := range columns {
 		names[i] = quote(c.Name)
@@ -31,7 +31,7 @@ func rowContent(columns []sqlwrite.TargetColumn) string {
 }
 
 // refuseSync refuses a parent, because a sync would delete the rows of its child tables and insert none there.
-func refuseSync(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error {
+func refuseSync(ctx context.Context, c sqldb.Conn, t sqlconn.Table) error {
 	op := "sync " + t.String()
 	child, err := sqlconn.FirstValue(c.Query(ctx, "SELECT inhrelid::regclass::text FROM pg_inherits JOIN pg_class p ON p.oid = inhparent "+
 		"WHERE p.relkind = 'r' AND inhparent = "+regclass(t)+" ORDER BY 1 LIMIT 1"))
@@ -61,8 +61,8 @@ const partitionKeysSQL = withRelatedSQL + `
 	AND NOT (%[1]s::oid IN (conrelid, confrelid) AND ` + isPlainKey + `) ORDER BY k.oid`
 
 // partitionKeys finds the keys with a partitioned table at one end, and those of the partitions of t.
-func partitionKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) ([]sqlwrite.SuspendedKey, error) {
-	keys, err := sqlwrite.ScanBlockingKeys(queryDefinitions(ctx, c, fmt.Sprintf(partitionKeysSQL, "("+regclass(t)+")")))
+func partitionKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table) ([]sqldb.SuspendedKey, error) {
+	keys, err := sqldb.ScanBlockingKeys(queryDefinitions(ctx, c, fmt.Sprintf(partitionKeysSQL, "("+regclass(t)+")")))
 	for i, k := range keys {
 		if comment, wasValid := strings.CutPrefix(k.Comment, uncheckedNote); wasValid {
 			keys[i].Comment, keys[i].Definition = comment, strings.TrimSuffix(k.Definition, " NOT VALID")

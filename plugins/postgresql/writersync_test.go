@@ -12,7 +12,7 @@ import (
 func TestKeysHaveDefinitionsWhileAnotherSessionDropsThem(t *testing.T) {
 	s := newSchema(t)
 	s.exec("CREATE TABLE t (id int PRIMARY KEY) PARTITION BY RANGE (id)", "CREATE TABLE c (n int CONSTRAINT k REFERENCES t)")
-	session, err := s.newWriter("run", `{"table": "t"}`).Connect(t.Context())
+	session, err := s.newWriter("run", `{"table": "t"}`).DB.Connect(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,18 +8,18 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 )
 
 // writerSystem describes PostgreSQL to package sqlwrite.
-var writerSystem = sqlwrite.System{
-	Dialect: sqlwrite.Dialect{Quotes: quotes, Placeholder: func(n int) string { return "$" + strconv.Itoa(n) }, NameLimit: 63, LockClause: " FOR UPDATE", NeedsWholeKey: true,
+var writerSystem = sqldb.System{
+	Dialect: sqldb.Dialect{Quotes: quotes, Placeholder: func(n int) string { return "$" + strconv.Itoa(n) }, NameLimit: 63, LockClause: " FOR UPDATE", NeedsWholeKey: true,
 		CreateCheckpoints: createCheckpoints},
 	SessionTagger: writerSQL{}, Stager: writerSQL{}, TableInspector: writerSQL{}, FindTrigger: triggerOf, DDL: newDDL, Inventory: listObjects, Parents: parents, Refiller: writerSQL{},
 	Linker: linker, Rebuilder: rebuilder, WithShortWaits: withShortWaits, Merger: merger, KeyBuilder: keyBuilder, WarnOfStaging: warnOfPublication,
 	Suspender: suspender, Triggers: triggerSuspender, ListCounters: listTargetCounters, FindTable: findTable, ShowState: showTargetState, FindInterference: findInterference,
-	ErrorClassifier: sqlwrite.ErrorClassifier{IsLockConflict: isLockConflict, IsCreateConflict: isCreateConflict, RowError: rowError, WrapError: wrapWriteError,
+	ErrorClassifier: sqldb.ErrorClassifier{IsLockConflict: isLockConflict, IsCreateConflict: isCreateConflict, RowError: rowError, WrapError: wrapWriteError,
 		IsTableMissing:  func(err error) bool { return sqlState(err) == undefinedTable },
 		IsCommitUnknown: func(err error) bool { return sqlState(err) == completionUnknown },
 	},
@@ -32,8 +32,8 @@ func isCreateConflict(err error) bool {
 	return isLockConflict(err) || state == uniqueViolation || state == duplicateTable || state == duplicateObject
 }
 
-// findTable is sqlwrite.System.FindTable. It resolves the name as a query does.
-func findTable(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (bool, error) {
+// findTable is sqldb.System.FindTable. It resolves the name as a query does.
+func findTable(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (bool, error) {
 	name, err := sqlconn.FirstValue(c.Query(ctx, "SELECT "+regclass(t)+"::text WHERE NOT "+isIndexOrSequence(t)))
 	return name != "", err
 }
@@ -47,9 +47,9 @@ func createCheckpoints(table string) string {
 // writerSQL is the SQL of writers.
 type writerSQL struct{}
 
-// Tag implements sqlwrite.SessionTagger with an advisory lock. It waits briefly for an evicted session
+// Tag implements sqldb.SessionTagger with an advisory lock. It waits briefly for an evicted session
 // to end.
-func (writerSQL) Tag(ctx context.Context, c sqlwrite.Conn, tag uint64) {
+func (writerSQL) Tag(ctx context.Context, c sqldb.Conn, tag uint64) {
 	soon := retry.Backoff{First: 10 * time.Millisecond, Most: 200 * time.Millisecond, Tries: 5}
 	_ = soon.Do(ctx, func(err error) bool { return err == errLockHeld }, func() error { // best effort
 		rows, err := c.Query(ctx, fmt.Sprintf("SELECT pg_try_advisory_lock(%d)", int64(tag)))
@@ -62,13 +62,13 @@ func (writerSQL) Tag(ctx context.Context, c sqlwrite.Conn, tag uint64) {
 
 var errLockHeld = errors.New("another session has the lock")
 
-// Untag implements sqlwrite.SessionTagger.
-func (writerSQL) Untag(ctx context.Context, c sqlwrite.Conn, tag uint64) {
+// Untag implements sqldb.SessionTagger.
+func (writerSQL) Untag(ctx context.Context, c sqldb.Conn, tag uint64) {
 	_, _ = c.Query(ctx, fmt.Sprintf("SELECT pg_advisory_unlock(%d)", int64(tag))) // best effort: it ends with the session, too
 }
 
-// KillTagged implements sqlwrite.SessionTagger.
-func (writerSQL) KillTagged(ctx context.Context, c sqlwrite.Conn, tag uint64) string {
+// KillTagged implements sqldb.SessionTagger.
+func (writerSQL) KillTagged(ctx context.Context, c sqldb.Conn, tag uint64) string {
 	rows, err := c.Query(ctx, "SELECT pid, pg_terminate_backend(pid)"+lockHolderSQL(tag))
 	if err != nil || len(rows) == 0 {
 		return ""
@@ -76,8 +76,8 @@ func (writerSQL) KillTagged(ctx context.Context, c sqlwrite.Conn, tag uint64) st
 	return sqlconn.Text(rows[0][0])
 }
 
-// IsTagged implements sqlwrite.SessionTagger.
-func (writerSQL) IsTagged(ctx context.Context, c sqlwrite.Conn, tag uint64) bool {
+// IsTagged implements sqldb.SessionTagger.
+func (writerSQL) IsTagged(ctx context.Context, c sqldb.Conn, tag uint64) bool {
 	rows, err := c.Query(ctx, "SELECT 1"+lockHolderSQL(tag))
 	return err == nil && len(rows) > 0
 }
@@ -88,8 +88,8 @@ func lockHolderSQL(tag uint64) string {
 		"AND classid = %d AND objid = %d AND objsubid = 1 AND granted AND pid <> pg_backend_pid()", tag>>32, tag&0xffffffff)
 }
 
-// TableIdentity implements sqlwrite.TableInspector: the files of the table and of its partitions.
-func (writerSQL) TableIdentity(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) string {
+// TableIdentity implements sqldb.TableInspector: the files of the table and of its partitions.
+func (writerSQL) TableIdentity(ctx context.Context, c sqldb.Conn, t sqlconn.Table) string {
 	rows, err := c.Query(ctx, "WITH RECURSIVE part (id) AS (SELECT "+regclass(t)+"::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id) "+
 		"SELECT count(*) || '.' || coalesce(sum(pg_relation_filenode(id)::bigint), 0) FROM part")
 	if err != nil || len(rows) != 1 {
@@ -98,10 +98,10 @@ func (writerSQL) TableIdentity(ctx context.Context, c sqlwrite.Conn, t sqlconn.T
 	return "files " + sqlconn.Text(rows[0][0])
 }
 
-// SetQueryTimeout implements sqlwrite.TableInspector.
-func (writerSQL) SetQueryTimeout(ctx context.Context, c sqlwrite.Conn, seconds int) {
+// SetQueryTimeout implements sqldb.TableInspector.
+func (writerSQL) SetQueryTimeout(ctx context.Context, c sqldb.Conn, seconds int) {
 	_, _ = c.Exec(ctx, fmt.Sprintf("SET statement_timeout = '%ds'", seconds)) // best effort
 }
 
-// BytesLiteral implements sqlwrite.TableInspector.
+// BytesLiteral implements sqldb.TableInspector.
 func (writerSQL) BytesLiteral(digits string) string { return `'\x` + digits + `'::bytea` }

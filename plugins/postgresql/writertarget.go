@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
@@ -33,7 +35,7 @@ const ordinaryTable, partitionedTable = "r", "p"
 
 // columnInfo is one column of the table, with what matters for writing.
 type columnInfo struct {
-	sqlwrite.TargetColumn
+	sqldb.TargetColumn
 	oid            uint32 // of the base type, where the type is a domain
 	typmod         int32
 	identityAlways bool   // GENERATED ALWAYS AS IDENTITY
@@ -82,13 +84,13 @@ func (s *writeSession) queryTableInfo(ctx context.Context, t sqlconn.Table) (*ta
 	return table, wrapWriteError(op, err)
 }
 
-// DescribeTable implements sqlwrite.Session.
-func (s *writeSession) DescribeTable(ctx context.Context, t sqlconn.Table) (*sqlwrite.Table, error) {
+// DescribeTable implements sqldb.Session.
+func (s *writeSession) DescribeTable(ctx context.Context, t sqlconn.Table) (*sqldb.Table, error) {
 	table, err := s.queryTableInfo(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	columns := make([]sqlwrite.TargetColumn, len(table.columns))
+	columns := make([]sqldb.TargetColumn, len(table.columns))
 	for i, c := range table.columns {
 		columns[i] = c.forWriting()
 		if c.oid == oidMoney {
@@ -96,21 +98,24 @@ func (s *writeSession) DescribeTable(ctx context.Context, t sqlconn.Table) (*sql
 			columns[i].ForTextSource = &text
 		}
 	}
-	return &sqlwrite.Table{Table: table.table, Columns: columns, Keys: table.keys, OtherKeys: table.otherKeys,
+	return &sqldb.Table{Table: table.table, Columns: columns, Keys: table.keys, OtherKeys: table.otherKeys,
 		Child: table.child, System: "postgresql", Unwritable: s.checkWritable(table), ChecksUpdates: !s.flavor.IsRelative(),
-		NewSender: func(ctx context.Context, l *sqlwrite.Load) (sqlwrite.Sender, error) {
-			return s.newSender(ctx, table, l)
-		},
+		Native: table,
 		CheckColumns: func(ctx context.Context, inserted, updated []string) error {
 			return s.checkColumns(ctx, table.table, inserted, updated)
 		},
-		Check: func(ctx context.Context, w *sqlwrite.Writer, key string) []plugins.Finding {
-			return s.check(ctx, w, key, table)
+		Check: func(ctx context.Context, db *sqldb.Database, key string) []plugins.Finding {
+			return s.check(ctx, db, key, table)
 		}}, nil
 }
 
+// NewSender implements sqlwrite.SenderMaker.
+func (s *writeSession) NewSender(ctx context.Context, l *sqlwrite.Load) (sqlwrite.Sender, error) {
+	return s.newSender(ctx, l.Table.Native.(*tableInfo), l)
+}
+
 // forWriting adds the column's form and checks.
-func (c columnInfo) forWriting() sqlwrite.TargetColumn {
+func (c columnInfo) forWriting() sqldb.TargetColumn {
 	t := c.TargetColumn
 	t.Form, t.Checks, t.AllValid = formOf(c), checksOf(c), vectorCheckOf(c)
 	t.JSON.NeedsCharacters = c.oid == oidJSON // jsonb refuses such a value by itself
@@ -128,10 +133,10 @@ func (s *writeSession) checkWritable(table *tableInfo) error {
 	switch {
 	case table.relkind != ordinaryTable && table.relkind != partitionedTable:
 		return sqlconn.Fatal(op, plugins.ReasonConfig, "name the table itself", "it is a view, a foreign table or the like")
-	case s.config.Writes() == sqlwrite.Insert && table.rule != "":
+	case s.config.Writes() == sqlconfig.Insert && table.rule != "":
 		return sqlconn.Fatal(op, plugins.ReasonConfig, "load the table that the rule leads to, replace the rule by a trigger, or disable it",
-			"it has the rule %q for INSERT, and %w", table.rule, sqlwrite.ErrIgnoresRules)
-	case s.config.Writes() != sqlwrite.Insert && len(table.keys) == 0:
+			"it has the rule %q for INSERT, and %w", table.rule, sqldb.ErrIgnoresRules)
+	case s.config.Writes() != sqlconfig.Insert && len(table.keys) == 0:
 		return sqlconn.Fatal(op, plugins.ReasonConfig, "give it a primary key, or use writeMode insert",
 			"it has no primary key and no unique one without NULLs, by which %s could find rows", s.config.Writes())
 	}
@@ -144,7 +149,7 @@ func (s *writeSession) noSuchTableError(ctx context.Context, op string, t sqlcon
 	if err != nil {
 		return wrapWriteError(op, err)
 	}
-	return sqlwrite.NoSuchTableError(t, rows, "create it, or name its schema")
+	return sqldb.NoSuchTableError(t, rows, "create it, or name its schema")
 }
 
 // targetColumns describes the columns of a table or composite type for writers; relation is SQL for its oid.
@@ -192,39 +197,39 @@ var (
 )
 
 // checksOf returns checks for the limits that the conversion does not know.
-func checksOf(c columnInfo) []sqlwrite.ValueCheck {
+func checksOf(c columnInfo) []sqldb.ValueCheck {
 	low, high := int64(0), int64(0)
 	switch c.Kind {
 	case plugins.KindString:
 		if c.oid == oidUUID {
-			return []sqlwrite.ValueCheck{func(v *plugins.Vector, i int) (plugins.RowCode, string) {
+			return []sqldb.ValueCheck{func(v *plugins.Vector, i int) (plugins.RowCode, string) {
 				if isUUID(v.Bytes(i)) {
 					return "", ""
 				}
-				return plugins.RowConversion, sqlwrite.QuoteValue(v, i) + " is no uuid"
+				return plugins.RowConversion, sqldb.QuoteValue(v, i) + " is no uuid"
 			}}
 		}
 		switch c.oid {
 		case oidName:
-			return []sqlwrite.ValueCheck{checkNoNUL, checkNameLength}
+			return []sqldb.ValueCheck{checkNoNUL, checkNameLength}
 		case oidMoney:
-			return []sqlwrite.ValueCheck{checkNoNUL, c.money.checkText}
+			return []sqldb.ValueCheck{checkNoNUL, c.money.checkText}
 		}
 		if c.element == oidMoney {
-			return []sqlwrite.ValueCheck{checkNoNUL, c.money.checkElements}
+			return []sqldb.ValueCheck{checkNoNUL, c.money.checkElements}
 		}
 		if c.isTime() {
-			return []sqlwrite.ValueCheck{checkNoNUL, c.timeCheck()}
+			return []sqldb.ValueCheck{checkNoNUL, c.timeCheck()}
 		}
-		return []sqlwrite.ValueCheck{checkNoNUL}
+		return []sqldb.ValueCheck{checkNoNUL}
 	case plugins.KindJSON:
-		return []sqlwrite.ValueCheck{checkNoNUL}
+		return []sqldb.ValueCheck{checkNoNUL}
 	case plugins.KindDecimal:
 		if c.oid == oidMoney {
-			return []sqlwrite.ValueCheck{c.money.checkRange}
+			return []sqldb.ValueCheck{c.money.checkRange}
 		}
 		if _, scale := numericTypmod(c.typmod); c.typmod >= typmodOffset && scale < 0 {
-			return []sqlwrite.ValueCheck{checkNegativeScale(c, -scale)}
+			return []sqldb.ValueCheck{checkNegativeScale(c, -scale)}
 		}
 		return nil
 	case plugins.KindDate:
@@ -239,9 +244,9 @@ func checksOf(c columnInfo) []sqlwrite.ValueCheck {
 		}
 		high = 1<<32 - 1
 	}
-	return []sqlwrite.ValueCheck{func(v *plugins.Vector, i int) (plugins.RowCode, string) {
+	return []sqldb.ValueCheck{func(v *plugins.Vector, i int) (plugins.RowCode, string) {
 		if v.Ints[i] < low || v.Ints[i] > high {
-			return plugins.RowOverflow, fmt.Sprintf("%s is outside the range of %s", sqlwrite.QuoteValue(v, i), c.SourceType)
+			return plugins.RowOverflow, fmt.Sprintf("%s is outside the range of %s", sqldb.QuoteValue(v, i), c.SourceType)
 		}
 		return "", ""
 	}}
@@ -260,26 +265,26 @@ func checkNoNUL(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	if bytes.IndexByte(v.Bytes(i), 0) < 0 {
 		return "", ""
 	}
-	return plugins.RowEncoding, sqlwrite.QuoteValue(v, i) + " holds the character 0, which PostgreSQL cannot store in text"
+	return plugins.RowEncoding, sqldb.QuoteValue(v, i) + " holds the character 0, which PostgreSQL cannot store in text"
 }
 
 // checkNameLength: the server cuts longer names.
 func checkNameLength(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	const most = 63
 	if n := len(v.Bytes(i)); n > most {
-		return plugins.RowTooLong, fmt.Sprintf("%s has %d bytes, name takes %d", sqlwrite.QuoteValue(v, i), n, most)
+		return plugins.RowTooLong, fmt.Sprintf("%s has %d bytes, name takes %d", sqldb.QuoteValue(v, i), n, most)
 	}
 	return "", ""
 }
 
 // checkNegativeScale is for numeric with a negative scale, which rounds.
-func checkNegativeScale(c columnInfo, zeros int) sqlwrite.ValueCheck {
+func checkNegativeScale(c columnInfo, zeros int) sqldb.ValueCheck {
 	return func(v *plugins.Vector, i int) (plugins.RowCode, string) {
 		digits := bytes.TrimLeft(v.Bytes(i), "-0")
 		tail := digits[max(len(digits)-zeros, 0):]
 		if len(bytes.Trim(tail, "0")) == 0 || special.Is(v, i) {
 			return "", ""
 		}
-		return plugins.RowPrecision, fmt.Sprintf("%s has more digits than %s keeps", sqlwrite.QuoteValue(v, i), c.SourceType)
+		return plugins.RowPrecision, fmt.Sprintf("%s has more digits than %s keeps", sqldb.QuoteValue(v, i), c.SourceType)
 	}
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite/sqlwritetest"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -49,7 +49,7 @@ func TestToolsConvertAsTheServer(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			sqlwritetest.Move(t, made.(*sqlwrite.Writer), columns, b)
+			sqlwritetest.Move(t, made.(*sqltarget.Writer), columns, b)
 			want, got := s.rows("SELECT * FROM told ORDER BY id"), s.rows("SELECT * FROM moved ORDER BY id")
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("%s into %s: %q (-server +weft):\n%s", source.column.Kind, kind, source.values, diff)

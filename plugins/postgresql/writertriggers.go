@@ -7,13 +7,13 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 )
 
 // The owner of a table disables each trigger and rule by its name. session_replication_role would need a superuser, and
 // would also turn off the foreign keys and the user's own triggers.
-var triggerSuspender = &sqlwrite.TriggerSuspender{List: listTriggers, Suspend: disableTriggers, Resume: enableTriggers}
+var triggerSuspender = &sqldb.TriggerSuspender{List: listTriggers, Suspend: disableTriggers, Resume: enableTriggers}
 
 // firesInSession lists the states of a trigger or a rule in which it fires.
 const firesInSession = `('A', CASE current_setting('session_replication_role') WHEN 'replica' THEN 'R' ELSE 'O' END::"char")`
@@ -42,9 +42,9 @@ FROM part a JOIN pg_class c ON c.oid = a.id JOIN pg_namespace n ON n.oid = relna
 WHERE fires AND NOT (for_rows AND (id, name) IN (SELECT below.id, above.name FROM below JOIN part above ON above.id = below.parent WHERE above.for_rows AND above.fires))
 ORDER BY 2, 3, 4`
 
-// listTriggers is sqlwrite.TriggerSuspender.List. The triggers of a table with child tables pass its rows on to these, so a
+// listTriggers is sqldb.TriggerSuspender.List. The triggers of a table with child tables pass its rows on to these, so a
 // run leaves them alone.
-func listTriggers(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (list []sqlwrite.Trigger, mayHide bool, _ error) {
+func listTriggers(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (list []sqldb.Trigger, mayHide bool, _ error) {
 	tables := "oid = " + regclass(t) + " AND (relkind = 'p' OR relkind = 'r' AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhparent = pg_class.oid))"
 	switch {
 	case t.Name != "":
@@ -61,7 +61,7 @@ func listTriggers(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (list [
 	}
 	rows, err := c.Query(ctx, withoutJIT+fmt.Sprintf(triggersSQL, tables))
 	for _, row := range rows {
-		var trigger sqlwrite.Trigger
+		var trigger sqldb.Trigger
 		var isOwner bool
 		var account string
 		sqlconn.Scan(row, &trigger.Kind, &trigger.Schema, &trigger.Table, &trigger.Name, &trigger.IgnoresInserts, &trigger.SQL, &isOwner, &account)
@@ -70,23 +70,23 @@ func listTriggers(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (list [
 		}
 		if !isOwner {
 			hint := fmt.Sprintf("let an administrator run ALTER TABLE %s OWNER TO %s. For a copy it is enough if the owner runs %s", tableOfTrigger(trigger), quote(account), disableSQL(trigger))
-			trigger.Obstacle = sqlwrite.RefuseTrigger(trigger, hint, errors.New("the account does not own the table"))
+			trigger.Obstacle = sqldb.RefuseTrigger(trigger, hint, errors.New("the account does not own the table"))
 		}
 		list = append(list, trigger)
 	}
 	return list, false, err
 }
 
-func tableOfTrigger(t sqlwrite.Trigger) string {
+func tableOfTrigger(t sqldb.Trigger) string {
 	return sqlconn.Table{Schema: t.Schema, Name: t.Table}.Quoted(quotes)
 }
 
-func disableSQL(t sqlwrite.Trigger) string {
+func disableSQL(t sqldb.Trigger) string {
 	return "ALTER TABLE " + tableOfTrigger(t) + " DISABLE " + strings.ToUpper(t.Kind) + " " + quote(t.Name)
 }
 
-// disableTriggers is sqlwrite.TriggerSuspender.Suspend. The statements of one text are one transaction.
-func disableTriggers(ctx context.Context, c sqlwrite.Conn, list []sqlwrite.Trigger) error {
+// disableTriggers is sqldb.TriggerSuspender.Suspend. The statements of one text are one transaction.
+func disableTriggers(ctx context.Context, c sqldb.Conn, list []sqldb.Trigger) error {
 	var statements []string
 	for _, t := range list {
 		statements = append(statements, disableSQL(t))
@@ -95,28 +95,28 @@ func disableTriggers(ctx context.Context, c sqlwrite.Conn, list []sqlwrite.Trigg
 	return err
 }
 
-// enableTriggers is sqlwrite.TriggerSuspender.Resume.
-func enableTriggers(ctx context.Context, c sqlwrite.Conn, list []sqlwrite.Trigger) error {
+// enableTriggers is sqldb.TriggerSuspender.Resume.
+func enableTriggers(ctx context.Context, c sqldb.Conn, list []sqldb.Trigger) error {
 	var statements []string
 	for _, t := range list {
 		statements = append(statements, t.SQL)
 	}
 	_, err := c.Exec(ctx, strings.Join(statements, "; "))
 	if state := sqlState(err); len(list) == 1 && (state == undefinedTable || state == undefinedObject) && isTriggerGone(ctx, c, list[0]) {
-		return sqlwrite.ErrTriggerGone
+		return sqldb.ErrTriggerGone
 	}
 	return err
 }
 
 // isTriggerGone looks at the trigger itself, because the statement may have failed for one of its partitions.
-func isTriggerGone(ctx context.Context, c sqlwrite.Conn, t sqlwrite.Trigger) bool {
+func isTriggerGone(ctx context.Context, c sqldb.Conn, t sqldb.Trigger) bool {
 	table, name := regclass(sqlconn.Table{Schema: t.Schema, Name: t.Table}), sqltext.QuoteText(t.Name)
 	rows, err := c.Query(ctx, "SELECT 1 FROM pg_trigger WHERE tgrelid = "+table+" AND tgname = "+name+
 		" UNION ALL SELECT 1 FROM pg_rewrite WHERE ev_class = "+table+" AND rulename = "+name)
 	return err == nil && len(rows) == 0
 }
 
-// triggerOf is sqlwrite.System.FindTrigger. A disabled trigger changes no rows.
-func triggerOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {
+// triggerOf is sqldb.System.FindTrigger. A disabled trigger changes no rows.
+func triggerOf(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (string, error) {
 	return sqlconn.FirstValue(c.Query(ctx, "SELECT tgname FROM pg_trigger WHERE NOT tgisinternal AND tgenabled IN "+firesInSession+" AND tgrelid = "+regclass(t)+" LIMIT 1"))
 }

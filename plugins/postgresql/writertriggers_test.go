@@ -26,14 +26,14 @@ func TestSuspendedTriggersComeBackExactly(t *testing.T) {
 	}
 	w := s.newWriter("triggers", `{"table": "t"}`)
 	for _, count := range []int{5, 0} {
-		if list, err := w.SuspendAllTriggers(t.Context()); err != nil || len(list) != count {
+		if list, err := w.DB.Triggers().SuspendAll(t.Context()); err != nil || len(list) != count {
 			t.Fatalf("suspended %v, want %d: %v", list, count, err)
 		}
 	}
 	s.exec("CREATE TABLE p3 PARTITION OF p FOR VALUES IN (3)", "DROP TABLE dropped")
 	states("p.every=D p1.every=D p1.own=D p2.every=D p3.every=D t.Al ways=D t.kept=D t.replica=R t.resting=D")
 	for _, count := range []int{4, 0} {
-		if list, err := w.ResumeTriggers(t.Context()); err != nil || len(list) != count {
+		if list, err := w.DB.Triggers().ResumeAll(t.Context()); err != nil || len(list) != count {
 			t.Fatalf("resumed %v, want %d: %v", list, count, err)
 		}
 	}

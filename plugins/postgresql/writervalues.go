@@ -9,7 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -47,15 +48,15 @@ const statementBytes = 256 << 10
 // sendStreamed inserts by COPY, and updates by VALUES.
 func (s *sender) sendStreamed(ctx context.Context, b *plugins.Batch, rows []int32) error {
 	if !s.session.InTransaction() {
-		return sqlwrite.ErrTransactionEnded
+		return sqldb.ErrTransactionEnded
 	}
-	if s.Config.Writes() == sqlwrite.Insert {
+	if s.Config.Writes() == sqlconfig.Insert {
 		sent, taken, err := s.session.copyIn(ctx, s.copySQL, s.rowsOf(b, rows))
 		s.UnitBytes += sent
 		if err != nil {
 			return err
 		}
-		return sqlwrite.CheckRowCount(taken, int64(len(rows)))
+		return sqldb.CheckRowCount(taken, int64(len(rows)))
 	}
 	if s.MustExist {
 		return s.updateByCopy(ctx, b, rows)
@@ -74,7 +75,7 @@ func (s *sender) sendStreamed(ctx context.Context, b *plugins.Batch, rows []int3
 		s.UnitBytes += int64(len(statement))
 		r, err := s.session.run(ctx, string(statement))
 		if err == nil && len(s.Key) < len(s.columns) {
-			err = sqlwrite.CheckRowCount(r.rowsAffected(), int64(n))
+			err = sqldb.CheckRowCount(r.rowsAffected(), int64(n))
 		}
 		if err != nil {
 			return err
@@ -103,7 +104,7 @@ func (s *sender) prepareByCopy(names, key []string) {
 			set = append(set, names[i])
 		}
 	}
-	condition := sqlwrite.JoinEach("t.%[1]s = s.%[1]s", same, " AND ")
+	condition := sqldb.JoinEach("t.%[1]s = s.%[1]s", same, " AND ")
 	update := "SELECT FROM " + into + " t, " + updates + " s WHERE " + condition
 	if set != nil {
 		update = merger.Update(into, updates, condition, set)
@@ -123,7 +124,7 @@ func (s *sender) upsertByCopy(ctx context.Context, b *plugins.Batch, rows []int3
 	if err != nil || len(s.Key) == len(s.columns) {
 		return err
 	}
-	return sqlwrite.CheckRowCount(taken, int64(len(rows)))
+	return sqldb.CheckRowCount(taken, int64(len(rows)))
 }
 
 // joinByIndex sets the other ways to join. The planner would scan the whole table for a few thousand keys.
@@ -141,7 +142,7 @@ func (s *sender) updateByCopy(ctx context.Context, b *plugins.Batch, rows []int3
 	if err != nil {
 		return err
 	}
-	return sqlwrite.CheckRowCount(found, int64(len(rows)))
+	return sqldb.CheckRowCount(found, int64(len(rows)))
 }
 
 // appendValues appends a row. The server reads a literal without a type as COPY reads a text.

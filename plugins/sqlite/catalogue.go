@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -149,7 +149,7 @@ func indexes(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Table) ([
 }
 
 // withRowid returns the unique indexes, with one for an INTEGER PRIMARY KEY.
-func withRowid(list []index, columns []sqlwrite.TargetColumn) []index {
+func withRowid(list []index, columns []sqldb.TargetColumn) []index {
 	list = slices.DeleteFunc(slices.Clone(list), func(index index) bool { return !index.unique })
 	for _, c := range columns {
 		if c.OmittedIsUnique && !c.Nullable {
@@ -163,6 +163,6 @@ func listTables(ctx context.Context, query sqldriver.QueryFunc, _ sqlconn.Table)
 	return sqlconn.FirstColumn(query(ctx, "SELECT name FROM pragma_table_list WHERE schema = 'main' AND type <> 'shadow' AND name NOT LIKE 'sqlite%'"))
 }
 
-func triggerOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {
+func triggerOf(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (string, error) {
 	return sqlconn.FirstValue(c.Query(ctx, "SELECT name FROM main.sqlite_schema WHERE type = 'trigger' AND lower(tbl_name) = lower(?)", t.Name))
 }

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -18,7 +18,7 @@ import (
 // ddl is the sqlddl.Dialect of SQLite.
 type ddl struct{ sqlddl.Standard }
 
-func newDDL(sqlwrite.Catalogue) sqlddl.Dialect { return ddl{sqlddl.Standard{Quotes: quotes}} }
+func newDDL(sqldb.Catalog) sqlddl.Dialect { return ddl{sqlddl.Standard{Quotes: quotes}} }
 
 // Traits implements sqlddl.Dialect.
 func (ddl) Traits() sqlddl.Traits {

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -21,7 +21,7 @@ func keyText(kind plugins.Kind, expression string) string {
 	return expression
 }
 
-// valueText is sqlwrite.Linker.Text. Without the CAST the driver respells a time.
+// valueText is sqldb.Linker.Text. Without the CAST the driver respells a time.
 func valueText(kind plugins.Kind, expression string) string {
 	if kind == plugins.KindDate || kind == plugins.KindDatetime || kind == plugins.KindTimestamp {
 		return "CAST(" + expression + " AS TEXT)"
@@ -43,7 +43,7 @@ func createCheckpoints(table string) string {
 
 // createLike creates a copy of a table's definition from its stored SQL. SQLite has no CREATE TABLE
 // LIKE.
-func createLike(ctx context.Context, c sqlwrite.Conn, t, like sqlconn.Table) error {
+func createLike(ctx context.Context, c sqldb.Conn, t, like sqlconn.Table) error {
 	rows, err := c.Query(ctx, "SELECT type, sql FROM main.sqlite_schema WHERE lower(tbl_name) = lower(?) AND "+
 		"(type = 'table' OR type = 'index' AND sql LIKE 'CREATE UNIQUE%') ORDER BY type = 'index', rowid", t.Name)
 	for i, row := range rows {
@@ -71,7 +71,7 @@ func definitionOf(statement string) string {
 
 // refuseStaging refuses a table with enforced foreign keys to it. Deleting its rows could delete
 // rows of other tables.
-func refuseStaging(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table) error {
+func refuseStaging(ctx context.Context, c sqldb.Conn, target sqlconn.Table) error {
 	rows, err := c.Query(ctx, `SELECT s.name FROM main.sqlite_schema s, pragma_foreign_key_list(s.name) k, pragma_foreign_keys
 		WHERE foreign_keys AND s.type = 'table' AND lower(k."table") = lower(?)`, target.Name)
 	if err != nil || len(rows) == 0 {

@@ -7,7 +7,7 @@ import (
 	driver "modernc.org/sqlite"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -72,7 +72,7 @@ func isTableMissing(err error) bool {
 var rowErrorCodes = map[int]plugins.RowCode{18: plugins.RowTooLong, 20: plugins.RowConversion, 3091: plugins.RowConversion, 1299: plugins.RowNull,
 	1555: plugins.RowDuplicate, 2067: plugins.RowDuplicate, 2579: plugins.RowDuplicate}
 
-func rowError(l *sqlwrite.Load, err error) (plugins.RowError, bool) {
+func rowError(l *sqldb.LoadTarget, err error) (plugins.RowError, bool) {
 	code := codeOf(err)
 	row := plugins.RowError{Code: rowErrorCodes[code]}
 	if row.Code == "" && primaryCode(err) == codeConstraint {

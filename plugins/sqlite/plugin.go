@@ -11,10 +11,10 @@ import (
 	driver "modernc.org/sqlite"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -34,14 +34,14 @@ var system = &sqldriver.System{
 	URLs: urls, Parameters: parameters, Begin: "BEGIN IMMEDIATE", BeginSnapshot: "BEGIN", EndSnapshot: "ROLLBACK", IdleLimit: time.Second, OpensReadOnly: true,
 	// (a, b) > (1, 'x') becomes a range of the index.
 	SQL: sqlread.SQL{Quotes: quotes, Syntax: sqltext.Syntax{Quotes: "'\"`"}, CaseInsensitive: true, UnquotedInFlinkX: true, RowComparison: true, TimesAreText: true, DecimalsAreFloats: true, Misordered: misordered, Literal: sqlread.StandardLiteral, KeyText: keyText},
-	Writes: sqlwrite.System{
-		Dialect: sqlwrite.Dialect{Quotes: quotes, Placeholder: func(int) string { return "?" }, NameLimit: 128, NeedsWholeKey: true, TimesAreText: true,
-			CreateCheckpoints: createCheckpoints, Insert: sqlwrite.OnConflict, MaxParameters: 32_766, TotalChangesQuery: "SELECT total_changes()", AnyOrder: true},
-		FindTrigger: triggerOf, DDL: newDDL, Inventory: listObjects, Parents: sqlwrite.Parents{Names: parentNames, Orphans: orphansOf}, Suspender: suspender, Rebuilder: rebuilder,
-		Merger: &sqlwrite.Merger{Update: sqlwrite.UpdateFrom("UPDATE OR ABORT"), Refuse: refuseSync, Content: rowContent,
-			DeleteEach: sqlwrite.DeleteNumbered("_rowid_")},
-		Linker: &sqlwrite.Linker{Keys: allKeys, Text: valueText},
-		ErrorClassifier: sqlwrite.ErrorClassifier{IsLockConflict: isBusy, IsCreateConflict: isBusy, IsTableMissing: isTableMissing, RowError: rowError, WrapError: wrapError,
+	Writes: sqldb.System{
+		Dialect: sqldb.Dialect{Quotes: quotes, Placeholder: func(int) string { return "?" }, NameLimit: 128, NeedsWholeKey: true, TimesAreText: true,
+			CreateCheckpoints: createCheckpoints, Insert: sqldb.OnConflict, MaxParameters: 32_766, TotalChangesQuery: "SELECT total_changes()", AnyOrder: true},
+		FindTrigger: triggerOf, DDL: newDDL, Inventory: listObjects, Parents: sqldb.Parents{Names: parentNames, Orphans: orphansOf}, Suspender: suspender, Rebuilder: rebuilder,
+		Merger: &sqldb.Merger{Update: sqldb.UpdateFrom("UPDATE OR ABORT"), Refuse: refuseSync, Content: rowContent,
+			DeleteEach: sqldb.DeleteNumbered("_rowid_")},
+		Linker: &sqldb.Linker{Keys: allKeys, Text: valueText},
+		ErrorClassifier: sqldb.ErrorClassifier{IsLockConflict: isBusy, IsCreateConflict: isBusy, IsTableMissing: isTableMissing, RowError: rowError, WrapError: wrapError,
 			IsCommitUnknown: func(err error) bool { return primaryCode(err) == codeDisk }},
 	},
 	Open: open, DescribeServer: describeServer, QueryColumns: queryColumns, ListTables: listTables, ListSchema: listSchema, DescribeTable: describeTable, DefineTable: defineTable, SelectExpression: selectExpression,

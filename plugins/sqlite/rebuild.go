@@ -7,33 +7,33 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 )
 
 // A table is built anew in one transaction, from the text of its statement. So it keeps all that weft does not know of.
 
-var rebuilder = &sqlwrite.Rebuilder{Run: rebuild, KeepsForeignKeys: true, KeyText: hexOfKey}
+var rebuilder = &sqldb.Rebuilder{Run: rebuild, KeepsForeignKeys: true, KeyText: hexOfKey}
 
-func hexOfKey(columns []sqlwrite.TargetColumn) string {
+func hexOfKey(columns []sqldb.TargetColumn) string {
 	var names []string
 	for _, c := range columns {
 		names = append(names, quotes.Quote(c.Name))
 	}
-	return sqlwrite.JoinEach("iif(%[1]s IS NULL, 'N', hex(%[1]s))", names, " || ',' || ")
+	return sqldb.JoinEach("iif(%[1]s IS NULL, 'N', hex(%[1]s))", names, " || ',' || ")
 }
 
-func rebuild(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error {
+func rebuild(ctx context.Context, s sqldb.Session, r *sqldb.Rebuild) error {
 	// With the old rules, views and foreign keys do not follow a renamed table.
 	if _, err := s.Exec(ctx, "PRAGMA legacy_alter_table = ON"); err != nil {
 		return err
 	}
-	err := sqlwrite.WithTransaction(ctx, s, func() error { return rebuildInTransaction(ctx, s, r) })
-	return cmp.Or(err, sqlwrite.ExecAll(ctx, s, "PRAGMA legacy_alter_table = OFF"))
+	err := sqldb.WithTransaction(ctx, s, func() error { return rebuildInTransaction(ctx, s, r) })
+	return cmp.Or(err, sqldb.ExecAll(ctx, s, "PRAGMA legacy_alter_table = OFF"))
 }
 
-func rebuildInTransaction(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error {
+func rebuildInTransaction(ctx context.Context, s sqldb.Session, r *sqldb.Rebuild) error {
 	if err := r.Confirm(ctx); err != nil {
 		return err
 	}
@@ -48,7 +48,7 @@ func rebuildInTransaction(ctx context.Context, s sqlwrite.Session, r *sqlwrite.R
 	}
 	table, old := quotes.Quote(r.Have.Name.Name), quotes.Quote(r.Spare.Name)
 	create := "CREATE TABLE " + table + " " + ddl{sqlddl.Standard{Quotes: quotes}}.reshape(definitionOf(statement), r)
-	if err := sqlwrite.ExecAll(ctx, s, "ALTER TABLE "+table+" RENAME TO "+old, create); err != nil {
+	if err := sqldb.ExecAll(ctx, s, "ALTER TABLE "+table+" RENAME TO "+old, create); err != nil {
 		return err
 	}
 	if err := r.Fill(ctx, table, old); err != nil {
@@ -121,7 +121,7 @@ func splitDefinition(definition string) (entries []entry, options string) {
 }
 
 // reshape returns a definition with the new columns and keys.
-func (d ddl) reshape(definition string, r *sqlwrite.Rebuild) string {
+func (d ddl) reshape(definition string, r *sqldb.Rebuild) string {
 	entries, options := splitDefinition(definition)
 	var columns, constraints []string
 	hasKey := false

@@ -6,7 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -25,9 +28,9 @@ const unitTable = "weft_unit"
 // An upsert may meet another row by a second unique key. An earlier row of the unit may change that
 // row, so only the target can decide. The sender then flushes, and writes the rest of the unit directly.
 type sender struct {
-	*sqlwrite.InsertSender
-	direct      *sqlwrite.InsertSender
-	db          *sqlwrite.DB
+	*sqldriver.InsertSender
+	direct      *sqldriver.InsertSender
+	db          *sqldriver.DB
 	keys        []index // unique keys to check against the target
 	meetsOthers bool    // the batch is such an upsert
 }
@@ -38,9 +41,9 @@ const triggersAndForeignKeysSQL = `SELECT 1 FROM main.sqlite_schema WHERE type =
 
 // newSender returns the Sender of an attempt. It writes directly to a table with triggers, foreign
 // keys, or unique partial or expression indexes, because only that table can check them.
-func newSender(ctx context.Context, db *sqlwrite.DB, l *sqlwrite.Load) (sqlwrite.Sender, error) {
+func newSender(ctx context.Context, db *sqldriver.DB, l *sqlwrite.Load) (sqlwrite.Sender, error) {
 	if l.IsStreamed { // its transactions are short
-		return sqlwrite.NewInsertSender(db, l, l.Into), nil
+		return sqldriver.NewInsertSender(db, l, l.Into), nil
 	}
 	special, err := db.Query(ctx, triggersAndForeignKeysSQL, l.Into.Name)
 	if err != nil {
@@ -50,14 +53,14 @@ func newSender(ctx context.Context, db *sqlwrite.DB, l *sqlwrite.Load) (sqlwrite
 	if err != nil {
 		return nil, wrapError("look up indexes", err)
 	}
-	s, direct := &sender{db: db, direct: sqlwrite.NewInsertSender(db, l, l.Into)}, len(special) > 0
+	s, direct := &sender{db: db, direct: sqldriver.NewInsertSender(db, l, l.Into)}, len(special) > 0
 	for _, index := range withRowid(list, l.Table.Columns) {
 		direct = direct || !index.isPlain()
-		isSecond := l.Config.Writes() == sqlwrite.Upsert && isSecondKey(l, index)
+		isSecond := l.Config.Writes() == sqlconfig.Upsert && isSecondKey(l, index)
 		switch isWritten := len(writtenColumns(l, index)) == len(index.columns); {
 		case isSecond && (!isWritten || l.Config.KeepsOld()): // its values depend on the old row
 			direct = true
-		case isSecond, isWritten && l.Config.Writes() == sqlwrite.Insert:
+		case isSecond, isWritten && l.Config.Writes() == sqlconfig.Insert:
 			s.keys = append(s.keys, index)
 		}
 	}
@@ -67,7 +70,7 @@ func newSender(ctx context.Context, db *sqlwrite.DB, l *sqlwrite.Load) (sqlwrite
 	if _, err := db.Exec(ctx, "DROP TABLE IF EXISTS temp."+unitTable); err != nil {
 		return nil, wrapError("prepare a unit", err)
 	}
-	s.InsertSender = sqlwrite.NewInsertSender(db, l, sqlconn.Table{Name: unitTable})
+	s.InsertSender = sqldriver.NewInsertSender(db, l, sqlconn.Table{Name: unitTable})
 	return s, wrapError("prepare a unit", createLike(ctx, db, l.Into, sqlconn.Table{Schema: "temp", Name: unitTable}))
 }
 
@@ -80,14 +83,14 @@ func isSecondKey(l *sqlwrite.Load, index index) bool {
 			return c.Generated || !c.OmittedIsUnique
 		})
 	}
-	return len(index.columns) != len(l.Key) || !slices.EqualFunc(written, l.Key, func(c sqlwrite.SentColumn, at int) bool { return c.BatchIndex == at })
+	return len(index.columns) != len(l.Key) || !slices.EqualFunc(written, l.Key, func(c sqldb.SentColumn, at int) bool { return c.BatchIndex == at })
 }
 
 // writtenColumns returns the columns of a key that are written.
-func writtenColumns(l *sqlwrite.Load, index index) []sqlwrite.SentColumn {
-	var list []sqlwrite.SentColumn
+func writtenColumns(l *sqlwrite.Load, index index) []sqldb.SentColumn {
+	var list []sqldb.SentColumn
 	for _, name := range index.columns {
-		if i := slices.IndexFunc(l.Columns, func(c sqlwrite.SentColumn) bool { return c.Name == name }); i >= 0 {
+		if i := slices.IndexFunc(l.Columns, func(c sqldb.SentColumn) bool { return c.Name == name }); i >= 0 {
 			list = append(list, l.Columns[i])
 		}
 	}
@@ -106,7 +109,7 @@ func (s *sender) CheckBatch(ctx context.Context, b *plugins.Batch) error {
 			if err != nil {
 				return err
 			}
-			if s.Config.Writes() == sqlwrite.Upsert {
+			if s.Config.Writes() == sqlconfig.Upsert {
 				s.meetsOthers = s.meetsOthers || len(rows) > 0
 				continue
 			}
@@ -171,7 +174,7 @@ func (s *sender) Flush(ctx context.Context) error {
 	insert.Into = s.Into.Quoted(quotes)
 	insert.From = "SELECT " + strings.Join(insert.Columns, ", ") + " FROM temp." + unitTable + " WHERE true"
 	const raced = "another slot wrote the same key meanwhile; the unit is written again" // CheckBatch had not found it
-	stored, err := s.db.Exec(ctx, sqlwrite.OnConflict(insert))
+	stored, err := s.db.Exec(ctx, sqldb.OnConflict(insert))
 	if rowErrorCodes[codeOf(err)] == plugins.RowDuplicate {
 		return &plugins.Error{Class: plugins.Transient, Hint: raced, Err: err}
 	} else if err != nil {

@@ -6,12 +6,12 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// refuseSync is sqlwrite.Merger.Refuse.
-func refuseSync(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error {
+// refuseSync is sqldb.Merger.Refuse.
+func refuseSync(ctx context.Context, c sqldb.Conn, t sqlconn.Table) error {
 	if err := refuseEnforcedKeys(ctx, c, t); err != nil {
 		return err
 	}
@@ -20,7 +20,7 @@ func refuseSync(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error {
 
 // refuseOtherSpellings looks for a time in the primary key that weft would write as another text. A comparison takes both
 // for equal, but the statements that change the row would miss it.
-func refuseOtherSpellings(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error {
+func refuseOtherSpellings(ctx context.Context, c sqldb.Conn, t sqlconn.Table) error {
 	op := "sync " + t.String()
 	columns, err := c.Query(ctx, "SELECT name FROM pragma_table_info(?) WHERE pk > 0 AND (type LIKE 'DATE%' OR type LIKE 'TIME%')", t.Name)
 	for _, column := range columns {
@@ -39,22 +39,22 @@ func refuseOtherSpellings(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table)
 }
 
 // refuseEnforcedKeys refuses a session that checks foreign keys. A checked key could pass a delete on to rows that the source still has.
-func refuseEnforcedKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error {
+func refuseEnforcedKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table) error {
 	if isOn, err := checksKeys(ctx, c); !isOn {
 		return err
 	}
 	return sqlconn.Fatal("sync "+t.String(), plugins.ReasonConfig, "remove the pragma; weft looks for orphans at the end", "the session has PRAGMA foreign_keys on")
 }
 
-// allKeys is sqlwrite.Linker.Keys. The catalogue has no names of keys, and the session enforces none.
-func allKeys(ctx context.Context, c sqlwrite.Conn) ([][]*string, error) {
+// allKeys is sqldb.Linker.Keys. The catalogue has no names of keys, and the session enforces none.
+func allKeys(ctx context.Context, c sqldb.Conn) ([][]*string, error) {
 	return c.Query(ctx, `SELECT '', s.name, 'number ' || k.id, '', k."table", k."from",
 		coalesce(k."to", (SELECT name FROM pragma_table_info(k."table") WHERE pk = k.seq + 1)), 0, 0, 1
 		FROM main.sqlite_schema s, pragma_foreign_key_list(s.name) k WHERE s.type = 'table' ORDER BY s.name, k.id, k.seq`)
 }
 
-// rowContent is sqlwrite.Merger.Content. quote() would end a text at its first zero byte.
-func rowContent(columns []sqlwrite.TargetColumn) string {
+// rowContent is sqldb.Merger.Content. quote() would end a text at its first zero byte.
+func rowContent(columns []sqldb.TargetColumn) string {
 	const perGroup = 100 // the depth of an expression is limited
 	var groups []string
 	for some := range slices.Chunk(columns, perGroup) {
@@ -62,7 +62,7 @@ func rowContent(columns []sqlwrite.TargetColumn) string {
 		for _, c := range some {
 			names = append(names, quotes.Quote(c.Name))
 		}
-		groups = append(groups, sqlwrite.JoinEach("iif(typeof(%[1]s) = 'text', 't' || hex(%[1]s), quote(%[1]s)) || ','", names, " || "))
+		groups = append(groups, sqldb.JoinEach("iif(typeof(%[1]s) = 'text', 't' || hex(%[1]s), quote(%[1]s)) || ','", names, " || "))
 	}
-	return "(" + sqlwrite.JoinEach("(%s)", groups, " || ") + ")"
+	return "(" + sqldb.JoinEach("(%s)", groups, " || ") + ")"
 }

@@ -6,34 +6,35 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/readback"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // targetColumn describes a target column. Its checks refuse values that SQLite would silently change.
-func targetColumn(c plugins.Column, hasDefault, isGenerated, isRowid bool) sqlwrite.TargetColumn {
+func targetColumn(c plugins.Column, hasDefault, isGenerated, isRowid bool) sqldb.TargetColumn {
 	c.Untyped = c.SourceType == "" // ANY converts texts, unless its table is strict
-	t := sqlwrite.TargetColumn{Column: c, Generated: isGenerated, Optional: c.Nullable || hasDefault || isRowid, OmittedIsUnique: isRowid || c.Nullable && !hasDefault}
+	t := sqldb.TargetColumn{Column: c, Generated: isGenerated, Optional: c.Nullable || hasDefault || isRowid, OmittedIsUnique: isRowid || c.Nullable && !hasDefault}
 	switch {
 	case isGenerated:
-		t.Form = sqlwrite.Computed
+		t.Form = readback.Computed
 	case c.Kind == plugins.KindDecimal:
-		t.Checks, t.Bind = []sqlwrite.ValueCheck{checkDigits}, bindDecimal
+		t.Checks, t.Bind = []sqldb.ValueCheck{checkDigits}, bindDecimal
 		if c.Precision == 0 || c.Precision > exactDigits {
 			t.Refuses = longNumbers
 		}
 		if c.Precision == 0 {
-			t.Form = sqlwrite.JSONContent // 1.50 becomes 1.5
+			t.Form = readback.JSONContent // 1.50 becomes 1.5
 		}
 	case c.Kind == plugins.KindJSON:
-		t.Form, t.JSON.MaxDepth = sqlwrite.JSONContent, maxJSONDepth
+		t.Form, t.JSON.MaxDepth = readback.JSONContent, maxJSONDepth
 		if hasNumericAffinity(c.SourceType) {
-			t.Checks, t.Refuses = []sqlwrite.ValueCheck{checkJSONDigits}, longNumbers
+			t.Checks, t.Refuses = []sqldb.ValueCheck{checkJSONDigits}, longNumbers
 		}
 	case c.Kind == plugins.KindFloat64:
-		t.Checks, t.Refuses = []sqlwrite.ValueCheck{checkNotNaN}, "NaN"
+		t.Checks, t.Refuses = []sqldb.ValueCheck{checkNotNaN}, "NaN"
 	case c.Kind == plugins.KindString && hasNumericAffinity(c.SourceType):
-		t.Checks = []sqlwrite.ValueCheck{checkStaysText}
+		t.Checks = []sqldb.ValueCheck{checkStaysText}
 	}
 	return t
 }

@@ -6,7 +6,7 @@ import (
 
 	mssql "github.com/microsoft/go-mssqldb"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -27,7 +27,7 @@ type bulkCopy struct {
 type encoder func(v *plugins.Vector, i int) any
 
 // newBulkCopy returns a bulk copy into the target if direct is true, and otherwise into the temporary table.
-func newBulkCopy(sent []sqlwrite.SentColumn, written []column, direct bool) *bulkCopy {
+func newBulkCopy(sent []sqldb.SentColumn, written []column, direct bool) *bulkCopy {
 	b := new(bulkCopy)
 	for i, c := range written {
 		name, wire := c.name, c.typ
@@ -63,7 +63,7 @@ func (b *bulkCopy) run(ctx context.Context, c *mssql.Conn, table string) (int64,
 	}
 	stored, err := bulk.Done()
 	if err == nil {
-		err = sqlwrite.CheckRowCount(stored, int64(len(b.rows)))
+		err = sqldb.CheckRowCount(stored, int64(len(b.rows)))
 	}
 	return stored, err
 }

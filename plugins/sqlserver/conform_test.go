@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/plugintest"
 )
@@ -73,7 +73,7 @@ func TestWriterConformance(t *testing.T) {
 			plugintest.Check(t, plugintest.Suite{Writer: &plugintest.Writer{Columns: columns, VisibleAtSeal: name != "staging",
 				LaterSettings: []string{``, `"mode": "staging"`, `"preSql": "DELETE FROM @table"`},
 				NewTarget: func() (*plugintest.Target, error) {
-					staging, _ := sqlwrite.StagingNames(s.setup.Run, "t", writes.NameLimit)
+					staging, _ := sqldb.StagingNames(s.setup.Run, "t", writes.NameLimit)
 					s.exec("DELETE FROM ~.t", "IF OBJECT_ID(N'~._weft_checkpoint') IS NOT NULL DROP TABLE ~._weft_checkpoint",
 						"IF OBJECT_ID(N'~."+staging+"') IS NOT NULL DROP TABLE ~."+staging)
 					return &plugintest.Target{

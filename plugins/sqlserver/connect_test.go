@@ -169,7 +169,7 @@ func TestNamedInstance(t *testing.T) {
 func TestSilentServerEndsInATimeout(t *testing.T) {
 	s, ctx := newSchema(t, "CREATE TABLE ~.t (id int)"), t.Context()
 	w := s.writer(`"queryTimeOut": 1`)
-	s.must(cluster.Await(ctx, rig.Timeout, "a login", func(ctx context.Context) error { _, err := w.Connect(ctx); return err }))
+	s.must(cluster.Await(ctx, rig.Timeout, "a login", func(ctx context.Context) error { _, err := w.DB.Connect(ctx); return err }))
 	var calls []func()
 	for name, call := range map[string]func(*reader) error{
 		"greet":    func(r *reader) error { _, err := r.DescribeServer(ctx, 0); return err },

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 )
 
 const (
@@ -21,11 +21,11 @@ var nullHash = "0x" + strings.Repeat("00", 32)
 
 func hashOf(bytes string) string { return "HASHBYTES('SHA2_256', " + bytes + ")" }
 
-func isMax(c sqlwrite.TargetColumn) bool { return strings.HasSuffix(c.SourceType, "(max)") }
+func isMax(c sqldb.TargetColumn) bool { return strings.HasSuffix(c.SourceType, "(max)") }
 
-// rowContent is sqlwrite.Merger.Content. It hashes the bytes of each value, because a comparison would ignore trailing
+// rowContent is sqldb.Merger.Content. It hashes the bytes of each value, because a comparison would ignore trailing
 // spaces, trailing zeros, and in most collations the case.
-func rowContent(columns []sqlwrite.TargetColumn) string {
+func rowContent(columns []sqldb.TargetColumn) string {
 	var parts []string
 	for _, c := range columns {
 		name, bytes := quotes.Quote(c.Name), shortBytes
@@ -34,13 +34,13 @@ func rowContent(columns []sqlwrite.TargetColumn) string {
 		}
 		parts = append(parts, "CASE WHEN "+name+" IS NULL THEN "+nullHash+" ELSE "+hashOf(cast(name, bytes))+" END")
 	}
-	return sqlwrite.HashInGroups(parts, partsPerHash, func(some []string) string {
+	return sqldb.HashInGroups(parts, partsPerHash, func(some []string) string {
 		return cast(hashOf(strings.Join(some, " + ")), "binary(32)")
 	})
 }
 
-// hasContent is sqlwrite.Merger.HasContent. Before SQL Server 2016, HASHBYTES takes only 8,000 bytes.
-func hasContent(ctx context.Context, c sqlwrite.Conn, columns []sqlwrite.TargetColumn) (bool, error) {
+// hasContent is sqldb.Merger.HasContent. Before SQL Server 2016, HASHBYTES takes only 8,000 bytes.
+func hasContent(ctx context.Context, c sqldb.Conn, columns []sqldb.TargetColumn) (bool, error) {
 	for _, column := range columns {
 		name, _, _ := strings.Cut(column.SourceType, "(")
 		if !(sqlType{name: name}).isPlain() {

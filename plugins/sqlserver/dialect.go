@@ -3,9 +3,9 @@ package sqlserver
 import (
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -90,7 +90,7 @@ func keyText(kind plugins.Kind, expression string) string {
 }
 
 // equals returns the condition that a column has a value; "" if its type has no equality.
-func equals(c sqlwrite.TargetColumn, text string) string {
+func equals(c sqldb.TargetColumn, text string) string {
 	name, _, _ := strings.Cut(c.SourceType, "(")
 	if !(sqlType{name: name}).isPlain() || c.Generated {
 		return ""

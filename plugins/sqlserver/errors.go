@@ -11,7 +11,7 @@ import (
 	mssql "github.com/microsoft/go-mssqldb"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -101,7 +101,7 @@ var rowErrorCodes = map[int32]plugins.RowCode{
 // errIgnored says that the server has dropped rows without an error.
 var errIgnored = errors.New("the key exists in an index with IGNORE_DUP_KEY")
 
-func rowError(_ *sqlwrite.Load, err error) (plugins.RowError, bool) {
+func rowError(_ *sqldb.LoadTarget, err error) (plugins.RowError, bool) {
 	if err == errIgnored {
 		return plugins.RowError{Code: plugins.RowDuplicate, Cause: err.Error()}, true
 	}

@@ -5,14 +5,14 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 )
 
 // linker takes a shared lock on a child table, because a row with an update lock can still get children.
-var linker = &sqlwrite.Linker{Keys: allKeys, Resolve: resolveName, KeysOff: keysOff, KeysOffBlocks: true, Text: keyText,
+var linker = &sqldb.Linker{Keys: allKeys, Resolve: resolveName, KeysOff: keysOff, KeysOffBlocks: true, Text: keyText,
 	Spelling:   hashOf(cast("%s", shortBytes)),
 	LockChild:  "SELECT TOP (1) 1 FROM %s WITH (TABLOCK, HOLDLOCK)",
-	Savepoints: sqlwrite.Savepoints{Set: "SAVE TRANSACTION", Undo: "ROLLBACK TRANSACTION"}}
+	Savepoints: sqldb.Savepoints{Set: "SAVE TRANSACTION", Undo: "ROLLBACK TRANSACTION"}}
 
 // allKeysQuery takes the expression that says whether a key is opaque.
 const allKeysQuery = `SELECT SCHEMA_NAME(c.schema_id), c.name, f.name, SCHEMA_NAME(p.schema_id), p.name, cc.name, pc.name,
@@ -32,8 +32,8 @@ const mayHideRows = `CASE
 	WHEN f.delete_referential_action_desc = 'NO_ACTION' AND f.update_referential_action_desc = 'NO_ACTION' THEN 0
 	WHEN HAS_PERMS_BY_NAME(QUOTENAME(DB_NAME()), 'DATABASE', 'VIEW DEFINITION') = 1 THEN 0 ELSE 1 END`
 
-// allKeys is sqlwrite.Linker.Keys.
-func allKeys(ctx context.Context, c sqlwrite.Conn) ([][]*string, error) {
+// allKeys is sqldb.Linker.Keys.
+func allKeys(ctx context.Context, c sqldb.Conn) ([][]*string, error) {
 	rows, err := c.Query(ctx, fmt.Sprintf(allKeysQuery, mayHideRows))
 	if isTableMissing(err) { // policies came with SQL Server 2016
 		return c.Query(ctx, fmt.Sprintf(allKeysQuery, "0"))
@@ -41,8 +41,8 @@ func allKeys(ctx context.Context, c sqlwrite.Conn) ([][]*string, error) {
 	return rows, err
 }
 
-// resolveName is sqlwrite.Linker.Resolve. The job may use another case, or leave the schema out.
-func resolveName(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (sqlconn.Table, error) {
+// resolveName is sqldb.Linker.Resolve. The job may use another case, or leave the schema out.
+func resolveName(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (sqlconn.Table, error) {
 	const query = "SELECT SCHEMA_NAME(schema_id), name FROM sys.objects WHERE object_id = OBJECT_ID(@p1)"
 	row, err := sqlconn.FirstRow(c.Query(ctx, query, t.Quoted(quotes)))
 	sqlconn.Scan(row, &t.Schema, &t.Name)

@@ -3,13 +3,13 @@ package sqlserver
 import (
 	"context"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-var targetNames = sqlwrite.TargetNames{MaxCharacters: 128}
+var targetNames = sqlconfig.TargetNames{MaxCharacters: 128}
 
 // listSchema leaves out the server's own tables. sys.partitions needs no privilege beside that to see the table.
 func listSchema(ctx context.Context, run sqldriver.QueryFunc, schema string) ([]plugins.Table, error) {

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -109,7 +110,7 @@ func identityInsert(table, statement string) string {
 // inserts the same key at the same moment, the sender tries again.
 func moveStatement(l *sqlwrite.Load, written, all []column) (statement string, counted bool) {
 	into, names, values := l.Into.Quoted(quotes), namesOf(written), tempValues(written)
-	if l.Config.Writes() == sqlwrite.Insert {
+	if l.Config.Writes() == sqlconfig.Insert {
 		return withIdentity(into, written, "INSERT INTO "+into+" ("+quotes.QuoteAll(names)+") SELECT "+strings.Join(values, ", ")+" FROM "+tempTableOf(l)+" AS s;"), true
 	}
 	var on, set []string
@@ -128,7 +129,7 @@ func moveStatement(l *sqlwrite.Load, written, all []column) (statement string, c
 		}
 	}
 	for _, c := range all {
-		if l.Config.Writes() == sqlwrite.Replace && !c.identity && !c.generated && !slices.Contains(names, c.name) {
+		if l.Config.Writes() == sqlconfig.Replace && !c.identity && !c.generated && !slices.Contains(names, c.name) {
 			set = append(set, quotes.Quote(c.name)+" = DEFAULT")
 		}
 	}

@@ -6,9 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -25,9 +26,9 @@ type permission struct {
 }
 
 // checkPermissions reports the permissions that the user lacks.
-func checkPermissions(ctx context.Context, c sqlwrite.Conn, w *sqlwrite.Writer, _ *sqlwrite.Table, key string) (found []plugins.Finding) {
+func checkPermissions(ctx context.Context, c sqldb.Conn, db *sqldb.Database, _ *sqldb.Table, key string) (found []plugins.Finding) {
 	const op = "look up the user's permissions"
-	needed, err := permissionsOf(ctx, c, w, key)
+	needed, err := permissionsOf(ctx, c, db, key)
 	if err != nil {
 		return []plugins.Finding{plugins.FindingOf(key, wrapError(op, err))}
 	}
@@ -41,7 +42,7 @@ func checkPermissions(ctx context.Context, c sqlwrite.Conn, w *sqlwrite.Writer, 
 		}
 		f := plugins.Finding{Severity: plugins.Fail, Reason: plugins.ReasonPermission, Key: p.key,
 			Text: fmt.Sprintf("the user lacks the permission %s on %s", p.name, p.on), Hint: fmt.Sprintf("GRANT %s ON %s::%s TO <user>", p.name, p.class, p.on)}
-		if p.key == "column" && w.Config.Column.All() {
+		if p.key == "column" && db.Config.Column.All() {
 			f.Severity, f.Text = plugins.Warn, f.Text+", which is needed if the reader delivers the identity column"
 		}
 		found = append(found, f)
@@ -49,18 +50,18 @@ func checkPermissions(ctx context.Context, c sqlwrite.Conn, w *sqlwrite.Writer, 
 	return found
 }
 
-func permissionsOf(ctx context.Context, c sqlwrite.Conn, w *sqlwrite.Writer, key string) (list []permission, err error) {
+func permissionsOf(ctx context.Context, c sqldb.Conn, db *sqldb.Database, key string) (list []permission, err error) {
 	need := func(key, class, on string, names ...string) {
 		for _, name := range names {
 			list = append(list, permission{key, name, class, on})
 		}
 	}
-	columns, err := columnsOf(ctx, c.Query, w.Target)
+	columns, err := columnsOf(ctx, c.Query, db.Target)
 	if err != nil {
 		return nil, err
 	}
-	target, checkpoints := w.Target.Quoted(quotes), w.Checkpoints().Table
-	place, err := c.Query(ctx, "SELECT QUOTENAME(DB_NAME()), QUOTENAME("+schemaOrDefault+"), OBJECT_ID(@p2)", w.Target.Schema, checkpoints)
+	target, checkpoints := db.Target.Quoted(quotes), db.Checkpoints().Table
+	place, err := c.Query(ctx, "SELECT QUOTENAME(DB_NAME()), QUOTENAME("+schemaOrDefault+"), OBJECT_ID(@p2)", db.Target.Schema, checkpoints)
 	if err != nil || len(place) == 0 {
 		return nil, err
 	}
@@ -71,18 +72,18 @@ func permissionsOf(ctx context.Context, c sqlwrite.Conn, w *sqlwrite.Writer, key
 		need(key, "SCHEMA", schema, "ALTER", "SELECT", "INSERT", "UPDATE", "DELETE")
 	}
 	need(key, "OBJECT", target, "INSERT")
-	if w.Config.Writes() != sqlwrite.Insert {
+	if db.Config.Writes() != sqlconfig.Insert {
 		need("writeMode", "OBJECT", target, "SELECT", "UPDATE")
 	}
-	if at := slices.IndexFunc(columns, func(c column) bool { return c.identity }); at >= 0 && mayWrite(w.Config.Column, columns[at].name) {
+	if at := slices.IndexFunc(columns, func(c column) bool { return c.identity }); at >= 0 && mayWrite(db.Config.Column, columns[at].name) {
 		need("column", "OBJECT", target, "ALTER") // for SET IDENTITY_INSERT
 	}
 	switch {
-	case w.Config.Staging():
+	case db.Config.Staging():
 		create("mode")
-	case w.Config.ExactlyOnce && checkpointsID != "":
+	case db.Config.ExactlyOnce && checkpointsID != "":
 		need("checkpointTable", "OBJECT", checkpoints, "SELECT", "INSERT", "UPDATE", "DELETE")
-	case w.Config.ExactlyOnce:
+	case db.Config.ExactlyOnce:
 		create("checkpointTable")
 	}
 	return list, nil

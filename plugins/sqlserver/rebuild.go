@@ -8,18 +8,18 @@ import (
 	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // A table is built anew in place, in one transaction. So it keeps even the permissions that the account cannot see, and
 // the server refuses the change while an unknown object needs a column.
 
-var rebuilder = &sqlwrite.Rebuilder{Run: rebuild, FindLoss: refuseProtected, KeyText: keyDigest, KeepsValues: keepsValues}
+var rebuilder = &sqldb.Rebuilder{Run: rebuild, FindLoss: refuseProtected, KeyText: keyDigest, KeepsValues: keepsValues}
 
-// withShortWaits is sqlwrite.System.WithShortWaits.
-func withShortWaits(ctx context.Context, c sqlwrite.Conn, run func() error) error {
+// withShortWaits is sqldb.System.WithShortWaits.
+func withShortWaits(ctx context.Context, c sqldb.Conn, run func() error) error {
 	usual, err := queryValue(ctx, c.Query, "SELECT @@LOCK_TIMEOUT")
 	if err == nil {
 		err = execAll(ctx, c, "SET LOCK_TIMEOUT 2000")
@@ -32,7 +32,7 @@ func withShortWaits(ctx context.Context, c sqlwrite.Conn, run func() error) erro
 }
 
 // refuseProtected refuses a table whose old values the account may not see. A changed column could also lose its mask.
-func refuseProtected(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {
+func refuseProtected(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (string, error) {
 	const query = "SELECT 'a masked column' FROM sys.masked_columns WHERE object_id = OBJECT_ID(@p1) " +
 		"UNION ALL SELECT 'a security policy' FROM sys.security_predicates WHERE target_object_id = OBJECT_ID(@p1)"
 	part, err := queryValue(ctx, c.Query, query, t.Quoted(quotes))
@@ -48,7 +48,7 @@ func refuseProtected(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (str
 
 // refuseHiddenRows finds a security policy that the account may not see, because the catalogue counts more rows than a
 // query. TRUNCATE would remove these rows. The count of the catalogue can be wrong, so it matters only for such an account.
-func refuseHiddenRows(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, visible string) error {
+func refuseHiddenRows(ctx context.Context, c sqldb.Conn, t sqlconn.Table, visible string) error {
 	const query = "SELECT QUOTENAME(DB_NAME()) WHERE HAS_PERMS_BY_NAME(QUOTENAME(DB_NAME()), 'DATABASE', 'VIEW DEFINITION') = 0"
 	database, err := queryValue(ctx, c.Query, query)
 	if err != nil || database == "" {
@@ -62,13 +62,13 @@ func refuseHiddenRows(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, vis
 		"weft cannot rebuild table %s: the account sees %s of its %d rows, so a security policy may hide some", t, visible, stored)
 }
 
-func rebuild(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error {
+func rebuild(ctx context.Context, s sqldb.Session, r *sqldb.Rebuild) error {
 	return r.Patiently(ctx, func() error {
-		return sqlwrite.WithTransaction(ctx, s, func() error { return rebuildInTransaction(ctx, s, r) })
+		return sqldb.WithTransaction(ctx, s, func() error { return rebuildInTransaction(ctx, s, r) })
 	})
 }
 
-func rebuildInTransaction(ctx context.Context, s sqlwrite.Session, r *sqlwrite.Rebuild) error {
+func rebuildInTransaction(ctx context.Context, s sqldb.Session, r *sqldb.Rebuild) error {
 	table, old := r.Have.Name.Quoted(quotes), r.Spare.Quoted(quotes)
 	if err := r.Confirm(ctx); err != nil {
 		return err
@@ -119,7 +119,7 @@ func rebuildInTransaction(ctx context.Context, s sqlwrite.Session, r *sqlwrite.R
 
 // reshape empties the table, and gives it its new columns and key. It returns the dropped indexes of the user. Those of
 // weft come back from the design. Unlike DELETE, TRUNCATE cannot reach the rows of another table.
-func reshape(ctx context.Context, c sqlwrite.Conn, r *sqlwrite.Rebuild) (dropped []index, _ error) {
+func reshape(ctx context.Context, c sqldb.Conn, r *sqldb.Rebuild) (dropped []index, _ error) {
 	changes := columnChanges(r)
 	if err := checkColumnPermissions(ctx, c, r, changes); err != nil {
 		return nil, err
@@ -181,7 +181,7 @@ func viewsAbove(t sqlconn.Table) string {
 
 // refreshViews gives the views above a table its new columns. Otherwise one with SELECT * could show values under the
 // name of another column.
-func refreshViews(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, depth int) error {
+func refreshViews(ctx context.Context, c sqldb.Conn, t sqlconn.Table, depth int) error {
 	const deepestView = 32
 	rows, err := c.Query(ctx, "SELECT SCHEMA_NAME(o.schema_id), o.name FROM "+viewsAbove(t))
 	if err != nil || depth == deepestView {

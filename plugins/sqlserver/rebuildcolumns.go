@@ -7,13 +7,13 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // columnChanges returns those of a rebuild, with NOT NULL for the primary key. The server does not add that by itself.
-func columnChanges(r *sqlwrite.Rebuild) []sqlddl.Change {
+func columnChanges(r *sqldb.Rebuild) []sqlddl.Change {
 	changes, key := slices.Clone(r.Changes), r.Have.Key
 	if r.ChangesKey {
 		key = r.Design.Key
@@ -43,7 +43,7 @@ func replacesColumn(change sqlddl.Change) bool {
 }
 
 // checkColumnPermissions reports the GRANT or DENY on a replaced column as a loss.
-func checkColumnPermissions(ctx context.Context, c sqlwrite.Conn, r *sqlwrite.Rebuild, changes []sqlddl.Change) error {
+func checkColumnPermissions(ctx context.Context, c sqldb.Conn, r *sqldb.Rebuild, changes []sqlddl.Change) error {
 	const query = "SELECT c.name FROM sys.database_permissions p JOIN sys.columns c ON c.object_id = p.major_id AND c.column_id = p.minor_id " +
 		"WHERE p.class = 1 AND p.major_id = OBJECT_ID(@p1)"
 	names, err := sqlconn.FirstColumn(c.Query(ctx, query, r.Have.Name.Quoted(quotes)))
@@ -87,7 +87,7 @@ func (d ddl) redefine(t sqlconn.Table, changes []sqlddl.Change, dropped []sqlddl
 	return slices.Concat([]string{alter + " ADD " + filler + " varchar(1) NULL"}, drops, others, []string{alter + " DROP COLUMN " + filler})
 }
 
-// keepsValues is sqlwrite.Rebuilder.KeepsValues. Another code page turns characters into question marks, and a number
+// keepsValues is sqldb.Rebuilder.KeepsValues. Another code page turns characters into question marks, and a number
 // that is too long for a varchar becomes a star.
 func keepsValues(old, next sqlddl.Column) bool {
 	from, to := parseType(old.Type), parseType(next.Type)
@@ -97,8 +97,8 @@ func keepsValues(old, next sqlddl.Column) bool {
 	return ddl{}.Covers(next.Type, old.Type) || (kinds[from.name] == plugins.KindInt64 || from.is("decimal", "numeric")) && to.is("nvarchar")
 }
 
-// keyDigest is sqlwrite.Rebuilder.KeyText. No collation applies to a hash.
-func keyDigest(columns []sqlwrite.TargetColumn) string {
+// keyDigest is sqldb.Rebuilder.KeyText. No collation applies to a hash.
+func keyDigest(columns []sqldb.TargetColumn) string {
 	var parts []string
 	for _, c := range columns {
 		hash := hashOf(cast(comparedValue(c), shortBytes))
@@ -108,7 +108,7 @@ func keyDigest(columns []sqlwrite.TargetColumn) string {
 }
 
 // comparedValue returns an expression whose bytes do not depend on the size of a column's type.
-func comparedValue(c sqlwrite.TargetColumn) string {
+func comparedValue(c sqldb.TargetColumn) string {
 	name, t := quotes.Quote(c.Name), parseType(c.SourceType)
 	text := cast(keyText(kinds[t.name], name), "nvarchar(4000)")
 	trim := func(text, last string) string {

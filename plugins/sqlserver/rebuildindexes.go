@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 )
 
 // uses reports whether an index depends on one of some columns.
@@ -54,7 +54,7 @@ func onlyIf(isWanted bool, text string) string {
 
 // restore gives the rebuilt table an index of the user. It looks for the usual losses first, because a failed CREATE
 // INDEX may end the transaction.
-func (index index) restore(ctx context.Context, c sqlwrite.Conn, r *sqlwrite.Rebuild) error {
+func (index index) restore(ctx context.Context, c sqldb.Conn, r *sqldb.Rebuild) error {
 	what := "index " + index.name
 	if !index.isBTree {
 		return r.Lose(what, "it is no B-tree")

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 )
 
 // refiller changes the rows of a table that has foreign keys.
@@ -26,7 +26,7 @@ FROM sys.foreign_keys f JOIN sys.objects o ON o.object_id = f.parent_object_id
 WHERE OBJECT_ID(@p1) IN (f.parent_object_id, f.referenced_object_id) AND f.is_disabled = 0 ORDER BY f.object_id`
 
 // linksOf returns the keys that begin or end at a table.
-func linksOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (links []link, _ error) {
+func linksOf(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (links []link, _ error) {
 	rows, err := c.Query(ctx, linksQuery, t.Quoted(quotes))
 	for _, row := range rows {
 		var child sqlconn.Table
@@ -38,23 +38,23 @@ func linksOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (links []lin
 	return links, err
 }
 
-// IsLinked implements sqlwrite.Refiller.
-func (refiller) IsLinked(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (bool, error) {
+// IsLinked implements sqldb.Refiller.
+func (refiller) IsLinked(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (bool, error) {
 	links, err := linksOf(ctx, c, t)
 	return len(links) > 0, err
 }
 
-// Refill implements sqlwrite.Refiller. There is nothing to approve, because the System has no FindInterference.
-func (r refiller) Refill(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table, _ string, _, check func() error) error {
+// Refill implements sqldb.Refiller. There is nothing to approve, because the System has no FindInterference.
+func (r refiller) Refill(ctx context.Context, c sqldb.Conn, target, staging sqlconn.Table, _ string, _, check func() error) error {
 	return r.WithoutKeys(ctx, c, target, func() error { return moveRows(ctx, c, target, staging) }, check)
 }
 
 // refillLock lets one table be changed at a time, because each locks its neighbours.
 const refillLock = "EXEC sys.sp_getapplock N'weft refill', 'Exclusive', 'Transaction', -1"
 
-// WithoutKeys implements sqlwrite.Refiller.
-func (refiller) WithoutKeys(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table, change, check func() error) error {
-	return sqlwrite.WithTransaction(ctx, c, func() error {
+// WithoutKeys implements sqldb.Refiller.
+func (refiller) WithoutKeys(ctx context.Context, c sqldb.Conn, target sqlconn.Table, change, check func() error) error {
+	return sqldb.WithTransaction(ctx, c, func() error {
 		if err := keysOff(ctx, c, []sqlconn.Table{target}, nil, change); err != nil {
 			return err
 		}
@@ -62,9 +62,9 @@ func (refiller) WithoutKeys(ctx context.Context, c sqlwrite.Conn, target sqlconn
 	})
 }
 
-// keysOff is sqlwrite.Linker.KeysOff. ALTER TABLE is part of the transaction, so no key stays off. The keys are
+// keysOff is sqldb.Linker.KeysOff. ALTER TABLE is part of the transaction, so no key stays off. The keys are
 // untrusted afterwards, which tells CheckKeys of this or a later run what to check.
-func keysOff(ctx context.Context, c sqlwrite.Conn, tables []sqlconn.Table, _ func(string), change func() error) error {
+func keysOff(ctx context.Context, c sqldb.Conn, tables []sqlconn.Table, _ func(string), change func() error) error {
 	if err := execAll(ctx, c, refillLock); err != nil {
 		return err
 	}
@@ -89,14 +89,14 @@ func keysOff(ctx context.Context, c sqlwrite.Conn, tables []sqlconn.Table, _ fun
 	return execAll(ctx, c, on...)
 }
 
-// CheckKeys implements sqlwrite.Refiller.
-func (refiller) CheckKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error {
+// CheckKeys implements sqldb.Refiller.
+func (refiller) CheckKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table) error {
 	links, err := linksOf(ctx, c, t)
 	if err != nil {
 		return err
 	}
 	const constraintConflict = 547
-	return sqlwrite.CheckEachKey(links, hasErrorNumber(constraintConflict), func(l link) error {
+	return sqldb.CheckEachKey(links, hasErrorNumber(constraintConflict), func(l link) error {
 		if !l.isUntrusted {
 			return nil
 		}

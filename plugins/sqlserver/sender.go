@@ -7,6 +7,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -24,7 +27,7 @@ type sender struct {
 
 var errAltered = &plugins.Error{Class: plugins.Transient, Reason: plugins.ReasonChanged, Err: errors.New("the columns of the table were changed just now")}
 
-func newSender(ctx context.Context, _ *sqlwrite.DB, l *sqlwrite.Load) (sqlwrite.Sender, error) {
+func newSender(ctx context.Context, _ *sqldriver.DB, l *sqlwrite.Load) (sqlwrite.Sender, error) {
 	s := &sender{Load: l, temp: tempTableOf(l)}
 	return s, wrapError("prepare the bulk copy into "+l.Into.String(), s.prepare(ctx))
 }
@@ -35,14 +38,14 @@ func (s *sender) prepare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if !slices.EqualFunc(all, s.Table.Columns, func(c column, t sqlwrite.TargetColumn) bool { return c.typ.column(c.name, c.nullable) == t.Column }) {
+	if !slices.EqualFunc(all, s.Table.Columns, func(c column, t sqldb.TargetColumn) bool { return c.typ.column(c.name, c.nullable) == t.Column }) {
 		return errAltered
 	}
 	indexes, err := indexesOf(ctx, s.Session.Query, s.Into)
 	if err != nil {
 		return err
 	}
-	inserts := s.Config.Writes() == sqlwrite.Insert
+	inserts := s.Config.Writes() == sqlconfig.Insert
 	s.ignoresDuplicates = inserts && slices.ContainsFunc(indexes, func(index index) bool { return index.ignoresDuplicates })
 	direct := inserts && !s.ignoresDuplicates && !slices.ContainsFunc(all, func(c column) bool { return c.denied })
 	written := make([]column, len(s.Columns))
@@ -90,7 +93,7 @@ func (s *sender) Send(ctx context.Context, b *plugins.Batch, rows []int32) error
 // has just inserted its key.
 func (s *sender) try(ctx context.Context, rows []int32) error {
 	err := s.atomically(ctx, rows)
-	if e, _ := rowError(s.Load, err); e.Code == plugins.RowDuplicate && s.Key != nil && len(rows) == 1 {
+	if e, _ := rowError(&s.LoadTarget, err); e.Code == plugins.RowDuplicate && s.Key != nil && len(rows) == 1 {
 		return s.atomically(ctx, rows)
 	}
 	return err
@@ -135,5 +138,5 @@ func (s *sender) store(ctx context.Context, rows []int32) error {
 	case s.ignoresDuplicates && stored < int64(len(rows)):
 		return errIgnored
 	}
-	return sqlwrite.CheckRowCount(stored, int64(len(rows)))
+	return sqldb.CheckRowCount(stored, int64(len(rows)))
 }

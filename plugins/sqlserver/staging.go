@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -15,9 +15,9 @@ import (
 // keeps its indexes, permissions and partitions.
 type stager struct{}
 
-// CheckStaging implements sqlwrite.Stager. Triggers and foreign keys would act only during the swap,
+// CheckStaging implements sqldb.Stager. Triggers and foreign keys would act only during the swap,
 // when no row can be refused any more.
-func (stager) CheckStaging(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table) error {
+func (stager) CheckStaging(ctx context.Context, c sqldb.Conn, target sqlconn.Table) error {
 	op, what := "prepare the staging of "+target.String(), "trigger"
 	name, err := triggerOf(ctx, c, target)
 	if err == nil && name == "" {
@@ -31,8 +31,8 @@ func (stager) CheckStaging(ctx context.Context, c sqlwrite.Conn, target sqlconn.
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: op, Hint: "use mode direct", Err: fmt.Errorf("the table has the %s %s", what, name)}
 }
 
-// CreateStaging implements sqlwrite.Stager. The staging table refuses the same rows as the target.
-func (stager) CreateStaging(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table) error {
+// CreateStaging implements sqldb.Stager. The staging table refuses the same rows as the target.
+func (stager) CreateStaging(ctx context.Context, c sqldb.Conn, target, staging sqlconn.Table) error {
 	if id, err := objectID(ctx, c, staging); err != nil || id != "" {
 		return err
 	}
@@ -61,7 +61,7 @@ func (stager) CreateStaging(ctx context.Context, c sqlwrite.Conn, target, stagin
 			statements = append(statements, statement)
 		}
 	}
-	return sqlwrite.WithTransaction(ctx, c, func() error { return execAll(ctx, c, statements...) })
+	return sqldb.WithTransaction(ctx, c, func() error { return execAll(ctx, c, statements...) })
 }
 
 const expressionsQuery = `SELECT m.definition, m.is_persisted, d.definition, IDENT_SEED(@p1), IDENT_INCR(@p1)
@@ -72,7 +72,7 @@ WHERE c.object_id = OBJECT_ID(@p1) ORDER BY c.column_id`
 
 // definitionOf returns the columns and checks of a table for CREATE TABLE. SELECT INTO would
 // leave out defaults, checks and computed columns.
-func definitionOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {
+func definitionOf(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (string, error) {
 	columns, err := columnsOf(ctx, c.Query, t)
 	if err != nil {
 		return "", err
@@ -121,9 +121,9 @@ func (c column) definition(row []*string) string {
 	return c.declare(c.typ) + null
 }
 
-// Swap implements sqlwrite.Stager.
-func (stager) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, _ sqlconn.Table, markApplied func() error) error {
-	return sqlwrite.WithTransaction(ctx, c, func() error {
+// Swap implements sqldb.Stager.
+func (stager) Swap(ctx context.Context, c sqldb.Conn, target, staging, _ sqlconn.Table, markApplied func() error) error {
+	return sqldb.WithTransaction(ctx, c, func() error {
 		if err := moveRows(ctx, c, target, staging); err != nil {
 			return err
 		}
@@ -135,13 +135,13 @@ func (stager) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, _ sqlc
 const countRows = "SET NOCOUNT OFF; "
 
 // moveRows gives the target the rows of the staging table, and drops that.
-func moveRows(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table) error {
+func moveRows(ctx context.Context, c sqldb.Conn, target, staging sqlconn.Table) error {
 	columns, err := columnsOf(ctx, c.Query, staging)
 	if err != nil {
 		return err
 	}
 	if len(columns) == 0 {
-		return sqlwrite.ErrStagingGone
+		return sqldb.ErrStagingGone
 	}
 	columns = slices.DeleteFunc(columns, func(c column) bool { return c.generated })
 	into, from, list := target.Quoted(quotes), staging.Quoted(quotes), quotes.QuoteAll(namesOf(columns))
@@ -157,7 +157,7 @@ func moveRows(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Tabl
 }
 
 // execAll sends each statement by itself, because a batch continues after most errors.
-func execAll(ctx context.Context, c sqlwrite.Conn, statements ...string) error {
+func execAll(ctx context.Context, c sqldb.Conn, statements ...string) error {
 	for _, statement := range statements {
 		if _, err := c.Exec(ctx, statement); err != nil {
 			return err

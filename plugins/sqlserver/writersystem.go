@@ -6,19 +6,19 @@ import (
 	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // writes is what package sqlwrite has to know of SQL Server. Any error of COMMIT counts as
 // unsure: the checkpoint says what happened.
-var writes = sqlwrite.System{
-	Dialect: sqlwrite.Dialect{Quotes: quotes, Paging: paging, Placeholder: func(n int) string { return "@p" + strconv.Itoa(n) }, NameLimit: 128,
+var writes = sqldb.System{
+	Dialect: sqldb.Dialect{Quotes: quotes, Paging: paging, Placeholder: func(n int) string { return "@p" + strconv.Itoa(n) }, NameLimit: 128,
 		LockHint: " WITH (UPDLOCK, ROWLOCK)", NoLockHint: " WITH (READUNCOMMITTED)", NeedsWholeKey: true, AnyOrder: true,
 		CreateCheckpoints: createCheckpoints, Equals: equals, DropFormat: "DROP TABLE %s"},
 	SessionTagger: sessionTagger{}, Stager: stager{}, TableInspector: tableInspector{}, FindTrigger: triggerOf, Inventory: listObjects, DDL: newDDL, RowCount: rowCount,
 	Merger: merger, Linker: linker, Refiller: refiller{}, Rebuilder: rebuilder, WithShortWaits: withShortWaits,
-	ErrorClassifier: sqlwrite.ErrorClassifier{IsLockConflict: hasErrorNumber(errorDeadlock, errorLockTimeout), IsCreateConflict: hasErrorNumber(errorDeadlock, errorLockTimeout, errorExists),
+	ErrorClassifier: sqldb.ErrorClassifier{IsLockConflict: hasErrorNumber(errorDeadlock, errorLockTimeout), IsCreateConflict: hasErrorNumber(errorDeadlock, errorLockTimeout, errorExists),
 		IsTableMissing: isTableMissing, IsCommitUnknown: func(error) bool { return true }, RowError: rowError, WrapError: wrapError},
 }
 
@@ -33,7 +33,7 @@ func createCheckpoints(table string) string {
 
 const triggersQuery = "SELECT name FROM sys.triggers WHERE parent_id = OBJECT_ID(@p1) AND is_disabled = 0"
 
-func triggerOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {
+func triggerOf(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (string, error) {
 	return queryValue(ctx, c.Query, triggersQuery, t.Quoted(quotes))
 }
 
@@ -43,26 +43,26 @@ type sessionTagger struct{}
 // lockName is shorter than the 32 characters that sys.dm_tran_locks shows.
 func lockName(tag uint64) string { return fmt.Sprintf("weft%016x", tag) }
 
-// Tag implements sqlwrite.SessionTagger. It waits a moment for a session that was just killed.
-func (sessionTagger) Tag(ctx context.Context, c sqlwrite.Conn, tag uint64) {
+// Tag implements sqldb.SessionTagger. It waits a moment for a session that was just killed.
+func (sessionTagger) Tag(ctx context.Context, c sqldb.Conn, tag uint64) {
 	// The checkpoint row decides who may write, so an error does not matter.
 	_, _ = c.Exec(ctx, "IF APPLOCK_MODE('public', @p1, 'Session') = 'NoLock' EXEC sys.sp_getapplock @p1, 'Exclusive', 'Session', 500", lockName(tag))
 }
 
-// Untag implements sqlwrite.SessionTagger.
-func (sessionTagger) Untag(ctx context.Context, c sqlwrite.Conn, tag uint64) {
+// Untag implements sqldb.SessionTagger.
+func (sessionTagger) Untag(ctx context.Context, c sqldb.Conn, tag uint64) {
 	_, _ = c.Exec(ctx, "EXEC sys.sp_releaseapplock @p1, 'Session'", lockName(tag)) // the lock also ends with the session
 }
 
-// IsTagged implements sqlwrite.SessionTagger.
-func (sessionTagger) IsTagged(ctx context.Context, c sqlwrite.Conn, tag uint64) bool {
+// IsTagged implements sqldb.SessionTagger.
+func (sessionTagger) IsTagged(ctx context.Context, c sqldb.Conn, tag uint64) bool {
 	free, err := queryValue(ctx, c.Query, "SELECT APPLOCK_TEST('public', @p1, 'Exclusive', 'Session')", lockName(tag))
 	return err == nil && free == "0"
 }
 
-// KillTagged implements sqlwrite.SessionTagger. It needs VIEW SERVER STATE and ALTER ANY CONNECTION. The
+// KillTagged implements sqldb.SessionTagger. It needs VIEW SERVER STATE and ALTER ANY CONNECTION. The
 // server reuses the ids of sessions at once, so the statement with KILL looks for the lock again.
-func (m sessionTagger) KillTagged(ctx context.Context, c sqlwrite.Conn, tag uint64) string {
+func (m sessionTagger) KillTagged(ctx context.Context, c sqldb.Conn, tag uint64) string {
 	if !m.IsTagged(ctx, c, tag) {
 		return ""
 	}
@@ -82,14 +82,14 @@ func (m sessionTagger) KillTagged(ctx context.Context, c sqlwrite.Conn, tag uint
 // tableInspector looks whether a table is still the same.
 type tableInspector struct{}
 
-// TableIdentity implements sqlwrite.TableInspector. TRUNCATE TABLE does not change it.
-func (tableInspector) TableIdentity(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) string {
+// TableIdentity implements sqldb.TableInspector. TRUNCATE TABLE does not change it.
+func (tableInspector) TableIdentity(ctx context.Context, c sqldb.Conn, t sqlconn.Table) string {
 	id, _ := objectID(ctx, c, t) // "" means unknown
 	return id
 }
 
 // rowCount returns the number of rows in sys.partitions.
-func rowCount(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (int64, error) {
+func rowCount(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (int64, error) {
 	rows, err := queryValue(ctx, c.Query, "SELECT SUM(p.rows) FROM sys.partitions p WHERE p.object_id = OBJECT_ID(@p1) AND p.index_id IN (0, 1)", t.Quoted(quotes))
 	if err != nil {
 		return 0, err
@@ -98,12 +98,12 @@ func rowCount(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (int64, err
 }
 
 // objectID returns the number of a table; "" if it is not there.
-func objectID(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {
+func objectID(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (string, error) {
 	return queryValue(ctx, c.Query, "SELECT OBJECT_ID(@p1)", t.Quoted(quotes))
 }
 
-// SetQueryTimeout implements sqlwrite.TableInspector. The server has no time limit for queries; queryTimeOut applies.
-func (tableInspector) SetQueryTimeout(context.Context, sqlwrite.Conn, int) {}
+// SetQueryTimeout implements sqldb.TableInspector. The server has no time limit for queries; queryTimeOut applies.
+func (tableInspector) SetQueryTimeout(context.Context, sqldb.Conn, int) {}
 
-// BytesLiteral implements sqlwrite.TableInspector.
+// BytesLiteral implements sqldb.TableInspector.
 func (tableInspector) BytesLiteral(digits string) string { return literal(plugins.KindBytes, digits) }

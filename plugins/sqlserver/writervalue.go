@@ -11,7 +11,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/readback"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -24,15 +25,15 @@ const (
 
 // targetColumn describes the column for writers. Its checks refuse what the driver or the server
 // would change, and what would make the server end the transaction.
-func (c column) targetColumn() sqlwrite.TargetColumn {
-	t := sqlwrite.TargetColumn{Column: c.typ.column(c.name, c.nullable), Generated: c.generated, Invisible: c.hidden,
+func (c column) targetColumn() sqldb.TargetColumn {
+	t := sqldb.TargetColumn{Column: c.typ.column(c.name, c.nullable), Generated: c.generated, Invisible: c.hidden,
 		Optional: c.nullable || c.hasDefault || c.identity, OmittedIsUnique: c.identity || c.nullable && !c.hasDefault,
 		Form: forms[c.typ.name], RejectsBlank: c.typ.is("uniqueidentifier"), Checks: c.checks(), Refuses: refusals[c.typ.name]}
 	if c.typ.is("char", "varchar", "text") && c.codePage != codePageUTF8 {
 		t.Refuses = fmt.Sprintf("characters outside code page %d", c.codePage)
 	}
 	if c.generated {
-		t.Form = sqlwrite.Computed
+		t.Form = readback.Computed
 	}
 	if round := roundings[c.typ.name]; round != nil {
 		t.Round = func(v *plugins.Vector, i int) { v.Ints[i] = round(v.Ints[i]) }
@@ -40,7 +41,7 @@ func (c column) targetColumn() sqlwrite.TargetColumn {
 			if round(v.Ints[i]) == v.Ints[i] {
 				return "", ""
 			}
-			return plugins.RowPrecision, fmt.Sprintf("%s would round %s; datetime2 keeps it", c.typ, sqlwrite.QuoteValue(v, i))
+			return plugins.RowPrecision, fmt.Sprintf("%s would round %s; datetime2 keeps it", c.typ, sqldb.QuoteValue(v, i))
 		})
 	}
 	return t
@@ -56,8 +57,8 @@ var refusals = map[string]string{
 }
 
 // forms has the types whose values the server does not return as they were written.
-var forms = map[string]sqlwrite.ReadBackForm{"char": sqlwrite.WithoutSpacePadding, "nchar": sqlwrite.WithoutSpacePadding, "binary": sqlwrite.WithoutZeroPadding,
-	"uniqueidentifier": sqlwrite.CanonicalUUID, "json": sqlwrite.JSONContent, "xml": sqlwrite.NotNullOnly, "vector": sqlwrite.NotNullOnly}
+var forms = map[string]readback.Form{"char": readback.WithoutSpacePadding, "nchar": readback.WithoutSpacePadding, "binary": readback.WithoutZeroPadding,
+	"uniqueidentifier": readback.CanonicalUUID, "json": readback.JSONContent, "xml": readback.NotNullOnly, "vector": readback.NotNullOnly}
 
 // roundings give the microseconds that a type stores. The milliseconds of datetime end in 0, 3 or 7.
 var roundings = map[string]func(int64) int64{
@@ -73,9 +74,9 @@ var roundings = map[string]func(int64) int64{
 
 func modulo(a, b int64) int64 { return (a%b + b) % b }
 
-func (c column) checks() []sqlwrite.ValueCheck {
+func (c column) checks() []sqldb.ValueCheck {
 	midnight := func(year, month, day int) int64 { return plugins.DaysOf(year, month, day) * microsPerDay }
-	var check sqlwrite.ValueCheck
+	var check sqldb.ValueCheck
 	switch c.typ.name {
 	case "tinyint":
 		check = c.within(0, math.MaxUint8)
@@ -104,14 +105,14 @@ func (c column) checks() []sqlwrite.ValueCheck {
 	default:
 		return nil
 	}
-	return []sqlwrite.ValueCheck{check}
+	return []sqldb.ValueCheck{check}
 }
 
 func (c column) outside(v *plugins.Vector, i int) (plugins.RowCode, string) {
-	return plugins.RowOverflow, sqlwrite.QuoteValue(v, i) + " is outside the range of " + c.typ.name
+	return plugins.RowOverflow, sqldb.QuoteValue(v, i) + " is outside the range of " + c.typ.name
 }
 
-func (c column) within(low, high int64) sqlwrite.ValueCheck {
+func (c column) within(low, high int64) sqldb.ValueCheck {
 	return func(v *plugins.Vector, i int) (plugins.RowCode, string) {
 		if v.Ints[i] < low || v.Ints[i] > high {
 			return c.outside(v, i)
@@ -122,7 +123,7 @@ func (c column) within(low, high int64) sqlwrite.ValueCheck {
 
 func isFinite(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	if math.IsNaN(v.Floats[i]) || math.IsInf(v.Floats[i], 0) {
-		return plugins.RowConversion, "SQL Server cannot store " + sqlwrite.QuoteValue(v, i)
+		return plugins.RowConversion, "SQL Server cannot store " + sqldb.QuoteValue(v, i)
 	}
 	return "", ""
 }
@@ -136,21 +137,21 @@ func (c column) fitsMoney(v *plugins.Vector, i int) (plugins.RowCode, string) {
 }
 
 // fitsCodePage refuses characters that would become question marks. The length of varchar counts bytes.
-func (c column) fitsCodePage() sqlwrite.ValueCheck {
+func (c column) fitsCodePage() sqldb.ValueCheck {
 	page, limit := newCodePage(c.codePage), c.typ.length()
 	return func(v *plugins.Vector, i int) (plugins.RowCode, string) {
 		switch encoded, ok := page.encode(v.Bytes(i)); {
 		case !ok:
-			return plugins.RowEncoding, fmt.Sprintf("%s has characters that code page %d lacks; nvarchar keeps them", sqlwrite.QuoteValue(v, i), c.codePage)
+			return plugins.RowEncoding, fmt.Sprintf("%s has characters that code page %d lacks; nvarchar keeps them", sqldb.QuoteValue(v, i), c.codePage)
 		case limit > 0 && len(encoded) > limit:
-			return plugins.RowTooLong, fmt.Sprintf("%s has %d bytes, too many for %s", sqlwrite.QuoteValue(v, i), len(encoded), c.typ)
+			return plugins.RowTooLong, fmt.Sprintf("%s has %d bytes, too many for %s", sqldb.QuoteValue(v, i), len(encoded), c.typ)
 		}
 		return "", ""
 	}
 }
 
 // fitsUTF16 counts as nvarchar does: a character beyond U+FFFF takes two places.
-func (c column) fitsUTF16() sqlwrite.ValueCheck {
+func (c column) fitsUTF16() sqldb.ValueCheck {
 	limit := c.tempType().length()
 	var buffer []byte
 	return func(v *plugins.Vector, i int) (plugins.RowCode, string) {
@@ -158,7 +159,7 @@ func (c column) fitsUTF16() sqlwrite.ValueCheck {
 			return "", ""
 		}
 		if buffer = appendUTF16(buffer[:0], v.Bytes(i)); len(buffer) > 2*limit {
-			return plugins.RowTooLong, fmt.Sprintf("%s has %d UTF-16 code units, too many for %s", sqlwrite.QuoteValue(v, i), len(buffer)/2, c.typ)
+			return plugins.RowTooLong, fmt.Sprintf("%s has %d UTF-16 code units, too many for %s", sqldb.QuoteValue(v, i), len(buffer)/2, c.typ)
 		}
 		return "", ""
 	}
@@ -166,7 +167,7 @@ func (c column) fitsUTF16() sqlwrite.ValueCheck {
 
 func isGUID(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	if _, ok := parseGUID(v.Bytes(i)); !ok {
-		return plugins.RowConversion, sqlwrite.QuoteValue(v, i) + " is not a uniqueidentifier"
+		return plugins.RowConversion, sqldb.QuoteValue(v, i) + " is not a uniqueidentifier"
 	}
 	return "", ""
 }
@@ -191,13 +192,13 @@ func isXML(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	for d := xml.NewDecoder(bytes.NewReader(withoutDeclaration(v.Bytes(i)))); ; {
 		token, err := d.Token()
 		if _, isDTD := token.(xml.Directive); isDTD {
-			return plugins.RowConversion, sqlwrite.QuoteValue(v, i) + " has a DTD, which the type xml does not take"
+			return plugins.RowConversion, sqldb.QuoteValue(v, i) + " has a DTD, which the type xml does not take"
 		}
 		if err == io.EOF {
 			return "", ""
 		}
 		if err != nil {
-			return plugins.RowConversion, sqlwrite.QuoteValue(v, i) + ": " + err.Error()
+			return plugins.RowConversion, sqldb.QuoteValue(v, i) + ": " + err.Error()
 		}
 	}
 }

@@ -7,8 +7,9 @@ import (
 
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -54,14 +55,14 @@ func (r *Run) buildKey(ctx context.Context) error {
 	if _, err := r.Folder.Commit(ctx); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	target, _ := plugins.As[sqlwrite.SharedWriter](r.committer) // only such a writer gets that plan
-	err := retry.Insist(ctx, r.Log, sqlwrite.AllRowsTimeout, "build the key", func(ctx context.Context) error {
+	target, _ := plugins.As[sqltarget.LaterKeyBuilder](r.committer) // only such a writer gets that plan
+	err := retry.Insist(ctx, r.Log, sqldb.AllRowsTimeout, "build the key", func(ctx context.Context) error {
 		if err := r.o.Host.ConfirmCurrent(ctx); err != nil {
 			return err
 		}
-		return target.Shared().BuildKey(ctx)
+		return target.BuildKey(ctx)
 	})
-	if errors.Is(err, sqlwrite.ErrKeyRefused) {
+	if errors.Is(err, sqldb.ErrKeyRefused) {
 		r.mustLoadAgain.Store(true)
 	}
 	return err

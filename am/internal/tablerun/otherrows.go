@@ -11,7 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -54,8 +54,8 @@ func (r *Run) refuseOtherRows(ctx context.Context, adopted []job.AttemptID) erro
 
 // findOtherRows names the target if it has rows that are certainly not those of this run.
 func (r *Run) findOtherRows(ctx context.Context) (string, error) {
-	if database, ok := plugins.As[sqlwrite.SharedWriter](r.committer); ok {
-		return database.Shared().FindOtherRows(ctx, r.journal.EachUnit())
+	if database, ok := plugins.As[sqltarget.OtherRowFinder](r.committer); ok {
+		return database.FindOtherRows(ctx, r.journal.EachUnit())
 	}
 	info := plugins.TargetInfoOf(r.committer)
 	hidesOwnRows := !info.WritesAtOnce && r.guarantee == string(plugins.ExactlyOnce)

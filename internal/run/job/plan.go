@@ -66,7 +66,7 @@ type Plan struct {
 	History *changelog.HistoryPlan `json:"history,omitempty"`
 	// Splits in the order of their ids.
 	Splits []plugins.Split `json:"splits"`
-	// BuildsKeyLater says that the writer loads a new table without its key; see sqlwrite.KeyBuilder.
+	// BuildsKeyLater says that the writer loads a new table without its key; see sqldb.KeyBuilder.
 	BuildsKeyLater bool `json:"builds_key_later,omitempty"`
 	// BlockSnapshot is set if the splits of such a table are ranges of blocks. It ends with the master that has made the plan.
 	BlockSnapshot string `json:"block_snapshot,omitempty"`

@@ -93,32 +93,52 @@ func (s *Spec) newSourceReader(registry *plugins.Registry, run string, plan *Pla
 	return s.newTransformed(newReader, setup, plan)
 }
 
-// NewWriter is NewReader for the writing side.
+// NewWriter makes the writer of the job. plan may be nil.
 func (s *Spec) NewWriter(registry *plugins.Registry, run string, plan *Plan, log *slog.Logger) (plugins.Writer, error) {
-	s, err := s.withMounted("writer")
+	config, setup, err := s.WriterSetup(registry, run, plan, log)
 	if err != nil {
 		return nil, err
 	}
-	p, ok := registry.Writer(s.Writer.Plugin)
-	if !ok {
-		return nil, s.Writer.unknown("writes")
-	}
-	config := p.NewWriterConfig()
-	setup, err := s.setup(config, s.decidedWriter(), run, plan, log)
-	if err != nil {
-		return nil, err
-	}
-	setup.Source = selector{plugin: s.Reader.Plugin, job: s.Name,
-		newReader: func() (plugins.Reader, error) { return s.NewReader(registry, run, plan, log) }}
-	if setup.Peer, err = s.peer(s.Reader, p.NewReaderConfig); err != nil {
-		return nil, err
-	}
+	p, _ := registry.Writer(s.Writer.Plugin) // WriterSetup has found it
 	writer, err := p.NewWriter(config, setup)
 	if err == nil && plan != nil && plan.BuildsKeyLater {
 		builder, _ := plugins.As[LaterKeyWriter](writer) // only such a writer gets that plan
 		builder.BuildKeyLater()
 	}
 	return writer, err
+}
+
+// WithWriter calls use with a writer that has no plan, and closes that writer.
+func (s *Spec) WithWriter(registry *plugins.Registry, run string, log *slog.Logger, use func(plugins.Writer) error) (err error) {
+	writer, err := s.NewWriter(registry, run, nil, log)
+	if err != nil {
+		return err
+	}
+	defer Close("writer", writer, &err)
+	return use(writer)
+}
+
+// WriterSetup returns the validated settings and the setup from which the plugin makes the writer. plan may be nil.
+func (s *Spec) WriterSetup(registry *plugins.Registry, run string, plan *Plan, log *slog.Logger) (config plugins.Config, setup plugins.Setup, err error) {
+	s, err = s.withMounted("writer")
+	if err != nil {
+		return nil, setup, err
+	}
+	p, ok := registry.Writer(s.Writer.Plugin)
+	if !ok {
+		return nil, setup, s.Writer.unknown("writes")
+	}
+	config = p.NewWriterConfig()
+	setup, err = s.setup(config, s.decidedWriter(), run, plan, log)
+	if err != nil {
+		return nil, setup, err
+	}
+	setup.Source = selector{plugin: s.Reader.Plugin, job: s.Name,
+		newReader: func() (plugins.Reader, error) { return s.NewReader(registry, run, plan, log) }}
+	if setup.Peer, err = s.peer(s.Reader, p.NewReaderConfig); err != nil {
+		return nil, setup, err
+	}
+	return config, setup, nil
 }
 
 // WriterConfig returns the validated settings of the writer.

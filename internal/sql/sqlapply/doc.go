@@ -1,5 +1,6 @@
-// Package sqlapply has the rules by which changes reach the tables of an SQL database while their foreign keys are on. It
-// has no SQL and no connection. Package sqlwrite gives it a Table for each table, and owns the transaction.
+// Package sqlapply writes the changes of a log into the tables of an SQL database, while their foreign keys are on. The
+// applier owns the session and the transaction (applier.go), and has the statements of each table (rows.go). The rules
+// have no SQL (apply.go, classify.go). The audit reads a table beside its stream (audit*.go).
 //
 // Apply writes one batch of a stream in four steps:
 //

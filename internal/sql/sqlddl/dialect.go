@@ -79,7 +79,7 @@ type IndexCreator interface {
 type Traits struct {
 	// System is the plugin's name, as in plugins.Definition.
 	System string
-	// Rules names the system in the conversions of FlinkX and DataX jobs, as sqlwrite.Table.System does; "" for postgresql.
+	// Rules names the system in the conversions of FlinkX and DataX jobs, as sqldb.Table.System does; "" for postgresql.
 	Rules string
 	// Fold gives a name the usual case of the system; nil if it has none.
 	Fold func(name string) string

@@ -48,14 +48,14 @@ func isMissingFile(path string) bool {
 
 // Prepare implements plugins.Committer.
 func (w *Writer) Prepare(ctx context.Context) error {
-	d := w.Database.(*writerDatabase)
+	d := w.connector
 	if d.createsFile {
 		path := d.endpoint.Targets[0].Addresses[0]
 		if err := createFile(path); err != nil {
 			return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPermission, Op: "create database " + path, Err: err}
 		}
 		if d.standsIn {
-			w.Disconnect()
+			w.DB.Disconnect()
 		}
 	}
 	return w.Writer.Prepare(ctx)

@@ -6,7 +6,7 @@ import (
 	"errors"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 )
 
 // This file passes connections from one table of a run to the next. A connection that has moved rows is closed,
@@ -39,13 +39,13 @@ func (r *Reader) Close() error {
 	return r.Reader.Close()
 }
 
-var _ sqlwrite.SessionReuser = (*writerDatabase)(nil)
+var _ sqldb.SessionReuser = (*writerDatabase)(nil)
 
-// SessionKey implements sqlwrite.SessionReuser.
+// SessionKey implements sqldb.SessionReuser.
 func (d *writerDatabase) SessionKey() string { return d.URLs.Name + " " + d.OpenKey }
 
-// Reset implements sqlwrite.SessionReuser.
-func (d *writerDatabase) Reset(_ context.Context, s sqlwrite.Session) error {
+// Reset implements sqldb.SessionReuser.
+func (d *writerDatabase) Reset(_ context.Context, s sqldb.Session) error {
 	if s.(*session).hasSender {
 		return errors.New("the session has sent rows")
 	}
@@ -55,8 +55,8 @@ func (d *writerDatabase) Reset(_ context.Context, s sqlwrite.Session) error {
 	return nil
 }
 
-// Reuse implements sqlwrite.SessionReuser.
-func (d *writerDatabase) Reuse(ctx context.Context, s sqlwrite.Session) error {
+// Reuse implements sqldb.SessionReuser.
+func (d *writerDatabase) Reuse(ctx context.Context, s sqldb.Session) error {
 	_, err := s.Query(ctx, d.pingQuery())
 	return err
 }

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -228,7 +228,7 @@ func (s *rowSource) StartQuery(ctx context.Context, split sqlread.Split, after s
 	if !s.config.readsBack {
 		d.reinterpret = s.system.Reinterpret
 	}
-	d.lenient = plugins.RulesOf(s.reader.Setup.Dialect, sqlwrite.StandardRules) != ""
+	d.lenient = plugins.RulesOf(s.reader.Setup.Dialect, sqldb.StandardRules) != ""
 	if setup := s.reader.Setup; s.respellings == nil && s.system.SQL.TimesAreText && setup.Peer != nil && !s.config.readsBack {
 		s.respellings = &respellings{log: setup.Log, isKnown: map[string]bool{}}
 	}

@@ -6,31 +6,31 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// stager is the sqlwrite.Stager of a System without one of its own. It replaces the rows of
+// stager is the sqldb.Stager of a System without one of its own. It replaces the rows of
 // the target and not the table, so that indexes, triggers and views stay. DROP TABLE comes
 // last, because it may commit. If only the commit happens, Swap copies the same rows again.
 type stager struct{ *System }
 
-// CheckStaging implements sqlwrite.Stager.
-func (s stager) CheckStaging(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table) error {
+// CheckStaging implements sqldb.Stager.
+func (s stager) CheckStaging(ctx context.Context, c sqldb.Conn, target sqlconn.Table) error {
 	if s.RefuseStaging == nil {
 		return nil
 	}
 	return s.RefuseStaging(ctx, c, target)
 }
 
-// CreateStaging implements sqlwrite.Stager.
-func (s stager) CreateStaging(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table) error {
+// CreateStaging implements sqldb.Stager.
+func (s stager) CreateStaging(ctx context.Context, c sqldb.Conn, target, staging sqlconn.Table) error {
 	return s.CreateLike(ctx, c, target, staging)
 }
 
-// Swap implements sqlwrite.Stager.
-func (s stager) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, _ sqlconn.Table, markApplied func() error) error {
-	return sqlwrite.WithTransaction(ctx, c, func() error {
+// Swap implements sqldb.Stager.
+func (s stager) Swap(ctx context.Context, c sqldb.Conn, target, staging, _ sqlconn.Table, markApplied func() error) error {
+	return sqldb.WithTransaction(ctx, c, func() error {
 		if s.LockFormat != "" {
 			if _, err := c.Exec(ctx, fmt.Sprintf(s.LockFormat, target.Quoted(s.SQL.Quotes))); err != nil {
 				return err
@@ -41,7 +41,7 @@ func (s stager) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, _ sq
 			return err
 		}
 		if len(table.Columns) == 0 {
-			return sqlwrite.ErrStagingGone
+			return sqldb.ErrStagingGone
 		}
 		var names []string
 		for _, column := range table.Columns {
@@ -65,7 +65,7 @@ func (s stager) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, _ sq
 }
 
 // empty deletes the rows of a table. A trigger may keep some of them on purpose.
-func (s stager) empty(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error {
+func (s stager) empty(ctx context.Context, c sqldb.Conn, t sqlconn.Table) error {
 	from := " FROM " + t.Quoted(s.SQL.Quotes)
 	trigger, err := s.Writes.FindTrigger(ctx, c, t)
 	switch {
@@ -78,16 +78,16 @@ func (s stager) empty(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) err
 	return err
 }
 
-// tableInspector is the sqlwrite.TableInspector of a System without one of its own.
+// tableInspector is the sqldb.TableInspector of a System without one of its own.
 type tableInspector struct{ *System }
 
-// TableIdentity implements sqlwrite.TableInspector: nothing is known of it.
-func (tableInspector) TableIdentity(context.Context, sqlwrite.Conn, sqlconn.Table) string { return "" }
+// TableIdentity implements sqldb.TableInspector: nothing is known of it.
+func (tableInspector) TableIdentity(context.Context, sqldb.Conn, sqlconn.Table) string { return "" }
 
-// SetQueryTimeout implements sqlwrite.TableInspector: each statement has a deadline anyway.
-func (tableInspector) SetQueryTimeout(context.Context, sqlwrite.Conn, int) {}
+// SetQueryTimeout implements sqldb.TableInspector: each statement has a deadline anyway.
+func (tableInspector) SetQueryTimeout(context.Context, sqldb.Conn, int) {}
 
-// BytesLiteral implements sqlwrite.TableInspector.
+// BytesLiteral implements sqldb.TableInspector.
 func (w tableInspector) BytesLiteral(digits string) string {
 	return w.SQL.Literal(plugins.KindBytes, digits)
 }

@@ -6,7 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
@@ -22,7 +24,7 @@ type System struct {
 	URLs       sqlconn.System
 	Parameters sqlconn.Parameters
 	SQL        sqlread.SQL
-	Writes     sqlwrite.System
+	Writes     sqldb.System
 	// Begin starts a writer's transaction; "" leaves that to the driver. BeginSnapshot starts a transaction
 	// in which all queries of a reader see one snapshot. EndSnapshot ends it.
 	Begin, BeginSnapshot, EndSnapshot string
@@ -39,27 +41,27 @@ type System struct {
 	ListTables func(ctx context.Context, run QueryFunc, t sqlconn.Table) ([]string, error)
 	// ListSchema is that of a sqlread.SchemaLister. TargetNames are the rules for the targets of a job with many tables.
 	ListSchema  func(ctx context.Context, run QueryFunc, schema string) ([]plugins.Table, error)
-	TargetNames sqlwrite.TargetNames
+	TargetNames sqlconfig.TargetNames
 	// DescribeTable reads a table from the catalogue. A missing table has no columns.
 	DescribeTable func(ctx context.Context, run QueryFunc, t sqlconn.Table) (*Table, error)
 	// CompleteSwap, if not nil, brings back a target that is missing because its rebuild was cut off.
-	CompleteSwap func(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error
+	CompleteSwap func(ctx context.Context, c sqldb.Conn, t sqlconn.Table) error
 	// DefineTable is that of a sqlread.TableDefiner.
 	DefineTable func(ctx context.Context, run QueryFunc, t sqlconn.Table) (*sqlread.TableDefinition, error)
 
 	// CreateLike creates a staging table with the columns, constraints and unique indexes of t, unless it
 	// exists. RefuseStaging returns an error if the rows of a table cannot be replaced atomically.
 	// Optional.
-	CreateLike    func(ctx context.Context, c sqlwrite.Conn, t, like sqlconn.Table) error
-	RefuseStaging func(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error
+	CreateLike    func(ctx context.Context, c sqldb.Conn, t, like sqlconn.Table) error
+	RefuseStaging func(ctx context.Context, c sqldb.Conn, t sqlconn.Table) error
 	// SelectExpression returns the SQL that gives a column, whose name is quoted, in a form that the
 	// decoder of rows understands. Optional.
 	SelectExpression func(t sqlconn.Target, c plugins.Column, name string) string
 	// Reinterpret gets a value of a source that does not fit its column. It returns another form of it, or else nil and
 	// perhaps a hint. Optional.
 	Reinterpret func(c plugins.Column, value any) (other any, hint string)
-	// NewSender returns a faster way to write than sqlwrite.InsertSender. Optional.
-	NewSender func(ctx context.Context, db *sqlwrite.DB, l *sqlwrite.Load) (sqlwrite.Sender, error)
+	// NewSender returns a faster way to write than InsertSender. Optional.
+	NewSender func(ctx context.Context, db *DB, l *sqlwrite.Load) (sqlwrite.Sender, error)
 	// Ping is a query that reads nothing; "" for SELECT 1. OpenKey has the settings that Open applies. Both serve
 	// the reuse of connections. Optional.
 	Ping, OpenKey string
@@ -80,7 +82,7 @@ type System struct {
 	ReadOnly func(ctx context.Context, run QueryFunc) bool
 	// CheckPrivileges reports the privileges that a writer lacks on its table, whose setting is key, and on
 	// its checkpoints. It writes nothing. Optional.
-	CheckPrivileges func(ctx context.Context, c sqlwrite.Conn, w *sqlwrite.Writer, t *sqlwrite.Table, key string) []plugins.Finding
+	CheckPrivileges func(ctx context.Context, c sqldb.Conn, db *sqldb.Database, t *sqldb.Table, key string) []plugins.Finding
 	// LockFormat is the statement that locks table %s against other writers until the end of the
 	// transaction. Staging runs it before it replaces the rows. Optional.
 	LockFormat string
@@ -88,7 +90,7 @@ type System struct {
 
 // ExtendedReader is a Reader with methods of a plugin.
 type ExtendedReader interface {
-	sqlwrite.TableReader
+	sqldb.TableReader
 	sqlread.Database
 	sqlread.TableDefiner
 }
@@ -130,10 +132,10 @@ type Table struct {
 	// Read is for readers.
 	Read sqlread.Table
 	// Columns and Keys are for writers, and Unwritable says why they cannot write it.
-	Columns    []sqlwrite.TargetColumn
+	Columns    []sqldb.TargetColumn
 	Keys       [][]string
 	Unwritable error
-	// DeadlockCause is that of a sqlwrite.Table.
+	// DeadlockCause is that of a sqldb.Table.
 	DeadlockCause string
 	// Version changes when the bounds of splits lose their meaning; "" if they never do.
 	Version string
@@ -149,7 +151,7 @@ func (s *System) Plugin(summary, sample string) plugins.Plugin {
 		Sample:          sample,
 		NewReaderConfig: func() plugins.Config { return &Config{Config: sqlread.NewConfig(), system: s} },
 		NewReader:       s.newReader,
-		NewWriterConfig: func() plugins.Config { return &WriterConfig{Config: sqlwrite.NewConfig(batchRows), system: s} },
+		NewWriterConfig: func() plugins.Config { return &WriterConfig{Config: sqlconfig.NewConfig(batchRows), system: s} },
 		NewWriter:       s.newWriter,
 		Source:          tableSource{s},
 		Target:          s.targetOf,
@@ -177,8 +179,8 @@ func (c *Config) Validate() []plugins.Finding {
 
 // WriterConfig holds the settings of a writer.
 type WriterConfig struct {
-	sqlwrite.Config
-	sqlwrite.Ignored
+	sqlconfig.Config
+	sqlconfig.Ignored
 	system *System
 }
 

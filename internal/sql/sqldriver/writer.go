@@ -6,8 +6,11 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/garbage"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
@@ -19,18 +22,34 @@ func (s *System) newWriter(config plugins.Config, setup plugins.Setup) (plugins.
 	if !ok {
 		return nil, fmt.Errorf("make %s writer: a config of type %T", s.URLs.Name, config)
 	}
-	if c.Writes() == "" {
-		return nil, fmt.Errorf("make %s writer: its config was not validated", s.URLs.Name)
-	}
-	c = c.folded(setup.Dialect)
-	endpoints, _ := s.endpoints(&c.Servers, "")
-	endpoint, err := sqlwrite.OneEndpoint(endpoints, setup.Dialect)
+	db, connector, err := c.open(setup)
 	if err != nil {
 		return nil, s.Writes.WrapError("make "+s.URLs.Name+" writer", err)
 	}
+	endpoints, _ := s.endpoints(&db.Config.Servers, "")
+	return &Writer{Writer: sqltarget.New(db), connector: connector, files: s.localFiles(endpoints)}, nil
+}
+
+// OpenDatabase implements sqldb.Opener.
+func (c *WriterConfig) OpenDatabase(setup plugins.Setup) (*sqldb.Database, error) {
+	db, _, err := c.open(setup)
+	return db, err
+}
+
+// open returns the database of the job's table, and the connector of that database.
+func (c *WriterConfig) open(setup plugins.Setup) (*sqldb.Database, *writerDatabase, error) {
+	if c.Writes() == "" {
+		return nil, nil, sqlconfig.ErrNotValidated
+	}
+	endpoint, err := c.Endpoint(setup.Dialect)
+	if err != nil {
+		return nil, nil, err
+	}
+	s := c.system
+	c = c.folded(setup.Dialect)
 	writes := s.Writes
 	if writes.SessionTagger == nil {
-		writes.SessionTagger = sqlwrite.NoSessionTags{}
+		writes.SessionTagger = sqldb.NoSessionTags{}
 	}
 	if writes.Stager == nil {
 		writes.Stager = stager{s}
@@ -38,7 +57,8 @@ func (s *System) newWriter(config plugins.Config, setup plugins.Setup) (plugins.
 	if writes.TableInspector == nil {
 		writes.TableInspector = tableInspector{s}
 	}
-	return &Writer{sqlwrite.New(writes, &writerDatabase{System: s, config: c, endpoint: endpoint, createsFile: s.URLs.IsFile && c.Creates(setup)}, &c.Config, endpoint, setup), s.localFiles(endpoints)}, nil
+	connector := &writerDatabase{System: s, config: c, endpoint: endpoint, createsFile: s.URLs.IsFile && c.Creates(setup)}
+	return sqldb.New(writes, connector, &c.Config, endpoint, setup), connector, nil
 }
 
 // folded returns the settings with the names as a dialect means them.
@@ -52,16 +72,17 @@ func (c *WriterConfig) folded(d plugins.Dialect) *WriterConfig {
 	return &folded
 }
 
-// Endpoint implements sqlwrite.Settings.
+// Endpoint implements sqlconfig.Settings.
 func (c *WriterConfig) Endpoint(d plugins.Dialect) (sqlconn.Endpoint, error) {
 	endpoints, _ := c.system.endpoints(&c.folded(d).Servers, "")
-	return sqlwrite.OneEndpoint(endpoints, d)
+	return sqlconfig.OneEndpoint(endpoints, d)
 }
 
 // Writer writes a table through a driver.
 type Writer struct {
-	*sqlwrite.Writer
-	files []string
+	*sqltarget.Writer
+	connector *writerDatabase
+	files     []string
 }
 
 // TargetInfo implements plugins.TargetDescriber.
@@ -88,13 +109,13 @@ type writerDatabase struct {
 	createsFile, standsIn bool
 }
 
-// Name implements sqlwrite.Database.
+// Name implements sqldb.Connector.
 func (d *writerDatabase) Name() string {
 	return cmp.Or(d.endpoint.Tables[0].Schema, d.endpoint.Targets[0].Schema, d.endpoint.Targets[0].Database) + "." + d.endpoint.Tables[0].Name
 }
 
-// Dial implements sqlwrite.Database.
-func (d *writerDatabase) Dial(ctx context.Context, t sqlconn.Target, address string) (sqlwrite.Session, error) {
+// Dial implements sqldb.Connector.
+func (d *writerDatabase) Dial(ctx context.Context, t sqlconn.Target, address string) (sqldb.Session, error) {
 	login, err := d.config.Login(d.URLs, d.endpoint, t, address)
 	if err != nil {
 		return nil, err
@@ -108,7 +129,7 @@ func (d *writerDatabase) Dial(ctx context.Context, t sqlconn.Target, address str
 	}
 	limited, cancel := context.WithTimeout(ctx, login.ConnectTimeout)
 	defer cancel()
-	db, err := sqlwrite.OpenDB(limited, pool, d.Begin, login.QueryTimeout)
+	db, err := OpenDB(limited, pool, d.Begin, login.QueryTimeout)
 	if err != nil {
 		return nil, err
 	}
@@ -121,20 +142,20 @@ func (d *writerDatabase) Dial(ctx context.Context, t sqlconn.Target, address str
 	return &session{DB: db, System: d.System, target: t}, nil
 }
 
-// Reader implements sqlwrite.Database.
+// Reader implements sqldb.Connector.
 func (d *writerDatabase) Reader(columns sqlconn.Columns, setup plugins.Setup) (plugins.Reader, error) {
 	return d.readerOf(&Config{Config: sqlread.Config{Servers: d.config.Servers, Column: columns}, system: d.System, readsBack: true}, setup)
 }
 
 // session is a connection of a writer.
 type session struct {
-	*sqlwrite.DB
+	*DB
 	*System
 	target    sqlconn.Target
 	hasSender bool
 }
 
-// ReadOnly implements sqlwrite.Session.
+// ReadOnly implements sqldb.Session.
 func (s *session) ReadOnly(ctx context.Context) bool { return s.tryToWrite(ctx) != nil }
 
 // tryToWrite begins a transaction and ends it.
@@ -149,13 +170,13 @@ func (s *session) tryToWrite(ctx context.Context) error {
 	return err
 }
 
-// ServerVersion implements sqlwrite.Session.
+// ServerVersion implements sqldb.Session.
 func (s *session) ServerVersion(ctx context.Context) (string, error) {
 	return s.DescribeServer(ctx, s.Query, s.target)
 }
 
-// DescribeTable implements sqlwrite.Session.
-func (s *session) DescribeTable(ctx context.Context, t sqlconn.Table) (*sqlwrite.Table, error) {
+// DescribeTable implements sqldb.Session.
+func (s *session) DescribeTable(ctx context.Context, t sqlconn.Table) (*sqldb.Table, error) {
 	op := "look up table " + t.String()
 	found, err := s.System.DescribeTable(ctx, s.Query, t)
 	if err == nil && len(found.Columns) == 0 && s.CompleteSwap != nil && !s.InTransaction() {
@@ -172,30 +193,31 @@ func (s *session) DescribeTable(ctx context.Context, t sqlconn.Table) (*sqlwrite
 		hint := cmp.Or(spelling.DidYouMean(t.Name, list), "create it; if it is there, the account may not see it")
 		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonNotFound, Op: op, Hint: hint, Err: errors.New("there is no such table")}
 	}
-	table := &sqlwrite.Table{Table: t, Columns: found.Columns, Keys: found.Keys, Unwritable: found.Unwritable, DeadlockCause: found.DeadlockCause, NewSender: s.sender}
-	table.Check = func(ctx context.Context, w *sqlwrite.Writer, key string) []plugins.Finding {
-		return s.check(ctx, w, table, key)
+	table := &sqldb.Table{Table: t, Columns: found.Columns, Keys: found.Keys, Unwritable: found.Unwritable, DeadlockCause: found.DeadlockCause}
+	table.Check = func(ctx context.Context, db *sqldb.Database, key string) []plugins.Finding {
+		return s.check(ctx, db, table, key)
 	}
 	return table, nil
 }
 
 // check says whether the account can write the table.
-func (s *session) check(ctx context.Context, w *sqlwrite.Writer, t *sqlwrite.Table, key string) []plugins.Finding {
+func (s *session) check(ctx context.Context, db *sqldb.Database, t *sqldb.Table, key string) []plugins.Finding {
 	if err := s.tryToWrite(ctx); err != nil {
 		return []plugins.Finding{plugins.FindingOf(key, s.Writes.WrapError("write to "+t.String(), err))}
 	}
 	if s.CheckPrivileges != nil {
-		if found := s.CheckPrivileges(ctx, s, w, t, key); len(found) > 0 {
+		if found := s.CheckPrivileges(ctx, s, db, t, key); len(found) > 0 {
 			return found
 		}
 	}
 	return []plugins.Finding{{Severity: plugins.OK, Key: key, Text: fmt.Sprintf("table %s: %d columns, can be written", t, len(t.Columns))}}
 }
 
-func (s *session) sender(ctx context.Context, l *sqlwrite.Load) (sqlwrite.Sender, error) {
+// NewSender implements sqlwrite.SenderMaker.
+func (s *session) NewSender(ctx context.Context, l *sqlwrite.Load) (sqlwrite.Sender, error) {
 	s.hasSender = true
-	if s.NewSender == nil {
-		return sqlwrite.NewInsertSender(s.DB, l, l.Into), nil
+	if s.System.NewSender == nil {
+		return NewInsertSender(s.DB, l, l.Into), nil
 	}
-	return s.NewSender(ctx, s.DB, l)
+	return s.System.NewSender(ctx, s.DB, l)
 }

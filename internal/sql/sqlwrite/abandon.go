@@ -7,26 +7,26 @@ import "context"
 // CanAbortCommit reports whether Abort may follow although the commit has begun. That holds for a run with a staging table
 // that was given up, and for the initial load of a large table whose rows are all still in its staging table.
 func (w *Writer) CanAbortCommit(ctx context.Context) (bool, error) {
-	if !w.Config.ExactlyOnce || !w.isStaged() {
+	if !w.Config.ExactlyOnce || !w.IsStaged() {
 		return false, nil
 	}
-	s, err := w.Connect(ctx)
+	s, err := w.DB.Connect(ctx)
 	if err != nil {
 		return false, err
 	}
-	if row, err := w.runRowIfAny(ctx, s); err != nil || row == nil {
+	if row, err := w.DB.RunRowIfAny(ctx, s); err != nil || row == nil {
 		return err == nil, err
 	}
 	if w.Config.Staging() {
 		return false, nil
 	}
-	return w.hasTable(ctx, s, w.LoadTable())
+	return w.DB.HasTable(ctx, s, w.LoadTable())
 }
 
 // RestoreTable brings back the foreign keys and the triggers that the run has suspended. Its checkpoints stay.
 func (w *Writer) RestoreTable(ctx context.Context) error {
-	if err := w.restoreKeys(ctx); err != nil {
+	if err := w.DB.RestoreForeignKeys(ctx); err != nil {
 		return err
 	}
-	return w.resumeAfterCopy(ctx)
+	return w.resumeTriggers(ctx)
 }

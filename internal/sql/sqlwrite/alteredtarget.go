@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
@@ -16,7 +17,7 @@ import (
 // these rows wrong.
 
 // approveTarget fails unless the target would store the rows of the staging table as they are. The caller has locked the target.
-func (w *Writer) approveTarget(ctx context.Context, s Session, staged *Table) error {
+func (w *Writer) approveTarget(ctx context.Context, s sqldb.Session, staged *sqldb.Table) error {
 	if w.System.FindInterference == nil {
 		return nil
 	}
@@ -32,11 +33,11 @@ func (w *Writer) approveTarget(ctx context.Context, s Session, staged *Table) er
 	if err != nil {
 		return err
 	}
-	return w.refuseChangedColumns(target, staged)
+	return w.RefuseChangedColumns(target, staged)
 }
 
-// refuseChangedColumns accepts columns that are new or wider.
-func (w *Writer) refuseChangedColumns(target, staged *Table) error {
+// RefuseChangedColumns accepts columns that are new or wider.
+func (w *Writer) RefuseChangedColumns(target, staged *sqldb.Table) error {
 	for _, was := range staged.Columns {
 		var change string
 		switch now, isThere := target.Column(was.Name); {
@@ -73,10 +74,10 @@ func (w *Writer) explainRefusedRow(failure error) error {
 	if _, isExplained := errors.AsType[*plugins.Error](failure); failure == nil || isExplained || w.System.FindInterference == nil {
 		return failure
 	}
-	if w.plan.rebuilds() { // the staging table of a rebuild has fewer rules than the new table
+	if w.Migrator.Plan.Rebuilds() { // the staging table of a rebuild has fewer rules than the new table
 		return failure
 	}
-	row, isRowError := w.System.RowError(&Load{Table: new(Table)}, failure)
+	row, isRowError := w.System.RefusedRow(failure)
 	if !isRowError {
 		return failure
 	}

@@ -26,7 +26,8 @@ func (b Bisection) Run(ctx context.Context, n int) error {
 	return b.try(ctx, 0, n)
 }
 
-// RunAfter is Run for rows that have already failed. cause is the error of the first bad row.
+// RunAfter inserts the good rows among [0, n) after a statement with all of them has failed. cause is the error of the first
+// bad row.
 func (b Bisection) RunAfter(ctx context.Context, n int, cause error) error {
 	return b.search(ctx, 0, n, cause)
 }

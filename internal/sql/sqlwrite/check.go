@@ -5,20 +5,20 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-var _ plugins.Checker = (*Writer)(nil)
-
 // Check implements plugins.Checker. It checks the login, the table, the permissions on it and on
 // the checkpoints, and unfinished runs. It writes nothing.
 func (w *Writer) Check(ctx context.Context) []plugins.Finding {
-	key := strings.TrimPrefix(w.endpoint.Key+".table", ".")
+	key := strings.TrimPrefix(w.Endpoint.Key+".table", ".")
 	if found := w.checkMissing(ctx, key); found != nil {
 		return found
 	}
-	t, err := w.describeTarget(ctx)
+	t, err := w.DB.DescribeTarget(ctx)
 	if err != nil {
 		return []plugins.Finding{plugins.FindingOf(key, err)}
 	}
@@ -29,7 +29,7 @@ func (w *Writer) Check(ctx context.Context) []plugins.Finding {
 	if err := w.RefuseStaging(ctx); err != nil {
 		found = append(found, plugins.FindingOf("mode", err))
 	}
-	found = append(found, t.Check(ctx, w, key)...)
+	found = append(found, t.Check(ctx, w.DB, key)...)
 	for _, f := range w.Unfinished(ctx) {
 		if f.Reason == plugins.ReasonUnfinished && w.deletesFirst() { // Prepare looks again after preSql
 			f.Severity, f.Text = plugins.Warn, f.Text+", unless preSql deletes those rows"
@@ -41,36 +41,37 @@ func (w *Writer) Check(ctx context.Context) []plugins.Finding {
 
 // refuseDenied keeps preSql from emptying a table that the account may not fill again. weft run does
 // not call Check. Without preSql the first row fails, and nothing has changed.
-func (w *Writer) refuseDenied(ctx context.Context, t *Table) error {
+func (w *Writer) refuseDenied(ctx context.Context, t *sqldb.Table) error {
 	if len(w.Config.PreSQL) == 0 || w.Config.Staging() {
 		return nil
 	}
 	const key = "table"
-	for _, f := range t.Check(ctx, w, key) {
+	for _, f := range t.Check(ctx, w.DB, key) {
 		if f.Severity == plugins.Fail && f.Reason == plugins.ReasonPermission && f.Key == key {
-			return errorOf(f)
+			return sqlconfig.ErrorOf(f)
 		}
 	}
 	return nil
 }
 
 func (w *Writer) checkServer(ctx context.Context) plugins.Finding {
-	server, err := w.session.ServerVersion(ctx)
+	server, err := w.DB.Session().ServerVersion(ctx)
 	if err != nil {
-		return plugins.FindingOf(w.endpoint.Key, w.System.WrapError("ask for the version", err))
+		return plugins.FindingOf(w.Endpoint.Key, w.System.WrapError("ask for the version", err))
 	}
-	return plugins.Finding{Severity: plugins.OK, Key: w.endpoint.Key, Text: "connected to " + server}
+	return plugins.Finding{Severity: plugins.OK, Key: w.Endpoint.Key, Text: "connected to " + server}
 }
 
-// checkMissing is Check for a table that the run will create. It returns nil for all others.
+// checkMissing checks the login, and the permission to create a table that is missing. It returns nil if the run will not
+// create its table.
 func (w *Writer) checkMissing(ctx context.Context, key string) []plugins.Finding {
-	if !w.MayCreate() || !w.creates() {
+	if !w.MayCreate() || !w.CreatesMissingTable() {
 		return nil
 	}
-	cr, err := w.connectCreator(ctx)
+	d, err := w.DB.ConnectDDL(ctx)
 	var place sqlddl.Place
 	if err == nil {
-		place, err = cr.locate(ctx, w.Target)
+		place, err = d.Locate(ctx, w.Target)
 	}
 	switch {
 	case err != nil:

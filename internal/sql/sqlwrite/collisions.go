@@ -5,28 +5,28 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/plugins"
 )
-
-var _ plugins.Upserter = (*Writer)(nil)
 
 // UpsertKey returns the indexes of the columns by which an update or a replace finds rows, and of those among them that
 // ignore case. Map has found them. The planner checks that no two rows of the source have one key.
 func (m *Mapper) UpsertKey() (key, caseless []int) { return m.upsertKey, m.caseless }
 
 // findUpsertKey returns the first result of UpsertKey.
-func (m *Mapper) findUpsertKey(t *Table, target []plugins.Column) []int {
+func (m *Mapper) findUpsertKey(t *sqldb.Table, target []plugins.Column) []int {
 	if key := m.namedKey(t, target); key != nil {
 		return key
 	}
-	return keyOf(m.keysOf(t), target)
+	return sqldb.KeyOf(m.keysOf(t), target)
 }
 
 // declaredKey returns the indexes of the columns by which a native job finds rows. It returns nil if the source has no
 // catalogue, or if a transform changes one of them.
-func (m *Mapper) declaredKey(t *Table, target []plugins.Column) []int {
-	if source := m.Setup.Definition; source == nil || len(source.Columns) != len(target) || len(m.Setup.Columns) != len(target) || !m.isNativeJob() {
+func (m *Mapper) declaredKey(t *sqldb.Table, target []plugins.Column) []int {
+	if source := m.Setup.Definition; source == nil || len(source.Columns) != len(target) || len(m.Setup.Columns) != len(target) || !m.IsNativeJob() {
 		return nil
 	}
 	key := m.findUpsertKey(t, target)
@@ -46,24 +46,26 @@ func (m *Mapper) exactColumns(key []int) []int {
 }
 
 // findCaseless returns the columns of the upsert key in which a row would replace one that differs in case.
-func (m *Mapper) findCaseless(ctx context.Context, t *Table, target []plugins.Column) []int {
+func (m *Mapper) findCaseless(ctx context.Context, t *sqldb.Table, target []plugins.Column) []int {
 	var guarded []int // see Load.ExactColumns
-	if !m.System.NeedsWholeKey && m.Config.Writes() == Upsert {
+	if !m.System.NeedsWholeKey && m.Config.Writes() == sqlconfig.Upsert {
 		guarded = m.exactColumns(m.declaredKey(t, target))
 	}
 	texts := slices.DeleteFunc(slices.Clone(m.upsertKey), func(i int) bool {
 		return target[i].Kind != plugins.KindString || slices.Contains(guarded, i)
 	})
-	if len(texts) == 0 || !m.isNativeJob() {
+	if len(texts) == 0 || !m.IsNativeJob() {
 		return nil
 	}
-	request := inventory.Request{Schema: m.Target.Schema, Table: m.Target.Name}
-	if m.plan != nil && m.plan.loadsAnew() {
-		request = inventory.Request{Part: inventory.Planned} // it lists each collation that is copied from the source
+	var objects []inventory.Object
+	var err error
+	if m.Migrator.Plan != nil && m.Migrator.Plan.LoadsAnew() {
+		objects = m.Migrator.PlannedObjects() // they have each collation that is copied from the source
 		source := m.Setup.Definition
 		texts = slices.DeleteFunc(texts, func(i int) bool { return source == nil || sqlddl.IsCaseSensitive(source, m.Setup.Columns, i) })
+	} else {
+		objects, err = m.DB.ListCatalog(ctx, inventory.Request{Schema: m.Target.Schema, Table: m.Target.Name})
 	}
-	objects, err := m.ListObjects(ctx, request)
 	if err != nil { // an account may write a table without reading all of the catalogue
 		return texts
 	}

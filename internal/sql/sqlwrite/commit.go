@@ -6,42 +6,19 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/support/slowway"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/sql/sqlmigrate"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
-
-var _ plugins.Committer = (*Writer)(nil)
-
-// Checkpoints is the run's checkpoint table, beside the target.
-func (w *Writer) Checkpoints() Checkpoints {
-	return Checkpoints{Dialect: w.System.Dialect, Table: w.quoted(w.checkpointTable()), Run: storedRun(w.Setup.Run)}
-}
-
-func (w *Writer) checkpointTable() sqlconn.Table { return w.ownTable(w.Config.CheckpointTable) }
-
-// LoadTable is the table that rows go to: the target, or the staging table.
-func (w *Writer) LoadTable() sqlconn.Table {
-	if !w.isStaged() || w.isStreamed {
-		return w.Target
-	}
-	staging, _ := w.stagingTables()
-	return staging
-}
-
-// stagingTables returns the staging table, and the name that the old table has until it is
-// dropped.
-func (w *Writer) stagingTables() (staging, replaced sqlconn.Table) {
-	s, old := StagingNames(w.Setup.Run, w.Target.Name, w.System.NameLimit)
-	return sqlconn.Table{Schema: w.Target.Schema, Name: s}, sqlconn.Table{Schema: w.Target.Schema, Name: old}
-}
 
 // Prepare implements plugins.Committer. It creates or changes the table, inserts the run's row, runs preSql
 // and creates the staging table. A second call skips the finished steps.
 func (w *Writer) Prepare(ctx context.Context) error {
-	if err := w.prepareTable(ctx); err != nil {
+	if err := w.Migrator.Prepare(ctx, w.readsOnlyChanges()); err != nil {
 		return err
 	}
 	if err := w.settleSuspensions(ctx); err != nil {
@@ -50,14 +27,14 @@ func (w *Writer) Prepare(ctx context.Context) error {
 	if err := w.refuseUnwritable(ctx); err != nil {
 		return err
 	}
-	s, err := w.Connect(ctx)
+	s, err := w.DB.Connect(ctx)
 	if err != nil {
 		return err
 	}
-	c := w.Checkpoints()
+	c := w.DB.Checkpoints()
 	if w.Config.ExactlyOnce {
-		w.takeOverRun(ctx, s)
-		o := origin{Table: w.Target.Name, Reads: w.Setup.Reads}
+		w.DB.TakeOverRun(ctx, s)
+		o := sqldb.RunOrigin{Table: w.Target.Name, Reads: w.Setup.Reads}
 		if c.Run != w.Setup.Run {
 			o.Run = w.Setup.Run
 		}
@@ -66,9 +43,9 @@ func (w *Writer) Prepare(ctx context.Context) error {
 		}
 		// OceanBase says that a table exists before all sessions see it, if another session is creating it.
 		mayPass := func(err error) bool { return w.System.IsCreateConflict(err) || w.System.IsTableMissing(err) }
-		err := DefaultBackoff().Do(ctx, mayPass, func() error {
-			table := w.checkpointTable()
-			if err := w.createInTurn(ctx, table, func() error { return c.Create(ctx, w.ifExists(s, table)) }); err != nil {
+		err := sqldb.DefaultBackoff().Do(ctx, mayPass, func() error {
+			table := w.DB.CheckpointTable()
+			if err := w.DB.CreateInTurn(ctx, table, func() error { return c.Create(ctx, w.DB.IfExists(s, table)) }); err != nil {
 				return err
 			}
 			return c.Begin(ctx, s, w.Setup.Planned, o)
@@ -80,7 +57,7 @@ func (w *Writer) Prepare(ctx context.Context) error {
 			return w.System.WrapError("look for unfinished runs", err)
 		}
 	}
-	for i, statement := range w.Config.PreSQL.For(w.quoted(w.Target)) {
+	for i, statement := range w.Config.PreSQL.For(w.Quoted(w.Target)) {
 		if err := w.runOnce(ctx, s, i, statement); err != nil {
 			return w.System.WrapError(fmt.Sprintf("run preSql[%d]", i), err)
 		}
@@ -88,7 +65,7 @@ func (w *Writer) Prepare(ctx context.Context) error {
 	switch {
 	case !w.Config.ExactlyOnce:
 		return nil
-	case !w.isStaged():
+	case !w.IsStaged():
 		if err := w.refuseUnfinished(ctx, s); err != nil { // after preSql, which may have deleted its rows
 			return w.System.WrapError("look for unfinished runs", err)
 		}
@@ -107,25 +84,15 @@ func (w *Writer) Prepare(ctx context.Context) error {
 			return w.System.WrapError("create staging table "+w.LoadTable().String(), err)
 		}
 	}
-	return w.explainTakeOver(ctx, w.recordTarget(ctx, s))
-}
-
-func (w *Writer) createStaging(ctx context.Context, s Session) error {
-	if w.plan.rebuilds() {
-		return w.createDesignedStaging(ctx, s)
-	}
-	if w.buildsKeyLater {
-		return w.System.KeyBuilder.CreateStaging(ctx, s, w.Target, w.LoadTable())
-	}
-	return w.System.CreateStaging(ctx, s, w.Target, w.LoadTable())
+	return w.DB.ExplainTakeOver(ctx, w.recordTarget(ctx, s))
 }
 
 // refuseUnwritable checks the table before preSql changes it. A table that the run has just created needs no check.
 func (w *Writer) refuseUnwritable(ctx context.Context) error {
-	if w.plan != nil && w.plan.Creates && len(w.Config.PreSQL) == 0 && !w.Config.Staging() {
+	if w.Migrator.Plan != nil && w.Migrator.Plan.Creates && len(w.Config.PreSQL) == 0 && !w.Config.Staging() {
 		return nil
 	}
-	t, err := w.describeTarget(ctx)
+	t, err := w.DB.DescribeTarget(ctx)
 	if err == nil {
 		err = t.Unwritable
 	}
@@ -138,41 +105,11 @@ func (w *Writer) refuseUnwritable(ctx context.Context) error {
 	return w.refuseDenied(ctx, t)
 }
 
-// RefuseStaging returns an error if the job uses staging and the swap would lose a property of the
-// target.
-func (w *Writer) RefuseStaging(ctx context.Context) error {
-	if !w.Config.Staging() || !w.Config.Syncs() && w.plan.needsNoSwap() {
-		return nil
-	}
-	s, err := w.Connect(ctx)
-	if err != nil {
-		return err
-	}
-	if merger := w.System.Merger; w.Config.Syncs() && merger != nil { // it needs no swap
-		if merger.Refuse == nil {
-			return nil
-		}
-		return merger.Refuse(ctx, s, w.Target)
-	}
-	err = w.System.CheckStaging(ctx, s, w.Target)
-	if refusal, ok := errors.AsType[*plugins.Error](err); ok && refusal.Reason == plugins.ReasonConfig && (strings.Contains(err.Error(), "foreign key") || w.isLinked(ctx, s)) {
-		refusal.Hint = w.System.Parents.replaceHint()
-	}
-	return err
-}
-
-// isLinked reports whether a foreign key is known to begin or end at the target, so that a plain DELETE may not empty it.
-func (w *Writer) isLinked(ctx context.Context, s Session) bool {
-	if w.System.Refiller == nil {
-		return false
-	}
-	isLinked, err := w.System.Refiller.IsLinked(ctx, s, w.Target)
-	return err == nil && isLinked
-}
-
 // runOnce runs preSql or postSql statement n. With checkpoints it runs only once.
-func (w *Writer) runOnce(ctx context.Context, s Session, n int, statement string) error {
-	w.isSessionAltered = w.isSessionAltered || mayAlterSession(statement)
+func (w *Writer) runOnce(ctx context.Context, s sqldb.Session, n int, statement string) error {
+	if mayAlterSession(statement) {
+		w.DB.MarkSessionAltered()
+	}
 	f := func() error {
 		_, err := s.Exec(ctx, statement)
 		return err
@@ -180,7 +117,7 @@ func (w *Writer) runOnce(ctx context.Context, s Session, n int, statement string
 	if !w.Config.ExactlyOnce {
 		return f()
 	}
-	return DefaultBackoff().Do(ctx, w.System.IsLockConflict, func() error { return w.Checkpoints().RunOnce(ctx, s, n, f) })
+	return sqldb.DefaultBackoff().Do(ctx, w.System.IsLockConflict, func() error { return w.DB.Checkpoints().RunOnce(ctx, s, n, f) })
 }
 
 // Fence implements plugins.Committer.
@@ -188,14 +125,14 @@ func (w *Writer) Fence(ctx context.Context, generation int64, adopted []plugins.
 	if !w.Config.ExactlyOnce {
 		return nil
 	}
-	s, err := w.Connect(ctx)
+	s, err := w.DB.Connect(ctx)
 	if err != nil {
 		return err
 	}
-	w.takeOverRun(ctx, s)
-	w.killFencedSessions(ctx, s, generation, adopted)
-	err = DefaultBackoff().Do(ctx, w.System.IsLockConflict, func() error { return w.Checkpoints().Fence(ctx, s, generation, adopted) })
-	return w.System.WrapError("fence "+w.Target.String(), w.explainTakeOver(ctx, w.explainMissingCheckpoints(err)))
+	w.DB.TakeOverRun(ctx, s)
+	w.DB.KillFencedSessions(ctx, s, generation, adopted)
+	err = sqldb.DefaultBackoff().Do(ctx, w.System.IsLockConflict, func() error { return w.DB.Checkpoints().Fence(ctx, s, generation, adopted) })
+	return w.System.WrapError("fence "+w.Target.String(), w.DB.ExplainTakeOver(ctx, w.explainMissingCheckpoints(err)))
 }
 
 // explainMissingCheckpoints says what a missing checkpoint table means.
@@ -207,20 +144,19 @@ func (w *Writer) explainMissingCheckpoints(err error) error {
 		Err: fmt.Errorf("the table of checkpoints is gone: %w", err)}
 }
 
-// Audit is plugins.TargetInfo.Audit. It checks that the checkpoints, the staging table and the rows
-// still exist.
+// Audit checks that the checkpoints, the staging table and the rows of a resumed run still exist.
 func (w *Writer) Audit(ctx context.Context, units []plugins.Manifest) error {
 	if !w.Config.ExactlyOnce {
 		return nil
 	}
-	s, err := w.Connect(ctx)
+	s, err := w.DB.Connect(ctx)
 	if err != nil {
 		return err
 	}
 	hint := "start a new run after checking the target"
-	if err = w.Checkpoints().Audit(ctx, s, units); err == nil && w.isStaged() {
+	if err = w.DB.Checkpoints().Audit(ctx, s, units); err == nil && w.IsStaged() {
 		hint = "start a new run: the rows loaded so far are gone"
-		_, err = s.Query(ctx, "SELECT 1 FROM "+w.quoted(w.LoadTable())+" WHERE 1 = 0")
+		_, err = s.Query(ctx, "SELECT 1 FROM "+w.Quoted(w.LoadTable())+" WHERE 1 = 0")
 	}
 	if w.System.IsTableMissing(err) {
 		err = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonGone, Err: err, Hint: hint}
@@ -228,7 +164,7 @@ func (w *Writer) Audit(ctx context.Context, units []plugins.Manifest) error {
 	if err == nil {
 		err = w.checkRowsExist(ctx, s, units, true)
 	}
-	return w.System.WrapError("look after "+w.Target.String(), w.explainTakeOver(ctx, err))
+	return w.System.WrapError("look after "+w.Target.String(), w.DB.ExplainTakeOver(ctx, err))
 }
 
 // The operations of a commit plan.
@@ -244,23 +180,21 @@ type opData struct {
 	Number    int    `json:"number,omitempty"`
 	Statement string `json:"statement,omitempty"`
 	Rows      int64  `json:"rows,omitempty"`
-	// Units name the files with the keys of a sync.
-	Units []plugins.Manifest `json:"units,omitempty"`
-	// IsNoted says that a finished swap has left a trace; see swap.go. That of weft 0.5.0 has left none.
+	// IsNoted says that a finished swap has left a trace in the target. A swap of weft 0.5.0 has left none.
 	IsNoted bool `json:"noted,omitempty"`
 }
 
 // Plan implements plugins.Committer. It compares the accepted units with the checkpoints, and
 // those with the table, to detect a restored or truncated target.
 func (w *Writer) Plan(ctx context.Context, units []plugins.Manifest) (_ []plugins.Op, err error) {
-	defer func() { err = w.explainTakeOver(ctx, err) }()
+	defer func() { err = w.DB.ExplainTakeOver(ctx, err) }()
 	if w.Config.ExactlyOnce {
-		s, err := w.Connect(ctx)
+		s, err := w.DB.Connect(ctx)
 		if err != nil {
 			return nil, err
 		}
 		w.reportSlowLoad(s, units)
-		err = w.Checkpoints().Complete(ctx, s, units)
+		err = w.DB.Checkpoints().Complete(ctx, s, units)
 		if err == nil {
 			err = w.checkRowsExist(ctx, s, units, false)
 		}
@@ -268,11 +202,11 @@ func (w *Writer) Plan(ctx context.Context, units []plugins.Manifest) (_ []plugin
 			return nil, w.System.WrapError("plan the commit to "+w.Target.String(), err)
 		}
 	}
-	complete, mark, err := w.tableOps(ctx, units)
+	complete, mark, err := w.Migrator.TableOps(ctx, units)
 	if err != nil {
 		return nil, err
 	}
-	counters, err := w.counterOps(ctx)
+	counters, err := w.Migrator.SequenceOps(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -290,20 +224,20 @@ func (w *Writer) Plan(ctx context.Context, units []plugins.Manifest) (_ []plugin
 		ops, errs = append(ops, plugins.Op{Do: do, Label: label, Output: output, Data: data}), append(errs, err)
 	}
 	output := w.Target.String()
-	if w.isStaged() {
-		staging, replaced := w.stagingTables()
+	if w.IsStaged() {
+		staging, replaced := w.StagingTables()
 		if w.Config.Syncs() {
-			op, err := w.syncOp(ctx, w.session, units)
+			op, err := w.sync.PlanChanges(ctx, w.DB.Session(), units)
 			ops, errs = append(ops, op), append(errs, w.System.WrapError("compare the keys of "+output, err))
 		} else {
 			add(opSwap, fmt.Sprintf("put %s in the place of %s", staging, w.Target), output, opData{IsNoted: true})
-			ops[len(ops)-1].IsLong = !w.Config.Staging() || w.mayRefill() // it may insert all rows
+			ops[len(ops)-1].IsLong = !w.Config.Staging() || w.MayRefill() // it may insert all rows
 		}
 		add(opDrop, fmt.Sprintf("drop %s, the table that was replaced", replaced), "", opData{})
 		output = ""
 	}
 	ops = slices.Concat(ops, triggers, complete, counters, validate)
-	for i, statement := range w.Config.PostSQL.For(w.quoted(w.Target)) {
+	for i, statement := range w.Config.PostSQL.For(w.Quoted(w.Target)) {
 		add(opPostSQL, fmt.Sprintf("run postSql[%d]", i), "", opData{Number: len(w.Config.PreSQL) + i, Statement: statement})
 	}
 	ops = append(ops, mark...)
@@ -311,24 +245,6 @@ func (w *Writer) Plan(ctx context.Context, units []plugins.Manifest) (_ []plugin
 		add(opForget, "remove the run's checkpoints beside "+w.Target.String(), output, opData{})
 	}
 	return ops, errors.Join(errs...)
-}
-
-// noticeableRows is the size of a load from which a slower way to send its rows is worth a line in the summary.
-const noticeableRows = 50_000
-
-// reportSlowLoad tells the summary if the server has kept a large load from the fastest way.
-func (w *Writer) reportSlowLoad(s Session, units []plugins.Manifest) {
-	var rows int64
-	for _, unit := range units {
-		rows += unit.Counters.RowsWritten
-	}
-	isComparison := w.Config.Syncs() && w.plan != nil && w.plan.ComparedKey != nil // it sends only the rows that differ
-	if w.System.ExplainSlowLoad == nil || rows < noticeableRows || isComparison {
-		return
-	}
-	if why := w.System.ExplainSlowLoad(s); why != "" {
-		slowway.Report(w.Setup.Log, why)
-	}
 }
 
 // Apply implements plugins.Committer.
@@ -339,65 +255,50 @@ func (w *Writer) Apply(ctx context.Context, op plugins.Op) error {
 			return fmt.Errorf("%s: %w", op.Label, err)
 		}
 	}
-	s, err := w.Connect(ctx)
+	s, err := w.DB.Connect(ctx)
 	if err != nil {
 		return err
 	}
 	if w.Config.ExactlyOnce {
-		w.takeOverRun(ctx, s)
+		w.DB.TakeOverRun(ctx, s)
+	}
+	if op.Do == rowsync.OpSync {
+		return w.sync.ApplyChanges(ctx, s, op)
 	}
 	err = w.System.WrapError(op.Label, w.apply(ctx, s, op.Do, d))
-	if op.Do == opSync {
-		return w.explainConstraint(err)
-	}
 	var classed *plugins.Error
-	if (op.Do == opPostSQL || op.Do == opComplete) && errors.As(err, &classed) && classed.Class != plugins.Transient {
+	if (op.Do == opPostSQL || op.Do == sqlmigrate.OpComplete) && errors.As(err, &classed) && classed.Class != plugins.Transient {
 		classed.Hint = fmt.Sprintf("all rows are in the table; fix the cause, then weft resume %[1]s. "+
 			"Or run it by hand, and give the next run of the job --give-up %[1]s", w.Setup.Run)
 	}
 	return err
 }
 
-func (w *Writer) apply(ctx context.Context, s Session, do string, d opData) error {
-	_, replaced := w.stagingTables()
+func (w *Writer) apply(ctx context.Context, s sqldb.Session, do string, d opData) error {
+	_, replaced := w.StagingTables()
 	switch do {
 	case opSwap:
 		return w.applySwap(ctx, s, d.IsNoted)
 	case opRestoreKeys:
-		return w.restoreKeys(ctx)
+		return w.DB.RestoreForeignKeys(ctx)
 	case opResumeTriggers:
-		return w.resumeAfterCopy(ctx)
+		return w.resumeTriggers(ctx)
 	case opValidateKeys:
-		return w.ValidateKeys(ctx)
-	case opSync:
-		return w.applySync(ctx, s, d)
+		return w.DB.ValidateKeys(ctx)
 	case opPosition:
 		return nil
-	case opCounters:
-		return w.moveCounters(ctx, s)
+	case sqlmigrate.OpSequences:
+		return w.Migrator.MoveSequences(ctx, s)
 	case opDrop:
-		return w.drop(ctx, s, replaced)
+		return w.DB.DropIfExists(ctx, s, replaced)
 	case opPostSQL:
 		return w.runOnce(ctx, s, d.Number, d.Statement)
-	case opComplete:
-		if err := w.adoptConcessions(ctx); err != nil {
-			return err
-		}
-		return w.conceding(ctx, w.blameMissingIndex, func() error { return w.creatorOn(s).applyTableOp(ctx, do, d.Rows) })
-	case opStoreDesign:
-		return w.creatorOn(s).applyTableOp(ctx, do, d.Rows)
+	case sqlmigrate.OpComplete, sqlmigrate.OpStoreDesign:
+		return w.Migrator.ApplyOp(ctx, s, do, d.Rows)
 	case opForget:
-		return DefaultBackoff().Do(ctx, w.System.IsLockConflict, func() error { return w.Checkpoints().Delete(ctx, s) })
+		return sqldb.DefaultBackoff().Do(ctx, w.System.IsLockConflict, func() error { return w.DB.Checkpoints().Delete(ctx, s) })
 	}
 	return &plugins.Error{Class: plugins.Bug, Err: fmt.Errorf("operation %q is none of this writer's", do)}
-}
-
-func (w *Writer) drop(ctx context.Context, s Session, t sqlconn.Table) error {
-	_, err := s.Exec(ctx, w.System.DropTable(w.quoted(t)))
-	if err != nil && w.System.IsTableMissing(err) {
-		return nil
-	}
-	return err
 }
 
 // Abort implements plugins.Committer. Rows committed directly to the target stay, because they
@@ -409,50 +310,33 @@ func (w *Writer) Abort(ctx context.Context) error {
 	if !w.Config.ExactlyOnce {
 		return nil
 	}
-	s, err := w.Connect(ctx)
+	s, err := w.DB.Connect(ctx)
 	if err != nil {
 		return err
 	}
 	if w.Config.Syncs() {
-		return w.System.WrapError("abort", w.dropRun(ctx, s, w.Setup.Run))
+		return w.System.WrapError("abort", w.DB.DropRun(ctx, s, w.Setup.Run))
 	}
 	mayBuildKeyLater := w.System.KeyBuilder != nil // the plan that would tell may be damaged
-	if w.isStaged() || mayBuildKeyLater {
-		staging, _ := w.stagingTables()
-		if err := w.drop(ctx, s, staging); err != nil {
+	if w.IsStaged() || mayBuildKeyLater {
+		staging, _ := w.StagingTables()
+		if err := w.DB.DropIfExists(ctx, s, staging); err != nil {
 			return w.System.WrapError("drop staging table "+staging.String(), err)
 		}
 	}
-	err = w.Checkpoints().Delete(ctx, s)
+	err = w.DB.Checkpoints().Delete(ctx, s)
 	if w.System.IsTableMissing(err) { // the table was never created
 		return nil
 	}
 	return w.System.WrapError("abort", err)
 }
 
-// IrreversibleRows is plugins.TargetInfo.IrreversibleRows. Only rows inserted directly into the target count: a new run
-// overwrites rows written by key, and a staging table is dropped.
-func (w *Writer) IrreversibleRows() string {
-	if w.isStaged() || w.Config.writes != Insert {
-		return ""
-	}
-	return "the rows that it has inserted into the target"
+var changesOnlyTables = lazyregexp.New(`(?i)^\s*(truncate|delete|analyze)\s`)
+
+// mayAlterSession reports whether a statement of the job may leave a setting, a lock or a temporary table.
+func mayAlterSession(statement string) bool {
+	return !changesOnlyTables().MatchString(statement) || sqltext.HasSeveralStatements(statement)
 }
 
-// Guarantee is plugins.TargetInfo.Guarantee.
-func (w *Writer) Guarantee() (plugins.Guarantee, string) {
-	table, writes := w.Config.CheckpointTable, w.Config.writes
-	switch {
-	case !w.Config.ExactlyOnce && writes == Insert:
-		return plugins.AtLeastOnce, "exactlyOnce is false: the rows of a unit that was under way when something failed may be inserted again"
-	case !w.Config.ExactlyOnce:
-		return plugins.EffectivelyOnce, fmt.Sprintf("exactlyOnce is false: a unit may be written again, and %s by key ends in the same rows", writes)
-	case w.Config.Syncs():
-		return plugins.ExactlyOnce, "the changes of a table are collected in a staging table, and applied in one step"
-	case w.isStaged():
-		return plugins.ExactlyOnce, "rows and their checkpoint (" + table + ") are committed together to a staging table, which takes the table's place in one step"
-	case writes == Insert:
-		return plugins.ExactlyOnce, "the rows of a unit and their checkpoint (" + table + ") are one transaction; rows are visible from then on"
-	}
-	return plugins.EffectivelyOnce, fmt.Sprintf("the rows of a unit and their checkpoint (%s) are one transaction, so each is written once; of source rows with one key the last remains", table)
-}
+// opPosition stored the position in the commit plans of weft 0.4.0. Now the engine does that after the last operation.
+const opPosition = "position"

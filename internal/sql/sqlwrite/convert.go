@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
-	"unicode/utf8"
 
+	"github.com/weft-hadoop/weft/internal/sql/readback"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -21,13 +21,13 @@ import (
 //
 // It is not safe for concurrent use.
 type Converter struct {
-	columns     []TargetColumn
+	columns     []sqldb.TargetColumn
 	key         []int
 	findingKeys [][]int // the result of Writer.findingKeys
 	rules       []plugins.Rules
 	converter   *special.BatchConverter
-	normalizer  *Normalizer
-	refused     plugins.Refusals
+	Normalizer  *readback.Normalizer
+	Refusals    plugins.Refusals
 	order       []int32
 	spare       []plugins.Vector // buffers for parsed columns
 	writer      *Writer
@@ -36,16 +36,12 @@ type Converter struct {
 	hasRounded []int
 }
 
-// ValueCheck tests whether the server would refuse or silently change the converted value i. It returns
-// "" for a good value. It is not called for NULL.
-type ValueCheck func(v *plugins.Vector, i int) (plugins.RowCode, string)
-
-// newConverter returns the intake of an attempt. columns match a.Target. key has the indexes of the
+// NewConverter returns the intake of an attempt. columns match a.Target. key has the indexes of the
 // key columns for update and replace, or is nil.
-func (w *Writer) newConverter(a plugins.Attempt, columns []TargetColumn, key []int) (*Converter, error) {
+func (w *Writer) NewConverter(a plugins.Attempt, columns []sqldb.TargetColumn, key []int) (*Converter, error) {
 	target := slices.Clone(a.Target)
 	for i, c := range columns {
-		if c.Form == Computed && i < len(a.Columns) {
+		if c.Form == readback.Computed && i < len(a.Columns) {
 			target[i] = a.Columns[i]
 		}
 	}
@@ -58,19 +54,19 @@ func (w *Writer) newConverter(a plugins.Attempt, columns []TargetColumn, key []i
 		converter.BlankIsNull()
 		blank = true
 	}
-	forms, rules := make([]ReadBackForm, len(columns)), make([]plugins.Rules, len(columns))
+	forms, rules := make([]readback.Form, len(columns)), make([]plugins.Rules, len(columns))
 	columns = slices.Clone(columns)
 	for i, c := range columns {
-		forms[i], rules[i] = c.verifiedForm(a.Target[i].Rules, w.Setup), a.Target[i].Rules
+		forms[i], rules[i] = c.VerifiedForm(a.Target[i].Rules, w.Setup), a.Target[i].Rules
 		columns[i].RejectsBlank = c.RejectsBlank && blank && target[i].Nullable
 	}
-	return &Converter{columns: columns, key: key, rules: rules, converter: converter, normalizer: NewNormalizer(forms), spare: make([]plugins.Vector, len(columns)), writer: w}, nil
+	return &Converter{columns: columns, key: key, rules: rules, converter: converter, Normalizer: readback.NewNormalizer(forms), spare: make([]plugins.Vector, len(columns)), writer: w}, nil
 }
 
 // Convert converts the batch and refuses rows that cannot be sent as they are.
 func (cv *Converter) Convert(b *plugins.Batch) {
-	cv.refused.Reset(b.Rows)
-	cv.converter.Convert(b, &cv.refused)
+	cv.Refusals.Reset(b.Rows)
+	cv.converter.Convert(b, &cv.Refusals)
 	cv.parseTexts(b)
 	for c := range cv.columns {
 		switch {
@@ -88,14 +84,14 @@ func (cv *Converter) Convert(b *plugins.Batch) {
 }
 
 // countReplaced counts the NULLs that the server will replace.
-func (cv *Converter) countReplaced(v *plugins.Vector, c *TargetColumn, rows int) {
+func (cv *Converter) countReplaced(v *plugins.Vector, c *sqldb.TargetColumn, rows int) {
 	if c.NullReplacement == "" || v.Nulls == 0 {
 		return
 	}
 	change := "NULL replaced by " + c.NullReplacement
 	for i := range rows {
-		if v.IsNull(i) && !cv.refused.Has(i) {
-			cv.refused.Adjust(i, c.Name, change)
+		if v.IsNull(i) && !cv.Refusals.Has(i) {
+			cv.Refusals.Adjust(i, c.Name, change)
 		}
 	}
 }
@@ -143,21 +139,21 @@ func (cv *Converter) emptyToNull(v, to *plugins.Vector, rows int, empty func(tex
 
 // runChecks runs the checks. In FlinkX and DataX jobs, rounding by Round or of a number in JSON is
 // only counted, because those tools let the server round.
-func (cv *Converter) runChecks(v *plugins.Vector, c TargetColumn, rules plugins.Rules, rows int) {
-	if len(c.Checks) == 0 || c.Form == Computed || c.AllValid != nil && c.AllValid(v) {
+func (cv *Converter) runChecks(v *plugins.Vector, c sqldb.TargetColumn, rules plugins.Rules, rows int) {
+	if len(c.Checks) == 0 || c.Form == readback.Computed || c.AllValid != nil && c.AllValid(v) {
 		return
 	}
 	for _, look := range c.Checks {
 		for i := range rows {
-			if v.IsNull(i) || cv.refused.Has(i) {
+			if v.IsNull(i) || cv.Refusals.Has(i) {
 				continue
 			}
 			code, cause := look(v, i)
 			switch rounds := code == plugins.RowPrecision && rules != ""; {
 			case rounds && c.Round != nil:
 				c.Round(v, i)
-				cv.refused.Adjust(i, c.Name, "rounded")
-			case rounds && (c.Form == JSONContent || c.Form == RoundedJSON):
+				cv.Refusals.Adjust(i, c.Name, "rounded")
+			case rounds && (c.Form == readback.JSONContent || c.Form == readback.RoundedJSON):
 				cv.CountRounded(i, c.Name)
 			case code != "" && cv.writer.Setup.Syncs && v.Kind != plugins.KindDecimal && special.Is(v, i):
 				// Such a date is outside of every range, so the server decides.
@@ -176,16 +172,16 @@ func isNotFinite(v *plugins.Vector, i int) bool {
 }
 
 // Refuse refuses a row of the batch that was converted.
-func (cv *Converter) Refuse(e plugins.RowError) { cv.refused.Add(e) }
+func (cv *Converter) Refuse(e plugins.RowError) { cv.Refusals.Add(e) }
 
 // CountRounded counts a value of row i that the server will round. It returns an adjustment that
 // needs an example, or nil.
 func (cv *Converter) CountRounded(i int, column string) *plugins.Adjustment {
-	return cv.refused.Adjust(i, column, "rounded by the server")
+	return cv.Refusals.Adjust(i, column, "rounded by the server")
 }
 
 // Refused reports whether row i was refused.
-func (cv *Converter) Refused(i int) bool { return cv.refused.Has(i) }
+func (cv *Converter) Refused(i int) bool { return cv.Refusals.Has(i) }
 
 // Rows returns the rows to send. They are valid until the next call.
 func (cv *Converter) Rows(b *plugins.Batch) []int32 {
@@ -197,17 +193,17 @@ func (cv *Converter) Rows(b *plugins.Batch) []int32 {
 			cv.order = append(cv.order, int32(i))
 		}
 	}
-	if cv.refused.Len() == 0 {
+	if cv.Refusals.Len() == 0 {
 		return cv.order
 	}
-	return slices.DeleteFunc(cv.order, func(i int32) bool { return cv.refused.Has(int(i)) })
+	return slices.DeleteFunc(cv.order, func(i int32) bool { return cv.Refusals.Has(int(i)) })
 }
 
 // Done ends the batch: it returns *plugins.RowErrors if rows were refused.
 func (cv *Converter) Done(b *plugins.Batch) error {
-	cv.writer.sampler.addBatch(b, cv.refused.Has)
-	cv.normalizer.Normalize(b)
-	return cv.refused.Err()
+	cv.writer.sampler.addBatch(b, cv.Refusals.Has)
+	cv.Normalizer.Normalize(b)
+	return cv.Refusals.Err()
 }
 
 // checkColumnUnchanged returns an error if a target column has changed since the run was planned. exists is
@@ -222,19 +218,6 @@ func checkColumnUnchanged(table string, planned, now plugins.Column, exists bool
 	}
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Op: "open table " + table, Hint: "start a new run",
 		Err: fmt.Errorf("column %s was %s when the run was planned, and is %s now", planned.Name, planned.SourceType, found)}
-}
-
-// QuoteValue quotes a value for a message.
-func QuoteValue(v *plugins.Vector, i int) string {
-	value := special.AppendText(nil, v, i, 6)
-	if len(value) > 60 {
-		cut := 60
-		for cut > 0 && !utf8.RuneStart(value[cut]) {
-			cut--
-		}
-		return strconv.Quote(string(value[:cut])) + "..."
-	}
-	return strconv.Quote(string(value))
 }
 
 // BlankIsNull reports whether blank text becomes NULL in non-text columns. The setting emptyAsNull

@@ -8,18 +8,10 @@ import (
 	"unicode/utf16"
 	"unicode/utf8"
 
+	"github.com/weft-hadoop/weft/internal/sql/readback"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
-
-// JSONLimits name the JSON that a column takes, but that the functions of its server cannot read. One such value would
-// make each query of a field fail for the whole table. Jobs of FlinkX and DataX write it all the same, and so does a
-// job whose source is the same system.
-type JSONLimits struct {
-	// NeedsCharacters says that they fail at \u0000, and at half of a surrogate pair. Both become U+FFFD.
-	NeedsCharacters bool
-	// MaxDepth is the most levels of arrays and objects; 0 for any. A deeper value makes its row dirty.
-	MaxDepth int
-}
 
 // maxNamedRows limits the warnings of one attempt.
 const maxNamedRows = 10
@@ -27,12 +19,12 @@ const maxNamedRows = 10
 // keepQueryable applies the JSONLimits of a column.
 func (cv *Converter) keepQueryable(b *plugins.Batch, column int) {
 	c, v := &cv.columns[column], &b.Columns[column]
-	if c.JSON == (JSONLimits{}) || c.Form == Computed || cv.rules[column] != "" || cv.writer.Setup.Peer != nil {
+	if c.JSON == (sqldb.JSONLimits{}) || c.Form == readback.Computed || cv.rules[column] != "" || cv.writer.Setup.Peer != nil {
 		return
 	}
 	isOwnData := false
 	for i := range b.Rows {
-		if v.IsNull(i) || cv.refused.Has(i) {
+		if v.IsNull(i) || cv.Refusals.Has(i) {
 			continue
 		}
 		if most := c.JSON.MaxDepth; most > 0 && isDeeperThan(v.Bytes(i), most) {
@@ -51,7 +43,7 @@ func (cv *Converter) keepQueryable(b *plugins.Batch, column int) {
 
 // reportReplaced also warns, because a stream has no summary.
 func (cv *Converter) reportReplaced(b *plugins.Batch, row int, column string) {
-	cv.refused.Adjust(row, column, "NUL or half of a surrogate pair replaced by U+FFFD")
+	cv.Refusals.Adjust(row, column, "NUL or half of a surrogate pair replaced by U+FFFD")
 	cv.namedRows++
 	if cv.namedRows > maxNamedRows {
 		return
@@ -140,4 +132,25 @@ func isDeeperThan(text []byte, most int) bool {
 		}
 	}
 	return depth > most
+}
+
+// reportRoundedJSON counts the values in which the server will round a number. It also warns once, because a stream has no
+// summary. Jobs of FlinkX and DataX leave such numbers to the server, as their tools do.
+func (cv *Converter) reportRoundedJSON(b *plugins.Batch, column int) {
+	c, v := &cv.columns[column], &b.Columns[column]
+	if c.Form != readback.RoundedJSON || cv.rules[column] != "" {
+		return
+	}
+	for i := range b.Rows {
+		if v.IsNull(i) || cv.Refusals.Has(i) || !readback.HasLongNumber(v.Bytes(i)) {
+			continue
+		}
+		cv.Refusals.Adjust(i, c.Name, "has a number in JSON that the server rounds")
+		if slices.Contains(cv.hasRounded, column) {
+			continue
+		}
+		cv.hasRounded = append(cv.hasRounded, column)
+		cv.writer.Setup.Log.Warn(fmt.Sprintf("column %q loses digits, because the server rounds the numbers in JSON to doubles, first in %s", c.Name, cv.nameRow(b, i)),
+			"subject", "writer", "hint", fmt.Sprintf("keep all digits with --type 'column %s=longtext'", c.Name))
+	}
 }

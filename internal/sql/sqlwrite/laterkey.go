@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -22,28 +22,6 @@ import (
 // Other sessions thus never see the table without its key. If the rows do not fit the key, the master drops the staging
 // table and plans again. The table exists then, so the rows are loaded with the key in place, and repeated keys are dirty rows.
 
-// KeyBuilder is the SQL with which a new table gets its primary key after its rows.
-type KeyBuilder struct {
-	// IsUsable reports whether the server gains by that.
-	IsUsable func(c Conn) bool
-	// FindObstacle says why a job that has not asked for a staging table must not get one; "" if it may.
-	FindObstacle func(ctx context.Context, c Conn) (string, error)
-	// CreateStaging is Stager.CreateStaging without the indexes.
-	CreateStaging func(ctx context.Context, c Conn, target, staging sqlconn.Table) error
-	// AddKey gives a table the primary key of a design, unless it has one. Its error may wrap ErrKeyRefused.
-	AddKey func(ctx context.Context, c Conn, t sqlconn.Table, design *sqlddl.Table) error
-	// SwapOrInsert is Stager.Swap for a target that is still empty and unaltered. Any other target keeps all that it has,
-	// and gets these quoted columns of the staged rows if approve agrees. approve gets the reason for that.
-	// The staging table is gone afterwards. SwapOrInsert runs in the open transaction.
-	SwapOrInsert func(ctx context.Context, c Conn, target, staging, replaced sqlconn.Table, columns string, approve func(why string) error) error
-}
-
-// AllRowsTimeout limits each step in which the server works on all staged rows.
-const AllRowsTimeout = 24 * time.Hour
-
-// ErrKeyRefused says that the rows of a load do not fit its key, or that the server may not sort so many.
-var ErrKeyRefused = errors.New("the key cannot be built from the rows")
-
 // LaterKey is the answer of CanBuildKeyLater.
 type LaterKey struct {
 	// IsUseful says that the run creates a table whose rows would arrive faster before its key.
@@ -54,13 +32,13 @@ type LaterKey struct {
 
 // CanBuildKeyLater finds out whether the run creates a table that could get its key after its rows. It follows Map.
 func (w *Writer) CanBuildKeyLater(ctx context.Context) (LaterKey, error) {
-	p, c := w.plan, w.Config
+	p, c := w.Migrator.Plan, w.Config
 	isNewWithKey := p != nil && p.Creates && len(p.Design.Key) > 0 && p.Design.Partitioning == ""
-	isPlainLoad := c.ExactlyOnce && c.Writes() == Insert && len(c.PreSQL) == 0 && w.isNativeJob()
+	isPlainLoad := c.ExactlyOnce && c.Writes() == sqlconfig.Insert && len(c.PreSQL) == 0 && w.IsNativeJob()
 	if w.System.KeyBuilder == nil || w.Setup.IsSmall || !isNewWithKey || !isPlainLoad {
 		return LaterKey{}, nil
 	}
-	s, err := w.Connect(ctx)
+	s, err := w.DB.Connect(ctx)
 	if err != nil || !w.System.KeyBuilder.IsUsable(s) {
 		return LaterKey{}, err
 	}
@@ -72,43 +50,40 @@ func (w *Writer) CanBuildKeyLater(ctx context.Context) (LaterKey, error) {
 }
 
 // BuildKeyLater follows New if the plan of the run says so.
-func (w *Writer) BuildKeyLater() { w.buildsKeyLater = true }
-
-// isStaged reports whether the rows go to a staging table, because of the job's mode or because of the key.
-func (m *Mapper) isStaged() bool { return m.Config.Staging() || m.buildsKeyLater }
+func (w *Writer) BuildKeyLater() { w.BuildsKeyLater = true }
 
 // BuildKey gives the staging table its key. It may be repeated. Its error may wrap ErrKeyRefused.
 func (w *Writer) BuildKey(ctx context.Context) error {
-	p, err := w.tablePlan()
+	p, err := w.Migrator.LoadPlan()
 	if err != nil {
 		return err
 	}
-	s, err := w.Connect(ctx)
+	s, err := w.DB.Connect(ctx)
 	if err != nil {
 		return err
 	}
-	w.takeOverRun(ctx, s)
+	w.DB.TakeOverRun(ctx, s)
 	err = w.System.KeyBuilder.AddKey(ctx, s, w.LoadTable(), p.Design)
-	if errors.Is(err, ErrKeyRefused) {
+	if errors.Is(err, sqldb.ErrKeyRefused) {
 		return err
 	}
-	if row, isRowError := w.System.RowError(new(Load), err); isRowError { // the server's message may have values
-		return fmt.Errorf("%w (%s)", ErrKeyRefused, row.Code)
+	if row, isRowError := w.System.RefusedRow(err); isRowError { // the server's message may have values
+		return fmt.Errorf("%w (%s)", sqldb.ErrKeyRefused, row.Code)
 	}
-	return w.explainTakeOver(ctx, w.System.WrapError("build the key of "+w.Target.String(), err))
+	return w.DB.ExplainTakeOver(ctx, w.System.WrapError("build the key of "+w.Target.String(), err))
 }
 
 // addStagedRows is the swap of a job that only adds rows. Another session may have used or dropped the new table during the load.
-func (w *Writer) addStagedRows(ctx context.Context, s Session) error {
-	cr := w.creatorOn(s)
-	staging, replaced := w.stagingTables()
-	p, err := w.tablePlan()
+func (w *Writer) addStagedRows(ctx context.Context, s sqldb.Session) error {
+	d := w.DB.DDLOn(s)
+	staging, replaced := w.StagingTables()
+	p, err := w.Migrator.LoadPlan()
 	if err != nil {
 		return err
 	}
-	place, err := cr.locate(ctx, w.Target)
+	place, err := d.Locate(ctx, w.Target)
 	if err == nil && place.Identity == "" {
-		err = w.prepareTable(ctx)
+		err = w.Migrator.Prepare(ctx, w.readsOnlyChanges())
 	}
 	if err != nil {
 		return err
@@ -121,16 +96,16 @@ func (w *Writer) addStagedRows(ctx context.Context, s Session) error {
 		w.reportRefill(why)
 		return w.approveTarget(ctx, s, t)
 	}
-	err = WithTransaction(ctx, s, func() error {
-		if err := w.System.KeyBuilder.SwapOrInsert(ctx, s, w.Target, staging, replaced, w.System.QuoteAll(t.writableNames()), approve); err != nil {
+	err = sqldb.WithTransaction(ctx, s, func() error {
+		if err := w.System.KeyBuilder.SwapOrInsert(ctx, s, w.Target, staging, replaced, w.System.QuoteAll(t.WritableNames()), approve); err != nil {
 			return err
 		}
-		if err := cr.createdList().setAfter(ctx, nil, p.Made); err != nil { // a later run knows weft's table by its identity
+		if err := d.CreatedList().SetAfter(ctx, nil, p.Made); err != nil { // a later run knows weft's table by its identity
 			return err
 		}
-		return w.markApplied(ctx, s)
+		return w.DB.MarkApplied(ctx, s)
 	})
-	if row, isRowError := w.System.RowError(new(Load), err); isRowError {
+	if row, isRowError := w.System.RefusedRow(err); isRowError {
 		hint := fmt.Sprintf("the table has none of the rows of this run. If a later run has loaded it, this run is no longer needed, "+
 			"and weft clean removes its staging table. If the other rows are wrong, delete them, and then weft resume %[1]s. "+
 			"Or keep them, and start a run with a new id and --upsert --give-up %[1]s; in a job, writeMode upsert takes the place of --upsert", w.Setup.Run)

@@ -6,7 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -17,6 +18,12 @@ type Sender interface {
 	// Send sends the rows, in their order, in the transaction of the unit. It refuses
 	// those that the server refuses; after an error the session is closed.
 	Send(ctx context.Context, b *plugins.Batch, rows []int32) error
+}
+
+// SenderMaker is the Session of a plugin.
+type SenderMaker interface {
+	// NewSender prepares to send rows in the fastest way that the database has. The session has described l.Table.
+	NewSender(ctx context.Context, l *Load) (Sender, error)
 }
 
 // BulkSender is a Sender that may send a whole batch with one statement.
@@ -33,21 +40,16 @@ type BufferingSender interface {
 
 // Load tells a Sender what an attempt writes.
 type Load struct {
-	System  *System
-	Session Session
-	Config  *Config
-	// Table describes Into.
-	Table *Table
-	// Into is the table that rows go to: the target, or the staging table.
-	Into sqlconn.Table
+	System  *sqldb.System
+	Session sqldb.Session
+	Config  *sqlconfig.Config
+	sqldb.LoadTarget
 	// Native is false in FlinkX and DataX jobs.
 	Native bool
 	// IsStreamed says that the Senders of many tables share the session and its transaction. A refused row ends that.
 	IsStreamed bool
 	// MustExist says that each row of a streamed upsert must find its old row; see Table.ChecksUpdates.
 	MustExist bool
-	// Columns are those that are written.
-	Columns []SentColumn
 	// Key has the batch indexes of the key columns. It is nil in mode insert, and if the job writes no
 	// complete key.
 	Key []int
@@ -61,18 +63,9 @@ type Load struct {
 	// UnitRows and UnitBytes were sent since the last seal. A Sender counts the bytes.
 	UnitRows, UnitBytes int64
 
-	attempt   plugins.Attempt
+	Attempt   plugins.Attempt
 	buffering BufferingSender // nil if the Sender is none
 	selfKeys  []selfKey
-}
-
-// SentColumn is a column that is written.
-type SentColumn struct {
-	TargetColumn
-	// BatchIndex is its place in a batch, which has generated columns too.
-	BatchIndex int
-	// TableIndex is its place in Table.Columns.
-	TableIndex int
 }
 
 // Begin opens the unit's transaction if needed. For a BufferingSender, Seal opens it, unless that Sender has done so.
@@ -81,7 +74,7 @@ func (l *Load) Begin(ctx context.Context) error {
 		return nil
 	}
 	if l.UnitRows > 0 {
-		return ErrTransactionEnded
+		return sqldb.ErrTransactionEnded
 	}
 	_, err := l.Session.Exec(ctx, "BEGIN")
 	return err
@@ -103,18 +96,18 @@ func (l *Load) Bisect(ctx context.Context, rows []int32, cause error, insert fun
 
 // IsRowError reports whether a row caused the error.
 func (l *Load) IsRowError(err error) bool {
-	_, isRowError := l.System.RowError(l, err)
-	return isRowError || errors.Is(err, ErrRowSkipped)
+	_, isRowError := l.System.RowError(&l.LoadTarget, err)
+	return isRowError || errors.Is(err, sqldb.ErrRowSkipped)
 }
 
 // RefuseFor refuses a row because of a server error.
 func (l *Load) RefuseFor(index int, err error) {
-	e, _ := l.System.RowError(l, err)
-	if errors.Is(err, ErrRowSkipped) {
+	e, _ := l.System.RowError(&l.LoadTarget, err)
+	if errors.Is(err, sqldb.ErrRowSkipped) {
 		e = plugins.RowError{Code: plugins.RowConstraint, Cause: err.Error()}
 	}
 	if e.Code == plugins.RowDuplicate && l.writer != nil {
-		e.Advice = l.writer.repeatedMaskAdvice(slices.Concat(l.Table.Keys, l.Table.OtherKeys), e.Cause)
+		e.Advice = l.writer.RepeatedMaskAdvice(slices.Concat(l.Table.Keys, l.Table.OtherKeys), e.Cause)
 	}
 	if e.Code == plugins.RowDuplicate && e.Advice != "" {
 		e.Cause = strings.TrimSuffix(e.Cause, ".") + ". " + e.Advice
@@ -122,12 +115,36 @@ func (l *Load) RefuseFor(index int, err error) {
 		if e.Code == plugins.RowDuplicate {
 			e.Cause += ". If the source has moved this value while it was read, sync again"
 		}
-		e.Cause += l.writer.lostConstraintAdvice()
-		e.Advice = strings.TrimPrefix(l.writer.lostConstraintAdvice(), ". ")
+		e.Cause += l.writer.LostConstraintAdvice()
+		e.Advice = strings.TrimPrefix(l.writer.LostConstraintAdvice(), ". ")
 	}
 	e.Index = index
 	l.Refuse(e)
 }
 
-// ErrTransactionEnded means that the server ended the transaction of a unit.
-var ErrTransactionEnded = &plugins.Error{Class: plugins.Transient, Err: errors.New("the server ended the transaction of the unit")}
+// SendWithoutCascades tries some rows, and then sends those that the server has taken again, with the keys off.
+func (l *Load) SendWithoutCascades(ctx context.Context, rows []int32, send func(rows []int32) error) error {
+	if err := l.Begin(ctx); err != nil {
+		return err
+	}
+	unitRows, unitBytes := l.UnitRows, l.UnitBytes
+	l.UnitRows++ // send must not begin another transaction
+	defer func() { l.UnitRows = unitRows }()
+	if err := sqldb.TryAndUndo(ctx, l.Session, func() error { return send(rows) }); err != nil {
+		return err
+	}
+	l.UnitBytes = unitBytes
+	taken := slices.DeleteFunc(slices.Clone(rows), func(row int32) bool { return l.Refusals.Has(int(row)) })
+	if len(taken) == 0 {
+		return nil
+	}
+	return l.System.Linker.KeysOff(ctx, l.Session, nil, nil, func() error { return send(taken) })
+}
+
+// NewSender returns the plugin's Sender for the load.
+func (l *Load) NewSender(ctx context.Context) (Sender, error) {
+	return l.Session.(SenderMaker).NewSender(ctx, l)
+}
+
+// Buffers reports whether the Sender keeps the rows of a unit outside of the table until Seal.
+func (l *Load) Buffers() bool { return l.buffering != nil }

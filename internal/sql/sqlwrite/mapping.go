@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
@@ -18,7 +19,7 @@ type Mapping struct {
 	// Table names the table in messages.
 	Table string
 	// Columns are all columns of the table, in its order.
-	Columns []TargetColumn
+	Columns []sqldb.TargetColumn
 	// Listed are the names that the job lists, one for each of the reader's
 	// columns; nil if it lists none.
 	Listed []string
@@ -49,17 +50,17 @@ func (m Mapping) Map(source []plugins.Column) ([]plugins.Column, []plugins.Findi
 		if m.Columns[at].Generated {
 			continue
 		}
-		if m.Rules != "" && m.Columns[at].NullReplacement == NextNumber && isZero(source[i]) {
+		if m.Rules != "" && m.Columns[at].NullReplacement == sqldb.NextNumber && isZero(source[i]) {
 			found = append(found, schemaFinding(fmt.Sprintf("column[%d]", i),
 				fmt.Sprintf("column %q gets the constant 0: the old tool lets the server number the rows, but weft stores 0 as 0", c.Name),
 				"leave the column out in the reader and in the writer"))
 		}
 		from := asDeclared(source[i], c)
-		if m.Columns[at].coversSource {
+		if m.Columns[at].CoversSource {
 			from = c
 			from.Nullable = source[i].Nullable
 		}
-		if (m.Columns[at].refusesNullLikeSource || slices.Contains(m.sourceKey, i)) && !c.Nullable {
+		if (m.Columns[at].RefusesNullLikeSource || slices.Contains(m.sourceKey, i)) && !c.Nullable {
 			from.Nullable = false
 		}
 		converter, err := plugins.NewConverter(from, c, m.Zone)
@@ -68,7 +69,7 @@ func (m Mapping) Map(source []plugins.Column) ([]plugins.Column, []plugins.Findi
 		}
 		if lossy := converter.Lossy(); lossy != "" {
 			severity := plugins.Warn
-			isWiderThanValues := source[i].IsInferred || m.Columns[at].isNarrowed // such a source foretells no dirty row
+			isWiderThanValues := source[i].IsInferred || m.Columns[at].IsNarrowed // such a source foretells no dirty row
 			if isWiderThanValues && m.Rules == "" {
 				severity = plugins.Note
 			}
@@ -99,9 +100,6 @@ func asDeclared(source, target plugins.Column) plugins.Column {
 	}
 	return source
 }
-
-// NextNumber is the TargetColumn.NullReplacement of an auto-incremented column.
-const NextNumber = "the next number"
 
 // isZero reports whether a reader's column is the constant 0. A database names a literal after its text.
 func isZero(c plugins.Column) bool {
@@ -135,7 +133,7 @@ func (m Mapping) choose(source []plugins.Column) ([]int, []plugins.Finding) {
 // areUnnamed reports whether the names are those that the fields of a file without a header get, and the table has none of them.
 func (m Mapping) areUnnamed(names []string) bool {
 	for i, name := range names {
-		if name != fmt.Sprintf("c%d", i) || columnIndex(m.Columns, name) >= 0 {
+		if name != fmt.Sprintf("c%d", i) || sqldb.ColumnIndex(m.Columns, name) >= 0 {
 			return false
 		}
 	}
@@ -190,7 +188,7 @@ func (m Mapping) find(names []string) ([]int, []plugins.Finding) {
 	var found []plugins.Finding
 	for i, name := range names {
 		key := fmt.Sprintf("column[%d]", i)
-		at := columnIndex(m.Columns, name)
+		at := sqldb.ColumnIndex(m.Columns, name)
 		switch {
 		case at < 0:
 			f := schemaFinding(key, fmt.Sprintf("table %s has no column %s", m.Table, name), m.hint(name))

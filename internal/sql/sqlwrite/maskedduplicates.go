@@ -7,9 +7,9 @@ import (
 	"github.com/weft-hadoop/weft/internal/transform"
 )
 
-// repeatedMaskAdvice explains a duplicate by a mask; "" if no unique column has one that repeats. A column counts as
+// RepeatedMaskAdvice explains a duplicate by a mask; "" if no unique column has one that repeats. A column counts as
 // unique if one of the keys has it, or if the server's message names it.
-func (m *Mapper) repeatedMaskAdvice(keys [][]string, message string) string {
+func (m *Mapper) RepeatedMaskAdvice(keys [][]string, message string) string {
 	steps, _ := m.Setup.Transform.(transform.Steps)
 	for _, c := range m.Setup.Columns {
 		isIt := func(name string) bool { return strings.EqualFold(name, c.Name) }

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -19,29 +21,24 @@ type committedRows struct {
 	// hasRows is true if there is at least one.
 	hasRows bool
 	// sample has some of them, of all splits; nil where none were kept.
-	sample *sample
+	sample *sqldb.Sample
 	// firstRows are the first rows of the splits, the oldest ones.
 	firstRows [][]*string
 }
 
-// committedRows reads what a run has written.
-func (c Checkpoints) committedRows(ctx context.Context, conn Conn, run string) (w committedRows, err error) {
-	rows, err := conn.Query(ctx, c.Dialect.Limit(c.expand("SELECT {generation}, {attempt}, {sequence}, {manifest} FROM {}"+c.Dialect.NoLockHint+
-		" WHERE {run} = ? AND {split} >= 0 AND {sequence} >= 0 ORDER BY {split}"), maxSampledSplits), storedRun(run))
+// readCommittedRows reads what a run has written.
+func readCommittedRows(ctx context.Context, c sqldb.Checkpoints, conn sqldb.Conn, run string) (w committedRows, _ error) {
+	splits, err := c.Of(run).SealedSplits(ctx, conn, maxSampledSplits)
 	if err != nil {
-		return w, fmt.Errorf("read checkpoints: %w", err)
+		return w, err
 	}
-	for _, cells := range rows {
-		r, err := parseRow(cells)
-		if err != nil {
-			return w, err
-		}
-		newest, err := r.newestUnit()
+	for _, r := range splits {
+		newest, err := r.NewestUnit()
 		if err != nil {
 			return w, err
 		}
 		w.hasRows = w.hasRows || newest.Counters.RowsWritten > 0
-		w.add(r.sample())
+		w.add(r.Sample())
 	}
 	if w.sample != nil {
 		w.sample.Rows = downsample(w.sample.Rows, maxSampledSplits)
@@ -49,7 +46,7 @@ func (c Checkpoints) committedRows(ctx context.Context, conn Conn, run string) (
 	return w, nil
 }
 
-func (w *committedRows) add(s *sample) {
+func (w *committedRows) add(s *sqldb.Sample) {
 	switch {
 	case s == nil:
 		return
@@ -62,29 +59,29 @@ func (w *committedRows) add(s *sample) {
 	default:
 		return
 	}
-	w.hasRows, w.firstRows = true, append(w.firstRows, s.bestRows()[0])
+	w.hasRows, w.firstRows = true, append(w.firstRows, bestRows(s)[0])
 }
 
 func (w committedRows) hadDeletions() bool { return w.sample != nil && w.sample.HadDeletions }
 
 // rowsRemain reports whether any of the rows is still in the table. certain is false if that is unknown. A sample without a key
 // that is not found proves nothing while the table has rows: somebody may have changed them.
-func (w *Writer) rowsRemain(ctx context.Context, s Session, committed committedRows) (found, certain bool) {
+func (w *Writer) rowsRemain(ctx context.Context, s sqldb.Session, committed committedRows) (found, certain bool) {
 	return w.lookForRows(ctx, s, committed, func() bool { return false })
 }
 
 // rowsSeemGone asks for less proof than rowsRemain, because a run that continues without its rows would lose them.
-func (w *Writer) rowsSeemGone(ctx context.Context, s Session, committed committedRows) bool {
+func (w *Writer) rowsSeemGone(ctx context.Context, s sqldb.Session, committed committedRows) bool {
 	found, certain := w.lookForRows(ctx, s, committed, func() bool { return w.missesExactValues(ctx, s, committed.sample) })
 	return !found && certain
 }
 
 // lookForRows lets missCounts decide about a sample without a key that is not found in a table with rows.
-func (w *Writer) lookForRows(ctx context.Context, s Session, committed committedRows, missCounts func() bool) (found, certain bool) {
+func (w *Writer) lookForRows(ctx context.Context, s sqldb.Session, committed committedRows, missCounts func() bool) (found, certain bool) {
 	if !committed.hasRows {
 		return false, true
 	}
-	rows, err := s.Query(ctx, w.System.Limit("SELECT 1 FROM "+w.quoted(w.LoadTable())+w.System.NoLockHint, 1))
+	rows, err := s.Query(ctx, w.System.Limit("SELECT 1 FROM "+w.Quoted(w.LoadTable())+w.System.NoLockHint, 1))
 	if err != nil || len(rows) == 0 {
 		return false, err == nil || w.System.IsTableMissing(err)
 	}
@@ -96,7 +93,7 @@ func (w *Writer) lookForRows(ctx context.Context, s Session, committed committed
 
 // missesExactValues looks again for a sample without a key that was not found. A trigger may have changed its rows, and a server
 // may store a time or a decimal in another form than the sample has. So the other columns alone must match no row either.
-func (w *Writer) missesExactValues(ctx context.Context, s Session, whole *sample) bool {
+func (w *Writer) missesExactValues(ctx context.Context, s sqldb.Session, whole *sqldb.Sample) bool {
 	t, err := s.DescribeTable(ctx, w.LoadTable())
 	if err != nil {
 		return false
@@ -106,7 +103,7 @@ func (w *Writer) missesExactValues(ctx context.Context, s Session, whole *sample
 			return false
 		}
 	}
-	exact := &sample{Rows: make([][]*string, len(whole.Rows))}
+	exact := &sqldb.Sample{Rows: make([][]*string, len(whole.Rows))}
 	for i, name := range whole.Columns {
 		switch c, _ := t.Column(name); c.Kind {
 		case plugins.KindDatetime, plugins.KindTimestamp, plugins.KindTime, plugins.KindDecimal:
@@ -127,20 +124,20 @@ func (w *Writer) missesExactValues(ctx context.Context, s Session, whole *sample
 // checkRowsExist returns an error with ReasonGone if the table was emptied after the run committed rows.
 // It tolerates a consumer that deletes processed rows. If resumed is true, it also detects that
 // all rows of the run were deleted while the run was stopped.
-func (w *Writer) checkRowsExist(ctx context.Context, s Session, units []plugins.Manifest, resumed bool) error {
-	if key, err := w.comparedKey(); key != nil || err != nil { // the merge counts its rows
+func (w *Writer) checkRowsExist(ctx context.Context, s sqldb.Session, units []plugins.Manifest, resumed bool) error {
+	if key, err := w.Migrator.ComparedKey(); key != nil || err != nil { // the merge counts its rows
 		return err
 	}
-	c := w.Checkpoints()
-	run, err := c.read(ctx, s, runSplit, false)
-	if err != nil || run == nil || noteOf(run) == noteUnreadable {
+	c := w.DB.Checkpoints()
+	run, err := c.RunRow(ctx, s)
+	if err != nil || run == nil || sqldb.NoteOf(run) == sqldb.NoteUnreadable {
 		return err
 	}
-	committed, err := c.committedRows(ctx, s, w.Setup.Run)
+	committed, err := readCommittedRows(ctx, c, s, w.Setup.Run)
 	if err != nil || !committed.hasRows || committed.hadDeletions() {
 		return err
 	}
-	o, _ := originOf(run)
+	o, _ := sqldb.OriginOf(run)
 	if o.Deleted {
 		return nil
 	}
@@ -157,30 +154,30 @@ func (w *Writer) checkRowsExist(ctx context.Context, s Session, units []plugins.
 }
 
 // hasTooFewRows reports whether the catalogue counts fewer rows than the units have written.
-func (w *Writer) hasTooFewRows(ctx context.Context, s Session, units []plugins.Manifest) bool {
+func (w *Writer) hasTooFewRows(ctx context.Context, s sqldb.Session, units []plugins.Manifest) bool {
 	if !w.usesRowCount(ctx, s) {
 		return false
 	}
 	rows, err := w.System.RowCount(ctx, s, w.LoadTable())
-	return err == nil && rows < rowsWritten(units)
+	return err == nil && rows < sqldb.RowsWritten(units)
 }
 
 // countsTooFewRows reports whether a table without a key has fewer rows than the units have inserted.
 // A sample cannot show that if rows are equal or their types have no comparison.
-func (w *Writer) countsTooFewRows(ctx context.Context, s Session, committed committedRows, units []plugins.Manifest) bool {
+func (w *Writer) countsTooFewRows(ctx context.Context, s sqldb.Session, committed committedRows, units []plugins.Manifest) bool {
 	rows, isCounted := w.countWithoutKey(ctx, s, committed)
-	return isCounted && rows < rowsWritten(units)
+	return isCounted && rows < sqldb.RowsWritten(units)
 }
 
 // countWithoutKey counts the rows of a table into which the run inserts without a key. It gives up after scanSeconds.
-func (w *Writer) countWithoutKey(ctx context.Context, s Session, committed committedRows) (rows int64, isCounted bool) {
-	if w.Config.writes != Insert || committed.sample != nil && committed.sample.Unique {
+func (w *Writer) countWithoutKey(ctx context.Context, s sqldb.Session, committed committedRows) (rows int64, isCounted bool) {
+	if w.Config.Writes() != sqlconfig.Insert || committed.sample != nil && committed.sample.Unique {
 		return 0, false
 	}
-	w.isSessionAltered = true
+	w.DB.MarkSessionAltered()
 	w.System.SetQueryTimeout(ctx, s, scanSeconds)
 	defer w.System.SetQueryTimeout(ctx, s, 0)
-	list, err := s.Query(ctx, "SELECT COUNT(*) FROM "+w.quoted(w.LoadTable())+w.System.NoLockHint)
+	list, err := s.Query(ctx, "SELECT COUNT(*) FROM "+w.Quoted(w.LoadTable())+w.System.NoLockHint)
 	if err != nil || len(list) == 0 || list[0][0] == nil {
 		return 0, false
 	}
@@ -188,16 +185,9 @@ func (w *Writer) countWithoutKey(ctx context.Context, s Session, committed commi
 	return rows, err == nil
 }
 
-func rowsWritten(units []plugins.Manifest) (rows int64) {
-	for _, u := range units {
-		rows += u.Counters.RowsWritten
-	}
-	return rows
-}
-
 // usesRowCount reports whether the number of rows can show a TRUNCATE. It cannot if the
 // table has a trigger, which may store rows elsewhere.
-func (w *Writer) usesRowCount(ctx context.Context, s Session) bool {
+func (w *Writer) usesRowCount(ctx context.Context, s sqldb.Session) bool {
 	if w.System.RowCount == nil {
 		return false
 	}
@@ -216,7 +206,7 @@ func (w *Writer) missingRowsError(text, way string) error {
 
 // firstRowsGone looks for the oldest rows of the splits in a table that may have been truncated. A
 // rebuild keeps them, a TRUNCATE does not.
-func (w *Writer) firstRowsGone(ctx context.Context, s Session, committed committedRows) bool {
+func (w *Writer) firstRowsGone(ctx context.Context, s sqldb.Session, committed committedRows) bool {
 	const mostScans = 8 // without a key each search may read the whole table
 	for i, row := range committed.firstRows {
 		if i == mostScans && !committed.sample.Unique {
@@ -232,7 +222,7 @@ func (w *Writer) firstRowsGone(ctx context.Context, s Session, committed committ
 // detectDeletions checks after a COMMIT that the newest rows of this unit and the previous one exist. If one
 // is missing and the table was not truncated, a consumer deletes rows or a trigger changes them.
 // Missing rows then prove nothing.
-func (w *Writer) detectDeletions(ctx context.Context, s Session, before, now *sample) (taken bool) {
+func (w *Writer) detectDeletions(ctx context.Context, s sqldb.Session, before, now *sqldb.Sample) (taken bool) {
 	if !now.Unique || now.HadDeletions {
 		return false
 	}
@@ -243,11 +233,11 @@ func (w *Writer) detectDeletions(ctx context.Context, s Session, before, now *sa
 	if found || !certain {
 		return false
 	}
-	run, err := w.Checkpoints().read(ctx, s, runSplit, false)
+	run, err := w.DB.Checkpoints().RunRow(ctx, s)
 	if err != nil || run == nil {
 		return false
 	}
-	if o, _ := originOf(run); o.Identity != w.System.TableIdentity(ctx, s, w.LoadTable()) || w.usesRowCount(ctx, s) {
+	if o, _ := sqldb.OriginOf(run); o.Identity != w.System.TableIdentity(ctx, s, w.LoadTable()) || w.usesRowCount(ctx, s) {
 		return false // perhaps truncated or rebuilt: the end of the run looks into that
 	}
 	w.Setup.Log.Warn("rows that were written a moment ago are not in the table any more: somebody deletes or changes them meanwhile", "table", w.LoadTable().String())

@@ -3,16 +3,18 @@ package sqlwrite
 import (
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // findingKeys returns the batch indexes of the written columns of each unique key that can recognize a row which is
 // written again. It returns nil if a row may lack such a key: the job inserts, removes its old rows, or is not native.
-func (w *Writer) findingKeys(t *Table, target []plugins.Column) (keys [][]int) {
-	if key, _ := w.comparedKey(); key != nil { // Open reports a damaged plan
-		return [][]int{keyOf([][]string{key}, target)}
+func (w *Writer) findingKeys(t *sqldb.Table, target []plugins.Column) (keys [][]int) {
+	if key, _ := w.Migrator.ComparedKey(); key != nil { // Open reports a damaged plan
+		return [][]int{sqldb.KeyOf([][]string{key}, target)}
 	}
-	if w.Config.Writes() == Insert || !w.isNativeJob() || w.Config.Staging() || w.deletesFirst() {
+	if w.Config.Writes() == sqlconfig.Insert || !w.IsNativeJob() || w.Config.Staging() || w.deletesFirst() {
 		return nil
 	}
 	for _, key := range t.Keys {
@@ -44,7 +46,7 @@ func (cv *Converter) refuseNullKeys(b *plugins.Batch) {
 	}
 	for i := range b.Rows {
 		isNull := func(c int) bool { return b.Columns[c].IsNull(i) }
-		if cv.refused.Has(i) || slices.ContainsFunc(cv.findingKeys, func(key []int) bool { return !slices.ContainsFunc(key, isNull) }) {
+		if cv.Refusals.Has(i) || slices.ContainsFunc(cv.findingKeys, func(key []int) bool { return !slices.ContainsFunc(key, isNull) }) {
 			continue
 		}
 		first := cv.findingKeys[0]

@@ -4,24 +4,22 @@ import (
 	"context"
 	"iter"
 
-	"github.com/weft-hadoop/weft/internal/run/commitstatus"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // The rows of a run look like all others. Only its checkpoints tell whether the table has any, and how many.
-
-var _ commitstatus.Checkpointer = (*Writer)(nil)
 
 // HasCheckpoints implements commitstatus.Checkpointer.
 func (w *Writer) HasCheckpoints(ctx context.Context) (bool, error) {
 	if !w.Config.ExactlyOnce {
 		return false, nil
 	}
-	s, err := w.Connect(ctx)
+	s, err := w.DB.Connect(ctx)
 	if err != nil {
 		return false, err
 	}
-	committed, err := w.Checkpoints().committedRows(ctx, s, w.Setup.Run)
+	committed, err := readCommittedRows(ctx, w.DB.Checkpoints(), s, w.Setup.Run)
 	if w.System.IsTableMissing(err) {
 		return false, nil
 	}
@@ -35,10 +33,10 @@ func (w *Writer) FindOtherRows(ctx context.Context, accepted iter.Seq[plugins.Ma
 	switch {
 	case !w.Config.ExactlyOnce || w.Config.Staging():
 		return "", nil
-	case w.buildsKeyLater:
+	case w.BuildsKeyLater:
 		return w.FindRows(ctx)
 	}
-	s, err := w.Connect(ctx)
+	s, err := w.DB.Connect(ctx)
 	if err != nil {
 		return "", err
 	}
@@ -49,18 +47,18 @@ func (w *Writer) FindOtherRows(ctx context.Context, accepted iter.Seq[plugins.Ma
 	return "table " + w.Target.String(), nil
 }
 
-func (w *Writer) hasOtherRows(ctx context.Context, s Session, accepted iter.Seq[plugins.Manifest]) (bool, error) {
-	c := w.Checkpoints()
-	run, err := c.read(ctx, s, runSplit, false)
-	if err != nil || run == nil || noteOf(run) != noteEmpty { // preSql may have added rows
+func (w *Writer) hasOtherRows(ctx context.Context, s sqldb.Session, accepted iter.Seq[plugins.Manifest]) (bool, error) {
+	c := w.DB.Checkpoints()
+	run, err := c.RunRow(ctx, s)
+	if err != nil || run == nil || sqldb.NoteOf(run) != sqldb.NoteEmpty { // preSql may have added rows
 		return false, err
 	}
-	own, isKnown, err := c.countCommitted(ctx, s, accepted)
+	own, isKnown, err := countCommitted(ctx, c, s, accepted)
 	if err != nil || !isKnown {
 		return false, err
 	}
 	if own > 0 {
-		committed, err := c.committedRows(ctx, s, w.Setup.Run)
+		committed, err := readCommittedRows(ctx, c, s, w.Setup.Run)
 		if err != nil {
 			return false, err
 		}
@@ -73,23 +71,18 @@ func (w *Writer) hasOtherRows(ctx context.Context, s Session, accepted iter.Seq[
 
 // countCommitted returns the number of rows that the run has committed. The target may have one more unit of each split
 // than the journal. isKnown is false if it has more than that.
-func (c Checkpoints) countCommitted(ctx context.Context, conn Conn, accepted iter.Seq[plugins.Manifest]) (rows int64, isKnown bool, _ error) {
+func countCommitted(ctx context.Context, c sqldb.Checkpoints, conn sqldb.Conn, accepted iter.Seq[plugins.Manifest]) (rows int64, isKnown bool, _ error) {
 	next := map[int]int{} // the sequence of the first unit that the journal lacks, by split
 	for u := range accepted {
 		rows += u.Counters.RowsWritten
 		next[u.Split] = max(next[u.Split], u.Sequence+1)
 	}
-	list, err := conn.Query(ctx, c.expand("SELECT {generation}, {attempt}, {sequence}, {manifest} FROM {}"+c.Dialect.NoLockHint+
-		" WHERE {run} = ? AND {split} >= 0 AND {sequence} >= 0"), c.Run)
+	splits, err := c.SealedSplits(ctx, conn, 0)
 	if err != nil {
 		return 0, false, err
 	}
-	for _, cells := range list {
-		r, err := parseRow(cells)
-		if err != nil {
-			return 0, false, err
-		}
-		switch newest, err := r.newestUnit(); {
+	for _, r := range splits {
+		switch newest, err := r.NewestUnit(); {
 		case err != nil || newest.Sequence > next[newest.Split]:
 			return 0, false, err
 		case newest.Sequence == next[newest.Split]:

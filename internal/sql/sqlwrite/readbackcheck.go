@@ -3,41 +3,42 @@ package sqlwrite
 import (
 	"context"
 	"fmt"
-	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // recordTarget records the identity of the loaded table, and whether it is empty, before the first
 // row. The run's rows can be verified only in a table that was empty. A missing SELECT permission
 // is not an error.
-func (w *Writer) recordTarget(ctx context.Context, s Session) error {
-	note := noteEmpty
-	rows, err := s.Query(ctx, w.System.Limit("SELECT 1 FROM "+w.quoted(w.LoadTable())+w.System.NoLockHint, 1))
+func (w *Writer) recordTarget(ctx context.Context, s sqldb.Session) error {
+	note := sqldb.NoteEmpty
+	rows, err := s.Query(ctx, w.System.Limit("SELECT 1 FROM "+w.Quoted(w.LoadTable())+w.System.NoLockHint, 1))
 	err = w.System.WrapError("look at "+w.LoadTable().String(), err)
 	switch {
 	case plugins.ReasonOf(err) == plugins.ReasonPermission:
-		note = noteUnreadable
+		note = sqldb.NoteUnreadable
 	case err != nil:
 		return err
 	case len(rows) > 0:
-		note = noteFilled
+		note = sqldb.NoteFilled
 	}
 	identity := w.System.TableIdentity(ctx, s, w.LoadTable())
-	err = w.Checkpoints().updateRunRow(ctx, s, func(o *origin, said *string) { *said, o.Identity = note, identity })
+	err = w.DB.Checkpoints().UpdateRunRow(ctx, s, func(o *sqldb.RunOrigin, said *string) { *said, o.Identity = note, identity })
 	return w.System.WrapError("note how "+w.Target.String()+" is", err)
 }
 
-// readable returns plugins.ErrNotReadable with a reason, unless the table holds exactly the rows
+// requireOnlyOwnRows returns plugins.ErrNotReadable with a reason, unless the table holds exactly the rows
 // of the run. It returns nil once the run's row is deleted, so the caller must keep the answer
 // from before the commit.
-func (c Checkpoints) readable(ctx context.Context, conn Conn) error {
-	r, err := c.read(ctx, conn, runSplit, false)
+func requireOnlyOwnRows(ctx context.Context, c sqldb.Checkpoints, conn sqldb.Conn) error {
+	r, err := c.RunRow(ctx, conn)
 	switch {
-	case err != nil || r == nil || strings.HasSuffix(r.manifest, " "+noteEmpty):
+	case err != nil || r == nil || sqldb.NoteOf(r) == sqldb.NoteEmpty:
 		return err
-	case strings.HasSuffix(r.manifest, " "+noteUnreadable):
+	case sqldb.NoteOf(r) == sqldb.NoteUnreadable:
 		return notReadable("the account may not read the table")
 	}
 	return notReadable("other rows were in the table when the run began")
@@ -51,12 +52,12 @@ func notReadable(format string, args ...any) error {
 // long as there is one, else the target. An error with plugins.ErrNotReadable says
 // why reading it would prove nothing.
 func (w *Writer) Loaded(ctx context.Context) (sqlconn.Table, error) {
-	s, err := w.Connect(ctx)
+	s, err := w.DB.Connect(ctx)
 	if err != nil {
 		return w.Target, err
 	}
-	if w.isStaged() { // a table of the run's own, without triggers
-		_, err = w.ifExists(s, w.LoadTable()).Query(ctx, "SELECT 1 FROM "+w.quoted(w.LoadTable())+" WHERE 1 = 0")
+	if w.IsStaged() { // a table of the run's own, without triggers
+		_, err = w.DB.IfExists(s, w.LoadTable()).Query(ctx, "SELECT 1 FROM "+w.Quoted(w.LoadTable())+" WHERE 1 = 0")
 	}
 	t := w.LoadTable()
 	if w.System.IsTableMissing(err) {
@@ -68,17 +69,17 @@ func (w *Writer) Loaded(ctx context.Context) (sqlconn.Table, error) {
 	return t, w.System.WrapError("read "+w.Target.String()+" back", err)
 }
 
-func (w *Writer) readable(ctx context.Context, s Session) error {
-	switch key, err := w.comparedKey(); {
+func (w *Writer) readable(ctx context.Context, s sqldb.Session) error {
+	switch key, err := w.Migrator.ComparedKey(); {
 	case err != nil:
 		return err
-	case key != nil, w.plan.rebuilds() && !w.Config.Sync.Removes():
+	case key != nil, w.Migrator.Plan.Rebuilds() && !w.Config.Sync.Removes():
 		return notReadable("a sync writes only the rows that differ; weft diff compares all")
-	case w.Config.writes != Insert:
-		return notReadable("rows with equal keys take each other's place (writeMode %s)", w.Config.writes)
+	case w.Config.Writes() != sqlconfig.Insert:
+		return notReadable("rows with equal keys take each other's place (writeMode %s)", w.Config.Writes())
 	case !w.Config.ExactlyOnce:
 		return notReadable("rows may be there twice (exactlyOnce is false)")
-	case w.isStaged():
+	case w.IsStaged():
 		return nil
 	}
 	trigger, err := w.System.FindTrigger(ctx, s, w.Target)
@@ -88,5 +89,5 @@ func (w *Writer) readable(ctx context.Context, s Session) error {
 	if err != nil {
 		return err
 	}
-	return w.explainMissingCheckpoints(w.Checkpoints().readable(ctx, s))
+	return w.explainMissingCheckpoints(requireOnlyOwnRows(ctx, w.DB.Checkpoints(), s))
 }

@@ -2,28 +2,30 @@ package sqlwrite
 
 import (
 	"context"
+	"slices"
 	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Removal is plugins.TargetInfo.Removal.
+// Removal says which old rows the run removes, by its mode or by its preSql.
 func (w *Writer) Removal() plugins.Removal {
 	if w.Config.Staging() {
 		return plugins.Removal{Extent: plugins.RemovesAll, Key: "mode"}
 	}
 
-	r := sqltext.RemovalBy(w.Config.PreSQL.For(w.quoted(w.Target)), sqltext.Table{Schema: w.Target.Schema, Name: w.Target.Name}, w.System.Quotes)
+	r := sqltext.RemovalBy(w.Config.PreSQL.For(w.Quoted(w.Target)), sqltext.Table{Schema: w.Target.Schema, Name: w.Target.Name}, w.System.Quotes)
 	if r.Extent != "" {
 		r.Key = "preSql"
 	}
 	return r
 }
 
-// CountRemoved is plugins.TargetInfo.CountRemoved. The account of a writer may lack the permission to read.
+// CountRemoved counts the old rows that the run removes, up to limit. It returns -1 if it cannot tell, as when the account may
+// not read the table.
 func (w *Writer) CountRemoved(ctx context.Context, limit int64) (int64, error) {
-	query := "SELECT 1 AS one FROM " + w.quoted(w.Target)
+	query := "SELECT 1 AS one FROM " + w.Quoted(w.Target)
 	switch r := w.Removal(); {
 	case r.Extent == "":
 		return 0, nil
@@ -32,11 +34,11 @@ func (w *Writer) CountRemoved(ctx context.Context, limit int64) (int64, error) {
 	case r.Extent != plugins.RemovesAll:
 		return -1, nil
 	}
-	s, err := w.Connect(ctx)
+	s, err := w.DB.Connect(ctx)
 	if err != nil {
 		return 0, err
 	}
-	rows, err := w.ifTargetExists(s).Query(ctx, "SELECT COUNT(*) FROM ("+w.System.Limit(query, int(limit))+") weft_removed")
+	rows, err := w.Migrator.IfTargetExists(s).Query(ctx, "SELECT COUNT(*) FROM ("+w.System.Limit(query, int(limit))+") weft_removed")
 	if w.System.IsTableMissing(err) { // the run creates it
 		return 0, nil
 	}
@@ -47,4 +49,31 @@ func (w *Writer) CountRemoved(ctx context.Context, limit int64) (int64, error) {
 		return -1, nil
 	}
 	return strconv.ParseInt(*rows[0][0], 10, 64)
+}
+
+// deletesFirst reports whether preSql deletes rows of the target. Jobs use it to load the same day again.
+func (w *Writer) deletesFirst() bool {
+	extent := w.Removal().Extent
+	return extent == plugins.RemovesAll || extent == plugins.RemovesSome
+}
+
+// DuplicateRows describes the rows that a repeated run would add again; "" if there are none. Inserted rows cannot be
+// identified, so it assumes that they remain unless the table is empty or preSql deletes rows.
+func (w *Writer) DuplicateRows(ctx context.Context, ops []plugins.Op) (string, error) {
+	same := func(op plugins.Op) bool { return op.Output == w.Target.String() }
+	if w.IrreversibleRows() == "" || w.deletesFirst() || !slices.ContainsFunc(ops, same) && len(ops) > 0 {
+		return "", nil
+	}
+	s, err := w.DB.Connect(ctx)
+	if err != nil {
+		return "", err
+	}
+	rows, err := s.Query(ctx, w.System.Limit("SELECT 1 FROM "+w.Quoted(w.Target), 1))
+	if w.System.IsTableMissing(err) || err == nil && len(rows) == 0 {
+		return "", nil
+	}
+	if err != nil {
+		return "", w.System.WrapError("look for the rows of run "+w.Setup.Run, err)
+	}
+	return w.IrreversibleRows(), nil
 }

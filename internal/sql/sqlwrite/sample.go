@@ -3,26 +3,13 @@ package sqlwrite
 import (
 	"context"
 	"encoding/hex"
-	"encoding/json"
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )
-
-// sample holds some columns of a few rows that a split has committed. It is stored in the split's
-// checkpoint row, and later shows whether the run's rows still exist.
-type sample struct {
-	// Columns are those of a unique key if Unique, else all that can be compared.
-	Columns []string `json:"columns"`
-	Unique  bool     `json:"unique,omitempty"`
-	// Rows are spread over the units: the first is of the first unit, the last of
-	// the newest. A nil is NULL.
-	Rows [][]*string `json:"rows"`
-	// HadDeletions is true if rows disappeared during the run without a TRUNCATE; see Writer.detectDeletions.
-	HadDeletions bool `json:"taken,omitempty"`
-}
 
 // Limits of a sample: rows, columns if there is no key, and bytes per value.
 const (
@@ -34,32 +21,19 @@ const (
 // sampler takes the sample of the attempt that is open.
 type sampler struct {
 	batchIndexes []int // of the columns, in the batches
-	stored       *sample
+	stored       *sqldb.Sample
 	unit         [][]*string // rows of the unit under way
-}
-
-// isComparable reports whether a column's values can be found by an equality.
-func (d *Dialect) isComparable(c plugins.Column) bool {
-	switch c.Kind {
-	case plugins.KindFloat32, plugins.KindFloat64, plugins.KindJSON, plugins.KindBool:
-		return false
-	}
-	return !c.Tagged && !d.hasManySpellings(c)
-}
-
-func (d *Dialect) hasManySpellings(c plugins.Column) bool {
-	return d.TimesAreText && slices.Contains([]plugins.Kind{plugins.KindDate, plugins.KindDatetime, plugins.KindTimestamp, plugins.KindTime}, c.Kind)
 }
 
 // newSampler chooses the columns: those of a unique key that is written as a whole,
 // else the first that can be compared. held is the sample that the split has already.
-func newSampler(d *Dialect, keys [][]string, target []plugins.Column, held *sample) *sampler {
-	s := &sampler{stored: &sample{}}
+func newSampler(d *sqldb.Dialect, keys [][]string, target []plugins.Column, held *sqldb.Sample) *sampler {
+	s := &sampler{stored: &sqldb.Sample{}}
 	if held != nil {
 		s.stored = held
 	}
 	place := func(name string) int {
-		return slices.IndexFunc(target, func(c plugins.Column) bool { return c.Name == name && d.isComparable(c) })
+		return slices.IndexFunc(target, func(c plugins.Column) bool { return c.Name == name && d.IsComparable(c) })
 	}
 	if len(s.stored.Rows) > 0 { // the same columns as before
 		for _, name := range s.stored.Columns {
@@ -82,7 +56,7 @@ func newSampler(d *Dialect, keys [][]string, target []plugins.Column, held *samp
 	if !s.stored.Unique {
 		s.batchIndexes = s.batchIndexes[:0]
 		for i, c := range target {
-			if d.isComparable(c) && len(s.batchIndexes) < maxSampleColumns {
+			if d.IsComparable(c) && len(s.batchIndexes) < maxSampleColumns {
 				s.batchIndexes = append(s.batchIndexes, i)
 			}
 		}
@@ -152,7 +126,7 @@ func isPartial(row []*string) bool {
 }
 
 // bestRows returns the complete rows if there are any, because a partial row may match other rows.
-func (s *sample) bestRows() [][]*string {
+func bestRows(s *sqldb.Sample) [][]*string {
 	if complete := slices.DeleteFunc(slices.Clone(s.Rows), isPartial); len(complete) > 0 {
 		return complete
 	}
@@ -177,7 +151,7 @@ func downsample(rows [][]*string, limit int) [][]*string {
 }
 
 // withUnit returns the sample with the rows of the unit under way.
-func (s *sampler) withUnit() *sample {
+func (s *sampler) withUnit() *sqldb.Sample {
 	if s == nil || len(s.unit)+len(s.stored.Rows) == 0 {
 		return nil
 	}
@@ -186,24 +160,9 @@ func (s *sampler) withUnit() *sample {
 	return &next
 }
 
-// storedManifest is the stored form of a manifest.
-type storedManifest struct {
-	plugins.Manifest
-	Sample *sample `json:"sample,omitempty"`
-}
-
-// sample returns the sample stored in a split's row, or nil.
-func (r *checkpointRow) sample() *sample {
-	var c storedManifest
-	if r == nil || r.sequence < 0 || json.Unmarshal([]byte(r.manifest), &c) != nil || c.Sample == nil || len(c.Sample.Rows) == 0 {
-		return nil
-	}
-	return c.Sample
-}
-
-// condition returns SQL that matches the given rows, or "" if that is impossible. Only
+// sampleCondition returns SQL that matches the given rows, or "" if that is impossible. Only
 // Dialect.Equals needs the table.
-func (s *sample) condition(system *System, t *Table, rows [][]*string) (text string, args []any) {
+func sampleCondition(s *sqldb.Sample, system *sqldb.System, t *sqldb.Table, rows [][]*string) (text string, args []any) {
 	var alternatives []string
 	for _, row := range rows {
 		var equal []string
@@ -232,8 +191,8 @@ func (s *sample) condition(system *System, t *Table, rows [][]*string) (text str
 	return strings.Join(alternatives, " OR "), args
 }
 
-// valid reports whether every row has as many values as there are columns.
-func (s *sample) valid() bool {
+// isValid reports whether every row has as many values as there are columns.
+func isValid(s *sqldb.Sample) bool {
 	return len(s.Columns) > 0 && len(s.Rows) > 0 && !slices.ContainsFunc(s.Rows, func(row []*string) bool { return len(row) != len(s.Columns) })
 }
 
@@ -242,15 +201,15 @@ const scanSeconds = 20
 
 // findSampledRow reports whether the table has a row of the sample. If only is set, it looks for just that
 // row. certain is false if the account may not read the table, or a search without a key timed out.
-func (w *Writer) findSampledRow(ctx context.Context, conn Session, s *sample, only []*string) (found, certain bool) {
-	if s == nil || !s.valid() {
+func (w *Writer) findSampledRow(ctx context.Context, conn sqldb.Session, s *sqldb.Sample, only []*string) (found, certain bool) {
+	if s == nil || !isValid(s) {
 		return false, false
 	}
-	rows := s.bestRows()
+	rows := bestRows(s)
 	if only != nil {
 		rows = [][]*string{only}
 	}
-	var t *Table
+	var t *sqldb.Table
 	if w.load != nil {
 		t = w.load.Table
 	} else if w.System.Equals != nil {
@@ -259,15 +218,15 @@ func (w *Writer) findSampledRow(ctx context.Context, conn Session, s *sample, on
 			return false, false
 		}
 	}
-	where, args := s.condition(&w.System, t, rows)
+	where, args := sampleCondition(s, &w.System, t, rows)
 	if where == "" {
 		return false, false
 	}
 	if !s.Unique {
-		w.isSessionAltered = true
+		w.DB.MarkSessionAltered()
 		w.System.SetQueryTimeout(ctx, conn, scanSeconds)
 		defer w.System.SetQueryTimeout(ctx, conn, 0)
 	}
-	list, err := conn.Query(ctx, w.System.Limit("SELECT 1 FROM "+w.quoted(w.LoadTable())+w.System.NoLockHint+" WHERE "+where, 1), args...)
+	list, err := conn.Query(ctx, w.System.Limit("SELECT 1 FROM "+w.Quoted(w.LoadTable())+w.System.NoLockHint+" WHERE "+where, 1), args...)
 	return len(list) > 0, err == nil
 }

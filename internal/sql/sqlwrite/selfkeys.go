@@ -14,13 +14,13 @@ type selfKey struct{ from, to []int }
 
 // findSelfKeys returns those that a copy writes as a whole into a table that existed before, unless they are suspended.
 func (w *Writer) findSelfKeys(ctx context.Context, target []plugins.Column) (keys []selfKey, _ error) {
-	if w.System.Parents.SelfKeys == nil || w.isUnchecked || !w.isNativeJob() || !w.MayCreate() || w.LoadTable() != w.Target {
+	if w.System.Parents.SelfKeys == nil || w.isUnchecked || !w.IsNativeJob() || !w.MayCreate() || w.LoadTable() != w.Target {
 		return nil, nil
 	}
-	if p, err := w.tablePlan(); err != nil || p != nil && p.loadsAnew() {
+	if p, err := w.Migrator.LoadPlan(); err != nil || p != nil && p.LoadsAnew() {
 		return nil, err
 	}
-	rows, err := w.System.Parents.SelfKeys(ctx, w.session, w.Target)
+	rows, err := w.System.Parents.SelfKeys(ctx, w.DB.Session(), w.Target)
 	place := func(name *string) int {
 		return slices.IndexFunc(target, func(c plugins.Column) bool { return strings.EqualFold(c.Name, sqlconn.Text(name)) })
 	}
@@ -36,9 +36,9 @@ func (w *Writer) findSelfKeys(ctx context.Context, target []plugins.Column) (key
 	return keys, w.System.WrapError("look up the foreign keys of "+w.Target.String(), err)
 }
 
-// parentsFirst moves each row before those that refer to it. It leaves the order alone if a key repeats, because the last
+// ParentsFirst moves each row before those that refer to it. It leaves the order alone if a key repeats, because the last
 // row of a key must win.
-func (l *Load) parentsFirst(b *plugins.Batch, rows []int32) []int32 {
+func (l *Load) ParentsFirst(b *plugins.Batch, rows []int32) []int32 {
 	if l.selfKeys == nil || l.Key != nil && len(ByOccurrence(rows, b, l.Key)) > 1 {
 		return rows
 	}

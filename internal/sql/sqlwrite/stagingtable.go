@@ -2,21 +2,22 @@ package sqlwrite
 
 import (
 	"context"
+	"errors"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/commitstatus"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-var _ commitstatus.Reporter = (*Writer)(nil)
-
 // CommitStatus implements commitstatus.Reporter. The swap is still to come as long as the run has a staging table.
 func (w *Writer) CommitStatus(ctx context.Context) (commitstatus.Status, error) {
-	s, err := w.Connect(ctx)
+	s, err := w.DB.Connect(ctx)
 	if err != nil {
 		return commitstatus.Status{}, err
 	}
-	staging, _ := w.stagingTables()
-	isStaged, err := w.hasTable(ctx, s, staging)
+	staging, _ := w.StagingTables()
+	isStaged, err := w.DB.HasTable(ctx, s, staging)
 	return commitstatus.Status{IsStaged: isStaged, IsPublished: !isStaged}, w.System.WrapError("look for staging table "+staging.String(), err)
 }
 
@@ -25,9 +26,51 @@ func (w *Writer) checkStagingTable(ctx context.Context) ([]plugins.Finding, erro
 	if !w.Config.Staging() || w.System.WarnOfStaging == nil {
 		return nil, nil
 	}
-	s, err := w.connect(ctx)
+	s, err := w.DB.Connect(ctx)
 	if err != nil {
 		return nil, err
 	}
 	return w.System.WarnOfStaging(ctx, s, w.Target)
+}
+
+func (w *Writer) createStaging(ctx context.Context, s sqldb.Session) error {
+	if w.Migrator.Plan.Rebuilds() {
+		return w.Migrator.CreateDesignedStaging(ctx, s)
+	}
+	if w.BuildsKeyLater {
+		return w.System.KeyBuilder.CreateStaging(ctx, s, w.Target, w.LoadTable())
+	}
+	return w.System.CreateStaging(ctx, s, w.Target, w.LoadTable())
+}
+
+// RefuseStaging returns an error if the job uses staging and the swap would lose a property of the
+// target.
+func (w *Writer) RefuseStaging(ctx context.Context) error {
+	if !w.Config.Staging() || !w.Config.Syncs() && w.Migrator.Plan.NeedsNoSwap() {
+		return nil
+	}
+	s, err := w.DB.Connect(ctx)
+	if err != nil {
+		return err
+	}
+	if merger := w.System.Merger; w.Config.Syncs() && merger != nil { // it needs no swap
+		if merger.Refuse == nil {
+			return nil
+		}
+		return merger.Refuse(ctx, s, w.Target)
+	}
+	err = w.System.CheckStaging(ctx, s, w.Target)
+	if refusal, ok := errors.AsType[*plugins.Error](err); ok && refusal.Reason == plugins.ReasonConfig && (strings.Contains(err.Error(), "foreign key") || w.isLinked(ctx, s)) {
+		refusal.Hint = w.System.Parents.ReplaceHint()
+	}
+	return err
+}
+
+// isLinked reports whether a foreign key is known to begin or end at the target, so that a plain DELETE may not empty it.
+func (w *Writer) isLinked(ctx context.Context, s sqldb.Session) bool {
+	if w.System.Refiller == nil {
+		return false
+	}
+	isLinked, err := w.System.Refiller.IsLinked(ctx, s, w.Target)
+	return err == nil && isLinked
 }

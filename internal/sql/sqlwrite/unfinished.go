@@ -1,97 +1,47 @@
 package sqlwrite
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"strings"
+	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-var _ plugins.RunTracker = (*Writer)(nil)
-
 // rerunDuplicates reports whether moving rows again would duplicate them.
 func (w *Writer) rerunDuplicates() bool {
-	return w.Config.ExactlyOnce && !w.Config.Staging() && w.Config.writes == Insert
-}
-
-// otherRun is another run that has a row in the checkpoint table: it has not ended.
-type otherRun struct {
-	run    string
-	row    checkpointRow
-	origin origin
-	// legacy marks a run of weft 0.1.0, which stored no origin.
-	legacy bool
-}
-
-// otherRuns returns the other runs into the table. Those of weft 0.1.0 are returned if their id
-// starts with the job's name. The newest come first, because they most likely wrote the existing rows.
-func (w *Writer) otherRuns(ctx context.Context, s Session) (list []otherRun, err error) {
-	rows, err := w.ifExists(s, w.checkpointTable()).Query(ctx, w.Checkpoints().expand("SELECT {run}, {generation}, {attempt}, {sequence}, {manifest} FROM {}"+w.System.NoLockHint+
-		" WHERE {split} = ? AND {run} <> ? ORDER BY {changed} DESC"),
-		runSplit, w.Checkpoints().Run)
-	if w.System.IsTableMissing(err) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("look for unfinished runs: %w", err)
-	}
-	for _, cells := range rows {
-		run, err := parseRow(cells[1:])
-		if err != nil || cells[0] == nil {
-			continue // that run reports its own error
-		}
-		o, known := originOf(run)
-		if known && o.Table == w.Target.Name || !known && strings.HasPrefix(*cells[0], w.Setup.Job+"-") {
-			list = append(list, otherRun{run: cmp.Or(o.Run, *cells[0]), row: *run, origin: o, legacy: !known})
-		}
-	}
-	return list, nil
+	return w.Config.ExactlyOnce && !w.Config.Staging() && w.Config.Writes() == sqlconfig.Insert
 }
 
 // readsTheSame reports whether the reader of another run has the settings of this one.
-func (w *Writer) readsTheSame(o otherRun) bool {
-	return o.origin.Reads != "" && o.origin.Reads == w.Setup.Reads
+func (w *Writer) readsTheSame(o sqldb.OtherRun) bool {
+	return o.Origin.Reads != "" && o.Origin.Reads == w.Setup.Reads
 }
 
 // overlap says whether this run would write rows of another run again. A run with other settings may
 // work beside this one on purpose, so it counts less while it is active.
-func (w *Writer) overlap(ctx context.Context, s Session, o otherRun) plugins.Overlap {
+func (w *Writer) overlap(ctx context.Context, s sqldb.Session, o sqldb.OtherRun) plugins.Overlap {
 	switch {
-	case o.legacy:
+	case o.Legacy:
 		return plugins.PossibleOverlap
 	case w.readsTheSame(o):
 		return plugins.LikelyOverlap
 	case w.Setup.Source == nil:
 		return plugins.NoOverlap
 	}
-	overlap := w.Setup.Source.Overlap(ctx, o.origin.Selection)
+	overlap := w.Setup.Source.Overlap(ctx, o.Origin.Selection)
 	switch {
-	case overlap == plugins.LikelyOverlap && w.staysActive(ctx, s, o.run):
+	case overlap == plugins.LikelyOverlap && w.DB.StaysActive(ctx, s, o.Run):
 		return plugins.PossibleOverlap
-	case overlap == plugins.PossibleOverlap && w.System.IsTagged(ctx, s, w.tagOfRun(o.run, runSplit)):
+	case overlap == plugins.PossibleOverlap && w.DB.IsRunTagged(ctx, s, o.Run):
 		return plugins.NoOverlap
 	}
 	return overlap
-}
-
-// staysActive reports whether another run has a session. It waits a moment, because the session of a
-// killed process does not end at once.
-func (w *Writer) staysActive(ctx context.Context, s Session, run string) bool {
-	errActive := errors.New("active")
-	soon := retry.Backoff{First: 100 * time.Millisecond, Most: time.Second, Tries: 6}
-	err := soon.Do(ctx, func(error) bool { return true }, func() error {
-		if w.System.IsTagged(ctx, s, w.tagOfRun(run, runSplit)) || w.System.IsTagged(ctx, s, tagOfWholeRun(run)) {
-			return errActive
-		}
-		return nil
-	})
-	return err != nil
 }
 
 // Unfinished reports unfinished runs whose rows this run would write again. A finding is a Fail if
@@ -100,24 +50,24 @@ func (w *Writer) Unfinished(ctx context.Context) (found []plugins.Finding) {
 	if !w.rerunDuplicates() {
 		return nil
 	}
-	s, err := w.Connect(ctx)
+	s, err := w.DB.Connect(ctx)
 	if err != nil {
 		return nil // the caller has already seen this error
 	}
-	others, err := w.otherRuns(ctx, s)
+	others, err := w.DB.OtherRuns(ctx, s)
 	if err != nil {
-		return []plugins.Finding{plugins.FindingOf("checkpointTable", w.System.WrapError("read "+w.Checkpoints().Table, err))}
+		return []plugins.Finding{plugins.FindingOf("checkpointTable", w.System.WrapError("read "+w.DB.Checkpoints().Table, err))}
 	}
 	for _, other := range others {
 		overlap := w.overlap(ctx, s, other)
 		if overlap == plugins.NoOverlap {
 			continue
 		}
-		if staging, isStaged := w.stagingOf(ctx, s, other.run); isStaged {
-			found = append(found, stagingFinding(other.run, staging))
+		if staging, isStaged := w.stagingOf(ctx, s, other.Run); isStaged {
+			found = append(found, stagingFinding(other.Run, staging))
 			continue
 		}
-		committed, err := w.Checkpoints().committedRows(ctx, s, other.run)
+		committed, err := readCommittedRows(ctx, w.DB.Checkpoints(), s, other.Run)
 		if err != nil || !committed.hasRows {
 			continue
 		}
@@ -131,47 +81,45 @@ func (w *Writer) Unfinished(ctx context.Context) (found []plugins.Finding) {
 	return found
 }
 
-var _ plugins.UnfinishedFinder = (*Writer)(nil)
-
 // FindUnfinished returns the id of another run that has written rows to the table and has not ended, whatever it reads.
 func (w *Writer) FindUnfinished(ctx context.Context) (string, error) {
-	s, err := w.Connect(ctx)
+	s, err := w.DB.Connect(ctx)
 	if err != nil {
 		return "", err
 	}
-	others, err := w.otherRuns(ctx, s)
+	others, err := w.DB.OtherRuns(ctx, s)
 	if err != nil {
-		return "", w.System.WrapError("read "+w.Checkpoints().Table, err)
+		return "", w.System.WrapError("read "+w.DB.Checkpoints().Table, err)
 	}
 	for _, other := range others {
-		if _, isStaged := w.stagingOf(ctx, s, other.run); isStaged {
+		if _, isStaged := w.stagingOf(ctx, s, other.Run); isStaged {
 			continue
 		}
-		committed, err := w.Checkpoints().committedRows(ctx, s, other.run)
+		committed, err := readCommittedRows(ctx, w.DB.Checkpoints(), s, other.Run)
 		if err != nil {
-			return "", w.System.WrapError("look for the rows of run "+other.run, err)
+			return "", w.System.WrapError("look for the rows of run "+other.Run, err)
 		}
 		if exists, certain := w.rowsRemain(ctx, s, committed); exists || !certain {
-			return other.run, nil
+			return other.Run, nil
 		}
 	}
 	return "", nil
 }
 
 // stagingOf returns the staging table of another run, and whether it exists.
-func (w *Writer) stagingOf(ctx context.Context, s Session, run string) (_ sqlconn.Table, exists bool) {
-	name, _ := StagingNames(run, w.Target.Name, w.System.NameLimit)
+func (w *Writer) stagingOf(ctx context.Context, s sqldb.Session, run string) (_ sqlconn.Table, exists bool) {
+	name, _ := sqldb.StagingNames(run, w.Target.Name, w.System.NameLimit)
 	staging := sqlconn.Table{Schema: w.Target.Schema, Name: name}
-	_, err := w.ifExists(s, staging).Query(ctx, "SELECT 1 FROM "+w.quoted(staging)+w.System.NoLockHint+" WHERE 1 = 0")
+	_, err := w.DB.IfExists(s, staging).Query(ctx, "SELECT 1 FROM "+w.Quoted(staging)+w.System.NoLockHint+" WHERE 1 = 0")
 	return staging, err == nil
 }
 
 // warnOfStaging names the staging tables that unfinished runs have left for the table.
-func (w *Writer) warnOfStaging(ctx context.Context, s Session) error {
-	others, err := w.otherRuns(ctx, s)
+func (w *Writer) warnOfStaging(ctx context.Context, s sqldb.Session) error {
+	others, err := w.DB.OtherRuns(ctx, s)
 	for _, other := range others {
-		if staging, exists := w.stagingOf(ctx, s, other.run); exists {
-			f := stagingFinding(other.run, staging)
+		if staging, exists := w.stagingOf(ctx, s, other.Run); exists {
+			f := stagingFinding(other.Run, staging)
 			w.Setup.Log.Warn(f.Text, "hint", f.Hint)
 		}
 	}
@@ -185,14 +133,14 @@ func stagingFinding(run string, staging sqlconn.Table) plugins.Finding {
 }
 
 // unfinishedFinding describes an unfinished run whose rows are in the table.
-func (w *Writer) unfinishedFinding(o otherRun, overlap plugins.Overlap, committed committedRows, isSure bool) plugins.Finding {
+func (w *Writer) unfinishedFinding(o sqldb.OtherRun, overlap plugins.Overlap, committed committedRows, isSure bool) plugins.Finding {
 	reads := "reads the same rows"
 	if !w.readsTheSame(o) {
 		reads = "of this job reads some of the same rows"
 	}
 	severity, effect := plugins.Warn, "what it has written may be there twice"
 	switch {
-	case o.legacy:
+	case o.Legacy:
 		reads = "of this job, made by an earlier weft, may read the same rows"
 	case overlap == plugins.PossibleOverlap:
 		reads = "of this job may read some of the same rows"
@@ -204,41 +152,41 @@ func (w *Writer) unfinishedFinding(o otherRun, overlap plugins.Overlap, committe
 		severity, effect = plugins.Fail, "what it has written is there, and would be there twice"
 	}
 	return plugins.Finding{Severity: severity, Reason: plugins.ReasonUnfinished, Key: "table",
-		Text: fmt.Sprintf("run %s %s into %s and has not ended: %s", o.run, reads, w.Target, effect),
+		Text: fmt.Sprintf("run %s %s into %s and has not ended: %s", o.Run, reads, w.Target, effect),
 		Hint: fmt.Sprintf("weft resume %[1]s continues it. To start again instead, delete its rows from the table, or add --give-up %[1]s and keep them. "+
-			"If weft refuses although you have deleted them, add --give-up %[1]s, too", o.run)}
+			"If weft refuses although you have deleted them, add --give-up %[1]s, too", o.Run)}
 }
 
 // refuseUnfinished returns an error if an unfinished run has already written rows of this run. It then
 // deletes this run's unused checkpoint row.
-func (w *Writer) refuseUnfinished(ctx context.Context, s Session) error {
+func (w *Writer) refuseUnfinished(ctx context.Context, s sqldb.Session) error {
 	for _, f := range w.Unfinished(ctx) {
 		if f.Severity != plugins.Fail {
 			w.Setup.Log.Warn(f.Text, "hint", f.Hint)
 			continue
 		}
-		return errors.Join(errorOf(f), w.Checkpoints().undoBegin(ctx, s))
+		return errors.Join(sqlconfig.ErrorOf(f), w.DB.Checkpoints().UndoBegin(ctx, s))
 	}
 	return nil
 }
 
 // giveUpReplaced forgets the unfinished runs whose rows the preSql of this run has deleted. If one of them
 // were resumed, it would take the rows of this run for its own, and add the rest twice.
-func (w *Writer) giveUpReplaced(ctx context.Context, s Session) error {
+func (w *Writer) giveUpReplaced(ctx context.Context, s sqldb.Session) error {
 	if !w.rerunDuplicates() || !w.deletesFirst() {
 		return nil
 	}
-	others, err := w.otherRuns(ctx, s)
+	others, err := w.DB.OtherRuns(ctx, s)
 	for _, other := range others {
-		if err != nil || other.row.generation == 0 || w.overlap(ctx, s, other) != plugins.LikelyOverlap {
+		if err != nil || other.Row.Generation == 0 || w.overlap(ctx, s, other) != plugins.LikelyOverlap {
 			continue
 		}
 		var committed committedRows
-		if committed, err = w.Checkpoints().committedRows(ctx, s, other.run); err != nil {
+		if committed, err = readCommittedRows(ctx, w.DB.Checkpoints(), s, other.Run); err != nil {
 			continue
 		}
 		if exists, certain := w.rowsRemain(ctx, s, committed); certain && !exists {
-			err = w.GiveUp(ctx, other.run)
+			err = w.GiveUp(ctx, other.Run)
 		}
 	}
 	return err
@@ -246,37 +194,31 @@ func (w *Writer) giveUpReplaced(ctx context.Context, s Session) error {
 
 // refuseActive returns an error if an active run reads the same rows into the table, because this
 // run would undo or repeat its work. If two start at once, the one planned first continues.
-func (w *Writer) refuseActive(ctx context.Context, s Session) error {
+func (w *Writer) refuseActive(ctx context.Context, s sqldb.Session) error {
 	if !w.rerunDuplicates() && len(w.Config.PreSQL) == 0 || w.Config.Staging() {
 		return nil
 	}
-	others, err := w.otherRuns(ctx, s)
+	others, err := w.DB.OtherRuns(ctx, s)
 	if err != nil {
 		return err
 	}
 	own := w.Setup.Planned.UTC().Format(time.RFC3339Nano) + w.Setup.Run
 	for _, other := range others {
-		if !w.readsTheSame(other) || other.row.generation == 0 && plannedOf(&other.row)+other.run > own {
+		if !w.readsTheSame(other) || other.Row.Generation == 0 && sqldb.PlannedOf(&other.Row)+other.Run > own {
 			continue
 		}
-		if !w.staysActive(ctx, s, other.run) {
+		if !w.DB.StaysActive(ctx, s, other.Run) {
 			continue
 		}
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
 		refused := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonUnfinished,
-			Err:  fmt.Errorf("run %s reads the same rows into %s, and is under way", other.run, w.Target),
-			Hint: fmt.Sprintf("nothing was changed; wait for its end, or weft kill %[1]s. If its machine is gone, add --give-up %[1]s", other.run)}
-		return errors.Join(refused, w.Checkpoints().undoBegin(ctx, s))
+			Err:  fmt.Errorf("run %s reads the same rows into %s, and is under way", other.Run, w.Target),
+			Hint: fmt.Sprintf("nothing was changed; wait for its end, or weft kill %[1]s. If its machine is gone, add --give-up %[1]s", other.Run)}
+		return errors.Join(refused, w.DB.Checkpoints().UndoBegin(ctx, s))
 	}
 	return nil
-}
-
-// undoBegin deletes the row that Begin inserted, unless a generation owns it.
-func (c Checkpoints) undoBegin(ctx context.Context, conn Conn) error {
-	_, err := conn.Exec(ctx, c.expand("DELETE FROM {} WHERE {run} = ? AND {split} = ? AND {generation} = 0"), c.Run, runSplit)
-	return err
 }
 
 // Remains implements plugins.RunTracker. Without checkpoints the run's rows cannot be identified.
@@ -284,7 +226,7 @@ func (w *Writer) Remains(ctx context.Context) (string, error) {
 	if w.IrreversibleRows() == "" || !w.Config.ExactlyOnce {
 		return w.IrreversibleRows(), nil
 	}
-	s, err := w.Connect(ctx)
+	s, err := w.DB.Connect(ctx)
 	if err != nil {
 		return "", err
 	}
@@ -293,11 +235,11 @@ func (w *Writer) Remains(ctx context.Context) (string, error) {
 			return "", nil
 		}
 	}
-	c := w.Checkpoints()
-	run, err := c.read(ctx, s, runSplit, false)
+	c := w.DB.Checkpoints()
+	run, err := c.RunRow(ctx, s)
 	committed := committedRows{hasRows: true}
 	if err == nil && run != nil {
-		committed, err = c.committedRows(ctx, s, w.Setup.Run)
+		committed, err = readCommittedRows(ctx, c, s, w.Setup.Run)
 	}
 	if err != nil && !w.System.IsTableMissing(err) {
 		return "", w.System.WrapError("look for the rows of run "+w.Setup.Run, err)
@@ -313,11 +255,11 @@ func (w *Writer) AcceptDeleted(ctx context.Context) error {
 	if !w.Config.ExactlyOnce {
 		return nil
 	}
-	s, err := w.Connect(ctx)
+	s, err := w.DB.Connect(ctx)
 	if err != nil {
 		return err
 	}
-	err = w.Checkpoints().updateRunRow(ctx, s, func(o *origin, _ *string) { o.Deleted = true })
+	err = w.DB.Checkpoints().UpdateRunRow(ctx, s, func(o *sqldb.RunOrigin, _ *string) { o.Deleted = true })
 	return w.System.WrapError("note that rows were deleted", w.explainMissingCheckpoints(err))
 }
 
@@ -326,23 +268,46 @@ func (w *Writer) GiveUp(ctx context.Context, run string) error {
 	if !w.Config.ExactlyOnce {
 		return nil
 	}
-	s, err := w.Connect(ctx)
+	s, err := w.DB.Connect(ctx)
 	if err != nil {
 		return err
 	}
-	given := *w
-	given.Setup.Run = run
-	known, err := given.Checkpoints().read(ctx, s, runSplit, false)
+	given := w.DB.Checkpoints().Of(run)
+	known, err := given.RunRow(ctx, s)
 	if err == nil && known == nil || w.System.IsTableMissing(err) {
 		return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonNotFound, Op: "give up run " + run,
-			Err: fmt.Errorf("%s has no unfinished run of that id", w.Checkpoints().Table), Hint: "nothing was changed; leave --give-up out"}
+			Err: fmt.Errorf("%s has no unfinished run of that id", w.DB.Checkpoints().Table), Hint: "nothing was changed; leave --give-up out"}
 	}
 	if err != nil {
 		return w.System.WrapError("give up run "+run, err)
 	}
-	staging, _ := StagingNames(run, w.Target.Name, w.System.NameLimit)
-	if err := w.drop(ctx, s, sqlconn.Table{Schema: w.Target.Schema, Name: staging}); err != nil {
+	staging, _ := sqldb.StagingNames(run, w.Target.Name, w.System.NameLimit)
+	if err := w.DB.DropIfExists(ctx, s, sqlconn.Table{Schema: w.Target.Schema, Name: staging}); err != nil {
 		return w.System.WrapError("drop staging table "+staging, err)
 	}
-	return w.System.WrapError("give up run "+run, given.Checkpoints().Delete(ctx, s))
+	return w.System.WrapError("give up run "+run, given.Delete(ctx, s))
+}
+
+// prepareSync gives up the unfinished runs into the table. If one were resumed later, it would bring back old rows.
+func (w *Writer) prepareSync(ctx context.Context, s sqldb.Session) error {
+	others, err := w.DB.OtherRuns(ctx, s)
+	if err != nil {
+		return err
+	}
+	others = slices.DeleteFunc(others, func(o sqldb.OtherRun) bool { return o.Legacy }) // their table is unknown
+	for _, other := range others {
+		if w.DB.StaysActive(ctx, s, other.Run) {
+			refused := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonUnfinished,
+				Err:  fmt.Errorf("run %s is writing to %s", other.Run, w.Target),
+				Hint: fmt.Sprintf("wait for its end, or weft kill %[1]s. If its machine is gone, add --give-up %[1]s", other.Run)}
+			return errors.Join(refused, w.DB.Checkpoints().UndoBegin(ctx, s))
+		}
+	}
+	for _, other := range others {
+		if err := w.DB.DropRun(ctx, s, other.Run); err != nil {
+			return err
+		}
+		w.Setup.Log.Info("gave up an unfinished run", "run", other.Run)
+	}
+	return nil
 }

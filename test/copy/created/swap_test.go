@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/test/rig"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
@@ -71,7 +71,7 @@ func (r replacement) killBeforeSwap() {
 
 func TestReplaceWithoutItsStagingTableDoesNotSucceed(t *testing.T) {
 	eachReplacement(t, func(t *testing.T, r replacement) {
-		staging, _ := sqlwrite.StagingNames("first", "t", 63)
+		staging, _ := sqldb.StagingNames("first", "t", 63)
 		r.killBeforeSwap()
 		r.target.Exec("DROP TABLE " + staging)
 		r.Says(1, "start a run with a new id and --give-up first", "resume", "first")

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
 
@@ -87,7 +87,7 @@ func TestOnlyItsOwnerReadsAStagingTable(t *testing.T) {
 	r := replacement{User: dbrig.NewUser(t, nil), source: dbrig.NewPostgres(t).Exec(table, "INSERT INTO t VALUES (1, 'new')"),
 		target: dbrig.NewPostgres(t).Exec("ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO PUBLIC", table)}
 	r.killBeforeSwap()
-	staging, _ := sqlwrite.StagingNames("first", "t", 63)
+	staging, _ := sqldb.StagingNames("first", "t", 63)
 	r.target.Expect("SELECT count(*), has_table_privilege('public', '"+staging+"', 'SELECT') FROM "+staging, "1|f")
 
 	r.target.Exec("REVOKE SELECT ON t FROM PUBLIC", "GRANT UPDATE ON t TO PUBLIC")

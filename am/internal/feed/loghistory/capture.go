@@ -100,7 +100,7 @@ func (h *History) begin(ctx context.Context) ([]changelog.Mark, error) {
 	}
 	marks, mismatches := make([]changelog.Mark, len(h.tables)), make([]mismatch, len(h.tables))
 	err = parallel.Each(ctx, tablesAtOnce, h.tables, func(ctx context.Context, i int, t table) error {
-		return h.withWriter(t, func(writer plugins.Writer) (err error) {
+		return t.spec.WithWriter(h.o.Registry, h.o.Run, h.o.Log, func(writer plugins.Writer) (err error) {
 			if marks[i], err = h.markOf(ctx, t, writer); err != nil {
 				return err
 			}

@@ -136,7 +136,7 @@ func (h *History) noteFilled(ctx context.Context, t table, part *changelog.Part)
 	if part.IsIdle || part.IsStopped() || part.Next.IsFilled || h.o.Spec.Binlog != nil {
 		return nil
 	}
-	return h.withWriter(t, func(writer plugins.Writer) error {
+	return t.spec.WithWriter(h.o.Registry, h.o.Run, h.o.Log, func(writer plugins.Writer) error {
 		info := plugins.TargetInfoOf(writer)
 		if info.FindRows == nil || info.Target.Partition != "" {
 			return nil

@@ -104,15 +104,6 @@ func (h *History) withReader(t table, plan *job.Plan, use func(*history.Reader) 
 	return use(history)
 }
 
-func (h *History) withWriter(t table, use func(plugins.Writer) error) (err error) {
-	writer, err := t.spec.NewWriter(h.o.Registry, h.o.Run, nil, h.o.Log)
-	if err != nil {
-		return err
-	}
-	defer job.Close("writer", writer, &err)
-	return use(writer)
-}
-
 func (h *History) withLog(ctx context.Context, use func(cdc.Log) error) error {
 	return h.withReader(h.tables[0], nil, func(reader *history.Reader) (err error) {
 		source, _ := plugins.As[cdc.Source](reader) // each History has one
@@ -139,7 +130,7 @@ func (h *History) nameConsumer(ctx context.Context) error {
 	if h.position.Consumer != "" {
 		return nil
 	}
-	return h.withWriter(h.tables[0], func(writer plugins.Writer) error {
+	return h.tables[0].spec.WithWriter(h.o.Registry, h.o.Run, h.o.Log, func(writer plugins.Writer) error {
 		target, err := targetOf(ctx, writer)
 		h.position.Consumer = h.o.Spec.Name + " " + h.SourceKey() + " " + target
 		return err

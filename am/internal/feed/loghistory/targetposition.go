@@ -113,7 +113,7 @@ func (h *History) refuseRepeat(ctx context.Context, w *changelog.LogRange) error
 		if part == nil || part.IsIdle {
 			return nil
 		}
-		return h.withWriter(t, func(writer plugins.Writer) error {
+		return t.spec.WithWriter(h.o.Registry, h.o.Run, h.o.Log, func(writer plugins.Writer) error {
 			_, found, err := h.findInTarget(ctx, t, writer)
 			if err != nil || found.Own == nil || found.Own.Seq < part.History.Seq {
 				return err

@@ -98,7 +98,7 @@ func (h *History) progressOf(ctx context.Context, name string, isStaged bool) (p
 // giveUp makes the targets forget the unfinished run, because they would refuse this one.
 func (h *History) giveUp(ctx context.Context, tables []table) error {
 	for _, t := range tables {
-		err := h.withWriter(t, func(writer plugins.Writer) error {
+		err := t.spec.WithWriter(h.o.Registry, h.o.Run, h.o.Log, func(writer plugins.Writer) error {
 			if tracker, ok := plugins.As[plugins.RunTracker](writer); ok {
 				return tracker.GiveUp(ctx, h.unfinishedRun(t.name))
 			}

@@ -5,11 +5,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/am/internal/targetdb"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -75,17 +76,16 @@ func (s *Sync) advanceCounters(ctx context.Context, tables []table) error {
 			targets = append(targets, t.target)
 		}
 		var behind []int
-		err = s.withWriter(tables[0], func(writer plugins.Writer) (err error) {
-			behind, err = sqlWriterOf(writer).FindCountersBehind(ctx, targets, source)
+		err = targetdb.With(tables[0].spec, s.o.Registry, s.o.Run, s.o.Log, func(db *sqldb.Database) (err error) {
+			behind, err = db.FindSequencesBehind(ctx, targets, source)
 			return err
 		})
 		if err != nil {
 			return err
 		}
 		for _, i := range behind {
-			err := s.withWriter(tables[i], func(writer plugins.Writer) error {
-				target, _ := tablesync.TargetOf(writer) // describe has found it
-				return sqlWriterOf(writer).AdvanceCounters(ctx, source[i], target.Alter)
+			err := targetdb.With(tables[i].spec, s.o.Registry, s.o.Run, s.o.Log, func(db *sqldb.Database) error {
+				return db.AdvanceSequences(ctx, source[i], func(ctx context.Context, step func() error) error { return s.alter(ctx, tables[i], step) })
 			})
 			if err != nil {
 				return err
@@ -95,12 +95,12 @@ func (s *Sync) advanceCounters(ctx context.Context, tables []table) error {
 	return nil
 }
 
-// sqlWriterOf returns nil unless the target is an SQL database.
-func sqlWriterOf(writer plugins.Writer) *sqlwrite.Writer {
-	if shared, ok := plugins.As[sqlwrite.SharedWriter](writer); ok {
-		return shared.Shared()
-	}
-	return nil
+// alter runs a step that may give a table another identity, and keeps the record of that table valid.
+func (s *Sync) alter(ctx context.Context, t table, step func() error) error {
+	return t.spec.WithWriter(s.o.Registry, s.o.Run, s.o.Log, func(writer plugins.Writer) error {
+		target, _ := tablesync.TargetOf(writer) // describe has found it
+		return target.Alter(ctx, step)
+	})
 }
 
 // sourceCounters returns the counters of each table, under the names that the transforms give their columns.

@@ -25,7 +25,7 @@ func (s *Sync) purgeDeleted(ctx context.Context, tables []table) {
 		return
 	}
 	_ = parallel.Each(ctx, purgers, tables, func(ctx context.Context, _ int, t table) error { // it fails only with its context
-		err := s.withWriter(t, func(writer plugins.Writer) error {
+		err := t.spec.WithWriter(s.o.Registry, s.o.Run, s.o.Log, func(writer plugins.Writer) error {
 			purger, _ := plugins.As[rowsync.Purger](writer) // describe has found it
 			return purger.PurgeDeleted(ctx)
 		})

@@ -70,5 +70,7 @@ func (s *Sync) releaseCursor(ctx context.Context, t table, name string) (release
 }
 
 func (s *Sync) cursorOf(applier changelog.Applier, t table, name string, start tablesync.LogCursor) (tablesync.StreamCursor, error) {
-	return tablesync.NewStreamCursor(applier, name, start, func(use func(plugins.Writer) error) error { return s.withWriter(t, use) })
+	return tablesync.NewStreamCursor(applier, name, start, func(use func(plugins.Writer) error) error {
+		return t.spec.WithWriter(s.o.Registry, s.o.Run, s.o.Log, use)
+	})
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/tablesync/decide"
@@ -121,7 +122,7 @@ func (s *Sync) describe(t *table) bool {
 	_, t.isTopic = source.(changelog.Replayer)
 	var why string
 	t.shards, why = plan.LoggedShards(t.spec, source)
-	err = s.withWriter(*t, func(writer plugins.Writer) error {
+	err = t.spec.WithWriter(s.o.Registry, s.o.Run, s.o.Log, func(writer plugins.Writer) error {
 		target, err := targetOf(*t, writer)
 		if err != nil {
 			return err
@@ -130,8 +131,8 @@ func (s *Sync) describe(t *table) bool {
 		if streamed, ok := tablesync.StreamTargetOf(writer); ok {
 			t.database = streamed.StreamDatabase()
 		}
-		if database := sqlWriterOf(writer); database != nil {
-			t.counterDatabase, t.target = database.CounterDatabase(), database.Target
+		if owner, ok := plugins.As[sqltarget.SequenceOwner](writer); ok {
+			t.counterDatabase, t.target = owner.SequenceDatabase()
 		}
 		_, t.purges = plugins.As[rowsync.Purger](writer)
 		linker, ok := plugins.As[plugins.TableLinker](writer)
@@ -139,15 +140,6 @@ func (s *Sync) describe(t *table) bool {
 		return nil
 	})
 	return why == "" && err == nil
-}
-
-func (s *Sync) withWriter(t table, use func(plugins.Writer) error) (err error) {
-	writer, err := t.spec.NewWriter(s.o.Registry, s.o.Run, nil, s.o.Log)
-	if err != nil {
-		return err
-	}
-	defer job.Close("writer", writer, &err)
-	return use(writer)
 }
 
 func targetOf(t table, writer plugins.Writer) (tablesync.Target, error) {
@@ -159,7 +151,7 @@ func targetOf(t table, writer plugins.Writer) (tablesync.Target, error) {
 }
 
 func (s *Sync) withTarget(t table, use func(tablesync.Target) error) error {
-	return s.withWriter(t, func(writer plugins.Writer) error {
+	return t.spec.WithWriter(s.o.Registry, s.o.Run, s.o.Log, func(writer plugins.Writer) error {
 		target, err := targetOf(t, writer)
 		if err != nil {
 			return err
@@ -169,7 +161,7 @@ func (s *Sync) withTarget(t table, use func(tablesync.Target) error) error {
 }
 
 func (s *Sync) withApplier(ctx context.Context, t table, use func(changelog.Applier) error) error {
-	return s.withWriter(t, func(w plugins.Writer) error {
+	return t.spec.WithWriter(s.o.Registry, s.o.Run, s.o.Log, func(w plugins.Writer) error {
 		target, ok := tablesync.StreamTargetOf(w)
 		if !ok {
 			return &plugins.Error{Class: plugins.Bug, Err: errors.New("the record names a stream, but the writer takes none")}

@@ -4,13 +4,13 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // Move writes a batch of columns as a whole run, closes the writer, and returns the rows
 // that were refused.
-func Move(t testing.TB, w *sqlwrite.Writer, columns []plugins.Column, b *plugins.Batch) []plugins.RowError {
+func Move(t testing.TB, w *sqltarget.Writer, columns []plugins.Column, b *plugins.Batch) []plugins.RowError {
 	t.Helper()
 	ctx := t.Context()
 	must := func(err error) {

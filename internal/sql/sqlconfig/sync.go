@@ -1,0 +1,46 @@
+package sqlconfig
+
+import (
+	"cmp"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
+	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/syncconfig"
+)
+
+var _ syncconfig.Config = (*Config)(nil)
+
+// Syncs reports whether the job makes the table equal to its source.
+func (c *Config) Syncs() bool { return c.Mode == modeSync }
+
+// validateSync also lets a sync follow the columns of its source in any table.
+func (c *Config) validateSync() (found []plugins.Finding) {
+	if !c.Syncs() {
+		if !c.Sync.IsZero() {
+			return append(c.Sync.Validate(), c.Unused("sync", `without "mode": "sync"`))
+		}
+		return nil
+	}
+	c.SchemaChange, c.Create = cmp.Or(c.SchemaChange, sqlddl.ChangeAdd), cmp.Or(c.Create, createMissing)
+	if d := c.Dialect(); d == plugins.DialectFlinkX || d == plugins.DialectDataX {
+		found = append(found, plugins.Misconfigured("mode", "only a native job can sync", "weft sync --save writes one"))
+	}
+	if c.writes != Insert {
+		found = append(found, plugins.Misconfigured("writeMode", "a sync chooses between insert and update for each row", "remove it"))
+	}
+	return append(found, c.Sync.Validate()...)
+}
+
+// SyncSettings implements syncconfig.Config.
+func (c *Config) SyncSettings() syncconfig.Settings { return c.Sync }
+
+// RecentSettings returns the settings of a sync; none in another mode.
+//
+// Deprecated: Use SyncSettings.
+func (c *Config) RecentSettings() rowsync.RecentSettings {
+	if !c.Syncs() {
+		return rowsync.RecentSettings{}
+	}
+	return c.Sync
+}

@@ -1,0 +1,73 @@
+package sqldb
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"hash/fnv"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+)
+
+// CutoverDatabase is equal for the writers whose tables one cut-over can take. It is "" unless the job syncs into MySQL,
+// MariaDB or PostgreSQL. It does no I/O.
+func (db *Database) CutoverDatabase() string {
+	if !db.Config.Syncs() || db.System.FindTable == nil {
+		return ""
+	}
+	return db.ConnectionName()
+}
+
+// cutoverTag identifies the session of the cut-over of this job. A lock of MySQL holds for the whole server.
+func (db *Database) cutoverTag() uint64 {
+	h := fnv.New64a()
+	fmt.Fprintf(h, "weft cut-over\x00%s\x00%s", db.Endpoint.Targets[0].Database, db.Setup.Job)
+	return h.Sum64()
+}
+
+// AnnounceCutover makes IsCutoverActive true for other writers, until this one is closed or its process dies.
+func (db *Database) AnnounceCutover(ctx context.Context) error {
+	s, err := db.Connect(ctx)
+	if err != nil {
+		return err
+	}
+	db.isSessionAltered = true // no other writer may get this session
+	db.System.Tag(ctx, s, db.cutoverTag())
+	return nil
+}
+
+// IsCutoverActive reports whether another writer has announced a cut-over of this job.
+func (db *Database) IsCutoverActive(ctx context.Context) (bool, error) {
+	s, err := db.Connect(ctx)
+	if err != nil {
+		return false, err
+	}
+	return db.System.IsTagged(ctx, s, db.cutoverTag()), nil
+}
+
+// CheckSyncInto returns the error with which each sync would refuse the writer's table, such as one for a parent of inheritance.
+func (db *Database) CheckSyncInto(ctx context.Context) error {
+	refuse := db.System.Merger.Refuse
+	if refuse == nil {
+		return nil
+	}
+	s, err := db.Connect(ctx)
+	if err != nil {
+		return err
+	}
+	return refuse(ctx, s, db.Target)
+}
+
+// AdoptTable makes the writer's table one of weft's own, so that it follows each migration. made is the text in CreatedTable
+// of its copy in the same system.
+func (db *Database) AdoptTable(ctx context.Context, made string) error {
+	var design *sqlddl.Made
+	if err := json.Unmarshal([]byte(made), &design); err != nil {
+		return fmt.Errorf("read the design of table %s: %w", db.Target, err)
+	}
+	d, err := db.ConnectDDL(ctx)
+	if err != nil {
+		return err
+	}
+	return db.System.WrapError("write "+CreatedTable, d.CreatedList().SetAfter(ctx, nil, design))
+}

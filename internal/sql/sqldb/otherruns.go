@@ -1,0 +1,83 @@
+package sqldb
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/retry"
+)
+
+// DropRun removes the checkpoints and the staging tables of a run into the target.
+func (db *Database) DropRun(ctx context.Context, s Session, run string) error {
+	checkpoints := db.Checkpoints().Of(run)
+	// These go first, because a missing staging table looks like a finished swap.
+	if err := checkpoints.Delete(ctx, s); err != nil && !db.System.IsTableMissing(err) {
+		return err
+	}
+	staging, replaced := StagingNames(run, db.Target.Name, db.System.NameLimit)
+	for _, name := range []string{staging, replaced} {
+		if err := db.DropIfExists(ctx, s, sqlconn.Table{Schema: db.Target.Schema, Name: name}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// OtherRun is another run that has a row in the checkpoint table: it has not ended.
+type OtherRun struct {
+	Run    string
+	Row    CheckpointRow
+	Origin RunOrigin
+	// Legacy marks a run of weft 0.1.0, which stored no origin.
+	Legacy bool
+}
+
+// OtherRuns returns the other runs into the table. Those of weft 0.1.0 are returned if their id
+// starts with the job's name. The newest come first, because they most likely wrote the existing rows.
+func (db *Database) OtherRuns(ctx context.Context, s Session) (list []OtherRun, err error) {
+	rows, err := db.IfExists(s, db.CheckpointTable()).Query(ctx, db.Checkpoints().expand("SELECT {run}, {generation}, {attempt}, {sequence}, {manifest} FROM {}"+db.System.NoLockHint+
+		" WHERE {split} = ? AND {run} <> ? ORDER BY {changed} DESC"),
+		runSplit, db.Checkpoints().Run)
+	if db.System.IsTableMissing(err) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("look for unfinished runs: %w", err)
+	}
+	for _, cells := range rows {
+		run, err := parseRow(cells[1:])
+		if err != nil || cells[0] == nil {
+			continue // that run reports its own error
+		}
+		o, known := OriginOf(run)
+		if known && o.Table == db.Target.Name || !known && strings.HasPrefix(*cells[0], db.Setup.Job+"-") {
+			list = append(list, OtherRun{Run: cmp.Or(o.Run, *cells[0]), Row: *run, Origin: o, Legacy: !known})
+		}
+	}
+	return list, nil
+}
+
+// StaysActive reports whether another run has a session. It waits a moment, because the session of a
+// killed process does not end at once.
+func (db *Database) StaysActive(ctx context.Context, s Session, run string) bool {
+	errActive := errors.New("active")
+	soon := retry.Backoff{First: 100 * time.Millisecond, Most: time.Second, Tries: 6}
+	err := soon.Do(ctx, func(error) bool { return true }, func() error {
+		if db.IsRunTagged(ctx, s, run) || db.System.IsTagged(ctx, s, TagOfWholeRun(run)) {
+			return errActive
+		}
+		return nil
+	})
+	return err != nil
+}
+
+// UndoBegin deletes the row that Begin inserted, unless a generation owns it.
+func (c Checkpoints) UndoBegin(ctx context.Context, conn Conn) error {
+	_, err := conn.Exec(ctx, c.expand("DELETE FROM {} WHERE {run} = ? AND {split} = ? AND {generation} = 0"), c.Run, runSplit)
+	return err
+}

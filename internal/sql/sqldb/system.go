@@ -1,0 +1,109 @@
+package sqldb
+
+import (
+	"context"
+
+	"github.com/weft-hadoop/weft/internal/sql/inventory"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// System holds the database-specific parts of writing. It has no state, and each plugin has one
+// value.
+type System struct {
+	Dialect
+	SessionTagger
+	Stager
+	TableInspector
+	ErrorClassifier
+	// FindTrigger returns the name of a trigger that may change rows which are
+	// inserted into a table; "" if it has none.
+	FindTrigger func(ctx context.Context, c Conn, t sqlconn.Table) (string, error)
+	// FindInterference names a part of a table that acts when the table is emptied and filled, as in "the trigger t"; "" if
+	// there is none. It is nil unless Stager.Swap renames tables.
+	FindInterference func(ctx context.Context, c Conn, t sqlconn.Table) (string, error)
+	// ExplainSlowLoad, if not nil, says why a session cannot send rows in the fastest way; "" if it can. It does no I/O.
+	ExplainSlowLoad func(Session) string
+	// FindTable returns false only for a table that certainly does not exist, and does not fail for one. It is nil if the
+	// server logs no failed statements.
+	FindTable func(ctx context.Context, c Conn, t sqlconn.Table) (mayExist bool, _ error)
+	// WarnOfStaging, if not nil, says what harm a staging table beside a target does. The target may be missing.
+	WarnOfStaging func(ctx context.Context, c Conn, target sqlconn.Table) ([]plugins.Finding, error)
+	// RowCount returns the number of rows of a table from the catalogue. Only a database whose
+	// TableIdentity survives a TRUNCATE sets it.
+	RowCount func(ctx context.Context, c Conn, t sqlconn.Table) (int64, error)
+	// DDL returns the dialect in which a session creates tables. It does no I/O.
+	DDL func(c Catalog) sqlddl.Dialect
+	// Inventory lists the objects of the database, for readers too.
+	Inventory inventory.Func
+	// ListCounters, if not nil, returns the counters of each of some tables. It needs only a few queries.
+	ListCounters func(ctx context.Context, query sqlddl.Query, tables []sqlconn.Table) ([][]sqlconn.Counter, error)
+	// ShowState, if not nil, is sqlread.StateShower.ShowState. Such a System has Triggers.
+	ShowState func(ctx context.Context, c Conn, t sqlconn.Table) (string, error)
+	// RedefinesCounters says that setting a counter also resets its options. The job must then ask for identities.
+	RedefinesCounters bool
+	// Parents, Refiller and Suspender are optional.
+	Parents  Parents
+	Refiller Refiller
+	// Merger is nil if a sync must replace all rows.
+	Merger    *Merger
+	Suspender *Suspender
+	// Triggers is nil if weft cannot suspend triggers.
+	Triggers *TriggerSuspender
+	// Linker is nil if the database has no foreign keys.
+	Linker *Linker
+	// Briefly, if not nil, runs statements that fail with a lock conflict instead of waiting for a reader.
+	Briefly func(ctx context.Context, c Conn, run func() error) error
+	// WithShortWaits, if not nil, runs statements that wait at most two seconds for each lock.
+	WithShortWaits func(ctx context.Context, c Conn, run func() error) error
+	// Rebuilder is nil if weft cannot build a table anew.
+	Rebuilder *Rebuilder
+	// KeyBuilder is nil if a new table gets its key before its rows.
+	KeyBuilder *KeyBuilder
+	// DateTextsOf names the source system whose dates the server takes as texts, also those that no calendar has. Optional.
+	DateTextsOf string
+}
+
+// SessionTagger tags the session that writes a split with a number. Any process can then find and end a
+// session that hangs with locked rows. If the server or the account does not allow that, timeouts
+// apply.
+type SessionTagger interface {
+	// Tag and Untag are best effort: the checkpoint row decides who may write.
+	Tag(ctx context.Context, c Conn, tag uint64)
+	Untag(ctx context.Context, c Conn, tag uint64)
+	// KillTagged ends another session that has the tag, and returns its name; "" if there is none.
+	KillTagged(ctx context.Context, c Conn, tag uint64) (session string)
+	// IsTagged reports whether another session has the tag.
+	IsTagged(ctx context.Context, c Conn, tag uint64) bool
+}
+
+// NoSessionTags is the SessionTagger of databases whose sessions cannot be found, or cannot hang.
+type NoSessionTags struct{}
+
+// Tag implements SessionTagger.
+func (NoSessionTags) Tag(context.Context, Conn, uint64) {}
+
+// Untag implements SessionTagger.
+func (NoSessionTags) Untag(context.Context, Conn, uint64) {}
+
+// KillTagged implements SessionTagger.
+func (NoSessionTags) KillTagged(context.Context, Conn, uint64) string { return "" }
+
+// IsTagged implements SessionTagger.
+func (NoSessionTags) IsTagged(context.Context, Conn, uint64) bool { return false }
+
+// ErrorClassifier classifies the errors of a Conn.
+type ErrorClassifier struct {
+	// IsLockConflict matches a lock timeout or deadlock. IsCreateConflict matches two sessions that create one table
+	// at once. A retry may succeed.
+	IsLockConflict, IsCreateConflict func(error) bool
+	// IsTableMissing reports whether there is no such table.
+	IsTableMissing func(error) bool
+	// IsCommitUnknown reports whether an error leaves the outcome of COMMIT unknown.
+	IsCommitUnknown func(error) bool
+	// RowError converts an error that a row caused.
+	RowError func(l *LoadTarget, err error) (row plugins.RowError, isRowError bool)
+	// WrapError classifies an error. op names the operation and its object.
+	WrapError func(op string, err error) error
+}

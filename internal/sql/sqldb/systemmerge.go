@@ -1,0 +1,87 @@
+package sqldb
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+)
+
+// HashInGroups builds a Merger.Content for a server that limits the input of a hash. hash gets at most size
+// expressions, which are parts or its own results.
+func HashInGroups(parts []string, size int, hash func(parts []string) string) string {
+	if len(parts) <= size {
+		return hash(parts)
+	}
+	var hashes []string
+	for some := range slices.Chunk(parts, size) {
+		hashes = append(hashes, hash(some))
+	}
+	return HashInGroups(hashes, size, hash)
+}
+
+// DeleteNumbered returns Merger.DeleteEach for a database with window functions, in which some columns identify any row.
+func DeleteNumbered(id ...string) func(ctx context.Context, c Conn, table, gone, content string) (int64, error) {
+	return func(ctx context.Context, c Conn, table, gone, content string) (int64, error) {
+		numbered := "SELECT " + JoinEach("%[1]s AS weft_%[1]s", id, ", ") + ", " + content + " AS weft_content, " +
+			"row_number() OVER (PARTITION BY " + content + ") AS weft_number FROM " + table +
+			" WHERE " + content + " IN (SELECT " + content + " FROM " + gone + ")"
+		counted := "SELECT " + content + " AS weft_content, count(*) AS weft_rows FROM " + gone + " GROUP BY 1"
+		return c.Exec(ctx, "DELETE FROM "+table+" WHERE ("+strings.Join(id, ", ")+") IN (SELECT "+JoinEach("weft_%s", id, ", ")+
+			" FROM ("+numbered+") n JOIN ("+counted+") g USING (weft_content) WHERE weft_number <= weft_rows)")
+	}
+}
+
+// Merger is the SQL with which a sync changes single rows.
+type Merger struct {
+	// Update returns the statement that copies columns from table s into table t, where a condition on t and s holds.
+	// All names are quoted.
+	Update func(t, s, condition string, columns []string) string
+	// Content, if not nil, returns an expression that is equal for two rows only if these columns have the same values.
+	Content func(columns []TargetColumn) string
+	// HasContent, if not nil, reports whether Content is exact for these columns on this server.
+	HasContent func(ctx context.Context, c Conn, columns []TargetColumn) (bool, error)
+	// DeleteEach deletes one row of a table for each row of the table gone with the same content, and counts them. Only a
+	// system that has it takes a stream.
+	DeleteEach func(ctx context.Context, c Conn, table, gone, content string) (int64, error)
+	// HasChecksums says that the reader of the target is a sqlsum.Server.
+	HasChecksums bool
+	// LacksRowValues says that the server does not know (a, b) IN (SELECT ...).
+	LacksRowValues bool
+	// JoinsInDelete says that a DELETE with a subquery is fast only in the form for several tables, as in MySQL.
+	JoinsInDelete bool
+	// CountsOnlyChanges says that the count of an UPDATE lacks the rows that keep their values.
+	CountsOnlyChanges bool
+	// ChecksAfterStatement says that unique keys are checked at the end of a statement, so that one UPDATE can swap values.
+	ChecksAfterStatement bool
+	// NeedsReinsert, if not nil, matches further errors of an UPDATE that DELETE and INSERT can avoid.
+	NeedsReinsert func(error) bool
+	// Now, if not empty, replaces CURRENT_TIMESTAMP in the mark of a deleted row.
+	Now string
+	// KeyLiteral, if not nil, is the sqlread.SQL.TypedLiteral with which rows are looked up and deleted.
+	KeyLiteral func(k sqlread.KeyColumn, operator, text string) string
+	// Identity, if not nil, returns the quoted column of a table that no UPDATE can set, or "". WithIdentity lets an INSERT set it.
+	Identity     func(ctx context.Context, c Conn, t sqlconn.Table) (string, error)
+	WithIdentity func(table, insert string) string
+	// Overriding, if not nil, returns what stands before the query of an INSERT that has values for identity columns.
+	Overriding func(Conn) string
+	// Refuse, if not nil, returns an error for a table whose rows cannot be changed in any order.
+	Refuse func(ctx context.Context, c Conn, t sqlconn.Table) error
+}
+
+// UpdateFrom returns Merger.Update for a database with UPDATE ... FROM. verb begins the statement.
+func UpdateFrom(verb string) func(t, s, condition string, columns []string) string {
+	return func(t, s, condition string, columns []string) string {
+		return verb + " " + t + " AS t SET " + JoinEach("%[1]s = s.%[1]s", columns, ", ") + " FROM " + s + " AS s WHERE " + condition
+	}
+}
+
+// OverridingClause returns what stands before the query of an INSERT that has values for identity columns; it may be "".
+func (merger *Merger) OverridingClause(c Conn) string {
+	if merger.Overriding == nil {
+		return ""
+	}
+	return merger.Overriding(c)
+}

@@ -1,0 +1,140 @@
+package sqlsync
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// PlanComparison implements SyncSteps.
+func (sy *Syncer) PlanComparison(ctx context.Context, t *sqldb.Table, target []plugins.Column) (found []plugins.Finding, _ error) {
+	sy.newKey, sy.oldMarkColumns = nil, nil
+	key, why := sy.chooseSyncKey(t, target)
+	mark := sy.MarkColumn()
+	isMark := func(c plugins.Column) bool {
+		return strings.EqualFold(c.Name, mark) && canTakeMarks(c)
+	}
+	sy.migrator.Plan.Written = target
+	switch {
+	case len(sy.Config.KeyColumns()) > 0 && sqldb.KeyOf(sqldb.KeyNamed(t.Keys, sy.Config.KeyColumns()), target) == nil:
+		return []plugins.Finding{sqlddl.Failure("name a key that the table has. To give it this one, "+schemachange.RebuildHint(sy.Setup.Migration),
+			"(%s) is no unique key of table %s that the job writes", strings.Join(sy.Config.KeyColumns(), ", "), t)}, nil
+	case key == nil && !sy.Config.Sync.Removes():
+		return []plugins.Finding{sqlddl.Failure("sync this table on its own, with --key or with --deletes apply",
+			"a sync cannot %s the deleted rows of table %s, because %s", sy.Config.Sync.Deletes, t, why)}, nil
+	case mark != "" && !slices.ContainsFunc(target, isMark):
+		return []plugins.Finding{sqlddl.Failure("add that column in a transform, as cast(null as timestamp)",
+			"deletes are marked in %q, but the job writes no such column of times that takes NULL", mark)}, nil
+	case sy.migrator.Plan.Rebuilds():
+		sy.newKey = key
+		return []plugins.Finding{syncNote("table %s is rebuilt, because %s", t, sy.migrator.Plan.Migration.WhyRebuilt)}, nil
+	case sy.migrator.Plan.Creates:
+		sy.newKey = key
+		return []plugins.Finding{syncNote("creates %s, and loads all rows", t)}, nil
+	case key == nil:
+		note, err := sy.planKeyless(ctx, t, why)
+		return append(slices.Concat(sy.warnOfOwnColumns(t, target), sy.checkGenerated(t, target)), note), err
+	}
+	sy.migrator.Plan.ComparedKey = key
+	found = append(slices.Concat(sy.writer.WarnOfDropped(t, target), sy.checkGenerated(t, target)), syncNote("compares the rows of %s by (%s)", t, strings.Join(key, ", ")))
+	c, err := sy.db.Connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if err := sy.findOldMarkColumns(ctx, c, t, target); err != nil {
+		return nil, err
+	}
+	triggers, err := sy.planTriggers(ctx, c, t)
+	return append(found, triggers...), err
+}
+
+func syncNote(format string, args ...any) plugins.Finding {
+	return plugins.Finding{Severity: plugins.Note, Key: "mode", Text: fmt.Sprintf("the sync "+format, args...)}
+}
+
+// chooseSyncKey returns the first unique key by which rows can be looked up, or else why there is none.
+func (sy *Syncer) chooseSyncKey(t *sqldb.Table, target []plugins.Column) (key []string, why string) {
+	if sy.System.Merger == nil {
+		return nil, "weft cannot change single rows of this database"
+	}
+	keys, isNamed := t.Keys, len(sy.Config.KeyColumns()) > 0
+	if isNamed {
+		keys = sqldb.KeyNamed(keys, sy.Config.KeyColumns())
+	}
+	why = "it has no unique key that the job writes"
+	isUnfit := func(i int) bool {
+		c, _ := t.Column(target[i].Name)
+		switch kind, source := c.Kind, sy.Setup.Definition; {
+		case c.Generated, c.Untyped, c.Bits != 0, c.SourceType == "money", kind == plugins.KindFloat32, kind == plugins.KindFloat64, kind == plugins.KindJSON:
+			why = fmt.Sprintf("weft cannot look up rows by the key column %q", c.Name)
+		case c.Nullable && !isNamed && source != nil && !source.Columns[i].NotNull && !slices.Contains(source.Key, sy.Setup.Columns[i].Name):
+			why = fmt.Sprintf("the key column %q may be NULL", c.Name)
+		default:
+			return false
+		}
+		return true
+	}
+	for _, key := range keys {
+		if written := sqldb.KeyOf([][]string{key}, target); written != nil && !slices.ContainsFunc(written, isUnfit) {
+			return key, ""
+		}
+	}
+	return nil, why
+}
+
+// warnOfOwnColumns names the columns whose values are lost when all rows are replaced.
+func (sy *Syncer) warnOfOwnColumns(t *sqldb.Table, target []plugins.Column) (found []plugins.Finding) {
+	for _, c := range t.Columns {
+		if !c.Generated && !slices.ContainsFunc(target, func(written plugins.Column) bool { return written.Name == c.Name }) {
+			found = append(found, sqlddl.Warning("", "only the target has column %q, and it gets its default when a row of %s is replaced", c.Name, t))
+		}
+	}
+	return found
+}
+
+// checkGenerated refuses a column that only the target computes, because it cannot take the values of the source.
+func (sy *Syncer) checkGenerated(t *sqldb.Table, target []plugins.Column) (found []plugins.Finding) {
+	omitted := cmp.Or(sy.Setup.Definition, &plugins.Definition{}).Omitted
+	for i, written := range target {
+		name := sy.Setup.Columns[i].Name
+		isComputed := slices.ContainsFunc(omitted, func(text string) bool { return strings.HasPrefix(text, "expression of column "+name+":") })
+		if c, _ := t.Column(written.Name); c.Generated && written.SourceType != sqldb.NotWritten && !isComputed {
+			found = append(found, sqlddl.Failure("make it a plain column, or leave it out with --drop",
+				"table %s computes column %q, so it cannot get the values of the source", t, c.Name))
+		}
+	}
+	return found
+}
+
+// planTriggers says what becomes of the triggers in the table of a sync.
+func (sy *Syncer) planTriggers(ctx context.Context, c sqldb.Conn, t *sqldb.Table) (found []plugins.Finding, err error) {
+	var shared, own []sqldb.Trigger
+	if sy.db.Triggers().AreSuspendedByJob() {
+		shared, own, err = sy.db.Triggers().Find(ctx, sy.migrator.Plan.IsOwn())
+	} else {
+		var name string
+		if name, err = sy.System.FindTrigger(ctx, c, sy.Target); name != "" {
+			own = []sqldb.Trigger{{Kind: sqldb.KindTrigger, Name: name}}
+		}
+	}
+	for _, trigger := range shared {
+		if trigger.Obstacle != nil {
+			return []plugins.Finding{plugins.FindingOf("", trigger.Obstacle)}, nil
+		}
+	}
+	if len(shared) > 0 {
+		found = append(found, syncNote("suspends what the source has too, until the cut-over: %s", sqldb.TriggerNames(shared)))
+	}
+	if len(own) > 0 {
+		found = append(found, sqlddl.Warning("weft diff shows whether it does. Leave out each table that the trigger fills, with --exclude",
+			"%s %s may change the values that the sync writes into %s", own[0].Kind, own[0].Name, t))
+	}
+	return found, sy.System.WrapError("look for triggers", err)
+}

@@ -1,0 +1,35 @@
+package sqlwrite
+
+import (
+	"fmt"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// IrreversibleRows describes the rows that an abort cannot take back; "" if there are none. Only rows inserted directly into
+// the target count: a new run overwrites rows written by key, and a staging table is dropped.
+func (w *Writer) IrreversibleRows() string {
+	if w.IsStaged() || w.Config.Writes() != sqlconfig.Insert {
+		return ""
+	}
+	return "the rows that it has inserted into the target"
+}
+
+// Guarantee says how often a row can arrive, and why.
+func (w *Writer) Guarantee() (plugins.Guarantee, string) {
+	table, writes := w.Config.CheckpointTable, w.Config.Writes()
+	switch {
+	case !w.Config.ExactlyOnce && writes == sqlconfig.Insert:
+		return plugins.AtLeastOnce, "exactlyOnce is false: the rows of a unit that was under way when something failed may be inserted again"
+	case !w.Config.ExactlyOnce:
+		return plugins.EffectivelyOnce, fmt.Sprintf("exactlyOnce is false: a unit may be written again, and %s by key ends in the same rows", writes)
+	case w.Config.Syncs():
+		return plugins.ExactlyOnce, "the changes of a table are collected in a staging table, and applied in one step"
+	case w.IsStaged():
+		return plugins.ExactlyOnce, "rows and their checkpoint (" + table + ") are committed together to a staging table, which takes the table's place in one step"
+	case writes == sqlconfig.Insert:
+		return plugins.ExactlyOnce, "the rows of a unit and their checkpoint (" + table + ") are one transaction; rows are visible from then on"
+	}
+	return plugins.EffectivelyOnce, fmt.Sprintf("the rows of a unit and their checkpoint (%s) are one transaction, so each is written once; of source rows with one key the last remains", table)
+}
