@@ -140,7 +140,7 @@ func (f *Follower) moveCounters(ctx context.Context) error {
 		if !t.hasNewRows || f.open.isBegun {
 			continue
 		}
-		if err := t.target.MoveCounters(ctx); err != nil {
+		if err := t.target.MoveSequences(ctx); err != nil {
 			return err
 		}
 		t.hasNewRows = false

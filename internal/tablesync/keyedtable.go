@@ -300,5 +300,5 @@ func (t *keyedTable) DeleteRange(context.Context, int, cdc.Range) (int64, error)
 	return 0, errOnlyKeys("a partition was dropped")
 }
 
-// MoveCounters implements changelog.AppliedTable. A keyed store has none.
-func (t *keyedTable) MoveCounters(context.Context) error { return nil }
+// MoveSequences implements changelog.AppliedTable. A keyed store has none.
+func (t *keyedTable) MoveSequences(context.Context) error { return nil }

@@ -12,12 +12,12 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
-var _ sqlddl.CounterMover = ddl{}
+var _ sqlddl.SequenceMover = ddl{}
 
-// MoveCounters implements sqlddl.CounterMover. Tables may share a sequence, so each statement locks it against those of
+// MoveSequences implements sqlddl.SequenceMover. Tables may share a sequence, so each statement locks it against those of
 // other tables. A sequence that is narrower than its column is widened when it must be. Any other counter stops at the
 // end of its range.
-func (d ddl) MoveCounters(ctx context.Context, query sqlddl.Query, t sqlconn.Table, next func(column string) string) (list []string, _ error) {
+func (d ddl) MoveSequences(ctx context.Context, query sqlddl.Query, t sqlconn.Table, next func(column string) string) (list []string, _ error) {
 	rows, err := query(ctx, "SELECT attname, (SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = attrelid AND adnum = attnum), "+
 		"pg_get_serial_sequence(attrelid::regclass::text, attname), atttypid::regtype FROM pg_attribute WHERE attrelid = "+regclass(t)+" AND attnum > 0 AND NOT attisdropped "+
 		"AND (SELECT typcategory FROM pg_type WHERE oid = atttypid) = 'N' ORDER BY attnum")

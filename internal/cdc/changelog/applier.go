@@ -96,8 +96,8 @@ type AppliedTable interface {
 	ClearChildren(ctx context.Context, columns []int, values Values) (int64, error)
 	// DeleteRange deletes the rows of a partition, as the job deletes any row, and counts them.
 	DeleteRange(ctx context.Context, column int, r cdc.Range) (int64, error)
-	// MoveCounters lets sequences follow the rows. It is called between transactions.
-	MoveCounters(ctx context.Context) error
+	// MoveSequences lets sequences follow the rows. It is called between transactions.
+	MoveSequences(ctx context.Context) error
 }
 
 // TableChanges is what some transactions have done to one table. An Applier may change the batches.

@@ -186,5 +186,5 @@ func (t *sessionTable) DeleteRange(context.Context, int, cdc.Range) (int64, erro
 	return 0, errors.ErrUnsupported
 }
 
-// MoveCounters implements changelog.AppliedTable. A Store has no sequences.
-func (t *sessionTable) MoveCounters(context.Context) error { return nil }
+// MoveSequences implements changelog.AppliedTable. A Store has no sequences.
+func (t *sessionTable) MoveSequences(context.Context) error { return nil }

@@ -164,9 +164,9 @@ func (t *appliedTable) CountRows(ctx context.Context, most int64) (int64, error)
 	return t.writer.DB.CountRows(ctx, t.writer.LiveCondition(t.table), most)
 }
 
-// MoveCounters implements changelog.AppliedTable. Other servers keep their counters above the rows, and would need an ALTER.
-func (t *appliedTable) MoveCounters(ctx context.Context) error {
-	if _, hasSequences := t.writer.System.DDL(t.session).(sqlddl.CounterMover); !hasSequences {
+// MoveSequences implements changelog.AppliedTable. Other servers keep their sequences above the rows, and would need an ALTER.
+func (t *appliedTable) MoveSequences(ctx context.Context) error {
+	if _, hasSequences := t.writer.System.DDL(t.session).(sqlddl.SequenceMover); !hasSequences {
 		return nil
 	}
 	return t.writer.Migrator.MoveSequencesTo(ctx, t.session, nil)

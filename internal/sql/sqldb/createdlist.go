@@ -15,7 +15,7 @@ import (
 //	name    identity  mark
 //	orders  16421     {"types":{"id":"integer","note":"text"},"declared":true}
 //
-// The column mark has an sqlddl.Made. It is not in the table itself, so that a copy has the catalogue of its source.
+// The column mark has an sqlddl.Made. It is not in the table itself, so that a copy has the catalog of its source.
 const CreatedTable = "_weft_created"
 
 // CreatedList reads and writes the row of a writer's table.
@@ -78,7 +78,7 @@ func (l CreatedList) MadeOf(ctx context.Context, identity string) (*sqlddl.Made,
 }
 
 // SetAfter runs statements, and then stores what weft has made. Both are one transaction if the server can do that.
-// It keeps the concessions that the slots of the run have stored.
+// It keeps the relaxations that the slots of the run have stored.
 func (l CreatedList) SetAfter(ctx context.Context, statements []string, made *sqlddl.Made) error {
 	return l.store(ctx, statements, func(row []*string) *sqlddl.Made { return l.db.WithRelaxationsOfRun(made, row) })
 }
@@ -136,15 +136,15 @@ func (j *Job) PlanID() string {
 	return j.Setup.Run + " " + j.Setup.Planned.UTC().Format(time.RFC3339Nano)
 }
 
-// WithRelaxationsOfRun returns a design with those concessions in a row of CreatedTable that the run has made since its plan.
+// WithRelaxationsOfRun returns a design with those relaxations in a row of CreatedTable that the run has made since its plan.
 func (j *Job) WithRelaxationsOfRun(made *sqlddl.Made, row []*string) *sqlddl.Made {
 	var known *sqlddl.Made
 	if made == nil || made.Design == nil || row == nil || json.Unmarshal([]byte(sqlconn.Text(row[1])), &known) != nil {
 		return made
 	}
-	for _, c := range known.Concessions() {
+	for _, c := range known.Relaxations() {
 		if c.Plan == j.PlanID() {
-			made = made.Concede(c)
+			made = made.Relax(c)
 		}
 	}
 	return made

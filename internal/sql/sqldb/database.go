@@ -16,8 +16,10 @@ type Database struct {
 	*connection
 	connector Connector
 
-	// HasSuspendedKeys and hasSuspendedTriggers say that the run of this master must bring back foreign keys or triggers.
-	HasSuspendedKeys, hasSuspendedTriggers bool
+	// HasSuspendedKeys says that the run of this master has suspended a foreign key of the table.
+	HasSuspendedKeys bool
+	// hasSuspendedTriggers says that the copy of this master must resume triggers.
+	hasSuspendedTriggers bool
 }
 
 // Opener is the validated writer config of an SQL plugin.
@@ -40,7 +42,7 @@ func (db *Database) Close() error {
 	return nil
 }
 
-// DescribeTarget returns what the catalogue says about the job's table.
+// DescribeTarget returns what the catalog says about the job's table.
 func (db *Database) DescribeTarget(ctx context.Context) (*Table, error) {
 	s, err := db.Connect(ctx)
 	if err != nil {

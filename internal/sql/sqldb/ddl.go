@@ -123,7 +123,7 @@ func (db *Database) Patiently(ctx context.Context, step func() error) error {
 	}
 }
 
-// IsNamedAs reports whether a part of the target was designed under one of some names.
+// IsNamedAs reports whether an index or a constraint of the target was designed under one of some names.
 func (d DDL) IsNamedAs(stored string, designed ...string) bool {
 	return slices.ContainsFunc(designed, func(name string) bool { return d.Dialect.Traits().IsNamed(d.db.Target.Name, stored, name) })
 }

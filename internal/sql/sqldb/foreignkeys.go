@@ -23,7 +23,7 @@ type ForeignKey struct {
 	hasPartitions bool // one of its tables is partitioned, or is a partition
 	// IsOpaque says that only the server can check it, as when a policy hides rows from the session.
 	IsOpaque bool
-	// IsDisabled says that it neither checks nor cascades. It still ties its tables, because a sync may restore it.
+	// IsDisabled says that it neither checks nor cascades. It still keeps its tables in one group, because a sync may restore it.
 	IsDisabled bool
 	// RestrictsParents says that no parent may leave its children, also if the key is not enforced for them.
 	RestrictsParents bool
@@ -35,7 +35,7 @@ type ForeignKey struct {
 // ID is unique among the foreign keys of a database.
 func (l ForeignKey) ID() string { return l.Child.String() + "\x00" + l.Name }
 
-// IsEnd reports whether one end of the link is a certain table.
+// IsEnd reports whether one end of the foreign key is a certain table.
 func (l ForeignKey) IsEnd(end, t sqlconn.Table) bool {
 	if l.IgnoresCase {
 		return strings.EqualFold(end.Name, t.Name) && (end.Schema == "" || strings.EqualFold(end.Schema, t.Schema))
@@ -43,7 +43,7 @@ func (l ForeignKey) IsEnd(end, t sqlconn.Table) bool {
 	return end.Name == t.Name && end.Schema == t.Schema
 }
 
-// IsNamedAs reports whether one end of the link is one of the tables.
+// IsAmong reports whether one end of the foreign key is one of the tables.
 func (l ForeignKey) IsAmong(end sqlconn.Table, tables []sqlconn.Table) bool {
 	return slices.ContainsFunc(tables, func(t sqlconn.Table) bool { return l.IsEnd(end, t) })
 }

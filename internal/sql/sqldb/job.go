@@ -70,7 +70,7 @@ func (j *Job) KeepChoices(known *sqlddl.Made, source []plugins.Column) {
 	switch {
 	case j.Config.CreateWith == nil:
 		j.Config.CreateWith = known.With
-	case !j.Setup.Migration.Rebuild: // a rebuild is the way to fewer parts
+	case !j.Setup.Migration.Rebuild: // a rebuild is the way to copy less
 		j.Config.CreateWith = j.Config.Parts(known.With...)
 	}
 	isLost := func(name string) bool {

@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 )
 
-// A server may log each statement that fails, and such errors hide the real ones. So a writer asks the catalogue before it
+// A server may log each statement that fails, and such errors hide the real ones. So a writer asks the catalog before it
 // uses a table that a healthy target may lack. That question takes the place of the failing statement. It is not repeated
 // once it has found one of weft's own tables, so it costs no round trip for each table of a run.
 
@@ -24,7 +24,7 @@ var turns sync.Map
 
 // isMissing reports whether a table is known not to exist. After an error it is false, so the statement reports that.
 func (db *Database) isMissing(ctx context.Context, c Catalog, t sqlconn.Table) bool {
-	if db.System.FindTable == nil || c.InTransaction() { // a transaction may see an old catalogue
+	if db.System.FindTable == nil || c.InTransaction() { // a transaction may see an old catalog
 		return false
 	}
 	if _, wasFound := foundTables.Load(db.tableKey(t)); wasFound {

@@ -31,7 +31,7 @@ const SyncedTable = "_weft_synced"
 // emptyRecord stands for a row without a text. weft 0.4.0 wrote one when it took a table over.
 const emptyRecord = "{}"
 
-// LoadRecord returns the record of the table. IsOwnSuspension says that a plan has already found that weft has created the table.
+// LoadRecord returns the record of the table. isOwn says that a plan has already found that weft has created the table.
 func (db *Database) LoadRecord(ctx context.Context, isOwn bool) (r plugins.SyncRecord, _ error) {
 	s, err := db.Connect(ctx)
 	if err != nil {

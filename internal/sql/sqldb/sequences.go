@@ -12,9 +12,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// sequenceOf returns zero if no counter numbers the column. The target may spell its name in another case.
-func sequenceOf(counters []sqlconn.Counter, column string) (found sqlconn.Counter) {
-	for _, c := range counters {
+// sequenceOf returns zero if no sequence numbers the column. The target may spell its name in another case.
+func sequenceOf(sequences []sqlconn.Counter, column string) (found sqlconn.Counter) {
+	for _, c := range sequences {
 		if c.Column == column || found.Column == "" && strings.EqualFold(c.Column, column) {
 			found = c
 		}
@@ -22,10 +22,10 @@ func sequenceOf(counters []sqlconn.Counter, column string) (found sqlconn.Counte
 	return found
 }
 
-// SequenceWork is what the counters of a table need.
+// SequenceWork is what the sequences of a table need.
 type SequenceWork struct {
 	Statements []string
-	// Warnings name the counters that the statements leave behind those of the source.
+	// Warnings name the sequences that the statements leave behind those of the source.
 	Warnings []string
 }
 
@@ -36,14 +36,14 @@ func (w *SequenceWork) warn(table sqlconn.Table, column, why string) {
 }
 
 // PlanSequences finds the statements that move the sequences of the table beyond its rows, and at least to those of the
-// source. IsOwnSuspension says that weft has made the table.
+// source. isOwn says that weft has made the table.
 func (db *Database) PlanSequences(ctx context.Context, s Catalog, source []sqlconn.Counter, isOwn bool) (work SequenceWork, err error) {
 	if !db.movesSequences() {
 		return work, nil
 	}
 	d := db.DDLOn(s)
-	if mover, ok := d.Dialect.(sqlddl.CounterMover); ok {
-		work.Statements, err = mover.MoveCounters(ctx, s.Query, db.Target, func(column string) string {
+	if mover, ok := d.Dialect.(sqlddl.SequenceMover); ok {
+		work.Statements, err = mover.MoveSequences(ctx, s.Query, db.Target, func(column string) string {
 			wanted := sequenceOf(source, column)
 			if !isOwn || !db.Config.With(sqlddl.WithIdentity) { // otherwise the design has warned
 				work.warn(db.Target, column, wanted.Unreadable)
@@ -52,7 +52,7 @@ func (db *Database) PlanSequences(ctx context.Context, s Catalog, source []sqlco
 		})
 		return work, err
 	}
-	if len(source) == 0 || isOwn { // the migrator sets the counters of weft's own tables
+	if len(source) == 0 || isOwn { // the migrator sets the sequences of weft's own tables
 		return work, nil
 	}
 	have, err := d.Inspect(ctx, db.Target)
@@ -66,7 +66,7 @@ func (db *Database) PlanSequences(ctx context.Context, s Catalog, source []sqlco
 			continue
 		}
 		work.warn(db.Target, c.Name, wanted.Unreadable)
-		if !db.System.RedefinesCounters || db.Config.With(sqlddl.WithIdentity) {
+		if !db.System.RedefinesSequences || db.Config.With(sqlddl.WithIdentity) {
 			design.Columns = append(design.Columns, sqlddl.Column{Name: c.Name, Identity: &plugins.Identity{Next: wanted.Next, Step: wanted.Step}})
 		} else if (sqlconn.Counter{Next: c.Identity.Next, Step: c.Identity.Step}).IsBehind(wanted) {
 			work.warn(db.Target, c.Name, "weft must define the identity again to set it. To allow that, add --with key,identity")
@@ -90,8 +90,8 @@ func (db *Database) ApplySequences(ctx context.Context, s Catalog, work Sequence
 	return nil
 }
 
-// SetSequences runs statements that move counters. In MySQL they wait for all readers of the table, and block the later
-// ones. So a sync leaves them to its next run if the table is in use. The server keeps its counter above the rows anyway.
+// SetSequences runs statements that move sequences. In MySQL they wait for all readers of the table, and block the later
+// ones. So a sync leaves them to its next run if the table is in use. The server keeps its sequence above the rows anyway.
 func (db *Database) SetSequences(ctx context.Context, c Conn, statements ...string) error {
 	run := func() error { return ExecEach(ctx, c, statements) }
 	if len(statements) == 0 || !db.Config.Syncs() || db.System.Briefly == nil {
@@ -114,7 +114,7 @@ func (db *Database) WarnOfSequences(err error) error {
 	return nil
 }
 
-// These methods set the counters of tables that have no run, as in a sync by log. They need no plan.
+// These methods set the sequences of tables that have no run, as in a sync by log. They need no plan.
 
 // SequenceDatabase returns a name that is equal for the tables that one call of FindSequencesBehind can take, and the
 // job's table. The name is "" if the job leaves sequences as they are. It does no I/O.
@@ -125,7 +125,7 @@ func (db *Database) SequenceDatabase() (name string, table sqlconn.Table) {
 	return db.ConnectionName(), db.Target
 }
 
-// FindSequencesBehind returns the indexes of the tables that may need AdvanceSequences. source has the counters of each.
+// FindSequencesBehind returns the indexes of the tables that may need AdvanceSequences. source has the sequences of each.
 func (db *Database) FindSequencesBehind(ctx context.Context, tables []sqlconn.Table, source [][]sqlconn.Counter) (behind []int, _ error) {
 	if db.System.ListCounters == nil {
 		for i := range tables {
@@ -140,19 +140,19 @@ func (db *Database) FindSequencesBehind(ctx context.Context, tables []sqlconn.Ta
 		return nil, err
 	}
 	own, err := db.System.ListCounters(ctx, s.Query, tables)
-	for i, counters := range own {
+	for i, sequences := range own {
 		isBehind := func(c sqlconn.Counter) bool {
 			wanted := sequenceOf(source[i], c.Column)
 			return c.IsBehindRows || c.IsBehind(wanted) || c.Unreadable != "" || wanted.Unreadable != ""
 		}
-		if slices.ContainsFunc(counters, isBehind) {
+		if slices.ContainsFunc(sequences, isBehind) {
 			behind = append(behind, i)
 		}
 	}
 	return behind, db.System.WrapError("read the counters of the target", err)
 }
 
-// AdvanceSequences sets the counters of the table beyond its rows, and at least to those of its source. alter runs the
+// AdvanceSequences sets the sequences of the table beyond its rows, and at least to those of its source. alter runs the
 // step that changes them.
 func (db *Database) AdvanceSequences(ctx context.Context, source []sqlconn.Counter, alter func(context.Context, func() error) error) error {
 	d, err := db.ConnectDDL(ctx)
@@ -162,7 +162,7 @@ func (db *Database) AdvanceSequences(ctx context.Context, source []sqlconn.Count
 	if place, err := d.Locate(ctx, db.Target); err != nil || place.Identity == "" {
 		return err
 	}
-	if db.System.RedefinesCounters { // an earlier run may have asked for identities
+	if db.System.RedefinesSequences { // an earlier run may have asked for identities
 		known, _, err := d.CreatedList().Load(ctx)
 		if err != nil {
 			return err
@@ -181,8 +181,8 @@ func (db *Database) AdvanceSequences(ctx context.Context, source []sqlconn.Count
 
 func (j *Job) movesSequences() bool { return j.IsNativeJob() && j.MayCreate() }
 
-// SourceSequences returns the counters that the plan has found. A copy takes them only if createWith asks for identities.
-func (j *Job) SourceSequences() (counters []sqlconn.Counter) {
+// SourceSequences returns the sequences that the plan has found. A copy takes them only if createWith asks for identities.
+func (j *Job) SourceSequences() (sequences []sqlconn.Counter) {
 	definition := j.Setup.Definition
 	if definition == nil || !j.Config.Syncs() && !j.Config.With(sqlddl.WithIdentity) {
 		return nil
@@ -191,13 +191,13 @@ func (j *Job) SourceSequences() (counters []sqlconn.Counter) {
 		if c.Identity == nil {
 			continue
 		}
-		counter := sqlconn.Counter{Column: j.Setup.Columns[i].Name, Next: c.Identity.Next, Step: c.Identity.Step}
+		sequence := sqlconn.Counter{Column: j.Setup.Columns[i].Name, Next: c.Identity.Next, Step: c.Identity.Step}
 		for _, text := range definition.Omitted {
-			if why, ok := strings.CutPrefix(text, "counter of column "+counter.Column+": "); ok {
-				counter.Unreadable = why
+			if why, ok := strings.CutPrefix(text, "counter of column "+sequence.Column+": "); ok {
+				sequence.Unreadable = why
 			}
 		}
-		counters = append(counters, counter)
+		sequences = append(sequences, sequence)
 	}
-	return counters
+	return sequences
 }

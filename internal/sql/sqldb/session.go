@@ -23,7 +23,7 @@ type Catalog interface {
 	Conn
 	// InTransaction reports whether a transaction is open, failed or not.
 	InTransaction() bool
-	// DescribeTable reads a table from the catalogue. If it is missing or hidden, the error suggests a
+	// DescribeTable reads a table from the catalog. If it is missing or hidden, the error suggests a
 	// similar name.
 	DescribeTable(ctx context.Context, t sqlconn.Table) (*Table, error)
 }

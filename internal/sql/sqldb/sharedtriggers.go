@@ -45,7 +45,7 @@ func (tr Triggers) withSource(ctx context.Context, ask func(reader plugins.Reade
 	if err != nil {
 		return err
 	}
-	defer reader.Close() // it has read only the catalogue
+	defer reader.Close() // it has read only the catalog
 	lister, ok := plugins.As[inventory.Lister](reader)
 	if !ok {
 		return nil
@@ -80,7 +80,7 @@ func (tr Triggers) lookups(ctx context.Context, c Conn, reader plugins.Reader, f
 }
 
 // Find returns the triggers and rules that the rows of the run would fire. It asks the source only if there are some.
-// IsOwnSuspension says that weft has created the table.
+// isOwn says that weft has created the table.
 func (tr Triggers) Find(ctx context.Context, isOwn bool) (shared, own []Trigger, _ error) {
 	c, err := tr.Connect(ctx)
 	if err != nil {
@@ -225,7 +225,7 @@ func (tr Triggers) findSharedEvents(ctx context.Context) (shared []Trigger, _ er
 	return shared, tr.System.WrapError("", err)
 }
 
-// FindShared returns all that the run must suspend in an existing table. IsOwnSuspension says that weft has created it.
+// FindShared returns all that the run must suspend in an existing table. isOwn says that weft has created it.
 func (tr Triggers) FindShared(ctx context.Context, isOwn bool) ([]Trigger, error) {
 	if !tr.AreSuspendedByJob() {
 		return nil, nil
@@ -248,7 +248,7 @@ func (tr Triggers) suspendsRule(ctx context.Context) (bool, error) {
 }
 
 // SuspendShared suspends the shared triggers, rules and events of an existing table. It may be repeated.
-// IsOwnSuspension says that weft has created the table. confirm fails if the master was replaced: its successor may have ended the run.
+// isOwn says that weft has created the table. confirm fails if the master was replaced: its successor may have ended the run.
 func (tr Triggers) SuspendShared(ctx context.Context, isOwn bool, confirm func(context.Context) error) error {
 	if err := tr.joinSuspension(ctx); err != nil {
 		return err

@@ -20,7 +20,7 @@ type System struct {
 	// FindTrigger returns the name of a trigger that may change rows which are
 	// inserted into a table; "" if it has none.
 	FindTrigger func(ctx context.Context, c Conn, t sqlconn.Table) (string, error)
-	// FindInterference names a part of a table that acts when the table is emptied and filled, as in "the trigger t"; "" if
+	// FindInterference names an object of a table that acts when the table is emptied and filled, as in "the trigger t"; "" if
 	// there is none. It is nil unless Stager.Swap renames tables.
 	FindInterference func(ctx context.Context, c Conn, t sqlconn.Table) (string, error)
 	// ExplainSlowLoad, if not nil, says why a session cannot send rows in the fastest way; "" if it can. It does no I/O.
@@ -30,19 +30,19 @@ type System struct {
 	FindTable func(ctx context.Context, c Conn, t sqlconn.Table) (mayExist bool, _ error)
 	// WarnOfStaging, if not nil, says what harm a staging table beside a target does. The target may be missing.
 	WarnOfStaging func(ctx context.Context, c Conn, target sqlconn.Table) ([]plugins.Finding, error)
-	// RowCount returns the number of rows of a table from the catalogue. Only a database whose
+	// RowCount returns the number of rows of a table from the catalog. Only a database whose
 	// TableIdentity survives a TRUNCATE sets it.
 	RowCount func(ctx context.Context, c Conn, t sqlconn.Table) (int64, error)
 	// DDL returns the dialect in which a session creates tables. It does no I/O.
 	DDL func(c Catalog) sqlddl.Dialect
 	// Inventory lists the objects of the database, for readers too.
 	Inventory inventory.Func
-	// ListCounters, if not nil, returns the counters of each of some tables. It needs only a few queries.
+	// ListCounters, if not nil, returns the sequences of each of some tables. It needs only a few queries.
 	ListCounters func(ctx context.Context, query sqlddl.Query, tables []sqlconn.Table) ([][]sqlconn.Counter, error)
 	// ShowState, if not nil, is sqlread.StateShower.ShowState. Such a System has Triggers.
 	ShowState func(ctx context.Context, c Conn, t sqlconn.Table) (string, error)
-	// RedefinesCounters says that setting a counter also resets its options. The job must then ask for identities.
-	RedefinesCounters bool
+	// RedefinesSequences says that setting a sequence also resets its options. The job must then ask for identities.
+	RedefinesSequences bool
 	// Parents, Refiller and Suspender are optional.
 	Parents  Parents
 	Refiller Refiller

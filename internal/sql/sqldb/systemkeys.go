@@ -12,7 +12,7 @@ import (
 type Linker struct {
 	// Keys returns a row for each column of each foreign key that the session can see. The columns of a key follow each
 	// other in their order. A row has: the child's schema and name, the key's name, the parent's schema and name, the
-	// column, its reference, and the flags of link in their order.
+	// column, its reference, and the flags of ForeignKey in their order.
 	Keys func(ctx context.Context, c Conn) ([][]*string, error)
 	// Resolve, if not nil, returns the schema and name that Keys has for a table of the job.
 	Resolve func(ctx context.Context, c Conn, t sqlconn.Table) (sqlconn.Table, error)
@@ -55,7 +55,7 @@ func BytesAsHex(format string) func(plugins.Kind, string) string {
 	}
 }
 
-// Parents finds the foreign keys that tie the load of a table to that of others.
+// Parents finds the foreign keys by which a table must be loaded after others.
 type Parents struct {
 	// Query returns a row for each foreign key from a table to another one: its name, the other table, whether a DELETE
 	// there changes rows here, and whether the session checks the key.

@@ -31,7 +31,7 @@ const AllRowsTimeout = 24 * time.Hour
 // ErrKeyRefused says that the rows of a load do not fit its key, or that the server may not sort so many.
 var ErrKeyRefused = errors.New("the key cannot be built from the rows")
 
-// Refiller replaces the rows of a table that foreign keys tie to others, because a swap of tables would lose these keys.
+// Refiller replaces the rows of a table that has foreign keys to or from others, because a swap of tables would lose these keys.
 // It also serves each table that differs from its staging table.
 // The tables of a run are refilled in any order, so their keys hold again only when all are done.
 type Refiller interface {
@@ -67,7 +67,7 @@ type Stager interface {
 	// CreateStaging makes the staging table like the target, if it is not there.
 	CreateStaging(ctx context.Context, c Conn, target, staging sqlconn.Table) error
 	// Swap atomically renames target to replaced, and staging to target. Or it moves the rows into the target. If it leaves
-	// no table replaced, it calls MarkApplied in the same transaction. It returns ErrStagingGone if staging is missing.
+	// no table replaced, it calls markApplied in the same transaction. It returns ErrStagingGone if staging is missing.
 	// It returns an UnsafeSwapError if a rename could change more than the rows. Such a System has a Refiller.
 	Swap(ctx context.Context, c Conn, target, staging, replaced sqlconn.Table, markApplied func() error) error
 }

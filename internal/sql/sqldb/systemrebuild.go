@@ -13,7 +13,7 @@ type Rebuilder struct {
 	Run func(ctx context.Context, s Session, r *Rebuild) error
 	// KeepsForeignKeys says that Run keeps those from and to the table. Those that weft has made are dropped before it.
 	KeepsForeignKeys bool
-	// FindLoss, if not nil, names a part of the table that Run would lose, as in "trigger t"; "" if there is none.
+	// FindLoss, if not nil, names an object of the table that Run would lose, as in "trigger t"; "" if there is none.
 	FindLoss func(ctx context.Context, c Conn, t sqlconn.Table) (string, error)
 	// RevokePrivileges, if not nil, keeps other accounts from reading a new table.
 	RevokePrivileges func(ctx context.Context, c Conn, t sqlconn.Table) error

@@ -30,7 +30,7 @@ type Trigger struct {
 	Later []string `json:"later,omitempty"`
 	// IgnoresInserts says that only an update or a delete fires it.
 	IgnoresInserts bool `json:"-"`
-	// Obstacle is the refusal, if the catalogue shows that the account cannot suspend it.
+	// Obstacle is the refusal, if the catalog shows that the account cannot suspend it.
 	Obstacle error `json:"-"`
 }
 

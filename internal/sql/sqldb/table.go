@@ -13,7 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Table describes a target table from the catalogue.
+// Table describes a target table from the catalog.
 type Table struct {
 	// Table is its name, with its schema.
 	sqlconn.Table

@@ -91,7 +91,7 @@ func Design(ctx context.Context, query Query, dialect Dialect, r Request) (*Tabl
 	d.reportOmitted()
 	d.report(dialect.Fit(d.table)...)
 	d.findRisks()
-	d.keepConcessions()
+	d.keepRelaxations()
 	return d.table, d.found, nil
 }
 

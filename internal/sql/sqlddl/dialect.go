@@ -126,11 +126,11 @@ const (
 	Deferred   = "DEFERRABLE INITIALLY DEFERRED"
 )
 
-// CounterMover is a Dialect whose counters do not notice the numbers of inserted rows.
-type CounterMover interface {
-	// MoveCounters returns repeatable statements that set each counter of any table above the largest value, and to at
+// SequenceMover is a Dialect whose counters do not notice the numbers of inserted rows.
+type SequenceMover interface {
+	// MoveSequences returns repeatable statements that set each counter of any table above the largest value, and to at
 	// least next of its column if that is not empty. They never set one back.
-	MoveCounters(ctx context.Context, query Query, name sqlconn.Table, next func(column string) string) ([]string, error)
+	MoveSequences(ctx context.Context, query Query, name sqlconn.Table, next func(column string) string) ([]string, error)
 }
 
 // Type is the answer of Dialect.TypeOf.

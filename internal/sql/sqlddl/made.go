@@ -292,5 +292,5 @@ func (m *Made) HasPart(t Traits, table, name string) bool {
 			slices.ContainsFunc(design.Rules, func(r Rule) bool { return t.IsNamed(table, name, r.Name) }) ||
 			slices.ContainsFunc(design.ForeignKeys, func(k plugins.ForeignKey) bool { return t.IsNamed(table, name, k.Name) })
 	}
-	return hasIt(m.design()) || slices.ContainsFunc(m.Concessions(), func(c Concession) bool { return c.Pending != nil && hasIt(c.Pending) })
+	return hasIt(m.design()) || slices.ContainsFunc(m.Relaxations(), func(c Relaxation) bool { return c.Pending != nil && hasIt(c.Pending) })
 }

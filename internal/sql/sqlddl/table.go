@@ -29,8 +29,8 @@ type Table struct {
 	IsDeclared bool `json:"declared,omitempty"`
 	// Rules follow the rows, so Dialect.Create leaves them out.
 	Rules []Rule `json:"rules,omitempty"`
-	// Concessions say which parts the design lacks, because they have refused rows. Risks say which ones may still do so.
-	Concessions []Concession `json:"concessions,omitempty"`
+	// Relaxations say which parts the design lacks, because they have refused rows. Risks say which ones may still do so.
+	Relaxations []Relaxation `json:"concessions,omitempty"`
 	Risks       Risks        `json:"-"`
 
 	// IsExact says that the table gets the whole form of its source. Only then the following fields are set.

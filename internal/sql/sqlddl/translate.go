@@ -83,7 +83,7 @@ func (d *designer) translateEnum(ctx context.Context, query Query, dialect Trans
 		d.refuseTranslation(subject, "weft finds the rows by it")
 		return nil
 	}
-	if slices.ContainsFunc(d.earlierConcessions(), Concession{Kind: OfEmptyMember, Name: c.Name}.Is) {
+	if slices.ContainsFunc(d.earlierRelaxations(), Relaxation{Kind: OfEmptyMember, Name: c.Name}.Is) {
 		members = withEmptyMember(members)
 	}
 	e := Enum{Table: d.Name, Column: c.Name, Members: members, MayRetype: d.IsNew || d.Rebuild || d.CanRebuild && !d.KeepsOldRows}

@@ -13,7 +13,7 @@ import (
 )
 
 // A table follows its source in place in two steps. Before the rows it loses what could refuse them. After the rows it
-// gets NOT NULL, defaults, comments, indexes and foreign keys. Each step looks into the catalogue, so it can be repeated.
+// gets NOT NULL, defaults, comments, indexes and foreign keys. Each step looks into the catalog, so it can be repeated.
 
 // loosenTable is the first step. A table that is built anew only notes what the run is going to make.
 func (m *Migrator) loosenTable(ctx context.Context, cr creator, p *Plan) error {

@@ -16,7 +16,7 @@ import (
 
 const whyTooLong = "the source has a value that is too long for it"
 
-// suspects has the parts of a table. It reads the catalogue only when a refusal needs that.
+// suspects has the indexes and constraints of a table. It reads the catalog only when a refusal needs that.
 type suspects struct {
 	creator
 	// refused is nil unless a Sender has met the rows.
@@ -53,7 +53,7 @@ type RefusedRows struct {
 
 // BlameRows returns what the table must widen or drop to take the refused rows of a batch. The other rows get an advice if weft
 // cannot help them.
-func (m *Migrator) BlameRows(ctx context.Context, refused *RefusedRows) (found []sqlddl.Concession, _ error) {
+func (m *Migrator) BlameRows(ctx context.Context, refused *RefusedRows) (found []sqlddl.Relaxation, _ error) {
 	s, err := m.newSuspects(ctx, m.IsStaged())
 	if err != nil {
 		return nil, err
@@ -85,7 +85,7 @@ func (m *Migrator) BlameRows(ctx context.Context, refused *RefusedRows) (found [
 	return found, nil
 }
 
-func (s *suspects) blameRow(ctx context.Context, b *plugins.Batch, row plugins.RowError) (_ *sqlddl.Concession, advice string, _ error) {
+func (s *suspects) blameRow(ctx context.Context, b *plugins.Batch, row plugins.RowError) (_ *sqlddl.Relaxation, advice string, _ error) {
 	p, load := s.Plan, s.refused
 	valueOf := func(name string) (value []byte, isThere bool) {
 		i := slices.IndexFunc(load.Columns, func(c sqldb.SentColumn) bool { return c.Name == name })
@@ -137,12 +137,12 @@ func (s *suspects) keyAdvice() string {
 		strings.Join(s.Plan.Made.Design.IdentifyingKey(), ", "))
 }
 
-func (s *suspects) relaxation(kind, name, why string) *sqlddl.Concession {
-	return new(s.Plan.Made.Design.NewConcession(kind, name, why))
+func (s *suspects) relaxation(kind, name, why string) *sqlddl.Relaxation {
+	return new(s.Plan.Made.Design.NewRelaxation(kind, name, why))
 }
 
 // blameNull concerns a source that declares NOT NULL, and has a NULL all the same.
-func (s *suspects) blameNull(name string) *sqlddl.Concession {
+func (s *suspects) blameNull(name string) *sqlddl.Relaxation {
 	p := s.Plan
 	designed, made := p.Design.Column(name), p.Made.Design.Column(name)
 	stored, _ := s.refused.Table.Column(name)
@@ -154,7 +154,7 @@ func (s *suspects) blameNull(name string) *sqlddl.Concession {
 }
 
 // blameLength returns nil if the user has given the column its length, or if it is wide already.
-func (s *suspects) blameLength(name string, length int) *sqlddl.Concession {
+func (s *suspects) blameLength(name string, length int) *sqlddl.Relaxation {
 	wider, made := s.Plan.Risks.Wider[name], s.Plan.Made.Design.Column(name)
 	if made == nil || sqlddl.SameType(made.Type, wider.Type) || s.Dialect.Parse(made.Type).Length != length {
 		return nil
@@ -165,7 +165,7 @@ func (s *suspects) blameLength(name string, length int) *sqlddl.Concession {
 }
 
 // blameEnum concerns the empty text that MySQL stores in place of an invalid member.
-func (s *suspects) blameEnum(ctx context.Context, valueOf func(column string) ([]byte, bool)) (*sqlddl.Concession, error) {
+func (s *suspects) blameEnum(ctx context.Context, valueOf func(column string) ([]byte, bool)) (*sqlddl.Relaxation, error) {
 	for _, c := range s.Plan.Made.Design.Columns {
 		if value, isThere := valueOf(c.Name); !c.IsEnum() || !isThere || len(value) > 0 || !s.Plan.Design.IsDeclared ||
 			slices.Contains(s.Plan.Made.Overridden, c.Name) {
@@ -187,7 +187,7 @@ func (s *suspects) blameEnum(ctx context.Context, valueOf func(column string) ([
 }
 
 // blameIndexOrRule concerns indexes and rules. exceeds reports whether the values of some columns may be too long for an index.
-func (s *suspects) blameIndexOrRule(ctx context.Context, row plugins.RowError, exceeds func(columns []string) (bool, error)) (*sqlddl.Concession, error) {
+func (s *suspects) blameIndexOrRule(ctx context.Context, row plugins.RowError, exceeds func(columns []string) (bool, error)) (*sqlddl.Relaxation, error) {
 	made := s.Plan.Made.Design
 	isTooLong := row.Code == plugins.RowTooLarge || row.Code == plugins.RowTooLong
 	isUnnamed := row.Constraint == ""
@@ -243,7 +243,7 @@ func (s *suspects) blameIndexOrRule(ctx context.Context, row plugins.RowError, e
 const whyCoarser = "the target takes values for equal that the source tells apart"
 
 // relaxationOfIndex returns what an index must give up if it is the one that has refused a row; nil if it stays.
-func (s *suspects) relaxationOfIndex(index plugins.Index, code plugins.RowCode) *sqlddl.Concession {
+func (s *suspects) relaxationOfIndex(index plugins.Index, code plugins.RowCode) *sqlddl.Relaxation {
 	p, columns := s.Plan, sqlddl.ColumnsOf(index)
 	identifies := func(key []string) bool {
 		return index.Unique && len(key) == len(columns) && !slices.ContainsFunc(key, func(name string) bool { return !slices.Contains(columns, name) })
@@ -261,8 +261,8 @@ func (s *suspects) relaxationOfIndex(index plugins.Index, code plugins.RowCode) 
 	return nil
 }
 
-// findObstacle returns an advice if a concession would touch a part of the user, or if the server cannot make it.
-func (s *suspects) findObstacle(ctx context.Context, c sqlddl.Concession) (advice string, _ error) {
+// findObstacle returns an advice if a relaxation would touch an index or a key of the user, or if the server cannot make it.
+func (s *suspects) findObstacle(ctx context.Context, c sqlddl.Relaxation) (advice string, _ error) {
 	if err := s.load(ctx); err != nil {
 		return "", err
 	}
@@ -288,7 +288,7 @@ func (s *suspects) findObstacle(ctx context.Context, c sqlddl.Concession) (advic
 }
 
 // retypeAdvice names the flag for a type that the server cannot change in place.
-func (s *suspects) retypeAdvice(c sqlddl.Concession) string {
+func (s *suspects) retypeAdvice(c sqlddl.Relaxation) string {
 	if c.Kind != sqlddl.OfLength || s.refused == nil {
 		return ""
 	}
@@ -299,7 +299,7 @@ func (s *suspects) retypeAdvice(c sqlddl.Concession) string {
 
 // BlameChanges finds the index or constraint that has refused staged rows on their way into the table.
 // mayBeOthers says that the failure may be that of another table, whose index has the same name.
-func (m *Migrator) BlameChanges(ctx context.Context, failure error, mayBeOthers bool) (*sqlddl.Concession, error) {
+func (m *Migrator) BlameChanges(ctx context.Context, failure error, mayBeOthers bool) (*sqlddl.Relaxation, error) {
 	row, isRowError := m.System.RefusedRow(failure)
 	if !isRowError || mayBeOthers && row.Code != plugins.RowDuplicate { // the staging table would have refused any other row
 		return nil, nil
@@ -333,8 +333,8 @@ func (m *Migrator) BlameChanges(ctx context.Context, failure error, mayBeOthers 
 	return s.unlessObstructed(ctx, c)
 }
 
-// unlessObstructed returns a concession that weft can make. It warns of any other.
-func (s *suspects) unlessObstructed(ctx context.Context, c *sqlddl.Concession) (*sqlddl.Concession, error) {
+// unlessObstructed returns a relaxation that weft can make. It warns of any other.
+func (s *suspects) unlessObstructed(ctx context.Context, c *sqlddl.Relaxation) (*sqlddl.Relaxation, error) {
 	advice, err := s.findObstacle(ctx, *c)
 	if advice != "" {
 		s.Setup.Log.Warn(advice, "subject", "writer")
@@ -344,7 +344,7 @@ func (s *suspects) unlessObstructed(ctx context.Context, c *sqlddl.Concession) (
 }
 
 // blameMissingIndex concerns a failure after the load. It adds the indexes one by one, to see which one the rows do not fit.
-func (m *Migrator) blameMissingIndex(ctx context.Context, _ error) (*sqlddl.Concession, error) {
+func (m *Migrator) blameMissingIndex(ctx context.Context, _ error) (*sqlddl.Relaxation, error) {
 	s, err := m.newSuspects(ctx, false)
 	if err == nil {
 		err = s.load(ctx)

@@ -57,7 +57,7 @@ func (cr creator) createStatements(design *sqlddl.Table, indexes []plugins.Index
 	return append(cr.Dialect.Create(&t), cr.Dialect.AddIndexes(&t, indexes)...)
 }
 
-// createTable first assumes that all is as the plan has found it, which saves a look into the catalogue.
+// createTable first assumes that all is as the plan has found it, which saves a look into the catalog.
 func (cr creator) createTable(ctx context.Context, p *Plan) error {
 	isFirst := !p.CreatesSchema
 	err := cr.RepeatAfterConflict(ctx, func() error {
@@ -203,7 +203,7 @@ func (cr creator) applyTableOp(ctx context.Context, do string, rows int64) error
 	return cr.addForeignKeys(ctx, p.Design, cr.expectedForeignKeys(p.Design))
 }
 
-// completeTable adds the missing indexes and rules of a design, sets the counters and collects statistics.
+// completeTable adds the missing indexes and rules of a design, sets the sequences and collects statistics.
 func (cr creator) completeTable(ctx context.Context, p *Plan, design *sqlddl.Table, rows int64) error {
 	have, err := cr.Inspect(ctx, cr.Target)
 	if err != nil {
@@ -221,7 +221,7 @@ func (cr creator) completeTable(ctx context.Context, p *Plan, design *sqlddl.Tab
 	if err == nil {
 		err = cr.adjustAfterRows(ctx, p)
 	}
-	if err == nil && p.IsExact() { // a column may have got its counter just now
+	if err == nil && p.IsExact() { // a column may have got its sequence just now
 		have, err = cr.Inspect(ctx, cr.Target)
 	}
 	if err != nil {

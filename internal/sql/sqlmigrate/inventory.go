@@ -44,7 +44,7 @@ func (m *Migrator) PlannedObjects() (list []inventory.Object) {
 	}
 	for _, r := range t.Rules {
 		if p.Known != nil && p.Known.Design != nil && slices.ContainsFunc(p.Known.Design.Rules, func(old sqlddl.Rule) bool { return old.Name == r.Name }) {
-			continue // the catalogue has it, and rules are counted
+			continue // the catalog has it, and rules are counted
 		}
 		add(r.Kind == sqlddl.RuleCheck, inventory.Checks, r.Name, "")
 		add(r.ComparesRows(), inventory.Keys, r.Name, "")

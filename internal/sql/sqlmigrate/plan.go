@@ -12,7 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// LoadPlan says what a run does to its table, beside writing rows. Map makes it, and it is the Survey of the run's plan.
+// Plan says what a run does to its table, beside writing rows. Map makes it, and it is the Survey of the run's plan.
 type Plan struct {
 	Design *sqlddl.Table `json:"design"`
 	// Creates says that the table was missing, Alters that it needs other columns.
@@ -142,7 +142,7 @@ func (m *Migrator) SyncKey() []int {
 	return sqldb.KeyOf([][]string{m.Plan.ComparedKey}, m.Plan.Written)
 }
 
-// IsOwnSuspension reports whether weft has created the table before the run. p may be nil.
+// IsOwn reports whether weft has created the table before the run. p may be nil.
 func (p *Plan) IsOwn() bool { return p != nil && p.Known != nil }
 
 // CreatesTable reports whether the table was missing when the run was planned. p may be nil.

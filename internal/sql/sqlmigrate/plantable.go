@@ -143,7 +143,7 @@ func (m *Migrator) noteUnusedDesign() (found []plugins.Finding) {
 }
 
 // noteForeignTable warns of settings that have no effect, because the table is not weft's. A job that copies the whole
-// schema names the parts that are really missing.
+// schema names the objects that are really missing.
 func (cr creator) noteForeignTable() []plugins.Finding {
 	c, source := cr.Config, cr.Setup.Definition
 	copiesSchema := c.With(sqlddl.WithSchema) && cr.Setup.Table != "" && source != nil && source.System == cr.Dialect.Traits().System

@@ -16,12 +16,12 @@ import (
 // which is a relaxation; blame.go finds out which one. The process that meets the row does three steps, and then repeats its
 // unit or its operation:
 //
-//	store the concession in CreatedTable, as pending
+//	store the relaxation in CreatedTable, as pending
 //	alter the staging table and the table
 //	store that it is done
 //
 // After a kill, the commit or the next run completes what is pending. The plan of the run stays as it is, so the master
-// reads the concessions before it adds parts to the table.
+// reads the relaxations before it adds indexes and constraints to the table.
 
 // MayRelax reports whether the run may widen the columns of its table, and drop its indexes and constraints.
 func (m *Migrator) MayRelax() bool {
@@ -31,7 +31,7 @@ func (m *Migrator) MayRelax() bool {
 }
 
 // Relax widens a column, or drops an index or a constraint. The session must have no transaction.
-func (m *Migrator) Relax(ctx context.Context, c sqlddl.Concession) error {
+func (m *Migrator) Relax(ctx context.Context, c sqlddl.Relaxation) error {
 	c.Plan = m.PlanID()
 	err := m.whileOthersWait(ctx, func(cr creator) error {
 		before, _, err := cr.CreatedList().Load(ctx)
@@ -42,7 +42,7 @@ func (m *Migrator) Relax(ctx context.Context, c sqlddl.Concession) error {
 			before = m.Plan.Made
 		}
 		c.Pending = sqlddl.LostBy(c, before.Design, m.Plan.Made.Design)
-		if err := cr.CreatedList().ReplaceAfter(ctx, nil, before.Concede(c)); err != nil {
+		if err := cr.CreatedList().ReplaceAfter(ctx, nil, before.Relax(c)); err != nil {
 			return err
 		}
 		if err = m.completeRelaxations(ctx, cr); err != nil && m.System.IsPermanent(err) && ctx.Err() == nil { // a later run may not meet the row
@@ -58,17 +58,17 @@ func (m *Migrator) Relax(ctx context.Context, c sqlddl.Concession) error {
 		return sqlconn.Fatal("", plugins.ReasonSchema, "let the account alter the table, or make that change by hand. Then run the job again",
 			"the table must change so that %s. That has failed: %w", c, err)
 	}
-	m.Setup.Log.Warn(c.String(), "subject", "writer", "hint", sqlddl.ConcessionHint)
+	m.Setup.Log.Warn(c.String(), "subject", "writer", "hint", sqlddl.RelaxationHint)
 	m.Plan.adopt(c)
 	return nil
 }
 
-func (p *Plan) adopt(c sqlddl.Concession) {
+func (p *Plan) adopt(c sqlddl.Relaxation) {
 	c.Pending = nil
-	p.Design, p.Made, p.hasIndexes = p.Design.Concede(c), p.Made.Concede(c), false
+	p.Design, p.Made, p.hasIndexes = p.Design.Relax(c), p.Made.Relax(c), false
 }
 
-// adoptRelaxations completes the pending concessions, and gives the plan those that its run has made.
+// adoptRelaxations completes the pending relaxations, and gives the plan those that its run has made.
 func (m *Migrator) adoptRelaxations(ctx context.Context) error {
 	if !m.MayRelax() {
 		return nil
@@ -81,7 +81,7 @@ func (m *Migrator) adoptRelaxations(ctx context.Context) error {
 	if err == nil && hasPending(stored) {
 		err = m.whileOthersWait(ctx, func(cr creator) error { return m.completeRelaxations(ctx, cr) })
 	}
-	for _, c := range stored.Concessions() {
+	for _, c := range stored.Relaxations() {
 		if c.Plan == m.PlanID() {
 			m.Plan.adopt(c)
 		}
@@ -90,7 +90,7 @@ func (m *Migrator) adoptRelaxations(ctx context.Context) error {
 }
 
 func hasPending(made *sqlddl.Made) bool {
-	return slices.ContainsFunc(made.Concessions(), func(c sqlddl.Concession) bool { return c.Pending != nil })
+	return slices.ContainsFunc(made.Relaxations(), func(c sqlddl.Relaxation) bool { return c.Pending != nil })
 }
 
 // whileOthersWait runs a step with the lock under which runs change the table. Several slots may meet rows at once.
@@ -113,13 +113,13 @@ func (m *Migrator) whileOthersWait(ctx context.Context, step func(creator) error
 	}
 }
 
-// completeRelaxations alters the tables for each stored concession that is pending.
+// completeRelaxations alters the tables for each stored relaxation that is pending.
 func (m *Migrator) completeRelaxations(ctx context.Context, cr creator) error {
 	stored, _, err := cr.CreatedList().Load(ctx)
 	if err != nil {
 		return err
 	}
-	for _, c := range stored.Concessions() {
+	for _, c := range stored.Relaxations() {
 		if c.Pending == nil {
 			continue
 		}
@@ -133,7 +133,7 @@ func (m *Migrator) completeRelaxations(ctx context.Context, cr creator) error {
 		}
 		done := c
 		done.Pending = nil
-		stored = stored.Concede(done)
+		stored = stored.Relax(done)
 		alter := func() error { return m.loosenTarget(ctx, cr, c, stored) }
 		if m.Plan.Creates && !m.IsStaged() { // only the other slots use the table, and they end their units
 			err = cr.RepeatAfterConflict(ctx, alter)
@@ -147,8 +147,8 @@ func (m *Migrator) completeRelaxations(ctx context.Context, cr creator) error {
 	return nil
 }
 
-// loosenStaging precedes loosenTarget, because it finds the parts of the staging table by their twins in the target.
-func (m *Migrator) loosenStaging(ctx context.Context, cr creator, c sqlddl.Concession) error {
+// loosenStaging precedes loosenTarget, because it finds the indexes and rules of the staging table by their twins in the target.
+func (m *Migrator) loosenStaging(ctx context.Context, cr creator, c sqlddl.Relaxation) error {
 	if !m.IsStaged() {
 		return nil
 	}
@@ -166,7 +166,7 @@ func (m *Migrator) loosenStaging(ctx context.Context, cr creator, c sqlddl.Conce
 		}
 		var dropped []string
 		statements, err := cr.loosenStatements(c, target, staging, func(name string) string {
-			// A twin may also stand for a part of the user, and must stay then.
+			// A twin may also stand for an index of the user, and must stay then.
 			twins := slices.DeleteFunc(staging.Twins(target, name), func(twin string) bool { return slices.Contains(dropped, twin) })
 			if len(twins) == 0 || len(staging.Twins(target, name)) < len(target.Twins(target, name)) {
 				return ""
@@ -182,7 +182,7 @@ func (m *Migrator) loosenStaging(ctx context.Context, cr creator, c sqlddl.Conce
 }
 
 // loosenTarget alters the table, and stores a design.
-func (m *Migrator) loosenTarget(ctx context.Context, cr creator, c sqlddl.Concession, done *sqlddl.Made) error {
+func (m *Migrator) loosenTarget(ctx context.Context, cr creator, c sqlddl.Relaxation, done *sqlddl.Made) error {
 	if err := m.db.DropOwnForeignKeysKeepingIdentity(ctx, cr.isForeignKeyInTheWay(c)); err != nil {
 		return err
 	}
@@ -197,9 +197,9 @@ func (m *Migrator) loosenTarget(ctx context.Context, cr creator, c sqlddl.Conces
 	return cr.CreatedList().ReplaceAfter(ctx, statements, done)
 }
 
-// isForeignKeyInTheWay selects the foreign keys that go with a concession, or that hold what it changes. Those of weft's come
+// isForeignKeyInTheWay selects the foreign keys that go with a relaxation, or that hold what it changes. Those of weft's come
 // back at the end of the run, if they can.
-func (cr creator) isForeignKeyInTheWay(c sqlddl.Concession) func(name string, isChild bool, columns []string) bool {
+func (cr creator) isForeignKeyInTheWay(c sqlddl.Relaxation) func(name string, isChild bool, columns []string) bool {
 	return func(name string, isChild bool, columns []string) bool {
 		switch {
 		case c.Kind == sqlddl.OfForeignKey:
@@ -217,9 +217,9 @@ func (cr creator) isForeignKeyInTheWay(c sqlddl.Concession) func(name string, is
 	}
 }
 
-// loosenStatements returns the SQL that a concession still needs in table t. That table is the target or its staging table.
-// twinOf returns the name in t of a part of the target; "" if t lacks it.
-func (cr creator) loosenStatements(c sqlddl.Concession, target, t *sqlddl.Table, twinOf func(name string) string) (list []string, _ error) {
+// loosenStatements returns the SQL that a relaxation still needs in table t. That table is the target or its staging table.
+// twinOf returns the name in t of an index or a rule of the target; "" if t lacks it.
+func (cr creator) loosenStatements(c sqlddl.Relaxation, target, t *sqlddl.Table, twinOf func(name string) string) (list []string, _ error) {
 	for _, r := range c.Pending.Rules {
 		if stored, isThere := target.StoredRule(cr.Dialect.Traits(), r); isThere {
 			stored.Name = twinOf(stored.Name)
@@ -239,14 +239,14 @@ func (cr creator) loosenStatements(c sqlddl.Concession, target, t *sqlddl.Table,
 	return append(list, more...), err
 }
 
-// losesIndex reports whether an index of the target goes with a concession. MySQL names the index that it makes for a
+// losesIndex reports whether an index of the target goes with a relaxation. MySQL names the index that it makes for a
 // foreign key after that key.
-func (cr creator) losesIndex(c sqlddl.Concession, stored string) bool {
+func (cr creator) losesIndex(c sqlddl.Relaxation, stored string) bool {
 	return slices.ContainsFunc(c.Pending.Indexes, func(index plugins.Index) bool { return cr.IsNamedAs(stored, index.Name) }) ||
 		c.Kind == sqlddl.OfLength && slices.ContainsFunc(c.Pending.ForeignKeys, func(k plugins.ForeignKey) bool { return cr.IsNamedAs(stored, k.Name) })
 }
 
-func (cr creator) loosenColumn(c sqlddl.Concession, t *sqlddl.Table) ([]string, error) {
+func (cr creator) loosenColumn(c sqlddl.Relaxation, t *sqlddl.Table) ([]string, error) {
 	old := t.Column(c.Name)
 	if old == nil {
 		return nil, nil
@@ -294,17 +294,17 @@ func (m *Migrator) AfterRelaxations(planned []plugins.Column, t *sqldb.Table) []
 }
 
 // relaxing repeats a step of the commit, as long as blame finds something to widen or drop after its failure.
-func (m *Migrator) relaxing(ctx context.Context, blame func(context.Context, error) (*sqlddl.Concession, error), step func() error) error {
+func (m *Migrator) relaxing(ctx context.Context, blame func(context.Context, error) (*sqlddl.Relaxation, error), step func() error) error {
 	for {
 		failure := step()
-		if isConceded, err := m.RelaxAfter(ctx, blame, failure); !isConceded {
+		if isRelaxed, err := m.RelaxAfter(ctx, blame, failure); !isRelaxed {
 			return err
 		}
 	}
 }
 
 // RelaxAfter widens or drops what has caused a failure. Otherwise it returns that failure, which may be nil.
-func (m *Migrator) RelaxAfter(ctx context.Context, blame func(context.Context, error) (*sqlddl.Concession, error), failure error) (isConceded bool, _ error) {
+func (m *Migrator) RelaxAfter(ctx context.Context, blame func(context.Context, error) (*sqlddl.Relaxation, error), failure error) (isRelaxed bool, _ error) {
 	if failure == nil || ctx.Err() != nil || !m.MayRelax() || !m.System.IsPermanent(failure) {
 		return false, failure
 	}
@@ -318,7 +318,7 @@ func (m *Migrator) RelaxAfter(ctx context.Context, blame func(context.Context, e
 	switch {
 	case err != nil && !m.System.IsPermanent(err):
 		return false, err
-	case err != nil || c == nil || slices.ContainsFunc(m.Plan.Made.Concessions(), func(made sqlddl.Concession) bool { return made.Is(*c) && made.Plan == m.PlanID() }):
+	case err != nil || c == nil || slices.ContainsFunc(m.Plan.Made.Relaxations(), func(made sqlddl.Relaxation) bool { return made.Is(*c) && made.Plan == m.PlanID() }):
 		return false, failure
 	}
 	err = m.Relax(ctx, *c)
@@ -328,7 +328,7 @@ func (m *Migrator) RelaxAfter(ctx context.Context, blame func(context.Context, e
 // PublishRelaxing runs the step that brings the staged rows into the table. If an index or a constraint of weft's refuses
 // a valid row, it drops that and repeats the step.
 func (m *Migrator) PublishRelaxing(ctx context.Context, step func() error) error {
-	blame := func(ctx context.Context, failure error) (*sqlddl.Concession, error) {
+	blame := func(ctx context.Context, failure error) (*sqlddl.Relaxation, error) {
 		return m.BlameChanges(ctx, failure, false)
 	}
 	return m.relaxing(ctx, blame, step)

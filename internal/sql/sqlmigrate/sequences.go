@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// OpSequences is the operation of a commit plan that lets the counters of an existing table follow its rows.
+// OpSequences is the operation of a commit plan that lets the sequences of an existing table follow its rows.
 const OpSequences = "counters"
 
 // SequenceOps returns OpSequences if the table has something for it to do.

@@ -67,16 +67,16 @@ func (sy *Syncer) hasWorkBesideRows(ctx context.Context, s sqldb.Session, p *sql
 		return true, err
 	}
 	d := sy.db.DDLOn(s)
-	_, areMoved := d.Dialect.(sqlddl.CounterMover) // MoveSequences then also sets the counters of weft's own tables
-	setsCounters := func(design *sqlddl.Table) bool { return !areMoved && len(d.Dialect.AfterLoad(design, 0)) > 0 }
-	if p.Made == nil || len(p.Design.Indexes) == 0 && !setsCounters(p.Design) {
+	_, areMoved := d.Dialect.(sqlddl.SequenceMover) // MoveSequences then also sets the sequences of weft's own tables
+	setsSequences := func(design *sqlddl.Table) bool { return !areMoved && len(d.Dialect.AfterLoad(design, 0)) > 0 }
+	if p.Made == nil || len(p.Design.Indexes) == 0 && !setsSequences(p.Design) {
 		return false, nil
 	}
 	have, err := d.Inspect(ctx, sy.Target)
 	if err != nil {
 		return true, err
 	}
-	return len(sqlddl.MissingIndexes(p.Design, have)) > 0 || setsCounters(sqlddl.Counters(p.Design, have)), nil
+	return len(sqlddl.MissingIndexes(p.Design, have)) > 0 || setsSequences(sqlddl.Counters(p.Design, have)), nil
 }
 
 // compareAll returns errDiffers unless the live rows of the table are exactly those of the source. Otherwise it sets w.equal.

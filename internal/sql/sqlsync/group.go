@@ -150,7 +150,7 @@ func (g *group) try(ctx context.Context) error {
 	})
 }
 
-// prepare sets the members and links of a try.
+// prepare sets the members and the foreign keys of a try.
 func (g *group) prepare(ctx context.Context) error {
 	list, err := g.restoredForeignKeys(ctx)
 	if err != nil {

@@ -46,11 +46,11 @@ func (g *group) findOrphansOfSource(ctx context.Context) error {
 	return nil
 }
 
-func (sy *Syncer) blameOrphans(e *orphansError) *sqlddl.Concession {
+func (sy *Syncer) blameOrphans(e *orphansError) *sqlddl.Relaxation {
 	if e.child != sy {
 		return nil
 	}
-	return new(sy.migrator.Plan.Made.Design.NewConcession(sqlddl.OfForeignKey, e.key, "the job reads a row whose parent it does not find in the source"))
+	return new(sy.migrator.Plan.Made.Design.NewRelaxation(sqlddl.OfForeignKey, e.key, "the job reads a row whose parent it does not find in the source"))
 }
 
 // runRelaxing runs the transaction of a group. If an index or a constraint of weft's refuses valid rows, it drops that and runs
@@ -61,24 +61,24 @@ func (g *group) runRelaxing(ctx context.Context) error {
 		if failure == nil || errors.Is(failure, plugins.ErrGroupIncomplete) {
 			return failure
 		}
-		if isConceded, err := g.relax(ctx, failure); !isConceded {
+		if isRelaxed, err := g.relax(ctx, failure); !isRelaxed {
 			return err
 		}
 	}
 }
 
 // relax widens or drops what has failed the transaction of a group in one of its tables. Otherwise it returns that failure.
-func (g *group) relax(ctx context.Context, failure error) (isConceded bool, err error) {
+func (g *group) relax(ctx context.Context, failure error) (isRelaxed bool, err error) {
 	for _, sy := range g.syncers {
-		isConceded, err = sy.migrator.RelaxAfter(ctx, func(ctx context.Context, failure error) (*sqlddl.Concession, error) {
+		isRelaxed, err = sy.migrator.RelaxAfter(ctx, func(ctx context.Context, failure error) (*sqlddl.Relaxation, error) {
 			if orphans, ok := errors.AsType[*orphansError](failure); ok {
 				return sy.blameOrphans(orphans), nil
 			}
 			return sy.migrator.BlameChanges(ctx, failure, len(g.syncers) > 1)
 		}, failure)
-		if sy.db.ReleaseSession(); isConceded || err != failure {
+		if sy.db.ReleaseSession(); isRelaxed || err != failure {
 			break
 		}
 	}
-	return isConceded, err
+	return isRelaxed, err
 }

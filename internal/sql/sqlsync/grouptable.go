@@ -33,7 +33,7 @@ func (m *groupTable) hasKey() bool { return len(m.key) > 0 }
 // keepsOldRows reports whether the future rows include some that are not staged.
 func (m *groupTable) keepsOldRows() bool { return m.hasKey() || m.isAppend }
 
-// IsChanged reports whether the transaction of the group writes to the table. A new table gets its rows by a swap afterwards.
+// isChanged reports whether the transaction of the group writes to the table. A new table gets its rows by a swap afterwards.
 func (m *groupTable) isChanged() bool {
 	return !m.syncer.migrator.Plan.LoadsAnew() && m.Inserted+m.Updated+m.Deleted > 0
 }
@@ -41,7 +41,7 @@ func (m *groupTable) isChanged() bool {
 // removesRows reports whether rows that are in the table of deletes leave the target.
 func (m *groupTable) removesRows() bool { return m.hasDeletesTable && m.syncer.Config.Sync.Removes() }
 
-// ColumnsOf returns the indexes of some columns in a batch; nil unless the job writes all of them.
+// columnsOf returns the indexes of some columns in a batch; nil unless the job writes all of them.
 func (m *groupTable) columnsOf(names []string) []int {
 	exact := make([]string, len(names))
 	for i, name := range names {

@@ -173,7 +173,7 @@ func (m merge) textKey() (names []string) {
 	return names
 }
 
-// IsLive returns the condition for the rows that are not marked as deleted.
+// isLive returns the condition for the rows that are not marked as deleted.
 func (m merge) isLive() string { return m.syncer.LiveCondition(m.table) }
 
 // requireResult counts the rows before the transaction commits.

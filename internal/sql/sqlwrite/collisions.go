@@ -24,7 +24,7 @@ func (m *Mapper) findUpsertKey(t *sqldb.Table, target []plugins.Column) []int {
 }
 
 // declaredKey returns the indexes of the columns by which a native job finds rows. It returns nil if the source has no
-// catalogue, or if a transform changes one of them.
+// catalog, or if a transform changes one of them.
 func (m *Mapper) declaredKey(t *sqldb.Table, target []plugins.Column) []int {
 	if source := m.Setup.Definition; source == nil || len(source.Columns) != len(target) || len(m.Setup.Columns) != len(target) || !m.IsNativeJob() {
 		return nil
@@ -66,7 +66,7 @@ func (m *Mapper) findCaseless(ctx context.Context, t *sqldb.Table, target []plug
 	} else {
 		objects, err = m.DB.ListCatalog(ctx, inventory.Request{Schema: m.Target.Schema, Table: m.Target.Name})
 	}
-	if err != nil { // an account may write a table without reading all of the catalogue
+	if err != nil { // an account may write a table without reading all of the catalog
 		return texts
 	}
 	return slices.DeleteFunc(texts, func(i int) bool {

@@ -206,7 +206,7 @@ func (w *Writer) Plan(ctx context.Context, units []plugins.Manifest) (_ []plugin
 	if err != nil {
 		return nil, err
 	}
-	counters, err := w.Migrator.SequenceOps(ctx)
+	sequences, err := w.Migrator.SequenceOps(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -236,7 +236,7 @@ func (w *Writer) Plan(ctx context.Context, units []plugins.Manifest) (_ []plugin
 		add(opDrop, fmt.Sprintf("drop %s, the table that was replaced", replaced), "", opData{})
 		output = ""
 	}
-	ops = slices.Concat(ops, triggers, complete, counters, validate)
+	ops = slices.Concat(ops, triggers, complete, sequences, validate)
 	for i, statement := range w.Config.PostSQL.For(w.Quoted(w.Target)) {
 		add(opPostSQL, fmt.Sprintf("run postSql[%d]", i), "", opData{Number: len(w.Config.PreSQL) + i, Statement: statement})
 	}

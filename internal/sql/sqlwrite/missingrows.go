@@ -153,7 +153,7 @@ func (w *Writer) checkRowsExist(ctx context.Context, s sqldb.Session, units []pl
 	return nil
 }
 
-// hasTooFewRows reports whether the catalogue counts fewer rows than the units have written.
+// hasTooFewRows reports whether the catalog counts fewer rows than the units have written.
 func (w *Writer) hasTooFewRows(ctx context.Context, s sqldb.Session, units []plugins.Manifest) bool {
 	if !w.usesRowCount(ctx, s) {
 		return false

@@ -79,7 +79,7 @@ func (w *Writer) FindParents(ctx context.Context) (table string, parents []strin
 		return "", nil, err
 	}
 	for _, n := range notes {
-		if n.Key.Definition != "" && n.Key.Parent != sqlconn.Text(rows[0][0]) { // the catalogue may lack it until Prepare
+		if n.Key.Definition != "" && n.Key.Parent != sqlconn.Text(rows[0][0]) { // the catalog may lack it until Prepare
 			rows = append(rows, []*string{&n.Key.Parent, new("1")})
 		}
 	}

@@ -256,7 +256,7 @@ func TestForeignKeyGivesWayToOrphansOfTheSource(t *testing.T) {
 	}
 }
 
-func TestConcessionSurvivesKills(t *testing.T) {
+func TestRelaxationSurvivesKills(t *testing.T) {
 	for name, newTarget := range map[string]func(*testing.T) *dbrig.Database{"mariadb": dbrig.NewMariaDB, "postgresql": dbrig.NewPostgres} {
 		for step := 1; ; step++ {
 			source := dbrig.NewSQLite(t).Exec("CREATE TABLE t (id integer PRIMARY KEY, link text UNIQUE)", "INSERT INTO t VALUES (1, 'short')")

@@ -9,9 +9,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Concession says that a part which weft has made has refused a valid row of the source. The table does without that part
-// from then on. A concession ends when the source changes the part, and with a rebuild that the user asks for.
-type Concession struct {
+// Relaxation says that a part which weft has made has refused a valid row of the source. The table does without that part
+// from then on. A relaxation ends when the source changes the part, and with a rebuild that the user asks for.
+type Relaxation struct {
 	Kind string `json:"kind"`
 	// Name is the designed name of the part, or the name of the column.
 	Name string `json:"name"`
@@ -27,7 +27,7 @@ type Concession struct {
 	Pending *Table `json:"pending,omitempty"`
 }
 
-// The values of Concession.Kind.
+// The values of Relaxation.Kind.
 const (
 	OfIndex       = "index"
 	OfUniqueness  = "uniqueness"
@@ -38,11 +38,11 @@ const (
 	OfEmptyMember = "empty member"
 )
 
-// ConcessionHint follows each warning about a concession.
-const ConcessionHint = "all rows arrive without it. When the source has no such row any more, --rebuild brings it back"
+// RelaxationHint follows each warning about a relaxation.
+const RelaxationHint = "all rows arrive without it. When the source has no such row any more, --rebuild brings it back"
 
 // String says what the table lacks, and why.
-func (c Concession) String() string {
+func (c Relaxation) String() string {
 	what := fmt.Sprintf("%s %s is not copied", c.Kind, c.Name)
 	switch c.Kind {
 	case OfUniqueness:
@@ -59,18 +59,18 @@ func (c Concession) String() string {
 	return what + ": " + c.Why
 }
 
-// Is reports whether two concessions concern the same part.
-func (c Concession) Is(other Concession) bool { return c.Kind == other.Kind && c.Name == other.Name }
+// Is reports whether two relaxations concern the same part.
+func (c Relaxation) Is(other Relaxation) bool { return c.Kind == other.Kind && c.Name == other.Name }
 
-// NewConcession returns the concession of a part of a design.
-func (t *Table) NewConcession(kind, name, why string) Concession {
-	c := Concession{Kind: kind, Name: name, Why: why}
+// NewRelaxation returns the relaxation of a part of a design.
+func (t *Table) NewRelaxation(kind, name, why string) Relaxation {
+	c := Relaxation{Kind: kind, Name: name, Why: why}
 	c.Form, _ = t.formOf(c)
 	return c
 }
 
-// formOf describes the part that a concession concerns. Other concessions do not change that description.
-func (t *Table) formOf(c Concession) (form string, exists bool) {
+// formOf describes the part that a relaxation concerns. Other relaxations do not change that description.
+func (t *Table) formOf(c Relaxation) (form string, exists bool) {
 	switch c.Kind {
 	case OfIndex, OfUniqueness:
 		if index := t.Index(c.Name); index != nil {
@@ -135,14 +135,14 @@ func withEmptyMember(members []string) []string {
 	return slices.Concat([]string{""}, members)
 }
 
-// Concede returns a design without the part that a concession concerns. It may be repeated.
-func (t *Table) Concede(c Concession) *Table {
+// Relax returns a design without the part that a relaxation concerns. It may be repeated.
+func (t *Table) Relax(c Relaxation) *Table {
 	next := t.clone()
-	next.Concessions = slices.Clone(t.Concessions)
-	if i := slices.IndexFunc(next.Concessions, c.Is); i >= 0 {
-		next.Concessions[i] = c
+	next.Relaxations = slices.Clone(t.Relaxations)
+	if i := slices.IndexFunc(next.Relaxations, c.Is); i >= 0 {
+		next.Relaxations[i] = c
 	} else {
-		next.Concessions = append(next.Concessions, c)
+		next.Relaxations = append(next.Relaxations, c)
 	}
 	switch column := next.Column(c.Name); {
 	case c.Kind == OfIndex:
@@ -192,24 +192,24 @@ func (t *Table) widen(c *Column, wider Wider) {
 	t.ForeignKeys = slices.DeleteFunc(t.ForeignKeys, func(k plugins.ForeignKey) bool { return slices.Contains(k.Columns, c.Name) })
 }
 
-// Concede is Table.Concede for a stored design.
-func (m *Made) Concede(c Concession) *Made {
+// Relax is Table.Relax for a stored design.
+func (m *Made) Relax(c Relaxation) *Made {
 	next := *m
-	next.Design, next.Types = m.Design.Concede(c), maps.Clone(m.Types)
+	next.Design, next.Types = m.Design.Relax(c), maps.Clone(m.Types)
 	if was := m.Design.Column(c.Name); was != nil && m.Types[was.Name] == was.Type {
 		next.Types[was.Name] = next.Design.Column(c.Name).Type
 	}
 	return &next
 }
 
-// Concessions lists the parts of a stored design that have given way to a row. m may be nil.
-func (m *Made) Concessions() []Concession { return m.design().Concessions }
+// Relaxations lists the parts of a stored design that have given way to a row. m may be nil.
+func (m *Made) Relaxations() []Relaxation { return m.design().Relaxations }
 
-// LostBy returns the indexes, rules and foreign keys that a concession takes from some designs, or changes in them.
-func LostBy(c Concession, designs ...*Table) *Table {
+// LostBy returns the indexes, rules and foreign keys that a relaxation takes from some designs, or changes in them.
+func LostBy(c Relaxation, designs ...*Table) *Table {
 	lost := new(Table)
 	for _, t := range designs {
-		next := t.Concede(c)
+		next := t.Relax(c)
 		lost.Indexes = append(lost.Indexes, without(without(t.Indexes, next.Indexes), lost.Indexes)...)
 		lost.Rules = append(lost.Rules, without(without(t.Rules, next.Rules), lost.Rules)...)
 		lost.ForeignKeys = append(lost.ForeignKeys, without(without(t.ForeignKeys, next.ForeignKeys), lost.ForeignKeys)...)
@@ -217,18 +217,18 @@ func LostBy(c Concession, designs ...*Table) *Table {
 	return lost
 }
 
-// earlierConcessions returns those that may still hold.
-func (r Request) earlierConcessions() []Concession {
+// earlierRelaxations returns those that may still hold.
+func (r Request) earlierRelaxations() []Relaxation {
 	if r.Rebuild {
 		return nil
 	}
-	return r.Known.Concessions()
+	return r.Known.Relaxations()
 }
 
-// keepConcessions is the last step of a design.
-func (d *designer) keepConcessions() {
+// keepRelaxations is the last step of a design.
+func (d *designer) keepRelaxations() {
 	designed := d.table
-	for _, c := range d.earlierConcessions() {
+	for _, c := range d.earlierRelaxations() {
 		c.Pending = nil // the run alters the table before it stores this design
 		form, exists := designed.formOf(c)
 		switch {
@@ -238,11 +238,11 @@ func (d *designer) keepConcessions() {
 				narrowed := fmt.Sprintf("column %q becomes %s,", c.Name, designed.Column(c.Name).Type)
 				d.found = slices.DeleteFunc(d.found, func(f plugins.Finding) bool { return strings.HasPrefix(f.Text, narrowed) })
 			}
-			d.table = d.table.Concede(c)
-			d.report(Warning(ConcessionHint, "%s", c))
+			d.table = d.table.Relax(c)
+			d.report(Warning(RelaxationHint, "%s", c))
 		case !exists && !d.CanRebuild: // a run that adds rows may design fewer parts than the table has
 			d.table = d.table.clone()
-			d.table.Concessions = append(d.table.Concessions, c)
+			d.table.Relaxations = append(d.table.Relaxations, c)
 		}
 	}
 }
