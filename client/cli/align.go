@@ -3,33 +3,13 @@ package cli
 import (
 	"slices"
 	"strings"
-	"unicode"
 
-	"golang.org/x/text/width"
+	"github.com/weft-hadoop/weft/internal/support/textwidth"
 )
-
-// runeWidth is the number of columns that a character takes on a terminal.
-func runeWidth(r rune) int {
-	switch kind := width.LookupRune(r).Kind(); {
-	case unicode.In(r, unicode.Mn, unicode.Me, unicode.Cf):
-		return 0
-	case kind == width.EastAsianWide || kind == width.EastAsianFullwidth:
-		return 2
-	}
-	return 1
-}
-
-// textWidth is the number of columns that a text without control characters takes on a terminal.
-func textWidth(text string) (columns int) {
-	for _, r := range text {
-		columns += runeWidth(r)
-	}
-	return columns
-}
 
 func widestLine(text string) (columns int) {
 	for line := range strings.SplitSeq(text, "\n") {
-		columns = max(columns, textWidth(line))
+		columns = max(columns, textwidth.Of(line))
 	}
 	return columns
 }
@@ -41,7 +21,8 @@ func cutToWidth(text string, most int) string {
 		if columns < most {
 			end = i
 		}
-		if columns += runeWidth(r); columns > most {
+		columns += textwidth.OfRune(r)
+		if columns > most {
 			return text[:end] + "…"
 		}
 	}
@@ -54,7 +35,7 @@ func alignedText(rows [][]string) string {
 	widths := make([]int, len(rows[0]))
 	for _, row := range rows {
 		for i, cell := range row {
-			widths[i] = max(widths[i], textWidth(cell))
+			widths[i] = max(widths[i], textwidth.Of(cell))
 		}
 	}
 	var b strings.Builder
@@ -66,7 +47,7 @@ func alignedText(rows [][]string) string {
 				b.WriteString(cell)
 				padding = 0
 			}
-			padding += widths[i] - textWidth(cell) + 2
+			padding += widths[i] - textwidth.Of(cell) + 2
 		}
 		b.WriteByte('\n')
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
+	"github.com/weft-hadoop/weft/internal/support/textwidth"
 )
 
 // Report is an error as the user sees it. `-o json` prints it under "error".
@@ -98,18 +99,10 @@ func writeDiagnostic(b *strings.Builder, d diag.Diagnostic) {
 }
 
 // cells returns how many columns of a terminal the characters from..to of a line need.
-// Chinese, Japanese and Korean characters need two.
-func cells(line string, from, to int) int {
-	n := 0
+func cells(line string, from, to int) (n int) {
 	for i, r := range []rune(line) {
-		if i < from || i >= to {
-			continue
-		}
-		n++
-		if r >= 0x1100 && r <= 0x115f || r >= 0x2e80 && r <= 0xa4cf || r >= 0xac00 && r <= 0xd7a3 ||
-			r >= 0xf900 && r <= 0xfaff || r >= 0xfe30 && r <= 0xfe6f || r >= 0xff00 && r <= 0xff60 ||
-			r >= 0xffe0 && r <= 0xffe6 || r >= 0x20000 && r <= 0x3fffd {
-			n++
+		if i >= from && i < to {
+			n += textwidth.OfRune(r)
 		}
 	}
 	return n
