@@ -10,6 +10,46 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
+// jobStore is a kind of state that the runs of a job share. Each kind gets its place from jobStores, so StateOfJob misses none.
+type jobStore int
+
+const (
+	positionStore jobStore = iota
+	tablePositionStore
+	knownColumnsStore
+	knownTablesStore
+	successStore
+	noticeStore
+	missingObjectStore
+	keptPlanStore
+)
+
+// jobStores has the folder of each store. A job has one entry there: a file with the extension, or else a folder.
+var jobStores = [...]struct{ folder, extension string }{
+	positionStore:      {"jobs", ""},
+	tablePositionStore: {"tables", ""},
+	knownColumnsStore:  {"known-columns", ""},
+	knownTablesStore:   {"known-tables", ".json"},
+	successStore:       {"successes", ".json"},
+	noticeStore:        {"notices", ".json"},
+	missingObjectStore: {"lacks", ".json"},
+	keptPlanStore:      {"kept-plans", ".json"},
+}
+
+// storeDir returns the folder in which a store has an entry for each job.
+func (r Root) storeDir(s jobStore) string { return path.Join(r.Dir, jobStores[s].folder) }
+
+// entryOf returns the folder of a store, and the name of a job's entry in it.
+func (r Root) entryOf(s jobStore, name string) (Folder, string) {
+	return Folder{FS: r.FS, Dir: r.storeDir(s)}, job.ID(name) + jobStores[s].extension
+}
+
+// entryPath returns the whole path of a job's entry in a store.
+func (r Root) entryPath(s jobStore, name string) string {
+	f, entry := r.entryOf(s, name)
+	return path.Join(f.Dir, entry)
+}
+
 // StateOfJob returns the files and folders that the runs of a job share. specs are those runs' jobs, which have one name.
 // It leaves out the packed runs, which prevent a doubled load.
 func (r Root) StateOfJob(ctx context.Context, name string, specs []*job.Spec) (found []string, _ error) {
@@ -19,10 +59,8 @@ func (r Root) StateOfJob(ctx context.Context, name string, specs []*job.Spec) (f
 	}
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
-		fileIn := func(f Folder, file string) string { return path.Join(f.Dir, file) }
-		columns, _ := r.knownColumns(name, "")
-		for _, candidate := range []string{r.jobDir(name), path.Join(r.Dir, tablesOfJobsName, job.ID(name)), columns.Dir,
-			fileIn(r.knownTables(name)), fileIn(r.successes(name)), fileIn(r.notices(name)), fileIn(r.lacks(name)), fileIn(r.keptPlans(name))} {
+		for store := range jobStores {
+			candidate := r.entryPath(jobStore(store), name)
 			switch _, err := r.FS.Stat(ctx, candidate); {
 			case err == nil:
 				found = append(found, candidate)

@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"hash/crc32"
-	"path"
 	"sync"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -14,10 +13,6 @@ import (
 
 // maxKeptBytes limits the memory for the kept plans of a job. That is enough for about 20,000 tables.
 const maxKeptBytes = 24 << 20
-
-func (r Root) keptPlans(name string) (Folder, string) {
-	return Folder{FS: r.FS, Dir: path.Join(r.Dir, "kept-plans")}, job.ID(name) + ".json"
-}
 
 // KeptPlans has what the runs of a job keep of each unchanged table. It only saves time, so a missing or damaged entry
 // is no error. It is safe for concurrent use.
@@ -35,7 +30,7 @@ type KeptPlans struct {
 // KeptPlans reads the entries of a job that belong to the tables of a run.
 func (r Root) KeptPlans(ctx context.Context, name string, tables []job.Table) *KeptPlans {
 	k := &KeptPlans{packed: map[string][]byte{}}
-	k.folder, k.file = r.keptPlans(name)
+	k.folder, k.file = r.entryOf(keptPlanStore, name)
 	stored, err := get[map[string][]byte](ctx, k.folder, k.file)
 	if err != nil {
 		return k

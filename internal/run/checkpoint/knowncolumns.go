@@ -14,7 +14,7 @@ import (
 )
 
 func (r Root) knownColumns(name, table string) (Folder, string) {
-	return Folder{FS: r.FS, Dir: path.Join(r.Dir, "known-columns", job.ID(name))}, job.ID(table) + ".json"
+	return Folder{FS: r.FS, Dir: r.entryPath(knownColumnsStore, name)}, job.ID(table) + ".json"
 }
 
 // KnownColumns returns what PutKnownColumns has stored last; "" if there is nothing.

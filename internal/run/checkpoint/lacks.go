@@ -2,7 +2,6 @@ package checkpoint
 
 import (
 	"context"
-	"path"
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -14,13 +13,9 @@ type reportedLacks struct {
 	Lacks []job.Lack `json:"lacks"`
 }
 
-func (r Root) lacks(name string) (Folder, string) {
-	return Folder{FS: r.FS, Dir: path.Join(r.Dir, "lacks")}, job.ID(name) + ".json"
-}
-
 // MarkKnownLacks sets IsKnown where a list has nothing that the job's last one had not. It keeps the list for the next run.
 func (r Root) MarkKnownLacks(ctx context.Context, name string, list []job.Lack) error {
-	f, file := r.lacks(name)
+	f, file := r.entryOf(missingObjectStore, name)
 	before, err := get[reportedLacks](ctx, f, file)
 	if err != nil { // a damaged file is replaced
 		before = new(reportedLacks)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"path"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -37,14 +36,10 @@ type Notified struct {
 	Drift   time.Time        `json:"drift,omitzero"`
 }
 
-func (r Root) notices(name string) (Folder, string) {
-	return Folder{FS: r.FS, Dir: path.Join(r.Dir, "notices")}, job.ID(name) + ".json"
-}
-
 // Notices returns what PutNotices has stored last for a job, or the zero value. It also returns the name for PutNotices.
 // Of several jobs with one name and different routes, the first one keeps that name.
 func (r Root) Notices(ctx context.Context, name, route string) (_ Notices, storedAs string, _ error) {
-	f, file := r.notices(name)
+	f, file := r.entryOf(noticeStore, name)
 	n, err := get[Notices](ctx, f, file)
 	switch {
 	case err != nil:
@@ -58,7 +53,7 @@ func (r Root) Notices(ctx context.Context, name, route string) (_ Notices, store
 
 // PutNotices replaces the Notices of a job.
 func (r Root) PutNotices(ctx context.Context, name string, n Notices) error {
-	f, file := r.notices(name)
+	f, file := r.entryOf(noticeStore, name)
 	if err := fsys.MkdirAll(ctx, f.FS, f.Dir, dirPerm); err != nil {
 		return err
 	}

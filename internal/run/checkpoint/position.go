@@ -42,8 +42,6 @@ const (
 	positionName = "position.json"
 	streamsName  = "streams"
 	ownerName    = "owner"
-
-	tablesOfJobsName = "tables"
 )
 
 // Of returns the root with the positions of a job, or of its table.
@@ -57,27 +55,27 @@ func (r Root) Of(spec *job.Spec) Root {
 // jobsDir has a folder for each job with positions.
 func (r Root) jobsDir() string {
 	if r.Table != "" {
-		return path.Join(r.Dir, tablesOfJobsName)
+		return r.storeDir(tablePositionStore)
 	}
-	return path.Join(r.Dir, "jobs")
+	return r.storeDir(positionStore)
 }
 
 // jobDir has a folder for each source of a job, or of its table.
 func (r Root) jobDir(name string) string {
 	if r.Table != "" {
-		return path.Join(r.jobsDir(), job.ID(name), job.ID(r.Table))
+		return path.Join(r.entryPath(tablePositionStore, name), job.ID(r.Table))
 	}
-	return path.Join(r.jobsDir(), job.ID(name))
+	return r.entryPath(positionStore, name)
 }
 
 // JobsWithTables is Jobs for the jobs with many tables.
 func (r Root) JobsWithTables(ctx context.Context) ([]string, error) {
-	return r.names(ctx, path.Join(r.Dir, tablesOfJobsName))
+	return r.names(ctx, r.storeDir(tablePositionStore))
 }
 
 // TablesOfJob returns the names of the folders of a job's tables with positions. Each can stand for Root.Table.
 func (r Root) TablesOfJob(ctx context.Context, name string) ([]string, error) {
-	return r.names(ctx, path.Join(r.Dir, tablesOfJobsName, job.ID(name)))
+	return r.names(ctx, r.entryPath(tablePositionStore, name))
 }
 
 func (r Root) names(ctx context.Context, dir string) (names []string, err error) {

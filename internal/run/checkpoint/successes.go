@@ -2,11 +2,9 @@ package checkpoint
 
 import (
 	"context"
-	"path"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/internal/run/job"
 )
 
 // Successes is what the metrics of a job keep from one run to the next. Only monitored runs store it.
@@ -18,13 +16,9 @@ type Successes struct {
 	Tables map[string]time.Time `json:"tables,omitempty"`
 }
 
-func (r Root) successes(name string) (Folder, string) {
-	return Folder{FS: r.FS, Dir: path.Join(r.Dir, "successes")}, job.ID(name) + ".json"
-}
-
 // Successes returns what PutSuccesses has stored last for a job, or the zero value.
 func (r Root) Successes(ctx context.Context, name string) (Successes, error) {
-	f, file := r.successes(name)
+	f, file := r.entryOf(successStore, name)
 	s, err := get[Successes](ctx, f, file)
 	if err != nil {
 		return Successes{}, ignoreAbsent(err)
@@ -34,7 +28,7 @@ func (r Root) Successes(ctx context.Context, name string) (Successes, error) {
 
 // PutSuccesses replaces the Successes of a job.
 func (r Root) PutSuccesses(ctx context.Context, name string, s Successes) error {
-	f, file := r.successes(name)
+	f, file := r.entryOf(successStore, name)
 	if err := fsys.MkdirAll(ctx, f.FS, f.Dir, dirPerm); err != nil {
 		return err
 	}

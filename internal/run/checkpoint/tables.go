@@ -97,14 +97,9 @@ func (f Folder) specOfTable(ctx context.Context, parent Folder) (*job.Spec, erro
 	return spec.ForTable(*t)
 }
 
-// knownTables is the file with the source tables of a job's newest run.
-func (r Root) knownTables(name string) (Folder, string) {
-	return Folder{FS: r.FS, Dir: path.Join(r.Dir, "known-tables")}, job.ID(name) + ".json"
-}
-
 // KnownTables returns the sorted names that PutKnownTables has stored last; nil if there are none.
 func (r Root) KnownTables(ctx context.Context, name string) ([]string, error) {
-	f, file := r.knownTables(name)
+	f, file := r.entryOf(knownTablesStore, name)
 	names, err := get[[]string](ctx, f, file)
 	if err != nil {
 		return nil, ignoreAbsent(err)
@@ -114,7 +109,7 @@ func (r Root) KnownTables(ctx context.Context, name string) ([]string, error) {
 
 // PutKnownTables stores the sorted names of a job's source tables.
 func (r Root) PutKnownTables(ctx context.Context, name string, tables []string) error {
-	f, file := r.knownTables(name)
+	f, file := r.entryOf(knownTablesStore, name)
 	if err := fsys.MkdirAll(ctx, f.FS, f.Dir, dirPerm); err != nil {
 		return err
 	}
