@@ -6,30 +6,20 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/weft-hadoop/weft/internal/support/override"
 )
 
 // A flag that is given twice must not lose its first value unnoticed. A list collects its values. Any other flag refuses
-// a second value that differs, unless it is a switch or overridableFlags names it.
-
-// overridableFlags choose neither rows, columns, masks nor targets. Their last value counts, so a script can append one.
-// A name after a command holds only for that command.
-var overridableFlags = slices.Concat(
-	// what is printed or noted
-	[]string{"output", "format", "progress", "description", "reason", "head limit", "dirty limit", "diff rows"},
-	// speed, sizes and times
-	[]string{"slots", "memory", "wait", "every", "compare-every", "audit-budget", "idle", "proof-age"},
-	// where, as whom and under which name a run executes
-	[]string{"cluster", "staging", "state-dir", "port", "principal", "keytab", "proxy-user", "run-id", "again"},
-	// decisions after a failure
-	[]string{"on-gap", "error-limit"},
-)
+// a second value that differs, unless it is a switch or package override calls it harmless.
 
 // refuseRepeatedFlags applies this rule to a command and to those below it.
 func refuseRepeatedFlags(cmd *cobra.Command) {
+	harmless := override.HarmlessFlags()
 	guard := func(flag *pflag.Flag) {
 		_, isList := flag.Value.(pflag.SliceValue)
 		isSwitch := flag.Value.Type() == "bool"
-		isOverridable := slices.Contains(overridableFlags, flag.Name) || slices.Contains(overridableFlags, cmd.Name()+" "+flag.Name)
+		isOverridable := slices.Contains(harmless, flag.Name) || slices.Contains(harmless, cmd.Name()+" "+flag.Name)
 		if !isList && !isSwitch && !isOverridable {
 			flag.Value = &singleValue{Value: flag.Value, flag: flag}
 		}

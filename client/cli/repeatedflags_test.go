@@ -9,10 +9,12 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/weft-hadoop/weft/internal/support/override"
 )
 
 func TestNoFlagLosesItsFirstValue(t *testing.T) {
-	unused := slices.Clone(overridableFlags)
+	unused := override.HarmlessFlags()
 	var walk func(cmd *cobra.Command)
 	walk = func(cmd *cobra.Command) {
 		flags := cmd.LocalFlags()
@@ -32,7 +34,7 @@ func TestNoFlagLosesItsFirstValue(t *testing.T) {
 			hasFirst := strings.Contains(flag.Value.String(), first)
 			isOwn := func(name string) bool { return name == flag.Name || name == cmd.Name()+" "+flag.Name }
 			unused = slices.DeleteFunc(unused, isOwn)
-			if isOverridden := !isRefused && !hasFirst; isOverridden != slices.ContainsFunc(overridableFlags, isOwn) {
+			if isOverridden := !isRefused && !hasFirst; isOverridden != slices.ContainsFunc(override.HarmlessFlags(), isOwn) {
 				t.Errorf("%s --%s given twice has the value %s, and the error %v", cmd.CommandPath(), flag.Name, flag.Value, err)
 			}
 		})
