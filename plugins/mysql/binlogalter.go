@@ -57,7 +57,8 @@ func namesOnlyLoggingEngines(s sqltext.Tokens) bool {
 		s = s[s.Index("ENGINE")+1:]
 		s.Skip("=")
 		name := s
-		if len(name) > 0 && !slices.Contains(loggingEngines, strings.ToLower(name.ReadName())) && !beginsWithType(s) && !s.Begins(",", ")") {
+		isColumnName := s.IsEmpty() || beginsWithType(s) || s.Begins(",", ")")
+		if !isColumnName && !engineNamed(name.ReadName()).isLogged {
 			return false
 		}
 	}

@@ -178,9 +178,6 @@ func (t *loggedTable) passUnlogged() {
 	}
 }
 
-// loggingEngines change their rows only by logged statements.
-var loggingEngines = []string{"innodb", "myisam", "aria", "rocksdb", "tokudb"}
-
 // describe reads some tables of a schema.
 func (in *inspection) describe(ctx context.Context, schema string, names []any) (err error) {
 	isNamed := map[string]bool{}
@@ -253,7 +250,7 @@ func (in *inspection) whyUnlogged(table sqlconn.Table, kind, engine string) (why
 		return "the log of a system-versioned table mixes old rows with current ones", ""
 	case kind != "BASE TABLE":
 		return "a view has no log", ""
-	case !slices.Contains(loggingEngines, strings.ToLower(engine)):
+	case !engineNamed(engine).isLogged:
 		if strings.EqualFold(engine, "memory") { // the other engines keep their rows elsewhere, and would be cut off from them
 			remedy = "ALTER TABLE " + quote(table.Schema) + "." + quote(table.Name) + " ENGINE = InnoDB"
 		}

@@ -2,7 +2,6 @@ package mysql
 
 import (
 	"context"
-	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
@@ -121,9 +120,6 @@ func (w *rangeReader) reachedTable(ctx context.Context, name sqlconn.Table, at l
 // systemSchema can have no triggers. Managed servers write their heartbeats there, as statements.
 const systemSchema = "mysql"
 
-// localEngines keep their rows in the table itself, unlike MERGE and FEDERATED.
-var localEngines = slices.Concat(loggingEngines, []string{"memory", "csv", "archive", "blackhole"})
-
 func (l *binlog) describeReached(ctx context.Context, name sqlconn.Table) (*reachedTable, error) {
 	rows, err := l.rowsAbout(ctx, name, "table_type, engine", "tables", "table_schema", "table_name")
 	switch {
@@ -135,7 +131,7 @@ func (l *binlog) describeReached(ctx context.Context, name sqlconn.Table) (*reac
 		return &reachedTable{doubt: "the account sees no table " + name.String()}, nil
 	case sqlconn.Text(rows[0][0]) == "VIEW":
 		return l.describeView(ctx, name)
-	case !slices.Contains(localEngines, strings.ToLower(sqlconn.Text(rows[0][1]))):
+	case !engineNamed(sqlconn.Text(rows[0][1])).isLocal:
 		return &reachedTable{doubtIfWritten: name.String() + " has the engine " + sqlconn.Text(rows[0][1])}, nil
 	case name.Schema == systemSchema:
 		return &reachedTable{}, nil

@@ -49,10 +49,6 @@ func (r *Reader) DescribeServer(ctx context.Context, endpoint int) (string, erro
 	return fmt.Sprintf("connected to %s, version %s, character set %s, %s", conn.address, sqlconn.Text(row[0]), sqlconn.Text(row[1]), encrypted), nil
 }
 
-// clusteredEngines are the engines that store a table in the order of its primary key,
-// or of its first unique one without NULLs.
-var clusteredEngines = []string{"innodb", "rocksdb", "tokudb", "xtradb"}
-
 // DescribeTable implements sqlread.Catalogue.
 func (r *Reader) DescribeTable(ctx context.Context, endpoint int, t sqlconn.Table) (sqlread.Table, error) {
 	found := sqlread.Table{Rows: -1}
@@ -70,7 +66,7 @@ func (r *Reader) DescribeTable(ctx context.Context, endpoint int, t sqlconn.Tabl
 		return found, err
 	}
 	indexes, err := readIndexes(ctx, conn.query, t)
-	found.Indexes = sourceIndexes(indexes, slices.Contains(clusteredEngines, strings.ToLower(engine)))
+	found.Indexes = sourceIndexes(indexes, engineNamed(engine).isClustered)
 	return found, err
 }
 

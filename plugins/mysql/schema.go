@@ -181,9 +181,6 @@ func (l *schemaLister) refuse(db *database, o sqlschema.Object, why string) {
 	l.add(db, o)
 }
 
-// ownEngines keep the rows in the table itself.
-var ownEngines = []string{"myisam", "aria", "memory", "archive", "csv", "rocksdb", "tokudb"}
-
 // addEngine lists an engine other than InnoDB. weft writes rows in transactions, so the table gets it at the cut-over.
 func (l *schemaLister) addEngine(db *database, table, engine, options string) {
 	if engine == "" || engine == "InnoDB" {
@@ -192,7 +189,7 @@ func (l *schemaLister) addEngine(db *database, table, engine, options string) {
 	options = strings.TrimSpace(strings.ReplaceAll(options, "partitioned", ""))
 	o := sqlschema.Object{ID: db.id("table engine", table), Role: sqlschema.Setting, Due: sqlschema.AtCutover, Of: db.id(sqlschema.KindTable, table),
 		Definition: engine, Create: []string{strings.TrimSpace("ALTER TABLE " + db.quoted(table) + " ENGINE = " + quote(engine) + " " + options)}}
-	if !slices.Contains(ownEngines, strings.ToLower(engine)) {
+	if !engineNamed(engine).keepsOwnRows() {
 		o.Create, o.Refusal = nil, "a table of the engine "+engine+" keeps its rows elsewhere; the copy has them in InnoDB"
 	}
 	l.add(db, o)

@@ -3,7 +3,6 @@ package mysql
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -104,10 +103,6 @@ func (s *writeSession) NewSender(ctx context.Context, l *sqlwrite.Load) (sqlwrit
 	return to, s.closeStatements(ctx)
 }
 
-// stagingEngines have transactions, and keep the rows in the table itself. With another engine, such as FEDERATED or Spider,
-// a copy of the table may be a second name for the same rows.
-var stagingEngines = []string{"innodb", "xtradb", "rocksdb", "tokudb", "xengine", "ndbcluster", "columnstore"}
-
 // checkWritable rejects views. With exactlyOnce it rejects engines without transactions, and with a staging table those
 // that may keep their rows elsewhere.
 func (s *writeSession) checkWritable(table *tableInfo) error {
@@ -119,7 +114,7 @@ func (s *writeSession) checkWritable(table *tableInfo) error {
 		return sqlconn.Fatal(op, plugins.ReasonConfig,
 			"ALTER TABLE "+table.table.Quoted(quotes)+" ENGINE = InnoDB; or set exactlyOnce to false, with which rows may be written twice after a failure",
 			"its engine %s has no transactions, so that rows and checkpoint cannot be written together", table.engine)
-	case s.config.Staging() && !s.family.IsRelative() && !slices.Contains(stagingEngines, strings.ToLower(table.engine)):
+	case s.config.Staging() && !s.family.IsRelative() && !engineNamed(table.engine).allowsStaging:
 		return sqlconn.Fatal(op, plugins.ReasonConfig, "write to the table that has the rows; or copy in mode direct, with a preSql that empties this one",
 			"its engine %s may keep the rows elsewhere, so a staging table would share them", table.engine)
 	}
