@@ -116,7 +116,7 @@ func (c *Client) Plan(ctx context.Context, j *Job) (p *Plan, err error) {
 		return nil, err
 	}
 	if j.mayBeCut && p.ExitCode == errcode.ExitOK {
-		if err := op.refuseCutSource(ctx, open); err != nil {
+		if err := op.refuseBrokenPipe(ctx, open); err != nil {
 			found := []plugins.Finding{plugins.FindingOf("", err)}
 			p.Target, p.ExitCode = append(p.Target, op.remarksOf(found)...), exitCodeOf(found)
 		}

@@ -81,7 +81,7 @@ func (c *Client) Start(ctx context.Context, j *Job, o StartOptions) (run *Run, e
 			}
 		}
 		if j.mayBeCut {
-			if err := op.refuseCutSource(ctx, s.Spec); err != nil {
+			if err := op.refuseBrokenPipe(ctx, s.Spec); err != nil {
 				return err
 			}
 		}

@@ -25,8 +25,8 @@ import (
 // countDeadline limits one try to count the rows of source and target.
 const countDeadline = time.Hour
 
-// refuseCutSource refuses a job with one table if it would leave a large target with less than half of its rows.
-func (op *operation) refuseCutSource(ctx context.Context, open *job.Spec) error {
+// refuseBrokenPipe refuses a job with one table if it would leave a large target with less than half of its rows.
+func (op *operation) refuseBrokenPipe(ctx context.Context, open *job.Spec) error {
 	if removal, err := open.Removal(op.Registry); err != nil || removal.Extent == "" {
 		return err
 	}
