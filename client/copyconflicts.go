@@ -75,7 +75,8 @@ func (l *location) checkParameters() error {
 		if plain, err := url.QueryUnescape(value); err == nil {
 			value = plain
 		}
-		if name = strings.ToLower(strings.TrimSpace(name)); values[name] == nil {
+		name = strings.ToLower(strings.TrimSpace(name))
+		if values[name] == nil {
 			values[name] = map[string]bool{}
 		}
 		values[name][value] = true

@@ -139,10 +139,12 @@ func (r *replacement) eachNewBatch(ctx context.Context, visit func(*plugins.Batc
 func (r *replacement) countOld(ctx context.Context, most int64) (rows int64, err error) {
 	info := plugins.TargetInfoOf(r.writer)
 	countsFiles := info.Folder != nil
-	if rows = -1; info.CountRemoved != nil {
+	rows = -1
+	if info.CountRemoved != nil {
 		rows, err = info.CountRemoved(ctx, most)
 	}
-	if err != nil || rows == 0 || rows > 0 && !countsFiles || info.Removal.Extent != plugins.RemovesAll {
+	isCounted := rows == 0 || rows > 0 && !countsFiles
+	if err != nil || isCounted || info.Removal.Extent != plugins.RemovesAll {
 		return rows, err
 	}
 	if info.FindRows != nil {
@@ -198,7 +200,8 @@ func (r *replacement) countFiles(ctx context.Context, most int64) (int64, error)
 	var rows int64
 	if err == nil {
 		err = sketch.ReadAll(ctx, options, func(b *plugins.Batch) error {
-			if rows += int64(b.Rows + len(b.Refused)); rows >= most {
+			rows += int64(b.Rows + len(b.Refused))
+			if rows >= most {
 				return errEnoughRows
 			}
 			return nil

@@ -52,7 +52,8 @@ func (s *sqoopSite) Scan(ctx context.Context, load sqoop.Load, visit func(row []
 	err = side.read(ctx, func(b *plugins.Batch) error {
 		for i := range b.Rows {
 			for c := range row {
-				if row[c] = nil; !b.Columns[c].IsNull(i) {
+				row[c] = nil
+				if !b.Columns[c].IsNull(i) {
 					row[c] = b.Columns[c].Bytes(i)
 				}
 			}

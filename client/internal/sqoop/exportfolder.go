@@ -229,7 +229,8 @@ func mayBeEscaped(field []byte, escape byte, marker string) (isEscaped bool) {
 		if field[i] != escape {
 			continue
 		}
-		if i++; i < len(field) && field[i] != escape && field[i] != 'n' && field[i] != 'r' {
+		i++
+		if i < len(field) && field[i] != escape && field[i] != 'n' && field[i] != 'r' {
 			return string(field[:i-1])+string(field[i:]) == marker
 		}
 		isEscaped = true

@@ -12,7 +12,8 @@ const nullProperty = "serialization.null.format"
 
 // property returns a setting of a table. TBLPROPERTIES override SERDEPROPERTIES.
 func property(table *metastore.Table, key string) (value string, isSet bool) {
-	if value, isSet = table.Parameters[key]; !isSet {
+	value, isSet = table.Parameters[key]
+	if !isSet {
 		value, isSet = table.Storage.Parameters[key]
 	}
 	return value, isSet

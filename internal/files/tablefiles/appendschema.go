@@ -174,7 +174,8 @@ func (w *Writer) followTypes(f filesource.File, stored, source, target []plugins
 		if w.declaredType(i) != "" || !isPossible {
 			return nil, otherSchema(f, mixHint, "column %q is %s there, and would be %s in the new files", written.Name, stored[place].SourceType, written.SourceType)
 		}
-		if to.Name = target[i].Name; isMeasured {
+		to.Name = target[i].Name
+		if isMeasured {
 			to.Sizing = keptSizing(to)
 		}
 		target[i] = to

@@ -53,7 +53,8 @@ func (w *Writer) mapByJob(source []plugins.Column) ([]plugins.Column, []plugins.
 			text, remark = w.declaredType(i), ""
 		} else if measured := w.measuredType(column); measured != nil {
 			text, _ = hivetype.Of(measured.Column)
-			if remark, sizing = "", &measured.Sizing; measured.IsText {
+			remark, sizing = "", &measured.Sizing
+			if measured.IsText {
 				text = "STRING"
 			}
 		}
@@ -86,7 +87,8 @@ func (w *Writer) mapByJob(source []plugins.Column) ([]plugins.Column, []plugins.
 			target[i], remark = workbookColumn(column)
 			target[i].Name = name
 		}
-		if target[i].Sizing = sizing; w.config.writesWorkbook() {
+		target[i].Sizing = sizing
+		if w.config.writesWorkbook() {
 			cells.Watch(&target[i])
 		}
 		converter, err := plugins.NewConverter(column, target[i], w.setup.Zone)
