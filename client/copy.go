@@ -149,7 +149,7 @@ func (c *Client) buildCopy(ctx context.Context, o CopyOptions, swapsPasswords bo
 	op := c.begin("")
 	defer op.end(&err)
 	b := &copyBuilder{CopyOptions: o, client: c, setting: map[string]any{}, transforms: map[string]*transformText{}}
-	for _, step := range []func() error{b.findEnds, b.checkBy, b.setHistory, b.setCurrent, b.setMode, b.setSync, b.setReader, b.setTableConditions, b.setSubset, b.setEscapeFormulas, b.setWriter, b.setTypes, b.setTransforms, b.setRules, b.setSettings, b.nameTarget} {
+	for _, step := range []func() error{b.locateForCopy, b.checkBy, b.setHistory, b.setCurrent, b.setMode, b.setSync, b.setReader, b.setTableConditions, b.setSubset, b.setEscapeFormulas, b.setWriter, b.setTypes, b.setTransforms, b.setRules, b.setSettings, b.nameTarget} {
 		if err := step(); err != nil {
 			return nil, err
 		}
@@ -196,73 +196,32 @@ type copyBuilder struct {
 	hasDefaultParts bool
 }
 
-// findEnds locates source and target, and decides whether the job has one table or many.
-func (b *copyBuilder) findEnds() (err error) {
-	if b.source, err = b.client.findLocation("reader", b.Source, ""); err != nil {
-		return err
-	}
-	if err := b.addSources(); err != nil {
-		return err
-	}
-	b.mergeFiles()
-	if b.target, err = b.client.findRequested("writer", plugins.URLRequest{URL: b.Target, Writes: true, Format: b.Format, SingleFile: b.SingleFile, Nested: b.Nested}); err != nil {
-		return err
-	}
-	s, t := b.source, b.target
-	isQuery, err := b.setQuery()
+// locateForCopy locates source and target, and decides whether the job has one table or many.
+func (b *copyBuilder) locateForCopy() error {
+	p, err := b.findEnds(plugins.URLRequest{URL: b.Target, Writes: true, Format: b.Format, SingleFile: b.SingleFile, Nested: b.Nested})
 	if err != nil {
 		return err
 	}
-	hasMany, isSelected := !isQuery && (s.Table == "" || s.IsFolder), len(b.Tables)+len(b.Exclude)+len(b.Schemas) > 0 || b.Merge
-	takesOne := t.Table != "" && !t.IsFolder && !hasPlaceholder(t.Settings) || b.As != "" && !hasPlaceholder(b.As)
-	switch {
-	case b.As != "" && t.Table != "" && !t.IsFolder:
-		return usageError("--as", "remove one of them", "the target already names a table")
-	case !hasMany && len(b.Schemas) > 0:
-		return usageError("--schema", "end the URL of the source with its database", "the source is one table")
-	case !hasMany && isSelected:
-		return s.refuse("end its URL with the database or the folder", "it is one table, but --table, --exclude and --merge select from many")
-	case len(b.Schemas) > 0 && s.Schema != "":
-		return usageError("--schema", "end the URL of the source with its database", "the source already names a schema")
-	case !hasMany, takesOne && s.IsFolder && !isSelected:
-	case b.Merge && !takesOne && t.Table == "":
-		return usageError("--merge", "name it in the target's URL, or with --as", "the merged table has no name")
-	case takesOne && !b.Merge && (len(b.Tables) != 1 || isPattern(b.Tables[0])):
-		return t.refuse("select one with --table, end its URL with the database or with schema/, put {table} into the name, or add --merge", "it is one table, but the source has many")
-	default:
-		b.hasTables = true
-	}
-	if t.Table == "" || t.IsFolder && (b.As != "" || b.hasTables && !b.Merge && !hasPlaceholder(t.Settings)) {
-		t.request.Table = cmp.Or(b.As, "{table}")
-		if b.hasSchemas() && !b.Merge && !strings.Contains(b.As+jobText(t.Settings, "")+t.Schema, "{schema}") {
-			b.keepSchemasApart()
-		}
-		return b.client.locate(t)
-	}
-	return nil
-}
-
-// hasSchemas reports whether --schema may select several.
-func (b *copyBuilder) hasSchemas() bool {
-	return len(b.Schemas) > 1 || slices.ContainsFunc(b.Schemas, isPattern)
-}
-
-// keepSchemasApart gives each schema of the source one in the target. If the target has none, or names one, the name of
-// each table begins with that of its schema.
-func (b *copyBuilder) keepSchemasApart() {
 	t := b.target
-	request := t.request
-	request.Path = strings.TrimPrefix(strings.TrimSuffix(request.Path, "/")+"/{schema}/", "/")
-	if a, err := t.urls.Locate(request); err == nil && t.Schema == "" && a.Schema == "{schema}" {
-		t.request = request
-	} else if b.As == "" {
-		t.request.Table = "{schema}_{table}"
+	if b.As != "" && t.Table != "" && !t.IsFolder { // also if that name has {table}
+		return namedTwiceError()
 	}
-}
-
-func hasPlaceholder(value any) bool {
-	text := jobText(value, "")
-	return strings.Contains(text, "{table}") || strings.Contains(text, "{schema}")
+	refusals := pairingRefusals{
+		selectsFromOne:  b.source.refuse("end its URL with the database or the folder", "it is one table, but --table, --exclude and --merge select from many"),
+		manyIntoOneHint: "select one with --table, end its URL with the database or with schema/, put {table} into the name, or add --merge",
+	}
+	if len(b.Schemas) > 0 {
+		refusals.selectsFromOne = usageError("--schema", "end the URL of the source with its database", "the source is one table")
+	}
+	if err := b.pairTables(p, refusals); err != nil {
+		return err
+	}
+	if !b.needsTableNames(p) {
+		return nil
+	}
+	t.request.Table = cmp.Or(b.As, "{table}")
+	b.keepSchemasApart(b.As + jobText(t.Settings, "") + t.Schema)
+	return b.client.locate(t)
 }
 
 // setMode says what happens to the rows that the target has.

@@ -16,7 +16,7 @@ func (b *copyBuilder) setQuery() (isQuery bool, err error) {
 	isSetting := key != "" && slices.ContainsFunc(b.Reader, func(setting string) bool {
 		return strings.HasPrefix(setting, "query=") || strings.HasPrefix(setting, key+"=")
 	})
-	isSelected := len(b.Tables)+len(b.Exclude)+len(b.Schemas) > 0 || b.Merge
+	isSelected := b.selectsTables()
 	switch {
 	case b.Query == "":
 		return isSetting && !isSelected, nil

@@ -21,10 +21,10 @@ import (
 // buildJobs makes the two jobs that read source and target.
 func (d *differ) buildJobs(ctx context.Context) (err error) {
 	b := &copyBuilder{client: d.op.client, setting: map[string]any{}, transforms: map[string]*transformText{},
-		CopyOptions: CopyOptions{Tables: d.Tables, Exclude: d.Exclude, Schemas: d.Schemas, As: d.As, Where: d.Where, Query: d.Query, Key: d.Key,
+		CopyOptions: CopyOptions{Source: d.Source, Tables: d.Tables, Exclude: d.Exclude, Schemas: d.Schemas, As: d.As, Where: d.Where, Query: d.Query, Key: d.Key,
 			Drop: d.Drop, Mask: d.Mask, Columns: d.Columns, HMACKeys: d.HMACKeys, TableWhere: d.TableWhere, MaskKey: d.MaskKey, Pseudonyms: d.Pseudonyms, Reader: d.Reader, Merge: d.Merge}}
 	d.ends = b
-	for _, step := range []func() error{d.findEnds, b.setReader, b.setTableConditions, b.setTransforms, b.setRules, d.setSettings, d.setPartition} {
+	for _, step := range []func() error{d.locateForDiff, b.setReader, b.setTableConditions, b.setTransforms, b.setRules, d.setSettings, d.setPartition} {
 		if err := step(); err != nil {
 			return err
 		}
@@ -62,58 +62,48 @@ func (d *differ) expandNames() error {
 	return nil
 }
 
-func (d *differ) selectsTables() bool {
-	return len(d.Tables)+len(d.Exclude)+len(d.Schemas) > 0 || d.Merge
-}
-
-// findEnds locates both sides for reading. It expects each table where a copy would put it.
-func (d *differ) findEnds() (err error) {
+// locateForDiff locates both sides for reading. It expects each table where a copy would put it.
+func (d *differ) locateForDiff() error {
 	b := d.ends
-	if b.source, err = b.client.findLocation("reader", d.Source, ""); err != nil {
-		return err
-	}
-	if b.target, err = b.client.findRequested("writer", plugins.URLRequest{URL: d.Target}); err != nil {
-		return err
-	}
-	s, t := b.source, b.target
-	isQuery, err := b.setQuery()
+	p, err := b.findEnds(plugins.URLRequest{URL: d.Target})
 	if err != nil {
 		return err
 	}
-	hasMany, isTemplate := !isQuery && (s.Table == "" || s.IsFolder), hasPlaceholder(t.Settings)
-	namesTable := t.Table != "" && !t.IsFolder && !isTemplate
-	takesOne := namesTable || d.As != "" && !hasPlaceholder(d.As)
+	s, t := b.source, b.target
+	isNamedBySource := !p.takesOne && (t.Table == "" || p.isTemplate)
 	switch {
-	case isTemplate && t.Settings["path"] == nil:
+	case p.isTemplate && t.Settings["path"] == nil:
 		return t.refuse("end its URL with the database, and name the tables with --as", "only a path can have {table} here")
-	case isQuery && s.Table == "" && !takesOne && (t.Table == "" || isTemplate):
+	case p.isQuery && s.Table == "" && isNamedBySource:
 		return t.refuse("name it in the target's URL, or with --as", "the query gives its table no name")
-	case d.As != "" && namesTable:
-		return usageError("--as", "remove one of them", "the target already names a table")
-	case !hasMany && d.selectsTables():
-		return s.refuse("end its URL with the database or the folder", "it is one table, but --table, --exclude, --schema and --merge select from many")
-	case len(d.Schemas) > 0 && s.Schema != "":
-		return usageError("--schema", "end the URL of the source with its database", "the source already names a schema")
-	case !hasMany, takesOne && s.IsFolder && !d.selectsTables():
-	case d.Merge && !takesOne && (t.Table == "" || isTemplate || d.As != ""):
-		return usageError("--merge", "name it in the target's URL, or with --as", "the merged table has no name")
-	case takesOne && !d.Merge && (len(d.Tables) != 1 || isPattern(d.Tables[0])):
-		return t.refuse("end its URL with the database, or name one table of the source", "it is one table, but the source has many")
-	default:
-		b.hasTables = true
 	}
-	endsInSlash := strings.HasSuffix(cmp.Or(t.request.Path, t.request.URL), "/")
-	if namesTable || d.Merge && d.As == "" || t.Table != "" && !isTemplate && !b.hasTables && d.As == "" && !endsInSlash {
-		return nil
+	err = b.pairTables(p, pairingRefusals{
+		selectsFromOne:  s.refuse("end its URL with the database or the folder", "it is one table, but --table, --exclude, --schema and --merge select from many"),
+		manyIntoOneHint: "end its URL with the database, or name one table of the source",
+	})
+	if err != nil {
+		return err
 	}
-	path := t.request.Path
-	if b.hasSchemas() && !d.Merge && !strings.Contains(d.As+t.Schema, "{schema}") {
-		b.keepSchemasApart()
+	if b.Merge && !p.takesOne && (p.isTemplate || b.As != "") {
+		return unnamedMergeError()
 	}
-	if d.targetName, d.targetSchema = cmp.Or(t.request.Table, d.As, "{table}"), t.Schema; t.request.Path != path {
-		d.targetSchema = "{schema}"
+	// A writer takes a slash at the end for a folder of tables. A reader takes such a folder for one table.
+	isFolderOfTables := t.IsFolder && !b.Merge && strings.HasSuffix(cmp.Or(t.request.Path, t.request.URL), "/")
+	if b.needsTableNames(p) || p.isTemplate || isFolderOfTables {
+		d.nameTargets()
 	}
 	return nil
+}
+
+// nameTargets sets the patterns by which each table is looked up in the target.
+func (d *differ) nameTargets() {
+	t := d.ends.target
+	path := t.request.Path
+	d.ends.keepSchemasApart(d.As + t.Schema)
+	d.targetName, d.targetSchema = cmp.Or(t.request.Table, d.As, "{table}"), t.Schema
+	if t.request.Path != path {
+		d.targetSchema = "{schema}"
+	}
 }
 
 func (d *differ) syncSettings() rowsync.Settings {
@@ -199,7 +189,7 @@ func (d *differ) loadJob(ctx context.Context, role string, content object) (*job
 // findTargets names the tables of the result. It returns the job that reads the target of each; nil for a missing one.
 func (d *differ) findTargets(ctx context.Context, list tableList, result *Diff) (jobs []*job.Spec, err error) {
 	jobs = make([]*job.Spec, len(list.tables))
-	catalogues, names, taken := map[string][]plugins.Table{}, map[string][]string{}, map[plugins.Table]bool{}
+	catalogs, names, taken := map[string][]plugins.Table{}, map[string][]string{}, map[plugins.Table]bool{}
 	for i, t := range list.tables {
 		source, r := plugins.Table{Schema: d.ends.source.Schema, Name: d.ends.source.Table}, &result.Tables[i]
 		if !list.isPlain {
@@ -211,22 +201,22 @@ func (d *differ) findTargets(ctx context.Context, list tableList, result *Diff) 
 		}
 		fill := strings.NewReplacer("{table}", source.Name, "{schema}", source.Schema)
 		schema, name := fill.Replace(d.targetSchema), fill.Replace(d.targetName)
-		if _, isListed := catalogues[schema]; !isListed {
-			if catalogues[schema], err = d.op.Pooled(d.target).ListTables(ctx, d.op.Registry, "diff", schema, d.op.Log); err != nil {
+		if _, isListed := catalogs[schema]; !isListed {
+			if catalogs[schema], err = d.op.Pooled(d.target).ListTables(ctx, d.op.Registry, "diff", schema, d.op.Log); err != nil {
 				return nil, fmt.Errorf("list the tables of the target: %w", err)
 			}
-			for _, listed := range catalogues[schema] {
+			for _, listed := range catalogs[schema] {
 				names[schema] = append(names[schema], listed.Name)
 			}
 		}
 		at := indexOfName(names[schema], name)
 		if at < 0 && d.ends.target.IsFolder { // the name of a file with its extension
-			at = slices.IndexFunc(catalogues[schema], func(file plugins.Table) bool { return file.Data == name })
+			at = slices.IndexFunc(catalogs[schema], func(file plugins.Table) bool { return file.Data == name })
 		}
 		if r.Target = strings.TrimPrefix(schema+"."+name, "."); at < 0 {
 			continue
 		}
-		target := catalogues[schema][at]
+		target := catalogs[schema][at]
 		if taken[target] {
 			return nil, usageError("target", "leave one of them out with --exclude", "%s and another table have the same target, %s", r.Table, target.Name)
 		}
@@ -235,8 +225,8 @@ func (d *differ) findTargets(ctx context.Context, list tableList, result *Diff) 
 			return nil, fmt.Errorf("target %s: %w", r.Target, err)
 		}
 	}
-	for _, t := range catalogues[d.targetSchema] {
-		if !list.isPlain && !d.selectsTables() && d.As == "" && !taken[t] && !t.IsView {
+	for _, t := range catalogs[d.targetSchema] {
+		if !list.isPlain && !d.ends.selectsTables() && d.As == "" && !taken[t] && !t.IsView {
 			result.ExtraTables = append(result.ExtraTables, t.Name)
 		}
 	}
