@@ -1,4 +1,5 @@
-// Package fault makes the errors and the findings that refuse a job.
+// Package fault makes the errors and the findings that refuse a job. Plugins and the engine use Fatal for an error that no
+// retry cures, and Findings to report all wrong settings at once.
 package fault
 
 import (

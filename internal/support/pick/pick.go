@@ -1,4 +1,5 @@
-// Package pick chooses among values within an expression.
+// Package pick chooses among values within an expression: one of two by a condition, or some elements of a list by their
+// indexes. Go has no operator for either.
 package pick
 
 // If returns one of two values. Both are evaluated before the call.

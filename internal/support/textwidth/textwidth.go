@@ -1,4 +1,5 @@
-// Package textwidth tells how many columns a text takes on a terminal.
+// Package textwidth tells how many columns a text takes on a terminal. Tables and the marks below a line of a job file
+// need that, because a Chinese character takes two columns.
 package textwidth
 
 import (
