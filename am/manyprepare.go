@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/am/internal/tablerun"
 	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/am/tables"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
@@ -209,9 +210,9 @@ func (l *manyTables) planIncrement(ctx context.Context, table job.Table) (err er
 		return err
 	}
 	defer job.Close("reader", reader, &err)
-	source, ok := plugins.As[plugins.IncrementalReader](reader)
+	source := abilities.OfReader(reader).IncrementalReader
 	settings := plan.RecentSettings(t.run.Spec, t.run.Registry)
-	if !ok || source.Grows() == "" && !settings.HasColumn() {
+	if source == nil || source.Grows() == "" && !settings.HasColumn() {
 		return nil
 	}
 	if err := l.createFolder(ctx, t); err != nil {

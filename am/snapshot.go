@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/am/snapshot"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
@@ -169,8 +170,8 @@ func (s *sourceSnapshot) acquireFrom(ctx context.Context) (plugins.Snapshot, err
 	if err != nil {
 		return plugins.Snapshot{}, err
 	}
-	source, ok := plugins.As[plugins.Snapshotter](reader)
-	if !ok {
+	source := abilities.OfReader(reader).Snapshotter
+	if source == nil {
 		return plugins.Snapshot{}, errors.Join(plugins.NoSnapshots(s.m.o.Spec.Reader.Plugin), reader.Close())
 	}
 	snapshot, err := source.Acquire(ctx)
@@ -191,8 +192,8 @@ func (s *sourceSnapshot) release(ctx context.Context) {
 func (s *sourceSnapshot) releaseHeld(ctx context.Context) error {
 	reader := s.holder
 	s.holder = nil
-	source, ok := plugins.As[plugins.Snapshotter](reader)
-	if !ok {
+	source := abilities.OfReader(reader).Snapshotter
+	if source == nil {
 		return nil
 	}
 	err := retry.Call(ctx, releaseDeadline, "release the source", source.Release)

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 
 	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/backend/kubernetes"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -37,8 +38,8 @@ func (n *newStart) refuseCertainFailure(ctx context.Context, old *job.Plan) (err
 	if err := n.ifCertain(plan.RequireEmpty(ctx, n.open, made.Plan, writer)); err != nil {
 		return err
 	}
-	checker, ok := plugins.As[plugins.Checker](writer)
-	if !ok {
+	checker := abilities.OfWriter(writer).Checker
+	if checker == nil {
 		return nil
 	}
 	for _, f := range checker.Check(ctx) {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/tables"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
@@ -129,8 +130,8 @@ func (op *operation) findLogs(ctx context.Context, open *job.Spec, list []Source
 		return err
 	}
 	defer job.Close("reader", reader, &err)
-	source, ok := plugins.As[cdc.Source](reader)
-	if !ok {
+	source := abilities.OfReader(reader).LogSource
+	if source == nil {
 		return nil
 	}
 	log, err := source.OpenLog(ctx, "")
@@ -170,9 +171,10 @@ func (op *operation) keyOf(ctx context.Context, open *job.Spec, t *SourceTable) 
 			return err
 		}
 		defer job.Close("reader", reader, &err)
-		describer, describes := plugins.As[plugins.Describer](reader)
-		definer, defines := plugins.As[plugins.Definer](reader)
-		if describes && defines && plugins.SourceInfoOf(reader).Key != nil {
+		can := abilities.OfReader(reader)
+		describer := can.Describer
+		definer := can.Definer
+		if describer != nil && definer != nil && plugins.SourceInfoOf(reader).Key != nil {
 			return do(describer, definer)
 		}
 		return nil
@@ -208,7 +210,7 @@ func (op *operation) sheetsOf(ctx context.Context, one *job.Spec) (_ []string, e
 		return nil, err
 	}
 	defer job.Close("reader", reader, &err)
-	if workbook, ok := plugins.As[plugins.WorkbookReader](reader); ok {
+	if workbook := abilities.OfReader(reader).WorkbookReader; workbook != nil {
 		return workbook.Sheets(ctx)
 	}
 	return nil, nil

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
@@ -161,8 +162,8 @@ func (t *targetCleaner) committer(ctx context.Context, r *openRun) (plugins.Comm
 	if err != nil {
 		return nil, nil, "", err
 	}
-	committer, ok := plugins.As[plugins.Committer](writer)
-	if !ok {
+	committer := abilities.OfWriter(writer).Committer
+	if committer == nil {
 		return nil, nil, leavesNothing, writer.Close()
 	}
 	return committer, writer.Close, "", nil
@@ -188,8 +189,8 @@ func (t *targetCleaner) replaced(ctx context.Context, r *openRun, commit *checkp
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, closing()) }()
-	target, ok := plugins.As[plugins.Cleaner](committer)
-	if !ok {
+	target := abilities.OfWriter(committer).Cleaner
+	if target == nil {
 		return nil, nil
 	}
 	found, err := target.Leftovers(ctx, commit.Ops)
@@ -221,8 +222,8 @@ func (t *targetCleaner) exports(ctx context.Context, r *openRun) (items []CleanI
 		return nil, err
 	}
 	defer reader.Close() // it was never opened
-	source, ok := plugins.As[plugins.Exporter](reader)
-	if !ok { // the run was started again with another reader
+	source := abilities.OfReader(reader).Exporter
+	if source == nil { // the run was started again with another reader
 		r.op.Log.Warn("the exports of the run are not looked for", "run", r.id, "places", places)
 		return nil, nil
 	}

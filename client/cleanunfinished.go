@@ -4,10 +4,9 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/run/commitstatus"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -31,8 +30,8 @@ func (t *targetCleaner) guardedRows(ctx context.Context, r *openRun) (rows strin
 		return "", nil
 	}
 	err = t.withCommitter(ctx, r, func(ctx context.Context, committer plugins.Committer) error {
-		target, ok := plugins.As[commitstatus.Checkpointer](committer)
-		if !ok || r.spec.OnlySyncs() || plugins.TargetInfoOf(committer).IrreversibleRows == "" {
+		target := abilities.OfWriter(committer).Checkpointer
+		if target == nil || r.spec.OnlySyncs() || plugins.TargetInfoOf(committer).IrreversibleRows == "" {
 			return nil
 		}
 		hasCheckpoints, err := target.HasCheckpoints(ctx)
@@ -53,7 +52,7 @@ func guardedRowsError(run, rows string) error {
 // keepCheckpoints takes the place of abort for a run with such rows whose job is retired.
 func (t *targetCleaner) keepCheckpoints(ctx context.Context, r *openRun) ([]CleanItem, error) {
 	err := t.withCommitter(ctx, r, func(ctx context.Context, committer plugins.Committer) error {
-		if database, ok := plugins.As[sqltarget.Abandoner](committer); ok && t.yes {
+		if database := abilities.OfWriter(committer).Abandoner; database != nil && t.yes {
 			return database.RestoreTable(ctx)
 		}
 		return nil
@@ -75,7 +74,7 @@ func (t *targetCleaner) canAbortCommit(ctx context.Context, r *openRun) (can boo
 		return false
 	}
 	err := t.withCommitter(ctx, r, func(ctx context.Context, committer plugins.Committer) (err error) {
-		if database, ok := plugins.As[sqltarget.Abandoner](committer); ok {
+		if database := abilities.OfWriter(committer).Abandoner; database != nil {
 			can, err = database.CanAbortCommit(ctx)
 		}
 		return err

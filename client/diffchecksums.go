@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/check/rowdiff"
 	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -27,8 +28,8 @@ func compareChecksums(ctx context.Context, sides [2]diffSide, o *rowdiff.Options
 			return proved, err
 		}
 		defer job.Close("reader", reader, &err)
-		shared, isSQL := plugins.As[sqlread.SharedReader](reader)
-		if !isSQL {
+		shared := abilities.OfReader(reader).SQL
+		if shared == nil {
 			return proved, nil
 		}
 		readers[i] = shared.Shared()

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/check/rowdiff"
 	"github.com/weft-hadoop/weft/internal/tablesync"
@@ -92,8 +93,8 @@ func (w *followerWatch) open(ctx context.Context) error {
 		return err
 	}
 	w.closers = append(w.closers, reader)
-	source, hasLog := plugins.As[cdc.Source](reader)
-	if !hasLog {
+	source := abilities.OfReader(reader).LogSource
+	if source == nil {
 		return nil
 	}
 	if hasPosition, err := w.openTarget(ctx, reader); !hasPosition {

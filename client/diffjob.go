@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync"
@@ -104,8 +105,8 @@ func (r *openRun) pairWithTarget(ctx context.Context, result *TableDiff) (p tabl
 		return p, err
 	}
 	defer job.Close("writer", writer, &err)
-	target, ok := plugins.As[plugins.ComparableWriter](writer)
-	if !ok {
+	target := abilities.OfWriter(writer).ComparableWriter
+	if target == nil {
 		return p, fmt.Errorf("plugin %s: %w", r.spec.Writer.Plugin, plugins.ErrNotReadable)
 	}
 	result.Target = cmp.Or(r.table.Target, targetNameOf(writer))

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -25,8 +26,8 @@ func (f *rowFinder) lookUp(ctx context.Context, selection plugins.RowSelection, 
 		}
 		f.reader = reader
 	}
-	selector, ok := plugins.As[plugins.RowSelector](f.reader)
-	if !ok {
+	selector := abilities.OfReader(f.reader).RowSelector
+	if selector == nil {
 		return errors.ErrUnsupported
 	}
 	splits, isSelected, err := selector.SelectRows(ctx, selection)

@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/check/rowdiff"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -20,8 +20,8 @@ func (s diffSide) useColumnZones(ctx context.Context, source []plugins.Column, p
 		return nil, err
 	}
 	defer job.Close("reader", reader, &err)
-	zoned, ok := plugins.As[rowsync.ZonedReader](reader)
-	if !ok {
+	zoned := abilities.OfReader(reader).ZonedReader
+	if zoned == nil {
 		return nil, nil
 	}
 	if zones, err = zoned.ColumnZones(ctx); err != nil {

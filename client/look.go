@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -115,7 +116,7 @@ func (l *Look) Describe(ctx context.Context) (d *Description, _ error) {
 			return err
 		}
 		defer job.Close("reader", reader, &err)
-		if definer, ok := plugins.As[plugins.Definer](reader); ok {
+		if definer := abilities.OfReader(reader).Definer; definer != nil {
 			return d.define(ctx, definer)
 		}
 		return nil

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/commitstatus"
@@ -48,10 +49,11 @@ func (r *openRun) commitStatus(ctx context.Context, plan *job.Plan) (_ plugins.E
 		return "", status, err
 	}
 	defer job.Close("writer", writer, &err)
-	if user, ok := plugins.As[plugins.NotebookUser](writer); ok {
+	can := abilities.OfWriter(writer)
+	if user := can.NotebookUser; user != nil {
 		user.UseNotebook(r.folder.Notebook())
 	}
-	if reporter, ok := plugins.As[commitstatus.Reporter](writer); ok {
+	if reporter := can.CommitReporter; reporter != nil {
 		status, err = reporter.CommitStatus(ctx)
 	}
 	if status.ByPartition {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/oldrows"
@@ -100,14 +101,14 @@ type replacement struct {
 func (r *replacement) parts(ctx context.Context) ([]oldrows.Part, error) {
 	info := plugins.TargetInfoOf(r.writer)
 	removal, hasFiles := info.Removal, info.Sync.ListFiles != nil
-	partitions, hasPartitions := plugins.As[oldrows.PartitionReplacer](r.writer)
+	partitions := abilities.OfWriter(r.writer).PartitionReplacer
 	isByStatements := removal.Statements != ""
 	switch {
 	case removal.OnlyOld: // the new rows do not take their place
 		return nil, nil
 	case isByStatements && removal.Extent != plugins.RemovesAll && removal.Condition == "": // they may remove nothing of this table
 		return nil, nil
-	case hasPartitions && !isByStatements && (hasFiles || removal.Extent == plugins.RemovesPartitions):
+	case partitions != nil && !isByStatements && (hasFiles || removal.Extent == plugins.RemovesPartitions):
 		return partitions.ReplacedParts(ctx, plugins.Attempt{Columns: r.plan.Columns, Target: r.plan.Target}, r.eachNewBatch)
 	}
 	large := tablesync.LeastForMassDelete(0)
@@ -160,8 +161,8 @@ func (r *replacement) countOld(ctx context.Context, most int64) (rows int64, err
 
 // countContents reads the target in the form that the job writes.
 func (r *replacement) countContents(ctx context.Context, most int64) (int64, error) {
-	target, ok := plugins.As[plugins.ComparableWriter](r.writer)
-	if !ok {
+	target := abilities.OfWriter(r.writer).ComparableWriter
+	if target == nil {
 		return 0, plugins.ErrNotReadable
 	}
 	contents, err := target.Contents(ctx)

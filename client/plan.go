@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/backend/local"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -251,7 +252,7 @@ func (op *operation) targetFindings(ctx context.Context, open *job.Spec, made *j
 		return nil, err
 	}
 	var found []plugins.Finding
-	if checker, ok := plugins.As[plugins.Checker](writer); ok {
+	if checker := abilities.OfWriter(writer).Checker; checker != nil {
 		found = checker.Check(ctx)
 	}
 	if err := plan.RequireEmpty(ctx, open, made, writer); err != nil && !slices.ContainsFunc(found, func(f plugins.Finding) bool { return f.Severity == plugins.Fail }) {

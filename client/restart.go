@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
@@ -204,7 +205,7 @@ func (r *openRun) keptRows(ctx context.Context) (kept string, err error) {
 		return "", nil // no slot had a task, so the rows in the target are those of others
 	}
 	err = r.op.WithTarget(ctx, r.spec, r.id, time.Time{}, func(ctx context.Context, writer plugins.Writer) (err error) {
-		if unfinished, ok := plugins.As[plugins.RunTracker](writer); ok {
+		if unfinished := abilities.OfWriter(writer).RunTracker; unfinished != nil {
 			kept, err = unfinished.Remains(ctx)
 		} else {
 			kept = plugins.TargetInfoOf(writer).IrreversibleRows
@@ -270,8 +271,8 @@ func (r *openRun) removeOutput(ctx context.Context, generation int64, needsFence
 		return err
 	}
 	defer func() { err = errors.Join(err, writer.Close()) }()
-	committer, ok := plugins.As[plugins.Committer](writer)
-	if !ok {
+	committer := abilities.OfWriter(writer).Committer
+	if committer == nil {
 		r.op.Log.Warn("the rows written so far stay in the target, which cannot remove them", "run", r.id, "plugin", r.spec.Writer.Plugin)
 		return nil
 	}

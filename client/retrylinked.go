@@ -6,11 +6,10 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/am/tables"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
-	"github.com/weft-hadoop/weft/plugins"
 )
 
 // The foreign keys between replaced tables are checked when all have their new rows. A table that a retry reads again may
@@ -85,7 +84,7 @@ func (r *openRun) findTies(ctx context.Context) (ties []string, hasKeys bool, er
 		return nil, false, err
 	}
 	defer job.Close("writer", writer, &err)
-	if lister, ok := plugins.As[sqltarget.ReplacedKeyLister](writer); ok {
+	if lister := abilities.OfWriter(writer).ReplacedKeyLister; lister != nil {
 		return lister.ForeignKeysOfReplaced(ctx)
 	}
 	return nil, false, nil

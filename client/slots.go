@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -52,8 +53,8 @@ func (c *Client) withSlots(ctx context.Context, where string, use func(changelog
 		return err
 	}
 	defer job.Close("reader", reader, &err)
-	keeper, ok := plugins.As[changelog.SlotKeeper](reader)
-	if !ok {
+	keeper := abilities.OfReader(reader).SlotKeeper
+	if keeper == nil {
 		return l.refuse("", "only PostgreSQL has replication slots")
 	}
 	found, err := keeper.Slots(ctx)

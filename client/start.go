@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/hadoop"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
@@ -395,8 +396,8 @@ func (op *operation) giveUp(ctx context.Context, open *job.Spec, run string) err
 // forget is giveUp for one target.
 func (op *operation) forget(ctx context.Context, open *job.Spec, run string) error {
 	return op.WithTarget(ctx, open, "give-up", time.Time{}, func(ctx context.Context, writer plugins.Writer) error {
-		unfinished, ok := plugins.As[plugins.RunTracker](writer)
-		if !ok {
+		unfinished := abilities.OfWriter(writer).RunTracker
+		if unfinished == nil {
 			return errcode.New(errcode.Usage, "--give-up "+run, fmt.Errorf("a target of %s keeps nothing of runs that have not ended", open.Writer.Plugin))
 		}
 		return unfinished.GiveUp(ctx, run)
@@ -406,7 +407,7 @@ func (op *operation) forget(ctx context.Context, open *job.Spec, run string) err
 // acceptDeleted notes in the target that missing rows of a run were deleted on purpose.
 func (op *operation) acceptDeleted(ctx context.Context, open *job.Spec, run string) error {
 	return op.WithTarget(ctx, open, run, time.Time{}, func(ctx context.Context, writer plugins.Writer) error {
-		if unfinished, ok := plugins.As[plugins.RunTracker](writer); ok {
+		if unfinished := abilities.OfWriter(writer).RunTracker; unfinished != nil {
 			return unfinished.AcceptDeleted(ctx)
 		}
 		return errcode.New(errcode.Usage, "--accept-deleted", fmt.Errorf("a target of %s needs all that the run has accepted", open.Writer.Plugin))

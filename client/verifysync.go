@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/check/verify"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -22,7 +23,7 @@ func (r *openRun) syncs() bool {
 		return false
 	}
 	defer writer.Close()
-	_, ok := plugins.As[plugins.ComparableWriter](writer)
+	ok := abilities.OfWriter(writer).ComparableWriter != nil
 	return ok && plugins.TargetInfoOf(writer).Sync.IsOn
 }
 

@@ -31,6 +31,7 @@ import (
 	"github.com/weft-hadoop/weft/container/follow"
 	"github.com/weft-hadoop/weft/container/pump"
 	"github.com/weft-hadoop/weft/container/speedlimit"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/dirty"
@@ -307,7 +308,7 @@ func (s *slot) open(ctx context.Context, a umbilical.Assignment) (err error) {
 	err = s.plugins.Replace(
 		func() (plugins.Reader, error) {
 			reader, err := spec.NewReader(s.o.Registry, run, &plan, log)
-			if noter, ok := plugins.As[changelog.SnapshotRecorder](reader); err == nil && ok && needsView {
+			if noter := abilities.OfReader(reader).SnapshotRecorder; err == nil && noter != nil && needsView {
 				noter.RecordSnapshots(&view)
 			}
 			return reader, err

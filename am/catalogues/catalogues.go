@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/plugins"
@@ -79,7 +80,7 @@ func (s side) ask(do func(inventory.Lister) error) (err error) {
 		return err
 	}
 	defer job.Close("connection", plugin, &err)
-	if lister, ok := plugins.As[inventory.Lister](plugin); ok {
+	if lister := abilities.OfWriter(plugin).Inventory; lister != nil {
 		return do(lister)
 	}
 	return nil

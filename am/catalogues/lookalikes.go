@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -79,8 +80,8 @@ func (o Options) hasRecord(ctx context.Context, one *job.Spec) bool {
 		return false
 	}
 	defer writer.Close()
-	target, ok := plugins.As[plugins.SyncTarget](writer)
-	if !ok {
+	target := abilities.OfWriter(writer).SyncTarget
+	if target == nil {
 		return false
 	}
 	record, err := target.LoadRecord(ctx)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
@@ -53,7 +54,7 @@ func (o Options) design(ctx context.Context, one *job.Spec) (_ []plugins.Finding
 		return nil, err
 	}
 	defer job.Close("reader", reader, &err)
-	if definer, ok := plugins.As[plugins.Definer](reader); ok {
+	if definer := abilities.OfReader(reader).Definer; definer != nil {
 		if plan.Definition, err = definer.Define(ctx); err != nil {
 			return nil, err
 		}
@@ -63,8 +64,8 @@ func (o Options) design(ctx context.Context, one *job.Spec) (_ []plugins.Finding
 		return nil, err
 	}
 	defer job.Close("writer", writer, &err)
-	mapper, ok := plugins.As[plugins.Mapper](writer)
-	if !ok {
+	mapper := abilities.OfWriter(writer).Mapper
+	if mapper == nil {
 		return nil, nil
 	}
 	_, found, err := mapper.Map(ctx, one.WithDigits(plan.Columns))

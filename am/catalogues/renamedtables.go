@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/transform"
@@ -63,8 +64,8 @@ func (o Options) refuseRenamed(ctx context.Context, t *job.Table, vanished []van
 		return err
 	}
 	defer job.Close("reader", reader, &err)
-	describer, ok := plugins.As[plugins.Describer](reader)
-	if !ok {
+	describer := abilities.OfReader(reader).Describer
+	if describer == nil {
 		return nil
 	}
 	columns, err := describer.Describe(ctx)

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -21,8 +22,8 @@ const mostReaders = 4
 
 // readBack compares the units that could not be read when they were sealed.
 func readBack(ctx context.Context, o Options) error {
-	target, ok := plugins.As[plugins.Rereader](o.Committer)
-	if !ok {
+	target := abilities.OfWriter(o.Committer).Rereader
+	if target == nil {
 		return nil
 	}
 	if isDone, err := o.Folder.Notebook().Has(ctx, noteReadBack); isDone || err != nil {

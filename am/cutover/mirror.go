@@ -11,10 +11,10 @@ import (
 	"github.com/weft-hadoop/weft/am/internal/feed/logsync"
 	"github.com/weft-hadoop/weft/am/internal/targetdb"
 	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
-	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
@@ -96,8 +96,8 @@ func (m *mirror) describe(spec *job.Spec) (t table, err error) {
 		t.name = cmp.Or(spec.TableName(), database.Target.Name)
 		t.to = database.Resources()[0]
 		return m.withReader(t, func(reader plugins.Reader) error {
-			source, ok := plugins.As[sqlread.SharedReader](reader)
-			if !ok || len(plugins.ResourcesOf(reader)) == 0 {
+			source := abilities.OfReader(reader).SQL
+			if source == nil || len(plugins.ResourcesOf(reader)) == 0 {
 				return usageError("weft copy moves other sources", "a cut-over needs a job that reads the tables of an SQL database")
 			}
 			for _, read := range source.Shared().Job.Endpoints[0].Tables {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
@@ -25,8 +26,8 @@ func (c *cutover) moveSequences(ctx context.Context) error {
 	}
 	return c.withReader(c.tables[0], func(reader plugins.Reader) error {
 		return c.withDatabase(func(target *sqldb.Database) error {
-			source, ok := plugins.As[sqlschema.Database](reader)
-			if !ok || source.SchemaSystem() == nil || target.SchemaSystem() == nil || source.SchemaSystem() == target.SchemaSystem() {
+			source := abilities.OfReader(reader).SchemaSource
+			if source == nil || source.SchemaSystem() == nil || target.SchemaSystem() == nil || source.SchemaSystem() == target.SchemaSystem() {
 				return nil
 			}
 			pairs, err := c.pairSequences(ctx, source, target)

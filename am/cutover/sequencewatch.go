@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
@@ -73,8 +74,8 @@ func (m *mirror) readFreeSequences(ctx context.Context) (map[sqlconn.Table]strin
 		return next, nil
 	}
 	return next, m.withReader(m.tables[0], func(reader plugins.Reader) error {
-		source, ok := plugins.As[sqlschema.Database](reader)
-		if !ok || source.SchemaSystem() == nil {
+		source := abilities.OfReader(reader).SchemaSource
+		if source == nil || source.SchemaSystem() == nil {
 			return nil
 		}
 		for _, both := range m.schemaPairs() {

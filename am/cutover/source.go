@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/internal/feed/logsync"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/retry"
@@ -30,8 +31,8 @@ func (c *cutover) checkOpenWrites(ctx context.Context) error {
 		sources = append(sources, t.sources...)
 	}
 	return c.withReader(c.tables[0], func(reader plugins.Reader) error {
-		lister, ok := plugins.As[changelog.WriteLister](reader)
-		if !ok {
+		lister := abilities.OfReader(reader).WriteLister
+		if lister == nil {
 			return nil
 		}
 		open, err := lister.OpenWrites(ctx, sources)
@@ -137,8 +138,8 @@ func (c *cutover) readLag(ctx context.Context) error {
 // source without slots.
 func (c *cutover) withSlots(ctx context.Context, use func(keeper changelog.SlotKeeper, own string, all []changelog.Slot) error) error {
 	return c.withReader(c.tables[0], func(reader plugins.Reader) error {
-		keeper, ok := plugins.As[changelog.SlotKeeper](reader)
-		if !ok || c.byLog == nil {
+		keeper := abilities.OfReader(reader).SlotKeeper
+		if keeper == nil || c.byLog == nil {
 			return nil
 		}
 		retention, err := c.byLog.Retention(ctx)

@@ -7,10 +7,10 @@ import (
 
 	"github.com/weft-hadoop/weft/am/schemacopy"
 	"github.com/weft-hadoop/weft/am/tables"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
-	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -128,8 +128,8 @@ func (c *cutover) checkCounters(ctx context.Context) error {
 func (c *cutover) sourceCounters(ctx context.Context) (counters [][]sqlconn.Counter, _ error) {
 	counters = make([][]sqlconn.Counter, len(c.tables))
 	err := c.withReader(c.tables[0], func(reader plugins.Reader) (err error) {
-		lister, ok := plugins.As[sqlread.CounterLister](reader)
-		if !ok {
+		lister := abilities.OfReader(reader).SequenceLister
+		if lister == nil {
 			return nil
 		}
 		var sources []sqlconn.Table

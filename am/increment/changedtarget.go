@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -67,7 +68,7 @@ func (s *search) checkLost(ctx context.Context, loads []load) error {
 	}
 	var lost string
 	err := s.Spec.WithWriter(s.Registry, s.Run, s.Log, func(w plugins.Writer) error {
-		if finder, ok := plugins.As[plugins.MissingFinder](w); ok {
+		if finder := abilities.OfWriter(w).MissingFinder; finder != nil {
 			if name, err := finder.FindMissing(ctx); name != "" || err != nil {
 				lost = name + " is missing"
 				return err
@@ -139,8 +140,8 @@ func NoteBypass(ctx context.Context, o Options, writer plugins.Writer) (err erro
 		return err
 	}
 	defer job.Close("reader", reader, &err)
-	comparer, ok := plugins.As[plugins.IncrementComparer](reader)
-	if !ok {
+	comparer := abilities.OfReader(reader).IncrementComparer
+	if comparer == nil {
 		return nil
 	}
 	var tables []string

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -243,8 +244,8 @@ func (s *search) continueAfter(ctx context.Context, p checkpoint.Position, id st
 // oldSteps returns a stream with the rows of all steps of a full history, up to the second one that
 // is kept.
 func (s *search) oldSteps(full *job.Stream) plugins.Stream {
-	widener, ok := plugins.As[plugins.ConditionWidener](s.comparer)
-	if !ok {
+	widener := abilities.OfReader(s.comparer).ConditionWidener
+	if widener == nil {
 		return plugins.Stream{}
 	}
 	return widener.Widen(*cmp.Or(full.Dropped, &full.Earlier[0].Source), full.Earlier[1].Source)

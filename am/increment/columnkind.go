@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -13,8 +14,8 @@ import (
 // NoteColumnKind stores the kind of the increasing column in a plan. It refuses a run that starts at a location of another kind.
 // start may be nil.
 func (start *StartPoint) NoteColumnKind(p *job.Plan, reader plugins.Reader) error {
-	reporter, ok := plugins.As[plugins.IncrementKindReporter](reader)
-	if !ok || p.Increment == nil {
+	reporter := abilities.OfReader(reader).IncrementKindReporter
+	if reporter == nil || p.Increment == nil {
 		return nil
 	}
 	kind := reporter.IncrementKind().String()

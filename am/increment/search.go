@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -113,10 +114,11 @@ func searchOf(o Options, start *StartPoint, reader plugins.Reader) *search {
 	s := &search{Options: o, StartPoint: start, reader: reader, starts: map[string]watermarks{}}
 	s.Root = o.Root.Of(o.Spec)
 	s.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
-	if comparer, ok := plugins.As[plugins.IncrementComparer](reader); ok {
+	can := abilities.OfReader(reader)
+	if comparer := can.IncrementComparer; comparer != nil {
 		s.comparer = filteredComparer{comparer, reader, o.Spec.Filter()}
 	}
-	if ranges, ok := plugins.As[plugins.RangeReader](reader); ok {
+	if ranges := can.RangeReader; ranges != nil {
 		s.ranges = filteredRanges{ranges}
 	}
 	return s
@@ -154,8 +156,8 @@ func identify(ctx context.Context, o Options, spec *job.Spec) (*search, error) {
 	if err != nil {
 		return nil, err
 	}
-	incremental, ok := plugins.As[plugins.IncrementalReader](reader)
-	if !ok || incremental.Grows() == "" {
+	incremental := abilities.OfReader(reader).IncrementalReader
+	if incremental == nil || incremental.Grows() == "" {
 		return nil, reader.Close()
 	}
 	s := searchOf(o, &StartPoint{SourceKey: incremental.Grows()}, reader)
@@ -221,7 +223,7 @@ func NewestValue(ctx context.Context, o Options, start *StartPoint) (until strin
 		return "", err
 	}
 	defer job.Close("reader", reader, &err)
-	if inc, ok := plugins.As[plugins.IncrementalReader](reader); ok {
+	if inc := abilities.OfReader(reader).IncrementalReader; inc != nil {
 		until, _, err = inc.Until(ctx)
 	}
 	return until, start.HideRefusal(o.Spec, err)

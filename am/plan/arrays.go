@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -40,7 +41,7 @@ func oddElements(c plugins.Column) string {
 }
 
 // watchLists leaves plugins.List.MayBecomeText only in a run that can be planned again.
-func (s *numberSizer) watchLists(writer plugins.Writer) error {
+func (s *numberSizer) watchLists(writer *abilities.Writer) error {
 	isWatched := func(c plugins.Column) bool { return c.List != nil && c.List.MayBecomeText }
 	if !slices.ContainsFunc(s.plan.Target, isWatched) {
 		return nil

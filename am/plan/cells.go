@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/cells"
 	"github.com/weft-hadoop/weft/internal/transform/expr"
@@ -14,7 +15,7 @@ import (
 // again, and the whole column becomes a text.
 
 // sizeCells changes the columns of a workbook that earlier plans had no room in.
-func (s *numberSizer) sizeCells(writer plugins.Writer, target []plugins.Column) (found []plugins.Finding, _ error) {
+func (s *numberSizer) sizeCells(writer *abilities.Writer, target []plugins.Column) (found []plugins.Finding, _ error) {
 	for i, c := range target {
 		name := s.columns[i].Name
 		if !slices.ContainsFunc(s.misfits(), func(m job.Misfit) bool { return slices.Contains(m.Cells, name) }) {

@@ -3,6 +3,7 @@ package plan
 import (
 	"fmt"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/transform"
@@ -14,9 +15,9 @@ import (
 var plainHash = lazyregexp.New("(?i)^\\s*(md5|sha|sha1|sha2|sha256|hmac|mask_hash|mask_unique)\\(\\s*(\\w+|`[^`]+`)\\s*(,[^()]*)?\\)\\s*$")
 
 // checkComputedKey refuses a writer that finds rows by a masked column, and warns of a key that is computed in another way.
-func checkComputedKey(spec *job.Spec, writer plugins.Writer, columns []plugins.Column) (found []plugins.Finding, _ error) {
-	matcher, ok := plugins.As[plugins.RowMatcher](writer)
-	if !ok {
+func checkComputedKey(spec *job.Spec, writer *abilities.Writer, columns []plugins.Column) (found []plugins.Finding, _ error) {
+	matcher := writer.RowMatcher
+	if matcher == nil {
 		return nil, nil
 	}
 	steps := transform.Steps(spec.Transforms)

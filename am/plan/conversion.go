@@ -6,6 +6,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
@@ -27,9 +28,9 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 }
 
 // canConvert reports whether a job could read the rows of its target beside the changes of its source.
-func canConvert(reader plugins.Reader, writer plugins.Writer) bool {
-	_, isTopic := plugins.As[changelog.Replayer](reader)
-	_, isReadable := plugins.As[plugins.ComparableWriter](writer)
+func canConvert(reader *abilities.Reader, writer *abilities.Writer) bool {
+	isTopic := reader.Replayer != nil
+	isReadable := writer.ComparableWriter != nil
 	sync := plugins.TargetInfoOf(writer).Sync
 	return isTopic && isReadable && sync.IsOn && !sync.Renews
 }
@@ -44,8 +45,8 @@ func allowConversion(ctx context.Context, o Options, plan *job.Plan, columns []p
 		return err
 	}
 	defer job.Close("reader", reader, &err)
-	topic, isTopic := plugins.As[changelog.Replayer](reader)
-	if !isTopic {
+	topic := abilities.OfReader(reader).Replayer
+	if topic == nil {
 		return nil
 	}
 	writer, err := o.Spec.NewWriter(o.Registry, o.Run, nil, o.Log)
@@ -53,7 +54,7 @@ func allowConversion(ctx context.Context, o Options, plan *job.Plan, columns []p
 		return err
 	}
 	defer job.Close("writer", writer, &err)
-	plan.CanConvert = canConvert(reader, writer)
+	plan.CanConvert = canConvert(abilities.OfReader(reader), abilities.OfWriter(writer))
 	plan.Converts = plan.CanConvert && o.Streamed == nil && (o.converts || o.Spec.Rebuilds())
 	if !plan.Converts {
 		return nil

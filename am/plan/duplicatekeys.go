@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
@@ -33,7 +34,7 @@ func checkDuplicateKeys(ctx context.Context, o Options, plan *job.Plan, key upse
 		return nil, err
 	}
 	defer job.Close("reader", reader, &err)
-	source := definitionOf(ctx, reader, plan)
+	source := definitionOf(ctx, abilities.OfReader(reader), plan)
 	doubt := key.doubt(source, plan)
 	info := plugins.SourceInfoOf(reader)
 	supersedes := info.OrderHint != ""
@@ -88,7 +89,7 @@ func checkDuplicateKeys(ctx context.Context, o Options, plan *job.Plan, key upse
 
 // dependsOnOrder reports whether the same rows may give another result in another order. Of two rows with one key, an upsert
 // keeps the later one, and an insert makes it dirty.
-func dependsOnOrder(spec *job.Spec, writer plugins.Writer, key upsertKey) bool {
+func dependsOnOrder(spec *job.Spec, writer *abilities.Writer, key upsertKey) bool {
 	target := plugins.TargetInfoOf(writer)
 	return len(key.columns) > 0 || target.DependsOnOrder || target.WritesAtOnce && spec.Setting.ErrorLimit.Record != 0
 }
@@ -111,9 +112,9 @@ func keyFinding(severity plugins.Severity, hint, format string, args ...any) []p
 }
 
 // definitionOf returns the definition of the source, or nil if it is no table.
-func definitionOf(ctx context.Context, reader plugins.Reader, plan *job.Plan) *plugins.Definition {
-	definer, ok := plugins.As[plugins.Definer](reader)
-	if plan.Definition != nil || !ok {
+func definitionOf(ctx context.Context, reader *abilities.Reader, plan *job.Plan) *plugins.Definition {
+	definer := reader.Definer
+	if plan.Definition != nil || definer == nil {
 		return plan.Definition
 	}
 	source, err := definer.Define(ctx)

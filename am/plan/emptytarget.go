@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
@@ -20,7 +21,7 @@ func RequireEmpty(ctx context.Context, spec *job.Spec, plan *job.Plan, writer pl
 		if !spec.IsStrict() || plugins.RemovalOf(writer).Extent != "" {
 			return nil
 		}
-		return refuseUnfinished(ctx, writer, "the target")
+		return refuseUnfinished(ctx, abilities.OfWriter(writer), "the target")
 	}
 	if !spec.Setting.RequireEmptyTarget {
 		return nil
@@ -33,7 +34,7 @@ func RequireEmpty(ctx context.Context, spec *job.Spec, plan *job.Plan, writer pl
 	if err != nil || target == "" {
 		return err
 	}
-	if err := refuseUnfinished(ctx, writer, target); err != nil {
+	if err := refuseUnfinished(ctx, abilities.OfWriter(writer), target); err != nil {
 		return err
 	}
 	hint := "nothing was changed; weft sync in place of weft copy keeps a copy current. " +
@@ -59,9 +60,9 @@ func hasStartLocation(plan *job.Plan) bool {
 	return n != nil && n.Source.Start != nil && *n.Source.Start != ""
 }
 
-func refuseUnfinished(ctx context.Context, writer plugins.Writer, target string) error {
-	finder, ok := plugins.As[plugins.UnfinishedFinder](writer)
-	if !ok {
+func refuseUnfinished(ctx context.Context, writer *abilities.Writer, target string) error {
+	finder := writer.UnfinishedFinder
+	if finder == nil {
 		return nil
 	}
 	run, err := finder.FindUnfinished(ctx)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
@@ -24,10 +25,10 @@ var (
 const laterKeyRows = 100_000
 
 // canBuildKeyLater asks the writer, after Map.
-func canBuildKeyLater(ctx context.Context, o Options, plan *job.Plan, writer plugins.Writer) (sqlwrite.LaterKey, error) {
-	target, isDatabase := plugins.As[sqltarget.LaterKeyBuilder](writer)
+func canBuildKeyLater(ctx context.Context, o Options, plan *job.Plan, writer *abilities.Writer) (sqlwrite.LaterKey, error) {
+	target := writer.LaterKeyBuilder
 	readsTable := plan.History == nil && plan.Logged == nil && o.Spec.Setting.Limit == 0 && !o.Spec.Setting.CurrentRows
-	if !o.MayLoadAgain || !isDatabase || !readsTable || o.Start != nil {
+	if !o.MayLoadAgain || target == nil || !readsTable || o.Start != nil {
 		return sqlwrite.LaterKey{}, nil
 	}
 	return target.CanBuildKeyLater(ctx)
@@ -70,7 +71,7 @@ func planInitialLoad(ctx context.Context, o Options, made *Result, key sqlwrite.
 		return nil
 	}
 	source.PreferBlocks()
-	splitter, _ := plugins.As[plugins.Splitter](reader) // each database is one
+	splitter := abilities.OfReader(reader).Splitter // each database is one
 	if plan.Splits, err = splitter.Splits(ctx, wantedSplits(setting)); err != nil {
 		return fmt.Errorf("split the source: %w", err)
 	}

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/spill"
 	"github.com/weft-hadoop/weft/plugins"
@@ -38,7 +39,7 @@ type duplicates struct {
 
 // findDuplicates reads until the deadline. It returns errExport for a source that would have to copy its rows first.
 func (s keyScan) findDuplicates(ctx context.Context, deadline time.Time) (found duplicates, err error) {
-	if exporter, ok := plugins.As[plugins.Exporter](s.reader); ok {
+	if exporter := abilities.OfReader(s.reader).Exporter; exporter != nil {
 		if _, err := exporter.Export(ctx, s.plan.Splits, func(string) error { return errExport }); err != nil {
 			return found, err
 		}

@@ -3,6 +3,7 @@ package plan
 import (
 	"fmt"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -23,10 +24,10 @@ func checkLimit(o Options) (err error) {
 	}
 	defer job.Close("writer", writer, &err)
 	var why string
-	switch source, isIncremental := plugins.As[plugins.IncrementalReader](reader); {
+	switch source := abilities.OfReader(reader).IncrementalReader; {
 	case plugins.TargetInfoOf(writer).Sync.IsOn:
 		why = "a sync would delete the other rows"
-	case isIncremental && source.Grows() != "", o.Spec.ReadsHistory(o.Registry):
+	case source != nil && source.Grows() != "", o.Spec.ReadsHistory(o.Registry):
 		why = "the position of the job would pass the other rows"
 	case o.Spec.Setting.CurrentRows:
 		why = "the current rows need the whole history"

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
@@ -66,7 +67,7 @@ func (p changePlanner) planSpooledChanges(ctx context.Context, part *changelog.P
 		return "", err
 	}
 	defer job.Close("reader", reader, &err)
-	changes, _ := plugins.As[*changelog.ChangeReader](reader) // the plan asks for it
+	changes := abilities.OfReader(reader).Changes // the plan asks for it
 	if p.plan.Logged.IsAppend() {
 		why, err = p.refuseAppend(ctx, changes)
 	} else if err = changes.CheckKeys(ctx); errors.Is(err, cdc.ErrIncomplete) {

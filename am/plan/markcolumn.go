@@ -4,14 +4,15 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // checkMarkColumn refuses marks in a column of the source, whose own values would be lost.
-func checkMarkColumn(writer plugins.Writer, source []plugins.Column) error {
-	marker, ok := plugins.As[plugins.DeleteMarker](writer)
+func checkMarkColumn(writer *abilities.Writer, source []plugins.Column) error {
+	marker := writer.DeleteMarker
 	for _, c := range source {
-		if ok && c.Name != "" && strings.EqualFold(c.Name, marker.MarkColumn()) {
+		if marker != nil && c.Name != "" && strings.EqualFold(c.Name, marker.MarkColumn()) {
 			return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig,
 				Hint: "name a new column with --deleted-column; in a job, deletedColumn. First give it that name in the tables that have marks already",
 				Err:  fmt.Errorf("the source has a column %q, so deletes cannot be marked there", c.Name)}

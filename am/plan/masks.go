@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/catalogues"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/tablesync"
@@ -131,7 +132,7 @@ func (g maskGuard) findEarlier(ctx context.Context, stored knowncolumns.List) (_
 	case stored != "" || recorded != "" || !g.mayHide():
 		return cmp.Or(stored, recorded), nil
 	}
-	columns, err := g.columnsOfTarget(ctx, writer)
+	columns, err := g.columnsOfTarget(ctx, abilities.OfWriter(writer))
 	if err != nil && plugins.ClassOf(err) == plugins.Transient {
 		return "", err
 	}
@@ -142,9 +143,9 @@ func (g maskGuard) findEarlier(ctx context.Context, stored knowncolumns.List) (_
 }
 
 // describeTarget returns the columns that the target has now; nil if it cannot be read.
-func (g maskGuard) describeTarget(ctx context.Context, writer plugins.Writer) (_ []plugins.Column, err error) {
-	target, ok := plugins.As[plugins.ComparableWriter](writer)
-	if !ok {
+func (g maskGuard) describeTarget(ctx context.Context, writer *abilities.Writer) (_ []plugins.Column, err error) {
+	target := writer.ComparableWriter
+	if target == nil {
 		return nil, nil
 	}
 	contents, err := target.Contents(ctx)
@@ -157,12 +158,12 @@ func (g maskGuard) describeTarget(ctx context.Context, writer plugins.Writer) (_
 		return nil, err
 	}
 	defer job.Close("reader", reader, &err)
-	describer, _ := plugins.As[plugins.Describer](reader) // Contents promises one
+	describer := abilities.OfReader(reader).Describer // Contents promises one
 	return describer.Describe(ctx)
 }
 
 // columnsOfTarget tells from the target which columns the source had. It cannot see a dropped one that is gone.
-func (g maskGuard) columnsOfTarget(ctx context.Context, writer plugins.Writer) (columns []plugins.Column, _ error) {
+func (g maskGuard) columnsOfTarget(ctx context.Context, writer *abilities.Writer) (columns []plugins.Column, _ error) {
 	stale, err := g.describeTarget(ctx, writer)
 	if err != nil || len(stale) == 0 {
 		return nil, err

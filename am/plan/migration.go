@@ -6,14 +6,15 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // hasAllRows reports whether a reader delivers all rows of its target in each run.
-func hasAllRows(spec *job.Spec, reader plugins.Reader) bool {
-	if source, ok := plugins.As[plugins.IncrementalReader](reader); ok && source.Grows() != "" {
+func hasAllRows(spec *job.Spec, reader *abilities.Reader) bool {
+	if source := reader.IncrementalReader; source != nil && source.Grows() != "" {
 		return false
 	}
 	return spec.Dialect == plugins.DialectNative && spec.Setting.Limit == 0 && !plugins.SourceInfoOf(reader).ForgetsRows
@@ -46,7 +47,7 @@ func checkRequest(o Options, flag string, more func(plugins.Reader, plugins.Writ
 		return noEffect(flag, "the job is one of FlinkX or DataX")
 	case !tablesync.Replaces(writer):
 		return noEffect(flag, "the run neither syncs nor replaces the rows of its target")
-	case !hasAllRows(o.Spec, reader) && !(flag == "rebuild" && canConvert(reader, writer)):
+	case !hasAllRows(o.Spec, abilities.OfReader(reader)) && !(flag == "rebuild" && canConvert(abilities.OfReader(reader), abilities.OfWriter(writer))):
 		return noEffect(flag, "an increment, a history, a trial or a topic may lack rows of the target")
 	}
 	return more(reader, writer)
@@ -55,8 +56,9 @@ func checkRequest(o Options, flag string, more func(plugins.Reader, plugins.Writ
 // CheckPrune returns ErrNoEffect if the job of one table could never drop anything. It does no I/O.
 func CheckPrune(o Options) error {
 	return checkRequest(o, "prune", func(_ plugins.Reader, writer plugins.Writer) error {
-		_, dropsColumns := plugins.As[plugins.TableCreator](writer)
-		_, dropsTables := plugins.As[plugins.TableKeeper](writer)
+		can := abilities.OfWriter(writer)
+		dropsColumns := can.TableCreator != nil
+		dropsTables := can.TableKeeper != nil
 		if !dropsColumns && !dropsTables {
 			return noEffect("prune", o.Spec.Writer.Plugin+" drops neither tables nor columns")
 		}
@@ -99,7 +101,7 @@ func planRequests(o Options, plan *job.Plan) error {
 }
 
 // noteSchemaChanges follows Map. It refuses --rebuild if the writer has ignored it.
-func noteSchemaChanges(ctx context.Context, o Options, plan *job.Plan, writer plugins.Writer) error {
+func noteSchemaChanges(ctx context.Context, o Options, plan *job.Plan, writer *abilities.Writer) error {
 	info := plugins.TargetInfoOf(writer)
 	changes := info.SchemaChanges
 	if changes.IsRebuilt || len(changes.Steps)+len(changes.StaleColumns)+len(changes.BetterTypes) > 0 {
@@ -109,7 +111,7 @@ func noteSchemaChanges(ctx context.Context, o Options, plan *job.Plan, writer pl
 	if !o.Spec.Rebuilds() || changes.IsRebuilt || info.Sync.Table.IsNew {
 		return nil
 	}
-	if finder, ok := plugins.As[plugins.MissingFinder](writer); ok {
+	if finder := writer.MissingFinder; finder != nil {
 		missing, err := finder.FindMissing(ctx)
 		if missing != "" || err != nil {
 			return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -25,7 +26,7 @@ func columnsWithoutRows(ctx context.Context, o Options, plan *job.Plan, cause er
 	defer job.Close("writer", writer, &err)
 	for i := range maxColumnsWithoutRows {
 		columns = append(columns, plugins.Column{Name: fmt.Sprintf("c%d", i), Kind: plugins.KindString, Nullable: true, SourceType: "text"})
-		if _, _, err := mapColumns(ctx, writer, columns); plugins.ReasonOf(err).General() != plugins.ReasonSchema {
+		if _, _, err := mapColumns(ctx, abilities.OfWriter(writer), columns); plugins.ReasonOf(err).General() != plugins.ReasonSchema {
 			return columns, err
 		}
 	}

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/cells"
 	"github.com/weft-hadoop/weft/internal/support/digits"
 	"github.com/weft-hadoop/weft/internal/support/special"
@@ -46,7 +46,7 @@ func newNumberSizer(o Options, made *Result, transforms *transform.Program) *num
 }
 
 // mapColumns is the function of that name, with types that hold the numbers of the source.
-func (s *numberSizer) mapColumns(ctx context.Context, writer plugins.Writer) ([]plugins.Column, []plugins.Finding, error) {
+func (s *numberSizer) mapColumns(ctx context.Context, writer *abilities.Writer) ([]plugins.Column, []plugins.Finding, error) {
 	if err := s.sizeUntyped(ctx, writer); err != nil {
 		return nil, nil, err
 	}
@@ -58,7 +58,7 @@ func (s *numberSizer) mapColumns(ctx context.Context, writer plugins.Writer) ([]
 	return target, slices.Concat(found, s.warnOfTexts(target), untyped), err
 }
 
-func (s *numberSizer) mapMeasured(ctx context.Context, writer plugins.Writer) ([]plugins.Column, []plugins.Finding, error) {
+func (s *numberSizer) mapMeasured(ctx context.Context, writer *abilities.Writer) ([]plugins.Column, []plugins.Finding, error) {
 	target, found, err := s.mapOnce(ctx, writer)
 	if err == nil && slices.ContainsFunc(target, cells.IsWatched) {
 		texts, err := s.sizeCells(writer, target)
@@ -108,7 +108,7 @@ func (s *numberSizer) mapMeasured(ctx context.Context, writer plugins.Writer) ([
 }
 
 // mapOnce leaves out the warning that a column refuses longer numbers, where weft would widen it for them.
-func (s *numberSizer) mapOnce(ctx context.Context, writer plugins.Writer) ([]plugins.Column, []plugins.Finding, error) {
+func (s *numberSizer) mapOnce(ctx context.Context, writer *abilities.Writer) ([]plugins.Column, []plugins.Finding, error) {
 	target, found, err := mapColumns(ctx, writer, s.columns)
 	for i, to := range target {
 		if to.Sizing == nil || to.Kind != plugins.KindDecimal || cells.IsWatched(to) {
@@ -152,11 +152,12 @@ func (s *numberSizer) inspectSource() (source numberSource, err error) {
 		return source, err
 	}
 	defer job.Close("reader", reader, &err)
-	if database, ok := plugins.As[sqlread.SharedReader](reader); ok {
+	can := abilities.OfReader(reader)
+	if database := can.SQL; database != nil {
 		source.mayHaveEffects = database.Shared().MayHaveEffects()
 		source.isTable = s.plan.History == nil && s.Spec.Setting.Limit == 0 && !s.Spec.Setting.CurrentRows
 	}
-	if incremental, ok := plugins.As[plugins.IncrementalReader](reader); ok {
+	if incremental := can.IncrementalReader; incremental != nil {
 		source.isIncremental = incremental.Grows() != ""
 	}
 	source.isTopic = s.Spec.OnlySyncs() && plugins.SourceInfoOf(reader).ForgetsRows
@@ -164,7 +165,7 @@ func (s *numberSizer) inspectSource() (source numberSource, err error) {
 }
 
 // canDiscard reports whether a second plan could neither double rows nor miss a position.
-func (s *numberSizer) canDiscard(writer plugins.Writer, source numberSource) bool {
+func (s *numberSizer) canDiscard(writer *abilities.Writer, source numberSource) bool {
 	info := plugins.TargetInfoOf(writer)
 	if info.Sync.IsOn {
 		return true
@@ -265,8 +266,7 @@ func (o Options) hasNaN(plan *job.Plan) bool {
 		return false
 	}
 	defer reader.Close() // it has not connected
-	_, ok := plugins.As[sqlread.NaNKeeper](reader)
-	return ok
+	return abilities.OfReader(reader).NaNKeeper != nil
 }
 
 // keepNaN lets the reader deliver NaN and the infinities in some columns of a plan. transforms may be nil.

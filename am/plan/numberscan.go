@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/digits"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -71,7 +71,7 @@ func (s *numberSizer) askServer(ctx context.Context, probe *job.Plan, columns []
 		return nil, err
 	}
 	defer job.Close("reader", reader, &err)
-	database, _ := plugins.As[sqlread.SharedReader](reader) // the source is a table
+	database := abilities.OfReader(reader).SQL // the source is a table
 	return database.Shared().CountDigits(ctx, columns, wantedSplits(s.Spec.Setting))
 }
 

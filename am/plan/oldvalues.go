@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/transform/knowncolumns"
@@ -38,7 +39,7 @@ func (g maskGuard) checkNewMasks(ctx context.Context, record *tablesync.Planner)
 	if hasRows, err := record.HasOldRows(ctx, writer); !hasRows {
 		return nil, err
 	}
-	stored, err := g.findStoredColumns(ctx, writer, record)
+	stored, err := g.findStoredColumns(ctx, abilities.OfWriter(writer), record)
 	if err != nil {
 		return nil, err
 	}
@@ -52,11 +53,11 @@ func (g maskGuard) checkNewMasks(ctx context.Context, record *tablesync.Planner)
 			masked = append(masked, name)
 		}
 	}
-	return masks, g.judgeOldValues(record, writer, masked, leftOut)
+	return masks, g.judgeOldValues(record, abilities.OfWriter(writer), masked, leftOut)
 }
 
 // judgeOldValues takes the columns that the sync overwrites with a mask, and those that it no longer writes.
-func (g maskGuard) judgeOldValues(record *tablesync.Planner, writer plugins.Writer, masked, leftOut []string) error {
+func (g maskGuard) judgeOldValues(record *tablesync.Planner, writer *abilities.Writer, masked, leftOut []string) error {
 	const byHand = "erase or mask those values in the target yourself, and then sync once with --take-over"
 	columns, rows, hint := slices.Concat(masked, leftOut), "", byHand
 	switch {
@@ -101,7 +102,7 @@ type storedColumns []plugins.Column
 func (s storedColumns) mayHave(name string) bool { return s == nil || hasColumn(s, name) }
 
 // findStoredColumns does not ask a keyed store, in which each row may have other fields.
-func (g maskGuard) findStoredColumns(ctx context.Context, writer plugins.Writer, record *tablesync.Planner) (storedColumns, error) {
+func (g maskGuard) findStoredColumns(ctx context.Context, writer *abilities.Writer, record *tablesync.Planner) (storedColumns, error) {
 	if record.HasIDs() {
 		return nil, nil
 	}
@@ -162,7 +163,7 @@ func (g maskGuard) checkHistory(ctx context.Context, earlier knowncolumns.List) 
 		return err
 	}
 	defer job.Close("writer", writer, &err)
-	if hasRows, err := g.historyHasRows(ctx, writer); !hasRows {
+	if hasRows, err := g.historyHasRows(ctx, abilities.OfWriter(writer)); !hasRows {
 		return err
 	}
 	_, ofJob, err := g.loadStored(ctx)
@@ -196,7 +197,7 @@ func (g maskGuard) checkHistory(ctx context.Context, earlier knowncolumns.List) 
 }
 
 // historyHasRows is true for a history that goes on in a new partition.
-func (g maskGuard) historyHasRows(ctx context.Context, writer plugins.Writer) (bool, error) {
+func (g maskGuard) historyHasRows(ctx context.Context, writer *abilities.Writer) (bool, error) {
 	info, isFirst := plugins.TargetInfoOf(writer), g.Window.Parts[g.Spec.TableName()].From == ""
 	if info.FindRows == nil || info.Target.Partition != "" {
 		return !isFirst, nil

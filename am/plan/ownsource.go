@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
@@ -15,7 +16,7 @@ import (
 
 // refuseOwnTable refuses a job that writes into the table that it reads. An overwrite would remove the source, and the next run
 // would read the output of this one.
-func refuseOwnTable(ctx context.Context, o Options, made *Result, writer plugins.Writer) (err error) {
+func refuseOwnTable(ctx context.Context, o Options, made *Result, writer *abilities.Writer) (err error) {
 	plan := made.Plan
 	reader, err := o.Spec.NewReader(o.Registry, o.Run, plan, o.Log)
 	if err != nil {
@@ -23,7 +24,7 @@ func refuseOwnTable(ctx context.Context, o Options, made *Result, writer plugins
 	}
 	defer job.Close("reader", reader, &err)
 	target := plugins.TargetInfoOf(writer)
-	written, tie, err := sharedTable(ctx, o.Spec, reader, writer)
+	written, tie, err := sharedTable(ctx, o.Spec, abilities.OfReader(reader), writer)
 	if err != nil {
 		return fmt.Errorf("compare source and target: %w", err)
 	}
@@ -111,9 +112,9 @@ func writesByKey(target plugins.TargetInfo) bool {
 
 // readInOneSplit joins the splits of a source such as "id > (select max(id) from target)". The rows of one split would
 // raise that maximum for the others.
-func readInOneSplit(ctx context.Context, reader plugins.Reader, plan *job.Plan) (err error) {
-	splitter, canSplit := plugins.As[plugins.Splitter](reader)
-	if !canSplit || !plan.KeepsOrder || len(plan.Splits) < 2 {
+func readInOneSplit(ctx context.Context, reader *abilities.Reader, plan *job.Plan) (err error) {
+	splitter := reader.Splitter
+	if splitter == nil || !plan.KeepsOrder || len(plan.Splits) < 2 {
 		return nil
 	}
 	if plan.SourceKey == "" && plan.RecentBy == "" { // only the first reader knows the range of the other runs
@@ -132,7 +133,7 @@ func refuseOwnFiles(ctx context.Context, o Options, plan *job.Plan) (err error) 
 		return err
 	}
 	defer job.Close("reader", reader, &err)
-	if err := readInOneSplit(ctx, reader, plan); err != nil {
+	if err := readInOneSplit(ctx, abilities.OfReader(reader), plan); err != nil {
 		return err
 	}
 	writer, err := o.Spec.NewWriter(o.Registry, o.Run, plan, o.Log)
@@ -144,7 +145,7 @@ func refuseOwnFiles(ctx context.Context, o Options, plan *job.Plan) (err error) 
 	if err := refuseSharedLocation(ctx, source, target, plan.Splits); err != nil {
 		return err
 	}
-	if store, ok := plugins.As[StoreWriter](writer); ok && o.Spec.Reader.Plugin == o.Spec.Writer.Plugin && !writesByKey(target) {
+	if store := abilities.OfWriter(writer).StoreWriter; store != nil && o.Spec.Reader.Plugin == o.Spec.Writer.Plugin && !writesByKey(target) {
 		return refuseOwnStore(ctx, source, store, plan.Splits)
 	}
 	return nil
@@ -178,7 +179,7 @@ func ownSourceError(hint, text string) error {
 }
 
 // sharedTable finds a written table whose changes reach the source.
-func sharedTable(ctx context.Context, spec *job.Spec, reader plugins.Reader, writer plugins.Writer) (plugins.Resource, sqlconn.Tie, error) {
+func sharedTable(ctx context.Context, spec *job.Spec, reader *abilities.Reader, writer *abilities.Writer) (plugins.Resource, sqlconn.Tie, error) {
 	if spec.Reader.Plugin != spec.Writer.Plugin {
 		return plugins.Resource{}, sqlconn.Independent, nil
 	}

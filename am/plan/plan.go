@@ -11,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/am/increment"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -124,8 +125,9 @@ func describe(ctx context.Context, o Options, made *Result) (columns []plugins.C
 	if transformed, ok := reader.(*transform.Reader); ok {
 		reader = transformed.Unwrap()
 	}
-	d, ok := plugins.As[plugins.Describer](reader)
-	if !ok {
+	can := abilities.OfReader(reader)
+	d := can.Describer
+	if d == nil {
 		return nil, fault.Fatal(plugins.ReasonConfig, "", "describe source: plugin %s cannot tell its columns", o.Spec.Reader.Plugin)
 	}
 	columns, err = d.Describe(ctx)
@@ -140,15 +142,15 @@ func describe(ctx context.Context, o Options, made *Result) (columns []plugins.C
 			columns[i] = c.AsText() // as those tools deliver arrays and UUIDs
 		}
 	}
-	_, isTable := plugins.As[plugins.Definer](reader)
+	isTable := can.Definer != nil
 	made.hasTypes = isTable || plugins.SourceInfoOf(reader).HasTypes
-	made.Plan.HasAllRows = hasAllRows(o.Spec, reader)
+	made.Plan.HasAllRows = hasAllRows(o.Spec, abilities.OfReader(reader))
 	if layouts := plugins.SourceInfoOf(reader).Layouts; layouts != nil && catalogues.Conceals(o.Spec) {
 		if made.layouts, err = layouts(ctx, columns); err != nil {
 			return nil, fmt.Errorf("describe source: %w", err)
 		}
 	}
-	if inferrer, ok := plugins.As[plugins.Inferrer](reader); ok {
+	if inferrer := can.Inferrer; inferrer != nil {
 		made.Plan.Inferred, made.Findings = inferrer.Inferred()
 		made.Findings = append(made.Findings, o.Spec.UnusedWith(o.Registry, made.Plan.Inferred)...)
 	}
@@ -162,7 +164,7 @@ func Define(ctx context.Context, o Options, plan *job.Plan) (_ *plugins.Definiti
 		return nil, err
 	}
 	defer job.Close("writer", writer, &err)
-	if !needsDefinition(writer) {
+	if !needsDefinition(abilities.OfWriter(writer)) {
 		return nil, nil
 	}
 	reader, err := o.Spec.NewReader(o.Registry, o.Run, plan, o.Log)
@@ -170,8 +172,8 @@ func Define(ctx context.Context, o Options, plan *job.Plan) (_ *plugins.Definiti
 		return nil, err
 	}
 	defer job.Close("reader", reader, &err)
-	definer, ok := plugins.As[plugins.Definer](reader)
-	if !ok {
+	definer := abilities.OfReader(reader).Definer
+	if definer == nil {
 		return nil, nil
 	}
 	definition, err := definer.Define(ctx)
@@ -182,18 +184,18 @@ func Define(ctx context.Context, o Options, plan *job.Plan) (_ *plugins.Definiti
 }
 
 // needsDefinition reports whether a writer may create its target, or takes its keys from the primary key of the source.
-func needsDefinition(writer plugins.Writer) bool {
-	if creator, ok := plugins.As[plugins.TableCreator](writer); ok && creator.MayCreate() {
+func needsDefinition(writer *abilities.Writer) bool {
+	if creator := writer.TableCreator; creator != nil && creator.MayCreate() {
 		return true
 	}
-	keyed, ok := plugins.As[plugins.SourceKeyUser](writer)
-	return ok && keyed.NeedsSourceKey()
+	keyed := writer.SourceKeyUser
+	return keyed != nil && keyed.NeedsSourceKey()
 }
 
 // mapColumns asks the writer for the target's columns.
-func mapColumns(ctx context.Context, w plugins.Writer, source []plugins.Column) ([]plugins.Column, []plugins.Finding, error) {
-	m, ok := plugins.As[plugins.Mapper](w)
-	if !ok {
+func mapColumns(ctx context.Context, w *abilities.Writer, source []plugins.Column) ([]plugins.Column, []plugins.Finding, error) {
+	m := w.Mapper
+	if m == nil {
 		return slices.Clone(source), nil, nil
 	}
 	target, findings, err := m.Map(ctx, source)
@@ -223,10 +225,11 @@ func planSplits(ctx context.Context, o Options, plan *job.Plan, recent sqlread.I
 		return err
 	}
 	defer job.Close("reader", reader, &err)
-	if _, ok := plugins.As[plugins.Snapshotter](reader); !ok && o.Spec.Setting.Consistency == plugins.ConsistencySnapshot {
+	can := abilities.OfReader(reader)
+	if can.Snapshotter == nil && o.Spec.Setting.Consistency == plugins.ConsistencySnapshot {
 		return plugins.NoSnapshots(o.Spec.Reader.Plugin)
 	}
-	if inc, ok := plugins.As[plugins.IncrementalReader](reader); ok {
+	if inc := can.IncrementalReader; inc != nil {
 		until, isIncremental, err := inc.Until(ctx)
 		if err != nil {
 			return o.Start.HideRefusal(o.Spec, fmt.Errorf("find the end of the increment: %w", err))
@@ -238,11 +241,11 @@ func planSplits(ctx context.Context, o Options, plan *job.Plan, recent sqlread.I
 			}
 		}
 	}
-	if database, ok := plugins.As[sqlread.SharedReader](reader); ok && recent != nil {
+	if database := can.SQL; database != nil && recent != nil {
 		database.Shared().ReadRecent(recent)
 	}
-	splitter, ok := plugins.As[plugins.Splitter](reader)
-	if !ok {
+	splitter := can.Splitter
+	if splitter == nil {
 		plan.Splits = []plugins.Split{{Label: "everything", Rows: -1}}
 		return nil
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/transform"
@@ -59,11 +60,11 @@ func guardPseudonyms(ctx context.Context, o Options, made *Result, transforms *t
 		return err
 	}
 	g := maskGuard{Options: o, made: made}
-	if f.earlier, err = g.findEarlierPseudonyms(ctx, writer, ofTarget); err != nil {
+	if f.earlier, err = g.findEarlierPseudonyms(ctx, abilities.OfWriter(writer), ofTarget); err != nil {
 		return err
 	}
 	if f.earlier != f.version {
-		if err := g.checkOtherPseudonyms(ctx, f, writer, record); err != nil {
+		if err := g.checkOtherPseudonyms(ctx, f, abilities.OfWriter(writer), record); err != nil {
 			return err
 		}
 	}
@@ -75,7 +76,7 @@ func guardPseudonyms(ctx context.Context, o Options, made *Result, transforms *t
 
 // findEarlierPseudonyms takes the version that the state folder has for the target. The record of a sync is more certain
 // than that, but the record of appends describes only the first one.
-func (g maskGuard) findEarlierPseudonyms(ctx context.Context, writer plugins.Writer, ofTarget int) (int, error) {
+func (g maskGuard) findEarlierPseudonyms(ctx context.Context, writer *abilities.Writer, ofTarget int) (int, error) {
 	recorded, isCurrent, err := tablesync.KnownColumns(ctx, writer)
 	if err != nil || isCurrent && recorded != "" {
 		return recorded.Pseudonyms(), err
@@ -91,7 +92,7 @@ func (g maskGuard) findEarlierPseudonyms(ctx context.Context, writer plugins.Wri
 }
 
 // checkOtherPseudonyms asks the target for the remaining facts, and judges them.
-func (g maskGuard) checkOtherPseudonyms(ctx context.Context, f pseudonymFacts, writer plugins.Writer, record *tablesync.Planner) (err error) {
+func (g maskGuard) checkOtherPseudonyms(ctx context.Context, f pseudonymFacts, writer *abilities.Writer, record *tablesync.Planner) (err error) {
 	info := plugins.TargetInfoOf(writer)
 	f.keepsRows = info.Removal.Extent == ""
 	if f.isSync {

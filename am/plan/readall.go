@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -16,8 +17,8 @@ func (s *Sketch) PrimaryKey(ctx context.Context, o Options) (_ []string, err err
 		return nil, err
 	}
 	defer job.Close("reader", reader, &err)
-	definer, ok := plugins.As[plugins.Definer](reader)
-	if !ok {
+	definer := abilities.OfReader(reader).Definer
+	if definer == nil {
 		return nil, nil
 	}
 	definition, err := definer.Define(ctx)
@@ -43,7 +44,7 @@ func (s *Sketch) ReadAll(ctx context.Context, o Options, visit func(*plugins.Bat
 		return err
 	}
 	defer job.Close("reader", reader, &err)
-	if exporter, ok := plugins.As[plugins.Exporter](reader); ok {
+	if exporter := abilities.OfReader(reader).Exporter; exporter != nil {
 		if _, err := exporter.Export(ctx, s.Plan.Splits, func(string) error { return ErrNeedsRun }); err != nil {
 			return err
 		}

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -47,7 +48,7 @@ func GuaranteeOf(w plugins.Writer) (plugins.Guarantee, string) {
 	if guarantee := plugins.TargetInfoOf(w).Guarantee; guarantee != nil {
 		return guarantee()
 	}
-	if _, ok := plugins.As[plugins.Committer](w); ok {
+	if abilities.OfWriter(w).Committer != nil {
 		return plugins.ExactlyOnce, "the output becomes visible in one commit of the units that were accepted"
 	}
 	return plugins.AtLeastOnce, "the target has no commit step"

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
@@ -55,7 +56,7 @@ func (s *Sketch) mapTarget(ctx context.Context, o Options, numbers *numberSizer)
 		return err
 	}
 	defer job.Close("writer", writer, &err)
-	if plan.Target, s.Mapped, err = numbers.mapColumns(ctx, writer); err != nil {
+	if plan.Target, s.Mapped, err = numbers.mapColumns(ctx, abilities.OfWriter(writer)); err != nil {
 		return err
 	}
 	if s.Program == nil {
@@ -72,7 +73,7 @@ func (s *Sketch) Expect(o Options, columns []plugins.Column) error {
 	if err != nil {
 		return err
 	}
-	if r, ok := plugins.As[plugins.SchemalessReader](reader); ok && r.HasNoSchema() {
+	if r := abilities.OfReader(reader).SchemalessReader; r != nil && r.HasNoSchema() {
 		s.Plan.Columns = nil
 		for _, c := range columns {
 			expected := plugins.Column{Name: c.Name, Kind: c.Kind, Precision: c.Precision, Scale: c.Scale, Nullable: true}

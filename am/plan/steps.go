@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/weft-hadoop/weft/am/catalogues"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
@@ -135,10 +136,11 @@ func planWriting(ctx context.Context, o Options, source withSource) (_ withMetho
 	if err := planRequests(o, source.Plan); err != nil {
 		return withMethod{}, err
 	}
-	writer, err := o.Spec.NewWriter(o.Registry, o.Run, source.Plan, o.Log)
+	plugin, err := o.Spec.NewWriter(o.Registry, o.Run, source.Plan, o.Log)
 	if err != nil {
 		return withMethod{}, err
 	}
+	writer := abilities.OfWriter(plugin)
 	defer job.Close("writer", writer, &err)
 	target, err := planTarget(ctx, o, source, writer)
 	if err != nil {
@@ -151,7 +153,7 @@ func planWriting(ctx context.Context, o Options, source withSource) (_ withMetho
 }
 
 // planTarget maps the columns to the target, and refuses a target that the run must not change.
-func planTarget(ctx context.Context, o Options, source withSource, writer plugins.Writer) (withTarget, error) {
+func planTarget(ctx context.Context, o Options, source withSource, writer *abilities.Writer) (withTarget, error) {
 	numbers, err := mapToTarget(ctx, o, source, writer)
 	if err != nil {
 		return withTarget{}, err
@@ -172,7 +174,7 @@ func planTarget(ctx context.Context, o Options, source withSource, writer plugin
 }
 
 // mapToTarget sets Plan.Target, with types that hold the numbers of the source.
-func mapToTarget(ctx context.Context, o Options, source withSource, writer plugins.Writer) (*numberSizer, error) {
+func mapToTarget(ctx context.Context, o Options, source withSource, writer *abilities.Writer) (*numberSizer, error) {
 	numbers := newNumberSizer(o, source.Result, source.transforms)
 	source.addFindings(numbers.giveUpLists())
 	if err := checkMarkColumn(writer, source.sourceColumns); err != nil {
@@ -188,7 +190,7 @@ func mapToTarget(ctx context.Context, o Options, source withSource, writer plugi
 }
 
 // planOldDay completes a plan that leaves the target as it is, because that has a later day already. It has no splits.
-func planOldDay(ctx context.Context, o Options, target withTarget, writer plugins.Writer) (err error) {
+func planOldDay(ctx context.Context, o Options, target withTarget, writer *abilities.Writer) (err error) {
 	target.Plan.SchemaChanges = nil
 	target.Guarantee, target.GuaranteeReason = GuaranteeOf(writer)
 	target.Size = SizeOf(o.Spec.Setting, 0)
@@ -197,7 +199,7 @@ func planOldDay(ctx context.Context, o Options, target withTarget, writer plugin
 }
 
 // planMethod chooses which rows a sync reads, and asks the writer how it will write them.
-func planMethod(ctx context.Context, o Options, target withTarget, writer plugins.Writer) (m withMethod, err error) {
+func planMethod(ctx context.Context, o Options, target withTarget, writer *abilities.Writer) (m withMethod, err error) {
 	m.withTarget = target
 	if m.IsSync {
 		m.recent, err = planChanges(ctx, o, m.Result, m.sourceColumns, m.transforms, m.sync)
@@ -205,10 +207,10 @@ func planMethod(ctx context.Context, o Options, target withTarget, writer plugin
 			return m, err
 		}
 	}
-	if keyed, ok := plugins.As[plugins.Upserter](writer); ok && !m.sync.HasIDs() {
+	if keyed := writer.Upserter; keyed != nil && !m.sync.HasIDs() {
 		m.upsertKey.columns, m.upsertKey.caseless = keyed.UpsertKey()
 	}
-	if recorder, ok := plugins.As[plugins.TargetRecorder](writer); ok {
+	if recorder := writer.TargetRecorder; recorder != nil {
 		m.Plan.Survey, err = recorder.Survey(ctx)
 		if err != nil {
 			return m, err
@@ -227,14 +229,14 @@ func planMethod(ctx context.Context, o Options, target withTarget, writer plugin
 }
 
 // plannedDDL returns the statements with which a writer creates or changes its target, and the objects that they add.
-func plannedDDL(ctx context.Context, writer plugins.Writer) (statements []string, objects []inventory.Object, err error) {
-	if creator, ok := plugins.As[plugins.TableCreator](writer); ok {
+func plannedDDL(ctx context.Context, writer *abilities.Writer) (statements []string, objects []inventory.Object, err error) {
+	if creator := writer.TableCreator; creator != nil {
 		statements, err = creator.PlannedDDL(ctx)
 		if err != nil {
 			return nil, nil, err
 		}
 	}
-	if lister, ok := plugins.As[inventory.Lister](writer); ok {
+	if lister := writer.Inventory; lister != nil {
 		objects, err = lister.ListObjects(ctx, inventory.Request{Part: inventory.Planned})
 	}
 	return statements, objects, err

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/internal/feed/loghistory"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
@@ -18,7 +19,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // Origins help a run to find out where the rows of its target or its source come from. Each may be nil.
@@ -38,7 +38,7 @@ func RecentSettings(spec *job.Spec, registry *plugins.Registry) rowsync.RecentSe
 }
 
 // newSyncPlanner refuses a target that the sync must not change. It returns nil for a run that leaves no record.
-func newSyncPlanner(ctx context.Context, o Options, made *Result, transforms *transform.Program, writer plugins.Writer) (*tablesync.Planner, error) {
+func newSyncPlanner(ctx context.Context, o Options, made *Result, transforms *transform.Program, writer *abilities.Writer) (*tablesync.Planner, error) {
 	made.IsSync = plugins.TargetInfoOf(writer).Sync.IsOn
 	origins := cmp.Or(o.Origins, new(Origins))
 	return tablesync.NewPlanner(ctx, writer, tablesync.PlanOptions{Spec: o.Spec, Registry: o.Registry, Plan: made.Plan, Transforms: transforms,
@@ -49,7 +49,7 @@ func newSyncPlanner(ctx context.Context, o Options, made *Result, transforms *tr
 
 // IsFiltered reports whether a transform or the reader of a database has a condition. A query may have one.
 func IsFiltered(spec *job.Spec, reader plugins.Reader) bool {
-	if database, ok := plugins.As[sqlread.SchemaLister](reader); ok && database.Shared().SelectsInSQL() {
+	if database := abilities.OfReader(reader).SQLSchema; database != nil && database.Shared().SelectsInSQL() {
 		return true
 	}
 	return slices.ContainsFunc(spec.Transforms, hasCondition) || len(plugins.SourceInfoOf(reader).Queried) > 0
@@ -75,24 +75,25 @@ func planChanges(ctx context.Context, o Options, made *Result, source []plugins.
 		return nil, err
 	}
 	defer job.Close("reader", reader, &err)
-	database, isDatabase := plugins.As[sqlread.SharedReader](reader)
-	logged, hasLog := plugins.As[cdc.Source](reader)
+	can := abilities.OfReader(reader)
+	database := can.SQL
+	logged := can.LogSource
 	_, isReplayer := logged.(changelog.Replayer)
 	switch names := TableNames(o.Spec, reader); {
 	case isReplayer:
 		err = p.setWay(p.planTopic(ctx, made, names, logged))
 	case !p.settings.HasColumn() && !p.settings.HasLog():
 		return nil, nil
-	case p.settings.UsesLog(names) && hasLog && p.Streamed != nil:
+	case p.settings.UsesLog(names) && logged != nil && p.Streamed != nil:
 		err = p.setWay(p.planStreamed(ctx, made, logged))
-	case p.settings.UsesLog(names) && hasLog:
+	case p.settings.UsesLog(names) && logged != nil:
 		err = p.setWay(p.planByLog(ctx, logged))
 	case p.settings.UsesLog(names):
 		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: "remove --by log, so that the sync compares. A topic needs --reader changes=FORMAT",
 			Err: fmt.Errorf("weft reads the logs of MySQL, MariaDB, PostgreSQL and MongoDB, and topics of changes, but none of %s", p.Spec.Reader.Plugin)}
-	case isDatabase:
+	case database != nil:
 		recent, p.plan.ComparedBecause, err = p.choose(ctx, names, database.Shared())
-	case hasLog && !p.settings.HasColumn():
+	case logged != nil && !p.settings.HasColumn():
 		p.plan.ComparedBecause = "the table is not synced by log"
 	default:
 		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: "remove --by, so that the sync compares",
@@ -176,7 +177,7 @@ func (p changePlanner) storedPosition(ctx context.Context, reader any) (tablesyn
 
 // databaseOf returns nil unless a reader reads an SQL database.
 func databaseOf(reader any) *sqlread.Reader {
-	if database, ok := plugins.As[sqlread.SharedReader](reader); ok {
+	if database := abilities.OfReader(reader).SQL; database != nil {
 		return database.Shared()
 	}
 	return nil
@@ -187,11 +188,12 @@ func TableNames(spec *job.Spec, reader plugins.Reader) (names []string) {
 	if spec.Table != nil {
 		names = append(names, spec.Table.Name)
 	}
-	if database, ok := plugins.As[sqlread.SharedReader](reader); ok {
+	can := abilities.OfReader(reader)
+	if database := can.SQL; database != nil {
 		if tables := database.Shared().Job.Endpoints[0].Tables; len(tables) == 1 {
 			names = append(names, tables[0].Name, tables[0].Schema+"."+tables[0].Name)
 		}
-	} else if source, ok := plugins.As[cdc.Source](reader); ok {
+	} else if source := can.LogSource; source != nil {
 		table, _ := source.LoggedTable() // one that cannot follow the log needs no name
 		names = append(names, table.Name)
 	}
@@ -222,7 +224,7 @@ func (p changePlanner) fingerprint(reader any, column string) (string, error) {
 	if database := databaseOf(reader); database != nil {
 		parts = append(parts, database.SelectedRows(), database.Job.Where, database.Job.Session)
 	} else {
-		parts = append(parts, reader.(cdc.Source).Selection()) // only a database or a source with a log has a position
+		parts = append(parts, abilities.OfReader(reader).LogSource.Selection()) // only a database or a source with a log has a position
 	}
 	text, err := json.Marshal(append(parts, column, source, steps, written, p.Spec.Setting.Zone, p.settings.Removes(), p.settings.MarkColumn()))
 	return fmt.Sprintf("%x", sha256.Sum256(text)), err

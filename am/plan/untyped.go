@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/transform/expr"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -15,8 +15,8 @@ import (
 // gets a column of numbers. A table follows the type of its source in later runs, so there only a cast can change it.
 
 // sizeUntyped lets a writer of typed files take untyped columns for decimals, if they have only numbers.
-func (s *numberSizer) sizeUntyped(ctx context.Context, writer plugins.Writer) error {
-	_, isTable := plugins.As[plugins.TableCreator](writer)
+func (s *numberSizer) sizeUntyped(ctx context.Context, writer *abilities.Writer) error {
+	isTable := writer.TableCreator != nil
 	untyped := s.untypedColumns()
 	if untyped == nil || isTable || plugins.TargetInfoOf(writer).Folder == nil || !s.ScansKeys {
 		return nil
@@ -38,9 +38,9 @@ func (s *numberSizer) sizeUntyped(ctx context.Context, writer plugins.Writer) er
 }
 
 // warnOfUntyped names the texts of a created table that have only numbers.
-func (s *numberSizer) warnOfUntyped(ctx context.Context, writer plugins.Writer, target []plugins.Column) (found []plugins.Finding, _ error) {
+func (s *numberSizer) warnOfUntyped(ctx context.Context, writer *abilities.Writer, target []plugins.Column) (found []plugins.Finding, _ error) {
 	staysUntyped := s.Spec.Writer.Plugin == s.Spec.Reader.Plugin
-	if creator, ok := plugins.As[plugins.TableCreator](writer); !ok || !creator.MayCreate() || staysUntyped || !s.ScansKeys {
+	if creator := writer.TableCreator; creator == nil || !creator.MayCreate() || staysUntyped || !s.ScansKeys {
 		return nil, nil
 	}
 	isRight := func(i int) bool { return target[i].Kind != plugins.KindString }
@@ -84,8 +84,8 @@ func (s *numberSizer) findNumbers(ctx context.Context, untyped []int) (numbers [
 		return nil, err
 	}
 	defer job.Close("reader", reader, &err)
-	database, ok := plugins.As[sqlread.SharedReader](reader)
-	if !ok || database.Shared().MayHaveEffects() {
+	database := abilities.OfReader(reader).SQL
+	if database == nil || database.Shared().MayHaveEffects() {
 		return nil, nil
 	}
 	var own []int

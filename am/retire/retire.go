@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/am/internal/feed/loghistory"
 	"github.com/weft-hadoop/weft/am/internal/feed/logsync"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -54,8 +55,8 @@ func Source(ctx context.Context, o Options) (_ []Item, err error) {
 		return nil, err
 	}
 	defer job.Close("reader", reader, &err)
-	keeper, ok := plugins.As[changelog.SlotKeeper](reader)
-	if !ok {
+	keeper := abilities.OfReader(reader).SlotKeeper
+	if keeper == nil {
 		return nil, nil
 	}
 	slots, err := keeper.Slots(ctx)

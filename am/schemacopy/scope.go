@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
@@ -46,7 +47,7 @@ func openSides(o Options, tables []job.Table) *sides {
 	s := new(sides)
 	if writer, err := one.NewWriter(o.Registry, o.Run, nil, o.Log); err == nil {
 		s.opened = append(s.opened, writer)
-		s.writer, _ = plugins.As[sqlschema.Target](writer)
+		s.writer = abilities.OfWriter(writer).SchemaTarget
 	}
 	if s.writer != nil {
 		s.system = s.writer.SchemaSystem()
@@ -54,7 +55,7 @@ func openSides(o Options, tables []job.Table) *sides {
 	if s.system != nil {
 		if reader, err := one.NewReader(o.Registry, o.Run, nil, o.Log); err == nil {
 			s.opened = append(s.opened, reader)
-			s.reader, _ = plugins.As[sqlschema.Database](reader)
+			s.reader = abilities.OfReader(reader).SchemaSource
 		}
 	}
 	if s.reader == nil || s.reader.SchemaSystem() != s.system {
@@ -149,7 +150,7 @@ func targetOf(ctx context.Context, o Options, one *job.Spec) (written inventory.
 		return written, false // the run of the table reports it
 	}
 	defer func() { _ = writer.Close() }() // it has opened nothing
-	if lister, ok := plugins.As[inventory.Lister](writer); ok {
+	if lister := abilities.OfWriter(writer).Inventory; lister != nil {
 		written, err = lister.Scope(ctx)
 	}
 	return written, err == nil && len(written.Tables) > 0

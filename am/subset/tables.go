@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
@@ -93,7 +94,7 @@ func (s *search) withReader(t *table, columns []plugins.Column, do func(*sqlread
 		return err
 	}
 	defer job.Close("reader", reader, &err)
-	shared, _ := plugins.As[sqlread.SharedReader](reader) // all systems have one
+	shared := abilities.OfReader(reader).SQL // all systems have one
 	return do(shared.Shared())
 }
 

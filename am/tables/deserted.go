@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/namepattern"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -60,8 +60,8 @@ func keptSchemas(ctx context.Context, o Options, rule int) (names []string, err 
 		return nil, nil // and this
 	}
 	defer job.Close("writer", writer, &err)
-	keeper, ok := plugins.As[sqldb.SchemaKeeper](writer)
-	if !ok {
+	keeper := abilities.OfWriter(writer).SchemaKeeper
+	if keeper == nil {
 		return nil, nil
 	}
 	scope, err := keeper.Scope(ctx)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -32,8 +33,8 @@ func FindOrder(ctx context.Context, o Options, list []job.Table) (Order, error) 
 		if err != nil {
 			continue
 		}
-		finder, ok := plugins.As[plugins.ParentFinder](writer)
-		if ok {
+		finder := abilities.OfWriter(writer).ParentFinder
+		if finder != nil {
 			own[i], named[i], err = finder.FindParents(ctx)
 			places[own[i]] = append(places[own[i]], i)
 		}
@@ -41,7 +42,7 @@ func FindOrder(ctx context.Context, o Options, list []job.Table) (Order, error) 
 		if err != nil && plugins.ClassOf(err) == plugins.Transient {
 			return Order{}, err
 		}
-		if !ok || plugins.ReasonOf(err) == plugins.ReasonAuth { // more tries could lock the account
+		if finder == nil || plugins.ReasonOf(err) == plugins.ReasonAuth { // more tries could lock the account
 			return Order{}, nil
 		}
 	}

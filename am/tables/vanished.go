@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/namepattern"
 	"github.com/weft-hadoop/weft/internal/tablesync"
@@ -51,14 +52,14 @@ func (p *place) withKeeper(use func(plugins.TableKeeper) error) (err error) {
 		return err
 	}
 	defer job.Close("writer", writer, &err)
-	keeper, _ := plugins.As[plugins.TableKeeper](writer) // no other writer has a place
+	keeper := abilities.OfWriter(writer).TableKeeper // no other writer has a place
 	return use(keeper)
 }
 
 // placeOf returns empty names for a writer that is no plugins.TableKeeper.
 func placeOf(writer plugins.Writer) (id, table string) {
-	keeper, ok := plugins.As[plugins.TableKeeper](writer)
-	if !ok {
+	keeper := abilities.OfWriter(writer).TableKeeper
+	if keeper == nil {
 		return "", ""
 	}
 	id, table = keeper.KeptPlace()
@@ -172,7 +173,7 @@ func (s *vanishedSearch) examine(ctx context.Context, p *place, table plugins.Ke
 	if err != nil || len(listed.named(kept.Origin.Name)) > 0 {
 		return v, err
 	}
-	if prover, ok := plugins.As[plugins.AbsenceProver](reader); ok {
+	if prover := abilities.OfReader(reader).AbsenceProver; prover != nil {
 		v.IsGone, err = prover.IsAbsent(ctx, kept.Origin.Schema, kept.Origin.Name)
 	}
 	if err == nil && isSelected {

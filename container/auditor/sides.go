@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -131,8 +132,7 @@ func (a *Auditor) openShard(ctx context.Context, s *sides, spec *job.Spec, n int
 	}
 	own := &shard{reader: reader}
 	s.shards = append(s.shards, own)
-	var ok bool
-	if own.pages, ok = plugins.As[changelog.PageReader](reader); !ok {
+	if own.pages = abilities.OfReader(reader).PageReader; own.pages == nil {
 		return errors.New("its reader cannot read ranges")
 	}
 	if sharded, ok := own.pages.(changelog.Sharded); ok {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/weft-hadoop/weft/container/auditor"
 	"github.com/weft-hadoop/weft/container/speedlimit"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -213,7 +214,7 @@ func (f *Follower) openLog(ctx context.Context) (_ cdc.Log, release func(), _ er
 	if err != nil {
 		return nil, nil, err
 	}
-	source, _ := plugins.As[cdc.Source](reader) // the master has found it
+	source := abilities.OfReader(reader).LogSource // the master has found it
 	log, err := source.OpenLog(ctx, f.o.Task.Consumer)
 	if err != nil {
 		_ = reader.Close() // the first error says more

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/transform"
@@ -39,7 +40,7 @@ func (s *shard) open(f *Follower, n int) (err error) {
 	if s.reader, err = t.spec.NewReader(f.o.Registry, plan.Run, &plan, t.log); err != nil {
 		return err
 	}
-	s.changeReader, _ = plugins.As[*changelog.ChangeReader](s.reader) // the plan asks for it
+	s.changeReader = abilities.OfReader(s.reader).Changes // the plan asks for it
 	if len(logged.Key) < len(t.plan.Key) {
 		s.constants, err = s.reader.(*transform.Reader).Constants(changesSplit)
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"runtime/debug"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -63,8 +64,8 @@ func (e *PluginPair) Replace(newReader func() (plugins.Reader, error), newWriter
 		if err != nil {
 			return err
 		}
-		heir, ok := plugins.As[plugins.SnapshotHeir](r)
-		if !ok {
+		heir := abilities.OfReader(r).SnapshotHeir
+		if heir == nil {
 			return errors.New("the reader cannot keep a snapshot for another table")
 		}
 		return heir.InheritSnapshot(old)
@@ -93,8 +94,8 @@ func (e *PluginPair) join(ctx context.Context, s plugins.Snapshot) error {
 	if err != nil {
 		return err
 	}
-	joiner, ok := plugins.As[plugins.Snapshotter](r)
-	if !ok {
+	joiner := abilities.OfReader(r).Snapshotter
+	if joiner == nil {
 		return errors.Join(bugf("attach to a snapshot: the reader does not support snapshots"), e.DropReader())
 	}
 	if err := guard(func() error { return joiner.Attach(ctx, s) }); err != nil {

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
 	"github.com/weft-hadoop/weft/internal/support/retry"
@@ -32,7 +33,7 @@ type pump struct {
 	reportNow chan struct{} // asks the reporter to report at once; room for one
 
 	snapshot      string // token of the snapshot that the task is read in; empty for none
-	writer        plugins.Writer
+	writer        *abilities.Writer
 	from          plugins.Position // after the newest sealed unit
 	sequence      int              // of the unit being moved
 	unit          unit
@@ -174,9 +175,11 @@ func (p *pump) open(ctx context.Context) (last bool, err error) {
 	if p.verdict == nil {
 		p.progress.markAccepted()
 	}
-	if p.writer, err = p.o.Plugins.Writer(); err != nil {
+	writer, err := p.o.Plugins.Writer()
+	if err != nil {
 		return false, err
 	}
+	p.writer = abilities.OfWriter(writer)
 	p.watchdog.writer.setCloser(p.writer.Close)
 	p.watchdog.enter(&p.watchdog.writer, opening)
 	var held *plugins.Manifest

@@ -7,6 +7,7 @@ import (
 	"io"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/fsys/faultpoint"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
@@ -99,7 +100,8 @@ func (loop *readLoop) readFrom(ctx context.Context, at *plugins.Position) error 
 		return err // it names the split
 	}
 	loop.watchdog.progress(&loop.watchdog.reader)
-	loop.setMaxIdle(reader)
+	known := abilities.OfReader(reader)
+	loop.setMaxIdle(known)
 	for {
 		faultpoint.Hold(ctx, loop.rows)
 		b, err := loop.emptyBatch(ctx)
@@ -112,7 +114,7 @@ func (loop *readLoop) readFrom(ctx context.Context, at *plugins.Position) error 
 		}
 		*at = b.Position
 		loop.send(b)
-		loop.progress.measure(reader)
+		loop.progress.measure(known)
 	}
 }
 
@@ -256,9 +258,9 @@ func (loop *readLoop) received(b *plugins.Batch, ok bool) *plugins.Batch {
 }
 
 // setMaxIdle asks the open reader how long it can wait between two reads.
-func (loop *readLoop) setMaxIdle(reader plugins.Reader) {
+func (loop *readLoop) setMaxIdle(reader *abilities.Reader) {
 	loop.pauser, loop.maxIdle = nil, 0
-	if p, ok := plugins.As[plugins.Pauser](reader); ok {
+	if p := reader.Pauser; p != nil {
 		loop.pauser, loop.maxIdle = p, p.Patience()
 	}
 }

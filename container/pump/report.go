@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/container/speedlimit"
-	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -122,8 +122,8 @@ func (l *progress) count(c plugins.Counters, reached plugins.Position) {
 }
 
 // measure notes how far a reader is, if it knows that.
-func (l *progress) measure(reader plugins.Reader) {
-	if r, ok := plugins.As[filesource.MeasuredReader](reader); ok {
+func (l *progress) measure(reader *abilities.Reader) {
+	if r := reader.MeasuredReader; r != nil {
 		done, total := r.Progress()
 		l.mu.Lock()
 		l.read = umbilical.Extent{Done: done, Total: total}

@@ -173,8 +173,8 @@ func (p *pump) drain(ctx context.Context) error {
 // and hash of the rows. This happens before the unit is offered, so that no wrong unit is
 // accepted. If the target cannot be read at the moment, the unit is moved again.
 func (p *pump) reread(ctx context.Context, m plugins.Manifest) error {
-	target, ok := plugins.As[plugins.Rereader](p.writer)
-	if !p.o.Reread || !ok {
+	target := p.writer.Rereader
+	if !p.o.Reread || target == nil {
 		return nil
 	}
 	var rows int64

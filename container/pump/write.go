@@ -130,7 +130,7 @@ func (p *pump) due() bool {
 }
 
 func (p *pump) unitBytes() int64 {
-	if s, ok := plugins.As[plugins.UnitSizer](p.writer); ok {
+	if s := p.writer.UnitSizer; s != nil {
 		return s.UnitBytes()
 	}
 	return p.unit.counters.BytesRead

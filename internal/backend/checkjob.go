@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/am/dirtytable"
 	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -93,8 +94,8 @@ func (c *Checks) reportWait(ctx context.Context, subject string, newEnd func() (
 
 // callChecker calls the Checker of a reader or writer.
 func (c *Checks) callChecker(ctx context.Context, subject string, end any) {
-	checker, ok := plugins.As[plugins.Checker](end)
-	if !ok {
+	checker := abilities.OfWriter(end).Checker
+	if checker == nil {
 		c.Add(plugins.Note, "", subject, "nothing to check", "")
 		return
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -25,12 +26,6 @@ import (
 
 // maxAppends limits the positions in a record. A job whose condition selects one day adds one each day.
 const maxAppends = 100
-
-// TableRecorder is a writer whose partitions have records of their own.
-type TableRecorder interface {
-	// TableRecord returns the record that all partitions share; nil if there is none.
-	TableRecord(ctx context.Context) (plugins.SyncTarget, error)
-}
 
 // Appends reads and writes the positions of incremental jobs and histories in the record of one target. A nil Appends
 // stores nothing.
@@ -57,7 +52,7 @@ func AppendsOf(ctx context.Context, spec *job.Spec, writer plugins.Writer, log *
 			return nil, a.tolerate(err)
 		}
 	}
-	if recorder, ok := plugins.As[TableRecorder](writer); ok {
+	if recorder := abilities.OfWriter(writer).TableRecorder; recorder != nil {
 		shared, err := recorder.TableRecord(ctx)
 		if err != nil {
 			return nil, a.tolerate(err)
@@ -118,7 +113,7 @@ func (a *Appends) Find(ctx context.Context, own checkpoint.TargetPosition, file 
 // isRestored reports whether the target has gone back to a time before it accepted a position.
 func (a *Appends) isRestored(ctx context.Context, now loadedRecord, own *checkpoint.TargetPosition, accepted checkpoint.TargetPosition) (bool, error) {
 	// Only SQL databases lock the record. Elsewhere a job that commits at the same moment may overwrite this position.
-	_, isLocked := plugins.As[plugins.RecordLister](a.target.writer)
+	isLocked := a.target.writer.RecordLister != nil
 	mayBeOverwritten := !isLocked && newestNumber(now.Appends) >= accepted.Number
 	switch {
 	case own != nil:

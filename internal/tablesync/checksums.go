@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqlsum"
@@ -31,12 +32,12 @@ type checksumPlan struct {
 }
 
 // limit tells a writer of the spans. p may be nil.
-func (p *checksumPlan) limit(writer plugins.Writer) error {
+func (p *checksumPlan) limit(writer *abilities.Writer) error {
 	if p == nil {
 		return nil
 	}
-	target, ok := plugins.As[sqlsum.SyncTarget](writer)
-	if !ok {
+	target := writer.ChecksumTarget
+	if target == nil {
 		return contractError("the checksums of its plan")
 	}
 	target.LimitToSpans(p.Key, p.Spans)
@@ -61,8 +62,8 @@ func (p *Planner) PlanChecksums(ctx context.Context, newWriter func() (plugins.W
 		return false, err
 	}
 	defer job.Close("reader", reader, &err)
-	source, isDatabase := plugins.As[sqlread.SharedReader](reader)
-	if !isDatabase || !sqlsum.MayOpen(source.Shared(), estimatedRows(p.o.Plan.Splits)) {
+	source := abilities.OfReader(reader).SQL
+	if source == nil || !sqlsum.MayOpen(source.Shared(), estimatedRows(p.o.Plan.Splits)) {
 		return false, nil
 	}
 	writer, err := newWriter()
@@ -70,8 +71,8 @@ func (p *Planner) PlanChecksums(ctx context.Context, newWriter func() (plugins.W
 		return false, err
 	}
 	defer job.Close("writer", writer, &err)
-	target, isDatabase := plugins.As[sqlsum.SyncTarget](writer)
-	if !isDatabase {
+	target := abilities.OfWriter(writer).ChecksumTarget
+	if target == nil {
 		return false, nil
 	}
 	err = p.compareChecksums(ctx, reader, source.Shared(), target)

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/cdc/audit"
-	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/internal/transform"
@@ -87,8 +86,8 @@ func StandingOf(text string, entry func(name string) string) Standing {
 
 // RequireComparison makes the next sync compare some tables of the target's list.
 func (t Target) RequireComparison(ctx context.Context, entries []string, why string) error {
-	list, ok := plugins.As[changelog.RecordChanger](t.writer)
-	if !ok {
+	list := t.writer.RecordChanger
+	if list == nil {
 		return contractError("changelog.RecordChanger")
 	}
 	return list.ChangeRecords(ctx, editPositions(entries, "", func(p *Position) {

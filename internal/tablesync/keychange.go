@@ -18,7 +18,7 @@ func (p *Planner) HasIDs() bool {
 	if p == nil {
 		return false
 	}
-	_, isStore := plugins.As[plugins.KeyDeleter](p.writer)
+	isStore := p.writer.KeyDeleter != nil
 	return isStore && p.info().IsOn
 }
 
@@ -28,7 +28,7 @@ func (p *Planner) keyDigest() string {
 		return ""
 	}
 	key := p.Key()
-	if upserter, ok := plugins.As[plugins.Upserter](p.writer); ok && key == nil { // different values may make one id
+	if upserter := p.writer.Upserter; upserter != nil && key == nil { // different values may make one id
 		key, _ = upserter.UpsertKey()
 	}
 	spelledAlike := []plugins.Kind{plugins.KindInt64, plugins.KindUint64, plugins.KindString}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
@@ -26,8 +27,7 @@ type auditedStore struct {
 // OpenAudit implements changelog.Target.
 func (keyedStores) OpenAudit(ctx context.Context, writer plugins.Writer, skipped []int) (changelog.AuditedTable, error) {
 	t := new(auditedStore)
-	var ok bool
-	if t.store, ok = plugins.As[rowsync.AuditedStore](writer); !ok {
+	if t.store = abilities.OfWriter(writer).AuditedStore; t.store == nil {
 		return nil, errors.New("its writer cannot compare rows without writing them")
 	}
 	if len(skipped) > 0 {
@@ -120,7 +120,7 @@ func (t *keyedTable) TargetKeys(ctx context.Context, keys *plugins.Batch) ([]str
 	if keys.Rows == 0 {
 		return nil, nil
 	}
-	store, _ := plugins.As[rowsync.AuditedStore](t.streamed)
+	store := abilities.OfWriter(t.streamed).AuditedStore
 	var columns []plugins.Column
 	for _, i := range t.key {
 		columns = append(columns, t.streamed.plan.Columns[i])

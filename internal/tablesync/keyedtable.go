@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
@@ -75,11 +76,12 @@ func newKeyedTable(writer plugins.Writer) (*keyedTable, error) {
 	if err := json.Unmarshal(w.plan.Sync, &plan); err != nil {
 		return nil, fmt.Errorf("read the plan of the sync: %w", err)
 	}
-	deleter, ok := plugins.As[plugins.KeyDeleter](w)
-	if !ok || !plan.Table.HasKey {
+	known := abilities.OfWriter(w)
+	deleter := known.KeyDeleter
+	if deleter == nil || !plan.Table.HasKey {
 		return nil, errors.New("it has no key")
 	}
-	return &keyedTable{Target: Target{writer: w, plugin: deleter}, streamed: w, deleter: deleter, key: plan.Table.Key, held: map[string]string{}}, nil
+	return &keyedTable{Target: Target{writer: known, plugin: deleter}, streamed: w, deleter: deleter, key: plan.Table.Key, held: map[string]string{}}, nil
 }
 
 func (t *keyedTable) openWriter(ctx context.Context, noteRow func([]byte, plugins.RowState), confirm func(context.Context) error) error {

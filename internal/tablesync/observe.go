@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 
-	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -20,9 +19,9 @@ func (t Target) ObservePosition(ctx context.Context) (Position, error) {
 			return Position{}, err
 		}
 		p := *r.Position
-		list, isListed := plugins.As[changelog.RecordReader](t.writer)
+		list := t.writer.RecordReader
 		entry := (&listedCursor{name: p.Log.Stream}).entry()
-		if !isListed || p.Log.Stream == "" || entry == missingEntry {
+		if list == nil || p.Log.Stream == "" || entry == missingEntry {
 			return p, nil
 		}
 		text, err := list.ReadRecord(ctx, entry)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
@@ -114,7 +115,7 @@ func (p *Planner) checkStranger(ctx context.Context) (_ []plugins.Finding, err e
 		return nil, err
 	}
 	defer job.Close("reader", reader, &err)
-	if exporter, ok := plugins.As[plugins.Exporter](reader); ok { // such a source would have to copy its rows first
+	if exporter := abilities.OfReader(reader).Exporter; exporter != nil { // such a source would have to copy its rows first
 		if _, err := exporter.Export(ctx, p.o.Plan.Splits, func(string) error { return p.stranger }); err != nil {
 			return nil, err
 		}

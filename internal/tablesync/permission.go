@@ -95,12 +95,12 @@ func (t Target) AllowMassDeletes(ctx context.Context, isAllowed bool) error {
 			wasStored, r.allowsMassDeletes = r.allowsMassDeletes == isAllowed, isAllowed
 			return nil
 		})
-		list, isLocked := plugins.As[plugins.RecordLister](t.writer)
-		if changer, ok := plugins.As[changelog.RecordChanger](t.writer); ok && isLocked && errors.Is(err, plugins.ErrRecordChanged) {
+		list := t.writer.RecordLister
+		if changer := t.writer.RecordChanger; changer != nil && list != nil && errors.Is(err, plugins.ErrRecordChanged) {
 			_, entry := list.RecordPlace()
 			return changer.ChangeRecords(ctx, permissionEdit(entry, isAllowed))
 		}
-		if isLocked || wasStored || err != nil {
+		if list != nil || wasStored || err != nil {
 			return err
 		}
 		// Most other targets cannot compare and swap in one step. So a run may overwrite the record that it has just read.

@@ -292,7 +292,7 @@ const noKey = "the target has no key"
 // them beside its earlier rows.
 func (p *Planner) CanAppend() bool {
 	_, isRenewer := p.renewer()
-	_, isAppender := plugins.As[rowsync.Appender](p.writer)
+	isAppender := p.writer.Appender != nil
 	return isRenewer || isAppender
 }
 

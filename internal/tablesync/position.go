@@ -9,7 +9,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/tablesync/decide"
-	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
@@ -136,7 +135,7 @@ func (t Target) whyInvalid(ctx context.Context, r loadedRecord) (string, error) 
 
 // RecordPlace names the list that has the record, and its entry there. Most targets are their own list. It does no I/O.
 func (t Target) RecordPlace() (list, entry string) {
-	if lister, ok := plugins.As[plugins.RecordLister](t.writer); ok {
+	if lister := t.writer.RecordLister; lister != nil {
 		return lister.RecordPlace()
 	}
 	return t.info().Name, t.info().Name

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
@@ -146,14 +147,14 @@ func OwnerOf(text string) Owner {
 
 // Target is a writer that can sync.
 type Target struct {
-	writer any
+	writer *abilities.Writer
 	plugin plugins.SyncTarget
 }
 
 // TargetOf returns false for a writer that cannot sync.
 func TargetOf(writer any) (Target, bool) {
-	plugin, ok := plugins.As[plugins.SyncTarget](writer)
-	return Target{writer: writer, plugin: plugin}, ok
+	known := abilities.OfWriter(writer)
+	return Target{writer: known, plugin: known.SyncTarget}, known.SyncTarget != nil
 }
 
 func (t Target) info() plugins.SyncInfo { return plugins.TargetInfoOf(t.writer).Sync }
@@ -213,8 +214,8 @@ func (t Target) countRows(ctx context.Context, most int64) (rows int64, _ error)
 	if count := t.info().CountRows; count != nil {
 		return count(ctx, most)
 	}
-	keyed, ok := plugins.As[plugins.KeyedTarget](t.writer)
-	if !ok {
+	keyed := t.writer.KeyedTarget
+	if keyed == nil {
 		return 0, contractError("SyncInfo.CountRows")
 	}
 	err := keyed.EachKey(ctx, nil, func(_, _ []byte) error {

@@ -5,7 +5,6 @@ import (
 	"reflect"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
-	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -39,13 +38,13 @@ func moveCursor(from, to LogCursor) func(*Position) {
 
 // MoveLogCursors changes those entries of the list that have the cursor from.
 func (t Target) MoveLogCursors(ctx context.Context, entries []string, from, to LogCursor) error {
-	if list, ok := plugins.As[changelog.RecordChanger](t.writer); ok {
+	if list := t.writer.RecordChanger; list != nil {
 		return list.ChangeRecords(ctx, editPositions(entries, "", moveCursor(from, to)))
 	}
-	if lister, ok := plugins.As[plugins.RecordLister](t.writer); ok {
+	if lister := t.writer.RecordLister; lister != nil {
 		return lister.ReplaceInRecords(ctx, entries, jsonText(from), jsonText(to))
 	}
-	if replacer, ok := plugins.As[rowsync.RecordReplacer](t.writer); ok {
+	if replacer := t.writer.RecordReplacer; replacer != nil {
 		return replacer.ReplaceInRecord(ctx, jsonText(from), jsonText(to))
 	}
 	return t.updateIf(ctx, func(c LogCursor) bool { return c == from }, func(p *Position) { p.Log = to })
@@ -61,10 +60,10 @@ const (
 // invalidateLinked follows a failed check of foreign keys. A sync that reads only changes may have missed a row on
 // either side of the key, also in the table of another job. So all tables of the list lose their positions.
 func (t Target) invalidateLinked(ctx context.Context) error {
-	if list, ok := plugins.As[changelog.RecordChanger](t.writer); ok {
+	if list := t.writer.RecordChanger; list != nil {
 		return list.ChangeRecords(ctx, editPositions(nil, fingerprintKey, invalidateKeepingCursor))
 	}
-	if lister, ok := plugins.As[plugins.RecordLister](t.writer); ok {
+	if lister := t.writer.RecordLister; lister != nil {
 		return lister.ReplaceInRecords(ctx, nil, fingerprintKey, `"doubt":"`+brokenForeignKey+`","was":`)
 	}
 	return t.invalidate(ctx, brokenForeignKey)

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -28,8 +29,8 @@ type baseVersion struct {
 }
 
 func (t Target) renewer() (plugins.Renewer, bool) {
-	renewer, ok := plugins.As[plugins.Renewer](t.writer)
-	return renewer, ok && t.info().Renews
+	renewer := t.writer.Renewer
+	return renewer, renewer != nil && t.info().Renews
 }
 
 // findBase returns an invalid position if no version is intact.
@@ -128,14 +129,14 @@ func (p *Planner) PlanKept(ctx context.Context, newWriter func() (plugins.Writer
 		return err
 	}
 	defer job.Close("writer", writer, &err)
-	renewer, _ := plugins.As[plugins.Renewer](writer) // the first writer was one
+	renewer := abilities.OfWriter(writer).Renewer // the first writer was one
 	reader, err := renewer.ReadVersion(ctx, p.base.name, plan.Target)
 	if err != nil {
 		return err
 	}
 	defer job.Close("reader", reader, &err)
-	splitter, ok := plugins.As[plugins.Splitter](reader)
-	if !ok {
+	splitter := abilities.OfReader(reader).Splitter
+	if splitter == nil {
 		return contractError("a Splitter of its versions")
 	}
 	splits, err := splitter.Splits(ctx, want)

@@ -82,15 +82,15 @@ func Attach(writer plugins.Writer, o Options) (*Run, error) {
 		r.reads = plugins.ReadsRecentRows
 	}
 	if r.plan.Table.HasKey {
-		r.deleter, _ = plugins.As[plugins.KeyDeleter](writer)
+		r.deleter = r.writer.KeyDeleter
 	}
 	r.keys.keyFolder = keyFolder{fs: o.Folder.FS, dir: o.Folder.KeyDir(), hasStates: r.deleter != nil}
 	r.plugin.UseSync(plugins.SyncRun{Reads: r.reads, Key: r.plan.Table.Key, Target: o.Plan.Target,
 		NoteRow: r.keys.add, Confirm: r.Confirm, CompareKeys: r.compareKeys, Deletions: r.deletions})
-	if user, ok := plugins.As[rowsync.RowFileUser](writer); ok && o.Spec.Setting.Verify != job.VerifyChecksum {
+	if user := r.writer.RowFileUser; user != nil && o.Spec.Setting.Verify != job.VerifyChecksum {
 		user.UseRowFiles(rowFiles{r.keys.keyFolder})
 	}
-	return r, r.plan.Checksums.limit(writer)
+	return r, r.plan.Checksums.limit(r.writer)
 }
 
 // IsSync reports whether the run is a sync.
@@ -144,7 +144,7 @@ func (r *Run) claim(ctx context.Context, now *loadedRecord) error {
 	now.IsCopy, now.IsFiltered, now.IsAppended = false, false, false
 	now.Columns, now.Audit = r.plan.Columns, r.plan.Audit
 	now.Source = cmp.Or(r.plan.Source, now.Source)
-	if _, isSQL := plugins.As[changelog.RecordReader](r.writer); isSQL { // only a cut-over reads it
+	if r.writer.RecordReader != nil { // only a cut-over reads it
 		now.Deviation = DeviationOf(r.o.Spec, r.settings, r.plan.IsFiltered, r.o.Plan.Source)
 	}
 	if mark := r.settings.MarkColumn(); mark != "" && !slices.Contains(now.MarkColumns, mark) {

@@ -36,7 +36,7 @@ type snapshot struct {
 
 // seriesOf returns a zero Series, which has no days, for a target of another kind.
 func (t Target) seriesOf(ctx context.Context) (rowsync.Series, error) {
-	if target, ok := plugins.As[rowsync.SeriesTarget](t.writer); ok {
+	if target := t.writer.SeriesTarget; target != nil {
 		return target.Series(ctx)
 	}
 	return rowsync.Series{}, nil

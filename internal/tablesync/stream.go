@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
@@ -11,10 +12,11 @@ import (
 
 // StreamTargetOf returns false for a writer that takes no stream. It does no I/O.
 func StreamTargetOf(writer plugins.Writer) (changelog.Target, bool) {
-	if target, ok := plugins.As[changelog.Target](writer); ok {
+	can := abilities.OfWriter(writer)
+	if target := can.StreamTarget; target != nil {
 		return target, true
 	}
-	if _, ok := plugins.As[plugins.KeyDeleter](writer); ok && plugins.TargetInfoOf(writer).Sync.TakesStream {
+	if can.KeyDeleter != nil && plugins.TargetInfoOf(writer).Sync.TakesStream {
 		return keyedStores{}, true
 	}
 	return nil, false

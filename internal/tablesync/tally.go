@@ -69,8 +69,8 @@ func (r *Run) tallySource(ctx context.Context, t *tally, units []plugins.Manifes
 
 // tallyTarget adds the keys of the target, and counts.
 func (r *Run) tallyTarget(ctx context.Context, t *tally, units []plugins.Manifest) error {
-	target, ok := plugins.As[plugins.KeyedTarget](r.writer)
-	if !ok {
+	target := r.writer.KeyedTarget
+	if target == nil {
 		return contractError("the methods of plugins.KeyedTarget")
 	}
 	d, err := r.deletions(ctx, units)

@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/internal/tablerun"
 	"github.com/weft-hadoop/weft/am/tables"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
@@ -120,7 +121,7 @@ func tiesOf(ctx context.Context, t tablerun.Table) (ties plugins.Ties, err error
 		return ties, err
 	}
 	defer job.Close("writer", writer, &err)
-	if target, ok := plugins.As[plugins.GroupCommitter](writer); ok {
+	if target := abilities.OfWriter(writer).GroupCommitter; target != nil {
 		err = retry.Call(ctx, step.PlanDeadline, "look up the foreign keys of the target", func(ctx context.Context) (err error) {
 			ties, err = target.Ties(ctx)
 			return err
@@ -135,10 +136,10 @@ func (c *Commits) applyTogether(ctx context.Context, members []*member, mayGrow 
 	group := plugins.Group{Source: rows, MayGrow: mayGrow}
 	for _, table := range members {
 		rows.tables = append(rows.tables, table.Target)
-		group.Members = append(group.Members, table.Writer)
+		group.Members = append(group.Members, table.Writer.Writer) // a plugin may assert the type of its own writers
 	}
 	group.LaterKeys = c.laterKeysOf(members, rows, mayGrow)
-	target, _ := plugins.As[plugins.GroupCommitter](group.Members[0]) // it has staged its table
+	target := abilities.OfWriter(group.Members[0]).GroupCommitter // it has staged its table
 	err := retry.Insist(ctx, c.log, step.LinkDeadline, "apply the changes of linked tables", func(ctx context.Context) (err error) {
 		defer job.Close("reader", rows, &err)
 		if err := c.host.ConfirmCurrent(ctx); err != nil {

@@ -83,8 +83,8 @@ var errStopped = &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonKilled,
 
 // stage stages the changes of a table if needsGroup is true for it. Otherwise it returns nil.
 func stage(ctx context.Context, target *tablerun.Target, op plugins.Op, needsGroup func(*member) bool) (*member, error) {
-	committer, ok := plugins.As[plugins.GroupCommitter](target.Writer)
-	if !ok {
+	committer := target.Writer.GroupCommitter
+	if committer == nil {
 		return nil, nil
 	}
 	table := &member{Target: target, goesOn: make(chan struct{})}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/internal/tablerun"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/tablesync"
@@ -142,8 +143,8 @@ func (k ForeignKeys) addToCreated(ctx context.Context, table job.Table, writerOf
 		return err
 	}
 	return k.withLinker(table, plan, func(target *tablerun.Target, linker plugins.TableLinker) error {
-		created, ok := plugins.As[plugins.CreatedLinker](linker)
-		if !ok {
+		created := abilities.OfWriter(linker).CreatedLinker
+		if created == nil {
 			return nil
 		}
 		return retry.Call(ctx, step.LinkDeadline, "add foreign keys", func(ctx context.Context) error {
@@ -157,8 +158,8 @@ func (k ForeignKeys) addToCreated(ctx context.Context, table job.Table, writerOf
 
 // validate validates the keys that the run of a table has suspended.
 func (k ForeignKeys) validate(ctx context.Context, linker plugins.TableLinker) error {
-	target, ok := plugins.As[plugins.KeySuspender](linker)
-	if !ok {
+	target := abilities.OfWriter(linker).KeySuspender
+	if target == nil {
 		return nil
 	}
 	return retry.Insist(ctx, k.Log, step.LinkDeadline, "validate foreign keys", target.ValidateKeys)
@@ -183,7 +184,7 @@ func (k ForeignKeys) withLinker(table job.Table, plan *job.Plan, do func(*tabler
 		return err
 	}
 	defer job.Close("writer", target.Writer, &err)
-	if linker, ok := plugins.As[plugins.TableLinker](target.Writer); ok {
+	if linker := target.Writer.TableLinker; linker != nil {
 		return do(target, linker)
 	}
 	return nil

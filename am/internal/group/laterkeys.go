@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -69,7 +70,7 @@ func (t *member) keysOf(ctx context.Context, changes []cdc.Change) (_ *plugins.B
 		return nil, err
 	}
 	defer job.Close("reader", reader, &err)
-	decoder, _ := plugins.As[*changelog.ChangeReader](reader) // the plan asks for it
+	decoder := abilities.OfReader(reader).Changes // the plan asks for it
 	keys, err := decoder.Load(ctx, changes, nil)
 	if errors.Is(err, cdc.ErrIncomplete) {
 		return nil, nil

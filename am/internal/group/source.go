@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"github.com/weft-hadoop/weft/am/internal/tablerun"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -36,8 +37,8 @@ func (s *source) read(ctx context.Context, member int, wanted plugins.RowSelecti
 	if err := s.tables[member].Sync.NoteReread(ctx); err != nil {
 		return err
 	}
-	selector, ok := plugins.As[plugins.RowSelector](s.reader)
-	if !ok {
+	selector := abilities.OfReader(s.reader).RowSelector
+	if selector == nil {
 		return errors.ErrUnsupported
 	}
 	splits, isSelected, err := selector.SelectRows(ctx, wanted)
@@ -86,10 +87,11 @@ func (s *source) turnTo(ctx context.Context, member int) (err error) {
 	if previous != nil {
 		defer job.Close("reader", previous, &err)
 	}
-	if joiner, ok := plugins.As[plugins.Snapshotter](next); ok && s.snapshot.Late {
+	can := abilities.OfReader(next)
+	if joiner := can.Snapshotter; joiner != nil && s.snapshot.Late {
 		return joiner.Attach(ctx, s.snapshot)
 	}
-	if heir, ok := plugins.As[plugins.SnapshotHeir](next); ok && s.snapshot.Token != "" {
+	if heir := can.SnapshotHeir; heir != nil && s.snapshot.Token != "" {
 		return heir.InheritSnapshot(previous)
 	}
 	return nil
@@ -101,8 +103,8 @@ func (s *source) openSnapshot(ctx context.Context, member int) error {
 	if err != nil {
 		return err
 	}
-	opener, ok := plugins.As[plugins.ViewOpener](reader)
-	if !ok {
+	opener := abilities.OfReader(reader).ViewOpener
+	if opener == nil {
 		return reader.Close()
 	}
 	s.snapshot, err = opener.OpenView(ctx)

@@ -44,8 +44,8 @@ func (r *Run) journalAdopted(ctx context.Context, adopted []job.AttemptID) error
 }
 
 func (r *Run) fenceTarget(ctx context.Context, adopted []job.AttemptID) error {
-	target, ok := plugins.As[plugins.Committer](r.committer)
-	if !ok || r.unchanged != nil {
+	target := r.committer.Committer
+	if target == nil || r.unchanged != nil {
 		return nil
 	}
 	attempts := make([]plugins.Attempt, len(adopted))

@@ -36,7 +36,7 @@ func (r *Run) commitUnits(ctx context.Context) error {
 	files := plugins.TargetInfoOf(r.committer).CheckCommit != nil // folders and Hive tables
 	r.committingFiles.Store(files)
 	defer r.committingFiles.Store(false)
-	target, _ := plugins.As[plugins.Committer](r.committer)
+	target := r.committer.Committer
 	var changes *plugins.Changes
 	outputs, err := commit.Run(ctx, commit.Options{Committer: target, Root: r.Root, Folder: r.Folder,
 		Journal: r.journal.Journal, Job: r.Spec.Name, Plan: r.plan, Units: r.journal.EachUnit(), Unreadable: r.unreadable,

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/fsys/faultpoint"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/support/retry"
@@ -77,7 +78,7 @@ func (r *Run) withDivider(ctx context.Context, ask func(plugins.Divider) error) 
 		return
 	}
 	defer func() { err = errors.Join(err, reader.Close()) }()
-	if divider, ok := plugins.As[plugins.Divider](reader); ok {
+	if divider := abilities.OfReader(reader).Divider; divider != nil {
 		err = ask(divider)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
@@ -51,7 +52,7 @@ func (r *Run) withExporter(plan *job.Plan, do func(plugins.Exporter) error) erro
 		return err
 	}
 	defer reader.Close() // it was never opened
-	if source, ok := plugins.As[plugins.Exporter](reader); ok {
+	if source := abilities.OfReader(reader).Exporter; source != nil {
 		return do(source)
 	}
 	return nil

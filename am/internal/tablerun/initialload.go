@@ -9,7 +9,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
-	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -55,7 +54,7 @@ func (r *Run) buildKey(ctx context.Context) error {
 	if _, err := r.Folder.Commit(ctx); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	target, _ := plugins.As[sqltarget.LaterKeyBuilder](r.committer) // only such a writer gets that plan
+	target := r.committer.LaterKeyBuilder // only such a writer gets that plan
 	err := retry.Insist(ctx, r.Log, sqldb.AllRowsTimeout, "build the key", func(ctx context.Context) error {
 		if err := r.o.Host.ConfirmCurrent(ctx); err != nil {
 			return err

@@ -9,9 +9,9 @@ import (
 
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqlsync"
 	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/support/buildid"
@@ -116,8 +116,8 @@ func (r *Run) datePlan(ctx context.Context, p *job.Plan) error {
 
 // isAsKept sets r.stateBefore, and compares both tables with a kept plan. That may be zero.
 func (r *Run) isAsKept(ctx context.Context, target *Target, kept keptPlan) (_ bool, err error) {
-	writer, ok := plugins.As[sqltarget.PlanKeeper](target.Writer)
-	if !ok || !writer.ComparesAllRows() {
+	writer := target.Writer.PlanKeeper
+	if writer == nil || !writer.ComparesAllRows() {
 		return false, nil
 	}
 	reader, err := r.NewReader(kept.Plan)
@@ -125,10 +125,10 @@ func (r *Run) isAsKept(ctx context.Context, target *Target, kept keptPlan) (_ bo
 		return false, err
 	}
 	defer job.Close("reader", reader, &err)
-	if r.stateBefore, err = r.stateDigest(ctx, reader, writer); err != nil || r.stateBefore == "" || r.stateBefore != kept.State {
+	if r.stateBefore, err = r.stateDigest(ctx, abilities.OfReader(reader), writer); err != nil || r.stateBefore == "" || r.stateBefore != kept.State {
 		return false, err
 	}
-	source, _ := plugins.As[sqlread.SharedReader](reader) // only such a reader has a state
+	source := abilities.OfReader(reader).SQL // only such a reader has a state
 	if isSame, err := source.Shared().HasRows(ctx, kept.Rows.Source); err != nil || !isSame {
 		return false, err
 	}
@@ -136,9 +136,9 @@ func (r *Run) isAsKept(ctx context.Context, target *Target, kept keptPlan) (_ bo
 }
 
 // stateDigest changes with all that a plan reads in source and target, except their rows. It is "" if nothing can tell that.
-func (r *Run) stateDigest(ctx context.Context, reader plugins.Reader, writer sqltarget.PlanKeeper) (string, error) {
-	source, ok := plugins.As[sqlread.SharedReader](reader)
-	if !ok {
+func (r *Run) stateDigest(ctx context.Context, reader *abilities.Reader, writer sqltarget.PlanKeeper) (string, error) {
+	source := reader.SQL
+	if source == nil {
 		return "", nil
 	}
 	to, err := writer.TableState(ctx)
@@ -167,7 +167,7 @@ func (r *Run) KeepPlan(ctx context.Context) {
 
 // keepPlan reads the state again. If that has changed since, nobody knows which one the plan has seen.
 func (r *Run) keepPlan(ctx context.Context) (err error) {
-	writer, _ := plugins.As[sqltarget.PlanKeeper](r.committer) // only such a writer has a state
+	writer := r.committer.PlanKeeper // only such a writer has a state
 	rows, err := writer.EqualRows(ctx)
 	if err != nil || rows == nil {
 		return err
@@ -177,7 +177,7 @@ func (r *Run) keepPlan(ctx context.Context) (err error) {
 		return err
 	}
 	defer job.Close("reader", reader, &err)
-	if state, err := r.stateDigest(ctx, reader, writer); err != nil || state != r.stateBefore {
+	if state, err := r.stateDigest(ctx, abilities.OfReader(reader), writer); err != nil || state != r.stateBefore {
 		return err
 	}
 	whole := *r.plan

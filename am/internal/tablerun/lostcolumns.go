@@ -59,8 +59,8 @@ func (r *Run) keptRows(ctx context.Context) (kept string, isTracked bool, err er
 		return "", false, err
 	}
 	defer job.Close("writer", target.Writer, &err)
-	tracker, isTracked := plugins.As[plugins.RunTracker](target.Writer)
-	if !isTracked {
+	tracker := target.Writer.RunTracker
+	if tracker == nil {
 		return plugins.TargetInfoOf(target.Writer).IrreversibleRows, false, nil
 	}
 	kept, err = tracker.Remains(ctx)

@@ -11,7 +11,6 @@ import (
 	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -54,7 +53,7 @@ func (r *Run) refuseOtherRows(ctx context.Context, adopted []job.AttemptID) erro
 
 // findOtherRows names the target if it has rows that are certainly not those of this run.
 func (r *Run) findOtherRows(ctx context.Context) (string, error) {
-	if database, ok := plugins.As[sqltarget.OtherRowFinder](r.committer); ok {
+	if database := r.committer.OtherRowFinder; database != nil {
 		return database.FindOtherRows(ctx, r.journal.EachUnit())
 	}
 	info := plugins.TargetInfoOf(r.committer)

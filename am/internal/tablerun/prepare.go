@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/retry"
@@ -68,8 +69,8 @@ func (r *Run) prepareAll(ctx context.Context, state *checkpoint.State) error {
 		}
 	}
 	r.findUnchanged(ctx, state)
-	target, ok := plugins.As[plugins.Committer](writer)
-	if !ok || r.unchanged != nil {
+	target := abilities.OfWriter(writer).Committer
+	if target == nil || r.unchanged != nil {
 		return nil
 	}
 	if err := r.prepareTarget(ctx, target, state); err != nil || state.Committing {
@@ -267,7 +268,7 @@ func (r *Run) audit(ctx context.Context, target plugins.Committer, state *checkp
 		return err
 	}
 	var units []plugins.Manifest
-	if hasFiles := info.CheckCommit != nil; !hasFiles || state.UnitCount() <= maxAuditedUnits {
+	if info.CheckCommit == nil || state.UnitCount() <= maxAuditedUnits {
 		units = state.Units(r.splits.Len())
 	}
 	return retry.Insist(ctx, r.Log, auditDeadline, "audit target", func(ctx context.Context) error {

@@ -4,13 +4,12 @@ import (
 	"context"
 
 	"github.com/weft-hadoop/weft/am/internal/step"
-	"github.com/weft-hadoop/weft/plugins"
 )
 
 // discardReplaced follows the stored result of a run that has succeeded. Until then, the old files show a successor how far the commit has come.
 func (r *Run) discardReplaced(ctx context.Context) {
-	target, ok := plugins.As[plugins.ReplacedDiscarder](r.committer)
-	if !ok || r.unchanged != nil {
+	target := r.committer.ReplacedDiscarder
+	if target == nil || r.unchanged != nil {
 		return
 	}
 	ctx, cancel := step.ShutdownContext(ctx, r.Spec)

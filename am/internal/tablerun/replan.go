@@ -130,7 +130,7 @@ func (r *Run) forgetEarlierPlans(ctx context.Context, state *checkpoint.State) (
 		return err
 	}
 	defer job.Close("writer", target.Writer, &err)
-	if committer, ok := plugins.As[plugins.Committer](target.Writer); ok {
+	if committer := target.Writer.Committer; committer != nil {
 		err := retry.Insist(ctx, r.Log, step.PrepareDeadline, "discard the output of the outdated plan", func(ctx context.Context) error {
 			if err := r.o.Host.ConfirmCurrent(ctx); err != nil {
 				return err

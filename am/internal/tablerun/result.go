@@ -107,11 +107,11 @@ func (r *Run) verification(state job.State) (level, note, hash string) {
 
 // unreadableReason says why the target could not be read back; "" if it was read.
 func (r *Run) unreadableReason() string {
-	target, ok := plugins.As[plugins.Rereader](r.committer)
+	target := r.committer.Rereader
 	switch {
 	case r.verifiesTarget():
 		return r.unreadable
-	case !ok:
+	case target == nil:
 		return "the target cannot be read back"
 	}
 	probes := []plugins.Manifest{{}}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -65,12 +66,12 @@ type Run struct {
 	goroutines sync.WaitGroup
 
 	// Set by prepare, before it sends Planned.
-	plan         *job.Plan          // without its splits
-	splits       *checkpoint.Splits // of the plan
-	sourceDigest string             // of a plan that is being made
-	beginning    string             // where the journal ends, in words
-	guarantee    string             // the delivery guarantee of the writer
-	committer    plugins.Writer
+	plan         *job.Plan            // without its splits
+	splits       *checkpoint.Splits   // of the plan
+	sourceDigest string               // of a plan that is being made
+	beginning    string               // where the journal ends, in words
+	guarantee    string               // the delivery guarantee of the writer
+	committer    *abilities.Writer    // it can do nothing until the plan is made
 	syncRun      *tablesync.Run       // of the committer; nil if the run leaves no record
 	unchanged    *tablesync.Unchanged // nil unless the table needs no slot
 	removed      int64                // rows or files that the run removes, counted up to 1; -1 if unknown
@@ -103,7 +104,9 @@ type Run struct {
 }
 
 // New returns a Run that has not begun.
-func New(o Options) *Run { return &Run{Table: o.Table, o: o, began: time.Now(), removed: -1} }
+func New(o Options) *Run {
+	return &Run{Table: o.Table, o: o, began: time.Now(), removed: -1, committer: abilities.OfWriter(nil)}
+}
 
 // Start begins to plan the table. state is what its journal has. The caller writes the queue of the journal.
 func (r *Run) Start(ctx context.Context, journal *step.Journal, state *checkpoint.State) {
@@ -236,7 +239,7 @@ func (r *Run) Close(ctx context.Context, hasStoredSuccess, isReplaced bool) erro
 		r.discardReplaced(context.WithoutCancel(ctx))
 	}
 	r.held.Release(ctx, isReplaced)
-	if r.committer == nil {
+	if r.committer.Writer == nil {
 		return nil
 	}
 	if err := r.committer.Close(); err != nil {

@@ -5,13 +5,12 @@ import (
 
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/internal/support/retry"
-	"github.com/weft-hadoop/weft/plugins"
 )
 
 // suspendKeys runs in each generation, because a run that fails restores the keys.
 func (r *Run) suspendKeys(ctx context.Context) error {
-	target, ok := plugins.As[plugins.KeySuspender](r.committer)
-	if !ok || r.SplitCount() == 0 {
+	target := r.committer.KeySuspender
+	if target == nil || r.SplitCount() == 0 {
 		return nil
 	}
 	return retry.Insist(ctx, r.Log, step.LinkDeadline, "suspend foreign keys", func(ctx context.Context) error {

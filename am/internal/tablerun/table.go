@@ -5,7 +5,7 @@ import (
 	"errors"
 	"log/slog"
 
-	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync"
@@ -34,7 +34,7 @@ func (t Table) NewReader(plan *job.Plan) (plugins.Reader, error) {
 type Target struct {
 	Table
 	Plan   *job.Plan
-	Writer plugins.Writer
+	Writer *abilities.Writer
 	// Sync is nil if the run leaves no record in the target.
 	Sync *tablesync.Run
 }
@@ -42,11 +42,12 @@ type Target struct {
 // OpenTarget makes the writer of the table, and applies the rules of a sync to it. plan may be nil. The caller closes
 // the writer.
 func (t Table) OpenTarget(plan *job.Plan) (*Target, error) {
-	writer, err := t.Spec.NewWriter(t.Registry, t.ID, plan, t.Log)
+	plugin, err := t.Spec.NewWriter(t.Registry, t.ID, plan, t.Log)
 	if err != nil {
 		return nil, err
 	}
-	if noter, ok := plugins.As[plugins.NotebookUser](writer); ok {
+	writer := abilities.OfWriter(plugin)
+	if noter := writer.NotebookUser; noter != nil {
 		noter.UseNotebook(t.Folder.Notebook())
 	}
 	target := &Target{Table: t, Plan: plan, Writer: writer}
@@ -66,8 +67,8 @@ func (t *Target) changedKeys(ctx context.Context, visit func(*plugins.Batch) err
 		return err
 	}
 	defer job.Close("reader", reader, &err)
-	changes, ok := plugins.As[*changelog.ChangeReader](reader)
-	if !ok {
+	changes := abilities.OfReader(reader).Changes
+	if changes == nil {
 		return &plugins.Error{Class: plugins.Bug, Err: errors.New("the plan has no changes of a log")}
 	}
 	return changes.ChangedKeys(ctx, visit)

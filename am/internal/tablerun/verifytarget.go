@@ -22,8 +22,8 @@ const verifyDeadline = 24 * time.Hour
 // verifiesTarget reports whether the master reads the whole target back. If single units can
 // be read back, the containers do that instead.
 func (r *Run) verifiesTarget() bool {
-	_, units := plugins.As[plugins.Rereader](r.committer)
-	_, whole := plugins.As[plugins.RunRereader](r.committer)
+	units := r.committer.Rereader != nil
+	whole := r.committer.RunRereader != nil
 	return whole && !units && r.Spec.Setting.Verify != job.VerifyOff
 }
 
@@ -47,9 +47,9 @@ func (r *Run) compare(ctx context.Context) error {
 	if !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	target, _ := plugins.As[plugins.RunRereader](r.committer)
+	target := r.committer.RunRereader
 	if r.Spec.Setting.Verify != job.VerifyChecksum {
-		if checker, ok := plugins.As[plugins.RereadChecker](r.committer); ok {
+		if checker := r.committer.RereadChecker; checker != nil {
 			if err := checker.CheckReread(ctx); err != nil {
 				return r.notReadable(err)
 			}

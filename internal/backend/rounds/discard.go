@@ -5,9 +5,9 @@ import (
 	"errors"
 	"io/fs"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/plugins"
 )
 
 // keptRounds is how many rounds keep their run folders.
@@ -81,11 +81,12 @@ func (l *Loop) cleanTable(ctx context.Context, run string, spec *job.Spec) (err 
 	}
 	defer job.Close("writer", writer, &err)
 	commit, err := folder.Commit(ctx)
-	if target, ok := plugins.As[plugins.Committer](writer); ok && errors.Is(err, fs.ErrNotExist) {
+	can := abilities.OfWriter(writer)
+	if target := can.Committer; target != nil && errors.Is(err, fs.ErrNotExist) {
 		return errors.Join(target.Abort(ctx), l.removeExports(ctx, run, spec))
 	}
-	target, ok := plugins.As[plugins.Cleaner](writer)
-	if !ok || err != nil {
+	target := can.Cleaner
+	if target == nil || err != nil {
 		return backend.IgnoreMissing(err)
 	}
 	if isUnfinished, err := folder.UnfinishedCommit(ctx); isUnfinished || err != nil { // the replaced files may be the only ones
@@ -105,7 +106,7 @@ func (l *Loop) removeExports(ctx context.Context, run string, spec *job.Spec) (e
 		return err
 	}
 	defer job.Close("reader", reader, &err)
-	if source, ok := plugins.As[plugins.Exporter](reader); ok {
+	if source := abilities.OfReader(reader).Exporter; source != nil {
 		for _, place := range places {
 			err = errors.Join(err, source.RemoveExport(ctx, place))
 		}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
@@ -75,9 +76,10 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 		return nil, err
 	}
 	report := &Report{Units: len(o.Units), Mismatches: []Mismatch{}}
-	if target, ok := plugins.As[plugins.Rereader](writer); ok {
+	can := abilities.OfWriter(writer)
+	if target := can.Rereader; target != nil {
 		err = o.compareUnits(ctx, target, report)
-	} else if target, ok := plugins.As[plugins.RunRereader](writer); ok {
+	} else if target := can.RunRereader; target != nil {
 		err = o.compareWhole(ctx, target, report)
 	} else {
 		err = fmt.Errorf("plugin %s: %w", o.Spec.Writer.Plugin, plugins.ErrNotReadable)

@@ -41,7 +41,7 @@ var layers = [][]string{
 	{"plugins/all"},
 	{"am", "container"},
 	{"internal/tablesync", "internal/check", "internal/ui"},
-	{"internal/jobfile"},
+	{"internal/jobfile", "internal/abilities"},
 	{"internal/run", "internal/sql", "internal/files", "internal/hadoop"},
 	{"internal/jobfile/jsonconfig"},
 	{"internal/jobfile/diag"},
@@ -175,6 +175,18 @@ func TestPluginsAreAskedThroughExportedInterfaces(t *testing.T) {
 	for _, f := range parsed(t) {
 		if found := private.Find(f.Source); found != nil && !f.Test() {
 			t.Errorf("%s: %s: put the interface into the contract", f.Path, found)
+		}
+	}
+}
+
+// The engine reads the fields of package abilities. Only wrappers and plugins look for an interface themselves.
+func TestEngineAsksPluginsInOnePlace(t *testing.T) {
+	_, lowestOfEngine := groupOf("internal/tablesync")
+	for _, f := range parsed(t) {
+		group, layer := groupOf(f.Dir)
+		isEngine := layer <= lowestOfEngine && group != "test" && !strings.HasPrefix(group, "plugins/")
+		if isEngine && !f.Test() && strings.Contains(string(f.Source), "plugins.As[") {
+			t.Errorf("%s calls plugins.As: use a field of internal/abilities", f.Path)
 		}
 	}
 }

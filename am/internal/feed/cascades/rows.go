@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
@@ -191,7 +192,7 @@ func (o *Options) withDecoder(ctx context.Context, spec *job.Spec, planned *job.
 		return err
 	}
 	defer job.Close("reader", reader, &err)
-	source, _ := plugins.As[cdc.Source](reader) // the table follows its log
+	source := abilities.OfReader(reader).LogSource // the table follows its log
 	decoder, err := source.NewDecoder(ctx, columns)
 	if err != nil {
 		return err

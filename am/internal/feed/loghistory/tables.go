@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/cdc/history"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
@@ -100,13 +101,13 @@ func (h *History) withReader(t table, plan *job.Plan, use func(*history.Reader) 
 		return err
 	}
 	defer job.Close("reader", reader, &err)
-	history, _ := plugins.As[*history.Reader](reader) // the settings ask for it
+	history := abilities.OfReader(reader).History // the settings ask for it
 	return use(history)
 }
 
 func (h *History) withLog(ctx context.Context, use func(cdc.Log) error) error {
 	return h.withReader(h.tables[0], nil, func(reader *history.Reader) (err error) {
-		source, _ := plugins.As[cdc.Source](reader) // each History has one
+		source := abilities.OfReader(reader).LogSource // each History has one
 		log, err := source.OpenLog(ctx, h.position.Consumer)
 		if err != nil {
 			return err

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -99,7 +100,7 @@ func (h *History) progressOf(ctx context.Context, name string, isStaged bool) (p
 func (h *History) giveUp(ctx context.Context, tables []table) error {
 	for _, t := range tables {
 		err := t.spec.WithWriter(h.o.Registry, h.o.Run, h.o.Log, func(writer plugins.Writer) error {
-			if tracker, ok := plugins.As[plugins.RunTracker](writer); ok {
+			if tracker := abilities.OfWriter(writer).RunTracker; tracker != nil {
 				return tracker.GiveUp(ctx, h.unfinishedRun(t.name))
 			}
 			return nil

@@ -6,11 +6,11 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/am/internal/targetdb"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
-	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -110,8 +110,8 @@ func (s *Sync) sourceCounters(ctx context.Context, tables []table) (_ [][]sqlcon
 		return nil, err
 	}
 	defer job.Close("reader", reader, &err)
-	lister, ok := plugins.As[sqlread.CounterLister](reader)
-	if !ok {
+	lister := abilities.OfReader(reader).SequenceLister
+	if lister == nil {
 		return make([][]sqlconn.Counter, len(tables)), nil
 	}
 	var sources []sqlconn.Table

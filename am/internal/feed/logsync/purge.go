@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
-	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -26,7 +26,7 @@ func (s *Sync) purgeDeleted(ctx context.Context, tables []table) {
 	}
 	_ = parallel.Each(ctx, purgers, tables, func(ctx context.Context, _ int, t table) error { // it fails only with its context
 		err := t.spec.WithWriter(s.o.Registry, s.o.Run, s.o.Log, func(writer plugins.Writer) error {
-			purger, _ := plugins.As[rowsync.Purger](writer) // describe has found it
+			purger := abilities.OfWriter(writer).Purger // describe has found it
 			return purger.PurgeDeleted(ctx)
 		})
 		if err != nil && ctx.Err() == nil {

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/tablesync/decide"
@@ -115,8 +115,8 @@ func (s *Sync) describe(t *table) bool {
 		return false
 	}
 	defer reader.Close() // it was never opened
-	source, ok := plugins.As[cdc.Source](reader)
-	if !ok || !t.settings.UsesLog(plan.TableNames(t.spec, reader)) {
+	source := abilities.OfReader(reader).LogSource
+	if source == nil || !t.settings.UsesLog(plan.TableNames(t.spec, reader)) {
 		return false
 	}
 	_, t.isTopic = source.(changelog.Replayer)
@@ -131,12 +131,13 @@ func (s *Sync) describe(t *table) bool {
 		if streamed, ok := tablesync.StreamTargetOf(writer); ok {
 			t.database = streamed.StreamDatabase()
 		}
-		if owner, ok := plugins.As[sqltarget.SequenceOwner](writer); ok {
+		can := abilities.OfWriter(writer)
+		if owner := can.SequenceOwner; owner != nil {
 			t.counterDatabase, t.target = owner.SequenceDatabase()
 		}
-		_, t.purges = plugins.As[rowsync.Purger](writer)
-		linker, ok := plugins.As[plugins.TableLinker](writer)
-		t.addsForeignKeys = ok && linker.Links()
+		t.purges = can.Purger != nil
+		linker := can.TableLinker
+		t.addsForeignKeys = linker != nil && linker.Links()
 		return nil
 	})
 	return why == "" && err == nil
@@ -181,7 +182,7 @@ func (s *Sync) withLog(ctx context.Context, use func(cdc.Log) error) (err error)
 		return err
 	}
 	defer job.Close("reader", reader, &err)
-	source, _ := plugins.As[cdc.Source](reader) // describe has found it
+	source := abilities.OfReader(reader).LogSource // describe has found it
 	consumer, err := s.consumer()
 	if err != nil {
 		return err
