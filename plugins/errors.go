@@ -119,6 +119,10 @@ type Error struct {
 	Op string
 	// Hint says what to do, if that is certain; else empty.
 	Hint string
+	// Advice has the remedies of Hint as data. WithAdvice sets both.
+	Advice Advice
+	// IsConnecting says that the error has happened while a connection was made.
+	IsConnecting bool
 	// Wait is the pause before a Transient error is retried; 0 if unknown.
 	Wait time.Duration
 	// Err is the cause.

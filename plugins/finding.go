@@ -42,6 +42,11 @@ type Finding struct {
 	Text string
 	// Hint says what to do; empty unless that is certain.
 	Hint string
+	// Advice has the remedies of Hint as data. WithAdvice sets both.
+	Advice Advice
+	// Subject is set if the finding is about one object of a table: "column price", "index by_name". Detail is then what
+	// Text says about that object.
+	Subject, Detail string
 }
 
 // Misconfigured returns the Fail of a setting that has a wrong value.
@@ -54,7 +59,7 @@ func FindingOf(key string, err error) Finding {
 	f := Finding{Severity: Fail, Reason: ReasonOf(err), Key: key, Text: err.Error()}
 	var classed *Error
 	if errors.As(err, &classed) {
-		f.Hint = classed.Hint
+		f.Hint, f.Advice = classed.Hint, classed.Advice
 	}
 	return f
 }

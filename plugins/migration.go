@@ -41,6 +41,8 @@ type BetterType struct {
 	Better string `json:"better"`
 	// Hint says how to ask.
 	Hint string `json:"hint"`
+	// Advice has the remedies of Hint as data.
+	Advice Advice `json:"advice,omitzero"`
 }
 
 // ChosenType is a column whose type the user has chosen.
@@ -49,6 +51,8 @@ type ChosenType struct {
 	Column       string `json:"column"`
 	// Hint names the choice, and says how to end it. A run that fails shows it if the column has refused values.
 	Hint string `json:"hint"`
+	// Advice has the remedies of Hint as data.
+	Advice Advice `json:"advice,omitzero"`
 }
 
 // TableKeeper is a SyncTarget that can find and drop other tables of its schema. The engine calls it on an unopened

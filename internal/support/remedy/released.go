@@ -1,0 +1,59 @@
+package remedy
+
+import (
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Some hints have only a text: those that weft 0.6.0 and earlier releases have stored, those of plugins that were written
+// for them, and those that have passed through YARN or Kubernetes. This file alone may search such a text.
+
+// releasedWords matches each remedy and each promise in the words of those releases.
+var releasedWords = lazyregexp.New(`nothing was changed|start a new run|under a new --run-id|repeat the command|password` +
+	`|weft resume (?P<runOfFlag>\S+) --(?P<flagOfRun>[a-z-]+)` +
+	`|weft resume(?: (?P<run>[\w~-]*[A-Z\d~_-][\w~-]*(?:[./:+=@][\w~-]+)*))?` +
+	`|--run-id (?P<id>[\w~-]*[\d~_-][\w~-]*(?:[./:+=@][\w~-]+)*)` +
+	`|\B--(?P<flag>[a-z][a-z-]*)` +
+	`|\bweft (?:check|clean|copy|diff|dirty|kill|list|logs|plan|position|run|status|submit|sync|verify)\b`)
+
+// readReleased finds the remedies in the text of a hint. No front end changes their words: a flag for a setting becomes a
+// command, because the text does not tell where its value ends.
+func readReleased(hint string) plugins.Advice {
+	if hint == "" {
+		return None
+	}
+	var parts []plugins.AdvicePart
+	end := 0
+	for _, at := range releasedWords().FindAllStringSubmatchIndex(hint, -1) {
+		group := func(name string) string {
+			return string(releasedWords().ExpandString(nil, "${"+name+"}", hint, at))
+		}
+		parts = append(parts, plugins.AdvicePart{Text: hint[end:at[0]]}, releasedPart(hint[at[0]:at[1]], group))
+		end = at[1]
+	}
+	return joined(append(parts, plugins.AdvicePart{Text: hint[end:]}))
+}
+
+func releasedPart(words string, group func(name string) string) plugins.AdvicePart {
+	if words == NothingChanged.String() {
+		return NothingChanged.Parts()[0]
+	}
+	r := Remedy{Kind: kindCommand, Value: words}
+	flag := plugins.RemedyKind(group("flagOfRun") + group("flag"))
+	switch {
+	case spellings[flag].isOfRun:
+		r = Remedy{Kind: flag, Run: group("runOfFlag")}
+	case strings.HasPrefix(words, "weft resume") && flag == "":
+		r = Resume.Of(group("run"))
+	case group("id") != "":
+		r = RunID.To(group("id"))
+	}
+	for _, fixed := range []Remedy{NewRun, Resubmit, Repeat, Password} {
+		if words == CommandLine.Words(fixed) {
+			r = fixed
+		}
+	}
+	return plugins.AdvicePart{Text: words, Remedy: plugins.Remedy(r)}
+}

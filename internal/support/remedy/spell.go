@@ -1,0 +1,202 @@
+package remedy
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// FrontEnd says how the user has described a job, and therefore how its hints are spelled.
+type FrontEnd string
+
+// The front ends. With the zero value, a hint keeps its words.
+const (
+	// CommandLine is weft copy or weft sync.
+	CommandLine FrontEnd = "flags"
+	// Pipe is weft copy into a pipe. Its run cannot be resumed.
+	Pipe FrontEnd = "pipe"
+	// JobFile is a job of weft, FlinkX or DataX. All three dialects take the keys of the remedies.
+	JobFile FrontEnd = "job"
+	// Sqoop is weft sqoop.
+	Sqoop FrontEnd = "sqoop"
+)
+
+// HasFile reports whether the user may have seen a job file. A message for others names none of its keys or lines.
+func (f FrontEnd) HasFile() bool { return f == JobFile || f == "" }
+
+// Spell returns a hint in the words of the front end.
+func (f FrontEnd) Spell(a plugins.Advice) plugins.Advice {
+	if f == "" {
+		return a
+	}
+	parts := a.Parts()
+	for i, p := range parts {
+		parts[i].Text = cmp.Or(f.Words(Remedy(p.Remedy)), p.Text)
+	}
+	return plugins.NewAdvice(parts...)
+}
+
+// Words returns how the front end writes a remedy; "" if this release does not know its kind.
+func (f FrontEnd) Words(r Remedy) string {
+	s, isKnown := spellings[r.Kind]
+	switch {
+	case r.Kind == kindCommand:
+		return r.Value
+	case !isKnown:
+		return ""
+	case r.Run != "" || r.Table != "":
+		return r.forRun(s)
+	case f == JobFile && !s.isOfRun:
+		return cmp.Or(r.asKey(s), s.inJob, s.words)
+	case f == Sqoop:
+		return r.asOptionOfSqoop(s)
+	}
+	return cmp.Or(s.words, r.asFlag(s))
+}
+
+// forRun spells a remedy that names its run or its table. All front ends have the same commands for runs.
+func (r Remedy) forRun(s spelling) string {
+	switch r.Kind {
+	case Resume.Kind:
+		return s.words + " " + r.Run
+	case NewRun.Kind:
+		return "start this table again (" + CommandLine.Words(FromScratch.Of(r.Run).For(r.Table)) + ")"
+	case Resubmit.Kind:
+		return "with only this table, " + s.words
+	}
+	words := r.asFlag(s)
+	if r.Run != "" {
+		words = CommandLine.Words(Resume.Of(r.Run)) + " " + words
+	}
+	if r.Table != "" {
+		words += " --table " + ShellWord(r.Table)
+	}
+	return words
+}
+
+func (r Remedy) asFlag(s spelling) string {
+	flag := "--" + string(r.Kind)
+	switch {
+	case string(s.part) == string(r.Kind):
+		return anyKeyFlag(s.part, r.Key, r.Value)
+	case r.Value == "" || s.isSwitch:
+		return flag
+	case r.Is(RunID, GiveUp): // the id of a run needs no quotes
+		return flag + " " + r.Value
+	case r.Kind == History.Kind: // its value is optional
+		return flag + "=" + r.Value
+	}
+	return flag + " " + ShellWord(r.Value)
+}
+
+// anyKeyFlag spells --reader, --writer or --setting.
+func anyKeyFlag(p part, key, value string) string {
+	if value != "" {
+		key += "=" + value
+	}
+	return "--" + string(p) + " " + ShellWord(key)
+}
+
+// asKey returns the member of a job file with its place, or only its key if there is no value. It returns "" if
+// spelling.inJob says it better.
+func (r Remedy) asKey(s spelling) string {
+	key, value := cmp.Or(r.Key, s.key), cmp.Or(r.Value, s.value)
+	switch {
+	case key == "" || value == "" && s.inJob != "":
+		return ""
+	case value == "" && s.part == transform:
+		return "transform." + key
+	case value == "":
+		return key
+	case s.shape != nil:
+		value = s.shape(value)
+	default:
+		value = scalar(value)
+	}
+	path := strings.Split(key, ".")
+	for _, name := range slices.Backward(path[1:]) {
+		value = "{" + text(name) + ": " + value + "}"
+	}
+	place := map[part]string{setting: "setting", rule: "a rule"}[s.part]
+	return text(path[0]) + ": " + value + " in " + cmp.Or(place, "the "+string(s.part))
+}
+
+func (r Remedy) asOptionOfSqoop(s spelling) string {
+	key, value := cmp.Or(r.Key, s.key), cmp.Or(r.Value, s.value)
+	hasAnyKeyFlag := s.part == reader || s.part == writer || s.part == setting
+	switch {
+	case s.sqoop != "" && (r.Value == "" || s.isSwitch || s.part == transform):
+		return s.sqoop
+	case s.sqoop != "":
+		return s.sqoop + " " + ShellWord(r.Value)
+	case r.Kind == Type.Kind && value != "":
+		return anyKeyFlag(s.part, key+"."+value, "")
+	case s.shape != nil && value != "" && hasAnyKeyFlag:
+		return anyKeyFlag(s.part, key, s.shape(value))
+	case key != "" && hasAnyKeyFlag:
+		return anyKeyFlag(s.part, key, value)
+	case s.isOfRun || s.words != "":
+		return cmp.Or(s.words, r.asFlag(s))
+	}
+	return cmp.Or(r.asKey(s), s.inJob) + " in the job that --save writes"
+}
+
+// text returns a string of JSON.
+func text(value string) string {
+	var quoted strings.Builder
+	encoder := json.NewEncoder(&quoted)
+	encoder.SetEscapeHTML(false)
+	_ = encoder.Encode(value) // a string into memory
+	return strings.TrimSpace(quoted.String())
+}
+
+// scalar returns a number, a boolean or a list as it is, and any other value as a string. N stands for a number.
+func scalar(value string) string {
+	if value == "N" || value != "null" && json.Valid([]byte(value)) {
+		return value
+	}
+	return text(value)
+}
+
+// list turns names with commas into a list of JSON.
+func list(value string) string {
+	names := strings.Split(value, ",")
+	for i, name := range names {
+		names[i] = text(name)
+	}
+	return "[" + strings.Join(names, ", ") + "]"
+}
+
+// pair turns NAME=VALUE into an object of JSON.
+func pair(value string) string {
+	name, rest, _ := strings.Cut(value, "=")
+	return "{" + text(name) + ": " + text(rest) + "}"
+}
+
+// masks turns the name of a column into the expression that masks it.
+func masks(column string) string {
+	return pair(column + "=mask(`" + strings.ReplaceAll(column, "`", "``") + "`)")
+}
+
+// tableParts turns the value of --with into that of createWith, which also lists what a table gets in any case.
+func tableParts(value string) string {
+	parts := strings.Split(value, ",")
+	if slices.Contains(parts, "all") || slices.Contains(parts, "schema") {
+		return list(value)
+	}
+	usual := []string{"key", "notNull", "comments"}
+	others := slices.DeleteFunc(parts, func(part string) bool { return slices.Contains(usual, part) })
+	return list(strings.Join(slices.Concat(usual, others), ","))
+}
+
+// ShellWord quotes a text as one argument of a command.
+func ShellWord(word string) string {
+	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_./:@,=+-"
+	if word != "" && strings.Trim(word, plain) == "" {
+		return word
+	}
+	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+}
