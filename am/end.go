@@ -43,6 +43,7 @@ func (m *Master) result(ctx context.Context) *job.Result {
 	r.Slower = m.slowWays.all()
 	m.snap.achieved().addTo(r)
 	m.feed.FailForStoppedTables(r, m.o.Mask)
+	r.Spell(m.o.Spec.FrontEnd())
 	return r
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 )
 
@@ -169,7 +170,7 @@ func (m *Master) sendHeartbeat(ctx context.Context) error {
 		if g.Exit != 0 {
 			m.o.Log.Warn("container ended", "container", g.ID, "status", cmp.Or(g.Status, strconv.Itoa(g.Exit)), "err", g.Cause)
 		}
-		m.send(sched.ContainerEnded{Container: g.ID, Exit: g.Exit, Cause: g.Cause, Hint: g.Hint, Kind: g.Kind, Status: g.Status})
+		m.send(sched.ContainerEnded{Container: g.ID, Exit: g.Exit, Cause: g.Cause, Hint: g.Hint, Advice: g.Advice, Kind: g.Kind, Status: g.Status})
 	}
 	if len(response.Strict)+len(response.Negotiable) > 0 {
 		m.o.Log.Warn("the ResourceManager wants containers back", "strict", response.Strict, "negotiable", response.Negotiable)
@@ -233,9 +234,11 @@ func (m *Master) tick() sched.Tick {
 	if problem == "" {
 		return sched.Tick{}
 	}
+	why := &sched.Failure{Reason: job.ReasonNoRoom, Cause: problem, Hint: hint}
 	if hint == "" {
-		hint = "weft resume " + m.o.Run + " --memory N continues with smaller containers, and so does a smaller yarn.slots; the limits of the cluster are " +
-			"yarn.nodemanager.resource.memory-mb and the maximum-allocation-mb of scheduler and queue"
+		why.Hint, why.Advice = remedy.Hint("%s continues with smaller containers, and so does a smaller yarn.slots; "+
+			"the limits of the cluster are yarn.nodemanager.resource.memory-mb and the maximum-allocation-mb of scheduler and queue",
+			remedy.Memory.To("N").Of(m.o.Run)).Fields()
 	}
-	return sched.Tick{NoRoom: &sched.Failure{Reason: job.ReasonNoRoom, Cause: problem, Hint: hint}}
+	return sched.Tick{NoRoom: why}
 }

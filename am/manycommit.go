@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
@@ -124,18 +125,19 @@ func (l *manyTables) foreignKeyFailure(names []string, failures []sched.Failure)
 	}
 	slices.Sort(names)
 	slices.Sort(causes)
-	why.Cause = fmt.Sprintf("%s in %s (%s): %s", tables.FailedKeys,
+	why.Cause = fmt.Sprintf("all rows are copied, but foreign keys are missing or do not hold in %s (%s): %s",
 		phrase.Plural(len(names), "table"), someNames(names), strings.Join(slices.Compact(causes), "; "))
-	why.Hint = "correct the cause, then weft resume " + l.m.o.Run + " adds and checks them"
-	if sum.Changes != nil {
-		why.Hint += ". If the source has changed meanwhile, sync again"
-	} else {
-		why.Hint += ". After a --replace, you can also correct the source and repeat the command with --run-id " + l.m.o.Run +
-			", which replaces the linked tables again"
+	why.Facts.Step = job.StepForeignKeys
+	hint := remedy.Hint("correct the cause, then %s adds and checks them", remedy.Resume.Of(l.m.o.Run))
+	switch {
+	case sum.RecentTables > 0 || l.m.feed.Range() != nil:
+		hint = remedy.Hint(tablesync.CompareHint)
+	case sum.Changes != nil:
+		hint = remedy.Hint("%s. If the source has changed meanwhile, sync again", hint)
+	default:
+		hint = remedy.Hint("%s. After a run with %s, you can also correct the source and %s with %s, which replaces the linked tables again",
+			hint, remedy.Replace.Named("mode").To("staging"), remedy.Repeat, remedy.RunID.To(l.m.o.Run))
 	}
-	if sum.RecentTables > 0 || l.m.feed.Range() != nil {
-		why.Hint = tablesync.CompareHint
-	}
-	why.Hint += schemachange.WithoutKeysAdvice(failures[0].Hint)
+	why.Hint, why.Advice = remedy.Join(". ", hint, schemachange.WithoutKeysIn(failures[0].Remedies())).Fields()
 	return why
 }

@@ -42,6 +42,6 @@ func (l *manyTables) copyObjects(ctx context.Context, stage sqlschema.Stage) err
 		return err
 	}
 	failure := step.FailureOf(err)
-	l.m.o.Log.Warn("views, types and the other objects beside the tables are not copied: "+failure.Cause, "subject", "schema", "hint", failure.Hint)
+	l.m.o.Log.Warn("views, types and the other objects beside the tables are not copied: "+failure.Cause, "subject", "schema", "hint", failure.Remedies())
 	return nil
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
@@ -227,6 +228,6 @@ func (l *manyTables) planIncrement(ctx context.Context, table job.Table) (err er
 }
 
 // errPlannedLate keeps an incremental table from moving its position past rows that the snapshot does not have.
-var errPlannedLate = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSnapshotLost, Op: "make plan",
-	Err:  errors.New("the snapshot of the run is older than the end of this table's increment would be"),
-	Hint: "weft resume RUN --consistency split reads the table as it is now"}
+var errPlannedLate = (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSnapshotLost, Op: "make plan",
+	Err: errors.New("the snapshot of the run is older than the end of this table's increment would be")}).
+	WithAdvice(remedy.Hint("%s reads the table as it is now", remedy.Consistency.To("split").Of(remedy.AnyRun)))

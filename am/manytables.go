@@ -99,6 +99,7 @@ func (l *manyTables) runTable(ctx context.Context, t *tableRun) (_ *job.Result, 
 		result = run.Result(final)
 		result.Warnings = t.warnings.List()
 		t.achieved.addTo(result)
+		result.Spell(run.Spec.FrontEnd())
 		if isStored, err = journal.StoreResult(ctx, run.Spec, run.Log, result); err != nil {
 			result = nil
 		} else if result.State == job.StateSucceeded && len(result.Warnings) == 0 {

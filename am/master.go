@@ -204,6 +204,7 @@ func (m *Master) schedConfig() sched.Config {
 		c.SlotsPerContainer = s.YARN.Slots
 	}
 	c.MaxAttempts, c.Limit, c.Borrows = s.MaxAttempts, s.ErrorLimit, false
+	c.HasNoJobFile = !m.o.Spec.FrontEnd().HasFile()
 	if c.ClusterTimeout <= 0 {
 		c.ClusterTimeout = step.ClusterTimeout(m.o.Spec)
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // ErrNotCurrent means that the ResourceManager has ended this app attempt. Resources returns
@@ -45,6 +46,8 @@ type EndedContainer struct {
 	Exit int
 	// Cause says more in one line, Hint what to do about it; either may be empty.
 	Cause, Hint string
+	// Advice has the remedies of Hint as data.
+	Advice plugins.Advice
 	// Kind and Status say how the container has ended.
 	Kind   sched.EndKind
 	Status string

@@ -318,7 +318,7 @@ func (m *Master) endTables() {
 	if why := m.final.Failure; why.Reason == plugins.ReasonFenced {
 		m.stopTables(sched.CannotContinue{Failure: why})
 	} else {
-		m.stopTables(sched.Kill{Reason: why.Reason, Cause: why.Cause, Hint: why.Hint})
+		m.stopTables(sched.Kill{Reason: why.Reason, Cause: why.Cause, Hint: why.Hint, Advice: why.Advice, Facts: why.Facts})
 	}
 	m.feed.End()
 	for len(m.tables.active) > 0 {

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/am/sched"
-	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -118,24 +118,19 @@ func someNames(names []string) string {
 // failure says which tables of a run have not succeeded. It has their reason if that is the same for all.
 func (runs *tableRuns) failure(run string, spec *job.Spec) sched.Failure {
 	s := &runs.summary
-	var names, hints []string
-	var first job.TableResult
-	resume := anyCauses + ", then weft resume " + run + " repeats only these tables"
-	why, isOvertaken := sched.Failure{Hint: resume}, true
-	for _, t := range s.tables {
-		if t.State == job.StateSucceeded || t.State == job.StateAccepted {
-			continue
-		}
-		isOvertaken = isOvertaken && t.Hint == plugins.FindingOf("", checkpoint.ErrOvertaken).Hint
-		if slices.Contains([]plugins.Reason{plugins.ReasonConfig, plugins.ReasonSchema, plugins.ReasonExists}, t.Reason.General()) {
-			why.Hint = resume + ". It keeps the job as it was: with other flags or settings, start a new run of these tables"
-		}
-		hints = append(hints, t.Hint)
-		if names = append(names, t.Table); len(names) == 1 {
-			first, why.Reason = t, t.Reason
-		} else if job.ExitCode(t.State, t.Reason) != job.ExitCode(first.State, first.Reason) {
+	failed := slices.DeleteFunc(slices.Clone(s.tables), func(t job.TableResult) bool {
+		return t.State == job.StateSucceeded || t.State == job.StateAccepted
+	})
+	var why sched.Failure
+	var names []string
+	for i, t := range failed {
+		names = append(names, t.Table)
+		switch first := failed[0]; {
+		case i == 0:
+			why.Reason = t.Reason
+		case job.ExitCode(t.State, t.Reason) != job.ExitCode(first.State, first.Reason):
 			why.Reason = plugins.ReasonUnknown
-		} else if t.Reason != first.Reason { // no guard speaks for another cause
+		case t.Reason != first.Reason: // no guard speaks for another cause
 			why.Reason = why.Reason.General()
 		}
 	}
@@ -143,48 +138,67 @@ func (runs *tableRuns) failure(run string, spec *job.Spec) sched.Failure {
 	if waiting := len(runs.waiting) + len(runs.order.held); waiting > 0 {
 		why.Cause += fmt.Sprintf("; %d did not begin, because %s", waiting, cmp.Or(runs.halted, "their foreign keys refer to these"))
 	}
-	shared := sharedHint(hints)
-	if why.Reason == job.ReasonErrorLimit { // the client knows the flags
-		why.Hint = ""
-	} else if why.Reason == plugins.ReasonAuth { // weft resume would use the stored password
-		why.Hint = "correct the login, then repeat the command with --run-id " + run + ": it repeats only these tables"
-	} else if shared != "" && (spec.OnlySyncs() || namesNextRun(shared)) {
-		why.Hint = shared
-	} else if strings.HasPrefix(spec.Arguments, job.SyncArgument) {
-		why.Hint = anyCauses + ", then sync again"
-	} else if isOvertaken && len(names) > 0 {
-		why.Hint = first.Hint
-	} else if shared != "" { // only a resumed run spares the tables that have succeeded
-		why.Hint = shared + strings.TrimPrefix(why.Hint, anyCauses)
-	}
+	why.Hint, why.Advice = hintOfTables(run, spec, why.Reason, failed).Fields()
 	return why
 }
 
-// anyCauses begins the hint of a run whose tables have different hints, or none.
-const anyCauses = "correct the causes"
-
-const rebuildFlag = " --rebuild "
-
-// sharedHint returns the hint that all failed tables have; "" if they differ. Hints that differ only in the table after
-// a final --rebuild become one.
-func sharedHint(hints []string) string {
-	hints = slices.Compact(hints)
-	if len(hints) == 0 {
-		return ""
+// hintOfTables returns the hint of a run whose tables have failed. reason is the one that they share.
+func hintOfTables(run string, spec *job.Spec, reason plugins.Reason, failed []job.TableResult) plugins.Advice {
+	shared := sharedHint(failed)
+	namesNextRun := remedy.Offers(shared, remedy.Rebuild) || remedy.Has(shared, func(r remedy.Remedy) bool { return r.Run != "" })
+	isOvertaken := len(failed) > 0 && !slices.ContainsFunc(failed, func(t job.TableResult) bool { return !t.Failure().IsOvertaken })
+	switch {
+	case reason == job.ReasonErrorLimit: // the client knows the flags
+		return remedy.None
+	case reason == plugins.ReasonAuth: // weft resume would use the stored password
+		return remedy.Hint("correct the login, then %s with %s: it repeats only these tables", remedy.Repeat, remedy.RunID.To(run))
+	case shared != remedy.None && (spec.OnlySyncs() || namesNextRun):
+		return shared
+	case strings.HasPrefix(spec.Arguments, job.SyncArgument):
+		return remedy.Hint("correct the causes, then sync again")
+	case isOvertaken:
+		return failed[0].Remedies()
 	}
-	shared := hints[0]
-	advice, _, _ := strings.Cut(shared, rebuildFlag)
-	for _, hint := range hints[1:] {
-		table, isAlike := strings.CutPrefix(hint, advice+rebuildFlag)
-		if !isAlike || strings.Contains(table, " ") && !strings.HasSuffix(table, "'") {
-			return ""
-		}
-		shared += rebuildFlag + table
+	// Only a resumed run spares the tables that have succeeded.
+	hint := remedy.Hint("%s, then %s repeats only these tables", cmp.Or(shared, remedy.Hint("correct the causes")), remedy.Resume.Of(run))
+	isAboutJob := func(t job.TableResult) bool {
+		return slices.Contains([]plugins.Reason{plugins.ReasonConfig, plugins.ReasonSchema, plugins.ReasonExists}, t.Reason.General())
 	}
-	return strings.TrimPrefix(shared, "nothing was changed; ") // other tables may have been written
+	if slices.ContainsFunc(failed, isAboutJob) {
+		return remedy.Hint("%s. It keeps the job as it was: with other flags or settings, %s of these tables", hint, remedy.NewRun)
+	}
+	return hint
 }
 
-// namesNextRun reports whether a hint says how the job is run again.
-func namesNextRun(hint string) bool {
-	return strings.Contains(hint, rebuildFlag) || strings.Contains(hint, "weft resume ")
+// sharedHint returns the hint that all failed tables have; none if they differ. Hints that differ only in the table that
+// their last remedy rebuilds become one.
+func sharedHint(failed []job.TableResult) plugins.Advice {
+	var hints []plugins.Advice
+	for _, t := range failed {
+		hints = append(hints, t.Remedies())
+	}
+	hints = slices.CompactFunc(hints, func(a, b plugins.Advice) bool { return a.String() == b.String() })
+	if len(hints) == 0 {
+		return remedy.None
+	}
+	shared := hints[0]
+	common, _, endsInRebuild := cutRebuild(shared)
+	for _, hint := range hints[1:] {
+		own, rebuild, ok := cutRebuild(hint)
+		if !endsInRebuild || !ok || own != common {
+			return remedy.None
+		}
+		shared = remedy.Hint("%s %s", shared, rebuild)
+	}
+	return remedy.Withdraw(shared, "") // other tables may have been written
+}
+
+// cutRebuild splits a hint whose last part rebuilds a table.
+func cutRebuild(hint plugins.Advice) (before, rebuild plugins.Advice, ok bool) {
+	parts := hint.Parts()
+	last := len(parts) - 1
+	if last < 0 || !remedy.Remedy(parts[last].Remedy).Is(remedy.Rebuild) {
+		return remedy.None, remedy.None, false
+	}
+	return plugins.NewAdvice(parts[:last]...), plugins.NewAdvice(parts[last]), true
 }

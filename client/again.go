@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -48,7 +49,8 @@ func (n *newStart) refuseWrongRows(ctx context.Context, plan *job.Plan, changed 
 		return err
 	}
 	problem := errcode.New(errcode.Checkpoint, "run "+n.id+" again", fmt.Errorf("%s would be duplicated", doubled))
-	problem.Hint = "nothing was changed; remove these rows from the target, and repeat this command with --accept-deleted. A new --run-id adds the rows once more"
+	problem.Hint, problem.Advice = remedy.Hint("%s; remove these rows from the target, and repeat this command with %s. A new %s adds the rows once more",
+		remedy.NothingChanged, remedy.AcceptDeleted, remedy.RunID).Fields()
 	return problem
 }
 
@@ -100,6 +102,7 @@ func (n *newStart) refuseDeletedIncrement(ctx context.Context, positions []check
 	}
 	problem := errcode.New(errcode.Checkpoint, "run "+n.id+" again",
 		errors.New("the rows that it has written are gone from the target, and it would read only newer ones"))
-	problem.Hint = "nothing was changed; repeat this command with --accept-deleted, which reads those rows again. A new --run-id reads only the new rows"
+	problem.Hint, problem.Advice = remedy.Hint("%s; repeat this command with %s, which reads those rows again. A new %s reads only the new rows",
+		remedy.NothingChanged, remedy.AcceptDeleted, remedy.RunID).Fields()
 	return problem
 }

@@ -44,7 +44,7 @@ func (n *newStart) refuseCertainFailure(ctx context.Context, old *job.Plan) (err
 	}
 	for _, f := range checker.Check(ctx) {
 		if f.Severity == plugins.Fail && n.isCertain(f.Reason) {
-			return &plugins.Error{Class: plugins.Fatal, Reason: f.Reason, Op: "run " + n.id + " again", Err: errors.New(job.MessageOf(f)), Hint: f.Hint}
+			return &plugins.Error{Class: plugins.Fatal, Reason: f.Reason, Op: "run " + n.id + " again", Err: errors.New(job.MessageOf(f)), Hint: f.Hint, Advice: f.Advice}
 		}
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -115,13 +116,13 @@ func (op *operation) checkPositions(ctx context.Context, c *backend.Checks, open
 		for _, b := range list {
 			if b.err != nil {
 				report := errcode.ReportOf(b.err)
-				c.Add(plugins.Fail, report.Code, "position", "weft "+b.Verb+": "+report.Message, report.Hint)
+				c.AddAdvice(plugins.Fail, report.Code, "position", "weft "+b.Verb+": "+report.Message, remedy.Of(report.Hint, report.Advice))
 				continue
 			}
 			c.Add(plugins.OK, "", "position", "weft "+b.Verb+": "+b.Text, "")
 			if b.start != nil {
 				for _, w := range b.start.Warnings {
-					c.Add(w.Severity, "", "position", w.Text, w.Hint)
+					c.AddAdvice(w.Severity, "", "position", w.Text, remedy.OfFinding(w))
 				}
 			}
 		}

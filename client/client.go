@@ -162,7 +162,7 @@ func (c *Client) begin(run string) *operation {
 func (op *operation) end(err *error) {
 	op.closeCluster()
 	op.Close()
-	*err = publicError(*err, op.Mask)
+	*err = sessionError(*err, op.Session)
 }
 
 // place is a back end and its folder of runs.

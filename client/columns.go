@@ -131,7 +131,7 @@ func compileSteps(spec *job.Spec, steps []job.Transform, source []plugins.Column
 }
 
 func (op *operation) errorOf(err error) *Error {
-	e, _ := publicError(err, op.Mask).(*Error)
+	e, _ := sessionError(err, op.Session).(*Error)
 	return e
 }
 

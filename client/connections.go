@@ -79,7 +79,7 @@ func (c *Client) testConnection(ctx context.Context, name string) CheckResult {
 	if i := slices.IndexFunc(e.Diagnostics, func(d Diagnostic) bool { return d.Severity == plugins.Fail }); i >= 0 {
 		e.Message = e.Diagnostics[i].Text
 	}
-	return backend.Grade(plugins.Fail, job.Warning{Code: e.Code, Subject: name, Message: e.Message, Hint: e.Hint})
+	return backend.Grade(plugins.Fail, job.Warning{Code: e.Code, Subject: name, Message: e.Message, Hint: e.Hint, Advice: e.Advice})
 }
 
 // logIn tests a connection, and says what it has found there.

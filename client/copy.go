@@ -130,10 +130,13 @@ type Password struct {
 // CopyFile is the file name of a copy's job in diagnostics.
 const CopyFile = "job of weft copy"
 
+// syncFile is the file name of a sync's job in diagnostics.
+const syncFile = "job of weft sync"
+
 // FileName returns CopyFile, or its counterpart for a sync.
 func (o CopyOptions) FileName() string {
 	if o.Mode == plugins.LoadSync {
-		return "job of weft sync"
+		return syncFile
 	}
 	return CopyFile
 }

@@ -13,6 +13,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // decision is what happens to a run id. It is the same for all back ends. A refusal is an error.
@@ -96,17 +98,19 @@ func (s *starter) storedSpec(ctx context.Context) (*job.Spec, error) {
 
 // refuseToChangeActive returns an error if the caller wants the active run to be different.
 func (s *starter) refuseToChangeActive(jobChanged bool) error {
-	var how, hint string
+	var how string
+	var hint plugins.Advice
 	switch {
 	case jobChanged:
-		how, hint = "with the job as it was", "nothing was changed; wait for its end or weft kill "+s.Run+", then repeat this command"
+		how, hint = "with the job as it was", remedy.Hint("%s; wait for its end or %s, then repeat this command",
+			remedy.NothingChanged, remedy.Command("kill", s.Run))
 	case s.resume != nil && (s.resume.FromScratch || !s.Changes.IsZero()):
-		how, hint = "and cannot be changed", "weft kill "+s.Run+" first, or resume it without these flags"
+		how, hint = "and cannot be changed", remedy.Hint("%s first, or resume it without these flags", remedy.Command("kill", s.Run))
 	default:
 		return nil
 	}
 	problem := errcode.New(errcode.Running, "run "+s.Run, fmt.Errorf("it is active, as %s, %s", s.active.Info().Application, how))
-	problem.Hint = hint
+	problem.Hint, problem.Advice = hint.Fields()
 	return problem
 }
 
@@ -126,7 +130,7 @@ func (s *starter) findNewStart(ctx context.Context, stored *job.Spec, succeeded,
 		return n, n.checkAgain(ctx, changed)
 	case succeeded && changed:
 		problem := errcode.New(errcode.Running, "run "+s.Run, errors.New("it has succeeded, and the job has changed since"))
-		problem.Hint = "nothing was changed; --again KEY with a new KEY runs the changed job under this id"
+		problem.Hint, problem.Advice = remedy.Hint("%s; %s with a new KEY runs the changed job under this id", remedy.NothingChanged, remedy.Again.To("KEY")).Fields()
 		return nil, problem
 	case changed:
 		return n, nil
@@ -193,13 +197,15 @@ func changesOfJob(ctx context.Context, folder checkpoint.Folder, stored, open *j
 // otherJobError refuses a run id that stands for another job.
 func otherJobError(run string) error {
 	problem := errcode.New(errcode.Running, "run "+run, errors.New("this run id belongs to another job, or the job has changed"))
-	problem.Hint = fmt.Sprintf("nothing was changed; --accept-changed starts the run again with the job as it is now, weft resume %s continues it with the job as it was, and a new --run-id starts a new run", run)
+	problem.Hint, problem.Advice = remedy.Hint("%s; %s starts the run again with the job as it is now, %s continues it with the job as it was, and a new %s starts a new run",
+		remedy.NothingChanged, remedy.AcceptChanged, remedy.Resume.Of(run), remedy.RunID).Fields()
 	return problem
 }
 
 // repeatedRunError refuses to start a repeated run again, because its unfinished round would not fit.
 func repeatedRunError(run string) error {
 	problem := errcode.New(errcode.Running, "run "+run, errors.New("a run with the setting every can only continue as it is"))
-	problem.Hint = "nothing was changed; a changed job needs a new --run-id. weft resume takes --from-scratch and --accept-deleted with the id of a round, which weft status " + run + " shows"
+	problem.Hint, problem.Advice = remedy.Hint("%s; a changed job needs a new %s. %s takes %s and %s with the id of a round, which %s shows",
+		remedy.NothingChanged, remedy.RunID, remedy.Resume, remedy.FromScratch, remedy.AcceptDeleted, remedy.Command("status", run)).Fields()
 	return problem
 }

@@ -86,7 +86,7 @@ func (c *Client) detach(ctx context.Context, r detachedRequest) (*Run, error) {
 			}
 		}
 		e.Diagnostics = convertDiagnostics[Diagnostic](answer.Diagnostics)
-		e.cause = &errcode.Error{Code: e.Code, Err: errors.New(e.Message), Hint: e.Hint}
+		e.cause = &errcode.Error{Code: e.Code, Err: errors.New(e.Message), Hint: e.Hint, Advice: e.Advice}
 		return nil, e
 	}
 	run, err := c.Find(ctx, answer.Run, r.Find)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/dirty"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 )
 
@@ -74,7 +75,8 @@ func (d *dirtyRun) refuseFileOfOtherTry(ctx context.Context, name string) error 
 	return usageError("--replay", newReplayFileHint, "%s and its job are from an earlier try of the run, or from another run", name)
 }
 
-const newReplayFileHint = "nothing was changed; --export NEW.csv writes all dirty rows to a new file. Delete those from it that you have loaded already"
+var newReplayFileHint = remedy.Hint("%s; --export NEW.csv writes all dirty rows to a new file. Delete those from it that you have loaded already",
+	remedy.NothingChanged)
 
 // compareWithFile counts the dirty rows that a file lacks, and adds the others to d.exported.
 func (d *dirtyRun) compareWithFile(ctx context.Context, name string) (f replayFile, _ error) {

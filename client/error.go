@@ -7,7 +7,9 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/secretmask"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // Error is the type of all errors of this package. Its texts have no secrets.
@@ -19,6 +21,8 @@ type Error struct {
 	Message string
 	Notes   []string
 	Hint    string
+	// Advice has the remedies of Hint as data.
+	Advice plugins.Advice
 	// Diagnostics are set if a job, its secrets or the site settings have mistakes.
 	Diagnostics []Diagnostic
 	// Checks are set if the checks before a submission have failed.
@@ -34,9 +38,9 @@ func (e *Error) Error() string { return e.Message }
 func (e *Error) Unwrap() error { return e.cause }
 
 // usageError refuses what the caller has asked for.
-func usageError(subject, hint, format string, args ...any) error {
+func usageError[H remedy.Text](subject string, hint H, format string, args ...any) error {
 	problem := errcode.New(errcode.Usage, subject, fmt.Errorf(format, args...))
-	problem.Hint = hint
+	problem.Hint, problem.Advice = remedy.AsAdvice(hint).Fields()
 	return problem
 }
 
@@ -46,17 +50,31 @@ func publicError(err error, mask *secretmask.Masker) error {
 		return nil
 	}
 	mask = cmp.Or(mask, new(secretmask.Masker))
+	if mistakes, ok := errors.AsType[*backend.DiagnosticsError](err); ok {
+		mistakes.List = spellDiagnostics(mistakes.List)
+	}
 	r := errcode.ReportOf(err)
 	e := &Error{Code: r.Code, ExitCode: r.Exit, Message: mask.Text(r.Message), cause: err}
 	if mistakes, ok := errors.AsType[*backend.DiagnosticsError](err); ok {
-		e.Code, r.Hint, e.ExitCode, e.Diagnostics = mistakes.First().Code, mistakes.First().Hint, errcode.ExitUsage, mistakes.List
+		e.Code, e.ExitCode, e.Diagnostics = mistakes.First().Code, errcode.ExitUsage, mistakes.List
+		r.Hint, r.Advice = mistakes.First().Hint, mistakes.First().Advice
 	}
 	if checks, ok := errors.AsType[*backend.ChecksError](err); ok {
-		e.Code, r.Hint, e.ExitCode, e.Checks = checks.First.Code, checks.First.Hint, errcode.ExitOf(checks.First.Code), checks.Results
+		e.Code, e.ExitCode, e.Checks = checks.First.Code, errcode.ExitOf(checks.First.Code), checks.Results
+		r.Hint, r.Advice = checks.First.Hint, checks.First.Advice
 	}
-	e.Hint = mask.Text(r.Hint)
+	e.Hint, e.Advice = remedy.Masked(r.Hint, r.Advice, mask.Text)
 	for _, note := range r.Notes {
 		e.Notes = append(e.Notes, mask.Text(note))
 	}
 	return e
+}
+
+// sessionError is publicError with the hint in the words of the session's front end.
+func sessionError(err error, s *backend.Session) error {
+	err = publicError(err, s.Mask)
+	if e, ok := errors.AsType[*Error](err); ok {
+		e.Hint, e.Advice = s.FrontEnd().Respell(e.Hint, e.Advice)
+	}
+	return err
 }

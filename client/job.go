@@ -84,6 +84,7 @@ func (c *Client) Load(file string, o LoadOptions) (*Job, error) {
 	if diag.Failed(j.Diagnostics) {
 		return nil, publicError(&backend.DiagnosticsError{What: file, List: j.Diagnostics}, nil)
 	}
+	j.Diagnostics = spellDiagnostics(j.Diagnostics)
 	j.Name, j.spec.AcceptDeleted = j.spec.Name, o.AcceptDeleted
 	j.spec.Setting.Rebuild = append(j.spec.Setting.Rebuild, o.Rebuild...)
 	j.spec.Setting.Prune = j.spec.Setting.Prune || o.Prune
@@ -107,6 +108,7 @@ func (c *Client) Load(file string, o LoadOptions) (*Job, error) {
 func (op *operation) use(j *Job) (*job.Spec, error) {
 	spec := *j.spec
 	op.Secrets = j.secrets
+	op.UseFrontEndOf(&spec)
 	op.KeepWarnings(j.Diagnostics)
 	op.OfferKeytabs(&spec)
 	return &spec, cmp.Or(op.CompleteDirty(&spec), checkSelection(&spec, j.table))

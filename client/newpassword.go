@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 )
 
 // renewPasswords puts the passwords of the ResumeOptions into the job, and among the changes that the run stores.
@@ -41,7 +42,8 @@ func (s *starter) renewPasswords(ctx context.Context) error {
 		s.op.Mask.Add(password)
 		if count := replacePasswords(secrets, side, password); count != 1 {
 			problem := errcode.New(errcode.Usage, "resume "+s.Run, fmt.Errorf("want one stored password of the %s to replace, but it has %d", role(side), count))
-			problem.Hint = "nothing was changed; give no password for the " + role(side) + ", or correct the job and repeat its command with --run-id " + s.Run
+			problem.Hint, problem.Advice = remedy.Hint("%s; give no password for the %s, or correct the job and repeat its command with %s",
+				remedy.NothingChanged, role(side), remedy.RunID.To(s.Run)).Fields()
 			return problem
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -23,27 +24,25 @@ const (
 	StepFromScratch   NextStep = "from-scratch"
 )
 
-// NextSteps returns the steps that the hint of a run or a table suggests. Without a suggestion it returns StepResume,
+// NextSteps is NextStepsOf for the text of a hint.
+//
+// Deprecated: Call NextStepsOf with the Remedies of a Result or a TableResult.
+func NextSteps(hint string) (steps []NextStep) { return NextStepsOf(remedy.Of(hint, remedy.None)) }
+
+// NextStepsOf returns the steps that the hint of a run or a table suggests. Without a suggestion it returns StepResume,
 // which helps once the cause is removed. It returns no step if the job or its password has to change.
-func NextSteps(hint string) (steps []NextStep) {
+func NextStepsOf(hint plugins.Advice) (steps []NextStep) {
 	for _, step := range []NextStep{StepErrorLimit, StepMemory, StepConsistency, StepAcceptDeleted, StepFromScratch} {
-		if strings.Contains(hint, " --"+string(step)) {
+		restartsTable := func(r remedy.Remedy) bool { return r.Is(remedy.NewRun) && r.Table != "" }
+		if remedy.Offers(hint, remedy.Remedy{Kind: plugins.RemedyKind(step)}) || step == StepFromScratch && remedy.Has(hint, restartsTable) {
 			steps = append(steps, step)
 		}
 	}
-	needsChange := strings.Contains(hint, repeatCommand) || strings.Contains(hint, " --new-password")
-	if len(steps) == 0 && !needsChange || suggestsPlainResume(hint) {
+	needsChange := remedy.Offers(hint, remedy.Repeat, remedy.NewPassword)
+	if len(steps) == 0 && !needsChange || remedy.Offers(hint, remedy.Resume) {
 		return slices.Insert(steps, 0, StepResume)
 	}
 	return steps
-}
-
-// suggestsPlainResume reports whether a hint has weft resume without a flag.
-func suggestsPlainResume(hint string) bool {
-	return slices.ContainsFunc(strings.Split(hint, "weft resume ")[1:], func(rest string) bool {
-		_, rest, _ = strings.Cut(rest, " ")
-		return !strings.HasPrefix(rest, "--")
-	})
 }
 
 // WithoutValues returns the cause of a failure without the parts that can show values of rows: examples, and
@@ -53,53 +52,48 @@ func WithoutValues(cause string, reason plugins.Reason) string {
 }
 
 // hintOf returns the hint of a result, with the command that continues the run.
-func hintOf(r *job.Result) string {
-	switch hint := job.WithoutTableRuns(resumeHint(r)); {
-	case r.Hint == "":
-		return hint
-	case hint != "" && !strings.Contains(r.Hint, "weft resume"):
-		return r.Hint + "; " + hint
+func hintOf(r *job.Result) plugins.Advice {
+	hint := r.Remedies()
+	if !remedy.Has(hint, remedy.Remedy.IsResume) {
+		hint = remedy.Join("; ", hint, resumeHint(r))
 	}
-	return r.Hint
+	return r.Facts.FrontEnd.Spell(hint)
 }
 
-// resumeHint returns the command that continues the run; "" if it would fail in the same way.
-func resumeHint(r *job.Result) string {
-	withoutRows := "weft resume " + r.RunID + " --error-limit N continues without these rows"
+// resumeHint returns the command that continues the run; none if it would fail in the same way.
+func resumeHint(r *job.Result) plugins.Advice {
+	run, facts := job.WithoutTableRuns(r.RunID), r.Failure()
+	withoutRows := remedy.Hint("%s continues without these rows", remedy.ErrorLimit.To("N").Of(run))
+	hasDirtyRows := r.Reason == job.ReasonErrorLimit
+	hasNeverConnected := r.ExitCode == errcode.ExitTemporary && r.Attempts == 0 && facts.Connection != ""
 	switch {
 	case r.Reason == job.ReasonClosedMirror:
-		return ""
-	case r.Reason == job.ReasonErrorLimit && r.DirtyReasons[plugins.RowDelimiter] > 0:
-		return phrase.DirtyAdvice(plugins.RowDelimiter) + "; " + withoutRows
-	case r.Reason == job.ReasonErrorLimit && r.DirtyReasons[plugins.RowDuplicate] > 0 && r.Range != nil: // a changed row is read again
-		return `rows that have changed need --upsert, or "writeMode": "update" in a job; ` + withoutRows
-	case r.Reason == job.ReasonErrorLimit && breaksForeignKey(r):
-		return "rows refer to rows that the target lacks: copy those first, then " + repeatCommand + " with --upsert. If the refused rows are not needed, " + withoutRows
-	case r.Reason == plugins.ReasonAuth && isAboutPassword(r.Cause+r.Hint):
-		return newPasswordHint(r.RunID)
-	case r.ExitCode == errcode.ExitTemporary && r.Attempts == 0 && strings.Contains(r.Cause, "connect to "):
-		return "if the address is right, weft resume " + r.RunID + " continues it where it stopped; otherwise correct it and " + repeatCommand
-	case r.Reason == job.ReasonErrorLimit:
+		return remedy.None
+	case hasDirtyRows && r.DirtyReasons[plugins.RowDelimiter] > 0:
+		return remedy.Hint("%s; %s", phrase.DirtyAdvice(plugins.RowDelimiter), withoutRows)
+	case hasDirtyRows && r.DirtyReasons[plugins.RowDuplicate] > 0 && r.Range != nil: // a changed row is read again
+		return remedy.Hint("rows that have changed need %s; %s", remedy.Upsert, withoutRows)
+	case hasDirtyRows && breaksForeignKey(r):
+		return remedy.Hint("rows refer to rows that the target lacks: copy those first, then %s with %s. If the refused rows are not needed, %s",
+			remedy.Repeat, remedy.Upsert, withoutRows)
+	case r.Reason == plugins.ReasonAuth && facts.IsAboutPassword:
+		return newPasswordHint(run)
+	case hasNeverConnected && facts.FrontEnd != remedy.Pipe:
+		return remedy.Hint("if the address is right, %s continues it where it stopped; otherwise correct it and %s", remedy.Resume.Of(run), remedy.Repeat)
+	case hasDirtyRows:
 		return withoutRows
 	case r.State == job.StateKilled || r.ExitCode == errcode.ExitTemporary || r.Reason == job.ReasonAttempts:
-		return "weft resume " + r.RunID + " continues it where it stopped"
+		return remedy.Hint("%s continues it where it stopped", remedy.Resume.Of(run))
 	}
-	return ""
+	return remedy.None
 }
 
-// repeatCommand is in each hint that asks for a new run, because a resumed one keeps its job.
-const repeatCommand = "repeat the command"
-
-// isAboutPassword tells a refused password from other logins, such as those with a key or a ticket.
-func isAboutPassword(message string) bool {
-	return strings.Contains(strings.ToLower(message), "password")
+func newPasswordHint(run string) plugins.Advice {
+	return remedy.Hint("%s takes a corrected password", remedy.NewPassword.Of(run))
 }
 
-func newPasswordHint(run string) string {
-	return "weft resume " + run + " --new-password takes a corrected password"
-}
-
-// breaksForeignKey reports whether the target has refused rows because their parents are missing.
+// breaksForeignKey reports whether the target has refused rows because their parents are missing. It searches for the words
+// of the servers, which the cause and the example quote.
 func breaksForeignKey(r *job.Result) bool {
 	text := strings.ToLower(r.Cause + r.DirtyExamples[plugins.RowConstraint])
 	return strings.Contains(text, "foreign key constraint") || strings.Contains(text, "parent key not found")
@@ -112,27 +106,29 @@ func adoptSharedFailure(r *job.Result) {
 	if len(failed) == 0 || r.State != Failed || r.Reason != failed[0].Reason {
 		return
 	}
-	first := failed[0]
+	first, hint := failed[0], r.Remedies()
 	hasOneHint := !slices.ContainsFunc(failed, func(t TableResult) bool { return t.Hint != first.Hint })
 	hasOneCause := !slices.ContainsFunc(failed, func(t TableResult) bool { return connectionCause(t) != connectionCause(first) })
 	hasNotBegun := r.Attempts == 0 && !slices.ContainsFunc(r.Tables, func(t TableResult) bool { return t.State == Succeeded })
-	advice, _, resumes := strings.Cut(r.Hint, ", then weft resume "+r.RunID+" repeats only")
+	needsOtherJob := remedy.Offers(first.Remedies(), remedy.Repeat, remedy.Setting("requireEmptyTarget", ""))
+	resumesTables := remedy.Offers(hint, remedy.Resume) && !(hasOneHint && remedy.Offers(first.Remedies(), remedy.Resume))
 	switch {
 	case hasNotBegun && hasOneCause && connectionCause(first) != "":
-		r.Cause, r.Hint = connectionCause(first), first.Hint
-	case hasOneHint && r.Reason == plugins.ReasonExists && strings.Contains(first.Hint, repeatCommand):
-		r.Hint = strings.TrimPrefix(first.Hint, "nothing was changed; ") // other tables may have been written
-	case hasNotBegun && r.ExitCode == errcode.ExitUsage && resumes:
-		r.Hint = advice + ", then " + repeatCommand
-	case r.Reason == plugins.ReasonAuth && isAboutPassword(first.Cause+first.Hint):
-		r.Hint = newPasswordHint(r.RunID)
+		r.Cause, r.Facts, hint = connectionCause(first), first.Facts, first.Remedies()
+	case hasOneHint && r.Reason == plugins.ReasonExists && needsOtherJob:
+		hint = remedy.Withdraw(first.Remedies(), "") // other tables may have been written
+	case hasNotBegun && r.ExitCode == errcode.ExitUsage && resumesTables:
+		hint = remedy.Hint("%s, then %s", remedy.Before(hint, remedy.Remedy.IsResume), remedy.Repeat)
+	case r.Reason == plugins.ReasonAuth && first.Failure().IsAboutPassword:
+		hint = newPasswordHint(r.RunID)
 	}
+	r.Hint, r.Advice = hint.Fields()
 }
 
 // connectionCause returns why a table could not connect or log in; "" if it has failed otherwise.
 func connectionCause(t TableResult) string {
-	if i := strings.Index(t.Cause, "connect to "); i >= 0 {
-		return t.Cause[i:]
+	if cause := t.Failure().Connection; cause != "" {
+		return cause
 	}
 	if t.Reason == plugins.ReasonAuth || t.Reason == plugins.ReasonUnreachable {
 		return t.Cause

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 )
 
 // checkOptionalColumns refuses an optional column that no table has. A misspelt mask would let the real column through.
@@ -38,7 +39,7 @@ func (op *operation) checkOptionalColumns(ctx context.Context, open *job.Spec) e
 			return nil
 		}
 	}
-	return cmp.Or(firstErr, usageError("transform", "correct the name; nothing was changed", "no table has the column %s", strings.Join(missing, " or ")))
+	return cmp.Or(firstErr, usageError("transform", remedy.Hint("correct the name; %s", remedy.NothingChanged), "no table has the column %s", strings.Join(missing, " or ")))
 }
 
 // optionalColumns returns those of its transforms that a table has.

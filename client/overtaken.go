@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -79,11 +80,11 @@ func (n *newStart) checkOvertakenRun(ctx context.Context, t *openRun, plan *job.
 			return false, err
 		}
 	} else if isResume {
-		return false, replacedSinceError(n.id, later[0].id, extent, "weft resume "+n.id+" --from-scratch")
+		return false, replacedSinceError(n.id, later[0].id, extent, remedy.Hint("%s", remedy.FromScratch.Of(n.id)))
 	}
 	for _, run := range later {
 		if run.hasOtherSource && extent == plugins.RemovesAll {
-			return false, replacedSinceError(n.id, run.id, extent, "a new --run-id")
+			return false, replacedSinceError(n.id, run.id, extent, remedy.Hint("a new %s", remedy.RunID))
 		}
 	}
 	return true, nil
@@ -178,15 +179,15 @@ func (n *newStart) findLaterRuns(ctx context.Context, others []runOfTarget, t *o
 }
 
 // replacedSinceError refuses to continue a run whose rows are older than those of its target. extent is what the runs of
-// the job remove, and remedy reads the source again.
-func replacedSinceError(run, later string, extent plugins.Extent, remedy string) error {
+// the job remove, and way reads the source again.
+func replacedSinceError(run, later string, extent plugins.Extent, way plugins.Advice) error {
 	cause := fmt.Errorf("run %s may have replaced some of the same rows since, and this run has older ones", later)
-	hint := "nothing was changed; " + remedy + " reads the source again"
+	hint := remedy.Hint("%s; %s reads the source again", remedy.NothingChanged, way)
 	if extent == plugins.RemovesAll {
 		cause = fmt.Errorf("run %s has replaced the target since, and this run has older rows", later)
-		hint = "nothing was changed; the run is no longer needed. If you still want it, " + remedy + " reads the source again"
+		hint = remedy.Hint("%s; the run is no longer needed. If you still want it, %s reads the source again", remedy.NothingChanged, way)
 	}
 	problem := errcode.New(errcode.Checkpoint, "resume "+run, cause)
-	problem.Hint = hint
+	problem.Hint, problem.Advice = hint.Fields()
 	return problem
 }

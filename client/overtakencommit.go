@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/commitstatus"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -36,7 +37,7 @@ func (n *newStart) checkOvertakenCommit(ctx context.Context, t *openRun, extent 
 	if status.IsStaged && !isResume && (extent == plugins.RemovesAll || byPartition) { // the next plan replaces what this one may have published
 		return true, nil
 	}
-	return false, replacedSinceError(n.id, overtaker, extent, "a new --run-id")
+	return false, replacedSinceError(n.id, overtaker, extent, remedy.Hint("a new %s", remedy.RunID))
 }
 
 // commitStatus asks the writer how much the run removes, and how far its commit has got. Only a writer with the plan knows

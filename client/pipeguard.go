@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/oldrows"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
@@ -83,8 +84,9 @@ func refuseMassDelete(ctx context.Context, part oldrows.Part) error {
 	default:
 		return nil
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete, Err: problem,
-		Hint: "nothing was changed; see whether the command before the pipe has failed. If its rows are complete, repeat it with --allow-mass-delete"}
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete, Err: problem}).
+		WithAdvice(remedy.Hint("%s; see whether the command before the pipe has failed. If its rows are complete, repeat it with %s",
+			remedy.NothingChanged, remedy.AllowMassDelete))
 }
 
 var errNotCounted = errors.New("the account may lack the privilege to read them")

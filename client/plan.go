@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/backend/local"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -73,12 +74,18 @@ type Remark struct {
 	Key   string `json:"key,omitempty"`
 	Text  string `json:"message"`
 	Hint  string `json:"hint,omitempty"`
+	// Advice has the remedies of Hint as data.
+	Advice plugins.Advice `json:"advice,omitzero"`
+	// Reason tells the kind of some remarks.
+	Reason plugins.Reason `json:"reason,omitempty"`
 }
 
 func (op *operation) remarksOf(list []plugins.Finding) []Remark {
 	shown := make([]Remark, 0, len(list))
 	for _, f := range list {
-		shown = append(shown, Remark{f.Severity.String(), f.Key, op.Mask.Text(f.Text), op.Mask.Text(f.Hint)})
+		r := Remark{Grade: f.Severity.String(), Key: f.Key, Text: op.Mask.Text(f.Text), Reason: f.Reason}
+		r.Hint, r.Advice = op.FrontEnd().Respell(remedy.Masked(f.Hint, f.Advice, op.Mask.Text))
+		shown = append(shown, r)
 	}
 	return shown
 }

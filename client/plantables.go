@@ -109,7 +109,7 @@ func (op *operation) summarizePlan(t job.Table, p *Plan, err error) TablePlan {
 	}
 	if err != nil {
 		report := errcode.ReportOf(err)
-		short.Remarks, short.ExitCode = op.remarksOf([]plugins.Finding{{Severity: plugins.Fail, Text: report.Message, Hint: report.Hint}}), report.Exit
+		short.Remarks, short.ExitCode = op.remarksOf([]plugins.Finding{{Severity: plugins.Fail, Reason: plugins.ReasonOf(err), Text: report.Message, Hint: report.Hint, Advice: report.Advice}}), report.Exit
 		return short
 	}
 	short.Columns, short.Splits, short.Until, short.Guarantee, short.ExitCode = len(p.Columns), len(p.Splits), p.Until, p.Guarantee, p.ExitCode

@@ -119,7 +119,8 @@ func positionOf(ctx context.Context, l tableList, t *openRun, o increment.Option
 	start, err := increment.FindStart(ctx, o)
 	if t.isTable && plugins.ReasonOf(err) == plugins.ReasonPosition {
 		report := errcode.ReportOf(err)
-		h.Message, h.Hint, h.ExitCode = t.op.Mask.Text(report.Message), t.op.Mask.Text(report.Hint), report.Exit
+		hint, _ := t.op.FrontEnd().Respell(report.Hint, report.Advice)
+		h.Message, h.Hint, h.ExitCode = t.op.Mask.Text(report.Message), t.op.Mask.Text(hint), report.Exit
 		return h, nil
 	}
 	if err != nil || start == nil || start.Stream == nil {

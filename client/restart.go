@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -52,7 +53,7 @@ func (n *newStart) owner() string {
 func (n *newStart) begin(ctx context.Context) error {
 	if n.open.ReadsHistory(n.op.Registry) || n.spec.ReadsHistory(n.op.Registry) {
 		problem := errcode.New(errcode.Checkpoint, "run "+n.id+" again", errors.New("a run of a history has its own part of the log"))
-		problem.Hint = "nothing was changed; a run with a new --run-id continues the history"
+		problem.Hint, problem.Advice = remedy.Hint("%s; a run with a new %s continues the history", remedy.NothingChanged, remedy.RunID).Fields()
 		return problem
 	}
 	old, err := n.folder.Spec(ctx)
@@ -68,7 +69,7 @@ func (n *newStart) begin(ctx context.Context) error {
 	err = n.folder.PutSubmission(ctx, n.seen+1, next)
 	if errors.Is(err, fs.ErrExist) {
 		problem := errcode.New(errcode.Running, "run "+n.id, errors.New("another client is working on it"))
-		problem.Hint = "nothing was changed; repeat this command, which follows the run then"
+		problem.Hint, problem.Advice = remedy.Hint("%s; repeat this command, which follows the run then", remedy.NothingChanged).Fields()
 		return problem
 	}
 	if err != nil {
@@ -152,7 +153,8 @@ func (r *openRun) refuseSucceeded(ctx context.Context) error {
 	result, err := r.folder.Result(ctx)
 	if err == nil && result.State == job.StateSucceeded {
 		problem := errcode.New(errcode.Running, "run "+r.id, errors.New("it has succeeded"))
-		problem.Hint = "nothing was changed; to run it again, repeat the command that has started it with --run-id " + r.id + " --again KEY"
+		problem.Hint, problem.Advice = remedy.Hint("%s; to run it again, %s that has started it with %s %s",
+			remedy.NothingChanged, remedy.Repeat, remedy.RunID.To(r.id), remedy.Again.To("KEY")).Fields()
 		return problem
 	}
 	if errors.Is(err, checkpoint.ErrCorrupt) {
@@ -216,17 +218,18 @@ func (r *openRun) keptRows(ctx context.Context) (kept string, err error) {
 }
 
 // findDuplicates describes the rows that a restart would write a second time, and says what to do; "" if there are none.
-func (r *openRun) findDuplicates(ctx context.Context) (rows, hint string, err error) {
+func (r *openRun) findDuplicates(ctx context.Context) (rows string, hint plugins.Advice, err error) {
 	if rows, err = r.keptRows(ctx); err != nil || rows != "" {
 		condition := ""
 		if result, err := r.folder.Result(ctx); err == nil && (result.Reason == plugins.ReasonSchema || result.Reason == plugins.ReasonChanged) {
 			condition = ", once you have undone the change that has stopped it"
 		}
-		return rows, "weft resume " + r.id + " continues after them" + condition + ". To start again, first delete them from the target, then repeat this command", err
+		return rows, remedy.Hint("%s continues after them%s. To start again, first delete them from the target, then repeat this command",
+			remedy.Resume.Of(r.id), condition), err
 	}
 	rows, err = r.replayedRows(ctx, r.spec)
-	return rows, "weft resume " + r.id + " --error-limit N continues without them. To start again, delete them from the target, and then the file " +
-		r.folder.Notebook().Path(checkpoint.NoteReplayed), err
+	return rows, remedy.Hint("%s continues without them. To start again, delete them from the target, and then the file %s",
+		remedy.ErrorLimit.To("N").Of(r.id), r.folder.Notebook().Path(checkpoint.NoteReplayed)), err
 }
 
 // refuseDuplicates refuses a restart that would write rows a second time.
@@ -236,7 +239,7 @@ func (r *openRun) refuseDuplicates(ctx context.Context) error {
 		return err
 	}
 	problem := errcode.New(errcode.Checkpoint, "begin run "+r.id+" from scratch", fmt.Errorf("%s would be duplicated", rows))
-	problem.Hint = "nothing was changed; " + hint
+	problem.Hint, problem.Advice = remedy.Hint("%s; %s", remedy.NothingChanged, hint).Fields()
 	return problem
 }
 

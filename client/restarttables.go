@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -68,7 +69,7 @@ type tableStarts struct {
 func (n *newStart) checkTables(ctx context.Context, changed, again bool) error {
 	if n.spec.HasTables() != n.open.HasTables() {
 		problem := errcode.New(errcode.Running, "run "+n.id, errors.New(`a run cannot change between one table and "tables"`))
-		problem.Hint = "nothing was changed; take a new --run-id"
+		problem.Hint, problem.Advice = remedy.Hint("%s; take a new %s", remedy.NothingChanged, remedy.RunID).Fields()
 		return problem
 	}
 	if !n.succeeded { // some tables keep their rows
@@ -138,13 +139,14 @@ func (s *tableStarts) checkTable(ctx context.Context, n *newStart, t *job.Table,
 		return keepTable, nil
 	case !again:
 		problem := errcode.New(errcode.Running, "", errors.New("it has succeeded, and its settings have changed since"))
-		problem.Hint = "nothing was changed; add --again KEY to move such tables again"
+		problem.Hint, problem.Advice = remedy.Hint("%s; add %s to move such tables again", remedy.NothingChanged, remedy.Again.To("KEY")).Fields()
 		return 0, problem
 	}
 	err := n.checkAgain(ctx, changed)
 	if problem, ok := errors.AsType[*errcode.Error](err); ok && problem.Code == errcode.Checkpoint {
-		problem.Hint = "nothing was changed; empty the targets of such tables, or let their writeMode replace the rows. " +
-			"--accept-deleted says that you have removed the rows of this run from ALL tables, also from the incremental ones"
+		problem.Hint, problem.Advice = remedy.Hint("%s; empty the targets of such tables, or let their writeMode replace the rows. "+
+			"%s says that you have removed the rows of this run from ALL tables, also from the incremental ones",
+			remedy.NothingChanged, remedy.AcceptDeleted).Fields()
 	}
 	return repeatTable, err
 }
@@ -282,7 +284,8 @@ func (r *openRun) tablesFromScratch(ctx context.Context, pattern string) error {
 	stored, err := r.folder.Tables(ctx)
 	if errors.Is(err, checkpoint.ErrCorrupt) {
 		problem := errcode.New(errcode.Checkpoint, "begin run "+r.id+" from scratch", err)
-		problem.Hint = "nothing was changed; without its list the run cannot tell which tables have succeeded. Take a new --run-id"
+		problem.Hint, problem.Advice = remedy.Hint("%s; without its list the run cannot tell which tables have succeeded. Take a new %s",
+			remedy.NothingChanged, remedy.RunID).Fields()
 		return problem
 	}
 	if backend.IgnoreMissing(err) != nil {
@@ -385,7 +388,7 @@ func (op *operation) giveUpTables(ctx context.Context, open *job.Spec, run strin
 		return err
 	case given.Load() == 0:
 		problem := errcode.New(errcode.NotFound, "give up run "+run, errors.New("no target of the job has an unfinished run of that id"))
-		problem.Hint = "nothing was changed; leave --give-up out"
+		problem.Hint, problem.Advice = remedy.Hint("%s; leave %s out", remedy.NothingChanged, remedy.GiveUp).Fields()
 		return problem
 	}
 	op.Log.Info("gave up a run that had not ended", "run", run, "tables", given.Load())

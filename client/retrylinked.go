@@ -3,7 +3,6 @@ package client
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/internal/abilities"
@@ -18,7 +17,7 @@ import (
 
 // hasViolatedKeys reports whether a run has failed only at its foreign keys, and whether its rows may be the cause.
 func hasViolatedKeys(r *job.Result) bool {
-	return strings.Contains(r.Cause, tables.FailedKeys) && r.ExitCode != job.ExitTemporary && r.ExitCode != job.ExitAuth
+	return r.Failure().Step == job.StepForeignKeys && r.ExitCode != job.ExitTemporary && r.ExitCode != job.ExitAuth
 }
 
 // linkedTable is a table of tableStarts.list, with its index there.

@@ -11,6 +11,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // Result is how a run ended. Its JSON form is that of `weft run -o json`; docs/reference describes the keys.
@@ -112,19 +114,24 @@ func (r *Run) Kill(ctx context.Context, reason string) (*Result, error) {
 func (r *Run) complete(stored *job.Result, err error) (*Result, error) {
 	s := r.session
 	if err != nil {
-		return nil, publicError(err, s.Mask)
+		return nil, sessionError(err, s)
 	}
 	result := *stored
 	adoptSharedFailure(&result)
-	result.Hint, result.Tables = afterGiveUp(hintOf(&result), r.givenUp), slices.Clone(result.Tables)
+	finalHint := func(of *job.Result) (string, plugins.Advice) {
+		return remedy.Map(afterGiveUp(hintOf(of), r.givenUp), s.Mask.Text).Fields()
+	}
+	result.Hint, result.Advice = finalHint(&result)
+	result.Tables = slices.Clone(result.Tables)
 	for i := range result.Tables {
 		if t := &result.Tables[i]; t.Cause != "" {
-			hint := hintOf(&job.Result{RunID: t.RunID, State: t.State, ExitCode: t.ExitCode, Reason: t.Reason, Cause: t.Cause, Hint: t.Hint})
-			t.Cause, t.Hint = s.Mask.Text(t.Cause), s.Mask.Text(afterGiveUp(hint, r.givenUp))
+			t.Hint, t.Advice = finalHint(&job.Result{RunID: t.RunID, State: t.State, ExitCode: t.ExitCode, Reason: t.Reason, Cause: t.Cause,
+				Hint: t.Hint, Advice: t.Advice, Facts: t.Facts})
+			t.Cause, t.Facts = s.Mask.Text(t.Cause), t.Facts.Masked(s.Mask.Text)
 		}
 	}
 	s.Warn(result.Warnings...)
-	result.Cause, result.Hint, result.Warnings = s.Mask.Text(result.Cause), s.Mask.Text(result.Hint), slices.Clone(s.Warnings.List())
+	result.Cause, result.Facts, result.Warnings = s.Mask.Text(result.Cause), result.Facts.Masked(s.Mask.Text), slices.Clone(s.Warnings.List())
 	return &result, nil
 }
 

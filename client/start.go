@@ -17,6 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -345,8 +346,9 @@ func (s *starter) check(ctx context.Context) error {
 func addStoredPasswordHint(c *backend.Checks) {
 	for i := range c.Results {
 		if c.Results[i].Code == errcode.Auth {
-			c.Results[i].Hint = "the run uses the password that it was submitted with: weft submit JOB --run-id " + c.RunID +
-				" continues it with the one in the job, and " + newPasswordHint(c.RunID)
+			hint := remedy.Hint("the run uses the password that it was submitted with: %s continues it with the one in the job, and %s",
+				remedy.Command("submit", "JOB", "--run-id", c.RunID), newPasswordHint(c.RunID))
+			c.Results[i].Hint, c.Results[i].Advice = hint.Fields()
 		}
 	}
 }

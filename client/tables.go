@@ -7,6 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 )
 
 // TableResult is how one table of a run with many tables has ended.
@@ -75,7 +76,8 @@ func (r *Run) Tables(ctx context.Context) (tables []TableStatus, err error) {
 		tables = make([]TableStatus, len(l.tables))
 		return backend.EachTable(ctx, l.tables, func(ctx context.Context, i int, t job.Table) error {
 			result := backend.ResultOfTable(ctx, l.whole.folder, l.whole.id, t, unfinished)
-			result.Job, result.Cause, result.Hint = spec.Name, op.Mask.Text(result.Cause), op.Mask.Text(job.HintForTable(t.Name, result.RunID, hintOf(result)))
+			result.Hint, result.Advice = remedy.Map(job.HintForTable(t.Name, result.RunID, hintOf(result)), op.Mask.Text).Fields()
+			result.Job, result.Cause, result.Facts = spec.Name, op.Mask.Text(result.Cause), result.Facts.Masked(op.Mask.Text)
 			tables[i] = TableStatus{t.Name, t.Target, result}
 			return nil
 		})

@@ -37,6 +37,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/dirty"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/support/secretmask"
 	"github.com/weft-hadoop/weft/internal/tablesync"
@@ -240,7 +241,7 @@ func (s *slot) move(ctx context.Context, a umbilical.Assignment) error {
 		StallAfter: time.Duration(setting.StallAfter), Lease: s.o.Lease, ReportEvery: s.o.ReportEvery, Log: log, KeyOf: keyOf,
 	})
 	if keyOf != nil {
-		ending.Cause = phrase.WithoutRowValues(ending.Cause)
+		ending.Cause, ending.Facts.Connection = phrase.WithoutRowValues(ending.Cause), phrase.WithoutRowValues(ending.Facts.Connection)
 	}
 	ending = s.attributeToRemoval(ending)
 	level := slog.LevelDebug
@@ -267,7 +268,8 @@ func (s *slot) attributeToRemoval(e umbilical.AttemptEnd) umbilical.AttemptEnd {
 		return e
 	}
 	if missing := s.o.Missing(); missing != nil {
-		e.Class, e.Reason, e.Hint = plugins.Permanent, job.ReasonAttempts, ""
+		e.Class, e.Reason = plugins.Permanent, job.ReasonAttempts
+		e.Hint, e.Advice, e.Facts = "", remedy.None, job.Facts{}
 		e.Cause = fmt.Sprintf("the container is being removed (%v): %s", missing, e.Cause)
 	}
 	return e

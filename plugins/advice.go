@@ -117,6 +117,9 @@ func (a Advice) String() string {
 	return text.String()
 }
 
+// Equal reports whether both have the same parts. Libraries that compare values in tests call it.
+func (a Advice) Equal(other Advice) bool { return a == other }
+
 // Fields returns the values for a pair of fields Hint and Advice. The second is zero if the advice has only words.
 func (a Advice) Fields() (string, Advice) {
 	if a.Remedies() == nil && !a.NothingChanged() {

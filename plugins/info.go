@@ -55,6 +55,8 @@ type SourceInfo struct {
 	// OrderHint is set by a source in which a row supersedes the earlier rows of its key, but only within a split. An
 	// upsert is refused if splits disagree on a key. The text tells the user how to read all rows in one order.
 	OrderHint string
+	// OrderAdvice has the remedies of OrderHint as data.
+	OrderAdvice Advice
 }
 
 // NoBounds is SourceInfo.Bounds of a reader whose splits and positions have no values of rows.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltranslate"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -65,9 +65,9 @@ func Compare(ctx context.Context, o Options, copies []Copy) Report {
 	c := compareAll(ctx, o, copies)
 	lacks := Summary(c.items())
 	for i, l := range lacks {
-		lacks[i].Hint = c.hint(inventory.Kind(l.Kind))
+		lacks[i].Hint, lacks[i].Advice = o.Spec.FrontEnd().Spell(c.hint(inventory.Kind(l.Kind))).Fields()
 		if !slices.ContainsFunc(c.missing, func(m missing) bool { return m.Kind == l.Kind && !m.AtCutover }) {
-			lacks[i].Hint = "weft cutover adds them"
+			lacks[i].Hint, lacks[i].Advice = "weft cutover adds them", remedy.None
 		}
 	}
 	slices.Sort(c.checks)
@@ -190,17 +190,17 @@ func (c *comparison) items() (items []Item) {
 	return items
 }
 
-func (c *comparison) hint(kind inventory.Kind) string {
+func (c *comparison) hint(kind inventory.Kind) plugins.Advice {
 	if kind == inventory.Schemas {
-		return `--schema '*' copies all schemas; in a job, "schema": "*"`
+		return remedy.Hint("%s copies all schemas", remedy.Schema.To("*"))
 	}
 	if part := c.unasked[kind]; part != "" {
-		return fmt.Sprintf("--with %s asks for them in the tables that weft creates; in a job, createWith", part)
+		return remedy.Hint("%s asks for them in the tables that weft creates", remedy.With.To(part))
 	}
 	if c.mayTranslate() && (kind == inventory.Checks || kind == inventory.Enums) {
-		return "--with schema translates the simple ones; in a job, createWith"
+		return remedy.Hint("%s translates the simple ones", remedy.With.To("schema"))
 	}
-	return ""
+	return remedy.None
 }
 
 func (c *comparison) compare(ctx context.Context, copies []Copy) error {

@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -48,15 +49,15 @@ func searchLeaks(ctx context.Context, o Options, tables []*job.Spec) ([]*member,
 
 const asItIs = "To copy it as it is, give it an expression that is only its name"
 
-// flagToKeep returns the flag that gives a column its own name as its expression. prefix is empty, or a table with a dot.
-func flagToKeep(prefix, column string) string {
-	return "--column " + job.ShellWord(prefix+column+"=`"+strings.ReplaceAll(column, "`", "``")+"`")
+// keepColumn gives a column its own name as its expression. table is empty in a job with one table.
+func keepColumn(table, column string) remedy.Remedy {
+	return remedy.Column.To(column + "=`" + strings.ReplaceAll(column, "`", "``") + "`").For(table)
 }
 
 // leak returns the refusal of a job. The format says by which way the values of the column would reach the target.
-func leak(column, hint, format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonHiddenValues, Op: "transform", Hint: hint,
-		Err: fmt.Errorf("the job hides %s, but its values would reach the target: %s", column, fmt.Sprintf(format, args...))}
+func leak(column string, hint plugins.Advice, format string, args ...any) error {
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonHiddenValues, Op: "transform",
+		Err: fmt.Errorf("the job hides %s, but its values would reach the target: %s", column, fmt.Sprintf(format, args...))}).WithAdvice(hint)
 }
 
 func hasName(names []string, name string) bool {
@@ -135,23 +136,21 @@ func (s *leakSearch) follow(m *member, secret string) error {
 	if len(m.columns) > 0 && !m.columns[strings.ToLower(secret)] { // the transform adds it
 		return nil
 	}
-	refuse := func(hint, format string, args ...any) error {
+	refuse := func(hint plugins.Advice, format string, args ...any) error {
 		return leak(m.Name+"."+secret, hint, format, args...)
 	}
-	const (
-		alike   = "hide that column in the same way, or leave its table out"
-		hideToo = "mask or drop %s too. " + asItIs
-	)
+	alike := remedy.Hint("hide that column in the same way, or leave its table out")
+	const hideToo = "mask or drop %s too. " + asItIs
 	columns := generatedFrom(m.contents[inventory.Generated], secret)
 	for _, name := range columns[1:] {
 		if m.shows(name) {
-			return refuse(fmt.Sprintf(hideToo, name), "the generated column %s is computed from it", name)
+			return refuse(remedy.Hint(hideToo, name), "the generated column %s is computed from it", name)
 		}
 	}
 	own := keyOf(m.Schema, m.Name)
 	for _, name := range s.ways.computedFrom(own, secret, m.delivered, m.listed == nil) {
 		if !m.steps.Hides(name) {
-			return refuse(fmt.Sprintf(hideToo, name), "the view computes its column %s from them", name)
+			return refuse(remedy.Hint(hideToo, name), "the view computes its column %s from them", name)
 		}
 	}
 	if s.isAlone {
@@ -169,7 +168,7 @@ func (s *leakSearch) follow(m *member, secret string) error {
 	}
 	for _, k := range s.ways.referrers[own] {
 		if other := s.byName[keyOf(k.Schema, k.Table)]; strings.EqualFold(k.Detail, secret) && other.shows(k.Name) {
-			hint := alike + ". With --mask-key, equal values get the same mask. " + asItIs
+			hint := remedy.Hint("%s. With %s, equal values get the same mask. %s", alike, remedy.MaskKey, asItIs)
 			if m.steps.UniqueMaskKey(secret) != "" {
 				hint = s.maskReferrersHint(m, secret)
 			}
@@ -192,7 +191,7 @@ func (s *leakSearch) follow(m *member, secret string) error {
 		}
 		for _, view := range shown {
 			if other := s.byName[view.key]; other != nil {
-				return refuse("hide the column of that name in the view too, or copy the view in a job of its own", "view %s may show them", other.Name)
+				return refuse(remedy.Hint("hide the column of that name in the view too, or copy the view in a job of its own"), "view %s may show them", other.Name)
 			}
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -56,7 +57,7 @@ func GuardTables(ctx context.Context, o Options, root checkpoint.Root, list *che
 		}
 		t.Refusal = fmt.Sprintf("the job hides %s.%s, and the new table %s looks like a copy that would show it",
 			s.table.Name, s.name, m.Name)
-		t.Hint = fmt.Sprintf("hide %s.%s too, or leave the table out. %s: %s", m.Name, s.name, asItIs, flagToKeep(m.Name+".", s.name))
+		t.Hint, t.Advice = remedy.Hint("hide %s.%s too, or leave the table out. %s: %s", m.Name, s.name, asItIs, keepColumn(m.Name, s.name)).Fields()
 	}
 	return nil
 }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -19,21 +19,21 @@ func (s *leakSearch) checkMaskedKeys(parent *member) error {
 		key, parentKey := child.steps.UniqueMaskKey(k.Name), parent.steps.UniqueMaskKey(k.Detail)
 		if key != "" && key != parentKey && (parentKey != "" || parent.shows(k.Detail)) {
 			referred := parent.Name + "." + k.Detail
-			return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "transform",
-				Hint: "mask both with the same key: add --mask " + job.ShellWord(referred),
-				Err:  fmt.Errorf("%s.%s refers to %s, but the job masks them differently, so rows would refer to other rows", child.Name, k.Name, referred)}
+			return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "transform",
+				Err: fmt.Errorf("%s.%s refers to %s, but the job masks them differently, so rows would refer to other rows", child.Name, k.Name, referred)}).
+				WithAdvice(remedy.Hint("mask both with the same key: add %s", remedy.Mask.To(k.Detail).For(parent.Name)))
 		}
 	}
 	return nil
 }
 
 // maskReferrersHint names the flag that masks all columns which refer to one with a unique mask.
-func (s *leakSearch) maskReferrersHint(parent *member, column string) string {
-	flags := ""
+func (s *leakSearch) maskReferrersHint(parent *member, column string) plugins.Advice {
+	var masks []plugins.Advice
 	for _, k := range s.ways.referrers[keyOf(parent.Schema, parent.Name)] {
 		if child := s.byName[keyOf(k.Schema, k.Table)]; strings.EqualFold(k.Detail, column) && child.shows(k.Name) {
-			flags += " --mask " + job.ShellWord(child.Name+"."+k.Name)
+			masks = append(masks, remedy.Hint("%s", remedy.Mask.To(k.Name).For(child.Name)))
 		}
 	}
-	return "mask the columns that refer to it with the same key: add" + flags
+	return remedy.Hint("mask the columns that refer to it with the same key: add %s", remedy.Join(" ", masks...))
 }

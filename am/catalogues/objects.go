@@ -43,7 +43,11 @@ func (c *comparison) compareObjects(ctx context.Context, copies []Copy) error {
 	for _, o := range objects {
 		switch item := (Item{Kind: o.Plural(), Name: o.Name, Reason: o.Reason, SQL: o.SQL, AtCutover: o.AtCutover}); {
 		case o.Kind == job.LackUnknown:
-			c.lackUnknown(strings.TrimPrefix(o.Name+": "+o.Reason, ": "))
+			why := o.Reason
+			if o.Name != "" {
+				why = o.Name + ": " + why
+			}
+			c.lackUnknown(why)
 		case !o.OfTables:
 			c.missing = append(c.missing, missing{Item: item, place: place{kind: inventory.Kind(item.Kind)}, isExplained: true})
 		}

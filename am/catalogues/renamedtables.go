@@ -77,7 +77,7 @@ func (o Options) refuseRenamed(ctx context.Context, t *job.Table, vanished []van
 		if shown := source.ShownOf(old.columns); shown != nil && source.Resembles(old.columns) {
 			t.Refusal = fmt.Sprintf("the new table %s looks like the vanished table %s, and %s may show what the job has masked or dropped there",
 				t.Name, old.name, strings.Join(shown, ", "))
-			t.Hint = HintToDecide(one, shown...)
+			t.Hint, t.Advice = AdviceToDecide(one, shown...).Fields()
 			break
 		}
 	}

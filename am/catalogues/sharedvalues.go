@@ -1,13 +1,13 @@
 package catalogues
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -37,7 +37,7 @@ func RefuseSharedValues(one *job.Spec, program *transform.Program, columns []plu
 	for _, layout := range layouts {
 		for _, secret := range r.secrets {
 			if other, how := r.findShown(layout, secret); other != "" {
-				return leak(r.names[secret], HintToDecide(one, other), "the column %s %s", other, how)
+				return leak(r.names[secret], AdviceToDecide(one, other), "the column %s %s", other, how)
 			}
 		}
 	}
@@ -46,15 +46,20 @@ func RefuseSharedValues(one *job.Spec, program *transform.Program, columns []plu
 
 // HintToDecide says how the job of one table hides some columns, or keeps them.
 func HintToDecide(one *job.Spec, columns ...string) string {
-	prefix := ""
+	return AdviceToDecide(one, columns...).String()
+}
+
+// AdviceToDecide is HintToDecide with its remedies as data.
+func AdviceToDecide(one *job.Spec, columns ...string) plugins.Advice {
+	table := ""
 	if one.Table != nil && len(one.Table.Sources) == 1 {
-		prefix = one.Table.Sources[0].Name + "."
+		table = one.Table.Sources[0].Name
 	}
-	var flags []string
+	var keeps []plugins.Advice
 	for _, name := range columns {
-		flags = append(flags, flagToKeep(prefix, name))
+		keeps = append(keeps, remedy.Hint("%s", keepColumn(table, name)))
 	}
-	return fmt.Sprintf("mask or drop %s too. %s: %s", strings.Join(columns, ", "), asItIs, strings.Join(flags, " "))
+	return remedy.Hint("mask or drop %s too. %s: %s", strings.Join(columns, ", "), asItIs, remedy.Join(" ", keeps...))
 }
 
 // sourceRow has the columns of a reader, and what the job does to them.

@@ -29,6 +29,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -178,10 +179,11 @@ func refuseProtected(o Options) error {
 	}
 	for _, name := range replacedPartitions(o) {
 		if run, found := o.Plan.Protected[name]; found {
-			return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition, Op: "commit",
-				Err: fmt.Errorf("the new rows would replace partition %s, and the rows that run %s has put there would be lost", name, run),
-				Hint: `the target is unchanged; change the job and start a new run. "writeMode": "append" adds the new rows to the partition. ` +
-					`In the reader, "reread": "all" loads all rows in each run, and "reread": "nothing" gives up the old rows`}
+			return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition, Op: "commit",
+				Err: fmt.Errorf("the new rows would replace partition %s, and the rows that run %s has put there would be lost", name, run)}).
+				WithAdvice(remedy.JobHint("the target is unchanged; change the job and %s. %s adds the new rows to the partition. "+
+					"%s loads all rows in each run, and %s gives up the old rows",
+					remedy.NewRun, remedy.Append.Named("writeMode").To("append"), remedy.Reader("reread", "all"), remedy.Reader("reread", "nothing")))
 		}
 	}
 	return nil

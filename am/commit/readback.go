@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/weft-hadoop/weft/internal/abilities"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -63,8 +64,9 @@ func compare(ctx context.Context, o Options, target plugins.Rereader, unit plugi
 	case rows == unit.Counters.RowsWritten && hash == unit.Hash:
 		return nil
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMismatch, Op: what,
-		Hint: "the new files are in the target, but no old file was deleted and no location was switched; remove the new files, and submit the job under a new --run-id",
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMismatch, Op: what,
 		Err: fmt.Errorf("%d rows with the sum %016x were written, %d rows with the sum %016x are read back",
-			unit.Counters.RowsWritten, unit.Hash, rows, hash)}
+			unit.Counters.RowsWritten, unit.Hash, rows, hash)}).
+		WithAdvice(remedy.Hint("the new files are in the target, but no old file was deleted and no location was switched; remove the new files, and submit the job %s",
+			remedy.Resubmit))
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -99,8 +100,9 @@ func (a Admission) admit(ctx context.Context, database *sqldb.Database, targets 
 }
 
 func closedError(t sqlconn.Table, m mark) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonClosedMirror,
-		Err: fmt.Errorf("weft cutover has closed this mirror on %s, so table %s belongs to the application", m.Closed.Format(time.DateTime+" MST"), t),
-		Hint: "nothing was changed; remove this sync from its scheduler. " +
-			"To overwrite the target with the source again, and lose what the application has written, sync once with --take-over and without --every"}
+	return (&plugins.Error{Class: plugins.Fatal, Reason: job.ReasonClosedMirror,
+		Err: fmt.Errorf("weft cutover has closed this mirror on %s, so table %s belongs to the application", m.Closed.Format(time.DateTime+" MST"), t)}).
+		WithAdvice(remedy.Hint("%s; remove this sync from its scheduler. "+
+			"To overwrite the target with the source again, and lose what the application has written, sync once with %s and without %s",
+			remedy.NothingChanged, remedy.TakeOver, remedy.Every))
 }

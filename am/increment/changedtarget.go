@@ -2,12 +2,12 @@ package increment
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -29,8 +29,8 @@ func (s *search) checkTarget(ctx context.Context, loads []load) error {
 }
 
 // object refuses a run whose target does not fit its position.
-func (s *search) object(hint, format string, args ...any) error {
-	return s.refusal("nothing was changed; "+hint, format, args...)
+func (s *search) object(hint plugins.Advice, format string, args ...any) error {
+	return s.refusal(remedy.Hint("%s; %s", remedy.NothingChanged, hint), format, args...)
 }
 
 // refuseEmptying refuses a job that replaces all rows of one fixed target by the new ones. A job of FlinkX that names its start
@@ -46,8 +46,9 @@ func (s *search) refuseEmptying(loads []load) error {
 	if !losesRows && (hasTime(place) || !s.Spec.IsStrict()) { // a strict job is stopped before its first run
 		return nil
 	}
-	return s.refusal(`nothing was changed; to keep the older rows, append or upsert. To replace all rows, leave out --incremental or increColumn. `+
+	return s.refusal(remedy.Hint("%s; to keep the older rows, append or upsert. To replace all rows, leave out %s. "+
 		`In the reader, "reread": "window" reads the removed rows again, and "nothing" says that the target needs only the new ones`,
+		remedy.NothingChanged, remedy.Incremental),
 		"each run empties %s, but reads only the new rows: those of earlier runs would be lost", place)
 }
 
@@ -87,22 +88,18 @@ func (s *search) checkLost(ctx context.Context, loads []load) error {
 	if err != nil || lost == "" {
 		return err
 	}
-	return s.object(fmt.Sprintf("%s. If the old rows are not needed, %s continues after them", s.reloadHint(loads), s.setCommand(s.Location)),
+	return s.object(remedy.Hint("%s. If the old rows are not needed, %s continues after them", s.reloadHint(loads), s.setCommand(s.Location)),
 		"%s, but earlier runs have written the rows up to %s there: this run would add only the newer ones", lost, s.Location)
 }
 
 // reloadHint says how a lost target gets its rows back. A reset would also read those that are in the folders of other days.
-func (s *search) reloadHint(loads []load) string {
+func (s *search) reloadHint(loads []load) plugins.Advice {
 	written := filter(loads, func(l load) bool { return l.hasRows() && l.Rows > 0 && l.mayOverlap() })
 	here := filter(written, func(l load) bool { return l.inTarget })
 	if len(here) == 0 || len(here) == len(written) || !hasTime(fullName(s.Stream.Target)) {
-		return s.resetCommand() + " lets the next run start from the beginning"
+		return remedy.Hint("%s lets the next run start from the beginning", s.resetCommand())
 	}
-	flags := "--until " + job.ShellWord(here[len(here)-1].Until) + " --accept-deleted"
-	if here[0].From != "" {
-		flags = "--from " + job.ShellWord(here[0].From) + " " + flags
-	}
-	return "a new run with " + flags + " reads the rows of this target again"
+	return remedy.Hint("a new run with %s %s reads the rows of this target again", backFill(here[0].From, here[len(here)-1].Until), remedy.AcceptDeleted)
 }
 
 // checkBypassed objects if a run without increColumn has written to the target since the last incremental one.
@@ -119,7 +116,7 @@ func (s *search) checkBypassed(ctx context.Context) error {
 			return err
 		}
 		if run != "" {
-			return s.object(fmt.Sprintf("if the target has all rows up to a VALUE of %s and no others, %s continues there. Or empty the target, and %s starts from the beginning",
+			return s.object(remedy.Hint("if the target has all rows up to a VALUE of %s and no others, %s continues there. Or empty the target, and %s starts from the beginning",
 				s.Stream.Source.Column, s.setCommand("VALUE"), s.resetCommand()),
 				"run %s has written to %s without moving the position, which is at %s: rows could be lost or moved twice", job.WithoutTableRuns(run), fullName(s.Stream.Target), p.Location)
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -158,7 +159,8 @@ func (s *search) backFill(ctx context.Context, window, staying []load) error {
 	if until = cmp.Or(until, s.Location); until != "" {
 		r.until, s.limit = watermarksOf(until, s.Stream), &until
 		if _, _, ok := r.common(r); !ok {
-			return s.refusal("nothing was changed; --from is exclusive and --until inclusive. Without them a back-fill begins at startLocation and watermarks at the position",
+			return s.refusal(remedy.Hint("%s; %s is exclusive and %s inclusive. Without them a back-fill begins at startLocation and watermarks at the position",
+				remedy.NothingChanged, remedy.From, remedy.Until),
 				"no value is above %s and at most %s", r.from.location(), until)
 		}
 	}
@@ -172,7 +174,8 @@ func (s *search) backFill(ctx context.Context, window, staying []load) error {
 			return err
 		}
 		if outside {
-			return s.refusal("nothing was changed; without --from and --until the run reads all of these rows again. --accept-deleted gives up those outside of the range",
+			return s.refusal(remedy.Hint("%s; without %s and %s the run reads all of these rows again. %s gives up those outside of the range",
+				remedy.NothingChanged, remedy.From, remedy.Until, remedy.AcceptDeleted),
 				"%s removes the rows of %s, and the range does not cover all of them", s.removal.Key, l.describe())
 		}
 	}
@@ -180,7 +183,8 @@ func (s *search) backFill(ctx context.Context, window, staying []load) error {
 	if l == nil || err != nil {
 		return err
 	}
-	return s.refusal("nothing was changed; choose another range, or remove the rows of this range from the target and add --accept-deleted",
+	return s.refusal(remedy.Hint("%s; choose another range, or remove the rows of this range from the target and add %s",
+		remedy.NothingChanged, remedy.AcceptDeleted),
 		"%s has already moved rows of this range to %s: they would be there twice", l.describe(), fullName(l.Target))
 }
 
@@ -232,7 +236,8 @@ func (s *search) skipBackFills(ctx context.Context, staying []load) error {
 			continue
 		}
 		if !includes(l.relation) {
-			return s.refusal("nothing was changed; back-fill the missing rows with a condition that selects only them. Then "+s.setCommand(l.until.location())+" continues after all of them",
+			return s.refusal(remedy.Hint("%s; back-fill the missing rows with a condition that selects only them. Then %s continues after all of them",
+				remedy.NothingChanged, s.setCommand(l.until.location())),
 				"%s had another condition, and has moved some of the rows of this run", l.describe())
 		}
 		loaded, err := s.spanOf(ctx, l.from, l.until, l.Source)
@@ -258,10 +263,8 @@ func (s *search) skipBackFills(ctx context.Context, staying []load) error {
 
 // refuseGap returns the error for a back-fill that begins above the position.
 func (s *search) refuseGap(l load, begin watermarks) error {
-	options := "--until " + job.ShellWord(begin.location())
-	if s.Location != "" {
-		options = "--from " + job.ShellWord(s.Location) + " " + options
-	}
-	return s.refusal("nothing was changed; load the gap first: add "+options+" and take a new run id. Then repeat this command",
+	options := backFill(s.Location, begin.location())
+	return s.refusal(remedy.Hint("%s; load the gap first: add %s and take a new run id. Then repeat this command",
+		remedy.NothingChanged, options),
 		"the back-fill of %s lies above the position, and there are rows between them", l.describe())
 }

@@ -1,11 +1,11 @@
 package increment
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -36,7 +36,7 @@ func (start *StartPoint) NoteColumnKind(p *job.Plan, reader plugins.Reader) erro
 }
 
 func (s *search) kindRefusal(was, is string) error {
-	return s.object(fmt.Sprintf("find the VALUE that the newest row of the target has in the source now; %s continues after it", s.setCommand("VALUE")),
+	return s.object(remedy.Hint("find the VALUE that the newest row of the target has in the source now; %s continues after it", s.setCommand("VALUE")),
 		"%s has changed from %s to %s since the position was stored: %s may mean another value now, and rows could be lost or moved twice",
 		s.Stream.Source.Column, was, is, s.Location)
 }

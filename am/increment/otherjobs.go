@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -139,10 +140,10 @@ func (s *search) refuseTwins(ctx context.Context) error {
 		at = t.watermarksFor(t.Location, s.Stream).location()
 	}
 	text := fmt.Sprintf("job %s has a position for this source and target, with %s at %s, and this run would read these rows again", t.job, t.Stream.Source.Column, t.Location)
-	hint := s.setCommand(at) + " continues after them; " + s.resetCommand() + " reads all rows"
+	hint := remedy.Hint("%s continues after them; %s reads all rows", s.setCommand(at), s.resetCommand())
 	if s.writesByKey || s.removal.Extent == plugins.RemovesAll && !hasTime(fullName(s.Stream.Target)) {
 		s.Warnings = append(s.Warnings, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonPosition, Key: "increColumn", Text: text})
 		return nil
 	}
-	return s.refusal("nothing was changed; "+hint, "%s", text)
+	return s.refusal(remedy.Hint("%s; %s", remedy.NothingChanged, hint), "%s", text)
 }

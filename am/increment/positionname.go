@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -123,5 +124,6 @@ func (s *search) refuseOtherTarget(ctx context.Context, p checkpoint.Position) e
 			return nil
 		}
 	}
-	return s.refusal(`nothing was changed; give a second target another "positionName". If the target has moved, `+s.setCommand(p.Location)+" continues there", "%s", text)
+	return s.refusal(remedy.Hint(`%s; give a second target another "positionName". If the target has moved, %s continues there`,
+		remedy.NothingChanged, s.setCommand(p.Location)), "%s", text)
 }

@@ -7,18 +7,21 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // decideHint says how to answer the doubt about a position that is at a location.
-func (s *search) decideHint(location string) string {
-	return fmt.Sprintf("nothing was changed; if the target has the rows of this run up to %s, %s continues there. If it has none of them, %s reads them all. "+
-		`Runs with the same "positionName" share a position, and a variable in it gives each of its values one`, location, s.setCommand(location), s.resetCommand())
+func (s *search) decideHint(location string) plugins.Advice {
+	return remedy.Hint("%s; if the target has the rows of this run up to %s, %s continues there. If it has none of them, %s reads them all. "+
+		`Runs with the same "positionName" share a position, and a variable in it gives each of its values one`,
+		remedy.NothingChanged, location, s.setCommand(location), s.resetCommand())
 }
 
 // refusal returns the error for a run whose position is not clear.
-func (s *search) refusal(hint, format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition, Op: "find the position of job " + s.Spec.Name, Hint: hint, Err: fmt.Errorf(format, args...)}
+func (s *search) refusal(hint plugins.Advice, format string, args ...any) error {
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition, Op: "find the position of job " + s.Spec.Name,
+		Err: fmt.Errorf(format, args...)}).WithAdvice(hint)
 }
 
 // refuse returns the error for a run of which a step may have moved only some rows.
@@ -67,12 +70,14 @@ func differences(s, other *job.Stream) string {
 }
 
 // setCommand returns the command that lets the job continue after a location.
-func (s *search) setCommand(location string) string {
-	return s.Spec.Command("position set", "--at", job.ShellWord(location), s.placeOptions())
+func (s *search) setCommand(location string) remedy.Remedy {
+	return s.Spec.Remedy("position set", "--at", job.ShellWord(location), s.placeOptions())
 }
 
 // resetCommand returns the command that lets the job begin again.
-func (s *search) resetCommand() string { return s.Spec.Command("position reset", s.placeOptions()) }
+func (s *search) resetCommand() remedy.Remedy {
+	return s.Spec.Remedy("position reset", s.placeOptions())
+}
 
 // placeOptions say where the position is.
 func (s *search) placeOptions() (options string) {
@@ -83,4 +88,12 @@ func (s *search) placeOptions() (options string) {
 		return options + "--cluster"
 	}
 	return options + "--state-dir " + job.ShellWord(cmp.Or(s.Root.Location, s.Root.Dir))
+}
+
+// backFill selects the rows above from, which may be empty, up to until.
+func backFill(from, until string) plugins.Advice {
+	if from == "" {
+		return remedy.Hint("%s", remedy.Until.To(until))
+	}
+	return remedy.Hint("%s %s", remedy.From.To(from), remedy.Until.To(until))
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -183,7 +184,7 @@ func (s *search) refuseUnreadLoss(here []load, deleted plugins.Stream) error {
 			losesRows = losesRows && l.relation != plugins.Apart || includes(s.ranges.Compare(l.Source, deleted))
 		}
 		if l.Rows > 0 && losesRows {
-			return s.refusal(`let the statement delete only the rows that the reader selects, or accept the loss by "reread": "all" in the reader`,
+			return s.refusal(remedy.Hint(`let the statement delete only the rows that the reader selects, or accept the loss by "reread": "all" in the reader`),
 				"%s would also remove rows of %s, which this run does not read", s.removal.Key, l.describe())
 		}
 	}
@@ -228,8 +229,10 @@ const rereadHint = `say in the reader which rows are removed: "reread": "window"
 	`"all" reads all rows that the job selects, and "nothing" reads only new rows`
 
 func (s *search) unclearRemoval(format string, args ...any) error {
-	return s.refusal("nothing was changed. If the writer removes rows that this job does not read, give it a narrower statement or a target of its own. Otherwise "+rereadHint, format, args...)
+	return s.refusal(remedy.Hint("%s. If the writer removes rows that this job does not read, give it a narrower statement or a target of its own. Otherwise %s",
+		remedy.NothingChanged, rereadHint), format, args...)
 }
 
 // rangeHint is for a window whose range only the operator knows.
-const rangeHint = "nothing was changed; name the range of this target: add --from VALUE --until VALUE --accept-deleted"
+var rangeHint = remedy.Hint("%s; name the range of this target: add %s %s %s",
+	remedy.NothingChanged, remedy.From.To("VALUE"), remedy.Until.To("VALUE"), remedy.AcceptDeleted)

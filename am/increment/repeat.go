@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -23,7 +24,7 @@ func CheckRepeatable(ctx context.Context, o Options) error {
 	if s != nil {
 		return s.reader.Close()
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig,
-		Err:  errors.New("the job has the setting every, but is neither a sync nor incremental: each round would write the same rows again"),
-		Hint: "use weft sync, add --incremental COLUMN (in a job, increColumn), or remove every"}
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig,
+		Err: errors.New("the job has the setting every, but is neither a sync nor incremental: each round would write the same rows again")}).
+		WithAdvice(remedy.Hint("use weft sync, add %s, or remove %s", remedy.Incremental.To("COLUMN"), remedy.Every))
 }

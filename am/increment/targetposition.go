@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -101,7 +101,8 @@ func (s *search) refuseRestoredTarget(found tablesync.AppendsFound) error {
 			at = own.Location
 		}
 	}
-	return s.object(fmt.Sprintf("if the target has the rows up to %s and no later ones, %s reads the missing rows again", at, s.setCommand(at)),
+	return s.object(remedy.Hint("if the target has the rows up to %s and no later ones, %s reads the missing rows again",
+		at, s.setCommand(at)),
 		"%s was restored or replaced: it has %s, but run %s has added rows later, and this run would not read them again",
 		fullName(s.Stream.Target), has, job.WithoutTableRuns(found.Lost.Run))
 }
@@ -152,10 +153,10 @@ func (s *search) refuseUnknown(ctx context.Context, unknown []checkpoint.TargetP
 		}
 	}
 	at := cmp.Or(furthest.Location, "VALUE")
-	hint := fmt.Sprintf("use the state folder of that run if you have it. Otherwise, if the target has the rows of this job up to %s, %s continues after them. "+
+	hint := remedy.Hint("use the state folder of that run if you have it. Otherwise, if the target has the rows of this job up to %s, %s continues after them. "+
 		"If it has none of them, %s reads them all", at, s.setCommand(at), s.resetCommand())
 	if furthest.IsUnfinished {
-		hint = fmt.Sprintf("that run has not ended its commit, so the target may have all, some or none of its rows. "+
+		hint = remedy.Hint("that run has not ended its commit, so the target may have all, some or none of its rows. "+
 			"Make the target complete up to a VALUE of %s, without later rows; %s continues there", s.Stream.Source.Column, s.setCommand("VALUE"))
 	}
 	return s.object(hint, "run %s has added rows to %s that this run would write again: %w", job.WithoutTableRuns(furthest.Run), fullName(s.Stream.Target), ErrUnknownRun)
@@ -201,7 +202,7 @@ func (s *search) refuseResumeAfterRestore(ctx context.Context, planned time.Time
 		if err != nil || len(unknown) == 0 {
 			return err
 		}
-		return s.object("do not resume this run; the next run of the job says how to continue",
+		return s.object(remedy.Hint("do not resume this run; the next run of the job says how to continue"),
 			"run %s has ended in %s since this run was planned: %w", job.WithoutTableRuns(found.Own.Run), fullName(s.Stream.Target), ErrUnknownRun)
 	})
 }

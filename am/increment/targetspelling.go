@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -59,7 +60,7 @@ func (s *search) useStoredSpelling(ctx context.Context) error {
 		was := p.Stream.Target
 		if p.Stream.SourceKey == s.SourceKey && p.Location != "" && s.Stream.Source.Name == "" && !s.writesFolder &&
 			strings.EqualFold(was.Name, target.Name) && sameTargetServer(ctx, was, *target) {
-			return s.object("spell it as before. If it is another table, give the reader a positionName",
+			return s.object(remedy.Hint("spell it as before. If it is another table, give the reader a positionName"),
 				"earlier runs have written to %s, which may be the same table as %s: its rows could be moved twice", was.Name, target.Name)
 		}
 	}

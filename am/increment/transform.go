@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -58,8 +59,8 @@ func withFilters(unfiltered plugins.Relation, own, other string) plugins.Relatio
 func (s *search) warnOfOtherFilter(was *job.Stream) {
 	if filter := was.Source.Filter; s.Location != "" && filter != "" && filter != s.Stream.Source.Filter {
 		s.Warnings = append(s.Warnings, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonPosition, Key: "transform",
-			Text: fmt.Sprintf("position %s continues, but earlier runs have kept only the rows with %s; the others are not read again", s.Stream.ID, filter),
-			Hint: "load missing rows with --from and --until"})
+			Text: fmt.Sprintf("position %s continues, but earlier runs have kept only the rows with %s; the others are not read again", s.Stream.ID, filter)}.
+			WithAdvice(remedy.Hint("load missing rows with %s and %s", remedy.From, remedy.Until)))
 	}
 }
 
@@ -94,7 +95,7 @@ func (start *StartPoint) HideRefusal(spec *job.Spec, err error) error {
 	if spec.Table != nil {
 		command += " --table " + job.ShellWord(spec.Table.Name)
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition, Op: "find the position of job " + spec.Name,
-		Hint: "nothing was changed; " + command + " shows the position and what to do, with --cluster that of weft submit",
-		Err:  errors.New("it is not clear, or above all values of the source; these are not shown, because the transform hides increColumn")}
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition, Op: "find the position of job " + spec.Name,
+		Err: errors.New("it is not clear, or above all values of the source; these are not shown, because the transform hides increColumn")}).
+		WithAdvice(remedy.Hint("%s; %s shows the position and what to do, with --cluster that of weft submit", remedy.NothingChanged, command))
 }

@@ -3,11 +3,11 @@ package increment
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -36,7 +36,7 @@ func (s *search) checkUnfinished(ctx context.Context, loads []load) error {
 			if i < len(loads)-1 { // a later run has seen how it ended
 				continue
 			}
-			return s.object(fmt.Sprintf("if the target has its rows, %s continues after them", s.setCommand(s.Location)),
+			return s.object(remedy.Hint("if the target has its rows, %s continues after them", s.setCommand(s.Location)),
 				"it is unknown whether run %s has ended its commit: %v", job.WithoutTableRuns(l.Run), err)
 		}
 		if err != nil {
@@ -45,11 +45,9 @@ func (s *search) checkUnfinished(ctx context.Context, loads []load) error {
 		if !isStopped {
 			continue
 		}
-		run, options := job.WithoutTableRuns(l.Run), "--until "+job.ShellWord(l.Until)
-		if l.From != "" {
-			options = "--from " + job.ShellWord(l.From) + " " + options
-		}
-		hint := fmt.Sprintf("weft resume %s completes that commit. If it cannot, remove the visible files of that run, and run the job with %s --accept-deleted", run, options)
+		run, options := job.WithoutTableRuns(l.Run), backFill(l.From, l.Until)
+		hint := remedy.Hint("%s completes that commit. If it cannot, remove the visible files of that run, and run the job with %s %s",
+			remedy.Resume.Of(run), options, remedy.AcceptDeleted)
 		return s.object(hint, "run %s has moved the position to %s, but its commit has not ended: the target lacks rows that this run does not read", run, l.Until)
 	}
 	return nil

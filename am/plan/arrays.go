@@ -7,6 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -21,8 +22,9 @@ func (s *numberSizer) giveUpLists() (found []plugins.Finding) {
 		}
 		s.columns[i] = c.AsText()
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "types", Reason: plugins.ReasonSchema,
-			Text: fmt.Sprintf("column %q: the arrays become text, because a list cannot hold one of them", c.Name),
-			Hint: "look for " + oddElements(c) + ", other dimensions, and a first index other than 1. After you have changed these, --rebuild brings the lists back"})
+			Text: fmt.Sprintf("column %q: the arrays become text, because a list cannot hold one of them", c.Name)}.
+			WithAdvice(remedy.Hint("look for %s, other dimensions, and a first index other than 1. After you have changed these, %s brings the lists back",
+				oddElements(c), remedy.Rebuild)))
 	}
 	return found
 }

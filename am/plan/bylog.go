@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/internal/transform"
@@ -156,9 +157,10 @@ func (p changePlanner) applyWithDirtyRows(ctx context.Context, table decide.Tabl
 
 // refuseComparison is the failure of a job with --on-gap fail.
 func refuseComparison(why decide.Reason) error {
-	hint := "run it once with --on-gap compare. --by TABLE.compare compares a table in each sync"
+	hint := remedy.Hint("run it once with %s. %s compares a table in each sync", remedy.OnGap.To("compare"), remedy.By.To("TABLE.compare"))
 	if why.Remedy != "" {
-		hint += ". To end the comparisons: " + why.Remedy
+		hint = remedy.Hint("%s. To end the comparisons: %s", hint, why.Remedy)
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition, Err: errors.New("the table must be compared, because " + why.Text), Hint: hint}
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition,
+		Err: errors.New("the table must be compared, because " + why.Text)}).WithAdvice(hint)
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/cells"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/transform/expr"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -22,29 +23,30 @@ func (s *numberSizer) sizeCells(writer *abilities.Writer, target []plugins.Colum
 			continue
 		}
 		target[i] = plugins.Column{Name: c.Name, Kind: plugins.KindString, Nullable: true, SourceType: "text"}
-		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "types", Reason: plugins.ReasonSchema, Hint: hintForCells(name, c.Kind),
-			Text: fmt.Sprintf("column %q: all its cells are text, because it has %s", c.Name, cells.Misfits(c.Kind))})
+		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "types", Reason: plugins.ReasonSchema,
+			Text: fmt.Sprintf("column %q: all its cells are text, because it has %s", c.Name, cells.Misfits(c.Kind))}.
+			WithAdvice(hintForCells(name, c.Kind)))
 	}
 	source, err := s.inspectSource()
 	s.canRepeat = s.MayReplan && !source.mayHaveEffects && s.canDiscard(writer, source)
 	return found, err
 }
 
-func hintForCells(column string, kind plugins.Kind) string {
-	const leavesOut = " leaves such cells empty, and keeps the kind of the others"
+func hintForCells(column string, kind plugins.Kind) plugins.Advice {
+	const leavesOut = "%s leaves such cells empty, and keeps the kind of the others"
 	name := expr.Quote(column)
 	switch kind {
 	case plugins.KindFloat32, plugins.KindFloat64:
-		return columnFlag(column, fmt.Sprintf("if(abs(%[1]s) < 1e307, %[1]s, NULL)", name)) + leavesOut
+		return remedy.Hint(leavesOut, columnFlag(column, fmt.Sprintf("if(abs(%[1]s) < 1e307, %[1]s, NULL)", name)))
 	case plugins.KindDate, plugins.KindDatetime, plugins.KindTimestamp:
-		return columnFlag(column, fmt.Sprintf("if(year(%[1]s) > 1900, %[1]s, NULL)", name)) + leavesOut
+		return remedy.Hint(leavesOut, columnFlag(column, fmt.Sprintf("if(year(%[1]s) > 1900, %[1]s, NULL)", name)))
 	case plugins.KindTime:
-		return "to compute with it, let a query deliver its seconds"
+		return remedy.Hint("to compute with it, let a query deliver its seconds")
 	}
-	return "to sum it, " + columnFlag(column, "cast("+name+" as double)") + " rounds it to numbers"
+	return remedy.Hint("to sum it, %s rounds it to numbers", columnFlag(column, "cast("+name+" as double)"))
 }
 
-// columnFlag returns the words that give a column an expression.
-func columnFlag(column, expression string) string {
-	return "--column " + job.ShellWord(column+"="+expression)
+// columnFlag gives a column an expression.
+func columnFlag(column, expression string) remedy.Remedy {
+	return remedy.Column.To(column + "=" + expression)
 }

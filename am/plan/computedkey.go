@@ -24,8 +24,9 @@ func checkComputedKey(spec *job.Spec, writer *abilities.Writer, columns []plugin
 	for _, i := range matcher.MatchedColumns() {
 		name, isUnique := columns[i].Name, true
 		if steps.HasRepeatingMask(name) {
-			return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: transform.UniqueMaskHint,
-				Err: fmt.Errorf("the writer finds rows by column %q, which the transform masks: rows with the same mask would replace each other", name)}
+			return nil, (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig,
+				Err: fmt.Errorf("the writer finds rows by column %q, which the transform masks: rows with the same mask would replace each other", name)}).
+				WithAdvice(transform.UniqueMaskAdvice)
 		}
 		for _, text := range steps.ExpressionsOf(name) {
 			e, err := expr.Parse(text)

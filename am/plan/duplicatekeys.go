@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -21,7 +22,7 @@ import (
 // keyScanTimeout limits the search for duplicate keys, which only one process does.
 const keyScanTimeout = 10 * time.Minute
 
-const mergeHint = `If any one of such rows will do, add --setting mergeDuplicateKeys=true; in a job, "mergeDuplicateKeys": true in setting`
+var mergeHint = remedy.Hint("If any one of such rows will do, add %s", remedy.Setting("mergeDuplicateKeys", "true"))
 
 // checkDuplicateKeys refuses a run in which chance would decide which row of a key stays. The plan has its splits.
 func checkDuplicateKeys(ctx context.Context, o Options, plan *job.Plan, key upsertKey) (_ []plugins.Finding, err error) {
@@ -60,22 +61,22 @@ func checkDuplicateKeys(ctx context.Context, o Options, plan *job.Plan, key upse
 		return nil, fmt.Errorf("search the source for rows with one key: %w", err)
 	}
 	if supersedes {
-		return checkOrder(found, info.OrderHint)
+		return checkOrder(found, remedy.Of(info.OrderHint, info.OrderAdvice))
 	}
 	// The rows of files have an order, which one slot keeps. The last row of a key is then the one that is meant.
 	isOrdered := source == nil && (len(plan.Splits) == 1 || o.Spec.Setting.Channel <= 1)
 	plan.KeepsOrder = isOrdered && (found.conflicts > 0 || found.isPartial)
 	switch {
 	case found.conflicts > 0 && !isOrdered:
-		hint := "name a key that is unique in all rows; for merged tables, add --column 'shard=source_table()' or source_schema() to it. "
+		hint := remedy.Hint("name a key that is unique in all rows; for merged tables, add %s or source_schema() to it. ", remedy.Column.To("shard=source_table()"))
 		if source == nil {
-			hint = "name a key that is unique in all rows, or add --slots 1 to keep the last row of each key. "
+			hint = remedy.Hint("name a key that is unique in all rows, or add %s to keep the last row of each key. ", remedy.Slots.To("1"))
 		} else if sqlddl.IsUnique(source, plan.Columns, key.columns) {
-			hint = "give the key of the target a type and a collation that keep these values apart. "
+			hint = remedy.Hint("give the key of the target a type and a collation that keep these values apart. ")
 		}
-		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonRepeatedKey, Hint: hint + mergeHint,
+		return nil, (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonRepeatedKey,
 			Err: fmt.Errorf("the target would lose %s, because different rows have one key there, such as %s: %s",
-				phrase.Plural(found.conflicts, "row"), found.example, doubt)}
+				phrase.Plural(found.conflicts, "row"), found.example, doubt)}).WithAdvice(remedy.Hint("%s%s", hint, mergeHint))
 	case found.isPartial:
 		return keyFinding(plugins.Warn, mergeHint, "%s, and weft could not search all rows; of rows with one key the target keeps only one", doubt), nil
 	case found.repeats > 0:
@@ -95,20 +96,22 @@ func dependsOnOrder(spec *job.Spec, writer *abilities.Writer, key upsertKey) boo
 }
 
 // checkOrder refuses a key that has different last rows in two splits. Splits run in any order.
-func checkOrder(found duplicates, orderHint string) ([]plugins.Finding, error) {
-	hint := orderHint + ". " + mergeHint
+func checkOrder(found duplicates, orderHint plugins.Advice) ([]plugins.Finding, error) {
+	hint := remedy.Hint("%s. %s", orderHint, mergeHint)
 	switch {
 	case found.conflicts > 0:
-		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonRepeatedKey, Hint: hint,
-			Err: fmt.Errorf("an older row could replace a newer one, because several partitions have rows with one key, such as %s", found.example)}
+		return nil, (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonRepeatedKey,
+			Err: fmt.Errorf("an older row could replace a newer one, because several partitions have rows with one key, such as %s", found.example)}).
+			WithAdvice(hint)
 	case found.isPartial:
 		return keyFinding(plugins.Warn, hint, "weft could not search all rows; if several partitions have one key, an older row may stay"), nil
 	}
 	return nil, nil
 }
 
-func keyFinding(severity plugins.Severity, hint, format string, args ...any) []plugins.Finding {
-	return []plugins.Finding{{Severity: severity, Reason: plugins.ReasonSchema, Key: "writeMode", Hint: hint, Text: fmt.Sprintf(format, args...)}}
+func keyFinding[H remedy.Text](severity plugins.Severity, hint H, format string, args ...any) []plugins.Finding {
+	return []plugins.Finding{plugins.Finding{Severity: severity, Reason: plugins.ReasonSchema, Key: "writeMode",
+		Text: fmt.Sprintf(format, args...)}.WithAdvice(remedy.AsAdvice(hint))}
 }
 
 // definitionOf returns the definition of the source, or nil if it is no table.

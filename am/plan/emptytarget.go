@@ -7,6 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -37,13 +38,19 @@ func RequireEmpty(ctx context.Context, spec *job.Spec, plan *job.Plan, writer pl
 	if err := refuseUnfinished(ctx, abilities.OfWriter(writer), target); err != nil {
 		return err
 	}
-	hint := "nothing was changed; weft sync in place of weft copy keeps a copy current. " +
-		"Or repeat the command with --append, --replace or --upsert, as far as the target has them; a job can drop requireEmptyTarget"
-	if plan.Increment != nil {
-		hint = "nothing was changed; the first incremental run reads all rows. If a run has failed, its rows have gaps: weft resume continues it. " +
-			"If the target has all rows up to a value, name it: --after VALUE for weft copy, startLocation in a job"
+	hint := remedy.Hint("%s; %s in place of weft copy keeps a copy current. Or %s with %s, %s or %s, as far as the target has them",
+		remedy.NothingChanged, remedy.Command("sync"), remedy.Repeat, remedy.Append, remedy.Replace, remedy.Upsert)
+	if spec.FrontEnd().HasFile() {
+		hint = remedy.Hint("%s; a sync keeps a copy current. Or drop %s, and choose %s, %s or %s, as far as the target has them",
+			remedy.NothingChanged, remedy.Setting("requireEmptyTarget", ""), remedy.Append, remedy.Replace, remedy.Upsert)
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonExists, Hint: hint, Err: fmt.Errorf("%s is not empty", target)}
+	if plan.Increment != nil {
+		hint = remedy.Hint("%s; the first incremental run reads all rows. If a run has failed, its rows have gaps: %s continues it. "+
+			"If the target has all rows up to a value, name it: %s",
+			remedy.NothingChanged, remedy.Resume, remedy.After.To("VALUE"))
+	}
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonExists,
+		Err: fmt.Errorf("%s is not empty", target)}).WithAdvice(hint)
 }
 
 // NeedsEmptyTarget reports whether RequireEmpty refuses all rows in the target of a plan.
@@ -69,7 +76,8 @@ func refuseUnfinished(ctx context.Context, writer *abilities.Writer, target stri
 	if run == "" {
 		return err
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonUnfinished,
-		Err:  fmt.Errorf("%s is not empty: run %s has written a part of its rows there, in no fixed order, and has not ended", target, job.WithoutTableRuns(run)),
-		Hint: fmt.Sprintf("nothing was changed; weft resume %s continues it. To start again instead, delete its rows and add --give-up %s", job.WithoutTableRuns(run), run)}
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonUnfinished,
+		Err: fmt.Errorf("%s is not empty: run %s has written a part of its rows there, in no fixed order, and has not ended", target, job.WithoutTableRuns(run))}).
+		WithAdvice(remedy.Hint("%s; %s continues it. To start again instead, delete its rows and add %s",
+			remedy.NothingChanged, remedy.Resume.Of(job.WithoutTableRuns(run)), remedy.GiveUp.To(run)))
 }

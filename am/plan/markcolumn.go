@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/abilities"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -13,9 +14,9 @@ func checkMarkColumn(writer *abilities.Writer, source []plugins.Column) error {
 	marker := writer.DeleteMarker
 	for _, c := range source {
 		if marker != nil && c.Name != "" && strings.EqualFold(c.Name, marker.MarkColumn()) {
-			return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig,
-				Hint: "name a new column with --deleted-column; in a job, deletedColumn. First give it that name in the tables that have marks already",
-				Err:  fmt.Errorf("the source has a column %q, so deletes cannot be marked there", c.Name)}
+			return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig,
+				Err: fmt.Errorf("the source has a column %q, so deletes cannot be marked there", c.Name)}).
+				WithAdvice(remedy.Hint("name a new column with %s. First give it that name in the tables that have marks already", remedy.DeletedColumn))
 		}
 	}
 	return nil

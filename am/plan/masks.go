@@ -206,9 +206,9 @@ func (g maskGuard) check(ctx context.Context, earlier knowncolumns.List) error {
 }
 
 func (g maskGuard) refusal(s *knowncolumns.Suspicion) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonHiddenValues, Op: "transform",
-		Hint: catalogues.HintToDecide(g.Spec, s.Columns...),
-		Err:  fmt.Errorf("%s would reach the target without a mask, but %s", strings.Join(s.Columns, ", "), s.Why)}
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonHiddenValues, Op: "transform",
+		Err: fmt.Errorf("%s would reach the target without a mask, but %s", strings.Join(s.Columns, ", "), s.Why)}).
+		WithAdvice(catalogues.AdviceToDecide(g.Spec, s.Columns...))
 }
 
 func (g maskGuard) warnOfUnread(scan *knowncolumns.Scan) {
@@ -217,8 +217,8 @@ func (g maskGuard) warnOfUnread(scan *knowncolumns.Scan) {
 		names = append(names, g.made.Plan.Source[i].Name)
 	}
 	g.made.Findings = append(g.made.Findings, plugins.Finding{Severity: plugins.Warn, Key: "transform",
-		Text: "the source must be exported first, so weft cannot look for hidden values in " + strings.Join(names, ", "),
-		Hint: catalogues.HintToDecide(g.Spec, names...)})
+		Text: "the source must be exported first, so weft cannot look for hidden values in " + strings.Join(names, ", ")}.
+		WithAdvice(catalogues.AdviceToDecide(g.Spec, names...)))
 }
 
 // read gives a scan the rows that the run will read, until it has enough.

@@ -8,6 +8,8 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -24,9 +26,8 @@ func hasAllRows(spec *job.Spec, reader *abilities.Reader) bool {
 var ErrNoEffect = errors.New("would have no effect")
 
 func noEffect(flag, why string) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig,
-		Err:  fmt.Errorf("--%s %w, because %s", flag, ErrNoEffect, why),
-		Hint: fmt.Sprintf("leave --%s out; in a job, the setting %[1]s", flag)}
+	hint := remedy.Hint("leave %s out, also as a setting", remedy.Remedy{Kind: plugins.RemedyKind(flag)})
+	return fault.Fatal(plugins.ReasonConfig, hint, "--%s %w, because %s", flag, ErrNoEffect, why)
 }
 
 // checkRequest refuses a flag unless the job of one table replaces its rows from a source that has them all. Then it

@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/cells"
 	"github.com/weft-hadoop/weft/internal/support/digits"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/transform"
@@ -178,34 +179,35 @@ func (s *numberSizer) warnOfTexts(target []plugins.Column) (found []plugins.Find
 	for i, c := range target {
 		if c.Sizing != nil && c.Sizing.WhyText != "" && c.Kind == plugins.KindString {
 			found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "types", Reason: plugins.ReasonSchema,
-				Text: fmt.Sprintf("column %q: the numbers become text, because %s", c.Name, c.Sizing.WhyText),
-				Hint: "queries must cast the column to sort or sum it. " + hintForNumbers(s.columns[i])})
+				Text: fmt.Sprintf("column %q: the numbers become text, because %s", c.Name, c.Sizing.WhyText)}.
+				WithAdvice(remedy.Hint("queries must cast the column to sort or sum it. %s", hintForNumbers(s.columns[i]))))
 		}
 	}
 	return found
 }
 
 // hintForNumbers says how a column that has become a text stays one of numbers.
-func hintForNumbers(c plugins.Column) string {
-	const otherType = "--type gives it another type, and the rows that do not fit that are dirty"
+func hintForNumbers(c plugins.Column) plugins.Advice {
+	otherType := remedy.Hint("%s gives it another type, and the rows that do not fit that are dirty", remedy.Type)
 	if c.Digits != nil && c.Digits.HasNaN {
-		return "--reader specialValue=null reads those values as NULL. " + otherType
+		return remedy.Hint("%s reads those values as NULL. %s", remedy.Reader("specialValue", "null"), otherType)
 	}
-	return columnFlag(c.Name, "cast("+expr.Quote(c.Name)+" as double)") + " rounds it to numbers. " + otherType
+	return remedy.Hint("%s rounds it to numbers. %s", columnFlag(c.Name, "cast("+expr.Quote(c.Name)+" as double)"), otherType)
 }
 
 // hintForMisfits says how the numbers of a source get into a decimal that is too narrow.
-func hintForMisfits(from, to plugins.Column) string {
+func hintForMisfits(from, to plugins.Column) plugins.Advice {
 	const anew = "copy all rows into a new table or folder"
 	switch {
 	case from.Digits.HasNaN:
-		return anew + ", or read those values as NULL with --reader specialValue=null"
+		return remedy.Hint("%s, or read those values as NULL with %s", anew, remedy.Reader("specialValue", "null"))
 	case to.Precision == 0:
-		return anew + ", or round the numbers with --column"
+		return remedy.Hint("%s, or round the numbers with %s", anew, remedy.Column)
 	case from.Digits.Whole > to.Precision-to.Scale: // rounding frees no digit before the point
-		return anew
+		return remedy.Hint(anew)
 	}
-	return anew + ", or round the numbers with " + columnFlag(from.Name, fmt.Sprintf("round(%s, %d)", expr.Quote(from.Name), to.Scale))
+	return remedy.Hint("%s, or round the numbers with %s",
+		anew, columnFlag(from.Name, fmt.Sprintf("round(%s, %d)", expr.Quote(from.Name), to.Scale)))
 }
 
 // reviewTypes warns of the columns that the writer could not widen. The rows that do not fit those are dirty.
@@ -216,8 +218,8 @@ func (s *numberSizer) reviewTypes(target []plugins.Column) (found []plugins.Find
 		}
 		target[i].Sizing = nil
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "types", Reason: plugins.ReasonSchema,
-			Text: fmt.Sprintf("column %q: the source has %s, and this run cannot widen %s, so such rows are dirty", c.Name, digits.Describe(*s.columns[i].Digits), c.SourceType),
-			Hint: hintForMisfits(s.columns[i], c)})
+			Text: fmt.Sprintf("column %q: the source has %s, and this run cannot widen %s, so such rows are dirty", c.Name, digits.Describe(*s.columns[i].Digits), c.SourceType)}.
+			WithAdvice(hintForMisfits(s.columns[i], c)))
 	}
 	return found
 }

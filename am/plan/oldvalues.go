@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/transform/knowncolumns"
 	"github.com/weft-hadoop/weft/plugins"
@@ -58,24 +59,25 @@ func (g maskGuard) checkNewMasks(ctx context.Context, record *tablesync.Planner)
 
 // judgeOldValues takes the columns that the sync overwrites with a mask, and those that it no longer writes.
 func (g maskGuard) judgeOldValues(record *tablesync.Planner, writer *abilities.Writer, masked, leftOut []string) error {
-	const byHand = "erase or mask those values in the target yourself, and then sync once with --take-over"
+	byHand := remedy.Hint("erase or mask those values in the target yourself, and then sync once with %s", remedy.TakeOver)
 	columns, rows, hint := slices.Concat(masked, leftOut), "", byHand
 	switch {
 	case len(leftOut) > 0 && record.UpdatesInPlace():
 		columns, rows = leftOut, "its old rows, because the sync no longer writes that column"
 		if changes := g.made.Plan.SchemaChanges; changes != nil && len(changes.StaleColumns) > 0 && g.made.Plan.HasAllRows {
-			hint = "sync once with --prune, which drops the column. Or " + byHand
+			hint = remedy.Hint("sync once with %s, which drops the column. Or %s", remedy.Prune, byHand)
 		}
 	case len(columns) == 0:
 		return nil
 	case record.AppliesTopic():
 		rows = "the rows that the topic no longer has"
-		hint = "if the topic still has all rows of the target, sync once with --take-over. Otherwise sync into a new target, or " + byHand
+		hint = remedy.Hint("if the topic still has all rows of the target, sync once with %s. Otherwise sync into a new target, or %s",
+			remedy.TakeOver, byHand)
 	case !record.Settings.Removes():
 		rows = "the rows that the source has deleted, which --deletes " + record.Settings.Deletes + " leaves there"
-		hint = byHand + ". To delete those rows instead, sync once with --deletes apply"
+		hint = remedy.Hint("%s. To delete those rows instead, sync once with %s", byHand, remedy.Deletes.To("apply"))
 		if mark := record.Settings.MarkColumn(); mark != "" {
-			hint += fmt.Sprintf(" --column '%s=cast(null as timestamp)'", mark)
+			hint = remedy.Hint("%s %s", hint, remedy.Column.To(mark+"=cast(null as timestamp)"))
 		}
 	default:
 		return nil
@@ -88,8 +90,9 @@ func (g maskGuard) judgeOldValues(record *tablesync.Planner, writer *abilities.W
 	return nil
 }
 
-func oldValuesError(text, hint string) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonHiddenValues, Op: "transform", Hint: hint, Err: errors.New(text)}
+func oldValuesError[H remedy.Text](text string, hint H) error {
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonHiddenValues, Op: "transform",
+		Err: errors.New(text)}).WithAdvice(remedy.AsAdvice(hint))
 }
 
 func hasColumn(columns []plugins.Column, name string) bool {
@@ -186,13 +189,13 @@ func (g maskGuard) checkHistory(ctx context.Context, earlier knowncolumns.List) 
 	if shown == nil {
 		return nil
 	}
-	const hint = "begin a new history with the mask: give it another --name, and a new target. Then remove the old one"
+	hint := remedy.Hint("begin a new history with the mask: give it another %s, and a new target. Then remove the old one", remedy.Name)
 	names := strings.Join(shown, ", ")
 	if isKnown {
 		return oldValuesError("the job now hides "+names+", but the earlier rows of its history keep their clear values", hint)
 	}
-	g.made.Findings = append(g.made.Findings, plugins.Finding{Severity: plugins.Warn, Key: "transform", Hint: "if not, " + hint,
-		Text: "weft cannot tell whether the earlier runs of this history have hidden " + names})
+	g.made.Findings = append(g.made.Findings, plugins.Finding{Severity: plugins.Warn, Key: "transform",
+		Text: "weft cannot tell whether the earlier runs of this history have hidden " + names}.WithAdvice(remedy.Hint("if not, %s", hint)))
 	return nil
 }
 

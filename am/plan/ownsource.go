@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -122,7 +123,7 @@ func readInOneSplit(ctx context.Context, reader *abilities.Reader, plan *job.Pla
 			return err
 		}
 	}
-	return ownSourceError("remove that condition, and use --incremental, in a job increColumn",
+	return ownSourceError(remedy.Hint("remove that condition, and use %s", remedy.Incremental),
 		fmt.Sprintf("the source depends on a maximum or a count of the target, which each of its %d splits would change for the others: rows would be lost", len(plan.Splits)))
 }
 
@@ -174,8 +175,9 @@ func refuseOwnStore(ctx context.Context, source plugins.SourceInfo, writer Store
 	return nil
 }
 
-func ownSourceError(hint, text string) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonOwnSource, Op: "compare source and target", Hint: hint, Err: errors.New(text)}
+func ownSourceError[H remedy.Text](hint H, text string) error {
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonOwnSource, Op: "compare source and target",
+		Err: errors.New(text)}).WithAdvice(remedy.AsAdvice(hint))
 }
 
 // sharedTable finds a written table whose changes reach the source.

@@ -208,7 +208,7 @@ func mapColumns(ctx context.Context, w *abilities.Writer, source []plugins.Colum
 		texts = append(texts, f.Text)
 	}
 	if len(fails) > 0 {
-		return nil, findings, &plugins.Error{Class: plugins.Fatal, Reason: cmp.Or(fails[0].Reason, plugins.ReasonSchema), Hint: fails[0].Hint,
+		return nil, findings, &plugins.Error{Class: plugins.Fatal, Reason: cmp.Or(fails[0].Reason, plugins.ReasonSchema), Hint: fails[0].Hint, Advice: fails[0].Advice,
 			Op: "map columns to the target", Err: errors.New(strings.Join(texts, "; "))}
 	}
 	if len(target) != len(source) {

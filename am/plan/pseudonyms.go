@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
@@ -20,9 +21,9 @@ import (
 // pseudonymFacts decide whether a run may write its version of pseudonyms.
 type pseudonymFacts struct {
 	// earlier is 0 if no earlier run is known to have written pseudonyms.
-	version, earlier    int
-	isChosen, isCommand bool
-	isSync, takesOver   bool
+	version, earlier  int
+	isChosen          bool
+	isSync, takesOver bool
 	// isAdded says that the run continues from a position.
 	isAdded bool
 	// target names it if it has rows. keepsRows says that some may outlast the run.
@@ -35,7 +36,7 @@ func guardPseudonyms(ctx context.Context, o Options, made *Result, transforms *t
 	if transforms == nil || transforms.Pseudonyms() == 0 {
 		return nil
 	}
-	f := pseudonymFacts{version: transforms.Pseudonyms(), isChosen: o.Spec.HasChosenPseudonyms, isCommand: o.Spec.IsCommand(),
+	f := pseudonymFacts{version: transforms.Pseudonyms(), isChosen: o.Spec.HasChosenPseudonyms,
 		isSync: made.IsSync, isAdded: made.Plan.StartLocation != ""}
 	if f.version < transform.NewestPseudonyms {
 		made.Findings = append(made.Findings, f.warnOfOldVersion())
@@ -111,18 +112,16 @@ func (g maskGuard) checkOtherPseudonyms(ctx context.Context, f pseudonymFacts, w
 	return err
 }
 
-// setting returns the words that choose a version.
-func (f pseudonymFacts) setting(version int) string {
-	if f.isCommand {
-		return fmt.Sprintf("--pseudonyms %d", version)
-	}
-	return fmt.Sprintf(`"pseudonyms": %d in the transform`, version)
+// setting chooses a version.
+func (f pseudonymFacts) setting(version int) remedy.Remedy {
+	return remedy.Pseudonyms.To(fmt.Sprint(version))
 }
 
 func (f pseudonymFacts) warnOfOldVersion() plugins.Finding {
 	return pseudonymWarning(
 		fmt.Sprintf("the job keeps the pseudonyms of version %d, in which a masked UUID, hash or token can be matched with its original without the key", f.version),
-		f.setting(transform.NewestPseudonyms)+" gives safe ones. Use it in all jobs whose tables are joined. A sync then changes its rows; an append or upsert needs a new target")
+		remedy.Hint("%s gives safe ones. Use it in all jobs whose tables are joined. A sync then changes its rows; an append or upsert needs a new target",
+			f.setting(transform.NewestPseudonyms)))
 }
 
 // judge takes facts in which earlier is not version.
@@ -132,10 +131,10 @@ func (f pseudonymFacts) judge() ([]plugins.Finding, error) {
 	switch {
 	case isKnown && !f.isChosen && f.target != "":
 		return nil, pseudonymError(fmt.Sprintf("earlier runs have written the pseudonyms of version %d, and this one would write those of version %d", f.earlier, f.version),
-			fmt.Sprintf("%s keeps them, and %s changes them. Version %d is safe for UUIDs, hashes and tokens", f.setting(f.earlier), f.setting(f.version), transform.NewestPseudonyms))
+			remedy.Hint("%s keeps them, and %s changes them. Version %d is safe for UUIDs, hashes and tokens", f.setting(f.earlier), f.setting(f.version), transform.NewestPseudonyms))
 	case isKnown && hasRows && !f.takesOver:
 		return nil, pseudonymError(fmt.Sprintf("%s would keep rows with the pseudonyms of version %d beside those of version %d, which doubles rows and breaks joins", f.target, f.earlier, f.version),
-			"remove the target, and let this job write all rows again. Or keep the pseudonyms with "+f.setting(f.earlier))
+			remedy.Hint("remove the target, and let this job write all rows again. Or keep the pseudonyms with %s", f.setting(f.earlier)))
 	case isKnown:
 		return []plugins.Finding{pseudonymWarning(fmt.Sprintf("the pseudonyms change from version %d to version %d", f.earlier, f.version),
 			"masked UUIDs, hashes and tokens join only with those of the same version")}, nil
@@ -143,21 +142,23 @@ func (f pseudonymFacts) judge() ([]plugins.Finding, error) {
 		return nil, nil
 	case !f.isChosen && !f.isSync && (hasRows || f.isAdded):
 		return nil, pseudonymError("the run adds to earlier rows, and weft does not know the version of their pseudonyms",
-			fmt.Sprintf("add %s if weft 0.6.0 has masked them, and otherwise %s", keepOld, f.setting(f.version)))
+			remedy.Hint("add %s if weft 0.6.0 has masked them, and otherwise %s", keepOld, f.setting(f.version)))
 	case !f.isChosen:
 		return []plugins.Finding{pseudonymWarning(fmt.Sprintf("no earlier run of this command is known, so it gets the pseudonyms of version %d", f.version),
-			fmt.Sprintf("add %s if they must join with those of weft 0.6.0. %s ends this warning", keepOld, f.setting(f.version)))}, nil
+			remedy.Hint("add %s if they must join with those of weft 0.6.0. %s ends this warning", keepOld, f.setting(f.version)))}, nil
 	case hasRows:
 		return []plugins.Finding{pseudonymWarning(fmt.Sprintf("weft does not know whether the rows in %s have the pseudonyms of version %d", f.target, f.version),
-			"those of weft 0.6.0 need "+keepOld)}, nil
+			remedy.Hint("those of weft 0.6.0 need %s", keepOld))}, nil
 	}
 	return nil, nil
 }
 
-func pseudonymWarning(text, hint string) plugins.Finding {
-	return plugins.Finding{Severity: plugins.Warn, Key: "pseudonyms", Text: text, Hint: hint}
+func pseudonymWarning[H remedy.Text](text string, hint H) plugins.Finding {
+	return plugins.Finding{Severity: plugins.Warn, Key: "pseudonyms", Text: text}.WithAdvice(remedy.AsAdvice(hint))
 }
 
-func pseudonymError(text, hint string) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "transform", Hint: "nothing was changed; " + hint, Err: errors.New(text)}
+func pseudonymError[H remedy.Text](text string, hint H) error {
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "transform",
+		Err: errors.New(text)}).WithAdvice(remedy.Hint("%s; %s",
+		remedy.NothingChanged, hint))
 }

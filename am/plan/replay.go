@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
@@ -45,8 +46,9 @@ func (p changePlanner) planTopic(ctx context.Context, made *Result, names []stri
 	return r.carryOut(ctx)
 }
 
-func cannotFollow(table cdc.Table, why, hint string) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: hint, Err: fmt.Errorf("the sync cannot follow %s, because %s", table.Name, why)}
+func cannotFollow[H remedy.Text](table cdc.Table, why string, hint H) error {
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig,
+		Err: fmt.Errorf("the sync cannot follow %s, because %s", table.Name, why)}).WithAdvice(remedy.AsAdvice(hint))
 }
 
 // checkReplayed refuses a job that could not apply each change.
@@ -56,7 +58,8 @@ func (p changePlanner) checkReplayed(ctx context.Context, names []string, source
 		return table, cannotFollow(table, why, "filter when you query the target")
 	}
 	if !p.settings.UsesLog(names) || p.settings.CompareEvery != "" && p.settings.CompareEvery != audit.Never {
-		return table, cannotFollow(table, "a topic of changes may lack rows, so weft does not compare with it", "sync with --by log, and without --compare-every")
+		return table, cannotFollow(table, "a topic of changes may lack rows, so weft does not compare with it", remedy.Hint("sync with %s, and without %s",
+			remedy.By.To("log"), remedy.CompareEvery))
 	}
 	key, err := source.(changelog.Replayer).ChangeKey(ctx)
 	if err != nil {
@@ -184,7 +187,9 @@ func (r *replay) refusal() error {
 		return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Hint: "sync again",
 			Err: fmt.Errorf("%s has changed during the run: %s", r.topic.Name, why.Text)}
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition, Err: fmt.Errorf("changes of %s are lost: %s", r.topic.Name, why.Text),
-		Hint: "load the target from the database again, or empty it and let the producer send all rows. Then run the sync once with " +
-			"--on-gap skip --take-over --reader 'startLocation=TIME', where TIME is when that began"}
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition,
+		Err: fmt.Errorf("changes of %s are lost: %s", r.topic.Name, why.Text)}).
+		WithAdvice(remedy.Hint("load the target from the database again, or empty it and let the producer send all rows. "+
+			"Then run the sync once with %s %s %s, where TIME is when that began",
+			remedy.OnGap.To("skip"), remedy.TakeOver, remedy.Reader("startLocation", "TIME")))
 }

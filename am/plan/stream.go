@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/plugins"
@@ -27,7 +28,7 @@ func ForStream(ctx context.Context, spec *job.Spec, registry *plugins.Registry, 
 	}
 	for _, f := range made.Findings {
 		if f.Severity == plugins.Warn {
-			log.Warn(job.MessageOf(f), "subject", "plan", "hint", f.Hint)
+			log.Warn(job.MessageOf(f), "subject", "plan", "hint", remedy.OfFinding(f))
 		}
 	}
 	return made.streamed, nil

@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
@@ -89,15 +90,18 @@ func planChanges(ctx context.Context, o Options, made *Result, source []plugins.
 	case p.settings.UsesLog(names) && logged != nil:
 		err = p.setWay(p.planByLog(ctx, logged))
 	case p.settings.UsesLog(names):
-		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: "remove --by log, so that the sync compares. A topic needs --reader changes=FORMAT",
-			Err: fmt.Errorf("weft reads the logs of MySQL, MariaDB, PostgreSQL and MongoDB, and topics of changes, but none of %s", p.Spec.Reader.Plugin)}
+		return nil, (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig,
+			Err: fmt.Errorf("weft reads the logs of MySQL, MariaDB, PostgreSQL and MongoDB, and topics of changes, but none of %s", p.Spec.Reader.Plugin)}).
+			WithAdvice(remedy.Hint("remove %s, so that the sync compares. A topic needs %s",
+				remedy.By.To("log"), remedy.Reader("changes", "FORMAT")))
 	case database != nil:
 		recent, p.plan.ComparedBecause, err = p.choose(ctx, names, database.Shared())
 	case logged != nil && !p.settings.HasColumn():
 		p.plan.ComparedBecause = "the table is not synced by log"
 	default:
-		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: "remove --by, so that the sync compares",
-			Err: fmt.Errorf("%s cannot find recent rows by a column", o.Spec.Reader.Plugin)}
+		return nil, (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig,
+			Err: fmt.Errorf("%s cannot find recent rows by a column", o.Spec.Reader.Plugin)}).
+			WithAdvice(remedy.Hint("remove %s, so that the sync compares", remedy.By))
 	}
 	if err != nil {
 		return nil, err

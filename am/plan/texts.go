@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -55,11 +56,10 @@ func checkNestedTexts(from, to plugins.Column) error {
 	if err != nil || !turnsTextIntoNumber(source, target) {
 		return err
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema,
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema,
 		Err: fmt.Errorf("column %q is %s, and the target's %s would change texts such as 007",
-			from.Name, from.Nested, to.Nested),
-		Hint: fmt.Sprintf("give the target the type of the source, or write to a new table. "+
-			"To convert the texts, add --column '%[1]s=cast(%[1]s as string)'", from.Name)}
+			from.Name, from.Nested, to.Nested)}).
+		WithAdvice(remedy.Hint("give the target the type of the source, or write to a new table. To convert the texts, add %s", remedy.Column.To(from.Name+"=cast("+from.Name+" as string)")))
 }
 
 func turnsTextIntoNumber(from, to *hivetype.Type) bool {

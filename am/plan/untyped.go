@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/transform/expr"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -48,8 +49,8 @@ func (s *numberSizer) warnOfUntyped(ctx context.Context, writer *abilities.Write
 	for _, i := range numbers {
 		name := s.columns[i].Name
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "types", Reason: plugins.ReasonSchema,
-			Text: fmt.Sprintf("column %q: the numbers become text, because SQLite gives the column no type", target[i].Name),
-			Hint: "queries must cast the column to sort or sum it. " + columnFlag(name, "cast("+expr.Quote(name)+" as double)") + " gives a new table numbers"})
+			Text: fmt.Sprintf("column %q: the numbers become text, because SQLite gives the column no type", target[i].Name)}.
+			WithAdvice(remedy.Hint("queries must cast the column to sort or sum it. %s gives a new table numbers", columnFlag(name, "cast("+expr.Quote(name)+" as double)"))))
 	}
 	return found, err
 }

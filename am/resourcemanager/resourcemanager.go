@@ -239,7 +239,7 @@ func (d *Driver) addResponse(resp *amrm.Response) {
 	}
 	for _, ended := range resp.Completed {
 		why := hadoop.DiagnoseContainer(ended.Diagnostics, d.opts.Run)
-		d.pending.Ended = append(d.pending.Ended, am.EndedContainer{ID: ended.ID.String(), Exit: int(ended.Exit), Cause: why.Cause, Hint: why.Hint,
+		d.pending.Ended = append(d.pending.Ended, am.EndedContainer{ID: ended.ID.String(), Exit: int(ended.Exit), Cause: why.Cause, Hint: why.Hint, Advice: why.Advice,
 			Kind: kindOf(ended.Exit, ended.Diagnostics), Status: ended.Exit.String()})
 	}
 	if p := resp.Preempt; p != nil {

@@ -190,7 +190,7 @@ func (m *Machine) adopt() []job.AttemptID {
 		}
 		s.Attempts = max(s.Attempts, c.Attempt)
 		m.begin(s, &attempt{generation: c.Generation, number: c.Attempt, container: c.Container,
-			slot: slot, heard: m.now, since: m.now, dirty: c.Dirty, sample: c.Sample})
+			slot: slot, heard: m.now, since: m.now, dirty: c.Dirty, sample: example{c.Sample, c.Constraint}})
 		if c.Unit >= s.Next && !s.Done {
 			m.setLive(s.attempt, c.Counters)
 		}

@@ -20,6 +20,8 @@ type Config struct {
 	MaxAttempts int
 	// Limit is the limit of dirty rows.
 	Limit job.ErrorLimit
+	// HasNoJobFile says that the user knows no key of Limit, so that a message names none.
+	HasNoJobFile bool
 	// Lease is the time without a message after which an attempt is lost; default 30 s.
 	Lease time.Duration
 	// CommitWindow is the time since the last answer of the ResourceManager after which no

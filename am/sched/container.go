@@ -78,7 +78,7 @@ func (m *Machine) containerEnded(ev ContainerEnded) {
 	case kind == EndByExit:
 		kind = EndHarmless
 	}
-	m.end(ev.Container, kind, Failure{Cause: cause, Hint: ev.Hint})
+	m.end(ev.Container, kind, Failure{Cause: cause, Hint: ev.Hint, Advice: ev.Advice})
 }
 
 // waitForFiles reports whether the run waits for the files that a node could not fetch. It does so while

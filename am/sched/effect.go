@@ -5,6 +5,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -97,6 +98,10 @@ type Failure struct {
 	Reason plugins.Reason
 	Cause  string
 	Hint   string
+	// Advice has the remedies of Hint as data.
+	Advice plugins.Advice
+	// Facts say more about the cause.
+	Facts job.Facts
 }
 
 // after adds how many rows of the split had been read. This helps to find the row that caused
@@ -123,3 +128,6 @@ func (JournalFailure) effect()    {}
 func (VerifyTarget) effect()      {}
 func (Commit) effect()            {}
 func (Finish) effect()            {}
+
+// Remedies returns the hint of the failure as data.
+func (f Failure) Remedies() plugins.Advice { return remedy.Of(f.Hint, f.Advice) }

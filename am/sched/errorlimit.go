@@ -21,19 +21,20 @@ func (m *Machine) checkLimit() {
 	sum := m.accepted
 	sum.Add(m.live)
 	sum.RowsRead += m.unreadRows
-	if text := exceeded(m.config.Limit, sum, m.allDone()); text != "" {
+	if kind := exceeded(m.config.Limit, sum, m.allDone()); kind != "" {
 		// finish adds the reasons, because attempts still report some while they drain.
-		m.stopRun(job.StateFailed, Failure{Reason: job.ReasonErrorLimit, Cause: text}, m.config.DrainDeadline)
+		why := Failure{Reason: job.ReasonErrorLimit, Cause: m.describeExcess(kind, sum), Facts: job.Facts{Limit: kind}}
+		m.stopRun(job.StateFailed, why, m.config.DrainDeadline)
 	}
 }
 
-// exceeded returns a text that names the exceeded limit, or "".
+// exceeded returns the exceeded limit, or "".
 //
 // The percentage is checked from minSample rows on and at the end. Percentage 0 is exceeded by
 // the first dirty row. DataX jobs check the percentage only at the end.
-func exceeded(limit job.ErrorLimit, c plugins.Counters, end bool) string {
+func exceeded(limit job.ErrorLimit, c plugins.Counters, end bool) job.LimitKind {
 	if limit.Record >= 0 && c.RowsDirty > limit.Record {
-		return fmt.Sprintf("%s, more than errorLimit.record %d", phrase.Plural(int(c.RowsDirty), "dirty row"), limit.Record)
+		return job.LimitRecord
 	}
 	if limit.Percentage < 0 || c.RowsDirty == 0 {
 		return ""
@@ -42,21 +43,39 @@ func exceeded(limit job.ErrorLimit, c plugins.Counters, end bool) string {
 	if limit.Dialect == plugins.DialectDataX {
 		enough = end
 	}
-	share := 100 * float64(c.RowsDirty) / float64(max(c.RowsRead, 1))
-	if !enough || share <= limit.Percentage {
+	if !enough || dirtyPercent(c) <= limit.Percentage {
 		return ""
 	}
-	return fmt.Sprintf("%d of %d rows are dirty (%.4g %%), more than errorLimit.percentage %g",
-		c.RowsDirty, c.RowsRead, share, limit.Percentage)
+	return job.LimitPercentage
+}
+
+func dirtyPercent(c plugins.Counters) float64 {
+	return 100 * float64(c.RowsDirty) / float64(max(c.RowsRead, 1))
+}
+
+// describeExcess says how the dirty rows exceed a limit. It names the key of the limit only if the user has a job file.
+func (m *Machine) describeExcess(kind job.LimitKind, c plugins.Counters) string {
+	name, unit := "errorLimit."+string(kind), ""
+	if m.config.HasNoJobFile {
+		name, unit = "the error limit of", " %"
+	}
+	if kind == job.LimitRecord {
+		return fmt.Sprintf("%s, more than %s %d", phrase.Plural(int(c.RowsDirty), "dirty row"), name, m.config.Limit.Record)
+	}
+	return fmt.Sprintf("%d of %d rows are dirty (%.4g %%), more than %s %g%s",
+		c.RowsDirty, c.RowsRead, dirtyPercent(c), name, m.config.Limit.Percentage, unit)
 }
 
 // reasons has the number of dirty rows by code, and one example.
 type reasons struct {
 	codes  map[plugins.RowCode]int64
-	sample string
+	sample example
 }
 
-func (r *reasons) add(codes map[plugins.RowCode]int64, sample string) {
+// example describes one dirty row, and names the constraint that has refused it.
+type example struct{ text, constraint string }
+
+func (r *reasons) add(codes map[plugins.RowCode]int64, sample example) {
 	if len(codes) > 0 && r.codes == nil {
 		r.codes = map[plugins.RowCode]int64{}
 	}
@@ -80,7 +99,7 @@ func (m *Machine) reasons() *reasons {
 // one. Rows of repeated units are counted each time.
 func (m *Machine) Dirty() (map[plugins.RowCode]int64, string) {
 	all := m.reasons()
-	return all.codes, all.sample
+	return all.codes, all.sample.text
 }
 
 // DiscardedDirty returns the dirty files of the units that were discarded when the run stopped.
@@ -99,8 +118,8 @@ func (r *reasons) String() string {
 		parts = append(parts, fmt.Sprintf("%s %d", code, r.codes[code]))
 	}
 	text := "; " + strings.Join(parts, ", ")
-	if r.sample != "" {
-		text += "; for example " + r.sample
+	if r.sample.text != "" {
+		text += "; for example " + r.sample.text
 	}
 	return text
 }

@@ -76,6 +76,8 @@ type ContainerEnded struct {
 	Container   string
 	Exit        int
 	Cause, Hint string
+	// Advice has the remedies of Hint as data.
+	Advice plugins.Advice
 	// Kind is what Exit means on this cluster. Status is Exit in words; the default is its number.
 	Kind   EndKind
 	Status string
@@ -140,6 +142,10 @@ type Kill struct {
 	Reason plugins.Reason
 	Cause  string
 	Hint   string
+	// Advice has the remedies of Hint as data.
+	Advice plugins.Advice
+	// Facts say more about the cause.
+	Facts job.Facts
 }
 
 // CannotContinue ends the run at once. Examples of reasons are that planning failed, that the

@@ -20,9 +20,9 @@ import (
 // fatal stores the fatal error of an attempt.
 func (m *Machine) fatal(s *split, e umbilical.AttemptEnd) {
 	a := s.attempt
-	a.fatal = &Failure{Reason: e.Reason, Cause: fmt.Sprintf("split %d: %s", s.ID, e.Cause), Hint: e.Hint}
+	a.fatal = &Failure{Reason: e.Reason, Cause: fmt.Sprintf("split %d: %s", s.ID, e.Cause), Hint: e.Hint, Advice: e.Advice, Facts: e.Facts}
 	a.endsRunAt = m.now.Add(m.config.FatalErrorDelay)
-	a.dirty, a.sample = nil, "" // endedDirty has them already
+	a.dirty, a.sample = nil, example{} // endedDirty has them already
 	s.cause, m.doubted[s.ID] = e.Cause, s
 }
 

@@ -225,7 +225,7 @@ func (m *Machine) kill(ev Kill) {
 	if ev.Reason == job.ReasonKilled {
 		state = job.StateKilled
 	}
-	m.stopRun(state, Failure{Reason: ev.Reason, Cause: ev.Cause, Hint: ev.Hint}, ev.Grace)
+	m.stopRun(state, Failure{Reason: ev.Reason, Cause: ev.Cause, Hint: ev.Hint, Advice: ev.Advice, Facts: ev.Facts}, ev.Grace)
 	if m.phase == draining { // a second Kill can shorten the time
 		if until := m.now.Add(ev.Grace); until.Before(m.drainUntil) {
 			m.drainUntil = until
@@ -293,7 +293,9 @@ func (m *Machine) commitFailed(ev CommitFailed) {
 func (m *Machine) finish(f Finish) {
 	m.phase, m.ending = finished, f
 	if f.Failure.Reason == job.ReasonErrorLimit {
-		f.Failure.Cause += m.reasons().String()
+		all := m.reasons()
+		f.Failure.Cause += all.String()
+		f.Failure.Facts.Constraint = all.sample.constraint
 	}
 	for _, s := range slices.Collect(maps.Values(m.moving)) {
 		m.endAttempt(s)

@@ -74,7 +74,7 @@ func (m *Machine) reported(ev Reported) {
 		m.observe(s, ev.Progress)
 	}
 	if ev.Dirty != nil && a.fatal == nil {
-		a.dirty, a.sample = ev.Dirty, ev.Sample
+		a.dirty, a.sample = ev.Dirty, example{ev.Sample, ev.Constraint}
 	}
 	m.checkLimit()
 	directive := m.directive(ev.Container)
@@ -147,9 +147,9 @@ func (m *Machine) attemptEnded(ev AttemptEnded) {
 		return
 	}
 	if ev.Dirty == nil { // use its last report
-		ev.Dirty, ev.Sample = a.dirty, a.sample
+		ev.Dirty, ev.Sample, ev.Constraint = a.dirty, a.sample.text, a.sample.constraint
 	}
-	m.endedDirty.add(ev.Dirty, ev.Sample)
+	m.endedDirty.add(ev.Dirty, example{ev.Sample, ev.Constraint})
 	switch {
 	case isFatal(ev.AttemptEnd):
 		m.fatal(s, ev.AttemptEnd)
@@ -157,7 +157,7 @@ func (m *Machine) attemptEnded(ev AttemptEnded) {
 	case ev.Outcome == umbilical.OutcomeFailed && ev.Class == plugins.Lost:
 		m.lost(s, ev.Cause)
 	case ev.Outcome == umbilical.OutcomeFailed:
-		m.failedFor(s, Failure{Reason: ev.Reason, Cause: ev.Cause, Hint: ev.Hint})
+		m.failedFor(s, Failure{Reason: ev.Reason, Cause: ev.Cause, Hint: ev.Hint, Advice: ev.Advice, Facts: ev.Facts})
 	case ev.Outcome == umbilical.OutcomeDone && !s.Done:
 		m.failed(s, "the attempt reported its end, but its last unit was not accepted")
 	case ev.Outcome == umbilical.OutcomeDrained:

@@ -49,7 +49,7 @@ type attempt struct {
 	since       time.Time        // when its unit began, or when this generation first heard of it
 	live        plugins.Counters // of the unit in progress
 	dirty       map[plugins.RowCode]int64
-	sample      string
+	sample      example
 	pace        pace
 	fatal       *Failure  // it has ended with this fatal error; see fatalerror.go
 	endsRunAt   time.Time // when the fatal error ends the run

@@ -11,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -328,9 +329,9 @@ func (g *Coordinator) checkLost() {
 		cause += ": " + g.refusal
 	}
 	if g.o.Loss != job.LossDegrade {
-		g.fail(&plugins.Error{Class: plugins.Lost, Reason: plugins.ReasonSnapshotLost, Op: "read in one snapshot",
-			Hint: "weft resume RUN --consistency split reads the remaining rows as they are now, --from-scratch starts again; onSnapshotLoss: degrade continues automatically",
-			Err:  errors.New(cause)})
+		g.fail((&plugins.Error{Class: plugins.Lost, Reason: plugins.ReasonSnapshotLost, Op: "read in one snapshot", Err: errors.New(cause)}).
+			WithAdvice(remedy.Hint("%s reads the remaining rows as they are now, %s starts again; onSnapshotLoss: degrade continues automatically",
+				remedy.Consistency.To("split").Of(remedy.AnyRun), remedy.FromScratch)))
 		return
 	}
 	g.phase, g.degraded = off, cause

@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -66,7 +67,7 @@ func (s *search) findStartRows(ctx context.Context) error {
 		return r.VisitRows(ctx, condition, s.collector(t, nil, true))
 	})
 	if err == nil && len(t.identity.has) == 0 {
-		return refusal("check the condition; nothing was changed", "table %s has no start row, so the subset would be empty", t.Name)
+		return refusal(remedy.Hint("check the condition; %s", remedy.NothingChanged), "table %s has no start row, so the subset would be empty", t.Name)
 	}
 	return err
 }
@@ -157,7 +158,7 @@ func (s *search) collector(t *table, found *keySet, bringsChildren bool) func(*p
 	return func(b *plugins.Batch) error {
 		for _, set := range sets {
 			if set.add(b); len(set.has) > mostKeys {
-				return refusal("choose fewer start rows, or name the table and its parents in --subset-whole", "the subset has more than %d keys of table %s", mostKeys, t.Name)
+				return refusal(remedy.Hint("choose fewer start rows, or name the table and its parents in %s", remedy.SubsetWhole), "the subset has more than %d keys of table %s", mostKeys, t.Name)
 			}
 		}
 		if t.identity != nil && t.identity.hasNull {

@@ -18,6 +18,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -42,7 +43,7 @@ func Select(ctx context.Context, o Options, list []job.Table) (err error) {
 		return nil
 	}
 	if p, _ := o.Registry.Reader(o.Spec.Reader.Plugin); !slices.Contains(systems, p.Name) {
-		return refusal("give each table a condition with --table-where", "weft follows the foreign keys of MySQL, MariaDB, PostgreSQL and SQLite, but none of %s", p.Name)
+		return refusal(remedy.Hint("give each table a condition with %s", remedy.TableWhere), "weft follows the foreign keys of MySQL, MariaDB, PostgreSQL and SQLite, but none of %s", p.Name)
 	}
 	if o.Spec.Pool == nil {
 		o.Spec = o.Spec.WithPool()
@@ -71,14 +72,14 @@ func Select(ctx context.Context, o Options, list []job.Table) (err error) {
 	}
 	if len(unreached) > 0 && o.Log != nil {
 		o.Log.Warn("these tables get no rows, because no foreign key leads from the subset to them: "+sqlconn.ShortList(unreached),
-			"subject", "subset", "hint", "--subset-whole TABLES copies all rows of such tables")
+			"subject", "subset", "hint", remedy.Hint("%s copies all rows of such tables", remedy.SubsetWhole.To("TABLES")))
 	}
 	return nil
 }
 
 // checkJob refuses the job of a table that would read only a part of the chosen rows.
 func (s *search) checkJob(one *job.Spec) error {
-	const hint = "remove it; a sync without --by compares the whole subset in each run"
+	hint := remedy.Hint("remove it; a sync without %s compares the whole subset in each run", remedy.By)
 	settings, _ := tablesync.SettingsOf(one, s.Registry) // a copy has none
 	switch {
 	case settings.HasLog() || settings.HasColumn():
@@ -86,11 +87,11 @@ func (s *search) checkJob(one *job.Spec) error {
 	case one.ReadsHistory(s.Registry):
 		return refusal(hint, "a subset takes no --history, because a row can enter it without a change of its own")
 	case one.Setting.Limit > 0:
-		return refusal("--subset-rows N limits the start rows", "a subset takes no --limit, because that would leave out parent rows")
+		return refusal(remedy.Hint("%s limits the start rows", remedy.SubsetRows.To("N")), "a subset takes no --limit, because that would leave out parent rows")
 	case one.Filter() != "":
 		return refusal("move the condition into the reader's where", "the transform of table %s has a condition, which may leave out parent rows", one.TableName())
 	case len(one.Table.Sources) != 1:
-		return refusal("remove --merge", "a subset cannot merge tables, as the job does for %s", one.TableName())
+		return refusal(remedy.Hint("remove %s", remedy.Merge), "a subset cannot merge tables, as the job does for %s", one.TableName())
 	}
 	return nil
 }
@@ -116,6 +117,7 @@ func (s *search) tableNamed(name string) (*table, error) {
 	return similar[0], nil
 }
 
-func refusal(hint, format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "subset", Hint: hint, Err: fmt.Errorf(format, args...)}
+func refusal[H remedy.Text](hint H, format string, args ...any) error {
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "subset",
+		Err: fmt.Errorf(format, args...)}).WithAdvice(remedy.AsAdvice(hint))
 }

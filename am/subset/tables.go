@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/internal/transform/expr"
 	"github.com/weft-hadoop/weft/plugins"
@@ -150,7 +151,7 @@ func (s *search) findIdentities() (err error) {
 	}
 	switch {
 	case s.start.isWhole:
-		return refusal("remove it from --subset-whole", "%s is the start table, so the subset has only some of its rows", s.start.Name)
+		return refusal(remedy.Hint("remove it from %s", remedy.SubsetWhole), "%s is the start table, so the subset has only some of its rows", s.start.Name)
 	case s.start.identity == nil:
 		return refusal("start at a table that has one", "the start table %s has no primary key", s.start.Name)
 	}

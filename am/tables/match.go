@@ -9,12 +9,15 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // catalogue has the tables of the source, and knows which rule has taken each.
 type catalogue struct {
+	// front decides how a message names a rule.
+	front    remedy.FrontEnd
 	list     func(schema string) ([]plugins.Table, error)
 	log      *slog.Logger
 	schemas  map[string]*schema
@@ -79,7 +82,7 @@ func (c *catalogue) schemasOf(index int, rule job.Rule) (names []string, isOpen 
 		}
 		found, missing, err := c.allSchemas.matching(entry)
 		if err != nil || missing != "" && !rule.Skip && !rule.Optional {
-			return nil, false, refusal("only a database with schemas has them listed; a pattern matches whole names", "tables[%d]: no schema matches %q", index, entry)
+			return nil, false, refusal("only a database with schemas has them listed; a pattern matches whole names", "%s: no schema matches %q", c.place(index, rule.Skip), entry)
 		}
 		for _, s := range found {
 			names = append(names, s.Name)
@@ -108,6 +111,17 @@ func (c *catalogue) takeAll(rules []job.Rule) (taken [][]plugins.Table, err erro
 	return taken, nil
 }
 
+// place names a rule as the user has written it: by its place in the job file, or by the flag that has made it.
+func (c *catalogue) place(index int, skips bool) string {
+	switch {
+	case c.front.HasFile():
+		return fmt.Sprintf("tables[%d]", index)
+	case skips:
+		return c.front.Words(remedy.Exclude)
+	}
+	return c.front.Words(remedy.Table)
+}
+
 // take returns the tables that a rule matches and that no earlier rule has taken. An entry must match in each schema
 // that the rule names, but only in one of those that a pattern selects.
 func (c *catalogue) take(index int, rule job.Rule) (taken []plugins.Table, err error) {
@@ -121,7 +135,7 @@ func (c *catalogue) take(index int, rule job.Rule) (taken []plugins.Table, err e
 		if err != nil {
 			return nil, err
 		}
-		where := fmt.Sprintf("tables[%d]", index)
+		where := c.place(index, rule.Skip)
 		if name != "" && !isOpen {
 			where += " in schema " + name
 		}
@@ -133,14 +147,17 @@ func (c *catalogue) take(index int, rule job.Rule) (taken []plugins.Table, err e
 				return nil, refusal("", "%s: %w", where, err)
 			case isOpen && (isFound[entry] || i < len(schemas)-1):
 			case missing != "" && !mayMiss:
-				return nil, refusal(s.hint(missing), "%s: no table matches %q", where, missing)
+				return nil, refusal(s.hint(missing, c.front), "%s: no table matches %q", where, missing)
 			case missing == entry && !rule.Optional && !namepattern.IsRegexp(entry): // a misspelled name lets its table through
-				c.log.Warn(fmt.Sprintf("%s skips %q, but there is no such table", where, entry), "subject", "tables", "hint", s.hint(entry))
+				c.log.Warn(fmt.Sprintf("%s skips %q, but there is no such table", where, entry), "subject", "tables", "hint", s.hint(entry, c.front))
 			}
 			free, earlier := c.own(found, owner{index, rule.Skip})
 			if earlier != nil && entry != job.MatchAll && !(earlier.skips && mayMiss) {
-				return nil, refusal("the first rule that matches a table takes it: put the more special rule first",
-					"%s: %q has no effect, because tables[%d] takes its tables", where, entry, earlier.rule)
+				hint := "the first rule that matches a table takes it: put the more special rule first"
+				if !c.front.HasFile() {
+					hint = "remove one of them"
+				}
+				return nil, refusal(hint, "%s: %q has no effect, because %s takes its tables", where, entry, c.place(earlier.rule, earlier.skips))
 			}
 			taken = append(taken, free...)
 		}
@@ -222,23 +239,29 @@ func (s *schema) matching(entry string) (found []plugins.Table, missing string, 
 }
 
 // hint says what to do about a name or pattern that matches nothing.
-func (s *schema) hint(entry string) string {
-	const optional = `"optional": true allows a rule that matches nothing`
+func (s *schema) hint(entry string, front remedy.FrontEnd) plugins.Advice {
+	optional := ""
+	if front.HasFile() {
+		optional = `; "optional": true allows a rule that matches nothing`
+	}
 	names := make([]string, len(s.tables))
 	for i, t := range s.tables {
 		names[i] = t.Name
 	}
 	switch similar := spelling.DidYouMean(entry, names); {
 	case len(names) == 0:
-		return "the account sees no table there: check the database, the schema and the privileges; " + optional
+		return remedy.Hint("the account sees no table there: check the database, the schema and the privileges%s", optional)
 	case namepattern.IsRegexp(entry) || entry == job.MatchAll:
-		return "a pattern matches whole names in their own case, and no views; " + optional
+		return remedy.Hint("a pattern matches whole names in their own case, and no views%s", optional)
 	case strings.ContainsAny(entry, "*%"):
-		return fmt.Sprintf("a pattern is a regular expression: write %q", strings.NewReplacer("*", ".*", "%", ".*").Replace(entry))
+		return remedy.Hint("a pattern is a regular expression: write %q", strings.NewReplacer("*", ".*", "%", ".*").Replace(entry))
 	case similar != "":
-		return similar
+		return remedy.AsAdvice(similar)
 	case strings.Contains(entry, "."):
-		return `give the schema in "schema", and only the name of the table in "match"`
+		return remedy.JobHint("give the schema in %s, and only the name of the table in %s", remedy.Schema, remedy.Table)
 	}
-	return "if the source has dropped it, take its name out of the job, or out of flags such as --table and --mask; " + optional
+	if front.HasFile() {
+		return remedy.Hint("if the source has dropped it, take its name out of the job%s", optional)
+	}
+	return remedy.Hint("if the source has dropped it, take its name out of flags such as %s and %s", remedy.Table, remedy.Mask)
 }

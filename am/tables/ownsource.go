@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -48,7 +49,7 @@ func refuseOwnSources(ctx context.Context, o Options, list []job.Table) (err err
 					return fmt.Errorf("compare source and target: %w", err)
 				}
 				if isSource {
-					return refusal(`write to another database or schema, or leave that table out: --exclude for weft copy, "skip" in a job`,
+					return refusal(remedy.Hint("write to another database or schema, or leave that table out: %s", remedy.Exclude),
 						"the target of table %q is %s, which the run also reads as table %q", t.Name, target, read.table.Name)
 				}
 			}

@@ -9,8 +9,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/weft-hadoop/weft/am/catalogues"
-	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -91,7 +91,7 @@ func (s shadowSearch) selected(ctx context.Context, rule int) (tables []plugins.
 		} else if s.Log != nil {
 			s.Log.Warn(fmt.Sprintf("table %s is left out: it looks like the shadow table of an online schema change, "+
 				"and may vanish, or have values that the job hides or leaves out", nameOf(t, true)), "subject", "tables",
-				"hint", `if it is a table of your own, add its name to "match" or --table, as in --table `+job.ShellWord("*,"+t.Name))
+				"hint", remedy.Hint("if it is a table of your own, add its name to %s, as in %s", remedy.Table, remedy.Table.To("*,"+t.Name)))
 		}
 	}
 	return tables, nil

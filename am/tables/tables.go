@@ -24,6 +24,7 @@ import (
 	"github.com/weft-hadoop/weft/am/subset"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -43,7 +44,7 @@ const Max = 100_000
 
 // List returns the tables of a job in the order of their names. It changes nothing.
 func List(ctx context.Context, o Options) ([]job.Table, error) {
-	c := &catalogue{log: cmp.Or(o.Log, slog.New(slog.DiscardHandler)), list: func(schema string) ([]plugins.Table, error) {
+	c := &catalogue{front: o.Spec.FrontEnd(), log: cmp.Or(o.Log, slog.New(slog.DiscardHandler)), list: func(schema string) ([]plugins.Table, error) {
 		return o.Spec.ListTables(ctx, o.Registry, o.Run, schema, o.Log)
 	}, listSchemas: func(rule int) ([]string, error) {
 		return catalogues.Schemas(ctx, catalogues.Options(o), rule)
@@ -82,7 +83,7 @@ func List(ctx context.Context, o Options) ([]job.Table, error) {
 	for i := range list {
 		list[i].Listed = now
 	}
-	if err := cmp.Or(refuseDuplicates(list), checkRebuild(o, list), checkPrune(o, list)); err != nil {
+	if err := cmp.Or(refuseDuplicates(list, c.front), checkRebuild(o, list), checkPrune(o, list)); err != nil {
 		return nil, err
 	}
 	if err := refuseOwnSources(ctx, o, list); err != nil {
@@ -100,11 +101,15 @@ func nameOf(t plugins.Table, withSchema bool) string {
 }
 
 // refuseDuplicates refuses two tables with one name or one target.
-func refuseDuplicates(list []job.Table) error {
+func refuseDuplicates(list []job.Table, front remedy.FrontEnd) error {
 	targets := make(map[string]*job.Table, len(list))
 	for i := range list {
 		t := &list[i]
-		if i > 0 && list[i-1].Name == t.Name {
+		isRepeated := i > 0 && list[i-1].Name == t.Name
+		if isRepeated && !front.HasFile() {
+			return refusal(remedy.Hint("%s joins them, and %s leaves one out", remedy.Merge, remedy.Exclude), "two tables get the name %q", t.Name)
+		}
+		if isRepeated {
 			return refusal(`one rule with a list in "match" and with "as" merges tables; "skip" leaves one out`,
 				"tables[%d] and tables[%d] both give a table the name %q", list[i-1].Rule, t.Rule, t.Name)
 		}
@@ -113,16 +118,20 @@ func refuseDuplicates(list []job.Table) error {
 		}
 		folded := strings.ToLower(t.Target)
 		if other := targets[folded]; other != nil {
-			return refusal(`put {table} or {schema} into the name of the target, give one of them another name with "as", or merge them in one rule with "as"`,
-				"tables %q and %q have the same target, %s", other.Name, t.Name, t.Target)
+			hint := remedy.Hint(`put {table} or {schema} into the name of the target, give one of them another name with "as", or merge them in one rule with "as"`)
+			if !front.HasFile() {
+				hint = remedy.Hint("put {table} or {schema} into the name of the target, or join them with %s", remedy.Merge)
+			}
+			return refusal(hint, "tables %q and %q have the same target, %s", other.Name, t.Name, t.Target)
 		}
 		targets[folded] = t
 	}
 	return nil
 }
 
-func refusal(hint, format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "select tables", Hint: hint, Err: fmt.Errorf(format, args...)}
+func refusal[H remedy.Text](hint H, format string, args ...any) error {
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "select tables",
+		Err: fmt.Errorf(format, args...)}).WithAdvice(remedy.AsAdvice(hint))
 }
 
 // SourceNames returns the sorted names of all tables that a list reads, with their schemas.

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 )
 
@@ -28,6 +29,6 @@ func WarnOfUnusedTypes(log *slog.Logger, spec *job.Spec, list []job.Table, planO
 	}
 	for _, key := range unused {
 		log.Warn(fmt.Sprintf("--type %q has no effect: no table has a column of that name or type", key), "subject", "types",
-			"hint", "correct or remove it; weft plan with --table shows the columns of a table and their types")
+			"hint", remedy.Hint("correct or remove it; %s shows the columns of a table and their types", remedy.Command("plan", "JOB", "--table", "NAME")))
 	}
 }

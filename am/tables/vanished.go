@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -260,9 +261,10 @@ func RefuseMassDrop(found []Vanished, list []job.Table) error {
 	if settings.AllowMassDelete {
 		return nil
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete, Op: "select tables",
-		Hint: "check that the source is complete. Then drop them by hand, or run it once with --prune --allow-mass-delete",
-		Err:  fmt.Errorf("--prune would drop %d of the %d tables", len(dropped), len(dropped)+len(list))}
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete, Op: "select tables",
+		Err: fmt.Errorf("--prune would drop %d of the %d tables", len(dropped), len(dropped)+len(list))}).
+		WithAdvice(remedy.Hint("check that the source is complete. Then drop them by hand, or run it once with %s %s",
+			remedy.Prune, remedy.AllowMassDelete))
 }
 
 // StaleTargets reports the tables of the job. isDropped says which of them do not stay.

@@ -96,7 +96,8 @@ func writeChecks(b *strings.Builder, results []client.CheckResult) {
 	for _, l := range results {
 		if l.Table != "" {
 			notes = append(notes, tableNote{table: l.Table, grade: l.Grade, label: fmt.Sprintf("%-4s  %-8s ", l.Grade, l.Subject),
-				text: strings.TrimPrefix(l.Code+" "+l.Message, " "), hint: l.Hint})
+				text: strings.TrimPrefix(l.Code+" "+l.Message, " "), hint: l.Hint,
+				hasOwnHint: l.Subject == "position" || l.Code == errcode.Position})
 		}
 	}
 	isGrouped := slices.ContainsFunc(notes, func(n tableNote) bool { return n.table != notes[0].table })

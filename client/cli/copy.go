@@ -19,6 +19,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile/yamltext"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -286,7 +287,8 @@ func (e *env) copy(cmd *cobra.Command, f *copyFlags) error {
 	if f.dryRun {
 		err = e.plan(cmd, f.FileName(), &f.job, "")
 	} else {
-		err = explainRows(e.start(cmd, f.FileName(), &f.runFlags))
+		err = e.start(cmd, f.FileName(), &f.runFlags)
+		replaceHintOfRows(err, remedy.Hint("%s; %s", remedy.NothingChanged, remedy.WriteMode))
 	}
 	code := e.reportError(interrupted(ctx, err))
 	if e.endReason == plugins.ReasonExists && f.mayLackTarget() {
@@ -302,16 +304,15 @@ func (e *env) copy(cmd *cobra.Command, f *copyFlags) error {
 // onlySaves reports whether the job is neither planned nor run.
 func (f *copyFlags) onlySaves() bool { return f.save != "" && !f.dryRun && !f.submit }
 
-// explainRows names flags, not settings, in the hints of checks that have found rows in the target.
-func explainRows(err error) error {
+// replaceHintOfRows gives another hint to the checks of err that have found rows in a folder.
+func replaceHintOfRows(err error, hint plugins.Advice) {
 	if checks, ok := errors.AsType[*backend.ChecksError](err); ok {
 		for i, result := range checks.Results {
-			if result.Code == errcode.OfReason(plugins.ReasonExists) && strings.Contains(result.Message, "nonConflict") {
-				checks.Results[i].Hint = "nothing was changed; add --append or --replace"
+			if slices.Contains(result.Advice.Remedies(), plugins.Remedy(remedy.WriteMode)) {
+				checks.Results[i].Hint, checks.Results[i].Advice = hint.Fields()
 			}
 		}
 	}
-	return err
 }
 
 // printSaved writes the job to a file, and says so, or prints it.

@@ -84,10 +84,14 @@ func (e *env) reportError(err error) int {
 	if code, ok := e.reportRefusal(err); ok {
 		return code
 	}
-	if public, ok := err.(*client.Error); ok {
+	public, isPublic := err.(*client.Error)
+	if isPublic {
 		err = public.Unwrap() // -v shows its chain
 	}
 	report := errcode.ReportOf(err)
+	if isPublic { // the client has spelled it
+		report.Hint, report.Advice = public.Hint, public.Advice
+	}
 	_ = report.Text(e.mask.Writer(e.stderr), e.verbose) // there is no other place to report it
 	switch e.output {
 	case "json":

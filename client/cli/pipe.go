@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -153,15 +154,17 @@ func (e *env) endPipes(ctx context.Context, r *job.Result) error {
 		r.Outputs = []string{p.target}
 		return p.send(ctx)
 	case p.output != nil:
-		hints := withoutResume(r.Hint)
+		hint := withoutResume(r.Remedies())
 		if r.RowsDirty > 0 {
-			hints = append(hints, "--setting errorLimit.record=N allows dirty rows")
+			hint = remedy.Join("; ", hint, remedy.Hint("%s allows dirty rows", remedy.Setting("errorLimit.record", "N")))
 		}
-		if r.Hint = strings.Join(append(hints, "the pipe got no rows"), "; "); !strings.Contains(r.Hint, "epeat the command") {
-			r.Hint += ", so repeat the command"
+		hint = remedy.Join("; ", hint, remedy.Hint("the pipe got no rows"))
+		if !remedy.Offers(hint, remedy.Repeat) {
+			hint = remedy.Hint("%s, so %s", hint, remedy.Repeat)
 		}
+		r.Hint, r.Advice = hint.Fields()
 		for i, t := range r.Tables {
-			r.Tables[i].Hint = strings.Join(withoutResume(t.Hint), "; ")
+			r.Tables[i].Hint, r.Tables[i].Advice = withoutResume(t.Remedies()).Fields()
 		}
 	case len(p.folders) > 0 && r.State != job.StateSucceeded:
 		e.warn(job.Warning{Subject: "source", Message: "the rows of the pipe stay in " + p.folders[0] + ", so that the run can continue", Hint: "remove that folder afterwards"})
@@ -171,9 +174,9 @@ func (e *env) endPipes(ctx context.Context, r *job.Result) error {
 }
 
 // withoutResume returns the parts of a hint that do not depend on continuing the run.
-func withoutResume(hint string) []string {
-	return slices.DeleteFunc(strings.Split(hint, "; "), func(part string) bool {
-		return part == "" || strings.Contains(part, "weft resume") || strings.Contains(part, "--run-id") || strings.HasPrefix(part, "otherwise ")
+func withoutResume(hint plugins.Advice) plugins.Advice {
+	return remedy.Without(hint, func(clause plugins.Advice) bool {
+		return remedy.Has(clause, remedy.Remedy.IsResume) || remedy.Offers(clause, remedy.RunID, remedy.Resubmit)
 	})
 }
 

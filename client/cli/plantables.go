@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // printTables prints the plan of many tables. The statements may fill many screens, so they come first. They and the
@@ -24,7 +25,8 @@ func (p *shownPlan) printTables(b *strings.Builder) {
 		rows, statements, failed = rows+max(t.Rows, 0), statements+len(t.DDL), failed+min(t.ExitCode, 1)
 		for _, r := range t.Remarks {
 			notes = append(notes, tableNote{table: t.Table, target: t.Target, grade: r.Grade, label: fmt.Sprintf("%-4s  ", r.Grade), text: r.Text, hint: r.Hint,
-				isExact: r.Grade != "FAIL"})
+				hasOwnHint: r.Reason == plugins.ReasonPosition,
+				isExact:    r.Grade != "FAIL"})
 		}
 	}
 	if len(p.DDL) > 0 {

@@ -145,7 +145,7 @@ func (e *env) showPositionsOfTables(ctx context.Context, on client.Backend, j *c
 	var notes []tableNote
 	for _, h := range list {
 		if code = cmp.Or(code, h.ExitCode); h.ExitCode != errcode.ExitOK {
-			notes = append(notes, tableNote{table: h.Table, label: "refused  ", text: h.Message, hint: h.Hint})
+			notes = append(notes, tableNote{table: h.Table, label: "refused  ", text: h.Message, hint: h.Hint, hasOwnHint: true})
 		}
 	}
 	if e.output == "json" {

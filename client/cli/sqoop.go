@@ -11,10 +11,10 @@ import (
 
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/client/internal/sqoop"
-	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/jobfile/yamltext"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -113,7 +113,7 @@ func (f *sqoopFlags) parse(cmd *cobra.Command, list []string) (err error) {
 
 // argument returns what stands for the job file in the commands of hints.
 func (f *sqoopFlags) argument(cmd *cobra.Command, command *sqoop.Command) string {
-	words := []string{"<(weft sqoop", command.String()}
+	words := []string{job.SqoopArgument + command.String()}
 	for _, name := range []string{"local", "state-dir", "deletes", "utc-session", "drop-extra-fields", "reader", "writer", "setting"} {
 		flag := cmd.Flags().Lookup(name)
 		values := []string{flag.Value.String()}
@@ -210,12 +210,8 @@ func (e *env) runSqoop(cmd *cobra.Command, command *sqoop.Command, f *sqoopFlags
 
 // reportSqoopFailure prints an error, and then names Sqoop's options, because the hints of plugins name their settings.
 func (e *env) reportSqoopFailure(err error, command *sqoop.Command) error {
-	if checks, ok := errors.AsType[*backend.ChecksError](err); ok && e.rowsHint != "" {
-		for i, result := range checks.Results {
-			if result.Code == errcode.OfReason(plugins.ReasonExists) && strings.Contains(result.Message, "nonConflict") {
-				checks.Results[i].Hint = e.rowsHint
-			}
-		}
+	if e.rowsHint != "" {
+		replaceHintOfRows(err, remedy.AsAdvice(e.rowsHint))
 	}
 	code := e.reportError(err)
 	switch {
@@ -237,15 +233,16 @@ func (e *env) useRowsHint(r *job.Result) {
 	if e.rowsHint == "" {
 		return
 	}
-	hasRows := func(reason plugins.Reason, cause string) bool {
-		return reason == plugins.ReasonExists && (strings.Contains(cause, "nonConflict") || strings.Contains(cause, "is not empty"))
+	hasRows := func(reason plugins.Reason, hint plugins.Advice) bool {
+		return reason == plugins.ReasonExists && remedy.Offers(hint, remedy.WriteMode, remedy.Replace, remedy.After, remedy.GiveUp)
 	}
-	if hasRows(r.Reason, r.Cause) {
-		r.Hint = e.rowsHint
+	if hasRows(r.Reason, r.Advice) {
+		r.Hint, r.Advice = e.rowsHint, remedy.None
 	}
 	for i, table := range r.Tables {
-		if hasRows(table.Reason, table.Cause) {
-			r.Tables[i].Hint, r.Hint = e.rowsHint, e.rowsHint
+		if hasRows(table.Reason, table.Advice) {
+			r.Tables[i].Hint, r.Tables[i].Advice = e.rowsHint, remedy.None
+			r.Hint, r.Advice = e.rowsHint, remedy.None
 		}
 	}
 }

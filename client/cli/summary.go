@@ -107,7 +107,7 @@ func (e *env) printResult(r *job.Result) error {
 // hasOnlyCause reports whether a run has failed before it read a row, and its tables add nothing to its cause.
 func hasOnlyCause(r *job.Result) bool {
 	hasOwnResult := func(t job.TableResult) bool {
-		return t.State != job.StateAccepted && !strings.HasSuffix(t.Cause, r.Cause)
+		return t.State != job.StateAccepted && t.Cause != r.Cause && t.Failure().Connection != r.Cause
 	}
 	return r.State == job.StateFailed && r.Cause != "" && r.Attempts == 0 && r.RowsRead == 0 && r.Uncounted == "" &&
 		!slices.ContainsFunc(r.Tables, hasOwnResult)

@@ -64,7 +64,7 @@ func groupNotes(notes []tableNote) (groups []noteGroup) {
 		if n.isExact {
 			kind = n.label + strings.NewReplacer(n.target, "", n.table, "").Replace(n.text)
 		}
-		if n.hasOwnHint || strings.Contains(n.hint, "weft position ") { // each table needs its own command
+		if n.hasOwnHint {
 			kind += n.hint
 		}
 		i, isKnown := index[kind]

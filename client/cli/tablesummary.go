@@ -58,7 +58,7 @@ func writeTables(b *strings.Builder, run string, tables []job.TableResult, limit
 			took = (time.Duration(t.DurationMillis) * time.Millisecond).String()
 		}
 		if t.Range != nil {
-			read, _, _ = strings.Cut(t.Range.String(), "; position ")
+			read = t.Range.Rows()
 		} else if t.RecentBy != "" {
 			read = "recent by " + t.RecentBy
 		} else if t.IsByLog {
@@ -74,7 +74,8 @@ func writeTables(b *strings.Builder, run string, tables []job.TableResult, limit
 	for _, t := range tables {
 		if t.State == job.StateFailed && t.Cause != "" {
 			code := errcode.ReportOfEnd(plugins.Permanent, t.Reason, t.Cause, t.Hint).Code
-			notes = append(notes, tableNote{table: t.Table, target: t.Target, label: "failed     ", text: code + " " + t.Cause, hint: t.Hint})
+			notes = append(notes, tableNote{table: t.Table, target: t.Target, label: "failed     ", text: code + " " + t.Cause, hint: t.Hint,
+				hasOwnHint: t.Reason == plugins.ReasonPosition})
 		} else if t.ComparedBecause != "" {
 			notes = append(notes, tableNote{table: t.Table, target: t.Target, label: "compared   ", text: t.ComparedBecause, hint: t.Remedy, hasOwnHint: true})
 		}
@@ -115,7 +116,7 @@ func (e *env) showTables(ctx context.Context, run *client.Run) error {
 	results, code := make([]job.TableResult, len(tables)), errcode.ExitOK
 	for i, t := range tables {
 		results[i], code = job.TableResultOf(&job.Table{Name: t.Table, Target: t.Target}, t.Result), cmp.Or(code, t.ExitCode)
-		results[i].Hint = t.Hint // the client has rewritten it
+		results[i].Hint, results[i].Advice = t.Hint, t.Advice // the client has rewritten it
 	}
 	switch e.output {
 	case "json":

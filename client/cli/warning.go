@@ -3,10 +3,8 @@ package cli
 import (
 	"io"
 	"log/slog"
-	"strings"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -15,7 +13,7 @@ import (
 func (e *env) show(event client.Event) {
 	switch event.Kind {
 	case client.EventStep:
-		if !e.isPlain(e.stderr) || !strings.HasSuffix(event.Message, backend.NewRun) { // the progress names the run
+		if !e.isPlain(e.stderr) || !event.IsNewRun { // the progress names the run
 			e.say(event.Message + "\n")
 		}
 	case client.EventNote:
@@ -62,8 +60,7 @@ func (e *env) warn(list ...job.Warning) {
 
 // keepWarning keeps a warning for the result, without its secrets, and reports whether it is new.
 func (e *env) keepWarning(w job.Warning) bool {
-	w.Message, w.Hint = e.mask.Text(w.Message), e.mask.Text(w.Hint)
-	return e.warnings.Add(w)
+	return e.warnings.Add(w.Masked(e.mask.Text))
 }
 
 // say prints lines on standard error, above the progress.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 const apiRoot = "/api/v1"
@@ -80,10 +81,11 @@ type apiFailure struct {
 }
 
 type apiError struct {
-	Code    string   `json:"code" doc:"A stable code, such as E7004."`
-	Message string   `json:"message" doc:"What has failed, and the cause."`
-	Hint    string   `json:"hint" doc:"What to do. It may be empty."`
-	Notes   []string `json:"notes,omitempty"`
+	Code    string         `json:"code" doc:"A stable code, such as E7004."`
+	Message string         `json:"message" doc:"What has failed, and the cause."`
+	Hint    string         `json:"hint" doc:"What to do. It may be empty."`
+	Notes   []string       `json:"notes,omitempty"`
+	Advice  plugins.Advice `json:"advice,omitzero" doc:"The parts of the hint, with its remedies."`
 }
 
 // failAPI answers with an error. It tells a conflict and a passing fault from other errors that a page shows alike.
@@ -101,7 +103,7 @@ func (c *call) failAPI(status int, p *client.Error) error {
 	case p.Code != errcode.Usage:
 		status = http.StatusUnprocessableEntity
 	}
-	return c.json(status, apiFailure{apiError{p.Code, p.Message, p.Hint, p.Notes}, p.ExitCode, p.Diagnostics, p.Checks})
+	return c.json(status, apiFailure{apiError{p.Code, p.Message, p.Hint, p.Notes, p.Advice}, p.ExitCode, p.Diagnostics, p.Checks})
 }
 
 // apiStatuses describes the statuses of errors.

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // jsonObject is a part of the OpenAPI description.
@@ -109,14 +110,15 @@ type apiSchemas struct {
 
 // apiDiagnostic is what a client.Diagnostic marshals itself as.
 type apiDiagnostic struct {
-	Code     string `json:"code"`
-	Severity string `json:"severity" doc:"error, warning or note."`
-	File     string `json:"file,omitempty"`
-	Line     int    `json:"line,omitempty"`
-	Column   int    `json:"column,omitempty"`
-	Key      string `json:"key,omitempty"`
-	Message  string `json:"message"`
-	Hint     string `json:"hint,omitempty"`
+	Code     string         `json:"code"`
+	Severity string         `json:"severity" doc:"error, warning or note."`
+	File     string         `json:"file,omitempty"`
+	Line     int            `json:"line,omitempty"`
+	Column   int            `json:"column,omitempty"`
+	Key      string         `json:"key,omitempty"`
+	Message  string         `json:"message"`
+	Hint     string         `json:"hint,omitempty"`
+	Advice   plugins.Advice `json:"advice,omitzero"`
 }
 
 // of returns the schema of what encoding/json writes for a value that is not nil.
@@ -126,6 +128,8 @@ func (s *apiSchemas) of(t reflect.Type) jsonObject {
 		return s.of(t.Elem())
 	case t == reflect.TypeFor[client.Diagnostic]():
 		return s.of(reflect.TypeFor[apiDiagnostic]())
+	case t == reflect.TypeFor[plugins.Advice]():
+		return s.of(reflect.TypeFor[[]plugins.AdvicePart]())
 	case t == reflect.TypeFor[time.Time]():
 		return jsonObject{"type": "string", "format": "date-time"}
 	case t.Kind() == reflect.Interface || t.Implements(reflect.TypeFor[json.Marshaler]()):

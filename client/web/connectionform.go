@@ -11,6 +11,7 @@ import (
 	"unicode"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -105,7 +106,7 @@ func (c *call) saveConnection() error {
 			return err
 		}
 		if only == "test" || result.Severity == plugins.Fail {
-			if strings.Contains(result.Hint, "password") { // it names files or variables
+			if remedy.Offers(result.Remedies(), remedy.Password) { // it names files or variables
 				result.Hint = c.text("connection.loginHint")
 			}
 			return c.fragment("connection.tested", result)

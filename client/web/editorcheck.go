@@ -7,6 +7,9 @@ import (
 
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // checkedView is the summary of the step "review".
@@ -52,13 +55,13 @@ func (c *call) checkDraft(e *editor) error {
 	}
 	v := &checkedView{OK: report.OK}
 	for _, d := range report.Diagnostics {
-		v.add("", client.Remark{Grade: d.Severity.String(), Text: d.Text, Hint: d.Hint})
+		v.add("", client.Remark{Grade: d.Severity.String(), Text: d.Text, Hint: d.Hint, Advice: d.Advice})
 	}
 	for _, r := range report.Checks {
 		if r.Grade == "OK" {
 			v.Passed = append(v.Passed, r)
 		} else if r.Subject != "cluster" || r.Grade == "FAIL" || c.client.HasCluster() {
-			v.add(r.Table, client.Remark{Grade: r.Grade, Text: r.Message, Hint: r.Hint})
+			v.add(r.Table, client.Remark{Grade: r.Grade, Text: r.Message, Hint: r.Hint, Advice: r.Advice})
 		}
 	}
 	if plan, err := c.client.Plan(c.ctx, j); err == nil {
@@ -69,21 +72,25 @@ func (c *call) checkDraft(e *editor) error {
 	}
 	for _, list := range [][]finding{v.Failures, v.Warnings} {
 		for i, f := range list {
-			list[i].Hint = c.wizardHint(f.Hint)
+			list[i].Hint = c.wizardHint(f.Hint, f.Advice)
 		}
 	}
 	for i, lack := range v.Lacks {
-		v.Lacks[i].Hint = c.wizardHint(lack.Hint)
+		v.Lacks[i].Hint = c.wizardHint(lack.Hint, lack.Advice)
 	}
 	return c.fragment("editor.checked", v)
 }
 
 // wizardHint names the control that does what a hint says with a flag or a setting.
-func (c *call) wizardHint(hint string) string {
-	for _, known := range [][2]string{{"--take-over", "takeOver"}, {"--with ", "createAll"}, {"--append", "mode"}, {"or remove every", "every"},
-		{"set sheet", "sheet"}, {"set encoding", "encoding"}, {"an indexed column in splitPk", "split"}} {
-		if strings.Contains(hint, known[0]) {
-			return c.text("review.hint." + known[1])
+func (c *call) wizardHint(hint string, advice plugins.Advice) string {
+	controls := []struct {
+		remedy remedy.Remedy
+		text   string
+	}{{remedy.TakeOver, "takeOver"}, {remedy.With, "createAll"}, {remedy.Append, "mode"}, {remedy.Every, "every"},
+		{remedy.Reader("sheet", ""), "sheet"}, {remedy.Reader("encoding", ""), "encoding"}, {remedy.Reader("splitPk", ""), "split"}}
+	for _, control := range controls {
+		if remedy.Offers(remedy.Of(hint, advice), control.remedy) {
+			return c.text("review.hint." + control.text)
 		}
 	}
 	return hint
@@ -157,19 +164,19 @@ func (e *editor) findWays(tables []checkedTable) error {
 		isHidden := func(column string) bool { return slices.Contains(t.Hidden, column) }
 		switch {
 		case !ability.IsSync:
-		case t.says("the sync replaces"):
+		case t.says(rowsync.NoteReplaces):
 			t.Way = way{Kind: "replace"}
-		case t.says("the sync creates") && slices.ContainsFunc(keys[i].Columns, isHidden) && !t.createsKey():
+		case t.says(rowsync.NoteCreates) && slices.ContainsFunc(keys[i].Columns, isHidden) && !t.createsKey():
 			t.Way = keylessWay(ability)
-		case t.says("the sync compares") && t.Way.Kind == "replace", isHidden(t.Way.Value):
+		case t.says(rowsync.NoteCompares) && t.Way.Kind == "replace", isHidden(t.Way.Value):
 			t.Way = way{Kind: "compare"}
 		}
 	}
 	return nil
 }
 
-func (t *checkedTable) says(text string) bool {
-	return slices.ContainsFunc(t.Remarks, func(r client.Remark) bool { return strings.HasPrefix(r.Text, text) })
+func (t *checkedTable) says(note plugins.Reason) bool {
+	return slices.ContainsFunc(t.Remarks, func(r client.Remark) bool { return r.Reason == note })
 }
 
 func (t *checkedTable) createsKey() bool {

@@ -125,7 +125,7 @@ func (s *Server) readGridRun(ctx context.Context, listed listedRun) gridRun {
 	if r := status.Result; r != nil {
 		column.Took = time.Duration(r.DurationMillis) * time.Millisecond
 		if tables = r.Tables; len(tables) == 0 {
-			tables = []client.TableResult{{State: r.State, Reason: r.Reason, Hint: r.Hint, Counters: r.Counters, Changes: r.Changes, DurationMillis: r.DurationMillis}}
+			tables = []client.TableResult{{State: r.State, Reason: r.Reason, Hint: r.Hint, Advice: r.Advice, Counters: r.Counters, Changes: r.Changes, DurationMillis: r.DurationMillis}}
 		}
 	} else if status.Tables != nil {
 		stored, err := storedTables(ctx, run)

@@ -59,12 +59,12 @@ func (c *call) previewRows() error {
 	p, err := c.client.Preview(c.ctx, m.outline, t)
 	if err != nil {
 		problem := c.problemOf(err)
-		problem.Hint = c.wizardHint(problem.Hint)
+		problem.Hint = c.wizardHint(problem.Hint, problem.Advice)
 		return problem
 	}
 	v := &previewView{Table: label, HasTarget: p.HasTarget, Encoding: p.Encoding}
 	for _, r := range p.Remarks {
-		switch r.Hint = c.wizardHint(r.Hint); r.Grade {
+		switch r.Hint = c.wizardHint(r.Hint, r.Advice); r.Grade {
 		case "WARN", "FAIL":
 			v.Warnings = append(v.Warnings, r)
 		case "NOTE":

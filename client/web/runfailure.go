@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -30,6 +31,8 @@ type runFailure struct {
 	// With many tables, these are of the first Table with the most frequent cause, and Summary names all failed ones.
 	Code, Cause, Hint string
 	Table, Summary    string
+	// Advice is Hint as data.
+	Advice plugins.Advice
 	// Constraint is the name of the one that has refused a row, if the target has told it.
 	Constraint string
 	// Connections are those whose login may have been refused.
@@ -62,16 +65,18 @@ var causeKinds = map[plugins.Reason]string{
 	job.ReasonErrorLimit:      "dirty",
 }
 
-// causeKind returns runFailure.Kind. It reads the hint, because runs of 0.4.0 have no reasons for their guards.
+// causeKind returns runFailure.Kind. It asks the remedies, because runs of 0.4.0 have no reasons for their guards.
 func causeKind(t client.TableResult) string {
+	hint := t.Remedies()
+	rebuildsTable := func(r remedy.Remedy) bool { return r.Is(remedy.Rebuild) && r.Value != "" }
 	switch {
-	case t.Reason.General() == plugins.ReasonExists && strings.Contains(t.Hint, " --take-over"):
+	case t.Reason.General() == plugins.ReasonExists && remedy.Offers(hint, remedy.TakeOver):
 		return string(stepTakeOver)
-	case t.Reason.General() == plugins.ReasonConfig && strings.Contains(t.Hint, " --allow-mass-delete"):
+	case t.Reason.General() == plugins.ReasonConfig && remedy.Offers(hint, remedy.AllowMassDelete):
 		return string(stepMassDelete)
-	case t.Reason != job.ReasonErrorLimit && strings.Contains(t.Hint, " with --rebuild "): // dirty rows have milder remedies
+	case t.Reason != job.ReasonErrorLimit && remedy.Has(hint, rebuildsTable): // dirty rows have milder remedies
 		return string(stepRebuild)
-	case t.Reason == job.ReasonErrorLimit && strings.Contains(t.Hint, " --upsert"):
+	case t.Reason == job.ReasonErrorLimit && remedy.Offers(hint, remedy.Upsert):
 		return "keys"
 	}
 	return causeKinds[t.Reason.General()]
@@ -82,7 +87,7 @@ func leadingCause(r *client.Result) client.TableResult {
 	failed := slices.DeleteFunc(slices.Clone(r.Tables), func(t client.TableResult) bool { return t.State != client.Failed })
 	isOfTables := r.Reason == plugins.ReasonUnknown || slices.ContainsFunc(failed, func(t client.TableResult) bool { return t.Reason == r.Reason })
 	if len(failed) == 0 || !isOfTables {
-		return client.TableResult{Cause: r.Cause, Reason: r.Reason, Hint: r.Hint}
+		return client.TableResult{Cause: r.Cause, Reason: r.Reason, Hint: r.Hint, Advice: r.Advice, Facts: r.Facts}
 	}
 	counts := map[string]int{}
 	for _, t := range failed {
@@ -94,8 +99,9 @@ func leadingCause(r *client.Result) client.TableResult {
 func (v *runView) failureOf(r *client.Result) *runFailure {
 	lead := leadingCause(r)
 	f := &runFailure{Kind: causeKind(lead), Code: errcode.OfReason(lead.Reason), Cause: v.Cause(lead.Cause, lead.Reason),
-		Hint: cmp.Or(lead.Hint, r.Hint), Table: lead.Table, Constraint: phrase.ConstraintIn(lead.Cause), Limit: max(2*r.RowsDirty, 100)}
-	if f.IsPercent = strings.Contains(lead.Cause, "errorLimit.percentage"); f.IsPercent {
+		Advice: cmp.Or(lead.Remedies(), r.Remedies()), Table: lead.Table, Constraint: constraintOf(lead.Failure(), lead.Cause), Limit: max(2*r.RowsDirty, 100)}
+	f.Hint = f.Advice.String()
+	if f.IsPercent = lead.Failure().Limit == job.LimitPercentage; f.IsPercent {
 		f.Limit = min(200*r.RowsDirty/max(r.RowsRead, 1)+1, 100)
 	}
 	if f.Kind == string(stepRebuild) {
@@ -104,7 +110,7 @@ func (v *runView) failureOf(r *client.Result) *runFailure {
 			f.Kind = ""
 		}
 	}
-	suggested := client.NextSteps(f.Hint)
+	suggested := client.NextStepsOf(f.Advice)
 	if f.Table != "" {
 		f.Summary, suggested = v.Cause(r.Cause, r.Reason), slices.DeleteFunc(suggested, isForOneTable) // the table's row has those
 	}
@@ -121,6 +127,11 @@ func (v *runView) failureOf(r *client.Result) *runFailure {
 		}
 	}
 	return f
+}
+
+// constraintOf returns the name of the constraint that has refused a row, or "".
+func constraintOf(facts job.Facts, cause string) string {
+	return cmp.Or(facts.Constraint, phrase.ConstraintIn(cause))
 }
 
 // leavesRowsOut reports whether rows of the source are missing in the target after a step.

@@ -3,7 +3,6 @@ package web
 import (
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/ui/phrase"
 )
 
 // rounds returns the state of a run with the setting every, or nil for any other run.
@@ -30,7 +29,9 @@ func (v *runView) FailedRound() *job.RoundEnd {
 }
 
 // FailedConstraint returns the name of the constraint that has failed the FailedRound, or "".
-func (v *runView) FailedConstraint() string { return phrase.ConstraintIn(v.FailedRound().Cause) }
+func (v *runView) FailedConstraint() string {
+	return constraintOf(v.FailedRound().Failure(), v.FailedRound().Cause)
+}
 
 // HidesTables reports whether the stored results of the tables would mislead. They are those of the last round that has
 // ended, and the stream of a follower has gone on since then. They stay while they explain a failure.

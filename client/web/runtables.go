@@ -10,7 +10,6 @@ import (
 
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/internal/ui/phrase"
 )
 
 // runTables is one page of the tables of a run.
@@ -30,7 +29,7 @@ type runTable struct {
 
 // Steps returns the next steps that are for this table alone.
 func (t runTable) Steps() []client.NextStep {
-	return slices.DeleteFunc(client.NextSteps(t.Hint), func(step client.NextStep) bool { return !isForOneTable(step) })
+	return slices.DeleteFunc(client.NextStepsOf(t.Remedies()), func(step client.NextStep) bool { return !isForOneTable(step) })
 }
 
 // Changed returns changedRows for this table.
@@ -40,7 +39,7 @@ func (t runTable) Changed() int64 { return changedRows(t.TableResult) }
 func (t runTable) Kind() string { return causeKind(t.TableResult) }
 
 // Constraint returns the name of the constraint that has refused a row of this table, or "".
-func (t runTable) Constraint() string { return phrase.ConstraintIn(t.Cause) }
+func (t runTable) Constraint() string { return constraintOf(t.Failure(), t.Cause) }
 
 // Duration returns how long the table took; negative if that is unknown.
 func (t runTable) Duration() time.Duration {

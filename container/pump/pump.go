@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -92,7 +93,7 @@ func Run(ctx context.Context, o Options) umbilical.AttemptEnd {
 	p.cancel(nil)
 	helpers.Wait()
 	last := p.makeReport()
-	ending.Sender, ending.Dirty, ending.Sample = last.Sender, last.Dirty, last.Sample
+	ending.Sender, ending.Dirty, ending.Sample, ending.Constraint = last.Sender, last.Dirty, last.Sample, last.Constraint
 	ending.Discarded, ending.Read = p.discarded, last.Read
 	ending.ReaderWait, ending.WriterWait, ending.LimitWait = last.ReaderWait, last.WriterWait, last.LimitWait
 	return ending
@@ -279,9 +280,10 @@ func bugf(format string, args ...any) error {
 // otherSnapshot returns the error for a unit that is already in the target, but was read before the
 // present snapshot. It cannot be removed.
 func otherSnapshot(u plugins.Unit, s plugins.Split) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSnapshotLost, Op: "read in one snapshot",
-		Hint: "weft resume RUN --consistency split reads the remaining rows as they are now; --from-scratch starts again if the target allows it",
-		Err:  fmt.Errorf("the target holds unit %d of %s, which was read in an earlier one", u.Sequence, s)}
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSnapshotLost, Op: "read in one snapshot",
+		Err: fmt.Errorf("the target holds unit %d of %s, which was read in an earlier one", u.Sequence, s)}).
+		WithAdvice(remedy.Hint("%s reads the remaining rows as they are now; %s starts again if the target allows it",
+			remedy.Consistency.To("split").Of(remedy.AnyRun), remedy.FromScratch))
 }
 
 // attemptEndOf returns the result of the attempt for the error of move.
@@ -300,8 +302,9 @@ func attemptEndOf(ctx context.Context, err error) umbilical.AttemptEnd {
 		e.Class = plugins.Bug
 	}
 	if classed, ok := errors.AsType[*plugins.Error](err); ok {
-		e.Hint = classed.Hint
+		e.Hint, e.Advice = classed.Hint, classed.Advice
 	}
+	e.Facts = job.FactsOf(err)
 	e.Misfit, _ = errors.AsType[*job.Misfit](err)
 	return e
 }

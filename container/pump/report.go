@@ -96,7 +96,9 @@ type progress struct {
 	reached  plugins.Position
 	dirty    map[plugins.RowCode]int64
 	sample   string
-	read     umbilical.Extent // the reading side sets it
+	// constraint has refused the sample.
+	constraint string
+	read       umbilical.Extent // the reading side sets it
 }
 
 // begin starts a new unit. Place and counters change together, so that no report mixes two
@@ -132,7 +134,7 @@ func (l *progress) measure(reader *abilities.Reader) {
 }
 
 // refuse counts a dirty row of the attempt. The first one becomes the sample.
-func (l *progress) refuse(code plugins.RowCode, sample func() string) {
+func (l *progress) refuse(code plugins.RowCode, constraint string, sample func() string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.dirty == nil {
@@ -140,7 +142,7 @@ func (l *progress) refuse(code plugins.RowCode, sample func() string) {
 	}
 	l.dirty[code]++
 	if l.sample == "" {
-		l.sample = sample()
+		l.sample, l.constraint = sample(), constraint
 	}
 }
 
@@ -158,5 +160,5 @@ func (p *pump) makeReport() umbilical.Progress {
 	defer p.progress.mu.Unlock()
 	return umbilical.Progress{Sender: p.sender, UnitStart: p.progress.place, Accepted: p.progress.accepted, Counters: p.progress.counters,
 		ReaderWait: time.Duration(p.waits.reader.Load()), WriterWait: time.Duration(p.waits.writer.Load()), LimitWait: time.Duration(p.waits.limit.Load()),
-		Reached: p.progress.reached, Read: p.progress.read, Dirty: codes, Sample: sample}
+		Reached: p.progress.reached, Read: p.progress.read, Dirty: codes, Sample: sample, Constraint: p.progress.constraint}
 }

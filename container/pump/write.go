@@ -243,7 +243,7 @@ func (p *pump) addDirty(ctx context.Context, row dirty.Row, refusal plugins.RowE
 		return err
 	}
 	p.dirtyRows++
-	p.progress.refuse(row.Code, func() string { return p.shownSample(row, refusal) })
+	p.progress.refuse(row.Code, refusal.Constraint, func() string { return p.shownSample(row, refusal) })
 	note := plugins.DirtyNote{Rows: 1}
 	if p.unit.notes == nil || p.unit.notes.Dirty[row.Code].Rows == 0 {
 		note.Example = p.shownSample(row, refusal)

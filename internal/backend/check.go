@@ -41,7 +41,11 @@ type Checks struct {
 
 // Add adds a result, without secrets.
 func (c *Checks) Add(severity plugins.Severity, code, subject, text, hint string) {
-	c.Results = append(c.Results, Grade(severity, c.Masked(job.Warning{Code: code, Subject: subject, Message: text, Hint: hint})))
+	c.add(severity, job.Warning{Code: code, Subject: subject, Message: text, Hint: hint})
+}
+
+func (c *Checks) add(severity plugins.Severity, w job.Warning) {
+	c.Results = append(c.Results, Grade(severity, c.Masked(w)))
 }
 
 // AddFinding adds what a plugin has found.
@@ -53,13 +57,20 @@ func (c *Checks) AddFinding(subject string, f plugins.Finding) {
 	if f.Severity == plugins.Fail {
 		code = errcode.OfReason(f.Reason)
 	}
-	c.Add(f.Severity, code, subject, job.MessageOf(f), f.Hint)
+	c.add(f.Severity, job.Warning{Code: code, Subject: subject, Message: job.MessageOf(f), Hint: f.Hint, Advice: f.Advice})
 }
 
 // AddFailure adds an error.
 func (c *Checks) AddFailure(subject string, err error) {
 	report := errcode.ReportOf(err)
-	c.Add(plugins.Fail, report.Code, subject, report.Message, report.Hint)
+	c.add(plugins.Fail, job.Warning{Code: report.Code, Subject: subject, Message: report.Message, Hint: report.Hint, Advice: report.Advice})
+}
+
+// AddAdvice is Add for a hint with remedies.
+func (c *Checks) AddAdvice(severity plugins.Severity, code, subject, text string, hint plugins.Advice) {
+	w := job.Warning{Code: code, Subject: subject, Message: text}
+	w.Hint, w.Advice = hint.Fields()
+	c.add(severity, w)
 }
 
 // Graded returns the results of one severity.

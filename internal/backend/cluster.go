@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 )
 
 // Cluster is a kind of cluster. It has what a client needs beside an open Backend.
@@ -54,25 +55,26 @@ func ElsewhereError(run string, newest *checkpoint.Submission, unasked error) er
 	if unasked != nil {
 		problem.Notes = []string{unasked.Error()}
 	}
-	problem.Hint = fmt.Sprintf("nothing was changed; weft status %[1]s %[2]s shows it, and weft kill %[1]s %[2]s ends it", run, flags)
+	problem.Hint, problem.Advice = remedy.Hint("%s; %s shows it, and %s ends it",
+		remedy.NothingChanged, remedy.Command("status", run, flags), remedy.Command("kill", run, flags)).Fields()
 	return problem
 }
 
 // NoResultError returns the error for a run without result and application. forgotten says where its application is.
 func NoResultError(ctx context.Context, folder checkpoint.Folder, run, cluster, forgotten string) error {
-	cause, hint := "it has no result, and "+forgotten, "weft resume "+run+" continues it where it stopped"
+	cause, hint := "it has no result, and "+forgotten, remedy.Hint("%s continues it where it stopped", remedy.Resume.Of(run))
 	switch _, last, err := folder.NewestSubmission(ctx); {
 	case err != nil:
 	case last == nil || last.Application == "":
-		cause, hint = "it was never submitted: its client ended first", "weft resume "+run+" submits it"
+		cause, hint = "it was never submitted: its client ended first", remedy.Hint("%s submits it", remedy.Resume.Of(run))
 	case ClusterOf(last.Application) != cluster:
 		return ElsewhereError(run, last, nil)
 	}
 	if _, err := folder.Spec(ctx); errors.Is(err, fs.ErrNotExist) {
-		hint = "nothing was moved; submit the job again, with the same --run-id if it had one"
+		hint = remedy.Hint("nothing was moved; submit the job again, with the same %s if it had one", remedy.RunID)
 	}
 	problem := errcode.New(errcode.StateUnknown, "run "+run, errors.New(cause))
-	problem.Hint = hint
+	problem.Hint, problem.Advice = hint.Fields()
 	return problem
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/am/tracker"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -18,6 +19,8 @@ type Event struct {
 	Kind EventKind
 	// Warning has the text, without secrets. A step has only a Message.
 	job.Warning
+	// IsNewRun is set for the step that announces a run without a past.
+	IsNewRun bool
 	// Diagnostics are set for EventDiagnostics.
 	Diagnostics []diag.Diagnostic
 }
@@ -54,10 +57,24 @@ func (s *Session) Warn(list ...job.Warning) {
 	}
 }
 
-// Masked returns a warning without secrets.
+// Masked returns a warning without secrets, and in the words of the job's front end.
 func (s *Session) Masked(w job.Warning) job.Warning {
-	w.Message, w.Hint = s.Mask.Text(w.Message), s.Mask.Text(w.Hint)
-	return w
+	return w.Masked(s.Mask.Text).Spelled(s.FrontEnd())
+}
+
+// UseFrontEndOf lets the session spell hints for the user of a job.
+func (s *Session) UseFrontEndOf(spec *job.Spec) {
+	if s.frontEnd != nil {
+		s.frontEnd.Store(spec.FrontEnd())
+	}
+}
+
+// FrontEnd returns the way in which the user has described the job; "" if the session has no job yet.
+func (s *Session) FrontEnd() (f remedy.FrontEnd) {
+	if s.frontEnd != nil {
+		f, _ = s.frontEnd.Load().(remedy.FrontEnd)
+	}
+	return f
 }
 
 // NewLog returns a log that turns the records of at least level into events. Config.Handler and more
@@ -65,7 +82,7 @@ func (s *Session) Masked(w job.Warning) job.Warning {
 func (s *Session) NewLog(level slog.Level, more ...slog.Handler) *slog.Logger {
 	events := job.WarningHandler{Level: level, Found: func(level slog.Level, w job.Warning) {
 		if level < slog.LevelWarn {
-			s.notify(Event{Kind: EventNote, Warning: w})
+			s.notify(Event{Kind: EventNote, Warning: w.Spelled(s.FrontEnd())})
 			return
 		}
 		s.Warn(w)
@@ -114,7 +131,7 @@ func (s *Session) KeepWarnings(list []diag.Diagnostic) {
 func WarningsOf(list []diag.Diagnostic) (warnings []job.Warning) {
 	for _, d := range list {
 		if d.Severity == plugins.Warn {
-			warnings = append(warnings, job.Warning{Code: d.Code, Subject: "job", Message: d.Error(), Hint: d.Hint})
+			warnings = append(warnings, job.Warning{Code: d.Code, Subject: "job", Message: d.Error(), Hint: d.Hint, Advice: d.Advice})
 		}
 	}
 	return warnings

@@ -15,18 +15,15 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// NewRun ends the step with which ReportResumePoint announces a run that has no past.
-const NewRun = "starts from scratch: it is new"
-
 // ReportResumePoint says where a run starts or continues, and why. Unreadable state is an error.
 func (s *Session) ReportResumePoint(ctx context.Context, l *Launch) (err error) {
-	text := NewRun
+	text := "starts from scratch: it is new"
 	if !l.Fresh {
 		if text, err = resumePoint(ctx, l.Folder, l.Run); err != nil {
 			return err
 		}
 	}
-	s.Step("run %s %s", l.Run, text)
+	s.notify(Event{Kind: EventStep, Warning: job.Warning{Message: s.Mask.Text("run " + l.Run + " " + text)}, IsNewRun: l.Fresh})
 	return nil
 }
 

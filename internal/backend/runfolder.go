@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -29,7 +30,7 @@ func (s *Session) StoredSpec(ctx context.Context, folder checkpoint.Folder, run 
 	key, err := folder.Key(ctx)
 	if errors.Is(err, fs.ErrNotExist) {
 		problem := errcode.New(diag.CodeDecrypt, "run "+run, fmt.Errorf("the run folder %s has no key", folder.Dir))
-		problem.Hint = "nothing was changed; restore the file key, or submit the job with a new --run-id"
+		problem.Hint, problem.Advice = remedy.Hint("%s; restore the file key, or submit the job with a new %s", remedy.NothingChanged, remedy.RunID).Fields()
 		return nil, problem
 	}
 	if err != nil {
@@ -40,6 +41,7 @@ func (s *Session) StoredSpec(ctx context.Context, folder checkpoint.Folder, run 
 		return nil, errcode.New(diag.CodeDecrypt, "run "+run, err)
 	}
 	s.OfferKeytabs(clear)
+	s.UseFrontEndOf(clear)
 	changes, err := folder.Changes(ctx)
 	if err != nil || changes.Secrets == nil {
 		return clear, err
@@ -199,7 +201,8 @@ func UnknownRunError(word string, err error, hint string) error {
 // NoAttachError refuses a run id that exists, as --no-attach says.
 func NoAttachError(run, what string) error {
 	problem := errcode.New(errcode.Running, "run "+run, fmt.Errorf("%s, and --no-attach was given", what))
-	problem.Hint = fmt.Sprintf("nothing was changed; weft status %s shows its state, and the same command without --no-attach follows, continues or reports it", run)
+	problem.Hint, problem.Advice = remedy.Hint("%s; %s shows its state, and the same command without --no-attach follows, continues or reports it",
+		remedy.NothingChanged, remedy.Command("status", run)).Fields()
 	return problem
 }
 

@@ -10,6 +10,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/hadoop"
@@ -82,6 +83,9 @@ type Session struct {
 	// Secrets override the environment in references to secrets.
 	Secrets map[string]string
 
+	// frontEnd is that of the job, as soon as that is known. Forks share it.
+	frontEnd *atomic.Value
+
 	// A Fork has its own of these.
 	Files    *hadoop.FileSystems
 	Registry *plugins.Registry
@@ -93,7 +97,8 @@ type Session struct {
 func NewSession(c *Config) *Session {
 	who := c.Credentials
 	who.Env = c.Getenv
-	return Session{Config: c, Login: login.NewSource(who), Mask: new(secretmask.Masker), Warnings: new(job.Warnings)}.Fork()
+	return Session{Config: c, Login: login.NewSource(who), Mask: new(secretmask.Masker), Warnings: new(job.Warnings),
+		frontEnd: new(atomic.Value)}.Fork()
 }
 
 // Fork returns the same session with connections of its own. The caller closes it.

@@ -123,7 +123,8 @@ func ResultOfTable(ctx context.Context, folder checkpoint.Folder, run string, t 
 	result = &job.Result{RunID: id, State: job.StateAccepted, Outputs: []string{}, Verify: "off"}
 	switch _, begunErr := folder.Began(ctx); {
 	case t.Refusal != "":
-		result.State, result.Reason, result.Cause, result.Hint = job.StateFailed, plugins.ReasonConfig, t.Refusal, t.Hint
+		result.State, result.Reason, result.Cause = job.StateFailed, plugins.ReasonConfig, t.Refusal
+		result.Hint, result.Advice = t.Hint, t.Advice
 	case !errors.Is(err, fs.ErrNotExist):
 		result.State, result.Reason, result.Cause, result.Uncounted = job.StateFailed, job.ReasonCheckpoint, err.Error(), err.Error()
 	case begunErr == nil:

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/yarnrpc/record"
 )
 
@@ -15,6 +17,8 @@ type Diagnosis struct {
 	Cause string
 	// Hint says what to do about it; empty unless that is certain.
 	Hint string
+	// Advice has the remedies of Hint as data.
+	Advice plugins.Advice
 }
 
 // failedApplication matches the diagnostics of an application whose last ApplicationMaster did not
@@ -43,7 +47,7 @@ func DiagnoseApplication(text, run string) Diagnosis {
 	if s := record.ExitStatus(status); s == record.ExitKilledPMem || s == record.ExitKilledVMem {
 		d.Hint = "submit it again with a larger yarn.masterMemoryMiB"
 	}
-	return Diagnosis{Cause: cause, Hint: d.Hint}
+	return Diagnosis{Cause: cause, Hint: d.Hint, Advice: d.Advice}
 }
 
 // waiting matches the diagnostics of an application without an ApplicationMaster: time, reason and
@@ -74,6 +78,12 @@ const (
 	causedBy       = "\nCaused by: "
 )
 
+func diagnosisOf(cause string, hint plugins.Advice) Diagnosis {
+	d := Diagnosis{Cause: cause}
+	d.Hint, d.Advice = hint.Fields()
+	return d
+}
+
 // DiagnoseContainer extracts the cause from the long diagnostics of a container.
 func DiagnoseContainer(text, run string) Diagnosis {
 	if head := outputHeader().FindStringIndex(text); head != nil {
@@ -86,17 +96,19 @@ func DiagnoseContainer(text, run string) Diagnosis {
 	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
 	line = timestamp().ReplaceAllString(line, "")
 	if memory := overLimit().FindStringSubmatch(line); memory != nil {
-		hint := fmt.Sprintf("weft resume %s --memory N continues with containers of N MiB; fewer yarn.slots or a smaller maxRowBytes need less memory", run)
+		hint := remedy.Hint("%s continues with containers of N MiB; fewer yarn.slots or a smaller maxRowBytes need less memory", remedy.Memory.To("N").Of(run))
 		if memory[1] == "VIRTUAL" {
-			hint += "; yarn.nodemanager.vmem-check-enabled=false stops the nodes from counting addresses"
+			hint = remedy.Hint("%s; yarn.nodemanager.vmem-check-enabled=false stops the nodes from counting addresses", hint)
 		}
-		return Diagnosis{Cause: memory[2], Hint: hint}
+		return diagnosisOf(memory[2], hint)
 	}
 	switch {
 	case strings.HasPrefix(line, "Exception from container-launch"): // it says only that there was an exit status
 		return Diagnosis{}
 	case strings.HasPrefix(line, "File does not exist: "), strings.Contains(line, "changed on src filesystem"):
-		return Diagnosis{Cause: line, Hint: fmt.Sprintf("program or settings of the run were removed or replaced after the submission: weft resume %s puts them there again", run)}
+		hint := remedy.Hint("program or settings of the run were removed or replaced after the submission: %s puts them there again",
+			remedy.Resume.Of(run))
+		return diagnosisOf(line, hint)
 	}
 	return Diagnosis{Cause: line}
 }

@@ -53,22 +53,22 @@ func TestOneLineOfYARNsTells(t *testing.T) {
 	const again = "program or settings of the run were removed or replaced after the submission: weft resume r1 puts them there again"
 	for name, tt := range map[string]struct {
 		text string
-		want Diagnosis
+		want diagnosisTexts
 	}{
-		"virtual memory": {overVirtual, Diagnosis{"559.7 MB of 1 GB physical memory used; 2.3 GB of 2.1 GB virtual memory used",
+		"virtual memory": {overVirtual, diagnosisTexts{"559.7 MB of 1 GB physical memory used; 2.3 GB of 2.1 GB virtual memory used",
 			"weft resume r1 --memory N continues with containers of N MiB; fewer yarn.slots or a smaller maxRowBytes need less memory; " +
 				"yarn.nodemanager.vmem-check-enabled=false stops the nodes from counting addresses"}},
-		"other processor": {otherProcessor, Diagnosis{"/bin/bash: line 1: /nm/container_1_0006_02_000001/weft: cannot execute binary file: Exec format error",
+		"other processor": {otherProcessor, diagnosisTexts{"/bin/bash: line 1: /nm/container_1_0006_02_000001/weft: cannot execute binary file: Exec format error",
 			"this weft is built for other processors than the node has: set the site key programs.arm64 or programs.amd64 to the weft for that node, or choose nodes with yarn.nodeLabel"}},
-		"noexec": {noexec, Diagnosis{"/bin/bash: line 1: /nm/container_1_0006_02_000001/weft: Permission denied",
+		"noexec": {noexec, diagnosisTexts{"/bin/bash: line 1: /nm/container_1_0006_02_000001/weft: Permission denied",
 			"the node does not run programs in its local folders: see that none of yarn.nodemanager.local-dirs is mounted noexec"}},
-		"own words": {ownWords, Diagnosis{"error[E3004]: read spec of the run: open /runs/r2/spec.json: file does not exist", "weft resume r2 --from-scratch"}},
-		"removed":   {removed, Diagnosis{"File does not exist: hdfs://nn/user/ann/.weft/runs/r1/conf/yarn-site.xml", again}},
-		"silent":    {failedStart, Diagnosis{}},
-		"one line":  {"Container released on a *lost* node", Diagnosis{Cause: "Container released on a *lost* node"}},
-		"nothing":   {"", Diagnosis{}},
+		"own words": {ownWords, diagnosisTexts{"error[E3004]: read spec of the run: open /runs/r2/spec.json: file does not exist", "weft resume r2 --from-scratch"}},
+		"removed":   {removed, diagnosisTexts{"File does not exist: hdfs://nn/user/ann/.weft/runs/r1/conf/yarn-site.xml", again}},
+		"silent":    {failedStart, diagnosisTexts{}},
+		"one line":  {"Container released on a *lost* node", diagnosisTexts{Cause: "Container released on a *lost* node"}},
+		"nothing":   {"", diagnosisTexts{}},
 	} {
-		if diff := cmp.Diff(tt.want, DiagnoseContainer(tt.text, "r1")); diff != "" {
+		if diff := cmp.Diff(tt.want, textsOf(DiagnoseContainer(tt.text, "r1"))); diff != "" {
 			t.Errorf("%s: %s", name, diff)
 		}
 	}
@@ -76,7 +76,7 @@ func TestOneLineOfYARNsTells(t *testing.T) {
 
 func TestApplicationWithoutAWordOfItsMaster(t *testing.T) {
 	const begin = "Application application_1_0006 failed 2 times (global limit =4; local limit is =2) due to AM Container for appattempt_1_0006_000002 exited with  exitCode: "
-	for text, want := range map[string]Diagnosis{
+	for text, want := range map[string]diagnosisTexts{
 		begin + "-1000\nFailing this attempt.Diagnostics: " + removed: {
 			"the ApplicationMaster of application_1_0006 ended 2 times, the last time with exit status -1000 (no exit status): " +
 				"File does not exist: hdfs://nn/user/ann/.weft/runs/r1/conf/yarn-site.xml",
@@ -115,8 +115,13 @@ func TestDiagnoseKilledApplication(t *testing.T) {
 		frame + " with diagnostic message: queue is drained":              frame + " with diagnostic message: queue is drained",
 		frame: frame,
 	} {
-		if got := DiagnoseApplication(text, "r"); got.Cause != want {
+		if got := textsOf(DiagnoseApplication(text, "r")); got.Cause != want {
 			t.Errorf("%q\n got %q\nwant %q", text, got.Cause, want)
 		}
 	}
 }
+
+// diagnosisTexts is what a user reads of a Diagnosis.
+type diagnosisTexts struct{ Cause, Hint string }
+
+func textsOf(d Diagnosis) diagnosisTexts { return diagnosisTexts{d.Cause, d.Hint} }

@@ -185,7 +185,7 @@ func (k *Keeper) postpone(s *issuerState, err error) {
 	pause := min(max(cmp.Or(s.interval/20, time.Duration(s.failures)*shortestPause), shortestPause), longestPause)
 	warning := "no new token: weft tries again"
 	s.failures++
-	if k.current != nil && strings.Contains(err.Error(), otherRenewer) {
+	if k.current != nil && strings.Contains(err.Error(), otherRenewer) { // the words of the NameNode
 		k.log.Info("the token lasts one renew interval, because only another user may renew it", "service", s.Name())
 		s.due = time.Now().Add(never)
 		return

@@ -179,7 +179,7 @@ func (l *loader) checkRule(which string, own *jsontree.Node) []diag.Issue {
 	}
 	if err != nil {
 		f := plugins.FindingOf("", err)
-		return []diag.Issue{{At: at, Code: diag.CodeValue, Severity: plugins.Fail, Key: strings.TrimSuffix(prefix, "."), Text: f.Text, Hint: f.Hint}}
+		return []diag.Issue{{At: at, Code: diag.CodeValue, Severity: plugins.Fail, Key: strings.TrimSuffix(prefix, "."), Text: f.Text, Hint: f.Hint, Advice: f.Advice}}
 	}
 	d.Issues = nil
 	return d.Config(settings, newConfig())

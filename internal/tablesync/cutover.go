@@ -74,7 +74,8 @@ func StandingOf(text string, entry func(name string) string) Standing {
 		s.Position = *r.Position
 	}
 	s.Position.Audit = r.auditState()
-	s.HasDirtyRows = s.Position.DirtyRows != nil || s.Position.LacksRows || strings.Contains(s.Position.WhyInvalid, dirtyRowWords)
+	isInvalidByDirtyRows := s.Position.IsInvalidByDirtyRows || isReleasedDoubtOfDirtyRows(s.Position.WhyInvalid)
+	s.HasDirtyRows = s.Position.DirtyRows != nil || s.Position.LacksRows || isInvalidByDirtyRows
 	if name := s.Position.Log.Stream; name != "" {
 		var stream streamRecord
 		_ = json.Unmarshal([]byte(entry((&listedCursor{name: name}).entry())), &stream) // without the entry, the table has no position

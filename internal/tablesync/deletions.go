@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/run/dirty"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -42,11 +43,9 @@ func (r *Run) NameDirtyRows(failure error, units iter.Seq[plugins.Manifest]) err
 	if !r.IsSync() || !r.plan.Table.HasKey || !mayComeFromRows(failure) || countersOf(units).RowsDirty == 0 {
 		return failure
 	}
-	hint := "a dirty row keeps its old version, which may be the cause: first correct the dirty rows in the source"
-	if other := plugins.FindingOf("", failure).Hint; other != "" {
-		hint += ". Apart from that, " + other
-	}
-	return &plugins.Error{Class: plugins.ClassOf(failure), Reason: plugins.ReasonOf(failure), Hint: hint, Err: failure}
+	hint := remedy.Hint("a dirty row keeps its old version, which may be the cause: first correct the dirty rows in the source")
+	hint = remedy.Join(". Apart from that, ", hint, remedy.OfError(failure))
+	return (&plugins.Error{Class: plugins.ClassOf(failure), Reason: plugins.ReasonOf(failure), Err: failure}).WithAdvice(hint)
 }
 
 var errUnknownKey = errors.New("the key of a dirty row is unknown")

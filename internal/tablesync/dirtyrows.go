@@ -29,9 +29,6 @@ const (
 	maxDirtyKeyBytes = 12 << 10
 )
 
-// dirtyRowWords is part of each Position.WhyInvalid that dirty rows have caused.
-const dirtyRowWords = "dirty row"
-
 var errTooManyKeys = errors.New("the record has no room for the keys of the dirty rows")
 
 // KeyTexts returns the keys as strings. d may be nil.
@@ -55,7 +52,7 @@ func (r *Run) nextPosition(ctx context.Context, units iter.Seq[plugins.Manifest]
 	case next.Replays: // nobody can correct a record of a topic
 		return next, nil
 	case next.Log.At == "" || r.plan.isOfRelease040:
-		return &Position{WhyInvalid: "the last sync had dirty rows"}, nil
+		return &Position{WhyInvalid: "the last sync had dirty rows", IsInvalidByDirtyRows: true}, nil
 	case !r.plan.Table.HasKey && r.plan.Table.Key == nil: // no old version can stay, and only a comparison could find the row again
 		next = new(*next)
 		next.LacksRows = true
@@ -64,9 +61,9 @@ func (r *Run) nextPosition(ctx context.Context, units iter.Seq[plugins.Manifest]
 	keys, err := r.dirtyKeys(ctx, slices.Collect(units))
 	switch {
 	case errors.Is(err, errUnknownKey):
-		return &Position{WhyInvalid: "the last sync had a dirty row whose key is unknown"}, nil
+		return &Position{WhyInvalid: "the last sync had a dirty row whose key is unknown", IsInvalidByDirtyRows: true}, nil
 	case errors.Is(err, errTooManyKeys):
-		return &Position{WhyInvalid: "the last sync had too many dirty rows to remember their keys"}, nil
+		return &Position{WhyInvalid: "the last sync had too many dirty rows to remember their keys", IsInvalidByDirtyRows: true}, nil
 	case err != nil || len(keys) == 0:
 		return next, err
 	}

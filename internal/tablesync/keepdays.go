@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -36,7 +37,7 @@ func (p *Planner) checkKeepDays() error {
 	if p.Settings.KeepDays == 0 {
 		return nil
 	}
-	return fault.Fatal(plugins.ReasonConfig, "write each day into a partition, folder or file with its date, such as dt=2026-03-01, or remove --keep-days",
+	return fault.Fatal(plugins.ReasonConfig, remedy.Hint("write each day into a partition, folder or file with its date, such as dt=2026-03-01, or remove %s", remedy.KeepDays),
 		"--keep-days cannot find the other days of %s, because its name has no date that begins with the year", p.info().Name)
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -59,7 +60,8 @@ func (p *Planner) checkKey(ctx context.Context) error {
 	if hasRows, err := p.hasRows(ctx); !hasRows {
 		return err
 	}
-	const hint = "name the old key with --key, or sync once with --deletes apply, which also deletes the kept rows. " +
-		"If the key has the same values, as after a rename, sync once with --take-over"
+	hint := remedy.Hint("name the old key with %s, or sync once with %s, which also deletes the kept rows. "+
+		"If the key has the same values, as after a rename, sync once with %s",
+		remedy.Key, remedy.Deletes.To("apply"), remedy.TakeOver)
 	return fault.Fatal(plugins.ReasonSchema, hint, "the key has changed, so %s would keep each row under its old key, too", p.info().Name)
 }

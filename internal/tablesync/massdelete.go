@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -12,18 +13,18 @@ import (
 // largeTable is the number of rows from which a table is protected.
 const largeTable = 1000
 
-const massDeleteAdvice = `Check the source and the filter. If they are right, run it once with --allow-mass-delete`
+var massDeleteAdvice = remedy.Hint("Check the source and the filter. If they are right, run it once with %s", remedy.AllowMassDelete)
 
-// adviseOnMassDelete returns what a user can do about a mass delete; "" if the record of the table allows it.
-func (r *Run) adviseOnMassDelete(ctx context.Context) (string, error) {
+// adviseOnMassDelete returns what a user can do about a mass delete; nothing if the record of the table allows it.
+func (r *Run) adviseOnMassDelete(ctx context.Context) (plugins.Advice, error) {
 	switch stored, err := r.MassDeletes(ctx); {
 	case err != nil || stored.AreAllowed:
-		return "", err
+		return remedy.None, err
 	case !stored.HasRecord, r.o.Spec.ReadsPipe(): // no other command can name a job with a pipe
 		return massDeleteAdvice, nil
 	}
-	return massDeleteAdvice + ", which needs a follower to be stopped. To allow it in this table for good, also beside a follower, run: " +
-		allowCommand(r.o.Spec), nil
+	return remedy.Hint("%s, which needs a follower to be stopped. To allow it in this table for good, also beside a follower, run: %s",
+		massDeleteAdvice, allowCommand(r.o.Spec)), nil
 }
 
 // massDeleteError refuses to delete most rows of a large target, because its source may be empty or filtered by mistake.
@@ -67,19 +68,20 @@ func (r *Run) checkDeletes(ctx context.Context, c plugins.Changes) error {
 		return err
 	}
 	advice, err := r.adviseOnMassDelete(ctx)
-	if advice == "" {
+	if advice == remedy.None {
 		return err
 	}
-	refusal := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete, Hint: "its rows are unchanged. " + advice,
-		Err: massDeleteError{target: r.info().Name, deleted: lostRows(c, hasKey), rows: rows}}
+	refusal := (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete,
+		Err: massDeleteError{target: r.info().Name, deleted: lostRows(c, hasKey), rows: rows}}).
+		WithAdvice(remedy.Hint("its rows are unchanged. %s", advice))
 	if r.deleter == nil {
 		return refusal
 	}
-	refusal.Hint = "new and changed rows are written, but none is deleted. " + advice
+	refusal.Hint, refusal.Advice = remedy.Hint("new and changed rows are written, but none is deleted. %s", advice).Fields()
 	return errors.Join(refusal, r.update(ctx, func(now *loadedRecord) error {
 		if now.hasOtherKey(r.plan.KeyDigest) {
-			refusal.Hint = "the key has changed, so the target has the rows under their old and their new keys. " +
-				"Fields that only the target has are deleted with the old ones. " + advice
+			refusal.Hint, refusal.Advice = remedy.Hint("the key has changed, so the target has the rows under their old and their new keys. "+
+				"Fields that only the target has are deleted with the old ones. %s", advice).Fields()
 		}
 		if r.isOwn(now) {
 			now.OldRows = rows
@@ -96,11 +98,12 @@ func (r *Run) checkNewDay(ctx context.Context, newest snapshot, c plugins.Change
 		return nil
 	}
 	advice, err := r.adviseOnMassDelete(ctx)
-	if advice == "" {
+	if advice == remedy.None {
 		return err
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete, Hint: "the day is not published. " + advice,
-		Err: fmt.Errorf("%s would get only %d rows, and the snapshot %s has %d", r.info().Name, c.Inserted, newest.Name, newest.Rows)}
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete,
+		Err: fmt.Errorf("%s would get only %d rows, and the snapshot %s has %d", r.info().Name, c.Inserted, newest.Name, newest.Rows)}).
+		WithAdvice(remedy.Hint("the day is not published. %s", advice))
 }
 
 // oldRows returns how many rows the target had before the changes. It stops counting where the deletes are no majority.

@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -22,7 +23,7 @@ import (
 //	further rows beside those of the recorded copy      refused
 //	rows without a record                               refused, unless weft has created the table
 
-const takeOverHint = `a sync overwrites and deletes rows. To allow that, run it once with --take-over`
+var takeOverHint = remedy.Hint("a sync overwrites and deletes rows. To allow that, run it once with %s", remedy.TakeOver)
 
 func (t Target) foreignRowsError() error {
 	return fault.Fatal(plugins.ReasonForeignRows, takeOverHint, "%s has rows, and weft has no record of a sync or a full copy into it", t.info().Name)
@@ -50,7 +51,7 @@ func (p *Planner) checkOwner(ctx context.Context) error {
 		}
 	}
 	if !p.isOwnSource(r) {
-		p.stranger = fault.Fatal(plugins.ReasonForeignRows, "give each source its own target. If this one replaces the other, run it once with --take-over",
+		p.stranger = fault.Fatal(plugins.ReasonForeignRows, remedy.Hint("give each source its own target. If this one replaces the other, run it once with %s", remedy.TakeOver),
 			"%s has the rows of another source, %s", p.info().Name, r.Source.Name)
 	} else if r.IsFiltered {
 		p.stranger = fault.Fatal(plugins.ReasonForeignRows, takeOverHint,

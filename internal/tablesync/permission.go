@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -174,7 +175,7 @@ var (
 )
 
 // allowCommand returns the command line that allows mass deletes in the table of a job.
-func allowCommand(spec *job.Spec) string {
+func allowCommand(spec *job.Spec) remedy.Remedy {
 	const verb = "mass-delete allow"
 	var table []string
 	if spec.Table != nil {
@@ -183,18 +184,18 @@ func allowCommand(spec *job.Spec) string {
 	arguments, isBuilt := strings.CutPrefix(spec.Arguments, job.SyncArgument)
 	words := shellWord().FindAllString(arguments, -1)
 	if !isBuilt || len(words) < 2 || spec.Table != nil && !plainName().MatchString(spec.Table.Name) {
-		return spec.Command(verb, table...)
+		return spec.Remedy(verb, table...)
 	}
-	command := []string{"weft", verb, words[0], words[1]}
+	command := []string{verb, words[0], words[1]}
 	for i := 2; i < len(words); i++ {
 		switch {
 		case groupingFlag().MatchString(words[i]):
-			return spec.Command(verb, table...)
+			return spec.Remedy(verb, table...)
 		case targetFlag().MatchString(words[i]):
 			command = append(command, words[i])
 		case words[i] == "-p" && i+1 < len(words):
 			command = append(command, words[i:i+2]...)
 		}
 	}
-	return strings.Join(append(command, table...), " ")
+	return remedy.Command(append(command, table...)...)
 }

@@ -26,7 +26,7 @@ func TestAllowCommand(t *testing.T) {
 		if c.table != "" {
 			spec.Table = &job.Table{Name: c.table}
 		}
-		if got, want := allowCommand(spec), "weft mass-delete allow "+c.want; got != want {
+		if got, want := allowCommand(spec).String(), "weft mass-delete allow "+c.want; got != want {
 			t.Errorf("%s:\n got %s\nwant %s", c.arguments, got, want)
 		}
 	}

@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/internal/transform"
@@ -168,7 +168,7 @@ func (p *Planner) checkAbilities(info plugins.SyncInfo) error {
 	if found := p.Settings.ValidateFor(info.SyncAbilities); len(found) > 0 {
 		return fault.Fatal(plugins.ReasonConfig, found[0].Hint, "%s", found[0].Text)
 	}
-	const keyHint = "name a key with --key"
+	keyHint := remedy.Hint("name a key with %s", remedy.Key)
 	switch {
 	case p.o.Plan.StartLocation != "" && p.Settings.Deletes != rowsync.Keep:
 		return fault.Fatal(plugins.ReasonConfig, "remove increColumn from the reader", "the run reads only new rows, and would replace all rows with them")
@@ -204,8 +204,8 @@ func (p *Planner) checkMarks(ctx context.Context) error {
 			return err
 		}
 		if isMarked {
-			hint := fmt.Sprintf("add --deletes mark --deleted-column %[1]s. "+
-				"To delete the soft-deleted rows instead, sync once with --deletes apply --column '%[1]s=cast(null as timestamp)'", column)
+			hint := remedy.Hint("add %s %s. To delete the soft-deleted rows instead, sync once with %s %s",
+				remedy.Deletes.To("mark"), remedy.DeletedColumn.To(column), remedy.Deletes.To("apply"), remedy.Column.To(column+"=cast(null as timestamp)"))
 			return fault.Fatal(plugins.ReasonConfig, hint,
 				"an earlier sync has marked the deleted rows of %s in %q, and a row that comes back would keep its mark", p.info().Name, column)
 		}

@@ -16,6 +16,8 @@ import (
 type Position struct {
 	// WhyInvalid says why the position must not be used.
 	WhyInvalid string `json:"doubt,omitempty"`
+	// IsInvalidByDirtyRows says that the reason is dirty rows, which the target lacks.
+	IsInvalidByDirtyRows bool `json:"doubt_dirty,omitempty"`
 	// Fingerprint is a digest of all that the position belongs to in the source and the job.
 	Fingerprint string `json:"basis,omitempty"`
 	// Newest has the largest value of the column in each source table, from before its rows were read; "" if it had none.

@@ -141,7 +141,7 @@ func (p *Planner) PlanKept(ctx context.Context, newWriter func() (plugins.Writer
 	}
 	splits, err := splitter.Splits(ctx, want)
 	if err != nil && plugins.ClassOf(err) != plugins.Transient {
-		failure := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMismatch, Op: "read the rows of the last sync", Hint: changelog.KeptRowsHint, Err: err}
+		failure := changelog.KeptRowsError(plugins.Fatal, plugins.ReasonMismatch, "read the rows of the last sync", err)
 		return errors.Join(failure, distrust(ctx, renewer, p.base.name))
 	} else if err != nil {
 		return err
@@ -173,14 +173,15 @@ func (r *Run) countRenewal(ctx context.Context, units iter.Seq[plugins.Manifest]
 		}
 	}
 	if found := c.Unchanged + c.Deleted; found != kept.Rows {
-		failure := fault.Fatal(plugins.ReasonMismatch, changelog.KeptRowsHint, "the last sync has written %d rows into %s, but this one could take over %d",
+		cause := fmt.Errorf("the last sync has written %d rows into %s, but this one could take over %d",
 			kept.Rows, describeVersion(kept.Version), found)
+		failure := changelog.KeptRowsError(plugins.Fatal, plugins.ReasonMismatch, "", cause)
 		return c, errors.Join(failure, r.DistrustKept(ctx))
 	}
 	return c, nil
 }
 
-// DistrustKept follows a failure with changelog.KeptRowsHint. It lets the next sync read the source.
+// DistrustKept follows a changelog.KeptRowsError. It lets the next sync read the source.
 func (r *Run) DistrustKept(ctx context.Context) error {
 	if r == nil || r.o.Plan.Kept == nil {
 		return nil

@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -139,7 +140,7 @@ func (t Target) hasDay(ctx context.Context, series rowsync.Series, own record) (
 	return stored.Text != "", err
 }
 
-const replaceOldDayHint = "to give it the rows that the source has now, run it once with --replace-old-day"
+var replaceOldDayHint = remedy.Hint("to give it the rows that the source has now, run it once with %s", remedy.ReplaceOldDay)
 
 // planDay follows checkOwner. It notes the selection, and finds out whether the target is an old day.
 func (p *Planner) planDay(ctx context.Context) error {
@@ -173,7 +174,8 @@ func (p *Planner) planDay(ctx context.Context) error {
 	if isStopped, err := series.HasStoppedCommit(ctx, series.Name, own.Run, own.Planned); err != nil {
 		return err
 	} else if isStopped {
-		return fault.Fatal(plugins.ReasonUnfinished, "weft resume "+job.WithoutTableRuns(own.Run)+" completes it; "+replaceOldDayHint,
+		return fault.Fatal(plugins.ReasonUnfinished, remedy.Hint("%s completes it; %s",
+			remedy.Resume.Of(job.WithoutTableRuns(own.Run)), replaceOldDayHint),
 			"%s is an old day, but its commit has stopped halfway", name)
 	}
 	p.o.Plan.IsOldDay, p.plan.OldDayRows = true, own.Rows
@@ -189,7 +191,7 @@ func (p *Planner) dayFindings() []plugins.Finding {
 	}
 	found := plugins.Finding{Severity: plugins.Warn, Text: p.dayWarning}
 	if p.o.Plan.IsOldDay {
-		found.Hint = replaceOldDayHint
+		found.Hint, found.Advice = replaceOldDayHint.Fields()
 	}
 	return []plugins.Finding{found}
 }
@@ -228,7 +230,8 @@ func (r *Run) checkDay(ctx context.Context, now loadedRecord, c plugins.Changes)
 	if later == "" || err != nil {
 		return err
 	}
-	resume := "weft resume " + r.o.Plan.Run
-	return fault.Fatal(plugins.ReasonChanged, resume+" --from-scratch leaves it as it is, and "+resume+" --replace-old-day replaces it",
+	run := r.o.Plan.Run
+	hint := remedy.Hint("%s leaves it as it is, and %s replaces it", remedy.FromScratch.Of(run), remedy.ReplaceOldDay.Of(run))
+	return fault.Fatal(plugins.ReasonChanged, hint,
 		"%s has become an old day since this run was planned, because the later day %s exists", r.nameOfDay(series), later)
 }

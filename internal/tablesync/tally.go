@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/spill"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/plugins"
@@ -140,7 +141,7 @@ func (t *tally) count(key string, values []string) error {
 		}
 	case len(values) > 1 && values[1][0] != targetRow:
 		return fault.Fatal(plugins.ReasonRepeatedKey,
-			"name a key that is unique in all rows, with --key; in a job, updateKey",
+			remedy.Hint("name a key that is unique in all rows, with %s", remedy.Key),
 			"several rows of the source have the key %s", describe(key))
 	case len(values) > 2:
 		return fault.Fatal(plugins.ReasonMismatch, "delete these rows, and sync again", "several rows of the target have the key %s", describe(key))

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/transform/expr"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -13,8 +14,11 @@ import (
 // repeatingMasks give many values the same result.
 var repeatingMasks = []string{"mask", "mask_first_n", "mask_last_n", "mask_show_first_n", "mask_show_last_n"}
 
-// UniqueMaskHint says how a masked column stays unique.
+// UniqueMaskHint is UniqueMaskAdvice for the cause of a dirty row, which no front end spells.
 const UniqueMaskHint = "--mask-key file:KEYFILE keeps masked values unique, as mask_unique does in a job file"
+
+// UniqueMaskAdvice says how a masked column stays unique.
+var UniqueMaskAdvice = remedy.Hint("%s keeps masked values unique", remedy.MaskKey.To("file:KEYFILE"))
 
 // HasRepeatingMask reports whether a column of the result has passed a mask that gives many values the same result.
 func (list Steps) HasRepeatingMask(column string) bool {

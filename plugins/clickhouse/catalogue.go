@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -72,7 +73,7 @@ func (c *client) findTable(ctx context.Context, name string) (t *table, _ error)
 func (c *client) existingTable(ctx context.Context, name string, reason plugins.Reason) (*table, error) {
 	t, err := c.findTable(ctx, name)
 	if t == nil && err == nil {
-		err = fault.Fatal(reason, "check its name, and start a new run", "table %s.%s does not exist", c.Database, name)
+		err = fault.Fatal(reason, remedy.Hint("check its name, and %s", remedy.NewRun), "table %s.%s does not exist", c.Database, name)
 	}
 	return t, err
 }

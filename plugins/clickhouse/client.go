@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -121,7 +122,8 @@ func (c *client) exception(text string) error {
 	e := &plugins.Error{Class: plugins.Fatal, Op: "ask ClickHouse " + c.server(), Err: fmt.Errorf("%.600s", strings.ToValidUTF8(text, "?"))}
 	switch code {
 	case 192, 193, 194, 516:
-		e.Reason, e.Hint = plugins.ReasonAuth, "check username and password"
+		e.Reason = plugins.ReasonAuth
+		e.Hint, e.Advice = remedy.Hint("check username and %s", remedy.Password).Fields()
 	case 164, 497:
 		e.Reason = plugins.ReasonPermission
 	case 60, 81:

@@ -2,6 +2,7 @@ package clickhouse
 
 import (
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -11,6 +12,6 @@ func (w *writer) refuseCloudSync() error {
 	if !w.config.syncs() || w.known[cloudMode] != "1" {
 		return nil
 	}
-	return fault.Fatal(plugins.ReasonConfig, "use weft copy --replace --writer atLeastOnce=true",
+	return fault.Fatal(plugins.ReasonConfig, remedy.Hint("use %s", remedy.Command("copy", "--replace", "--writer", "atLeastOnce=true")),
 		"a sync cannot promise the rows of %s, because ClickHouse Cloud gives each table a Shared engine", w.subject())
 }

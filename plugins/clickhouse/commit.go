@@ -13,6 +13,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/commitstatus"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -165,7 +166,7 @@ func (w *writer) audit(ctx context.Context, units []plugins.Manifest) error {
 	if t, err := w.existingTable(ctx, w.Table, plugins.ReasonGone); err != nil {
 		return err
 	} else if t.feedsViews && w.isStaged() {
-		return fault.Fatal(plugins.ReasonChanged, "start a new run", "%s now has a materialized view, which the staged rows would not reach", w.subject())
+		return fault.Fatal(plugins.ReasonChanged, remedy.Hint("%s", remedy.NewRun), "%s now has a materialized view, which the staged rows would not reach", w.subject())
 	}
 	for _, unit := range units {
 		if unit.Store == "" || isFile(unit.Store) {
@@ -173,7 +174,7 @@ func (w *writer) audit(ctx context.Context, units []plugins.Manifest) error {
 		}
 		n, err := w.askNumber(ctx, "SELECT count() FROM %s", unit.Store)
 		if plugins.ReasonOf(err) == plugins.ReasonNotFound || err == nil && w.design.KeepsAllRows && n != unit.Counters.RowsWritten {
-			return fault.Fatal(plugins.ReasonGone, "start a new run", "the staging table %s has %d of its %d rows", unit.Store, n, unit.Counters.RowsWritten)
+			return fault.Fatal(plugins.ReasonGone, remedy.Hint("%s", remedy.NewRun), "the staging table %s has %d of its %d rows", unit.Store, n, unit.Counters.RowsWritten)
 		} else if err != nil {
 			return err
 		}

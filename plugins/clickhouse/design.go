@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -211,15 +212,15 @@ func (w *writer) chooseWay(t *table) error {
 		return fault.Fatal(plugins.ReasonConfig, "make them refreshable views: CREATE MATERIALIZED VIEW ... REFRESH EVERY 1 HOUR",
 			"a sync replaces the rows of %s, but its materialized views would keep the old ones", w.subject())
 	case w.config.readsChanges() && w.release() < firstVersionedRelease:
-		return fault.Fatal(plugins.ReasonConfig, "leave --by out", "a sync with --by needs version %d of the server", firstVersionedRelease)
+		return fault.Fatal(plugins.ReasonConfig, remedy.Hint("leave %s out", remedy.By), "a sync with --by needs version %d of the server", firstVersionedRelease)
 	case w.config.WriteMode == modeAppend && t.isVersioned():
-		return fault.Fatal(plugins.ReasonConfig, "use weft sync, or add --replace", "a sync keeps versions in %s, and these would hide added rows", w.subject())
+		return fault.Fatal(plugins.ReasonConfig, remedy.Hint("use weft sync, or add %s", remedy.Replace), "a sync keeps versions in %s, and these would hide added rows", w.subject())
 	case w.config.syncs() && (d.Direct != "" || t.mergesRows() && !t.isVersioned()):
 		return fault.Fatal(plugins.ReasonConfig, "sync into a plain MergeTree table, or use weft copy", "a sync cannot promise the rows of %s, because %s", w.subject(), cmp.Or(d.Direct, "its engine merges rows"))
 	case w.config.WriteMode == modeOverwrite && (t.feedsViews || !strings.HasSuffix(t.engine, "MergeTree") && !strings.HasSuffix(t.engine, "Log") && t.engine != "Memory"):
 		return fault.Fatal(plugins.ReasonConfig, "append, and empty all these tables in preSql", "%s passes its rows to other tables, which would keep the old ones", w.subject())
 	case d.Direct != "" && !d.ReplacesRows && !w.config.AtLeastOnce && !w.isOld():
-		return fault.Fatal(plugins.ReasonConfig, `to accept that, add --writer atLeastOnce=true; in a job, "atLeastOnce": true`, "a fault could double rows in %s, because %s", w.subject(), d.Direct)
+		return fault.Fatal(plugins.ReasonConfig, remedy.Hint("to accept that, add %s", remedy.Writer("atLeastOnce", "true")), "a fault could double rows in %s, because %s", w.subject(), d.Direct)
 	}
 	return nil
 }

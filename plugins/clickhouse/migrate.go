@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -189,7 +190,7 @@ func (m *migrator) checkColumns() error {
 	for _, c := range m.wanted {
 		switch at := indexOf(m.table.columns, c.name); {
 		case at >= 0 && m.table.columns[at].isComputed():
-			return fault.Fatal(plugins.ReasonSchema, "leave it out with --drop", "the server computes the column %q of %s", c.name, m.subject())
+			return fault.Fatal(plugins.ReasonSchema, remedy.Hint("leave it out with %s", remedy.Drop), "the server computes the column %q of %s", c.name, m.subject())
 		case at < 0 && !m.mayChange():
 			return m.driver.RefuseNewColumn(c.name)
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -69,9 +70,9 @@ func (m *migrator) chooseMatch(ctx context.Context, c *carry) error {
 	if made := m.driver.Stored; made != nil && made.IsSourceKey {
 		keys = append(keys, made.Key)
 	}
-	hint := "drop that column, or give it a DEFAULT"
+	hint := remedy.Hint("drop that column, or give it a DEFAULT")
 	if !slices.ContainsFunc(c.Kept, m.isUsers) {
-		hint = "--prune drops that column"
+		hint = remedy.Hint("%s drops that column", remedy.Prune)
 		if len(m.key()) == 0 {
 			keys = append(keys, slices.DeleteFunc(slices.Clone(c.Written), m.isNewOrRetyped))
 		}
@@ -87,7 +88,7 @@ func (m *migrator) chooseMatch(ctx context.Context, c *carry) error {
 		return nil
 	}
 	if m.driver.CanRebuild && m.driver.HasAllRows {
-		hint += ". To empty it, " + schemachange.RebuildHint(m.setup.Migration)
+		hint = remedy.Hint("%s. To empty it, %s", hint, schemachange.RebuildAdvice(m.setup.Migration))
 	}
 	return fault.Fatal(plugins.ReasonSchema, hint, "the sync would lose the values of %s, which only %s has: no key matches its old rows with the new ones",
 		join(c.Kept, identifier), m.subject())

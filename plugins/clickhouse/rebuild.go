@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -93,7 +94,7 @@ func (w *writer) createModel(ctx context.Context) error {
 		return err
 	}
 	if r.Plainer == nil {
-		return fault.Fatal(plugins.ReasonLoss, "the table is unchanged. To give that part up, "+schemachange.RebuildHint(w.setup.Migration),
+		return fault.Fatal(plugins.ReasonLoss, remedy.Hint("the table is unchanged. To give that part up, %s", schemachange.RebuildAdvice(w.setup.Migration)),
 			"%s must be rebuilt (%s), and cannot keep a part of its definition: %v", w.subject(), r.Why, err)
 	}
 	for i := 0; i < len(r.Plainer) && isRefusal(err); i++ {
@@ -129,7 +130,7 @@ func (w *writer) checkReplaced(ctx context.Context) error {
 	}
 	id, err := w.idOf(ctx, w.Table)
 	if err == nil && (id != oldID || r != nil && t.digest() != r.OldDigest || t.feedsViews) {
-		return fault.Fatal(plugins.ReasonChanged, "start a new run", "%s was changed while this run rebuilt it", w.subject())
+		return fault.Fatal(plugins.ReasonChanged, remedy.Hint("%s", remedy.NewRun), "%s was changed while this run rebuilt it", w.subject())
 	}
 	return err
 }
@@ -146,7 +147,7 @@ func (w *writer) exchange(ctx context.Context, loaded string) error {
 			w.forgetReplaced(ctx)
 			return nil
 		case id == "":
-			return fault.Fatal(plugins.ReasonGone, "start a new run", "the staging table %s is gone", loaded)
+			return fault.Fatal(plugins.ReasonGone, remedy.Hint("%s", remedy.NewRun), "the staging table %s is gone", loaded)
 		}
 		if err := w.checkReplaced(ctx); err != nil {
 			return err

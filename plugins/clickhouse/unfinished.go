@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -31,7 +32,8 @@ func (w *writer) refuseUnfinished(ctx context.Context) error {
 		literal(w.Database), literal(stagingPrefix+"%"+w.markSuffix()))
 	for _, mark := range marks {
 		if table, run := mark[0], mark[1]; table != w.ownTable(w.markSuffix()) {
-			hint := fmt.Sprintf("weft resume %s completes it. To give it up, delete its rows and drop the tables %s*", run, strings.TrimSuffix(table, w.markSuffix()))
+			hint := remedy.Hint("%s completes it. To give it up, delete its rows and drop the tables %s*",
+				remedy.Resume.Of(run), strings.TrimSuffix(table, w.markSuffix()))
 			return fault.Fatal(plugins.ReasonUnfinished, hint, "run %s has not finished its commit, so %s may have a part of its rows", run, w.subject())
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -240,7 +241,7 @@ func (c *client) plannedTypes(planned []plugins.Column, current []column) (types
 	for _, want := range planned {
 		at := indexOf(current, want.Name)
 		if at < 0 || compact(current[at].typeName) != compact(want.SourceType) {
-			return nil, fault.Fatal(plugins.ReasonChanged, "start a new run", "the column %q of %s is no longer of the type %s", want.Name, c.subject(), want.SourceType)
+			return nil, fault.Fatal(plugins.ReasonChanged, remedy.Hint("%s", remedy.NewRun), "the column %q of %s is no longer of the type %s", want.Name, c.subject(), want.SourceType)
 		}
 		t, err := c.typeOf(current[at])
 		if err != nil {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -111,7 +112,7 @@ func (w *writer) checkViews(ctx context.Context) error {
 		}
 		_, isCast, err := w.fitted(ctx, v, withTable(v.query, name, w.model()))
 		if isRefusal(err) || err == nil && isCast && !wasCast && !v.canBeRenewed() {
-			return fault.Fatal(plugins.ReasonLoss, "the table is unchanged. Drop that view, or "+schemachange.RebuildHint(w.setup.Migration)+" and correct the view",
+			return fault.Fatal(plugins.ReasonLoss, remedy.Hint("the table is unchanged. Drop that view, or %s and correct the view", schemachange.RebuildAdvice(w.setup.Migration)),
 				"%s must be rebuilt (%s), and the view %s does not fit its new columns", w.subject(), w.design.Rebuild.Why, v.name)
 		} else if err != nil {
 			return err

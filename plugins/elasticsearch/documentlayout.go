@@ -6,6 +6,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -89,7 +90,7 @@ func newLayout(c *WriterConfig, source []plugins.Column) (*layout, error) {
 	case l.source >= 0 && len(l.document.members) > 0:
 		return nil, fault.Fatal(plugins.ReasonSchema, "", "column _source is the whole document, so %q cannot be a field", l.document.members[0].name)
 	case len(l.id) == 0 && c.syncs():
-		return nil, fault.Fatal(plugins.ReasonConfig, `name its columns with --key; in a job, "idColumn"`, "a sync needs a document id, and the source delivers no primary key")
+		return nil, fault.Fatal(plugins.ReasonConfig, remedy.Hint("name its columns with %s", remedy.Key.Named("idColumn")), "a sync needs a document id, and the source delivers no primary key")
 	case len(l.id) == 0 && !c.replaces():
 		return nil, fault.Fatal(plugins.ReasonConfig, `name its columns in "idColumn"`, "writeMode %s needs a document id", c.WriteMode)
 	case len(l.id) > 0 && !slices.ContainsFunc(l.id, func(p keyPart) bool { return p.column >= 0 }):

@@ -11,6 +11,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -99,7 +100,7 @@ func (r *reader) Open(ctx context.Context, split plugins.Split, from plugins.Pos
 	}
 	found := slices.IndexFunc(list, func(x *index) bool { return x.uuid() == s.UUID })
 	if found < 0 {
-		return fault.Fatal(plugins.ReasonChanged, "start a new run", "index %s was replaced after the run was planned", s.Index)
+		return fault.Fatal(plugins.ReasonChanged, remedy.Hint("%s", remedy.NewRun), "index %s was replaced after the run was planned", s.Index)
 	}
 	if r.decoder, err = newDecoder(r.setup, r.config.Column, list[found]); err != nil {
 		return err
@@ -115,13 +116,13 @@ func (r *reader) Open(ctx context.Context, split plugins.Split, from plugins.Pos
 // updated document gets a new sequence number and would be read twice.
 func (r *reader) checkUnchanged(ctx context.Context, split plugins.Split) error {
 	if r.cursor.scroll {
-		return fault.Fatal(plugins.ReasonChanged, "start a new run", "resume %s: it was begun with a point in time, which is no longer available", split)
+		return fault.Fatal(plugins.ReasonChanged, remedy.Hint("%s", remedy.NewRun), "resume %s: it was begun with a point in time, which is no longer available", split)
 	}
 	count, err := r.cursor.countUpTo(ctx, r.at.sequence)
 	if err != nil || count == r.at.count {
 		return err
 	}
-	return fault.Fatal(plugins.ReasonChanged, `start a new run; set "scroll": true for an index whose documents change during the run`,
+	return fault.Fatal(plugins.ReasonChanged, remedy.Hint(`%s; set "scroll": true for an index whose documents change during the run`, remedy.NewRun),
 		"resume %s: %d documents were read, but the index now has %d up to that position", split, r.at.count, count)
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -33,7 +34,7 @@ func (w *writer) markField(x *index) (Column, error) {
 	}
 	spec := l.columns[at]
 	if !l.isField(at) || strings.ContainsAny(spec.Name, ".*") || !w.config.fieldFor(spec, w.setup.Columns[at], x.field(spec.Name)).isDate() {
-		return Column{}, fault.Fatal(plugins.ReasonConfig, "name a new field without dots, with --deleted-column",
+		return Column{}, fault.Fatal(plugins.ReasonConfig, remedy.Hint("name a new field without dots, with %s", remedy.DeletedColumn),
 			"deletes cannot be marked in %q: it is no date field at the top of the document", spec.Name)
 	}
 	return spec, nil

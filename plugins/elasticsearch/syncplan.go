@@ -83,7 +83,8 @@ func (w *writer) planSync(found *fault.Findings, l *layout, x *index) error {
 	if _, err := w.markField(x); err != nil {
 		return err
 	}
-	found.Report(plugins.Note, "writeMode", "the sync compares the documents of %s by their ids", x.name)
+	*found = append(*found, plugins.Finding{Severity: plugins.Note, Reason: rowsync.NoteCompares, Key: "writeMode",
+		Text: "the sync compares the documents of " + x.name + " by their ids"})
 	if l.source >= 0 {
 		found.Report(plugins.Note, "column", "the sync copies whole documents; to keep fields that only the target has, name the reader's columns")
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -85,7 +86,7 @@ func (w *writer) preparedIndex(ctx context.Context) (*index, error) {
 }
 
 func (w *writer) errDeleted() error {
-	return fault.Fatal(plugins.ReasonGone, "start a new run", "index %s was deleted during the run", w.config.Index)
+	return fault.Fatal(plugins.ReasonGone, remedy.Hint("%s", remedy.NewRun), "index %s was deleted during the run", w.config.Index)
 }
 
 // mappingType returns the type of the documents in Elasticsearch 6. An index has only one.

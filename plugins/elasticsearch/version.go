@@ -51,11 +51,11 @@ func (c *client) connect(ctx context.Context) error {
 		number = answer.Get("nodes.*.version").Str
 	}
 	if err != nil {
-		return err
+		return fault.Connecting(err)
 	}
 	v := &version{name: "Elasticsearch " + number, openSearch: answer.Get("version.distribution").Str == "opensearch"}
 	if _, err := fmt.Sscanf(number, "%d.%d", &v.major, &v.minor); err != nil {
-		return classify(op, errOtherServer)
+		return fault.Connecting(classify(op, errOtherServer))
 	}
 	supported := v.major >= 6 && v.major <= 9
 	if v.openSearch {

@@ -91,7 +91,7 @@ func (w *writer) planSync(ctx context.Context, l *layout) error {
 		return err
 	}
 	l.findings = append(l.findings, plugins.Finding{Severity: plugins.Note, Key: "mode",
-		Text: "the sync compares the rows of " + w.config.table.String() + " by their row keys"})
+		Reason: rowsync.NoteCompares, Text: "the sync compares the rows of " + w.config.table.String() + " by their row keys"})
 	w.syncKey = l.distinctKey()
 	return nil
 }

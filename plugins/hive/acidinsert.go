@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys/faultpoint"
 	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -65,15 +66,15 @@ func (w *writer) insert(ctx context.Context, op plugins.Op) error {
 		return w.tryInsert(ctx, s, what)
 	})
 	if err != nil {
-		return withHint(err, "the staged rows are kept; fix the cause, then weft resume "+w.setup.Run+" commits them once")
+		return withHint(err, remedy.Hint("the staged rows are kept; fix the cause, then %s commits them once", remedy.Resume.Of(w.setup.Run)))
 	}
 	return w.addNote(ctx, noteInserted)
 }
 
 // withHint gives an error a hint, unless it has one.
-func withHint(err error, hint string) error {
+func withHint[H remedy.Text](err error, hint H) error {
 	if classed := (*plugins.Error)(nil); errors.As(err, &classed) && classed.Hint == "" {
-		classed.Hint = hint
+		classed.WithAdvice(remedy.AsAdvice(hint))
 	}
 	return err
 }
@@ -117,8 +118,9 @@ func (w *writer) explainInsert(ctx context.Context, try int, what insertion, cau
 	if failure := (*hiveserver.Error)(nil); !errors.As(cause, &failure) {
 		return cause
 	}
-	return withHint(cause, fmt.Sprintf("the log of HiveServer2 has the cause; ASSERT_TRUE there means that Hive did not find exactly %d rows in %s. "+
-		"Fix the cause, then weft resume %s commits the rows once", what.Rows, w.folder.TryFolder(try), w.setup.Run))
+	return withHint(cause, remedy.Hint("the log of HiveServer2 has the cause; ASSERT_TRUE there means that Hive did not find exactly %d rows in %s. "+
+		"Fix the cause, then %s commits the rows once",
+		what.Rows, w.folder.TryFolder(try), remedy.Resume.Of(w.setup.Run)))
 }
 
 // awaitStatements waits until no statement holds a lock on the checkpoint table.

@@ -14,6 +14,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -114,7 +116,8 @@ func (w *writer) checkStaging(ctx context.Context) []plugins.Finding {
 	found := []plugins.Finding{{Severity: plugins.Note, Key: "commit",
 		Text: fmt.Sprintf("%s is loaded through HiveServer2: %s. The rows wait in a folder in %s, and one INSERT commits them", w.fullName(), whyStaged, w.planned.Location)}}
 	if c.sync != nil {
-		found = append(found, plugins.Finding{Severity: plugins.Note, Key: "writeMode", Text: "the sync replaces all rows, and drops the dynamic partitions that get none"})
+		found = append(found, plugins.Finding{Severity: plugins.Note, Reason: rowsync.NoteReplaces, Key: "writeMode",
+			Text: "the sync replaces all rows, and drops the dynamic partitions that get none"})
 	}
 	if c.Compress != "" || c.ORC != nil || c.Parquet != nil {
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "compress", Hint: "set the properties of the table",
@@ -181,7 +184,7 @@ func (w *writer) planStaged(ctx context.Context, units []plugins.Manifest, loade
 	if there, err := w.hasCheckpoint(ctx); err != nil {
 		return nil, err
 	} else if !there {
-		return nil, w.fatal(plugins.ReasonGone, "nothing was changed; weft resume "+w.setup.Run+" --from-scratch starts again", "the run's checkpoint table %s is gone", w.quotedCheckpoint())
+		return nil, w.fatalWith(plugins.ReasonGone, remedy.Hint("%s; %s starts again", remedy.NothingChanged, remedy.FromScratch.Of(w.setup.Run)), "the run's checkpoint table %s is gone", w.quotedCheckpoint())
 	}
 	what := insertion{Partitions: len(loaded)}
 	units = slices.Clone(units)
@@ -233,7 +236,7 @@ func (w *writer) refuseConflict(ctx context.Context, loaded map[string]bool) err
 			if rows, err := w.countRows(ctx, s, w.planned.conditionOf(stored[name].Values), 1); err != nil {
 				return err
 			} else if rows > 0 {
-				return w.fatal(plugins.ReasonExists, `set writeMode to "append" or "overwrite"`, "%s has rows, and writeMode is nonConflict", cmp.Or(name, "it"))
+				return w.fatalWith(plugins.ReasonExists, remedy.JobHint("%s", remedy.WriteMode), "%s has rows, and writeMode is nonConflict", cmp.Or(name, "it"))
 			}
 		}
 		return nil

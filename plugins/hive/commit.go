@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/run/commitstatus"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -67,7 +68,7 @@ func (w *writer) withUnalteredTable(ctx context.Context, fn func(*metastore.Clie
 	case errors.Is(err, metastore.ErrNotFound):
 		return w.altered("it was dropped or renamed")
 	case errors.As(err, &classed) && classed.Class == plugins.Transient && classed.Hint == "":
-		classed.Hint = "when the metastore is back, weft resume " + w.setup.Run + " completes the run: the sealed files are kept"
+		classed.Hint, classed.Advice = remedy.Hint("when the metastore is back, %s completes the run: the sealed files are kept", remedy.Resume.Of(w.setup.Run)).Fields()
 	}
 	return err
 }

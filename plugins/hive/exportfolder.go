@@ -106,7 +106,7 @@ func (f *exportFolder) create(ctx context.Context, secret string) (string, error
 // Ranger use the same words.
 func (f *exportFolder) explainRefusal(err error) error {
 	var refusal *hiveserver.Error
-	if !errors.As(err, &refusal) || !strings.Contains(refusal.Message, "does not have") || !strings.Contains(refusal.Message, path.Base(f.name)) {
+	if !errors.As(err, &refusal) || !strings.Contains(refusal.Message, "does not have") || !strings.Contains(refusal.Message, path.Base(f.name)) { // the words of HiveServer2
 		return err
 	}
 	if f.withoutACL != nil {

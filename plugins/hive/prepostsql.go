@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -87,7 +88,7 @@ func (w *writer) runPostSQL(ctx context.Context, op plugins.Op) error {
 	if err := w.addNote(ctx, notePlaced); err != nil {
 		return err
 	}
-	return withHint(w.runStatements(ctx, "postSql", statements), "all rows are in the table; fix the cause, then weft resume "+w.setup.Run)
+	return withHint(w.runStatements(ctx, "postSql", statements), remedy.Hint("all rows are in the table; fix the cause, then %s", remedy.Resume.Of(w.setup.Run)))
 }
 
 // runStatements runs those statements of a setting that are not done, in one session in the table's database.
@@ -129,8 +130,8 @@ func (w *writer) runOnce(ctx context.Context, s *hiveserver.Session, name, state
 			return filesource.Classed("write a note of the run", err)
 		}
 	case !isRepeatable().MatchString(sqltext.TrimComments(statement, true)):
-		return w.fatal(plugins.ReasonUnknown, fmt.Sprintf("wait for its end in Hive. If it has had its effect, rename the file %s to %s; if not, delete that file. Then weft resume %s",
-			w.notes.Path(begun), path.Base(w.notes.Path(done)), w.setup.Run), "the statement was interrupted, and weft cannot know whether Hive has completed it: %.200s", statement)
+		return w.fatalWith(plugins.ReasonUnknown, remedy.Hint("wait for its end in Hive. If it has had its effect, rename the file %s to %s; if not, delete that file. Then %s",
+			w.notes.Path(begun), path.Base(w.notes.Path(done)), remedy.Resume.Of(w.setup.Run)), "the statement was interrupted, and weft cannot know whether Hive has completed it: %.200s", statement)
 	}
 	_, err := s.Exec(ctx, statement)
 	faultpoint.At("exec.statement.after")

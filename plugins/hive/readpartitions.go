@@ -13,6 +13,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -156,7 +157,7 @@ func (r *partReader) explained(err error) error {
 		return err
 	}
 	return filesource.Fatal(plugins.ReasonGone, "the export of HiveServer2 was removed, as it is when the run succeeds",
-		"a run that has not succeeded exports again with: weft resume RUN --from-scratch", err)
+		remedy.Hint("a run that has not succeeded exports again with: %s", remedy.FromScratch.Of(remedy.AnyRun)), err)
 }
 
 // Read implements plugins.Reader. A batch has rows of one part.

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
 	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
@@ -49,7 +48,10 @@ func (r *reader) viaFilesOrServer(ctx context.Context, withFiles func() error, w
 		}
 	}
 	refuse := func(hint, because string) error {
-		return r.fatal(reason, strings.TrimSuffix(hint+"; or "+need.hint, "; or "), "%s; that needs HiveServer2, but %s", need.why, because)
+		if need.hint != "" {
+			hint += "; or " + need.hint
+		}
+		return r.fatal(reason, hint, "%s; that needs HiveServer2, but %s", need.why, because)
 	}
 	if r.config.Via == viaFiles {
 		return refuse("leave out via", `the job has "via": "files"`)

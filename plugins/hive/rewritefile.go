@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -62,7 +63,7 @@ func (c *converter) conversionOf(ctx context.Context, f filesource.File) (*filet
 	for i, column := range stored {
 		at := indexOf(c.columns, column.Name)
 		if at < 0 && !c.mayDrop {
-			return nil, c.fatal(plugins.ReasonSchema, "add that column to the table, or give its values up with --prune",
+			return nil, c.fatalWith(plugins.ReasonSchema, remedy.Hint("add that column to the table, or give its values up with %s", remedy.Prune),
 				"the file has a column %q that the table lacks, and the converted file would lose it", column.Name)
 		}
 		isOutdated = isOutdated || at != i

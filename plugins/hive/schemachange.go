@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -151,7 +152,7 @@ func (f *follower) plan() (schemachange.Plan, error) {
 	f.driver.Prune = f.driver.Prune && whyKept == ""
 	plan, err := f.driver.Plan()
 	if refusal, ok := errors.AsType[*plugins.Error](err); ok && f.blocked.Name != "" {
-		refusal.Hint = f.keepTypeHint(f.blocked.Name, f.blocked.Type) + "; or " + refusal.Hint
+		refusal.WithAdvice(remedy.Hint("%s; or %s", f.keepTypeHint(f.blocked.Name, f.blocked.Type), remedy.OfError(refusal)))
 	}
 	if stale := plan.Changes().StaleColumns; stale != nil && whyKept != "" {
 		f.d.report(plugins.Warn, "prune", "", "%s keeps the stale columns %s: %s", f.fullName(), sqlconn.ShortList(stale), whyKept)

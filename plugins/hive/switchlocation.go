@@ -6,6 +6,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -78,7 +79,7 @@ func (w *writer) isInLaterVersion(ctx context.Context, e entry, p *metastore.Par
 	if err != nil || hasFiles || w.config.mode == filetarget.Append {
 		return hasFiles, err
 	}
-	return false, w.fatal(plugins.ReasonChanged, "to replace those rows, submit the job under a new --run-id",
+	return false, w.fatalWith(plugins.ReasonChanged, remedy.Hint("to replace those rows, submit the job %s", remedy.Resubmit),
 		"somebody else has loaded %s since this commit began", now)
 }
 

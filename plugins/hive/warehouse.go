@@ -109,6 +109,11 @@ func (w *warehouse) opener() (*fsys.Opener, error) {
 	return source.Opener()
 }
 
+// fatalWith is fatal for a hint with remedies.
+func (w *warehouse) fatalWith(reason plugins.Reason, hint plugins.Advice, format string, args ...any) error {
+	return filesource.Fatal(reason, w.subject(), hint, fmt.Errorf(format, args...))
+}
+
 // fatal is an error about the table that no attempt can get around.
 func (w *warehouse) fatal(reason plugins.Reason, hint, format string, args ...any) error {
 	return filesource.Fatal(reason, w.subject(), hint, fmt.Errorf(format, args...))

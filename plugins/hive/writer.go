@@ -181,7 +181,7 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 		return nil, nil, err
 	}
 	found = slices.DeleteFunc(found, func(f plugins.Finding) bool { // about the conversion of a default
-		return slices.ContainsFunc(d.Defaults, func(c defaulted) bool { return strings.HasPrefix(f.Text, fmt.Sprintf("column %q:", c.Name)) })
+		return slices.ContainsFunc(d.Defaults, func(c defaulted) bool { return f.Subject == "column "+c.Name })
 	})
 	target, found = target[:len(source)], slices.Concat(found, d.findings, w.constraintFindings(), w.readerFindings())
 	d.numbers.Mark(target)

@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
@@ -324,6 +325,7 @@ func (w *writer) unaltered(t *metastore.Table) (err error) {
 }
 
 func (w *writer) altered(change string) error {
-	return w.fatal(plugins.ReasonChanged, "undo the change, then weft resume "+w.setup.Run+"; before the commit has begun, --from-scratch loads the table as it is now",
+	return w.fatalWith(plugins.ReasonChanged, remedy.Hint("undo the change, then %s; before the commit has begun, %s loads the table as it is now",
+		remedy.Resume.Of(w.setup.Run), remedy.FromScratch),
 		"it was altered during the run: %.1000s", change)
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -121,7 +122,7 @@ func (w *writer) addedFiles(ctx context.Context, c stagedChange) (added []entry,
 		added = append(added, entries...)
 	}
 	if len(added) != len(c.Added) {
-		return nil, fault.Fatal(plugins.ReasonGone, "start a new run", "the manifests in %s have %d of the %d files", w.runFolder(w.design.metadata), len(added), len(c.Added))
+		return nil, fault.Fatal(plugins.ReasonGone, remedy.Hint("%s", remedy.NewRun), "the manifests in %s have %d of the %d files", w.runFolder(w.design.metadata), len(added), len(c.Added))
 	}
 	return added, nil
 }

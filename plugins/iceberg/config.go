@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/syncconfig"
@@ -74,7 +75,7 @@ func (a *Address) Validate() []plugins.Finding {
 	if f.Refuse(a.Table == "" || a.Database == "", "table", "the table or its database is missing", `name both: "table": "sales.orders"`); f != nil {
 		return f
 	}
-	f.Refuse(strings.Contains(a.fullName(), "/") || strings.Contains(a.fullName(), ".."), "table", "the name has a slash or an empty part", "choose another with --as")
+	f.Advise(strings.Contains(a.fullName(), "/") || strings.Contains(a.fullName(), ".."), "table", "the name has a slash or an empty part", remedy.Hint("choose another with %s", remedy.As))
 	scheme, _, _ := strings.Cut(a.URI, "://")
 	implied := map[string]string{"http": catalogREST, "https": catalogREST, "thrift": catalogHive, "": catalogHadoop}[scheme]
 	switch a.CatalogType = cmp.Or(strings.ToLower(a.CatalogType), implied); a.CatalogType {
@@ -87,7 +88,7 @@ func (a *Address) Validate() []plugins.Finding {
 		a.Database, a.Table = strings.ToLower(a.Database), strings.ToLower(a.Table)
 		_, err := metastore.ParseURIs(a.URI)
 		f.Refuse(err != nil, "uri", fmt.Sprint(err), "")
-		f.Refuse(!hiveName().MatchString(a.fullName()), "table", "a name in a metastore has only letters, digits and _", "choose another with --as")
+		f.Advise(!hiveName().MatchString(a.fullName()), "table", "a name in a metastore has only letters, digits and _", remedy.Hint("choose another with %s", remedy.As))
 	case catalogHadoop:
 		f.Refuse(a.Warehouse == "", "warehouse", "the job names no catalog", `set uri, or warehouse for a Hadoop catalog, or "catalogType": "hive"`)
 	default:

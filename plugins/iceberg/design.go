@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -203,7 +204,7 @@ func (w *writer) designFor(base *metadata, columns []plugins.Column) (d *design,
 	next.useSchema(schema{Type: "struct", Fields: d.fields, Identifiers: d.identifiers})
 	for i, f := range d.fields {
 		if f.Required && !slices.Contains(d.written, i) {
-			return nil, fault.Fatal(plugins.ReasonSchema, "add it with --column, or make it optional", "the rows lack the required column %q of %s", f.Name, w.subject())
+			return nil, fault.Fatal(plugins.ReasonSchema, remedy.Hint("add it with %s, or make it optional", remedy.Column), "the rows lack the required column %q of %s", f.Name, w.subject())
 		}
 		if len(w.keyNames()) == 0 && slices.Contains(d.identifiers, f.ID) {
 			d.key = append(d.key, i)
@@ -212,7 +213,7 @@ func (w *writer) designFor(base *metadata, columns []plugins.Column) (d *design,
 	for _, name := range w.keyNames() {
 		at := slices.IndexFunc(columns, func(c plugins.Column) bool { return c.Name == name })
 		if at < 0 {
-			return nil, fault.Fatal(plugins.ReasonConfig, "correct --key; in a job, key", "the key has the column %q, but the rows do not", name)
+			return nil, fault.Fatal(plugins.ReasonConfig, remedy.Hint("correct %s", remedy.Key.Named("key")), "the key has the column %q, but the rows do not", name)
 		}
 		d.key = append(d.key, d.written[at])
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -213,7 +214,7 @@ func (m *migrator) apply(step schemachange.Step) error {
 		}
 	case schemachange.Drop:
 		if d.isLaidOutBy(d.fields[at]) {
-			return fault.Fatal(plugins.ReasonSchema, "leave --prune out, or drop the table: the next run creates it again",
+			return fault.Fatal(plugins.ReasonSchema, remedy.Hint("leave %s out, or drop the table: the next run creates it again", remedy.Prune),
 				"the column %q cannot be dropped, because %s is partitioned or sorted by it", name, m.w.subject())
 		}
 		d.fields = slices.Delete(d.fields, at, at+1)
@@ -239,7 +240,8 @@ func (m *migrator) add(name string) error {
 func (m *migrator) retype(at int, step schemachange.Step) error {
 	d, old := m.d, m.d.fields[at]
 	if d.isLaidOutBy(old) {
-		return fault.Fatal(plugins.ReasonSchema, schemachange.DropHint(m.w.setup.Migration)+"; or cast the column to its old type with --column, which may round its values",
+		return fault.Fatal(plugins.ReasonSchema, remedy.Hint("%s; or cast the column to its old type with %s, which may round its values",
+			schemachange.DropHint(m.w.setup.Migration), remedy.Column),
 			"%s, and %s is partitioned or sorted by it", step.Text, m.w.subject())
 	}
 	f, err := m.w.newField(d.metadata, m.columns, indexOfName(m.wanted.Fields, old.Name))
@@ -321,6 +323,6 @@ func (w *writer) refuseLoss(d *design, what string) error {
 		}
 		return nil
 	}
-	return fault.Fatal(plugins.ReasonLoss, "the table is unchanged. To accept the loss, "+schemachange.RebuildHint(w.setup.Migration),
+	return fault.Fatal(plugins.ReasonLoss, remedy.Hint("the table is unchanged. To accept the loss, %s", schemachange.RebuildAdvice(w.setup.Migration)),
 		"%s must be rebuilt (%s), and cannot keep %s", w.subject(), d.plan.WhyRebuilt, what)
 }

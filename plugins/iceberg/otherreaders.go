@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -25,14 +26,16 @@ func (w *writer) readerFindings(source []plugins.Column) (found []plugins.Findin
 	d := w.design
 	isNew := d.file == ""
 	if name := w.fullName(); isNew && name != strings.ToLower(name) {
-		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "names", Hint: `add --writer names=lower; in a job, "names": "lower"`,
-			Text: "Trino cannot open " + w.subject() + ", because its name has capital letters"})
+		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "names",
+			Text: "Trino cannot open " + w.subject() + ", because its name has capital letters"}.
+			WithAdvice(remedy.Hint("add %s", remedy.Writer("names", "lower"))))
 	}
 	for i, at := range d.written {
 		f := d.fields[at]
 		if f.Type.hasTime() && (isNew || f.ID > d.base.LastColumn) {
-			found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "types", Hint: fmt.Sprintf("add --type 'column %s=string'", source[i].Name),
-				Text: fmt.Sprintf("Spark cannot read %s, because its column %q has the type time", w.subject(), f.Name)})
+			found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "types",
+				Text: fmt.Sprintf("Spark cannot read %s, because its column %q has the type time", w.subject(), f.Name)}.
+				WithAdvice(remedy.Hint("add %s", remedy.Type.To("column "+source[i].Name+"=string"))))
 		}
 	}
 	return found

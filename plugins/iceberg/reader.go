@@ -15,6 +15,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -164,7 +165,7 @@ func (r *reader) Read(ctx context.Context, b *plugins.Batch) error {
 			r.endTask()
 			r.task++
 		case errors.Is(err, fs.ErrNotExist):
-			return fault.Fatal(plugins.ReasonSnapshotLost, "start a new run", "a file of the snapshot is gone, perhaps because that has expired: %v", err)
+			return fault.Fatal(plugins.ReasonSnapshotLost, remedy.Hint("%s", remedy.NewRun), "a file of the snapshot is gone, perhaps because that has expired: %v", err)
 		case err != nil:
 			return err
 		}

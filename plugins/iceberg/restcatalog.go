@@ -20,6 +20,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -181,7 +182,8 @@ func (c *restCatalog) request(ctx context.Context, method, address string, heade
 	case status == http.StatusOK && answer.IsObject():
 		return answer, status, nil
 	case status == http.StatusUnauthorized:
-		e.Reason, e.Hint = plugins.ReasonAuth, "check token, or username and password"
+		e.Reason = plugins.ReasonAuth
+		e.Hint, e.Advice = remedy.Hint("check token, or username and %s", remedy.Password).Fields()
 	case status == http.StatusForbidden:
 		e.Reason = plugins.ReasonPermission
 	case status == http.StatusNotFound:

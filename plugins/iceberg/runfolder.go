@@ -11,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -74,7 +75,7 @@ func (w *writer) Fence(ctx context.Context, generation int64, adopted []plugins.
 func (w *writer) checkFence(ctx context.Context, a plugins.Attempt) error {
 	entries, err := w.listFolder(ctx, w.fences(w.design.metadata))
 	if len(entries) == 0 {
-		return cmp.Or(err, fault.Fatal(plugins.ReasonGone, "start a new run", "the folder %s was deleted", w.runFolder(w.design.metadata)))
+		return cmp.Or(err, fault.Fatal(plugins.ReasonGone, remedy.Hint("%s", remedy.NewRun), "the folder %s was deleted", w.runFolder(w.design.metadata)))
 	}
 	var newest int64
 	for _, e := range entries {
@@ -111,7 +112,7 @@ func (w *writer) requireFiles(ctx context.Context, files []string) error {
 		found[e.Name] = true
 	}
 	if i := slices.IndexFunc(files, func(file string) bool { return !found[path.Base(file)] }); i >= 0 && err == nil {
-		return fault.Fatal(plugins.ReasonGone, "start a new run", "the file %s was deleted before its commit", files[i])
+		return fault.Fatal(plugins.ReasonGone, remedy.Hint("%s", remedy.NewRun), "the file %s was deleted before its commit", files[i])
 	}
 	return err
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/spill"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -301,7 +302,7 @@ func (c *comparison) decide(key string, values []string) (err error) {
 		for i, value := range splitTuple(key) {
 			texts = append(texts, textOf(c.design.row.Parts[c.design.key[i]], value))
 		}
-		return fault.Fatal(plugins.ReasonRepeatedKey, "name a key that is unique in all rows, with --key", "several rows of the source have the key %.60q", texts)
+		return fault.Fatal(plugins.ReasonRepeatedKey, remedy.Hint("name a key that is unique in all rows, with %s", remedy.Key.Named("key")), "several rows of the source have the key %.60q", texts)
 	}
 	c.hasRepeatedKeys = c.hasRepeatedKeys || len(old) > 1
 	hasOwnColumns, isRebuilt := c.design.hasOwnColumns(), c.design.isRebuilt()

@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/spill"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -57,7 +58,7 @@ func (w *writer) mayHaveMarks(_ context.Context, column string) (bool, error) {
 func (w *writer) checkSync() error {
 	d := w.design
 	if d.Version == 1 {
-		return fault.Fatal(plugins.ReasonSchema, "set its property format-version to 2, or use weft copy --replace", "%s has version 1, which has no deletes", w.subject())
+		return fault.Fatal(plugins.ReasonSchema, remedy.Hint("set its property format-version to 2, or use %s", remedy.Command("copy", "--replace")), "%s has version 1, which has no deletes", w.subject())
 	}
 	_, err := w.config.Sync.FindMark(pick.At(d.columns, d.written))
 	return err
@@ -260,7 +261,7 @@ func (c *comparison) writeDeletes(ctx context.Context, live []entry, added *[]en
 	for i := c.fresh; i < len(c.files); i++ {
 		f, task := c.files[i], c.scan.Tasks[i]
 		if _, isRepeated := changed[task.Path]; isRepeated { // a delete would hit both
-			return nil, fault.Fatal(plugins.ReasonMismatch, "load it again with weft copy --replace", "%s lists the file %s twice", c.subject(), task.Path)
+			return nil, fault.Fatal(plugins.ReasonMismatch, remedy.Hint("load it again with %s", remedy.Command("copy", "--replace")), "%s lists the file %s twice", c.subject(), task.Path)
 		}
 		changed[task.Path] = !f.changed.IsEmpty()
 		if !changed[task.Path] {

@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -156,7 +157,7 @@ func (w *writer) loadFindings(ctx context.Context, units []plugins.Manifest) (*s
 			return nil, err
 		}
 		if err := all.add(text); err != nil {
-			return nil, fault.Fatal(plugins.ReasonGone, "start a new run", "%s is damaged: %v", location, err)
+			return nil, fault.Fatal(plugins.ReasonGone, remedy.Hint("%s", remedy.NewRun), "%s is damaged: %v", location, err)
 		}
 	}
 	all.isComplete = all.isComplete && len(all.equal) > 0 && w.design.Current == w.survey.Snapshot

@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -74,7 +75,7 @@ func (t *table) Check(ctx context.Context) []plugins.Finding {
 func (t *table) existing(ctx context.Context, reason plugins.Reason) (*metadata, error) {
 	m, err := t.catalog.load(ctx)
 	if m == nil && err == nil {
-		err = fault.Fatal(reason, "check its name and its catalog, and start a new run", "%s does not exist", t.subject())
+		err = fault.Fatal(reason, remedy.Hint("check its name and its catalog, and %s", remedy.NewRun), "%s does not exist", t.subject())
 	}
 	return m, err
 }

@@ -14,6 +14,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -104,8 +106,10 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (_ []plugins.
 		at := slices.IndexFunc(d.fields, func(f field) bool { return f.ID == p.Source })
 		if at >= 0 && !slices.Contains(d.written, at) {
 			name := d.fields[at].Name
-			found = append(found, plugins.Finding{Severity: plugins.Warn, Text: fmt.Sprintf("%s is partitioned by %q, which the source lacks, so new rows share one partition", w.subject(), name),
-				Hint: fmt.Sprintf("if the column was renamed, add --column '%s=NEW_NAME'; or %s", name, schemachange.DropHint(w.setup.Migration))})
+			found = append(found, plugins.Finding{Severity: plugins.Warn,
+				Text: fmt.Sprintf("%s is partitioned by %q, which the source lacks, so new rows share one partition", w.subject(), name)}.
+				WithAdvice(remedy.Hint("if the column was renamed, add %s; or %s",
+					remedy.Column.To(name+"=NEW_NAME"), schemachange.DropHint(w.setup.Migration))))
 		}
 	}
 	found = slices.Concat(found, d.found, d.plan.Findings, w.readerFindings(source))
@@ -113,7 +117,8 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (_ []plugins.
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Text: "the new " + w.subject() + " lacks " + strings.Join(source.Omitted, ", ")})
 	}
 	if w.config.syncs() {
-		found = append(found, plugins.Finding{Severity: plugins.Note, Key: "writeMode", Text: "the sync compares the rows of " + w.subject() + ", and commits those that differ"})
+		found = append(found, plugins.Finding{Severity: plugins.Note, Reason: rowsync.NoteCompares, Key: "writeMode",
+			Text: "the sync compares the rows of " + w.subject() + ", and commits those that differ"})
 		found = append(found, w.warnOfEqualityDeletes()...)
 		err = w.checkSync()
 	}
@@ -167,7 +172,7 @@ func (w *writer) load(ctx context.Context) error {
 		return err
 	}
 	if w.survey.UUID != "" && w.survey.UUID != m.UUID {
-		return fault.Fatal(plugins.ReasonGone, "start a new run", "%s was dropped during the run", w.subject())
+		return fault.Fatal(plugins.ReasonGone, remedy.Hint("%s", remedy.NewRun), "%s was dropped during the run", w.subject())
 	}
 	w.design, err = w.designFor(m, w.survey.Columns)
 	return err
@@ -183,7 +188,7 @@ func (w *writer) schemaChanges() plugins.SchemaChanges {
 }
 
 func (w *writer) schemaChanged() error {
-	return fault.Fatal(plugins.ReasonChanged, "start a new run", "the columns or partitions of %s have changed during the run", w.subject())
+	return fault.Fatal(plugins.ReasonChanged, remedy.Hint("%s", remedy.NewRun), "the columns or partitions of %s have changed during the run", w.subject())
 }
 
 // Open implements plugins.Writer.

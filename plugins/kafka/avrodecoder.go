@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/avrofile"
 	"github.com/weft-hadoop/weft/internal/format/fieldpath"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -223,7 +224,7 @@ func (a *avroDecoder) mappingOf(schema *avroSchema) (*avroMapping, error) {
 			return c.Name == field.Name || slices.Contains(a.known[c.Name].Aliases, field.Name)
 		}
 		if a.readsAll && !slices.ContainsFunc(a.all, isRead) {
-			return nil, fault.Fatal(plugins.ReasonChanged, "start a new run. If that fails too, list the wanted fields in column",
+			return nil, fault.Fatal(plugins.ReasonChanged, remedy.Hint("%s. If that fails too, list the wanted fields in column", remedy.NewRun),
 				"schema %d has the field %s, which the topic did not have when the run was planned", schema.id, field.Name)
 		}
 	}

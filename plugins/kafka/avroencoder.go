@@ -13,6 +13,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -80,7 +81,8 @@ func (w *writer) avroSchemaOf(ctx context.Context, e *encoder) (_ sr.Schema, isF
 	for _, i := range e.fields {
 		c := e.columns[i]
 		if !avroName().MatchString(c.Name) {
-			return sr.Schema{}, false, fault.Fatal(plugins.ReasonSchema, "give it another name with --column and --drop", "a field of Avro has a name of ASCII letters, digits and _, so it cannot be %q", c.Name)
+			return sr.Schema{}, false, fault.Fatal(plugins.ReasonSchema, remedy.Hint("give it another name with %s and %s",
+				remedy.Column, remedy.Drop), "a field of Avro has a name of ASCII letters, digits and _, so it cannot be %q", c.Name)
 		}
 		fields = append(fields, map[string]any{"name": c.Name, "type": []any{"null", avroTypeOf(c)}, "default": nil})
 	}
@@ -100,7 +102,7 @@ func (w *writer) avroSchemaOf(ctx context.Context, e *encoder) (_ sr.Schema, isF
 	return sr.Schema{Schema: jsonOf(record)}, len(earlier) == 0, err
 }
 
-const incompatibleHint = "give the columns the types of the subject with --column, change its compatibility, or write another topic"
+var incompatibleHint = remedy.Hint("give the columns the types of the subject with %s, change its compatibility, or write another topic", remedy.Column)
 
 // checkAvroSchema changes nothing.
 func (w *writer) checkAvroSchema(ctx context.Context, e *encoder) error {

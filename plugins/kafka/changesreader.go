@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/format/avrofile"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
@@ -116,7 +117,7 @@ func (r *changesReader) ChangeKey(ctx context.Context) ([]string, error) {
 	case r.shape.Key != nil:
 		return r.shape.Key, nil
 	case config.Changes != changesByKey:
-		return nil, fault.Fatal(plugins.ReasonSchema, "name its columns with --reader key=COLUMNS", "no record of %s names the key of its table", r.topic.subject())
+		return nil, fault.Fatal(plugins.ReasonSchema, remedy.Hint("name its columns with %s", remedy.Reader("key", "COLUMNS")), "no record of %s names the key of its table", r.topic.subject())
 	}
 	columns, err := r.avroKeyColumns(ctx)
 	if columns == nil || slices.ContainsFunc(config.Column, func(c Column) bool { return c.Name == keyColumn }) {
@@ -179,7 +180,8 @@ func (r *changesReader) Describe(ctx context.Context) ([]plugins.Column, error) 
 	if err != nil {
 		return nil, err
 	} else if columns == nil {
-		const hint = `check changes and sourceTable, and set key for a table without one. For records without schemas, list the columns: --reader 'column=[{"name":"id","type":"bigint"}]'`
+		hint := remedy.Hint("check changes and sourceTable, and set key for a table without one. For records without schemas, list the columns: %s",
+			remedy.Reader("column", `[{"name":"id","type":"bigint"}]`))
 		return nil, fault.Fatal(plugins.ReasonSchema, hint, "%s has no change that shows the types of its columns", subject)
 	}
 	for i := range columns {
@@ -192,7 +194,7 @@ func (r *changesReader) Describe(ctx context.Context) ([]plugins.Column, error) 
 	for _, name := range key {
 		i := indexOf(columns, name)
 		if i < 0 {
-			return nil, fault.Fatal(plugins.ReasonConfig, "add it to column, or name the fields of the key with --reader key=COLUMNS", "the changes of %s find their rows by %s, which is no column", subject, name)
+			return nil, fault.Fatal(plugins.ReasonConfig, remedy.Hint("add it to column, or name the fields of the key with %s", remedy.Reader("key", "COLUMNS")), "the changes of %s find their rows by %s, which is no column", subject, name)
 		}
 		columns[i].Nullable = false
 	}
@@ -252,7 +254,7 @@ func (r *changesReader) finalRows(ctx context.Context, columns []plugins.Column,
 		key = append(key, indexOf(columns, name))
 	}
 	if slices.Contains(key, -1) {
-		return nil, "", fault.Fatal(plugins.ReasonChanged, "start a new run", "the key of %s has changed during the run", r.topic.subject())
+		return nil, "", fault.Fatal(plugins.ReasonChanged, remedy.Hint("%s", remedy.NewRun), "the key of %s has changed during the run", r.topic.subject())
 	}
 	first, err := r.topic.offsetsAt(ctx, earliest)
 	if err != nil {

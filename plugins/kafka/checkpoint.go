@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -149,7 +150,7 @@ func (w *writer) checkFence(ctx context.Context) error {
 func (w *writer) audit(ctx context.Context, _ []plugins.Manifest) error {
 	begun, err := w.load(ctx, w.group(begunGroup))
 	if begun == "" && err == nil {
-		return fault.Fatal(plugins.ReasonGone, "start a new run; the records of this one stay", "the checkpoints of the run have expired, or were deleted with or without %s", w.subject())
+		return fault.Fatal(plugins.ReasonGone, remedy.Hint("%s; the records of this one stay", remedy.NewRun), "the checkpoints of the run have expired, or were deleted with or without %s", w.subject())
 	}
 	return err
 }

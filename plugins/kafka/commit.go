@@ -3,7 +3,6 @@ package kafka
 import (
 	"context"
 	"errors"
-	"fmt"
 	"path"
 	"slices"
 	"strconv"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/commitstatus"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -35,7 +35,8 @@ func (w *writer) Prepare(ctx context.Context) error {
 		other, err = w.runWithRecords(ctx, func(g runGroup) bool { return !g.isOwn })
 	}
 	if other != "" {
-		hint := fmt.Sprintf("weft resume %[1]s continues it. --give-up %[1]s starts again, and leaves its records in the topic", other)
+		hint := remedy.Hint("%s continues it. %s starts again, and leaves its records in the topic",
+			remedy.Resume.Of(other), remedy.GiveUp.To(other))
 		return fault.Fatal(plugins.ReasonUnfinished, hint, "run %s of this job has not finished, and has written records to %s", other, w.subject())
 	} else if err != nil {
 		return err

@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -68,7 +69,7 @@ var registryURL = lazyregexp.New(`^https?://[^/@?#\s]+(/[^?#\s]*)?$`)
 
 func (c *Connection) validate() (f fault.Findings) {
 	f.Refuse(len(c.Brokers) == 0 || strings.ContainsAny(strings.Join(c.Brokers, ""), "/@,"), "brokers", "brokers is no list of hosts with ports", `write ["host:9092"]`)
-	f.Refuse(!topicName().MatchString(c.Topic), "topic", "a topic has a name of 1 to 249 letters, digits, dots, - and _", "--as chooses another")
+	f.Advise(!topicName().MatchString(c.Topic), "topic", "a topic has a name of 1 to 249 letters, digits, dots, - and _", remedy.Hint("%s chooses another", remedy.As))
 	f.Refuse(c.FieldDelimiter == "", "fieldDelimiter", "fieldDelimiter is empty", "")
 	f.Refuse(!c.TLS && !strings.HasPrefix(c.Registry, "https://") && c.CA+c.Cert != "", "tls", "ca and cert need tls", "begin the URL with kafka+tls://")
 	f.OneOf("format", c.Format, formatJSON, formatText, formatAvro, formatDebezium)
@@ -146,8 +147,8 @@ func (c *ReaderConfig) validateChanges() (f fault.Findings) {
 	f.Refuse((c.Changes == changesOfCanal || c.SourceTable != "") && (badPattern != nil || !strings.Contains(c.SourceTable, ".")), "sourceTable",
 		"the topic may have the changes of many tables", "set sourceTable to DATABASE.TABLE")
 	f.Refuse(c.Changes != changesByKey && c.Format != formatJSON, "format", "weft reads the changes of Debezium and Canal only as JSON", "remove format")
-	f.Refuse(c.IncreColumn != "" || c.StartLocation == "latest" || c.Tombstones == "skip", "changes", "the rows of a topic of changes come from all of its records",
-		"remove increColumn, tombstones and the startLocation latest. weft sync --by log reads only new changes")
+	f.Advise(c.IncreColumn != "" || c.StartLocation == "latest" || c.Tombstones == "skip", "changes", "the rows of a topic of changes come from all of its records",
+		remedy.Hint("remove increColumn, tombstones and the startLocation latest. A sync with %s reads only new changes", remedy.By.To("log")))
 	return f
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -123,7 +124,8 @@ func (f *debeziumFormat) open(record *kgo.Record) (e envelope, err error) {
 
 // errOfMongoDB is no dirty row, because it concerns all records.
 var errOfMongoDB = fault.Fatal(plugins.ReasonConfig,
-	"sync from mongodb:// with --by log. Or let the connector flatten its records with ExtractNewDocumentState, and set changes to keys",
+	remedy.Hint("sync from mongodb:// with %s. Or let the connector flatten its records with ExtractNewDocumentState, and set changes to keys",
+		remedy.By.To("log")),
 	"the envelopes of Debezium's connector for MongoDB are not supported")
 
 func layoutWith(schema *connectType) string {

@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/history"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -35,7 +36,7 @@ func newDebeziumEncoder(config *WriterConfig, columns []plugins.Column, source *
 		op: indexOf(columns, "_op"), seq: indexOf(columns, "_seq"), committed: indexOf(columns, "_committed_at"), transaction: indexOf(columns, "_transaction")}
 	e.debezium, source = e, cmp.Or(source, new(plugins.Definition))
 	if min(e.op, e.seq, e.committed, e.transaction) < 0 || columns[e.committed].Kind != plugins.KindTimestamp {
-		return nil, fault.Fatal(plugins.ReasonConfig, "add --history, and leave its columns as they are", "the format debezium needs the columns %s", strings.Join(history.AddedNames(), ", "))
+		return nil, fault.Fatal(plugins.ReasonConfig, remedy.Hint("add %s, and leave its columns as they are", remedy.History), "the format debezium needs the columns %s", strings.Join(history.AddedNames(), ", "))
 	}
 	key := config.Key
 	if key == nil {

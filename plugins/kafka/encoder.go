@@ -11,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -51,7 +52,7 @@ func newEncoder(config *WriterConfig, columns []plugins.Column, source *plugins.
 		return nil, err
 	}
 	if e.value >= 0 && config.Format == formatAvro {
-		return nil, fault.Fatal(plugins.ReasonConfig, "read the fields of the source with --reader format=avro, or remove the format of the writer", "%s is the whole value, so it cannot become Avro", valueColumn)
+		return nil, fault.Fatal(plugins.ReasonConfig, remedy.Hint("read the fields of the source with %s, or remove the format of the writer", remedy.Reader("format", "avro")), "%s is the whole value, so it cannot become Avro", valueColumn)
 	}
 	for i, c := range columns {
 		switch isPlace := c.Name == partitionColumn || c.Name == offsetColumn; {
@@ -61,7 +62,7 @@ func newEncoder(config *WriterConfig, columns []plugins.Column, source *plugins.
 			return nil, fault.Fatal(plugins.ReasonSchema, "cast it as timestamp, or rename it", "%s sets the time of a record, but is no time", timeColumn)
 		case i == e.value, i == e.headers, i == e.time, (c.Name == keyColumn || e.value >= 0) && slices.Contains(e.key, i), isPlace && e.value >= 0:
 		case e.value >= 0:
-			return nil, fault.Fatal(plugins.ReasonSchema, "leave one of them out with --drop", "%s is the whole value, so a record has no place for %q", valueColumn, c.Name)
+			return nil, fault.Fatal(plugins.ReasonSchema, remedy.Hint("leave one of them out with %s", remedy.Drop), "%s is the whole value, so a record has no place for %q", valueColumn, c.Name)
 		default:
 			e.fields, e.labels = append(e.fields, i), append(e.labels, append(hivetype.AppendString(nil, c.Name), ':'))
 		}
@@ -74,7 +75,7 @@ func (e *encoder) useKey(names []string) error {
 	for _, name := range names {
 		i := indexOf(e.columns, name)
 		if i < 0 {
-			return fault.Fatal(plugins.ReasonConfig, "correct --key; in a job, key", "the key has the column %q, but the rows do not", name)
+			return fault.Fatal(plugins.ReasonConfig, remedy.Hint("correct %s", remedy.Key.Named("key")), "the key has the column %q, but the rows do not", name)
 		}
 		e.key = append(e.key, i)
 	}

@@ -9,11 +9,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/weft-hadoop/weft/internal/support/garbage"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-const orderHint = `to keep the record with the latest time, add --reader orderByTime=true; in a job, "orderByTime": true`
+var orderHint = remedy.Hint("to keep the record with the latest time, add %s", remedy.Reader("orderByTime", "true"))
 
 // cursor is one partition of a split that merges all of them. The position of that split has the next offset of each.
 type cursor struct {

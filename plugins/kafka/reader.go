@@ -18,6 +18,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/garbage"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -65,8 +66,9 @@ func newReader(config *ReaderConfig, setup plugins.Setup) *reader {
 
 // SourceInfo implements plugins.SourceDescriber.
 func (r *reader) SourceInfo() plugins.SourceInfo {
-	return plugins.SourceInfo{Name: r.Topic, Resources: r.resources, Bounds: plugins.NoBounds, OrderHint: orderHint, ForgetsRows: true,
-		Layouts: r.columnLayouts, Table: func(plugins.Split) string { return r.Topic }}
+	return plugins.SourceInfo{Name: r.Topic, Resources: r.resources, Bounds: plugins.NoBounds, OrderHint: orderHint.String(), OrderAdvice: orderHint,
+		ForgetsRows: true,
+		Layouts:     r.columnLayouts, Table: func(plugins.Split) string { return r.Topic }}
 }
 
 var _ plugins.SchemalessReader = (*reader)(nil)
@@ -143,7 +145,7 @@ func (r *reader) Open(ctx context.Context, split plugins.Split, from plugins.Pos
 func (r *reader) findLeaders(ctx context.Context) error {
 	topic, err := r.topic(ctx)
 	if err == nil && r.rest.TopicID != "" && r.rest.TopicID != hex.EncodeToString(topic.TopicID[:]) {
-		return fault.Fatal(plugins.ReasonChanged, "start a new run", "%s was created again during the run", r.subject())
+		return fault.Fatal(plugins.ReasonChanged, remedy.Hint("%s", remedy.NewRun), "%s was created again during the run", r.subject())
 	}
 	r.topicID, r.leaders = topic.TopicID, map[int32]int32{}
 	for _, p := range topic.Partitions {
@@ -197,7 +199,7 @@ func (r *reader) fetch(ctx context.Context, s *span) error {
 		got, next = kgo.ProcessFetchPartition(options, &answer.Topics[0].Partitions[0], decompressor(), nil)
 	}
 	if errors.Is(got.Err, kerr.OffsetOutOfRange) {
-		return fault.Fatal(plugins.ReasonChanged, "start a new run", "partition %d of %s has deleted offset %d during the run", s.Partition, r.subject(), s.From)
+		return fault.Fatal(plugins.ReasonChanged, remedy.Hint("%s", remedy.NewRun), "partition %d of %s has deleted offset %d during the run", s.Partition, r.subject(), s.From)
 	} else if got.Err != nil || next <= s.From {
 		if got.Err == nil && r.rest.Producer != nil { // the unit is committed, but lies behind another open transaction
 			r.isolation = readUncommitted

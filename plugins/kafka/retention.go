@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -184,7 +185,7 @@ func (w *writer) refuseExpired(records []kgo.Record) error {
 	for row := range records {
 		at := records[row].Timestamp
 		if !w.refused.Has(row) && !at.IsZero() && now-at.UnixMilli() > w.maxAgeMillis {
-			const hint = "raise retention.ms of the topic, or set it to -1. With --drop _timestamp the records get the current time"
+			hint := remedy.Hint("raise retention.ms of the topic, or set it to -1. With %s the records get the current time", remedy.Drop.To("_timestamp"))
 			return fault.Fatal(plugins.ReasonConfig, hint, "%s would delete a record of %s at once, because its retention.ms is %d",
 				w.subject(), at.UTC().Format(time.RFC3339), w.maxAgeMillis)
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 	"github.com/weft-hadoop/weft/plugins"
@@ -62,7 +63,7 @@ func (s *session) connect(ctx context.Context) error {
 	}
 	if err := client.Ping(ctx); err != nil {
 		client.Close()
-		return s.failure("connect to the brokers of", err)
+		return fault.Connecting(s.failure("connect to the brokers of", err))
 	}
 	s.client, s.admin = client, kadm.NewClient(client)
 	return nil
@@ -143,11 +144,14 @@ func (c *Connection) failure(verb string, err error) error {
 	}
 	switch {
 	case isKerberos && !login.Temporary:
-		e.Class, e.Reason, e.Hint = plugins.Fatal, plugins.ReasonAuth, "run kinit, or give username with keytab or password; check serviceName"
+		e.Class, e.Reason = plugins.Fatal, plugins.ReasonAuth
+		e.Hint, e.Advice = remedy.Hint("run kinit, or give username with keytab or %s; check serviceName", remedy.Password).Fields()
 	case errors.Is(err, kerr.UnknownTopicOrPartition):
-		e.Class, e.Reason, e.Hint = plugins.Fatal, plugins.ReasonNotFound, "check its name. A writer creates a topic with --writer partitions=N"
+		e.Class, e.Reason = plugins.Fatal, plugins.ReasonNotFound
+		e.Hint, e.Advice = remedy.Hint("check its name. A writer creates a topic with %s", remedy.Writer("partitions", "N")).Fields()
 	case isAnswer && strings.Contains(server.Message, "SASL"):
-		e.Class, e.Reason, e.Hint = plugins.Fatal, plugins.ReasonAuth, "check mechanism, username, and password or keytab"
+		e.Class, e.Reason = plugins.Fatal, plugins.ReasonAuth
+		e.Hint, e.Advice = remedy.Hint("check mechanism, username, and %s or keytab", remedy.Password).Fields()
 	case errors.As(err, new(*tls.CertificateVerificationError)):
 		e.Class, e.Reason, e.Hint = plugins.Fatal, plugins.ReasonAuth, "the setting ca names the authority that has signed the certificates of the brokers"
 	case isAnswer && strings.HasSuffix(server.Message, "AUTHORIZATION_FAILED"):

@@ -19,6 +19,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
@@ -334,8 +335,9 @@ func (r *reader) lastGap(ctx context.Context, until offsets) (why string, after 
 
 // refuseGap fails a run that has no position from which --on-gap skip could go on.
 func (r *reader) refuseGap(why string) error {
-	const hint = "load the target from the database, unless you have done so since. Then sync with --take-over --reader 'startLocation=TIME', " +
-		"where TIME is when that load began, such as 2026-03-01 08:00:00"
+	hint := remedy.Hint("load the target from the database, unless you have done so since. "+
+		"Then sync with %s %s, where TIME is when that load began, such as 2026-03-01 08:00:00",
+		remedy.TakeOver, remedy.Reader("startLocation", "TIME"))
 	return fault.Fatal(plugins.ReasonPosition, hint, "%s does not tell the rows of its table: %s", r.subject(), why)
 }
 

@@ -8,6 +8,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 
 	"github.com/weft-hadoop/weft/internal/format/fieldpath"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -52,7 +53,7 @@ func (r *reader) warnOfLongs(document bson.Raw) {
 	}) {
 		r.looksForLongs = false
 		r.setup.Log.Warn("documents have small numbers of the type long, which would come back from relaxed JSON as ints", "subject", "reader",
-			"hint", "--reader jsonFormat=canonical keeps all types, and jsonFormat=relaxed ends this warning")
+			"hint", remedy.Hint("%s keeps all types, and jsonFormat=relaxed ends this warning", remedy.Reader("jsonFormat", "canonical")))
 	}
 }
 

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -44,8 +46,8 @@ func (w *directWriter) Map(ctx context.Context, source []plugins.Column) (_ []pl
 	}
 	if !w.layout.isWhole && slices.ContainsFunc(source, func(c plugins.Column) bool { return c.Name == idField && c.IsInferred }) {
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "documents",
-			Text: "the rows have an _id, but each field gets one inferred type, and a missing one becomes null",
-			Hint: "for a file of mongoexport add --reader documents=true, which keeps all types and replaces whole documents"})
+			Text: "the rows have an _id, but each field gets one inferred type, and a missing one becomes null"}.
+			WithAdvice(remedy.Hint("for a file of mongoexport add %s, which keeps all types and replaces whole documents", remedy.Reader("documents", "true"))))
 	}
 	if err != nil || !w.config.syncs() {
 		return slices.Clone(source), found, err
@@ -53,11 +55,11 @@ func (w *directWriter) Map(ctx context.Context, source []plugins.Column) (_ []pl
 	if _, err := w.config.Sync.FindMark(w.setup.Columns); err != nil {
 		return nil, nil, err
 	}
-	way := "the sync compares the documents of " + w.namespace() + " by their _id"
+	reason, way := rowsync.NoteCompares, "the sync compares the documents of "+w.namespace()+" by their _id"
 	if w.survey.IsStaged {
-		way = "the sync replaces all documents of " + w.namespace() + ", because the rows have no key"
+		reason, way = rowsync.NoteReplaces, "the sync replaces all documents of "+w.namespace()+", because the rows have no key"
 	}
-	found = append(found, plugins.Finding{Severity: plugins.Note, Key: "writeMode", Text: way})
+	found = append(found, plugins.Finding{Severity: plugins.Note, Reason: reason, Key: "writeMode", Text: way})
 	return slices.Clone(source), found, nil
 }
 
@@ -147,5 +149,5 @@ func (w *directWriter) audit(ctx context.Context, units []plugins.Manifest) erro
 }
 
 func (w *directWriter) gone() error {
-	return fault.Fatal(plugins.ReasonGone, "start a new run", "collection %s was dropped during the run", w.namespace())
+	return fault.Fatal(plugins.ReasonGone, remedy.Hint("%s", remedy.NewRun), "collection %s was dropped during the run", w.namespace())
 }

@@ -9,6 +9,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -55,7 +56,8 @@ func (l layout) find(key []string) (indexes []int, _ error) {
 	for _, name := range key {
 		i := slices.IndexFunc(l.columns, func(c plugins.Column) bool { return c.Name == name })
 		if i < 0 {
-			return nil, fault.Fatal(plugins.ReasonConfig, "correct --key; in a job, idColumn or replaceKey", "the key has the column %s, but the rows do not", name)
+			return nil, fault.Fatal(plugins.ReasonConfig, remedy.Hint("correct %s or %s",
+				remedy.Key.Named("idColumn"), remedy.Writer("replaceKey", "")), "the key has the column %s, but the rows do not", name)
 		}
 		if l.columns[i].Kind == plugins.KindJSON && name != idField {
 			return nil, fault.Fatal(plugins.ReasonSchema, "give it another type", "the key %s is JSON", name)

@@ -7,6 +7,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -22,7 +23,7 @@ type oldDecoder struct {
 func newOldDecoder(config *ReaderConfig, setup plugins.Setup) (*oldDecoder, error) {
 	d := &oldDecoder{javaText: javaText{config.tool(), setup.Zone}, sources: config.oldSources()}
 	if len(d.sources) != len(setup.Columns) {
-		return nil, fault.Fatal(plugins.ReasonChanged, "start a new run", "the job has %d columns, but the plan has %d", len(d.sources), len(setup.Columns))
+		return nil, fault.Fatal(plugins.ReasonChanged, remedy.Hint("%s", remedy.NewRun), "the job has %d columns, but the plan has %d", len(d.sources), len(setup.Columns))
 	}
 	for _, c := range setup.Columns {
 		parser, err := plugins.NewConverter(plugins.Column{Name: c.Name, Kind: plugins.KindString}, c, setup.Zone)

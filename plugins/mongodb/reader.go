@@ -17,6 +17,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -107,7 +108,7 @@ func (r *reader) Open(ctx context.Context, split plugins.Split, from plugins.Pos
 		return err
 	}
 	if part.UUID != nil && (c.UUID == nil || !bytes.Equal(c.UUID.Data, part.UUID)) {
-		return fault.Fatal(plugins.ReasonChanged, "start a new run", "collection %s was replaced after the run was planned", r.namespace())
+		return fault.Fatal(plugins.ReasonChanged, remedy.Hint("%s", remedy.NewRun), "collection %s was replaced after the run was planned", r.namespace())
 	}
 	return r.open(ctx, part, last, nil)
 }

@@ -11,6 +11,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 	"go.mongodb.org/mongo-driver/v2/mongo/readpref"
 
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -114,7 +115,8 @@ func (s *session) failure(verb string, err error) error {
 	case isKnown:
 		e.Class, e.Reason, e.Hint = known.Class, known.Reason, known.Hint
 	case isLoginRefused(err):
-		e.Class, e.Reason, e.Hint = plugins.Fatal, plugins.ReasonAuth, "check username, password and authDb"
+		e.Class, e.Reason = plugins.Fatal, plugins.ReasonAuth
+		e.Hint, e.Advice = remedy.Hint("check username, %s and authDb", remedy.Password).Fields()
 	case strings.Contains(err.Error(), "x509:"): // the driver keeps only the text
 		e.Class, e.Reason, e.Hint = plugins.Fatal, plugins.ReasonAuth, "the parameter tlsCAFile names the authority that has signed the server's certificate"
 	case hasCode(err, codeUnauthorized):

@@ -19,6 +19,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -130,7 +131,7 @@ func (w *stagedWriter) readFence(ctx context.Context) (f fence, _ error) {
 	}
 	err := w.staging().FindOne(ctx, withID(fenceID)).Decode(&f)
 	if errors.Is(err, mongo.ErrNoDocuments) {
-		return f, fault.Fatal(plugins.ReasonGone, "start a new run", "the staging collection %s was dropped", w.stagingName())
+		return f, fault.Fatal(plugins.ReasonGone, remedy.Hint("%s", remedy.NewRun), "the staging collection %s was dropped", w.stagingName())
 	}
 	return f, w.failure("read the staged rows of", err)
 }
@@ -198,7 +199,7 @@ func (w *stagedWriter) audit(ctx context.Context, units []plugins.Manifest) erro
 			return w.failure("count", err)
 		}
 		if n != unit.Counters.RowsWritten {
-			return fault.Fatal(plugins.ReasonGone, "start a new run", "collection %s has %d of the %d documents of a unit", w.stagingName(), n, unit.Counters.RowsWritten)
+			return fault.Fatal(plugins.ReasonGone, remedy.Hint("%s", remedy.NewRun), "collection %s has %d of the %d documents of a unit", w.stagingName(), n, unit.Counters.RowsWritten)
 		}
 	}
 	return nil
@@ -297,7 +298,8 @@ func (t *target) refuseUnfinished(ctx context.Context) error {
 		var other struct{ Run string }
 		err := database.Collection(name).FindOne(ctx, bson.M{idField: fenceID, "appendsTo": t.Collection}).Decode(&other)
 		if err == nil {
-			hint := fmt.Sprintf("weft resume %s completes it. To give it up, delete its documents and drop the collection %s", other.Run, name)
+			hint := remedy.Hint("%s completes it. To give it up, delete its documents and drop the collection %s",
+				remedy.Resume.Of(other.Run), name)
 			return fault.Fatal(plugins.ReasonUnfinished, hint, "run %s has not finished its commit, so %s may have a part of its rows", other.Run, t.namespace())
 		} else if !errors.Is(err, mongo.ErrNoDocuments) {
 			return t.failure("read the staged rows of", err)

@@ -10,6 +10,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -106,7 +107,7 @@ func (t *target) plan(ctx context.Context, columns []plugins.Column) error {
 	if t.layout.hasID() || t.layout.match != nil {
 		return nil
 	}
-	const hint = "name a key with --key; in a job, with idColumn"
+	hint := remedy.Hint("name a key with %s", remedy.Key.Named("idColumn"))
 	if t.config.WriteMode == modeUpsert || t.config.syncs() && !t.config.Sync.Removes() {
 		return fault.Fatal(plugins.ReasonConfig, hint, "the rows have no key by which their documents can be found")
 	}
@@ -141,9 +142,10 @@ func (t *target) chooseKey(ctx context.Context, columns []plugins.Column) (err e
 		case isImplied && t.config.WriteMode == modeInsert:
 			t.survey.HasOwnIDs, t.layout.key = true, nil
 		default:
-			hint := "give the key the same columns, order and types, or load with --replace. replaceKey finds documents by fields other than _id"
+			hint := remedy.Hint("give the key the same columns, order and types, or load with %s. replaceKey finds documents by fields other than _id",
+				remedy.Replace)
 			if t.config.syncs() {
-				hint = "name the old key with --key, or " + t.reloadHint()
+				hint = remedy.Hint("name the old key with %s, or %s", remedy.Key.Named("idColumn"), t.reloadHint())
 			}
 			return fault.Fatal(plugins.ReasonSchema, hint,
 				"the documents of %s have another kind of key than the rows, so rows would not meet their documents", t.namespace())

@@ -58,7 +58,7 @@ func TestSyncExplainsItself(t *testing.T) {
 	if cmd, out := source.SyncCommand(target); cmd.Run() != nil || strings.Contains(out.String(), "refuses") {
 		t.Errorf("equal types need no warning:\n%s", out)
 	}
-	source.SyncSays(target, 2, "job of weft sync", "--deletes", "hide")
+	source.SyncSays(target, 2, "--> --deletes", "--deletes", "hide")
 	state := "--state-dir=" + t.TempDir()
 	source.SyncSays(target, 0, "SUCCEEDED", "--deletes", "keep", "--column", "n=n + 1", "--writer", "schemaChange=ignore", "--setting", "errorLimit.record=1", "--run-id", "r", state)
 	dbrig.Says(t, []string{"dirty", "r", "--replay", state}, 2, "would undo a repair job")

@@ -15,13 +15,14 @@ func (f *Feed) FailForStoppedTables(r *job.Result, mask func(string) string) {
 	}
 	stop := f.logRange.Stop
 	r.State, r.Reason = job.StateFailed, plugins.ReasonPosition
-	r.Cause, r.Hint = mask(stop.Cause), stop.Hint
+	r.Cause, r.Hint, r.Advice = mask(stop.Cause), stop.Hint, stop.Advice
 	r.Log.StoppedTables = stop.Sources
 	for i := range r.Tables {
 		t := &r.Tables[i]
 		if part := f.logRange.Parts[t.Table]; part != nil && part.IsStopped() {
 			t.State, t.Reason, t.ExitCode = r.State, r.Reason, exitCodeOfGap(t.RowsRead > 0)
-			t.Cause, t.Hint, t.IsIdle = mask("the history has a gap: "+part.Gap), stop.Hint, false
+			t.Cause, t.IsIdle = mask("the history has a gap: "+part.Gap), false
+			t.Hint, t.Advice = stop.Hint, stop.Advice
 		}
 	}
 	hasSuccess := slices.ContainsFunc(r.Tables, func(t job.TableResult) bool { return t.State == job.StateSucceeded })

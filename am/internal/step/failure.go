@@ -31,8 +31,10 @@ func FailureOf(err error) sched.Failure {
 	}
 	var classed *plugins.Error
 	if errors.As(err, &classed) {
-		why.Hint = classed.Hint
+		why.Hint, why.Advice = classed.Hint, classed.Advice
 	}
+	why.Facts = job.FactsOf(err)
+	why.Facts.IsOvertaken = errors.Is(err, checkpoint.ErrOvertaken)
 	return why
 }
 

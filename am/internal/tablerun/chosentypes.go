@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/dirty"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -14,7 +15,7 @@ import (
 const mostSearchedRows = 100_000
 
 // chosenTypeHints names the types of the user that have refused values, and how to end each choice.
-func (r *Run) chosenTypeHints(ctx context.Context, units []plugins.Manifest) (hints []string, _ error) {
+func (r *Run) chosenTypeHints(ctx context.Context, units []plugins.Manifest) (hints []plugins.Advice, _ error) {
 	var files []string
 	for _, f := range r.machine.DiscardedDirty() {
 		files = append(files, f.Name)
@@ -32,8 +33,11 @@ func (r *Run) chosenTypeHints(ctx context.Context, units []plugins.Manifest) (hi
 			left--
 			for _, t := range r.plan.ChosenTypes {
 				isIt := strings.EqualFold(row.Column, t.Column) || row.Column == t.SourceColumn
-				if isIt && slices.Contains(ofType, row.Code) && !slices.Contains(hints, t.Hint) {
-					hints = append(hints, t.Hint)
+				if !isIt || !slices.Contains(ofType, row.Code) {
+					continue
+				}
+				if hint := remedy.Of(t.Hint, t.Advice); !slices.Contains(hints, hint) {
+					hints = append(hints, hint)
 				}
 			}
 			return nil

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/am/dirtytable"
@@ -13,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -68,8 +68,9 @@ func (r *Run) dirtyNotWritten(err error) error {
 	if class == plugins.Transient || class == plugins.Lost || reason == plugins.ReasonUnknown {
 		reason = job.ReasonDirtyRows
 	}
-	return &plugins.Error{Class: class, Reason: reason, Op: "export dirty rows", Err: err,
-		Hint: "nothing is lost, and the dirty rows are in the run folder; correct the cause, then `weft resume " + r.ID + "` continues here"}
+	return (&plugins.Error{Class: class, Reason: reason, Op: "export dirty rows", Err: err}).
+		WithAdvice(remedy.Hint("nothing is lost, and the dirty rows are in the run folder; correct the cause, then `%s` continues here",
+			remedy.Resume.Of(r.ID)))
 }
 
 // reportDirtyOfFailedRun exports and describes the dirty rows of a run that did not succeed. It runs before
@@ -89,7 +90,7 @@ func (r *Run) reportDirtyOfFailedRun(ctx context.Context, final *sched.Finish) {
 // accepted units, because this generation may have seen only a few.
 func (r *Run) explainLimit(ctx context.Context, why *sched.Failure) {
 	if why.Hint == "" {
-		why.Hint = r.dirtyHint()
+		why.Hint, why.Advice = r.dirtyHint().Fields()
 	}
 	state, err := checkpoint.ReadState(ctx, r.Folder)
 	if err == nil {
@@ -100,9 +101,9 @@ func (r *Run) explainLimit(ctx context.Context, why *sched.Failure) {
 		}
 	}
 	if err == nil {
-		var hints []string
+		var hints []plugins.Advice
 		hints, err = r.chosenTypeHints(ctx, state.Units(r.splits.Len()))
-		why.Hint = strings.Join(append(hints, why.Hint), "; ")
+		why.Hint, why.Advice = remedy.Join("; ", append(hints, why.Remedies())...).Fields()
 	}
 	if err != nil {
 		r.Log.Warn("causes of dirty rows not counted", "err", err)
@@ -139,15 +140,15 @@ func (r *Run) writeDirtyAtEnd(ctx context.Context, why *sched.Failure) {
 const killedExportTimeout = 20 * time.Second
 
 // dirtyHint says how to see the dirty rows.
-func (r *Run) dirtyHint() string {
-	command := "weft dirty " + job.WithoutTableRuns(r.ID)
+func (r *Run) dirtyHint() plugins.Advice {
+	command := remedy.Command("dirty", job.WithoutTableRuns(r.ID))
 	if table := r.Spec.Table; table != nil {
-		command += " --table " + job.ShellWord(table.Name)
+		command = remedy.Command("dirty", job.WithoutTableRuns(r.ID), "--table", job.ShellWord(table.Name))
 	}
 	if place := r.dirty.Load(); place != nil && place.Query != "" && len(place.Statements) == 0 {
-		return place.Query + ";   or: " + command
+		return remedy.Hint("%s;   or: %s", place.Query, command)
 	}
-	return command + " shows them"
+	return remedy.Hint("%s shows them", command)
 }
 
 // sources returns the name of each split, and its key columns if the reader knows them.

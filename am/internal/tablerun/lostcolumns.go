@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -30,25 +31,28 @@ func (r *Run) ExplainLostColumns(ctx context.Context, final *sched.Finish) {
 		lost := plan.LostColumns(ctx, plan.Options{Spec: r.Spec, Run: r.ID, Registry: r.Registry, Log: r.Log}, r.plan)
 		if len(lost) > 0 {
 			why.Cause += "; the source has lost columns since the run was planned: " + strings.Join(lost, ", ")
-			why.Reason, why.Hint = plugins.ReasonSchema, r.lostColumnsHint(ctx)
+			why.Reason = plugins.ReasonSchema
+			why.Hint, why.Advice = r.lostColumnsHint(ctx).Fields()
 		}
 	}, func(sched.Failure) {})
 }
 
 // lostColumnsHint offers a new plan only if that doubles no row.
-func (r *Run) lostColumnsHint(ctx context.Context) string {
-	run, newRun := r.ID, "repeat the command with a new --run-id"
+func (r *Run) lostColumnsHint(ctx context.Context) plugins.Advice {
+	run, newRun := r.ID, remedy.Hint("%s with a new %s", remedy.Repeat, remedy.RunID)
 	if parent, _, isTable := job.CutTableRun(r.ID); isTable {
-		run, newRun = parent, "start a new run of only the failed tables"
+		run, newRun = parent, remedy.Hint("%s of only the failed tables", remedy.NewRun)
 	}
 	kept, isTracked, err := r.keptRows(ctx)
 	if err == nil && kept == "" {
-		return "repeat the command with --run-id " + run + ", or weft resume " + run + " --from-scratch: both read the source as it is now"
+		return remedy.Hint("%s with %s, or %s: both read the source as it is now",
+			remedy.Repeat, remedy.RunID.To(run), remedy.FromScratch.Of(run))
 	}
 	if isTracked {
-		newRun += ", and add --give-up " + run
+		newRun = remedy.Hint("%s, and add %s", newRun, remedy.GiveUp.To(run))
 	}
-	return "add these columns to the source again, then weft resume " + run + " continues. Or delete the rows that the run has added to the target. Then " + newRun
+	return remedy.Hint("add these columns to the source again, then %s continues. Or delete the rows that the run has added to the target. Then %s",
+		remedy.Resume.Of(run), newRun)
 }
 
 // keptRows describes the rows that the run cannot take back; "" if there are none. isTracked says that the target

@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -45,10 +46,11 @@ func (r *Run) refuseOtherRows(ctx context.Context, adopted []job.AttemptID) erro
 	if !needsEmpty { // the commit would fail on a key that the table has. An ordinary append makes such a row dirty.
 		r.mustLoadAgain.Store(true)
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonExists,
-		Err: fmt.Errorf("%s is not empty: it has got other rows since this run began", target),
-		Hint: "if a later run has loaded the target, this run is no longer needed, and weft clean removes its staging tables and files. " +
-			"Otherwise delete the other rows and resume it, or repeat the command with a new run id and with --replace or --upsert"}
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonExists,
+		Err: fmt.Errorf("%s is not empty: it has got other rows since this run began", target)}).
+		WithAdvice(remedy.Hint("if a later run has loaded the target, this run is no longer needed, and weft clean removes its staging tables and files. "+
+			"Otherwise delete the other rows and resume it, or %s with a new run id and with %s or %s",
+			remedy.Repeat, remedy.Replace, remedy.Upsert))
 }
 
 // findOtherRows names the target if it has rows that are certainly not those of this run.

@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 )
@@ -51,7 +52,13 @@ func (p *Parent) NewResult(t Table, began time.Time, final sched.Finish) *job.Re
 	if why.Reason == job.ReasonKilled {
 		state = job.StateKilled
 	}
-	return &job.Result{RunID: t.ID, Job: t.Spec.Name, State: state, ExitCode: job.ExitCode(state, why.Reason),
-		Cause: p.Mask(why.Cause), Reason: why.Reason, Hint: p.Mask(why.Hint), DurationMillis: time.Since(began).Milliseconds(),
+	r := &job.Result{RunID: t.ID, Job: t.Spec.Name, State: state, ExitCode: job.ExitCode(state, why.Reason),
+		Cause: p.Mask(why.Cause), Reason: why.Reason, DurationMillis: time.Since(began).Milliseconds(),
 		Outputs: []string{}, Verify: "off", ApplicationID: p.Application, TrackingURL: p.TrackingURL}
+	r.Hint, r.Advice = t.Spec.FrontEnd().Spell(remedy.Map(why.Remedies(), p.Mask)).Fields()
+	if state != job.StateSucceeded {
+		r.Facts = why.Facts.Masked(p.Mask)
+		r.Facts.FrontEnd = t.Spec.FrontEnd()
+	}
+	return r
 }

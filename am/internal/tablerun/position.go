@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/fsys/hold"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 )
 
@@ -52,7 +53,7 @@ func (r *Run) findStart(ctx context.Context) (*increment.StartPoint, error) {
 				"hint", `with a new "positionName" in the reader, the run moves all rows after startLocation, even those that were moved before`)
 		}
 		for _, w := range found.Warnings {
-			r.Log.Warn(w.Text, "hint", w.Hint)
+			r.Log.Warn(w.Text, "hint", remedy.OfFinding(w))
 		}
 		return found, found.Begin(ctx, o)
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -186,7 +187,7 @@ func (r *Run) makePlan(ctx context.Context) (*job.Plan, error) {
 		if f.Severity == plugins.Warn {
 			level = slog.LevelWarn
 		}
-		r.Log.Log(ctx, level, job.MessageOf(f), "subject", "plan", "hint", f.Hint)
+		r.Log.Log(ctx, level, job.MessageOf(f), "subject", "plan", "hint", remedy.OfFinding(f))
 	}
 	if made.IsSync {
 		if err := r.o.Parent.raiseFormatForSync(ctx); err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -217,7 +218,7 @@ func (r *Run) End(ctx context.Context) (final sched.Finish, mustReplan bool) {
 			r.warnOfEmptyRun(r.withEqualRows(r.machine.Overview(0).Accepted))
 		}
 		r.removeExports(ctx)
-	case final.Failure.Reason != plugins.ReasonFenced && final.Failure.Hint == changelog.KeptRowsHint:
+	case final.Failure.Reason != plugins.ReasonFenced && final.Failure.Facts.IsAboutKeptRows:
 		r.distrustKept(ctx)
 	}
 	return final, false
@@ -228,7 +229,7 @@ func (r *Run) distrustKept(ctx context.Context) {
 	ctx, cancel := step.ShutdownContext(ctx, r.Spec)
 	defer cancel()
 	if err := r.syncRun.DistrustKept(ctx); err != nil {
-		r.Log.Warn("the next sync may read the same rows again: "+err.Error(), "subject", "writer", "hint", "sync once without --by")
+		r.Log.Warn("the next sync may read the same rows again: "+err.Error(), "subject", "writer", "hint", remedy.Hint("sync once without %s", remedy.By))
 	}
 }
 

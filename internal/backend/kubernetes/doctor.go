@@ -18,6 +18,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -209,8 +210,8 @@ func (d *doctor) tryRun(ctx context.Context, staging string, o backend.DoctorOpt
 	case err != nil:
 		d.AddFailure("run", err)
 	case result.State != job.StateSucceeded:
-		remedy, _, _ := strings.Cut(result.Hint, "weft resume ") // the run is removed
-		d.Add(plugins.Fail, errcode.ReportOfEnd(plugins.Permanent, result.Reason, "", "").Code, "run", result.Cause, strings.TrimSuffix(remedy, "; "))
+		hint := remedy.Before(result.Remedies(), remedy.Remedy.IsResume) // the run is removed
+		d.Add(plugins.Fail, errcode.ReportOfEnd(plugins.Permanent, result.Reason, "", "").Code, "run", result.Cause, hint.String())
 	default:
 		d.OK("run", "%s has started a master and a worker with image %s, and they have used the staging folder", result.ApplicationID, d.Site.Kubernetes.Image)
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"strings"
 	"sync"
 	"time"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/backend/kubernetes/api"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 )
 
@@ -266,7 +266,7 @@ func (d *driver) end(e am.EndedContainer) {
 		close(w.known)
 	}
 	if w.state != pending {
-		e.Hint = strings.Replace(e.Hint, "resume RUN ", "resume "+d.Launch.Run+" ", 1)
+		e.Hint, e.Advice = remedy.Rename(remedy.Of(e.Hint, e.Advice), remedy.AnyRun, d.Launch.Run).Fields()
 		d.news.Ended = append(d.news.Ended, e)
 		wake(d.told)
 	}

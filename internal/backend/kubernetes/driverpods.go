@@ -166,7 +166,7 @@ const hintRole = "bind the Role of weft (conf/kubernetes) to the service account
 
 // lacksPrivilege reports whether RBAC has refused a call.
 func lacksPrivilege(err error) bool {
-	return errors.Is(err, api.ErrForbidden) && strings.Contains(err.Error(), " cannot ") && strings.Contains(err.Error(), " in API group ")
+	return errors.Is(err, api.ErrForbidden) && strings.Contains(err.Error(), " cannot ") && strings.Contains(err.Error(), " in API group ") // the words of the API server
 }
 
 // inParallel calls f for all names, and returns the first error. Unlike parallel.Each, it continues after an error.

@@ -17,6 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 )
 
@@ -171,7 +172,7 @@ func (f *clusterRun) refuseElsewhere(ctx context.Context) error {
 		return err
 	}
 	problem := errcode.New(errcode.Running, "run "+f.run, fmt.Errorf("a master of %s is working on it, but %s does not have that Job", last.Application, f.api.Server))
-	problem.Hint = "nothing was changed; name the cluster of the run with -D kubernetes.context=..."
+	problem.Hint, problem.Advice = remedy.Hint("%s; name the cluster of the run with -D kubernetes.context=...", remedy.NothingChanged).Fields()
 	return problem
 }
 

@@ -10,6 +10,8 @@ import (
 	"github.com/weft-hadoop/weft/am"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/backend/kubernetes/api"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // What to do about a pod that cannot start.
@@ -85,7 +87,8 @@ func endOf(pod *api.Pod) am.EndedContainer {
 	}
 	switch disruption := disruptionOf(pod); {
 	case t != nil && t.Reason == "OOMKilled":
-		e.Status, e.Cause, e.Hint = "OOMKilled", "the pod used more than its memory", memoryHint(pod)
+		e.Status, e.Cause = "OOMKilled", "the pod used more than its memory"
+		e.Hint, e.Advice = memoryHint(pod).Fields()
 	case pod.Status.Reason == "Evicted": // by its node. The pod itself may be the cause, so repeated evictions count
 		e.Status, e.Kind, e.Cause = "Evicted", sched.EndLost, strings.TrimSpace(pod.Status.Message)
 	case disruption != nil:
@@ -99,18 +102,19 @@ func endOf(pod *api.Pod) am.EndedContainer {
 	case t.ExitCode == exitSIGTERM:
 		e.Kind, e.Cause = sched.EndLost, "ended by SIGTERM"
 	case t.ExitCode == exitSIGKILL:
-		e.Cause, e.Hint = "ended by SIGKILL, which a node also sends when it lacks memory", memoryHint(pod)
+		e.Cause = "ended by SIGKILL, which a node also sends when it lacks memory"
+		e.Hint, e.Advice = memoryHint(pod).Fields()
 	default:
 		e.Cause, e.Hint = readLastWords(t.Message)
 	}
 	return e
 }
 
-func memoryHint(pod *api.Pod) string {
+func memoryHint(pod *api.Pod) plugins.Advice {
 	if pod.Labels[labelRole] == roleMaster {
-		return "a larger yarn.masterMemoryMiB gives the master more"
+		return remedy.Hint("a larger yarn.masterMemoryMiB gives the master more")
 	}
-	return "weft resume RUN --memory N continues with pods of N MiB (yarn.containerMemoryMiB); fewer yarn.slots need less"
+	return remedy.Hint("%s continues with pods of N MiB (yarn.containerMemoryMiB); fewer yarn.slots need less", remedy.Memory.To("N").Of(remedy.AnyRun))
 }
 
 // failedInit names the init container of a template that has failed; "" if none has.

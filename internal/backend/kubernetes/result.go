@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/backend/kubernetes/api"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
@@ -78,7 +79,8 @@ func (f *clusterRun) resultOfJob(ctx context.Context) *job.Result {
 	case job.StateKilled:
 		r.Reason = job.ReasonKilled
 	case job.StateFailed:
-		r.Hint = cmp.Or(why.hint, "weft logs "+j.Name+" shows why") + "; weft resume " + f.run + " continues it where it stopped"
+		first := cmp.Or(remedy.Of(why.hint, remedy.None), remedy.Hint("%s shows why", remedy.Command("logs", j.Name)))
+		r.Hint, r.Advice = remedy.Hint("%s; %s continues it where it stopped", first, remedy.Resume.Of(f.run)).Fields()
 	}
 	r.ExitCode = job.ExitCode(r.State, r.Reason)
 	if code, err := strconv.Atoi(j.Annotations[annotationEnded]); err == nil {

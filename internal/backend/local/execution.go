@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 )
 
@@ -65,7 +66,7 @@ func (c *connection) storedResult(ctx context.Context) (*job.Result, error) {
 	result, err := c.folder.Result(ctx)
 	if errors.Is(err, fs.ErrNotExist) {
 		problem := errcode.New(errcode.StateUnknown, "run "+c.run, errors.New("it has no result, and its process has ended"))
-		problem.Hint = "weft resume " + c.run + " continues it where it stopped"
+		problem.Hint, problem.Advice = remedy.Hint("%s continues it where it stopped", remedy.Resume.Of(c.run)).Fields()
 		return nil, problem
 	}
 	return result, err
@@ -141,7 +142,7 @@ func (e *execution) Kill(ctx context.Context, reason string) (*job.Result, error
 		err := c.files.requestKill(ctx, backend.KillCause(userName(e.session), reason))
 		if errors.Is(err, fs.ErrNotExist) {
 			problem := errcode.New(errcode.Running, "run "+e.run, errors.New("an older version of weft is running it"))
-			problem.Hint = "nothing was changed; send SIGTERM to the process that has locked " + c.folder.Dir
+			problem.Hint, problem.Advice = remedy.Hint("%s; send SIGTERM to the process that has locked %s", remedy.NothingChanged, c.folder.Dir).Fields()
 			return problem
 		}
 		return err

@@ -24,6 +24,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 )
 
 // Backend executes runs in this process. It implements backend.Backend.
@@ -77,9 +78,10 @@ var ErrActive = errors.New("another process is running it")
 
 func activeError(l *backend.Launch, locked error) error {
 	problem := errcode.New(errcode.Running, "run "+l.Run, ErrActive)
-	problem.Hint = "nothing was changed; wait for the process that has locked " + l.Folder.Dir
+	problem.Hint, problem.Advice = remedy.Hint("%s; wait for the process that has locked %s", remedy.NothingChanged, l.Folder.Dir).Fields()
 	if taken, ok := errors.AsType[*hold.TakenError](locked); ok {
-		problem.Hint = "nothing was changed; wait for " + cmp.Or(taken.Owner.Process, "that process") + ", or end it with weft kill"
+		problem.Hint, problem.Advice = remedy.Hint("%s; wait for %s, or end it with weft kill",
+			remedy.NothingChanged, cmp.Or(taken.Owner.Process, "that process")).Fields()
 	}
 	return problem
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 	"time"
 
@@ -36,6 +35,8 @@ type Notice struct {
 	// Tables have failed, or have dirty rows or drift.
 	Tables  []string `json:"tables,omitempty"`
 	Changes []string `json:"changes,omitempty"`
+	// hasSourceChange says that Changes has more than those of the target.
+	hasSourceChange bool
 	// Text says all of this to a person. Send sets it, and Host.
 	Text string `json:"text"`
 }
@@ -88,7 +89,7 @@ func (n Notice) lines() (lines []string) {
 			add("weft repairs them. The log of the run has their keys.")
 		}
 	case job.EventSchema:
-		if slices.ContainsFunc(n.Changes, isChangeOfSource) {
+		if n.hasSourceChange {
 			add("weft: the source of job %s has changed", n.Job)
 		} else { // the job may have asked for it
 			add("weft: job %s has changed the schema of its target", n.Job)

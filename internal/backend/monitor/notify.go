@@ -39,7 +39,9 @@ func (m *Monitor) notifyOfEnd(r *job.Result, at time.Time) {
 // notify tells each receiver what is new to it. If the job's state cannot be read, a failure is always new.
 func (m *Monitor) notify(r *job.Result, code string, at time.Time) {
 	m.tellReceivers(func(state *checkpoint.Notices) teller {
-		return ending{result: r, code: code, job: m.o.Job, route: m.o.Settings.Route, at: at, changes: m.schemaChanges(state, r)}.tell
+		e := ending{result: r, code: code, job: m.o.Job, route: m.o.Settings.Route, at: at}
+		e.changes, e.hasSourceChange = m.schemaChanges(state, r)
+		return e.tell
 	})
 }
 
@@ -132,6 +134,7 @@ type ending struct {
 	job, route, code string
 	at               time.Time
 	changes          []string
+	hasSourceChange  bool
 }
 
 // tell sends the notices that are due, and updates what the receiver knows.
@@ -157,11 +160,14 @@ func (e ending) tell(to job.Receiver, told *checkpoint.Notified, send func(Notic
 			told.Dirty, told.UnsentDirty = e.at, 0
 		}
 	}
-	changes := slices.Concat(told.UnsentChanges, e.changes)
+	unsent := told.UnsentChanges
+	changes := slices.Concat(unsent, e.changes)
 	told.UnsentChanges = changes[max(len(changes)-maxUnsentChanges, 0):]
 	schema := e.notice(job.EventSchema)
+	schema.hasSourceChange = e.hasSourceChange || told.HasUnsentSourceChange || slices.ContainsFunc(unsent, isReleasedChangeOfSource)
+	told.HasUnsentSourceChange = schema.hasSourceChange
 	if schema.Changes = changes; len(changes) > 0 && send(schema) {
-		told.UnsentChanges = nil
+		told.UnsentChanges, told.HasUnsentSourceChange = nil, false
 	}
 	if log := e.result.Log; log != nil {
 		drift := e.notice(job.EventDrift)

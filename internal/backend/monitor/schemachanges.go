@@ -30,11 +30,12 @@ func (m *Monitor) noteColumns(table string, plan *job.Plan) {
 	m.columns[validText(table)] = types
 }
 
-// schemaChanges says how the source differs from the one that the job saw last, and updates the state.
-func (m *Monitor) schemaChanges(state *checkpoint.Notices, r *job.Result) []string {
+// schemaChanges says how the source differs from the one that the job saw last, and updates the state. The changes of
+// the target follow. isOfSource says that the list has more than those.
+func (m *Monitor) schemaChanges(state *checkpoint.Notices, r *job.Result) (changes []string, isOfSource bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	changes := tableChanges(state, r)
+	changes = tableChanges(state, r)
 	if state.Columns == nil {
 		state.Columns = map[string]map[string]string{}
 	}
@@ -47,7 +48,7 @@ func (m *Monitor) schemaChanges(state *checkpoint.Notices, r *job.Result) []stri
 		}
 		state.Columns[table] = m.columns[table]
 	}
-	return append(changes, targetChanges(job.SchemaReportOf(r), isTold)...)
+	return append(changes, targetChanges(job.SchemaReportOf(r), isTold)...), len(changes) > 0
 }
 
 // targetChanges says what the run has done to its targets. It leaves out the steps of a table whose changes are told already.
@@ -74,11 +75,6 @@ func targetChanges(report job.SchemaReport, isTold map[string]bool) (changes []s
 		changes = append(changes, "in the target, weft has "+validText(line))
 	}
 	return changes
-}
-
-// isChangeOfSource tells the texts of tableChanges and columnChanges from those of targetChanges. The state stores only texts.
-func isChangeOfSource(change string) bool {
-	return strings.HasPrefix(change, "table ") || strings.HasPrefix(change, "column ")
 }
 
 func tableChanges(state *checkpoint.Notices, r *job.Result) (changes []string) {

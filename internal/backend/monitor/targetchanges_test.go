@@ -16,7 +16,7 @@ func TestNoticeNamesEachChangeOfATargetOnce(t *testing.T) {
 		{Table: "b", SchemaChanges: &plugins.SchemaChanges{Steps: []string{"the key is (n)"}, IsRebuilt: true}},
 		{Table: "c", SchemaChanges: job.OnlyStale([]string{"old"})},
 	}}
-	got := m.schemaChanges(&checkpoint.Notices{Columns: map[string]map[string]string{"a": {}}}, r)
+	got, _ := m.schemaChanges(&checkpoint.Notices{Columns: map[string]map[string]string{"a": {}}}, r)
 	want := []string{"column a.n is new: int", "the target of b is rebuilt", "the target of b: the key is (n)", "the target d is dropped"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)

@@ -21,7 +21,6 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
-	"strings"
 	"sync"
 	"time"
 
@@ -34,6 +33,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/timeline"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/support/secretmask"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
@@ -143,13 +143,13 @@ func (l *Loop) Run(ctx context.Context) (_ *job.Result, err error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &job.Result{RunID: o.Run, Job: o.Spec.Name, State: end.State, ExitCode: end.ExitCode, Cause: end.Cause, Reason: end.Reason, Hint: end.Hint,
+	r := &job.Result{RunID: o.Run, Job: o.Spec.Name, State: end.State, ExitCode: end.ExitCode, Cause: end.Cause, Reason: end.Reason, Hint: end.Hint, Advice: end.Advice, Facts: end.Facts,
 		DurationMillis: time.Since(l.began).Milliseconds(), MasterAttempts: l.generation, Warnings: end.Warnings, Tables: end.Tables,
 		Lacks: o.Following.Compared().Lacks, Outputs: []string{}, Verify: "off", ApplicationID: o.Application, TrackingURL: o.TrackingURL}
 	r.SetRounds(l.state)
 	l.change(func() { r.Rounds.Total = l.total.sum() })
 	if l.state.RunID != "" { // the id of the round would continue only that
-		r.Hint = strings.NewReplacer("resume "+l.state.RunID+" ", "resume "+o.Run+" ", "--run-id "+l.state.RunID, "--run-id "+o.Run).Replace(r.Hint)
+		r.Hint, r.Advice = remedy.Rename(r.Remedies(), l.state.RunID, o.Run).Fields()
 	}
 	return r, l.journal.PutResult(ctx, r)
 }

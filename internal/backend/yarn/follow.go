@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/hadoop"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/yarnrpc"
 	"github.com/weft-hadoop/weft/yarnrpc/record"
@@ -89,7 +90,7 @@ func (f *clusterRun) stateUnknown(ctx context.Context, err error) error {
 		f.report.State = rm.StateFinished // the stored result has the real state
 		return nil
 	}
-	problem.Hint = "the ResourceManager has lost the application, but accepted rows are kept: weft resume " + f.run + " continues the run"
+	problem.Hint, problem.Advice = remedy.Hint("the ResourceManager has lost the application, but accepted rows are kept: %s continues the run", remedy.Resume.Of(f.run)).Fields()
 	return problem
 }
 
@@ -135,7 +136,7 @@ func (m *masterWait) check(ctx context.Context, yarn *rm.Client, state rm.State)
 		return nil
 	}
 	late := errcode.New(errcode.BadRequest, "run "+m.run, fmt.Errorf("no ApplicationMaster within %s (timeout.cluster): %w", m.timeout, errors.New(problem)))
-	late.Hint = "set a smaller yarn.masterMemoryMiB; weft resume " + m.run + " continues when a larger node is available"
+	late.Hint, late.Advice = remedy.Hint("set a smaller yarn.masterMemoryMiB; %s continues when a larger node is available", remedy.Resume.Of(m.run)).Fields()
 	return late
 }
 

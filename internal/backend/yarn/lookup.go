@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/yarnrpc"
 	"github.com/weft-hadoop/weft/yarnrpc/record"
 	"github.com/weft-hadoop/weft/yarnrpc/rm"
@@ -156,7 +157,7 @@ func stateOf(r *rm.Report) job.State {
 // yarnResult makes a result of YARN's report alone.
 func yarnResult(run string, report *rm.Report) *job.Result {
 	why := hadoop.DiagnoseApplication(report.Diagnostics, run)
-	r := &job.Result{RunID: run, Job: report.Name, State: stateOf(report), Cause: why.Cause, Hint: why.Hint,
+	r := &job.Result{RunID: run, Job: report.Name, State: stateOf(report), Cause: why.Cause, Hint: why.Hint, Advice: why.Advice,
 		ApplicationID: report.ID.String(), TrackingURL: report.TrackingURL,
 		DurationMillis: report.Finished.Sub(report.Started).Milliseconds(), Outputs: []string{}, Verify: "off"}
 	switch r.State {
@@ -172,7 +173,8 @@ func yarnResult(run string, report *rm.Report) *job.Result {
 		r.Reason = job.ReasonMaster
 	}
 	if r.State == job.StateFailed {
-		r.Hint = cmp.Or(r.Hint, fmt.Sprintf("weft logs %s shows why, weft resume %s continues it where it stopped", report.ID, run))
+		general := remedy.Hint("%s shows why, %s continues it where it stopped", remedy.Command("logs", report.ID.String()), remedy.Resume.Of(run))
+		r.Hint, r.Advice = cmp.Or(r.Remedies(), general).Fields()
 	}
 	r.ExitCode = job.ExitCode(r.State, r.Reason)
 	return r

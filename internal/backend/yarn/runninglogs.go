@@ -109,8 +109,8 @@ func (n *nodeLogs) containers(ctx context.Context) ([]containerAddress, error) {
 	}), nil
 }
 
-// grantLine is what a master logs for each container that it starts, as text or as JSON.
-var grantLine = regexp.MustCompile(`"container granted".*\bcontainer"?[=:]"?(container_\w+).*\bnode"?[=:]"?([^\s",}]+)`)
+// grantLine finds the attributes container and node, which a master logs for each container that it starts, as text or as JSON.
+var grantLine = regexp.MustCompile(`\bcontainer"?[=:]"?(container_\w+).*\bnode"?[=:]"?([^\s",}]+)`)
 
 // grantedTo returns the containers that the log of a master names.
 func (n *nodeLogs) grantedTo(ctx context.Context, master containerAddress) (granted []containerAddress) {

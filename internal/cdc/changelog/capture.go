@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/cdc/audit"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -38,6 +39,8 @@ type Stop struct {
 	Sources []string `json:"sources"`
 	Cause   string   `json:"cause"`
 	Hint    string   `json:"hint"`
+	// Advice has the remedies of Hint as data.
+	Advice plugins.Advice `json:"advice,omitzero"`
 }
 
 // IsIdle reports whether a table needs no run. w may be nil.
@@ -245,12 +248,13 @@ func RefusalOf(found []plugins.Finding) error {
 	if len(found) == 0 {
 		return nil
 	}
-	var texts, hints []string
+	var texts []string
+	var hints []plugins.Advice
 	for _, f := range found {
-		texts, hints = append(texts, f.Text), append(hints, f.Hint)
+		texts, hints = append(texts, f.Text), append(hints, remedy.OfFinding(f))
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: cmp.Or(found[0].Reason, plugins.ReasonConfig), Op: "read the log of the source",
-		Err: errors.New(strings.Join(texts, "; ")), Hint: strings.Join(hints, "\n")}
+	return (&plugins.Error{Class: plugins.Fatal, Reason: cmp.Or(found[0].Reason, plugins.ReasonConfig), Op: "read the log of the source",
+		Err: errors.New(strings.Join(texts, "; "))}).WithAdvice(remedy.Join("\n", hints...))
 }
 
 // spoolRead is the destination that spools the tables with the same position. Its lists have an entry for each shard.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -54,8 +55,8 @@ func (s HistorySettings) ValidateHistory() []plugins.Finding {
 }
 
 // GapHint says how a history goes on after a gap.
-const GapHint = `run the job once with --on-gap restart, which writes a truncate row and a new copy, or with --on-gap skip, which continues from now. ` +
-	`In a job file that is "onGap" of the reader`
+var GapHint = remedy.Hint("run the job once with %s, which writes a truncate row and a new copy, or with %s, which continues from now",
+	remedy.OnGap.To("restart"), remedy.OnGap.To("skip"))
 
 // HistoryPlan says which rows a run adds to the history of one table.
 type HistoryPlan struct {

@@ -28,8 +28,17 @@ type KeptPlan struct {
 // Has reports whether a split has earlier rows. p may be nil.
 func (p *KeptPlan) Has(split int) bool { return p != nil && split >= p.FirstSplit }
 
-// KeptRowsHint is the hint of a failure for which the earlier rows may be to blame. The master then takes their position away.
-const KeptRowsHint = "sync again: that reads the table from the source"
+// KeptRowsError returns the error of a sync that cannot take over the rows of the last one. op may be empty.
+func KeptRowsError(class plugins.Class, reason plugins.Reason, op string, cause error) error {
+	return &plugins.Error{Class: class, Reason: reason, Op: op, Hint: "sync again: that reads the table from the source", Err: keptRowsCause{cause}}
+}
+
+type keptRowsCause struct{ error }
+
+func (c keptRowsCause) Unwrap() error { return c.error }
+
+// IsAboutKeptRows reports whether err has a KeptRowsError in its chain.
+func IsAboutKeptRows(err error) bool { return errors.As(err, new(keptRowsCause)) }
 
 // Renewal is the reader of such a sync. Its first split has the changed rows. The others have the rows of the version,
 // without those whose keys the log has changed. These count as filtered.
@@ -111,7 +120,7 @@ func (r *Renewal) blameKept(err error) error {
 	if err == nil || err == io.EOF || isOfSite || isConversion || errors.Is(err, context.Canceled) {
 		return err
 	}
-	return &plugins.Error{Class: plugins.ClassOf(err), Reason: plugins.ReasonOf(err), Op: "read the rows of the last sync", Hint: KeptRowsHint, Err: err}
+	return KeptRowsError(plugins.ClassOf(err), plugins.ReasonOf(err), "read the rows of the last sync", err)
 }
 
 // pauser returns nil unless the reader of the open split can pause. A writer may wait for its lock, as in SQLite.

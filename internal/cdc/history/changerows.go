@@ -10,6 +10,7 @@ import (
 	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
@@ -105,14 +106,14 @@ func (r *changeRows) read(ctx context.Context, b *plugins.Batch, added addedVect
 			added.fill(b.Rows, opNames[row.op], row.seq, r.change)
 		}
 	}
-	return r.endBatch(b, err, "let the source log whole rows, or leave the column out of the reader's column. Then "+changelog.GapHint)
+	return r.endBatch(b, err, remedy.Hint("let the source log whole rows, or leave the column out of the reader's column. Then %s", changelog.GapHint))
 }
 
 // endBatch returns the result of a Read that has stopped with err. The hint is for an image that lacks a value.
-func (r *changeRows) endBatch(b *plugins.Batch, err error, hint string) error {
+func (r *changeRows) endBatch(b *plugins.Batch, err error, hint plugins.Advice) error {
 	switch {
 	case errors.Is(err, cdc.ErrIncomplete):
-		return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition, Err: err, Hint: hint}
+		return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition, Err: err}).WithAdvice(hint)
 	case err == nil || err == io.EOF && b.RowsRead() > 0:
 		b.Position = plugins.Position(strconv.FormatInt(r.last, 10))
 		return nil

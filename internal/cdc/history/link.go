@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -38,7 +39,7 @@ func (c chain) follow() (start link, _ error) {
 		at = max(at, from)
 	}
 	if at == 0 {
-		return start, unmergeable("write it with weft copy --history=mergeable", "the source is no mergeable history")
+		return start, unmergeable(remedy.Hint("write it with %s", remedy.Command("copy", "--history=mergeable")), "the source is no mergeable history")
 	}
 	for key := c[at].Key; at != 0; at = start.After {
 		var ok bool
@@ -55,6 +56,7 @@ func (c chain) follow() (start link, _ error) {
 
 const wholeHint = "merge all its partitions or files, while nothing writes to them. If some are lost, begin a new history"
 
-func unmergeable(hint, format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMismatch, Op: "find the current rows", Hint: hint, Err: fmt.Errorf(format, args...)}
+func unmergeable[H remedy.Text](hint H, format string, args ...any) error {
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMismatch, Op: "find the current rows",
+		Err: fmt.Errorf(format, args...)}).WithAdvice(remedy.AsAdvice(hint))
 }

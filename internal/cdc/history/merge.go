@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/spill"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/plugins"
@@ -49,7 +50,7 @@ func newMerge(columns []plugins.Column) (*merge, error) {
 	m := &merge{columns: columns, links: chain{}, tables: map[string]bool{}}
 	m.op, m.seq, m.transaction = m.index("_op"), m.index("_seq"), m.index("_transaction")
 	if min(m.op, m.seq, m.transaction) < 0 || columns[m.op].Kind != plugins.KindString {
-		return nil, unmergeable("select only tables that weft copy --history=mergeable has written", "the source lacks _op, _seq or _transaction")
+		return nil, unmergeable(remedy.Hint("select only tables that %s has written", remedy.Command("copy", "--history=mergeable")), "the source lacks _op, _seq or _transaction")
 	}
 	return m, nil
 }

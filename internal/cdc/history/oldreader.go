@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -87,7 +88,7 @@ func (r *oldReader) Read(ctx context.Context, b *plugins.Batch) (err error) {
 			err = r.addChange(b)
 		}
 	}
-	return r.changes.endBatch(b, err, OldGapHint)
+	return r.changes.endBatch(b, err, remedy.Hint(OldGapHint))
 }
 
 const updateBefore = "UPDATE_BEFORE"

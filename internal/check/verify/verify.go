@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/weft-hadoop/weft/internal/abilities"
@@ -138,8 +137,7 @@ func (o Options) unitPart(target plugins.Rereader, i int) part {
 
 func (o Options) compareWhole(ctx context.Context, target plugins.RunRereader, report *Report) error {
 	if o.Unreadable != "" {
-		why := strings.TrimSuffix(o.Unreadable, ": "+plugins.ErrNotReadable.Error())
-		return fmt.Errorf("%s: %w", why, plugins.ErrNotReadable)
+		return unreadableError(o.Unreadable)
 	}
 	rows, hash, err := ReadBack(ctx, target, o.Plan.Target)
 	written, sum := checkpoint.Totals(o.Units)
@@ -214,3 +212,10 @@ func (o Options) start(i int) plugins.Position {
 	}
 	return o.Units[before].Position
 }
+
+// unreadableError is the stored text of an error that has wrapped plugins.ErrNotReadable.
+type unreadableError string
+
+func (e unreadableError) Error() string { return string(e) }
+
+func (unreadableError) Unwrap() error { return plugins.ErrNotReadable }

@@ -97,8 +97,8 @@ func (c *Config) useFileType(bad badFunc) {
 	default:
 		var hint string
 		var err error
-		if c.typed, hint, err = typedfile.Find(c.FileType); err != nil {
-			bad("fileType", strings.Replace(hint, "use text,", "use csv, jsonl, xlsx, text,", 1), "%v", err)
+		if c.typed, hint, err = typedfile.Find(c.FileType, "csv", jsonLines, workbook); err != nil {
+			bad("fileType", hint, "%v", err)
 			return
 		}
 	}

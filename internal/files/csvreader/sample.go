@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/format/infer"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -95,8 +96,8 @@ func (s *sampler) infer(ctx context.Context) error {
 	return nil
 }
 
-func (s *sampler) warn(key, hint, format string, args ...any) {
-	s.findings = append(s.findings, plugins.Finding{Severity: plugins.Warn, Key: key, Hint: hint, Text: fmt.Sprintf(format, args...)})
+func (s *sampler) warn(key string, hint plugins.Advice, format string, args ...any) {
+	s.findings = append(s.findings, plugins.Finding{Severity: plugins.Warn, Key: key, Text: fmt.Sprintf(format, args...)}.WithAdvice(hint))
 }
 
 // unclear turns an error of package infer into one that stops the job.
@@ -191,10 +192,10 @@ func (s *sampler) findEncoding(ctx context.Context, c *Config) error {
 		return unclear("the encoding", &infer.Unclear{Why: fmt.Sprintf("%s is in UTF-8, and %s is not", inUTF8, inOther),
 			Hint: "read them in two jobs, or save all in UTF-8"})
 	case s.found.Encoding == "":
-		return unclear("the encoding", &infer.Unclear{Why: inOther + " is not in UTF-8, and its bytes fit several other character sets",
-			Hint: "set encoding, such as Windows-1252, Windows-1250, GB18030, Big5 or Shift_JIS"})
+		hint := remedy.JobHint("set %s, such as Windows-1252, Windows-1250, GB18030, Big5 or Shift_JIS", remedy.Reader("encoding", ""))
+		return remedy.Attach(hint, unclear("the encoding", &infer.Unclear{Why: inOther + " is not in UTF-8, and its bytes fit several other character sets"}))
 	case inOther != "":
-		s.warn("encoding", "set encoding if the file is in another one", "%s is not in UTF-8, and its bytes are typical of %s", inOther, s.found.Encoding)
+		s.warn("encoding", remedy.JobHint("set %s if the file is in another one", remedy.Reader("encoding", "")), "%s is not in UTF-8, and its bytes are typical of %s", inOther, s.found.Encoding)
 	case marked != "":
 		s.findings = append(s.findings, plugins.Finding{Severity: plugins.Note, Key: "encoding", Text: marked + ", as its first bytes say"})
 	}
@@ -255,14 +256,14 @@ func (s *sampler) findShape(ctx context.Context, c *Config) error {
 			s.found.Header = &shape.HasHeader
 		}
 		if shape.TitleLines > 0 {
-			s.warn("skipLines", fmt.Sprintf("set skipLines to %d if that is right, or to 0", shape.TitleLines),
+			s.warn("skipLines", remedy.Hint("set skipLines to %d if that is right, or to 0", shape.TitleLines),
 				"%s is read from line %d on: what stands above is taken for a title", first, shape.TitleLines+1)
 		}
 		if shape.IsAssumed {
-			s.warn("header", "set header to false if it is a row, or to true", "the first row of %s is taken for the header, but all columns are text", first)
+			s.warn("header", remedy.Hint("set header to false if it is a row, or to true"), "the first row of %s is taken for the header, but all columns are text", first)
 		}
 		if header == nil && !shape.HasHeader && c.everything() {
-			s.warn("header", "set header to true if that row names the columns, or to false", "no header was found in %s, so its first row is read as data", first)
+			s.warn("header", remedy.Hint("set header to true if that row names the columns, or to false"), "no header was found in %s, so its first row is read as data", first)
 		}
 		if shape.HasHeader && c.FileType != workbook {
 			s.found.Width, s.found.Surplus = 0, shape.Width-len(shape.First)
@@ -313,7 +314,7 @@ func (s *sampler) headOf(ctx context.Context, c *Config, f filesource.File, isFi
 		format = found.format()
 		format.Delimiter = cmp.Or(separator, format.Delimiter)
 		if lines = infer.Lines(head, format); isFirst && format.Quote == '"' && !c.Has("quote") && infer.KeepsQuotes(lines) {
-			s.warn("quote", `set csvReaderConfig to {"trimWhitespace": true} to drop spaces and quotes`,
+			s.warn("quote", remedy.Hint(`set csvReaderConfig to {"trimWhitespace": true} to drop spaces and quotes`),
 				"values of %s keep their quotes, because spaces stand between the fieldDelimiter and the quote", text.Name)
 		}
 		return len(lines) == 0, nil
@@ -339,10 +340,10 @@ func (s *sampler) findPunctuation(c *Config, name string, head []byte, separator
 	case format.Quote == usual.Quote:
 	case format.Quote == 0:
 		s.found.Quote = new("")
-		s.warn("quote", `set quote to "" if that is right`, "quotes in %s are taken for part of the values, because they do not enclose fields", name)
+		s.warn("quote", remedy.Hint(`set quote to "" if that is right`), "quotes in %s are taken for part of the values, because they do not enclose fields", name)
 	default:
 		s.found.Quote = new(string(format.Quote))
-		s.warn("quote", `set quote to "'" if that is right, or to "" to keep them`, "single quotes in %s are taken to enclose fields", name)
+		s.warn("quote", remedy.Hint(`set quote to "'" if that is right, or to "" to keep them`), "single quotes in %s are taken to enclose fields", name)
 	}
 	if s.found.Trims = format.Loose != usual.Loose; s.found.Trims {
 		s.findings = append(s.findings, plugins.Finding{Severity: plugins.Note, Key: "csvReaderConfig", Hint: `{"trimWhitespace": false} keeps them`,
@@ -350,7 +351,7 @@ func (s *sampler) findPunctuation(c *Config, name string, head []byte, separator
 	}
 	if format.Backslash != usual.Backslash {
 		s.found.Escape = `\`
-		s.warn("escapeChar", `set escapeChar to "\\" if that is right, or to ""`, "backslashes in %s are taken for escapes, because they stand before quotes in values", name)
+		s.warn("escapeChar", remedy.Hint(`set escapeChar to "\\" if that is right, or to ""`), "backslashes in %s are taken for escapes, because they stand before quotes in values", name)
 	}
 	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/format/infer"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -88,7 +89,7 @@ func (t *typeSample) readJSON(ctx context.Context, source filesource.File) error
 		return firstBroken
 	}
 	if at := slices.Index(isSeen, false); at >= 0 && o.folded != nil && source == t.sample[0] {
-		t.warn("column", "check its name", "the first rows of %s have no key %q; the column is NULL in such rows", source.Path(), o.keys[at])
+		t.warn("column", remedy.Hint("check its name"), "the first rows of %s have no key %q; the column is NULL in such rows", source.Path(), o.keys[at])
 	}
 	return err
 }
@@ -100,7 +101,7 @@ func (t *typeSample) suggestRowsPath(ctx context.Context, source filesource.File
 	}
 	return t.withText(ctx, t.config, source, func(text *textfile.Text) (bool, error) {
 		path := textfile.FindRowsPath(io.LimitReader(text, headBytes))
-		hint := fmt.Sprintf("if the rows are in that list, set rowsPath to %.200q", path)
+		hint := remedy.JobHint("if the rows are in that list, set %s to %.200q", remedy.Reader("rowsPath", ""), path)
 		switch {
 		case path == "":
 		case isRow:

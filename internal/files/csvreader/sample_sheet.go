@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/format/infer"
 	"github.com/weft-hadoop/weft/internal/format/xlsxfile"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -100,11 +101,11 @@ func (s *sampler) noteSheet(sheet *sheet) {
 		s.findings = append(s.findings, plugins.Finding{Severity: plugins.Note, Key: "sheet", Text: fmt.Sprintf("the sheet of %s is %q", sheet.path, sheet.Name)})
 	}
 	if isNew("sheet", plugins.Warn) && len(sheet.hidden) > 0 {
-		s.warn("sheet", "set sheet to read one of them", "%s has hidden sheets with values, which are not read: %s", sheet.path, newHeader(sheet.hidden))
+		s.warn("sheet", remedy.JobHint("set %s to read one of them", remedy.Reader("sheet", "")), "%s has hidden sheets with values, which are not read: %s", sheet.path, newHeader(sheet.hidden))
 	}
 	at := slices.IndexFunc(sheet.merged, func(r xlsxfile.Range) bool { return r.Top > sheet.config.SkipLines })
 	if isNew("mergedCells", plugins.Warn) && at >= 0 && sheet.config.MergedCells == "" {
-		s.warn("mergedCells", `set mergedCells to "repeat" to give all of them the value, or to "first"`,
+		s.warn("mergedCells", remedy.Hint(`set mergedCells to "repeat" to give all of them the value, or to "first"`),
 			"%s has merged cells, such as %s; all but the first cell of a range are NULL", sheet.path, xlsxfile.CellName(sheet.merged[at].Left, sheet.merged[at].Top))
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/format/infer"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -191,7 +192,7 @@ func (t *typeSample) readText(ctx context.Context, source filesource.File) error
 				err = nil
 			case err == io.EOF:
 				if hasOtherWidth && !t.config.Has("skipLastLines") {
-					t.warn("skipLastLines", "set skipLastLines to the number of such lines", "the last line of %s has other fields than the rows, and may be a total", text.Name)
+					t.warn("skipLastLines", remedy.Hint("set skipLastLines to the number of such lines"), "the last line of %s has other fields than the rows, and may be a total", text.Name)
 				}
 				return true, t.checkFooter(text.Name, &footer, looks)
 			case err != nil:
@@ -232,7 +233,7 @@ func (t *typeSample) warnOfRepeatedHeader(f *file, fields [][]byte) {
 		return
 	}
 	t.repeatsHeader = true
-	t.warn("header", "remove that line; instead of joining files, give their folder as the source, with --merge",
+	t.warn("header", remedy.Hint("remove that line; instead of joining files, give their folder as the source, with %s", remedy.Merge),
 		"a row of %s repeats the header, and is read as data", f.name())
 }
 
@@ -245,11 +246,11 @@ func (t *typeSample) checkFooter(name string, footer *infer.Footer, looks remark
 		return textfile.TotalError(name)
 	case slices.ContainsFunc(t.findings, func(f plugins.Finding) bool { return f.Key == key }):
 	case footer.MayBeTotal():
-		t.warn(key, hint, "the last row of %s is read as data, but may be a total: it has the sum of the rows above", name)
+		t.warn(key, remedy.Hint(hint), "the last row of %s is read as data, but may be a total: it has the sum of the rows above", name)
 	case footer.MayHaveRemark():
-		t.warn(key, hint, "the last line of %s is read as data, but may be a remark: only its first field has a value", name)
+		t.warn(key, remedy.Hint(hint), "the last line of %s is read as data, but may be a remark: only its first field has a value", name)
 	case looks == possibleRemark:
-		t.warn(key, hint, "the last row of %s is read as data, but may be a remark: it lacks a value, and has a word among numbers or dates", name)
+		t.warn(key, remedy.Hint(hint), "the last row of %s is read as data, but may be a remark: it lacks a value, and has a word among numbers or dates", name)
 	}
 	return nil
 }
@@ -277,7 +278,7 @@ func (t *typeSample) warnOfRepeatedNames() {
 	for i, field := range t.found.Fields {
 		key := strings.ToLower(strings.TrimSpace(field))
 		if name, isRepeated := first[key]; isRepeated && key != "" {
-			t.warn("infer", "a transform must name both columns", "the name %q is there twice, so the second column is %q", name, t.columns[i].Name)
+			t.warn("infer", remedy.Hint("a transform must name both columns"), "the name %q is there twice, so the second column is %q", name, t.columns[i].Name)
 		} else {
 			first[key] = t.columns[i].Name
 		}
@@ -302,7 +303,7 @@ func (t *typeSample) decide() error {
 	}
 	for _, note := range result.Notes {
 		if t.specs[note.Column].Type == "" {
-			t.warn("infer", note.Hint, "%s", note.Why)
+			t.warn("infer", remedy.AsAdvice(note.Hint), "%s", note.Why)
 		}
 	}
 	if c.DecimalSeparator == "" {

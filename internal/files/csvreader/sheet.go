@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/format/xlsxfile"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -136,7 +137,7 @@ func (s *sheet) choose(book *xlsxfile.Workbook) error {
 		s.Sheet = book.Sheets[0]
 	}
 	if err != nil {
-		return filesource.Fatal(plugins.ReasonConfig, "read "+s.path, "set sheet to the name of the one to read", err)
+		return filesource.Fatal(plugins.ReasonConfig, "read "+s.path, remedy.JobHint("set %s to the name of the one to read", remedy.Reader("sheet", "")), err)
 	}
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -50,8 +51,8 @@ func Classed(op string, err error) error {
 }
 
 // Fatal returns an error that fails the job without a retry.
-func Fatal(reason plugins.Reason, op, hint string, err error) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: reason, Op: op, Hint: hint, Err: err}
+func Fatal[H remedy.Text](reason plugins.Reason, op string, hint H, err error) error {
+	return (&plugins.Error{Class: plugins.Fatal, Reason: reason, Op: op, Err: err}).WithAdvice(remedy.AsAdvice(hint))
 }
 
 // ClassedSource is Classed for what a job reads: a file or folder that does not exist is fatal.

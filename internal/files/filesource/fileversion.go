@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -24,7 +25,7 @@ func (s FileVersion) Unchanged(now FileVersion, op, run string) error {
 	if now == s {
 		return nil
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Op: op,
-		Hint: fmt.Sprintf("weft resume %s --from-scratch reads the files as they are, when nobody writes them any more", run),
-		Err:  fmt.Errorf("the file has changed since the run began: it has %s UTC, planned were %s", now, s)}
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Op: op,
+		Err: fmt.Errorf("the file has changed since the run began: it has %s UTC, planned were %s", now, s)}).
+		WithAdvice(remedy.Hint("%s reads the files as they are, when nobody writes them any more", remedy.FromScratch.Of(run)))
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -109,9 +110,9 @@ func (l *listing) read(ctx context.Context, dir string) (map[string]int64, error
 }
 
 func (t *Target) gone(cause error) error {
-	hint := fmt.Sprintf("nothing was changed; put it back and resume, or weft resume %s --from-scratch starts again", t.Run)
+	hint := remedy.Hint("%s; put it back and resume, or %s starts again", remedy.NothingChanged, remedy.FromScratch.Of(t.Run))
 	if t.at.Scheme == "file" {
-		hint += ". With weft submit, a local path must be on a disk that all nodes or pods share"
+		hint = remedy.Hint("%s. With weft submit, a local path must be on a disk that all nodes or pods share", hint)
 	}
 	return filesource.Fatal(plugins.ReasonGone, "audit "+t.at.String(), hint, cause)
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -199,7 +200,7 @@ func (t *Target) isOutdated(ctx context.Context, next *Target, hasBackup, replac
 	}
 	if run, _, _ := strings.Cut(t.Run, "~"); !replacesAll && !strings.HasPrefix(next.Run, run+"~") {
 		t.Log.Warn("the target still holds hidden rows of the unfinished run "+run, "folder", t.location(t.inside()),
-			"hint", "complete that run with weft resume, or remove the folder")
+			"hint", remedy.Hint("complete that run with %s, or remove the folder", remedy.Resume))
 	}
 	return replacesAll, nil
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -74,8 +75,9 @@ func (t *Target) checkAppend(ctx context.Context) []plugins.Finding {
 	if err != nil || len(files) == 0 {
 		return nil // checkWritable reports the error
 	}
-	return []plugins.Finding{{Severity: plugins.Note, Key: "writeMode", Hint: `a job that loads the same rows again needs "writeMode": "overwrite"`,
-		Text: fmt.Sprintf("it already holds %d files of %d bytes; the new ones are added to them", len(files), totalBytes(files))}}
+	return []plugins.Finding{plugins.Finding{Severity: plugins.Note, Key: "writeMode",
+		Text: fmt.Sprintf("it already holds %d files of %d bytes; the new ones are added to them", len(files), totalBytes(files))}.
+		WithAdvice(remedy.JobHint("a job that loads the same rows again needs %s", remedy.Replace.Named("writeMode").To("overwrite")))}
 }
 
 func totalBytes(files []fsys.Info) (bytes int64) {

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -63,6 +64,6 @@ func (t *Target) refuseOtherLoads(ctx context.Context, left remainder) error {
 
 func (t *Target) otherLoadError(dir, file string) error {
 	return filesource.Fatal(plugins.ReasonChanged, "go on with the commit",
-		"move the files of that load away and resume the run; or overwrite them, with the job under a new --run-id",
+		remedy.Hint("move the files of that load away and resume the run; or overwrite them, with the job %s", remedy.Resubmit),
 		fmt.Errorf("somebody else has loaded %s since this commit began (%s)", t.location(dir), file))
 }

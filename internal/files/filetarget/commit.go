@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -80,9 +81,9 @@ func (t *Target) replaced(ctx context.Context) ([]fsys.Info, error) {
 	}
 	op := t.at.String()
 	if t.Mode == NonConflict && len(files)+len(folders) > 0 {
-		first, hint := append(files, folders...)[0].Name, `set writeMode to "append" or "overwrite", or choose another path`
+		first, hint := append(files, folders...)[0].Name, remedy.JobHint("%s, or choose another path", remedy.WriteMode)
 		if t.Single.Name != "" {
-			hint = `move the file away, or set writeMode to "overwrite"`
+			hint = moveOrOverwriteHint
 		}
 		return nil, filesource.Fatal(plugins.ReasonExists, op, hint,
 			fmt.Errorf("it holds %d files and %d folders (%s ...), and writeMode is nonConflict", len(files), len(folders), first))

@@ -14,6 +14,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -154,7 +155,8 @@ func (t *Target) mayShareRows(n commitNote) bool {
 func (t *Target) unfinishedError(run, name string, note commitNote) error {
 	run, _, _ = strings.Cut(run, "~") // the run of one table
 	return filesource.Fatal(plugins.ReasonUnfinished, "append to "+t.at.String(),
-		fmt.Sprintf("nothing of this run is visible; weft resume %s completes that commit. To start again instead, remove the visible files whose names have %s, and then %s",
-			run, note.Hash, t.location(name)),
+		remedy.Hint("nothing of this run is visible; %s completes that commit. "+
+			"To start again instead, remove the visible files whose names have %s, and then %s",
+			remedy.Resume.Of(run), note.Hash, t.location(name)),
 		fmt.Errorf("run %s has stopped within its commit: the rows of its visible files could be there twice", run))
 }

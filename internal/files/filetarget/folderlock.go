@@ -3,7 +3,6 @@ package filetarget
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"path"
 	"time"
@@ -11,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/hold"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -54,8 +54,8 @@ func (t *Target) own(ctx context.Context) error {
 		case err == nil:
 			return nil
 		case errors.As(err, &taken) && time.Since(began) > ownerTimeout:
-			return &plugins.Error{Class: plugins.Fatal, Op: "commit to " + t.at.String(), Err: err,
-				Hint: fmt.Sprintf("nothing of this run is visible; weft resume %s commits it when %s has ended", t.Run, taken.Owner)}
+			return (&plugins.Error{Class: plugins.Fatal, Op: "commit to " + t.at.String(), Err: err}).
+				WithAdvice(remedy.Hint("nothing of this run is visible; %s commits it when %s has ended", remedy.Resume.Of(t.Run), taken.Owner))
 		case errors.Is(err, fs.ErrPermission), errors.Is(err, fsys.ErrNoSpace), errors.Is(err, fsys.ErrUnsupported) && t.store != nil:
 			t.Log.Warn("the target cannot be marked as this run's own; no other run may overwrite it meanwhile", "err", err)
 			return nil

@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -255,12 +256,13 @@ func (l *listing) find(ctx context.Context, s step) (found, arrived bool, err er
 }
 
 // missingFileHint returns the hint for a commit that lacks a file.
-func (t renamer) missingFileHint(visible bool) string {
-	hint := fmt.Sprintf("put the file back, then weft resume %s. If it is lost, ", t.Run)
+func (t renamer) missingFileHint(visible bool) plugins.Advice {
+	hint := remedy.Hint("put the file back, then %s. If it is lost, ", remedy.Resume.Of(t.Run))
 	if visible {
-		hint += fmt.Sprintf("remove the files of this run that are visible, %s/%spart-*-%s%s, and ", t.at, t.Prefix, t.hash(), t.Extension)
+		hint = remedy.Hint("%sremove the files of this run that are visible, %s/%spart-*-%s%s, and ",
+			hint, t.at, t.Prefix, t.hash(), t.Extension)
 	}
-	return hint + "submit the job under a new --run-id"
+	return remedy.Hint("%ssubmit the job %s", hint, remedy.Resubmit)
 }
 
 // changedError reports that the files do not match the commit plan.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -75,7 +76,7 @@ func (t *Target) refuseTakenName(ctx context.Context) error {
 	}
 	files, folders, err := t.listExisting(ctx)
 	if taken := append(files, folders...); len(taken) > 0 {
-		return filesource.Fatal(plugins.ReasonExists, t.at.String(), `move the file away, or set writeMode to "overwrite"`,
+		return filesource.Fatal(plugins.ReasonExists, t.at.String(), moveOrOverwriteHint,
 			fmt.Errorf("it already holds %s, whose rows would be lost, and writeMode is append", taken[0].Name))
 	}
 	return err
@@ -177,3 +178,5 @@ func (w contextWriter) Write(p []byte) (int, error) {
 	}
 	return w.file.Write(p)
 }
+
+var moveOrOverwriteHint = remedy.JobHint("move the file away, or %s", remedy.WriteMode.To("overwrite"))

@@ -44,7 +44,8 @@ func (t *Target) SyncFindings() []plugins.Finding {
 	if t.Sync == nil {
 		return nil
 	}
-	return []plugins.Finding{{Severity: plugins.Note, Key: "writeMode", Text: "the sync replaces all rows, because single rows of files cannot be changed"}}
+	return []plugins.Finding{{Severity: plugins.Note, Reason: rowsync.NoteReplaces, Key: "writeMode",
+		Text: "the sync replaces all rows, because single rows of files cannot be changed"}}
 }
 
 const (

@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -81,7 +82,7 @@ func (t Table) inspectPartition(ctx context.Context, p Partition, getsFiles bool
 		case overwrites, t.repeats() && t.isFromEarlierRun(e.Name):
 			s.replaced, s.Replaces = append(s.replaced, e), true
 		case p.IsLoaded && t.Mode == NonConflict && !t.isFromThisRun(e.Name):
-			return s, filesource.Fatal(plugins.ReasonExists, "write to "+p.Location, `set writeMode to "append" or "overwrite"`,
+			return s, filesource.Fatal(plugins.ReasonExists, "write to "+p.Location, remedy.JobHint("%s", remedy.WriteMode),
 				fmt.Errorf("it holds %s, and writeMode is nonConflict", e.Name))
 		default:
 			if e.Dir {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -89,7 +90,7 @@ func (t uploader) audit(ctx context.Context, files []sealedFile) error {
 	}
 	if at := slices.Index(open, false); at >= 0 {
 		return filesource.Fatal(plugins.ReasonGone, "audit "+t.at.String(),
-			fmt.Sprintf("nothing was changed; weft resume %s --from-scratch starts again. %s", t.Run, lifecycleHint),
+			remedy.Hint("%s; %s starts again. %s", remedy.NothingChanged, remedy.FromScratch.Of(t.Run), lifecycleHint),
 			fmt.Errorf("the upload of %s was accepted, and the store has it no more", t.location(uploads[at].Name)))
 	}
 	return nil
@@ -138,10 +139,10 @@ func (t uploader) findRemainder(ctx context.Context, ops []plugins.Op, left rema
 
 // lostUpload reports an upload that is neither open nor visible.
 func (t uploader) lostUpload(s step, mayBeVisible bool) error {
-	hint := "submit the job under a new --run-id"
+	hint := remedy.Hint("submit the job %s", remedy.Resubmit)
 	if mayBeVisible && t.Single.Name == "" {
-		hint = fmt.Sprintf("remove the files of this run that are visible, whose names have %s, and %s", t.hash(), hint)
+		hint = remedy.Hint("remove the files of this run that are visible, whose names have %s, and %s", t.hash(), hint)
 	}
-	return filesource.Fatal(plugins.ReasonGone, "go on with the commit", hint+". "+lifecycleHint,
+	return filesource.Fatal(plugins.ReasonGone, "go on with the commit", remedy.Hint("%s. %s", hint, lifecycleHint),
 		fmt.Errorf("%s was sealed with %d bytes, and the store has neither the upload nor that file", t.location(s.To), s.Bytes))
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -44,7 +45,7 @@ func (t uploader) planPartitions(ctx context.Context, gather, publish *planner, 
 		for _, f := range s.files {
 			if dir := path.Dir(f.path()); dir != s.newDir {
 				return filesource.Fatal(plugins.ReasonChanged, "write to "+s.Location,
-					"nothing was changed; weft resume "+t.Run+" --from-scratch loads the table as it is now",
+					remedy.Hint("%s; %s loads the table as it is now", remedy.NothingChanged, remedy.FromScratch.Of(t.Run)),
 					fmt.Errorf("the partition was moved, added or dropped during the run, whose uploads go to %s", t.location(dir)))
 			}
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -24,8 +25,9 @@ const (
 	filesToTry      = 3
 	usualDelimiters = ",;|\t\x01"
 	mixHint         = `write into another folder; or set mixedSchemas to true, if all readers of this one can handle that`
-	widenHint       = `for such values, copy the folder into a new one with a wider type, as by --column 'NAME=cast(NAME as decimal(38,6))', and append there`
 )
+
+var widenHint = remedy.Hint("for such values, copy the folder into a new one with a wider type, as by %s, and append there", remedy.Column.To("NAME=cast(NAME as decimal(38,6))"))
 
 // followFolder gives target the types of the folder. source are the reader's columns.
 func (w *Writer) followFolder(ctx context.Context, source, target []plugins.Column) ([]plugins.Finding, error) {
@@ -183,7 +185,8 @@ func (w *Writer) followTypes(f filesource.File, stored, source, target []plugins
 			Text: fmt.Sprintf("column %q is written as %s, as in %s", to.Name, to.SourceType, f.Name)})
 		if converter, _ := plugins.NewConverter(source[i], to, w.setup.Zone); converter.Lossy() != "" && to.Sizing == nil { // storedType has made it before
 			last := &findings[len(findings)-1]
-			last.Severity, last.Text, last.Hint = plugins.Warn, last.Text+": "+converter.Lossy(), widenHint
+			last.Severity, last.Text = plugins.Warn, last.Text+": "+converter.Lossy()
+			last.Hint, last.Advice = widenHint.Fields()
 		}
 	}
 	return findings, nil

@@ -5,6 +5,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -60,10 +61,11 @@ func (w *Writer) noteBetterTypes(source, target []plugins.Column) {
 		default:
 			continue
 		}
-		better.Hint = schemachange.TypeHint(c.Name, better.Better)
+		hint := schemachange.TypeHint(c.Name, better.Better)
 		if w.config.mode == filetarget.Append {
-			better.Hint += " for a new folder"
+			hint = remedy.Hint("%s for a new folder", hint)
 		}
+		better.Hint, better.Advice = hint.Fields()
 		w.betterTypes = append(w.betterTypes, better)
 	}
 }

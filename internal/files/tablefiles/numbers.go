@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/support/digits"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -74,8 +75,9 @@ func (w *Writer) followEarlierNumbers(ctx context.Context, source, target []plug
 			target[i] = to
 		default:
 			found = append(found, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonSchema, Key: "types",
-				Text: fmt.Sprintf("column %q is %s in the new files, but %s in %s", own.Name, own.SourceType, to.SourceType, file.Path()),
-				Hint: "programs that read both may fail, or round. Give the column one type in all of them with a cast in --column"})
+				Text: fmt.Sprintf("column %q is %s in the new files, but %s in %s", own.Name, own.SourceType, to.SourceType, file.Path())}.
+				WithAdvice(remedy.Hint("programs that read both may fail, or round. Give the column one type in all of them with a cast in %s",
+					remedy.Column)))
 		}
 	}
 	return found, err
@@ -130,8 +132,9 @@ func (w *Writer) warnOfJSONTexts(source, target []plugins.Column) (found []plugi
 		isLong := c.Kind == plugins.KindDecimal && c.Digits != nil && target[i].Kind == plugins.KindString
 		if w.config.RowFormat == rowsJSON && isLong && w.declaredType(i) == "" {
 			found = append(found, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonSchema, Key: "types",
-				Text: fmt.Sprintf("column %q: the numbers become strings of JSON, because their digits have no limit", target[i].Name),
-				Hint: "for numbers, cast the column in --column: cast(NAME as double). To keep the strings without this warning, " + schemachange.TypeHint(c.Name, "string")})
+				Text: fmt.Sprintf("column %q: the numbers become strings of JSON, because their digits have no limit", target[i].Name)}.
+				WithAdvice(remedy.Hint("for numbers, cast the column in %s: cast(NAME as double). To keep the strings without this warning, %s",
+					remedy.Column, schemachange.TypeHint(c.Name, "string"))))
 		}
 	}
 	return found

@@ -241,11 +241,11 @@ func remarks(i int, to plugins.Column, remark, lossy string) []plugins.Finding {
 	key := fmt.Sprintf("column[%d]", i)
 	if remark != "" {
 		findings = append(findings, plugins.Finding{Severity: plugins.Note, Reason: plugins.ReasonSchema, Key: key,
-			Text: fmt.Sprintf("column %q: %s", to.Name, remark)})
+			Text: fmt.Sprintf("column %q: %s", to.Name, remark), Subject: "column " + to.Name, Detail: remark})
 	}
 	if lossy != "" {
 		findings = append(findings, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonSchema, Key: key,
-			Text: fmt.Sprintf("column %q: %s", to.Name, lossy)})
+			Text: fmt.Sprintf("column %q: %s", to.Name, lossy), Subject: "column " + to.Name, Detail: lossy})
 	}
 	return findings
 }

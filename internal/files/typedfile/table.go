@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -63,12 +64,13 @@ var converts = map[string]string{
 }
 
 // Find returns the format that a job's fileType names, in any case, and nil for text.
-func Find(fileType string) (format *fileformat.TypedFormat, hint string, err error) {
+// others are the further types that the caller knows; the hint names them first.
+func Find(fileType string, others ...string) (format *fileformat.TypedFormat, hint string, err error) {
 	name := strings.ToLower(strings.TrimSpace(fileType))
 	if name == "" || name == "text" {
 		return nil, "", nil
 	}
-	known := []string{"text"}
+	known := slices.Concat(others, []string{"text"})
 	for _, f := range formats {
 		if f.Name == name {
 			return f, "", nil

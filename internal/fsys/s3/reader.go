@@ -16,6 +16,7 @@ import (
 	"github.com/minio/minio-go/v7"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -34,9 +35,9 @@ const (
 )
 
 // errReplaced is fatal, because the next attempt might take the new object for the old one, and continue in it.
-var errReplaced error = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged,
-	Hint: "resume the run with --from-scratch when nobody writes the objects any more",
-	Err:  errors.New("the object was replaced or deleted while it was read")}
+var errReplaced error = (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged,
+	Err: errors.New("the object was replaced or deleted while it was read")}).
+	WithAdvice(remedy.Hint("resume the run with %s when nobody writes the objects any more", remedy.FromScratch))
 
 // response is the answer to a request for a range.
 type response struct {

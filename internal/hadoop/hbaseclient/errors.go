@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/yarnrpc/krb"
 	"github.com/weft-hadoop/weft/yarnrpc/sasl"
@@ -174,7 +175,7 @@ func (e *exception) classify(into *plugins.Error) {
 func SettingsError(err error) error {
 	const op = "connect to HBase"
 	if errors.As(err, new(*krb.Error)) {
-		return classify(op, err)
+		return fault.Connecting(classify(op, err))
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: op, Err: err}
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: op, IsConnecting: true, Err: err}
 }

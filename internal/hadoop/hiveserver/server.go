@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
+	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/yarnrpc/login"
 	"github.com/weft-hadoop/weft/yarnrpc/sasl"
@@ -37,7 +39,7 @@ func firstOf[T any](ctx context.Context, o Options, use func(*server) (T, error)
 	op := "connect to " + o.URL.String()
 	servers, err := serversOf(ctx, o)
 	if err != nil {
-		return none, classified(op, err)
+		return none, fault.Connecting(classified(op, err))
 	}
 	var failures []error
 	for _, v := range servers {
@@ -47,7 +49,7 @@ func firstOf[T any](ctx context.Context, o Options, use func(*server) (T, error)
 		}
 		err = classified(v.address, err)
 		if v.auth == authPlain && plugins.ReasonOf(err) == plugins.ReasonAuth { // more tries could lock the account
-			return none, classified(op, err)
+			return none, fault.Connecting(classified(op, err))
 		}
 		if failures = append(failures, err); ctx.Err() != nil {
 			break
@@ -157,7 +159,9 @@ func (v *server) explain(err error) error {
 	case isRefused && v.login == nil && strings.Contains(refused.Text, "Unsupported mechanism"):
 		e.Hint = "the server requires Kerberos: " + addPrincipal
 	case isRefused && v.login == nil:
-		e.Err, e.Hint = fmt.Errorf("user %s: %w", v.user(), err), "set username and password in the job; for Kerberos "+addPrincipal
+		e.Err = fmt.Errorf("user %s: %w", v.user(), err)
+		e.Hint, e.Advice = remedy.Hint("set username and %s in the job; for Kerberos %s",
+			remedy.Password, addPrincipal).Fields()
 	case isRefused && v.Identity.Kerberos() == nil: // a new token may be on its way
 		e.Class, e.Hint = plugins.Transient, "a server forgets its tokens when it restarts, unless hive.cluster.delegation.token.store.class keeps them; resume the run"
 	case isRefused:

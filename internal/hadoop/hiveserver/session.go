@@ -120,7 +120,7 @@ func (s *Session) ApplyCreateSetting(ctx context.Context) error {
 		return nil
 	}
 	_, err := s.Exec(ctx, fmt.Sprint("SET hive.create.as.external.legacy=", strings.EqualFold(value, "true")))
-	if refused := new(Error); errors.As(err, &refused) && strings.Contains(refused.Message, "does not exist") {
+	if refused := new(Error); errors.As(err, &refused) && strings.Contains(refused.Message, "does not exist") { // the words of HiveServer2
 		return nil // the driver of such a release ignores the setting, too
 	}
 	return err

@@ -30,6 +30,8 @@ type Diagnostic struct {
 	Text string
 	// Hint says what to do; empty unless that is certain.
 	Hint string
+	// Advice has the remedies of Hint as data.
+	Advice plugins.Advice
 }
 
 // Error implements error: "orders.json:14:7: unknown option ...".
@@ -45,18 +47,19 @@ func (d Diagnostic) Error() string {
 
 // MarshalJSON implements json.Marshaler with the keys that `-o json` promises:
 // code, severity (error, warning, note), file, line, column, key, message,
-// hint.
+// hint, advice.
 func (d Diagnostic) MarshalJSON() ([]byte, error) {
 	return json.Marshal(struct {
-		Code     string `json:"code"`
-		Severity string `json:"severity"`
-		File     string `json:"file,omitempty"`
-		Line     int    `json:"line,omitempty"`
-		Column   int    `json:"column,omitempty"`
-		Key      string `json:"key,omitempty"`
-		Message  string `json:"message"`
-		Hint     string `json:"hint,omitempty"`
-	}{d.Code, d.Level(), d.File, d.Line, d.Column, d.Key, d.Text, d.Hint})
+		Code     string         `json:"code"`
+		Severity string         `json:"severity"`
+		File     string         `json:"file,omitempty"`
+		Line     int            `json:"line,omitempty"`
+		Column   int            `json:"column,omitempty"`
+		Key      string         `json:"key,omitempty"`
+		Message  string         `json:"message"`
+		Hint     string         `json:"hint,omitempty"`
+		Advice   plugins.Advice `json:"advice,omitzero"`
+	}{d.Code, d.Level(), d.File, d.Line, d.Column, d.Key, d.Text, d.Hint, d.Advice})
 }
 
 // Level returns the severity as messages spell it: error, warning, note.
@@ -149,7 +152,7 @@ func (o *Origin) Diagnostics(issues []Issue) []Diagnostic {
 
 // Diagnostic returns the issue without a position.
 func (f Issue) Diagnostic() Diagnostic {
-	return Diagnostic{Code: f.Code, Severity: f.Severity, Key: f.Key, Text: f.Text, Hint: f.Hint}
+	return Diagnostic{Code: f.Code, Severity: f.Severity, Key: f.Key, Text: f.Text, Hint: f.Hint, Advice: f.Advice}
 }
 
 // SyntaxIssues assigns codes to the parser's problems. A duplicate key is an error in a
@@ -190,4 +193,6 @@ type Issue struct {
 	Severity   plugins.Severity
 	Key        string
 	Text, Hint string
+	// Advice has the remedies of Hint as data.
+	Advice plugins.Advice
 }

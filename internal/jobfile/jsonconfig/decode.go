@@ -73,7 +73,7 @@ func (d *Decoder) Fill(n *jsontree.Node, config plugins.Config) {
 
 // findingIssue locates a finding at its key, or at the object that lacks the key.
 func findingIssue(root *jsontree.Node, f plugins.Finding, prefix string) diag.Issue {
-	out := diag.Issue{Code: diag.CodeValue, Severity: f.Severity, Key: prefix + f.Key, Text: f.Text, Hint: f.Hint, At: diag.NoPlace}
+	out := diag.Issue{Code: diag.CodeValue, Severity: f.Severity, Key: prefix + f.Key, Text: f.Text, Hint: f.Hint, Advice: f.Advice, At: diag.NoPlace}
 	if f.Severity != plugins.Fail {
 		out.Code = diag.CodeApproximated
 	}

@@ -8,6 +8,7 @@ import (
 	"path"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -85,11 +86,13 @@ type format struct {
 // Errors of CheckFormat; test with errors.Is.
 var (
 	// ErrNewer: a newer weft made the run folder.
-	ErrNewer error = &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonVersion, Err: errors.New("made by a newer weft"),
-		Hint: "nothing was changed; continue with the version of weft that made it, or submit the job with a new --run-id"}
+	ErrNewer error = (&plugins.Error{Class: plugins.Fatal, Reason: job.ReasonVersion, Err: errors.New("made by a newer weft")}).
+			WithAdvice(remedy.Hint("%s; continue with the version of weft that made it, or submit the job with a new %s",
+			remedy.NothingChanged, remedy.RunID))
 	// ErrOlder: an older weft made the run folder.
-	ErrOlder error = &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonVersion, Err: errors.New("made by an older weft"),
-		Hint: "nothing was changed; continue with the version of weft that made it, or submit the job with a new --run-id"}
+	ErrOlder error = (&plugins.Error{Class: plugins.Fatal, Reason: job.ReasonVersion, Err: errors.New("made by an older weft")}).
+			WithAdvice(remedy.Hint("%s; continue with the version of weft that made it, or submit the job with a new %s",
+			remedy.NothingChanged, remedy.RunID))
 )
 
 // CheckFormat returns ErrNewer or ErrOlder if the run folder has an unknown format. A new

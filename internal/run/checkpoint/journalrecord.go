@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -14,8 +15,9 @@ var (
 	// ErrFenced: another generation has taken over. The caller must stop and change nothing.
 	ErrFenced = errors.New("fenced: another generation has taken over")
 	// ErrCorrupt: a file has damage that a crash cannot explain. A person must inspect it.
-	ErrCorrupt error = &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint, Err: errors.New("corrupt"),
-		Hint: "nothing was changed; weft resume RUN --from-scratch moves it aside and starts again; a new --run-id leaves it unchanged"}
+	ErrCorrupt error = (&plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint, Err: errors.New("corrupt")}).
+			WithAdvice(remedy.Hint("%s; %s moves it aside and starts again; a new %s leaves it unchanged",
+			remedy.NothingChanged, remedy.FromScratch.Of(remedy.AnyRun), remedy.RunID))
 )
 
 // Record is one entry of the journal: exactly one field is set.

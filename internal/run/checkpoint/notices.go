@@ -31,6 +31,8 @@ type Notified struct {
 	UnsentFailure json.RawMessage `json:"unsent_failure,omitempty"`
 	UnsentDirty   int64           `json:"unsent_dirty,omitempty"`
 	UnsentChanges []string        `json:"unsent_changes,omitempty"`
+	// HasUnsentSourceChange says that UnsentChanges has more than those of the target.
+	HasUnsentSourceChange bool `json:"unsent_source_change,omitempty"`
 	// Drifted has the count of each table with drift, as of the last notice of drift. Drift is the time of that notice.
 	Drifted map[string]int64 `json:"drifted,omitempty"`
 	Drift   time.Time        `json:"drift,omitzero"`

@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -26,14 +27,16 @@ func (f Folder) CheckStore(ctx context.Context) error {
 	}
 	err := store.CheckPutOnce(ctx, f.Dir)
 	if errors.Is(err, fsys.ErrUnsupported) {
-		return &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint, Op: "keep a run folder on this object store", Err: err,
-			Hint: "nothing was changed; without conditional writes two masters could write the same rows. " +
-				"A bucket with versions may be the cause. Use a store or a version that honours If-None-Match, or keep the run folder on HDFS or a local disk. Sources and targets may stay on this store"}
+		return (&plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint, Op: "keep a run folder on this object store", Err: err}).
+			WithAdvice(remedy.Hint("%s; without conditional writes two masters could write the same rows. A bucket with versions may be the cause. "+
+				"Use a store or a version that honours If-None-Match, or keep the run folder on HDFS or a local disk. "+
+				"Sources and targets may stay on this store", remedy.NothingChanged))
 	}
 	if errors.Is(err, fsys.ErrListsLate) {
-		return &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint, Op: "keep a run folder on this object store", Err: err,
-			Hint: "nothing was changed; a new master could miss the end of the journal, and write rows twice. " +
-				"Keep the run folder on another store, on HDFS or on a local disk. Sources and targets may stay on this store"}
+		return (&plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint, Op: "keep a run folder on this object store", Err: err}).
+			WithAdvice(remedy.Hint("%s; a new master could miss the end of the journal, and write rows twice. "+
+				"Keep the run folder on another store, on HDFS or on a local disk. Sources and targets may stay on this store",
+				remedy.NothingChanged))
 	}
 	if err != nil {
 		return fmt.Errorf("test the conditional write of the object store: %w", err)
@@ -42,8 +45,8 @@ func (f Folder) CheckStore(ctx context.Context) error {
 }
 
 // ErrRemoving means that Remove was interrupted, or is still at work.
-var ErrRemoving error = &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint, Err: errors.New("it is partly removed"),
-	Hint: "nothing was changed; weft clean --yes removes the rest. A new --run-id starts a new run"}
+var ErrRemoving error = (&plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint, Err: errors.New("it is partly removed")}).
+	WithAdvice(remedy.Hint("%s; weft clean --yes removes the rest. A new %s starts a new run", remedy.NothingChanged, remedy.RunID))
 
 // Remove removes the folder of a run. An object store removes one object after the other, so the format
 // file says meanwhile that nobody may use the rest.

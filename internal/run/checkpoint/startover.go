@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -24,12 +25,12 @@ type scratch struct {
 // Errors of StartOver; test with errors.Is.
 var (
 	// ErrHalfway: a start from scratch was interrupted.
-	ErrHalfway error = &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint,
-		Err:  errors.New("a start from scratch was interrupted"),
-		Hint: "weft resume RUN --from-scratch completes it"}
+	ErrHalfway error = (&plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint, Err: errors.New("a start from scratch was interrupted")}).
+			WithAdvice(remedy.Hint("%s completes it", remedy.FromScratch.Of(remedy.AnyRun)))
 	// ErrCommitBegun: the commit has begun and cannot be rolled back.
-	ErrCommitBegun error = &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint, Err: errors.New("its commit has begun"),
-		Hint: "nothing was changed; weft resume RUN completes the commit; a new --run-id starts a new run"}
+	ErrCommitBegun error = (&plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint, Err: errors.New("its commit has begun")}).
+			WithAdvice(remedy.Hint("%s; %s completes the commit; a new %s starts a new run",
+			remedy.NothingChanged, remedy.Resume.Of(remedy.AnyRun), remedy.RunID))
 )
 
 // StartOver restarts a run under the same id. forget removes its data from the target. The

@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/yarnrpc"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
@@ -22,21 +23,21 @@ func ReportOf(err error) Report {
 	r := Report{Code: codeOf(err), Message: err.Error(), Hint: hintOfServer(err)}
 	var diagnostic diag.Diagnostic
 	if errors.As(err, &diagnostic) {
-		r.Hint = diagnostic.Hint
+		r.Hint, r.Advice = diagnostic.Hint, diagnostic.Advice
 	}
 	var login *krb.Error
 	if errors.As(err, &login) {
-		r.Hint = login.Hint
+		r.Hint, r.Advice = login.Hint, remedy.None
 	}
 	var pluginError *plugins.Error
 	if errors.As(err, &pluginError) && pluginError.Hint != "" {
-		r.Hint = pluginError.Hint
+		r.Hint, r.Advice = pluginError.Hint, pluginError.Advice
 	}
 	var coded *Error
 	if errors.As(err, &coded) {
 		r.Notes = coded.Notes
 		if coded.Hint != "" {
-			r.Hint = coded.Hint
+			r.Hint, r.Advice = coded.Hint, coded.Advice
 		}
 	}
 	for cause := err; cause != nil; cause = unwrap(cause) {

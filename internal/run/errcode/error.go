@@ -1,5 +1,7 @@
 package errcode
 
+import "github.com/weft-hadoop/weft/plugins"
+
 // Error is an error with a code. Errors of plugins are *plugins.Error instead.
 type Error struct {
 	// Code is a code of Table.
@@ -10,6 +12,8 @@ type Error struct {
 	Notes []string
 	// Hint says what to do; empty if that is not certain.
 	Hint string
+	// Advice has the remedies of Hint as data.
+	Advice plugins.Advice
 	// Err is the cause. It is required.
 	Err error
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/support/textwidth"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // Report is an error as the user sees it. `-o json` prints it under "error".
@@ -20,6 +21,8 @@ type Report struct {
 	Notes []string `json:"notes,omitempty"`
 	// Hint says what to do; empty if that is not certain.
 	Hint string `json:"hint,omitempty"`
+	// Advice has the remedies of Hint as data.
+	Advice plugins.Advice `json:"advice,omitzero"`
 	// Chain has the text of the error and of each error that it wraps. -v prints it.
 	Chain []string `json:"-"`
 }

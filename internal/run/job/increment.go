@@ -36,8 +36,16 @@ func (p *Plan) Range() *ReadRange {
 	return r
 }
 
-// String describes the range for people.
+// String describes the range and its position for people.
 func (r *ReadRange) String() string {
+	if r.KeepsPosition {
+		return r.Rows() + "; position " + r.Position + " stays"
+	}
+	return r.Rows() + "; position " + r.Position
+}
+
+// Rows says which rows the range has.
+func (r *ReadRange) Rows() string {
 	text := r.Column + " up to " + r.Until
 	switch {
 	case r.IsHidden:
@@ -58,8 +66,5 @@ func (r *ReadRange) String() string {
 	case BackFill:
 		text += ", as a back-fill"
 	}
-	if r.KeepsPosition {
-		return text + "; position " + r.Position + " stays"
-	}
-	return text + "; position " + r.Position
+	return text
 }

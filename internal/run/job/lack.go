@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // Lack is one kind of objects that the source of a copy has, and its target has not.
@@ -14,6 +16,8 @@ type Lack struct {
 	Count int      `json:"count"`
 	Names []string `json:"names"`
 	Hint  string   `json:"hint,omitempty"`
+	// Advice has the remedies of Hint as data.
+	Advice plugins.Advice `json:"advice,omitzero"`
 	// IsKnown says that the job's last run has reported all these names.
 	IsKnown bool `json:"known,omitempty"`
 }

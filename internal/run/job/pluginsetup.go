@@ -252,7 +252,7 @@ func (s *Spec) UnusedWith(registry *plugins.Registry, inferred json.RawMessage) 
 	after.ReportUnused(given, settings, "")
 	for _, i := range after.Issues {
 		if !slices.ContainsFunc(before.Issues, func(known diag.Issue) bool { return known.Key == i.Key }) {
-			found = append(found, plugins.Finding{Severity: i.Severity, Key: i.Key, Text: i.Text, Hint: i.Hint})
+			found = append(found, plugins.Finding{Severity: i.Severity, Key: i.Key, Text: i.Text, Hint: i.Hint, Advice: i.Advice})
 		}
 	}
 	return found

@@ -21,6 +21,10 @@ type Result struct {
 	Cause  string         `json:"cause"`
 	Reason plugins.Reason `json:"reason,omitempty"`
 	Hint   string         `json:"hint,omitempty"`
+	// Advice has the remedies of Hint as data.
+	Advice plugins.Advice `json:"advice,omitzero"`
+	// Facts say more about the cause; see Failure.
+	Facts Facts `json:"facts,omitzero"`
 	// DurationMillis is the wall time of this generation.
 	DurationMillis int64 `json:"duration_ms"`
 	// The counters cover all accepted units of the run. If Uncounted is set, it says why the
@@ -114,6 +118,10 @@ type TableResult struct {
 	Cause    string         `json:"cause,omitempty"`
 	Reason   plugins.Reason `json:"reason,omitempty"`
 	Hint     string         `json:"hint,omitempty"`
+	// Advice has the remedies of Hint as data.
+	Advice plugins.Advice `json:"advice,omitzero"`
+	// Facts say more about the cause; see Failure.
+	Facts Facts `json:"facts,omitzero"`
 	SyncWay
 	plugins.Counters
 	Changes        *plugins.Changes `json:"changes,omitempty"`

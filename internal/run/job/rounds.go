@@ -45,11 +45,15 @@ func (t RoundTotal) Rows() int64 {
 
 // RoundEnd is how one round has ended. The folder of its run has the whole Result.
 type RoundEnd struct {
-	Number         int64     `json:"number"`
-	RunID          string    `json:"run_id"`
-	State          State     `json:"state"`
-	Cause          string    `json:"cause,omitempty"`
-	Hint           string    `json:"hint,omitempty"`
+	Number int64  `json:"number"`
+	RunID  string `json:"run_id"`
+	State  State  `json:"state"`
+	Cause  string `json:"cause,omitempty"`
+	Hint   string `json:"hint,omitempty"`
+	// Advice has the remedies of Hint as data.
+	Advice plugins.Advice `json:"advice,omitzero"`
+	// Facts say more about the cause; see Failure.
+	Facts          Facts     `json:"facts,omitzero"`
 	Ended          time.Time `json:"ended"`
 	DurationMillis int64     `json:"duration_ms"`
 	plugins.Counters
@@ -65,12 +69,13 @@ func (r *Rounds) End(result *Result, at time.Time) {
 		r.keepAudit(result.Log)
 		return
 	}
-	r.Last = &RoundEnd{Number: r.Number, RunID: r.RunID, State: result.State, Cause: result.Cause, Hint: result.Hint, Ended: at.UTC(),
-		DurationMillis: result.DurationMillis, Counters: result.Counters, Changes: result.Changes, Log: result.Log,
+	r.Last = &RoundEnd{Number: r.Number, RunID: r.RunID, State: result.State, Cause: result.Cause, Hint: result.Hint, Advice: result.Advice, Ended: at.UTC(),
+		Facts: result.Facts, DurationMillis: result.DurationMillis, Counters: result.Counters, Changes: result.Changes, Log: result.Log,
 		Schema: SchemaReportOf(result).Brief()}
 	for _, t := range result.Tables {
 		if t.State == StateFailed {
-			r.Last.Cause, r.Last.Hint = result.Cause+"; table "+t.Table+": "+t.Cause, t.Hint
+			r.Last.Cause, r.Last.Facts = result.Cause+"; table "+t.Table+": "+t.Cause, t.Facts
+			r.Last.Hint, r.Last.Advice = t.Hint, t.Advice
 			break
 		}
 	}

@@ -37,6 +37,8 @@ type Table struct {
 	// Refusal says why reader or writer cannot take this table, and Hint what to do. Both are empty if they can.
 	Refusal string `json:"refusal,omitempty"`
 	Hint    string `json:"hint,omitempty"`
+	// Advice has the remedies of Hint as data.
+	Advice plugins.Advice `json:"advice,omitzero"`
 	// IsRedefined tells a sync by log that the table needs a run, because its indexes or constraints have changed.
 	IsRedefined bool `json:"-"`
 }
@@ -111,7 +113,7 @@ func (s *Spec) ForTable(t Table) (*Spec, error) {
 		return s, nil
 	}
 	if t.Refusal != "" {
-		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Err: errors.New(t.Refusal), Hint: t.Hint}
+		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Err: errors.New(t.Refusal), Hint: t.Hint, Advice: t.Advice}
 	}
 	if t.Rule < 0 || t.Rule >= len(s.Rules) {
 		return nil, fmt.Errorf("table %s: the job has no rule %d", t.Name, t.Rule)
@@ -201,7 +203,7 @@ func (s *Spec) decoded(settings *jsontree.Node, newConfig func() plugins.Config)
 	config, d := newConfig(), &jsonconfig.Decoder{Dialect: s.Dialect}
 	d.Fill(settings, config)
 	if i := slices.IndexFunc(d.Issues, func(f diag.Issue) bool { return f.Severity == plugins.Fail }); i >= 0 {
-		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Err: errors.New(d.Issues[i].Text), Hint: d.Issues[i].Hint}
+		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Err: errors.New(d.Issues[i].Text), Hint: d.Issues[i].Hint, Advice: d.Issues[i].Advice}
 	}
 	return config, nil
 }
@@ -232,7 +234,7 @@ func (s *Spec) NewTable(registry *plugins.Registry, rule int, name string, sourc
 	}
 	if err != nil {
 		f := plugins.FindingOf("", err)
-		t.Refusal, t.Hint = f.Text, f.Hint
+		t.Refusal, t.Hint, t.Advice = f.Text, f.Hint, f.Advice
 	}
 	return t
 }

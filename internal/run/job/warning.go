@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -19,6 +20,8 @@ type Warning struct {
 	Subject string `json:"subject"`
 	Message string `json:"message"`
 	Hint    string `json:"hint,omitempty"`
+	// Advice has the remedies of Hint as data.
+	Advice plugins.Advice `json:"advice,omitzero"`
 	// Table is the table that it is about, in a job with many tables.
 	Table string `json:"table,omitempty"`
 }
@@ -91,7 +94,9 @@ func (l *Warnings) Add(w Warning) (isNew bool) {
 	if l.known == nil {
 		l.known, l.events = map[Warning]bool{}, map[string]int{}
 	}
-	if l.known[w] {
+	key := w.Spelled(remedy.CommandLine) // a warning may come again in the words of its front end
+	key.Advice = remedy.None
+	if l.known[key] {
 		return false
 	}
 	if w.Table != "" {
@@ -114,7 +119,7 @@ func (l *Warnings) Add(w Warning) (isNew bool) {
 		}
 		l.events[kind]++
 	}
-	l.known[w], l.list = true, append(l.list, w)
+	l.known[key], l.list = true, append(l.list, w)
 	return true
 }
 
@@ -153,6 +158,9 @@ func (h WarningHandler) Handle(_ context.Context, r slog.Record) error {
 			w.Message += ": " + text
 		case a.Key == "hint":
 			w.Hint = text
+			if hint, ok := a.Value.Any().(plugins.Advice); ok {
+				w.Hint, w.Advice = hint.Fields()
+			}
 		case a.Key == "subject":
 			w.Subject = text
 		default:

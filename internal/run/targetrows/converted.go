@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -56,9 +57,9 @@ func (c *Converted) RequireColumns(added []string) error {
 	return nil
 }
 
-func refusal(hint, format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Op: "convert the rows of the target",
-		Hint: "the table is as it was; " + hint, Err: fmt.Errorf(format, args...)}
+func refusal[H remedy.Text](hint H, format string, args ...any) error {
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Op: "convert the rows of the target",
+		Err: fmt.Errorf(format, args...)}).WithAdvice(remedy.Hint("the table is as it was; %s", hint))
 }
 
 // Read implements plugins.Reader. It converts only the key.
@@ -98,8 +99,8 @@ func (c *Converted) convert(b *plugins.Batch, isKey bool) error {
 	return c.refuseFirst(b)
 }
 
-func keepHint(column string) string {
-	return fmt.Sprintf("set such values in the target to ones that fit, or to NULL. Or keep them as texts with --column '%s=cast(%[1]s as string)'", column)
+func keepHint(column string) plugins.Advice {
+	return remedy.Hint("set such values in the target to ones that fit, or to NULL. Or keep them as texts with %s", remedy.Column.To(column+"=cast("+column+" as string)"))
 }
 
 // refuseFirst names a refused row by its key. Its value may be a secret.

@@ -140,6 +140,8 @@ type Progress struct {
 	Dirty map[plugins.RowCode]int64 `json:"dirty,omitempty"`
 	// Sample describes one dirty row; empty if there is none.
 	Sample string `json:"sample,omitempty"`
+	// Constraint names the constraint that has refused that row, if the target tells it.
+	Constraint string `json:"constraint,omitempty"`
 	// Stream is set by the attempt of a stream.
 	Stream *job.StreamState `json:"stream,omitempty"`
 	// Warnings are all that the container has logged so far.
@@ -211,6 +213,10 @@ type AttemptEnd struct {
 	// Cause is the error as text, Hint says what to do. Secrets are masked.
 	Cause string `json:"cause,omitempty"`
 	Hint  string `json:"hint,omitempty"`
+	// Advice has the remedies of Hint as data.
+	Advice plugins.Advice `json:"advice,omitzero"`
+	// Facts say more about the cause.
+	Facts job.Facts `json:"facts,omitzero"`
 	// Misfit is set if the error is one.
 	Misfit *job.Misfit `json:"misfit,omitempty"`
 	// Read and the waits are the last ones of Progress. A short attempt sends them only here.
@@ -222,6 +228,8 @@ type AttemptEnd struct {
 	// one of them.
 	Dirty  map[plugins.RowCode]int64 `json:"dirty,omitempty"`
 	Sample string                    `json:"sample,omitempty"`
+	// Constraint names the constraint that has refused that row, if the target tells it.
+	Constraint string `json:"constraint,omitempty"`
 	// Discarded has the dirty rows of the unit that a drained attempt could not seal.
 	Discarded job.DirtyFile `json:"discarded,omitzero"`
 	// Stream is set by the attempt of a stream.

@@ -3,16 +3,26 @@
 package fault
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // Fatal returns an error that fails the job without a retry. hint may be empty.
-func Fatal(reason plugins.Reason, hint, format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: reason, Hint: hint, Err: fmt.Errorf(format, args...)}
+func Fatal[H remedy.Text](reason plugins.Reason, hint H, format string, args ...any) error {
+	return (&plugins.Error{Class: plugins.Fatal, Reason: reason, Err: fmt.Errorf(format, args...)}).WithAdvice(remedy.AsAdvice(hint))
+}
+
+// Connecting marks the outermost *plugins.Error in the chain of err as the failure of a new connection, and returns err.
+func Connecting(err error) error {
+	if e, ok := errors.AsType[*plugins.Error](err); ok {
+		e.IsConnecting = true
+	}
+	return err
 }
 
 // Findings collects the results of a validation or a check. Each method takes the key of the setting concerned.
@@ -27,6 +37,13 @@ func (f *Findings) Fail(key, hint, format string, args ...any) {
 func (f *Findings) Refuse(isWrong bool, key, text, hint string) {
 	if isWrong {
 		*f = append(*f, plugins.Misconfigured(key, text, hint))
+	}
+}
+
+// Advise is Refuse for a hint with remedies.
+func (f *Findings) Advise(isWrong bool, key, text string, hint plugins.Advice) {
+	if isWrong {
+		*f = append(*f, plugins.Misconfigured(key, text, "").WithAdvice(hint))
 	}
 }
 
@@ -52,4 +69,13 @@ func (f *Findings) Warn(key, format string, args ...any) {
 // Report adds what a check has found out about the schema of the source or the target.
 func (f *Findings) Report(severity plugins.Severity, key, format string, args ...any) {
 	*f = append(*f, plugins.Finding{Severity: severity, Reason: plugins.ReasonSchema, Key: key, Text: fmt.Sprintf(format, args...)})
+}
+
+// Connection returns the outermost error in the chain of err that is the failure of a new connection; nil if there is none.
+func Connection(err error) *plugins.Error {
+	e, ok := errors.AsType[*plugins.Error](err)
+	if !ok || e.IsConnecting {
+		return e
+	}
+	return Connection(e.Err)
 }

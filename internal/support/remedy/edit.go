@@ -38,14 +38,14 @@ func Edit(a plugins.Advice, change func(Remedy) Remedy) plugins.Advice {
 	return plugins.NewAdvice(parts...)
 }
 
-// Rename returns a hint whose commands name other runs. rename gets the id of each.
-func Rename(a plugins.Advice, rename func(run string) string) plugins.Advice {
+// Rename returns a hint whose commands name another run in place of the old one.
+func Rename(a plugins.Advice, old, other string) plugins.Advice {
 	return Edit(a, func(r Remedy) Remedy {
-		if r.Run != "" {
-			r.Run = rename(r.Run)
+		if r.Run == old {
+			r.Run = other
 		}
-		if r.Is(RunID) && r.Value != "" {
-			r.Value = rename(r.Value)
+		if r.Is(RunID) && r.Value == old {
+			r.Value = other
 		}
 		return r
 	})
@@ -66,6 +66,14 @@ func Map(a plugins.Advice, change func(string) string) plugins.Advice {
 		return AsAdvice(whole)
 	}
 	return changed
+}
+
+// Masked returns a pair of fields Hint and Advice without secrets.
+func Masked(hint string, a plugins.Advice, mask func(string) string) (string, plugins.Advice) {
+	if a.String() != hint {
+		return mask(hint), None
+	}
+	return Map(a, mask).Fields()
 }
 
 // Withdraw puts other words in place of the promise that nothing was changed. Without words it removes the clause.
@@ -98,6 +106,23 @@ func Without(a plugins.Advice, isUnwanted func(clause plugins.Advice) bool) plug
 	return Join(separator, slices.DeleteFunc(append(clauses, joined(clause)), isUnwanted)...)
 }
 
+// FromSentence returns the end of a hint, from the sentence on that has a remedy. It is empty if there is no such sentence.
+func FromSentence(a plugins.Advice, r Remedy) plugins.Advice {
+	parts := a.Parts()
+	at := slices.IndexFunc(parts, func(p plugins.AdvicePart) bool { return p.Remedy == plugins.Remedy(r) })
+	if at < 0 {
+		return None
+	}
+	const fullStop = ". "
+	for i, p := range slices.Backward(parts[:at]) {
+		if end := strings.LastIndex(p.Text, fullStop); end >= 0 && isWords(p) {
+			parts[i].Text = p.Text[end+len(fullStop):]
+			return joined(parts[i:])
+		}
+	}
+	return a
+}
+
 // clauseEnds are the places at which a hint can be cut.
 var clauseEnds = []string{"; ", ". ", ", then "}
 
@@ -111,7 +136,7 @@ func BeforeCommands(a plugins.Advice) plugins.Advice {
 	return before(a, func(p plugins.AdvicePart) bool {
 		r := Remedy(p.Remedy)
 		s := spellings[r.Kind]
-		isSetting := !s.isOfRun && (s.part != "" || s.inJob != "")
+		isSetting := !s.isOfRun && (s.part != "" || s.inJob != "" || r.Is(WriteMode))
 		isKeyOfJob := isSetting && p.Text == JobFile.Words(r)
 		return !isKeyOfJob && r != Password && r != NewRun
 	})

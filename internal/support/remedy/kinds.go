@@ -82,7 +82,7 @@ var (
 	Repeat = Remedy{Kind: "repeat"}
 	// Password corrects the password of the source or the target.
 	Password = Remedy{Kind: "password"}
-	// WriteMode lets a writer of files keep or replace the rows that it has found.
+	// WriteMode lets a writer of files keep or replace the rows that it has found. With the value overwrite it only replaces them.
 	WriteMode = Remedy{Kind: "write-mode"}
 )
 
@@ -132,6 +132,9 @@ func (r Remedy) Of(run string) Remedy {
 	r.Run = run
 	return r
 }
+
+// String returns the remedy in the words of weft copy.
+func (r Remedy) String() string { return CommandLine.Words(r) }
 
 // AnyRun stands for the id of the run in a hint whose author does not know it.
 const AnyRun = "RUN"
@@ -186,7 +189,7 @@ var spellings = map[plugins.RemedyKind]spelling{
 	"history":        {part: reader, key: "history"},
 	"incremental":    {part: reader, key: "increColumn", sqoop: "--check-column"},
 	"keep-days":      {part: writer, key: "sync.keepDays"},
-	"key":            {part: writer, key: "updateKey", shape: list},
+	"key":            {part: writer, shape: list, inJob: "the writer's setting for the key, such as updateKey", sqoop: "--update-key"},
 	"mask":           {part: transform, key: "columns", shape: masks, inJob: "mask"},
 	"mask-key":       {inJob: "mask_unique"},
 	"merge":          {inJob: `the common "as"`},
@@ -224,12 +227,25 @@ var spellings = map[plugins.RemedyKind]spelling{
 	"memory":       {isOfRun: true},
 	"new-password": {isOfRun: true},
 
-	"resume":     {words: "weft resume"},
-	"new-run":    {words: "start a new run"},
-	"resubmit":   {words: "under a new --run-id"},
-	"repeat":     {words: "repeat the command"},
-	"password":   {words: "password"},
-	"write-mode": {words: "add --append or --replace", inJob: `set writeMode to "append" or "overwrite"`, sqoop: "add --writer writeMode=append or --writer writeMode=overwrite"},
+	"resume":   {words: "weft resume"},
+	"new-run":  {words: "start a new run"},
+	"resubmit": {words: "under a new --run-id"},
+	"repeat":   {words: "repeat the command"},
+	"password": {words: "password"},
+}
+
+// OfKey returns the remedy that changes a key in a part of a job file: reader, writer, setting or transform.
+func OfKey(inPart, key string) (_ Remedy, exists bool) {
+	for kind, s := range spellings {
+		rest, isBelow := strings.CutPrefix(key, s.key)
+		isSame := isBelow && (rest == "" || rest[0] == '.' || rest[0] == '[')
+		hasOwnFlag := s.key != "" && !s.isOfRun && !s.isSwitch && kind != Mask.Kind // Column has the key of a mask
+		if string(s.part) == inPart && isSame && hasOwnFlag {
+			return Remedy{Kind: kind}, true
+		}
+	}
+	hasAnyKeyFlag := inPart == string(reader) || inPart == string(writer) || inPart == string(setting)
+	return Remedy{Kind: plugins.RemedyKind(inPart), Key: key}, hasAnyKeyFlag && key != ""
 }
 
 // Flags returns the flags that a hint must take from this package, without their dashes.

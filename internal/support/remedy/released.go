@@ -15,6 +15,7 @@ var releasedWords = lazyregexp.New(`nothing was changed|start a new run|under a 
 	`|weft resume (?P<runOfFlag>\S+) --(?P<flagOfRun>[a-z-]+)` +
 	`|weft resume(?: (?P<run>[\w~-]*[A-Z\d~_-][\w~-]*(?:[./:+=@][\w~-]+)*))?` +
 	`|--run-id (?P<id>[\w~-]*[\d~_-][\w~-]*(?:[./:+=@][\w~-]+)*)` +
+	`|with --rebuild (?P<table>'[^']*'|[^\s,;]+)` +
 	`|\B--(?P<flag>[a-z][a-z-]*)` +
 	`|\bweft (?:check|clean|copy|diff|dirty|kill|list|logs|plan|position|run|status|submit|sync|verify)\b`)
 
@@ -30,7 +31,11 @@ func readReleased(hint string) plugins.Advice {
 		group := func(name string) string {
 			return string(releasedWords().ExpandString(nil, "${"+name+"}", hint, at))
 		}
-		parts = append(parts, plugins.AdvicePart{Text: hint[end:at[0]]}, releasedPart(hint[at[0]:at[1]], group))
+		start := at[0]
+		if group("table") != "" {
+			start += len("with ")
+		}
+		parts = append(parts, plugins.AdvicePart{Text: hint[end:start]}, releasedPart(hint[start:at[1]], group))
 		end = at[1]
 	}
 	return joined(append(parts, plugins.AdvicePart{Text: hint[end:]}))
@@ -47,6 +52,8 @@ func releasedPart(words string, group func(name string) string) plugins.AdvicePa
 		r = Remedy{Kind: flag, Run: group("runOfFlag")}
 	case strings.HasPrefix(words, "weft resume") && flag == "":
 		r = Resume.Of(group("run"))
+	case group("table") != "":
+		r = Rebuild.To(strings.Trim(group("table"), "'"))
 	case group("id") != "":
 		r = RunID.To(group("id"))
 	}

@@ -39,15 +39,25 @@ func (f FrontEnd) Spell(a plugins.Advice) plugins.Advice {
 	return plugins.NewAdvice(parts...)
 }
 
+// Respell is Spell for a pair of fields Hint and Advice. A hint without valid advice stays as it is.
+func (f FrontEnd) Respell(hint string, a plugins.Advice) (string, plugins.Advice) {
+	if a.String() != hint {
+		return hint, None
+	}
+	return f.Spell(a).Fields()
+}
+
 // Words returns how the front end writes a remedy; "" if this release does not know its kind.
 func (f FrontEnd) Words(r Remedy) string {
 	s, isKnown := spellings[r.Kind]
 	switch {
 	case r.Kind == kindCommand:
 		return r.Value
+	case r.Is(WriteMode):
+		return f.writeMode(r.Value == "")
 	case !isKnown:
 		return ""
-	case r.Run != "" || r.Table != "":
+	case (s.isOfRun || s.words != "") && r.Run+r.Table != "":
 		return r.forRun(s)
 	case f == JobFile && !s.isOfRun:
 		return cmp.Or(r.asKey(s), s.inJob, s.words)
@@ -55,6 +65,18 @@ func (f FrontEnd) Words(r Remedy) string {
 		return r.asOptionOfSqoop(s)
 	}
 	return cmp.Or(s.words, r.asFlag(s))
+}
+
+// writeMode returns a whole clause, because a job file has its key already.
+func (f FrontEnd) writeMode(mayAppend bool) string {
+	words := map[FrontEnd][2]string{
+		JobFile: {`set writeMode to "overwrite"`, `set writeMode to "append" or "overwrite"`},
+		Sqoop:   {"add --writer writeMode=overwrite", "add --writer writeMode=append or writeMode=overwrite"},
+	}[f]
+	if mayAppend {
+		return cmp.Or(words[1], "add --append or --replace")
+	}
+	return cmp.Or(words[0], "add --replace")
 }
 
 // forRun spells a remedy that names its run or its table. All front ends have the same commands for runs.
@@ -89,6 +111,9 @@ func (r Remedy) asFlag(s spelling) string {
 	case r.Kind == History.Kind: // its value is optional
 		return flag + "=" + r.Value
 	}
+	if s.part == transform && r.Table != "" {
+		return flag + " " + ShellWord(r.Table+"."+r.Value)
+	}
 	return flag + " " + ShellWord(r.Value)
 }
 
@@ -105,7 +130,7 @@ func anyKeyFlag(p part, key, value string) string {
 func (r Remedy) asKey(s spelling) string {
 	key, value := cmp.Or(r.Key, s.key), cmp.Or(r.Value, s.value)
 	switch {
-	case key == "" || value == "" && s.inJob != "":
+	case key == "", value == "" && r.Key == "" && s.inJob != "":
 		return ""
 	case value == "" && s.part == transform:
 		return "transform." + key
@@ -121,6 +146,9 @@ func (r Remedy) asKey(s spelling) string {
 		value = "{" + text(name) + ": " + value + "}"
 	}
 	place := map[part]string{setting: "setting", rule: "a rule"}[s.part]
+	if r.Table != "" {
+		place = "the " + string(s.part) + " of the rule for " + r.Table
+	}
 	return text(path[0]) + ": " + value + " in " + cmp.Or(place, "the "+string(s.part))
 }
 
@@ -176,9 +204,9 @@ func pair(value string) string {
 	return "{" + text(name) + ": " + text(rest) + "}"
 }
 
-// masks turns the name of a column into the expression that masks it.
+// masks turns the name of a column into the expression that masks it with a key.
 func masks(column string) string {
-	return pair(column + "=mask(`" + strings.ReplaceAll(column, "`", "``") + "`)")
+	return pair(column + "=mask_unique(`" + strings.ReplaceAll(column, "`", "``") + "`, 'KEY')")
 }
 
 // tableParts turns the value of --with into that of createWith, which also lists what a table gets in any case.

@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -39,7 +40,7 @@ func FailsFirstContact(ctx context.Context, err error) bool {
 		return false
 	}
 	isRefused := errors.Is(err, syscall.ECONNREFUSED) || strings.Contains(err.Error(), "connection refused") // some drivers keep only the text
-	isUnanswered := plugins.ReasonOf(err) == plugins.ReasonTimeout && strings.Contains(err.Error(), "connect to ")
+	isUnanswered := plugins.ReasonOf(err) == plugins.ReasonTimeout && fault.Connection(err) != nil
 	if !isRefused && !isUnanswered {
 		f.End()
 	}

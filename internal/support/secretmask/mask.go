@@ -19,6 +19,7 @@ import (
 	"sync"
 
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -173,6 +174,11 @@ func (h *maskedHandler) WithGroup(name string) slog.Handler {
 // attr masks one attribute. A value of any other type than a number or a time is
 // converted to text first, because only its text shows whether it has a secret.
 func (h *maskedHandler) attr(a slog.Attr) slog.Attr {
+	if a.Value.Kind() == slog.KindLogValuer {
+		if hint, ok := a.Value.Any().(plugins.Advice); ok { // a warning keeps its remedies
+			return slog.Any(a.Key, remedy.Map(hint, h.mask))
+		}
+	}
 	switch value := a.Value.Resolve(); value.Kind() {
 	case slog.KindString, slog.KindAny:
 		return slog.String(a.Key, h.mask(value.String()))

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -30,7 +31,8 @@ func (s Settings) Validate() []plugins.Finding {
 	case !s.Removes() && s.Deletes != Mark && s.Deletes != Keep:
 		return []plugins.Finding{plugins.Misconfigured("sync.deletes", fmt.Sprintf("%q is none of apply, mark, keep", s.Deletes), "")}
 	case s.DeletedColumn != "" && s.Deletes != Mark:
-		return []plugins.Finding{plugins.Misconfigured("sync.deletedColumn", "only deletes mark uses this column", `add "deletes": "mark", or --deletes mark`)}
+		return []plugins.Finding{plugins.Misconfigured("sync.deletedColumn", "only deletes mark uses this column", "").
+			WithAdvice(remedy.Hint("add %s", remedy.Deletes.To("mark")))}
 	case s.KeepDays < 0:
 		return []plugins.Finding{plugins.Misconfigured("sync.keepDays", fmt.Sprintf("%d is no number of days", s.KeepDays), "0 keeps all days")}
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -39,35 +40,35 @@ func (s RecentSettings) HasColumn() bool {
 // Validate reports the findings under the key sync.
 func (s RecentSettings) Validate() []plugins.Finding {
 	found := s.Settings.Validate()
-	refuse := func(key, hint, format string, args ...any) {
-		found = append(found, plugins.Misconfigured("sync."+key, fmt.Sprintf(format, args...), hint))
+	refuse := func(key string, hint plugins.Advice, format string, args ...any) {
+		found = append(found, plugins.Misconfigured("sync."+key, fmt.Sprintf(format, args...), "").WithAdvice(hint))
 	}
 	for _, entry := range s.By {
 		if slices.Contains(strings.Split(entry, "."), "") {
-			refuse("by", "write compare, log, COLUMN or TABLE.COLUMN", "%q has an empty name", entry)
+			refuse("by", remedy.Hint("write compare, log, COLUMN or TABLE.COLUMN"), "%q has an empty name", entry)
 		}
 	}
 	if !s.HasColumn() && (s.LookBack != "" || s.CompareEvery != "" && !s.HasLog()) {
-		refuse("by", `add --by COLUMN; in a job, "by"`, "lookBack and compareEvery need a column to sync by")
+		refuse("by", remedy.Hint("add %s", remedy.By.To("COLUMN")), "lookBack and compareEvery need a column to sync by")
 	}
 	switch {
 	case s.OnGap != "" && s.OnGap != CompareOnGap && s.OnGap != FailOnGap && s.OnGap != SkipGap:
-		refuse("onGap", "", "%q is none of compare, fail, skip", s.OnGap)
+		refuse("onGap", remedy.None, "%q is none of compare, fail, skip", s.OnGap)
 	case s.OnGap == FailOnGap && !s.HasLog():
-		refuse("onGap", `add --by log; in a job, "by"`, "only a sync by log has gaps")
+		refuse("onGap", remedy.Hint("add %s", remedy.By.To("log")), "only a sync by log has gaps")
 	}
 	_, isTime := s.LookBackTime()
 	if _, isNumber := s.LookBackNumber(); !isTime && !isNumber {
-		refuse("lookBack", "write 90m for times, or 5000 for numbers", "%q is no duration and no whole number from 0 on", s.LookBack)
+		refuse("lookBack", remedy.Hint("write 90m for times, or 5000 for numbers"), "%q is no duration and no whole number from 0 on", s.LookBack)
 	}
 	if every, err := time.ParseDuration(s.CompareEvery); s.CompareEvery != "" && s.CompareEvery != "never" && (err != nil || every <= 0) {
-		refuse("compareEvery", "write it like 24h, or never", "%q is no positive duration", s.CompareEvery)
+		refuse("compareEvery", remedy.Hint("write it like 24h, or never"), "%q is no positive duration", s.CompareEvery)
 	}
 	switch {
 	case s.AuditBudget != 0 && !(s.AuditBudget >= minAuditBudget && s.AuditBudget <= 100):
-		refuse("auditBudget", "--compare-every never turns the audit off", "%v is no percentage from %v to 100", s.AuditBudget, minAuditBudget)
+		refuse("auditBudget", remedy.Hint("%s turns the audit off", remedy.CompareEvery.To("never")), "%v is no percentage from %v to 100", s.AuditBudget, minAuditBudget)
 	case s.AuditBudget != 0 && !s.HasLog():
-		refuse("auditBudget", `add --by log; in a job, "by"`, "only a sync by log has an audit")
+		refuse("auditBudget", remedy.Hint("add %s", remedy.By.To("log")), "only a sync by log has an audit")
 	}
 	return found
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -134,15 +135,16 @@ func (c Chosen) Describe() (types []plugins.ChosenType) {
 		}
 		name := c.source[i].Name
 		entry := typeFlag(cmp.Or(choice.Key, name), choice.Type)
-		why, advice := entry+" of an earlier run", "add "+resetFlag(name)+" once"
+		why, advice := remedy.Hint("%s of an earlier run", entry), remedy.Hint("add %s once", resetFlag(name))
 		if choice.IsInJob {
-			why, advice = entry, "add "+resetFlag(name)
+			why, advice = remedy.Hint("%s", entry), remedy.Hint("add %s", resetFlag(name))
 		}
 		if choice.IsInJob && !choice.IsByType {
-			advice = "write " + typeFlag(cmp.Or(choice.Key, name), Auto) + " in its place"
+			advice = remedy.Hint("write %s in its place", typeFlag(cmp.Or(choice.Key, name), Auto))
 		}
-		types = append(types, plugins.ChosenType{SourceColumn: name, Column: choice.Column,
-			Hint: fmt.Sprintf("column %q is %s because of %s: choose a wider type, or %s", choice.Column, choice.Type, why, advice)})
+		t := plugins.ChosenType{SourceColumn: name, Column: choice.Column}
+		t.Hint, t.Advice = remedy.Hint("column %q is %s because of %s: choose a wider type, or %s", choice.Column, choice.Type, why, advice).Fields()
+		types = append(types, t)
 	}
 	return types
 }
@@ -152,8 +154,8 @@ func UnusedChoices(types map[string]string, source []plugins.Column, m plugins.M
 	if chosen, _ := Choose(ChoiceRequest{Types: types, Source: source, ManyTables: true}); chosen.Stored() == nil {
 		return nil
 	}
-	return []plugins.Finding{{Severity: plugins.Warn, Key: "types", Text: "types has no effect, because weft has not created the table",
-		Hint: "change the table by hand; or, in a sync or a copy with --replace, " + RebuildHint(m)}}
+	return []plugins.Finding{plugins.Finding{Severity: plugins.Warn, Key: "types", Text: "types has no effect, because weft has not created the table"}.
+		WithAdvice(remedy.Hint("change the table by hand; or, in a sync or a copy with %s, %s", remedy.Replace, RebuildAdvice(m)))}
 }
 
 // MatchesAny reports whether a key of the setting types concerns one of the columns.
@@ -181,12 +183,14 @@ func ValidateTypes(types map[string]string, hint string, check func(typ string) 
 }
 
 // TypeHint names the flag that gives a column of the source a type.
-func TypeHint(column, typ string) string { return "add " + typeFlag("column "+column, typ) }
+func TypeHint(column, typ string) plugins.Advice {
+	return remedy.Hint("add %s", typeFlag("column "+column, typ))
+}
 
 // resetFlag gives a column of the source the type that weft chooses. Its name may be that of a type, too.
-func resetFlag(column string) string { return typeFlag("column "+column, Auto) }
+func resetFlag(column string) remedy.Remedy { return typeFlag("column "+column, Auto) }
 
-func typeFlag(key, typ string) string { return "--type " + shellWord(key+"="+typ) }
+func typeFlag(key, typ string) remedy.Remedy { return remedy.Type.To(key + "=" + typ) }
 
 // match grades how a key of the setting types fits a column.
 type match int

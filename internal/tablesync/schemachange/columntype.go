@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -96,15 +97,17 @@ func HasOddArrays(source plugins.Column) bool {
 
 // BetterType describes a column that keeps the type of an earlier release.
 func (r Request) BetterType(column, typ, better string) plugins.BetterType {
-	return plugins.BetterType{Column: column, Type: typ, Better: better, Hint: r.retypeHint()}
+	t := plugins.BetterType{Column: column, Type: typ, Better: better}
+	t.Hint, t.Advice = r.retypeHint().Fields()
+	return t
 }
 
 // retypeHint says how the columns of this table get the types of a new one.
-func (r Request) retypeHint() string {
+func (r Request) retypeHint() plugins.Advice {
 	if r.CanRebuild && (r.HasAllRows || r.CanConvert) {
-		return RebuildHint(r.Migration)
+		return RebuildAdvice(r.Migration)
 	}
-	return "change the column in the target, or write to a new table"
+	return remedy.Hint("change the column in the target, or write to a new table")
 }
 
 // isUsersType reports whether the user has given a column its type, by CREATE TABLE or ALTER TABLE. made may be nil.
@@ -139,6 +142,7 @@ func (p *planner) noteUsersType(have, want Column) {
 
 func (p *planner) noteUnmetChoice(have, want Column) {
 	p.lacksType = true
-	p.plan.Findings = append(p.plan.Findings, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonSchema, Key: "types", Hint: p.retypeHint(),
-		Text: fmt.Sprintf("column %q of %s stays %s, although the job asks for %s", have.Name, p.Name, have.Type, want.Type)})
+	p.plan.Findings = append(p.plan.Findings, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonSchema, Key: "types",
+		Text: fmt.Sprintf("column %q of %s stays %s, although the job asks for %s", have.Name, p.Name, have.Type, want.Type)}.
+		WithAdvice(p.retypeHint()))
 }

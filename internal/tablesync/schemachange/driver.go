@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -53,7 +54,7 @@ func (d *Driver) IsToldToFollow() bool { return d.Rebuild || d.Policy == Follow 
 
 // RefuseNewColumn returns the error for a column of the source that the run must not add.
 func (d *Driver) RefuseNewColumn(name string) error {
-	return refusal("add it with --writer schemaChange=add, or leave it out with --drop", "%s has no column %q", d.Name, name)
+	return refusal(remedy.Hint("add it with %s, or leave it out with %s", remedy.Writer("schemaChange", "add"), remedy.Drop), "%s has no column %q", d.Name, name)
 }
 
 // NextDesign returns what the table stores for the next run; nil if the table is the user's.

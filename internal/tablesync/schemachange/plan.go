@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode"
 
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -88,18 +88,12 @@ func (p Plan) Changes() plugins.SchemaChanges {
 }
 
 // RebuildHint names the command that builds a table anew.
-func RebuildHint(m plugins.Migration) string {
-	return "run it once with --rebuild " + shellWord(m.Table)
+func RebuildAdvice(m plugins.Migration) plugins.Advice {
+	return remedy.Hint("run it once with %s", remedy.Rebuild.To(m.Table))
 }
 
-func shellWord(text string) string {
-	if strings.ContainsFunc(text, func(r rune) bool {
-		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("_.-=", r)
-	}) {
-		return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
-	}
-	return text
-}
+// RebuildHint is temporary.
+func RebuildHint(m plugins.Migration) string { return RebuildAdvice(m).String() }
 
 // planner holds the state of Make.
 type planner struct {
@@ -116,7 +110,7 @@ func Make(r Request) (Plan, error) {
 	p := &planner{Request: r}
 	if r.Rebuild {
 		if !r.CanRebuild || !r.HasAllRows {
-			return Plan{}, refusal("leave --rebuild out, and change the table by hand", "this run cannot rebuild %s: it does not replace all its rows", r.Name)
+			return Plan{}, refusal(remedy.Hint("leave %s out, and change the table by hand", remedy.Rebuild), "this run cannot rebuild %s: it does not replace all its rows", r.Name)
 		}
 		p.IsHandedOver = r.IsHandedOver || r.Made == nil
 		p.Made = cmp.Or(r.Made, new(Table))
@@ -143,8 +137,8 @@ func Make(r Request) (Plan, error) {
 	return p.plan, nil
 }
 
-func refusal(hint, format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Hint: hint, Err: fmt.Errorf(format, args...)}
+func refusal[H remedy.Text](hint H, format string, args ...any) error {
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Err: fmt.Errorf(format, args...)}).WithAdvice(remedy.AsAdvice(hint))
 }
 
 func (p *planner) add(kind Kind, old, next Column, format string, args ...any) {
@@ -255,14 +249,15 @@ func (p *planner) chooseWay() (err error) {
 		p.plan.WhyRebuilt = why
 		return nil
 	}
-	hint := "change the table by hand, or " + DropHint(p.Migration) + `; with "schemaChange": "ignore" the values that do not fit make dirty rows`
+	hint := remedy.JobHint("change the table by hand, or %s; with %s the values that do not fit make dirty rows",
+		DropHint(p.Migration), remedy.Writer("schemaChange", "ignore"))
 	switch {
 	case p.mayConvert():
 		return ErrNeedsRows
 	case p.CanRebuild && p.CanConvert:
-		hint = "to rebuild the table from its own rows, " + RebuildHint(p.Migration)
+		hint = remedy.Hint("to rebuild the table from its own rows, %s", RebuildAdvice(p.Migration))
 	case p.CanRebuild && p.HasAllRows:
-		hint = "to rebuild the table from its source, " + RebuildHint(p.Migration)
+		hint = remedy.Hint("to rebuild the table from its source, %s", RebuildAdvice(p.Migration))
 	}
 	return refusal(hint, "the source no longer fits %s: %s", p.Name, strings.Join(notInPlace, "; "))
 }

@@ -35,6 +35,7 @@ func functions(texts Catalogue, lang Language) template.FuncMap {
 		"dict":             dict,
 
 		"beforeCommands": beforeCommands,
+		"remedies":       remedies,
 	}
 }
 

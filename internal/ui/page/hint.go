@@ -1,19 +1,16 @@
 package page
 
 import (
-	"strings"
+	"cmp"
 
-	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
-var command = lazyregexp.New(`(^|[\s(])--[a-z]|repeat the command|\bweft (check|clean|copy|diff|dirty|kill|list|logs|plan|position|resume|run|status|submit|sync|verify)\b`)
+// remedies returns a hint as data. Its advice follows it, if the owner of the hint has that field.
+func remedies(hint string, advice ...plugins.Advice) plugins.Advice {
+	return remedy.Of(hint, cmp.Or(advice...))
+}
 
 // beforeCommands returns the clauses of a hint before the first one that has a command or a flag.
-func beforeCommands(hint string) string {
-	found := command().FindStringIndex(hint)
-	if found == nil {
-		return hint
-	}
-	before := hint[:found[1]]
-	return hint[:max(strings.LastIndex(before, "; "), strings.LastIndex(before, ". "), strings.LastIndex(before, ", then "), 0)]
-}
+func beforeCommands(hint plugins.Advice) string { return remedy.BeforeCommands(hint).String() }

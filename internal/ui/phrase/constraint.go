@@ -6,20 +6,19 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
-// namedConstraint finds the name of a constraint. The first form is weft's example of a dirty row. The others are the
+// namedConstraint finds the name of a constraint. The forms are the
 // messages of PostgreSQL, MySQL, MariaDB, SQLite, SQL Server and Oracle, which a failed commit passes on.
-var namedConstraint = lazyregexp.New(`\bfor example (?:column [^:]*: )?[a-z_]+ \(([^:]+?)\): ` +
-	`|violates [a-z -]*constraint "([^"]+)"` +
+var namedConstraint = lazyregexp.New(`violates [a-z -]*constraint "([^"]+)"` +
 	`|Check constraint '([^']+)'` +
 	"|CONSTRAINT `([^`]+)`" +
 	`|CHECK constraint failed: (.+?) \(\d+\)` +
 	`|(?:CHECK|KEY|REFERENCE) constraint ['"]([^'"]+)['"]` +
 	`|constraint \(([^()]+)\) violated`)
 
-// ConstraintIn returns the name of the constraint that has refused a row, from the cause of a failure. It returns "" if
+// ConstraintIn returns the name of the constraint that has refused a row, from the message of a server in a cause. It returns "" if
 // the cause names none. The first name counts, because the values of the row follow it.
 func ConstraintIn(cause string) string {
-	found := namedConstraint().FindStringSubmatch(cause)
+	found := namedConstraint().FindStringSubmatch(cause) // the words of the servers
 	if found == nil {
 		return ""
 	}

@@ -59,3 +59,15 @@ def test_many_tables_fit_into_an_xcom() -> None:
     assert (len(result["tables"]), len(result["outputs"])) == (MAX_LISTED, MAX_LISTED)
     assert (result["tables_total"], result["tables_succeeded"], result["tables_failed"]) == (10_000, 9998, 1)
     assert result["rows_written"] == printed["rows_written"]
+
+
+def test_remedies_become_arguments_of_the_operator() -> None:
+    task = WeftOperator(task_id="load", command="copy", source="a.csv", target="sqlite:b.db/t")
+    for part, expected in [
+        ({"text": "--type 'a=text'", "remedy": {"kind": "type"}}, r"takes that as flags=\['--type', 'a=text'\]"),
+        ({"text": "--take-over", "remedy": {"kind": "take-over"}}, "airflow variables set"),
+        ({"text": "--take-over"}, r"\(--take-over\)$"),
+    ]:
+        result = {"cause": "refused", "hint": part["text"], "advice": [part]}
+        with pytest.raises(AirflowFailException, match=expected):
+            task.execute_complete({}, {"exit_code": 2, "result": result})

@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/history"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
@@ -134,7 +135,7 @@ func (h *History) markOf(ctx context.Context, t table, writer plugins.Writer) (c
 	mark, isKnown := h.position.Marks[t.name]
 	info := plugins.TargetInfoOf(writer)
 	target, err := targetOf(ctx, writer)
-	const rename = "another history needs another job name: --name in weft copy"
+	rename := remedy.Hint("another history needs another job name: %s", remedy.Name)
 	switch {
 	case err != nil:
 		return mark, err
@@ -143,7 +144,8 @@ func (h *History) markOf(ctx context.Context, t table, writer plugins.Writer) (c
 	case isKnown && mark.Source != t.sourceName:
 		return mark, refusal(plugins.ReasonPosition, rename, "job %s has the history of %s, not that of %s", h.o.Spec.Name, mark.Source, t.sourceName)
 	case isKnown && mark.Target != target && t.settings.HistoryName == "":
-		return mark, refusal(plugins.ReasonPosition, rename+". With --reader historyName=default, this one continues in the new target",
+		return mark, refusal(plugins.ReasonPosition, remedy.Hint("%s. With %s, this one continues in the new target",
+			rename, remedy.Reader("historyName", "default")),
 			"job %s has written the history of %s to %s, not to %s", h.o.Spec.Name, t.sourceName, mark.Target, target)
 	}
 	if mark.IsFilled && t.settings.HistoryName == "" && info.FindRows != nil {
@@ -177,7 +179,7 @@ func (h *History) planTable(ctx context.Context, t table, w *changelog.LogRange,
 	if isMergeable && !isNew && mark.Linked == 0 && mark.Gap == "" {
 		mark.Gap = "its earlier runs were not mergeable"
 		if !t.settings.PassesGaps() {
-			return refusal(plugins.ReasonPosition, "nothing was written; "+h.gapHint(), "the history would have a gap: %s: %s", t.sourceName, mark.Gap)
+			return refusal(plugins.ReasonPosition, remedy.Hint("nothing was written; %s", h.gapHint()), "the history would have a gap: %s: %s", t.sourceName, mark.Gap)
 		}
 	}
 	way, action := decideWay(t, part, mark, found)

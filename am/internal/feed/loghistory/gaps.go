@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/cdc/history"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/plugins"
@@ -40,7 +41,7 @@ func (h *History) refuseGaps(gapAt func(table int) string) error {
 	if len(gaps) == 0 {
 		return nil
 	}
-	return refusal(plugins.ReasonPosition, "nothing was written; "+h.gapHint(), "the history would have a gap: %s", someGaps(gaps))
+	return refusal(plugins.ReasonPosition, remedy.Hint("nothing was written; %s", h.gapHint()), "the history would have a gap: %s", someGaps(gaps))
 }
 
 // refuseLostLog refuses a run if the log continues the mark of no table.
@@ -71,7 +72,9 @@ func (h *History) stopOf(w *changelog.LogRange) *changelog.Stop {
 	if len(gaps) == 0 {
 		return nil
 	}
-	return &changelog.Stop{Sources: sources, Cause: "the history has stopped at a gap: " + someGaps(gaps), Hint: h.gapHint()}
+	stop := &changelog.Stop{Sources: sources, Cause: "the history has stopped at a gap: " + someGaps(gaps)}
+	stop.Hint, stop.Advice = h.gapHint().Fields()
+	return stop
 }
 
 // namedGaps is the number of gaps that an error explains.
@@ -84,12 +87,12 @@ func someGaps(gaps []string) string {
 	return strings.Join(gaps, "; ")
 }
 
-func (h *History) gapHint() string {
+func (h *History) gapHint() plugins.Advice {
 	if h.tables[0].settings.History == changelog.Mergeable {
-		return `run the job once with --on-gap restart, which writes a truncate row and a new copy`
+		return remedy.Hint("run the job once with %s, which writes a truncate row and a new copy", remedy.OnGap.To("restart"))
 	}
 	if h.o.Spec.Binlog != nil {
-		return history.OldGapHint
+		return remedy.Hint(history.OldGapHint)
 	}
 	return changelog.GapHint
 }

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -41,9 +42,9 @@ func inspectLogged(ctx context.Context, log cdc.Log, tables []cdc.Table) ([]cdc.
 	states, err := log.Inspect(ctx, tables)
 	for i, state := range states {
 		if state.Unlogged != "" {
-			hint := "leave the table out: --exclude, or a rule with skip"
+			hint := remedy.Hint("leave the table out: %s", remedy.Exclude)
 			if state.Remedy != "" {
-				hint += ". Or bring it into the log: " + state.Remedy
+				hint = remedy.Hint("%s. Or bring it into the log: %s", hint, state.Remedy)
 			}
 			return nil, refusal(plugins.ReasonConfig, hint, "%s can have no history, because %s", tables[i].Name, state.Unlogged)
 		}

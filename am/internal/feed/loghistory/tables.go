@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/history"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -79,8 +80,8 @@ func New(o Options) (*History, error) {
 	return h, nil
 }
 
-func refusal(reason plugins.Reason, hint, format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: reason, Hint: hint, Err: fmt.Errorf(format, args...)}
+func refusal[H remedy.Text](reason plugins.Reason, hint H, format string, args ...any) error {
+	return (&plugins.Error{Class: plugins.Fatal, Reason: reason, Err: fmt.Errorf(format, args...)}).WithAdvice(remedy.AsAdvice(hint))
 }
 
 // SourceKey names the position among those of the job.

@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -59,7 +60,8 @@ func (h *History) recoverUnfinishedRun(ctx context.Context) (abandoned []table, 
 			continue
 		}
 		if !t.settings.PassesGaps() {
-			return nil, refusal(plugins.ReasonUnfinished, "nothing was written; weft resume "+run+" completes it. If that cannot succeed, "+h.gapHint(),
+			return nil, refusal(plugins.ReasonUnfinished, remedy.Hint("nothing was written; %s completes it. If that cannot succeed, %s",
+				remedy.Resume.Of(run), h.gapHint()),
 				"%s: %s", t.sourceName, part.Next.Gap)
 		}
 		abandoned = append(abandoned, t)

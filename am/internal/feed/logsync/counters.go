@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -55,7 +56,7 @@ func (r *Rounds) AdvanceCounters(ctx context.Context) {
 
 func (s *Sync) warnOfCounters(err error) {
 	if err != nil {
-		s.o.Log.Warn("sequences and auto-increments of the target may be behind: "+err.Error(), "hint", "sync once more, without --every, before you insert rows there")
+		s.o.Log.Warn("sequences and auto-increments of the target may be behind: "+err.Error(), "hint", remedy.Hint("sync once more, without %s, before you insert rows there", remedy.Every))
 	}
 }
 

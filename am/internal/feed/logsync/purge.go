@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -31,7 +32,7 @@ func (s *Sync) purgeDeleted(ctx context.Context, tables []table) {
 		})
 		if err != nil && ctx.Err() == nil {
 			finding := plugins.FindingOf("", err)
-			s.o.Log.Warn("deleted rows stay stored in "+t.entry+": "+finding.Text, "subject", "writer", "hint", finding.Hint)
+			s.o.Log.Warn("deleted rows stay stored in "+t.entry+": "+finding.Text, "subject", "writer", "hint", remedy.OfFinding(finding))
 		}
 		return nil
 	})

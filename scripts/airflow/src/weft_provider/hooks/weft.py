@@ -64,6 +64,12 @@ class Answer:
         hint = self.result.get("hint") or error.get("hint")
         return f"weft ended with exit code {self.exit_code}: {cause}" + (f" ({hint})" if hint else "")
 
+    @property
+    def remedies(self) -> list[dict[str, Any]]:
+        """The parts of the hint that name a remedy. Each has its ``text``, and the ``remedy`` as data."""
+        parts = self.result.get("advice") or (self.result.get("error") or {}).get("advice") or ()
+        return [part for part in parts if "remedy" in part]
+
 
 class WeftHook(BaseHook):
     """Calls weft.

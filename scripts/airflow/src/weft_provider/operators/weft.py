@@ -45,6 +45,9 @@ DECISIONS = (
 )
 """The flags that the hints of weft offer for one run. A variable of Airflow can pass only these."""
 
+OWN_FLAGS = ("--accept-changed", "--again", "--consistency", "--from-scratch", "--memory", "--run-id")
+"""The flags in hints that the operator sets by itself, or that only ``weft resume`` has."""
+
 ERROR_LIMITS = ("--setting=errorLimit.record", "--setting=errorLimit.percentage")
 """The flags that take the place of ``weft resume --error-limit`` in a task without a job file."""
 
@@ -164,9 +167,14 @@ class WeftOperator(BaseOperator):
         if answer.exit_code == EXIT_DIRTY:
             way = f"run {command} with {ERROR_LIMITS[0]}=N" if self.command else "raise errorLimit in the job"
             return f"{answer.reason}. Correct the rows, or {way} to leave them out. Then clear the task"
-        if not any(flag in answer.reason for flag in DECISIONS):
+        flags = {f"--{part['remedy']['kind']}": part["text"] for part in answer.remedies}
+        if any(flag in flags for flag in DECISIONS):
+            return f"{answer.reason}. To give a flag to this run alone, run {command}, and clear the task"
+        lasting = [text for flag, text in flags.items() if flag not in OWN_FLAGS and text.startswith(flag)]
+        if not lasting:
             return answer.reason
-        return f"{answer.reason}. To give a flag to this run alone, run {command}, and clear the task"
+        arguments = " or ".join(f"flags={shlex.split(text)}" for text in lasting)
+        return f"{answer.reason}. The operator takes that as {arguments}"
 
     def _defer(self, context: Context) -> NoReturn:
         deadline = None

@@ -1,0 +1,80 @@
+package job
+
+import (
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Facts say as data what the cause of a failure says in words. Code that decides about a failed run reads these.
+type Facts struct {
+	// FrontEnd is the way in which the user has described the job. A result always has it.
+	FrontEnd remedy.FrontEnd `json:"front_end,omitempty"`
+	// Step is the step that has failed, if all tables had their rows before it.
+	Step FailedStep `json:"step,omitempty"`
+	// Connection is the error of a connection that could not be made, without the steps that needed it.
+	Connection string `json:"connection,omitempty"`
+	// IsAboutPassword tells a refused password from other logins, such as those with a key or a ticket.
+	IsAboutPassword bool `json:"password,omitempty"`
+	// Limit is the error limit that the dirty rows have exceeded.
+	Limit LimitKind `json:"limit,omitempty"`
+	// Constraint is the name of the constraint that has refused the dirty row which the cause shows.
+	Constraint string `json:"constraint,omitempty"`
+	// IsOvertaken says that a later run has moved the position of the job.
+	IsOvertaken bool `json:"overtaken,omitempty"`
+	// IsAboutKeptRows says that a sync could not take over the rows of the last one from its target.
+	IsAboutKeptRows bool `json:"kept_rows,omitempty"`
+}
+
+// FailedStep is a step of a run with many tables.
+type FailedStep string
+
+// StepForeignKeys adds and checks the foreign keys between the tables.
+const StepForeignKeys FailedStep = "foreign keys"
+
+// LimitKind is a key of the setting errorLimit.
+type LimitKind string
+
+// The limits of dirty rows.
+const (
+	LimitRecord     LimitKind = "record"
+	LimitPercentage LimitKind = "percentage"
+)
+
+// FactsOf returns what the chain of an error tells.
+func FactsOf(err error) (f Facts) {
+	if e := fault.Connection(err); e != nil {
+		f.Connection = e.Error()
+	}
+	if plugins.ReasonOf(err) == plugins.ReasonAuth {
+		isSaidByServer := strings.Contains(strings.ToLower(err.Error()), "password")
+		f.IsAboutPassword = isSaidByServer || remedy.Offers(remedy.OfError(err), remedy.Password)
+	}
+	f.IsAboutKeptRows = changelog.IsAboutKeptRows(err)
+	return f
+}
+
+// Masked returns the facts without secrets.
+func (f Facts) Masked(mask func(string) string) Facts {
+	f.Connection, f.Constraint = mask(f.Connection), mask(f.Constraint)
+	return f
+}
+
+// Failure returns the facts of a run that has not succeeded, also if its result has only texts.
+func (r *Result) Failure() Facts { return knownFacts(r.Facts, r.Reason, r.Cause, r.Hint) }
+
+// Failure returns the facts of a table that has not succeeded, also if its result has only texts.
+func (t TableResult) Failure() Facts { return knownFacts(t.Facts, t.Reason, t.Cause, t.Hint) }
+
+// Failure returns the facts of a round that has not succeeded, also if its end has only texts.
+func (e RoundEnd) Failure() Facts { return knownFacts(e.Facts, "", e.Cause, e.Hint) }
+
+func knownFacts(stored Facts, reason plugins.Reason, cause, hint string) Facts {
+	if stored.FrontEnd != "" {
+		return stored
+	}
+	return releasedFacts(reason, cause, hint)
+}
