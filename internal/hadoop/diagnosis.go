@@ -145,7 +145,7 @@ func hintFor(cause string, after []string) string {
 	case !strings.HasPrefix(cause, shellErrorPrefix):
 	case strings.HasSuffix(cause, "Exec format error"), strings.HasSuffix(cause, "cannot execute binary file"): // the second by bash 4.2
 		return "this weft is built for other processors than the node has: set the site key programs.arm64 or programs.amd64 to the weft for that node, or choose nodes with yarn.nodeLabel"
-	case strings.HasSuffix(cause, "Permission denied"):
+	case strings.HasSuffix(cause, "Permission denied"): // the words of the shell
 		return "the node does not run programs in its local folders: see that none of yarn.nodemanager.local-dirs is mounted noexec"
 	}
 	for _, line := range after {

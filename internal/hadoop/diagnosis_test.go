@@ -87,7 +87,7 @@ func TestApplicationWithoutAWordOfItsMaster(t *testing.T) {
 			"submit it again with a larger yarn.masterMemoryMiB"},
 		"split 0 failed\nweft resume r1": {Cause: "split 0 failed\nweft resume r1"},
 	} {
-		if diff := cmp.Diff(want, DiagnoseApplication(text, "r1")); diff != "" {
+		if diff := cmp.Diff(want, textsOf(DiagnoseApplication(text, "r1"))); diff != "" {
 			t.Errorf("%.60s: %s", text, diff)
 		}
 	}

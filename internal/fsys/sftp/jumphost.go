@@ -105,7 +105,7 @@ func (j *JumpHost) Dial(ctx context.Context, address string) (net.Conn, error) {
 		return nil, err
 	case refusal.Reason == ssh.Prohibited:
 		return nil, remote.Refuse(nil, "it does not forward to %s: check the address, and its AllowTcpForwarding and PermitOpen", address)
-	case refusal.Message == "Connection refused":
+	case refusal.Message == "Connection refused": // the words of OpenSSH
 		return nil, fmt.Errorf("it cannot reach %s: %w", address, syscall.ECONNREFUSED)
 	default:
 		return nil, fmt.Errorf("it cannot reach %s: %s", address, refusal.Message)
