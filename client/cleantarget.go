@@ -142,31 +142,31 @@ func (t *targetCleaner) abort(ctx context.Context, r *openRun) ([]CleanItem, err
 	return []CleanItem{{What: "output", Run: r.id, Path: "in its target", Why: "not committed"}}, nil
 }
 
-// leavesNothing is why there is nothing to look for in a target.
-const leavesNothing = "its writer leaves nothing"
+// errLeavesNothing is why there is nothing to look for in a target.
+var errLeavesNothing = errors.New("its writer leaves nothing")
 
 // committer creates the writer of a run that has a plan. If it cannot, it returns nil and the
 // reason.
-func (t *targetCleaner) committer(ctx context.Context, r *openRun) (plugins.Committer, func() error, string, error) {
+func (t *targetCleaner) committer(ctx context.Context, r *openRun) (_ plugins.Committer, closing func() error, why, err error) {
 	plan, err := r.folder.Plan(ctx)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil, "it has no plan: it had not begun", nil
+		return nil, nil, errors.New("it has no plan: it had not begun"), nil
 	}
 	if err != nil {
-		return nil, nil, "", err
+		return nil, nil, nil, err
 	}
 	if r.loadSpec(ctx); r.specErr != nil {
-		return nil, nil, r.specErr.Error(), nil
+		return nil, nil, r.specErr, nil
 	}
 	writer, err := r.spec.NewWriter(r.op.Registry, r.id, plan, r.op.Log)
 	if err != nil {
-		return nil, nil, "", err
+		return nil, nil, nil, err
 	}
 	committer := abilities.OfWriter(writer).Committer
 	if committer == nil {
-		return nil, nil, leavesNothing, writer.Close()
+		return nil, nil, errLeavesNothing, writer.Close()
 	}
-	return committer, writer.Close, "", nil
+	return committer, writer.Close, nil, nil
 }
 
 // loadSpec sets spec or specErr, unless one is set.
@@ -183,7 +183,7 @@ func (t *targetCleaner) replaced(ctx context.Context, r *openRun, commit *checkp
 		return nil, err
 	}
 	if committer == nil {
-		if why != leavesNothing {
+		if why != errLeavesNothing {
 			err = fmt.Errorf("look for replaced files: %s", why)
 		}
 		return nil, err
