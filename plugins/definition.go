@@ -32,7 +32,23 @@ type Definition struct {
 	ChangeKey []string `json:"change_key,omitempty"`
 	// Omitted says in words what the table has, and the Definition cannot express: "index i: it has an expression".
 	Omitted []string `json:"omitted,omitempty"`
+	// Omissions has an entry for each text of Omitted, in the same order. Only weft's own readers set it. Another plugin
+	// sets Omitted alone.
+	Omissions []Omission `json:"omissions,omitempty"`
 }
+
+// Omission is something that a table has, and its Definition cannot express.
+type Omission struct {
+	Kind OmissionKind `json:"kind"`
+	// Name is that of the index, the constraint or the column. It may be empty.
+	Name string `json:"name,omitempty"`
+	// Text is the whole message, as in Definition.Omitted. Why is the reason in it, and may be empty.
+	Text string `json:"text"`
+	Why  string `json:"why,omitempty"`
+}
+
+// OmissionKind says which part of a table an Omission concerns, such as "index" or "collation".
+type OmissionKind string
 
 // ColumnDefinition is a column of a Definition.
 type ColumnDefinition struct {

@@ -2,9 +2,9 @@ package transform
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -72,10 +72,8 @@ func (r *Reader) Define(ctx context.Context) (*plugins.Definition, error) {
 
 func (p *Program) define(source *plugins.Definition) *plugins.Definition {
 	d := *source
-	d.Columns, d.Indexes, d.ForeignKeys, d.Omitted = make([]plugins.ColumnDefinition, len(p.Columns)), nil, nil, slices.Clone(source.Omitted)
-	omit := func(what string) {
-		d.Omitted = append(d.Omitted, what+": the transform changes or drops a column of it")
-	}
+	d.Columns, d.Indexes, d.ForeignKeys = make([]plugins.ColumnDefinition, len(p.Columns)), nil, nil
+	const why = "the transform changes or drops a column of it"
 	for i, l := range p.lineage {
 		switch {
 		case l.source < 0:
@@ -87,7 +85,7 @@ func (p *Program) define(source *plugins.Definition) *plugins.Definition {
 			d.Columns[i] = source.Columns[l.source]
 			if value := d.Columns[i].Default; value != nil && p.mentionsChanged(value.Expression) {
 				d.Columns[i].Default = nil
-				omit(fmt.Sprintf("the default of %s", p.Columns[i].Name))
+				omission.Add(&d, omission.Note("the default of "+p.Columns[i].Name+": "+why))
 			}
 		}
 	}
@@ -98,7 +96,7 @@ func (p *Program) define(source *plugins.Definition) *plugins.Definition {
 	}
 	d.ChangeKey, _ = p.resultNames(source.ChangeKey)
 	if d.Key, _ = renameAll(source.Key, p.keyName); len(d.Key) < len(source.Key) {
-		omit("the primary key")
+		omission.Add(&d, omission.Note("the primary key: "+why))
 	}
 	for _, index := range source.Indexes {
 		index.Columns = slices.Clone(index.Columns)
@@ -109,7 +107,7 @@ func (p *Program) define(source *plugins.Definition) *plugins.Definition {
 		if isKept {
 			d.Indexes = append(d.Indexes, index)
 		} else {
-			omit("index " + index.Name)
+			omission.Add(&d, omission.New(omission.Index, index.Name, why))
 		}
 	}
 	for _, key := range source.ForeignKeys {
@@ -121,7 +119,7 @@ func (p *Program) define(source *plugins.Definition) *plugins.Definition {
 		if isKept {
 			d.ForeignKeys = append(d.ForeignKeys, key)
 		} else {
-			omit("foreign key " + key.Name)
+			omission.Add(&d, omission.New(omission.ForeignKey, key.Name, why))
 		}
 	}
 	return &d

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -99,10 +100,10 @@ func (r *reader) Define(ctx context.Context) (*plugins.Definition, error) {
 	if t.replacesRows() && r.config.Final && len(missing) == 0 {
 		d.Key = key
 	} else if key != nil {
-		d.Omitted = append(d.Omitted, "ORDER BY "+t.sortingKey)
+		omission.Add(d, omission.Note("ORDER BY "+t.sortingKey))
 	}
 	if t.partitionKey != "" {
-		d.Omitted = append(d.Omitted, "PARTITION BY "+t.partitionKey)
+		omission.Add(d, omission.Note("PARTITION BY "+t.partitionKey))
 	}
 	return d, nil
 }

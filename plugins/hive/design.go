@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -78,9 +79,9 @@ func (w *writer) designTable(d *definition, source []plugins.Column, release int
 			d.Comment = d.fitComment("the table", of.Comment, tableCommentLength)
 		}
 		w.designConstraints(d, of, source, designed, release)
-		for _, text := range of.Omitted {
-			if strings.HasPrefix(text, "column ") { // the rest concerns what Hive does not enforce or does not have
-				d.report(plugins.Warn, "column", "", "the table lacks %s", text)
+		for _, o := range omission.All(of) {
+			if o.Kind == omission.Column { // the rest concerns what Hive does not enforce or does not have
+				d.report(plugins.Warn, "column", "", "the table lacks %s", o.Text)
 			}
 		}
 	}

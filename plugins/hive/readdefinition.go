@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -62,14 +63,14 @@ func (r *reader) definitionOf(t *metastore.Table, enforced metastore.Constraints
 	switch {
 	case declared.Key == nil:
 	case !declared.IsKeyReliable:
-		d.Omitted = append(d.Omitted, "primary key: Hive does not enforce it, and it is not declared with RELY")
+		omission.Add(d, omission.New(omission.PrimaryKey, "", "Hive does not enforce it, and it is not declared with RELY"))
 	case slices.ContainsFunc(declared.Key, isUnread):
-		d.Omitted = append(d.Omitted, "primary key: the job does not read all its columns")
+		omission.Add(d, omission.New(omission.PrimaryKey, "", "the job does not read all its columns"))
 	default:
 		d.Key = declared.Key
 	}
 	if len(enforced.Checks) > 0 {
-		d.Omitted = append(d.Omitted, "check constraints: weft copies no checks")
+		omission.Add(d, omission.Note("check constraints: weft copies no checks"))
 	}
 	return d
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -98,7 +99,7 @@ func (r *reader) Define(ctx context.Context) (*plugins.Definition, error) {
 		}
 	}
 	for _, p := range s.spec(s.SpecID).Fields {
-		d.Omitted = append(d.Omitted, "the partition "+p.Name)
+		omission.Add(d, omission.Note("the partition "+p.Name))
 	}
 	if len(d.Key) != len(s.key) {
 		d.Key = nil

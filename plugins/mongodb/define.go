@@ -6,6 +6,7 @@ import (
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 
+	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -49,16 +50,16 @@ func (r *reader) Define(ctx context.Context) (*plugins.Definition, error) {
 	settings, _ := c.Options.Elements() // the server has sent them, or none
 	for _, setting := range settings {
 		if words := optionWords[setting.Key()]; words != "" {
-			d.Omitted = append(d.Omitted, words)
+			omission.Add(d, omission.Note(words))
 		}
 	}
 	indexes, err := r.indexes(ctx)
 	if plugins.ReasonOf(err) == plugins.ReasonPermission {
-		d.Omitted = append(d.Omitted, "any indexes and options, which the user may not see")
+		omission.Add(d, omission.Note("any indexes and options, which the user may not see"))
 		return d, nil
 	}
 	for _, x := range indexes {
-		d.Omitted = append(d.Omitted, "index "+x.Name)
+		omission.Add(d, plugins.Omission{Kind: omission.Index, Name: x.Name, Text: "index " + x.Name})
 	}
 	return d, err
 }

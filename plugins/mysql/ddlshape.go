@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -73,7 +74,7 @@ func (s *shaper) shapeColumn(ctx context.Context, query sqlddl.Query, i int) err
 		case !c.IsGiven || c.IsOverridden:
 		case word.HasPrefix("NOT", "NULL"):
 			c.NotNull = true
-			s.settleNotNull()
+			omission.RemoveKind(s.source, omission.NotNull)
 		case word.HasPrefix("DEFAULT", "nextval"):
 			if err := s.takeSequence(ctx, query, c, word); err != nil {
 				return err
@@ -94,10 +95,6 @@ func (s *shaper) shapeColumn(ctx context.Context, query sqlddl.Query, i int) err
 	return nil
 }
 
-func (s *shaper) settleNotNull() {
-	s.source.Omitted = slices.DeleteFunc(slices.Clone(s.source.Omitted), func(text string) bool { return strings.HasPrefix(text, "NOT NULL of ") })
-}
-
 // takeSequence gives a column the default that calls a sequence of MariaDB, if the target has that sequence.
 func (s *shaper) takeSequence(ctx context.Context, query sqlddl.Query, c *sqlddl.Column, word sqltext.Tokens) error {
 	name, _ := word.Group()
@@ -105,7 +102,7 @@ func (s *shaper) takeSequence(ctx context.Context, query sqlddl.Query, c *sqlddl
 	kind, err := sqlconn.FirstValue(query(ctx, "SELECT table_type FROM information_schema.tables WHERE "+thisTable, sequence.Schema, sequence.Name))
 	if kind == "SEQUENCE" {
 		c.Default = "nextval(" + sequence.Quoted(quotes) + ")"
-		sqlddl.Settle(s.source, "default of column "+c.Source.Name)
+		omission.Remove(s.source, omission.Default, c.Source.Name)
 	}
 	return err
 }

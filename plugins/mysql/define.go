@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -49,10 +50,11 @@ func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table)
 	server := familyOf(version)
 	shown, err := showTable(ctx, conn.query, t, server)
 	if isServerError(err, errTableDenied) {
-		d.Omit("primary key, indexes and defaults: the account has privileges only on columns of the table")
+		omission.Add(&d.Definition, plugins.Omission{Kind: omission.PrimaryKey,
+			Text: "primary key, indexes and defaults: the account has privileges only on columns of the table"})
 		for i, c := range columns {
 			if c.has("virtual") || c.has("stored") || c.has("persistent") {
-				d.Declared[i].Omit("expression", becomesPlain)
+				d.Declared[i].Omit(omission.Expression, becomesPlain)
 			}
 		}
 		return d, nil
@@ -82,7 +84,7 @@ func (r *Reader) declaredColumn(from catalogueColumn, isView bool) sqlread.Decla
 	case "enum", "set":
 		if mayHideCharacters(c.Type, c.Collation) {
 			c.Type = ""
-			c.Omit("type", "the server shows the labels of its "+base+" with ?, which may stand for other characters")
+			c.Omit(omission.Type, "the server shows the labels of its "+base+" with ?, which may stand for other characters")
 		}
 	case "float", "double":
 		if isView {
@@ -147,7 +149,7 @@ func setDefault(c *sqlread.DeclaredColumn, value sqltext.Tokens) {
 			return // the reader turns it into NULL
 		}
 		if mayHideCharacters(literal, pick.If(isBytes, "binary", c.Collation)) || isBytes && strings.ContainsFunc(literal, func(r rune) bool { return r > '~' }) {
-			c.Omit("default", "the server does not show it exactly")
+			c.Omit(omission.Default, "the server does not show it exactly")
 			return
 		}
 		d.Literal = new(pick.If(isBytes, base64.StdEncoding.EncodeToString([]byte(literal)), literal))
@@ -162,7 +164,7 @@ func setDefault(c *sqlread.DeclaredColumn, value sqltext.Tokens) {
 			d.Literal = new(string(data))
 		}
 	case name == "nextval":
-		c.Omit("default", "it needs a sequence")
+		c.Omit(omission.Default, "it needs a sequence")
 		return
 	case !isBytes && sqlread.IsNumber(word):
 		d.Literal = &word

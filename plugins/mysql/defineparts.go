@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -100,7 +101,7 @@ func (p *partReader) readColumn(c *sqlread.DeclaredColumn, shown shownColumn) {
 	}
 	c.Attributes = joinClauses(words, " ")
 	if !findClause(shown.attributes, "GENERATED").IsEmpty() {
-		c.Omit("expression", becomesPlain+p.readGeneration(c, shown))
+		c.Omit(omission.Expression, becomesPlain+p.readGeneration(c, shown))
 	}
 }
 
@@ -139,10 +140,10 @@ func isShownExactly(expression sqltext.Tokens) bool {
 func (p *partReader) readCheck(check shownConstraint) {
 	condition, rest := check.declaration.Group()
 	if !isShownExactly(condition) {
-		p.Omit("check constraint %s: the server does not show it exactly", check.name)
+		p.Omit(omission.Check, check.name, "the server does not show it exactly")
 		return
 	}
-	p.Omit("check constraint %s: it needs --with all, and a target that can have it", check.name)
+	p.Omit(omission.Check, check.name, "it needs --with all, and a target that can have it")
 	p.Checks = append(p.Checks, plugins.Check{Name: check.name, Expression: condition.Text(), Columns: p.shown.columnsIn(condition), Attributes: rest.Text()})
 }
 
@@ -150,7 +151,11 @@ func (p *partReader) readCheck(check shownConstraint) {
 func (p *partReader) readIndex(shown shownIndex) {
 	parts, _ := shown.whole.Group()
 	if strings.HasSuffix(parts.Text(), "WITHOUT OVERLAPS") {
-		p.Omit("%s: it has a period", pick.If(shown.kind == "primary", "primary key", "index "+shown.name))
+		if shown.kind == "primary" {
+			p.Omit(omission.PrimaryKey, "", "it has a period")
+		} else {
+			p.Omit(omission.Index, shown.name, "it has a period")
+		}
 		return
 	}
 	p.form.Indexes = append(p.form.Indexes, shown.whole.Text())
@@ -162,9 +167,9 @@ func (p *partReader) readIndex(shown shownIndex) {
 	method := pick.If(isUnique, "", shown.kind)
 	switch {
 	case shown.hasExpression():
-		p.Omit("index %s: it has an expression", shown.name)
+		p.Omit(omission.Index, shown.name, "it has an expression")
 	case !findClause(shown.options, "WITH", "PARSER").IsEmpty():
-		p.Omit("index %s: it has a parser", shown.name)
+		p.Omit(omission.Index, shown.name, "it has a parser")
 	default:
 		p.Indexes = append(p.Indexes, plugins.Index{Name: shown.name, Unique: isUnique, Method: method, Columns: indexColumns(shown)})
 	}

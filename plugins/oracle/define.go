@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -53,7 +54,7 @@ func (o object) defineColumns(ctx context.Context, d *sqlread.TableDefinition) e
 		}
 		switch typeName(read.Type) {
 		case "LONG", "LONG RAW": // a table has only one, and Oracle cannot copy it
-			c.Omit("type", read.Type+" becomes a LOB")
+			c.Omit(omission.Type, read.Type+" becomes a LOB")
 		case "ROWID", "UROWID": // the values have no meaning in another table
 		default:
 			if read.Column.Kind != plugins.KindInvalid {
@@ -62,7 +63,7 @@ func (o object) defineColumns(ctx context.Context, d *sqlread.TableDefinition) e
 		}
 		switch sequence := nextValue().FindStringSubmatch(defaults[c.Name]); {
 		case table.Columns[i].Generated:
-			c.Omit("expression", "a generated column becomes a plain one")
+			c.Omit(omission.Expression, "a generated column becomes a plain one")
 		case sequence != nil:
 			if c.Identity, err = o.identityOf(ctx, sequence[1], sequence[2]); err != nil {
 				return err
@@ -125,11 +126,11 @@ func (o object) defineConstraints(ctx context.Context, d *sqlread.TableDefinitio
 		case kind == "P" && validated == "VALIDATED":
 			d.Key = key.Columns
 		case kind == "P":
-			d.Omit("primary key: the source has not checked it for all rows")
+			d.Omit(omission.PrimaryKey, "", "the source has not checked it for all rows")
 		case validated != "VALIDATED":
-			d.Omit("foreign key %s: the source has not checked it for all rows", key.Name)
+			d.Omit(omission.ForeignKey, key.Name, "the source has not checked it for all rows")
 		case key.Table == "":
-			d.Omit("foreign key %s: the account may not see the table to which it refers", key.Name)
+			d.Omit(omission.ForeignKey, key.Name, "the account may not see the table to which it refers")
 		default:
 			d.ForeignKeys = append(d.ForeignKeys, key)
 		}
@@ -137,7 +138,7 @@ func (o object) defineConstraints(ctx context.Context, d *sqlread.TableDefinitio
 	checks, err := o.query(ctx, "SELECT constraint_name, search_condition FROM all_constraints WHERE owner = :b1 AND table_name = :b2 AND constraint_type = 'C' AND status = 'ENABLED'")
 	for _, row := range checks {
 		if name, isNotNull := strings.CutSuffix(sqlconn.Text(row[1]), `" IS NOT NULL`); !isNotNull || d.Column(strings.TrimPrefix(name, `"`)) == nil {
-			d.Omit("check constraint %s: weft copies no checks", sqlconn.Text(row[0]))
+			d.Omit(omission.Check, sqlconn.Text(row[0]), "weft copies no checks")
 		}
 	}
 	return err
@@ -151,7 +152,7 @@ func (o object) defineIndexes(ctx context.Context, d *sqlread.TableDefinition) e
 		switch {
 		case slices.Equal(from.columns, d.Key):
 		case !slices.Contains([]string{"NORMAL", "NORMAL/REV", "BITMAP"}, from.kind):
-			d.Omit("index %s: it is of the type %s", index.Name, from.kind)
+			d.Omit(omission.Index, index.Name, "it is of the type "+from.kind)
 		default:
 			d.Indexes = append(d.Indexes, index) // a bitmap becomes a B-tree, which parallel writers can fill
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
@@ -160,7 +161,7 @@ func (s *shaper) shapeColumn(ctx context.Context, c *sqlddl.Column) error {
 		}
 		if isThere {
 			c.Collation = form.Collation
-			sqlddl.Settle(s.source, "collation of column "+c.Source.Name)
+			omission.Remove(s.source, omission.Collation, c.Source.Name)
 		}
 	}
 	if err := s.shapeDefault(ctx, c, &form); err != nil {
@@ -191,7 +192,7 @@ func (s *shaper) shapeDefault(ctx context.Context, c *sqlddl.Column, form *colum
 			return err
 		}
 	}
-	sqlddl.Settle(s.source, "default of column "+c.Source.Name)
+	omission.Remove(s.source, omission.Default, c.Source.Name)
 	if c.Default = ""; !isCounted && c.Identity == nil {
 		c.Default, form.Default = form.Default, ""
 	}
@@ -211,7 +212,7 @@ func (s *shaper) addForeignKeys(exact []plugins.ForeignKey) {
 		default:
 			t.ForeignKeys[i].OnDelete, t.ForeignKeys[i].Deferral = k.OnDelete, k.Deferral
 		}
-		sqlddl.Settle(s.source, "foreign key "+k.Name)
+		omission.Remove(s.source, omission.ForeignKey, k.Name)
 	}
 }
 

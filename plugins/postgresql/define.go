@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
@@ -88,7 +89,7 @@ func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table)
 			return nil, err
 		}
 		if filled != nil && kind == ordinaryTable {
-			d.Omit(sqlread.ChildRows)
+			d.Omit(omission.ChildRows, "", "their rows are read as those of the parent")
 		}
 	}
 	var constraints []catalogueConstraint
@@ -169,27 +170,27 @@ func (r *Reader) declaredColumn(from catalogueColumn) sqlread.DeclaredColumn {
 	switch {
 	case from.oid >= firstUserOID, strings.HasPrefix(from.baseType, "reg"): // the values of regclass name objects
 		c.Type = ""
-		c.Omit("type", from.declared+" belongs to the source database, so the values become text")
+		c.Omit(omission.Type, from.declared+" belongs to the source database, so the values become text")
 	case from.baseType != from.declared:
-		c.Omit("type", "the domain "+from.declared+" becomes "+from.baseType)
+		c.Omit(omission.Type, "the domain "+from.declared+" becomes "+from.baseType)
 	}
 	if from.isBuiltInCollation && c.Type != "" && from.oid != oidName {
 		c.Collation = from.collation
 	} else if from.collation != "" && !from.isBuiltInCollation {
-		c.Omit("collation", strings.ReplaceAll(from.collation, `"`, "")+" belongs to the source database")
+		c.Omit(omission.Collation, strings.ReplaceAll(from.collation, `"`, "")+" belongs to the source database")
 	}
 	if codecOf(from.oid).hasSpecialValues && r.special() == specialNull {
 		c.Nulled = "infinity and NaN (specialValue)"
 	}
 	switch {
 	case from.generated:
-		c.Omit("expression", "a generated column becomes a plain one")
+		c.Omit(omission.Expression, "a generated column becomes a plain one")
 	case from.expression == "", strings.HasPrefix(from.expression, "NULL::"), from.sequence() != "":
 	default:
 		c.Default = defaultOf(from.expression, from.oid)
 		if from.needsObject {
 			if c.Default.Expression = ""; c.Default.Literal == nil {
-				c.Omit("default", from.expression+" needs an object of the source database")
+				c.Omit(omission.Default, from.expression+" needs an object of the source database")
 			}
 		}
 	}
@@ -258,7 +259,7 @@ func (s *session) readIdentity(ctx context.Context, c catalogueColumn, into *sql
 	var grant string
 	sqlconn.Scan(row, &sequence, &grant, &identity.Step)
 	if grant != "" {
-		into.Omit("counter", sqlconn.UnreadableCounter(grant))
+		into.Omit(omission.Sequence, sqlconn.UnreadableCounter(grant))
 		return nil
 	}
 	next, err := s.queryRow(ctx, fmt.Sprintf("SELECT last_value::numeric + CASE WHEN is_called THEN %d ELSE 0 END FROM %s", identity.Step, sequence))
@@ -274,18 +275,18 @@ func addIndex(d *sqlread.TableDefinition, from catalogueIndex, table *printedTab
 	printed := table.index(from.Name)
 	switch key := sqlddl.ColumnsOf(from.Index); {
 	case slices.Contains(key, ""):
-		d.Omit("index %s: it has an expression", from.Name)
+		d.Omit(omission.Index, from.Name, "it has an expression")
 	case from.exclusion:
-		d.Omit("index %s: it is an exclusion constraint", from.Name)
+		d.Omit(omission.Index, from.Name, "it is an exclusion constraint")
 	case from.primary:
 		d.Key = key
 		return
 	case from.partial:
-		d.Omit("index %s: it has a condition", from.Name)
+		d.Omit(omission.Index, from.Name, "it has a condition")
 	case from.hasOwnOrder:
-		d.Omit("index %s: it has its own operator class or collation", from.Name)
+		d.Omit(omission.Index, from.Name, "it has its own operator class or collation")
 	case from.hasOptions:
-		d.Omit("index %s: it is copied without INCLUDE and its rules for NULLS", from.Name)
+		d.Omit(omission.Index, from.Name, "it is copied without INCLUDE and its rules for NULLS")
 		d.Indexes = append(d.Indexes, from.Index)
 	default:
 		if d.Indexes = append(d.Indexes, from.Index); printed.Options == "" {
@@ -310,7 +311,7 @@ func addChecks(d *sqlread.TableDefinition, table *printedTable) {
 		if k.Type != "c" || k.Condition == "" { // one that was dropped meanwhile has none
 			continue
 		}
-		d.Omit("check constraint %s: it needs --with all, and a target that can have it", k.Name)
+		d.Omit(omission.Check, k.Name, "it needs --with all, and a target that can have it")
 		d.Checks = append(d.Checks, plugins.Check{Name: k.Name, Expression: asWritten(k.Condition), Columns: k.Columns,
 			Attributes: strings.TrimSpace(pick.If(k.IsNotInherited, "NO INHERIT ", "") + validityOf(k.IsValid, k.IsEnforced))})
 	}
@@ -336,14 +337,14 @@ func addForeignKey(d *sqlread.TableDefinition, from catalogueConstraint, names m
 		OnDelete: referentialActions[from.OnDelete], OnUpdate: referentialActions[from.OnUpdate], Deferral: from.clause()}
 	switch {
 	case from.HasPeriod:
-		d.Omit("foreign key %s: it has a PERIOD", from.Name)
+		d.Omit(omission.ForeignKey, from.Name, "it has a PERIOD")
 		return nil
 	case !from.Valid, d.Repeats != "":
-		d.Omit("foreign key %s: the source has not checked it for all rows", from.Name)
+		d.Omit(omission.ForeignKey, from.Name, "the source has not checked it for all rows")
 		d.UncheckedKeys = append(d.UncheckedKeys, key)
 	default:
 		if from.Match == "f" {
-			d.Omit("foreign key %s: it is copied without MATCH FULL", from.Name)
+			d.Omit(omission.ForeignKey, from.Name, "it is copied without MATCH FULL")
 		}
 		for i, name := range key.Columns {
 			if c := d.Column(name); c != nil && c.Type != from.Types[i] {

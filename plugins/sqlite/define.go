@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -35,7 +36,7 @@ func defineTable(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Table
 		return d, err
 	}
 	if hasWord(statement, "CHECK") {
-		d.Omit("check constraints: weft copies no checks")
+		omission.Add(&d.Definition, omission.Note("check constraints: weft copies no checks"))
 	}
 	clauses := clausesOf(statement)
 	for _, clause := range clauses {
@@ -83,7 +84,7 @@ func addColumns(ctx context.Context, query sqldriver.QueryFunc, d *sqlread.Table
 			c.Type = from.declared
 		}
 		if from.isGenerated {
-			c.Omit("expression", "a generated column becomes a plain one")
+			c.Omit(omission.Expression, "a generated column becomes a plain one")
 		}
 		d.Declared = append(d.Declared, c)
 	}
@@ -121,7 +122,7 @@ func addCollation(c *sqlread.DeclaredColumn, collation string) {
 	case "NOCASE", "RTRIM":
 		c.Collation = collation
 	default:
-		c.Omit("collation", collation+" belongs to the application of the source")
+		c.Omit(omission.Collation, collation+" belongs to the application of the source")
 	}
 }
 
@@ -131,15 +132,15 @@ func addIndex(d *sqlread.TableDefinition, from index) {
 		index.Name = d.Name + "_" + strings.Join(from.columns, "_") + "_key"
 	}
 	if !from.isPlain() {
-		d.Omit("index %s: it has a condition or an expression", index.Name)
+		d.Omit(omission.Index, index.Name, "it has a condition or an expression")
 		return
 	}
 	for i, name := range from.columns {
 		if own := d.Column(name); own == nil || !strings.EqualFold(from.collations[i], cmp.Or(own.Collation, "BINARY")) {
 			if from.isPrimary {
-				d.Omit("primary key: it is copied without its collation")
+				d.Omit(omission.PrimaryKey, "", "it is copied without its collation")
 			} else {
-				d.Omit("index %s: it has its own collation", index.Name)
+				d.Omit(omission.Index, index.Name, "it has its own collation")
 			}
 			return
 		}
@@ -175,7 +176,7 @@ func addForeignKeys(ctx context.Context, query sqldriver.QueryFunc, d *sqlread.T
 			key.Deferral = sqlddl.Deferred
 		}
 		if slices.Contains(key.References, "") {
-			d.Omit("foreign key %s: table %s or its column does not exist", key.Name, key.Table)
+			d.Omit(omission.ForeignKey, key.Name, "table "+key.Table+" or its column does not exist")
 		} else {
 			d.ForeignKeys = append(d.ForeignKeys, key)
 		}

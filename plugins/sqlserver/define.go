@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -47,7 +48,7 @@ func defineTable(ctx context.Context, run sqldriver.QueryFunc, t sqlconn.Table) 
 	var objectType string
 	var checks int
 	if sqlconn.Scan(row, &d.Schema, &d.Name, &objectType, &d.Comment, &checks); checks > 0 {
-		d.Omit("check constraints: weft copies no checks")
+		omission.Add(&d.Definition, omission.Note("check constraints: weft copies no checks"))
 	}
 	if err := defineColumns(ctx, run, t, d); err != nil || objectType != "U" {
 		return d, err
@@ -69,12 +70,12 @@ func defineColumns(ctx context.Context, run sqldriver.QueryFunc, t sqlconn.Table
 		switch {
 		case from.typ.is("timestamp"):
 			c.Type = "binary(8)"
-			c.Omit("type", "a rowversion becomes binary(8)")
+			c.Omit(omission.Type, "a rowversion becomes binary(8)")
 		case from.typ.is("sql_variant"), strings.HasPrefix(c.Type, "["): // the second is a type of the CLR
-			c.Omit("type", "the values of "+c.Type+" lose their type")
+			c.Omit(omission.Type, "the values of "+c.Type+" lose their type")
 			c.Type = ""
 		case from.generated:
-			c.Omit("expression", "a generated column becomes a plain one")
+			c.Omit(omission.Expression, "a generated column becomes a plain one")
 		}
 		d.Declared = append(d.Declared, c)
 	}
@@ -101,7 +102,7 @@ func defineColumns(ctx context.Context, run sqldriver.QueryFunc, t sqlconn.Table
 // setDefault reads a default as the catalogue has it: ((0)), (N'a'), (getdate()).
 func setDefault(c *sqlread.DeclaredColumn, expression string) {
 	if strings.HasPrefix(expression, "(NEXT VALUE FOR") {
-		c.Omit("default", "it needs a sequence")
+		c.Omit(omission.Default, "it needs a sequence")
 		return
 	}
 	c.Default = sqlread.StandardDefault(expression, "GETDATE()", "GETUTCDATE()", "SYSDATETIME()", "SYSUTCDATETIME()", "SYSDATETIMEOFFSET()")
@@ -127,12 +128,12 @@ func defineIndexes(ctx context.Context, run sqldriver.QueryFunc, t sqlconn.Table
 		case from.primary:
 			d.Key = from.columns
 		case !from.isBTree:
-			d.Omit("index %s: it is no B-tree", index.Name)
+			d.Omit(omission.Index, index.Name, "it is no B-tree")
 		case from.filtered:
-			d.Omit("index %s: it has a condition", index.Name)
+			d.Omit(omission.Index, index.Name, "it has a condition")
 		default:
 			if from.hasIncluded {
-				d.Omit("index %s: it is copied without INCLUDE", index.Name)
+				d.Omit(omission.Index, index.Name, "it is copied without INCLUDE")
 			}
 			d.Indexes = append(d.Indexes, index)
 		}
@@ -153,9 +154,9 @@ func defineForeignKeys(ctx context.Context, run sqldriver.QueryFunc, t sqlconn.T
 		key.OnDelete, key.OnUpdate = sqlread.ReferentialAction(key.OnDelete), sqlread.ReferentialAction(key.OnUpdate)
 		switch {
 		case isUnchecked:
-			d.Omit("foreign key %s: the source has not checked it for all rows", key.Name)
+			d.Omit(omission.ForeignKey, key.Name, "the source has not checked it for all rows")
 		case key.Table == "":
-			d.Omit("foreign key %s: the account may not see the table to which it refers", key.Name)
+			d.Omit(omission.ForeignKey, key.Name, "the account may not see the table to which it refers")
 		default:
 			d.ForeignKeys = append(d.ForeignKeys, key)
 		}

@@ -112,7 +112,8 @@ func (h *Reader) Define(ctx context.Context) (*plugins.Definition, error) {
 	}
 	d := *source
 	d.ChangeKey = source.Key
-	d.Key, d.Indexes, d.ForeignKeys, d.Omitted = nil, nil, nil, nil
+	d.Key, d.Indexes, d.ForeignKeys = nil, nil, nil
+	d.Omitted, d.Omissions = nil, nil
 	d.Checks, d.OtherIndexes, d.Options, d.Partitioning = nil, nil, "", ""
 	d.Columns = make([]plugins.ColumnDefinition, len(source.Columns)+len(historyColumns))
 	for i, c := range source.Columns {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -192,10 +193,8 @@ func (j *Job) SourceSequences() (sequences []sqlconn.Counter) {
 			continue
 		}
 		sequence := sqlconn.Counter{Column: j.Setup.Columns[i].Name, Next: c.Identity.Next, Step: c.Identity.Step}
-		for _, text := range definition.Omitted {
-			if why, ok := strings.CutPrefix(text, "counter of column "+sequence.Column+": "); ok {
-				sequence.Unreadable = why
-			}
+		if unreadable, ok := omission.Find(definition, omission.Sequence, sequence.Column); ok {
+			sequence.Unreadable = unreadable.Why
 		}
 		sequences = append(sequences, sequence)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltranslate"
+	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -335,7 +336,7 @@ func (d *designer) addAttributes() {
 	for i := range d.table.Columns {
 		c, declared := &d.table.Columns[i], d.source.Columns[i]
 		if c.IsCustom {
-			d.settle("type of column " + c.Source.Name)
+			omission.Remove(&d.source, omission.Type, c.Source.Name)
 		}
 		kind := d.dialect.Parse(c.ValueType()).Kind
 		mayBeEmpty := c.Source.Kind == plugins.KindString || c.Source.Kind == plugins.KindBytes
@@ -457,26 +458,24 @@ func (d *designer) addForeignKeys() {
 	}
 }
 
-// omittedParts tells by its first words which part of createWith a line of Definition.Omitted concerns.
-var omittedParts = map[string]string{"primary key": WithKey, "index ": WithIndexes, "foreign key ": WithForeignKeys, "default of": WithDefaults,
-	"NOT NULL of": WithNotNull, "counter of": WithIdentity}
+// omittedParts has the value of createWith that asks for each kind of omitted object.
+var omittedParts = map[omission.Kind]string{omission.PrimaryKey: WithKey, omission.Index: WithIndexes, omission.ForeignKey: WithForeignKeys,
+	omission.Default: WithDefaults, omission.NotNull: WithNotNull, omission.Sequence: WithIdentity}
 
+// reportOmitted names what the job asks for, and the table does not get.
 func (d *designer) reportOmitted() {
-	for _, text := range d.source.Omitted {
-		severity, wanted := plugins.Note, d.sameSystem || !strings.HasPrefix(text, "collation of")
-		if d.sameSystem && strings.HasPrefix(text, "type of") || strings.HasPrefix(text, "column ") {
+	for _, o := range omission.All(&d.source) {
+		part, isPart := omittedParts[o.Kind]
+		if isPart && !d.With(part) || o.Kind == omission.Collation && !d.sameSystem {
+			continue
+		}
+		losesPart := isPart && o.Kind != omission.NotNull // most columns of dates in MySQL lose NOT NULL
+		losesType := o.Kind == omission.Type && d.sameSystem
+		severity := plugins.Note
+		if losesPart || losesType || o.Kind == omission.Column {
 			severity = plugins.Warn
 		}
-		for prefix, part := range omittedParts {
-			if strings.HasPrefix(text, prefix) {
-				if wanted = d.With(part); part != WithNotNull { // it concerns most columns of dates in MySQL
-					severity = plugins.Warn
-				}
-			}
-		}
-		if wanted {
-			d.report(plugins.Finding{Severity: severity, Text: "not copied: " + text})
-		}
+		d.report(plugins.Finding{Severity: severity, Text: "not copied: " + o.Text})
 	}
 }
 

@@ -3,7 +3,6 @@ package sqlddl
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
@@ -69,9 +68,6 @@ func (d *designer) shape(ctx context.Context, query Query) error {
 	}
 	if isFolded {
 		d.report(Warning("--writer names=keep keeps them", "names of the table lose the upper case that they have in the source"))
-	}
-	if t.Partitioning != "" {
-		d.source.Omitted = slices.DeleteFunc(slices.Clone(d.source.Omitted), func(text string) bool { return strings.HasPrefix(text, "partition") })
 	}
 	found, err := d.dialect.(Shaper).Shape(ctx, query, t, &d.source)
 	d.report(found...)

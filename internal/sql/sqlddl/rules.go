@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/omission"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -42,12 +44,16 @@ func (r Rule) IsNotValid() bool { return strings.HasSuffix(r.Attributes, NotVali
 // ComparesRows reports whether one row can make the rule refuse another.
 func (r Rule) ComparesRows() bool { return r.Unique || r.Kind == RuleConstraint }
 
-// String names the rule as a line of plugins.Definition.Omitted does.
+// String names the rule for messages, as in "check constraint c".
 func (r Rule) String() string {
 	if r.Kind == RuleCheck {
 		return "check constraint " + r.Name
 	}
 	return "index " + r.Name
+}
+
+func (r Rule) omissionKind() omission.Kind {
+	return pick.If(r.Kind == RuleCheck, omission.Check, omission.Index)
 }
 
 // RuleKeeper is a Dialect whose tables can have rules, generated columns and custom types. Its Inspect returns the Kind
@@ -167,7 +173,7 @@ func (d *designer) whyUnlike(i int) string {
 		return fmt.Sprintf("column %q has another type in the target", c.Name)
 	case c.Name != c.Source.Name:
 		return fmt.Sprintf("column %q has another name in the target", c.Source.Name)
-	case c.Collation == "" && (d.Definition.Columns[i].Collation != "" || d.omits("collation of column "+c.Source.Name)):
+	case c.Collation == "" && (d.Definition.Columns[i].Collation != "" || omission.Has(&d.source, omission.Collation, c.Source.Name)):
 		return fmt.Sprintf("column %q has another collation in the target", c.Name)
 	}
 	return ""
@@ -202,7 +208,7 @@ func (d *designer) addGenerated(ctx context.Context, query Query) (err error) {
 				return err
 			}
 		}
-		d.settle("expression of column " + c.Source.Name)
+		omission.Remove(&d.source, omission.Expression, c.Source.Name)
 		if why != "" {
 			d.report(Warning("", "generated column %q becomes a plain one: %s", c.Name, why))
 			continue
@@ -224,7 +230,7 @@ func (d *designer) addRules() {
 
 // addRule takes a rule with the reader's names of its columns.
 func (d *designer) addRule(r Rule) {
-	subject, read := r.String(), r.Columns
+	subject, sourceName, read := r.String(), r.Name, r.Columns
 	r.Columns = d.targetNames(read)
 	if r.Kind == RuleCheck {
 		r.Name = d.objectName(r.Name, "chk", r.Columns, d.traits.CheckNamesInSchema)
@@ -242,23 +248,11 @@ func (d *designer) addRule(r Rule) {
 	case len(r.Columns) < len(read):
 	case hasTwin && (why != "" || !d.mayRenew() && slices.ContainsFunc(d.Known.design().Indexes, isPlainTwin)):
 	case why != "":
-		d.settle(subject)
+		omission.Remove(&d.source, r.omissionKind(), sourceName)
 		d.report(Warning("", "%s is not copied: %s", subject, why))
 	default:
-		d.settle(subject)
+		omission.Remove(&d.source, r.omissionKind(), sourceName)
 		d.table.Indexes = slices.DeleteFunc(d.table.Indexes, isPlainTwin)
 		d.table.Rules = append(d.table.Rules, r)
 	}
-}
-
-// omits reports whether a line of the definition's Omitted has this subject.
-func (d *designer) omits(subject string) bool {
-	return slices.ContainsFunc(d.source.Omitted, func(text string) bool { return strings.HasPrefix(text, subject+":") })
-}
-
-func (d *designer) settle(subject string) { Settle(&d.source, subject) }
-
-// Settle removes the lines of Omitted about a subject, such as "index i", because the design has dealt with it.
-func Settle(d *plugins.Definition, subject string) {
-	d.Omitted = slices.DeleteFunc(slices.Clone(d.Omitted), func(text string) bool { return strings.HasPrefix(text, subject+":") })
 }

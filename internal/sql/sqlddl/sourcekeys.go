@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -11,7 +12,7 @@ import (
 var sourceTexts = map[string]struct {
 	padsChar          bool // values of the type char have trailing spaces, which comparisons ignore
 	isBinaryByDefault bool // exactly the columns without a collation are case-sensitive
-	omitsCaseless     bool // collations that ignore case are not built in, so Definition.Omitted has them
+	omitsCaseless     bool // collations that ignore case are not built in, so the definition omits them
 }{
 	"postgresql": {padsChar: true, omitsCaseless: true},
 	"oracle":     {padsChar: true, isBinaryByDefault: true},
@@ -37,9 +38,8 @@ func IsCaseSensitive(source *plugins.Definition, columns []plugins.Column, i int
 	case columns[i].Kind != plugins.KindString:
 		return false
 	case texts.omitsCaseless:
-		omitted := "collation of column " + columns[i].Name + ":"
-		return (declared == "text" || strings.HasPrefix(declared, "character")) &&
-			!slices.ContainsFunc(source.Omitted, func(text string) bool { return strings.HasPrefix(text, omitted) })
+		isText := declared == "text" || strings.HasPrefix(declared, "character")
+		return isText && !omission.Has(source, omission.Collation, columns[i].Name)
 	case texts.isBinaryByDefault:
 		return collation == ""
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltranslate"
+	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -100,8 +101,13 @@ func (d *designer) translateEnum(ctx context.Context, query Query, dialect Trans
 }
 
 func (d *designer) refuseTranslation(subject, why string) {
-	d.settle(subject)
 	d.report(Warning("", "%s%s%s", subject, NotTranslated, why))
+}
+
+// refuseRule reports why a check or an index is not translated. That warning takes the place of the omission.
+func (d *designer) refuseRule(r Rule, why error) {
+	omission.Remove(&d.source, r.omissionKind(), r.Name)
+	d.refuseTranslation(r.String(), why.Error())
 }
 
 // translateRules follows chooseTypes. It puts the words of the target into the designer's copy of the definition.
@@ -124,7 +130,7 @@ func (d *designer) translateRules() {
 	for _, check := range d.Definition.Checks {
 		condition, err := t.Check(check)
 		if err != nil {
-			d.refuseTranslation(Rule{Kind: RuleCheck, Name: check.Name}.String(), err.Error())
+			d.refuseRule(Rule{Kind: RuleCheck, Name: check.Name}, err)
 			continue
 		}
 		d.source.Checks = append(d.source.Checks, plugins.Check{Name: check.Name, Expression: condition, Columns: check.Columns})
@@ -143,14 +149,13 @@ func (d *designer) mayRefuseNull(i int) bool {
 		return true
 	}
 	kind := d.Columns[i].Kind
-	return kind >= plugins.KindDate && kind <= plugins.KindTimestamp &&
-		slices.ContainsFunc(d.Definition.Omitted, func(text string) bool { return strings.HasPrefix(text, "NOT NULL of") })
+	return kind >= plugins.KindDate && kind <= plugins.KindTimestamp && omission.HasKind(d.Definition, omission.NotNull)
 }
 
 func (d *designer) translateIndex(index plugins.OtherIndex) {
 	text, isWeaker, err := d.translation.Index(index)
 	if err != nil {
-		d.refuseTranslation(Rule{Kind: RuleIndex, Name: index.Name}.String(), err.Error())
+		d.refuseRule(Rule{Kind: RuleIndex, Name: index.Name}, err)
 		return
 	}
 	if isWeaker && d.IsNew {

@@ -2,7 +2,6 @@ package sqlread
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -11,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -44,21 +44,18 @@ type DeclaredColumn struct {
 	Hidden bool
 	// Nulled says which values the reader turns into NULL; "" for none.
 	Nulled string
-	// Omitted is added to that of the Definition if the job reads the column.
-	Omitted []string
+	// Omissions are added to the Definition if the job reads the column.
+	Omissions []plugins.Omission
 }
 
-// ChildRows is the line of Definition.Omitted for a table that is read with rows of tables that inherit from it.
-const ChildRows = "child tables: their rows are read as those of the parent"
-
-// Omit notes something of the table that a Definition cannot express.
-func (d *TableDefinition) Omit(format string, args ...any) {
-	d.Omitted = append(d.Omitted, fmt.Sprintf(format, args...))
+// Omit notes an object of the table that a Definition cannot express.
+func (d *TableDefinition) Omit(kind omission.Kind, name, why string) {
+	omission.Add(&d.Definition, omission.New(kind, name, why))
 }
 
-// Omit notes a part of the column, such as "default", that a Definition cannot express.
-func (c *DeclaredColumn) Omit(part, why string) {
-	c.Omitted = append(c.Omitted, fmt.Sprintf("%s of column %s: %s", part, c.Name, why))
+// Omit notes a part of the column, such as omission.Default, that a Definition cannot express.
+func (c *DeclaredColumn) Omit(kind omission.Kind, why string) {
+	c.Omissions = append(c.Omissions, omission.New(kind, c.Name, why))
 }
 
 // Column returns the column of that name; nil if there is none.
@@ -121,7 +118,7 @@ func (r *Reader) DefineEach(ctx context.Context) (each []*plugins.Definition, _ 
 func (s SQL) mergeDefinition(all, next *TableDefinition) {
 	all.Repeats = "the job reads several tables, and each has its own"
 	for _, key := range all.ForeignKeys {
-		all.Omit("foreign key %s: the job reads several tables", key.Name)
+		all.Omit(omission.ForeignKey, key.Name, "the job reads several tables")
 	}
 	all.ForeignKeys = nil
 	for i := range all.Declared {
@@ -153,6 +150,7 @@ func (j Job) project(whole *TableDefinition, columns []plugins.Column) *plugins.
 	d.Columns = make([]plugins.ColumnDefinition, len(columns))
 	delivered := make(map[string]string, len(columns)) // the reader's name of each declared column
 	nulled := map[string][]string{}
+	var omitted []plugins.Omission
 	for i, origin := range j.Origins(Split{}, columns) {
 		at := slices.IndexFunc(whole.Declared, func(c DeclaredColumn) bool { return c.Name == origin })
 		if at < 0 {
@@ -166,7 +164,7 @@ func (j Job) project(whole *TableDefinition, columns []plugins.Column) *plugins.
 			c.Identity, c.Attributes = nil, ""
 		} else {
 			delivered[c.Name] = columns[i].Name
-			d.Omitted = append(d.Omitted, c.Omitted...)
+			omitted = append(omitted, c.Omissions...)
 		}
 		if c.NotNull && c.Nulled != "" {
 			c.NotNull = false
@@ -180,13 +178,14 @@ func (j Job) project(whole *TableDefinition, columns []plugins.Column) *plugins.
 		d.Columns[i] = c.ColumnDefinition
 	}
 	for _, values := range slices.Sorted(maps.Keys(nulled)) {
-		d.Omitted = append(d.Omitted, fmt.Sprintf("NOT NULL of %s: the reader turns %s into NULL", sqlconn.ShortList(nulled[values]), values))
+		omitted = append(omitted, omission.New(omission.NotNull, sqlconn.ShortList(nulled[values]), "the reader turns "+values+" into NULL"))
 	}
 	for _, c := range whole.Declared {
 		if c.Hidden && j.Column.All() && delivered[c.Name] == "" {
-			d.Omitted = append(d.Omitted, "column "+c.Name+": it is invisible, so only a job that lists it in column reads it")
+			omitted = append(omitted, omission.New(omission.Column, c.Name, "it is invisible, so only a job that lists it in column reads it"))
 		}
 	}
+	omission.Add(&d, omitted...)
 	projectKeys(&d, delivered)
 	for _, c := range whole.Declared {
 		if delivered[c.Name] != c.Name {
@@ -210,7 +209,7 @@ func (d *TableDefinition) dropUniqueness() {
 	for i := range d.Indexes {
 		if index := &d.Indexes[i]; index.Unique {
 			index.Unique, index.IsConstraint, index.Deferral = false, false, ""
-			d.Omit("index %s: it is not unique, because %s", index.Name, d.Repeats)
+			d.Omit(omission.Index, index.Name, "it is not unique, because "+d.Repeats)
 		}
 	}
 	if len(d.Key) > 0 {
@@ -218,7 +217,7 @@ func (d *TableDefinition) dropUniqueness() {
 		for _, name := range d.Key {
 			index.Columns = append(index.Columns, plugins.IndexColumn{Name: name})
 		}
-		d.Omit("primary key: it may repeat, because %s", d.Repeats)
+		d.Omit(omission.PrimaryKey, "", "it may repeat, because "+d.Repeats)
 		d.Key, d.Indexes = nil, append(d.Indexes, index)
 	}
 	for i := range d.Declared {
@@ -228,18 +227,18 @@ func (d *TableDefinition) dropUniqueness() {
 
 // projectKeys gives the columns of keys and indexes the reader's names. It omits those that need another column.
 func projectKeys(d *plugins.Definition, delivered map[string]string) {
-	rename := func(what string, names []string) []string {
+	rename := func(kind omission.Kind, object string, names []string) []string {
 		list := make([]string, len(names))
 		for i, name := range names {
 			if list[i] = delivered[name]; list[i] == "" {
-				d.Omitted = append(d.Omitted, fmt.Sprintf("%s: the job does not read its column %s", what, name))
+				omission.Add(d, omission.New(kind, object, "the job does not read its column "+name))
 				return nil
 			}
 		}
 		return list
 	}
 	if len(d.Key) > 0 {
-		d.Key = rename("primary key", d.Key)
+		d.Key = rename(omission.PrimaryKey, "", d.Key)
 	}
 	indexes, keys := d.Indexes, d.ForeignKeys
 	d.Indexes, d.ForeignKeys = nil, nil
@@ -248,7 +247,7 @@ func projectKeys(d *plugins.Definition, delivered map[string]string) {
 		for _, c := range index.Columns {
 			names = append(names, c.Name)
 		}
-		if names = rename("index "+index.Name, names); names != nil {
+		if names = rename(omission.Index, index.Name, names); names != nil {
 			for i, name := range names {
 				index.Columns[i].Name = name
 			}
@@ -256,7 +255,7 @@ func projectKeys(d *plugins.Definition, delivered map[string]string) {
 		}
 	}
 	for _, key := range keys {
-		if key.Columns = rename("foreign key "+key.Name, key.Columns); key.Columns != nil {
+		if key.Columns = rename(omission.ForeignKey, key.Name, key.Columns); key.Columns != nil {
 			d.ForeignKeys = append(d.ForeignKeys, key)
 		}
 	}

@@ -1,7 +1,6 @@
 package sqlsync
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -9,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -101,11 +101,10 @@ func (sy *Syncer) warnOfOwnColumns(t *sqldb.Table, target []plugins.Column) (fou
 
 // checkGenerated refuses a column that only the target computes, because it cannot take the values of the source.
 func (sy *Syncer) checkGenerated(t *sqldb.Table, target []plugins.Column) (found []plugins.Finding) {
-	omitted := cmp.Or(sy.Setup.Definition, &plugins.Definition{}).Omitted
 	for i, written := range target {
-		name := sy.Setup.Columns[i].Name
-		isComputed := slices.ContainsFunc(omitted, func(text string) bool { return strings.HasPrefix(text, "expression of column "+name+":") })
-		if c, _ := t.Column(written.Name); c.Generated && written.SourceType != sqldb.NotWritten && !isComputed {
+		c, _ := t.Column(written.Name)
+		isComputedInTarget := c.Generated && written.SourceType != sqldb.NotWritten
+		if isComputedInTarget && !omission.Has(sy.Setup.Definition, omission.Expression, sy.Setup.Columns[i].Name) {
 			found = append(found, sqlddl.Failure("make it a plain column, or leave it out with --drop",
 				"table %s computes column %q, so it cannot get the values of the source", t, c.Name))
 		}

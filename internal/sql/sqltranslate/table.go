@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -176,8 +177,7 @@ func hasSimpleCase(locale string) bool {
 func (t *Table) equalityOf(i int) equality {
 	collation := t.Source.Columns[i].Collation
 	if t.toMySQL() { // only a collation that the database defines can ignore differences
-		subject := "collation of column " + t.Columns[i].Source.Name + ":"
-		return pick.If(slices.ContainsFunc(t.Source.Omitted, func(line string) bool { return strings.HasPrefix(line, subject) }), loose, exact)
+		return pick.If(omission.Has(t.Source, omission.Collation, t.Columns[i].Source.Name), loose, exact)
 	}
 	return equalityOfMySQL(collation)
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlmigrate"
-	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -19,8 +19,8 @@ import (
 // would change their table, and the parent's key would not find those that a child already has. Merger.Refuse refuses
 // any sync into a parent.
 func (m *Mapper) checkChildren(t *sqldb.Table) []plugins.Finding {
-	source := m.Setup.Definition
-	if t.Child == "" || m.Config.Syncs() || source == nil || !m.IsNativeJob() || !slices.Contains(source.Omitted, sqlread.ChildRows) {
+	copiesIntoParent := t.Child != "" && m.IsNativeJob() && !m.Config.Syncs()
+	if !copiesIntoParent || !omission.HasKind(m.Setup.Definition, omission.ChildRows) {
 		return nil
 	}
 	return []plugins.Finding{sqlddl.Failure(`copy each table of the family on its own, the parent first, with --reader only=true; in a job, "only": true`,
