@@ -27,15 +27,15 @@ func (c ErrorClass) Wrap(op string, err error) error {
 }
 
 // WrapError adds the operation and the class to err. nil stays nil, and an error that has a class
-// keeps it.
+// keeps it. errors.Is and errors.As find in the result all that they find in err.
 func WrapError(op string, err error, classify func(error) ErrorClass) error {
 	var classed *plugins.Error
 	switch {
 	case err == nil:
 		return nil
 	case errors.As(err, &classed) && classed.Op == "":
-		named := *classed
-		named.Op = op
+		named := *classed // classed may be a sentinel, which must not change
+		named.Op, named.Err = op, causeOfCopy{classed.Err, err}
 		return &named
 	case classed != nil:
 		return err
@@ -46,6 +46,16 @@ func WrapError(op string, err error, classify func(error) ErrorClass) error {
 	}
 	return classify(err).Wrap(op, err)
 }
+
+// causeOfCopy is the cause in the copy of a plugins.Error. It prints as the cause alone, but matches the original too.
+type causeOfCopy struct {
+	error
+	original error
+}
+
+func (c causeOfCopy) Unwrap() error        { return errors.Unwrap(c.error) }
+func (c causeOfCopy) Is(target error) bool { return errors.Is(c.original, target) }
+func (c causeOfCopy) As(target any) bool   { return errors.As(c.original, target) }
 
 // Fatal returns an error that no retry cures. If op is empty, the caller adds it.
 func Fatal(op string, reason plugins.Reason, hint, format string, args ...any) error {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"strings"
 
@@ -83,9 +82,6 @@ func (db *Database) SwapRecord(ctx context.Context, change plugins.RecordChange)
 			return err
 		})
 	})
-	if errors.Is(err, plugins.ErrRecordChanged) { // WrapError would return a copy, which the caller could not recognize
-		return err
-	}
 	return db.System.WrapError("store the record in "+SyncedTable, err)
 }
 
