@@ -141,8 +141,6 @@ func (d ddl) fitKeys(t *sqlddl.Table) []plugins.Finding {
 		if c := &t.Columns[i]; room[c.Name] > 0 {
 			c.Type = pick.If(c.Type == "longblob", fmt.Sprintf("varbinary(%d)", room[c.Name]), fmt.Sprintf("varchar(%d)", room[c.Name]/4))
 			c.IsNarrowed = true
-			found = append(found, plugins.Finding{Severity: plugins.Note, Key: "types", Hint: "the setting types chooses another length",
-				Text: fmt.Sprintf("column %q becomes %s, because it is part of a key", c.Name, c.Type)})
 		}
 	}
 	return found

@@ -86,26 +86,25 @@ func columnDefinition(c sqldb.TargetColumn, sql string, counter *plugins.Identit
 // refuseStaging returns an error if DELETE and INSERT ... SELECT cannot replace the rows of
 // the table.
 func refuseStaging(ctx context.Context, c sqldb.Conn, target sqlconn.Table) error {
-	const hint = "use mode direct"
 	o, err := resolve(ctx, c.Query, target)
 	if err == nil {
-		err = o.refuseChildren(ctx, hint)
+		err = o.refuseChildren(ctx)
 	}
 	if err == nil {
-		err = o.refuseUncopyable(ctx, hint)
+		err = o.refuseUncopyable(ctx, "use mode direct")
 	}
 	return wrapError("prepare the staging of "+target.String(), err)
 }
 
 // refuseChildren returns an error if an enabled foreign key points to the table.
-func (o object) refuseChildren(ctx context.Context, hint string) error {
+func (o object) refuseChildren(ctx context.Context) error {
 	rows, err := o.query(ctx, "SELECT r.table_name, r.constraint_name FROM all_constraints k JOIN all_constraints r ON r.r_owner = k.owner AND r.r_constraint_name = k.constraint_name "+
 		"WHERE k.owner = :b1 AND k.table_name = :b2 AND r.status = 'ENABLED'")
 	if err != nil {
 		return err
 	}
 	if len(rows) > 0 {
-		return misconfigured(hint, "table %s has a foreign key that points to it: %s", sqlconn.Text(rows[0][0]), sqlconn.Text(rows[0][1]))
+		return misconfigured(sqldb.Parents{}.ReplaceHint(), "table %s has a foreign key that points to it: %s", sqlconn.Text(rows[0][0]), sqlconn.Text(rows[0][1]))
 	}
 	return nil
 }

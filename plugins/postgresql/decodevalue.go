@@ -43,11 +43,11 @@ const (
 )
 
 const specialAdvice = "--reader specialValue=null reads it as NULL. " +
-	"A database keeps it with --type 'column COLUMN=text' (ClickHouse: String, Iceberg: string)"
+	"A database keeps it with --type 'column %s=text' (ClickHouse: String, Iceberg: string)"
 
 var refusals = map[decodeResult]sqlread.Refusal{
 	notUTF8:      {Code: plugins.RowEncoding, Text: "the bytes are no UTF-8 text"},
-	specialValue: {Code: plugins.RowConversion, Text: "infinity or NaN, which specialValue: error refuses", Advice: specialAdvice},
+	specialValue: {Code: plugins.RowConversion, Text: "infinity or NaN, which specialValue: error refuses", AdviceFormat: specialAdvice},
 	outOfRange:   {Code: plugins.RowOverflow, Text: "a time beyond the year 294246"},
 }
 

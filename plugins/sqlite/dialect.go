@@ -77,6 +77,6 @@ func refuseStaging(ctx context.Context, c sqldb.Conn, target sqlconn.Table) erro
 	if err != nil || len(rows) == 0 {
 		return err
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "prepare the staging of " + target.String(), Hint: "use mode direct",
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "prepare the staging of " + target.String(), Hint: sqldb.Parents{}.ReplaceHint(),
 		Err: fmt.Errorf("table %s has a foreign key that points to it", *rows[0][0])}
 }

@@ -19,15 +19,15 @@ func (e Endpoint) Resources(session []string) (list []plugins.Resource) {
 	for _, t := range e.Tables {
 		p := plugins.Resource{Dataset: e.Dataset(t), Servers: e.Addresses(), Database: url.Database, Table: t.Name,
 			IsFile: e.system.IsFile, IgnoresCase: e.system.IgnoresCase}
-		switch scope := e.Scope(session); {
+		switch {
 		case p.IsFile:
 			p.Database = ""
 		case e.system.DatabaseIsSchema:
 			p.Database = cmp.Or(t.Schema, url.Database)
 		case t.Schema != "":
 			p.Schemas = []string{t.Schema}
-		case strings.Contains(scope, "session ") && scope != "the default session":
-			p.Schemas = []string{scope} // only the same statements choose the same schema
+		case len(scopeStatements(url, session)) > 0:
+			p.Schemas = []string{e.Scope(session)} // only the same statements choose the same schema
 		case url.Schema != "":
 			p.Schemas = []string{url.Schema}
 		case e.system.DefaultsToUser:

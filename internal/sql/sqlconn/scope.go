@@ -28,13 +28,17 @@ func (e Endpoint) Scope(session []string) string {
 	case e.User != "":
 		parts = append(parts, "user "+e.User)
 	}
-	statements := append([]string{url.Parameters["options"], url.Parameters["sessionvariables"]}, session...)
-	statements = slices.DeleteFunc(statements, func(s string) bool { return !setsScope().MatchString(" " + s) })
-	if len(statements) > 0 {
+	if statements := scopeStatements(url, session); len(statements) > 0 {
 		parts = append(parts, fmt.Sprintf("session %.4x", sha256.Sum256([]byte(strings.Join(statements, "\n")))))
 	}
 	if len(parts) == 0 {
 		return "the default session"
 	}
 	return strings.Join(parts, " and ")
+}
+
+// scopeStatements returns the statements and the options of the URL that may change what a query reads.
+func scopeStatements(url Target, session []string) []string {
+	statements := append([]string{url.Parameters["options"], url.Parameters["sessionvariables"]}, session...)
+	return slices.DeleteFunc(statements, func(s string) bool { return !setsScope().MatchString(" " + s) })
 }

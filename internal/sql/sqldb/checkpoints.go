@@ -164,7 +164,7 @@ func (c Checkpoints) Create(ctx context.Context, conn Conn) error {
 // ReasonChanged.
 func (c Checkpoints) Begin(ctx context.Context, conn Conn, planned time.Time, o RunOrigin) error {
 	name := planned.UTC().Format(time.RFC3339Nano)
-	text, err := o.text(name, noteNew)
+	text, err := RunRecord{Planned: name, Origin: o, Before: notLookedAt}.encode()
 	if err != nil {
 		return err
 	}
@@ -175,11 +175,11 @@ func (c Checkpoints) Begin(ctx context.Context, conn Conn, planned time.Time, o 
 			return err
 		case r == nil:
 			return c.insert(ctx, conn, runSplit, CheckpointRow{manifest: text})
-		case PlannedOf(r) == name:
+		case r.RunRecord().Planned == name:
 			return nil
 		case r.Generation > 0: // it was fenced: attempts may have written
 			return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged,
-				Err:  fmt.Errorf("%s has checkpoints of an earlier run with this id, planned at %s: rows of it may be in the target", c.Table, PlannedOf(r)),
+				Err:  fmt.Errorf("%s has checkpoints of an earlier run with this id, planned at %s: rows of it may be in the target", c.Table, r.RunRecord().Planned),
 				Hint: "nothing was changed; look at the target, then submit the job under a new --run-id, or under this one with --give-up " + c.Run}
 		}
 		_, err = conn.Exec(ctx, c.expand("UPDATE {} SET {sequence} = 0, {manifest} = ? WHERE {run} = ? AND {split} = ?"), text, c.Run, runSplit)

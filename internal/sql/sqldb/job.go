@@ -129,12 +129,12 @@ func (j *Job) IsNativeJob() bool {
 // Quoted returns the name of a table for SQL.
 func (j *Job) Quoted(t sqlconn.Table) string { return t.Quoted(j.System.Quotes) }
 
-// LostConstraintAdvice ends a message about a constraint that has refused rows. weft drops only those that it has made.
+// LostConstraintAdvice says what to do about a constraint that has refused rows. weft drops only those that it has made.
 func (j *Job) LostConstraintAdvice() string {
 	if j.System.Rebuilder == nil || !j.Setup.Migration.HasAllRows {
-		return ". If the source no longer has this constraint, drop it in the target"
+		return "If the source no longer has this constraint, drop it in the target"
 	}
-	return ". If the source no longer has this constraint, drop it in the target, or " + schemachange.RebuildHint(j.Setup.Migration)
+	return "If the source no longer has this constraint, drop it in the target, or " + schemachange.RebuildHint(j.Setup.Migration)
 }
 
 // MayRefill reports whether the staged rows can be inserted into the target, in place of a swap of tables.

@@ -54,9 +54,11 @@ func (db *Database) OtherRuns(ctx context.Context, s Session) (list []OtherRun, 
 		if err != nil || cells[0] == nil {
 			continue // that run reports its own error
 		}
-		o, known := OriginOf(run)
-		if known && o.Table == db.Target.Name || !known && strings.HasPrefix(*cells[0], db.Setup.Job+"-") {
-			list = append(list, OtherRun{Run: cmp.Or(o.Run, *cells[0]), Row: *run, Origin: o, Legacy: !known})
+		record := run.RunRecord()
+		writesTarget := record.HasOrigin && record.Origin.Table == db.Target.Name
+		isLegacyOfJob := !record.HasOrigin && strings.HasPrefix(*cells[0], db.Setup.Job+"-")
+		if writesTarget || isLegacyOfJob {
+			list = append(list, OtherRun{Run: cmp.Or(record.Origin.Run, *cells[0]), Row: *run, Origin: record.Origin, Legacy: !record.HasOrigin})
 		}
 	}
 	return list, nil

@@ -9,14 +9,25 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// The manifest column of the run's row says when the run was planned, what it reads and
-// writes (origin), and whether the loaded table was empty:
-// "2026-03-01T08:00:00Z {...} empty".
+// RunRecord is what the column manifest has in the row of a run: "2026-03-01T08:00:00Z {...} empty".
+type RunRecord struct {
+	// Planned says when the run was planned, in RFC 3339.
+	Planned string
+	// HasOrigin is false for a run of weft 0.1.0.
+	Origin    RunOrigin
+	HasOrigin bool
+	Before    RowsBefore
+}
+
+// RowsBefore says whether the loaded table had rows before the run.
+type RowsBefore string
+
+// The values of RowsBefore. The checkpoint table stores them.
 const (
-	NoteEmpty      = "empty"
-	NoteFilled     = "filled"
-	NoteUnreadable = "unseen" // the account may not read it
-	noteNew        = "new"    // it was not looked at yet
+	WasEmpty      RowsBefore = "empty"
+	WasFilled     RowsBefore = "filled"
+	WasUnreadable RowsBefore = "unseen" // the account may not read the table
+	notLookedAt   RowsBefore = "new"
 )
 
 // RunOrigin records in the run's checkpoint row what the run reads and writes. Earlier versions of
@@ -39,45 +50,34 @@ type RunOrigin struct {
 	Applied bool `json:"applied,omitempty"`
 }
 
-// text is the run's row: "<planned> <origin as JSON> <note>".
-func (o RunOrigin) text(planned, note string) (string, error) {
-	text, err := json.Marshal(o)
-	return planned + " " + string(text) + " " + note, err
+func (r RunRecord) encode() (string, error) {
+	origin, err := json.Marshal(r.Origin)
+	return r.Planned + " " + string(origin) + " " + string(r.Before), err
 }
 
-// OriginOf parses the run's row. known is false for earlier versions of weft.
-func OriginOf(run *CheckpointRow) (o RunOrigin, known bool) {
-	_, rest, _ := strings.Cut(run.manifest, " ")
-	text := rest[:max(strings.LastIndexByte(rest, ' '), 0)]
-	return o, text != "" && json.Unmarshal([]byte(text), &o) == nil
-}
-
-// NoteOf says whether the loaded table was empty before the run, as in NoteEmpty.
-func NoteOf(run *CheckpointRow) string {
-	return run.manifest[strings.LastIndexByte(run.manifest, ' ')+1:]
-}
-
-// PlannedOf returns when a run was planned, in RFC 3339.
-func PlannedOf(run *CheckpointRow) string {
-	planned, _, _ := strings.Cut(run.manifest, " ")
-	return planned
+// RunRecord decodes the row that stands for a run. It does not serve the row of a split.
+func (r *CheckpointRow) RunRecord() RunRecord {
+	planned, rest, _ := strings.Cut(r.manifest, " ")
+	record := RunRecord{Planned: planned, Before: RowsBefore(r.manifest[strings.LastIndexByte(r.manifest, ' ')+1:])}
+	origin := rest[:max(strings.LastIndexByte(rest, ' '), 0)]
+	record.HasOrigin = origin != "" && json.Unmarshal([]byte(origin), &record.Origin) == nil
+	return record
 }
 
 // UpdateRunRow updates the run's row, if it exists.
-func (c Checkpoints) UpdateRunRow(ctx context.Context, conn Conn, change func(o *RunOrigin, note *string)) error {
+func (c Checkpoints) UpdateRunRow(ctx context.Context, conn Conn, change func(*RunRecord)) error {
 	return WithTransaction(ctx, conn, func() error { return c.changeRunRow(ctx, conn, change) })
 }
 
 // changeRunRow locks and updates the run's row in the open transaction, if that row exists.
-func (c Checkpoints) changeRunRow(ctx context.Context, conn Conn, change func(o *RunOrigin, note *string)) error {
+func (c Checkpoints) changeRunRow(ctx context.Context, conn Conn, change func(*RunRecord)) error {
 	r, err := c.read(ctx, conn, runSplit, true)
 	if err != nil || r == nil {
 		return err
 	}
-	o, _ := OriginOf(r)
-	note := NoteOf(r)
-	change(&o, &note)
-	text, err := o.text(PlannedOf(r), note)
+	record := r.RunRecord()
+	change(&record)
+	text, err := record.encode()
 	if err != nil {
 		return err
 	}
@@ -85,9 +85,9 @@ func (c Checkpoints) changeRunRow(ctx context.Context, conn Conn, change func(o 
 	return err
 }
 
-// MarkApplied sets origin.Applied in the open transaction.
+// MarkApplied sets RunOrigin.Applied in the open transaction.
 func (db *Database) MarkApplied(ctx context.Context, s Session) error {
-	return db.Checkpoints().changeRunRow(ctx, s, func(o *RunOrigin, _ *string) { o.Applied = true })
+	return db.Checkpoints().changeRunRow(ctx, s, func(r *RunRecord) { r.Origin.Applied = true })
 }
 
 // RunRowIfAny returns nil if the run has no checkpoints.

@@ -103,9 +103,9 @@ func (db *Database) readSchema(ctx context.Context, s Session, state *schemaStat
 		if err != nil {
 			return err
 		}
-		o, isKnown := OriginOf(run)
-		state.isBusy[strings.ToLower(o.Table)] = true
-		state.areAllBusy = state.areAllBusy || !isKnown
+		record := run.RunRecord()
+		state.isBusy[strings.ToLower(record.Origin.Table)] = true
+		state.areAllBusy = state.areAllBusy || !record.HasOrigin
 	}
 	return nil
 }

@@ -92,7 +92,8 @@ func Design(ctx context.Context, query Query, dialect Dialect, r Request) (*Tabl
 	d.reportOmitted()
 	d.report(dialect.Fit(d.table)...)
 	d.findRisks()
-	d.keepRelaxations()
+	widened := d.keepRelaxations()
+	d.reportNarrowed(widened)
 	return d.table, d.found, nil
 }
 
@@ -476,6 +477,16 @@ func (d *designer) reportOmitted() {
 			severity = plugins.Warn
 		}
 		d.report(plugins.Finding{Severity: severity, Text: "not copied: " + o.Text})
+	}
+}
+
+// reportNarrowed names the columns that have a length only for the sake of a key, unless they were widened again.
+func (d *designer) reportNarrowed(widened []string) {
+	for _, c := range d.table.Columns {
+		if c.IsNarrowed && !slices.Contains(widened, c.Name) {
+			d.report(plugins.Finding{Severity: plugins.Note, Key: "types", Hint: "the setting types chooses another length",
+				Text: fmt.Sprintf("column %q becomes %s, because it is part of a key", c.Name, c.Type)})
+		}
 	}
 }
 

@@ -225,8 +225,9 @@ func (r Request) earlierRelaxations() []Relaxation {
 	return r.Known.Relaxations()
 }
 
-// keepRelaxations is the last step of a design.
-func (d *designer) keepRelaxations() {
+// keepRelaxations is the last step of a design. It applies the relaxations of earlier runs, and returns the columns that get
+// a wider type by them.
+func (d *designer) keepRelaxations() (widened []string) {
 	designed := d.table
 	for _, c := range d.earlierRelaxations() {
 		c.Pending = nil // the run alters the table before it stores this design
@@ -235,8 +236,7 @@ func (d *designer) keepRelaxations() {
 		case exists && form == c.Form:
 			if c.Kind == OfLength {
 				c.Wider = designed.Risks.Wider[c.Name]
-				narrowed := fmt.Sprintf("column %q becomes %s,", c.Name, designed.Column(c.Name).Type)
-				d.found = slices.DeleteFunc(d.found, func(f plugins.Finding) bool { return strings.HasPrefix(f.Text, narrowed) })
+				widened = append(widened, designed.Column(c.Name).Name)
 			}
 			d.table = d.table.Relax(c)
 			d.report(Warning(RelaxationHint, "%s", c))
@@ -245,4 +245,5 @@ func (d *designer) keepRelaxations() {
 			d.table.Relaxations = append(d.table.Relaxations, c)
 		}
 	}
+	return widened
 }

@@ -3,7 +3,6 @@ package sqlmigrate
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
@@ -39,7 +38,6 @@ func (cr creator) planTypes(ctx context.Context, p *Plan) error {
 		}
 	}
 	statements, err := cr.typeStatements(ctx, p.Design)
-	at := slices.IndexFunc(p.statements, func(statement string) bool { return strings.HasPrefix(statement, "CREATE SCHEMA") })
-	p.statements = slices.Insert(p.statements, at+1, statements...)
+	p.statements = slices.Insert(p.statements, p.typesAt, statements...)
 	return cr.System.WrapError("look up the types of table "+cr.Target.String(), err)
 }

@@ -39,6 +39,7 @@ type Plan struct {
 	IgnoresZeros bool `json:"ignores_zeros,omitempty"`
 
 	statements []string // for weft plan
+	typesAt    int      // where CREATE TYPE belongs in statements: after CREATE SCHEMA
 	hasIndexes bool     // this value has created the table with all of them
 }
 

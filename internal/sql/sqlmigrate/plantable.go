@@ -166,6 +166,7 @@ func (cr creator) planCreation(ctx context.Context, p *Plan, place sqlddl.Place)
 	found = append(found, cr.checkOtherSpelling(ctx)...)
 	if p.CreatesSchema = place.CreateSchema != ""; p.CreatesSchema {
 		p.statements = append(p.statements, place.CreateSchema)
+		p.typesAt = len(p.statements)
 	}
 	created := &sqlddl.Table{Name: cr.Target, Columns: slices.Clone(design.Columns), Key: design.Key, Indexes: cr.earlyIndexes(design)}
 	for i, c := range created.Columns {

@@ -119,7 +119,11 @@ func (split Split) label() string {
 	case split.Null:
 		return split.Key[0].Name + " is null"
 	case len(split.After) > 0:
-		return strings.TrimSuffix(formatBound(split.Key, split.After, ">")+" and "+Label(split.Key, split.Range), " and ")
+		after := formatBound(split.Key, split.After, ">")
+		if within := Label(split.Key, split.Range); within != "" {
+			return after + " and " + within
+		}
+		return after
 	}
 	return Label(split.Key, split.Range)
 }

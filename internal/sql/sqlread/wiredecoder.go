@@ -3,7 +3,6 @@ package sqlread
 import (
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
@@ -14,8 +13,8 @@ import (
 type Refusal struct {
 	Code plugins.RowCode
 	Text string
-	// Advice names a remedy, or is empty. COLUMN in it stands for the name of the column.
-	Advice string
+	// AdviceFormat names a remedy, or is empty. It takes the name of the column.
+	AdviceFormat string
 }
 
 // WireRows reads rows in the format of a server's protocol. Its methods accept the prefix of a row.
@@ -46,8 +45,8 @@ func (d *WireDecoder) RefuseValue(b *plugins.Batch, row []byte, name string, c p
 		return fmt.Errorf("read row: column %s: not what the protocol says", name)
 	}
 	e := plugins.RowError{Column: name, Code: why.Code, Cause: fmt.Sprintf("column %s (%s): %s", name, c.SourceType, why.Text)}
-	if why.Advice != "" {
-		e.Advice = strings.ReplaceAll(why.Advice, "COLUMN", name)
+	if why.AdviceFormat != "" {
+		e.Advice = fmt.Sprintf(why.AdviceFormat, name)
 		e.Cause += ". " + e.Advice
 	}
 	return d.refuse(b, row, len(row), e)

@@ -112,7 +112,7 @@ func (sy *Syncer) explainConstraint(failure error) error {
 		return failure
 	}
 	if sy.System.IsViolation(failure) {
-		classed.Hint = "the table has its old rows" + sy.LostConstraintAdvice()
+		classed.Hint = "the table has its old rows. " + sy.LostConstraintAdvice()
 		if advice := sy.writer.RepeatedMaskAdvice(nil, failure.Error()); advice != "" {
 			classed.Hint = "the table has its old rows. " + advice
 		}

@@ -253,7 +253,7 @@ func (sy *Syncer) isAppliedInGroup(ctx context.Context, s sqldb.Session) (bool, 
 	if err != nil {
 		return false, err
 	}
-	o, _ := sqldb.OriginOf(row)
+	o := row.RunRecord().Origin
 	return o.Applied, nil
 }
 

@@ -214,7 +214,7 @@ func (g *group) violationsError() error {
 
 // hint says what can mend a violated key.
 func (l *groupKey) hint() string {
-	outdated := cmp.Or(l.from, l.to).syncer.LostConstraintAdvice()
+	outdated := ". " + cmp.Or(l.from, l.to).syncer.LostConstraintAdvice()
 	switch {
 	case l.from == nil || l.to == nil:
 		return oldRowsHint + ", or correct the rows of the child" + outdated

@@ -110,13 +110,13 @@ func (l *Load) RefuseFor(index int, err error) {
 		e.Advice = l.writer.RepeatedMaskAdvice(slices.Concat(l.Table.Keys, l.Table.OtherKeys), e.Cause)
 	}
 	if e.Code == plugins.RowDuplicate && e.Advice != "" {
-		e.Cause = strings.TrimSuffix(e.Cause, ".") + ". " + e.Advice
+		e.Cause = strings.TrimSuffix(e.Cause, ".") + ". " + e.Advice // the text of the server may end with a period
 	} else if l.Config.Syncs() && l.writer.comparer != nil && (e.Code == plugins.RowDuplicate || e.Code == plugins.RowConstraint) {
 		if e.Code == plugins.RowDuplicate {
 			e.Cause += ". If the source has moved this value while it was read, sync again"
 		}
-		e.Cause += l.writer.LostConstraintAdvice()
-		e.Advice = strings.TrimPrefix(l.writer.LostConstraintAdvice(), ". ")
+		e.Advice = l.writer.LostConstraintAdvice()
+		e.Cause += ". " + e.Advice
 	}
 	e.Index = index
 	l.Refuse(e)

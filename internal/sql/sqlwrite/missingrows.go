@@ -130,14 +130,14 @@ func (w *Writer) checkRowsExist(ctx context.Context, s sqldb.Session, units []pl
 	}
 	c := w.DB.Checkpoints()
 	run, err := c.RunRow(ctx, s)
-	if err != nil || run == nil || sqldb.NoteOf(run) == sqldb.NoteUnreadable {
+	if err != nil || run == nil || run.RunRecord().Before == sqldb.WasUnreadable {
 		return err
 	}
 	committed, err := readCommittedRows(ctx, c, s, w.Setup.Run)
 	if err != nil || !committed.hasRows || committed.hadDeletions() {
 		return err
 	}
-	o, _ := sqldb.OriginOf(run)
+	o := run.RunRecord().Origin
 	if o.Deleted {
 		return nil
 	}
@@ -237,7 +237,7 @@ func (w *Writer) detectDeletions(ctx context.Context, s sqldb.Session, before, n
 	if err != nil || run == nil {
 		return false
 	}
-	if o, _ := sqldb.OriginOf(run); o.Identity != w.System.TableIdentity(ctx, s, w.LoadTable()) || w.usesRowCount(ctx, s) {
+	if run.RunRecord().Origin.Identity != w.System.TableIdentity(ctx, s, w.LoadTable()) || w.usesRowCount(ctx, s) {
 		return false // perhaps truncated or rebuilt: the end of the run looks into that
 	}
 	w.Setup.Log.Warn("rows that were written a moment ago are not in the table any more: somebody deletes or changes them meanwhile", "table", w.LoadTable().String())

@@ -50,7 +50,7 @@ func (w *Writer) FindOtherRows(ctx context.Context, accepted iter.Seq[plugins.Ma
 func (w *Writer) hasOtherRows(ctx context.Context, s sqldb.Session, accepted iter.Seq[plugins.Manifest]) (bool, error) {
 	c := w.DB.Checkpoints()
 	run, err := c.RunRow(ctx, s)
-	if err != nil || run == nil || sqldb.NoteOf(run) != sqldb.NoteEmpty { // preSql may have added rows
+	if err != nil || run == nil || run.RunRecord().Before != sqldb.WasEmpty { // preSql may have added rows
 		return false, err
 	}
 	own, isKnown, err := countCommitted(ctx, c, s, accepted)

@@ -14,19 +14,19 @@ import (
 // row. The run's rows can be verified only in a table that was empty. A missing SELECT permission
 // is not an error.
 func (w *Writer) recordTarget(ctx context.Context, s sqldb.Session) error {
-	note := sqldb.NoteEmpty
+	before := sqldb.WasEmpty
 	rows, err := s.Query(ctx, w.System.Limit("SELECT 1 FROM "+w.Quoted(w.LoadTable())+w.System.NoLockHint, 1))
 	err = w.System.WrapError("look at "+w.LoadTable().String(), err)
 	switch {
 	case plugins.ReasonOf(err) == plugins.ReasonPermission:
-		note = sqldb.NoteUnreadable
+		before = sqldb.WasUnreadable
 	case err != nil:
 		return err
 	case len(rows) > 0:
-		note = sqldb.NoteFilled
+		before = sqldb.WasFilled
 	}
 	identity := w.System.TableIdentity(ctx, s, w.LoadTable())
-	err = w.DB.Checkpoints().UpdateRunRow(ctx, s, func(o *sqldb.RunOrigin, said *string) { *said, o.Identity = note, identity })
+	err = w.DB.Checkpoints().UpdateRunRow(ctx, s, func(r *sqldb.RunRecord) { r.Before, r.Origin.Identity = before, identity })
 	return w.System.WrapError("note how "+w.Target.String()+" is", err)
 }
 
@@ -36,9 +36,9 @@ func (w *Writer) recordTarget(ctx context.Context, s sqldb.Session) error {
 func requireOnlyOwnRows(ctx context.Context, c sqldb.Checkpoints, conn sqldb.Conn) error {
 	r, err := c.RunRow(ctx, conn)
 	switch {
-	case err != nil || r == nil || sqldb.NoteOf(r) == sqldb.NoteEmpty:
+	case err != nil || r == nil || r.RunRecord().Before == sqldb.WasEmpty:
 		return err
-	case sqldb.NoteOf(r) == sqldb.NoteUnreadable:
+	case r.RunRecord().Before == sqldb.WasUnreadable:
 		return notReadable("the account may not read the table")
 	}
 	return notReadable("other rows were in the table when the run began")

@@ -3,7 +3,6 @@ package sqlwrite
 import (
 	"context"
 	"errors"
-	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/commitstatus"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
@@ -60,7 +59,7 @@ func (w *Writer) RefuseStaging(ctx context.Context) error {
 		return merger.Refuse(ctx, s, w.Target)
 	}
 	err = w.System.CheckStaging(ctx, s, w.Target)
-	if refusal, ok := errors.AsType[*plugins.Error](err); ok && refusal.Reason == plugins.ReasonConfig && (strings.Contains(err.Error(), "foreign key") || w.isLinked(ctx, s)) {
+	if refusal, ok := errors.AsType[*plugins.Error](err); ok && refusal.Reason == plugins.ReasonConfig && w.isLinked(ctx, s) {
 		refusal.Hint = w.System.Parents.ReplaceHint()
 	}
 	return err

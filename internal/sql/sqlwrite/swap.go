@@ -73,7 +73,7 @@ func (w *Writer) hasTraceOfSwap(ctx context.Context, s sqldb.Session) (bool, err
 	if err != nil || row == nil {
 		return true, err
 	}
-	if o, _ := sqldb.OriginOf(row); o.Applied {
+	if row.RunRecord().Origin.Applied {
 		return true, nil
 	}
 	if p, err := w.Migrator.LoadPlan(); err != nil || p.Rebuilds() { // a rebuild gives its unfinished copy the name of the replaced table

@@ -204,7 +204,7 @@ func (w *Writer) refuseActive(ctx context.Context, s sqldb.Session) error {
 	}
 	own := w.Setup.Planned.UTC().Format(time.RFC3339Nano) + w.Setup.Run
 	for _, other := range others {
-		if !w.readsTheSame(other) || other.Row.Generation == 0 && sqldb.PlannedOf(&other.Row)+other.Run > own {
+		if !w.readsTheSame(other) || other.Row.Generation == 0 && other.Row.RunRecord().Planned+other.Run > own {
 			continue
 		}
 		if !w.DB.StaysActive(ctx, s, other.Run) {
@@ -259,7 +259,7 @@ func (w *Writer) AcceptDeleted(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	err = w.DB.Checkpoints().UpdateRunRow(ctx, s, func(o *sqldb.RunOrigin, _ *string) { o.Deleted = true })
+	err = w.DB.Checkpoints().UpdateRunRow(ctx, s, func(r *sqldb.RunRecord) { r.Origin.Deleted = true })
 	return w.System.WrapError("note that rows were deleted", w.explainMissingCheckpoints(err))
 }
 
