@@ -224,10 +224,9 @@ func (in *inspection) describe(ctx context.Context, schema string, names []any) 
 		}
 	})
 	references := map[*loggedTable][][]*string{}
-	each("constraint_name, referenced_table_schema, referenced_table_name, referenced_column_name", []string{"column_name"}, "key_column_usage",
-		" AND referenced_table_name IS NOT NULL ORDER BY constraint_name, ordinal_position", func(t *loggedTable, row []*string) {
-			references[t] = append(references[t], row)
-		})
+	each(loggedKeyFields, []string{"column_name"}, loggedKeyView, loggedKeyRest, func(t *loggedTable, row []*string) {
+		references[t] = append(references[t], row)
+	})
 	for t, rows := range references {
 		if err == nil {
 			err = in.addCascades(ctx, t, rows)

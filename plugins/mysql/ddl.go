@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
@@ -119,9 +120,8 @@ func (d ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table
 	if err != nil || shown.foreignKeys == nil {
 		return t, err
 	}
-	rows, err := aboutTable(query, name)(ctx, "SELECT constraint_name, referenced_table_name, column_name FROM information_schema.key_column_usage WHERE "+thisTable+
-		" AND referenced_table_name IS NOT NULL ORDER BY constraint_name, ordinal_position", name.Schema, name.Name)
-	t.ScanForeignKeys(rows)
+	keys, err := readForeignKeys(ctx, aboutTable(query, name), d.flavor, sqlcatalog.KeysFrom(name, sqlcatalog.WithReferences))
+	t.ForeignKeys = keys.Defined()
 	return t, err
 }
 
@@ -348,23 +348,3 @@ func (ddl) AfterLoad(t *sqlddl.Table, _ int64) []string {
 	}
 	return nil
 }
-
-var parents = sqldb.Parents{Unchecked: "SET foreign_key_checks = 0", Empty: "TRUNCATE @table",
-	Query: func(ctx context.Context, c sqldb.Conn, t sqlconn.Table) ([][]*string, error) {
-		return c.Query(ctx, "SELECT constraint_name, referenced_table_name, delete_rule IN ('CASCADE', 'SET NULL'), @@foreign_key_checks "+
-			"FROM information_schema.referential_constraints WHERE constraint_schema = "+schemaOrDefault+" AND table_name = ? "+
-			"AND (referenced_table_name <> table_name OR unique_constraint_schema <> constraint_schema) ORDER BY 1", t.Schema, t.Name)
-	},
-	SelfKeys: func(ctx context.Context, c sqldb.Conn, t sqlconn.Table) ([][]*string, error) {
-		return c.Query(ctx, "SELECT constraint_name, column_name, referenced_column_name FROM information_schema.key_column_usage WHERE "+thisTable+
-			" AND referenced_table_name = table_name AND referenced_table_schema = table_schema ORDER BY constraint_name, ordinal_position", t.Schema, t.Name)
-	},
-	Names: func(ctx context.Context, c sqldb.Conn, t sqlconn.Table) ([][]*string, error) {
-		own, err := c.Query(ctx, "SELECT CONCAT(table_schema, '.', table_name), 0 FROM information_schema.tables WHERE "+thisTable, t.Schema, t.Name)
-		if err != nil || len(own) == 0 {
-			return nil, err
-		}
-		others, err := c.Query(ctx, "SELECT DISTINCT CONCAT(referenced_table_schema, '.', referenced_table_name), 1 FROM information_schema.key_column_usage WHERE "+thisTable+
-			" AND (referenced_table_name <> table_name OR referenced_table_schema <> table_schema) AND @@foreign_key_checks", t.Schema, t.Name)
-		return append(own[:1], others...), err
-	}}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/omission"
@@ -210,7 +211,7 @@ func (p *partReader) readForeignKey(shown shownConstraint) {
 	key := plugins.ForeignKey{Name: shown.name, Columns: columns.Names(), Schema: schema, Table: table.Name(), References: references.Names()}
 	actions, _ := filterClauses(rest.SplitBefore("ON"), "ON")
 	for _, action := range actions {
-		*pick.If(action.HasPrefix("ON", "DELETE"), &key.OnDelete, &key.OnUpdate) = sqlread.ReferentialAction(action.From(2).Text())
+		*pick.If(action.HasPrefix("ON", "DELETE"), &key.OnDelete, &key.OnUpdate) = string(sqlcatalog.ActionOf(action.From(2).Text()))
 		if action.From(2).HasPrefix("NO", "ACTION") {
 			p.form.NoAction = append(p.form.NoAction, key.Name+" "+action.From(1).Name())
 		}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/pick"
@@ -53,10 +54,18 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 		args = append(args, r.Table)
 	}
 	of := func(view string) string { return from(view, "table_schema", "table_name") }
-	foreignKeys := of("key_column_usage") + " AND referenced_table_name IS NOT NULL"
+	// withKeys runs some statements, and adds what the foreign keys of the request give.
+	withKeys := func(statements []string, details sqlcatalog.Details, objectsOf func(sqlcatalog.ForeignKeys) []inventory.Object) ([]inventory.Object, error) {
+		list, err := inventory.Collect(ctx, query, statements, args...)
+		if err != nil {
+			return nil, err
+		}
+		keys, err := readForeignKeys(ctx, query, flavor{}, sqlcatalog.KeysInSchema(r.Schema, r.Table, details))
+		return append(list, objectsOf(keys)...), err
+	}
 	if r.Part == inventory.Derivations {
-		return inventory.Collect(ctx, query, []string{"SELECT 'views', table_name, '', view_definition, table_schema" + of("views"),
-			"SELECT 'foreign keys', table_name, column_name, referenced_column_name, table_schema, referenced_table_schema, referenced_table_name" + foreignKeys}, args...)
+		views := "SELECT 'views', table_name, '', view_definition, table_schema" + of("views")
+		return withKeys([]string{views}, sqlcatalog.WithReferences, inventory.DerivationsOf)
 	}
 	version, err := sqlconn.FirstValue(query(ctx, "SELECT VERSION()"))
 	if err != nil {
@@ -64,7 +73,7 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 	}
 	server := flavorOf(version)
 	if r.Part == inventory.Rules {
-		return inventory.Collect(ctx, query, ruleQueries(server, from), args...)
+		return withKeys(ruleQueries(server, from), sqlcatalog.WithActions, inventory.RulesOf)
 	}
 	checks := "SELECT 'checks', table_name, constraint_name" + of("table_constraints") + " AND constraint_type = 'CHECK'"
 	if server.showsChecksByTable { // it stores the type json as a check
@@ -75,7 +84,6 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 		"SELECT IF(table_type = 'SEQUENCE', 'sequences', IF(table_type LIKE '%VIEW', 'views', 'tables')), IF(table_type = 'SEQUENCE', '', table_name), " +
 			"IF(table_type = 'SEQUENCE', table_name, '')" + of("tables"),
 		"SELECT IF(non_unique, 'indexes', 'keys'), table_name, index_name, column_name" + of("statistics"),
-		"SELECT 'foreign keys', table_name, constraint_name, column_name" + foreignKeys,
 		"SELECT 'triggers', event_object_table, trigger_name" + from("triggers", "event_object_schema", "event_object_table"),
 		"SELECT 'partitions', table_name" + of("tables") + " AND create_options LIKE '%partitioned%'",
 		checks,
@@ -86,7 +94,7 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 	if r.Table == "" {
 		statements = append(statements, "SELECT 'routines', '', routine_name"+from("routines", "routine_schema", ""))
 	}
-	list, err := inventory.Collect(ctx, query, statements, args...)
+	list, err := withKeys(statements, sqlcatalog.WithColumns, inventory.ContentsOf)
 	if err != nil {
 		return nil, err
 	}

@@ -8,20 +8,14 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 )
 
-// ruleQueries return inventory.Rules. from returns the clauses FROM and WHERE for a view of the catalogue, given its columns
-// for the schema and the table. InnoDB may show the action SET DEFAULT, but it refuses the change as with NO ACTION.
+// ruleQueries return inventory.Rules, without those of foreign keys. from returns the clauses FROM and WHERE for a view of the
+// catalog, given its columns for the schema and the table.
 func ruleQueries(server flavor, from func(view, schema, table string) string) []string {
 	const keyRules = "SELECT '" + string(inventory.KeyRules) + "', table_name, "
 	columns, keys := from("columns", "table_schema", "table_name"), from("statistics", "table_schema", "table_name")
-	action := func(clause, column string) string {
-		return keyRules + "constraint_name, CONCAT('" + clause + "', " + column + ")" +
-			from("referential_constraints", "constraint_schema", "table_name") + " AND " + column + " IN ('CASCADE', 'SET NULL')"
-	}
 	statements := []string{
 		"SELECT 'columns', table_name, column_name, column_type" + columns,
 		"SELECT '" + string(inventory.NotNull) + "', table_name, column_name" + columns + " AND is_nullable = 'NO'",
-		action(inventory.OnDelete, "delete_rule"),
-		action(inventory.OnUpdate, "update_rule"),
 		keyRules + "index_name, CONCAT('" + inventory.Prefix + "', sub_part, ' ', column_name)" + keys + " AND non_unique = 0 AND sub_part IS NOT NULL",
 		// It names all columns that begin no index. Only those with AUTO_INCREMENT count.
 		keyRules + "column_name, '" + inventory.CountsPerGroup + "'" + keys + " GROUP BY table_name, column_name HAVING MIN(seq_in_index) > 1",

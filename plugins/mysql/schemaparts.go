@@ -24,10 +24,8 @@ func (f flavor) partQueries() []partQuery {
 			", column_comment FROM information_schema.columns" + ofTables + " ORDER BY 1, ordinal_position"},
 		{"index", "SELECT table_name, index_name, IF(non_unique, '', 'unique'), column_name, IF(index_type = 'SPATIAL', NULL, sub_part), IF(collation = 'D', 'DESC', ''), " +
 			"IF(" + hidden + ", 'invisible', ''), index_comment FROM information_schema.statistics" + ofTables + " ORDER BY 1, 2, seq_in_index"},
-		{"foreign key", "SELECT table_name, constraint_name, referenced_table_name, NULLIF(delete_rule, 'NO ACTION'), NULLIF(update_rule, 'NO ACTION') " +
-			"FROM information_schema.referential_constraints WHERE constraint_schema = ?"},
-		{"foreign key", "SELECT table_name, constraint_name, column_name, referenced_column_name FROM information_schema.key_column_usage" + ofTables +
-			" AND referenced_table_name IS NOT NULL ORDER BY 1, 2, ordinal_position"},
+		{"foreign key", keyActionPartsQuery},
+		{"foreign key", keyColumnPartsQuery},
 		{"partition", "SELECT table_name, partition_name, partition_method, partition_expression, partition_description FROM information_schema.partitions" +
 			ofTables + " AND partition_name IS NOT NULL"},
 		{"table setting", "SELECT table_name, 'collation and comment', table_collation, table_comment FROM information_schema.tables" + ofTables},

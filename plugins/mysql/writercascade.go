@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
@@ -50,7 +51,7 @@ func hasOnlyHiddenKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (bool
 	if hasKeys, err := hasAnyKey(ctx, c, t); !hasKeys {
 		return false, err
 	}
-	visible, err := keysOf(ctx, c, t)
+	visible, err := targetForeignKeys(ctx, c, sqlcatalog.KeysTouching(t, 0))
 	return len(visible) == 0 && err == nil, err
 }
 
@@ -82,15 +83,15 @@ func (s *sender) preventCascades(ctx context.Context) error {
 // prepareReplace fails if REPLACE, which deletes each old row, would cascade into a table that the account can see.
 func (s *sender) prepareReplace(ctx context.Context) error {
 	t := s.tableInfo.table
-	child, err := sqlconn.FirstValue(s.session.Query(ctx, "SELECT CONCAT(constraint_schema, '.', table_name) FROM information_schema.referential_constraints "+
-		"WHERE unique_constraint_schema = ? AND referenced_table_name = ? AND delete_rule IN ('CASCADE', 'SET NULL') "+
-		"AND (table_name <> referenced_table_name OR constraint_schema <> unique_constraint_schema) LIMIT 1", t.Schema, t.Name))
+	keys, err := targetForeignKeys(ctx, s.session, sqlcatalog.KeysTo(t, sqlcatalog.WithParent|sqlcatalog.WithActions|sqlcatalog.WithSession))
 	if err != nil {
 		return err
 	}
-	if child != "" {
-		return sqlconn.Fatal("replace rows of "+t.String(), plugins.ReasonConfig, "use writeMode upsert, which deletes no row",
-			"REPLACE deletes each old row, and that would cascade into table %s", child)
+	for _, k := range keys.ToOtherTables() {
+		if k.OnDelete.ChangesChildren() {
+			return sqlconn.Fatal("replace rows of "+t.String(), plugins.ReasonConfig, "use writeMode upsert, which deletes no row",
+				"REPLACE deletes each old row, and that would cascade into table %s", k.Child)
+		}
 	}
 	_, hasNone, err := askForKeys(ctx, s.session, t)
 	s.mayCascade = !hasNone

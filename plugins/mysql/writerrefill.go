@@ -7,32 +7,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
-
-// keyCatalogue returns a table with a row for each foreign key that the account can see. The referential_constraints of
-// MariaDB lack the tables that the account may only read.
-func keyCatalogue(c sqldb.Conn) string {
-	if s, ok := c.(*writeSession); ok && s.flavor.product == "mariadb" {
-		return "(SELECT constraint_schema, table_name, constraint_name, referenced_table_schema AS unique_constraint_schema, referenced_table_name " +
-			"FROM information_schema.key_column_usage WHERE referenced_table_name IS NOT NULL AND ordinal_position = 1) foreign_keys"
-	}
-	return "information_schema.referential_constraints"
-}
-
-// keysOf returns the schema, the table and the name of each foreign key that begins or ends at a table.
-func keysOf(ctx context.Context, c sqldb.Conn, t sqlconn.Table) ([][]*string, error) {
-	return c.Query(ctx, "SELECT constraint_schema, table_name, constraint_name FROM "+keyCatalogue(c)+" WHERE constraint_schema = "+schemaOrDefault+
-		" AND table_name = ? OR unique_constraint_schema = "+schemaOrDefault+" AND referenced_table_name = ? ORDER BY 1, 2, 3", t.Schema, t.Name, t.Schema, t.Name)
-}
-
-// IsLinked implements sqldb.Refiller.
-func (writerSQL) IsLinked(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (bool, error) {
-	keys, err := keysOf(ctx, c, t)
-	return len(keys) > 0, err
-}
 
 // Refill implements sqldb.Refiller.
 func (w writerSQL) Refill(ctx context.Context, c sqldb.Conn, target, staging sqlconn.Table, columns string, approve, check func() error) error {
@@ -70,13 +49,14 @@ func (writerSQL) WithoutKeys(ctx context.Context, c sqldb.Conn, _ sqlconn.Table,
 func (writerSQL) CheckKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table) error {
 	s := c.(*writeSession)
 	if s.linkedNames == nil {
-		rows, err := c.Query(ctx, "SELECT table_name, referenced_table_name FROM "+keyCatalogue(c))
+		keys, err := targetForeignKeys(ctx, c, sqlcatalog.AllKeys(sqlcatalog.WithParent))
 		if err != nil {
 			return err
 		}
 		s.linkedNames = map[string]bool{}
-		for _, name := range slices.Concat(rows...) {
-			s.linkedNames[strings.ToLower(sqlconn.Text(name))] = true
+		for _, k := range keys {
+			s.linkedNames[strings.ToLower(k.Child.Name)] = true
+			s.linkedNames[strings.ToLower(k.Parent.Name)] = true
 		}
 	}
 	if !s.linkedNames[strings.ToLower(t.Name)] {
@@ -86,39 +66,50 @@ func (writerSQL) CheckKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table) e
 }
 
 // checkKeys looks for rows without their parent, because the server cannot check a key again. It does nothing in a
-// session that has the checks off.
+// session that has the checks off. It asks each child for the columns of its keys, because MySQL 8 reads the indexes of all
+// tables to find the columns of the keys to one.
 func checkKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table, skips func(child sqlconn.Table) bool) error {
-	keys, err := keysOf(ctx, c, t)
+	touching, err := targetForeignKeys(ctx, c, sqlcatalog.KeysTouching(t, 0))
 	if err != nil {
 		return err
 	}
+	var children []sqlconn.Table
+	isTouching := map[string]bool{}
+	for _, k := range touching {
+		children = append(children, k.Child)
+		isTouching[k.ID()] = true
+	}
 	var found sqldb.Violations
-	for _, key := range keys {
-		var child, parent sqlconn.Table
-		var name string
-		sqlconn.Scan(key, &child.Schema, &child.Name, &name)
+	for _, child := range slices.Compact(children) {
 		if skips(child) {
 			continue
 		}
-		rows, err := c.Query(ctx, "SELECT column_name, referenced_column_name, referenced_table_schema, referenced_table_name FROM information_schema.key_column_usage WHERE "+thisTable+
-			" AND constraint_name = ? AND referenced_table_name IS NOT NULL AND @@foreign_key_checks", child.Schema, child.Name, name)
-		var filled, equal []string
-		for _, row := range rows {
-			var column, reference string
-			sqlconn.Scan(row, &column, &reference, &parent.Schema, &parent.Name)
-			filled, equal = append(filled, "c."+quote(column)+" IS NOT NULL"), append(equal, "p."+quote(reference)+" = c."+quote(column))
-		}
-		if len(rows) > 0 {
-			rows, err = c.Query(ctx, "SELECT 1 FROM "+child.Quoted(quotes)+" c WHERE "+strings.Join(filled, " AND ")+
-				" AND NOT EXISTS (SELECT 1 FROM "+parent.Quoted(quotes)+" p WHERE "+strings.Join(equal, " AND ")+") LIMIT 1")
-		}
+		keys, err := checkedKeysFrom(ctx, c, child)
 		if err != nil {
 			return err
 		}
-		if len(rows) > 0 {
-			cause := fmt.Errorf("a row of %s violates the foreign key %s: %s lacks its parent", child, name, parent)
-			found = append(found, &plugins.Error{Class: plugins.Fatal, Err: cause})
+		for _, k := range keys.Where(func(k sqlcatalog.ForeignKey) bool { return isTouching[k.ID()] }) {
+			isViolated, err := hasOrphan(ctx, c, k)
+			if err != nil {
+				return err
+			}
+			if isViolated {
+				cause := fmt.Errorf("a row of %s violates the foreign key %s: %s lacks its parent", k.Child, k.Name, k.Parent)
+				found = append(found, &plugins.Error{Class: plugins.Fatal, Err: cause})
+			}
 		}
 	}
 	return found.Err()
+}
+
+// hasOrphan reports whether a row violates a foreign key.
+func hasOrphan(ctx context.Context, c sqldb.Conn, k sqlcatalog.ForeignKey) (bool, error) {
+	var filled, equal []string
+	for i, column := range k.Columns {
+		filled = append(filled, "c."+quote(column)+" IS NOT NULL")
+		equal = append(equal, "p."+quote(k.References[i])+" = c."+quote(column))
+	}
+	rows, err := c.Query(ctx, "SELECT 1 FROM "+k.Child.Quoted(quotes)+" c WHERE "+strings.Join(filled, " AND ")+
+		" AND NOT EXISTS (SELECT 1 FROM "+k.Parent.Quoted(quotes)+" p WHERE "+strings.Join(equal, " AND ")+") LIMIT 1")
+	return len(rows) > 0, err
 }

@@ -3,27 +3,44 @@ package mysql
 import (
 	"context"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 )
 
 // suspender turns off the checks of the loading sessions, which any account may do.
 var suspender = &sqldb.Suspender{
-	Keys: func(ctx context.Context, c sqldb.Conn, t sqlconn.Table) ([]sqldb.SuspendedKey, error) {
-		return sqldb.ScanSuspendedKeys(c.Query(ctx, "SELECT DISTINCT constraint_name, CONCAT(referenced_table_schema, '.', referenced_table_name), "+
-			"referenced_table_name = table_name AND referenced_table_schema = table_schema FROM information_schema.key_column_usage WHERE "+thisTable+
-			" AND referenced_table_name IS NOT NULL AND @@foreign_key_checks", t.Schema, t.Name))
+	Keys: func(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (list []sqldb.SuspendedKey, _ error) {
+		keys, err := checkedKeysFrom(ctx, c, t)
+		for _, k := range keys {
+			list = append(list, sqldb.SuspendedKey{Name: k.Name, Parent: k.Parent.String(), ClosesCycle: k.RefersToItself()})
+		}
+		return list, err
 	},
 	Uncheck: func(ctx context.Context, c sqldb.Conn) (bool, error) {
 		_, err := c.Exec(ctx, parents.Unchecked)
 		return err == nil, err
 	},
-	Followed: func(ctx context.Context, c sqldb.Conn, t sqlconn.Table) ([][]*string, error) {
-		return c.Query(ctx, "SELECT k.referenced_column_name FROM information_schema.key_column_usage k "+
-			"JOIN information_schema.referential_constraints r USING (constraint_schema, table_name, constraint_name) "+
-			"WHERE k.referenced_table_schema = "+schemaOrDefault+" AND k.referenced_table_name = ? AND r.update_rule IN ('CASCADE', 'SET NULL')", t.Schema, t.Name)
-	},
 	Validate: func(ctx context.Context, c sqldb.Conn, t sqlconn.Table, _ []sqldb.SuspendedKey, skips func(sqlconn.Table) bool) error {
 		return checkKeys(ctx, c, t, skips)
 	},
+}
+
+var parents = sqldb.Parents{Unchecked: "SET foreign_key_checks = 0", Empty: "TRUNCATE @table", Lineage: readLineage, ChecksEachRow: true}
+
+// checkedKeysFrom returns the foreign keys of a table, unless the session has turned their checks off. It asks for the columns,
+// because that view shows the keys of each table for which the account has any privilege.
+func checkedKeysFrom(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (sqlcatalog.ForeignKeys, error) {
+	keys, err := targetForeignKeys(ctx, c, sqlcatalog.KeysFrom(t, sqlcatalog.WithReferences|sqlcatalog.WithSession))
+	return keys.Checked(), err
+}
+
+// readLineage implements sqldb.Parents.Lineage. It names each table with its database, as the server spells both.
+func readLineage(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (sqlcatalog.Lineage, error) {
+	id, err := sqlconn.FirstValue(c.Query(ctx, "SELECT CONCAT(table_schema, '.', table_name) FROM information_schema.tables WHERE "+thisTable, t.Schema, t.Name))
+	if err != nil || id == "" {
+		return sqlcatalog.Lineage{}, err
+	}
+	keys, err := checkedKeysFrom(ctx, c, t)
+	return sqlcatalog.LineageOf(id, keys.ToOtherTables(), sqlconn.Table.String), err
 }

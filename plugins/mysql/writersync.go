@@ -34,16 +34,10 @@ func rowContent(columns []sqldb.TargetColumn) string {
 }
 
 // linker turns the keys off in the session, which any account may do, and which stops no reader.
-var linker = &sqldb.Linker{Keys: allKeys, HasAnyKey: hasAnyKey, Text: sqldb.BytesAsHex("HEX(%s)"),
+var linker = &sqldb.Linker{HasAnyKey: hasAnyKey, Text: sqldb.BytesAsHex("HEX(%s)"),
 	KeysOff: func(ctx context.Context, c sqldb.Conn, _ []sqlconn.Table, _ func(string), change func() error) error {
 		return withVariable(ctx, c, "foreign_key_checks", "0", change)
 	}}
-
-func allKeys(ctx context.Context, c sqldb.Conn) ([][]*string, error) {
-	return c.Query(ctx, `SELECT table_schema, table_name, constraint_name, referenced_table_schema, referenced_table_name,
-		column_name, referenced_column_name, @@foreign_key_checks, 0, @@lower_case_table_names > 0
-		FROM information_schema.key_column_usage WHERE referenced_table_name IS NOT NULL ORDER BY 1, 2, 3, ordinal_position`)
-}
 
 // briefly is sqldb.System.Briefly. MariaDB need not wait at all; the least time of MySQL is one second.
 func briefly(ctx context.Context, c sqldb.Conn, run func() error) error {

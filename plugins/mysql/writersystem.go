@@ -14,8 +14,8 @@ import (
 var writerSystem = sqldb.System{
 	Dialect:       sqldb.Dialect{Quotes: quotes, Placeholder: func(int) string { return "?" }, NameLimit: 64, LockClause: " FOR UPDATE", CreateCheckpoints: createCheckpoints},
 	SessionTagger: writerSQL{}, Stager: writerSQL{}, TableInspector: writerSQL{}, FindTrigger: triggerOf, DDL: newDDL, Inventory: listObjects, Parents: parents, DateTextsOf: "mysql", Refiller: writerSQL{},
-	Merger: &sqldb.Merger{HasChecksums: true, Update: updateJoined, CountsOnlyChanges: true, JoinsInDelete: true, Content: rowContent, DeleteEach: deleteEach},
-	Linker: linker, Rebuilder: rebuilder, WithShortWaits: withShortWaits, Briefly: briefly,
+	Merger:      &sqldb.Merger{HasChecksums: true, Update: updateJoined, CountsOnlyChanges: true, JoinsInDelete: true, Content: rowContent, DeleteEach: deleteEach},
+	ForeignKeys: targetForeignKeys, Linker: linker, Rebuilder: rebuilder, WithShortWaits: withShortWaits, Briefly: briefly,
 	Suspender: suspender, Triggers: triggerSuspender, ListCounters: listCounters, FindTable: findTable, ShowState: showTargetState, FindInterference: findInterference,
 	ExplainSlowLoad: explainSlowLoad,
 	ErrorClassifier: sqldb.ErrorClassifier{IsLockConflict: isLockConflict, IsCreateConflict: isLockConflict, RowError: rowError, WrapError: wrapWriteError,

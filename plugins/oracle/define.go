@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
@@ -107,32 +108,19 @@ func (o object) defineComments(ctx context.Context, d *sqlread.TableDefinition) 
 
 // defineConstraints adds the primary key and the foreign keys. The rows may violate a constraint that is not validated.
 func (o object) defineConstraints(ctx context.Context, d *sqlread.TableDefinition) error {
-	rows, err := o.query(ctx, `SELECT k.constraint_name, k.constraint_type, k.validated, k.delete_rule, c.column_name, k.r_owner, r.table_name, r.column_name
-		FROM all_constraints k JOIN all_cons_columns c ON c.owner = k.owner AND c.table_name = k.table_name AND c.constraint_name = k.constraint_name
-		LEFT JOIN all_cons_columns r ON r.owner = k.r_owner AND r.constraint_name = k.r_constraint_name AND r.position = c.position
-		WHERE k.owner = :b1 AND k.table_name = :b2 AND k.constraint_type IN ('P', 'R') AND k.status = 'ENABLED' ORDER BY k.constraint_name, c.position`)
+	keys, err := readConstraints(ctx, o.queryFunc, sqlcatalog.KeysFrom(o.Table, sqlcatalog.WithReferences|sqlcatalog.WithActions|withPrimaryKey))
 	if err != nil {
 		return err
 	}
-	for _, group := range sqlconn.Groups(rows) {
-		var key plugins.ForeignKey
-		var kind, validated, onDelete string
-		for _, row := range group {
-			var column, reference string
-			sqlconn.Scan(row, &key.Name, &kind, &validated, &onDelete, &column, &key.Schema, &key.Table, &reference)
-			key.Columns, key.References = append(key.Columns, column), append(key.References, reference)
-		}
-		switch key.OnDelete = sqlread.ReferentialAction(onDelete); {
-		case kind == "P" && validated == "VALIDATED":
-			d.Key = key.Columns
-		case kind == "P":
-			d.Omit(omission.PrimaryKey, "", "the source has not checked it for all rows")
-		case validated != "VALIDATED":
-			d.Omit(omission.ForeignKey, key.Name, "the source has not checked it for all rows")
-		case key.Table == "":
-			d.Omit(omission.ForeignKey, key.Name, "the account may not see the table to which it refers")
+	for _, k := range keys {
+		switch {
+		case k.IsDisabled:
+		case !k.isPrimary:
+			d.AddForeignKey(k.ForeignKey)
+		case k.IsValid:
+			d.Key = k.Columns
 		default:
-			d.ForeignKeys = append(d.ForeignKeys, key)
+			d.Omit(omission.PrimaryKey, "", "the source has not checked it for all rows")
 		}
 	}
 	checks, err := o.query(ctx, "SELECT constraint_name, search_condition FROM all_constraints WHERE owner = :b1 AND table_name = :b2 AND constraint_type = 'C' AND status = 'ENABLED'")

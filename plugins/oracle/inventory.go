@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
@@ -19,11 +20,13 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 	case inventory.Definitions:
 		return nil, nil
 	case inventory.Derivations:
-		return inventory.Collect(ctx, query, []string{"SELECT 'views', view_name, NULL, text, owner FROM all_views WHERE owner" + owner,
-			"SELECT 'views', mview_name, NULL, query, owner FROM all_mviews WHERE owner" + owner,
-			`SELECT 'foreign keys', k.table_name, c.column_name, r.column_name, k.owner, r.owner, r.table_name FROM all_constraints k
-				JOIN all_cons_columns c ON c.owner = k.owner AND c.constraint_name = k.constraint_name
-				JOIN all_cons_columns r ON r.owner = k.r_owner AND r.constraint_name = k.r_constraint_name AND r.position = c.position WHERE k.owner` + owner}, r.Schema)
+		views, err := inventory.Collect(ctx, query, []string{"SELECT 'views', view_name, NULL, text, owner FROM all_views WHERE owner" + owner,
+			"SELECT 'views', mview_name, NULL, query, owner FROM all_mviews WHERE owner" + owner}, r.Schema)
+		if err != nil {
+			return nil, err
+		}
+		keys, err := readForeignKeys(ctx, query, sqlcatalog.KeysInSchema(r.Schema, "", sqlcatalog.WithReferences))
+		return append(views, inventory.DerivationsOf(keys)...), err
 	}
 	of := func(column string) string { return owner + " AND " + column + " = COALESCE(:b2, " + column + ")" }
 	constraints := " FROM all_constraints k JOIN all_cons_columns c ON c.owner = k.owner AND c.constraint_name = k.constraint_name WHERE k.owner" + of("k.table_name")
@@ -35,13 +38,17 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 			"WHERE default_length > 0 AND (hidden_column = 'NO' OR column_name NOT LIKE 'SYS%') AND owner" + of("table_name"),
 		"SELECT CASE i.uniqueness WHEN 'UNIQUE' THEN 'keys' ELSE 'indexes' END, i.table_name, i.index_name, c.column_name FROM all_indexes i " +
 			"JOIN all_ind_columns c ON c.index_owner = i.owner AND c.index_name = i.index_name WHERE i.table_owner" + of("i.table_name"),
-		"SELECT 'foreign keys', k.table_name, k.constraint_name, c.column_name" + constraints + " AND k.constraint_type = 'R'",
 		"SELECT 'deferred constraints', k.table_name, k.constraint_name, c.column_name" + constraints + " AND k.deferrable = 'DEFERRABLE'",
 		"SELECT 'checks', table_name, constraint_name, search_condition FROM all_constraints WHERE constraint_type = 'C' AND owner" + of("table_name"),
 		"SELECT 'triggers', table_name, trigger_name FROM all_triggers WHERE table_owner" + of("table_name"),
 		"SELECT CASE object_type WHEN 'SEQUENCE' THEN 'sequences' ELSE 'routines' END, NULL, object_name FROM all_objects " +
 			"WHERE object_type IN ('SEQUENCE', 'FUNCTION', 'PROCEDURE', 'PACKAGE') AND generated = 'N' AND owner" + of("object_name"),
 	}, r.Schema, r.Table)
+	if err != nil {
+		return nil, err
+	}
+	keys, err := readForeignKeys(ctx, query, sqlcatalog.KeysInSchema(r.Schema, r.Table, sqlcatalog.WithColumns))
+	list = append(list, inventory.ContentsOf(keys)...)
 	for i, o := range list {
 		if o.Kind == inventory.Defaults && nextValue().MatchString(o.Detail) {
 			list[i].Kind = inventory.Sequences

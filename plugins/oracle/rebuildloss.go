@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
@@ -102,11 +103,13 @@ func (t *tableCopy) refuseRedacted(ctx context.Context) error {
 
 // checkLinks reports the foreign keys that were not dropped for the rebuild, such as disabled ones.
 func (t *tableCopy) checkLinks(ctx context.Context) error {
-	keys, err := t.old.findAll(ctx, "SELECT constraint_name FROM all_constraints WHERE constraint_type = 'R' AND "+ofTable,
-		"SELECT r.constraint_name FROM all_constraints k JOIN all_constraints r ON r.r_owner = k.owner AND r.r_constraint_name = k.constraint_name "+
-			"WHERE k.owner = :b1 AND k.table_name = :b2")
-	if err != nil || keys == "" {
+	keys, err := readForeignKeys(ctx, t.old.queryFunc, sqlcatalog.KeysTouching(t.old.Table, 0))
+	if err != nil || len(keys) == 0 {
 		return err
 	}
-	return t.Lose("the foreign key "+keys, "it would stay with the old table")
+	var names []string
+	for _, k := range keys {
+		names = append(names, k.Name)
+	}
+	return t.Lose("the foreign key "+strings.Join(names, ", "), "it would stay with the old table")
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
@@ -98,15 +99,11 @@ func refuseStaging(ctx context.Context, c sqldb.Conn, target sqlconn.Table) erro
 
 // refuseChildren returns an error if an enabled foreign key points to the table.
 func (o object) refuseChildren(ctx context.Context) error {
-	rows, err := o.query(ctx, "SELECT r.table_name, r.constraint_name FROM all_constraints k JOIN all_constraints r ON r.r_owner = k.owner AND r.r_constraint_name = k.constraint_name "+
-		"WHERE k.owner = :b1 AND k.table_name = :b2 AND r.status = 'ENABLED'")
-	if err != nil {
+	keys, err := readForeignKeys(ctx, o.queryFunc, sqlcatalog.KeysTo(o.Table, 0))
+	if keys = keys.Enabled(); err != nil || len(keys) == 0 {
 		return err
 	}
-	if len(rows) > 0 {
-		return misconfigured(sqldb.Parents{}.ReplaceHint(), "table %s has a foreign key that points to it: %s", sqlconn.Text(rows[0][0]), sqlconn.Text(rows[0][1]))
-	}
-	return nil
+	return misconfigured(sqldb.Parents{}.ReplaceHint(), "table %s has a foreign key that points to it: %s", keys[0].Child.Name, keys[0].Name)
 }
 
 // refuseUncopyable returns an error if a column cannot pass through a staging table.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
@@ -125,10 +126,8 @@ func (ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table) 
 			t.Indexes = append(t.Indexes, index.Index)
 		}
 	}
-	rows, err := query(ctx, "SELECT conname, (SELECT relname FROM pg_class WHERE oid = confrelid), "+
-		"(SELECT attname FROM pg_attribute WHERE attrelid = conrelid AND attnum = conkey[k])"+
-		" FROM pg_constraint, generate_subscripts(conkey, 1) k WHERE conrelid = "+regclass(name)+" AND contype = 'f' ORDER BY conname, k")
-	t.ScanForeignKeys(rows)
+	keys, err := listForeignKeys(ctx, query, sqlcatalog.KeysFrom(name, sqlcatalog.WithReferences))
+	t.ForeignKeys = keys.Defined()
 	return t, err
 }
 
@@ -249,13 +248,4 @@ func (d ddl) AfterLoad(t *sqlddl.Table, rows int64) (list []string) {
 
 var parents = sqldb.Parents{Unchecked: "SET session_replication_role = replica", Empty: "DELETE FROM @table",
 	Unprivileged: "That needs a superuser or a grant. Otherwise " + withoutUnchecked,
-	Query: func(ctx context.Context, c sqldb.Conn, t sqlconn.Table) ([][]*string, error) {
-		return c.Query(ctx, "SELECT conname, confrelid::regclass, confdeltype IN ('c', 'n', 'd'), current_setting('session_replication_role') <> 'replica' "+
-			"FROM pg_constraint WHERE conrelid = "+regclass(t)+" AND contype = 'f' AND confrelid <> conrelid ORDER BY 1")
-	},
-	Names: func(ctx context.Context, c sqldb.Conn, t sqlconn.Table) ([][]*string, error) {
-		return c.Query(ctx, "WITH RECURSIVE lineage(id, depth) AS (SELECT oid, 0 FROM pg_class WHERE oid = "+regclass(t)+
-			" UNION SELECT inhparent, depth + 1 FROM pg_inherits JOIN lineage ON inhrelid = id) "+
-			"SELECT id, false, depth FROM lineage UNION SELECT confrelid, true, 1 FROM pg_constraint WHERE conrelid = "+regclass(t)+
-			" AND contype = 'f' AND confrelid <> conrelid AND current_setting('session_replication_role') <> 'replica' ORDER BY 3")
-	}}
+	Lineage:      readLineage}

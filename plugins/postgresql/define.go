@@ -1,11 +1,9 @@
 package postgresql
 
 import (
-	"cmp"
 	"context"
 	"encoding/base64"
 	"encoding/hex"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -25,22 +23,11 @@ var _ sqlread.TableDefiner = (*Reader)(nil)
 
 // definitionQuery returns a table in one row, with its foreign keys as JSON. Every look-up uses an
 // index of the catalogue. to_jsonb reads the columns that old servers lack.
-const definitionQuery = `SELECT (SELECT nspname FROM pg_namespace WHERE oid = c.relnamespace), c.relname, c.relkind,
+var definitionQuery = `SELECT (SELECT nspname FROM pg_namespace WHERE oid = c.relnamespace), c.relname, c.relkind,
 	c.relkind = 'r' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid),
 	(SELECT description FROM pg_description WHERE objoid = c.oid AND classoid = 'pg_class'::regclass AND objsubid = 0),
 	(SELECT coalesce(to_jsonb(d) ->> 'datlocprovider', 'c') || ':' || datctype FROM pg_database d WHERE datname = current_database()),
-	(SELECT json_agg(json_build_object('name', k.conname, 'valid', k.convalidated, 'deferrable', k.condeferrable, 'deferred', k.condeferred,
-		'columns', k.conkey, 'match', k.confmatchtype, 'onDelete', k.confdeltype, 'onUpdate', k.confupdtype,
-		'hasPeriod', to_jsonb(k) ->> 'conperiod' = 'true', 'isIgnored', to_jsonb(k) ->> 'conenforced' = 'false', 'cleared', to_jsonb(k) -> 'confdelsetcols',
-		'table', (SELECT relname FROM pg_class WHERE oid = k.confrelid),
-		'schema', (SELECT nspname FROM pg_namespace WHERE oid = (SELECT relnamespace FROM pg_class WHERE oid = k.confrelid)),
-		'types', (SELECT json_agg((SELECT format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = k.confrelid AND attnum = k.confkey[n]) ORDER BY n)
-			FROM generate_subscripts(k.confkey, 1) n),
-		'references', (SELECT json_agg((SELECT attname FROM pg_attribute WHERE attrelid = k.confrelid AND attnum = k.confkey[n]) ORDER BY n)
-			FROM generate_subscripts(k.confkey, 1) n)
-		) ORDER BY k.conname)
-		FROM pg_constraint k WHERE k.conrelid = c.oid AND k.contype = 'f'
-		AND c.oid IS DISTINCT FROM (SELECT conrelid FROM pg_constraint WHERE oid = (to_jsonb(k) ->> 'conparentid')::oid))
+	` + definedForeignKeysSQL + `
 FROM pg_class c WHERE c.oid = `
 
 // firstUserOID is the first id of an object that another server may lack.
@@ -51,16 +38,6 @@ type deferral struct{ Deferrable, Deferred bool }
 
 func (d deferral) clause() string {
 	return pick.If(d.Deferred, sqlddl.Deferred, pick.If(d.Deferrable, sqlddl.Deferrable, ""))
-}
-
-// catalogueConstraint is a foreign key in the result of definitionQuery.
-type catalogueConstraint struct {
-	Name, Match, OnDelete, OnUpdate, Schema, Table string
-	deferral
-	Valid, HasPeriod, IsIgnored bool
-	// Cleared are the columns that ON DELETE sets, if it names some.
-	Columns, Cleared  []int
-	References, Types []string
 }
 
 // filledChildQuery finds a descendant of table %s that may have rows. It needs no privilege.
@@ -79,9 +56,9 @@ func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table)
 		return nil, err
 	}
 	d := &sqlread.TableDefinition{Definition: plugins.Definition{System: "postgresql"}}
-	var kind, constraintList string
+	var kind, keyList string
 	var isParent bool
-	sqlconn.Scan(row, &d.Schema, &d.Name, &kind, &isParent, &d.Comment, &d.Collation, &constraintList)
+	sqlconn.Scan(row, &d.Schema, &d.Name, &kind, &isParent, &d.Comment, &d.Collation, &keyList)
 	if isParent && !r.Job.Only {
 		d.Repeats = "the rows of child tables are read too"
 		filled, err := s.queryRow(ctx, fmt.Sprintf(filledChildQuery, regclass(t)))
@@ -92,9 +69,9 @@ func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table)
 			d.Omit(omission.ChildRows, "", "their rows are read as those of the parent")
 		}
 	}
-	var constraints []catalogueConstraint
-	if err := json.Unmarshal([]byte(cmp.Or(constraintList, "[]")), &constraints); err != nil {
-		return nil, fmt.Errorf("read the catalog: %w", err)
+	foreignKeys, err := decodeForeignKeys(keyList)
+	if err != nil {
+		return nil, err
 	}
 	columns, err := readColumns(ctx, s.lookUp, regclass(t), withDeclarations)
 	if err != nil {
@@ -125,7 +102,7 @@ func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table)
 	}
 	addChecks(d, printed)
 	form := formOfTable(printed)
-	for _, k := range constraints {
+	for _, k := range foreignKeys {
 		form.ForeignKeys = append(form.ForeignKeys, addForeignKey(d, k, names)...)
 	}
 	d.Options, d.Partitioning = encode(form), printed.Partitioning
@@ -322,24 +299,21 @@ func validityOf(isValid, isEnforced bool) string {
 	return pick.If(isEnforced, pick.If(isValid, "", sqlddl.NotValid), "NOT ENFORCED")
 }
 
-// referentialActions are the codes of pg_constraint. That of NO ACTION is missing.
-var referentialActions = map[string]string{"r": "RESTRICT", "c": "CASCADE", "n": "SET NULL", "d": "SET DEFAULT"}
-
 // addForeignKey returns the key once more if it has attributes that only an exact table gets.
-func addForeignKey(d *sqlread.TableDefinition, from catalogueConstraint, names map[int]string) (exact []plugins.ForeignKey) {
+func addForeignKey(d *sqlread.TableDefinition, from foreignKey, names map[int]string) (exact []plugins.ForeignKey) {
 	namesOf := func(numbers []int) (list []string) {
 		for _, number := range numbers {
 			list = append(list, names[number])
 		}
 		return list
 	}
-	key := plugins.ForeignKey{Name: from.Name, Columns: namesOf(from.Columns), Schema: from.Schema, Table: from.Table, References: from.References,
-		OnDelete: referentialActions[from.OnDelete], OnUpdate: referentialActions[from.OnUpdate], Deferral: from.clause()}
+	key := from.common().Defined()
+	key.Deferral = from.clause()
 	switch {
 	case from.HasPeriod:
 		d.Omit(omission.ForeignKey, from.Name, "it has a PERIOD")
 		return nil
-	case !from.Valid, d.Repeats != "":
+	case !from.IsValid, d.Repeats != "":
 		d.Omit(omission.ForeignKey, from.Name, "the source has not checked it for all rows")
 		d.UncheckedKeys = append(d.UncheckedKeys, key)
 	default:
@@ -347,17 +321,17 @@ func addForeignKey(d *sqlread.TableDefinition, from catalogueConstraint, names m
 			d.Omit(omission.ForeignKey, from.Name, "it is copied without MATCH FULL")
 		}
 		for i, name := range key.Columns {
-			if c := d.Column(name); c != nil && c.Type != from.Types[i] {
-				c.Referred = new(ddl{}.Parse(from.Types[i]))
-				c.Referred.SourceType = from.Types[i]
+			if c := d.Column(name); c != nil && c.Type != from.ReferencedTypes[i] {
+				c.Referred = new(ddl{}.Parse(from.ReferencedTypes[i]))
+				c.Referred.SourceType = from.ReferencedTypes[i]
 			}
 		}
 		d.ForeignKeys = append(d.ForeignKeys, key)
 	}
-	if from.Valid && from.Match != "f" && from.Cleared == nil {
+	if from.IsValid && from.Match != "f" && from.Cleared == nil {
 		return nil
 	}
-	key.Deferral = pick.If(from.Match == "f", matchFull, "") + strings.TrimSpace(key.Deferral+" "+validityOf(from.Valid, !from.IsIgnored))
+	key.Deferral = pick.If(from.Match == "f", matchFull, "") + strings.TrimSpace(key.Deferral+" "+validityOf(from.IsValid, !from.IsIgnored))
 	if from.Cleared != nil {
 		key.OnDelete += " (" + quotes.QuoteAll(namesOf(from.Cleared)) + ")"
 	}

@@ -48,9 +48,7 @@ UNION ALL SELECT CASE WHEN indisunique OR indisexclusion THEN 'keys' ELSE 'index
 		(SELECT attname::text FROM pg_attribute WHERE attrelid = c.oid AND attnum = indkey[k])
 	FROM c JOIN pg_index ON indrelid = c.oid AND indisvalid,
 	generate_series(CASE WHEN indpred IS NULL AND NOT indisexclusion THEN 0 ELSE -1 END, array_length(indoption::int2[], 1) - 1) k
-UNION ALL SELECT kind, c.relname, conname::text, (SELECT attname::text FROM pg_attribute WHERE attrelid = c.oid AND attnum = n)
-	FROM c JOIN pg_constraint k ON conrelid = c.oid AND (contype = 'f' OR condeferrable), unnest(conkey) n,
-	unnest(ARRAY[CASE WHEN contype = 'f' THEN 'foreign keys' END, CASE WHEN condeferrable THEN 'deferred constraints' END]) kind WHERE kind IS NOT NULL
+UNION ALL ` + keyContentsSQL + `
 UNION ALL SELECT 'checks', relname, conname::text, '' FROM c JOIN pg_constraint ON conrelid = c.oid AND contype = 'c'
 UNION ALL SELECT 'checks', relname, conname::text, '' FROM a JOIN pg_constraint ON contypid = atttypid AND contype = 'c'
 UNION ALL SELECT 'triggers', relname, tgname::text, '' FROM c JOIN pg_trigger ON tgrelid = c.oid AND NOT tgisinternal
@@ -64,9 +62,7 @@ const derivationsQuery = `WITH c AS (SELECT r.oid, relname::text, nspname::text,
 	WHERE relkind IN ('r', 'p', 'v', 'm', 'f') AND n.oid IN (` + userSchemas + `))
 SELECT 'views', relname, '', pg_get_viewdef(oid), nspname, '', '' FROM c WHERE relkind IN ('v', 'm')
 UNION ALL SELECT 'partitions', c.relname, '', '', c.nspname, p.nspname, p.relname FROM pg_inherits JOIN c ON c.oid = inhrelid JOIN c p ON p.oid = inhparent
-UNION ALL SELECT 'foreign keys', c.relname, (SELECT attname::text FROM pg_attribute WHERE attrelid = c.oid AND attnum = conkey[k]),
-		(SELECT attname::text FROM pg_attribute WHERE attrelid = p.oid AND attnum = confkey[k]), c.nspname, p.nspname, p.relname
-	FROM pg_constraint JOIN c ON c.oid = conrelid JOIN c p ON p.oid = confrelid, generate_subscripts(conkey, 1) k`
+UNION ALL ` + keyDerivationsSQL
 
 // withoutJIT begins a text of several statements. The server would compile these queries for seconds, and run them in
 // milliseconds.

@@ -13,10 +13,6 @@ const rulesQuery = `WITH RECURSIVE c AS (SELECT oid, relname::text FROM pg_class
 SELECT 'columns', relname, attname, format_type(id, modifier) FROM based
 UNION ALL SELECT '` + string(inventory.NotNull) + `', relname, attname, '' FROM based WHERE required
 UNION ALL SELECT 'checks', relname, conname::text, pg_get_expr(conbin, conrelid) FROM c JOIN pg_constraint ON conrelid = c.oid AND contype = 'c'
-UNION ALL SELECT '` + string(inventory.KeyRules) + `', relname, conname::text, clause FROM c JOIN pg_constraint k ON conrelid = c.oid AND contype = 'f',
-	unnest(ARRAY[(SELECT '` + inventory.OnUpdate + `' || action FROM actions WHERE code = confupdtype::text),
-		(SELECT '` + inventory.OnDelete + `' || action FROM actions WHERE code = confdeltype::text) ||
-			CASE WHEN to_jsonb(k) ->> 'confdelsetcols' IS NULL OR to_jsonb(k) -> 'confdelsetcols' @> to_jsonb(conkey) THEN '' ELSE ' of some columns' END,
-		CASE WHEN confmatchtype = 'f' THEN '` + inventory.MatchFull + `' END]) clause WHERE clause IS NOT NULL
+UNION ALL ` + keyRulesSQL + `
 UNION ALL SELECT '` + string(inventory.KeyRules) + `', relname, (SELECT x.relname::text FROM pg_class x WHERE x.oid = indexrelid), '` + inventory.NullsNotDistinct + `'
 	FROM c JOIN pg_index i ON indrelid = c.oid AND indisvalid AND indisunique AND NOT indisprimary WHERE to_jsonb(i) ->> 'indnullsnotdistinct' = 'true'`

@@ -52,8 +52,7 @@ type candidateFacts struct {
 // schema of the table a.
 const candidatesQuery = `SELECT to_json(described) FROM (SELECT c.oid::bigint AS id, n.nspname AS schema, c.relname AS table,
 		parentSchema, parentTable, current_user AS account, isCovered, othersPublishAny, othersPublishBoth,
-		EXISTS (SELECT FROM pg_constraint JOIN pg_class f ON f.oid = confrelid
-			WHERE conrelid = c.oid AND f.oid <> c.oid AND f.relpersistence <> 'p') AS refersToUnlogged
+		` + refersToUnlogged + ` AS refersToUnlogged
 	FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
 	LEFT JOIN LATERAL (SELECT s.nspname, a.relname FROM pg_inherits JOIN pg_class a ON a.oid = inhparent
 		JOIN pg_namespace s ON s.oid = a.relnamespace WHERE inhrelid = c.oid LIMIT 1) parent (parentSchema, parentTable) ON true,

@@ -28,7 +28,7 @@ const schemaTables = `WITH ns AS (SELECT oid, nspname FROM pg_namespace WHERE oi
 			rel.name, rel.relkind, rel.relispartition, rel.address AS parent, format('pg_class:%s:0', indexrelid) AS address
 		FROM rel JOIN pg_index x ON indrelid = rel.oid JOIN pg_class i ON i.oid = indexrelid WHERE indisvalid OR i.relkind = 'I'),
 	con AS (SELECT k.*, rel.name, rel.address AS parent, pg_get_constraintdef(k.oid) AS text,
-			rel.relispartition AND contype <> 'n' OR contype = 'f' AND to_jsonb(k) ->> 'conperiod' IS NOT DISTINCT FROM 'true' AS isstandalone
+			rel.relispartition AND contype <> 'n' OR ` + isTemporalKey + ` AS isstandalone
 		FROM rel JOIN pg_constraint k ON conrelid = rel.oid WHERE contype <> 't' AND conparentid = 0 AND NOT (rel.relispartition AND coninhcount > 0))
 `
 

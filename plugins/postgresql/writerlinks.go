@@ -14,34 +14,25 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-var linker = &sqldb.Linker{Keys: allKeys, Relatives: partitionRelatives, KeysOff: keysOff, KeysOffBlocks: true,
+var linker = &sqldb.Linker{Relatives: partitionRelatives, KeysOff: keysOff, KeysOffBlocks: true,
 	Analyze: "ANALYZE", Text: sqldb.BytesAsHex("encode(%s, 'hex')")}
 
-// allKeysSQL takes uncheckedNote. It leaves out the keys that the server derives for partitions. A query also finds the rows
-// of inheriting tables, to which no key applies, so such a key is opaque.
-const allKeysSQL = `SELECT cs.nspname, child.relname, conname, ps.nspname, parent.relname,
-	(SELECT attname FROM pg_attribute WHERE attrelid = conrelid AND attnum = conkey[i]),
-	(SELECT attname FROM pg_attribute WHERE attrelid = confrelid AND attnum = confkey[i]),
-	convalidated OR is_noted, is_noted, false,
-	EXISTS (SELECT FROM pg_inherits WHERE inhrelid IN (conrelid, confrelid)) OR 'p' IN (child.relkind, parent.relkind),
-	row_security_active(conrelid) OR row_security_active(confrelid) OR
-		child.relkind = 'r' AND child.relhassubclass OR parent.relkind = 'r' AND parent.relhassubclass,
-	false, true
-	FROM (SELECT conname, conrelid, confrelid, conkey, confkey, convalidated, generate_series(1, array_length(conkey, 1)) AS i,
-		NOT convalidated AND coalesce(strpos(obj_description(oid, 'pg_constraint'), %s) = 1, false) AS is_noted
-		FROM pg_constraint WHERE contype = 'f' AND coninhcount = 0) k
-	JOIN pg_class child ON child.oid = conrelid JOIN pg_namespace cs ON cs.oid = child.relnamespace
-	JOIN pg_class parent ON parent.oid = confrelid JOIN pg_namespace ps ON ps.oid = parent.relnamespace
-	ORDER BY 1, 2, 3, i`
-
-func allKeys(ctx context.Context, c sqldb.Conn) ([][]*string, error) {
-	return c.Query(ctx, fmt.Sprintf(allKeysSQL, sqltext.QuoteText(uncheckedNote)))
+// relatedTables returns a query for the oids of a table, its partitions, and the tables above it.
+func relatedTables(t sqlconn.Table) string {
+	return fmt.Sprintf(`WITH RECURSIVE
+	below (id) AS (SELECT %[1]s::oid UNION SELECT inhrelid FROM pg_inherits JOIN below ON inhparent = id),
+	above (id) AS (SELECT %[1]s::oid UNION SELECT inhparent FROM pg_inherits JOIN above ON inhrelid = id JOIN pg_class p ON p.oid = inhparent AND p.relkind = 'p')
+	TABLE below UNION TABLE above`, regclass(t))
 }
 
-func partitionRelatives(ctx context.Context, c sqldb.Conn, t sqlconn.Table) ([][]*string, error) {
-	const query = withRelatedSQL + `SELECT nspname, relname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
-		WHERE c.oid IN (TABLE related) AND c.oid <> %[1]s::oid`
-	return c.Query(ctx, fmt.Sprintf(query, "("+regclass(t)+")"))
+// partitionRelatives implements sqldb.Linker.Relatives.
+func partitionRelatives(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (relatives []sqlconn.Table, _ error) {
+	rows, err := c.Query(ctx, "SELECT nspname, relname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace "+
+		"WHERE c.oid IN ("+relatedTables(t)+") AND c.oid <> "+regclass(t)+"::oid")
+	for _, row := range rows {
+		relatives = append(relatives, sqlconn.Table{Schema: sqlconn.Text(row[0]), Name: sqlconn.Text(row[1])})
+	}
+	return relatives, err
 }
 
 // lockPauses lie between the tries for exclusive locks. Readers pass in them.
@@ -98,12 +89,18 @@ func keysOff(ctx context.Context, c sqldb.Conn, tables []sqlconn.Table, waits fu
 func lockHolders(ctx context.Context, c sqldb.Conn, tables []sqlconn.Table) (string, error) {
 	var oids []string
 	for _, t := range tables {
+		keys, err := readForeignKeys(ctx, c.Query, keysTouching(t), 0)
+		if err != nil {
+			return "", err
+		}
 		oids = append(oids, regclass(t))
+		for _, k := range keys {
+			oids = append(oids, fmt.Sprintf("%d::oid, %d::oid", k.Child.ID, k.Parent.ID))
+		}
 	}
 	const query = `SELECT DISTINCT format('process %%s (user %%s, application %%L)', pid, usename, application_name)
 		FROM pg_locks JOIN pg_stat_activity USING (pid) WHERE granted AND pid <> pg_backend_pid() AND datname = current_database()
-		AND (relation IN (%[1]s) OR relation IN (SELECT unnest(ARRAY[conrelid, confrelid]) FROM pg_constraint
-			WHERE conrelid IN (%[1]s) OR confrelid IN (%[1]s))) ORDER BY 1`
+		AND relation IN (%s) ORDER BY 1`
 	holders, err := sqlconn.FirstColumn(c.Query(ctx, fmt.Sprintf(query, strings.Join(oids, ", "))))
 	return cmp.Or(sqlconn.ShortList(holders), "another session"), err
 }

@@ -84,7 +84,7 @@ const tablePartsSQL = `SELECT kind, name, dropping, concat_ws('; ', creating, 'C
 		CASE contype WHEN 'u' THEN conindid END, format('ALTER TABLE %%s DROP CONSTRAINT %%I', conrelid::regclass, conname),
 		format('ALTER TABLE %%s ADD CONSTRAINT %%I %%s', conrelid::regclass, conname, pg_get_constraintdef(oid)),
 		format('CONSTRAINT %%I ON %%s', conname, conrelid::regclass), obj_description(oid, 'pg_constraint')
-		FROM pg_constraint WHERE contype IN ('u', 'x', 'c', 'f') AND %[1]s IN (conrelid, confrelid) AND coninhcount = 0
+		FROM pg_constraint WHERE contype IN ('u', 'x', 'c', 'f') AND ` + isOfRebuiltTable + ` AND coninhcount = 0
 	UNION ALL SELECT 4, 'trigger', tgname, NULL, format('DROP TRIGGER %%I ON %%s', tgname, tgrelid::regclass),
 		format('%%s; ALTER TABLE %%s %%s TRIGGER %%I', pg_get_triggerdef(oid), tgrelid::regclass,
 			CASE tgenabled WHEN 'D' THEN 'DISABLE' WHEN 'R' THEN 'ENABLE REPLICA' WHEN 'A' THEN 'ENABLE ALWAYS' ELSE 'ENABLE' END, tgname),

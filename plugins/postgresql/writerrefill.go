@@ -2,31 +2,14 @@ package postgresql
 
 import (
 	"context"
-	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 )
 
-// keysOf selects the foreign keys that begin or end at a table. pg_constraint has no index for the second.
-func keysOf(t sqlconn.Table) string {
-	return " FROM pg_constraint WHERE contype = 'f' AND oid IN (SELECT oid FROM pg_constraint WHERE conrelid = " + regclass(t) +
-		" UNION SELECT objid FROM pg_depend WHERE refclassid = 'pg_class'::regclass AND refobjid = " + regclass(t) + " AND classid = 'pg_constraint'::regclass)"
-}
-
-// uncheckedNote begins the comment of a foreign key that was valid before Refill. So the catalogue itself says what a
-// resumed or a later run has to validate.
-const uncheckedNote = "weft validates this key at the end of its run. "
-
 // refillLock lets one table be refilled at a time, because each locks its neighbours.
 const refillLock = "SELECT pg_advisory_xact_lock(hashtext('weft refill'))"
-
-// IsLinked implements sqldb.Refiller.
-func (writerSQL) IsLinked(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (bool, error) {
-	rows, err := c.Query(ctx, "SELECT 1"+keysOf(t)+" LIMIT 1")
-	return len(rows) > 0, err
-}
 
 // Refill implements sqldb.Refiller.
 func (w writerSQL) Refill(ctx context.Context, c sqldb.Conn, target, staging sqlconn.Table, columns string, approve, check func() error) error {
@@ -77,18 +60,15 @@ func dropKeysOf(ctx context.Context, c sqldb.Conn, tables []sqlconn.Table) (drop
 		if _, err := c.Exec(ctx, refillLock+"; LOCK TABLE "+t.Quoted(quotes)+" IN ACCESS EXCLUSIVE MODE"); err != nil {
 			return dropped, err
 		}
-		rows, err := c.Query(ctx, "SELECT format('ALTER TABLE %s DROP CONSTRAINT %I', conrelid::regclass, conname), "+
-			"format('ALTER TABLE %1$s ADD CONSTRAINT %2$I %3$s %4$s; COMMENT ON CONSTRAINT %2$I ON %1$s IS %5$L', conrelid::regclass, conname, pg_get_constraintdef(oid), "+
-			"CASE WHEN convalidated THEN 'NOT VALID' END, concat(CASE WHEN convalidated THEN "+sqltext.QuoteText(uncheckedNote)+" END, obj_description(oid, 'pg_constraint')))"+
-			keysOf(t)+" AND "+isPlainKey+" ORDER BY oid")
+		plain, err := readForeignKeys(ctx, c.Query, keysTouching(t).onlyPlain(), withDefinition|withComment)
 		if err != nil {
 			return dropped, err
 		}
-		for _, row := range rows {
-			if _, err := c.Exec(ctx, sqlconn.Text(row[0])); err != nil {
+		for _, k := range plain {
+			if _, err := c.Exec(ctx, alterKeySQL(k, "DROP")); err != nil {
 				return dropped, err
 			}
-			dropped.plain = append(dropped.plain, sqlconn.Text(row[1]))
+			dropped.plain = append(dropped.plain, addUncheckedSQL(k))
 		}
 		keys, err := partitionKeys(ctx, c, t)
 		if err != nil {
@@ -102,6 +82,25 @@ func dropKeysOf(ctx context.Context, c sqldb.Conn, tables []sqlconn.Table) (drop
 		dropped.partitioned = append(dropped.partitioned, keys...)
 	}
 	return dropped, nil
+}
+
+// alterKeySQL returns ALTER TABLE with a verb such as DROP, up to the name of the key.
+func alterKeySQL(k foreignKey, verb string) string {
+	return "ALTER TABLE " + k.Child.table().Quoted(quotes) + " " + verb + " CONSTRAINT " + quote(k.Name)
+}
+
+// commentOnKeySQL returns the statement that sets the comment of a key. An empty comment removes it.
+func commentOnKeySQL(k foreignKey, comment string) string {
+	return "COMMENT ON CONSTRAINT " + quote(k.Name) + " ON " + k.Child.table().Quoted(quotes) + " IS " + sqltext.QuoteText(comment)
+}
+
+// addUncheckedSQL returns the statements that add a dropped key without looking at the rows. A valid key gets uncheckedNote.
+func addUncheckedSQL(k foreignKey) string {
+	definition, comment := *k.Definition, k.Comment
+	if k.IsValid {
+		definition, comment = definition+" NOT VALID", uncheckedNote+comment
+	}
+	return alterKeySQL(k, "ADD") + " " + definition + "; " + commentOnKeySQL(k, comment)
 }
 
 // addAfter changes the rows, and adds the keys again. The server checks those of partitioned tables at once.
@@ -119,11 +118,15 @@ func (d droppedKeys) addAfter(ctx context.Context, c sqldb.Conn, change func() e
 
 // CheckKeys implements sqldb.Refiller. Each text is one transaction, unless one is open.
 func (writerSQL) CheckKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table) error {
-	const comment = "obj_description(oid, 'pg_constraint')"
-	statements, err := sqlconn.FirstColumn(c.Query(ctx, "SELECT format('ALTER TABLE %1$s VALIDATE CONSTRAINT %2$I; COMMENT ON CONSTRAINT %2$I ON %1$s IS %3$L', conrelid::regclass, conname, "+
-		"substr("+comment+", "+strconv.Itoa(len(uncheckedNote)+1)+"))"+keysOf(t)+" AND strpos("+comment+", "+sqltext.QuoteText(uncheckedNote)+") = 1 ORDER BY oid"))
+	keys, err := readForeignKeys(ctx, c.Query, keysTouching(t), withComment)
 	if err != nil {
 		return err
+	}
+	var statements []string
+	for _, k := range keys {
+		if comment, isNoted := k.ownComment(); isNoted {
+			statements = append(statements, alterKeySQL(k, "VALIDATE")+"; "+commentOnKeySQL(k, comment))
+		}
 	}
 	return validateEach(ctx, c, statements)
 }

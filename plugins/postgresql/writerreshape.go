@@ -2,10 +2,8 @@ package postgresql
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/pick"
@@ -197,7 +195,7 @@ func (p *reshaping) keyed() *sqlddl.Table {
 // recreate keeps the owner and the privileges of the table.
 func (p *reshaping) recreate(ctx context.Context, s sqldb.Session) error {
 	for _, a := range boundToTable {
-		name, err := sqlconn.FirstValue(s.Query(ctx, fmt.Sprintf(a.query, regclass(p.Have.Name))+" LIMIT 1"))
+		name, err := a.find(ctx, s, p.Have.Name)
 		if name != "" {
 			err = p.Lose(a.what+" ("+name+")", "the table is created again")
 		}

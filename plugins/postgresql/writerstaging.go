@@ -9,41 +9,65 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// property is something that a table may have. query takes the oid of the table, and names one.
-type property struct{ what, query string }
+// property is something that a table may have.
+type property struct {
+	what string
+	// find names one that a table has; "" if it has none.
+	find func(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (string, error)
+}
+
+// firstOf returns a property.find for a query that takes the oid of the table.
+func firstOf(query string) func(context.Context, sqldb.Conn, sqlconn.Table) (string, error) {
+	return func(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (string, error) {
+		return sqlconn.FirstValue(c.Query(ctx, fmt.Sprintf(query, regclass(t))+" LIMIT 1"))
+	}
+}
 
 // lostBySwap lists the properties of a table that a swap would lose.
 var lostBySwap = append([]property{
-	{"partitions or children", "SELECT inhrelid::regclass::text FROM pg_inherits WHERE inhrelid = %[1]s OR inhparent = %[1]s " +
-		"UNION ALL SELECT relname::text FROM pg_class WHERE relkind = 'p' AND oid = %[1]s"},
-	{"triggers", "SELECT tgname FROM pg_trigger WHERE tgrelid = %[1]s AND NOT tgisinternal"},
-	{"foreign keys that tie it to a partitioned table or to one of another owner", "SELECT conname FROM pg_constraint JOIN pg_class c ON c.oid IN (conrelid, confrelid) " +
-		"WHERE contype = 'f' AND (conrelid = %[1]s OR confrelid = %[1]s) AND (relkind = 'p' OR c.oid = conrelid AND NOT pg_has_role(relowner, 'USAGE') " +
-		"OR c.oid = confrelid AND NOT has_any_column_privilege(c.oid, 'REFERENCES'))"},
+	{"partitions or children", firstOf("SELECT inhrelid::regclass::text FROM pg_inherits WHERE inhrelid = %[1]s OR inhparent = %[1]s " +
+		"UNION ALL SELECT relname::text FROM pg_class WHERE relkind = 'p' AND oid = %[1]s")},
+	{"triggers", firstOf("SELECT tgname FROM pg_trigger WHERE tgrelid = %[1]s AND NOT tgisinternal")},
+	{"foreign keys that tie it to a partitioned table or to one of another owner", findFixedKey},
 }, boundToTable...)
 
 // boundToTable lists those that no rebuild can give to another table either.
 var boundToTable = []property{
-	{"rules", "SELECT rulename FROM pg_rewrite WHERE ev_class = %[1]s"},
-	{"row security policies", "SELECT polname FROM pg_policy WHERE polrelid = %[1]s"},
-	{"publications", "SELECT pubname FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid WHERE prrelid = %[1]s"},
-	{"privileges on single columns", "SELECT attname FROM pg_attribute WHERE attrelid = %[1]s AND attacl IS NOT NULL"},
+	{"rules", firstOf("SELECT rulename FROM pg_rewrite WHERE ev_class = %[1]s")},
+	{"row security policies", firstOf("SELECT polname FROM pg_policy WHERE polrelid = %[1]s")},
+	{"publications", findPublication},
+	{"privileges on single columns", firstOf("SELECT attname FROM pg_attribute WHERE attrelid = %[1]s AND attacl IS NOT NULL")},
+}
+
+// findFixedKey names a foreign key from or to a table that the account cannot drop and add again as NOT VALID.
+func findFixedKey(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (string, error) {
+	keys, err := readForeignKeys(ctx, c.Query, keysTouching(t), withPrivileges)
+	for _, k := range keys {
+		if k.hasPartitionedEnd() || !k.OwnsChild || !k.MayReferToColumn {
+			return k.Name, nil
+		}
+	}
+	return "", err
+}
+
+func findPublication(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (string, error) {
+	if flavorBehind(c).lacksPublications {
+		return "", nil
+	}
+	return firstOf("SELECT pubname FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid WHERE prrelid = %[1]s")(ctx, c, t)
 }
 
 // CheckStaging implements sqldb.Stager.
 func (writerSQL) CheckStaging(ctx context.Context, c sqldb.Conn, target sqlconn.Table) error {
 	op := "prepare the staging of " + target.String()
-	for _, a := range lostBySwap {
-		if a.what == "publications" && flavorBehind(c).lacksPublications {
-			continue
-		}
-		rows, err := c.Query(ctx, fmt.Sprintf(a.query, regclass(target))+" LIMIT 1")
+	for _, p := range lostBySwap {
+		name, err := p.find(ctx, c, target)
 		if err != nil {
 			return wrapWriteError(op, err)
 		}
-		if len(rows) > 0 {
+		if name != "" {
 			return sqlconn.Fatal(op, plugins.ReasonConfig, "use mode direct, with a preSql that empties the table",
-				"it has %s (%s), which a swap of tables would lose", a.what, sqlconn.Text(rows[0][0]))
+				"it has %s (%s), which a swap of tables would lose", p.what, name)
 		}
 	}
 	return nil

@@ -3,8 +3,10 @@ package postgresql
 import (
 	"context"
 	"errors"
-	"slices"
+	"fmt"
+	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
@@ -15,47 +17,43 @@ import (
 // suspender drops keys, because only a superuser can turn them off.
 var suspender = &sqldb.Suspender{Keys: suspendableKeys, Drop: dropKey, Add: addKey, Validate: validateKeys}
 
-// suspendableKeysSQL ends before the oid of the table.
-const suspendableKeysSQL = `SELECT conname, confrelid, confrelid = conrelid,
-	regexp_replace(pg_get_constraintdef(k.oid), ' NOT VALID$', ''), obj_description(k.oid, 'pg_constraint'),
-	CASE WHEN 'p' IN (child.relkind, parent.relkind) OR NOT conislocal THEN 'belongs to a partitioned table'
-		WHEN NOT pg_has_role(child.relowner, 'USAGE') THEN 'belongs to a table that the account does not own'
-		WHEN NOT has_table_privilege(confrelid, 'REFERENCES') THEN 'needs the privilege REFERENCES on ' || parent.relname
-		WHEN confupdtype IN ('c', 'n', 'd') AND confrelid = conrelid
-			AND NOT EXISTS (SELECT FROM pg_index WHERE indexrelid = conindid AND indisprimary)
-			THEN 'has an ON UPDATE action for columns outside the primary key' END,
-	NOT convalidated
-	FROM pg_constraint k JOIN pg_class child ON child.oid = conrelid JOIN pg_class parent ON parent.oid = confrelid
-	WHERE contype = 'f' AND current_setting('session_replication_role') <> 'replica' AND conrelid = `
-
 // suspendableKeys reads the definitions without a search path, so that they name the same parent in any later session.
-func suspendableKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (keys []sqldb.SuspendedKey, _ error) {
-	oid, err := sqlconn.FirstValue(c.Query(ctx, "SELECT conrelid FROM pg_constraint WHERE contype = 'f' AND conrelid = "+regclass(t)+" LIMIT 1"))
-	if err != nil || oid == "" {
+func suspendableKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (list []sqldb.SuspendedKey, _ error) {
+	keys, err := readForeignKeys(ctx, c.Query, keysFrom(regclass(t)), sqlcatalog.WithSession)
+	if err != nil || len(keys) == 0 || !keys[0].IsChecked {
 		return nil, err
 	}
+	ofTable := keysFrom(fmt.Sprint(keys[0].Child.ID))
 	err = sqldb.WithTransaction(ctx, c, func() (err error) {
 		if _, err = c.Exec(ctx, "SET LOCAL search_path = ''"); err == nil {
-			keys, err = sqldb.ScanSuspendedKeys(queryDefinitions(ctx, c, suspendableKeysSQL+oid+" ORDER BY 1"))
+			keys, err = readForeignKeys(ctx, c.Query, ofTable, withDefinition|withComment|withPrivileges)
 		}
 		return err
 	})
-	return keys, err
+	if err != nil {
+		return nil, err
+	}
+	for _, k := range keys {
+		list = append(list, sqldb.SuspendedKey{Name: k.Name, Parent: fmt.Sprint(k.Parent.ID), Definition: strings.TrimSuffix(*k.Definition, " NOT VALID"),
+			Comment: k.Comment, ClosesCycle: k.Child.ID == k.Parent.ID, Obstacle: whyNotSuspendable(k), IsNotValid: !k.IsValid})
+	}
+	return list, nil
 }
 
-// queryDefinitions runs a query whose fourth column comes from pg_get_constraintdef. That function sees a newer catalogue
-// than its statement, and returns NULL for a key that another session has dropped meanwhile. The key may be back under
-// another oid, so the whole query is repeated.
-func queryDefinitions(ctx context.Context, c sqldb.Conn, query string) ([][]*string, error) {
-	const definition, tries = 3, 10
-	for range tries {
-		rows, err := c.Query(ctx, query)
-		if err != nil || !slices.ContainsFunc(rows, func(row []*string) bool { return row[definition] == nil }) {
-			return rows, err
-		}
+// whyNotSuspendable completes a sentence about a key that weft must not drop; "" if it may. The key needs withPrivileges.
+func whyNotSuspendable(k foreignKey) string {
+	passesUpdatesToItself := k.Child.ID == k.Parent.ID && referentialActions[k.OnUpdate].ChangesChildren()
+	switch {
+	case k.hasPartitionedEnd() || !k.IsLocal:
+		return "belongs to a partitioned table"
+	case !k.OwnsChild:
+		return "belongs to a table that the account does not own"
+	case !k.MayReferToTable:
+		return "needs the privilege REFERENCES on " + k.Parent.Name
+	case passesUpdatesToItself && !k.RefersToPrimaryKey:
+		return "has an ON UPDATE action for columns outside the primary key"
 	}
-	return nil, &plugins.Error{Class: plugins.Transient, Reason: plugins.ReasonChanged,
-		Err: errors.New("another session keeps dropping foreign keys of the table")}
+	return ""
 }
 
 func dropKey(ctx context.Context, c sqldb.Conn, t sqlconn.Table, k sqldb.SuspendedKey) error {
@@ -68,12 +66,7 @@ var keyDefinition = lazyregexp.New(`^FOREIGN KEY ([\w .]|"[^"]*"|\(([\w ,]|"[^"]
 
 // addKey does nothing if the table is gone. It checks the rows at once for one of partitionKeys.
 func addKey(ctx context.Context, c sqldb.Conn, t sqlconn.Table, k sqldb.SuspendedKey) error {
-	if err := freeKeyName(ctx, c, t, k.Name); err != nil {
-		return err
-	}
-	missing, err := c.Query(ctx, "SELECT 1 FROM pg_class t WHERE oid = "+regclass(t)+
-		" AND NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = t.oid AND contype = 'f' AND conname = "+sqltext.QuoteText(k.Name)+")")
-	if err != nil || len(missing) == 0 {
+	if isMissing, err := makeRoomForKey(ctx, c, t, k.Name); err != nil || !isMissing {
 		return err
 	}
 	if !keyDefinition().MatchString(k.Definition) {
@@ -83,19 +76,25 @@ func addKey(ctx context.Context, c sqldb.Conn, t sqlconn.Table, k sqldb.Suspende
 	if k.Table == "" {
 		k.Definition += " NOT VALID"
 	}
-	_, err = c.Exec(ctx, "SET CONSTRAINTS ALL IMMEDIATE; ALTER TABLE "+table+" ADD CONSTRAINT "+key+" "+k.Definition+"; "+
+	_, err := c.Exec(ctx, "SET CONSTRAINTS ALL IMMEDIATE; ALTER TABLE "+table+" ADD CONSTRAINT "+key+" "+k.Definition+"; "+
 		"COMMENT ON CONSTRAINT "+key+" ON "+table+" IS "+sqltext.QuoteText(k.Comment))
 	return err
 }
 
-// freeKeyName renames a key that the server has derived for a partition, and to which it has given the name of a dropped one.
-func freeKeyName(ctx context.Context, c sqldb.Conn, t sqlconn.Table, name string) error {
-	renames, err := sqlconn.FirstColumn(c.Query(ctx, "SELECT format('ALTER TABLE %s RENAME CONSTRAINT %I TO %I', conrelid::regclass, conname, 'fkey_' || oid) "+
-		"FROM pg_constraint WHERE contype = 'f' AND coninhcount > 0 AND conrelid = "+regclass(t)+" AND conname = "+sqltext.QuoteText(name)))
-	if err != nil {
-		return err
+// makeRoomForKey reports whether a table exists, and lacks a foreign key. The server may have given the name of that key to
+// one that it has derived for a partition. The derived key then gets another name.
+func makeRoomForKey(ctx context.Context, c sqldb.Conn, t sqlconn.Table, name string) (isMissing bool, _ error) {
+	holders, err := readForeignKeys(ctx, c.Query, keysFrom(regclass(t)).named(name), 0)
+	switch {
+	case err != nil:
+		return false, err
+	case len(holders) == 0:
+		return findTable(ctx, c, t)
+	case !holders[0].IsDerived:
+		return false, nil
 	}
-	return sqldb.ExecAll(ctx, c, renames...)
+	_, err = c.Exec(ctx, fmt.Sprintf("ALTER TABLE %s RENAME CONSTRAINT %s TO fkey_%d", t.Quoted(quotes), quote(name), holders[0].ID))
+	return true, err
 }
 
 func validateKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table, keys []sqldb.SuspendedKey, _ func(sqlconn.Table) bool) error {

@@ -2,7 +2,6 @@ package postgresql
 
 import (
 	"context"
-	"fmt"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
@@ -42,31 +41,17 @@ func refuseSync(ctx context.Context, c sqldb.Conn, t sqlconn.Table) error {
 		"other tables inherit from it, such as %s", child)
 }
 
-// isPlainKey selects the rows of pg_constraint that can be added as NOT VALID, and validated later.
-const isPlainKey = "coninhcount = 0 AND 'p' NOT IN (SELECT relkind FROM pg_class p WHERE p.oid IN (conrelid, confrelid))"
-
-// withRelatedSQL takes the oid of a table. related has the table, its partitions, and the tables above it.
-const withRelatedSQL = `WITH RECURSIVE
-	below (id) AS (SELECT %[1]s::oid UNION SELECT inhrelid FROM pg_inherits JOIN below ON inhparent = id),
-	above (id) AS (SELECT %[1]s::oid UNION SELECT inhparent FROM pg_inherits JOIN above ON inhrelid = id JOIN pg_class p ON p.oid = inhparent AND p.relkind = 'p'),
-	related AS (TABLE below UNION TABLE above) `
-
-// partitionKeysSQL gives each definition the schema of its parent.
-const partitionKeysSQL = withRelatedSQL + `
-	SELECT cs.nspname, child.relname, conname, replace(pg_get_constraintdef(k.oid), ') REFERENCES ' || confrelid::regclass::text || '(',
-		') REFERENCES ' || quote_ident(ps.nspname) || '.' || quote_ident(parent.relname) || '('), obj_description(k.oid, 'pg_constraint')
-	FROM pg_constraint k JOIN pg_class child ON child.oid = conrelid JOIN pg_namespace cs ON cs.oid = child.relnamespace
-	JOIN pg_class parent ON parent.oid = confrelid JOIN pg_namespace ps ON ps.oid = parent.relnamespace
-	WHERE contype = 'f' AND coninhcount = 0 AND (conrelid IN (TABLE related) OR confrelid IN (TABLE related))
-	AND NOT (%[1]s::oid IN (conrelid, confrelid) AND ` + isPlainKey + `) ORDER BY k.oid`
-
-// partitionKeys finds the keys with a partitioned table at one end, and those of the partitions of t.
-func partitionKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table) ([]sqldb.SuspendedKey, error) {
-	keys, err := sqldb.ScanBlockingKeys(queryDefinitions(ctx, c, fmt.Sprintf(partitionKeysSQL, "("+regclass(t)+")")))
-	for i, k := range keys {
-		if comment, wasValid := strings.CutPrefix(k.Comment, uncheckedNote); wasValid {
-			keys[i].Comment, keys[i].Definition = comment, strings.TrimSuffix(k.Definition, " NOT VALID")
+// partitionKeys finds the keys with a partitioned table at one end, and those of the partitions of t. Each definition has the
+// schema of its parent.
+func partitionKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (list []sqldb.SuspendedKey, _ error) {
+	keys, err := readForeignKeys(ctx, c.Query, keysOfPartitions(t), withDefinition|withComment)
+	for _, k := range keys {
+		definition := strings.ReplaceAll(*k.Definition, ") REFERENCES "+k.PrintedParent+"(", ") REFERENCES "+k.Parent.table().Quoted(quotes)+"(")
+		comment, wasValid := k.ownComment()
+		if wasValid {
+			definition = strings.TrimSuffix(definition, " NOT VALID")
 		}
+		list = append(list, sqldb.SuspendedKey{Schema: k.Child.Schema, Table: k.Child.Name, Name: k.Name, Definition: definition, Comment: comment})
 	}
-	return keys, err
+	return list, err
 }

@@ -17,7 +17,7 @@ var writerSystem = sqldb.System{
 	Dialect: sqldb.Dialect{Quotes: quotes, Placeholder: func(n int) string { return "$" + strconv.Itoa(n) }, NameLimit: 63, LockClause: " FOR UPDATE", NeedsWholeKey: true,
 		CreateCheckpoints: createCheckpoints},
 	SessionTagger: writerSQL{}, Stager: writerSQL{}, TableInspector: writerSQL{}, FindTrigger: triggerOf, DDL: newDDL, Inventory: listObjects, Parents: parents, Refiller: writerSQL{},
-	Linker: linker, Rebuilder: rebuilder, WithShortWaits: withShortWaits, Merger: merger, KeyBuilder: keyBuilder, WarnOfStaging: warnOfPublication,
+	ForeignKeys: targetForeignKeys, Linker: linker, Rebuilder: rebuilder, WithShortWaits: withShortWaits, Merger: merger, KeyBuilder: keyBuilder, WarnOfStaging: warnOfPublication,
 	Suspender: suspender, Triggers: triggerSuspender, ListCounters: listTargetCounters, FindTable: findTable, ShowState: showTargetState, FindInterference: findInterference,
 	ErrorClassifier: sqldb.ErrorClassifier{IsLockConflict: isLockConflict, IsCreateConflict: isCreateConflict, RowError: rowError, WrapError: wrapWriteError,
 		IsTableMissing:  func(err error) bool { return sqlState(err) == undefinedTable },

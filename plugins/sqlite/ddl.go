@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
@@ -145,8 +146,8 @@ func (d ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table
 			t.Indexes = append(t.Indexes, plugins.Index{Name: index.name, Unique: index.unique, Columns: sqlddl.IndexColumns(index.columns)})
 		}
 	}
-	rows, err := query(ctx, `SELECT id, "table", "from" FROM pragma_foreign_key_list(?) ORDER BY id, seq`, name.Name)
-	t.ScanForeignKeys(rows)
+	keys, err := readForeignKeys(ctx, query, sqlcatalog.KeysFrom(name, sqlcatalog.WithReferences))
+	t.ForeignKeys = keys.Defined()
 	return t, err
 }
 

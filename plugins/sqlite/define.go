@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
@@ -151,23 +152,10 @@ func addIndex(d *sqlread.TableDefinition, from index) {
 	}
 }
 
-// addForeignKeys names each key after its columns, because the catalogue has no names. A key without columns refers to
-// the primary key. SQLite keeps names as the statement wrote them, so their case is taken from the tables.
+// addForeignKeys adds the keys in the order of their declarations. It names each after its columns, because the catalog has no names.
 func addForeignKeys(ctx context.Context, query sqldriver.QueryFunc, d *sqlread.TableDefinition, clauses []clause) error {
-	rows, err := query(ctx, `SELECT k.seq, k."from", coalesce((SELECT name FROM pragma_table_list(k."table") WHERE schema = 'main'), k."table"),
-			(SELECT name FROM pragma_table_info(k."table", 'main') WHERE coalesce(name = k."to" COLLATE NOCASE, pk = k.seq + 1)), k.on_delete, k.on_update
-		FROM pragma_foreign_key_list(?1, 'main') k ORDER BY k.id DESC, k.seq`, d.Name)
-	var keys []plugins.ForeignKey
-	for _, row := range rows {
-		var place int
-		var column, table, reference, onDelete, onUpdate string
-		if sqlconn.Scan(row, &place, &column, &table, &reference, &onDelete, &onUpdate); place == 0 {
-			keys = append(keys, plugins.ForeignKey{Table: table, OnDelete: sqlread.ReferentialAction(onDelete), OnUpdate: sqlread.ReferentialAction(onUpdate)})
-		}
-		key := &keys[len(keys)-1]
-		key.Columns, key.References = append(key.Columns, column), append(key.References, reference)
-	}
-	for _, key := range keys {
+	keys, err := readForeignKeys(ctx, query, sqlcatalog.KeysFrom(sqlconn.Table{Name: d.Name}, sqlcatalog.WithReferences|sqlcatalog.WithActions|asDeclared))
+	for _, key := range slices.Backward(keys.Defined()) {
 		key.Name = d.Name + "_" + strings.Join(key.Columns, "_") + "_fkey"
 		if slices.ContainsFunc(d.ForeignKeys, func(other plugins.ForeignKey) bool { return other.Name == key.Name }) {
 			key.Name += fmt.Sprint(len(d.ForeignKeys))

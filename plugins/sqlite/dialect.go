@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
@@ -72,11 +73,10 @@ func definitionOf(statement string) string {
 // refuseStaging refuses a table with enforced foreign keys to it. Deleting its rows could delete
 // rows of other tables.
 func refuseStaging(ctx context.Context, c sqldb.Conn, target sqlconn.Table) error {
-	rows, err := c.Query(ctx, `SELECT s.name FROM main.sqlite_schema s, pragma_foreign_key_list(s.name) k, pragma_foreign_keys
-		WHERE foreign_keys AND s.type = 'table' AND lower(k."table") = lower(?)`, target.Name)
-	if err != nil || len(rows) == 0 {
+	keys, err := readForeignKeys(ctx, c.Query, sqlcatalog.KeysTo(target, sqlcatalog.WithSession))
+	if keys = keys.Checked(); err != nil || len(keys) == 0 {
 		return err
 	}
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "prepare the staging of " + target.String(), Hint: sqldb.Parents{}.ReplaceHint(),
-		Err: fmt.Errorf("table %s has a foreign key that points to it", *rows[0][0])}
+		Err: fmt.Errorf("table %s has a foreign key that points to it", keys[0].Child.Name)}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 )
 
@@ -28,9 +29,12 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 		return inventory.Collect(ctx, query, []string{`SELECT iif(type = 'index', 'keys', type || 's'), tbl_name, iif(type IN ('index', 'trigger'), name, ''), sql
 			FROM main.sqlite_schema WHERE sql IS NOT NULL AND (?1 = '' OR tbl_name = ?1 COLLATE NOCASE)`}, r.Table)
 	case inventory.Derivations:
-		return inventory.Collect(ctx, query, []string{`SELECT 'views', name, '', sql FROM main.sqlite_schema WHERE type IN ('view', 'table') AND rootpage = 0`,
-			`SELECT 'foreign keys', t.name, k."from", coalesce(k."to", (SELECT name FROM pragma_table_info(k."table") WHERE pk = k.seq + 1)), '', '', k."table"
-				FROM pragma_table_list t, pragma_foreign_key_list(t.name) k WHERE t.type = 'table' AND t.schema = 'main'`})
+		views, err := inventory.Collect(ctx, query, []string{`SELECT 'views', name, '', sql FROM main.sqlite_schema WHERE type IN ('view', 'table') AND rootpage = 0`})
+		if err != nil {
+			return nil, err
+		}
+		keys, err := readForeignKeys(ctx, query, sqlcatalog.AllKeys(sqlcatalog.WithReferences))
+		return append(views, inventory.DerivationsOf(keys)...), err
 	}
 	list, err := inventory.Collect(ctx, query, []string{
 		`SELECT iif(type = 'view', 'views', 'tables'), name FROM pragma_table_list t WHERE type <> 'shadow' AND` + selected,
@@ -41,12 +45,19 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 		`SELECT ` + keyKinds + `, c.name` + ofIndex + ` AND c.key`,
 		`SELECT ` + keyKinds + ofIndex + ` AND i.partial`,
 		`SELECT 'collations of keys', t.name, c.name` + ofIndex + ` AND c.key AND i."unique" AND upper(c.coll) <> 'BINARY'`,
-		`SELECT 'foreign keys', t.name, k."table" || ' (' || k.id || ')', k."from" FROM pragma_table_list t, pragma_foreign_key_list(t.name) k` + ordinary,
 		`SELECT 'triggers', tbl_name, name FROM main.sqlite_schema WHERE type = 'trigger' AND (?1 = '' OR tbl_name = ?1 COLLATE NOCASE)`,
 	}, r.Table)
 	if err != nil {
 		return nil, err
 	}
+	keys, err := readForeignKeys(ctx, query, sqlcatalog.KeysInSchema("", r.Table, sqlcatalog.WithReferences))
+	if err != nil {
+		return nil, err
+	}
+	for i, k := range keys {
+		keys[i].Name = k.Parent.Name + " (" + k.Name + ")"
+	}
+	list = append(list, inventory.ContentsOf(keys)...)
 	rows, err := query(ctx, `SELECT name, sql FROM main.sqlite_schema WHERE type = 'table' AND rootpage > 0 AND (?1 = '' OR name = ?1 COLLATE NOCASE)`, r.Table)
 	for _, row := range rows {
 		add := func(kind inventory.Kind, name, detail string) {

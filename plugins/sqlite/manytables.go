@@ -2,11 +2,16 @@ package sqlite
 
 import (
 	"context"
+	"slices"
+	"strings"
+	"unicode"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -19,15 +24,34 @@ func listSchema(ctx context.Context, query sqldriver.QueryFunc, schema string) (
 		WHERE schema = 'main' AND type <> 'shadow' AND name NOT LIKE 'sqlite\_%' ESCAPE '\'`))
 }
 
-// parentNames is sqldb.Parents.Names. A session checks foreign keys only after a pragma.
-func parentNames(ctx context.Context, c sqldb.Conn, t sqlconn.Table) ([][]*string, error) {
-	return c.Query(ctx, `SELECT lower(?1), 0 UNION ALL SELECT DISTINCT lower("table"), 1 FROM pragma_foreign_key_list(?1), pragma_foreign_keys
-		WHERE foreign_keys AND lower("table") <> lower(?1)`, t.Name)
+// tableID spells the name of a table as the function lower of SQLite does, which changes only the letters of ASCII.
+func tableID(t sqlconn.Table) string {
+	return strings.Map(func(r rune) rune { return pick.If(r <= unicode.MaxASCII, unicode.ToLower(r), r) }, t.Name)
 }
 
-// orphansOf is sqldb.Parents.Orphans.
-func orphansOf(ctx context.Context, c sqldb.Conn, t sqlconn.Table) ([]string, error) {
-	return sqlconn.FirstColumn(c.Query(ctx, `WITH child AS MATERIALIZED (SELECT DISTINCT s.name FROM main.sqlite_schema s, pragma_foreign_key_list(s.name) k
-			WHERE s.type = 'table' AND s.name NOT LIKE '\_weft\_%' ESCAPE '\' AND lower(k."table") = lower(?1))
-		SELECT name FROM child WHERE EXISTS (SELECT 1 FROM pragma_foreign_key_check(child.name) WHERE lower(parent) = lower(?1)) ORDER BY 1`, t.Name))
+// readLineage implements sqldb.Parents.Lineage. A session checks foreign keys only after a pragma.
+func readLineage(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (sqlcatalog.Lineage, error) {
+	keys, err := readForeignKeys(ctx, c.Query, sqlcatalog.KeysFrom(t, sqlcatalog.WithParent|sqlcatalog.WithSession))
+	return sqlcatalog.LineageOf(tableID(t), keys, tableID), err
+}
+
+// orphansOf implements sqldb.Parents.Orphans.
+func orphansOf(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (violating []string, _ error) {
+	keys, err := readForeignKeys(ctx, c.Query, sqlcatalog.KeysTo(t, 0))
+	if err != nil {
+		return nil, err
+	}
+	for _, k := range slices.CompactFunc(keys, func(a, b sqlcatalog.ForeignKey) bool { return a.Child == b.Child }) {
+		if sqlconn.IsOwn(k.Child.Name) {
+			continue
+		}
+		rows, err := c.Query(ctx, "SELECT 1 FROM pragma_foreign_key_check(?1) WHERE lower(parent) = lower(?2) LIMIT 1", k.Child.Name, t.Name)
+		if err != nil {
+			return nil, err
+		}
+		if len(rows) > 0 {
+			violating = append(violating, k.Child.Name)
+		}
+	}
+	return violating, nil
 }

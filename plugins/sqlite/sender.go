@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
@@ -35,9 +36,14 @@ type sender struct {
 	meetsOthers bool    // the batch is such an upsert
 }
 
-// triggersAndForeignKeysSQL finds triggers, and foreign keys that are checked.
-const triggersAndForeignKeysSQL = `SELECT 1 FROM main.sqlite_schema WHERE type = 'trigger' AND lower(tbl_name) = lower(?1)
-	UNION ALL SELECT 1 FROM pragma_foreign_key_list(?1), pragma_foreign_keys WHERE foreign_keys`
+// hasTriggerOrCheckedKey reports whether a table has a trigger, or a foreign key that the session checks.
+func hasTriggerOrCheckedKey(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (bool, error) {
+	if trigger, err := triggerOf(ctx, c, t); err != nil || trigger != "" {
+		return err == nil, err
+	}
+	keys, err := readForeignKeys(ctx, c.Query, sqlcatalog.KeysFrom(t, sqlcatalog.WithSession))
+	return len(keys.Checked()) > 0, err
+}
 
 // newSender returns the Sender of an attempt. It writes directly to a table with triggers, foreign
 // keys, or unique partial or expression indexes, because only that table can check them.
@@ -45,7 +51,7 @@ func newSender(ctx context.Context, db *sqldriver.DB, l *sqlwrite.Load) (sqlwrit
 	if l.IsStreamed { // its transactions are short
 		return sqldriver.NewInsertSender(db, l, l.Into), nil
 	}
-	special, err := db.Query(ctx, triggersAndForeignKeysSQL, l.Into.Name)
+	direct, err := hasTriggerOrCheckedKey(ctx, db, l.Into)
 	if err != nil {
 		return nil, wrapError("look up triggers", err)
 	}
@@ -53,7 +59,7 @@ func newSender(ctx context.Context, db *sqldriver.DB, l *sqlwrite.Load) (sqlwrit
 	if err != nil {
 		return nil, wrapError("look up indexes", err)
 	}
-	s, direct := &sender{db: db, direct: sqldriver.NewInsertSender(db, l, l.Into)}, len(special) > 0
+	s := &sender{db: db, direct: sqldriver.NewInsertSender(db, l, l.Into)}
 	for _, index := range withRowid(list, l.Table.Columns) {
 		direct = direct || !index.isPlain()
 		isSecond := l.Config.Writes() == sqlconfig.Upsert && isSecondKey(l, index)

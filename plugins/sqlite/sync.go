@@ -46,13 +46,6 @@ func refuseEnforcedKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table) erro
 	return sqlconn.Fatal("sync "+t.String(), plugins.ReasonConfig, "remove the pragma; weft looks for orphans at the end", "the session has PRAGMA foreign_keys on")
 }
 
-// allKeys is sqldb.Linker.Keys. The catalogue has no names of keys, and the session enforces none.
-func allKeys(ctx context.Context, c sqldb.Conn) ([][]*string, error) {
-	return c.Query(ctx, `SELECT '', s.name, 'number ' || k.id, '', k."table", k."from",
-		coalesce(k."to", (SELECT name FROM pragma_table_info(k."table") WHERE pk = k.seq + 1)), 0, 0, 1
-		FROM main.sqlite_schema s, pragma_foreign_key_list(s.name) k WHERE s.type = 'table' ORDER BY s.name, k.id, k.seq`)
-}
-
 // rowContent is sqldb.Merger.Content. quote() would end a text at its first zero byte.
 func rowContent(columns []sqldb.TargetColumn) string {
 	const perGroup = 100 // the depth of an expression is limited

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
@@ -28,14 +29,6 @@ FROM sys.columns c
 LEFT JOIN sys.default_constraints d ON d.object_id = c.default_object_id
 LEFT JOIN sys.identity_columns i ON i.object_id = c.object_id AND i.column_id = c.column_id
 WHERE c.object_id = OBJECT_ID(@p1)`
-
-	foreignKeysQuery = `SELECT f.name, f.is_not_trusted, f.delete_referential_action_desc, f.update_referential_action_desc, SCHEMA_NAME(o.schema_id), o.name, c.name, r.name
-FROM sys.foreign_keys f
-JOIN sys.foreign_key_columns k ON k.constraint_object_id = f.object_id
-JOIN sys.columns c ON c.object_id = f.parent_object_id AND c.column_id = k.parent_column_id
-LEFT JOIN sys.objects o ON o.object_id = f.referenced_object_id
-LEFT JOIN sys.columns r ON r.object_id = f.referenced_object_id AND r.column_id = k.referenced_column_id
-WHERE f.parent_object_id = OBJECT_ID(@p1) AND f.is_disabled = 0 ORDER BY f.name, k.constraint_column_id`
 )
 
 // defineTable tells how a table is declared.
@@ -142,24 +135,9 @@ func defineIndexes(ctx context.Context, run sqldriver.QueryFunc, t sqlconn.Table
 }
 
 func defineForeignKeys(ctx context.Context, run sqldriver.QueryFunc, t sqlconn.Table, d *sqlread.TableDefinition) error {
-	rows, err := run(ctx, foreignKeysQuery, t.Quoted(quotes))
-	for _, group := range sqlconn.Groups(rows) {
-		var key plugins.ForeignKey
-		var isUnchecked bool
-		for _, row := range group {
-			var column, reference string
-			sqlconn.Scan(row, &key.Name, &isUnchecked, &key.OnDelete, &key.OnUpdate, &key.Schema, &key.Table, &column, &reference)
-			key.Columns, key.References = append(key.Columns, column), append(key.References, reference)
-		}
-		key.OnDelete, key.OnUpdate = sqlread.ReferentialAction(key.OnDelete), sqlread.ReferentialAction(key.OnUpdate)
-		switch {
-		case isUnchecked:
-			d.Omit(omission.ForeignKey, key.Name, "the source has not checked it for all rows")
-		case key.Table == "":
-			d.Omit(omission.ForeignKey, key.Name, "the account may not see the table to which it refers")
-		default:
-			d.ForeignKeys = append(d.ForeignKeys, key)
-		}
+	keys, err := readForeignKeys(ctx, run, sqlcatalog.KeysFrom(t, sqlcatalog.WithReferences|sqlcatalog.WithActions))
+	for _, k := range keys.Enabled() {
+		d.AddForeignKey(k)
 	}
 	return err
 }

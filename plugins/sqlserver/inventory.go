@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 )
 
 // listObjects is an inventory.Func. The server shows only the objects on which the account has a permission.
@@ -11,11 +12,9 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 	const (
 		objects  = ` FROM sys.objects o `
 		columnOf = `JOIN sys.columns c ON c.object_id = o.object_id `
-		links    = `JOIN sys.foreign_keys f ON f.parent_object_id = o.object_id JOIN sys.foreign_key_columns k ON k.constraint_object_id = f.object_id ` +
-			columnOf + `AND c.column_id = k.parent_column_id `
-		indexes = `JOIN sys.indexes i ON i.object_id = o.object_id AND i.type > 0 `
-		kind    = `SELECT CASE WHEN i.is_unique = 1 THEN 'keys' ELSE 'indexes' END, o.name, i.name`
-		where   = `WHERE o.is_ms_shipped = 0 AND o.schema_id = SCHEMA_ID(` + schemaOrDefault + `) AND (@p2 = N'' OR o.name = @p2)`
+		indexes  = `JOIN sys.indexes i ON i.object_id = o.object_id AND i.type > 0 `
+		kind     = `SELECT CASE WHEN i.is_unique = 1 THEN 'keys' ELSE 'indexes' END, o.name, i.name`
+		where    = `WHERE o.is_ms_shipped = 0 AND o.schema_id = SCHEMA_ID(` + schemaOrDefault + `) AND (@p2 = N'' OR o.name = @p2)`
 	)
 	switch r.Part {
 	case inventory.AllSchemas:
@@ -24,12 +23,15 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 	case inventory.Definitions:
 		return nil, nil
 	case inventory.Derivations:
-		return inventory.Collect(ctx, query, []string{
-			`SELECT 'views', o.name, '', OBJECT_DEFINITION(o.object_id), SCHEMA_NAME(o.schema_id)` + objects + `WHERE o.type = 'V' AND o.is_ms_shipped = 0`,
-			`SELECT 'foreign keys', o.name, c.name, r.name, SCHEMA_NAME(o.schema_id), SCHEMA_NAME(p.schema_id), p.name` + objects + links +
-				`JOIN sys.objects p ON p.object_id = f.referenced_object_id JOIN sys.columns r ON r.object_id = p.object_id AND r.column_id = k.referenced_column_id`})
+		views, err := inventory.Collect(ctx, query, []string{
+			`SELECT 'views', o.name, '', OBJECT_DEFINITION(o.object_id), SCHEMA_NAME(o.schema_id)` + objects + `WHERE o.type = 'V' AND o.is_ms_shipped = 0`})
+		if err != nil {
+			return nil, err
+		}
+		keys, err := readForeignKeys(ctx, query, sqlcatalog.AllKeys(sqlcatalog.WithReferences))
+		return append(views, inventory.DerivationsOf(keys)...), err
 	}
-	return inventory.Collect(ctx, query, []string{
+	list, err := inventory.Collect(ctx, query, []string{
 		`SELECT CASE WHEN o.type = 'U' THEN 'tables' ELSE 'views' END, o.name` + objects + where + ` AND o.type IN ('U', 'V')`,
 		`SELECT CASE WHEN o.type = 'SO' THEN 'sequences' ELSE 'routines' END, '', o.name` + objects + where + ` AND o.type IN ('SO', 'P', 'FN', 'IF', 'TF')`,
 		`SELECT 'columns', o.name, c.name` + objects + columnOf + where,
@@ -39,8 +41,12 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 		kind + `, c.name` + objects + indexes + `JOIN sys.index_columns k ON k.object_id = o.object_id AND k.index_id = i.index_id AND k.key_ordinal > 0 ` +
 			columnOf + `AND c.column_id = k.column_id ` + where,
 		kind + objects + indexes + where + ` AND i.has_filter = 1`,
-		`SELECT 'foreign keys', o.name, f.name, c.name` + objects + links + where,
 		`SELECT CASE WHEN x.type = 'C' THEN 'checks' ELSE 'triggers' END, o.name, x.name` + objects +
 			`JOIN sys.objects x ON x.parent_object_id = o.object_id AND x.type IN ('C', 'TR') ` + where,
 	}, r.Schema, r.Table)
+	if err != nil {
+		return nil, err
+	}
+	keys, err := readForeignKeys(ctx, query, sqlcatalog.KeysInSchema(r.Schema, r.Table, sqlcatalog.WithColumns))
+	return append(list, inventory.ContentsOf(keys)...), err
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 )
@@ -11,37 +12,9 @@ import (
 // refiller changes the rows of a table that has foreign keys.
 type refiller struct{}
 
-// link is an enabled foreign key. Its names are quoted.
-type link struct {
-	table, name string
-	isUntrusted bool
-}
-
-func (l link) alter(action string) string {
-	return "ALTER TABLE " + l.table + " " + action + " CONSTRAINT " + l.name
-}
-
-const linksQuery = `SELECT SCHEMA_NAME(o.schema_id), o.name, f.name, f.is_not_trusted
-FROM sys.foreign_keys f JOIN sys.objects o ON o.object_id = f.parent_object_id
-WHERE OBJECT_ID(@p1) IN (f.parent_object_id, f.referenced_object_id) AND f.is_disabled = 0 ORDER BY f.object_id`
-
-// linksOf returns the keys that begin or end at a table.
-func linksOf(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (links []link, _ error) {
-	rows, err := c.Query(ctx, linksQuery, t.Quoted(quotes))
-	for _, row := range rows {
-		var child sqlconn.Table
-		var name string
-		var isUntrusted bool
-		sqlconn.Scan(row, &child.Schema, &child.Name, &name, &isUntrusted)
-		links = append(links, link{child.Quoted(quotes), quotes.Quote(name), isUntrusted})
-	}
-	return links, err
-}
-
-// IsLinked implements sqldb.Refiller.
-func (refiller) IsLinked(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (bool, error) {
-	links, err := linksOf(ctx, c, t)
-	return len(links) > 0, err
+// alterKeySQL returns the statement that changes the state of a foreign key, as with the action NOCHECK.
+func alterKeySQL(k sqlcatalog.ForeignKey, action string) string {
+	return "ALTER TABLE " + k.Child.Quoted(quotes) + " " + action + " CONSTRAINT " + quotes.Quote(k.Name)
 }
 
 // Refill implements sqldb.Refiller. There is nothing to approve, because the System has no FindInterference.
@@ -70,13 +43,13 @@ func keysOff(ctx context.Context, c sqldb.Conn, tables []sqlconn.Table, _ func(s
 	}
 	var off, on []string
 	for _, t := range tables {
-		links, err := linksOf(ctx, c, t)
+		keys, err := targetForeignKeys(ctx, c, sqlcatalog.KeysTouching(t, 0))
 		if err != nil {
 			return err
 		}
-		for _, l := range links {
-			if !slices.Contains(off, l.alter("NOCHECK")) {
-				off, on = append(off, l.alter("NOCHECK")), append(on, l.alter("WITH NOCHECK CHECK"))
+		for _, k := range keys {
+			if !slices.Contains(off, alterKeySQL(k, "NOCHECK")) {
+				off, on = append(off, alterKeySQL(k, "NOCHECK")), append(on, alterKeySQL(k, "WITH NOCHECK CHECK"))
 			}
 		}
 	}
@@ -91,15 +64,15 @@ func keysOff(ctx context.Context, c sqldb.Conn, tables []sqlconn.Table, _ func(s
 
 // CheckKeys implements sqldb.Refiller.
 func (refiller) CheckKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table) error {
-	links, err := linksOf(ctx, c, t)
+	keys, err := targetForeignKeys(ctx, c, sqlcatalog.KeysTouching(t, 0))
 	if err != nil {
 		return err
 	}
 	const constraintConflict = 547
-	return sqldb.CheckEachKey(links, hasErrorNumber(constraintConflict), func(l link) error {
-		if !l.isUntrusted {
+	return sqldb.CheckEachKey(keys, hasErrorNumber(constraintConflict), func(k sqlcatalog.ForeignKey) error {
+		if k.IsValid {
 			return nil
 		}
-		return execAll(ctx, c, l.alter("WITH CHECK CHECK"))
+		return execAll(ctx, c, alterKeySQL(k, "WITH CHECK CHECK"))
 	})
 }

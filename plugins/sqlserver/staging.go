@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
@@ -22,8 +23,10 @@ func (stager) CheckStaging(ctx context.Context, c sqldb.Conn, target sqlconn.Tab
 	name, err := triggerOf(ctx, c, target)
 	if err == nil && name == "" {
 		what = "foreign key"
-		name, err = queryValue(ctx, c.Query, "SELECT name FROM sys.foreign_keys WHERE OBJECT_ID(@p1) IN (parent_object_id, referenced_object_id) AND is_disabled = 0",
-			target.Quoted(quotes))
+		var keys sqlcatalog.ForeignKeys
+		if keys, err = targetForeignKeys(ctx, c, sqlcatalog.KeysTouching(target, 0)); len(keys) > 0 {
+			name = keys[0].Name
+		}
 	}
 	if err != nil || name == "" {
 		return wrapError(op, err)

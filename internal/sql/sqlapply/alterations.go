@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 )
 
@@ -56,7 +57,7 @@ func (a *applier) haveForeignKeysChanged(ctx context.Context) (bool, error) {
 	return !slices.Equal(sortedTexts(a.foreignKeys), sortedTexts(now)), nil
 }
 
-func sortedTexts(foreignKeys sqldb.ForeignKeys) (texts []string) {
+func sortedTexts(foreignKeys sqlcatalog.ForeignKeys) (texts []string) {
 	for _, l := range foreignKeys {
 		texts = append(texts, fmt.Sprint(l))
 	}

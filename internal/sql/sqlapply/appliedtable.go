@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
@@ -26,7 +27,7 @@ type appliedTable struct {
 	name    string // quoted
 	table   *sqldb.Table
 	// parents are its foreign keys, and children those that refer to it.
-	parents, children []sqldb.ForeignKey
+	parents, children []sqlcatalog.ForeignKey
 	traits            Traits
 
 	// inserts and updates share the converter of inserts.
@@ -46,7 +47,7 @@ type streamSender struct {
 }
 
 // open refuses a table for which an ordinary run does more than to change rows.
-func (t *appliedTable) open(ctx context.Context, foreignKeys sqldb.ForeignKeys) error {
+func (t *appliedTable) open(ctx context.Context, foreignKeys sqlcatalog.ForeignKeys) error {
 	w := t.writer
 	p, err := w.Migrator.LoadPlan()
 	switch {
@@ -113,7 +114,7 @@ func (t *appliedTable) openSenders(ctx context.Context) (err error) {
 	return err
 }
 
-func (t *appliedTable) findForeignKeys(ctx context.Context, foreignKeys sqldb.ForeignKeys) error {
+func (t *appliedTable) findForeignKeys(ctx context.Context, foreignKeys sqlcatalog.ForeignKeys) error {
 	w := t.writer
 	family, err := w.DB.FamilyOf(ctx, t.session, t.table.Table, foreignKeys)
 	if err != nil {
@@ -181,7 +182,7 @@ func (t *appliedTable) childConditions(columns []int, values changelog.Values) (
 		return nil, err
 	}
 	to := t.written(f)
-	isOverThem := func(l sqldb.ForeignKey) bool {
+	isOverThem := func(l sqlcatalog.ForeignKey) bool {
 		return l.IsEnforced && slices.EqualFunc(l.Columns, to, func(name string, c plugins.Column) bool { return strings.EqualFold(name, c.Name) })
 	}
 	hasText := slices.ContainsFunc(values.Columns, func(c plugins.Column) bool { return c.Kind == plugins.KindString })
@@ -223,7 +224,7 @@ func (t *appliedTable) KeysOfChildren(ctx context.Context, columns []int, values
 func (t *appliedTable) ClearChildren(ctx context.Context, columns []int, values changelog.Values) (cleared int64, _ error) {
 	var names []string
 	for _, c := range sqllookup.PickColumns(t.writer.Migrator.Plan.Written, columns) {
-		isReferenced := func(l sqldb.ForeignKey) bool {
+		isReferenced := func(l sqlcatalog.ForeignKey) bool {
 			return slices.ContainsFunc(l.References, func(name string) bool { return strings.EqualFold(name, c.Name) })
 		}
 		if slices.ContainsFunc(t.children, isReferenced) {

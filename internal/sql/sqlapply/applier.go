@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
@@ -37,7 +38,7 @@ func NewLogTarget(w *sqlwrite.Writer) *LogTarget {
 type applier struct {
 	lead        *sqldb.Database
 	session     sqldb.Session
-	foreignKeys sqldb.ForeignKeys
+	foreignKeys sqlcatalog.ForeignKeys
 	// foreignKeysRead is when foreignKeys were last seen in the target; zero before the first look.
 	foreignKeysRead time.Time
 	tables          []*appliedTable

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -54,7 +55,7 @@ func (t *appliedTable) updateRows(ctx context.Context, batch *plugins.Batch, row
 }
 
 // requireParents fails if a row that a condition selects violates a foreign key.
-func (t *appliedTable) requireParents(ctx context.Context, l sqldb.ForeignKey, condition string) error {
+func (t *appliedTable) requireParents(ctx context.Context, l sqlcatalog.ForeignKey, condition string) error {
 	if !l.IsEnforced {
 		return nil
 	}

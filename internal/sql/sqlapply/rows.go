@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqllookup"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
@@ -132,7 +133,7 @@ func (t *appliedTable) DeleteUnlessReferenced(ctx context.Context, keys []string
 }
 
 // findChild returns a foreign key by which another row refers to one of some rows. The lock keeps new children away.
-func (t *appliedTable) findChild(ctx context.Context, condition string) (*sqldb.ForeignKey, error) {
+func (t *appliedTable) findChild(ctx context.Context, condition string) (*sqlcatalog.ForeignKey, error) {
 	if len(t.children) == 0 {
 		return nil, nil
 	}

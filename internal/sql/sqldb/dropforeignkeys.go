@@ -3,6 +3,8 @@ package sqldb
 import (
 	"context"
 	"slices"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 )
 
 // DropOwnForeignKeysKeepingIdentity drops the selected foreign keys that weft has made, and stores the new identities of their
@@ -18,7 +20,7 @@ func (db *Database) DropOwnForeignKeysKeepingIdentity(ctx context.Context, isWan
 		if err != nil {
 			return err
 		}
-		if err := db.DropForeignKeys(ctx, ForeignKeys{l}); err != nil {
+		if err := db.DropForeignKeys(ctx, sqlcatalog.ForeignKeys{l}); err != nil {
 			return err
 		}
 		after, err := list.Locate(ctx, l.Child)
@@ -34,7 +36,7 @@ func (db *Database) DropOwnForeignKeysKeepingIdentity(ctx context.Context, isWan
 
 // ForeignKeysByOwner returns the foreign keys from and to the target, apart by who has made them. isWanted selects some by their name,
 // by the side of the target, and by its columns. A server that has keys only in CREATE TABLE returns none.
-func (db *Database) ForeignKeysByOwner(ctx context.Context, isWanted func(name string, isChild bool, columns []string) bool) (own, foreign ForeignKeys, _ error) {
+func (db *Database) ForeignKeysByOwner(ctx context.Context, isWanted func(name string, isChild bool, columns []string) bool) (own, foreign sqlcatalog.ForeignKeys, _ error) {
 	d, err := db.ConnectDDL(ctx)
 	if err != nil || d.Dialect.Traits().ForeignKeysInCreate {
 		return nil, nil, err
@@ -81,7 +83,7 @@ func (db *Database) DropOwnForeignKeys(ctx context.Context, isWanted func(name s
 }
 
 // DropForeignKeys drops those of some foreign keys that still exist. The table at the other end of a key may drop it too.
-func (db *Database) DropForeignKeys(ctx context.Context, links ForeignKeys) error {
+func (db *Database) DropForeignKeys(ctx context.Context, links sqlcatalog.ForeignKeys) error {
 	if len(links) == 0 || db.System.FindTable == nil || db.session.InTransaction() { // a transaction may have locks that others need
 		return db.dropEachForeignKey(ctx, links)
 	}
@@ -90,22 +92,22 @@ func (db *Database) DropForeignKeys(ctx context.Context, links ForeignKeys) erro
 		if err != nil {
 			return err
 		}
-		isGone := func(l ForeignKey) bool {
-			return !slices.ContainsFunc(left, func(other ForeignKey) bool { return other.ID() == l.ID() })
+		isGone := func(l sqlcatalog.ForeignKey) bool {
+			return !slices.ContainsFunc(left, func(other sqlcatalog.ForeignKey) bool { return other.ID() == l.ID() })
 		}
 		return db.dropEachForeignKey(ctx, slices.DeleteFunc(slices.Clone(links), isGone))
 	})
 }
 
 // dropEachForeignKey accepts that another run drops a key at the same time.
-func (db *Database) dropEachForeignKey(ctx context.Context, links ForeignKeys) error {
+func (db *Database) dropEachForeignKey(ctx context.Context, links sqlcatalog.ForeignKeys) error {
 	for _, l := range links {
 		_, err := db.session.Exec(ctx, db.System.DDL(db.session).DropForeignKey(l.Child, l.Name))
 		if err == nil {
 			continue
 		}
 		left, readErr := db.ReadForeignKeys(ctx, db.session)
-		if readErr != nil || slices.ContainsFunc(left, func(other ForeignKey) bool { return other.ID() == l.ID() }) {
+		if readErr != nil || slices.ContainsFunc(left, func(other sqlcatalog.ForeignKey) bool { return other.ID() == l.ID() }) {
 			return err
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/plugins"
@@ -43,6 +44,8 @@ type System struct {
 	ShowState func(ctx context.Context, c Conn, t sqlconn.Table) (string, error)
 	// RedefinesSequences says that setting a sequence also resets its options. The job must then ask for identities.
 	RedefinesSequences bool
+	// ForeignKeys is the plugin's reader of foreign keys. It may be nil if Parents, Refiller, Suspender and Linker are unset.
+	ForeignKeys func(ctx context.Context, c Conn, scope sqlcatalog.KeyScope) (sqlcatalog.ForeignKeys, error)
 	// Parents, Refiller and Suspender are optional.
 	Parents  Parents
 	Refiller Refiller

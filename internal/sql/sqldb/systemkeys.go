@@ -4,27 +4,24 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // Linker is the SQL with which a sync changes the tables that foreign keys link, in one transaction.
 type Linker struct {
-	// Keys returns a row for each column of each foreign key that the session can see. The columns of a key follow each
-	// other in their order. A row has: the child's schema and name, the key's name, the parent's schema and name, the
-	// column, its reference, and the flags of ForeignKey in their order.
-	Keys func(ctx context.Context, c Conn) ([][]*string, error)
-	// Resolve, if not nil, returns the schema and name that Keys has for a table of the job.
+	// Resolve, if not nil, returns the schema and name that the foreign keys have for a table of the job.
 	Resolve func(ctx context.Context, c Conn, t sqlconn.Table) (sqlconn.Table, error)
-	// Relatives, if not nil, returns the schemas and names of the partitions of a table, and of the tables above it.
-	Relatives func(ctx context.Context, c Conn, t sqlconn.Table) ([][]*string, error)
+	// Relatives, if not nil, returns the partitions of a table, and the tables above it.
+	Relatives func(ctx context.Context, c Conn, t sqlconn.Table) ([]sqlconn.Table, error)
 	// KeysOff runs change in the open transaction, while no key of the tables checks or cascades.
 	// It is nil if none does, or if the keys must be suspended before the transaction (Suspender.Blocking).
 	// With KeysOffBlocks it needs exclusive locks. It then calls waits with the sessions that keep it from them.
 	KeysOff       func(ctx context.Context, c Conn, tables []sqlconn.Table, waits func(holders string), change func() error) error
 	KeysOffBlocks bool
-	// HasAnyKey is set if Keys lacks the keys of tables for which the account has no privilege. It reports whether a key
-	// begins or ends at a table, also such a hidden one. It is false if the server does not tell. It ends a transaction.
+	// HasAnyKey is set if the catalog hides the keys of tables for which the account has no privilege. It reports whether a
+	// key begins or ends at a table, also a hidden one. It is false if the server does not tell. It ends a transaction.
 	HasAnyKey func(ctx context.Context, c Conn, t sqlconn.Table) (bool, error)
 	// Analyze, if not empty, begins the statement that tells the planner the size of a table.
 	Analyze string
@@ -55,21 +52,18 @@ func BytesAsHex(format string) func(plugins.Kind, string) string {
 	}
 }
 
-// Parents finds the foreign keys by which a table must be loaded after others.
+// Parents says how foreign keys affect a load.
 type Parents struct {
-	// Query returns a row for each foreign key from a table to another one: its name, the other table, whether a DELETE
-	// there changes rows here, and whether the session checks the key.
-	Query func(ctx context.Context, c Conn, t sqlconn.Table) ([][]*string, error)
-	// Names returns a row for a table, and then one for each table that it refers to or inherits from. Each has the server's
-	// name for that table, and whether a foreign key leads to it. A missing table has no rows.
-	Names func(ctx context.Context, c Conn, t sqlconn.Table) ([][]*string, error)
-	// SelfKeys returns a row for each column of a foreign key from a table to itself: the key's name, the column, and the one
-	// to which it refers. Only a server that checks each row of a statement at once needs it.
-	SelfKeys func(ctx context.Context, c Conn, t sqlconn.Table) ([][]*string, error)
+	// Lineage, if not nil, names a table and those that must be loaded before it. Without it, a table is named in lower case,
+	// and its parents are looked for in its own schema.
+	Lineage func(ctx context.Context, c Conn, t sqlconn.Table) (sqlcatalog.Lineage, error)
+	// ChecksEachRow says that the server checks each row of a statement at once, so that a parent must precede its child.
+	ChecksEachRow bool
 	// Orphans returns the tables with rows that refer to a row which a table lacks. Only a system that replaces rows without
 	// checking foreign keys has it.
 	Orphans func(ctx context.Context, c Conn, t sqlconn.Table) ([]string, error)
 	// Unchecked is the statement after which a session checks no foreign keys, and Empty the preSql that empties a table then.
+	// Only a system that has them gets its cascades checked before a run with many tables.
 	Unchecked, Empty string
 	// Unprivileged says what to do if the account may not run Unchecked. It is empty if every account may.
 	Unprivileged string
@@ -96,12 +90,10 @@ type Suspender struct {
 	// Drop removes a key. Add adds it if it is missing, without looking at the rows. Both run in a transaction.
 	Drop, Add func(ctx context.Context, c Conn, t sqlconn.Table, k SuspendedKey) error
 	// Blocking, if not nil, returns the active keys from and to a table that cannot be turned off for one transaction.
-	// Drop then runs before that transaction. The Definition of a key that all rows satisfy is "VALIDATED".
+	// Drop then runs before that transaction. The Definition of each key is Validated or NotValidated.
 	Blocking func(ctx context.Context, c Conn, t sqlconn.Table) ([]SuspendedKey, error)
 	// Uncheck turns all foreign keys off in a session, and reports whether they were on.
 	Uncheck func(ctx context.Context, c Conn) (wereOn bool, _ error)
-	// Followed returns a row for each column of a table whose change a foreign key passes on, which Uncheck would prevent.
-	Followed func(ctx context.Context, c Conn, t sqlconn.Table) ([][]*string, error)
 	// Validate returns an error if a row violates one of the keys, or another that Uncheck turns off. It leaves out
 	// the other tables for which skips is true.
 	Validate func(ctx context.Context, c Conn, t sqlconn.Table, keys []SuspendedKey, skips func(child sqlconn.Table) bool) error
@@ -113,7 +105,7 @@ type SuspendedKey struct {
 	// Schema and Table have the key, if it is one of Suspender.Blocking.
 	Schema string `json:"schema,omitempty"`
 	Table  string `json:"table,omitempty"`
-	// Parent is the table to which it refers, as Parents.Names has it.
+	// Parent is the table to which it refers, as sqlcatalog.Lineage names it.
 	Parent string `json:"parent,omitempty"`
 	// Definition and Comment are for Suspender.Add.
 	Definition string `json:"definition,omitempty"`
@@ -129,17 +121,6 @@ type SuspendedKey struct {
 // SkipNone lets Suspender.Validate look at all tables.
 func SkipNone(sqlconn.Table) bool { return false }
 
-// ScanSuspendedKeys reads rows that have a key's Name, Parent, ClosesCycle, and perhaps its Definition, Comment,
-// Obstacle and IsNotValid.
-func ScanSuspendedKeys(rows [][]*string, err error) ([]SuspendedKey, error) {
-	keys := make([]SuspendedKey, len(rows))
-	for i, row := range rows {
-		k := &keys[i]
-		sqlconn.Scan(row, &k.Name, &k.Parent, &k.ClosesCycle, &k.Definition, &k.Comment, &k.Obstacle, &k.IsNotValid)
-	}
-	return keys, err
-}
-
 // Owner returns the table that has the key. t is the one for which it was suspended.
 func (k SuspendedKey) Owner(t sqlconn.Table) sqlconn.Table {
 	if k.Table == "" {
@@ -148,15 +129,11 @@ func (k SuspendedKey) Owner(t sqlconn.Table) sqlconn.Table {
 	return sqlconn.Table{Schema: k.Schema, Name: k.Table}
 }
 
-// WasValidated reports whether all rows satisfied a key of Suspender.Blocking before it was suspended.
-func (k SuspendedKey) WasValidated() bool { return k.Definition == "VALIDATED" }
+// The definitions of the keys of Suspender.Blocking. SuspendedTable stores them.
+const (
+	Validated    = "VALIDATED"
+	NotValidated = "NOT VALIDATED"
+)
 
-// ScanBlockingKeys reads rows that have a key's Schema, Table, Name, Definition and perhaps its Comment.
-func ScanBlockingKeys(rows [][]*string, err error) ([]SuspendedKey, error) {
-	keys := make([]SuspendedKey, len(rows))
-	for i, row := range rows {
-		k := &keys[i]
-		sqlconn.Scan(row, &k.Schema, &k.Table, &k.Name, &k.Definition, &k.Comment)
-	}
-	return keys, err
-}
+// WasValidated reports whether all rows satisfied a key of Suspender.Blocking before it was suspended.
+func (k SuspendedKey) WasValidated() bool { return k.Definition == Validated }

@@ -35,8 +35,6 @@ var ErrKeyRefused = errors.New("the key cannot be built from the rows")
 // It also serves each table that differs from its staging table.
 // The tables of a run are refilled in any order, so their keys hold again only when all are done.
 type Refiller interface {
-	// IsLinked reports whether a foreign key begins or ends at a table.
-	IsLinked(ctx context.Context, c Conn, t sqlconn.Table) (bool, error)
 	// Refill empties the target, gives it the quoted columns of the staging table and calls check, in one transaction.
 	// No foreign key checks these rows or passes their removal on. Then it drops the staging table. It may be repeated
 	// until that is gone. It calls approve before it changes a row, when nobody can alter the target any more.

@@ -36,7 +36,7 @@ type Dialect interface {
 	// Locate looks for a table. It is called for each table of a run, so it should be one query.
 	Locate(ctx context.Context, query Query, name sqlconn.Table) (Place, error)
 	// Inspect reads an existing table: Name, Type, NotNull, Default and Identity of its columns and whatever Alter needs,
-	// its Key, its Indexes, and Name, Columns and Table of its ForeignKeys.
+	// its Key, its Indexes, and at least Name, Columns and Table of its ForeignKeys.
 	Inspect(ctx context.Context, query Query, name sqlconn.Table) (*Table, error)
 
 	// Create returns the statements that create a table with its key, defaults, identities and comments. The first is

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
@@ -204,14 +205,14 @@ func joinsCustomTypeToText(child, parent *sqlddl.Table, k plugins.ForeignKey) bo
 }
 
 // PlannedForeignKeys returns the keys that the run will add to the table. name has the table's schema.
-func (m *Migrator) PlannedForeignKeys(name sqlconn.Table, existing sqldb.ForeignKeys) (planned sqldb.ForeignKeys) {
+func (m *Migrator) PlannedForeignKeys(name sqlconn.Table, existing sqlcatalog.ForeignKeys) (planned sqlcatalog.ForeignKeys) {
 	if m.Plan == nil || m.Plan.Made == nil {
 		return nil
 	}
 	for _, k := range m.creatorOn(m.db.Session()).expectedForeignKeys(m.Plan.Design) {
-		l := sqldb.ForeignKey{Name: k.Name, Child: name, Parent: sqlconn.Table{Schema: cmp.Or(k.Schema, name.Schema), Name: k.Table},
+		l := sqlcatalog.ForeignKey{Name: k.Name, Child: name, Parent: sqlconn.Table{Schema: cmp.Or(k.Schema, name.Schema), Name: k.Table},
 			Columns: k.Columns, References: k.References, IgnoresCase: true, MayBeViolated: true, IsPlanned: true}
-		isSame := func(e sqldb.ForeignKey) bool {
+		isSame := func(e sqlcatalog.ForeignKey) bool {
 			return e.IsEnd(e.Child, l.Child) && e.IsEnd(e.Parent, l.Parent) && slices.EqualFunc(e.Columns, l.Columns, strings.EqualFold)
 		}
 		if !slices.ContainsFunc(existing, isSame) {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
@@ -56,6 +57,18 @@ func (d *TableDefinition) Omit(kind omission.Kind, name, why string) {
 // Omit notes a part of the column, such as omission.Default, that a Definition cannot express.
 func (c *DeclaredColumn) Omit(kind omission.Kind, why string) {
 	c.Omissions = append(c.Omissions, omission.New(kind, c.Name, why))
+}
+
+// AddForeignKey adds a foreign key, unless rows may violate it or its parent is hidden. It then notes the omission.
+func (d *TableDefinition) AddForeignKey(k sqlcatalog.ForeignKey) {
+	switch {
+	case !k.IsValid:
+		d.Omit(omission.ForeignKey, k.Name, "the source has not checked it for all rows")
+	case k.HasHiddenParent():
+		d.Omit(omission.ForeignKey, k.Name, "the account may not see the table to which it refers")
+	default:
+		d.ForeignKeys = append(d.ForeignKeys, k.Defined())
+	}
 }
 
 // Column returns the column of that name; nil if there is none.
@@ -281,14 +294,6 @@ func settleDefault(declared *plugins.Default, kind plugins.Kind) *plugins.Defaul
 		return nil
 	}
 	return &d
-}
-
-// ReferentialAction returns the action of a plugins.ForeignKey for the words of a catalogue.
-func ReferentialAction(words string) string {
-	if action := strings.ToUpper(strings.ReplaceAll(words, "_", " ")); action != "NO ACTION" {
-		return action
-	}
-	return ""
 }
 
 var number = lazyregexp.New(`^[-+]?(\d+\.?\d*|\.\d+)([eE][-+]?\d+)?$`)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
@@ -157,7 +158,7 @@ func (g *group) prepare(ctx context.Context) error {
 		return err
 	}
 	g.members, g.foreignKeys, g.disabled = nil, nil, nil
-	var planned sqldb.ForeignKeys
+	var planned sqlcatalog.ForeignKeys
 	for i, sy := range g.syncers {
 		if sy.difference == nil {
 			continue
@@ -182,7 +183,7 @@ func (g *group) prepare(ctx context.Context) error {
 	return nil
 }
 
-func (g *group) newMember(ctx context.Context, index int, list sqldb.ForeignKeys) (_ *groupTable, err error) {
+func (g *group) newMember(ctx context.Context, index int, list sqlcatalog.ForeignKeys) (_ *groupTable, err error) {
 	sy := g.syncers[index]
 	m := &groupTable{merge: sy.newMerge(g.session), index: index}
 	if g.mayReread && m.hasKey() && !m.hasDeletesTable {

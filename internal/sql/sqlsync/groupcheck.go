@@ -8,13 +8,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // groupKey is a foreign key with a member of the group at one end or both. In its SQL, c is the child and p the parent.
 type groupKey struct {
-	sqldb.ForeignKey
+	sqlcatalog.ForeignKey
 	from, to                        *groupTable // nil for a table outside the group
 	quotedChild, quotedParent       string
 	quotedColumns, quotedReferences []string
@@ -28,7 +29,7 @@ type groupKey struct {
 }
 
 // addForeignKey adds a key if it concerns the group.
-func (g *group) addForeignKey(key sqldb.ForeignKey) {
+func (g *group) addForeignKey(key sqlcatalog.ForeignKey) {
 	if key.IsDisabled {
 		if slices.ContainsFunc(g.members, func(m *groupTable) bool { return key.IsAmong(key.Parent, m.family) }) {
 			g.disabled = append(g.disabled, key.ID())
@@ -136,7 +137,7 @@ func (g *group) giveUpViolated(ctx context.Context) error {
 				continue
 			}
 			l.unmended = nil
-			if err := cmp.Or(m.syncer.migrator.RefuseLoss("the foreign key "+l.Name, "rows violate it"), m.syncer.db.DropForeignKeys(ctx, sqldb.ForeignKeys{l.ForeignKey})); err != nil {
+			if err := cmp.Or(m.syncer.migrator.RefuseLoss("the foreign key "+l.Name, "rows violate it"), m.syncer.db.DropForeignKeys(ctx, sqlcatalog.ForeignKeys{l.ForeignKey})); err != nil {
 				return err
 			}
 		}

@@ -74,7 +74,7 @@ func (sy *Syncer) withoutKeys(ctx context.Context, s sqldb.Session, m merge) (er
 	run := func() error { return m.run(ctx) }
 	isLinked := false
 	if sy.MayRefill() {
-		if isLinked, err = sy.System.Refiller.IsLinked(ctx, s, sy.Target); err != nil {
+		if isLinked, err = sy.db.IsLinked(ctx, s); err != nil {
 			return err
 		}
 	}

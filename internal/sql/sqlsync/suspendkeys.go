@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -108,7 +109,7 @@ func (g *group) suspendNextTime(members []*groupTable) bool {
 
 // restoredForeignKeys restores the keys that an earlier try has left suspended, and returns all keys. Only its note says that
 // all rows must satisfy such a key.
-func (g *group) restoredForeignKeys(ctx context.Context) (sqldb.ForeignKeys, error) {
+func (g *group) restoredForeignKeys(ctx context.Context) (sqlcatalog.ForeignKeys, error) {
 	if !g.lead.syncMaySuspend() {
 		return g.lead.db.ReadForeignKeys(ctx, g.session)
 	}
@@ -123,7 +124,7 @@ func (g *group) restoredForeignKeys(ctx context.Context) (sqldb.ForeignKeys, err
 		}
 		for _, n := range notes {
 			if n.Key.WasValidated() {
-				wasValid[sqldb.ForeignKey{Child: n.Key.Owner(sy.Target), Name: n.Key.Name}.ID()] = true
+				wasValid[sqlcatalog.ForeignKey{Child: n.Key.Owner(sy.Target), Name: n.Key.Name}.ID()] = true
 			}
 		}
 	}
@@ -143,7 +144,7 @@ func (g *group) requireStillDisabled(ctx context.Context) error {
 		return nil
 	}
 	list, err := g.lead.db.ReadForeignKeys(ctx, g.session)
-	if slices.ContainsFunc(list, func(l sqldb.ForeignKey) bool { return !l.IsDisabled && slices.Contains(g.disabled, l.ID()) }) {
+	if slices.ContainsFunc(list, func(l sqlcatalog.ForeignKey) bool { return !l.IsDisabled && slices.Contains(g.disabled, l.ID()) }) {
 		return errTryAgain
 	}
 	return err

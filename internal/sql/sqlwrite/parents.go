@@ -1,11 +1,13 @@
 package sqlwrite
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
@@ -30,23 +32,25 @@ func (w *Writer) checkParents(ctx context.Context) ([]plugins.Finding, error) {
 // after it had loaded this table, a cascade would remove rows unnoticed.
 func (w *Writer) checkCascades(ctx context.Context) ([]plugins.Finding, error) {
 	parents := w.System.Parents
-	if w.Setup.Table == "" || parents.Query == nil || w.Migrator.Plan != nil && w.Migrator.Plan.Creates || w.MayRefill() && len(w.Config.PreSQL) == 0 {
+	isCreated := w.Migrator.Plan != nil && w.Migrator.Plan.Creates
+	isRefilledWithoutKeys := w.MayRefill() && len(w.Config.PreSQL) == 0
+	if w.Setup.Table == "" || parents.Unchecked == "" || isCreated || isRefilledWithoutKeys {
 		return nil, nil
 	}
-	rows, err := parents.Query(ctx, w.DB.Session(), w.Target)
+	const details = sqlcatalog.WithParent | sqlcatalog.WithActions | sqlcatalog.WithSession
+	keys, err := w.System.ForeignKeys(ctx, w.DB.Session(), sqlcatalog.KeysFrom(w.Target, details))
 	if err != nil {
 		return nil, w.System.WrapError("look up the foreign keys of "+w.Target.String(), err)
 	}
-	deletes, hint := w.deletesRows(), parents.ReplaceHint()
+	truncatesChildren := slices.ContainsFunc(w.Config.PreSQL, truncatesCascade().MatchString)
 	var found []plugins.Finding
-	for _, row := range rows {
-		var key, parent string
-		var cascades, isChecked bool
-		sqlconn.Scan(row, &key, &parent, &cascades, &isChecked)
+	for _, k := range keys.ToOtherTables() {
+		checksDeletes := k.IsChecked && w.deletesRows()
 		switch {
-		case slices.ContainsFunc(w.Config.PreSQL, truncatesCascade().MatchString), deletes && cascades && isChecked:
-			return []plugins.Finding{sqlddl.Failure(hint, "table %s has the foreign key %s: if the run removed the rows of %s later, those of %[1]s would be lost", w.Target, key, parent)}, nil
-		case deletes && isChecked && found == nil:
+		case truncatesChildren, checksDeletes && k.OnDelete.ChangesChildren():
+			return []plugins.Finding{sqlddl.Failure(parents.ReplaceHint(), "table %s has the foreign key %s: if the run removed the rows of %s later, those of %[1]s would be lost",
+				w.Target, k.Name, cmp.Or(k.PrintedParent, k.Parent.Name))}, nil
+		case checksDeletes && found == nil:
 			found = append(found, sqlddl.Warning(fmt.Sprintf(`"session": [%q] loads them unchecked`, parents.Unchecked),
 				"the table has foreign keys, and tables that are emptied are loaded in no fixed order: a row is dirty if its parent is not there yet"))
 		}
@@ -66,12 +70,12 @@ func (w *Writer) FindParents(ctx context.Context) (table string, parents []strin
 	if err != nil {
 		return "", nil, err
 	}
-	names := w.System.Parents.Names
-	if names == nil {
-		names = w.inspectedParents
+	readLineage := w.System.Parents.Lineage
+	if readLineage == nil {
+		readLineage = w.lineageInSchema
 	}
-	rows, err := names(ctx, s, w.Target)
-	if err != nil || len(rows) == 0 {
+	lineage, err := readLineage(ctx, s, w.Target)
+	if err != nil || lineage.ID == "" {
 		return "", nil, w.System.WrapError("look up the foreign keys of "+w.Target.String(), err)
 	}
 	notes, err := w.DB.Suspensions(ctx)
@@ -79,50 +83,36 @@ func (w *Writer) FindParents(ctx context.Context) (table string, parents []strin
 		return "", nil, err
 	}
 	for _, n := range notes {
-		if n.Key.Definition != "" && n.Key.Parent != sqlconn.Text(rows[0][0]) { // the catalog may lack it until Prepare
-			rows = append(rows, []*string{&n.Key.Parent, new("1")})
+		if n.Key.Definition != "" && n.Key.Parent != lineage.ID { // the catalog may lack it until Prepare
+			lineage.Parents = append(lineage.Parents, n.Key.Parent)
 		}
 	}
-	for i, row := range rows {
-		var name string
-		var isByKey bool
-		sqlconn.Scan(row, &name, &isByKey)
-		switch name = w.withDatabase(name); {
-		case i == 0:
-			table = name
-		case !isByKey || !w.deletesRows() && !w.Config.Staging():
-			parents = append(parents, name)
-		}
+	earlier := lineage.Ancestors
+	if losesRows := w.deletesRows() || w.Config.Staging(); !losesRows {
+		earlier = append(earlier, lineage.Parents...)
 	}
-	return table, parents, nil
+	for _, id := range earlier {
+		parents = append(parents, w.withDatabase(id))
+	}
+	return w.withDatabase(lineage.ID), parents, nil
 }
 
-// withDatabase makes a name of Parents.Names unique among the databases of a server.
+// withDatabase makes a name of sqlcatalog.Lineage unique among the databases of a server.
 func (w *Writer) withDatabase(name string) string { return w.Endpoint.Targets[0].Database + "/" + name }
 
-// inspectedParents names a table and its parents, for a system without Parents.Names. It finds the parents in the table's own
-// schema.
-func (w *Writer) inspectedParents(ctx context.Context, _ sqldb.Conn, t sqlconn.Table) ([][]*string, error) {
-	if w.System.DDL == nil {
-		return nil, nil
+// lineageInSchema serves a system without Parents.Lineage. It takes each parent for a table in the schema of its child.
+func (w *Writer) lineageInSchema(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (sqlcatalog.Lineage, error) {
+	if w.System.DDL == nil || w.System.ForeignKeys == nil {
+		return sqlcatalog.Lineage{}, nil
 	}
 	d, err := w.DB.ConnectDDL(ctx)
 	if err != nil {
-		return nil, err
+		return sqlcatalog.Lineage{}, err
 	}
 	if place, err := d.Dialect.Locate(ctx, d.Conn.Query, t); err != nil || place.Identity == "" {
-		return nil, err
+		return sqlcatalog.Lineage{}, err
 	}
-	have, err := d.Dialect.Inspect(ctx, d.Conn.Query, t)
-	if err != nil {
-		return nil, err
-	}
-	row := func(name string) []*string { return []*string{new(strings.ToLower(t.Schema + "." + name)), new("1")} }
-	rows := [][]*string{row(t.Name)}
-	for _, k := range have.ForeignKeys {
-		if !strings.EqualFold(k.Table, t.Name) {
-			rows = append(rows, row(k.Table))
-		}
-	}
-	return rows, nil
+	keys, err := w.System.ForeignKeys(ctx, c, sqlcatalog.KeysFrom(t, sqlcatalog.WithParent|sqlcatalog.WithSession))
+	idOf := func(other sqlconn.Table) string { return strings.ToLower(t.Schema + "." + other.Name) }
+	return sqlcatalog.LineageOf(idOf(t), keys, idOf), err
 }

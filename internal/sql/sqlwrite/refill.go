@@ -58,7 +58,7 @@ func (w *Writer) whyInPlace(ctx context.Context, s sqldb.Session, p *sqlmigrate.
 	if p.IsPartitioned() || p.IsExact() && !p.Creates {
 		return "it has the exact form of its source", nil
 	}
-	isLinked, err := w.System.Refiller.IsLinked(ctx, s, w.Target)
+	isLinked, err := w.DB.IsLinked(ctx, s)
 	if err == nil && !isLinked && w.MayHideForeignKeys() {
 		isLinked, err = w.System.Linker.HasAnyKey(ctx, s, w.Target)
 	}

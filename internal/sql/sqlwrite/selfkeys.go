@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -14,21 +14,23 @@ type selfKey struct{ from, to []int }
 
 // findSelfKeys returns those that a copy writes as a whole into a table that existed before, unless they are suspended.
 func (w *Writer) findSelfKeys(ctx context.Context, target []plugins.Column) (keys []selfKey, _ error) {
-	if w.System.Parents.SelfKeys == nil || w.isUnchecked || !w.IsNativeJob() || !w.MayCreate() || w.LoadTable() != w.Target {
+	checksEachRow := w.System.Parents.ChecksEachRow && !w.isUnchecked
+	copiesIntoTarget := w.IsNativeJob() && w.MayCreate() && w.LoadTable() == w.Target
+	if !checksEachRow || !copiesIntoTarget {
 		return nil, nil
 	}
 	if p, err := w.Migrator.LoadPlan(); err != nil || p != nil && p.LoadsAnew() {
 		return nil, err
 	}
-	rows, err := w.System.Parents.SelfKeys(ctx, w.DB.Session(), w.Target)
-	place := func(name *string) int {
-		return slices.IndexFunc(target, func(c plugins.Column) bool { return strings.EqualFold(c.Name, sqlconn.Text(name)) })
-	}
-	for _, group := range sqlconn.Groups(rows) {
-		var k selfKey
-		for _, row := range group {
-			k.from, k.to = append(k.from, place(row[1])), append(k.to, place(row[2]))
+	all, err := w.System.ForeignKeys(ctx, w.DB.Session(), sqlcatalog.KeysFrom(w.Target, sqlcatalog.WithReferences|sqlcatalog.WithSession))
+	placesOf := func(names []string) (places []int) {
+		for _, name := range names {
+			places = append(places, slices.IndexFunc(target, func(c plugins.Column) bool { return strings.EqualFold(c.Name, name) }))
 		}
+		return places
+	}
+	for _, key := range all.Where(sqlcatalog.ForeignKey.RefersToItself) {
+		k := selfKey{placesOf(key.Columns), placesOf(key.References)}
 		if !slices.Contains(k.from, -1) && !slices.Contains(k.to, -1) {
 			keys = append(keys, k)
 		}

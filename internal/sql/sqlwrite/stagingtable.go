@@ -70,6 +70,6 @@ func (w *Writer) isLinked(ctx context.Context, s sqldb.Session) bool {
 	if w.System.Refiller == nil {
 		return false
 	}
-	isLinked, err := w.System.Refiller.IsLinked(ctx, s, w.Target)
+	isLinked, err := w.DB.IsLinked(ctx, s)
 	return err == nil && isLinked
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
@@ -140,7 +141,14 @@ func (w *Writer) findCascade(ctx context.Context, s sqldb.Session) (string, erro
 	if w.Config.Writes() == sqlconfig.Insert {
 		return "", nil
 	}
-	followed, err := sqlconn.FirstColumn(w.System.Suspender.Followed(ctx, s, w.Target))
+	const details = sqlcatalog.WithReferences | sqlcatalog.WithActions | sqlcatalog.WithSession
+	keys, err := w.System.ForeignKeys(ctx, s, sqlcatalog.KeysTo(w.Target, details))
+	var followed []string
+	for _, k := range keys.Checked() {
+		if k.OnUpdate.ChangesChildren() {
+			followed = append(followed, k.References...)
+		}
+	}
 	if err != nil || len(followed) == 0 {
 		return "", err
 	}
