@@ -4,8 +4,10 @@ import (
 	"context"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // This file reads columns and indexes. Readers, writers, definitions and DDL derive their views from them.
@@ -37,13 +39,12 @@ func aboutTable(query sqlddl.Query, t sqlconn.Table) sqlddl.Query {
 
 const tablesQuery = "SELECT table_name FROM information_schema.tables WHERE table_schema = " + schemaOrDefault
 
-// catalogueColumn is a row of information_schema.columns.
+// catalogueColumn is a row of information_schema.columns. It has no Default, because only SHOW CREATE TABLE spells that exactly.
 type catalogueColumn struct {
-	name, declared                       string
-	dataType                             string // bigint, where declared is bigint(20) unsigned
-	charset, collation, comment, extra   string
+	sqlcatalog.Column
+	dataType                             string // bigint, where Type is bigint(20) unsigned
+	charset, extra                       string
 	characters, octets, precision, scale int
-	nullable, hasDefault, denied         bool
 }
 
 // has reports whether the column has an attribute such as auto_increment.
@@ -63,21 +64,20 @@ func readColumns(ctx context.Context, query sqlddl.Query, t sqlconn.Table, field
 	list := make([]catalogueColumn, len(rows))
 	for i, row := range rows {
 		c, privileges := &list[i], ""
-		sqlconn.Scan(row, &c.name, &c.declared, &c.dataType, &c.nullable, &c.characters, &c.octets, &c.precision, &c.scale,
-			&c.charset, &c.collation, &c.hasDefault, &c.comment, &c.extra, &privileges)
+		sqlconn.Scan(row, &c.Name, &c.Type, &c.dataType, &c.IsNullable, &c.characters, &c.octets, &c.precision, &c.scale,
+			&c.charset, &c.Collation, &c.HasDefault, &c.Comment, &c.extra, &privileges)
 		c.dataType, c.charset = strings.ToLower(c.dataType), strings.ToLower(c.charset)
-		c.denied = privileges != "" && !strings.Contains(strings.ToLower(privileges), "select")
+		c.IsHidden, c.IsGenerated = c.has("invisible"), c.has("generated") && !c.has("default_generated")
+		c.IsDenied = privileges != "" && !strings.Contains(strings.ToLower(privileges), "select")
 	}
 	return list, err
 }
 
-// catalogueIndex is an index in information_schema.statistics.
+// catalogueIndex is an index in information_schema.statistics. Its columns have no directions; mixesDirections tells what
+// readers need to know of these.
 type catalogueIndex struct {
-	name, method string
-	columns      []string // "" for an expression
-	whole        []bool   // for each column: it is neither a prefix nor an expression
-
-	unique, visible, nullable, mixesDirections bool
+	sqlcatalog.Index
+	isBTree, isVisible, isNullable, mixesDirections bool
 }
 
 // readIndexes returns the indexes of a table, the primary key first.
@@ -90,15 +90,16 @@ func readIndexes(ctx context.Context, query sqlddl.Query, t sqlconn.Table) (list
 		rows, err = query(ctx, fields+from, t.Schema, t.Name)
 	}
 	for _, group := range sqlconn.Groups(rows) {
-		index, previous := catalogueIndex{visible: true}, ""
+		index, previous := catalogueIndex{isVisible: true}, ""
 		for i, row := range group {
 			var method, column, prefixLength, direction string
 			var nonUnique, nullable bool
-			sqlconn.Scan(row, &index.name, &method, &nonUnique, &column, &prefixLength, &nullable, &direction, &index.visible)
-			index.method, index.unique = strings.ToLower(method), !nonUnique
-			index.columns = append(index.columns, column)
-			index.whole = append(index.whole, column != "" && prefixLength == "")
-			index.nullable = index.nullable || nullable
+			sqlconn.Scan(row, &index.Name, &method, &nonUnique, &column, &prefixLength, &nullable, &direction, &index.isVisible)
+			method = strings.ToLower(method)
+			index.isBTree, index.Method = method == "btree", pick.If(method == "fulltext" || method == "spatial", method, "")
+			index.IsPrimary, index.IsUnique = index.Name == "PRIMARY", !nonUnique
+			index.Columns = append(index.Columns, sqlcatalog.IndexColumn{Name: column, ReadsRanges: column != "" && prefixLength == ""})
+			index.isNullable = index.isNullable || nullable
 			index.mixesDirections = index.mixesDirections || i > 0 && direction != previous
 			previous = direction
 		}

@@ -98,7 +98,7 @@ func (d ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table
 	}
 	t := &sqlddl.Table{}
 	for _, from := range columns {
-		c := inspectColumn(from, shown.column(from.name))
+		c := inspectColumn(from, shown.column(from.Name))
 		if from.has("auto_increment") {
 			c.Identity = &plugins.Identity{Next: cmp.Or(findClause(shown.options, "AUTO_INCREMENT").From(2).Name(), "1")}
 		}
@@ -109,13 +109,8 @@ func (d ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table
 		t.Rules = append(t.Rules, sqlddl.Rule{Kind: sqlddl.RuleCheck, Name: check.name, Text: condition.Text()})
 	}
 	indexes, err := readIndexes(ctx, query, name)
-	for _, from := range indexes {
-		if from.name == "PRIMARY" {
-			t.Key = from.columns
-			continue
-		}
-		method := pick.If(from.method == "fulltext" || from.method == "spatial", from.method, "")
-		t.Indexes = append(t.Indexes, plugins.Index{Name: from.name, Unique: from.unique, Method: method, Columns: sqlddl.IndexColumns(from.columns)})
+	for _, index := range indexes {
+		t.AddInspected(index.Index)
 	}
 	if err != nil || shown.foreignKeys == nil {
 		return t, err
@@ -129,7 +124,8 @@ func (d ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table
 const unknownAttributes = "?"
 
 func inspectColumn(from catalogueColumn, shown *shownColumn) sqlddl.Column {
-	c := sqlddl.Column{Name: from.name, Type: from.declared, Collation: from.collation, NotNull: !from.nullable, Comment: from.comment, Rest: unknownAttributes}
+	c := sqlddl.InspectedColumn(from.Column)
+	c.Comment, c.Rest = from.Comment, unknownAttributes
 	if shown == nil {
 		return c
 	}

@@ -75,9 +75,8 @@ const becomesPlain = "a generated column becomes a plain one"
 
 // declaredColumn describes a column for a definition.
 func (r *Reader) declaredColumn(from catalogueColumn, isView bool) sqlread.DeclaredColumn {
-	c := sqlread.DeclaredColumn{Name: from.name, Hidden: from.has("invisible")}
-	c.Type = strings.TrimSuffix(from.declared, " /* mariadb-5.3 */") // the old storage format of times
-	c.Collation, c.NotNull, c.Comment = from.collation, !from.nullable, from.comment
+	c := sqlread.DeclaredColumnOf(from.Column)
+	c.Type = strings.TrimSuffix(c.Type, " /* mariadb-5.3 */") // the old storage format of times
 	switch base := baseType(c.Type); base {
 	case "date", "datetime", "timestamp":
 		c.Nulled = pick.If(r.zeroPolicy() == zeroNull, "zero dates (zeroDate)", "")

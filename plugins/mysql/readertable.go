@@ -86,8 +86,8 @@ func (r *Reader) TableColumns(ctx context.Context, endpoint int, t sqlconn.Table
 	list := make([]sqlread.TableColumn, len(columns))
 	for i, from := range columns {
 		base := from.dataType
-		c := sqlread.TableColumn{Name: from.name, Type: from.declared, Nullable: from.nullable, Length: from.characters,
-			IsUUID: base == "uuid", ReversedUUID: base == "uuid", Hidden: from.has("invisible"), Invisible: from.has("invisible"), Denied: from.denied}
+		c := sqlread.TableColumnOf(from.Column)
+		c.Length, c.IsUUID, c.ReversedUUID = from.characters, base == "uuid", base == "uuid"
 		if c.Length >= mediumTextLength {
 			c.Length = 0
 		}
@@ -150,11 +150,13 @@ func keyKind(base, declared string) plugins.Kind {
 func sourceIndexes(indexes []catalogueIndex, isClustered bool) (list []sqlread.Index) {
 	hasUnique := false
 	for _, from := range indexes {
-		if from.method != "btree" || !from.visible {
+		if !from.isBTree || !from.isVisible {
 			continue
 		}
-		index := sqlread.Index{Hint: forceIndex + " (" + quote(from.name) + ")", Columns: from.columns, Usable: from.whole,
-			Unique: from.unique && !from.nullable && !hasUnique, Ordered: isClustered && !from.mixesDirections}
+		index := sqlread.IndexOf(from.Index)
+		index.Hint = forceIndex + " (" + quote(from.Name) + ")"
+		index.Unique = from.IsUnique && !from.isNullable && !hasUnique
+		index.Ordered = isClustered && !from.mixesDirections
 		list, hasUnique = append(list, index), hasUnique || index.Unique
 	}
 	return list

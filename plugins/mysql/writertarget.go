@@ -62,8 +62,8 @@ func (s *writeSession) queryTableInfo(ctx context.Context, t sqlconn.Table) (*ta
 	}
 	indexes, err := readIndexes(ctx, s.Query, t)
 	for _, index := range indexes {
-		if index.unique {
-			table.keys = append(table.keys, index.columns)
+		if index.IsUnique {
+			table.keys = append(table.keys, index.ColumnNames())
 		}
 	}
 	return table, wrapWriteError(op, err)
@@ -132,15 +132,14 @@ func (s *writeSession) noSuchTableError(ctx context.Context, op string, t sqlcon
 // targetColumn describes a column for writers.
 func (s *writeSession) targetColumn(from catalogueColumn) columnInfo {
 	c := columnInfo{dataType: from.dataType, charset: from.charset, octets: from.octets}
-	c.Name, c.SourceType, c.Nullable = from.name, from.declared, from.nullable
+	c.Name, c.SourceType, c.Nullable = from.Name, from.Type, from.IsNullable
 	autoIncrement, defaultExpression := from.has("auto_increment"), from.has("default_generated")
 	c.unsigned = strings.Contains(strings.ToLower(c.SourceType), "unsigned")
-	c.Generated = from.has("generated") && !defaultExpression
-	c.Invisible = from.has("invisible")
-	c.Optional = c.Nullable || from.hasDefault || autoIncrement || defaultExpression
-	c.OmittedIsUnique = autoIncrement || c.Nullable && !from.hasDefault
+	c.Generated, c.Invisible = from.IsGenerated, from.IsHidden
+	c.Optional = c.Nullable || from.HasDefault || autoIncrement || defaultExpression
+	c.OmittedIsUnique = autoIncrement || c.Nullable && !from.HasDefault
 	var fraction int
-	_, _ = fmt.Sscanf(strings.ToLower(from.declared), from.dataType+"(%d)", &fraction) // a time without digits has whole seconds
+	_, _ = fmt.Sscanf(strings.ToLower(from.Type), from.dataType+"(%d)", &fraction) // a time without digits has whole seconds
 	c.setKind(from.characters, from.precision, from.scale, fraction)
 	if autoIncrement {
 		c.NullReplacement = sqldb.NextNumber

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
@@ -139,12 +140,17 @@ func describeTable(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Tab
 	if err != nil || o.Name == "" {
 		return table, err
 	}
-	if err := o.addColumns(ctx, table); err != nil {
+	columns, err := o.readColumns(ctx)
+	if err != nil {
 		return table, err
+	}
+	for _, c := range columns {
+		table.Read.Columns = append(table.Read.Columns, c.forReaders())
+		table.Write.Columns = append(table.Write.Columns, c.forWriters())
 	}
 	s, err := o.storage(ctx)
 	if err != nil || !s.isTable || s.isTemporary {
-		table.Unwritable = wrapError("write to "+t.String(), misconfigured("name a permanent table", "it is a view or a temporary table"))
+		table.Write.Unwritable = wrapError("write to "+t.String(), misconfigured("name a permanent table", "it is a view or a temporary table"))
 		return table, err
 	}
 	if table.Read.Rows = s.rows; s.isHeap {
@@ -158,49 +164,73 @@ func describeTable(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Tab
 
 // addDefaultsOnNull marks the columns with DEFAULT ON NULL. The dictionary lists them as NOT NULL.
 func (o object) addDefaultsOnNull(ctx context.Context, table *sqldriver.Table) error {
-	if !slices.ContainsFunc(table.Columns, func(c sqldb.TargetColumn) bool { return c.Optional && !c.Nullable }) {
+	if !slices.ContainsFunc(table.Write.Columns, func(c sqldb.TargetColumn) bool { return c.Optional && !c.Nullable }) {
 		return nil
 	}
 	names, err := sqlconn.FirstColumn(o.query(ctx, "SELECT column_name FROM all_tab_cols WHERE owner = :b1 AND table_name = :b2 AND default_on_null = 'YES'"))
 	if hasCode(err, oraIdentifier) { // Oracle 11 has none
 		return nil
 	}
-	for i, c := range table.Columns {
+	for i, c := range table.Write.Columns {
 		if slices.Contains(names, c.Name) {
-			table.Columns[i].NullReplacement = "its default"
+			table.Write.Columns[i].NullReplacement = "its default"
 		}
 	}
 	return err
 }
 
-func (o object) addColumns(ctx context.Context, table *sqldriver.Table) error {
+// catalogueColumn is a row of all_tab_cols. It has no Default, because that is a LONG, which object.defaults fetches by itself.
+type catalogueColumn struct {
+	sqlcatalog.Column
+	declaration declaration
+	charsets    charsets
+	// values describes what the column holds.
+	values plugins.Column
+}
+
+// readColumns returns the columns of a table, without the hidden ones that Oracle keeps for indexes, objects and unused columns.
+func (o object) readColumns(ctx context.Context) (list []catalogueColumn, _ error) {
 	rows, err := o.query(ctx, `SELECT column_name, data_type, data_precision, data_scale, data_length, char_length, char_used,
 		nullable, default_length, virtual_column, hidden_column, NLS_CHARSET_ID('CHAR_CS'), NLS_CHARSET_ID('NCHAR_CS')
 		FROM all_tab_cols WHERE owner = :b1 AND table_name = :b2 ORDER BY column_id, internal_column_id`)
 	for _, row := range rows {
-		d := declaration{scale: anyScale}
-		var name, lengthUnit string
-		var nullable, virtual, hidden bool
+		c := catalogueColumn{declaration: declaration{scale: anyScale}}
+		d := &c.declaration
+		var lengthUnit string
+		var nullable, virtual bool
 		var defaultLength int
-		var sets charsets
-		sqlconn.Scan(row, &name, &d.name, &d.precision, &d.scale, &d.bytes, &d.characters, &lengthUnit, &nullable, &defaultLength, &virtual, &hidden, &sets.database, &sets.national)
-		if hidden && strings.HasPrefix(name, "SYS_") { // Oracle's own, for indexes, objects and unused columns
+		sqlconn.Scan(row, &c.Name, &d.name, &d.precision, &d.scale, &d.bytes, &d.characters, &lengthUnit, &nullable, &defaultLength, &virtual, &c.IsHidden,
+			&c.charsets.database, &c.charsets.national)
+		if c.IsHidden && strings.HasPrefix(c.Name, "SYS_") {
 			continue
 		}
 		d.countsBytes = lengthUnit == "B"
-		c := d.column(name, nullable)
-		read := sqlread.TableColumn{Name: name, Type: c.SourceType, Nullable: c.Nullable, Column: c, Hidden: hidden, Invisible: hidden, BecomesNull: typeOf(c).isLOB}
-		// A key must be read exactly as stored, so nanoseconds and character conversion rule it out.
-		if typeOf(c).isKey && (c.Kind == plugins.KindDecimal || d.scale <= secondDigits) && (c.Kind != plugins.KindString || sets.database == al32utf8) {
-			read.KeyKind = c.Kind
-		}
-		// An XMLTYPE is listed as virtual, too, but it has no expression.
-		hasDefault := defaultLength > 0
-		target := targetColumn(c, d, sets, hasDefault, hasDefault && virtual)
-		target.Invisible = hidden
-		table.Read.Columns, table.Columns = append(table.Read.Columns, read), append(table.Columns, target)
+		c.values = d.column(c.Name, nullable)
+		c.Type, c.IsNullable, c.HasDefault = c.values.SourceType, c.values.Nullable, defaultLength > 0
+		c.IsGenerated = virtual && c.HasDefault // an XMLTYPE is listed as virtual too, but it has no expression
+		list = append(list, c)
 	}
-	return err
+	return list, err
+}
+
+// forReaders describes the column for readers. A key must be read exactly as stored, so nanoseconds and the conversion of
+// characters rule it out.
+func (c catalogueColumn) forReaders() sqlread.TableColumn {
+	read := sqlread.TableColumnOf(c.Column)
+	read.Column, read.BecomesNull = c.values, typeOf(c.values).isLOB
+	keepsDigits := c.values.Kind == plugins.KindDecimal || c.declaration.scale <= secondDigits
+	keepsCharacters := c.values.Kind != plugins.KindString || c.charsets.database == al32utf8
+	if typeOf(c.values).isKey && keepsDigits && keepsCharacters {
+		read.KeyKind = c.values.Kind
+	}
+	return read
+}
+
+// forWriters describes the column for writers.
+func (c catalogueColumn) forWriters() sqldb.TargetColumn {
+	target := targetColumn(c.values, c.declaration, c.charsets, c.HasDefault, c.IsGenerated)
+	target.Invisible = c.IsHidden
+	return target
 }
 
 // addIndexes adds keys and indexes, the primary key first. A key that is not validated may have
@@ -213,38 +243,40 @@ func (o object) addIndexes(ctx context.Context, table *sqldriver.Table) error {
 	if err != nil {
 		return err
 	}
-	indexes, err := o.indexes(ctx)
+	indexes, err := o.readIndexes(ctx)
 	for _, index := range append(scanIndexes(keys), indexes...) {
 		if mentions(index.kind, "BITMAP") {
-			table.DeadlockCause = cmp.Or(table.DeadlockCause, "the bitmap index "+index.fullName)
+			table.Write.DeadlockCause = cmp.Or(table.Write.DeadlockCause, "the bitmap index "+index.fullName)
 		}
-		names, isConstraint := index.columns, index.kind == ""
+		names, isConstraint := index.ColumnNames(), index.kind == ""
 		if !isConstraint && !slices.Contains([]string{"NORMAL", "NORMAL/REV", "IOT - TOP"}, index.kind) {
 			continue
 		}
-		if (index.unique || isConstraint) && !slices.ContainsFunc(table.Keys, func(key []string) bool { return slices.Equal(key, names) }) {
-			table.Keys = append(table.Keys, names)
+		if (index.IsUnique || isConstraint) && !slices.ContainsFunc(table.Write.Keys, func(key []string) bool { return slices.Equal(key, names) }) {
+			table.Write.Keys = append(table.Write.Keys, names)
 		}
 		if slices.ContainsFunc(indexes, func(other catalogueIndex) bool {
-			return other.kind == "NORMAL/REV" && slices.Equal(other.columns, names)
+			return other.kind == "NORMAL/REV" && slices.Equal(other.ColumnNames(), names)
 		}) {
 			continue
 		}
-		unique := index.unique && !slices.ContainsFunc(table.Read.Columns, func(c sqlread.TableColumn) bool { return c.Nullable && slices.Contains(names, c.Name) })
-		table.Read.Indexes = append(table.Read.Indexes, sqlread.Index{Columns: names, Usable: slices.Repeat([]bool{true}, len(names)), Unique: unique, Ordered: unique})
+		isNullable := slices.ContainsFunc(table.Read.Columns, func(c sqlread.TableColumn) bool { return c.Nullable && slices.Contains(names, c.Name) })
+		read := sqlread.IndexOf(index.Index)
+		read.Unique = index.IsUnique && !isNullable
+		read.Ordered = read.Unique
+		table.Read.Indexes = append(table.Read.Indexes, read)
 	}
 	return err
 }
 
 // catalogueIndex is an index, or a key constraint, which has no kind.
 type catalogueIndex struct {
-	fullName, name, kind string
-	columns              []string
-	unique               bool
+	sqlcatalog.Index
+	fullName, kind string
 }
 
-// indexes returns the usable indexes of a table.
-func (o object) indexes(ctx context.Context) ([]catalogueIndex, error) {
+// readIndexes returns the usable indexes of a table.
+func (o object) readIndexes(ctx context.Context) ([]catalogueIndex, error) {
 	rows, err := o.query(ctx, `SELECT i.owner || '.' || i.index_name, c.column_name, i.uniqueness, i.index_type, i.index_name
 		FROM all_indexes i JOIN all_ind_columns c ON c.index_owner = i.owner AND c.index_name = i.index_name AND c.table_name = i.table_name
 		WHERE i.table_owner = :b1 AND i.table_name = :b2 AND i.status <> 'UNUSABLE' ORDER BY i.owner, i.index_name, c.column_position`)
@@ -264,8 +296,9 @@ func scanIndexes(rows [][]*string) (list []catalogueIndex) {
 		var index catalogueIndex
 		for _, row := range group {
 			var column, uniqueness string
-			sqlconn.Scan(row, &index.fullName, &column, &uniqueness, &index.kind, &index.name)
-			index.columns, index.unique = append(index.columns, column), uniqueness == "UNIQUE"
+			sqlconn.Scan(row, &index.fullName, &column, &uniqueness, &index.kind, &index.Name)
+			index.Columns = append(index.Columns, sqlcatalog.IndexColumn{Name: column, ReadsRanges: true})
+			index.IsUnique = uniqueness == "UNIQUE"
 		}
 		list = append(list, index)
 	}

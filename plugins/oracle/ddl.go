@@ -94,8 +94,8 @@ func (*ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table)
 	}
 	uniques, err := o.uniqueConstraints(ctx)
 	for _, unique := range uniques { // DROP INDEX cannot remove one
-		t.Indexes = slices.DeleteFunc(t.Indexes, func(index plugins.Index) bool { return index.Name == unique.name })
-		t.Indexes = append(t.Indexes, plugins.Index{Name: unique.name, Unique: true, IsConstraint: true, Columns: sqlddl.IndexColumns(unique.columns)})
+		t.Indexes = slices.DeleteFunc(t.Indexes, func(index plugins.Index) bool { return index.Name == unique.Name })
+		t.Indexes = append(t.Indexes, plugins.Index{Name: unique.Name, Unique: true, IsConstraint: true, Columns: sqlddl.IndexColumns(unique.ColumnNames())})
 	}
 	return t, err
 }

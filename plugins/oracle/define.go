@@ -8,7 +8,6 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
@@ -39,31 +38,31 @@ func defineTable(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Table
 var nextValue = lazyregexp.New(`(?i)^\s*(?:"([^"]+)"\.)?"([^"]+)"\."?nextval"?\s*$`)
 
 func (o object) defineColumns(ctx context.Context, d *sqlread.TableDefinition) error {
-	var table sqldriver.Table
-	if err := o.addColumns(ctx, &table); err != nil {
+	columns, err := o.readColumns(ctx)
+	if err != nil {
 		return err
 	}
 	defaults, err := o.defaults(ctx)
 	if err != nil {
 		return err
 	}
-	for i, read := range table.Read.Columns {
-		c := sqlread.DeclaredColumn{Name: read.Name, OwnType: read.Type, Hidden: read.Hidden}
-		c.NotNull = !read.Nullable
-		if read.BecomesNull {
+	for _, from := range columns {
+		c := sqlread.DeclaredColumnOf(from.Column)
+		c.OwnType, c.Type = from.Type, ""
+		if typeOf(from.values).isLOB {
 			c.Nulled = "empty LOBs"
 		}
-		switch typeName(read.Type) {
+		switch typeName(from.Type) {
 		case "LONG", "LONG RAW": // a table has only one, and Oracle cannot copy it
-			c.Omit(omission.Type, read.Type+" becomes a LOB")
+			c.Omit(omission.Type, from.Type+" becomes a LOB")
 		case "ROWID", "UROWID": // the values have no meaning in another table
 		default:
-			if read.Column.Kind != plugins.KindInvalid {
-				c.Type = read.Type
+			if from.values.Kind != plugins.KindInvalid {
+				c.Type = from.Type
 			}
 		}
 		switch sequence := nextValue().FindStringSubmatch(defaults[c.Name]); {
-		case table.Columns[i].Generated:
+		case from.IsGenerated:
 			c.Omit(omission.Expression, "a generated column becomes a plain one")
 		case sequence != nil:
 			if c.Identity, err = o.identityOf(ctx, sequence[1], sequence[2]); err != nil {
@@ -73,7 +72,7 @@ func (o object) defineColumns(ctx context.Context, d *sqlread.TableDefinition) e
 			c.Default = sqlread.StandardDefault(defaults[c.Name], "SYSDATE", "SYSTIMESTAMP", "CURRENT_DATE", "CURRENT_TIMESTAMP", "LOCALTIMESTAMP")
 			if isEmpty := strings.TrimSpace(defaults[c.Name]) == "''"; isEmpty { // it is NULL
 				c.Default = nil
-			} else if c.Default != nil && (read.Column.Kind == plugins.KindBytes || isTime(read.Column.Kind)) {
+			} else if c.Default != nil && (from.values.Kind == plugins.KindBytes || isTime(from.values.Kind)) {
 				c.Default.Literal = nil // Oracle reads it as hexadecimal, or in the format of the session
 			}
 		}
@@ -134,11 +133,11 @@ func (o object) defineConstraints(ctx context.Context, d *sqlread.TableDefinitio
 
 // defineIndexes adds the indexes, but not that of the primary key. Oracle treats a descending column as an expression.
 func (o object) defineIndexes(ctx context.Context, d *sqlread.TableDefinition) error {
-	indexes, err := o.indexes(ctx)
+	indexes, err := o.readIndexes(ctx)
 	for _, from := range indexes {
-		index := plugins.Index{Name: from.name, Unique: from.unique, Columns: sqlddl.IndexColumns(from.columns)}
+		index := from.Defined()
 		switch {
-		case slices.Equal(from.columns, d.Key):
+		case slices.Equal(from.ColumnNames(), d.Key):
 		case !slices.Contains([]string{"NORMAL", "NORMAL/REV", "BITMAP"}, from.kind):
 			d.Omit(omission.Index, index.Name, "it is of the type "+from.kind)
 		default:

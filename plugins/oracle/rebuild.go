@@ -119,7 +119,7 @@ func (t *tableCopy) columns(ctx context.Context, d *ddl) (parts []string, column
 	if err != nil {
 		return nil, nil, err
 	}
-	for _, stored := range table.Columns {
+	for _, stored := range table.Write.Columns {
 		old := t.Have.Column(stored.Name)
 		if old == nil {
 			return nil, nil, sqlconn.Fatal("", plugins.ReasonChanged, "run the job again", "somebody has altered the table meanwhile")

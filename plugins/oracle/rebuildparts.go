@@ -25,11 +25,11 @@ func (t *tableCopy) addConstraints(ctx context.Context) error {
 	}
 	t.keys = [][]string{t.Have.Key, t.key()}
 	for _, unique := range uniques {
-		t.keys = append(t.keys, unique.columns)
-		if t.IsOwn(unique.name) || slices.Equal(unique.columns, t.key()) {
+		t.keys = append(t.keys, unique.ColumnNames())
+		if t.IsOwn(unique.Name) || slices.Equal(unique.ColumnNames(), t.key()) {
 			continue
 		}
-		if err := t.addConstraint(ctx, unique.name, "UNIQUE ("+quotes.QuoteAll(unique.columns)+")"); err != nil {
+		if err := t.addConstraint(ctx, unique.Name, "UNIQUE ("+quotes.QuoteAll(unique.ColumnNames())+")"); err != nil {
 			return err
 		}
 	}
@@ -60,10 +60,10 @@ func (t *tableCopy) addConstraint(ctx context.Context, name, definition string) 
 }
 
 func (t *tableCopy) addIndexes(ctx context.Context) error {
-	indexes, err := t.old.indexes(ctx)
+	indexes, err := t.old.readIndexes(ctx)
 	for _, index := range indexes {
-		isKey := slices.ContainsFunc(t.keys, func(key []string) bool { return slices.Equal(key, index.columns) })
-		if err == nil && !isKey && !t.IsOwn(index.name) {
+		isKey := slices.ContainsFunc(t.keys, func(key []string) bool { return slices.Equal(key, index.ColumnNames()) })
+		if err == nil && !isKey && !t.IsOwn(index.Name) {
 			err = t.addIndex(ctx, index)
 		}
 	}
@@ -72,7 +72,7 @@ func (t *tableCopy) addIndexes(ctx context.Context) error {
 
 func (t *tableCopy) addIndex(ctx context.Context, index catalogueIndex) error {
 	verb, options := "CREATE INDEX ", ""
-	if index.unique {
+	if index.IsUnique {
 		verb = "CREATE UNIQUE INDEX "
 	}
 	switch index.kind {
@@ -82,10 +82,10 @@ func (t *tableCopy) addIndex(ctx context.Context, index catalogueIndex) error {
 	case "BITMAP":
 		verb = "CREATE BITMAP INDEX "
 	default:
-		return t.Lose("index "+index.name, "it is of the type "+index.kind)
+		return t.Lose("index "+index.Name, "it is of the type "+index.kind)
 	}
-	name := sqlconn.Table{Schema: t.old.Schema, Name: t.temporaryName(index.name)}
-	return t.Restore(ctx, "index", index.name, verb+name.Quoted(quotes)+" ON "+t.name+" ("+quotes.QuoteAll(index.columns)+")"+options)
+	name := sqlconn.Table{Schema: t.old.Schema, Name: t.temporaryName(index.Name)}
+	return t.Restore(ctx, "index", index.Name, verb+name.Quoted(quotes)+" ON "+t.name+" ("+quotes.QuoteAll(index.ColumnNames())+")"+options)
 }
 
 func (t *tableCopy) addGrants(ctx context.Context) error {

@@ -51,10 +51,10 @@ func (o object) definitions(ctx context.Context) (parts []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, c := range table.Columns {
+	for _, c := range table.Write.Columns {
 		parts = append(parts, columnDefinition(c, defaults[c.Name], new(plugins.Identity)))
 	}
-	for _, key := range table.Keys {
+	for _, key := range table.Write.Keys {
 		parts = append(parts, "UNIQUE ("+quotes.QuoteAll(key)+")")
 	}
 	checks, err := o.query(ctx, "SELECT search_condition FROM all_constraints WHERE owner = :b1 AND table_name = :b2 AND constraint_type = 'C' AND status = 'ENABLED'")

@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/plugins"
 )
 
 // This file reads columns and indexes. Readers, writers, definitions and DDL derive their views from them.
@@ -33,27 +33,26 @@ const (
 	withDeclarations
 )
 
-// catalogueColumn is a column of a table or of a composite type.
+// catalogueColumn is a column of a table or of a composite type. HasDefault and IsGenerated need withTypes. Default, Collation
+// and Comment need withDeclarations.
 type catalogueColumn struct {
-	number            int
-	name, declared    string
-	nearOID           uint32 // of the type, or of the one on which a domain is directly based
-	notNull, readable bool
+	sqlcatalog.Column
+	number  int
+	nearOID uint32 // of the type, or of the one on which a domain is directly based
 
 	// withTypes; columnInfo explains the first four:
-	oid, element                         uint32
-	typmod                               int32
-	bareType                             string
-	composite                            string // the relation that has the fields of the type; "0" for none
-	identity                             string // attidentity
-	domainNotNull, hasDefault, generated bool
+	oid, element  uint32
+	typmod        int32
+	bareType      string
+	composite     string // the relation that has the fields of the type; "0" for none
+	identity      string // attidentity
+	domainNotNull bool
 
 	// withDeclarations:
-	baseType                          string // declared, without domains
-	expression                        string // of the default
-	comment, collation, ownedSequence string
-	isBuiltInCollation, needsObject   bool
-	isStored                          bool // it is generated, and not virtual
+	baseType                        string // Type, without domains
+	ownedSequence                   string
+	isBuiltInCollation, needsObject bool
+	isStored                        bool // it is generated, and not virtual
 }
 
 // joinType joins the row of pg_type that a condition selects. LIMIT makes the server use the index, whatever its
@@ -97,21 +96,22 @@ func readColumns(ctx context.Context, query sqlddl.Query, relation string, level
 	list := make([]catalogueColumn, len(rows))
 	for i, row := range rows {
 		c := &list[i]
-		sqlconn.Scan(row, &c.number, &c.name, &c.declared, &c.nearOID, &c.notNull, &c.readable,
-			&c.oid, &c.element, &c.typmod, &c.bareType, &c.composite, &c.identity, &c.domainNotNull, &c.hasDefault, &c.generated,
-			&c.baseType, &c.expression, &c.comment, &c.collation, &c.ownedSequence, &c.isBuiltInCollation, &c.needsObject, &c.isStored)
+		var notNull, isReadable bool
+		sqlconn.Scan(row, &c.number, &c.Name, &c.Type, &c.nearOID, &notNull, &isReadable,
+			&c.oid, &c.element, &c.typmod, &c.bareType, &c.composite, &c.identity, &c.domainNotNull, &c.HasDefault, &c.IsGenerated,
+			&c.baseType, &c.Default, &c.Comment, &c.Collation, &c.ownedSequence, &c.isBuiltInCollation, &c.needsObject, &c.isStored)
+		c.IsNullable, c.IsDenied = !notNull, !isReadable
 	}
 	return list, err
 }
 
 // catalogueIndex is a valid index. An expression is a nullable column without a name.
 type catalogueIndex struct {
-	plugins.Index
-	primary, immediate, exclusion, partial bool
+	sqlcatalog.Index
+	isImmediate, isExclusion bool
 
 	hasOptions  bool   // INCLUDE, or rules for NULLS
 	hasOwnOrder bool   // an operator class or a collation
-	usable      []bool // for each column: it is indexed in its default collation and order
 	notNull     []bool // for each column, and then for each included one
 }
 
@@ -137,17 +137,18 @@ func readIndexes(ctx context.Context, query sqlddl.Query, t sqlconn.Table) (list
 		var index catalogueIndex
 		var checked deferral
 		for _, row := range group {
-			var c plugins.IndexColumn
+			var c sqlcatalog.IndexColumn
 			var option int
 			var notNull, isIncluded, nullsEqual, isBuiltIn, hasDefaultOrder bool
-			sqlconn.Scan(row, &index.Name, &index.Method, &index.Unique,
-				&index.primary, &index.immediate, &index.exclusion, &index.partial, &index.IsConstraint, &checked.Deferrable, &checked.Deferred,
+			sqlconn.Scan(row, &index.Name, &index.Method, &index.IsUnique,
+				&index.IsPrimary, &index.isImmediate, &index.isExclusion, &index.IsPartial, &index.IsConstraint, &checked.Deferrable, &checked.Deferred,
 				&c.Name, &notNull, &option, &isIncluded, &nullsEqual, &isBuiltIn, &hasDefaultOrder)
-			c.Descending = option&optionDescending != 0
-			index.hasOptions = index.hasOptions || isIncluded || nullsEqual || c.Descending != (option&optionNullsFirst != 0)
+			c.IsDescending = option&optionDescending != 0
+			index.hasOptions = index.hasOptions || isIncluded || nullsEqual || c.IsDescending != (option&optionNullsFirst != 0)
 			index.notNull = append(index.notNull, notNull)
 			if !isIncluded {
-				index.Columns, index.usable = append(index.Columns, c), append(index.usable, hasDefaultOrder && !c.Descending)
+				c.ReadsRanges = hasDefaultOrder && !c.IsDescending
+				index.Columns = append(index.Columns, c)
 				index.hasOwnOrder = index.hasOwnOrder || !hasDefaultOrder || !isBuiltIn
 			}
 		}

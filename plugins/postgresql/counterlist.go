@@ -82,7 +82,7 @@ func findNumberedColumns(ctx context.Context, query sqlddl.Query, tables []sqlco
 	for _, row := range rows {
 		var found numberedColumn
 		var c catalogueColumn
-		sqlconn.Scan(row, &found.table, &found.Column, &c.expression, &c.ownedSequence, &found.isReadable)
+		sqlconn.Scan(row, &found.table, &found.Column, &c.Default, &c.ownedSequence, &found.isReadable)
 		if name := cmp.Or(c.defaultSequence(), c.ownedSequence); name != "" {
 			candidates = append(candidates, found)
 			sequences = append(sequences, "to_regclass("+sqltext.QuoteText(name)+")")

@@ -24,7 +24,7 @@ func (d ddl) MoveSequences(ctx context.Context, query sqlddl.Query, t sqlconn.Ta
 	for _, row := range rows {
 		var c catalogueColumn
 		var columnType string
-		sqlconn.Scan(row, &c.name, &c.expression, &c.ownedSequence, &columnType)
+		sqlconn.Scan(row, &c.Name, &c.Default, &c.ownedSequence, &columnType)
 		name := cmp.Or(c.defaultSequence(), c.ownedSequence)
 		if name == "" {
 			continue
@@ -44,7 +44,7 @@ func (d ddl) MoveSequences(ctx context.Context, query sqlddl.Query, t sqlconn.Ta
 		if step < 0 {
 			last, beyond, within, isAfter = "min", "least", "greatest", "<"
 		}
-		wanted := fmt.Sprintf("%s((SELECT %s(%s) FROM %s)::numeric + %d, %s)", beyond, last, quote(c.name), t.Quoted(quotes), step, cmp.Or(next(c.name), "NULL"))
+		wanted := fmt.Sprintf("%s((SELECT %s(%s) FROM %s)::numeric + %d, %s)", beyond, last, quote(c.Name), t.Quoted(quotes), step, cmp.Or(next(c.Name), "NULL"))
 		widen := ""
 		if wider, ok := widerEnd(columnType, end); ok && !d.flavor.lacksIdentity {
 			isFull, err := sqlconn.FirstValue(query(ctx, fmt.Sprintf("SELECT (%s %s %d)::int", wanted, isAfter, end)))

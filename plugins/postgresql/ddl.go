@@ -103,13 +103,14 @@ func (ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table) 
 	}
 	t := &sqlddl.Table{Columns: make([]sqlddl.Column, len(columns))}
 	for i, c := range columns {
-		t.Columns[i] = sqlddl.Column{Name: c.name, Type: c.declared, NotNull: c.notNull, Default: c.expression, Collation: c.collation,
-			IsCustom: c.oid >= firstUserOID, BaseType: pick.If(c.baseType != c.declared, c.baseType, "")}
+		t.Columns[i] = sqlddl.InspectedColumn(c.Column)
+		t.Columns[i].IsCustom = c.oid >= firstUserOID
+		t.Columns[i].BaseType = pick.If(c.baseType != c.Type, c.baseType, "")
 		if c.ownedSequence != "" {
 			t.Columns[i].Identity = &plugins.Identity{IsAlways: c.identity == "a"}
 		}
-		if c.generated {
-			t.Columns[i].Default, t.Columns[i].Generated = "", &plugins.Generated{Expression: c.expression, IsStored: c.isStored}
+		if c.IsGenerated {
+			t.Columns[i].Default, t.Columns[i].Generated = "", &plugins.Generated{Expression: c.Default, IsStored: c.isStored}
 		}
 	}
 	if t.Rules, err = inspectRules(ctx, query, name); err != nil {
@@ -120,11 +121,7 @@ func (ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table) 
 		return nil, err
 	}
 	for _, index := range indexes {
-		if index.primary {
-			t.Key = sqlddl.ColumnsOf(index.Index)
-		} else if !index.partial {
-			t.Indexes = append(t.Indexes, index.Index)
-		}
+		t.AddInspected(index.Index)
 	}
 	keys, err := listForeignKeys(ctx, query, sqlcatalog.KeysFrom(name, sqlcatalog.WithReferences))
 	t.ForeignKeys = keys.Defined()

@@ -88,8 +88,8 @@ func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table)
 	slices.SortFunc(indexes, func(a, b catalogueIndex) int { return strings.Compare(a.Name, b.Name) })
 	names := make(map[int]string, len(columns))
 	for _, c := range columns {
-		names[c.number] = c.name
-		c.notNull = c.notNull && kind != "f" // the server does not enforce it in a foreign table
+		names[c.number] = c.Name
+		c.IsNullable = c.IsNullable || kind == "f" // the server does not enforce NOT NULL in a foreign table
 		declared := r.declaredColumn(c)
 		if err := s.readIdentity(ctx, c, &declared); err != nil {
 			return nil, err
@@ -128,7 +128,7 @@ func dropRulesOfNulled(d *sqlread.TableDefinition, column string) {
 func addPrinted(c *sqlread.DeclaredColumn, from catalogueColumn, table *printedTable) {
 	printed := table.column(c.Name)
 	if c.CustomType = customTypeOf(printed); c.CustomType != nil && from.isBuiltInCollation && from.oid != oidName {
-		c.Collation = from.collation
+		c.Collation = from.Collation
 	}
 	if c.Identity != nil {
 		c.Identity.IsAlways = printed.Identity == "a"
@@ -143,31 +143,32 @@ func addPrinted(c *sqlread.DeclaredColumn, from catalogueColumn, table *printedT
 }
 
 func (r *Reader) declaredColumn(from catalogueColumn) sqlread.DeclaredColumn {
-	c := sqlread.DeclaredColumn{Name: from.name, ColumnDefinition: plugins.ColumnDefinition{Type: from.baseType, NotNull: from.notNull, Comment: from.comment}}
+	c := sqlread.DeclaredColumnOf(from.Column)
+	c.Type, c.Collation = from.baseType, ""
 	switch {
 	case from.oid >= firstUserOID, strings.HasPrefix(from.baseType, "reg"): // the values of regclass name objects
 		c.Type = ""
-		c.Omit(omission.Type, from.declared+" belongs to the source database, so the values become text")
-	case from.baseType != from.declared:
-		c.Omit(omission.Type, "the domain "+from.declared+" becomes "+from.baseType)
+		c.Omit(omission.Type, from.Type+" belongs to the source database, so the values become text")
+	case from.baseType != from.Type:
+		c.Omit(omission.Type, "the domain "+from.Type+" becomes "+from.baseType)
 	}
 	if from.isBuiltInCollation && c.Type != "" && from.oid != oidName {
-		c.Collation = from.collation
-	} else if from.collation != "" && !from.isBuiltInCollation {
-		c.Omit(omission.Collation, strings.ReplaceAll(from.collation, `"`, "")+" belongs to the source database")
+		c.Collation = from.Collation
+	} else if from.Collation != "" && !from.isBuiltInCollation {
+		c.Omit(omission.Collation, strings.ReplaceAll(from.Collation, `"`, "")+" belongs to the source database")
 	}
 	if codecOf(from.oid).hasSpecialValues && r.special() == specialNull {
 		c.Nulled = "infinity and NaN (specialValue)"
 	}
 	switch {
-	case from.generated:
+	case from.IsGenerated:
 		c.Omit(omission.Expression, "a generated column becomes a plain one")
-	case from.expression == "", strings.HasPrefix(from.expression, "NULL::"), from.sequence() != "":
+	case from.Default == "", strings.HasPrefix(from.Default, "NULL::"), from.sequence() != "":
 	default:
-		c.Default = defaultOf(from.expression, from.oid)
+		c.Default = defaultOf(from.Default, from.oid)
 		if from.needsObject {
 			if c.Default.Expression = ""; c.Default.Literal == nil {
-				c.Omit(omission.Default, from.expression+" needs an object of the source database")
+				c.Omit(omission.Default, from.Default+" needs an object of the source database")
 			}
 		}
 	}
@@ -190,7 +191,7 @@ func (c catalogueColumn) sequence() string {
 
 // defaultSequence returns the sequence whose next value is the column's default; "" if there is none.
 func (c catalogueColumn) defaultSequence() string {
-	if found := nextValue().FindStringSubmatch(c.expression); found != nil {
+	if found := nextValue().FindStringSubmatch(c.Default); found != nil {
 		return strings.ReplaceAll(found[1]+found[2], "''", "'") // the server looks the second up at each call
 	}
 	return ""
@@ -250,34 +251,34 @@ func (s *session) readIdentity(ctx context.Context, c catalogueColumn, into *sql
 // addIndex adds an index that a plugins.Index cannot describe to OtherIndexes. It may have an approximation in Indexes too.
 func addIndex(d *sqlread.TableDefinition, from catalogueIndex, table *printedTable) {
 	printed := table.index(from.Name)
-	switch key := sqlddl.ColumnsOf(from.Index); {
-	case slices.Contains(key, ""):
+	switch {
+	case from.HasExpression():
 		d.Omit(omission.Index, from.Name, "it has an expression")
-	case from.exclusion:
+	case from.isExclusion:
 		d.Omit(omission.Index, from.Name, "it is an exclusion constraint")
-	case from.primary:
-		d.Key = key
+	case from.IsPrimary:
+		d.Key = from.ColumnNames()
 		return
-	case from.partial:
+	case from.IsPartial:
 		d.Omit(omission.Index, from.Name, "it has a condition")
 	case from.hasOwnOrder:
 		d.Omit(omission.Index, from.Name, "it has its own operator class or collation")
 	case from.hasOptions:
 		d.Omit(omission.Index, from.Name, "it is copied without INCLUDE and its rules for NULLS")
-		d.Indexes = append(d.Indexes, from.Index)
+		d.Indexes = append(d.Indexes, from.Defined())
 	default:
-		if d.Indexes = append(d.Indexes, from.Index); printed.Options == "" {
+		if d.Indexes = append(d.Indexes, from.Defined()); printed.Options == "" {
 			return
 		}
 	}
 	if printed.Text == "" { // it was dropped meanwhile
 		return
 	}
-	other := plugins.OtherIndex{Name: from.Name, Unique: from.Unique, Text: asWritten(printed.Text), Columns: printed.Columns, Condition: printed.Condition}
+	other := plugins.OtherIndex{Name: from.Name, Unique: from.IsUnique, Text: asWritten(printed.Text), Columns: printed.Columns, Condition: printed.Condition}
 	if text := table.indexConstraint(from.Name); text != "" {
 		other.IsConstraint, other.Text = true, asWritten(text)
 	}
-	if printed.Text == "USING btree ("+strings.Join(printed.Elements, ", ")+")"+pick.If(from.partial, " WHERE "+printed.Condition, "") && !from.exclusion {
+	if printed.Text == "USING btree ("+strings.Join(printed.Elements, ", ")+")"+pick.If(from.IsPartial, " WHERE "+printed.Condition, "") && !from.isExclusion {
 		other.Elements = printed.Elements
 	}
 	d.OtherIndexes = append(d.OtherIndexes, other)

@@ -8,7 +8,6 @@ import (
 	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
@@ -81,7 +80,7 @@ func (r *Reader) DescribeTable(ctx context.Context, endpoint int, t sqlconn.Tabl
 		return found, err
 	}
 	for _, index := range indexes {
-		if index.Method == "" && !index.partial {
+		if index.Method == "" && !index.IsPartial {
 			found.Indexes = append(found.Indexes, index.sourceIndex(isParent))
 		}
 	}
@@ -98,8 +97,9 @@ func (r *Reader) TableColumns(ctx context.Context, endpoint int, t sqlconn.Table
 	columns, err := readColumns(ctx, s.lookUp, regclass(t), basics)
 	list := make([]sqlread.TableColumn, len(columns))
 	for i, c := range columns {
-		list[i] = sqlread.TableColumn{Name: c.name, Type: c.declared, Nullable: !c.notNull, Denied: !c.readable,
-			KeyKind: keyKind(c.nearOID), BecomesNull: codecOf(c.nearOID).hasSpecialValues && r.special() == specialNull}
+		list[i] = sqlread.TableColumnOf(c.Column)
+		list[i].KeyKind = keyKind(c.nearOID)
+		list[i].BecomesNull = codecOf(c.nearOID).hasSpecialValues && r.special() == specialNull
 	}
 	return list, err
 }
@@ -116,9 +116,13 @@ func keyKind(oid uint32) plugins.Kind {
 
 // sourceIndex describes a B-tree for readers. A parent's index does not cover child tables, whose rows are read too.
 func (index catalogueIndex) sourceIndex(isParent bool) sqlread.Index {
-	n := pick.If(isParent, 1, len(index.Columns))
-	return sqlread.Index{Columns: sqlddl.ColumnsOf(index.Index)[:n], Usable: index.usable[:n],
-		Unique: index.Unique && !slices.Contains(index.notNull[:n], false), Ordered: !isParent, Partial: isParent}
+	if isParent {
+		index.Columns = index.Columns[:1]
+	}
+	s := sqlread.IndexOf(index.Index)
+	s.Unique = index.IsUnique && !slices.Contains(index.notNull[:len(index.Columns)], false)
+	s.Ordered, s.Partial = !isParent, isParent
+	return s
 }
 
 // planNode is a step of a query's plan, as EXPLAIN gives it.

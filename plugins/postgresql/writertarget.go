@@ -9,7 +9,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
-	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/pick"
@@ -75,10 +74,12 @@ func (s *writeSession) queryTableInfo(ctx context.Context, t sqlconn.Table) (*ta
 	indexes, err := readIndexes(ctx, s.Query, t)
 	for _, index := range indexes {
 		// ON CONFLICT can name a key of whole columns, none of them NULL, over all rows, and checked at once.
-		if index.Unique && index.immediate && !index.partial && !slices.Contains(index.notNull, false) {
-			table.keys = append(table.keys, sqlddl.ColumnsOf(index.Index))
-		} else if index.Unique && !index.partial {
-			table.otherKeys = append(table.otherKeys, sqlddl.ColumnsOf(index.Index))
+		switch {
+		case !index.IsUnique || index.IsPartial:
+		case index.isImmediate && !slices.Contains(index.notNull, false):
+			table.keys = append(table.keys, index.ColumnNames())
+		default:
+			table.otherKeys = append(table.otherKeys, index.ColumnNames())
 		}
 	}
 	return table, wrapWriteError(op, err)
@@ -160,10 +161,10 @@ func (s *writeSession) targetColumns(ctx context.Context, relation string) ([]co
 	}
 	list := make([]columnInfo, len(columns))
 	for i, from := range columns {
-		f := field{name: from.name, declaredType: from.declared, oid: from.oid, typmod: from.typmod, nullable: !from.notNull && !from.domainNotNull}
+		f := field{name: from.Name, declaredType: from.Type, oid: from.oid, typmod: from.typmod, nullable: from.IsNullable && !from.domainNotNull}
 		c := columnInfo{oid: from.oid, typmod: from.typmod, element: from.element, bareType: from.bareType, identityAlways: from.identity == "a"}
-		c.Column, c.Generated = columnOf(f, specialError), from.generated
-		c.Optional = f.nullable || from.hasDefault || from.identity != ""
+		c.Column, c.Generated = columnOf(f, specialError), from.IsGenerated
+		c.Optional = f.nullable || from.HasDefault || from.identity != ""
 		if from.composite != "0" {
 			if c.fields, err = s.targetColumns(ctx, sqltext.QuoteText(from.composite)); err != nil {
 				return nil, err

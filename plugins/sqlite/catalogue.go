@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
@@ -34,17 +35,17 @@ func describeTable(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Tab
 	var hasRowid bool
 	sqlconn.Scan(row, &kind, &hasRowid)
 	for _, from := range columns {
-		c := columnOf(from.name, from.declared, !from.notNull && !from.isRowid)
+		c := columnOf(from.Name, from.Type, from.IsNullable && !from.isRowid)
 		if from.isRowid {
 			key, hasAlias = c.Name, true
 		} else if strings.EqualFold(c.Name, rowid) {
 			shadowed = true
 		}
 		table.Read.Columns = append(table.Read.Columns, sqlread.TableColumn{Name: c.Name, Type: c.SourceType, Nullable: c.Nullable, Column: c, KeyKind: keyKind(c)})
-		table.Columns = append(table.Columns, targetColumn(c, from.expression != "", from.isGenerated, from.isRowid))
+		table.Write.Columns = append(table.Write.Columns, targetColumn(c, from.HasDefault, from.IsGenerated, from.isRowid))
 	}
 	if kind != "table" {
-		table.Unwritable = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "write to " + t.String(), Err: fmt.Errorf("it is a %s", kind), Hint: "name a table"}
+		table.Write.Unwritable = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "write to " + t.String(), Err: fmt.Errorf("it is a %s", kind), Hint: "name a table"}
 		return table, nil
 	}
 	if hasRowid && (!shadowed || hasAlias) {
@@ -53,13 +54,13 @@ func describeTable(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Tab
 			return table, err
 		}
 	}
-	list, err := indexes(ctx, query, t)
+	list, err := readIndexes(ctx, query, t)
 	for _, index := range list {
-		found := sqlread.Index{Columns: index.columns, Usable: index.ascending, Partial: index.partial}
-		if index.isPrimary && len(table.Read.Indexes) == 0 {
+		found := sqlread.IndexOf(index.Index)
+		if index.IsPrimary && len(table.Read.Indexes) == 0 {
 			// Rows are stored in key order. If the key has another collation than its columns, this query
 			// needs a sort.
-			plan, err := query(ctx, "EXPLAIN QUERY PLAN SELECT 1 FROM "+t.Quoted(quotes)+" NOT INDEXED ORDER BY "+quotes.QuoteAll(index.columns))
+			plan, err := query(ctx, "EXPLAIN QUERY PLAN SELECT 1 FROM "+t.Quoted(quotes)+" NOT INDEXED ORDER BY "+quotes.QuoteAll(index.ColumnNames()))
 			if err != nil {
 				return table, err
 			}
@@ -67,9 +68,9 @@ func describeTable(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Tab
 		}
 		table.Read.Indexes = append(table.Read.Indexes, found)
 	}
-	for _, index := range withRowid(list, table.Columns) {
-		if index.isPlain() {
-			table.Keys = append(table.Keys, index.columns)
+	for _, index := range withRowid(list, table.Write.Columns) {
+		if index.IsPlain() {
+			table.Write.Keys = append(table.Write.Keys, index.ColumnNames())
 		}
 	}
 	return table, err
@@ -95,10 +96,10 @@ func describeRowid(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Tab
 	return nil
 }
 
-// catalogueColumn is one column of a table. expression is its default.
+// catalogueColumn is one column of a table. It has no Collation, which only the statement of its table tells.
 type catalogueColumn struct {
-	name, declared, expression    string
-	notNull, isGenerated, isRowid bool
+	sqlcatalog.Column
+	isRowid bool
 }
 
 // readColumns returns the columns of a table, and its primary key.
@@ -109,51 +110,48 @@ func readColumns(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Table
 	list = make([]catalogueColumn, len(rows))
 	for i, row := range rows {
 		c, placeInKey := &list[i], 0
-		sqlconn.Scan(row, &c.name, &c.declared, &c.expression, &c.notNull, &c.isGenerated, &c.isRowid, &placeInKey)
+		var notNull bool
+		sqlconn.Scan(row, &c.Name, &c.Type, &c.Default, &notNull, &c.IsGenerated, &c.isRowid, &placeInKey)
+		c.IsNullable, c.HasDefault = !notNull, c.Default != ""
 		if placeInKey > 0 {
 			key = append(key, make([]string, max(placeInKey-len(key), 0))...)
-			key[placeInKey-1] = c.name
+			key[placeInKey-1] = c.Name
 		}
 	}
 	return list, key, err
 }
 
-// index is one index of a table; a column is empty for an expression.
-type index struct {
-	name                       string
-	unique, partial, isPrimary bool
-	columns, collations        []string
-	ascending                  []bool
+// catalogueIndex is one index of a table.
+type catalogueIndex struct {
+	sqlcatalog.Index
+	collations []string // for each column
 }
 
-// isPlain reports whether the index has all rows and no expression.
-func (index index) isPlain() bool { return !index.partial && !slices.Contains(index.columns, "") }
-
-// indexes returns the indexes of a table, the primary key first.
-func indexes(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Table) ([]index, error) {
+// readIndexes returns the indexes of a table: the primary key, and then the newest.
+func readIndexes(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Table) (list []catalogueIndex, _ error) {
 	rows, err := query(ctx, `SELECT i.name, i."unique", i.partial, i.origin = 'pk', coalesce(c.name, ''), c.coll, c.desc
 		FROM pragma_index_list(?1) i, pragma_index_xinfo(i.name) c WHERE c.key ORDER BY i.origin <> 'pk', i.seq, c.seqno`, t.Name)
-	var list []index
-	for _, row := range rows {
-		var next index
-		var column, collation string
-		var descending bool
-		sqlconn.Scan(row, &next.name, &next.unique, &next.partial, &next.isPrimary, &column, &collation, &descending)
-		if n := len(list); n == 0 || list[n-1].name != next.name {
-			list = append(list, next)
+	for _, group := range sqlconn.Groups(rows) {
+		var index catalogueIndex
+		for _, row := range group {
+			var c sqlcatalog.IndexColumn
+			var collation string
+			sqlconn.Scan(row, &index.Name, &index.IsUnique, &index.IsPartial, &index.IsPrimary, &c.Name, &collation, &c.IsDescending)
+			c.ReadsRanges = !c.IsDescending
+			index.Columns, index.collations = append(index.Columns, c), append(index.collations, collation)
 		}
-		index := &list[len(list)-1]
-		index.columns, index.collations, index.ascending = append(index.columns, column), append(index.collations, collation), append(index.ascending, !descending)
+		list = append(list, index)
 	}
 	return list, err
 }
 
 // withRowid returns the unique indexes, with one for an INTEGER PRIMARY KEY.
-func withRowid(list []index, columns []sqldb.TargetColumn) []index {
-	list = slices.DeleteFunc(slices.Clone(list), func(index index) bool { return !index.unique })
+func withRowid(list []catalogueIndex, columns []sqldb.TargetColumn) []catalogueIndex {
+	list = slices.DeleteFunc(slices.Clone(list), func(index catalogueIndex) bool { return !index.IsUnique })
 	for _, c := range columns {
 		if c.OmittedIsUnique && !c.Nullable {
-			list = slices.Insert(list, 0, index{unique: true, columns: []string{c.Name}, collations: []string{"BINARY"}})
+			key := sqlcatalog.Index{IsUnique: true, Columns: []sqlcatalog.IndexColumn{{Name: c.Name}}}
+			list = slices.Insert(list, 0, catalogueIndex{key, []string{"BINARY"}})
 		}
 	}
 	return list

@@ -130,20 +130,20 @@ func (d ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table
 	}
 	t := &sqlddl.Table{Key: key}
 	for _, from := range columns {
-		c := sqlddl.Column{Name: from.name, Type: from.declared, NotNull: from.notNull, Default: from.expression}
+		c := sqlddl.InspectedColumn(from.Column)
 		if from.isRowid && strings.Contains(statement, quotes.Quote(c.Name)+" "+c.Type+" "+numbered) {
 			c.Identity = &plugins.Identity{}
 		}
 		d.findDefinition(&c, statement)
 		t.Columns = append(t.Columns, c)
 	}
-	list, err := indexes(ctx, query, name)
+	list, err := readIndexes(ctx, query, name)
 	if err != nil {
 		return nil, err
 	}
 	for _, index := range list {
-		if !index.isPrimary && !index.partial {
-			t.Indexes = append(t.Indexes, plugins.Index{Name: index.name, Unique: index.unique, Columns: sqlddl.IndexColumns(index.columns)})
+		if !index.IsPrimary && !index.IsPartial {
+			t.Indexes = append(t.Indexes, plugins.Index{Name: index.Name, Unique: index.IsUnique, Columns: sqlddl.IndexColumns(index.ColumnNames())})
 		}
 	}
 	keys, err := readForeignKeys(ctx, query, sqlcatalog.KeysFrom(name, sqlcatalog.WithReferences))

@@ -45,14 +45,14 @@ func defineTable(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Table
 			addCollation(c, clause.collation)
 		}
 	}
-	list, err := indexes(ctx, query, t)
+	list, err := readIndexes(ctx, query, t)
 	if err != nil {
 		return nil, err
 	}
 	for _, index := range slices.Backward(list) { // SQLite lists the newest first
 		addIndex(d, index)
 	}
-	if len(d.Key) == 1 && !slices.ContainsFunc(list, func(index index) bool { return index.isPrimary }) { // it is the rowid
+	if len(d.Key) == 1 && !slices.ContainsFunc(list, func(index catalogueIndex) bool { return index.IsPrimary }) { // it is the rowid
 		c := d.Column(d.Key[0])
 		c.NotNull, c.Identity = true, &plugins.Identity{}
 		if hasWord(statement, "AUTOINCREMENT") {
@@ -79,12 +79,12 @@ func addColumns(ctx context.Context, query sqldriver.QueryFunc, d *sqlread.Table
 	columns, key, err := readColumns(ctx, query, sqlconn.Table{Name: d.Name})
 	d.Key = key
 	for _, from := range columns {
-		c := sqlread.DeclaredColumn{Name: from.name}
-		c.NotNull, c.Default = from.notNull, defaultOf(from.expression, columnOf(from.name, from.declared, true).Kind)
-		if plainType().MatchString(from.declared) {
-			c.Type = from.declared
+		c := sqlread.DeclaredColumnOf(from.Column)
+		c.Default = defaultOf(from.Default, columnOf(from.Name, from.Type, true).Kind)
+		if !plainType().MatchString(from.Type) {
+			c.Type = ""
 		}
-		if from.isGenerated {
+		if from.IsGenerated {
 			c.Omit(omission.Expression, "a generated column becomes a plain one")
 		}
 		d.Declared = append(d.Declared, c)
@@ -127,27 +127,26 @@ func addCollation(c *sqlread.DeclaredColumn, collation string) {
 	}
 }
 
-func addIndex(d *sqlread.TableDefinition, from index) {
-	index := plugins.Index{Name: from.name, Unique: from.unique}
-	if strings.HasPrefix(from.name, "sqlite_") { // that of a UNIQUE constraint; such names are reserved
-		index.Name = d.Name + "_" + strings.Join(from.columns, "_") + "_key"
+func addIndex(d *sqlread.TableDefinition, from catalogueIndex) {
+	index := from.Defined()
+	if strings.HasPrefix(from.Name, "sqlite_") { // that of a UNIQUE constraint; such names are reserved
+		index.Name = d.Name + "_" + strings.Join(from.ColumnNames(), "_") + "_key"
 	}
-	if !from.isPlain() {
+	if !from.IsPlain() {
 		d.Omit(omission.Index, index.Name, "it has a condition or an expression")
 		return
 	}
-	for i, name := range from.columns {
+	for i, name := range from.ColumnNames() {
 		if own := d.Column(name); own == nil || !strings.EqualFold(from.collations[i], cmp.Or(own.Collation, "BINARY")) {
-			if from.isPrimary {
+			if from.IsPrimary {
 				d.Omit(omission.PrimaryKey, "", "it is copied without its collation")
 			} else {
 				d.Omit(omission.Index, index.Name, "it has its own collation")
 			}
 			return
 		}
-		index.Columns = append(index.Columns, plugins.IndexColumn{Name: name, Descending: !from.ascending[i]})
 	}
-	if !from.isPrimary {
+	if !from.IsPrimary {
 		d.Indexes = append(d.Indexes, index)
 	}
 }

@@ -32,8 +32,8 @@ type sender struct {
 	*sqldriver.InsertSender
 	direct      *sqldriver.InsertSender
 	db          *sqldriver.DB
-	keys        []index // unique keys to check against the target
-	meetsOthers bool    // the batch is such an upsert
+	keys        []catalogueIndex // unique keys to check against the target
+	meetsOthers bool             // the batch is such an upsert
 }
 
 // hasTriggerOrCheckedKey reports whether a table has a trigger, or a foreign key that the session checks.
@@ -55,15 +55,15 @@ func newSender(ctx context.Context, db *sqldriver.DB, l *sqlwrite.Load) (sqlwrit
 	if err != nil {
 		return nil, wrapError("look up triggers", err)
 	}
-	list, err := indexes(ctx, db.Query, l.Into)
+	list, err := readIndexes(ctx, db.Query, l.Into)
 	if err != nil {
 		return nil, wrapError("look up indexes", err)
 	}
 	s := &sender{db: db, direct: sqldriver.NewInsertSender(db, l, l.Into)}
 	for _, index := range withRowid(list, l.Table.Columns) {
-		direct = direct || !index.isPlain()
+		direct = direct || !index.IsPlain()
 		isSecond := l.Config.Writes() == sqlconfig.Upsert && isSecondKey(l, index)
-		switch isWritten := len(writtenColumns(l, index)) == len(index.columns); {
+		switch isWritten := len(writtenColumns(l, index)) == len(index.Columns); {
 		case isSecond && (!isWritten || l.Config.KeepsOld()): // its values depend on the old row
 			direct = true
 		case isSecond, isWritten && l.Config.Writes() == sqlconfig.Insert:
@@ -81,21 +81,21 @@ func newSender(ctx context.Context, db *sqldriver.DB, l *sqlwrite.Load) (sqlwrit
 }
 
 // isSecondKey reports whether an upsert, which finds rows by another key, can violate a unique index.
-func isSecondKey(l *sqlwrite.Load, index index) bool {
+func isSecondKey(l *sqlwrite.Load, index catalogueIndex) bool {
 	written := writtenColumns(l, index)
 	if len(written) == 0 {
-		return slices.ContainsFunc(index.columns, func(name string) bool {
+		return slices.ContainsFunc(index.ColumnNames(), func(name string) bool {
 			c, _ := l.Table.Column(name)
 			return c.Generated || !c.OmittedIsUnique
 		})
 	}
-	return len(index.columns) != len(l.Key) || !slices.EqualFunc(written, l.Key, func(c sqldb.SentColumn, at int) bool { return c.BatchIndex == at })
+	return len(index.Columns) != len(l.Key) || !slices.EqualFunc(written, l.Key, func(c sqldb.SentColumn, at int) bool { return c.BatchIndex == at })
 }
 
 // writtenColumns returns the columns of a key that are written.
-func writtenColumns(l *sqlwrite.Load, index index) []sqldb.SentColumn {
+func writtenColumns(l *sqlwrite.Load, index catalogueIndex) []sqldb.SentColumn {
 	var list []sqldb.SentColumn
-	for _, name := range index.columns {
+	for _, name := range index.ColumnNames() {
 		if i := slices.IndexFunc(l.Columns, func(c sqldb.SentColumn) bool { return c.Name == name }); i >= 0 {
 			list = append(list, l.Columns[i])
 		}
@@ -122,7 +122,7 @@ func (s *sender) CheckBatch(ctx context.Context, b *plugins.Batch) error {
 			for _, found := range rows {
 				var n int
 				sqlconn.Scan(found, &n)
-				s.Refuse(plugins.RowError{Index: n, Code: plugins.RowDuplicate, Cause: "UNIQUE constraint failed: " + s.Into.Name + "." + strings.Join(index.columns, ", ")})
+				s.Refuse(plugins.RowError{Index: n, Code: plugins.RowDuplicate, Cause: "UNIQUE constraint failed: " + s.Into.Name + "." + strings.Join(index.ColumnNames(), ", ")})
 			}
 		}
 	}
@@ -131,10 +131,10 @@ func (s *sender) CheckBatch(ctx context.Context, b *plugins.Batch) error {
 
 // findTakenKeys returns the places of those of the rows from..to whose key is in the target. The row that an upsert
 // would update does not count.
-func (s *sender) findTakenKeys(ctx context.Context, b *plugins.Batch, index index, from, to int) ([][]*string, error) {
+func (s *sender) findTakenKeys(ctx context.Context, b *plugins.Batch, index catalogueIndex, from, to int) ([][]*string, error) {
 	columns := writtenColumns(s.Load, index)
 	var conditions, differences []string
-	for n, name := range index.columns { // column1 is the place in the batch
+	for n, name := range index.ColumnNames() { // column1 is the place in the batch
 		conditions = append(conditions, fmt.Sprintf("t.%s = column%d COLLATE %s", quotes.Quote(name), n+2, quotes.Quote(index.collations[n])))
 	}
 	for _, c := range s.Columns {

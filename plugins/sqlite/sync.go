@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
@@ -22,17 +23,22 @@ func refuseSync(ctx context.Context, c sqldb.Conn, t sqlconn.Table) error {
 // for equal, but the statements that change the row would miss it.
 func refuseOtherSpellings(ctx context.Context, c sqldb.Conn, t sqlconn.Table) error {
 	op := "sync " + t.String()
-	columns, err := c.Query(ctx, "SELECT name FROM pragma_table_info(?) WHERE pk > 0 AND (type LIKE 'DATE%' OR type LIKE 'TIME%')", t.Name)
+	columns, key, err := readColumns(ctx, c.Query, t)
 	for _, column := range columns {
+		declared := strings.ToUpper(column.Type)
+		isTime := strings.HasPrefix(declared, "DATE") || strings.HasPrefix(declared, "TIME")
+		if !isTime || !slices.Contains(key, column.Name) {
+			continue
+		}
 		const isOther = "typeof(%[1]s) IN ('integer', 'real') OR %[1]s GLOB '*[TZ+]*' OR %[1]s GLOB '*:*-*' OR %[1]s GLOB '*.*000' OR " +
 			"%[1]s GLOB '*.?' OR %[1]s GLOB '*.??' OR %[1]s GLOB '*.????' OR %[1]s GLOB '*.?????' OR %[1]s GLOB '*.???????*' OR %[1]s GLOB '* ??:??'"
-		rows, err := c.Query(ctx, "SELECT 1 FROM "+t.Quoted(quotes)+" WHERE "+fmt.Sprintf(isOther, quotes.Quote(*column[0]))+" LIMIT 1")
+		rows, err := c.Query(ctx, "SELECT 1 FROM "+t.Quoted(quotes)+" WHERE "+fmt.Sprintf(isOther, quotes.Quote(column.Name))+" LIMIT 1")
 		if err != nil {
 			return wrapError(op, err)
 		}
 		if len(rows) > 0 {
 			return sqlconn.Fatal(op, plugins.ReasonConfig, "delete the rows of the table in the target, and sync again",
-				"the key column %q has a time that is not spelled as 2006-01-02 15:04:05.123, so weft cannot find its row", *column[0])
+				"the key column %q has a time that is not spelled as 2006-01-02 15:04:05.123, so weft cannot find its row", column.Name)
 		}
 	}
 	return wrapError(op, err)

@@ -3,13 +3,14 @@ package sqlserver
 import (
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // The test server cannot show these differences, so the SQL itself is compared.
 func TestBoundsHaveTheTypeOfTheirColumn(t *testing.T) {
-	varchar := column{name: "k", typ: sqlType{name: "varchar", bytes: 9}, collation: "SQL_Latin1_General_CP1_CI_AS"}.sourceColumn()
+	varchar := column{Column: sqlcatalog.Column{Name: "k", Collation: "SQL_Latin1_General_CP1_CI_AS"}, typ: sqlType{name: "varchar", bytes: 9}}.sourceColumn()
 	text := []sqlread.KeyColumn{{Name: "k", Kind: varchar.KeyKind, Type: varchar.KeyType}}
 	exact, at := []sqlread.KeyColumn{{Name: "k", Kind: plugins.KindDatetime, Type: "datetime2(7)"}}, sqlread.Tuple{"2024-01-02 03:04:05.5"}
 	(&schema{t: t}).equal([]string{dialect.After(text, sqlread.Tuple{"a-é"}), dialect.After(exact, at), dialect.AtOrBefore(exact, at), dialect.Before(exact, at)},

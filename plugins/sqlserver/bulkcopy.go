@@ -30,7 +30,7 @@ type encoder func(v *plugins.Vector, i int) any
 func newBulkCopy(sent []sqldb.SentColumn, written []column, direct bool) *bulkCopy {
 	b := new(bulkCopy)
 	for i, c := range written {
-		name, wire := c.name, c.typ
+		name, wire := c.Name, c.typ
 		if !direct {
 			name, wire = tempColumnName(i), c.tempType()
 		}

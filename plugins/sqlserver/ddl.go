@@ -60,39 +60,30 @@ func (ddl) Locate(ctx context.Context, query sqlddl.Query, t sqlconn.Table) (pla
 
 // Inspect implements sqlddl.Dialect. Rest is the name of the constraint that holds a default, and may end with maskedSuffix.
 func (ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table) (*sqlddl.Table, error) {
-	d, err := defineTable(ctx, query, name)
-	if err != nil || d == nil {
+	declared, err := readDeclaredTable(ctx, query, name)
+	if err != nil || declared.TableDefinition == nil {
 		return &sqlddl.Table{}, err
-	}
-	t := sqlddl.Inspected(d)
-	defaults, err := query(ctx, "SELECT c.name, d.name, d.definition FROM sys.columns c JOIN sys.default_constraints d ON d.object_id = c.default_object_id WHERE c.object_id = OBJECT_ID(@p1)", name.Quoted(quotes))
-	if err != nil {
-		return nil, err
-	}
-	for _, row := range defaults {
-		if c := t.Column(sqlconn.Text(row[0])); c != nil {
-			c.Rest = sqlconn.Text(row[1])
-			c.Default = cmp.Or(c.Default, sqlconn.Text(row[2])) // a definition leaves out one with a sequence
-		}
 	}
 	masked, err := sqlconn.FirstColumn(query(ctx, "SELECT name FROM sys.masked_columns WHERE object_id = OBJECT_ID(@p1)", name.Quoted(quotes)))
 	if err != nil && !isTableMissing(err) { // masks came with SQL Server 2016
 		return nil, err
 	}
-	for i, c := range d.Declared {
-		t.Columns[i].Comment = c.Comment
-		t.Columns[i].Rest += onlyIf(slices.Contains(masked, c.Name), maskedSuffix)
+	t := sqlddl.Inspected(declared.TableDefinition)
+	for i, from := range declared.columns {
+		c := &t.Columns[i]
+		c.Default = cmp.Or(c.Default, from.Default) // a definition leaves out one with a sequence
+		c.Comment = from.Comment
+		c.Rest = from.defaultName + onlyIf(slices.Contains(masked, from.Name), maskedSuffix)
 	}
-	indexes, err := indexesOf(ctx, query, name)
-	for _, index := range indexes {
-		if i := slices.IndexFunc(t.Indexes, func(other plugins.Index) bool { return other.Name == index.name }); i >= 0 {
-			t.Indexes[i].IsConstraint = index.isConstraint
+	for _, index := range onlyBTrees(declared.indexes) {
+		if i := slices.IndexFunc(t.Indexes, func(other plugins.Index) bool { return other.Name == index.Name }); i >= 0 {
+			t.Indexes[i].IsConstraint = index.IsConstraint
 		}
-		if index.unique && index.filtered {
-			t.Indexes = append(t.Indexes, plugins.Index{Name: index.name, Method: sqlddl.UniqueUnlessNull, Columns: sqlddl.IndexColumns(index.columns)})
+		if index.IsUnique && index.IsPartial {
+			t.Indexes = append(t.Indexes, plugins.Index{Name: index.Name, Method: sqlddl.UniqueUnlessNull, Columns: sqlddl.IndexColumns(index.ColumnNames())})
 		}
 	}
-	return t, err
+	return t, nil
 }
 
 // columnSQL says NULL, because the default depends on the session. An identity starts at the source's counter: in a

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/plugins"
@@ -47,7 +48,7 @@ func (ddl) DropColumn(t *sqlddl.Table, c sqlddl.Column) []string {
 
 // DropIndex implements sqlddl.Dialect.
 func (ddl) DropIndex(t *sqlddl.Table, dropped plugins.Index) string {
-	return index{name: dropped.Name, isConstraint: dropped.IsConstraint}.dropSQL(t.Name)
+	return index{Index: sqlcatalog.Index{Name: dropped.Name, IsConstraint: dropped.IsConstraint}}.dropSQL(t.Name)
 }
 
 func isIndexed(t *sqlddl.Table, column string) bool {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/hex"
+	"strconv"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
@@ -21,75 +22,77 @@ const (
 	tableDefinitionQuery = `SELECT SCHEMA_NAME(o.schema_id), o.name, RTRIM(o.type), ` + commentOf + `o.object_id AND e.minor_id = 0),
 	(SELECT COUNT(*) FROM sys.check_constraints k WHERE k.parent_object_id = o.object_id AND k.is_disabled = 0)
 FROM sys.objects o WHERE o.object_id = OBJECT_ID(@p1)`
-
-	columnDefinitionsQuery = `SELECT c.name, ` + commentOf + `c.object_id AND e.minor_id = c.column_id), d.definition,
-	CAST(COALESCE(CAST(i.last_value AS decimal(38,0)) + CAST(i.increment_value AS decimal(38,0)), CAST(i.seed_value AS decimal(38,0))) AS nvarchar(40)),
-	CAST(i.increment_value AS nvarchar(40))
-FROM sys.columns c
-LEFT JOIN sys.default_constraints d ON d.object_id = c.default_object_id
-LEFT JOIN sys.identity_columns i ON i.object_id = c.object_id AND i.column_id = c.column_id
-WHERE c.object_id = OBJECT_ID(@p1)`
 )
+
+// declaredTable is the definition of a table, with the rows of the catalog from which it is derived.
+type declaredTable struct {
+	*sqlread.TableDefinition
+	columns []column
+	indexes []index
+}
 
 // defineTable tells how a table is declared.
 func defineTable(ctx context.Context, run sqldriver.QueryFunc, t sqlconn.Table) (*sqlread.TableDefinition, error) {
-	row, err := sqlconn.FirstRow(run(ctx, tableDefinitionQuery, t.Quoted(quotes)))
-	if row == nil {
+	declared, err := readDeclaredTable(ctx, run, t)
+	if err != nil {
 		return nil, err
 	}
+	return declared.TableDefinition, nil
+}
+
+// readDeclaredTable returns no definition for a missing table.
+func readDeclaredTable(ctx context.Context, run sqldriver.QueryFunc, t sqlconn.Table) (table declaredTable, _ error) {
+	row, err := sqlconn.FirstRow(run(ctx, tableDefinitionQuery, t.Quoted(quotes)))
+	if row == nil {
+		return table, err
+	}
 	d := &sqlread.TableDefinition{Definition: plugins.Definition{System: urls.Name}}
+	table.TableDefinition = d
 	var objectType string
 	var checks int
 	if sqlconn.Scan(row, &d.Schema, &d.Name, &objectType, &d.Comment, &checks); checks > 0 {
 		omission.Add(&d.Definition, omission.Note("check constraints: weft copies no checks"))
 	}
-	if err := defineColumns(ctx, run, t, d); err != nil || objectType != "U" {
-		return d, err
+	if table.columns, err = readDeclaredColumns(ctx, run, t); err != nil {
+		return table, err
 	}
-	if err := defineIndexes(ctx, run, t, d); err != nil {
-		return nil, err
+	for _, c := range table.columns {
+		d.Declared = append(d.Declared, c.declaredColumn())
 	}
-	return d, defineForeignKeys(ctx, run, t, d)
+	if objectType != "U" {
+		return table, nil
+	}
+	if table.indexes, err = readIndexes(ctx, run, t); err != nil {
+		return table, err
+	}
+	for _, index := range table.indexes {
+		defineIndex(d, index)
+	}
+	return table, defineForeignKeys(ctx, run, t, d)
 }
 
-func defineColumns(ctx context.Context, run sqldriver.QueryFunc, t sqlconn.Table, d *sqlread.TableDefinition) error {
-	columns, err := columnsOf(ctx, run, t)
-	if err != nil {
-		return err
+// declaredColumn describes the column for a definition.
+func (c column) declaredColumn() sqlread.DeclaredColumn {
+	declared := sqlread.DeclaredColumnOf(c.Column)
+	declared.OwnType = c.Type
+	switch {
+	case c.typ.is("timestamp"):
+		declared.Type = "binary(8)"
+		declared.Omit(omission.Type, "a rowversion becomes binary(8)")
+	case c.typ.is("sql_variant"), strings.HasPrefix(c.Type, "["): // the second is a type of the CLR
+		declared.Type = ""
+		declared.Omit(omission.Type, "the values of "+c.Type+" lose their type")
+	case c.IsGenerated:
+		declared.Omit(omission.Expression, "a generated column becomes a plain one")
 	}
-	for _, from := range columns {
-		c := sqlread.DeclaredColumn{Name: from.name, OwnType: from.typ.String(), Hidden: from.hidden,
-			ColumnDefinition: plugins.ColumnDefinition{Type: from.typ.String(), Collation: from.collation, NotNull: !from.nullable}}
-		switch {
-		case from.typ.is("timestamp"):
-			c.Type = "binary(8)"
-			c.Omit(omission.Type, "a rowversion becomes binary(8)")
-		case from.typ.is("sql_variant"), strings.HasPrefix(c.Type, "["): // the second is a type of the CLR
-			c.Omit(omission.Type, "the values of "+c.Type+" lose their type")
-			c.Type = ""
-		case from.generated:
-			c.Omit(omission.Expression, "a generated column becomes a plain one")
+	if c.next != "" {
+		declared.Identity = &plugins.Identity{Next: c.next}
+		if step, err := strconv.ParseInt(c.increment, 10, 64); err == nil && step != 1 {
+			declared.Identity.Step = step
 		}
-		d.Declared = append(d.Declared, c)
 	}
-	rows, err := run(ctx, columnDefinitionsQuery, t.Quoted(quotes))
-	for _, row := range rows {
-		var name, comment, expression string
-		var identity plugins.Identity
-		sqlconn.Scan(row, &name, &comment, &expression, &identity.Next, &identity.Step)
-		c := d.Column(name)
-		if c == nil {
-			return errAltered
-		}
-		if c.Comment = comment; identity.Step == 1 {
-			identity.Step = 0
-		}
-		if identity.Next != "" {
-			c.Identity = &identity
-		}
-		setDefault(c, expression)
-	}
-	return err
+	setDefault(&declared, c.Default)
+	return declared
 }
 
 // setDefault reads a default as the catalogue has it: ((0)), (N'a'), (getdate()).
@@ -110,28 +113,22 @@ func setDefault(c *sqlread.DeclaredColumn, expression string) {
 	}
 }
 
-func defineIndexes(ctx context.Context, run sqldriver.QueryFunc, t sqlconn.Table, d *sqlread.TableDefinition) error {
-	indexes, err := readIndexes(ctx, run, t)
-	for _, from := range indexes {
-		index := plugins.Index{Name: from.name, Unique: from.unique}
-		for i, name := range from.columns {
-			index.Columns = append(index.Columns, plugins.IndexColumn{Name: name, Descending: from.descending[i]})
+func defineIndex(d *sqlread.TableDefinition, from index) {
+	switch {
+	case from.IsPrimary:
+		d.Key = from.ColumnNames()
+	case !from.isBTree:
+		d.Omit(omission.Index, from.Name, "it is no B-tree")
+	case from.IsPartial:
+		d.Omit(omission.Index, from.Name, "it has a condition")
+	default:
+		if from.hasIncluded {
+			d.Omit(omission.Index, from.Name, "it is copied without INCLUDE")
 		}
-		switch {
-		case from.primary:
-			d.Key = from.columns
-		case !from.isBTree:
-			d.Omit(omission.Index, index.Name, "it is no B-tree")
-		case from.filtered:
-			d.Omit(omission.Index, index.Name, "it has a condition")
-		default:
-			if from.hasIncluded {
-				d.Omit(omission.Index, index.Name, "it is copied without INCLUDE")
-			}
-			d.Indexes = append(d.Indexes, index)
-		}
+		index := from.Defined()
+		index.IsConstraint = false // a copy gets a unique index
+		d.Indexes = append(d.Indexes, index)
 	}
-	return err
 }
 
 func defineForeignKeys(ctx context.Context, run sqldriver.QueryFunc, t sqlconn.Table, d *sqlread.TableDefinition) error {

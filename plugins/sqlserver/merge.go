@@ -29,7 +29,7 @@ func (c column) isDirect() bool {
 	if c.typ.is("char", "varchar") && (c.ownCollation || c.codePage == codePageUTF8) {
 		return false
 	}
-	return c.typ.isPlain() && !c.identity && !c.sparse && !c.hidden
+	return c.typ.isPlain() && !c.identity && !c.sparse && !c.IsHidden
 }
 
 // tempType returns the type of the column in the temporary table. Texts travel as Unicode.
@@ -49,10 +49,10 @@ func (c column) tempType() sqlType {
 
 // declare returns a type with the collation of the column.
 func (c column) declare(t sqlType) string {
-	if c.collation == "" {
+	if c.Collation == "" {
 		return t.String()
 	}
-	return t.String() + collate + c.collation
+	return t.String() + collate + c.Collation
 }
 
 // tempColumnName names column i of the temporary table. The target's names may clash in the collation of tempdb.
@@ -82,7 +82,7 @@ func tempValues(columns []column) []string {
 func namesOf(columns []column) []string {
 	names := make([]string, len(columns))
 	for i, c := range columns {
-		names[i] = c.name
+		names[i] = c.Name
 	}
 	return names
 }
@@ -115,7 +115,7 @@ func moveStatement(l *sqlwrite.Load, written, all []column) (statement string, c
 	}
 	var on, set []string
 	for i, c := range written {
-		name := quotes.Quote(c.name)
+		name := quotes.Quote(c.Name)
 		switch isKey := slices.Contains(l.Key, l.Columns[i].BatchIndex); {
 		case isKey && c.typ.is("char", "varchar"):
 			on = append(on, "t."+name+" = "+cast(values[i], "varchar(8000)"))
@@ -129,8 +129,8 @@ func moveStatement(l *sqlwrite.Load, written, all []column) (statement string, c
 		}
 	}
 	for _, c := range all {
-		if l.Config.Writes() == sqlconfig.Replace && !c.identity && !c.generated && !slices.Contains(names, c.name) {
-			set = append(set, quotes.Quote(c.name)+" = DEFAULT")
+		if l.Config.Writes() == sqlconfig.Replace && !c.identity && !c.IsGenerated && !slices.Contains(names, c.Name) {
+			set = append(set, quotes.Quote(c.Name)+" = DEFAULT")
 		}
 	}
 	merge := "MERGE INTO " + into + " AS t USING " + tempTableOf(l) + " AS s ON " + strings.Join(on, " AND ")

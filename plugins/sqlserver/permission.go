@@ -56,7 +56,7 @@ func permissionsOf(ctx context.Context, c sqldb.Conn, db *sqldb.Database, key st
 			list = append(list, permission{key, name, class, on})
 		}
 	}
-	columns, err := columnsOf(ctx, c.Query, db.Target)
+	columns, err := readColumns(ctx, c.Query, db.Target)
 	if err != nil {
 		return nil, err
 	}
@@ -75,7 +75,7 @@ func permissionsOf(ctx context.Context, c sqldb.Conn, db *sqldb.Database, key st
 	if db.Config.Writes() != sqlconfig.Insert {
 		need("writeMode", "OBJECT", target, "SELECT", "UPDATE")
 	}
-	if at := slices.IndexFunc(columns, func(c column) bool { return c.identity }); at >= 0 && mayWrite(db.Config.Column, columns[at].name) {
+	if at := slices.IndexFunc(columns, func(c column) bool { return c.identity }); at >= 0 && mayWrite(db.Config.Column, columns[at].Name) {
 		need("column", "OBJECT", target, "ALTER") // for SET IDENTITY_INSERT
 	}
 	switch {

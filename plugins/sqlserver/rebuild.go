@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
@@ -133,13 +134,13 @@ func reshape(ctx context.Context, c sqldb.Conn, r *sqldb.Rebuild) (dropped []ind
 		changed = append(changed, change.New.Name)
 	}
 	statements := []string{"TRUNCATE TABLE " + r.Have.Name.Quoted(quotes)}
-	key := index{primary: true, clustered: !slices.ContainsFunc(indexes, func(x index) bool { return x.clustered || !x.isBTree })}
+	key := index{Index: sqlcatalog.Index{IsPrimary: true}, clustered: !slices.ContainsFunc(indexes, func(x index) bool { return x.clustered || !x.isBTree })}
 	for _, x := range indexes {
 		switch {
-		case x.primary && (r.ChangesKey || x.uses(changed)):
+		case x.IsPrimary && (r.ChangesKey || x.uses(changed)):
 			key = x
-		case !x.primary && r.IsOwn(x.name):
-		case !x.primary && (x.unique || x.uses(changed)):
+		case !x.IsPrimary && r.IsOwn(x.Name):
+		case !x.IsPrimary && (x.IsUnique || x.uses(changed)):
 			dropped = append(dropped, x)
 		default:
 			continue
@@ -148,9 +149,12 @@ func reshape(ctx context.Context, c sqldb.Conn, r *sqldb.Rebuild) (dropped []ind
 	}
 	statements = append(statements, ddl{sqlddl.Standard{Quotes: quotes}}.redefine(r.Have.Name, changes, r.Dropped)...)
 	if r.ChangesKey {
-		key.columns, key.descending = r.Design.Key, make([]bool, len(r.Design.Key))
+		key.Columns = nil
+		for _, name := range r.Design.Key {
+			key.Columns = append(key.Columns, sqlcatalog.IndexColumn{Name: name})
+		}
 	}
-	if len(key.columns) > 0 {
+	if len(key.Columns) > 0 {
 		statements = append(statements, key.createSQL(r.Have.Name))
 	}
 	return dropped, explainObstacle("change the table", execAll(ctx, c, statements...))

@@ -34,20 +34,20 @@ func newSender(ctx context.Context, _ *sqldriver.DB, l *sqlwrite.Load) (sqlwrite
 
 // prepare chooses the way of the rows.
 func (s *sender) prepare(ctx context.Context) error {
-	all, err := columnsOf(ctx, s.Session.Query, s.Into)
+	all, err := readColumns(ctx, s.Session.Query, s.Into)
 	if err != nil {
 		return err
 	}
-	if !slices.EqualFunc(all, s.Table.Columns, func(c column, t sqldb.TargetColumn) bool { return c.typ.column(c.name, c.nullable) == t.Column }) {
+	if !slices.EqualFunc(all, s.Table.Columns, func(c column, t sqldb.TargetColumn) bool { return c.typ.column(c.Name, c.IsNullable) == t.Column }) {
 		return errAltered
 	}
-	indexes, err := indexesOf(ctx, s.Session.Query, s.Into)
+	indexes, err := readBTrees(ctx, s.Session.Query, s.Into)
 	if err != nil {
 		return err
 	}
 	inserts := s.Config.Writes() == sqlconfig.Insert
 	s.ignoresDuplicates = inserts && slices.ContainsFunc(indexes, func(index index) bool { return index.ignoresDuplicates })
-	direct := inserts && !s.ignoresDuplicates && !slices.ContainsFunc(all, func(c column) bool { return c.denied })
+	direct := inserts && !s.ignoresDuplicates && !slices.ContainsFunc(all, func(c column) bool { return c.IsDenied })
 	written := make([]column, len(s.Columns))
 	for i, c := range s.Columns {
 		written[i] = all[c.TableIndex]

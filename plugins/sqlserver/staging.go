@@ -43,7 +43,7 @@ func (stager) CreateStaging(ctx context.Context, c sqldb.Conn, target, staging s
 	if err != nil {
 		return err
 	}
-	indexes, err := indexesOf(ctx, c.Query, target)
+	indexes, err := readBTrees(ctx, c.Query, target)
 	if err != nil {
 		return err
 	}
@@ -54,42 +54,29 @@ func (stager) CreateStaging(ctx context.Context, c sqldb.Conn, target, staging s
 		if index.clustered {
 			layout = "CLUSTERED"
 		}
-		statement := fmt.Sprintf("CREATE UNIQUE %s INDEX [key%d] ON %s (%s)", layout, i, table, quotes.QuoteAll(index.columns))
+		statement := fmt.Sprintf("CREATE UNIQUE %s INDEX [key%d] ON %s (%s)", layout, i, table, quotes.QuoteAll(index.ColumnNames()))
 		switch {
-		case index.primary:
-			statements = append(statements, fmt.Sprintf("ALTER TABLE %s ADD PRIMARY KEY %s (%s)", table, layout, quotes.QuoteAll(index.columns)))
-		case index.unique && index.filtered:
+		case index.IsPrimary:
+			statements = append(statements, fmt.Sprintf("ALTER TABLE %s ADD PRIMARY KEY %s (%s)", table, layout, quotes.QuoteAll(index.ColumnNames())))
+		case index.IsUnique && index.IsPartial:
 			statements = append(statements, statement+" WHERE "+index.filter)
-		case index.unique:
+		case index.IsUnique:
 			statements = append(statements, statement)
 		}
 	}
 	return sqldb.WithTransaction(ctx, c, func() error { return execAll(ctx, c, statements...) })
 }
 
-const expressionsQuery = `SELECT m.definition, m.is_persisted, d.definition, IDENT_SEED(@p1), IDENT_INCR(@p1)
-FROM sys.columns c
-LEFT JOIN sys.computed_columns m ON m.object_id = c.object_id AND m.column_id = c.column_id
-LEFT JOIN sys.default_constraints d ON d.object_id = c.default_object_id
-WHERE c.object_id = OBJECT_ID(@p1) ORDER BY c.column_id`
-
 // definitionOf returns the columns and checks of a table for CREATE TABLE. SELECT INTO would
 // leave out defaults, checks and computed columns.
 func definitionOf(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (string, error) {
-	columns, err := columnsOf(ctx, c.Query, t)
+	columns, err := readDeclaredColumns(ctx, c.Query, t)
 	if err != nil {
 		return "", err
-	}
-	expressions, err := c.Query(ctx, expressionsQuery, t.Quoted(quotes))
-	if err != nil {
-		return "", err
-	}
-	if len(expressions) != len(columns) {
-		return "", errAltered
 	}
 	var parts []string
-	for i, column := range columns {
-		parts = append(parts, quotes.Quote(column.name)+" "+column.definition(expressions[i]))
+	for _, column := range columns {
+		parts = append(parts, quotes.Quote(column.Name)+" "+column.definition())
 	}
 	checks, err := c.Query(ctx, "SELECT definition FROM sys.check_constraints WHERE parent_object_id = OBJECT_ID(@p1) AND is_disabled = 0", t.Quoted(quotes))
 	for _, row := range checks {
@@ -98,28 +85,25 @@ func definitionOf(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (string, e
 	return strings.Join(parts, ", "), err
 }
 
-// definition returns what follows the column's name. row is its row of expressionsQuery.
-func (c column) definition(row []*string) string {
-	var computed, defaultValue, seed, increment string
-	var persisted bool
-	sqlconn.Scan(row, &computed, &persisted, &defaultValue, &seed, &increment)
+// definition returns what follows the name of a column from readDeclaredColumns.
+func (c column) definition() string {
 	null := " NOT NULL"
-	if c.nullable {
+	if c.IsNullable {
 		null = " NULL"
 	}
 	switch {
-	case persisted && !c.nullable:
-		return "AS " + computed + " PERSISTED NOT NULL"
-	case persisted:
-		return "AS " + computed + " PERSISTED"
-	case computed != "":
-		return "AS " + computed
-	case c.generated && !c.typ.is("timestamp"): // the target sets it during the swap
+	case c.isPersisted && !c.IsNullable:
+		return "AS " + c.computation + " PERSISTED NOT NULL"
+	case c.isPersisted:
+		return "AS " + c.computation + " PERSISTED"
+	case c.computation != "":
+		return "AS " + c.computation
+	case c.IsGenerated && !c.typ.is("timestamp"): // the target sets it during the swap
 		return "AS " + cast("NULL", c.typ.String())
 	case c.identity:
-		return fmt.Sprintf("%s IDENTITY(%s, %s) NOT NULL", c.typ, seed, increment)
-	case defaultValue != "":
-		return c.declare(c.typ) + null + " DEFAULT " + defaultValue
+		return fmt.Sprintf("%s IDENTITY(%s, %s) NOT NULL", c.typ, c.seed, c.increment)
+	case c.Default != "":
+		return c.declare(c.typ) + null + " DEFAULT " + c.Default
 	}
 	return c.declare(c.typ) + null
 }
@@ -139,14 +123,14 @@ const countRows = "SET NOCOUNT OFF; "
 
 // moveRows gives the target the rows of the staging table, and drops that.
 func moveRows(ctx context.Context, c sqldb.Conn, target, staging sqlconn.Table) error {
-	columns, err := columnsOf(ctx, c.Query, staging)
+	columns, err := readColumns(ctx, c.Query, staging)
 	if err != nil {
 		return err
 	}
 	if len(columns) == 0 {
 		return sqldb.ErrStagingGone
 	}
-	columns = slices.DeleteFunc(columns, func(c column) bool { return c.generated })
+	columns = slices.DeleteFunc(columns, func(c column) bool { return c.IsGenerated })
 	into, from, list := target.Quoted(quotes), staging.Quoted(quotes), quotes.QuoteAll(namesOf(columns))
 	const count = "SELECT COUNT_BIG(*) FROM "
 	if err := writes.ExecCounted(ctx, c, count+into+" WITH (TABLOCKX)", countRows+"DELETE FROM "+into+" WITH (TABLOCKX)"); err != nil {

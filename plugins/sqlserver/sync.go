@@ -19,10 +19,10 @@ func updateJoined(t, s, condition string, columns []string) string {
 
 // identityColumn is sqldb.Merger.Identity.
 func identityColumn(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (string, error) {
-	columns, err := columnsOf(ctx, c.Query, t)
+	columns, err := readColumns(ctx, c.Query, t)
 	for _, column := range columns {
 		if column.identity {
-			return quotes.Quote(column.name), err
+			return quotes.Quote(column.Name), err
 		}
 	}
 	return "", err

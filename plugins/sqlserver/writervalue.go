@@ -26,13 +26,13 @@ const (
 // targetColumn describes the column for writers. Its checks refuse what the driver or the server
 // would change, and what would make the server end the transaction.
 func (c column) targetColumn() sqldb.TargetColumn {
-	t := sqldb.TargetColumn{Column: c.typ.column(c.name, c.nullable), Generated: c.generated, Invisible: c.hidden,
-		Optional: c.nullable || c.hasDefault || c.identity, OmittedIsUnique: c.identity || c.nullable && !c.hasDefault,
+	t := sqldb.TargetColumn{Column: c.typ.column(c.Name, c.IsNullable), Generated: c.IsGenerated, Invisible: c.IsHidden,
+		Optional: c.IsNullable || c.HasDefault || c.identity, OmittedIsUnique: c.identity || c.IsNullable && !c.HasDefault,
 		Form: forms[c.typ.name], RejectsBlank: c.typ.is("uniqueidentifier"), Checks: c.checks(), Refuses: refusals[c.typ.name]}
 	if c.typ.is("char", "varchar", "text") && c.codePage != codePageUTF8 {
 		t.Refuses = fmt.Sprintf("characters outside code page %d", c.codePage)
 	}
-	if c.generated {
+	if c.IsGenerated {
 		t.Form = readback.Computed
 	}
 	if round := roundings[c.typ.name]; round != nil {

@@ -5,6 +5,9 @@
 //
 //	keys, err := readForeignKeys(ctx, query, sqlcatalog.KeysTo(table, sqlcatalog.WithActions))
 //
+// Each plugin also has one reader of the columns and one of the indexes of a table, in its file catalog.go. Their results
+// embed Column and Index. The descriptions of a table for readers, writers, definitions and DDL are derived from them.
+//
 // A run with thousands of tables calls the readers for each of them. So a reader sends one query, and leaves out the joins
 // for details that nobody has asked for.
 package sqlcatalog

@@ -3,7 +3,6 @@ package sqldriver
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
@@ -40,16 +39,10 @@ func (s stager) Swap(ctx context.Context, c sqldb.Conn, target, staging, _ sqlco
 		if err != nil {
 			return err
 		}
-		if len(table.Columns) == 0 {
+		if len(table.Write.Columns) == 0 {
 			return sqldb.ErrStagingGone
 		}
-		var names []string
-		for _, column := range table.Columns {
-			if !column.Generated {
-				names = append(names, s.SQL.Quote(column.Name))
-			}
-		}
-		list, into, from := strings.Join(names, ", "), target.Quoted(s.SQL.Quotes), staging.Quoted(s.SQL.Quotes)
+		list, into, from := s.SQL.QuoteAll(table.Write.WritableNames()), target.Quoted(s.SQL.Quotes), staging.Quoted(s.SQL.Quotes)
 		if err := s.empty(ctx, c, target); err != nil {
 			return err
 		}

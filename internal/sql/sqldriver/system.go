@@ -129,14 +129,9 @@ type QueryFunc = sqlddl.Query
 
 // Table is what the catalogue says about a table.
 type Table struct {
-	// Read is for readers.
-	Read sqlread.Table
-	// Columns and Keys are for writers, and Unwritable says why they cannot write it.
-	Columns    []sqldb.TargetColumn
-	Keys       [][]string
-	Unwritable error
-	// DeadlockCause is that of a sqldb.Table.
-	DeadlockCause string
+	// Read is for readers, and Write for writers. The session gives Write its name and its Check.
+	Read  sqlread.Table
+	Write sqldb.Table
 	// Version changes when the bounds of splits lose their meaning; "" if they never do.
 	Version string
 	// FormerVersion is Version as the plans of earlier releases have it.

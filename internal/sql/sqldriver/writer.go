@@ -179,7 +179,7 @@ func (s *session) ServerVersion(ctx context.Context) (string, error) {
 func (s *session) DescribeTable(ctx context.Context, t sqlconn.Table) (*sqldb.Table, error) {
 	op := "look up table " + t.String()
 	found, err := s.System.DescribeTable(ctx, s.Query, t)
-	if err == nil && len(found.Columns) == 0 && s.CompleteSwap != nil && !s.InTransaction() {
+	if err == nil && len(found.Write.Columns) == 0 && s.CompleteSwap != nil && !s.InTransaction() {
 		if err := s.CompleteSwap(ctx, s, t); err != nil {
 			return nil, s.Writes.WrapError(op, err)
 		}
@@ -188,12 +188,13 @@ func (s *session) DescribeTable(ctx context.Context, t sqlconn.Table) (*sqldb.Ta
 	if err != nil {
 		return nil, s.Writes.WrapError(op, err)
 	}
-	if len(found.Columns) == 0 {
+	if len(found.Write.Columns) == 0 {
 		list, _ := s.ListTables(ctx, s.Query, t) // only for the hint
 		hint := cmp.Or(spelling.DidYouMean(t.Name, list), "create it; if it is there, the account may not see it")
 		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonNotFound, Op: op, Hint: hint, Err: errors.New("there is no such table")}
 	}
-	table := &sqldb.Table{Table: t, Columns: found.Columns, Keys: found.Keys, Unwritable: found.Unwritable, DeadlockCause: found.DeadlockCause}
+	table := &found.Write
+	table.Table = t
 	table.Check = func(ctx context.Context, db *sqldb.Database, key string) []plugins.Finding {
 		return s.check(ctx, db, table, key)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -54,6 +55,11 @@ type TableColumn struct {
 	IsLossy bool
 }
 
+// TableColumnOf returns what the catalog says about a column in all systems. The plugin adds how it reads the values.
+func TableColumnOf(c sqlcatalog.Column) TableColumn {
+	return TableColumn{Name: c.Name, Type: c.Type, Nullable: c.IsNullable, Hidden: c.IsHidden, Invisible: c.IsHidden, Denied: c.IsDenied}
+}
+
 // Index is an index of a Table.
 type Index struct {
 	// Hint follows the table name to force the index, in databases that need it.
@@ -69,6 +75,15 @@ type Index struct {
 	Ordered bool
 	// Partial is true if the index may miss rows or have them twice.
 	Partial bool
+}
+
+// IndexOf returns the columns of an index for readers. The plugin decides whether it is Unique and Ordered.
+func IndexOf(x sqlcatalog.Index) Index {
+	index := Index{Columns: x.ColumnNames(), Partial: x.IsPartial}
+	for _, c := range x.Columns {
+		index.Usable = append(index.Usable, c.ReadsRanges)
+	}
+	return index
 }
 
 // TableKey is the key by which a table is cut and read.

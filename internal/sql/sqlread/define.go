@@ -49,6 +49,13 @@ type DeclaredColumn struct {
 	Omissions []plugins.Omission
 }
 
+// DeclaredColumnOf returns what the catalog says about a column in all systems. The plugin adds its default and identity,
+// and removes what a copy cannot have.
+func DeclaredColumnOf(c sqlcatalog.Column) DeclaredColumn {
+	return DeclaredColumn{Name: c.Name, Hidden: c.IsHidden,
+		ColumnDefinition: plugins.ColumnDefinition{Type: c.Type, Collation: c.Collation, NotNull: !c.IsNullable, Comment: c.Comment}}
+}
+
 // Omit notes an object of the table that a Definition cannot express.
 func (d *TableDefinition) Omit(kind omission.Kind, name, why string) {
 	omission.Add(&d.Definition, omission.New(kind, name, why))
