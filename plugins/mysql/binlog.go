@@ -186,7 +186,7 @@ func (l *binlog) Check(ctx context.Context, _ []cdc.Table) (found []plugins.Find
 	return found
 }
 
-// checkPrivileges uses each privilege, because roles hide them from the catalogue.
+// checkPrivileges uses each privilege, because roles hide them from the catalog.
 func (l *binlog) checkPrivileges(ctx context.Context) error {
 	_, err := l.query(ctx, "SELECT 1 FROM information_schema.innodb_cmp LIMIT 1") // without PROCESS, the list of sessions is silently short
 	if err == nil {

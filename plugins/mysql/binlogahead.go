@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 )
 
-// redefinitions says where the log has last replaced or removed a table, a view or a trigger. The catalogue describes a
+// redefinitions says where the log has last replaced or removed a table, a view or a trigger. The catalog describes a
 // table as it was at a statement only if none of those follows.
 type redefinitions struct {
 	// last has the end of such a statement by the name of the table. A name without a table stands for all tables of a

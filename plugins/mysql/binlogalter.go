@@ -302,7 +302,7 @@ func (a *alteration) modify(c definedColumn) bool {
 	case old.Name != c.name || !old.IsPlain || !c.IsPlain || replacesNull || numbersRows || !a.addConstraintsOf(c) || !a.keepsValues(old, t):
 		return false
 	case !a.shape.isRecalled:
-		a.shape.Columns[at].IsNotNull = old.IsNotNull && c.IsNotNull // the catalogue does not show a time without NOT NULL
+		a.shape.Columns[at].IsNotNull = old.IsNotNull && c.IsNotNull // the catalog does not show a time without NOT NULL
 		return !c.isFirst && c.after == "" && !a.isConverted
 	}
 	c.IsUnique = c.IsUnique || old.IsUnique

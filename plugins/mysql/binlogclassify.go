@@ -42,7 +42,7 @@ func (l *binlog) Recall(t cdc.Table, earlier changelog.Mark) {
 	l.marks[l.nameOf(cmp.Or(t.Schema, l.database), t.Name)] = earlier
 }
 
-// shape returns the definition in the catalogue.
+// shape returns the definition in the catalog.
 func (t *loggedTable) shape() *tableShape {
 	shape := &tableShape{Charset: t.charset}
 	for i, c := range t.columns {

@@ -17,7 +17,7 @@ const (
 )
 
 // loggedColumn is a column of an image. By default the log has no names, signs, character sets and members, so these
-// come from the catalogue. A cdc.Change.Layout is a list of them as JSON.
+// come from the catalog. A cdc.Change.Layout is a list of them as JSON.
 type loggedColumn struct {
 	Name     string `json:"name"`
 	DataType string `json:"data_type"`
@@ -32,7 +32,7 @@ type loggedColumn struct {
 	Scale       int `json:"scale,omitempty"`
 }
 
-// dataTypesOf lists the types of the catalogue that the log has under a type.
+// dataTypesOf lists the types of the catalog that the log has under a type.
 var dataTypesOf = map[byte]string{
 	typeTiny: "tinyint", typeShort: "smallint", typeInt24: "mediumint", typeLong: "int", typeLongLong: "bigint", typeFloat: "float", typeDouble: "double",
 	typeNewDecimal: "decimal", typeBit: "bit", typeYear: "year", typeDate: "date", typeTimestamp2: "timestamp", typeDatetime2: "datetime", typeTime2: "time",
@@ -93,7 +93,7 @@ type tableMap struct {
 	before, after [][]byte
 }
 
-// newTableMap matches the columns of an event with those of a shape by their order. One from the catalogue may have
+// newTableMap matches the columns of an event with those of a shape by their order. One from the catalog may have
 // further ones, which were added since.
 func newTableMap(t *loggedTable, shape *tableShape, text []byte) *tableMap {
 	m, s := &tableMap{table: t, text: string(text)}, packetParser{p: text}

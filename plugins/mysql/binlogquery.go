@@ -143,7 +143,7 @@ func (s loggedSession) syntax() sqltext.Syntax {
 
 // statementInUTF8 converts a statement before it is scanned, because a byte of a character may look like a quote or a
 // backslash. A byte that begins no character becomes a question mark; the server accepts none in a name. charset is empty
-// for the newer Unicode collations of MariaDB, which its catalogue lists without ids.
+// for the newer Unicode collations of MariaDB, which its catalog lists without ids.
 func (l *binlog) statementInUTF8(ctx context.Context, charset string, statement []byte) (string, error) {
 	if charset == "" || charset == "binary" || strings.HasPrefix(charset, "utf8") {
 		return string(statement), nil

@@ -85,7 +85,7 @@ func (r *statementReach) visit(ctx context.Context, name sqlconn.Table, mayBeWri
 	return nil
 }
 
-// reachedTable is what the catalogue says about a table or a view that a statement names.
+// reachedTable is what the catalog says about a table or a view that a statement names.
 type reachedTable struct {
 	// query is nil unless it is a view.
 	query    sqltext.Tokens
@@ -94,7 +94,7 @@ type reachedTable struct {
 	doubt, doubtIfWritten string
 }
 
-// reachedTable asks the catalogue once for each table. Only the log after the statement can tell whether that answer
+// reachedTable asks the catalog once for each table. Only the log after the statement can tell whether that answer
 // held for the statement too.
 func (w *rangeReader) reachedTable(ctx context.Context, name sqlconn.Table, at logPosition) (*reachedTable, error) {
 	if t := w.statements.reached[name]; t != nil {
@@ -139,7 +139,7 @@ func (l *binlog) describeReached(ctx context.Context, name sqlconn.Table) (*reac
 	return l.describeTriggers(ctx, name)
 }
 
-// rowsAbout returns some fields of the rows that a view of the catalogue has for a table.
+// rowsAbout returns some fields of the rows that a view of the catalog has for a table.
 func (l *binlog) rowsAbout(ctx context.Context, name sqlconn.Table, fields, view, schemaField, nameField string) (found [][]*string, _ error) {
 	rows, err := l.query(ctx, "SELECT "+schemaField+", "+nameField+", "+fields+" FROM information_schema."+view+
 		" WHERE "+schemaField+" = ? AND "+nameField+" = ?", name.Schema, name.Name)
@@ -187,7 +187,7 @@ func (l *binlog) describeTriggers(ctx context.Context, name sqlconn.Table) (*rea
 	return t, nil
 }
 
-// showsTriggers reports whether the result of SHOW GRANTS has the privilege TRIGGER for a table. Without it the catalogue
+// showsTriggers reports whether the result of SHOW GRANTS has the privilege TRIGGER for a table. Without it the catalog
 // leaves the triggers out, and gives no error.
 func (l *binlog) showsTriggers(grants []string, name sqlconn.Table) (isGranted bool) {
 	for _, grant := range grants {

@@ -49,7 +49,7 @@ func appendPackedDecimal(dst, value []byte, precision, scale int) []byte {
 	return dst
 }
 
-// memberSpeller turns the number of an ENUM or the bits of a SET into members. The catalogue shows some letters as ?,
+// memberSpeller turns the number of an ENUM or the bits of a SET into members. The catalog shows some letters as ?,
 // and escapes others, so only a query can spell such members.
 func memberSpeller(c loggedColumn) rewriteFunc {
 	var members []string

@@ -11,9 +11,9 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
-// declaredType is the type of a column, in one form for the catalogue and for statements.
+// declaredType is the type of a column, in one form for the catalog and for statements.
 type declaredType struct {
-	// name is that in data_type of the catalogue.
+	// name is that in data_type of the catalog.
 	name string
 	// size is a length, a precision, or the digits of a fraction of seconds.
 	size, scale int
@@ -73,7 +73,7 @@ func (c loggedColumn) declaredType() declaredType {
 	return t
 }
 
-// column returns a column of this type as the catalogue would describe it.
+// column returns a column of this type as the catalog would describe it.
 func (t declaredType) column(name string) loggedColumn {
 	declared := t.name
 	switch {

@@ -17,7 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 )
 
-// catalogConn is a connection for catalogue queries, key bounds and checks. Every query has a
+// catalogConn is a connection for catalog queries, key bounds and checks. Every query has a
 // deadline.
 type catalogConn struct {
 	db      *sql.DB

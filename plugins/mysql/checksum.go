@@ -88,7 +88,7 @@ func (*Reader) RowHash(fields []string) string {
 	return "CAST(CONV(LEFT(SHA2(CONCAT(" + strings.Join(fields, ", ',', ") + "), 256), 16), 16, 10) AS UNSIGNED)"
 }
 
-// QueryChecksums implements sqlsum.Server on the catalogue connection.
+// QueryChecksums implements sqlsum.Server on the catalog connection.
 func (r *Reader) QueryChecksums(ctx context.Context, query string) ([][]*string, error) {
 	conn, err := r.catalogConn(ctx, 0)
 	if err != nil {

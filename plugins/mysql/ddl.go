@@ -123,7 +123,7 @@ func (d ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table
 // unknownAttributes is the Rest of a column that weft cannot find in SHOW CREATE TABLE.
 const unknownAttributes = "?"
 
-func inspectColumn(from catalogueColumn, shown *shownColumn) sqlddl.Column {
+func inspectColumn(from catalogColumn, shown *shownColumn) sqlddl.Column {
 	c := sqlddl.InspectedColumn(from.Column)
 	c.Comment, c.Rest = from.Comment, unknownAttributes
 	if shown == nil {

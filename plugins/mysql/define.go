@@ -74,7 +74,7 @@ func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table)
 const becomesPlain = "a generated column becomes a plain one"
 
 // declaredColumn describes a column for a definition.
-func (r *Reader) declaredColumn(from catalogueColumn, isView bool) sqlread.DeclaredColumn {
+func (r *Reader) declaredColumn(from catalogColumn, isView bool) sqlread.DeclaredColumn {
 	c := sqlread.DeclaredColumnOf(from.Column)
 	c.Type = strings.TrimSuffix(c.Type, " /* mariadb-5.3 */") // the old storage format of times
 	switch base := baseType(c.Type); base {
@@ -110,7 +110,7 @@ func baseType(declared string) string {
 	return declared
 }
 
-// mayHideCharacters reports whether a text of the catalogue may differ from that of the table. The catalogue has three
+// mayHideCharacters reports whether a text of the catalog may differ from that of the table. The catalog has three
 // bytes for a character, and shows ? for longer ones.
 func mayHideCharacters(text, collation string) bool {
 	return strings.Contains(text, "?") && slices.ContainsFunc([]string{"utf8mb4", "utf16", "utf32", "gb18030", "binary"},

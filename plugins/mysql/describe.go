@@ -14,7 +14,7 @@ func (r *Reader) QueryColumns(ctx context.Context, endpoint int, query string) (
 	return r.columns(ctx, endpoint, query, func(d columnDefinition) plugins.Column { return columnOf(d, zeroNull) })
 }
 
-// ResultColumns implements sqlread.Catalogue.
+// ResultColumns implements sqlread.Catalog.
 func (r *Reader) ResultColumns(ctx context.Context, endpoint int, query string) ([]plugins.Column, error) {
 	var doubtful []columnDefinition
 	columns, err := r.columns(ctx, endpoint, query, func(d columnDefinition) plugins.Column {
@@ -30,7 +30,7 @@ func (r *Reader) ResultColumns(ctx context.Context, endpoint int, query string) 
 	return columns, err
 }
 
-// refuseCollection asks the catalogue, because a result shows a vector or an array only as a long CHAR.
+// refuseCollection asks the catalog, because a result shows a vector or an array only as a long CHAR.
 func (r *Reader) refuseCollection(ctx context.Context, endpoint int, d columnDefinition) error {
 	conn, err := r.catalogConn(ctx, endpoint)
 	if err != nil {
@@ -45,7 +45,7 @@ func (r *Reader) refuseCollection(ctx context.Context, endpoint int, d columnDef
 		"column %q has the type %s, which the server sends as a text with rounded floats", d.name, *rows[0][0])
 }
 
-// CheckQuery implements sqlread.Catalogue.
+// CheckQuery implements sqlread.Catalog.
 func (r *Reader) CheckQuery(ctx context.Context, endpoint int, query string) error {
 	_, err := r.columns(ctx, endpoint, query, r.delivered)
 	return err

@@ -11,7 +11,7 @@
 //
 //	socket -> sqlconn.Buffer -> decoder.decodeRow -> plugins.Vector
 //
-// No row is copied or allocated in between. Queries of the catalogue, of the ends of
+// No row is copied or allocated in between. Queries of the catalog, of the ends of
 // keys, and of checks use database/sql (catalogConn).
 //
 // # Splits and positions

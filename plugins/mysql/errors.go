@@ -140,7 +140,7 @@ var errorClasses = map[int]errorClass{
 // WrapError implements sqlread.Querier.
 func (r *Reader) WrapError(op string, err error) error { return wrapError(op, err) }
 
-// IsTableMissing implements sqlread.Catalogue.
+// IsTableMissing implements sqlread.Catalog.
 func (r *Reader) IsTableMissing(err error) bool { return isServerError(err, errNoSuchTable) }
 
 // errNotInCharset are the errors of a comparison with text that the column's

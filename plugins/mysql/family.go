@@ -17,7 +17,7 @@ type family struct {
 	loadMayCommit bool               // LOAD DATA is not known to stay in its transaction
 
 	needsTextInserts bool // a prepared INSERT refuses values that a text may have, so bisection would blame the wrong row
-	hidesFullText    bool // the catalogue lacks the columns of a full-text index, so each run would add it again
+	hidesFullText    bool // the catalog lacks the columns of a full-text index, so each run would add it again
 	assignsOnce      bool // only the last assignment to a column is evaluated
 	keepsLocks       bool // a user lock outlives its session
 	// hasCollections says that it has the types ARRAY and VECTOR of OceanBase.

@@ -37,7 +37,7 @@ func (r *Reader) ListObjects(ctx context.Context, request inventory.Request) ([]
 
 var grantsTriggers = lazyregexp.New("^GRANT [^`]*(ALL PRIVILEGES|TRIGGER)")
 
-// listObjects is an inventory.Func. It joins no tables of the catalogue, because old servers have no indexes there.
+// listObjects is an inventory.Func. It joins no tables of the catalog, because old servers have no indexes there.
 func listObjects(ctx context.Context, query inventory.Query, r inventory.Request) ([]inventory.Object, error) {
 	if r.Part == inventory.AllSchemas {
 		return inventory.Collect(ctx, query, []string{"SELECT 'schemas', '', schema_name, '" + inventory.Apart + "' FROM information_schema.schemata " +

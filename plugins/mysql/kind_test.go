@@ -113,7 +113,7 @@ func testKinds(t *testing.T, s *schema, mariaDB bool) {
 	}
 }
 
-// Expressions of a query have no catalogue behind them.
+// Expressions of a query have no catalog behind them.
 func TestKindsOfQuery(t *testing.T) { onServers(t, testKindsOfQuery) }
 
 func testKindsOfQuery(t *testing.T, s *schema, _ bool) {

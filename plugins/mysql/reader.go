@@ -18,7 +18,7 @@ import (
 )
 
 // Reader reads tables and queries of MySQL and MariaDB. It reuses one connection for all splits,
-// and has one per server for the catalogue.
+// and has one per server for the catalog.
 type Reader struct {
 	*sqlread.Reader
 	config       *Config
@@ -245,7 +245,7 @@ func (r *Reader) Disconnect() {
 	}
 }
 
-// catalogConn returns the catalogue connection of the endpoint.
+// catalogConn returns the catalog connection of the endpoint.
 func (r *Reader) catalogConn(ctx context.Context, endpoint int) (*catalogConn, error) {
 	if conn := r.catalogs[endpoint]; conn != nil {
 		return conn, nil

@@ -14,7 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// QueryRow implements sqlread.Querier on the catalogue connection.
+// QueryRow implements sqlread.Querier on the catalog connection.
 func (r *Reader) QueryRow(ctx context.Context, endpoint int, query string) ([]*string, error) {
 	conn, err := r.catalogConn(ctx, endpoint)
 	if err != nil {
@@ -32,7 +32,7 @@ func (r *Reader) ListTables(ctx context.Context, endpoint int, t sqlconn.Table) 
 	return sqlconn.FirstColumn(conn.query(ctx, tablesQuery, t.Schema))
 }
 
-// DescribeServer implements sqlread.Catalogue.
+// DescribeServer implements sqlread.Catalog.
 func (r *Reader) DescribeServer(ctx context.Context, endpoint int) (string, error) {
 	conn, err := r.catalogConn(ctx, endpoint)
 	if err != nil {
@@ -49,7 +49,7 @@ func (r *Reader) DescribeServer(ctx context.Context, endpoint int) (string, erro
 	return fmt.Sprintf("connected to %s, version %s, character set %s, %s", conn.address, sqlconn.Text(row[0]), sqlconn.Text(row[1]), encrypted), nil
 }
 
-// DescribeTable implements sqlread.Catalogue.
+// DescribeTable implements sqlread.Catalog.
 func (r *Reader) DescribeTable(ctx context.Context, endpoint int, t sqlconn.Table) (sqlread.Table, error) {
 	found := sqlread.Table{Rows: -1}
 	conn, err := r.catalogConn(ctx, endpoint)
@@ -70,7 +70,7 @@ func (r *Reader) DescribeTable(ctx context.Context, endpoint int, t sqlconn.Tabl
 	return found, err
 }
 
-// TableColumns implements sqlread.Catalogue.
+// TableColumns implements sqlread.Catalog.
 func (r *Reader) TableColumns(ctx context.Context, endpoint int, t sqlconn.Table) ([]sqlread.TableColumn, error) {
 	conn, err := r.catalogConn(ctx, endpoint)
 	if err != nil {
@@ -147,7 +147,7 @@ func keyKind(base, declared string) plugins.Kind {
 // sourceIndexes returns the B-trees. It omits INVISIBLE (MySQL) and
 // IGNORED (MariaDB) ones, because a query may not name them. Only the first unique index is marked
 // Unique, because clustered engines store the table in its order.
-func sourceIndexes(indexes []catalogueIndex, isClustered bool) (list []sqlread.Index) {
+func sourceIndexes(indexes []catalogIndex, isClustered bool) (list []sqlread.Index) {
 	hasUnique := false
 	for _, from := range indexes {
 		if !from.isBTree || !from.isVisible {
@@ -191,7 +191,7 @@ func (r *Reader) Estimate(ctx context.Context, endpoint int, t sqlconn.Table, ke
 
 var autoIncrementOption = lazyregexp.New(`(?m)^\).* AUTO_INCREMENT=(\d+)`)
 
-// NextAutoIncrement implements sqlread.AutoIncrementer. It avoids the catalogue, where MySQL 8 caches AUTO_INCREMENT
+// NextAutoIncrement implements sqlread.AutoIncrementer. It avoids the catalog, where MySQL 8 caches AUTO_INCREMENT
 // for a day.
 func (r *Reader) NextAutoIncrement(ctx context.Context, endpoint int, table, column string) (string, error) {
 	row, err := r.QueryRow(ctx, endpoint, "SHOW CREATE TABLE "+table)

@@ -89,7 +89,7 @@ func (l *schemaLister) newPart(db *database, id sqlschema.ID, row []*string) sql
 }
 
 func (l *schemaLister) listParts(ctx context.Context, db *database) error {
-	if l.isRelative { // its catalogue has other words
+	if l.isRelative { // its catalog has other words
 		return nil
 	}
 	places := map[sqlschema.ID]int{}

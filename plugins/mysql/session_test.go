@@ -31,7 +31,7 @@ func TestSessionSetup(t *testing.T) {
 }
 
 // A server that cuts the results of its users short cuts none of ours: neither
-// rows nor the lists of the catalogue.
+// rows nor the lists of the catalog.
 func TestSelectLimitOfTheServer(t *testing.T) {
 	onServers(t, func(t *testing.T, s *schema, _ bool) {
 		s.exec("CREATE TABLE t (id int PRIMARY KEY, a int, b int, c int)", "INSERT INTO t VALUES (1,1,1,1), (2,2,2,2), (3,3,3,3)",

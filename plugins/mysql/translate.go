@@ -24,7 +24,7 @@ func (d ddl) DescribeTarget(context.Context, sqlddl.Query) (sqltranslate.Target,
 func (d ddl) EnumType(_ context.Context, _ sqlddl.Query, e sqlddl.Enum) (_ sqlddl.Type, whyNot string, _ error) {
 	members := make([]string, len(e.Members))
 	for i, member := range e.Members {
-		members[i] = sqltext.QuoteText(member) // as the catalogue prints it. No member has a backslash
+		members[i] = sqltext.QuoteText(member) // as the catalog prints it. No member has a backslash
 	}
 	return sqlddl.Type{Name: "enum(" + strings.Join(members, ",") + ")", Collation: d.binaryCollation}, "", nil
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
-// triggerLookup implements sqldb.TriggerLookup, on the connection of a reader or of a writer. The catalogue leaves out the
+// triggerLookup implements sqldb.TriggerLookup, on the connection of a reader or of a writer. The catalog leaves out the
 // triggers and events that an account has no privilege for. SHOW fails for them instead.
 type triggerLookup struct{ query inventory.Query }
 

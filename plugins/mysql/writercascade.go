@@ -13,7 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// The catalogue lacks the foreign keys of tables for which the account has no privilege. Their cascades still work.
+// The catalog lacks the foreign keys of tables for which the account has no privilege. Their cascades still work.
 
 const seeChildrenHint = "Grant the account SELECT on each table that refers to this one, so that weft can check its foreign key"
 

@@ -27,10 +27,10 @@ var writerSystem = sqldb.System{
 // isOwnGrant begins the condition for the privileges of the account itself, without those of its roles.
 const isOwnGrant = "grantee = CONCAT('''', REPLACE(CURRENT_USER(), '@', '''@'''), '''') AND privilege_type = "
 
-// findTable is sqldb.System.FindTable. The catalogue hides a table from an account that has no privilege for it. So a
+// findTable is sqldb.System.FindTable. The catalog hides a table from an account that has no privilege for it. So a
 // table is certainly missing only if the account may read its whole database.
 func findTable(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (bool, error) {
-	if s, ok := c.(*writeSession); ok && s.family.Name != "" { // the catalogue of a relative may lag behind
+	if s, ok := c.(*writeSession); ok && s.family.Name != "" { // the catalog of a relative may lag behind
 		return true, nil
 	}
 	answer, err := sqlconn.FirstValue(c.Query(ctx, "SELECT EXISTS (SELECT 1 FROM information_schema.tables WHERE "+thisTable+") OR NOT ("+
@@ -121,13 +121,13 @@ func (writerSQL) CreateStaging(ctx context.Context, c sqldb.Conn, target, stagin
 // which need the PROCESS privilege. Otherwise it uses the creation time. TRUNCATE does not change
 // that, so it adds the server's TRUNCATE count.
 func (writerSQL) TableIdentity(ctx context.Context, c sqldb.Conn, t sqlconn.Table) string {
-	for _, catalogue := range []struct{ table, name string }{
+	for _, catalog := range []struct{ table, name string }{
 		{"innodb_sys_tables", "CONVERT(CONVERT(%s USING filename) USING binary)"}, // MariaDB
 		{"innodb_tables", "%s"}, // MySQL has no function that encodes special characters in names
 	} {
-		rows, err := c.Query(ctx, "SELECT CONCAT(COUNT(*), '.', SUM(table_id)) FROM information_schema."+catalogue.table+
+		rows, err := c.Query(ctx, "SELECT CONCAT(COUNT(*), '.', SUM(table_id)) FROM information_schema."+catalog.table+
 			" WHERE SUBSTRING_INDEX(SUBSTRING_INDEX(name, '#P#', 1), '#p#', 1) = CONCAT("+
-			fmt.Sprintf(catalogue.name, schemaOrDefault)+", '/', "+fmt.Sprintf(catalogue.name, "?")+")", t.Schema, t.Name)
+			fmt.Sprintf(catalog.name, schemaOrDefault)+", '/', "+fmt.Sprintf(catalog.name, "?")+")", t.Schema, t.Name)
 		if err == nil && len(rows) == 1 && rows[0][0] != nil {
 			return "table " + sqlconn.Text(rows[0][0])
 		}

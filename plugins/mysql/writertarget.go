@@ -14,7 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// tableInfo describes the target table from the catalogue.
+// tableInfo describes the target table from the catalog.
 type tableInfo struct {
 	table         sqlconn.Table
 	engine        string
@@ -37,7 +37,7 @@ func (c columnInfo) isUTF8() bool {
 	return c.charset == "utf8mb4" || c.charset == "utf8mb3" || c.charset == "utf8"
 }
 
-// queryTableInfo reads a table from the catalogue. If it is missing or hidden, the error suggests a
+// queryTableInfo reads a table from the catalog. If it is missing or hidden, the error suggests a
 // similar name.
 func (s *writeSession) queryTableInfo(ctx context.Context, t sqlconn.Table) (*tableInfo, error) {
 	op := "look up table " + t.String()
@@ -130,7 +130,7 @@ func (s *writeSession) noSuchTableError(ctx context.Context, op string, t sqlcon
 }
 
 // targetColumn describes a column for writers.
-func (s *writeSession) targetColumn(from catalogueColumn) columnInfo {
+func (s *writeSession) targetColumn(from catalogColumn) columnInfo {
 	c := columnInfo{dataType: from.dataType, charset: from.charset, octets: from.octets}
 	c.Name, c.SourceType, c.Nullable = from.Name, from.Type, from.IsNullable
 	autoIncrement, defaultExpression := from.has("auto_increment"), from.has("default_generated")

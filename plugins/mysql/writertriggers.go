@@ -64,8 +64,8 @@ func roleShowsTriggers(ctx context.Context, c sqldb.Conn, schema string) (bool, 
 		return false, err
 	}
 	grants, err := sqlconn.FirstColumn(c.Query(ctx, "SHOW GRANTS"))
-	var catalogue binlog // it compares names in lower case
-	return catalogue.showsTriggers(grants, catalogue.nameOf(schema, "*")), err
+	var catalog binlog // it compares names in lower case
+	return catalog.showsTriggers(grants, catalog.nameOf(schema, "*")), err
 }
 
 // prepareTrigger is sqldb.TriggerSuspender.Prepare.
@@ -157,7 +157,7 @@ func refuseDeniedTrigger(t sqldb.Trigger, err error) error {
 	return err
 }
 
-// definerClause takes user@host as the catalogue has it. A role of MariaDB has no host.
+// definerClause takes user@host as the catalog has it. A role of MariaDB has no host.
 func definerClause(definer string) string {
 	at := strings.LastIndex(definer, "@")
 	switch {

@@ -9,8 +9,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqltarget"
 )
 
-// triggerCatalogue returns all that mysqldump would print of the triggers and events.
-func (s *schema) triggerCatalogue() (lines []string) {
+// triggerCatalog returns all that mysqldump would print of the triggers and events.
+func (s *schema) triggerCatalog() (lines []string) {
 	for _, query := range []string{
 		"SELECT trigger_name, action_order, HEX(action_statement), definer, sql_mode, character_set_client, collation_connection FROM information_schema.triggers WHERE trigger_schema",
 		"SELECT event_name, status, HEX(event_definition), definer, sql_mode, character_set_client, collation_connection, time_zone, starts FROM information_schema.events WHERE event_schema",
@@ -43,13 +43,13 @@ func TestSuspendedTriggersComeBackExactly(t *testing.T) {
 			"CREATE EVENT resting ON SCHEDULE EVERY 1 DAY DISABLE DO DELETE FROM t",
 			"SET sql_mode = @mode, character_set_client = @client, collation_connection = @collation",
 			"CREATE TRIGGER m BEFORE INSERT ON t FOR EACH ROW SET NEW.v = CONCAT(NEW.v, 'é')")
-		want, w := s.triggerCatalogue(), s.triggerWriter()
+		want, w := s.triggerCatalog(), s.triggerWriter()
 		for _, count := range []int{5, 0} {
 			if list, err := w.DB.Triggers().SuspendAll(t.Context()); err != nil || len(list) != count {
 				t.Fatalf("suspended %v, want %d: %v", list, count, err)
 			}
 		}
-		if left := s.triggerCatalogue(); len(left) != 2 || strings.Contains(strings.Join(left, ""), "ENABLED") {
+		if left := s.triggerCatalog(); len(left) != 2 || strings.Contains(strings.Join(left, ""), "ENABLED") {
 			t.Errorf("these are left: %q", left)
 		}
 		objects, err := w.ListObjects(t.Context(), inventory.Request{})
@@ -69,7 +69,7 @@ func TestSuspendedTriggersComeBackExactly(t *testing.T) {
 				t.Fatalf("resumed %v, want %d: %v", list, count, err)
 			}
 		}
-		if got := s.triggerCatalogue(); !slices.Equal(got, want) {
+		if got := s.triggerCatalog(); !slices.Equal(got, want) {
 			t.Errorf("the catalogue has\n%q, want\n%q", got, want)
 		}
 		s.exec("INSERT INTO t (id) VALUES (1)")

@@ -23,7 +23,7 @@ func TestSyncOfLinkedTablesKeepsTheirKeysOn(t *testing.T) {
 		}
 		return 0
 	})
-	into := strings.Replace(urlOf(target, "{table}"), target.user+".", "", 1) // the catalogue adds the owner
+	into := strings.Replace(urlOf(target, "{table}"), target.user+".", "", 1) // the catalog adds the owner
 	sync := func(disables bool, flags ...string) {
 		t.Helper()
 		weftSays(t, 0, "SUCCEEDED", append([]string{"sync", urlOf(source, "*"), into}, flags...)...)

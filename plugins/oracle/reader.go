@@ -22,7 +22,7 @@ type reader struct {
 
 func newReader(r *sqldriver.Reader) sqldriver.ExtendedReader { return &reader{Reader: r} }
 
-// ResultColumns implements sqlread.Catalogue. It refuses types that the driver cannot read.
+// ResultColumns implements sqlread.Catalog. It refuses types that the driver cannot read.
 func (r *reader) ResultColumns(ctx context.Context, endpoint int, query string) ([]plugins.Column, error) {
 	columns, err := r.QueryColumns(ctx, endpoint, query)
 	for _, c := range columns {
@@ -44,7 +44,7 @@ func (r *reader) isNamed(endpoint int, name string) bool {
 		slices.ContainsFunc(r.Job.Column, func(c sqlconn.ColumnSpec) bool { return c.Name == name || c.Name == quotes.Quote(name) }))
 }
 
-// DescribeTable implements sqlread.Catalogue. ROWID is the key of last resort, and the first choice for a
+// DescribeTable implements sqlread.Catalog. ROWID is the key of last resort, and the first choice for a
 // scattered table. Rows are not read in its order, which would cost a sort.
 func (r *reader) DescribeTable(ctx context.Context, endpoint int, name sqlconn.Table) (sqlread.Table, error) {
 	t, err := r.Reader.DescribeTable(ctx, endpoint, name)

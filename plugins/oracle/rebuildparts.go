@@ -70,7 +70,7 @@ func (t *tableCopy) addIndexes(ctx context.Context) error {
 	return err
 }
 
-func (t *tableCopy) addIndex(ctx context.Context, index catalogueIndex) error {
+func (t *tableCopy) addIndex(ctx context.Context, index catalogIndex) error {
 	verb, options := "CREATE INDEX ", ""
 	if index.IsUnique {
 		verb = "CREATE UNIQUE INDEX "

@@ -81,7 +81,7 @@ func findNumberedColumns(ctx context.Context, query sqlddl.Query, tables []sqlco
 	var candidates []numberedColumn
 	for _, row := range rows {
 		var found numberedColumn
-		var c catalogueColumn
+		var c catalogColumn
 		sqlconn.Scan(row, &found.table, &found.Column, &c.Default, &c.ownedSequence, &found.isReadable)
 		if name := cmp.Or(c.defaultSequence(), c.ownedSequence); name != "" {
 			candidates = append(candidates, found)

@@ -22,7 +22,7 @@ func (d ddl) MoveSequences(ctx context.Context, query sqlddl.Query, t sqlconn.Ta
 		"pg_get_serial_sequence(attrelid::regclass::text, attname), atttypid::regtype FROM pg_attribute WHERE attrelid = "+regclass(t)+" AND attnum > 0 AND NOT attisdropped "+
 		"AND (SELECT typcategory FROM pg_type WHERE oid = atttypid) = 'N' ORDER BY attnum")
 	for _, row := range rows {
-		var c catalogueColumn
+		var c catalogColumn
 		var columnType string
 		sqlconn.Scan(row, &c.Name, &c.Default, &c.ownedSequence, &columnType)
 		name := cmp.Or(c.defaultSequence(), c.ownedSequence)

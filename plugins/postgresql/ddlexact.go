@@ -18,7 +18,7 @@ import (
 )
 
 // This file gives a table the exact form of its source. CREATE TABLE leaves the names to the server, because a stale table
-// may still have them. Adjust then compares the catalogue with the design.
+// may still have them. Adjust then compares the catalog with the design.
 
 var _ sqlddl.Shaper = ddl{}
 

@@ -74,7 +74,7 @@ var typeIDs = map[string]uint32{
 	"timestamp with time zone": oidTimestamptz, "json": oidJSON, "jsonb": oidJSONB, "bit": oidBit, "bit varying": oidVarbit, "varbit": oidVarbit,
 }
 
-// parseType returns the type that the catalogue will have for a declared one. Its oid is 0 if it is not in typeIDs.
+// parseType returns the type that the catalog will have for a declared one. Its oid is 0 if it is not in typeIDs.
 func parseType(declared string) field {
 	declared, _, _ = strings.Cut(strings.ToLower(declared), " collate ")
 	name, numbers := sqlddl.SplitType(declared)

@@ -22,7 +22,7 @@ import (
 var _ sqlread.TableDefiner = (*Reader)(nil)
 
 // definitionQuery returns a table in one row, with its foreign keys as JSON. Every look-up uses an
-// index of the catalogue. to_jsonb reads the columns that old servers lack.
+// index of the catalog. to_jsonb reads the columns that old servers lack.
 var definitionQuery = `SELECT (SELECT nspname FROM pg_namespace WHERE oid = c.relnamespace), c.relname, c.relkind,
 	c.relkind = 'r' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid),
 	(SELECT description FROM pg_description WHERE objoid = c.oid AND classoid = 'pg_class'::regclass AND objsubid = 0),
@@ -85,7 +85,7 @@ func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table)
 	if err != nil {
 		return nil, err
 	}
-	slices.SortFunc(indexes, func(a, b catalogueIndex) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortFunc(indexes, func(a, b catalogIndex) int { return strings.Compare(a.Name, b.Name) })
 	names := make(map[int]string, len(columns))
 	for _, c := range columns {
 		names[c.number] = c.Name
@@ -125,7 +125,7 @@ func dropRulesOfNulled(d *sqlread.TableDefinition, column string) {
 }
 
 // addPrinted adds what only a copy within PostgreSQL can have of a column.
-func addPrinted(c *sqlread.DeclaredColumn, from catalogueColumn, table *printedTable) {
+func addPrinted(c *sqlread.DeclaredColumn, from catalogColumn, table *printedTable) {
 	printed := table.column(c.Name)
 	if c.CustomType = customTypeOf(printed); c.CustomType != nil && from.isBuiltInCollation && from.oid != oidName {
 		c.Collation = from.Collation
@@ -142,7 +142,7 @@ func addPrinted(c *sqlread.DeclaredColumn, from catalogueColumn, table *printedT
 	c.Attributes = form.text()
 }
 
-func (r *Reader) declaredColumn(from catalogueColumn) sqlread.DeclaredColumn {
+func (r *Reader) declaredColumn(from catalogColumn) sqlread.DeclaredColumn {
 	c := sqlread.DeclaredColumnOf(from.Column)
 	c.Type, c.Collation = from.baseType, ""
 	switch {
@@ -182,7 +182,7 @@ var (
 )
 
 // sequence returns the SQL name of the sequence that numbers the column; "" if there is none.
-func (c catalogueColumn) sequence() string {
+func (c catalogColumn) sequence() string {
 	if c.identity != "" {
 		return c.ownedSequence
 	}
@@ -190,7 +190,7 @@ func (c catalogueColumn) sequence() string {
 }
 
 // defaultSequence returns the sequence whose next value is the column's default; "" if there is none.
-func (c catalogueColumn) defaultSequence() string {
+func (c catalogColumn) defaultSequence() string {
 	if found := nextValue().FindStringSubmatch(c.Default); found != nil {
 		return strings.ReplaceAll(found[1]+found[2], "''", "'") // the server looks the second up at each call
 	}
@@ -222,7 +222,7 @@ func defaultOf(expression string, oid uint32) *plugins.Default {
 
 // readIdentity sets the counter of a column, if it has one. Its state stays unknown if the account may not read the
 // sequence. That is asked first, because an error would end the transaction of a snapshot.
-func (s *session) readIdentity(ctx context.Context, c catalogueColumn, into *sqlread.DeclaredColumn) error {
+func (s *session) readIdentity(ctx context.Context, c catalogColumn, into *sqlread.DeclaredColumn) error {
 	sequence := c.sequence()
 	if sequence == "" {
 		return nil
@@ -249,7 +249,7 @@ func (s *session) readIdentity(ctx context.Context, c catalogueColumn, into *sql
 }
 
 // addIndex adds an index that a plugins.Index cannot describe to OtherIndexes. It may have an approximation in Indexes too.
-func addIndex(d *sqlread.TableDefinition, from catalogueIndex, table *printedTable) {
+func addIndex(d *sqlread.TableDefinition, from catalogIndex, table *printedTable) {
 	printed := table.index(from.Name)
 	switch {
 	case from.HasExpression():

@@ -21,7 +21,7 @@ func (r *Reader) QueryColumns(ctx context.Context, endpoint int, query string) (
 	return columnsOf(fields, specialError), nil
 }
 
-// ResultColumns implements sqlread.Catalogue.
+// ResultColumns implements sqlread.Catalog.
 func (r *Reader) ResultColumns(ctx context.Context, endpoint int, query string) ([]plugins.Column, error) {
 	fields, err := r.describeQuery(ctx, endpoint, query)
 	if err != nil {
@@ -40,7 +40,7 @@ func (r *Reader) ResultColumns(ctx context.Context, endpoint int, query string) 
 	return columns, r.describeArrays(ctx, endpoint, fields, columns)
 }
 
-// CheckQuery implements sqlread.Catalogue. It uses EXPLAIN, which also checks permissions.
+// CheckQuery implements sqlread.Catalog. It uses EXPLAIN, which also checks permissions.
 func (r *Reader) CheckQuery(ctx context.Context, endpoint int, query string) error {
 	_, err := r.QueryRow(ctx, endpoint, "EXPLAIN "+query)
 	return err

@@ -8,7 +8,7 @@
 //
 //	socket -> sqlconn.Buffer -> copyOut -> decoder.decodeRow -> plugins.Vector
 //
-// The library pgconn does login, TLS and queries of the catalogue, on the same
+// The library pgconn does login, TLS and queries of the catalog, on the same
 // connection. The server casts types without a decoder to text.
 //
 // # Splits and positions

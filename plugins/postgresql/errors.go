@@ -88,7 +88,7 @@ func (r *Reader) WrapError(op string, err error) error {
 	return wrapError(op, err)
 }
 
-// IsTableMissing implements sqlread.Catalogue.
+// IsTableMissing implements sqlread.Catalog.
 func (r *Reader) IsTableMissing(err error) bool { return sqlState(err) == undefinedTable }
 
 // wrapError adds the operation and the class to err, as sqlconn.WrapError does.

@@ -27,7 +27,7 @@ type flavor struct {
 	sqlconn.Family
 	release string // of PostgreSQL: "9.4"
 
-	lacksCatalogue    bool // the functions with which weft reads it
+	lacksCatalog      bool // the functions with which weft reads it
 	lacksIdentity     bool // identity columns, and pg_sequence
 	lacksPublications bool
 	hidesSetFunctions bool // a plan does not show functions such as unnest()
@@ -44,7 +44,7 @@ func flavorOf(product, serverVersion string) flavor {
 	var major, minor int
 	if found, _ := fmt.Sscanf(serverVersion, "%d.%d", &major, &minor); found > 0 && major < 10 { // a beta has no minor version
 		f.release = fmt.Sprintf("%d.%d", major, minor)
-		f.lacksCatalogue = major*100+minor < 9_05
+		f.lacksCatalog = major*100+minor < 9_05
 		f.lacksIdentity, f.lacksPublications, f.callsLogXlog = true, true, true
 		f.hidesSetFunctions, f.changesValues = true, true
 	}
@@ -61,7 +61,7 @@ func flavorBehind(conn any) flavor {
 
 // checkRelease refuses a server whose tables weft cannot describe.
 func (f flavor) checkRelease() error {
-	if !f.lacksCatalogue {
+	if !f.lacksCatalog {
 		return nil
 	}
 	return sqlconn.Fatal("", plugins.ReasonConfig, "use a newer server; from this one weft can at most read a query",

@@ -14,7 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// The log has no statements, so only the catalogue can show that a table has kept its values. A new file is harmless
+// The log has no statements, so only the catalog can show that a table has kept its values. A new file is harmless
 // after VACUUM FULL, CLUSTER and SET TABLESPACE, which move the rows as they are. Any other rewrite is by ALTER TABLE. That
 // may have computed new values with USING, or have made the table unlogged for a while.
 
@@ -97,7 +97,7 @@ func (l *changeLog) classifyFile(ctx context.Context, j *classification, m membe
 	if before.Digest == m.File {
 		return nil
 	}
-	// A rewrite also stores the default of a new column in each row, and makes the catalogue forget it.
+	// A rewrite also stores the default of a new column in each row, and makes the catalog forget it.
 	if notes, ok := earlierNotes[name]; ok && len(j.added) == 0 && !j.part.IsTruncated {
 		j.harmless[name], err = l.hasMovedRows(ctx, m, notes)
 	}

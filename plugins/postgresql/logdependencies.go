@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// These queries run once for each table. LIMIT and OFFSET keep the planner from joining whole catalogues each time.
+// These queries run once for each table. LIMIT and OFFSET keep the planner from joining whole catalogs each time.
 
 // typesQuery describes the enums and composite types in the columns of the table c, at any depth of arrays, domains,
 // composite types and ranges. Their changes alter the texts of values, and log no row. The version of a label also shows
@@ -28,7 +28,7 @@ const typesQuery = `WITH RECURSIVE used (name, id) AS (
 			FROM pg_type t JOIN pg_attribute ON attrelid = typrelid WHERE t.oid = used.id AND attnum > 0 HAVING count(*) > 0
 	) facts (fact, digest)`
 
-// routeQuery describes one chain of catalogue rows by which the publication p has the table c. The publication may list
+// routeQuery describes one chain of catalog rows by which the publication p has the table c. The publication may list
 // the table, a table of which it is a partition, or the schema of either. The server has published all changes while this
 // chain has stayed the same. SET SCHEMA updates the row in pg_depend. The query takes the id with which p lists relnamespace.
 const routeQuery = `WITH RECURSIVE ancestor (id, height, links) AS (

@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// gapSigns find the place in the log of a gap that only the catalogue shows.
+// gapSigns find the place in the log of a gap that only the catalog shows.
 type gapSigns struct {
 	// added are the new columns that have given old rows a value.
 	added, dropped []string

@@ -24,26 +24,26 @@ func (l *changeLog) OffsetOf(p, end cdc.Position) (cdc.Offset, bool) {
 	return parsed.offset(), parsed.server != "" && parsed.server == parseLogPosition(end).server
 }
 
-// catalogueQuery returns a digest of the catalogue. Each change of a row gives it another xmin; statistics do not.
+// catalogQuery returns a digest of the catalog. Each change of a row gives it another xmin; statistics do not.
 // Temporary tables come and go all the time, so they do not count.
-const catalogueQuery = `SELECT concat_ws(' ',
+const catalogQuery = `SELECT concat_ws(' ',
 	(SELECT count(*) || '/' || sum(xmin::text::bigint) FROM pg_class WHERE relpersistence <> 't'),
 	(SELECT sum(a.xmin::text::bigint) FROM pg_attribute a JOIN pg_class c ON c.oid = attrelid WHERE attrelid >= 16384 AND attnum > 0 AND relpersistence <> 't'),
 	(SELECT sum(k.xmin::text::bigint) FROM pg_constraint k JOIN pg_class c ON c.oid = conrelid WHERE relpersistence <> 't'),
 	(SELECT sum(xmin::text::bigint) FROM pg_enum), (SELECT sum(xmin::text::bigint) FROM pg_inherits),
 	(SELECT sum(xmin::text::bigint) FROM pg_publication), (SELECT sum(xmin::text::bigint) FROM pg_publication_rel), %s, ` + objectsDigest + `)`
 
-// catalogueShare is the inverse of the share of time that Probe spends on the catalogue.
-const catalogueShare = 200
+// catalogShare is the inverse of the share of time that Probe spends on the catalog.
+const catalogShare = 200
 
-// probed is what Probe knows of the catalogue.
+// probed is what Probe knows of the catalog.
 type probed struct {
 	cdc.Probe
 	// next is when it may look again.
 	next time.Time
 }
 
-// Probe implements cdc.Log. The catalogue cannot change while the log stands still. While weft diff asks for a position,
+// Probe implements cdc.Log. The catalog cannot change while the log stands still. While weft diff asks for a position,
 // the result has no End. A follower then calls End, whose message gives its idle stream a new position.
 func (l *changeLog) Probe(ctx context.Context) (cdc.Probe, error) {
 	var lsn int64
@@ -54,16 +54,16 @@ func (l *changeLog) Probe(ctx context.Context) (cdc.Probe, error) {
 	end := offsetBefore(uint64(lsn))
 	if began := time.Now(); end != l.probed.End && began.After(l.probed.next) {
 		schemas := pick.If(l.version >= schemaPublicationVersion, "(SELECT sum(xmin::text::bigint) FROM pg_publication_namespace)", "NULL")
-		if err := l.scan(ctx, fmt.Sprintf(catalogueQuery, schemas), &l.probed.Catalogue); err != nil {
+		if err := l.scan(ctx, fmt.Sprintf(catalogQuery, schemas), &l.probed.Catalogue); err != nil {
 			return cdc.Probe{}, err
 		}
 		l.probed.End = end
-		l.probed.next = began.Add(min(catalogueShare*time.Since(began), maxCataloguePause))
+		l.probed.next = began.Add(min(catalogShare*time.Since(began), maxCatalogPause))
 	}
 	return cdc.Probe{End: pick.If(isAsked, 0, end), Catalogue: l.probed.Catalogue}, nil
 }
 
-const maxCataloguePause = 10 * time.Second
+const maxCatalogPause = 10 * time.Second
 
 // EvictStream implements changelog.Evicter. The server would wait a minute for a frozen follower.
 func (l *changeLog) EvictStream(ctx context.Context) error {

@@ -61,7 +61,7 @@ type relation struct {
 	layout   string
 	identity []string
 	isFull   bool
-	// types has the id of the type of each column. isChecked says that a stream has found them in the catalogue.
+	// types has the id of the type of each column. isChecked says that a stream has found them in the catalog.
 	types     map[string]uint32
 	isChecked bool
 	// isReordered says that the columns are not in the order of the catalog. So some have had other names, or were added again.

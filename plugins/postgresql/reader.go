@@ -14,7 +14,7 @@ import (
 )
 
 // Reader reads tables and queries of PostgreSQL. It has one connection per server, for both
-// catalogue queries and rows.
+// catalog queries and rows.
 type Reader struct {
 	*sqlread.Reader
 	config        *Config

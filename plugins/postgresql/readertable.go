@@ -35,7 +35,7 @@ func (r *Reader) ListTables(ctx context.Context, endpoint int, t sqlconn.Table) 
 		"AND has_table_privilege(c.oid, 'SELECT')"))
 }
 
-// DescribeServer implements sqlread.Catalogue.
+// DescribeServer implements sqlread.Catalog.
 func (r *Reader) DescribeServer(ctx context.Context, endpoint int) (string, error) {
 	s, err := r.connect(ctx, endpoint)
 	if err != nil {
@@ -57,7 +57,7 @@ func (r *Reader) DescribeServer(ctx context.Context, endpoint int) (string, erro
 // passing over all the others.
 const tidRangeVersion = 140_000
 
-// DescribeTable implements sqlread.Catalogue.
+// DescribeTable implements sqlread.Catalog.
 func (r *Reader) DescribeTable(ctx context.Context, endpoint int, t sqlconn.Table) (sqlread.Table, error) {
 	found := sqlread.Table{Rows: -1}
 	s, err := r.connect(ctx, endpoint)
@@ -88,7 +88,7 @@ func (r *Reader) DescribeTable(ctx context.Context, endpoint int, t sqlconn.Tabl
 	return found, err
 }
 
-// TableColumns implements sqlread.Catalogue. A domain counts as its base type.
+// TableColumns implements sqlread.Catalog. A domain counts as its base type.
 func (r *Reader) TableColumns(ctx context.Context, endpoint int, t sqlconn.Table) ([]sqlread.TableColumn, error) {
 	s, err := r.connect(ctx, endpoint)
 	if err != nil {
@@ -115,7 +115,7 @@ func keyKind(oid uint32) plugins.Kind {
 }
 
 // sourceIndex describes a B-tree for readers. A parent's index does not cover child tables, whose rows are read too.
-func (index catalogueIndex) sourceIndex(isParent bool) sqlread.Index {
+func (index catalogIndex) sourceIndex(isParent bool) sqlread.Index {
 	if isParent {
 		index.Columns = index.Columns[:1]
 	}

@@ -29,7 +29,7 @@ func (*writerDatabase) SchemaSystem() *sqlschema.System { return schemaSystem }
 // SchemaSystem implements sqlschema.Database.
 func (*Reader) SchemaSystem() *sqlschema.System { return schemaSystem }
 
-// oldestSchemaRelease is the first release whose catalogue has all that the queries read.
+// oldestSchemaRelease is the first release whose catalog has all that the queries read.
 const oldestSchemaRelease = 12
 
 // QuerySchema implements sqlschema.Database. The query can read the job's publication from a setting.
@@ -48,7 +48,7 @@ func (r *Reader) QuerySchema(ctx context.Context, query string, _ ...any) ([][]*
 	return rows, r.WrapError(op, err)
 }
 
-// objectsDigest changes with each object beside the tables, as catalogueQuery explains.
+// objectsDigest changes with each object beside the tables, as catalogQuery explains.
 const objectsDigest = `(SELECT sum(x::text::bigint) FROM (SELECT xmin FROM pg_proc WHERE oid >= 16384 AND NOT pg_is_other_temp_schema(pronamespace)
 	UNION ALL SELECT xmin FROM pg_type WHERE oid >= 16384 AND typcategory <> 'A' AND NOT pg_is_other_temp_schema(typnamespace) AND typnamespace <> pg_my_temp_schema()
 	UNION ALL SELECT xmin FROM pg_namespace WHERE nspname !~ '^pg_' UNION ALL SELECT xmin FROM pg_constraint WHERE contypid >= 16384
@@ -61,10 +61,10 @@ const objectsDigest = `(SELECT sum(x::text::bigint) FROM (SELECT xmin FROM pg_pr
 
 // schemaVersion is sqlschema.System.Version.
 func schemaVersion(ctx context.Context, query sqlschema.Query, _ sqlschema.Request) (string, error) {
-	return sqlconn.FirstValue(query(ctx, schemaSession+fmt.Sprintf(catalogueQuery, "(SELECT count(*) FROM pg_roles)")))
+	return sqlconn.FirstValue(query(ctx, schemaSession+fmt.Sprintf(catalogQuery, "(SELECT count(*) FROM pg_roles)")))
 }
 
-// schemaSession begins the queries of the catalogue. The server would compile them for seconds.
+// schemaSession begins the queries of the catalog. The server would compile them for seconds.
 const schemaSession = "SET LOCAL search_path = ''; SET LOCAL jit = off; "
 
 // changeSchema is sqlschema.System.Run. The statements of one message are one transaction. A function may name objects

@@ -37,7 +37,7 @@ const (
 	notCopied      = "weft does not copy objects of this kind; create it in the target"
 )
 
-// schemaRow is the JSON of a row of the catalogue. Only the kind and the name are always set.
+// schemaRow is the JSON of a row of the catalog. Only the kind and the name are always set.
 type schemaRow struct {
 	Kind, Name, Schema string
 	// Bare is the name without schema and quotes. With a Keyword it allows a rename, and the keyword alone a DROP.
@@ -67,7 +67,7 @@ var (
 	stages = map[string]sqlschema.Stage{"after": sqlschema.AfterRows, "cutover": sqlschema.AtCutover}
 )
 
-// The sections of the one query that reads a catalogue. Their objects are created in this order.
+// The sections of the one query that reads a catalog. Their objects are created in this order.
 const (
 	sectionObjects = iota
 	sectionOwners
@@ -127,7 +127,7 @@ func listSchema(ctx context.Context, query sqlschema.Query, r sqlschema.Request)
 	return &l.Listing, nil
 }
 
-// schemaLister turns the rows of the catalogue into objects.
+// schemaLister turns the rows of the catalog into objects.
 type schemaLister struct {
 	sqlschema.Listing
 	rows [sections][]*schemaRow

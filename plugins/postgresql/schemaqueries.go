@@ -3,7 +3,7 @@ package postgresql
 import "github.com/weft-hadoop/weft/internal/sql/sqlschema"
 
 // The parts of the query that lists the objects of a database. Each returns an address and a schemaRow as JSON. An
-// address is "catalogue:oid:column", as pg_depend has it. The search path is empty, so the server writes all schemas.
+// address is "catalog:oid:column", as pg_depend has it. The search path is empty, so the server writes all schemas.
 // to_jsonb reads the columns that some releases lack. For attcompression an outer query has a substitute, which is faster.
 
 // schemaTables are the common table expressions of all parts. They leave out the members of extensions, and weft's tables.

@@ -96,7 +96,7 @@ var settingQueries = []string{
 const userOptionsOfColumn = `CASE WHEN attoptions IS NOT NULL THEN nullif(ARRAY(SELECT entry FROM unnest(attoptions) entry
 	WHERE split_part(entry, '=', 1) IN ('n_distinct', 'n_distinct_inherited') ORDER BY 1), '{}') END`
 
-// storageWords opens a parenthesis, in which the operator ->> finds the word for a code of the catalogue.
+// storageWords opens a parenthesis, in which the operator ->> finds the word for a code of the catalog.
 const storageWords = `('{"p": "PLAIN", "e": "EXTERNAL", "m": "MAIN", "x": "EXTENDED"}'::json`
 
 // rowSecurity begins the name of that setting.

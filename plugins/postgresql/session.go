@@ -18,7 +18,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// session is one connection. pgconn uses it for login and catalogue queries, and messages for
+// session is one connection. pgconn uses it for login and catalog queries, and messages for
 // reading rows.
 type session struct {
 	pg *pgconn.PgConn

@@ -23,9 +23,9 @@ func (ddl) DescribeTarget(ctx context.Context, query sqlddl.Query) (t sqltransla
 	return t, err
 }
 
-// storedEnum is what the catalogue has under the name of a type.
+// storedEnum is what the catalog has under the name of a type.
 type storedEnum struct {
-	// printed is the name as the catalogue prints it, or will print it.
+	// printed is the name as the catalog prints it, or will print it.
 	printed         string
 	exists, isOther bool
 	members         []string

@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// The catalogue shows no trigger for the partitioned table.
+// The catalog shows no trigger for the partitioned table.
 func TestRowsKeptOutByATriggerOfAPartition(t *testing.T) {
 	s := newSchema(t)
 	s.exec("CREATE FUNCTION odd() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN IF NEW.id % 2 = 0 THEN RETURN NULL; END IF; RETURN NEW; END $$")

@@ -26,7 +26,7 @@ var writerSystem = sqldb.System{
 }
 
 // isCreateConflict reports contention, or that two sessions created one table at once. The server may
-// report that as a duplicate key in its catalogue.
+// report that as a duplicate key in its catalog.
 func isCreateConflict(err error) bool {
 	state := sqlState(err)
 	return isLockConflict(err) || state == uniqueViolation || state == duplicateTable || state == duplicateObject

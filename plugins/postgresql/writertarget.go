@@ -16,7 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// tableInfo describes the target table from the catalogue.
+// tableInfo describes the target table from the catalog.
 type tableInfo struct {
 	table         sqlconn.Table // with its schema
 	relkind       string        // pg_class.relkind
@@ -51,7 +51,7 @@ func (c columnInfo) fromText() columnInfo {
 	return c
 }
 
-// queryTableInfo reads a table from the catalogue. If it is missing, the error suggests a similar name.
+// queryTableInfo reads a table from the catalog. If it is missing, the error suggests a similar name.
 func (s *writeSession) queryTableInfo(ctx context.Context, t sqlconn.Table) (*tableInfo, error) {
 	op := "look up table " + t.String()
 	rows, err := s.Query(ctx, "WITH RECURSIVE part (id) AS (SELECT "+regclass(t)+"::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id) "+

@@ -52,7 +52,7 @@ func defineTable(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Table
 	for _, index := range slices.Backward(list) { // SQLite lists the newest first
 		addIndex(d, index)
 	}
-	if len(d.Key) == 1 && !slices.ContainsFunc(list, func(index catalogueIndex) bool { return index.IsPrimary }) { // it is the rowid
+	if len(d.Key) == 1 && !slices.ContainsFunc(list, func(index catalogIndex) bool { return index.IsPrimary }) { // it is the rowid
 		c := d.Column(d.Key[0])
 		c.NotNull, c.Identity = true, &plugins.Identity{}
 		if hasWord(statement, "AUTOINCREMENT") {
@@ -127,7 +127,7 @@ func addCollation(c *sqlread.DeclaredColumn, collation string) {
 	}
 }
 
-func addIndex(d *sqlread.TableDefinition, from catalogueIndex) {
+func addIndex(d *sqlread.TableDefinition, from catalogIndex) {
 	index := from.Defined()
 	if strings.HasPrefix(from.Name, "sqlite_") { // that of a UNIQUE constraint; such names are reserved
 		index.Name = d.Name + "_" + strings.Join(from.ColumnNames(), "_") + "_key"

@@ -1,7 +1,7 @@
 // Package sqlite reads tables and queries of SQLite files, and writes tables.
 //
 // The driver modernc.org/sqlite is SQLite translated to Go. Package sqldriver builds the reader and
-// writer on it. This package adds file URLs, the catalogue, types, errors, and a sender that holds
+// writer on it. This package adds file URLs, the catalog, types, errors, and a sender that holds
 // the write lock only briefly.
 //
 // # Guarantees

@@ -32,8 +32,8 @@ type sender struct {
 	*sqldriver.InsertSender
 	direct      *sqldriver.InsertSender
 	db          *sqldriver.DB
-	keys        []catalogueIndex // unique keys to check against the target
-	meetsOthers bool             // the batch is such an upsert
+	keys        []catalogIndex // unique keys to check against the target
+	meetsOthers bool           // the batch is such an upsert
 }
 
 // hasTriggerOrCheckedKey reports whether a table has a trigger, or a foreign key that the session checks.
@@ -81,7 +81,7 @@ func newSender(ctx context.Context, db *sqldriver.DB, l *sqlwrite.Load) (sqlwrit
 }
 
 // isSecondKey reports whether an upsert, which finds rows by another key, can violate a unique index.
-func isSecondKey(l *sqlwrite.Load, index catalogueIndex) bool {
+func isSecondKey(l *sqlwrite.Load, index catalogIndex) bool {
 	written := writtenColumns(l, index)
 	if len(written) == 0 {
 		return slices.ContainsFunc(index.ColumnNames(), func(name string) bool {
@@ -93,7 +93,7 @@ func isSecondKey(l *sqlwrite.Load, index catalogueIndex) bool {
 }
 
 // writtenColumns returns the columns of a key that are written.
-func writtenColumns(l *sqlwrite.Load, index catalogueIndex) []sqldb.SentColumn {
+func writtenColumns(l *sqlwrite.Load, index catalogIndex) []sqldb.SentColumn {
 	var list []sqldb.SentColumn
 	for _, name := range index.ColumnNames() {
 		if i := slices.IndexFunc(l.Columns, func(c sqldb.SentColumn) bool { return c.Name == name }); i >= 0 {
@@ -131,7 +131,7 @@ func (s *sender) CheckBatch(ctx context.Context, b *plugins.Batch) error {
 
 // findTakenKeys returns the places of those of the rows from..to whose key is in the target. The row that an upsert
 // would update does not count.
-func (s *sender) findTakenKeys(ctx context.Context, b *plugins.Batch, index catalogueIndex, from, to int) ([][]*string, error) {
+func (s *sender) findTakenKeys(ctx context.Context, b *plugins.Batch, index catalogIndex, from, to int) ([][]*string, error) {
 	columns := writtenColumns(s.Load, index)
 	var conditions, differences []string
 	for n, name := range index.ColumnNames() { // column1 is the place in the batch

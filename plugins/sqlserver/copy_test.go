@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestCopyHasTheCatalogueOfItsSource(t *testing.T) {
+func TestCopyHasTheCatalogOfItsSource(t *testing.T) {
 	const comment = "EXEC sys.sp_addextendedproperty N'MS_Description', N'it''s 键', N'SCHEMA', N'~', N'TABLE', N'child'"
 	source := newSchema(t, "CREATE TABLE ~.parent (a int NOT NULL, b varchar(5) COLLATE Chinese_PRC_BIN2 NOT NULL, PRIMARY KEY (a, b))",
 		"CREATE TABLE ~.child (id bigint IDENTITY(7, 2) PRIMARY KEY, a int NOT NULL DEFAULT -3, b varchar(5) COLLATE Chinese_PRC_BIN2, note nvarchar(5) DEFAULT N'it''s', "+
@@ -19,7 +19,7 @@ func TestCopyHasTheCatalogueOfItsSource(t *testing.T) {
 	job := c.job(fmt.Sprintf(`{"weft": 1, "job": {"content": [{"tables": [{"schema": "~", "match": "*"}], "reader": {"name": "sqlserver", "parameter": %s},
 		"writer": {"name": "sqlserver", "parameter": %s}}]}}`, c.settings(`"table": null`), c.settings(`"table": "~copy.{table}", "createWith": ["all"]`)))
 	c.weft("run", job)
-	target.equal(target.catalogue(), source.catalogue()...)
+	target.equal(target.catalog(), source.catalog()...)
 	target.equal(target.stored("TABLE ~.child"), source.stored("TABLE ~.child")...)
 
 	source.exec("ALTER TABLE ~.child DROP CONSTRAINT [default 5]", "ALTER TABLE ~.child DROP CONSTRAINT [default 6]") // they hold gone and n

@@ -7,8 +7,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl/sqlddltest"
 )
 
-// catalogue returns what the catalogue says about the tables parent and child.
-func (s *schema) catalogue() (rows []string) {
+// catalog returns what the catalog says about the tables parent and child.
+func (s *schema) catalog() (rows []string) {
 	const ofTables = " JOIN sys.objects o ON o.object_id = %s WHERE o.schema_id = '~'::regnamespace AND o.name IN ('parent', 'child') ORDER BY 1, 2, 3"
 	for _, query := range [][2]string{
 		{"c.column_id, c.name, c.user_type_id, c.max_length, c.precision, c.scale, c.collation_name, c.is_nullable, c.is_identity, c.note->>'default' FROM sys.columns c", "c.object_id"},

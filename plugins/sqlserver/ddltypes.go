@@ -93,7 +93,7 @@ var fixedTypes = map[string]sqlType{
 	"uniqueidentifier": {"uniqueidentifier", 16, 0, 0},
 }
 
-// parseType returns what the catalogue will have for a declared type.
+// parseType returns what the catalog will have for a declared type.
 func parseType(declared string) sqlType {
 	declared, _, _ = strings.Cut(strings.ToLower(declared), " collate ")
 	name, numbers := sqlddl.SplitType(declared)

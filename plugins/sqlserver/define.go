@@ -95,7 +95,7 @@ func (c column) declaredColumn() sqlread.DeclaredColumn {
 	return declared
 }
 
-// setDefault reads a default as the catalogue has it: ((0)), (N'a'), (getdate()).
+// setDefault reads a default as the catalog has it: ((0)), (N'a'), (getdate()).
 func setDefault(c *sqlread.DeclaredColumn, expression string) {
 	if strings.HasPrefix(expression, "(NEXT VALUE FOR") {
 		c.Omit(omission.Default, "it needs a sequence")

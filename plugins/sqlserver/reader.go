@@ -61,7 +61,7 @@ func describeResult(ctx context.Context, c *sql.Conn, query string) ([]plugins.C
 	return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Err: errors.New("the statement has no result"), Hint: "write a query"}
 }
 
-// ResultColumns implements sqlread.Catalogue.
+// ResultColumns implements sqlread.Catalog.
 func (r *reader) ResultColumns(ctx context.Context, endpoint int, query string) ([]plugins.Column, error) {
 	columns, err := r.QueryColumns(ctx, endpoint, query)
 	for i, c := range columns {
@@ -72,7 +72,7 @@ func (r *reader) ResultColumns(ctx context.Context, endpoint int, query string) 
 	return columns, err
 }
 
-// CheckQuery implements sqlread.Catalogue. The server checks permissions only when it runs a query,
+// CheckQuery implements sqlread.Catalog. The server checks permissions only when it runs a query,
 // so a query of tables is run for no rows.
 func (r *reader) CheckQuery(ctx context.Context, endpoint int, query string) error {
 	if err := r.Reader.CheckQuery(ctx, endpoint, query); err != nil || len(r.Job.Endpoints[endpoint].Queries) > 0 || r.Job.SelectedExpressions() != "" {

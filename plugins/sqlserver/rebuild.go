@@ -47,8 +47,8 @@ func refuseProtected(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (string
 		"weft cannot rebuild table %s: it has %s", t, part)
 }
 
-// refuseHiddenRows finds a security policy that the account may not see, because the catalogue counts more rows than a
-// query. TRUNCATE would remove these rows. The count of the catalogue can be wrong, so it matters only for such an account.
+// refuseHiddenRows finds a security policy that the account may not see, because the catalog counts more rows than a
+// query. TRUNCATE would remove these rows. The count of the catalog can be wrong, so it matters only for such an account.
 func refuseHiddenRows(ctx context.Context, c sqldb.Conn, t sqlconn.Table, visible string) error {
 	const query = "SELECT QUOTENAME(DB_NAME()) WHERE HAS_PERMS_BY_NAME(QUOTENAME(DB_NAME()), 'DATABASE', 'VIEW DEFINITION') = 0"
 	database, err := queryValue(ctx, c.Query, query)

@@ -1,4 +1,4 @@
-// Package inventory lists the objects of a database in a form that is the same for all systems, so that two catalogues
+// Package inventory lists the objects of a database in a form that is the same for all systems, so that two catalogs
 // can be compared. A list costs a few queries, however many tables it has.
 package inventory
 
@@ -52,11 +52,11 @@ const (
 	Indexes    Kind = "indexes"
 	// NotNull is a column that refuses NULL, by itself or by its domain.
 	NotNull Kind = "not-null constraints"
-	// Limits is a column whose type refuses values that its type in another system takes. No catalogue lists it.
+	// Limits is a column whose type refuses values that its type in another system takes. No catalog lists it.
 	Limits Kind = "limits of types"
 	// KeyRules is a unique or foreign key with a clause in Detail, such as MatchFull or "ON DELETE CASCADE".
 	KeyRules Kind = "rules of keys"
-	// Unknown says in Name what the catalogue has not shown.
+	// Unknown says in Name what the catalog has not shown.
 	Unknown Kind = "unknown"
 )
 
@@ -83,7 +83,7 @@ const (
 // OwnRows is the plugins.Table.Data of a table that is read without the tables that inherit from it.
 const OwnRows = "only"
 
-// Object is one entry of a catalogue.
+// Object is one entry of a catalog.
 type Object struct {
 	Kind                Kind
 	Table, Name, Detail string
@@ -92,10 +92,10 @@ type Object struct {
 	Other  sqlconn.Table
 }
 
-// Part is a part of a catalogue.
+// Part is a part of a catalog.
 type Part int
 
-// The parts of a catalogue.
+// The parts of a catalog.
 const (
 	// Contents are the objects in a schema, or those of one table.
 	Contents Part = iota

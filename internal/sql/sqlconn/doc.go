@@ -1,6 +1,6 @@
 // Package sqlconn parses the connection settings of SQL readers and writers: servers, tables and
 // queries (in the long form of FlinkX and DataX or the short native form), columns and JDBC URLs. It
-// also classifies errors and reads rows of the catalogue. Each plugin makes its own connections; a
+// also classifies errors and reads rows of the catalog. Each plugin makes its own connections; a
 // Buffer holds received bytes until they are decoded.
 //
 // System and Parameters describe one database. A plugin embeds Servers in its settings:

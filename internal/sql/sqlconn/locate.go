@@ -20,7 +20,7 @@ type URLForm struct {
 	HasSchemas bool
 	// MayLackPassword says that servers can accept a user without a password.
 	MayLackPassword bool
-	// Fold gives a name without quotes the case that it has in the catalogue. It may be nil.
+	// Fold gives a name without quotes the case that it has in the catalog. It may be nil.
 	Fold func(string) string
 	// CutFile separates the URL of a file from the table after it. It is nil for servers.
 	CutFile func(text string) (file, table string)

@@ -22,7 +22,7 @@ type Login struct {
 	AllowPlaintext bool
 	// ConnectTimeout is for connecting and logging in.
 	ConnectTimeout time.Duration
-	// QueryTimeout limits the wait for the first row, and each catalogue query.
+	// QueryTimeout limits the wait for the first row, and each catalog query.
 	QueryTimeout time.Duration
 	// IdleTimeout is for silence within a result.
 	IdleTimeout time.Duration

@@ -191,7 +191,7 @@ func (w walk) follow(ctx context.Context, t reached, schema string, above []stri
 	if err != nil && (ctx.Err() != nil || plugins.ClassOf(err) == plugins.Transient) {
 		return nil, err
 	}
-	if found.ID == "" || slices.Contains(above, found.ID) { // a relative of the system may lack these parts of the catalogue
+	if found.ID == "" || slices.Contains(above, found.ID) { // a relative of the system may lack these parts of the catalog
 		return nil, nil
 	}
 	t.ids, t.isHidden = []string{found.ID}, found.IsHidden || err != nil

@@ -25,7 +25,7 @@ func Texts(row []*string) []string {
 	return texts
 }
 
-// Scan copies a row of the catalogue into strings, booleans and integers, like sql.Rows.Scan. A destination
+// Scan copies a row of the catalog into strings, booleans and integers, like sql.Rows.Scan. A destination
 // keeps its value if its column is NULL or missing, as in old servers, or if it has no valid number.
 func Scan(row []*string, dest ...any) {
 	for i, cell := range row[:min(len(row), len(dest))] {

@@ -13,7 +13,7 @@ type Query func(ctx context.Context, query string, args ...any) ([][]*string, er
 
 // Dialect is the types and the DDL of one server. Embed Standard for the methods that need nothing special.
 //
-// A statement need not be repeatable: the caller looks into the catalogue first, and again after an error.
+// A statement need not be repeatable: the caller looks into the catalog first, and again after an error.
 type Dialect interface {
 	Traits() Traits
 

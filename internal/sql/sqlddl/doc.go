@@ -5,7 +5,7 @@
 //	Migrate   that Table, an existing one, what is Made    -> Migration
 //	Dialect   Table, Changes                               -> statements
 //
-// A Table is part of the plan. Each step of a run compares it with the catalogue, and does what is missing. So a
+// A Table is part of the plan. Each step of a run compares it with the catalog, and does what is missing. So a
 // step can be repeated after a kill, and beside another run.
 //
 // rules.go has what createWith all adds to a table, and exact.go what createWith schema adds.

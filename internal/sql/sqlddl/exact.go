@@ -18,7 +18,7 @@ type Shaper interface {
 	Shape(ctx context.Context, query Query, t *Table, source *plugins.Definition) ([]plugins.Finding, error)
 	// WhyRebuilt says why the existing table cannot get the form of next in place; "" if it can. old is the stored design.
 	WhyRebuilt(ctx context.Context, query Query, old, next *Table) (string, error)
-	// Adjust looks into the catalogue, and returns what the table still needs before or after its rows. old may be
+	// Adjust looks into the catalog, and returns what the table still needs before or after its rows. old may be
 	// empty. Its Options, Partitioning and Attributes begin with a question mark if a run has left them unfinished.
 	Adjust(ctx context.Context, query Query, old, next *Table, isLoaded bool) ([]Adjustment, error)
 }

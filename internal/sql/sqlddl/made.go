@@ -91,7 +91,7 @@ func (m *Made) Describes(d Dialect, have *Table) bool {
 	return balance > 0
 }
 
-// withDesign completes what weft 0.4.0 has stored. The table counts as up to date in all that its catalogue cannot refute.
+// withDesign completes what weft 0.4.0 has stored. The table counts as up to date in all that its catalog cannot refute.
 func (m *Made) withDesign(next *Made, have *Table) *Made {
 	if m.Design != nil {
 		return m

@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// narrowerType returns the type of a column of which the source's catalogue knows more than the reader's Kind; otherwise
+// narrowerType returns the type of a column of which the source's catalog knows more than the reader's Kind; otherwise
 // "". An existing column keeps the type that it has got.
 func (d *designer) narrowerType(i int) string {
 	var kind plugins.Kind

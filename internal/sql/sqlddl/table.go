@@ -25,7 +25,7 @@ type Table struct {
 	ForeignKeys []plugins.ForeignKey `json:"foreign_keys,omitempty"`
 	// Parents has the schema and the name that the other table of a foreign key gets in the same run, by the name of the key.
 	Parents map[string][2]string `json:"parents,omitempty"`
-	// IsDeclared says that a design comes from a catalogue, and not from the columns of a file or a query.
+	// IsDeclared says that a design comes from a catalog, and not from the columns of a file or a query.
 	IsDeclared bool `json:"declared,omitempty"`
 	// Rules follow the rows, so Dialect.Create leaves them out.
 	Rules []Rule `json:"rules,omitempty"`

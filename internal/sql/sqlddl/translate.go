@@ -34,7 +34,7 @@ type Enum struct {
 
 // TypeCreator is a Dialect whose enums are objects beside their tables.
 type TypeCreator interface {
-	// CreateTypes looks into the catalogue, and returns the statements that give each enum of a design its members. They
+	// CreateTypes looks into the catalog, and returns the statements that give each enum of a design its members. They
 	// must not run in a transaction.
 	CreateTypes(ctx context.Context, query Query, t *Table) ([]string, error)
 }

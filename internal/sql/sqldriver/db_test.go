@@ -148,7 +148,7 @@ func TestInserts(t *testing.T) {
 	}
 }
 
-// testSession has no catalogue, which no test here asks.
+// testSession has no catalog, which no test here asks.
 type testSession struct{ *DB }
 
 func (testSession) ReadOnly(context.Context) bool                 { return false }

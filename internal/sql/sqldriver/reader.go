@@ -35,7 +35,7 @@ func (s *System) newReader(config plugins.Config, setup plugins.Setup) (plugins.
 	return s.readerOf(c, setup)
 }
 
-// readerOf returns the reader of settings whose names are those of the catalogue.
+// readerOf returns the reader of settings whose names are those of the catalog.
 func (s *System) readerOf(c *Config, setup plugins.Setup) (plugins.Reader, error) {
 	endpoints, found := s.endpoints(&c.Servers, c.CustomSQL)
 	job, err := sqlread.NewJob(&c.Config, s.SQL, setup, endpoints, found)
@@ -79,10 +79,10 @@ func (s *System) localFiles(endpoints []sqlconn.Endpoint) []string {
 // WrapError implements sqlread.Querier.
 func (r *Reader) WrapError(op string, err error) error { return r.system.Writes.WrapError(op, err) }
 
-// IsTableMissing implements sqlread.Catalogue.
+// IsTableMissing implements sqlread.Catalog.
 func (r *Reader) IsTableMissing(err error) bool { return r.system.Writes.IsTableMissing(err) }
 
-// DescribeServer implements sqlread.Catalogue.
+// DescribeServer implements sqlread.Catalog.
 func (r *Reader) DescribeServer(ctx context.Context, endpoint int) (string, error) {
 	t := r.Job.Endpoints[endpoint].Targets[0]
 	text, err := r.system.DescribeServer(ctx, r.QueryFunc(endpoint), t)
@@ -108,18 +108,18 @@ func (r *Reader) QueryColumns(ctx context.Context, endpoint int, query string) (
 	return columns, err
 }
 
-// ResultColumns implements sqlread.Catalogue.
+// ResultColumns implements sqlread.Catalog.
 func (r *Reader) ResultColumns(ctx context.Context, endpoint int, query string) ([]plugins.Column, error) {
 	return r.QueryColumns(ctx, endpoint, query)
 }
 
-// CheckQuery implements sqlread.Catalogue.
+// CheckQuery implements sqlread.Catalog.
 func (r *Reader) CheckQuery(ctx context.Context, endpoint int, query string) error {
 	_, err := r.QueryColumns(ctx, endpoint, query)
 	return err
 }
 
-// DescribeTable implements sqlread.Catalogue.
+// DescribeTable implements sqlread.Catalog.
 func (r *Reader) DescribeTable(ctx context.Context, endpoint int, t sqlconn.Table) (sqlread.Table, error) {
 	table, err := r.system.DescribeTable(ctx, r.QueryFunc(endpoint), t)
 	if err != nil {
@@ -128,7 +128,7 @@ func (r *Reader) DescribeTable(ctx context.Context, endpoint int, t sqlconn.Tabl
 	return table.Read, nil
 }
 
-// TableColumns implements sqlread.Catalogue.
+// TableColumns implements sqlread.Catalog.
 func (r *Reader) TableColumns(ctx context.Context, endpoint int, t sqlconn.Table) ([]sqlread.TableColumn, error) {
 	f, err := r.DescribeTable(ctx, endpoint, t)
 	return f.Columns, err

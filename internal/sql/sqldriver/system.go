@@ -42,7 +42,7 @@ type System struct {
 	// ListSchema is that of a sqlread.SchemaLister. TargetNames are the rules for the targets of a job with many tables.
 	ListSchema  func(ctx context.Context, run QueryFunc, schema string) ([]plugins.Table, error)
 	TargetNames sqlconfig.TargetNames
-	// DescribeTable reads a table from the catalogue. A missing table has no columns.
+	// DescribeTable reads a table from the catalog. A missing table has no columns.
 	DescribeTable func(ctx context.Context, run QueryFunc, t sqlconn.Table) (*Table, error)
 	// CompleteSwap, if not nil, brings back a target that is missing because its rebuild was cut off.
 	CompleteSwap func(ctx context.Context, c sqldb.Conn, t sqlconn.Table) error
@@ -127,7 +127,7 @@ func (s *System) applyParameters(servers *sqlconn.Servers, endpoints []sqlconn.E
 // QueryFunc runs a query and returns all rows as texts, in which nil is NULL.
 type QueryFunc = sqlddl.Query
 
-// Table is what the catalogue says about a table.
+// Table is what the catalog says about a table.
 type Table struct {
 	// Read is for readers, and Write for writers. The session gives Write its name and its Check.
 	Read  sqlread.Table

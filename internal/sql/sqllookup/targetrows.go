@@ -82,7 +82,7 @@ func ReadTarget(ctx context.Context, w *sqlwrite.Writer, t *sqldb.Table, columns
 
 // readKeyTypes gives the columns of the key their declared types.
 func (r *TargetRows) readKeyTypes(ctx context.Context, name sqlconn.Table) error {
-	t, err := r.Reader.(sqlread.Catalogue).DescribeTable(ctx, 0, name)
+	t, err := r.Reader.(sqlread.Catalog).DescribeTable(ctx, 0, name)
 	for _, c := range t.Columns {
 		if i := slices.IndexFunc(r.Columns, func(k sqlread.KeyColumn) bool { return k.Name == c.Name }); i >= 0 {
 			r.Columns[i].Type = cmp.Or(c.KeyType, c.Type)

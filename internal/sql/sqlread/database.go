@@ -13,7 +13,7 @@ import (
 // TableDefiner.
 type Database interface {
 	Querier
-	Catalogue
+	Catalog
 	RowSource
 }
 
@@ -31,14 +31,14 @@ type Querier interface {
 	WrapError(op string, err error) error
 }
 
-// Catalogue describes tables and queries.
-type Catalogue interface {
+// Catalog describes tables and queries.
+type Catalog interface {
 	// DescribeServer connects to an endpoint and describes the server.
 	DescribeServer(ctx context.Context, endpoint int) (string, error)
 	// TableColumns returns the columns of a table in their order; none if there is no such
 	// table, or if the account may not see it.
 	TableColumns(ctx context.Context, endpoint int, t sqlconn.Table) ([]TableColumn, error)
-	// DescribeTable returns all that the catalogue says about a table.
+	// DescribeTable returns all that the catalog says about a table.
 	DescribeTable(ctx context.Context, endpoint int, t sqlconn.Table) (Table, error)
 	// ResultColumns returns the columns that the reader delivers for a query. The job's settings may give
 	// them other kinds than QueryColumns returns.

@@ -15,7 +15,7 @@ import (
 )
 
 // Describe implements plugins.Describer: the server's own description of the
-// result of the query, with what the catalogue adds for a table. The columns of several tables are those of the
+// result of the query, with what the catalog adds for a table. The columns of several tables are those of the
 // first, and as wide as the widest. With Setup.ReadsAll the further columns of the others follow.
 func (r *Reader) Describe(ctx context.Context) ([]plugins.Column, error) {
 	op := "describe " + r.Job.Subject(Split{})
@@ -129,7 +129,7 @@ func widen(c *plugins.Column, other plugins.Column) {
 // describeOne returns the columns of one table or query.
 func (r *Reader) describeOne(ctx context.Context, s Split) ([]plugins.Column, error) {
 	op := "describe " + r.Job.Subject(s)
-	list, err := r.catalogueColumns(ctx, s)
+	list, err := r.catalogColumns(ctx, s)
 	if err != nil {
 		return nil, r.db.WrapError(op, err)
 	}
@@ -150,7 +150,7 @@ func (r *Reader) describeOne(ctx context.Context, s Split) ([]plugins.Column, er
 	return columns, nil
 }
 
-// enrich adds what only the catalogue knows of a column; origin names it there and is
+// enrich adds what only the catalog knows of a column; origin names it there and is
 // empty for an expression.
 func (s SQL) enrich(c *plugins.Column, origin string, list []TableColumn) {
 	i := slices.IndexFunc(list, func(t TableColumn) bool { return s.SameName(t.Name, origin) })
@@ -174,8 +174,8 @@ func (s SQL) enrich(c *plugins.Column, origin string, list []TableColumn) {
 	}
 }
 
-// catalogueColumns returns the catalogue's columns of the split's table; nil for a query.
-func (r *Reader) catalogueColumns(ctx context.Context, s Split) ([]TableColumn, error) {
+// catalogColumns returns the catalog's columns of the split's table; nil for a query.
+func (r *Reader) catalogColumns(ctx context.Context, s Split) ([]TableColumn, error) {
 	e := r.Job.Endpoints[s.Endpoint]
 	if len(e.Queries) > 0 {
 		return nil, nil
@@ -220,10 +220,10 @@ func (r *Reader) explainMissing(ctx context.Context, s Split, err error) error {
 	return err
 }
 
-// DescribeSchemaChange describes how the columns in the catalogue differ from the plan; "" if it finds
+// DescribeSchemaChange describes how the columns in the catalog differ from the plan; "" if it finds
 // nothing.
 func (r *Reader) DescribeSchemaChange(ctx context.Context, s Split) string {
-	list, err := r.catalogueColumns(ctx, s)
+	list, err := r.catalogColumns(ctx, s)
 	if err != nil || len(list) == 0 || s.Endpoint != 0 || s.Table != 0 {
 		return ""
 	}

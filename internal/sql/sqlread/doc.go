@@ -6,7 +6,7 @@
 //
 // A Job describes what to read: its Config, the servers with their tables, and the SQL
 // dialect for names and values. A Database is what a plugin adds: queries to a server,
-// its catalogue, and rows decoded into column vectors. docs/internals/plugin-guide.md describes the
+// its catalog, and rows decoded into column vectors. docs/internals/plugin-guide.md describes the
 // steps.
 //
 //	          planning                                | reading

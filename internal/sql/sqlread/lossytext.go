@@ -10,7 +10,7 @@ import (
 // Some character sets have several codes for one character, or codes for none. A text that was read from such a column may
 // become other bytes on its way back, so its literal does not find its row.
 
-// markLossy returns the columns of a key with KeyColumn.IsLossy set. It asks the catalogue once.
+// markLossy returns the columns of a key with KeyColumn.IsLossy set. It asks the catalog once.
 func (r *Reader) markLossy(ctx context.Context, key []KeyColumn) ([]KeyColumn, error) {
 	hasText := slices.ContainsFunc(key, func(c KeyColumn) bool { return c.Kind == plugins.KindString })
 	if r.Job.InUnicode == nil || !hasText {

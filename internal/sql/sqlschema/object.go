@@ -65,7 +65,7 @@ const (
 // SetAsidePrefix begins the name that an object gets from SetAside.
 const SetAsidePrefix = "_weft_old_"
 
-// Object is one entry of a catalogue. All its names and statements are valid in the target.
+// Object is one entry of a catalog. All its names and statements are valid in the target.
 type Object struct {
 	ID
 	Role Role

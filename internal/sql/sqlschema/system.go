@@ -23,7 +23,7 @@ type Request struct {
 	WithGrants, WithActions bool
 }
 
-// Listing is the catalogue of one side. It leaves out weft's own tables and what belongs to them.
+// Listing is the catalog of one side. It leaves out weft's own tables and what belongs to them.
 type Listing struct {
 	// Objects are created in this order, as far as their needs allow it.
 	Objects []Object
@@ -38,7 +38,7 @@ type Listing struct {
 
 // System has the parts of a schema copy that differ between databases. Each plugin has one value, without state.
 type System struct {
-	// List reads a catalogue with a few queries, however many objects it has. It changes nothing.
+	// List reads a catalog with a few queries, however many objects it has. It changes nothing.
 	List func(ctx context.Context, query Query, r Request) (*Listing, error)
 	// Version returns a text that changes whenever the result of List does. It is much cheaper than List. Without it,
 	// each round of a follower lists both sides.
@@ -50,7 +50,7 @@ type System struct {
 	// IsRespelled reports whether the target's object is the source's, although its definition is another text. It is
 	// optional, and serves the objects that the user has restored from a dump.
 	IsRespelled func(have, want Object) bool
-	// IDOf returns the ID of a trigger or an event. It is set only if the catalogue does not show all that a sync has
+	// IDOf returns the ID of a trigger or an event. It is set only if the catalog does not show all that a sync has
 	// suspended.
 	IDOf func(kind, schema, name string) ID
 	// Alter returns what makes the target's object equal to the source's in place. memo is the Memo that the source's

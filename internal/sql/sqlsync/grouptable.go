@@ -118,7 +118,7 @@ func (m *groupTable) learnKeyTypes(ctx context.Context) error {
 		return err
 	}
 	defer reader.Close()
-	t, err := reader.(sqlread.Catalogue).DescribeTable(ctx, 0, m.syncer.Target)
+	t, err := reader.(sqlread.Catalog).DescribeTable(ctx, 0, m.syncer.Target)
 	if err != nil {
 		return err
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // This file reads columns and indexes. Readers, writers, definitions and DDL derive their views from them.
-// Every look-up uses an index of the catalogue. to_jsonb reads the fields that old servers lack. Objects with an id
+// Every look-up uses an index of the catalog. to_jsonb reads the fields that old servers lack. Objects with an id
 // below 16384 are built in.
 
 // regclass is the SQL of a table's object id; NULL if there is none.
@@ -24,7 +24,7 @@ func (s *session) lookUp(ctx context.Context, statement string, _ ...any) ([][]*
 	return s.query(ctx, statement)
 }
 
-// detail says how much of a catalogueColumn is read. Each includes those before it, and costs more.
+// detail says how much of a catalogColumn is read. Each includes those before it, and costs more.
 type detail int
 
 const (
@@ -33,9 +33,9 @@ const (
 	withDeclarations
 )
 
-// catalogueColumn is a column of a table or of a composite type. HasDefault and IsGenerated need withTypes. Default, Collation
+// catalogColumn is a column of a table or of a composite type. HasDefault and IsGenerated need withTypes. Default, Collation
 // and Comment need withDeclarations.
-type catalogueColumn struct {
+type catalogColumn struct {
 	sqlcatalog.Column
 	number  int
 	nearOID uint32 // of the type, or of the one on which a domain is directly based
@@ -71,7 +71,7 @@ func joinDomain(alias, of string) string {
 }
 
 // readColumns returns the columns of a relation, which is SQL for its oid.
-func readColumns(ctx context.Context, query sqlddl.Query, relation string, level detail) ([]catalogueColumn, error) {
+func readColumns(ctx context.Context, query sqlddl.Query, relation string, level detail) ([]catalogColumn, error) {
 	fields := `SELECT a.attnum, a.attname, format_type(a.atttypid, a.atttypmod), CASE WHEN y.typtype = 'd' THEN y.typbasetype ELSE y.oid END,
 		a.attnotnull, has_column_privilege(a.attrelid, a.attnum, 'SELECT')`
 	from := " FROM pg_attribute a" + joinType("y", "oid = a.atttypid")
@@ -93,7 +93,7 @@ func readColumns(ctx context.Context, query sqlddl.Query, relation string, level
 		from += " LEFT JOIN LATERAL (SELECT oid, adbin, adrelid FROM pg_attrdef WHERE adrelid = a.attrelid AND adnum = a.attnum LIMIT 1) x ON true"
 	}
 	rows, err := query(ctx, fields+from+" WHERE a.attrelid = "+relation+" AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum")
-	list := make([]catalogueColumn, len(rows))
+	list := make([]catalogColumn, len(rows))
 	for i, row := range rows {
 		c := &list[i]
 		var notNull, isReadable bool
@@ -105,8 +105,8 @@ func readColumns(ctx context.Context, query sqlddl.Query, relation string, level
 	return list, err
 }
 
-// catalogueIndex is a valid index. An expression is a nullable column without a name.
-type catalogueIndex struct {
+// catalogIndex is a valid index. An expression is a nullable column without a name.
+type catalogIndex struct {
 	sqlcatalog.Index
 	isImmediate, isExclusion bool
 
@@ -131,10 +131,10 @@ WHERE i.indrelid = %s AND i.indisvalid ORDER BY i.indisprimary DESC, i.indexreli
 const optionDescending, optionNullsFirst = 1, 2
 
 // readIndexes returns the indexes of a table: the primary key, and then the oldest.
-func readIndexes(ctx context.Context, query sqlddl.Query, t sqlconn.Table) (list []catalogueIndex, err error) {
+func readIndexes(ctx context.Context, query sqlddl.Query, t sqlconn.Table) (list []catalogIndex, err error) {
 	rows, err := query(ctx, fmt.Sprintf(indexesQuery, regclass(t)))
 	for _, group := range sqlconn.Groups(rows) {
-		var index catalogueIndex
+		var index catalogIndex
 		var checked deferral
 		for _, row := range group {
 			var c sqlcatalog.IndexColumn

@@ -18,7 +18,7 @@ import (
 // rows lie in the file. An INTEGER PRIMARY KEY is another name of it, and has no index.
 const rowid = "rowid"
 
-// describeTable asks the catalogue about a table.
+// describeTable asks the catalog about a table.
 func describeTable(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Table) (*sqldriver.Table, error) {
 	table := &sqldriver.Table{Read: sqlread.Table{Rows: -1}}
 	row, err := sqlconn.FirstRow(query(ctx, "SELECT type, type = 'table' AND NOT wr FROM pragma_table_list(?1) WHERE schema = 'main'", t.Name))
@@ -96,18 +96,18 @@ func describeRowid(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Tab
 	return nil
 }
 
-// catalogueColumn is one column of a table. It has no Collation, which only the statement of its table tells.
-type catalogueColumn struct {
+// catalogColumn is one column of a table. It has no Collation, which only the statement of its table tells.
+type catalogColumn struct {
 	sqlcatalog.Column
 	isRowid bool
 }
 
 // readColumns returns the columns of a table, and its primary key.
-func readColumns(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Table) (list []catalogueColumn, key []string, err error) {
+func readColumns(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Table) (list []catalogColumn, key []string, err error) {
 	// hidden: 1 is a column that virtual tables hide, 2 and 3 are computed.
 	rows, err := query(ctx, `SELECT name, type, dflt_value, "notnull", hidden > 1, pk AND NOT EXISTS (SELECT 1 FROM pragma_index_list(?1) WHERE origin = 'pk'), pk
 		FROM pragma_table_xinfo(?1) WHERE hidden <> 1 ORDER BY cid`, t.Name)
-	list = make([]catalogueColumn, len(rows))
+	list = make([]catalogColumn, len(rows))
 	for i, row := range rows {
 		c, placeInKey := &list[i], 0
 		var notNull bool
@@ -121,18 +121,18 @@ func readColumns(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Table
 	return list, key, err
 }
 
-// catalogueIndex is one index of a table.
-type catalogueIndex struct {
+// catalogIndex is one index of a table.
+type catalogIndex struct {
 	sqlcatalog.Index
 	collations []string // for each column
 }
 
 // readIndexes returns the indexes of a table: the primary key, and then the newest.
-func readIndexes(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Table) (list []catalogueIndex, _ error) {
+func readIndexes(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Table) (list []catalogIndex, _ error) {
 	rows, err := query(ctx, `SELECT i.name, i."unique", i.partial, i.origin = 'pk', coalesce(c.name, ''), c.coll, c.desc
 		FROM pragma_index_list(?1) i, pragma_index_xinfo(i.name) c WHERE c.key ORDER BY i.origin <> 'pk', i.seq, c.seqno`, t.Name)
 	for _, group := range sqlconn.Groups(rows) {
-		var index catalogueIndex
+		var index catalogIndex
 		for _, row := range group {
 			var c sqlcatalog.IndexColumn
 			var collation string
@@ -146,12 +146,12 @@ func readIndexes(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Table
 }
 
 // withRowid returns the unique indexes, with one for an INTEGER PRIMARY KEY.
-func withRowid(list []catalogueIndex, columns []sqldb.TargetColumn) []catalogueIndex {
-	list = slices.DeleteFunc(slices.Clone(list), func(index catalogueIndex) bool { return !index.IsUnique })
+func withRowid(list []catalogIndex, columns []sqldb.TargetColumn) []catalogIndex {
+	list = slices.DeleteFunc(slices.Clone(list), func(index catalogIndex) bool { return !index.IsUnique })
 	for _, c := range columns {
 		if c.OmittedIsUnique && !c.Nullable {
 			key := sqlcatalog.Index{IsUnique: true, Columns: []sqlcatalog.IndexColumn{{Name: c.Name}}}
-			list = slices.Insert(list, 0, catalogueIndex{key, []string{"BINARY"}})
+			list = slices.Insert(list, 0, catalogIndex{key, []string{"BINARY"}})
 		}
 	}
 	return list

@@ -53,13 +53,13 @@ type member struct {
 	PrimaryKey              string
 	UniqueKeys              []string
 	Columns, Labels         map[string]cdc.Fact
-	// Types has a digest of each enum and composite type in its columns. Route has the catalogue rows that publish it.
+	// Types has a digest of each enum and composite type in its columns. Route has the catalog rows that publish it.
 	Types map[string]string
 	Route string
 	// Generated has attgenerated of each generated column. PublishesStored says that the publication has the stored ones.
 	Generated       map[string]string
 	PublishesStored bool
-	// Lineage is the result of lineageQuery, and Horizon the oldest open transaction. Filled names the columns whose old rows get a default from the catalogue.
+	// Lineage is the result of lineageQuery, and Horizon the oldest open transaction. Filled names the columns whose old rows get a default from the catalog.
 	Lineage string
 	Horizon int64
 	Filled  []string
@@ -85,7 +85,7 @@ type member struct {
 
 // membersQuery takes the names of the tables, that of the publication, the id with which that lists the schema of c,
 // typesQuery, routeQuery and lineageQuery. Stored positions have definition, storage and membership, so their values must stay.
-// The ids and versions of catalogue rows show a table that has left its parent or the publication for a while.
+// The ids and versions of catalog rows show a table that has left its parent or the publication for a while.
 // ATTACH PARTITION updates the rows of all columns but the system's.
 const membersQuery = `WITH RECURSIVE member (place, oid, attached, isDetaching) AS (
 		SELECT place - 1, to_regclass(name)::oid, NULL::text, false FROM unnest(ARRAY[%[1]s]::text[]) WITH ORDINALITY AS given (name, place)

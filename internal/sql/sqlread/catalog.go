@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Table is what the catalogue says about a table.
+// Table is what the catalog says about a table.
 type Table struct {
 	// Rows is about how many there are; -1 if unknown.
 	Rows int64

@@ -18,7 +18,7 @@ const schemaOrDefault = "COALESCE(NULLIF(?, ''), DATABASE())"
 
 const thisTable = "table_schema = " + schemaOrDefault + " AND table_name = ?"
 
-// aboutTable wraps the queries for one table. MariaDB's catalogue may have no row of a table while another session alters
+// aboutTable wraps the queries for one table. MariaDB's catalog may have no row of a table while another session alters
 // it. SHOW CREATE TABLE waits for the end of that, so an empty answer counts only after it.
 func aboutTable(query sqlddl.Query, t sqlconn.Table) sqlddl.Query {
 	return func(ctx context.Context, text string, args ...any) ([][]*string, error) {
@@ -39,8 +39,8 @@ func aboutTable(query sqlddl.Query, t sqlconn.Table) sqlddl.Query {
 
 const tablesQuery = "SELECT table_name FROM information_schema.tables WHERE table_schema = " + schemaOrDefault
 
-// catalogueColumn is a row of information_schema.columns. It has no Default, because only SHOW CREATE TABLE spells that exactly.
-type catalogueColumn struct {
+// catalogColumn is a row of information_schema.columns. It has no Default, because only SHOW CREATE TABLE spells that exactly.
+type catalogColumn struct {
 	sqlcatalog.Column
 	dataType                             string // bigint, where Type is bigint(20) unsigned
 	charset, extra                       string
@@ -48,7 +48,7 @@ type catalogueColumn struct {
 }
 
 // has reports whether the column has an attribute such as auto_increment.
-func (c catalogueColumn) has(attribute string) bool {
+func (c catalogColumn) has(attribute string) bool {
 	return strings.Contains(strings.ToLower(c.extra), attribute)
 }
 
@@ -59,9 +59,9 @@ const (
 		"column_default IS NOT NULL, column_comment, extra, privileges"
 )
 
-func readColumns(ctx context.Context, query sqlddl.Query, t sqlconn.Table, fields string) ([]catalogueColumn, error) {
+func readColumns(ctx context.Context, query sqlddl.Query, t sqlconn.Table, fields string) ([]catalogColumn, error) {
 	rows, err := aboutTable(query, t)(ctx, "SELECT "+fields+" FROM information_schema.columns WHERE "+thisTable+" ORDER BY ordinal_position", t.Schema, t.Name)
-	list := make([]catalogueColumn, len(rows))
+	list := make([]catalogColumn, len(rows))
 	for i, row := range rows {
 		c, privileges := &list[i], ""
 		sqlconn.Scan(row, &c.Name, &c.Type, &c.dataType, &c.IsNullable, &c.characters, &c.octets, &c.precision, &c.scale,
@@ -73,15 +73,15 @@ func readColumns(ctx context.Context, query sqlddl.Query, t sqlconn.Table, field
 	return list, err
 }
 
-// catalogueIndex is an index in information_schema.statistics. Its columns have no directions; mixesDirections tells what
+// catalogIndex is an index in information_schema.statistics. Its columns have no directions; mixesDirections tells what
 // readers need to know of these.
-type catalogueIndex struct {
+type catalogIndex struct {
 	sqlcatalog.Index
 	isBTree, isVisible, isNullable, mixesDirections bool
 }
 
 // readIndexes returns the indexes of a table, the primary key first.
-func readIndexes(ctx context.Context, query sqlddl.Query, t sqlconn.Table) (list []catalogueIndex, err error) {
+func readIndexes(ctx context.Context, query sqlddl.Query, t sqlconn.Table) (list []catalogIndex, err error) {
 	const fields = "SELECT index_name, index_type, non_unique, column_name, sub_part, nullable, collation"
 	const visible = " /*!80000 , is_visible *//*M!100600 , IF(ignored = 'YES', 'NO', 'YES') */"
 	const from = " FROM information_schema.statistics WHERE " + thisTable + " ORDER BY index_name <> 'PRIMARY', index_name, seq_in_index"
@@ -90,7 +90,7 @@ func readIndexes(ctx context.Context, query sqlddl.Query, t sqlconn.Table) (list
 		rows, err = query(ctx, fields+from, t.Schema, t.Name)
 	}
 	for _, group := range sqlconn.Groups(rows) {
-		index, previous := catalogueIndex{isVisible: true}, ""
+		index, previous := catalogIndex{isVisible: true}, ""
 		for i, row := range group {
 			var method, column, prefixLength, direction string
 			var nonUnique, nullable bool

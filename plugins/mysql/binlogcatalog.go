@@ -14,7 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
-// loggedTable is what the catalogue says about a table whose events matter.
+// loggedTable is what the catalog says about a table whose events matter.
 type loggedTable struct {
 	name sqlconn.Table
 	// unlogged says why the log may lack changes of the table, and remedy what ends that.

@@ -179,8 +179,8 @@ func (o object) addDefaultsOnNull(ctx context.Context, table *sqldriver.Table) e
 	return err
 }
 
-// catalogueColumn is a row of all_tab_cols. It has no Default, because that is a LONG, which object.defaults fetches by itself.
-type catalogueColumn struct {
+// catalogColumn is a row of all_tab_cols. It has no Default, because that is a LONG, which object.defaults fetches by itself.
+type catalogColumn struct {
 	sqlcatalog.Column
 	declaration declaration
 	charsets    charsets
@@ -189,12 +189,12 @@ type catalogueColumn struct {
 }
 
 // readColumns returns the columns of a table, without the hidden ones that Oracle keeps for indexes, objects and unused columns.
-func (o object) readColumns(ctx context.Context) (list []catalogueColumn, _ error) {
+func (o object) readColumns(ctx context.Context) (list []catalogColumn, _ error) {
 	rows, err := o.query(ctx, `SELECT column_name, data_type, data_precision, data_scale, data_length, char_length, char_used,
 		nullable, default_length, virtual_column, hidden_column, NLS_CHARSET_ID('CHAR_CS'), NLS_CHARSET_ID('NCHAR_CS')
 		FROM all_tab_cols WHERE owner = :b1 AND table_name = :b2 ORDER BY column_id, internal_column_id`)
 	for _, row := range rows {
-		c := catalogueColumn{declaration: declaration{scale: anyScale}}
+		c := catalogColumn{declaration: declaration{scale: anyScale}}
 		d := &c.declaration
 		var lengthUnit string
 		var nullable, virtual bool
@@ -215,7 +215,7 @@ func (o object) readColumns(ctx context.Context) (list []catalogueColumn, _ erro
 
 // forReaders describes the column for readers. A key must be read exactly as stored, so nanoseconds and the conversion of
 // characters rule it out.
-func (c catalogueColumn) forReaders() sqlread.TableColumn {
+func (c catalogColumn) forReaders() sqlread.TableColumn {
 	read := sqlread.TableColumnOf(c.Column)
 	read.Column, read.BecomesNull = c.values, typeOf(c.values).isLOB
 	keepsDigits := c.values.Kind == plugins.KindDecimal || c.declaration.scale <= secondDigits
@@ -227,7 +227,7 @@ func (c catalogueColumn) forReaders() sqlread.TableColumn {
 }
 
 // forWriters describes the column for writers.
-func (c catalogueColumn) forWriters() sqldb.TargetColumn {
+func (c catalogColumn) forWriters() sqldb.TargetColumn {
 	target := targetColumn(c.values, c.declaration, c.charsets, c.HasDefault, c.IsGenerated)
 	target.Invisible = c.IsHidden
 	return target
@@ -255,7 +255,7 @@ func (o object) addIndexes(ctx context.Context, table *sqldriver.Table) error {
 		if (index.IsUnique || isConstraint) && !slices.ContainsFunc(table.Write.Keys, func(key []string) bool { return slices.Equal(key, names) }) {
 			table.Write.Keys = append(table.Write.Keys, names)
 		}
-		if slices.ContainsFunc(indexes, func(other catalogueIndex) bool {
+		if slices.ContainsFunc(indexes, func(other catalogIndex) bool {
 			return other.kind == "NORMAL/REV" && slices.Equal(other.ColumnNames(), names)
 		}) {
 			continue
@@ -269,14 +269,14 @@ func (o object) addIndexes(ctx context.Context, table *sqldriver.Table) error {
 	return err
 }
 
-// catalogueIndex is an index, or a key constraint, which has no kind.
-type catalogueIndex struct {
+// catalogIndex is an index, or a key constraint, which has no kind.
+type catalogIndex struct {
 	sqlcatalog.Index
 	fullName, kind string
 }
 
 // readIndexes returns the usable indexes of a table.
-func (o object) readIndexes(ctx context.Context) ([]catalogueIndex, error) {
+func (o object) readIndexes(ctx context.Context) ([]catalogIndex, error) {
 	rows, err := o.query(ctx, `SELECT i.owner || '.' || i.index_name, c.column_name, i.uniqueness, i.index_type, i.index_name
 		FROM all_indexes i JOIN all_ind_columns c ON c.index_owner = i.owner AND c.index_name = i.index_name AND c.table_name = i.table_name
 		WHERE i.table_owner = :b1 AND i.table_name = :b2 AND i.status <> 'UNUSABLE' ORDER BY i.owner, i.index_name, c.column_position`)
@@ -284,16 +284,16 @@ func (o object) readIndexes(ctx context.Context) ([]catalogueIndex, error) {
 }
 
 // uniqueConstraints returns the enabled ones. Each may use an index with another name.
-func (o object) uniqueConstraints(ctx context.Context) ([]catalogueIndex, error) {
+func (o object) uniqueConstraints(ctx context.Context) ([]catalogIndex, error) {
 	rows, err := o.query(ctx, `SELECT k.constraint_name, c.column_name, 'UNIQUE', NULL, c.constraint_name AS own_name
 		FROM all_constraints k JOIN all_cons_columns c ON c.owner = k.owner AND c.table_name = k.table_name AND c.constraint_name = k.constraint_name
 		WHERE k.owner = :b1 AND k.table_name = :b2 AND k.constraint_type = 'U' AND k.status = 'ENABLED' ORDER BY k.constraint_name, c.position`)
 	return scanIndexes(rows), err
 }
 
-func scanIndexes(rows [][]*string) (list []catalogueIndex) {
+func scanIndexes(rows [][]*string) (list []catalogIndex) {
 	for _, group := range sqlconn.Groups(rows) {
-		var index catalogueIndex
+		var index catalogIndex
 		for _, row := range group {
 			var column, uniqueness string
 			sqlconn.Scan(row, &index.fullName, &column, &uniqueness, &index.kind, &index.Name)

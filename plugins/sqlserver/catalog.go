@@ -137,7 +137,7 @@ func onlyBTrees(list []index) []index {
 const objectQuery = `SELECT RTRIM(o.type), (SELECT SUM(p.rows) FROM sys.partitions p WHERE p.object_id = o.object_id AND p.index_id IN (0, 1))
 FROM sys.objects o WHERE o.object_id = OBJECT_ID(@p1)`
 
-// describeTable asks the catalogue about a table.
+// describeTable asks the catalog about a table.
 func describeTable(ctx context.Context, run sqldriver.QueryFunc, t sqlconn.Table) (*sqldriver.Table, error) {
 	table := &sqldriver.Table{Read: sqlread.Table{Rows: -1}}
 	object, err := run(ctx, objectQuery, t.Quoted(quotes))
