@@ -27,7 +27,7 @@ var definitionQuery = `SELECT (SELECT nspname FROM pg_namespace WHERE oid = c.re
 	c.relkind = 'r' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid),
 	(SELECT description FROM pg_description WHERE objoid = c.oid AND classoid = 'pg_class'::regclass AND objsubid = 0),
 	(SELECT coalesce(to_jsonb(d) ->> 'datlocprovider', 'c') || ':' || datctype FROM pg_database d WHERE datname = current_database()),
-	` + definedForeignKeysSQL + `
+	` + definedKeysSQL() + `
 FROM pg_class c WHERE c.oid = `
 
 // firstUserOID is the first id of an object that another server may lack.
@@ -69,7 +69,7 @@ func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table)
 			d.Omit(omission.ChildRows, "", "their rows are read as those of the parent")
 		}
 	}
-	foreignKeys, err := decodeForeignKeys(keyList)
+	foreignKeys, err := decodeDefinedKeys(keyList)
 	if err != nil {
 		return nil, err
 	}

@@ -24,6 +24,8 @@ import (
 const (
 	// withComment reads the comment of the key.
 	withComment = sqlcatalog.FirstOwnDetail << iota
+	// withPrintedParent reads the name of the parent in this session.
+	withPrintedParent
 	// withDefinition reads the SQL that declares the key.
 	withDefinition
 	// withPrivileges reads what the account may do with the two tables.
@@ -32,12 +34,10 @@ const (
 	withOptions
 )
 
-// foreignKey is a row of pg_constraint. The names of the fields are the keys of its JSON.
+// foreignKey is a row of pg_constraint.
 type foreignKey struct {
-	ID            uint32
-	Name          string
+	ID, Name      string
 	Child, Parent keyEnd
-	PrintedParent string
 	// OnDelete, OnUpdate and Match are the codes of pg_constraint.
 	OnDelete, OnUpdate, Match string
 	deferral
@@ -46,31 +46,24 @@ type foreignKey struct {
 	// the key from another one, for a partition at either end.
 	IsLocal, IsDerived bool
 
-	// sqlcatalog.WithColumns and WithSession:
-	Columns, References []string
-	IsChecked           bool
-
-	// sqlcatalog.WithEnforcement:
-	HasHeir, HasRowSecurity bool // one of its tables inherits from another one; a policy hides rows of one of them
-
-	// withComment and withDefinition. Definition is nil for a key that another session has just dropped.
-	Comment    string
-	Definition *string
-
-	// withPrivileges:
+	// The details that keyRow.fields names:
+	Columns, References, ReferencedTypes []string
+	PrintedParent, Comment               string
+	// Definition is empty for a key that another session has just dropped.
+	Definition string
+	IsChecked  bool
+	// HasHeir says that one of its tables inherits from another one. HasRowSecurity says that a policy hides rows of one.
+	HasHeir, HasRowSecurity                                          bool
 	OwnsChild, MayReferToTable, MayReferToColumn, RefersToPrimaryKey bool
-
-	// withOptions. Cleared has the numbers of the columns that ON DELETE sets, if it names some.
-	HasPeriod, IsIgnored bool
-	Cleared              []int
-	ReferencedTypes      []string
+	HasPeriod, IsIgnored                                             bool
+	// Cleared has the numbers of the columns that ON DELETE sets, if it names some.
+	Cleared []int
 }
 
 // keyEnd is the child or the parent of a foreignKey.
 type keyEnd struct {
-	ID                 uint32
-	Schema, Name, Kind string
-	HasSubclass        bool
+	ID, Schema, Name, Kind string
+	HasSubclass            bool
 }
 
 func (e keyEnd) table() sqlconn.Table { return sqlconn.Table{Schema: e.Schema, Name: e.Name} }
@@ -112,45 +105,120 @@ func (k foreignKey) common() sqlcatalog.ForeignKey {
 // isSessionChecking is false in a session that checks no foreign keys.
 const isSessionChecking = "current_setting('session_replication_role') <> 'replica'"
 
-// foreignKeyJSON returns the SQL for the foreignKey of the row k of pg_constraint. Every look-up uses an index of the
-// catalog, and none locks a table. to_jsonb reads the fields that old servers lack.
-func foreignKeyJSON(details sqlcatalog.Details) string {
-	end := func(id string) string {
-		return `(SELECT json_build_object('id', e.oid::bigint, 'schema', (SELECT nspname FROM pg_namespace WHERE oid = e.relnamespace),
-			'name', e.relname, 'kind', e.relkind, 'hasSubclass', e.relhassubclass) FROM pg_class e WHERE e.oid = ` + id + ")"
-	}
-	eachColumn := func(value, table, numbers string) string {
-		return "(SELECT json_agg((SELECT " + value + " FROM pg_attribute WHERE attrelid = " + table + " AND attnum = u.number) ORDER BY u.place) " +
-			"FROM unnest(" + numbers + ") WITH ORDINALITY u (number, place))"
-	}
-	fields := `'id', k.oid::bigint, 'name', k.conname, 'child', ` + end("k.conrelid") + `, 'parent', ` + end("k.confrelid") + `,
-		'printedParent', k.confrelid::regclass::text, 'onDelete', k.confdeltype, 'onUpdate', k.confupdtype, 'match', k.confmatchtype,
-		'deferrable', k.condeferrable, 'deferred', k.condeferred, 'isValid', k.convalidated, 'isLocal', k.conislocal, 'isDerived', k.coninhcount > 0`
-	add := func(wanted sqlcatalog.Details, more string) {
-		if details&wanted != 0 {
-			fields += ", " + more
-		}
-	}
-	add(sqlcatalog.WithColumns, "'columns', "+eachColumn("attname", "k.conrelid", "k.conkey")+", 'references', "+eachColumn("attname", "k.confrelid", "k.confkey"))
-	add(sqlcatalog.WithSession, "'isChecked', "+isSessionChecking)
-	add(sqlcatalog.WithEnforcement, `'hasHeir', EXISTS (SELECT FROM pg_inherits WHERE inhrelid IN (k.conrelid, k.confrelid)),
-		'hasRowSecurity', row_security_active(k.conrelid) OR row_security_active(k.confrelid)`)
-	add(sqlcatalog.WithEnforcement|withComment,
-		"'comment', (SELECT description FROM pg_description WHERE objoid = k.oid AND classoid = 'pg_constraint'::regclass AND objsubid = 0)")
-	add(withDefinition, "'definition', pg_get_constraintdef(k.oid)")
-	add(withPrivileges, `'ownsChild', (SELECT pg_has_role(relowner, 'USAGE') FROM pg_class WHERE oid = k.conrelid),
-		'mayReferToTable', has_table_privilege(k.confrelid, 'REFERENCES'), 'mayReferToColumn', has_any_column_privilege(k.confrelid, 'REFERENCES'),
-		'refersToPrimaryKey', (SELECT indisprimary FROM pg_index WHERE indexrelid = k.conindid)`)
-	add(withOptions, `'hasPeriod', to_jsonb(k) ->> 'conperiod' = 'true', 'isIgnored', to_jsonb(k) ->> 'conenforced' = 'false',
-		'cleared', to_jsonb(k) -> 'confdelsetcols', 'referencedTypes', `+eachColumn("format_type(atttypid, atttypmod)", "k.confrelid", "k.confkey"))
-	return "json_build_object(" + fields + ")"
+// keyRow is a row of the query for foreign keys. With sqlcatalog.WithColumns, a key has one for each of its columns.
+type keyRow struct {
+	foreignKey
+	column, reference, referencedType string
+	cleared                           string // as JSON
 }
 
-// keyFilter is a condition on the row k of pg_constraint, followed by the order of the keys.
-type keyFilter struct{ condition, order string }
+// fields returns the SQL of the fields that some details need, and where each belongs in the row. Every look-up uses an
+// index of the catalog, and none locks a table. to_jsonb reads the fields that old servers lack.
+func (r *keyRow) fields(details sqlcatalog.Details) (list []string, destinations []any) {
+	const (
+		ofColumn    = " FROM pg_attribute WHERE attrelid = k.conrelid AND attnum = k.conkey[place])"
+		ofReference = " FROM pg_attribute WHERE attrelid = k.confrelid AND attnum = k.confkey[place])"
+	)
+	for _, f := range []struct {
+		needs sqlcatalog.Details
+		sql   string
+		into  any
+	}{
+		{0, "k.oid", &r.ID},
+		{0, "k.conname", &r.Name},
+		{0, "k.conrelid", &r.Child.ID},
+		{0, "child.nspname", &r.Child.Schema},
+		{0, "child.relname", &r.Child.Name},
+		{0, "child.relkind", &r.Child.Kind},
+		{0, "k.confrelid", &r.Parent.ID},
+		{0, "parent.nspname", &r.Parent.Schema},
+		{0, "parent.relname", &r.Parent.Name},
+		{0, "parent.relkind", &r.Parent.Kind},
+		{0, "k.confdeltype", &r.OnDelete},
+		{0, "k.confupdtype", &r.OnUpdate},
+		{0, "k.convalidated", &r.IsValid},
+		{0, "k.conislocal", &r.IsLocal},
+		{0, "k.coninhcount > 0", &r.IsDerived},
+		{sqlcatalog.WithColumns, "(SELECT attname" + ofColumn, &r.column},
+		{sqlcatalog.WithColumns, "(SELECT attname" + ofReference, &r.reference},
+		{sqlcatalog.WithSession, isSessionChecking, &r.IsChecked},
+		{sqlcatalog.WithEnforcement, "child.relhassubclass", &r.Child.HasSubclass},
+		{sqlcatalog.WithEnforcement, "parent.relhassubclass", &r.Parent.HasSubclass},
+		{sqlcatalog.WithEnforcement, "EXISTS (SELECT FROM pg_inherits WHERE inhrelid IN (k.conrelid, k.confrelid))", &r.HasHeir},
+		{sqlcatalog.WithEnforcement, "row_security_active(k.conrelid) OR row_security_active(k.confrelid)", &r.HasRowSecurity},
+		{sqlcatalog.WithEnforcement, "CASE WHEN NOT k.convalidated THEN obj_description(k.oid, 'pg_constraint') END", &r.Comment},
+		{withComment, "obj_description(k.oid, 'pg_constraint')", &r.Comment},
+		{withPrintedParent, "k.confrelid::regclass", &r.PrintedParent},
+		{withDefinition, "pg_get_constraintdef(k.oid)", &r.Definition},
+		{withPrivileges, "pg_has_role(child.relowner, 'USAGE')", &r.OwnsChild},
+		{withPrivileges, "has_table_privilege(k.confrelid, 'REFERENCES')", &r.MayReferToTable},
+		{withPrivileges, "has_any_column_privilege(k.confrelid, 'REFERENCES')", &r.MayReferToColumn},
+		{withPrivileges, "(SELECT indisprimary FROM pg_index WHERE indexrelid = k.conindid)", &r.RefersToPrimaryKey},
+		{withOptions, "k.confmatchtype", &r.Match},
+		{withOptions, "k.condeferrable", &r.Deferrable},
+		{withOptions, "k.condeferred", &r.Deferred},
+		{withOptions, "to_jsonb(k) ->> 'conperiod'", &r.HasPeriod},
+		{withOptions, "to_jsonb(k) ->> 'conenforced' = 'false'", &r.IsIgnored},
+		{withOptions, "to_jsonb(k) ->> 'confdelsetcols'", &r.cleared},
+		{withOptions | sqlcatalog.WithColumns, "(SELECT format_type(atttypid, atttypmod)" + ofReference, &r.referencedType},
+	} {
+		if details&f.needs == f.needs {
+			list, destinations = append(list, f.sql), append(destinations, f.into)
+		}
+	}
+	return list, destinations
+}
+
+// keyQueryParts returns the fields, the clauses FROM and WHERE, and the order of the query for the keys of a filter.
+// LIMIT makes the server use the index of pg_class, whatever its statistics say.
+func keyQueryParts(filter keyFilter, details sqlcatalog.Details) (fields []string, from, order string) {
+	table := func(id string) string {
+		return " CROSS JOIN LATERAL (SELECT (SELECT nspname FROM pg_namespace WHERE oid = relnamespace), relname, relkind, relhassubclass, relowner " +
+			"FROM pg_class WHERE oid = " + id + " LIMIT 1)"
+	}
+	from, order = " FROM pg_constraint k"+table("k.conrelid")+" child"+table("k.confrelid")+" parent", " ORDER BY "+filter.order
+	if details&sqlcatalog.WithColumns != 0 {
+		from += " CROSS JOIN LATERAL unnest(k.conkey) WITH ORDINALITY u (number, place)"
+		order += ", k.oid, place"
+	}
+	fields, _ = new(keyRow).fields(details)
+	return fields, from + " WHERE k.contype = 'f' AND " + filter.condition, order
+}
+
+// scanForeignKeys reads the rows of keyQueryParts.
+func scanForeignKeys(rows [][]*string, details sqlcatalog.Details) (keys []foreignKey, _ error) {
+	var r keyRow
+	_, destinations := r.fields(details)
+	for _, row := range rows {
+		r = keyRow{}
+		sqlconn.Scan(row, destinations...)
+		if r.cleared != "" {
+			if err := json.Unmarshal([]byte(r.cleared), &r.Cleared); err != nil {
+				return nil, fmt.Errorf("read the catalog: %w", err)
+			}
+		}
+		if len(keys) == 0 || keys[len(keys)-1].ID != r.ID {
+			keys = append(keys, r.foreignKey)
+		}
+		if k := &keys[len(keys)-1]; details&sqlcatalog.WithColumns != 0 {
+			k.Columns = append(k.Columns, r.column)
+			k.References = append(k.References, r.reference)
+			k.ReferencedTypes = append(k.ReferencedTypes, r.referencedType)
+		}
+	}
+	return keys, nil
+}
+
+// keyFilter selects rows k of pg_constraint.
+type keyFilter struct {
+	condition, order string
+	// isLarge says that it may select the keys of many tables. The server would compile that query for longer than it runs.
+	isLarge bool
+}
 
 func (f keyFilter) and(condition string) keyFilter {
-	return keyFilter{f.condition + " AND " + condition, f.order}
+	f.condition += " AND " + condition
+	return f
 }
 
 func (f keyFilter) named(name string) keyFilter {
@@ -163,34 +231,36 @@ func (f keyFilter) onlyPlain() keyFilter { return f.and(isPlainKey) }
 const isPlainKey = "k.coninhcount = 0 AND 'p' NOT IN (SELECT relkind FROM pg_class p WHERE p.oid IN (k.conrelid, k.confrelid))"
 
 // keysFrom selects the keys of a table, which is SQL for its oid.
-func keysFrom(table string) keyFilter { return keyFilter{"k.conrelid = " + table, "k.conname"} }
+func keysFrom(table string) keyFilter {
+	return keyFilter{condition: "k.conrelid = " + table, order: "k.conname"}
+}
 
 // keysTouching selects the keys that begin or end at a table, the oldest first. pg_constraint has no index for the second.
 func keysTouching(t sqlconn.Table) keyFilter {
-	return keyFilter{"k.oid IN (SELECT oid FROM pg_constraint WHERE conrelid = " + regclass(t) + " UNION SELECT objid FROM pg_depend " +
-		"WHERE refclassid = 'pg_class'::regclass AND refobjid = " + regclass(t) + " AND classid = 'pg_constraint'::regclass)", "k.oid"}
+	return keyFilter{condition: "k.oid IN (SELECT oid FROM pg_constraint WHERE conrelid = " + regclass(t) + " UNION SELECT objid FROM pg_depend " +
+		"WHERE refclassid = 'pg_class'::regclass AND refobjid = " + regclass(t) + " AND classid = 'pg_constraint'::regclass)", order: "k.oid"}
 }
 
 // keysOfPartitions selects the keys that apply to the rows of a table, beside the plain ones that touch it. These have a
 // partitioned table at one end, or belong to a partition of the table.
 func keysOfPartitions(t sqlconn.Table) keyFilter {
 	related := "(" + relatedTables(t) + ")"
-	return keyFilter{"k.coninhcount = 0 AND (k.conrelid IN " + related + " OR k.confrelid IN " + related + ") " +
-		"AND NOT (" + regclass(t) + "::oid IN (k.conrelid, k.confrelid) AND " + isPlainKey + ")", "k.oid"}
+	return keyFilter{condition: "k.coninhcount = 0 AND (k.conrelid IN " + related + " OR k.confrelid IN " + related + ") " +
+		"AND NOT (" + regclass(t) + "::oid IN (k.conrelid, k.confrelid) AND " + isPlainKey + ")", order: "k.oid"}
 }
 
 func filterOf(scope sqlcatalog.KeyScope) keyFilter {
 	t := scope.Table
 	switch {
 	case scope.Reach == sqlcatalog.All:
-		return keyFilter{"k.coninhcount = 0", "k.conname"}
+		return keyFilter{condition: "k.coninhcount = 0", order: "k.conname", isLarge: true}
 	case scope.Reach == sqlcatalog.To:
 		return keysTouching(t).and("k.confrelid = " + regclass(t))
 	case scope.Reach == sqlcatalog.Touching:
 		return keysTouching(t)
 	case scope.Reach == sqlcatalog.InSchema && t.Name == "":
 		schema := pick.If(t.Schema == "", "current_schema()", sqltext.QuoteText(t.Schema))
-		return keyFilter{"k.connamespace = (SELECT oid FROM pg_namespace WHERE nspname = " + schema + ")", "k.conname"}
+		return keyFilter{condition: "k.connamespace = (SELECT oid FROM pg_namespace WHERE nspname = " + schema + ")", order: "k.conname", isLarge: true}
 	}
 	return keysFrom(regclass(t))
 }
@@ -201,14 +271,15 @@ func filterOf(scope sqlcatalog.KeyScope) keyFilter {
 // meanwhile. The key may be back under another oid, so the whole query is then repeated.
 func readForeignKeys(ctx context.Context, query sqlcatalog.Query, filter keyFilter, details sqlcatalog.Details) ([]foreignKey, error) {
 	const tries = 10
-	lacksDefinition := func(k foreignKey) bool { return details&withDefinition != 0 && k.Definition == nil }
-	statement := "SELECT " + foreignKeyJSON(details) + " FROM pg_constraint k WHERE k.contype = 'f' AND " + filter.condition + " ORDER BY " + filter.order
+	lacksDefinition := func(k foreignKey) bool { return details&withDefinition != 0 && k.Definition == "" }
+	fields, from, order := keyQueryParts(filter, details)
+	statement := pick.If(filter.isLarge, withoutJIT, "") + "SELECT " + strings.Join(fields, ", ") + from + order
 	for range tries {
-		texts, err := sqlconn.FirstColumn(query(ctx, statement))
+		rows, err := query(ctx, statement)
 		if err != nil {
 			return nil, err
 		}
-		keys, err := decodeForeignKeys("[" + strings.Join(texts, ",") + "]")
+		keys, err := scanForeignKeys(rows, details)
 		if err != nil || !slices.ContainsFunc(keys, lacksDefinition) {
 			return keys, err
 		}
@@ -217,16 +288,11 @@ func readForeignKeys(ctx context.Context, query sqlcatalog.Query, filter keyFilt
 		Err: errors.New("another session keeps dropping foreign keys of the table")}
 }
 
-// decodeForeignKeys reads an array of foreignKeyJSON. An empty text has no keys.
-func decodeForeignKeys(array string) (keys []foreignKey, _ error) {
-	if err := json.Unmarshal([]byte(cmp.Or(array, "[]")), &keys); err != nil {
-		return nil, fmt.Errorf("read the catalog: %w", err)
-	}
-	return keys, nil
-}
-
 // listForeignKeys returns the keys of a scope in the form that all systems share. The keys of many tables come table by table.
 func listForeignKeys(ctx context.Context, query sqlcatalog.Query, scope sqlcatalog.KeyScope) (list sqlcatalog.ForeignKeys, _ error) {
+	if scope.Reach == sqlcatalog.From && scope.Has(sqlcatalog.WithParent) {
+		scope.Details |= withPrintedParent
+	}
 	keys, err := readForeignKeys(ctx, query, filterOf(scope), scope.Details)
 	for _, k := range keys {
 		list = append(list, k.common())
@@ -245,11 +311,25 @@ func targetForeignKeys(ctx context.Context, c sqldb.Conn, scope sqlcatalog.KeySc
 // The rest of this file is part of other queries. A run sends those for each table, and must not need a further round trip
 // for the foreign keys.
 
-// definedForeignKeysSQL is an array for decodeForeignKeys, with the keys of the row c of pg_class. It leaves out those that
-// the server derives for the partitions of a parent.
-var definedForeignKeysSQL = "(SELECT json_agg(" + foreignKeyJSON(sqlcatalog.WithColumns|withOptions) + ` ORDER BY k.conname)
-	FROM pg_constraint k WHERE k.conrelid = c.oid AND k.contype = 'f'
-	AND c.oid IS DISTINCT FROM (SELECT conrelid FROM pg_constraint WHERE oid = (to_jsonb(k) ->> 'conparentid')::oid))`
+// definedKeyDetails are what the definition of a source needs.
+const definedKeyDetails = sqlcatalog.WithColumns | withOptions
+
+// definedKeysSQL returns the SQL for the keys of the row c of pg_class, as one value of JSON. It leaves out those that the
+// server derives for the partitions of a parent.
+func definedKeysSQL() string {
+	own := keysFrom("c.oid").and("c.oid IS DISTINCT FROM (SELECT conrelid FROM pg_constraint WHERE oid = (to_jsonb(k) ->> 'conparentid')::oid)")
+	fields, from, order := keyQueryParts(own, definedKeyDetails)
+	return "(SELECT json_agg(ARRAY[" + sqldb.JoinEach("(%s)::text", fields, ", ") + "]" + order + ")" + from + ")"
+}
+
+// decodeDefinedKeys reads the value of definedKeysSQL, which is empty for a table without keys.
+func decodeDefinedKeys(value string) ([]foreignKey, error) {
+	var rows [][]*string
+	if err := json.Unmarshal([]byte(cmp.Or(value, "[]")), &rows); err != nil {
+		return nil, fmt.Errorf("read the catalog: %w", err)
+	}
+	return scanForeignKeys(rows, definedKeyDetails)
+}
 
 // readLineage implements sqldb.Parents.Lineage. It names each table by its oid.
 func readLineage(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (lineage sqlcatalog.Lineage, _ error) {

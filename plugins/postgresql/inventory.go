@@ -64,9 +64,9 @@ SELECT 'views', relname, '', pg_get_viewdef(oid), nspname, '', '' FROM c WHERE r
 UNION ALL SELECT 'partitions', c.relname, '', '', c.nspname, p.nspname, p.relname FROM pg_inherits JOIN c ON c.oid = inhrelid JOIN c p ON p.oid = inhparent
 UNION ALL ` + keyDerivationsSQL
 
-// withoutJIT begins a text of several statements. The server would compile these queries for seconds, and run them in
-// milliseconds.
-const withoutJIT = "SELECT set_config('jit', 'off', true) WHERE current_setting('server_version_num')::int >= 110000; "
+// withoutJIT begins a text of several statements, and adds no row to their result. The server would compile these queries for
+// seconds, and run them in milliseconds.
+const withoutJIT = "SELECT 1 WHERE CASE WHEN current_setting('server_version_num')::int >= 110000 THEN set_config('jit', 'off', true) IS NULL END; "
 
 // listObjects is an inventory.Func. Without a schema it lists what the search path finds.
 func listObjects(ctx context.Context, query inventory.Query, r inventory.Request) ([]inventory.Object, error) {

@@ -95,7 +95,7 @@ func lockHolders(ctx context.Context, c sqldb.Conn, tables []sqlconn.Table) (str
 		}
 		oids = append(oids, regclass(t))
 		for _, k := range keys {
-			oids = append(oids, fmt.Sprintf("%d::oid, %d::oid", k.Child.ID, k.Parent.ID))
+			oids = append(oids, k.Child.ID+"::oid", k.Parent.ID+"::oid")
 		}
 	}
 	const query = `SELECT DISTINCT format('process %%s (user %%s, application %%L)', pid, usename, application_name)

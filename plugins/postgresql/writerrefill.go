@@ -96,7 +96,7 @@ func commentOnKeySQL(k foreignKey, comment string) string {
 
 // addUncheckedSQL returns the statements that add a dropped key without looking at the rows. A valid key gets uncheckedNote.
 func addUncheckedSQL(k foreignKey) string {
-	definition, comment := *k.Definition, k.Comment
+	definition, comment := k.Definition, k.Comment
 	if k.IsValid {
 		definition, comment = definition+" NOT VALID", uncheckedNote+comment
 	}

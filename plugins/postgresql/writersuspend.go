@@ -23,7 +23,7 @@ func suspendableKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (list [
 	if err != nil || len(keys) == 0 || !keys[0].IsChecked {
 		return nil, err
 	}
-	ofTable := keysFrom(fmt.Sprint(keys[0].Child.ID))
+	ofTable := keysFrom(keys[0].Child.ID)
 	err = sqldb.WithTransaction(ctx, c, func() (err error) {
 		if _, err = c.Exec(ctx, "SET LOCAL search_path = ''"); err == nil {
 			keys, err = readForeignKeys(ctx, c.Query, ofTable, withDefinition|withComment|withPrivileges)
@@ -34,7 +34,7 @@ func suspendableKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (list [
 		return nil, err
 	}
 	for _, k := range keys {
-		list = append(list, sqldb.SuspendedKey{Name: k.Name, Parent: fmt.Sprint(k.Parent.ID), Definition: strings.TrimSuffix(*k.Definition, " NOT VALID"),
+		list = append(list, sqldb.SuspendedKey{Name: k.Name, Parent: k.Parent.ID, Definition: strings.TrimSuffix(k.Definition, " NOT VALID"),
 			Comment: k.Comment, ClosesCycle: k.Child.ID == k.Parent.ID, Obstacle: whyNotSuspendable(k), IsNotValid: !k.IsValid})
 	}
 	return list, nil
@@ -93,7 +93,7 @@ func makeRoomForKey(ctx context.Context, c sqldb.Conn, t sqlconn.Table, name str
 	case !holders[0].IsDerived:
 		return false, nil
 	}
-	_, err = c.Exec(ctx, fmt.Sprintf("ALTER TABLE %s RENAME CONSTRAINT %s TO fkey_%d", t.Quoted(quotes), quote(name), holders[0].ID))
+	_, err = c.Exec(ctx, fmt.Sprintf("ALTER TABLE %s RENAME CONSTRAINT %s TO fkey_%s", t.Quoted(quotes), quote(name), holders[0].ID))
 	return true, err
 }
 

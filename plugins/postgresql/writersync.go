@@ -44,9 +44,9 @@ func refuseSync(ctx context.Context, c sqldb.Conn, t sqlconn.Table) error {
 // partitionKeys finds the keys with a partitioned table at one end, and those of the partitions of t. Each definition has the
 // schema of its parent.
 func partitionKeys(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (list []sqldb.SuspendedKey, _ error) {
-	keys, err := readForeignKeys(ctx, c.Query, keysOfPartitions(t), withDefinition|withComment)
+	keys, err := readForeignKeys(ctx, c.Query, keysOfPartitions(t), withDefinition|withComment|withPrintedParent)
 	for _, k := range keys {
-		definition := strings.ReplaceAll(*k.Definition, ") REFERENCES "+k.PrintedParent+"(", ") REFERENCES "+k.Parent.table().Quoted(quotes)+"(")
+		definition := strings.ReplaceAll(k.Definition, ") REFERENCES "+k.PrintedParent+"(", ") REFERENCES "+k.Parent.table().Quoted(quotes)+"(")
 		comment, wasValid := k.ownComment()
 		if wasValid {
 			definition = strings.TrimSuffix(definition, " NOT VALID")
