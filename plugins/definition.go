@@ -40,7 +40,7 @@ type Definition struct {
 // Omission is something that a table has, and its Definition cannot express.
 type Omission struct {
 	Kind OmissionKind `json:"kind"`
-	// Name is that of the index, the constraint or the column. It may be empty.
+	// Name names the index, the constraint or the column. It may be empty.
 	Name string `json:"name,omitempty"`
 	// Text is the whole message, as in Definition.Omitted. Why is the reason in it, and may be empty.
 	Text string `json:"text"`

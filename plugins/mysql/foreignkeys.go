@@ -118,8 +118,7 @@ const (
 	loggedKeyRest   = " AND referenced_table_name IS NOT NULL ORDER BY constraint_name, ordinal_position"
 )
 
-// keyActionPartsQuery and keyColumnPartsQuery list the foreign keys of a database as parts of their tables. _weft_objects has
-// their digests.
+// keyActionPartsQuery and keyColumnPartsQuery list the foreign keys of a database as parts of their tables.
 const (
 	keyActionPartsQuery = "SELECT table_name, constraint_name, referenced_table_name, NULLIF(delete_rule, 'NO ACTION'), NULLIF(update_rule, 'NO ACTION') " +
 		"FROM information_schema.referential_constraints WHERE constraint_schema = ?"

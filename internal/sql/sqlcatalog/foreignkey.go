@@ -21,7 +21,7 @@ type ForeignKey struct {
 
 	// Parent has no name if the account may not see that table.
 	Parent sqlconn.Table
-	// PrintedParent is the parent as the server prints it in this session. It is empty if that is Parent.Name.
+	// PrintedParent, if not empty, replaces Parent.Name in messages about the keys from a table.
 	PrintedParent string
 
 	Columns, References []string
