@@ -56,7 +56,6 @@ func (g *group) applyTogether() error {
 	all := plugins.Group{Source: g}
 	for i, r := range g.runs {
 		w := r.NewWriter()
-		w.TargetInfo() // The engine asks each new writer. That loads the plan, which Stage needs.
 		if err := w.Stage(g.t.Context(), g.ops[i][0]); err != nil {
 			return err
 		}

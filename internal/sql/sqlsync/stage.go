@@ -25,6 +25,9 @@ func (sy *Syncer) Stage(ctx context.Context, op plugins.Op) error {
 	if err := json.Unmarshal(op.Data, &d); err != nil {
 		return fmt.Errorf("%s: %w", op.Label, err)
 	}
+	if _, err := sy.migrator.LoadPlan(); err != nil {
+		return err
+	}
 	s, err := sy.db.Connect(ctx)
 	if err != nil {
 		return err

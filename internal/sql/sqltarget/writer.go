@@ -77,8 +77,9 @@ func FromConfig[C sqldb.Opener](plugin string, config plugins.Config, setup plug
 
 // TargetInfo implements plugins.TargetDescriber.
 func (w *Writer) TargetInfo() plugins.TargetInfo {
+	sync := w.SyncInfo() // it loads the stored plan, which the schema changes need too
 	info := w.Writer.TargetInfo()
-	info.Sync = w.SyncInfo()
+	info.Sync = sync
 	return info
 }
 
