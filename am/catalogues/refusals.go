@@ -2,13 +2,11 @@ package catalogues
 
 import (
 	"context"
-	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
-	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -30,10 +28,8 @@ func (e *explainer) refusalOf(ctx context.Context, m *missing) string {
 	}
 	subject := subjects[m.kind] + m.name
 	for _, f := range found {
-		for _, prefix := range []string{subject + sqlddl.NotTranslated, subject + " is not copied: ", "not copied: " + subject + ": "} {
-			if why, ok := strings.CutPrefix(f.Text, prefix); ok {
-				return why
-			}
+		if f.Subject == subject && f.Detail != "" {
+			return f.Detail
 		}
 	}
 	return ""

@@ -88,7 +88,7 @@ func (m *migrator) chooseMatch(ctx context.Context, c *carry) error {
 		return nil
 	}
 	if m.driver.CanRebuild && m.driver.HasAllRows {
-		hint = remedy.Hint("%s. To empty it, %s", hint, schemachange.RebuildAdvice(m.setup.Migration))
+		hint = remedy.Hint("%s. To empty it, %s", hint, schemachange.RebuildHint(m.setup.Migration))
 	}
 	return fault.Fatal(plugins.ReasonSchema, hint, "the sync would lose the values of %s, which only %s has: no key matches its old rows with the new ones",
 		join(c.Kept, identifier), m.subject())

@@ -94,7 +94,7 @@ func (w *writer) createModel(ctx context.Context) error {
 		return err
 	}
 	if r.Plainer == nil {
-		return fault.Fatal(plugins.ReasonLoss, remedy.Hint("the table is unchanged. To give that part up, %s", schemachange.RebuildAdvice(w.setup.Migration)),
+		return fault.Fatal(plugins.ReasonLoss, remedy.Hint("the table is unchanged. To give that part up, %s", schemachange.RebuildHint(w.setup.Migration)),
 			"%s must be rebuilt (%s), and cannot keep a part of its definition: %v", w.subject(), r.Why, err)
 	}
 	for i := 0; i < len(r.Plainer) && isRefusal(err); i++ {

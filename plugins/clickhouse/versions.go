@@ -75,10 +75,10 @@ func (m *migrator) planVersions() error {
 	case d.WasVersioned == (d.Key != nil) && !(m.needsSourceKey() && !m.driver.MayRebuild()):
 		return nil
 	case d.WasVersioned && !m.driver.MayRebuild():
-		return fault.Fatal(plugins.ReasonSchema, remedy.Hint("write to another table, or %s", schemachange.RebuildAdvice(m.setup.Migration)),
+		return fault.Fatal(plugins.ReasonSchema, remedy.Hint("write to another table, or %s", schemachange.RebuildHint(m.setup.Migration)),
 			"%s keeps one row for each value of its ORDER BY, but that is no unique key of this source", m.subject())
 	case !m.driver.MayRebuild():
-		return fault.Fatal(plugins.ReasonSchema, remedy.Hint("to let weft change its engine, %s", schemachange.RebuildAdvice(m.setup.Migration)),
+		return fault.Fatal(plugins.ReasonSchema, remedy.Hint("to let weft change its engine, %s", schemachange.RebuildHint(m.setup.Migration)),
 			"a sync with --by needs a ReplacingMergeTree of weft, and %s is none", m.subject())
 	case d.WasVersioned:
 		text = "the table keeps no versions any more, because the source has no key"

@@ -112,7 +112,7 @@ func (w *writer) checkViews(ctx context.Context) error {
 		}
 		_, isCast, err := w.fitted(ctx, v, withTable(v.query, name, w.model()))
 		if isRefusal(err) || err == nil && isCast && !wasCast && !v.canBeRenewed() {
-			return fault.Fatal(plugins.ReasonLoss, remedy.Hint("the table is unchanged. Drop that view, or %s and correct the view", schemachange.RebuildAdvice(w.setup.Migration)),
+			return fault.Fatal(plugins.ReasonLoss, remedy.Hint("the table is unchanged. Drop that view, or %s and correct the view", schemachange.RebuildHint(w.setup.Migration)),
 				"%s must be rebuilt (%s), and the view %s does not fit its new columns", w.subject(), w.design.Rebuild.Why, v.name)
 		} else if err != nil {
 			return err

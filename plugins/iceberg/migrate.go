@@ -323,6 +323,6 @@ func (w *writer) refuseLoss(d *design, what string) error {
 		}
 		return nil
 	}
-	return fault.Fatal(plugins.ReasonLoss, remedy.Hint("the table is unchanged. To accept the loss, %s", schemachange.RebuildAdvice(w.setup.Migration)),
+	return fault.Fatal(plugins.ReasonLoss, remedy.Hint("the table is unchanged. To accept the loss, %s", schemachange.RebuildHint(w.setup.Migration)),
 		"%s must be rebuilt (%s), and cannot keep %s", w.subject(), d.plan.WhyRebuilt, what)
 }

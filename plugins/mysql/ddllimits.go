@@ -111,7 +111,7 @@ func (d ddl) leaveOutKeys(t *sqlddl.Table) (found []plugins.Finding) {
 	isUnfit := func(subject string, columns []string) bool {
 		k := d.measureKey(t, columns)
 		if k.problem != "" {
-			found = append(found, sqlddl.Warning(k.hint, "%s is not copied: %s", subject, k.problem))
+			found = append(found, sqlddl.NotCopied(k.hint, subject, "%s", k.problem))
 		}
 		return k.problem != ""
 	}
@@ -191,7 +191,7 @@ func (d ddl) fitIndexes(t *sqlddl.Table) (found []plugins.Finding) {
 		for _, part := range index.Columns {
 			c := t.Column(part.Name)
 			if c.Type == "json" && !c.IsGiven {
-				found = append(found, sqlddl.Warning("", "index %s is not copied: the target cannot index JSON", index.Name))
+				found = append(found, sqlddl.NotCopied("", "index "+index.Name, "the target cannot index JSON"))
 				return true
 			}
 			size := d.bytesOf(t, c)

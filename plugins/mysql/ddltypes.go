@@ -194,7 +194,7 @@ func (d ddl) Adapt(ctx context.Context, query sqlddl.Query, source *plugins.Defi
 	source.Indexes = slices.DeleteFunc(slices.Clone(source.Indexes), func(index plugins.Index) bool {
 		isHidden := index.Method == "fulltext" && d.family.hidesFullText
 		if isHidden {
-			found = append(found, sqlddl.Warning("", "index %s is not copied: weft creates no full-text indexes in %s", index.Name, d.family.Name))
+			found = append(found, sqlddl.NotCopied("", "index "+index.Name, "weft creates no full-text indexes in %s", d.family.Name))
 		}
 		return isHidden
 	})

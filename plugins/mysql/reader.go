@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
@@ -273,7 +274,7 @@ func tryAddresses[T any](ctx context.Context, r *Reader, endpoint int, dial func
 			return none, err
 		}
 		got, err := dial(login)
-		return got, wrapError("connect to "+address, err)
+		return got, fault.Connecting(wrapError("connect to "+address, err))
 	})
 }
 

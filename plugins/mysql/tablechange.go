@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -52,7 +53,8 @@ func (r *Reader) checkTableVersion(ctx context.Context, s sqlread.Split) error {
 	if now == s.TableVersion {
 		return nil
 	}
-	hint := fmt.Sprintf("restore the old definition and weft resume %s continues; with --from-scratch it moves the table as it is now", r.Setup.Run)
+	hint := remedy.Hint("restore the old definition and %s continues; with %s it moves the table as it is now",
+		remedy.Resume.Of(r.Setup.Run), remedy.FromScratch)
 	what := r.DescribeSchemaChange(ctx, s)
 	if what == "" && err != nil {
 		what = err.Error()

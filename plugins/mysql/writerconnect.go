@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -43,7 +44,7 @@ func (d *writerDatabase) Dial(ctx context.Context, t sqlconn.Target, address str
 	}
 	s, err := dialSession(ctx, login, statements, d.config.LoadData == loadAuto, multiStatements)
 	if e := serverErrorOf(err); e != nil && e.Number == errNoSuchDatabase {
-		return nil, sqlconn.Fatal("connect to "+address, plugins.ReasonNotFound, createDatabaseHint(t.Database), "%w", e)
+		return nil, fault.Connecting(sqlconn.Fatal("connect to "+address, plugins.ReasonNotFound, createDatabaseHint(t.Database), "%w", e))
 	}
 	if err != nil {
 		return nil, err

@@ -267,7 +267,7 @@ func fitIndexes(t *sqlddl.Table) (found []plugins.Finding) {
 		case (size < 0 || size > maxIndexBytes) && index.Unique:
 			found = append(found, sqlddl.Warning("give its columns shorter types in the setting types", "the unique index %s is not copied: an index takes %d bytes, and no LOB", index.Name, maxIndexBytes))
 		case size < 0 || size > maxIndexBytes:
-			found = append(found, sqlddl.Warning("", "index %s is not copied: an index takes %d bytes, and no LOB", index.Name, maxIndexBytes))
+			found = append(found, sqlddl.NotCopied("", "index "+index.Name, "an index takes %d bytes, and no LOB", maxIndexBytes))
 		case twin >= 0:
 			kept[twin].Unique = kept[twin].Unique || index.Unique
 		case !slices.Equal(names, t.Key):

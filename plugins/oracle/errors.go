@@ -11,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -105,7 +106,7 @@ func classify(err error) sqlconn.ErrorClass {
 	return sqlconn.NetworkErrorClass(err)
 }
 
-func misconfigured(hint, format string, args ...any) error {
+func misconfigured[H remedy.Text](hint H, format string, args ...any) error {
 	return sqlconn.Fatal("", plugins.ReasonConfig, hint, format, args...)
 }
 
@@ -158,7 +159,7 @@ func rowError(l *sqldb.LoadTarget, err error) (row plugins.RowError, isRowError 
 		return row, false
 	}
 	row.Cause = err.Error()
-	if _, name, ok := strings.Cut(row.Cause, " constraint ("); ok && code < 20000 { // "unique constraint (OWNER.NAME) violated"
+	if _, name, ok := strings.Cut(row.Cause, " constraint ("); ok && code < 20000 { // the words of the server: "unique constraint (OWNER.NAME) violated"
 		name, _, _ = strings.Cut(name, ")")
 		_, row.Constraint, _ = strings.Cut(name, ".")
 	}

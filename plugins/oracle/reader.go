@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -129,8 +130,9 @@ func (r *reader) StartQuery(ctx context.Context, s sqlread.Split, after sqlread.
 	if err := r.RecordVersion(ctx, &s); err != nil || s.TableVersion == planned {
 		return err
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Hint: "start a new run; with the first column of a unique key in splitPk there is no such limit",
-		Err: errors.New("the table or a partition was moved, truncated or dropped after the table was split by ROWID")}
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged,
+		Err: errors.New("the table or a partition was moved, truncated or dropped after the table was split by ROWID")}).
+		WithAdvice(remedy.Hint("%s; with the first column of a unique key in splitPk there is no such limit", remedy.NewRun))
 }
 
 // condition returns the job's WHERE condition. For a composite key it adds the range of the

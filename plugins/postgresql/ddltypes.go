@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -205,13 +206,14 @@ func (d ddl) Fit(t *sqlddl.Table) (found []plugins.Finding) {
 		c.NotNull = c.NotNull || c.Identity != nil && !isSerial(*c)
 	}
 	if why := whyNoIndex(t, t.Key); why != "" {
-		found = append(found, sqlddl.Failure("name another key with --key, or another type with --type",
+		found = append(found, sqlddl.Failure(remedy.Hint("name another key with %s, or another type with %s",
+			remedy.Key.Named("updateKey"), remedy.Type),
 			"(%s) cannot be the key: %s", strings.Join(t.Key, ", "), why))
 	}
 	t.Indexes = slices.DeleteFunc(t.Indexes, func(index plugins.Index) bool {
 		why := whyNoIndex(t, sqlddl.ColumnsOf(index))
 		if why != "" {
-			found = append(found, sqlddl.Warning("", "index %s is not copied: %s", index.Name, why))
+			found = append(found, sqlddl.NotCopied("", "index "+index.Name, "%s", why))
 		}
 		return why != ""
 	})

@@ -278,7 +278,7 @@ func addIndex(d *sqlread.TableDefinition, from catalogIndex, table *printedTable
 	if text := table.indexConstraint(from.Name); text != "" {
 		other.IsConstraint, other.Text = true, asWritten(text)
 	}
-	if printed.Text == "USING btree ("+strings.Join(printed.Elements, ", ")+")"+pick.If(from.IsPartial, " WHERE "+printed.Condition, "") && !from.isExclusion {
+	if printed.Text == "USING btree ("+strings.Join(printed.Elements, ", ")+")"+pick.If(from.IsPartial, " WHERE "+printed.Condition, "") && !from.isExclusion { // the words of the server
 		other.Elements = printed.Elements
 	}
 	d.OtherIndexes = append(d.OtherIndexes, other)

@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -226,12 +227,12 @@ func factsOf(members []member) map[string]cdc.Fact {
 
 // Check implements cdc.Log.
 func (l *changeLog) Check(ctx context.Context, tables []cdc.Table) (found []plugins.Finding) {
-	require := func(holds bool, reason plugins.Reason, text, hint string) {
+	require := func(holds bool, reason plugins.Reason, text string, hint plugins.Advice) {
 		if !holds {
-			found = append(found, plugins.Finding{Severity: plugins.Fail, Reason: reason, Text: text, Hint: hint})
+			found = append(found, plugins.Finding{Severity: plugins.Fail, Reason: reason, Text: text}.WithAdvice(hint))
 		}
 	}
-	if require(l.version >= logVersion, plugins.ReasonConfig, "weft reads the log from PostgreSQL 11 on", "remove --by log"); found != nil {
+	if require(l.version >= logVersion, plugins.ReasonConfig, "weft reads the log from PostgreSQL 11 on", remedy.Hint("remove %s", remedy.By.To("log"))); found != nil {
 		return found
 	}
 	var user string
@@ -254,14 +255,14 @@ func (l *changeLog) Check(ctx context.Context, tables []cdc.Table) (found []plug
 	if err != nil {
 		return []plugins.Finding{plugins.FindingOf("", err)}
 	}
-	require(isLogical, plugins.ReasonConfig, "wal_level is not logical", "restart the server after: ALTER SYSTEM SET wal_level = logical")
-	require(isPrimary, plugins.ReasonConfig, "the server is a standby", "name its primary")
-	require(mayReplicate, plugins.ReasonPermission, "the account may not use replication slots", "run: ALTER ROLE "+user+" REPLICATION")
-	require(hasRoom, plugins.ReasonConfig, "all replication slots are taken", "raise max_replication_slots, or remove a slot that weft slots lists")
-	require(isOwnSlot, plugins.ReasonConfig, "slot "+l.slot+" has another database or plugin", "name another one with --reader slot=NAME")
+	require(isLogical, plugins.ReasonConfig, "wal_level is not logical", remedy.Hint("restart the server after: ALTER SYSTEM SET wal_level = logical"))
+	require(isPrimary, plugins.ReasonConfig, "the server is a standby", remedy.Hint("name its primary"))
+	require(mayReplicate, plugins.ReasonPermission, "the account may not use replication slots", remedy.Hint("run: ALTER ROLE %s REPLICATION", user))
+	require(hasRoom, plugins.ReasonConfig, "all replication slots are taken", remedy.Hint("raise max_replication_slots, or remove a slot that weft slots lists"))
+	require(isOwnSlot, plugins.ReasonConfig, "slot "+l.slot+" has another database or plugin", remedy.Hint("name another one with %s", remedy.Reader("slot", "NAME")))
 	require(publishesAll, plugins.ReasonConfig, "publication "+l.publication+" leaves out a kind of changes",
-		"name another one with --reader publication="+other+". "+create)
-	require(hasPublication, plugins.ReasonConfig, "the database has no publication "+l.publication, "create it. "+create)
+		remedy.Hint("name another one with %s. %s", remedy.Reader("publication", other), create))
+	require(hasPublication, plugins.ReasonConfig, "the database has no publication "+l.publication, remedy.Hint("create it. %s", create))
 	if found == nil {
 		return []plugins.Finding{{Severity: plugins.OK, Text: "publication " + l.publication + " can be read through slot " + l.slot}}
 	}

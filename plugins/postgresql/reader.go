@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
@@ -305,6 +306,6 @@ func (r *Reader) connectNew(ctx context.Context, endpoint int) (*session, error)
 				s.end()
 			}
 		}
-		return s, wrapError("connect to "+address, err)
+		return s, fault.Connecting(wrapError("connect to "+address, err))
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -70,6 +71,6 @@ func (r *Reader) checkNotAltered(ctx context.Context, split sqlread.Split) error
 	case r.readsBlocks(split):
 		return sqlread.LostBlockSnapshot(fmt.Errorf("table %s was truncated, rewritten or altered", changed))
 	}
-	return sqlconn.Fatal("", plugins.ReasonSchema, "weft resume "+r.Setup.Run+" --consistency split reads it as it is now",
+	return sqlconn.Fatal("", plugins.ReasonSchema, remedy.Hint("%s reads it as it is now", remedy.Consistency.To("split").Of(r.Setup.Run)),
 		"table %s was created, renamed, truncated or rewritten after the snapshot was taken, or has lost a column. So the snapshot may lack its rows or values", changed)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -41,7 +42,7 @@ func (r *Reader) QuerySchema(ctx context.Context, query string, _ ...any) ([][]*
 	}
 	version := s.pg.ParameterStatus("server_version")
 	if major, err := strconv.Atoi(strings.Split(version, ".")[0]); err == nil && major < oldestSchemaRelease {
-		return nil, sqlconn.Fatal(op, plugins.ReasonConfig, "restore the output of pg_dump -s in the target, and use --with all",
+		return nil, sqlconn.Fatal(op, plugins.ReasonConfig, remedy.Hint("restore the output of pg_dump -s in the target, and use %s", remedy.With.To("all")),
 			"weft copies the objects of PostgreSQL %d and later, but the server has %s", oldestSchemaRelease, version)
 	}
 	rows, err := s.query(ctx, readOnly+"SET LOCAL weft.publication = "+sqltext.QuoteText(r.config.Publication)+"; "+query)

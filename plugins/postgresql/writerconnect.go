@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -38,10 +39,10 @@ func (d *writerDatabase) Dial(ctx context.Context, t sqlconn.Target, address str
 	}
 	s, err := dial(ctx, login, writeSetup(d.zone, append(urlSettings(t), d.config.Session...)))
 	if sqlState(err) == invalidCatalogName {
-		return nil, sqlconn.Fatal("connect to "+address, plugins.ReasonNotFound, "weft creates no databases; if the name is right, run CREATE DATABASE "+quote(t.Database), "%w", serverErrorOf(err))
+		return nil, fault.Connecting(sqlconn.Fatal("connect to "+address, plugins.ReasonNotFound, "weft creates no databases; if the name is right, run CREATE DATABASE "+quote(t.Database), "%w", serverErrorOf(err)))
 	}
 	if _, isLogin := errors.AsType[connectError](err); sqlState(err) == insufficientPrivilege && !isLogin {
-		return nil, sqlconn.Fatal("connect to "+address, plugins.ReasonPermission, deniedSessionHint, "%w", err)
+		return nil, fault.Connecting(sqlconn.Fatal("connect to "+address, plugins.ReasonPermission, deniedSessionHint, "%w", err))
 	}
 	if err != nil {
 		return nil, err

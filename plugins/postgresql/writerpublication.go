@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -29,8 +30,9 @@ func warnOfPublication(ctx context.Context, c sqldb.Conn, target sqlconn.Table) 
 	if err != nil || len(names) == 0 {
 		return nil, wrapWriteError("look for publications", err)
 	}
-	return []plugins.Finding{{Severity: plugins.Warn, Key: "table",
-		Text: fmt.Sprintf("publication %q of the target also gets the staging tables of weft: a subscriber stops at their rows, or misses them", names[0]),
-		Hint: "create it anew with FOR TABLE, and add a new table after its first sync. " +
-			"For a table in that list, use weft sync, or --append --writer 'preSql=TRUNCATE NAME' in place of --replace"}}, nil
+	return []plugins.Finding{plugins.Finding{Severity: plugins.Warn, Key: "table",
+		Text: fmt.Sprintf("publication %q of the target also gets the staging tables of weft: a subscriber stops at their rows, or misses them", names[0])}.
+		WithAdvice(remedy.Hint("create it anew with FOR TABLE, and add a new table after its first sync. "+
+			"For a table in that list, use weft sync, or %s %s in place of %s",
+			remedy.Append, remedy.Writer("preSql", "TRUNCATE NAME"), remedy.Replace.Named("mode").To("staging")))}, nil
 }

@@ -77,6 +77,6 @@ func refuseStaging(ctx context.Context, c sqldb.Conn, target sqlconn.Table) erro
 	if keys = keys.Checked(); err != nil || len(keys) == 0 {
 		return err
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "prepare the staging of " + target.String(), Hint: sqldb.Parents{}.ReplaceHint(),
-		Err: fmt.Errorf("table %s has a foreign key that points to it", keys[0].Child.Name)}
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "prepare the staging of " + target.String(),
+		Err: fmt.Errorf("table %s has a foreign key that points to it", keys[0].Child.Name)}).WithAdvice(sqldb.Parents{}.ReplaceHint())
 }

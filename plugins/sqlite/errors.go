@@ -39,7 +39,7 @@ const (
 func wrapError(op string, err error) error {
 	return sqlconn.WrapError(op, err, func(err error) sqlconn.ErrorClass {
 		m := errorClasses[primaryCode(err)]
-		if strings.Contains(err.Error(), "no such ") { // table, column, function: they have no codes
+		if strings.Contains(err.Error(), "no such ") { // the words of SQLite: table, column, function: they have no codes
 			m.Reason = plugins.ReasonNotFound
 		}
 		return m
@@ -65,7 +65,7 @@ func isBusy(err error) bool {
 
 // isTableMissing reports whether there is no such table.
 func isTableMissing(err error) bool {
-	return err != nil && strings.Contains(err.Error(), "no such table")
+	return err != nil && strings.Contains(err.Error(), "no such table") // the words of SQLite
 }
 
 // rowErrorCodes lists result codes that a row causes. rowError handles other constraints.
@@ -82,7 +82,7 @@ func rowError(l *sqldb.LoadTarget, err error) (plugins.RowError, bool) {
 		return row, false
 	}
 	row.Cause = strings.ReplaceAll(err.Error(), unitTable, l.Into.Name)
-	if _, columns, ok := strings.Cut(row.Cause, "UNIQUE constraint failed: "); ok { // "t.a, t.b (2067)" stands for the index
+	if _, columns, ok := strings.Cut(row.Cause, "UNIQUE constraint failed: "); ok { // the words of SQLite: "t.a, t.b (2067)" stands for the index
 		columns, _, _ = strings.Cut(columns, " (")
 		table, _, _ := strings.Cut(columns, ".")
 		row.Constraint = strings.ReplaceAll(columns, table+".", "")

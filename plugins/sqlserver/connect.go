@@ -54,7 +54,7 @@ func (c connector) Connect(ctx context.Context) (driver.Conn, error) {
 		return nil, err
 	}
 	opened, err := c.connect(ctx, config)
-	if err != nil && c.login.AllowPlaintext && strings.Contains(err.Error(), noEncryption) {
+	if err != nil && c.login.AllowPlaintext && strings.Contains(err.Error(), noEncryption) { // the words of the driver
 		config.Encryption = msdsn.EncryptionDisabled
 		return c.connect(ctx, config)
 	}
@@ -93,9 +93,9 @@ func (c connector) explain(err error, s *socket) error {
 		return s.failure()
 	case strings.Contains(text, "x509:"):
 		e.Reason, e.Hint = plugins.ReasonAuth, "give the authority of the server's certificate in tls.ca and its name in hostNameInCertificate, or add trustServerCertificate=true"
-	case strings.Contains(text, noEncryption):
+	case strings.Contains(text, noEncryption): // the words of the driver
 		e.Hint = "give the server a certificate, or use encrypt=false"
-	case strings.Contains(text, "protocol version"):
+	case strings.Contains(text, "protocol version"): // the words of crypto/tls
 		e.Hint = "update the server to TLS 1.2, or add sslProtocol=TLSv1"
 	case strings.Contains(text, "no instance matching"):
 		e.Class, e.Reason = plugins.Transient, plugins.ReasonUnreachable

@@ -205,7 +205,7 @@ func (ddl) Fit(t *sqlddl.Table) (found []plugins.Finding) {
 		case size < 0 && index.Unique:
 			found = append(found, sqlddl.Warning(shorter, "the unique index %s is not copied: it has a column that SQL Server cannot index", index.Name))
 		case size < 0, size > maxIndexBytes && isForeign && !index.Unique:
-			found = append(found, sqlddl.Warning("", "index %s is not copied: an index takes %d bytes", index.Name, maxIndexBytes))
+			found = append(found, sqlddl.NotCopied("", "index "+index.Name, "an index takes %d bytes", maxIndexBytes))
 		case index.Unique && isForeign && len(nullable(t, names)) > 0: // SQL Server takes NULLs for equal, and other systems do not
 			index.Unique, index.Method = false, sqlddl.UniqueUnlessNull
 			fallthrough

@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -197,7 +198,8 @@ func (c *Config) unusedInMode(given *Config) (found []plugins.Finding) {
 	if len(updateKey) > 0 && c.writes == Insert && !c.Syncs() {
 		f := c.Unused("updateKey", "without writeMode update or replace")
 		if f.Hint != "" {
-			f.Hint += ". --key gives a new table its primary key only with --upsert, or in weft sync"
+			f.Hint, f.Advice = remedy.Hint("%s. %s gives a new table its primary key only with %s, or in weft sync",
+				remedy.Of(f.Hint, f.Advice), remedy.Key.Named("updateKey"), remedy.Upsert).Fields()
 		}
 		found = append(found, f)
 	}
@@ -241,7 +243,7 @@ func OneEndpoint(endpoints []sqlconn.Endpoint, d plugins.Dialect) (sqlconn.Endpo
 
 // ErrorOf converts a finding to a fatal error.
 func ErrorOf(f plugins.Finding) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: f.Reason, Err: errors.New(f.Text), Hint: f.Hint}
+	return &plugins.Error{Class: plugins.Fatal, Reason: f.Reason, Err: errors.New(f.Text), Hint: f.Hint, Advice: f.Advice}
 }
 
 // ofConnection removes a server named outside connection, which FlinkX and DataX ignore. In a

@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -58,8 +59,8 @@ func (c causeOfCopy) Is(target error) bool { return errors.Is(c.original, target
 func (c causeOfCopy) As(target any) bool   { return errors.As(c.original, target) }
 
 // Fatal returns an error that no retry cures. If op is empty, the caller adds it.
-func Fatal(op string, reason plugins.Reason, hint, format string, args ...any) error {
-	return ErrorClass{plugins.Fatal, reason, hint}.Wrap(op, fmt.Errorf(format, args...))
+func Fatal[H remedy.Text](op string, reason plugins.Reason, hint H, format string, args ...any) error {
+	return remedy.Attach(remedy.AsAdvice(hint), ErrorClass{Class: plugins.Fatal, Reason: reason}.Wrap(op, fmt.Errorf(format, args...)))
 }
 
 // TimeoutError names the timeout that has expired, so that the user knows which setting to raise.

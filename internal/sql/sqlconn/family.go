@@ -1,6 +1,9 @@
 package sqlconn
 
-import "github.com/weft-hadoop/weft/plugins"
+import (
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/plugins"
+)
 
 // Family is a relative of a plugin's system: another product with the same protocol. The zero value is the system itself.
 type Family struct {
@@ -18,7 +21,7 @@ func (f Family) CheckLog() error {
 	if !f.IsRelative() {
 		return nil
 	}
-	return Fatal("read the log", plugins.ReasonConfig, "use weft sync without --by log, which compares the tables",
+	return Fatal("read the log", plugins.ReasonConfig, remedy.Hint("use weft sync without %s, which compares the tables", remedy.By.To("log")),
 		"the server is %s, whose log is not known to have every change", f.Name)
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -178,9 +179,10 @@ func (c Checkpoints) Begin(ctx context.Context, conn Conn, planned time.Time, o 
 		case r.RunRecord().Planned == name:
 			return nil
 		case r.Generation > 0: // it was fenced: attempts may have written
-			return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged,
-				Err:  fmt.Errorf("%s has checkpoints of an earlier run with this id, planned at %s: rows of it may be in the target", c.Table, r.RunRecord().Planned),
-				Hint: "nothing was changed; look at the target, then submit the job under a new --run-id, or under this one with --give-up " + c.Run}
+			return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged,
+				Err: fmt.Errorf("%s has checkpoints of an earlier run with this id, planned at %s: rows of it may be in the target", c.Table, r.RunRecord().Planned)}).
+				WithAdvice(remedy.Hint("%s; look at the target, then submit the job %s, or under this one with %s",
+					remedy.NothingChanged, remedy.Resubmit, remedy.GiveUp.To(c.Run)))
 		}
 		_, err = conn.Exec(ctx, c.expand("UPDATE {} SET {sequence} = 0, {manifest} = ? WHERE {run} = ? AND {split} = ?"), text, c.Run, runSplit)
 		return err
@@ -267,8 +269,9 @@ func (c Checkpoints) complete(ctx context.Context, conn Conn, units []plugins.Ma
 
 // missingUnitsError returns the error for a target that lacks accepted units.
 func missingUnitsError(format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonGone, Err: fmt.Errorf(format, args...),
-		Hint: "the target was restored or its checkpoints were removed while the run was away; start a new run after checking the target"}
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonGone, Err: fmt.Errorf(format, args...)}).
+		WithAdvice(remedy.Hint("the target was restored or its checkpoints were removed while the run was away; %s after checking the target",
+			remedy.NewRun))
 }
 
 // Checkpoints is the run's checkpoint table, beside the target.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -47,7 +48,7 @@ func (db *Database) dial(ctx context.Context) (Session, error) {
 				return s, nil
 			}
 			if first == nil {
-				first = db.System.WrapError("connect to "+address, err)
+				first = fault.Connecting(db.System.WrapError("connect to "+address, err))
 			}
 			if ctx.Err() != nil {
 				return nil, first

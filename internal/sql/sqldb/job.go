@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -87,8 +88,8 @@ func (j *Job) AddsForeignKeys() bool {
 }
 
 // WithoutForeignKeysAdvice is for keys that hold only in the source, as between texts that it takes for equal.
-func (j *Job) WithoutForeignKeysAdvice() string {
-	return schemachange.WithoutKeys + " of table " + j.Target.Name + ", write --with key,notNull,indexes, and " + schemachange.RebuildHint(j.Setup.Migration)
+func (j *Job) WithoutForeignKeysAdvice() plugins.Advice {
+	return schemachange.WithoutKeysHint(j.Target.Name, j.Setup.Migration)
 }
 
 // TargetOf returns the table of another writer, if a foreign key can reach it.
@@ -130,11 +131,11 @@ func (j *Job) IsNativeJob() bool {
 func (j *Job) Quoted(t sqlconn.Table) string { return t.Quoted(j.System.Quotes) }
 
 // LostConstraintAdvice says what to do about a constraint that has refused rows. weft drops only those that it has made.
-func (j *Job) LostConstraintAdvice() string {
+func (j *Job) LostConstraintAdvice() plugins.Advice {
 	if j.System.Rebuilder == nil || !j.Setup.Migration.HasAllRows {
-		return "If the source no longer has this constraint, drop it in the target"
+		return remedy.Hint("If the source no longer has this constraint, drop it in the target")
 	}
-	return "If the source no longer has this constraint, drop it in the target, or " + schemachange.RebuildHint(j.Setup.Migration)
+	return remedy.Hint("If the source no longer has this constraint, drop it in the target, or %s", schemachange.RebuildHint(j.Setup.Migration))
 }
 
 // MayRefill reports whether the staged rows can be inserted into the target, in place of a swap of tables.

@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -282,7 +283,8 @@ func (tr Triggers) SuspendShared(ctx context.Context, isOwn bool, confirm func(c
 		tr.TakeOverRun(ctx, tr.session) // the tag tells other copies that this one is alive
 		tr.hasSuspendedTriggers = true
 		tr.Setup.Log.Warn("suspending in the target until the copy ends, because the source has them too: "+TriggerNames(shared),
-			"hint", "they fire for no session meanwhile. After a kill, weft resume or the next copy into the table brings them back")
+			"hint", remedy.Hint("they fire for no session meanwhile. After a kill, %s or the next copy into the table brings them back",
+				remedy.Resume))
 	}
 	return tr.suspendNoted(ctx, notes, old)
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -172,5 +173,5 @@ func (db *Database) ValidateKeys(ctx context.Context) (err error) {
 		return db.ForgetSuspensions(ctx, notes)
 	})
 	return WithHint(db.System.WrapError("validate the foreign keys of "+db.Target.String(), err),
-		"all rows are in the table. If some refer to missing rows, correct them or add those, then weft resume "+db.Setup.Run)
+		remedy.Hint("all rows are in the table. If some refer to missing rows, correct them or add those, then %s", remedy.Resume.Of(db.Setup.Run)))
 }

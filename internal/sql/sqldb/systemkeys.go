@@ -6,6 +6,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -70,16 +71,13 @@ type Parents struct {
 }
 
 // ReplaceHint says how to replace the rows of tables with foreign keys.
-func (p Parents) ReplaceHint() string {
+func (p Parents) ReplaceHint() plugins.Advice {
+	direct := remedy.Writer("mode", "direct")
 	if p.Unchecked == "" {
-		return `turn the foreign keys off, and use mode direct with a preSql that empties the table. For weft copy, add --writer mode=direct --writer 'preSql=DELETE FROM @table'`
+		return remedy.Hint("turn the foreign keys off, and add %s %s", direct, remedy.Writer("preSql", "DELETE FROM @table"))
 	}
-	hint := fmt.Sprintf(`to replace the rows of such tables, give the writer "mode": "direct", "session": [%q] and "preSql": [%q]. `+
-		`For weft copy, add --writer mode=direct --writer 'session=%[1]s' --writer 'preSql=%[2]s'`, p.Unchecked, p.Empty)
-	if p.Unprivileged != "" {
-		hint += ". " + p.Unprivileged
-	}
-	return hint
+	hint := remedy.Hint("to replace the rows of such tables, add %s %s %s", direct, remedy.Writer("session", p.Unchecked), remedy.Writer("preSql", p.Empty))
+	return remedy.Join(". ", hint, remedy.AsAdvice(p.Unprivileged))
 }
 
 // Suspender has the SQL with which the owner of a table suspends its foreign keys. A system either drops a key and

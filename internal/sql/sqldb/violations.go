@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -27,7 +28,7 @@ func (v Violations) Err() error {
 	}
 	all := &plugins.Error{Class: plugins.Fatal, Err: errors.New(strings.Join(slices.Compact(texts), "; "))}
 	if first, ok := errors.AsType[*plugins.Error](v[0]); ok {
-		all.Reason, all.Hint = first.Reason, first.Hint
+		all.Reason, all.Hint, all.Advice = first.Reason, first.Hint, first.Advice
 	}
 	return all
 }
@@ -62,9 +63,9 @@ func (system *System) IsViolation(failure error) bool {
 }
 
 // WithHint replaces the hint of an error that a retry does not end.
-func WithHint(err error, hint string) error {
+func WithHint[H remedy.Text](err error, hint H) error {
 	if classed, ok := errors.AsType[*plugins.Error](err); ok && classed.Class != plugins.Transient {
-		classed.Hint = hint
+		classed.WithAdvice(remedy.AsAdvice(hint))
 	}
 	return err
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltranslate"
 	"github.com/weft-hadoop/weft/internal/support/omission"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -102,13 +103,22 @@ func Failed(found []plugins.Finding) bool {
 	return slices.ContainsFunc(found, func(f plugins.Finding) bool { return f.Severity == plugins.Fail })
 }
 
+// NotCopied returns the warning that a table is created without one of its objects. subject names it, such as "index by_name".
+func NotCopied(hint, subject, format string, args ...any) plugins.Finding {
+	why := fmt.Sprintf(format, args...)
+	f := Warning(hint, "%s is not copied: %s", subject, why)
+	f.Subject, f.Detail = subject, why
+	return f
+}
+
 // Warning returns a finding about something that a created table lacks.
-func Warning(hint, format string, args ...any) plugins.Finding {
-	return plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonSchema, Text: fmt.Sprintf(format, args...), Hint: hint}
+func Warning[H remedy.Text](hint H, format string, args ...any) plugins.Finding {
+	return plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonSchema,
+		Text: fmt.Sprintf(format, args...)}.WithAdvice(remedy.AsAdvice(hint))
 }
 
 // Failure returns a finding about a table that cannot be created or changed.
-func Failure(hint, format string, args ...any) plugins.Finding {
+func Failure[H remedy.Text](hint H, format string, args ...any) plugins.Finding {
 	f := Warning(hint, format, args...)
 	f.Severity = plugins.Fail
 	return f
@@ -411,7 +421,7 @@ func (d *designer) addIndexes() {
 			continue
 		}
 		if index.Method != "" && !d.sameSystem {
-			d.report(Warning("", "index %s is not copied: the target has no index of the kind %s", index.Name, index.Method))
+			d.report(NotCopied("", "index "+index.Name, "the target has no index of the kind %s", index.Method))
 			continue
 		}
 		index.Columns = slices.Clone(index.Columns)
@@ -437,7 +447,7 @@ func (d *designer) removePrefixes(index *plugins.Index) bool {
 			continue
 		}
 		if d.mayExceedIndex(*index, d.table.Column(c.Name)) {
-			d.report(Warning("", "index %s is not copied: it has the first %d characters of %s, and the target indexes only whole values", index.Name, c.Prefix, c.Name))
+			d.report(NotCopied("", "index "+index.Name, "it has the first %d characters of %s, and the target indexes only whole values", c.Prefix, c.Name))
 			return false
 		}
 		if index.Columns[i].Prefix = 0; index.Unique {
@@ -476,7 +486,7 @@ func (d *designer) reportOmitted() {
 		if losesPart || losesType || o.Kind == omission.Column {
 			severity = plugins.Warn
 		}
-		d.report(plugins.Finding{Severity: severity, Text: "not copied: " + o.Text})
+		d.report(plugins.Finding{Severity: severity, Text: "not copied: " + o.Text, Subject: omission.Subject(o), Detail: o.Why})
 	}
 }
 

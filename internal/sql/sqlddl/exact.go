@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -67,7 +68,7 @@ func (d *designer) shape(ctx context.Context, query Query) error {
 		isFolded = isFolded || d.Listed == nil && t.Columns[i].Name != d.Columns[i].Name
 	}
 	if isFolded {
-		d.report(Warning("--writer names=keep keeps them", "names of the table lose the upper case that they have in the source"))
+		d.report(Warning(remedy.Hint("%s keeps them", remedy.Writer("names", "keep")), "names of the table lose the upper case that they have in the source"))
 	}
 	found, err := d.dialect.(Shaper).Shape(ctx, query, t, &d.source)
 	d.report(found...)

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -106,9 +107,9 @@ func refuseOtherGeneration(r schemachange.Request, old, next, have *Table) error
 	for _, c := range next.Columns {
 		was, stored := old.Column(c.Name), have.Column(c.Name)
 		if was != nil && was.Generated != nil && stored != nil && stored.Generated != nil && generationOf(*was) != generationOf(c) {
-			return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema,
-				Err:  fmt.Errorf("the source no longer fits %s: the table computes column %q, and the source has other values there", r.Name, c.Name),
-				Hint: "make it a plain column in the target, or let a sync or a copy with --replace rebuild the table"}
+			return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema,
+				Err: fmt.Errorf("the source no longer fits %s: the table computes column %q, and the source has other values there", r.Name, c.Name)}).
+				WithAdvice(remedy.Hint("make it a plain column in the target, or let a sync or a copy with %s rebuild the table", remedy.Replace.Named("mode").To("staging")))
 		}
 	}
 	return nil

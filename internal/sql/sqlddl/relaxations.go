@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -39,7 +40,7 @@ const (
 )
 
 // RelaxationHint follows each warning about a relaxation.
-const RelaxationHint = "all rows arrive without it. When the source has no such row any more, --rebuild brings it back"
+var RelaxationHint = remedy.Hint("all rows arrive without it. When the source has no such row any more, %s brings it back", remedy.Rebuild)
 
 // String says what the table lacks, and why.
 func (c Relaxation) String() string {

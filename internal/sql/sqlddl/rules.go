@@ -249,7 +249,7 @@ func (d *designer) addRule(r Rule) {
 	case hasTwin && (why != "" || !d.mayRenew() && slices.ContainsFunc(d.Known.design().Indexes, isPlainTwin)):
 	case why != "":
 		omission.Remove(&d.source, r.omissionKind(), sourceName)
-		d.report(Warning("", "%s is not copied: %s", subject, why))
+		d.report(NotCopied("", subject, "%s", why))
 	default:
 		omission.Remove(&d.source, r.omissionKind(), sourceName)
 		d.table.Indexes = slices.DeleteFunc(d.table.Indexes, isPlainTwin)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -83,7 +84,8 @@ func (s *Settings) Validate() (found []plugins.Finding) {
 			Text: "the list replaces the default, so a created table gets no primary key"})
 	}
 	if s.With(WithGrants) && !s.With(WithSchema) {
-		found = append(found, plugins.Misconfigured("createWith", "grants copies owners and privileges only together with schema", `add "schema", as in --with schema,grants`))
+		found = append(found, plugins.Misconfigured("createWith", "grants copies owners and privileges only together with schema", "").
+			WithAdvice(remedy.Hint(`add "schema", as in %s`, remedy.With.To("schema,grants"))))
 	}
 	if s.SchemaChange != "" {
 		found = append(found, sqlconn.OneOf("schemaChange", s.SchemaChange, ChangeAdd, ChangeFail, ChangeIgnore)...)

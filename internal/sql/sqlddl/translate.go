@@ -39,9 +39,6 @@ type TypeCreator interface {
 	CreateTypes(ctx context.Context, query Query, t *Table) ([]string, error)
 }
 
-// NotTranslated stands between the subject and the reason in the warning about a part that is not translated.
-const NotTranslated = " is not translated: "
-
 // translateTypes begins the translation with the enums, and precedes chooseTypes. A column that is an enum stays one, also
 // in a later run without createWith schema.
 func (d *designer) translateTypes(ctx context.Context, query Query) error {
@@ -101,7 +98,9 @@ func (d *designer) translateEnum(ctx context.Context, query Query, dialect Trans
 }
 
 func (d *designer) refuseTranslation(subject, why string) {
-	d.report(Warning("", "%s%s%s", subject, NotTranslated, why))
+	f := Warning("", "%s is not translated: %s", subject, why)
+	f.Subject, f.Detail = subject, why
+	d.report(f)
 }
 
 // refuseRule reports why a check or an index is not translated. That warning takes the place of the omission.

@@ -8,6 +8,8 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -86,7 +88,7 @@ func (r *Reader) IsTableMissing(err error) bool { return r.system.Writes.IsTable
 func (r *Reader) DescribeServer(ctx context.Context, endpoint int) (string, error) {
 	t := r.Job.Endpoints[endpoint].Targets[0]
 	text, err := r.system.DescribeServer(ctx, r.QueryFunc(endpoint), t)
-	return text, r.WrapError("connect to "+t.Addresses[0], err)
+	return text, fault.Connecting(r.WrapError("connect to "+t.Addresses[0], err))
 }
 
 // ListTables implements sqlread.Querier.
@@ -169,8 +171,9 @@ func (r *Reader) BeginSplit(ctx context.Context, s sqlread.Split) error {
 	}
 	now, former, err := r.tableVersion(ctx, s)
 	if err == nil && now != s.TableVersion && former != s.TableVersion {
-		err = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Hint: "start a new run; a table with a primary key has no such limit",
-			Err: errors.New("the database was reorganised after the run was planned: its rows may have new places, by which the table was split")}
+		err = (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged,
+			Err: errors.New("the database was reorganised after the run was planned: its rows may have new places, by which the table was split")}).
+			WithAdvice(remedy.Hint("%s; a table with a primary key has no such limit", remedy.NewRun))
 	}
 	return err
 }

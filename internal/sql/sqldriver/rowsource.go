@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -79,7 +80,7 @@ func (s *rowSource) connect(ctx context.Context, endpoint int) (*conn, error) {
 		}
 		s.login = login
 		c, err := s.dial(ctx, t, login)
-		return c, s.system.Writes.WrapError("connect to "+address, err)
+		return c, fault.Connecting(s.system.Writes.WrapError("connect to "+address, err))
 	})
 	if err == nil {
 		s.conns[endpoint] = c

@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -127,8 +128,9 @@ func (cr creator) checkCreated(ctx context.Context, design *sqlddl.Table) error 
 	if slices.EqualFunc(have.Columns, design.Columns, sameColumn) && slices.Equal(have.Key, design.Key) && sqlddl.Holds(cr.Dialect, have, design) {
 		return nil
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Hint: "nothing was written; start a new run",
-		Err: errors.New("somebody else has created it with other columns since the run was planned")}
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged,
+		Err: errors.New("somebody else has created it with other columns since the run was planned")}).
+		WithAdvice(remedy.Hint("nothing was written; %s", remedy.NewRun))
 }
 
 // The operations of a commit plan for a table that weft has created.

@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -71,9 +72,9 @@ func (cr creator) planForeignKeys(ctx context.Context, design *sqlddl.Table) (fo
 		case isThere:
 			kept = append(kept, own)
 		case cr.Setup.Table == "":
-			found = append(found, sqlddl.Warning("copy that table first, or both in one job", "foreign key %s is not copied: the target has no table %s", k.Name, other))
+			found = append(found, sqlddl.NotCopied("copy that table first, or both in one job", "foreign key "+k.Name, "the target has no table %s", other))
 		default:
-			found = append(found, sqlddl.Warning("copy both tables in one run", "foreign key %s is not copied: the run does not copy table %s into this database", k.Name, own.Table))
+			found = append(found, sqlddl.NotCopied("copy both tables in one run", "foreign key "+k.Name, "the run does not copy table %s into this database", own.Table))
 		}
 	}
 	design.ForeignKeys = kept
@@ -104,7 +105,7 @@ func (cr creator) addKeysToOtherTables(ctx context.Context, p *Plan, writerOf fu
 		classed.Hint = "all rows are in the table. If some refer to missing rows, delete them or add those, and resume the run. " +
 			"consistency snapshot reads all tables as of one moment"
 		if cr.Setup.Migration.HasAllRows {
-			classed.Hint += ". " + cr.WithoutForeignKeysAdvice()
+			classed.WithAdvice(remedy.Hint("%s. %s", classed.Hint, cr.WithoutForeignKeysAdvice()))
 		}
 	}
 	return err
@@ -170,13 +171,14 @@ func (cr creator) missingForeignKeys(ctx context.Context, keys []plugins.Foreign
 				"refers", k.Table, "hint", "add key and indexes to createWith")
 		case cr.hasLargeColumn(have, k.Columns) || cr.hasLargeColumn(other, k.References):
 			cr.Setup.Log.Warn("a foreign key is not copied: one of its columns has a type for long values, which no key can have", "table", cr.Target.String(), "key", k.Name,
-				"refers", k.Table, "hint", "if the source has no such values, --rebuild gives that table a shorter type")
+				"refers", k.Table, "hint", remedy.Hint("if the source has no such values, %s gives that table a shorter type", remedy.Rebuild))
 		case joinsCustomTypeToText(have, other, k):
 			cr.Setup.Log.Warn("a foreign key is not copied: one of its tables has text in place of the type of the source", "table", cr.Target.String(), "key", k.Name,
-				"refers", k.Table, "hint", "--rebuild gives that table the type")
+				"refers", k.Table, "hint", remedy.Hint("%s gives that table the type", remedy.Rebuild))
 		case cr.joinsUnlikeDecimals(have, other, k):
 			cr.Setup.Log.Warn("a foreign key is not copied: its numbers have different types in the two tables", "table", cr.Target.String(), "key", k.Name,
-				"refers", k.Table, "hint", "the next run adds it if it can widen the column to the type of its parent. Otherwise give both columns one type with --type")
+				"refers", k.Table, "hint", remedy.Hint("the next run adds it if it can widen the column to the type of its parent. Otherwise give both columns one type with %s",
+					remedy.Type))
 		default:
 			missing = append(missing, k)
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -95,7 +96,7 @@ func (cr creator) refuseTakenColumns(ctx context.Context, p *Plan, have *sqlddl.
 			return cr.System.WrapError("read table "+cr.Target.String(), err)
 		}
 		if len(values) > 0 {
-			return sqlconn.Fatal("", plugins.ReasonLoss, "rename your column. To overwrite it, "+schemachange.RebuildHint(cr.Setup.Migration),
+			return sqlconn.Fatal("", plugins.ReasonLoss, remedy.Hint("rename your column. To overwrite it, %s", schemachange.RebuildHint(cr.Setup.Migration)),
 				"the source has a new column %q, but table %s has your values under that name", c.Name, cr.Target)
 		}
 	}

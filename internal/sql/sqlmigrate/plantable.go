@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -156,7 +157,8 @@ func (cr creator) noteForeignTable() []plugins.Finding {
 func (cr creator) planCreation(ctx context.Context, p *Plan, place sqlddl.Place) (*sqldb.Table, []plugins.Finding, error) {
 	design := p.Design
 	if cr.Config.Writes() != sqlconfig.Insert && len(design.Key) == 0 {
-		return nil, []plugins.Finding{sqlddl.Failure("name the columns of the key in updateKey, or use writeMode insert",
+		return nil, []plugins.Finding{sqlddl.Failure(remedy.JobHint("name the columns of the key in %s, or leave %s out",
+			remedy.Key.Named("updateKey"), remedy.Upsert),
 			"table %s would be created without a key, by which %s could find rows", cr.Target, cr.Config.Writes())}, nil
 	}
 	found, err := cr.planForeignKeys(ctx, design)
@@ -202,11 +204,11 @@ func (cr creator) checkOtherSpelling(ctx context.Context) []plugins.Finding {
 	if err != nil || place.Identity == "" { // the next query reports a lost connection
 		return nil
 	}
-	report := sqlddl.Warning
+	report := sqlddl.Warning[plugins.Advice]
 	if cr.Config.Syncs() {
-		report = sqlddl.Failure
+		report = sqlddl.Failure[plugins.Advice]
 	}
-	return []plugins.Finding{report("--writer names=keep writes to the existing table, and names=target creates the other",
+	return []plugins.Finding{report(remedy.Hint("%s writes to the existing table, and names=target creates the other", remedy.Writer("names", "keep")),
 		"the run would create table %q, although the target has %q", cr.Target.Name, source.Name)}
 }
 

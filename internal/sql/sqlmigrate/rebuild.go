@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -95,7 +96,7 @@ func (m *Migrator) RefuseLoss(what, why string) error {
 		m.Setup.Log.Warn(fmt.Sprintf("the rebuilt table does not keep %s: %s", what, why))
 		return nil
 	}
-	return sqlconn.Fatal("", plugins.ReasonLoss, "the table is as it was. To go on without that, "+schemachange.RebuildHint(m.Setup.Migration),
+	return sqlconn.Fatal("", plugins.ReasonLoss, remedy.Hint("the table is as it was. To go on without that, %s", schemachange.RebuildHint(m.Setup.Migration)),
 		"table %s must be rebuilt, because %s. That cannot keep %s: %s", m.Target, m.Plan.Migration.WhyRebuilt, what, why)
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -90,11 +91,12 @@ func (j Job) checkKey(key string, s Split, t Table) []plugins.Finding {
 	case len(names) == 0 && t.Rows >= 0 && t.Rows < fewRows:
 		found[0].Text += ", read as one split"
 	case len(names) == 0:
-		hint := "name an indexed column in splitPk"
+		hint := remedy.JobHint("name an indexed column in %s", remedy.Reader("splitPk", ""))
 		if j.BlockRange != nil {
-			hint += ", or use consistency: snapshot"
+			hint = remedy.Hint("%s, or use consistency: snapshot", hint)
 		}
-		warn(key, "there is no primary key, and no unique one without NULLs; the table is read as one split, which starts again after a failure", hint)
+		warn(key, "there is no primary key, and no unique one without NULLs; the table is read as one split, which starts again after a failure", "")
+		found[len(found)-1] = found[len(found)-1].WithAdvice(hint)
 	case !k.Indexed:
 		warn("splitPk", "no index begins with "+names[0]+"; every split scans the whole table", "split by an indexed column, or use one channel")
 	case k.Ordered:

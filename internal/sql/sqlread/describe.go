@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -205,7 +206,7 @@ func (r *Reader) explainMissing(ctx context.Context, s Split, err error) error {
 	if classed.Class == plugins.Fatal && classed.Reason != plugins.ReasonAuth && r.worksWithoutCondition(ctx, s) {
 		classed.Hint = cmp.Or(classed.Hint, "correct the condition")
 		if r.Setup.Table != "" {
-			classed.Hint = "--where applies to every table, and --table-where 'TABLE:CONDITION' to one; in a job file, give the reader of a rule its own where"
+			classed.Hint, classed.Advice = remedy.Hint("%s applies to every table, and %s to one", remedy.Where, remedy.TableWhere.To("TABLE:CONDITION")).Fields()
 		}
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -205,7 +206,8 @@ func (j Job) refuseMisordered(ctx context.Context, q Querier, s Split, increment
 			return err
 		}
 		if row != nil {
-			return sqlconn.Fatal("", plugins.ReasonPosition, fmt.Sprintf("nothing was changed; rewrite the later times in the spelling of %q, and leave the others as they are", end),
+			return sqlconn.Fatal("", plugins.ReasonPosition, remedy.Hint("%s; rewrite the later times in the spelling of %q, and leave the others as they are",
+				remedy.NothingChanged, end),
 				"the column has times in several spellings: %q is later than %q, but sorts before it", firstCell(row), end)
 		}
 	}

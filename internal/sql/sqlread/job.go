@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -36,7 +37,7 @@ type Job struct {
 func NewJob(c *Config, s SQL, setup plugins.Setup, endpoints []sqlconn.Endpoint, found []plugins.Finding) (Job, error) {
 	for _, f := range found {
 		if f.Severity == plugins.Fail {
-			return Job{}, sqlconn.Fatal("", plugins.ReasonConfig, f.Hint, "%s: %s", f.Key, f.Text)
+			return Job{}, sqlconn.Fatal("", plugins.ReasonConfig, remedy.OfFinding(f), "%s: %s", f.Key, f.Text)
 		}
 	}
 	if old := setup.Dialect == plugins.DialectFlinkX || setup.Dialect == plugins.DialectDataX; old && len(endpoints) > 1 {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -41,7 +42,7 @@ func (c *Config) ForListing() Config {
 func ListTables(ctx context.Context, newReader func(plugins.Config, plugins.Setup) (plugins.Reader, error), c plugins.Config, setup plugins.Setup, schema string) (list []plugins.Table, err error) {
 	for _, f := range c.Validate() {
 		if f.Severity == plugins.Fail {
-			return nil, sqlconn.Fatal("list tables", plugins.ReasonConfig, f.Hint, "%s: %s", f.Key, f.Text)
+			return nil, sqlconn.Fatal("list tables", plugins.ReasonConfig, remedy.OfFinding(f), "%s: %s", f.Key, f.Text)
 		}
 	}
 	reader, err := newReader(c, setup)

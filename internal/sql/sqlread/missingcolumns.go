@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -14,7 +15,7 @@ import (
 // to the query.
 func (j Job) CheckNames(columns []TableColumn) error {
 	for _, f := range j.missingColumns(columns) {
-		return sqlconn.Fatal("", f.Reason, f.Hint, "%s: %s", f.Key, f.Text)
+		return sqlconn.Fatal("", f.Reason, remedy.OfFinding(f), "%s: %s", f.Key, f.Text)
 	}
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -32,7 +33,9 @@ func AwaitReplica(ctx context.Context, setup plugins.Setup, limit time.Duration,
 }
 
 func replicaLagError(run, what string) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonBehind,
-		Hint: fmt.Sprintf("what was accepted is kept: weft resume %s goes on when the server has caught up; if it never will, --from-scratch moves what it has now, and --consistency none reads the rest as it is", run),
-		Err:  fmt.Errorf("the server lacks %s, which was there when the run was planned: is it a replica that lags behind?", what)}
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonBehind,
+		Err: fmt.Errorf("the server lacks %s, which was there when the run was planned: is it a replica that lags behind?", what)}).
+		WithAdvice(remedy.Hint("what was accepted is kept: %s goes on when the server has caught up; "+
+			"if it never will, %s moves what it has now, and %s reads the rest as it is",
+			remedy.Resume.Of(run), remedy.FromScratch, remedy.Consistency.To("none")))
 }

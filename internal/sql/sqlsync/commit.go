@@ -8,6 +8,7 @@ import (
 	"io/fs"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -112,9 +113,9 @@ func (sy *Syncer) explainConstraint(failure error) error {
 		return failure
 	}
 	if sy.System.IsViolation(failure) {
-		classed.Hint = "the table has its old rows. " + sy.LostConstraintAdvice()
+		classed.WithAdvice(remedy.Hint("the table has its old rows. %s", sy.LostConstraintAdvice()))
 		if advice := sy.writer.RepeatedMaskAdvice(nil, failure.Error()); advice != "" {
-			classed.Hint = "the table has its old rows. " + advice
+			classed.WithAdvice(remedy.Hint("the table has its old rows. %s", advice))
 		}
 	}
 	return failure

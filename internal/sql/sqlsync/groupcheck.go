@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -205,28 +206,28 @@ func (g *group) violationsError() error {
 		case g.MayGrow && (l.from == nil || l.to == nil):
 			return plugins.ErrGroupIncomplete
 		case l.mustHold():
-			found = append(found, &plugins.Error{Class: plugins.Fatal,
-				Hint: l.hint(),
-				Err:  fmt.Errorf("a row of %s violates the foreign key %s: %s lacks its parent (%v)", l.Child, l.Name, l.Parent, l.unmended)})
+			found = append(found, (&plugins.Error{Class: plugins.Fatal,
+				Err: fmt.Errorf("a row of %s violates the foreign key %s: %s lacks its parent (%v)", l.Child, l.Name, l.Parent, l.unmended)}).
+				WithAdvice(l.hint()))
 		}
 	}
 	return found.Err()
 }
 
 // hint says what can mend a violated key.
-func (l *groupKey) hint() string {
-	outdated := ". " + cmp.Or(l.from, l.to).syncer.LostConstraintAdvice()
+func (l *groupKey) hint() plugins.Advice {
+	outdated := cmp.Or(l.from, l.to).syncer.LostConstraintAdvice()
 	switch {
 	case l.from == nil || l.to == nil:
-		return oldRowsHint + ", or correct the rows of the child" + outdated
+		return remedy.Hint("%s, or correct the rows of the child. %s", oldRowsHint, outdated)
 	case !l.from.syncer.Config.Sync.Removes():
-		return "the table has its old rows. A marked or kept row needs its parent too: delete it in the target, " +
-			"or set its key to NULL" + outdated
+		return remedy.Hint("the table has its old rows. A marked or kept row needs its parent too: delete it in the target, "+
+			"or set its key to NULL. %s", outdated)
 	}
-	advice := "the table has its old rows. Look for orphans in the source, for a filter or a dirty row that leaves out " +
-		"their parent, and for texts that only the source takes for equal" + outdated
+	advice := remedy.Hint("the table has its old rows. Look for orphans in the source, for a filter or a dirty row that leaves out "+
+		"their parent, and for texts that only the source takes for equal. %s", outdated)
 	if child := l.from.syncer; child.AddsForeignKeys() && child.Setup.Migration.HasAllRows {
-		advice += ". " + child.WithoutForeignKeysAdvice()
+		advice = remedy.Join(". ", advice, child.WithoutForeignKeysAdvice())
 	}
 	return advice
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -20,7 +21,7 @@ import (
 func (sy *Syncer) planKeyless(ctx context.Context, t *sqldb.Table, why string) (note plugins.Finding, _ error) {
 	merger := sy.System.Merger
 	if merger == nil || merger.Content == nil {
-		return syncNote("replaces all rows of %s, because %s", t, why), nil
+		return syncNote(rowsync.NoteReplaces, "replaces all rows of %s, because %s", t, why), nil
 	}
 	if merger.HasContent != nil {
 		c, err := sy.db.Connect(ctx)
@@ -32,11 +33,11 @@ func (sy *Syncer) planKeyless(ctx context.Context, t *sqldb.Table, why string) (
 			return note, sy.System.WrapError("look up the version of the server", err)
 		}
 		if !isExact {
-			return syncNote("replaces all rows of %s, because %s, and this server cannot compare all its types", t, why), nil
+			return syncNote(rowsync.NoteReplaces, "replaces all rows of %s, because %s, and this server cannot compare all its types", t, why), nil
 		}
 	}
 	sy.migrator.Plan.ComparesContents = true
-	return syncNote("compares the whole rows of %s, because %s", t, why), nil
+	return syncNote(rowsync.NoteCompares, "compares the whole rows of %s, because %s", t, why), nil
 }
 
 // content returns the expression for the content of a row.

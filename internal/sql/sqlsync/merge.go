@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -271,7 +272,7 @@ func (m merge) withoutIdentity(ctx context.Context, columns []string) ([]string,
 	}
 	changed, err := sqldb.QueryNumber(ctx, m.session, "SELECT COUNT(*) FROM "+m.staging+" s JOIN "+m.into+" t ON "+m.sameKey+" WHERE t."+identity+" <> s."+identity)
 	if changed > 0 {
-		return nil, sqlconn.Fatal("", plugins.ReasonSchema, "give that column a unique key and name it in --key, or leave it out",
+		return nil, sqlconn.Fatal("", plugins.ReasonSchema, remedy.Hint("give that column a unique key and name it in %s, or leave it out", remedy.Key.Named("updateKey")),
 			"the server cannot update the identity column %s, which differs in %d of the rows", identity, changed)
 	}
 	return slices.Concat(columns[:at], columns[at+1:]), err

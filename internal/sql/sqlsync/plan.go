@@ -9,6 +9,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/omission"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -24,26 +26,27 @@ func (sy *Syncer) PlanComparison(ctx context.Context, t *sqldb.Table, target []p
 	sy.migrator.Plan.Written = target
 	switch {
 	case len(sy.Config.KeyColumns()) > 0 && sqldb.KeyOf(sqldb.KeyNamed(t.Keys, sy.Config.KeyColumns()), target) == nil:
-		return []plugins.Finding{sqlddl.Failure("name a key that the table has. To give it this one, "+schemachange.RebuildHint(sy.Setup.Migration),
+		return []plugins.Finding{sqlddl.Failure(remedy.Hint("name a key that the table has. To give it this one, %s", schemachange.RebuildHint(sy.Setup.Migration)),
 			"(%s) is no unique key of table %s that the job writes", strings.Join(sy.Config.KeyColumns(), ", "), t)}, nil
 	case key == nil && !sy.Config.Sync.Removes():
-		return []plugins.Finding{sqlddl.Failure("sync this table on its own, with --key or with --deletes apply",
+		return []plugins.Finding{sqlddl.Failure(remedy.Hint("sync this table on its own, with %s or with %s",
+			remedy.Key.Named("updateKey"), remedy.Deletes.To("apply")),
 			"a sync cannot %s the deleted rows of table %s, because %s", sy.Config.Sync.Deletes, t, why)}, nil
 	case mark != "" && !slices.ContainsFunc(target, isMark):
 		return []plugins.Finding{sqlddl.Failure("add that column in a transform, as cast(null as timestamp)",
 			"deletes are marked in %q, but the job writes no such column of times that takes NULL", mark)}, nil
 	case sy.migrator.Plan.Rebuilds():
 		sy.newKey = key
-		return []plugins.Finding{syncNote("table %s is rebuilt, because %s", t, sy.migrator.Plan.Migration.WhyRebuilt)}, nil
+		return []plugins.Finding{syncNote(plugins.ReasonUnknown, "table %s is rebuilt, because %s", t, sy.migrator.Plan.Migration.WhyRebuilt)}, nil
 	case sy.migrator.Plan.Creates:
 		sy.newKey = key
-		return []plugins.Finding{syncNote("creates %s, and loads all rows", t)}, nil
+		return []plugins.Finding{syncNote(rowsync.NoteCreates, "creates %s, and loads all rows", t)}, nil
 	case key == nil:
 		note, err := sy.planKeyless(ctx, t, why)
 		return append(slices.Concat(sy.warnOfOwnColumns(t, target), sy.checkGenerated(t, target)), note), err
 	}
 	sy.migrator.Plan.ComparedKey = key
-	found = append(slices.Concat(sy.writer.WarnOfDropped(t, target), sy.checkGenerated(t, target)), syncNote("compares the rows of %s by (%s)", t, strings.Join(key, ", ")))
+	found = append(slices.Concat(sy.writer.WarnOfDropped(t, target), sy.checkGenerated(t, target)), syncNote(rowsync.NoteCompares, "compares the rows of %s by (%s)", t, strings.Join(key, ", ")))
 	c, err := sy.db.Connect(ctx)
 	if err != nil {
 		return nil, err
@@ -55,8 +58,8 @@ func (sy *Syncer) PlanComparison(ctx context.Context, t *sqldb.Table, target []p
 	return append(found, triggers...), err
 }
 
-func syncNote(format string, args ...any) plugins.Finding {
-	return plugins.Finding{Severity: plugins.Note, Key: "mode", Text: fmt.Sprintf("the sync "+format, args...)}
+func syncNote(reason plugins.Reason, format string, args ...any) plugins.Finding {
+	return plugins.Finding{Severity: plugins.Note, Reason: reason, Key: "mode", Text: fmt.Sprintf("the sync "+format, args...)}
 }
 
 // chooseSyncKey returns the first unique key by which rows can be looked up, or else why there is none.
@@ -105,7 +108,7 @@ func (sy *Syncer) checkGenerated(t *sqldb.Table, target []plugins.Column) (found
 		c, _ := t.Column(written.Name)
 		isComputedInTarget := c.Generated && written.SourceType != sqldb.NotWritten
 		if isComputedInTarget && !omission.Has(sy.Setup.Definition, omission.Expression, sy.Setup.Columns[i].Name) {
-			found = append(found, sqlddl.Failure("make it a plain column, or leave it out with --drop",
+			found = append(found, sqlddl.Failure(remedy.Hint("make it a plain column, or leave it out with %s", remedy.Drop),
 				"table %s computes column %q, so it cannot get the values of the source", t, c.Name))
 		}
 	}
@@ -129,10 +132,10 @@ func (sy *Syncer) planTriggers(ctx context.Context, c sqldb.Conn, t *sqldb.Table
 		}
 	}
 	if len(shared) > 0 {
-		found = append(found, syncNote("suspends what the source has too, until the cut-over: %s", sqldb.TriggerNames(shared)))
+		found = append(found, syncNote(plugins.ReasonUnknown, "suspends what the source has too, until the cut-over: %s", sqldb.TriggerNames(shared)))
 	}
 	if len(own) > 0 {
-		found = append(found, sqlddl.Warning("weft diff shows whether it does. Leave out each table that the trigger fills, with --exclude",
+		found = append(found, sqlddl.Warning(remedy.Hint("weft diff shows whether it does. Leave out each table that the trigger fills, with %s", remedy.Exclude),
 			"%s %s may change the values that the sync writes into %s", own[0].Kind, own[0].Name, t))
 	}
 	return found, sy.System.WrapError("look for triggers", err)

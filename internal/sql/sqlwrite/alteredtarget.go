@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -26,7 +27,7 @@ func (w *Writer) approveTarget(ctx context.Context, s sqldb.Session, staged *sql
 		return err
 	}
 	if part != "" {
-		return sqlconn.Fatal("", plugins.ReasonSchema, "the table has its old rows. Remove that, then weft resume "+w.Setup.Run+", and add it again afterwards",
+		return sqlconn.Fatal("", plugins.ReasonSchema, remedy.Hint("the table has its old rows. Remove that, then %s, and add it again afterwards", remedy.Resume.Of(w.Setup.Run)),
 			"somebody has changed the table during the run: it has %s now, which could change the rows", part)
 	}
 	target, err := s.DescribeTable(ctx, w.Target)
@@ -64,8 +65,9 @@ func isWidened(was, now plugins.Column) bool {
 	return plainType().MatchString(was.SourceType) && plainType().MatchString(now.SourceType) && sqlddl.Covers(now, was)
 }
 
-func (w *Writer) alteredHint() string {
-	return fmt.Sprintf("the table has its old rows. Undo that change, and then weft resume %[1]s. Or start a run with a new id and --give-up %[1]s", w.Setup.Run)
+func (w *Writer) alteredHint() plugins.Advice {
+	return remedy.Hint("the table has its old rows. Undo that change, and then %s. Or start a run with a new id and %s",
+		remedy.Resume.Of(w.Setup.Run), remedy.GiveUp.To(w.Setup.Run))
 }
 
 // explainRefusedRow explains why the target refuses a row that its staging table has taken. It leaves out the server's

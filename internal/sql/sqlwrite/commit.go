@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlmigrate"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -153,13 +154,13 @@ func (w *Writer) Audit(ctx context.Context, units []plugins.Manifest) error {
 	if err != nil {
 		return err
 	}
-	hint := "start a new run after checking the target"
+	hint := remedy.Hint("%s after checking the target", remedy.NewRun)
 	if err = w.DB.Checkpoints().Audit(ctx, s, units); err == nil && w.IsStaged() {
-		hint = "start a new run: the rows loaded so far are gone"
+		hint = remedy.Hint("%s: the rows loaded so far are gone", remedy.NewRun)
 		_, err = s.Query(ctx, "SELECT 1 FROM "+w.Quoted(w.LoadTable())+" WHERE 1 = 0")
 	}
 	if w.System.IsTableMissing(err) {
-		err = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonGone, Err: err, Hint: hint}
+		err = (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonGone, Err: err}).WithAdvice(hint)
 	}
 	if err == nil {
 		err = w.checkRowsExist(ctx, s, units, true)
@@ -268,8 +269,8 @@ func (w *Writer) Apply(ctx context.Context, op plugins.Op) error {
 	err = w.System.WrapError(op.Label, w.apply(ctx, s, op.Do, d))
 	var classed *plugins.Error
 	if (op.Do == opPostSQL || op.Do == sqlmigrate.OpComplete) && errors.As(err, &classed) && classed.Class != plugins.Transient {
-		classed.Hint = fmt.Sprintf("all rows are in the table; fix the cause, then weft resume %[1]s. "+
-			"Or run it by hand, and give the next run of the job --give-up %[1]s", w.Setup.Run)
+		classed.Hint, classed.Advice = remedy.Hint("all rows are in the table; fix the cause, then %s. Or run it by hand, and give the next run of the job %s",
+			remedy.Resume.Of(w.Setup.Run), remedy.GiveUp.To(w.Setup.Run)).Fields()
 	}
 	return err
 }

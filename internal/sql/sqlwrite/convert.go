@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/readback"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -216,8 +217,9 @@ func checkColumnUnchanged(table string, planned, now plugins.Column, exists bool
 	if !exists {
 		found = "not there"
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Op: "open table " + table, Hint: "start a new run",
-		Err: fmt.Errorf("column %s was %s when the run was planned, and is %s now", planned.Name, planned.SourceType, found)}
+	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Op: "open table " + table,
+		Err: fmt.Errorf("column %s was %s when the run was planned, and is %s now", planned.Name, planned.SourceType, found)}).
+		WithAdvice(remedy.Hint("%s", remedy.NewRun))
 }
 
 // BlankIsNull reports whether blank text becomes NULL in non-text columns. The setting emptyAsNull

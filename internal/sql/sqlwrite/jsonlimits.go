@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/readback"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -49,7 +50,7 @@ func (cv *Converter) reportReplaced(b *plugins.Batch, row int, column string) {
 		return
 	}
 	cv.writer.Setup.Log.Warn(fmt.Sprintf(`column %q gets U+FFFD for \u0000 or half of a surrogate pair in %s, because queries of the whole table would fail`, column, cv.nameRow(b, row)),
-		"subject", "writer", "hint", fmt.Sprintf("correct the value in the source; or keep it as it is, with --type 'column %s=text'", column))
+		"subject", "writer", "hint", remedy.Hint("correct the value in the source; or keep it as it is, with %s", remedy.Type.To("column "+column+"=text")))
 }
 
 // nameRow names a row by the key of the source, if that has one.
@@ -151,6 +152,6 @@ func (cv *Converter) reportRoundedJSON(b *plugins.Batch, column int) {
 		}
 		cv.hasRounded = append(cv.hasRounded, column)
 		cv.writer.Setup.Log.Warn(fmt.Sprintf("column %q loses digits, because the server rounds the numbers in JSON to doubles, first in %s", c.Name, cv.nameRow(b, i)),
-			"subject", "writer", "hint", fmt.Sprintf("keep all digits with --type 'column %s=longtext'", c.Name))
+			"subject", "writer", "hint", remedy.Hint("keep all digits with %s", remedy.Type.To("column "+c.Name+"=longtext")))
 	}
 }

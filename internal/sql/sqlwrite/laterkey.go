@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -106,9 +107,10 @@ func (w *Writer) addStagedRows(ctx context.Context, s sqldb.Session) error {
 		return w.DB.MarkApplied(ctx, s)
 	})
 	if row, isRowError := w.System.RefusedRow(err); isRowError {
-		hint := fmt.Sprintf("the table has none of the rows of this run. If a later run has loaded it, this run is no longer needed, "+
-			"and weft clean removes its staging table. If the other rows are wrong, delete them, and then weft resume %[1]s. "+
-			"Or keep them, and start a run with a new id and --upsert --give-up %[1]s; in a job, writeMode upsert takes the place of --upsert", w.Setup.Run)
+		hint := remedy.Hint("the table has none of the rows of this run. "+
+			"If a later run has loaded it, this run is no longer needed, and weft clean removes its staging table. "+
+			"If the other rows are wrong, delete them, and then %s. Or keep them, and start a run with a new id and %s %s",
+			remedy.Resume.Of(w.Setup.Run), remedy.Upsert, remedy.GiveUp.To(w.Setup.Run))
 		return sqlconn.Fatal("", plugins.ReasonExists, hint, "somebody else has changed the table during the load, and now it refuses a row (%s)", row.Code)
 	}
 	return err

@@ -115,7 +115,7 @@ func (l *Load) RefuseFor(index int, err error) {
 		if e.Code == plugins.RowDuplicate {
 			e.Cause += ". If the source has moved this value while it was read, sync again"
 		}
-		e.Advice = l.writer.LostConstraintAdvice()
+		e.Advice = l.writer.LostConstraintAdvice().String()
 		e.Cause += ". " + e.Advice
 	}
 	e.Index = index

@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlmigrate"
 	"github.com/weft-hadoop/weft/internal/support/omission"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -23,7 +24,7 @@ func (m *Mapper) checkChildren(t *sqldb.Table) []plugins.Finding {
 	if !copiesIntoParent || !omission.HasKind(m.Setup.Definition, omission.ChildRows) {
 		return nil
 	}
-	return []plugins.Finding{sqlddl.Failure(`copy each table of the family on its own, the parent first, with --reader only=true; in a job, "only": true`,
+	return []plugins.Finding{sqlddl.Failure(remedy.Hint("copy each table of the family on its own, the parent first, with %s", remedy.Reader("only", "true")),
 		"the source is read with the rows of its child tables, and all would go into table %s itself, none into its child %s", t, t.Child)}
 }
 

@@ -2,13 +2,13 @@ package sqlwrite
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -142,13 +142,13 @@ func (w *Writer) checkRowsExist(ctx context.Context, s sqldb.Session, units []pl
 		return nil
 	}
 	if resumed && w.rowsSeemGone(ctx, s, committed) {
-		return w.missingRowsError("none of the rows that the run had committed is there any more", "weft resume %[1]s --from-scratch moves all rows again")
+		return w.missingRowsError("none of the rows that the run had committed is there any more", "%s moves all rows again")
 	}
 	now := w.System.TableIdentity(ctx, s, w.LoadTable())
 	replaced := o.Identity != "" && now != "" && now != o.Identity
 	if (replaced || w.hasTooFewRows(ctx, s, units)) && w.firstRowsGone(ctx, s, committed) || replaced && w.countsTooFewRows(ctx, s, committed, units) {
 		return w.missingRowsError("it was truncated, or created again, after the run had committed rows: they are gone",
-			"delete what is there of the run, then weft resume %[1]s --from-scratch moves all rows again")
+			"delete what is there of the run, then %s moves all rows again")
 	}
 	return nil
 }
@@ -195,13 +195,13 @@ func (w *Writer) usesRowCount(ctx context.Context, s sqldb.Session) bool {
 	return err == nil && trigger == ""
 }
 
-// missingRowsError returns the error for missing rows. way says how to start again.
+// missingRowsError returns the error for missing rows. way says how to start again, with %s for the command.
 func (w *Writer) missingRowsError(text, way string) error {
-	hint := "nothing was changed; " + way
+	hint := remedy.Hint("%s; "+way, remedy.NothingChanged, remedy.FromScratch.Of(w.Setup.Run))
 	if w.IrreversibleRows() != "" {
-		hint += "; if they were deleted on purpose, as rows that are processed, weft resume %[1]s --accept-deleted continues after them"
+		hint = remedy.Hint("%s; if they were deleted on purpose, as rows that are processed, %s continues after them", hint, remedy.AcceptDeleted.Of(w.Setup.Run))
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonGone, Err: errors.New(text), Hint: fmt.Sprintf(hint, w.Setup.Run)}
+	return fault.Fatal(plugins.ReasonGone, hint, "%s", text)
 }
 
 // firstRowsGone looks for the oldest rows of the splits in a table that may have been truncated. A

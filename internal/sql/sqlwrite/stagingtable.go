@@ -60,7 +60,7 @@ func (w *Writer) RefuseStaging(ctx context.Context) error {
 	}
 	err = w.System.CheckStaging(ctx, s, w.Target)
 	if refusal, ok := errors.AsType[*plugins.Error](err); ok && refusal.Reason == plugins.ReasonConfig && w.isLinked(ctx, s) {
-		refusal.Hint = w.System.Parents.ReplaceHint()
+		refusal.Hint, refusal.Advice = w.System.Parents.ReplaceHint().Fields()
 	}
 	return err
 }

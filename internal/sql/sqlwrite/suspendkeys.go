@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -212,7 +213,7 @@ func (w *Writer) RestoreSettings(ctx context.Context) error {
 	if len(notes) == 0 && !w.DB.HasSuspendedKeys {
 		return nil // the run reports a fault of the server by itself
 	}
-	w.Setup.Log.Warn("the foreign keys of "+w.Target.String()+" were suspended, and are not validated yet", "hint", "weft resume or the next run into the table validates them")
+	w.Setup.Log.Warn("the foreign keys of "+w.Target.String()+" were suspended, and are not validated yet", "hint", remedy.Hint("%s or the next run into the table validates them", remedy.Resume))
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/slowway"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -60,7 +61,7 @@ func (w *Writer) SwapOnce(ctx context.Context, s sqldb.Session, isNoted bool, sw
 	if isSwapped, err := w.hasTraceOfSwap(ctx, s); isSwapped || err != nil {
 		return err
 	}
-	return sqlconn.Fatal("", plugins.ReasonGone, "the table has its old rows; start a run with a new id and --give-up "+w.Setup.Run,
+	return sqlconn.Fatal("", plugins.ReasonGone, remedy.Hint("the table has its old rows; start a run with a new id and %s", remedy.GiveUp.To(w.Setup.Run)),
 		"somebody has dropped the staging table with the rows of this run")
 }
 

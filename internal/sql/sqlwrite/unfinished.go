@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -120,7 +121,7 @@ func (w *Writer) warnOfStaging(ctx context.Context, s sqldb.Session) error {
 	for _, other := range others {
 		if staging, exists := w.stagingOf(ctx, s, other.Run); exists {
 			f := stagingFinding(other.Run, staging)
-			w.Setup.Log.Warn(f.Text, "hint", f.Hint)
+			w.Setup.Log.Warn(f.Text, "hint", remedy.OfFinding(f))
 		}
 	}
 	return err
@@ -128,8 +129,8 @@ func (w *Writer) warnOfStaging(ctx context.Context, s sqldb.Session) error {
 
 func stagingFinding(run string, staging sqlconn.Table) plugins.Finding {
 	return plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonUnfinished, Key: "table",
-		Text: fmt.Sprintf("run %s has not ended, and keeps its staging table %s", run, staging),
-		Hint: fmt.Sprintf("if it is not active, add --give-up %s to the next run, which drops that table", run)}
+		Text: fmt.Sprintf("run %s has not ended, and keeps its staging table %s", run, staging)}.
+		WithAdvice(remedy.Hint("if it is not active, add %s to the next run, which drops that table", remedy.GiveUp.To(run)))
 }
 
 // unfinishedFinding describes an unfinished run whose rows are in the table.
@@ -152,9 +153,10 @@ func (w *Writer) unfinishedFinding(o sqldb.OtherRun, overlap plugins.Overlap, co
 		severity, effect = plugins.Fail, "what it has written is there, and would be there twice"
 	}
 	return plugins.Finding{Severity: severity, Reason: plugins.ReasonUnfinished, Key: "table",
-		Text: fmt.Sprintf("run %s %s into %s and has not ended: %s", o.Run, reads, w.Target, effect),
-		Hint: fmt.Sprintf("weft resume %[1]s continues it. To start again instead, delete its rows from the table, or add --give-up %[1]s and keep them. "+
-			"If weft refuses although you have deleted them, add --give-up %[1]s, too", o.Run)}
+		Text: fmt.Sprintf("run %s %s into %s and has not ended: %s", o.Run, reads, w.Target, effect)}.
+		WithAdvice(remedy.Hint("%s continues it. To start again instead, delete its rows from the table, or add %s and keep them. "+
+			"If weft refuses although you have deleted them, add %s, too",
+			remedy.Resume.Of(o.Run), remedy.GiveUp.To(o.Run), remedy.GiveUp.To(o.Run)))
 }
 
 // refuseUnfinished returns an error if an unfinished run has already written rows of this run. It then
@@ -162,7 +164,7 @@ func (w *Writer) unfinishedFinding(o sqldb.OtherRun, overlap plugins.Overlap, co
 func (w *Writer) refuseUnfinished(ctx context.Context, s sqldb.Session) error {
 	for _, f := range w.Unfinished(ctx) {
 		if f.Severity != plugins.Fail {
-			w.Setup.Log.Warn(f.Text, "hint", f.Hint)
+			w.Setup.Log.Warn(f.Text, "hint", remedy.OfFinding(f))
 			continue
 		}
 		return errors.Join(sqlconfig.ErrorOf(f), w.DB.Checkpoints().UndoBegin(ctx, s))
@@ -213,9 +215,10 @@ func (w *Writer) refuseActive(ctx context.Context, s sqldb.Session) error {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		refused := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonUnfinished,
-			Err:  fmt.Errorf("run %s reads the same rows into %s, and is under way", other.Run, w.Target),
-			Hint: fmt.Sprintf("nothing was changed; wait for its end, or weft kill %[1]s. If its machine is gone, add --give-up %[1]s", other.Run)}
+		refused := (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonUnfinished,
+			Err: fmt.Errorf("run %s reads the same rows into %s, and is under way", other.Run, w.Target)}).
+			WithAdvice(remedy.Hint("%s; wait for its end, or %s. If its machine is gone, add %s",
+				remedy.NothingChanged, remedy.Command("kill", other.Run), remedy.GiveUp.To(other.Run)))
 		return errors.Join(refused, w.DB.Checkpoints().UndoBegin(ctx, s))
 	}
 	return nil
@@ -275,8 +278,9 @@ func (w *Writer) GiveUp(ctx context.Context, run string) error {
 	given := w.DB.Checkpoints().Of(run)
 	known, err := given.RunRow(ctx, s)
 	if err == nil && known == nil || w.System.IsTableMissing(err) {
-		return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonNotFound, Op: "give up run " + run,
-			Err: fmt.Errorf("%s has no unfinished run of that id", w.DB.Checkpoints().Table), Hint: "nothing was changed; leave --give-up out"}
+		return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonNotFound, Op: "give up run " + run,
+			Err: fmt.Errorf("%s has no unfinished run of that id", w.DB.Checkpoints().Table)}).WithAdvice(remedy.Hint("%s; leave %s out",
+			remedy.NothingChanged, remedy.GiveUp))
 	}
 	if err != nil {
 		return w.System.WrapError("give up run "+run, err)
@@ -297,9 +301,10 @@ func (w *Writer) prepareSync(ctx context.Context, s sqldb.Session) error {
 	others = slices.DeleteFunc(others, func(o sqldb.OtherRun) bool { return o.Legacy }) // their table is unknown
 	for _, other := range others {
 		if w.DB.StaysActive(ctx, s, other.Run) {
-			refused := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonUnfinished,
-				Err:  fmt.Errorf("run %s is writing to %s", other.Run, w.Target),
-				Hint: fmt.Sprintf("wait for its end, or weft kill %[1]s. If its machine is gone, add --give-up %[1]s", other.Run)}
+			refused := (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonUnfinished,
+				Err: fmt.Errorf("run %s is writing to %s", other.Run, w.Target)}).
+				WithAdvice(remedy.Hint("wait for its end, or %s. If its machine is gone, add %s",
+					remedy.Command("kill", other.Run), remedy.GiveUp.To(other.Run)))
 			return errors.Join(refused, w.DB.Checkpoints().UndoBegin(ctx, s))
 		}
 	}

@@ -60,6 +60,9 @@ func New(kind Kind, name, why string) plugins.Omission {
 	return plugins.Omission{Kind: kind, Name: name, Why: why, Text: subjects[kind] + name + ": " + why}
 }
 
+// Subject names the object of an omission as its text does: "index i".
+func Subject(o plugins.Omission) string { return subjects[o.Kind] + o.Name }
+
 // Note returns an omission of the kind Other.
 func Note(text string) plugins.Omission { return plugins.Omission{Kind: Other, Text: text} }
 

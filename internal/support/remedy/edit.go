@@ -135,9 +135,7 @@ func Before(a plugins.Advice, test func(Remedy) bool) plugins.Advice {
 func BeforeCommands(a plugins.Advice) plugins.Advice {
 	return before(a, func(p plugins.AdvicePart) bool {
 		r := Remedy(p.Remedy)
-		s := spellings[r.Kind]
-		isSetting := !s.isOfRun && (s.part != "" || s.inJob != "" || r.Is(WriteMode))
-		isKeyOfJob := isSetting && p.Text == JobFile.Words(r)
+		isKeyOfJob := r.isSetting() && p.Text == JobFile.Words(r)
 		return !isKeyOfJob && r != Password && r != NewRun
 	})
 }

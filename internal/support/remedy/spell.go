@@ -36,6 +36,11 @@ func (f FrontEnd) Spell(a plugins.Advice) plugins.Advice {
 	for i, p := range parts {
 		parts[i].Text = cmp.Or(f.Words(Remedy(p.Remedy)), p.Text)
 	}
+	for i := 1; f == JobFile && i < len(parts)-1; i++ { // a space separates flags, but not keys
+		if next := Remedy(parts[i+1].Remedy); parts[i].Text == " " && parts[i-1].Remedy.Kind != "" && next.isSetting() {
+			parts[i].Text = " and "
+		}
+	}
 	return plugins.NewAdvice(parts...)
 }
 
@@ -77,6 +82,12 @@ func (f FrontEnd) writeMode(mayAppend bool) string {
 		return cmp.Or(words[1], "add --append or --replace")
 	}
 	return cmp.Or(words[0], "add --replace")
+}
+
+// isSetting reports whether a job file has r as a key.
+func (r Remedy) isSetting() bool {
+	s := spellings[r.Kind]
+	return !s.isOfRun && (s.part != "" || s.inJob != "" || r.Is(WriteMode))
 }
 
 // forRun spells a remedy that names its run or its table. All front ends have the same commands for runs.
@@ -136,6 +147,8 @@ func (r Remedy) asKey(s spelling) string {
 		return "transform." + key
 	case value == "":
 		return key
+	case key == "session" || key == "preSql": // --writer takes one statement of these lists
+		value = "[" + text(value) + "]"
 	case s.shape != nil:
 		value = s.shape(value)
 	default:

@@ -155,7 +155,7 @@ func UnusedChoices(types map[string]string, source []plugins.Column, m plugins.M
 		return nil
 	}
 	return []plugins.Finding{plugins.Finding{Severity: plugins.Warn, Key: "types", Text: "types has no effect, because weft has not created the table"}.
-		WithAdvice(remedy.Hint("change the table by hand; or, in a sync or a copy with %s, %s", remedy.Replace, RebuildAdvice(m)))}
+		WithAdvice(remedy.Hint("change the table by hand; or, in a sync or a copy with %s, %s", remedy.Replace, RebuildHint(m)))}
 }
 
 // MatchesAny reports whether a key of the setting types concerns one of the columns.

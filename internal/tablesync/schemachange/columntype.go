@@ -105,7 +105,7 @@ func (r Request) BetterType(column, typ, better string) plugins.BetterType {
 // retypeHint says how the columns of this table get the types of a new one.
 func (r Request) retypeHint() plugins.Advice {
 	if r.CanRebuild && (r.HasAllRows || r.CanConvert) {
-		return RebuildAdvice(r.Migration)
+		return RebuildHint(r.Migration)
 	}
 	return remedy.Hint("change the column in the target, or write to a new table")
 }

@@ -88,12 +88,9 @@ func (p Plan) Changes() plugins.SchemaChanges {
 }
 
 // RebuildHint names the command that builds a table anew.
-func RebuildAdvice(m plugins.Migration) plugins.Advice {
+func RebuildHint(m plugins.Migration) plugins.Advice {
 	return remedy.Hint("run it once with %s", remedy.Rebuild.To(m.Table))
 }
-
-// RebuildHint is temporary.
-func RebuildHint(m plugins.Migration) string { return RebuildAdvice(m).String() }
 
 // planner holds the state of Make.
 type planner struct {
@@ -255,9 +252,9 @@ func (p *planner) chooseWay() (err error) {
 	case p.mayConvert():
 		return ErrNeedsRows
 	case p.CanRebuild && p.CanConvert:
-		hint = remedy.Hint("to rebuild the table from its own rows, %s", RebuildAdvice(p.Migration))
+		hint = remedy.Hint("to rebuild the table from its own rows, %s", RebuildHint(p.Migration))
 	case p.CanRebuild && p.HasAllRows:
-		hint = remedy.Hint("to rebuild the table from its source, %s", RebuildAdvice(p.Migration))
+		hint = remedy.Hint("to rebuild the table from its source, %s", RebuildHint(p.Migration))
 	}
 	return refusal(hint, "the source no longer fits %s: %s", p.Name, strings.Join(notInPlace, "; "))
 }
