@@ -183,7 +183,7 @@ func (t *targetCleaner) replaced(ctx context.Context, r *openRun, commit *checkp
 		return nil, err
 	}
 	if committer == nil {
-		if why != errLeavesNothing {
+		if !errors.Is(why, errLeavesNothing) {
 			err = fmt.Errorf("look for replaced files: %s", why)
 		}
 		return nil, err

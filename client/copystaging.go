@@ -137,7 +137,7 @@ func (b *copyBuilder) setMasks() error {
 		if b.MaskKey != "" {
 			expression = expr.UniqueMask + "(" + expr.Quote(name) + ", '" + maskKeyName + "')"
 		} else if slices.ContainsFunc(b.Key, func(key string) bool { return strings.EqualFold(key, name) }) {
-			return usageError("--mask", transform.UniqueMaskAdvice, "%s is in --key: rows with the same mask would count as one", name)
+			return usageError("--mask", transform.UniqueMaskHint, "%s is in --key: rows with the same mask would count as one", name)
 		}
 		t.columns = append(t.columns, member{name, expression})
 	}

@@ -26,7 +26,7 @@ func checkComputedKey(spec *job.Spec, writer *abilities.Writer, columns []plugin
 		if steps.HasRepeatingMask(name) {
 			return nil, (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig,
 				Err: fmt.Errorf("the writer finds rows by column %q, which the transform masks: rows with the same mask would replace each other", name)}).
-				WithAdvice(transform.UniqueMaskAdvice)
+				WithAdvice(transform.UniqueMaskHint)
 		}
 		for _, text := range steps.ExpressionsOf(name) {
 			e, err := expr.Parse(text)

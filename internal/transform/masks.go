@@ -14,11 +14,11 @@ import (
 // repeatingMasks give many values the same result.
 var repeatingMasks = []string{"mask", "mask_first_n", "mask_last_n", "mask_show_first_n", "mask_show_last_n"}
 
-// UniqueMaskHint is UniqueMaskAdvice for the cause of a dirty row, which no front end spells.
-const UniqueMaskHint = "--mask-key file:KEYFILE keeps masked values unique, as mask_unique does in a job file"
+// UniqueMaskForRows says in the cause of a dirty row how a masked column stays unique. No front end spells such a cause.
+const UniqueMaskForRows = "--mask-key file:KEYFILE keeps masked values unique, as mask_unique does in a job file"
 
-// UniqueMaskAdvice says how a masked column stays unique.
-var UniqueMaskAdvice = remedy.Hint("%s keeps masked values unique", remedy.MaskKey.To("file:KEYFILE"))
+// UniqueMaskHint says how a masked column stays unique.
+var UniqueMaskHint = remedy.Hint("%s keeps masked values unique", remedy.MaskKey.To("file:KEYFILE"))
 
 // HasRepeatingMask reports whether a column of the result has passed a mask that gives many values the same result.
 func (list Steps) HasRepeatingMask(column string) bool {

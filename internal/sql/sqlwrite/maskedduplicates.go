@@ -15,7 +15,7 @@ func (m *Mapper) RepeatedMaskAdvice(keys [][]string, message string) string {
 		isIt := func(name string) bool { return strings.EqualFold(name, c.Name) }
 		isUnique := slices.ContainsFunc(slices.Concat(keys...), isIt) || slices.ContainsFunc(strings.FieldsFunc(message, isNotInName), isIt)
 		if isUnique && steps.HasRepeatingMask(c.Name) {
-			return "The mask gives different values of the unique column " + c.Name + " the same result; " + transform.UniqueMaskHint
+			return "The mask gives different values of the unique column " + c.Name + " the same result; " + transform.UniqueMaskForRows
 		}
 	}
 	return ""
