@@ -109,6 +109,9 @@ type Setup struct {
 	// HashesDoubles says that weft 0.4.0 or an earlier one has planned the run. Its checksums have the nearest double in
 	// place of each number in JSON.
 	HashesDoubles bool
+	// SpellAdvice puts a hint into the words of the user's front end. The engine does that for each error and finding, so a
+	// plugin needs it only for the cause of a refused row. It may be nil.
+	SpellAdvice func(Advice) Advice
 	// MaxRowBytes is the largest row, in bytes as the source delivers it;
 	// larger ones are refused. Always above 0.
 	MaxRowBytes int

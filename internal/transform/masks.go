@@ -14,9 +14,6 @@ import (
 // repeatingMasks give many values the same result.
 var repeatingMasks = []string{"mask", "mask_first_n", "mask_last_n", "mask_show_first_n", "mask_show_last_n"}
 
-// UniqueMaskForRows says in the cause of a dirty row how a masked column stays unique. No front end spells such a cause.
-const UniqueMaskForRows = "--mask-key file:KEYFILE keeps masked values unique, as mask_unique does in a job file"
-
 // UniqueMaskHint says how a masked column stays unique.
 var UniqueMaskHint = remedy.Hint("%s keeps masked values unique", remedy.MaskKey.To("file:KEYFILE"))
 

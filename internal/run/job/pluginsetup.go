@@ -226,6 +226,7 @@ func (s *Spec) newSetup(run string, plan *Plan, log *slog.Logger) (plugins.Setup
 		Zone: zone, MaxRowBytes: max(s.Setting.MaxRowBytes, 1), Reads: s.reads(plan.StartLocation), StartLocation: plan.StartLocation, Until: plan.Limit,
 		Consistency: s.Setting.Consistency, Survey: plan.Survey, Inferred: string(plan.Inferred), Definition: plan.Definition, Table: s.TableName(), IsSmall: s.Table.isSmall(), Pool: s.Pool,
 		KeepsFilesWhole: plan.KeepsFilesWhole,
+		SpellAdvice:     func(hint plugins.Advice) plugins.Advice { return s.FrontEnd().Spell(hint) },
 		Syncs:           s.ComparesOwnSystem || SharesSpecialValues(s.Reader.Plugin, s.Writer.Plugin) && (s.OnlySyncs() || s.copiesSchema()),
 		Migration:       s.migration(plan), WriterOf: s.WriterOf, ReadsAll: s.readsAll(), ToolSessions: plan.toolSessions(s.Dialect), HashesDoubles: !plan.HashesDigits, Log: log}, nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/omission"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -70,7 +71,7 @@ func (db *Database) PlanSequences(ctx context.Context, s Catalog, source []sqlco
 		if !db.System.RedefinesSequences || db.Config.With(sqlddl.WithIdentity) {
 			design.Columns = append(design.Columns, sqlddl.Column{Name: c.Name, Identity: &plugins.Identity{Next: wanted.Next, Step: wanted.Step}})
 		} else if (sqlconn.Counter{Next: c.Identity.Next, Step: c.Identity.Step}).IsBehind(wanted) {
-			work.warn(db.Target, c.Name, "weft must define the identity again to set it. To allow that, add --with key,identity")
+			work.warn(db.Target, c.Name, remedy.InCause(db.Setup, "weft must define the identity again to set it. To allow that, add %s", remedy.With.To("key,identity")))
 		}
 	}
 	work.Statements = d.Dialect.AfterLoad(sqlddl.Counters(design, have), 0)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -132,9 +133,9 @@ func (s *suspects) blameRow(ctx context.Context, b *plugins.Batch, row plugins.R
 const entryOverhead = 24
 
 func (s *suspects) keyAdvice() string {
-	return fmt.Sprintf("The key (%s) has no room for this value, and weft never drops the key. "+
-		"A sync with --key and other columns gives the table another key. --setting errorLimit.record=N leaves N such rows out",
-		strings.Join(s.Plan.Made.Design.IdentifyingKey(), ", "))
+	return remedy.InCause(s.Setup, "The key (%s) has no room for this value, and weft never drops the key. "+
+		"A sync with %s and other columns gives the table another key. A higher error limit leaves such rows out",
+		strings.Join(s.Plan.Made.Design.IdentifyingKey(), ", "), remedy.Key.Named("updateKey"))
 }
 
 func (s *suspects) relaxation(kind, name, why string) *sqlddl.Relaxation {
@@ -294,7 +295,7 @@ func (s *suspects) retypeAdvice(c sqlddl.Relaxation) string {
 	}
 	a := s.refused.Attempt
 	at := slices.IndexFunc(a.Target, func(planned plugins.Column) bool { return planned.Name == c.Name })
-	return fmt.Sprintf(". A sync or a replacing copy with --type '%s=%s' rebuilds the table", a.Columns[at].Name, c.Wider.Type)
+	return remedy.InCause(s.Setup, ". A sync or a replacing copy with %s rebuilds the table", remedy.Type.To(a.Columns[at].Name+"="+c.Wider.Type))
 }
 
 // BlameChanges finds the index or constraint that has refused staged rows on their way into the table.

@@ -159,7 +159,7 @@ func (cv *Converter) runChecks(v *plugins.Vector, c sqldb.TargetColumn, rules pl
 			case code != "" && cv.writer.Setup.Syncs && v.Kind != plugins.KindDecimal && special.Is(v, i):
 				// Such a date is outside of every range, so the server decides.
 			case code != "" && isNotFinite(v, i):
-				advice := fmt.Sprintf("A column of texts keeps it: --type 'column %s=text'", c.Name)
+				advice := remedy.InCause(cv.writer.Setup, "A column of texts keeps it: %s", remedy.Type.To("column "+c.Name+"=text"))
 				cv.Refuse(plugins.RowError{Index: i, Column: c.Name, Code: code, Cause: cause + ". " + advice, Advice: advice})
 			case code != "":
 				cv.Refuse(plugins.RowError{Index: i, Column: c.Name, Code: code, Cause: cause})

@@ -29,7 +29,7 @@ func (cv *Converter) keepQueryable(b *plugins.Batch, column int) {
 			continue
 		}
 		if most := c.JSON.MaxDepth; most > 0 && isDeeperThan(v.Bytes(i), most) {
-			advice := "give the column a type of texts with --type"
+			advice := remedy.InCause(cv.writer.Setup, "give the column a type of texts with %s", remedy.Type)
 			cv.Refuse(plugins.RowError{Index: i, Column: c.Name, Code: plugins.RowTooLarge, Advice: advice,
 				Cause: fmt.Sprintf("the JSON has more than %d levels, so queries of the whole table would fail; %s", most, advice)})
 		} else if c.JSON.NeedsCharacters && findNoCharacter(v.Bytes(i)) >= 0 {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/transform"
 )
 
@@ -15,7 +16,7 @@ func (m *Mapper) RepeatedMaskAdvice(keys [][]string, message string) string {
 		isIt := func(name string) bool { return strings.EqualFold(name, c.Name) }
 		isUnique := slices.ContainsFunc(slices.Concat(keys...), isIt) || slices.ContainsFunc(strings.FieldsFunc(message, isNotInName), isIt)
 		if isUnique && steps.HasRepeatingMask(c.Name) {
-			return "The mask gives different values of the unique column " + c.Name + " the same result; " + transform.UniqueMaskForRows
+			return remedy.InCause(m.Setup, "The mask gives different values of the unique column %s the same result; %s", c.Name, transform.UniqueMaskHint)
 		}
 	}
 	return ""

@@ -55,6 +55,16 @@ func partsOf(verb string, arg any) []plugins.AdvicePart {
 // JobHint is Hint for a plugin whose hint has the keys of a job file until a front end spells it.
 func JobHint(format string, args ...any) plugins.Advice { return JobFile.Spell(Hint(format, args...)) }
 
+// InCause formats a hint that becomes a part of another text, such as the cause of a dirty row. No front end can change
+// it afterwards, so it has the words of the job's front end at once.
+func InCause(setup plugins.Setup, format string, args ...any) string {
+	hint := Hint(format, args...)
+	if setup.SpellAdvice != nil {
+		hint = setup.SpellAdvice(hint)
+	}
+	return hint.String()
+}
+
 // joined returns the advice of some parts, without the empty ones, and with neighbouring words as one part.
 func joined(parts []plugins.AdvicePart) plugins.Advice {
 	var kept []plugins.AdvicePart

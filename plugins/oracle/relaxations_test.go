@@ -15,7 +15,7 @@ func TestHintGivesTheColumnOfAKeyItsLengthBack(t *testing.T) {
 	sync := []string{"sync", source.URL() + "/t", urlOf(target, "T"), "--with", "indexes"}
 	weftSays(t, 0, "1 inserted", sync...)
 	source.Exec("INSERT INTO t VALUES (2, '" + strings.Repeat("x", 1000) + "')")
-	weftSays(t, 3, "with --type 'link=CLOB' rebuilds the table", sync...)
+	weftSays(t, 3, "with --type link=CLOB rebuilds the table", sync...)
 	weftSays(t, 0, "rebuilt", append(sync, "--type", "link=CLOB")...)
 	weftSays(t, 0, dbrig.NoChanges, sync...)
 	wantRows(t, target.stored(`length("LINK")`, "T"), "1000", "5")
