@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import ast
+import re
 import sqlite3
 from contextlib import closing
 from typing import TYPE_CHECKING, Any
@@ -43,6 +45,19 @@ def test_variable_gives_a_decision_to_one_run(tmp_path: Path) -> None:
     task.clear()
     assert task.run() == "success"
     assert query(target, "SELECT id FROM t ORDER BY id") == [(2,), (3,)]
+
+
+def test_argument_of_a_hint_lets_the_task_succeed(tmp_path: Path) -> None:
+    source, target, failure = tmp_path / "source.db", tmp_path / "target.db", tmp_path / "failure"
+    for database, rows in (source, "(1), (2)"), (target, "(9)"):
+        query(database, "CREATE TABLE t (id integer PRIMARY KEY)")
+        query(database, f"INSERT INTO t VALUES {rows}")  # noqa: S608
+    conf = {"source": f"sqlite://{source}/t", "target": f"sqlite://{target}/t", "failure": str(failure)}
+    assert Task("flags", conf | {"flags": []}).run() == "failed"
+
+    offered = re.findall(r"flags=(\[.*?\])", failure.read_text())
+    assert Task("flags", conf | {"flags": ast.literal_eval(offered[0])}).run() == "success"
+    assert query(target, "SELECT id FROM t ORDER BY id") == [(1,), (2,), (9,)]
 
 
 def test_clear_loads_again_and_retry_does_not(target: Path, tmp_path: Path) -> None:

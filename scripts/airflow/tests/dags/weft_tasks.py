@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import timedelta
+from pathlib import Path
 from typing import Any
 
 from airflow.sdk import DAG
@@ -36,4 +37,21 @@ with DAG("locations", schedule=None) as locations:
         target="{{ dag_run.conf['target'] }}",
         flags=["--where", "id > {{ dag_run.conf['above'] }}"],
         local=True,
+    )
+
+
+def note_failure(context: Any) -> None:
+    """Write the error of the task into the file that the DAG run names."""
+    Path(context["dag_run"].conf["failure"]).write_text(str(context["exception"]))
+
+
+with DAG("flags", schedule=None, render_template_as_native_obj=True) as flags:
+    WeftOperator(
+        task_id="load",
+        command="copy",
+        source="{{ dag_run.conf['source'] }}",
+        target="{{ dag_run.conf['target'] }}",
+        flags="{{ dag_run.conf['flags'] }}",
+        local=True,
+        on_failure_callback=note_failure,
     )
