@@ -85,6 +85,9 @@ func (c *Client) Load(file string, o LoadOptions) (*Job, error) {
 		return nil, publicError(&backend.DiagnosticsError{What: file, List: j.Diagnostics}, nil)
 	}
 	j.Diagnostics = spellDiagnostics(j.Diagnostics)
+	if !frontEndOfFile(file).HasFile() {
+		forgetLines(j.spec)
+	}
 	j.Name, j.spec.AcceptDeleted = j.spec.Name, o.AcceptDeleted
 	j.spec.Setting.Rebuild = append(j.spec.Setting.Rebuild, o.Rebuild...)
 	j.spec.Setting.Prune = j.spec.Setting.Prune || o.Prune

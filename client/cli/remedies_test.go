@@ -122,8 +122,10 @@ func TestUserOfACommandReadsOfNoJobFile(t *testing.T) {
 	d := newRemedyDesk(t)
 	database := "sqlite:" + d.dir + "/t.db"
 	for want, args := range map[string][]string{
-		"--> --deletes":          {"sync", d.table, database + "/u", "--deletes", "hide"},
-		"--> --writer batchSize": {"copy", d.table, database + "/u", "--writer", "batchSize=-1"},
+		"--> --deletes":                 {"sync", d.table, database + "/u", "--deletes", "hide"},
+		"--> --writer batchSize":        {"copy", d.table, database + "/u", "--writer", "batchSize=-1"},
+		`drop: there is no column "vv"`: {"copy", d.table, database + "/u", "--drop", "vv"},
+		`"w": there is no column "vv"`:  {"sync", d.table, database + "/u", "--column", "w=upper(vv)"},
 		`--table: "t" has no effect, because --exclude takes its tables`: {"copy", database, d.dir + "/out/", "-t", "t", "-x", "t"},
 	} {
 		weftAt(t, d.dir, nil, args...).want(t, errcode.ExitUsage, want).times(t, 0, "tables[").times(t, 0, "job of weft")
