@@ -220,7 +220,8 @@ func (e *env) reportSqoopFailure(err error, command *sqoop.Command) error {
 	case code == errcode.ExitUsage:
 		e.say("   = note: weft sqoop takes a setting as --reader KEY=VALUE, --writer KEY=VALUE or --setting KEY=VALUE\n")
 	case code == errcode.ExitErrorLimit && command.IsExport():
-		e.say("   = note: a line with too many fields is dirty, because a value may have the delimiter; --drop-extra-fields loads the first fields of each line, as Sqoop does\n")
+		e.say("   = note: if a text such as \\N means NULL, name it with --input-null-string and --input-null-non-string\n")
+		e.say("   = note: if a line has too many fields, a value may have the delimiter; --drop-extra-fields loads the first fields of each line, as Sqoop does\n")
 	case code == errcode.ExitErrorLimit:
 		e.say("   = note: for delimiters in values add --hive-drop-import-delims, --escaped-by or another --fields-terminated-by; for the text null add --null-string; " +
 			"for other values than 0 and 1 in a TINYINT(1) add tinyInt1isBit=false to the URL, and give it that type in Hive\n")

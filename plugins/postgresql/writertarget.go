@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/special"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -138,7 +139,7 @@ func (s *writeSession) checkWritable(table *tableInfo) error {
 		return sqlconn.Fatal(op, plugins.ReasonConfig, "load the table that the rule leads to, replace the rule by a trigger, or disable it",
 			"it has the rule %q for INSERT, and %w", table.rule, sqldb.ErrIgnoresRules)
 	case s.config.Writes() != sqlconfig.Insert && len(table.keys) == 0:
-		return sqlconn.Fatal(op, plugins.ReasonConfig, "give it a primary key, or use writeMode insert",
+		return sqlconn.Fatal(op, plugins.ReasonConfig, remedy.JobHint("give it a primary key, or leave %s out to add all rows again", remedy.Upsert),
 			"it has no primary key and no unique one without NULLs, by which %s could find rows", s.config.Writes())
 	}
 	return nil

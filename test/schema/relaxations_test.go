@@ -250,7 +250,7 @@ func TestForeignKeyGivesWayToOrphansOfTheSource(t *testing.T) {
 			d.Expect(keys+schema, "1")
 		}
 		// A copy cannot tell orphans from rows that have changed while it has read them.
-		source.CopySays(copied, 1, "--with key,notNull,indexes", "--with", "all")
+		source.CopySays(copied, 1, "--with key,notNull,indexes, and run it once with --rebuild t --replace", "--with", "all")
 		source.CopyTo(copied, 0, "--replace", "--with", "key,notNull,indexes", "--rebuild", "t")
 		source.Equals(copied, linkRows)
 	}

@@ -89,7 +89,11 @@ func (j *Job) AddsForeignKeys() bool {
 
 // WithoutForeignKeysAdvice is for keys that hold only in the source, as between texts that it takes for equal.
 func (j *Job) WithoutForeignKeysAdvice() plugins.Advice {
-	return schemachange.WithoutKeysHint(j.Target.Name, j.Setup.Migration)
+	hint := schemachange.WithoutKeysHint(j.Target.Name, j.Setup.Migration)
+	if j.Config.Staging() {
+		return hint
+	}
+	return remedy.Hint("%s %s", hint, remedy.Replace) // a run that only adds rows rebuilds no table
 }
 
 // TargetOf returns the table of another writer, if a foreign key can reach it.
