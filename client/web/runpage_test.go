@@ -82,7 +82,7 @@ func TestRunPageShowsWhatTheTargetLacks(t *testing.T) {
 	}
 	run := u.startByPage("copy.json", fmt.Sprintf(`{"weft": 1, "job": {"content": [{"reader": {"name": "sqlite", "parameter": {"url": "sqlite:%s/a.db"}},
 		"writer": {"name": "sqlite", "parameter": {"url": "sqlite:%[1]s/b.db"}}, "tables": [{"match": "*"}]}]}}`, dir))
-	u.get(run.Link("")).want(200, "Missing in the target", "Views", "&lt;b&gt;v", "Defaults", "t.n", "--with defaults").lacks("<b>v")
+	u.get(run.Link("")).want(200, "Missing in the target", "Views", "&lt;b&gt;v", "Defaults", "t.n", "createWith", "&#34;defaults&#34;] in the writer").lacks("<b>v")
 }
 
 func TestStartRefusesBeforeTheRunBegins(t *testing.T) {
