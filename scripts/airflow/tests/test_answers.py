@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import json
+from typing import Any
 
 import pytest
 from airflow.sdk.exceptions import AirflowException, AirflowFailException, AirflowSkipException
@@ -63,11 +64,12 @@ def test_many_tables_fit_into_an_xcom() -> None:
 
 def test_remedies_become_arguments_of_the_operator() -> None:
     task = WeftOperator(task_id="load", command="copy", source="a.csv", target="sqlite:b.db/t")
-    for part, expected in [
+    cases: list[tuple[dict[str, Any], str]] = [
         ({"text": "--type 'a=text'", "remedy": {"kind": "type"}}, r"takes that as flags=\['--type', 'a=text'\]"),
         ({"text": "--take-over", "remedy": {"kind": "take-over"}}, "airflow variables set"),
         ({"text": "--take-over"}, r"\(--take-over\)$"),
-    ]:
+    ]
+    for part, expected in cases:
         result = {"cause": "refused", "hint": part["text"], "advice": [part]}
         with pytest.raises(AirflowFailException, match=expected):
             task.execute_complete({}, {"exit_code": 2, "result": result})
