@@ -163,6 +163,9 @@ func parseCache(raw []byte) (cache *credentials.CCache, err error) {
 			err = errDamaged
 		}
 	}()
+	if !hasValidLengths(raw) {
+		return nil, errDamaged
+	}
 	cache = new(credentials.CCache)
 	return cache, cache.Unmarshal(slices.Clip(raw))
 }

@@ -190,6 +190,8 @@ func FuzzFiles(f *testing.F) {
 	times := "\x65\x00\x00\x00\x65\x00\x00\x00\x7f\x00\x00\x00\x7f\x00\x00\x00"
 	f.Add([]byte("[libdefaults]\n default_realm = R\n"), []byte{5, 2}, []byte("\x05\x04\x00\x0c\x00\x01\x00\x08\xff\xff\xff\xff\x00\x00\x00\x00"+name+name+server+
 		"\x00\x12\x00\x00\x00\x02kk"+times+"\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x01t\x00\x00\x00\x00"))
+	// The ticket claims to have more than a billion addresses.
+	f.Add([]byte(krb5conf), []byte{5, 2}, []byte("\x05\x04\x00\x00"+name+name+server+"\x00\x12\x00\x00\x00\x02kk"+times+"\x00\x00\x00\x00\x00\x69\x00\x00\x00"))
 	f.Fuzz(func(t *testing.T, conf, keys, cache []byte) {
 		dir := t.TempDir()
 		for name, content := range map[string][]byte{"krb5.conf": conf, "keytab": keys, "cache": cache} {

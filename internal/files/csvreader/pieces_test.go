@@ -108,6 +108,8 @@ func TestOnlyPlainUTF8IsCut(t *testing.T) {
 func FuzzPieces(f *testing.F) {
 	f.Add(strings.Repeat("1,\"a\n2,b,c\n\",\"\"\n3,\",\",x\n", 9), uint8(0), uint8(7), uint8(30))
 	f.Add("2,\"a\n"+strings.Repeat("3,b,c\n", 30)+"\",d\n", uint8(0), uint8(7), uint8(30)) // the value ends in another piece
+	// A broken quote shows only beyond the limit of a row.
+	f.Add("1,\"a\n2,b,c\n\",\"\"\n3,\",\",x\n1,\"a\xf92,b,c\n\",\"\"\n3,\",\",x\n1,\"a\n2", uint8(35), uint8(7), uint8(0))
 	f.Fuzz(func(t *testing.T, text string, settings, want, maxRowBytes uint8) {
 		comparePieces(t, "1,a,b\n"+text, pieceSettings[int(settings)%len(pieceSettings)], int(want%32), 8+int(maxRowBytes))
 	})

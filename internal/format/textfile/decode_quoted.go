@@ -44,6 +44,9 @@ func (d *Decoder) nextQuoted() (Row, error) {
 		}
 		end, problem := d.splitQuoted(lineEnd)
 		within := d.limit + len("\r\n")
+		if end-d.start > within {
+			problem = "" // whether the decoder sees a mistake beyond the limit depends on how much it has buffered
+		}
 		switch {
 		case problem == "" && end >= 0 && end-d.start <= within:
 			row := Row{Raw: trimLineEnd(d.buf[d.start:end]), Fields: d.fields}
