@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 )
 
@@ -36,13 +35,6 @@ func spellDiagnostics(list []Diagnostic) []Diagnostic {
 		}
 	}
 	return list
-}
-
-// forgetLines keeps the lines of a job that a command has built out of the errors of its transforms.
-func forgetLines(spec *job.Spec) {
-	for i := range spec.Transforms {
-		spec.Transforms[i].Places = nil
-	}
 }
 
 // settingAt returns the remedy that changes the setting at a path of a job file.

@@ -86,7 +86,7 @@ func (c *Client) Load(file string, o LoadOptions) (*Job, error) {
 	}
 	j.Diagnostics = spellDiagnostics(j.Diagnostics)
 	if !frontEndOfFile(file).HasFile() {
-		forgetLines(j.spec)
+		j.spec.Transforms = job.WithoutPlaces(j.spec.Transforms) // errors name no line of a job that the user has not seen
 	}
 	j.Name, j.spec.AcceptDeleted = j.spec.Name, o.AcceptDeleted
 	j.spec.Setting.Rebuild = append(j.spec.Setting.Rebuild, o.Rebuild...)

@@ -212,10 +212,7 @@ func (p changePlanner) fingerprintWithoutColumns(reader any) (string, error) {
 
 // fingerprint returns a digest of all that a position belongs to. Stored positions depend on each of its parts.
 func (p changePlanner) fingerprint(reader any, column string) (string, error) {
-	steps := slices.Clone(p.Spec.Transforms)
-	for i := range steps {
-		steps[i].Places = nil
-	}
+	steps := job.WithoutPlaces(p.Spec.Transforms)
 	var written []string // without types, because those of a new table are only predicted
 	for _, c := range p.plan.Target {
 		written = append(written, c.Name)

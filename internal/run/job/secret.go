@@ -198,9 +198,9 @@ func (s *Spec) Masked() *Spec {
 		masked = &Spec{Name: s.Name, Dialect: s.Dialect, Setting: s.Setting}
 	}
 	masked.References = nil
-	masked.Transforms, masked.Rules = withoutPlaces(masked.Transforms), slices.Clone(masked.Rules)
+	masked.Transforms, masked.Rules = WithoutPlaces(masked.Transforms), slices.Clone(masked.Rules)
 	for i := range masked.Rules {
-		masked.Rules[i].Transforms = withoutPlaces(masked.Rules[i].Transforms)
+		masked.Rules[i].Transforms = WithoutPlaces(masked.Rules[i].Transforms)
 	}
 	return masked
 }

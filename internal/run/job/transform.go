@@ -34,8 +34,8 @@ func (s *Spec) HasKeysOf(other *Spec) bool {
 	return slices.EqualFunc(s.Transforms, other.Transforms, func(a, b Transform) bool { return maps.Equal(a.Keys, b.Keys) })
 }
 
-// withoutPlaces returns a copy of transforms that does not change when they move in the job file.
-func withoutPlaces(list []Transform) []Transform {
+// WithoutPlaces returns a copy of transforms that does not change when they move in the job file.
+func WithoutPlaces(list []Transform) []Transform {
 	list = slices.Clone(list)
 	for i := range list {
 		list[i].Places = nil

@@ -229,8 +229,7 @@ func (s *Sync) jobDigest() string {
 		add(t.Name)
 	}
 	for _, t := range s.tables {
-		for _, step := range t.spec.Transforms { // with the keys of hmac
-			step.Places = nil
+		for _, step := range job.WithoutPlaces(t.spec.Transforms) { // with the keys of hmac
 			add(step)
 		}
 	}
