@@ -5,7 +5,6 @@ package cdc
 import (
 	"os"
 	"os/exec"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -142,12 +141,9 @@ func restore(source, target *dbrig.Database, program func(string) string, flags 
 		cmd.Env, cmd.Stdin, cmd.Stderr = append(os.Environ(), "PGPASSWORD=test"), strings.NewReader(input), d.T.Output()
 		return string(dbrig.Must(cmd.Output())(d.T))
 	}
-	dump := versionOption.ReplaceAllString(run(source, "pg_dump", "", flags...), "")
+	dump := dbrig.WithoutVersionOption(run(source, "pg_dump", "", flags...))
 	run(target, "psql", dump, "-X", "-v", "ON_ERROR_STOP=1")
 }
-
-// versionOption finds the statements for an internal option of PostgreSQL 15.20. PostgreSQL 18 refuses them in a dump.
-var versionOption = regexp.MustCompile(`(?m)^ALTER TABLE .* SET \(pg_attver=[^,)]*\);$`)
 
 func TestCutoverFindsNoDifferenceInAnEqualSchema(t *testing.T) {
 	const columns = `id int PRIMARY KEY, n int NOT NULL DEFAULT -1, price decimal(8,2) DEFAULT 1.5, s varchar(9) DEFAULT 'it''s', json text,

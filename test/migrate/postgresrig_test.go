@@ -113,25 +113,13 @@ func (d *postgresDatabase) load(file string) {
 
 func (d *postgresDatabase) dump(of *cluster.Postgres) []string {
 	d.T.Helper()
-	lines := strings.Split(d.client(of, "pg_dump", "", "-s", "--no-publications", "-T", "*._weft_*"), "\n")
+	dump := d.client(of, "pg_dump", "", "-s", "--no-publications", "-T", "*._weft_*")
 	if of != d.server {
-		lines = withoutVersionOption(lines)
+		dump = dbrig.WithoutVersionOption(dump)
 	}
-	return slices.DeleteFunc(lines, func(line string) bool {
+	return slices.DeleteFunc(strings.Split(dump, "\n"), func(line string) bool {
 		return line == "" || strings.HasPrefix(line, "--") || strings.HasPrefix(line, `\restrict`) || strings.HasPrefix(line, `\unrestrict`)
 	})
-}
-
-var versionOption = regexp.MustCompile(`, pg_attver=[^,)]*|pg_attver=[^,)]*(, )?`)
-
-// withoutVersionOption removes an internal option of PostgreSQL 15.20 from a dump, because PostgreSQL 18 refuses it.
-func withoutVersionOption(lines []string) (kept []string) {
-	for _, line := range lines {
-		if line = versionOption.ReplaceAllString(line, ""); !strings.HasSuffix(line, " SET ();") {
-			kept = append(kept, line)
-		}
-	}
-	return kept
 }
 
 var (
