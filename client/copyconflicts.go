@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/jobfile"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -44,6 +45,9 @@ func (b *copyBuilder) checkMode(name string) error {
 	if len(b.Writer) == 0 || !keepsRows && b.Mode != plugins.LoadReplace {
 		return nil
 	}
+	if b.Mode == plugins.LoadUpsert && b.target.updatesNoRow() {
+		return usageError("--upsert", "remove the mode from --writer, or use --append", "it updates the rows of the target, but the mode of --writer does not")
+	}
 	c := b.client
 	spec, _ := jobfile.Parse(b.FileName(), b.text(name), jobfile.Options{Params: b.Params, Registry: c.registry, Site: c.config.Site, Getenv: c.config.Getenv})
 	if spec == nil { // a job that is only saved may lack the values of its variables
@@ -60,6 +64,14 @@ func (b *copyBuilder) checkMode(name string) error {
 		return usageError("--replace", "remove the mode from --writer, or use --append", "it removes the rows of the target, but the mode of --writer keeps them")
 	}
 	return nil
+}
+
+// updatesNoRow reports whether a target has a writeMode that only adds rows, or only deletes them.
+func (l *location) updatesNoRow() bool {
+	text, hasMode := l.Settings["writeMode"].(string)
+	mode, _ := sqlconfig.ParseMode(text) // other writers have further modes
+	isOfElasticsearch := strings.EqualFold(text, "create") || strings.EqualFold(text, "delete")
+	return hasMode && (mode == sqlconfig.Insert || isOfElasticsearch)
 }
 
 // placeParameters are the parameters of URLs that say where the tables are.

@@ -112,6 +112,8 @@ func TestCommandsThatSayOneThingTwice(t *testing.T) {
 		{folder, "--replace --writer writeMode=append", "keeps them"},
 		{folder, "--append --writer writeMode=overwrite", "removes them"},
 		{table + "2", "--replace --writer mode=direct", "keeps them"},
+		{table + "2", "--upsert --key a --writer writeMode=insert", "the mode of --writer does not"},
+		{table + "2", "--upsert --key a --writer writeMode=APPEND", "the mode of --writer does not"},
 		{table + "2", "--upsert --key a --writer updateKey=b", "updateKey already has"},
 		{table + "2", "--type a=text --type a=real", "a has two types"},
 		{table + "2", "--type a=text --writer types.a=real", "types.a already has"},
