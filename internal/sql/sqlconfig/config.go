@@ -86,6 +86,16 @@ func (c *Config) Writes() Mode { return c.writes }
 // KeyColumns returns the columns that updateKey or uniqueKey names; nil if the job names none.
 func (c *Config) KeyColumns() []string { return c.updateKey }
 
+// Distinct returns the columns of a key in their order, each once.
+func Distinct(key []string) (columns []string) {
+	for _, name := range key {
+		if !slices.Contains(columns, name) {
+			columns = append(columns, name)
+		}
+	}
+	return columns
+}
+
 // UseKey makes a job find rows by some columns, as if updateKey named them.
 func UseKey(c *Config, columns []string) { c.updateKey = columns }
 
@@ -153,6 +163,7 @@ func (c *Config) Validate(endpoints []sqlconn.Endpoint, found []plugins.Finding,
 	if len(c.updateKey) == 0 {
 		c.updateKey = c.UniqueKey
 	}
+	c.updateKey = Distinct(c.updateKey)
 	found = append(append(found, c.PreSQL.check("preSql")...), c.PostSQL.check("postSql")...)
 	found = append(found, sqlconn.OneOf("mode", c.Mode, modeDirect, ModeStaging, modeSync)...)
 	if c.BatchSize < 1 || c.BatchSize > maxBatchSize {

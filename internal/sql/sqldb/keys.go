@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -12,7 +13,8 @@ import (
 func KeyNamed(keys [][]string, names []string) [][]string {
 	for _, equal := range []func(a, b string) bool{func(a, b string) bool { return a == b }, strings.EqualFold} {
 		found := slices.DeleteFunc(slices.Clone(keys), func(key []string) bool {
-			return len(key) != len(names) || slices.ContainsFunc(key, func(a string) bool {
+			// A key of SQLite may have a column twice.
+			return len(sqlconfig.Distinct(key)) != len(sqlconfig.Distinct(names)) || slices.ContainsFunc(key, func(a string) bool {
 				return !slices.ContainsFunc(names, func(b string) bool { return equal(a, b) })
 			})
 		})
