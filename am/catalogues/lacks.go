@@ -84,7 +84,7 @@ func (o Options) withTimeout(ctx context.Context) (context.Context, context.Canc
 
 // compareAll returns a comparison that has the missing objects in their order, each once.
 func compareAll(ctx context.Context, o Options, copies []Copy) *comparison {
-	c := &comparison{Options: o, sources: shelf{}, targets: shelf{}, schemas: map[string]*copiedSchema{}}
+	c := &comparison{Options: o, sources: shelf{}, targets: shelf{}, schemas: map[string]*copiedSchema{}, masked: map[inventory.Kind]bool{}}
 	if !o.Spec.IsCopy() || o.Spec.ReadsHistory(o.Registry) {
 		return c
 	}
@@ -131,6 +131,7 @@ type comparison struct {
 	sources, targets         shelf
 	schemas                  map[string]*copiedSchema // of the source
 	unasked                  map[inventory.Kind]string
+	masked                   map[inventory.Kind]bool // a mask has taken an object of these kinds away
 	missing                  []missing
 	checks                   []string
 	asksForSchema, isPartial bool
@@ -194,7 +195,12 @@ func (c *comparison) hint(kind inventory.Kind) plugins.Advice {
 	if kind == inventory.Schemas {
 		return remedy.Hint("%s copies all schemas", remedy.Schema.To("*"))
 	}
-	if part := c.unasked[kind]; part != "" {
+	switch part := c.unasked[kind]; {
+	case c.masked[kind] && part != "":
+		return remedy.Hint("%s. With that, %s asks for them in the tables that weft creates", transform.UniqueMaskHint, remedy.With.To(part))
+	case c.masked[kind]:
+		return transform.UniqueMaskHint
+	case part != "":
 		return remedy.Hint("%s asks for them in the tables that weft creates", remedy.With.To(part))
 	}
 	if c.mayTranslate() && (kind == inventory.Checks || kind == inventory.Enums) {
@@ -305,6 +311,9 @@ func (c *comparison) compareCopy(ctx context.Context, one Copy, sources []plugin
 		for kind, names := range lacked {
 			for _, name := range names {
 				c.lack(place{kind, t.Schema, t.Name, name}, pair)
+				if pair.isLostByMask(want[kind], name) {
+					c.masked[kind] = true
+				}
 			}
 		}
 		for _, check := range want[inventory.Checks] {

@@ -2,9 +2,12 @@ package catalogues
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -36,4 +39,18 @@ func (s *leakSearch) maskReferrersHint(parent *member, column string) plugins.Ad
 		}
 	}
 	return remedy.Hint("mask the columns that refer to it with the same key: add %s", remedy.Join(" ", masks...))
+}
+
+// isLostByMask reports whether a key or a sequence of the source has a column whose mask repeats values.
+func (p *tablePair) isLostByMask(objects []inventory.Object, name string) bool {
+	steps := transform.Steps(p.Spec.Transforms)
+	return slices.ContainsFunc(objects, func(o inventory.Object) bool {
+		switch {
+		case o.Name != name:
+			return false
+		case o.Kind == inventory.Sequences:
+			return steps.HasRepeatingMask(o.Name)
+		}
+		return o.Kind == inventory.Keys && steps.HasRepeatingMask(o.Detail)
+	})
 }

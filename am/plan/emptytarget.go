@@ -2,6 +2,7 @@ package plan
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/abilities"
@@ -44,6 +45,9 @@ func RequireEmpty(ctx context.Context, spec *job.Spec, plan *job.Plan, writer pl
 		hint = remedy.Hint("%s; a sync keeps a copy current. Or drop %s, and choose %s, %s or %s, as far as the target has them",
 			remedy.NothingChanged, remedy.Setting("requireEmptyTarget", ""), remedy.Append, remedy.Replace, remedy.Upsert)
 	}
+	if writesSingleFile(spec) && !spec.FrontEnd().HasFile() {
+		hint = remedy.Hint("%s; choose another file, or %s with %s", remedy.NothingChanged, remedy.Repeat, remedy.Replace)
+	}
 	if plan.Increment != nil {
 		hint = remedy.Hint("%s; the first incremental run reads all rows. If a run has failed, its rows have gaps: %s continues it. "+
 			"If the target has all rows up to a value, name it: %s",
@@ -80,4 +84,11 @@ func refuseUnfinished(ctx context.Context, writer *abilities.Writer, target stri
 		Err: fmt.Errorf("%s is not empty: run %s has written a part of its rows there, in no fixed order, and has not ended", target, job.WithoutTableRuns(run))}).
 		WithAdvice(remedy.Hint("%s; %s continues it. To start again instead, delete its rows and add %s",
 			remedy.NothingChanged, remedy.Resume.Of(job.WithoutTableRuns(run)), remedy.GiveUp.To(run)))
+}
+
+// writesSingleFile reports whether the target is one file. No run can add rows to such a file, or update them.
+func writesSingleFile(spec *job.Spec) bool {
+	var writer struct{ SingleFile string }
+	err := json.Unmarshal(spec.Writer.Config, &writer)
+	return err == nil && writer.SingleFile != ""
 }

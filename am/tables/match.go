@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/namepattern"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
+	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -122,6 +123,35 @@ func (c *catalogue) place(index int, skips bool) string {
 	return c.front.Words(remedy.Table)
 }
 
+// flagOf returns a flag of weft copy that names the tables of a rule.
+func flagOf(rule job.Rule) remedy.Remedy {
+	steps := transform.Steps(rule.Transforms)
+	isMasked := func(c transform.Computed) bool {
+		return steps.HasRepeatingMask(c.Name) || steps.UniqueMaskKey(c.Name) != ""
+	}
+	for _, step := range steps {
+		switch {
+		case len(step.Drop) > 0:
+			return remedy.Drop
+		case slices.ContainsFunc(step.Columns, isMasked):
+			return remedy.Mask
+		case len(step.Columns) > 0:
+			return remedy.Column
+		case step.Where != "":
+			return remedy.TableWhere
+		}
+	}
+	switch {
+	case rule.Skip:
+		return remedy.Exclude
+	case rule.Reader["/where"] != nil:
+		return remedy.TableWhere
+	case rule.Reader["/increColumn"] != nil:
+		return remedy.Incremental
+	}
+	return remedy.Table
+}
+
 // take returns the tables that a rule matches and that no earlier rule has taken. An entry must match in each schema
 // that the rule names, but only in one of those that a pattern selects.
 func (c *catalogue) take(index int, rule job.Rule) (taken []plugins.Table, err error) {
@@ -136,6 +166,9 @@ func (c *catalogue) take(index int, rule job.Rule) (taken []plugins.Table, err e
 			return nil, err
 		}
 		where := c.place(index, rule.Skip)
+		if !c.front.HasFile() {
+			where = c.front.Words(flagOf(rule))
+		}
 		if name != "" && !isOpen {
 			where += " in schema " + name
 		}
@@ -147,9 +180,9 @@ func (c *catalogue) take(index int, rule job.Rule) (taken []plugins.Table, err e
 				return nil, refusal("", "%s: %w", where, err)
 			case isOpen && (isFound[entry] || i < len(schemas)-1):
 			case missing != "" && !mayMiss:
-				return nil, refusal(s.hint(missing, c.front), "%s: no table matches %q", where, missing)
+				return nil, refusal(s.hint(missing, rule, c.front), "%s: no table matches %q", where, missing)
 			case missing == entry && !rule.Optional && !namepattern.IsRegexp(entry): // a misspelled name lets its table through
-				c.log.Warn(fmt.Sprintf("%s skips %q, but there is no such table", where, entry), "subject", "tables", "hint", s.hint(entry, c.front))
+				c.log.Warn(fmt.Sprintf("%s skips %q, but there is no such table", where, entry), "subject", "tables", "hint", s.hint(entry, rule, c.front))
 			}
 			free, earlier := c.own(found, owner{index, rule.Skip})
 			if earlier != nil && entry != job.MatchAll && !(earlier.skips && mayMiss) {
@@ -239,7 +272,7 @@ func (s *schema) matching(entry string) (found []plugins.Table, missing string, 
 }
 
 // hint says what to do about a name or pattern that matches nothing.
-func (s *schema) hint(entry string, front remedy.FrontEnd) plugins.Advice {
+func (s *schema) hint(entry string, rule job.Rule, front remedy.FrontEnd) plugins.Advice {
 	optional := ""
 	if front.HasFile() {
 		optional = `; "optional": true allows a rule that matches nothing`
@@ -263,5 +296,5 @@ func (s *schema) hint(entry string, front remedy.FrontEnd) plugins.Advice {
 	if front.HasFile() {
 		return remedy.Hint("if the source has dropped it, take its name out of the job%s", optional)
 	}
-	return remedy.Hint("if the source has dropped it, take its name out of flags such as %s and %s", remedy.Table, remedy.Mask)
+	return remedy.Hint("correct the name. If the source has dropped the table, remove its entry from %s", flagOf(rule))
 }

@@ -134,3 +134,49 @@ func TestUserOfACommandReadsOfNoJobFile(t *testing.T) {
 		t.Error("a refused copy has made its target")
 	}
 }
+
+func TestRepeatedKeyColumnCountsOnce(t *testing.T) {
+	d := newRemedyDesk(t)
+	sync := []string{"sync", d.table, "sqlite:" + d.dir + "/u.db/t", "--key", "id"}
+	d.weft(sync...).want(t, 0)
+	weftAt(t, d.dir, nil, append(sync, "--key", "id")...).want(t, 0, "2 unchanged").times(t, 0, "rebuil")
+	d.weft("copy", d.dir+"/new.csv", d.table, "--upsert", "--key", "id,id").want(t, 0)
+}
+
+func TestHintOfAnUnknownKeyNamesColumns(t *testing.T) {
+	d := newRemedyDesk(t)
+	target := "sqlite:" + d.dir + "/u.db/t"
+	d.weft("sync", d.dir+"/new.csv", target, "--key", "nope").want(t, errcode.ExitUsage, "--key takes these columns: id, v")
+	d.weft("sync", d.table, target, "--key", "idd").want(t, errcode.ExitUsage, "did you mean")
+	words := d.weft("sync", d.table, target, "--key", "nope").remedyWords(t, "key")
+	d.weft(append([]string{"sync", d.table, target}, shellWords(t, words)...)...).want(t, 0)
+}
+
+func TestHintOfAnExistingFileOffersOnlyToReplaceIt(t *testing.T) {
+	d := newRemedyDesk(t)
+	file := d.dir + "/new.csv"
+	refused := d.weft("copy", d.table, file).times(t, 0, "--append").times(t, 0, "--upsert").times(t, 0, "weft sync")
+	d.weft("copy", d.table, file, refused.remedyWords(t, "replace")).want(t, 0)
+}
+
+func TestHintOfAnUnknownTableNamesItsFlag(t *testing.T) {
+	d := newRemedyDesk(t)
+	for flag, value := range map[string]string{
+		"--table": "nope", "--drop": "nope.v", "--mask": "nope.v", "--column": "nope.w=1", "--table-where": "nope:v=1", "--incremental": "nope.v",
+	} {
+		d.weft("copy", "sqlite:"+d.dir+"/t.db", "sqlite:"+d.dir+"/u.db", flag, value).
+			want(t, errcode.ExitUsage, flag+": no table matches", "remove its entry from "+flag)
+	}
+}
+
+func TestHintOfAMaskedKeyKeepsTheKey(t *testing.T) {
+	d := newRemedyDesk(t)
+	masked := func(table string, flags ...string) ran {
+		args := []string{"copy", d.table, "sqlite:" + d.dir + "/u.db/" + table, "--mask", "id"}
+		return weftAt(t, d.dir, nil, append(args, flags...)...)
+	}
+	masked("plain").want(t, 0, "lacks keys", "--mask-key file:KEYFILE keeps masked values unique. With that, --with indexes")
+	masked("whole", "--with", "all").want(t, 0, "lacks keys", "--mask-key file:KEYFILE")
+	key := write(t, d.dir+"/key", strings.Repeat("0123456789abcdef", 2))
+	masked("unique", "--mask-key", "file:"+key, "--with", "indexes").want(t, 0).times(t, 0, "lacks keys")
+}

@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqltranslate"
 	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -220,7 +221,7 @@ func (d *designer) chooseKey() {
 		for _, name := range d.UpdateKey {
 			c := t.Column(name)
 			if c == nil {
-				d.report(Failure("", "the key of the job has the column %q, which the source lacks", name))
+				d.report(Failure(d.unknownKeyHint(name), "the key of the job has the column %q, which the source lacks", name))
 				return
 			}
 			t.Key = append(t.Key, c.Name)
@@ -238,6 +239,22 @@ func (d *designer) chooseKey() {
 	if t.IsExact && len(d.source.Key) == 0 && !d.KeepsOldRows { // the source has no primary key, so its copy gets none
 		t.Key, t.RowKey = nil, t.Key
 	}
+}
+
+// unknownKeyHint says what the job can name in place of a key column that does not exist.
+func (d *designer) unknownKeyHint(name string) plugins.Advice {
+	names := make([]string, len(d.table.Columns))
+	for i, c := range d.table.Columns {
+		names[i] = c.Name
+	}
+	if similar := spelling.DidYouMean(name, names); similar != "" {
+		return remedy.AsAdvice(similar)
+	}
+	setting := remedy.Key.Named("updateKey")
+	if key := d.targetNames(d.source.Key); key != nil {
+		return remedy.Hint("name the key of the source instead: %s", setting.To(strings.Join(key, ",")))
+	}
+	return remedy.Hint("%s takes these columns: %s", setting, strings.Join(names, ", "))
 }
 
 // tryKey makes a unique index the primary key, unless the target cannot have that key.
