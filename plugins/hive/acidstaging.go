@@ -236,7 +236,7 @@ func (w *writer) refuseConflict(ctx context.Context, loaded map[string]bool) err
 			if rows, err := w.countRows(ctx, s, w.planned.conditionOf(stored[name].Values), 1); err != nil {
 				return err
 			} else if rows > 0 {
-				return w.fatalWith(plugins.ReasonExists, remedy.JobHint("%s", remedy.WriteMode), "%s has rows, and writeMode is nonConflict", cmp.Or(name, "it"))
+				return w.fatalWith(plugins.ReasonExists, remedy.JobHint("%s", remedy.WriteMode), "%s has rows, and the job needs an empty target", cmp.Or(name, "it"))
 			}
 		}
 		return nil

@@ -25,7 +25,7 @@ func TestWriteModes(t *testing.T) {
 		w.move(w.lines(idAndP, "1|a", "2|b"), into("nonConflict"))
 		w.move(w.lines(idAndP, "3|b", "4|c"), into("append"))
 		w.move(w.lines(idAndP, "5|c", "6|d"), into("overwrite"))
-		w.refused(w.try(w.lines(idAndP, "7|e", "8|a"), into("nonConflict")), "writeMode is nonConflict")
+		w.refused(w.try(w.lines(idAndP, "7|e", "8|a"), into("nonConflict")), "the job needs an empty target")
 		w.want(w.query("SELECT * FROM t"), "1|a", "2|b", "3|b", "5|c", "6|d")
 
 		w.move(w.lines(idAndP), into("overwrite"))

@@ -86,7 +86,7 @@ func (t *Target) replaced(ctx context.Context) ([]fsys.Info, error) {
 			hint = moveOrOverwriteHint
 		}
 		return nil, filesource.Fatal(plugins.ReasonExists, op, hint,
-			fmt.Errorf("it holds %d files and %d folders (%s ...), and writeMode is nonConflict", len(files), len(folders), first))
+			fmt.Errorf("it holds %d files and %d folders (%s ...), and the job needs an empty target", len(files), len(folders), first))
 	}
 	if t.Mode == Overwrite && len(folders) > 0 {
 		return nil, filesource.Fatal(plugins.ReasonExists, op, "name the folder of one partition",

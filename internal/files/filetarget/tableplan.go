@@ -83,7 +83,7 @@ func (t Table) inspectPartition(ctx context.Context, p Partition, getsFiles bool
 			s.replaced, s.Replaces = append(s.replaced, e), true
 		case p.IsLoaded && t.Mode == NonConflict && !t.isFromThisRun(e.Name):
 			return s, filesource.Fatal(plugins.ReasonExists, "write to "+p.Location, remedy.JobHint("%s", remedy.WriteMode),
-				fmt.Errorf("it holds %s, and writeMode is nonConflict", e.Name))
+				fmt.Errorf("it holds %s, and the job needs an empty target", e.Name))
 		default:
 			if e.Dir {
 				s.KeptFolders = append(s.KeptFolders, e.Name)

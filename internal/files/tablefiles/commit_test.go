@@ -422,7 +422,7 @@ func TestCheck(t *testing.T) {
 		{"/t/new/deep", "append", plugins.OK, "will be made"},
 		{"/t/full", "append", plugins.Note, "already holds 1 files of 1 bytes"},
 		{"/t/full", "overwrite", plugins.Note, "1 files of 1 bytes will be deleted"},
-		{"/t/full", "nonConflict", plugins.Fail, "nonConflict"},
+		{"/t/full", "nonConflict", plugins.Fail, "the job needs an empty target"},
 		{"/t/file", "append", plugins.Fail, "is a file"},
 		{"/t/file/below", "append", plugins.Fail, ""},
 		{"/t/parts", "overwrite", plugins.Fail, "pt=1"},

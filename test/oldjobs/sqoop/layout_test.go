@@ -68,7 +68,11 @@ func TestHintsOfAFullFolderAddNoRowTwice(t *testing.T) {
 	const load = "import --table t --target-dir DIR/all/t"
 	refused := func(hint, line string) {
 		t.Helper()
-		if out := r.weft(1, hint, line); strings.Contains(out, `"append"`) {
+		out := r.weft(1, hint, line)
+		if strings.Contains(strings.ReplaceAll(out, hint, ""), "writeMode") {
+			t.Errorf("the refusal names a key of a job file:\n%s", out)
+		}
+		if strings.Contains(out, `"append"`) {
 			t.Errorf("a hint offers to add all rows again:\n%s", out)
 		}
 	}
