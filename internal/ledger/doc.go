@@ -1,0 +1,20 @@
+// Package ledger keeps the loads of a target in that target, and decides what a run may do there. A scheduler can then
+// kill, repeat, overlap or reorder runs on any machine. docs/design/0021-ledger.md has the reasons.
+//
+//	Load    one entry: a run id, what it reads and overwrites, how new its rows are, and its state
+//	Head    the recent loads. Each change is one compare-and-set
+//	Ledger  reads and writes the head, and moves old loads into an archive
+//	Store   holds these texts: in a table of an SQL database, or in a Folder
+//	Decide  has all rules. It does no I/O
+//
+// A load passes through these states:
+//
+//	open ---> committing ---> committed
+//	  |           |
+//	  +-----------+---------> aborted, or given up
+//
+// A run asks Decide before it becomes open, and again before it becomes committing. It stores the new state only if the
+// head is still the one about which it has asked. So of two conflicting loads, the second always sees the first.
+//
+// Package jobledger describes the load of a job, and answers the questions of Decide.
+package ledger

@@ -1,0 +1,153 @@
+package ledger
+
+import "time"
+
+// Step is the moment at which a run asks.
+type Step int
+
+// The steps.
+const (
+	// AtBegin: the run has a plan, and wants to write.
+	AtBegin Step = iota
+	// AtCommit: the run has moved all rows, and wants to make them visible.
+	AtCommit
+	// AtReport: the run folder says that the run has succeeded, and the client wants to say so again.
+	AtReport
+)
+
+// Request is what a run wants to do.
+type Request struct {
+	// Load is the entry as the run would store it in an empty ledger.
+	Load
+	Step Step
+	// Respects has the scopes in which the load must not overwrite newer rows, sorted.
+	Respects []string
+	// IsNewPlan says that the journal has nothing of this plan yet. HasCommit says that the run folder has its commit plan.
+	IsNewPlan, HasCommit bool
+
+	// RepairsAt is when the rows of a replay were first read. It is zero for other loads.
+	RepairsAt time.Time
+	// IsRepeatable says that a committed load is loaded again, and not reported, if its run folder is lost.
+	IsRepeatable bool
+	// RefillsEmptied says that a committed load is loaded again if its target has been emptied.
+	RefillsEmptied bool
+	// SupersedesTwins says that the run is the retry of each unfinished load with its settings and without a chosen id.
+	SupersedesTwins bool
+	// CanAbortCommits says that the target can take the staged rows from a commit that has begun.
+	CanAbortCommits bool
+	// AllowsOlder and AcceptsDeleted are the flags --allow-older and --accept-deleted.
+	AllowsOlder, AcceptsDeleted bool
+}
+
+// Facts are what Decide knows about the target.
+type Facts struct {
+	Now time.Time
+	// Loads come from Ledger.LoadsFor.
+	Loads []Load
+	// Answers has the answer to each question that Decide has asked about these loads.
+	Answers map[Question]bool
+}
+
+// Question asks for a fact that costs I/O. A healthy run needs none.
+type Question struct {
+	Kind QuestionKind
+	// Load is the Number of the entry that it is about; 0 for the load of the request.
+	Load int64
+}
+
+// QuestionKind says what a Question wants to know.
+type QuestionKind string
+
+// The kinds of questions. The answer is false if it cannot be known, unless the comment says otherwise.
+const (
+	// IsRunning: the master of the load is alive, or its commit has begun only a moment ago.
+	IsRunning QuestionKind = "is running"
+	// HasStopped: the master of the load has certainly ended.
+	HasStopped QuestionKind = "has stopped"
+	// IsTargetEmpty: the target has no rows, or is missing.
+	IsTargetEmpty QuestionKind = "is the target empty"
+	// HasVisibleRows: the target may have rows of an unfinished direct load. It is true in doubt.
+	HasVisibleRows QuestionKind = "has visible rows"
+	// WouldDouble: loading a committed load again would leave its rows beside the new ones. It is true in doubt.
+	WouldDouble QuestionKind = "would double"
+	// HasRunSucceeded: the try that has committed the load has also completed all its other tables.
+	HasRunSucceeded QuestionKind = "has the run succeeded"
+	// IsOvertaken: a later run has moved the position before this commit could. None of its steps has been done.
+	IsOvertaken QuestionKind = "is overtaken"
+	// IsPublished: the rest of the commit adds and removes no row.
+	IsPublished QuestionKind = "is published"
+	// IsStaged: the rows of the commit still wait in a staging table.
+	IsStaged QuestionKind = "is staged"
+)
+
+// Action is what a run does next.
+type Action string
+
+// The actions.
+const (
+	// Ask: answer Verdict.Question, and decide again.
+	Ask Action = "ask"
+	// Proceed: store Verdict.Entry, and go on.
+	Proceed Action = "proceed"
+	// Finish: the commit of this run folder has ended. Only the result is missing.
+	Finish Action = "finish"
+	// Report: the load has committed before. The run succeeds, and moves nothing.
+	Report Action = "report"
+	// Replan: the load belongs to another run folder. Set the own plan aside, and decide again in a generation above that of
+	// Verdict.Other. The next plan is the one in Entry.Saved, or else a new one with Entry.Earlier.
+	Replan Action = "replan"
+	// Adopt: copy the progress of Verdict.Other into the own run folder, and resume it.
+	Adopt Action = "adopt"
+	// Abort: mark Verdict.Other as aborted, remove its staged rows, and decide again.
+	Abort Action = "abort"
+	// Wait: decide again when the commit of Verdict.Other has ended.
+	Wait Action = "wait"
+	// ReadAgain: the plan must not go on, but a new plan may.
+	ReadAgain Action = "read again"
+	// Refuse: the run must not go on.
+	Refuse Action = "refuse"
+)
+
+// Reason says why a run must not go on, or what has become of a load that is reported.
+type Reason string
+
+// The reasons. Verdict.Other is the load that each speaks of.
+const (
+	// OtherJob: the run id has loaded the target with other settings.
+	OtherJob Reason = "other job"
+	// OtherFiles: the run id has written the target from the local files of another machine.
+	OtherFiles Reason = "other files"
+	// Replaced: another load has replaced the rows that this unfinished one had added.
+	Replaced Reason = "replaced"
+	// Emptied: the rows of the committed load are gone.
+	Emptied Reason = "emptied"
+	// Doubles: --again would add the rows of the committed load a second time.
+	Doubles Reason = "doubles"
+	// Running: a conflicting load is alive.
+	Running Reason = "running"
+	// Unfinished: the load has visible rows, and only its own run folder can continue it.
+	Unfinished Reason = "unfinished"
+	// Ended: somebody has aborted the load or has given it up.
+	Ended Reason = "ended"
+	// TakenOver: another master has continued the load.
+	TakenOver Reason = "taken over"
+	// Overwritten: a load with newer rows has written the same scope.
+	Overwritten Reason = "overwritten"
+	// Interleaved: an older load has written the same rows while this one was stopped.
+	Interleaved Reason = "interleaved"
+	// Filled: the load needs an empty target, and another one has filled it.
+	Filled Reason = "filled"
+	// Twin: another try of the same command has taken the place of this one.
+	Twin Reason = "twin"
+)
+
+// Verdict is the answer of Decide.
+type Verdict struct {
+	Action   Action
+	Reason   Reason
+	Question Question
+	// Other is the entry that the action, the reason or the question is about.
+	Other *Load
+	// Entry is the load of the request, with what the ledger knows of its earlier tries.
+	Entry Load
+}

@@ -1,0 +1,100 @@
+package ledger
+
+import (
+	"bytes"
+	"compress/flate"
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"io"
+	"strings"
+	"sync"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Store holds texts by name, and changes each by compare-and-set. A name has at most 48 letters, digits and dashes.
+type Store interface {
+	// Get returns a text and its revision; "" and 0 if there is none.
+	Get(ctx context.Context, name string) (text string, revision int64, _ error)
+	// Put replaces the text that has the given revision. It returns ErrChanged if another text may be the newest.
+	Put(ctx context.Context, name, text string, revision int64) error
+	// Place names the table or the folder, for messages.
+	Place() string
+}
+
+// The errors of a Store.
+var (
+	// ErrChanged asks the caller to read again. Its own text may have been stored, so its change must be repeatable.
+	ErrChanged = errors.New("another run has changed the ledger")
+	// ErrNotPrepared says that the store exists only after plugins.Committer.Prepare.
+	ErrNotPrepared = errors.New("the target has no place for its ledger")
+	// ErrUnusable says that this account cannot keep a ledger in the store.
+	ErrUnusable = errors.New("the target cannot keep a ledger")
+)
+
+// Keeper is a writer whose target can keep its ledger.
+type Keeper interface {
+	// LedgerHome changes nothing. It returns nil if the job's target can have no ledger. The result is valid until the
+	// writer is closed.
+	LedgerHome(context.Context) (*Home, error)
+}
+
+// Home says where the ledger of a target is.
+type Home struct {
+	Store Store
+	// Table tells the ledgers of one store apart. It may be empty.
+	Table string
+	// Part is the partition or the folder that the job writes; "" for all.
+	Part string
+	// FollowsClock says that the time of the plan chooses Part, so that a retry may get another one.
+	FollowsClock bool
+	// IsPlainFolder says that the ledger is beside a folder of the user. A copy that runs once creates none there.
+	IsPlainFolder bool
+	// IsRemoved, if not nil, reports whether the folder with all parts is gone.
+	IsRemoved func(context.Context) (bool, error)
+	// Database is nil unless the target is an SQL database.
+	Database Database
+}
+
+// Database is what an SQL database knows about the runs that write one of its tables.
+type Database interface {
+	// HasSession reports whether the master of a run is connected. isKnown is false if the server cannot tell.
+	HasSession(ctx context.Context, run string) (hasSession, isKnown bool)
+	// AnnounceRun makes HasSession true for the run of this writer.
+	AnnounceRun(context.Context) error
+	// CommittedUnits returns the units that this run has committed, by their splits and sequences. Only the newest unit of a
+	// split has a position. The units before it have only the right sums. isComplete is false if these are unknown.
+	CommittedUnits(context.Context) (units []plugins.Manifest, isComplete bool, _ error)
+}
+
+// maxUnpackedBytes limits what a damaged text can make Unpack allocate.
+const maxUnpackedBytes = 64 << 20
+
+// compressors are reused, because each has about a megabyte.
+var compressors = sync.Pool{New: func() any {
+	w, _ := flate.NewWriter(nil, flate.BestSpeed) // the level is valid
+	return w
+}}
+
+// Pack returns a value as compressed JSON in Base64.
+func Pack(value any) (string, error) {
+	var packed bytes.Buffer
+	w := compressors.Get().(*flate.Writer)
+	defer compressors.Put(w)
+	w.Reset(&packed)
+	encoder := json.NewEncoder(w)
+	encoder.SetEscapeHTML(false)
+	err := errors.Join(encoder.Encode(value), w.Close())
+	return base64.StdEncoding.EncodeToString(packed.Bytes()), err
+}
+
+// Unpack reads a text of Pack. An empty text leaves the value as it is.
+func Unpack(text string, value any) error {
+	if text == "" {
+		return nil
+	}
+	r := flate.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(text)))
+	return json.NewDecoder(io.LimitReader(r, maxUnpackedBytes)).Decode(value)
+}
