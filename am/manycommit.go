@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
@@ -79,6 +80,9 @@ func (l *manyTables) commit(ctx context.Context) sched.Event {
 	}
 	if err == nil && len(l.vanished.staleTargets().DroppedTables) > 0 { // they no longer hold their types and schemas
 		err = l.copyObjects(ctx, sqlschema.AfterRows)
+	}
+	if err == nil {
+		err = retry.Insist(ctx, m.o.Log, step.PrepareDeadline, "record the success in the ledger", l.recordSuccess)
 	}
 	if err != nil {
 		return sched.CommitFailed{Failure: step.FailureOf(err)}

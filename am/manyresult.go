@@ -55,6 +55,7 @@ func (l *manyTables) result(final sched.Finish, log *changelog.Report) *job.Resu
 	r.CurrentAsOf, r.Log = sum.CurrentAsOf, log
 	r.Tables, r.Counters, r.Splits, r.Attempts, r.AdjustedValues = t.summary.tables, sum.Counters, sum.Splits, sum.Attempts, sum.AdjustedValues
 	r.Guarantee, r.Dirty, r.DirtyReasons, r.DirtySample, r.DirtyExamples = sum.Guarantee, sum.Dirty, sum.DirtyReasons, sum.DirtySample, sum.DirtyExamples
+	r.Ledger = sum.Ledger
 	r.Outputs = append(r.Outputs, sum.Outputs...)
 	r.StaleTargets, r.ObjectChanges = l.vanished.staleTargets(), l.objects.Load().Changes()
 	if t.list != nil {

@@ -65,6 +65,7 @@ func (l *manyTables) configure(t *tableRun, o *tablerun.Options) {
 	t.warnings, t.tracker = new(job.Warnings), tracker.New(tracker.Snapshot{}, time.Now())
 	o.Table.Log = slog.New(slog.NewMultiHandler(o.Table.Log.Handler(), t.warnings.Handler()))
 	o.ComparesSmall, o.Kept = true, l.kept
+	o.HasRunSucceeded = l.hasSucceeded
 }
 
 func (l *manyTables) runTable(ctx context.Context, t *tableRun) (_ *job.Result, err error) {

@@ -87,6 +87,9 @@ func (s *tableSummary) add(index int, r *job.Result) {
 	}
 	sum.Splits, sum.Attempts, sum.AdjustedValues = sum.Splits+r.Splits, sum.Attempts+r.Attempts, sum.AdjustedValues+r.AdjustedValues
 	sum.Guarantee, sum.Verify = weaker(guarantees, sum.Guarantee, r.Guarantee), weaker(verifications, sum.Verify, r.Verify)
+	if sum.Ledger != job.LedgerInStateFolder { // the weaker promise counts
+		sum.Ledger = cmp.Or(r.Ledger, sum.Ledger)
+	}
 	sum.Outputs, sum.Dirty = append(sum.Outputs, r.Outputs...), cmp.Or(sum.Dirty, r.Dirty)
 	inTable := func(text string) string { return "table " + t.Table + ": " + text }
 	if sum.VerifyNote == "" && r.VerifyNote != "" {

@@ -77,3 +77,18 @@ func (n *newStart) ifCertain(err error) error {
 	}
 	return nil
 }
+
+// refuseFilledTarget refuses a changed job that needs an empty target and has none, before the old job loses its staged rows.
+// It leaves the rows of the old job itself to checkFromScratch.
+func (n *newStart) refuseFilledTarget(ctx context.Context) error {
+	if !n.open.Setting.RequireEmptyTarget || !n.mayHaveAttempts(ctx) {
+		return nil
+	}
+	if err := n.checkFromScratch(ctx); err != nil {
+		return err
+	}
+	if err := n.refuseCertainFailure(ctx, new(job.Plan)); plugins.ReasonOf(err) == plugins.ReasonExists {
+		return err
+	}
+	return nil
+}

@@ -132,6 +132,13 @@ func (t *targetCleaner) abort(ctx context.Context, r *openRun) ([]CleanItem, err
 	}
 	defer func() { _ = closing() }() // nothing was written through it
 	if t.yes {
+		plan, err := r.folder.PlanWithoutSplits(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if isOwn, err := r.abortLoad(ctx, plan); !isOwn || err != nil {
+			return nil, err
+		}
 		if err := committer.Abort(ctx); err != nil {
 			return nil, fmt.Errorf("remove what it left in its target: %w", err)
 		}

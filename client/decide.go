@@ -72,6 +72,9 @@ func (s *starter) decide(ctx context.Context) (decision, error) {
 	if s.restart, err = s.findNewStart(ctx, stored, succeeded, changed); err != nil {
 		return 0, err
 	}
+	if !succeeded {
+		s.keepStart(ctx, stored)
+	}
 	switch {
 	case s.restart != nil:
 		return restart, nil
@@ -82,6 +85,15 @@ func (s *starter) decide(ctx context.Context) (decision, error) {
 		s.Changes, err = changesOfJob(ctx, s.Folder, stored, s.Spec)
 	}
 	return continueRun, err
+}
+
+// keepStart lets a retry keep its place in the order of loads.
+func (s *starter) keepStart(ctx context.Context, stored *job.Spec) {
+	if !stored.Start.FirstTry.IsZero() {
+		s.Spec.Start.FirstTry = stored.Start.FirstTry
+	} else if began, err := s.Folder.Began(ctx); err == nil && !stored.Repeats() { // a run of weft 0.6.0
+		s.Spec.Start.FirstTry = began.UTC()
+	}
 }
 
 // storedSpec returns the job of the run. It restores a folder that the setting clean.auto has packed.
@@ -133,9 +145,24 @@ func (s *starter) findNewStart(ctx context.Context, stored *job.Spec, succeeded,
 		problem.Hint, problem.Advice = remedy.Hint("%s; %s with a new KEY runs the changed job under this id", remedy.NothingChanged, remedy.Again.To("KEY")).Fields()
 		return nil, problem
 	case changed:
-		return n, nil
+		return n, n.refuseFilledTarget(ctx)
+	case succeeded && !stored.Repeats():
+		return s.findRefill(ctx, n)
 	}
 	return s.findRetry(ctx, n)
+}
+
+// findRefill returns the new start of a successful run whose target has been emptied, if its tool would load it again.
+func (s *starter) findRefill(ctx context.Context, n *newStart) (*newStart, error) {
+	if loadsAgain, err := n.checkOldSuccess(ctx); !loadsAgain || err != nil {
+		return nil, err
+	}
+	n.isRefill = true
+	if n.spec.HasTables() {
+		return n, n.checkTables(ctx, false, true)
+	}
+	n.open.AcceptDeleted = true
+	return n, n.checkAgain(ctx, false)
 }
 
 // keepRules gives the job of a run that continues the zone and the dialect with which it has begun, because

@@ -221,7 +221,8 @@ func (d *dirtyRun) replayJob(out *DirtyReplay, stored map[string]string, registr
 		"writer": map[string]any{"name": spec.Writer.Plugin, "parameter": writer},
 	}
 	file := map[string]any{"job": map[string]any{"content": []any{content},
-		"setting": map[string]any{"errorLimit": map[string]any{"record": 0}, "timezone": d.spec.Setting.Zone}}}
+		"setting": map[string]any{"errorLimit": map[string]any{"record": 0}, "timezone": d.spec.Setting.Zone,
+			"readAt": cmp.Or(d.spec.Setting.ReadAt, d.plan.Created).UTC().Format(time.RFC3339Nano)}}}
 	out.Command = "weft run " + out.Job
 	if d.spec.Dialect == plugins.DialectNative {
 		file["weft"], file["name"] = 1, d.spec.Name+"-replay"

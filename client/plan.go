@@ -35,6 +35,8 @@ type Plan struct {
 	Size      plan.Size         `json:"size"`
 	Guarantee plugins.Guarantee `json:"guarantee"`
 	Why       string            `json:"guarantee_why"`
+	// AcrossRuns says what holds for a retry on another machine. It is empty if the target has no ledger.
+	AcrossRuns string `json:"across_runs,omitempty"`
 	// Values says what becomes of values that do not fit their column.
 	Values string `json:"values"`
 	// Hidden names the columns of the source that the transforms drop or replace. Columns are the result of these.
@@ -199,6 +201,7 @@ func (r *openRun) makePlan(ctx context.Context, copied *catalogues.Copy) (*Plan,
 	if shown.Splits, err = op.explainSplits(open, made.Plan); err != nil {
 		return nil, err
 	}
+	shown.AcrossRuns = op.promiseAcrossRuns(ctx, open, made.Plan)
 	found, err := op.targetFindings(ctx, open, made.Plan)
 	shown.Target, shown.ExitCode = op.remarksOf(found), exitCodeOf(found)
 	return shown, err

@@ -43,8 +43,12 @@ func (op *operation) planTables(ctx context.Context, spec, open *job.Spec, l tab
 	all := &Plan{Job: (*Spec)(spec.Masked()), Size: plan.SizeOf(open.Setting, open.Setting.Channel), Values: phrase.Values(open.Dialect),
 		Columns: []plugins.Column{}, Targets: []plugins.Column{}, Splits: []PlannedSplit{}, Remarks: []Remark{}, Target: []Remark{},
 		Why: "each table commits alone", Tables: make([]TablePlan, len(l.tables))}
+	promises := make([]string, len(l.tables))
 	err := l.each(ctx, func(ctx context.Context, i int, t *openRun) error {
 		p, err := t.makePlan(ctx, &copies[i])
+		if err == nil {
+			promises[i] = p.AcrossRuns
+		}
 		all.Tables[i] = op.summarizePlan(t.table, p, err)
 		return nil
 	})
@@ -54,6 +58,11 @@ func (op *operation) planTables(ctx context.Context, spec, open *job.Spec, l tab
 	for _, level := range []plugins.Guarantee{plugins.ExactlyOnce, plugins.EffectivelyOnce, plugins.AtLeastOnce} { // the weakest counts
 		if slices.ContainsFunc(all.Tables, func(t TablePlan) bool { return t.Guarantee == level }) {
 			all.Guarantee = level
+		}
+	}
+	for _, place := range []job.LedgerPlace{job.LedgerInTarget, job.LedgerInStateFolder} { // again the weakest counts
+		if slices.Contains(promises, place.Promise()) {
+			all.AcrossRuns = place.Promise()
 		}
 	}
 	for _, t := range all.Tables {

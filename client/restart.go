@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/abilities"
@@ -35,6 +36,8 @@ type newStart struct {
 	// isRetry says that the job is unchanged, and that its plan would fail again. failedTables names the tables with such a plan.
 	isRetry      bool
 	failedTables map[string]bool
+	// isRefill says that a successful run is repeated without --again, because its target has been emptied.
+	isRefill bool
 }
 
 // owner names the cause of the new start in the journal.
@@ -121,7 +124,11 @@ func (n *newStart) setAside(ctx context.Context) (aside string, err error) {
 	if err != nil {
 		return "", fmt.Errorf("begin run %s again: %w", n.id, err)
 	}
-	n.op.Step("run %s had succeeded and runs again, as --again says; the state of the earlier run was moved to %s", n.id, aside)
+	why := "as --again says"
+	if n.isRefill {
+		why = "because its target is empty now"
+	}
+	n.op.Step("run %s had succeeded and runs again, %s; the state of the earlier run was moved to %s", n.id, why, aside)
 	return aside, nil
 }
 
@@ -214,7 +221,38 @@ func (r *openRun) keptRows(ctx context.Context) (kept string, err error) {
 		}
 		return err
 	})
+	if kept != "" && err == nil && r.expectsDeletion && r.hasLostRows(ctx) {
+		return "", nil
+	}
 	return kept, err
+}
+
+// hasMissedRows reports whether the last try has told the user that rows of the run are gone, and has offered --from-scratch.
+func (r *openRun) hasMissedRows(ctx context.Context) bool {
+	result, err := r.folder.Result(ctx)
+	if err != nil {
+		return false
+	}
+	return result.Reason == plugins.ReasonGone || slices.ContainsFunc(result.Tables, func(t job.TableResult) bool { return t.Reason == plugins.ReasonGone })
+}
+
+// hasLostRows reports whether the run has inserted rows, of which none can be found any more.
+func (r *openRun) hasLostRows(ctx context.Context) bool {
+	return slices.Contains(r.findDeletedRuns(ctx), r.id)
+}
+
+// findDeletedRuns returns the unfinished runs of the job whose rows seem to have been deleted. After an error it finds none.
+func (r *openRun) findDeletedRuns(ctx context.Context) (runs []string) {
+	err := r.op.WithTarget(ctx, r.spec, "check", time.Time{}, func(ctx context.Context, writer plugins.Writer) (err error) {
+		if database := abilities.OfWriter(writer).Abandoner; database != nil {
+			runs, err = database.FindDeletedRuns(ctx)
+		}
+		return err
+	})
+	if err != nil {
+		r.op.Log.Debug("deleted rows are not looked for", "err", err)
+	}
+	return runs
 }
 
 // findDuplicates describes the rows that a restart would write a second time, and says what to do; "" if there are none.
@@ -267,6 +305,9 @@ func (r *openRun) removeOutput(ctx context.Context, generation int64, needsFence
 		}
 	}
 	if err != nil {
+		return err
+	}
+	if isOwn, err := r.abortLoad(ctx, plan); !isOwn || err != nil && needsFence {
 		return err
 	}
 	writer, err := r.spec.NewWriter(r.op.Registry, r.id, plan, r.op.Log)

@@ -16,7 +16,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
-	"github.com/weft-hadoop/weft/plugins"
 )
 
 // A run with many tables starts again in three steps, and each of them may be repeated after a crash:
@@ -128,7 +127,10 @@ func (s *tableStarts) checkTable(ctx context.Context, n *newStart, t *job.Table,
 	case progress.committing && changed:
 		return 0, checkpoint.ErrCommitBegun
 	case !progress.succeeded && (changed || s.succeeded):
-		return discardTable, n.checkFromScratch(ctx)
+		if err := n.checkFromScratch(ctx); err != nil {
+			return 0, err
+		}
+		return discardTable, n.refuseFilledTarget(ctx)
 	case !changed && !s.succeeded:
 		if s.isRetry {
 			if step, err := s.retryStep(ctx, n.openRun, t.Name); step != keepTable || err != nil {
@@ -348,49 +350,4 @@ func (r *openRun) acceptDeletedInTables(ctx context.Context, pattern string) err
 		}
 		return t.op.acceptDeleted(ctx, t.spec, t.id)
 	})
-}
-
-// giveUpTables makes the targets of a job forget the tables of an unfinished run. run may be that of one table.
-func (op *operation) giveUpTables(ctx context.Context, open *job.Spec, run string) error {
-	l, err := op.tablesOfJob(ctx, open)
-	if err != nil {
-		return err
-	}
-	parent, _, isTable := job.CutTableRun(run)
-	if !isTable {
-		parent = job.ID(run)
-	}
-	var given atomic.Int64
-	giveUp := func(ctx context.Context, t *openRun, id string) error {
-		if t.specErr != nil {
-			return nil // no run can have written such a table
-		}
-		err := t.op.forget(ctx, t.spec, id)
-		if err == nil {
-			given.Add(1)
-		}
-		if plugins.ReasonOf(err) == plugins.ReasonNotFound {
-			return nil
-		}
-		return err
-	}
-	err = l.each(ctx, func(ctx context.Context, _ int, t *openRun) error {
-		if id := job.TableRun(parent, t.table.Name); !isTable || id == run {
-			return giveUp(ctx, t, id)
-		}
-		return nil
-	})
-	for i := 0; i < len(l.tables) && err == nil && given.Load() == 0 && !isTable; i++ { // it may be a run of one table
-		err = giveUp(ctx, l.whole.forTable(l.tables[i]), run)
-	}
-	switch {
-	case err != nil:
-		return err
-	case given.Load() == 0:
-		problem := errcode.New(errcode.NotFound, "give up run "+run, errors.New("no target of the job has an unfinished run of that id"))
-		problem.Hint, problem.Advice = remedy.Hint("%s; leave %s out", remedy.NothingChanged, remedy.GiveUp).Fields()
-		return problem
-	}
-	op.Log.Info("gave up a run that had not ended", "run", run, "tables", given.Load())
-	return nil
 }

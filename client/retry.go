@@ -20,7 +20,7 @@ func outlastsItsCause(reason plugins.Reason, exitCode int, spec *job.Spec) bool 
 	case job.ReasonErrorLimit, plugins.ReasonMassDelete, plugins.ReasonChanged, plugins.ReasonSchema, plugins.ReasonRepeatedKey,
 		plugins.ReasonSnapshotLost, plugins.ReasonMismatch:
 		return true
-	case plugins.ReasonGone: // any other job may have lost rows that somebody has deleted on purpose
+	case plugins.ReasonGone, plugins.ReasonNotFound: // any other job may have lost rows that somebody has deleted on purpose
 		return spec.OnlySyncs()
 	case plugins.ReasonUnknown: // a trigger or a constraint of the target may have refused the staged rows
 		return exitCode == job.ExitFailed && spec.OnlySyncs()
@@ -34,11 +34,15 @@ func (s *starter) findRetry(ctx context.Context, n *newStart) (*newStart, error)
 		return nil, nil
 	}
 	n.failedTables = map[string]bool{}
-	if err := n.findOutdatedTables(ctx, s.at, s.resume != nil); err != nil {
+	if err := s.findOutdatedTables(ctx, n); err != nil {
 		return nil, err
 	}
 	if s.resume != nil {
 		return nil, nil
+	}
+	if isScriptOfSqoop(s.Spec) && n.hasLostRows(ctx) {
+		n.expectsDeletion = true
+		n.failedTables[""] = true
 	}
 	hasFailed := s.result != nil && s.result.State == job.StateFailed
 	if hasFailed {

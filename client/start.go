@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/abilities"
@@ -35,6 +36,11 @@ type StartOptions struct {
 	AcceptChanged bool
 	// GiveUp is the id of another run that has not ended. Its rows stay in the target, and it cannot be resumed.
 	GiveUp string
+	// LogicalDate is the time for which a scheduler runs the job, such as 2026-03-01 or 2026-03-01T02:00:00Z. A load is
+	// refused if it would overwrite the rows of a later date. It may be empty.
+	LogicalDate string
+	// AllowOlder lets the run overwrite the rows of a newer load.
+	AllowOlder bool
 	// NoCheck skips the check of source, target and cluster.
 	NoCheck bool
 	// Detach leaves the start, and all of a local run, to a new process of Options.Program. Neither the end of this
@@ -57,8 +63,9 @@ func (c *Client) Start(ctx context.Context, j *Job, o StartOptions) (run *Run, e
 	}
 	id := runIDOf(j, o.RunID)
 	op := c.begin(id)
-	givenUp := ""
-	defer func() { noteGiveUp(err, givenUp) }()
+	s := &starter{op: op, at: at, isNew: o.RunID == "", acceptChanged: o.AcceptChanged, toGiveUp: o.GiveUp,
+		Launch: backend.Launch{Run: id, Again: o.Again, NoAttach: o.NoAttach, NoCheck: o.NoCheck}}
+	defer func() { noteGiveUp(err, s.givenUp) }()
 	defer op.end(&err)
 	defer func() { op.notifyNotStarted(ctx, j.spec, at, err) }()
 	spec, err := op.use(j)
@@ -68,8 +75,9 @@ func (c *Client) Start(ctx context.Context, j *Job, o StartOptions) (run *Run, e
 	if j.table != "" {
 		return nil, errcode.New(errcode.Usage, "start job "+j.Name, errors.New("a run moves all tables of its job, so it takes no selection"))
 	}
-	s := &starter{op: op, at: at, isNew: o.RunID == "", acceptChanged: o.AcceptChanged,
-		Launch: backend.Launch{Run: id, Again: o.Again, NoAttach: o.NoAttach, NoCheck: o.NoCheck}}
+	if spec, err = o.withStart(spec); err != nil {
+		return nil, err
+	}
 	run, err = s.start(ctx, func() (err error) {
 		if s.Spec, err = op.ResolveSecrets(ctx, spec); err != nil {
 			return err
@@ -83,20 +91,39 @@ func (c *Client) Start(ctx context.Context, j *Job, o StartOptions) (run *Run, e
 			}
 		}
 		if j.mayBeCut {
-			if err := op.refuseBrokenPipe(ctx, s.Spec); err != nil {
-				return err
-			}
+			return op.refuseBrokenPipe(ctx, s.Spec)
 		}
-		if err = op.giveUp(ctx, s.Spec, o.GiveUp); err == nil {
-			givenUp = o.GiveUp
-		}
-		return err
+		return nil
 	})
 	if err == nil {
-		run.givenUp = givenUp
+		run.givenUp = s.givenUp
 		op.cleanOwnRuns(ctx, s.Spec, run)
 	}
 	return run, err
+}
+
+// logicalDateLayouts are those of Airflow, Oozie and the command date. A time without a zone is in UTC.
+var logicalDateLayouts = []string{time.DateOnly, time.RFC3339, "2006-01-02T15:04Z07:00", "2006-01-02T15:04Z0700", "2006-01-02T15:04:05",
+	"2006-01-02T15:04", "20060102"}
+
+// withStart returns a copy of the job with all that orders its loads.
+func (o *StartOptions) withStart(spec *job.Spec) (*job.Spec, error) {
+	if spec.Repeats() { // each round reads its source anew, so it is never older than another load
+		return spec, nil
+	}
+	started := *spec
+	started.Start = job.Start{IsNamed: o.RunID != "", FirstTry: time.Now().UTC()}
+	started.Setting.Decisions.AllowOlder = o.AllowOlder
+	if o.LogicalDate == "" {
+		return &started, nil
+	}
+	for _, layout := range logicalDateLayouts {
+		if date, err := time.Parse(layout, strings.Replace(o.LogicalDate, " ", "T", 1)); err == nil {
+			started.Start.LogicalDate = date.UTC()
+			return &started, nil
+		}
+	}
+	return nil, usageError("--logical-date "+o.LogicalDate, "write it as 2026-03-01, or as 2026-03-01T02:00:00Z", "this is no date")
 }
 
 // runIDOf returns the id for a name that the caller has given; a new one without a name.
@@ -125,6 +152,8 @@ type ResumeOptions struct {
 	AllowMassDelete, TakeOver bool
 	// ReplaceOldDay lets a sync replace the snapshot of a day although it has written a later one.
 	ReplaceOldDay bool
+	// AllowOlder lets the run overwrite the rows of a newer load.
+	AllowOlder bool
 	// SourcePassword and TargetPassword replace the passwords that the run has stored. They are values, not references.
 	SourcePassword, TargetPassword string
 	// RereadSecrets reads the references of the logins again, such as file:/path. Resume then fails unless one of them
@@ -147,7 +176,7 @@ func (o *ResumeOptions) changes(on Backend) (c job.Changes, err error) {
 		err = errors.New("only a run on a cluster has a memory size, and it must be above 0")
 	}
 	return job.Changes{Record: o.ErrorLimit, Percentage: o.ErrorPercentage, ContainerMemoryMiB: o.MemoryMiB, Consistency: o.Consistency,
-		Decisions: job.Decisions{AllowMassDelete: o.AllowMassDelete, TakeOver: o.TakeOver, ReplaceOldDay: o.ReplaceOldDay}}, err
+		Decisions: job.Decisions{AllowMassDelete: o.AllowMassDelete, TakeOver: o.TakeOver, ReplaceOldDay: o.ReplaceOldDay, AllowOlder: o.AllowOlder}}, err
 }
 
 // Resume continues a run where it stopped, with the job that its folder holds. It treats an active run, and one
@@ -193,6 +222,8 @@ type starter struct {
 
 	isNew         bool           // the run id was made for this call
 	acceptChanged bool           // StartOptions.AcceptChanged
+	toGiveUp      string         // StartOptions.GiveUp
+	givenUp       string         // the same, once this call has ended that run
 	resume        *ResumeOptions // nil for Start
 	table         string         // see Run.WithTable
 
@@ -233,16 +264,21 @@ func (s *starter) carryOut(ctx context.Context) (*Run, error) {
 	if err != nil {
 		return nil, err
 	}
+	if what == attach || what == report {
+		return s.existing(ctx, what)
+	}
+	if err := s.giveUp(ctx, what); err != nil {
+		return nil, err
+	}
 	if s.resume != nil && s.resume.AcceptDeleted {
 		if err := s.runWith(s.Spec).acceptDeletedInTables(ctx, s.table); err != nil {
 			return nil, err
 		}
 	}
-	switch what {
-	case attach, report:
-		return s.existing(ctx, what)
-	case fromScratch:
-		if err := s.runWith(s.Spec).tablesFromScratch(ctx, s.table); err != nil {
+	if what == fromScratch {
+		run := s.runWith(s.Spec)
+		run.expectsDeletion = run.hasMissedRows(ctx)
+		if err := run.tablesFromScratch(ctx, s.table); err != nil {
 			return nil, err
 		}
 	}
@@ -378,32 +414,6 @@ func createRunFolder(ctx context.Context, folder checkpoint.Folder, run string, 
 		return false, nil
 	}
 	return err == nil, err
-}
-
-// giveUp makes the target forget an unfinished run. It does nothing if run is empty.
-func (op *operation) giveUp(ctx context.Context, open *job.Spec, run string) error {
-	switch {
-	case run == "":
-		return nil
-	case open.HasTables():
-		return op.giveUpTables(ctx, open, run)
-	}
-	if err := op.forget(ctx, open, run); err != nil {
-		return err
-	}
-	op.Log.Info("gave up a run that had not ended", "run", run)
-	return nil
-}
-
-// forget is giveUp for one target.
-func (op *operation) forget(ctx context.Context, open *job.Spec, run string) error {
-	return op.WithTarget(ctx, open, "give-up", time.Time{}, func(ctx context.Context, writer plugins.Writer) error {
-		unfinished := abilities.OfWriter(writer).RunTracker
-		if unfinished == nil {
-			return errcode.New(errcode.Usage, "--give-up "+run, fmt.Errorf("a target of %s keeps nothing of runs that have not ended", open.Writer.Plugin))
-		}
-		return unfinished.GiveUp(ctx, run)
-	})
 }
 
 // acceptDeleted notes in the target that missing rows of a run were deleted on purpose.

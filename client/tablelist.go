@@ -21,13 +21,16 @@ type openRun struct {
 	isTable bool
 	// outdatedCommits names the tables whose commits would put an old staging table in the place of a later run's rows.
 	outdatedCommits map[string]bool
+	// expectsDeletion says that the user has probably deleted the rows of the run, so that missing rows count as deleted.
+	expectsDeletion bool
 }
 
 // forTable returns the run of one of r's many tables.
 func (r *openRun) forTable(t job.Table) *openRun {
 	op := &operation{Session: r.op.ForTable(t), client: r.op.client, cluster: r.op.cluster}
 	id := job.TableRun(r.id, t.Name)
-	one := &openRun{op: op, id: id, folder: r.folder.Table(id), specErr: r.specErr, table: t, isTable: true, outdatedCommits: r.outdatedCommits}
+	one := &openRun{op: op, id: id, folder: r.folder.Table(id), specErr: r.specErr, table: t, isTable: true,
+		outdatedCommits: r.outdatedCommits, expectsDeletion: r.expectsDeletion}
 	if r.specErr == nil {
 		one.spec, one.specErr = op.Pooled(r.spec).ForTable(t)
 	}

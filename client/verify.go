@@ -140,6 +140,10 @@ func (r *openRun) tableVerification(v *Verification, err error) TableVerificatio
 
 // verify compares one table.
 func (r *openRun) verify(ctx context.Context) (*Verification, error) {
+	if result, err := r.folder.Result(ctx); err == nil && result.LoadedBefore != nil {
+		return nil, usageError("verify "+r.id, "use the state folder of that try, or compare with weft diff",
+			"an earlier try has loaded the rows, so this run folder has no hashes of them")
+	}
 	o, err := r.verifyOptions(ctx)
 	if err != nil {
 		return nil, err

@@ -2,6 +2,7 @@
 // always completed.
 //
 //	Committer.Plan(accepted units)           changes nothing
+//	-> ledger of the target: committing      a load with outdated rows stops here
 //	-> journal: committing                   a fenced ApplicationMaster stops here
 //	-> commit.json                           from here on the commit must be completed
 //	-> position of the incremental job       unless a later run has set it
@@ -49,12 +50,34 @@ type Journal interface {
 	Generation() int64
 }
 
+// Ledger is the entry of the run in the ledger of its target. It keeps the order of loads across runs and machines.
+type Ledger interface {
+	// Admit returns an error unless the commit may change the target. isStored says that the run folder has the commit plan.
+	// isDone says that an earlier master has completed it.
+	Admit(ctx context.Context, c *checkpoint.Commit, isStored bool) (isDone bool, _ error)
+	// Confirm precedes a second try of an operation. It fails if another run has ended the load during the outage.
+	Confirm(context.Context) error
+	// MovePosition calls move, perhaps several times, and shows the new position to other machines.
+	MovePosition(ctx context.Context, move func(context.Context) error) error
+}
+
+// noLedger admits each commit.
+type noLedger struct{}
+
+func (noLedger) Admit(context.Context, *checkpoint.Commit, bool) (bool, error) { return false, nil }
+func (noLedger) Confirm(context.Context) error                                 { return nil }
+func (noLedger) MovePosition(ctx context.Context, move func(context.Context) error) error {
+	return move(ctx)
+}
+
 // Options say what to commit.
 type Options struct {
 	// Committer is the target's side; nil if the target has none.
 	Committer plugins.Committer
 	// Sync applies the rules of a sync to it; nil if the run leaves no record.
 	Sync *tablesync.Run
+	// Ledger may be nil.
+	Ledger Ledger
 	// InTarget is zero unless the target keeps the position of the job.
 	InTarget TargetPosition
 	// Root stores the positions, and Folder the commit plan.
@@ -85,9 +108,21 @@ type Options struct {
 // It may be repeated after an error.
 func Run(ctx context.Context, o Options) ([]string, error) {
 	defer o.Sync.Close()
+	if o.Ledger == nil {
+		o.Ledger = noLedger{}
+	}
 	c, err := plan(ctx, o)
 	if err != nil {
 		return nil, err
+	}
+	if c.Generation != o.Journal.Generation() { // plan has admitted a new one
+		isDone, err := o.Ledger.Admit(ctx, c, true)
+		if err != nil {
+			return nil, err
+		}
+		if isDone {
+			return skip(o, c), nil
+		}
 	}
 	if err := checkResumable(ctx, o, c); err != nil {
 		return nil, err
@@ -95,14 +130,14 @@ func Run(ctx context.Context, o Options) ([]string, error) {
 	if err := o.Window(); err != nil {
 		return nil, fmt.Errorf("commit: %w", err)
 	}
-	if err := advancePosition(ctx, o, c); err != nil {
+	if err := o.Ledger.MovePosition(ctx, func(ctx context.Context) error { return advancePosition(ctx, o, c) }); err != nil {
 		return nil, fmt.Errorf("commit: %w", err)
 	}
 	err = storePosition(ctx, o, c, func(ctx context.Context, p TargetPosition) error { return p.Appends.Begin(ctx, c.Ops, p.Position) })
 	if err != nil {
 		return nil, fmt.Errorf("commit: %w", err)
 	}
-	var outputs []string
+	outputs := outputsOf(c)
 	for i, op := range c.Ops {
 		if op.Changes != nil && o.BeforeChanges != nil {
 			if err := o.BeforeChanges(ctx, op); err != nil {
@@ -117,9 +152,6 @@ func Run(ctx context.Context, o Options) ([]string, error) {
 				return nil, err
 			}
 		}
-		if op.Output != "" && !slices.Contains(outputs, op.Output) {
-			outputs = append(outputs, op.Output)
-		}
 	}
 	if o.Sync != nil {
 		err := retry.Insist(ctx, o.Log, applyDeadline, "store the record of the target", func(ctx context.Context) error {
@@ -130,6 +162,26 @@ func Run(ctx context.Context, o Options) ([]string, error) {
 		}
 	}
 	return outputs, storePosition(ctx, o, c, func(ctx context.Context, p TargetPosition) error { return p.Appends.Finish(ctx, p.Position, p.File) })
+}
+
+// outputsOf names what a commit makes visible, each output once.
+func outputsOf(c *checkpoint.Commit) (outputs []string) {
+	for _, op := range c.Ops {
+		if op.Output != "" && !slices.Contains(outputs, op.Output) {
+			outputs = append(outputs, op.Output)
+		}
+	}
+	return outputs
+}
+
+// skip reports the operations of a commit that has ended, and applies none. A later load may have replaced its rows.
+func skip(o Options, c *checkpoint.Commit) (outputs []string) {
+	if o.Begins != nil {
+		for _, op := range c.Ops {
+			o.Begins(op)
+		}
+	}
+	return outputsOf(c)
 }
 
 // advancePosition sets the start position of the next incremental run, unless a later run has set it.
@@ -214,6 +266,9 @@ func plan(ctx context.Context, o Options) (*checkpoint.Commit, error) {
 	if err != nil {
 		return nil, err
 	}
+	if _, err := o.Ledger.Admit(ctx, c, false); err != nil {
+		return nil, err
+	}
 	if len(c.Ops) == 0 && c.Location == "" {
 		return c, nil // nothing to commit or to roll forward
 	}
@@ -280,7 +335,14 @@ func apply(ctx context.Context, o Options, op plugins.Op) error {
 	if op.IsLong {
 		limit = longDeadline
 	}
+	isRetry := false
 	err := retry.Insist(ctx, o.Log, limit, op.Label, func(ctx context.Context) error {
+		if isRetry {
+			if err := o.Ledger.Confirm(ctx); err != nil {
+				return err
+			}
+		}
+		isRetry = true
 		return o.Sync.Apply(ctx, op, func() error { return o.Committer.Apply(ctx, op) })
 	})
 	if err == nil {

@@ -64,7 +64,8 @@ func (s *search) checkLost(ctx context.Context, loads []load) error {
 			hadTable, hadRows = hadTable || l.Target.Name == s.Stream.Target.Name, hadRows || l.inTarget
 		}
 	}
-	if !hadTable || s.Stream.Source.Reread == plugins.RereadNothing {
+	isAsInSqoop := s.Spec.FrontEnd() == remedy.Sqoop // its scripts merge the imported table into another one, and drop it
+	if !hadTable || s.Stream.Source.Reread == plugins.RereadNothing || isAsInSqoop {
 		return nil
 	}
 	var lost string

@@ -45,9 +45,11 @@
 // A run that reads the rows above the position needs a target that still fits it (changedtarget.go). Each run
 // needs a state folder that agrees with the position in the record of the target (targetposition.go).
 //
+// The positions in the state folder are a cache of those in the ledger of the target (ledger.go).
+//
 // # Concurrent runs
 //
-// FindStart changes nothing and takes no lock. The ApplicationMaster goes on in this order:
+// FindStart moves no position and takes no lock. The ApplicationMaster goes on in this order:
 //
 //	checkpoint.Root.Hold   only one run at a time uses a position
 //	StartPoint.Outdated    if a position has changed meanwhile, it releases the hold and searches again

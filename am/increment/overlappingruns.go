@@ -36,6 +36,9 @@ func (start *StartPoint) Begin(ctx context.Context, o Options) error {
 	if start.Stream == nil {
 		return nil
 	}
+	if err := start.forgetVoidPositions(ctx, o); err != nil {
+		return err
+	}
 	if old := start.converted; old != nil && old.Run != start.setBy {
 		if err := o.Root.Of(o.Spec).BeginStream(ctx, o.Spec.Name, start.SourceKey, *old); err != nil {
 			return err

@@ -14,6 +14,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
@@ -51,16 +52,18 @@ type search struct {
 	starts   map[string]watermarks // values of startLocation as locations
 	// positions are those of this source, and jobPositions those of all sources of the job.
 	positions, jobPositions []checkpoint.Position
+	// states has the recent loads of the ledger, by their run ids.
+	states map[string]ledger.State
 	// isStored says that the start is decided, and stored in its position.
 	isStored bool
 	old      *checkpoint.Position // set by weft 0.1.0, if it is unknown which rows were read
 }
 
-// FindStart finds the position that the next run of an incremental job continues after, and
-// changes nothing. It returns nil for a job that is not incremental, and an error with
+// FindStart finds the position that the next run of an incremental job continues after. It changes nothing
+// but the cache of the ledger's positions. It returns nil for a job that is not incremental, and an error with
 // ReasonPosition if it cannot decide.
 func FindStart(ctx context.Context, o Options) (_ *StartPoint, err error) {
-	s, err := newSearch(ctx, o)
+	s, err := newSearch(ctx, o, true)
 	if err == nil && s == nil && o.Spec.Range != nil {
 		return nil, fmt.Errorf("--from, --until: %w", ErrNotIncremental)
 	}
@@ -97,11 +100,14 @@ func FindStart(ctx context.Context, o Options) (_ *StartPoint, err error) {
 }
 
 // newSearch reads the positions of a job. It returns nil if the job is not incremental. The caller closes
-// the reader.
-func newSearch(ctx context.Context, o Options) (*search, error) {
+// the reader. Without isForRun it goes on if the target does not answer.
+func newSearch(ctx context.Context, o Options, isForRun bool) (*search, error) {
 	s, err := identify(ctx, o, o.Spec)
 	if s == nil {
 		return nil, err
+	}
+	if err := s.fetchPositions(ctx, isForRun); err != nil && isForRun {
+		return nil, errors.Join(err, s.reader.Close())
 	}
 	if err := s.readPositions(ctx); err != nil {
 		return nil, errors.Join(err, s.reader.Close())

@@ -21,7 +21,7 @@ const operator = "weft-position"
 // empty. The operator thereby answers every doubt about the job's position, so other positions that overlap
 // stop counting. It returns the position before and after.
 func SetPosition(ctx context.Context, o Options, value string) (was string, p checkpoint.Position, err error) {
-	s, err := newSearch(ctx, o)
+	s, err := newSearch(ctx, o, false)
 	if err != nil || s == nil {
 		return "", p, cmp.Or(err, ErrNotIncremental)
 	}
@@ -54,7 +54,11 @@ func SetPosition(ctx context.Context, o Options, value string) (was string, p ch
 	if err := s.Root.SetPosition(ctx, o.Spec.Name, s.SourceKey, p); err != nil {
 		return "", p, err
 	}
-	return s.Location, p, s.storedPositionFile().Remove(ctx)
+	if err := s.storedPositionFile().Remove(ctx); err != nil {
+		return "", p, err
+	}
+	s.publishSetPosition(ctx)
+	return s.Location, p, nil
 }
 
 // overrule notes all other positions that could stop or advance the job. A new position takes over the

@@ -7,12 +7,11 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
 var (
-	// dateLike matches digits that may be a month, a day or a time. They are its group 2.
-	dateLike = lazyregexp.New(`(^|\D)((?:19|20|21)\d\d[-_/.]?(?:0[1-9]|1[0-2])(?:[-_/.]?(?:0[1-9]|[12]\d|3[01])(?:[-_T ]?\d\d(?:[-_:]?\d\d){0,2})?)?)($|\D)`)
 	// partitionValue matches the value of a partition in a path.
 	partitionValue = lazyregexp.New(`=[^/]*`)
 	// timePartition matches a partition whose key names a time and whose value has digits.
@@ -25,7 +24,7 @@ var (
 // namePattern returns the name of a target without partition values and possible dates. Names with
 // different patterns are different targets.
 func namePattern(target string) string {
-	pattern := dateLike().ReplaceAllString(partitionValue().ReplaceAllString(strings.TrimRight(target, "/"), "="), "$1*$3")
+	pattern := job.DateLike().ReplaceAllString(partitionValue().ReplaceAllString(strings.TrimRight(target, "/"), "="), "$1*$3")
 	return mayBeTime().ReplaceAllString(pattern, "*$1")
 }
 
@@ -35,13 +34,13 @@ func namePattern(target string) string {
 func sameButForTimes(a, b string, then, now time.Time) bool {
 	a = timePartition().ReplaceAllString(strings.TrimRight(a, "/"), "$1=*")
 	b = timePartition().ReplaceAllString(strings.TrimRight(b, "/"), "$1=*")
-	return dateLike().ReplaceAllString(a, "$1*$3") == dateLike().ReplaceAllString(b, "$1*$3") &&
-		slices.EqualFunc(dateLike().FindAllStringSubmatch(a, -1), dateLike().FindAllStringSubmatch(b, -1), func(x, y []string) bool {
+	return job.DateLike().ReplaceAllString(a, "$1*$3") == job.DateLike().ReplaceAllString(b, "$1*$3") &&
+		slices.EqualFunc(job.DateLike().FindAllStringSubmatch(a, -1), job.DateLike().FindAllStringSubmatch(b, -1), func(x, y []string) bool {
 			return x[2] == y[2] || isDate(x[2], now) && isDate(y[2], now) || followsCalendar(x[2], y[2], then, now)
 		})
 }
 
-// isDate reports whether a match of dateLike is a date and not an id. A day with separators always
+// isDate reports whether a match of job.DateLike is a date and not an id. A day with separators always
 // is one. Other forms must be recent. Six digits alone are a common form of ids.
 func isDate(text string, now time.Time) bool {
 	parts := nonDigits().Split(text, -1)
@@ -73,7 +72,7 @@ func followsCalendar(a, b string, then, now time.Time) bool {
 // hasTime reports whether a text has a month or a day of the last decades, or a partition with such a year.
 func hasTime(text string) bool {
 	times := timePartition().FindAllString(text, -1)
-	for _, match := range dateLike().FindAllStringSubmatch(text, -1) {
+	for _, match := range job.DateLike().FindAllStringSubmatch(text, -1) {
 		times = append(times, match[2])
 	}
 	return slices.ContainsFunc(times, func(text string) bool {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
@@ -14,7 +15,7 @@ import (
 // A run moves the position before its commit makes the files visible. If it stops in between, the target lacks rows
 // that no later run reads.
 
-// checkUnfinished objects to such a run.
+// checkUnfinished refuses to continue after a run that has stopped within its commit.
 func (s *search) checkUnfinished(ctx context.Context, loads []load) error {
 	recent := 24 // earlier releases let a job with one table go on after such a run; each costs a read
 	if s.Spec.Table != nil {
@@ -46,8 +47,8 @@ func (s *search) checkUnfinished(ctx context.Context, loads []load) error {
 			continue
 		}
 		run, options := job.WithoutTableRuns(l.Run), backFill(l.From, l.Until)
-		hint := remedy.Hint("%s completes that commit. If it cannot, remove the visible files of that run, and run the job with %s %s",
-			remedy.Resume.Of(run), options, remedy.AcceptDeleted)
+		hint := remedy.Hint("%s completes that commit, and so does its first command with %s. If they cannot, remove the visible files of that run, and run the job with %s %s",
+			remedy.Resume.Of(run), remedy.RunID.To(run), options, remedy.AcceptDeleted)
 		return s.object(hint, "run %s has moved the position to %s, but its commit has not ended: the target lacks rows that this run does not read", run, l.Until)
 	}
 	return nil
@@ -55,20 +56,28 @@ func (s *search) checkUnfinished(ctx context.Context, loads []load) error {
 
 // stoppedInCommit reports whether a run has stopped within a commit that makes files visible. It fails if that run is alive.
 func (s *search) stoppedInCommit(ctx context.Context, run string) (isStopped bool, _ error) {
-	folder := s.Root.Run(run)
-	if isUnfinished, err := folder.UnfinishedCommit(ctx); !isUnfinished {
+	if isUnfinished, err := s.isCommitting(ctx, run); !isUnfinished {
 		return false, err
 	}
 	if err := s.Root.RefuseHeld(ctx, s.Spec.Name, s.SourceKey, s.Stream, s.Run); err != nil {
 		return false, err
 	}
-	isUnfinished, err := folder.UnfinishedCommit(ctx) // it may have ended just now
+	isUnfinished, err := s.isCommitting(ctx, run) // it may have ended just now
 	if !isUnfinished {
 		return false, err
 	}
 	err = s.Spec.WithWriter(s.Registry, s.Run, s.Log, func(w plugins.Writer) error {
-		isStopped = plugins.TargetInfoOf(w).CheckCommit != nil // folders and Hive tables
+		info := plugins.TargetInfoOf(w)
+		isStopped = info.CheckCommit != nil || s.states[run] != "" && !info.WritesAtOnce
 		return nil
 	})
 	return isStopped, err
+}
+
+// isCommitting asks the ledger, and the folder of a run that the ledger does not know.
+func (s *search) isCommitting(ctx context.Context, run string) (bool, error) {
+	if state, isKnown := s.states[run]; isKnown {
+		return state == ledger.Committing || state == ledger.GivenUp, nil
+	}
+	return s.Root.Run(run).UnfinishedCommit(ctx)
 }

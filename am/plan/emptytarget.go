@@ -16,10 +16,10 @@ import (
 // continues after a value may find rows. If that value is the startLocation of a strict job, they must not be those of
 // an unfinished run, which has gaps. A back-fill and a history have their own checks.
 func RequireEmpty(ctx context.Context, spec *job.Spec, plan *job.Plan, writer plugins.Writer) error {
-	if hasOwnChecks(spec, plan) {
+	if plan.ChecksTargetItself(spec) {
 		return nil
 	}
-	if hasStartLocation(plan) {
+	if plan.HasStartLocation() {
 		if !spec.IsStrict() || plugins.RemovalOf(writer).Extent != "" {
 			return nil
 		}
@@ -59,16 +59,7 @@ func RequireEmpty(ctx context.Context, spec *job.Spec, plan *job.Plan, writer pl
 
 // NeedsEmptyTarget reports whether RequireEmpty refuses all rows in the target of a plan.
 func NeedsEmptyTarget(spec *job.Spec, plan *job.Plan) bool {
-	return spec.Setting.RequireEmptyTarget && !hasOwnChecks(spec, plan) && !hasStartLocation(plan)
-}
-
-func hasOwnChecks(spec *job.Spec, plan *job.Plan) bool {
-	return spec.Range != nil || plan.StartLocation != "" || plan.History != nil
-}
-
-func hasStartLocation(plan *job.Plan) bool {
-	n := plan.Increment
-	return n != nil && n.Source.Start != nil && *n.Source.Start != ""
+	return plan.NeedsEmptyTarget(spec)
 }
 
 func refuseUnfinished(ctx context.Context, writer *abilities.Writer, target string) error {

@@ -145,7 +145,7 @@ func copyIncrements(t *testing.T, s *shop) {
 	s.weft(append(next, "--slots", "1")...).want(t, 0)
 	s.weft(next...).want(t, 0)
 	s.has("SELECT string_agg(id::text, ',' ORDER BY id) FROM events", "1,2,3,4")
-	s.weft(append(next, "--state-dir", t.TempDir())...).want(t, 1, "is not empty") // as on another machine
+	s.weft(append(next, "--state-dir", t.TempDir())...).want(t, 0, "no id is new after 4") // as on another machine
 
 	s.exec("INSERT INTO events VALUES (5, 'x')")
 	s.weft(append(next, "--where", "phone <> 'x'")...).want(t, 0)

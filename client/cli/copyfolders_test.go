@@ -27,7 +27,8 @@ func TestReplacedExportKeepsNoOldRow(t *testing.T) {
 		d.copy(ends[0], d.dir+ends[1], "--replace", "--mask", "v").want(t, 0)
 	}
 	err := filepath.WalkDir(d.path("share"), func(name string, e fs.DirEntry, err error) error {
-		if content, _ := os.ReadFile(name); strings.Contains(string(content), "ann@") || strings.Contains(name, "/.weft-") { // a folder has none
+		content, _ := os.ReadFile(name) // a folder has none
+		if strings.Contains(string(content), "ann@") || strings.Contains(name, "/.weft-") && !isInLedger(name) {
 			t.Errorf("%s is left", name)
 		}
 		return err
@@ -90,3 +91,5 @@ func TestAppendKeepsTheHeaderOfItsFolder(t *testing.T) {
 	add("id,_op\n5,copy\n", "--writer", "mixedSchemas=true").want(t, 0)
 	add("id,added,_op\n6,x,insert\n").want(t, 0, "the columns have changed")
 }
+
+func isInLedger(name string) bool { return strings.Contains(name, "/.weft-ledger-") }

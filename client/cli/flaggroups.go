@@ -20,7 +20,7 @@ var flagGroups = []struct{ title, names string }{
 	{"Incremental loads and change data capture (CDC)", "incremental after from until accept-deleted history on-gap look-back compare-every audit-budget poll"},
 	{"Deletes and overwrites", "deletes deleted-column allow-mass-delete take-over keep-days replace-old-day"},
 	{"Speed and clusters", "slots submit cluster detach"},
-	{"Schedulers and retries", "name param run-id again accept-changed no-attach give-up fail-on-empty progress state-dir"},
+	{"Schedulers and retries", "name param run-id logical-date again allow-older accept-changed no-attach give-up fail-on-empty progress state-dir"},
 	{"Further settings and checks", "reader writer setting strict no-check"},
 }
 

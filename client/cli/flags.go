@@ -46,6 +46,12 @@ func (f *startFlags) add(cmd *cobra.Command) {
 	flags.StringVar(&f.Again, "again", "", "run a --run-id that has succeeded once more for each `KEY`: any text, such as a number that your scheduler counts")
 	flags.BoolVar(&f.AcceptChanged, "accept-changed", false, "take a changed job under an old --run-id: what the run has written is removed, and it starts again")
 	flags.StringVar(&f.GiveUp, "give-up", "", "begin although the run of this id has not ended: its rows stay in the target, and it cannot be resumed")
+	flags.StringVar(&f.LogicalDate, "logical-date", "", "the `DATE` or time for which a scheduler runs the job; the run overwrites no rows of a later one")
+	addAllowOlder(cmd, &f.AllowOlder)
+}
+
+func addAllowOlder(cmd *cobra.Command, allowOlder *bool) {
+	cmd.Flags().BoolVar(allowOlder, "allow-older", false, "let the run overwrite the rows of a newer load")
 }
 
 // check refuses wrong combinations, and an empty --run-id from an unset variable: each call would
@@ -64,6 +70,9 @@ func (f *startFlags) check(cmd *cobra.Command) error {
 		if f.NoAttach {
 			return usage(cmd, fmt.Errorf("--%s and --no-attach exclude each other", name))
 		}
+	}
+	if f.LogicalDate == "" && cmd.Flags().Changed("logical-date") {
+		return usage(cmd, errors.New("--logical-date is empty"))
 	}
 	if f.Again == "" && cmd.Flags().Changed("again") {
 		return usage(cmd, errors.New("--again is empty"))

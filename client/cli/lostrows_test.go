@@ -102,6 +102,10 @@ func TestDamagedResultOfAnEarlierRun(t *testing.T) {
 	write(t, filepath.Join(l.dir, "state/runs/day-1/result.json"), "")
 	night(3).want(t, 0, " 1 read")
 	write(t, filepath.Join(l.dir, "state/runs/day-3/result.json"), "")
+	call("plan").want(t, 0) // the ledger knows that the run has ended
+	if err := os.RemoveAll(l.dir + "/.weft-ledger-out"); err != nil {
+		t.Fatal(err)
+	}
 	refused := night(4).want(t, errcode.ExitUsage, "it is unknown whether run day-3 has ended its commit")
 	at := regexp.MustCompile(`weft position set .*--at (\d+)`).FindStringSubmatch(refused.stdout + refused.stderr)
 	if at == nil {

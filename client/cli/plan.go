@@ -79,6 +79,9 @@ func (p *shownPlan) text() string {
 	if p.Guarantee != "" { // it is unknown if no table can be planned
 		fmt.Fprintf(&b, "guarantee   %s: %s\n", p.Guarantee, p.Why)
 	}
+	if p.AcrossRuns != "" {
+		fmt.Fprintf(&b, "retries     %s\n", p.AcrossRuns)
+	}
 	fmt.Fprintf(&b, "consistency %s\n", consistencyText(s))
 	fmt.Fprintf(&b, "error limit %s\n", phrase.ErrorLimit(s.ErrorLimit))
 	if text := phrase.DirtyPlace(s.Dirty); text != "" {

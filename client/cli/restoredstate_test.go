@@ -29,6 +29,15 @@ func (j *dailyJob) lose(name string) {
 	}
 }
 
+// loseLedger leaves only the record in the target, as a system without a ledger has it.
+func (j *dailyJob) loseLedger() {
+	if strings.Contains(j.writer, "file://") {
+		j.lose(".weft-ledger-out")
+	} else {
+		j.exec("DELETE FROM _weft_checkpoint WHERE split = -2")
+	}
+}
+
 // backUpTarget is backUp for the folder out, or for the tables together with the records.
 func (j *dailyJob) backUpTarget() (restore func()) {
 	if strings.Contains(j.writer, "file://") {
@@ -74,6 +83,9 @@ func TestRestoresOfAnIncrementalJob(t *testing.T) {
 			restoreState := j.backUp(".weft")
 			j.night(1).want(t, 0)
 			restoreState()
+			j.runDay(1).want(t, 0, " 0 read")
+			restoreState()
+			j.loseLedger()
 			refused(unknownRun, "--from", "1", "--until", "2")
 			j.follow(refused(unknownRun), "position set")
 			j.night(1).want(t, 0, " 1 read")
@@ -85,6 +97,9 @@ func TestRestoresOfAnIncrementalJob(t *testing.T) {
 			j.night(1).want(t, 0, " 2 read")
 
 			j.lose(".weft")
+			j.runDay(1, "-p", "n=0").want(t, 0, " 0 read")
+			j.lose(".weft")
+			j.loseLedger()
 			j.follow(refused(unknownRun, "-p", "n=0"), "position set")
 			j.night(1, "-p", "n=0").want(t, 0, " 1 read")
 			j.wantLoaded("1 2 3 4 5 6")
@@ -98,6 +113,7 @@ func TestPositionInTheTarget(t *testing.T) {
 		j := newDailyJob(t, "", sqliteSide(`"table": "keyed", "writeMode": "update"`))
 		j.night(1).want(t, 0)
 		j.lose(".weft")
+		j.loseLedger()
 		j.night(1).want(t, 0, " 2 read")
 		restore := j.backUpTarget()
 		j.night(1).want(t, 0)
@@ -111,6 +127,7 @@ func TestPositionInTheTarget(t *testing.T) {
 		j := newDailyJob(t, byDay, toTable(""))
 		j.night(1).want(t, 0)
 		j.lose(".weft")
+		j.loseLedger()
 		j.night(2).want(t, 0)
 		j.runDay(1).want(t, errcode.ExitUsage, unknownRun)
 		j.reader = `, "startLocation": "2"`
@@ -133,11 +150,15 @@ func TestPositionInTheTarget(t *testing.T) {
 		each(func() { j.runDay(1).want(t, 0) })
 		j.lose(".weft")
 		j.insert(1, 2)
+		each(func() { j.runDay(1).want(t, 0, " 1 read") })
+		j.lose(".weft")
+		j.loseLedger()
+		j.insert(1, 2)
 		each(func() {
 			j.follow(j.runDay(1).want(t, errcode.ExitUsage, unknownRun), "position set")
 			j.runDay(1).want(t, 0, " 1 read")
 		})
-		j.wantLoaded("1 2 3 4")
+		j.wantLoaded("1 2 3 4 5 6")
 	})
 	t.Run("an emptied target begins again", func(t *testing.T) {
 		j := newDailyJob(t, "", toTable(""))
@@ -181,7 +202,7 @@ func TestPositionInTheTarget(t *testing.T) {
 		j.night(1).want(t, 0, " 1 read")
 		restoreAfter() // the same commit ends again, and must not hide the later run
 		j.runDay(1, "--run-id", "stopped")
-		j.runDay(1).want(t, errcode.ExitUsage, unknownRun)
+		j.runDay(1).want(t, 0, " 0 read")
 		j.wantLoaded("1 2 3")
 	})
 	t.Run("the position gives no sync the rows", func(t *testing.T) {

@@ -78,6 +78,7 @@ A run with many tables continues with those that have not succeeded, also with
 	flags.BoolVar(&f.AcceptDeleted, "accept-deleted", false, "continue although rows of the run were deleted from its target")
 	flags.BoolVar(&f.RereadSecrets, "new-password", false, "replace the stored password of the source or the target")
 	addSyncGuardFlags(flags, &f.AllowMassDelete, &f.TakeOver, &f.ReplaceOldDay)
+	addAllowOlder(cmd, &f.AllowOlder)
 	return cmd
 }
 

@@ -90,6 +90,6 @@ func TestRetiredIncrementDoublesNoRow(t *testing.T) {
 	n := newNights(t)
 	n.mirror("copy", "/t", "--name=shop", "--incremental=id").want(t, 0)
 	n.weft("retire", "shop", "--yes").want(t, 0, "stays: its position keeps")
-	n.mirror("copy", "/t", "--name=shop", "--incremental=id").want(t, 1, "is not empty")
+	n.mirror("copy", "/t", "--name=shop", "--incremental=id").want(t, 0, "no id is new after 2000")
 	n.wantInTarget("2000 rows in _weft_checkpoint _weft_created _weft_synced t")
 }

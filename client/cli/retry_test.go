@@ -308,8 +308,11 @@ func TestOvertakenCommitOfFilesIsRefused(t *testing.T) {
 			return n.weft(append([]string{words[0], "sqlite://" + n.dir + "/shop.db/t", n.dir + "/" + words[1], "--run-id", run}, words[2:]...)...)
 		}
 		night("monday").want(t, 0)
-		if err := os.Remove(n.dir + "/state/runs/monday/result.json"); err != nil { // as after a kill within the commit
-			t.Fatal(err)
+		// After a kill within the commit, neither a result nor a ledger says that the run has ended.
+		for _, name := range []string{"/state/runs/monday/result.json", "/state/ledgers", "/out/.weft-ledger-t"} {
+			if err := os.RemoveAll(n.dir + name); err != nil {
+				t.Fatal(err)
+			}
 		}
 		night("tuesday").want(t, 0)
 		night("monday").want(t, 1, "run tuesday has replaced the target since", "a new --run-id")

@@ -49,6 +49,26 @@ func (e *env) reportEnd(ctx context.Context, r *job.Result, failOnEmpty bool) er
 	return nil
 }
 
+// writeEarlierLoads says that the counts are those of an earlier try, which only the ledger of the target has known.
+func writeEarlierLoads(b *strings.Builder, r *job.Result) {
+	if earlier := r.LoadedBefore; earlier != nil {
+		fmt.Fprintf(b, "earlier    the run has succeeded before, at %s; nothing was moved this time (--again KEY runs it again)\n",
+			earlier.Committed.Local().Format("2006-01-02 15:04:05 -07:00"))
+		if earlier.ReplacedBy != "" {
+			fmt.Fprintf(b, "           run %s has replaced its rows since\n", escapeLineFeeds(earlier.ReplacedBy))
+		}
+	}
+	tables := 0
+	for _, t := range r.Tables {
+		if t.LoadedBefore != nil {
+			tables++
+		}
+	}
+	if tables > 0 {
+		fmt.Fprintf(b, "earlier    an earlier try has loaded %d of %s; nothing was moved there this time\n", tables, phrase.Plural(len(r.Tables), "table"))
+	}
+}
+
 // oldDays counts the tables that have stayed as they are, because their sync has written a later day.
 func oldDays(r *job.Result) (tables int) {
 	if r.IsOldDay {
@@ -158,6 +178,7 @@ func writeSummary(w io.Writer, r *job.Result) error {
 	if r.Guarantee != "" {
 		fmt.Fprintf(&b, "guarantee  %s\n", r.Guarantee)
 	}
+	writeEarlierLoads(&b, r)
 	if view := keptConsistencyText(r); view != "" {
 		fmt.Fprintf(&b, "source     %s\n", view)
 	}

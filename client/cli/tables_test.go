@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -261,7 +262,9 @@ func TestAgainReplacesTheFilesOfEachTable(t *testing.T) {
 		}
 	}
 	inside, _ := filepath.Glob(s.dir + "/out/*/.weft-*") // the patterns are valid
-	if beside, _ := filepath.Glob(s.dir + "/out/.weft-*"); len(inside)+len(beside) > 0 {
+	beside, _ := filepath.Glob(s.dir + "/out/.weft-*")
+	beside = slices.DeleteFunc(beside, isInLedger)
+	if len(inside)+len(beside) > 0 {
 		t.Errorf("replaced files: %v, %v", inside, beside)
 	}
 	if s.weft("clean --state-dir "+s.dir+"/.weft -D clean.runs=1ns --yes").want(t, 0, "removed  run r "); linesBelow(t, s.dir+"/out/b") != 4 {
@@ -277,7 +280,7 @@ func TestGiveUpTables(t *testing.T) {
 	s.rules = `{"match": ["a", "b"]}`
 	s.weft("run JOB").want(t, errcode.ExitFailed, "E7012", "--give-up old ")
 	s.has("a:12", "b:12")
-	s.weft("run JOB --give-up other").want(t, errcode.ExitUsage, "no target of the job has an unfinished run of that id")
+	s.weft("run JOB --give-up other").want(t, errcode.ExitFailed, "nothing is given up", "E7012")
 	s.weft("run JOB --give-up old").want(t, 0)
 	s.has("a:11223", "b:11223")
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/commitstatus"
 	"github.com/weft-hadoop/weft/internal/run/oldrows"
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
@@ -44,7 +45,8 @@ type Writer struct {
 	ReplacedDiscarder plugins.ReplacedDiscarder
 	Cleaner           plugins.Cleaner
 
-	// Unfinished runs.
+	// Earlier and unfinished runs.
+	LedgerKeeper     ledger.Keeper
 	RunTracker       plugins.RunTracker
 	UnfinishedFinder plugins.UnfinishedFinder
 	Checkpointer     commitstatus.Checkpointer
@@ -124,6 +126,7 @@ func OfWriter(plugin any) *Writer {
 	find(plugin, &w.ReplacedDiscarder)
 	find(plugin, &w.Cleaner)
 
+	find(plugin, &w.LedgerKeeper)
 	find(plugin, &w.RunTracker)
 	find(plugin, &w.UnfinishedFinder)
 	find(plugin, &w.Checkpointer)

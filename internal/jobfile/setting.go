@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
@@ -29,6 +30,7 @@ type nativeSetting struct {
 	Rebuild      []string             `json:"rebuild" level:"advanced" doc:"The tables that a sync or a replacing copy builds anew from their source; * for all."`
 	Prune        *bool                `json:"prune" level:"advanced" doc:"Drops the tables and columns that weft has created, and that the source has lost."`
 	RequireEmpty *bool                `json:"requireEmptyTarget" level:"advanced" doc:"The run fails before it writes if its target has rows. With many tables that holds for each. An incremental job needs an empty target only while it has no position and no startLocation."`
+	ReadAt       *string              `json:"readAt" level:"advanced" doc:"When the rows were read from their first source, such as 2026-03-01T02:00:00Z. The run is refused if a later load has overwritten the target. weft dirty --replay sets it."`
 	Limit        *int64               `json:"limit" level:"advanced" range:"1,1125899906842624" doc:"A trial reads only so many rows of each table, in one slot. Default: all."`
 	Subset       *job.Subset          `json:"subset" level:"advanced" doc:"Copies some rows of one table, their children by foreign keys, and the parents that these need."`
 	Every        *jsonconfig.Duration `json:"every" level:"advanced" doc:"Repeats a sync or an incremental job at this interval, such as 15m, until the run is killed. Default: the job runs once."`
@@ -117,6 +119,12 @@ func (l *loader) setting(n *jsontree.Node, zone string) {
 	l.ownKeys(&shape.nativeSetting)
 	if rows := shape.Limit; rows != nil && (*rows < 1 || *rows > maxLimit) {
 		l.failAt(n, "limit", diag.CodeValue, fmt.Sprintf("limit is %d: must be 1 to %d", *rows, int64(maxLimit)), "leave it out to read all rows")
+	}
+	if text := shape.ReadAt; text != nil {
+		var err error
+		if s.ReadAt, err = time.Parse(time.RFC3339, *text); err != nil {
+			l.failAt(n, "readAt", diag.CodeValue, fmt.Sprintf("readAt is %q: must be a time with its zone", *text), "write it as 2026-03-01T02:00:00Z")
+		}
 	}
 	l.oldKeys(n, shape)
 	l.dirty(n, &shape.Dirty)

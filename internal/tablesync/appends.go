@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -41,6 +42,9 @@ func AppendsOf(ctx context.Context, spec *job.Spec, writer plugins.Writer, log *
 	info := plugins.TargetInfoOf(writer)
 	target, hasRecord := TargetOf(writer)
 	if !hasRecord || info.Sync.IsOn || info.KeepsOrder || spec.Dialect != plugins.DialectNative {
+		return nil, nil
+	}
+	if info.Folder != nil && spec.FrontEnd() == remedy.Sqoop { // its script may read the folder with dir/*, which matches hidden files
 		return nil, nil
 	}
 	if log == nil {

@@ -346,9 +346,6 @@ func (w *writer) CommitStatus(ctx context.Context) (status commitstatus.Status, 
 	if err := w.load(ctx); err != nil {
 		return status, err
 	}
-	removal := w.Removal()
-	followsClock := w.config.PartitionType != "" && removal.Key == "writeMode"
-	status.ByPartition = removal.Extent == plugins.RemovesPartitions || followsClock
 	if !w.planned.IsStaged {
 		status.IsPublished, err = w.isPlaced(ctx)
 		return status, err

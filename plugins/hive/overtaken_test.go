@@ -4,6 +4,7 @@ package hive
 
 import (
 	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster"
@@ -26,6 +27,11 @@ func (w *world) resumed(run string) rig.Ran {
 	return w.Weft(w.t, "resume", run, "--state-dir", w.state)
 }
 
+// loseLedger makes the loads of a table look like those of another program.
+func (w *world) loseLedger(table string) {
+	must(w.t, os.RemoveAll(filepath.Dir(w.folder(table))+"/.weft-ledger-"+table))
+}
+
 // Monday's run is killed in its commit. It continues after Tuesday's run has replaced the same rows.
 func TestOvertakenCommit(t *testing.T) {
 	overwrite := params{"fileType": text, "partition": "p", "writeMode": "overwrite"}
@@ -35,7 +41,9 @@ func TestOvertakenCommit(t *testing.T) {
 			w.move(w.lines(idAndP, "1|a", "1|b", "1|c"), to)
 			apart := w.killed("apart", commitBegun, w.lines(idAndP, "2|c", "2|d"), to)
 			monday := w.killed("monday", commitBegun, w.lines(idAndP, "3|a", "3|b"), to)
-			w.move(w.lines(idAndP, "4|b"), to)
+			w.move(w.lines(idAndP, "4|b"), to, "--run-id", "tuesday")
+			w.refused(w.Run(t, monday), "run tuesday may have replaced")
+			w.loseLedger("t")
 			w.refused(w.Run(t, monday), "somebody else has loaded", "p=b")
 			w.Run(t, apart).Want(t, 0)
 			w.want(w.read("t", nil), "1|a", "4|b", "2|c", "2|d")
@@ -52,6 +60,8 @@ func TestOvertakenCommit(t *testing.T) {
 			w.move(w.lines(idAndP, "1|a"), w.side("t", overwrite))
 			monday := w.killed("monday", commitBegun, w.lines(idAndP, "2|a"), w.side("t", overwrite.And(params{"commit": commitSwitch})))
 			w.move(w.lines(idAndP, "3|a"), w.side("t", overwrite))
+			w.refused(w.Run(t, monday), "may have replaced")
+			w.loseLedger("t")
 			w.refused(w.Run(t, monday), "somebody else has loaded", "p=a")
 			w.want(w.read("t", nil), "3|a")
 		},
@@ -68,7 +78,8 @@ func TestOvertakenCommit(t *testing.T) {
 			to, source := w.served("t", params{"writeMode": "overwrite"}), w.lines(idAndP, "2|a")
 			w.killed("apart", commitBegun, w.lines(idAndP, "1|c"), to)
 			monday := w.killed("monday", "run.insert.rows.before", source, to)
-			w.move(w.lines(idAndP, "3|a"), to, "--run-id", "tuesday")
+			must(t, os.WriteFile(source.Parameter["path"].(string)[len("file://"):], []byte("3|a\n"), 0o644))
+			w.move(source, to, "--run-id", "tuesday")
 			w.refused(w.resumed("monday"), "run tuesday may have replaced")
 			w.resumed("apart").Want(t, 0)
 			must(t, os.WriteFile(source.Parameter["path"].(string)[len("file://"):], []byte("4|a\n"), 0o644))

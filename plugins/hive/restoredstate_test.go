@@ -10,7 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// The partitions of a table share its position, so the run of a new day notices a lost state folder.
+// The partitions of a table share its position, so the run of a new day needs no state folder. Without the ledger it is refused.
 func TestLostStateFolderAndViewOfTheTarget(t *testing.T) {
 	w := newWorld(t, cluster.Hive3)
 	source := w.Table(t, dataset.Bench(), 3).Reader(params{"column": []string{"id", "status"}, "increColumn": "id"})
@@ -19,6 +19,14 @@ func TestLostStateFolderAndViewOfTheTarget(t *testing.T) {
 	w.move(source, day("2026-03-01"))
 	w.move(source, dynamic)
 	w.state = t.TempDir()
+	w.try(source, day("2026-03-02")).Want(t, 0)
+	w.try(source, dynamic).Want(t, 0)
+	w.want(w.query("SELECT id FROM days"), "1", "2", "3")
+	w.want(w.query("SELECT id FROM statuses"), "1", "2", "3")
+
+	w.state = t.TempDir()
+	w.loseLedger("days")
+	w.loseLedger("statuses")
 	w.refused(w.try(source, day("2026-03-02")), "the state folder does not know that run", "--at 3")
 	w.refused(w.try(source, dynamic), "the state folder does not know that run")
 

@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-func TestIncrementsNoticeALostStateFolder(t *testing.T) {
+func TestIncrementsContinueAfterALostStateFolder(t *testing.T) {
 	for _, target := range []*table{newTable(t), newTable(t, createPairs)} {
 		source := "sqlite:" + filepath.Join(t.TempDir(), "source.db") + "/t"
 		night := func(row string) rig.Ran {
@@ -19,7 +19,7 @@ func TestIncrementsNoticeALostStateFolder(t *testing.T) {
 		night("1,a").Want(t, 0)
 		night("2,b").Want(t, 0)
 		target.state = t.TempDir()
-		night("3,c").Want(t, 2, "the state folder does not know that run", "--at 2")
-		sameRows(t, "weft", target.read(), []string{`[1,"a"]`, `[2,"b"]`})
+		night("3,c").Want(t, 0)
+		sameRows(t, "weft", target.read(), []string{`[1,"a"]`, `[2,"b"]`, `[3,"c"]`})
 	}
 }

@@ -44,7 +44,7 @@ func createCheckpoints(table string) string {
 	return "CREATE TABLE IF NOT EXISTS " + table + " (`run` varchar(64) CHARACTER SET utf8mb4 COLLATE utf8mb4_bin NOT NULL, `split` int NOT NULL, " +
 		"`generation` bigint NOT NULL, `attempt` int NOT NULL, `sequence` int NOT NULL, `manifest` longtext CHARACTER SET utf8mb4 NOT NULL, " +
 		"`changed` timestamp NOT NULL DEFAULT CURRENT_TIMESTAMP, PRIMARY KEY (`run`, `split`)) ENGINE = InnoDB " +
-		"COMMENT 'weft: how far runs have come; rows of runs that have ended may be deleted'"
+		"COMMENT 'weft: how far runs have come, and which loads each table has got'"
 }
 
 // writerSQL is the SQL of writers.

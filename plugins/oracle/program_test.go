@@ -58,7 +58,7 @@ func (c *copying) wantCopy(ran rig.Ran) {
 	c.t.Helper()
 	ran.Want(c.t, 0)
 	wantRows(c.t, c.stored("*", "COPY"), c.stored("*", "T")...)
-	wantRows(c.t, c.stored("*", "_weft_checkpoint"))
+	wantRows(c.t, c.stored("split", "_weft_checkpoint"), "-2") // only the ledger stays
 	wantRows(c.t, c.read(`{"customSql": "SELECT table_name FROM all_tables WHERE owner = '`+c.user+`'"}`), "T", "COPY", "_weft_checkpoint")
 }
 

@@ -60,7 +60,7 @@ func (c *copying) copied() {
 	c.t.Helper()
 	c.equal(c.stored("(TABLE ~.src EXCEPT ALL TABLE ~.t) UNION ALL (TABLE ~.t EXCEPT ALL TABLE ~.src) LIMIT 5"))
 	c.equal(c.stored("SELECT tablename FROM pg_tables WHERE schemaname = '~' ORDER BY 1"), "_weft_checkpoint", "src", "t")
-	c.equal(c.stored("TABLE ~._weft_checkpoint"))
+	c.equal(c.stored("SELECT * FROM ~._weft_checkpoint WHERE split >= -1"))
 }
 
 // interrupt starts a run, and holds back the nth request that contains a text while fault runs.

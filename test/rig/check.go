@@ -62,7 +62,7 @@ func (r *Rig) NothingLeft(t testing.TB, target string) {
 	t.Helper()
 	for _, dir := range []string{target, path.Dir(target)} {
 		for _, name := range r.Names(t, dir) {
-			if strings.HasPrefix(name, ".weft") && !strings.HasPrefix(name, ".weft-synced-") { // the record stays
+			if IsLeftover(name) {
 				t.Errorf("%s is left in %s", name, dir)
 			}
 		}
@@ -75,4 +75,9 @@ func (r *Rig) NothingVisible(t testing.TB, target string) {
 	if names := r.Visible(t, target); len(names) > 0 {
 		t.Errorf("%s holds %v", target, names)
 	}
+}
+
+// IsLeftover reports whether a path has a hidden name of weft that a finished run must remove. Records and ledgers stay.
+func IsLeftover(name string) bool {
+	return strings.Contains(name, ".weft") && !strings.Contains(name, ".weft-synced-") && !strings.Contains(name, ".weft-ledger")
 }

@@ -37,11 +37,18 @@ func (r *Run) commitUnits(ctx context.Context) error {
 	r.committingFiles.Store(files)
 	defer r.committingFiles.Store(false)
 	target := r.committer.Committer
+	var entry commit.Ledger
+	if r.load != nil {
+		entry = r.load
+	}
+	if err := r.fetchPosition(ctx); err != nil {
+		return err
+	}
 	var changes *plugins.Changes
 	outputs, err := commit.Run(ctx, commit.Options{Committer: target, Root: r.Root, Folder: r.Folder,
 		Journal: r.journal.Journal, Job: r.Spec.Name, Plan: r.plan, Units: r.journal.EachUnit(), Unreadable: r.unreadable,
 		Rereads: r.Spec.Setting.Verify == job.VerifyChecksum, Window: func() error { return r.o.Host.ConfirmCurrent(ctx) }, Log: r.Log,
-		Sync: r.syncRun, InTarget: inTarget,
+		Sync: r.syncRun, Ledger: entry, InTarget: inTarget,
 		BeforeChanges: func(ctx context.Context, op plugins.Op) error {
 			err := r.o.Host.CommitTogether(ctx, &Target{Table: r.Table, Plan: r.plan, Writer: r.committer, Sync: r.syncRun}, op)
 			r.isGroupOutdated = errors.Is(err, ErrSourceChanged)
@@ -55,5 +62,5 @@ func (r *Run) commitUnits(ctx context.Context) error {
 		return r.syncRun.NameDirtyRows(err, r.journal.EachUnit())
 	}
 	r.outputs, r.changes = outputs, changes
-	return nil
+	return r.load.finish(ctx)
 }

@@ -132,11 +132,13 @@ func (r *Run) divide(ctx context.Context, e sched.Divide) {
 }
 
 // journalDivision queues the record of a division.
-func (r *Run) journalDivision(e sched.JournalDivision) {
+func (r *Run) journalDivision(ctx context.Context, e sched.JournalDivision) {
 	r.Log.Info("split divided", "split", e.Split, "parts", len(e.Parts), "first", e.Parts[0].ID)
 	r.divisions.parts, r.divisions.divided[e.Split] = append(r.divisions.parts, e.Parts...), true
 	faultpoint.At("divide.split.before")
-	r.journal.Queue(checkpoint.Record{Division: &checkpoint.Division{Split: e.Split, Units: e.Units, Parts: e.Parts}}, func() {
+	division := &checkpoint.Division{Split: e.Split, Units: e.Units, Parts: e.Parts}
+	r.journal.Queue(checkpoint.Record{Division: division}, func() {
+		r.load.saveDivision(ctx, division)
 		r.o.Host.Send(sched.DivisionJournalled{Split: e.Split})
 		faultpoint.At("divide.split.after")
 	})

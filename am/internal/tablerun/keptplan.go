@@ -74,6 +74,9 @@ func (r *Run) mayKeepPlan() bool {
 
 // keptOrNewPlan returns the plan for a folder that has none. With a kept plan it also sets r.unchanged, and opens the target.
 func (r *Run) keptOrNewPlan(ctx context.Context) (*job.Plan, error) {
+	if saved := r.o.Handover.plan; saved != nil {
+		return new(*saved), nil
+	}
 	if !r.mayKeepPlan() {
 		return r.makePlan(ctx)
 	}
@@ -111,6 +114,9 @@ func (r *Run) datePlan(ctx context.Context, p *job.Plan) error {
 		return err
 	}
 	p.Run, p.Earlier, p.Created = r.ID, submission.Next().Earlier, time.Now().UTC()
+	if earlier := r.o.Handover.earlier; earlier != nil { // it includes those of the submission
+		p.Earlier = earlier
+	}
 	return nil
 }
 

@@ -2,7 +2,6 @@ package tablerun
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -60,16 +59,8 @@ func (r *Run) findOtherRows(ctx context.Context) (string, error) {
 	}
 	info := plugins.TargetInfoOf(r.committer)
 	hidesOwnRows := !info.WritesAtOnce && r.guarantee == string(plugins.ExactlyOnce)
-	if !hidesOwnRows || info.FindRows == nil || info.Removal.Extent != "" || hasPreSQL(r.Spec.Writer) {
+	if !hidesOwnRows || info.FindRows == nil || info.Removal.Extent != "" || r.Spec.Writer.Has("preSql") {
 		return "", nil
 	}
 	return info.FindRows(ctx)
-}
-
-// hasPreSQL reports whether a writer has statements that may have added rows.
-func hasPreSQL(writer job.Side) bool {
-	var settings struct {
-		PreSQL any `json:"preSql"`
-	}
-	return json.Unmarshal(writer.Config, &settings) == nil && settings.PreSQL != nil
 }

@@ -73,9 +73,31 @@ func (r *Run) claimRows(ctx context.Context) error {
 		if err := r.holdPosition(ctx, r.plan.SourceKey, r.plan.Stream); err != nil {
 			return err
 		}
+		if err := r.fetchPosition(ctx); err != nil {
+			return err
+		}
 		if err := increment.Resume(ctx, r.positionOptions(), r.plan); err != nil {
 			return err
 		}
+	}
+	return r.Root.Overtaken(ctx, r.Spec.Name, r.plan)
+}
+
+// fetchPosition learns from the ledger whether a run with another state folder has moved the position.
+func (r *Run) fetchPosition(ctx context.Context) error {
+	if r.load == nil || r.plan.SourceKey == "" {
+		return nil
+	}
+	return r.load.insist(ctx, func(ctx context.Context) error { return increment.Fetch(ctx, r.load.target) })
+}
+
+// refuseOvertaken fails if a run on any machine has moved the position since this run was planned.
+func (r *Run) refuseOvertaken(ctx context.Context) error {
+	if r.load == nil {
+		return nil
+	}
+	if err := r.fetchPosition(ctx); err != nil {
+		return err
 	}
 	return r.Root.Overtaken(ctx, r.Spec.Name, r.plan)
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/am/sched"
-	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
@@ -53,16 +52,52 @@ func (r *Run) prepareAll(ctx context.Context, state *checkpoint.State) error {
 	if err != nil {
 		return err
 	}
-	writer := opened.Writer
 	r.useTarget(opened)
 	r.isResumed = state.Prepared || len(state.Splits) > 0
+	if err := r.admit(ctx, state); err != nil || r.unchanged != nil {
+		return err
+	}
+	target := r.committer.Committer
+	if target == nil {
+		return nil
+	}
+	if err := r.prepareTarget(ctx, target, state); err != nil {
+		return err
+	}
+	if err := r.openLoad(ctx, true); err != nil || state.Committing || r.earlierLoad != nil {
+		return err
+	}
+	if err := r.refuseOvertaken(ctx); err != nil { // from now on, other machines find this run in the target
+		return err
+	}
+	if err := r.refuseOldBlocks(state); err != nil { // only a prepared target can be fenced and discarded
+		return err
+	}
+	return r.suspendKeys(ctx)
+}
+
+// admit makes the checks that precede the first change of the target, and opens the load in the ledger. It sets r.unchanged
+// if the run has nothing to move.
+func (r *Run) admit(ctx context.Context, state *checkpoint.State) error {
+	isSync := plugins.TargetInfoOf(r.committer).Sync.IsOn
+	if !isSync {
+		if err := r.consultLedger(ctx, state); err != nil || r.earlierLoad != nil {
+			return err
+		}
+	}
+	if err := r.claimRows(ctx); err != nil {
+		return err
+	}
 	if !r.isResumed {
 		err := retry.Insist(ctx, r.Log, step.PrepareDeadline, "look for rows in the target", func(ctx context.Context) error {
-			return plan.RequireEmpty(ctx, r.Spec, r.plan, writer)
+			return plan.RequireEmpty(ctx, r.Spec, r.plan, r.committer)
 		})
 		if err != nil {
 			return err
 		}
+	}
+	if err := r.openLoad(ctx, false); err != nil || r.earlierLoad != nil {
+		return err
 	}
 	if !state.Committing {
 		if err := r.suspendTriggers(ctx); err != nil {
@@ -70,17 +105,16 @@ func (r *Run) prepareAll(ctx context.Context, state *checkpoint.State) error {
 		}
 	}
 	r.findUnchanged(ctx, state)
-	target := abilities.OfWriter(writer).Committer
-	if target == nil || r.unchanged != nil {
+	if !isSync {
 		return nil
 	}
-	if err := r.prepareTarget(ctx, target, state); err != nil || state.Committing {
+	if isNeeded, err := r.syncNeedsLedger(); !isNeeded || err != nil {
 		return err
 	}
-	if err := r.refuseOldBlocks(state); err != nil { // only a prepared target can be fenced and discarded
+	if err := r.consultLedger(ctx, state); err != nil {
 		return err
 	}
-	return r.suspendKeys(ctx)
+	return r.openLoad(ctx, false)
 }
 
 // useTarget lets the run commit through an open target.
@@ -147,13 +181,16 @@ func (r *Run) loadPlan(ctx context.Context, state *checkpoint.State) error {
 		return err
 	}
 	r.plan, r.splits = stored, splits
-	return r.claimRows(ctx)
+	return nil
 }
 
 // StorePlan makes and stores the plan, unless the folder has one. It moves no rows, and a later Run continues.
 func (r *Run) StorePlan(ctx context.Context, state *checkpoint.State) error {
 	r.o.IsFirstPlan = false // the later Run would take the blocks of an initial load for those of another master, and plan again
 	err := r.loadPlan(ctx, state)
+	if err == nil {
+		err = r.claimRows(ctx)
+	}
 	r.held.Release(ctx, false)
 	return err
 }

@@ -70,7 +70,8 @@ func (r *Run) knownFlaw() string {
 
 // MayBeOutdated reports whether End could find that an outdated plan has caused an outcome. It does no I/O.
 func (r *Run) MayBeOutdated(final sched.Finish) bool {
-	return final.State == job.StateFailed && MayComeFromSchema(final.Failure.Reason) && (r.Spec.OnlySyncs() || r.knownFlaw() != "")
+	mayReplan := r.Spec.OnlySyncs() || r.knownFlaw() != "" || r.IsHandedOver()
+	return final.State == job.StateFailed && MayComeFromSchema(final.Failure.Reason) && mayReplan
 }
 
 // isOutdated reports whether a run has failed because of its plan, and whether its output can still be discarded.

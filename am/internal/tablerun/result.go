@@ -48,6 +48,15 @@ func (r *Run) Result(final sched.Finish) *job.Result {
 	r.addNotes(result)
 	result.Dirty = r.dirty.Load()
 	result.Verify, result.VerifyNote, result.Hash = r.verification(result.State)
+	if r.load != nil {
+		result.Ledger = r.load.target.Place()
+	}
+	if r.earlierLoad != nil && result.State == job.StateSucceeded { // the plan of this run was not used
+		result.LoadedBefore = r.earlierLoad
+		result.Counters = r.load.request.Counters
+		result.Range = nil
+		result.SchemaChanges = nil
+	}
 	return result
 }
 
@@ -93,7 +102,7 @@ func (r *Run) addNotes(result *job.Result) {
 //	checksum    the target was also read back before the commit, and it matched
 func (r *Run) verification(state job.State) (level, note, hash string) {
 	verify := r.Spec.Setting.Verify
-	if state != job.StateSucceeded || verify == job.VerifyOff {
+	if state != job.StateSucceeded || verify == job.VerifyOff || r.earlierLoad != nil {
 		return "off", "", ""
 	}
 	level = "conserved"

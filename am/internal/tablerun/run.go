@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
@@ -52,6 +53,10 @@ type Options struct {
 	IsFirstPlan bool
 	// Misfits are those that the earlier plans of the table have met.
 	Misfits []job.Misfit
+	// Handover comes from the last Run of the table.
+	Handover Handover
+	// HasRunSucceeded answers ledger.HasRunSucceeded. It is nil in a job with one table.
+	HasRunSucceeded func(context.Context, *ledger.Load) (bool, error)
 }
 
 // Run is one generation of the run of one table.
@@ -77,6 +82,8 @@ type Run struct {
 	unchanged    *tablesync.Unchanged // nil unless the table needs no slot
 	removed      int64                // rows or files that the run removes, counted up to 1; -1 if unknown
 	held         *HeldPosition        // nil unless the run is incremental
+	load         *load                // nil if the run has no entry in a ledger
+	earlierLoad  *job.EarlierLoad     // nil unless the target has the rows of the run already
 	hasMadePlan  bool                 // this master has stored the plan
 	isResumed    bool                 // an earlier master has prepared the target for this plan
 	// snapshotHolder is nil unless the blocks of the table are read in a snapshot of their own.
@@ -98,6 +105,7 @@ type Run struct {
 	changes         *plugins.Changes // of a sync
 
 	dirty           atomic.Pointer[job.DirtyPlace] // nil until the dirty rows are exported
+	handover        atomic.Pointer[Handover]       // nil unless the next Run continues the load of another run folder
 	committingFiles atomic.Bool
 	// mustLoadAgain says that the key of the table cannot be built, that its blocks have lost their snapshot,
 	// or that the table has got other rows.
@@ -153,7 +161,7 @@ func (r *Run) execute(ctx context.Context, e sched.Effect) {
 	case sched.Divide:
 		r.divide(ctx, e)
 	case sched.JournalDivision:
-		r.journalDivision(e)
+		r.journalDivision(ctx, e)
 	case sched.VerifyTarget:
 		r.startStep(func() { r.verifyTarget(ctx) }, verifyFailed)
 	case sched.Commit:
@@ -204,7 +212,18 @@ func (r *Run) End(ctx context.Context) (final sched.Finish, mustReplan bool) {
 	step.DetectReplacement(ctx, &final, r.o.Host.ConfirmCurrent)
 	r.stop()
 	r.goroutines.Wait()
+	r.load.awaitSaving()
 	r.releaseSnapshot()
+	if next := r.handover.Load(); next != nil {
+		if final.Failure.Reason != plugins.ReasonUnknown { // a kill has come first
+			return final, false
+		}
+		err := r.prepareHandover(ctx, next)
+		if err != nil {
+			final.Failure = step.FailureOf(err)
+		}
+		return final, err == nil
+	}
 	if r.isOutdated(ctx, final) && r.giveUpPlan(ctx, &final.Failure) {
 		r.restoreTarget(ctx, &final)
 		return final, true
@@ -213,6 +232,8 @@ func (r *Run) End(ctx context.Context) (final sched.Finish, mustReplan bool) {
 	r.restoreTarget(ctx, &final)
 	ctx = context.WithoutCancel(ctx)
 	switch {
+	case r.earlierLoad != nil:
+		r.removeExports(ctx)
 	case final.State == job.StateSucceeded:
 		if r.changes == nil || r.changes.Deleted > 0 && !r.plan.IsByLog {
 			r.warnOfEmptyRun(r.withEqualRows(r.machine.Overview(0).Accepted))
@@ -236,9 +257,10 @@ func (r *Run) distrustKept(ctx context.Context) {
 // Close follows End and the storing of the result. hasStoredSuccess says that no successor will repeat the commit.
 // isReplaced says that a successor has taken over.
 func (r *Run) Close(ctx context.Context, hasStoredSuccess, isReplaced bool) error {
-	if hasStoredSuccess {
+	if hasStoredSuccess && r.earlierLoad == nil {
 		r.discardReplaced(context.WithoutCancel(ctx))
 	}
+	r.load.release(ctx, isReplaced)
 	r.held.Release(ctx, isReplaced)
 	if r.committer.Writer == nil {
 		return nil

@@ -43,7 +43,7 @@ func (r *Run) findUnchanged(ctx context.Context, state *checkpoint.State) {
 
 // plannedUnchanged tells the state machine that the only split is done.
 func (r *Run) plannedUnchanged() sched.Planned {
-	if r.plan.IsOldDay { // it has no split
+	if r.plan.IsOldDay || r.earlierLoad != nil { // it reads no split
 		return sched.Planned{}
 	}
 	done := sched.SplitStart{Weight: r.rowsOf(0), Done: true, Counters: r.unchanged.Counters}
@@ -52,6 +52,10 @@ func (r *Run) plannedUnchanged() sched.Planned {
 
 // commitUnchanged commits a table that has needed no slot. Only its record may change.
 func (r *Run) commitUnchanged(ctx context.Context) {
+	if r.earlierLoad != nil {
+		r.o.Host.Send(sched.Committed{})
+		return
+	}
 	if r.plan.IsOldDay {
 		r.changes = &plugins.Changes{Unchanged: r.syncRun.OldDayRows()}
 		r.o.Host.Send(sched.Committed{})
@@ -63,6 +67,10 @@ func (r *Run) commitUnchanged(ctx context.Context) {
 		}
 		return r.syncRun.FinishUnchanged(ctx, r.unchanged)
 	})
+	if err == nil && r.load != nil {
+		r.load.request.Counters = r.unchanged.Counters
+		err = r.load.finish(ctx)
+	}
 	if err != nil {
 		r.o.Host.Send(sched.CommitFailed{Failure: step.FailureOf(err)})
 		return

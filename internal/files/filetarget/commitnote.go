@@ -24,7 +24,8 @@ import (
 // visible. The note goes with that folder. A run that appends looks for the notes of other runs.
 
 const (
-	noteName = "committing.json"
+	noteName     = "committing.json"
+	maxNoteBytes = 64 << 10
 	// noteRenewal is how often a commit rewrites its note, which shows that it is alive.
 	noteRenewal = 5 * time.Second
 	// noteTimeout is how long a note must stay the same until its commit counts as stopped. One that is older than
@@ -43,6 +44,9 @@ type commitNote struct {
 	// Partition is the one that the job names. It is empty if the rows choose theirs.
 	Partition string    `json:"partition,omitempty"`
 	Written   time.Time `json:"written"`
+	// Reads and Selection say which rows the run has read. weft 0.6.0 has stored neither.
+	Reads     string `json:"reads,omitempty"`
+	Selection string `json:"selection,omitempty"`
 }
 
 // noteCommit writes or renews the note before an operation of the commit.
@@ -59,7 +63,13 @@ func (t *Target) noteCommit(ctx context.Context, op plugins.Op) error {
 		return err
 	}
 	now := time.Now()
-	data, err := json.Marshal(commitNote{Folder: t.at.Name, Prefix: t.Prefix, Hash: t.hash(), Partition: t.Partition, Written: now.UTC()})
+	note := commitNote{Folder: t.at.Name, Prefix: t.Prefix, Hash: t.hash(), Partition: t.Partition, Written: now.UTC()}
+	if t.Source != nil && t.Mode == Append {
+		if selection := t.Source.SelectedRows(); len(selection) < maxNoteBytes/8 { // JSON may make it longer
+			note.Reads, note.Selection = t.Reads, selection
+		}
+	}
+	data, err := json.Marshal(note)
 	if err == nil {
 		err = t.publisher().writeWhole(ctx, path.Join(staging, noteName), data)
 	}
@@ -113,7 +123,6 @@ func ignoreUnseen(err error) error {
 }
 
 func (t *Target) awaitCommit(ctx context.Context, run, staging string) error {
-	const limitBytes = 64 << 10
 	name := path.Join(staging, noteName)
 	var seen []byte
 	var since time.Time
@@ -122,12 +131,12 @@ func (t *Target) awaitCommit(ctx context.Context, run, staging string) error {
 		if err != nil {
 			return err
 		}
-		data, err := fsys.ReadFile(ctx, t.fs, name, limitBytes)
+		data, err := fsys.ReadFile(ctx, t.fs, name, maxNoteBytes)
 		if err != nil {
 			return err
 		}
 		var note commitNote
-		if json.Unmarshal(data, &note) == nil && !t.mayShareRows(note) {
+		if json.Unmarshal(data, &note) == nil && (!t.mayShareRows(note) || t.readsOtherRows(ctx, note)) {
 			return nil
 		}
 		if since.IsZero() || !bytes.Equal(data, seen) {
@@ -150,6 +159,12 @@ func (t *Target) mayShareRows(n commitNote) bool {
 	covers := func(a, b string) bool { return a == "" || strings.HasPrefix(b+"/", a+"/") }
 	isApart := !covers(n.Partition, t.Partition) && !covers(t.Partition, n.Partition)
 	return n.Folder == t.at.Name && n.Prefix == t.Prefix && n.Hash != t.hash() && !isApart
+}
+
+// readsOtherRows reports whether the reader can show that it has none of the rows of another run, as for the next day.
+func (t *Target) readsOtherRows(ctx context.Context, n commitNote) bool {
+	canCompare := t.Source != nil && n.Selection != "" && n.Reads != t.Reads
+	return canCompare && t.Source.Overlap(ctx, n.Selection) == plugins.NoOverlap
 }
 
 func (t *Target) unfinishedError(run, name string, note commitNote) error {

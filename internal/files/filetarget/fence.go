@@ -45,6 +45,9 @@ func (t *Target) Fence(ctx context.Context, generation int64, adopted []plugins.
 	if err != nil {
 		return err
 	}
+	if len(list) == 0 { // Spark reads this file for the pattern target/*, also after the run has failed
+		data = nil
+	}
 	name := path.Join(staging, adoptedList(generation))
 	if err := t.publisher().writeWhole(ctx, name, data); err != nil {
 		return filesource.Classed(t.at.String(), err)
@@ -69,7 +72,7 @@ func generationOf(e fsys.Info) (int64, bool) {
 func (t *Target) adopts(ctx context.Context, staging string, generation int64, attempt plugins.Attempt) (bool, error) {
 	const limitBytes = 64 << 20
 	data, err := fsys.ReadFile(ctx, t.fs, path.Join(staging, adoptedList(generation)), limitBytes)
-	if err != nil {
+	if err != nil || len(data) == 0 {
 		return false, err
 	}
 	var list []adoptedAttempt

@@ -116,21 +116,21 @@ func (t renamer) inspect(ctx context.Context, s *partitionState, getsFiles bool)
 	switch {
 	case t.Versioned: // the old folder stays as it is
 	case s.isWhole && s.Replaces:
-		return t.mayWrite(ctx, path.Dir(s.dir))
+		return mayWrite(ctx, t.fs, path.Dir(s.dir))
 	case s.IsLoaded || s.Replaces:
-		return t.mayWrite(ctx, s.dir)
+		return mayWrite(ctx, t.fs, s.dir)
 	}
 	return nil
 }
 
 // mayWrite checks the write permission of a folder, or of its nearest existing parent.
-func (t renamer) mayWrite(ctx context.Context, dir string) error {
-	err := fsys.Access(ctx, t.fs, dir, fsys.WriteAndEnter)
+func mayWrite(ctx context.Context, f fsys.FS, dir string) error {
+	err := fsys.Access(ctx, f, dir, fsys.WriteAndEnter)
 	switch {
 	case errors.Is(err, fsys.ErrUnsupported):
 		return nil
 	case errors.Is(err, errNotExist) && dir != "/":
-		return t.mayWrite(ctx, path.Dir(dir))
+		return mayWrite(ctx, f, path.Dir(dir))
 	}
 	return err
 }

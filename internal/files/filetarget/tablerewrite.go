@@ -71,7 +71,7 @@ func (r *Rewrite) Convert(ctx context.Context, c Conversion) error {
 	if err != nil {
 		return err
 	}
-	if err := renamer(t).mayWrite(ctx, path.Dir(name)); err != nil {
+	if err := mayWrite(ctx, t.fs, path.Dir(name)); err != nil {
 		return err
 	}
 	if err := fsys.MkdirAll(ctx, t.fs, r.dir, 0o700); err != nil { // a partition may be more private than its table

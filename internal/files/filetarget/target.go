@@ -71,7 +71,10 @@ type Settings struct {
 	// Continues is set, which means that this run reads only newer rows.
 	Earlier   []time.Time
 	Continues bool
-	Log       *slog.Logger
+	// Reads and Source come from plugins.Setup, and say which rows the run reads. Source may be nil.
+	Reads  string
+	Source plugins.SelectionComparer
+	Log    *slog.Logger
 }
 
 // Target is the folder that a run writes files into. All files of the run are on its file

@@ -71,6 +71,8 @@ func (c *WriterConfig) target(setup plugins.Setup, find fsys.Find) filetarget.Se
 		Planned:      setup.Planned,
 		Earlier:      setup.Earlier,
 		Continues:    setup.StartLocation != "",
+		Reads:        setup.Reads,
+		Source:       setup.Source,
 		Log:          setup.Log,
 	}
 	c.name(&t, setup.Dialect)

@@ -22,7 +22,7 @@
 //	process     am, container, run, submit ...: the first argument of the program
 //	operation   create, mkdir, rename, remove, lease, sync, close, commit ...; on an
 //	            object store also put, upload, seal, complete and abort
-//	object      gen, journal, image, plan, commit, result, staged, replaced, data ...
+//	object      gen, journal, image, plan, commit, result, ledger, staged, replaced, data ...
 //	            A rename is named after its new name.
 //	side        before: the operation is not done yet
 //	            after: it is done, but the process does not know the result

@@ -168,6 +168,9 @@ func nameOf(op faulty.Op) string {
 
 // objectOf returns what a file is, judged by its name.
 func objectOf(name string) string {
+	if strings.Contains(name, "/.weft-ledger") || strings.Contains(name+"/", "/ledgers/") {
+		return "ledger"
+	}
 	base := path.Base(name)
 	for _, known := range []string{"spec.json", "plan.json", "am.json", "commit.json", "result.json", "position.json", "binary.json", "committing.json"} {
 		if strings.Contains(base, known) {

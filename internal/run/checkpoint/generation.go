@@ -49,7 +49,7 @@ func (j *Journal) open(ctx context.Context, owner string) (*State, error) {
 		return nil, err
 	}
 	for isUsedUp := true; isUsedUp; {
-		generation, err := claim(ctx, f, owner, j.generation)
+		generation, err := claim(ctx, f, owner, max(j.generation, j.skipped))
 		if err != nil {
 			return nil, err
 		}

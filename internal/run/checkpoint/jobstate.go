@@ -71,3 +71,7 @@ func (r Root) StateOfJob(ctx context.Context, name string, specs []*job.Spec) (f
 	}
 	return found, nil
 }
+
+// LedgerDir returns the folder with the ledger of a target that cannot keep one itself. No command removes it, because it
+// prevents a doubled load.
+func (r Root) LedgerDir(target string) string { return path.Join(r.Dir, "ledgers", target) }

@@ -57,6 +57,7 @@ func (f Folder) journalStore(generation int64) journalStore {
 type Journal struct {
 	folder     Folder
 	generation int64
+	skipped    int64 // the last generation that StartAfter has used up
 
 	// busy has an element while a method runs. A mutex would stop the clock of a simulation.
 	busy    chan struct{}

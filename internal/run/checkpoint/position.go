@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"slices"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/hold"
@@ -210,6 +211,23 @@ func (r Root) Overtaken(ctx context.Context, name string, p *job.Plan) error {
 		return err
 	}
 	return now.overtakes(name, p)
+}
+
+// IsOvertakenBeforeItsMove is Overtaken for a run whose commit has begun. It is true only if the run has certainly not moved
+// the position. That is the first step of a commit, so the target has none of its staged rows.
+func (r Root) IsOvertakenBeforeItsMove(ctx context.Context, name string, p *job.Plan) (bool, error) {
+	if p.Until == "" || p.Increment == nil {
+		return false, nil
+	}
+	now, err := r.StreamPosition(ctx, name, p.SourceKey, p.Stream)
+	if err != nil || len(now.History) == 0 {
+		return false, err
+	}
+	mayHaveMoved := slices.ContainsFunc(now.History, func(n job.Increment) bool {
+		mayHideRun := n.Kind == job.EarlierRuns || n.Kind == job.SetByHand
+		return (n.Run == p.Run || mayHideRun) && !n.Planned.Before(p.Created)
+	})
+	return !mayHaveMoved && now.overtakes(name, p) != nil, nil
 }
 
 func (p Position) overtakes(name string, plan *job.Plan) error {

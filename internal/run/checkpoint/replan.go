@@ -36,6 +36,29 @@ func (j *Journal) Outdate(ctx context.Context, plan *job.Plan) error {
 	return j.folder.put(ctx, replanName, &scratch{Generation: j.generation})
 }
 
+// StartAfter is Outdate for a run whose load another run folder has continued up to a generation. The target keeps its
+// output, and the next generation of this folder can fence that one.
+func (j *Journal) StartAfter(ctx context.Context, generation int64) error {
+	j.enter()
+	defer j.leave()
+	run, _ := j.folder.Parent()
+	if err := run.raiseFormatTo(ctx, logFormat); err != nil {
+		return err
+	}
+	if err := j.folder.checkNewest(ctx, j.generation); err != nil {
+		return err
+	}
+	if err := j.folder.put(ctx, replanName, &scratch{Generation: j.generation}); err != nil {
+		return err
+	}
+	for j.skipped = j.generation; j.skipped < generation; j.skipped++ {
+		if _, err := claim(ctx, j.folder, "skipped", j.skipped); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // Reopen is Close and Open in one step, which keeps the lock of the folder. It returns ErrFenced if another master has
 // claimed a generation meanwhile. No other goroutine may call Generation or PutResult while it runs.
 func (j *Journal) Reopen(ctx context.Context, owner string) (*State, error) {

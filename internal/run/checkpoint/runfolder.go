@@ -273,6 +273,12 @@ func (f Folder) Began(ctx context.Context) (time.Time, error) {
 	return info.ModTime, nil
 }
 
+// Root returns the state folder of a folder that Root.Run has returned.
+func (f Folder) Root() Root {
+	run, _ := f.Parent()
+	return Root{FS: f.FS, Dir: path.Dir(path.Dir(run.Dir))}
+}
+
 // Totals returns the counters and the hash of all rows of some units.
 func Totals(units []plugins.Manifest) (counters plugins.Counters, hash uint64) {
 	for _, u := range units {

@@ -15,6 +15,4 @@ type Status struct {
 	IsPublished bool
 	// IsStaged says that the rows wait in staging tables, which Abort removes.
 	IsStaged bool
-	// ByPartition says that the run replaces only the partitions of its files. Another run of its job may have other ones.
-	ByPartition bool
 }

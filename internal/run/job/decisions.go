@@ -17,6 +17,8 @@ type Decisions struct {
 	AllowMassDelete bool `json:"allowMassDelete,omitempty"`
 	TakeOver        bool `json:"takeOver,omitempty"`
 	ReplaceOldDay   bool `json:"replaceOldDay,omitempty"`
+	// AllowOlder lets a load overwrite the rows of a newer one.
+	AllowOlder bool `json:"allowOlder,omitempty"`
 	// OnGap is compare for a sync, and restart or skip for a history.
 	OnGap string `json:"onGap,omitempty"`
 }
@@ -24,7 +26,7 @@ type Decisions struct {
 // And adds later decisions.
 func (d Decisions) And(later Decisions) Decisions {
 	return Decisions{AllowMassDelete: d.AllowMassDelete || later.AllowMassDelete, TakeOver: d.TakeOver || later.TakeOver,
-		ReplaceOldDay: d.ReplaceOldDay || later.ReplaceOldDay, OnGap: cmp.Or(later.OnGap, d.OnGap)}
+		ReplaceOldDay: d.ReplaceOldDay || later.ReplaceOldDay, AllowOlder: d.AllowOlder || later.AllowOlder, OnGap: cmp.Or(later.OnGap, d.OnGap)}
 }
 
 // PassesGapOfHistory reports whether OnGap is meant for a history.

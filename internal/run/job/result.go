@@ -51,6 +51,10 @@ type Result struct {
 	Guarantee  string `json:"guarantee"`
 	Verify     string `json:"verify"`
 	VerifyNote string `json:"verify_note,omitempty"`
+	// Ledger says where the load is recorded, and thereby what holds across runs. It is empty if no later run needs to know.
+	Ledger LedgerPlace `json:"ledger,omitempty"`
+	// LoadedBefore is set if the run has moved nothing. The counters are then those of the earlier try.
+	LoadedBefore *EarlierLoad `json:"loaded_before,omitempty"`
 	// Consistency is the achieved level: snapshot, split or none. Snapshot is the source's name
 	// for the point in time, if any. Degraded says why rows were read outside a requested
 	// snapshot.
@@ -128,6 +132,7 @@ type TableResult struct {
 	DurationMillis int64            `json:"duration_ms"`
 	Verify         string           `json:"verify,omitempty"`
 	Range          *ReadRange       `json:"range,omitempty"`
+	LoadedBefore   *EarlierLoad     `json:"loaded_before,omitempty"`
 
 	SchemaChanges *plugins.SchemaChanges `json:"schema_changes,omitempty"`
 }

@@ -2,6 +2,7 @@ package job
 
 import (
 	"encoding/json"
+	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
@@ -48,6 +49,8 @@ type Spec struct {
 	Arguments string `json:"arguments,omitempty"`
 	// Route tells jobs apart whose name weft copy has made. It is empty for any other name.
 	Route string `json:"route,omitempty"`
+	// Start is set by the client that creates the run folder.
+	Start Start `json:"start,omitzero"`
 	// Range is set if the run is a back-fill.
 	Range *Range `json:"range,omitempty"`
 	// AcceptDeleted says that the operator has removed the rows of earlier runs that this run would write again.
@@ -83,6 +86,18 @@ type Side struct {
 	Config json.RawMessage `json:"config"`
 }
 
+// Has reports whether the settings have a key.
+func (s Side) Has(key string) bool {
+	var settings map[string]any
+	_ = json.Unmarshal(s.Config, &settings) // no plugin can be made from invalid JSON
+	for name, value := range settings {
+		if value != nil && strings.EqualFold(name, key) {
+			return true
+		}
+	}
+	return false
+}
+
 // Setting holds the engine's settings of a job. Zero values are never used:
 // jobfile.Load fills in the defaults.
 type Setting struct {
@@ -116,6 +131,8 @@ type Setting struct {
 	// Rebuild names the tables that the run builds anew. Prune drops the tables and columns that the source has lost.
 	Rebuild []string `json:"rebuild,omitempty"`
 	Prune   bool     `json:"prune,omitempty"`
+	// ReadAt is when the rows of a replay were read from their first source; zero for other jobs.
+	ReadAt time.Time `json:"readAt,omitzero"`
 	// Decisions lift guards for this run. No job file has them.
 	Decisions Decisions `json:"decisions,omitzero"`
 	// Limit is the number of rows that a trial reads of each table; 0 for all.

@@ -8,7 +8,7 @@ import (
 // TableResultOf returns the part of a table's result that the result of its parent has.
 func TableResultOf(t *Table, r *Result) TableResult {
 	result := TableResult{Table: t.Name, Target: t.Target, RunID: r.RunID, State: r.State, ExitCode: r.ExitCode, Cause: r.Cause, Reason: r.Reason,
-		Facts: r.Facts, Counters: r.Counters, Changes: r.Changes,
+		Facts: r.Facts, Counters: r.Counters, Changes: r.Changes, LoadedBefore: r.LoadedBefore,
 		DurationMillis: r.DurationMillis, Verify: r.Verify, Range: r.Range, SyncWay: r.SyncWay, SchemaChanges: r.SchemaChanges}
 	result.Hint, result.Advice = HintForTable(t.Name, r.RunID, r.Remedies()).Fields()
 	return result

@@ -53,7 +53,7 @@ func (r begunRun) commitUnit(a plugins.Attempt, sequence int, row string) error 
 		if _, err := r.session.Exec(ctx, "INSERT INTO t VALUES (?)", row); err != nil {
 			return err
 		}
-		return r.Advance(ctx, r.session, a, unitOf(a, sequence), nil)
+		return r.Advance(ctx, r.session, a, unitOf(a, sequence), sqldb.Progress{})
 	})
 }
 

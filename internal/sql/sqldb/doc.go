@@ -20,7 +20,7 @@
 //
 // They are in the schema of the target, so that they change in one transaction with its rows.
 //
-//	_weft_checkpoint  the unfinished runs (checkpoints.go, fence.go, runrow.go)
+//	_weft_checkpoint  the unfinished runs (checkpoints.go, fence.go, runrow.go), and the ledgers (ledger.go)
 //	_weft_created     the tables that weft has created, with their designs (createdlist.go)
 //	_weft_synced      the record and the position of each table (records.go, recordlist.go)
 //	_weft_suspended   the foreign keys and triggers that weft must bring back (suspendedkeys.go, triggernotes.go)

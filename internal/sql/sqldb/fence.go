@@ -68,7 +68,7 @@ func (c Checkpoints) takeOver(ctx context.Context, conn Conn, a plugins.Attempt)
 // Claim gives the split's row to the attempt and returns the newest unit that
 // the target holds of the split, and a sample of its rows; nil if there are none. The error has
 // ReasonFenced if the split belongs to a later attempt, or the run has ended.
-func (c Checkpoints) Claim(ctx context.Context, conn Conn, a plugins.Attempt) (newest *plugins.Manifest, stored *Sample, err error) {
+func (c Checkpoints) Claim(ctx context.Context, conn Conn, a plugins.Attempt) (newest *plugins.Manifest, stored Progress, err error) {
 	err = WithTransaction(ctx, conn, func() error {
 		run, err := c.read(ctx, conn, runSplit, true)
 		if err != nil {
@@ -87,14 +87,14 @@ func (c Checkpoints) Claim(ctx context.Context, conn Conn, a plugins.Attempt) (n
 		if r == nil {
 			return c.insert(ctx, conn, a.Split.ID, CheckpointRow{Generation: a.Generation, attempt: a.Number, sequence: -1})
 		}
-		stored = r.Sample()
+		stored = r.progress()
 		if newest, err = r.NewestUnit(); err != nil || r.ownedBy(a) {
 			return err
 		}
 		return c.takeOver(ctx, conn, a)
 	})
 	if err != nil {
-		return nil, nil, err
+		return nil, Progress{}, err
 	}
 	return newest, stored, nil
 }
@@ -131,7 +131,7 @@ func (c Checkpoints) checkClaim(run, r *CheckpointRow, a plugins.Attempt) error 
 // split's rows. It is the last
 // statement before COMMIT, in the transaction of the unit's rows; after an error
 // that transaction must be rolled back.
-func (c Checkpoints) Advance(ctx context.Context, conn Conn, a plugins.Attempt, m plugins.Manifest, stored *Sample) error {
+func (c Checkpoints) Advance(ctx context.Context, conn Conn, a plugins.Attempt, m plugins.Manifest, stored Progress) error {
 	text, err := json.Marshal(storedManifest{m, stored})
 	if err != nil {
 		return fmt.Errorf("advance split %d: %w", a.Split.ID, err)
@@ -153,7 +153,7 @@ func (c Checkpoints) Advance(ctx context.Context, conn Conn, a plugins.Attempt, 
 }
 
 // StoreSample replaces the sample that is stored with unit m.
-func (c Checkpoints) StoreSample(ctx context.Context, conn Conn, a plugins.Attempt, m plugins.Manifest, s *Sample) error {
+func (c Checkpoints) StoreSample(ctx context.Context, conn Conn, a plugins.Attempt, m plugins.Manifest, s Progress) error {
 	text, err := json.Marshal(storedManifest{m, s})
 	if err == nil {
 		_, err = conn.Exec(ctx, c.expand("UPDATE {} SET {manifest} = ? WHERE {run} = ? AND {split} = ? AND {generation} = ? AND {attempt} = ? AND {sequence} = ?"),

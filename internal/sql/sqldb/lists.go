@@ -137,9 +137,12 @@ func (db *Database) dropIfEmpty(ctx context.Context, s Session, t sqlconn.Table)
 	return db.DropIfExists(ctx, s, t)
 }
 
-// ForgetTables removes all that weft has stored about some tables, except for CutoverTable. Each table of weft that no other
-// job uses is dropped.
+// ForgetTables removes all that weft has stored about some tables, except for CutoverTable and the ledgers of copies.
+// Each table of weft that no other job uses is dropped.
 func (db *Database) ForgetTables(ctx context.Context, tables []sqlconn.Table) error {
+	if err := db.forgetSyncs(ctx, tables); err != nil {
+		return err
+	}
 	for _, list := range []string{CreatedTable, SyncedTable} {
 		if err := db.RemoveFromList(ctx, list, tables); err != nil {
 			return err

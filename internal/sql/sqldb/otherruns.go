@@ -67,10 +67,14 @@ func (db *Database) OtherRuns(ctx context.Context, s Session) (list []OtherRun, 
 // StaysActive reports whether another run has a session. It waits a moment, because the session of a
 // killed process does not end at once.
 func (db *Database) StaysActive(ctx context.Context, s Session, run string) bool {
+	return staysTrue(ctx, func() bool { return db.IsRunTagged(ctx, s, run) || db.System.IsTagged(ctx, s, TagOfWholeRun(run)) })
+}
+
+func staysTrue(ctx context.Context, hasSession func() bool) bool {
 	errActive := errors.New("active")
 	soon := retry.Backoff{First: 100 * time.Millisecond, Most: time.Second, Tries: 6}
 	err := soon.Do(ctx, func(error) bool { return true }, func() error {
-		if db.IsRunTagged(ctx, s, run) || db.System.IsTagged(ctx, s, TagOfWholeRun(run)) {
+		if hasSession() {
 			return errActive
 		}
 		return nil

@@ -22,14 +22,42 @@ type Sample struct {
 // storedManifest is the stored form of a manifest.
 type storedManifest struct {
 	plugins.Manifest
+	Progress
+}
+
+// Progress is what the row of a split has beside its newest unit.
+type Progress struct {
 	Sample *Sample `json:"sample,omitempty"`
+	// Before lets a run without its journal continue the split. It is nil if weft 0.6.0 has committed one of the units.
+	Before *Sums `json:"before,omitempty"`
+}
+
+// Sums are the counters and the hash of the units before the newest one.
+type Sums struct {
+	Counters plugins.Counters `json:"counters,omitzero"`
+	Hash     uint64           `json:"hash,omitempty"`
+}
+
+// Plus returns the sums with one more unit. Unknown sums are nil, and stay so.
+func (s *Sums) Plus(u plugins.Unit) *Sums {
+	if s == nil {
+		return nil
+	}
+	next := Sums{Counters: s.Counters, Hash: s.Hash + u.Hash}
+	next.Counters.Add(u.Counters)
+	return &next
+}
+
+func (r *CheckpointRow) progress() Progress {
+	var stored storedManifest
+	if r == nil || r.sequence < 0 || json.Unmarshal([]byte(r.manifest), &stored) != nil {
+		return Progress{}
+	}
+	if stored.Sample != nil && len(stored.Sample.Rows) == 0 {
+		stored.Sample = nil
+	}
+	return stored.Progress
 }
 
 // Sample returns the sample stored in a split's row, or nil.
-func (r *CheckpointRow) Sample() *Sample {
-	var c storedManifest
-	if r == nil || r.sequence < 0 || json.Unmarshal([]byte(r.manifest), &c) != nil || c.Sample == nil || len(c.Sample.Rows) == 0 {
-		return nil
-	}
-	return c.Sample
-}
+func (r *CheckpointRow) Sample() *Sample { return r.progress().Sample }

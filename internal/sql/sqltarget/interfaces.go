@@ -41,6 +41,8 @@ type TriggerSuspender interface {
 
 // Abandoner removes a run that will never be resumed.
 type Abandoner interface {
+	// FindDeletedRuns returns the other unfinished runs whose rows seem to have been deleted. It changes nothing.
+	FindDeletedRuns(context.Context) ([]string, error)
 	// CanAbortCommit reports whether Abort may follow although the commit has begun.
 	CanAbortCommit(ctx context.Context) (bool, error)
 	// RestoreTable brings back the foreign keys and the triggers that the run has suspended.

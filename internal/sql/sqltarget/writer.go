@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlapply"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
@@ -29,6 +30,7 @@ type Writer struct {
 // database has the optional interfaces that need neither a plan nor a run. A sqldb.Database answers them.
 type database interface {
 	sqlconn.Accessor
+	ledger.Keeper
 	sqlschema.Target
 	sqldb.SchemaKeeper
 	plugins.TableKeeper

@@ -29,7 +29,7 @@ func (w *Writer) claim(ctx context.Context, a plugins.Attempt) (newest *plugins.
 			w.DB.KillSessionOf(ctx, s, a.Split.ID)
 		}
 	}
-	var stored *sqldb.Sample
+	var stored sqldb.Progress
 	err = sqldb.DefaultBackoff().Do(ctx, w.System.IsLockConflict, func() (err error) {
 		newest, stored, err = c.Claim(ctx, s, a)
 		return err
@@ -37,7 +37,11 @@ func (w *Writer) claim(ctx context.Context, a plugins.Attempt) (newest *plugins.
 	if err != nil {
 		return nil, w.explainMissingCheckpoints(err)
 	}
-	w.sampler = newSampler(&w.System.Dialect, w.load.Table.Keys, a.Target, stored)
+	w.sampler = newSampler(&w.System.Dialect, w.load.Table.Keys, a.Target, stored.Sample)
+	w.committedSums = new(sqldb.Sums)
+	if newest != nil {
+		w.committedSums = stored.Before.Plus(newest.Unit)
+	}
 	w.DB.SetTag(ctx, s, w.DB.TagOfSplit(a.Split.ID))
 	return newest, nil
 }
@@ -45,8 +49,14 @@ func (w *Writer) claim(ctx context.Context, a plugins.Attempt) (newest *plugins.
 // commit commits the rows of a unit with their checkpoint row. If the answer is lost, a new
 // connection looks up the outcome, and renewed is true.
 func (w *Writer) commit(ctx context.Context, s sqldb.Session, a plugins.Attempt, m plugins.Manifest) (renewed bool, err error) {
+	defer func() {
+		if err == nil {
+			w.committedSums = w.committedSums.Plus(m.Unit)
+		}
+	}()
 	if w.Config.ExactlyOnce {
-		if err := w.DB.Checkpoints().Advance(ctx, s, a, m, w.sampler.withUnit()); err != nil {
+		progress := sqldb.Progress{Sample: w.sampler.withUnit(), Before: w.committedSums}
+		if err := w.DB.Checkpoints().Advance(ctx, s, a, m, progress); err != nil {
 			return false, err
 		}
 	}
@@ -86,7 +96,7 @@ func (w *Writer) updateSample(ctx context.Context, s sqldb.Session, a plugins.At
 	now := w.sampler.withUnit()
 	if w.detectDeletions(ctx, s, w.sampler.stored, now) {
 		now.HadDeletions = true
-		if err := w.DB.Checkpoints().StoreSample(ctx, s, a, m, now); err != nil {
+		if err := w.DB.Checkpoints().StoreSample(ctx, s, a, m, sqldb.Progress{Sample: now, Before: w.committedSums}); err != nil {
 			w.Setup.Log.Warn("that rows disappear could not be noted", "err", err) // the next unit notes it
 		}
 	}

@@ -107,6 +107,35 @@ func (w *Writer) FindUnfinished(ctx context.Context) (string, error) {
 	return "", nil
 }
 
+// FindDeletedRuns returns the other unfinished runs that have stopped, and of whose inserted rows none can be found any more.
+// In a table without a key, somebody may also have changed all of these rows. So the caller needs a reason to expect a deletion.
+func (w *Writer) FindDeletedRuns(ctx context.Context) (runs []string, _ error) {
+	if !w.rerunDuplicates() {
+		return nil, nil
+	}
+	s, err := w.DB.Connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	others, err := w.DB.OtherRuns(ctx, s)
+	if err != nil {
+		return nil, w.System.WrapError("read "+w.DB.Checkpoints().Table, err)
+	}
+	for _, other := range others {
+		if _, isStaged := w.stagingOf(ctx, s, other.Run); isStaged || w.overlap(ctx, s, other) == plugins.NoOverlap {
+			continue
+		}
+		committed, err := readCommittedRows(ctx, w.DB.Checkpoints(), s, other.Run)
+		if err != nil {
+			return nil, w.System.WrapError("look for the rows of run "+other.Run, err)
+		}
+		if committed.hasRows && w.rowsSeemGone(ctx, s, committed) && !w.DB.StaysActive(ctx, s, other.Run) {
+			runs = append(runs, other.Run)
+		}
+	}
+	return runs, nil
+}
+
 // stagingOf returns the staging table of another run, and whether it exists.
 func (w *Writer) stagingOf(ctx context.Context, s sqldb.Session, run string) (_ sqlconn.Table, exists bool) {
 	name, _ := sqldb.StagingNames(run, w.Target.Name, w.System.NameLimit)
@@ -154,9 +183,10 @@ func (w *Writer) unfinishedFinding(o sqldb.OtherRun, overlap plugins.Overlap, co
 	}
 	return plugins.Finding{Severity: severity, Reason: plugins.ReasonUnfinished, Key: "table",
 		Text: fmt.Sprintf("run %s %s into %s and has not ended: %s", o.Run, reads, w.Target, effect)}.
-		WithAdvice(remedy.Hint("%s continues it. To start again instead, delete its rows from the table, or add %s and keep them. "+
+		WithAdvice(remedy.Hint("%s continues it, and so does its command with %s on any machine. "+
+			"To start again instead, delete its rows from the table, or add %s and keep them. "+
 			"If weft refuses although you have deleted them, add %s, too",
-			remedy.Resume.Of(o.Run), remedy.GiveUp.To(o.Run), remedy.GiveUp.To(o.Run)))
+			remedy.Resume.Of(o.Run), remedy.RunID.To(o.Run), remedy.GiveUp.To(o.Run), remedy.GiveUp.To(o.Run)))
 }
 
 // refuseUnfinished returns an error if an unfinished run has already written rows of this run. It then

@@ -31,6 +31,8 @@ type Writer struct {
 	sender   Sender   // of load
 	sampler  *sampler // of the rows that the open attempt writes; nil without checkpoints
 	comparer Comparer // of the open attempt; nil unless a sync compares its rows
+	// committedSums cover the units that the split of the open attempt has committed; nil if they are unknown.
+	committedSums *sqldb.Sums
 	// isUnchecked says that weft has turned off the foreign keys of the session.
 	isUnchecked bool
 }

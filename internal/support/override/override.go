@@ -30,7 +30,7 @@ var harmless = []struct {
 	},
 	{ // where and under which name a run executes, and what it reports
 		settings: "cluster yarn am kubernetes programs clean metrics lineage notices",
-		flags:    []string{"cluster", "staging", "state-dir", "port", "run-id", "again"},
+		flags:    []string{"cluster", "staging", "state-dir", "port", "run-id", "again", "logical-date"},
 	},
 }
 

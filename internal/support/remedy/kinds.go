@@ -50,6 +50,7 @@ var (
 	AcceptDeleted   = Remedy{Kind: "accept-deleted"}
 	Again           = Remedy{Kind: "again"}
 	AllowMassDelete = Remedy{Kind: "allow-mass-delete"}
+	AllowOlder      = Remedy{Kind: "allow-older"}
 	From            = Remedy{Kind: "from"}
 	GiveUp          = Remedy{Kind: "give-up"}
 	OnGap           = Remedy{Kind: "on-gap"}
@@ -211,6 +212,7 @@ var spellings = map[plugins.RemedyKind]spelling{
 	"accept-deleted":    {isOfRun: true},
 	"again":             {isOfRun: true},
 	"allow-mass-delete": {isOfRun: true},
+	"allow-older":       {isOfRun: true},
 	"from":              {isOfRun: true},
 	"give-up":           {isOfRun: true},
 	"on-gap":            {isOfRun: true},

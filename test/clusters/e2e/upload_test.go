@@ -46,9 +46,7 @@ func (c *bucketCopier) uploads(t *testing.T) []string {
 func (c *bucketCopier) wantNothingHidden(t *testing.T) {
 	t.Helper()
 	keys, err := c.bucket.Keys(t.Context(), "")
-	hidden := slices.DeleteFunc(keys, func(key string) bool {
-		return !strings.Contains(key, ".weft") || strings.Contains(key, "growing/.weft-synced-") // the record has the position
-	})
+	hidden := slices.DeleteFunc(keys, func(key string) bool { return !rig.IsLeftover(key) })
 	if open := c.uploads(t); err != nil || len(hidden)+len(open) > 0 {
 		t.Errorf("the bucket has %v and the uploads %v (%v)", hidden, open, err)
 	}

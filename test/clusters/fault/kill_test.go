@@ -10,7 +10,6 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -60,7 +59,7 @@ func (k *shortJob) runToSuccess(t *testing.T, call rig.Call, target string) rig.
 			t.Fatal(err)
 		}
 		for _, name := range names {
-			if strings.HasPrefix(name.Name(), ".weft") {
+			if rig.IsLeftover(name.Name()) {
 				t.Errorf("%s is left in %s", name.Name(), dir)
 			}
 		}

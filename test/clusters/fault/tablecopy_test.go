@@ -114,7 +114,7 @@ func wantSameRows(t *testing.T, table *rig.Table, rows, others int64) {
 	for query, want := range map[string]int64{
 		"SELECT COUNT(*) FROM copied": rows + others,
 		"SELECT COUNT(*) FROM (SELECT * FROM orders INTERSECT ALL SELECT * FROM copied) x": rows,
-		"SELECT COUNT(*) FROM _weft_checkpoint":                                            0,
+		"SELECT COUNT(*) FROM _weft_checkpoint WHERE split >= -1":                          0,
 	} {
 		var n int64
 		if err := table.Pool.QueryRowContext(t.Context(), query).Scan(&n); err != nil || n != want {

@@ -1,0 +1,82 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/ledger"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/job"
+)
+
+// weft 0.6.0 has written no ledger. Only the run folders tell that one of its runs has overtaken another one.
+
+// releasedRun is another run of the job that has the same writer, and no entry in a ledger.
+type releasedRun struct {
+	id             string
+	hasOtherSource bool
+}
+
+func (n *newStart) releasedRunsOfTarget(ctx context.Context, at place) (others []releasedRun, _ error) {
+	stored, err := n.folder.Spec(ctx)
+	if err != nil {
+		return nil, err
+	}
+	reader, writer, err := maskedSidesOf(ctx, n.folder, stored)
+	if err != nil {
+		return nil, err
+	}
+	runs, err := runsInRoot(ctx, n.root, at, func(other *job.Spec) bool {
+		return other.Name == stored.Name && other.Route == stored.Route && other.Start.FirstTry.IsZero()
+	})
+	for _, run := range runs {
+		otherReader, otherWriter, err := maskedSidesOf(ctx, n.root.Run(run.id), run.spec)
+		if err == nil && run.id != n.id && otherWriter == writer { // a damaged folder belongs to no job
+			others = append(others, releasedRun{id: run.id, hasOtherSource: otherReader != reader})
+		}
+	}
+	return others, err
+}
+
+// maskedSidesOf returns the reader and the writer of a stored job without their passwords. Each run encrypts those with its own
+// key, together with the URL that has them.
+func maskedSidesOf(ctx context.Context, folder checkpoint.Folder, stored *job.Spec) (reader, writer string, _ error) {
+	key, err := folder.Key(ctx)
+	if err != nil {
+		return "", "", err
+	}
+	open, _, err := job.Decrypt(stored, key)
+	if err != nil {
+		return "", "", err
+	}
+	masked := open.Masked()
+	readerJSON, readerErr := json.Marshal(masked.Reader)
+	writerJSON, writerErr := json.Marshal(masked.Writer)
+	return string(readerJSON), string(writerJSON), errors.Join(readerErr, writerErr)
+}
+
+// releasedLoads returns the entries that the committed ones of these runs would have for a table.
+func releasedLoads(ctx context.Context, runs []releasedRun, t *openRun, own ledger.Request) (loads []ledger.Load) {
+	replacesAll := slices.Contains(own.Overwrites, ledger.AllRowsOf(own.Part))
+	for _, run := range runs {
+		same := &openRun{folder: t.folder.Root().Run(run.id), isTable: t.isTable}
+		if t.isTable {
+			same.folder = same.folder.Table(job.TableRun(run.id, t.table.Name))
+		}
+		plan, err := same.folder.PlanWithoutSplits(ctx)
+		progress, _ := same.progress(ctx) // a damaged folder proves nothing
+		hasCommitted := err == nil && (progress.succeeded || progress.committing)
+		if !hasCommitted || run.hasOtherSource && !replacesAll { // another source may have had other partitions or keys
+			continue
+		}
+		load := ledger.Load{ID: run.id, Run: run.id, State: ledger.Committed, Mode: own.Mode, Overwrites: own.Overwrites,
+			FirstTry: plan.Created, ReadAt: plan.Created, Planned: plan.Created}
+		if !run.hasOtherSource {
+			load.Reads = own.Reads
+		}
+		loads = append(loads, load)
+	}
+	return loads
+}

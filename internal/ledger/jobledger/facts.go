@@ -1,0 +1,178 @@
+package jobledger
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/abilities"
+	"github.com/weft-hadoop/weft/internal/ledger"
+	"github.com/weft-hadoop/weft/internal/run/commitstatus"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// CommitLease is how long a commit counts as alive if neither its process nor its session can be seen.
+const CommitLease = 30 * time.Second
+
+// Decide calls ledger.Decide, and answers its questions. It changes nothing.
+func (t *Target) Decide(ctx context.Context, h *ledger.Head, r ledger.Request) (ledger.Verdict, error) {
+	loads, err := t.Ledger().LoadsFor(ctx, h, r)
+	if err != nil {
+		return ledger.Verdict{}, err
+	}
+	facts := ledger.Facts{Now: time.Now(), Loads: slices.Concat(t.Released, loads), Answers: map[ledger.Question]bool{}}
+	for {
+		v := ledger.Decide(r, facts)
+		if v.Action != ledger.Ask {
+			return v, nil
+		}
+		if facts.Answers[v.Question], err = t.answer(ctx, v.Question.Kind, v.Other); err != nil {
+			return v, err
+		}
+	}
+}
+
+// answer finds a fact about an entry, or about the own load if about is nil.
+func (t *Target) answer(ctx context.Context, kind ledger.QuestionKind, about *ledger.Load) (bool, error) {
+	switch kind {
+	case ledger.IsRunning:
+		return t.isRunning(ctx, about), nil
+	case ledger.HasStopped:
+		isRunning, isKnown := about.Holder.IsRunning()
+		return isKnown && !isRunning, nil
+	case ledger.IsTargetEmpty:
+		return t.IsEmpty(ctx)
+	case ledger.HasVisibleRows:
+		return t.hasVisibleRows(ctx, about)
+	case ledger.WouldDouble:
+		return t.wouldDouble(ctx, about)
+	case ledger.HasRunSucceeded:
+		if t.HasRunSucceeded == nil {
+			return false, nil
+		}
+		return t.HasRunSucceeded(ctx, about)
+	case ledger.IsOvertaken:
+		saved, err := ReadSaved(about.Saved)
+		if err != nil || saved.Plan == nil || !SharesPositions(t.Spec) {
+			return false, err
+		}
+		return t.Root.Of(t.Spec).IsOvertakenBeforeItsMove(ctx, t.Spec.Name, saved.Plan)
+	case ledger.IsPublished, ledger.IsStaged:
+		status, err := t.commitStatus(ctx, about)
+		return kind == ledger.IsPublished && status.IsPublished || kind == ledger.IsStaged && status.IsStaged, err
+	}
+	return false, &plugins.Error{Class: plugins.Bug, Err: fmt.Errorf("the question %q has no answer", kind)}
+}
+
+// Holds reports whether this master has stored an entry.
+func (t *Target) Holds(l *ledger.Load) bool {
+	return t.Holder != nil && l.Holder != nil && l.Holder.Token == t.Holder.Token
+}
+
+func (t *Target) isRunning(ctx context.Context, l *ledger.Load) bool {
+	hasProcess, isKnown := l.Holder.IsRunning()
+	if isKnown && !hasProcess || t.Holds(l) {
+		return false
+	}
+	if t.Database != nil {
+		if hasSession, isKnown := t.Database.HasSession(ctx, l.Run); isKnown {
+			return hasSession
+		}
+	}
+	return hasProcess || l.State == ledger.Committing && time.Since(l.Changed).Abs() < CommitLease
+}
+
+// IsEmpty reports whether the target has no rows, or is missing. It is false if the account may not look.
+func (t *Target) IsEmpty(ctx context.Context) (isEmpty bool, _ error) {
+	// A receiver takes single files away, and those on a file server.
+	isDelivery := t.writer.LedgerKeeper != nil && t.Home.IsRemoved == nil && plugins.TargetInfoOf(t.writer).Folder != nil
+	if isDelivery || t.FollowsClock {
+		return false, nil
+	}
+	err := t.withWriter(t.Run, nil, func(writer *abilities.Writer) (err error) { // a writer with the plan would skip its own files
+		if finder := writer.MissingFinder; finder != nil {
+			name, err := finder.FindMissing(ctx)
+			isEmpty = name != ""
+			if isEmpty || err != nil {
+				return err
+			}
+		}
+		if info := plugins.TargetInfoOf(writer); info.FindRows != nil {
+			isEmpty, err = info.IsWiped(ctx)
+		}
+		return err
+	})
+	switch plugins.ReasonOf(err) {
+	case plugins.ReasonNotFound:
+		return true, nil
+	case plugins.ReasonPermission, plugins.ReasonConfig, plugins.ReasonSchema:
+		return false, nil
+	}
+	return isEmpty && err == nil, err
+}
+
+func (t *Target) hasVisibleRows(ctx context.Context, l *ledger.Load) (hasRows bool, _ error) {
+	err := t.withWriter(l.Run, &job.Plan{Created: l.Planned}, func(writer *abilities.Writer) error {
+		hasCheckpoints := writer.Checkpointer != nil && (t.Database != nil || writer.LedgerKeeper == nil)
+		if hasCheckpoints && l.State != ledger.GivenUp {
+			if hasCommitted, err := writer.Checkpointer.HasCheckpoints(ctx); !hasCommitted || err != nil {
+				return err
+			}
+		}
+		if hasCheckpoints && plugins.TargetInfoOf(writer).IrreversibleRows != "" { // the job may have another mode now
+			rows, err := writer.Checkpointer.Remains(ctx)
+			hasRows = rows != ""
+			return err
+		}
+		isEmpty, err := t.IsEmpty(ctx)
+		hasRows = !isEmpty
+		return err
+	})
+	return hasRows, err
+}
+
+func (t *Target) wouldDouble(ctx context.Context, l *ledger.Load) (doubles bool, _ error) {
+	if isEmpty, err := t.IsEmpty(ctx); isEmpty || err != nil {
+		return false, err
+	}
+	saved, err := ReadSaved(l.Saved)
+	if err != nil {
+		return false, err
+	}
+	err = t.withWriter(t.Run, nil, func(writer *abilities.Writer) error {
+		info := plugins.TargetInfoOf(writer)
+		var ops []plugins.Op
+		if saved.Commit != nil {
+			ops = saved.Commit.Ops
+		}
+		switch {
+		case info.DuplicateRows == nil:
+			doubles = info.IrreversibleRows != ""
+		case info.CheckCommit != nil && ops == nil: // nothing tells whether its files were merged into others
+			doubles = true
+		default:
+			rows, err := info.DuplicateRows(ctx, ops)
+			doubles = rows != ""
+			return err
+		}
+		return nil
+	})
+	return doubles, err
+}
+
+func (t *Target) commitStatus(ctx context.Context, about *ledger.Load) (status commitstatus.Status, err error) {
+	ask := func(writer *abilities.Writer) (err error) {
+		if reporter := writer.CommitReporter; reporter != nil {
+			status, err = reporter.CommitStatus(ctx)
+		}
+		return err
+	}
+	if about == nil {
+		err = ask(t.writer)
+	} else {
+		err = t.withWriter(about.Run, &job.Plan{Created: about.Planned}, ask)
+	}
+	return status, err
+}

@@ -1,0 +1,202 @@
+package jobledger
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"iter"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/ledger"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// maxZoneAhead is how far the logical date of today can be in the future, because it may be a day in any time zone.
+const maxZoneAhead = 24 * time.Hour
+
+// anyUpsert is the scope that all upserts of a part share. Only a replay respects it.
+const anyUpsert = "upsert"
+
+// NewRequest describes the load of the run, which must have a plan. The caller adds how far the run has come.
+func (t *Target) NewRequest(ctx context.Context) (ledger.Request, error) {
+	spec, plan := t.Spec, t.Plan
+	owner, err := t.owner(ctx)
+	if err != nil {
+		return ledger.Request{}, err
+	}
+	whole, _ := t.Root.Run(t.Run).Parent()
+	_, submission, err := whole.NewestSubmission(ctx)
+	if err != nil {
+		return ledger.Request{}, err
+	}
+	source, err := t.DescribeSource()
+	if err != nil {
+		return ledger.Request{}, err
+	}
+	info := plugins.TargetInfoOf(t.writer)
+	r := ledger.Request{
+		Load: ledger.Load{
+			ID: t.idOf(t.Run), Run: t.Run, Job: spec.Name, Part: t.Part,
+			IsNamed: spec.Start.IsNamed, Again: submission.Next().Again,
+			Mode: t.mode(info), IsDirect: isDirect(info), IsIncremental: plan.SourceKey != "" && !info.Sync.IsOn,
+			FirstTry: spec.Start.FirstTry, Planned: plan.Created, Earlier: plan.Earlier,
+			HasFiles: source.HasFiles, Owner: owner, Holder: t.Holder,
+		},
+		RepairsAt:       spec.Setting.ReadAt,
+		RefillsEmptied:  spec.FrontEnd() == remedy.Sqoop,
+		CanAbortCommits: t.Database != nil,
+		AllowsOlder:     spec.Setting.Decisions.AllowOlder,
+		AcceptsDeleted:  spec.AcceptDeleted,
+	}
+	reads, writes := spec.LoadSettings()
+	r.Reads = ledger.Digest(reads)
+	r.Series = ledger.Digest(job.WithoutDates(reads))
+	r.Writes = ledger.Digest(writes)
+	if r.FirstTry.IsZero() || r.FirstTry.After(plan.Created) {
+		r.FirstTry = plan.Created
+	}
+	if date := spec.Start.LogicalDate; time.Until(date) < maxZoneAhead {
+		r.LogicalDate = date
+	}
+	if rows := plan.Range(); rows != nil {
+		r.Range = rows.Rows()
+	}
+	// Linked tables, and those of one snapshot, must all come from the same try.
+	needsOneTry := spec.Table != nil && (t.Database != nil || spec.Setting.Consistency == plugins.ConsistencySnapshot)
+	r.IsRepeatable = r.Mode == ledger.Sync || r.Mode == ledger.Replace && needsOneTry && !r.IsIncremental
+	// Each call of Sqoop has a position of its own, which keeps no other call out.
+	isGuarded := r.IsNamed || r.IsDirect || r.IsIncremental && spec.FrontEnd() != remedy.Sqoop
+	r.SupersedesTwins = r.Mode == ledger.Append && source.IsStored && !isGuarded
+	t.addScopes(&r, info)
+	return r, nil
+}
+
+// owner returns ledger.Load.Owner. The key of a run folder is random, and stays when the run starts again.
+func (t *Target) owner(ctx context.Context) (string, error) {
+	whole, _ := t.Root.Run(t.Run).Parent()
+	key, err := whole.Key(ctx)
+	if errors.Is(err, fs.ErrNotExist) { // a program that starts the master by itself may have stored none
+		return ledger.Digest(whole.Dir), nil
+	}
+	return ledger.Digest("owner", string(key)), err
+}
+
+// Source is what the order of loads depends on.
+type Source struct {
+	// HasFiles says that the source is files or a partition. Reading it again brings the same old rows.
+	HasFiles bool
+	// IsStored is false for a reader that makes its rows up.
+	IsStored bool
+	// IsLocal says that the job names files of this machine, such as an SQLite database.
+	IsLocal bool
+}
+
+// DescribeSource does no I/O.
+func (o Options) DescribeSource() (_ Source, err error) {
+	reader, err := o.Spec.NewReader(o.Registry, o.Run, nil, o.Log)
+	if err != nil {
+		return Source{}, err
+	}
+	defer job.Close("reader", reader, &err)
+	info, resources := plugins.SourceInfoOf(reader), plugins.ResourcesOf(reader)
+	isPartition := slices.ContainsFunc(resources, func(r plugins.Resource) bool { return r.IsPart })
+	resources = slices.Concat(resources, info.Queried)
+	return Source{HasFiles: info.ReadsFile != nil || isPartition, IsStored: len(resources) > 0, IsLocal: slices.ContainsFunc(resources, isLocal)}, nil
+}
+
+// SharesPositions is false for the job of a tool that keeps no position in its target.
+func SharesPositions(spec *job.Spec) bool {
+	return spec.Dialect == plugins.DialectNative && spec.FrontEnd() != remedy.Sqoop && !spec.OnlySyncs()
+}
+
+func writesByKey(info plugins.TargetInfo) bool {
+	if info.Guarantee == nil {
+		return false
+	}
+	level, _ := info.Guarantee()
+	return level == plugins.EffectivelyOnce
+}
+
+func isDirect(info plugins.TargetInfo) bool {
+	return !info.Sync.IsOn && (info.IrreversibleRows != "" || writesByKey(info))
+}
+
+func (t *Target) mode(info plugins.TargetInfo) ledger.Mode {
+	switch extent := info.Removal.Extent; {
+	case info.Sync.IsOn:
+		return ledger.Sync
+	case extent == plugins.RemovesAll, extent == plugins.RemovesPartitions, extent == plugins.RemovesOthers:
+		return ledger.Replace
+	case writesByKey(info):
+		return ledger.Upsert
+	case t.Plan.NeedsEmptyTarget(t.Spec):
+		return ledger.Copy
+	}
+	return ledger.Append
+}
+
+// addScopes says which rows the load overwrites, and in which it must respect newer loads.
+func (t *Target) addScopes(r *ledger.Request, info plugins.TargetInfo) {
+	whole, removal := ledger.AllRowsOf(t.Part), info.Removal
+	switch {
+	case !r.RepairsAt.IsZero():
+		r.Respects = []string{whole}
+		if r.Mode == ledger.Upsert {
+			r.Respects = append(r.Respects, ledger.SomeRowsOf(t.Part, anyUpsert))
+		}
+	case r.Mode == ledger.Upsert:
+		// A query of a database gets the present values, whichever day it selects.
+		source := ledger.SomeRowsOf(t.Part, r.Reads+r.Writes)
+		if r.HasFiles {
+			source = ledger.SomeRowsOf(t.Part, r.Series)
+			r.Respects = []string{whole}
+		}
+		r.Overwrites = []string{source, ledger.SomeRowsOf(t.Part, anyUpsert)}
+		r.Respects = append(r.Respects, source)
+	case removal.Extent == plugins.RemovesPartitions: // AddPartitions knows them
+	case r.Mode == ledger.Sync && !r.HasFiles && info.CheckCommit == nil: // its commit checks the record of the target
+		r.Overwrites = []string{whole}
+	case r.Mode == ledger.Sync, r.Mode == ledger.Replace:
+		r.Overwrites = []string{whole}
+		r.Respects = []string{whole}
+	case removal.Extent != "" && !removal.OnlyOld && !r.IsDirect: // the checkpoints of a direct load notice a later preSql
+		r.Overwrites = []string{ledger.SomeRowsOf(t.Part, r.Reads+r.Writes)}
+		r.Respects = slices.Clone(r.Overwrites)
+	}
+	if r.IsIncremental { // its position orders it
+		r.Respects = nil
+	}
+	slices.Sort(r.Respects)
+}
+
+// AddPartitions adds the scopes of a load whose rows choose their partitions.
+func (t *Target) AddPartitions(r *ledger.Request, units iter.Seq[plugins.Manifest]) {
+	replaces := plugins.RemovalOf(t.writer).Extent == plugins.RemovesPartitions
+	if !replaces && r.RepairsAt.IsZero() {
+		return
+	}
+	partitions := map[string]bool{}
+	for u := range units {
+		for _, f := range u.Files {
+			partitions[f.Partition] = true
+		}
+	}
+	var scopes []string
+	for _, name := range slices.Sorted(maps.Keys(partitions)) {
+		if name == "" { // the writer does not name its partitions, so only the same source has the same ones for certain
+			scopes = append(scopes, ledger.SomeRowsOf(t.Part, r.Reads+r.Writes))
+		} else {
+			scopes = append(scopes, ledger.AllRowsOf(name))
+		}
+	}
+	if replaces {
+		r.Overwrites = scopes
+	}
+	if !r.IsIncremental {
+		r.Respects = slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.Respects, scopes))))
+	}
+}

@@ -1,0 +1,90 @@
+package job
+
+import (
+	"encoding/json"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+)
+
+// Start says how the client has started a run. The ledger of the target orders its loads by it. It is zero for the rounds
+// of a repeated run, and for runs of weft 0.6.0.
+type Start struct {
+	// IsNamed says that the user has chosen the run id.
+	IsNamed bool `json:"named,omitempty"`
+	// FirstTry is when the run id was started. A retry keeps it, and --again renews it.
+	FirstTry time.Time `json:"first_try"`
+	// LogicalDate is the time for which a scheduler runs the job; zero if it has named none.
+	LogicalDate time.Time `json:"logical_date,omitzero"`
+}
+
+// LedgerPlace says where the loads of a target are recorded.
+type LedgerPlace string
+
+// The places of a ledger.
+const (
+	LedgerInTarget      LedgerPlace = "target"
+	LedgerInStateFolder LedgerPlace = "state folder"
+)
+
+// Promise says what holds across runs.
+func (p LedgerPlace) Promise() string {
+	if p == LedgerInTarget {
+		return "the target records its loads, so a retry is safe on any machine"
+	}
+	return "only the state folder records the loads, so a retry needs the same folder"
+}
+
+// EarlierLoad says why a run has succeeded without moving a row: the ledger had its load already.
+type EarlierLoad struct {
+	// Committed is when the load has ended.
+	Committed time.Time `json:"committed"`
+	// ReplacedBy is the run that has replaced its rows since, if there is one.
+	ReplacedBy string `json:"replaced_by,omitempty"`
+}
+
+// LoadSettings returns the settings that decide which rows a run reads, and those that decide what it writes. Neither has
+// a secret.
+func (s *Spec) LoadSettings() (reads, writes string) {
+	masked := s.Masked()
+	selecting := s.SelectingSettings(false)
+	if s.FrontEnd() == remedy.Sqoop { // each call has its own position
+		delete(selecting, "positionName")
+	}
+	var reader struct{ Column any }
+	var writer any
+	_ = json.Unmarshal(masked.Reader.Config, &reader) // no plugin can be made from invalid JSON
+	_ = json.Unmarshal(masked.Writer.Config, &writer) // the same
+	text := func(parts ...any) string {
+		data, _ := json.Marshal(parts) // all parts come from JSON
+		return string(data)
+	}
+	return text(s.Reader.Plugin, selecting, s.Filter(), s.Range, s.Setting.Limit),
+		text(s.Writer.Plugin, writer, masked.Transforms, reader.Column)
+}
+
+// DateLike matches digits that may be a month, a day or a time. They are its group 2.
+var DateLike = lazyregexp.New(`(^|\D)((?:19|20|21)\d\d[-_/.]?(?:0[1-9]|1[0-2])(?:[-_/.]?(?:0[1-9]|[12]\d|3[01])(?:[-_T ]?\d\d(?:[-_:]?\d\d){0,2})?)?)($|\D)`)
+
+// WithoutDates replaces each match of DateLike by a star.
+func WithoutDates(text string) string {
+	once := DateLike().ReplaceAllString(text, "$1*$3")
+	return DateLike().ReplaceAllString(once, "$1*$3") // one character may end a date and precede the next
+}
+
+// NeedsEmptyTarget reports whether the run of a plan is refused if its target has any row.
+func (p *Plan) NeedsEmptyTarget(spec *Spec) bool {
+	return spec.Setting.RequireEmptyTarget && !p.ChecksTargetItself(spec) && !p.HasStartLocation()
+}
+
+// ChecksTargetItself is true for a back-fill, a history and an increment that continues. They expect rows in their target.
+func (p *Plan) ChecksTargetItself(spec *Spec) bool {
+	return spec.Range != nil || p.StartLocation != "" || p.History != nil
+}
+
+// HasStartLocation reports whether the job names the value after which its first incremental run reads.
+func (p *Plan) HasStartLocation() bool {
+	n := p.Increment
+	return n != nil && n.Source.Start != nil && *n.Source.Start != ""
+}
