@@ -163,7 +163,7 @@ func (e *env) loadMirror(cmd *cobra.Command, f *cutoverFlags, list []string) (*c
 		sync.By = []string{"log"}
 	}
 	sync.With = append(sync.With, "schema")
-	return e.buildSyncJob(cmd, sync)
+	return e.buildJobOfTarget(cmd, sync)
 }
 
 // loadWayBack sets CutoverOptions.Reverse, and returns the command that starts that sync.

@@ -76,12 +76,17 @@ func newGuardCommand(e *env, verb, short string, isAllowed *bool) *cobra.Command
 // loadSyncJobs returns the job of the arguments. A job file is returned once for each --table.
 func (e *env) loadSyncJobs(cmd *cobra.Command, f *copyFlags, list []string) (jobs []*client.Job, err error) {
 	f.Mode = plugins.LoadSync
+	return e.loadJobsOfTarget(cmd, f, list)
+}
+
+// loadJobsOfTarget takes a job file, or a source and a target. For a file it returns one job for each --table.
+func (e *env) loadJobsOfTarget(cmd *cobra.Command, f *copyFlags, list []string) (jobs []*client.Job, err error) {
 	if err := f.parse(cmd, e.output); err != nil {
 		return nil, usage(cmd, err)
 	}
 	if len(list) == 2 {
 		f.Source, f.Target = list[0], list[1]
-		j, err := e.buildSyncJob(cmd, f)
+		j, err := e.buildJobOfTarget(cmd, f)
 		return []*client.Job{j}, err
 	}
 	cmd.Flags().Visit(func(flag *pflag.Flag) {
@@ -102,7 +107,7 @@ func (e *env) loadSyncJobs(cmd *cobra.Command, f *copyFlags, list []string) (job
 	return jobs, nil
 }
 
-func (e *env) buildSyncJob(cmd *cobra.Command, f *copyFlags) (*client.Job, error) {
+func (e *env) buildJobOfTarget(cmd *cobra.Command, f *copyFlags) (*client.Job, error) {
 	built, err := e.client.BuildCopy(cmd.Context(), f.CopyOptions)
 	if err != nil {
 		return nil, err

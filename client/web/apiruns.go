@@ -119,6 +119,8 @@ type apiStartInput struct {
 	Again         string         `json:"again" doc:"Run a run_id that has succeeded once more for each new key."`
 	AcceptChanged bool           `json:"accept_changed" doc:"Take a changed job under an old run_id. What the run has written is removed."`
 	GiveUp        string         `json:"give_up" doc:"The id of another run that has not ended. Its rows stay in the target."`
+	LogicalDate   string         `json:"logical_date" doc:"The date or time for which a scheduler runs the job. The run overwrites no rows of a later one."`
+	AllowOlder    bool           `json:"allow_older" doc:"Let the run overwrite the rows of a newer load."`
 	NoCheck       bool           `json:"no_check" doc:"Skip the check of source, target and cluster."`
 }
 
@@ -136,7 +138,7 @@ func (c *call) apiStartRun(in *apiStartInput) (*apiRun, error) {
 		return nil, err
 	}
 	run, err := c.client.Start(c.ctx, j, client.StartOptions{Backend: in.Backend, RunID: in.RunID, NoAttach: in.NoAttach, Again: in.Again,
-		AcceptChanged: in.AcceptChanged, GiveUp: in.GiveUp, NoCheck: in.NoCheck, Detach: true})
+		AcceptChanged: in.AcceptChanged, GiveUp: in.GiveUp, LogicalDate: in.LogicalDate, AllowOlder: in.AllowOlder, NoCheck: in.NoCheck, Detach: true})
 	if err != nil {
 		return nil, err
 	}

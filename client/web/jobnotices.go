@@ -32,11 +32,7 @@ func (c *call) noticesOf(file string) *jobNotices {
 }
 
 func (c *call) testNotices() error {
-	file, text, err := c.seenFile()
-	if err != nil {
-		return err
-	}
-	j, err := c.client.Load(filepath.Join(c.jobs.Name(), file), client.LoadOptions{Text: text})
+	j, err := c.seenJob()
 	if err != nil {
 		return err
 	}

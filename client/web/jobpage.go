@@ -2,6 +2,7 @@ package web
 
 import (
 	"net/http"
+	"path/filepath"
 	"slices"
 
 	"github.com/weft-hadoop/weft/client"
@@ -10,6 +11,7 @@ import (
 func jobPageRoutes() []route {
 	return []route{
 		{"GET /job", shows, (*call).jobPage},
+		{"POST /job/loads", connects, (*call).listLoads},
 		{"GET /job/schedule", shows, (*call).installedSchedule},
 		{"POST /job/schedule", edits, (*call).planSchedule},
 		{"POST /job/schedule/install", edits | starts, (*call).installSchedule},
@@ -74,4 +76,34 @@ func (c *call) jobPage() (err error) {
 	}
 	v.Notices = c.noticesOf(v.File)
 	return c.page(view{Title: v.Name, Section: "jobs", Template: "job", Data: v})
+}
+
+// someLoads limits the list of a job with many tables.
+const someLoads = 100
+
+// listLoads asks the target, so the page does that only on demand.
+func (c *call) listLoads() error {
+	j, err := c.seenJob()
+	if err != nil {
+		return err
+	}
+	on := client.Local
+	if client.Backend(c.r.PostFormValue("backend")).IsCluster() {
+		on = c.client.Cluster()
+	}
+	loads, err := c.client.Loads(c.ctx, on, j)
+	if err != nil {
+		return err
+	}
+	shown := loads[:min(len(loads), someLoads)]
+	return c.fragment("job.loadList", map[string]any{"Loads": shown, "More": len(loads) - len(shown)})
+}
+
+// seenJob loads the job file of a form, if it is still the text that the user has seen.
+func (c *call) seenJob() (*client.Job, error) {
+	file, text, err := c.seenFile()
+	if err != nil {
+		return nil, err
+	}
+	return c.client.Load(filepath.Join(c.jobs.Name(), file), client.LoadOptions{Text: text})
 }

@@ -156,6 +156,19 @@ func TestJobPageAddsTestsAndRemovesAReceiver(t *testing.T) {
 	}
 }
 
+func TestJobPageListsTheLoadsOfOtherMachines(t *testing.T) {
+	u, other := newTestUI(t), newTestUI(t)
+	text := fmt.Sprintf(`{"weft": 1, "job": {"content": [{"reader": {"name": "sqlite", "parameter": {"url": "sqlite:%s", "table": "a"}},
+		"writer": {"name": "sqlite", "parameter": {"url": "sqlite:%s", "table": "a"}}}]}}`,
+		mappedDatabase(t, "CREATE TABLE a (id INTEGER)", "INSERT INTO a VALUES (1), (2), (3)"), mappedDatabase(t, "CREATE TABLE a (id INTEGER)"))
+	u.writeJob("orders.json", text)
+	form := url.Values{"file": {"orders.json"}, "seen": {seenDigest([]byte(text))}}
+	u.get("/job?file=orders.json").want(200, `action="/job/loads"`)
+	u.post("/job/loads", form).want(200, "No load of this target")
+	other.runFile(other.writeJob("orders.json", text), "elsewhere")
+	u.post("/job/loads", form).want(200, "elsewhere", "committed", ">3<")
+}
+
 func TestJobPageShowsTheSchedule(t *testing.T) {
 	bin := t.TempDir()
 	const privateCrontab = "#!/bin/sh\ntouch \"$HOME/table\"\nif [ \"$1\" = - ]; then cat >\"$HOME/table\"; else cat \"$HOME/table\"; fi\n"

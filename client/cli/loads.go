@@ -1,0 +1,78 @@
+package cli
+
+import (
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/ledger"
+)
+
+func newLoadsCommand(e *env) *cobra.Command {
+	var where positionFlags
+	f := new(copyFlags)
+	cmd := &cobra.Command{
+		Use:   "loads {JOB | SOURCE TARGET}",
+		Short: "List the loads of a target: when, by which run, and how many rows",
+		Long: `Lists the last 30 loads of each target table of a job, and all that have not ended.
+The target itself records them, so the list has the runs of all machines.
+
+Give the job file, or SOURCE and TARGET as for weft copy.`,
+		Example: "  weft loads orders.json\n  weft loads orders.csv sqlite:shop.db/orders",
+		GroupID: groupJob,
+		Args:    args(cobra.RangeArgs(1, 2)),
+		RunE: func(cmd *cobra.Command, list []string) error {
+			on, err := where.backend(cmd, e.client)
+			if err != nil {
+				return err
+			}
+			jobs, err := e.loadJobsOfTarget(cmd, f, list)
+			if err != nil {
+				return err
+			}
+			loads := []client.Load{}
+			for _, j := range jobs {
+				found, err := e.client.Loads(cmd.Context(), on, j)
+				if err != nil {
+					return err
+				}
+				loads = append(loads, found...)
+			}
+			return e.print("the loads", map[string]any{"loads": loads}, func() string { return loadsText(loads) })
+		},
+	}
+	f.addJobFlags(new(cobra.Command))
+	for _, name := range targetFlags {
+		cmd.Flags().AddFlag(f.ofJob.Lookup(name))
+	}
+	cmd.Flags().StringArrayVarP(&f.job.params, "param", "p", nil, "value of a variable, as name=value")
+	cmd.Flags().StringVar(&where.stateDir, "state-dir", "", "folder for the state of runs (default ~/.weft)")
+	cmd.Flags().StringVar(&where.cluster, clusterFlag, "", "for a target that cannot record its loads, ask the staging folder of weft submit")
+	cmd.Flags().Lookup(clusterFlag).NoOptDefVal = "true"
+	return cmd
+}
+
+func loadsText(loads []client.Load) string {
+	if len(loads) == 0 {
+		return "no load of this target is recorded\n"
+	}
+	rows := [][]string{{"WHEN", "TABLE", "PART", "RUN", "JOB", "MODE", "STATE", "ROWS", "LOGICAL DATE", "RANGE"}}
+	for _, l := range loads {
+		count, date := "-", ""
+		if l.State == string(ledger.Committed) {
+			count = strconv.FormatInt(l.RowsWritten, 10)
+		}
+		if !l.LogicalDate.IsZero() {
+			date = strings.TrimSuffix(l.LogicalDate.Format(time.RFC3339), "T00:00:00Z")
+		}
+		row := []string{l.Changed.Local().Format(time.DateTime), l.Table, l.Part, l.RunID, l.Job, l.Mode, l.State, count, date, l.Range}
+		for i, cell := range row {
+			row[i] = oneLine(cell)
+		}
+		rows = append(rows, row)
+	}
+	return alignedText(withoutEmptyColumns(rows))
+}
