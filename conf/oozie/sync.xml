@@ -28,6 +28,7 @@
       <!-- Each rerun of a day has the same run id. The key of "again" changes in a rerun, and stays in a retry. -->
       <argument>--run-id=${name}-${day}</argument>
       <argument>--again=${wf:id()}.${wf:run()}</argument>
+      <argument>--logical-date=${day}</argument>
       <argument>--accept-changed</argument>
       <env-var>HIVE_CONF_DIR=.</env-var>
       <env-var>RETRY_SECONDS=${retrySeconds}</env-var>

@@ -6,12 +6,16 @@ import ast
 import re
 import sqlite3
 from contextlib import closing
+from datetime import datetime
 from typing import TYPE_CHECKING, Any
 
 from airflow.models.variable import Variable
+from airflow.sdk.api.datamodels._generated import DagRunType
 from airflow.utils.state import TaskInstanceState
 from jobs import write_empty_job, write_job
 from scheduler import Task
+
+from weft_provider.operators.weft import logical_date_flags
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -26,6 +30,13 @@ def query(database: Path, statement: str) -> list[Any]:
     """Run one statement in a database of SQLite."""
     with closing(sqlite3.connect(database)) as connection, connection:
         return connection.execute(statement).fetchall()
+
+
+def test_only_a_schedule_gives_a_logical_date() -> None:
+    day = datetime.fromisoformat("2026-03-01T00:00:00+00:00")
+    assert logical_date_flags(DagRunType.SCHEDULED, day) == ["--logical-date=2026-03-01T00:00:00+00:00"]
+    assert logical_date_flags(DagRunType.MANUAL, day) == []
+    assert logical_date_flags(DagRunType.SCHEDULED, None) == []
 
 
 def test_variable_gives_a_decision_to_one_run(tmp_path: Path) -> None:

@@ -16,7 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
-// Airflow's scheduler runs the nightly sync of the manual for a week.
+// Airflow's scheduler runs the nightly sync of the manual for a week. Each call of weft gets a new home folder.
 func TestAirflowWeek(t *testing.T) {
 	w := newWeek(t)
 	page, err := os.ReadFile("../../../docs/how-to/airflow.md")
@@ -28,7 +28,7 @@ func TestAirflowWeek(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), startLimit)
 	defer cancel()
 	s.Airflow, err = cluster.StartAirflow(ctx, "../../../scripts/airflow", map[string]string{"shop.py": s.dagUntil(firstDay - 1)},
-		fmt.Sprintf(connection, w.program.Path(t), w.hadoop.ConfDir(), w.hadoop.Keytab),
+		fmt.Sprintf(connection, withNewHomes(t, w.program.Path(t)), w.hadoop.ConfDir(), w.hadoop.Keytab),
 		fmt.Sprintf(`AIRFLOW_CONN_SHOP={"conn_type": "mysql", "password": %q}`, cluster.DatabasePassword),
 		"KRB5_CONFIG="+w.hadoop.KDC.Conf, "HIVE_CONF_DIR="+w.hive.ConfDir)
 	must(t, err)
@@ -39,6 +39,14 @@ func TestAirflowWeek(t *testing.T) {
 		must(t, s.Close())
 	})
 	w.live(t, s)
+}
+
+// withNewHomes returns a script that starts a program as a fresh container would.
+func withNewHomes(t *testing.T, program string) string {
+	dir := t.TempDir()
+	script := fmt.Sprintf("#!/bin/sh\nHOME=$(mktemp -d -p %q) exec %q \"$@\"\n", dir, program)
+	must(t, os.WriteFile(dir+"/weft", []byte(script), 0o700))
+	return dir + "/weft"
 }
 
 // airflowWeek implements scheduler. Its DAG catches up to an end date, which moves on with each day.

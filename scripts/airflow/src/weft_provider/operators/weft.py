@@ -36,6 +36,7 @@ PERMANENT = frozenset({2, 3, 4, 6, 11})
 DECISIONS = (
     "--accept-deleted",
     "--allow-mass-delete",
+    "--allow-older",
     "--give-up",
     "--on-gap",
     "--prune",
@@ -50,6 +51,16 @@ OWN_FLAGS = ("--accept-changed", "--again", "--consistency", "--from-scratch", "
 
 ERROR_LIMITS = ("--setting=errorLimit.record", "--setting=errorLimit.percentage")
 """The flags that take the place of ``weft resume --error-limit`` in a task without a job file."""
+
+
+def logical_date_flags(run_type: str, logical_date: datetime | None) -> list[str]:
+    """Return the flag that keeps a cleared old day from overwriting a newer one.
+
+    A manual run gets none. Its date is the moment of the click, which is later than that of the next scheduled run.
+    """
+    if logical_date is None or run_type not in ("scheduled", "backfill"):
+        return []
+    return [f"--logical-date={logical_date.isoformat()}"]
 
 
 class WeftOperator(BaseOperator):
@@ -123,6 +134,7 @@ class WeftOperator(BaseOperator):
         args = [*verb, f"--run-id={self.run_id}", "--accept-changed"]
         # Both numbers stay the same in a retry. One of them changes when somebody clears the task.
         args.append(f"--again={context['dag_run'].clear_number}.{context['ti'].max_tries}")
+        args += logical_date_flags(context["dag_run"].run_type, context["dag_run"].logical_date)
         args += [f"--param={name}={value}" for name, value in (self.job_params or {}).items()]
         args += [*map(str, self.flags), *self._decisions()]
         if self.deferrable:
