@@ -48,6 +48,7 @@ var writerCases = []named[*Writer]{
 	{"a run reads back as it was written", readsBackRuns, nil},
 	{"Removal tells what a later run removes", tellsRemoval, hasLaterRuns},
 	{"abort keeps the rows of earlier runs", abortKeepsEarlierRows, hasLaterRuns},
+	{"a ledger changes by compare-and-set, and outlasts a commit", keepsLedger, nil},
 	{"Close leaves no goroutine", writerLeaks, nil},
 }
 

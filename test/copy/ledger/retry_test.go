@@ -1,0 +1,190 @@
+package ledger
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/weft-hadoop/weft/test/rig/dbrig"
+)
+
+// killPoints are in the middle of the rows, at the beginning of the commit, and at its end.
+var killPoints = []struct {
+	name string
+	skip int
+}{{"close.journal.before", 1}, {"rename.commit.before", 0}, {"finish.load.before", 0}}
+
+func checkRetriesOnNewMachines(t *testing.T, s *shop, mode string) {
+	var nights []int
+	for i, point := range killPoints {
+		night := i + 1
+		nights = append(nights, night)
+		s.addNight(night)
+		s.killAt(point.name, point.skip, s.command(mode, night)).Want(t, -1)
+		s.Says(0, fmt.Sprint(rowsPerNight, " written"), s.command(mode, night)...)
+	}
+	s.Says(0, "nothing was moved this time", s.command(mode, 1)...)
+	if mode == "replace" {
+		s.wantRows(rowsOf(true, len(nights)))
+	} else {
+		s.wantRows(rowsOf(false, nights...))
+	}
+}
+
+func TestAppendIsRetriedOnNewMachines(t *testing.T) {
+	eachTarget(t, func(t *testing.T, s *shop) { checkRetriesOnNewMachines(t, s, "append") })
+}
+
+func TestOtherModesAreRetriedOnNewMachines(t *testing.T) {
+	for _, mode := range []string{"incremental", "replace"} {
+		t.Run(mode, func(t *testing.T) {
+			eachTarget(t, func(t *testing.T, s *shop) { checkRetriesOnNewMachines(t, s, mode) })
+		})
+	}
+}
+
+func checkSlowRunLoses(t *testing.T, s *shop) {
+	s.addNight(1)
+	s.addNight(2)
+	s.points.Stop(t, "copy.close.journal.before", 1)
+	slow := s.Start(s.command("replace", 1)...)
+	slow.AwaitStopped(t)
+	s.Says(0, "SUCCEEDED", s.command("replace", 2)...)
+	slow.Signal(t, syscall.SIGCONT)
+	slow.Wait(t).Want(t, 1, "run night-2 has replaced the target since", "--allow-older")
+	s.wantRows(rowsOf(true, 2))
+
+	s.Says(0, "SUCCEEDED", s.command("replace", 1, "--allow-older")...)
+	s.wantRows(rowsOf(true, 1))
+}
+
+func TestSlowRunDoesNotOverwriteANewerOne(t *testing.T) { eachTarget(t, checkSlowRunLoses) }
+
+func TestSuccessIsNotReportedForAnEmptiedTarget(t *testing.T) {
+	for _, name := range []string{"postgresql", "folder"} {
+		t.Run(name, func(t *testing.T) {
+			s, state := localTargets[name](t), "--state-dir="+t.TempDir()
+			s.addNight(1)
+			s.Says(0, "SUCCEEDED", s.command("append", 1, state)...)
+			s.empty()
+			const hint = "--again KEY --accept-deleted"
+			s.Says(1, hint, s.command("append", 1, state)...)
+			s.Says(1, hint, s.command("append", 1)...)
+			s.Says(0, "SUCCEEDED", s.command("append", 1, "--again=1", "--accept-deleted")...)
+			s.Says(0, "nothing was moved this time", s.command("append", 1, "--again=1", "--accept-deleted", state)...)
+			s.wantRows(rowsOf(false, 1))
+		})
+	}
+}
+
+func TestAgainReplacesItsFilesFromANewMachine(t *testing.T) {
+	s := inFolder(t)
+	s.addNight(1)
+	s.addNight(2)
+	for _, key := range []string{"0", "1", "2"} {
+		s.Says(0, "SUCCEEDED", s.command("append", 1, "--again", key)...)
+		s.Says(0, "SUCCEEDED", s.command("append", 2)...)
+	}
+	s.wantRows(rowsOf(false, 1, 2))
+	for _, e := range dbrig.Must(os.ReadDir(s.target))(t) {
+		if !strings.HasPrefix(e.Name(), "part-") {
+			t.Errorf("the pattern dir/* would read %s", e.Name())
+		}
+	}
+}
+
+func TestIncrementContinuesInTheFolderOfTheNextDay(t *testing.T) {
+	s := inFolder(t)
+	table := s.target
+	for night := 1; night <= 3; night++ {
+		s.addNight(night)
+		s.target = fmt.Sprint(table, "/dt=2026-03-0", night)
+		s.Says(0, fmt.Sprint(" ", rowsPerNight, " written"), s.command("incremental", night)...)
+	}
+	s.Says(0, "id after 130 up to 230", "loads", s.source.URL()+"/t", s.target, "--format=csv")
+}
+
+func TestCommandWithGiveUpCanBeRepeated(t *testing.T) {
+	s := inDatabase(dbrig.NewPostgres)(t)
+	s.addNight(1)
+	s.killAt("close.journal.before", 1, s.command("append", 1)).Want(t, -1)
+	s.empty()
+	state := "--state-dir=" + t.TempDir()
+	s.killAt("close.journal.before", 1, s.command("append", 1, "--give-up=night-1", state)).Want(t, -1)
+	s.killAt("rename.commit.before", 0, s.command("append", 1, "--give-up=night-1", state)).Want(t, -1)
+	for range 2 {
+		s.Says(0, "SUCCEEDED", s.command("append", 1, "--give-up=night-1")...)
+	}
+	s.wantRows(rowsOf(false, 1))
+}
+
+func TestReplayDoesNotJoinANewerTable(t *testing.T) {
+	s, state := inDatabase(dbrig.NewPostgres)(t), "--state-dir="+t.TempDir()
+	dbrig.Must(0, os.WriteFile(s.fileOf(1), []byte("id,night\n1,1\n,1\n"), 0o600))(t)
+	s.Says(0, "1 dirty", s.command("replace", 1, state, "--setting=errorLimit.record=1")...)
+	repaired := s.Home + "/repaired.csv"
+	dbrig.Must(0, os.WriteFile(repaired, []byte("id,night\n2,1\n"), 0o600))(t)
+	s.Says(0, "repaired-replay.json", "dirty", "night-1", "--replay", "--export", repaired, state)
+	s.addNight(2)
+	s.Says(0, "SUCCEEDED", s.command("replace", 2)...)
+
+	s.Env = append(s.Env, "WRITER_PASSWORD=test")
+	s.Says(1, "run night-2 has replaced the target since", "run", s.Home+"/repaired-replay.json")
+	s.wantRows(rowsOf(true, 2))
+}
+
+func TestAppendDoesNotContinueInAReplacedTable(t *testing.T) {
+	s, state := inDatabase(dbrig.NewPostgres)(t), "--state-dir="+t.TempDir()
+	s.addNight(1)
+	s.killAt("close.journal.before", 2, s.command("append", 1, state)).Want(t, -1)
+	s.Says(0, "SUCCEEDED", "copy", s.source.URL()+"/t", s.target, "--replace", "--run-id=repair")
+	s.Says(1, "run repair has replaced the target since", s.command("append", 1, state)...)
+	s.Says(1, "run repair has replaced the target since", s.command("append", 1)...)
+	s.wantRows(rowsOf(false, 1))
+}
+
+func TestIncrementIsOvertakenAtTheBeginningOfItsCommit(t *testing.T) {
+	for _, isSameMachine := range []bool{false, true} {
+		s := inFolder(t)
+		s.addNight(1)
+		retry := s.command("incremental", 1)
+		s.killAt("rename.commit.after", 0, retry).Want(t, -1)
+		s.addNight(2)
+		s.Says(0, "60 written", s.command("incremental", 2)...)
+		if !isSameMachine {
+			retry = s.command("incremental", 1)
+		}
+		s.Says(0, " 0 written", retry...)
+		s.wantRows(rowsOf(false, 1, 2))
+	}
+}
+
+func TestNewBeginningReachesEachMachine(t *testing.T) {
+	s, state := inDatabase(dbrig.NewSQLite)(t), "--state-dir="+t.TempDir()
+	file := s.Home + "/job.json"
+	s.addNight(1)
+	s.Says(0, "saved", "copy", s.source.URL()+"/t", s.target, "--incremental=id", "--append", "--save", file)
+	s.Says(0, "30 written", "run", file, state)
+	for _, command := range [][]string{{"position", "reset"}, {"run"}} {
+		s.empty()
+		s.Says(0, "", append(command, file, "--state-dir="+t.TempDir())...)
+		s.Says(0, "SUCCEEDED", "run", file, state)
+		s.wantRows(rowsOf(false, 1))
+	}
+}
+
+func TestTablesAreReplacedAgainOnlyAfterAFailure(t *testing.T) {
+	s := inDatabase(dbrig.NewSQLite)(t)
+	s.source.Exec("CREATE TABLE u (n integer)", "INSERT INTO u VALUES ('no number')")
+	replace := func(night, code int, want string) {
+		s.addNight(night)
+		s.Says(code, want, "copy", s.source.URL(), s.database.URL(), "--replace", "--run-id=night", "--state-dir="+t.TempDir())
+	}
+	replace(1, 3, "1 succeeded")
+	s.source.Exec("UPDATE u SET n = 1")
+	replace(2, 0, "2 succeeded")
+	replace(3, 0, "an earlier try has loaded 2 of 2 tables")
+	s.wantRows(rowsOf(false, 1, 2))
+}
