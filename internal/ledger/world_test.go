@@ -76,7 +76,6 @@ func (w *world) tick() time.Time {
 func (w *world) configure(r *Request, words []string) {
 	switches := map[string]*bool{"direct": &r.IsDirect, "sqoop": &r.RefillsEmptied, "unnamed": &r.SupersedesTwins,
 		"database": &r.CanAbortCommits, "allow-older": &r.AllowsOlder, "accept-deleted": &r.AcceptsDeleted}
-	r.HasFiles = true
 	for _, word := range words {
 		switch key, value, _ := strings.Cut(word, "="); key {
 		case "copy", "append", "upsert", "replace", "sync":
@@ -129,7 +128,7 @@ func (w *world) begin(name string, words ...string) string {
 	t := w.tries[name]
 	if t == nil {
 		run, _, _ := strings.Cut(name, "@")
-		t = &try{Request: Request{Load: Load{ID: run, Run: run, Owner: name, FirstTry: w.tick()}}}
+		t = &try{Request: Request{Load: Load{ID: run, Run: run, Owner: name, HasFiles: true, FirstTry: w.tick()}}}
 		w.tries[name] = t
 		w.plan(t)
 	}

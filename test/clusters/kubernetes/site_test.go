@@ -172,7 +172,7 @@ func (s *site) awaitNoPods(t *testing.T) {
 	}))
 }
 
-// awaitNothingLeft is awaitNoPods, and wants no open upload and no hidden object outside the staging folder.
+// awaitNothingLeft is awaitNoPods, and wants no open upload and no hidden object outside the staging folder and the ledgers.
 func (s *site) awaitNothingLeft(t *testing.T) {
 	t.Helper()
 	s.awaitNoPods(t)
@@ -180,7 +180,9 @@ func (s *site) awaitNothingLeft(t *testing.T) {
 	must(t, err)
 	keys, err := s.bucket.Keys(t.Context(), "")
 	must(t, err)
-	keys = slices.DeleteFunc(keys, func(key string) bool { return strings.HasPrefix(key, "staging/") || !strings.Contains("/"+key, "/.") })
+	keys = slices.DeleteFunc(keys, func(key string) bool {
+		return strings.HasPrefix(key, "staging/") || !strings.Contains("/"+key, "/.") || strings.Contains(key, ".weft-ledger-")
+	})
 	if len(uploads)+len(keys) > 0 {
 		t.Errorf("the run has left the open uploads %v and the objects %v", uploads, keys)
 	}
