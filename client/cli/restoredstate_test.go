@@ -195,6 +195,7 @@ func TestPositionInTheTarget(t *testing.T) {
 		j.night(1, "--run-id", "stopped").want(t, errcode.ExitFailed)
 		restoreAfter := j.backUp(".weft")
 		restoreBefore()
+		j.loseLedger()
 		j.runDay(1).want(t, errcode.ExitUsage, unknownRun, "has not ended its commit")
 		restoreAfter()
 		j.exec("DELETE FROM gate")

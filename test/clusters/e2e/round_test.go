@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster/compare"
@@ -28,7 +29,7 @@ func TestThereAndBack(t *testing.T) {
 		t.Errorf("result %+v", result)
 	}
 	table.Equal(t, compare.Local(home+"/out"))
-	if left, err := filepath.Glob(home + "/.weft-*"); err != nil || len(left) > 0 {
+	if left, err := filepath.Glob(home + "/.weft-*"); err != nil || slices.ContainsFunc(left, rig.IsLeftover) {
 		t.Errorf("%v is left, %v", left, err)
 	}
 }

@@ -53,7 +53,12 @@ func checkSlowRunLoses(t *testing.T, s *shop) {
 	slow.AwaitStopped(t)
 	s.Says(0, "SUCCEEDED", s.command("replace", 2)...)
 	slow.Signal(t, syscall.SIGCONT)
-	slow.Wait(t).Want(t, 1, "run night-2 has replaced the target since", "--allow-older")
+	if strings.HasPrefix(s.target, "iceberg:") { // its own check comes first
+		slow.Wait(t).Want(t, 1, "another writer has changed rows")
+	} else {
+		slow.Wait(t).Want(t, 1, "run night-2 has replaced the target since", "--allow-older")
+	}
+	s.Says(1, "--allow-older", s.command("replace", 1)...)
 	s.wantRows(rowsOf(true, 2))
 
 	s.Says(0, "SUCCEEDED", s.command("replace", 1, "--allow-older")...)
