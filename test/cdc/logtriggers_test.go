@@ -68,6 +68,7 @@ func TestRestoredTriggersDoNotFireTwice(t *testing.T) {
 
 		f := follow(source, target, "--on-gap", "fail")
 		f.awaitStates("audit=streaming note=streaming")
+		f.AwaitMessage(t, "suspended in the target") // the stream starts before the master looks for triggers
 		if ran := f.stop(); !strings.Contains(ran.Stdout+ran.Stderr, "weft cutover") {
 			t.Errorf("the follower does not name the suspended triggers:\n%s%s", ran.Stdout, ran.Stderr)
 		}
