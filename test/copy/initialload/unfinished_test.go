@@ -76,7 +76,7 @@ func TestForeignRowsStayAfterTheLoadIsGivenUp(t *testing.T) {
 	l := newLoad(dbrig.NewPostgres(t))
 	before(l.toTarget, buildsKey, func() { l.target.Exec("INSERT INTO t VALUES (0, 5), (5, 0)") })
 	const flags = "--upsert --give-up first"
-	l.Says(1, "start a run with a new id and "+flags+";", l.copyArgs()...)
+	l.Says(1, "start a run with a new id and "+flags+"\n", l.copyArgs()...)
 	l.Says(0, "SUCCEEDED", append([]string{"copy", l.sourceURL, l.targetURL}, strings.Fields(flags)...)...)
 	l.source.Equals(l.target, sumOfRows+" WHERE id > 0")
 	l.target.Expect("SELECT n FROM t WHERE id = 0", "5")
@@ -84,12 +84,12 @@ func TestForeignRowsStayAfterTheLoadIsGivenUp(t *testing.T) {
 }
 
 func TestRunThatWasGivenUpInItsCommitDoesNotSucceed(t *testing.T) {
-	for _, mode := range []string{"--append", "--replace"} {
+	for mode, refusal := range map[string]string{"--append": "a later run has given this one up", "--replace": "has replaced the target since"} {
 		t.Run(mode, func(t *testing.T) {
 			l := newLoad(dbrig.NewPostgres(t))
 			l.killBefore(swaps, mode)
 			l.Says(0, "SUCCEEDED", "copy", l.sourceURL, l.targetURL, mode, "--where", "id = 1", "--give-up", "first")
-			l.Says(1, "a later run has given this one up", "resume", "first")
+			l.Says(1, refusal, "resume", "first")
 			l.target.Expect("TABLE t", "1|1")
 		})
 	}
