@@ -233,7 +233,7 @@ func copyAfterStaging(t *testing.T, s *shop) {
 	const leftovers = `SELECT count(*) FROM pg_tables WHERE tablename LIKE '\_weft%new%'`
 	s.failInOrders(replace...)
 	s.has(leftovers, "1")
-	s.weft("copy", "shop/orders", "dwh", "--upsert").want(t, 0, "keeps its staging table", "--give-up first")
+	s.weft("copy", "shop/orders", "dwh", "--append").want(t, 0, "keeps its staging table", "--give-up first")
 	s.weft(replace...).want(t, 0)
 	s.has(leftovers, "0")
 }

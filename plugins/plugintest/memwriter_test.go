@@ -29,6 +29,8 @@ type memStore struct {
 	adopted    map[string]bool
 	prepared   int
 	plans      int
+	ledger     string
+	revision   int64
 	stop       chan struct{}
 }
 

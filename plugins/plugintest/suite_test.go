@@ -83,6 +83,7 @@ func TestBrokenWritersFail(t *testing.T) {
 		"never counts anew":                    "size of the unit begins anew after Seal",
 		"maps too few":                         "map is stable and has a column for each",
 		"check writes":                         "check has no side effects",
+		"overwrites a newer ledger":            "a ledger changes by compare-and-set, and outlasts a commit",
 		"cannot prepare twice":                 "prepare and fence may be repeated",
 		"plans something new each time":        "plan changes nothing and says the same again",
 		"cannot repeat an operation":           "commit interrupted after each operation is finished by a successor",

@@ -75,7 +75,7 @@ func TestRunIDAfterItsFolderWasDeleted(t *testing.T) {
 		t.Errorf("preSql was run %d times for two runs, %v", notes, err)
 	}
 	before := rows()
-	r.Run(t, run("copied-"+table.Schema)).Want(t, 1, "earlier run with this id", "--run-id")
+	r.Run(t, run("copied-"+table.Schema)).Want(t, 1, "rows of an earlier try", "the job has changed since", "--give-up")
 	if after := rows(); after != before {
 		t.Errorf("the table had %d rows, and has %d after a run that was refused", before, after)
 	}

@@ -171,12 +171,13 @@ func TestSecretsAreNowhere(t *testing.T) {
 	for i, job := range h.jobs(t, "copied") {
 		run := fmt.Sprintf("planted-%d", i)
 		h.call(t, 0, "check", job, "--connect")
-		h.call(t, 0, "run", job, "--run-id", run, "--state-dir", "state")
+		h.call(t, 0, "run", job, "--run-id", "local-"+run, "--state-dir", "state")
 		if i == 0 {
 			h.broken(t)
 			h.living(t, job, run)
 		}
 		h.call(t, 0, "submit", job, "--run-id", run, "-o", "json")
+		h.call(t, 0, "loads", job)
 	}
 	h.call(t, 0, "plan", h.jobs(t, "copied")[1], "-o", "json")
 	h.call(t, 2, "verify", "planted-0", "--staging", staging) // rows that are written by their key are not compared

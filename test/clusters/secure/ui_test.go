@@ -53,7 +53,7 @@ func (h *hunt) pages(t *testing.T) {
 		pages[name], err = v.Post(t.Context(), "/connections/"+name+"/test", nil)
 		must(err)
 	}
-	for path, text := range map[string]string{"/editor?file=job-1.json": "byurl", "/runs/planted-1?backend=local": "planted", "/runs/masked?backend=yarn": "masked",
+	for path, text := range map[string]string{"/editor?file=job-1.json": "byurl", "/runs/local-planted-1?backend=local": "planted", "/runs/masked?backend=yarn": "masked",
 		"right": "It works", "wrong": "E3002"} {
 		if !strings.Contains(pages[path], text) {
 			t.Errorf("%s lacks %q, so nothing was searched: %s", path, text, pages[path])

@@ -101,14 +101,15 @@ func TestAgainReplacesItsFilesFromANewMachine(t *testing.T) {
 }
 
 func TestIncrementContinuesInTheFolderOfTheNextDay(t *testing.T) {
-	s := inFolder(t)
-	table := s.target
-	for night := 1; night <= 3; night++ {
-		s.addNight(night)
-		s.target = fmt.Sprint(table, "/dt=2026-03-0", night)
-		s.Says(0, fmt.Sprint(" ", rowsPerNight, " written"), s.command("incremental", night)...)
+	for _, layout := range []string{"%s/t/dt=2026-03-0%d", "%s/2026-03-0%d/t"} {
+		s, dir := inFolder(t), t.TempDir()
+		for night := 1; night <= 3; night++ {
+			s.addNight(night)
+			s.target = fmt.Sprintf(layout, dir, night)
+			s.Says(0, fmt.Sprint(" ", rowsPerNight, " written"), s.command("incremental", night)...)
+		}
+		s.Says(0, "id after 130 up to 230", "loads", s.source.URL()+"/t", s.target, "--format=csv")
 	}
-	s.Says(0, "id after 130 up to 230", "loads", s.source.URL()+"/t", s.target, "--format=csv")
 }
 
 func TestCommandWithGiveUpCanBeRepeated(t *testing.T) {
