@@ -122,7 +122,8 @@ func clearTableRowCount(ctx context.Context, client *metastore.Client, t *metast
 
 // register adds the partitions and sets their statistics.
 func (w *writer) register(ctx context.Context, client *metastore.Client, t *metastore.Table, entries []entry) error {
-	stored, err := partitionsOf(ctx, client, t, entryNames(entries))
+	old := slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return !e.Existed })
+	stored, err := partitionsOf(ctx, client, t, entryNames(old))
 	if err != nil {
 		return err
 	}
@@ -132,19 +133,33 @@ func (w *writer) register(ctx context.Context, client *metastore.Client, t *meta
 	if err := w.unmoved(entries, stored); err != nil {
 		return err
 	}
-	partitions := make([]*metastore.Partition, len(entries))
-	for i, e := range entries {
-		partitions[i] = stored[e.Name]
-		e.describe(partitions[i], t, partitions[i].Storage.Location)
+	var all, outdated []*metastore.Partition
+	for _, e := range entries {
+		p := stored[e.Name]
+		all = append(all, p)
+		if !e.isAddedAs(p, t) {
+			e.describe(p, t, p.Storage.Location)
+			outdated = append(outdated, p)
+		}
 	}
-	if err := w.store(ctx, client, t, partitions); err != nil {
+	if err := w.store(ctx, client, t, outdated); err != nil {
 		return err
 	}
-	if err := w.storeCorrections(ctx, client, t, partitions); err != nil {
+	if err := w.storeCorrections(ctx, client, t, all); err != nil {
 		return err
 	}
 	w.fireInsertEvents(ctx, client, t, entries)
+	if name := w.planned.staticName(); !w.planned.isDynamic() && stored[name] != nil {
+		w.registered = map[string]*metastore.Partition{name: stored[name]}
+	}
 	return nil
+}
+
+// isAddedAs reports whether a new partition needs no further change. A metastore may drop the row count when it adds the
+// partition, and somebody else may have added it first.
+func (e entry) isAddedAs(p *metastore.Partition, t *metastore.Table) bool {
+	hasStatistics := e.Statistics.Rows >= 0 && metastore.StatisticsOf(p.Parameters) == e.Statistics
+	return !e.Existed && hasStatistics && p.Storage.HasFormatOf(t.Storage)
 }
 
 // fireInsertEvents sends an INSERT event for each partition that existed. Without it Impala keeps its list of the old files.
@@ -169,14 +184,24 @@ func (w *writer) fireInsertEvents(ctx context.Context, client *metastore.Client,
 func (w *writer) addMissing(ctx context.Context, client *metastore.Client, t *metastore.Table, entries []entry,
 	stored map[string]*metastore.Partition, locationOf func(entry) string) error {
 	var names []string
-	var missing []*metastore.Partition
+	var missing, counted []*metastore.Partition
 	for _, e := range entries {
-		if stored[e.Name] == nil {
-			names, missing = append(names, e.Name), append(missing, metastore.PartitionAt(locationOf(e), metastore.ValuesOf(e.Name)...))
+		if stored[e.Name] != nil {
+			continue
+		}
+		p := metastore.PartitionAt(locationOf(e), metastore.ValuesOf(e.Name)...)
+		names = append(names, e.Name)
+		missing = append(missing, p)
+		if e.Version == "" { // a switch stores the statistics together with the new location
+			p.Parameters = e.Statistics.InNewPartition()
+			counted = append(counted, p)
 		}
 	}
 	if missing == nil {
 		return nil
+	}
+	if _, err := w.correct(ctx, counted); err != nil {
+		return err
 	}
 	if err := client.AddPartitions(ctx, t, missing...); err != nil {
 		return err

@@ -272,7 +272,7 @@ func (w *writer) declare(ctx context.Context) {
 	if declared.Key == nil && declared.NotNull == nil {
 		return
 	}
-	err := w.withTable(ctx, func(client *metastore.Client, t *metastore.Table) error { return client.Declare(ctx, t, declared) })
+	err := w.withTableName(ctx, func(client *metastore.Client, t *metastore.Table) error { return client.Declare(ctx, t, declared) })
 	if err != nil && ctx.Err() == nil {
 		w.setup.Log.Warn("the table may lack its primary key and NOT NULL, which Hive does not enforce", "table", w.fullName(), "err", err)
 	}

@@ -73,13 +73,15 @@ func (w *writer) SwapRecord(ctx context.Context, change plugins.RecordChange) er
 
 // listFiles returns a digest of the files in the partitions that a sync would replace.
 func (w *writer) listFiles(ctx context.Context) (string, error) {
-	var stored map[string]*metastore.Partition
-	err := w.withTable(ctx, func(client *metastore.Client, t *metastore.Table) (err error) {
-		stored, err = w.findPartitions(ctx, client, t, w.planned.mayLoad)
-		return err
-	})
-	if err != nil {
-		return "", err
+	stored := w.registered
+	if stored == nil || len(w.config.PostSQL) > 0 { // postSql may have moved the partition
+		err := w.withTable(ctx, func(client *metastore.Client, t *metastore.Table) (err error) {
+			stored, err = w.findPartitions(ctx, client, t, w.planned.mayLoad)
+			return err
+		})
+		if err != nil {
+			return "", err
+		}
 	}
 	sum := sha256.New()
 	for _, name := range slices.Sorted(maps.Keys(stored)) {

@@ -59,6 +59,8 @@ type warehouse struct {
 	open    OpenSession
 	pool    *plugins.Pool
 	client  *metastore.Client // nil until the first question
+	// lastRead is the table as withTable has last read it; nil before that.
+	lastRead *metastore.Table
 }
 
 // withMetastore calls fn with the client.
@@ -94,8 +96,17 @@ func (w *warehouse) withTable(ctx context.Context, fn func(*metastore.Client, *m
 		if err != nil {
 			return err
 		}
+		w.lastRead = t
 		return fn(client, t)
 	})
+}
+
+// withTableName is withTable for a call that needs only the name and the catalog of the table.
+func (w *warehouse) withTableName(ctx context.Context, fn func(*metastore.Client, *metastore.Table) error) error {
+	if w.lastRead == nil {
+		return w.withTable(ctx, fn)
+	}
+	return w.withMetastore(func(client *metastore.Client) error { return fn(client, w.lastRead) })
 }
 
 // source opens the files of the table.

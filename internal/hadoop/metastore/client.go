@@ -8,6 +8,7 @@ import (
 	"io"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
@@ -52,6 +53,9 @@ type Client struct {
 	mu   sync.Mutex
 	conn *thrift.Conn // nil if there is no working connection
 	next int          // index of the address to use next
+
+	// release is the answer of Release; 0 before its first call.
+	release atomic.Int64
 }
 
 // New returns a Client. It does not connect.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
 // Partition is a partition of a table.
@@ -112,6 +113,10 @@ func (c *Client) timeFor(partitions int) time.Duration {
 // Partitions returns those of the named partitions that exist, by their Directory. Partitions share
 // equal lists of columns: replace such a list instead of changing it.
 func (c *Client) Partitions(ctx context.Context, t *Table, names []string) (map[string]*Partition, error) {
+	// The server spells the name again from its values, and releases differ in what they escape.
+	if len(names) == 1 && plainName().MatchString(names[0]) {
+		return c.onePartition(ctx, t, names[0])
+	}
 	m := method{"get_partitions_by_names", []string{metaException, noSuchObject, invalidObject}}
 	found := make(map[string]*Partition, len(names))
 	previous := t.Storage
@@ -123,8 +128,8 @@ func (c *Client) Partitions(ctx context.Context, t *Table, names []string) (map[
 		}
 		for _, s := range r.Structs(0) {
 			p := partitionOf(s)
-			if len(p.Values) != len(t.PartitionKeys) {
-				return nil, fmt.Errorf("partition %q of %s: the table has %d partition keys", p.Values, t, len(t.PartitionKeys))
+			if err := p.checkValues(t); err != nil {
+				return nil, err
 			}
 			if p.Storage.shareColumns(previous) {
 				p.raw = p.raw.With(partStorage, p.Storage.raw)
@@ -134,6 +139,31 @@ func (c *Client) Partitions(ctx context.Context, t *Table, names []string) (map[
 		}
 	}
 	return found, nil
+}
+
+var plainName = lazyregexp.New(`^\w+=[\w.-]+(/\w+=[\w.-]+)*$`)
+
+// onePartition is Partitions for one name. For a list of names the server writes about ten SQL statements, which its
+// database must compile each time. For one partition it has prepared statements.
+func (c *Client) onePartition(ctx context.Context, t *Table, name string) (map[string]*Partition, error) {
+	p, err := c.Partition(ctx, t.Database, t.Name, ValuesOf(name)...)
+	if errors.Is(err, ErrNotFound) {
+		return map[string]*Partition{}, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := p.checkValues(t); err != nil {
+		return nil, err
+	}
+	return map[string]*Partition{Directory(t.PartitionKeys, p.Values): p}, nil
+}
+
+func (p *Partition) checkValues(t *Table) error {
+	if len(p.Values) != len(t.PartitionKeys) {
+		return fmt.Errorf("partition %q of %s: the table has %d partition keys", p.Values, t, len(t.PartitionKeys))
+	}
+	return nil
 }
 
 // AlterPartitions replaces the partitions that have the same values, in one transaction. Get them

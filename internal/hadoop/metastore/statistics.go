@@ -61,6 +61,12 @@ func (s Statistics) In(parameters map[string]string) map[string]string {
 	return all
 }
 
+// InNewPartition returns the parameters of a partition that is added with these statistics. Hive 4 counts the files
+// again, and distrusts the row count, unless it also gets the number of erasure-coded files. weft writes none.
+func (s Statistics) InNewPartition() map[string]string {
+	return s.In(map[string]string{"numFilesErasureCoded": "0"})
+}
+
 // keepStatistics is the EnvironmentContext with which the server stores statistics as they are given.
 func keepStatistics() thrift.Struct {
 	return thrift.Struct{{ID: 1, Value: thrift.StringMap(map[string]string{"DO_NOT_UPDATE_STATS": "true"})}}

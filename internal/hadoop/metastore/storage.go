@@ -118,3 +118,10 @@ func Text(location, delimiter string, columns []Column, parameters map[string]st
 		OutputFormat: "org.apache.hadoop.hive.ql.io.HiveIgnoreKeyTextOutputFormat",
 		Serializer:   "org.apache.hadoop.hive.serde2.lazy.LazySimpleSerDe"}
 }
+
+// HasFormatOf reports whether two storages have the same columns, file format and number of buckets.
+func (s Storage) HasFormatOf(other Storage) bool {
+	hasClasses := s.InputFormat == other.InputFormat && s.OutputFormat == other.OutputFormat && s.Serializer == other.Serializer
+	hasLayout := s.Buckets == other.Buckets && s.IsSkewed == other.IsSkewed
+	return hasClasses && hasLayout && maps.Equal(s.Parameters, other.Parameters) && slices.Equal(s.Columns, other.Columns)
+}

@@ -38,7 +38,11 @@ func (c *Client) Version(ctx context.Context) (string, error) {
 
 // Release returns the first number of Version. CDP is 3, although its tables have the fields of Hive 4.
 func (c *Client) Release(ctx context.Context) (int, error) {
+	if known := c.release.Load(); known > 0 {
+		return int(known), nil
+	}
 	version, err := c.Version(ctx)
+	c.release.Store(int64(majorOf(version)))
 	return majorOf(version), err
 }
 
