@@ -36,7 +36,7 @@ func WriteAndRename(ctx context.Context, f FS, name string, data []byte, perm fs
 		return err
 	}
 	_, err = file.Write(data)
-	if err = errors.Join(err, file.Close()); err == nil {
+	if err = errors.Join(err, closeTemporary(file)); err == nil {
 		err = rename(ctx, temporary, name)
 	}
 	if err == nil {
@@ -47,6 +47,19 @@ func WriteAndRename(ctx context.Context, f FS, name string, data []byte, perm fs
 		err = errors.Join(err, rerr)
 	}
 	return err
+}
+
+// TemporaryCloser is implemented by files whose name costs a flush of its own.
+type TemporaryCloser interface {
+	// CloseTemporary is Close, but makes only the content durable. The rename that follows makes the name durable.
+	CloseTemporary() error
+}
+
+func closeTemporary(file File) error {
+	if t, ok := file.(TemporaryCloser); ok {
+		return t.CloseTemporary()
+	}
+	return file.Close()
 }
 
 // CreateTemp creates a hidden file beside name. Concurrent processes get different files.

@@ -66,6 +66,20 @@ func IsExclusive(f FS) bool {
 	return !ok || !l.NonExclusive()
 }
 
+// DirEnsurer is implemented by back ends whose Mkdir needs a second call to notice an existing folder. Use [EnsureDir].
+type DirEnsurer interface {
+	// EnsureDir is Mkdir, but may return nil for a folder that exists.
+	EnsureDir(ctx context.Context, name string, perm fs.FileMode) error
+}
+
+// EnsureDir creates a folder, unless its name is taken. The parent must exist.
+func EnsureDir(ctx context.Context, f Creator, name string, perm fs.FileMode) error {
+	if e, ok := f.(DirEnsurer); ok {
+		return ignoreExisting(e.EnsureDir(ctx, name, perm))
+	}
+	return ignoreExisting(f.Mkdir(ctx, name, perm))
+}
+
 // Chmoder is implemented by back ends that can change permissions. Use [Chmod].
 type Chmoder interface {
 	// Chmod sets the permission bits. The umask does not apply.

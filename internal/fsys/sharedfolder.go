@@ -79,7 +79,7 @@ func mkdirAndRename(ctx context.Context, f FS, dir string, perm fs.FileMode, cho
 		return err
 	}
 	if err != nil { // the name may be too long for a suffix. Any other error comes again, with the name that the user knows
-		return ignoreExisting(f.Mkdir(ctx, dir, perm))
+		return EnsureDir(ctx, f, dir, perm)
 	}
 	temporary := tried[len(tried)-1]
 	if err = adjustRights(ctx, f, temporary, choose); err == nil {
@@ -111,7 +111,7 @@ func mkdirBelow(ctx context.Context, f FS, dir string, perm fs.FileMode, choose 
 		return err
 	}
 	if err != nil || !parent.IsShared() { // Mkdir reports a missing parent
-		return ignoreExisting(f.Mkdir(ctx, dir, perm))
+		return EnsureDir(ctx, f, dir, perm)
 	}
 	return MkdirWith(ctx, f, dir, perm, func(has Rights) Rights { return choose(parent, has) })
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/yarnrpc"
 	"github.com/weft-hadoop/weft/yarnrpc/nn"
 )
 
@@ -74,6 +75,20 @@ func (f *FS) Mkdir(ctx context.Context, name string, perm fs.FileMode) error {
 	}
 	if errors.Is(err, fs.ErrNotExist) {
 		err = f.nn.Mkdir(ctx, name, uint32(perm.Perm()), false)
+	}
+	return wrap(ctx, "mkdir", name, err, mutating)
+}
+
+// EnsureDir implements fsys.DirEnsurer. In safe mode the NameNode also refuses a folder that exists.
+func (f *FS) EnsureDir(ctx context.Context, name string, perm fs.FileMode) error {
+	if err := fsys.CheckCall(ctx, "mkdir", name); err != nil {
+		return err
+	}
+	err := f.nn.Mkdir(ctx, name, uint32(perm.Perm()), false)
+	if _, isRefused := errors.AsType[*yarnrpc.RemoteError](err); isRefused {
+		if _, missing := f.nn.Stat(ctx, name); missing == nil {
+			return nil
+		}
 	}
 	return wrap(ctx, "mkdir", name, err, mutating)
 }

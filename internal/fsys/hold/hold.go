@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"path"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -82,6 +83,8 @@ type Hold struct {
 	stop    context.CancelFunc
 	running sync.WaitGroup
 	lost    chan struct{}
+	// hasBeaten says that the file of the heartbeat may exist.
+	hasBeaten atomic.Bool
 }
 
 // Take makes o the only owner of dir. It creates dir if needed; the parent must exist. It returns a
@@ -126,6 +129,10 @@ func makeDir(ctx context.Context, f fsys.FS, dir string) error {
 	parent, err := f.Stat(ctx, path.Dir(dir))
 	if err != nil {
 		return err
+	}
+	const othersWrite = 0o022 // with an ACL, the bits of the group are its mask
+	if parent.Perm&othersWrite == 0 {
+		return fsys.EnsureDir(ctx, f, dir, parent.Perm)
 	}
 	return fsys.MkdirAllShared(ctx, f, dir, parent.Perm)
 }
@@ -300,18 +307,16 @@ func (h *Hold) removeOlder(ctx context.Context) error {
 	return nil
 }
 
-// beat writes heartbeats until ctx ends or another owner has taken over.
+// beat writes heartbeats until ctx ends or another owner has taken over. Most owners end before their first one.
 func (h *Hold) beat(ctx context.Context) {
-	for {
+	for retry.Sleep(ctx, beatEvery) == nil {
 		if errors.Is(h.Check(ctx), ErrLost) {
 			close(h.lost)
 			return
 		}
+		h.hasBeaten.Store(true)
 		if file, err := h.f.Create(ctx, path.Join(h.dir, beats.Name(h.number)), filePerm); err == nil {
 			_ = file.Close() // the next beat does it again
-		}
-		if retry.Sleep(ctx, beatEvery) != nil {
-			return
 		}
 	}
 }
@@ -336,7 +341,7 @@ func (h *Hold) Lost() <-chan struct{} { return h.lost }
 func (h *Hold) Release(ctx context.Context) error {
 	h.stopHeartbeat()
 	err := h.markFree(ctx)
-	if err == nil || errors.Is(err, fs.ErrNotExist) {
+	if h.hasBeaten.Load() && (err == nil || errors.Is(err, fs.ErrNotExist)) {
 		err = h.f.Remove(ctx, path.Join(h.dir, beats.Name(h.number)))
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

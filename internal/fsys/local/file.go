@@ -102,6 +102,17 @@ func (w *writeFile) Close() error {
 	if w.done {
 		return nil
 	}
+	if err := w.CloseTemporary(); err != nil {
+		return err
+	}
+	return wrap("close", w.name, syncDir(path.Dir(w.name)))
+}
+
+// CloseTemporary implements fsys.TemporaryCloser.
+func (w *writeFile) CloseTemporary() error {
+	if w.done {
+		return nil
+	}
 	w.done = true
 	err := w.broken
 	if err == nil {
@@ -109,9 +120,6 @@ func (w *writeFile) Close() error {
 	}
 	if cerr := w.f.Close(); err == nil {
 		err = wrap("close", w.name, cerr)
-	}
-	if err == nil {
-		err = wrap("close", w.name, syncDir(path.Dir(w.name)))
 	}
 	if w.broken == nil {
 		w.broken = wrap("write", w.name, fs.ErrClosed)

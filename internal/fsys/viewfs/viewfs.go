@@ -176,6 +176,14 @@ func (v *FS) CreateExclusive(ctx context.Context, name string, perm fs.FileMode)
 	return change(ctx, v, "create", name, func(f fsys.FS, stored string) (fsys.File, error) { return f.CreateExclusive(ctx, stored, perm) })
 }
 
+// EnsureDir implements fsys.DirEnsurer.
+func (v *FS) EnsureDir(ctx context.Context, name string, perm fs.FileMode) error {
+	_, err := change(ctx, v, "mkdir", name, func(f fsys.FS, stored string) (any, error) {
+		return nil, fsys.EnsureDir(ctx, f, stored, perm)
+	})
+	return err
+}
+
 // Mkdir implements fsys.Creator.
 func (v *FS) Mkdir(ctx context.Context, name string, perm fs.FileMode) error {
 	_, err := change(ctx, v, "mkdir", name, func(f fsys.FS, stored string) (any, error) { return nil, f.Mkdir(ctx, stored, perm) })
