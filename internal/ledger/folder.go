@@ -43,6 +43,21 @@ type textFiles struct {
 	names fsys.Series
 	// skips, if not nil, is true for a name of the series that is no revision.
 	skips func(fsys.Info) bool
+	// written, if not nil, keeps the revision that the caller has written last.
+	written *writtenFile
+}
+
+// writtenFile spares a master the reading of its own text. The file of a revision never changes. A ledger that was
+// deleted or restored may have another file of that name, but with another time or size.
+type writtenFile struct {
+	dir  string
+	info fsys.Info
+	text string
+}
+
+// is reports whether a file in the listing of a folder is the written one. w may be nil.
+func (w *writtenFile) is(dir, name string, entries []fsys.Info) bool {
+	return w != nil && w.dir == dir && w.info.Name == name && slices.Contains(entries, w.info)
 }
 
 func (f Folder) filesOf(name string) textFiles {
@@ -90,6 +105,9 @@ func (f Folder) read(ctx context.Context, files textFiles) (text string, revisio
 		if revision == 0 {
 			return "", 0, nil
 		}
+		if files.written.is(files.dir, files.names.Name(revision), entries) {
+			return files.written.text, revision, nil
+		}
 		data, err := fsys.ReadFile(ctx, f.FS, path.Join(files.dir, files.names.Name(revision)), maxFileBytes)
 		if errors.Is(err, fs.ErrNotExist) && revision != tried { // a writer has replaced it since the listing
 			continue
@@ -109,16 +127,20 @@ func (f Folder) write(ctx context.Context, files textFiles, text string, revisio
 	if err != nil {
 		return err
 	}
-	return f.removeOlder(ctx, files, revision)
-}
-
-// removeOlder returns ErrChanged if a higher number exists. The caller's number may then have been free only because
-// a later writer had removed its file.
-func (f Folder) removeOlder(ctx context.Context, files textFiles, own int64) error {
 	entries, err := f.FS.List(ctx, files.dir)
 	if err != nil {
 		return err
 	}
+	own := slices.IndexFunc(entries, func(e fsys.Info) bool { return e.Name == files.names.Name(revision) })
+	if files.written != nil && own >= 0 {
+		*files.written = writtenFile{dir: files.dir, info: entries[own], text: text}
+	}
+	return f.removeOlder(ctx, files, entries, revision)
+}
+
+// removeOlder returns ErrChanged if a higher number exists. The caller's number may then have been free only because
+// a later writer had removed its file.
+func (f Folder) removeOlder(ctx context.Context, files textFiles, entries []fsys.Info, own int64) error {
 	if files.names.Newest(entries) > own {
 		return ErrChanged
 	}

@@ -119,6 +119,9 @@ func (f Folder) createFile(ctx context.Context, name string, data []byte) error 
 
 // openFile undoes the umask.
 func (f Folder) openFile(ctx context.Context, name string) error {
+	if has, err := fsys.RightsOf(ctx, f.FS, name); err == nil && has.Mode == sharedFilePerm && len(has.Named) == 0 {
+		return nil
+	}
 	return fsys.SetRights(ctx, f.FS, name, fsys.Rights{Mode: sharedFilePerm})
 }
 

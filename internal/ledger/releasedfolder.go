@@ -22,7 +22,7 @@ func (f *TableFolder) moveReleased(ctx context.Context, found layout) error {
 		old := f.releasedFilesOf(name)
 		text, revision, err := f.read(ctx, old)
 		if revision > 0 && err == nil {
-			err = f.write(ctx, filesIn(found.texts, name), text, revision)
+			err = f.write(ctx, f.filesIn(found.texts, name), text, revision)
 		}
 		if err != nil && !errors.Is(err, ErrChanged) { // ErrChanged says that another run has moved it
 			return err

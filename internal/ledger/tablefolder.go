@@ -29,7 +29,8 @@ type TableFolder struct {
 	IsFlat bool
 
 	// texts is the folder with all texts; "" until it is known.
-	texts string
+	texts   string
+	written writtenFile
 }
 
 const (
@@ -50,8 +51,8 @@ type layout struct {
 
 func isMark(e fsys.Info) bool { return e.Dir || e.Size == 0 }
 
-func filesIn(texts, name string) textFiles {
-	return textFiles{dir: texts, names: fsys.Series("."+name) + revisions}
+func (f *TableFolder) filesIn(texts, name string) textFiles {
+	return textFiles{dir: texts, names: fsys.Series("."+name) + revisions, written: &f.written}
 }
 
 // readLayout also updates f.texts.
@@ -97,7 +98,7 @@ func (f *TableFolder) Get(ctx context.Context, name string) (string, int64, erro
 
 func (f *TableFolder) get(ctx context.Context, name string) (text string, revision int64, err error) {
 	if f.texts != "" {
-		text, revision, err = f.read(ctx, filesIn(f.texts, name))
+		text, revision, err = f.read(ctx, f.filesIn(f.texts, name))
 		if revision > 0 || err != nil || name != headName { // without a head, somebody may have deleted the ledger
 			return text, revision, err
 		}
@@ -111,7 +112,7 @@ func (f *TableFolder) get(ctx context.Context, name string) (text string, revisi
 	if err != nil || found.texts == "" {
 		return text, revision, err
 	}
-	if moved, newer, err := f.read(ctx, filesIn(found.texts, name)); newer > 0 || err != nil {
+	if moved, newer, err := f.read(ctx, f.filesIn(found.texts, name)); newer > 0 || err != nil {
 		return moved, newer, err
 	}
 	if name == headName && revision == 0 && found.newest > 1 { // there was a head, so the caller finds it damaged
@@ -127,7 +128,7 @@ func (f *TableFolder) Put(ctx context.Context, name, text string, revision int64
 		texts, err = f.prepare(ctx, revision > 0)
 	}
 	if err == nil {
-		err = f.write(ctx, filesIn(texts, name), text, revision+1)
+		err = f.write(ctx, f.filesIn(texts, name), text, revision+1)
 	}
 	return f.Explain(ctx, "write", err)
 }

@@ -52,6 +52,7 @@ func (r *Run) commitUnits(ctx context.Context) error {
 		return err
 	}
 	var changes *plugins.Changes
+	var ops []plugins.Op
 	outputs, err := commit.Run(ctx, commit.Options{Committer: target, Root: r.Root, Folder: r.Folder,
 		Journal: r.journal.Journal, Job: r.Spec.Name, Plan: r.plan, Units: r.journal.EachUnit(), Unreadable: r.unreadable,
 		Rereads: r.Spec.Setting.Verify == job.VerifyChecksum, Window: func() error { return r.o.Host.ConfirmCurrent(ctx) }, Log: r.Log,
@@ -64,10 +65,13 @@ func (r *Run) commitUnits(ctx context.Context) error {
 		Begins: func(op plugins.Op) {
 			r.committingFiles.Store(files && !op.IsLong)
 			changes = changes.Plus(op.Changes)
+			ops = append(ops, op)
 		}})
 	if err != nil {
 		return r.syncRun.NameDirtyRows(err, r.journal.EachUnit())
 	}
-	r.outputs, r.changes = outputs, changes
+	r.outputs = outputs
+	r.changes = changes
+	r.applied = ops
 	return r.load.finish(ctx)
 }

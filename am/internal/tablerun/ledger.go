@@ -58,7 +58,8 @@ type load struct {
 }
 
 func (r *Run) ledgerOptions() jobledger.Options {
-	return jobledger.Options{Spec: r.Spec, Registry: r.Registry, Run: r.ID, Root: r.Root, Plan: r.plan, Log: r.Log}
+	return jobledger.Options{Spec: r.Spec, Registry: r.Registry, Run: r.ID, Root: r.Root, Plan: r.plan, Log: r.Log,
+		Identity: &r.o.Parent.identity}
 }
 
 // syncNeedsLedger is false for a sync whose record in the target does all that a ledger would. It follows findUnchanged.

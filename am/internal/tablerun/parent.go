@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/am/internal/feed/loghistory"
 	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
@@ -29,6 +30,7 @@ type Parent struct {
 
 	servers   tablesync.Servers
 	histories loghistory.Standings
+	identity  jobledger.RunIdentity
 
 	formatLock sync.Mutex
 	hasFormat  bool

@@ -14,11 +14,7 @@ func (r *Run) discardReplaced(ctx context.Context) {
 	}
 	ctx, cancel := step.ShutdownContext(ctx, r.Spec)
 	defer cancel()
-	commit, err := r.Folder.Commit(ctx)
-	if err == nil {
-		err = target.DiscardReplaced(ctx, commit.Ops)
-	}
-	if err != nil {
+	if err := target.DiscardReplaced(ctx, r.applied); err != nil {
 		r.Log.Warn("the replaced files are not removed: "+err.Error(), "hint", "weft clean tries again")
 	}
 }

@@ -101,6 +101,7 @@ type Run struct {
 	// Set by verifyTarget and commit, and read when they have ended.
 	unreadable      string // why the target cannot be read back as a whole; empty if it can
 	outputs         []string
+	applied         []plugins.Op     // the operations of the commit
 	isGroupOutdated bool             // see ErrSourceChanged
 	changes         *plugins.Changes // of a sync
 

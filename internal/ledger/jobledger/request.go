@@ -2,8 +2,6 @@ package jobledger
 
 import (
 	"context"
-	"errors"
-	"io/fs"
 	"iter"
 	"maps"
 	"slices"
@@ -20,12 +18,7 @@ const anyUpsert = "upsert"
 // NewRequest describes the load of the run, which must have a plan. The caller adds how far the run has come.
 func (t *Target) NewRequest(ctx context.Context) (ledger.Request, error) {
 	spec, plan := t.Spec, t.Plan
-	owner, err := t.owner(ctx)
-	if err != nil {
-		return ledger.Request{}, err
-	}
-	whole, _ := t.Root.Run(t.Run).Parent()
-	_, submission, err := whole.NewestSubmission(ctx)
+	run, err := t.identify(ctx)
 	if err != nil {
 		return ledger.Request{}, err
 	}
@@ -37,10 +30,10 @@ func (t *Target) NewRequest(ctx context.Context) (ledger.Request, error) {
 	r := ledger.Request{
 		Load: ledger.Load{
 			ID: t.idOf(t.Run), Run: t.Run, Job: spec.Name, Part: t.Part,
-			IsNamed: spec.Start.IsNamed, Again: submission.Next().Again,
+			IsNamed: spec.Start.IsNamed, Again: run.again,
 			Mode: t.mode(info), IsDirect: info.Delivery.IsDirect() && !info.Sync.IsOn, IsIncremental: plan.SourceKey != "" && !info.Sync.IsOn,
 			FirstTry: spec.Start.FirstTry, Planned: plan.Created, Earlier: plan.Earlier,
-			HasFiles: source.HasFiles, TakesNewFiles: plan.NewFiles != nil, Owner: owner, Holder: t.Holder,
+			HasFiles: source.HasFiles, TakesNewFiles: plan.NewFiles != nil, Owner: run.owner, Holder: t.Holder,
 		},
 		RepairsAt:       spec.Setting.ReadAt,
 		RefillsEmptied:  spec.FrontEnd() == remedy.Sqoop,
@@ -67,16 +60,6 @@ func (t *Target) NewRequest(ctx context.Context) (ledger.Request, error) {
 	r.SupersedesTwins = r.Mode == ledger.Append && source.IsStored && !isGuarded
 	t.addScopes(&r, info)
 	return r, nil
-}
-
-// owner returns ledger.Load.Owner. The key of a run folder is random, and stays when the run starts again.
-func (t *Target) owner(ctx context.Context) (string, error) {
-	whole, _ := t.Root.Run(t.Run).Parent()
-	key, err := whole.Key(ctx)
-	if errors.Is(err, fs.ErrNotExist) { // a program that starts the master by itself may have stored none
-		return ledger.Digest(whole.Dir), nil
-	}
-	return ledger.Digest("owner", string(key)), err
 }
 
 // NeedsNewRun reports whether the next try of a scheduler's task takes another run id than this one. That is so if another

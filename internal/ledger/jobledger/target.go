@@ -23,6 +23,8 @@ type Options struct {
 	// Plan may be nil.
 	Plan *job.Plan
 	Log  *slog.Logger
+	// Identity, if not nil, is shared by the tables of a run.
+	Identity *RunIdentity
 }
 
 // Target is the ledger of the target of a run. It is not safe for concurrent use, because it shares the writer's connection.

@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"io/fs"
 	"path"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -63,9 +62,6 @@ func (c *Commit) encode(prefix string) ([]byte, error) {
 // folder; see Journal.PutCommit. It returns fs.ErrExist if there is one.
 func (f Folder) PutCommit(ctx context.Context, journal string, c *Commit) error {
 	place := path.Join(f.Dir, commitName)
-	if _, err := f.FS.Stat(ctx, place); err == nil {
-		return &fs.PathError{Op: "put", Path: place, Err: fs.ErrExist}
-	}
 	data, err := c.encode("")
 	if err != nil {
 		return err

@@ -22,10 +22,11 @@ func (f Folder) PutCopy(ctx context.Context, name, record string) error {
 		f = parent
 	}
 	f.Dir = path.Join(f.Dir, copiesName)
-	if !f.IsOnObjectStore() {
-		if err := f.FS.Mkdir(ctx, f.Dir, dirPerm); err != nil && !errors.Is(err, fs.ErrExist) {
-			return err
-		}
+	if err := f.put(ctx, name+".json", json.RawMessage(record)); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if err := fsys.EnsureDir(ctx, f.FS, f.Dir, dirPerm); err != nil { // only the first table of a run needs that
+		return err
 	}
 	return f.put(ctx, name+".json", json.RawMessage(record))
 }

@@ -33,8 +33,10 @@ type fileJournal struct {
 //	read fenced-*                     the journals can no longer change
 //	mkdir live-<n>
 func (j *fileJournal) open(ctx context.Context) (*State, error) {
-	if err := j.fence(ctx); err != nil {
-		return nil, err
+	if j.generation > 1 {
+		if err := j.fence(ctx); err != nil {
+			return nil, err
+		}
 	}
 	state, err := load(ctx, j.folder, fencedJournals)
 	if err != nil {

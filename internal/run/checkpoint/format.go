@@ -115,6 +115,9 @@ var (
 // CheckFormat returns ErrNewer or ErrOlder if the run folder has an unknown format. A new
 // folder without a spec is accepted, and so is that of a table, whose parent has been checked.
 func (f Folder) CheckFormat(ctx context.Context) error {
+	if _, isTable := f.Parent(); isTable {
+		return nil
+	}
 	found, err := get[format](ctx, f, formatName)
 	if errors.Is(err, fs.ErrNotExist) {
 		if _, err := f.FS.Stat(ctx, path.Join(f.Dir, specName)); err != nil {

@@ -84,7 +84,8 @@ func (f Folder) checkNewest(ctx context.Context, generation int64) error {
 // claim claims the next generation. It returns ErrFenced if another master was faster. own is the generation that the
 // caller has already, or 0. No other master must have come after that.
 func claim(ctx context.Context, f Folder, owner string, own int64) (int64, error) {
-	if _, isTable := f.Parent(); !isTable { // the parent of a table has checked the store
+	_, isTable := f.Parent()
+	if !isTable { // the parent of a table has checked the store
 		if err := f.CheckStore(ctx); err != nil {
 			return 0, err
 		}
@@ -95,6 +96,9 @@ func claim(ctx context.Context, f Folder, owner string, own int64) (int64, error
 	}
 	generation := cmp.Or(own, newest) + 1
 	text := fmt.Sprintf("{\"owner\": %q, \"claimed\": %q, \"token\": %q}\n", owner, time.Now().UTC().Format(time.RFC3339), rand.Text())
+	if isTable && !f.IsOnObjectStore() { // the claim of the parent names the owner, and an empty file needs no block of HDFS
+		text = ""
+	}
 	err = generations.Claim(ctx, f.FS, f.Dir, generation, []byte(text), filePerm)
 	if errors.Is(err, fs.ErrExist) {
 		return 0, fmt.Errorf("claim generation %d: %w", generation, ErrFenced)

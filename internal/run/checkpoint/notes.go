@@ -3,8 +3,6 @@ package checkpoint
 import (
 	"context"
 	"crypto/rand"
-	"errors"
-	"io/fs"
 	"path"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -27,7 +25,7 @@ func (n notes) Add(ctx context.Context, name string) error {
 	if store, ok := fsys.AsObjectStore(n.folder.FS); ok {
 		return store.PutOnce(ctx, n.Path(name), []byte(rand.Text()+"\n"))
 	}
-	if err := n.folder.FS.Mkdir(ctx, n.Path(""), dirPerm); err != nil && !errors.Is(err, fs.ErrExist) {
+	if err := fsys.EnsureDir(ctx, n.folder.FS, n.Path(""), dirPerm); err != nil {
 		return err
 	}
 	return fsys.WriteFileExclusive(ctx, n.folder.FS, n.Path(name), nil, filePerm)

@@ -2,9 +2,7 @@ package checkpoint
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
 	"path"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -75,7 +73,7 @@ func (f Folder) CreateForTable(ctx context.Context, t *job.Table) error {
 		return f.put(ctx, tableName, t)
 	}
 	for _, dir := range []string{f.Dir, f.DirtyDir()} {
-		if err := f.FS.Mkdir(ctx, dir, dirPerm); err != nil && !errors.Is(err, fs.ErrExist) {
+		if err := fsys.EnsureDir(ctx, f.FS, dir, dirPerm); err != nil {
 			return fmt.Errorf("create run folder: %w", err)
 		}
 	}
