@@ -37,6 +37,16 @@ func (t *Target) Fence(ctx context.Context, generation int64, adopted []plugins.
 	if err != nil {
 		return filesource.Classed(t.at.String(), err)
 	}
+	// The first generation has nothing to adopt. On an object store the list also shows that the run has not ended.
+	if generation > 1 || t.store != nil {
+		if err := t.writeAdopted(ctx, path.Join(staging, adoptedList(generation)), adopted); err != nil {
+			return filesource.Classed(t.at.String(), err)
+		}
+	}
+	return filesource.Classed(t.at.String(), fsys.MkdirForWriters(ctx, t.fs, path.Join(staging, generationName(generation))))
+}
+
+func (t *Target) writeAdopted(ctx context.Context, name string, adopted []plugins.Attempt) error {
 	list := make([]adoptedAttempt, len(adopted))
 	for i, a := range adopted {
 		list[i] = adoptedAttempt{a.Generation, a.Split.ID, a.Number}
@@ -48,11 +58,7 @@ func (t *Target) Fence(ctx context.Context, generation int64, adopted []plugins.
 	if len(list) == 0 { // an empty file needs no block of HDFS
 		data = nil
 	}
-	name := path.Join(staging, adoptedList(generation))
-	if err := t.publisher().writeWhole(ctx, name, data); err != nil {
-		return filesource.Classed(t.at.String(), err)
-	}
-	return filesource.Classed(t.at.String(), fsys.MkdirForWriters(ctx, t.fs, path.Join(staging, generationName(generation))))
+	return t.publisher().writeWhole(ctx, name, data)
 }
 
 // adoptedList names the file with the attempts that a generation has adopted.

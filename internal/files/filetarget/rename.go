@@ -173,20 +173,18 @@ func (t renamer) clean(ctx context.Context, folder string) error {
 	if err != nil {
 		return ignoreMissing(err)
 	}
-	kept := false
+	if !slices.ContainsFunc(entries, func(e fsys.Info) bool { return e.Name == replacedName }) {
+		return ignoreMissing(t.fs.RemoveAll(ctx, folder))
+	}
 	for _, e := range entries {
 		if e.Name == replacedName {
-			kept = true
 			continue
 		}
 		if err := t.fs.RemoveAll(ctx, path.Join(folder, e.Name)); err != nil {
 			return err
 		}
 	}
-	if kept {
-		return nil
-	}
-	return ignoreMissing(t.fs.RemoveAll(ctx, folder))
+	return nil
 }
 
 // abort fails if the commit has begun to move old files away. Files that an earlier run moved away stay, and are no error.

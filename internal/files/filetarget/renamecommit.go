@@ -31,6 +31,9 @@ func (t renamer) apply(ctx context.Context, do string, steps []step) error {
 		}
 		return nil
 	case doClean:
+		if s.To == s.From {
+			return t.clean(ctx, s.From)
+		}
 		return errors.Join(t.clean(ctx, s.From), t.clean(ctx, s.To))
 	}
 	return unknownOperation(do)
@@ -156,7 +159,10 @@ func (t renamer) applySwap(ctx context.Context, s step) error {
 	old, err := t.visible(ctx, s.To)
 	switch {
 	case errors.Is(err, errNotExist):
-		err = fsys.MkdirAllShared(ctx, t.fs, path.Dir(s.To), dirPerm)
+		err = nil
+		if parent := path.Dir(s.To); parent != t.at.Name { // the table's folder exists, because the filled folder is in it
+			err = fsys.MkdirAllShared(ctx, t.fs, parent, dirPerm)
+		}
 	case err == nil && t.Mode != Append && len(old) == 0:
 		// One rename replaces an empty folder. If the folder has hidden files or cannot be replaced, the files
 		// are moved into it.

@@ -93,9 +93,10 @@ func (t Table) inspectPartition(ctx context.Context, p Partition, getsFiles bool
 			}
 		}
 	}
-	if err = t.publisher().inspect(ctx, &s, getsFiles); err == nil && (t.Versioned || s.isWhole) {
-		s.oldFiles, err = t.readTimes(ctx, s.dir)
+	if err := t.publisher().inspect(ctx, &s, getsFiles); err != nil || !t.Versioned && !s.isWhole {
+		return s, err
 	}
+	s.oldFiles, err = t.timesOf(ctx, s.dir, entries)
 	return s, err
 }
 

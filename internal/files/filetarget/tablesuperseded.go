@@ -21,8 +21,18 @@ type fileTimes map[string]int64
 
 // readTimes lists the visible files below a folder, which may be missing.
 func (t Table) readTimes(ctx context.Context, dir string) (fileTimes, error) {
+	return t.timesOf(ctx, dir, []fsys.Info{{Dir: true}})
+}
+
+// timesOf is readTimes for a folder whose visible entries are known.
+func (t Table) timesOf(ctx context.Context, dir string, entries []fsys.Info) (fileTimes, error) {
 	times := fileTimes{}
-	return times, t.walk(ctx, dir, fsys.Info{Dir: true}, func(f fsys.Info) { times[f.Name] = f.ModTime.UnixMilli() })
+	for _, e := range entries {
+		if err := t.walk(ctx, dir, e, func(f fsys.Info) { times[f.Name] = f.ModTime.UnixMilli() }); err != nil {
+			return nil, err
+		}
+	}
+	return times, nil
 }
 
 const listExtension = ".json"
