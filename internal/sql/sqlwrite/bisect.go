@@ -17,49 +17,62 @@ type Bisection struct {
 }
 
 // Run inserts rows [0, n), except those that the server refuses. It finds one bad row with at most
-// 1 + 2*ceil(log2 n) statements. Without AnyOrder, the error of a statement must describe its
+// 3 + ceil(log2 n) statements. Without AnyOrder, the error of a statement must describe its
 // first bad row. That is true if rows are inserted in order.
 func (b Bisection) Run(ctx context.Context, n int) error {
 	if n == 0 {
 		return nil
 	}
-	return b.try(ctx, 0, n)
+	err := b.Insert(ctx, 0, n)
+	if err == nil || !b.IsRowError(err) {
+		return err
+	}
+	return b.RunAfter(ctx, n, err)
 }
 
 // RunAfter inserts the good rows among [0, n) after a statement with all of them has failed. cause is the error of the first
 // bad row.
+//
+// From the second bad row on, a statement has about as many rows as there were between the last bad ones. So the cost
+// of a bad row depends on that distance, and not on n. If all rows are bad, each costs one statement.
 func (b Bisection) RunAfter(ctx context.Context, n int, cause error) error {
-	return b.search(ctx, 0, n, cause)
-}
-
-func (b Bisection) try(ctx context.Context, from, to int) error {
-	err := b.Insert(ctx, from, to)
-	if err == nil || !b.IsRowError(err) {
-		return err
+	from, err := b.passBadRow(ctx, 0, n, cause)
+	size, afterBad := n, from
+	distance := 0.0 // a moving average
+	for err == nil && from < n {
+		to := min(from+size, n)
+		switch err = b.Insert(ctx, from, to); {
+		case err == nil:
+			from = to
+			size = max(size, from-afterBad)
+		case b.IsRowError(err):
+			from, err = b.passBadRow(ctx, from, to, err)
+			distance = (3*distance + float64(from-afterBad)) / 4
+			size = max(int(distance), 1)
+			afterBad = from
+		}
 	}
-	return b.search(ctx, from, to, err)
+	return err
 }
 
-// search searches a range whose first bad row failed with cause.
-func (b Bisection) search(ctx context.Context, from, to int, cause error) error {
-	for to-from > 1 {
+// passBadRow gets a range that has failed with cause. It inserts the rows before the first bad one, refuses that, and
+// returns the next row. With AnyOrder the range may have no row that fails alone.
+func (b Bisection) passBadRow(ctx context.Context, from, to int, cause error) (next int, _ error) {
+	isProven := true
+	for from < to {
+		if to-from == 1 && isProven {
+			b.Refuse(from, cause)
+			break
+		}
 		middle := from + (to-from+1)/2
-		err := b.Insert(ctx, from, middle)
-		if err == nil && b.AnyOrder {
-			return b.try(ctx, middle, to)
+		switch err := b.Insert(ctx, from, middle); {
+		case err == nil:
+			from, isProven = middle, !b.AnyOrder
+		case b.IsRowError(err):
+			to, cause, isProven = middle, err, true
+		default:
+			return from, err
 		}
-		if err == nil { // the first bad row is in the second half
-			from = middle
-			continue
-		}
-		if !b.IsRowError(err) {
-			return err
-		}
-		if err := b.search(ctx, from, middle, err); err != nil {
-			return err
-		}
-		return b.try(ctx, middle, to)
 	}
-	b.Refuse(from, cause)
-	return nil
+	return to, nil
 }

@@ -20,6 +20,7 @@ type server struct {
 	taken      []int
 	refused    []int
 	statements int
+	sent       int // rows of all statements
 	broken     bool
 }
 
@@ -27,6 +28,7 @@ func (s *server) bisection() Bisection {
 	return Bisection{
 		Insert: func(_ context.Context, from, to int) error {
 			s.statements++
+			s.sent += to - from
 			if s.broken {
 				return errors.New("connection lost")
 			}
@@ -70,7 +72,9 @@ func TestBisectionFindsEveryBadRow(t *testing.T) {
 				wantTaken = append(wantTaken, i)
 			}
 		}
-		if err := s.bisection().Run(t.Context(), n); err != nil {
+		search := s.bisection()
+		search.AnyOrder = random.IntN(2) == 0
+		if err := search.Run(t.Context(), n); err != nil {
 			t.Fatal(err)
 		}
 		if diff := cmp.Diff(wantTaken, s.taken); diff != "" {
@@ -89,7 +93,7 @@ func TestBisectionIsCheap(t *testing.T) {
 			if err := s.bisection().Run(t.Context(), n); err != nil {
 				t.Fatal(err)
 			}
-			if most := 1 + 2*bits.Len(uint(n-1)); s.statements > most {
+			if most := 2 + bits.Len(uint(n-1)); s.statements > most {
 				t.Fatalf("row %d of %d: %d statements, want at most %d", bad, n, s.statements, most)
 			}
 		}
@@ -103,5 +107,45 @@ func TestBisectionEndsWithOtherErrors(t *testing.T) {
 	}
 	if err := s.bisection().RunAfter(t.Context(), 9, errRow); err == nil || len(s.refused) > 0 {
 		t.Errorf("split: error %v, refused %v", err, s.refused)
+	}
+}
+
+func TestBadRowsCostTheSameInALargerBatch(t *testing.T) {
+	for distance, statementsEach := range map[int]float64{1: 1.05, 10: 5.5, 100: 9.5} {
+		for _, n := range []int{2000, 20_000} {
+			random := rand.New(rand.NewPCG(1, 2))
+			s := &server{bad: map[int]bool{}}
+			for _, row := range random.Perm(n)[:n/distance] {
+				s.bad[row] = true
+			}
+			if err := s.bisection().Run(t.Context(), n); err != nil {
+				t.Fatal(err)
+			}
+			t.Logf("%d of %d rows: %d statements with %d rows", len(s.bad), n, s.statements, s.sent)
+			if len(s.refused) != len(s.bad) || float64(s.statements) > statementsEach*float64(len(s.bad)) || s.sent > 8*n {
+				t.Errorf("%d rows are refused; want at most %g statements for each, and %d sent rows", len(s.refused), statementsEach, 8*n)
+			}
+		}
+	}
+}
+
+// A MERGE refuses two rows with one key in the same statement, and takes each of them alone.
+func TestRowsThatFailOnlyTogetherAreTaken(t *testing.T) {
+	const n = 20
+	for second := range n {
+		for first := range second {
+			s := &server{}
+			search := s.bisection()
+			search.AnyOrder = true
+			search.Insert = func(ctx context.Context, from, to int) error {
+				if from <= first && second < to {
+					return errRow
+				}
+				return s.bisection().Insert(ctx, from, to)
+			}
+			if err := search.Run(t.Context(), n); err != nil || len(s.taken) != n {
+				t.Fatalf("rows %d and %d: taken %v, error %v", first, second, s.taken, err)
+			}
+		}
 	}
 }

@@ -20,6 +20,6 @@
 //   - A statement of the job (preSql, postSql) runs once if its effect is part of a
 //     transaction. A statement that commits by itself (DDL in MySQL) may be repeated
 //     after a crash at that moment.
-//   - Bisection finds a bad row among n with at most 2*ceil(log2 n) statements.
+//   - Bisection finds a bad row among n with at most 3 + ceil(log2 n) statements.
 //   - Every wait has a limit.
 package sqlwrite
