@@ -38,6 +38,7 @@ type sender struct {
 	isInZone bool   // the rows need the zone of the application
 	binary   bool   // every column has an encoder
 	fields   uint16 // in each tuple
+	emptySQL string // empties the table of incoming rows; "" in mode insert
 	copySQL  string
 	mergeSQL string // after the COPY into the table of incoming rows; "" in mode insert
 	// distinctKeysSQL counts the rows that a merge must change; "" if unknown.

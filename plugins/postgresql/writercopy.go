@@ -30,7 +30,7 @@ func (s *sender) prepareCopy(ctx context.Context) error {
 	}
 	format := pick.If(s.binary, "binary", "text")
 	list := strings.Join(names, ", ")
-	s.mergeSQL, s.distinctKeysSQL = "", ""
+	s.emptySQL, s.mergeSQL, s.distinctKeysSQL = "", "", ""
 	if s.IsStreamed && s.Config.Writes() != sqlconfig.Insert {
 		s.prepareValues(names)
 	}
@@ -39,11 +39,13 @@ func (s *sender) prepareCopy(ctx context.Context) error {
 		return nil
 	}
 	s.fields = uint16(len(s.columns) + 1)
-	s.copySQL = "TRUNCATE " + incomingTable + "; COPY " + incomingTable + " (" + list + ", weft_row) FROM STDIN (FORMAT " + format + ")"
+	s.emptySQL = "TRUNCATE " + incomingTable + "; "
+	s.copySQL = "COPY " + incomingTable + " (" + list + ", weft_row) FROM STDIN (FORMAT " + format + ")"
 	s.mergeSQL = s.merge(names)
 	columns := " AS SELECT " + list + ", 0::int AS weft_row FROM " + s.Into.Quoted(quotes) + " WITH NO DATA"
 	if s.session.pooled != nil {
-		s.copySQL = "CREATE TEMP TABLE IF NOT EXISTS weft_incoming ON COMMIT DROP" + columns + "; " + s.copySQL
+		// CREATE may wait for a lock on the target, so a retry needs the savepoint.
+		s.emptySQL = "SAVEPOINT weft_batch; CREATE TEMP TABLE IF NOT EXISTS weft_incoming ON COMMIT DROP" + columns + "; RELEASE SAVEPOINT weft_batch; " + s.emptySQL
 		return nil
 	}
 	err := sqldb.ExecAll(ctx, s.session, "DROP TABLE IF EXISTS "+incomingTable, "CREATE TEMP TABLE weft_incoming ON COMMIT DELETE ROWS"+columns)
@@ -146,14 +148,18 @@ func (s *sender) sendInParts(ctx context.Context, b *plugins.Batch, rows []int32
 	return nil
 }
 
+// noSuchSavepoint is the SQLSTATE invalid_savepoint_specification.
+const noSuchSavepoint = "3B001"
+
 // send sends rows in one COPY. After an error it rolls back to a savepoint:
 //
 //	first of the unit   BEGIN; SAVEPOINT s; COPY ...
 //	later               RELEASE SAVEPOINT s; SAVEPOINT s; COPY ...
 //
-// Savepoints of one name would otherwise pile up.
+// Savepoints of one name would otherwise pile up. A merge empties its table before the savepoint. Under a savepoint,
+// each TRUNCATE would create a file and rows of the catalog, which slow down all later statements of the transaction.
 func (s *sender) send(ctx context.Context, b *plugins.Batch, rows []int32) error {
-	begin := "SAVEPOINT weft_batch; "
+	begin := s.emptySQL + "SAVEPOINT weft_batch; "
 	switch {
 	case !s.session.InTransaction() && (s.UnitRows > 0 || s.session.hasSavepoint):
 		return sqldb.ErrTransactionEnded
@@ -186,6 +192,9 @@ func (s *sender) send(ctx context.Context, b *plugins.Batch, rows []int32) error
 		return err
 	}
 	if _, rerr := s.session.Exec(ctx, "ROLLBACK TO SAVEPOINT weft_batch"); rerr != nil {
+		if sqlState(rerr) == noSuchSavepoint && !s.IsRowError(err) { // TRUNCATE has failed
+			return err
+		}
 		return fmt.Errorf("return to savepoint: %w", rerr)
 	}
 	s.session.hasSavepoint = true
