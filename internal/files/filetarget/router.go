@@ -72,23 +72,41 @@ type Router struct {
 	touched []*route // those with rows of the current batch
 	// heldBytes is the size of all rows in memory.
 	heldBytes int64
-	// batches counts the routes that have a batch.
-	batches int
+	// scratch has the rows that are being packed or unpacked. It is empty between two calls of the Router.
+	scratch *plugins.Batch
 	spill   spill
 	sealed  []plugins.File
 }
 
 // route has the rows of one group in the current unit.
 type route struct {
-	group   Group
-	picked  []int          // its rows of the current batch
-	held    *plugins.Batch // BytesRead is their size in memory
-	writer  GroupWriter    // nil if the rows are spilled
-	spilled []extent
+	group  Group
+	picked []int // its rows of the current batch
+
+	// A route with an open file collects its rows in held. BytesRead is their size in memory.
+	writer GroupWriter
+	held   *plugins.Batch
+
+	// Any other route has its older rows in spilled, and the newer ones in packed.
+	spilled    []extent
+	packed     []byte
+	packedRows int
 }
 
-// maxHeldBytes limits the size of all rows in memory.
-const maxHeldBytes = 8 << 20
+// isFull reports whether the route has the rows of a whole batch in memory.
+func (to *route) isFull() bool {
+	if to.held != nil {
+		return to.held.Full()
+	}
+	return to.packedRows >= plugins.DefaultBatchRows || len(to.packed) >= plugins.DefaultBatchBytes
+}
+
+const (
+	// maxHeldBytes limits the size of all rows in memory.
+	maxHeldBytes = 8 << 20
+	// valueBytes is the size of a value in a batch, without its text.
+	valueBytes = 8
+)
 
 // NewRouter returns a plugins.Writer with at most maxOpen open files. It does no I/O.
 func NewRouter(t Table, newFormat func() fileformat.Format, p Partitioner, maxOpen int) *Router {
@@ -109,6 +127,7 @@ func (r *Router) Open(ctx context.Context, a plugins.Attempt) (held *plugins.Man
 		return nil, err
 	}
 	r.attempt = a
+	r.scratch = plugins.NewBatch(a.Target)
 	r.attempt.Columns = a.Target // the writers get converted rows
 	return nil, r.files.Open(ctx, a)
 }
@@ -126,8 +145,8 @@ func (r *Router) Write(ctx context.Context, b *plugins.Batch) error {
 	wasFull := false
 	for _, to := range r.touched {
 		err := r.buffer(to, b)
-		wasFull = wasFull || r.isFull()
-		if err == nil && (to.held.Full() || wasFull) {
+		wasFull = wasFull || r.heldBytes > maxHeldBytes
+		if err == nil && (to.isFull() || wasFull) {
 			err = r.release(ctx, to)
 		}
 		if err != nil {
@@ -142,13 +161,6 @@ func (r *Router) Write(ctx context.Context, b *plugins.Batch) error {
 		}
 	}
 	return r.refused.Err()
-}
-
-// isFull reports whether the held rows must be written out. With many groups and columns, the batches
-// need more memory than their rows.
-func (r *Router) isFull() bool {
-	const vectorBytes = 160
-	return r.heldBytes > maxHeldBytes || (r.batches-r.open)*len(r.attempt.Target)*vectorBytes > 2*maxHeldBytes
 }
 
 // pick gives each row that is not refused to its route.
@@ -183,48 +195,98 @@ func (r *Router) pick(b *plugins.Batch) error {
 
 // buffer copies the picked rows of a route out of the batch.
 func (r *Router) buffer(to *route, b *plugins.Batch) error {
-	if to.held == nil {
-		to.held = plugins.NewBatch(r.attempt.Target)
-		r.batches++
+	picked := to.picked
+	to.picked = picked[:0]
+	if to.held != nil {
+		size, err := r.copyRows(to.held, b, picked)
+		r.heldBytes += size
+		return err
 	}
-	const valueBytes = 8
-	size := valueBytes * len(to.picked) * len(b.Columns)
-	for i := range b.Columns {
-		src, dst := &b.Columns[i], &to.held.Columns[i]
+	if _, err := r.copyRows(r.scratch, b, picked); err != nil {
+		return err
+	}
+	before := len(to.packed)
+	for row := range picked {
+		to.packed = packRow(to.packed, r.scratch, row)
+	}
+	to.packedRows += len(picked)
+	r.heldBytes += int64(len(to.packed) - before)
+	r.scratch.Reset(r.attempt.Target)
+	return nil
+}
+
+// copyRows adds some rows of one batch to another, and returns their size. It parses the values that are in text form.
+func (r *Router) copyRows(to, from *plugins.Batch, rows []int) (int64, error) {
+	size := valueBytes * len(rows) * len(from.Columns)
+	for i := range from.Columns {
+		src, dst := &from.Columns[i], &to.Columns[i]
 		size -= len(dst.Data)
-		for _, row := range to.picked {
+		for _, row := range rows {
 			if !src.Text || src.IsNull(row) {
 				dst.Append(src, row)
 			} else if err := plugins.ParseText(dst, src.Bytes(row)); err != nil {
-				return fmt.Errorf("column %q: %w", r.attempt.Target[i].Name, err)
+				return 0, fmt.Errorf("column %q: %w", r.attempt.Target[i].Name, err)
 			}
 		}
 		size += len(dst.Data)
 	}
-	to.held.Rows += len(to.picked)
-	to.held.BytesRead += int64(size)
-	r.heldBytes += int64(size)
-	to.picked = to.picked[:0]
-	return nil
+	to.Rows += len(rows)
+	to.BytesRead += int64(size)
+	return int64(size), nil
 }
 
-// release moves the rows that a route holds to its file or to the spill file.
-func (r *Router) release(ctx context.Context, to *route) (err error) {
-	if to.held == nil || to.held.Rows == 0 {
+// release moves the rows that a route has in memory to its file or to the spill file.
+func (r *Router) release(ctx context.Context, to *route) error {
+	switch {
+	case to.held != nil:
+		r.heldBytes -= to.held.BytesRead
+		return r.write(ctx, to.writer, to.held)
+	case to.packedRows == 0:
 		return nil
+	case r.open < r.maxOpen:
+		to.held = plugins.NewBatch(r.attempt.Target)
+		return r.beginFile(ctx, to)
 	}
-	if to.writer == nil && r.open < r.maxOpen {
-		if to.writer, err = r.takeWriter(to.group); err != nil {
+	at, err := r.spill.put(r.takePacked(to))
+	to.spilled = append(to.spilled, at)
+	return err
+}
+
+// takePacked removes the packed rows from a route.
+func (r *Router) takePacked(from *route) []byte {
+	packed := from.packed
+	from.packed, from.packedRows, from.picked = nil, 0, nil
+	r.heldBytes -= int64(len(packed))
+	return packed
+}
+
+// beginFile gives a route a writer, and writes the rows that have waited for it.
+func (r *Router) beginFile(ctx context.Context, to *route) (err error) {
+	if to.writer, err = r.takeWriter(to.group); err != nil {
+		return err
+	}
+	for _, at := range to.spilled {
+		packed, err := r.spill.get(at)
+		if err != nil {
+			return err
+		}
+		if err := r.unpack(ctx, to.writer, packed); err != nil {
 			return err
 		}
 	}
-	r.heldBytes -= to.held.BytesRead
-	if to.writer != nil {
-		return r.write(ctx, to.writer, to.held)
+	if err := r.unpack(ctx, to.writer, r.takePacked(to)); err != nil {
+		return err
 	}
-	at, err := r.spill.put(to.held)
-	to.spilled, to.held, to.picked = append(to.spilled, at), nil, nil
-	r.batches--
+	return r.write(ctx, to.writer, r.scratch)
+}
+
+// unpack adds rows to scratch, and writes that batch whenever it is full.
+func (r *Router) unpack(ctx context.Context, w GroupWriter, packed []byte) (err error) {
+	for len(packed) > 0 && err == nil {
+		if packed = unpackRow(r.scratch, packed); r.scratch.Full() {
+			err = r.write(ctx, w, r.scratch)
+		}
+	}
 	return err
 }
 
@@ -244,6 +306,9 @@ func (r *Router) takeWriter(group Group) (_ GroupWriter, err error) {
 
 // write writes converted rows, and empties the batch.
 func (r *Router) write(ctx context.Context, w GroupWriter, b *plugins.Batch) error {
+	if b.Rows == 0 {
+		return nil
+	}
 	err := w.Write(ctx, b)
 	b.Reset(r.attempt.Target)
 	if plugins.ClassOf(err) == plugins.Dirty {
@@ -265,9 +330,8 @@ func (r *Router) Seal(ctx context.Context, u plugins.Unit) (plugins.Manifest, er
 		}
 	}
 	for _, to := range waiting {
-		var err error
 		r.open = 0
-		if to.writer, err = r.takeWriter(to.group); err != nil {
+		if err := r.beginFile(ctx, to); err != nil {
 			return m, err
 		}
 		if err := r.finish(ctx, to); err != nil {
@@ -286,20 +350,10 @@ func (r *Router) Seal(ctx context.Context, u plugins.Unit) (plugins.Manifest, er
 
 // finish writes the remaining rows of a route and closes its file.
 func (r *Router) finish(ctx context.Context, to *route) error {
-	w := to.writer
-	b := plugins.NewBatch(r.attempt.Target)
-	for _, at := range to.spilled {
-		if err := r.spill.get(b, at); err != nil {
-			return err
-		}
-		if err := r.write(ctx, w, b); err != nil {
-			return err
-		}
-	}
 	if err := r.release(ctx, to); err != nil {
 		return err
 	}
-	closed, err := w.EndGroup(ctx)
+	closed, err := to.writer.EndGroup(ctx)
 	for _, f := range closed {
 		f.Partition = to.group.Partition
 		r.sealed = append(r.sealed, f)
@@ -309,7 +363,7 @@ func (r *Router) finish(ctx context.Context, to *route) error {
 
 func (r *Router) endUnit() error {
 	r.routes = map[Group]*route{}
-	r.order, r.touched, r.sealed, r.open, r.heldBytes, r.batches = nil, nil, nil, 0, 0, 0
+	r.order, r.touched, r.sealed, r.open, r.heldBytes = nil, nil, nil, 0, 0
 	return r.spill.close()
 }
 
@@ -328,7 +382,7 @@ func (r *Router) Close() error {
 	for _, w := range r.writers {
 		errs, r.sealed = append(errs, w.Discard(r.sealed)), nil
 	}
-	r.writers = nil
+	r.writers, r.scratch = nil, nil
 	return errors.Join(append(errs, r.endUnit())...)
 }
 

@@ -1,10 +1,8 @@
 package filetarget
 
 import (
-	"encoding/binary"
 	"errors"
 	"hash/crc32"
-	"math"
 	"os"
 	"slices"
 	"strings"
@@ -13,27 +11,22 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// spill stores batches in a local file. The file is unlinked, so it disappears with the process.
-//
-// A batch is stored column by column. Each value begins with an unsigned varint: 0 for NULL,
-// 1 before a number, or the length of a text plus 1.
+// spill stores packed rows in a local file. The file is unlinked, so it disappears with the process.
 type spill struct {
 	file  *os.File // nil until the first batch
 	bytes int64
 	buf   []byte
 }
 
-// extent is a batch in the file.
+// extent is a part of the file.
 type extent struct {
-	offset      int64
-	bytes, rows int
-	checksum    uint32
+	offset   int64
+	bytes    int
+	checksum uint32
 }
 
-func isFloat(k plugins.Kind) bool { return k == plugins.KindFloat32 || k == plugins.KindFloat64 }
-
-// put stores a batch whose columns are not in text form.
-func (s *spill) put(b *plugins.Batch) (_ extent, err error) {
+// put stores some rows.
+func (s *spill) put(packed []byte) (_ extent, err error) {
 	if s.file == nil {
 		dir, _, _ := strings.Cut(os.Getenv("LOCAL_DIRS"), ",") // YARN's disks for a container; else TMPDIR
 		if s.file, err = os.CreateTemp(dir, "weft-spill-"); err == nil {
@@ -43,60 +36,22 @@ func (s *spill) put(b *plugins.Batch) (_ extent, err error) {
 			return extent{}, spillError(err)
 		}
 	}
-	buf := s.buf[:0]
-	for i := range b.Columns {
-		v := &b.Columns[i]
-		for row := range b.Rows {
-			switch {
-			case v.IsNull(row):
-				buf = append(buf, 0)
-			case v.InData():
-				buf = append(binary.AppendUvarint(buf, uint64(len(v.Bytes(row))+1)), v.Bytes(row)...)
-			case isFloat(v.Kind):
-				buf = binary.LittleEndian.AppendUint64(append(buf, 1), math.Float64bits(v.Floats[row]))
-			default:
-				buf = binary.AppendVarint(append(buf, 1), v.Ints[row])
-			}
-		}
-	}
-	at := extent{offset: s.bytes, bytes: len(buf), rows: b.Rows, checksum: crc32.ChecksumIEEE(buf)}
-	s.buf, s.bytes = buf, s.bytes+int64(len(buf))
-	_, err = s.file.Write(buf)
+	at := extent{offset: s.bytes, bytes: len(packed), checksum: crc32.ChecksumIEEE(packed)}
+	s.bytes += int64(len(packed))
+	_, err = s.file.Write(packed)
 	return at, spillError(err)
 }
 
-// get fills an empty batch.
-func (s *spill) get(b *plugins.Batch, at extent) error {
+// get returns stored rows. They are valid until the next call.
+func (s *spill) get(at extent) ([]byte, error) {
 	s.buf = slices.Grow(s.buf[:0], at.bytes)[:at.bytes]
 	if _, err := s.file.ReadAt(s.buf, at.offset); err != nil {
-		return spillError(err)
+		return nil, spillError(err)
 	}
 	if crc32.ChecksumIEEE(s.buf) != at.checksum {
-		return spillError(errors.New("the disk has returned other bytes than were written"))
+		return nil, spillError(errors.New("the disk has returned other bytes than were written"))
 	}
-	buf := s.buf
-	for i := range b.Columns {
-		v := &b.Columns[i]
-		for range at.rows {
-			head, n := binary.Uvarint(buf)
-			switch buf = buf[n:]; {
-			case head == 0:
-				v.AppendNull()
-			case v.InData():
-				v.AppendBytes(buf[:head-1])
-				buf = buf[head-1:]
-			case isFloat(v.Kind):
-				v.AppendFloat(math.Float64frombits(binary.LittleEndian.Uint64(buf)))
-				buf = buf[8:]
-			default:
-				x, n := binary.Varint(buf)
-				v.AppendInt(x)
-				buf = buf[n:]
-			}
-		}
-	}
-	b.Rows = at.rows
-	return nil
+	return s.buf, nil
 }
 
 func (s *spill) close() error {
