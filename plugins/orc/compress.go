@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"sync"
 
 	"github.com/klauspost/compress/flate"
 	"github.com/klauspost/compress/s2"
@@ -22,7 +23,8 @@ const (
 
 // compressor compresses chunks. All streams of a writer share it.
 type compressor struct {
-	kind Compression
+	kind  Compression
+	level int // as in WriterOptions
 	// deflate looks for repetitions, and huffman only codes single bytes.
 	deflate, huffman *flate.Writer
 	zstd             *zstd.Encoder
@@ -38,8 +40,14 @@ func (b *chunkBuffer) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
+// idleCompressors has those of closed files. A new one costs more than all rows of a small file.
+var idleCompressors sync.Pool
+
 func newCompressor(kind Compression, level int) (*compressor, error) {
-	c := &compressor{kind: kind}
+	if c, ok := idleCompressors.Get().(*compressor); ok && c.kind == kind && c.level == level {
+		return c, nil
+	}
+	c := &compressor{kind: kind, level: level}
 	var err error
 	switch kind {
 	case None, Snappy, LZ4:

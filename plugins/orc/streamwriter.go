@@ -2,8 +2,11 @@ package orc
 
 import "time"
 
-// slabBytes is the size of the pieces in which an arena gets its memory.
-const slabBytes = 512 << 10
+// An arena gets its memory in pieces of slabBytes. The first one is smaller, because many files are.
+const (
+	firstSlabBytes = 16 << 10
+	slabBytes      = 512 << 10
+)
 
 // arena stores the finished chunks of all streams of a stripe. It keeps its memory for the next one.
 type arena struct {
@@ -23,15 +26,19 @@ func (a *arena) reset() {
 func (a *arena) add(parts [][]byte, p []byte) [][]byte {
 	a.bytes += int64(len(p))
 	for len(p) > 0 {
-		if a.used == 0 || len(a.slabs[a.used-1]) == slabBytes {
+		if a.used == 0 || len(a.slabs[a.used-1]) == cap(a.slabs[a.used-1]) {
 			if a.used == len(a.slabs) {
-				a.slabs = append(a.slabs, make([]byte, 0, slabBytes))
+				size := slabBytes
+				if a.used == 0 {
+					size = firstSlabBytes
+				}
+				a.slabs = append(a.slabs, make([]byte, 0, size))
 			}
 			a.used++
 		}
 		slab := &a.slabs[a.used-1]
 		start := len(*slab)
-		n := min(len(p), slabBytes-start)
+		n := min(len(p), cap(*slab)-start)
 		*slab = append(*slab, p[:n]...)
 		parts = append(parts, (*slab)[start:start+n:start+n])
 		p = p[n:]

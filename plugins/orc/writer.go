@@ -295,6 +295,8 @@ func (w *Writer) Close() error {
 		return w.failed
 	}
 	w.failed = errors.New("write ORC: the writer is closed")
+	idleCompressors.Put(w.out.compressor)
+	w.out.compressor = nil
 	return nil
 }
 
