@@ -56,12 +56,12 @@ func (r *Reader) DescribeTable(ctx context.Context, endpoint int, t sqlconn.Tabl
 	if err != nil {
 		return found, err
 	}
-	row, err := conn.queryRow(ctx, "SELECT engine, table_rows FROM information_schema.tables WHERE "+thisTable, t.Schema, t.Name)
+	row, err := conn.queryRow(ctx, "SELECT engine, table_rows, avg_row_length FROM information_schema.tables WHERE "+thisTable, t.Schema, t.Name)
 	if err != nil || row == nil {
 		return found, err
 	}
 	var engine string
-	sqlconn.Scan(row, &engine, &found.Rows)
+	sqlconn.Scan(row, &engine, &found.Rows, &found.RowBytes)
 	if found.Columns, err = r.TableColumns(ctx, endpoint, t); err != nil {
 		return found, err
 	}

@@ -23,9 +23,10 @@ const (
 // Chunks implements sqlread.Chunker. The boundaries are quantiles of a sample of the table's blocks.
 // That needs no statistics and no privilege on DBA_EXTENTS. The first and the last range are
 // open, so a bad sample loses no row.
-func (r *reader) Chunks(ctx context.Context, endpoint int, t sqlconn.Table, key sqlread.TableKey, _ int64, chunks int) ([]sqlread.Chunk, error) {
-	from, rows, err := r.sample(ctx, endpoint, t, sampledRows*chunks)
-	if chunks = min(chunks, rows/int(r.MinRows)); err != nil || chunks < 2 {
+func (r *reader) Chunks(ctx context.Context, endpoint int, t sqlconn.Table, key sqlread.TableKey, o sqlread.ChunkOptions) ([]sqlread.Chunk, error) {
+	from, rows, err := r.sample(ctx, endpoint, t, sampledRows*o.Chunks)
+	chunks := min(o.Chunks, rows/int(o.MinRows))
+	if err != nil || chunks < 2 {
 		return []sqlread.Chunk{{Rows: int64(rows)}}, err
 	}
 	var inner, outer []string
@@ -69,4 +70,12 @@ func (r *reader) sample(ctx context.Context, endpoint int, t sqlconn.Table, want
 			return from, n * oneOf, nil
 		}
 	}
+}
+
+// lengthFunction is sqlread.SQL.LengthFunction. The statistics of a table leave out its LOBs.
+func lengthFunction(c sqlread.TableColumn) string {
+	if strings.HasSuffix(c.Type, "LOB") {
+		return "LENGTH"
+	}
+	return ""
 }

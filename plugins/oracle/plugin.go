@@ -25,7 +25,7 @@ func Plugin() plugins.Plugin {
 // every version takes.
 var system = &sqldriver.System{
 	URLs: urls, Parameters: parameters, Begin: begin, Ping: "SELECT 1 FROM DUAL", Unpaged: true, Fold: folding,
-	SQL: sqlread.SQL{Quotes: quotes, Paging: paging, Syntax: syntax, Literal: literal, KeyText: keyText},
+	SQL: sqlread.SQL{Quotes: quotes, Paging: paging, Syntax: syntax, Literal: literal, KeyText: keyText, LengthFunction: lengthFunction},
 	Writes: sqldb.System{
 		Dialect: sqldb.Dialect{Quotes: quotes, Paging: paging, Placeholder: placeholder, NameLimit: 30, LockClause: " FOR UPDATE WAIT 10",
 			ExpressionTextLimit: 2000, EmptyIsNull: true, InsertsOneRow: true, NeedsWholeKey: true, AnyOrder: true, CreateCheckpoints: createCheckpoints, DropFormat: "DROP TABLE %s PURGE", Equals: equals},

@@ -18,9 +18,10 @@ const sampleRows = 20_000
 // Chunks implements sqlread.Chunker. The chunks have about the same number of rows each.
 // Boundaries are keys that exist, in the server's own order, taken from a sample of
 // blocks; a dense integer key is cut by arithmetic.
-func (r *Reader) Chunks(ctx context.Context, endpoint int, t sqlconn.Table, k sqlread.TableKey, rows int64, chunks int) ([]sqlread.Chunk, error) {
+func (r *Reader) Chunks(ctx context.Context, endpoint int, t sqlconn.Table, k sqlread.TableKey, o sqlread.ChunkOptions) ([]sqlread.Chunk, error) {
+	rows, chunks := o.Rows, o.Chunks
 	if rows >= 0 {
-		chunks = int(min(int64(chunks), rows/r.MinRows))
+		chunks = int(min(int64(chunks), rows/o.MinRows))
 	}
 	if chunks < 2 {
 		return []sqlread.Chunk{{Rows: rows}}, nil

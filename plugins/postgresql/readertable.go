@@ -66,12 +66,14 @@ func (r *Reader) DescribeTable(ctx context.Context, endpoint int, t sqlconn.Tabl
 	}
 	// Reading by blocks needs a table with a file, and SELECT on the whole table.
 	row, err := s.queryRow(ctx, fmt.Sprintf("SELECT CASE WHEN relkind IN ('r', 'm') AND has_table_privilege(oid, 'SELECT') AND current_setting('server_version_num')::int >= %d "+
-		"THEN pg_relation_size(oid) / current_setting('block_size')::int ELSE 0 END, relkind = 'r' AND relhassubclass FROM pg_class WHERE oid = %s", tidRangeVersion, regclass(t)))
+		"THEN pg_relation_size(oid) / current_setting('block_size')::int ELSE 0 END, relkind = 'r' AND relhassubclass, "+
+		"CASE WHEN relkind IN ('r', 'm') THEN pg_relation_size(oid) + COALESCE(pg_relation_size(NULLIF(reltoastrelid, 0)), 0) END FROM pg_class WHERE oid = %s", tidRangeVersion, regclass(t)))
 	if err != nil || row == nil {
 		return found, err
 	}
 	var isParent bool
-	sqlconn.Scan(row, &found.Blocks, &isParent)
+	var bytes int64
+	sqlconn.Scan(row, &found.Blocks, &isParent, &bytes)
 	if found.Columns, err = r.TableColumns(ctx, endpoint, t); err != nil {
 		return found, err
 	}
@@ -85,6 +87,9 @@ func (r *Reader) DescribeTable(ctx context.Context, endpoint int, t sqlconn.Tabl
 		}
 	}
 	found.Rows, err = s.estimate(ctx, "SELECT 1 FROM "+t.Quoted(quotes))
+	if found.Rows > 0 {
+		found.RowBytes = bytes / found.Rows
+	}
 	return found, err
 }
 

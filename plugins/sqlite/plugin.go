@@ -34,7 +34,7 @@ func Plugin() plugins.Plugin {
 var system = &sqldriver.System{
 	URLs: urls, Parameters: parameters, Begin: "BEGIN IMMEDIATE", BeginSnapshot: "BEGIN", EndSnapshot: "ROLLBACK", IdleLimit: time.Second, OpensReadOnly: true,
 	// (a, b) > (1, 'x') becomes a range of the index.
-	SQL: sqlread.SQL{Quotes: quotes, Syntax: sqltext.Syntax{Quotes: "'\"`"}, CaseInsensitive: true, UnquotedInFlinkX: true, RowComparison: true, TimesAreText: true, DecimalsAreFloats: true, Misordered: misordered, Literal: sqlread.StandardLiteral, KeyText: keyText},
+	SQL: sqlread.SQL{Quotes: quotes, Syntax: sqltext.Syntax{Quotes: "'\"`"}, CaseInsensitive: true, UnquotedInFlinkX: true, RowComparison: true, TimesAreText: true, DecimalsAreFloats: true, Misordered: misordered, Literal: sqlread.StandardLiteral, KeyText: keyText, LengthFunction: lengthFunction},
 	Writes: sqldb.System{
 		Dialect: sqldb.Dialect{Quotes: quotes, Placeholder: func(int) string { return "?" }, NameLimit: 128, NeedsWholeKey: true, TimesAreText: true,
 			CreateCheckpoints: createCheckpoints, Insert: sqldb.OnConflict, MaxParameters: 32_766, TotalChangesQuery: "SELECT total_changes()", AnyOrder: true},
@@ -87,4 +87,12 @@ func queryColumns(_ context.Context, c *sql.Conn, query string) (list []plugins.
 		return err
 	})
 	return list, err
+}
+
+// lengthFunction is sqlread.SQL.LengthFunction. octet_length does not read the value.
+func lengthFunction(c sqlread.TableColumn) string {
+	if c.Column.Kind == plugins.KindString || c.Column.Kind == plugins.KindBytes || c.Column.Kind == plugins.KindJSON {
+		return "octet_length"
+	}
+	return ""
 }

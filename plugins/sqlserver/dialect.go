@@ -15,7 +15,7 @@ const quotes = sqltext.Brackets
 var paging = sqltext.Paging{Top: "TOP (%d) "}
 
 // dialect is how readers spell names and values.
-var dialect = sqlread.SQL{Quotes: quotes, Paging: paging, CaseInsensitive: true, Literal: literal, TypedLiteral: typedLiteral, KeyText: keyText,
+var dialect = sqlread.SQL{Quotes: quotes, Paging: paging, CaseInsensitive: true, Literal: literal, TypedLiteral: typedLiteral, KeyText: keyText, LengthFunction: lengthFunction,
 	Syntax: sqltext.Syntax{Quotes: `'"[`}}
 
 // textLiteral writes a Unicode text. The server drops a backslash together with the line end
@@ -100,4 +100,12 @@ func equals(c sqldb.TargetColumn, text string) string {
 		value = strings.TrimPrefix(value, "N") // an index on varchar cannot seek a Unicode text
 	}
 	return quotes.Quote(c.Name) + " = " + value
+}
+
+// lengthFunction is sqlread.SQL.LengthFunction.
+func lengthFunction(c sqlread.TableColumn) string {
+	if strings.HasSuffix(c.Type, "(max)") || strings.HasSuffix(c.Type, "text") || c.Type == "image" || c.Type == "xml" {
+		return "DATALENGTH"
+	}
+	return ""
 }

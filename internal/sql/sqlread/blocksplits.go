@@ -60,7 +60,7 @@ func (r *Reader) splitKeyedByBlocks(ctx context.Context, whole Split, t Table, c
 
 // splitByBlocks cuts a table without a key, if the run has a snapshot.
 func (r *Reader) splitByBlocks(whole Split, t Table, chunks int) []Split {
-	chunks = int(min(int64(limitSplits(chunks, t.Rows, r.FullRows)), max(t.Rows/r.MinRows, 1), max(t.Blocks, 1)))
+	chunks = int(min(int64(limitSplits(chunks, t.Rows, r.FullRows)), max(t.Rows/r.minRowsOf(t), 1), max(t.Blocks, 1)))
 	if r.Setup.Consistency != plugins.ConsistencySnapshot || chunks < 2 {
 		return []Split{whole}
 	}

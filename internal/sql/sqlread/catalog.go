@@ -13,6 +13,8 @@ import (
 type Table struct {
 	// Rows is about how many there are; -1 if unknown.
 	Rows int64
+	// RowBytes is about the size of a row, with the values that are stored outside of it; 0 if unknown.
+	RowBytes int64
 	// Columns are empty if there is no such table, or none that we may see.
 	Columns []TableColumn
 	// Indexes can read a key range. The primary key comes first.

@@ -44,6 +44,9 @@ type SQL struct {
 	// AlwaysSubquery is true if the job's query always runs as a subquery, so that it cannot be another
 	// statement.
 	AlwaysSubquery bool
+	// LengthFunction names the function for the length of a column's values; "" if they cannot be large. Only a database
+	// whose catalog lacks Table.RowBytes has it.
+	LengthFunction func(TableColumn) string
 	// BlockRange returns the predicates for a range of file blocks; nil if tables are never cut by blocks.
 	BlockRange func(Blocks) []string
 }

@@ -10,18 +10,18 @@ import (
 
 // chunkByIndex cuts a table by an indexed key. It verifies a low row estimate, because statistics
 // lag after a load.
-func (r *Reader) chunkByIndex(ctx context.Context, endpoint int, t sqlconn.Table, key TableKey, rows int64, chunks int) ([]Chunk, error) {
-	p := &indexProber{db: r.db, sql: r.Job.SQL, endpoint: endpoint, table: t, key: key, rows: rows}
-	if few := 2 * r.MinRows; rows < few {
+func (r *Reader) chunkByIndex(ctx context.Context, endpoint int, t sqlconn.Table, key TableKey, o ChunkOptions) ([]Chunk, error) {
+	p := &indexProber{db: r.db, sql: r.Job.SQL, endpoint: endpoint, table: t, key: key, rows: o.Rows}
+	if few := 2 * o.MinRows; o.Rows < few {
 		more, err := p.hasMore(ctx, few)
 		if err != nil {
 			return nil, err
 		}
 		if more {
-			p.rows = -1
+			p.rows, o.Rows = -1, -1
 		}
 	}
-	return ChunkByProbing(ctx, p, key.Columns, ChunkOptions{Chunks: chunks, MinRows: r.MinRows, Rows: p.rows})
+	return ChunkByProbing(ctx, p, key.Columns, o)
 }
 
 // indexProber asks a table about the order of its key, through the index only.

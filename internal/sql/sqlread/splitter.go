@@ -97,7 +97,7 @@ func (r *Reader) splitSource(ctx context.Context, whole Split, chunks int) ([]Sp
 		if blocks := r.splitByBlocks(whole, t, chunks); len(blocks) > 1 || whole.Increment == nil || whole.Increment.From == "" {
 			return blocks, nil
 		}
-		return r.splitIncrement(ctx, whole, chunks)
+		return r.splitIncrement(ctx, whole, t, chunks)
 	}
 	whole.Key, whole.Ordered = key.Columns, key.Ordered
 	if blocks, err := r.splitKeyedByBlocks(ctx, whole, t, chunks); blocks != nil || err != nil {
@@ -115,20 +115,25 @@ func (r *Reader) splitSource(ctx context.Context, whole Split, chunks int) ([]Sp
 	if !key.Indexed {
 		return r.Job.splitByMinMax(ctx, r.db, whole, key.Expressions[0], key.Nullable, chunks)
 	}
+	if r.Job.LengthFunction != nil && t.Rows < int64(chunks)*r.MinRows {
+		if t.RowBytes, err = r.measureRows(ctx, whole, t); err != nil {
+			return nil, err
+		}
+	}
 	cut := r.chunkByIndex
 	if own, ok := r.db.(Chunker); ok {
 		cut = own.Chunks
 	}
-	found, err := cut(ctx, whole.Endpoint, table, key, t.Rows, chunks)
+	found, err := cut(ctx, whole.Endpoint, table, key, ChunkOptions{Chunks: chunks, MinRows: r.minRowsOf(t), Rows: t.Rows})
 	return splitsOfChunks(whole, found, key.Nullable), err
 }
 
-// incrementSplitFactor times MinRows is the least size of a part of an increment. A usual night stays one split, and one file.
+// incrementSplitFactor times minRowsOf is the least size of a part of an increment. A usual night stays one split, and one file.
 const incrementSplitFactor = 10
 
 // splitIncrement cuts many new rows by their increasing column. It counts no more of them than the slots can use.
-func (r *Reader) splitIncrement(ctx context.Context, whole Split, chunks int) ([]Split, error) {
-	j, increment, least := r.Job, whole.Increment, r.MinRows*incrementSplitFactor
+func (r *Reader) splitIncrement(ctx context.Context, whole Split, t Table, chunks int) ([]Split, error) {
+	j, increment, least := r.Job, whole.Increment, r.minRowsOf(t)*incrementSplitFactor
 	if slots(chunks) < 2 || increment.Until == "" {
 		return []Split{whole}, nil
 	}

@@ -199,6 +199,8 @@ CREATE FUNCTION styled(v time, style int) RETURNS text RETURN to_char(v, CASE st
 CREATE FUNCTION sql_variant_property(v text, text) RETURNS text
   RETURN CASE WHEN v ~ '^\d\d:\d\d:\d\d$' THEN 'time' WHEN starts_with(v, '\x') THEN 'varbinary' ELSE 'nvarchar' END;
 CREATE FUNCTION datalength(v text) RETURNS int RETURN CASE WHEN starts_with(v, '\x') THEN length(v) / 2 - 1 ELSE 2 * length(v) END;
+CREATE FUNCTION datalength(v bytea) RETURNS int RETURN length(v);
+CREATE FUNCTION datalength(v xml) RETURNS int RETURN datalength(v::text);
 CREATE FUNCTION styled(v timestamp, style int) RETURNS text
   RETURN to_char(v, CASE style WHEN 23 THEN 'YYYY-MM-DD' WHEN 121 THEN 'YYYY-MM-DD HH24:MI:SS.US0' END);
 

@@ -75,7 +75,7 @@ func (m *meter) total(t *testing.T) work {
 }
 
 // run lets a job succeed with two slots.
-func (m *meter) run(t *testing.T, o client.CopyOptions) {
+func (m *meter) run(t *testing.T, o client.CopyOptions) *client.Result {
 	t.Helper()
 	o.Slots = 2
 	built := dbrig.Must(m.client.BuildCopy(t.Context(), o))(t)
@@ -85,9 +85,11 @@ func (m *meter) run(t *testing.T, o client.CopyOptions) {
 	}
 	job := dbrig.Must(m.client.Load(file, client.LoadOptions{}))(t)
 	run := dbrig.Must(m.client.Start(t.Context(), job, client.StartOptions{Backend: client.Local}))(t)
-	if result := dbrig.Must(run.Wait(t.Context(), client.WaitOptions{}))(t); result.State != client.Succeeded {
+	result := dbrig.Must(run.Wait(t.Context(), client.WaitOptions{}))(t)
+	if result.State != client.Succeeded {
 		t.Fatalf("%s: %s", result.State, result.Cause)
 	}
+	return result
 }
 
 // check runs a job, and compares its work with the limits of that name.
