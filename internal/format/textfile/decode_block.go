@@ -36,7 +36,7 @@ const (
 	maxBlockPause = 4096
 )
 
-// lineBlock is lines that have the same number of fields, and no escapes or doubled quotes. They are decoded
+// lineBlock is lines that have the same number of fields, and no escapes. They are decoded
 // column by column. If any value needs a decision, the lines are read one by one instead.
 type lineBlock struct {
 	rowblock.Column
@@ -52,6 +52,8 @@ type lineBlock struct {
 	quotes     []int32 // empty if the block has none
 	perLine    int     // delimiters
 	hasMarker  bool    // a field may be the NULL marker
+	hasDoubled bool    // a quoted field may have a doubled quote
+	inValues   []int32 // the quotes in the values of one column
 	// singly rows are read one by one. pause grows with each failed try, so that a file without
 	// blocks costs little more.
 	singly, pause int
@@ -189,7 +191,8 @@ func (k *lineBlock) appendColumn(c PlainColumn, v *plugins.Vector) bool {
 		return true
 	}
 	k.findFields(c.Field)
-	if !c.IsText && k.dropQuotes() && k.hasMarker { // a quoted marker is no NULL
+	isQuoted := !c.IsText && k.dropQuotes()
+	if isQuoted && k.hasMarker { // a quoted marker is no NULL
 		return false
 	}
 	mayBeNull := k.hasMarker || k.format.Null == "" && c.IsText
@@ -204,10 +207,16 @@ func (k *lineBlock) appendColumn(c PlainColumn, v *plugins.Vector) bool {
 		k.findNulls(c.IsText)
 	}
 	if c.IsText {
-		k.dropQuotes()
-		return k.AppendTexts(v)
+		isQuoted = k.dropQuotes()
+		if !k.AppendTexts(v) {
+			return false
+		}
+	} else {
+		k.AppendBytes(v)
 	}
-	k.AppendBytes(v)
+	if isQuoted && k.hasDoubled {
+		k.undoubleQuotes(v)
+	}
 	return true
 }
 
