@@ -4,15 +4,17 @@ import (
 	"encoding/binary"
 	"math/bits"
 	"slices"
+	"time"
 )
 
 // parseColumn converts a column of texts if all of them have the canonical form of an integer, a
-// decimal or a datetime. That is the usual case in files, and needs no call for each value. It
+// decimal, a date, a datetime or an instant. That is the usual case in files, and needs no call for each value. It
 // returns false, and leaves v as it is, in any other case.
 func (c *Converter) parseColumn(v *Vector) bool {
 	if v.Kind != KindString || c.own || c.from.Bits != 0 || c.to.Bits != 0 {
 		return false
 	}
+	var parse func(dst []int64, v *Vector) bool
 	switch c.to.Kind {
 	case KindDecimal:
 		if unbounded(c.to) || !CanonicalDecimals(v, 0, c.to.Precision-c.to.Scale, c.to.Scale) {
@@ -20,7 +22,17 @@ func (c *Converter) parseColumn(v *Vector) bool {
 		}
 		v.Kind = KindDecimal
 		return true
-	case KindInt64, KindDatetime:
+	case KindInt64:
+		parse = parseInts
+	case KindDate:
+		parse = parseDates
+	case KindDatetime:
+		parse = parseDatetimes
+	case KindTimestamp:
+		if c.to.Rules != "" { // FlinkX and DataX have their own rules for an offset such as +08
+			return false
+		}
+		parse = parseInstants
 	default:
 		return false
 	}
@@ -28,7 +40,7 @@ func (c *Converter) parseColumn(v *Vector) bool {
 	dst.Reset(c.to.Kind)
 	ints := slices.Grow(dst.Ints, v.rows)[:v.rows]
 	dst.Ints = ints[:0]
-	if c.to.Kind == KindInt64 && !parseInts(ints, v) || c.to.Kind == KindDatetime && !parseDatetimes(ints, v) {
+	if !parse(ints, v) {
 		return false
 	}
 	dst.Ints, dst.Valid, dst.Nulls, dst.rows = ints, append(dst.Valid, v.Valid...), v.Nulls, v.rows
@@ -83,32 +95,102 @@ func parseInts(dst []int64, v *Vector) bool {
 	return true
 }
 
-// parseDatetimes reads 2006-01-02 15:04:05.
-func parseDatetimes(dst []int64, v *Vector) bool {
+// parseDates reads 2006-01-02.
+func parseDates(dst []int64, v *Vector) bool {
 	for i := range dst {
 		p := v.Bytes(i)
-		if len(p) != len("2006-01-02 15:04:05") {
-			if dst[i] = 0; v.IsNull(i) {
-				continue
-			}
+		days, ok := leadingDate(p)
+		if (!ok || len(p) > len(time.DateOnly)) && !v.IsNull(i) {
 			return false
 		}
-		date := binary.LittleEndian.Uint64(p) ^ 0x2d3030_2d30303030        // 0000-00-
-		middle := uint64(binary.LittleEndian.Uint32(p[8:]) ^ 0x30_203030)  // 00 0
-		clock := binary.LittleEndian.Uint64(p[11:]) ^ 0x3030_3a3030_3a3030 // 00:00:00
-		separators := date&0xff0000_ff00000000 | middle&0xff0000 | clock&0xff0000_ff0000
-		if separators|aboveNine(date)|aboveNine(middle)|aboveNine(clock) != 0 {
-			return false
-		}
-		date, middle, clock = date*10+date>>8, middle*10+middle>>8, clock*10+clock>>8 // pairs of digits
-		year, month, day := int(byte(date))*100+int(byte(date>>16)), int(byte(date>>40)), int(byte(middle))
-		hour, minute, second := int64(byte(clock)), int64(byte(clock>>24)), int64(byte(clock>>48))
-		if month < 1 || month > 12 || day < 1 || day > DaysIn(year, month) || hour > 23 || minute > 59 || second > 59 {
-			return false
-		}
-		dst[i] = DaysOf(year, month, day)*microsPerDay + (hour*3600+minute*60+second)*microsPerSecond
+		dst[i] = days
 	}
 	return true
+}
+
+// parseDatetimes reads 2006-01-02 15:04:05.999999.
+func parseDatetimes(dst []int64, v *Vector) bool {
+	for i := range dst {
+		wall, rest, ok := cutDatetime(v.Bytes(i))
+		if (!ok || len(rest) > 0) && !v.IsNull(i) {
+			return false
+		}
+		dst[i] = wall
+	}
+	return true
+}
+
+// parseInstants reads datetimes that end with their zone.
+func parseInstants(dst []int64, v *Vector) bool {
+	for i := range dst {
+		wall, zone, ok := cutDatetime(v.Bytes(i))
+		offset, isZoned := usualOffset(zone)
+		if (!ok || !isZoned) && !v.IsNull(i) {
+			return false
+		}
+		dst[i] = wall - offset
+	}
+	return true
+}
+
+// leadingDate reads the 2006-01-02 with which p begins.
+func leadingDate(p []byte) (days int64, ok bool) {
+	if len(p) < len(time.DateOnly) {
+		return 0, false
+	}
+	head := binary.LittleEndian.Uint64(p) ^ 0x2d3030_2d30303030 // 0000-00-
+	tail := uint64(binary.LittleEndian.Uint16(p[8:]) ^ 0x3030)
+	if head&0xff0000_ff00000000|aboveNine(head)|aboveNine(tail) != 0 {
+		return 0, false
+	}
+	head, tail = head*10+head>>8, tail*10+tail>>8 // pairs of digits
+	year, month, day := int(byte(head))*100+int(byte(head>>16)), int(byte(head>>40)), int(byte(tail))
+	if month < 1 || month > 12 || day < 1 || day > DaysIn(year, month) {
+		return 0, false
+	}
+	return DaysOf(year, month, day), true
+}
+
+// cutDatetime reads the date and time with which p begins, with at most six digits after the second.
+func cutDatetime(p []byte) (micros int64, rest []byte, ok bool) {
+	days, ok := leadingDate(p)
+	if !ok || len(p) < len(time.DateTime) || p[10] != ' ' && p[10] != 'T' {
+		return 0, nil, false
+	}
+	clock := binary.LittleEndian.Uint64(p[11:]) ^ 0x3030_3a3030_3a3030 // 00:00:00
+	pairs := clock*10 + clock>>8
+	hour, minute, second := int64(byte(pairs)), int64(byte(pairs>>24)), int64(byte(pairs>>48))
+	if clock&0xff0000_ff0000|aboveNine(clock) != 0 || hour > 23 || minute > 59 || second > 59 {
+		return 0, nil, false
+	}
+	micros = days*microsPerDay + (hour*3600+minute*60+second)*microsPerSecond
+	rest = p[len(time.DateTime):]
+	if len(rest) < len(".0") || rest[0] != '.' || rest[1]-'0' > 9 {
+		return micros, rest, true
+	}
+	rest = rest[1:]
+	for unit := uint32(microsPerSecond / 10); unit > 0 && len(rest) > 0 && rest[0]-'0' <= 9; unit /= 10 {
+		micros += int64(unit) * int64(rest[0]-'0')
+		rest = rest[1:]
+	}
+	return micros, rest, true
+}
+
+// usualOffset reads Z, +08 and -03:30.
+func usualOffset(zone []byte) (micros int64, ok bool) {
+	if len(zone) == 0 || zone[0] != '+' && zone[0] != '-' {
+		return 0, string(zone) == "Z"
+	}
+	hours, rest, err := digits(zone[1:], 2)
+	minutes := 0
+	if err == nil && len(rest) > 0 {
+		minutes, rest, err = pairAfter(':', rest)
+	}
+	micros = int64(hours*60+minutes) * 60 * microsPerSecond
+	if zone[0] == '-' {
+		micros = -micros
+	}
+	return micros, err == nil && len(rest) == 0 && hours <= 18 && minutes <= 59
 }
 
 // CanonicalDecimals reports whether the texts of v, from value first on, are NULL or canonical decimals

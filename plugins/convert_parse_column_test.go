@@ -13,7 +13,9 @@ func TestColumnsParseAsSingleValues(t *testing.T) {
 		texts []string
 	}{
 		{Column{Kind: KindInt64}, []string{"1234567890123456", "-9223372036854775808"}},
-		{Column{Kind: KindDatetime}, []string{"2024-02-29 23:59:59", "0000-10-01 00:00:00"}},
+		{Column{Kind: KindDatetime}, []string{"2024-02-29 23:59:59", "0000-10-01 00:00:00", "1969-12-31T23:59:59.123456"}},
+		{Column{Kind: KindDate}, []string{"2024-02-29", "0000-10-01"}},
+		{Column{Kind: KindTimestamp}, []string{"2024-02-29T23:59:59.123456Z", "0000-01-01 00:00:00+18", "9999-12-31 23:59:59.5-03:30"}},
 		{Column{Kind: KindDecimal, Precision: 5, Scale: 2}, []string{"-120.50", "-0.01"}},
 		{Column{Kind: KindDecimal, Precision: 3}, []string{"-120"}},
 	} {
@@ -30,6 +32,9 @@ func TestColumnsParseAsSingleValues(t *testing.T) {
 			v.AppendString(text)
 			want.Reset(c.to.Kind)
 			problem := converter.convert(converter, &want, &v, 2)
+			if problem == noForm && converter.respell != nil {
+				problem = converter.convertRespelled(&want, &v, 2, problem)
+			}
 			if !converter.parseColumn(&v) {
 				return false
 			}
@@ -46,6 +51,7 @@ func TestColumnsParseAsSingleValues(t *testing.T) {
 				takes(text[:i])
 				for b := range 256 {
 					takes(text[:i] + string([]byte{byte(b)}) + text[i+1:])
+					takes(text[:i+1] + string([]byte{byte(b)}) + text[i+1:])
 				}
 			}
 		}
