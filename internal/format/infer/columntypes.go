@@ -46,6 +46,8 @@ type column struct {
 	isNoBase64          bool
 	// isOnlyText says that no further word can change the result.
 	isOnlyText bool
+	// isOnlyNumbers says that the first HeadRows values or more were numbers, and that no other type but text is left.
+	isOnlyNumbers bool
 	// nullWord is a text such as N/A. It is not counted.
 	nullWord string
 	// lookalikes counts those of the first values that resemble a number or a date. hasCode is for 007.
@@ -97,8 +99,11 @@ func (t *Types) Add(place int, text []byte, origin Origin) {
 		c.nullWord = string(text)
 		return
 	}
+	if c.isOnlyNumbers && origin == Untyped && t.addPlainNumber(c, text) {
+		return
+	}
 	c.hasOtherCode = c.hasOtherCode || isOtherCode(text)
-	if c.isOnlyText && len(text) > 0 && text[0] > '9' && origin != Nested {
+	if c.isOnlyText && len(text) > 0 && origin != Nested && (text[0] > '9' || t.given.Currency == "" && formOf(text) == noNumber) {
 		c.count++
 		return
 	}
@@ -110,8 +115,21 @@ func (t *Types) Add(place int, text []byte, origin Origin) {
 	t.addAndCountBad(c, text, origin)
 	t.addSecond(c, text, origin)
 	if c.count%HeadRows == 0 {
-		c.isOnlyText = c.isNoBool && c.isNoHex && c.isNoBase64 && c.times.isNoTimeOfDay && !c.hasNumbersOrDates() && c.second.isOut && c.bad.others == nil
+		hasNoOtherType := c.isNoBool && c.isNoHex && c.isNoBase64 && c.times.isNoTimeOfDay && c.second.isOut
+		c.isOnlyText = hasNoOtherType && !c.hasNumbersOrDates() && c.bad.others == nil
+		c.isOnlyNumbers = hasNoOtherType && !c.isDate() && c.bad.count == 0 && t.given.Currency == ""
 	}
+}
+
+// addPlainNumber is the fast path of Add for a column of numbers. It takes a value such as -12.50, unless that may be a bad one.
+func (t *Types) addPlainNumber(c *column, text []byte) bool {
+	form := formOf(text)
+	if form != plainInteger && form != plainFraction || len(text) > maxNumberBytes || isCode(text) || c.bad.count > 0 || !c.fits('.') {
+		return false
+	}
+	c.count++
+	t.addNumber(c, text, Untyped, form)
+	return true
 }
 
 // add gets a value that is not NULL.
@@ -158,6 +176,7 @@ func (t *Types) addNumber(c *column, text []byte, origin Origin, form numberForm
 	if form != otherForm {
 		plain = measureOf(text)
 	}
+	isClear := form == plainFraction && plain.scale != len("000")
 	for i := range notations {
 		n, notation := &c.numbers[i], &notations[i]
 		if n.isOut = n.isOut || isText; n.isOut {
@@ -178,7 +197,13 @@ func (t *Types) addNumber(c *column, text []byte, origin Origin, form numberForm
 	}
 	if c.fits('.') || c.fits(',') {
 		c.codes.add(text, origin)
-		c.countMarks(text)
+		switch {
+		case form == plainInteger:
+		case isClear:
+			c.clearNumbers++
+		default:
+			c.countMarks(text)
+		}
 	}
 }
 

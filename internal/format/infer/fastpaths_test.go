@@ -54,6 +54,40 @@ func compareNumberForms(t *testing.T, texts string, origin uint8) {
 	}
 }
 
+// Add takes shortcuts after HeadRows values. The second column never gets them.
+func TestShortcutsAfterTheHeadChangeNothing(t *testing.T) {
+	values := []string{"1", "-12", "+12", "+1.50", "007", "1.234", "1.50", "12,5", "1,234", "1e5", "2 Main Street", "2024-01-02", "1-2", "N/A",
+		"12345678901234567890", "0.12345678901234567890", strings.Repeat("1", maxNumberBytes+1)}
+	random := rand.New(rand.NewPCG(1, 2))
+	for _, pattern := range []string{"%d", "%d.50", "%d,5", "%d Main Street"} {
+		for range 100 {
+			types := NewTypes(textfile.Spelling{})
+			want, got := types.column(1), types.column(0)
+			var later []string
+			for row := range HeadRows + 4 {
+				text := fmt.Sprintf(pattern, row)
+				if row >= HeadRows {
+					text = values[random.IntN(len(values))]
+					later = append(later, text)
+				}
+				types.Add(0, []byte(text), Untyped)
+				types.Add(1, []byte(text), Untyped)
+				want.isOnlyNumbers, want.isOnlyText = false, false
+			}
+			if !got.isOnlyNumbers && !got.isOnlyText {
+				t.Fatalf("%s gets no shortcut", pattern)
+			}
+			got.isOnlyNumbers, got.isOnlyText = false, false
+			if got.bad.others != nil {
+				got.bad.others.isOnlyNumbers = false
+			}
+			if !reflect.DeepEqual(got, want) {
+				t.Fatalf("%q after %s:\n got %+v\nwant %+v", later, pattern, got, want)
+			}
+		}
+	}
+}
+
 func TestBufferAddsAllValuesInOrder(t *testing.T) {
 	direct, buffered := NewTypes(textfile.Spelling{}), NewTypes(textfile.Spelling{})
 	patterns := []string{"%d", "%d.50", "a text that fills the buffer sooner, number %d"}

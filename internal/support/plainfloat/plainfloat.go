@@ -18,6 +18,31 @@ var powersOfTen = func() (powers [maxDigits + 1]uint64) {
 	return powers
 }()
 
+// reciprocals has (2^128-1)/d - 2^64 for each power of ten d, shifted so that its highest bit is set.
+var reciprocals = func() (list [maxDigits + 1]uint64) {
+	for i, power := range powersOfTen {
+		divisor := power << bits.LeadingZeros64(power)
+		list[i], _ = bits.Div64(^divisor, math.MaxUint64, divisor)
+	}
+	return list
+}()
+
+// divide is bits.Div64 for a divisor with a known reciprocal, by the method of Möller and Granlund. The instruction for that
+// division is slow on older processors.
+func divide(high, low, divisor, reciprocal uint64) (quotient, remainder uint64) {
+	quotient, fraction := bits.Mul64(reciprocal, high)
+	fraction, carry := bits.Add64(fraction, low, 0)
+	quotient += high + carry + 1
+	remainder = low - quotient*divisor
+	_, isTooLarge := bits.Sub64(fraction, remainder, 0) // a branch would be mispredicted
+	quotient -= isTooLarge
+	remainder += divisor & -isTooLarge
+	if remainder >= divisor {
+		return quotient + 1, remainder - divisor
+	}
+	return quotient, remainder
+}
+
 // Number is digits/10^scale.
 type Number struct {
 	digits     uint64
@@ -49,13 +74,12 @@ func Parse(text []byte) (n Number, ok bool) {
 func (n Number) nearest() (mantissa uint64, exponent int) {
 	up, down := bits.LeadingZeros64(n.digits), bits.LeadingZeros64(powersOfTen[n.scale])
 	dividend, divisor := n.digits<<up, powersOfTen[n.scale]<<down
-	quotient, remainder := bits.Div64(dividend>>1, dividend<<63, divisor) // it has 63 or 64 bits
+	quotient, remainder := divide(dividend>>1, dividend<<63, divisor, reciprocals[n.scale]) // it has 63 or 64 bits
 	extra := bits.Len64(quotient) - 53
 	mantissa = quotient >> extra
 	rest, half := quotient&(1<<extra-1), uint64(1)<<(extra-1)
-	if rest > half || rest == half && (remainder != 0 || mantissa&1 == 1) {
-		mantissa++
-	}
+	tieGoesUp := min(remainder, 1) | mantissa&1
+	mantissa += (rest + half - 1 + tieGoesUp) >> extra
 	return mantissa, extra - 63 - up + down
 }
 
