@@ -92,7 +92,9 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 	case r.Table != "":
 		statement = fmt.Sprintf(template, "oid = "+regclass(sqlconn.Table{Schema: r.Schema, Name: r.Table}), "false")
 	case r.Schema == "":
-		statement = fmt.Sprintf(template, "relnamespace IN ("+userSchemas+") AND pg_table_is_visible(oid)", "pronamespace IN ("+userSchemas+") AND pg_function_is_visible(oid)")
+		// Without CASE the server would search the path for each of its own 3,000 functions.
+		routines := "CASE WHEN pronamespace IN (" + userSchemas + ") THEN pg_function_is_visible(oid) END"
+		statement = fmt.Sprintf(template, "relnamespace IN ("+userSchemas+") AND pg_table_is_visible(oid)", routines)
 	default:
 		schema := "(SELECT oid FROM pg_namespace WHERE nspname = " + sqltext.QuoteText(r.Schema) + ")"
 		statement = fmt.Sprintf(template, "relnamespace = "+schema, "pronamespace = "+schema)
