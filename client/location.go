@@ -171,10 +171,7 @@ func (l *location) leaveToConnection() {
 
 // settings describes the settings of the location's plugin.
 func (l *location) settings() []plugins.Setting {
-	if l.side == "writer" {
-		return jsonconfig.DescribePlugin(l.plugin).Writer
-	}
-	return jsonconfig.DescribePlugin(l.plugin).Reader
+	return jsonconfig.Flatten(jsonconfig.DescribeSide(l.plugin, l.side), "")
 }
 
 // has reports whether the plugin has a setting with this very name.
