@@ -31,11 +31,16 @@ if "postgres" in sys.argv[1]:
 duckdb.sql(sys.argv[1])
 `
 
-// peers has a PostgreSQL server with the databases shop, ledger and copy, and the table wide of shop as a CSV file.
+// wideWithJSON is the table wide with a time zone, a UUID and JSON. As CSV, each of its rows has doubled quotes.
+const wideWithJSON = `SELECT id, customer_id, product_id, quantity, status, is_paid, price, total, discount, latitude, longitude, ordered_on, ` +
+	`created_at, updated_at::timestamptz, country, city, email, token::uuid, address, ` +
+	`json_build_object('customer', customer_id, 'tags', ARRAY[status, country], 'note', left(remark, 37)) AS details FROM wide`
+
+// peers has a PostgreSQL server with the databases shop, ledger and copy, and the table wide of shop as two CSV files.
 type peers struct {
 	*place
-	server       *cluster.Postgres
-	file, python string
+	server                     *cluster.Postgres
+	file, fileWithJSON, python string
 }
 
 // peerCases compare weft with DuckDB and with the tools of PostgreSQL. Each gets two threads.
@@ -61,6 +66,8 @@ func peerCases(ctx context.Context, p *place) ([]testCase, error) {
 		s.weftCase("database", "a database with its indexes", both, "pgdump", "copy", s.url("shop"), s.url("copy"), "--with=indexes"),
 		s.duckDB("duckpg", "PostgreSQL to Parquet", fmt.Sprintf("COPY (FROM postgres_scan('%s', 'public', 'wide')) TO '%s' (FORMAT parquet)", s.server.URL("shop"), p.out("duckpg"))),
 		s.weftCase("pgparquet", "PostgreSQL to Parquet", wide, "duckpg", "copy", s.url("shop/wide"), p.out("pgparquet")+"/wide.parquet"),
+		s.duckDB("duckjson", "CSV with JSON to Parquet", fmt.Sprintf("COPY (FROM read_csv('%s')) TO '%s' (FORMAT parquet)", s.fileWithJSON, p.out("duckjson"))),
+		s.weftCase("jsonparquet", "CSV with JSON to Parquet", wide, "duckjson", "copy", s.fileWithJSON, p.out("jsonparquet")+"/wide.parquet"),
 	}
 	cases[3].before, cases[5].before = emptyTable, emptyCopy
 	return append(cases, s.syncCases()...), nil
@@ -79,7 +86,7 @@ func (s *peers) syncCases() []testCase {
 }
 
 func (p *place) startPeers(ctx context.Context) (_ *peers, err error) {
-	s := &peers{place: p, file: filepath.Join(p.dir, "wide.csv")}
+	s := &peers{place: p, file: filepath.Join(p.dir, "wide.csv"), fileWithJSON: filepath.Join(p.dir, "json.csv")}
 	if s.python, err = cluster.Python(ctx, "test/bench/duckdb.txt"); err != nil {
 		return nil, err
 	}
@@ -100,6 +107,7 @@ func (p *place) startPeers(ctx context.Context) (_ *peers, err error) {
 		accounts("shop", p.scaled(accountRows)),
 		accounts("ledger", p.scaled(syncRows)),
 		s.psql("shop", "-v", fmt.Sprint("rows=", p.scaled(wideRows)), "-f", script, "-c", "VACUUM ANALYZE", "-c", `\copy wide TO '`+s.file+"' CSV HEADER"),
+		s.psql("shop", "-c", `\copy (`+wideWithJSON+") TO '"+s.fileWithJSON+"' CSV HEADER"),
 		s.psql("ledger", "-v", "rows=0", "-f", script, "-c", "CREATE TABLE loaded (LIKE wide)"),
 	} {
 		if _, err := (command{Args: args}).run(ctx); err != nil {
