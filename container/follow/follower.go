@@ -46,7 +46,7 @@ type Follower struct {
 	cursors []*cursor
 	closers []func()
 
-	// log serves the read, and control all queries beside it.
+	// log serves the read, and control all queries beside it. A stream with an end opens control at its first look-up.
 	log, control cdc.Log
 	batcher      *changelog.Batcher
 	applier      changelog.Applier
@@ -177,12 +177,13 @@ func (f *Follower) listTables() {
 
 // inspectSource opens the log, and looks at the tables again. One that has changed since the master has looked must leave.
 func (f *Follower) inspectSource(ctx context.Context) error {
-	for _, log := range []*cdc.Log{&f.log, &f.control} {
-		opened, release, err := f.openLog(ctx)
-		if err != nil {
+	if err := f.openOnce(ctx, &f.log); err != nil {
+		return err
+	}
+	if f.o.Task.IsEndless {
+		if err := f.openOnce(ctx, &f.control); err != nil {
 			return err
 		}
-		*log, f.closers = opened, append(f.closers, release)
 	}
 	states, err := f.inspect(ctx, f.log)
 	for i, state := range states {
@@ -202,6 +203,20 @@ func (f *Follower) inspect(ctx context.Context, log cdc.Log) ([]cdc.TableState, 
 		sources = append(sources, t.Shards)
 	}
 	return changelog.InspectShards(ctx, log, sources)
+}
+
+// openOnce opens a log for the rest of the attempt, unless it is open.
+func (f *Follower) openOnce(ctx context.Context, log *cdc.Log) error {
+	if *log != nil {
+		return nil
+	}
+	opened, release, err := f.openLog(ctx)
+	if err != nil {
+		return err
+	}
+	*log = opened
+	f.closers = append(f.closers, release)
+	return nil
 }
 
 // openLog also returns the function that closes the log and its reader.

@@ -146,6 +146,9 @@ func (f *Follower) decode(ctx context.Context, s *shard, changes []cdc.Change, i
 // lookUpHook returns the function that precedes each look-up of changed rows in the source.
 func (f *Follower) lookUpHook(s *shard, changes []cdc.Change) func(context.Context) error {
 	return func(ctx context.Context) error {
+		if err := f.openOnce(ctx, &f.control); err != nil {
+			return err
+		}
 		f.open.hasLookedUp = true
 		if s.hasLookedUp {
 			return nil

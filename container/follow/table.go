@@ -53,8 +53,9 @@ func (t *table) keyColumns() (columns []plugins.Column) {
 	return columns
 }
 
-// planners is the number of tables that are planned at the same time.
-const planners = 4
+// plannersFor returns how many of some tables are planned at the same time. Each planner logs in at both servers, and a new
+// session must load its caches. That costs more than the plan of a table.
+func plannersFor(tables int) int { return min(1+tables/4, 4) }
 
 // prepare opens those of some tables that are not open yet.
 func (f *Follower) prepare(ctx context.Context, tables []*table) error {
@@ -63,7 +64,7 @@ func (f *Follower) prepare(ctx context.Context, tables []*table) error {
 		return nil
 	}
 	failures := make([]error, len(tables))
-	err := parallel.Each(ctx, planners, tables, func(ctx context.Context, i int, t *table) error {
+	err := parallel.Each(ctx, plannersFor(len(tables)), tables, func(ctx context.Context, i int, t *table) error {
 		failures[i] = f.plan(ctx, t)
 		return nil
 	})

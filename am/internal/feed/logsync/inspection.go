@@ -83,12 +83,13 @@ func (s *Sync) inspect(ctx context.Context, log cdc.Log, kind decide.StreamKind)
 	return in, in.ConfirmPartitions(ctx, log, in.starts)
 }
 
-// positionReaders is the number of tables whose positions are read at the same time.
-const positionReaders = 4
+// positionReadersFor returns for how many of some tables the positions are read at the same time. Each reader needs a login,
+// which costs as much as several positions.
+func positionReadersFor(tables int) int { return min(1+tables/8, 4) }
 
 // readPositions asks the target for the positions of some tables, and puts them at their indexes into stored.
 func (s *Sync) readPositions(ctx context.Context, indexes []int, stored []tablesync.Position) error {
-	return parallel.Each(ctx, positionReaders, indexes, func(ctx context.Context, _, i int) error {
+	return parallel.Each(ctx, positionReadersFor(len(indexes)), indexes, func(ctx context.Context, _, i int) error {
 		err := s.withTarget(s.tables[i], func(target tablesync.Target) (err error) {
 			stored[i], err = target.Position(ctx)
 			return err
