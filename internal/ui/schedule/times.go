@@ -131,8 +131,45 @@ func (t Times) String() string {
 	return strings.Join([]string{t.minute.text, t.hour.text, t.day.text, t.month.text, weekday}, " ")
 }
 
-// Next returns the first time after now, in its zone; zero if there is none.
+// Next returns the first time after now, in its zone; zero if there is none. When summer time begins or ends, a time with a
+// fixed hour still comes once, and * stands for each hour that really passes. Debian's cron has the same rule.
 func (t Times) Next(now time.Time) time.Time {
+	if t.hour.isAny() {
+		return t.nextInAnyHour(now)
+	}
+	return t.nextOnTheClock(now)
+}
+
+// nextInAnyHour goes through the minutes that really pass, because the clock may show an hour twice.
+func (t Times) nextInAnyHour(now time.Time) time.Time {
+	for at := now.Truncate(time.Minute).Add(time.Minute); t.hasDate(at); at = at.Add(time.Minute) {
+		if t.minute.has(at.Minute()) {
+			return at
+		}
+	}
+	return t.nextOnTheClock(now)
+}
+
+// IsOncePerDay reports whether no day has two of the times.
+func (t Times) IsOncePerDay() bool { return len(t.minute.values) == 1 && len(t.hour.values) == 1 }
+
+// onTheClock returns when the clock shows a time on a day. For a time that it skips, it returns the end of that gap.
+func onTheClock(date time.Time, hour, minute int, zone *time.Location) time.Time {
+	at := time.Date(date.Year(), date.Month(), date.Day(), hour, minute, 0, 0, zone)
+	if at.Hour() == hour && at.Minute() == minute {
+		return at
+	}
+	gap, next := at.ZoneBounds()
+	if !next.IsZero() && next.Sub(at) < at.Sub(gap) {
+		gap = next
+	}
+	if gap.Day() != date.Day() { // the day has lost its last hour
+		return gap.Add(-time.Minute)
+	}
+	return gap
+}
+
+func (t Times) nextOnTheClock(now time.Time) time.Time {
 	const longestGap = 8 * 366 // days between two leap days
 	for n := range longestGap {
 		date := time.Date(now.Year(), now.Month(), now.Day()+n, 0, 0, 0, 0, time.UTC)
@@ -141,7 +178,7 @@ func (t Times) Next(now time.Time) time.Time {
 		}
 		for _, hour := range t.hour.values {
 			for _, minute := range t.minute.values {
-				if at := time.Date(date.Year(), date.Month(), date.Day(), hour, minute, 0, 0, now.Location()); at.After(now) {
+				if at := onTheClock(date, hour, minute, now.Location()); at.After(now) {
 					return at
 				}
 			}

@@ -1,0 +1,174 @@
+package scheduler
+
+import (
+	"slices"
+	"time"
+)
+
+// Job is the stored state of one job file.
+type Job struct {
+	File string `json:"file"`
+	// Schedule is nil if only people start the job.
+	Schedule *Schedule `json:"schedule,omitempty"`
+	// Next is the first planned time that has no run yet.
+	Next time.Time `json:"next,omitzero"`
+	// PausedBy names who has paused the schedule; "" while it is active.
+	PausedBy string `json:"paused_by,omitempty"`
+	Facts
+	// Runs are in the order in which they were added.
+	Runs []*Run `json:"runs"`
+}
+
+// Facts are what the scheduler must know of the text of a job.
+type Facts struct {
+	// IgnoresDate says that the job is the same at each planned time. Its newest run then does the work of the earlier ones.
+	IgnoresDate bool `json:"ignores_date,omitempty"`
+	// Connections name the servers of its source and its target, each once.
+	Connections []string `json:"connections,omitempty"`
+}
+
+// State is how far a run has come.
+type State string
+
+// The states. The last four are final.
+const (
+	Waiting   State = "waiting"
+	Starting  State = "starting"
+	Running   State = "running"
+	Succeeded State = "succeeded"
+	Failed    State = "failed"
+	Killed    State = "killed"
+	// Skipped says that a later run does its work, that a person has cancelled it, or that its day has rows.
+	Skipped State = "skipped"
+)
+
+// IsActive reports whether the run may have a process.
+func (s State) IsActive() bool { return s == Starting || s == Running }
+
+// IsFinal reports whether only a person starts the run again.
+func (s State) IsFinal() bool { return s != Waiting && !s.IsActive() }
+
+// Kind says why there is a run.
+type Kind string
+
+// The kinds.
+const (
+	Scheduled Kind = "scheduled"
+	BackFill  Kind = "back-fill"
+	// Manual is a run that a person or a program has started through the server.
+	Manual Kind = "manual"
+	// Follower is a manual run that repeats itself until somebody kills it.
+	Follower Kind = "follower"
+)
+
+// IsPlanned reports whether the server loads the job file for each try. It resumes the other runs from their folders.
+func (k Kind) IsPlanned() bool { return k == Scheduled || k == BackFill }
+
+// Run is one run with all its tries.
+type Run struct {
+	ID    string `json:"run_id"`
+	Kind  Kind   `json:"kind"`
+	State State  `json:"state"`
+	// Planned is the logical date, in the zone of the schedule. A manual run has the time of its start.
+	Planned time.Time `json:"planned"`
+	// By names who has asked for the run; "" for the schedule.
+	By        string `json:"by,omitempty"`
+	OnCluster bool   `json:"on_cluster,omitempty"`
+	// NeedsEmpty says that the run must not begin if its target has rows. Again, if set, repeats a run that has succeeded.
+	NeedsEmpty bool   `json:"needs_empty,omitempty"`
+	Again      string `json:"again,omitempty"`
+
+	// Due is the earliest time of the next start.
+	Due time.Time `json:"due,omitzero"`
+	// Changed is when the state was set.
+	Changed time.Time `json:"changed"`
+	// Failures counts the tries that have failed, and Deaths those that have lost their process.
+	Failures int `json:"failures,omitempty"`
+	Deaths   int `json:"deaths,omitempty"`
+	// HasBegun says that the run has a folder. Boot identifies the boot of the server's machine at its last start.
+	HasBegun bool   `json:"begun,omitempty"`
+	Boot     string `json:"boot,omitempty"`
+	// IsLate says that the run has waited too long for its start.
+	IsLate bool `json:"late,omitempty"`
+	// IsStopped says that a person has asked for its end, so it gets no further try.
+	IsStopped bool `json:"stopped,omitempty"`
+	// Code and Cause describe the last failure. Cause may have values of rows.
+	Code  string `json:"code,omitempty"`
+	Cause string `json:"cause,omitempty"`
+	// Unsent is the notice that is due.
+	Unsent Notice `json:"unsent,omitempty"`
+
+	isBusy bool      // the caller has not answered an action yet
+	looked time.Time // when the caller has last answered
+}
+
+// Notice is a failure that the run cannot report by itself.
+type Notice string
+
+// The notices.
+const (
+	HasDied    Notice = "died"
+	NotStarted Notice = "not-started"
+)
+
+func (j *Job) find(id string) *Run {
+	for _, r := range j.Runs {
+		if r.ID == id {
+			return r
+		}
+	}
+	return nil
+}
+
+func (j *Job) count(state State) (n int) {
+	for _, r := range j.Runs {
+		if r.State == state {
+			n++
+		}
+	}
+	return n
+}
+
+// IsOwed reports whether the rows of a planned time are missing, and no later run brings them.
+func (j *Job) IsOwed(r *Run) bool {
+	return r.Kind.IsPlanned() && !j.IgnoresDate && (r.State == Failed || r.State == Killed)
+}
+
+// A job keeps its newest runs, one of each state for each recent day, and those whose rows are missing.
+const (
+	keptRuns = 30
+	keptDays = 40
+	keptOwed = 400
+)
+
+func (j *Job) forgetOldRuns(now time.Time) {
+	var kept []*Run
+	ended, owed := 0, 0
+	hasDay := map[string]bool{}
+	for _, r := range slices.Backward(j.Runs) {
+		day := dayOf(r.Planned) + string(r.State)
+		switch {
+		case !r.State.IsFinal() || r.isBusy || r.Unsent != "":
+		case ended < keptRuns:
+			ended++
+		case j.IsOwed(r) && owed < keptOwed:
+			owed++
+		case hasDay[day] || now.Sub(r.Planned) > keptDays*24*time.Hour:
+			continue
+		}
+		hasDay[day] = true
+		kept = append(kept, r)
+	}
+	slices.Reverse(kept)
+	j.Runs = kept
+}
+
+// clone shares only the schedule and the facts, which are replaced and never changed.
+func (j *Job) clone() *Job {
+	copied := *j
+	copied.Runs = make([]*Run, len(j.Runs))
+	for i, r := range j.Runs {
+		copied.Runs[i] = new(*r)
+	}
+	return &copied
+}

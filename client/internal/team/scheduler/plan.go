@@ -1,0 +1,150 @@
+package scheduler
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+)
+
+// maxWaiting limits the waiting runs of a job. Later times of its schedule are planned when there is room.
+const maxWaiting = 400
+
+// SetFacts notes what the text of a job says now.
+func (m *Machine) SetFacts(file string, f Facts) {
+	if j := m.jobs[file]; j == nil || j.IgnoresDate != f.IgnoresDate || !slices.Equal(j.Connections, f.Connections) {
+		m.change(file).Facts = f
+	}
+}
+
+// SetSchedule gives a job its schedule, unless it has that one. nil removes it, and cancels its waiting runs.
+func (m *Machine) SetSchedule(now time.Time, file string, s *Schedule) error {
+	var old *Schedule
+	if j := m.jobs[file]; j != nil {
+		old = j.Schedule
+	}
+	if old == nil && s == nil || old != nil && s != nil && old.Since.Equal(s.Since) {
+		return nil
+	}
+	if s == nil {
+		m.Cancel(now, file)
+		j := m.change(file)
+		j.Schedule = nil
+		j.Next = time.Time{}
+		j.PausedBy = ""
+		return nil
+	}
+	if err := s.Parse(); err != nil {
+		return fmt.Errorf("the schedule of %s: %w", file, err)
+	}
+	j := m.change(file)
+	m.plan(j, s.Since) // the old schedule holds until then
+	next := s.Next(s.Since)
+	if old != nil && old.times.IsOncePerDay() && s.times.IsOncePerDay() { // today's run may be owed, although its new time has passed
+		next = slices.MinFunc([]time.Time{next, s.firstOn(j.Next)}, time.Time.Compare)
+	} else if old != nil && j.Next.Before(s.Since) { // there was no room for all earlier times
+		next = s.Next(j.Next.Add(-time.Second))
+	}
+	j.Schedule = s
+	j.Next = next
+	return nil
+}
+
+// plan adds a run for each planned time up to now.
+func (m *Machine) plan(j *Job, now time.Time) {
+	s := j.Schedule
+	for s != nil && !j.Next.After(now) && j.count(Waiting) < maxWaiting {
+		m.change(j.File)
+		planned := j.Next
+		j.Next = s.Next(planned)
+		id := s.runID(j.File, planned)
+		if j.IgnoresDate && !j.Next.After(now) || j.find(id) != nil {
+			continue
+		}
+		r := &Run{ID: id, Kind: Scheduled, State: Waiting, Planned: planned, OnCluster: s.Submit, Due: now, Changed: now}
+		if j.IgnoresDate {
+			m.takePlaceOfWaiting(j, r, now)
+		}
+		j.Runs = append(j.Runs, r)
+	}
+}
+
+// takePlaceOfWaiting skips the runs whose work a new one does. A run that has begun must be completed first.
+func (m *Machine) takePlaceOfWaiting(j *Job, next *Run, now time.Time) {
+	for _, old := range j.Runs {
+		if old.Kind != Scheduled || old.State != Waiting || old.HasBegun {
+			continue
+		}
+		if old.Failures > 0 {
+			m.setState(j, old, Failed, now)
+			continue
+		}
+		next.Due = old.Due // so a job behind a hanging run still becomes late
+		next.IsLate = old.IsLate
+		m.setState(j, old, Skipped, now)
+	}
+}
+
+// Days asks for a back-fill.
+type Days struct {
+	// First and Last are calendar days of planned times, in the zone of the schedule.
+	First, Last time.Time
+	By          string
+	// Replaces also loads the days that have rows.
+	Replaces bool
+}
+
+// BackFill adds a run for each planned time in some days. It returns how many it has added.
+func (m *Machine) BackFill(now time.Time, file string, days Days) (int, error) {
+	j := m.jobs[file]
+	if j == nil || j.Schedule == nil {
+		return 0, errors.New("the job has no schedule on this server")
+	}
+	if j.IgnoresDate {
+		return 0, errors.New("the job has no ${today}, ${yesterday} or ${now}, so each day would get the same rows")
+	}
+	m.plan(j, now) // the times of a pause belong to the schedule
+	s := j.Schedule
+	var added []*Run
+	times := 0
+	for planned := s.firstOn(days.First); dayOf(planned) <= dayOf(days.Last) && !planned.After(now); planned = s.Next(planned) {
+		times++
+		if times+j.count(Waiting) > maxWaiting {
+			return 0, fmt.Errorf("at most %d runs of a job can wait", maxWaiting)
+		}
+		if r := j.backFillOf(planned, days, now); r != nil {
+			added = append(added, r)
+		}
+	}
+	if times == 0 {
+		return 0, errors.New("these days have no planned time in the past")
+	}
+	m.change(file)
+	for _, r := range added {
+		j.Runs = append(slices.DeleteFunc(j.Runs, func(old *Run) bool { return old.ID == r.ID }), r)
+	}
+	return len(added), nil
+}
+
+// backFillOf returns nil if a planned time needs no further run. Somebody else may have loaded a time that the server has
+// never planned, so its run needs an empty target.
+func (j *Job) backFillOf(planned time.Time, days Days, now time.Time) *Run {
+	r := &Run{ID: j.Schedule.runID(j.File, planned), Kind: BackFill, State: Waiting, Planned: planned, By: days.By,
+		OnCluster: j.Schedule.Submit, NeedsEmpty: true, Due: now, Changed: now}
+	if old := j.find(r.ID); old != nil {
+		if !old.State.IsFinal() || old.State == Succeeded && !days.Replaces {
+			return nil
+		}
+		r.NeedsEmpty = old.NeedsEmpty || old.Again != ""
+		if old.HasBegun {
+			r.HasBegun = true
+			r.Planned = old.Planned
+			r.OnCluster = old.OnCluster
+		}
+	}
+	if days.Replaces {
+		r.NeedsEmpty = false
+		r.Again = now.UTC().Format(time.RFC3339Nano)
+	}
+	return r
+}

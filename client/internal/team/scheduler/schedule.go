@@ -1,0 +1,79 @@
+package scheduler
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/ui/schedule"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Schedule says when and how a job file runs.
+type Schedule struct {
+	// At has the five fields of a crontab line. Zone is their time zone, such as Asia/Shanghai.
+	At   string `json:"at"`
+	Zone string `json:"zone"`
+	// Since is when it was installed.
+	Since time.Time `json:"since"`
+	// Submit runs the job on the cluster.
+	Submit  bool              `json:"submit,omitempty"`
+	Params  map[string]string `json:"params,omitempty"`
+	Dialect plugins.Dialect   `json:"dialect,omitempty"`
+	Strict  bool              `json:"strict,omitempty"`
+
+	times schedule.Times
+	zone  *time.Location
+}
+
+// Parse checks At and Zone. It must precede the other methods.
+func (s *Schedule) Parse() (err error) {
+	if s.times, err = schedule.ParseTimes(s.At); err != nil {
+		return fmt.Errorf("the time %q: %w", s.At, err)
+	}
+	if s.Zone == "" || s.Zone == "Local" { // it would change with the machine
+		return errors.New("the schedule has no time zone")
+	}
+	s.zone, err = time.LoadLocation(s.Zone)
+	return err
+}
+
+// In returns a time in the zone of the schedule.
+func (s *Schedule) In(t time.Time) time.Time { return t.In(s.zone) }
+
+// Next returns the first planned time after t.
+func (s *Schedule) Next(t time.Time) time.Time { return s.times.Next(s.In(t)) }
+
+// firstOn returns the first planned time on the calendar day of date, or after it.
+func (s *Schedule) firstOn(date time.Time) time.Time {
+	noonBefore := time.Date(date.Year(), date.Month(), date.Day()-1, 12, 0, 0, 0, s.zone) // a day may lack its midnight
+	next := s.Next(noonBefore)
+	for dayOf(next) < dayOf(date) {
+		next = s.Next(next)
+	}
+	return next
+}
+
+func dayOf(t time.Time) string { return t.Format("20060102") }
+
+// runID has only the day if the job runs once a day. So a new time of day does not load that day again.
+func (s *Schedule) runID(file string, planned time.Time) string {
+	const longestName, digestBytes = 40, 4
+	name := job.ID(file)
+	if len(name) > longestName {
+		sum := sha256.Sum256([]byte(file))
+		name = fmt.Sprintf("%s-%x", name[:longestName-1-2*digestBytes], sum[:digestBytes])
+	}
+	if s.times.IsOncePerDay() {
+		return name + "-at-" + dayOf(planned)
+	}
+	return name + "-at-" + planned.UTC().Format("20060102t1504z")
+}
+
+var plannedID = lazyregexp.New(`-at-\d{8}(t\d{4}z)?$`)
+
+// IsPlannedID reports whether a run id has the form that a schedule gives it.
+func IsPlannedID(id string) bool { return plannedID().MatchString(id) }

@@ -1,0 +1,26 @@
+package team
+
+import "github.com/weft-hadoop/weft/client/internal/team/scheduler"
+
+const schedulesName = "schedules.json"
+
+// Schedules returns the schedule of each job file that has one.
+func (f Folder) Schedules() (map[string]*scheduler.Schedule, error) {
+	return Read[map[string]*scheduler.Schedule](f.Path(schedulesName))
+}
+
+// SetSchedule stores the schedule of a job file, or removes it if s is nil. It reports whether the file had one.
+func (f Folder) SetSchedule(file string, s *scheduler.Schedule) (hadOne bool, _ error) {
+	err := Update(f.Path(schedulesName), func(all *map[string]*scheduler.Schedule) error {
+		if *all == nil {
+			*all = map[string]*scheduler.Schedule{}
+		}
+		_, hadOne = (*all)[file]
+		delete(*all, file)
+		if s != nil {
+			(*all)[file] = s
+		}
+		return nil
+	})
+	return hadOne, err
+}
