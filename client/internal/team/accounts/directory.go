@@ -1,0 +1,121 @@
+package accounts
+
+import (
+	"crypto/tls"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/go-ldap/ldap/v3"
+)
+
+// Directory is an LDAP server whose groups give the roles. Each connection has TLS.
+type Directory struct {
+	directorySettings
+	tls *tls.Config
+}
+
+const directoryTimeout = 10 * time.Second
+
+// Check logs in as the server does, and looks for the users and each group.
+func (d *Directory) Check() error {
+	return d.with(func(conn *ldap.Conn) error {
+		for _, dn := range slices.Concat([]string{d.UserBase}, d.Groups[Viewer], d.Groups[Operator], d.Groups[Editor]) {
+			if _, err := search(conn, dn, ldap.ScopeBaseObject, "(objectClass=*)"); err != nil {
+				return fmt.Errorf("look for %s: %w", dn, err)
+			}
+		}
+		return nil
+	})
+}
+
+// login returns the name of a known user also with ErrDenied.
+func (d *Directory) login(name, password string) (user User, _ error) {
+	err := d.with(func(conn *ldap.Conn) error {
+		dn, role, err := d.find(conn, name)
+		if dn != "" {
+			user = User{name, role}
+		}
+		if err != nil {
+			return err
+		}
+		err = conn.Bind(dn, password)
+		if ldap.IsErrorAnyOf(err, ldap.LDAPResultInvalidCredentials, ldap.LDAPResultUnwillingToPerform, ldap.LDAPResultConstraintViolation) {
+			return ErrDenied
+		}
+		return err
+	})
+	return user, err
+}
+
+func (d *Directory) roleOf(name string) (role Role, _ error) {
+	err := d.with(func(conn *ldap.Conn) (err error) {
+		_, role, err = d.find(conn, name)
+		return err
+	})
+	return role, err
+}
+
+// find returns the entry of a user, and the highest role of its groups.
+func (d *Directory) find(conn *ldap.Conn, name string) (dn string, _ Role, _ error) {
+	users, err := search(conn, d.UserBase, ldap.ScopeWholeSubtree, fillFilter(d.UserFilter, name, ""))
+	if err != nil {
+		return "", "", err
+	}
+	if len(users) != 1 {
+		return "", "", ErrDenied
+	}
+	dn = users[0].DN
+	for _, role := range slices.Backward(roles) {
+		for _, group := range d.Groups[role] {
+			found, err := search(conn, group, ldap.ScopeBaseObject, fillFilter(d.GroupFilter, name, dn))
+			if err != nil && !ldap.IsErrorWithCode(err, ldap.LDAPResultNoSuchObject) {
+				return dn, "", err
+			}
+			if len(found) > 0 {
+				return dn, role, nil
+			}
+		}
+	}
+	return dn, "", ErrDenied
+}
+
+// with calls use with a new connection that is logged in as bindDN.
+func (d *Directory) with(use func(*ldap.Conn) error) error {
+	password, err := d.bindPassword()
+	if err != nil {
+		return err
+	}
+	conn, err := ldap.DialURL(d.URL, ldap.DialWithDialer(&net.Dialer{Timeout: directoryTimeout}), ldap.DialWithTLSConfig(d.tls))
+	if err != nil {
+		return fmt.Errorf("connect to %s: %w", d.URL, err)
+	}
+	defer conn.Close()
+	conn.SetTimeout(directoryTimeout)
+	if _, hasTLS := conn.TLSConnectionState(); !hasTLS {
+		if err := conn.StartTLS(d.tls); err != nil {
+			return fmt.Errorf("start TLS with %s: %w", d.URL, err)
+		}
+	}
+	if d.BindDN != "" {
+		if err := conn.Bind(d.BindDN, password); err != nil {
+			return fmt.Errorf("log in to %s as %s: %w", d.URL, d.BindDN, err)
+		}
+	}
+	return use(conn)
+}
+
+func search(conn *ldap.Conn, base string, scope int, filter string) ([]*ldap.Entry, error) {
+	const noAttributes = "1.1" // RFC 4511, section 4.5.1.8
+	result, err := conn.Search(&ldap.SearchRequest{BaseDN: base, Scope: scope, Filter: filter, Attributes: []string{noAttributes}})
+	if err != nil {
+		return nil, err
+	}
+	return result.Entries, nil
+}
+
+func fillFilter(filter, name, dn string) string {
+	return strings.NewReplacer("{user}", ldap.EscapeFilter(name), "{dn}", ldap.EscapeFilter(dn)).Replace(filter)
+}

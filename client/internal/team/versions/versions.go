@@ -1,0 +1,108 @@
+// Package versions keeps the earlier texts of a team's jobs.
+package versions
+
+import (
+	"bytes"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/weft-hadoop/weft/client/internal/team"
+)
+
+// Version is one text of a job file.
+type Version struct {
+	Number int       `json:"number"`
+	Time   time.Time `json:"time"`
+	// Author is empty for a text that the server has found on the disk.
+	Author string `json:"author,omitempty"`
+	// Text may have secrets.
+	Text []byte `json:"text"`
+}
+
+// kept is the number of versions of one job.
+const kept = 100
+
+// Store has the versions of all jobs. It is safe for concurrent use.
+type Store struct {
+	Folder team.Folder
+	mu     sync.Mutex
+}
+
+func (s *Store) path(file string, number int) string {
+	return s.Folder.Path("versions", team.NameFor(file), strconv.Itoa(number))
+}
+
+// Numbers returns the numbers of a file's versions, the newest first.
+func (s *Store) Numbers(file string) (numbers []int, _ error) {
+	entries, err := os.ReadDir(s.Folder.Path("versions", team.NameFor(file)))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	for _, e := range entries {
+		if n, err := strconv.Atoi(e.Name()); err == nil {
+			numbers = append(numbers, n)
+		}
+	}
+	slices.Sort(numbers)
+	slices.Reverse(numbers)
+	return numbers, nil
+}
+
+// Get returns a version. Its Number is 0 if there is none.
+func (s *Store) Get(file string, number int) (Version, error) {
+	return team.Read[Version](s.path(file, number))
+}
+
+// AddFromDisk stores the text that a file has now, unless the newest version has it.
+func (s *Store) AddFromDisk(file string) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	text, err := os.ReadFile(filepath.Join(s.Folder.Jobs, file))
+	if err != nil {
+		return err
+	}
+	return s.add(file, text, "")
+}
+
+// Replace calls save, which replaces the old text of a file and returns the new one. It keeps both. No AddFromDisk can come
+// in between, and take the new text for one without an author. old is nil for a new file.
+func (s *Store) Replace(file string, old []byte, author string, save func() ([]byte, error)) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	text, err := save()
+	if err == nil && old != nil { // only now it is certain that the file had this text
+		err = s.add(file, old, "")
+	}
+	if err != nil {
+		return err
+	}
+	return s.add(file, text, author)
+}
+
+func (s *Store) add(file string, text []byte, author string) error {
+	numbers, err := s.Numbers(file)
+	if err != nil {
+		return err
+	}
+	var newest Version
+	if len(numbers) > 0 {
+		newest, err = s.Get(file, numbers[0])
+		if err != nil || bytes.Equal(newest.Text, text) {
+			return err
+		}
+	}
+	next := Version{Number: newest.Number + 1, Time: time.Now().UTC(), Author: author, Text: text}
+	if err := team.Write(s.path(file, next.Number), next); err != nil {
+		return err
+	}
+	for _, old := range numbers[min(len(numbers), kept-1):] {
+		err = errors.Join(err, os.Remove(s.path(file, old)))
+	}
+	return err
+}
