@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"strings"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/jobfile"
@@ -22,6 +23,8 @@ type LoadOptions struct {
 	Name string
 	// Params are the values of the job's variables.
 	Params map[string]string
+	// Now, if set, is the time of ${now}. Its day in its own time zone is ${today}.
+	Now time.Time
 	// Dialect says whose rules the file follows. By default it is detected.
 	Dialect plugins.Dialect
 	// Strict treats warnings and secrets in clear text as errors.
@@ -67,8 +70,15 @@ type Job struct {
 	secrets map[string]string
 	table   string // see WithTable
 
-	mayBeCut bool // see LoadOptions
+	mayBeCut  bool // see LoadOptions
+	usesClock bool
 }
+
+// UsesClock reports whether the job has taken ${today}, ${yesterday} or ${now} from the clock, or from LoadOptions.Now.
+func (j *Job) UsesClock() bool { return j.usesClock }
+
+// Spec returns the job with its defaults, and with masked secrets.
+func (j *Job) Spec() *Spec { return (*Spec)(j.spec.Masked()) }
 
 // Load reads a job file of weft, FlinkX or DataX. It connects to nothing and resolves no secrets. If the file
 // has mistakes, Error.Diagnostics lists them all.
@@ -81,6 +91,11 @@ func (c *Client) Load(file string, o LoadOptions) (*Job, error) {
 	how := jobfile.Options{Params: o.Params, Registry: c.registry, Site: c.config.Site, Strict: o.Strict, Poll: o.Poll, MayPoll: o.MayPoll,
 		Getenv: c.config.Getenv, Dialect: o.Dialect}
 	j := &Job{secrets: maps.Clone(o.Secrets), mayBeCut: o.MayBeCut}
+	how.UsesClock = &j.usesClock
+	if !o.Now.IsZero() {
+		how.Now = o.Now
+		how.DayZone = o.Now.Location()
+	}
 	if o.Text == nil {
 		j.spec, j.Diagnostics = jobfile.Load(file, how)
 	} else {

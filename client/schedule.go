@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/local"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
@@ -23,17 +24,20 @@ import (
 // Scheduler names a program that starts jobs at given times.
 type Scheduler string
 
-// The schedulers. Only the first two are on this machine.
+// The schedulers. Server is weft ui with --listen, in a folder above the job file.
 const (
 	Cron    Scheduler = "cron"
 	Systemd Scheduler = "systemd"
 	CronJob Scheduler = "kubernetes"
+	Server  Scheduler = "server"
 )
 
 // ScheduleOptions say when and how a job file is started.
 type ScheduleOptions struct {
 	// At has the five fields of a crontab line, such as "0 2 * * *".
 	At string
+	// Zone is the time zone of At, such as Asia/Shanghai. Only Server has one, and needs it.
+	Zone string
 	// Scheduler is Cron by default.
 	Scheduler Scheduler
 	// Submit runs the job on the cluster. A CronJob always does.
@@ -49,6 +53,8 @@ type Schedule struct {
 	Name      string    `json:"name"`
 	Scheduler Scheduler `json:"scheduler"`
 	At        string    `json:"at"`
+	// Zone is set for Server.
+	Zone string `json:"zone,omitempty"`
 	// File is the job file of an installed schedule, as its scheduler quotes it.
 	File string `json:"file,omitempty"`
 	// Next is the next start; zero if it is unknown.
@@ -59,6 +65,8 @@ type Schedule struct {
 	Log string `json:"log,omitempty"`
 	// Notes say what else a new schedule needs.
 	Notes []string `json:"notes,omitempty"`
+
+	ofServer *scheduler.Schedule
 }
 
 // PlanSchedule returns the schedule of a job file, and installs nothing. It refuses a job that would not load, or would
@@ -75,14 +83,19 @@ func (c *Client) planSchedule(file string, o ScheduleOptions) (s *Schedule, e sc
 	if file, e.Name, err = scheduledFile(file); err != nil {
 		return nil, e, err
 	}
+	if err := o.refuseZone(); err != nil {
+		return nil, e, err
+	}
 	s = c.newSchedule(cmp.Or(o.Scheduler, Cron), e.Name, e.Times.String())
 	switch s.Scheduler {
 	case CronJob:
 		err = c.planCronJob(s, e.Times, file, o)
+	case Server:
+		err = c.planOnServer(s, file, o)
 	case Cron, Systemd:
 		err = c.planEntry(s, &e, file, o)
 	default:
-		err = usageError("scheduler "+string(s.Scheduler), "", "want %s, %s or %s", Cron, Systemd, CronJob)
+		err = usageError("scheduler "+string(s.Scheduler), "", "want %s, %s, %s or %s", Server, Cron, Systemd, CronJob)
 	}
 	if err != nil {
 		return nil, e, err
@@ -135,11 +148,14 @@ func (c *Client) scheduler(which Scheduler) schedule.Scheduler {
 	return schedule.Systemd{Shell: shell, Dir: filepath.Join(cmp.Or(dir, filepath.Join(c.config.Home(), ".config")), "systemd", "user")}
 }
 
-// InstalledSchedule returns the schedule that a job file has in this user's crontab or systemd; nil if it has none.
+// InstalledSchedule returns the schedule that a job file has on its team's server, or in this user's crontab or systemd; nil if it has none.
 func (c *Client) InstalledSchedule(ctx context.Context, file string) (*Schedule, error) {
-	_, name, err := scheduledFile(file)
+	file, name, err := scheduledFile(file)
 	if err != nil {
 		return nil, publicError(err, nil)
+	}
+	if s, err := c.findServerSchedule(file, name); s != nil || err != nil {
+		return s, publicError(err, nil)
 	}
 	for _, by := range []Scheduler{Systemd, Cron} {
 		if s, err := c.findSchedule(ctx, by, name); s != nil || err != nil {
@@ -149,7 +165,7 @@ func (c *Client) InstalledSchedule(ctx context.Context, file string) (*Schedule,
 	return nil, nil
 }
 
-// InstalledSchedules lists those of all job files.
+// InstalledSchedules lists the schedules in cron and systemd.
 func (c *Client) InstalledSchedules(ctx context.Context) ([]Schedule, error) {
 	list := []Schedule{}
 	for _, by := range []Scheduler{Systemd, Cron} {
@@ -201,8 +217,13 @@ func (c *Client) InstallSchedule(ctx context.Context, file string, o ScheduleOpt
 		return nil, err
 	}
 	defer lock.Close()
-	if err := c.scheduler(s.Scheduler).Install(ctx, entry); err != nil {
-		return nil, schedulerError(s.Scheduler, err)
+	if s.Scheduler != Server {
+		if err := c.scheduler(s.Scheduler).Install(ctx, entry); err != nil {
+			return nil, schedulerError(s.Scheduler, err)
+		}
+	}
+	if _, err := setServerSchedule(file, s.ofServer); err != nil {
+		return nil, err
 	}
 	_, err = c.removeSchedule(ctx, s.Name, s.Scheduler)
 	return s, err
@@ -220,7 +241,12 @@ func (c *Client) RemoveSchedule(ctx context.Context, file string) (removed bool,
 		return false, err
 	}
 	defer lock.Close()
-	return c.removeSchedule(ctx, name, "")
+	wasOnServer, err := setServerSchedule(file, nil)
+	if err != nil {
+		return false, err
+	}
+	removed, err = c.removeSchedule(ctx, name, "")
+	return removed || wasOnServer, err
 }
 
 func (c *Client) removeSchedule(ctx context.Context, name string, except Scheduler) (removed bool, _ error) {

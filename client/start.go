@@ -50,6 +50,8 @@ type StartOptions struct {
 	// FailOnEmpty lets a run fail with the exit code 9 if its source has no rows. The target stays as it is, and the same
 	// RunID loads it later.
 	FailOnEmpty bool
+	// By names the person for whom a server starts the run. It is stored as StartedBy of its Spec.
+	By string
 	// NoCheck skips the check of source, target and cluster.
 	NoCheck bool
 	// Detach leaves the start, and all of a local run, to a new process of Options.Program. Neither the end of this
@@ -134,10 +136,11 @@ var logicalDateLayouts = []string{time.DateOnly, time.RFC3339, "2006-01-02T15:04
 
 // withStart returns a copy of the job with all that orders its loads.
 func (o *StartOptions) withStart(spec *job.Spec) (*job.Spec, error) {
-	if spec.Repeats() { // each round reads its source anew, so it is never older than another load
-		return spec, nil
-	}
 	started := *spec
+	started.StartedBy = o.By
+	if spec.Repeats() { // each round reads its source anew, so it is never older than another load
+		return &started, nil
+	}
 	started.Start = job.Start{IsNamed: o.RunID != "", FirstTry: time.Now().UTC()}
 	started.Setting.Decisions.AllowOlder = o.AllowOlder
 	if o.LogicalDate == "" {

@@ -27,6 +27,10 @@ type Options struct {
 	Params map[string]string
 	// Now is the time for ${today}, ${now} and ${yesterday}; zero means the current time.
 	Now time.Time
+	// DayZone, if not nil, takes the place of the job's time zone in deciding which day Now is.
+	DayZone *time.Location
+	// UsesClock, if not nil, is set if the job depends on Now.
+	UsesClock *bool
 	// Registry finds the plugins; nil leaves names and settings unchecked.
 	Registry *plugins.Registry
 	// Site holds the site's settings; nil is weft's own defaults.
@@ -144,11 +148,14 @@ func (l *loader) setDefaults() {
 
 // expand replaces the variables. Unlike later steps, it reports positions in the original text.
 func (l *loader) expand(raw *jsontree.Node) {
-	e := &expansion{text: l.origin.Text, dialect: l.Dialect, params: l.Params, now: l.Now.In(l.zone(raw))}
+	e := &expansion{text: l.origin.Text, dialect: l.Dialect, params: l.Params, now: l.Now.In(l.zone(raw)), dayZone: l.DayZone}
 	if content := contentOf(raw); isBinlogJob(content, l.Dialect) {
 		e.template = content.At("writer.parameter.analyticalRules")
 	}
 	e.run()
+	if l.UsesClock != nil {
+		*l.UsesClock = e.usesClock
+	}
 	for _, f := range e.found {
 		l.early = append(l.early, l.origin.Diagnostic(f.Diagnostic(), f.At))
 		l.badVariables = append(l.badVariables, f.At)

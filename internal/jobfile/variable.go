@@ -2,6 +2,7 @@ package jobfile
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -40,13 +41,15 @@ type expansion struct {
 	dialect plugins.Dialect
 	params  map[string]string
 	now     time.Time
+	dayZone *time.Location // see Options
 	// template is a string in which names without a value stay; nil if there is none.
 	template *jsontree.Node
 
-	out      []byte
-	segments []diag.Segment
-	found    []diag.Issue
-	used     map[string]bool
+	out       []byte
+	segments  []diag.Segment
+	found     []diag.Issue
+	used      map[string]bool
+	usesClock bool
 }
 
 // lexical states of the scanner.
@@ -287,6 +290,7 @@ func (e *expansion) value(expr string) (string, *variableError) {
 	}
 	e.used[name] = e.used[name] || ok
 	moment, isDate := e.builtIn(name)
+	e.usesClock = e.usesClock || isDate && !ok
 	switch {
 	case !more && ok:
 		return given, nil
@@ -329,8 +333,9 @@ func ExpandName(text string, params map[string]string, now time.Time) (string, e
 
 // expandDefault returns a default with the variables inside it replaced.
 func (e *expansion) expandDefault(text string) (string, *variableError) {
-	inner := &expansion{text: []byte(text), dialect: plugins.DialectFlinkX, params: e.params, now: e.now}
+	inner := &expansion{text: []byte(text), dialect: plugins.DialectFlinkX, params: e.params, now: e.now, dayZone: e.dayZone}
 	inner.run()
+	e.usesClock = e.usesClock || inner.usesClock
 	if len(inner.found) > 0 {
 		return "", &variableError{inner.found[0].Code, inner.found[0].Text, inner.found[0].Hint}
 	}
@@ -341,7 +346,7 @@ func (e *expansion) expandDefault(text string) (string, *variableError) {
 }
 
 func (e *expansion) builtIn(name string) (time.Time, bool) {
-	y, m, d := e.now.Date()
+	y, m, d := e.now.In(cmp.Or(e.dayZone, e.now.Location())).Date()
 	switch name {
 	case "now":
 		return e.now, true

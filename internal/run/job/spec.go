@@ -49,6 +49,8 @@ type Spec struct {
 	Arguments string `json:"arguments,omitempty"`
 	// Route tells jobs apart whose name weft copy has made. It is empty for any other name.
 	Route string `json:"route,omitempty"`
+	// StartedBy names who has started the run through the server of a team. It may be empty.
+	StartedBy string `json:"started_by,omitempty"`
 	// Start is set by the client that creates the run folder.
 	Start Start `json:"start,omitzero"`
 	// Range is set if the run is a back-fill.

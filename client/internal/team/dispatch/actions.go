@@ -1,0 +1,203 @@
+package dispatch
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/team/audit"
+	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/run/job"
+)
+
+// ScheduleUser stands for the server as the one who has started a run. No account can have that name.
+const ScheduleUser = "(schedule)"
+
+const (
+	lookDeadline  = 2 * time.Minute
+	startDeadline = 30 * time.Minute
+	maxCauseRunes = 2000
+)
+
+func (d *Dispatcher) carryOut(ctx context.Context, a scheduler.Action) scheduler.Outcome {
+	if a.Verb == scheduler.Start {
+		ctx, cancel := context.WithTimeout(ctx, startDeadline)
+		defer cancel()
+		return d.start(ctx, a)
+	}
+	ctx, cancel := context.WithTimeout(ctx, lookDeadline)
+	defer cancel()
+	if a.Verb == scheduler.Notify {
+		d.notify(ctx, a, noticeOf(a.Run))
+		return scheduler.Outcome{}
+	}
+	_, seen, _ := d.look(ctx, a.Run) // without an answer the run keeps its state
+	if a.Run.OnCluster && a.Run.State == scheduler.Running && seen.State == scheduler.Failed && !seen.HasDied {
+		// The cluster may have ended a master that could send nothing. A receiver that knows of the failure gets no second notice.
+		d.notify(ctx, a, errcode.New(seen.Code, "run "+a.Run.ID, errors.New("it has failed")))
+	}
+	return seen
+}
+
+func noticeOf(r scheduler.Run) error {
+	if r.Unsent == scheduler.HasDied {
+		return errcode.New(errcode.Died, "run "+r.ID, errors.New("it has lost its process"))
+	}
+	return errcode.New(errcode.Late, "run "+r.ID, errors.New("it has not started in time"))
+}
+
+func (d *Dispatcher) notify(ctx context.Context, a scheduler.Action, cause error) {
+	params := cmp.Or(a.Schedule, new(scheduler.Schedule)).Params
+	d.o.Client.NotifyFailure(ctx, d.path(a.File), params, d.BackendOf(&a.Run), cause)
+}
+
+// BackendOf returns where a run executes.
+func (d *Dispatcher) BackendOf(r *scheduler.Run) client.Backend {
+	if r.OnCluster {
+		return d.o.Client.Cluster()
+	}
+	return client.Local
+}
+
+// look asks for the state of a run. The run is nil if it has no folder.
+func (d *Dispatcher) look(ctx context.Context, r scheduler.Run) (*client.Run, scheduler.Outcome, error) {
+	run, err := d.o.Client.Find(ctx, r.ID, client.FindOptions{Backend: d.BackendOf(&r)})
+	var status *client.Status
+	if err == nil {
+		status, err = run.Status(ctx)
+	}
+	if err == nil {
+		return run, outcomeOf(status.Result), nil
+	}
+	switch seen := outcomeOfError(err); {
+	case seen.HasDied:
+		seen.HasBegun = true
+		return run, seen, nil
+	case seen.Code == errcode.UnknownApp:
+		return nil, seen, nil
+	}
+	return nil, scheduler.Outcome{}, err
+}
+
+// start starts or continues a run. The last server may have done that already.
+func (d *Dispatcher) start(ctx context.Context, a scheduler.Action) scheduler.Outcome {
+	run, seen, err := d.look(ctx, a.Run)
+	switch {
+	case err != nil:
+		return d.refuse(ctx, a, err)
+	case seen.State == scheduler.Running:
+		return seen
+	case a.Run.Kind.IsPlanned() && a.Schedule != nil:
+		return d.startPlanned(ctx, a, seen)
+	case run == nil:
+		return seen
+	}
+	err = d.record(a)
+	if err == nil {
+		_, err = run.Resume(ctx, client.ResumeOptions{Detach: true})
+	}
+	if err != nil {
+		return d.refuse(ctx, a, err)
+	}
+	return scheduler.Outcome{State: scheduler.Running}
+}
+
+// startPlanned loads the job file anew, because an editor may have corrected it since the last try.
+func (d *Dispatcher) startPlanned(ctx context.Context, a scheduler.Action, seen scheduler.Outcome) scheduler.Outcome {
+	r := a.Run
+	_ = d.o.Client.ReloadConnections() // the old ones stay, and the page of connections shows the error
+	j, err := d.load(a.File, a.Schedule, r.Planned)
+	if err == nil {
+		err = checkPlanned(j, r)
+	}
+	if err != nil {
+		return d.refuse(ctx, a, err)
+	}
+	hasFailed := seen.HasBegun && seen.State != scheduler.Succeeded
+	if r.NeedsEmpty && !hasFailed { // a run that has begun may find its own rows
+		filled, err := d.o.Client.FindRows(ctx, j)
+		if err != nil {
+			return d.refuse(ctx, a, err)
+		}
+		if filled != "" && seen.State == scheduler.Succeeded {
+			return seen
+		}
+		if filled != "" {
+			return scheduler.Outcome{State: scheduler.Skipped, Code: errcode.Exists, Cause: filled + " has rows, so only an editor can load this day"}
+		}
+	}
+	if err := d.record(a); err != nil {
+		return d.refuse(ctx, a, err)
+	}
+	_, err = d.o.Client.Start(ctx, j, client.StartOptions{Backend: d.BackendOf(&r), RunID: r.ID, LogicalDate: r.Planned.Format(time.RFC3339),
+		By: cmp.Or(r.By, ScheduleUser), Again: r.Again, AcceptChanged: hasFailed || r.Again != "", Detach: true})
+	if err != nil { // Start has sent its own notice
+		return outcomeOfError(err)
+	}
+	return scheduler.Outcome{State: scheduler.Running}
+}
+
+// checkPlanned refuses a job that an editor has changed so that it no longer suits its planned run.
+func checkPlanned(j *client.Job, r scheduler.Run) error {
+	switch {
+	case (*job.Spec)(j.Spec()).Repeats():
+		return errcode.New(errcode.Usage, "start "+j.Name, errors.New("it has the setting every, so remove its schedule, and start it once"))
+	case r.Kind == scheduler.BackFill && !j.UsesClock():
+		return errcode.New(errcode.Usage, "back-fill "+j.Name, errors.New("it has no ${today}, ${yesterday} or ${now} any more"))
+	}
+	return nil
+}
+
+func (d *Dispatcher) record(a scheduler.Action) error {
+	return audit.Log{Folder: d.o.Folder}.Add(audit.Entry{Event: audit.Start, User: cmp.Or(a.Run.By, ScheduleUser),
+		Action: string(a.Run.Kind), Subject: a.Run.ID})
+}
+
+// refuse sends the notice of a run that could not be started.
+func (d *Dispatcher) refuse(ctx context.Context, a scheduler.Action, err error) scheduler.Outcome {
+	d.notify(ctx, a, err)
+	return outcomeOfError(err)
+}
+
+// outcomeOf takes nil for an active run.
+func outcomeOf(r *client.Result) scheduler.Outcome {
+	switch {
+	case r == nil:
+		return scheduler.Outcome{State: scheduler.Running, HasBegun: true}
+	case r.State == client.Succeeded:
+		return scheduler.Outcome{State: scheduler.Succeeded, HasBegun: true}
+	}
+	o := failure(errcode.OfReason(r.Reason), r.Cause, r.Retry)
+	o.HasBegun = true
+	if r.Reason == job.ReasonKilled {
+		o.State = scheduler.Killed
+	}
+	return o
+}
+
+func outcomeOfError(err error) scheduler.Outcome {
+	problem, isKnown := errors.AsType[*client.Error](err)
+	if !isKnown {
+		report := errcode.ReportOf(err)
+		problem = &client.Error{Code: report.Code, Message: report.Message, Retry: errcode.RetryOf(err)}
+	}
+	cause := problem.Message
+	for _, d := range problem.Diagnostics {
+		cause += "; " + d.Text
+	}
+	o := failure(problem.Code, cause, problem.Retry)
+	o.HasDied = problem.Code == errcode.StateUnknown
+	return o
+}
+
+func failure(code, cause string, retry job.Retry) scheduler.Outcome {
+	o := scheduler.Outcome{State: scheduler.Failed, MayRetry: retry == job.RetryMayHelp, Code: code, Cause: fmt.Sprintf("%.*s", maxCauseRunes, cause)}
+	if retry == job.RetryNotNeeded {
+		o.State = scheduler.Skipped
+	}
+	return o
+}

@@ -1,0 +1,56 @@
+package dispatch
+
+import (
+	"cmp"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
+)
+
+// fileStamp changes with the text of a job file, and with its schedule.
+type fileStamp struct {
+	size, changed, scheduled int64
+}
+
+func (d *Dispatcher) path(file string) string { return filepath.Join(d.o.Folder.Jobs, file) }
+
+// load loads a job file for a planned time.
+func (d *Dispatcher) load(file string, s *scheduler.Schedule, planned time.Time) (*client.Job, error) {
+	return d.o.Client.Load(d.path(file), client.LoadOptions{Params: s.Params, Dialect: s.Dialect, Strict: s.Strict, Now: planned})
+}
+
+// describe reads a job file that has changed, and keeps its text as a version. It returns false for one that does not load,
+// whose next start reports why. It needs d.reading.
+func (d *Dispatcher) describe(file string, s *scheduler.Schedule) (_ scheduler.Facts, isNew bool) {
+	info, err := os.Stat(d.path(file))
+	if err != nil || !info.Mode().IsRegular() || s == nil {
+		return scheduler.Facts{}, false
+	}
+	stamp := fileStamp{info.Size(), info.ModTime().UnixNano(), s.Since.UnixNano()}
+	if d.described[file] == stamp {
+		return scheduler.Facts{}, false
+	}
+	d.described[file] = stamp
+	_ = d.o.Versions.AddFromDisk(file) // the page of the versions tries again, and shows the error
+	_ = d.o.Client.ReloadConnections() // the old ones stay, and the page of connections shows the error
+	j, err := d.load(file, s, time.Now())
+	if err != nil {
+		return scheduler.Facts{}, false
+	}
+	return scheduler.Facts{IgnoresDate: !j.UsesClock(), Connections: ConnectionsOf(j.Spec())}, true
+}
+
+// ConnectionsOf names the servers of a job for their limit. A database without a server counts by its file.
+func ConnectionsOf(spec *client.Spec) (names []string) {
+	from, to := spec.Endpoints()
+	for _, end := range []client.Endpoint{from, to} {
+		if name := cmp.Or(end.Host, end.Database); name != "" && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}

@@ -1,0 +1,83 @@
+package client
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/weft-hadoop/weft/client/internal/team"
+	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
+)
+
+// The server of a team reads its schedules from a file in its job folder. So they can also be changed while it is down.
+
+// planOnServer completes a new schedule for that server.
+func (c *Client) planOnServer(s *Schedule, file string, o ScheduleOptions) error {
+	if _, _, isFound := team.FolderOf(file); !isFound {
+		return usageError("schedule "+file, "move it into the folder of weft ui --listen, and call weft as the user of that server",
+			"the file is not in the job folder of a team")
+	}
+	j, err := c.Load(file, LoadOptions{Params: o.Params, Dialect: o.Dialect, Strict: o.Strict})
+	if err != nil {
+		return err
+	}
+	if j.spec.Repeats() {
+		return usageError("schedule "+file, "start it once from its page. The server then starts it again after a crash or a reboot",
+			"the job has the setting every, so it never ends")
+	}
+	entry := &scheduler.Schedule{At: s.At, Zone: o.Zone, Since: time.Now().UTC(), Submit: o.Submit, Params: o.Params, Dialect: o.Dialect, Strict: o.Strict}
+	if err := entry.Parse(); err != nil {
+		return usageError("schedule "+file, "name a time zone, as in --zone Asia/Shanghai or --zone UTC", "%w", err)
+	}
+	describeServerEntry(s, file, entry)
+	return nil
+}
+
+// describeServerEntry completes a schedule of the server.
+func describeServerEntry(s *Schedule, file string, entry *scheduler.Schedule) {
+	s.ofServer = entry
+	s.File = file
+	s.Zone = entry.Zone
+	s.Next = entry.Next(time.Now())
+	s.Text = fmt.Sprintf("%s %s %s\n", s.At, entry.Zone, file)
+}
+
+// findServerSchedule returns nil if the server of a team has no schedule for a job file.
+func (c *Client) findServerSchedule(file, name string) (*Schedule, error) {
+	folder, inFolder, isFound := team.FolderOf(file)
+	if !isFound {
+		return nil, nil
+	}
+	all, err := folder.Schedules()
+	entry := all[inFolder]
+	if entry == nil {
+		return nil, err
+	}
+	if err := entry.Parse(); err != nil {
+		return nil, err
+	}
+	s := c.newSchedule(Server, name, entry.At)
+	describeServerEntry(s, file, entry)
+	return s, nil
+}
+
+// setServerSchedule removes the schedule if entry is nil. It reports whether the file had one.
+func setServerSchedule(file string, entry *scheduler.Schedule) (bool, error) {
+	file, _, err := scheduledFile(file)
+	if err != nil {
+		return false, err
+	}
+	folder, inFolder, isFound := team.FolderOf(file)
+	if !isFound {
+		return false, nil
+	}
+	return folder.SetSchedule(inFolder, entry)
+}
+
+// refuseZone refuses a time zone that the scheduler would ignore.
+func (o *ScheduleOptions) refuseZone() error {
+	if o.Zone == "" || o.Scheduler == Server {
+		return nil
+	}
+	return usageError("--zone "+o.Zone, "remove it, or add --for server", "%s has the time zone of its machine", cmp.Or(o.Scheduler, Cron))
+}
