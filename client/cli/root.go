@@ -75,6 +75,7 @@ weft help explains an error code, such as E3006, and these topics:
 		newDataXCommand(e),
 		newFlinkXCommand(e),
 		newUICommand(e),
+		newUsersCommand(e),
 		newConnectionsCommand(e),
 		newSlotsCommand(e),
 		newCheckCommand(e),

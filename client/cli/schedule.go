@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -12,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/team"
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -26,15 +28,17 @@ func newScheduleCommand(e *env) *cobra.Command {
 	var f scheduleFlags
 	cmd := &cobra.Command{
 		Use:   "schedule [JOB]",
-		Short: "Let cron, systemd or Kubernetes start a job at given times",
+		Short: "Let cron, systemd, Kubernetes or a team's server start a job at given times",
 		Long: `With --at, prints a crontab line, a systemd timer or a CronJob for a job file. --install
 installs one of the first two for this user, in place of the file's earlier schedule.
-Without --at, shows the installed schedule. Without a job, lists all.
+--for server gives the schedule to the weft ui --listen of the file's folder instead.
+Without --at, shows the installed schedule. Without a job, lists those of cron and systemd.
 
 Scheduled runs of one file do not overlap. They do not get the variables of your shell, so
 passwords must be in files.`,
 		Example: `  weft schedule orders.json --at '0 2 * * *' --install
   weft schedule orders.json --at @hourly --for systemd
+  weft schedule jobs/orders.json --at '0 2 * * *' --for server --zone Asia/Shanghai --install
   weft schedule orders.json --remove`,
 		GroupID: groupJob,
 		Args: func(cmd *cobra.Command, list []string) error {
@@ -53,7 +57,8 @@ passwords must be in files.`,
 	f.job.addFileFlags(cmd)
 	flags := cmd.Flags()
 	flags.StringVar(&f.At, "at", "", "the `TIMES` as in a crontab: 'minute hour day month weekday', @hourly, @daily, @weekly or @monthly")
-	flags.StringVar((*string)(&f.Scheduler), "for", string(client.Cron), "the `SCHEDULER`: cron, systemd or kubernetes")
+	flags.StringVar((*string)(&f.Scheduler), "for", string(client.Cron), "the `SCHEDULER`: cron, systemd, kubernetes or server")
+	flags.StringVar(&f.Zone, "zone", "", "the time zone of --at with --for server, such as Asia/Shanghai")
 	flags.BoolVar(&f.Submit, "submit", false, "run the job on the cluster, as weft submit does")
 	flags.BoolVar(&f.install, "install", false, "install the schedule")
 	flags.BoolVar(&f.remove, "remove", false, "remove the installed schedule")
@@ -62,7 +67,7 @@ passwords must be in files.`,
 }
 
 // flagsOfNewSchedule need --at.
-var flagsOfNewSchedule = []string{"install", "for", "submit", "param", "dialect", "strict", "state-dir"}
+var flagsOfNewSchedule = []string{"install", "for", "zone", "submit", "param", "dialect", "strict", "state-dir"}
 
 func (e *env) listSchedules(cmd *cobra.Command) error {
 	list, err := e.client.InstalledSchedules(cmd.Context())
@@ -93,6 +98,11 @@ func schedulesText(list []client.Schedule) string {
 const nextStartLayout = "2006-01-02 15:04 MST"
 
 func (e *env) schedule(cmd *cobra.Command, file string, f *scheduleFlags) error {
+	if f.install || f.remove {
+		if err := recordScheduleCommand(file, f); err != nil {
+			return err
+		}
+	}
 	if cmd.Flags().Changed("at") {
 		return e.newSchedule(cmd, file, f)
 	}
@@ -129,6 +139,11 @@ func (e *env) newSchedule(cmd *cobra.Command, file string, f *scheduleFlags) (er
 	if cmd.Flags().Changed("state-dir") && (f.Submit || f.Scheduler == client.CronJob) {
 		return usage(cmd, errors.New("only local runs have --state-dir"))
 	}
+	if f.Scheduler == client.Server {
+		if err := refuseFlags(cmd, "belongs to weft ui, which has it for all its runs", "state-dir", "define", "principal", "keytab", "proxy-user"); err != nil {
+			return usage(cmd, err)
+		}
+	}
 	if f.Params, err = jobfile.ParseParams(f.job.params); err != nil {
 		return usage(cmd, err)
 	}
@@ -153,10 +168,29 @@ func (e *env) newSchedule(cmd *cobra.Command, file string, f *scheduleFlags) (er
 	})
 }
 
+// recordScheduleCommand writes the audit log of a team, if the job file belongs to one.
+func recordScheduleCommand(file string, f *scheduleFlags) error {
+	file, err := filepath.Abs(file)
+	if err != nil {
+		return err
+	}
+	folder, name, isFound := team.FolderOf(file)
+	switch {
+	case !isFound:
+		return nil
+	case f.remove:
+		return recordCommand(folder, "schedule --remove", name)
+	}
+	return recordCommand(folder, "schedule --install", name+" at="+f.At+" zone="+f.Zone)
+}
+
 func scheduleText(s *client.Schedule) string {
 	text := fmt.Sprintf("installed  in %s as %s\nat         %s\n", s.Scheduler, s.Name, s.At)
 	if !s.Next.IsZero() {
 		text += "next       " + s.Next.Format(nextStartLayout) + "\n"
+	}
+	if s.Scheduler == client.Server {
+		return text + "zone       " + s.Zone + "\n"
 	}
 	return text + "log        " + s.Log + "\n"
 }

@@ -23,6 +23,7 @@ type uiFlags struct {
 	port               int
 	readOnly           bool
 	staging, tokenFile string
+	team               teamFlags
 }
 
 func newUICommand(e *env) *cobra.Command {
@@ -32,8 +33,10 @@ func newUICommand(e *env) *cobra.Command {
 		Short: "Build jobs and watch runs in a browser",
 		Long: `Serves a web interface for the job files in a folder, by default the working folder.
 It listens on loopback and prints a link that works once. Whoever opens the link has
-your privileges. Runs continue when weft ui ends.`,
-		Example: "  weft ui\n  weft ui jobs --port 8642 --read-only\n  weft ui --token-file ~/.weft/token",
+your privileges. Runs continue when weft ui ends.
+With --listen it serves a team instead: with logins, roles, an audit log and schedules.`,
+		Example: "  weft ui\n  weft ui jobs --port 8642 --read-only\n  weft ui --token-file ~/.weft/token\n" +
+			"  weft ui jobs --listen :8443 --url https://weft.example.com:8443 --tls-cert cert.pem --tls-key key.pem",
 		GroupID: groupJob,
 		Args:    args(cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, list []string) error {
@@ -46,11 +49,15 @@ your privileges. Runs continue when weft ui ends.`,
 	flags.StringVar(&f.tokenFile, "token-file", "", "file with the bearer token of /api/v1; it is created if it is missing")
 	flags.StringVar(&f.staging, "staging", "", "folder of the runs on the cluster (default: the site setting yarn.staging or kubernetes.staging)")
 	flags.String("state-dir", "", "folder of local runs (default ~/.weft)")
+	f.team.add(cmd)
 	addClusterFlag(cmd)
 	return cmd
 }
 
 func (e *env) serveUI(cmd *cobra.Command, folder string, f uiFlags) (err error) {
+	if err := f.team.check(cmd); err != nil {
+		return usage(cmd, err)
+	}
 	o := web.Options{Client: e.clientOptions(cmd), Jobs: folder, ReadOnly: f.readOnly}
 	o.Client.Notify, o.Client.Printed = nil, nil // the pages show these
 	if f.staging != "" {
@@ -64,11 +71,18 @@ func (e *env) serveUI(cmd *cobra.Command, folder string, f uiFlags) (err error) 
 		}
 		e.hide(o.Token)
 	}
+	if f.team.listen != "" {
+		o.Team = &f.team.TeamOptions
+		o.Team.OnProblem = func(err error) { e.say("warning: " + oneLine(err.Error()) + "\n") }
+	}
 	server, err := web.New(o)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, server.Close()) }()
+	if o.Team != nil {
+		return e.serveTeam(cmd.Context(), server, f.team)
+	}
 	listener, err := web.Listen(f.port)
 	if err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/team/accounts"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -18,6 +19,7 @@ const apiRoot = "/api/v1"
 type operation struct {
 	method, path string // the path is below apiRoot
 	name, doc    string
+	role         accounts.Role
 	effect       effect
 	input        reflect.Type // see inputField
 	answer       reflect.Type
@@ -27,9 +29,9 @@ type operation struct {
 // streamed is the answer of an operation that has written something else than JSON.
 type streamed interface{ mediaTypes() []string }
 
-func newOperation[In, Out any](pattern, name string, e effect, do func(*call, *In) (Out, error), doc string) operation {
+func newOperation[In, Out any](pattern, name string, role accounts.Role, e effect, do func(*call, *In) (Out, error), doc string) operation {
 	method, path, _ := strings.Cut(pattern, " ")
-	return operation{method, path, name, doc, e, reflect.TypeFor[In](), reflect.TypeFor[Out](), func(c *call) error {
+	return operation{method, path, name, doc, role, e, reflect.TypeFor[In](), reflect.TypeFor[Out](), func(c *call) error {
 		in := new(In)
 		if err := c.readInput(in); err != nil {
 			return err
@@ -44,13 +46,13 @@ func newOperation[In, Out any](pattern, name string, e effect, do func(*call, *I
 
 func apiOperations() []operation {
 	return slices.Concat(apiSiteOperations(), apiJobOperations(), apiRunOperations(), apiDirtyOperations(), []operation{
-		newOperation("GET /openapi.json", "getDescription", shows, (*call).apiDescription, "Read this description."),
+		newOperation("GET /openapi.json", "getDescription", viewers, shows, (*call).apiDescription, "Read this description."),
 	})
 }
 
 func apiRoutes() (routes []route) {
 	for _, o := range apiOperations() {
-		routes = append(routes, route{o.method + " " + apiRoot + o.path, o.effect, o.handle})
+		routes = append(routes, route{o.method + " " + apiRoot + o.path, o.role, o.effect, o.handle})
 	}
 	return routes
 }
@@ -111,7 +113,7 @@ func apiStatuses(o operation) map[int]string {
 	all := map[int]string{
 		http.StatusBadRequest:          "The request is wrong.",
 		http.StatusUnauthorized:        "The bearer token is missing or wrong.",
-		http.StatusForbidden:           "The server is read-only, or a page of another origin has sent the request.",
+		http.StatusForbidden:           "The server is read-only, the token lacks the role, or a page of another origin has sent the request.",
 		http.StatusNotFound:            "There is no such run, job file, connection or plugin, or no cluster.",
 		http.StatusUnprocessableEntity: "The job has mistakes, or a source, a target or the cluster has refused.",
 		http.StatusInternalServerError: "An unexpected error.",
@@ -123,6 +125,9 @@ func apiStatuses(o operation) map[int]string {
 			http.StatusRequestEntityTooLarge: "The body is larger than 8 MiB.",
 			http.StatusUnsupportedMediaType:  "The body is not application/json.",
 		})
+	}
+	if o.effect&starts != 0 {
+		all[http.StatusTooManyRequests] = "The server of a team has its limit of active runs. Try again later."
 	}
 	return all
 }

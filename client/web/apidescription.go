@@ -66,7 +66,8 @@ func (o operation) describe(schemas *apiSchemas) jsonObject {
 	if o.effect != shows {
 		more = strings.TrimSpace(more + " A read-only server refuses it.")
 	}
-	described := jsonObject{"operationId": o.name, "summary": strings.TrimSuffix(summary, "."), "description": more, "parameters": parameters, "responses": responses}
+	described := jsonObject{"operationId": o.name, "summary": strings.TrimSuffix(summary, "."), "description": more, "x-role": o.role,
+		"parameters": parameters, "responses": responses}
 	if o.method != http.MethodGet && len(members) > 0 {
 		described["requestBody"] = jsonObject{"required": len(required) > 0,
 			"content": asJSON(jsonObject{"type": "object", "properties": members, "required": required, "additionalProperties": false})}

@@ -7,10 +7,10 @@ import (
 
 func apiDirtyOperations() []operation {
 	return []operation{
-		newOperation("GET /runs/{id}/dirty", "listDirtyGroups", shows, (*call).apiDirtyGroups, "Count the dirty rows by table, column and code. The answer has no values."),
-		newOperation("GET /runs/{id}/dirty/rows", "listDirtyRows", shows, (*call).apiDirtyRows, "Show dirty rows with their values."),
-		newOperation("GET /runs/{id}/dirty/export", "exportDirtyRows", shows, (*call).apiExportDirty, "Download all dirty rows with their values."),
-		newOperation("POST /runs/{id}/dirty/replay", "replayDirtyRows", edits, (*call).apiReplayDirty,
+		newOperation("GET /runs/{id}/dirty", "listDirtyGroups", editors, shows, (*call).apiDirtyGroups, "Count the dirty rows by table, column and code. The answer has no values."),
+		newOperation("GET /runs/{id}/dirty/rows", "listDirtyRows", editors, shows, (*call).apiDirtyRows, "Show dirty rows with their values."),
+		newOperation("GET /runs/{id}/dirty/export", "exportDirtyRows", editors, shows, (*call).apiExportDirty, "Download all dirty rows with their values."),
+		newOperation("POST /runs/{id}/dirty/replay", "replayDirtyRows", editors, edits, (*call).apiReplayDirty,
 			"Write the dirty rows of one table, and a job that loads them, into a new folder of the job folder. It does not run the job."),
 	}
 }

@@ -16,15 +16,15 @@ import (
 
 func apiJobOperations() []operation {
 	return []operation{
-		newOperation("GET /jobs", "listJobs", shows, (*call).apiListJobs, "List the job files."),
-		newOperation("GET /jobs/{file}", "getJob", edits, (*call).apiGetJob, "Read a job file. A mark such as ***hidden-1*** stands for each secret in clear text."),
-		newOperation("PUT /jobs/{file}", "saveJob", edits, (*call).apiSaveJob, "Save a job file, also one with mistakes. Marks keep their secrets while the server is the same."),
-		newOperation("POST /copy", "buildCopy", connects, (*call).apiBuildCopy, "Build a job from two locations, as weft copy does. It neither saves nor runs the job."),
-		newOperation("POST /check", "checkJob", connects, (*call).apiCheck, "Check a job. A mistake is no error: ok is then false."),
-		newOperation("POST /plan", "planJob", connects, (*call).apiPlan, "Show what a job would do."),
-		newOperation("POST /preview", "previewRows", connects, (*call).apiPreview, "Read up to 20 rows, before and after the transforms. The job may lack its writer."),
-		newOperation("GET /positions", "listPositions", shows, (*call).apiListPositions, "List the positions of incremental jobs."),
-		newOperation("POST /position", "showPosition", connects, (*call).apiShowPosition, "Show where the next run of an incremental job starts."),
+		newOperation("GET /jobs", "listJobs", viewers, shows, (*call).apiListJobs, "List the job files."),
+		newOperation("GET /jobs/{file}", "getJob", editors, edits, (*call).apiGetJob, "Read a job file. A mark such as ***hidden-1*** stands for each secret in clear text."),
+		newOperation("PUT /jobs/{file}", "saveJob", editors, edits, (*call).apiSaveJob, "Save a job file, also one with mistakes. Marks keep their secrets while the server is the same."),
+		newOperation("POST /copy", "buildCopy", editors, connects, (*call).apiBuildCopy, "Build a job from two locations, as weft copy does. It neither saves nor runs the job."),
+		newOperation("POST /check", "checkJob", editors, connects, (*call).apiCheck, "Check a job. A mistake is no error: ok is then false."),
+		newOperation("POST /plan", "planJob", editors, connects, (*call).apiPlan, "Show what a job would do."),
+		newOperation("POST /preview", "previewRows", editors, connects, (*call).apiPreview, "Read up to 20 rows, before and after the transforms. The job may lack its writer."),
+		newOperation("GET /positions", "listPositions", editors, shows, (*call).apiListPositions, "List the positions of incremental jobs."),
+		newOperation("POST /position", "showPosition", editors, connects, (*call).apiShowPosition, "Show where the next run of an incremental job starts."),
 	}
 }
 
@@ -137,7 +137,7 @@ func (c *call) apiSaveJob(in *apiSaveInput) (*apiSavedJob, error) {
 			return nil, err
 		}
 	}
-	err := draft.Save(c.jobs, in.File, draft.Read(in.Text))
+	err := c.saveDraft(draft, in.File, draft.Read(in.Text))
 	if errors.Is(err, fs.ErrExist) && in.Version == "" {
 		return nil, c.refusal(http.StatusConflict, "api.exists", "api.existsHint", in.File)
 	} else if errors.Is(err, fs.ErrExist) {
@@ -182,7 +182,8 @@ func (c *call) loadJobInput(in apiJobInput, r apiOnceInput) (*client.Job, error)
 
 func (c *call) loadOptions(in apiJobInput, text []byte) (file string, _ client.LoadOptions) {
 	return filepath.Join(c.jobs.Name(), cmp.Or(in.File, "job.json")),
-		client.LoadOptions{Text: append([]byte{}, text...), Params: in.Params, Secrets: in.Secrets, Dialect: in.Dialect, Strict: in.Strict}
+		client.LoadOptions{Text: append([]byte{}, text...), Params: in.Params, Secrets: in.Secrets, Dialect: in.Dialect, Strict: in.Strict,
+			Now: c.nowFor(in.File)}
 }
 
 // textOfInput returns the text of a job, with its secrets.

@@ -8,23 +8,24 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 func apiRunOperations() []operation {
 	return []operation{
-		newOperation("GET /runs", "listRuns", shows, (*call).apiListRuns, "List the runs, the newest first."),
-		newOperation("POST /runs", "startRun", starts, (*call).apiStartRun, "Start or submit a run. With a run_id, a repeated request "+
+		newOperation("GET /runs", "listRuns", viewers, shows, (*call).apiListRuns, "List the runs, the newest first."),
+		newOperation("POST /runs", "startRun", operators, starts, (*call).apiStartRun, "Start or submit a run. With a run_id, a repeated request "+
 			"returns a run that is active or has succeeded, and continues one that has failed or was killed."),
-		newOperation("GET /runs/{id}", "getRun", shows, (*call).apiGetRun, "Show the progress or the result of a run. A run that has failed is no error."),
-		newOperation("GET /runs/{id}/tables", "listRunTables", shows, (*call).apiRunTables, "List the tables of a run with many tables."),
-		newOperation("GET /runs/{id}/history", "getHistory", shows, (*call).apiHistory, "Show the rate, the attempts and the faults of a run over time."),
-		newOperation("GET /runs/{id}/settings", "getSettings", shows, (*call).apiSettings, "Show the job of a run, with its defaults and with masked secrets."),
-		newOperation("GET /runs/{id}/logs", "getLogs", shows, (*call).apiLogs, "Read the logs of a run."),
-		newOperation("POST /runs/{id}/kill", "killRun", starts, (*call).apiKill, "Kill a run, and wait for its end."),
-		newOperation("POST /runs/{id}/resume", "resumeRun", starts, (*call).apiResume, "Continue a run where it stopped."),
-		newOperation("POST /runs/{id}/verify", "verifyRun", connects, (*call).apiVerify, "Compare the target with what a run wrote. A mismatch is no error: see state."),
+		newOperation("GET /runs/{id}", "getRun", viewers, shows, (*call).apiGetRun, "Show the progress or the result of a run. A run that has failed is no error."),
+		newOperation("GET /runs/{id}/tables", "listRunTables", viewers, shows, (*call).apiRunTables, "List the tables of a run with many tables."),
+		newOperation("GET /runs/{id}/history", "getHistory", viewers, shows, (*call).apiHistory, "Show the rate, the attempts and the faults of a run over time."),
+		newOperation("GET /runs/{id}/settings", "getSettings", editors, shows, (*call).apiSettings, "Show the job of a run, with its defaults and with masked secrets."),
+		newOperation("GET /runs/{id}/logs", "getLogs", editors, shows, (*call).apiLogs, "Read the logs of a run."),
+		newOperation("POST /runs/{id}/kill", "killRun", operators, starts, (*call).apiKill, "Kill a run, and wait for its end."),
+		newOperation("POST /runs/{id}/resume", "resumeRun", operators, starts, (*call).apiResume, "Continue a run where it stopped."),
+		newOperation("POST /runs/{id}/verify", "verifyRun", editors, connects, (*call).apiVerify, "Compare the target with what a run wrote. A mismatch is no error: see state."),
 	}
 }
 
@@ -89,11 +90,12 @@ func (c *call) findRunInput(in apiRunInput, table string) (*client.Run, error) {
 }
 
 type apiRun struct {
-	RunID    string         `json:"run_id"`
-	Backend  client.Backend `json:"backend"`
-	State    client.State   `json:"state" doc:"ACCEPTED, RUNNING, VERIFYING or COMMITTING; in the end SUCCEEDED, FAILED or KILLED."`
-	Progress *client.Status `json:"progress,omitempty" doc:"Set while the run is active."`
-	Result   *client.Result `json:"result,omitempty" doc:"Set when the run has ended."`
+	RunID     string         `json:"run_id"`
+	Backend   client.Backend `json:"backend"`
+	State     client.State   `json:"state" doc:"ACCEPTED, RUNNING, VERIFYING or COMMITTING; in the end SUCCEEDED, FAILED or KILLED."`
+	StartedBy string         `json:"started_by,omitempty" doc:"Who has started it through the server of a team."`
+	Progress  *client.Status `json:"progress,omitempty" doc:"Set while the run is active."`
+	Result    *client.Result `json:"result,omitempty" doc:"Set when the run has ended."`
 }
 
 func (c *call) describeRun(run *client.Run, values bool) (*apiRun, error) {
@@ -104,10 +106,17 @@ func (c *call) describeRun(run *client.Run, values bool) (*apiRun, error) {
 	if !values {
 		status = client.StatusWithoutValues(status)
 	}
-	if status.Result != nil {
-		return &apiRun{run.ID, run.Backend, status.Result.State, nil, status.Result}, nil
+	status = forUser(c, status)
+	by := ""
+	if c.team != nil {
+		if spec, err := run.Spec(c.ctx); err == nil { // the run of another user has no readable folder
+			by = spec.StartedBy
+		}
 	}
-	return &apiRun{run.ID, run.Backend, client.State(status.State), status, nil}, nil
+	if status.Result != nil {
+		return &apiRun{run.ID, run.Backend, status.Result.State, by, nil, status.Result}, nil
+	}
+	return &apiRun{run.ID, run.Backend, client.State(status.State), by, status, nil}, nil
 }
 
 type apiStartInput struct {
@@ -125,7 +134,13 @@ type apiStartInput struct {
 }
 
 func (c *call) apiStartRun(in *apiStartInput) (*apiRun, error) {
+	ofOperator := apiStartInput{apiJobInput: apiJobInput{File: in.File, Version: in.Version}, Backend: in.Backend, RunID: in.RunID, NoAttach: in.NoAttach}
+	if err := c.needEditorUnlessEqual(*in, ofOperator); err != nil {
+		return nil, err
+	}
 	switch isRepeated := in.Again != "" || in.AcceptChanged; {
+	case c.team != nil && scheduler.IsPlannedID(in.RunID): // the schedule would take it for its own run
+		return nil, c.refusal(http.StatusBadRequest, "team.plannedID", "")
 	case isRepeated && in.RunID == "":
 		return nil, c.refusal(http.StatusBadRequest, "api.needs", "", "again, accept_changed", "run_id")
 	case isRepeated && in.NoAttach:
@@ -137,8 +152,8 @@ func (c *call) apiStartRun(in *apiStartInput) (*apiRun, error) {
 	if err != nil {
 		return nil, err
 	}
-	run, err := c.client.Start(c.ctx, j, client.StartOptions{Backend: in.Backend, RunID: in.RunID, NoAttach: in.NoAttach, Again: in.Again,
-		AcceptChanged: in.AcceptChanged, GiveUp: in.GiveUp, LogicalDate: in.LogicalDate, AllowOlder: in.AllowOlder, NoCheck: in.NoCheck, Detach: true})
+	run, err := c.start(in.File, j, client.StartOptions{Backend: in.Backend, RunID: in.RunID, NoAttach: in.NoAttach, Again: in.Again,
+		AcceptChanged: in.AcceptChanged, GiveUp: in.GiveUp, LogicalDate: in.LogicalDate, AllowOlder: in.AllowOlder, NoCheck: in.NoCheck})
 	if err != nil {
 		return nil, err
 	}
@@ -203,7 +218,7 @@ func (c *call) apiRunTables(in *apiRunTablesInput) (*apiRunTables, error) {
 			shown[i].Result = client.ResultWithoutValues(shown[i].Result)
 		}
 	}
-	return &apiRunTables{run.ID, shown, len(tables)}, nil
+	return &apiRunTables{run.ID, forUser(c, shown), len(tables)}, nil
 }
 
 func (c *call) apiHistory(in *apiRunInput) (*client.History, error) {
@@ -211,7 +226,8 @@ func (c *call) apiHistory(in *apiRunInput) (*client.History, error) {
 	if err != nil {
 		return nil, err
 	}
-	return run.History(c.ctx)
+	history, err := run.History(c.ctx)
+	return forUser(c, history), err
 }
 
 func (c *call) apiSettings(in *apiRunInput) (*client.Spec, error) {
@@ -254,11 +270,11 @@ func (c *call) apiKill(in *apiKillInput) (*apiRun, error) {
 	if err != nil {
 		return nil, err
 	}
-	result, err := run.Kill(c.ctx, in.Reason)
+	result, err := c.kill(c.ctx, run, in.Reason)
 	if err != nil {
 		return nil, err
 	}
-	return &apiRun{run.ID, run.Backend, result.State, nil, client.ResultWithoutValues(result)}, nil
+	return &apiRun{run.ID, run.Backend, result.State, "", nil, forUser(c, client.ResultWithoutValues(result))}, nil
 }
 
 type apiResumeInput struct {
@@ -274,6 +290,9 @@ type apiResumeInput struct {
 }
 
 func (c *call) apiResume(in *apiResumeInput) (*apiRun, error) {
+	if err := c.needEditorUnlessEqual(*in, apiResumeInput{apiRunInput: in.apiRunInput}); err != nil {
+		return nil, err
+	}
 	if in.Table != "" && !in.FromScratch && !in.AcceptDeleted {
 		return nil, c.refusal(http.StatusBadRequest, "api.needs", "", "table", "from_scratch, accept_deleted")
 	}
@@ -281,8 +300,8 @@ func (c *call) apiResume(in *apiResumeInput) (*apiRun, error) {
 	if err != nil {
 		return nil, err
 	}
-	run, err = run.Resume(c.ctx, client.ResumeOptions{ErrorLimit: in.ErrorLimit, ErrorPercentage: in.ErrorPercentage, MemoryMiB: in.MemoryMiB,
-		Consistency: in.Consistency, FromScratch: in.FromScratch, AcceptDeleted: in.AcceptDeleted, NoCheck: in.NoCheck, Detach: true})
+	run, err = c.resume(run, client.ResumeOptions{ErrorLimit: in.ErrorLimit, ErrorPercentage: in.ErrorPercentage, MemoryMiB: in.MemoryMiB,
+		Consistency: in.Consistency, FromScratch: in.FromScratch, AcceptDeleted: in.AcceptDeleted, NoCheck: in.NoCheck})
 	if err != nil {
 		return nil, err
 	}

@@ -10,11 +10,11 @@ import (
 
 func apiSiteOperations() []operation {
 	return []operation{
-		newOperation("GET /plugins", "listPlugins", shows, (*call).apiListPlugins, "List the plugins, without their settings."),
-		newOperation("GET /plugins/{name}", "getPlugin", shows, (*call).apiGetPlugin, "Describe a plugin and all its settings."),
-		newOperation("GET /connections", "listConnections", shows, (*call).apiListConnections, "List the named connections. A password is only a reference."),
-		newOperation("POST /connections/{name}/test", "testConnection", connects, (*call).apiTestConnection, "Log in to a connection. A failed login is no error: ok is then false."),
-		newOperation("POST /connections/{name}/tables", "listTables", connects, (*call).apiListTables, "List the tables of a connection. Their sizes are estimates."),
+		newOperation("GET /plugins", "listPlugins", viewers, shows, (*call).apiListPlugins, "List the plugins, without their settings."),
+		newOperation("GET /plugins/{name}", "getPlugin", viewers, shows, (*call).apiGetPlugin, "Describe a plugin and all its settings."),
+		newOperation("GET /connections", "listConnections", editors, shows, (*call).apiListConnections, "List the named connections. A password is only a reference."),
+		newOperation("POST /connections/{name}/test", "testConnection", editors, connects, (*call).apiTestConnection, "Log in to a connection. A failed login is no error: ok is then false."),
+		newOperation("POST /connections/{name}/tables", "listTables", editors, connects, (*call).apiListTables, "List the tables of a connection. Their sizes are estimates."),
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/weft-hadoop/weft/client/internal/team/accounts"
 	"github.com/weft-hadoop/weft/internal/ui/page"
 )
 
@@ -18,10 +19,16 @@ type call struct {
 	r    *http.Request
 	ctx  context.Context // ends when the browser gives up
 	lang page.Language
+	// user has no role before the login. Without a team it is an editor without a name.
+	user accounts.User
 }
 
 func (s *Server) newCall(w http.ResponseWriter, r *http.Request) *call {
-	return &call{Server: s, w: w, r: r, ctx: r.Context(), lang: languageOf(r)}
+	user, _ := r.Context().Value(userKey{}).(accounts.User)
+	if s.team == nil {
+		user.Role = editors
+	}
+	return &call{Server: s, w: w, r: r, ctx: r.Context(), lang: languageOf(r), user: user}
 }
 
 // text returns a text of the catalogue in the user's language.
@@ -50,16 +57,29 @@ func (c *call) pageWithStatus(status int, v view) error {
 	if err != nil {
 		return err
 	}
-	path := "/"
-	if c.r.Method == http.MethodGet {
-		path = c.r.URL.RequestURI()
-	}
 	return c.render(status, "layout", struct {
 		view
 		Body        template.HTML
 		Theme, Path string
-		ReadOnly    bool
-	}{v, body, themeOf(c.r), path, c.options.ReadOnly})
+		User        accounts.User
+		rights
+	}{v, body, themeOf(c.r), c.ownAddress(), c.user, c.rights()})
+}
+
+// ownAddress returns the address to which a form can lead back.
+func (c *call) ownAddress() string {
+	if c.r.Method != http.MethodGet {
+		return "/"
+	}
+	return c.r.URL.RequestURI()
+}
+
+// localAddress replaces an address that could lead to another site by the first page.
+func localAddress(address string) string {
+	if !strings.HasPrefix(address, "/") || strings.HasPrefix(address, "//") || strings.ContainsAny(address, "\\\t\r\n") {
+		return "/"
+	}
+	return address
 }
 
 // fragment answers with one template.

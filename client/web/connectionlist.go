@@ -8,11 +8,11 @@ import (
 
 func connectionListRoutes() []route {
 	return []route{
-		{"GET /connections", shows, (*call).connectionList},
-		{"GET /connections/form", edits, (*call).connectionForm},
-		{"POST /connections", edits | connects, (*call).saveConnection},
-		{"POST /connections/{name}/remove", edits, (*call).removeConnection},
-		{"POST /connections/{name}/test", connects, (*call).testNamedConnection},
+		{"GET /connections", editors, shows, (*call).connectionList},
+		{"GET /connections/form", editors, edits, (*call).connectionForm},
+		{"POST /connections", editors, edits | connects, (*call).saveConnection},
+		{"POST /connections/{name}/remove", editors, edits, (*call).removeConnection},
+		{"POST /connections/{name}/test", editors, connects, (*call).testNamedConnection},
 	}
 }
 

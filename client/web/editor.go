@@ -22,14 +22,14 @@ import (
 
 func editorRoutes() []route {
 	return []route{
-		{"GET /editor", edits, (*call).editorPage},
-		{"POST /editor", edits, withEditor((*call).editorChange)},
-		{"POST /editor/login/{side}", edits | connects, withEditor((*call).testLogin)},
-		{"POST /editor/upload/{id}", edits, (*call).upload},
-		{"POST /editor/ddl", edits | connects, withEditor((*call).showDDL)},
-		{"POST /editor/check", edits | connects, withEditor((*call).checkDraft)},
-		{"POST /editor/start/{backend}", edits | connects | starts, withEditor((*call).startDraft)},
-		{"POST /editor/schedule/{backend}", edits | starts, withEditor((*call).scheduleDraft)},
+		{"GET /editor", editors, edits, (*call).editorPage},
+		{"POST /editor", editors, edits, withEditor((*call).editorChange)},
+		{"POST /editor/login/{side}", editors, edits | connects, withEditor((*call).testLogin)},
+		{"POST /editor/upload/{id}", editors, edits, (*call).upload},
+		{"POST /editor/ddl", editors, edits | connects, withEditor((*call).showDDL)},
+		{"POST /editor/check", editors, edits | connects, withEditor((*call).checkDraft)},
+		{"POST /editor/start/{backend}", editors, edits | connects | starts, withEditor((*call).startDraft)},
+		{"POST /editor/schedule/{backend}", editors, edits | starts, withEditor((*call).scheduleDraft)},
 	}
 }
 
@@ -164,7 +164,7 @@ func (e *editor) save() error {
 	if err := e.checkFileName(e.file()); err != nil {
 		return err
 	}
-	return e.draft.Save(e.jobs, e.file(), e.text)
+	return e.saveDraft(e.draft, e.file(), e.text)
 }
 
 // openDraft reads a file of the job folder. Any other file may be one with a password, so it must look like a job.

@@ -91,5 +91,5 @@ func (c *call) startDraft(e *editor) error {
 	if on == "cluster" {
 		on = c.client.Cluster()
 	}
-	return c.startAndShow(j, client.StartOptions{Backend: on})
+	return c.startAndShow(e.file(), j, client.StartOptions{Backend: on})
 }

@@ -3,7 +3,6 @@ package web
 import (
 	"cmp"
 	"net/http"
-	"net/url"
 	"slices"
 
 	"github.com/weft-hadoop/weft/client"
@@ -38,7 +37,10 @@ type whenView struct {
 	At          string
 	Scheduler   client.Scheduler
 	IsInstalled bool
-	File        string
+	// IsTeam says that the server has the schedule, in the time zone Zone.
+	IsTeam bool
+	Zone   string
+	File   string
 	// Warning is the key of a text that says why the job does not suit the choice. It may be empty.
 	Warning string
 }
@@ -62,10 +64,12 @@ func (e *editor) schedule() draftSchedule {
 }
 
 func (e *editor) showWhen(every field, mode plugins.LoadMode) *whenView {
-	v := &whenView{Choice: whenOnce, Every: every, UsesLog: e.text.UsesLog(), At: "0 2 * * *", Scheduler: client.Cron, File: e.draft.File()}
+	v := &whenView{Choice: whenOnce, Every: every, UsesLog: e.text.UsesLog(), At: "0 2 * * *", Scheduler: client.Cron, File: e.draft.File(),
+		IsTeam: e.team != nil}
 	schedule := e.schedule()
 	if s := schedule.installed; s != nil {
 		v.At, v.Scheduler, v.IsInstalled = s.At, s.Scheduler, true
+		v.Zone = s.Zone
 	}
 	isFullCopy := !e.text.IsIncremental() && mode != plugins.LoadSync
 	switch {
@@ -121,10 +125,10 @@ func (c *call) scheduleDraft(e *editor) error {
 	if err := e.save(); err != nil {
 		return err
 	}
-	o := c.scheduleOptions()
+	o := c.scheduleOptions(e.file())
 	o.Submit, o.Params = c.r.PathValue("backend") == "cluster", e.draft.Params(e.text)
 	if _, err := c.client.InstallSchedule(c.ctx, e.name(), o); err != nil {
 		return err
 	}
-	return c.redirect("/job?file=" + url.QueryEscape(e.file()))
+	return c.showJob(e.file())
 }

@@ -28,13 +28,15 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	c := s.newCall(w, r)
 	var err error
 	switch {
+	case s.team != nil:
+		err = c.serveTeam()
 	case !s.isOwnHost(r.Host):
 		http.Error(w, "weft ui answers only under the host name of its link, or 127.0.0.1", http.StatusMisdirectedRequest)
 	case r.URL.Path == loginPath && r.Method == http.MethodGet:
 		err = c.login()
 	case !c.hasToken():
 		err = c.lockOut()
-	case isForeign(r):
+	case isForeign(r, "http://"+r.Host):
 		err = c.refusal(http.StatusForbidden, "refused.origin", "")
 	default:
 		if err = c.readForm(); err == nil {
@@ -54,21 +56,29 @@ func (s *Server) isOwnHost(host string) bool {
 
 // isForeign reports whether a page of another origin has caused a request. That includes other ports of this
 // host, for which SameSite does nothing, and it includes GET.
-func isForeign(r *http.Request) bool {
+func isForeign(r *http.Request, own string) bool {
 	if site := r.Header.Get("Sec-Fetch-Site"); site != "" && site != "same-origin" && site != "none" {
 		return true
 	}
 	origin := r.Header.Get("Origin")
-	return origin != "" && origin != "http://"+r.Host
+	return origin != "" && origin != own
 }
 
 // hasToken reports whether a request of the API has the bearer token, or another request the cookie.
 func (c *call) hasToken() bool {
 	if c.isAPI() {
-		scheme, token, _ := strings.Cut(c.r.Header.Get("Authorization"), " ")
-		return strings.EqualFold(scheme, "Bearer") && matches(token, c.keys.bearer)
+		return matches(c.bearerToken(), c.keys.bearer)
 	}
 	return slices.ContainsFunc(c.r.CookiesNamed(c.keys.cookie), func(cookie *http.Cookie) bool { return matches(cookie.Value, c.keys.session) })
+}
+
+// bearerToken returns "" if the request has none.
+func (c *call) bearerToken() string {
+	scheme, token, _ := strings.Cut(c.r.Header.Get("Authorization"), " ")
+	if !strings.EqualFold(scheme, "Bearer") {
+		return ""
+	}
+	return token
 }
 
 // login exchanges the token of the link for the cookie.
@@ -92,14 +102,19 @@ func (c *call) lockOut() error {
 	return c.pageAlone(http.StatusUnauthorized)
 }
 
-// pageAlone answers with a page that loads no file.
 func (c *call) pageAlone(status int) error {
+	return c.renderAlone(status, "layout.alone", map[string]any{"Entering": status == http.StatusOK})
+}
+
+// renderAlone answers with a page that loads no file. It adds the style sheet to data.
+func (c *call) renderAlone(status int, template string, data map[string]any) error {
 	style, source, err := c.kit.InlineStyle()
 	if err != nil {
 		return err
 	}
 	c.w.Header().Set("Content-Security-Policy", closedPolicy+"; img-src data:; style-src "+source)
-	return c.render(status, "layout.alone", map[string]any{"Style": style, "Entering": status == http.StatusOK})
+	data["Style"] = style
+	return c.render(status, template, data)
 }
 
 // readForm limits the body, and parses a form. So no handler acts on a part of one.

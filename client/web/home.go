@@ -7,7 +7,7 @@ import (
 )
 
 func homeRoutes() []route {
-	return []route{{"GET /{$}", shows, (*call).home}}
+	return []route{{"GET /{$}", viewers, shows, (*call).home}}
 }
 
 // tile is a number on the start page, with the list behind it.
@@ -18,6 +18,9 @@ type tile struct {
 }
 
 func (c *call) home() error {
+	if c.team != nil {
+		return c.teamHome()
+	}
 	runs, g := c.allRuns()
 	count := func(f runFilter) int { return len(f.apply(slices.Clone(runs))) }
 	failed := count(runFilter{State: "failed", Days: "1"})
@@ -27,7 +30,7 @@ func (c *call) home() error {
 		Tiles       []tile
 		Runs        []listedRun
 		Connections []client.Connection
-	}{listPage{Gaps: g, ReadOnly: c.options.ReadOnly}, []tile{
+	}{listPage{Gaps: g, rights: c.rights()}, []tile{
 		{c.text("home.active"), "/runs?state=active", count(runFilter{State: "active"}), false},
 		{c.text("home.succeeded"), "/runs?state=succeeded&days=1", count(runFilter{State: "succeeded", Days: "1"}), false},
 		{c.text("home.failed"), "/runs?state=failed&days=1", failed, failed > 0},

@@ -16,7 +16,7 @@ import (
 )
 
 func jobListRoutes() []route {
-	return []route{{"GET /jobs", shows, (*call).jobList}}
+	return []route{{"GET /jobs", viewers, shows, (*call).jobList}}
 }
 
 // The search for job files has limits, because the job folder may be a whole home folder.
@@ -130,7 +130,7 @@ func (c *call) jobList() error {
 		listPage
 		Search, Folder string
 		Jobs           []listedJob
-	}{listPage{g, p, c.r.URL.RequestURI(), search != "", c.options.ReadOnly}, search, c.shortPath(c.jobs.Name()), jobs})
+	}{listPage{g, p, c.r.URL.RequestURI(), search != "", c.rights()}, search, c.shortPath(c.jobs.Name()), jobs})
 }
 
 // shortPath writes the user's home folder as ~.

@@ -93,8 +93,8 @@ func (c *call) editSeenFile(edit func(*client.Draft, *client.JobText) error) err
 	if _, err := d.Load(filepath.Join(c.jobs.Name(), file), t); err != nil {
 		return err
 	}
-	if err := d.Save(c.jobs, file, t); err != nil {
+	if err := c.saveDraft(d, file, t); err != nil {
 		return err
 	}
-	return c.redirect("/job?file=" + url.QueryEscape(file))
+	return c.showJob(file)
 }

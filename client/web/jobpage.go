@@ -10,26 +10,26 @@ import (
 
 func jobPageRoutes() []route {
 	return []route{
-		{"GET /job", shows, (*call).jobPage},
-		{"POST /job/loads", connects, (*call).listLoads},
-		{"POST /job/leftovers", connects, (*call).listLeftovers},
-		{"POST /job/retire", connects | edits | starts, (*call).retireJob},
-		{"GET /job/schedule", shows, (*call).installedSchedule},
-		{"POST /job/schedule", edits, (*call).planSchedule},
-		{"POST /job/schedule/install", edits | starts, (*call).installSchedule},
-		{"POST /job/schedule/remove", edits | starts, (*call).removeSchedule},
-		{"POST /job/notices", edits, (*call).addReceiver},
-		{"POST /job/notices/remove", edits, (*call).removeReceiver},
-		{"POST /job/notices/test", connects, (*call).testNotices},
+		{"GET /job", viewers, shows, (*call).jobPage},
+		{"POST /job/loads", editors, connects, (*call).listLoads},
+		{"POST /job/leftovers", editors, connects, (*call).listLeftovers},
+		{"POST /job/retire", editors, connects | edits | starts, (*call).retireJob},
+		{"GET /job/schedule", viewers, shows, (*call).installedSchedule},
+		{"POST /job/schedule", editors, edits, (*call).planSchedule},
+		{"POST /job/schedule/install", editors, edits | starts, (*call).installSchedule},
+		{"POST /job/schedule/remove", editors, edits | starts, (*call).removeSchedule},
+		{"POST /job/notices", editors, edits, (*call).addReceiver},
+		{"POST /job/notices/remove", editors, edits, (*call).removeReceiver},
+		{"POST /job/notices/test", editors, connects, (*call).testNotices},
 	}
 }
 
 // jobView is the page of a job. Only its runs and positions are polled, so Run now starts the text that the user has seen.
 type jobView struct {
 	listedFile
-	ReadOnly bool
-	Address  string
-	Gaps     gaps
+	rights
+	Address string
+	Gaps    gaps
 	// On is where the job has last run. Its positions are there.
 	On client.Backend
 
@@ -41,20 +41,36 @@ type jobView struct {
 	Positions     []client.Position
 	MorePositions int
 	Notices       *jobNotices
+	// Planned is nil without a team.
+	Planned *plannedRuns
 }
 
 // shownJob returns the job that the request names.
 func (c *call) shownJob() (listedFile, error) {
 	name := c.r.FormValue("file")
+	if err := c.checkTeamFile(name); err != nil {
+		return listedFile{}, err
+	}
 	file := c.listFile(name, listedFile{})
+	if file.JobSummary == nil && c.team != nil && c.team.dispatcher.Job(name).Schedule != nil { // an editor must be able to remove that
+		return listedFile{JobSummary: &client.JobSummary{Name: name, Mistakes: 1}, File: name}, nil
+	}
 	if file.JobSummary == nil {
 		return file, c.refusal(http.StatusNotFound, "job.unknown", "", name)
 	}
 	return file, nil
 }
 
+// checkTeamFile gives each job of a team one name. It also refuses hidden files, and those that are no jobs.
+func (c *call) checkTeamFile(name string) error {
+	if c.team == nil {
+		return nil
+	}
+	return c.checkJobName(name)
+}
+
 func (c *call) jobPage() (err error) {
-	v := &jobView{ReadOnly: c.options.ReadOnly, Address: c.r.URL.RequestURI(), On: client.Local}
+	v := &jobView{rights: c.rights(), Address: c.r.URL.RequestURI(), On: client.Local}
 	if v.listedFile, err = c.shownJob(); err != nil {
 		return err
 	}
@@ -73,6 +89,7 @@ func (c *call) jobPage() (err error) {
 	positions, _ := c.allPositions() // the list of runs has the same gaps
 	own := positions[v.Name]
 	v.Positions, v.MorePositions = own[:min(len(own), somePositions)], max(len(own)-somePositions, 0)
+	v.Planned = c.plannedRunsOf(v.File)
 	if c.isFragment() {
 		return c.fragment("job.live", v)
 	}

@@ -1,7 +1,6 @@
 package web
 
 import (
-	"net/url"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -30,7 +29,7 @@ func (c *call) installedSchedule() error {
 	if err != nil {
 		return err
 	}
-	return c.fragment("schedule.installed", scheduleView{Schedule: s, Job: file, CanChange: !c.options.ReadOnly})
+	return c.fragment("schedule.installed", scheduleView{Schedule: s, Job: file, CanChange: !c.rights().ReadOnly})
 }
 
 // planSchedule shows the entry for a time, and the command that installs it.
@@ -40,7 +39,7 @@ func (c *call) planSchedule() error {
 		return err
 	}
 	path := filepath.Join(c.jobs.Name(), file.File)
-	o := c.scheduleOptions()
+	o := c.scheduleOptions(file.File)
 	s, err := c.client.PlanSchedule(path, o)
 	if err != nil {
 		return err
@@ -48,8 +47,19 @@ func (c *call) planSchedule() error {
 	return c.fragment("schedule.planned", scheduleView{Schedule: s, Job: file, Command: c.installCommand(path, s, o.Submit), Submits: o.Submit})
 }
 
-func (c *call) scheduleOptions() client.ScheduleOptions {
-	return client.ScheduleOptions{At: c.r.PostFormValue("at"), Scheduler: client.Scheduler(c.r.PostFormValue("scheduler")), Submit: c.r.PostFormValue("submit") != ""}
+func (c *call) scheduleOptions(file string) client.ScheduleOptions {
+	o := client.ScheduleOptions{At: c.r.PostFormValue("at"), Scheduler: client.Scheduler(c.r.PostFormValue("scheduler")), Submit: c.r.PostFormValue("submit") != ""}
+	if c.team == nil {
+		return o
+	}
+	o.Scheduler = client.Server
+	o.Zone = strings.TrimSpace(c.r.PostFormValue("zone"))
+	if old := c.team.dispatcher.Job(file).Schedule; old != nil { // only weft schedule sets these
+		o.Params = old.Params
+		o.Dialect = old.Dialect
+		o.Strict = old.Strict
+	}
+	return o
 }
 
 func (c *call) installSchedule() error {
@@ -57,10 +67,10 @@ func (c *call) installSchedule() error {
 	if err != nil {
 		return err
 	}
-	if _, err := c.client.InstallSchedule(c.ctx, filepath.Join(c.jobs.Name(), file), c.scheduleOptions()); err != nil {
+	if _, err := c.client.InstallSchedule(c.ctx, filepath.Join(c.jobs.Name(), file), c.scheduleOptions(file)); err != nil {
 		return err
 	}
-	return c.redirect("/job?file=" + url.QueryEscape(file))
+	return c.showJob(file)
 }
 
 func (c *call) removeSchedule() error {
@@ -71,7 +81,7 @@ func (c *call) removeSchedule() error {
 	if _, err := c.client.RemoveSchedule(c.ctx, filepath.Join(c.jobs.Name(), file.File)); err != nil {
 		return err
 	}
-	return c.redirect("/job?file=" + url.QueryEscape(file.File))
+	return c.showJob(file.File)
 }
 
 // installCommand returns "" for a CronJob. It has the flags of this server, so that scheduled runs find the same positions.
@@ -81,7 +91,8 @@ func (s *Server) installCommand(path string, planned *client.Schedule, submits b
 	}
 	o := s.options.Client
 	words := []string{"weft", "schedule", job.ShellWord(path), "--install"}
-	flags := []string{"--at", planned.At, "--for", string(planned.Scheduler), "--principal", o.Principal, "--keytab", absolute(o.Keytab), "--proxy-user", o.ProxyUser}
+	flags := []string{"--at", planned.At, "--for", string(planned.Scheduler), "--zone", planned.Zone,
+		"--principal", o.Principal, "--keytab", absolute(o.Keytab), "--proxy-user", o.ProxyUser}
 	if submits {
 		words = append(words, "--submit")
 	} else {

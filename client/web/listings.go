@@ -76,8 +76,12 @@ func (s *Server) readRuns(ctx context.Context, on client.Backend) (runs []listed
 	return runs, err
 }
 
-// allPositions returns the positions of each job.
-func (s *Server) allPositions() (map[string][]client.Position, gaps) {
+// allPositions returns the positions of each job. They are values of rows, so only an editor gets them.
+func (c *call) allPositions() (map[string][]client.Position, gaps) {
+	if !c.seesValues() {
+		return nil, gaps{}
+	}
+	s := c.Server
 	h := stateOf[listings](s)
 	all, g := fromBoth(s, &h.localPositions, &h.clusterPositions, func(ctx context.Context, on client.Backend) ([]client.Position, error) {
 		return s.client.Positions(ctx, on)

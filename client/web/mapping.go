@@ -13,10 +13,10 @@ import (
 // the new text, if the field "act" has changed it.
 func mappingRoutes() []route {
 	return []route{
-		{"POST /editor/tables", edits | connects, (*call).tablesStep},
-		{"POST /editor/keys", edits | connects, (*call).tableKeys},
-		{"POST /editor/columns", edits | connects, (*call).columnsStep},
-		{"POST /editor/preview", edits | connects, (*call).previewRows},
+		{"POST /editor/tables", editors, edits | connects, (*call).tablesStep},
+		{"POST /editor/keys", editors, edits | connects, (*call).tableKeys},
+		{"POST /editor/columns", editors, edits | connects, (*call).columnsStep},
+		{"POST /editor/preview", editors, edits | connects, (*call).previewRows},
 	}
 }
 

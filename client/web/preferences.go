@@ -9,7 +9,7 @@ import (
 )
 
 func preferenceRoutes() []route {
-	return []route{{"POST /preferences", shows, (*call).setPreferences}}
+	return []route{{"POST /preferences", viewers, shows, (*call).setPreferences}}
 }
 
 // setPreferences keeps the language or the theme in the browser.
@@ -19,11 +19,8 @@ func (c *call) setPreferences() error {
 			http.SetCookie(c.w, &http.Cookie{Name: "weft-" + name, Value: value, Path: "/", MaxAge: 365 * 24 * 3600, HttpOnly: true, SameSite: http.SameSiteStrictMode})
 		}
 	}
-	back := c.r.PostFormValue("back")
-	if !strings.HasPrefix(back, "/") || strings.HasPrefix(back, "//") || strings.ContainsAny(back, "\\\t\r\n") {
-		back = "/"
-	}
-	if id := c.r.PostFormValue("draft"); id != "" { // back is the wizard
+	back := localAddress(c.r.PostFormValue("back"))
+	if id := c.r.PostFormValue("draft"); id != "" && c.user.Role == editors { // back is the wizard
 		carryText(c.Server, id, c.r.PostFormValue("text"))
 		path, query, _ := strings.Cut(back, "?")
 		back = path + "?draft=" + url.QueryEscape(id) + "&" + query

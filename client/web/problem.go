@@ -69,6 +69,8 @@ func (c *call) fail(err error) {
 	switch {
 	case c.isAPI():
 		err = c.failAPI(status, problem)
+	case !c.isFragment() && c.user.Role == "":
+		err = c.loginPage(status, "/", problem.Message+" "+problem.Hint)
 	case !c.isFragment():
 		err = c.pageWithStatus(status, view{Title: c.text("layout.error"), Template: "layout.error", Data: problem})
 	case status == http.StatusUnauthorized || status == http.StatusForbidden || status == http.StatusRequestEntityTooLarge || status >= 500:

@@ -1,8 +1,11 @@
 package web
 
 import (
+	"fmt"
 	"net/http"
 	"slices"
+
+	"github.com/weft-hadoop/weft/client/internal/team/accounts"
 )
 
 // effect says what a route does beyond showing files and runs. A read-only server refuses every route with one.
@@ -18,7 +21,8 @@ const (
 
 // route is one line of the table of routes. A GET changes nothing and connects to no source or target.
 type route struct {
-	pattern string // of http.ServeMux, with a method
+	pattern string        // of http.ServeMux, with a method
+	role    accounts.Role // the lowest one that may call it
 	effect  effect
 	handle  func(*call) error
 }
@@ -40,14 +44,16 @@ func allRoutes() []route {
 	)
 }
 
-func (s *Server) addRoutes() {
-	s.routes = allRoutes()
-	for _, r := range s.routes {
+// addRoutes refuses a route without a role.
+func (s *Server) addRoutes(routes []route) error {
+	s.routes = routes
+	for _, r := range routes {
+		if err := r.role.Check(); err != nil {
+			return fmt.Errorf("route %s: %w", r.pattern, err)
+		}
 		s.mux.HandleFunc(r.pattern, func(w http.ResponseWriter, request *http.Request) {
 			c := s.newCall(w, request)
-			if r.effect != shows && s.options.ReadOnly {
-				c.fail(c.refusal(http.StatusForbidden, "refused.readOnly", "refused.readOnlyHint"))
-			} else if err := r.handle(c); err != nil {
+			if err := c.follow(r); err != nil {
 				c.fail(err)
 			}
 		})
@@ -60,4 +66,20 @@ func (s *Server) addRoutes() {
 			c.fail(c.refusal(http.StatusNotFound, "refused.path", ""))
 		}
 	})
+	return nil
+}
+
+// follow calls the handler of a route, if the user may.
+func (c *call) follow(r route) error {
+	if r.effect != shows && c.options.ReadOnly {
+		return c.refusal(http.StatusForbidden, "refused.readOnly", "refused.readOnlyHint")
+	}
+	role := r.role
+	if values := c.r.URL.Query().Get("values"); values != "" && values != "false" {
+		role = editors
+	}
+	if err := c.need(role); err != nil {
+		return err
+	}
+	return c.withAudit(r)
 }

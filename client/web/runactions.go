@@ -14,7 +14,7 @@ func (c *call) killRun() error {
 	if err != nil {
 		return err
 	}
-	if _, err := run.Kill(context.WithoutCancel(c.ctx), "from weft ui"); err != nil {
+	if _, err := c.kill(context.WithoutCancel(c.ctx), run.Run, "from weft ui"); err != nil {
 		return err
 	}
 	return c.redirect(run.Link(""))
@@ -29,7 +29,10 @@ func (c *call) resumeRun() error {
 	if !ok {
 		return c.refusal(http.StatusBadRequest, "run.badStep", "")
 	}
-	if _, err := run.WithTable(c.r.PostFormValue("table")).Resume(c.ctx, o); err != nil {
+	if err := c.needEditorUnlessEqual(o, client.ResumeOptions{}); err != nil {
+		return err
+	}
+	if _, err := c.resume(run.WithTable(c.r.PostFormValue("table")), o); err != nil {
 		return err
 	}
 	return c.redirect(run.Link(""))
@@ -38,7 +41,7 @@ func (c *call) resumeRun() error {
 // resumeOptionsOf returns the options of a step; false if it is unknown, or lacks its amount.
 func resumeOptionsOf(step client.NextStep, amount, unit string) (o client.ResumeOptions, ok bool) {
 	var err error
-	switch o.Detach = true; step {
+	switch step {
 	case client.StepResume:
 	case client.StepErrorLimit:
 		if unit == "percent" {

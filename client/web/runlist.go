@@ -11,7 +11,7 @@ import (
 )
 
 func runListRoutes() []route {
-	return []route{{"GET /runs", shows, (*call).runList}}
+	return []route{{"GET /runs", viewers, shows, (*call).runList}}
 }
 
 const rowsOfList = 50
@@ -57,7 +57,7 @@ type listPage struct {
 	Pager    pager
 	Address  string // for polling
 	Filtered bool
-	ReadOnly bool
+	rights
 }
 
 // list answers with a page, or for ui.js with its part that changes.
@@ -77,5 +77,5 @@ func (c *call) runList() error {
 		Filter runFilter
 		Runs   []listedRun
 		Ended  []client.State
-	}{listPage{g, p, c.r.URL.RequestURI(), filter != runFilter{}, c.options.ReadOnly}, filter, runs, allStates[2:]})
+	}{listPage{g, p, c.r.URL.RequestURI(), filter != runFilter{}, c.rights()}, filter, runs, allStates[2:]})
 }

@@ -18,32 +18,32 @@ import (
 
 func runRoutes() []route {
 	return []route{
-		{"POST /runs", starts, (*call).startFile},
-		{"GET /runs/{id}", shows, (*call).runPage},
-		{"GET /runs/{id}/logs", shows, (*call).runLogs},
-		{"POST /runs/{id}/kill", starts, (*call).killRun},
-		{"POST /runs/{id}/resume", starts, (*call).resumeRun},
-		{"POST /runs/{id}/verify", connects, (*call).verifyRun},
-		{"POST /runs/{id}/cutover/check", connects, (*call).checkCutover},
-		{"POST /runs/{id}/cutover", starts, (*call).cutOver},
-		{"GET /runs/{id}/dirty", shows, (*call).dirtyPage},
-		{"GET /runs/{id}/dirty/rows", shows, (*call).dirtyRows},
-		{"GET /runs/{id}/dirty/export", shows, (*call).exportDirty},
-		{"POST /runs/{id}/dirty/replay", edits, (*call).writeReplay},
+		{"POST /runs", operators, starts, (*call).startFile},
+		{"GET /runs/{id}", viewers, shows, (*call).runPage},
+		{"GET /runs/{id}/logs", editors, shows, (*call).runLogs},
+		{"POST /runs/{id}/kill", operators, starts, (*call).killRun},
+		{"POST /runs/{id}/resume", operators, starts, (*call).resumeRun},
+		{"POST /runs/{id}/verify", editors, connects, (*call).verifyRun},
+		{"POST /runs/{id}/cutover/check", editors, connects, (*call).checkCutover},
+		{"POST /runs/{id}/cutover", editors, starts, (*call).cutOver},
+		{"GET /runs/{id}/dirty", editors, shows, (*call).dirtyPage},
+		{"GET /runs/{id}/dirty/rows", editors, shows, (*call).dirtyRows},
+		{"GET /runs/{id}/dirty/export", editors, shows, (*call).exportDirty},
+		{"POST /runs/{id}/dirty/replay", editors, edits, (*call).writeReplay},
 	}
 }
 
 // shownRun is the run that an address names.
 type shownRun struct {
 	*client.Run
-	ReadOnly bool
+	rights
 	// Values says that the user has asked for the values of rows.
 	Values bool
 }
 
 func (c *call) shownRun() (shownRun, error) {
 	run, err := c.client.Find(c.ctx, c.r.PathValue("id"), client.FindOptions{Backend: client.Backend(c.r.URL.Query().Get("backend"))})
-	return shownRun{run, c.options.ReadOnly, c.r.URL.Query().Get("values") == "1"}, err
+	return shownRun{run, c.rights(), c.r.URL.Query().Get("values") == "1"}, err
 }
 
 // Link returns an address below the page of the run. query has names and values.
@@ -65,7 +65,7 @@ func (r shownRun) Part(name string, query ...string) string {
 
 // Cause returns a cause as the user may see it.
 func (r shownRun) Cause(text string, reason plugins.Reason) string {
-	if r.Values {
+	if r.Values || r.HidesValues { // forUser has replaced the whole text
 		return text
 	}
 	return client.WithoutValues(text, reason)
@@ -82,6 +82,8 @@ type runView struct {
 	Job       *listedFile
 	CanRepeat bool
 	from, to  client.Endpoint
+	// StartedBy is empty unless the server of a team has started the run.
+	StartedBy string
 	// IsSync says that all tables of the job are synced.
 	IsSync bool
 	// Total is the time of all executions, if an ended run had several.
@@ -158,6 +160,9 @@ func warningReason(w client.Warning) plugins.Reason {
 
 // HasValues reports whether a text of the page may show values of rows.
 func (v *runView) HasValues() bool {
+	if v.HidesValues {
+		return false
+	}
 	has := func(text string, reason plugins.Reason) bool { return client.WithoutValues(text, reason) != text }
 	if slices.ContainsFunc(v.Warnings(), func(w client.Warning) bool { return has(w.Message, warningReason(w)) }) {
 		return true
@@ -204,6 +209,7 @@ func (c *call) readStatus(v *runView) (err error) {
 	} else if err != nil {
 		return err
 	}
+	v.Status = forUser(c, v.Status)
 	if v.Backend == client.Local && v.Status.State == string(client.Accepted) { // it waits in no queue
 		v.Status.State = string(client.Running)
 	}
@@ -211,12 +217,15 @@ func (c *call) readStatus(v *runView) (err error) {
 		v.Status.Job = cmp.Or(v.Status.Job, spec.Name)
 		v.Job, v.CanRepeat = c.jobOfRun(spec)
 		v.from, v.to = spec.Endpoints()
+		v.StartedBy = spec.StartedBy
 		v.IsSync = (*job.Spec)(spec).OnlySyncs()
 	}
 	r := v.Status.Result
 	if r != nil && r.State != client.Succeeded {
 		v.Failure = v.failureOf(r)
-		v.Failure.Connections = c.refusedConnections(v)
+		if c.seesValues() {
+			v.Failure.Connections = c.refusedConnections(v)
+		}
 		v.Failure.Code = cmp.Or(code, v.Failure.Code)
 	}
 	if r != nil && r.MasterAttempts > 1 {
@@ -236,7 +245,7 @@ func (c *call) readCourse(v *runView) {
 	if !v.Active() {
 		h.Interrupt()
 	}
-	v.Course = page.NewCourse(h)
+	v.Course = page.NewCourse(forUser(c, h))
 }
 
 // pageOrFragment answers a link with data-target, which the user may also open as a page of its own.

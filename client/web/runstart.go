@@ -20,9 +20,8 @@ func runLink(id string, on client.Backend, below string) string {
 }
 
 // startAndShow starts a run that outlives the server, and sends the browser to its page.
-func (c *call) startAndShow(j *client.Job, o client.StartOptions) error {
-	o.Detach = true
-	run, err := c.client.Start(c.ctx, j, o)
+func (c *call) startAndShow(file string, j *client.Job, o client.StartOptions) error {
+	run, err := c.start(file, j, o)
 	if err != nil {
 		return err
 	}
@@ -42,6 +41,9 @@ var digestKey = sync.OnceValue(rand.Text)
 // seenFile returns the job file that a form names, unless that has changed since the user saw it.
 func (c *call) seenFile() (file string, text []byte, err error) {
 	file = c.r.PostFormValue("file")
+	if err := c.checkTeamFile(file); err != nil {
+		return "", nil, err
+	}
 	if text, err = c.jobs.ReadFile(file); err != nil {
 		return "", nil, c.refusal(http.StatusBadRequest, "start.unreadable", "", file, err.Error())
 	}
@@ -52,6 +54,9 @@ func (c *call) seenFile() (file string, text []byte, err error) {
 }
 
 func (c *call) startFile() error {
+	if err := c.needEditorUnlessOnly("file", "seen", "backend"); err != nil {
+		return err
+	}
 	file, text, err := c.seenFile()
 	if err != nil {
 		return err
@@ -60,7 +65,7 @@ func (c *call) startFile() error {
 	if err != nil {
 		return c.refusal(http.StatusBadRequest, "start.param", "", err.Error())
 	}
-	j, err := c.client.Load(filepath.Join(c.jobs.Name(), file), client.LoadOptions{Text: text, Params: params})
+	j, err := c.client.Load(filepath.Join(c.jobs.Name(), file), client.LoadOptions{Text: text, Params: params, Now: c.nowFor(file)})
 	if permit := c.r.PostFormValue("permit"); permit != "" && err == nil {
 		j, err = j.WithPermission(client.SyncPermission(permit))
 	}
@@ -70,5 +75,5 @@ func (c *call) startFile() error {
 	if tables := c.r.PostForm["rebuild"]; len(tables) > 0 {
 		j = j.WithRebuild(tables...)
 	}
-	return c.startAndShow(j, client.StartOptions{Backend: client.Backend(c.r.PostFormValue("backend")), RunID: c.r.PostFormValue("run")})
+	return c.startAndShow(file, j, client.StartOptions{Backend: client.Backend(c.r.PostFormValue("backend")), RunID: c.r.PostFormValue("run")})
 }

@@ -127,5 +127,6 @@ func (c *call) readTables(v *runView) {
 	slices.SortFunc(rows, func(a, b runTable) int { return cmp.Or(rank(&a)-rank(&b), strings.Compare(a.Table, b.Table)) })
 	const rowsOfPage = 20
 	t.Rows, t.Pager = pageOf(c, rows, rowsOfPage)
+	t.Rows = forUser(c, t.Rows)
 	t.Page = strconv.Itoa((t.Pager.First-1)/rowsOfPage + 1)
 }

@@ -2,6 +2,7 @@ package web
 
 import (
 	"embed"
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -28,9 +29,11 @@ type Options struct {
 	ReadOnly bool
 	// Token is the bearer token of /api/v1. Without one, the API refuses every request.
 	Token string
+	// Team, if not nil, replaces the link and Token by accounts. The caller must also call RunSchedules.
+	Team *TeamOptions
 }
 
-// Server is the handler of weft ui. Serve it on loopback only; see Listen.
+// Server is the handler of weft ui. Without Options.Team, serve it on loopback only; see Listen and ListenAt.
 type Server struct {
 	options Options
 	client  *client.Client
@@ -38,6 +41,7 @@ type Server struct {
 	kit     *page.Kit
 	mask    *secretmask.Masker // knows the secrets that the client has used
 	keys    *keys
+	team    *teamServer // nil if it serves one person
 	routes  []route
 	mux     *http.ServeMux
 	states  sync.Map // of the areas; see stateOf
@@ -66,7 +70,17 @@ func New(o Options) (*Server, error) {
 		return nil, problem
 	}
 	s.options = o
-	s.addRoutes()
+	routes := allRoutes()
+	if o.Team != nil {
+		routes = append(routes, teamRoutes()...)
+		if s.team, err = s.openTeam(*o.Team); err != nil {
+			_ = s.jobs.Close() // it was only read
+			return nil, err
+		}
+	}
+	if err := s.addRoutes(routes); err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
 	return s, nil
 }
 
@@ -76,6 +90,9 @@ func (s *Server) Close() error {
 		if c, ok := state.(interface{ close() }); ok {
 			c.close()
 		}
+	}
+	if s.team != nil {
+		return errors.Join(s.team.dispatcher.Close(), s.jobs.Close())
 	}
 	return s.jobs.Close()
 }

@@ -20,6 +20,7 @@ type testUI struct {
 	*Server
 	t      *testing.T
 	cookie *http.Cookie
+	token  string
 }
 
 // newTestUI returns a server without a cluster. Its home folder is the parent of its job folder.
@@ -39,7 +40,7 @@ func newTestUI(t *testing.T, changes ...func(*Options)) *testUI {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { s.Close() })
-	u := &testUI{Server: s, t: t}
+	u := &testUI{Server: s, t: t, token: testToken}
 	cookies := u.serve(httptest.NewRequest("GET", s.Link(80), nil)).Cookies()
 	if len(cookies) != 1 {
 		t.Fatalf("the link gave the cookies %v", cookies)
@@ -70,7 +71,7 @@ type testAnswer struct {
 func (u *testUI) newRequest(method, path string, body io.Reader) *http.Request {
 	r := httptest.NewRequestWithContext(u.t.Context(), method, "http://127.0.0.1"+path, body)
 	if strings.HasPrefix(path, "/api/") {
-		r.Header.Set("Authorization", "Bearer "+testToken)
+		r.Header.Set("Authorization", "Bearer "+u.token)
 		r.Header.Set("Content-Type", "application/json")
 	} else {
 		r.AddCookie(u.cookie)

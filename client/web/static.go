@@ -6,7 +6,7 @@ import (
 )
 
 func staticRoutes() []route {
-	return []route{{"GET /static/{file}", shows, (*call).static}}
+	return []route{{"GET /static/{file}", viewers, shows, (*call).static}}
 }
 
 const favicon = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="-4 -4 32 32"><rect x="-4" y="-4" width="32" height="32" rx="8" fill="#4f48dd"/>` +

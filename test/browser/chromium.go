@@ -29,7 +29,8 @@ func (c *Chromium) start() error {
 		}
 	}
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath("chromium"), chromedp.DisableGPU, chromedp.StartTimeout(rig.Timeout),
-		chromedp.Flag("no-sandbox", os.Geteuid() == 0), // it does not start as root otherwise
+		chromedp.Flag("no-sandbox", os.Geteuid() == 0),   // it does not start as root otherwise
+		chromedp.Flag("ignore-certificate-errors", true), // the server of a team has a certificate that the test has made
 		chromedp.Flag("disable-quic", true), chromedp.Flag("disable-component-update", true), chromedp.Flag("no-proxy-server", true),
 		chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost, EXCLUDE *.localhost"))
 	allocator, stopProcess := chromedp.NewExecAllocator(context.Background(), options...)

@@ -6,6 +6,7 @@
 //   data-load="URL"    the element gets its content from there, once
 //   data-poll="URL"    the answer replaces the element every two seconds, until it lacks this attribute
 //   data-confirm="?"   on a form or its button: the user is asked first
+//   data-zone          on an empty input: it gets the time zone of the browser
 //   data-copy="#id"    on a button: it copies the text of that element
 //
 // New content causes the event "weft:swap", which bubbles.
@@ -189,6 +190,9 @@ async function poll(target) {
 const active = new WeakSet();
 
 function activate() {
+  for (const input of document.querySelectorAll("input[data-zone]")) {
+    if (input instanceof HTMLInputElement) input.defaultValue ||= Intl.DateTimeFormat().resolvedOptions().timeZone;
+  }
   for (const target of document.querySelectorAll("[data-load], [data-poll]")) {
     if (!(target instanceof HTMLElement) || active.has(target)) continue;
     active.add(target);

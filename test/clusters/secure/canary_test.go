@@ -212,6 +212,7 @@ func (h *hunt) unattended(t *testing.T) {
 	defer func() { h.env = before }()
 	h.env = slices.DeleteFunc(slices.Clone(before), func(entry string) bool { return strings.HasPrefix(entry, "WEFT_") }) // cron lacks their secrets
 	h.call(t, 0, "schedule", job, "--at", "0 2 * * *")
+	h.call(t, 0, "users")
 }
 
 // positions sets and shows the position of a job that gets its password from a variable.

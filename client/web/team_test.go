@@ -1,0 +1,296 @@
+package web
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/team"
+	"github.com/weft-hadoop/weft/client/internal/team/accounts"
+	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
+	"github.com/weft-hadoop/weft/test/cluster"
+)
+
+const teamPassword = "the password of the team"
+
+// testTeam is one server with a user of each role. Each user is named after the role.
+type testTeam struct {
+	viewer, operator, editor *testUI
+}
+
+func failOn(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func newTestTeam(t *testing.T, changes ...func(*Options)) testTeam {
+	home := t.TempDir()
+	o := Options{Jobs: t.TempDir(), Team: &TeamOptions{URL: "https://127.0.0.1"},
+		Client: client.Options{Environ: []string{"HOME=" + home}, StateDir: filepath.Join(home, ".weft"), Program: os.Args[0]}}
+	for _, change := range changes {
+		change(&o)
+	}
+	if _, err := New(o); err == nil || !strings.Contains(err.Error(), "has no account") {
+		t.Fatalf("a server without an account: %v", err)
+	}
+	file := accounts.File{Folder: team.Folder{Jobs: o.Jobs}}
+	for _, role := range []accounts.Role{viewers, operators, editors} {
+		failOn(t, file.Add(string(role), role, teamPassword))
+	}
+	s, err := New(o)
+	failOn(t, err)
+	var scheduling sync.WaitGroup
+	scheduling.Go(func() { s.RunSchedules(t.Context()) })
+	t.Cleanup(func() {
+		scheduling.Wait()
+		s.Close()
+	})
+	logIn := func(role accounts.Role) *testUI {
+		u := &testUI{Server: s, t: t, cookie: &http.Cookie{Name: "none"}}
+		u.cookie = u.post(loginPath, url.Values{"name": {string(role)}, "password": {teamPassword}}).want(303).Cookies()[0]
+		u.token, err = file.AddToken(string(role), role)
+		failOn(t, err)
+		return u
+	}
+	return testTeam{logIn(viewers), logIn(operators), logIn(editors)}
+}
+
+// formOf returns the fields with which a page names a job file, and some more.
+func (u *testUI) formOf(file string, more ...string) url.Values {
+	form := url.Values{"file": {file}, "seen": {u.listFile(file, listedFile{}).Digest}}
+	for pair := range slices.Chunk(more, 2) {
+		form.Add(pair[0], pair[1])
+	}
+	return form
+}
+
+func (u *testUI) postJSON(path, body string) testAnswer {
+	return u.serve(u.newRequest("POST", apiRoot+path, strings.NewReader(body)))
+}
+
+// awaitRuns waits until the scheduler has these states for the runs of a job.
+func (u *testUI) awaitRuns(file string, want ...scheduler.State) {
+	u.t.Helper()
+	failOn(u.t, cluster.Await(u.t.Context(), 2*time.Minute, "the runs of "+file, func(context.Context) error {
+		var got []scheduler.State
+		var causes []string
+		for _, r := range u.team.dispatcher.Job(file).Runs {
+			got = append(got, r.State)
+			causes = append(causes, r.Cause)
+		}
+		if !slices.Equal(got, want) {
+			return fmt.Errorf("they are %s: %q", got, causes)
+		}
+		return nil
+	}))
+}
+
+// The lists are written out, so that a route which opens to a lower role needs a change here.
+var (
+	routesOfViewers = []string{"GET /{$}", "GET /static/{file}", "POST /preferences", "POST /logout", "GET /jobs", "GET /job", "GET /job/schedule",
+		"GET /runs", "GET /runs/{id}", "GET /api/v1/openapi.json", "GET /api/v1/plugins", "GET /api/v1/plugins/{name}", "GET /api/v1/jobs",
+		"GET /api/v1/runs", "GET /api/v1/runs/{id}", "GET /api/v1/runs/{id}/tables", "GET /api/v1/runs/{id}/history"}
+	routesOfOperators = []string{"POST /runs", "POST /runs/{id}/kill", "POST /runs/{id}/resume", "POST /job/pause", "POST /job/continue",
+		"POST /job/cancel", "POST /job/back-fill", "POST /api/v1/runs", "POST /api/v1/runs/{id}/kill", "POST /api/v1/runs/{id}/resume"}
+)
+
+func TestEachRouteWithEachRole(t *testing.T) {
+	people := newTestTeam(t)
+	stranger := &testUI{Server: people.editor.Server, t: t, token: people.editor.cookie.Value,
+		cookie: &http.Cookie{Name: sessionCookie, Value: people.editor.token}}
+	for _, r := range stranger.routes {
+		stranger.serve(r.request(stranger, nil)).want(401)
+		foreign := r.request(people.editor, nil)
+		foreign.Header.Set("Origin", "https://127.0.0.1:8443")
+		stranger.serve(foreign).want(403)
+		if r.pattern == "POST /logout" {
+			continue
+		}
+		isOpen := slices.Contains(routesOfViewers, r.pattern)
+		for u, may := range map[*testUI]bool{people.viewer: isOpen, people.operator: isOpen || slices.Contains(routesOfOperators, r.pattern), people.editor: true} {
+			if status := u.serve(r.request(u, nil)).StatusCode; (status != 403) != may || status == 401 {
+				t.Errorf("%s has the status %d for a user of whom it is %t that the role is enough", r.pattern, status, may)
+			}
+		}
+	}
+	people.viewer.post("/logout", nil).want(303)
+	people.viewer.get("/").want(401, `id="log-in"`)
+	stranger.serve(httptest.NewRequest("GET", "https://other.example/login", nil)).want(421)
+	stranger.post(loginPath, url.Values{"name": {teamPassword}, "password": {"x"}}).want(401)
+	stranger.post(loginPath, url.Values{"name": {strings.Repeat("x", maxLoginBytes)}}).want(400)
+	people.editor.get("/audit?q=log").want(200, "failed-login", "logout").lacks(teamPassword)
+	if err := stranger.addRoutes([]route{{pattern: "GET /new"}}); err == nil {
+		t.Error("a route without a role registers")
+	}
+	if _, err := New(stranger.options); err == nil {
+		t.Error("two servers have one folder")
+	}
+}
+
+func TestOperatorStartsOnlySavedJobsAsTheyAre(t *testing.T) {
+	u := newTestTeam(t).operator
+	u.csvJob("orders", "x\n")
+	for _, field := range []string{"param", "permit", "rebuild", "run"} {
+		u.post("/runs", u.formOf("orders.json", field, "x")).want(403)
+	}
+	for _, field := range []string{`"text": "{}"`, `"params": {"a": "b"}`, `"secrets": {"a": "b"}`, `"again": "x"`, `"prune": true`, `"logical_date": "2026-03-01"`} {
+		u.postJSON("/runs", `{"file": "orders.json", `+field+`}`).want(403)
+	}
+	u.get("/job?file=.weft-team/accounts.json").want(400)
+	u.postJSON("/runs", `{"file": "orders.json", "run_id": "mine"}`).want(200)
+	u.awaitRuns("orders.json", scheduler.Failed)
+	u.get("/runs/mine").want(200, "started by token:operator", `id="resume"`)
+	u.post("/runs/mine/resume", url.Values{"step": {"from-scratch"}}).want(403)
+	u.postJSON("/runs/mine/resume", `{"error_limit": 5}`).want(403)
+	u.post("/runs/mine/resume", url.Values{"step": {"resume"}}).want(303)
+	u.awaitRuns("orders.json", scheduler.Failed)
+}
+
+func TestViewerSeesNoValueAndNoPassword(t *testing.T) {
+	const value, secret = "PLANTEDVALUE", "PLANTEDPASSWORD"
+	people := newTestTeam(t)
+	editor := people.editor
+	db := shared.MariaDB(t)
+	schema, err := db.NewSchema(t.Context())
+	failOn(t, err)
+	for _, statement := range []string{"CREATE TABLE %s.t (id varchar(20) PRIMARY KEY)", "INSERT INTO %s.t VALUES ('" + value + "')",
+		"CREATE TABLE %s.copy_t (id varchar(20))", // its trigger names the value without quotes
+		"CREATE TRIGGER %[1]s.refuses BEFORE INSERT ON %[1]s.copy_t FOR EACH ROW BEGIN SET @why = NEW.id; SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = @why; END"} {
+		_, err := db.Admin().ExecContext(t.Context(), fmt.Sprintf(statement, schema))
+		failOn(t, err)
+	}
+	side := func(password, more string) string {
+		return fmt.Sprintf(`{"name": "mysql", "parameter": {"url": "mysql://%s@%s/%s", "password": %q%s}}`, cluster.DatabaseUser, db.Addr(), schema, password, more)
+	}
+	const nowhere, right = `{"name": "null", "parameter": {}}`, cluster.DatabasePassword
+	jobs := map[string]string{
+		"position": `"reader": ` + side(right, `, "table": "t", "increColumn": "id"`) + `, "writer": ` + nowhere,
+		"trigger":  `"reader": ` + side(right, `, "table": "t"`) + `, "writer": ` + side(right, `, "table": "copy_t"`),
+		"tables":   `"reader": ` + side(right, "") + `, "writer": ` + side(right, `, "table": "copy_{table}"`) + `, "tables": [{"match": "t"}]`,
+		"login":    `"reader": ` + side(secret, `, "table": "t", "where": "id = '`+value+`'"`) + `, "writer": ` + nowhere,
+	}
+	for name, content := range jobs {
+		editor.runFile(editor.writeJob(name+".json", `{"weft": 1, "job": {"content": [{`+content+`}]}}`), name)
+	}
+	jobs["dirty"] = ""
+	editor.runFile(editor.csvJob("dirty", value+"\n"), "dirty")
+	for name := range jobs {
+		editor.await("/runs", "/runs/"+name)
+		editor.await("/jobs", name+".json")
+		editor.get("/runs/"+name+"?values=1").want(200, value).lacks(secret)
+		people.viewer.get("/runs/"+name).want(200, `id="run-state"`)
+		for _, r := range editor.routes {
+			method, path, _ := strings.Cut(strings.TrimSuffix(r.pattern, "{$}"), " ")
+			path = regexp.MustCompile(`\{\w+\}`).ReplaceAllString(path, name)
+			for _, query := range []string{"", "file=" + name + ".json", "values=1", "values=true", "part=tables", "part=head", "part=course"} {
+				for _, u := range []*testUI{people.viewer, people.operator} {
+					if method != "GET" {
+						continue
+					}
+					request := u.newRequest(method, path+"?"+query, nil)
+					if strings.HasPrefix(query, "part") {
+						request.Header.Set("Weft-Fragment", "1")
+					}
+					if answer := u.serve(request).lacks(value, secret); answer.StatusCode >= 500 {
+						t.Errorf("%s?%s: %s", path, query, answer.Text)
+					}
+				}
+			}
+		}
+		people.operator.postJSON("/runs/"+name+"/kill", "{}").lacks(value, secret)
+	}
+	editor.get("/audit?q=view+editor").want(200, "trigger values=1").lacks(value, secret)
+}
+
+func TestJobGoesBackToAnEarlierVersion(t *testing.T) {
+	u := newTestTeam(t).editor
+	const first = `{"weft": 1, "job": {"content": [{"writer": {"name": "null", "parameter": {}},
+"reader": {"name": "mysql", "parameter": {"url": "mysql://etl@127.0.0.1:1/shop", "password": "FIRSTSECRET",
+"table": "<orders>"}}}]}}
+`
+	u.writeJob("a.json", first)
+	second := strings.NewReplacer("FIRST", "SECOND", "<orders>", "people").Replace(first)
+	body := fmt.Sprintf(`{"text": %q, "version": %q}`, second, seenDigest([]byte(first)))
+	u.serve(u.newRequest("PUT", apiRoot+"/jobs/a.json", strings.NewReader(body))).want(200)
+	u.get("/job/versions?file=a.json").want(200, "token:editor", "found on the disk", `class="fail">-&#34;table&#34;: &#34;&lt;orders&gt;`).lacks("SECRET")
+	u.post("/job/versions/restore", u.formOf("a.json", "version", "1")).want(303)
+	if text, err := u.jobs.ReadFile("a.json"); string(text) != first {
+		t.Errorf("the file has %s: %v", text, err)
+	}
+	u.get("/job/versions?file=a.json").want(200, "Version 3")
+}
+
+func TestOnlyAnEditorReplacesDays(t *testing.T) {
+	people := newTestTeam(t)
+	editor, operator, lake := people.editor, people.operator, t.TempDir()
+	editor.writeJob("days.json", fmt.Sprintf(`{"weft": 1, "job": {"content": [{"reader": {"name": "csv", "parameter": {"path": [%q]}},
+		"writer": {"name": "csv", "parameter": {"path": "%s/dt=${yesterday}", "writeMode": "overwrite"}}}]}}`, editor.writeJob("in.csv", "a,b\nfirst,1\n"), lake))
+	wantDay := func(day, want string) {
+		t.Helper()
+		names, _ := filepath.Glob(lake + "/dt=" + day + "/*.csv")
+		if len(names) != 1 {
+			t.Fatalf("the day %s has the files %q", day, names)
+		}
+		if text, err := os.ReadFile(names[0]); !strings.Contains(string(text), want) {
+			t.Errorf("the day %s has %q, want %s: %v", day, text, want, err)
+		}
+	}
+	failOn(t, os.Mkdir(lake+"/dt=20200227", 0o755))
+	failOn(t, os.WriteFile(lake+"/dt=20200227/old.csv", []byte("a,b\nforeign,0\n"), 0o644))
+	editor.post("/job/schedule/install", editor.formOf("days.json", "at", "0 2 28,29 2 *", "zone", "Asia/Shanghai")).want(303)
+	days := []string{"first", "2020-02-28", "last", "2020-02-29"}
+	operator.post("/job/back-fill", operator.formOf("days.json", days...)).want(303)
+	operator.awaitRuns("days.json", scheduler.Skipped, scheduler.Succeeded)
+	operator.get("/job?file=days.json").want(200, "only an editor can load this day").lacks("replace-days")
+	wantDay("20200227", "foreign")
+	wantDay("20200228", "first")
+
+	editor.writeJob("in.csv", "a,b\nsecond,2\n")
+	replace := editor.formOf("days.json", append(days, "replace", "1")...)
+	operator.post("/job/back-fill", replace).want(403)
+	editor.post("/job/back-fill", replace).want(303)
+	editor.awaitRuns("days.json", scheduler.Succeeded, scheduler.Succeeded)
+	wantDay("20200227", "second")
+	wantDay("20200228", "second")
+	people.viewer.get("/runs/days.json-at-20200229").want(200, "started by editor")
+}
+
+func TestScheduleWithoutItsFileFailsAndSendsANotice(t *testing.T) {
+	notices := make(chan string, 10)
+	receiver := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		text, _ := io.ReadAll(r.Body)
+		notices <- string(text)
+	}))
+	defer receiver.Close()
+	people := newTestTeam(t, withSite(t, `{"notices": {"team": {"format": "webhook", "url": "`+receiver.URL+`"}}}`))
+	u := people.editor
+	u.runFile(u.csvJob("a-good-one", "1\n"), "good")
+	planned := time.Now().UTC().Add(-time.Hour)
+	_, err := u.team.accounts.Folder.SetSchedule("gone.json", &scheduler.Schedule{At: planned.Format("4 15 * * *"), Zone: "UTC", Since: planned.Add(-time.Hour)})
+	failOn(t, err)
+	u.awaitRuns("gone.json", scheduler.Failed)
+	if len(notices) != 1 {
+		t.Errorf("the receiver has %d notices", len(notices))
+	}
+	page := people.viewer.await("/", "job-cell failed", "job-cell succeeded").Text
+	if strings.Index(page, "gone.json") > strings.Index(page, "a-good-one") {
+		t.Error("the failed job is not the first one")
+	}
+	u.get("/job?file=gone.json").want(200, "no such file")
+	u.post("/job/schedule/remove", u.formOf("gone.json")).want(303)
+	u.get("/").want(200).lacks("gone.json")
+}

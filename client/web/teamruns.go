@@ -1,0 +1,99 @@
+package web
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"path/filepath"
+	"time"
+
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/team/audit"
+	"github.com/weft-hadoop/weft/client/internal/team/dispatch"
+	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/run/job"
+)
+
+// Pages and API start, resume and kill runs only through this file. So the scheduler of a team knows each of these runs.
+
+// start starts a run that outlives the server. file is empty for a job that is not saved.
+func (c *call) start(file string, j *client.Job, o client.StartOptions) (*client.Run, error) {
+	o.Detach = true
+	o.By = c.user.Name
+	if c.team == nil {
+		return c.client.Start(c.ctx, j, o)
+	}
+	return c.launchWatched(file, job.ID(o.RunID), j.Spec(), func(ctx context.Context) (*client.Run, error) { return c.client.Start(ctx, j, o) })
+}
+
+func (c *call) resume(run *client.Run, o client.ResumeOptions) (*client.Run, error) {
+	o.Detach = true
+	if c.team == nil {
+		return run.Resume(c.ctx, o)
+	}
+	spec, err := run.Spec(c.ctx)
+	if err != nil {
+		return nil, err
+	}
+	file := ""
+	if saved, _ := c.jobOfRun(spec); saved != nil {
+		file = saved.File
+	} else if err := c.need(editors); err != nil {
+		return nil, err
+	}
+	return c.launchWatched(file, run.ID, spec, func(ctx context.Context) (*client.Run, error) { return run.Resume(ctx, o) })
+}
+
+// launchWatched calls launch within the limits of the team, and lets the scheduler watch the run.
+func (c *call) launchWatched(file, id string, spec *client.Spec, launch func(context.Context) (*client.Run, error)) (*client.Run, error) {
+	file = filepath.Clean(cmp.Or(file, spec.Name))
+	connections := dispatch.ConnectionsOf(spec)
+	kind := scheduler.Follower
+	if !(*job.Spec)(spec).Repeats() {
+		kind = scheduler.Manual
+		release, err := c.team.dispatcher.Reserve(file, id, connections)
+		if err != nil {
+			return nil, &statusError{http.StatusTooManyRequests, &client.Error{Code: errcode.Running, ExitCode: errcode.ExitTemporary,
+				Message: c.text("team.full", err.Error()), Hint: c.text("team.fullHint")}}
+		}
+		defer release()
+	}
+	run, err := launch(context.WithoutCancel(c.ctx)) // the run also starts if the browser has gone
+	if err != nil {
+		return nil, err
+	}
+	err = c.team.dispatcher.Change(func(m *scheduler.Machine, now time.Time) error {
+		m.Watch(now, file, connections, scheduler.Run{ID: run.ID, Kind: kind, By: c.user.Name, OnCluster: run.Backend.IsCluster()})
+		return nil
+	})
+	if err = cmp.Or(err, c.record(audit.Start, run.ID)); err != nil { // after an error the user would start a second run
+		c.team.OnProblem(err)
+	}
+	return run, nil
+}
+
+// kill also keeps the scheduler from starting the run again.
+func (c *call) kill(ctx context.Context, run *client.Run, reason string) (*client.Result, error) {
+	if c.team == nil {
+		return run.Kill(ctx, reason)
+	}
+	err := c.team.dispatcher.Change(func(m *scheduler.Machine, now time.Time) error {
+		m.Stop(now, run.ID)
+		return nil
+	})
+	if err != nil { // a full disk must not keep a run alive
+		c.team.OnProblem(err)
+	}
+	return run.Kill(ctx, "by "+c.user.Name+": "+cmp.Or(reason, "no reason was given"))
+}
+
+// nowFor returns client.LoadOptions.Now for a job file. So a person's run has the same ${today} as a scheduled one.
+func (s *Server) nowFor(file string) time.Time {
+	if s.team != nil {
+		if schedule := s.team.dispatcher.Job(filepath.Clean(file)).Schedule; schedule != nil {
+			return schedule.In(time.Now())
+		}
+	}
+	return time.Time{}
+}

@@ -1,0 +1,171 @@
+package web
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
+)
+
+// teamRoutes exist only on the server of a team.
+func teamRoutes() []route {
+	return []route{
+		{"POST /logout", viewers, shows, (*call).logout},
+		{"GET /audit", editors, shows, (*call).auditPage},
+		{"GET /job/versions", editors, shows, (*call).versionsPage},
+		{"POST /job/versions/restore", editors, edits, (*call).restoreVersion},
+		{"POST /job/pause", operators, starts, (*call).pauseSchedule},
+		{"POST /job/continue", operators, starts, (*call).continueSchedule},
+		{"POST /job/cancel", operators, starts, (*call).cancelWaiting},
+		{"POST /job/back-fill", operators, starts, (*call).backFill},
+	}
+}
+
+// plannedRuns is what the page of a job shows of the team's scheduler.
+type plannedRuns struct {
+	*scheduler.Job
+	// Shown begins with the runs that need attention. More counts the rest.
+	Shown         []plannedRun
+	More, Waiting int
+}
+
+// plannedRun is a run of the scheduler as the user may see it.
+type plannedRun struct {
+	*scheduler.Run
+	// Link is empty if the run has no page yet.
+	Link string
+	// Why explains a failure.
+	Why string
+}
+
+// Look is the state that a page shows. A waiting run may be late, or wait for a retry.
+func (r plannedRun) Look() string {
+	switch {
+	case r.State == scheduler.Starting:
+		return string(scheduler.Running)
+	case r.State != scheduler.Waiting:
+	case r.Failures+r.Deaths > 0:
+		return "retrying"
+	case r.IsLate:
+		return "late"
+	}
+	return string(r.State)
+}
+
+func (c *call) plannedRunOf(r *scheduler.Run) plannedRun {
+	shown := plannedRun{Run: r}
+	if r.HasBegun {
+		shown.Link = runLink(r.ID, c.team.dispatcher.BackendOf(r), "")
+	}
+	switch {
+	case r.Code == "" || r.State.IsActive():
+	case r.State == scheduler.Skipped && r.NeedsEmpty && r.Code == errcode.Exists:
+		shown.Why = c.text("planned.hasRows")
+	case c.seesValues() && !r.HasBegun: // otherwise the page of the run has the cause
+		shown.Why = r.Cause
+	default:
+		shown.Why = errcode.MeaningOf(r.Code)
+	}
+	return shown
+}
+
+const somePlannedRuns = 15
+
+// plannedRunsOf returns nil without a team.
+func (c *call) plannedRunsOf(file string) *plannedRuns {
+	if c.team == nil {
+		return nil
+	}
+	p := &plannedRuns{Job: c.team.dispatcher.Job(file)}
+	rank := func(r *scheduler.Run) int {
+		return slices.Index([]bool{r.State.IsActive(), p.IsOwed(r), r.State == scheduler.Waiting, true}, true)
+	}
+	slices.SortStableFunc(p.Runs, func(a, b *scheduler.Run) int { return cmp.Or(rank(a)-rank(b), b.Changed.Compare(a.Changed)) })
+	for _, r := range p.Runs {
+		if r.State == scheduler.Waiting {
+			p.Waiting++
+		}
+		if len(p.Shown) < somePlannedRuns {
+			p.Shown = append(p.Shown, c.plannedRunOf(r))
+		}
+	}
+	p.More = len(p.Runs) - len(p.Shown)
+	return p
+}
+
+func jobLink(file string) string { return "/job?file=" + url.QueryEscape(file) }
+
+// showJob sends the browser to the page of a job whose schedule may have changed.
+func (c *call) showJob(file string) error {
+	if c.team != nil {
+		if err := c.team.dispatcher.ReadSchedules(); err != nil {
+			return err
+		}
+	}
+	return c.redirect(jobLink(file))
+}
+
+// commandScheduler gives the scheduler a command about the job that the request names.
+func (c *call) commandScheduler(command func(m *scheduler.Machine, now time.Time, file string) error) error {
+	job, err := c.shownJob()
+	if err != nil {
+		return err
+	}
+	if err := c.team.dispatcher.ReadSchedules(); err != nil {
+		return err
+	}
+	if err := c.team.dispatcher.Change(func(m *scheduler.Machine, now time.Time) error { return command(m, now, job.File) }); err != nil {
+		return err
+	}
+	return c.redirect(jobLink(job.File))
+}
+
+func (c *call) pauseSchedule() error { return c.setPause(c.user.Name) }
+
+func (c *call) continueSchedule() error { return c.setPause("") }
+
+func (c *call) setPause(by string) error {
+	return c.commandScheduler(func(m *scheduler.Machine, now time.Time, file string) error {
+		if m.Job(file).Schedule == nil {
+			return c.refusal(http.StatusBadRequest, "schedule.none", "")
+		}
+		m.Pause(now, file, by)
+		return nil
+	})
+}
+
+func (c *call) cancelWaiting() error {
+	return c.commandScheduler(func(m *scheduler.Machine, now time.Time, file string) error {
+		m.Cancel(now, file)
+		return nil
+	})
+}
+
+func (c *call) backFill() error {
+	if err := c.needEditorUnlessOnly("file", "seen", "first", "last"); err != nil {
+		return err
+	}
+	if _, _, err := c.seenFile(); err != nil {
+		return err
+	}
+	first, firstErr := time.Parse(time.DateOnly, c.r.PostFormValue("first"))
+	last, lastErr := time.Parse(time.DateOnly, c.r.PostFormValue("last"))
+	if firstErr != nil || lastErr != nil || last.Before(first) || first.Unix() < 0 || first.After(time.Now().AddDate(0, 0, 1)) {
+		return c.refusal(http.StatusBadRequest, "backfill.badDays", "")
+	}
+	days := scheduler.Days{First: first, Last: last, By: c.user.Name, Replaces: c.r.PostFormValue("replace") != ""}
+	return c.commandScheduler(func(m *scheduler.Machine, now time.Time, file string) error {
+		added, err := m.BackFill(now, file, days)
+		if err != nil {
+			return c.refusal(http.StatusBadRequest, "backfill.refused", "", err.Error())
+		}
+		if added == 0 {
+			return c.refusal(http.StatusConflict, "backfill.nothing", "")
+		}
+		return nil
+	})
+}

@@ -1,0 +1,122 @@
+package web
+
+import (
+	"net/http"
+	"net/url"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"github.com/aymanbagabas/go-udiff"
+
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/client/internal/team/audit"
+	"github.com/weft-hadoop/weft/client/internal/team/versions"
+)
+
+// saveDraft writes a job file. A team keeps its old text and its new one.
+func (c *call) saveDraft(d *client.Draft, file string, text *client.JobText) error {
+	if c.team == nil {
+		return d.Save(c.jobs, file, text)
+	}
+	if err := c.record(audit.Save, file); err != nil {
+		return err
+	}
+	var old []byte
+	if d.File() == file {
+		old = d.Stored()
+	}
+	return c.team.versions.Replace(filepath.Clean(file), old, c.user.Name, func() ([]byte, error) {
+		err := d.Save(c.jobs, file, text)
+		return d.Stored(), err
+	})
+}
+
+// shownVersion is a version with its difference from the one before it.
+type shownVersion struct {
+	versions.Version
+	IsCurrent bool
+	Lines     []diffLine
+}
+
+// diffLine is a line of a unified diff. Tone is its class in the style sheet.
+type diffLine struct {
+	Text, Tone string
+}
+
+const versionsOfPage = 10
+
+func (c *call) versionsPage() error {
+	job, err := c.shownJob()
+	if err != nil {
+		return err
+	}
+	store := c.team.versions
+	if err := store.AddFromDisk(job.File); err != nil {
+		return err
+	}
+	all, err := store.Numbers(job.File)
+	if err != nil {
+		return err
+	}
+	numbers, p := pageOf(c, all, versionsOfPage)
+	var shown []shownVersion
+	for _, number := range numbers {
+		version, err := store.Get(job.File, number)
+		if err != nil {
+			return err
+		}
+		before, err := store.Get(job.File, number-1)
+		if err != nil {
+			return err
+		}
+		lines := diffOf(c.withoutSecrets(job.File, before.Text), c.withoutSecrets(job.File, version.Text))
+		shown = append(shown, shownVersion{version, number == all[0], lines})
+	}
+	return c.page(view{Title: job.Name, Section: "jobs", Template: "versions", Data: map[string]any{"Job": job, "Versions": shown, "Pager": p}})
+}
+
+// withoutSecrets returns a text as the editor would show it; "" if the editor would refuse it.
+func (c *call) withoutSecrets(file string, content []byte) string {
+	if len(content) == 0 || len(content) > maxDraftSize {
+		return ""
+	}
+	_, text, err := c.client.OpenDraft(file, content)
+	if err != nil {
+		return ""
+	}
+	return strings.TrimSuffix(text.String(), "\n") + "\n"
+}
+
+func diffOf(before, after string) (lines []diffLine) {
+	const header = "--- a\n+++ b\n"
+	tones := map[byte]string{'+': "ok", '-': "fail", '@': "note"}
+	for line := range strings.Lines(strings.TrimPrefix(udiff.Unified("a", "b", before, after), header)) {
+		lines = append(lines, diffLine{line, tones[line[0]]})
+	}
+	return lines
+}
+
+// restoreVersion saves an earlier text as the newest version.
+func (c *call) restoreVersion() error {
+	file, current, err := c.seenFile()
+	if err != nil {
+		return err
+	}
+	number, _ := strconv.Atoi(c.r.PostFormValue("version")) // no version has the number 0
+	version, err := c.team.versions.Get(file, number)
+	if err != nil {
+		return err
+	}
+	if version.Number == 0 {
+		return c.refusal(http.StatusNotFound, "versions.unknown", "")
+	}
+	draft, _, err := c.client.OpenDraft(file, current)
+	if err != nil {
+		return err
+	}
+	if err := c.saveDraft(draft, file, draft.Read(string(version.Text))); err != nil {
+		return err
+	}
+	return c.redirect("/job/versions?file=" + url.QueryEscape(file))
+}
