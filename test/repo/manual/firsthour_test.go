@@ -36,6 +36,10 @@ func TestFollowFirstTutorial(t *testing.T) {
 	term.followAll(t, readPage(t, "docs/tutorial.md").steps(t), nil)
 }
 
+func TestFollowFilterSelectAndRename(t *testing.T) {
+	openEmptyTerminal(t).followAll(t, readPage(t, "docs/how-to/filter-select-rename.md").steps(t), nil)
+}
+
 func TestFollowFailedRun(t *testing.T) {
 	openEmptyTerminal(t).followAll(t, readPage(t, "docs/how-to/failed-run.md").steps(t), nil)
 }

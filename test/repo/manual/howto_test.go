@@ -102,6 +102,10 @@ var howTos = []howTo{{
 	target: `devcluster hive "SELECT * FROM ods.all_orders"`,
 }, {
 	page:   "copy-a-database",
+	source: `devcluster mysql "SELECT * FROM shop.orders"`,
+	target: `psql -h pg1 -U weft shop -A -F ' ' -P footer=off -c "SELECT * FROM shop_orders"`,
+}, {
+	page:   "database-to-hive",
 	source: `devcluster mysql "SELECT *, '2026-03-02' FROM shop.orders"`,
 	target: `devcluster hive "SELECT * FROM ods.shop_orders WHERE dt = '2026-03-02'"`,
 }}
@@ -116,7 +120,7 @@ var withKerberos = howTo{
 var onlyChecked = []string{"airflow", "oozie", "go-library", "web-ui", "team-server", "team-server.zh-CN", "search-index", "migrate-from-seatunnel"}
 
 // withoutHadoop are the how-to pages that have a test of their own.
-var withoutHadoop = []string{"failed-run", "follow-a-log", "iceberg", "look-at-data", "migrate-a-database"}
+var withoutHadoop = []string{"failed-run", "filter-select-rename", "follow-a-log", "iceberg", "look-at-data", "migrate-a-database"}
 
 func TestEveryHowToIsFollowed(t *testing.T) {
 	for _, p := range pagePaths(t) {
