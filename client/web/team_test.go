@@ -161,13 +161,13 @@ func TestOperatorStartsOnlySavedJobsAsTheyAre(t *testing.T) {
 }
 
 func TestViewerSeesNoValueAndNoPassword(t *testing.T) {
-	const value, secret = "PLANTEDVALUE", "PLANTEDPASSWORD"
+	const value, secret = "918273645546372", "PLANTEDPASSWORD"
 	people := newTestTeam(t)
 	editor := people.editor
 	db := shared.MariaDB(t)
 	schema, err := db.NewSchema(t.Context())
 	failOn(t, err)
-	for _, statement := range []string{"CREATE TABLE %s.t (id varchar(20) PRIMARY KEY)", "INSERT INTO %s.t VALUES ('" + value + "')",
+	for _, statement := range []string{"CREATE TABLE %s.t (id bigint PRIMARY KEY)", "INSERT INTO %s.t VALUES ('" + value + "')",
 		"CREATE TABLE %s.copy_t (id varchar(20))", // its trigger names the value without quotes
 		"CREATE TRIGGER %[1]s.refuses BEFORE INSERT ON %[1]s.copy_t FOR EACH ROW BEGIN SET @why = NEW.id; SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = @why; END"} {
 		_, err := db.Admin().ExecContext(t.Context(), fmt.Sprintf(statement, schema))
@@ -238,10 +238,11 @@ func TestOnlyAnEditorReplacesDays(t *testing.T) {
 	people := newTestTeam(t)
 	editor, operator, lake := people.editor, people.operator, t.TempDir()
 	editor.writeJob("days.json", fmt.Sprintf(`{"weft": 1, "job": {"content": [{"reader": {"name": "csv", "parameter": {"path": [%q]}},
-		"writer": {"name": "csv", "parameter": {"path": "%s/dt=${yesterday}", "writeMode": "overwrite"}}}]}}`, editor.writeJob("in.csv", "a,b\nfirst,1\n"), lake))
+		"writer": {"name": "txtfile", "parameter": {"path": "%s/dt=${yesterday}", "fileName": "day", "fileFormat": "csv",
+		"writeMode": "truncate"}}}]}}`, editor.writeJob("in.csv", "a,b\nfirst,1\n"), lake))
 	wantDay := func(day, want string) {
 		t.Helper()
-		names, _ := filepath.Glob(lake + "/dt=" + day + "/*.csv")
+		names, _ := filepath.Glob(lake + "/dt=" + day + "/day*")
 		if len(names) != 1 {
 			t.Fatalf("the day %s has the files %q", day, names)
 		}
@@ -250,7 +251,7 @@ func TestOnlyAnEditorReplacesDays(t *testing.T) {
 		}
 	}
 	failOn(t, os.Mkdir(lake+"/dt=20200227", 0o755))
-	failOn(t, os.WriteFile(lake+"/dt=20200227/old.csv", []byte("a,b\nforeign,0\n"), 0o644))
+	failOn(t, os.WriteFile(lake+"/dt=20200227/day-old", []byte("a,b\nforeign,0\n"), 0o644))
 	editor.post("/job/schedule/install", editor.formOf("days.json", "at", "0 2 28,29 2 *", "zone", "Asia/Shanghai")).want(303)
 	days := []string{"first", "2020-02-28", "last", "2020-02-29"}
 	operator.post("/job/back-fill", operator.formOf("days.json", days...)).want(303)
