@@ -36,7 +36,7 @@ func (d ddl) DropRule(t *sqlddl.Table, r sqlddl.Rule) []string {
 
 // inspectRules returns the checks and all indexes of a table, each with its whole definition as the text.
 func inspectRules(ctx context.Context, query sqlddl.Query, t sqlconn.Table) (rules []sqlddl.Rule, _ error) {
-	rows, err := query(ctx, "SELECT true, conname, pg_get_constraintdef(oid) FROM pg_constraint WHERE contype = 'c' AND conrelid = "+regclass(t)+
+	rows, err := query(ctx, forEachTable+"SELECT true, conname, pg_get_constraintdef(oid) FROM pg_constraint WHERE contype = 'c' AND conrelid = "+regclass(t)+
 		" UNION ALL SELECT false, (SELECT relname FROM pg_class WHERE oid = indexrelid), pg_get_indexdef(indexrelid) FROM pg_index WHERE indrelid = "+regclass(t))
 	for _, row := range rows {
 		var r sqlddl.Rule

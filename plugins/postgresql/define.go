@@ -51,7 +51,7 @@ func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table)
 	if err != nil {
 		return nil, err
 	}
-	row, err := s.queryRow(ctx, definitionQuery+regclass(t))
+	row, err := s.queryRow(ctx, forEachTable+definitionQuery+regclass(t))
 	if err != nil || row == nil {
 		return nil, err
 	}

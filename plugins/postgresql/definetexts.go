@@ -157,13 +157,17 @@ func readPrinted(ctx context.Context, query sqlddl.Query, f flavor, t sqlconn.Ta
 	return table, err
 }
 
+// restorePath ends a message, and its empty result does not count. It is a statement of its own, because the server drops the
+// plan of a prepared statement that changes the search path.
+const restorePath = "; SELECT 1 WHERE set_config('search_path', current_setting('weft.path'), true) IS NULL"
+
 // queryWithSchemas decodes the one JSON value of a query that runs without a search path. subject is SQL for an object id,
 // which the query finds in the setting weft.subject. The path returns in the same request, because a transaction may be open.
 func queryWithSchemas(ctx context.Context, query sqlddl.Query, subject, statement string, into any) error {
 	rows, err := query(ctx, withoutJIT+
 		"SELECT set_config('weft.subject', coalesce("+subject+"::oid, 0)::text, true), set_config('weft.path', current_setting('search_path'), true); "+
 		"SELECT set_config('search_path', '', true); "+
-		"SELECT result, set_config('search_path', current_setting('weft.path'), true) FROM (SELECT ("+statement+") AS result OFFSET 0) described")
+		forEachTable+"SELECT ("+statement+")"+restorePath)
 	if err != nil || len(rows) == 0 {
 		return err
 	}

@@ -30,6 +30,8 @@ type session struct {
 	serverZone, chosenZone string
 	// pooled is nil if the connection has a session of its own.
 	pooled *pooledSettings
+	// plans is nil behind a pooler, in a relative of PostgreSQL, and in an old server.
+	plans *keptPlans
 }
 
 // readOnly prefixes a message, whose statements form one transaction.
@@ -112,6 +114,9 @@ func (s *session) prepare(ctx context.Context, config *pgconn.Config, setup sess
 	if s.sharesSessions(ctx, config, backend) {
 		return s.preparePooled(ctx, setup)
 	}
+	if backend == fmt.Sprint(s.pg.PID()) && !s.flavor.IsRelative() && !s.flavor.lacksIdentity {
+		s.plans = &keptPlans{byQuery: map[string]*keptPlan{}}
+	}
 	for _, statement := range setup.messages() {
 		if _, err := s.query(ctx, statement); err != nil {
 			return cmp.Or(s.flavor.checkRelease(), fmt.Errorf("prepare the session with %q: %w", statement, err))
@@ -181,12 +186,17 @@ func (s *session) query(ctx context.Context, statement string) ([][]*string, err
 func (s *session) queryAsIs(ctx context.Context, statement string) ([][]*string, error) {
 	limited, cancel := context.WithTimeout(ctx, s.QueryTimeout)
 	defer cancel()
+	statement, done := s.plans.message(statement)
 	results, err := s.pg.Exec(limited, s.pooled.message(statement, s.pg.TxStatus())).ReadAll()
+	done(err)
 	if err != nil {
 		return nil, s.timeoutError(ctx, limited, err)
 	}
 	if len(results) == 0 {
 		return nil, nil
+	}
+	if strings.HasSuffix(statement, restorePath) {
+		results = results[:len(results)-1]
 	}
 	last := results[len(results)-1].Rows
 	list := make([][]*string, len(last))

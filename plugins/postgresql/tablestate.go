@@ -55,7 +55,7 @@ func showState(ctx context.Context, query sqlddl.Query, t sqlconn.Table, server 
 	if server.IsRelative() || server.lacksIdentity {
 		return "", nil
 	}
-	rows, err := query(ctx, fmt.Sprintf(stateQuery, regclass(t)))
+	rows, err := query(ctx, forEachTable+fmt.Sprintf(stateQuery, regclass(t)))
 	if err != nil {
 		return "", err
 	}

@@ -123,7 +123,7 @@ func (s *writeSession) findZoneUse(ctx context.Context, table string) (zoneUse, 
 	if isKnown || s.flavor.IsRelative() {
 		return use, nil
 	}
-	found, err := s.runAsIs(ctx, withoutJIT+fmt.Sprintf(zoneUseQuery, sqltext.QuoteText(table), pick.If(s.flavor.lacksIdentity, "", partitionKeyTrees)))
+	found, err := s.runAsIs(ctx, withoutJIT+forEachTable+fmt.Sprintf(zoneUseQuery, sqltext.QuoteText(table), pick.If(s.flavor.lacksIdentity, "", partitionKeyTrees)))
 	if err != nil {
 		return use, err
 	}
@@ -212,6 +212,7 @@ func (s *writeSession) ExecJobSQL(ctx context.Context, statement string) error {
 
 func (s *writeSession) runJobSQL(ctx context.Context, statement string) (result, error) {
 	clear(s.zones.tables)
+	s.plans.noteJobSQL(statement)
 	isInZone := s.zones.isChosen && !beginsWithSet().MatchString(statement)
 	r, err := s.runAsIs(ctx, s.withZone(statement, isInZone))
 	const needsOwnMessage = "25001" // such as VACUUM

@@ -78,7 +78,7 @@ func requireAlike(ctx context.Context, c sqldb.Conn, a, b sqlconn.Table) error {
 	for _, one := range compared {
 		counts = append(counts, "count(DISTINCT ROW("+one.sql+")::text)")
 	}
-	forms, err := sqlconn.FirstRow(c.Query(ctx, "SELECT "+strings.Join(counts, ", ")+" FROM pg_class t WHERE t.oid IN ("+regclass(a)+", "+regclass(b)+")"))
+	forms, err := sqlconn.FirstRow(c.Query(ctx, forEachTable+"SELECT "+strings.Join(counts, ", ")+" FROM pg_class t WHERE t.oid IN ("+regclass(a)+", "+regclass(b)+")"))
 	if err != nil {
 		return err
 	}

@@ -26,7 +26,7 @@ func warnOfPublication(ctx context.Context, c sqldb.Conn, target sqlconn.Table) 
 		return nil, nil
 	}
 	schema := pick.If(target.Schema == "", "current_schema()", sqltext.QuoteText(target.Schema))
-	names, err := sqlconn.FirstColumn(c.Query(ctx, fmt.Sprintf(widePublicationQuery, schema)))
+	names, err := sqlconn.FirstColumn(c.Query(ctx, forEachTable+fmt.Sprintf(widePublicationQuery, schema)))
 	if err != nil || len(names) == 0 {
 		return nil, wrapWriteError("look for publications", err)
 	}

@@ -121,7 +121,10 @@ func (s *writeSession) run(ctx context.Context, statements string) (result, erro
 
 // runAsIs runs statements in the zone that the session has.
 func (s *writeSession) runAsIs(ctx context.Context, statements string) (result, error) {
-	return s.exchange(ctx, s.pooled.message(statements, s.txStatus))
+	statements, done := s.plans.message(statements)
+	r, err := s.exchange(ctx, s.pooled.message(statements, s.txStatus))
+	done(err)
+	return r, err
 }
 
 // exchange sends one message, and reads the answer to its end.

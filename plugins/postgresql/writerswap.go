@@ -52,7 +52,7 @@ func swapTables(ctx context.Context, c sqldb.Conn, target, staging, replaced sql
 		sqltext.QuoteText(target.Quoted(quotes))+", a.attname, s.oid::regclass) END "+
 		"FROM pg_depend d JOIN pg_class s ON s.oid = d.objid AND s.relkind = 'S' "+
 		"JOIN pg_attribute a ON a.attrelid = d.refobjid AND a.attnum = d.refobjsubid "+
-		"WHERE d.classid = 'pg_class'::regclass AND d.deptype IN ('a', 'i') AND d.refobjid = "+regclass(replaced))
+		"WHERE d.classid = 'pg_class'::regclass AND d.deptype IN ('a', 'i') AND d.refclassid = 'pg_class'::regclass AND d.refobjid = "+regclass(replaced))
 	if err != nil {
 		return err
 	}
@@ -80,7 +80,7 @@ const namedParts = `(SELECT *, row_number() OVER (PARTITION BY what ORDER BY id)
 // takeOverNames gives the indexes and sequences of a table the names that they had in the table that it has replaced. The
 // server has named them after the staging table.
 func takeOverNames(ctx context.Context, c sqldb.Conn, from, to sqlconn.Table) error {
-	rows, err := c.Query(ctx, "SELECT format('ALTER TABLE %s RENAME TO %I; ALTER TABLE %s RENAME TO %I', o.id::regclass, '_weft_old_' || o.id, m.id::regclass, "+
+	rows, err := c.Query(ctx, forEachTable+"SELECT format('ALTER TABLE %s RENAME TO %I; ALTER TABLE %s RENAME TO %I', o.id::regclass, '_weft_old_' || o.id, m.id::regclass, "+
 		"(SELECT relname FROM pg_class WHERE oid = o.id)) FROM "+fmt.Sprintf(namedParts, regclass(from))+" o JOIN "+fmt.Sprintf(namedParts, regclass(to))+" m USING (what, n)")
 	for _, r := range rows {
 		if _, err := c.Exec(ctx, sqlconn.Text(r[0])); err != nil {

@@ -55,7 +55,7 @@ func (c columnInfo) fromText() columnInfo {
 // queryTableInfo reads a table from the catalog. If it is missing, the error suggests a similar name.
 func (s *writeSession) queryTableInfo(ctx context.Context, t sqlconn.Table) (*tableInfo, error) {
 	op := "look up table " + t.String()
-	rows, err := s.Query(ctx, "WITH RECURSIVE part (id) AS (SELECT "+regclass(t)+"::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id) "+
+	rows, err := s.Query(ctx, forEachTable+"WITH RECURSIVE part (id) AS (SELECT "+regclass(t)+"::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id) "+
 		"SELECT c.relkind, n.nspname, bool_or(p.relkind = 'f' OR p.relkind = 'r' AND p.relhassubclass), bool_or(p.relhastriggers), "+
 		"(SELECT min(rulename::text) FROM pg_rewrite WHERE ev_class = "+regclass(t)+" AND ev_type = '3' AND ev_enabled IN "+firesInSession+"), "+
 		"(SELECT min(inhrelid::regclass::text) FROM pg_inherits WHERE inhparent = "+regclass(t)+" AND c.relkind = 'r' "+
