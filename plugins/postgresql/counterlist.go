@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 var _ sqlread.CounterLister = (*Reader)(nil)
@@ -69,6 +70,9 @@ func numberedOIDs(expressions []string) string {
 const missingGrant = `(SELECT format('GRANT SELECT ON SEQUENCE %s.%I TO %I', relnamespace::regnamespace, relname, current_user)
 	FROM pg_class WHERE oid = id AND NOT has_sequence_privilege(id, 'SELECT'))`
 
+// readableStep is the SQL of the increment of the sequence id. It is NULL if the account may not read that.
+const readableStep = "CASE WHEN has_sequence_privilege(id, 'SELECT') THEN (pg_sequence_parameters(id)).increment END"
+
 func findNumberedColumns(ctx context.Context, query sqlddl.Query, tables []sqlconn.Table) ([]numberedColumn, error) {
 	var relations, sequences []string
 	for _, t := range tables {
@@ -91,14 +95,14 @@ func findNumberedColumns(ctx context.Context, query sqlddl.Query, tables []sqlco
 	if err != nil || candidates == nil {
 		return nil, err
 	}
-	rows, err = query(ctx, "SELECT n - 1, id::regclass, "+missingGrant+" FROM "+numberedOIDs(sequences)+" WHERE id IS NOT NULL ORDER BY n")
+	rows, err = query(ctx, "SELECT n - 1, id::regclass, "+missingGrant+", "+readableStep+" FROM "+numberedOIDs(sequences)+" WHERE id IS NOT NULL ORDER BY n")
 	var columns []numberedColumn
 	for _, row := range rows {
 		var i int
-		var sequence, grant string
-		sqlconn.Scan(row, &i, &sequence, &grant)
+		var grant string
+		sqlconn.Scan(row, &i)
 		c := candidates[i]
-		c.sequence = sequence
+		sqlconn.Scan(row[1:], &c.sequence, &grant, &c.Step)
 		if grant != "" {
 			c.Unreadable, c.Grant = sqlconn.UnreadableCounter(grant), grant
 		}
@@ -114,13 +118,13 @@ func readSequences(ctx context.Context, query sqlddl.Query, tables []sqlconn.Tab
 		if c.Unreadable != "" {
 			continue
 		}
+		upcoming := fmt.Sprintf("last_value::numeric + is_called::int * (%d)::numeric", c.Step)
 		isBehind := "false"
 		if withRows && c.isReadable {
-			isBehind = fmt.Sprintf("CASE WHEN step > 0 THEN (SELECT max(%[1]s) FROM %[2]s)::numeric >= upcoming ELSE (SELECT min(%[1]s) FROM %[2]s)::numeric <= upcoming END",
-				quote(c.Column), tables[c.table].Quoted(quotes))
+			comparison := pick.If(c.Step > 0, "(SELECT max(%s) FROM %s)::numeric >= ", "(SELECT min(%s) FROM %s)::numeric <= ")
+			isBehind = fmt.Sprintf(comparison, quote(c.Column), tables[c.table].Quoted(quotes)) + upcoming
 		}
-		selects = append(selects, fmt.Sprintf("SELECT %d, upcoming, step, %s, is_called FROM (SELECT is_called, last_value::numeric + is_called::int * step AS upcoming, step "+
-			"FROM %s AS counter, (SELECT increment AS step FROM pg_sequence_parameters(%s::regclass)) parameters) state", i, isBehind, c.sequence, sqltext.QuoteText(c.sequence)))
+		selects = append(selects, fmt.Sprintf("SELECT %d, %s, %s, is_called FROM %s", i, upcoming, isBehind, c.sequence))
 	}
 	if selects == nil {
 		return nil
@@ -129,7 +133,7 @@ func readSequences(ctx context.Context, query sqlddl.Query, tables []sqlconn.Tab
 	for _, row := range rows {
 		var i int
 		sqlconn.Scan(row, &i)
-		sqlconn.Scan(row[1:], &columns[i].Next, &columns[i].Step, &columns[i].IsBehindRows, &columns[i].IsCalled)
+		sqlconn.Scan(row[1:], &columns[i].Next, &columns[i].IsBehindRows, &columns[i].IsCalled)
 	}
 	return err
 }

@@ -85,7 +85,8 @@ type member struct {
 }
 
 // membersQuery takes the names of the tables, that of the publication, the id with which that lists the schema of c,
-// typesQuery, routeQuery and lineageQuery. Stored positions have definition, storage and membership, so their values must stay.
+// typesQuery, routeQuery, lineageQuery and the SQL of a.attgenerated.
+// Stored positions have definition, storage and membership, so their values must stay.
 // The ids and versions of catalog rows show a table that has left its parent or the publication for a while.
 // ATTACH PARTITION updates the rows of all columns but the system's.
 const membersQuery = `WITH RECURSIVE member (place, oid, attached, isDetaching) AS (
@@ -104,7 +105,7 @@ const membersQuery = `WITH RECURSIVE member (place, oid, attached, isDetaching) 
 			FROM pg_attribute JOIN pg_type t ON t.oid = atttypid WHERE attrelid = c.oid AND attnum > 0),
 			(SELECT array_agg(indexrelid ORDER BY indexrelid) FROM pg_index WHERE indrelid = c.oid AND indisunique),
 			(SELECT array_agg(d.oid ORDER BY d.oid) FROM pg_attrdef d JOIN pg_attribute a ON (attrelid, attnum) = (adrelid, adnum)
-				WHERE adrelid = c.oid AND to_jsonb(a)->>'attgenerated' <> ''))) AS definition,
+				WHERE adrelid = c.oid AND %[7]s <> ''))) AS definition,
 		concat_ws(' ', c.oid, relfilenode, attached, p.xmin, r.oid, %[3]s) AS storage,
 		concat_ws(' ', c.oid, attached, p.xmin, r.oid, %[3]s) AS membership, relfilenode::text AS file,
 		r.oid IS NULL AND EXISTS (SELECT FROM pg_attribute a JOIN pg_attribute system USING (attrelid) WHERE attrelid = c.oid AND system.attnum = -1
@@ -112,14 +113,14 @@ const membersQuery = `WITH RECURSIVE member (place, oid, attached, isDetaching) 
 		attached, isDetaching, r.oid IS NOT NULL AS isListed, (` + accessMethodQuery + `) AS accessMethod, (` + extensionQuery + `) AS extension,
 		(SELECT indkey::text FROM pg_index WHERE indrelid = c.oid AND indisprimary) AS primaryKey,
 		(SELECT array_agg(indexrelid::text ORDER BY indexrelid) FROM pg_index WHERE indrelid = c.oid AND indisunique) AS uniqueKeys,
-		(SELECT json_object_agg('column ' || attname, json_build_object('digest', concat_ws(' ', attnum, atttypid, to_jsonb(a)->>'attgenerated'), 'version', a.xmin::text,
+		(SELECT json_object_agg('column ' || attname, json_build_object('digest', concat_ws(' ', attnum, atttypid, %[7]s), 'version', a.xmin::text,
 				'blank', NOT (atthasdef OR atthasmissing OR attnotnull)))
 			FROM pg_attribute a WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) AS columns,
 		(SELECT json_object_agg(format('label %%s of column %%s', e.oid, attname), json_build_object('digest', md5(enumlabel), 'blank', true))
-			FROM pg_attribute JOIN pg_type t ON t.oid = atttypid JOIN pg_enum e ON enumtypid IN (atttypid, typelem, typbasetype) WHERE attrelid = c.oid) AS labels,
+			FROM pg_attribute JOIN pg_type t ON t.oid = atttypid JOIN pg_enum e ON enumtypid IN (atttypid, typelem, typbasetype) WHERE attrelid = c.oid AND attnum > 0) AS labels,
 		CASE WHEN attached IS NULL THEN (%[4]s) END AS types, (%[5]s) AS route,
-		(SELECT json_object_agg(attname, to_jsonb(a)->>'attgenerated') FROM pg_attribute a
-			WHERE attrelid = c.oid AND atthasdef AND NOT attisdropped AND to_jsonb(a)->>'attgenerated' <> '') AS generated,
+		(SELECT json_object_agg(attname, %[7]s) FROM pg_attribute a
+			WHERE attrelid = c.oid AND atthasdef AND NOT attisdropped AND %[7]s <> '') AS generated,
 		to_jsonb(p)->>'pubgencols' = 's' AS publishesStored, %[6]s AS lineage, txid_snapshot_xmin(txid_current_snapshot()) AS horizon,
 		(SELECT array_agg(attname) FROM pg_attribute WHERE attrelid = c.oid AND atthasmissing) AS filled, relnatts AS lastColumn, c.xmin::text::bigint AS altered,
 		(SELECT array_agg(i.xmin::text) FROM pg_index JOIN pg_class i ON i.oid = indexrelid WHERE indrelid = c.oid) AS indexesAltered,
@@ -141,9 +142,10 @@ func (l *changeLog) Inspect(ctx context.Context, tables []cdc.Table) ([]cdc.Tabl
 		names[i] = sqltext.QuoteText(sqlconn.Table{Schema: t.Schema, Name: t.Name}.Quoted(quotes))
 	}
 	schema := pick.If(l.version >= schemaPublicationVersion, "(SELECT oid FROM pg_publication_namespace WHERE pnpubid = p.oid AND pnnspid = relnamespace)", "NULL")
+	generated := pick.If(l.version >= storedColumnsVersion, "a.attgenerated::text", "NULL::text")
 	rows, err := sqlconn.FirstColumn(l.query(ctx, "SELECT set_config('jit', 'off', true); "+
 		fmt.Sprintf(membersQuery, strings.Join(names, ", "), sqltext.QuoteText(l.publication), schema,
-			typesQuery, fmt.Sprintf(routeQuery, schema), lineageQuery)))
+			typesQuery, fmt.Sprintf(routeQuery, schema), lineageQuery, generated)))
 	if err != nil {
 		return nil, err
 	}

@@ -32,7 +32,10 @@ const schemaTables = `WITH ns AS (SELECT oid, nspname FROM pg_namespace WHERE oi
 `
 
 // hasNoValues is a condition that the table c has no column, or only generated ones. It gets no run.
-const hasNoValues = `(c.relkind = 'r' AND NOT EXISTS (SELECT FROM pg_attribute v WHERE v.attrelid = c.oid AND v.attnum > 0 AND NOT v.attisdropped
+// The first subquery decides for most tables, and saves the slow to_jsonb.
+const hasNoValues = `(c.relkind = 'r'
+	AND NOT EXISTS (SELECT FROM pg_attribute v WHERE v.attrelid = c.oid AND v.attnum > 0 AND NOT v.attisdropped AND NOT v.atthasdef OFFSET 0)
+	AND NOT EXISTS (SELECT FROM pg_attribute v WHERE v.attrelid = c.oid AND v.attnum > 0 AND NOT v.attisdropped
 	AND CASE WHEN v.atthasdef THEN coalesce(to_jsonb(v) ->> 'attgenerated', '') = '' ELSE true END OFFSET 0))`
 
 // hasLateType is a condition that the values of the type t name objects, or are rows of a table. Those may not exist yet,
