@@ -6,6 +6,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/sweep"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -22,6 +23,7 @@ func FindOrder(ctx context.Context, o Options, list []job.Table) (Order, error) 
 	if len(list) < 2 {
 		return Order{}, nil
 	}
+	ctx = sweep.Over(ctx, len(list))
 	places, named := map[string][]int{}, make([][]string, len(list))
 	own := make([]string, len(list))
 	for i, t := range list {

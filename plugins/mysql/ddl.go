@@ -62,11 +62,44 @@ func (ddl) ListCapitalized(ctx context.Context, query sqlddl.Query, schema strin
 		" AND HEX(table_name) <> HEX(LOWER(table_name))", schema))
 }
 
-// Locate implements sqlddl.Dialect. The identity is the time of creation, which has whole seconds, and a checksum of
-// the columns.
+// The identity of a table has two parts: its time of creation, which has whole seconds, and a checksum of its columns.
+const (
+	creationPart = "CONCAT('created ', COALESCE(UNIX_TIMESTAMP(create_time), 0), ', columns ')"
+	columnDigest = "CRC32(CONCAT_WS(' ', ordinal_position, HEX(column_name), HEX(column_type), is_nullable))"
+)
+
+// listIdentities is sqldb.System.ListIdentities. weft adds the checksums up, because the server may group names that differ in case.
+func listIdentities(ctx context.Context, c sqldb.Conn, schema string) (map[string]string, error) {
+	if limitsOf(c).family.IsRelative() { // it may print a sum in another way
+		return nil, nil
+	}
+	const inSchema = " WHERE table_schema = " + schemaOrDefault
+	columns, err := c.Query(ctx, "SELECT table_name, "+columnDigest+" FROM information_schema.columns"+inSchema, schema)
+	if err != nil {
+		return nil, err
+	}
+	sums := map[string]int64{}
+	for _, row := range columns {
+		var name string
+		var digest int64
+		sqlconn.Scan(row, &name, &digest)
+		sums[name] += digest
+	}
+	tables, err := c.Query(ctx, "SELECT table_name, "+creationPart+" FROM information_schema.tables"+inSchema+" AND create_time IS NOT NULL", schema)
+	identities := map[string]string{}
+	for _, row := range tables {
+		name := sqlconn.Text(row[0])
+		if sum, hasColumns := sums[name]; hasColumns {
+			identities[name] = fmt.Sprint(sqlconn.Text(row[1]), sum)
+		}
+	}
+	return identities, err
+}
+
+// Locate implements sqlddl.Dialect.
 func (ddl) Locate(ctx context.Context, query sqlddl.Query, t sqlconn.Table) (place sqlddl.Place, err error) {
-	row, err := sqlconn.FirstRow(aboutTable(query, t)(ctx, "SELECT (SELECT CONCAT('created ', COALESCE(UNIX_TIMESTAMP(create_time), 0), ', columns ', "+
-		"(SELECT COALESCE(SUM(CRC32(CONCAT_WS(' ', ordinal_position, HEX(column_name), HEX(column_type), is_nullable))), 0) FROM information_schema.columns WHERE "+thisTable+")) "+
+	row, err := sqlconn.FirstRow(aboutTable(query, t)(ctx, "SELECT (SELECT CONCAT("+creationPart+", "+
+		"(SELECT COALESCE(SUM("+columnDigest+"), 0) FROM information_schema.columns WHERE "+thisTable+")) "+
 		"FROM information_schema.tables WHERE "+thisTable+"), "+
 		schemaOrDefault, t.Schema, t.Name, t.Schema, t.Name, t.Schema))
 	if err != nil {

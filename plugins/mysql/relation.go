@@ -17,15 +17,22 @@ func findRelation(ctx context.Context, query sqlconn.RowQuery, name sqltext.Name
 	if len(name) > 1 {
 		schema = literal(plugins.KindString, name.Part(1, nil))
 	}
+	where := " WHERE table_schema = " + schema + " AND table_name = " + table + " LIMIT 1"
 	row, err := query(ctx, fmt.Sprintf("SELECT IF(@@lower_case_table_names = 0, CONCAT(%[1]s, '/', %[2]s), LOWER(CONCAT(%[1]s, '/', %[2]s))), "+
-		"(SELECT COALESCE(view_definition, '') FROM information_schema.views WHERE table_schema = %[1]s AND table_name = %[2]s LIMIT 1), "+
-		"(SELECT LOWER(engine) FROM information_schema.tables WHERE table_schema = %[1]s AND table_name = %[2]s LIMIT 1)", schema, table))
-	if len(row) != 3 {
+		"(SELECT IF(table_type LIKE '%%VIEW', 'view', LOWER(engine)) FROM information_schema.tables%[3]s)", schema, table, where))
+	if len(row) != 2 {
 		return r, wrapError("look for views", err)
 	}
-	r = sqlconn.Relation{ID: sqlconn.Text(row[0]), Query: sqlconn.Text(row[1])}
-	r.IsHidden = row[1] != nil && r.Query == "" // the account lacks SHOW VIEW
-	if sqlconn.Text(row[2]) == mergeEngine {
+	r.ID = sqlconn.Text(row[0])
+	switch sqlconn.Text(row[1]) {
+	case "view": // MariaDB makes a temporary table on disk for each query of the views
+		row, err = query(ctx, "SELECT view_definition FROM information_schema.views"+where)
+		if len(row) == 1 {
+			r.Query = sqlconn.Text(row[0])
+			r.IsHidden = r.Query == "" // the account lacks SHOW VIEW
+		}
+		return r, wrapError("look for views", err)
+	case mergeEngine:
 		r.Query, err = queryOfMergeTable(ctx, query, r.ID)
 	}
 	return r, wrapError("look for the members of a MERGE table", err)

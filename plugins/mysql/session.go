@@ -63,6 +63,9 @@ const startSnapshot = "START TRANSACTION WITH CONSISTENT SNAPSHOT"
 
 // allowSlowClient raises net_write_timeout, so that the server waits for a slow writer.
 func (r *Reader) allowSlowClient(ctx context.Context, conn *bulkConn) error {
+	if r.IsPrompt {
+		return nil
+	}
 	err := conn.exec(ctx, fmt.Sprintf("SET SESSION net_write_timeout = %d", longNetWriteTimeout))
 	if serverErrorOf(err) != nil {
 		return nil // a MySQL derivative without this feature

@@ -26,7 +26,8 @@ var suspender = &sqldb.Suspender{
 	},
 }
 
-var parents = sqldb.Parents{Unchecked: "SET foreign_key_checks = 0", Empty: "TRUNCATE @table", Lineage: readLineage, ChecksEachRow: true}
+var parents = sqldb.Parents{Unchecked: "SET foreign_key_checks = 0", Empty: "TRUNCATE @table",
+	Lineage: readLineage, ListLineages: listLineages, ChecksEachRow: true}
 
 // checkedKeysFrom returns the foreign keys of a table, unless the session has turned their checks off. It asks for the columns,
 // because that view shows the keys of each table for which the account has any privilege.
@@ -43,4 +44,23 @@ func readLineage(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (sqlcatalog
 	}
 	keys, err := checkedKeysFrom(ctx, c, t)
 	return sqlcatalog.LineageOf(id, keys.ToOtherTables(), sqlconn.Table.String), err
+}
+
+// listLineages implements sqldb.Parents.ListLineages.
+func listLineages(ctx context.Context, c sqldb.Conn, schema string) (map[string]sqlcatalog.Lineage, error) {
+	rows, err := c.Query(ctx, "SELECT table_name, CONCAT(table_schema, '.', table_name) FROM information_schema.tables WHERE table_schema = "+schemaOrDefault, schema)
+	if err != nil {
+		return nil, err
+	}
+	keys, err := targetForeignKeys(ctx, c, sqlcatalog.KeysInSchema(schema, "", sqlcatalog.WithReferences|sqlcatalog.WithSession))
+	keysOf := map[string]sqlcatalog.ForeignKeys{}
+	for _, k := range keys.ToOtherTables() {
+		keysOf[k.Child.Name] = append(keysOf[k.Child.Name], k)
+	}
+	lineages := map[string]sqlcatalog.Lineage{}
+	for _, row := range rows {
+		name := sqlconn.Text(row[0])
+		lineages[name] = sqlcatalog.LineageOf(sqlconn.Text(row[1]), keysOf[name], sqlconn.Table.String)
+	}
+	return lineages, err
 }

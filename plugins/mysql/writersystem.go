@@ -19,7 +19,7 @@ var writerSystem = sqldb.System{
 	Merger:      merger,
 	ForeignKeys: targetForeignKeys, Linker: linker, Rebuilder: rebuilder, WithShortWaits: withShortWaits, Briefly: briefly,
 	Suspender: suspender, Triggers: triggerSuspender, ListCounters: listCounters, FindTable: findTable, ShowState: showTargetState, FindInterference: findInterference,
-	ExplainSlowLoad: explainSlowLoad, PlanMirror: planMirror,
+	ExplainSlowLoad: explainSlowLoad, PlanMirror: planMirror, ListIdentities: listIdentities,
 	ErrorClassifier: sqldb.ErrorClassifier{IsLockConflict: isLockConflict, IsCreateConflict: isLockConflict, RowError: rowError, WrapError: wrapWriteError,
 		IsTableMissing:  func(err error) bool { return isServerError(err, errNoSuchTable) },
 		IsCommitUnknown: func(err error) bool { return isServerError(err, errShutdown, errConnectionKilled) },

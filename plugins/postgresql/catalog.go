@@ -19,6 +19,15 @@ func regclass(t sqlconn.Table) string {
 	return "to_regclass(" + sqltext.QuoteText(t.Quoted(quotes)) + ")"
 }
 
+// isTableIn is the condition that regclass finds the table c by its name and a schema, which may be empty.
+func isTableIn(schema string) string {
+	const isTable = "c.relkind IN ('r', 'p') AND c.relnamespace IN (SELECT oid FROM pg_namespace WHERE "
+	if schema == "" {
+		return isTable + "nspname = ANY (current_schemas(false))) AND pg_table_is_visible(c.oid)"
+	}
+	return isTable + "nspname = " + sqltext.QuoteText(schema) + " AND has_schema_privilege(oid, 'USAGE'))"
+}
+
 // lookUp is query as a sqlddl.Query, for statements without arguments.
 func (s *session) lookUp(ctx context.Context, statement string, _ ...any) ([][]*string, error) {
 	return s.query(ctx, statement)
@@ -92,7 +101,7 @@ func readColumns(ctx context.Context, query sqlddl.Query, relation string, level
 			to_jsonb(a) ->> 'attgenerated' = 's'`
 		from += " LEFT JOIN LATERAL (SELECT oid, adbin, adrelid FROM pg_attrdef WHERE adrelid = a.attrelid AND adnum = a.attnum LIMIT 1) x ON true"
 	}
-	rows, err := query(ctx, fields+from+" WHERE a.attrelid = "+relation+" AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum")
+	rows, err := query(ctx, forEachTable+fields+from+" WHERE a.attrelid = "+relation+" AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum")
 	list := make([]catalogColumn, len(rows))
 	for i, row := range rows {
 		c := &list[i]
@@ -132,7 +141,7 @@ const optionDescending, optionNullsFirst = 1, 2
 
 // readIndexes returns the indexes of a table: the primary key, and then the oldest.
 func readIndexes(ctx context.Context, query sqlddl.Query, t sqlconn.Table) (list []catalogIndex, err error) {
-	rows, err := query(ctx, fmt.Sprintf(indexesQuery, regclass(t)))
+	rows, err := query(ctx, forEachTable+fmt.Sprintf(indexesQuery, regclass(t)))
 	for _, group := range sqlconn.Groups(rows) {
 		var index catalogIndex
 		var checked deferral

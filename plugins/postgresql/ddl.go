@@ -53,7 +53,7 @@ func (ddl) ListCapitalized(ctx context.Context, query sqlddl.Query, schema strin
 
 // Locate implements sqlddl.Dialect. A table without a schema belongs to the first one of the search path.
 func (ddl) Locate(ctx context.Context, query sqlddl.Query, t sqlconn.Table) (place sqlddl.Place, err error) {
-	row, err := sqlconn.FirstRow(query(ctx, "SELECT "+regclass(t)+"::oid, n.nspname, has_schema_privilege(n.oid, 'CREATE'), has_database_privilege(current_database(), 'CREATE'), "+
+	row, err := sqlconn.FirstRow(query(ctx, forEachTable+"SELECT "+regclass(t)+"::oid, n.nspname, has_schema_privilege(n.oid, 'CREATE'), has_database_privilege(current_database(), 'CREATE'), "+
 		"current_setting('search_path'), pg_is_in_recovery() OR current_setting('transaction_read_only') = 'on', quote_ident(current_user), "+
 		"EXISTS (SELECT FROM pg_inherits WHERE inhrelid = "+regclass(t)+"), "+isIndexOrSequence(t)+
 		" FROM (SELECT) AS one LEFT JOIN pg_namespace n ON n.nspname = "+
@@ -251,4 +251,5 @@ func (d ddl) AfterLoad(t *sqlddl.Table, rows int64) (list []string) {
 
 var parents = sqldb.Parents{Unchecked: "SET session_replication_role = replica", Empty: "DELETE FROM @table",
 	Unprivileged: "That needs a superuser or a grant. Otherwise " + withoutUnchecked,
-	Lineage:      readLineage}
+	Lineage:      readLineage,
+	ListLineages: listLineages}

@@ -273,7 +273,7 @@ func readForeignKeys(ctx context.Context, query sqlcatalog.Query, filter keyFilt
 	const tries = 10
 	lacksDefinition := func(k foreignKey) bool { return details&withDefinition != 0 && k.Definition == "" }
 	fields, from, order := keyQueryParts(filter, details)
-	statement := pick.If(filter.isLarge, withoutJIT, "") + "SELECT " + strings.Join(fields, ", ") + from + order
+	statement := pick.If(filter.isLarge, withoutJIT, forEachTable) + "SELECT " + strings.Join(fields, ", ") + from + order
 	for range tries {
 		rows, err := query(ctx, statement)
 		if err != nil {
@@ -368,6 +368,24 @@ func readLineage(ctx context.Context, c sqldb.Conn, t sqlconn.Table) (lineage sq
 		}
 	}
 	return lineage, err
+}
+
+// listLineages implements sqldb.Parents.ListLineages. It leaves out the tables that inherit.
+func listLineages(ctx context.Context, c sqldb.Conn, schema string) (map[string]sqlcatalog.Lineage, error) {
+	rows, err := c.Query(ctx, "SELECT DISTINCT relname, c.oid, confrelid FROM pg_class c "+
+		"LEFT JOIN pg_constraint ON conrelid = c.oid AND contype = 'f' AND confrelid <> conrelid AND "+isSessionChecking+
+		" WHERE "+isTableIn(schema)+" AND NOT EXISTS (SELECT 1 FROM pg_inherits WHERE inhrelid = c.oid) ORDER BY 3")
+	lineages := map[string]sqlcatalog.Lineage{}
+	for _, row := range rows {
+		name := sqlconn.Text(row[0])
+		lineage := lineages[name]
+		lineage.ID = sqlconn.Text(row[1])
+		if row[2] != nil {
+			lineage.Parents = append(lineage.Parents, *row[2])
+		}
+		lineages[name] = lineage
+	}
+	return lineages, err
 }
 
 // Each part of an inventory is one statement, whose branches share the list c of relations. These are the branches for

@@ -19,7 +19,8 @@ var writerSystem = sqldb.System{
 	SessionTagger: writerSQL{}, Stager: writerSQL{}, TableInspector: writerSQL{}, FindTrigger: triggerOf, DDL: newDDL, Inventory: listObjects, Parents: parents, Refiller: writerSQL{},
 	ForeignKeys: targetForeignKeys, Linker: linker, Rebuilder: rebuilder, WithShortWaits: withShortWaits, Merger: merger, KeyBuilder: keyBuilder, WarnOfStaging: warnOfPublication,
 	MatchCounters: matchCounters, PlanMirror: planMirror,
-	Suspender: suspender, Triggers: triggerSuspender, ListCounters: listTargetCounters, FindTable: findTable, ShowState: showTargetState, FindInterference: findInterference,
+	Suspender: suspender, Triggers: triggerSuspender, ListCounters: listTargetCounters, FindTable: findTable, ListIdentities: listIdentities,
+	ShowState: showTargetState, FindInterference: findInterference,
 	IsPooled: isPooled, FindOlderSnapshot: findOlderSnapshot,
 	ErrorClassifier: sqldb.ErrorClassifier{IsLockConflict: isLockConflict, IsCreateConflict: isCreateConflict, RowError: rowError, WrapError: wrapWriteError,
 		IsTableMissing:  func(err error) bool { return sqlState(err) == undefinedTable },
@@ -122,3 +123,13 @@ func (writerSQL) SetQueryTimeout(ctx context.Context, c sqldb.Conn, seconds int)
 
 // BytesLiteral implements sqldb.TableInspector.
 func (writerSQL) BytesLiteral(digits string) string { return `'\x` + digits + `'::bytea` }
+
+// listIdentities is sqldb.System.ListIdentities.
+func listIdentities(ctx context.Context, c sqldb.Conn, schema string) (map[string]string, error) {
+	rows, err := c.Query(ctx, "SELECT relname, c.oid FROM pg_class c WHERE "+isTableIn(schema))
+	identities := map[string]string{}
+	for _, row := range rows {
+		identities[sqlconn.Text(row[0])] = sqlconn.Text(row[1])
+	}
+	return identities, err
+}

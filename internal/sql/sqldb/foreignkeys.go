@@ -27,15 +27,24 @@ func (db *Database) IsLinked(ctx context.Context, s Session) (bool, error) {
 }
 
 // CachedForeignKeys lists the foreign keys once for all tables of a run, because MySQL opens every table for that list.
-func (db *Database) CachedForeignKeys(ctx context.Context, s Session) (_ sqlcatalog.ForeignKeys, err error) {
+func (db *Database) CachedForeignKeys(ctx context.Context, s Session) (list sqlcatalog.ForeignKeys, err error) {
 	key := "foreign keys of " + db.ConnectionName()
-	list, ok := db.Setup.Pool.Take(key).(sqlcatalog.ForeignKeys)
-	if !ok {
-		if list, err = db.ReadForeignKeys(ctx, s); err != nil {
-			return nil, err
+	find := func() (err error) {
+		var isKnown bool
+		list, isKnown = db.Setup.Pool.Take(key).(sqlcatalog.ForeignKeys)
+		if !isKnown {
+			if list, err = db.ReadForeignKeys(ctx, s); err != nil {
+				return err
+			}
 		}
+		return db.Setup.Pool.Put(key, list)
 	}
-	return list, db.Setup.Pool.Put(key, list)
+	if db.Setup.Pool == nil || s.InTransaction() { // the table that has the turn may wait for a lock of this transaction
+		err = find()
+	} else {
+		err = inTurn(ctx, key, find)
+	}
+	return list, err
 }
 
 // FamilyOf returns a table as its keys name it, followed by the tables whose keys also apply to its rows.

@@ -130,6 +130,9 @@ func (db *Database) ChangeRecords(ctx context.Context, edit changelog.RecordEdit
 
 // TableIdentity changes when the table is created again. Its record stays then.
 func (db *Database) TableIdentity(ctx context.Context) (string, error) {
+	if identity, err := db.listedIdentity(ctx); identity != "" || err != nil {
+		return identity, err
+	}
 	d, err := db.ConnectDDL(ctx)
 	if err != nil {
 		return "", err

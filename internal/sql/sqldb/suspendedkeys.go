@@ -57,6 +57,9 @@ func (db *Database) Suspensions(ctx context.Context) ([]Suspension, error) {
 	if !db.maySuspend() {
 		return nil, nil
 	}
+	if hasNone, err := db.isNothingSuspended(ctx); hasNone || err != nil {
+		return nil, err
+	}
 	s, err := db.Connect(ctx)
 	if err != nil {
 		return nil, err

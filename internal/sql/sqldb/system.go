@@ -47,6 +47,8 @@ type System struct {
 	PlanMirror func(ctx context.Context, c Conn, tables []sqlconn.Table, rehearses bool) (MirrorPlan, error)
 	// ShowState, if not nil, is sqlread.StateShower.ShowState. Such a System has Triggers.
 	ShowState func(ctx context.Context, c Conn, t sqlconn.Table) (string, error)
+	// ListIdentities, if not nil, returns sqlddl.Place.Identity for the tables of a schema, by their names. It may leave some out.
+	ListIdentities func(ctx context.Context, c Conn, schema string) (map[string]string, error)
 	// RedefinesSequences says that setting a sequence also resets its options. The job must then ask for identities.
 	RedefinesSequences bool
 	// ForeignKeys is the plugin's reader of foreign keys. It may be nil if Parents, Refiller, Suspender and Linker are unset.

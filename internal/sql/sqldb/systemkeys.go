@@ -58,6 +58,8 @@ type Parents struct {
 	// Lineage, if not nil, names a table and those that must be loaded before it. Without it, a table is named in lower case,
 	// and its parents are looked for in its own schema.
 	Lineage func(ctx context.Context, c Conn, t sqlconn.Table) (sqlcatalog.Lineage, error)
+	// ListLineages, if not nil, is Lineage for the tables of a schema, by their names. It may leave some out.
+	ListLineages func(ctx context.Context, c Conn, schema string) (map[string]sqlcatalog.Lineage, error)
 	// ChecksEachRow says that the server checks each row of a statement at once, so that a parent must precede its child.
 	ChecksEachRow bool
 	// Orphans returns the tables with rows that refer to a row which a table lacks. Only a system that replaces rows without

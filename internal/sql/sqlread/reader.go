@@ -23,6 +23,8 @@ type Reader struct {
 	PageRows int
 	// Reconnects limits consecutive reconnections.
 	Reconnects int
+	// IsPrompt says that the rows wait for no writer, so the server need not be patient.
+	IsPrompt bool
 
 	db         Database
 	increments Increments // fixed by Until

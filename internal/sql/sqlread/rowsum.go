@@ -24,6 +24,7 @@ func (s *RowSum) Add(b *plugins.Batch) {
 // HasRows reads the whole table of a reader that has its columns. It reports whether the table has the rows of a sum,
 // and no value that the reader refuses or adjusts.
 func (r *Reader) HasRows(ctx context.Context, want RowSum) (bool, error) {
+	r.IsPrompt = true
 	if err := r.Open(ctx, plugins.Split{Label: "the whole table", Data: []byte("{}")}, ""); err != nil {
 		return false, err
 	}

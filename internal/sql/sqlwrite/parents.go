@@ -66,17 +66,9 @@ func (w *Writer) deletesRows() bool {
 // FindParents lets a run with many tables load parents before their children. Foreign keys give no order to tables that lose
 // their rows: a parent must not be emptied before checkParents has refused its child.
 func (w *Writer) FindParents(ctx context.Context) (table string, parents []string, _ error) {
-	s, err := w.DB.Connect(ctx)
-	if err != nil {
-		return "", nil, err
-	}
-	readLineage := w.System.Parents.Lineage
-	if readLineage == nil {
-		readLineage = w.lineageInSchema
-	}
-	lineage, err := readLineage(ctx, s, w.Target)
+	lineage, err := w.lineage(ctx)
 	if err != nil || lineage.ID == "" {
-		return "", nil, w.System.WrapError("look up the foreign keys of "+w.Target.String(), err)
+		return "", nil, err
 	}
 	notes, err := w.DB.Suspensions(ctx)
 	if err != nil {
@@ -95,6 +87,23 @@ func (w *Writer) FindParents(ctx context.Context) (table string, parents []strin
 		parents = append(parents, w.withDatabase(id))
 	}
 	return w.withDatabase(lineage.ID), parents, nil
+}
+
+func (w *Writer) lineage(ctx context.Context) (sqlcatalog.Lineage, error) {
+	lineage, err := w.DB.ListedLineage(ctx)
+	if err != nil || lineage.ID != "" {
+		return lineage, err
+	}
+	s, err := w.DB.Connect(ctx)
+	if err != nil {
+		return lineage, err
+	}
+	readLineage := w.System.Parents.Lineage
+	if readLineage == nil {
+		readLineage = w.lineageInSchema
+	}
+	lineage, err = readLineage(ctx, s, w.Target)
+	return lineage, w.System.WrapError("look up the foreign keys of "+w.Target.String(), err)
 }
 
 // withDatabase makes a name of sqlcatalog.Lineage unique among the databases of a server.

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/sweep"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 )
 
@@ -100,6 +101,9 @@ func (r *Rounds) positions(ctx context.Context, s *Sync) ([]tablesync.Position, 
 		if !ok {
 			unknown = append(unknown, i)
 		}
+	}
+	if len(unknown) == len(s.tables) { // a later round reads too few for a listing of the schema
+		ctx = sweep.Over(ctx, len(unknown))
 	}
 	return stored, s.readPositions(ctx, unknown, stored)
 }
