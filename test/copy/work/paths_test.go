@@ -35,6 +35,10 @@ var limits = map[string]map[string]work{
 		"comparing sync": {statements: 2000, roundTrips: 2300, logKiB: 4_000, allocations: 180_000},
 		"backlog":        {statements: 1600, roundTrips: 1800, logKiB: 16_000, allocations: 280_000},
 
+		"copy of tables":   {statements: 8000, roundTrips: 8800, logKiB: 8_000, allocations: 2_200_000},
+		"unchanged tables": {statements: 1600, roundTrips: 1900, logKiB: 3_000, allocations: 900_000},
+		"idle tables":      {statements: 700, roundTrips: 750, logKiB: 4_000, allocations: 900_000},
+
 		"parquet to S3":    {statements: 500, roundTrips: 600, logKiB: 3_000, allocations: 250_000, requests: 200},
 		"parquet from S3":  {statements: 700, roundTrips: 700, logKiB: 32_000, allocations: 200_000, requests: 100},
 		"orc to S3":        {statements: 500, roundTrips: 600, logKiB: 3_000, allocations: 250_000, requests: 200},
@@ -57,6 +61,10 @@ var limits = map[string]map[string]work{
 		"first sync":     {statements: 1600, roundTrips: 1200, logKiB: 18_000, allocations: 170_000},
 		"comparing sync": {statements: 2700, roundTrips: 2000, logKiB: 2_000, allocations: 190_000},
 		"backlog":        {statements: 1600, roundTrips: 1400, logKiB: 24_000, allocations: 260_000},
+
+		"copy of tables":   {statements: 10500, roundTrips: 8600, logKiB: 8_000, allocations: 2_200_000},
+		"unchanged tables": {statements: 1900, roundTrips: 1700, logKiB: 4_000, allocations: 900_000},
+		"idle tables":      {statements: 550, roundTrips: 600, logKiB: 4_000, allocations: 900_000},
 	},
 }
 
