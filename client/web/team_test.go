@@ -251,7 +251,7 @@ func TestOnlyAnEditorReplacesDays(t *testing.T) {
 		}
 	}
 	failOn(t, os.Mkdir(lake+"/dt=20200227", 0o755))
-	failOn(t, os.WriteFile(lake+"/dt=20200227/day-old", []byte("a,b\nforeign,0\n"), 0o644))
+	failOn(t, os.WriteFile(lake+"/dt=20200227/day__old", []byte("a,b\nforeign,0\n"), 0o644))
 	editor.post("/job/schedule/install", editor.formOf("days.json", "at", "0 2 28,29 2 *", "zone", "Asia/Shanghai")).want(303)
 	days := []string{"first", "2020-02-28", "last", "2020-02-29"}
 	operator.post("/job/back-fill", operator.formOf("days.json", days...)).want(303)
