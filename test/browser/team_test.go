@@ -69,7 +69,7 @@ func (m *team) addJob(name, source, setting string) {
 }
 
 // scheduleSince gives jobs a daily schedule that was installed some days ago. The next start is 12 hours away.
-func (m *team) scheduleSince(days int, names []string, flags ...string) {
+func (m *team) scheduleSince(days int, names []string, flags ...string) (firstDay string) {
 	now := time.Now().UTC()
 	for _, name := range names {
 		m.weft(append([]string{"schedule", name + ".json", "--for", "server", "--at", now.Add(12 * time.Hour).Format("0 15 * * *"), "--zone", "UTC", "--install"}, flags...)...).Want(m.t, 0)
@@ -78,6 +78,7 @@ func (m *team) scheduleSince(days int, names []string, flags ...string) {
 	text, err := os.ReadFile(filepath.Join(m.home, file))
 	m.must(err)
 	m.write(file, regexp.MustCompile(`"since": "[^"]*"`).ReplaceAllString(string(text), `"since": "`+now.AddDate(0, 0, -days).Format(time.RFC3339)+`"`))
+	return now.Add(12*time.Hour).AddDate(0, 0, -days).Format(time.DateOnly)
 }
 
 func (m *team) serve() *rig.Running {
@@ -200,7 +201,7 @@ func TestTourOfATeam(t *testing.T) {
 	m.addJob("stock", "orders", "")
 	m.addJob("returns", "ordres", "")
 	m.weft("sync", "shop/orders", "shop/mirror", "--every", "1s", "--save", "mirror.json").Want(t, 0)
-	m.scheduleSince(4, []string{"sales", "stock", "returns"})
+	firstDay := m.scheduleSince(4, []string{"sales", "stock", "returns"})
 	server := m.serve()
 	m.await("the nights", func() bool { return m.succeeded() == 8 && strings.Count(m.stored("runs"), `"state": "failed"`) == 4 })
 
@@ -232,6 +233,7 @@ func TestTourOfATeam(t *testing.T) {
 
 	editor := m.logIn("editor")
 	editor.Go("/editor?file=returns.json")
+	editor.Click("#editor-fold")
 	editor.Type("#editor-text", strings.Replace(editor.Text("#editor-text"), "ordres", "orders", 1))
 	editor.Click("#editor-save")
 	m.await("the new version", func() bool { return strings.Contains(m.stored("versions/*"), `"author": "editor"`) })
@@ -242,7 +244,7 @@ func TestTourOfATeam(t *testing.T) {
 	operator = m.logIn("operator")
 	operator.Go("/job?file=returns.json")
 	operator.Click("#back-fill summary")
-	operator.Choose("#first-day", time.Now().UTC().Add(-84*time.Hour).Format(time.DateOnly))
+	operator.Choose("#first-day", firstDay)
 	operator.Choose("#last-day", time.Now().UTC().Format(time.DateOnly))
 	operator.stop("team-job")
 	operator.Click("#start-back-fill")
