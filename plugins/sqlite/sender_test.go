@@ -186,6 +186,24 @@ func TestForeignKeys(t *testing.T) {
 	}
 }
 
+// CREATE TABLE AS declares the type NUM, which weft reads as text.
+func TestFractionsKeepTheirTextInAnUnknownType(t *testing.T) {
+	f := newFile(t, `CREATE TABLE t (id INTEGER PRIMARY KEY, s NUM)`)
+	l := f.load(0, []plugins.Column{{Name: "id", Kind: plugins.KindInt64}, {Name: "s", Kind: plugins.KindString}})
+	kept := []string{"1|1.98", "2|-0.0001", "3|1234567890123.5"}
+	refused := l.write(append([]string{"4|1.50", "5|0.00001", "6|2.0"}, kept...)...)
+	if diff := cmp.Diff([]string{"4|1.50 conversion s", "5|0.00001 conversion s", "6|2.0 conversion s"}, refused); diff != "" {
+		t.Error(diff)
+	}
+	if err := l.seal(0); err != nil {
+		t.Fatal(err)
+	}
+	rows, _ := f.read(`{"table": "t"}`)
+	if diff := cmp.Diff(kept, rows); diff != "" {
+		t.Error(diff)
+	}
+}
+
 // SQLite changes some values without a word. Their rows are refused.
 func TestValuesThatWouldChange(t *testing.T) {
 	f := newFile(t, `CREATE TABLE t (id INTEGER PRIMARY KEY, s STRING, n NUMERIC, d DOUBLE, v VARCHAR(2) NOT NULL)`)

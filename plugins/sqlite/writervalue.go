@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/readback"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -46,10 +47,16 @@ func hasNumericAffinity(declared string) bool {
 	return declared != "" && !strings.Contains(declared, "CHAR") && !strings.Contains(declared, "CLOB") && !strings.Contains(declared, "TEXT")
 }
 
+// plainFraction matches the fractions that SQLite prints as they are: without needless zeros, and not below 0.0001.
+var plainFraction = lazyregexp.New(`^-?([1-9]\d*\.\d*[1-9]|0\.0{0,3}[1-9](\d*[1-9])?)$`)
+
 // checkStaysText refuses text that would change by becoming a number.
 func checkStaysText(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	text := string(v.Bytes(i))
 	if n, err := strconv.ParseInt(text, 10, 64); err == nil && strconv.FormatInt(n, 10) == text {
+		return "", ""
+	}
+	if len(text) <= exactDigits && plainFraction().MatchString(text) {
 		return "", ""
 	}
 	number := strings.Trim(text, " \t\n\v\f\r")
