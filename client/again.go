@@ -52,7 +52,7 @@ func (n *newStart) refuseWrongRows(ctx context.Context, plan *job.Plan, changed 
 	if err != nil || doubled == "" {
 		return err
 	}
-	problem := errcode.New(errcode.Checkpoint, "run "+n.id+" again", fmt.Errorf("%s would be duplicated", doubled))
+	problem := errcode.New(errcode.Checkpoint, "run "+n.id+" again", job.NeedsPerson.Mark(fmt.Errorf("%s would be duplicated", doubled)))
 	problem.Hint, problem.Advice = remedy.Hint("%s; remove these rows from the target, and repeat this command with %s. A new %s adds the rows once more",
 		remedy.NothingChanged, remedy.AcceptDeleted, remedy.RunID).Fields()
 	return problem
@@ -97,7 +97,7 @@ func (n *newStart) refuseDeletedIncrement(ctx context.Context, positions []check
 		return err
 	}
 	problem := errcode.New(errcode.Checkpoint, "run "+n.id+" again",
-		errors.New("the rows that it has written are gone from the target, and it would read only newer ones"))
+		job.NeedsPerson.Mark(errors.New("the rows that it has written are gone from the target, and it would read only newer ones")))
 	problem.Hint, problem.Advice = remedy.Hint("%s; repeat this command with %s, which reads those rows again. A new %s reads only the new rows",
 		remedy.NothingChanged, remedy.AcceptDeleted, remedy.RunID).Fields()
 	return problem

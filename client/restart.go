@@ -282,7 +282,7 @@ func (r *openRun) refuseDuplicates(ctx context.Context) error {
 	if err != nil || rows == "" {
 		return err
 	}
-	problem := errcode.New(errcode.Checkpoint, "begin run "+r.id+" from scratch", fmt.Errorf("%s would be duplicated", rows))
+	problem := errcode.New(errcode.Checkpoint, "begin run "+r.id+" from scratch", job.NeedsPerson.Mark(fmt.Errorf("%s would be duplicated", rows)))
 	problem.Hint, problem.Advice = remedy.Hint("%s; %s", remedy.NothingChanged, hint).Fields()
 	return problem
 }

@@ -29,6 +29,10 @@ func (c *Client) planOnServer(s *Schedule, file string, o ScheduleOptions) error
 	if err := entry.Parse(); err != nil {
 		return usageError("schedule "+file, "name a time zone, as in --zone Asia/Shanghai or --zone UTC", "%w", err)
 	}
+	if c.doublesDay(file, entry) {
+		return usageError("schedule "+file, "start it once for each date, let it replace or upsert its rows, or make it incremental",
+			"the job appends the rows of a date, and two starts have the same date, so these rows would be doubled")
+	}
 	describeServerEntry(s, file, entry)
 	return nil
 }

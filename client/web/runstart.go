@@ -72,6 +72,9 @@ func (c *call) startFile() error {
 	if err != nil {
 		return err
 	}
+	if len(params) == 0 && c.belongsToSchedule(file, j) {
+		return c.runLatest()
+	}
 	if tables := c.r.PostForm["rebuild"]; len(tables) > 0 {
 		j = j.WithRebuild(tables...)
 	}

@@ -238,11 +238,11 @@ func TestOnlyAnEditorReplacesDays(t *testing.T) {
 	people := newTestTeam(t)
 	editor, operator, lake := people.editor, people.operator, t.TempDir()
 	editor.writeJob("days.json", fmt.Sprintf(`{"weft": 1, "job": {"content": [{"reader": {"name": "csv", "parameter": {"path": [%q]}},
-		"writer": {"name": "txtfile", "parameter": {"path": "%s/dt=${yesterday}", "fileName": "day", "fileFormat": "csv",
+		"writer": {"name": "txtfile", "parameter": {"path": "%s/dt=${yesterday}", "fileFormat": "csv",
 		"writeMode": "truncate"}}}]}}`, editor.writeJob("in.csv", "a,b\nfirst,1\n"), lake))
 	wantDay := func(day, want string) {
 		t.Helper()
-		names, _ := filepath.Glob(lake + "/dt=" + day + "/day*")
+		names, _ := filepath.Glob(lake + "/dt=" + day + "/[^._]*")
 		if len(names) != 1 {
 			t.Fatalf("the day %s has the files %q", day, names)
 		}
@@ -251,7 +251,7 @@ func TestOnlyAnEditorReplacesDays(t *testing.T) {
 		}
 	}
 	failOn(t, os.Mkdir(lake+"/dt=20200227", 0o755))
-	failOn(t, os.WriteFile(lake+"/dt=20200227/day__old", []byte("a,b\nforeign,0\n"), 0o644))
+	failOn(t, os.WriteFile(lake+"/dt=20200227/old.csv", []byte("a,b\nforeign,0\n"), 0o644))
 	editor.post("/job/schedule/install", editor.formOf("days.json", "at", "0 2 28,29 2 *", "zone", "Asia/Shanghai")).want(303)
 	days := []string{"first", "2020-02-28", "last", "2020-02-29"}
 	operator.post("/job/back-fill", operator.formOf("days.json", days...)).want(303)
@@ -268,6 +268,27 @@ func TestOnlyAnEditorReplacesDays(t *testing.T) {
 	wantDay("20200227", "second")
 	wantDay("20200228", "second")
 	people.viewer.get("/runs/days.json-at-20200229").want(200, "started by editor")
+}
+
+func TestNoStartDoublesAScheduledDay(t *testing.T) {
+	people := newTestTeam(t)
+	editor, operator, inbox := people.editor, people.operator, t.TempDir()
+	editor.writeJob("days.json", fmt.Sprintf(`{"weft": 1, "job": {"content": [{
+		"reader": {"name": "csv", "parameter": {"path": ["%s/${today}.csv"], "infer": true}},
+		"writer": {"name": "sqlite", "parameter": {"url": "sqlite:%s/to.db", "table": "days", "create": "missing"}}}]}}`, inbox, t.TempDir()))
+	editor.post("/job/schedule/install", editor.formOf("days.json", "at", "0 8,20 * * *", "zone", "UTC")).want(400, "would be doubled")
+	planned := time.Now().UTC().Add(-12 * time.Hour)
+	failOn(t, os.WriteFile(filepath.Join(inbox, planned.Format("20060102")+".csv"), []byte("a,b\nfirst,1\n"), 0o644))
+	editor.post("/job/schedule/install", editor.formOf("days.json", "at", planned.Format("4 15 * * *"), "zone", "UTC")).want(303)
+	operator.post("/runs", operator.formOf("days.json")).want(303)
+	operator.awaitRuns("days.json", scheduler.Succeeded)
+	operator.post("/runs", operator.formOf("days.json")).want(409, "has succeeded")
+	editor.post("/runs", editor.formOf("days.json", "param", "other=1")).want(409, "could double")
+
+	day := planned.Format(time.DateOnly)
+	editor.post("/job/back-fill", editor.formOf("days.json", "first", day, "last", day, "replace", "1")).want(303)
+	editor.awaitRuns("days.json", scheduler.Skipped)
+	editor.get("/job?file=days.json").want(200, "would be duplicated")
 }
 
 func TestScheduleWithoutItsFileFailsAndSendsANotice(t *testing.T) {

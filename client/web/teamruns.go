@@ -24,7 +24,19 @@ func (c *call) start(file string, j *client.Job, o client.StartOptions) (*client
 	if c.team == nil {
 		return c.client.Start(c.ctx, j, o)
 	}
+	if c.belongsToSchedule(file, j) {
+		return nil, c.refusal(http.StatusConflict, "planned.ownsDays", "planned.ownsDaysHint")
+	}
 	return c.launchWatched(file, job.ID(o.RunID), j.Spec(), func(ctx context.Context) (*client.Run, error) { return c.client.Start(ctx, j, o) })
+}
+
+// belongsToSchedule reports whether a run with an id of its own would load a day that the server's schedule loads too.
+// A sync may do that, because it leaves the same rows.
+func (s *Server) belongsToSchedule(file string, j *client.Job) bool {
+	if s.team == nil || !j.UsesClock() || (*job.Spec)(j.Spec()).OnlySyncs() {
+		return false
+	}
+	return s.team.dispatcher.Job(filepath.Clean(file)).Schedule != nil
 }
 
 func (c *call) resume(run *client.Run, o client.ResumeOptions) (*client.Run, error) {

@@ -65,7 +65,7 @@ func (c *call) plannedRunOf(r *scheduler.Run) plannedRun {
 	case r.Code == "" || r.State.IsActive():
 	case r.State == scheduler.Skipped && r.NeedsEmpty && r.Code == errcode.Exists:
 		shown.Why = c.text("planned.hasRows")
-	case c.seesValues() && !r.HasBegun: // otherwise the page of the run has the cause
+	case c.seesValues() && (!r.HasBegun || r.State == scheduler.Skipped): // otherwise the page of the run has the cause
 		shown.Why = r.Cause
 	default:
 		shown.Why = errcode.MeaningOf(r.Code)
@@ -141,6 +141,16 @@ func (c *call) setPause(by string) error {
 func (c *call) cancelWaiting() error {
 	return c.commandScheduler(func(m *scheduler.Machine, now time.Time, file string) error {
 		m.Cancel(now, file)
+		return nil
+	})
+}
+
+// runLatest is the button Run now of a job whose days belong to its schedule.
+func (c *call) runLatest() error {
+	return c.commandScheduler(func(m *scheduler.Machine, now time.Time, file string) error {
+		if !m.RunLatest(now, file, c.user.Name) {
+			return c.refusal(http.StatusConflict, "planned.isLoaded", "planned.isLoadedHint")
+		}
 		return nil
 	})
 }

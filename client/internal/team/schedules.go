@@ -15,9 +15,11 @@ func (f Folder) SetSchedule(file string, s *scheduler.Schedule) (hadOne bool, _ 
 		if *all == nil {
 			*all = map[string]*scheduler.Schedule{}
 		}
-		_, hadOne = (*all)[file]
+		earlier := (*all)[file]
+		hadOne = earlier != nil
 		delete(*all, file)
 		if s != nil {
+			s.Replace(earlier)
 			(*all)[file] = s
 		}
 		return nil

@@ -110,7 +110,7 @@ func (n Notice) lines() (lines []string) {
 	if n.RunID != "" {
 		add("Details: weft status %s", n.RunID)
 	} else if n.Event == job.EventFailure {
-		add("No run has started. The output of the command has the cause.")
+		add("No run has started. The cause is in the output of the command, or on the job's page of a team's server.")
 	}
 	add("Host %s, %s UTC", n.Host, n.Time.Format(time.DateTime))
 	return lines

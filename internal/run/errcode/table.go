@@ -155,8 +155,8 @@ func Table() []Entry {
 		{Gone, ExitFailed, "rows that the run had written are gone from its target", "restore them and resume, or weft resume RUN --from-scratch"},
 		{Unfinished, ExitFailed, "an unfinished run has already written some of these rows into the target", "weft resume continues that run; for a database, --give-up RUN starts a new one and keeps the old rows"},
 		{Position, ExitUsage, "weft cannot decide which rows the incremental run must read: the job has changed, the writer removes rows of other runs, or the numbers in the table start from a low one again. Or a history has a gap", "follow the hint, which names a command of weft position or a setting. The target is unchanged, except that a history has the changes before its gap"},
-		{Died, ExitUnknown, "the run has lost its process; only in a notice of a team's server", "nothing, if the server's next try succeeds. Otherwise look at the memory and the log of the machine"},
-		{Late, ExitTemporary, "a scheduled run has not started in time; only in a notice of a team's server", "look for a run that hangs, or raise the limits of the server"},
+		{Died, ExitUnknown, "a run of a team's server has lost its process", "nothing, if the server's next try succeeds. Otherwise look at the memory and the log of the machine"},
+		{Late, ExitTemporary, "a scheduled run of a team's server has not started in time", "look for a run that hangs, or raise the limits of the server"},
 		{Bug, ExitFailed, "an internal error of weft", "please report it with the log"},
 		{Unclassed, ExitFailed, "an error without a code of its own", "the message says what happened"},
 	}

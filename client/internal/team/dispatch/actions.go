@@ -135,10 +135,14 @@ func (d *Dispatcher) startPlanned(ctx context.Context, a scheduler.Action, seen 
 	}
 	_, err = d.o.Client.Start(ctx, j, client.StartOptions{Backend: d.BackendOf(&r), RunID: r.ID, LogicalDate: r.Planned.Format(time.RFC3339),
 		By: cmp.Or(r.By, ScheduleUser), Again: r.Again, AcceptChanged: hasFailed || r.Again != "", Detach: true})
-	if err != nil { // Start has sent its own notice
-		return outcomeOfError(err)
+	if err == nil {
+		return scheduler.Outcome{State: scheduler.Running}
 	}
-	return scheduler.Outcome{State: scheduler.Running}
+	refused := outcomeOfError(err) // Start has sent its own notice
+	if seen.State == scheduler.Succeeded && !refused.MayRetry {
+		refused.State = scheduler.Skipped // the day keeps the rows of its earlier success
+	}
+	return refused
 }
 
 // checkPlanned refuses a job that an editor has changed so that it no longer suits its planned run.

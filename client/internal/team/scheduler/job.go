@@ -120,6 +120,12 @@ func (j *Job) find(id string) *Run {
 	return nil
 }
 
+// put adds a run in place of an earlier one with its id.
+func (j *Job) put(r *Run) {
+	j.Runs = slices.DeleteFunc(j.Runs, func(old *Run) bool { return old.ID == r.ID })
+	j.Runs = append(j.Runs, r)
+}
+
 func (j *Job) count(state State) (n int) {
 	for _, r := range j.Runs {
 		if r.State == state {

@@ -303,3 +303,33 @@ func TestEachNightSucceedsThroughCrashes(t *testing.T) {
 		}
 	}
 }
+
+func TestRunLatestRepeatsTheRunOfTheSchedule(t *testing.T) {
+	for _, mayRetry := range []bool{false, true} {
+		w := newWorld(t, "2026-03-01 01:00")
+		w.schedule("a", "0 2 * * *", "UTC")
+		w.look = always(Outcome{State: Failed, HasBegun: true, MayRetry: mayRetry})
+		w.runFor(90 * time.Minute)
+		w.started = nil
+		w.look = always(Outcome{State: Succeeded})
+		if !w.RunLatest(w.now, "a", "operator") {
+			t.Fatal("the failed day gets no run")
+		}
+		w.runFor(2 * time.Minute)
+		w.want(&w.started, "a-at-20260301")
+		if w.RunLatest(w.now, "a", "operator") {
+			t.Error("the successful day gets another run")
+		}
+		w.runFor(day)
+		w.want(&w.started, "a-at-20260302")
+	}
+}
+
+func TestScheduleThatWasReplacedDuringAnOutageGetsItsRuns(t *testing.T) {
+	w := newWorld(t, "2026-03-03 12:00")
+	s := &Schedule{At: "0 2 * * *", Zone: "UTC", Since: at("2026-03-02 12:00")}
+	s.Replace(&Schedule{At: "0 23 * * *", Zone: "UTC", Since: at("2026-03-01 12:00")})
+	w.must(w.SetSchedule(w.now, "a", s))
+	w.runFor(time.Hour)
+	w.want(&w.started, "a-at-20260301 a-at-20260302 a-at-20260303")
+}

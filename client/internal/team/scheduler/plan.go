@@ -37,6 +37,12 @@ func (m *Machine) SetSchedule(now time.Time, file string, s *Schedule) error {
 	if err := s.Parse(); err != nil {
 		return fmt.Errorf("the schedule of %s: %w", file, err)
 	}
+	if s.Earlier != nil && (old == nil || s.Earlier.Since.After(old.Since)) {
+		if err := m.SetSchedule(now, file, s.Earlier); err != nil {
+			return err
+		}
+		old = s.Earlier
+	}
 	j := m.change(file)
 	m.plan(j, s.Since) // the old schedule holds until then
 	next := s.Next(s.Since)
@@ -121,9 +127,28 @@ func (m *Machine) BackFill(now time.Time, file string, days Days) (int, error) {
 	}
 	m.change(file)
 	for _, r := range added {
-		j.Runs = append(slices.DeleteFunc(j.Runs, func(old *Run) bool { return old.ID == r.ID }), r)
+		j.put(r)
 	}
 	return len(added), nil
+}
+
+// RunLatest loads the latest planned time of a job unless that has succeeded, and ends the pauses before its retries.
+// It reports whether the job then has a run that has not ended.
+func (m *Machine) RunLatest(now time.Time, file, by string) bool {
+	j := m.change(file)
+	if j.Schedule == nil {
+		return false
+	}
+	m.plan(j, now)
+	if r := j.backFillOf(j.Schedule.last(now), Days{By: by}, now); r != nil {
+		j.put(r)
+	}
+	for _, r := range j.Runs {
+		if r.State == Waiting && r.Due.After(now) {
+			r.Due = now
+		}
+	}
+	return slices.ContainsFunc(j.Runs, func(r *Run) bool { return !r.State.IsFinal() })
 }
 
 // backFillOf returns nil if a planned time needs no further run. Somebody else may have loaded a time that the server has

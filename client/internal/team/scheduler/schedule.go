@@ -24,6 +24,8 @@ type Schedule struct {
 	Params  map[string]string `json:"params,omitempty"`
 	Dialect plugins.Dialect   `json:"dialect,omitempty"`
 	Strict  bool              `json:"strict,omitempty"`
+	// Earlier is the schedule that this one has replaced. A server that was down has not seen it.
+	Earlier *Schedule `json:"earlier,omitempty"`
 
 	times schedule.Times
 	zone  *time.Location
@@ -46,6 +48,31 @@ func (s *Schedule) In(t time.Time) time.Time { return t.In(s.zone) }
 
 // Next returns the first planned time after t.
 func (s *Schedule) Next(t time.Time) time.Time { return s.times.Next(s.In(t)) }
+
+// last returns the latest planned time that is not after now.
+func (s *Schedule) last(now time.Time) time.Time {
+	back := time.Minute
+	for s.Next(now.Add(-back)).After(now) {
+		back *= 2
+	}
+	planned := s.Next(now.Add(-back))
+	for !s.Next(planned).After(now) {
+		planned = s.Next(planned)
+	}
+	return planned
+}
+
+// Replace sets Earlier, which may be nil. It forgets all but the last few schedules.
+func (s *Schedule) Replace(earlier *Schedule) {
+	const kept = 10
+	s.Earlier = earlier
+	for n := 1; earlier != nil; n++ {
+		if n == kept {
+			earlier.Earlier = nil
+		}
+		earlier = earlier.Earlier
+	}
+}
 
 // firstOn returns the first planned time on the calendar day of date, or after it.
 func (s *Schedule) firstOn(date time.Time) time.Time {

@@ -1,4 +1,5 @@
-// Package versions keeps the earlier texts of a team's jobs.
+// Package versions keeps the earlier texts of a team's jobs, each with its author and its time.
+// It also notices a text that was changed on the disk, so an editor can go back to any of them.
 package versions
 
 import (
