@@ -42,6 +42,7 @@ func (m *Master) result(ctx context.Context) *job.Result {
 	r.MasterAttempts, r.Warnings, r.Lacks = m.generation, m.o.Warnings.List(), m.lacks
 	m.summaryNotes.addTo(r)
 	m.snap.achieved().addTo(r)
+	completeWeaker(r)
 	m.feed.FailForStoppedTables(r, m.o.Mask)
 	r.Spell(m.o.Spec.FrontEnd())
 	return r

@@ -56,6 +56,7 @@ func (l *manyTables) result(final sched.Finish, log *changelog.Report) *job.Resu
 	r.Tables, r.Counters, r.Splits, r.Attempts, r.AdjustedValues = t.summary.tables, sum.Counters, sum.Splits, sum.Attempts, sum.AdjustedValues
 	r.Guarantee, r.Dirty, r.DirtyReasons, r.DirtySample, r.DirtyExamples = sum.Guarantee, sum.Dirty, sum.DirtyReasons, sum.DirtySample, sum.DirtyExamples
 	r.Ledger = sum.Ledger
+	r.Weaker.AddAll(sum.Weaker)
 	r.Outputs = append(r.Outputs, sum.Outputs...)
 	r.StaleTargets, r.ObjectChanges = l.vanished.staleTargets(), l.objects.Load().Changes()
 	if t.list != nil {

@@ -157,7 +157,7 @@ func (m *Master) stepTable(t *tableRun, ev sched.Event, drains bool) {
 	for _, e := range t.run.Step(ev) {
 		switch e := e.(type) {
 		case sched.Assign:
-			m.o.Inbox.AnswerNext(e.ID, umbilical.Assignment{Directive: umbilical.GoOn, Task: t.run.Task(e), Table: m.layout.assigned(t),
+			m.o.Inbox.AnswerNext(e.ID, umbilical.Assignment{Directive: umbilical.GoOn, Task: t.run.Task(e), SplitSnapshot: t.run.SplitSnapshot(), Table: m.layout.assigned(t),
 				Planned: t.run.Plan().Created, Limits: m.share(m.machine.Sharers()), Snapshot: m.snap.coordinator.Snapshot()})
 		case sched.AskAgain:
 			m.execute(e)

@@ -51,7 +51,7 @@ var (
 	verifications = []string{"off", "conserved", "checksum", ""}
 )
 
-func weaker(levels []string, a, b string) string {
+func weakest(levels []string, a, b string) string {
 	if slices.Index(levels, b) < slices.Index(levels, a) {
 		return b
 	}
@@ -80,13 +80,16 @@ func (s *tableSummary) add(index int, r *job.Result) {
 	s.hash += hash
 	sum.Add(r.Counters)
 	sum.Changes = sum.Changes.Plus(r.Changes)
+	for _, way := range r.Weaker {
+		sum.Weaker.Add(way.Code, t.Table)
+	}
 	sum.Divided += r.Divided
 	sum.RecentTables += r.RecentTables
 	if asOf := r.CurrentAsOf; !asOf.IsZero() && (sum.CurrentAsOf.IsZero() || asOf.Before(sum.CurrentAsOf)) {
 		sum.CurrentAsOf = asOf
 	}
 	sum.Splits, sum.Attempts, sum.AdjustedValues = sum.Splits+r.Splits, sum.Attempts+r.Attempts, sum.AdjustedValues+r.AdjustedValues
-	sum.Guarantee, sum.Verify = weaker(guarantees, sum.Guarantee, r.Guarantee), weaker(verifications, sum.Verify, r.Verify)
+	sum.Guarantee, sum.Verify = weakest(guarantees, sum.Guarantee, r.Guarantee), weakest(verifications, sum.Verify, r.Verify)
 	if sum.Ledger != job.LedgerInStateFolder { // the weaker promise counts
 		sum.Ledger = cmp.Or(r.Ledger, sum.Ledger)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -20,6 +21,9 @@ type Result = job.Result
 
 // Lack is one kind of objects that the target of a copy lacks.
 type Lack = job.Lack
+
+// WeakerGuarantee is one way in which a run has promised less than usual.
+type WeakerGuarantee = weaker.Way
 
 // Progress is how far a run has got. Its JSON form is that of `--progress json`.
 type Progress = tracker.Snapshot

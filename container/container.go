@@ -234,7 +234,7 @@ func (s *slot) move(ctx context.Context, a umbilical.Assignment) error {
 	}
 	setting := s.o.Spec.Setting
 	ending := pump.Run(ctx, pump.Options{
-		Task: *a.Task, Container: s.o.ID, Plugins: s.plugins, Link: s.o.Link,
+		Task: *a.Task, SplitSnapshot: a.SplitSnapshot, Container: s.o.ID, Plugins: s.plugins, Link: s.o.Link,
 		Dirty:   dirty.New(s.folder.FS, s.folder.DirtyDir(), a.Task.Attempt),
 		Limiter: s.limiter, UnitBytes: orMax(setting.UnitBytes), UnitInterval: interval(setting),
 		Checksum: setting.Verify != job.VerifyOff, Reread: setting.Verify == job.VerifyChecksum, MaxDirty: setting.ErrorLimit.Record,

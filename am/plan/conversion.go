@@ -22,7 +22,10 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	made, err := makePlan(ctx, o)
 	o.converts = errors.Is(err, schemachange.ErrNeedsRows)
 	if o.converts && o.Streamed == nil {
-		return makePlan(ctx, o)
+		made, err = makePlan(ctx, o)
+	}
+	if err == nil {
+		made.addFindings(noteAssumedZone(o.Spec, made.Plan))
 	}
 	return made, err
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
@@ -52,6 +53,7 @@ func checkDuplicateKeys(ctx context.Context, o Options, plan *job.Plan, key upse
 		if key.isOfSync {
 			return nil, nil
 		}
+		weaker.Report(o.Log, weaker.UnsearchedKeys)
 		return keyFinding(plugins.Warn, mergeHint, "%s, and the query may change data, so weft cannot search it first; of rows with one key the target keeps only one", doubt), nil
 	}
 	supersedes = supersedes && !key.isOfSync
@@ -75,6 +77,9 @@ func checkDuplicateKeys(ctx context.Context, o Options, plan *job.Plan, key upse
 	}
 	if key.isOfSync {
 		return nil, refuseRepeats(found, doubt, key.hint(source, plan))
+	}
+	if found.isPartial {
+		weaker.Report(o.Log, weaker.UnsearchedKeys)
 	}
 	if supersedes {
 		return checkOrder(found, remedy.Of(info.OrderHint, info.OrderAdvice))

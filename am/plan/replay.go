@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/tablesync/decide"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
@@ -98,6 +99,7 @@ type replay struct {
 
 // carryOut answers the actions until the plan is complete. It returns why the plan reads all rows, if it does.
 func (r *replay) carryOut(ctx context.Context) (_ decide.Reason, err error) {
+	skipsGap := r.part != nil && r.part.Gap != "" && r.settings.OnGap == rowsync.SkipGap
 	if r.action.Do == decide.InspectTarget {
 		err = r.inspectTarget(ctx)
 	}
@@ -117,6 +119,9 @@ func (r *replay) carryOut(ctx context.Context) (_ decide.Reason, err error) {
 	case r.isReplayed:
 		r.plan.Logged.IsReplay = true
 		r.explainReplay()
+	}
+	if skipsGap {
+		weaker.Report(r.Log, weaker.Gap)
 	}
 	r.plan.Logged.Topic = r.topicPlan(r.Window.End, r.isFinished && !r.isReplayed)
 	if isConversion(r.plan) {

@@ -218,5 +218,5 @@ func consistencyText(s job.Setting) string {
 	case plugins.ConsistencyNone:
 		return "none: each query sees the source at its own moment"
 	}
-	return "split: each split sees the source at its own moment"
+	return "split: each split may see the source at its own moment"
 }

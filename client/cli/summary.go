@@ -13,6 +13,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -157,8 +158,9 @@ func writeSummary(w io.Writer, r *job.Result) error {
 	}
 	writeLastRound(&b, r.Rounds, len("tables     "))
 	if r.RecentTables > 0 {
-		fmt.Fprintf(&b, "promise    weaker for %s: only recent rows were read, so deletes and other differences stay until a comparison\n", phrase.Plural(r.RecentTables, "table"))
+		fmt.Fprintf(&b, "promise    weaker for %s: %s\n", phrase.Plural(r.RecentTables, "table"), weaker.RecentRows.Message())
 	}
+	writeWeaker(&b, r.Weaker)
 	if tables := oldDays(r); tables > 0 {
 		fmt.Fprintf(&b, "old day    kept in %s: a later day exists, so nothing was written there\n", phrase.Plural(tables, "table"))
 	}
@@ -178,9 +180,7 @@ func writeSummary(w io.Writer, r *job.Result) error {
 	if r.Remedy != "" {
 		fmt.Fprintf(&b, "remedy     %s\n", escapeLineFeeds(r.Remedy))
 	}
-	if r.SessionZone != "" {
-		fmt.Fprintf(&b, "time zone  %s\n", escapeLineFeeds(r.SessionZone))
-	}
+	writeZones(&b, r.SessionZone, r.AssumedZone)
 	writeSlowWays(&b, r.Slower)
 	writeSchemaChanges(&b, r)
 	if r.Range != nil {
@@ -256,6 +256,34 @@ func writeVerified(b *strings.Builder, r *job.Result) {
 		b.WriteString(" (each row that was read is accounted for)")
 	}
 	b.WriteByte('\n')
+}
+
+func writeZones(b *strings.Builder, notes ...string) {
+	for _, note := range notes {
+		if note != "" {
+			fmt.Fprintf(b, "time zone  %s\n", escapeLineFeeds(note))
+		}
+	}
+}
+
+// maxWeakerTables is how many tables a summary names for one weaker guarantee.
+const maxWeakerTables = 3
+
+// writeWeaker lists the weaker guarantees that no other line of the summary shows.
+func writeWeaker(b *strings.Builder, ways weaker.List) {
+	haveOwnLines := []weaker.Code{weaker.DirtyRows, weaker.RecentRows, weaker.AtLeastOnce, weaker.SnapshotLost}
+	for _, way := range ways {
+		if slices.Contains(haveOwnLines, way.Code) {
+			continue
+		}
+		text := way.Message
+		if len(way.Tables) > maxWeakerTables {
+			text += " (" + strings.Join(way.Tables[:maxWeakerTables], ", ") + " and more)"
+		} else if len(way.Tables) > 0 {
+			text += " (" + strings.Join(way.Tables, ", ") + ")"
+		}
+		fmt.Fprintf(b, "weaker     %s\n", escapeLineFeeds(text))
+	}
 }
 
 // maxSlowWays is how many slower ways a summary names.

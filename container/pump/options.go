@@ -16,6 +16,8 @@ import (
 type Options struct {
 	// Task is the attempt, where it starts, and the number of its next unit.
 	Task job.Task
+	// SplitSnapshot is the token of the snapshot that the splits of an SQL table share; empty for none.
+	SplitSnapshot string
 	// Container names the container in every message.
 	Container string
 	// Plugins are the slot's reader and writer.

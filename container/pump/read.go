@@ -93,6 +93,10 @@ func (loop *readLoop) readFrom(ctx context.Context, at *plugins.Position) error 
 	if err != nil {
 		return err
 	}
+	known := abilities.OfReader(reader)
+	if known.SQL != nil {
+		known.SQL.Shared().UseSplitSnapshot(loop.o.SplitSnapshot)
+	}
 	split := loop.o.Task.Split
 	loop.watchdog.reader.setCloser(reader.Close)
 	loop.watchdog.enter(&loop.watchdog.reader, opening)
@@ -100,7 +104,6 @@ func (loop *readLoop) readFrom(ctx context.Context, at *plugins.Position) error 
 		return err // it names the split
 	}
 	loop.watchdog.progress(&loop.watchdog.reader)
-	known := abilities.OfReader(reader)
 	loop.setMaxIdle(known)
 	for {
 		faultpoint.Hold(ctx, loop.rows)

@@ -13,7 +13,6 @@ import (
 var _ sqlread.SnapshotSharer = (*Reader)(nil)
 
 // ShareSnapshot implements sqlread.SnapshotSharer. A standby holds none, because it would cancel the long statements.
-// The token has the id of the snapshot and its content, because ids repeat after a restart of the server.
 func (r *Reader) ShareSnapshot(ctx context.Context) (string, error) {
 	s, err := r.connect(ctx, 0)
 	if err != nil || s.flavor.IsRelative() {
@@ -25,7 +24,7 @@ func (r *Reader) ShareSnapshot(ctx context.Context) (string, error) {
 	}
 	r.exporter = s
 	delete(r.sessions, 0)
-	token, err := sqlconn.FirstValue(s.query(ctx, beginSnapshot+"; SELECT pg_export_snapshot() || '@' || md5(txid_current_snapshot()::text)"))
+	token, err := sqlconn.FirstValue(s.query(ctx, beginSnapshot+"; SELECT "+exportedToken))
 	if serverErrorOf(err) != nil { // a proxy or a server in the mode FIPS may refuse it
 		return "", nil
 	}
@@ -45,15 +44,31 @@ func (r *Reader) joinBlockSnapshot(ctx context.Context) error {
 		}
 		return nil
 	}
-	id, content, _ := strings.Cut(r.BlockSnapshot(), "@")
 	r.inSplitTx = true
-	found, err := sqlconn.FirstValue(r.session.query(ctx, beginSnapshot+"; SET TRANSACTION SNAPSHOT "+sqltext.QuoteText(id)+
-		"; SELECT md5(txid_current_snapshot()::text)"))
-	switch {
-	case serverErrorOf(err) != nil:
+	err := r.session.importSnapshot(ctx, r.BlockSnapshot(), "")
+	if isRefusedSnapshot(err) {
 		return sqlread.LostBlockSnapshot(err)
-	case err == nil && found != content:
-		return sqlread.LostBlockSnapshot(errors.New("the server has another snapshot with that id"))
 	}
 	return err
+}
+
+// exportedToken exports a snapshot. The token has its id and its content, because ids repeat after a restart of the server.
+const exportedToken = "pg_export_snapshot() || '@' || md5(txid_current_snapshot()::text)"
+
+var errOtherSnapshot = errors.New("the server has another snapshot with that id")
+
+// importSnapshot begins a transaction in the snapshot of an exportedToken. Each further statement begins with a semicolon.
+func (s *session) importSnapshot(ctx context.Context, token, further string) error {
+	id, content, _ := strings.Cut(token, "@")
+	found, err := sqlconn.FirstValue(s.query(ctx, beginSnapshot+"; SET TRANSACTION SNAPSHOT "+sqltext.QuoteText(id)+further+
+		"; SELECT md5(txid_current_snapshot()::text)"))
+	if err == nil && found != content {
+		return errOtherSnapshot
+	}
+	return err
+}
+
+// isRefusedSnapshot tells the answer of a server from a broken connection.
+func isRefusedSnapshot(err error) bool {
+	return serverErrorOf(err) != nil || errors.Is(err, errOtherSnapshot)
 }

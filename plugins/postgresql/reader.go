@@ -122,7 +122,7 @@ func (r *Reader) StartQuery(ctx context.Context, s sqlread.Split, after sqlread.
 		query = r.wrapWithCasts(query)
 	}
 	if !r.inSplitTx && r.snapshotToken == "" {
-		if _, err := r.beginLocked(ctx, s, "BEGIN READ ONLY", pick.If(s.Ordered, "; "+forceIndexScan, "")); err != nil {
+		if _, err := r.beginLocked(ctx, s, "BEGIN READ ONLY", r.lockRestSQL(s)+pick.If(s.Ordered, "; "+forceIndexScan, "")); err != nil {
 			return err
 		}
 		r.inPageTx = true
@@ -145,6 +145,11 @@ func (r *Reader) beginSplitTx(ctx context.Context, split sqlread.Split) error {
 	if r.notedView != nil && !split.Ordered && r.snapshotToken == "" {
 		return r.noteView(ctx, split)
 	}
+	if r.SplitSnapshot() != "" {
+		if hasJoined, err := r.joinSplitSnapshot(ctx, split); hasJoined || err != nil {
+			return err
+		}
+	}
 	if !split.Ordered {
 		return nil
 	}
@@ -154,14 +159,16 @@ func (r *Reader) beginSplitTx(ctx context.Context, split sqlread.Split) error {
 		_, err = r.session.query(ctx, forceIndexScan)
 	case r.Setup.Consistency != plugins.ConsistencyNone:
 		r.inSplitTx = true
-		_, err = r.beginLocked(ctx, split, beginSnapshot, "; "+forceIndexScan)
+		err = r.beginOwnSnapshot(ctx, split)
 	}
 	return err
 }
 
 // forceIndexScan forces index scans until the transaction ends. Sorting the rest of the split for every page would
 // take quadratic time.
-const forceIndexScan = withoutJIT + "SELECT set_config('enable_sort', 'off', true), set_config('enable_seqscan', 'off', true), " +
+const forceIndexScan = withoutJIT + "SELECT " + indexScanSettings
+
+const indexScanSettings = "set_config('enable_sort', 'off', true), set_config('enable_seqscan', 'off', true), " +
 	"set_config('enable_bitmapscan', 'off', true)"
 
 // FetchRows implements sqlread.RowSource.

@@ -3,6 +3,7 @@ package postgresql
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
@@ -27,7 +28,7 @@ func (r *Reader) beginLocked(ctx context.Context, split sqlread.Split, begin, fu
 	if _, err := r.session.query(ctx, "ROLLBACK"); err != nil {
 		return "", err
 	}
-	return sqlconn.FirstValue(r.session.query(ctx, begin+further))
+	return sqlconn.FirstValue(r.session.query(ctx, begin+"; "+r.touchSQL(split)+further))
 }
 
 // lockSQL takes the lock that a query would take. With a condition it leaves out the partitions, of which the query may need few.
@@ -36,8 +37,80 @@ func (r *Reader) lockSQL(split sqlread.Split) string {
 	if r.cannotLock || len(e.Queries) > 0 || r.session.flavor.IsRelative() {
 		return ""
 	}
-	only := pick.If(r.Job.Only || r.SelectsInSQL() || split.Increment != nil, "ONLY ", "")
+	only := pick.If(r.Job.Only || r.hasCondition(split), "ONLY ", "")
 	return "; LOCK TABLE " + only + e.Tables[split.Table].Quoted(quotes) + " IN ACCESS SHARE MODE"
+}
+
+func (r *Reader) hasCondition(split sqlread.Split) bool {
+	return r.SelectsInSQL() || split.Increment != nil
+}
+
+func (r *Reader) isQuery(split sqlread.Split) bool {
+	return len(r.Job.Endpoints[split.Endpoint].Queries) > 0
+}
+
+// longCondition is the length from which it costs less to lock all partitions than to send a list of keys twice.
+const longCondition = 2000
+
+// touchSQL reads no row, but locks all that the split reads: partitions, and the tables of views, queries and subqueries.
+// Unlike LOCK TABLE, it takes a snapshot first.
+func (r *Reader) touchSQL(split sqlread.Split) string {
+	rows := r.Job.SelectFor(split, r.Setup.Columns)
+	rows.List = []string{"1"}
+	if len(rows.Where) > longCondition && !r.mayHaveSubquery() {
+		rows.Where = ""
+	}
+	return r.Job.Query(rows, sqlread.Split{Increment: split.Increment}, nil) + " LIMIT 0"
+}
+
+// lockRestSQL locks what lockSQL leaves out. That is enough in a transaction whose next statement takes a new snapshot.
+func (r *Reader) lockRestSQL(split sqlread.Split) string {
+	leavesOut := r.cannotLock || r.isQuery(split) || r.hasCondition(split)
+	if !leavesOut || r.session.flavor.IsRelative() {
+		return ""
+	}
+	return "; " + r.touchSQL(split)
+}
+
+// snapshotTries is how often a split takes a new snapshot, because its table has changed just before it was locked.
+const snapshotTries = 5
+
+// beginOwnSnapshot begins the transaction of a split that is read in pages. If it cannot lock all tables before the
+// snapshot, it compares them with the snapshot afterwards.
+func (r *Reader) beginOwnSnapshot(ctx context.Context, split sqlread.Split) error {
+	hasUnlocked := "false"
+	switch {
+	case r.session.flavor.IsRelative():
+	case r.isQuery(split) || r.mayHaveSubquery():
+		hasUnlocked = "true"
+	case r.hasCondition(split):
+		hasUnlocked = r.hasPartsSQL(split)
+	}
+	for try := 1; ; try++ {
+		mustCompare, err := r.beginLocked(ctx, split, beginSnapshot, "; "+withoutJIT+"SELECT "+hasUnlocked+", "+indexScanSettings)
+		if err != nil || mustCompare != "t" && !r.cannotLock {
+			return err
+		}
+		altered, err := r.findAltered(ctx, split, true)
+		if err != nil || altered == "" {
+			return err
+		}
+		if try == snapshotTries {
+			return &plugins.Error{Class: plugins.Transient, Err: fmt.Errorf("table %s is truncated or altered again and again", altered)}
+		}
+		if _, err := r.session.query(ctx, "ROLLBACK"); err != nil {
+			return err
+		}
+	}
+}
+
+func (r *Reader) mayHaveSubquery() bool {
+	return strings.Contains(strings.ToLower(r.Job.Where), "select")
+}
+
+// hasPartsSQL is true if the rows of a split's table may be in other tables.
+func (r *Reader) hasPartsSQL(split sqlread.Split) string {
+	return "(SELECT relhassubclass OR relkind IN ('v', 'p') FROM pg_class WHERE oid = " + regclass(r.Job.Endpoints[split.Endpoint].Tables[split.Table]) + ")"
 }
 
 // rewrittenSQL finds table %[1]s or a part of it, if that has got new files since the snapshot. pg_class has the files as of the snapshot.
@@ -49,19 +122,43 @@ const renamedSQL = ` UNION ALL SELECT attrelid::regclass FROM pg_attribute JOIN 
 WHERE attrelid = %s AND attnum > 0 AND NOT attisdropped
 	AND (pg_identify_object('pg_class'::regclass, attrelid, attnum)).identity IS DISTINCT FROM format('%%I.%%I.%%I', nspname, relname, attname)`
 
+// lockedSQL finds a table that this session has locked, and that has got new files since the snapshot. %t says whether a table
+// counts that was created since.
+const lockedSQL = `SELECT id::regclass FROM (SELECT relation AS id FROM pg_locks WHERE pid = pg_backend_pid() AND relation >= 16384 OFFSET 0) own
+WHERE coalesce((SELECT relfilenode <> coalesce(pg_relation_filenode(id), relfilenode) FROM pg_class WHERE oid = id), %t)
+	AND (pg_identify_object('pg_class'::regclass, id, 0)).type IN ('table', 'materialized view') LIMIT 1`
+
+// maySeeLocks is false on some hardened servers.
+const maySeeLocks = "has_table_privilege('pg_locks', 'SELECT') AND has_function_privilege('pg_lock_status()', 'EXECUTE')"
+
+// findAltered returns a table of a split whose rows the snapshot of the transaction may not show; "" if there is none.
+// countsNew includes a new partition, which may have replaced another. The tables stay locked, so that the answer stays true.
+func (r *Reader) findAltered(ctx context.Context, split sqlread.Split, countsNew bool) (string, error) {
+	isRelative := r.session.flavor.IsRelative()
+	ofTable := "SELECT NULL::text"
+	readsOthers := pick.If(isRelative, "false", maySeeLocks)
+	if !r.isQuery(split) {
+		table := regclass(r.Job.Endpoints[split.Endpoint].Tables[split.Table])
+		ofTable = fmt.Sprintf(rewrittenSQL, table, pick.If(r.Job.Only, " AND false", ""))
+		ofTable += pick.If(isRelative, "", fmt.Sprintf(renamedSQL, table))
+		readsOthers += pick.If(r.mayHaveSubquery(), "", " AND "+r.hasPartsSQL(split))
+	}
+	row, err := sqlconn.FirstRow(r.session.query(ctx, r.touchSQL(split)+"; SELECT ("+ofTable+" LIMIT 1), "+readsOthers))
+	if err != nil {
+		return "", err
+	}
+	if altered := sqlconn.Text(row[0]); altered != "" || sqlconn.Text(row[1]) != "t" {
+		return altered, nil
+	}
+	return sqlconn.FirstValue(r.session.query(ctx, fmt.Sprintf(lockedSQL, countsNew)))
+}
+
 // checkNotAltered refuses a table whose rows an older snapshot may not show. After VACUUM FULL it would show them in other blocks.
-// The first statement locks the table, so that the answer stays true.
 func (r *Reader) checkNotAltered(ctx context.Context, split sqlread.Split) error {
-	tables := r.Job.Endpoints[split.Endpoint].Tables
-	if r.snapshotToken == "" && !r.readsBlocks(split) || len(tables) == 0 {
+	if r.snapshotToken == "" && !r.readsBlocks(split) {
 		return nil
 	}
-	table := regclass(tables[split.Table])
-	query := fmt.Sprintf(rewrittenSQL, table, pick.If(r.Job.Only, " AND false", ""))
-	if !r.session.flavor.IsRelative() {
-		query += fmt.Sprintf(renamedSQL, table)
-	}
-	changed, err := sqlconn.FirstValue(r.session.query(ctx, "SELECT FROM "+r.Job.FromItem(split)+" LIMIT 0; "+query+" LIMIT 1"))
+	changed, err := r.findAltered(ctx, split, false)
 	switch {
 	case err != nil:
 		r.disconnect(split.Endpoint) // its transaction answers nothing more

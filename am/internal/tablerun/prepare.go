@@ -35,6 +35,7 @@ func (r *Run) prepare(ctx context.Context, state *checkpoint.State) {
 		r.o.Host.Send(r.plannedUnchanged())
 		return
 	}
+	r.holdSplitSnapshot(ctx, state)
 	r.o.Host.Send(sched.Planned{More: r.splitStarts(state), Fenced: state.Adopted.Generation, Spared: state.Adopted.Attempts,
 		VerifyTarget: r.verifiesTarget(), Divides: r.mayDivide(), FirstLeads: r.plan.History.BeginsWithTruncate(), UnreadRows: r.plan.UnreadRows})
 }
@@ -219,6 +220,9 @@ func (r *Run) StorePlan(ctx context.Context, state *checkpoint.State) error {
 	return err
 }
 
+// summarySubjects has the findings that the summary repeats, each with the subject by which the master finds it in the log.
+var summarySubjects = map[plugins.Reason]string{sessionzone.Reason: sessionzone.Key, plan.ReasonAssumedZone: plan.AssumedZoneSubject}
+
 func (r *Run) makePlan(ctx context.Context) (*job.Plan, error) {
 	start, err := r.findStart(ctx)
 	if err != nil {
@@ -249,8 +253,8 @@ func (r *Run) makePlan(ctx context.Context) (*job.Plan, error) {
 			level = slog.LevelWarn
 		}
 		r.Log.Log(ctx, level, job.MessageOf(f), "subject", "plan", "hint", remedy.OfFinding(f))
-		if f.Reason == sessionzone.Reason {
-			r.Log.Info(f.Text+"; "+r.Spec.FrontEnd().Spell(remedy.OfFinding(f)).String(), "subject", sessionzone.Key)
+		if subject := summarySubjects[f.Reason]; subject != "" {
+			r.Log.Info(f.Text+"; "+r.Spec.FrontEnd().Spell(remedy.OfFinding(f)).String(), "subject", subject)
 		}
 	}
 	if made.IsSync {

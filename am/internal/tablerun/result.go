@@ -27,6 +27,7 @@ func (r *Run) Result(final sched.Finish) *job.Result {
 	if result.State == job.StateSucceeded {
 		result.Changes, result.Outputs = r.changes, append(result.Outputs, r.outputs...)
 		result.Counters = r.withEqualRows(result.Counters)
+		result.Weaker = weakerSettings(r.Spec, r.Registry, r.changes)
 		result.RemovedDays = r.syncRun.RemovedDays()
 	} else if result.SchemaChanges != nil { // the steps may not have been done
 		result.SchemaChanges = job.OnlyStale(result.SchemaChanges.StaleColumns)

@@ -149,7 +149,7 @@ func (l *Loop) Run(ctx context.Context) (_ *job.Result, err error) {
 		return nil, err
 	}
 	r := &job.Result{RunID: o.Run, Job: o.Spec.Name, State: end.State, ExitCode: end.ExitCode, Cause: end.Cause, Reason: end.Reason, Hint: end.Hint, Advice: end.Advice, Facts: end.Facts,
-		DurationMillis: time.Since(l.began).Milliseconds(), MasterAttempts: l.generation, Warnings: end.Warnings, Tables: end.Tables,
+		DurationMillis: time.Since(l.began).Milliseconds(), MasterAttempts: l.generation, Warnings: end.Warnings, Weaker: end.Weaker, Tables: end.Tables,
 		Lacks: o.Following.Compared().Lacks, Outputs: []string{}, Verify: "off", ApplicationID: o.Application, TrackingURL: o.TrackingURL}
 	r.SetRounds(l.state)
 	l.change(func() { r.Rounds.Total = l.total.sum() })

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -87,6 +88,10 @@ type Result struct {
 	Warnings []Warning `json:"warnings,omitempty"`
 	// SessionZone says that SQL of the job has run in UTC, although its server has another time zone.
 	SessionZone string `json:"session_zone,omitempty"`
+	// AssumedZone says that times without a zone have become instants, as times of UTC.
+	AssumedZone string `json:"assumed_zone,omitempty"`
+	// Weaker lists the ways in which the rows were read or written with a weaker guarantee than usual.
+	Weaker weaker.List `json:"weaker,omitempty"`
 	// Slower says where the last ApplicationMaster has fallen back to a slower way.
 	Slower []SlowWay `json:"slower,omitempty"`
 	// Range is what an incremental run reads; nil for other jobs.

@@ -66,6 +66,8 @@ type Assignment struct {
 	// Snapshot is the snapshot to join (Attach) or the one that the slot has joined
 	// (GoOn). It is nil if the run does not use one.
 	Snapshot *plugins.Snapshot `json:"snapshot,omitempty"`
+	// SplitSnapshot is the token of a snapshot that the task joins if it can. It is empty beside Snapshot.
+	SplitSnapshot string `json:"split_snapshot,omitempty"`
 	// Task is what to move; nil unless the directive is GoOn.
 	Task *job.Task `json:"task,omitempty"`
 	// Table is what the task or the snapshot belongs to, in a run with many tables; otherwise nil.

@@ -32,9 +32,10 @@ type Reader struct {
 	jobWhere   *string // the job's own condition, once SelectRows has changed Job.Where
 	// lossy has the names of the columns with TableColumn.IsLossy; nil until a look-up needs them.
 	lossy *[]string
-	// See PreferBlocks and BlockSnapshot.
+	// prefersBlocks lets Splits cut a table with a key by the blocks of its file.
 	prefersBlocks bool
-	blockSnapshot string
+	// Ranges of blocks must be read in blockSnapshot. Other splits join splitSnapshot if they can. Each token may be empty.
+	blockSnapshot, splitSnapshot string
 }
 
 var (

@@ -34,7 +34,7 @@ func TestSplitThatWaitsForALockSeesTheNewRows(t *testing.T) {
 						})
 					}
 				})
-				running := l.Start(l.copyArgs("--where", "id > 0")...)
+				running := l.Start("copy", l.sourceURL, l.targetURL, "--where", "id > 0", "--slots", "1")
 				l.source.AwaitTrue("EXISTS (SELECT FROM pg_locks WHERE NOT granted AND relation = 't'::regclass)")
 				if err := (<-begun).Commit(); err != nil {
 					t.Fatal(err)

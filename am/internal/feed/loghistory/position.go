@@ -5,6 +5,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -45,6 +46,7 @@ func (h *History) Claim(ctx context.Context, w *changelog.LogRange) error {
 		h.position.NextSeq = max(h.position.NextSeq, part.History.Seq+2*(w.Changes+1))
 		if part.Gap != "" {
 			h.o.Log.Warn("the history of "+part.Next.Source+" has a gap: "+part.Gap, "subject", "reader")
+			weaker.Report(h.o.Log, weaker.Gap)
 		}
 	}
 	return h.store(ctx)

@@ -1,0 +1,120 @@
+// Package weaker names the ways in which a run can promise less than usual. The summary of the run lists them.
+package weaker
+
+import (
+	"log/slog"
+	"slices"
+)
+
+// Code names one way. The codes are part of the output, so they never change.
+type Code string
+
+// The ways. Message explains each.
+const (
+	DirtyRows      Code = "dirty_rows"
+	RecentRows     Code = "recent_rows"
+	AtLeastOnce    Code = "at_least_once"
+	SnapshotLost   Code = "snapshot_lost"
+	Moments        Code = "moments"
+	NoConsistency  Code = "no_consistency"
+	NoLock         Code = "no_lock"
+	RowSecurity    Code = "row_security"
+	MergedKeys     Code = "merged_keys"
+	UnsearchedKeys Code = "unsearched_keys"
+	TakeOver       Code = "take_over"
+	MassDelete     Code = "mass_delete"
+	AcceptDeleted  Code = "accept_deleted"
+	Gap            Code = "gap"
+	FastLoad       Code = "fast_load"
+	NoWAL          Code = "no_wal"
+)
+
+var messages = map[Code]string{
+	DirtyRows:      "the dirty rows were not written",
+	RecentRows:     "only recent rows were read, so deletes and other differences stay until a comparison",
+	AtLeastOnce:    "a fault may have doubled rows",
+	SnapshotLost:   "the snapshot was lost, so some rows were read as of a later moment",
+	Moments:        "the splits could not share one snapshot, so they may show different moments of the source",
+	NoConsistency:  "consistency is none, so each query has seen the source at its own moment",
+	NoLock:         "withNoLock reads uncommitted rows, and may miss or double rows that others write",
+	RowSecurity:    "row_security is on, so only the rows that the account sees were read",
+	MergedKeys:     "mergeDuplicateKeys keeps any one of several rows with one key",
+	UnsearchedKeys: "weft could not rule out that different rows have one key, of which the target keeps only one",
+	TakeOver:       "the sync has taken the target over, so it may have changed or deleted rows of another source",
+	MassDelete:     "the sync has deleted rows without the guard against mass deletes",
+	AcceptDeleted:  "the run was allowed to go on although rows may be missing",
+	Gap:            "the run has passed a gap in the changes of its source",
+	FastLoad:       "fastLoad has turned the replicas off, so a failed server may have lost documents",
+	NoWAL:          "walFlag is false, so a region server that dies loses rows",
+}
+
+// Message says what the run does not promise.
+func (c Code) Message() string { return messages[c] }
+
+// Subject is the attribute "subject" of a log record whose text is the Message of a code.
+const Subject = "weaker"
+
+// CodeOf returns the code with a message; "" if there is none.
+func CodeOf(message string) Code {
+	for code, text := range messages {
+		if text == message {
+			return code
+		}
+	}
+	return ""
+}
+
+// Report passes a way to the summary, through the log of the master. log may be nil.
+func Report(log *slog.Logger, c Code) {
+	if log != nil {
+		log.Info(c.Message(), "subject", Subject)
+	}
+}
+
+// Warn is Report for a slot, of whose log only the warnings reach the master.
+func Warn(log *slog.Logger, c Code) { log.Warn(c.Message(), "subject", Subject) }
+
+// Way is one entry of a result.
+type Way struct {
+	Code    Code   `json:"code"`
+	Message string `json:"message"`
+	// Tables has the first tables that it concerns, in a job with many tables.
+	Tables []string `json:"tables,omitempty"`
+}
+
+// maxTables limits the result of a run with thousands of tables.
+const maxTables = 100
+
+// List has each code once.
+type List []Way
+
+// Add notes a way. table may be empty.
+func (l *List) Add(c Code, table string) {
+	i := slices.IndexFunc(*l, func(w Way) bool { return w.Code == c })
+	if i < 0 {
+		i = len(*l)
+		*l = append(*l, Way{Code: c, Message: c.Message()})
+	}
+	way := &(*l)[i]
+	if table != "" && len(way.Tables) < maxTables && !slices.Contains(way.Tables, table) {
+		way.Tables = append(way.Tables, table)
+		slices.Sort(way.Tables)
+	}
+}
+
+// AddIf notes a way of the whole run, if it applies.
+func (l *List) AddIf(applies bool, c Code) {
+	if applies {
+		l.Add(c, "")
+	}
+}
+
+// AddAll notes the ways of another list.
+func (l *List) AddAll(other List) {
+	for _, way := range other {
+		l.Add(way.Code, "")
+		for _, table := range way.Tables {
+			l.Add(way.Code, table)
+		}
+	}
+}
