@@ -86,7 +86,7 @@ type Run struct {
 	earlierLoad  *job.EarlierLoad     // nil unless the target has the rows of the run already
 	hasMadePlan  bool                 // this master has stored the plan
 	isResumed    bool                 // an earlier master has prepared the target for this plan
-	// snapshotHolder is nil unless the blocks of the table are read in a snapshot of their own.
+	// snapshotHolder is nil unless the splits of the table share a snapshot of their own.
 	snapshotHolder plugins.Reader
 
 	// stateBefore is the stateDigest from before a new plan was made. It is "" if the run has no new plan that it could keep.
