@@ -15,7 +15,9 @@ import (
 var regexpSyntax = lazyregexp.New(`[\])][+*?{]|\.[+*]|\\[dw]|\(\w+(\|\w+)+\)`)
 
 // IsRegexp reports whether a name is meant as a regular expression.
-func IsRegexp(text string) bool { return regexpSyntax().MatchString(text) }
+func IsRegexp(text string) bool {
+	return strings.ContainsAny(text, `+*?{\|`) && regexpSyntax().MatchString(text) // a plain name needs no search
+}
 
 // Compile returns the regular expression that matches whole names.
 func Compile(text string) (*regexp.Regexp, error) {
