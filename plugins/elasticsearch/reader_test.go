@@ -175,3 +175,11 @@ func TestSearchOfAddax(t *testing.T) {
 	job(`"search":[{"query":{"term":{"n":2}}}]`).Want(t, 2, "only the first page")
 	job(`"search":[{"collapse":{"field":"n"}}],"scroll":"3m"`).Want(t, 2, `"collapse" in search`)
 }
+
+func TestDocumentsThatAwaitARefreshAreRead(t *testing.T) {
+	s := firstServer(t)
+	index := s.create(1, `{"dynamic":false}`)
+	s.call("PUT", "/"+index+"/_settings", `{"refresh_interval":"-1"}`)
+	s.call("POST", s.bulkPath(index), `{"index":{}}`+"\n{}\n")
+	copying(t, s.side(index, nil), rig.Side{Name: "null"}, nil).moves(1, 0)
+}

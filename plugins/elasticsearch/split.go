@@ -41,6 +41,15 @@ func (r *reader) isIndirect(x *index) bool {
 	return x.dataStream != ""
 }
 
+// refreshIfDelayed makes all documents searchable in an index with a refresh interval of its own. The server refreshes
+// any other index each second, or before a search.
+func (r *reader) refreshIfDelayed(ctx context.Context, x *index) error {
+	if r.setup.Dialect != plugins.DialectNative || !x.settings.Get("refresh_interval").Exists() {
+		return nil
+	}
+	return unlessForbidden(r.client.refresh(ctx, x.name))
+}
+
 // Splits implements plugins.Splitter. Each slice costs the server a pass over all ids of
 // its shard, so shards are only sliced if there are more slots than shards.
 func (r *reader) Splits(ctx context.Context, want int) ([]plugins.Split, error) {
@@ -50,6 +59,9 @@ func (r *reader) Splits(ctx context.Context, want int) ([]plugins.Split, error) 
 	}
 	var shards []shardSlice
 	for _, x := range list {
+		if err := r.refreshIfDelayed(ctx, x); err != nil {
+			return nil, err
+		}
 		indirect := r.isIndirect(x)
 		count := int(x.settings.Get("number_of_shards").Int())
 		if count < 1 {
