@@ -37,6 +37,9 @@ type SourceInfo struct {
 	// engine refuses a job that hides only some of them. It calls Layouts after Describe on the same reader, with the
 	// columns of that answer. There are several layouts if the files or the queries of the job differ.
 	Layouts func(context.Context, []Column) ([]Layout, error)
+	// CheckFields is for a reader that delivers NULL for a field that the source does not have. Its error refuses a
+	// misspelled name. The engine calls it after Describe on the same reader, when it plans a native job.
+	CheckFields func(context.Context) error
 
 	// Locations returns the files of a split with scheme and authority, or its keyed store as in Manifest.Store.
 	Locations func(Split) ([]string, error)

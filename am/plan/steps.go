@@ -149,6 +149,9 @@ func readColumns(ctx context.Context, o Options, made *Result) ([]plugins.Column
 
 // refuseLeaks refuses a job in which a hidden value would reach the target through another column or object.
 func refuseLeaks(ctx context.Context, o Options, source withSource) error {
+	if err := refuseMisnamedMasks(o.Spec, source.transforms); err != nil {
+		return err
+	}
 	if err := catalogues.RefuseSharedValues(o.Spec, source.transforms, source.sourceColumns, source.layouts); err != nil {
 		return err
 	}
@@ -307,6 +310,9 @@ func checkRows(ctx context.Context, o Options, s withSplits) (checked, error) {
 		return checked{}, err
 	}
 	if err := guardMasks(ctx, o, s.Result, s.transforms, s.sync); err != nil {
+		return checked{}, err
+	}
+	if err := refuseRenamedColumns(ctx, o, s); err != nil {
 		return checked{}, err
 	}
 	found, err := s.sync.Complete(ctx) // the record has what guardMasks has noted

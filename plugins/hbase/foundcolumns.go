@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/format/fieldpath"
 	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
@@ -201,13 +202,14 @@ func (r *reader) otherCellIn(row *hbaseclient.Row) *plugins.RowError {
 	return nil
 }
 
-// warnOfMisspelling names each column that the first rows lack, if they have a similar one that the job does not read.
-func (r *reader) warnOfMisspelling(ctx context.Context) {
-	const rows = 100
-	s, err := r.takeSample(ctx, rows)
-	if err != nil { // the account may be allowed to read only its columns
-		return
+// checkFields is plugins.SourceInfo.CheckFields. It looks for columns that the first rows do not have, while they have a
+// similar one that the job does not read. It only warns if the names differ by more than a typo.
+func (r *reader) checkFields(ctx context.Context) error {
+	if len(r.config.Column) == 0 || r.config.isOld() {
+		return nil
 	}
+	const rows = 100
+	s, _ := r.takeSample(ctx, rows) // the account may be allowed to read only its columns
 	unread := map[string][]string{}
 	for _, cell := range s.cells() {
 		if _, isRead := r.cells.numbers[cell]; !isRead {
@@ -218,9 +220,30 @@ func (r *reader) warnOfMisspelling(ctx context.Context) {
 		if _, isSeen := s.isBinary[cell]; isSeen || cell.IsFamily() {
 			continue
 		}
-		if near := spelling.Nearest(qualifierText(cell.Qualifier()), unread[cell.Family()]); near != "" {
-			r.findings = append(r.findings, plugins.Finding{Severity: plugins.Warn, Key: "column", Hint: "did you mean " + cell.Family() + ":" + near + "?",
+		near := spelling.Nearest(qualifierText(cell.Qualifier()), unread[cell.Family()])
+		meant := cell.Family() + ":" + near
+		switch {
+		case near == "":
+		case !spelling.IsTypo(qualifierText(cell.Qualifier()), near):
+			r.findings = append(r.findings, plugins.Finding{Severity: plugins.Warn, Key: "column", Hint: "did you mean " + meant + "?",
 				Text: fmt.Sprintf("the first %d rows have no cell %s, so that column may be NULL in all rows", s.rows, nameOf(cell))})
+		case !r.findsCell(ctx, cell):
+			return fieldpath.Typo{Listed: nameOf(cell), Found: meant}.Refusal("table " + r.config.table.String())
 		}
 	}
+	return nil
+}
+
+// findsCell reports whether the servers find a row with the cell in a short time.
+func (r *reader) findsCell(ctx context.Context, cell hbaseclient.Column) bool {
+	client, err := r.connect()
+	if err != nil {
+		return false
+	}
+	rows := client.Scan(hbaseclient.Scan{Table: r.config.table, Columns: []hbaseclient.Column{cell}, MaxRowBytes: r.scan.MaxRowBytes})
+	defer rows.Close(ctx)
+	search, cancel := context.WithTimeout(ctx, fieldpath.SearchTime)
+	defer cancel()
+	_, err = rows.Next(search)
+	return err == nil
 }

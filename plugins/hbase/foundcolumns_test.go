@@ -30,7 +30,9 @@ func TestTableWithoutAListOfColumns(t *testing.T) {
 	r.Weft(t, "copy", f.url(), back, "--drop=rowkey").Want(t, 0)
 	r.Weft(t, "copy", f.url(), back, "--replace", `--reader=column=[{"name": "a:id"}, {"name": "a:v"}]`).Want(t, 0)
 	r.Weft(t, "diff", u.Source(), back).Want(t, 0)
-	r.Weft(t, "copy", f.url(), "-", `--reader=column=[{"name": "a:idd"}]`).Want(t, 0, "did you mean a:id?")
+	r.Weft(t, "copy", f.url(), "-", `--reader=column=[{"name": "a:idd"}]`).Want(t, 2, `but finds "a:id"`)
+	r.Weft(t, "copy", f.url(), "-", `--reader=column=[{"name": "a:idd"}, {"name": "a:id"}]`, "--drop=a:id").Want(t, 0)
+	r.Weft(t, "copy", f.url(), "-", `--reader=column=[{"name": "a:id2"}]`).Want(t, 0, "did you mean a:id?")
 
 	must(t, f.Put(t.Context(), cell("1", "b:own", 1, "x")))
 	r.Weft(t, "diff", u.Source(), f.url()).Want(t, 0, "not compared: own")

@@ -81,12 +81,8 @@ func (r *reader) use(c *ReaderConfig) (err error) {
 // Describe implements plugins.Describer.
 func (r *reader) Describe(ctx context.Context) ([]plugins.Column, error) {
 	err := r.check(ctx)
-	switch {
-	case err != nil:
-	case len(r.config.fields) == 0:
+	if err == nil && len(r.config.fields) == 0 {
 		err = r.findColumns(ctx)
-	case len(r.config.Column) > 0 && !r.config.isOld() && r.findings == nil:
-		r.warnOfMisspelling(ctx)
 	}
 	return r.columns, err
 }
@@ -107,7 +103,7 @@ func (r *reader) check(ctx context.Context) error {
 // SourceInfo implements plugins.SourceDescriber.
 func (r *reader) SourceInfo() plugins.SourceInfo {
 	name := r.config.table.String()
-	return plugins.SourceInfo{Name: name, Layouts: r.columnLayouts, Key: r.Key,
+	return plugins.SourceInfo{Name: name, Layouts: r.columnLayouts, CheckFields: r.checkFields, Key: r.Key,
 		UniqueKey: func() []string { return r.Key(plugins.Split{}) },
 		Resources: func() []plugins.Resource { return r.resources(name) },
 		Table:     func(plugins.Split) string { return name[strings.IndexByte(name, ':')+1:] },

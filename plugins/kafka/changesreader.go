@@ -53,6 +53,7 @@ func (r *changesReader) Check(ctx context.Context) []plugins.Finding {
 func (r *changesReader) SourceInfo() plugins.SourceInfo {
 	info := r.topic.SourceInfo()
 	info.OrderHint = ""
+	info.CheckFields = r.checkFields
 	return info
 }
 

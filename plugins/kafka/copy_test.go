@@ -69,8 +69,11 @@ func TestFieldsOfJSON(t *testing.T) {
 }
 
 func TestMisspeltFieldIsNamed(t *testing.T) {
-	source := newTopic(t, 1).add(0, `{"id":1}`)
-	newUser(t).says(0, `the field "ID" is missing`, "copy", source.url(), newTopic(t, 1).url(), fields("ID:int"))
+	u, source := newUser(t), newTopic(t, 2).add(0, `{"id":1}`)
+	u.says(2, `but finds "id"`, "copy", source.url(), "-", fields("ID:int"))
+	u.says(2, `but finds "id"`, "sync", source.url(), "sqlite://"+t.TempDir()+"/t.db", "--by=log", "--reader=changes=keys", fields("_key ID:int"))
+	u.says(0, `the field "ID" is missing`, "copy", source.url(), "-", fields("ID:int id:int"), "--drop=id")
+	u.does("copy", source.add(1, `{"ID":2}`).url(), "-", fields("ID:int"))
 }
 
 func TestTextAndDirtyRows(t *testing.T) {

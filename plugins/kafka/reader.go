@@ -67,8 +67,8 @@ func newReader(config *ReaderConfig, setup plugins.Setup) *reader {
 // SourceInfo implements plugins.SourceDescriber.
 func (r *reader) SourceInfo() plugins.SourceInfo {
 	return plugins.SourceInfo{Name: r.Topic, Resources: r.resources, Bounds: plugins.NoBounds, OrderHint: orderHint.String(), OrderAdvice: orderHint,
-		ForgetsRows: true,
-		Layouts:     r.columnLayouts, Table: func(plugins.Split) string { return r.Topic }}
+		ForgetsRows: true, CheckFields: r.checkFields,
+		Layouts: r.columnLayouts, Table: func(plugins.Split) string { return r.Topic }}
 }
 
 var _ plugins.SchemalessReader = (*reader)(nil)

@@ -69,7 +69,7 @@ func TestFilterUsesItsIndexAndOnlyWantedFieldsTravel(t *testing.T) {
 	database := s.collection.Database()
 	must(t, database.RunCommand(t.Context(), bson.M{"profile": 2}).Err())
 	rig.New(t, nil, nil, &program).Weft(t, "copy", "mongodb://"+server.Addr+"/lean/t", "-", `--reader=query={"shop":7}`,
-		`--reader=column=[{"name":"place.1","type":"double"},"plaec"]`, "--slots=2", "--state-dir", t.TempDir()).Want(t, 0, "2.5", "10 written", `"plaec" is missing`)
+		`--reader=column=[{"name":"place.1","type":"double"}]`, "--slots=2", "--state-dir", t.TempDir()).Want(t, 0, "2.5", "10 written")
 	var work []struct {
 		Examined int `bson:"docsExamined"`
 		Sent     int `bson:"responseLength"`
@@ -95,4 +95,21 @@ func TestDocumentsThatTheServerRefusesAreDirty(t *testing.T) {
 	file := rig.File(t, "rows.jsonl", `{"id":1,"n":1,"place":[1,2]}`+"\n"+`{"id":2,"n":1,"place":[1,200]}`+"\n"+`{"id":3,"n":3000000000,"place":[1,2]}`+"\n")
 	rig.New(t, nil, nil, &program).Weft(t, "copy", file, "mongodb://"+server.Addr+"/refusing/t", "--key=id", "--setting=errorLimit.record=2",
 		"--state-dir", t.TempDir()).Want(t, 0, "1 written, 2 dirty")
+}
+
+func TestMisspelledFieldIsRefused(t *testing.T) {
+	s := open(t, "typos", "t")
+	var documents []bson.M
+	for range typoSampleDocuments {
+		documents = append(documents, bson.M{"place": bson.M{"city": "Oslo"}})
+	}
+	_, err := s.collection.InsertMany(t.Context(), append(documents, bson.M{"places": "rare"}))
+	must(t, err)
+	read := func(flags ...string) rig.Ran {
+		args := []string{"copy", "mongodb://" + server.Addr + "/typos/t", "-", "--state-dir", t.TempDir()}
+		return rig.New(t, nil, nil, &program).Weft(t, append(args, flags...)...)
+	}
+	read("--reader=column=_id,place.ctiy").Want(t, 2, `but finds "place.city"`)
+	read("--reader=column=place.ctiy,place.city", "--drop=place.city").Want(t, 0, `"place.ctiy" is missing`)
+	read("--reader=column=_id,places").Want(t, 0, "rare")
 }

@@ -56,7 +56,7 @@ func newTargetReader(config *ReaderConfig, setup plugins.Setup) *reader {
 
 // SourceInfo implements plugins.SourceDescriber.
 func (r *reader) SourceInfo() plugins.SourceInfo {
-	return plugins.SourceInfo{Name: r.Collection, Layouts: r.columnLayouts,
+	return plugins.SourceInfo{Name: r.Collection, Layouts: r.columnLayouts, CheckFields: r.checkFields,
 		Resources: r.resources, Table: func(plugins.Split) string { return r.Collection }}
 }
 

@@ -21,6 +21,8 @@ type objects struct {
 	places map[string]int
 	// folded finds the keys of listed columns in any case. It is nil if the job reads all keys.
 	folded map[string]int
+	// sampled collects the other keys. It is nil outside of the sample.
+	sampled *sampledKeys
 	// values are those of the last line, as JSON; nil for a missing key.
 	values [][]byte
 	// filled has the places of those that are there.
@@ -96,6 +98,7 @@ func (o *objects) readKeys(s *hivetype.Scanner, mayGrow bool) *plugins.RowError 
 		case ok:
 		case o.folded != nil:
 			if place, ok = o.folded[fold(string(key))]; !ok {
+				o.sampled.addUnread(key)
 				continue
 			}
 		case mayGrow && len(o.keys) <= maxColumns:

@@ -31,6 +31,8 @@ type Reader struct {
 	inferredColumns []plugins.Column
 	findings        []plugins.Finding
 	learned         memory
+	// sampledKeys is nil unless this reader has sampled JSON.
+	sampledKeys *sampledKeys
 	// recall is nil if the reader knows no earlier files.
 	recall func(context.Context) (json.RawMessage, error)
 }

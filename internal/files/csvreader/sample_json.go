@@ -39,6 +39,10 @@ func (s *sampler) findLists(ctx context.Context, c *Config) error {
 // readJSON adds the values of a file. Without a list of columns, it collects the keys for addKeyColumns.
 func (t *typeSample) readJSON(ctx context.Context, source filesource.File) error {
 	o := newObjects(t.config)
+	if t.sampledKeys == nil {
+		t.sampledKeys = newSampledKeys()
+	}
+	o.sampled = t.sampledKeys
 	isSeen := make([]bool, len(o.keys))
 	for i, key := range o.keys {
 		_, _, isSeen[i] = filesource.Partition(source.Path(), key) // the folder gives the value
@@ -79,6 +83,7 @@ func (t *typeSample) readJSON(ctx context.Context, source filesource.File) error
 		}
 		return false, ctx.Err()
 	})
+	t.sampledKeys.addListed(o.keys, isSeen)
 	isRow := lines == 1 && objects == 1 && t.rowsLeft > 0
 	if isSpread || lines > 0 && objects == 0 || isRow && source == t.sample[0] {
 		if err := t.suggestRowsPath(ctx, source, isRow); err != nil {

@@ -26,6 +26,7 @@ func (r *Reader) SourceInfo() plugins.SourceInfo {
 	info := r.SourceInfoFor(r.search(), r.config.named, r.config.local)
 	info.HasTypes = r.typed != nil
 	info.Layouts = r.columnLayouts
+	info.CheckFields = r.checkFields
 	return info
 }
 

@@ -71,11 +71,12 @@ type Plan struct {
 	Findings []plugins.Finding `json:"-"`
 
 	usersTypes []plugins.ChosenType
+	oldNames   map[string]string
 }
 
 // Changes describes the plan for the engine.
 func (p Plan) Changes() plugins.SchemaChanges {
-	c := plugins.SchemaChanges{IsRebuilt: p.WhyRebuilt != "", BetterTypes: p.BetterTypes, ChosenTypes: p.usersTypes}
+	c := plugins.SchemaChanges{IsRebuilt: p.WhyRebuilt != "", BetterTypes: p.BetterTypes, ChosenTypes: p.usersTypes, OldNames: p.oldNames}
 	for _, step := range p.Steps {
 		c.Steps = append(c.Steps, step.Text)
 		if step.Kind == Add {
@@ -134,6 +135,7 @@ func Make(r Request) (Plan, error) {
 	if err := p.chooseWay(); err != nil {
 		return Plan{}, err
 	}
+	p.plan.oldNames = p.findRenames()
 	return p.plan, nil
 }
 

@@ -1,0 +1,96 @@
+package plan
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/transform"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// refuseRenamedColumns keeps a run that adds rows from spreading the values of a renamed column over two columns. A sync
+// fills the new column in all rows, and a history treats a rename as a gap.
+func refuseRenamedColumns(ctx context.Context, o Options, s withSplits) error {
+	plan := s.Plan
+	if plan.SchemaChanges == nil || s.IsSync || plan.History != nil || o.Spec.Dialect != plugins.DialectNative {
+		return nil
+	}
+	for _, added := range slices.Sorted(maps.Keys(plan.SchemaChanges.OldNames)) {
+		old := plan.SchemaChanges.OldNames[added]
+		name := s.nameInSource(added)
+		if name == "" || renames(o.Spec, name, added) && !strings.EqualFold(name, old) {
+			continue
+		}
+		if stay, err := oldRowsStay(ctx, o, s); !stay {
+			return err
+		}
+		hint := remedy.Hint("to go on with the old name, add %s. Or rename the column in the target. If it is another column, run once with %s",
+			renaming(o.Spec, name, old), renaming(o.Spec, name, name))
+		if strings.EqualFold(name, old) {
+			hint = remedy.Hint("rename the column in the target too, or do not rename it in the job")
+		}
+		return fault.Fatal(plugins.ReasonSchema, hint, "column %q seems to be renamed to %q, so the old rows of the target would have NULL under the new name", old, added)
+	}
+	return nil
+}
+
+// nameInSource takes the name of a column in the target. It returns "" for a column that the job adds.
+func (s withSource) nameInSource(written string) string {
+	at := slices.IndexFunc(s.Plan.Target, func(c plugins.Column) bool { return strings.EqualFold(c.Name, written) })
+	if at >= 0 && s.transforms != nil {
+		at = s.transforms.SourceOf(at)
+	}
+	if at < 0 {
+		return ""
+	}
+	return s.sourceColumns[at].Name
+}
+
+// oldRowsStay reports whether the target has rows that the run neither removes nor writes again.
+func oldRowsStay(ctx context.Context, o Options, s withSplits) (_ bool, err error) {
+	reader, err := o.Spec.NewReader(o.Registry, o.Run, s.Plan, o.Log)
+	if err != nil {
+		return false, err
+	}
+	defer job.Close("reader", reader, &err)
+	writer, err := o.Spec.NewWriter(o.Registry, o.Run, s.Plan, o.Log)
+	if err != nil {
+		return false, err
+	}
+	defer job.Close("writer", writer, &err)
+	info := plugins.TargetInfoOf(writer)
+	readsWholeTable := s.Plan.HasAllRows && s.Plan.Definition != nil && !IsFiltered(o.Spec, reader)
+	switch {
+	case readsWholeTable && (s.Delivery.Repeat == plugins.RepeatMerges || info.Removal.Extent != ""):
+		return false, nil
+	case strings.Trim(info.Target.Partition, "/") != "" || info.FindRows == nil: // FindRows does not see the other partitions
+		return true, nil
+	case info.Removal.Extent == plugins.RemovesAll:
+		return false, nil
+	}
+	found, err := info.FindRows(ctx)
+	return found != "", err
+}
+
+// renames reports whether the job gives a column this name. With the column's own name, the user confirms it as it is.
+func renames(spec *job.Spec, from, to string) bool {
+	isIt := func(r transform.Rename) bool { return strings.EqualFold(r.From, from) && strings.EqualFold(r.To, to) }
+	return slices.ContainsFunc(spec.Transforms, func(s transform.Step) bool { return slices.ContainsFunc(s.Rename, isIt) })
+}
+
+func renaming(spec *job.Spec, from, to string) remedy.Remedy {
+	return forTable(spec, remedy.RenameColumn.To(from+"="+to))
+}
+
+// forTable limits a remedy to the planned table, if that is one of many.
+func forTable(spec *job.Spec, r remedy.Remedy) remedy.Remedy {
+	if spec.Table == nil || len(spec.Table.Sources) != 1 {
+		return r
+	}
+	return r.For(spec.Table.Sources[0].Name)
+}
