@@ -39,6 +39,7 @@ func (l *manyTables) findTables(ctx context.Context) (_ *tableList, err error) {
 	if err := l.m.admit(ctx, t.list.Tables); err != nil {
 		return nil, err
 	}
+	l.chooseRecordingTable(t.list.Tables)
 	l.writerOf = l.m.o.Spec.WritersBySource(l.m.o.Registry, t.list.Tables)
 	if err := l.findUnfinished(ctx, t); err != nil {
 		return nil, err
@@ -115,6 +116,9 @@ func (l *manyTables) listTables(ctx context.Context) (*checkpoint.TableList, err
 		return nil, err
 	}
 	if err := l.refuseHalfReplacement(ctx, list.Tables); err != nil {
+		return nil, err
+	}
+	if err := l.refuseSecondAppend(ctx, list.Tables); err != nil {
 		return nil, err
 	}
 	if err = l.m.folder.PutTables(ctx, list); errors.Is(err, fs.ErrExist) {

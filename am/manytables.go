@@ -32,6 +32,8 @@ type manyTables struct {
 	objects atomic.Pointer[schemacopy.Copier]
 	// writerOf is plugins.Setup.WriterOf. It is set before the first table is planned.
 	writerOf func(schema, table string) plugins.Config
+	// recordingTable names the table whose ledger records the success of the run; "" if no later run asks for that.
+	recordingTable string
 	// isUnchanged has the tables that have needed no slot. No foreign key begins or ends at them.
 	isUnchanged map[string]bool
 	// kept is set before the first table is planned. It is nil if the job keeps no plans.
@@ -66,6 +68,7 @@ func (l *manyTables) configure(t *tableRun, o *tablerun.Options) {
 	o.Table.Log = slog.New(slog.NewMultiHandler(o.Table.Log.Handler(), t.warnings.Handler()))
 	o.ComparesSmall, o.Kept = true, l.kept
 	o.HasRunSucceeded = l.hasSucceeded
+	o.FirstTable = l.recordingTable
 }
 
 func (l *manyTables) runTable(ctx context.Context, t *tableRun) (_ *job.Result, err error) {

@@ -37,8 +37,8 @@ func TestChangedJobBesideAnUnfinishedRun(t *testing.T) {
 			table(`"where": "DAY=5"`):                                    refused,
 			table(`"where": "day = 5 AND id > 0"`):                       refused,
 			table(`"column": ["id", "day"]`):                             refused,
-			table(`"where": "day LIKE '5'"`):                             warned,
-			query("SELECT * FROM a"):                                     warned,
+			table(`"where": "day LIKE '5'"`):                             refused,
+			query("SELECT * FROM a"):                                     refused,
 			table(`"where": "day = 6"`):                                  allowed,
 			sqliteSide(`"table": ["b", "a"]`):                            refused,
 			sqliteSide(`"table": "b"`):                                   allowed,
@@ -47,6 +47,9 @@ func TestChangedJobBesideAnUnfinishedRun(t *testing.T) {
 		"snapshot of a day": {table(snapshot("1")), map[string]string{
 			table(snapshot("1") + `, "where": "id > 0"`): refused,
 			table(snapshot("2")):                         warned,
+		}},
+		"computed day": {table(`"where": "day = abs(5)"`), map[string]string{
+			table(`"where": "day = abs(6)"`): warned,
 		}},
 		"texts": {table(`"where": "typeof(day) = 'integer' AND 'hunter2' <> ''"`), map[string]string{
 			table(`"where": "typeof(day) IN ('integer', 'text')"`): refused,
@@ -63,8 +66,8 @@ func TestChangedJobBesideAnUnfinishedRun(t *testing.T) {
 		}},
 		"files": {files("in/1.csv", ""), map[string]string{
 			files("in/1.csv", `, "encoding": "GBK"`): refused,
-			files("in/*.csv", ""):                    warned,
-			files("in", ""):                          warned,
+			files("in/*.csv", ""):                    refused,
+			files("in", ""):                          refused,
 			files("in/2.csv", ""):                    allowed,
 		}},
 	} {
@@ -108,4 +111,16 @@ func TestChangedJobBesideAnUnfinishedRun(t *testing.T) {
 			}
 		})
 	}
+}
+
+// With "exactlyOnce": false the ledger is in the state folder.
+func TestSecondAppendWithoutALedgerInTheTarget(t *testing.T) {
+	source, target := newLocalJobs(t), localJobs{t, t.TempDir()}
+	target.exec("CREATE TABLE a (id INT, day INT); CREATE TABLE b (id INT CHECK (id < 0), day INT)")
+	command := []string{"copy", "sqlite:" + source.dir + "/db", "sqlite:" + target.dir + "/db", "--append", "--writer=exactlyOnce=false",
+		"--state-dir", target.dir + "/state"}
+	if weft(t, nil, command...).code == 0 {
+		t.Fatal("no table has failed")
+	}
+	weft(t, nil, command...).want(t, errcode.ExitFailed, errcode.Unfinished, "has not completed all its tables")
 }

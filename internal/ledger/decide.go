@@ -36,6 +36,7 @@ import (
 //	a conflicting direct load that is taken for dead              Revoke it
 //	otherwise                                                     Proceed
 //
+// A new append of many tables asks before it plans the first one. It gets Refuse if a failed run has committed one of them.
 // A check has no plan, so it leaves each load that has begun to the master.
 // A run that meets its load in the hands of another run folder gets Replan first.
 func Decide(r Request, f Facts) Verdict {
@@ -46,6 +47,8 @@ func Decide(r Request, f Facts) Verdict {
 	switch r.Step {
 	case AtCheck:
 		rules = []func() *Verdict{d.objection, d.stoppedCommit}
+	case AtList:
+		rules = []func() *Verdict{d.partOfRun}
 	case AtReport:
 		rules = []func() *Verdict{d.oldSuccess}
 	}

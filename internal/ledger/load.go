@@ -112,6 +112,8 @@ type Load struct {
 	HasRows bool `json:"has_rows,omitempty"`
 	// HasRunSucceeded is set in the first table of a run with many, after the last step of that run.
 	HasRunSucceeded bool `json:"run_succeeded,omitempty"`
+	// FirstTable names that table in each load of the run whose rows a new run would add again. --give-up removes it.
+	FirstTable string `json:"first_table,omitempty"`
 }
 
 // LocalSource tells two sources apart that have the same path or address on different machines.

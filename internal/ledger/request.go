@@ -15,6 +15,8 @@ const (
 	AtReport
 	// AtCheck: the client checks a target before it starts a master. The run has no plan that the client would know.
 	AtCheck
+	// AtList: a new run has listed the tables to which it wants to append. None of them has a plan.
+	AtList
 )
 
 // Request is what a run wants to do.
@@ -82,6 +84,8 @@ const (
 	WouldDouble QuestionKind = "would double"
 	// HasRunSucceeded: the try that has committed the load has also completed all its other tables.
 	HasRunSucceeded QuestionKind = "has the run succeeded"
+	// IsRunIncomplete: the run of the committed load has not completed all its other tables.
+	IsRunIncomplete QuestionKind = "is the run incomplete"
 	// IsOvertaken: a later run has moved the position before this commit could. None of its steps has been done.
 	IsOvertaken QuestionKind = "is overtaken"
 	// IsPublished: the rest of the commit adds and removes no row.
@@ -161,6 +165,8 @@ const (
 	InCommit Reason = "in commit"
 	// PartOfFiles: another load of new files has stopped with a part of its rows in the target.
 	PartOfFiles Reason = "part of files"
+	// PartOfRun: a run of many tables has added the same rows, and has not succeeded as a whole.
+	PartOfRun Reason = "part of run"
 	// FilesLoaded: another load has taken new files of this plan. Verdict.Other is nil.
 	FilesLoaded Reason = "files loaded"
 	// Objection: what the check has found does not come from this load.

@@ -100,6 +100,9 @@ func (r *Run) consultLedger(ctx context.Context, state *checkpoint.State) error 
 	r.load = l
 	l.target.AskForReceipt(&l.request.Load)
 	l.target.HasRunSucceeded = r.o.HasRunSucceeded
+	if l.request.AddsRows() && !l.request.IsIncremental && !l.request.TakesNewFiles {
+		l.request.FirstTable = r.o.FirstTable
+	}
 	l.target.Holder = ledger.NewHolder()
 	l.request.Holder = l.target.Holder
 	l.request.Generation = r.journal.Generation()
@@ -148,6 +151,9 @@ func (l *load) isNeeded() bool {
 		return true
 	}
 	if l.run.plan.Memory.IsNeeded && (r.Mode == ledger.Append || r.Part != "") {
+		return true
+	}
+	if r.Mode == ledger.Append && !r.IsIncremental && l.run.o.FirstTable != "" { // the next append asks whether all tables have arrived
 		return true
 	}
 	isCopiedOnce := l.target.IsPlainFolder && !r.IsIncremental && !r.SupersedesTwins

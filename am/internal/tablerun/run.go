@@ -55,6 +55,8 @@ type Options struct {
 	Misfits []job.Misfit
 	// Handover comes from the last Run of the table.
 	Handover Handover
+	// FirstTable is the table whose ledger records the success of the whole run. It is empty if none does.
+	FirstTable string
 	// HasRunSucceeded answers ledger.HasRunSucceeded. It is nil in a job with one table.
 	HasRunSucceeded func(context.Context, *ledger.Load) (bool, error)
 }

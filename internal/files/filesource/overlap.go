@@ -52,13 +52,14 @@ func (s Search) Overlap(variant []string, selection string) plugins.Overlap {
 	}
 	own := s.locations()
 	paths, otherPaths := setOf(own), setOf(other.Paths)
-	if digest(variant) == other.Variant && slices.ContainsFunc(own, func(location string) bool { return otherPaths[location] }) {
-		return plugins.LikelyOverlap
-	}
-	if anyBelow(own, otherPaths) || anyBelow(other.Paths, paths) || anyMatches(own, other.Paths) || anyMatches(other.Paths, own) {
+	sharesFiles := anyBelow(own, otherPaths) || anyBelow(other.Paths, paths) || anyMatches(own, other.Paths) || anyMatches(other.Paths, own)
+	switch {
+	case !sharesFiles:
+		return plugins.NoOverlap
+	case digest(variant) != other.Variant:
 		return plugins.PossibleOverlap
 	}
-	return plugins.NoOverlap
+	return plugins.LikelyOverlap
 }
 
 func digest(texts []string) string {

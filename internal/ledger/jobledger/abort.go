@@ -134,6 +134,12 @@ func (t *Target) GiveUp(ctx context.Context, run string) (wasUnfinished, isDone 
 		if err != nil {
 			return err
 		}
+		if inHead := ledger.Newest(h.Loads, t.idOf(run)); !isOwn && inHead != nil && inHead.State == ledger.Committed && inHead.FirstTable != "" {
+			inHead.FirstTable = "" // the entry keeps its place in the order of the loads
+			h.Number++
+			wasUnfinished = true
+			return nil
+		}
 		// A run of a release without ledgers has no entry.
 		load := *cmp.Or(stored, &ledger.Load{ID: t.idOf(run), Run: run, Job: t.Spec.Name, Part: t.Part, FirstTry: time.Now().UTC()})
 		isDone = isOwn && load.HasRestarted && load.State != ledger.Aborted

@@ -90,6 +90,8 @@ func (t *Target) answer(ctx context.Context, kind ledger.QuestionKind, about *le
 			return false, nil
 		}
 		return t.HasRunSucceeded(ctx, about)
+	case ledger.IsRunIncomplete:
+		return t.IsRunIncomplete(ctx, about)
 	case ledger.IsOvertaken:
 		saved, err := ReadSaved(about.Saved)
 		if err != nil || saved.Plan == nil || !SharesPositions(t.Spec) {

@@ -110,6 +110,12 @@ func explain(r ledger.Request, v ledger.Verdict) error {
 				"That needs its files as they were, and after dirty rows also its state folder. To load corrected files, delete its rows and add %s",
 				remedy.NothingChanged, remedy.Resume.Of(other), remedy.RunID.To(other), remedy.GiveUp.To(other)),
 			"run %s has loaded a part of the new files, and has not ended", other)
+	case ledger.PartOfRun:
+		return fault.Fatal(plugins.ReasonUnfinished,
+			remedy.Hint("%s; %s loads only the missing tables, and so does its command with %s. "+
+				"If the source has other rows by now, or if you have deleted those of that run, add %s",
+				remedy.NothingChanged, remedy.Resume.Of(other), remedy.RunID.To(other), remedy.GiveUp.To(other)),
+			"run %s has added these rows %s, but has not completed all its tables: the rows would be there twice", other, at(v.Other.Changed))
 	case ledger.FilesLoaded:
 		return fault.Fatal(job.ReasonCheckpoint, "the run is no longer needed; the next run of the job loads the files that are left",
 			"a later run has taken over the new files of run %s", own)

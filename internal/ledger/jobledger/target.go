@@ -37,8 +37,8 @@ type Target struct {
 	Holder *ledger.Holder
 	// Released are loads that only the run folders of earlier releases know.
 	Released []ledger.Load
-	// HasRunSucceeded answers the question of that name. It may be nil.
-	HasRunSucceeded func(context.Context, *ledger.Load) (bool, error)
+	// HasRunSucceeded and IsRunIncomplete answer the questions of these names. They are nil in a job with one table.
+	HasRunSucceeded, IsRunIncomplete func(context.Context, *ledger.Load) (bool, error)
 
 	writer *abilities.Writer
 	head   *ledger.Head // as Open has read it; nil after its first use

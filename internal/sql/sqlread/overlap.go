@@ -6,6 +6,7 @@ import (
 	"math/big"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
@@ -29,6 +30,17 @@ func (s selectedSource) endsBefore(other selectedSource) bool {
 // looseName is the same for a table, its other spellings, and queries of that table.
 func (s selectedSource) looseName() string {
 	return sqltext.LooseName(s.Name[strings.LastIndexAny(s.Name, ".+")+1:])
+}
+
+// hasTableOf reports whether two sources are the same table, or queries of it. A plus sign marks the tables of a query.
+func (s selectedSource) hasTableOf(other selectedSource) bool {
+	plain := func(name string) string { return sqltext.LooseName(strings.ReplaceAll(name, "+", "")) }
+	return plain(s.Name) == plain(other.Name)
+}
+
+// withoutDigits returns a text that is the same for all days of a job.
+func withoutDigits(s plugins.Stream) string {
+	return strings.Join(strings.FieldsFunc(s.Query+"\n"+s.Condition, unicode.IsDigit), "")
 }
 
 // Overlap implements plugins.SelectionComparer.
@@ -65,8 +77,8 @@ func (r *Reader) Overlap(ctx context.Context, selection string) plugins.Overlap 
 	return overlap
 }
 
-// overlapOn compares what two runs read from one server. The same or contained rows make a likely
-// overlap, rows that are apart none, and an unclear relation a possible one.
+// overlapOn compares what two runs read from one server. Rows that are apart make no overlap. It is only
+// possible for what looks like another shard or another day. Any other doubt makes it likely.
 func (r *Reader) overlapOn(own, other selectedServer, condition, otherCondition string) (overlap plugins.Overlap) {
 	candidates := map[string][]selectedSource{}
 	for _, s := range other.Sources {
@@ -79,13 +91,15 @@ func (r *Reader) overlapOn(own, other selectedServer, condition, otherCondition 
 			relation := r.Compare(a, b)
 			switch {
 			case relation == plugins.Apart, s.Name == o.Name && (s.endsBefore(o) || o.endsBefore(s)):
-			case s.Name != o.Name || s.From != o.From && s.Until == nil && o.Until == nil:
+			case !s.hasTableOf(o) || s.From != o.From && s.Until == nil && o.Until == nil:
 				overlap = plugins.PossibleOverlap
 			// An incremental job promises to move no row twice, so it takes no risk.
 			case r.Grows() != "", relation != plugins.Unclear, r.Compare(b, a) != plugins.Unclear, r.beginAlike(a, b):
 				return plugins.LikelyOverlap
-			default:
+			case withoutDigits(a) == withoutDigits(b):
 				overlap = plugins.PossibleOverlap
+			default:
+				return plugins.LikelyOverlap
 			}
 		}
 	}

@@ -166,14 +166,13 @@ func stagingFinding(run string, staging sqlconn.Table) plugins.Finding {
 func (w *Writer) unfinishedFinding(o sqldb.OtherRun, overlap plugins.Overlap, committed committedRows, isSure bool) plugins.Finding {
 	reads := "reads the same rows"
 	if !w.readsTheSame(o) {
-		reads = "of this job reads some of the same rows"
+		reads = "of this job may read some of the same rows"
 	}
 	severity, effect := plugins.Warn, "what it has written may be there twice"
 	switch {
 	case o.Legacy:
 		reads = "of this job, made by an earlier weft, may read the same rows"
-	case overlap == plugins.PossibleOverlap:
-		reads = "of this job may read some of the same rows"
+	case overlap == plugins.PossibleOverlap: // it looks like another day or shard, which must not wait for that run
 	case committed.sample != nil && committed.sample.Unique:
 		effect = "rows that it has written are refused as duplicates"
 	case !isSure && committed.sample != nil:

@@ -1,0 +1,61 @@
+package jobledger
+
+import (
+	"context"
+
+	"github.com/weft-hadoop/weft/internal/abilities"
+	"github.com/weft-hadoop/weft/internal/ledger"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// AddsWholeSource reports whether each run of a native job would add the same rows again. It does no I/O. It is false for
+// a job with invalid settings, whose run reports them.
+func (o Options) AddsWholeSource() (adds bool) {
+	if !SharesPositions(o.Spec) {
+		return false
+	}
+	err := o.withWriter(o.Run, nil, func(writer *abilities.Writer) error {
+		info := plugins.TargetInfoOf(writer)
+		adds = !info.Sync.IsOn && (info.Removal.Extent == "" || info.Removal.OnlyOld) && !info.Delivery.WritesByKey()
+		return nil
+	})
+	if !adds || err != nil {
+		return false
+	}
+	reader, err := o.Spec.NewReader(o.Registry, o.Run, nil, o.Log)
+	if err != nil {
+		return false
+	}
+	defer func() { _ = reader.Close() }() // it has opened nothing
+	incremental := abilities.OfReader(reader).IncrementalReader
+	return incremental == nil || incremental.Grows() == ""
+}
+
+// RequestToAppend describes a table of a new run that has only listed its tables. It needs no plan.
+func (t *Target) RequestToAppend() ledger.Request {
+	reads, _ := t.Spec.LoadSettings()
+	return ledger.Request{Step: ledger.AtList, Load: ledger.Load{
+		ID: t.idOf(t.Run), Run: t.Run, Job: t.Spec.Name, Part: t.Part, Mode: ledger.Append,
+		Reads: ledger.Digest(reads), Series: ledger.Digest(job.WithoutDates(reads)),
+		LogicalDate: t.Spec.Start.OrderingDate(), Local: ledger.LocalSource{Host: ThisHost()},
+	}}
+}
+
+// FindRunSuccess reports whether the run of a load has succeeded as a whole. t is the target of load.FirstTable.
+func (t *Target) FindRunSuccess(ctx context.Context, load *ledger.Load) (hasSucceeded, isKnown bool, _ error) {
+	head, err := t.Read(ctx)
+	if err != nil {
+		return false, false, err
+	}
+	first, err := t.Entry(ctx, head, job.TableRun(job.WithoutTableRuns(load.Run), load.FirstTable))
+	if first != nil {
+		return first.HasRunSucceeded, true, err
+	}
+	// The archive drops the entries of runs without a chosen id.
+	isKnown = head.Archived == 0
+	for _, l := range head.Loads {
+		isKnown = isKnown || l.State == ledger.Committed && l.Changed.Before(load.FirstTry)
+	}
+	return false, isKnown, err
+}
