@@ -194,6 +194,7 @@ func advancePosition(ctx context.Context, o Options, c *checkpoint.Commit) error
 	if n := o.Plan.Increment; n != nil {
 		done := *n
 		done.Rows, done.Partitions = c.Counters.RowsWritten, replacedPartitions(o)
+		done.RowsRead = c.Counters.RowsRead
 		if done.Partitions != nil {
 			done.Removal.Extent = plugins.RemovesPartitions
 		}

@@ -59,7 +59,10 @@ func (s *search) chooseRange(ctx context.Context, refusal error) error {
 	if err := s.skipBackFills(ctx, staying); err != nil {
 		return err
 	}
-	return s.checkTarget(ctx, loads)
+	if err := s.checkTarget(ctx, loads); err != nil {
+		return err
+	}
+	return s.planLateRows(ctx, loads)
 }
 
 // readAgain chooses the range of a window. The newest window also gets the new rows, and moves the

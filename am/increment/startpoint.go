@@ -37,6 +37,9 @@ type StartPoint struct {
 	// refuseKind is the refusal for an increasing column whose kind has changed.
 	refuseKind func(was, is string) error
 
+	// late is nil if the run neither reads nor counts the rows that its position has passed.
+	late *lateRows
+
 	removal      plugins.Removal // what the run removes from its target
 	delivery     plugins.Delivery
 	writesFolder bool // the target is a folder, and not a table

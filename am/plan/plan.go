@@ -64,6 +64,8 @@ type Options struct {
 	converts bool
 	// needsPartition asks planSplits for Plan.MissingPartition.
 	needsPartition bool
+	// upsertKey tells planSplits whether an incremental run may read rows again. It is nil for a Sketch.
+	upsertKey *upsertKey
 }
 
 // DiscardedPlans are those that a run has given up.
@@ -262,6 +264,9 @@ func planSplits(ctx context.Context, o Options, plan *job.Plan, recent sqlread.I
 			plan.Until = until
 			if err := o.Start.NoteColumnKind(plan, reader); err != nil {
 				return o.Start.HideRefusal(o.Spec, err)
+			}
+			if err := coverLateRows(ctx, o, plan, can); err != nil {
+				return err
 			}
 		}
 	}

@@ -31,15 +31,15 @@ func testCheck(t *testing.T, s *schema, mariaDB bool) {
 	s.exec("CREATE TABLE good (id int PRIMARY KEY, v int, at datetime, KEY (at))", "INSERT INTO good VALUES (1, 1, NULL)",
 		"CREATE TABLE nokey (v int)", "CREATE TABLE aria (id int PRIMARY KEY) ENGINE="+engine, "CREATE VIEW seen AS SELECT * FROM good", "ANALYZE TABLE good, nokey, aria")
 	for settings, want := range map[string][]string{
-		`{"table": "good"}`:                          {"OK  connected to ", "OK table table good: about 1 rows, 3 columns, read in the order of (id)"},
-		`{"table": "good", "splitPk": "v"}`:          {"OK", "OK table table good: about 1 rows", "WARN splitPk table good: no index begins with v"},
-		`{"table": "nokey"}`:                         {"OK", "OK table table nokey: about 0 rows, 1 columns, read as one split"},
-		`{"table": "aria"}`:                          {"OK", "OK table table aria: about 0 rows, 1 columns, cut by (id); a split that fails starts again"},
-		`{"table": "seen"}`:                          {"OK", "OK table table seen: rows unknown", "WARN table table seen: there is no primary key"},
-		`{"customSql": "SELECT 1 a"}`:                {"OK", "OK customSql query 1 can be run"},
-		`{"table": "good", "increColumn": "at"}`:     {"OK", "OK", "WARN increColumn table good: there are rows whose at is NULL"},
-		`{"table": "good", "increColumn": "v"}`:      {"OK", "OK", "WARN increColumn table good: no index begins with v", "WARN increColumn table good: v may be NULL"},
-		`{"table": "good", "column": ["idd", "vv"]}`: {"OK", "FAIL column[0] there is no column idd", "FAIL column[1] there is no column vv", "OK"},
+		`{"table": "good"}`:                                     {"OK  connected to ", "OK table table good: about 1 rows, 3 columns, read in the order of (id)"},
+		`{"table": "good", "splitPk": "v"}`:                     {"OK", "OK table table good: about 1 rows", "WARN splitPk table good: no index begins with v"},
+		`{"table": "nokey"}`:                                    {"OK", "OK table table nokey: about 0 rows, 1 columns, read as one split"},
+		`{"table": "aria"}`:                                     {"OK", "OK table table aria: about 0 rows, 1 columns, cut by (id); a split that fails starts again"},
+		`{"table": "seen"}`:                                     {"OK", "OK table table seen: rows unknown", "WARN table table seen: there is no primary key"},
+		`{"customSql": "SELECT 1 a"}`:                           {"OK", "OK customSql query 1 can be run"},
+		`{"table": "good", "increColumn": "at", "lookBack": 0}`: {"OK", "OK", "WARN increColumn table good: there are rows whose at is NULL"},
+		`{"table": "good", "increColumn": "v", "lookBack": 0}`:  {"OK", "OK", "WARN increColumn table good: no index begins with v", "WARN increColumn table good: v may be NULL"},
+		`{"table": "good", "column": ["idd", "vv"]}`:            {"OK", "FAIL column[0] there is no column idd", "FAIL column[1] there is no column vv", "OK"},
 	} {
 		made, err := NewReader(s.config(settings), s.setup())
 		if err != nil {

@@ -38,6 +38,8 @@ type Increment struct {
 	// Rows were written. Partitions got them; they are listed only for plugins.RemovesPartitions.
 	Rows       int64    `json:"rows"`
 	Partitions []string `json:"partitions,omitempty"`
+	// RowsRead also counts the dirty and the filtered rows. It is 0 in the entries of weft 0.7.0.
+	RowsRead int64 `json:"rows_read,omitempty"`
 }
 
 // ID identifies an entry among those of a job.

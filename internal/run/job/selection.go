@@ -13,7 +13,7 @@ import (
 )
 
 // tuningKeys are reader settings that select no rows. Users often change them after a failed run.
-var tuningKeys = []string{"splitPk", "splitFactor", "splitStrategy", "fetchSize", "connectTimeout", "queryTimeOut", "readTimeout", "tls"}
+var tuningKeys = []string{"splitPk", "splitFactor", "splitStrategy", "fetchSize", "connectTimeout", "queryTimeOut", "readTimeout", "tls", "lookBack"}
 
 // reads returns a digest of the reader's settings, without secrets and tuningKeys, of its start position, and of
 // the filter of the transforms.

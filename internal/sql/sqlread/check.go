@@ -114,7 +114,7 @@ func describeRowCount(rows int64) string {
 	return fmt.Sprintf("about %d rows", rows)
 }
 
-// checkIncrement warns if increColumn has NULLs, which are never read, or has no index.
+// checkIncrement warns if increColumn has no index, or has NULLs that the job passes in silence.
 func (r *Reader) checkIncrement(ctx context.Context, s Split, t Table) []plugins.Finding {
 	i := columnIndex(t.Columns, r.Job.IncrementName())
 	if i < 0 {
@@ -124,14 +124,17 @@ func (r *Reader) checkIncrement(ctx context.Context, s Split, t Table) []plugins
 	warn := func(text string) []plugins.Finding {
 		return []plugins.Finding{{Severity: plugins.Warn, Key: "increColumn", Text: r.Job.Subject(s) + ": " + text}}
 	}
+	isOfOtherTool := r.Job.Dialect() != plugins.DialectNative || r.Setup.TakesWallClocks // only Sqoop sets the latter
+	// The plan of any other job reads these rows, or is refused.
+	passesNulls := t.Columns[i].Nullable && (isOfOtherTool || r.Job.IgnoresLateRows())
 	if !t.hasIndexOn(name) {
 		found := warn(fmt.Sprintf("no index begins with %s; every run scans the whole table", name))
-		if t.Columns[i].Nullable { // a search for NULLs would scan it, too
+		if passesNulls { // a search for NULLs would scan it, too
 			found = append(found, warn(fmt.Sprintf("%s may be NULL; no run will ever read such rows", name))...)
 		}
 		return found
 	}
-	if !t.Columns[i].Nullable {
+	if !passesNulls {
 		return nil
 	}
 	row, err := r.db.QueryRow(ctx, s.Endpoint, r.Job.Limit("SELECT 1 FROM "+r.Job.FromItem(s)+" WHERE "+r.Job.Quote(name)+" IS NULL", 1))

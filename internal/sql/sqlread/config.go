@@ -25,6 +25,7 @@ type Config struct {
 	StartLocation jsonsetting.Text    `json:"startLocation" type:"string or number" doc:"Where the first incremental run starts, exclusive: a number, 2006-01-02 15:04:05 in the job's time zone, or a time in seconds (10 digits), milliseconds (13) or microseconds (16). Later runs ignore it."`
 	PositionName  string              `json:"positionName" level:"advanced" doc:"The name of the incremental position (watermark). Runs with the same name continue where the last of them ended. Default: weft derives one from the job."`
 	Reread        plugins.Reread      `json:"reread" level:"advanced" values:"window,all,nothing" doc:"Which rows the writer of an incremental job removes, so that the run reads them again: those of earlier runs with the same target and preSql, all, or none that the target needs. Set it only if weft asks for it."`
+	LookBack      jsonsetting.Text    `json:"lookBack" level:"advanced" type:"string or number" doc:"How far below its position an incremental upsert reads, to find late commits. The default is 1h for times, and 1000 for numbers. With 0, no run looks for late rows or for NULLs."`
 	UseMaxFunc    bool                `json:"useMaxFunc" level:"advanced" doc:"Leaves the rows with the newest value of increColumn to the next run, because more rows may still get this value. startLocation is then inclusive."`
 	Session       jsonsetting.Strings `json:"session" level:"advanced" type:"string or list of strings" doc:"SQL statements that run first on every connection. They cannot change the formats in which weft transfers values."`
 	ReadTimeout   int                 `json:"readTimeout" level:"advanced" range:"0,604800" doc:"Seconds that the server may be silent within a result."`
@@ -105,6 +106,10 @@ func (c *Config) validateIncrement() []plugins.Finding {
 	switch {
 	case c.Reread != "" && c.Reread != plugins.RereadWindow && c.Reread != plugins.RereadAll && c.Reread != plugins.RereadNothing:
 		return []plugins.Finding{plugins.Misconfigured("reread", "reread must be window, all or nothing", "")}
+	case !c.hasValidLookBack():
+		return []plugins.Finding{plugins.Misconfigured("lookBack", "lookBack is no duration and no whole number from 0 on", "write 90m for times, or 5000 for numbers")}
+	case c.LookBack != "" && (c.Dialect() == plugins.DialectFlinkX || c.Dialect() == plugins.DialectDataX):
+		return []plugins.Finding{plugins.Misconfigured("lookBack", "only a native job looks back", "remove lookBack")}
 	case c.IncreColumn == "" && c.Reread != "":
 		return []plugins.Finding{plugins.Misconfigured("reread", "reread without increColumn", "name the column that grows in increColumn")}
 	case c.IncreColumn == "" && c.StartLocation != "" && (c.Dialect() == plugins.DialectFlinkX || c.Dialect() == plugins.DialectDataX):
@@ -116,6 +121,8 @@ func (c *Config) validateIncrement() []plugins.Finding {
 		return []plugins.Finding{plugins.Misconfigured("positionName", "positionName without increColumn", "name the column that grows in increColumn")}
 	case c.IncreColumn != "" && c.Column.All() && isNumber(string(c.IncreColumn)):
 		return []plugins.Finding{plugins.Misconfigured("increColumn", "a number counts in column, which names none", "give the column's name")}
+	case c.IncreColumn == "" && c.LookBack != "":
+		return []plugins.Finding{{Severity: plugins.Warn, Key: "lookBack", Text: "lookBack has no effect without increColumn"}}
 	case c.StartLocation != "":
 		return []plugins.Finding{{Severity: plugins.Note, Key: "startLocation", Text: "this is for the job's first run; later ones go on where the last one ended",
 			Hint: "under another name the job starts there again"}}

@@ -18,14 +18,15 @@ import (
 )
 
 // Increment is the part of a table that a run of an incremental job reads:
-// (From, Until], or [From, Until] where Inclusive. Rows whose column is NULL
-// are in no increment.
+// (From, Until], or [From, Until] where Inclusive.
 type Increment struct {
 	Column KeyColumn `json:"column"`
 	From   string    `json:"from,omitempty"`
 	Until  string    `json:"until,omitempty"`
 	// Inclusive: rows equal to From are read, too.
 	Inclusive bool `json:"inclusive,omitempty"`
+	// HasNulls adds the rows whose column is NULL.
+	HasNulls bool `json:"nulls,omitempty"`
 	// IsRecent selects the rows of a sync instead: all from From on, and those with NULL.
 	IsRecent bool `json:"recent,omitempty"`
 }
@@ -35,10 +36,14 @@ func (increment Increment) conditions(s SQL) []string {
 	if increment.IsRecent {
 		return increment.recentConditions(s)
 	}
-	if increment.Until == "" {
-		return []string{"1 = 0"}
+	inRange := []string{"1 = 0"}
+	if increment.Until != "" {
+		inRange = append(increment.lower(s), s.AtOrBefore([]KeyColumn{increment.Column}, Tuple{increment.Until}))
 	}
-	return append(increment.lower(s), s.AtOrBefore([]KeyColumn{increment.Column}, Tuple{increment.Until}))
+	if increment.HasNulls {
+		return []string{"(" + strings.Join(inRange, " AND ") + " OR " + s.Quote(increment.Column.Name) + " IS NULL)"}
+	}
+	return inRange
 }
 
 func (increment Increment) lower(s SQL) []string {
@@ -221,8 +226,7 @@ var writtenDay = lazyregexp.New(`(19|20)\d\d-?[01]\d-?[0-3]\d`)
 // the earlier day. It returns "" for FlinkX, which holds nothing back, and for a condition with a day: a later run has another one,
 // and would not read the rows either.
 func (j Job) openDay(column KeyColumn, setup plugins.Setup) string {
-	if column.Kind != plugins.KindDate || j.Dialect() == plugins.DialectFlinkX || writtenDay().MatchString(j.Where+" "+j.CustomSQL) ||
-		strings.Contains(strings.ToLower(j.Where), strings.ToLower(column.Name)) {
+	if column.Kind != plugins.KindDate || j.Dialect() == plugins.DialectFlinkX || writtenDay().MatchString(j.Where+" "+j.CustomSQL) || j.limitsColumn() {
 		return ""
 	}
 	now := time.Now()

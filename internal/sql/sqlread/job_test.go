@@ -261,6 +261,7 @@ func (s *shelf) IsTableMissing(error) bool { return false }
 func TestCheck(t *testing.T) {
 	j := testJob(t, func(c *Config, _ *sqlconn.Endpoint) {
 		c.IncreColumn, c.Column = "at", sqlconn.Columns{{Name: "id"}, {Name: "nmae"}}
+		c.LookBack = "0"
 	})
 	db := &shelf{answers: answers{row: []string{"1"}}, table: Table{Rows: 700000, Columns: []TableColumn{{Name: "id"}, {Name: "name"}, {Name: "at", Nullable: true}},
 		Indexes: []Index{{Columns: []string{"at"}, Usable: []bool{true}}}}}

@@ -147,7 +147,7 @@ func (r *Reader) splitIncrement(ctx context.Context, whole Split, t Table, chunk
 		return []Split{whole}, err
 	}
 	whole.Key = []KeyColumn{increment.Column}
-	return j.splitByMinMax(ctx, r.db, whole, j.Quote(increment.Column.Name), false, int(count/least)*splitsPerSlot)
+	return j.splitByMinMax(ctx, r.db, whole, j.Quote(increment.Column.Name), increment.HasNulls, int(count/least)*splitsPerSlot)
 }
 
 // multiRowSyntax finds expressions whose value depends on more rows than one.

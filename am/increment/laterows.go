@@ -1,0 +1,192 @@
+package increment
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/abilities"
+	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/ui/phrase"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// A position passes the rows that commit late, and never reaches those whose column is NULL. An upsert reads both again.
+// Any other run would double rows by that. It counts the ranges of the last runs instead, and is refused if one has grown.
+
+// These limits keep that count cheap.
+const (
+	maxCountedRuns  = 24
+	maxRowsOfLast   = 20_000_000
+	maxRowsOfOthers = 100_000
+)
+
+// lateRows says how a run deals with the rows that its position has passed.
+type lateRows struct {
+	// mayLookBack says that the target can take them twice. The run stays above the location floor, where the rows of its target begin.
+	mayLookBack bool
+	floor       string
+	// counted are the earlier runs whose ranges must not have grown.
+	counted []load
+	ranges  []sqlread.LocationRange
+	// accept is the command that ends the counting of these runs.
+	accept remedy.Remedy
+}
+
+// planLateRows sets s.late for a run that reads only the new rows. Jobs of other tools keep the result of their tool.
+func (s *search) planLateRows(ctx context.Context, loads []load) error {
+	database := abilities.OfReader(s.reader).SQL
+	if database == nil || database.Shared().Job.IgnoresLateRows() || !jobledger.SharesPositions(s.Spec) {
+		return nil
+	}
+	var recent []load // the newest first
+	for _, l := range slices.Backward(filter(loads, load.mayOverlap)) {
+		if l.Kind == job.SetByHand {
+			break
+		}
+		recent = append(recent, l)
+	}
+	s.late = &lateRows{mayLookBack: s.mergesRows() && (len(recent) == 0 || recent[0].inTarget)}
+	if s.late.mayLookBack {
+		if err := s.findFloor(ctx, recent); err != nil {
+			return err
+		}
+	}
+	s.late.accept = s.setCommand(s.Location)
+	if s.hidesColumn() {
+		s.late.accept = s.setCommand("POSITION")
+	}
+	return s.chooseCounted(ctx, recent)
+}
+
+// mergesRows reports whether a row that is read again takes the place of its first copy. That copy may be elsewhere if the
+// name of the target changes with time, or if postSql moves it.
+func (s *search) mergesRows() bool {
+	name := fullName(s.Stream.Target)
+	isUpsert := s.delivery.Repeat == plugins.RepeatMerges && s.delivery.IsDirect() && !s.Spec.Setting.RequireEmptyTarget
+	keepsRows := s.removal.Extent == "" && !s.Spec.Writer.Has("postSql")
+	return isUpsert && keepsRows && !hasTime(name) && !strings.Contains(name, "{")
+}
+
+// findFloor keeps the look-back within the ranges that earlier runs have written to this target.
+func (s *search) findFloor(ctx context.Context, recent []load) error {
+	own, err := s.spanOf(ctx, watermarksOf(s.Location, s.Stream), nil, s.Stream.Source)
+	if err != nil {
+		return err
+	}
+	floor := own.from
+	for _, l := range filter(recent, func(l load) bool { return !l.KeepsPosition }) {
+		if !l.inTarget {
+			break
+		}
+		loaded, err := s.spanOf(ctx, l.from, l.until, l.Source)
+		if err != nil {
+			return err
+		}
+		for i, from := range loaded.from {
+			if l.until[i] != "" && compareValues(from, floor[i]) < 0 {
+				floor[i] = from
+			}
+		}
+	}
+	s.late.floor = floor.location()
+	return nil
+}
+
+// chooseCounted takes the last runs that have selected all rows of this one. It leaves out a range that was read again.
+func (s *search) chooseCounted(ctx context.Context, recent []load) error {
+	var repeated []span
+	budget := int64(maxRowsOfOthers)
+	for i, l := range recent {
+		loaded, err := s.spanOf(ctx, l.from, l.until, l.Source)
+		if err != nil {
+			return err
+		}
+		wasRepeated := slices.ContainsFunc(repeated, func(later span) bool {
+			_, _, overlaps := loaded.common(later)
+			return overlaps
+		})
+		if l.Kind != job.NewRows {
+			repeated = append(repeated, loaded)
+		}
+		isTooLarge := l.RowsRead > maxRowsOfLast || i > 0 && l.RowsRead > budget
+		if l.RowsRead == 0 || isTooLarge || wasRepeated || !includes(l.relation) {
+			continue
+		}
+		if i > 0 {
+			budget -= l.RowsRead
+		}
+		s.late.counted = append(s.late.counted, l)
+		s.late.ranges = append(s.late.ranges, sqlread.LocationRange{From: loaded.from.location(), Until: loaded.until.location(),
+			Inclusive: loaded.inclusive && l.From == ""})
+		if len(s.late.counted) == maxCountedRuns {
+			break
+		}
+	}
+	return nil
+}
+
+// MayLookBack reports whether the run upserts into the target that has the rows of the last run. start may be nil.
+func (start *StartPoint) MayLookBack() bool {
+	return start != nil && start.late != nil && start.late.mayLookBack
+}
+
+// LookBack lets a reader also read the late rows. The reader has found the end of the plan's range.
+func (start *StartPoint) LookBack(ctx context.Context, spec *job.Spec, p *job.Plan, database *sqlread.Reader) error {
+	if spec.FailsOnEmpty && spec.Table == nil && p.Until == p.StartLocation { // old rows must not hide that none is new
+		return nil
+	}
+	return database.LookBack(ctx, start.late.floor)
+}
+
+// RefuseMissedRows returns an error if the source has rows that no run would read. The reader has found the end of the
+// plan's range. start may be nil.
+func (start *StartPoint) RefuseMissedRows(ctx context.Context, spec *job.Spec, database *sqlread.Reader) error {
+	if start == nil || start.late == nil {
+		return nil
+	}
+	if err := refuseNulls(ctx, database); err != nil || len(start.late.counted) == 0 {
+		return err
+	}
+	counts, err := database.CountRanges(ctx, start.late.ranges)
+	for i, count := range counts {
+		if l := start.late.counted[i]; count > l.RowsRead {
+			return start.missedRowsError(spec, l, count-l.RowsRead)
+		}
+	}
+	return err
+}
+
+func refuseNulls(ctx context.Context, database *sqlread.Reader) error {
+	subject, err := database.FindNulls(ctx)
+	if subject == "" || err != nil {
+		return err
+	}
+	return fault.Fatal(plugins.ReasonPosition,
+		remedy.Hint("%s; give these rows a new value, or use %s, which reads them. To leave them out while they have no value, add %s to the job's where",
+			remedy.NothingChanged, remedy.Command("sync"), database.Job.NotNullCondition()),
+		"%s has rows whose %s is NULL, and no run would read them", subject, database.Job.IncrementName())
+}
+
+func (start *StartPoint) missedRowsError(spec *job.Spec, l load, missed int64) error {
+	run := job.WithoutTableRuns(l.describe())
+	options := backFill(l.From, l.Until)
+	if start.IsHidden {
+		run = fmt.Sprintf("run %s (%s has its range)", job.WithoutTableRuns(l.Run), spec.Command("position show"))
+		options = backFill("AFTER", "UP_TO")
+	}
+	target := fullName(l.Target)
+	repair := remedy.Hint("remove the rows of that range from %s, and load only that target with %s %s", target, options, remedy.AcceptDeleted)
+	if start.delivery.WritesByKey() {
+		repair = remedy.Hint("load only %s with %s", target, options)
+	}
+	return fault.Fatal(plugins.ReasonPosition,
+		remedy.Hint("%s; %s. If you add the missed rows yourself, or do not need them, %s goes on. %s ends this check",
+			remedy.NothingChanged, repair, start.late.accept, remedy.Reader("lookBack", "0")),
+		"%s has missed %s that the source has got since, with %s at or below the position", run, phrase.Plural(int(missed), "row"), start.Stream.Source.Column)
+}

@@ -1,0 +1,29 @@
+package ledger
+
+import (
+	"testing"
+
+	"github.com/weft-hadoop/weft/test/rig/dbrig"
+)
+
+// Each run has a new state folder, so the counts of the earlier ones come from the ledger.
+func TestLateRowsOnAnyMachine(t *testing.T) {
+	for name, newDatabase := range map[string]func(*testing.T) *dbrig.Database{"mariadb": dbrig.NewMariaDB, "postgresql": dbrig.NewPostgres} {
+		t.Run(name, func(t *testing.T) {
+			u := dbrig.NewUser(t, nil)
+			source := newDatabase(t).Exec("CREATE TABLE t (id int PRIMARY KEY, changed timestamp NULL)", "INSERT INTO t VALUES (1, '2020-01-01 10:00:00')")
+			target := dbrig.NewSQLite(t)
+			load := func(mode string) []string {
+				return []string{"copy", source.URL() + "/t", target.URL() + "/by_" + mode, "--incremental=changed", "--" + mode, "--state-dir=" + t.TempDir()}
+			}
+			u.Says(0, "", load("append")...)
+			u.Says(0, "", load("upsert")...)
+			source.Exec("INSERT INTO t VALUES (2, '2020-01-01 09:59:00')")
+			u.Says(2, "has missed 1 row", load("append")...)
+			source.Exec("INSERT INTO t VALUES (3, NULL)")
+			u.Says(2, "whose changed is NULL", load("append")...)
+			u.Says(0, "", load("upsert")...)
+			dbrig.Same(t, "the ids", []string{"1", "2", "3"}, target.Rows("SELECT id FROM by_upsert ORDER BY id"))
+		})
+	}
+}
