@@ -177,8 +177,8 @@ func copyIncrementOverAll(t *testing.T, s *shop) {
 
 func copyWithWarnings(t *testing.T, s *shop) {
 	s.exec("INSERT INTO events VALUES (NULL, '')", "CREATE TABLE days (day DATETIME NOT NULL)", "SET STATEMENT sql_mode = '' FOR INSERT INTO days VALUES ('0000-00-00')")
-	s.weft("copy", "shop/events", "dwh", "--incremental", "id").want(t, 0, "id may be NULL")
-	s.weft("copy", "shop", "dwh/many/", "-t", "events", "--incremental", "id").want(t, 0, "id may be NULL")
+	s.weft("copy", "shop/events", "dwh", "--incremental", "id", "--reader", "lookBack=0").want(t, 0, "id may be NULL")
+	s.weft("copy", "shop", "dwh/many/", "-t", "events", "--incremental", "id", "--reader", "lookBack=0").want(t, 0, "id may be NULL")
 	s.weft("copy", "shop", "dwh", "-t", "days,orders").want(t, 0, "column day has zero dates")
 	s.weft("copy", "shop/orders", "dwh", "--drop", "note", "--upsert").want(t, 0, `column "note"`, "keep their old values")
 	s.weft("clean").want(t, 0, "would remove 0 files")

@@ -161,5 +161,5 @@ func TestChangedRowOfAnIncrementNamesUpsert(t *testing.T) {
 	weft(t, nil, args...).want(t, 0)
 	l.exec("UPDATE a SET day = 6 WHERE id = 1")
 	weft(t, nil, args...).want(t, errcode.ExitErrorLimit, " 1 dirty,", "need --upsert")
-	weft(t, nil, append(args, "--upsert")...).want(t, 0, " 1 written")
+	weft(t, nil, append(args, "--upsert")...).want(t, 0, " 2 written") // it looks back
 }
