@@ -155,6 +155,11 @@ func describe(ctx context.Context, o Options, made *Result) (columns []plugins.C
 			columns[i] = c.AsText() // as those tools deliver arrays and UUIDs
 		}
 	}
+	if check := plugins.SourceInfoOf(reader).CheckFields; check != nil && o.Spec.Dialect == plugins.DialectNative {
+		if err := check(ctx); err != nil {
+			return nil, fmt.Errorf("describe source: %w", err)
+		}
+	}
 	isTable := can.Definer != nil
 	made.hasTypes = isTable || plugins.SourceInfoOf(reader).HasTypes
 	made.Plan.HasAllRows = hasAllRows(o.Spec, abilities.OfReader(reader))

@@ -295,6 +295,7 @@ func planReading(ctx context.Context, o Options, m withMethod) (withSplits, erro
 		}
 	}
 	o.needsPartition = m.needsPartition
+	o.upsertKey = &m.upsertKey
 	if err := planSplits(ctx, o, plan, m.recent); err != nil {
 		return withSplits{}, err
 	}
