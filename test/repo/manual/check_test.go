@@ -107,6 +107,8 @@ func (c *checker) checkBlock(b block) error {
 	switch {
 	case b.language == "yaml":
 		return c.checkJob(b.text, func(d diagnostic) bool { return d.Severity == "error" })
+	case b.language == "json" && strings.Contains(b.text, `"userBase"`): // the file of --ldap is no job and no site file
+		return json.Unmarshal([]byte(b.text), new(map[string]any))
 	case b.language == "json":
 		return c.checkJSON(b.text)
 	case slices.Contains(shellLanguages, b.language):
