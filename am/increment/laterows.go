@@ -181,7 +181,7 @@ func (start *StartPoint) missedRowsError(spec *job.Spec, l load, missed int64) e
 		options = backFill("AFTER", "UP_TO")
 	}
 	target := fullName(l.Target)
-	repair := remedy.Hint("remove the rows of that range from %s, and load only that target with %s %s", target, options, remedy.AcceptDeleted)
+	repair := remedy.Hint("if the source still has all rows of that range, remove them from %s, and load only that target with %s %s", target, options, remedy.AcceptDeleted)
 	if start.delivery.WritesByKey() {
 		repair = remedy.Hint("load only %s with %s", target, options)
 	}
