@@ -20,10 +20,10 @@ const (
 	maxBlocksPerSample = 100_000
 )
 
-// Chunks implements sqlread.Chunker. The boundaries are quantiles of a sample of the table's blocks.
+// CutTable implements sqlread.Chunker. The boundaries are quantiles of a sample of the table's blocks.
 // That needs no statistics and no privilege on DBA_EXTENTS. The first and the last range are
 // open, so a bad sample loses no row.
-func (r *reader) Chunks(ctx context.Context, endpoint int, t sqlconn.Table, key sqlread.TableKey, o sqlread.ChunkOptions) ([]sqlread.Chunk, error) {
+func (r *reader) CutTable(ctx context.Context, endpoint int, t sqlconn.Table, key sqlread.TableKey, o sqlread.ChunkOptions) ([]sqlread.Chunk, error) {
 	from, rows, err := r.sample(ctx, endpoint, t, sampledRows*o.Chunks)
 	chunks := min(o.Chunks, rows/int(o.MinRows))
 	if err != nil || chunks < 2 {

@@ -96,8 +96,8 @@ type VersionRecorder interface {
 // Chunker is a Database that finds the boundaries of splits in its own way. Others are
 // cut by look-ups in the index of the key.
 type Chunker interface {
-	// Chunks cuts a table by an indexed key.
-	Chunks(ctx context.Context, endpoint int, t sqlconn.Table, key TableKey, o ChunkOptions) ([]Chunk, error)
+	// CutTable cuts a table by an indexed key.
+	CutTable(ctx context.Context, endpoint int, t sqlconn.Table, key TableKey, o ChunkOptions) ([]Chunk, error)
 }
 
 // Estimator is a Database that estimates the number of rows in a range of an index.

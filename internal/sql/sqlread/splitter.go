@@ -122,7 +122,7 @@ func (r *Reader) splitSource(ctx context.Context, whole Split, chunks int) ([]Sp
 	}
 	cut := r.chunkByIndex
 	if own, ok := r.db.(Chunker); ok {
-		cut = own.Chunks
+		cut = own.CutTable
 	}
 	found, err := cut(ctx, whole.Endpoint, table, key, ChunkOptions{Chunks: chunks, MinRows: r.minRowsOf(t), Rows: t.Rows})
 	return splitsOfChunks(whole, found, key.Nullable), err
