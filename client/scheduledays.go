@@ -1,35 +1,101 @@
 package client
 
 import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
+	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
+// A job that appends the rows of a date must run once for each date. Its run id keeps a retry from doubling them. The checks
+// of this file are about runs with other ids.
+
 // doublesDay reports whether a date selects the rows of a job, and two of its next starts would append the same ones.
 func (c *Client) doublesDay(file string, entry *scheduler.Schedule) bool {
+	at := func(planned time.Time) LoadOptions {
+		return LoadOptions{Params: entry.Params, Dialect: entry.Dialect, Strict: entry.Strict, Now: planned}
+	}
 	first := entry.Next(time.Now())
 	second := entry.Next(first)
-	before := c.appendsAt(file, entry, first)
-	after := c.appendsAt(file, entry, entry.Next(second))
-	nextYear := c.appendsAt(file, entry, second.AddDate(1, 1, 1))
-	for rule, load := range c.appendsAt(file, entry, second) {
-		hasDate := load.reads != nextYear[rule].reads
-		if hasDate && (load == before[rule] || load == after[rule]) {
+	before := c.appendsOf(file, at(first))
+	after := c.appendsOf(file, at(entry.Next(second)))
+	for rule, load := range c.appendsOfDate(file, at(second)) {
+		if load == before[rule] || load == after[rule] {
 			return true
 		}
 	}
 	return false
 }
 
+// EarlierAppend is a run that has already added the rows of a date.
+type EarlierAppend struct {
+	RunID string
+	// HasAllTables is false if the job has further tables, which may lack that date.
+	HasAllTables bool
+}
+
+// shortestDay is the day on which summer time begins. A file named after its hour or its weekday may have new rows after it.
+const shortestDay = 23 * time.Hour
+
+// FindEarlierAppend asks the ledgers whether a run with another id has appended the rows that a job file selects for the date
+// o.Now. It returns nil if there is none, or if the target has been emptied since.
+func (c *Client) FindEarlierAppend(ctx context.Context, file string, o LoadOptions, runID string, on Backend) (_ *EarlierAppend, err error) {
+	rules := c.appendsOfDate(file, o)
+	if len(rules) == 0 {
+		return nil, nil
+	}
+	j, err := c.Load(file, o)
+	if err != nil {
+		return nil, err
+	}
+	op := c.begin("")
+	defer op.end(&err)
+	l, err := op.tablesOfCall(ctx, positionCall{job: j, ofTables: j.spec.HasTables()})
+	if err != nil {
+		return nil, err
+	}
+	runs := make([]string, len(l.tables))
+	err = op.withRoot(ctx, c.placeOf(on, j.spec.Setting), func(root checkpoint.Root) error {
+		l.whole.id = job.ID(runID)
+		l.whole.folder = root.Run(l.whole.id)
+		return l.each(ctx, func(ctx context.Context, i int, t *openRun) error {
+			if _, appends := rules[t.table.Rule]; !appends || t.specErr != nil {
+				return nil
+			}
+			return t.withLedger(ctx, nil, func(ctx context.Context, target *jobledger.Target) (err error) {
+				runs[i], err = target.FindSameAppend(ctx, o.Now.Add(-shortestDay))
+				return err
+			})
+		})
+	})
+	if err != nil || cmp.Or(runs...) == "" {
+		return nil, err
+	}
+	return &EarlierAppend{RunID: job.WithoutTableRuns(cmp.Or(runs...)), HasAllTables: !slices.Contains(runs, "")}, nil
+}
+
 // plannedAppend has the settings that decide which rows a run reads, and where it writes them.
 type plannedAppend struct{ reads, writes string }
 
-// appendsAt returns the appends of a job at a planned time, by the index of their rule. A job of one table has the index 0.
-func (c *Client) appendsAt(file string, entry *scheduler.Schedule, planned time.Time) map[int]plannedAppend {
-	j, err := c.Load(file, LoadOptions{Params: entry.Params, Dialect: entry.Dialect, Strict: entry.Strict, Now: planned})
+// appendsOfDate is appendsOf for the appends whose rows a date selects.
+func (c *Client) appendsOfDate(file string, o LoadOptions) map[int]plannedAppend {
+	found := c.appendsOf(file, o)
+	o.Now = o.Now.AddDate(1, 1, 1)
+	nextYear := c.appendsOf(file, o)
+	maps.DeleteFunc(found, func(rule int, load plannedAppend) bool { return load.reads == nextYear[rule].reads })
+	return found
+}
+
+// appendsOf returns the appends of a job file, by the index of their rule. A job of one table has the index 0.
+func (c *Client) appendsOf(file string, o LoadOptions) map[int]plannedAppend {
+	j, err := c.Load(file, o)
 	if err != nil { // the run of that time reports it
 		return nil
 	}

@@ -27,7 +27,7 @@ func (c *Client) planOnServer(s *Schedule, file string, o ScheduleOptions) error
 	}
 	entry := &scheduler.Schedule{At: s.At, Zone: o.Zone, Since: time.Now().UTC(), Submit: o.Submit, Params: o.Params, Dialect: o.Dialect, Strict: o.Strict}
 	if err := entry.Parse(); err != nil {
-		return usageError("schedule "+file, "name a time zone, as in --zone Asia/Shanghai or --zone UTC", "%w", err)
+		return usageError("schedule "+file, "name a time zone, such as Asia/Shanghai or UTC. In a shell that is --zone", "%w", err)
 	}
 	if c.doublesDay(file, entry) {
 		return usageError("schedule "+file, "start it once for each date, let it replace or upsert its rows, or make it incremental",

@@ -2,6 +2,7 @@ package web
 
 import (
 	"context"
+	"database/sql"
 	"fmt"
 	"io"
 	"net/http"
@@ -289,6 +290,42 @@ func TestNoStartDoublesAScheduledDay(t *testing.T) {
 	editor.post("/job/back-fill", editor.formOf("days.json", "first", day, "last", day, "replace", "1")).want(303)
 	editor.awaitRuns("days.json", scheduler.Skipped)
 	editor.get("/job?file=days.json").want(200, "would be duplicated")
+}
+
+func TestDayFromAShellIsNotAppendedAgain(t *testing.T) {
+	people := newTestTeam(t)
+	editor, dir := people.editor, t.TempDir()
+	planned := time.Now().UTC().Add(-time.Hour)
+	day := planned.Format(time.DateOnly)
+	source, err := sql.Open("sqlite", dir+"/from.db")
+	failOn(t, err)
+	defer source.Close()
+	_, err = source.Exec("CREATE TABLE a (day INT); INSERT INTO a VALUES (" + planned.Format("20060102") + "); CREATE TABLE b AS SELECT * FROM a")
+	failOn(t, err)
+	for file, content := range map[string]string{
+		"one.json": `{"reader": {"name": "sqlite", "parameter": {"url": "sqlite:DIR/from.db", "table": "a", "where": "day = ${today}"}},
+			"writer": {"name": "sqlite", "parameter": {"url": "sqlite:DIR/one.db", "table": "a", "create": "missing"}}}`,
+		"many.json": `{"tables": [{"match": "*"}], "reader": {"name": "sqlite", "parameter": {"url": "sqlite:DIR/from.db", "where": "day = ${today}"}},
+			"writer": {"name": "sqlite", "parameter": {"url": "sqlite:DIR/many.db", "table": "{table}", "create": "missing"}}}`,
+	} {
+		path := editor.writeJob(file, `{"weft": 1, "job": {"content": [`+strings.ReplaceAll(content, "DIR", dir)+`]}}`)
+		editor.post("/job/schedule/install", editor.formOf(file, "at", "0 8,20 * * *", "zone", "UTC")).want(400, "would be doubled")
+		j, err := editor.client.Load(path, client.LoadOptions{Now: planned})
+		failOn(t, err)
+		run, err := editor.client.Start(t.Context(), j, client.StartOptions{})
+		failOn(t, err)
+		_, err = run.Wait(t.Context(), client.WaitOptions{})
+		failOn(t, err)
+
+		_, err = editor.team.accounts.Folder.SetSchedule(file, &scheduler.Schedule{At: planned.Format("4 15 * * *"), Zone: "UTC", Since: planned.Add(-time.Hour)})
+		failOn(t, err)
+		editor.awaitRuns(file, scheduler.Failed)
+		editor.get("/job?file="+file).want(200, "has appended rows of this date already")
+		people.operator.post("/job/back-fill", people.operator.formOf(file, "first", day, "last", day)).want(303)
+		editor.awaitRuns(file, scheduler.Skipped)
+		editor.post("/job/back-fill", editor.formOf(file, "first", day, "last", day, "replace", "1")).want(303)
+		editor.awaitRuns(file, scheduler.Succeeded)
+	}
 }
 
 func TestScheduleWithoutItsFileFailsAndSendsANotice(t *testing.T) {

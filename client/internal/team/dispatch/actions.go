@@ -130,6 +130,11 @@ func (d *Dispatcher) startPlanned(ctx context.Context, a scheduler.Action, seen 
 			return scheduler.Outcome{State: scheduler.Skipped, Code: errcode.Exists, Cause: filled + " has rows, so only an editor can load this day"}
 		}
 	}
+	if r.Again == "" && seen.State != scheduler.Succeeded {
+		if outcome, isEnded := d.endIfAppended(ctx, a); isEnded {
+			return outcome
+		}
+	}
 	if err := d.record(a); err != nil {
 		return d.refuse(ctx, a, err)
 	}
@@ -143,6 +148,25 @@ func (d *Dispatcher) startPlanned(ctx context.Context, a scheduler.Action, seen 
 		refused.State = scheduler.Skipped // the day keeps the rows of its earlier success
 	}
 	return refused
+}
+
+// endIfAppended keeps a run from a date whose rows another run has appended, for example from a shell. A back-fill skips that
+// date. A scheduled run fails, because the other run may have come too early to get all rows.
+func (d *Dispatcher) endIfAppended(ctx context.Context, a scheduler.Action) (_ scheduler.Outcome, isEnded bool) {
+	r := a.Run
+	earlier, err := d.o.Client.FindEarlierAppend(ctx, d.path(a.File), loadOptions(a.Schedule, r.Planned), r.ID, d.BackendOf(&r))
+	if err != nil && outcomeOfError(err).MayRetry { // the start meets any other error too, and explains it better
+		return d.refuse(ctx, a, err), true
+	}
+	if earlier == nil {
+		return scheduler.Outcome{}, false
+	}
+	cause := "run " + earlier.RunID + " has appended rows of this date already. " +
+		"To load the date again, remove its rows, and let an editor back-fill it as a day that has rows"
+	if r.Kind == scheduler.BackFill && earlier.HasAllTables {
+		return scheduler.Outcome{State: scheduler.Skipped, Code: errcode.Exists, Cause: cause}, true
+	}
+	return d.refuse(ctx, a, errcode.New(errcode.Exists, "start "+r.ID, job.NeedsPerson.Mark(errors.New(cause)))), true
 }
 
 // checkPlanned refuses a job that an editor has changed so that it no longer suits its planned run.

@@ -20,7 +20,11 @@ func (d *Dispatcher) path(file string) string { return filepath.Join(d.o.Folder.
 
 // load loads a job file for a planned time.
 func (d *Dispatcher) load(file string, s *scheduler.Schedule, planned time.Time) (*client.Job, error) {
-	return d.o.Client.Load(d.path(file), client.LoadOptions{Params: s.Params, Dialect: s.Dialect, Strict: s.Strict, Now: planned})
+	return d.o.Client.Load(d.path(file), loadOptions(s, planned))
+}
+
+func loadOptions(s *scheduler.Schedule, planned time.Time) client.LoadOptions {
+	return client.LoadOptions{Params: s.Params, Dialect: s.Dialect, Strict: s.Strict, Now: planned}
 }
 
 // describe reads a job file that has changed, and keeps its text as a version. It returns false for one that does not load,
