@@ -23,7 +23,7 @@ const teamJobs, teamNights = 500, 14
 
 // uiTeamCases measure the first page of a team. Each job has a schedule, and the scheduler's record of its nights.
 func uiTeamCases(ctx context.Context, p *place) ([]testCase, error) {
-	home, count := p.out("home"), p.scaled(teamJobs)
+	home, count := p.out("team"), p.scaled(teamJobs)
 	if err := writeTeam(home, count); err != nil {
 		return nil, err
 	}
