@@ -18,7 +18,7 @@ func (c *call) record(event audit.Event, subject string) error {
 	return c.team.audit.Add(audit.Entry{Event: event, User: c.user.Name, Address: c.clientAddress(), Action: c.r.Pattern, Subject: subject})
 }
 
-// auditedFields are those of a form or a query that name what a request is about. None of them can be a secret.
+// auditedFields are the fields of a form or a query that the audit log records. They name the subject of a request, and have no secret.
 var auditedFields = []string{"file", "name", "table", "step", "permit", "values", "version", "at", "zone", "first", "last", "replace"}
 
 // subject describes what the request is about.

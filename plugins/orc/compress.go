@@ -40,7 +40,7 @@ func (b *chunkBuffer) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// idleCompressors has those of closed files. A new one costs more than all rows of a small file.
+// idleCompressors keeps the compressors of closed files for the next ones. A new compressor costs more than all rows of a small file.
 var idleCompressors sync.Pool
 
 func newCompressor(kind Compression, level int) (*compressor, error) {

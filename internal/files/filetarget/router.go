@@ -283,7 +283,8 @@ func (r *Router) beginFile(ctx context.Context, to *route) (err error) {
 // unpack adds rows to scratch, and writes that batch whenever it is full.
 func (r *Router) unpack(ctx context.Context, w GroupWriter, packed []byte) (err error) {
 	for len(packed) > 0 && err == nil {
-		if packed = unpackRow(r.scratch, packed); r.scratch.Full() {
+		packed = unpackRow(r.scratch, packed)
+		if r.scratch.Full() {
 			err = r.write(ctx, w, r.scratch)
 		}
 	}

@@ -13,7 +13,7 @@ const MinTables = 8
 
 type contextKey struct{}
 
-// answer is that of one question. The channel holds a value while a caller uses the other fields.
+// answer is the remembered result of one query. The channel turn is a lock: it holds a value while a caller uses the other fields.
 type answer struct {
 	turn    chan struct{}
 	value   any

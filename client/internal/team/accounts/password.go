@@ -23,7 +23,7 @@ type passwordHash struct {
 	Key       []byte `json:"argon2id"`
 }
 
-// newHash has no key yet. Its costs are those of OWASP's Password Storage Cheat Sheet.
+// newHash returns a new salt, and the costs with which Argon2id hashes a password. The costs follow OWASP's Password Storage Cheat Sheet.
 func newHash() passwordHash {
 	return passwordHash{Passes: 2, MemoryKiB: 19 << 10, Salt: rand.Text()}
 }
