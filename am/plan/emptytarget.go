@@ -45,6 +45,9 @@ func RequireEmpty(ctx context.Context, spec *job.Spec, plan *job.Plan, writer pl
 		hint = remedy.Hint("%s; a sync keeps a copy current. Or remove the setting %s, and choose %s, %s or %s",
 			remedy.NothingChanged, remedy.Setting("requireEmptyTarget", ""), remedy.Append, remedy.Replace, remedy.Upsert)
 	}
+	if spec.Table != nil {
+		hint = remedy.Hint("%s. If an earlier copy has failed, resume that run instead: it loads only the missing tables", hint)
+	}
 	if writesSingleFile(spec) && !spec.FrontEnd().HasFile() {
 		hint = remedy.Hint("%s; choose another file, or %s with %s", remedy.NothingChanged, remedy.Repeat, remedy.Replace)
 	}

@@ -153,7 +153,7 @@ func (l *load) isNeeded() bool {
 	if l.run.plan.Memory.IsNeeded && (r.Mode == ledger.Append || r.Part != "") {
 		return true
 	}
-	if r.Mode == ledger.Append && !r.IsIncremental && l.run.o.FirstTable != "" { // the next append asks whether all tables have arrived
+	if !r.IsIncremental && l.run.o.FirstTable != "" { // the next append asks whether all tables have arrived
 		return true
 	}
 	isCopiedOnce := l.target.IsPlainFolder && !r.IsIncremental && !r.SupersedesTwins
