@@ -56,6 +56,7 @@ func (s *starter) giveUp(ctx context.Context, what decision) error {
 	}
 	if isEnded.Load() {
 		s.givenUp = s.toGiveUp
+		s.Spec.Start.HasGivenUp = true
 		s.op.Log.Info("gave up a run that had not ended", "run", s.givenUp)
 	} else if err == nil {
 		s.op.Step("nothing is given up, because the target has no earlier unfinished run %s", s.toGiveUp)

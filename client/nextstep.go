@@ -84,6 +84,8 @@ func resumeHint(r *job.Result) plugins.Advice {
 		return newPasswordHint(run)
 	case hasNeverConnected && facts.FrontEnd != remedy.Pipe:
 		return remedy.Hint("if the address is right, %s continues it where it stopped; otherwise correct it and %s", remedy.Resume.Of(run), remedy.Repeat)
+	case hasDirtyRows && r.MasterAttempts > 1: // the user may have corrected the source, and wonders why that does not help
+		return remedy.Hint("%s. It does not read them again, so load them afterwards with %s", withoutRows, remedy.Command("dirty", run, "--replay"))
 	case hasDirtyRows:
 		return withoutRows
 	case r.State == job.StateKilled || r.ExitCode == errcode.ExitTemporary || r.Reason == job.ReasonAttempts:

@@ -7,12 +7,16 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/support/weaker"
 )
 
 // coverLateRows lets an incremental run read the rows that its position has passed, or refuses it if there are any.
 func coverLateRows(ctx context.Context, o Options, plan *job.Plan, reader *abilities.Reader) error {
 	switch {
 	case o.upsertKey == nil || reader.SQL == nil:
+		return nil
+	case reader.SQL.Shared().Job.IgnoresLateRows():
+		weaker.Report(o.Log, weaker.LateRows)
 		return nil
 	case o.Start.MayLookBack() && o.upsertKey.identifiesRows(ctx, reader, plan):
 		return o.Start.LookBack(ctx, o.Spec, plan, reader.SQL.Shared())

@@ -27,11 +27,11 @@ func TestLateRowsOfAnUpsert(t *testing.T) {
 	load := j.copyOf("keyed", "--incremental=dt", "--upsert")
 	load().want(t, 0, " 2 read")
 	j.exec("INSERT INTO t VALUES (3, '2020-01-01 09:30:00'), (4, NULL), (5, '2020-01-01 08:30:00')")
-	load("--reader=lookBack=0").want(t, 0, " 0 read")
+	load("--reader=lookBack=0").want(t, 0, " 0 read", "lookBack is 0")
 	if r := load("--fail-on-empty"); r.code == 0 {
 		t.Error("old rows have counted as new ones")
 	}
-	load().want(t, 0, " 3 read")
+	load().want(t, 0, " 3 read", "rows of the look-back: 3")
 	j.wantLoaded("1 2 3 4")
 	load("--reader=lookBack=2h").want(t, 0, " 4 read")
 	j.wantLoaded("1 2 3 4 5")
@@ -103,4 +103,24 @@ func TestLateRowsWithNull(t *testing.T) {
 	load().want(t, errcode.ExitUsage, "E7013", "whose dt is NULL", "IS NOT NULL")
 	load("--where=dt IS NOT NULL").want(t, 0, " 1 read")
 	j.wantLoaded("1 2 4")
+}
+
+func TestLateRowsBesideAnAcceptedDirtyRow(t *testing.T) {
+	j := newTimedTable(t)
+	j.exec("INSERT INTO t VALUES (4, 'no time')")
+	load := j.copyOf("keyed", "--incremental=id", "--upsert")
+	load("--error-limit=1").want(t, 0, " 1 dirty")
+	j.exec("INSERT INTO t (id) VALUES (6)")
+	load().want(t, 0, " 1 read")
+	j.exec("INSERT INTO t (id) VALUES (5)")
+	load().want(t, 0, "rows of the look-back: 2")
+	j.wantLoaded("1 2 5 6")
+
+	j.exec("INSERT INTO t (id) VALUES (3)")
+	if r := load(); r.code == 0 {
+		t.Error("the run has passed a late row below the dirty one")
+	}
+	load("--error-limit=1").want(t, 0)
+	load().want(t, 0)
+	j.wantLoaded("1 2 3 5 6")
 }

@@ -124,3 +124,30 @@ func TestSecondAppendWithoutALedgerInTheTarget(t *testing.T) {
 	}
 	weft(t, nil, command...).want(t, errcode.ExitFailed, errcode.Unfinished, "has not completed all its tables")
 }
+
+func TestAppendAfterAFailedFirstCopyIntoFolders(t *testing.T) {
+	l := localJobs{t, t.TempDir()}
+	l.exec("CREATE TABLE a (id INT); CREATE TABLE b (id INT); INSERT INTO a VALUES (1); INSERT INTO b VALUES (1), ('x')")
+	load := func(flags ...string) ran {
+		return weft(t, nil, append([]string{"copy", "sqlite:" + l.dir + "/db", l.dir + "/lake/", "--state-dir", l.dir + "/state"}, flags...)...)
+	}
+	if load().code == 0 {
+		t.Fatal("no table has failed")
+	}
+	l.exec("DELETE FROM b WHERE id = 'x'")
+	refused := load("--append")
+	refused.want(t, errcode.ExitFailed, errcode.Unfinished, "has not completed all its tables")
+	_, rest, _ := strings.Cut(refused.stderr, "--give-up ")
+	load("--append", "--give-up", strings.Fields(rest)[0]).want(t, 0, "its rows are there twice")
+}
+
+// A correction in the source does not reach a resumed run, so the hint names the way that loads the row.
+func TestResumedRunStillHasItsDirtyRow(t *testing.T) {
+	l := localJobs{t, t.TempDir()}
+	l.exec("CREATE TABLE a (id INT PRIMARY KEY); CREATE TABLE t (id INT CHECK (id <> 2)); INSERT INTO a VALUES (1), (2)")
+	state := "--state-dir=" + l.dir + "/state"
+	failed := weft(t, nil, "copy", "sqlite:"+l.dir+"/db/a", "sqlite:"+l.dir+"/db/t", "--append", "--run-id=night", state)
+	weft(t, nil, "resume", "night", state).want(t, failed.code, "weft dirty night --replay")
+	weft(t, nil, "resume", "night", "--error-limit=1", state).want(t, 0)
+	weft(t, nil, "dirty", "night", state).want(t, 0, "CHECK constraint")
+}

@@ -7,7 +7,9 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -28,6 +30,7 @@ func (r *Run) Result(final sched.Finish) *job.Result {
 		result.Changes, result.Outputs = r.changes, append(result.Outputs, r.outputs...)
 		result.Counters = r.withEqualRows(result.Counters)
 		result.Weaker = weakerSettings(r.Spec, r.Registry, r.changes)
+		result.Weaker.AddIf(r.Spec.Start.HasGivenUp && r.load != nil && r.load.request.Mode == ledger.Append, weaker.GivenUp)
 		result.RemovedDays = r.syncRun.RemovedDays()
 	} else if result.SchemaChanges != nil { // the steps may not have been done
 		result.SchemaChanges = job.OnlyStale(result.SchemaChanges.StaleColumns)

@@ -1,6 +1,10 @@
 package job
 
-import "github.com/weft-hadoop/weft/plugins"
+import (
+	"strconv"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
 
 // Range is what a back-fill reads: the values of increColumn above From, up to and including Until.
 // Both are written like startLocation. Without From it begins where the first run of the job begins.
@@ -27,6 +31,7 @@ func (p *Plan) Range() *ReadRange {
 	}
 	n := p.Increment
 	r := &ReadRange{Column: p.Stream.Source.Column, From: n.From, Until: n.Until, Kind: n.Kind, Position: p.Stream.ID, KeepsPosition: n.KeepsPosition}
+	r.RowsLookedBack = n.RowsLookedBack
 	if r.From == "" && n.Source.Start != nil {
 		r.From, r.Inclusive = *n.Source.Start, n.Source.Inclusive && *n.Source.Start != ""
 	}
@@ -38,10 +43,14 @@ func (p *Plan) Range() *ReadRange {
 
 // String describes the range and its position for people.
 func (r *ReadRange) String() string {
+	text := r.Rows() + "; position " + r.Position
 	if r.KeepsPosition {
-		return r.Rows() + "; position " + r.Position + " stays"
+		text += " stays"
 	}
-	return r.Rows() + "; position " + r.Position
+	if r.RowsLookedBack > 0 {
+		text += "; rows of the look-back: " + strconv.FormatInt(r.RowsLookedBack, 10)
+	}
+	return text
 }
 
 // Rows says which rows the range has.

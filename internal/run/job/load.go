@@ -18,6 +18,8 @@ type Start struct {
 	FirstTry time.Time `json:"first_try"`
 	// LogicalDate is the time for which a scheduler runs the job; zero if it has named none.
 	LogicalDate time.Time `json:"logical_date,omitzero"`
+	// HasGivenUp says that the start has ended an unfinished run, as --give-up asks.
+	HasGivenUp bool `json:"gave_up,omitempty"`
 }
 
 // maxZoneAhead is how far the logical date of today can be in the future, because it may be a day in any time zone.

@@ -32,26 +32,39 @@ func (c *Config) hasValidLookBack() bool {
 }
 
 // LookBack lets the next Splits also read the rows with NULL, and those a little below the position. They stay above the
-// location floor, which may be empty.
-func (r *Reader) LookBack(ctx context.Context, floor string) error {
+// location floor, which may be empty. It returns the number of these rows.
+func (r *Reader) LookBack(ctx context.Context, floor string) (rows int64, _ error) {
 	floors, err := splitLocation(floor, r.Job.sourceCount())
 	if err != nil {
-		return err
+		return 0, err
 	}
 	scale := Newest{column: r.increments[0].Column}
 	if err := scale.setLookBack(r.Job.recentSettings()); err != nil {
-		return err
+		return 0, err
 	}
+	count := make([]int64, 1)
 	i := 0
 	for s := range r.Job.wholeSplits() {
 		increment := &r.increments[i]
 		if increment.HasNulls, err = r.hasNulls(ctx, s); err != nil {
-			return err
+			return 0, err
 		}
+		position := increment.From
 		increment.lookBack(&scale, floors[i])
+		added := Increment{Column: increment.Column, From: increment.From, Until: position, HasNulls: increment.HasNulls}
+		if added.HasNulls || added.From != added.Until {
+			if err := r.addCounts(ctx, s, []string{added.condition(r.Job.SQL)}, count); err != nil {
+				return 0, err
+			}
+		}
 		i++
 	}
-	return nil
+	return count[0], nil
+}
+
+// condition joins the predicates of the increment.
+func (increment Increment) condition(s SQL) string {
+	return "(" + strings.Join(increment.conditions(s), " AND ") + ")"
 }
 
 func (increment *Increment) lookBack(scale *Newest, floor string) {
@@ -118,13 +131,13 @@ func (r *Reader) CountRanges(ctx context.Context, ranges []LocationRange) ([]int
 		}
 		for i := range conditions {
 			rows := Increment{Column: r.increments[i].Column, From: from[i], Until: until[i], Inclusive: one.Inclusive}
-			conditions[i] = append(conditions[i], "("+strings.Join(rows.conditions(j.SQL), " AND ")+")")
+			conditions[i] = append(conditions[i], rows.condition(j.SQL))
 		}
 	}
 	counts := make([]int64, len(ranges))
 	for s := range j.wholeSplits() {
 		if err := r.addCounts(ctx, s, conditions[0], counts); err != nil {
-			return nil, r.db.WrapError("look for late rows in "+j.Subject(s), err)
+			return nil, err
 		}
 		conditions = conditions[1:]
 	}
@@ -141,7 +154,7 @@ func (r *Reader) addCounts(ctx context.Context, s Split, conditions []string, co
 	predicates := append(j.selectedAbove(Increment{}), "("+strings.Join(conditions, " OR ")+")")
 	row, err := r.db.QueryRow(ctx, s.Endpoint, "SELECT "+strings.Join(list, ", ")+" FROM "+j.FromItem(s)+where(predicates))
 	if err != nil {
-		return err
+		return r.db.WrapError("look for late rows in "+j.Subject(s), err)
 	}
 	for i, text := range sqlconn.Texts(row) {
 		count, err := strconv.ParseInt(text, 10, 64)

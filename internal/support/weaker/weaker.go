@@ -24,6 +24,8 @@ const (
 	TakeOver       Code = "take_over"
 	MassDelete     Code = "mass_delete"
 	AcceptDeleted  Code = "accept_deleted"
+	GivenUp        Code = "given_up"
+	LateRows       Code = "late_rows"
 	Gap            Code = "gap"
 	FastLoad       Code = "fast_load"
 	NoWAL          Code = "no_wal"
@@ -43,6 +45,8 @@ var messages = map[Code]string{
 	TakeOver:       "the sync has taken the target over, so it may have changed or deleted rows of another source",
 	MassDelete:     "the sync has deleted rows without the guard against mass deletes",
 	AcceptDeleted:  "the run was allowed to go on although rows may be missing",
+	GivenUp:        "an unfinished run was given up, so its rows are there twice unless they were removed",
+	LateRows:       "lookBack is 0, so rows that commit late or have a NULL in the increasing column are missed",
 	Gap:            "the run has passed a gap in the changes of its source",
 	FastLoad:       "fastLoad has turned the replicas off, so a failed server may have lost documents",
 	NoWAL:          "walFlag is false, so a region server that dies loses rows",
