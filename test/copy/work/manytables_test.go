@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/weft-hadoop/weft/am/cutover"
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
 
 // tinyTables is enough for the work of the tables to outweigh that of the run.
@@ -17,7 +19,7 @@ func TestTinyTablesOfMariaDB(t *testing.T) { checkTinyTables(t, meterOfMariaDB(t
 
 func TestTinyTablesOfPostgres(t *testing.T) { checkTinyTables(t, meterOfPostgres(t, false)) }
 
-// checkTinyTables bounds the fixed cost of a table. A cut-over begins with the idle sync by log.
+// checkTinyTables bounds the fixed cost of a table.
 func checkTinyTables(t *testing.T, m *meter) {
 	for i := range tinyTables {
 		m.source.Exec(fmt.Sprintf("CREATE TABLE t%d (id int PRIMARY KEY, n int)", i), fmt.Sprintf("INSERT INTO t%d VALUES (1, %[1]d)", i))
@@ -33,5 +35,14 @@ func checkTinyTables(t *testing.T, m *meter) {
 	o.By = []string{"log"}
 	m.run(t, o)
 	m.check(t, "idle tables", o)
+
+	o.With = []string{"schema"}
+	dbrig.Must(m.client.Cutover(t.Context(), m.load(t, o), client.CutoverOptions{Prepare: true}))(t)
+	m.checkCall(t, "cut-over", func() {
+		report := dbrig.Must(m.client.Cutover(t.Context(), m.load(t, o), client.CutoverOptions{}))(t)
+		if report.State != cutover.Done {
+			t.Fatalf("the cut-over has ended with %+v", report)
+		}
+	})
 	m.source.Equals(m.target, fmt.Sprint("SELECT * FROM t", tinyTables-1))
 }

@@ -74,8 +74,8 @@ func (m *meter) total(t *testing.T) work {
 	return work{counter(m.statementsQuery), m.link.RoundTrips(), counter(m.logQuery) >> 10, int64(memory.Mallocs), m.requests()}
 }
 
-// run lets a job succeed with two slots.
-func (m *meter) run(t *testing.T, o client.CopyOptions) *client.Result {
+// load builds a job with two slots.
+func (m *meter) load(t *testing.T, o client.CopyOptions) *client.Job {
 	t.Helper()
 	o.Slots = 2
 	built := dbrig.Must(m.client.BuildCopy(t.Context(), o))(t)
@@ -83,8 +83,13 @@ func (m *meter) run(t *testing.T, o client.CopyOptions) *client.Result {
 	if err := os.WriteFile(file, built.Text, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	job := dbrig.Must(m.client.Load(file, client.LoadOptions{}))(t)
-	run := dbrig.Must(m.client.Start(t.Context(), job, client.StartOptions{Backend: client.Local}))(t)
+	return dbrig.Must(m.client.Load(file, client.LoadOptions{}))(t)
+}
+
+// run lets a job succeed.
+func (m *meter) run(t *testing.T, o client.CopyOptions) *client.Result {
+	t.Helper()
+	run := dbrig.Must(m.client.Start(t.Context(), m.load(t, o), client.StartOptions{Backend: client.Local}))(t)
 	result := dbrig.Must(run.Wait(t.Context(), client.WaitOptions{}))(t)
 	if result.State != client.Succeeded {
 		t.Fatalf("%s: %s", result.State, result.Cause)
@@ -95,8 +100,14 @@ func (m *meter) run(t *testing.T, o client.CopyOptions) *client.Result {
 // check runs a job, and compares its work with the limits of that name.
 func (m *meter) check(t *testing.T, name string, o client.CopyOptions) {
 	t.Helper()
+	m.checkCall(t, name, func() { m.run(t, o) })
+}
+
+// checkCall compares the work of a function with the limits of that name.
+func (m *meter) checkCall(t *testing.T, name string, call func()) {
+	t.Helper()
 	before := m.total(t)
-	m.run(t, o)
+	call()
 	after := m.total(t)
 	got := work{after.statements - before.statements, after.roundTrips - before.roundTrips, after.logKiB - before.logKiB,
 		after.allocations - before.allocations, after.requests - before.requests}

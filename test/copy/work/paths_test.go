@@ -38,6 +38,7 @@ var limits = map[string]map[string]work{
 		"copy of tables":   {statements: 8000, roundTrips: 8800, logKiB: 8_000, allocations: 2_200_000},
 		"unchanged tables": {statements: 1600, roundTrips: 1900, logKiB: 3_000, allocations: 900_000},
 		"idle tables":      {statements: 700, roundTrips: 750, logKiB: 4_000, allocations: 900_000},
+		"cut-over":         {statements: 1_300, roundTrips: 1_400, logKiB: 6_000, allocations: 1_800_000},
 
 		"parquet to S3":    {statements: 500, roundTrips: 600, logKiB: 3_000, allocations: 250_000, requests: 200},
 		"parquet from S3":  {statements: 700, roundTrips: 700, logKiB: 32_000, allocations: 200_000, requests: 100},
@@ -65,6 +66,7 @@ var limits = map[string]map[string]work{
 		"copy of tables":   {statements: 10500, roundTrips: 8600, logKiB: 8_000, allocations: 2_200_000},
 		"unchanged tables": {statements: 1900, roundTrips: 1700, logKiB: 4_000, allocations: 900_000},
 		"idle tables":      {statements: 550, roundTrips: 600, logKiB: 4_000, allocations: 900_000},
+		"cut-over":         {statements: 1_000, roundTrips: 1_050, logKiB: 6_000, allocations: 1_800_000},
 	},
 }
 
