@@ -72,7 +72,7 @@ func TestLateRowsOfAnAppend(t *testing.T) {
 	load().want(t, errcode.ExitUsage, "E7013", "has missed 1 row", "--from 2 --until 4 --accept-deleted")
 	j.wantLoaded("1 2 4 6")
 	j.exec("DELETE FROM dst WHERE id > 2 AND id <= 4")
-	load("--from=2", "--until=4", "--accept-deleted").want(t, 0)
+	load("--from=2", "--until=4", "--accept-deleted").want(t, 0, "although rows may be missing")
 	load().want(t, 0)
 	j.wantLoaded("1 2 3 4 6 7")
 

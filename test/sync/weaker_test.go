@@ -21,6 +21,16 @@ func TestSummaryNamesWeakerGuarantees(t *testing.T) {
 	source.SyncSays(target, 0, `"dirty_rows"`, "--setting", "errorLimit.record=1", "-o", "json")
 }
 
+func TestSummaryNamesSettingsThatAllowALoss(t *testing.T) {
+	source, target, u := dbrig.NewPostgres(t), dbrig.NewPostgres(t), dbrig.NewUser(t, nil)
+	source.Exec("CREATE TABLE t (id int PRIMARY KEY)", "INSERT INTO t VALUES (1)", "CREATE TABLE keyless AS SELECT 1 AS id")
+	target.Exec("CREATE TABLE t (id int PRIMARY KEY)", "INSERT INTO t VALUES (2)")
+	u.Says(0, `"no_consistency"`, "copy", source.URL(), target.URL(), "--table=t", "--upsert", "--setting=consistency=none", "-o", "json")
+	u.Says(0, `"merged_keys"`, "copy", source.URL(), target.URL(), "--table=t", "--upsert", "--setting=mergeDuplicateKeys=true", "-o", "json")
+	u.Says(0, `"at_least_once"`, "copy", source.URL(), target.URL(), "--table=keyless", "--append", "--writer=exactlyOnce=false", "-o", "json")
+	source.SyncSays(target, 0, `"take_over"`, "--table=t", "--take-over", "-o", "json")
+}
+
 func TestSummaryNamesTheAssumedTimeZone(t *testing.T) {
 	const note = `times without a zone become instants, as in column "at", and weft takes them for UTC`
 	source, target, u := dbrig.NewMariaDB(t), dbrig.NewPostgres(t), dbrig.NewUser(t, nil)
