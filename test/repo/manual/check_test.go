@@ -107,7 +107,7 @@ func (c *checker) checkBlock(b block) error {
 	switch {
 	case b.language == "yaml":
 		return c.checkJob(b.text, func(d diagnostic) bool { return d.Severity == "error" })
-	case b.language == "json" && strings.Contains(b.text, `"userBase"`): // the file of --ldap is no job and no site file
+	case b.language == "json" && strings.Contains(b.text, `"userBase"`): // a test of package accounts loads the file of --ldap
 		return json.Unmarshal([]byte(b.text), new(map[string]any))
 	case b.language == "json":
 		return c.checkJSON(b.text)
