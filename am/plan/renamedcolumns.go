@@ -2,6 +2,7 @@ package plan
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -20,23 +21,34 @@ func refuseRenamedColumns(ctx context.Context, o Options, s withSplits) error {
 	if plan.SchemaChanges == nil || s.IsSync || plan.History != nil || o.Spec.Dialect != plugins.DialectNative {
 		return nil
 	}
+	var texts []string
+	var oldNames, newNames, hints []plugins.Advice
 	for _, added := range slices.Sorted(maps.Keys(plan.SchemaChanges.OldNames)) {
 		old := plan.SchemaChanges.OldNames[added]
 		name := s.nameInSource(added)
 		if name == "" || renames(o.Spec, name, added) && !strings.EqualFold(name, old) {
 			continue
 		}
-		if stay, err := oldRowsStay(ctx, o, s); !stay {
-			return err
-		}
-		hint := remedy.Hint("to go on with the old name, add %s. Or rename the column in the target. If it is another column, run once with %s",
-			renaming(o.Spec, name, old), renaming(o.Spec, name, name))
+		texts = append(texts, fmt.Sprintf("column %q seems to be renamed to %q", old, added))
 		if strings.EqualFold(name, old) {
-			hint = remedy.Hint("rename the column in the target too, or do not rename it in the job")
+			hints = append(hints, remedy.Hint("for %s, rename the column in the target too, or do not rename it in the job", old))
+			continue
 		}
-		return fault.Fatal(plugins.ReasonSchema, hint, "column %q seems to be renamed to %q, so the old rows of the target would have NULL under the new name", old, added)
+		oldNames = append(oldNames, remedy.Hint("%s", renaming(o.Spec, name, old)))
+		newNames = append(newNames, remedy.Hint("%s", renaming(o.Spec, name, name)))
 	}
-	return nil
+	if texts == nil {
+		return nil
+	}
+	if stay, err := oldRowsStay(ctx, o, s); !stay {
+		return err
+	}
+	if oldNames != nil {
+		hints = append(hints, remedy.Hint("to go on with the old name, add %s. Or rename the column in the target. If it is another column, run once with %s",
+			remedy.Join(" ", oldNames...), remedy.Join(" ", newNames...)))
+	}
+	return fault.Fatal(plugins.ReasonSchema, remedy.Join("; ", hints...),
+		"%s, so the old rows of the target would have NULL under the new name", strings.Join(texts, ", and "))
 }
 
 // nameInSource takes the name of a column in the target. It returns "" for a column that the job adds.

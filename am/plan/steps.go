@@ -149,7 +149,7 @@ func readColumns(ctx context.Context, o Options, made *Result) ([]plugins.Column
 
 // refuseLeaks refuses a job in which a hidden value would reach the target through another column or object.
 func refuseLeaks(ctx context.Context, o Options, source withSource) error {
-	if err := refuseMisnamedMasks(o.Spec, source.transforms); err != nil {
+	if err := refuseMisnamedMasks(o.Spec, source); err != nil {
 		return err
 	}
 	if err := catalogues.RefuseSharedValues(o.Spec, source.transforms, source.sourceColumns, source.layouts); err != nil {
@@ -308,6 +308,9 @@ func planReading(ctx context.Context, o Options, m withMethod) (withSplits, erro
 // checkRows does the checks that need the splits, and may read them. It also completes the positions of the plan.
 func checkRows(ctx context.Context, o Options, s withSplits) (checked, error) {
 	if err := refuseOwnFiles(ctx, o, s.Plan); err != nil {
+		return checked{}, err
+	}
+	if err := refuseChangedMasks(ctx, o, s); err != nil {
 		return checked{}, err
 	}
 	if err := guardMasks(ctx, o, s.Result, s.transforms, s.sync); err != nil {

@@ -123,7 +123,7 @@ func copyTwice(t *testing.T, s *shop) {
 	s.weft(all...).want(t, 1, "2 failed", "is not empty", "--append")
 	s.weft("copy", "shop/events", "dwh", "--dry-run").want(t, 1, "FAIL", "events is not empty")
 	s.has("SELECT count(*) FROM events", "2")
-	s.weft("copy", "shop/events", "dwh", "--append").want(t, 0)
+	s.weft("copy", "shop/events", "dwh", "--append", "--mask", "phone").want(t, 0)
 	s.has("SELECT count(*) FROM events", "4")
 	s.exec("UPDATE orders SET total = 0 WHERE id = 3", "INSERT INTO orders VALUES (101, 'new', 1)")
 	s.weft("copy", "shop/orders", "dwh", "--upsert").want(t, 0)

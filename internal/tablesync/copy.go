@@ -42,7 +42,7 @@ func (r *Run) keepsCopy(now *loadedRecord) bool {
 
 func (r *Run) recordOfCopy(units iter.Seq[plugins.Manifest]) record {
 	return record{Run: r.nameInRecord(), Planned: r.o.Plan.Created, IsCopy: true, IsFiltered: r.plan.IsFiltered,
-		Source: r.plan.Source, Columns: r.plan.Columns,
+		Source: r.plan.Source, Columns: r.plan.Columns, Masks: r.plan.Masks,
 		Rows: countersOf(units).RowsWritten, Sample: sampleOf(units, r.o.Plan.Columns, r.plan.Sampled)}
 }
 
@@ -57,8 +57,11 @@ func (r *Run) finishCopy(ctx context.Context, units iter.Seq[plugins.Manifest]) 
 			appends := now.Appends
 			now.record = r.recordOfCopy(units)
 			now.Appends = appends
-		case now.IsCopy && countersOf(units).RowsWritten > 0:
-			now.IsAppended = true
+		case now.IsCopy:
+			now.IsAppended = now.IsAppended || countersOf(units).RowsWritten > 0
+			if now.isCopyOf(r.plan.Source) {
+				now.Masks = r.plan.Masks
+			}
 		}
 		return nil
 	})

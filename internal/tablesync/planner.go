@@ -33,6 +33,8 @@ type syncPlan struct {
 	KeyInSource []string `json:"key_in_source,omitempty"`
 	// Columns is what the record gets.
 	Columns knowncolumns.List `json:"columns,omitempty"`
+	// Masks is what the record of a copy gets.
+	Masks transform.Masks `json:"masks,omitzero"`
 	// KeyDigest becomes the Key of the record.
 	KeyDigest string `json:"key_digest,omitempty"`
 	// Found is the stored position, and Next the one that the run will store.
@@ -89,6 +91,8 @@ type Planner struct {
 	o      PlanOptions
 	plan   syncPlan
 	record loadedRecord
+	// lastMasks is nil unless a copy adds to the rows of one whose masks are known.
+	lastMasks transform.Masks
 	// base is set with the position of a plugins.Renewer.
 	base *baseVersion
 	// stranger is the refusal of another source. It holds unless that source has the sampled rows.
@@ -111,8 +115,11 @@ func NewPlanner(ctx context.Context, writer plugins.Writer, o PlanOptions) (_ *P
 	if info.IsOn && info.Renews {
 		p.useSourceKey()
 	}
-	if err := p.describeSource(ctx); err != nil || !info.IsOn {
+	if err := p.describeSource(ctx); err != nil {
 		return p, err
+	}
+	if !info.IsOn {
+		return p, p.planMasks(ctx)
 	}
 	if p.Settings, err = SettingsOf(o.Spec, o.Registry); err != nil {
 		return nil, err
@@ -135,6 +142,9 @@ func NewPlanner(ctx context.Context, writer plugins.Writer, o PlanOptions) (_ *P
 		return nil, err
 	}
 	if err := p.checkMarks(ctx); err != nil {
+		return nil, err
+	}
+	if err := p.checkKeptRows(ctx); err != nil {
 		return nil, err
 	}
 	return p, p.planDay(ctx)

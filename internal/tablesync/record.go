@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/audit"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
+	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/internal/transform/knowncolumns"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -47,6 +48,10 @@ type record struct {
 	AllowsMassDeletes bool `json:"mass_deletes,omitempty"`
 	// MarkColumns are those in which rows may be marked as deleted.
 	MarkColumns []string `json:"marks,omitempty"`
+	// KeepsDeleted says that a sync has ignored deletes, and that none has applied them since.
+	KeepsDeleted bool `json:"keeps_deleted,omitempty"`
+	// Masks are those of the last copy from Source. They are nil if they are unknown, as after weft 0.7.0.
+	Masks transform.Masks `json:"masks,omitzero"`
 	// Columns says which columns the source had, if the job hides some.
 	Columns knowncolumns.List `json:"columns,omitempty"`
 
@@ -76,6 +81,9 @@ func (r record) text() string {
 	excess := len(text) - maxRecordBytes
 	if r.Appends != nil { // Hive divides a longer record among several properties
 		excess -= len(jsonText(r.Appends))
+	}
+	if r.Masks != nil {
+		excess -= len(jsonText(r.Masks))
 	}
 	if r.Position != nil && r.Position.Partitioning != nil { // only a target of a stream gets this list, and has room for it
 		excess -= len(jsonText(r.Position.Partitioning))

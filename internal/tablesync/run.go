@@ -156,6 +156,8 @@ func (r *Run) claim(ctx context.Context, now *loadedRecord) error {
 	}
 	now.IsCopy, now.IsFiltered, now.IsAppended = false, false, false
 	now.Columns, now.Audit = r.plan.Columns, r.plan.Audit
+	now.Masks = nil
+	now.KeepsDeleted = r.settings.Deletes == rowsync.Keep || now.KeepsDeleted && !r.settings.Removes()
 	now.Source = cmp.Or(r.plan.Source, now.Source)
 	if r.writer.RecordReader != nil { // only a cut-over reads it
 		now.Deviation = DeviationOf(r.o.Spec, r.settings, r.plan.IsFiltered, r.o.Plan.Source)
@@ -279,6 +281,7 @@ func (r *Run) complete(ctx context.Context, next *record, units iter.Seq[plugins
 	if r.reads != plugins.ReadsAllRows {
 		return nil
 	}
+	next.KeepsDeleted = r.settings.Deletes == rowsync.Keep // any other sync has deleted or marked the kept rows
 	next.Rows = counters.RowsWritten + r.EqualRows()
 	if sums := r.plan.Checksums; sums != nil { // the units have only rows near changes
 		units = slices.Values([]plugins.Manifest{{Unit: plugins.Unit{Sample: sums.Sample, Counters: plugins.Counters{RowsWritten: 1}}}})

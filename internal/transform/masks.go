@@ -17,6 +17,35 @@ var repeatingMasks = []string{"mask", "mask_first_n", "mask_last_n", "mask_show_
 // UniqueMaskHint says how a masked column stays unique.
 var UniqueMaskHint = remedy.Hint("%s keeps masked values unique", remedy.MaskKey.To("file:KEYFILE"))
 
+// Masks has the columns of the source that a job replaces by an expression, in lower case. The value is true if that masks,
+// hashes or blanks the column. The record of a copy stores it.
+type Masks map[string]bool
+
+// Hides reports whether a column is masked, hashed or blanked.
+func (m Masks) Hides(column string) bool { return m[strings.ToLower(column)] }
+
+// Shows reports whether a column has no expression.
+func (m Masks) Shows(column string) bool {
+	_, isReplaced := m[strings.ToLower(column)]
+	return !isReplaced
+}
+
+// Masks never returns nil. A nil Program has no masks.
+func (p *Program) Masks() Masks {
+	masks := Masks{}
+	if p == nil {
+		return masks
+	}
+	masked := p.steps.Masked()
+	for _, l := range p.lineage {
+		if l.isComputed && l.source >= 0 {
+			name := p.source[l.source].Name
+			masks[strings.ToLower(name)] = slices.ContainsFunc(masked, sameName(name))
+		}
+	}
+	return masks
+}
+
 // HasRepeatingMask reports whether a column of the result has passed a mask that gives many values the same result.
 func (list Steps) HasRepeatingMask(column string) bool {
 	return slices.ContainsFunc(list.ExpressionsOf(column), func(text string) bool {

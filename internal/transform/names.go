@@ -44,6 +44,12 @@ func (list Steps) Changes(column string) bool {
 	})
 }
 
+// Renames reports whether a step gives a column a name. That may be its own.
+func (list Steps) Renames(column string) bool {
+	isIt := func(r Rename) bool { return strings.EqualFold(r.From, column) }
+	return slices.ContainsFunc(list, func(s Step) bool { return slices.ContainsFunc(s.Rename, isIt) })
+}
+
 // replaces reports whether a step that is no SELECT computes or drops a column.
 func (s Step) replaces(is func(string) bool) bool {
 	return s.omits(is) || slices.ContainsFunc(s.Drop, is) || slices.ContainsFunc(s.Columns, func(c Computed) bool { return is(c.Name) })

@@ -23,7 +23,7 @@ func TestDroppedColumnIsReportedAndPruned(t *testing.T) {
 	equal(t, f.cells(t, ""), before)
 	u.Call("sync", "--deletes=keep", "--prune").Want(t, 0, `"a:email" is dropped`)
 	equal(t, f.cells(t, ""), []string{"1 a:id=1", "1 a:own=stays", "1 a:v=a", "2 a:id=2", "2 a:v=b"})
-	equal(t, strings.Contains(u.Changes(0, 0, 1, 1).Stdout, "email"), false)
+	equal(t, strings.Contains(u.Changes(0, 0, 1, 1, "--deletes=apply").Stdout, "email"), false)
 }
 
 func TestLogWithARowKeyOfSeveralColumns(t *testing.T) {

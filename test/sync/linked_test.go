@@ -126,7 +126,7 @@ func TestHintsForAViolatedKeyWork(t *testing.T) {
 	source.Exec("DELETE FROM c WHERE id = 1", "UPDATE p SET code = 9 WHERE id = 1").SyncSays(target, 1, "set its key to NULL", "--deletes", "keep")
 	source.SyncSays(target.Exec("UPDATE c SET code = NULL WHERE id = 1"), 0, "1 updated", "--deletes", "keep")
 	target.Exec("ALTER TABLE c RENAME CONSTRAINT k TO mine") // weft would drop its own key unasked
-	source.Exec("ALTER TABLE c DROP CONSTRAINT k", "DELETE FROM p WHERE id = 2").SyncSays(target, 1, "drop it in the target", "--with", "all")
+	source.Exec("ALTER TABLE c DROP CONSTRAINT k", "DELETE FROM p WHERE id = 2").SyncSays(target, 1, "drop it in the target", "--with", "all", "--deletes", "apply")
 	source.SyncSays(target.Exec("ALTER TABLE c DROP CONSTRAINT mine"), 0, "2 deleted", "--with", "all")
 }
 

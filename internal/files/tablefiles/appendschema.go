@@ -106,7 +106,7 @@ func (w *Writer) mayHaveFormat(name string) bool {
 	return strings.EqualFold(own, other) || other == "" && w.config.typed != nil
 }
 
-func otherSchema(f filesource.File, hint, format string, args ...any) error {
+func otherSchema[H remedy.Text](f filesource.File, hint H, format string, args ...any) error {
 	return filesource.Fatal(plugins.ReasonSchema, "append to the folder of "+f.Path(), hint, fmt.Errorf(format, args...))
 }
 
@@ -156,7 +156,7 @@ func otherColumns(f filesource.File, stored, own []string) error {
 	}
 	for _, name := range own {
 		if indexFold(stored, name) < 0 {
-			return otherSchema(f, "leave that column out; or "+mixHint, "that file has no column %.100q", name)
+			return otherSchema(f, adviceOnNewColumns(stored, own), "that file has no column %.100q", name)
 		}
 	}
 	for _, name := range stored {
@@ -166,6 +166,20 @@ func otherColumns(f filesource.File, stored, own []string) error {
 	}
 	return otherSchema(f, "list the columns in that order in the reader's column; or "+mixHint,
 		"that file has its columns in another order: %.300s", strings.Join(stored, ", "))
+}
+
+// adviceOnNewColumns offers the old name for each new column that stands at the place of a lost one.
+func adviceOnNewColumns(stored, own []string) plugins.Advice {
+	var renames []plugins.Advice
+	for i := range min(len(stored), len(own)) {
+		if indexFold(stored, own[i]) < 0 && indexFold(own, stored[i]) < 0 {
+			renames = append(renames, remedy.Hint("%s", remedy.RenameColumn.To(own[i]+"="+stored[i])))
+		}
+	}
+	if renames == nil {
+		return remedy.Hint("leave that column out; or %s", mixHint)
+	}
+	return remedy.Hint("if the source has renamed it, add %s for this table. Otherwise %s", remedy.Join(" ", renames...), mixHint)
 }
 
 // followTypes is followFolder for a file with the columns stored.

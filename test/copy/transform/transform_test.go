@@ -76,7 +76,7 @@ func TestMistakesPointIntoTheJobFile(t *testing.T) {
 	}
 	job := s.job(s.mysql(`"table": "orders"`), `{"name": "null"}`, `{"columns": {"pasword": "mask(password)"}}`, "")
 	s.weft("check", "--connect", job).Want(t, 2, `"pasword" looks like a mask of "password"`)
-	job = s.job(s.mysql(`"table": "orders"`), `{"name": "null"}`, `{"columns": {"password": "mask(password)", "p2": "lower(password)"}}`, "")
+	job = s.job(s.mysql(`"table": "orders"`), `{"name": "null"}`, `{"columns": {"password": "mask(password)", "p2": "substr(password, 1, 2)"}}`, "")
 	s.weft("check", "--connect", job).Want(t, 0, `column "p2" is computed from the clear values of "password"`)
 }
 

@@ -26,7 +26,7 @@ func (u *User) ProveChangedKey(read func() []string) {
 	hasRows(2)
 	u.Exec("WITH RECURSIVE n(i) AS (SELECT 3 UNION ALL SELECT i+1 FROM n WHERE i < 1000) INSERT INTO t SELECT i, 'a' FROM n")
 	u.Changes(998, 0, 0, 2, "--deletes=keep", "--key=id")
-	u.Sync().Want(u.t, 1, "the key has changed", "--allow-mass-delete")
+	u.Sync("--deletes=apply").Want(u.t, 1, "the key has changed", "--allow-mass-delete")
 	u.Changes(0, 0, 1000, 1000, "--allow-mass-delete")
 	u.Changes(0, 0, 0, 1000, "--deletes=keep", "--key=id,v")
 	hasRows(1000)

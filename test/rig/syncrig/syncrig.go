@@ -89,11 +89,11 @@ func (u *User) wantFailure(ran rig.Ran, text string) {
 }
 
 // KillAt returns a function that resumes the killed sync.
-func (u *User) KillAt(point string, skip int) func() rig.Ran {
+func (u *User) KillAt(point string, skip int, flags ...string) func() rig.Ran {
 	u.t.Helper()
 	points, state := u.program.PointsFor(u.t), u.t.TempDir()
 	points.Kill(u.t, point, skip)
-	if ran := u.Sync("--state-dir", state, "--run-id", "killed"); !points.Hit(point) {
+	if ran := u.Sync(append(flags, "--state-dir", state, "--run-id", "killed")...); !points.Hit(point) {
 		u.t.Fatalf("not killed at %s: %s", point, ran.Stderr)
 	}
 	return func() rig.Ran { return u.rig.Weft(u.t, "resume", "killed", "--state-dir", state) }
@@ -114,7 +114,7 @@ func (u *User) Prove(read func() []string) {
 	u.Changes(1, 1, 0, 1, "--deletes", "keep")
 	has("1=", "2=a", "3=a", "4=a")
 	const inCommit = "sync.*.commit.after"
-	u.KillAt(inCommit, 0)().Want(u.t, 0)
+	u.KillAt(inCommit, 0, "--deletes=apply")().Want(u.t, 0)
 	has("1=", "3=a", "4=a")
 
 	for point, skip := range map[string]int{"sync.create.journal.before": 2, inCommit: 0} {

@@ -1,0 +1,48 @@
+package schema
+
+import (
+	"testing"
+
+	"github.com/weft-hadoop/weft/test/rig/dbrig"
+)
+
+func TestChangedMaskStopsAnIncrement(t *testing.T) {
+	dbrig.EachSystem(t, func(t *testing.T, newDatabase func(*testing.T) *dbrig.Database) {
+		source, target, u := newPhones(t), newDatabase(t), dbrig.NewUser(t, nil)
+		night := func(code int, text string, flags ...string) {
+			t.Helper()
+			u.Says(code, text, append([]string{"copy", source.URL() + "/t", target.URL(), "--incremental=id"}, flags...)...)
+		}
+		night(0, "1 written")
+		night(2, "run once with --rename phone=phone", "--mask=phone")
+		night(0, "may keep clear values", "--mask=phone", "--rename=phone=phone")
+		source.Exec("ALTER TABLE t ADD pin text", "INSERT INTO t VALUES (2, 'b', 2, 'c')")
+		night(2, "the last run has masked phone")
+		night(0, "1 written", "--mask=phone,pin")
+		target.Expect("SELECT phone, pin FROM t ORDER BY id", "a|NULL", "x|x")
+	})
+}
+
+func TestChangedMaskStopsAnUpsertThatLeavesOldValues(t *testing.T) {
+	source, target := newPhones(t), dbrig.NewSQLite(t)
+	command := []string{"copy", source.URL(), target.URL(), "--upsert"}
+	dbrig.Says(t, append(command, "--mask=phone"), 0)
+	dbrig.Says(t, command, 0)
+	dbrig.Says(t, append(command, "--mask=phone"), 2, "may keep clear values", "--rename t.phone=phone")
+	target.Exec("DELETE FROM t")
+	dbrig.Says(t, append(command, "--mask=phone"), 0)
+
+	command = []string{"copy", source.URL(), dbrig.NewSQLite(t).URL(), "--upsert", "--key=phone"}
+	dbrig.Says(t, append(command, "--column=phone=md5(phone)"), 0)
+	dbrig.Says(t, command, 2, "under both keys")
+}
+
+func TestChangedMaskPassesAfterAnotherJobOrRelease(t *testing.T) {
+	source, target := newPhones(t), dbrig.NewSQLite(t)
+	source.CopyTo(target, 0)
+	newPhones(t).Exec("UPDATE t SET id = 2").CopyTo(target, 0, "--append", "--mask=phone")
+	source.Exec("UPDATE t SET id = 3").CopySays(target, 0, "may keep clear values", "--append", "--mask=phone", "--where=id = 3")
+	source.Exec("UPDATE t SET id = 4").CopySays(target, 2, "adds clear values", "--append")
+	target.Exec("UPDATE _weft_synced SET position = json_remove(position, '$.masks')") // as in weft 0.7.0
+	source.CopyTo(target, 0, "--append", "--column=n=NULL")
+}
