@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -17,13 +18,24 @@ import (
 // accountSystem implements sqlschema.Accounts.
 type accountSystem struct{}
 
+// roleZones selects the time zones that are set for the current database, or for a role in it.
+const roleZones = `pg_db_role_setting, unnest(setconfig) entry WHERE entry ILIKE 'timezone=%'
+	AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))`
+
 // Zone prefers the settings of the role to those of the database, as the server does.
 func (accountSystem) Zone(ctx context.Context, query sqlschema.Query, account string, moments []int64) (sqlschema.Zone, error) {
 	zone := sqlschema.Zone{IsPortable: true}
+	ofAccount := roleZones + " AND setrole IN (0, (SELECT oid FROM pg_roles WHERE rolname = " + sqltext.QuoteText(account) + "))"
+	hiding, err := query(ctx, "SELECT session_user::text FROM "+roleZones+" AND setrole = (SELECT oid FROM pg_roles WHERE rolname = session_user)"+
+		" AND NOT EXISTS (SELECT FROM "+ofAccount+")")
+	if err != nil {
+		return zone, err
+	}
+	if len(hiding) > 0 {
+		return zone, fault.Fatal(plugins.ReasonConfig, "", "the time zone of role %s hides that of the server", sqlconn.Text(hiding[0][0]))
+	}
 	rows, err := query(ctx, `SELECT zone, CASE WHEN zone IS NOT NULL THEN extract(timezone FROM to_timestamp(moment))::int END
-		FROM set_config('TimeZone', coalesce((SELECT substr(entry, length('timezone=') + 1) FROM pg_db_role_setting, unnest(setconfig) entry
-				WHERE entry ILIKE 'timezone=%' AND setrole IN (0, (SELECT oid FROM pg_roles WHERE rolname = `+sqltext.QuoteText(account)+`))
-				AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database())) ORDER BY setrole DESC, setdatabase DESC LIMIT 1),
+		FROM set_config('TimeZone', coalesce((SELECT substr(entry, length('timezone=') + 1) FROM `+ofAccount+` ORDER BY setrole DESC, setdatabase DESC LIMIT 1),
 			(SELECT reset_val FROM pg_settings WHERE name = 'TimeZone')), true) zone,
 		unnest(ARRAY`+strings.ReplaceAll(fmt.Sprint(moments), " ", ",")+`) moment ORDER BY moment`)
 	for _, row := range rows {

@@ -118,6 +118,18 @@ func TestDryRunIsNotReadyUntilTheServersMeanTheSame(t *testing.T) {
 	m.cutOver(0, "DONE", "--accept-missing=collations")
 }
 
+func TestZoneOfOwnRoleIsNotTakenForThatOfTheServer(t *testing.T) {
+	m := move{dbrig.NewUser(t, nil), dbrig.NewLoggedMariaDB(t), dbrig.NewPostgres(t)}
+	m.source.Exec("CREATE TABLE t (id int PRIMARY KEY)")
+	alter := "ALTER ROLE CURRENT_USER IN DATABASE " + m.target.Name
+	m.target.Exec(alter + " SET timezone = 'UTC'")
+	m.sync(0, "SUCCEEDED")
+	m.cutOver(4, "hides that of the server", "--dry-run")
+	m.cutOver(0, "READY", "--dry-run", "--accept-missing=time-zones")
+	m.target.Exec(alter + " RESET timezone")
+	m.cutOver(0, "READY", "--dry-run")
+}
+
 func TestUnloggedTablesInACircleAreMoved(t *testing.T) {
 	m := newMove(t, dbrig.NewLoggedPostgres(t), dbrig.NewPostgres(t))
 	m.source.Exec("CREATE UNLOGGED TABLE a (id int PRIMARY KEY, b int); CREATE UNLOGGED TABLE b (id int PRIMARY KEY, a int REFERENCES a)",
