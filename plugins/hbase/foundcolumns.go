@@ -224,7 +224,7 @@ func (r *reader) checkFields(ctx context.Context) error {
 		meant := cell.Family() + ":" + near
 		switch {
 		case near == "":
-		case !spelling.IsTypo(qualifierText(cell.Qualifier()), near):
+		case !spelling.IsSameWord(qualifierText(cell.Qualifier()), near):
 			r.findings = append(r.findings, plugins.Finding{Severity: plugins.Warn, Key: "column", Hint: "did you mean " + meant + "?",
 				Text: fmt.Sprintf("the first %d rows have no cell %s, so that column may be NULL in all rows", s.rows, nameOf(cell))})
 		case !r.findsCell(ctx, cell):

@@ -103,7 +103,7 @@ func TestMisspelledFieldIsRefused(t *testing.T) {
 	for range typoSampleDocuments {
 		documents = append(documents, bson.M{"place": bson.M{"city": "Oslo"}})
 	}
-	_, err := s.collection.InsertMany(t.Context(), append(documents, bson.M{"places": "rare"}))
+	_, err := s.collection.InsertMany(t.Context(), append(documents, bson.M{"Place": "rare"}))
 	must(t, err)
 	read := func(flags ...string) rig.Ran {
 		args := []string{"copy", "mongodb://" + server.Addr + "/typos/t", "-", "--state-dir", t.TempDir()}
@@ -111,5 +111,5 @@ func TestMisspelledFieldIsRefused(t *testing.T) {
 	}
 	read("--reader=column=_id,place.ctiy").Want(t, 2, `but finds "place.city"`)
 	read("--reader=column=place.ctiy,place.city", "--drop=place.city").Want(t, 0, `"place.ctiy" is missing`)
-	read("--reader=column=_id,places").Want(t, 0, "rare")
+	read("--reader=column=_id,Place").Want(t, 0, "rare")
 }

@@ -68,6 +68,11 @@ func TestMaskUnderANewNameIsRefused(t *testing.T) {
 	dbrig.Says(t, []string{"copy", source, "-", "--column=digest=md5(phone)", "--column=phone2='b'"}, 0, "also gets it unchanged")
 }
 
+func TestOptionalKeyOfJSONMayResembleAnother(t *testing.T) {
+	file := rig.File(t, "t.jsonl", `{"id":1,"state":"a"}`+"\n")
+	dbrig.Says(t, []string{"copy", file, "-", "--reader=column=id,stage"}, 0, `no key "stage"`)
+}
+
 func TestMisspelledKeyOfJSONIsRefused(t *testing.T) {
 	file := rig.File(t, "t.jsonl", `{"id":1,"email":"a"}`+"\n")
 	dbrig.Says(t, []string{"copy", file, "-", "--reader=column=id,emial"}, 2, `but finds "email"`)

@@ -43,7 +43,7 @@ func (r *Reader) checkFields(context.Context) error {
 		if r.sampledKeys.isSeen[listed] {
 			continue
 		}
-		if at := slices.IndexFunc(unread, func(key string) bool { return spelling.IsTypo(listed, key) }); at >= 0 {
+		if at := slices.IndexFunc(unread, func(key string) bool { return spelling.IsSameWord(listed, key) }); at >= 0 {
 			return fieldpath.Typo{Listed: listed, Found: unread[at]}.Refusal("the first rows")
 		}
 	}

@@ -56,7 +56,7 @@ func (p Path) correctedIn(value gjson.Result) string {
 	for i, step := range p.steps {
 		child, exists := JSON{}.Child(value, step)
 		for key, member := range value.ForEach {
-			if !exists && key.Type == gjson.String && spelling.IsTypo(step, key.Str) {
+			if !exists && key.Type == gjson.String && spelling.IsSameWord(step, key.Str) {
 				steps[i], child, exists = key.Str, member, true
 			}
 		}

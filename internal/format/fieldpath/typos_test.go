@@ -15,7 +15,8 @@ func TestFindTypos(t *testing.T) {
 		"emial email":         "[]",
 		"mail other user.zip": "[]",
 		"usre.City":           "[{usre.City user.city}]",
-		"items.0.prize":       "[{items.0.prize items.0.price}]",
+		"items.0.prize":       "[]",
+		"items.0.pirce":       "[{items.0.pirce items.0.price}]",
 		"items.1.price":       "[]",
 	} {
 		if got := fmt.Sprint(FindTypos(strings.Fields(listed), sample)); got != want {
