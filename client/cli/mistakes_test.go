@@ -33,6 +33,8 @@ func TestRepeatedHeaderWarns(t *testing.T) {
 	p := newPipeUser(t)
 	for _, rows := range []string{pipedRows, "\ufeff" + pipedRows} {
 		p.weft(rows+rows+rows, "copy", "-", "-").want(t, 0, "--merge").times(t, 1, "repeats the header")
+		p.weft(rows+rows+rows, "copy", "-", p.db+"/a", "--replace").want(t, 3, "repeats the header")
+		p.weft(rows+rows+rows, "copy", "-", "-", "--where", "name <> 'name'").want(t, 0, "6 written")
 	}
 	p.weft(strings.Repeat("name,city\nAnn,Rome\n", 2), "copy", "-", "-", "--reader", "header=true").want(t, 0, "repeats the header")
 	folder := t.TempDir()

@@ -101,6 +101,14 @@ func inferAll(t *testing.T, name string, cases []tableCase) {
 	}
 }
 
+func TestRepeatedHeaderIsDirty(t *testing.T) {
+	const text, want = "id,name\n1,a\n2,b\nid,name\n3,c\n", "id bigint|name string\n1|a\n2|b\n3|c\n! *"
+	inferAll(t, "f.csv", []tableCase{
+		{"in the sample", text, "", want},
+		{"after the sample", text, `,"inferRows":2`, want},
+	})
+}
+
 func TestInferShape(t *testing.T) {
 	const want = "id bigint|name string\n1|a\n2|b"
 	inferAll(t, "f.csv", []tableCase{

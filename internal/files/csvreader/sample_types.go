@@ -202,6 +202,8 @@ func (t *typeSample) readText(ctx context.Context, source filesource.File) error
 				continue
 			case l.hasNoValues(row.Fields):
 				continue
+			case t.noteRepeatedHeader(f, row.Fields) && !t.hasExpressions():
+				// Its words would make all columns text, and it would then pass as data.
 			case l.width == 0 || len(row.Fields) == l.width:
 				if buffer != nil {
 					t.addTo(buffer, l, row.Fields)
@@ -209,7 +211,6 @@ func (t *typeSample) readText(ctx context.Context, source filesource.File) error
 					looks = t.add(l, row.Fields, nil)
 					footer.Add(row.Fields)
 				}
-				t.warnOfRepeatedHeader(f, row.Fields)
 				if infer.JoinsRows(row, f.delimiter) {
 					t.joining = text.Name
 				} else if bytes.IndexByte(row.Raw, '\n') >= 0 {
@@ -236,18 +237,26 @@ func (t *typeSample) readText(ctx context.Context, source filesource.File) error
 	})
 }
 
-// warnOfRepeatedHeader warns once of a row that equals the header. A joined file may begin with a byte order mark.
-func (t *typeSample) warnOfRepeatedHeader(f *file, fields [][]byte) {
+// hasExpressions reports whether the job filters or computes with a column. It may then deal with a repeated header itself.
+func (t *typeSample) hasExpressions() bool {
+	steps := t.setup.Transform
+	return steps != nil && slices.ContainsFunc(t.columns, func(c plugins.Column) bool { return steps.Uses(c.Name) })
+}
+
+// noteRepeatedHeader reports whether a row equals the header, and warns once. A joined file may begin with a byte order mark.
+func (t *typeSample) noteRepeatedHeader(f *file, fields [][]byte) bool {
 	const padding = "\ufeff\" \t"
 	isName := func(name string, field []byte) bool {
 		return strings.Trim(name, padding) == string(bytes.Trim(field, padding))
 	}
-	if t.repeatsHeader || !slices.EqualFunc(f.header, fields, isName) {
-		return
+	isHeader := slices.EqualFunc(f.header, fields, isName)
+	if t.repeatsHeader || !isHeader {
+		return isHeader
 	}
 	t.repeatsHeader = true
 	t.warn("header", remedy.Hint("remove that line; instead of joining files, give their folder as the source, with %s", remedy.Merge),
-		"a row of %s repeats the header, and is read as data", f.name())
+		"a row of %s repeats the header: it is data if all columns arrive as text, and otherwise a dirty row", f.name())
+	return true
 }
 
 // checkFooter refuses a file that ends with a total or a remark, and warns if it may. looks is the last answer of add.
