@@ -51,6 +51,7 @@ type Writer struct {
 	LedgerKeeper     ledger.Keeper
 	CommitFinder     ledger.CommitFinder
 	ReceiptKeeper    ledger.ReceiptKeeper
+	RowDoubler       ledger.RowDoubler
 	RunTracker       plugins.RunTracker
 	UnfinishedFinder plugins.UnfinishedFinder
 	Checkpointer     commitstatus.Checkpointer
@@ -140,6 +141,7 @@ func OfWriter(plugin any) *Writer {
 	}
 	find(plugin, &w.CommitFinder)
 	find(plugin, &w.ReceiptKeeper)
+	find(plugin, &w.RowDoubler)
 	find(plugin, &w.RunTracker)
 	find(plugin, &w.UnfinishedFinder)
 	find(plugin, &w.Checkpointer)

@@ -31,6 +31,7 @@ import (
 //	a copy that has filled the target that this one needs empty   Refuse
 //	the same direct increment, alive                              Refuse
 //	another try of the same append, both without a chosen id      Abort the earlier one, or Refuse it
+//	the same append, stopped with rows that no checkpoint shows   Refuse
 //	a new file of this plan, in its list of loaded files          Replan; ReadAgain if the plan has begun
 //	anything, and the target shows a commit that has stopped      Refuse
 //	a conflicting direct load that is taken for dead              Revoke it
@@ -43,7 +44,7 @@ func Decide(r Request, f Facts) Verdict {
 	d := &decision{Request: r, facts: f, stored: Newest(f.Loads, r.ID)}
 	d.inherit()
 	v := Verdict{Action: Proceed}
-	rules := []func() *Verdict{d.lostCommit, d.committedBefore, d.replacedRows, d.begunElsewhere, d.newerRows, d.earlierTry, d.otherLoads, d.filesLoadedSince, d.stoppedCommit, d.silentLoad}
+	rules := []func() *Verdict{d.lostCommit, d.committedBefore, d.replacedRows, d.begunElsewhere, d.newerRows, d.earlierTry, d.otherLoads, d.failedAppend, d.filesLoadedSince, d.stoppedCommit, d.silentLoad}
 	switch r.Step {
 	case AtCheck:
 		rules = []func() *Verdict{d.objection, d.stoppedCommit}

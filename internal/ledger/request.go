@@ -41,6 +41,8 @@ type Request struct {
 	RefillsEmptied bool
 	// SupersedesTwins says that the run is the retry of each unfinished load with its settings and without a chosen id.
 	SupersedesTwins bool
+	// DoublesRows says that the run appends its whole source through a RowDoubler, and removes nothing first.
+	DoublesRows bool
 	// CanAbortCommits says that the target can take the staged rows from a commit that has begun.
 	CanAbortCommits bool
 	// AllowsOlder and AcceptsDeleted are the flags --allow-older and --accept-deleted.
@@ -80,6 +82,8 @@ const (
 	IsTargetEmpty QuestionKind = "is the target empty"
 	// HasVisibleRows: the target may have rows of an unfinished direct load. It is true in doubt.
 	HasVisibleRows QuestionKind = "has visible rows"
+	// HasAcceptedRows: the entry or the journal of an unfinished load counts written rows.
+	HasAcceptedRows QuestionKind = "has accepted rows"
 	// WouldDouble: loading a committed load again would leave its rows beside the new ones. It is true in doubt.
 	WouldDouble QuestionKind = "would double"
 	// HasRunSucceeded: the try that has committed the load has also completed all its other tables.
@@ -165,6 +169,8 @@ const (
 	InCommit Reason = "in commit"
 	// PartOfFiles: another load of new files has stopped with a part of its rows in the target.
 	PartOfFiles Reason = "part of files"
+	// PartOfRows: another append of the same rows has stopped with some of them in the target.
+	PartOfRows Reason = "part of rows"
 	// PartOfRun: a run of many tables has added the same rows, and has not succeeded as a whole.
 	PartOfRun Reason = "part of run"
 	// FilesLoaded: another load has taken new files of this plan. Verdict.Other is nil.

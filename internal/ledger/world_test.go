@@ -78,7 +78,7 @@ func (w *world) tick() time.Time {
 
 // configure applies words such as "replace reads=monday.csv" to a request.
 func (w *world) configure(r *Request, words []string) {
-	switches := map[string]*bool{"direct": &r.IsDirect, "sqoop": &r.RefillsEmptied, "unnamed": &r.SupersedesTwins,
+	switches := map[string]*bool{"direct": &r.IsDirect, "doubles": &r.DoublesRows, "sqoop": &r.RefillsEmptied, "unnamed": &r.SupersedesTwins,
 		"database": &r.CanAbortCommits, "recorded": &r.WasRecorded, "allow-older": &r.AllowsOlder, "accept-deleted": &r.AcceptsDeleted}
 	for _, word := range words {
 		switch key, value, _ := strings.Cut(word, "="); key {

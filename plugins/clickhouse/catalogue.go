@@ -49,6 +49,11 @@ func (t *table) mergesRows() bool {
 
 func (t *table) replacesRows() bool { return strings.HasSuffix(t.engine, "ReplacingMergeTree") }
 
+// keepsEqualRows is false for an engine such as Distributed, whose tables may merge them.
+func (t *table) keepsEqualRows() bool {
+	return strings.HasSuffix(t.engine, "MergeTree") && !t.mergesRows() || strings.HasSuffix(t.engine, "Log")
+}
+
 // keepsAllRows reports whether a count of the rows proves anything.
 func (t *table) keepsAllRows() bool {
 	return (t.engine == "MergeTree" || t.isVersioned()) && !strings.Contains(t.definition, " TTL ")

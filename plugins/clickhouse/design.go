@@ -24,6 +24,8 @@ type design struct {
 	Direct       string `json:"direct,omitempty"`
 	ReplacesRows bool   `json:"replaces_rows,omitempty"`
 	KeepsAllRows bool   `json:"keeps_all_rows,omitempty"`
+	// DoublesRows says that the inserts are direct, and that the engine keeps equal rows.
+	DoublesRows bool `json:"doubles_rows,omitempty"`
 
 	// Key has the indexes of the columns of ORDER BY; nil unless the table is versioned after the run. WasVersioned says so
 	// of the time before.
@@ -213,6 +215,7 @@ func (w *writer) chooseWay(t *table) error {
 	case w.release() < firstStagingRelease:
 		d.Direct = "the server is older than version 21"
 	}
+	d.DoublesRows = d.Direct != "" && t.keepsEqualRows()
 	switch {
 	case w.config.syncs() && t.feedsViews:
 		return fault.Fatal(plugins.ReasonConfig, "make them refreshable views: CREATE MATERIALIZED VIEW ... REFRESH EVERY 1 HOUR",

@@ -28,6 +28,11 @@ func (w *writer) Ledger(ctx context.Context) (plugins.LedgerStore, string, error
 	return &ledgerStore{writer: w}, w.Table, nil
 }
 
+var _ ledger.RowDoubler = (*writer)(nil)
+
+// DoublesRows implements ledger.RowDoubler.
+func (w *writer) DoublesRows() bool { return w.design.DoublesRows }
+
 // ledgerStore compares and sets with a guarded insert; see guard.go.
 type ledgerStore struct {
 	writer   *writer

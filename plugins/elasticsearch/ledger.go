@@ -23,6 +23,13 @@ func (w *writer) Ledger(ctx context.Context) (plugins.LedgerStore, string, error
 	return ledgerStore{w.client}, w.jobIndex, nil
 }
 
+var _ ledger.RowDoubler = (*writer)(nil)
+
+// DoublesRows implements ledger.RowDoubler. A pipeline may compute ids, and so does a data stream of time series.
+func (w *writer) DoublesRows() bool {
+	return !w.hasIDs() && w.config.Pipeline == "" && !w.config.DataStream
+}
+
 // ledgerStore takes the version of a document for its revision.
 type ledgerStore struct{ client *client }
 

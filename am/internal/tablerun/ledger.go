@@ -147,7 +147,7 @@ func (r *Run) eachPlannedSplit(yield func(plugins.Split) bool) {
 // isNeeded is false for a run that would only leave a ledger which no later run asks.
 func (l *load) isNeeded() bool {
 	r := &l.request
-	if r.IsNamed || r.TakesNewFiles || l.head.Number > 0 || !r.AddsRows() || len(r.Respects) > 0 {
+	if r.IsNamed || r.TakesNewFiles || r.DoublesRows || l.head.Number > 0 || !r.AddsRows() || len(r.Respects) > 0 {
 		return true
 	}
 	if l.run.plan.Memory.IsNeeded && (r.Mode == ledger.Append || r.Part != "") {

@@ -3,11 +3,13 @@ package jobledger
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/ledger"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/commitstatus"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -81,6 +83,8 @@ func (t *Target) answer(ctx context.Context, kind ledger.QuestionKind, about *le
 		return t.IsEmpty(ctx)
 	case ledger.HasVisibleRows:
 		return t.hasVisibleRows(ctx, about)
+	case ledger.HasAcceptedRows:
+		return t.hasAcceptedRows(ctx, about), nil
 	case ledger.HasLoadedFiles:
 		return t.hasLoadedFiles(ctx)
 	case ledger.WouldDouble:
@@ -152,6 +156,16 @@ func (t *Target) hasVisibleRows(ctx context.Context, l *ledger.Load) (hasRows bo
 		return err
 	})
 	return hasRows, err
+}
+
+// hasAcceptedRows is false if it needs the folder of that run, and cannot read it.
+func (t *Target) hasAcceptedRows(ctx context.Context, l *ledger.Load) bool {
+	if l.Counters.RowsWritten > 0 {
+		return true
+	}
+	state, err := checkpoint.ReadState(ctx, t.Root.Run(l.Run))
+	hasRows := func(u plugins.Manifest) bool { return u.Counters.RowsWritten > 0 }
+	return err == nil && slices.ContainsFunc(state.Units(math.MaxInt32), hasRows)
 }
 
 func (t *Target) wouldDouble(ctx context.Context, l *ledger.Load) (doubles bool, _ error) {

@@ -110,6 +110,12 @@ func explain(r ledger.Request, v ledger.Verdict) error {
 				"That needs its files as they were, and after dirty rows also its state folder. To load corrected files, delete its rows and add %s",
 				remedy.NothingChanged, remedy.Resume.Of(other), remedy.RunID.To(other), remedy.GiveUp.To(other)),
 			"run %s has loaded a part of the new files, and has not ended", other)
+	case ledger.PartOfRows:
+		return fault.Fatal(plugins.ReasonUnfinished,
+			remedy.Hint("%s; %s continues it, and repeats only the rows that were under way. "+
+				"If the source has other rows by now, or if you have deleted those of that run, add %s",
+				remedy.NothingChanged, remedy.Resume.Of(other), remedy.GiveUp.To(other)),
+			"run %s has added rows of the same source, and has not ended: they would be there twice", other)
 	case ledger.PartOfRun:
 		return fault.Fatal(plugins.ReasonUnfinished,
 			remedy.Hint("%s; %s loads only the missing tables, and so does its command with %s. "+

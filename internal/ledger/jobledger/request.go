@@ -58,6 +58,11 @@ func (t *Target) NewRequest(ctx context.Context) (ledger.Request, error) {
 	// The position of a single call keeps no other call out.
 	isGuarded := r.IsNamed || r.IsDirect || r.TakesNewFiles || r.IsIncremental && !spec.HasPositionOfCall()
 	r.SupersedesTwins = r.Mode == ledger.Append && source.IsStored && !isGuarded
+	// The script around the job of another tool may delete the rows of a failed call.
+	if doubler := t.writer.RowDoubler; doubler != nil && SharesPositions(spec) {
+		readsAll := source.IsStored && !spec.ReadsPipe() && !r.IsIncremental && !r.TakesNewFiles && r.RepairsAt.IsZero()
+		r.DoublesRows = readsAll && r.IsDirect && r.AddsRows() && info.Removal.Extent == "" && doubler.DoublesRows()
+	}
 	t.addScopes(&r, info)
 	return r, nil
 }

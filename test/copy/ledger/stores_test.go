@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
+	"slices"
 	"strings"
 	"testing"
 
@@ -41,11 +42,34 @@ func checkStagingStore(t *testing.T, database string) {
 	})
 }
 
+// checkFailedAppend runs a command without a run id, as cron does. The source has no key that could become an id.
+func checkFailedAppend(t *testing.T, target string, flags ...string) {
+	s := newShop(t, nil)
+	s.target = target
+	s.addNight(1)
+	state := "--state-dir=" + t.TempDir()
+	cron := slices.Concat([]string{"copy", s.fileOf(1), target, "--append", state}, flags)
+	stopAndRepeat := func() (stopped string) {
+		s.killAt("close.journal.after", 1, cron).Want(t, -1)
+		refused := s.Start(cron...).Wait(t)
+		refused.Want(t, 1, "they would be there twice", "--give-up ")
+		_, rest, _ := strings.Cut(refused.Stderr, "--give-up ")
+		return strings.Fields(rest)[0]
+	}
+	s.Says(0, "30 written", "resume", stopAndRepeat(), state)
+	s.wantRows(rowsOf(true, 1))
+	s.Says(0, "30 written", append(cron, "--give-up="+stopAndRepeat())...)
+	s.wantRows(rowsOf(true, 1, 1, 1))
+}
+
 func TestClickHouse(t *testing.T) {
 	server := dbrig.Must(cluster.StartClickHouse(t.Context(), "UTC"))(t)
 	closeWithTest(t, server)
 	dbrig.Must(server.Query(t.Context(), "default", "CREATE DATABASE shop"))(t)
 	checkStagingStore(t, "clickhouse://"+server.Addr+"/shop")
+	t.Run("failed append", func(t *testing.T) {
+		checkFailedAppend(t, "clickhouse://"+server.Addr+"/shop/direct", "--writer=atLeastOnce=true")
+	})
 }
 
 func TestMongoDB(t *testing.T) {
@@ -70,6 +94,7 @@ func checkKeyedStore(s *shop, createLedger func()) {
 func TestElasticsearch(t *testing.T) {
 	server := dbrig.Must(cluster.StartSearch(t.Context(), cluster.OpenSearch2))(t)
 	closeWithTest(t, server)
+	t.Run("failed append", func(t *testing.T) { checkFailedAppend(t, "elasticsearch://"+server.Addr+"/events") })
 	s := newShop(t, nil)
 	s.target = "elasticsearch://" + server.Addr + "/t"
 	checkKeyedStore(s, func() {

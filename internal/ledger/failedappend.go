@@ -1,0 +1,30 @@
+package ledger
+
+// RowDoubler is a writer that may add rows at once, and stores no checkpoints that would show them to another run.
+type RowDoubler interface {
+	// DoublesRows reports whether a row that the plan sends again is certain to be there twice.
+	DoublesRows() bool
+}
+
+// failedAppend keeps a new run from adding the rows that a stopped one has left in the target of a RowDoubler. Only the
+// last load of the same rows counts, so a failure that later runs have passed stops nothing.
+func (d *decision) failedAppend() *Verdict {
+	if !d.DoublesRows || d.stored != nil || d.HasCommit {
+		return nil
+	}
+	last := d.findLast(func(l *Load) bool {
+		readsTheSame := d.hasSourceOf(l) && !d.isOtherDayThan(l) && l.State != Aborted
+		hasReplaced := l.State == Committed && l.overwritesAny([]string{AllRowsOf(d.Part)})
+		return l.Part == d.Part && (readsTheSame || hasReplaced || l.FoundEmpty)
+	})
+	if last == nil || !last.IsUnfinished() || !last.IsDirect || !last.AddsRows() {
+		return nil
+	}
+	if !d.hasSourceOf(last) || d.isOtherDayThan(last) || !last.FirstTry.Before(d.FirstTry) {
+		return nil
+	}
+	if !d.ask(HasAcceptedRows, last) || d.ask(IsTargetEmpty, nil) || d.ask(IsRunning, last) {
+		return nil
+	}
+	return refuse(PartOfRows, last)
+}
