@@ -324,6 +324,9 @@ func TestDayFromAShellIsNotAppendedAgain(t *testing.T) {
 		people.operator.post("/job/back-fill", people.operator.formOf(file, "first", day, "last", day)).want(303)
 		editor.awaitRuns(file, scheduler.Skipped)
 		editor.post("/job/back-fill", editor.formOf(file, "first", day, "last", day, "replace", "1")).want(303)
+		editor.awaitRuns(file, scheduler.Skipped)
+		failOn(t, os.Remove(filepath.Join(dir, strings.Replace(file, ".json", ".db", 1))))
+		editor.post("/job/back-fill", editor.formOf(file, "first", day, "last", day)).want(303)
 		editor.awaitRuns(file, scheduler.Succeeded)
 	}
 }

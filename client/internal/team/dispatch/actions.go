@@ -130,7 +130,7 @@ func (d *Dispatcher) startPlanned(ctx context.Context, a scheduler.Action, seen 
 			return scheduler.Outcome{State: scheduler.Skipped, Code: errcode.Exists, Cause: filled + " has rows, so only an editor can load this day"}
 		}
 	}
-	if r.Again == "" && seen.State != scheduler.Succeeded {
+	if r.Again != "" || seen.State != scheduler.Succeeded {
 		if outcome, isEnded := d.endIfAppended(ctx, a); isEnded {
 			return outcome
 		}
@@ -146,9 +146,13 @@ func (d *Dispatcher) startPlanned(ctx context.Context, a scheduler.Action, seen 
 	refused := outcomeOfError(err) // Start has sent its own notice
 	if seen.State == scheduler.Succeeded && !refused.MayRetry {
 		refused.State = scheduler.Skipped // the day keeps the rows of its earlier success
+		refused.Cause += ". " + reloadAdvice
 	}
 	return refused
 }
+
+// reloadAdvice is for an appended date. The server cannot see that somebody has removed its rows from among the others.
+const reloadAdvice = "To load the date again, remove its rows, and call weft run with that date as a variable, such as -p yesterday=20260301"
 
 // endIfAppended keeps a run from a date whose rows another run has appended, for example from a shell. A back-fill skips that
 // date. A scheduled run fails, because the other run may have come too early to get all rows.
@@ -161,8 +165,7 @@ func (d *Dispatcher) endIfAppended(ctx context.Context, a scheduler.Action) (_ s
 	if earlier == nil {
 		return scheduler.Outcome{}, false
 	}
-	cause := "run " + earlier.RunID + " has appended rows of this date already. " +
-		"To load the date again, remove its rows, and let an editor back-fill it as a day that has rows"
+	cause := "run " + earlier.RunID + " has appended rows of this date already. " + reloadAdvice
 	if r.Kind == scheduler.BackFill && earlier.HasAllTables {
 		return scheduler.Outcome{State: scheduler.Skipped, Code: errcode.Exists, Cause: cause}, true
 	}
