@@ -42,7 +42,7 @@ func (r *Run) keepsCopy(now *loadedRecord) bool {
 
 func (r *Run) recordOfCopy(units iter.Seq[plugins.Manifest]) record {
 	return record{Run: r.nameInRecord(), Planned: r.o.Plan.Created, IsCopy: true, IsFiltered: r.plan.IsFiltered,
-		Source: r.plan.Source, Columns: r.plan.Columns, Masks: r.plan.Masks,
+		Source: r.plan.Source, Columns: r.plan.Columns, Masks: r.plan.Masks, MasksOf: r.plan.MasksOf,
 		Rows: countersOf(units).RowsWritten, Sample: sampleOf(units, r.o.Plan.Columns, r.plan.Sampled)}
 }
 
@@ -61,6 +61,7 @@ func (r *Run) finishCopy(ctx context.Context, units iter.Seq[plugins.Manifest]) 
 			now.IsAppended = now.IsAppended || countersOf(units).RowsWritten > 0
 			if now.isCopyOf(r.plan.Source) {
 				now.Masks = r.plan.Masks
+				now.MasksOf = r.plan.MasksOf
 			}
 		}
 		return nil

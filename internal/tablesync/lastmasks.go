@@ -4,6 +4,8 @@ import (
 	"context"
 	"maps"
 
+	"github.com/weft-hadoop/weft/internal/ledger"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -15,6 +17,8 @@ func (p *Planner) planMasks(ctx context.Context) error {
 		return nil
 	}
 	p.plan.Masks = p.o.Transforms.Masks()
+	reads, _ := p.o.Spec.LoadSettings()
+	p.plan.MasksOf = ledger.Digest(job.WithoutDates(reads))
 	if p.plan.Table.IsNew || p.o.Plan.NeedsEmptyTarget(p.o.Spec) || plugins.TargetInfoOf(p.writer).Removal.Extent != "" {
 		return nil
 	}
@@ -24,6 +28,7 @@ func (p *Planner) planMasks(ctx context.Context) error {
 	}
 	if last.isCopyOf(p.plan.Source) {
 		p.lastMasks = last.Masks
+		p.readsAsLast = last.MasksOf == p.plan.MasksOf
 	}
 	return nil
 }
@@ -42,5 +47,8 @@ func (p *Planner) ChangedMasks() transform.Masks {
 
 // MayShareSource reports whether another job may add other rows from a source that the record cannot tell from this one.
 func (p *Planner) MayShareSource() bool {
+	if p.readsAsLast && !p.o.Spec.ReadsPipe() {
+		return false
+	}
 	return p.plan.IsFiltered || !p.plan.Source.namesTables(p.o.Spec.Reader.Plugin)
 }

@@ -33,8 +33,9 @@ type syncPlan struct {
 	KeyInSource []string `json:"key_in_source,omitempty"`
 	// Columns is what the record gets.
 	Columns knowncolumns.List `json:"columns,omitempty"`
-	// Masks is what the record of a copy gets.
-	Masks transform.Masks `json:"masks,omitzero"`
+	// Masks and MasksOf are what the record of a copy gets.
+	Masks   transform.Masks `json:"masks,omitzero"`
+	MasksOf string          `json:"masks_of,omitempty"`
 	// KeyDigest becomes the Key of the record.
 	KeyDigest string `json:"key_digest,omitempty"`
 	// Found is the stored position, and Next the one that the run will store.
@@ -93,6 +94,8 @@ type Planner struct {
 	record loadedRecord
 	// lastMasks is nil unless a copy adds to the rows of one whose masks are known.
 	lastMasks transform.Masks
+	// readsAsLast says that the reader of that copy had the same settings, apart from dates.
+	readsAsLast bool
 	// base is set with the position of a plugins.Renewer.
 	base *baseVersion
 	// stranger is the refusal of another source. It holds unless that source has the sampled rows.

@@ -52,6 +52,8 @@ type record struct {
 	KeepsDeleted bool `json:"keeps_deleted,omitempty"`
 	// Masks are those of the last copy from Source. They are nil if they are unknown, as after weft 0.7.0.
 	Masks transform.Masks `json:"masks,omitzero"`
+	// MasksOf is a digest of the settings with which that copy has read its rows, without the dates in them.
+	MasksOf string `json:"masks_of,omitempty"`
 	// Columns says which columns the source had, if the job hides some.
 	Columns knowncolumns.List `json:"columns,omitempty"`
 
@@ -83,7 +85,7 @@ func (r record) text() string {
 		excess -= len(jsonText(r.Appends))
 	}
 	if r.Masks != nil {
-		excess -= len(jsonText(r.Masks))
+		excess -= len(jsonText(r.Masks)) + len(r.MasksOf)
 	}
 	if r.Position != nil && r.Position.Partitioning != nil { // only a target of a stream gets this list, and has room for it
 		excess -= len(jsonText(r.Position.Partitioning))

@@ -157,6 +157,7 @@ func (r *Run) claim(ctx context.Context, now *loadedRecord) error {
 	now.IsCopy, now.IsFiltered, now.IsAppended = false, false, false
 	now.Columns, now.Audit = r.plan.Columns, r.plan.Audit
 	now.Masks = nil
+	now.MasksOf = ""
 	now.KeepsDeleted = r.settings.Deletes == rowsync.Keep || now.KeepsDeleted && !r.settings.Removes()
 	now.Source = cmp.Or(r.plan.Source, now.Source)
 	if r.writer.RecordReader != nil { // only a cut-over reads it

@@ -24,7 +24,7 @@ type Masks map[string]bool
 // Hides reports whether a column is masked, hashed or blanked.
 func (m Masks) Hides(column string) bool { return m[strings.ToLower(column)] }
 
-// Shows reports whether a column has no expression.
+// Shows reports whether a column has no expression, or one that changes only its case or its outer spaces.
 func (m Masks) Shows(column string) bool {
 	_, isReplaced := m[strings.ToLower(column)]
 	return !isReplaced
@@ -37,8 +37,8 @@ func (p *Program) Masks() Masks {
 		return masks
 	}
 	masked := p.steps.Masked()
-	for _, l := range p.lineage {
-		if l.isComputed && l.source >= 0 {
+	for i, l := range p.lineage {
+		if l.isComputed && l.source >= 0 && p.wholeValueOf(i) != l.source {
 			name := p.source[l.source].Name
 			masks[strings.ToLower(name)] = slices.ContainsFunc(masked, sameName(name))
 		}

@@ -80,16 +80,26 @@ func (p *Program) callsHidingFunction(column int) bool {
 // FindClearCopy returns a column of the result that has the whole clear values of a masked column. Both names are "" if
 // there is none. A step that renames the masked column shows that the user wants both.
 func (p *Program) FindClearCopy() (copied, masked string) {
-	changesValue := func(text string) bool { return !wholeValue().MatchString(text) }
-	for i, origins := range p.origins {
-		if len(origins) != 1 || !origins[0].IsComputed || slices.ContainsFunc(p.steps.ExpressionsOf(p.Columns[i].Name), changesValue) {
+	for i := range p.origins {
+		source := p.wholeValueOf(i)
+		if source < 0 {
 			continue
 		}
-		source := origins[0].Source
 		mask := slices.IndexFunc(p.lineage, func(l lineage) bool { return l.source == source })
 		if mask >= 0 && p.callsHidingFunction(mask) && !p.steps.Renames(p.source[source].Name) {
 			return p.Columns[i].Name, p.source[source].Name
 		}
 	}
 	return "", ""
+}
+
+// wholeValueOf returns the column of the source whose clear values an expression puts into a column of the result; -1 if
+// there is none.
+func (p *Program) wholeValueOf(column int) (source int) {
+	changesValue := func(text string) bool { return !wholeValue().MatchString(text) }
+	origins := p.origins[column]
+	if len(origins) != 1 || !origins[0].IsComputed || slices.ContainsFunc(p.steps.ExpressionsOf(p.Columns[column].Name), changesValue) {
+		return -1
+	}
+	return origins[0].Source
 }

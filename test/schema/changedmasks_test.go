@@ -46,3 +46,13 @@ func TestChangedMaskPassesAfterAnotherJobOrRelease(t *testing.T) {
 	target.Exec("UPDATE _weft_synced SET position = json_remove(position, '$.masks')") // as in weft 0.7.0
 	source.CopyTo(target, 0, "--append", "--column=n=NULL")
 }
+
+func TestChangedMaskStopsTheAppendOfTheNextDay(t *testing.T) {
+	source, target := newPhones(t), dbrig.NewSQLite(t)
+	source.CopyTo(target, 0, "--append", "--mask=phone", "--where=id < 20260301")
+	source.Exec("UPDATE t SET id = 2")
+	source.CopySays(target, 2, "adds clear values", "--append", "--where=id < 20260302")
+	source.CopySays(target, 2, "adds clear values", "--append", "--where=id < 20260302", "--column=phone=trim(phone)")
+	source.CopyTo(target, 0, "--append", "--mask=phone", "--where=id < 20260302")
+	target.Expect("SELECT phone FROM t", "x", "x")
+}
