@@ -195,7 +195,6 @@ func advancePosition(ctx context.Context, o Options, c *checkpoint.Commit) error
 		done := *n
 		done.Rows, done.Partitions = c.Counters.RowsWritten, replacedPartitions(o)
 		done.RowsRead = c.Counters.RowsRead
-		done.RowsDirty = c.Counters.RowsDirty
 		if done.Partitions != nil {
 			done.Removal.Extent = plugins.RemovesPartitions
 		}

@@ -31,20 +31,11 @@ type lateRows struct {
 	// mayLookBack says that the target can take them twice. The run stays above the location floor, where the rows of its target begin.
 	mayLookBack bool
 	floor       string
-	// dirty is nil unless a run above the floor had dirty rows that would fail this one.
-	dirty *dirtyRange
 	// counted are the earlier runs whose ranges must not have grown.
 	counted []load
 	ranges  []sqlread.LocationRange
 	// accept is the command that ends the counting of these runs.
 	accept remedy.Remedy
-}
-
-// dirtyRange is the range of a run whose dirty rows the user has accepted. A look-back stays above it, unless it has grown.
-type dirtyRange struct {
-	sqlread.LocationRange
-	// rows is how many it had for that run.
-	rows int64
 }
 
 // planLateRows sets s.late for a run that reads only the new rows. Jobs of other tools keep the result of their tool.
@@ -97,9 +88,6 @@ func (s *search) findFloor(ctx context.Context, recent []load) error {
 		if err != nil {
 			return err
 		}
-		if s.late.dirty == nil && mayExceed(s.Spec.Setting.ErrorLimit, l.RowsDirty) {
-			s.late.dirty = &dirtyRange{LocationRange: rangeOf(l, loaded), rows: l.RowsRead - l.RowsLookedBack}
-		}
 		for i, from := range loaded.from {
 			if l.until[i] != "" && compareValues(from, floor[i]) < 0 {
 				floor[i] = from
@@ -108,16 +96,6 @@ func (s *search) findFloor(ctx context.Context, recent []load) error {
 	}
 	s.late.floor = floor.location()
 	return nil
-}
-
-// mayExceed reports whether some dirty rows would fail a run that reads few other rows.
-func mayExceed(limit job.ErrorLimit, dirty int64) bool {
-	exceedsCount := limit.Record >= 0 && dirty > limit.Record
-	return exceedsCount || limit.Percentage >= 0 && dirty > 0
-}
-
-func rangeOf(l load, loaded span) sqlread.LocationRange {
-	return sqlread.LocationRange{From: loaded.from.location(), Until: loaded.until.location(), Inclusive: loaded.inclusive && l.From == ""}
 }
 
 // chooseCounted takes the last runs that have selected all rows of this one. It leaves out a range that was read again.
@@ -144,7 +122,8 @@ func (s *search) chooseCounted(ctx context.Context, recent []load) error {
 			budget -= l.RowsRead
 		}
 		s.late.counted = append(s.late.counted, l)
-		s.late.ranges = append(s.late.ranges, rangeOf(l, loaded))
+		s.late.ranges = append(s.late.ranges, sqlread.LocationRange{From: loaded.from.location(), Until: loaded.until.location(),
+			Inclusive: loaded.inclusive && l.From == ""})
 		if len(s.late.counted) == maxCountedRuns {
 			break
 		}
@@ -162,24 +141,9 @@ func (start *StartPoint) LookBack(ctx context.Context, spec *job.Spec, p *job.Pl
 	if spec.FailsOnEmpty && spec.Table == nil && p.Until == p.StartLocation { // old rows must not hide that none is new
 		return nil
 	}
-	floor, err := start.late.chooseFloor(ctx, database)
-	if err != nil {
-		return err
-	}
-	p.Increment.RowsLookedBack, err = database.LookBack(ctx, floor)
+	rows, err := database.LookBack(ctx, start.late.floor)
+	p.Increment.RowsLookedBack = rows
 	return err
-}
-
-// chooseFloor keeps the look-back from dirty rows that were accepted before, unless their range has got late rows.
-func (late *lateRows) chooseFloor(ctx context.Context, database *sqlread.Reader) (string, error) {
-	if late.dirty == nil {
-		return late.floor, nil
-	}
-	counts, err := database.CountRanges(ctx, []sqlread.LocationRange{late.dirty.LocationRange})
-	if err != nil || counts[0] > late.dirty.rows {
-		return late.floor, err
-	}
-	return late.dirty.Until, nil
 }
 
 // RefuseMissedRows returns an error if the source has rows that no run would read. The reader has found the end of the

@@ -105,22 +105,17 @@ func TestLateRowsWithNull(t *testing.T) {
 	j.wantLoaded("1 2 4")
 }
 
+// A look-back that spared an accepted dirty row would miss the late rows around it.
 func TestLateRowsBesideAnAcceptedDirtyRow(t *testing.T) {
 	j := newTimedTable(t)
 	j.exec("INSERT INTO t VALUES (4, 'no time')")
 	load := j.copyOf("keyed", "--incremental=id", "--upsert")
 	load("--error-limit=1").want(t, 0, " 1 dirty")
-	j.exec("INSERT INTO t (id) VALUES (6)")
-	load().want(t, 0, " 1 read")
-	j.exec("INSERT INTO t (id) VALUES (5)")
-	load().want(t, 0, "rows of the look-back: 2")
-	j.wantLoaded("1 2 5 6")
-
-	j.exec("INSERT INTO t (id) VALUES (3)")
-	if r := load(); r.code == 0 {
-		t.Error("the run has passed a late row below the dirty one")
-	}
-	load("--error-limit=1").want(t, 0)
-	load().want(t, 0)
-	j.wantLoaded("1 2 3 5 6")
+	j.exec("DELETE FROM t WHERE id = 1; INSERT INTO t (id) VALUES (3)")
+	load().want(t, errcode.ExitErrorLimit, "The look-back reads recent rows in each run")
+	load("--error-limit=1").want(t, 0, " 1 dirty")
+	j.wantLoaded("1 2 3")
+	j.exec("UPDATE t SET dt = NULL WHERE id = 4")
+	load().want(t, 0, " 0 dirty")
+	j.wantLoaded("1 2 3 4")
 }

@@ -144,10 +144,12 @@ func TestAppendAfterAFailedFirstCopyIntoFolders(t *testing.T) {
 // A correction in the source does not reach a resumed run, so the hint names the way that loads the row.
 func TestResumedRunStillHasItsDirtyRow(t *testing.T) {
 	l := localJobs{t, t.TempDir()}
-	l.exec("CREATE TABLE a (id INT PRIMARY KEY); CREATE TABLE t (id INT CHECK (id <> 2)); INSERT INTO a VALUES (1), (2)")
+	l.exec("CREATE TABLE a (id INTEGER PRIMARY KEY); CREATE TABLE b (id INTEGER PRIMARY KEY, n INT); INSERT INTO a VALUES (1); INSERT INTO b VALUES (1, 1), (2, 'x')")
 	state := "--state-dir=" + l.dir + "/state"
-	failed := weft(t, nil, "copy", "sqlite:"+l.dir+"/db/a", "sqlite:"+l.dir+"/db/t", "--append", "--run-id=night", state)
-	weft(t, nil, "resume", "night", state).want(t, failed.code, "weft dirty night --replay")
-	weft(t, nil, "resume", "night", "--error-limit=1", state).want(t, 0)
-	weft(t, nil, "dirty", "night", state).want(t, 0, "CHECK constraint")
+	source, lake := "sqlite:"+l.dir+"/db", l.dir+"/lake/"
+	weft(t, nil, "copy", source, lake, "--run-id=night", state).want(t, errcode.ExitErrorLimit)
+	l.exec("UPDATE b SET n = 2 WHERE id = 2")
+	weft(t, nil, "resume", "night", state).want(t, errcode.ExitErrorLimit, "weft resume night --from-scratch")
+	weft(t, nil, "resume", "night", "--from-scratch", state).want(t, 0, " 0 dirty")
+	weft(t, nil, "diff", source, lake).want(t, 0)
 }

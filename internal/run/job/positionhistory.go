@@ -40,8 +40,6 @@ type Increment struct {
 	Partitions []string `json:"partitions,omitempty"`
 	// RowsRead also counts the dirty and the filtered rows. It is 0 in the entries of weft 0.7.0.
 	RowsRead int64 `json:"rows_read,omitempty"`
-	// RowsDirty counts the rows that the error limit has tolerated. It is 0 in the entries of weft 0.7.0.
-	RowsDirty int64 `json:"rows_dirty,omitempty"`
 	// RowsLookedBack is the part of RowsRead that lies below From, or has a NULL. The plan has counted it.
 	RowsLookedBack int64 `json:"rows_looked_back,omitempty"`
 }
