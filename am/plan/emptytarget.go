@@ -39,11 +39,15 @@ func RequireEmpty(ctx context.Context, spec *job.Spec, plan *job.Plan, writer pl
 	if err := refuseUnfinished(ctx, abilities.OfWriter(writer), target); err != nil {
 		return err
 	}
-	hint := remedy.Hint("%s; %s in place of weft copy keeps a copy current. Or %s with %s, %s or %s",
-		remedy.NothingChanged, remedy.Command("sync"), remedy.Repeat, remedy.Append, remedy.Replace, remedy.Upsert)
+	modes := remedy.Hint("%s, %s or %s", remedy.Append, remedy.Replace, remedy.Upsert)
+	if plugins.DeliveryOf(writer).MovesFiles {
+		modes = remedy.Hint("%s or %s", remedy.Append, remedy.Replace)
+	}
+	hint := remedy.Hint("%s; %s in place of weft copy keeps a copy current. Or %s with %s",
+		remedy.NothingChanged, remedy.Command("sync"), remedy.Repeat, modes)
 	if spec.FrontEnd().HasFile() {
-		hint = remedy.Hint("%s; a sync keeps a copy current. Or remove the setting %s, and choose %s, %s or %s",
-			remedy.NothingChanged, remedy.Setting("requireEmptyTarget", ""), remedy.Append, remedy.Replace, remedy.Upsert)
+		hint = remedy.Hint("%s; a sync keeps a copy current. Or remove the setting %s, and choose %s",
+			remedy.NothingChanged, remedy.Setting("requireEmptyTarget", ""), modes)
 	}
 	if spec.Table != nil {
 		hint = remedy.Hint("%s. If an earlier copy has failed, resume that run instead: it loads only the missing tables", hint)

@@ -113,13 +113,13 @@ func explain(r ledger.Request, v ledger.Verdict) error {
 	case ledger.PartOfRows:
 		return fault.Fatal(plugins.ReasonUnfinished,
 			remedy.Hint("%s; %s continues it, and repeats only the rows that were under way. "+
-				"If the source has other rows by now, or if you have deleted those of that run, add %s",
+				"If those rows have all left the source or the target since, add %s",
 				remedy.NothingChanged, remedy.Resume.Of(other), remedy.GiveUp.To(other)),
 			"run %s has added rows of the same source, and has not ended: they would be there twice", other)
 	case ledger.PartOfRun:
 		return fault.Fatal(plugins.ReasonUnfinished,
 			remedy.Hint("%s; %s loads only the missing tables, and so does its command with %s. "+
-				"If the source has other rows by now, or if you have deleted those of that run, add %s",
+				"If those rows have all left the source or the target since, add %s",
 				remedy.NothingChanged, remedy.Resume.Of(other), remedy.RunID.To(other), remedy.GiveUp.To(other)),
 			"run %s has added these rows %s, but has not completed all its tables: the rows would be there twice", other, at(v.Other.Changed))
 	case ledger.FilesLoaded:

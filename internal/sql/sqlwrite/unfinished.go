@@ -183,7 +183,7 @@ func (w *Writer) unfinishedFinding(o sqldb.OtherRun, overlap plugins.Overlap, co
 	return plugins.Finding{Severity: severity, Reason: plugins.ReasonUnfinished, Key: "table",
 		Text: fmt.Sprintf("run %s %s into %s and has not ended: %s", o.Run, reads, w.Target, effect)}.
 		WithAdvice(remedy.Hint("%s continues it, and so does its command with %s. "+
-			"To start again instead, delete its rows from the table, or add %s and keep them. "+
+			"To start again instead, delete its rows from the table, or add %s and keep them beside the new ones. "+
 			"If weft refuses although you have deleted them, add %s, too",
 			remedy.Resume.Of(o.Run), remedy.RunID.To(o.Run), remedy.GiveUp.To(o.Run), remedy.GiveUp.To(o.Run)))
 }
