@@ -164,9 +164,7 @@ func TestKilledIncrementOfManyTopics(t *testing.T) {
 	weft.Kill(t)
 	u.Release(t)
 	source.add(0, "later")
-	u.says(1, "weft resume many", command...)
-	u.does("resume", "many")
-	u.does(command...)
+	u.says(0, "the unfinished run many is complete now", command...)
 	target.want(append(values, "later")...)
 }
 
