@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"regexp"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -367,24 +368,25 @@ func TestFollowerKeepsItsRoundAndItsConnections(t *testing.T) {
 			source, target := createBank(newSource(t)), dbrig.NewPostgres(t)
 			f := follow(source, target, "--on-gap=fail")
 			f.awaitStream()
-			const sessions = "SELECT pid FROM pg_stat_activity WHERE application_name = 'weft' AND datname = current_database() " +
-				"AND pid IN (SELECT pid FROM pg_locks WHERE locktype = 'advisory')"
+			// Two sessions hold a lock. One applies the changes, and the other shows a cut-over that a round is active.
+			const lockHolders = "SELECT pid FROM pg_stat_activity WHERE application_name = 'weft' AND datname = current_database() " +
+				"AND pid IN (SELECT pid FROM pg_locks WHERE locktype = 'advisory') ORDER BY pid"
 			step := moveMoney(source, rand.New(rand.NewPCG(1, 1)))
-			moves := func() (round int, session []string) {
+			moves := func() (round int, sessions []string) {
 				if err := step(); err != nil {
 					t.Fatal(err)
 				}
 				f.awaitStream()
 				source.Equals(target, "SELECT * FROM transit")
-				dbrig.Eventually(t, "the session of the stream", func() bool {
-					session = target.Rows(sessions)
-					return len(session) == 1
+				dbrig.Eventually(t, "the sessions of the stream and of the round", func() bool {
+					sessions = target.Rows(lockHolders)
+					return len(sessions) == 2
 				})
-				return f.status().Rounds.Number, session
+				return f.status().Rounds.Number, sessions
 			}
-			round, session := moves()
-			if laterRound, laterSession := moves(); laterRound != round || laterSession[0] != session[0] {
-				t.Errorf("round %d with session %s has become round %d with %s", round, session, laterRound, laterSession)
+			round, sessions := moves()
+			if laterRound, laterSessions := moves(); laterRound != round || !slices.Equal(laterSessions, sessions) {
+				t.Errorf("round %d with the sessions %s has become round %d with %s", round, sessions, laterRound, laterSessions)
 			}
 			f.Says(0, "follows the log", "status", f.Loop)
 
