@@ -52,6 +52,8 @@ type SourceInfo struct {
 	// UniqueKey returns columns that no two rows share, of a source that is no Definer. The reader may not deliver them. With
 	// it the reader also allows the engine to read its rows twice, to search for another key that repeats.
 	UniqueKey func() []string
+	// FindUniqueKey takes the place of UniqueKey in a source that must ask its server for these columns.
+	FindUniqueKey func(context.Context) ([]string, error)
 	// Bounds names the columns whose values may be in a split's Label, Data and positions, and in Explain. The engine
 	// conceals these if a transform hides one of the columns. Without Bounds it does so if a transform hides any.
 	Bounds func(Split) []string

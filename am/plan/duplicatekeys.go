@@ -170,14 +170,17 @@ func definitionOf(ctx context.Context, reader *abilities.Reader, plan *job.Plan)
 			return source, false
 		}
 	}
-	if uniqueKey := plugins.SourceInfoOf(reader).UniqueKey; uniqueKey != nil {
-		unknown.Key = uniqueKey()
-		return unknown, isSQL
+	switch info := plugins.SourceInfoOf(reader); {
+	case info.FindUniqueKey != nil:
+		if key, err := info.FindUniqueKey(ctx); err == nil { // without a key, the run searches the rows
+			unknown.Key = key
+		}
+	case info.UniqueKey != nil:
+		unknown.Key = info.UniqueKey()
+	case !isSQL:
+		return nil, false
 	}
-	if isSQL {
-		return unknown, true
-	}
-	return nil, false
+	return unknown, isSQL
 }
 
 // upsertKey has the answers of a plugins.Upserter.

@@ -178,18 +178,19 @@ func (r *Reader) SourceInfo() plugins.SourceInfo {
 	}
 	if source.Key != nil {
 		info.Key = func(split plugins.Split) (names []string) {
-			if split, err := r.reveal(split); err == nil && r.compile() == nil {
-				names, _ = r.program.resultNames(source.Key(split)) // a key with a hidden column is none
+			if split, err := r.reveal(split); err == nil {
+				names = r.keyInResult(source.Key(split))
 			}
 			return names
 		}
 	}
 	if source.UniqueKey != nil {
-		info.UniqueKey = func() (names []string) {
-			if r.compile() == nil {
-				names, _ = r.program.resultNames(source.UniqueKey())
-			}
-			return names
+		info.UniqueKey = func() []string { return r.keyInResult(source.UniqueKey()) }
+	}
+	if source.FindUniqueKey != nil {
+		info.FindUniqueKey = func(ctx context.Context) ([]string, error) {
+			key, err := source.FindUniqueKey(ctx)
+			return r.keyInResult(key), err
 		}
 	}
 	if source.Locations != nil {
@@ -239,4 +240,12 @@ func (r *Reader) RemoveExport(ctx context.Context, place string) error {
 		return exporter.RemoveExport(ctx, place)
 	}
 	return nil
+}
+
+// keyInResult returns the names that a key of the source has after the transforms. It returns nil if they hide a column of it.
+func (r *Reader) keyInResult(key []string) (names []string) {
+	if r.compile() == nil {
+		names, _ = r.program.resultNames(key)
+	}
+	return names
 }

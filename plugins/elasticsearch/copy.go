@@ -1,9 +1,13 @@
 package elasticsearch
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"slices"
 	"strings"
+
+	"github.com/tidwall/gjson"
 
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/support/fault"
@@ -105,7 +109,8 @@ func isCopiedText(c plugins.Column) bool {
 	return c.Kind == plugins.KindJSON && holdsText(c.SourceType)
 }
 
-// checkIDs warns if documents of the sources can become one document of the target.
+// checkIDs warns if documents of the sources can become one document of the target. It also sets changesShards, so that
+// the run of a native job searches for such documents.
 func (w *writer) checkIDs(ctx context.Context, found *fault.Findings, l *layout, columns []plugins.Column, target *index) error {
 	r := w.sourceReader()
 	if r == nil || len(l.id) != 1 || l.id[0].column < 0 || columns[l.id[0].column].Name != metaID {
@@ -118,18 +123,45 @@ func (w *writer) checkIDs(ctx context.Context, found *fault.Findings, l *layout,
 	}
 	names := strings.Join(r.config.Index, ",")
 	if len(sources) > 1 && w.config.creates() {
-		found.Report(plugins.Warn, "index", `%s has %d indices, and documents with the same _id become one; "idColumn": ["_index", "_id"] keeps them apart`, names, len(sources))
+		found.Report(plugins.Warn, "index", `%s has %d indices, and documents with the same _id would become one; "idColumn": ["_index", "_id"] keeps them apart`, names, len(sources))
 	}
-	routed, err := r.client.count(ctx, r.query(object{"exists": object{"field": metaRouting}}), r.config.Index...)
-	const shards = "number_of_shards"
-	switch own := target.settings.Get(shards); {
+	routed, err := r.countRouted(ctx)
+	if err != nil {
+		return err
+	}
+	shards, err := w.expectedShards(ctx, target)
+	hasOtherShards := shards != sources[0].shards()
+	w.changesShards = len(sources) > 1 || hasOtherShards
+	switch {
 	case routed == 0:
 	case len(l.routing) == 0:
-		found.Report(plugins.Warn, "column", "%d documents of %s lose their routing, and those with the same _id become one; add the column _routing", routed, names)
-	case target.uuid() != "" && own.Int() != sources[0].settings.Get(shards).Int():
+		found.Report(plugins.Warn, "column", "%d documents of %s lose their routing, and those with the same _id would become one; add the column _routing", routed, names)
+	case hasOtherShards:
 		found.Report(plugins.Warn, "index", "%s and %s differ in their number of shards, so documents with the same _id and different routing can become one", names, target.name)
 	}
 	return err
+}
+
+// expectedShards returns the number of shards that the target has, or will get. It is 0 if the server chooses it.
+func (w *writer) expectedShards(ctx context.Context, target *index) (int, error) {
+	if target.uuid() != "" && !w.switchesAlias {
+		return target.shards(), nil
+	}
+	if err := w.loadOriginal(ctx); err != nil {
+		return 0, err
+	}
+	kept := object{}
+	if w.config.Cleanup && slices.Contains(w.config.KeptSettings, shardsSetting) {
+		old, err := w.findIndex(ctx, w.config.Index)
+		if err != nil {
+			return 0, err
+		}
+		if old != nil {
+			kept[shardsSetting] = old.shards()
+		}
+	}
+	settings, err := json.Marshal(w.newSettings(target, kept))
+	return cmp.Or(int(gjson.GetBytes(settings, shardsSetting).Int()), target.shards()), err
 }
 
 // sourceReader returns a reader of the source of a copy; nil if the job is no copy.

@@ -67,6 +67,11 @@ func membersOf(value gjson.Result) object {
 
 func (x *index) uuid() string { return x.settings.Get("uuid").Str }
 
+const shardsSetting = "number_of_shards"
+
+// shards returns 0 if the server does not tell the number.
+func (x *index) shards() int { return int(x.settings.Get(shardsSetting).Int()) }
+
 // changesSource says that _source may differ from the document that was sent.
 func (x *index) changesSource() bool {
 	return x.mapping.Get(metaSource).Exists() || x.settings.Get("mapping.source").Exists() || !slices.Contains([]string{"", "standard"}, x.settings.Get("mode").Str)

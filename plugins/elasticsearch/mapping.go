@@ -82,6 +82,10 @@ func (w *writer) UpsertKey() (key, caseless []int) {
 	if err != nil || len(l.id) == 0 || len(l.version) > 0 || w.config.WriteMode == modeCreate || w.config.WriteMode == modeDelete {
 		return nil, nil
 	}
+	// In one shard, the routing does not keep two documents apart. The key of a sync must stay, because its record has it.
+	if w.changesShards && !w.config.syncs() {
+		l.routing = nil
+	}
 	for i := range l.columns {
 		if l.isKey(i) {
 			key = append(key, i)

@@ -39,13 +39,13 @@ func newReader(config *ReaderConfig, setup plugins.Setup) *reader {
 // SourceInfo implements plugins.SourceDescriber.
 func (r *reader) SourceInfo() plugins.SourceInfo {
 	info := plugins.SourceInfo{
-		Resources: func() []plugins.Resource { return r.config.resources(r.config.Index...) },
-		Locations: func(s plugins.Split) ([]string, error) { return []string{gjson.GetBytes(s.Data, "uuid").Str}, nil },
-		Table:     func(s plugins.Split) string { return gjson.GetBytes(s.Data, "index").Str }, // also behind an alias
-		UniqueKey: r.uniqueKey,
-		Bounds:    plugins.NoBounds,
-		HasTypes:  true,
-		Layouts:   r.columnLayouts,
+		Resources:     func() []plugins.Resource { return r.config.resources(r.config.Index...) },
+		Locations:     func(s plugins.Split) ([]string, error) { return []string{gjson.GetBytes(s.Data, "uuid").Str}, nil },
+		Table:         func(s plugins.Split) string { return gjson.GetBytes(s.Data, "index").Str }, // also behind an alias
+		FindUniqueKey: r.findUniqueKey,
+		Bounds:        plugins.NoBounds,
+		HasTypes:      true,
+		Layouts:       r.columnLayouts,
 	}
 	if len(r.config.Index) == 1 {
 		info.Name = r.config.Index[0]
@@ -160,5 +160,27 @@ func (r *reader) Close() error {
 	return nil
 }
 
-// uniqueKey is plugins.SourceInfo.UniqueKey. The writer of a copy warns if documents of several indices can meet.
-func (r *reader) uniqueKey() []string { return []string{metaID} }
+// findUniqueKey returns the columns that tell the documents apart. An id is unique only within one shard of one index.
+func (r *reader) findUniqueKey(ctx context.Context) ([]string, error) {
+	sources, err := r.sources(ctx)
+	if err != nil {
+		return nil, err
+	}
+	key := []string{metaID}
+	if len(sources) > 1 {
+		key = append(key, metaIndex)
+	}
+	if !slices.ContainsFunc(sources, func(x *index) bool { return x.shards() != 1 }) {
+		return key, nil
+	}
+	routed, err := r.countRouted(ctx)
+	if routed > 0 {
+		key = append(key, metaRouting)
+	}
+	return key, err
+}
+
+// countRouted counts the documents whose shard does not follow from their id.
+func (r *reader) countRouted(ctx context.Context) (int64, error) {
+	return r.client.count(ctx, r.query(object{"exists": object{"field": metaRouting}}), r.config.Index...)
+}

@@ -63,7 +63,7 @@ func (r *reader) Splits(ctx context.Context, want int) ([]plugins.Split, error) 
 			return nil, err
 		}
 		indirect := r.isIndirect(x)
-		count := int(x.settings.Get("number_of_shards").Int())
+		count := x.shards()
 		if count < 1 {
 			return nil, fault.Fatal(plugins.ReasonConfig, "", "index %s cannot be read: the server does not tell its number of shards", x.name)
 		}

@@ -30,6 +30,8 @@ type writer struct {
 	original     original
 	sync         plugins.SyncRun
 	syncKey      []int // the columns that make the key of a row, as Map has found them
+	// changesShards says that documents from different shards of the source may meet in one shard. Map sets it.
+	changesShards bool
 	// lists names the fields that get arrays as lists.
 	lists   []string
 	changes plugins.SchemaChanges
