@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
@@ -88,7 +89,7 @@ func columnsOfOldRows(ctx context.Context, o Options, s withSplits) (columns []p
 	if hasRows {
 		columns, err = maskGuard{Options: o}.describeTarget(ctx, abilities.OfWriter(writer))
 	}
-	if err != nil && plugins.ClassOf(err) != plugins.Transient {
+	if fault.IsDeniedOrMissing(err) {
 		return nil, nil
 	}
 	return columns, err

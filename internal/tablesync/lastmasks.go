@@ -6,6 +6,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -23,7 +24,7 @@ func (p *Planner) planMasks(ctx context.Context) error {
 		return nil
 	}
 	last, err := p.load(ctx)
-	if err != nil && plugins.ClassOf(err) == plugins.Transient { // a copy needs no privilege for the record
+	if err != nil && !fault.IsDeniedOrMissing(err) { // a copy needs no privilege for the record
 		return err
 	}
 	if last.isCopyOf(p.plan.Source) {

@@ -50,7 +50,8 @@ type record struct {
 	MarkColumns []string `json:"marks,omitempty"`
 	// KeepsDeleted says that a sync has ignored deletes, and that none has applied them since.
 	KeepsDeleted bool `json:"keeps_deleted,omitempty"`
-	// Masks are those of the last copy from Source. They are nil if they are unknown, as after weft 0.7.0.
+	// Masks says which columns the last copy from Source has masked, and which it has written in clear. It is nil in a
+	// record of weft 0.7.0.
 	Masks transform.Masks `json:"masks,omitzero"`
 	// MasksOf is a digest of the settings with which that copy has read its rows, without the dates in them.
 	MasksOf string `json:"masks_of,omitempty"`

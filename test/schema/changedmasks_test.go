@@ -56,3 +56,14 @@ func TestChangedMaskStopsTheAppendOfTheNextDay(t *testing.T) {
 	source.CopyTo(target, 0, "--append", "--mask=phone", "--where=id < 20260302")
 	target.Expect("SELECT phone FROM t", "x", "x")
 }
+
+func TestAppendStopsIfItCannotReadTheLastMasks(t *testing.T) {
+	source, target := newPhones(t), dbrig.NewPostgres(t)
+	source.CopyTo(target, 0, "--append", "--mask=phone")
+	source.Exec("UPDATE t SET id = 2")
+	target.Exec("ALTER TABLE _weft_synced RENAME TO kept",
+		"CREATE FUNCTION damaged() RETURNS text LANGUAGE plpgsql AS $$ BEGIN RAISE 'invalid page' USING ERRCODE = 'data_corrupted'; END $$",
+		"CREATE VIEW _weft_synced AS SELECT name, damaged() AS position FROM kept")
+	source.CopySays(target, 1, "invalid page", "--append")
+	target.Expect("SELECT phone FROM t", "x")
+}

@@ -79,3 +79,10 @@ func Connection(err error) *plugins.Error {
 	}
 	return Connection(e.Err)
 }
+
+// IsDeniedOrMissing reports whether the account may not read something, or whether that does not exist. Some servers give
+// the same answer for both.
+func IsDeniedOrMissing(err error) bool {
+	reason := plugins.ReasonOf(err)
+	return (reason == plugins.ReasonPermission || reason == plugins.ReasonNotFound) && plugins.ClassOf(err) != plugins.Transient
+}
