@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -41,7 +42,9 @@ type EarlierAppend struct {
 	HasAllTables bool
 }
 
-// shortestDay is the day on which summer time begins. A file named after its hour or its weekday may have new rows after it.
+// shortestDay limits how long before a planned time an append still counts as one of its date. An older run with equal
+// settings may have read other rows, as from a file that is named after its weekday. The day on which summer time begins
+// has 23 hours.
 const shortestDay = 23 * time.Hour
 
 // FindEarlierAppend asks the ledgers whether a run with another id has appended the rows that a job file selects for the date
@@ -69,10 +72,14 @@ func (c *Client) FindEarlierAppend(ctx context.Context, file string, o LoadOptio
 			if _, appends := rules[t.table.Rule]; !appends || t.specErr != nil {
 				return nil
 			}
-			return t.withLedger(ctx, nil, func(ctx context.Context, target *jobledger.Target) (err error) {
+			err := t.withLedger(ctx, nil, func(ctx context.Context, target *jobledger.Target) (err error) {
 				runs[i], err = target.FindSameAppend(ctx, o.Now.Add(-shortestDay))
 				return err
 			})
+			if errcode.RetryOf(err) == job.RetryCannotHelp { // the run fails only this table, so the others must be checked
+				return nil
+			}
+			return err
 		})
 	})
 	if err != nil || cmp.Or(runs...) == "" {

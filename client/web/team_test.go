@@ -238,7 +238,8 @@ func TestJobGoesBackToAnEarlierVersion(t *testing.T) {
 func TestOnlyAnEditorReplacesDays(t *testing.T) {
 	people := newTestTeam(t)
 	editor, operator, lake := people.editor, people.operator, t.TempDir()
-	editor.writeJob("days.json", fmt.Sprintf(`{"weft": 1, "job": {"content": [{"reader": {"name": "csv", "parameter": {"path": [%q]}},
+	editor.writeJob("days.json", fmt.Sprintf(`{"weft": 1, "job": {"content": [{"reader": {"name": "csv", "parameter": {"path": [%q], "infer": true}},
+		"transform": {"where": "a <> ''"},
 		"writer": {"name": "txtfile", "parameter": {"path": "%s/dt=${yesterday}", "fileFormat": "csv",
 		"writeMode": "truncate"}}}]}}`, editor.writeJob("in.csv", "a,b\nfirst,1\n"), lake))
 	wantDay := func(day, want string) {
@@ -269,6 +270,12 @@ func TestOnlyAnEditorReplacesDays(t *testing.T) {
 	wantDay("20200227", "second")
 	wantDay("20200228", "second")
 	people.viewer.get("/runs/days.json-at-20200229").want(200, "started by editor")
+
+	editor.writeJob("in.csv", "renamed,b\nthird,3\n") // the condition has lost its column
+	editor.post("/job/back-fill", replace).want(303)
+	editor.awaitRuns("days.json", scheduler.Skipped, scheduler.Skipped)
+	editor.get("/job?file=days.json").want(200).lacks("remove its rows")
+	wantDay("20200228", "second")
 }
 
 func TestNoStartDoublesAScheduledDay(t *testing.T) {
@@ -289,7 +296,7 @@ func TestNoStartDoublesAScheduledDay(t *testing.T) {
 	day := planned.Format(time.DateOnly)
 	editor.post("/job/back-fill", editor.formOf("days.json", "first", day, "last", day, "replace", "1")).want(303)
 	editor.awaitRuns("days.json", scheduler.Skipped)
-	editor.get("/job?file=days.json").want(200, "would be duplicated")
+	editor.get("/job?file=days.json").want(200, "would be duplicated", "remove its rows")
 }
 
 func TestDayFromAShellIsNotAppendedAgain(t *testing.T) {

@@ -145,8 +145,10 @@ func (d *Dispatcher) startPlanned(ctx context.Context, a scheduler.Action, seen 
 	}
 	refused := outcomeOfError(err) // Start has sent its own notice
 	if seen.State == scheduler.Succeeded && !refused.MayRetry {
-		refused.State = scheduler.Skipped // the day keeps the rows of its earlier success
-		refused.Cause += ". " + reloadAdvice
+		refused.State = scheduler.Skipped       // the day keeps the rows of its earlier success
+		if refused.Code == errcode.Checkpoint { // the rows would be doubled
+			refused.Cause += ". " + reloadAdvice
+		}
 	}
 	return refused
 }
