@@ -274,6 +274,5 @@ func (t *Target) FindStoppedFiles(ctx context.Context) (stopped *ledger.Load, is
 	if isRunning, err := t.Watch().IsRunning(ctx, stopped); isRunning || err != nil {
 		return nil, false, err
 	}
-	reads, writes := t.Spec.LoadSettings()
-	return stopped, stopped.HasJobOf(&ledger.Load{Reads: ledger.Digest(reads), Writes: ledger.Digest(writes)}), nil
+	return stopped, stopped.HasJobOf(t.jobDigests()), nil
 }

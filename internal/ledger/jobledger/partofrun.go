@@ -34,10 +34,10 @@ func (o Options) AddsWholeSource() (adds bool) {
 
 // RequestToAppend describes a table of a new run that has only listed its tables. It needs no plan.
 func (t *Target) RequestToAppend() ledger.Request {
-	reads, _ := t.Spec.LoadSettings()
+	digests := t.jobDigests()
 	return ledger.Request{Step: ledger.AtList, Load: ledger.Load{
 		ID: t.idOf(t.Run), Run: t.Run, Job: t.Spec.Name, Part: t.Part, Mode: ledger.Append,
-		Reads: ledger.Digest(reads), Series: ledger.Digest(job.WithoutDates(reads)),
+		Reads: digests.Reads, Series: digests.Series,
 		LogicalDate: t.Spec.Start.OrderingDate(), Local: ledger.LocalSource{Host: ThisHost()},
 	}}
 }

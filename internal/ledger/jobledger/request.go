@@ -41,10 +41,10 @@ func (t *Target) NewRequest(ctx context.Context) (ledger.Request, error) {
 		AllowsOlder:     spec.Setting.Decisions.AllowOlder,
 		AcceptsDeleted:  spec.AcceptDeleted,
 	}
-	reads, writes := spec.LoadSettings()
-	r.Reads = ledger.Digest(reads)
-	r.Series = ledger.Digest(job.WithoutDates(reads))
-	r.Writes = ledger.Digest(writes)
+	digests := t.jobDigests()
+	r.Reads = digests.Reads
+	r.Series = digests.Series
+	r.Writes = digests.Writes
 	if r.FirstTry.IsZero() || r.FirstTry.After(plan.Created) {
 		r.FirstTry = plan.Created
 	}
@@ -67,6 +67,12 @@ func (t *Target) NewRequest(ctx context.Context) (ledger.Request, error) {
 	return r, nil
 }
 
+// jobDigests returns a load that has only the digests of the job's settings.
+func (t *Target) jobDigests() *ledger.Load {
+	reads, writes := t.Spec.LoadSettings()
+	return &ledger.Load{Reads: ledger.Digest(reads), Series: ledger.Digest(job.WithoutDates(reads)), Writes: ledger.Digest(writes)}
+}
+
 // NeedsNewRun reports whether the next try of a scheduler's task takes another run id than this one. That is so if another
 // run folder has finished the load, or if it was given up. A job that deletes its old rows also begins anew after a change
 // of its text, or after another load. The writer refuses that new run if the deletion has left rows of this one.
@@ -83,8 +89,7 @@ func (t *Target) NeedsNewRun(ctx context.Context) (bool, error) {
 		owner, err := t.owner(ctx)
 		return entry.Owner != owner, err
 	}
-	reads, writes := t.Spec.LoadSettings()
-	isChanged := !entry.HasJobOf(&ledger.Load{Reads: ledger.Digest(reads), Writes: ledger.Digest(writes)})
+	isChanged := !entry.HasJobOf(t.jobDigests())
 	isOvertaken := slices.ContainsFunc(head.Loads, func(l ledger.Load) bool { return l.ID != entry.ID && l.Number > entry.Number })
 	extent := plugins.TargetInfoOf(t.writer).Removal.Extent
 	deletesFirst := entry.IsDirect && (extent == plugins.RemovesAll || extent == plugins.RemovesSome)

@@ -15,8 +15,7 @@ func (t *Target) FindSameAppend(ctx context.Context, after time.Time) (run strin
 	if err != nil {
 		return "", err
 	}
-	reads, writes := t.Spec.LoadSettings()
-	own := &ledger.Load{Reads: ledger.Digest(reads), Writes: ledger.Digest(writes)}
+	own := t.jobDigests()
 	var last ledger.Load
 	for _, l := range head.Loads {
 		isSame := l.HasJobOf(own) && l.HasRows && cmp.Or(l.LogicalDate, l.FirstTry).After(after)
