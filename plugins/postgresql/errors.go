@@ -62,7 +62,8 @@ var errorClasses = map[string]errorClass{
 	"57": {plugins.Transient, plugins.ReasonUnknown, ""},
 	"0A": {plugins.Fatal, plugins.ReasonConfig, ""},
 
-	"25006": {plugins.Permanent, plugins.ReasonPermission, "the server only reads: it is a standby, or default_transaction_read_only is on; name the primary"},
+	"25006": {plugins.Permanent, plugins.ReasonPermission, "the server only reads: it is a standby, or default_transaction_read_only is on; name the primary. " +
+		"If the query of a source has failed, remove what writes from it, such as nextval(): weft reads in a read-only transaction"},
 	"25P03": {plugins.Transient, plugins.ReasonTimeout, ""},
 	"25P04": {plugins.Transient, plugins.ReasonTimeout, ""},
 	"42501": {plugins.Fatal, plugins.ReasonPermission, "grant the account the right on the table; where row-level security hides rows from it: " +
