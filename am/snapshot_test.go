@@ -84,6 +84,9 @@ func TestLossOfEveryView(t *testing.T) {
 				if result.Consistency != "split" || result.Degraded == "" {
 					t.Errorf("result %q %q", result.Consistency, result.Degraded)
 				}
+				if len(result.Weaker) != 1 || result.Weaker[0].Code != "snapshot_lost" {
+					t.Errorf("the weaker guarantees are %v", result.Weaker)
+				}
 				return
 			}
 			result, err := l.run(t.Context())

@@ -54,6 +54,8 @@ func TestHistoryRefusesGapsUntilItIsTold(t *testing.T) {
 		run(0, "has a gap", "--on-gap=restart")
 		source.Exec("ALTER TABLE t ADD b int DEFAULT 7")
 		run(0, "has a gap", "--on-gap=skip")
+		source.Exec("ALTER TABLE t ADD c int DEFAULT 7")
+		run(0, "weaker     the run has passed a gap", "--on-gap=skip")
 		source.Exec("UPDATE t SET n = 2", "UPDATE t SET n = 9")
 		run(0, "2 changes")
 		lost := dbrig.NewUser(t, nil).HistoryOf(from, target.URL())
