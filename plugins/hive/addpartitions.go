@@ -110,6 +110,15 @@ func (w *writer) clearRowCounts(ctx context.Context, client *metastore.Client, t
 	return alterPartitions(ctx, client, t, slices.Collect(maps.Values(stored)))
 }
 
+// hasNoRowCounts reports whether clearRowCounts would find nothing to do, because this writer has just planned the commit.
+// The files of a new partition become visible only in register, which reads the table again.
+func (w *writer) hasNoRowCounts(entries []entry) bool {
+	if !w.hasPlannedCommit || w.planned.Way == byRebuild || slices.ContainsFunc(entries, func(e entry) bool { return e.Existed }) {
+		return false
+	}
+	return len(metastore.WithoutRows(w.lastRead.Parameters)) == len(w.lastRead.Parameters)
+}
+
 // clearTableRowCount removes the row count of all partitions together, which Impala and Spark store in the table.
 func clearTableRowCount(ctx context.Context, client *metastore.Client, t *metastore.Table) error {
 	left := metastore.WithoutRows(t.Parameters)
@@ -203,10 +212,7 @@ func (w *writer) addMissing(ctx context.Context, client *metastore.Client, t *me
 	if _, err := w.correct(ctx, counted); err != nil {
 		return err
 	}
-	if err := client.AddPartitions(ctx, t, missing...); err != nil {
-		return err
-	}
-	added, err := client.Partitions(ctx, t, names)
+	added, err := client.EnsurePartitions(ctx, t, missing...)
 	if err != nil {
 		return err
 	}

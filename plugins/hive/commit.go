@@ -254,6 +254,7 @@ func (w *writer) planFiles(ctx context.Context, units []plugins.Manifest, loaded
 		return nil, err
 	}
 	w.removeDroppedRecords(ctx)
+	w.hasPlannedCommit = true
 	var uncount, register []plugins.Op
 	for changes := range slices.Chunk(plan.Changes, partitionsPerOp) {
 		data, err := json.Marshal(w.entriesOf(changes, stored))
@@ -303,6 +304,9 @@ func (w *writer) Apply(ctx context.Context, op plugins.Op) error {
 	var entries []entry
 	if err := json.Unmarshal(op.Data, &entries); err != nil {
 		return &plugins.Error{Class: plugins.Bug, Err: err}
+	}
+	if op.Do == doUncount && w.hasNoRowCounts(entries) {
+		return nil
 	}
 	return w.withUnalteredTable(ctx, func(client *metastore.Client, t *metastore.Table) error {
 		switch op.Do {

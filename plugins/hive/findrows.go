@@ -19,6 +19,9 @@ func (w *writer) FindRows(ctx context.Context) (string, error) {
 		return "", err
 	}
 	d := w.planned
+	if w.hasOnlyOtherPartitions(ctx) {
+		return "", nil
+	}
 	var stored map[string]*metastore.Partition
 	err := w.withTable(ctx, func(client *metastore.Client, t *metastore.Table) (err error) {
 		stored, err = w.findPartitions(ctx, client, t, d.mayLoad)
@@ -41,6 +44,22 @@ func (w *writer) FindRows(ctx context.Context) (string, error) {
 		}
 	}
 	return "", nil
+}
+
+// hasOnlyOtherPartitions reports whether the table has partitions, and the job loads none of them. That is the usual night,
+// and the names cost the metastore far less than the table. It is false after an error, which the next call meets too.
+func (w *writer) hasOnlyOtherPartitions(ctx context.Context) bool {
+	d := w.planned
+	if len(d.Keys) == 0 || d.IsNew || d.isDynamic() {
+		return false
+	}
+	var names []string
+	err := w.withMetastore(func(client *metastore.Client) (err error) {
+		names, err = client.PartitionNames(ctx, &metastore.Table{Database: w.database, Name: w.name})
+		return err
+	})
+	mayBeLoaded := func(name string) bool { return len(metastore.ValuesOf(name)) != len(d.Keys) || d.mayLoad(name) }
+	return err == nil && len(names) > 0 && !slices.ContainsFunc(names, mayBeLoaded)
 }
 
 // mayLoad reports whether a partition has the static values.

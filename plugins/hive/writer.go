@@ -40,6 +40,8 @@ type writer struct {
 
 	// isSyncing says that a planned sync runs. Its commit looks for the files of others, also in a table that it has created.
 	isSyncing bool
+	// hasPlannedCommit says that this writer has read the table and its partitions for the commit.
+	hasPlannedCommit bool
 	// registered has the static partition, once this writer has entered its files in the metastore.
 	registered map[string]*metastore.Partition
 }

@@ -56,19 +56,43 @@ func PartitionAt(location string, values ...string) *Partition {
 // AddPartitions adds partitions to a table that Table or EnsureTable has returned. It does
 // not change partitions that exist already.
 func (c *Client) AddPartitions(ctx context.Context, t *Table, partitions ...*Partition) error {
+	_, err := c.addPartitions(ctx, t, partitions, false)
+	return err
+}
+
+// EnsurePartitions is AddPartitions followed by Partitions. For one partition with a plain name, the answer of the first
+// call is enough. Other names are read back, because the database of the metastore may lack their characters.
+func (c *Client) EnsurePartitions(ctx context.Context, t *Table, partitions ...*Partition) (map[string]*Partition, error) {
+	var names []string
+	for _, p := range partitions {
+		names = append(names, Directory(t.PartitionKeys, p.Values))
+	}
+	isOnePlain := len(names) == 1 && plainName().MatchString(names[0])
+	added, err := c.addPartitions(ctx, t, partitions, isOnePlain)
+	if err != nil {
+		return nil, err
+	}
+	if isOnePlain && len(added) == 1 {
+		return map[string]*Partition{names[0]: partitionOf(added[0])}, nil
+	}
+	return c.Partitions(ctx, t, names)
+}
+
+// addPartitions returns the new partitions only if wantsResult is set.
+func (c *Client) addPartitions(ctx context.Context, t *Table, partitions []*Partition, wantsResult bool) ([]thrift.Struct, error) {
 	list := thrift.Structs()
 	for _, p := range partitions {
 		if len(p.Values) != len(t.PartitionKeys) {
-			return fmt.Errorf("add partition (%s) to %s: the table has %d partition keys", strings.Join(p.Values, ", "), t, len(t.PartitionKeys))
+			return nil, fmt.Errorf("add partition (%s) to %s: the table has %d partition keys", strings.Join(p.Values, ", "), t, len(t.PartitionKeys))
 		}
 		list.Items = append(list.Items, p.encode(t))
 	}
-	// Field 4: skip existing partitions. Field 5: do not return the partitions.
+	// Field 4: skip existing partitions. Field 5: return the added ones.
 	request := thrift.Struct{{ID: 1, Value: t.Database}, {ID: 2, Value: t.Name}, {ID: 3, Value: list},
-		{ID: 4, Value: true}, {ID: 5, Value: false}}
+		{ID: 4, Value: true}, {ID: 5, Value: wantsResult}}
 	m := method{"add_partitions_req", []string{invalidObject, alreadyExists, metaException}}
-	_, err := c.callWithin(ctx, c.timeFor(len(partitions)), fmt.Sprintf("add %d partitions to %s", len(partitions), t), m, thrift.Struct{{ID: 1, Value: request}})
-	return err
+	r, err := c.callWithin(ctx, c.timeFor(len(partitions)), fmt.Sprintf("add %d partitions to %s", len(partitions), t), m, thrift.Struct{{ID: 1, Value: request}})
+	return r.Struct(0).Structs(1), err
 }
 
 // Partition returns the partition with these values. The error wraps ErrNotFound if there is

@@ -20,7 +20,7 @@ func TestCallsForOneTableOfANight(t *testing.T) {
 	const (
 		few, many           = 2, 12
 		mostNameNodeCalls   = 120
-		mostMetastoreCalls  = 19
+		mostMetastoreCalls  = 14
 		rowsOfTable, nights = 200, 2
 	)
 	hadoop := dbrig.Must(cluster.StartHadoop(t.Context(), cluster.HadoopOptions{NodeManagers: 1}))(t)
