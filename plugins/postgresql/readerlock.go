@@ -128,11 +128,18 @@ const lockedSQL = `SELECT id::regclass FROM (SELECT relation AS id FROM pg_locks
 WHERE coalesce((SELECT relfilenode <> coalesce(pg_relation_filenode(id), relfilenode) FROM pg_class WHERE oid = id), %t)
 	AND (pg_identify_object('pg_class'::regclass, id, 0)).type IN ('table', 'materialized view') LIMIT 1`
 
+// lockedRenamedSQL finds a table that this session has locked, and of which a column had another name in the snapshot.
+const lockedRenamedSQL = `SELECT attrelid::regclass FROM pg_attribute JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace
+WHERE attrelid = ANY (ARRAY(SELECT relation FROM pg_locks WHERE pid = pg_backend_pid() AND relation >= 16384))
+	AND relkind IN ('r', 'p', 'm') AND relpersistence <> 't' AND attnum > 0 AND NOT attisdropped
+	AND (pg_identify_object('pg_class'::regclass, attrelid, attnum)).identity IS DISTINCT FROM format('%I.%I.%I', nspname, relname, attname) LIMIT 1`
+
 // maySeeLocks is false on some hardened servers.
 const maySeeLocks = "has_table_privilege('pg_locks', 'SELECT') AND has_function_privilege('pg_lock_status()', 'EXECUTE')"
 
 // findAltered returns a table of a split whose rows the snapshot of the transaction may not show; "" if there is none.
-// countsNew includes a new partition, which may have replaced another. The tables stay locked, so that the answer stays true.
+// countsNew includes a new partition, which may have replaced another, and a replaced column behind a view or a query.
+// The tables stay locked, so that the answer stays true.
 func (r *Reader) findAltered(ctx context.Context, split sqlread.Split, countsNew bool) (string, error) {
 	isRelative := r.session.flavor.IsRelative()
 	ofTable := "SELECT NULL::text"
@@ -150,7 +157,11 @@ func (r *Reader) findAltered(ctx context.Context, split sqlread.Split, countsNew
 	if altered := sqlconn.Text(row[0]); altered != "" || sqlconn.Text(row[1]) != "t" {
 		return altered, nil
 	}
-	return sqlconn.FirstValue(r.session.query(ctx, fmt.Sprintf(lockedSQL, countsNew)))
+	altered, err := sqlconn.FirstValue(r.session.query(ctx, fmt.Sprintf(lockedSQL, countsNew)))
+	if altered != "" || err != nil || !countsNew {
+		return altered, err
+	}
+	return sqlconn.FirstValue(r.session.query(ctx, lockedRenamedSQL))
 }
 
 // checkNotAltered refuses a table whose rows an older snapshot may not show. After VACUUM FULL it would show them in other blocks.

@@ -2,6 +2,7 @@ package sqlread
 
 import (
 	"context"
+	"errors"
 	"strings"
 )
 
@@ -16,14 +17,18 @@ type SplitSnapshotHolder interface {
 }
 
 // HoldSplitSnapshot takes the snapshot, if the source is fit for one. A table looks empty in a snapshot that is older than
-// its TRUNCATE. So the source must not have queries or functions, whose tables the reader could not check for that.
+// its TRUNCATE. So the reader must be able to check each table that the source reads. The error says why there is no snapshot.
 func (r *Reader) HoldSplitSnapshot(ctx context.Context, slots int) (err error) {
 	holder, canHold := r.db.(SplitSnapshotHolder)
-	if !canHold || len(r.Job.Endpoints) != 1 || len(r.Job.Endpoints[0].Queries) > 0 {
+	switch {
+	case !canHold || r.Job.HasQueries(): // each querySql is a source of its own
 		return nil
-	}
-	if r.MayHaveEffects() || strings.Contains(strings.ToLower(r.Job.SelectedExpressions()), "select") {
-		return nil
+	case len(r.Job.Endpoints) != 1:
+		return errors.New("the source has several servers")
+	case r.MayHaveEffects():
+		return errors.New("the job calls a function that may read other tables")
+	case strings.Contains(strings.ToLower(r.Job.SelectedExpressions()), "select"):
+		return errors.New("a column has a subquery")
 	}
 	r.splitSnapshot, err = holder.ExportForSplits(ctx, slots)
 	return err

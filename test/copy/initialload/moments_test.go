@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
@@ -56,6 +57,35 @@ func TestSplitsShowOneMoment(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestSplitsOfAQueryShowOneMoment(t *testing.T) {
+	for name, c := range map[string]struct{ change, says string }{
+		"rows move":                 {"UPDATE t SET id = -id WHERE id > 19000", "SUCCEEDED"},
+		"the rows are loaded again": {reloadPart, differentMoments},
+		"a column is replaced":      {replaceColumn, differentMoments},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newPartitionedLoad(t)
+			var hasJoined atomic.Bool
+			l.holdFirst(joinsSnapshot, func() {
+				hasJoined.Store(true)
+				l.source.Exec("DROP VIEW v", c.change)
+			})
+			l.Says(0, c.says, l.copyArgs("--query", "SELECT id, n FROM t", "--reader=splitPk=id")...)
+			if !hasJoined.Load() {
+				t.Error("no split has joined a snapshot")
+			}
+			l.target.Expect(changesOfRows, allOfPart)
+		})
+	}
+}
+
+func TestUnknownFunctionWeakensTheMoment(t *testing.T) {
+	l := newPartitionedLoad(t).reading("t")
+	l.source.Exec("CREATE FUNCTION is_wanted(int) RETURNS boolean LANGUAGE sql AS 'SELECT true'")
+	l.Says(0, differentMoments, l.copyArgs("--where=is_wanted(id)")...)
+	l.target.Expect(changesOfRows, allOfPart)
 }
 
 func TestSplitKeepsItsMomentAfterALostConnection(t *testing.T) {
