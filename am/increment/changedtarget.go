@@ -102,7 +102,7 @@ func (s *search) reloadHint(loads []load) plugins.Advice {
 	if len(here) == 0 || len(here) == len(written) || !hasTime(fullName(s.Stream.Target)) {
 		return remedy.Hint("%s lets the next run start from the beginning", s.resetCommand())
 	}
-	return remedy.Hint("a new run with %s %s reads the rows of this target again", backFill(here[0].From, here[len(here)-1].Until), remedy.AcceptDeleted)
+	return remedy.Hint("a new run with %s %s reads the rows of this target again", backFill(s.Spec, here[0].From, here[len(here)-1].Until), remedy.AcceptDeleted)
 }
 
 // checkBypassed objects if a run without increColumn has written to the target since the last incremental one.

@@ -274,8 +274,8 @@ func (s *search) skipBackFills(ctx context.Context, staying []load) error {
 
 // refuseGap returns the error for a back-fill that begins above the position.
 func (s *search) refuseGap(l load, begin watermarks) error {
-	options := backFill(s.Location, begin.location())
-	return s.refusal(remedy.Hint("%s; load the gap first: add %s and take a new run id. Then repeat this command",
+	options := backFill(s.Spec, s.Location, begin.location())
+	return s.refusal(remedy.Hint("%s; load the gap first, with %s and a new run id. Then repeat this command",
 		remedy.NothingChanged, options),
 		"the back-fill of %s lies above the position, and there are rows between them", l.describe())
 }

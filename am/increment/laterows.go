@@ -44,6 +44,10 @@ func (s *search) planLateRows(ctx context.Context, loads []load) error {
 	if database == nil || database.Shared().Job.IgnoresLateRows() || !jobledger.SharesPositions(s.Spec) {
 		return nil
 	}
+	if database.Shared().Job.LookBack != "" && !s.mergesRows() {
+		return fault.Fatal(plugins.ReasonConfig, remedy.JobHint("remove lookBack, or use %s into one lasting target", remedy.Upsert),
+			"the job cannot look back, because it would write those rows twice: it appends, removes rows, has a postSql, or has a date in the name of its target")
+	}
 	var recent []load // the newest first
 	for _, l := range slices.Backward(filter(loads, load.mayOverlap)) {
 		if l.Kind == job.SetByHand {
@@ -136,6 +140,17 @@ func (start *StartPoint) MayLookBack() bool {
 	return start != nil && start.late != nil && start.late.mayLookBack
 }
 
+// IsUniqueInLookBack reports whether a column would repeat no value in a run that looks back. It follows MayLookBack.
+func (start *StartPoint) IsUniqueInLookBack(ctx context.Context, database *sqlread.Reader, column string) (bool, error) {
+	return database.IsUniqueInLookBack(ctx, start.late.floor, column)
+}
+
+// CountsRangesOfUpsert reports whether RefuseMissedRows checks earlier runs that have written rows by their keys. An updated
+// row leaves its range, and so hides a late one. start may be nil.
+func (start *StartPoint) CountsRangesOfUpsert() bool {
+	return start != nil && start.late != nil && len(start.late.counted) > 0 && start.delivery.WritesByKey()
+}
+
 // LookBack lets a reader also read the late rows. The reader has found the end of the plan's range.
 func (start *StartPoint) LookBack(ctx context.Context, spec *job.Spec, p *job.Plan, database *sqlread.Reader) error {
 	if spec.FailsOnEmpty && spec.Table == nil && p.Until == p.StartLocation { // old rows must not hide that none is new
@@ -177,10 +192,10 @@ func refuseNulls(ctx context.Context, database *sqlread.Reader) error {
 
 func (start *StartPoint) missedRowsError(spec *job.Spec, l load, missed int64) error {
 	run := job.WithoutTableRuns(l.describe())
-	options := backFill(l.From, l.Until)
+	options := backFill(spec, l.From, l.Until)
 	if start.IsHidden {
 		run = fmt.Sprintf("run %s (%s has its range)", job.WithoutTableRuns(l.Run), spec.Command("position show"))
-		options = backFill("AFTER", "UP_TO")
+		options = backFill(spec, "AFTER", "UP_TO")
 	}
 	target := fullName(l.Target)
 	repair := remedy.Hint("if the source still has all rows of that range, remove them from %s, and load only that target with %s %s", target, options, remedy.AcceptDeleted)

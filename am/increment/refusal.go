@@ -90,10 +90,17 @@ func (s *search) placeOptions() (options string) {
 	return options + "--state-dir " + job.ShellWord(cmp.Or(s.Root.Location, s.Root.Dir))
 }
 
-// backFill selects the rows above from, which may be empty, up to until.
-func backFill(from, until string) plugins.Advice {
-	if from == "" {
-		return remedy.Hint("%s", remedy.Until.To(until))
+// backFill selects the rows above from, which may be empty, up to until. In a job with many tables it also selects the table.
+func backFill(spec *job.Spec, from, until string) plugins.Advice {
+	options := remedy.Hint("%s", remedy.Until.To(until))
+	if from != "" {
+		options = remedy.Hint("%s %s", remedy.From.To(from), options)
 	}
-	return remedy.Hint("%s %s", remedy.From.To(from), remedy.Until.To(until))
+	switch {
+	case spec.Table == nil:
+		return options
+	case spec.FrontEnd().HasFile(): // the range would also load the other tables again
+		return remedy.Hint("only the rule for %s in the job, and %s", spec.Table.Name, options)
+	}
+	return remedy.Hint("%s %s", remedy.Table.To(spec.Table.Name), options)
 }

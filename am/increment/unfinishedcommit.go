@@ -46,7 +46,7 @@ func (s *search) checkUnfinished(ctx context.Context, loads []load) error {
 		if !isStopped {
 			continue
 		}
-		run, options := job.WithoutTableRuns(l.Run), backFill(l.From, l.Until)
+		run, options := job.WithoutTableRuns(l.Run), backFill(s.Spec, l.From, l.Until)
 		hint := remedy.Hint("%s completes that commit, and so does its first command with %s. If they cannot, remove the visible files of that run, and run the job with %s %s",
 			remedy.Resume.Of(run), remedy.RunID.To(run), options, remedy.AcceptDeleted)
 		return s.object(hint, "run %s has moved the position to %s, but its commit has not ended: the target lacks rows that this run does not read", run, l.Until)

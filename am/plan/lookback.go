@@ -8,28 +8,70 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/weaker"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // coverLateRows lets an incremental run read the rows that its position has passed, or refuses it if there are any.
 func coverLateRows(ctx context.Context, o Options, plan *job.Plan, reader *abilities.Reader) error {
-	switch {
-	case o.upsertKey == nil || reader.SQL == nil:
+	if o.upsertKey == nil || reader.SQL == nil {
 		return nil
-	case reader.SQL.Shared().Job.IgnoresLateRows():
+	}
+	database := reader.SQL.Shared()
+	if database.Job.IgnoresLateRows() {
 		weaker.Report(o.Log, weaker.LateRows)
 		return nil
-	case o.Start.MayLookBack() && o.upsertKey.identifiesRows(ctx, reader, plan):
-		return o.Start.LookBack(ctx, o.Spec, plan, reader.SQL.Shared())
 	}
-	return o.Start.RefuseMissedRows(ctx, o.Spec, reader.SQL.Shared())
+	looksBack, err := mayReadAgain(ctx, o, plan, reader)
+	if err != nil {
+		return err
+	}
+	if looksBack {
+		return o.Start.LookBack(ctx, o.Spec, plan, database)
+	}
+	if o.Start.CountsRangesOfUpsert() {
+		weaker.Report(o.Log, weaker.NoLookBack)
+	}
+	return o.Start.RefuseMissedRows(ctx, o.Spec, database)
+}
+
+// mayReadAgain reports whether each row of the look-back would replace only its own copy.
+func mayReadAgain(ctx context.Context, o Options, plan *job.Plan, reader *abilities.Reader) (bool, error) {
+	database := reader.SQL.Shared()
+	key := o.upsertKey
+	if !o.Start.MayLookBack() || len(key.columns) == 0 {
+		return false, nil
+	}
+	isAskedFor := database.Job.LookBack != "" // the search for duplicate keys then refuses two versions of a row
+	if isAskedFor || key.identifiesRows(ctx, reader, plan) {
+		return true, nil
+	}
+	column := key.plainColumn(o.Spec, plan)
+	if column == "" {
+		return false, nil
+	}
+	return o.Start.IsUniqueInLookBack(ctx, database, column)
+}
+
+// plainColumn returns the name of the key if that is one unchanged column of the source. Otherwise it returns "".
+func (k upsertKey) plainColumn(spec *job.Spec, plan *job.Plan) string {
+	if len(k.columns) != 1 {
+		return ""
+	}
+	name := plan.Columns[k.columns[0]].Name
+	source := plan.Source
+	if source == nil {
+		source = plan.Columns
+	}
+	isRead := slices.ContainsFunc(source, func(c plugins.Column) bool { return c.Name == name && c.Constant == nil })
+	if !isRead || spec.Hides(name) {
+		return ""
+	}
+	return name
 }
 
 // identifiesRows reports whether the key of an upsert is a key of the source, and no more. Only then does a row that is read
 // again replace its own copy. With fewer columns it could replace a newer row. A further one may have the day of the run.
 func (k upsertKey) identifiesRows(ctx context.Context, reader *abilities.Reader, plan *job.Plan) bool {
-	if len(k.columns) == 0 {
-		return false
-	}
 	source, _ := definitionOf(ctx, reader, plan)
 	if source == nil || !sqlddl.IsUnique(source, plan.Columns, k.columns) {
 		return false

@@ -1,8 +1,10 @@
 package cli
 
 import (
+	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 )
@@ -118,4 +120,67 @@ func TestLateRowsBesideAnAcceptedDirtyRow(t *testing.T) {
 	j.exec("UPDATE t SET dt = NULL WHERE id = 4")
 	load().want(t, 0, " 0 dirty")
 	j.wantLoaded("1 2 3 4")
+}
+
+// An update takes a row out of its range, so counting that range would not show the late row.
+func TestLateRowsOfAnUpsertFromAQuery(t *testing.T) {
+	j := newTimedTable(t)
+	database := "sqlite:" + j.dir + "/db"
+	load := func(query string, more ...string) ran {
+		args := []string{"copy", database, database + "/keyed", "--query", query, "--incremental=dt", "--upsert", "--state-dir", j.dir + "/.weft"}
+		return weft(t, nil, append(args, more...)...)
+	}
+	const query = "SELECT id, dt FROM t"
+	load(query).want(t, 0, " 2 read")
+	j.exec("INSERT INTO t VALUES (3, '2020-01-01 09:50:00'), (4, NULL); UPDATE t SET dt = '2020-01-01 10:30:00' WHERE id = 1")
+	load(query).want(t, 0, "rows of the look-back: 3")
+	j.wantLoaded("1 2 3 4")
+}
+
+func TestLateRowsOfAnUpsertByAComputedKey(t *testing.T) {
+	j := newDailyJob(t, "", "")
+	j.exec("CREATE TABLE t (id INT, dt DATETIME); INSERT INTO t VALUES (1, '2020-01-01 08:00:00'), (2, '2020-01-01 10:00:00')")
+	load := j.copyOf("keyed", "--incremental=dt", "--upsert", "--column=id=id*10")
+	load().want(t, 0, " 2 read")
+	j.exec("INSERT INTO t VALUES (3, '2020-01-01 09:50:00'); UPDATE t SET dt = '2020-01-01 10:30:00' WHERE id = 1")
+	load().want(t, 0, " 1 read", "could not look back")
+	load("--reader=lookBack=1h").want(t, 0, "rows of the look-back: 3")
+	j.wantLoaded("10 20 30")
+}
+
+func TestLateRowsOfAnEpoch(t *testing.T) {
+	for _, perSecond := range []int64{1, 1e3, 1e6, 1e9} {
+		j := newDailyJob(t, "", "")
+		j.exec("CREATE TABLE t (id INTEGER PRIMARY KEY, dt BIGINT)")
+		now := time.Now().Unix()
+		insert := func(id, ageSeconds int64) {
+			j.exec(fmt.Sprintf("INSERT INTO t VALUES (%d, %d)", id, (now-ageSeconds)*perSecond))
+		}
+		load := j.copyOf("keyed", "--incremental=dt", "--upsert")
+		insert(1, 7200)
+		insert(2, 0)
+		load().want(t, 0, " 2 read")
+		insert(3, 3000)
+		load().want(t, 0, " 2 read")
+		j.wantLoaded("1 2 3")
+	}
+}
+
+func TestAppendRefusesALookBack(t *testing.T) {
+	j := newTimedTable(t)
+	j.copyOf("dst", "--incremental=dt")("--reader=lookBack=6h").want(t, errcode.ExitUsage, "cannot look back")
+	j.wantLoaded("")
+}
+
+// A back-fill of all tables would double those whose rows the user has not removed.
+func TestLateRowsOfOneOfManyTables(t *testing.T) {
+	j := newDailyJob(t, "", "")
+	j.exec("CREATE TABLE a (id INT); CREATE TABLE b (id INT); INSERT INTO a VALUES (1), (3); INSERT INTO b VALUES (1), (2), (3)")
+	load := func(more ...string) ran {
+		args := []string{"copy", "sqlite:" + j.dir + "/db", "sqlite:" + j.dir + "/target.db", "--incremental=id", "--state-dir", j.dir + "/.weft"}
+		return weft(t, nil, append(args, more...)...)
+	}
+	load("--table=a,b").want(t, 0)
+	j.exec("INSERT INTO a VALUES (2)")
+	load("--table=a,b").want(t, 1, "--table a --until 3 --accept-deleted")
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -34,23 +35,19 @@ func (c *Config) hasValidLookBack() bool {
 // LookBack lets the next Splits also read the rows with NULL, and those a little below the position. They stay above the
 // location floor, which may be empty. It returns the number of these rows.
 func (r *Reader) LookBack(ctx context.Context, floor string) (rows int64, _ error) {
-	floors, err := splitLocation(floor, r.Job.sourceCount())
+	widened, err := r.widenedIncrements(floor)
 	if err != nil {
-		return 0, err
-	}
-	scale := Newest{column: r.increments[0].Column}
-	if err := scale.setLookBack(r.Job.recentSettings()); err != nil {
 		return 0, err
 	}
 	count := make([]int64, 1)
 	i := 0
 	for s := range r.Job.wholeSplits() {
+		position := r.increments[i].From
+		r.increments[i] = widened[i]
 		increment := &r.increments[i]
 		if increment.HasNulls, err = r.hasNulls(ctx, s); err != nil {
 			return 0, err
 		}
-		position := increment.From
-		increment.lookBack(&scale, floors[i])
 		added := Increment{Column: increment.Column, From: increment.From, Until: position, HasNulls: increment.HasNulls}
 		if added.HasNulls || added.From != added.Until {
 			if err := r.addCounts(ctx, s, []string{added.condition(r.Job.SQL)}, count); err != nil {
@@ -60,6 +57,45 @@ func (r *Reader) LookBack(ctx context.Context, floor string) (rows int64, _ erro
 		i++
 	}
 	return count[0], nil
+}
+
+// widenedIncrements returns the range of each table with its look-back.
+func (r *Reader) widenedIncrements(floor string) ([]Increment, error) {
+	floors, err := splitLocation(floor, r.Job.sourceCount())
+	if err != nil {
+		return nil, err
+	}
+	scale := Newest{column: r.increments[0].Column}
+	if err := scale.setLookBack(r.Job.recentSettings()); err != nil {
+		return nil, err
+	}
+	widened := slices.Clone(r.increments)
+	for i := range widened {
+		widened[i].lookBack(&scale, floors[i])
+	}
+	return widened, nil
+}
+
+// IsUniqueInLookBack reports whether no two rows have the same value in a column, among those that Splits would read after
+// LookBack. It is false if one query cannot tell that.
+func (r *Reader) IsUniqueInLookBack(ctx context.Context, floor, column string) (bool, error) {
+	j := r.Job
+	if j.sourceCount() != 1 || j.SelectedExpressions() != "" || r.MayHaveEffects() {
+		return false, nil
+	}
+	widened, err := r.widenedIncrements(floor)
+	if err != nil {
+		return false, err
+	}
+	rows := widened[0]
+	if rows.HasNulls, err = r.hasNulls(ctx, Split{}); err != nil {
+		return false, err
+	}
+	predicates := append(j.selectedAbove(Increment{}), rows.condition(j.SQL))
+	name := j.Quote(column)
+	repeated := "SELECT " + name + " FROM " + j.FromItem(Split{}) + where(predicates) + " GROUP BY " + name + " HAVING COUNT(*) > 1"
+	row, err := r.db.QueryRow(ctx, 0, j.Limit("SELECT 1 FROM ("+repeated+") weft_repeated", 1))
+	return row == nil && err == nil, r.db.WrapError("look for repeated values of "+column, err)
 }
 
 // condition joins the predicates of the increment.

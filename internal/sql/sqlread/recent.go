@@ -19,6 +19,8 @@ type Newest struct {
 
 	column   KeyColumn
 	lookBack int64 // in the unit of placeOf
+	// hasDefault says that the job names no look-back.
+	hasDefault bool
 }
 
 // FindNewest asks for the largest values of a column, or else says why the column cannot select recent rows.
@@ -78,6 +80,7 @@ func (n *Newest) isTime() bool {
 }
 
 func (n *Newest) setLookBack(settings rowsync.RecentSettings) error {
+	n.hasDefault = settings.LookBack == ""
 	if d, ok := settings.LookBackTime(); ok && n.isTime() {
 		n.lookBack = int64((d + time.Second - 1) / time.Second)
 	} else if n.lookBack, ok = settings.LookBackNumber(); !ok || n.isTime() {
@@ -106,7 +109,11 @@ func (n *Newest) placeOf(text string) *big.Int {
 
 // startOf returns the value that lies the look-back below a place. It is "" if the column may have no such value.
 func (n *Newest) startOf(place *big.Int) string {
-	start := new(big.Int).Sub(place, big.NewInt(n.lookBack))
+	distance := n.lookBack
+	if n.hasDefault && !n.isTime() {
+		distance = max(distance, hourOfEpoch(place, time.Now()))
+	}
+	start := new(big.Int).Sub(place, big.NewInt(distance))
 	switch at := time.Unix(start.Int64(), 0).UTC(); {
 	case start.Sign() <= 0:
 		return ""
@@ -117,6 +124,21 @@ func (n *Newest) startOf(place *big.Int) string {
 	default:
 		return at.Format(time.DateTime)
 	}
+}
+
+// hourOfEpoch returns the length of an hour if a number looks like a recent time: in seconds, milliseconds, microseconds or
+// nanoseconds since 1970. It returns 0 for any other number. Reading too many rows again costs only time.
+func hourOfEpoch(number *big.Int, now time.Time) int64 {
+	if !number.IsInt64() {
+		return 0
+	}
+	for _, perSecond := range []int64{1, 1e3, 1e6, 1e9} {
+		at := time.Unix(number.Int64()/perSecond, 0)
+		if at.After(now.AddDate(-1, 0, 0)) && at.Before(now.AddDate(0, 0, 1)) {
+			return 3600 * perSecond
+		}
+	}
+	return 0
 }
 
 // Since returns the rows that may have changed since the column had the earlier Values, or else why these are unknown.

@@ -26,6 +26,7 @@ const (
 	AcceptDeleted  Code = "accept_deleted"
 	GivenUp        Code = "given_up"
 	LateRows       Code = "late_rows"
+	NoLookBack     Code = "no_look_back"
 	Gap            Code = "gap"
 	FastLoad       Code = "fast_load"
 	NoWAL          Code = "no_wal"
@@ -47,6 +48,7 @@ var messages = map[Code]string{
 	AcceptDeleted:  "the run was allowed to go on although rows may be missing",
 	GivenUp:        "an unfinished run was given up, so its rows are there twice unless they were removed",
 	LateRows:       "lookBack is 0, so rows that commit late or have a NULL in the increasing column are missed",
+	NoLookBack:     "the upsert could not look back, so it may have missed rows that have committed late",
 	Gap:            "the run has passed a gap in the changes of its source",
 	FastLoad:       "fastLoad has turned the replicas off, so a failed server may have lost documents",
 	NoWAL:          "walFlag is false, so a region server that dies loses rows",
