@@ -36,8 +36,13 @@ func TestFollowFirstTutorial(t *testing.T) {
 	term.followAll(t, readPage(t, "docs/tutorial.md").steps(t), nil)
 }
 
-func TestFollowFilterSelectAndRename(t *testing.T) {
-	openEmptyTerminal(t).followAll(t, readPage(t, "docs/how-to/filter-select-rename.md").steps(t), nil)
+// A reader keeps one terminal, so no chapter may meet the files of the one before.
+func TestFollowChaptersWithoutAServer(t *testing.T) {
+	term := openEmptyTerminal(t)
+	for _, name := range []string{"filter-select-rename", "look-at-data", "load-csv-and-excel"} {
+		term.followAll(t, readPage(t, "docs/how-to/"+name+".md").steps(t), nil)
+	}
+	term.must(t, `weft copy sqlite:shop.db/orders back.csv && grep -x '1,Miller,01067,1234.50,2026-03-01' back.csv`)
 }
 
 func TestFollowFailedRun(t *testing.T) {

@@ -69,11 +69,6 @@ var howTos = []howTo{{
 	source: `devcluster mysql "SELECT id, CONCAT('Miller, ', customer), amount, DATE(created_at), '2026-03-01' FROM shop.orders"`,
 	target: `devcluster hive "SELECT * FROM ods.payments"`,
 }, {
-	page: "load-csv-and-excel",
-	setup: `printf '%s\n' 'Orders of March' '' 'id;customer;zip;amount;ordered' '1;Miller;01067;1.234,50;01.03.2026' \
-		'2;Lee;10115;19,90;02.03.2026' 'Total;;;1.254,40;' >orders.csv`,
-	target: `weft copy sqlite:shop.db/orders back.csv && grep -x '1,Miller,01067,1234.50,2026-03-01' back.csv`,
-}, {
 	page:   "load-new-files",
 	target: `weft copy sqlite:shop.db/payments back.csv && grep -x '2,2026-04-01' back.csv`,
 }, {
@@ -120,7 +115,7 @@ var withKerberos = howTo{
 var onlyChecked = []string{"airflow", "oozie", "go-library", "web-ui", "team-server", "team-server.zh-CN", "search-index", "migrate-from-seatunnel"}
 
 // withoutHadoop are the how-to pages that have a test of their own.
-var withoutHadoop = []string{"failed-run", "filter-select-rename", "follow-a-log", "iceberg", "look-at-data", "migrate-a-database"}
+var withoutHadoop = []string{"failed-run", "filter-select-rename", "follow-a-log", "iceberg", "load-csv-and-excel", "look-at-data", "migrate-a-database"}
 
 func TestEveryHowToIsFollowed(t *testing.T) {
 	for _, p := range pagePaths(t) {
