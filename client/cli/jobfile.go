@@ -50,7 +50,7 @@ func (f *jobFlags) addFileFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringArrayVarP(&f.params, "param", "p", nil, "value of a variable, as name=value")
 	flags.StringVar(&f.dialect, "dialect", "", "read the file as native, flinkx or datax job (default: detected)")
-	flags.BoolVar(&f.load.Strict, "strict", false, "treat warnings and secrets in clear text as errors")
+	flags.BoolVar(&f.load.Strict, "strict", false, "treat warnings about the job file, and secrets in clear text, as errors")
 }
 
 // loadJob reads a job file ("-" is standard input) and prints its diagnostics on standard error.

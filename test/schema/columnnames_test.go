@@ -71,6 +71,7 @@ func TestMaskUnderANewNameIsRefused(t *testing.T) {
 func TestOptionalKeyOfJSONMayResembleAnother(t *testing.T) {
 	file := rig.File(t, "t.jsonl", `{"id":1,"state":"a"}`+"\n")
 	dbrig.Says(t, []string{"copy", file, "-", "--reader=column=id,stage"}, 0, `no key "stage"`)
+	dbrig.Says(t, []string{"copy", file, "-", "--reader=column=id,stte"}, 0, `did you mean "state"?`)
 }
 
 func TestMisspelledKeyOfJSONIsRefused(t *testing.T) {

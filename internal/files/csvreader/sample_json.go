@@ -2,17 +2,20 @@ package csvreader
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/format/infer"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -94,7 +97,8 @@ func (t *typeSample) readJSON(ctx context.Context, source filesource.File) error
 		return firstBroken
 	}
 	if at := slices.Index(isSeen, false); at >= 0 && o.folded != nil && source == t.sample[0] {
-		t.warn("column", remedy.Hint("check its name"), "the first rows of %s have no key %q; the column is NULL in such rows", source.Path(), o.keys[at])
+		hint := cmp.Or(spelling.DidYouMean(o.keys[at], slices.Collect(maps.Keys(t.sampledKeys.unread))), "check its name")
+		t.warn("column", remedy.Hint("%s", hint), "the first rows of %s have no key %q; the column is NULL in such rows", source.Path(), o.keys[at])
 	}
 	return err
 }

@@ -226,7 +226,6 @@ func (m Mapping) find(names []string) ([]int, []plugins.Finding) {
 
 // hint says which column may have been meant, or which there are.
 func (m Mapping) hint(name string) string {
-
 	names := make([]string, len(m.Columns))
 	for i, c := range m.Columns {
 		names[i] = c.Name
@@ -234,7 +233,7 @@ func (m Mapping) hint(name string) string {
 	if near := spelling.Nearest(name, names); near != "" {
 		return "did you mean " + near + "?"
 	}
-	return "the table has " + sqlconn.ShortList(names)
+	return "add that column to the target (the table has " + sqlconn.ShortList(names) + ")"
 }
 
 // leftOut refuses a job that omits a required column.
