@@ -44,6 +44,8 @@ func checkDuplicateKeys(ctx context.Context, o Options, plan *job.Plan, key upse
 	}
 	source, isQuery := definitionOf(ctx, abilities.OfReader(reader), plan)
 	doubt := key.doubt(source, plan)
+	isTable := source != nil && !isQuery && abilities.OfReader(reader).SQL != nil
+	plan.MayHaveVersions = isTable && !key.isOfSync && !sqlddl.IsUnique(source, plan.Columns, key.columns)
 	info := plugins.SourceInfoOf(reader)
 	supersedes := info.OrderHint != ""
 	if doubt == "" || source == nil && info.ReadsFile == nil && !supersedes {

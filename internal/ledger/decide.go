@@ -32,6 +32,7 @@ import (
 //	the same direct increment, alive                              Refuse
 //	another try of the same append, both without a chosen id      Abort the earlier one, or Refuse it
 //	the same append, stopped with rows that no checkpoint shows   Refuse
+//	the rows of this append, added by a run that began later      Refuse
 //	a new file of this plan, in its list of loaded files          Replan; ReadAgain if the plan has begun
 //	anything, and the target shows a commit that has stopped      Refuse
 //	a conflicting direct load that is taken for dead              Revoke it
@@ -44,7 +45,8 @@ func Decide(r Request, f Facts) Verdict {
 	d := &decision{Request: r, facts: f, stored: Newest(f.Loads, r.ID)}
 	d.inherit()
 	v := Verdict{Action: Proceed}
-	rules := []func() *Verdict{d.lostCommit, d.committedBefore, d.replacedRows, d.begunElsewhere, d.newerRows, d.earlierTry, d.otherLoads, d.failedAppend, d.filesLoadedSince, d.stoppedCommit, d.silentLoad}
+	rules := []func() *Verdict{d.lostCommit, d.committedBefore, d.replacedRows, d.begunElsewhere, d.newerRows, d.earlierTry,
+		d.otherLoads, d.failedAppend, d.laterAppend, d.filesLoadedSince, d.stoppedCommit, d.silentLoad}
 	switch r.Step {
 	case AtCheck:
 		rules = []func() *Verdict{d.objection, d.stoppedCommit}

@@ -1,5 +1,7 @@
 package ledger
 
+import "slices"
+
 // RowDoubler is a writer that may add rows at once, and stores no checkpoints that would show them to another run.
 type RowDoubler interface {
 	// DoublesRows reports whether a row that the plan sends again is certain to be there twice.
@@ -27,4 +29,29 @@ func (d *decision) failedAppend() *Verdict {
 		return nil
 	}
 	return refuse(PartOfRows, last)
+}
+
+// laterAppend keeps a resumed append from adding the rows that a later run has loaded in its place. Two runs with chosen
+// ids may each add the same source. That does not hold for a failed run of many tables, whose missing tables users load by hand.
+func (d *decision) laterAppend() *Verdict {
+	if !d.AddsWholeSource || d.Mode != Append {
+		return nil
+	}
+	if d.Step != AtBegin || d.HasCommit || d.AcceptsDeleted {
+		return nil
+	}
+	if d.stored != nil && d.stored.State == Committed { // the rules of --again have admitted it
+		return nil
+	}
+	later := d.findLast(func(l *Load) bool {
+		hasSource := l.Reads == d.Reads || slices.Contains(d.EqualReads, l.Reads)
+		readsTheSame := hasSource && !d.Local.differFrom(l.Local) && !d.isOtherDayThan(l)
+		areBothWanted := d.IsNamed && l.IsNamed && d.FirstTable == ""
+		isLater := l.State == Committed && l.FirstTry.After(d.FirstTry)
+		return isLater && l.HasRows && l.Part == d.Part && readsTheSame && !areBothWanted
+	})
+	if later == nil || d.ask(IsTargetEmpty, nil) {
+		return nil
+	}
+	return refuse(LoadedSince, later)
 }

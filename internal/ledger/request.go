@@ -41,7 +41,11 @@ type Request struct {
 	RefillsEmptied bool
 	// SupersedesTwins says that the run is the retry of each unfinished load with its settings and without a chosen id.
 	SupersedesTwins bool
-	// DoublesRows says that the run appends its whole source through a RowDoubler, and removes nothing first.
+	// AddsWholeSource says that a native job appends all rows of a stored source, and removes nothing first.
+	AddsWholeSource bool
+	// EqualReads has the Reads of jobs that name the same source in other ways. It is set with AddsWholeSource.
+	EqualReads []string
+	// DoublesRows says that such a job writes through a RowDoubler.
 	DoublesRows bool
 	// CanAbortCommits says that the target can take the staged rows from a commit that has begun.
 	CanAbortCommits bool
@@ -173,6 +177,8 @@ const (
 	PartOfRows Reason = "part of rows"
 	// PartOfRun: a run of many tables has added the same rows, and has not succeeded as a whole.
 	PartOfRun Reason = "part of run"
+	// LoadedSince: a run that began after this one has added the rows of the same source.
+	LoadedSince Reason = "loaded since"
 	// FilesLoaded: another load has taken new files of this plan. Verdict.Other is nil.
 	FilesLoaded Reason = "files loaded"
 	// Objection: what the check has found does not come from this load.

@@ -79,7 +79,8 @@ func (w *world) tick() time.Time {
 // configure applies words such as "replace reads=monday.csv" to a request.
 func (w *world) configure(r *Request, words []string) {
 	switches := map[string]*bool{"direct": &r.IsDirect, "doubles": &r.DoublesRows, "sqoop": &r.RefillsEmptied, "unnamed": &r.SupersedesTwins,
-		"database": &r.CanAbortCommits, "recorded": &r.WasRecorded, "allow-older": &r.AllowsOlder, "accept-deleted": &r.AcceptsDeleted}
+		"database": &r.CanAbortCommits, "recorded": &r.WasRecorded, "allow-older": &r.AllowsOlder, "accept-deleted": &r.AcceptsDeleted,
+		"whole": &r.AddsWholeSource}
 	for _, word := range words {
 		switch key, value, _ := strings.Cut(word, "="); key {
 		case "copy", "append", "upsert", "replace", "sync":
@@ -92,6 +93,8 @@ func (w *world) configure(r *Request, words []string) {
 			r.Local = LocalSource{Host: r.Owner, Sample: value}
 		case "part":
 			r.Part = value
+		case "first-table":
+			r.FirstTable = value
 		case "again":
 			r.Again = value
 		case "masked":

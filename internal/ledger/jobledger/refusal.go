@@ -28,7 +28,7 @@ func obstacleOf(r ledger.Request, v ledger.Verdict) job.Obstacle {
 		return job.Overlap
 	case v.Reason == ledger.InCommit && v.Other != nil && v.Other.IsUnfinished() && v.Other.Run != r.Run: // its own retry completes it
 		return job.Overlap
-	case v.Reason == ledger.Twin, v.Reason == ledger.FilesLoaded:
+	case v.Reason == ledger.Twin, v.Reason == ledger.FilesLoaded, v.Reason == ledger.LoadedSince && r.FirstTable == "":
 		return job.NewerLoad
 	case v.Reason != ledger.Overwritten:
 		return job.NeedsPerson
@@ -122,6 +122,9 @@ func explain(r ledger.Request, v ledger.Verdict) error {
 				"If those rows have all left the source or the target since, add %s",
 				remedy.NothingChanged, remedy.Resume.Of(other), remedy.RunID.To(other), remedy.GiveUp.To(other)),
 			"run %s has added these rows %s, but has not completed all its tables: the rows would be there twice", other, at(v.Other.Changed))
+	case ledger.LoadedSince:
+		return fault.Fatal(plugins.ReasonUnfinished, loadedSinceHint(r),
+			"run %s has loaded the same source %s, after this run had begun: the rows would be there twice", other, at(v.Other.Changed))
 	case ledger.FilesLoaded:
 		return fault.Fatal(job.ReasonCheckpoint, "the run is no longer needed; the next run of the job loads the files that are left",
 			"a later run has taken over the new files of run %s", own)
@@ -135,6 +138,14 @@ func explain(r ledger.Request, v ledger.Verdict) error {
 			"another run of the same command has taken the place of this one, and adds the same rows")
 	}
 	return TakenOver(r.Run)
+}
+
+func loadedSinceHint(r ledger.Request) plugins.Advice {
+	if r.FirstTable == "" {
+		return remedy.Hint("%s; this run is no longer needed. To add the rows once more, %s", remedy.NothingChanged, remedy.NewRun)
+	}
+	return remedy.Hint("that table is complete. When the others are too, add %s to the next run of the job",
+		remedy.GiveUp.To(job.WithoutTableRuns(r.Run)))
 }
 
 // wayPast says how to go on if a load counts as running although its machine is gone.

@@ -59,9 +59,15 @@ func (t *Target) NewRequest(ctx context.Context) (ledger.Request, error) {
 	isGuarded := r.IsNamed || r.IsDirect || r.TakesNewFiles || r.IsIncremental && !spec.HasPositionOfCall()
 	r.SupersedesTwins = r.Mode == ledger.Append && source.IsStored && !isGuarded
 	// The script around the job of another tool may delete the rows of a failed call.
-	if doubler := t.writer.RowDoubler; doubler != nil && SharesPositions(spec) {
-		readsAll := source.IsStored && !spec.ReadsPipe() && !r.IsIncremental && !r.TakesNewFiles && r.RepairsAt.IsZero()
-		r.DoublesRows = readsAll && r.IsDirect && r.AddsRows() && info.Removal.Extent == "" && doubler.DoublesRows()
+	readsAll := source.IsStored && !spec.ReadsPipe() && !r.IsIncremental && !r.TakesNewFiles && r.RepairsAt.IsZero()
+	r.AddsWholeSource = SharesPositions(spec) && readsAll && r.AddsRows() && info.Removal.Extent == ""
+	if r.AddsWholeSource {
+		for _, reads := range spec.EqualReads() {
+			r.EqualReads = append(r.EqualReads, ledger.Digest(reads))
+		}
+	}
+	if doubler := t.writer.RowDoubler; doubler != nil {
+		r.DoublesRows = r.AddsWholeSource && r.IsDirect && doubler.DoublesRows()
 	}
 	t.addScopes(&r, info)
 	return r, nil
@@ -133,7 +139,10 @@ func (t *Target) addScopes(r *ledger.Request, info plugins.TargetInfo) {
 		}
 		r.Overwrites = []string{source, ledger.SomeRowsOf(t.Part, anyUpsert)}
 		r.Respects = append(r.Respects, source)
-		if r.HasFiles && !r.LogicalDate.IsZero() { // the names of the daily files may differ in more than a date
+		// The names of daily files may differ in more than a date. In a table of versions, an old day has old values.
+		// Other schedulers have repeated old days of such tables since earlier releases, so only a team's server refuses that.
+		hasOldValues := r.HasFiles || t.Plan.MayHaveVersions && t.Spec.StartedBy != ""
+		if hasOldValues && !r.LogicalDate.IsZero() {
 			schedule := ledger.SomeRowsOf(t.Part, "job "+r.Job)
 			r.Overwrites = append(r.Overwrites, schedule)
 			r.Respects = append(r.Respects, schedule)

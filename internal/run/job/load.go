@@ -2,6 +2,8 @@ package job
 
 import (
 	"encoding/json"
+	"maps"
+	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/support/callposition"
@@ -72,20 +74,49 @@ func (s *Spec) HasPositionOfCall() bool {
 // a secret.
 func (s *Spec) LoadSettings() (reads, writes string) {
 	masked := s.Masked()
-	selecting := s.SelectingSettings(false)
-	if s.HasPositionOfCall() {
-		delete(selecting, "positionName")
-	}
 	var reader struct{ Column any }
 	var writer any
 	_ = json.Unmarshal(masked.Reader.Config, &reader) // no plugin can be made from invalid JSON
 	_ = json.Unmarshal(masked.Writer.Config, &writer) // the same
-	text := func(parts ...any) string {
-		data, _ := json.Marshal(parts) // all parts come from JSON
-		return string(data)
+	return s.readsOf(s.SelectingSettings(false)), settingsText(s.Writer.Plugin, writer, masked.Transforms, reader.Column)
+}
+
+// EqualReads returns the first result of LoadSettings for jobs that name the same source in other ways. A rule of a job with
+// many tables writes a list such as ["shop.orders"], where a job with one table may write "orders".
+func (s *Spec) EqualReads() (reads []string) {
+	selecting := s.SelectingSettings(false)
+	for _, key := range []string{"table", "index", "path"} {
+		value := selecting[key]
+		if list, isList := value.([]any); isList && len(list) == 1 {
+			value = list[0]
+		}
+		name, isOne := value.(string)
+		if !isOne {
+			continue
+		}
+		forms := []any{name, []any{name}}
+		if _, table, hasSchema := strings.Cut(name, "."); hasSchema && key == "table" {
+			forms = append(forms, table, []any{table})
+		}
+		for _, form := range forms {
+			other := maps.Clone(selecting)
+			other[key] = form
+			reads = append(reads, s.readsOf(other))
+		}
 	}
-	return text(s.Reader.Plugin, selecting, s.Filter(), s.Range, s.Setting.Limit),
-		text(s.Writer.Plugin, writer, masked.Transforms, reader.Column)
+	return reads
+}
+
+func (s *Spec) readsOf(selecting map[string]any) string {
+	if s.HasPositionOfCall() {
+		delete(selecting, "positionName")
+	}
+	return settingsText(s.Reader.Plugin, selecting, s.Filter(), s.Range, s.Setting.Limit)
+}
+
+func settingsText(parts ...any) string {
+	data, _ := json.Marshal(parts) // all parts come from JSON
+	return string(data)
 }
 
 // DateLike matches digits that may be a month, a day or a time. They are its group 2.

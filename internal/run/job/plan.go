@@ -30,6 +30,8 @@ type Plan struct {
 	NewFiles *NewFiles `json:"new_files,omitempty"`
 	// Source are the reader's own columns if the job has transforms. Columns are then their result.
 	Source []plugins.Column `json:"source_columns,omitempty"`
+	// MayHaveVersions says that the source is a table in which the key of the upsert is not unique.
+	MayHaveVersions bool `json:"versions,omitempty"`
 	// HidesPosition says that a transform hides the increasing column, so that its locations must not be shown.
 	HidesPosition bool `json:"hides_position,omitempty"`
 	// Definition describes the source for a writer that may create its target; otherwise nil.

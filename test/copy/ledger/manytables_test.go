@@ -50,3 +50,27 @@ func TestAppendAfterAFailedTable(t *testing.T) {
 		})
 	}
 }
+
+func TestResumeAfterATableWasLoadedAlone(t *testing.T) {
+	for _, form := range []string{"rule", "location"} {
+		t.Run(form, func(t *testing.T) {
+			u := dbrig.NewUser(t, nil)
+			source := dbrig.NewPostgres(t).Exec("CREATE TABLE a (id int)", "CREATE TABLE b (id int, v text)",
+				"INSERT INTO a VALUES (1)", "INSERT INTO b VALUES (1, 'x')")
+			target := dbrig.NewPostgres(t).Exec("CREATE TABLE a (id bigint)", "CREATE TABLE b (id bigint)")
+			all := []string{"copy", source.URL(), target.URL(), "--append"}
+			u.Says(1, "1 of 2 tables failed", append(all, "--run-id=first")...)
+			target.Exec("ALTER TABLE b ADD v text")
+			if form == "rule" {
+				u.Says(0, "", append(all, "--table=b")...)
+			} else {
+				u.Says(0, "", "copy", source.URL()+"/b", target.URL()+"/b", "--append")
+			}
+			u.Says(1, "add --give-up first to the next run", "resume", "first")
+			const counts = "SELECT (SELECT count(*) FROM a), (SELECT count(*) FROM b)"
+			target.Expect(counts, "1|1")
+			u.Says(0, "", append(all, "--give-up=first")...)
+			target.Expect(counts, "2|2")
+		})
+	}
+}
