@@ -52,13 +52,26 @@ func (c *call) shownJob() (listedFile, error) {
 		return listedFile{}, err
 	}
 	file := c.listFile(name, listedFile{})
-	if file.JobSummary == nil && c.team != nil && c.team.dispatcher.Job(name).Schedule != nil { // an editor must be able to remove that
-		return listedFile{JobSummary: &client.JobSummary{Name: name, Mistakes: 1}, File: name}, nil
+	if file.JobSummary == nil && c.wasJobOfTeam(file, name) {
+		return listedFile{JobSummary: &client.JobSummary{Name: name, Mistakes: 1}, File: name, Digest: file.Digest}, nil
 	}
 	if file.JobSummary == nil {
 		return file, c.refusal(http.StatusNotFound, "job.unknown", "", name)
 	}
 	return file, nil
+}
+
+// wasJobOfTeam reports whether an editor needs the page of a missing or broken file: to remove its schedule, or to go back
+// to an earlier version.
+func (c *call) wasJobOfTeam(file listedFile, name string) bool {
+	if c.team == nil {
+		return false
+	}
+	if c.team.dispatcher.Job(name).Schedule != nil {
+		return true
+	}
+	versions, err := c.team.versions.Numbers(name)
+	return file.Digest != "" && err == nil && len(versions) > 0
 }
 
 // checkTeamFile gives each job of a team one name. It also refuses hidden files, and those that are no jobs.

@@ -233,6 +233,13 @@ func TestJobGoesBackToAnEarlierVersion(t *testing.T) {
 		t.Errorf("the file has %s: %v", text, err)
 	}
 	u.get("/job/versions?file=a.json").want(200, "Version 3")
+
+	u.writeJob("a.json", "{ oops")
+	u.get("/job/versions?file=a.json").want(200, seenDigest([]byte("{ oops")))
+	u.post("/job/versions/restore", u.formOf("a.json", "version", "1")).want(303)
+	if text, err := u.jobs.ReadFile("a.json"); string(text) != first {
+		t.Errorf("the broken file has %s: %v", text, err)
+	}
 }
 
 func TestOnlyAnEditorReplacesDays(t *testing.T) {
@@ -292,6 +299,7 @@ func TestNoStartDoublesAScheduledDay(t *testing.T) {
 	operator.awaitRuns("days.json", scheduler.Succeeded)
 	operator.post("/runs", operator.formOf("days.json")).want(409, "has succeeded")
 	editor.post("/runs", editor.formOf("days.json", "param", "other=1")).want(409, "could double")
+	editor.postJSON("/runs", `{"file": "days.json", "params": {"today": "`+planned.Format("20060102")+`"}}`).want(409, "could double")
 
 	day := planned.Format(time.DateOnly)
 	editor.post("/job/back-fill", editor.formOf("days.json", "first", day, "last", day, "replace", "1")).want(303)
@@ -317,12 +325,7 @@ func TestDayFromAShellIsNotAppendedAgain(t *testing.T) {
 	} {
 		path := editor.writeJob(file, `{"weft": 1, "job": {"content": [`+strings.ReplaceAll(content, "DIR", dir)+`]}}`)
 		editor.post("/job/schedule/install", editor.formOf(file, "at", "0 8,20 * * *", "zone", "UTC")).want(400, "would be doubled")
-		j, err := editor.client.Load(path, client.LoadOptions{Now: planned})
-		failOn(t, err)
-		run, err := editor.client.Start(t.Context(), j, client.StartOptions{})
-		failOn(t, err)
-		_, err = run.Wait(t.Context(), client.WaitOptions{})
-		failOn(t, err)
+		editor.runFromShell(path, planned)
 
 		_, err = editor.team.accounts.Folder.SetSchedule(file, &scheduler.Schedule{At: planned.Format("4 15 * * *"), Zone: "UTC", Since: planned.Add(-time.Hour)})
 		failOn(t, err)
@@ -336,6 +339,80 @@ func TestDayFromAShellIsNotAppendedAgain(t *testing.T) {
 		editor.post("/job/back-fill", editor.formOf(file, "first", day, "last", day)).want(303)
 		editor.awaitRuns(file, scheduler.Succeeded)
 	}
+}
+
+// runFromShell runs a job file for a planned time, without the scheduler.
+func (u *testUI) runFromShell(path string, planned time.Time) {
+	u.t.Helper()
+	j, err := u.client.Load(path, client.LoadOptions{Now: planned})
+	failOn(u.t, err)
+	run, err := u.client.Start(u.t.Context(), j, client.StartOptions{})
+	failOn(u.t, err)
+	_, err = run.Wait(u.t.Context(), client.WaitOptions{})
+	failOn(u.t, err)
+}
+
+func TestResumeDoesNotDoubleADayFromAShell(t *testing.T) {
+	people := newTestTeam(t)
+	editor, dir := people.editor, t.TempDir()
+	planned := time.Now().UTC().Add(-time.Hour)
+	source, err := sql.Open("sqlite", dir+"/from.db")
+	failOn(t, err)
+	defer source.Close()
+	_, err = source.Exec("CREATE TABLE a (day INT, n INT); INSERT INTO a VALUES (" + planned.Format("20060102") + ", 'no number')")
+	failOn(t, err)
+	path := editor.writeJob("a.json", strings.ReplaceAll(`{"weft": 1, "job": {"content": [{
+		"reader": {"name": "sqlite", "parameter": {"url": "sqlite:DIR/from.db", "table": "a", "where": "day = ${today}"}},
+		"writer": {"name": "sqlite", "parameter": {"url": "sqlite:DIR/to.db", "table": "a", "create": "missing"}}}]}}`, "DIR", dir))
+	_, err = editor.team.accounts.Folder.SetSchedule("a.json", &scheduler.Schedule{At: planned.Format("4 15 * * *"), Zone: "UTC", Since: planned.Add(-time.Hour)})
+	failOn(t, err)
+	editor.awaitRuns("a.json", scheduler.Failed)
+	_, err = source.Exec("UPDATE a SET n = 1")
+	failOn(t, err)
+	editor.runFromShell(path, planned)
+	answer := people.operator.post("/runs/a.json-at-"+planned.Format("20060102")+"/resume", url.Values{"step": {"resume"}})
+	if answer.StatusCode < 400 || !strings.Contains(answer.Text, "E3005") {
+		t.Errorf("the resume has the status %d: %s", answer.StatusCode, answer.Text)
+	}
+}
+
+func TestBackFillKeepsNewerVersionsOfRows(t *testing.T) {
+	editor, dir := newTestTeam(t).editor, t.TempDir()
+	last := time.Now().UTC().Add(-time.Hour)
+	first := last.AddDate(0, 0, -1)
+	db, err := sql.Open("sqlite", dir+"/shop.db")
+	failOn(t, err)
+	defer db.Close()
+	_, err = db.Exec("CREATE TABLE log (id INT, day INT, price INT); CREATE TABLE prices (id INT PRIMARY KEY, day INT, price INT); " +
+		"INSERT INTO log VALUES (1, " + first.Format("20060102") + ", 10), (1, " + last.Format("20060102") + ", 99)")
+	failOn(t, err)
+	editor.writeJob("a.json", strings.ReplaceAll(`{"weft": 1, "job": {"content": [{
+		"reader": {"name": "sqlite", "parameter": {"url": "sqlite:DIR/shop.db", "table": "log", "where": "day = ${today}"}},
+		"writer": {"name": "sqlite", "parameter": {"url": "sqlite:DIR/shop.db", "table": "prices", "writeMode": "update"}}}]}}`, "DIR", dir))
+	_, err = editor.team.accounts.Folder.SetSchedule("a.json", &scheduler.Schedule{At: last.Format("4 15 * * *"), Zone: "UTC", Since: last.Add(-time.Hour)})
+	failOn(t, err)
+	backFill := func(day time.Time, want ...scheduler.State) {
+		t.Helper()
+		days := editor.formOf("a.json", "first", day.Format(time.DateOnly), "last", day.Format(time.DateOnly), "replace", "1")
+		editor.post("/job/back-fill", days).want(303)
+		editor.awaitRuns("a.json", want...)
+		var price int
+		failOn(t, db.QueryRow("SELECT price FROM prices").Scan(&price))
+		if price != 99 {
+			t.Errorf("the price is %d", price)
+		}
+	}
+	editor.awaitRuns("a.json", scheduler.Succeeded)
+	backFill(first, scheduler.Succeeded, scheduler.Failed)
+	editor.get("/job?file=a.json").want(200, "has written newer values")
+
+	refused, err := editor.client.Find(t.Context(), "a.json-at-"+first.Format("20060102"), client.FindOptions{})
+	failOn(t, err)
+	resumed, err := refused.Resume(t.Context(), client.ResumeOptions{AllowOlder: true})
+	failOn(t, err)
+	_, err = resumed.Wait(t.Context(), client.WaitOptions{})
+	failOn(t, err)
+	backFill(last, scheduler.Failed, scheduler.Succeeded)
 }
 
 func TestScheduleWithoutItsFileFailsAndSendsANotice(t *testing.T) {
@@ -362,4 +439,13 @@ func TestScheduleWithoutItsFileFailsAndSendsANotice(t *testing.T) {
 	u.get("/job?file=gone.json").want(200, "no such file")
 	u.post("/job/schedule/remove", u.formOf("gone.json")).want(303)
 	u.get("/").want(200).lacks("gone.json")
+}
+
+func TestFirstPageTellsJobsOfOneNameApart(t *testing.T) {
+	u := newTestTeam(t).editor
+	const text = `{"weft": 1, "name": "same", "job": {"content": [{"reader": {"name": "csv", "parameter": {"path": ["/missing.csv"], "infer": true}},
+		"writer": {"name": "null", "parameter": {}}}]}}`
+	u.writeJob("first.json", text)
+	u.writeJob("second.json", text)
+	u.await("/", ">first.json</a>", ">second.json</a>")
 }

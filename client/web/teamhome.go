@@ -79,6 +79,9 @@ func (c *call) homeJobs(now time.Time) (jobs []*homeJob, days []time.Time, g gap
 	}
 	isWatched := map[string]bool{}
 	for _, j := range c.team.dispatcher.Jobs() {
+		if names[j.File] == "" { // the list of files may be older than this job
+			names[j.File] = c.nameOfJobFile(j.File)
+		}
 		if names[j.File] != "" || j.Schedule != nil {
 			jobs = append(jobs, &homeJob{Job: j, Name: cmp.Or(names[j.File], j.File)})
 		}
@@ -106,10 +109,25 @@ func (c *call) homeJobs(now time.Time) (jobs []*homeJob, days []time.Time, g gap
 	for i := range daysOfHome {
 		days = append(days, today.AddDate(0, 0, i+1-daysOfHome))
 	}
+	filesOfName := map[string]int{}
+	for _, j := range jobs {
+		filesOfName[j.Name]++
+	}
 	for _, j := range jobs {
 		j.fill(c.homeRuns(j, others[j.Name], now), days[0])
+		if filesOfName[j.Name] > 1 { // jobs that weft copy has saved between the same systems have one name
+			j.Name = j.File
+		}
 	}
 	return jobs, days, g
+}
+
+// nameOfJobFile returns "" if the file is missing, or is no job.
+func (c *call) nameOfJobFile(file string) string {
+	if f := c.listFile(file, listedFile{}); f.JobSummary != nil {
+		return f.Name
+	}
+	return ""
 }
 
 // dateOf returns the calendar day of a time as midnight in UTC.
@@ -139,10 +157,20 @@ func (c *call) homeRuns(j *homeJob, others []listedRun, now time.Time) (runs []h
 		if run.lasts {
 			run.Look = "running"
 		}
-		runs = append(runs, run)
+		if r.State != client.Failed || !j.hasSucceededSince(r.Started) {
+			runs = append(runs, run)
+		}
 	}
 	slices.SortStableFunc(runs, func(a, b homeRun) int { return a.At.Compare(b.At) })
 	return runs
+}
+
+// hasSucceededSince reports whether a run of the same day that was planned before a time has succeeded after it.
+func (j *homeJob) hasSucceededSince(t time.Time) bool {
+	return slices.ContainsFunc(j.Runs, func(r *scheduler.Run) bool {
+		isOfSameDay := dateOf(j.in(r.Planned)).Equal(dateOf(j.in(t)))
+		return r.State == scheduler.Succeeded && isOfSameDay && r.Planned.Before(t) && r.Changed.After(t)
+	})
 }
 
 // fill gives the job and each of its days the state of the run that says most.

@@ -31,12 +31,13 @@ func (c *call) start(file string, j *client.Job, o client.StartOptions) (*client
 }
 
 // belongsToSchedule reports whether a run with an id of its own would load a day that the server's schedule loads too.
-// A sync may do that, because it leaves the same rows.
+// That also holds if the request gives each date a value. A sync may do it, because it leaves the same rows.
 func (s *Server) belongsToSchedule(file string, j *client.Job) bool {
-	if s.team == nil || !j.UsesClock() || (*job.Spec)(j.Spec()).OnlySyncs() {
+	if s.team == nil || (*job.Spec)(j.Spec()).OnlySyncs() {
 		return false
 	}
-	return s.team.dispatcher.Job(filepath.Clean(file)).Schedule != nil
+	planned := s.team.dispatcher.Job(filepath.Clean(file))
+	return planned.Schedule != nil && (j.UsesClock() || !planned.IgnoresDate)
 }
 
 func (c *call) resume(run *client.Run, o client.ResumeOptions) (*client.Run, error) {
@@ -52,6 +53,9 @@ func (c *call) resume(run *client.Run, o client.ResumeOptions) (*client.Run, err
 	if saved, _ := c.jobOfRun(spec); saved != nil {
 		file = saved.File
 	} else if err := c.need(editors); err != nil {
+		return nil, err
+	}
+	if err := c.team.dispatcher.RefuseAppended(c.ctx, run.ID); err != nil {
 		return nil, err
 	}
 	return c.launchWatched(file, run.ID, spec, func(ctx context.Context) (*client.Run, error) { return run.Resume(ctx, o) })

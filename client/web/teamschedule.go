@@ -65,7 +65,7 @@ func (c *call) plannedRunOf(r *scheduler.Run) plannedRun {
 	case r.Code == "" || r.State.IsActive():
 	case r.State == scheduler.Skipped && r.NeedsEmpty && r.Code == errcode.Exists:
 		shown.Why = c.text("planned.hasRows")
-	case c.seesValues() && (!r.HasBegun || r.State == scheduler.Skipped): // otherwise the page of the run has the cause
+	case c.seesValues(): // the page of the run lacks the cause of a refused start
 		shown.Why = r.Cause
 	default:
 		shown.Why = errcode.MeaningOf(r.Code)

@@ -154,7 +154,7 @@ func (d *Dispatcher) startPlanned(ctx context.Context, a scheduler.Action, seen 
 }
 
 // reloadAdvice is for an appended date. The server cannot see that somebody has removed its rows from among the others.
-const reloadAdvice = "To load the date again, remove its rows, and call weft run with that date as a variable, such as -p yesterday=20260301"
+const reloadAdvice = "To load the date again, remove its rows, and call weft run with that date as a variable, as in -p yesterday=DATE"
 
 // endIfAppended keeps a run from a date whose rows another run has appended, for example from a shell. A back-fill skips that
 // date. A scheduled run fails, because the other run may have come too early to get all rows.
@@ -167,11 +167,33 @@ func (d *Dispatcher) endIfAppended(ctx context.Context, a scheduler.Action) (_ s
 	if earlier == nil {
 		return scheduler.Outcome{}, false
 	}
-	cause := "run " + earlier.RunID + " has appended rows of this date already. " + reloadAdvice
 	if r.Kind == scheduler.BackFill && earlier.HasAllTables {
-		return scheduler.Outcome{State: scheduler.Skipped, Code: errcode.Exists, Cause: cause}, true
+		return scheduler.Outcome{State: scheduler.Skipped, Code: errcode.Exists, Cause: appendedCause(earlier)}, true
 	}
-	return d.refuse(ctx, a, errcode.New(errcode.Exists, "start "+r.ID, job.NeedsPerson.Mark(errors.New(cause)))), true
+	return d.refuse(ctx, a, errcode.New(errcode.Exists, "start "+r.ID, job.NeedsPerson.Mark(errors.New(appendedCause(earlier))))), true
+}
+
+func appendedCause(earlier *client.EarlierAppend) string {
+	return "run " + earlier.RunID + " has appended rows of this date already. " + reloadAdvice
+}
+
+// RefuseAppended returns an error if a person wants to resume a planned run whose date another run has appended.
+func (d *Dispatcher) RefuseAppended(ctx context.Context, id string) error {
+	d.mu.Lock()
+	j, r := d.machine.Find(id)
+	d.mu.Unlock()
+	if r == nil || !r.Kind.IsPlanned() || j.Schedule == nil {
+		return nil
+	}
+	earlier, err := d.o.Client.FindEarlierAppend(ctx, d.path(j.File), loadOptions(j.Schedule, r.Planned), id, d.BackendOf(r))
+	if err != nil && outcomeOfError(err).MayRetry { // the run meets any other error too, and explains it better
+		return err
+	}
+	if earlier == nil {
+		return nil
+	}
+	return &client.Error{Code: errcode.Exists, ExitCode: errcode.ExitUsage, Message: appendedCause(earlier),
+		Hint: "a back-fill of that day ends the failure of this run"}
 }
 
 // checkPlanned refuses a job that an editor has changed so that it no longer suits its planned run.
@@ -221,6 +243,9 @@ func outcomeOfError(err error) scheduler.Outcome {
 	cause := problem.Message
 	for _, d := range problem.Diagnostics {
 		cause += "; " + d.Text
+	}
+	if problem.Hint != "" {
+		cause += "; " + problem.Hint
 	}
 	o := failure(problem.Code, cause, problem.Retry)
 	o.HasDied = problem.Code == errcode.StateUnknown

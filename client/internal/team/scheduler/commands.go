@@ -63,6 +63,16 @@ func (m *Machine) Watch(now time.Time, file string, connections []string, starte
 	m.markRunning(j, r, now)
 }
 
+// Find returns a copy of a run and of its job. Both are nil for an unknown id.
+func (m *Machine) Find(id string) (*Job, *Run) {
+	j, _ := m.findRun(id)
+	if j == nil {
+		return nil, nil
+	}
+	copied := j.clone()
+	return copied, copied.find(id)
+}
+
 func (m *Machine) findRun(id string) (*Job, *Run) {
 	for _, j := range m.jobs {
 		if r := j.find(id); r != nil {

@@ -333,3 +333,19 @@ func TestScheduleThatWasReplacedDuringAnOutageGetsItsRuns(t *testing.T) {
 	w.runFor(time.Hour)
 	w.want(&w.started, "a-at-20260301 a-at-20260302 a-at-20260303")
 }
+
+func TestBackFillOfAFrequentJobRepeatsItsFailures(t *testing.T) {
+	w := newWorld(t, "2026-03-01 12:00")
+	w.schedule("a", "* * * * *", "UTC")
+	w.look = always(Outcome{State: Failed})
+	w.runFor(4 * time.Minute)
+	failed := w.Job("a").count(Failed)
+	days := Days{First: at("2026-03-01 00:00"), Last: at("2026-03-01 00:00")}
+	added, err := w.BackFill(w.now, "a", days)
+	if err != nil || added != failed || failed == 0 {
+		t.Errorf("%d of %d failed runs are repeated: %v", added, failed, err)
+	}
+	if _, err := w.BackFill(w.now, "a", days); err == nil {
+		t.Error("a day with more than 400 times is back-filled")
+	}
+}

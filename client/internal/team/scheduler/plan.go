@@ -116,7 +116,7 @@ func (m *Machine) BackFill(now time.Time, file string, days Days) (int, error) {
 	for planned := s.firstOn(days.First); dayOf(planned) <= dayOf(days.Last) && !planned.After(now); planned = s.Next(planned) {
 		times++
 		if times+j.count(Waiting) > maxWaiting {
-			return 0, fmt.Errorf("at most %d runs of a job can wait", maxWaiting)
+			return m.repeatOwed(j, days, now)
 		}
 		if r := j.backFillOf(planned, days, now); r != nil {
 			added = append(added, r)
@@ -126,6 +126,29 @@ func (m *Machine) BackFill(now time.Time, file string, days Days) (int, error) {
 		return 0, errors.New("these days have no planned time in the past")
 	}
 	m.change(file)
+	for _, r := range added {
+		j.put(r)
+	}
+	return len(added), nil
+}
+
+// repeatOwed is BackFill for days with too many planned times, as a job has that runs each minute. It adds only the runs
+// that have failed or were killed.
+func (m *Machine) repeatOwed(j *Job, days Days, now time.Time) (int, error) {
+	var added []*Run
+	for _, old := range j.Runs {
+		day := dayOf(old.Planned)
+		if !j.IsOwed(old) || day < dayOf(days.First) || day > dayOf(days.Last) {
+			continue
+		}
+		if r := j.backFillOf(old.Planned, days, now); r != nil {
+			added = append(added, r)
+		}
+	}
+	if days.Replaces || len(added) == 0 || len(added)+j.count(Waiting) > maxWaiting {
+		return 0, fmt.Errorf("at most %d runs of a job can wait", maxWaiting)
+	}
+	m.change(j.File)
 	for _, r := range added {
 		j.put(r)
 	}
