@@ -18,6 +18,7 @@ import (
 //	this load, committed, but its target has been emptied         Refuse; a command of Sqoop goes on
 //	this load, committed                                          Report; a sync goes on
 //	this append, unfinished, and a later replacement              Refuse
+//	this stopped commit of new rows, and a later replacement      Refuse
 //	this load of another run folder, alive                        Wait for its commit; else Refuse
 //	this load of another run folder, with visible rows            Adopt; Refuse if it is not saved
 //	a newer load whose rows this one would overwrite              ReadAgain if both read one source; else Refuse
@@ -45,8 +46,8 @@ func Decide(r Request, f Facts) Verdict {
 	d := &decision{Request: r, facts: f, stored: Newest(f.Loads, r.ID)}
 	d.inherit()
 	v := Verdict{Action: Proceed}
-	rules := []func() *Verdict{d.lostCommit, d.committedBefore, d.replacedRows, d.begunElsewhere, d.newerRows, d.earlierTry,
-		d.otherLoads, d.failedAppend, d.laterAppend, d.filesLoadedSince, d.stoppedCommit, d.silentLoad}
+	rules := []func() *Verdict{d.lostCommit, d.committedBefore, d.replacedRows, d.replacedCommit, d.begunElsewhere, d.newerRows,
+		d.earlierTry, d.otherLoads, d.failedAppend, d.laterAppend, d.filesLoadedSince, d.stoppedCommit, d.silentLoad}
 	switch r.Step {
 	case AtCheck:
 		rules = []func() *Verdict{d.objection, d.stoppedCommit}

@@ -44,14 +44,36 @@ func (d *decision) laterAppend() *Verdict {
 		return nil
 	}
 	later := d.findLast(func(l *Load) bool {
-		hasSource := l.Reads == d.Reads || slices.Contains(d.EqualReads, l.Reads)
-		readsTheSame := hasSource && !d.Local.differFrom(l.Local) && !d.isOtherDayThan(l)
 		areBothWanted := d.IsNamed && l.IsNamed && d.FirstTable == ""
 		isLater := l.State == Committed && l.FirstTry.After(d.FirstTry)
-		return isLater && l.HasRows && l.Part == d.Part && readsTheSame && !areBothWanted
+		return isLater && l.HasRows && l.Part == d.Part && d.hasRowsOf(l) && !areBothWanted
 	})
 	if later == nil || d.ask(IsTargetEmpty, nil) {
 		return nil
 	}
 	return refuse(LoadedSince, later)
+}
+
+// replacedCommit keeps a stopped commit from adding its rows to those of a later replacement. It would double them, or meet
+// a folder that is no longer its own. An append of another source may still be wanted.
+func (d *decision) replacedCommit() *Verdict {
+	e := d.stored
+	isStopped := d.Step == AtBegin && e != nil && e.State == Committing && !e.IsDirect
+	if !d.AddsWholeSource || !isStopped || d.AcceptsDeleted {
+		return nil
+	}
+	replacer := d.replacer()
+	if replacer == nil || d.Mode == Append && !d.hasRowsOf(replacer) {
+		return nil
+	}
+	if d.HasCommit && d.ask(IsPublished, nil) { // only steps such as postSql are left
+		return nil
+	}
+	return refuse(Overwritten, replacer)
+}
+
+// hasRowsOf reports whether another load has read the same source for the same day.
+func (d *decision) hasRowsOf(l *Load) bool {
+	hasSource := l.Reads == d.Reads || slices.Contains(d.EqualReads, l.Reads)
+	return hasSource && !d.Local.differFrom(l.Local) && !d.isOtherDayThan(l)
 }
