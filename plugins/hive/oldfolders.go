@@ -221,6 +221,9 @@ func (w *writer) findUserOf(ctx context.Context, client *metastore.Client, t *me
 
 // oldFilesError refuses files that belong to no table. keep says how Hive can be made to show them.
 func (w *writer) oldFilesError(who, folder string, old filetarget.OldFiles, keep plugins.Advice) error {
+	if w.config.mode != filetarget.Append {
+		keep = remedy.Hint("%s, and %s with %s", keep, remedy.Repeat, remedy.Append)
+	}
 	hint := remedy.Hint("if this run loads their rows again, or they are not wanted, move that folder away. To keep them beside the new rows, %s", keep)
 	return w.fatalWith(plugins.ReasonExists, hint,
 		"%s would show old files, as DROP leaves them behind: %s has %s", who, folder, describeFiles(old))

@@ -77,6 +77,15 @@ func (t renamer) confirmMove(ctx context.Context, s step, cause error) error {
 	if errors.Is(cause, fsys.ErrOutcomeUnknown) {
 		return cause // not done: the same call may succeed
 	}
+	isSealed, sealedErr := fsys.Exists(ctx, t.fs, s.From)
+	hasFolder, folderErr := fsys.Exists(ctx, t.fs, path.Dir(s.To))
+	if err := errors.Join(sealedErr, folderErr); err != nil {
+		return err
+	}
+	if isSealed && !hasFolder {
+		return filesource.Fatal(plugins.ReasonChanged, "", remedy.Hint("put that folder back, or create it, then %s", remedy.Resume.Of(t.Run)),
+			fmt.Errorf("the folder %s has been removed since the commit began", path.Dir(s.To)))
+	}
 	return filesource.Fatal(plugins.ReasonChanged, "", t.missingFileHint(true), fmt.Errorf("neither %s nor %s is there: a sealed file was lost (%v)", s.From, s.Final, cause))
 }
 

@@ -291,6 +291,19 @@ func TestApplyNoticesWhatChanged(t *testing.T) {
 	}
 }
 
+func TestApplyNamesAMissingFolder(t *testing.T) {
+	w := newWorld(t)
+	c := w.config("/t/out", nil)
+	ops, err := w.writer(c).Plan(t.Context(), w.units(c))
+	if err != nil {
+		t.Fatal(err)
+	}
+	err = w.writer(c).Apply(t.Context(), ops[1]) // the first one creates the folder
+	if err == nil || !strings.Contains(err.Error(), "has been removed since the commit began") {
+		t.Errorf("Apply: %v; want the missing folder", err)
+	}
+}
+
 // Two runs begin before their target is there; the one that commits first makes
 // the folder, between any two operations of the other, whose files join it.
 func TestTargetMadeMeanwhile(t *testing.T) {

@@ -18,7 +18,7 @@ func TableResultOf(t *Table, r *Result) TableResult {
 // new run, because that would move all other tables again.
 func HintForTable(table, run string, hint plugins.Advice) plugins.Advice {
 	parent := WithoutTableRuns(run)
-	return remedy.Edit(remedy.Map(hint, WithoutTableRuns), func(r remedy.Remedy) remedy.Remedy {
+	return remedy.Edit(remedy.Map(hint, withoutTableRunsOutsidePaths), func(r remedy.Remedy) remedy.Remedy {
 		if r.Run == remedy.AnyRun || r.Is(remedy.NewRun) {
 			r.Run = parent
 		}

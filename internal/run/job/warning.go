@@ -44,6 +44,18 @@ var tableRunHash = lazyregexp.New(tableMark + `[a-z2-7]{10}\b`)
 // WithoutTableRuns returns a text in which the id of each table's run is replaced by that of its parent.
 func WithoutTableRuns(text string) string { return tableRunHash().ReplaceAllString(text, "") }
 
+var tableRunOrFolder = lazyregexp.New(`(/\.weft-[^/\s]*)?` + tableMark + `[a-z2-7]{10}\b`)
+
+// withoutTableRunsOutsidePaths is WithoutTableRuns for a hint. The folder of a run in its target keeps its real name.
+func withoutTableRunsOutsidePaths(text string) string {
+	return tableRunOrFolder().ReplaceAllStringFunc(text, func(found string) string {
+		if strings.HasPrefix(found, "/") {
+			return found
+		}
+		return ""
+	})
+}
+
 // SubjectLog is the subject of warnings that come from the log.
 const SubjectLog = "weft"
 
