@@ -448,15 +448,29 @@ func FuzzInfer(f *testing.F) {
 	f.Add("0\n\v", false)
 	f.Add("n\n1\n\u00a0\n2\n", false)
 	f.Add("1,\"a\nb\",true\r2,M\xfc,false", false)
+	f.Add("\nid;price\n1;\n\nid;price\n1", false)
 	f.Add(`{"a":1.5,"b":{"c":[]},"A":"2024-03-01"}`+"\n"+`{"":null}`, true)
 	f.Fuzz(func(t *testing.T, text string, isJSON bool) {
 		name := "f.csv"
 		if isJSON {
 			name = "f.jsonl"
 		}
-		// All rows were seen, so each value fits its type.
-		if got := table(t, write(t, map[string]string{name: text}), `,"infer":true`); strings.Contains(got, "; the type was inferred") && !strings.Contains(text, "inferred") {
+		dir := write(t, map[string]string{name: text})
+		got := table(t, dir, `,"infer":true`)
+		hasMisfit := strings.Contains(got, "; the type was inferred") && !strings.Contains(text, "inferred")
+		// All rows were seen, so each value fits its type. Only a repeated header is a dirty row on purpose.
+		if hasMisfit && !warnsOfRepeatedHeader(t, dir) {
 			t.Errorf("%q:\n%s", text, got)
 		}
 	})
+}
+
+func warnsOfRepeatedHeader(t *testing.T, dir string) bool {
+	t.Helper()
+	r := readerOf(t, dir, `{"path":["DIR"],"infer":true}`)
+	if _, err := r.Describe(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	_, findings := r.Inferred()
+	return slices.ContainsFunc(findings, func(f plugins.Finding) bool { return strings.Contains(f.Text, "repeats the header") })
 }
