@@ -66,6 +66,7 @@ func (l *manyTables) tableOf(table job.Table) (tablerun.Table, error) {
 func (l *manyTables) configure(t *tableRun, o *tablerun.Options) {
 	t.warnings, t.tracker = new(job.Warnings), tracker.New(tracker.Snapshot{}, time.Now())
 	o.Table.Log = slog.New(slog.NewMultiHandler(o.Table.Log.Handler(), t.warnings.Handler()))
+	o.Table.Spec.NextTargets = t.nextTargets
 	o.ComparesSmall, o.Kept = true, l.kept
 	o.HasRunSucceeded = l.hasSucceeded
 	o.FirstTable = l.recordingTable

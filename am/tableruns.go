@@ -80,6 +80,8 @@ type tableRun struct {
 	run      *tablerun.Run
 	warnings *job.Warnings    // those of its own result
 	tracker  *tracker.Tracker // of its own progress
+	// nextTargets becomes plugins.Setup.NextTargets.
+	nextTargets []string
 
 	planned  sched.Planned   // kept while it waits for claims
 	answered time.Time       // the last answer of the ResourceManager that it knows
@@ -248,9 +250,21 @@ func (m *Master) newRun(t *tableRun, table job.Table) error {
 	return nil
 }
 
+// maxNextTargets limits plugins.Setup.NextTargets.
+const maxNextTargets = 50
+
+// nextTargets returns the targets of the first tables that wait.
+func (t *tableRuns) nextTargets() (targets []string) {
+	for _, w := range t.waiting[:min(len(t.waiting), maxNextTargets)] {
+		targets = append(targets, t.list.Tables[w.index].Target)
+	}
+	return targets
+}
+
 // startTable runs a table in a goroutine.
 func (m *Master) startTable(next waitingTable) {
-	runs, t := &m.tables, &tableRun{waitingTable: next}
+	runs := &m.tables
+	t := &tableRun{waitingTable: next, nextTargets: runs.nextTargets()}
 	if err := m.newRun(t, runs.list.Tables[next.index]); err != nil {
 		m.layout.tableEnded(t, nil, err)
 		return

@@ -159,6 +159,9 @@ type Setup struct {
 	// WriterOf returns the validated settings of the writer of another table of the source, or nil if the run does
 	// not copy that table. It is nil unless the tables of the run are known.
 	WriterOf func(schema, table string) Config
+	// NextTargets names the targets of some tables that the run will plan next, as Plugin.Target has named them. A writer
+	// may read their definitions in one call. Only speed may depend on it.
+	NextTargets []string
 	// Syncs says that the job makes its target equal to the source, or compares both. A reader has it only with a Peer.
 	Syncs bool
 	// ReadsAll says that all columns means also the invisible ones, and those that only some of the tables have.

@@ -11,6 +11,7 @@ import (
 type Pool struct {
 	mu     sync.Mutex
 	idle   []poolEntry // the newest last
+	shared map[string]any
 	closed bool
 }
 
@@ -55,6 +56,23 @@ func (p *Pool) Put(key string, connection io.Closer) error {
 		return nil
 	}
 	return oldest.Close()
+}
+
+// Shared returns the value that all users of the Pool have for a key. The first of them calls create, which must not
+// block. The value must be safe for concurrent use, and need no closing. A nil Pool returns a new value each time.
+func (p *Pool) Shared(key string, create func() any) any {
+	if p == nil {
+		return create()
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.shared == nil {
+		p.shared = map[string]any{}
+	}
+	if p.shared[key] == nil {
+		p.shared[key] = create()
+	}
+	return p.shared[key]
 }
 
 // Close closes the idle connections, and those that are put later.

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
@@ -88,7 +89,7 @@ func (w *writer) previewCommit(ctx context.Context) (filetarget.Change, error) {
 		return filetarget.Change{}, w.refuseConflict(ctx, map[string]bool{name: true})
 	}
 	var stored map[string]*metastore.Partition
-	if !w.planned.IsNew {
+	if !w.planned.IsNew && !w.isNewPartitionOfPlannedTable(ctx) {
 		var err error
 		if stored, err = w.loadable(ctx, map[string]bool{name: true}, false); err != nil {
 			return filetarget.Change{}, err
@@ -102,6 +103,13 @@ func (w *writer) previewCommit(ctx context.Context) (filetarget.Change, error) {
 		return change, err
 	}
 	return change, w.checkKeptFolders(change)
+}
+
+// isNewPartitionOfPlannedTable reports whether the table need not be read again before the commit. That is the usual night: the
+// plan has just seen the table, no statement of the run changes it, and it lacks the partition.
+func (w *writer) isNewPartitionOfPlannedTable(ctx context.Context) bool {
+	isChanged := w.planned.Before != nil || len(w.config.PreSQL) > 0
+	return !isChanged && time.Since(w.setup.Planned) < metastore.MaxTableAge && w.hasOnlyOtherPartitions(ctx)
 }
 
 // previewNewPartition checks the folder of a partition that is not stored. Without its plan, a run cannot know the files of

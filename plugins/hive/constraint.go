@@ -40,6 +40,9 @@ func (w *writer) constrain(ctx context.Context, d *definition, t *metastore.Tabl
 	if err != nil {
 		return err
 	}
+	if d.isDeclaredAlready() {
+		d.Declared = metastore.Declarations{}
+	}
 	now := time.Now().In(w.setup.Zone)
 	for _, c := range d.Columns {
 		if indexOf(d.Written, c.Name) >= 0 {
@@ -58,6 +61,13 @@ func (w *writer) constrain(ctx context.Context, d *definition, t *metastore.Tabl
 		}
 	}
 	return nil
+}
+
+// isDeclaredAlready reports whether an earlier run has added all of Declared, and this one will not drop it.
+func (d *definition) isDeclaredAlready() bool {
+	isAltered := d.Before != nil || d.Made != nil || d.Redeclares || d.rewritesFiles()
+	isMissing := func(column string) bool { return !slices.Contains(d.constraints.DisabledNotNull, column) }
+	return !isAltered && len(d.Declared.NotNull) > 0 && !slices.ContainsFunc(d.Declared.NotNull, isMissing)
 }
 
 func fits(c metastore.Column, value string) bool {

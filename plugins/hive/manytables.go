@@ -61,6 +61,19 @@ func (tableSource) Select(config plugins.Config, tables []plugins.Table) (plugin
 	return plugins.Edits{"/table": database + "." + t.Name, "/database": nil}, nil
 }
 
+// tableForPlan reads the table of the writer. The tables of a run share calls of the metastore for that.
+func (w *writer) tableForPlan(ctx context.Context, client *metastore.Client) (*metastore.Table, error) {
+	var next []string
+	for _, target := range w.setup.NextTargets {
+		if name, ok := strings.CutPrefix(target, w.database+"."); ok && isPlainName(name) {
+			next = append(next, name)
+		}
+	}
+	shared := w.pool.Shared(w.poolKey()+" tables of "+w.database, func() any { return metastore.NewReadAhead(w.database) })
+	tables, _ := shared.(*metastore.ReadAhead) // no other value has that key
+	return tables.Table(ctx, client, w.name, next)
+}
+
 // targetOf implements plugins.TableTarget. Hive has only lower case.
 func targetOf(config plugins.Config, t plugins.Table) (plugins.Edits, string, error) {
 	c := config.(*WriterConfig)

@@ -115,7 +115,7 @@ func (w *writer) define(ctx context.Context, source []plugins.Column) (*definiti
 			return err
 		}
 		d.IsHive1 = release < 2
-		t, err = client.Table(ctx, w.database, w.name)
+		t, err = w.tableForPlan(ctx, client)
 		if d.IsNew = errors.Is(err, metastore.ErrNotFound) && w.config.Create != createNever; d.IsNew {
 			err = cmp.Or(w.refuseCreating(), w.placeNew(ctx, client, d))
 		} else if err == nil {

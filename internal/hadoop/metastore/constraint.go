@@ -7,13 +7,15 @@ import (
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 )
 
-// Constraints are the rules that Hive's INSERT applies to a table. Those that are disabled are left out.
+// Constraints are the rules that Hive's INSERT applies to a table. Only DisabledNotNull has others.
 type Constraints struct {
 	// Defaults has the HiveQL of each DEFAULT, by the name of its column.
 	Defaults map[string]string
 	NotNull  []string
 	// Checks are the conditions of CHECK.
 	Checks []string
+	// DisabledNotNull are the columns whose NOT NULL only informs.
+	DisabledNotNull []string
 }
 
 // Constraints returns the constraints of a table. Servers before Hive 3 have none.
@@ -24,10 +26,12 @@ func (c *Client) Constraints(ctx context.Context, t *Table) (Constraints, error)
 		method  string
 		enabled int16
 		add     func(column, expression string)
+		// disabled, if not nil, gets the columns of the disabled constraints.
+		disabled *[]string
 	}{
-		{"get_default_constraints", 7, func(column, value string) { found.Defaults[column] = value }},
-		{"get_not_null_constraints", 6, func(column, _ string) { found.NotNull = append(found.NotNull, column) }},
-		{"get_check_constraints", 7, func(_, condition string) { found.Checks = append(found.Checks, condition) }},
+		{"get_default_constraints", 7, func(column, value string) { found.Defaults[column] = value }, nil},
+		{"get_not_null_constraints", 6, func(column, _ string) { found.NotNull = append(found.NotNull, column) }, &found.DisabledNotNull},
+		{"get_check_constraints", 7, func(_, condition string) { found.Checks = append(found.Checks, condition) }, nil},
 	} {
 		r, err := c.call(ctx, "get the constraints of "+t.String(), method{kind.method, []string{metaException, noSuchObject}}, t.constraintRequest())
 		if lacksMethod(err) {
@@ -37,8 +41,11 @@ func (c *Client) Constraints(ctx context.Context, t *Table) (Constraints, error)
 			return found, err
 		}
 		for _, s := range r.Struct(0).Structs(1) {
+			name := strings.ToLower(s.String(column))
 			if s.Get(kind.enabled) == true {
-				kind.add(strings.ToLower(s.String(column)), s.String(expression))
+				kind.add(name, s.String(expression))
+			} else if kind.disabled != nil {
+				*kind.disabled = append(*kind.disabled, name)
 			}
 		}
 	}

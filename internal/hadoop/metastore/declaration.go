@@ -70,6 +70,7 @@ func unlessLacking(err error) error {
 }
 
 // Declare adds what the table does not declare yet, as DISABLE NOVALIDATE NORELY: Hive neither tests nor trusts it.
+// It adds the key first. So a table that has got its NOT NULL has got its key too.
 func (c *Client) Declare(ctx context.Context, t *Table, want Declarations) error {
 	have, err := c.Declarations(ctx, t)
 	if err != nil {
@@ -90,16 +91,19 @@ func (c *Client) Declare(ctx context.Context, t *Table, want Declarations) error
 			rules.Items = append(rules.Items, s)
 		}
 	}
-	for add, list := range map[string]*thrift.List{"add_primary_key": key, "add_not_null_constraint": rules} {
-		if len(list.Items) == 0 {
-			continue
-		}
-		_, err := c.call(ctx, "add constraints to "+t.String(), method{add, []string{noSuchObject, metaException}}, thrift.Struct{{ID: 1, Value: thrift.Struct{{ID: 1, Value: list}}}})
-		if err = unlessLacking(err); err != nil {
-			return err
-		}
+	if err := c.addConstraints(ctx, t, "add_primary_key", key); err != nil {
+		return err
 	}
-	return nil
+	return c.addConstraints(ctx, t, "add_not_null_constraint", rules)
+}
+
+func (c *Client) addConstraints(ctx context.Context, t *Table, methodName string, list *thrift.List) error {
+	if len(list.Items) == 0 {
+		return nil
+	}
+	m := method{methodName, []string{noSuchObject, metaException}}
+	_, err := c.call(ctx, "add constraints to "+t.String(), m, thrift.Struct{{ID: 1, Value: thrift.Struct{{ID: 1, Value: list}}}})
+	return unlessLacking(err)
 }
 
 // Undeclare drops the constraints that Declare has added. When the columns of a table change, Hive 3 loses its

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 	"github.com/weft-hadoop/weft/plugins"
@@ -48,6 +49,38 @@ func TestDatabase(t *testing.T) {
 		_, err = c.Database(t.Context(), "nowhere")
 		if !errors.Is(err, ErrNotFound) || plugins.ReasonOf(err) != plugins.ReasonNotFound || plugins.ClassOf(err) != plugins.Fatal {
 			t.Errorf("a database that is not there: %v", err)
+		}
+	})
+}
+
+// A plan must not depend on the call that has read its table.
+func TestReadAheadGivesTheSameTables(t *testing.T) {
+	each(t, func(t *testing.T, h *cluster.Hive) {
+		c, ctx := open(t, h.MetastoreURI()), t.Context()
+		names := []string{"ahead1", "ahead2", "ahead3"}
+		alone := map[string]*Table{}
+		for _, name := range names {
+			var err error
+			if alone[name], err = c.EnsureTable(ctx, events(t.TempDir(), name)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		r := NewReadAhead("default")
+		for i, name := range names {
+			if wasRead := r.ready[name].table != nil; wasRead != (i == 2) {
+				t.Errorf("%s was read ahead: %v", name, wasRead)
+			}
+			got, err := r.Table(ctx, c, name, names[i+1:])
+			if err != nil {
+				t.Fatal(err)
+			}
+			want := alone[name]
+			if diff := cmp.Diff(want, got, cmpopts.IgnoreUnexported(Table{}, Storage{})); diff != "" {
+				t.Errorf("%s (-alone +ahead):\n%s", name, diff)
+			}
+			if got.IsOfHive4() != want.IsOfHive4() || got.Created() != want.Created() || got.raw.String(tableCatalog) != want.raw.String(tableCatalog) {
+				t.Errorf("%s is %v, and alone %v", name, got.raw, want.raw)
+			}
 		}
 	})
 }

@@ -80,6 +80,8 @@ type Spec struct {
 	Spool changelog.Spool `json:"-"`
 	// WriterOf is that of plugins.Setup, in the job of one table.
 	WriterOf func(schema, table string) plugins.Config `json:"-"`
+	// NextTargets is that of plugins.Setup, in the job of one table.
+	NextTargets []string `json:"-"`
 }
 
 // Side is the reader or the writer of a job.
