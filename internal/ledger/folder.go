@@ -45,6 +45,8 @@ type textFiles struct {
 	skips func(fsys.Info) bool
 	// written, if not nil, keeps the revision that the caller has written last.
 	written *writtenFile
+	// listed, if not nil, is a listing of dir that the caller has just made.
+	listed []fsys.Info
 }
 
 // writtenFile spares a master the reading of its own text. The file of a revision never changes. A ledger that was
@@ -53,6 +55,8 @@ type writtenFile struct {
 	dir  string
 	info fsys.Info
 	text string
+	// wasOpen says that the file had the right mode at once. The next files in its folder have it too.
+	wasOpen bool
 }
 
 // is reports whether a file in the listing of a folder is the written one. w may be nil.
@@ -92,10 +96,12 @@ func (f Folder) list(ctx context.Context, dir string) ([]fsys.Info, error) {
 }
 
 func (f Folder) read(ctx context.Context, files textFiles) (text string, revision int64, _ error) {
-	for {
-		entries, err := f.list(ctx, files.dir)
-		if err != nil {
-			return "", 0, err
+	for entries := files.listed; ; entries = nil {
+		if entries == nil {
+			var err error
+			if entries, err = f.list(ctx, files.dir); err != nil {
+				return "", 0, err
+			}
 		}
 		if files.skips != nil {
 			entries = slices.DeleteFunc(entries, files.skips)
@@ -120,7 +126,8 @@ func (f Folder) read(ctx context.Context, files textFiles) (text string, revisio
 // write creates the file of a revision, and removes the older ones.
 func (f Folder) write(ctx context.Context, files textFiles, text string, revision int64) error {
 	data := text + "\n" + rand.Text() + "\n" // an object store tells competing writers apart by their data
-	err := f.createFile(ctx, path.Join(files.dir, files.names.Name(revision)), []byte(data))
+	isOpen := files.written != nil && files.written.dir == files.dir && files.written.wasOpen
+	isOpen, err := f.createFile(ctx, path.Join(files.dir, files.names.Name(revision)), []byte(data), isOpen)
 	if errors.Is(err, fs.ErrExist) || errors.Is(err, fs.ErrNotExist) && revision > 1 {
 		return ErrChanged
 	}
@@ -133,7 +140,7 @@ func (f Folder) write(ctx context.Context, files textFiles, text string, revisio
 	}
 	own := slices.IndexFunc(entries, func(e fsys.Info) bool { return e.Name == files.names.Name(revision) })
 	if files.written != nil && own >= 0 {
-		*files.written = writtenFile{dir: files.dir, info: entries[own], text: text}
+		*files.written = writtenFile{dir: files.dir, info: entries[own], text: text, wasOpen: isOpen}
 	}
 	return f.removeOlder(ctx, files, entries, revision)
 }

@@ -104,25 +104,30 @@ func (f Folder) handOver(ctx context.Context, dir, owner string) {
 	_ = fsys.SetOwner(ctx, f.FS, dir, owner, "") // only a superuser may do that
 }
 
-// createFile creates a whole file, or returns fs.ErrExist.
-func (f Folder) createFile(ctx context.Context, name string, data []byte) error {
+// createFile creates a whole file, or returns fs.ErrExist. isOpen says that new files in its folder have the right mode at once.
+// The first result says that too.
+func (f Folder) createFile(ctx context.Context, name string, data []byte, isOpen bool) (bool, error) {
 	if _, isStore := fsys.AsObjectStore(f.FS); isStore || !f.isShared() {
-		return fsys.WriteFileOnce(ctx, f.FS, name, data, 0o600)
+		return false, fsys.WriteFileOnce(ctx, f.FS, name, data, 0o600)
 	}
-	return fsys.WriteAndRename(ctx, f.FS, name, data, sharedFilePerm, func(ctx context.Context, from, to string) error {
-		if err := f.openFile(ctx, from); errors.Is(err, fsys.ErrUnavailable) || errors.Is(err, fsys.ErrOutcomeUnknown) {
+	err := fsys.WriteAndRename(ctx, f.FS, name, data, sharedFilePerm, func(ctx context.Context, from, to string) (err error) {
+		if !isOpen {
+			isOpen, err = f.openFile(ctx, from)
+		}
+		if errors.Is(err, fsys.ErrUnavailable) || errors.Is(err, fsys.ErrOutcomeUnknown) {
 			return err // after another error, the file system has no modes
 		}
 		return f.FS.RenameNoReplace(ctx, from, to)
 	})
+	return isOpen, err
 }
 
-// openFile undoes the umask.
-func (f Folder) openFile(ctx context.Context, name string) error {
+// openFile undoes the umask. wasOpen says that there was nothing to undo.
+func (f Folder) openFile(ctx context.Context, name string) (wasOpen bool, _ error) {
 	if has, err := fsys.RightsOf(ctx, f.FS, name); err == nil && has.Mode == sharedFilePerm && len(has.Named) == 0 {
-		return nil
+		return true, nil
 	}
-	return fsys.SetRights(ctx, f.FS, name, fsys.Rights{Mode: sharedFilePerm})
+	return false, fsys.SetRights(ctx, f.FS, name, fsys.Rights{Mode: sharedFilePerm})
 }
 
 // Adjustment is the result of FollowTable.
@@ -166,7 +171,7 @@ func (f Folder) grantTree(ctx context.Context, dir string, want fsys.Rights) {
 	for _, e := range entries {
 		name := path.Join(dir, e.Name)
 		if !e.Dir {
-			_ = f.openFile(ctx, name) // see above
+			_, _ = f.openFile(ctx, name) // see above
 		} else if fsys.Grant(ctx, f.FS, name, want) == nil {
 			f.grantTree(ctx, name, want)
 		}

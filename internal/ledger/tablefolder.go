@@ -47,6 +47,8 @@ type layout struct {
 	texts string
 	// released names the texts that have files in the layout of Folder. The head is the last one.
 	released []string
+	// entries is the listing of the folder of the ledger.
+	entries []fsys.Info
 }
 
 func isMark(e fsys.Info) bool { return e.Dir || e.Size == 0 }
@@ -62,6 +64,7 @@ func (f *TableFolder) readLayout(ctx context.Context) (found layout, _ error) {
 	if len(entries) == 0 {
 		return found, err
 	}
+	found.entries = entries
 	for _, e := range entries {
 		if name, isHidden := strings.CutPrefix(e.Name, "."); isHidden && e.Dir && name != headName {
 			found.released = append(found.released, name)
@@ -112,7 +115,11 @@ func (f *TableFolder) get(ctx context.Context, name string) (text string, revisi
 	if err != nil || found.texts == "" {
 		return text, revision, err
 	}
-	if moved, newer, err := f.read(ctx, f.filesIn(found.texts, name)); newer > 0 || err != nil {
+	files := f.filesIn(found.texts, name)
+	if found.texts == f.Dir && len(found.released) == 0 && files.names.Newest(found.entries) > 0 {
+		files.listed = found.entries
+	}
+	if moved, newer, err := f.read(ctx, files); newer > 0 || err != nil {
 		return moved, newer, err
 	}
 	if name == headName && revision == 0 && found.newest > 1 { // there was a head, so the caller finds it damaged

@@ -46,7 +46,7 @@ func (j *fileJournal) open(ctx context.Context) (*State, error) {
 }
 
 func (j *fileJournal) makeDir(ctx context.Context) error {
-	if err := j.folder.FS.Mkdir(ctx, j.dir, dirPerm); err != nil {
+	if err := fsys.EnsureDir(ctx, j.folder.FS, j.dir, dirPerm); err != nil {
 		return fmt.Errorf("open journal: %w", err)
 	}
 	return nil
