@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -18,7 +19,7 @@ var tuningKeys = []string{"splitPk", "splitFactor", "splitStrategy", "fetchSize"
 // reads returns a digest of the reader's settings, without secrets and tuningKeys, of its start position, and of
 // the filter of the transforms.
 func (s *Spec) reads(start string) string {
-	reader := s.Masked().Reader
+	reader := s.maskedReader()
 	var config map[string]json.RawMessage
 	if json.Unmarshal(reader.Config, &config) != nil { // invalid JSON has no digest
 		return ""
@@ -38,6 +39,13 @@ func (s *Spec) reads(start string) string {
 	return hex.EncodeToString(sum[:12])
 }
 
+// maskedReader is the reader of Masked. Each reader and writer of a run needs it, so it leaves out the rest of the job.
+func (s *Spec) maskedReader() Side {
+	ofReader := slices.DeleteFunc(slices.Clone(s.Secrets), func(pointer string) bool { return !strings.HasPrefix(pointer, "/reader/") })
+	alone := Spec{Reader: s.Reader, Secrets: ofReader, Resolved: s.Resolved}
+	return alone.Masked().Reader
+}
+
 // placeKeys are reader settings that name the tables, and shapeKeys those that give the login and the columns.
 var (
 	placeKeys = []string{"url", "jdbcUrl", "host", "port", "metastore", "database", "schema", "table"}
@@ -48,7 +56,7 @@ var (
 // out those that name its tables.
 func (s *Spec) SelectingSettings(withoutPlace bool) map[string]any {
 	var settings map[string]any
-	decoder := json.NewDecoder(bytes.NewReader(s.Masked().Reader.Config))
+	decoder := json.NewDecoder(bytes.NewReader(s.maskedReader().Config))
 	decoder.UseNumber()
 	_ = decoder.Decode(&settings) // a reader cannot be made from invalid JSON
 	ignored := slices.Concat(tuningKeys, shapeKeys)
