@@ -72,12 +72,9 @@ func diffCases(ctx context.Context, p *place) (cases []testCase, _ error) {
 		// reladiff prints both versions of a changed row, and wraps lines at COLUMNS.
 		peer := p.diffCase(name+"-reladiff", title+"reladiff, 100 Mbit/s", line, 0, 2*changedRows,
 			python, "-m", "reladiff", farSource.reladiffURL(), "t", farTarget.reladiffURL(), "t", "-k", "id", "-c", "%", "-j", "2")
-		far := p.weftDiffCase(name, title+"`weft diff`, 100 Mbit/s", line, p.weft, farSource, farTarget)
-		reading := p.weftDiffCase(name+"-reading", title+"`weft diff` without checksums, loopback", nil, p.weft, source, copied, "--reader=serverChecksums=never")
-		if p.old != "" {
-			reading = p.weftDiffCase(reading.name, title+"`weft diff` of the old binary, loopback", nil, p.old, source, copied)
-		}
-		near := p.weftDiffCase(name+"-loopback", title+"`weft diff`, loopback", nil, p.weft, source, copied)
+		far := p.weftDiffCase(name, title+"`weft diff`, 100 Mbit/s", line, farSource, farTarget)
+		reading := p.weftDiffCase(name+"-reading", title+"`weft diff` without checksums, loopback", nil, source, copied, "--reader=serverChecksums=never")
+		near := p.weftDiffCase(name+"-loopback", title+"`weft diff`, loopback", nil, source, copied)
 		far.against, near.against = []string{peer.name}, []string{reading.name}
 		peer.server, far.server = source.pid, source.pid
 		cases = append(cases, peer, far, reading, near)
@@ -85,9 +82,9 @@ func diffCases(ctx context.Context, p *place) (cases []testCase, _ error) {
 	return cases, nil
 }
 
-func (p *place) weftDiffCase(name, title string, line *proxy.Line, binary string, source, target diffSide, flags ...string) testCase {
+func (p *place) weftDiffCase(name, title string, line *proxy.Line, source, target diffSide, flags ...string) testCase {
 	const exitDifferent = 4
-	args := []string{binary, "diff", source.weftURL(), target.weftURL(), "--all"}
+	args := []string{p.weft, "diff", source.weftURL(), target.weftURL(), "--all"}
 	return p.diffCase(name, title, line, exitDifferent, changedRows, append(args, flags...)...)
 }
 

@@ -41,7 +41,7 @@ func run(ctx context.Context, args []string) (err error) {
 	names := slices.Sorted(maps.Keys(suites))
 	flags := flag.NewFlagSet("bench", flag.ContinueOnError)
 	flags.StringVar(&o.weft, "weft", "bin/weft", "the binary to measure")
-	flags.StringVar(&o.old, "old", "", "another binary of weft; each job is compared with it instead of other programs")
+	flags.StringVar(&o.old, "old", "", "another binary of weft; each case of weft is also compared with it")
 	flags.Int64Var(&o.rows, "rows", defaultRows, "rows of the table")
 	flags.IntVar(&o.rounds, "rounds", 3, "runs of each case")
 	flags.StringVar(&o.only, "only", strings.Join(names, ","), "SUITE or SUITE/CASE, separated by commas")

@@ -21,6 +21,8 @@ type place struct {
 	database *cluster.Database // nil before startMySQL
 	pool     *sql.DB
 	servers  []io.Closer // of the current suite
+	// oldPlace is nil without the flag -old.
+	oldPlace *place
 }
 
 func newPlace(o options) (p *place, err error) {
@@ -30,6 +32,12 @@ func newPlace(o options) (p *place, err error) {
 	}
 	if p.dir, err = os.MkdirTemp("", "weft-bench"); err != nil {
 		return nil, err
+	}
+	if o.old != "" {
+		o.weft, o.old = o.old, ""
+		if p.oldPlace, err = newPlace(o); err != nil {
+			return nil, errors.Join(err, os.RemoveAll(p.dir))
+		}
 	}
 	return p, os.Mkdir(p.out(""), 0o755)
 }
@@ -53,6 +61,9 @@ func (p *place) close() (err error) {
 	}
 	if p.database != nil {
 		err = errors.Join(err, p.database.Close())
+	}
+	if p.oldPlace != nil {
+		err = errors.Join(err, p.oldPlace.close())
 	}
 	return errors.Join(err, os.RemoveAll(p.dir))
 }

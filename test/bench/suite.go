@@ -59,6 +59,8 @@ type testCase struct {
 	channel int
 	// binary runs the job, by default the one that is measured.
 	binary string
+	// place is nil, except for the cases of the old binary.
+	place *place
 
 	// args is the command of another program. output is the file for its standard output.
 	args   []string
@@ -82,11 +84,14 @@ func (p *place) runSuite(ctx context.Context, name string, asked []string) (err 
 	if err != nil {
 		return err
 	}
-	if p.old != "" {
-		cases = p.againstOld(cases)
-	}
 	if cases, err = selectCases(cases, asked); err != nil {
 		return err
+	}
+	if p.oldPlace != nil {
+		defer func() { err = errors.Join(err, p.oldPlace.endSuite()) }()
+		if cases, err = p.withOldCases(ctx, name, cases); err != nil {
+			return err
+		}
 	}
 	samples := map[string][]sample{}
 	for round := range p.rounds {
@@ -94,7 +99,7 @@ func (p *place) runSuite(ctx context.Context, name string, asked []string) (err 
 			if p.profile != "" && c.name == asked[0] {
 				c.env = append(slices.Clone(c.env), "CPU_PROFILE="+p.profile)
 			}
-			s, err := p.measure(ctx, c)
+			s, err := cmp.Or(c.place, p).measure(ctx, c)
 			if err != nil {
 				return fmt.Errorf("case %s, round %d: %w", c.name, round+1, err)
 			}
@@ -104,20 +109,6 @@ func (p *place) runSuite(ctx context.Context, name string, asked []string) (err 
 	}
 	printSuite(os.Stdout, name, cases, samples)
 	return nil
-}
-
-// againstOld lets the old binary run each job first, and compares the job with that run alone.
-func (p *place) againstOld(cases []testCase) (pairs []testCase) {
-	for _, c := range cases {
-		if c.args == nil && c.request == nil && c.observe == nil {
-			old := c
-			old.name, old.title, old.binary, old.against = c.name+"-old", c.title+", old binary", p.old, nil
-			old.writer = strings.ReplaceAll(c.writer, p.out(c.name), p.out(old.name))
-			pairs, c.against = append(pairs, old), []string{old.name}
-		}
-		pairs = append(pairs, c)
-	}
-	return pairs
 }
 
 // selectCases returns the named cases, those that they are compared with, and those that they need.
@@ -148,7 +139,7 @@ func selectCases(cases []testCase, asked []string) ([]testCase, error) {
 
 // measure runs a case once.
 func (p *place) measure(ctx context.Context, c testCase) (sample, error) {
-	if err := os.RemoveAll(p.out(c.name)); err != nil {
+	if err := os.RemoveAll(p.out(strings.TrimSuffix(c.name, oldSuffix))); err != nil {
 		return sample{}, err
 	}
 	if c.before != nil {

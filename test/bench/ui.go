@@ -120,16 +120,8 @@ func watch(ctx context.Context, v *visitor.Visitor, path string) error {
 	return err
 }
 
-// launchCases show what every command pays for the size of the program. With -old they compare two programs.
+// launchCases show what every command pays for the size of the program.
 func launchCases(_ context.Context, p *place) ([]testCase, error) {
-	starts := func(name, title, binary string, against ...string) testCase {
-		return testCase{name: name, title: title, against: against, byTime: true,
-			args: []string{"sh", "-ec", `for i in $(seq 100); do "$0" version; done`, binary}}
-	}
-	now := starts("version", "`weft version`, 100 times", p.weft, "old")
-	if p.old == "" {
-		now.against = nil
-		return []testCase{now}, nil
-	}
-	return []testCase{starts("old", "the old binary", p.old), now}, nil
+	return []testCase{{name: "version", title: "`weft version`, 100 times", byTime: true,
+		args: []string{"sh", "-ec", `for i in $(seq 100); do "$0" version; done`, p.weft}}}, nil
 }
