@@ -88,7 +88,7 @@ func (b *Inbox) end(why error) {
 }
 
 // AnswerNext answers Next. Like the other answers, it is dropped if the caller no
-// longer waits.
+// longer waits, and after Close or Abandon.
 func (b *Inbox) AnswerNext(id uint64, a Assignment) { b.give(id, answer{assignment: a}) }
 
 // AnswerInstruction answers Report and Done.
@@ -98,6 +98,11 @@ func (b *Inbox) AnswerInstruction(id uint64, i Instruction) { b.give(id, answer{
 func (b *Inbox) AnswerSealed(id uint64, v Verdict) { b.give(id, answer{verdict: v}) }
 
 func (b *Inbox) give(id uint64, a answer) {
+	select {
+	case <-b.closed:
+		return // a late answer of a replaced ApplicationMaster would stop an attempt that its successor can adopt
+	default:
+	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if to, ok := b.waiting[id]; ok {

@@ -48,6 +48,31 @@ func TestClosedInbox(t *testing.T) {
 	}
 }
 
+// A replaced master refuses the open offers of its tables when they end. The attempts must not hear that.
+func TestAbandonedInboxGivesOnlyEarlierAnswers(t *testing.T) {
+	for range 100 { // a caller may wake up before or after the late answer
+		inbox := NewInbox()
+		var callers sync.WaitGroup
+		callers.Go(func() {
+			if verdict, err := inbox.Sealed(t.Context(), SealedUnit{}); err != nil || verdict != Accepted {
+				t.Errorf("an answer before the end: %v, %v; want Accepted", verdict, err)
+			}
+		})
+		early := <-inbox.Requests()
+		callers.Go(func() {
+			if verdict, err := inbox.Sealed(t.Context(), SealedUnit{}); !errors.Is(err, ErrAbandoned) {
+				t.Errorf("an answer after the end: %v, %v; want ErrAbandoned", verdict, err)
+			}
+		})
+		late := <-inbox.Requests()
+
+		inbox.AnswerSealed(early.ID, Accepted)
+		inbox.Abandon()
+		inbox.AnswerSealed(late.ID, Fenced)
+		callers.Wait()
+	}
+}
+
 func TestInboxCallEndsWithItsContext(t *testing.T) {
 	inbox := NewInbox()
 	cause := errors.New("enough")
