@@ -142,10 +142,7 @@ func refuseOwnFiles(ctx context.Context, o Options, plan *job.Plan) (err error) 
 	if err := refuseSharedLocation(ctx, source, target, plan.Splits); err != nil {
 		return err
 	}
-	if store := abilities.OfWriter(writer).StoreWriter; store != nil && o.Spec.Reader.Plugin == o.Spec.Writer.Plugin && !onlyUpserts(target) {
-		return refuseOwnStore(ctx, source, store, plan.Splits)
-	}
-	return nil
+	return refuseOwnStore(ctx, o.Spec, source, abilities.OfWriter(writer), plan.Splits)
 }
 
 // StoreWriter is a writer that can identify its keyed store as in plugins.Manifest.Store, also behind an alias.
@@ -154,8 +151,22 @@ type StoreWriter interface {
 }
 
 // refuseOwnStore refuses a job that adds the rows of a store to it again.
-func refuseOwnStore(ctx context.Context, source plugins.SourceInfo, writer StoreWriter, splits []plugins.Split) error {
-	written, err := writer.WrittenStore(ctx)
+func refuseOwnStore(ctx context.Context, spec *job.Spec, source plugins.SourceInfo, writer *abilities.Writer, splits []plugins.Split) error {
+	if writer.StoreWriter == nil || spec.Reader.Plugin != spec.Writer.Plugin {
+		return nil
+	}
+	var harm, hint string
+	switch {
+	case !onlyUpserts(plugins.TargetInfoOf(writer)):
+		harm = "each row would be there twice"
+		hint = "write to another target, or give the rows their ids"
+	case writer.KeyExtender != nil && writer.KeyExtender.ExtendsSourceKey() && spec.Filter() == "":
+		harm = "it could read the rows under their new keys, and copy them once more"
+		hint = "write to another target, or let the reader's query or range leave out the new rows"
+	default:
+		return nil
+	}
+	written, err := writer.StoreWriter.WrittenStore(ctx)
 	if err != nil || written == "" {
 		return err
 	}
@@ -165,7 +176,7 @@ func refuseOwnStore(ctx context.Context, source plugins.SourceInfo, writer Store
 			return fmt.Errorf("compare source and target: %w", err)
 		}
 		if slices.Contains(read, written) {
-			return ownSourceError("write to another target, or give the rows their ids", "the job reads "+s.Label+", which is where it writes: each row would be there twice")
+			return ownSourceError(hint, "the job reads its own target ("+s.Label+"): "+harm)
 		}
 	}
 	return nil

@@ -32,6 +32,7 @@ type Writer struct {
 	Upserter          plugins.Upserter
 	RowMatcher        plugins.RowMatcher
 	StoreWriter       StoreWriter
+	KeyExtender       KeyExtender
 	PartitionReplacer oldrows.PartitionReplacer
 	Inventory         inventory.Lister
 	SchemaTarget      sqlschema.Target
@@ -121,6 +122,7 @@ func OfWriter(plugin any) *Writer {
 	find(plugin, &w.Upserter)
 	find(plugin, &w.RowMatcher)
 	find(plugin, &w.StoreWriter)
+	find(plugin, &w.KeyExtender)
 	find(plugin, &w.PartitionReplacer)
 	find(plugin, &w.Inventory)
 	find(plugin, &w.SchemaTarget)
@@ -194,6 +196,12 @@ func (w *Writer) Unwrap() plugins.Writer { return w.Writer }
 // StoreWriter is a writer that can identify its keyed store as in plugins.Manifest.Store, also behind an alias.
 type StoreWriter interface {
 	WrittenStore(context.Context) (string, error)
+}
+
+// KeyExtender is a StoreWriter that can make a new key of the key that a row has in the source, as with a prefix.
+type KeyExtender interface {
+	// ExtendsSourceKey reports whether it does so, and the reader has no filter that could leave the new rows out.
+	ExtendsSourceKey() bool
 }
 
 // TableRecorder is a writer whose partitions have records of their own.

@@ -61,6 +61,32 @@ func TestTruncateOfTheSourceIsRefused(t *testing.T) {
 	equal(t, fixture{HBaseTable: table}.cells(t, ""), []string{"k a:v=v"})
 }
 
+// The split of the second region would find the row new_k, and write new_new_k.
+func TestNewRowKeysInItsOwnTable(t *testing.T) {
+	f := newFixture(t, "m")
+	must(t, f.Put(t.Context(), cell("k", "a:v", 1, "v")))
+	table := rig.Params{"table": f.Name, "hbaseConfig": rig.Params{"hbase.zookeeper.quorum": started.Quorum},
+		"column": []rig.Params{{"name": "rowkey"}, {"name": "a:v"}}}
+	run := func(reader rig.Params, rowKey string) rig.Ran {
+		file := rig.Job{Name: "own",
+			Reader:  rig.Side{Name: "hbase", Parameter: table.And(reader)},
+			Writer:  rig.Side{Name: "hbase", Parameter: table.And(rig.Params{"rowkeyColumn": rowKey})},
+			Setting: rig.Params{"speed": rig.Params{"channel": 1}}}.File(t)
+		return rig.New(t, nil, nil, &program).Weft(t, "run", file)
+	}
+	for _, rowKey := range []string{"new_$(rowkey)", "md5($(rowkey))", "$(a:v)$(rowkey)"} {
+		run(nil, rowKey).Want(t, 2, "copy them once more")
+		run(rig.Params{"skipEmptyRows": true}, rowKey).Want(t, 2, "copy them once more")
+	}
+	run(rig.Params{"range": rig.Params{"startRowkey": "a", "endRowkey": "z"}}, "new_$(rowkey)").Want(t, 2, "copy them once more")
+	equal(t, f.cells(t, ""), []string{"k a:v=v"})
+
+	run(rig.Params{"range": rig.Params{"endRowkey": "new_"}}, "new_$(rowkey)").Want(t, 0)
+	equal(t, f.cells(t, ""), []string{"k a:v=v", "new_k a:v=v"})
+	run(nil, "$(rowkey)").Want(t, 0)
+	equal(t, f.cells(t, ""), []string{"k a:v=v", "k a:v=v", "new_k a:v=v", "new_k a:v=v"}) // each cell has two versions
+}
+
 // The names of the plugins say whose defaults hold. DataX reads the binary numbers that FlinkX has written.
 func TestJobsOfFlinkXAndDataX(t *testing.T) {
 	f := newFixture(t)
