@@ -1,10 +1,12 @@
 package filesource
 
 import (
+	"context"
 	"fmt"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -28,4 +30,28 @@ func (s FileVersion) Unchanged(now FileVersion, op, run string) error {
 	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Op: op,
 		Err: fmt.Errorf("the file has changed since the run began: it has %s UTC, planned were %s", now, s)}).
 		WithAdvice(remedy.Hint("%s reads the files as they are, when nobody writes them any more", remedy.FromScratch.Of(run)))
+}
+
+// youngFiles notes the files that were written in the present second. Object stores, FTP and SFTP tell times in whole
+// seconds. So a second upload of the same size could still get the same FileVersion, and splits could read rows of both.
+type youngFiles struct {
+	// until is when a change of any of them gets a new time.
+	until time.Time
+}
+
+func (y *youngFiles) add(v FileVersion) {
+	const longestWait = 2 * time.Second // a later time is not from a clock that agrees with this machine
+	next := time.UnixMilli(v.ModTime).Add(time.Second)
+	if next.Nanosecond() == 0 && next.After(y.until) && time.Until(next) <= longestWait {
+		y.until = next
+	}
+}
+
+// wait returns when the files can no longer change without a new FileVersion.
+func (y *youngFiles) wait(ctx context.Context) error {
+	left := time.Until(y.until)
+	if left <= 0 {
+		return nil
+	}
+	return retry.Sleep(ctx, left)
 }

@@ -90,6 +90,7 @@ func (s Search) Files(ctx context.Context) (*FileList, error) {
 	if len(s.Paths) > 1 || strings.Contains(s.Paths[0], "{") || strings.Contains(s.Paths[0], anyFolders) { // they may overlap
 		seen = FileSet{}
 	}
+	var young youngFiles
 	opener, err := s.Source.Opener()
 	if err != nil {
 		return nil, err
@@ -114,6 +115,7 @@ func (s Search) Files(ctx context.Context) (*FileList, error) {
 			}
 			if seen == nil || seen.Add(f.Path()) {
 				list.Add(f)
+				young.add(f.FileVersion())
 			}
 		})
 		if err = ClassedSource(op, err); plugins.ReasonOf(err) == plugins.ReasonNotFound {
@@ -122,7 +124,7 @@ func (s Search) Files(ctx context.Context) (*FileList, error) {
 			return nil, err
 		}
 	}
-	return list, nil
+	return list, young.wait(ctx)
 }
 
 // lateError is the error of a search whose files, folder or markers are not there.
