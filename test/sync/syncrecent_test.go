@@ -1,8 +1,10 @@
 package sync
 
 import (
+	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
@@ -28,6 +30,22 @@ func TestSyncByColumnReadsOnlyRecentRows(t *testing.T) {
 		source.SyncSays(target, 0, "recent_tables=1", "--by=at", "-o", "properties")
 		source.SyncSays(target, 0, "has changed", "--by=at,t.id")
 		source.SyncSays(target, 0, dbrig.NoChanges+", 3 unchanged", "--by=t.id", "--look-back=2")
+	})
+}
+
+// The column has milliseconds since 1970. Row 3 commits 50 minutes late, and row 1 is older than the look-back.
+func TestSyncByANumericTimeLooksBackOneHour(t *testing.T) {
+	now := time.Now()
+	insert := func(id int, age time.Duration) string {
+		return fmt.Sprintf("INSERT INTO t VALUES (%d, %d)", id, now.Add(-age).UnixMilli())
+	}
+	dbrig.EachSystem(t, func(t *testing.T, newDatabase func(*testing.T) *dbrig.Database) {
+		source := newDatabase(t).Exec("CREATE TABLE t (id int PRIMARY KEY, at bigint NOT NULL)", insert(1, 2*time.Hour), insert(2, 0))
+		target := newDatabase(t).AsOwner()
+		source.SyncSays(target, 0, "2 inserted", "--by=at")
+		source.Exec(insert(3, 50*time.Minute))
+		source.SyncSays(target, 0, "1 inserted, 0 updated, 0 deleted, 1 unchanged", "--by=at")
+		target.Expect("SELECT id FROM t ORDER BY id", "1", "2", "3")
 	})
 }
 
