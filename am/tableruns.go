@@ -80,7 +80,7 @@ type tableRun struct {
 	run      *tablerun.Run
 	warnings *job.Warnings    // those of its own result
 	tracker  *tracker.Tracker // of its own progress
-	// nextTargets becomes plugins.Setup.NextTargets.
+	// nextTargets names the targets of the tables that follow this one. Its writer may read their definitions in one call.
 	nextTargets []string
 
 	planned  sched.Planned   // kept while it waits for claims
@@ -250,7 +250,7 @@ func (m *Master) newRun(t *tableRun, table job.Table) error {
 	return nil
 }
 
-// maxNextTargets limits plugins.Setup.NextTargets.
+// maxNextTargets is the most tables whose definitions a writer may read ahead.
 const maxNextTargets = 50
 
 // nextTargets returns the targets of the first tables that wait.

@@ -7,7 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 )
 
-// Constraints are the rules that Hive's INSERT applies to a table. Only DisabledNotNull has others.
+// Constraints are the rules that Hive's INSERT applies to a table, and the NOT NULL rules that it does not apply.
 type Constraints struct {
 	// Defaults has the HiveQL of each DEFAULT, by the name of its column.
 	Defaults map[string]string

@@ -80,7 +80,7 @@ type Spec struct {
 	Spool changelog.Spool `json:"-"`
 	// WriterOf is that of plugins.Setup, in the job of one table.
 	WriterOf func(schema, table string) plugins.Config `json:"-"`
-	// NextTargets is that of plugins.Setup, in the job of one table.
+	// NextTargets names the targets of the tables that the run plans after this one. The writer may read their definitions ahead.
 	NextTargets []string `json:"-"`
 }
 
