@@ -132,7 +132,8 @@ func TestResumedCopyRefusesAFolderThatAnotherRunHasFilled(t *testing.T) {
 	load := []string{"copy", "sqlite://" + n.dir + "/shop.db/u", n.dir + "/out/", "--format=csv", "--append", "--setting=requireEmptyTarget=true"}
 	n.weft(append(load, "--run-id=first")...).want(t, 3)
 	n.weft(append(load, "--setting=errorLimit.record=1")...).want(t, 0)
-	n.weft("resume", "first", "--error-limit=9").want(t, 1, "it has got other rows since this run began")
+	refused := n.weft("resume", "first", "--error-limit=9").want(t, 1, "it has got other rows since this run began", "--replace")
+	refused.times(t, 0, "--upsert")
 }
 
 func TestResumedCopyAcceptsItsReplayedRows(t *testing.T) {

@@ -45,11 +45,15 @@ func (r *Run) refuseOtherRows(ctx context.Context, adopted []job.AttemptID) erro
 	if !needsEmpty { // the commit would fail on a key that the table has. An ordinary append makes such a row dirty.
 		r.mustLoadAgain.Store(true)
 	}
+	modes := remedy.Hint("%s or %s", remedy.Replace, remedy.Upsert)
+	if plugins.DeliveryOf(r.committer).MovesFiles {
+		modes = remedy.Hint("%s", remedy.Replace)
+	}
 	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonExists,
 		Err: fmt.Errorf("%s is not empty: it has got other rows since this run began", target)}).
 		WithAdvice(remedy.Hint("if a later run has loaded the target, this run is no longer needed, and weft clean removes its staging tables and files. "+
-			"Otherwise delete the other rows and resume it, or %s with a new run id and with %s or %s",
-			remedy.Repeat, remedy.Replace, remedy.Upsert))
+			"Otherwise delete the other rows and resume it, or %s with a new run id and with %s",
+			remedy.Repeat, modes))
 }
 
 // findOtherRows names the target if it has rows that are certainly not those of this run.
