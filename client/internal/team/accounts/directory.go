@@ -1,6 +1,7 @@
 package accounts
 
 import (
+	"cmp"
 	"crypto/tls"
 	"fmt"
 	"net"
@@ -9,6 +10,8 @@ import (
 	"time"
 
 	"github.com/go-ldap/ldap/v3"
+
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
 // Directory is an LDAP server whose groups give the roles. Each connection has TLS.
@@ -60,17 +63,22 @@ func (d *Directory) roleOf(name string) (role Role, _ error) {
 
 // find returns the entry of a user, and the highest role of its groups.
 func (d *Directory) find(conn *ldap.Conn, name string) (dn string, _ Role, _ error) {
-	users, err := search(conn, d.UserBase, ldap.ScopeWholeSubtree, fillFilter(d.UserFilter, name, ""))
+	users, err := search(conn, d.UserBase, ldap.ScopeWholeSubtree, fillFilter(d.UserFilter, name, ""), d.nameAttributes()...)
 	if err != nil {
 		return "", "", err
 	}
 	if len(users) != 1 {
 		return "", "", ErrDenied
 	}
+	stored := storedName(users[0], name)
+	if stored == "" && checkName(name) != nil { // a directory may ignore accents, and each spelling would get its own free tries
+		return "", "", ErrDenied
+	}
 	dn = users[0].DN
+	isMember := "(|" + fillFilter(d.GroupFilter, name, dn) + fillFilter(d.GroupFilter, cmp.Or(stored, name), dn) + ")" // memberUid minds the case
 	for _, role := range slices.Backward(roles) {
 		for _, group := range d.Groups[role] {
-			found, err := search(conn, group, ldap.ScopeBaseObject, fillFilter(d.GroupFilter, name, dn))
+			found, err := search(conn, group, ldap.ScopeBaseObject, isMember)
 			if err != nil && !ldap.IsErrorWithCode(err, ldap.LDAPResultNoSuchObject) {
 				return dn, "", err
 			}
@@ -80,6 +88,28 @@ func (d *Directory) find(conn *ldap.Conn, name string) (dn string, _ Role, _ err
 		}
 	}
 	return dn, "", ErrDenied
+}
+
+var nameAttribute = lazyregexp.New(`\(([\w-]+)=\{user\}\)`)
+
+// nameAttributes returns the attributes that userFilter compares with the name of a user.
+func (d *Directory) nameAttributes() (attributes []string) {
+	for _, match := range nameAttribute().FindAllStringSubmatch(d.UserFilter, -1) {
+		attributes = append(attributes, match[1])
+	}
+	return attributes
+}
+
+// storedName returns a login name as the entry of its user spells it; "" if the entry does not show it.
+func storedName(user *ldap.Entry, name string) string {
+	for _, attribute := range user.Attributes {
+		for _, value := range attribute.Values {
+			if loginName(value) == name {
+				return value
+			}
+		}
+	}
+	return ""
 }
 
 // with calls use with a new connection that is logged in as bindDN.
@@ -107,9 +137,12 @@ func (d *Directory) with(use func(*ldap.Conn) error) error {
 	return use(conn)
 }
 
-func search(conn *ldap.Conn, base string, scope int, filter string) ([]*ldap.Entry, error) {
+func search(conn *ldap.Conn, base string, scope int, filter string, attributes ...string) ([]*ldap.Entry, error) {
 	const noAttributes = "1.1" // RFC 4511, section 4.5.1.8
-	result, err := conn.Search(&ldap.SearchRequest{BaseDN: base, Scope: scope, Filter: filter, Attributes: []string{noAttributes}})
+	if len(attributes) == 0 {
+		attributes = []string{noAttributes}
+	}
+	result, err := conn.Search(&ldap.SearchRequest{BaseDN: base, Scope: scope, Filter: filter, Attributes: attributes})
 	if err != nil {
 		return nil, err
 	}

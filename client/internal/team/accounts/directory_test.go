@@ -44,7 +44,7 @@ func TestGroupsOfSlapdGiveTheRoles(t *testing.T) {
 	}
 	dnOf := func(name string) string { return "cn=" + name + " (data)" + suffix } // a filter must escape the parentheses
 	add(cluster.SlapdSuffix, "objectClass", "domain")
-	for _, name := range []string{"ada", "writes", "looks", "stranger"} {
+	for _, name := range []string{"ada", "writes", "looks", "stranger", "Jürgen", "John O'Brien", "PosixCap"} {
 		add(dnOf(name), "objectClass", "person", "sn", name, "uid", name, "userPassword", theirs)
 	}
 	if d.Check() == nil {
@@ -61,6 +61,23 @@ func TestGroupsOfSlapdGiveTheRoles(t *testing.T) {
 	for _, wrong := range [][2]string{{"writes", ""}, {"writes", "wrong"}, {"wri*", theirs}, {"stranger", theirs}, {"nobody", theirs}, {"ada", theirs}} {
 		if _, _, err := s.Login(t.Context(), wrong[0], wrong[1], "here"); !errors.Is(err, ErrDenied) {
 			t.Errorf("the login %q: %v", wrong, err)
+		}
+	}
+	join := func(group, attribute string, members ...string) {
+		change := ldap.NewModifyRequest(group+suffix, nil)
+		change.Add(attribute, members)
+		must(t, d.with(func(conn *ldap.Conn) error { return conn.Modify(change) }))
+	}
+	join("cn=etl", "member", dnOf("Jürgen"), dnOf("John O'Brien"))
+	join("cn=staff", "memberUid", "PosixCap")
+	for typed, want := range map[string]User{
+		"JÜRGEN":         {"jürgen", Editor},
+		"ju\u0308rgen":   {"jürgen", Editor},
+		" john  o'brien": {"john o'brien", Editor},
+		"posixcap":       {"posixcap", Viewer},
+	} {
+		if _, user, err := s.Login(t.Context(), typed, theirs, "here"); user != want || err != nil {
+			t.Errorf("the login %q gives %+v, %v; want %+v", typed, user, err, want)
 		}
 	}
 	for name, role := range map[string]Role{"writes": Editor, "looks": Viewer} {

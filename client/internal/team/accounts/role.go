@@ -4,6 +4,9 @@ package accounts
 import (
 	"fmt"
 	"slices"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
@@ -43,7 +46,7 @@ type User struct {
 	Role Role   `json:"role"`
 }
 
-// validName has no spaces or other characters that a directory would ignore, so a user has only one spelling.
+// validName matches the names of local accounts and tokens. It has no character that a directory would ignore.
 var validName = lazyregexp.New(`^[a-z0-9\p{Han}][a-z0-9\p{Han}._@-]{0,63}$`)
 
 func checkName(name string) error {
@@ -51,4 +54,16 @@ func checkName(name string) error {
 		return fmt.Errorf("the name %.80q must have 1 to 64 lower-case letters, Chinese characters, digits or . _ @ -", name)
 	}
 	return nil
+}
+
+// validLoginName also matches the names that only a directory can have, such as "jürgen" and "john o'brien".
+var validLoginName = lazyregexp.New(`^[\pL\pN][\pL\pM\pN ._@'-]{0,63}$`)
+
+// loginName returns the one spelling under which a user is recorded and throttled. It is "" if nobody can have the name.
+func loginName(typed string) string {
+	name := strings.Join(strings.Fields(strings.ToLower(norm.NFKC.String(typed))), " ")
+	if !validLoginName().MatchString(name) {
+		return ""
+	}
+	return name
 }

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"strings"
 	"sync"
 	"time"
 )
@@ -67,10 +66,7 @@ func NewSessions(file File, directory *Directory, now func() time.Time) *Session
 // Login returns the secret of a new session. With ErrDenied the user has a name only if that account exists, because people
 // also type passwords into that field.
 func (s *Sessions) Login(ctx context.Context, name, password, address string) (secret string, _ User, _ error) {
-	name = strings.ToLower(strings.TrimSpace(name))
-	if checkName(name) != nil {
-		name = ""
-	}
+	name = loginName(name)
 	if wait := s.beginTry(name, address); wait > 0 {
 		return "", User{}, &WaitError{wait}
 	}
