@@ -349,3 +349,18 @@ func TestBackFillOfAFrequentJobRepeatsItsFailures(t *testing.T) {
 		t.Error("a day with more than 400 times is back-filled")
 	}
 }
+
+func TestBackFillEndsThePauseBeforeARetry(t *testing.T) {
+	w := newWorld(t, "2026-03-01 01:59")
+	w.schedule("a", "0 2 * * *", "UTC")
+	w.look = always(Outcome{State: Failed, MayRetry: true})
+	w.runFor(40 * time.Minute) // the last pause of an hour has begun
+	w.started = nil
+	w.look = always(Outcome{State: Succeeded})
+	added, err := w.BackFill(w.now, "a", Days{First: at("2026-03-01 00:00"), Last: at("2026-03-01 00:00")})
+	if added != 1 || err != nil {
+		t.Errorf("the back-fill has %d runs: %v", added, err)
+	}
+	w.runFor(3 * time.Minute)
+	w.want(&w.started, "a-at-20260301")
+}

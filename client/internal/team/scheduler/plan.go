@@ -125,11 +125,34 @@ func (m *Machine) BackFill(now time.Time, file string, days Days) (int, error) {
 	if times == 0 {
 		return 0, errors.New("these days have no planned time in the past")
 	}
-	m.change(file)
+	return m.addBackFill(j, added, days, now), nil
+}
+
+// addBackFill adds the runs, and ends the pauses before the retries of these days. It returns the number of both.
+func (m *Machine) addBackFill(j *Job, added []*Run, days Days, now time.Time) int {
+	m.change(j.File)
+	retries := j.pausedRetries(days, now)
+	for _, r := range retries {
+		r.Due = now
+	}
 	for _, r := range added {
 		j.put(r)
 	}
-	return len(added), nil
+	return len(added) + len(retries)
+}
+
+// pausedRetries returns the planned runs of some days that wait for the time of their next try.
+func (j *Job) pausedRetries(days Days, now time.Time) (runs []*Run) {
+	for _, r := range j.Runs {
+		if r.Kind.IsPlanned() && r.State == Waiting && r.Due.After(now) && days.has(r.Planned) {
+			runs = append(runs, r)
+		}
+	}
+	return runs
+}
+
+func (d Days) has(planned time.Time) bool {
+	return dayOf(d.First) <= dayOf(planned) && dayOf(planned) <= dayOf(d.Last)
 }
 
 // repeatOwed is BackFill for days with too many planned times, as a job has that runs each minute. It adds only the runs
@@ -137,22 +160,18 @@ func (m *Machine) BackFill(now time.Time, file string, days Days) (int, error) {
 func (m *Machine) repeatOwed(j *Job, days Days, now time.Time) (int, error) {
 	var added []*Run
 	for _, old := range j.Runs {
-		day := dayOf(old.Planned)
-		if !j.IsOwed(old) || day < dayOf(days.First) || day > dayOf(days.Last) {
+		if !j.IsOwed(old) || !days.has(old.Planned) {
 			continue
 		}
 		if r := j.backFillOf(old.Planned, days, now); r != nil {
 			added = append(added, r)
 		}
 	}
-	if days.Replaces || len(added) == 0 || len(added)+j.count(Waiting) > maxWaiting {
+	hasNoWork := len(added) == 0 && len(j.pausedRetries(days, now)) == 0
+	if days.Replaces || hasNoWork || len(added)+j.count(Waiting) > maxWaiting {
 		return 0, fmt.Errorf("at most %d runs of a job can wait", maxWaiting)
 	}
-	m.change(j.File)
-	for _, r := range added {
-		j.put(r)
-	}
-	return len(added), nil
+	return m.addBackFill(j, added, days, now), nil
 }
 
 // RunLatest loads the latest planned time of a job unless that has succeeded, and ends the pauses before its retries.
