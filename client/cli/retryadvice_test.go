@@ -2,7 +2,9 @@ package cli
 
 import (
 	"path/filepath"
+	"slices"
 	"testing"
+	"time"
 )
 
 func TestResultSaysWhetherARetryCanHelp(t *testing.T) {
@@ -24,6 +26,24 @@ func TestResultSaysWhetherARetryCanHelp(t *testing.T) {
 	// The client refuses another job under a run id, and so does the ledger.
 	load("2026-03-02", "replaced", "--append").retries(t, 11, "cannot_help")
 	load("2026-03-02", "replaced", "--append", "--state-dir", t.TempDir()).retries(t, 11, "cannot_help")
+}
+
+func TestOldDayKeepsALaterDayThatWasLoadedByHand(t *testing.T) {
+	for _, mode := range [][]string{{"--replace"}, {"--upsert", "--key=id"}} {
+		p := newPipeUser(t)
+		load := func(day string, flags ...string) ran {
+			source := p.file("prices-"+day+".csv", numberedRows(2))
+			return p.copy(slices.Concat(mode, flags, []string{source, p.db + "/prices"})...)
+		}
+		load("2026-03-02").want(t, 0)
+		load("2026-03-01", "--logical-date=2026-03-01").want(t, 1, "--allow-older")
+		load("2026-03-01", "--logical-date=2026-03-01", "--allow-older").want(t, 0)
+		load("2026-03-03", "--logical-date=2026-03-03").want(t, 0)
+		load("2026-02-27").want(t, 0) // a person may go back
+
+		load("2199-01-01").want(t, 0) // a wrong date does not stop the next night
+		load("2026-03-04", "--logical-date="+time.Now().Add(time.Minute).Format(time.RFC3339)).want(t, 0)
+	}
 }
 
 func TestRetryOfManyTablesIsThatOfTheMostHopeful(t *testing.T) {

@@ -341,6 +341,35 @@ func TestDayFromAShellIsNotAppendedAgain(t *testing.T) {
 	}
 }
 
+func TestEditedJobDoesNotAppendItsDayAgain(t *testing.T) {
+	editor, dir := newTestTeam(t).editor, t.TempDir()
+	planned := time.Now().UTC().Add(-time.Hour)
+	for _, region := range []string{"eu", "us"} {
+		failOn(t, os.WriteFile(filepath.Join(dir, region+"-"+planned.Format("20060102")+".csv"), []byte("region,n\n"+region+",1\n"), 0o644))
+	}
+	for name, edit := range map[string]struct {
+		from, to string
+		want     scheduler.State
+	}{
+		"writer":   {`"create"`, `"batchSize": 500, "create"`, scheduler.Failed},
+		"encoding": {`"infer"`, `"encoding": "UTF-8", "infer"`, scheduler.Failed},
+		"file":     {"/eu-", "/us-", scheduler.Succeeded},
+	} {
+		file := name + ".json"
+		text := strings.NewReplacer("DIR", dir, "NAME", name).Replace(`{"weft": 1, "job": {"content": [{
+			"reader": {"name": "csv", "parameter": {"path": ["DIR/eu-${today}.csv"], "infer": true}},
+			"writer": {"name": "sqlite", "parameter": {"url": "sqlite:DIR/NAME.db", "table": "a", "create": "missing"}}}]}}`)
+		editor.runFromShell(editor.writeJob(file, text), planned)
+		editor.writeJob(file, strings.Replace(text, edit.from, edit.to, 1))
+		_, err := editor.team.accounts.Folder.SetSchedule(file, &scheduler.Schedule{At: planned.Format("4 15 * * *"), Zone: "UTC", Since: planned.Add(-time.Hour)})
+		failOn(t, err)
+		editor.awaitRuns(file, edit.want)
+		if edit.want == scheduler.Failed {
+			editor.get("/job?file="+file).want(200, "has appended rows of this date already")
+		}
+	}
+}
+
 // runFromShell runs a job file for a planned time, without the scheduler.
 func (u *testUI) runFromShell(path string, planned time.Time) {
 	u.t.Helper()

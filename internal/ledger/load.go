@@ -62,6 +62,10 @@ type Load struct {
 	// Reads is a digest of the reader's settings. Series is the same without the dates in them.
 	Reads  string `json:"reads"`
 	Series string `json:"series"`
+	// Dates has the dates in those settings. DatedSource is a digest of the job's name and of what it reads for these dates,
+	// without options such as an encoding. Both are empty if there is no date, and in entries of weft 0.7.0.
+	Dates       string `json:"dates,omitempty"`
+	DatedSource string `json:"dated_source,omitempty"`
 	// HasFiles says that the source is files or a partition. Reading it again brings the same old rows.
 	HasFiles bool `json:"files,omitempty"`
 	// Local is zero unless the source is on the run's machine: in its files, or in a server at localhost.
@@ -165,7 +169,20 @@ func (l *Load) isNewerThan(other *Load) bool {
 	if l.isOtherDayThan(other) {
 		return l.LogicalDate.After(other.LogicalDate)
 	}
-	return l.FirstTry.After(other.FirstTry)
+	if other.IsManualLoadAfter(l) {
+		return false
+	}
+	return l.IsManualLoadAfter(other) || l.FirstTry.After(other.FirstTry)
+}
+
+// IsManualLoadAfter reports whether this load has no logical date, and has read a later day of the source of a scheduled load.
+// It must have begun after the scheduled time. Otherwise one file with a date in the future would stop the schedule.
+func (l *Load) IsManualLoadAfter(scheduled *Load) bool {
+	if !l.LogicalDate.IsZero() || scheduled.LogicalDate.IsZero() || !l.FirstTry.After(scheduled.LogicalDate) {
+		return false
+	}
+	areComparable := l.Series == scheduled.Series && len(l.Dates) == len(scheduled.Dates)
+	return areComparable && l.Dates > scheduled.Dates
 }
 
 // HasScheduleOf reports whether the logical dates of two loads can be compared.

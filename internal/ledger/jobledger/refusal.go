@@ -203,7 +203,7 @@ func overwrittenError(r ledger.Request, v ledger.Verdict, other string) error {
 	switch {
 	case v.Action == ledger.ReadAgain:
 		way = readAgainHint(r)
-	case r.HasCommit && r.HasScheduleOf(v.Other):
+	case r.HasCommit && (r.HasScheduleOf(v.Other) || v.Other.IsManualLoadAfter(&r.Load)):
 		way = remedy.Hint("a new %s with %s reads the source again", remedy.RunID, remedy.AllowOlder)
 	case r.HasCommit:
 		way = remedy.Hint("a new %s reads the source again", remedy.RunID)

@@ -45,6 +45,8 @@ func (t *Target) NewRequest(ctx context.Context) (ledger.Request, error) {
 	r.Reads = digests.Reads
 	r.Series = digests.Series
 	r.Writes = digests.Writes
+	r.Dates = digests.Dates
+	r.DatedSource = digests.DatedSource
 	if r.FirstTry.IsZero() || r.FirstTry.After(plan.Created) {
 		r.FirstTry = plan.Created
 	}
@@ -73,10 +75,18 @@ func (t *Target) NewRequest(ctx context.Context) (ledger.Request, error) {
 	return r, nil
 }
 
-// jobDigests returns a load that has only the digests of the job's settings.
+// maxDatesBytes keeps the entry of a job with a long list of files small.
+const maxDatesBytes = 100
+
+// jobDigests returns a load that has only the digests and the dates of the job's settings.
 func (t *Target) jobDigests() *ledger.Load {
 	reads, writes := t.Spec.LoadSettings()
-	return &ledger.Load{Reads: ledger.Digest(reads), Series: ledger.Digest(job.WithoutDates(reads)), Writes: ledger.Digest(writes)}
+	l := &ledger.Load{Reads: ledger.Digest(reads), Series: ledger.Digest(job.WithoutDates(reads)), Writes: ledger.Digest(writes)}
+	if dates := job.DatesIn(reads); dates != "" {
+		l.Dates = dates[:min(len(dates), maxDatesBytes)]
+		l.DatedSource = ledger.Digest(t.Spec.Name, t.Spec.DatedSource())
+	}
+	return l
 }
 
 // NeedsNewRun reports whether the next try of a scheduler's task takes another run id than this one. That is so if another

@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/ledger"
 )
 
-// FindSameAppend returns another run that has added rows with the settings of this one, and whose logical date or start is
+// FindSameAppend returns another run of this job that has added the rows of the same source, and whose logical date or start is
 // after a time. It returns "" if there is none, or if the target has been emptied or replaced since. It needs no plan.
 func (t *Target) FindSameAppend(ctx context.Context, after time.Time) (run string, _ error) {
 	head, err := t.Read(ctx)
@@ -18,7 +18,8 @@ func (t *Target) FindSameAppend(ctx context.Context, after time.Time) (run strin
 	own := t.jobDigests()
 	var last ledger.Load
 	for _, l := range head.Loads {
-		isSame := l.HasJobOf(own) && l.HasRows && cmp.Or(l.LogicalDate, l.FirstTry).After(after)
+		isEditedJob := l.Job == t.Spec.Name && l.Reads == own.Reads || l.DatedSource != "" && l.DatedSource == own.DatedSource
+		isSame := (l.HasJobOf(own) || isEditedJob) && l.HasRows && cmp.Or(l.LogicalDate, l.FirstTry).After(after)
 		if l.State == ledger.Committed && l.Part == t.Part && l.Number > last.Number && (isSame || l.Mode == ledger.Replace) {
 			last = l
 		}

@@ -3,6 +3,7 @@ package job
 import (
 	"encoding/json"
 	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -127,6 +128,34 @@ func WithoutDates(text string) string {
 	once := DateLike().ReplaceAllString(text, "$1*$3")
 	return DateLike().ReplaceAllString(once, "$1*$3") // one character may end a date and precede the next
 }
+
+// DatesIn returns the matches of DateLike, separated by spaces.
+func DatesIn(text string) string {
+	var dates []string
+	for {
+		match := DateLike().FindStringSubmatchIndex(text)
+		if match == nil {
+			return strings.Join(dates, " ")
+		}
+		start, end := match[4], match[5]
+		dates = append(dates, text[start:end])
+		text = text[end:]
+	}
+}
+
+// DatedSource returns the reader's settings that have a date, with those that name its tables or files, and the filters.
+// Options such as an encoding do not change it.
+func (s *Spec) DatedSource() string {
+	kept := slices.Concat(placeKeys, sourceKeys)
+	selecting := s.SelectingSettings(false)
+	maps.DeleteFunc(selecting, func(key string, value any) bool {
+		return !slices.Contains(kept, key) && !DateLike().MatchString(settingsText(value))
+	})
+	return s.readsOf(selecting)
+}
+
+// sourceKeys are the reader's settings beside placeKeys that tell the sources of one day apart.
+var sourceKeys = []string{"connection", "address", "defaultFS", "bucket", "path", "sheet", "index", "collection", "topic", "where", "query", "filter"}
 
 // NeedsEmptyTarget reports whether the run of a plan is refused if its target has any row.
 func (p *Plan) NeedsEmptyTarget(spec *Spec) bool {
