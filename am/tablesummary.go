@@ -152,7 +152,7 @@ func (runs *tableRuns) failure(run string, spec *job.Spec) sched.Failure {
 // hintOfTables returns the hint of a run whose tables have failed. reason is the one that they share.
 func hintOfTables(run string, spec *job.Spec, reason plugins.Reason, failed []job.TableResult) plugins.Advice {
 	shared := sharedHint(failed)
-	namesNextRun := remedy.Offers(shared, remedy.Rebuild) || remedy.Offers(shared, remedy.Again) ||
+	namesNextRun := remedy.Offers(shared, remedy.Rebuild) || remedy.Offers(shared, remedy.Again) || remedy.Offers(shared, remedy.Resubmit) ||
 		remedy.Has(shared, func(r remedy.Remedy) bool { return r.Run != "" })
 	isOvertaken := len(failed) > 0 && !slices.ContainsFunc(failed, func(t job.TableResult) bool { return !t.Failure().IsOvertaken })
 	switch {
@@ -173,7 +173,10 @@ func hintOfTables(run string, spec *job.Spec, reason plugins.Reason, failed []jo
 		return slices.Contains([]plugins.Reason{plugins.ReasonConfig, plugins.ReasonSchema, plugins.ReasonExists}, t.Reason.General())
 	}
 	if slices.ContainsFunc(failed, isAboutJob) {
-		return remedy.Hint("%s. It keeps the job as it was: with other flags or settings, %s of these tables", hint, remedy.NewRun)
+		hint = remedy.Hint("%s. It keeps the job as it was: with other flags or settings, %s of these tables", hint, remedy.NewRun)
+	}
+	if i := slices.IndexFunc(failed, func(t job.TableResult) bool { return t.Reason == job.ReasonErrorLimit }); i >= 0 {
+		hint = remedy.Hint("%s. A resumed table keeps its dirty rows: %s reads corrected rows again", hint, remedy.FromScratch.Of(run).For(failed[i].Table))
 	}
 	return hint
 }

@@ -136,6 +136,18 @@ func TestResumedCopyRefusesAFolderThatAnotherRunHasFilled(t *testing.T) {
 	refused.times(t, 0, "--upsert")
 }
 
+func TestHintForADirtyTableBesideAnotherFailure(t *testing.T) {
+	t.Parallel()
+	n := newNights(t)
+	n.change("CREATE TABLE u (id integer PRIMARY KEY, n integer); INSERT INTO u VALUES (1, 'many')")
+	n.changeMirror("CREATE TABLE mirror.t (id integer, day text); CREATE TRIGGER mirror.stops BEFORE INSERT ON t BEGIN SELECT abs(-9223372036854775807 - 1); END")
+	n.mirror("copy", "", "--replace", "--run-id=first").want(t, 1, "weft resume first --from-scratch --table u")
+	n.change("UPDATE u SET n = 2")
+	n.changeMirror("DROP TRIGGER mirror.stops")
+	n.weft("resume", "first", "--from-scratch", "--table", "u").want(t, 0)
+	n.wantEachRowOnce(2000)
+}
+
 func TestResumedCopyAcceptsItsReplayedRows(t *testing.T) {
 	t.Parallel()
 	n := newNights(t)

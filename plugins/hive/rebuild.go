@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -71,7 +72,7 @@ func (w *writer) refuseOtherPartitions(ctx context.Context, client *metastore.Cl
 }
 
 func (w *writer) loadedMeanwhile(what string) error {
-	return w.fatal(plugins.ReasonChanged, "start the job again, under a new run id",
+	return w.fatalWith(plugins.ReasonChanged, remedy.Hint("submit the job %s", remedy.Resubmit),
 		"somebody else has loaded %s during the run, and those files do not have the new columns", what)
 }
 
