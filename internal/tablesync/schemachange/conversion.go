@@ -19,10 +19,14 @@ func (p *planner) mayConvert() bool {
 // CanRefill reports whether the source alone could fill the table again.
 func CanRefill(m plugins.Migration) bool { return m.HasAllRows && !m.CanConvert }
 
-// DropHint is a way out of a change that a table refuses. It never loses rows that the source cannot send again.
+// DropHint is a way out of a change that a table refuses. Only the user knows whether the table has rows of other
+// days or jobs, which the source cannot send again.
 func DropHint(m plugins.Migration) string {
 	if CanRefill(m) {
-		return "drop the table, and the next run creates it again"
+		return "drop the table if you need none of its old rows, and the next run creates it again"
 	}
-	return "copy its rows into a new table, and go on with that"
+	return newTableHint
 }
+
+// newTableHint keeps the rows that a run does not replace, such as earlier partitions.
+const newTableHint = "copy its rows into a new table, and go on with that"

@@ -264,7 +264,7 @@ func (p *planner) chooseWay() (err error) {
 		return nil
 	}
 	hint := remedy.JobHint("change the table by hand, or %s; with %s the values that do not fit make dirty rows",
-		DropHint(p.Migration), remedy.Writer("schemaChange", "ignore"))
+		newTableHint, remedy.Writer("schemaChange", "ignore"))
 	switch {
 	case p.mayConvert():
 		return ErrNeedsRows
