@@ -214,15 +214,23 @@ var virtualColumns = []string{"input__file__name", "block__offset__inside__file"
 func (w *writer) checkName(name string) error {
 	switch {
 	case name == "" || strings.ContainsAny(name, ".:,"):
-		return w.fatal(plugins.ReasonSchema, renameHint(name), "%q cannot be the name of a column in Hive, which takes no dot, colon or comma", name)
+		return w.fatal(plugins.ReasonSchema, w.renameHint(name), "%q cannot be the name of a column in Hive, which takes no dot, colon or comma", name)
 	case slices.Contains(virtualColumns, name):
-		return w.fatal(plugins.ReasonSchema, renameHint(name), "%q cannot be the name of a column in Hive, which has a virtual column of that name", name)
+		return w.fatal(plugins.ReasonSchema, w.renameHint(name), "%q cannot be the name of a column in Hive, which has a virtual column of that name", name)
 	}
 	return nil
 }
 
-func renameHint(name string) string {
-	return fmt.Sprintf(`give it another name in the writer's column list, or with "transform": {"rename": {%q: "..."}}`, name)
+func (w *writer) renameHint(name string) string {
+	return "give it another name in the writer's column list, or with " + w.renameSetting(name, "...")
+}
+
+// renameSetting spells the transform that renames a column. In a job with many tables, the other tables may lack that column.
+func (w *writer) renameSetting(from, to string) string {
+	if w.setup.Table == "" {
+		return fmt.Sprintf(`"transform": {"rename": {%q: %q}}`, from, to)
+	}
+	return fmt.Sprintf(`"transform": {"rename": {%q: %q}, "optional": [%[1]q]}`, from, to)
 }
 
 // fitComment cuts a comment, and replaces control characters: they break the output of DESCRIBE, and Hive joins the comments

@@ -220,6 +220,38 @@ func TestFileThatCannotBeConvertedChangesNothing(t *testing.T) {
 	w.want(append(w.query("SELECT c, dt FROM t"), w.shape("t")), "1|1", "1|1", "2|2", "c string, ts timestamp; key []; not null []")
 }
 
+// SET LOCATION neither creates the new folder nor moves the partitions.
+func TestMovedTableGetsANewType(t *testing.T) {
+	w := newWorld(t, cluster.Hive3)
+	s := w.newSource("CREATE TABLE t (c int)", "INSERT INTO t VALUES (1)")
+	load := func(day string) rig.Ran {
+		return w.load("copy", s, "t", "--replace", "--format=parquet", "--partition=dt="+day)
+	}
+	load("1").Want(t, 0)
+	old := w.folder("t")
+	moved := old + "_moved"
+	w.query("ALTER TABLE t SET LOCATION 'file:" + moved + "'")
+	s.exec("ALTER TABLE t MODIFY c bigint", "UPDATE t SET c = 5000000000")
+	w.refused(load("2"), "partition dt=1", "copy its files to file:"+moved+"/dt=1")
+
+	must(t, os.CopyFS(moved+"/dt=1", os.DirFS(old+"/dt=1")))
+	w.query("ALTER TABLE t PARTITION (dt='1') SET LOCATION 'file:" + moved + "/dt=1'")
+	load("2").Want(t, 0)
+	w.want(w.query("SELECT c, dt FROM t"), "1|1", "5000000000|2")
+}
+
+func TestHintsForOneTableAmongMany(t *testing.T) {
+	w := newWorld(t, cluster.Hive3)
+	s := w.newSource("CREATE TABLE t AS SELECT 1 AS id, 'x' AS dt", "CREATE TABLE other AS SELECT 2 AS id")
+	w.refused(w.load("copy", s, "", "--replace", "--partition=dt=1"), `{"rename": {"dt": "source_dt"}, "optional": ["dt"]}`)
+	w.load("copy", s, "", "--replace", "--partition=dt=1", "--rename=*.dt=source_dt").Want(t, 0)
+	w.want(w.query("SELECT * FROM t"), "1|x|1")
+
+	// Dropping this table would lose its earlier days.
+	w.query("CREATE TABLE own (id int, source_dt int) PARTITIONED BY (dt string) STORED AS ORC", "INSERT INTO own PARTITION (dt='0') VALUES (0, 0)")
+	w.refused(w.load("sync", s, "own", "--partition=dt=1", "--rename=dt=source_dt"), "copy its rows into a new table")
+}
+
 func TestVanishedTables(t *testing.T) {
 	whole, daily := newWorld(t, cluster.Hive3), newWorld(t, cluster.Hive3)
 	s := whole.newSource("CREATE TABLE t AS SELECT 1 AS id", "CREATE TABLE gone AS SELECT 2 AS id")

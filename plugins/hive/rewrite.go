@@ -142,6 +142,9 @@ func (w *writer) eachOutdatedFile(ctx context.Context, t *metastore.Table, parti
 			if conversion != nil {
 				err = visit(ctx, *conversion)
 			}
+			if errors.Is(err, filetarget.ErrOutsideOfTable) {
+				return w.refuseOutsidePartition(t, p)
+			}
 			if err != nil {
 				return filesource.Classed("convert "+f.Path(), err)
 			}
@@ -154,4 +157,13 @@ func (w *writer) eachOutdatedFile(ctx context.Context, t *metastore.Table, parti
 	return err
 }
 
-const rewriteHint = `overwrite or drop that partition in Hive; or leave the table as it is with "schemaChange": "ignore"`
+func (w *writer) refuseOutsidePartition(t *metastore.Table, p *listedPartition) error {
+	hint := "copy its files to " + t.Storage.Location + "/" + p.name + ", and point it there with ALTER TABLE ... PARTITION ... SET LOCATION; or " + ignoreHint
+	return w.fatal(plugins.ReasonSchema, hint,
+		"the files of partition %s need the new column types, but %s is outside the folder of the table, so others may use them", p.name, p.location)
+}
+
+const (
+	ignoreHint  = `leave the table as it is with "schemaChange": "ignore"`
+	rewriteHint = "overwrite or drop that partition in Hive; or " + ignoreHint
+)

@@ -133,7 +133,7 @@ func TestSchemaChangeSettings(t *testing.T) {
 	w.want(append(w.query("SELECT * FROM t"), w.shape("t")), "1|2", "3|5", "6|7", "id int, n int; key []; not null []")
 
 	w.query("CREATE TABLE foreign_made (id int)", "CREATE TABLE buckets (id int) CLUSTERED BY (id) INTO 2 BUCKETS")
-	w.refused(w.try(w.lines("id int, more int", "1|2"), w.side("foreign_made", nil)), `no column "more"`)
+	w.refused(w.try(w.lines("id int, more int", "1|2"), w.side("foreign_made", nil)), `no column "more"`, `"schemaChange": "add"`)
 	w.move(w.lines("id int, more int", "1|2"), to("foreign_made", "add"))
 	w.want(w.query("SELECT * FROM foreign_made"), "1|2")
 	w.refused(w.try(w.lines("id bigint", "1"), to("buckets", "add")), "other buckets")

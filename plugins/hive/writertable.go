@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -247,7 +246,7 @@ func (w *writer) columnsFor(source []plugins.Column) []Column {
 
 // matchColumns finds each column of the reader in the table.
 func (w *writer) matchColumns(d *definition, source []plugins.Column) error {
-	const listHint = "the writer's column list names the table's column for each column of the reader"
+	const listHint = `add it with "schemaChange": "add", or let the writer's column list name the table's column for each column of the reader`
 	all := slices.Concat(d.Columns, d.Keys)
 	hasData := false
 	for i, c := range w.columnsFor(source) {
@@ -261,7 +260,7 @@ func (w *writer) matchColumns(d *definition, source []plugins.Column) error {
 			return w.noColumn(c.Name, all, listHint)
 		}
 		if indexOf(d.Written, c.Name) >= 0 {
-			return w.fatal(plugins.ReasonSchema, renameHint(c.Name), "the reader has two columns %q, because Hive ignores the case of names", c.Name)
+			return w.fatal(plugins.ReasonSchema, w.renameHint(c.Name), "the reader has two columns %q, because Hive ignores the case of names", c.Name)
 		}
 		d.Written, hasData = append(d.Written, all[at]), hasData || at < len(d.Columns)
 	}
@@ -271,8 +270,7 @@ func (w *writer) matchColumns(d *definition, source []plugins.Column) error {
 	for i, key := range d.Keys {
 		switch isRead := indexOf(d.Written, key.Name) >= 0; {
 		case isRead && d.Static[i] != "":
-			hint := fmt.Sprintf(`keep both with "transform": {"rename": {%q: %q}}, give the key another name, or leave out its value to partition by the column`,
-				key.Name, "source_"+key.Name)
+			hint := "keep both with " + w.renameSetting(key.Name, "source_"+key.Name) + ", give the key another name, or leave out its value to partition by the column"
 			return w.fatal(plugins.ReasonSchema, hint, "partition key %q has a value in the job and a column in the reader", key.Name)
 		case !isRead && d.Static[i] == "":
 			return w.fatal(plugins.ReasonSchema, `give it a value: "partition": ["`+key.Name+`=..."]`, "partition key %q has no value, and the reader has no such column", key.Name)
@@ -292,7 +290,12 @@ func hasTypeOfKey(key metastore.Column) bool {
 
 func (w *warehouse) noColumn(name string, all []metastore.Column, hint string) error {
 	names := namesOf(all)
-	return w.fatal(plugins.ReasonSchema, cmp.Or(spelling.DidYouMean(name, names), hint), "it has no column %q; it has %.500s", name, strings.Join(names, ", "))
+	if guess := spelling.DidYouMean(name, names); guess != "" && hint != "" {
+		hint = guess + " If not, " + hint
+	} else {
+		hint = cmp.Or(guess, hint)
+	}
+	return w.fatal(plugins.ReasonSchema, hint, "it has no column %q; it has %.500s", name, strings.Join(names, ", "))
 }
 
 // unaltered returns an error if the files of the run do not fit the table any more. Columns that were

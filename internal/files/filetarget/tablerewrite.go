@@ -11,11 +11,13 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/plugins"
 )
 
 // convertedName is the folder of the copies. It belongs to no run, so that any run can go on with them.
 const convertedName = ".weft.converted"
+
+// ErrOutsideOfTable refuses to convert a file that other tables or programs may use.
+var ErrOutsideOfTable = errors.New("the file is outside the folder of its table")
 
 // Rewrite replaces files of a Table by converted copies. Several goroutines may use it.
 type Rewrite struct {
@@ -39,6 +41,12 @@ func (t Table) BeginRewrite(ctx context.Context) (*Rewrite, error) {
 	settings := t.Settings
 	settings.Mode = Overwrite
 	own := Table{New(settings)}
+	if err := own.openFS(ctx); err != nil {
+		return nil, err
+	}
+	if err := fsys.MkdirAllShared(ctx, own.fs, own.at.Name, dirPerm); err != nil { // Hive's SET LOCATION does not create the folder
+		return nil, filesource.Classed(own.at.String(), err)
+	}
 	if err := own.Own(ctx); err != nil {
 		return nil, err
 	}
@@ -62,7 +70,7 @@ func (r *Rewrite) Convert(ctx context.Context, c Conversion) error {
 		return err
 	}
 	if !fsys.Within(name, t.at.Name) {
-		return filesource.Fatal(plugins.ReasonSchema, "", "", errors.New("it is outside the folder of its table, so others may use it"))
+		return ErrOutsideOfTable
 	}
 	if isThere, err := fsys.Exists(ctx, t.fs, r.copyName(c)); isThere || err != nil {
 		return err
