@@ -119,19 +119,40 @@ const viewsSQL = `WITH RECURSIVE used(id, depth) AS (
 		LATERAL (SELECT CASE relkind WHEN 'm' THEN 'MATERIALIZED VIEW' ELSE 'VIEW' END) AS words (kind)
 	WHERE relkind IN ('v', 'm') ORDER BY depth, name`
 
-func findParts(ctx context.Context, c sqldb.Conn, r *reshaping) (parts []part, _ error) {
-	for _, query := range []string{fmt.Sprintf(tablePartsSQL, regclass(r.Have.Name)), fmt.Sprintf(viewsSQL, r.dependency())} {
-		rows, err := c.Query(ctx, query)
-		if err != nil {
+// lockAndDropParts locks the table exclusively. It returns the dropped parts in the order in which they can be made again.
+// The views go before that lock, because a query also locks a view before its table. The other order would be a deadlock.
+func lockAndDropParts(ctx context.Context, s sqldb.Session, r *reshaping) ([]part, error) {
+	views, err := dropParts(ctx, s, fmt.Sprintf(viewsSQL, r.dependency()))
+	if err != nil {
+		return nil, err
+	}
+	if _, err := s.Exec(ctx, "LOCK TABLE "+r.Have.Name.Quoted(quotes)); err != nil {
+		return nil, err
+	}
+	parts, err := dropParts(ctx, s, fmt.Sprintf(tablePartsSQL, regclass(r.Have.Name)))
+	for i := range parts {
+		parts[i].create = asWritten(parts[i].create)
+	}
+	return append(parts, views...), err
+}
+
+// dropParts drops the parts that a query lists, the last one first.
+func dropParts(ctx context.Context, s sqldb.Session, query string) ([]part, error) {
+	rows, err := s.Query(ctx, query)
+	if err != nil {
+		return nil, err
+	}
+	parts := make([]part, len(rows))
+	for i, row := range rows {
+		p := &parts[i]
+		sqlconn.Scan(row, &p.kind, &p.name, &p.drop, &p.create)
+	}
+	for _, p := range slices.Backward(parts) {
+		if _, err := s.Exec(ctx, p.drop); plugins.ReasonOf(wrapWriteError("", err)) == plugins.ReasonPermission {
+			return nil, sqlconn.Fatal("", plugins.ReasonPermission, "make the account a member of its owner's role, or let the owner drop it",
+				"the table must be rebuilt, and with it %s %s: %w", p.kind, p.name, err)
+		} else if err != nil {
 			return nil, err
-		}
-		for _, row := range rows {
-			var p part
-			sqlconn.Scan(row, &p.kind, &p.name, &p.drop, &p.create)
-			if p.kind != "view" && p.kind != "materialized view" {
-				p.create = asWritten(p.create)
-			}
-			parts = append(parts, p)
 		}
 	}
 	return parts, nil
@@ -158,25 +179,17 @@ func rebuildInTransaction(ctx context.Context, s sqldb.Session, r *sqldb.Rebuild
 	if err := r.Confirm(ctx); err != nil {
 		return err
 	}
-	// Tables may share a view, so one is built at a time.
-	if err := sqldb.ExecAll(ctx, s, "SELECT pg_advisory_xact_lock(hashtext('weft: rebuild'), 0)", "LOCK TABLE "+table); err != nil {
+	// Tables may share a view, so one is built at a time. The lock of the table keeps its definition, and lets queries pass.
+	if err := sqldb.ExecAll(ctx, s, "SELECT pg_advisory_xact_lock(hashtext('weft: rebuild'), 0)", "LOCK TABLE "+table+" IN SHARE UPDATE EXCLUSIVE MODE"); err != nil {
 		return err
 	}
 	reshaping, err := planReshaping(ctx, s, r)
 	if err != nil {
 		return err
 	}
-	parts, err := findParts(ctx, s, reshaping)
+	parts, err := lockAndDropParts(ctx, s, reshaping)
 	if err != nil {
 		return err
-	}
-	for _, p := range slices.Backward(parts) {
-		if _, err := s.Exec(ctx, p.drop); plugins.ReasonOf(wrapWriteError("", err)) == plugins.ReasonPermission {
-			return sqlconn.Fatal("", plugins.ReasonPermission, "make the account a member of its owner's role, or let the owner drop it",
-				"the table must be rebuilt, and with it %s %s: %w", p.kind, p.name, err)
-		} else if err != nil {
-			return err
-		}
 	}
 	if r.NeedsOldRows() {
 		if err := sqldb.ExecAll(ctx, s, "CREATE UNLOGGED TABLE "+old+" AS TABLE "+table, "ANALYZE "+old); err != nil {

@@ -183,6 +183,33 @@ func TestRebuildSurvivesAKillAtEachStep(t *testing.T) {
 	}
 }
 
+// The query comes just before the rebuild drops its view. It locks the view, and then needs the table.
+func TestRebuildLetsTheReaderOfAViewPass(t *testing.T) {
+	source, target := newPlainSource(t), dbrig.NewPostgres(t)
+	source.SyncSays(target, 0, "3 inserted")
+	target.Exec("CREATE VIEW report AS SELECT n FROM t")
+	reader := dbrig.Must(target.Connections().Conn(t.Context()))(t)
+	defer reader.Close()
+	dbrig.Must(reader.ExecContext(t.Context(), "SET lock_timeout = '5s'"))(t)
+	var rows atomic.Int64
+	proxied, link := dbrig.BehindProxy(target)
+	link.BeforeRequest(func(request []byte) {
+		if !strings.Contains(string(request), "DROP VIEW report") {
+			return
+		}
+		var count int64
+		if err := reader.QueryRowContext(t.Context(), "SELECT count(*) FROM report").Scan(&count); err != nil {
+			t.Errorf("the reader and the rebuild wait for each other: %v", err)
+		}
+		rows.Store(count)
+	})
+	source.Exec(retypeN).SyncSays(proxied, 0, "rebuilt", "--writer", "tls.mode=off")
+	if rows.Load() != 3 {
+		t.Errorf("the reader has seen %d rows, want 3", rows.Load())
+	}
+	target.Expect("SELECT n FROM report ORDER BY n", "1", "2", "3")
+}
+
 func TestReplacingCopyFollowsATypeAndAKey(t *testing.T) {
 	dbrig.EachSystem(t, func(t *testing.T, newDatabase func(*testing.T) *dbrig.Database) {
 		source, target := newPlainSource(t), newDatabase(t)
