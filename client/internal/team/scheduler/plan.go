@@ -100,7 +100,7 @@ type Days struct {
 	Replaces bool
 }
 
-// BackFill adds a run for each planned time in some days. It returns how many it has added.
+// BackFill adds a run for each planned time in some days, and starts their waiting retries. It returns the number of both.
 func (m *Machine) BackFill(now time.Time, file string, days Days) (int, error) {
 	j := m.jobs[file]
 	if j == nil || j.Schedule == nil {
