@@ -12,7 +12,7 @@ import (
 
 // dialect is how MySQL and MariaDB spell names and values.
 func dialect() sqlread.SQL {
-	return sqlread.SQL{Quotes: quotes, Syntax: syntax, CaseInsensitive: true, Literal: literal, KeyText: keyText, InUnicode: inUnicode}
+	return sqlread.SQL{Quotes: quotes, Syntax: syntax, CaseInsensitive: true, HasZeroDates: true, Literal: literal, KeyText: keyText, InUnicode: inUnicode}
 }
 
 func inUnicode(column string) string { return "CONVERT(" + column + " USING utf8mb4)" }

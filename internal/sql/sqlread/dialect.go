@@ -33,6 +33,8 @@ type SQL struct {
 	InUnicode func(column string) string
 	// TimesAreText says that the database stores times as they were written, and compares their texts.
 	TimesAreText bool
+	// HasZeroDates says that a date or a time may be 0000-00-00, which stands for no value.
+	HasZeroDates bool
 	// DecimalsAreFloats says that the database computes with decimals as with doubles.
 	DecimalsAreFloats bool
 	// Misordered returns the predicate for the values of a quoted column that are later than the time in a literal,
@@ -68,6 +70,15 @@ func (s SQL) Before(key []KeyColumn, t Tuple) string { return s.compareKey(key, 
 
 // AtOrBefore returns the predicate "the key is t or lies before it".
 func (s SQL) AtOrBefore(key []KeyColumn, t Tuple) string { return s.compareKey(key, t, " < ", " <= ") }
+
+// hasNoValue returns the predicate for the rows that no position reaches: those with NULL, or with a zero date. It may have an OR.
+func (s SQL) hasNoValue(k KeyColumn) string {
+	isNull := s.Quote(k.Name) + " IS NULL"
+	if s.HasZeroDates && (k.Kind == plugins.KindDate || HasFraction(k.Kind)) {
+		return isNull + " OR " + s.Quote(k.Name) + " = 0" // with NO_ZERO_DATE, MySQL 8 refuses the text of a zero date
+	}
+	return isNull
+}
 
 // compareKey expands a comparison of rows into alternatives, each of which is a
 // range of the index:

@@ -25,7 +25,7 @@ type Increment struct {
 	Until  string    `json:"until,omitempty"`
 	// Inclusive: rows equal to From are read, too.
 	Inclusive bool `json:"inclusive,omitempty"`
-	// HasNulls adds the rows whose column is NULL.
+	// HasNulls adds the rows whose column is NULL, or a zero date.
 	HasNulls bool `json:"nulls,omitempty"`
 	// IsRecent selects the rows of a sync instead: all from From on, and those with NULL.
 	IsRecent bool `json:"recent,omitempty"`
@@ -41,7 +41,7 @@ func (increment Increment) conditions(s SQL) []string {
 		inRange = append(increment.lower(s), s.AtOrBefore([]KeyColumn{increment.Column}, Tuple{increment.Until}))
 	}
 	if increment.HasNulls {
-		return []string{"(" + strings.Join(inRange, " AND ") + " OR " + s.Quote(increment.Column.Name) + " IS NULL)"}
+		return []string{"(" + strings.Join(inRange, " AND ") + " OR " + s.hasNoValue(increment.Column) + ")"}
 	}
 	return inRange
 }
@@ -386,6 +386,9 @@ func (j Job) isPastWindow(now time.Time) bool {
 // maxClockSkew is how far the source's clock may be ahead, including time zones.
 const maxClockSkew = 48 * time.Hour
 
+// longFraction matches a time with more digits than microseconds have.
+var longFraction = lazyregexp.New(`:\d\d\.\d{7}`)
+
 // refuseFuture returns an error if the newest value is in the future, infinite or not a number.
 // Later rows would be below the position and never be read.
 func refuseFuture(kind plugins.Kind, text string) error {
@@ -404,6 +407,10 @@ func refuseFuture(kind plugins.Kind, text string) error {
 	var v plugins.Vector
 	v.Reset(kind)
 	good := plugins.ParseText(&v, []byte(plainTime(kind, text))) == nil // else infinity, or no number
+	if !good && HasFraction(kind) && longFraction().MatchString(text) {
+		return sqlconn.Fatal("", plugins.ReasonConfig, "use another column, or cut the times in the source to six digits after the second",
+			"it is %s: a position keeps only microseconds", text)
+	}
 	limit := time.Now().Add(maxClockSkew)
 	switch kind {
 	case plugins.KindDate:

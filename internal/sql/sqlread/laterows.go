@@ -45,7 +45,7 @@ func (r *Reader) LookBack(ctx context.Context, floor string) (rows int64, _ erro
 		position := r.increments[i].From
 		r.increments[i] = widened[i]
 		increment := &r.increments[i]
-		if increment.HasNulls, err = r.hasNulls(ctx, s); err != nil {
+		if increment.HasNulls, err = r.hasRowsWithoutValue(ctx, s); err != nil {
 			return 0, err
 		}
 		added := Increment{Column: increment.Column, From: increment.From, Until: position, HasNulls: increment.HasNulls}
@@ -88,7 +88,7 @@ func (r *Reader) IsUniqueInLookBack(ctx context.Context, floor, column string) (
 		return false, err
 	}
 	rows := widened[0]
-	if rows.HasNulls, err = r.hasNulls(ctx, Split{}); err != nil {
+	if rows.HasNulls, err = r.hasRowsWithoutValue(ctx, Split{}); err != nil {
 		return false, err
 	}
 	predicates := append(j.selectedAbove(Increment{}), rows.condition(j.SQL))
@@ -121,19 +121,24 @@ func (increment *Increment) lookBack(scale *Newest, floor string) {
 
 // FindNulls names a table or query in which the job selects a row whose increasing column is NULL; "" if there is none.
 func (r *Reader) FindNulls(ctx context.Context) (subject string, _ error) {
+	name := r.Job.Quote(r.Job.IncrementName())
 	for s := range r.Job.wholeSplits() {
-		if hasNulls, err := r.hasNulls(ctx, s); hasNulls || err != nil {
+		// The first test can use an index. The second leaves out the zero dates that MySQL finds with the first. The first run has read those.
+		if hasNulls, err := r.hasRows(ctx, s, name+" IS NULL", "COALESCE("+name+", "+name+") IS NULL"); hasNulls || err != nil {
 			return r.Job.Subject(s), err
 		}
 	}
 	return "", nil
 }
 
-func (r *Reader) hasNulls(ctx context.Context, s Split) (bool, error) {
+func (r *Reader) hasRowsWithoutValue(ctx context.Context, s Split) (bool, error) {
+	return r.hasRows(ctx, s, "("+r.Job.hasNoValue(r.increments[0].Column)+")")
+}
+
+// hasRows reports whether the job selects a row that passes some tests of its increasing column.
+func (r *Reader) hasRows(ctx context.Context, s Split, tests ...string) (bool, error) {
 	j := r.Job
-	name := j.Quote(j.IncrementName())
-	// The first test can use an index. The second leaves out the zero dates that MySQL finds with the first.
-	predicates := append(j.selectedAbove(Increment{}), name+" IS NULL", "COALESCE("+name+", "+name+") IS NULL")
+	predicates := append(j.selectedAbove(Increment{}), tests...)
 	row, err := r.db.QueryRow(ctx, s.Endpoint, j.Limit("SELECT 1 FROM "+j.FromItem(s)+where(predicates), 1))
 	return row != nil, r.db.WrapError("look for NULLs in "+j.IncrementName(), err)
 }

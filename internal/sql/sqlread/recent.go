@@ -167,7 +167,7 @@ func (increment Increment) recentConditions(s SQL) []string {
 		return nil
 	}
 	column, name := increment.Column, s.Quote(increment.Column.Name)
-	condition := s.AtOrAfter([]KeyColumn{column}, Tuple{increment.From}) + " OR " + name + " IS NULL"
+	condition := s.AtOrAfter([]KeyColumn{column}, Tuple{increment.From}) + " OR " + s.hasNoValue(column)
 	if s.Misordered != nil && (column.Kind == plugins.KindDate || HasFraction(column.Kind)) {
 		condition += " OR " + s.Misordered(name, s.Literal(column.Kind, increment.From))
 	}

@@ -27,3 +27,19 @@ func TestLateRowsOnAnyMachine(t *testing.T) {
 		})
 	}
 }
+
+func TestZeroDateIsReadLikeANull(t *testing.T) {
+	for _, column := range []string{"datetime NOT NULL", "datetime(3) NULL", "timestamp NULL", "date NULL"} {
+		u, target := dbrig.NewUser(t, nil), dbrig.NewSQLite(t)
+		source := dbrig.NewMariaDB(t).Exec("CREATE TABLE t (id int PRIMARY KEY, changed "+column+", KEY (changed))", "INSERT INTO t VALUES (1, '2020-01-01')")
+		night := func() {
+			u.Says(0, "", "copy", source.URL()+"/t", target.URL()+"/upserted", "--incremental=changed", "--upsert")
+			u.Says(0, "", "sync", source.URL()+"/t", target.URL()+"/synced", "--by=changed")
+		}
+		night()
+		source.Exec("SET STATEMENT sql_mode = '' FOR INSERT INTO t VALUES (2, '0000-00-00'), (3, '2020-01-02')")
+		night()
+		target.Expect("SELECT id FROM upserted ORDER BY id", "1", "2", "3")
+		target.Expect("SELECT id FROM synced ORDER BY id", "1", "2", "3")
+	}
+}
