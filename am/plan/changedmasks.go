@@ -75,6 +75,12 @@ func findMaskChanges(ctx context.Context, o Options, s withSplits, last transfor
 		}
 		changes = append(changes, maskChange{name, text})
 	}
+	for _, m := range s.transforms.RenamedMasks() {
+		if last.Shows(m.Original) && hasColumn(stored, m.Original) {
+			text := fmt.Sprintf("the job now masks %s as %s, but the old rows of the target may keep clear values in %[1]s", m.Original, m.Mask)
+			changes = append(changes, maskChange{m.Original, text})
+		}
+	}
 	return changes, nil
 }
 

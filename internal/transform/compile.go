@@ -395,6 +395,9 @@ func (c *compiler) rename() error {
 			return err
 		}
 		r := &c.results[input]
+		if r.isDropped && rename.From == rename.To { // it only confirms a change of the column's mask
+			continue
+		}
 		if r.isDropped || r.namedAt != "" {
 			return mistake(at, "remove one of the two", "rename: column %q is also dropped, or renamed twice", rename.From)
 		}

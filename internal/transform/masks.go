@@ -43,6 +43,9 @@ func (p *Program) Masks() Masks {
 			masks[strings.ToLower(name)] = slices.ContainsFunc(masked, sameName(name))
 		}
 	}
+	for _, m := range p.RenamedMasks() {
+		masks[strings.ToLower(m.Original)] = true
+	}
 	return masks
 }
 

@@ -53,6 +53,9 @@ func (p *Program) findBesideOriginal(matches func(added, source int) bool) (name
 
 // seemsToMask takes the index of a column in the result, and of one in the source.
 func (p *Program) seemsToMask(added, source int) bool {
+	if p.masksInCall(added, source) {
+		return true
+	}
 	name, origins := p.Columns[added].Name, p.origins[added]
 	if len(origins) > 1 || len(origins) == 1 && origins[0].Source != source {
 		return false
@@ -68,6 +71,44 @@ func (p *Program) seemsToMask(added, source int) bool {
 		return isTypo || isCalledMask || p.callsHidingFunction(added)
 	}
 	return isCalledMask && p.Columns[added].Kind == plugins.KindString // a flag may say whether the source has masked the value
+}
+
+// masksInCall reports whether an added column passes a column of the source to a hiding function, whatever else it reads.
+// A hash of several columns does not count, because it may be the signature of the row.
+func (p *Program) masksInCall(added, source int) bool {
+	isSource := sameName(p.source[source].Name)
+	hasSource := func(columns []string) bool { return slices.ContainsFunc(columns, isSource) }
+	hasOnlySource := func(columns []string) bool { return len(columns) == 1 && hasSource(columns) }
+	if !slices.ContainsFunc(p.origins[added], func(o Origin) bool { return o.Source == source }) {
+		return false
+	}
+	return slices.ContainsFunc(p.steps.ExpressionsOf(p.Columns[added].Name), func(text string) bool {
+		e, err := expr.Parse(text)
+		if err != nil {
+			return false
+		}
+		return slices.ContainsFunc(e.ColumnsInCalls(repeatingMasks), hasSource) || slices.ContainsFunc(e.ColumnsInCalls(hidingFunctions), hasOnlySource)
+	})
+}
+
+// RenamedMask is a column of the source that the job leaves out, and whose mask it adds under another name.
+type RenamedMask struct{ Original, Mask string }
+
+// RenamedMasks returns them in the order of the source. A nil Program has none.
+func (p *Program) RenamedMasks() (found []RenamedMask) {
+	if p == nil {
+		return nil
+	}
+	for source, c := range p.source {
+		isKept := slices.ContainsFunc(p.lineage, func(l lineage) bool { return l.source == source })
+		for added := 0; added < len(p.lineage) && !isKept; added++ {
+			if p.lineage[added].source < 0 && p.masksInCall(added, source) {
+				found = append(found, RenamedMask{Original: c.Name, Mask: p.Columns[added].Name})
+				break
+			}
+		}
+	}
+	return found
 }
 
 func (p *Program) callsHidingFunction(column int) bool {

@@ -23,6 +23,20 @@ func TestChangedMaskStopsAnIncrement(t *testing.T) {
 	})
 }
 
+func TestNewMaskUnderAnotherNameStopsAnIncrement(t *testing.T) {
+	source, target, u := newPhones(t), dbrig.NewSQLite(t), dbrig.NewUser(t, nil)
+	command := []string{"copy", source.URL() + "/t", target.URL(), "--incremental=id"}
+	u.Says(0, "1 written", command...)
+	source.Exec("INSERT INTO t VALUES (2, 'b', 2)")
+	command = append(command, "--column=hidden=mask(phone)", "--drop=phone")
+	u.Says(2, "run once with --rename phone=phone", command...)
+	target.Exec("UPDATE t SET phone = ''")
+	u.Says(0, "may keep clear values in phone", append(command, "--rename=phone=phone")...)
+	source.Exec("INSERT INTO t VALUES (3, 'c', 3)")
+	u.Says(0, "1 written", command...)
+	target.Expect("SELECT id, hidden FROM t ORDER BY id", "1|NULL", "2|x", "3|x")
+}
+
 func TestChangedMaskStopsAnUpsertThatLeavesOldValues(t *testing.T) {
 	source, target := newPhones(t), dbrig.NewSQLite(t)
 	command := []string{"copy", source.URL(), target.URL(), "--upsert"}

@@ -58,10 +58,22 @@ func (e *Expr) Column() (name string, ok bool) {
 }
 
 // Columns returns the names of the columns that the expression uses, once each and as written.
-func (e *Expr) Columns() []string {
+func (e *Expr) Columns() []string { return e.root.columns() }
+
+// ColumnsInCalls returns the columns that stand within each call of one of these functions.
+func (e *Expr) ColumnsInCalls(functions []string) (calls [][]string) {
+	e.root.walk(func(s *syntax) {
+		if s.form == formCall && slices.Contains(functions, s.text) {
+			calls = append(calls, s.columns())
+		}
+	})
+	return calls
+}
+
+func (s *syntax) columns() []string {
 	var names []string
 	seen := map[string]bool{}
-	e.root.walk(func(s *syntax) {
+	s.walk(func(s *syntax) {
 		if s.form == formColumn && !seen[s.text] {
 			seen[s.text] = true
 			names = append(names, s.text)
