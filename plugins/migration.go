@@ -24,8 +24,9 @@ type SchemaChanges struct {
 	Steps []string `json:"steps,omitempty"`
 	// AddedColumns names the columns that these steps add. Only the planner reads it.
 	AddedColumns []string `json:"-"`
-	// OldNames has the added columns that seem to be renamed ones, with their old names. Only the planner reads it.
-	OldNames map[string]string `json:"-"`
+	// OldNames has the added columns that seem to be renamed ones, each with the old names that it may have had. Only
+	// the planner reads it.
+	OldNames map[string][]string `json:"-"`
 	// IsRebuilt says that the run builds the table anew.
 	IsRebuilt bool `json:"rebuilt,omitempty"`
 	// StaleColumns stay, although the source has lost them.

@@ -24,13 +24,20 @@ func refuseRenamedColumns(ctx context.Context, o Options, s withSplits) error {
 	var texts []string
 	var oldNames, newNames, hints []plugins.Advice
 	for _, added := range slices.Sorted(maps.Keys(plan.SchemaChanges.OldNames)) {
-		old := plan.SchemaChanges.OldNames[added]
+		candidates := plan.SchemaChanges.OldNames[added]
 		name := s.nameInSource(added)
-		if name == "" || renames(o.Spec, name, added) && !strings.EqualFold(name, old) {
+		own := slices.IndexFunc(candidates, func(old string) bool { return strings.EqualFold(name, old) })
+		if name == "" || renames(o.Spec, name, added) && own < 0 {
 			continue
 		}
-		texts = append(texts, fmt.Sprintf("column %q seems to be renamed to %q", old, added))
-		if strings.EqualFold(name, old) {
+		old := candidates[max(own, 0)]
+		text := fmt.Sprintf("column %q seems to be renamed to %q", old, added)
+		if own < 0 && len(candidates) > 1 { // a guess could put the values into another column
+			old = "OLD_NAME"
+			text = fmt.Sprintf("one of the columns %s seems to be renamed to %q", strings.Join(candidates, ", "), added)
+		}
+		texts = append(texts, text)
+		if own >= 0 {
 			hints = append(hints, remedy.Hint("for %s, rename the column in the target too, or do not rename it in the job", old))
 			continue
 		}

@@ -51,6 +51,32 @@ func TestRenamedColumnPassesIfAllRowsAreWrittenAgain(t *testing.T) {
 	}
 }
 
+func TestRenameBesideADroppedColumnIsNotGuessed(t *testing.T) {
+	source := dbrig.NewSQLite(t).Exec("CREATE TABLE t (id integer PRIMARY KEY, name text, phone text)", "INSERT INTO t VALUES (1, 'Ann', 'a')")
+	target := dbrig.NewSQLite(t)
+	source.CopyTo(target, 0)
+	source.Exec("ALTER TABLE t DROP name", "ALTER TABLE t RENAME phone TO mobile", "UPDATE t SET id = 2")
+	dbrig.Says(t, []string{"copy", source.URL(), target.URL(), "--append"}, 2, "one of the columns name, phone", "--rename t.mobile=OLD_NAME")
+	source.CopyTo(target, 0, "--append", "--rename=t.mobile=phone")
+	target.Expect("SELECT name, phone FROM t ORDER BY id", "Ann|a", "NULL|a")
+}
+
+func TestRenamedColumnStopsAnAppendToJSONLines(t *testing.T) {
+	source := newPhones(t)
+	command := []string{"copy", source.URL() + "/t", t.TempDir() + "/out/", "--format=jsonl", "--append"}
+	dbrig.Says(t, command, 0)
+	source.Exec("ALTER TABLE t RENAME phone TO mobile")
+	dbrig.Says(t, command, 2, "--rename mobile=phone", "mixedSchemas")
+	dbrig.Says(t, append(command, "--rename=mobile=phone"), 0)
+	dbrig.Says(t, append(command, "--writer=mixedSchemas=true"), 0)
+
+	// The keys of a JSON file are often optional.
+	folder := t.TempDir() + "/out/"
+	for _, row := range []string{`{"id":1,"phone":"a"}`, `{"id":2,"mail":"b"}`} {
+		dbrig.Says(t, []string{"copy", rig.File(t, "t.jsonl", row+"\n"), folder, "--format=jsonl", "--append"}, 0)
+	}
+}
+
 func TestRenamedHeaderStopsAnAppend(t *testing.T) {
 	target := dbrig.NewSQLite(t).URL() + "/t"
 	dbrig.Says(t, []string{"copy", rig.File(t, "t.csv", "id,phone\n1,a\n"), target}, 0)
@@ -59,13 +85,16 @@ func TestRenamedHeaderStopsAnAppend(t *testing.T) {
 
 func TestMaskUnderANewNameIsRefused(t *testing.T) {
 	source := newPhones(t).URL() + "/t"
-	for _, column := range []string{"hidden=mask(phone)", "phnoe='***'", "phon=md5(phone)"} {
+	for _, column := range []string{"hidden=mask(phone)", "phnoe='***'", "phon=md5(phone)",
+		"hidden=if(n > 0, mask(phone), NULL)", "hidden=if(phone = '', '', mask_hash(phone))", "hidden=mask(concat(phone, cast(n as string)))"} {
 		dbrig.Says(t, []string{"copy", source, "-", "--column", column}, 2, "--drop phone", "--rename phone=phone")
 	}
 	for flag, row := range map[string]string{"--drop=phone": "1,1,x", "--rename=phone=phone": "1,a,1,x"} {
 		dbrig.Says(t, []string{"copy", source, "-", "--column=hidden=mask(phone)", flag}, 0, row)
 	}
 	dbrig.Says(t, []string{"copy", source, "-", "--column=digest=md5(phone)", "--column=phone2='b'"}, 0, "also gets it unchanged")
+	dbrig.Says(t, []string{"copy", source, "-", "--column=signature=mask_hash(concat(phone, cast(n as string)))"}, 0)
+	dbrig.Says(t, []string{"copy", source, "-", "--column=hidden=if(n > 0, mask(phone), NULL)", "--drop=phone"}, 0, "1,1,x")
 }
 
 func TestOptionalKeyOfJSONMayResembleAnother(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
@@ -53,6 +54,9 @@ func (w *Writer) followJSON(ctx context.Context, kept keptFiles, source, target 
 		if len(stored.names) == 0 {
 			continue
 		}
+		if own, _ := kept(); len(own) > 0 && w.hasRenamedKey(ctx, stored.names, namesOf(target)) { // another day may have other columns
+			return nil, otherColumns(f, stored.names, namesOf(target))
+		}
 		if w.config.JSONKeys == "" {
 			followSpelling(stored.names, target)
 		}
@@ -62,6 +66,49 @@ func (w *Writer) followJSON(ctx context.Context, kept keptFiles, source, target 
 		return notCompared(err), nil
 	}
 	return nil, err
+}
+
+// hasRenamedKey reports whether the columns differ from the keys of a file in one name, and in nothing else. Only a declared
+// column of a table counts, because the fields of documents may be optional.
+func (w *Writer) hasRenamedKey(ctx context.Context, stored, own []string) bool {
+	if w.config.MixedSchemas || len(stored) != len(own) || isHistory(stored, own) {
+		return false
+	}
+	var renamed []int
+	for i := range own {
+		if !strings.EqualFold(stored[i], own[i]) {
+			renamed = append(renamed, i)
+		}
+	}
+	if len(renamed) != 1 {
+		return false
+	}
+	columns := w.declaredColumns(ctx)
+	return len(columns) == len(own) && columns[renamed[0]].Type != ""
+}
+
+// declaredColumns asks the catalog of the source. It returns nil if there is none, or if the account may not read it.
+func (w *Writer) declaredColumns(ctx context.Context) []plugins.ColumnDefinition {
+	source, canRead := w.setup.Source.(interface {
+		NewReader() (plugins.Reader, error)
+	})
+	if !canRead {
+		return nil
+	}
+	reader, err := source.NewReader()
+	if err != nil {
+		return nil
+	}
+	defer reader.Close() // it has only read the catalog
+	definer, isTable := plugins.As[plugins.Definer](reader)
+	if !isTable {
+		return nil
+	}
+	table, err := definer.Define(ctx)
+	if table == nil || err != nil {
+		return nil
+	}
+	return table.Columns
 }
 
 // followJSONTypes keeps strings where the reader has only guessed another type. It warns of the other differences.

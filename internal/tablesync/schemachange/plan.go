@@ -71,7 +71,7 @@ type Plan struct {
 	Findings []plugins.Finding `json:"-"`
 
 	usersTypes []plugins.ChosenType
-	oldNames   map[string]string
+	oldNames   map[string][]string
 }
 
 // Changes describes the plan for the engine.

@@ -6,22 +6,33 @@ import (
 )
 
 // findRenames returns the likely old names of new columns. No catalog tells a rename. So a new column counts as one that
-// the source has just lost, if it has the same kind of values, and may stand at the same place.
-func (p *planner) findRenames() (oldNames map[string]string) {
-	isTaken := map[string]bool{}
+// the source has just lost, if it has the same kind of values, and may stand at the same place. It has several old names
+// if the source has lost more such columns than it has got.
+func (p *planner) findRenames() map[string][]string {
+	oldNames := map[string][]string{}
+	var renamed []Column
+	lost := slices.Clone(p.Have.Columns)
 	for _, step := range p.plan.Steps {
 		if step.Kind != Add {
 			continue
 		}
-		at := slices.IndexFunc(p.Have.Columns, func(old Column) bool { return !isTaken[old.Name] && p.mayBeRenamed(old, step.New) })
+		at := slices.IndexFunc(lost, func(old Column) bool { return p.mayBeRenamed(old, step.New) })
 		if at < 0 {
 			continue
 		}
-		if oldNames == nil {
-			oldNames = map[string]string{}
+		oldNames[step.New.Name] = []string{lost[at].Name}
+		renamed = append(renamed, step.New)
+		lost = slices.Delete(lost, at, at+1)
+	}
+	if renamed == nil {
+		return nil
+	}
+	for _, added := range renamed {
+		for _, old := range lost {
+			if p.mayBeRenamed(old, added) {
+				oldNames[added.Name] = append(oldNames[added.Name], old.Name)
+			}
 		}
-		oldNames[step.New.Name] = p.Have.Columns[at].Name
-		isTaken[p.Have.Columns[at].Name] = true
 	}
 	return oldNames
 }

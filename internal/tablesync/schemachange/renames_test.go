@@ -12,12 +12,13 @@ func TestRenamesNeedTheKindAndThePlace(t *testing.T) {
 		source, want string
 		edit         func(*Request)
 	}{
-		"two renames":           {"id int, x int, y int, z int", "map[x:a y:b]", nil},
+		"two renames":           {"id int, x int, y int, z int", "map[x:[a] y:[b]]", nil},
+		"a rename and a drop":   {"id int, x int, z int", "map[x:[a b]]", nil},
 		"another place":         {"id int, b int, z int, x int", "map[]", nil},
 		"another kind":          {"id int, x date, b int, z int", "map[]", nil},
-		"an appended column":    {"id int, x int, a int, b int", "map[x:z]", nil},
+		"an appended column":    {"id int, x int, a int, b int", "map[x:[z]]", nil},
 		"lost long ago":         {"id int, x int, b int, z int", "map[]", func(r *Request) { r.Made.Columns[1].IsStale = true }},
-		"the user's table":      {"id int, x int, b int, z int", "map[x:a]", ofUser},
+		"the user's table":      {"id int, x int, b int, z int", "map[x:[a]]", ofUser},
 		"the user's own column": {"id int, a int, b int, x int", "map[]", ofUser},
 	} {
 		r := Request{Want: tableOf(c.source), Have: tableOf(old), Made: tableOf(old), Widen: widenInTests}
