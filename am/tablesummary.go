@@ -152,7 +152,7 @@ func (runs *tableRuns) failure(run string, spec *job.Spec) sched.Failure {
 // hintOfTables returns the hint of a run whose tables have failed. reason is the one that they share.
 func hintOfTables(run string, spec *job.Spec, reason plugins.Reason, failed []job.TableResult) plugins.Advice {
 	shared := sharedHint(failed)
-	namesNextRun := remedy.Offers(shared, remedy.Rebuild) || remedy.Offers(shared, remedy.Again) || remedy.Offers(shared, remedy.Resubmit) ||
+	namesNextRun := remedy.Offers(shared, remedy.Rebuild, remedy.Again, remedy.Resubmit, remedy.GiveUp) ||
 		remedy.Has(shared, func(r remedy.Remedy) bool { return r.Run != "" })
 	isOvertaken := len(failed) > 0 && !slices.ContainsFunc(failed, func(t job.TableResult) bool { return !t.Failure().IsOvertaken })
 	switch {
@@ -168,7 +168,10 @@ func hintOfTables(run string, spec *job.Spec, reason plugins.Reason, failed []jo
 		return failed[0].Remedies()
 	}
 	// Only a resumed run spares the tables that have succeeded.
-	hint := remedy.Hint("%s, then %s repeats only these tables", cmp.Or(shared, remedy.Hint("correct the causes")), remedy.Resume.Of(run))
+	hint := remedy.Hint("correct the causes, then %s repeats only these tables", remedy.Resume.Of(run))
+	if shared != remedy.None {
+		hint = remedy.Hint("%s. After a correction, %s repeats only these tables", shared, remedy.Resume.Of(run))
+	}
 	isAboutJob := func(t job.TableResult) bool {
 		return slices.Contains([]plugins.Reason{plugins.ReasonConfig, plugins.ReasonSchema, plugins.ReasonExists}, t.Reason.General())
 	}

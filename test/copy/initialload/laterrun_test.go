@@ -30,9 +30,13 @@ func TestRetryAfterALaterRunEndsBeforeItsCommit(t *testing.T) {
 	l.source.Equals(l.target, sumOfRows)
 }
 
-func TestRetriedAppendAfterALaterRunHasDirtyRows(t *testing.T) {
+func TestRetriedAppendAfterALaterRunIsRefused(t *testing.T) {
 	l := overtakenLoad(t, buildsKey, "--append")
-	l.Says(3, "the table is loaded again", l.copyArgs("--append")...)
+	out := l.Says(1, "the rows would be there twice", l.copyArgs("--append")...)
+	if strings.Contains(out, "weft resume") {
+		t.Errorf("the hint offers a resume, which is refused again:\n%s", out)
+	}
+	l.clean()
 	l.requireNoStaging("t")
 	l.source.Equals(l.target, sumOfRows)
 }
