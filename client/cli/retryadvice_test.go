@@ -46,6 +46,46 @@ func TestOldDayKeepsALaterDayThatWasLoadedByHand(t *testing.T) {
 	}
 }
 
+func TestOldDayKeepsALaterDayOfAnotherMode(t *testing.T) {
+	for _, later := range [][]string{{"--slots=1"}, {"--append", "--logical-date=2026-03-02"}, {"--upsert", "--logical-date=2026-03-02"}} {
+		p := newPipeUser(t)
+		localJobs{t, p.home}.exec("CREATE TABLE prices (id integer PRIMARY KEY, name text)")
+		load := func(file string, flags ...string) ran {
+			return p.copy(append(flags, p.file(file, "id,name\n1,a\n"), "sqlite:"+p.home+"/db/prices", "--name=prices")...)
+		}
+		load("prices-2026-03-02.csv", later...).want(t, 0)
+		load("prices-2026-03-01.csv", "--replace", "--logical-date=2026-03-01").want(t, 1, "E7009", "--allow-older")
+		repair := load("prices-2026-03-01.csv", "--upsert", "--logical-date=2026-03-01")
+		if later[0] == "--append" {
+			repair.want(t, 0)
+		} else {
+			repair.want(t, 1, "E7009", "--allow-older")
+		}
+		load("all-prices.csv", "--replace", "--logical-date=2026-02-23").want(t, 0) // the date of a weekly task is that of its first day
+	}
+}
+
+func TestOldDayIsFoundWhereverItsNameHasTheYear(t *testing.T) {
+	for later, earlier := range map[string]string{"02.03.2026": "01.03.2026", "03-02-2026": "03-01-2026"} {
+		p := newPipeUser(t)
+		load := func(day, date string) ran {
+			return p.copy(p.file("prices-"+day+".csv", numberedRows(2)), p.db+"/prices", "--replace", "--logical-date="+date)
+		}
+		load(later, "2026-03-02").want(t, 0)
+		load(earlier, "2026-03-01").want(t, 1, "E7009", "--allow-older")
+	}
+}
+
+func TestTwoSourcesUnderOneJobNameAreToldApart(t *testing.T) {
+	p := newPipeUser(t)
+	load := func(file, date, name string) ran {
+		return p.copy(p.file(file, numberedRows(2)), p.db+"/orders", "--upsert", "--key=id", "--logical-date="+date, "--name="+name)
+	}
+	load("eu.csv", "2026-03-02", "orders").want(t, 0)
+	load("us.csv", "2026-03-01", "orders").want(t, 1, "give each job its own --name")
+	load("us.csv", "2026-03-01", "us").want(t, 0)
+}
+
 func TestRetryOfManyTablesIsThatOfTheMostHopeful(t *testing.T) {
 	p := newPipeUser(t)
 	load := func(day string, tables ...string) ran {

@@ -351,13 +351,22 @@ func (d *decision) conflictsWith(l *Load) bool {
 	return !isPeer && !isOtherFileOfDay && l.overwritesAny(d.Respects)
 }
 
+// overwritesLaterDay reports whether another load has brought a later day of the same source in another mode. The names of the
+// sources must show that. A job name is not enough, because a weekly replacement has an older logical date than the daily changes.
+func (d *decision) overwritesLaterDay(l *Load) bool {
+	isOtherDayOfSource := l.Part == d.Part && l.Series == d.Series && l.Reads != d.Reads
+	isLater := d.isOtherDayThan(l) && l.LogicalDate.After(d.LogicalDate) || l.IsManualLoadAfter(&d.Load)
+	haveOtherKeys := d.Mode == Upsert && l.Mode == Append // an upsert may repair one day of a table that gets each day appended
+	return isOtherDayOfSource && isLater && !haveOtherKeys && slices.Contains(d.Respects, AllRowsOf(d.Part))
+}
+
 // newerLoad returns a load with newer rows in a scope of this one; nil if there is none. It prefers one that reads another
 // source, because no new plan helps against that.
 func (d *decision) newerLoad() *Load {
 	isNewer := func(l *Load) bool {
 		hasRows := l.State == Committed || l.State == Committing || l.HasBegunCommit && !d.hasSourceOf(l)
 		isRemoved := d.FoundEmpty && l.State == Committed && l.HasRows && l.Number <= d.Seen
-		if !hasRows || isRemoved || !d.conflictsWith(l) {
+		if !hasRows || isRemoved || !d.conflictsWith(l) && !d.overwritesLaterDay(l) {
 			return false
 		}
 		if !d.RepairsAt.IsZero() {

@@ -3,6 +3,7 @@ package job
 import (
 	"encoding/json"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -123,10 +124,16 @@ func settingsText(parts ...any) string {
 // DateLike matches digits that may be a month, a day or a time. They are its group 2.
 var DateLike = lazyregexp.New(`(^|\D)((?:19|20|21)\d\d[-_/.]?(?:0[1-9]|1[0-2])(?:[-_/.]?(?:0[1-9]|[12]\d|3[01])(?:[-_T ]?\d\d(?:[-_:]?\d\d){0,2})?)?)($|\D)`)
 
-// WithoutDates replaces each match of DateLike by a star.
+// dateBeforeYear matches a date such as 31.01.2026 or 01-31-2026, in the groups of DateLike.
+var dateBeforeYear = lazyregexp.New(`(^|\D)([0-3]\d[-_/.][0-3]\d[-_/.](?:19|20|21)\d\d)($|\D)`)
+
+// WithoutDates replaces each date by a star.
 func WithoutDates(text string) string {
-	once := DateLike().ReplaceAllString(text, "$1*$3")
-	return DateLike().ReplaceAllString(once, "$1*$3") // one character may end a date and precede the next
+	for _, date := range []*regexp.Regexp{DateLike(), dateBeforeYear()} {
+		text = date.ReplaceAllString(text, "$1*$3")
+		text = date.ReplaceAllString(text, "$1*$3") // one character may end a date and precede the next
+	}
+	return text
 }
 
 // DatesIn returns the matches of DateLike, separated by spaces.
