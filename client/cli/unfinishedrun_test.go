@@ -125,6 +125,55 @@ func TestSecondAppendWithoutALedgerInTheTarget(t *testing.T) {
 	weft(t, nil, command...).want(t, errcode.ExitFailed, errcode.Unfinished, "has not completed all its tables")
 }
 
+func TestSecondAppendWithOtherSettings(t *testing.T) {
+	t.Parallel()
+	source, target := localJobs{t, t.TempDir()}, localJobs{t, t.TempDir()}
+	source.exec("CREATE TABLE a (id INT); CREATE TABLE b (id INT); INSERT INTO a VALUES (1), (20); INSERT INTO b VALUES (-1), (2), (30)")
+	target.exec("CREATE TABLE a (id INT); CREATE TABLE b (id INT CHECK (id > 0))")
+	load := func(flags ...string) ran {
+		command := []string{"copy", "sqlite:" + source.dir + "/db", "sqlite:" + target.dir + "/db", "--append", "--state-dir", target.dir + "/state"}
+		return weft(t, nil, append(command, flags...)...)
+	}
+	load("--where=id < 10", "--run-id=first").want(t, errcode.ExitErrorLimit)
+	for _, condition := range []string{"--where=id > 0", "--where=id < 10 AND id <> -1", "--slots=1"} {
+		load(condition).want(t, errcode.ExitFailed, errcode.Unfinished, "has not completed all its tables")
+	}
+	load("--where=id >= 10").want(t, 0, " 2 written")
+	load("--where=id < 10").want(t, errcode.ExitFailed, errcode.Unfinished, "has not completed all its tables")
+}
+
+func TestAppendCompletesACopyThatHasMetAFilledTable(t *testing.T) {
+	t.Parallel()
+	source, target := localJobs{t, t.TempDir()}, localJobs{t, t.TempDir()}
+	source.exec("CREATE TABLE a (id INT); CREATE TABLE b (id INT); INSERT INTO a VALUES (1); INSERT INTO b VALUES (1)")
+	target.exec("CREATE TABLE b (id INT); INSERT INTO b VALUES (9)")
+	from, to, state := "sqlite:"+source.dir+"/db", "sqlite:"+target.dir+"/db", "--state-dir="+target.dir+"/state"
+	weft(t, nil, "copy", from, to, state, "--run-id=first").want(t, errcode.ExitFailed, "--append")
+	weft(t, nil, "copy", from, to, state, "--append").want(t, errcode.ExitFailed, "add --run-id first --accept-changed to this command")
+	weft(t, nil, "copy", from, to, state, "--append", "--run-id=first", "--accept-changed").want(t, 0)
+	weft(t, nil, "copy", to+"/a", "-", state).want(t, 0, " 1 read")
+	weft(t, nil, "copy", to+"/b", "-", state).want(t, 0, " 2 read")
+}
+
+func TestSecondAppendOfAFolderInAnotherSpelling(t *testing.T) {
+	l := localJobs{t, t.TempDir()}
+	t.Chdir(l.dir)
+	l.exec("CREATE TABLE a (id INT); CREATE TABLE b (id INT CHECK (id > 0))")
+	if err := os.Mkdir("in", 0o755); err != nil {
+		t.Fatal(err)
+	}
+	write(t, "in/a.csv", "id\n1\n")
+	write(t, "in/b.csv", "id\n-1\n")
+	load := func(source string) ran {
+		return weft(t, nil, "copy", source, "sqlite:"+l.dir+"/db", "--append", "--state-dir", l.dir+"/state")
+	}
+	load("./in").want(t, errcode.ExitErrorLimit)
+	write(t, "in/b.csv", "id\n1\n")
+	for _, source := range []string{"in", "in/", l.dir + "/in"} {
+		load(source).want(t, errcode.ExitFailed, errcode.Unfinished, "has not completed all its tables")
+	}
+}
+
 func TestAppendAfterAFailedFirstCopyIntoFolders(t *testing.T) {
 	l := localJobs{t, t.TempDir()}
 	l.exec("CREATE TABLE a (id INT); CREATE TABLE b (id INT); INSERT INTO a VALUES (1); INSERT INTO b VALUES (1), ('x')")

@@ -92,6 +92,7 @@ func (l Ledger) archiveOnce(ctx context.Context, old []Load, inHead map[string]i
 func archivedForm(l Load, key string) Load {
 	l.Saved = ""
 	l.Notes = nil
+	l.Selection = ""
 	if key != l.ID && key != emptiedKey(l.Part) {
 		l.Overwrites = []string{key}
 	} else {

@@ -136,7 +136,7 @@ func (h *Head) Put(load Load, now time.Time) {
 // takeOldLoads removes the loads that are beyond the limits of the head, and returns them in their order.
 func (h *Head) takeOldLoads() (old []Load) {
 	const entryBytes, scopeBytes = 400, 24
-	sizeOf := func(l Load) int { return entryBytes + len(l.Saved) + scopeBytes*len(l.Overwrites) }
+	sizeOf := func(l Load) int { return entryBytes + len(l.Saved) + len(l.Selection) + scopeBytes*len(l.Overwrites) }
 	var bytes, unfinished int
 	for _, l := range h.Loads {
 		bytes += sizeOf(l)

@@ -118,6 +118,8 @@ type Load struct {
 	HasRunSucceeded bool `json:"run_succeeded,omitempty"`
 	// FirstTable names that table in each load of the run whose rows a new run would add again. --give-up removes it.
 	FirstTable string `json:"first_table,omitempty"`
+	// Selection describes the rows of a load with a FirstTable, so that a run with other settings can compare its own with them.
+	Selection string `json:"selection,omitempty"`
 }
 
 // LocalSource tells two sources apart that have the same path or address on different machines.

@@ -94,6 +94,8 @@ const (
 	HasRunSucceeded QuestionKind = "has the run succeeded"
 	// IsRunIncomplete: the run of the committed load has not completed all its other tables.
 	IsRunIncomplete QuestionKind = "is the run incomplete"
+	// HasSameRows: the request would read rows of a load that has other settings.
+	HasSameRows QuestionKind = "has the same rows"
 	// IsOvertaken: a later run has moved the position before this commit could. None of its steps has been done.
 	IsOvertaken QuestionKind = "is overtaken"
 	// IsPublished: the rest of the commit adds and removes no row.

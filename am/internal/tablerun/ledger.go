@@ -100,8 +100,8 @@ func (r *Run) consultLedger(ctx context.Context, state *checkpoint.State) error 
 	r.load = l
 	l.target.AskForReceipt(&l.request.Load)
 	l.target.HasRunSucceeded = r.o.HasRunSucceeded
-	if l.request.AddsRows() && !l.request.IsIncremental && !l.request.TakesNewFiles {
-		l.request.FirstTable = r.o.FirstTable
+	if r.o.FirstTable != "" && l.request.AddsRows() && !l.request.IsIncremental && !l.request.TakesNewFiles {
+		l.target.JoinRun(&l.request.Load, r.o.FirstTable)
 	}
 	l.target.Holder = ledger.NewHolder()
 	l.request.Holder = l.target.Holder

@@ -96,6 +96,8 @@ func (t *Target) answer(ctx context.Context, kind ledger.QuestionKind, about *le
 		return t.HasRunSucceeded(ctx, about)
 	case ledger.IsRunIncomplete:
 		return t.IsRunIncomplete(ctx, about)
+	case ledger.HasSameRows:
+		return t.Spec.SourceComparer(t.Registry, t.Run, nil, t.Log).Overlap(ctx, about.Selection) == plugins.LikelyOverlap, nil
 	case ledger.IsOvertaken:
 		saved, err := ReadSaved(about.Saved)
 		if err != nil || saved.Plan == nil || !SharesPositions(t.Spec) {

@@ -42,6 +42,18 @@ func (t *Target) RequestToAppend() ledger.Request {
 	}}
 }
 
+// maxSelectionBytes keeps the entries of a table with very many files or shards small.
+const maxSelectionBytes = 4 << 10
+
+// JoinRun marks the load as one table of a run with many. The ledger of firstTable records whether that run succeeds.
+func (t *Target) JoinRun(l *ledger.Load, firstTable string) {
+	l.FirstTable = firstTable
+	selection := t.Spec.SourceComparer(t.Registry, t.Run, nil, t.Log).SelectedRows()
+	if len(selection) <= maxSelectionBytes {
+		l.Selection = selection
+	}
+}
+
 // FindRunSuccess reports whether the run of a load has succeeded as a whole. t is the target of load.FirstTable.
 func (t *Target) FindRunSuccess(ctx context.Context, load *ledger.Load) (hasSucceeded, isKnown bool, _ error) {
 	head, err := t.Read(ctx)

@@ -118,9 +118,9 @@ func explain(r ledger.Request, v ledger.Verdict) error {
 			"run %s has added rows of the same source, and has not ended: they would be there twice", other)
 	case ledger.PartOfRun:
 		return fault.Fatal(plugins.ReasonUnfinished,
-			remedy.Hint("%s; %s loads only the missing tables, and so does its command with %s. "+
+			remedy.Hint("%s; %s loads only the missing tables. If only they need other settings, add %s %s to this command. "+
 				"If those rows have all left the source or the target since, add %s",
-				remedy.NothingChanged, remedy.Resume.Of(other), remedy.RunID.To(other), remedy.GiveUp.To(other)),
+				remedy.NothingChanged, remedy.Resume.Of(other), remedy.RunID.To(other), remedy.AcceptChanged, remedy.GiveUp.To(other)),
 			"run %s has added these rows %s, but has not completed all its tables: the rows would be there twice", other, at(v.Other.Changed))
 	case ledger.LoadedSince:
 		return fault.Fatal(plugins.ReasonUnfinished, loadedSinceHint(r),
@@ -213,8 +213,14 @@ func overwrittenError(r ledger.Request, v ledger.Verdict, other string) error {
 		return fault.Fatal(job.ReasonCheckpoint, remedy.Hint("the run is no longer needed. If you still want it, %s", way),
 			"run %s has replaced the target since, and this run has older rows", other)
 	case v.Other.Mode == ledger.Upsert && v.Action == ledger.Refuse:
-		return fault.Fatal(job.ReasonCheckpoint, remedy.Hint("%s. If both runs have some of the same keys, then load the later ones again", way),
-			"run %s has written newer values since, and this run could overwrite them with older ones", other)
+		hint := remedy.Hint("%s. If both runs have some of the same keys, then load the later ones again", way)
+		if r.Series != v.Other.Series && r.HasScheduleOf(v.Other) { // only the name of the job relates them
+			hint = remedy.Hint("%s. If the two sources never share a key, give each job its own %s", hint, remedy.Name)
+		}
+		return fault.Fatal(job.ReasonCheckpoint, hint, "run %s has written newer values since, and this run could overwrite them with older ones", other)
+	case v.Other.AddsRows() && len(v.Other.Overwrites) == 0:
+		return fault.Fatal(job.ReasonCheckpoint, remedy.Hint("%s. Then load the later days again", way),
+			"run %s has added the rows of a later day, and this run would overwrite them with older ones", other)
 	}
 	return fault.Fatal(job.ReasonCheckpoint, way, "run %s may have replaced some of the same rows since, and this run has older ones", other)
 }

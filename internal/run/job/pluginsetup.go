@@ -141,8 +141,7 @@ func (s *Spec) WriterSetup(registry *plugins.Registry, run string, plan *Plan, l
 	if s.AcceptDeleted && plan != nil && plan.Increment.ReplacesOnlyOwnRun() {
 		setup.StartLocation = "" // a writer of files then replaces those of Setup.Earlier that are still there
 	}
-	setup.Source = selector{plugin: s.Reader.Plugin, job: s.Name,
-		newReader: func() (plugins.Reader, error) { return s.NewReader(registry, run, plan, log) }}
+	setup.Source = s.SourceComparer(registry, run, plan, log)
 	if setup.Peer, err = s.peer(s.Reader, p.NewReaderConfig); err != nil {
 		return nil, setup, err
 	}

@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"log/slog"
 	"maps"
 	"slices"
 	"strings"
@@ -86,6 +87,12 @@ type selector struct {
 	job, plugin string
 	// newReader is called only if the writer asks.
 	newReader func() (plugins.Reader, error)
+}
+
+// SourceComparer compares the rows that the job reads with those of its other runs. plan may be nil.
+func (s *Spec) SourceComparer(registry *plugins.Registry, run string, plan *Plan, log *slog.Logger) plugins.SelectionComparer {
+	return selector{plugin: s.Reader.Plugin, job: s.Name,
+		newReader: func() (plugins.Reader, error) { return s.NewReader(registry, run, plan, log) }}
 }
 
 // selection is the stored form of what a run reads. Rows is the reader's own SelectedRows.
