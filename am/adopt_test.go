@@ -17,6 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/enginetest"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -160,7 +161,7 @@ func (y *yard) crashAt(k int, when faulty.When) {
 
 // Containers and masters die at random.
 func TestRandomDeathsWithAdoption(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
+	seed := testenv.Seed(t)
 	for run := range uint64(40) {
 		t.Run(fmt.Sprint(run), bubble(func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, run))

@@ -18,13 +18,14 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/enginetest"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // seeds is the number of lives of TestSimulation; `make fault SEEDS=10000` has more.
 var (
 	seeds     = flag.Int("seeds", 250, "lives of TestSimulation")
-	firstSeed = flag.Uint64("seed", 0, "first seed of TestSimulation; 0 for one of the clock")
+	firstSeed = flag.Uint64("seed", 0, "first seed of TestSimulation; 0 for that of WEFT_SEED")
 )
 
 // regressions are seeds that have failed once.
@@ -58,7 +59,7 @@ func simulate(t *testing.T, n int, setUp func(*simulation)) {
 	name := t.Name()
 	first := *firstSeed
 	if first == 0 {
-		first = uint64(time.Now().UnixNano())
+		first = testenv.Seed(t)
 	}
 	all := regressions
 	for i := range uint64(n) {

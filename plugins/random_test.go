@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"strconv"
 	"testing"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // allKinds are the kinds that values can have.
@@ -14,8 +16,7 @@ var allKinds = []Kind{KindBool, KindInt64, KindUint64, KindFloat32, KindFloat64,
 
 // newRandom returns a generator whose seed is in the test's output.
 func newRandom(t testing.TB) *rand.Rand {
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
+	seed := testenv.Seed(t)
 	return rand.New(rand.NewPCG(seed, 7))
 }
 

@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // edgeRows are numbers of rows around the words of the validity bitmap.
@@ -95,8 +97,7 @@ func TestVectorKeepsNullsAtTheEdgesOfItsBitmap(t *testing.T) {
 }
 
 func TestVectorTruncateThenAppend(t *testing.T) {
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
+	seed := testenv.Seed(t)
 	r := rand.New(rand.NewPCG(seed, 1))
 	for s := range storages {
 		for _, rows := range edgeRows {

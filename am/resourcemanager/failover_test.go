@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/am"
 	"github.com/weft-hadoop/weft/am/resourcemanager"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/yarnrpc"
 	"github.com/weft-hadoop/weft/yarnrpc/amrm"
 	"github.com/weft-hadoop/weft/yarnrpc/nm"
@@ -123,8 +124,7 @@ func TestLostAnswerToARepeatedRegistration(t *testing.T) {
 // What the ResourceManager believes in the end is what the master wishes, and each grant
 // has arrived once.
 func TestLostHeartbeatsLoseNoWish(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testenv.Seed(t)
 	random := rand.New(rand.NewPCG(seed, 0))
 	manager := yarntest.NewRM(t)
 	for range 9 {

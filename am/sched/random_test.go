@@ -7,13 +7,14 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // TestAnyEventInAnyState steps the machine with events in no sensible order and
 // checks what must hold whatever happens.
 func TestAnyEventInAnyState(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
+	seed := testenv.Seed(t)
 	for run := range uint64(300) {
 		w := &wild{t: t, rng: rand.New(rand.NewPCG(seed, run)), accepted: map[[2]int]bool{}, now: time.Unix(0, 0)}
 		w.run()

@@ -17,6 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/yarnrpc/yarntest"
 )
@@ -155,7 +156,7 @@ func TestKillAmidTheSubmission(t *testing.T) {
 	t.Parallel()
 	y := newFakeYARN(t)
 	y.AddNode(8192, 8)
-	seed := uint64(time.Now().UnixNano())
+	seed := testenv.Seed(t)
 	random := rand.New(rand.NewPCG(seed, 0))
 	for i := range 12 {
 		run := "orders-" + string(rune('a'+i))

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // TestTranscripts plays the files in testdata. Each paragraph has a new target. A line has a run with its machine, a step, its
@@ -82,7 +84,7 @@ func (w *world) play(words, job []string) (verdicts string) {
 // TestRandomNights lets the tries of five nights overlap and die on three machines. No target may get rows twice or go back
 // to older rows, and the retries alone must complete each night that is still needed.
 func TestRandomNights(t *testing.T) {
-	first, _ := strconv.ParseUint(os.Getenv("WEFT_SEED"), 10, 64) // the default is 0
+	first := testenv.Seed(t)
 	jobs := []string{"append", "append direct database", "replace database", "replace", "replace live database", "upsert direct database"}
 	for seed := first; seed < first+1000; seed++ {
 		n := nights{world: newWorld(t), job: jobs[seed%uint64(len(jobs))], random: rand.New(rand.NewPCG(seed, 0))}

@@ -1,30 +1,25 @@
 package all
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/local"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/plugintest"
 )
 
 // Text readers decode usual lines in blocks, and all others one by one. A batch of one row has no blocks.
 func TestTextIsTheSameInBatchesOfAnySize(t *testing.T) {
-	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("WEFT_SEED"), "1"), 10, 64)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Logf("WEFT_SEED=%d", seed)
+	seed := testenv.Seed(t)
 	path := filepath.Join(t.TempDir(), "rows.txt")
 	if err := os.WriteFile(path, mostlyUsualLines(rand.New(rand.NewPCG(seed, 0))), 0o644); err != nil {
 		t.Fatal(err)

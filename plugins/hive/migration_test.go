@@ -3,15 +3,14 @@
 package hive
 
 import (
-	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig"
 	"github.com/weft-hadoop/weft/test/rig/migrationrig"
@@ -34,9 +33,7 @@ func (w *world) acidFlags() []string {
 
 // A killed run is not resumed: the next one finds what it has left, and perhaps another migration.
 func TestRandomMigrations(t *testing.T) {
-	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("WEFT_SEED"), "1"), 10, 64)
-	must(t, err)
-	t.Logf("WEFT_SEED=%d", seed)
+	seed := testenv.Seed(t)
 	moments := []string{"alter.table.before", "alter.table.after", "rename.commit.after", "rename.replaced.after", "rename.data.after"}
 	for i, tt := range []struct {
 		version cluster.HiveVersion

@@ -3,17 +3,17 @@
 package iceberg_test
 
 import (
-	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"regexp"
-	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // atFirstCommit lets a handler answer weft's next commit.
@@ -132,9 +132,7 @@ func numbered(t *testing.T, rowsOfFile int, format string) *table {
 }
 
 func TestRandomKills(t *testing.T) {
-	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("WEFT_SEED"), "1"), 10, 64)
-	must(t, err)
-	t.Logf("WEFT_SEED=%d", seed)
+	seed := testenv.Seed(t)
 	random, source, points := rand.New(rand.NewPCG(seed, 0)), numbered(t, 200, ""), program.PointsFor(t)
 	for mode, kept := range map[string][]string{"copy --append": {`[1,"v1"]`, `[2,"v1"]`}, "copy --replace": nil, "sync --take-over --key=id": nil} {
 		prepare := func() (*table, []string) {

@@ -3,7 +3,6 @@
 package iceberg_test
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -11,11 +10,11 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/rig/syncrig"
 )
 
@@ -85,9 +84,7 @@ func TestExpiryKeepsTagsInARowAndBranches(t *testing.T) {
 }
 
 func TestRandomHistoriesKeepEachReference(t *testing.T) {
-	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("WEFT_SEED"), "1"), 10, 64)
-	must(t, err)
-	t.Logf("WEFT_SEED=%d", seed)
+	seed := testenv.Seed(t)
 	random, points, h := rand.New(rand.NewPCG(seed, 0)), program.PointsFor(t), newHistory(t, threeSnapshots)
 	h.grow(2)
 	points.Trace(t)

@@ -3,13 +3,11 @@
 package kafka
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -20,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
@@ -192,9 +191,7 @@ func newDatabaseUser(t *testing.T, to target) user {
 }
 
 func TestUnchangedValuesStayInEachTarget(t *testing.T) {
-	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("WEFT_SEED"), "1"), 10, 64)
-	must(t, err)
-	t.Logf("WEFT_SEED=%d", seed)
+	seed := testenv.Seed(t)
 	for _, targets := range []map[string]func(*testing.T) target{typedTargets, keyedStores} {
 		for name, start := range targets {
 			t.Run(name, func(t *testing.T) { keepUnchangedValues(t, start(t), rand.New(rand.NewPCG(seed, 0))) })

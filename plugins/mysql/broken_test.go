@@ -172,8 +172,7 @@ func TestF17HundredResets(t *testing.T) {
 func testHundredResets(t *testing.T, s *schema, _ bool) {
 	const rows = 60_000
 	numbers(s, rows)
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
+	seed := testenv.Seed(t)
 	random := rand.New(rand.NewPCG(seed, 0))
 	p := through(t, s.db)
 	left := 100

@@ -4,17 +4,16 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -119,10 +118,7 @@ var keyCases = []keyCase{
 func TestSplitsAreTheTable(t *testing.T) { onServers(t, testSplitsAreTheTable) }
 
 func testSplitsAreTheTable(t *testing.T, s *schema, mariaDB bool) {
-	seed := uint64(time.Now().UnixNano())
-	if text := os.Getenv("WEFT_SEED"); text != "" {
-		seed, _ = strconv.ParseUint(text, 10, 64)
-	}
+	seed := testenv.Seed(t)
 	for i, c := range keyCases {
 		if onlyMariaDB := c.name == "uuid" || c.name == "uca nopad"; onlyMariaDB && !mariaDB {
 			c.columns, c.values = "k varchar(20) COLLATE "+pick.If(s.isMySQL57(), "utf8mb4_unicode_520_ci", "utf8mb4_0900_ai_ci"), func(r *rand.Rand) string { return word(r, 8) }

@@ -4,24 +4,17 @@ import (
 	"bytes"
 	"io"
 	"math/rand/v2"
-	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // newRandom returns a generator with a fixed seed. WEFT_SEED sets another one.
 func newRandom(t testing.TB) *rand.Rand {
-	seed := uint64(1)
-	if text := os.Getenv("WEFT_SEED"); text != "" {
-		var err error
-		if seed, err = strconv.ParseUint(text, 10, 64); err != nil {
-			t.Fatal(err)
-		}
-	}
-	t.Logf("WEFT_SEED=%d", seed)
+	seed := testenv.Seed(t)
 	return rand.New(rand.NewPCG(seed, 1))
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/rig/proxy"
 )
@@ -95,7 +96,7 @@ func TestResetsOfTheSource(t *testing.T) {
 	broken := made.(*Reader)
 	defer broken.Close()
 	broken.PageRows = 1500
-	seed := rand.Uint64()
+	seed := testenv.Seed(t)
 	random := rand.New(rand.NewPCG(seed, 1))
 	left := 30
 	next := func() int64 {

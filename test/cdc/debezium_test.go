@@ -3,16 +3,14 @@
 package cdc
 
 import (
-	"cmp"
 	"fmt"
 	"math/rand/v2"
-	"os"
-	"strconv"
 	"strings"
 	"testing"
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
@@ -42,8 +40,7 @@ const asDebezium = `SELECT _transaction, (extract(epoch FROM _committed_at) * 10
 
 // checkAgainstDebezium lets weft read the log in several runs, while two connections write.
 func checkAgainstDebezium(t *testing.T, source *dbrig.Database, bytesFormat string) {
-	seed := dbrig.Must(strconv.ParseUint(cmp.Or(os.Getenv("WEFT_SEED"), "1"), 10, 64))(t)
-	t.Logf("WEFT_SEED=%d", seed)
+	seed := testenv.Seed(t)
 	debezium := dbrig.Must(cluster.NewDebezium(t.Context(), t.TempDir(), source.Plugin, source.Address, source.Name))(t)
 	target := dbrig.NewPostgres(t)
 	run := dbrig.NewUser(t, nil).HistoryOf(source.URL(), target.URL())

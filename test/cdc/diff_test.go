@@ -3,18 +3,16 @@
 package cdc
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
 
@@ -110,8 +108,7 @@ func asReader(d *dbrig.Database) *dbrig.Database {
 }
 
 func TestDiffIsExactBesideAFollower(t *testing.T) {
-	seed := dbrig.Must(strconv.ParseUint(cmp.Or(os.Getenv("WEFT_SEED"), "1"), 10, 64))(t)
-	t.Logf("WEFT_SEED=%d", seed)
+	seed := testenv.Seed(t)
 	newTargets := map[string]func(*testing.T) *dbrig.Database{"mariadb": dbrig.NewPostgres, "postgresql": dbrig.NewMariaDB}
 	for name, newSource := range dbrig.LoggedSystems {
 		t.Run(name, func(t *testing.T) {

@@ -2,20 +2,18 @@ package cdc
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"fmt"
 	"hash/crc32"
 	"math/rand/v2"
-	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
 
@@ -153,8 +151,7 @@ func writeWithoutPause(d *dbrig.Database, ctx context.Context, random *rand.Rand
 func TestRandomSyncsByLog(t *testing.T) { eachLoggedPair(t, checkRandomLogSyncs) }
 
 func checkRandomLogSyncs(t *testing.T, source, target *dbrig.Database) {
-	seed := dbrig.Must(strconv.ParseUint(cmp.Or(os.Getenv("WEFT_SEED"), "1"), 10, 64))(t)
-	t.Logf("WEFT_SEED=%d", seed)
+	seed := testenv.Seed(t)
 	random := rand.New(rand.NewPCG(seed, uint64(crc32.ChecksumIEEE([]byte(t.Name())))))
 	source.Exec("CREATE TABLE t (id int PRIMARY KEY, n int)", "INSERT INTO t VALUES "+dbrig.Numbers(10_000),
 		"CREATE TABLE note (id int PRIMARY KEY, commits int, total bigint)", "INSERT INTO note SELECT 1, 0, "+sumOfRows)

@@ -6,14 +6,13 @@ import (
 	"log/slog"
 	"maps"
 	"math/rand/v2"
-	"os"
-	"strconv"
 	"testing"
 
 	"github.com/weft-hadoop/weft/am/schemacopy"
 	"github.com/weft-hadoop/weft/am/tables"
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/mysql"
 	"github.com/weft-hadoop/weft/plugins/postgresql"
@@ -24,8 +23,7 @@ func TestMain(m *testing.M) { dbrig.Main(m) }
 
 // seeded returns random numbers. WEFT_SEED repeats them.
 func seeded(t *testing.T, stream uint64) *rand.Rand {
-	seed, _ := strconv.ParseUint(os.Getenv("WEFT_SEED"), 10, 64) // 0 is as good as any other
-	t.Log("WEFT_SEED is", seed)
+	seed := testenv.Seed(t)
 	return rand.New(rand.NewPCG(seed, stream))
 }
 

@@ -5,11 +5,10 @@ import (
 	"database/sql"
 	"fmt"
 	"math/rand/v2"
-	"os"
-	"strconv"
 	"sync/atomic"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
 
@@ -64,8 +63,7 @@ var shopFaults = fmt.Sprintf(`SELECT (SELECT count(*) FROM orders WHERE buyer NO
 
 // syncBusyShop runs nights beside a writer, a long reader and a quick one, none of which pauses. disturb runs a sync with a kill.
 func syncBusyShop(t *testing.T, source, target *dbrig.Database, disturb func(*rand.Rand), sync func()) {
-	seed := dbrig.Must(strconv.ParseUint(cmp.Or(os.Getenv("WEFT_SEED"), "1"), 10, 64))(t)
-	t.Logf("WEFT_SEED=%d", seed)
+	seed := testenv.Seed(t)
 	stopWriter := dbrig.KeepBusy(t, changeShop(createShop(source), rand.New(rand.NewPCG(seed, 1))))
 	sync()
 	if target.Plugin != "sqlite" { // its readers and writers take turns

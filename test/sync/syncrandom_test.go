@@ -2,17 +2,15 @@ package sync
 
 import (
 	"bytes"
-	"cmp"
 	"fmt"
 	"hash/crc32"
 	"math/rand/v2"
-	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
 
@@ -75,8 +73,7 @@ func TestRandomSyncs(t *testing.T) {
 
 // syncAtRandom runs the nights. disturb runs a sync with a kill, and syncSays one that must succeed.
 func syncAtRandom(t *testing.T, source, target *dbrig.Database, disturb func(*rand.Rand), syncSays func(want string, flags ...string)) {
-	seed := dbrig.Must(strconv.ParseUint(cmp.Or(os.Getenv("WEFT_SEED"), "1"), 10, 64))(t)
-	t.Logf("WEFT_SEED=%d", seed)
+	seed := testenv.Seed(t)
 	random := rand.New(rand.NewPCG(seed, uint64(crc32.ChecksumIEEE([]byte(t.Name())))))
 	rows := make([]string, 5000) // more than a batch
 	for i := range rows {

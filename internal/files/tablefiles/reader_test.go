@@ -19,6 +19,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins/plugintest"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // reader returns a reader of its own, described and ready for Open.
@@ -369,8 +370,7 @@ func TestLZOIsNotText(t *testing.T) {
 // Wherever a file is cut, every line has one owner: lines of random lengths
 // and line ends, any number of splits, with and without a header.
 func TestSplitsAnywhere(t *testing.T) {
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
+	seed := testenv.Seed(t)
 	rnd := rand.New(rand.NewPCG(seed, 1))
 	for range 200 {
 		w := newWorld(t)

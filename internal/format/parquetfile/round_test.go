@@ -6,25 +6,18 @@ import (
 	"io"
 	"math"
 	"math/rand/v2"
-	"os"
 	"strconv"
 	"testing"
 
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // random returns a source of random numbers with a fixed seed. WEFT_SEED sets another one.
 func random(t *testing.T) *rand.Rand {
-	seed := uint64(1798164429807632589) // with it, TestDamagedFiles changes the repetition of a column
-	if text := os.Getenv("WEFT_SEED"); text != "" {
-		var err error
-		if seed, err = strconv.ParseUint(text, 10, 64); err != nil {
-			t.Fatal(err)
-		}
-	}
-	t.Logf("WEFT_SEED=%d", seed)
+	seed := testenv.SeedOr(t, 1798164429807632589) // with it, TestDamagedFiles changes the repetition of a column
 	return rand.New(rand.NewPCG(seed, 0))
 }
 

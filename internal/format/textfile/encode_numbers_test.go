@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -17,8 +18,7 @@ func same(t *testing.T, kind plugins.Kind, x int64, scale int, got string) {
 
 // The fast ways must say what the canonical one says.
 func TestFastTextsAreCanonical(t *testing.T) {
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
+	seed := testenv.Seed(t)
 	r := rand.New(rand.NewPCG(seed, 1))
 	var c calendar
 	var free room

@@ -13,7 +13,6 @@ import (
 	"sync"
 	"testing"
 	"testing/synctest"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
@@ -23,6 +22,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys/local"
 	"github.com/weft-hadoop/weft/internal/fsys/mem"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -415,7 +415,7 @@ func TestCorruptionIsRefused(t *testing.T) {
 // TestCrashWhileAppending kills the writer at random operations; a confirmed
 // record is always there, and the sequence never has a hole.
 func TestCrashWhileAppending(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
+	seed := testenv.Seed(t)
 	rng := rand.New(rand.NewPCG(seed, 1))
 	for run := range 200 {
 		leases := run%2 == 0

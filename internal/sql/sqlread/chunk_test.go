@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -91,8 +91,7 @@ func tableOf(compare func(a, b Tuple) int, keys []Tuple) *fakeTable {
 
 // Pieces of any table are disjoint, complete and of about equal weight.
 func TestCut(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testenv.Seed(t)
 	random := rand.New(rand.NewPCG(seed, 1))
 	int1 := []KeyColumn{{Name: "id", Kind: plugins.KindInt64}}
 	for name, c := range map[string]struct {

@@ -7,9 +7,10 @@ import (
 	"math/bits"
 	"math/rand/v2"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 var errRow = errors.New("bad row")
@@ -56,8 +57,7 @@ func (s *server) bisection() Bisection {
 // Each bad row is found and told with its own error, all others are taken once
 // and in their order.
 func TestBisectionFindsEveryBadRow(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testenv.Seed(t)
 	random := rand.New(rand.NewPCG(seed, 0))
 	for range 2000 {
 		n := random.IntN(70)

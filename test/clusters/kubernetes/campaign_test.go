@@ -7,13 +7,13 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"strconv"
 	"sync"
 	"syscall"
 	"testing"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/cluster/dataset"
 	"github.com/weft-hadoop/weft/test/rig"
 )
@@ -37,13 +37,7 @@ func (c *campaign) count(t *testing.T, fault, detail string) {
 // before or after a random operation on the store, up to the last one of the commit.
 func TestKilledPods(t *testing.T) {
 	t.Parallel()
-	seed := uint64(time.Now().UnixNano())
-	if text := os.Getenv("WEFT_SEED"); text != "" {
-		var err error
-		seed, err = strconv.ParseUint(text, 10, 64)
-		must(t, err)
-	}
-	t.Logf("WEFT_SEED=%d", seed)
+	seed := testenv.Seed(t)
 	on := sharedCluster(t)
 	table := rig.New(t, nil, shared.MariaDB(t), &program).Table(t, dataset.Wide(), heldRows)
 	c := campaign{faults: map[string]int{}}

@@ -3,14 +3,12 @@
 package secure
 
 import (
-	"cmp"
 	"fmt"
-	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/rig"
 	"github.com/weft-hadoop/weft/test/rig/migrationrig"
 )
@@ -23,9 +21,7 @@ func TestMigrationsIntoHive(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("WEFT_SEED"), "1"), 10, 64)
-	check(err)
-	t.Logf("WEFT_SEED=%d", seed)
+	seed := testenv.Seed(t)
 	faulty := &rig.Program{Points: true}
 	t.Cleanup(func() { check(faulty.Close()) })
 	home(t, "/user/alice")

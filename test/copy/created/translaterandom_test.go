@@ -3,16 +3,15 @@
 package created
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"regexp"
 	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
@@ -120,8 +119,7 @@ var addedCheck = regexp.MustCompile(`(?s)CONSTRAINT .(?:ruled_)?k(\d+)\w*. CHECK
 
 // TestTranslatedChecksHaveTheVerdictsOfTheirSource lets the servers judge. WEFT_SEED chooses the checks and the rows.
 func TestTranslatedChecksHaveTheVerdictsOfTheirSource(t *testing.T) {
-	seed := dbrig.Must(strconv.ParseUint(cmp.Or(os.Getenv("WEFT_SEED"), "1"), 10, 64))(t)
-	t.Logf("WEFT_SEED=%d", seed)
+	seed := testenv.Seed(t)
 	newMySQL := func(t *testing.T) *dbrig.Database {
 		return dbrig.NewMySQL(t, dbrig.Shared.MySQL(t, cluster.MySQL84))
 	}

@@ -1,7 +1,6 @@
 package formats
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"hash/crc32"
@@ -10,10 +9,10 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
@@ -36,9 +35,7 @@ func must(t *testing.T, err error) {
 
 // newRandom returns random numbers that depend on the seed and on the name of the test.
 func newRandom(t *testing.T) *rand.Rand {
-	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("WEFT_SEED"), "1"), 10, 64)
-	must(t, err)
-	t.Logf("WEFT_SEED=%d", seed)
+	seed := testenv.Seed(t)
 	return rand.New(rand.NewPCG(seed, uint64(crc32.ChecksumIEEE([]byte(t.Name())))))
 }
 

@@ -1,31 +1,25 @@
 package matrix
 
 import (
-	"cmp"
 	"encoding/json"
 	"flag"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
 var sampleSize = flag.Int("systems", 5, "test all pairs of so many systems; 0 for all systems")
 
 // defaultSeed chooses systems that start quickly.
-const defaultSeed = "1681"
+const defaultSeed = 1681
 
-func seedOf(t *testing.T) uint64 {
-	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("WEFT_SEED"), defaultSeed), 10, 64)
-	must(t, err)
-	t.Logf("WEFT_SEED=%d", seed)
-	return seed
-}
+func seedOf(t *testing.T) uint64 { return testenv.SeedOr(t, defaultSeed) }
 
 // TestCreatedTables lets the writers create their tables. Its sample is the databases that start quickly.
 func TestCreatedTables(t *testing.T) {

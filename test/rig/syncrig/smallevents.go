@@ -5,14 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
-	"strconv"
 	"sync"
 	"syscall"
 
 	"github.com/tidwall/gjson"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
@@ -95,8 +94,7 @@ func (s *Shop) ProveFollower() {
 
 // ProveKills follows Prove. Each of its rounds kills a sync at a random step, and goes on as an operator or a scheduler might.
 func (s *Shop) ProveKills(rounds int) {
-	seed, _ := strconv.ParseUint(os.Getenv("WEFT_SEED"), 10, 64) // 0 is as good as any other
-	s.t.Log("WEFT_SEED is", seed)
+	seed := testenv.Seed(s.t)
 	random, points := rand.New(rand.NewPCG(seed, 55)), s.program.PointsFor(s.t)
 	change := func() {
 		for range 6 {

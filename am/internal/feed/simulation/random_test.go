@@ -13,13 +13,14 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/run/enginetest"
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 var (
 	seeds     = flag.Int("seeds", 100, "histories of TestSimulation")
-	firstSeed = flag.Uint64("seed", 0, "first seed of TestSimulation; 0 for one of the clock")
+	firstSeed = flag.Uint64("seed", 0, "first seed of TestSimulation; 0 for that of WEFT_SEED")
 )
 
 // TestSimulation runs a job for some nights. The seed chooses the kind of store, the changes of the source, the gaps, and
@@ -32,7 +33,7 @@ var (
 func TestSimulation(t *testing.T) {
 	first := *firstSeed
 	if first == 0 {
-		first = uint64(time.Now().UnixNano())
+		first = testenv.Seed(t)
 	}
 	happened := map[string]int{}
 	for i := range uint64(*seeds) {
