@@ -23,7 +23,7 @@ var (
 func TestMain(m *testing.M) {
 	const zone = "Asia/Shanghai"
 	var err error
-	if current, err = cluster.StartClickHouse(context.Background(), zone); err != nil {
+	if current, err = cluster.BorrowClickHouse(context.Background(), zone); err != nil {
 		log.Fatal(err)
 	}
 	if old, err = cluster.StartOldClickHouse(context.Background(), zone); err != nil {

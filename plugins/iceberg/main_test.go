@@ -4,15 +4,14 @@ package iceberg_test
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
-	"fmt"
 	"log"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 
 	"github.com/tidwall/gjson"
@@ -22,15 +21,14 @@ import (
 )
 
 var (
-	lake      *cluster.Iceberg
-	servers   cluster.Shared
-	program   = rig.Program{Points: true}
-	databases atomic.Int64
+	lake    *cluster.Iceberg
+	servers cluster.Shared
+	program = rig.Program{Points: true}
 )
 
 func TestMain(m *testing.M) {
 	var err error
-	if lake, err = cluster.StartIceberg(context.Background()); err != nil {
+	if lake, err = cluster.BorrowIceberg(context.Background()); err != nil {
 		log.Fatal(err)
 	}
 	code := servers.Run(m)
@@ -70,7 +68,7 @@ type table struct {
 // newTable names the table t of a new database, and runs a script of cluster.Iceberg, which may create it.
 func newTable(t *testing.T, script ...string) *table {
 	t.Helper()
-	tb := &table{t, fmt.Sprintf("d%d.t", databases.Add(1)), lake.URL, t.TempDir()}
+	tb := &table{t, "d" + strings.ToLower(rand.Text()[:10]) + ".t", lake.URL, t.TempDir()}
 	tb.java(script...)
 	return tb
 }

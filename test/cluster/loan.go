@@ -26,6 +26,49 @@ type serverSpec struct {
 	MySQL             MySQLVersion
 	Hive              HiveVersion
 	Store             StoreKind
+	Iceberg, MongoDB  bool
+	ClickHouse        string // its time zone
+	Search            SearchVersion
+}
+
+// request is what a borrower sends to a Pool.
+type request struct {
+	Spec serverSpec
+	// Parent is the process that has started the borrower. The pool counts the CPU time of the server for it.
+	Parent int
+}
+
+// BorrowIceberg is StartIceberg for a test that takes tables of its own. The catalogue comes from the Pool, if there is one.
+func BorrowIceberg(ctx context.Context) (*Iceberg, error) {
+	return borrowOrStart[*Iceberg](ctx, serverSpec{Iceberg: true})
+}
+
+// BorrowMongoDB is StartMongoDB for a test that takes a database of its own, and changes no setting.
+func BorrowMongoDB(ctx context.Context) (*MongoDB, error) {
+	return borrowOrStart[*MongoDB](ctx, serverSpec{MongoDB: true})
+}
+
+// BorrowClickHouse is StartClickHouse for a test that takes a database of its own, and changes no setting.
+func BorrowClickHouse(ctx context.Context, zone string) (*ClickHouse, error) {
+	return borrowOrStart[*ClickHouse](ctx, serverSpec{ClickHouse: zone})
+}
+
+// BorrowSearch is StartSearch for a test that takes indices of its own, and changes no setting.
+func BorrowSearch(ctx context.Context, version SearchVersion) (*Search, error) {
+	return borrowOrStart[*Search](ctx, serverSpec{Search: version})
+}
+
+func borrowOrStart[T lendable](ctx context.Context, spec serverSpec) (server T, err error) {
+	var got lendable
+	if poolSocket == "" {
+		got, err = spec.start(ctx)
+	} else {
+		got, err = spec.borrow(ctx, poolSocket)
+	}
+	if err != nil {
+		return server, err
+	}
+	return got.(T), nil
 }
 
 func (s serverSpec) hadoopOptions() HadoopOptions {
@@ -47,6 +90,14 @@ func (s serverSpec) start(ctx context.Context) (lendable, error) {
 		return StartHive(ctx, HiveOptions{Version: s.Hive, Queries: true})
 	case s.Store != "":
 		return StartObjectStore(ctx, ObjectStoreOptions{Kind: s.Store})
+	case s.Iceberg:
+		return StartIceberg(ctx)
+	case s.MongoDB:
+		return StartMongoDB(ctx)
+	case s.ClickHouse != "":
+		return StartClickHouse(ctx, s.ClickHouse)
+	case s.Search != "":
+		return StartSearch(ctx, s.Search)
 	}
 	return StartHadoop(ctx, s.hadoopOptions())
 }
@@ -79,7 +130,7 @@ func (s serverSpec) borrow(ctx context.Context, socket string) (_ lendable, err 
 	}()
 	var fields json.RawMessage
 	answer := loan{Server: &fields}
-	if err = json.NewEncoder(conn).Encode(s); err == nil {
+	if err = json.NewEncoder(conn).Encode(request{Spec: s, Parent: os.Getppid()}); err == nil {
 		err = json.NewDecoder(conn).Decode(&answer)
 	}
 	switch {
@@ -107,6 +158,14 @@ func (s serverSpec) attach(box *sandbox) (lendable, error) {
 		return &Hive{box: box, proc: box.newProcess("hive", nil, nil)}, nil
 	case s.Store != "":
 		return &ObjectStore{box: box, server: box.newProcess(string(s.Store), nil, nil)}, nil
+	case s.Iceberg:
+		return &Iceberg{box: box}, nil
+	case s.MongoDB:
+		return &MongoDB{box: box}, nil
+	case s.ClickHouse != "":
+		return &ClickHouse{box: box}, nil
+	case s.Search != "":
+		return &Search{box: box, node: box.newProcess("search", nil, nil)}, nil
 	}
 	opts, err := s.hadoopOptions().withDefaults()
 	if err != nil {
@@ -127,3 +186,7 @@ func (p *Postgres) parts() (*sandbox, []*process)    { return p.box, []*process{
 func (h *Hive) parts() (*sandbox, []*process)        { return h.box, []*process{h.proc} }
 func (s *ObjectStore) parts() (*sandbox, []*process) { return s.box, []*process{s.server} }
 func (h *Hadoop) parts() (*sandbox, []*process)      { return h.box, slices.Collect(maps.Values(h.daemons)) }
+func (c *Iceberg) parts() (*sandbox, []*process)     { return c.box, c.box.procs }
+func (m *MongoDB) parts() (*sandbox, []*process)     { return m.box, m.box.procs }
+func (c *ClickHouse) parts() (*sandbox, []*process)  { return c.box, c.box.procs }
+func (s *Search) parts() (*sandbox, []*process)      { return s.box, s.box.procs }

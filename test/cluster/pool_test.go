@@ -58,6 +58,9 @@ func TestPoolLendsAServerToOneBorrowerAtATime(t *testing.T) {
 	if err := pool.Close(); err != nil {
 		t.Fatal(err)
 	}
+	if cpu := pool.CPUFor(os.Getppid()); cpu <= 0 || pool.CPUFor(os.Getpid()) != 0 {
+		t.Errorf("the servers have used %s for their borrower", cpu)
+	}
 	if _, err := os.Stat(second.box.dir); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("the folder of a lent server is left: %v", err)
 	}

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"sync"
 	"syscall"
@@ -185,4 +186,21 @@ func (p *process) pid() int {
 		return 0
 	}
 	return p.cmd.Process.Pid
+}
+
+// clockTick is the unit of the times in /proc.
+const clockTick = 10 * time.Millisecond
+
+// cpu returns the CPU time of the process, and of the children that it has waited for. It is 0 if the process does not run.
+func (p *process) cpu() (sum time.Duration) {
+	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.pid()))
+	at := strings.LastIndex(string(stat), ") ") // the end of the name
+	if err != nil || at < 0 {
+		return 0
+	}
+	for _, field := range strings.Fields(string(stat[at+2:]))[11:15] { // utime, stime, cutime and cstime
+		ticks, _ := strconv.Atoi(field) // the kernel writes numbers there
+		sum += time.Duration(ticks) * clockTick
+	}
+	return sum
 }

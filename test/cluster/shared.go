@@ -80,10 +80,10 @@ func (s *Shared) get(t testing.TB, spec any, start starter) io.Closer {
 func (s *Shared) usual(t testing.TB, spec serverSpec) io.Closer {
 	t.Helper()
 	return s.get(t, spec, func(ctx context.Context) (io.Closer, error) {
-		if s.Own || poolSocket == "" {
+		if s.Own {
 			return spec.start(ctx)
 		}
-		return spec.borrow(ctx, poolSocket)
+		return borrowOrStart[lendable](ctx, spec)
 	})
 }
 
