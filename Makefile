@@ -7,7 +7,7 @@ export CGO_ENABLED ?= 0
 export GOFLAGS := $(strip $(filter-out -trimpath,$(GOFLAGS)) -trimpath)
 
 .DEFAULT_GOAL := help
-.PHONY: help build install package image docs test test-changed test-all test-long race fault matrix soak fuzz lint generate check screenshots demo bench profile clean
+.PHONY: help build install package image docs test test-changed test-all test-status test-long race fault matrix soak fuzz lint generate check screenshots demo bench profile clean
 
 help: ## print this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | awk -F'\t' '{printf "  make %-12s %s\n", $$1, $$2}'
@@ -55,11 +55,14 @@ test: ## run the short tests, a sample of each feature, with MariaDB, PostgreSQL
 test-changed: ## run the tests that uncommitted changes and the newest COMMITS=1 can affect; of the long ones, what fits into MINUTES=15
 	@$(call suite,changed -commits $(or $(COMMITS),1) -minutes $(or $(MINUTES),15))
 
-test-all: ## run all tests, with all servers (PKG and TESTFLAGS as above; SHARD=2/8: the second of eight equal shares)
+test-all: ## run all tests, with all servers, but not the suites that have passed on these files (PKG as above; TESTFLAGS=-count=1: those too; SHARD=2/8: the second of eight equal shares)
 	@$(call suite,all)
 
-test-long: ## run what make test leaves out (MINUTES=40: the core, and what else fits into this time; PART=core, race or fuzz: one part; LIST=1: only list the parts)
-	@$(call suite,long -commits $(or $(COMMITS),30) $(if $(MINUTES),-minutes $(MINUTES)))
+test-status: ## list the suites of test-all that have failed, and those that have not run
+	@$(call suite,status)
+
+test-long: ## run what make test leaves out (PART=core,race: only these parts, as in CI; LIST=1: only list the parts)
+	@$(call suite,long)
 
 race: ## run all tests of the engine and the plugins with the race detector (needs gcc); CI runs make test-long PART=race
 	CGO_ENABLED=1 $(GO) test -race -tags long -timeout 30m -p 2 ./am/... ./container/... ./internal/... ./plugins/... ./yarnrpc/...

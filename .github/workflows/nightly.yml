@@ -10,5 +10,7 @@ jobs:
   test:
     uses: ./.github/workflows/parts.yml
     with:
-      shards: '["1/8", "2/8", "3/8", "4/8", "5/8", "6/8", "7/8", "8/8"]'
+      calls: >-
+        ["test-all SHARD=1/8", "test-all SHARD=2/8", "test-all SHARD=3/8", "test-all SHARD=4/8",
+        "test-all SHARD=5/8", "test-all SHARD=6/8", "test-all SHARD=7/8", "test-all SHARD=8/8"]
       seed: ${{ github.run_number }} # so that each night plays other samples

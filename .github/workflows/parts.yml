@@ -1,32 +1,27 @@
-# The other workflows call this one. It runs each part or shard of the tests in a job of its own.
+# The other workflows call this one. It runs each call of make in a job of its own.
 name: parts
 on:
   workflow_call:
     inputs:
-      parts:
-        description: The names of the parts, as a JSON list. An empty name stands for all.
-        default: '[""]'
-        type: string
-      shards:
-        description: The shares of each part, as a JSON list such as ["1/2", "2/2"].
-        default: '["1/1"]'
+      calls:
+        description: The arguments of each call of make, as a JSON list such as ["test", "test-all SHARD=1/2"].
+        required: true
         type: string
       seed:
-        description: The seed of the random tests. Without it each test takes its own.
+        description: The seed of the random tests. Without it they do the same each time.
         default: ""
         type: string
 permissions:
   contents: read
 jobs:
   part:
-    name: ${{ matrix.part }} ${{ matrix.shard }}
+    name: ${{ matrix.call }}
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     strategy:
       fail-fast: false
       matrix:
-        part: ${{ fromJSON(inputs.parts) }}
-        shard: ${{ fromJSON(inputs.shards) }}
+        call: ${{ fromJSON(inputs.calls) }}
     # The tests install packages of Debian 12. Some of them make network namespaces, or start Kubernetes.
     container:
       image: golang:1.26-bookworm
@@ -46,8 +41,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: make test-all PART="$PART" SHARD="$SHARD" TESTFLAGS=-count=1
+      - run: echo "$CALL" | xargs make TESTFLAGS=-count=1
         env:
-          PART: ${{ matrix.part }}
-          SHARD: ${{ matrix.shard }}
+          CALL: ${{ matrix.call }}
           WEFT_SEED: ${{ inputs.seed }}

@@ -9,4 +9,4 @@ jobs:
   test:
     uses: ./.github/workflows/parts.yml
     with:
-      parts: '["short", "core", "race"]'
+      calls: '["test", "test-long PART=core", "test-long PART=race"]'

@@ -26,9 +26,11 @@ var (
 	internalPackage = regexp.MustCompile(`internal/[a-z/]+|plugins/cdc`)
 )
 
-// Programs that were written against a release still compile.
-func TestReleasedAPIIsKept(t *testing.T) {
-	for _, release := range releases {
+// Programs that were written against the newest release still compile.
+func TestReleasedAPIIsKept(t *testing.T) { compareAPI(t, releases[len(releases)-1]) }
+
+func TestOlderAPIsAreKept(t *testing.T) {
+	for _, release := range releases[:len(releases)-1] {
 		t.Run(release, func(t *testing.T) { compareAPI(t, release) })
 	}
 }

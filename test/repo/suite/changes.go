@@ -9,34 +9,20 @@ import (
 	"strings"
 )
 
-// change is a list of changed files.
-type change []string
-
-// history is what git says about the checkout.
-type history struct {
-	// changed has the uncommitted files, and those of the newest commits.
-	changed change
-	// commits counts all commits of the branch.
-	commits int
-}
-
-func readHistory(ctx context.Context, root string, newest int) (h history, err error) {
-	git := func(args ...string) (out string) {
-		if err == nil {
-			out, err = output(ctx, root, append([]string{"git", "-c", "core.quotePath=false"}, args...)...)
+// changedFiles returns the uncommitted files, and those of the newest commits.
+func changedFiles(ctx context.Context, root string, newest int) (names []string, _ error) {
+	for _, args := range [][]string{
+		{"diff", "--name-only", "--no-renames", "--relative", "HEAD"},
+		{"ls-files", "--others", "--exclude-standard"},
+		{"log", "-n", strconv.Itoa(newest), "--first-parent", "--name-only", "--no-renames", "--relative", "--format="},
+	} {
+		lines, err := output(ctx, root, append([]string{"git", "-c", "core.quotePath=false"}, args...)...)
+		if err != nil {
+			return nil, fmt.Errorf("make test-changed needs a git checkout; make test and make test-all do not: %w", err)
 		}
-		return out
+		names = append(names, strings.FieldsFunc(lines, func(r rune) bool { return r == '\n' })...)
 	}
-	if count := git("rev-list", "--count", "HEAD"); err == nil {
-		h.commits, err = strconv.Atoi(strings.TrimSpace(count))
-	}
-	if err != nil {
-		return h, fmt.Errorf("the choice of tests needs a git checkout; make test and make test-all do not: %w", err)
-	}
-	files := git("diff", "--name-only", "--no-renames", "--relative", "HEAD") + git("ls-files", "--others", "--exclude-standard") +
-		git("log", "-n", strconv.Itoa(newest), "--first-parent", "--name-only", "--no-renames", "--relative", "--format=")
-	h.changed = strings.FieldsFunc(files, func(r rune) bool { return r == '\n' })
-	return h, err
+	return names, nil
 }
 
 // effect says how near a change is to some tests.
@@ -71,74 +57,90 @@ func graphOf(packages []*pkg) graph {
 	return g
 }
 
-// effects returns the effect of a change on the tests of each package.
-func (g graph) effects(c change) map[string]effect {
-	// A test, its data and a page change nothing for those who import their package.
-	edited, rebuilt := make(map[string]bool), make(map[string]bool)
-	for _, file := range c {
-		owner := g.ownerOf(file)
-		edited[owner] = true
-		if !strings.HasSuffix(file, "_test.go") && !strings.HasSuffix(file, ".md") && !strings.Contains(file, "/testdata/") {
-			rebuilt[owner], rebuilt[path.Dir(file)] = true, true // its package may be gone
-		}
-	}
-	librariesChanged := slices.Contains(c, "go.mod") || slices.Contains(c, "go.sum")
-	effects := make(map[string]effect)
-	for dir, p := range g {
-		direct := slices.Concat(p.imports, p.testImports)
-		switch {
-		case edited[dir]:
-			effects[dir] = inside
-		case slices.ContainsFunc(direct, func(d string) bool { return rebuilt[d] }), p.readsAny(c, false):
-			effects[dir] = beside
-		case librariesChanged, p.readsAny(c, true), g.reaches(direct, rebuilt, make(map[string]bool)):
-			effects[dir] = indirect
-		default:
-			effects[dir] = unaffected
-		}
-	}
-	return effects
+// file is a file of the module, which may have been deleted.
+type file struct {
+	name string
+	// owner is the innermost package whose folder has the file, or "".
+	owner string
+	// isBuilt is false for a test, its data and a page. They change nothing for those who import their package.
+	isBuilt bool
 }
 
-// effectOn returns the effect of the change on one suite. effects has its effect on each package.
-func (c change) effectOn(s suite, effects map[string]effect) effect {
-	if slices.ContainsFunc(s.tests, func(t test) bool { return slices.Contains(c, path.Join(s.dir, t.file)) }) {
-		return ownTests
-	}
-	return effects[s.dir]
-}
-
-// ownerOf returns the innermost package whose folder has the file, or "".
-func (g graph) ownerOf(file string) string {
-	for dir := path.Dir(file); dir != "."; dir = path.Dir(dir) {
+func (g graph) fileOf(name string) file {
+	f := file{name: name}
+	f.isBuilt = !strings.HasSuffix(name, "_test.go") && !strings.HasSuffix(name, ".md") && !strings.Contains(name, "/testdata/")
+	for dir := path.Dir(name); dir != "." && f.owner == ""; dir = path.Dir(dir) {
 		if g[dir] != nil {
-			return dir
+			f.owner = dir
 		}
 	}
-	return ""
+	return f
 }
 
-// readsAny reports whether the tests name a changed file or its folder. A folder above the package, such as "../../..", may stand
-// for any file in it; it counts only with above.
-func (p *pkg) readsAny(c change, above bool) bool {
-	return slices.ContainsFunc(p.reads, func(name string) bool {
-		return (above || !within(name, p.dir)) && slices.ContainsFunc(c, func(file string) bool { return within(name, file) })
-	})
+// reach has all that the tests of a package depend on.
+type reach struct {
+	dir string
+	// packages has the effect of a change in each package that they use: beside or indirect.
+	packages map[string]effect
+	// reads has the files and folders that they name.
+	reads []string
 }
 
-// reaches reports whether one of the packages is a goal or depends on one.
-func (g graph) reaches(dirs []string, goals, seen map[string]bool) bool {
-	for _, dir := range dirs {
-		if goals[dir] {
-			return true
-		}
-		if seen[dir] || g[dir] == nil {
-			continue
-		}
-		seen[dir] = true
-		if g.reaches(g[dir].imports, goals, seen) || dir == programRunner && g.reaches([]string{program}, goals, seen) {
-			return true
+func (g graph) reachOf(p *pkg) reach {
+	r := reach{dir: p.dir, packages: make(map[string]effect), reads: slices.Compact(slices.Sorted(slices.Values(p.reads)))}
+	for next, distance := slices.Concat(p.imports, p.testImports), beside; len(next) > 0; distance = indirect {
+		dirs := next
+		next = nil
+		for _, dir := range dirs {
+			if _, isKnown := r.packages[dir]; isKnown {
+				continue
+			}
+			r.packages[dir] = distance
+			if g[dir] != nil {
+				next = append(next, g[dir].imports...)
+			}
+			if dir == programRunner {
+				next = append(next, program)
+			}
 		}
 	}
-	return false
+	return r
+}
+
+// effectOf returns the effect of a change in one file.
+func (r reach) effectOf(f file) effect {
+	if f.owner == r.dir {
+		return inside
+	}
+	nearest := unaffected
+	if f.name == "go.mod" || f.name == "go.sum" {
+		nearest = indirect
+	}
+	for _, dir := range []string{f.owner, path.Dir(f.name)} { // the package of a deleted file may be gone
+		if distance, isUsed := r.packages[dir]; isUsed && f.isBuilt {
+			nearest = min(nearest, distance)
+		}
+	}
+	for _, name := range r.reads {
+		switch {
+		case !within(name, f.name):
+		case within(name, r.dir): // a folder above the package, such as "../../..", may stand for any file in it
+			nearest = min(nearest, indirect)
+		default:
+			nearest = min(nearest, beside)
+		}
+	}
+	return nearest
+}
+
+// effectOn returns the effect of some changed files on a suite.
+func (g graph) effectOn(s suite, changed []string) effect {
+	nearest, r := unaffected, g.reachOf(s.pkg)
+	for _, name := range changed {
+		if slices.ContainsFunc(s.tests, func(t test) bool { return name == path.Join(s.dir, t.file) }) {
+			return ownTests
+		}
+		nearest = min(nearest, r.effectOf(g.fileOf(name)))
+	}
+	return nearest
 }

@@ -18,8 +18,6 @@ const (
 	fuzzInputs = 10000
 	// fuzzTime stands for the recorded time of each target.
 	fuzzTime = 10 * time.Second
-	// fuzzTargetsInTurn is the number of targets in a run with a time limit.
-	fuzzTargetsInTurn = 12
 )
 
 func isFuzzTarget(name string) bool { return strings.HasPrefix(name, "Fuzz") }
@@ -35,23 +33,7 @@ func fuzzing(target, corpus string) invocation {
 		flags: []string{"-run", "^$", "-parallel", "1", "-gcflags", "-d=libfuzzer"},
 		args: []string{"-test.fuzz", patternOf([]string{target}), "-test.fuzzcachedir", corpus,
 			"-test.fuzztime", fmt.Sprint(fuzzInputs, "x"), "-test.fuzzminimizetime", "10x"},
-		environ: filesInMemory(),
 	}
-}
-
-// fuzzTargetsOf returns the suites that fuzz in the run of a commit, and the suites that are no fuzz targets.
-func (o options) fuzzTargetsOf(suites []suite, commits int) (inTurn, others []suite) {
-	for _, s := range suites {
-		if s.key.isFuzzing() {
-			inTurn = append(inTurn, s)
-		} else {
-			others = append(others, s)
-		}
-	}
-	if o.deadline.IsZero() {
-		return inTurn, others
-	}
-	return rotate(inTurn, commits)[:min(len(inTurn), fuzzTargetsInTurn)], others
 }
 
 var savedInput = regexp.MustCompile(`Failing input written to (\S+)`)

@@ -2,9 +2,7 @@ package main
 
 import (
 	"fmt"
-	"slices"
 	"testing"
-	"time"
 )
 
 // fuzzTarget is a file with one target, whose only seed is "a".
@@ -18,11 +16,11 @@ func TestFuzzingPrintsTheFailingInput(t *testing.T) {
 		"p/a_test.go": fuzzTarget("FuzzSound", ""),
 		"p/b_test.go": fuzzTarget("FuzzBroken", `if len(s) > 1 { t.Error("too long") }`),
 	})
-	_, out, err := m.run(m.plan(nil, "all", "-part", "FuzzSound"), time.Time{}, "-v")
+	_, out, err := m.run(m.plan(nil, "all", "-part", "FuzzSound"), "-v")
 	m.must(err)
 	wantLines(t, out, `gathering baseline coverage`, fmt.Sprintf(`execs: %d `, fuzzInputs), `^1 passed, 0 failed$`)
 
-	report, out, err := m.run(m.plan(nil, "all"), time.Time{})
+	report, out, err := m.run(m.plan(nil, "all"))
 	if err == nil {
 		t.Error("the run has passed")
 	}
@@ -32,24 +30,14 @@ func TestFuzzingPrintsTheFailingInput(t *testing.T) {
 	}
 }
 
-func TestCIFuzzesSomeTargetsInEachRunAndSoonAll(t *testing.T) {
-	const targets = 80
-	var suites []suite
-	for i := range targets {
-		suites = append(suites, suite{key: suiteKey{"p", fmt.Sprint("Fuzz", i)}})
+func TestStoredInputsAreInTheGate(t *testing.T) {
+	m := newModule(t, map[string]string{partsFile: "p wide\n\t*_test.go\n", "p/a_test.go": shortTest(""),
+		"p/b_test.go": fuzzTarget("FuzzPlain", ""), "p/c_test.go": "//go:build long\n\n" + fuzzTarget("FuzzTagged", "")})
+	var got []string
+	for _, s := range m.plan(nil, "all", "-part", "short,core").suites() {
+		got = append(got, fmt.Sprint(s.key, namesOf(s.tests)))
 	}
-	noTimeLeft := options{lanes: 2, deadline: time.Now()}
-	hasRun := make(map[suiteKey]bool)
-	for commit := range 14 {
-		turn := noTimeLeft.orderForCI(suites, nil, history{commits: 2500 + commit})
-		if len(turn) != fuzzTargetsInTurn || slices.ContainsFunc(turn, func(s suite) bool { return !s.isRequired() }) {
-			t.Fatalf("commit %d runs %v", commit, turn)
-		}
-		for _, s := range turn {
-			hasRun[s.key] = true
-		}
-	}
-	if len(hasRun) != targets {
-		t.Errorf("%d of %d targets have run", len(hasRun), targets)
+	if want := "[p [FuzzPlain] p (core) [FuzzTagged]]"; fmt.Sprint(got) != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -24,7 +23,7 @@ func TestSuiteThatHangsFails(t *testing.T) {
 				return err != nil
 			}
 			oneSecond := func(suite) time.Duration { return time.Second }
-			_, out, err := m.runWith(tester{limitOf: oneSecond, isPreparing: isStarting}, m.plan(nil, "all"), time.Now().Add(time.Hour))
+			_, out, err := m.runWith(tester{limitOf: oneSecond, isPreparing: isStarting}, m.plan(nil, "all"))
 			if err == nil {
 				t.Error("the run has passed")
 			}
@@ -33,49 +32,25 @@ func TestSuiteThatHangsFails(t *testing.T) {
 	}
 }
 
-func TestDeadlineStopsASuiteThatDownloads(t *testing.T) {
-	t.Parallel()
-	m := newModule(t, map[string]string{"slow/a_test.go": longTest(`<-time.After(time.Hour)`)})
-	downloads := tester{limitOf: hangLimit, isPreparing: func() bool { return true }}
-	_, out, err := m.runWith(downloads, m.plan(timeTable{{"slow", long}: {}}, "long"), time.Now().Add(3*time.Second))
-	m.must(err)
-	wantLines(t, out, `slow \(long\) +stopped after`, `^0 passed, 0 failed$`)
-}
-
 // The suite usually takes 2 minutes, so it hangs after 11. It never ends. The clock is simulated.
-func TestWhatEndsASuite(t *testing.T) {
+func TestCompilerAndDownloadsDoNotCount(t *testing.T) {
 	const noProcess = 1 << 30 // above the highest id of Linux
-	for name, c := range map[string]struct {
-		compiles, downloads, deadline time.Duration
-		want                          string
-	}{
-		"no deadline":                  {want: "fails after 11m0s"},
-		"compiler and download":        {compiles: 20 * time.Minute, downloads: 30 * time.Minute, want: "fails after 1h1m0s"},
-		"overdue at the deadline":      {deadline: 4 * time.Minute, want: "fails after 11m0s"},
-		"compiling at the deadline":    {compiles: 5 * time.Minute, deadline: 4 * time.Minute, want: "stopped after 4m0s"},
-		"not overdue after a download": {downloads: 3 * time.Minute, deadline: 4 * time.Minute, want: "stopped after 4m0s"},
+	for _, c := range []struct{ compiles, downloads, want time.Duration }{
+		{want: 11 * time.Minute},
+		{compiles: 20 * time.Minute, downloads: 30 * time.Minute, want: 61 * time.Minute},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
-			s := suite{key: suiteKey{"p", long}, expected: 2 * time.Minute}
-			ctx, stop := context.WithCancelCause(t.Context())
-			r := newReport(onWrite(func() { stop(nil) }), nil)
+			s := suite{key: suiteKey{"p", long}, usual: timing{wall: 2 * time.Minute}}
+			ctx, stop := context.WithCancel(t.Context())
+			r := newReport(onWrite(stop), nil)
 			time.AfterFunc(c.compiles, func() { r.note(s.key, event{Action: "output", Output: fmt.Sprintf(processLine, noProcess)}) })
 			isPreparing := func() bool { return time.Since(began) < c.compiles+c.downloads }
-			var deadline time.Time
-			if c.deadline > 0 {
-				deadline = began.Add(c.deadline)
-			}
-			(&tester{report: r, limitOf: hangLimit, isPreparing: isPreparing}).watch(ctx, []suite{s}, deadline, stop)
+			(&tester{report: r, limitOf: hangLimit, isPreparing: isPreparing}).watch(ctx, []suite{s})
 
-			verdict := "passes"
-			if r.out = io.Discard; r.finish() != nil {
-				verdict = "fails"
-			} else if errors.Is(context.Cause(ctx), errDeadline) {
-				verdict = "stopped"
-			}
-			if got := fmt.Sprint(verdict, " after ", time.Since(began).Round(time.Minute)); got != c.want {
-				t.Errorf("%s: %s, want %s", name, got, c.want)
+			r.out = io.Discard
+			if got := time.Since(began).Round(time.Minute); r.finish() == nil || got != c.want {
+				t.Errorf("%+v: it ends after %s", c, got)
 			}
 		})
 	}

@@ -9,28 +9,28 @@ import (
 	"os"
 	"os/signal"
 	"path"
+	"path/filepath"
 	"regexp"
-	"runtime"
 	"slices"
+	"strings"
 	"syscall"
-	"time"
 
 	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
 type options struct {
-	command  string
-	folder   string
-	part     string
-	shard    shard
-	minutes  int
-	commits  int
-	lanes    int // how many long suites run at the same time
-	dryRun   bool
-	record   bool
-	goFlags  []string
-	deadline time.Time // zero without a limit
+	command string
+	root    string // of the module
+	folder  string
+	parts   []string // empty for all
+	shard   shard
+	minutes int
+	commits int
+	machine machine
+	dryRun  bool
+	record  bool
+	goFlags []string
 }
 
 func main() {
@@ -50,70 +50,106 @@ func main() {
 }
 
 func parseArguments(args []string) (options, error) {
-	if len(args) == 0 || !slices.Contains([]string{"short", "long", "all", "changed"}, args[0]) {
-		return options{}, errors.New("usage: suite short|long|all|changed [flags] [-- flags of go test]")
+	if len(args) == 0 || !slices.Contains([]string{"short", "long", "all", "status", "changed"}, args[0]) {
+		return options{}, errors.New("usage: suite short|long|all|status|changed [flags] [-- flags of go test]")
 	}
-	// More suites than cores would disturb the timing of the fault tests. Memory allows four: a suite may have three Hadoops.
-	o := options{command: args[0], lanes: min(max(runtime.NumCPU(), 2), 4)}
+	o := options{command: args[0], root: ".", machine: thisMachine()}
 	flags := flag.NewFlagSet("suite "+o.command, flag.ContinueOnError)
 	flags.StringVar(&o.folder, "folder", ".", "run only the packages in this folder")
-	flags.StringVar(&o.part, "part", "", "run only the parts with this name")
+	parts := flags.String("part", "", "run only the parts with these names, which commas divide")
 	flags.Func("shard", "run only the share i/n of the suites", o.shard.parse)
-	flags.IntVar(&o.minutes, "minutes", -1, "leave out long suites that do not fit into this time; -1 is no limit")
-	flags.IntVar(&o.commits, "commits", 1, "so many commits count as the newest")
+	flags.IntVar(&o.minutes, "minutes", 15, "for changed: leave out the long suites that do not fit into this time")
+	flags.IntVar(&o.commits, "commits", 1, "for changed: so many commits count as the newest")
 	flags.BoolVar(&o.dryRun, "n", false, "print the suites in their order, and run nothing")
 	flags.BoolVar(&o.record, "record", false, "write the measured times into "+timesFile)
 	flags.SetOutput(io.Discard)
-	if err := flags.Parse(args[1:]); err != nil || o.commits < 0 {
+	if err := flags.Parse(args[1:]); err != nil || o.commits < 0 || o.minutes < 0 {
 		return o, errors.Join(err, errors.New("MINUTES and COMMITS must be whole numbers from 0, and SHARD such as 2/8"))
 	}
-	if o.minutes >= 0 {
-		o.deadline = time.Now().Add(time.Duration(o.minutes) * time.Minute)
-	}
 	o.folder, o.goFlags = path.Clean(o.folder), flags.Args()
+	o.parts = strings.FieldsFunc(*parts, func(r rune) bool { return r == ',' })
 	if o.record && isFiltered(o.goFlags) {
 		return o, errors.New("RECORD needs all tests of a suite: drop the flags that choose among them")
-	}
-	if o.record {
-		o.goFlags = slices.Concat([]string{"-count=1"}, o.goFlags) // a cached result has no time
 	}
 	return o, nil
 }
 
 // isFiltered reports whether flags of go test may leave a suite without tests.
-func isFiltered(flags []string) bool {
-	return slices.ContainsFunc(flags, regexp.MustCompile(`^--?(test\.)?(run|skip|list)(=|$)`).MatchString)
+func isFiltered(flags []string) bool { return hasFlag(flags, "run|skip|list") }
+
+// hasFlag reports whether the flags of go test have one of some names, which bars divide.
+func hasFlag(flags []string, names string) bool {
+	return slices.ContainsFunc(flags, regexp.MustCompile(`^--?(test\.)?(`+names+`)(=|$)`).MatchString)
 }
 
 func (o options) run(ctx context.Context, out io.Writer) error {
-	times, err := readTimes(timesFile)
+	times, err := readTimes(filepath.Join(o.root, timesFile))
 	if err != nil {
 		return err
 	}
-	plan, err := o.makePlan(ctx, ".", times)
+	plan, err := o.makePlan(ctx, times)
 	if err != nil {
 		return err
+	}
+	var saved *savedResults
+	if o.command == "status" || o.command == "all" && playsUsualTests(o.goFlags) {
+		if saved, err = readSavedResults(o.root, plan); err != nil {
+			return err
+		}
+	}
+	switch {
+	case o.command == "status":
+		return saved.printStatus(out, plan, o.machine)
+	case saved != nil && !hasFlag(o.goFlags, "count"):
+		plan = saved.withoutPassed(out, plan)
 	}
 	if o.dryRun {
-		plan.print(out, o.lanes, o.deadline)
+		plan.print(out, o.machine)
 		return nil
 	}
+	if len(plan.suites()) == 0 {
+		fmt.Fprintln(out, "No suite is left to run.")
+		return nil
+	}
+	return o.play(ctx, out, plan, saved)
+}
+
+// play runs the suites of a plan. saved is nil if their results are not kept.
+func (o options) play(ctx context.Context, out io.Writer, plan plan, saved *savedResults) error {
 	if err := plan.prepare(ctx, out); err != nil {
 		return err
+	}
+	report := newReport(out, o.goFlags)
+	tester := &tester{root: o.root, machine: o.machine, flags: o.goFlags, report: report, isPreparing: testenv.IsPreparing}
+	if o.record || saved != nil { // a result from the cache of Go has no time, and may be of another seed
+		tester.flags = slices.Concat([]string{"-count=1"}, o.goFlags)
+	}
+	if !hasFlag(o.goFlags, "timeout") { // it replaces the limit from the recorded time
+		tester.limitOf = hangLimit
+	}
+	if saved != nil {
+		if err := saved.chooseSeed(hasFlag(o.goFlags, "count")); err != nil {
+			return err
+		}
+		fmt.Fprintf(out, "The seed is %s=%s.\n", testenv.SeedVariable, saved.seed)
+		tester.environ = []string{testenv.SeedVariable + "=" + saved.seed}
+		report.save = saved.save
 	}
 	pool, err := cluster.StartPool()
 	if err != nil {
 		return err
 	}
-	report := newReport(out, o.goFlags)
-	tester := &tester{root: ".", lanes: o.lanes, flags: o.goFlags, environ: []string{pool.Environ()}, report: report, isPreparing: testenv.IsPreparing}
-	if !hasOwnTimeout(o.goFlags) {
-		tester.limitOf = hangLimit
-	}
-	tester.runPlan(ctx, plan, o.deadline)
+	tester.environ = append(tester.environ, pool.Environ())
+	report.borrowedCPU = pool.CPUFor
+	tester.runPlan(ctx, plan)
 	err = errors.Join(pool.Close(), context.Cause(ctx))
 	if o.record {
-		err = errors.Join(err, report.record(timesFile))
+		err = errors.Join(err, report.record(filepath.Join(o.root, timesFile)))
 	}
-	return errors.Join(err, report.finish())
+	plan.printLeftOut(out)
+	err = errors.Join(err, report.finish())
+	if err != nil && saved != nil {
+		err = fmt.Errorf("%w\nmake test-status lists what is left, and make test-all goes on with it", err)
+	}
+	return err
 }

@@ -63,11 +63,19 @@ func (m *module) write(name, text string) {
 
 func (m *module) plan(times timeTable, args ...string) plan {
 	m.t.Helper()
-	o, err := parseArguments(args)
-	m.must(err)
-	p, err := o.makePlan(m.t.Context(), m.root, times)
+	p, err := m.options(args...).makePlan(m.t.Context(), times)
 	m.must(err)
 	return p
+}
+
+var twoCores = machine{cores: 2, mostSuites: 6}
+
+func (m *module) options(args ...string) options {
+	m.t.Helper()
+	o, err := parseArguments(args)
+	m.must(err)
+	o.root, o.machine = m.root, twoCores
+	return o
 }
 
 // shortTest is a file with one test. In body, os, time and t are known.

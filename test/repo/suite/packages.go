@@ -162,7 +162,8 @@ func (p *pkg) noteReads(relative []string) {
 
 // within reports whether name is the folder or lies below it.
 func within(folder, name string) bool {
-	return folder == "." || strings.HasPrefix(name+"/", folder+"/")
+	rest, isBelow := strings.CutPrefix(name, folder)
+	return folder == "." || isBelow && (rest == "" || rest[0] == '/')
 }
 
 // output returns the standard output of a command.

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 const partsFile = "test/repo/suite/parts.txt"
@@ -17,9 +19,9 @@ const partsFile = "test/repo/suite/parts.txt"
 const (
 	// short is the part that make test runs. It gets each test without the tag long that no rule takes.
 	short = "short"
-	// core is the part that runs in each run of CI, whatever the time limit is.
+	// core is the part that .ci/run plays after the short tests.
 	core = "core"
-	// race runs in each run of CI, with the race detector. Its tests also stay in their own parts.
+	// race is the part that .ci/run plays with the race detector. Its tests also stay in their own parts.
 	race = "race"
 	// long gets each test with the tag long that no rule takes.
 	long = "long"
@@ -100,8 +102,10 @@ func (p *pkg) cutIntoParts(rules []rule) error {
 	usualRules := slices.DeleteFunc(slices.Clone(rules), func(r rule) bool { return r.part == race })
 	longRules := slices.DeleteFunc(slices.Clone(usualRules), func(r rule) bool { return r.part == short })
 	for _, t := range p.tests {
-		if isFuzzTarget(t.name) {
+		if isFuzzTarget(t.name) { // .ci/run plays its stored inputs, and its own part tries new ones
+			add(t, nil, pick.If(t.needsTag, core, short))
 			add(t, nil, t.name)
+			continue
 		}
 		if t.needsTag {
 			add(t, longRules, long)

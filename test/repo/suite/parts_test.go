@@ -57,8 +57,8 @@ func TestEachPartHasATimeWithinTheLimit(t *testing.T) {
 		if _, isKnown := times[s.key]; !isKnown && s.key.part != short && !s.key.isFuzzing() {
 			t.Errorf("%s has no time: run make test-long PKG=%s PART=%s RECORD=1", s.key, s.dir, s.key.part)
 		}
-		if s.key.part != core && s.expected > longestPart {
-			t.Errorf("%s takes %s: cut it into smaller parts in %s", s.key, s.expected, partsFile)
+		if s.key.part != core && s.usual.wall > longestPart {
+			t.Errorf("%s takes %s: cut it into smaller parts in %s", s.key, s.usual.wall, partsFile)
 		}
 	}
 	for key := range unused {

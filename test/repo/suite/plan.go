@@ -8,7 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/test/cluster"
@@ -17,21 +16,13 @@ import (
 // suite is one part of one package.
 type suite struct {
 	*pkg
-	key      suiteKey
-	tests    []test
-	expected time.Duration
-	// why says what has given a suite its place in a run of CI.
-	why reason
+	key   suiteKey
+	tests []test
+	usual timing
 }
-
-// isRequired reports whether the suite runs to its end, whatever the time limit is.
-func (s suite) isRequired() bool { return s.key.part == short || s.why == always }
 
 // repeatsTests reports whether the tests of the suite are also in another one.
 func (s suite) repeatsTests() bool { return s.key.part == race || s.key.isFuzzing() }
-
-// fitsInto reports whether the suite would end in this time, also on a machine that is twice as slow.
-func (s suite) fitsInto(left time.Duration) bool { return 2*s.expected <= left }
 
 // needsTag reports whether a suite that is not short is built with the tag long. Without the tag, it may use only the servers of make test.
 func (s suite) needsTag() bool {
@@ -40,10 +31,17 @@ func (s suite) needsTag() bool {
 }
 
 // plan has the suites of a run, in the order of their start.
-type plan struct{ short, long []suite }
+type plan struct {
+	short, long []suite
+	// leftOut has the suites for which make test-changed has no time.
+	leftOut []suite
+	graph   graph
+}
 
-func (o options) makePlan(ctx context.Context, root string, times timeTable) (plan, error) {
-	packages, err := listPackages(ctx, root)
+func (p plan) suites() []suite { return slices.Concat(p.short, p.long) }
+
+func (o options) makePlan(ctx context.Context, times timeTable) (plan, error) {
+	packages, err := listPackages(ctx, o.root)
 	if err != nil {
 		return plan{}, err
 	}
@@ -57,32 +55,32 @@ func (o options) makePlan(ctx context.Context, root string, times timeTable) (pl
 	case "long":
 		p.short = nil
 	}
-	if len(p.short)+len(p.long) == 0 {
+	if len(p.suites()) == 0 {
 		return plan{}, fmt.Errorf("%q has no such tests; PKG takes one folder of the module, such as plugins/mysql, and make test-all LIST=1 shows the names for PART", o.folder)
 	}
+	for _, part := range o.parts {
+		if o.folder == "." && !slices.ContainsFunc(p.suites(), func(s suite) bool { return isPartOf(part, s.key, times) }) {
+			return plan{}, fmt.Errorf("no suite of this command is in the part %q; make test-all LIST=1 shows the names for PART", part)
+		}
+	}
 	p = o.shard.of(p)
-	if o.command == "short" || o.command == "all" {
+	p.graph = graphOf(packages)
+	if o.command != "changed" {
 		return p, nil
 	}
-	h, err := readHistory(ctx, root, o.commits)
-	if err != nil {
-		return plan{}, err
-	}
-	if o.command == "changed" {
-		return p.affectedBy(graphOf(packages), h), nil
-	}
-	p.long = o.orderForCI(p.long, graphOf(packages), h)
-	return p, nil
+	changed, err := changedFiles(ctx, o.root, o.commits)
+	return p.affectedBy(changed).within(time.Duration(o.minutes)*time.Minute, o.machine), err
 }
 
-// allSuites returns the suites of the chosen folder and part. The slowest come first, so that no lane works alone at the end.
+// allSuites returns the suites of the chosen folder and parts. The slowest come first, so that none runs alone at the end.
 func (o options) allSuites(packages []*pkg, times timeTable) (p plan) {
 	for _, pkg := range packages {
 		for part, tests := range pkg.parts {
 			key := suiteKey{dir: pkg.dir, part: part}
-			s := suite{pkg: pkg, key: key, tests: tests, expected: times.expected(key)}
+			s := suite{pkg: pkg, key: key, tests: tests, usual: times.usual(key)}
+			isChosen := len(o.parts) == 0 || slices.ContainsFunc(o.parts, func(name string) bool { return isPartOf(name, key, times) })
 			switch {
-			case !within(o.folder, pkg.dir), !o.choosesPart(key, times):
+			case !within(o.folder, pkg.dir), !isChosen:
 			case part == short:
 				p.short = append(p.short, s)
 			default:
@@ -90,58 +88,78 @@ func (o options) allSuites(packages []*pkg, times timeTable) (p plan) {
 			}
 		}
 	}
-	for _, suites := range [][]suite{p.short, p.long} {
-		slices.SortFunc(suites, func(a, b suite) int { return cmp.Or(cmp.Compare(b.expected, a.expected), a.key.compare(b.key)) })
-	}
+	slices.SortFunc(p.short, slowestFirst)
+	slices.SortFunc(p.long, slowestFirst)
 	return p
+}
+
+func slowestFirst(a, b suite) int {
+	return cmp.Or(cmp.Compare(b.usual.wall, a.usual.wall), a.key.compare(b.key))
 }
 
 // estimated is the value of PART that chooses the suites whose time was never measured.
 const estimated = "estimated"
 
-func (o options) choosesPart(key suiteKey, times timeTable) bool {
-	switch o.part {
-	case "":
-		return true
+// isPartOf reports whether a value of PART chooses a suite.
+func isPartOf(name string, key suiteKey, times timeTable) bool {
+	switch name {
 	case estimated:
 		return !times.isMeasured(key) && !key.isFuzzing()
 	case fuzz:
 		return key.isFuzzing()
 	}
-	return o.part == key.part
+	return name == key.part
 }
 
 // affectedBy keeps the affected suites. The long ones that are nearest to the change come first, and of those the quickest.
-func (p plan) affectedBy(g graph, h history) plan {
-	effects := g.effects(h.changed)
-	effectOn := func(s suite) effect { return h.changed.effectOn(s, effects) }
-	isUnaffected := func(s suite) bool { return effectOn(s) == unaffected }
+func (p plan) affectedBy(changed []string) plan {
+	effects := make(map[suiteKey]effect)
+	for _, s := range p.suites() {
+		effects[s.key] = p.graph.effectOn(s, changed)
+	}
+	isUnaffected := func(s suite) bool { return effects[s.key] == unaffected }
 	p.short = slices.DeleteFunc(p.short, isUnaffected)
 	p.long = slices.DeleteFunc(p.long, isUnaffected)
 	// The race detector and fuzzing repeat other tests. They would take the time of the suites that are further away.
-	p.long = slices.DeleteFunc(p.long, func(s suite) bool { return s.repeatsTests() && effectOn(s) > inside })
+	p.long = slices.DeleteFunc(p.long, func(s suite) bool { return s.repeatsTests() && effects[s.key] > inside })
 	slices.SortStableFunc(p.long, func(a, b suite) int {
-		return cmp.Or(cmp.Compare(effectOn(a), effectOn(b)), cmp.Compare(a.expected, b.expected))
+		return cmp.Or(cmp.Compare(effects[a.key], effects[b.key]), cmp.Compare(a.usual.wall, b.usual.wall))
 	})
 	return p
 }
 
-// print lists the suites, and marks those that will not fit if all take their usual time.
-func (p plan) print(out io.Writer, lanes int, deadline time.Time) {
-	const row = "%-44s %6v %8v  %s"
-	fmt.Fprintf(out, row+"\n", "suite", "tests", "time", "runs")
-	busy := make([]time.Duration, lanes)
-	for _, s := range slices.Concat(p.short, p.long) {
-		why := string(s.why)
-		slices.Sort(busy)
-		if s.isRequired() || deadline.IsZero() || s.fitsInto(time.Until(deadline)-busy[0]) {
-			busy[0] += s.expected
+// within leaves out the long suites with which the plan would usually take more than a limit.
+func (p plan) within(limit time.Duration, m machine) plan {
+	wanted := p.long
+	p.long = nil
+	limit -= m.timeFor(p.short)
+	for _, s := range wanted {
+		if longer := append(p.long, s); m.timeFor(longer) < limit {
+			p.long = longer
 		} else {
-			why = strings.TrimSpace(why + " (does not fit)")
+			p.leftOut = append(p.leftOut, s)
 		}
-		fmt.Fprintln(out, strings.TrimSpace(fmt.Sprintf(row, s.key, len(s.tests), s.expected.Round(time.Second), why)))
 	}
-	fmt.Fprintf(out, "about %s, with %d suites at a time\n", slices.Max(busy).Round(time.Minute), lanes)
+	return p
+}
+
+// print lists the suites with their usual times, and the cores that each keeps busy.
+func (p plan) print(out io.Writer, m machine) {
+	const row = "%-44s %6v %8v %6v\n"
+	fmt.Fprintf(out, row, "suite", "tests", "time", "cores")
+	for _, s := range p.suites() {
+		fmt.Fprintf(out, row, s.key, len(s.tests), s.usual.wall.Round(time.Second), fmt.Sprintf("%.1f", s.usual.load()))
+	}
+	p.printLeftOut(out)
+	fmt.Fprintf(out, "about %s on %d cores, without the compiler\n", (m.timeFor(p.short) + m.timeFor(p.long)).Round(time.Minute), m.cores)
+}
+
+func (p plan) printLeftOut(out io.Writer) {
+	var lines []string
+	for _, s := range p.leftOut {
+		lines = append(lines, fmt.Sprintf("%-42s %s", s.key, s.usual.wall.Round(time.Second)))
+	}
+	printList(out, "left out for lack of time; make test-long PKG=FOLDER PART=NAME runs one", lines)
 }
 
 // prepare says what the machine lacks before any test starts. It fetches what the short tests need, if they have servers.
@@ -162,7 +180,7 @@ func (p plan) prepare(ctx context.Context, out io.Writer) error {
 		}
 	}
 	usesServers := func(s suite) bool { return !s.key.isFuzzing() && slices.Contains(s.testImports, "test/cluster") }
-	if !slices.ContainsFunc(slices.Concat(p.short, p.long), usesServers) {
+	if !slices.ContainsFunc(p.suites(), usesServers) {
 		return nil
 	}
 	return cluster.PrepareShort(ctx, func(step string) { fmt.Fprintln(out, step) })

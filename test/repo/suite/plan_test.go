@@ -1,8 +1,8 @@
 package main
 
 import (
-	"fmt"
-	"slices"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -48,7 +48,7 @@ func TestChangedFindsTheAffectedTests(t *testing.T) {
 	} {
 		m.write(file, "\n")
 		for _, state := range []string{"uncommitted", "committed"} {
-			if p := m.plan(nil, "changed"); names(p.short) != want[0] || names(p.long) != want[1] {
+			if p := m.plan(nil, "changed", "-minutes", "60"); names(p.short) != want[0] || names(p.long) != want[1] {
 				t.Errorf("%s, %s: short %q, long %q, want %q", file, state, names(p.short), names(p.long), want)
 			}
 			m.commit()
@@ -81,58 +81,25 @@ func TestChangedSeesMergesDeletionsAndThePathsOfHelpers(t *testing.T) {
 	want("high middle test/lint")
 }
 
-func TestCIRunsTheCoreThenChangedTestsThenChangedPackages(t *testing.T) {
+func TestChangedLeavesOutWhatDoesNotFit(t *testing.T) {
 	m := layered(t)
-	m.write("high/other_test.go", "//go:build long\n\n"+testFile("TestOther", ""))
-	m.write(partsFile, "high other\n\tTestOther\n")
-	m.commit()
-	for _, file := range []string{"high/other_test.go", "README.md"} {
-		m.write(file, "\n")
-		m.commit()
-	}
-	var got []string
-	for _, s := range m.plan(nil, "long", "-minutes", "60", "-commits", "2").long {
-		if s.why != inRotation {
-			got = append(got, fmt.Sprint(s.key, " ", s.why, " ", s.isRequired()))
-		}
-	}
-	want := []string{"test/fault (core) always true", "test/lint (core) always true", "high (other) changed false", "high (long) changed false"}
-	if !slices.Equal(got, want) {
-		t.Errorf("got  %q\nwant %q", got, want)
+	m.write("low/p.go", "\n")
+	busy := func(minutes time.Duration) timing { return timing{minutes * time.Minute, 2 * minutes * time.Minute} }
+	times := timeTable{{"low", long}: busy(4), {"middle", long}: busy(7), {"high", long}: busy(1), {"test/fault", core}: busy(2), {"test/lint", core}: busy(5)}
+	p := m.plan(times, "changed", "-commits", "0", "-minutes", "8")
+	if names(p.long) != "low high test/fault" || names(p.leftOut) != "middle test/lint" {
+		t.Errorf("it runs %q, and leaves out %q", names(p.long), names(p.leftOut))
 	}
 }
 
-func TestChangesLeaveTimeForTheRotation(t *testing.T) {
-	var suites []suite
-	var h history
-	for i := range 20 {
-		p := &pkg{dir: fmt.Sprint("p", i)}
-		suites = append(suites, suite{pkg: p, key: suiteKey{p.dir, long}, tests: []test{{file: "a_test.go"}}, expected: 5 * time.Minute})
-		h.changed = append(h.changed, p.dir+"/a_test.go")
+func TestGateDependsOnlyOnTheFiles(t *testing.T) {
+	m := layered(t)
+	m.write(partsFile, "low race\n\tshort_test.go\n")
+	m.must(os.RemoveAll(filepath.Join(m.root, ".git")))
+	if got := names(m.plan(nil, "long", "-part", "core,race").long); got != "low test/fault test/lint" {
+		t.Errorf("the gate runs %q", got)
 	}
-	o := options{lanes: 2, deadline: time.Now().Add(21 * time.Minute)}
-	ordered := o.orderForCI(suites, nil, h)
-	if first := slices.IndexFunc(ordered, func(s suite) bool { return s.why == inRotation }); first != 6 || len(ordered) != 20 {
-		t.Errorf("%d of %d suites come before the rotation, and 8 fit", first, len(ordered))
-	}
-}
-
-func TestRotationSoonReachesEachSuite(t *testing.T) {
-	const perRun = 10
-	for count := perRun; count <= 100; count++ {
-		var suites []suite
-		for i := range count {
-			suites = append(suites, suite{key: suiteKey{fmt.Sprint(i), long}})
-		}
-		hasRun := make(map[suiteKey]bool)
-		runs := 2 * (count + perRun - 1) / perRun
-		for commit := range runs {
-			for _, s := range rotate(suites, 2500+commit)[:perRun] {
-				hasRun[s.key] = true
-			}
-		}
-		if len(hasRun) != count {
-			t.Errorf("%d runs reach %d of %d suites", runs, len(hasRun), count)
-		}
+	if _, err := m.options("long", "-part", "core,rase").makePlan(t.Context(), nil); err == nil || !strings.Contains(err.Error(), `"rase"`) {
+		t.Errorf("a misspelt part gives %v", err)
 	}
 }

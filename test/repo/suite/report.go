@@ -23,13 +23,18 @@ const slowestShown = 10
 type report struct {
 	verbose, isFiltered bool
 	began               time.Time
+	// borrowedCPU returns the CPU time of the servers that a test program has borrowed, by the process that has started it.
+	borrowedCPU func(parent int) time.Duration
+	// save keeps the result of a suite that has ended.
+	save func(*result) error
 
 	mu      sync.Mutex
 	out     io.Writer
 	planned int
 	ended   int
 	results []*result // in the order of their start
-	leftOut []string
+	// unsaved has the errors of save.
+	unsaved error
 }
 
 // result is the state of a suite that has started.
@@ -38,7 +43,8 @@ type result struct {
 	timing
 	began          time.Time
 	passed, failed int // tests, without subtests
-	// pid is the process that runs the test program. It is 0 before its start, and after the suite was found to hang.
+	failedTests    []string
+	// pid is the process that runs the test program. It is 0 before its start.
 	pid int
 	// spent is the time of the test program, without that of downloads and builds.
 	spent time.Duration
@@ -46,12 +52,15 @@ type result struct {
 	running map[string]bool
 	// output has the lines of each test that has not ended. The key "" has those of the test program.
 	output map[string]*strings.Builder
+	// printed has all that the report has printed about failures of the suite.
+	printed strings.Builder
 
-	isCached, hasEnded, hasPassed, isStopped bool
+	isCached, hasEnded, hasPassed, hangs bool
 }
 
 func newReport(out io.Writer, goFlags []string) *report {
-	return &report{out: out, verbose: slices.Contains(goFlags, "-v"), isFiltered: isFiltered(goFlags), began: time.Now()}
+	return &report{out: out, verbose: slices.Contains(goFlags, "-v"), isFiltered: isFiltered(goFlags), began: time.Now(),
+		borrowedCPU: func(int) time.Duration { return 0 }, save: func(*result) error { return nil }}
 }
 
 func (r *report) print(text string) {
@@ -60,7 +69,12 @@ func (r *report) print(text string) {
 	fmt.Fprint(r.out, text)
 }
 
-// resultOf needs r.mu.
+// printFailure prints a text, and keeps it for the log of the suite. The caller holds r.mu.
+func (r *report) printFailure(s *result, format string, args ...any) {
+	fmt.Fprintf(io.MultiWriter(r.out, &s.printed), format, args...)
+}
+
+// resultOf returns the result of a suite, and adds it if it is new. The caller holds r.mu.
 func (r *report) resultOf(key suiteKey) *result {
 	at := slices.IndexFunc(r.results, func(s *result) bool { return s.key == key })
 	if at < 0 {
@@ -90,13 +104,13 @@ func (r *report) note(key suiteKey, e event) {
 		s.keep(test, e.Output, !r.verbose)
 	case e.Action == "skip" && test != "":
 		s.failed++
-		fmt.Fprintf(r.out, "%s %s is skipped in %s, but each test must run. Only plain go test takes -short.\n", r.clock(), e.Test, key)
+		r.printFailure(s, "%s %s is skipped in %s, but each test must run. Only plain go test takes -short.\n", r.clock(), e.Test, key)
 	case e.Action != "pass" && e.Action != "fail", subtest != "":
 	case test == "":
 		s.wall = seconds(e.Elapsed)
 		hasRun := s.passed+s.failed > 0 || r.isFiltered
 		if !hasRun && e.Action == "pass" {
-			fmt.Fprintf(r.out, "%s has run none of its tests\n", key)
+			r.printFailure(s, "%s has run none of its tests\n", key)
 		}
 		r.end(s, e.Action == "pass" && s.failed == 0 && hasRun)
 	case e.Action == "pass":
@@ -104,7 +118,8 @@ func (r *report) note(key suiteKey, e event) {
 		delete(s.output, test)
 	default:
 		s.failed++
-		fmt.Fprintf(r.out, "%s %s fails in %s:\n", r.clock(), test, key)
+		s.failedTests = append(s.failedTests, test)
+		r.printFailure(s, "%s %s fails in %s:\n", r.clock(), test, key)
 		r.flush(s, test)
 	}
 }
@@ -126,18 +141,19 @@ func (s *result) keep(test, line string, store bool) {
 	}
 }
 
-// flush needs r.mu.
+// flush prints the stored output of a test. The caller holds r.mu.
 func (r *report) flush(s *result, test string) {
 	if lines := s.output[test]; lines != nil {
-		fmt.Fprint(r.out, lines.String())
+		r.printFailure(s, "%s", lines)
 	}
 	delete(s.output, test)
 }
 
-// end needs r.mu.
+// end prints the line of a suite that has ended, and saves its result. The caller holds r.mu.
 func (r *report) end(s *result, hasPassed bool) {
 	r.ended++
 	s.hasEnded, s.hasPassed = true, hasPassed
+	s.cpu += r.borrowedCPU(s.pid)
 	word, times := "ok  ", fmt.Sprintf("%6.1fs  CPU %6.1fs", s.wall.Seconds(), s.cpu.Seconds())
 	if s.isCached {
 		times = "(cached)"
@@ -150,6 +166,7 @@ func (r *report) end(s *result, hasPassed bool) {
 	}
 	s.output = nil
 	fmt.Fprintf(r.out, "%s %s %-40s %s  [%d/%d]\n", r.clock(), word, s.key, times, r.ended, r.planned)
+	r.unsaved = errors.Join(r.unsaved, r.save(s))
 }
 
 func (r *report) hasEnded(key suiteKey) bool {
@@ -169,7 +186,7 @@ func (r *report) spend(key suiteKey, step time.Duration) (spent time.Duration, p
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, s := range r.results {
-		if s.key == key && !s.hasEnded {
+		if s.key == key && !s.hasEnded && !s.hangs {
 			if s.pid != 0 {
 				s.spent += step
 			}
@@ -184,10 +201,10 @@ func (r *report) hang(key suiteKey, expected time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s := r.resultOf(key)
-	s.pid = 0
+	s.hangs = true
 	s.failed++
 	running := cmp.Or(strings.Join(slices.Sorted(maps.Keys(s.running)), ", "), "none")
-	fmt.Fprintf(r.out, "%s %s hangs: it has run for %s, and usually takes %s. Its running tests: %s\n",
+	r.printFailure(s, "%s %s hangs: it has run for %s, and usually takes %s. Its running tests: %s\n",
 		r.clock(), key, s.spent.Round(time.Second), expected.Round(time.Second), running)
 	fmt.Fprintln(r.out, "Its goroutines follow. If the suite is only slow, add -timeout=1h to TESTFLAGS, and measure it again with RECORD=1.")
 }
@@ -196,25 +213,8 @@ func (r *report) hang(key suiteKey, expected time.Duration) {
 func (r *report) abort(key suiteKey, cause error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	fmt.Fprintln(r.out, cause)
+	r.printFailure(r.resultOf(key), "%v\n", cause)
 	r.end(r.resultOf(key), false)
-}
-
-// stop notes that a suite was stopped. The tests that have failed in it still count.
-func (r *report) stop(key suiteKey) {
-	r.mu.Lock()
-	s := r.resultOf(key)
-	s.isStopped = true
-	why := fmt.Sprintf("stopped after %s and %d tests", time.Since(s.began).Round(time.Second), s.passed+s.failed)
-	r.mu.Unlock()
-	r.leaveOut(key, why)
-}
-
-func (r *report) leaveOut(key suiteKey, why string) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.ended++
-	r.leftOut = append(r.leftOut, fmt.Sprintf("%-40s %s", key, why))
 }
 
 func (r *report) clock() string {
@@ -225,7 +225,7 @@ func (r *report) clock() string {
 // showProgress names the running suites from time to time, until stop is called.
 func (r *report) showProgress(planned int) (stop func()) {
 	r.planned = planned
-	r.print(fmt.Sprintf("%s %d suites; the slowest and the most important start first\n", r.clock(), planned))
+	r.print(fmt.Sprintf("%s %d suites\n", r.clock(), planned))
 	ticker, stopped := time.NewTicker(progressEvery), make(chan struct{})
 	go func() {
 		for {
@@ -245,7 +245,7 @@ func (r *report) progress() string {
 	defer r.mu.Unlock()
 	var running []string
 	for _, s := range r.results {
-		if !s.hasEnded && !s.isStopped && s.passed+s.failed+len(s.output) > 0 {
+		if !s.hasEnded && s.passed+s.failed+len(s.output) > 0 {
 			running = append(running, fmt.Sprintf("%s, %d tests done", s.key, s.passed+s.failed))
 		}
 	}
@@ -271,7 +271,7 @@ func (r *report) recordIn(times timeTable) timeTable {
 	return times
 }
 
-// finish prints the slowest suites, what was left out, and the totals. It returns an error if a test has failed.
+// finish prints the slowest suites and the totals. It returns an error if a test has failed.
 func (r *report) finish() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -282,9 +282,6 @@ func (r *report) finish() error {
 		fmt.Fprintf(r.out, "  %-40s %8s %8s\n", s.key, s.wall.Round(time.Second), s.cpu.Round(time.Second))
 	}
 	fmt.Fprintf(r.out, "%-42s %8s %8s\n\n", "all, with the compiler and shared servers", time.Since(r.began).Round(time.Second), childrenCPU().Round(time.Second))
-	if len(r.leftOut) > 0 {
-		fmt.Fprintf(r.out, "left out for lack of time; make test-long PKG=FOLDER PART=NAME runs one:\n  %s\n\n", strings.Join(r.leftOut, "\n  "))
-	}
 	var passed, failed int
 	var broken []string
 	for _, s := range r.results {
@@ -299,7 +296,7 @@ func (r *report) finish() error {
 	if passed == 0 && slices.ContainsFunc(r.results, func(s *result) bool { return s.hasEnded }) {
 		return errors.New("no test has run; check TESTFLAGS")
 	}
-	return nil
+	return r.unsaved
 }
 
 func childrenCPU() time.Duration {

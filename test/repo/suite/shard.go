@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 	"strconv"
@@ -33,13 +32,13 @@ func (s shard) of(p plan) plan {
 	if s.count == 0 {
 		return p
 	}
-	all := slices.Concat(p.short, p.long)
-	slices.SortFunc(all, func(a, b suite) int { return cmp.Or(cmp.Compare(b.expected, a.expected), a.key.compare(b.key)) })
+	all := p.suites()
+	slices.SortFunc(all, slowestFirst)
 	times := make([]time.Duration, min(s.count, len(all)))
 	isOwn := map[suiteKey]bool{}
 	for _, next := range all {
 		least := slices.Index(times, slices.Min(times))
-		times[least] += max(next.expected, time.Second)
+		times[least] += max(next.usual.wall, time.Second)
 		isOwn[next.key] = least+1 == s.number
 	}
 	isOther := func(x suite) bool { return !isOwn[x.key] }

@@ -10,7 +10,7 @@ import (
 func TestShardsShareAllSuitesEqually(t *testing.T) {
 	var whole plan
 	for i := range 40 {
-		whole.long = append(whole.long, suite{key: suiteKey{dir: fmt.Sprint("p", i), part: "long"}, expected: time.Duration(1+i%8) * time.Minute})
+		whole.long = append(whole.long, suite{key: suiteKey{dir: fmt.Sprint("p", i), part: "long"}, usual: timing{wall: time.Duration(1+i%8) * time.Minute}})
 	}
 	whole.short, whole.long = whole.long[:5], whole.long[5:]
 	runs := map[suiteKey]int{}
@@ -20,7 +20,7 @@ func TestShardsShareAllSuitesEqually(t *testing.T) {
 		times = append(times, 0)
 		for _, s := range slices.Concat(own.short, own.long) {
 			runs[s.key]++
-			times[number-1] += s.expected
+			times[number-1] += s.usual.wall
 		}
 	}
 	for _, s := range slices.Concat(whole.short, whole.long) {

@@ -6,7 +6,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -14,7 +13,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"syscall"
 	"time"
 
@@ -24,7 +22,7 @@ import (
 // tester runs suites with `go test`.
 type tester struct {
 	root    string
-	lanes   int // how many suites run at the same time
+	machine machine
 	flags   []string
 	environ []string
 	report  *report
@@ -44,41 +42,23 @@ type invocation struct {
 // onlyShortServers keeps tests from using a server that make test does not have.
 const onlyShortServers = cluster.ShortVariable + "=1"
 
-// runPlan runs the short suites, and then the long ones. The deadline applies to the suites that are not required.
-func (t *tester) runPlan(ctx context.Context, p plan, deadline time.Time) {
-	defer t.report.showProgress(len(p.short) + len(p.long))()
+// runPlan runs the short suites, and then the long ones.
+func (t *tester) runPlan(ctx context.Context, p plan) {
+	defer t.report.showProgress(len(p.suites()))()
 	if len(p.short) > 0 {
-		// Short tests mostly wait, so one more of them runs.
-		flags := []string{"-p", strconv.Itoa(t.lanes + 1), "-skip", patternOf(testsOutside(p.short))}
-		t.goTest(ctx, p.short, time.Time{}, invocation{flags: flags, environ: append(filesInMemory(), onlyShortServers)})
+		// One go test takes all short suites, because most of them end sooner than the go command starts.
+		atOnce := min(t.machine.cores, t.machine.mostSuites) + 1
+		flags := []string{"-p", strconv.Itoa(atOnce), "-skip", patternOf(testsOutside(p.short))}
+		t.goTest(ctx, p.short, invocation{flags: flags, environ: []string{onlyShortServers}})
 	}
-	waiting := make(chan suite, len(p.long))
-	for _, s := range p.long {
-		waiting <- s
-	}
-	close(waiting)
-	var lanes sync.WaitGroup
-	for range t.lanes {
-		lanes.Go(func() {
-			for s := range waiting {
-				if ctx.Err() == nil {
-					t.runLong(ctx, s, deadline)
-				}
-			}
-		})
-	}
-	lanes.Wait()
+	t.machine.runAll(p.long, func(s suite) {
+		if ctx.Err() == nil {
+			t.runLong(ctx, s)
+		}
+	})
 }
 
-// runLong runs a suite, or leaves it out if it may not end before the deadline.
-func (t *tester) runLong(ctx context.Context, s suite, deadline time.Time) {
-	if s.isRequired() {
-		deadline = time.Time{}
-	}
-	if !deadline.IsZero() && !s.fitsInto(time.Until(deadline)) {
-		t.report.leaveOut(s.key, fmt.Sprintf("it takes %s", s.expected.Round(time.Second)))
-		return
-	}
+func (t *tester) runLong(ctx context.Context, s suite) {
 	call := invocation{flags: []string{"-run", patternOf(namesOf(s.tests))}}
 	switch {
 	case s.key.part == race:
@@ -95,9 +75,9 @@ func (t *tester) runLong(ctx context.Context, s suite, deadline time.Time) {
 	if s.needsTag() {
 		call.flags = append(call.flags, "-tags", "long")
 	} else {
-		call.environ = slices.Concat(call.environ, filesInMemory(), []string{onlyShortServers})
+		call.environ = append(call.environ, onlyShortServers)
 	}
-	t.goTest(ctx, []suite{s}, deadline, call)
+	t.goTest(ctx, []suite{s}, call)
 }
 
 // testsOutside returns the names that one `go test` of short suites must skip. A name that is short in any of the
@@ -123,10 +103,12 @@ func testsOutside(suites []suite) (names []string) {
 func patternOf(names []string) string { return "^(" + strings.Join(names, "|") + ")$" }
 
 // goTest runs suites of different packages in one `go test`. Each of them gets a result in the report.
-func (t *tester) goTest(ctx context.Context, suites []suite, deadline time.Time, call invocation) {
-	ctx, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
-	go t.watch(ctx, suites, deadline, stop)
+func (t *tester) goTest(ctx context.Context, suites []suite, call invocation) {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	if t.limitOf != nil {
+		go t.watch(ctx, suites)
+	}
 	self, err := os.Executable()
 	if err == nil {
 		args := slices.Concat([]string{"test", "-json", "-vet=off", "-timeout", "80m", "-exec", "'" + self + "' " + measureCommand}, call.flags)
@@ -138,7 +120,7 @@ func (t *tester) goTest(ctx context.Context, suites []suite, deadline time.Time,
 			args = slices.Concat(args, []string{"-args"}, call.args)
 		}
 		cmd := exec.CommandContext(ctx, "go", args...)
-		cmd.Dir, cmd.Env = t.root, slices.Concat(os.Environ(), t.environ, call.environ)
+		cmd.Dir, cmd.Env = t.root, slices.Concat(os.Environ(), filesInMemory(), t.environ, call.environ)
 		err = eachLine(cmd, func(line []byte) {
 			if ctx.Err() == nil { // what fails because it is stopped has not failed
 				t.follow(suites, line)
@@ -149,12 +131,7 @@ func (t *tester) goTest(ctx context.Context, suites []suite, deadline time.Time,
 		t.report.abort(suiteKey{dir: "go test", part: suites[0].key.part}, err)
 	}
 	for _, s := range suites {
-		switch {
-		case t.report.hasEnded(s.key):
-		case errors.Is(context.Cause(ctx), errDeadline):
-			t.report.stop(s.key)
-		case ctx.Err() != nil: // the user has interrupted the run
-		default:
+		if ctx.Err() == nil && !t.report.hasEnded(s.key) { // a suite that the user has interrupted has not failed
 			t.report.abort(s.key, cmp.Or(err, errors.New("go test printed no result")))
 		}
 	}

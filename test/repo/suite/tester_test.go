@@ -4,21 +4,20 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 )
 
 // run returns the output of a plan, and its error.
-func (m *module) run(p plan, deadline time.Time, flags ...string) (*report, string, error) {
-	return m.runWith(tester{flags: flags, limitOf: hangLimit, isPreparing: never}, p, deadline)
+func (m *module) run(p plan, flags ...string) (*report, string, error) {
+	return m.runWith(tester{flags: flags, limitOf: hangLimit, isPreparing: never}, p)
 }
 
 func never() bool { return false }
 
-func (m *module) runWith(t tester, p plan, deadline time.Time) (*report, string, error) {
+func (m *module) runWith(t tester, p plan) (*report, string, error) {
 	var out strings.Builder
 	report := newReport(&out, t.flags)
-	t.root, t.lanes, t.environ, t.report = m.root, 2, []string{"WEFT_TEST_SHORT="}, report
-	t.runPlan(m.t.Context(), p, deadline)
+	t.root, t.machine, t.environ, t.report = m.root, twoCores, []string{"WEFT_TEST_SHORT="}, report
+	t.runPlan(m.t.Context(), p)
 	err := report.finish()
 	return report, out.String(), err
 }
@@ -44,7 +43,7 @@ func TestEveryKindOfFailureFailsTheRun(t *testing.T) {
 	})
 	m.write("silent/a_test.go", shortTest("")+"func TestMain(*testing.M) {}\n")
 	m.write("tagged/a_test.go", "// A comment.\n\n//go:build long && linux\n\n"+testFile("TestLong", `t.Error("wrong tag")`))
-	report, out, err := m.run(m.plan(nil, "all"), time.Time{}, "-count=1")
+	report, out, err := m.run(m.plan(nil, "all"), "-count=1")
 	if err == nil || !strings.Contains(err.Error(), "broken, exits, fails, silent, skips, tagged (long)") {
 		t.Errorf("got %v", err)
 	}
@@ -58,22 +57,11 @@ func TestEveryKindOfFailureFailsTheRun(t *testing.T) {
 	}
 }
 
-func TestTimeLimitNeverLeavesOutTheCore(t *testing.T) {
-	t.Parallel()
-	m := newModule(t, map[string]string{"test/fault/a_test.go": longTest(`t.Error("lost row")`), "other/a_test.go": longTest("")})
-	m.write(partsFile, "test/fault core\n\tTestLong\n")
-	_, out, err := m.run(m.plan(nil, "long", "-minutes", "0"), time.Now())
-	if err == nil {
-		t.Error("the run has passed")
-	}
-	wantLines(t, out, "lost row", `^left out for lack of time.*\n +other \(long\) +it takes 5m0s`, `^0 passed, 1 failed$`)
-}
-
 func TestFlagsCannotMakeAnEmptyRunPass(t *testing.T) {
 	t.Parallel()
 	m := newModule(t, map[string]string{"good/a_test.go": shortTest("")})
 	for want, flags := range map[string][]string{"no test has run": {"-run", "Nothing"}, "go test": {"./missing"}} {
-		if _, out, err := m.run(m.plan(nil, "short"), time.Time{}, flags...); err == nil || !strings.Contains(err.Error(), want) {
+		if _, out, err := m.run(m.plan(nil, "short"), flags...); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v\n%s", flags, err, out)
 		}
 	}
@@ -82,9 +70,9 @@ func TestFlagsCannotMakeAnEmptyRunPass(t *testing.T) {
 func TestUnchangedSuiteIsNotRunAgain(t *testing.T) {
 	t.Parallel()
 	m := newModule(t, map[string]string{"good/a_test.go": shortTest("")})
-	_, _, err := m.run(m.plan(nil, "short"), time.Time{})
+	_, _, err := m.run(m.plan(nil, "short"))
 	m.must(err)
-	_, out, err := m.run(m.plan(nil, "short"), time.Time{})
+	_, out, err := m.run(m.plan(nil, "short"))
 	m.must(err)
 	wantLines(t, out, `ok +good +\(cached\)`, `^1 passed, 0 failed$`)
 }
@@ -99,11 +87,11 @@ func TestShortAndLongRunsTogetherRunEachTestOnce(t *testing.T) {
 		"matrix/a_test.go": shortTest(`if os.Getenv("WEFT_TEST_SHORT") == "" { t.Error("it may use any server") }`),
 		"small/a_test.go":  shortTest(""),
 	})
-	_, out, err := m.run(m.plan(nil, "short"), time.Time{})
+	_, out, err := m.run(m.plan(nil, "short"))
 	m.must(err)
 	wantLines(t, out, `ok +large `, `ok +small `, `^2 passed, 0 failed$`)
 
-	_, out, _ = m.run(m.plan(nil, "long"), time.Time{})
+	_, out, _ = m.run(m.plan(nil, "long"))
 	wantLines(t, out, `TestOther fails in large \(rest\)`, `ok +matrix \(wide\)`, `^2 passed, 1 failed$`)
 
 	if p := m.plan(nil, "all", "-part", "wide"); len(p.short) > 0 || names(p.long) != "matrix" {
@@ -111,14 +99,14 @@ func TestShortAndLongRunsTogetherRunEachTestOnce(t *testing.T) {
 	}
 }
 
-func TestRaceDetectorRepeatsTestsWhateverTheTimeLimitIs(t *testing.T) {
+func TestRaceDetectorRepeatsTests(t *testing.T) {
 	t.Parallel()
 	const twoWriters = `n, done := 0, make(chan bool); go func() { n++; close(done) }(); n++; <-done`
 	m := newModule(t, map[string]string{partsFile: "p race\n\t*_test.go\n", "p/a_test.go": shortTest(twoWriters)})
-	_, out, err := m.run(m.plan(nil, "short"), time.Time{})
+	_, out, err := m.run(m.plan(nil, "short"))
 	m.must(err)
 	wantLines(t, out, `^1 passed, 0 failed$`)
 
-	_, out, _ = m.run(m.plan(nil, "long", "-minutes", "0"), time.Now())
+	_, out, _ = m.run(m.plan(nil, "long"))
 	wantLines(t, out, `DATA RACE`, `FAIL p \(race\)`, `^0 passed, 1 failed$`)
 }

@@ -12,7 +12,7 @@ import (
 
 const timesFile = "test/repo/suite/times.txt"
 
-const timesHeader = `# The seconds that each suite took on two cores beside other suites, and the CPU seconds of its test program and its own
+const timesHeader = `# The seconds that each suite took on two cores beside other suites, and the CPU seconds of its test program and of all its
 # servers. "make test-all RECORD=1" measures them again. A CPU of -1 marks an estimated time; PART=estimated runs those.
 `
 
@@ -31,24 +31,36 @@ func (k suiteKey) compare(other suiteKey) int {
 	return cmp.Or(cmp.Compare(k.dir, other.dir), cmp.Compare(k.part, other.part))
 }
 
+// timing has a negative cpu if it is only an estimate.
 type timing struct{ wall, cpu time.Duration }
+
+// leastLoad is the load of a suite that only waits. The compiler and the linker work for it, too.
+const leastLoad = 0.3
+
+// load returns the number of cores that a suite keeps busy. It is 1 if that was never measured.
+func (t timing) load() float64 {
+	if t.cpu < 0 || t.wall < time.Second {
+		return 1
+	}
+	return max(t.cpu.Seconds()/t.wall.Seconds(), leastLoad)
+}
 
 type timeTable map[suiteKey]timing
 
-// longestPart is the most that a suite outside of the core may take. A longer one would seldom fit into the time that CI has left.
+// longestPart is the most that a suite outside of the core may take. A run that is stopped loses the suites that have not ended.
 const longestPart = 8 * time.Minute
 
 // unknownLongSuite is the guess for a long suite that was never measured.
 const unknownLongSuite = 5 * time.Minute
 
-func (t timeTable) expected(key suiteKey) time.Duration {
+func (t timeTable) usual(key suiteKey) timing {
 	if key.isFuzzing() {
-		return fuzzTime
+		return timing{wall: fuzzTime, cpu: fuzzTime}
 	}
 	if known, ok := t[key]; ok || key.part == short {
-		return known.wall
+		return known
 	}
-	return unknownLongSuite
+	return timing{wall: unknownLongSuite, cpu: -time.Second}
 }
 
 func (t timeTable) isMeasured(key suiteKey) bool {

@@ -1,0 +1,94 @@
+package main
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// call runs a command, and returns its output with its error.
+func (m *module) call(args ...string) (string, error) {
+	m.t.Helper()
+	m.write(timesFile, "")
+	var out strings.Builder
+	err := m.options(args...).run(m.t.Context(), &out)
+	return out.String(), err
+}
+
+func TestFullRunGoesOnWithWhatHasNotPassed(t *testing.T) {
+	t.Setenv("WEFT_SEED", "")
+	m := newModule(t, map[string]string{
+		"low/p.go": "package p\n", "low/a_test.go": shortTest(""),
+		"high/p.go": `package p; import _ "example.com/m/low"`, "high/a_test.go": shortTest(""),
+		"bad/a_test.go": shortTest(`t.Error("lost row with seed " + os.Getenv("WEFT_SEED"))`),
+	})
+	out, err := m.call("all")
+	seed := regexp.MustCompile(`The seed is WEFT_SEED=(\d+)`).FindStringSubmatch(out)
+	if err == nil || seed == nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	out, _ = m.call("all")
+	wantLines(t, out, `^2 of 3 suites have passed`, `lost row with seed `+seed[1]+`$`, `^0 passed, 1 failed$`)
+
+	m.write("high/p.go", "\n")
+	m.write("new/a_test.go", shortTest(""))
+	out, err = m.call("status")
+	wantLines(t, out, `^not run:\n +high +has passed, but its files have changed\n +new\nfailed:\n +bad +TestShort, with WEFT_SEED=`+seed[1]+`: see bin/test-all/bad.short.log$`,
+		`^Of 4 suites, 1 have passed, 1 have failed, and 2 have not run`)
+	if log, _ := os.ReadFile(filepath.Join(m.root, "bin/test-all/bad.short.log")); err == nil || !strings.Contains(string(log), "lost row") {
+		t.Errorf("the status gives %v, and the log has %q", err, log)
+	}
+
+	m.must(os.RemoveAll(filepath.Join(m.root, "bad")))
+	m.write("low/p.go", "\n")
+	out, err = m.call("all")
+	m.must(err)
+	wantLines(t, out, `^3 passed, 0 failed$`)
+	_, err = m.call("status")
+	m.must(err)
+	out, _ = m.call("all")
+	wantLines(t, out, `^No suite is left`)
+	out, _ = m.call("all", "--", "-count=1")
+	wantLines(t, out, `^3 passed, 0 failed$`)
+}
+
+func TestOnlyAWholeSuiteOnUnchangedFilesCountsAsPassed(t *testing.T) {
+	t.Parallel()
+	m := newModule(t, map[string]string{
+		"p/a_test.go": shortTest(""), "p/b_test.go": testFile("TestOther", ""),
+		"edited/a_test.go": shortTest(`os.Chtimes("a_test.go", time.Now(), time.Now())`),
+	})
+	_, err := m.call("all", "--", "-run", "TestShort")
+	m.must(err)
+	out, _ := m.call("status")
+	wantLines(t, out, `^Of 2 suites, 0 have passed`)
+
+	_, err = m.call("all")
+	m.must(err)
+	out, _ = m.call("status")
+	wantLines(t, out, `^not run:\n +edited `, `^Of 2 suites, 1 have passed`)
+
+	m.write(partsFile, "p wide\n\tTestOther\n")
+	out, _ = m.call("status")
+	wantLines(t, out, `^Of 3 suites, 0 have passed`)
+}
+
+func TestStoppedRunKeepsTheSuitesThatHaveEnded(t *testing.T) {
+	t.Parallel()
+	m := newModule(t, map[string]string{partsFile: "slow wide\n\tTestShort\n", timesFile: "",
+		"quick/a_test.go": shortTest(""), "slow/a_test.go": shortTest(`<-time.After(time.Hour)`)})
+	ctx, stop := context.WithCancel(t.Context())
+	stopAfterASuite := onWrite(func() {
+		if _, err := os.Stat(filepath.Join(m.root, resultsFolder, "quick.short.json")); err == nil {
+			stop()
+		}
+	})
+	if err := m.options("all", "--", "-v").run(ctx, stopAfterASuite); err == nil {
+		t.Error("the stopped run has passed")
+	}
+	out, _ := m.call("status")
+	wantLines(t, out, `^not run:\n +slow \(wide\)$`, `^Of 2 suites, 1 have passed, 0 have failed`)
+}
