@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"fmt"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster/tds"
@@ -61,56 +62,67 @@ func sqlTable(t *testing.T, url string, db *sql.DB, table, listing string) *plac
 		}}
 }
 
-func inSQLite(t *testing.T, _ *site) *place {
+func inSQLite(t *testing.T, _ *site) schema {
 	folder := t.TempDir()
 	d := &dbrig.Database{T: t, Plugin: "sqlite", Name: folder + "/file.db"}
-	p := sqlTable(t, d.URL()+"/t", d.Connections(), "t", "SELECT name FROM sqlite_master")
-	p.folder = folder
-	return p
-}
-
-func inMariaDB(t *testing.T, _ *site) *place {
-	d := dbrig.NewMariaDB(t)
-	return sqlTable(t, d.URL()+"/t", d.Connections(), "t", "SHOW TABLES")
-}
-
-func inPostgres(t *testing.T, _ *site) *place {
-	d := dbrig.NewPostgres(t)
-	return sqlTable(t, d.URL()+"/t", d.Connections(), "t", "SELECT relname FROM pg_class")
-}
-
-// inOracle reads the table in the PostgreSQL behind the simulator.
-func inOracle(t *testing.T, _ *site) *place {
-	oracle := server(t, "Oracle", tns.Start)
-	user := dbrig.Must(oracle.NewUser(t.Context()))(t)
-	return &place{
-		url: fmt.Sprintf("oracle://%s@%s/%s/%[1]s.T", user, oracle.Addr(), tns.Service),
-		env: []string{"WEFT_TARGET_PASSWORD=" + tns.Password},
-		read: func() (rows []row, _ error) {
-			found, err := oracle.Postgres.Query(t.Context(), "", fmt.Sprintf(`SELECT row_to_json(t) FROM %q."T" t`, user))
-			for _, values := range found {
-				rows = append(rows, rowOfJSON(*values[0]))
-			}
-			return unlessMissing(rows, err)
-		},
-		list: func() (names []string, _ error) {
-			found, err := oracle.Postgres.Query(t.Context(), "", "SELECT tablename FROM pg_tables WHERE schemaname = '"+user+"'")
-			for _, values := range found {
-				names = append(names, *values[0])
-			}
-			return names, err
-		},
-		drop: func() error { return oracle.Exec(t.Context(), user, "DROP TABLE t") },
+	return func(table string) *place {
+		p := sqlTable(t, d.URL()+"/"+table, d.Connections(), table, "SELECT name FROM sqlite_master")
+		p.folder = folder
+		return p
 	}
 }
 
-func inSQLServer(t *testing.T, _ *site) *place {
-	sqlserver, schema := server(t, "SQL Server", tds.Start), newName()
-	must(t, sqlserver.Exec(t.Context(), "CREATE SCHEMA "+schema))
+func inMariaDB(t *testing.T, _ *site) schema {
+	d := dbrig.NewMariaDB(t)
+	return func(table string) *place {
+		return sqlTable(t, d.URL()+"/"+table, d.Connections(), table, "SHOW TABLES")
+	}
+}
+
+func inPostgres(t *testing.T, _ *site) schema {
+	d := dbrig.NewPostgres(t)
+	return func(table string) *place {
+		return sqlTable(t, d.URL()+"/"+table, d.Connections(), table, "SELECT relname FROM pg_class")
+	}
+}
+
+// inOracle reads the tables in the PostgreSQL behind the simulator.
+func inOracle(t *testing.T, _ *site) schema {
+	oracle := server(t, "Oracle", tns.Start)
+	user := dbrig.Must(oracle.NewUser(t.Context()))(t)
+	return func(table string) *place {
+		table = strings.ToUpper(table)
+		return &place{
+			url: fmt.Sprintf("oracle://%s@%s/%s/%[1]s.%[4]s", user, oracle.Addr(), tns.Service, table),
+			env: []string{"WEFT_TARGET_PASSWORD=" + tns.Password},
+			read: func() (rows []row, _ error) {
+				found, err := oracle.Postgres.Query(t.Context(), "", fmt.Sprintf(`SELECT row_to_json(t) FROM %q.%q t`, user, table))
+				for _, values := range found {
+					rows = append(rows, rowOfJSON(*values[0]))
+				}
+				return unlessMissing(rows, err)
+			},
+			list: func() (names []string, _ error) {
+				found, err := oracle.Postgres.Query(t.Context(), "", "SELECT tablename FROM pg_tables WHERE schemaname = '"+user+"'")
+				for _, values := range found {
+					names = append(names, *values[0])
+				}
+				return names, err
+			},
+			drop: func() error { return oracle.Exec(t.Context(), user, "DROP TABLE "+table) },
+		}
+	}
+}
+
+func inSQLServer(t *testing.T, _ *site) schema {
+	sqlserver, name := server(t, "SQL Server", tds.Start), newName()
+	must(t, sqlserver.Exec(t.Context(), "CREATE SCHEMA "+name))
 	db := sqlserver.Open()
 	t.Cleanup(func() { must(t, db.Close()) })
-	p := sqlTable(t, fmt.Sprintf("sqlserver://%s@%s/%s/%s.t", tds.User, sqlserver.Addr(), tds.Database, schema), db, schema+".t",
-		"SELECT name FROM sys.objects WHERE schema_id = SCHEMA_ID('"+schema+"')")
-	p.env = []string{"WEFT_TARGET_PASSWORD=" + tds.Password}
-	return p
+	return func(table string) *place {
+		p := sqlTable(t, fmt.Sprintf("sqlserver://%s@%s/%s/%s.%s", tds.User, sqlserver.Addr(), tds.Database, name, table), db, name+"."+table,
+			"SELECT name FROM sys.objects WHERE schema_id = SCHEMA_ID('"+name+"')")
+		p.env = []string{"WEFT_TARGET_PASSWORD=" + tds.Password}
+		return p
+	}
 }

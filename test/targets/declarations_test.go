@@ -16,6 +16,12 @@ import (
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
 
+func TestDeclarations(t *testing.T) {
+	for _, target := range targets {
+		t.Run(target.name, func(t *testing.T) { checkDeclarations(t, target) })
+	}
+}
+
 // checkDeclarations compares what a target declares in each mode with its guarantee, and with the manual.
 func checkDeclarations(t *testing.T, target *target) {
 	s := onOneMachine(t)
@@ -32,7 +38,7 @@ func checkDeclarations(t *testing.T, target *target) {
 			modesOf[text] = append(modesOf[text], m.Name)
 			ledgers = appendNew(ledgers, describeLedger(d))
 		} else if !target.isVariant {
-			p.checkRefused()
+			p.attempt(lackingMode, p.home, p.command(p.night))
 		}
 		if p.problem != nil {
 			t.Errorf("%s: %v\n%s", m.Name, p.problem, &p.transcript)
@@ -65,13 +71,6 @@ func (p *play) checkLevel(d plugins.Delivery, level plugins.Guarantee) {
 	levels := []plugins.Guarantee{plugins.AtLeastOnce, plugins.EffectivelyOnce, plugins.ExactlyOnce}
 	if _, before := p.dryRun(p.site.Rig); slices.Index(levels, level) < slices.Index(levels, before) {
 		p.fail("the guarantee is %s, and has been %s", level, before)
-	}
-}
-
-// checkRefused runs a mode that the target lacks.
-func (p *play) checkRefused() {
-	if p.loadOrRefuse(p.home, p.command(p.night), refusals[p.mode]...) {
-		p.fail("the target takes this mode, so list it")
 	}
 }
 

@@ -27,7 +27,7 @@ type patient struct {
 
 func newPatient(t *testing.T, name string) patient {
 	s := onOneMachine(t)
-	return patient{t, s, targetNamed(name).open(t, s)}
+	return patient{t, s, targetNamed(name).open(t, s)(newName())}
 }
 
 func (p patient) start(flags ...string) *rig.Running {

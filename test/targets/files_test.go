@@ -116,57 +116,63 @@ func localFolder(t *testing.T, url, folder, format string) *place {
 		drop: func() error { return os.RemoveAll(folder) }}
 }
 
-func inFolder(format string) func(*testing.T, *site) *place {
-	return func(t *testing.T, _ *site) *place {
+func inFolder(format string, flags ...string) func(*testing.T, *site) schema {
+	return func(t *testing.T, _ *site) schema {
 		parent := t.TempDir()
-		p := localFolder(t, parent+"/t", parent+"/t", format)
-		p.folder = parent
-		return p
+		return func(table string) *place {
+			p := localFolder(t, parent+"/"+table, parent+"/"+table, format)
+			p.folder, p.flags = parent, append(p.flags, flags...)
+			return p
+		}
 	}
 }
 
-func inPartitions(t *testing.T, s *site) *place {
-	p := inFolder("parquet")(t, s)
-	p.flags = append(p.flags, "--column=bucket=id % 3", "--partition=bucket")
-	return p
-}
-
-func inFile(format string) func(*testing.T, *site) *place {
-	return func(t *testing.T, _ *site) *place {
-		folder := t.TempDir()
-		p := localFolder(t, folder+"/t."+format, folder, format)
-		p.drop = func() error { return os.Remove(p.url) }
-		return p
+// inFile gives each file a folder of its own, which the readers read.
+func inFile(format string) func(*testing.T, *site) schema {
+	return func(t *testing.T, _ *site) schema {
+		parent := t.TempDir()
+		return func(table string) *place {
+			folder := parent + "/" + table
+			must(t, os.Mkdir(folder, 0o700))
+			p := localFolder(t, folder+"/t."+format, folder, format)
+			p.pattern = parent + "/{table}/t." + format
+			p.drop = func() error { return os.Remove(p.url) }
+			return p
+		}
 	}
 }
 
 // onFileServer reads the files on the disk of the server.
-func onFileServer(kind cluster.FileServerKind) func(*testing.T, *site) *place {
-	return func(t *testing.T, _ *site) *place {
+func onFileServer(kind cluster.FileServerKind) func(*testing.T, *site) schema {
+	return func(t *testing.T, _ *site) schema {
 		s := server(t, fmt.Sprint("file server ", kind), func(ctx context.Context) (*cluster.FileServer, error) { return cluster.StartFileServer(ctx, kind) })
-		folder := dbrig.Must(s.NewFolder())(t) + "/t"
-		p := localFolder(t, s.Plugin()+"://"+s.User+"@"+s.Addr()+folder, folder, "csv")
+		parent := dbrig.Must(s.NewFolder())(t)
+		login := []string{"--writer=password=file:" + rig.File(t, "password", s.Password)}
 		if kind == cluster.OpenSSH {
-			p.flags = append(p.flags, "--writer=privateKey=file:"+s.KeyFile, "--writer=hostKey="+s.HostKeys[0])
-		} else {
-			p.flags = append(p.flags, "--writer=password=file:"+rig.File(t, "password", s.Password))
+			login = []string{"--writer=privateKey=file:" + s.KeyFile, "--writer=hostKey=" + s.HostKeys[0]}
 		}
-		return p
+		return func(table string) *place {
+			p := localFolder(t, s.Plugin()+"://"+s.User+"@"+s.Addr()+parent+"/"+table, parent+"/"+table, "csv")
+			p.flags = append(p.flags, login...)
+			return p
+		}
 	}
 }
 
-func inBucket(t *testing.T, _ *site) *place {
+func inBucket(t *testing.T, _ *site) schema {
 	bucket := dbrig.Shared.Bucket(t, cluster.MinIO)
-	return &place{url: "s3://" + bucket.Name + "/t", flags: []string{"--format=csv"}, env: bucket.Store.Environ(),
-		read: func() ([]row, error) {
-			return readFolder(t.Context(), compare.Objects{Bucket: bucket, Prefix: "t/"}, "csv")
-		},
-		list: func() ([]string, error) { return bucket.Keys(t.Context(), "") },
-		drop: func() error {
-			keys, err := bucket.Keys(t.Context(), "t/")
-			for _, key := range keys {
-				err = errors.Join(err, bucket.Delete(t.Context(), key))
-			}
-			return err
-		}}
+	return func(table string) *place {
+		return &place{url: "s3://" + bucket.Name + "/" + table, flags: []string{"--format=csv"}, env: bucket.Store.Environ(),
+			read: func() ([]row, error) {
+				return readFolder(t.Context(), compare.Objects{Bucket: bucket, Prefix: table + "/"}, "csv")
+			},
+			list: func() ([]string, error) { return bucket.Keys(t.Context(), "") },
+			drop: func() error {
+				keys, err := bucket.Keys(t.Context(), table+"/")
+				for _, key := range keys {
+					err = errors.Join(err, bucket.Delete(t.Context(), key))
+				}
+				return err
+			}}
+	}
 }

@@ -3,7 +3,6 @@ package targets
 import (
 	"context"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -23,50 +22,55 @@ func (c *secureCluster) teamFolder(t *testing.T, name string) string {
 	return folder
 }
 
-func inHDFS(t *testing.T, s *site) *place {
+func inHDFS(t *testing.T, s *site) schema {
 	var h *cluster.Hadoop
-	var folder string
+	var parent string
 	if s.secure != nil {
-		h, folder = s.secure.hadoop.Hadoop, s.secure.teamFolder(t, newName())+"/t"
+		h, parent = s.secure.hadoop.Hadoop, s.secure.teamFolder(t, newName())
 	} else {
 		h = server(t, "HDFS", func(ctx context.Context) (*cluster.Hadoop, error) {
 			return cluster.StartHadoop(ctx, cluster.HadoopOptions{HDFSOnly: true})
 		})
-		folder = "/tmp/" + newName() + "/t"
+		parent = "/tmp/" + newName()
 	}
-	files := compare.WebHDFS{Base: h.ActiveNNWeb(), Path: folder, User: h.Superuser()}
-	return &place{url: "hdfs://" + folder, flags: []string{"--format=csv"}, env: h.ClientEnv(),
-		read: func() ([]row, error) { return readFolder(t.Context(), files, "csv") },
-		list: func() ([]string, error) { return h.List(t.Context(), path.Dir(folder)) },
-		drop: func() error { return h.Remove(t.Context(), folder) }}
+	return func(table string) *place {
+		folder := parent + "/" + table
+		files := compare.WebHDFS{Base: h.ActiveNNWeb(), Path: folder, User: h.Superuser()}
+		return &place{url: "hdfs://" + folder, flags: []string{"--format=csv"}, env: h.ClientEnv(),
+			read: func() ([]row, error) { return readFolder(t.Context(), files, "csv") },
+			list: func() ([]string, error) { return h.List(t.Context(), parent) },
+			drop: func() error { return h.Remove(t.Context(), folder) }}
+	}
 }
 
-// inHive lets HiveServer2 read the table.
-func inHive(flags ...string) func(*testing.T, *site) *place {
-	return func(t *testing.T, s *site) *place {
-		database := newName()
-		p := &place{flags: flags}
+// inHive lets HiveServer2 read the tables.
+func inHive(flags ...string) func(*testing.T, *site) schema {
+	return func(t *testing.T, s *site) schema {
+		database, flags := newName(), flags
 		var hive *cluster.Hive
+		var url string
 		if s.secure != nil {
-			hive = s.secure.hive
+			hive, url = s.secure.hive, "hive://"+database
 			dbrig.Must(hive.Query(t.Context(), fmt.Sprintf("CREATE DATABASE %s LOCATION '%s'", database, s.secure.teamFolder(t, database))))(t)
-			p.url = "hive://" + database + "/t"
 		} else {
 			hive = dbrig.Shared.Hive(t, cluster.Hive4)
 			dbrig.Must(hive.Query(t.Context(), "CREATE DATABASE "+database))(t)
-			p.url = "hive://" + hive.MetastoreAddr + "/" + database + "/t"
-			p.flags = append([]string{"--writer=jdbcUrl=" + hive.JDBCURL()}, flags...)
+			url = "hive://" + hive.MetastoreAddr + "/" + database
+			flags = append([]string{"--writer=jdbcUrl=" + hive.JDBCURL()}, flags...)
 		}
-		p.read = func() ([]row, error) { return unlessMissing(readHive(t.Context(), hive, database+".t")) }
-		p.list = func() ([]string, error) {
-			tables, err := hive.Query(t.Context(), "SHOW TABLES IN "+database)
-			return slices.Concat(tables...), err
+		return func(table string) *place {
+			name := database + "." + table
+			return &place{url: url + "/" + table, flags: flags,
+				read: func() ([]row, error) { return unlessMissing(readHive(t.Context(), hive, name)) },
+				list: func() ([]string, error) {
+					tables, err := hive.Query(t.Context(), "SHOW TABLES IN "+database)
+					return slices.Concat(tables...), err
+				},
+				drop: func() error {
+					_, err := hive.Query(t.Context(), "ALTER TABLE "+name+" SET TBLPROPERTIES ('external.table.purge' = 'true')", "DROP TABLE "+name)
+					return err
+				}}
 		}
-		p.drop = func() error {
-			_, err := hive.Query(t.Context(), "ALTER TABLE "+database+".t SET TBLPROPERTIES ('external.table.purge' = 'true')", "DROP TABLE "+database+".t")
-			return err
-		}
-		return p
 	}
 }
 
@@ -99,11 +103,15 @@ func readHive(ctx context.Context, hive *cluster.Hive, table string) (rows []row
 	return rows, err
 }
 
-// inIceberg lets the Java library read the table.
-func inIceberg(t *testing.T, _ *site) *place {
-	catalog, name := server(t, "Iceberg", cluster.StartIceberg), newName()
-	table := "shop." + name
-	return &place{url: "iceberg+" + catalog.URL + "/shop/" + name,
+func inIceberg(t *testing.T, _ *site) schema {
+	catalog, database := server(t, "Iceberg", cluster.BorrowIceberg), newName()
+	return func(name string) *place { return icebergTable(t, catalog, database, name) }
+}
+
+// icebergTable lets the Java library read the table.
+func icebergTable(t *testing.T, catalog *cluster.Iceberg, database, name string) *place {
+	table, url := database+"."+name, "iceberg+"+catalog.URL+"/"+database
+	return &place{url: url + "/" + name,
 		read: func() (rows []row, _ error) {
 			columns, err := catalog.Script(t.Context(), table, "columns")
 			if len(columns) == 0 {
@@ -120,15 +128,14 @@ func inIceberg(t *testing.T, _ *site) *place {
 			}
 			return rows, err
 		},
-		list: func() ([]string, error) { return lookAt(t, "iceberg+"+catalog.URL+"/shop"), nil },
+		list: func() ([]string, error) { return lookAt(t, url), nil },
 		drop: func() error {
 			_, err := catalog.Script(t.Context(), table, "clear")
 			return err
 		}}
 }
 
-// inHBase lets the Java client read the newest version of each cell.
-func inHBase(t *testing.T, _ *site) *place {
+func inHBase(t *testing.T, _ *site) schema {
 	hbase := server(t, "HBase", func(ctx context.Context) (*cluster.HBase, error) {
 		h, err := cluster.StartHBase(ctx, cluster.HBaseOptions{})
 		if err != nil {
@@ -136,7 +143,11 @@ func inHBase(t *testing.T, _ *site) *place {
 		}
 		return h, h.CreateLedger(ctx, "shop")
 	})
-	name := newName()
+	return func(name string) *place { return hbaseTable(t, hbase, name) }
+}
+
+// hbaseTable lets the Java client read the newest version of each cell.
+func hbaseTable(t *testing.T, hbase *cluster.HBase, name string) *place {
 	table := dbrig.Must(hbase.CreateTable(t.Context(), "shop:"+name))(t)
 	return &place{url: "hbase://" + hbase.Quorum + "/shop/" + name, flags: []string{"--writer=family=a"},
 		read: func() (rows []row, _ error) {

@@ -56,32 +56,22 @@ func playNewFiles(p *play) {
 	folder := p.t.TempDir()
 	command := p.copyOfFiles(folder, "--new-files")
 	p.deliver(folder, "Miller")
-	if !p.loadOrRefuse(p.home, command, "has no ledger") {
-		if p.target.plugin != "sftp" {
-			p.fail("a target with a ledger has refused new files")
-		}
+	if !p.attempt(newFiles, p.home, command) {
 		return
 	}
 	p.deliver(folder, "Lee")
-	p.site.points.Trace(p.t)
-	p.load(p.home, command)
-	passed := p.site.points.Passed(p.t, p.site.masterOf(p.mode))
-	for i, at := range p.choosePoints(passed) {
-		if p.problem != nil {
-			return
-		}
+	p.killAt(p.trace(command), func(passed []string, kills int) bool {
 		p.deliver(folder, "Kim")
-		earlier := len(slices.DeleteFunc(slices.Clone(passed[:at]), func(name string) bool { return name != passed[at] }))
-		p.transcript.Reset()
-		fmt.Fprintf(&p.transcript, "kill at %s, after %d of its kind\n", passed[at], earlier)
-		p.site.points.Kill(p.t, passed[at], earlier)
-		p.run(p.home, command)
-		p.site.points.Disarm(p.t)
+		_, isKilled := p.runAndKill(passed, command)
 		p.deliver(folder, "Chen")
-		if i%2 == 0 {
+		if kills%2 == 0 {
 			p.home = p.site.newMachine(p.t, secondUser)
 		}
 		p.load(p.home, command)
+		return isKilled
+	})
+	if p.problem != nil {
+		return
 	}
 	p.deliver(folder, "Novak")
 	slow, resume := p.site.pause(p, command)
@@ -95,7 +85,7 @@ func playNewFiles(p *play) {
 }
 
 // playCode sends a leading zero into a column for which weft has guessed integers. Old files cannot change their type, so an
-// append to them may be refused.
+// append to them is refused.
 func playCode(p *play, mode string) {
 	folder := p.t.TempDir()
 	p.load(p.home, p.copyOfFiles(p.deliver(folder, "10115"), mode))
@@ -103,8 +93,8 @@ func playCode(p *play, mode string) {
 		p.want = nil
 	}
 	command := p.copyOfFiles(p.deliver(folder, "01067"), mode)
-	if mode == "--append" && (p.target.group == files || p.target.group == hadoop) {
-		p.loadOrRefuse(p.home, command, "note")
+	if mode == "--append" {
+		p.attempt(codeAmongNumbers, p.home, command)
 	} else {
 		p.load(p.home, command)
 	}

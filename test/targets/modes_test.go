@@ -15,13 +15,3 @@ var (
 
 	modes = []*mode{firstCopy, appending, increment, upsert, replace, syncing, cdc}
 )
-
-// refusals are the ways in which a target can name a mode that it lacks.
-var refusals = map[*mode][]string{
-	appending: {"cannot append"},
-	increment: {"cannot append"},
-	upsert:    {"cannot upsert"},
-	replace:   {"cannot replace"},
-	syncing:   {"cannot sync", "a sync"},
-	cdc:       {"cannot sync", "a sync", "--by"},
-}

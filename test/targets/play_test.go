@@ -3,7 +3,6 @@ package targets
 import (
 	"encoding/json"
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -59,7 +58,7 @@ func newPlay(t *testing.T, c cell, s *site) *play {
 
 // takeNewTarget begins another job, with an empty target.
 func (p *play) takeNewTarget() {
-	p.place = p.target.open(p.t, p.site)
+	p.place = p.target.open(p.t, p.site).placeOf(p.source.tables)
 	p.home = p.site.newMachine(p.t, firstUser)
 	p.job = newName()
 	p.want = nil
@@ -80,11 +79,13 @@ func (p *play) nextNight() {
 }
 
 // expectSource works out what the next run must leave.
-func (p *play) expectSource() {
+func (p *play) expectSource() { p.expect(p.source.rows()) }
+
+// expect works out what a run that reads some rows must leave.
+func (p *play) expect(rows []row) {
 	p.before = p.want
-	rows := p.source.rows()
 	isKept := func(old row) bool {
-		return !slices.ContainsFunc(rows, func(r row) bool { return r["id"] == old["id"] })
+		return !slices.ContainsFunc(rows, func(r row) bool { return r["id"] == old["id"] && r[tableColumn] == old[tableColumn] })
 	}
 	switch {
 	case p.mode == appending:
@@ -102,7 +103,7 @@ func only(rows []row, isWanted func(row) bool) []row {
 
 // command is what a scheduler runs for a night.
 func (p *play) command(night int, flags ...string) []string {
-	return p.commandFrom(p.source.URL()+"/t", night, flags...)
+	return p.commandFrom(p.source.words()[0], night, slices.Concat(p.source.words()[1:], flags)...)
 }
 
 func (p *play) commandFrom(source string, night int, flags ...string) []string {
@@ -117,7 +118,7 @@ func (p *play) commandFrom(source string, night int, flags ...string) []string {
 		words = append(words, "--key="+p.source.key)
 	}
 	return slices.Concat(words, []string{"--name=" + p.job, "--run-id=" + p.runID(night), "--logical-date=" + dateOf(night),
-		"--slots=1"}, flags)
+		fmt.Sprint("--slots=", max(p.history.slots, 1))}, flags)
 }
 
 func (p *play) runID(night int) string { return fmt.Sprint(p.job, "-", night) }
@@ -162,23 +163,6 @@ func (p *play) loadNextNight() {
 	p.load(p.home, p.command(p.night))
 }
 
-// loadOrRefuse runs a command that may be refused. A refusal must have one of some words, and change nothing.
-func (p *play) loadOrRefuse(m machine, command []string, words ...string) (isLoaded bool) {
-	found := p.visible()
-	got := p.run(m, command)
-	if got.Code == 0 {
-		p.check()
-		return true
-	}
-	if !slices.ContainsFunc(words, func(word string) bool { return strings.Contains(got.Stderr, word) }) {
-		p.fail("the refusal has none of the words %q", words)
-	}
-	if diff := cmp.Diff(found, p.visible()); diff != "" {
-		p.fail("the run was refused, but has changed the target (-before +after):\n%s", diff)
-	}
-	return false
-}
-
 // check is the rule for exit code 0.
 func (p *play) check() {
 	if p.problem != nil {
@@ -200,29 +184,34 @@ func (p *play) visible() []string {
 
 // expected returns rows of the source in the form of visible.
 func (p *play) expected(rows []row) []string {
-	if p.source.column.hasInstants && p.target.lacksInstants {
-		rows = withWallClocks(p.t, rows, p.source.column.name)
+	for _, c := range p.source.columns {
+		if c.hasInstants && p.target.lacksInstants {
+			rows = withWallClocks(p.t, rows, c.name)
+		}
 	}
 	return p.lines(rows, func(name string) string { return name })
 }
 
 // lines spells the columns that the source has. nameOf gives their names in these rows.
 func (p *play) lines(rows []row, nameOf func(string) string) []string {
-	names := map[string]bool{"id": true, "night": true, p.source.column.name: true}
+	columns := map[string]column{"id": {}, "night": {}}
 	for _, r := range p.want {
 		for name := range r {
-			names[name] = true
+			columns[name] = column{}
 		}
+	}
+	for _, c := range p.source.columns {
+		columns[c.name] = c
 	}
 	lines := []string{}
 	for _, r := range rows {
 		var values []string
-		for _, name := range slices.Sorted(maps.Keys(names)) {
+		for _, name := range sortedKeys(columns) {
 			text := r[nameOf(name)]
 			if text == "" || slices.Contains(p.ignored, name) {
 				continue
 			}
-			if spell := p.source.column.spell; spell != nil && name == p.source.column.name {
+			if spell := columns[name].spell; spell != nil {
 				text = spell(text)
 			}
 			values = append(values, name+"="+text)
@@ -235,7 +224,9 @@ func (p *play) lines(rows []row, nameOf func(string) string) []string {
 
 // declared asks the present program how the target takes the rows of this night, also if the suite drives another one.
 func (p *play) declared() plugins.Delivery {
-	if p.delivery.Visible == "" {
+	if p.delivery.Visible == "" && p.history.hasTwoTables { // the plan of many tables has no delivery
+		p.delivery = newPlay(p.t, cell{target: p.target, mode: p.mode}, p.site).declared()
+	} else if p.delivery.Visible == "" {
 		p.delivery, _ = p.dryRun(p.presentProgram())
 	}
 	if p.delivery.Visible == "" {

@@ -16,7 +16,7 @@ import (
 )
 
 // TestParsers gives the parsers of Oracle and Microsoft all that the simulated servers get from the commands of weft.
-// Without -all it plays each mode with a new column, a kill or an overlap, and each kind of value in one mode.
+// It plays all their cells for that.
 func TestParsers(t *testing.T) {
 	t.Run("oracle", func(t *testing.T) {
 		t.Parallel()
@@ -31,15 +31,7 @@ func TestParsers(t *testing.T) {
 }
 
 func playCommands(t *testing.T, name string) {
-	s := onOneMachine(t)
-	for _, c := range cellsOf(targetNamed(name), s) {
-		isOfValues := c.history.column.name != ""
-		isChosen := isOfValues && c.mode == upsert || c.history.name == "columns" ||
-			slices.Contains([]string{historyOfKills, "overlap"}, c.history.name) && (c.mode == firstCopy || c.mode == replace)
-		if isChosen || *playsAll {
-			t.Run(c.mode.Name+"/"+c.history.name, func(t *testing.T) { c.play(t, s) })
-		}
-	}
+	playCells(t, onOneMachine(t), targetNamed(name), func(cell) bool { return true })
 	t.Run("linked tables", func(t *testing.T) { checkLinkedTables(t, newPatient(t, name)) })
 	t.Run("doctor", func(t *testing.T) { checkDoctor(t, name) })
 }

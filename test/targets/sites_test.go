@@ -53,19 +53,21 @@ func newProgram(t *testing.T) *rig.Program {
 
 func onOneMachine(t *testing.T) *site {
 	program := newProgram(t)
-	s := &site{Rig: rig.New(t, nil, nil, program), points: program.PointsFor(t), readsLocalFiles: true}
+	s := &site{Rig: rig.New(t, nil, nil, program), points: program.PointsFor(t), readsLocalFiles: true, pause: pauseCommand}
 	s.newMachine = func(t *testing.T, _ string) machine { return machine{flags: []string{"--state-dir=" + t.TempDir()}} }
-	s.pause = func(p *play, command []string) (*rig.Running, func()) {
-		point := s.masterOf(p.mode) + pointAmidRows
-		if p.mode == cdc { // a stream has no units
-			point = s.masterOf(p.mode) + ".*.result.before"
-		}
-		s.points.Stop(p.t, point, skipsOf(p.mode))
-		weft := p.start(p.home, command)
-		weft.AwaitStopped(p.t)
-		return weft, func() { weft.Signal(p.t, syscall.SIGCONT) }
-	}
 	return s
+}
+
+// pauseCommand is the pause of a site at which the command itself is the master.
+func pauseCommand(p *play, command []string) (_ *rig.Running, resume func()) {
+	point := p.mode.Command() + pointAmidRows
+	if p.mode == cdc { // a stream has no units
+		point = p.mode.Command() + ".*.result.before"
+	}
+	p.site.points.Stop(p.t, point, skipsOf(p.mode))
+	weft := p.start(p.home, command)
+	weft.AwaitStopped(p.t)
+	return weft, func() { weft.Signal(p.t, syscall.SIGCONT) }
 }
 
 // skipsOf returns how often a paused run passes its point. The first record of a journal says that the target is prepared.

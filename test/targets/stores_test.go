@@ -20,34 +20,43 @@ import (
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
 
-func inClickHouse(flags ...string) func(*testing.T, *site) *place {
-	return func(t *testing.T, _ *site) *place {
-		clickhouse := server(t, "ClickHouse", func(ctx context.Context) (*cluster.ClickHouse, error) { return cluster.StartClickHouse(ctx, "UTC") })
+func inClickHouse(flags ...string) func(*testing.T, *site) schema {
+	return func(t *testing.T, _ *site) schema {
+		clickhouse := server(t, "ClickHouse", func(ctx context.Context) (*cluster.ClickHouse, error) { return cluster.BorrowClickHouse(ctx, "UTC") })
 		database := newName()
 		dbrig.Must(clickhouse.Query(t.Context(), "default", "CREATE DATABASE "+database))(t)
-		return &place{url: "clickhouse://" + clickhouse.Addr + "/" + database + "/t", flags: flags,
-			read: func() ([]row, error) {
-				const query = "SELECT * FROM t SETTINGS final = 1, date_time_output_format = 'iso' FORMAT JSONEachRow"
-				lines, err := clickhouse.Query(t.Context(), database, query)
-				return unlessMissing(rowsOfLines(lines), err)
-			},
-			list: func() ([]string, error) {
-				lines, err := clickhouse.Query(t.Context(), database, "SHOW TABLES")
-				return strings.Fields(lines), err
-			},
-			drop: func() error {
-				_, err := clickhouse.Query(t.Context(), database, "DROP TABLE t")
-				return err
-			}}
+		return func(table string) *place {
+			return &place{url: "clickhouse://" + clickhouse.Addr + "/" + database + "/" + table, flags: flags,
+				read: func() ([]row, error) {
+					query := "SELECT * FROM " + table + " SETTINGS final = 1, date_time_output_format = 'iso' FORMAT JSONEachRow"
+					lines, err := clickhouse.Query(t.Context(), database, query)
+					return unlessMissing(rowsOfLines(lines), err)
+				},
+				list: func() ([]string, error) {
+					lines, err := clickhouse.Query(t.Context(), database, "SHOW TABLES")
+					return strings.Fields(lines), err
+				},
+				drop: func() error {
+					_, err := clickhouse.Query(t.Context(), database, "DROP TABLE "+table)
+					return err
+				}}
+		}
 	}
 }
 
-func inMongoDB(t *testing.T, _ *site) *place {
-	mongodb, database := server(t, "MongoDB", cluster.StartMongoDB), newName()
+func inMongoDB(t *testing.T, _ *site) schema {
+	mongodb, database := server(t, "MongoDB", cluster.BorrowMongoDB), newName()
 	client := dbrig.Must(mongo.Connect(options.Client().ApplyURI("mongodb://" + mongodb.Addr).SetDirect(true)))(t)
-	t.Cleanup(func() { must(t, client.Disconnect(context.Background())) })
-	collection := client.Database(database).Collection("t")
-	return &place{url: "mongodb://" + mongodb.Addr + "/" + database + "/t",
+	t.Cleanup(func() { // the server keeps a file open for each collection
+		must(t, errors.Join(client.Database(database).Drop(context.Background()), client.Disconnect(context.Background())))
+	})
+	return func(name string) *place {
+		return mongoCollection(t, "mongodb://"+mongodb.Addr+"/"+database+"/"+name, client.Database(database).Collection(name))
+	}
+}
+
+func mongoCollection(t *testing.T, url string, collection *mongo.Collection) *place {
+	return &place{url: url,
 		read: func() (rows []row, _ error) {
 			cursor, err := collection.Find(t.Context(), bson.D{})
 			if err != nil {
@@ -87,15 +96,21 @@ func rowOfDocument(t *testing.T, document bson.Raw) row {
 	return r
 }
 
-func inElasticsearch(t *testing.T, _ *site) *place {
+func inElasticsearch(t *testing.T, _ *site) schema {
 	search := server(t, "OpenSearch", func(ctx context.Context) (*cluster.Search, error) {
-		s, err := cluster.StartSearch(ctx, cluster.OpenSearch2)
-		if err == nil {
+		s, err := cluster.BorrowSearch(ctx, cluster.OpenSearch2)
+		if err != nil {
+			return nil, err
+		}
+		if _, err = s.Call(ctx, "HEAD", "/weft-ledger", ""); err != nil { // an earlier borrower may have created it
 			_, err = s.Call(ctx, "PUT", "/weft-ledger", `{"mappings": {"enabled": false}}`)
 		}
 		return s, err
 	})
-	index := "/" + newName()
+	return func(name string) *place { return searchIndex(t, search, "/"+name) }
+}
+
+func searchIndex(t *testing.T, search *cluster.Search, index string) *place {
 	remove := func(ctx context.Context) error {
 		_, err := search.Call(ctx, "DELETE", index+"?ignore_unavailable=true", "")
 		return err
@@ -119,8 +134,12 @@ func inElasticsearch(t *testing.T, _ *site) *place {
 		drop: func() error { return remove(t.Context()) }}
 }
 
-func inKafka(t *testing.T, _ *site) *place {
-	kafka, topic := server(t, "Kafka", cluster.StartKafka), newName()
+func inKafka(t *testing.T, _ *site) schema {
+	kafka := server(t, "Kafka", cluster.StartKafka)
+	return func(name string) *place { return kafkaTopic(t, kafka, name) }
+}
+
+func kafkaTopic(t *testing.T, kafka *cluster.Kafka, topic string) *place {
 	client := dbrig.Must(kgo.NewClient(kgo.SeedBrokers(kafka.Addr)))(t)
 	t.Cleanup(client.Close)
 	admin := kadm.NewClient(client)

@@ -1,6 +1,7 @@
 package targets
 
 import (
+	"cmp"
 	"io"
 	"maps"
 	"slices"
@@ -21,8 +22,8 @@ type target struct {
 	modes []*mode
 	// isVariant says that another target of its plugin shows which modes are refused.
 	isVariant bool
-	// open returns a new, empty place.
-	open func(*testing.T, *site) *place
+	// open returns a new, empty schema, database or folder.
+	open func(*testing.T, *site) schema
 	// hasKey says that the job names a key in each mode. lacksKey says that the source has no primary key.
 	hasKey, lacksKey bool
 	// foldName gives a column the usual case of the system. It is nil if names stay as they are.
@@ -33,9 +34,26 @@ type target struct {
 	isLocal bool
 }
 
+// schema returns the empty place with a name. The name must come from newName, because some servers have one schema for all tests.
+type schema func(table string) *place
+
+// placeOf returns the target of a source with one table or two.
+func (s schema) placeOf(tables []string) *place {
+	if len(tables) == 1 {
+		return s(newName())
+	}
+	both := []*place{s(tables[0]), s(tables[1])}
+	return &place{url: cmp.Or(both[0].pattern, both[0].parentURL()), flags: both[0].flags, env: both[0].env,
+		read: func() ([]row, error) {
+			return rowsOfTables(len(both), func(i int) ([]row, error) { return both[i].read() })
+		}}
+}
+
 // place is a table, an index, a topic or a folder.
 type place struct {
-	url        string
+	url string
+	// pattern names the places of many tables. It is empty if parentURL does.
+	pattern    string
 	flags, env []string
 	// read returns the rows that a user sees; none if the place is missing. It uses no code of weft.
 	read func() ([]row, error)
@@ -61,9 +79,22 @@ func firstValues(rows []row, err error) (values []string, _ error) {
 type row map[string]string
 
 // group has the targets that one test plays.
-type group string
+type group int
 
-const databases, files, hadoop, stores group = "databases", "files", "hadoop", "stores"
+const (
+	databases group = iota
+	simulatedDatabases
+	textFolders
+	typedFolders
+	singleFiles
+	remoteFolders
+	hiveTables
+	transactionalTables
+	icebergAndHBase
+	clickHouseTables
+	documentStores
+	topics
+)
 
 var (
 	modesOfFolders = []*mode{firstCopy, appending, increment, replace, syncing}
@@ -80,41 +111,41 @@ var targets = []*target{
 	{name: "mariadb", plugin: "mysql", kind: "SQL database", group: databases, modes: modes, open: inMariaDB,
 		lacksInstants: true}, // its TIMESTAMP ends in 2038, so weft creates a DATETIME
 	{name: "postgresql", plugin: "postgresql", kind: "SQL database", group: databases, modes: modes, open: inPostgres, foldName: strings.ToLower},
-	{name: "oracle", plugin: "oracle", kind: "SQL database", group: databases, modes: modes, open: inOracle, foldName: strings.ToUpper},
-	{name: "sqlserver", plugin: "sqlserver", kind: "SQL database", group: databases, modes: modes, open: inSQLServer},
+	{name: "oracle", plugin: "oracle", kind: "SQL database", group: simulatedDatabases, modes: modes, open: inOracle, foldName: strings.ToUpper},
+	{name: "sqlserver", plugin: "sqlserver", kind: "SQL database", group: simulatedDatabases, modes: modes, open: inSQLServer},
 
-	{name: "csv", plugin: "txtfile", kind: "folder", group: files, modes: modesOfFolders, open: inFolder("csv"), isLocal: true},
-	{name: "tsv", plugin: "txtfile", kind: "folder", group: files, modes: modesOfFolders, open: inFolder("tsv"), isLocal: true},
-	{name: "jsonl", plugin: "txtfile", kind: "folder", group: files, modes: modesOfFolders, open: inFolder("jsonl"), isLocal: true},
-	{name: "parquet", plugin: "txtfile", kind: typedFolder, group: files, modes: withoutUpsert, open: inFolder("parquet"), isLocal: true},
-	{name: "orc", plugin: "txtfile", kind: typedFolder, group: files, modes: withoutUpsert, open: inFolder("orc"), lacksInstants: true, isLocal: true, foldName: strings.ToLower},
-	{name: "avro", plugin: "txtfile", kind: typedFolder, group: files, modes: withoutUpsert, open: inFolder("avro"), lacksInstants: true, isLocal: true},
-	{name: "parquet-partitions", plugin: "txtfile", group: files, modes: []*mode{firstCopy, appending, increment, syncing, cdc},
-		isVariant: true, open: inPartitions, isLocal: true},
-	{name: "csv-file", plugin: "txtfile", kind: "single file", group: files, modes: modesOfFiles, open: inFile("csv")},
-	{name: "xlsx", plugin: "txtfile", kind: "single file", group: files, modes: modesOfFiles, open: inFile("xlsx"), lacksInstants: true},
-	{name: "s3", plugin: "s3", kind: "folder", group: files, modes: modesOfFolders, open: inBucket},
-	{name: "ftp", plugin: "ftp", kind: "folder on FTP", group: files, modes: modesOfFolders, open: onFileServer(cluster.Vsftpd)},
-	{name: "sftp", plugin: "sftp", kind: "folder on SFTP", group: files, modes: modesOfFolders, open: onFileServer(cluster.OpenSSH)},
+	{name: "csv", plugin: "txtfile", kind: "folder", group: textFolders, modes: modesOfFolders, open: inFolder("csv"), isLocal: true},
+	{name: "tsv", plugin: "txtfile", kind: "folder", group: textFolders, modes: modesOfFolders, open: inFolder("tsv"), isLocal: true},
+	{name: "jsonl", plugin: "txtfile", kind: "folder", group: textFolders, modes: modesOfFolders, open: inFolder("jsonl"), isLocal: true},
+	{name: "parquet", plugin: "txtfile", kind: typedFolder, group: typedFolders, modes: withoutUpsert, open: inFolder("parquet"), isLocal: true},
+	{name: "orc", plugin: "txtfile", kind: typedFolder, group: typedFolders, modes: withoutUpsert, open: inFolder("orc"), lacksInstants: true, isLocal: true, foldName: strings.ToLower},
+	{name: "avro", plugin: "txtfile", kind: typedFolder, group: typedFolders, modes: withoutUpsert, open: inFolder("avro"), lacksInstants: true, isLocal: true},
+	{name: "parquet-partitions", plugin: "txtfile", group: typedFolders, modes: []*mode{firstCopy, appending, increment, syncing, cdc},
+		isVariant: true, open: inFolder("parquet", "--column=bucket=id % 3", "--partition=bucket"), isLocal: true},
+	{name: "csv-file", plugin: "txtfile", kind: "single file", group: singleFiles, modes: modesOfFiles, open: inFile("csv")},
+	{name: "xlsx", plugin: "txtfile", kind: "single file", group: singleFiles, modes: modesOfFiles, open: inFile("xlsx"), lacksInstants: true},
+	{name: "s3", plugin: "s3", kind: "folder", group: remoteFolders, modes: modesOfFolders, open: inBucket},
+	{name: "ftp", plugin: "ftp", kind: "folder on FTP", group: remoteFolders, modes: modesOfFolders, open: onFileServer(cluster.Vsftpd)},
+	{name: "sftp", plugin: "sftp", kind: "folder on SFTP", group: remoteFolders, modes: modesOfFolders, open: onFileServer(cluster.OpenSSH)},
 
-	{name: "hdfs", plugin: "hdfs", kind: "folder", group: hadoop, modes: modesOfFolders, open: inHDFS},
-	{name: "hive", plugin: "hive", kind: "Hive", group: hadoop, modes: withoutUpsert, open: inHive(), lacksInstants: true, foldName: strings.ToLower},
-	{name: "hive-partition", plugin: "hive", kind: "Hive", group: hadoop, modes: withoutUpsert, open: inHive("--partition=dt=1"), lacksInstants: true, foldName: strings.ToLower},
-	{name: "hive-transactional", plugin: "hive", kind: "Hive, transactional", group: hadoop, modes: withoutUpsert,
+	{name: "hdfs", plugin: "hdfs", kind: "folder", group: remoteFolders, modes: modesOfFolders, open: inHDFS},
+	{name: "hive", plugin: "hive", kind: "Hive", group: hiveTables, modes: withoutUpsert, open: inHive(), lacksInstants: true, foldName: strings.ToLower},
+	{name: "hive-partition", plugin: "hive", kind: "Hive", group: hiveTables, modes: withoutUpsert, open: inHive("--partition=dt=1"), lacksInstants: true, foldName: strings.ToLower},
+	{name: "hive-transactional", plugin: "hive", kind: "Hive, transactional", group: transactionalTables, modes: withoutUpsert,
 		open: inHive("--writer=create=managed", "--writer=properties.transactional=true"), lacksInstants: true, foldName: strings.ToLower},
-	{name: "iceberg", plugin: "iceberg", kind: "Iceberg", group: hadoop, modes: withoutUpsert, open: inIceberg},
-	{name: "hbase", plugin: "hbase", kind: "HBase", group: hadoop, modes: []*mode{firstCopy, upsert, replace, syncing, cdc}, open: inHBase, hasKey: true},
+	{name: "iceberg", plugin: "iceberg", kind: "Iceberg", group: icebergAndHBase, modes: withoutUpsert, open: inIceberg},
+	{name: "hbase", plugin: "hbase", kind: "HBase", group: icebergAndHBase, modes: []*mode{firstCopy, upsert, replace, syncing, cdc}, open: inHBase, hasKey: true},
 
-	{name: "clickhouse", plugin: "clickhouse", kind: "ClickHouse", group: stores, modes: withoutUpsert, open: inClickHouse()},
-	{name: "clickhouse-presql", plugin: "clickhouse", group: stores, modes: []*mode{appending}, isVariant: true,
+	{name: "clickhouse", plugin: "clickhouse", kind: "ClickHouse", group: clickHouseTables, modes: withoutUpsert, open: inClickHouse()},
+	{name: "clickhouse-presql", plugin: "clickhouse", group: clickHouseTables, modes: []*mode{appending}, isVariant: true,
 		open: inClickHouse(`--writer=preSql=["SELECT 1"]`)},
-	{name: "clickhouse-direct", plugin: "clickhouse", kind: "ClickHouse with `atLeastOnce`", group: stores, modes: withoutSync, isVariant: true,
+	{name: "clickhouse-direct", plugin: "clickhouse", kind: "ClickHouse with `atLeastOnce`", group: clickHouseTables, modes: withoutSync, isVariant: true,
 		open: inClickHouse("--writer=atLeastOnce=true")},
-	{name: "mongodb", plugin: "mongodb", kind: "MongoDB without a key", group: stores, modes: withoutSync, isVariant: true, open: inMongoDB, lacksKey: true},
-	{name: "mongodb-keys", plugin: "mongodb", kind: "MongoDB with a key", group: stores, modes: modes, open: inMongoDB, hasKey: true},
-	{name: "elasticsearch", plugin: "elasticsearch", kind: "Elasticsearch without `--key`", group: stores, modes: withoutSync, isVariant: true, open: inElasticsearch},
-	{name: "elasticsearch-keys", plugin: "elasticsearch", kind: "Elasticsearch with ids", group: stores, modes: modes, open: inElasticsearch, hasKey: true},
-	{name: "kafka", plugin: "kafka", kind: "Kafka", group: stores, modes: []*mode{firstCopy, appending, increment}, open: inKafka},
+	{name: "mongodb", plugin: "mongodb", kind: "MongoDB without a key", group: documentStores, modes: withoutSync, isVariant: true, open: inMongoDB, lacksKey: true},
+	{name: "mongodb-keys", plugin: "mongodb", kind: "MongoDB with a key", group: documentStores, modes: modes, open: inMongoDB, hasKey: true},
+	{name: "elasticsearch", plugin: "elasticsearch", kind: "Elasticsearch without `--key`", group: documentStores, modes: withoutSync, isVariant: true, open: inElasticsearch},
+	{name: "elasticsearch-keys", plugin: "elasticsearch", kind: "Elasticsearch with ids", group: documentStores, modes: modes, open: inElasticsearch, hasKey: true},
+	{name: "kafka", plugin: "kafka", kind: "Kafka", group: topics, modes: []*mode{firstCopy, appending, increment}, open: inKafka},
 }
 
 // withoutTarget has the writers that the suite does not play, each with its reason.
@@ -141,7 +172,7 @@ func targetNamed(name string) *target {
 func (x *target) takes(m *mode) bool { return slices.Contains(x.modes, m) }
 
 func (x *target) nameOf(column string) string {
-	if x.foldName == nil {
+	if x.foldName == nil || column == tableColumn {
 		return column
 	}
 	return x.foldName(column)

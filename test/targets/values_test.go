@@ -15,39 +15,42 @@ import (
 // jobZone has summer time. On 26 October 2025 its clocks show the hour from 2:00 twice.
 const jobZone = "Europe/Berlin"
 
-var valueColumns = map[string]column{
-	"mixed case": {name: "userId", sqlType: "integer", values: []string{"1", "2"}},
-	"dates":      {name: "v", sqlType: "date", values: []string{"'2025-03-30'", "'2025-10-26'", "'2025-01-01'"}, spell: spellDate},
-	"instants": {name: "v", sqlType: "timestamptz", hasInstants: true, isOfPostgres: true, spell: spellTime,
-		values: []string{"'2025-10-26 00:30:00+00'", "'2025-10-26 01:30:00+00'", "'2025-01-01 12:00:00+00'"}},
-	"last day":     {name: "v", sqlType: "date", values: []string{"'9999-12-31'", "'2025-01-01'"}, spell: spellDate},
-	"unsigned":     {name: "v", sqlType: "bigint unsigned", values: []string{"18446744073709551615", "9007199254740993", "0"}, spell: spellNumber},
-	"long decimal": {name: "v", sqlType: "decimal(30,10)", values: []string{"12345678901234567890.0123456789", "-0.0000000001"}, spell: spellNumber},
-	"lists":        {name: "v", sqlType: "integer[]", isOfPostgres: true, values: []string{"'{1,2,3}'", "'{4,5}'"}, spell: spellList},
-	"JSON":         {name: "v", sqlType: "jsonb", isOfPostgres: true, values: []string{`'{"a":1,"b":"x"}'`, `'{"a":2}'`}, spell: spellJSON},
-}
+// The columns of these two tables have the values that targets get wrong most often.
+var (
+	columnsOfMariaDB = []column{
+		{name: "userId", sqlType: "integer", values: []string{"1", "2"}},
+		{name: "born", sqlType: "date", values: []string{"'2025-03-30'", "'2025-10-26'", "'2025-01-01'"}, spell: spellDate},
+		{name: "ends", sqlType: "date", values: []string{"'9999-12-31'", "'2025-01-01'"}, spell: spellDate},
+		{name: "big", sqlType: "bigint unsigned", values: []string{"18446744073709551615", "9007199254740993", "0"}, spell: spellNumber},
+		{name: "amount", sqlType: "decimal(30,10)", values: []string{"12345678901234567890.0123456789", "-0.0000000001"}, spell: spellNumber},
+	}
+	columnsOfPostgres = []column{
+		{name: "moment", sqlType: "timestamptz", hasInstants: true, spell: spellTime,
+			values: []string{"'2025-10-26 00:30:00+00'", "'2025-10-26 01:30:00+00'", "'2025-01-01 12:00:00+00'"}},
+		{name: "numbers", sqlType: "integer[]", values: []string{"'{1,2,3}'", "'{4,5}'"}, spell: spellList},
+		{name: "details", sqlType: "jsonb", values: []string{`'{"a":1,"b":"x"}'`, `'{"a":2}'`}, spell: spellJSON},
+	}
+)
 
 // secondKey is the column that a history with a key of two texts adds.
 const secondKey = "other"
 
-func valueHistories() (list []history) {
-	// The other modes send their values in one of these ways.
-	hasOwnWay := func(c cell, _ *site) bool { return c.mode == appending || c.mode.NeedsKey }
-	for _, name := range sortedKeys(valueColumns) {
-		list = append(list, history{name: name, play: playValues, applies: hasOwnWay, column: valueColumns[name], flags: []string{"--setting=timezone=" + jobZone}})
-	}
-	isByKey := func(c cell, _ *site) bool { return c.mode.NeedsKey || c.target.hasKey && c.mode != increment }
-	return append(list,
-		history{name: "key of two texts", play: playKeyOfTwoTexts, key: "note," + secondKey, applies: isByKey},
-		history{name: "repeated key", play: playRepeatedKey, applies: func(c cell, _ *site) bool { return c.mode == upsert }})
+var inJobZone = []string{"--setting=timezone=" + jobZone}
+
+var valueHistories = []history{
+	{name: "values of MariaDB", play: playValues, applies: hasOwnWay, columns: columnsOfMariaDB, flags: inJobZone},
+	{name: "values of PostgreSQL", play: playValues, applies: hasOwnWay, columns: columnsOfPostgres, flags: inJobZone, isOfPostgres: true},
+	{name: "key of two texts", play: playKeyOfTwoTexts, key: "note," + secondKey,
+		applies: func(c cell, _ *site) bool { return c.mode.NeedsKey || c.target.hasKey && c.mode != increment }},
+	{name: "repeated key", play: playRepeatedKey, applies: func(c cell, _ *site) bool { return c.mode == upsert }},
 }
 
-// playValues loads a column, and then changes its values. The target may refuse the column by its name.
+// hasOwnWay reports whether a mode has its own way to send values. Each other mode takes one of these ways.
+func hasOwnWay(c cell, _ *site) bool { return c.mode == appending || c.mode.NeedsKey }
+
+// playValues loads some columns, and then changes their values.
 func playValues(p *play) {
-	p.nextNight()
-	if !p.loadOrRefuse(p.home, p.command(p.night), `"`+p.source.column.name+`"`) {
-		return
-	}
+	p.loadNextNight()
 	p.loadNextNight()
 }
 
@@ -56,7 +59,7 @@ func playKeyOfTwoTexts(p *play) {
 	p.night++
 	p.source.Exec(`INSERT INTO t VALUES (1, 1, 'a_b', 'c'), (2, 1, 'a', 'b_c'), (3, 1, 'ab', 'c'), (4, 1, 'a', 'bc'), (5, 1, 'a-b', 'c'), (6, 1, 'a', 'b-c')`)
 	p.expectSource()
-	p.loadOrRefuse(p.home, p.command(p.night), "key")
+	p.attempt(keyOfTwoTexts, p.home, p.command(p.night))
 }
 
 // playRepeatedKey upserts a query whose different rows have one key. No target can hold both, so it must be refused.
@@ -67,16 +70,17 @@ func playRepeatedKey(p *play) {
 	}
 	const query = "SELECT id, night, note FROM t UNION ALL SELECT id, night, 'other' FROM t"
 	p.want = append(p.want, p.want...)
-	p.loadOrRefuse(p.home, p.commandFrom(p.source.URL(), p.night, "--query="+query), "key")
+	p.attempt(repeatedKey, p.home, p.commandFrom(p.source.URL(), p.night, "--query="+query))
 }
 
 // withWallClocks returns rows whose instants show the clock of the job's zone.
 func withWallClocks(t *testing.T, rows []row, name string) (changed []row) {
 	zone := dbrig.Must(time.LoadLocation(jobZone))(t)
 	for _, r := range rows {
-		moment, _ := parseTime(r[name]) // the source has only times there
-		r = maps.Clone(r)
-		r[name] = moment.In(zone).Format(time.DateTime)
+		if moment, isTime := parseTime(r[name]); isTime { // or else it is NULL
+			r = maps.Clone(r)
+			r[name] = moment.In(zone).Format(time.DateTime)
+		}
 		changed = append(changed, r)
 	}
 	return changed

@@ -1,0 +1,88 @@
+//go:build long
+
+package targets
+
+import (
+	"slices"
+	"testing"
+)
+
+// The part core has these three tests, and TestDeclarations.
+
+func TestGateOnOtherTargets(t *testing.T) {
+	others := slices.DeleteFunc(sortedKeys(gate), func(name string) bool { return slices.Contains(shortTargets, name) })
+	playTargets(t, onOneMachine, isInGate, others...)
+}
+
+// In 0.7.0 a second user doubled the rows of a killed append. The cell append/kills has found that.
+func TestGateWithKerberos(t *testing.T) { playTargets(t, withKerberos, named("append/kills"), "hdfs") }
+
+func TestGateOnYARN(t *testing.T) {
+	playTargets(t, onYARN, named("append/kills", "CDC/columns"), "hive-partition")
+}
+
+// Each of these tests is a part of its own. With the gate they play each cell on one machine. TestParsers plays those of
+// the simulated databases.
+
+func TestCellsOfDatabases(t *testing.T)         { playGroup(t, databases) }
+func TestCellsOfTextFolders(t *testing.T)       { playGroup(t, textFolders) }
+func TestCellsOfTypedFolders(t *testing.T)      { playGroup(t, typedFolders) }
+func TestCellsOfSingleFiles(t *testing.T)       { playGroup(t, singleFiles) }
+func TestCellsOfRemoteFolders(t *testing.T)     { playGroup(t, remoteFolders) }
+func TestCellsOfHive(t *testing.T)              { playGroup(t, hiveTables) }
+func TestCellsOfTransactionalHive(t *testing.T) { playGroup(t, transactionalTables) }
+func TestCellsOfIcebergAndHBase(t *testing.T)   { playGroup(t, icebergAndHBase) }
+func TestCellsOfClickHouse(t *testing.T)        { playGroup(t, clickHouseTables) }
+func TestCellsOfDocumentStores(t *testing.T)    { playGroup(t, documentStores) }
+func TestCellsOfKafka(t *testing.T)             { playGroup(t, topics) }
+
+func playGroup(t *testing.T, g group) {
+	var names []string
+	for _, target := range targets {
+		if target.group == g {
+			names = append(names, target.name)
+		}
+	}
+	playTargets(t, onOneMachine, func(c cell) bool { return *playsAll || !isInGate(c) }, names...)
+}
+
+// A run on a cluster takes ten times as long, so the tests below play a sample. WEFT_SEED chooses it.
+
+func TestUsersWithKerberos(t *testing.T) {
+	playTargets(t, withKerberos, sample(t), "hive", "hive-partition", "hdfs")
+}
+
+func TestOthersOnYARN(t *testing.T) {
+	playTargets(t, onYARN, sample(t), onCluster(t, slices.Concat(networkTargets, []string{"hdfs", "hive", "hbase"})...)...)
+}
+
+func TestOnKubernetes(t *testing.T) {
+	playTargets(t, onKubernetes, sample(t), onCluster(t, slices.Clone(networkTargets)...)...)
+}
+
+// networkTargets need no file of the client's machine.
+var networkTargets = []string{"mariadb", "postgresql", "s3", "clickhouse", "mongodb", "elasticsearch", "kafka"}
+
+// onCluster returns two of some targets, or with -all each of them.
+func onCluster(t *testing.T, names ...string) []string {
+	if *playsAll {
+		return names
+	}
+	randomOf(t).Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
+	return names[:2]
+}
+
+// sample chooses two cells of each target, or with -all each of them. One has kills, because they break the rule most often.
+func sample(t *testing.T) func(cell) bool {
+	random, chosen := randomOf(t), map[*target][]string{}
+	for _, target := range targets {
+		cells := cellsOf(target, &site{master: "am"}) // those that each site can play
+		withKills := slices.DeleteFunc(slices.Clone(cells), func(c cell) bool { return c.history.name != historyOfKills })
+		chosen[target] = []string{withKills[random.IntN(len(withKills))].name(), cells[random.IntN(len(cells))].name()}
+	}
+	return func(c cell) bool { return *playsAll || slices.Contains(chosen[c.target], c.name()) }
+}
+
+func named(names ...string) func(cell) bool {
+	return func(c cell) bool { return *playsAll || slices.Contains(names, c.name()) }
+}

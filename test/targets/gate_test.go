@@ -1,0 +1,108 @@
+package targets
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+// gate has the cells that .ci/run plays on one machine, as MODE/HISTORY for each target. They include each target, each
+// mode, and a killed append into each kind of target. Add each cell that finds a fault, with the fault as a comment.
+var gate = map[string][]string{
+	"sqlite": {"append/kills", "copy/after a copy",
+		"increment/overlap",      // 0.7.0 let both runs add the same rows
+		"append/restored target", // 0.7.0 reported the old success of a lost night
+		"upsert/repeated key",    // 0.7.0 made one row of two
+	},
+	"mariadb": {"append/kills", "CDC/columns",
+		"increment/full load", // 0.7.0 added the rows of the full load again
+	},
+	"postgresql": {"append/kills", "sync/two tables", "replace/old day",
+		"increment/old day", // 0.7.0 put the rows of a later day into a back-fill
+	},
+	"oracle":    {"append/kills"},
+	"sqlserver": {"append/kills"},
+
+	"csv": {"append/kills", "replace/two slots", "append/dropped target"},
+	"tsv": {"sync/values of MariaDB"},
+	"jsonl": {
+		"append/values of MariaDB", // 0.7.0 wrote the keys in lower case
+	},
+	"parquet": {"append/kills",
+		"append/values of PostgreSQL", // 0.7.0 stored the wall clock, so an hour that comes twice had one value
+	},
+	"orc":                {"replace/columns"},
+	"avro":               {"CDC/values of PostgreSQL"},
+	"parquet-partitions": {"increment/two slots"},
+	"csv-file":           {"replace/kills"},
+	"xlsx":               {"sync/values of MariaDB"},
+	"s3":                 {"append/kills"},
+	"ftp":                {"append/kills"},
+	"sftp":               {"append/kills"},
+
+	"hdfs": {"append/kills"},
+	"hive": {"append/kills",
+		"append/dropped target", // 0.7.0 took the ledger of a dropped table for that of the new one
+	},
+	"hive-partition":     {"replace/kills"},
+	"hive-transactional": {"append/kills"},
+	"iceberg":            {"append/kills"},
+	"hbase": {"upsert/kills",
+		"upsert/key of two texts", // 0.7.0 joined different keys into one row key
+	},
+
+	"clickhouse": {"append/kills"},
+	"clickhouse-presql": {
+		"append/repeated run id", // any preSql turned off the guard against doubled rows in 0.7.0
+	},
+	"clickhouse-direct": {"append/kills",
+		"replace/overlap", // 0.7.0 kept the rows of both runs
+	},
+	"mongodb": {"append/kills",
+		"append/repeated run id", // 0.7.0 added rows without a key again
+	},
+	"mongodb-keys": {"append/kills"},
+	"elasticsearch": {"append/kills",
+		"replace/overlap", // 0.7.0 kept the rows of both runs
+	},
+	"elasticsearch-keys": {"append/kills",
+		"upsert/values of PostgreSQL", // 0.7.0 kept the members that a JSON value had lost
+	},
+	"kafka": {"append/kills"},
+}
+
+// shortTargets are those whose servers make test has.
+var shortTargets = []string{"sqlite", "mariadb", "postgresql", "csv"}
+
+func isInGate(c cell) bool { return slices.Contains(gate[c.target.name], c.name()) }
+
+func TestGateOnShortTargets(t *testing.T) { playTargets(t, onOneMachine, isInGate, shortTargets...) }
+
+func TestGateHasEachTargetAndMode(t *testing.T) {
+	local := &site{readsLocalFiles: true, pause: pauseCommand}
+	hasMode, hasKilledAppend := map[*mode]bool{}, map[string]bool{}
+	kindOf := func(x *target) string { return x.plugin + ": " + x.kind }
+	for _, target := range targets {
+		cells := slices.DeleteFunc(cellsOf(target, local), func(c cell) bool { return !isInGate(c) })
+		if len(cells) == 0 || len(cells) != len(gate[target.name]) {
+			t.Errorf("%s has %d cells in the gate, which names %q", target.name, len(cells), gate[target.name])
+		}
+		for _, c := range cells {
+			hasMode[c.mode] = true
+			hasKilledAppend[kindOf(target)] = hasKilledAppend[kindOf(target)] || c.name() == "append/kills"
+		}
+	}
+	for _, target := range targets {
+		if target.kind != "" && target.takes(appending) && !hasKilledAppend[kindOf(target)] {
+			t.Errorf("the gate kills no append into a target like %s", target.name)
+		}
+	}
+	for _, m := range modes {
+		if !hasMode[m] {
+			t.Errorf("the gate has no cell of the mode %s", m.Name)
+		}
+	}
+	if len(gate) != len(targets) {
+		t.Errorf("the gate names a target that does not exist, among %s", strings.Join(sortedKeys(gate), ", "))
+	}
+}

@@ -1,0 +1,80 @@
+package targets
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// step is a command of a history that some targets refuse.
+type step string
+
+const (
+	lackingMode      step = "a mode that the target lacks"
+	secondCopy       step = "a second plain copy"
+	oldDay           step = "an old day after a newer one"
+	again            step = "a run that has succeeded, with --again"
+	afterDrop        step = "the same run id after the target was dropped"
+	afterRestore     step = "the same run id after the target was restored"
+	afterFullLoad    step = "an increment after a full load"
+	newColumn        step = "a new column"
+	droppedColumn    step = "a dropped column"
+	keyOfTwoTexts    step = "keys that are equal if they are joined"
+	repeatedKey      step = "different rows with one key"
+	newFiles         step = "an inbox"
+	codeAmongNumbers step = "a leading zero in a column of guessed integers"
+)
+
+// refusal says that weft must refuse a step.
+type refusal struct {
+	step step
+	// cells is a regular expression that matches TARGET/MODE.
+	cells string
+	exit  int
+	// code and words must be in the error.
+	code, words string
+}
+
+// refusals has each step that a cell must refuse. All other steps must succeed. The first line that matches counts.
+var refusals = []refusal{
+	{lackingMode, `.*/(append|increment)`, 2, "E2001", "cannot append"},
+	{lackingMode, `.*/upsert`, 2, "E2001", "cannot upsert"},
+	{lackingMode, `.*/replace`, 2, "E2001", "cannot replace"},
+	{lackingMode, `.*/(sync|CDC)`, 2, "E2001", "sync"},
+	{secondCopy, `.*`, 1, "E3005", "is not empty"},
+	{oldDay, `.*`, 1, "E7009", "--allow-older"},
+	{again, `.*/(copy|append)`, 1, "E7009", "would be duplicated"},
+	{afterDrop, `.*`, 1, "E7011", "--again"},
+	{afterRestore, `.*/increment`, 2, "E7013", "weft position"},
+	{afterFullLoad, `.*`, 2, "E7013", "without moving the position"},
+	{repeatedKey, `.*`, 2, "E3033", "different rows have one key"},
+	{newFiles, `sftp/.*`, 2, "E3005", "has no ledger"},
+}
+
+// attempt plays a step. If the cell expects a refusal, weft must give exactly that, and leave the target as it is.
+// Otherwise the command must succeed.
+func (p *play) attempt(s step, m machine, command []string) (isLoaded bool) {
+	found := p.visible()
+	got := p.run(m, command)
+	if p.problem != nil {
+		return false
+	}
+	at := slices.IndexFunc(refusals, func(r refusal) bool {
+		return r.step == s && regexp.MustCompile("^("+r.cells+")$").MatchString(p.target.name+"/"+p.mode.Name)
+	})
+	switch {
+	case at < 0 && got.Code != 0:
+		p.t.Errorf("%s/%s refuses %s with exit code %d, which is not in the list of refusals:\n%s", p.target.name, p.mode.Name, s, got.Code, got.Stderr)
+	case at < 0:
+	case got.Code != refusals[at].exit || !strings.Contains(got.Stderr, "["+refusals[at].code+"]") || !strings.Contains(got.Stderr, refusals[at].words):
+		p.t.Errorf("%s/%s answers %s with exit code %d, want %+v:\n%s", p.target.name, p.mode.Name, s, got.Code, refusals[at], got.Stderr)
+	}
+	if got.Code == 0 {
+		p.check()
+	} else if diff := cmp.Diff(found, p.visible()); diff != "" {
+		p.fail("the run was refused, but has changed the target (-before +after):\n%s", diff)
+	}
+	return got.Code == 0
+}
