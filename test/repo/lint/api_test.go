@@ -16,7 +16,7 @@ import (
 // releases have their exported names in testdata/VERSION.api. To add one, run
 // `go tool apidiff -m -w FILE github.com/weft-hadoop/weft` in its checkout. The file is a zip archive: delete
 // internal/, cmd/, scripts/ and test/ from it.
-var releases = []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"}
+var releases = []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"}
 
 var (
 	// incompatibility is a line of apidiff: a name, and what happened to it.
