@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/rig"
@@ -18,6 +19,7 @@ func TestSyncContinuesRelease040InSQLite(t *testing.T) { continueInSQLite(t, syn
 func TestSyncContinuesRelease050InSQLite(t *testing.T) { continueInSQLite(t, syncrig.Release050) }
 func TestSyncContinuesRelease060InSQLite(t *testing.T) { continueInSQLite(t, syncrig.Release060) }
 func TestSyncContinuesRelease070InSQLite(t *testing.T) { continueInSQLite(t, syncrig.Release070) }
+func TestSyncContinuesRelease080InSQLite(t *testing.T) { continueInSQLite(t, syncrig.Release080) }
 
 func continueInSQLite(t *testing.T, release syncrig.Release) {
 	release.Continue(t, &dbrig.Program, "sqlite", storedSQLite, storedTables...)
@@ -53,6 +55,7 @@ func TestSyncContinuesRelease040InFiles(t *testing.T) { continueInFiles(t, syncr
 func TestSyncContinuesRelease050InFiles(t *testing.T) { continueInFiles(t, syncrig.Release050) }
 func TestSyncContinuesRelease060InFiles(t *testing.T) { continueInFiles(t, syncrig.Release060) }
 func TestSyncContinuesRelease070InFiles(t *testing.T) { continueInFiles(t, syncrig.Release070) }
+func TestSyncContinuesRelease080InFiles(t *testing.T) { continueInFiles(t, syncrig.Release080) }
 
 func continueInFiles(t *testing.T, release syncrig.Release) {
 	for kind, name := range map[string]string{"folder": "out", "file": "out/t.csv"} {
@@ -74,12 +77,19 @@ func TestSyncContinuesRelease060RunsIntoSQLite(t *testing.T) {
 func TestSyncContinuesRelease070RunsIntoSQLite(t *testing.T) {
 	continueRunsIntoSQLite(t, syncrig.Release070)
 }
+func TestSyncContinuesRelease080RunsIntoSQLite(t *testing.T) {
+	syncrig.Release080.Continue(t, &dbrig.Program, "sqlite", storedSQLite, syncrig.WithoutNewStarts(runsIntoSQLite())...)
+}
 
 func continueRunsIntoSQLite(t *testing.T, release syncrig.Release) {
+	release.Continue(t, &dbrig.Program, "sqlite", storedSQLite, runsIntoSQLite()...)
+}
+
+func runsIntoSQLite() []syncrig.StoredCase {
 	noted := syncrig.Moment{Name: "in-commit", Point: "sync.close.data.after", Skip: 3}
 	moments := []syncrig.Moment{syncrig.InUnit, syncrig.BeforeCommit, syncrig.CommitPlanned, noted, syncrig.CommitDone}
-	release.Continue(t, &dbrig.Program, "sqlite", storedSQLite, slices.Concat(syncrig.Unfinished(moments...),
-		syncrig.UnfinishedByColumn(moments...), syncrig.UnfinishedFirst(syncrig.BeforeCommit, syncrig.CommitPlanned))...)
+	return slices.Concat(syncrig.Unfinished(moments...),
+		syncrig.UnfinishedByColumn(moments...), syncrig.UnfinishedFirst(syncrig.BeforeCommit, syncrig.CommitPlanned))
 }
 
 func TestSyncContinuesRelease040RunsIntoAFolder(t *testing.T) {
@@ -94,6 +104,9 @@ func TestSyncContinuesRelease060RunsIntoAFolder(t *testing.T) {
 func TestSyncContinuesRelease070RunsIntoAFolder(t *testing.T) {
 	continueRunsIntoAFolder(t, syncrig.Release070)
 }
+func TestSyncContinuesRelease080RunsIntoAFolder(t *testing.T) {
+	continueRunsIntoAFolder(t, syncrig.Release080)
+}
 
 func continueRunsIntoAFolder(t *testing.T, release syncrig.Release) {
 	oldAndNewFiles := syncrig.Moment{Name: "in-commit", Point: "sync.rename.replaced.before"}
@@ -101,20 +114,38 @@ func continueRunsIntoAFolder(t *testing.T, release syncrig.Release) {
 		syncrig.InUnit, syncrig.BeforeCommit, syncrig.CommitPlanned, oldAndNewFiles, syncrig.CommitDone)...)
 }
 
-func TestCopyContinuesRelease050(t *testing.T) { continueCopies(t, syncrig.Release050) }
-func TestCopyContinuesRelease060(t *testing.T) { continueCopies(t, syncrig.Release060) }
-func TestCopyContinuesRelease070(t *testing.T) { continueCopies(t, syncrig.Release070) }
+func TestCopyContinuesRelease050(t *testing.T) { continueCopies(t, syncrig.Release050, killedReplaces) }
+func TestCopyContinuesRelease060(t *testing.T) { continueCopies(t, syncrig.Release060, killedReplaces) }
+func TestCopyContinuesRelease070(t *testing.T) { continueCopies(t, syncrig.Release070, killedReplaces) }
+func TestCopyContinuesRelease080(t *testing.T) {
+	continueCopies(t, syncrig.Release080, syncrig.WithoutNewStarts(killedReplaces))
+}
 
-func continueCopies(t *testing.T, release syncrig.Release) {
+var killedReplaces = syncrig.UnfinishedReplace(
+	syncrig.Moment{Name: "commit-planned", Point: "copy.rename.commit.after"},
+	syncrig.Moment{Name: "before-removal", Point: "copy.rename.replaced.before"},
+	syncrig.Moment{Name: "after-removal", Point: "copy.rename.replaced.after"})
+
+func continueCopies(t *testing.T, release syncrig.Release, replaces []syncrig.StoredCase) {
 	t.Run("sqlite", func(t *testing.T) {
 		release.Continue(t, &dbrig.Program, "sqlite", storedSQLite, syncrig.Copied, syncrig.Increment, syncrig.DirtyRows)
 	})
 	t.Run("folder", func(t *testing.T) {
-		release.Continue(t, &dbrig.Program, "folder", storedFiles("out"), append(syncrig.UnfinishedReplace(
-			syncrig.Moment{Name: "commit-planned", Point: "copy.rename.commit.after"},
-			syncrig.Moment{Name: "before-removal", Point: "copy.rename.replaced.before"},
-			syncrig.Moment{Name: "after-removal", Point: "copy.rename.replaced.after"}), syncrig.Increment)...)
+		release.Continue(t, &dbrig.Program, "folder", storedFiles("out"), append(slices.Clone(replaces), syncrig.Increment)...)
 	})
+}
+
+// A new run cannot see the killed process of another machine, so it waits until the lease in the ledger has ended.
+// The cases wait at the same time.
+func TestNewRunsFollowKilledRunsOfRelease080(t *testing.T) {
+	var cases sync.WaitGroup
+	for _, c := range syncrig.NewStarts(runsIntoSQLite()) {
+		cases.Go(func() { syncrig.Release080.Continue(t, &dbrig.Program, "sqlite", storedSQLite, c) })
+	}
+	for _, c := range syncrig.NewStarts(killedReplaces) {
+		cases.Go(func() { syncrig.Release080.Continue(t, &dbrig.Program, "folder", storedFiles("out"), c) })
+	}
+	cases.Wait()
 }
 
 func storedFiles(name string) func(*testing.T, string) syncrig.StoredTarget {

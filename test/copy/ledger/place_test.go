@@ -85,16 +85,19 @@ func TestRunWithoutAPlaceForItsLedgerWarns(t *testing.T) {
 	s.wantRows(rowsOf(false, 1))
 }
 
+func TestLedgerContinuesRelease070(t *testing.T) { continueLedger(t, syncrig.Release070) }
+func TestLedgerContinuesRelease080(t *testing.T) { continueLedger(t, syncrig.Release080) }
+
 // The release has loaded more nights than the head of a ledger holds.
-func TestLedgerContinuesRelease070(t *testing.T) {
+func continueLedger(t *testing.T, release syncrig.Release) {
 	const nights = 32
-	f := syncrig.Release070.NewFolder(t, &dbrig.Program, "folder", "ledger")
+	f := release.NewFolder(t, &dbrig.Program, "folder", "ledger")
 	night := func(n int) []string {
 		source := fmt.Sprintf("%s/in-%d.csv", f.Dir, n)
 		dbrig.Must(0, os.WriteFile(source, fmt.Appendf(nil, "id,night\n%d,%d\n", n, n), 0o600))(t)
 		return []string{"copy", source, "./lake/t/dt=1", "--format=csv", "--append", fmt.Sprint("--run-id=night-", n), "--state-dir=" + t.TempDir()}
 	}
-	if syncrig.Release070.Records() {
+	if release.Records() {
 		for n := 1; n <= nights; n++ {
 			f.RunOld(0, night(n)...)
 			dbrig.Must(0, os.Remove(fmt.Sprintf("%s/in-%d.csv", f.Dir, n)))(t)

@@ -41,6 +41,17 @@ type StoredCase struct {
 	record, prove func(*storedUser)
 }
 
+// NewStarts returns the cases that start a new run beside the killed one of another case. Since 0.8.0, that run may have
+// to wait for the end of a lease.
+func NewStarts(cases []StoredCase) []StoredCase {
+	return slices.DeleteFunc(slices.Clone(cases), func(c StoredCase) bool { return c.record != nil })
+}
+
+// WithoutNewStarts returns the other cases.
+func WithoutNewStarts(cases []StoredCase) []StoredCase {
+	return slices.DeleteFunc(slices.Clone(cases), func(c StoredCase) bool { return c.record == nil })
+}
+
 // ContinueRelease is Release040.Continue.
 func ContinueRelease(t *testing.T, program *rig.Program, kind string,
 	newTarget func(t *testing.T, dir string) StoredTarget, cases ...StoredCase) {

@@ -31,6 +31,7 @@ var (
 	Release050 = newRelease("0.5.0")
 	Release060 = newRelease("0.6.0")
 	Release070 = newRelease("0.7.0")
+	Release080 = newRelease("0.8.0")
 )
 
 func newRelease(version string) Release {
@@ -72,7 +73,13 @@ func (r Release) NewFolder(t *testing.T, program *rig.Program, kind, name string
 
 // Run runs today's program.
 func (f *StoredFolder) Run(args ...string) rig.Ran {
-	return f.rig.Run(f.t, rig.Call{Dir: f.Dir, Args: args})
+	return f.Start(rig.Call{Args: args}).Wait(f.t)
+}
+
+// Start starts today's program in the folder. It may wait for a lease, so it does not count for the limit of concurrent calls.
+func (f *StoredFolder) Start(call rig.Call) *rig.Running {
+	call.Dir, call.Concurrent = f.Dir, true
+	return f.rig.Start(f.t, call)
 }
 
 // OldCommand returns a call of the release.
@@ -80,8 +87,15 @@ func (f *StoredFolder) OldCommand(args ...string) *exec.Cmd {
 	return f.commandOf(*f.release.program, args)
 }
 
+// RecordingHost is the name of the machine on which a release seems to run.
+const RecordingHost = "host"
+
+// commandOf hides the name and the boot id of this machine. A ledger has both in compressed texts, where Pack cannot
+// replace them. Tests would then behave differently on the machine that has recorded their data.
 func (f *StoredFolder) commandOf(program string, args []string) *exec.Cmd {
-	cmd := exec.CommandContext(f.t.Context(), program, args...)
+	const script = `hostname ` + RecordingHost + ` && mount --bind "$0" /proc/sys/kernel/random/boot_id && exec "$@"`
+	boot := rig.File(f.t, "boot_id", "boot\n")
+	cmd := exec.CommandContext(f.t.Context(), "unshare", append([]string{"--map-root-user", "--uts", "--mount", "sh", "-c", script, boot, program}, args...)...)
 	cmd.Dir, cmd.Env = f.Dir, []string{"HOME=" + f.t.TempDir()}
 	return cmd
 }
