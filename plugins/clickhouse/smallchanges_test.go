@@ -30,6 +30,8 @@ func (s loggedSource) wantInEachMonth(d database) {
 	d.want("SELECT * FROM ("+strings.Join(queries, " UNION ALL ")+") ORDER BY id SETTINGS defer_partition_pruning_after_final = 0", want)
 }
 
+// Three further requests guard the sync. One checks that no proxy replaces the ids of queries. The client and the master
+// each look for the stopped commit of an append.
 func TestOneChangedRowCostsTenRequests(t *testing.T) {
 	s := newLoggedSource(t, "CREATE TABLE t (id int PRIMARY KEY, v int)", "INSERT INTO t VALUES (1, 0), (2, 0)")
 	d := newDatabase(t, current)
@@ -46,11 +48,16 @@ func TestOneChangedRowCostsTenRequests(t *testing.T) {
 	s.exec("UPDATE t SET v = 1 WHERE id = 1")
 	sync().Want(t, 0, "0 inserted, 1 updated, 0 deleted")
 	s.wantIn(d, "id, v")
-	if n := len(statements); n > 10 {
-		for range n {
-			t.Logf("%.150s", <-statements)
+	var guards, others []string
+	for len(statements) > 0 {
+		if statement := <-statements; statement == "SELECT 1" || strings.Contains(statement, "LIKE 'weft_stage_%commits_") {
+			guards = append(guards, statement)
+		} else {
+			others = append(others, statement)
 		}
-		t.Errorf("the sync has sent %d requests", n)
+	}
+	if len(guards) > 3 || len(others) > 10 {
+		t.Errorf("the sync has sent %d guards and %d other requests:\n%.150q\n%.150q", len(guards), len(others), guards, others)
 	}
 }
 

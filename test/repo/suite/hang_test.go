@@ -43,7 +43,7 @@ func TestCompilerAndDownloadsDoNotCount(t *testing.T) {
 			began := time.Now()
 			s := suite{key: suiteKey{"p", long}, usual: timing{wall: 2 * time.Minute}}
 			ctx, stop := context.WithCancel(t.Context())
-			r := newReport(onWrite(stop), nil)
+			r := newReport(onWrite(func(string) { stop() }), nil)
 			time.AfterFunc(c.compiles, func() { r.note(s.key, event{Action: "output", Output: fmt.Sprintf(processLine, noProcess)}) })
 			isPreparing := func() bool { return time.Since(began) < c.compiles+c.downloads }
 			(&tester{report: r, limitOf: hangLimit, isPreparing: isPreparing}).watch(ctx, []suite{s})
@@ -56,10 +56,10 @@ func TestCompilerAndDownloadsDoNotCount(t *testing.T) {
 	}
 }
 
-// onWrite is an output that only calls a function.
-type onWrite func()
+// onWrite is an output that passes each text to a function.
+type onWrite func(text string)
 
 func (f onWrite) Write(text []byte) (int, error) {
-	f()
+	f(string(text))
 	return len(text), nil
 }

@@ -217,6 +217,15 @@ func (r *report) abort(key suiteKey, cause error) {
 	r.end(r.resultOf(key), false)
 }
 
+// interrupt notes that the user has stopped the run. A suite counts as failed only if one of its tests has failed until then.
+func (r *report) interrupt(key suiteKey) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if s := r.resultOf(key); s.failed > 0 {
+		r.unsaved = errors.Join(r.unsaved, r.save(s))
+	}
+}
+
 func (r *report) clock() string {
 	since := int(time.Since(r.began).Seconds())
 	return fmt.Sprintf("%02d:%02d", since/60, since%60)

@@ -76,19 +76,22 @@ func TestOnlyAWholeSuiteOnUnchangedFilesCountsAsPassed(t *testing.T) {
 	wantLines(t, out, `^Of 3 suites, 0 have passed`)
 }
 
-func TestStoppedRunKeepsTheSuitesThatHaveEnded(t *testing.T) {
+func TestStoppedRunKeepsWhatItHasFound(t *testing.T) {
 	t.Parallel()
-	m := newModule(t, map[string]string{partsFile: "slow wide\n\tTestShort\n", timesFile: "",
-		"quick/a_test.go": shortTest(""), "slow/a_test.go": shortTest(`<-time.After(time.Hour)`)})
+	const wait = `println("waits"); <-time.After(time.Hour)`
+	m := newModule(t, map[string]string{partsFile: "slow wide\n\t*_test.go\nbad wide\n\t*_test.go\n", timesFile: "",
+		"quick/a_test.go": shortTest(""), "slow/a_test.go": shortTest(wait),
+		"bad/a_test.go": shortTest(`t.Error("lost row")`), "bad/b_test.go": testFile("TestWaits", wait)})
 	ctx, stop := context.WithCancel(t.Context())
-	stopAfterASuite := onWrite(func() {
-		if _, err := os.Stat(filepath.Join(m.root, resultsFolder, "quick.short.json")); err == nil {
+	waiting := 0
+	stopWhenBothWait := onWrite(func(text string) {
+		if waiting += strings.Count(text, "waits\n"); waiting == 2 {
 			stop()
 		}
 	})
-	if err := m.options("all", "--", "-v").run(ctx, stopAfterASuite); err == nil {
+	if err := m.options("all", "--", "-v").run(ctx, stopWhenBothWait); err == nil {
 		t.Error("the stopped run has passed")
 	}
 	out, _ := m.call("status")
-	wantLines(t, out, `^not run:\n +slow \(wide\)$`, `^Of 2 suites, 1 have passed, 0 have failed`)
+	wantLines(t, out, `^not run:\n +slow \(wide\)\nfailed:\n +bad \(wide\) +TestShort,`, `^Of 3 suites, 1 have passed, 1 have failed`)
 }

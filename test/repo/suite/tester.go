@@ -131,7 +131,11 @@ func (t *tester) goTest(ctx context.Context, suites []suite, call invocation) {
 		t.report.abort(suiteKey{dir: "go test", part: suites[0].key.part}, err)
 	}
 	for _, s := range suites {
-		if ctx.Err() == nil && !t.report.hasEnded(s.key) { // a suite that the user has interrupted has not failed
+		switch {
+		case t.report.hasEnded(s.key):
+		case ctx.Err() != nil:
+			t.report.interrupt(s.key)
+		default:
 			t.report.abort(s.key, cmp.Or(err, errors.New("go test printed no result")))
 		}
 	}
