@@ -5,6 +5,8 @@ package targets
 import (
 	"slices"
 	"testing"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // The part core has these three tests, and TestDeclarations.
@@ -68,13 +70,13 @@ func onCluster(t *testing.T, names ...string) []string {
 	if *playsAll {
 		return names
 	}
-	randomOf(t).Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
+	randomOf(t, testenv.Seed(t)).Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
 	return names[:2]
 }
 
 // sample chooses two cells of each target, or with -all each of them. One has kills, because they break the rule most often.
 func sample(t *testing.T) func(cell) bool {
-	random, chosen := randomOf(t), map[*target][]string{}
+	random, chosen := randomOf(t, testenv.Seed(t)), map[*target][]string{}
 	for _, target := range targets {
 		cells := cellsOf(target, &site{master: "am"}) // those that each site can play
 		withKills := slices.DeleteFunc(slices.Clone(cells), func(c cell) bool { return c.history.name != historyOfKills })

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
 
@@ -83,10 +82,10 @@ func (c cell) play(t *testing.T, s *site) {
 }
 
 // randomOf gives each test its own sequence, so that one cell can be repeated alone.
-func randomOf(t *testing.T) *rand.Rand {
+func randomOf(t *testing.T, seed uint64) *rand.Rand {
 	name := fnv.New64a()
 	name.Write([]byte(t.Name()))
-	return rand.New(rand.NewPCG(testenv.Seed(t), name.Sum64()))
+	return rand.New(rand.NewPCG(seed, name.Sum64()))
 }
 
 func must(t *testing.T, err error) {

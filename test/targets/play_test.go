@@ -50,7 +50,7 @@ type play struct {
 }
 
 func newPlay(t *testing.T, c cell, s *site) *play {
-	p := &play{cell: c, t: t, site: s, random: randomOf(t), source: newSource(t, c), flags: slices.Clone(c.history.flags)}
+	p := &play{cell: c, t: t, site: s, random: randomOf(t, s.seed), source: newSource(t, c), flags: slices.Clone(c.history.flags)}
 	s.points.Disarm(t) // a cell that has failed may have left a fault
 	p.takeNewTarget()
 	return p
@@ -187,6 +187,9 @@ func (p *play) expected(rows []row) []string {
 	for _, c := range p.source.columns {
 		if c.hasInstants && p.target.lacksInstants {
 			rows = withWallClocks(p.t, rows, c.name)
+		}
+		if c.hasLists && p.target.lacksNullLists {
+			rows = withEmptyLists(rows, c.name)
 		}
 	}
 	return p.lines(rows, func(name string) string { return name })

@@ -49,6 +49,7 @@ var refusals = []refusal{
 	{afterDrop, `.*`, 1, "E7011", "--again"},
 	{afterRestore, `.*/increment`, 2, "E7013", "weft position"},
 	{afterFullLoad, `.*`, 2, "E7013", "without moving the position"},
+	{newColumn, `clickhouse-direct/.*`, 2, "E3007", "schemaChange=add"}, // weft keeps no record of a table that it creates for direct inserts
 	{repeatedKey, `.*`, 2, "E3033", "different rows have one key"},
 	{newFiles, `sftp/.*`, 2, "E3005", "has no ledger"},
 }

@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
@@ -17,6 +18,7 @@ import (
 type site struct {
 	*rig.Rig
 	points rig.Points
+	seed   uint64
 	env    []string
 	// secure is nil unless the site has Kerberos.
 	secure *secureCluster
@@ -53,7 +55,7 @@ func newProgram(t *testing.T) *rig.Program {
 
 func onOneMachine(t *testing.T) *site {
 	program := newProgram(t)
-	s := &site{Rig: rig.New(t, nil, nil, program), points: program.PointsFor(t), readsLocalFiles: true, pause: pauseCommand}
+	s := &site{seed: testenv.Seed(t), Rig: rig.New(t, nil, nil, program), points: program.PointsFor(t), readsLocalFiles: true, pause: pauseCommand}
 	s.newMachine = func(t *testing.T, _ string) machine { return machine{flags: []string{"--state-dir=" + t.TempDir()}} }
 	return s
 }
@@ -115,7 +117,7 @@ func (c *secureCluster) login(user string) []string {
 
 func onYARN(t *testing.T) *site {
 	program, c := newProgram(t), newSecureCluster(t)
-	s := &site{Rig: rig.New(t, c.hadoop.Hadoop, nil, program), points: program.PointsFor(t), master: "am",
+	s := &site{seed: testenv.Seed(t), Rig: rig.New(t, c.hadoop.Hadoop, nil, program), points: program.PointsFor(t), master: "am",
 		secure: c, env: []string{"HIVE_CONF_DIR=" + c.hive.ConfDir}}
 	s.newMachine = func(_ *testing.T, user string) machine { // a kill of the master ends the application
 		return machine{flags: append(c.login(user), "--submit", "-Dyarn.staging=/user/"+user+"/"+newName(), "-Dyarn.maxMasterAttempts=1")}
@@ -151,7 +153,7 @@ func onKubernetes(t *testing.T) *site {
 	}})
 	file := jsonFile(t, "weft-site.json", rig.Params{"cluster": "kubernetes", "yarn": rig.Params{"masterMemoryMiB": 512, "maxMasterAttempts": 1},
 		"kubernetes": rig.Params{"image": image, "masterCpu": "10m", "workerCpu": "10m", "masterTemplate": template, "workerTemplate": template}})
-	s := &site{Rig: rig.New(t, nil, nil, program), points: points, master: "am",
+	s := &site{seed: testenv.Seed(t), Rig: rig.New(t, nil, nil, program), points: points, master: "am",
 		env: append(bucket.Store.Environ(), "KUBECONFIG="+namespace.Kubeconfig, "WEFT_CONF_DIR="+filepath.Dir(file))}
 	role := s.Run(t, rig.Call{Args: []string{"role"}, Env: s.env})
 	role.Want(t, 0)

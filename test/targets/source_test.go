@@ -17,8 +17,8 @@ type column struct {
 	// values are literals of SQL. The rows take them and NULL in turn, and each night begins with the next one.
 	values []string
 	// spell gives one text to all forms in which a reader can return a value. It is nil if there is only one.
-	spell       func(text string) string
-	hasInstants bool
+	spell                 func(text string) string
+	hasInstants, hasLists bool
 }
 
 var note = column{name: "note", sqlType: "varchar(40)", values: []string{"'Miller'", "'Lee'", "'Ünal'"}}

@@ -30,6 +30,8 @@ type target struct {
 	foldName func(string) string
 	// lacksInstants says that the usual type of the system has no offset. It then holds the clock of the job's zone.
 	lacksInstants bool
+	// lacksNullLists says that the target stores an empty list in place of NULL. The summary of the run says so.
+	lacksNullLists bool
 	// isLocal says that place.folder has all of the target, so that a copy of that folder is a backup.
 	isLocal bool
 }
@@ -136,11 +138,11 @@ var targets = []*target{
 	{name: "iceberg", plugin: "iceberg", kind: "Iceberg", group: icebergAndHBase, modes: withoutUpsert, open: inIceberg},
 	{name: "hbase", plugin: "hbase", kind: "HBase", group: icebergAndHBase, modes: []*mode{firstCopy, upsert, replace, syncing, cdc}, open: inHBase, hasKey: true},
 
-	{name: "clickhouse", plugin: "clickhouse", kind: "ClickHouse", group: clickHouseTables, modes: withoutUpsert, open: inClickHouse()},
+	{name: "clickhouse", plugin: "clickhouse", kind: "ClickHouse", group: clickHouseTables, modes: withoutUpsert, lacksNullLists: true, open: inClickHouse()},
 	{name: "clickhouse-presql", plugin: "clickhouse", group: clickHouseTables, modes: []*mode{appending}, isVariant: true,
-		open: inClickHouse(`--writer=preSql=["SELECT 1"]`)},
+		lacksNullLists: true, open: inClickHouse(`--writer=preSql=["SELECT 1"]`)},
 	{name: "clickhouse-direct", plugin: "clickhouse", kind: "ClickHouse with `atLeastOnce`", group: clickHouseTables, modes: withoutSync, isVariant: true,
-		open: inClickHouse("--writer=atLeastOnce=true")},
+		lacksNullLists: true, open: inClickHouse("--writer=atLeastOnce=true")},
 	{name: "mongodb", plugin: "mongodb", kind: "MongoDB without a key", group: documentStores, modes: withoutSync, isVariant: true, open: inMongoDB, lacksKey: true},
 	{name: "mongodb-keys", plugin: "mongodb", kind: "MongoDB with a key", group: documentStores, modes: modes, open: inMongoDB, hasKey: true},
 	{name: "elasticsearch", plugin: "elasticsearch", kind: "Elasticsearch without `--key`", group: documentStores, modes: withoutSync, isVariant: true, open: inElasticsearch},

@@ -1,6 +1,7 @@
 package targets
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"math/big"
@@ -27,7 +28,7 @@ var (
 	columnsOfPostgres = []column{
 		{name: "moment", sqlType: "timestamptz", hasInstants: true, spell: spellTime,
 			values: []string{"'2025-10-26 00:30:00+00'", "'2025-10-26 01:30:00+00'", "'2025-01-01 12:00:00+00'"}},
-		{name: "numbers", sqlType: "integer[]", values: []string{"'{1,2,3}'", "'{4,5}'"}, spell: spellList},
+		{name: "numbers", sqlType: "integer[]", hasLists: true, values: []string{"'{1,2,3}'", "'{4,5}'"}, spell: spellList},
 		{name: "details", sqlType: "jsonb", values: []string{`'{"a":1,"b":"x"}'`, `'{"a":2}'`}, spell: spellJSON},
 	}
 )
@@ -81,6 +82,16 @@ func withWallClocks(t *testing.T, rows []row, name string) (changed []row) {
 			r = maps.Clone(r)
 			r[name] = moment.In(zone).Format(time.DateTime)
 		}
+		changed = append(changed, r)
+	}
+	return changed
+}
+
+// withEmptyLists returns rows that have an empty list in place of NULL.
+func withEmptyLists(rows []row, name string) (changed []row) {
+	for _, r := range rows {
+		r = maps.Clone(r)
+		r[name] = cmp.Or(r[name], "[]")
 		changed = append(changed, r)
 	}
 	return changed

@@ -25,7 +25,7 @@
 //	object      gen, journal, image, plan, commit, result, ledger, staged, replaced, data ...
 //	            A rename is named after its new name.
 //	side        before: the operation is not done yet
-//	            after: it is done, but the process does not know the result
+//	            after: it is done or has failed, but the process does not know the result
 //
 // If the test continues a process that was stopped before an operation, the process does
 // the operation then. Only one process carries out an order, because it takes the order by

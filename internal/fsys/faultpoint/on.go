@@ -117,7 +117,7 @@ func FS(inner fsys.FS) fsys.FS {
 	f := faulty.Wrap(inner)
 	for side, when := range map[string]faulty.When{"before": faulty.Before, "after": faulty.After} {
 		due := make(chan func(), 64) // Match decides, and Do carries it out
-		f.Add(faulty.Rule{When: when, Do: func() { (<-due)() }, Match: func(op faulty.Op) bool {
+		f.Add(faulty.Rule{When: when, IgnoresFailure: true, Do: func() { (<-due)() }, Match: func(op faulty.Op) bool {
 			if op.Durable == 0 || strings.Contains(path.Base(op.Name), "history.json") { // a timer writes it, and no run needs it
 				return false
 			}

@@ -69,7 +69,7 @@ func (f *FS) do(op Op, durable bool, call func() error) error {
 	if before != nil {
 		return f.fire(op, before)
 	}
-	if err := call(); err != nil || after == nil {
+	if err := call(); after == nil || err != nil && !after.IgnoresFailure {
 		return err
 	}
 	return f.fire(op, after)

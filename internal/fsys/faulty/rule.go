@@ -80,6 +80,9 @@ type Rule struct {
 	DurableNth int // only the operation with this Op.Durable; 0: any
 
 	When When
+	// IgnoresFailure lets a rule fire After an operation that has failed by itself, too.
+	IgnoresFailure bool
+
 	Err  error  // nil: ErrInjected
 	Dead bool   // from then on every operation fails with Err: the process died
 	Do   func() // called when the rule fires, before the error is returned
