@@ -50,8 +50,8 @@ func dateOf(night int) string {
 // beginNight prepares a run that is not the first of its job, unless the mode has only one.
 func (p *play) beginNight() {
 	if p.mode == firstCopy {
+		p.source = newSource(p.t, p.cell) // two tables give their names to the targets
 		p.takeNewTarget()
-		p.source.empty()
 	} else if p.night == 0 {
 		p.loadNextNight()
 	}
@@ -140,7 +140,7 @@ func playRepeatedRunID(p *play) {
 	p.load(p.home, p.command(p.night))
 	p.load(elsewhere, p.command(p.night))
 	p.attempt(again, p.home, p.command(p.night, "--again=1"))
-	p.attempt(again, elsewhere, p.command(p.night, "--again=2"))
+	p.attempt(againElsewhere, elsewhere, p.command(p.night, "--again=2"))
 }
 
 // playDroppedTarget repeats the first night after somebody has removed all its rows.

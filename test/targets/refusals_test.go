@@ -16,6 +16,7 @@ const (
 	secondCopy       step = "a second plain copy"
 	oldDay           step = "an old day after a newer one"
 	again            step = "a run that has succeeded, with --again"
+	againElsewhere   step = "a run that has succeeded, with --again on another machine"
 	afterDrop        step = "the same run id after the target was dropped"
 	afterRestore     step = "the same run id after the target was restored"
 	afterFullLoad    step = "an increment after a full load"
@@ -37,7 +38,11 @@ type refusal struct {
 	code, words string
 }
 
-// refusals has each step that a cell must refuse. All other steps must succeed. The first line that matches counts.
+// filesOfARun matches the targets in which a run can find its own files again.
+const filesOfARun = `(csv|tsv|jsonl|parquet|orc|avro|parquet-partitions|csv-file|xlsx|s3|ftp|sftp|hdfs|hive|hive-partition)`
+
+// refusals has each step that a cell must refuse. All other steps must succeed. The first line that matches counts,
+// and one without a code makes an exception.
 var refusals = []refusal{
 	{lackingMode, `.*/(append|increment)`, 2, "E2001", "cannot append"},
 	{lackingMode, `.*/upsert`, 2, "E2001", "cannot upsert"},
@@ -45,13 +50,23 @@ var refusals = []refusal{
 	{lackingMode, `.*/(sync|CDC)`, 2, "E2001", "sync"},
 	{secondCopy, `.*`, 1, "E3005", "is not empty"},
 	{oldDay, `.*`, 1, "E7009", "--allow-older"},
+	{step: again, cells: filesOfARun + `/.*`}, // it replaces the files that its run folder lists
+	{again, `(.*-keys|hbase)/copy`, 1, "E3005", "is not empty"},
+	{step: again, cells: `.*-keys/append`}, // it merges the rows
 	{again, `.*/(copy|append)`, 1, "E7009", "would be duplicated"},
+	{againElsewhere, `(.*-keys|hbase|` + filesOfARun + `)/copy`, 1, "E3005", "is not empty"},
+	{step: againElsewhere, cells: `.*-keys/append`},
+	{againElsewhere, `.*/(copy|append)`, 1, "E7009", "would be duplicated"},
 	{afterDrop, `.*`, 1, "E7011", "--again"},
 	{afterRestore, `.*/increment`, 2, "E7013", "weft position"},
+	{step: afterFullLoad, cells: `.*-keys/.*`}, // it merges the rows
 	{afterFullLoad, `.*`, 2, "E7013", "without moving the position"},
 	{newColumn, `clickhouse-direct/.*`, 2, "E3007", "schemaChange=add"}, // weft keeps no record of a table that it creates for direct inserts
+	{keyOfTwoTexts, `hbase/.*`, 2, "E3033", "one key"},
 	{repeatedKey, `.*`, 2, "E3033", "different rows have one key"},
-	{newFiles, `sftp/.*`, 2, "E3005", "has no ledger"},
+	{newFiles, `sftp/.*`, 2, "E3006", "has no ledger"},
+	{codeAmongNumbers, `iceberg/.*`, 2, "E3007", `column "note" needs string`},
+	{codeAmongNumbers, `parquet/.*`, 3, "E4001", "conversion in column note"},
 }
 
 // attempt plays a step. If the cell expects a refusal, weft must give exactly that, and leave the target as it is.
@@ -65,10 +80,11 @@ func (p *play) attempt(s step, m machine, command []string) (isLoaded bool) {
 	at := slices.IndexFunc(refusals, func(r refusal) bool {
 		return r.step == s && regexp.MustCompile("^("+r.cells+")$").MatchString(p.target.name+"/"+p.mode.Name)
 	})
+	mustSucceed := at < 0 || refusals[at].code == ""
 	switch {
-	case at < 0 && got.Code != 0:
+	case mustSucceed && got.Code != 0:
 		p.t.Errorf("%s/%s refuses %s with exit code %d, which is not in the list of refusals:\n%s", p.target.name, p.mode.Name, s, got.Code, got.Stderr)
-	case at < 0:
+	case mustSucceed:
 	case got.Code != refusals[at].exit || !strings.Contains(got.Stderr, "["+refusals[at].code+"]") || !strings.Contains(got.Stderr, refusals[at].words):
 		p.t.Errorf("%s/%s answers %s with exit code %d, want %+v:\n%s", p.target.name, p.mode.Name, s, got.Code, refusals[at], got.Stderr)
 	}

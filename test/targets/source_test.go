@@ -93,12 +93,6 @@ func (s *source) trade(night int) {
 	}
 }
 
-func (s *source) empty() {
-	for _, name := range s.tables {
-		s.Exec("DELETE FROM " + name)
-	}
-}
-
 func (s *source) rows() []row {
 	return dbrig.Must(rowsOfTables(len(s.tables), func(i int) ([]row, error) {
 		return queryRows(s.T.Context(), s.pool, "SELECT * FROM "+s.tables[i])
