@@ -23,8 +23,8 @@ func TestGateOnYARN(t *testing.T) {
 	playTargets(t, onYARN, named("append/kills", "CDC/columns"), "hive-partition")
 }
 
-// Each of these tests is a part of its own. With the gate they play each cell on one machine. TestParsers plays those of
-// the simulated databases.
+// Each of these tests is a part of its own. With the gate they play each cell on one machine. Those of the simulated
+// databases are in simulated_test.go.
 
 func TestCellsOfDatabases(t *testing.T)         { playGroup(t, databases) }
 func TestCellsOfTextFolders(t *testing.T)       { playGroup(t, textFolders) }

@@ -78,7 +78,7 @@ func checkDoctor(t *testing.T, name string) {
 	p.wantObjects(before)
 }
 
-// TestDoctor plays each format and each plugin. TestParsers does that for the simulated databases.
+// TestDoctor plays each format and each plugin. simulated_test.go does that for the simulated databases.
 func TestDoctor(t *testing.T) {
 	for _, name := range []string{"sqlite", "mariadb", "postgresql", "csv", "jsonl", "parquet", "orc", "avro", "s3", "ftp", "sftp",
 		"hdfs", "hive", "iceberg", "hbase", "clickhouse", "mongodb-keys", "elasticsearch-keys", "kafka"} {

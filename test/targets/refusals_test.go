@@ -54,6 +54,7 @@ var refusals = []refusal{
 	{again, `(.*-keys|hbase)/copy`, 1, "E3005", "is not empty"},
 	{step: again, cells: `.*-keys/append`}, // it merges the rows
 	{again, `.*/(copy|append)`, 1, "E7009", "would be duplicated"},
+	{step: againElsewhere, cells: filesOfARun + `/append|s?ftp/copy`},
 	{againElsewhere, `(.*-keys|hbase|` + filesOfARun + `)/copy`, 1, "E3005", "is not empty"},
 	{step: againElsewhere, cells: `.*-keys/append`},
 	{againElsewhere, `.*/(copy|append)`, 1, "E7009", "would be duplicated"},
@@ -62,6 +63,7 @@ var refusals = []refusal{
 	{step: afterFullLoad, cells: `.*-keys/.*`}, // it merges the rows
 	{afterFullLoad, `.*`, 2, "E7013", "without moving the position"},
 	{newColumn, `clickhouse-direct/.*`, 2, "E3007", "schemaChange=add"}, // weft keeps no record of a table that it creates for direct inserts
+	{droppedColumn, `(csv|tsv|s3|s?ftp|hdfs)/(append|increment)`, 2, "E3007", `has the column "note", and the new rows lack it`},
 	{keyOfTwoTexts, `hbase/.*`, 2, "E3033", "one key"},
 	{repeatedKey, `.*`, 2, "E3033", "different rows have one key"},
 	{newFiles, `sftp/.*`, 2, "E3006", "has no ledger"},

@@ -15,23 +15,21 @@ import (
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
 
-// TestParsers gives the parsers of Oracle and Microsoft all that the simulated servers get from the commands of weft.
-// It plays all their cells for that.
-func TestParsers(t *testing.T) {
-	t.Run("oracle", func(t *testing.T) {
-		t.Parallel()
-		playCommands(t, "oracle")
-		checkStatements(t, server(t, "Oracle", tns.Start).Statements(), cluster.RunWithSQLcl, "../../plugins/oracle/testdata/Parse.java")
-	})
-	t.Run("sqlserver", func(t *testing.T) {
-		t.Parallel()
-		playCommands(t, "sqlserver")
-		checkStatements(t, tds.ForParser(server(t, "SQL Server", tds.Start).Statements()), cluster.RunWithScriptDom, "../../plugins/sqlserver/testdata/Parse.cs")
-	})
+// These two tests play all cells of the simulated databases. Then the parsers of Oracle and Microsoft get each statement that
+// weft has sent.
+
+func TestCellsOfOracle(t *testing.T) {
+	playCommands(t, "oracle")
+	checkStatements(t, server(t, "Oracle", tns.Start).Statements(), cluster.RunWithSQLcl, "../../plugins/oracle/testdata/Parse.java")
+}
+
+func TestCellsOfSQLServer(t *testing.T) {
+	playCommands(t, "sqlserver")
+	checkStatements(t, tds.ForParser(server(t, "SQL Server", tds.Start).Statements()), cluster.RunWithScriptDom, "../../plugins/sqlserver/testdata/Parse.cs")
 }
 
 func playCommands(t *testing.T, name string) {
-	playCells(t, onOneMachine(t), targetNamed(name), func(cell) bool { return true })
+	t.Run(name, func(t *testing.T) { playCells(t, onOneMachine(t), targetNamed(name), func(cell) bool { return true }) })
 	t.Run("linked tables", func(t *testing.T) { checkLinkedTables(t, newPatient(t, name)) })
 	t.Run("doctor", func(t *testing.T) { checkDoctor(t, name) })
 }
