@@ -453,7 +453,7 @@ func (b *copyBuilder) setWriter() error {
 	case b.Nested && t.Settings["nestedJson"] == nil:
 		return usageError("--nested", "remove it", "the target is no JSON Lines, Parquet or ORC on a disk, HDFS or an object store, and no topic")
 	case len(b.Partition) > 0 && !t.has("partition"):
-		return usageError("--partition", "the path of a folder can name one: /data/{table}/dt=2026-03-01", "%s has no partitions", t.plugin.Name)
+		return usageError("--partition", "put the day into the name of the target, as in /data/{table}/dt=2026-03-01 or orders-2026-03-01", "%s has no partitions", t.plugin.Name)
 	case len(b.With) > 0 && !t.has("createWith"):
 		return usageError("--with", "", "%s cannot create tables with indexes and the like", t.plugin.Name)
 	}

@@ -46,8 +46,9 @@ func checkDecisions(registry *plugins.Registry, spec *job.Spec, d job.Decisions)
 	}
 	syncs := someTable(func(_, writer *jsontree.Node) bool { return job.IsSync(writer) })
 	isHistory := someTable(func(reader, _ *jsontree.Node) bool { return job.IsHistory(reader) })
+	hasPartitions := someTable(func(_, writer *jsontree.Node) bool { return writer.Get("partition") != nil })
 	switch {
-	case d.AllowMassDelete && !syncs && !mayMissPartition(registry, spec):
+	case d.AllowMassDelete && !syncs && !hasPartitions && !mayMissPartition(registry, spec):
 		return usageError("--allow-mass-delete", "remove it",
 			"the job is no sync, and replaces no rows by those of a partition; another copy has this guard only if its source is a pipe")
 	case d.TakeOver && !syncs:

@@ -70,7 +70,7 @@ type Target struct {
 	// Name is the table or folder.
 	Name string `json:"name"`
 	// Partition lists the static partition values of a Hive table: /dt=2026-03-01/region=cn, or
-	// / if there are none. It is empty for other targets and in positions of earlier versions.
+	// / if there are none. Another table has Part.Partition there. It is empty in positions of earlier versions.
 	Partition string `json:"partition,omitempty"`
 	// Scope is like Stream.Scope, for the target table.
 	Scope string `json:"scope,omitempty"`

@@ -79,6 +79,8 @@ type TargetInfo struct {
 	// Folder returns the common prefix of the full locations of the run's visible files. An overwrite removes other files
 	// with this prefix.
 	Folder func(context.Context) (string, error)
+	// Part is empty unless the run loads only that part of its target. Removal, CountRemoved and FindRows then mean the part.
+	Part Part
 	// Resources and LocalFiles are as in SourceInfo.
 	Resources  func() []Resource
 	LocalFiles []string
@@ -113,6 +115,9 @@ type TargetInfo struct {
 	Removal Removal
 	// CountRemoved returns how many rows or files the Removal would affect now; -1 if it cannot tell. It may stop at most.
 	CountRemoved func(ctx context.Context, most int64) (int64, error)
+	// CountLostPartitions is set by a writer that replaces a whole table, although its job names partitions. It returns how
+	// many of the table's partitions would get no row from the units, and how many it has. The engine refuses a mass delete.
+	CountLostPartitions func(ctx context.Context, units []Manifest) (lost, all int, err error)
 	// DeletedStore identifies the keyed store that Prepare would delete, as in Manifest.Store; "" if there is none.
 	DeletedStore func(context.Context) (string, error)
 

@@ -101,6 +101,8 @@ type Setup struct {
 	Channel int
 	// Columns are what the reader delivers, from the plan.
 	Columns []Column
+	// Target has the column of the target for each of them, as Map has returned it. It is nil before that.
+	Target []Column
 	// Dialect says whose defaults hold.
 	Dialect Dialect
 	// Zone renders instants as text; never nil, UTC for native jobs.

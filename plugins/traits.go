@@ -17,6 +17,8 @@ type Traits struct {
 	// MayUseObjectStores says that a job may need an object store whose URL is not in its settings. The nodes of a cluster
 	// then get the user's keys for such stores.
 	MayUseObjectStores bool
+	// PartValues says that its writer can load one Part of a target, and where the values of that Part are.
+	PartValues PartPlace
 	// Services returns the servers of Hadoop that a reader or a writer calls, beside the file systems that its settings
 	// name. A run on a cluster with Kerberos gets a token for each. settings are the JSON of the job. It may be nil.
 	Services func(settings []byte) []Service

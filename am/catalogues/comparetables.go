@@ -105,7 +105,7 @@ func (p *tablePair) compareKeys(want map[string]string, kinds []inventory.Kind) 
 		maps.Copy(have, columnSets(p.have[kind], strings.ToLower))
 	}
 	for _, set := range have {
-		hasSet[set] = true
+		hasSet[set], hasSet[p.withoutPart(set)] = true, true
 	}
 	unmatched := map[string][]string{}
 	for name, set := range want {
@@ -127,6 +127,14 @@ func (p *tablePair) compareKeys(want map[string]string, kinds []inventory.Kind) 
 		}
 	}
 	return lacked
+}
+
+// withoutPart takes the columns of the loaded part out of a key. The key then holds within each part, as it does in the source.
+func (p *tablePair) withoutPart(set string) string {
+	if p.Spec == nil || !p.Spec.LoadsPartOfTable() {
+		return set
+	}
+	return strings.Join(slices.DeleteFunc(strings.Split(set, "\x00"), p.Spec.Part().Values.Has), "\x00")
 }
 
 // isPrimaryKey reports whether a name is one that a server gives each primary key, whatever its columns are.

@@ -162,7 +162,7 @@ func describe(ctx context.Context, o Options, made *Result) (columns []plugins.C
 	}
 	isTable := can.Definer != nil
 	made.hasTypes = isTable || plugins.SourceInfoOf(reader).HasTypes
-	made.Plan.HasAllRows = hasAllRows(o.Spec, abilities.OfReader(reader))
+	made.Plan.HasAllRows = hasAllRows(o.Spec, abilities.OfReader(reader)) && !o.Spec.LoadsPartOfTable()
 	if layouts := plugins.SourceInfoOf(reader).Layouts; layouts != nil && catalogues.Conceals(o.Spec) {
 		if made.layouts, err = layouts(ctx, columns); err != nil {
 			return nil, fmt.Errorf("describe source: %w", err)

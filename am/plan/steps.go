@@ -185,6 +185,9 @@ func planWriting(ctx context.Context, o Options, source withSource) (_ withMetho
 
 // planTarget maps the columns to the target, and refuses a target that the run must not change.
 func planTarget(ctx context.Context, o Options, source withSource, writer *abilities.Writer) (withTarget, error) {
+	if err := checkPart(o.Spec, writer); err != nil {
+		return withTarget{}, err
+	}
 	numbers, err := mapToTarget(ctx, o, source, writer)
 	if err != nil {
 		return withTarget{}, err

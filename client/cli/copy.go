@@ -86,7 +86,7 @@ and WEFT_TARGET_PASSWORD. After a failure, weft resume RUN continues the copy.`,
 	f.ofJob.Lookup("history").NoOptDefVal = "copy"
 	f.ofJob.StringVar(&f.OnGap, "on-gap", "", "the `ACTION` if a history would lack changes: fail (default), restart or skip")
 	cmd.Flags().AddFlagSet(f.ofJob)
-	cmd.Flags().BoolVar(&f.allowsMassDelete, "allow-mass-delete", false, "let a missing partition empty the target, or a pipe replace 1,000 rows or more with less than half as many")
+	cmd.Flags().BoolVar(&f.allowsMassDelete, "allow-mass-delete", false, "let a replacement empty half of the partitions, a missing partition empty the target, or a pipe replace 1,000 rows or more with less than half as many")
 	return cmd
 }
 
@@ -127,7 +127,7 @@ func (f *copyFlags) addJobFlags(cmd *cobra.Command) {
 	flags.Bool(string(plugins.LoadReplace), false, "replace all rows of each target table, partition or folder")
 	flags.Bool(string(plugins.LoadUpsert), false, "update the rows whose key the target has, and add the others")
 	flags.StringSliceVar(&f.Key, "key", nil, "the `COLUMNS` that identify a row in the target (default: its primary key); a database uses them only in an upsert or a sync")
-	flags.StringSliceVar(&f.Partition, "partition", nil, "partition `KEYS` of a table or folder: a column, dt=2026-03-01 in Hive, day(created) in Iceberg")
+	flags.StringSliceVar(&f.Partition, "partition", nil, "partition `KEYS` of a table or folder: dt=2026-03-01 loads only that part; a column, or day(created) in Iceberg, lays out a new one")
 	flags.StringVar(&f.Format, "format", "", "the `FORMAT` of written files: csv, tsv, jsonl, xlsx, avro, orc or parquet")
 	flags.BoolVar(&f.SingleFile, "single-file", false, "let a target such as orders.parquet be one file, and not a folder")
 	flags.BoolVar(&f.EscapeFormulas, "escape-formulas", false, "make CSV safe for spreadsheets: put ' before each text that would be a formula, such as =1+1")
@@ -297,7 +297,7 @@ func (e *env) copy(cmd *cobra.Command, f *copyFlags) error {
 	}
 	load.Text, load.Argument = built.Text, f.argument()
 	load.MayBeCut = isPipe(f.Source) && !f.allowsMassDelete
-	load.AllowMassDelete = f.allowsMassDelete && !isPipe(f.Source)
+	load.AllowMassDelete = f.allowsMassDelete && (!isPipe(f.Source) || len(f.Partition) > 0)
 	if f.save != "" {
 		if err := saveJob(f.save, built.Text); err != nil {
 			return err

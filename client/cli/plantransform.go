@@ -32,6 +32,9 @@ func printTransform(b *strings.Builder, title string, steps []job.Transform, hid
 		if i > 0 {
 			b.WriteString("  then\n")
 		}
+		if step.Part != nil {
+			line("require", strings.ReplaceAll(step.Part.Values.String(), "/", ", ")+" in each row, for the partition")
+		}
 		line("where", step.Where)
 		for _, c := range step.Columns {
 			switch {

@@ -18,6 +18,7 @@ var sqlWriterChanges = changes{
 	"emptyAsNull": `"emptyAsNull": true`, "exactlyOnce": `"exactlyOnce": false`, "checkpointTable": `"checkpointTable": "progress"`,
 	"create": `"create": "never"`, "createWith": `"createWith": ["all"]`, "types": `"types": {"note": "varchar(7)"}`,
 	"schemaChange": `"schemaChange": "fail"`, "names": `"names": "keep"`,
+	"partition":     moot, // see test/copy/days
 	"batchSize":     moot, // only a server shows its statements
 	"skipExisting":  moot, // see TestSkipExisting in test/copy/everyday
 	"keepSnapshots": moot, // only another session sees it; see test/profiles

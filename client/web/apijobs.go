@@ -351,7 +351,7 @@ type apiCopyInput struct {
 	Current         bool              `json:"current" doc:"Reads only the current rows of a mergeable history."`
 	OnGap           string            `json:"on_gap" doc:"What a sync by log does if the log lacks changes: compare or fail."`
 	Every           string            `json:"every" doc:"The interval at which the run repeats a sync or an incremental copy."`
-	Partition       []string          `json:"partition" doc:"Partition keys of Hive: dt=2026-03-01, or a column."`
+	Partition       []string          `json:"partition" doc:"Partition keys: dt=2026-03-01 names the part of the target that the run loads. Or a column."`
 	Format          string            `json:"format" doc:"The format of written files."`
 	With            []string          `json:"with" doc:"What created tables also get: indexes, defaults, identity, foreignKeys, or all. schema adds views and the like, and grants privileges."`
 	SingleFile      bool              `json:"single_file" doc:"Write one Parquet file in place of a folder."`

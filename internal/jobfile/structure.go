@@ -56,6 +56,7 @@ func (l *loader) skeleton(root *jsontree.Node) {
 			l.rules(content)
 		}
 		l.checkSubset(jobNode.Get("setting"), content)
+		l.addPartSteps()
 		l.checkIncrementalOverwrite(content)
 		l.applyPolling(content)
 		l.noteVariables()

@@ -52,6 +52,16 @@ func (l *loader) addTransform(m *jsontree.Member) {
 	}
 }
 
+// addPartSteps lets the rows fit the part of the target that the job loads. It follows all other transforms.
+func (l *loader) addPartSteps() {
+	if l.Registry == nil {
+		return
+	}
+	if writer, isKnown := l.Registry.Writer(l.spec.Writer.Plugin); isKnown { // the loader has reported an unknown one
+		l.spec.AddPartSteps(writer.Traits.PartValues)
+	}
+}
+
 // transform reads the "transform" of the job or of a rule. path is its key, such as job.content[0].transform.
 func (l *loader) transform(n *jsontree.Node, path string) job.Transform {
 	t := job.Transform{Places: &transform.Places{File: l.origin.File, Step: l.placeAt(n.Start)}}

@@ -26,7 +26,7 @@ func (t Target) nameOfCopy(ctx context.Context) (string, error) {
 
 // isFullCopy reports whether the target has no other rows than those of this run.
 func (r *Run) isFullCopy() bool {
-	if r.o.Plan.SourceKey != "" || r.o.Plan.History != nil {
+	if r.o.Plan.SourceKey != "" || r.o.Plan.History != nil || r.o.Spec.LoadsPartOfTable() {
 		return false
 	}
 	return r.plan.Table.IsNew || r.o.Spec.Setting.RequireEmptyTarget || plugins.TargetInfoOf(r.writer).Removal.Extent == plugins.RemovesAll

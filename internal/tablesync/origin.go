@@ -39,7 +39,7 @@ func Replaces(writer any) bool {
 func (t Target) mirrors(spec *job.Spec, registry *plugins.Registry) bool {
 	info := plugins.TargetInfoOf(t.writer)
 	isPart := slices.ContainsFunc(plugins.ResourcesOf(t.writer), func(r plugins.Resource) bool { return r.IsPart })
-	if isPart || info.Removal.Extent == plugins.RemovesPartitions {
+	if isPart || spec.LoadsPartOfTable() || info.Removal.Extent == plugins.RemovesPartitions {
 		return false
 	}
 	if !info.Sync.IsOn {

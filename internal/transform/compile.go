@@ -42,6 +42,8 @@ type Program struct {
 	masked, exposed map[int]string
 	stages          []*stage
 	env             expr.Env
+	// partColumns are those that a Part has added.
+	partColumns []string
 	// masksTexts says that mask_unique may get a text.
 	masksTexts bool
 	// These are the places of source_schema(), source_table() and source_file(); empty if they are not called.
@@ -168,7 +170,7 @@ func (c *compiler) compile() (err error) {
 	if !c.step.IsSelect {
 		c.passAll()
 	}
-	for _, part := range []func() error{c.transformer, c.where, c.columns, c.drop, c.rename, c.keep} {
+	for _, part := range []func() error{c.transformer, c.where, c.columns, c.drop, c.rename, c.keep, c.part} {
 		if err := part(); err != nil {
 			return err
 		}

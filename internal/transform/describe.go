@@ -122,6 +122,7 @@ func (p *Program) define(source *plugins.Definition) *plugins.Definition {
 			omission.Add(&d, omission.New(omission.ForeignKey, key.Name, why))
 		}
 	}
+	p.definePart(&d)
 	return &d
 }
 

@@ -155,6 +155,9 @@ func (r *Reader) Constants(split plugins.Split) (*plugins.Batch, error) {
 	if err := all.compile(); err != nil {
 		return nil, err
 	}
+	for _, s := range all.program.stages {
+		s.demands = nil // the row of NULLs meets none
+	}
 	if err := all.setOrigin(split); err != nil {
 		return nil, err
 	}
@@ -239,7 +242,11 @@ func (r *Reader) runStages() error {
 	}
 	r.origins = append(r.origins[:0], r.all[:r.source.Rows]...)
 	for _, s := range r.program.stages {
-		if err := s.run(r.vectors, r.all[:len(r.origins)], r.o.MaxRowBytes); err != nil {
+		err := s.run(r.vectors, r.all[:len(r.origins)], r.o.MaxRowBytes)
+		if slices.ContainsFunc(s.demands, func(d demand) bool { return d.failure == err }) {
+			return err
+		}
+		if err != nil {
 			return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "transform", Err: err, Hint: "compute shorter values, or raise maxRowBytes"}
 		}
 		for _, e := range s.refused.Rows() {

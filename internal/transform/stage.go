@@ -17,12 +17,14 @@ type (
 // stage runs one step. It does not change its input, so a dirty row can be shown as the source has it.
 type stage struct {
 	filter  filter // nil keeps all rows
+	demands []demand
 	outputs []output
 	parsers []parser
 
 	in      []plugins.Vector // shallow copies
 	out     []*plugins.Vector
 	rows    []int32 // the rows of in that are in out
+	meeting []int32 // those of them that meet a demand
 	refused plugins.Refusals
 	gatherer
 }
@@ -65,6 +67,9 @@ func (s *stage) run(in []*plugins.Vector, all []int32, maxRowBytes int) (err err
 	s.runParsers()
 	if s.filter != nil {
 		s.rows = s.filter(s.in, s.rows, "", &s.refused)
+	}
+	if err := s.checkDemands(); err != nil {
+		return err
 	}
 	computes := false
 	for i := range s.outputs {

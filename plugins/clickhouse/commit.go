@@ -280,22 +280,35 @@ func (w *writer) publish(ctx context.Context, tables []string) error {
 		}
 		all = joined
 	}
-	loaded, err := w.ownPartitions(ctx, all)
-	if err == nil && w.config.syncs() {
-		err = w.sync.Confirm(ctx)
+	if w.config.replacesPart() {
+		return w.replacePart(ctx, all)
 	}
-	if err != nil {
-		return err
+	if w.config.syncs() {
+		if err := w.sync.Confirm(ctx); err != nil {
+			return err
+		}
 	}
 	if w.design.exchangedID() != "" {
+		if _, err := w.ownPartitions(ctx, all); err != nil { // it must not be gone
+			return err
+		}
 		return w.changeWithViews(ctx, func() error { return w.exchange(ctx, all) })
+	}
+	return w.replacePartitions(ctx, all, func() ([]string, error) { return w.partitions(ctx, w.Table) })
+}
+
+// replacePartitions gives the target the partitions of the table all. Then it drops the other partitions that listOld returns.
+func (w *writer) replacePartitions(ctx context.Context, all string, listOld func() ([]string, error)) error {
+	loaded, err := w.ownPartitions(ctx, all)
+	if err != nil {
+		return err
 	}
 	for _, id := range loaded {
 		if err := w.exec(ctx, "ALTER TABLE %s REPLACE PARTITION ID %s FROM %s", identifier(w.Table), literal(id), all); err != nil {
 			return err
 		}
 	}
-	stored, err := w.partitions(ctx, w.Table)
+	stored, err := listOld()
 	for _, id := range stored {
 		if _, isLoaded := slices.BinarySearch(loaded, id); !isLoaded && err == nil {
 			err = w.exec(ctx, "ALTER TABLE %s DROP PARTITION ID %s", identifier(w.Table), literal(id))

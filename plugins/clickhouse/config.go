@@ -109,7 +109,7 @@ type WriterConfig struct {
 	WriteMode    string                 `json:"writeMode" values:"append,overwrite,sync" doc:"overwrite replaces all rows. sync does so too, but refuses foreign rows and a mass delete. With sync.by it adds only the changes."`
 	Column       Columns                `json:"column" type:"string or list of strings" level:"advanced" doc:"The table's column for each column of the reader. Default: the reader's names."`
 	Key          []string               `json:"key" doc:"The columns of ORDER BY in a new table. Default: the primary key of the source."`
-	Partition    []string               `json:"partition" doc:"The expressions of PARTITION BY in a new table, such as toYYYYMM(created)."`
+	Partition    []string               `json:"partition" doc:"day=2026-03-01 names the part of the table that the run loads. Other entries are expressions of PARTITION BY in a new table, such as toYYYYMM(created)."`
 	Types        map[string]string      `json:"types" level:"advanced" doc:"The types of created columns, by the name or the type of the source's column: {\"price\": \"Decimal(12,2)\"}. auto gives a column the type that weft chooses."`
 	SchemaChange string                 `json:"schemaChange" values:"add,fail" doc:"add follows the changes of the source. It is the default for tables that weft has created or synced."`
 	AtLeastOnce  bool                   `json:"atLeastOnce" level:"advanced" doc:"Inserts directly into the table. That works with every engine, but a fault may double rows."`
@@ -117,6 +117,10 @@ type WriterConfig struct {
 	PostSQL      jsonsetting.Strings    `json:"postSql" level:"advanced" type:"string or list of strings" doc:"SQL that runs once, after the commit."`
 	EmptyAsNull  bool                   `json:"emptyAsNull" level:"old" doc:"Blank texts become NULL in columns of other types."`
 	Sync         rowsync.RecentSettings `json:"sync" keys:"allowMassDelete,takeOver,by,lookBack,compareEvery,onGap" when:"writeMode=sync" level:"advanced" doc:"The settings of mode sync."`
+
+	// part has the entries of Partition with a value, and expressions has the others.
+	part        plugins.Part
+	expressions []string
 }
 
 func (c *WriterConfig) syncs() bool { return c.WriteMode == modeSync }
@@ -130,6 +134,9 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	f.Refuse(c.Table == "", "table", "table is missing", "")
 	f.Refuse(c.WriteMode != modeAppend && c.WriteMode != modeOverwrite && !c.syncs(), "writeMode", fmt.Sprintf("%q is none of append, overwrite, sync", c.WriteMode), "")
 	f.Refuse(!slices.Contains([]string{"", "add", "fail"}, c.SchemaChange), "schemaChange", fmt.Sprintf("%q is none of add, fail", c.SchemaChange), "")
+	var err error
+	c.part, c.expressions, err = plugins.SplitPartition(c.Partition)
+	f.Check("partition", err)
 	f = append(f, c.validateTypes()...)
 	if c.syncs() && len(f) == 0 {
 		return c.SyncSettings().ValidateFor(abilities)

@@ -89,6 +89,9 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (target []plu
 	} else if wanted, found, err = w.migrate(ctx, t, source); err != nil {
 		return nil, nil, err
 	}
+	if err := w.checkPart(t, source, wanted); err != nil {
+		return nil, nil, err
+	}
 	for i, c := range wanted {
 		stored, err := w.typeOf(c)
 		if err != nil {
@@ -183,7 +186,7 @@ func (w *writer) newDefinition(columns []column) string {
 		statement = fmt.Sprintf("(%s, %s) ENGINE = %s", join(columns, column.declaration), versionedElements, versionedEngine)
 	}
 	if len(w.config.Partition) > 0 {
-		statement += " PARTITION BY (" + strings.Join(w.config.Partition, ", ") + ")"
+		statement += " PARTITION BY (" + strings.Join(w.config.partitionBy(), ", ") + ")"
 	}
 	statement += " " + orderClause(w.key())
 	if len(w.config.Partition) > 0 {

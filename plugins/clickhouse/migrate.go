@@ -87,7 +87,7 @@ func (w *writer) migrate(ctx context.Context, t *table, source []plugins.Column)
 		return nil, nil, err
 	}
 	found, err := m.planOwnColumns(ctx)
-	if len(w.config.Partition) > 0 && compact(unwrapped(t.partitionKey, "")) != compact(strings.Join(w.config.Partition, ",")) {
+	if len(w.config.expressions) > 0 && compact(unwrapped(t.partitionKey, "")) != compact(strings.Join(plugins.PartitionColumns(w.config.Partition), ",")) {
 		text := fmt.Sprintf("%s exists, so it keeps its PARTITION BY (%s)", w.subject(), t.partitionKey)
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "partition", Text: text, Hint: "remove the setting, or " + schemachange.DropHint(w.setup.Migration)})
 	}
@@ -96,7 +96,7 @@ func (w *writer) migrate(ctx context.Context, t *table, source []plugins.Column)
 
 func (m *migrator) makeRequest() {
 	r := schemachange.NewDriver(schemachange.Request{Migration: m.setup.Migration, Name: m.subject(), Policy: m.config.SchemaChange,
-		Have: outline(m.table.columns, keyColumns(m.table.sortingKey)), CanRebuild: m.config.WriteMode != modeAppend && m.isStaged() && m.listed.id != noID,
+		Have: outline(m.table.columns, keyColumns(m.table.sortingKey)), CanRebuild: m.config.WriteMode != modeAppend && len(m.config.part) == 0 && m.isStaged() && m.listed.id != noID,
 		ConvertsValues: true, IsNullInType: true, Widen: m.widen, Obstacle: m.obstacle, Parse: m.valuesOf}, m.setup.Definition, m.source)
 	m.driver = r
 	m.numbers = nil

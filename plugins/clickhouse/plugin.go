@@ -29,7 +29,7 @@ func Plugin() plugins.Plugin {
 		NewWriterConfig: func() plugins.Config { return &WriterConfig{Connection: usual, WriteMode: modeAppend} },
 		Source:          tableSource{},
 		Target:          targetOf,
-		Traits:          plugins.Traits{SpellsSpecialValues: true},
+		Traits:          plugins.Traits{SpellsSpecialValues: true, PartValues: plugins.PartInRows},
 		NewReader: func(c plugins.Config, setup plugins.Setup) (plugins.Reader, error) {
 			return newReader(c.(*ReaderConfig), setup), nil
 		},

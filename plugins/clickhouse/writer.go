@@ -228,7 +228,8 @@ func (w *writer) Reread(ctx context.Context, unit plugins.Manifest, columns []pl
 
 // TargetInfo implements plugins.TargetDescriber.
 func (w *writer) TargetInfo() plugins.TargetInfo {
-	info := plugins.TargetInfo{Target: plugins.Target{Name: w.Database + "." + w.Table, Servers: []string{w.server()}}, Resources: w.resources,
+	info := plugins.TargetInfo{Target: plugins.Target{Name: w.Database + "." + w.Table, Servers: []string{w.server()}, Partition: w.config.part.Partition()},
+		Part: w.config.part, Resources: w.resources,
 		Delivery: w.delivery(), FindRows: w.findRows, Audit: w.audit, Sync: w.syncInfo(), Guarantee: w.guarantee,
 		SchemaChanges: w.design.Changes, DependsOnOrder: !w.config.syncs()} // many engines keep the last row of a key
 	switch {
@@ -237,6 +238,9 @@ func (w *writer) TargetInfo() plugins.TargetInfo {
 	case len(w.config.PreSQL) > 0:
 		info.Removal = plugins.Removal{Extent: plugins.MayRemove, Key: "preSql", Statements: strings.Join(w.config.PreSQL, "; ")}
 		info.CountRemoved = func(context.Context, int64) (int64, error) { return -1, nil }
+	}
+	if w.config.WriteMode == modeOverwrite && w.isStaged() && len(w.config.expressions) > 0 && len(w.config.part) == 0 {
+		info.CountLostPartitions = w.countLostPartitions
 	}
 	if d := info.Delivery; d.AddsDirectly() && d.Empties == "" {
 		info.IrreversibleRows = "its rows in " + w.subject()
@@ -286,6 +290,9 @@ func (w *writer) guarantee() (plugins.Guarantee, string) {
 }
 
 func (w *writer) countRows(ctx context.Context, most int64) (int64, error) {
+	if len(w.config.part) > 0 {
+		return w.countInPart(ctx, most)
+	}
 	if w.addsVersions() {
 		if err := w.keepState(ctx); err != nil {
 			return 0, err
@@ -308,5 +315,5 @@ func (w *writer) findRows(ctx context.Context) (string, error) {
 	if n, err := w.countRows(ctx, 1); n == 0 {
 		return "", err
 	}
-	return w.subject(), nil
+	return w.config.part.Of(w.subject()), nil
 }

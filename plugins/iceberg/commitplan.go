@@ -75,22 +75,20 @@ func (w *writer) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.
 }
 
 // planCommit builds on the metadata of the design. Only a sync has changes.
-func (w *writer) planCommit(ctx context.Context, units []plugins.Manifest) (_ *commitPlan, changes *plugins.Changes, _ error) {
+func (w *writer) planCommit(ctx context.Context, units []plugins.Manifest) (_ *commitPlan, changes *plugins.Changes, err error) {
 	d := w.design
 	plan := &commitPlan{Basis: d.basis(), Folder: w.runFolder(d.metadata), Base: d.Current, AllowsCompaction: d.allowsCompaction()}
-	for _, unit := range units {
-		if store := storeOf(unit); unit.Store != "" && store.basis != plan.Basis {
-			return nil, nil, w.schemaChanged()
-		} else if store.manifest != "" {
-			plan.Manifests = append(plan.Manifests, stagedManifest{store.manifest, int64(d.SpecID)})
-		}
-		for _, f := range unit.Files {
-			plan.Added = append(plan.Added, f.Path)
-		}
+	if plan.stagedChange, err = w.changeOf(units); err != nil {
+		return nil, nil, err
 	}
 	added, err := w.addedFiles(ctx, plan.stagedChange)
 	if err != nil {
 		return nil, nil, err
+	}
+	if len(w.config.part) > 0 {
+		if err := w.refuseStrays(added); err != nil {
+			return nil, nil, err
+		}
 	}
 	if w.config.syncs() {
 		changes, err = w.planSync(ctx, plan, units, added)
@@ -98,6 +96,22 @@ func (w *writer) planCommit(ctx context.Context, units []plugins.Manifest) (_ *c
 		_, err = w.removedFiles(ctx, plan, added) // a refusal is better now, while the run can still be given up
 	}
 	return plan, changes, err
+}
+
+// changeOf lists the manifests and the files of some units.
+func (w *writer) changeOf(units []plugins.Manifest) (c stagedChange, _ error) {
+	basis := w.design.basis()
+	for _, unit := range units {
+		if store := storeOf(unit); unit.Store != "" && store.basis != basis {
+			return c, w.schemaChanged()
+		} else if store.manifest != "" {
+			c.Manifests = append(c.Manifests, stagedManifest{store.manifest, int64(w.design.SpecID)})
+		}
+		for _, f := range unit.Files {
+			c.Added = append(c.Added, f.Path)
+		}
+	}
+	return c, nil
 }
 
 // stage lists the added files in the folder of the run.
@@ -157,6 +171,9 @@ func (w *writer) replacedFiles(ctx context.Context, snapshot int64, added []entr
 		loaded[e.partition] = true
 	}
 	files, err := w.liveFiles(ctx, m, m.snapshot(snapshot))
+	if err == nil && len(w.config.part) > 0 {
+		files, err = w.inPart(m, files)
+	}
 	for _, e := range files {
 		if w.config.WriteMode == modeOverwrite || loaded[e.partition] {
 			replaced[e.Path] = true

@@ -145,7 +145,7 @@ type WriterConfig struct {
 	WriteMode    string                 `json:"writeMode" values:"append,overwrite,overwritePartitions,sync" also:"truncate" doc:"overwrite replaces all rows, and overwritePartitions those of the partitions that get rows. sync commits the rows that differ."`
 	Column       Columns                `json:"column" level:"advanced" type:"string or list of strings" doc:"The table's column for each column of the reader. Default: the reader's names."`
 	Key          []string               `json:"key" doc:"The columns that identify a row. Default: the primary key of the source, or else the identifier of the table."`
-	Partition    []string               `json:"partition" doc:"The partitions of a new table, such as city, day(created) or bucket(16, id)."`
+	Partition    []string               `json:"partition" doc:"dt=2026-03-01 names the part of the table that the run loads. Other entries are the partitions of a new table, such as city, day(created) or bucket(16, id)."`
 	SchemaChange string                 `json:"schemaChange" values:"add,fail" doc:"add follows the changes of the source. It is the default for tables that weft has created."`
 	Location     string                 `json:"location" level:"advanced" example:"hdfs://ns/t" doc:"The folder of a new table. Default: where the catalog puts it."`
 	Properties   map[string]string      `json:"properties" level:"advanced" doc:"The TBLPROPERTIES of a new table. Those of weft's maintenance also reach an existing one."`
@@ -156,7 +156,8 @@ type WriterConfig struct {
 	Keytab       string                 `json:"kerberosKeytabFilePath" level:"old" doc:"A keytab to log in with if the caller gives no credentials."`
 	Principal    string                 `json:"kerberosPrincipal" level:"old" doc:"The principal of that keytab."`
 
-	oldMode string // writeMode as an old job has it, in lower case
+	part    plugins.Part // the entries of Partition with a value
+	oldMode string       // writeMode as an old job has it, in lower case
 }
 
 func (c *WriterConfig) syncs() bool { return c.WriteMode == modeSync }
@@ -174,6 +175,9 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 			c.Partition = slices.Replace(c.Partition, i, i+2, joined)
 		}
 	}
+	var err error
+	c.part, _, err = plugins.SplitPartition(c.Partition)
+	f.Check("partition", err)
 	c.Database, c.Table = c.spelled(c.Database), c.spelled(c.Table)
 	f = slices.Concat(f, c.Address.Validate(), c.validateTypes())
 	f = append(f, c.Sync.ValidateMode("writeMode", c.syncs(), c.dialect)...)

@@ -77,7 +77,7 @@ func (w *writer) newTable(columns []plugins.Column) (*metadata, error) {
 	m.Properties[madeProperty] = made.Text()
 	maps.Copy(m.Properties, w.config.Properties)
 	m.allowCompactionByDefault()
-	spec, err := parseSpec(w.config.Partition, s.Fields)
+	spec, err := parseSpec(plugins.PartitionColumns(w.config.Partition), s.Fields)
 	m.Schemas, m.Specs = []schema{s}, []partitionSpec{spec}
 	return m, err
 }

@@ -48,7 +48,7 @@ func Plugin(find fsys.Find, connect Connect) plugins.Plugin {
 		NewWriterConfig: func() plugins.Config { return &WriterConfig{WriteMode: modeAppend} },
 		Source:          s,
 		Target:          targetOf,
-		Traits:          plugins.Traits{SpellsSpecialValues: true, MayUseObjectStores: true, Services: metastoreOf},
+		Traits:          plugins.Traits{SpellsSpecialValues: true, PartValues: plugins.PartInRows, MayUseObjectStores: true, Services: metastoreOf},
 		NewReader: func(c plugins.Config, setup plugins.Setup) (plugins.Reader, error) {
 			config := c.(*ReaderConfig)
 			return &reader{table: s.table(&config.Address), config: config, setup: setup}, nil

@@ -129,16 +129,18 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (_ []plugins.
 
 func (w *writer) checkPartitions() error {
 	d := w.design
-	wanted, err := parseSpec(w.config.Partition, d.fields)
+	wanted, err := parseSpec(plugins.PartitionColumns(w.config.Partition), d.fields)
 	if err != nil {
 		return err
 	}
 	isSame := func(a, b partitionField) bool { return a.Source == b.Source && a.Transform == b.Transform }
-	if len(wanted.Fields) > 0 && !slices.EqualFunc(wanted.Fields, d.spec(d.SpecID).Fields, isSame) {
+	if len(wanted.Fields) > len(w.config.part) && !slices.EqualFunc(wanted.Fields, d.spec(d.SpecID).Fields, isSame) {
 		return fault.Fatal(plugins.ReasonConfig, "leave out partition; or "+schemachange.DropHint(w.setup.Migration), "%s has other partitions than the job", w.subject())
 	}
-	_, err = w.newDataFiles(d.written)
-	return err
+	if _, err = w.newDataFiles(d.written); err != nil {
+		return err
+	}
+	return w.checkPart()
 }
 
 // Survey implements plugins.TargetRecorder.
@@ -160,7 +162,7 @@ func (w *writer) PlannedDDL(context.Context) (list []string, _ error) {
 	}
 	statement := fmt.Sprintf("CREATE TABLE %s (%s)", w.fullName(), strings.Join(list, ", "))
 	if len(w.config.Partition) > 0 {
-		statement += " PARTITIONED BY (" + strings.Join(w.config.Partition, ", ") + ")"
+		statement += " PARTITIONED BY (" + strings.Join(plugins.PartitionColumns(w.config.Partition), ", ") + ")"
 	}
 	return []string{statement}, nil
 }
@@ -278,7 +280,8 @@ func (w *writer) Reread(ctx context.Context, unit plugins.Manifest, _ []plugins.
 // TargetInfo implements plugins.TargetDescriber.
 func (w *writer) TargetInfo() plugins.TargetInfo {
 	info := plugins.TargetInfo{
-		Target:    plugins.Target{Name: w.fullName(), Servers: w.servers()},
+		Target:    plugins.Target{Name: w.fullName(), Servers: w.servers(), Partition: w.config.part.Partition()},
+		Part:      w.config.part,
 		Resources: w.resources,
 		Sync:      w.syncInfo(),
 		Audit:     w.audit,
@@ -291,7 +294,7 @@ func (w *writer) TargetInfo() plugins.TargetInfo {
 			if n, err := w.countRows(ctx, 1); n == 0 || err != nil {
 				return "", err
 			}
-			return w.subject(), nil
+			return w.config.part.Of(w.subject()), nil
 		},
 	}
 	if folder, isLocal := strings.CutPrefix(w.Warehouse, "file://"); isLocal && w.CatalogType == catalogHadoop {
@@ -307,6 +310,9 @@ func (w *writer) TargetInfo() plugins.TargetInfo {
 	case mode == modeOverwrite || w.config.Sync.Removes():
 		info.Removal, info.CountRemoved = plugins.Removal{Extent: plugins.RemovesAll, Key: "writeMode"}, w.countRows
 	}
+	if w.config.WriteMode == modeOverwrite && len(w.config.Partition) > 0 && len(w.config.part) == 0 {
+		info.CountLostPartitions = w.countLostPartitions
+	}
 	if info.Removal.Extent != "" {
 		info.Delivery.Empties = plugins.EmptiesAtCommit
 	}
@@ -321,6 +327,9 @@ func (w *writer) countRows(ctx context.Context, _ int64) (rows int64, _ error) {
 	m, err := w.catalog.load(ctx)
 	if m == nil {
 		return 0, err
+	}
+	if len(w.config.part) > 0 {
+		return w.countInPart(ctx, m)
 	}
 	list, err := w.manifests(ctx, m.snapshot(m.Current))
 	for _, of := range list {

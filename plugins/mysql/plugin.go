@@ -28,6 +28,7 @@ func Plugin() plugins.Plugin {
 		NewWriter:       NewWriter,
 		Source:          tableSource{},
 		Target:          targetOf,
-		Traits:          plugins.Traits{IsSQLDatabase: true, SQLDialect: plugins.SQLOfMySQL, HasSubsets: true, CopiesSchema: true, SpellsSpecialValues: true},
+		Traits: plugins.Traits{IsSQLDatabase: true, SQLDialect: plugins.SQLOfMySQL, HasSubsets: true, CopiesSchema: true, SpellsSpecialValues: true,
+			PartValues: plugins.PartInRows},
 	}
 }

@@ -23,15 +23,21 @@ func (w writerSQL) Refill(ctx context.Context, c sqldb.Conn, r sqldb.Refill) err
 		if err := r.Approve(); err != nil {
 			return err
 		}
-		s := c.(*writeSession)
-		defer func(usual time.Duration) { s.timeout = usual }(s.timeout)
-		s.timeout = sqldb.AllRowsTimeout // the server is silent until it has been through all rows
-		return sqldb.ExecAll(ctx, c, "DELETE FROM "+into, "INSERT INTO "+into+" ("+r.Columns+") SELECT "+r.Columns+" FROM "+from)
+		return sqldb.OnAllRows(c, func() error {
+			return sqldb.ExecAll(ctx, c, "DELETE FROM "+into, "INSERT INTO "+into+" ("+r.Columns+") SELECT "+r.Columns+" FROM "+from)
+		})
 	}, r.Check)
 	if err == nil {
 		_, err = c.Exec(ctx, "DROP TABLE IF EXISTS "+from)
 	}
 	return err
+}
+
+// OnAllRows implements sqldb.PatientConn.
+func (s *writeSession) OnAllRows(step func() error) error {
+	defer func(usual time.Duration) { s.timeout = usual }(s.timeout)
+	s.timeout = sqldb.AllRowsTimeout
+	return step()
 }
 
 // WithoutKeys implements sqldb.Refiller.

@@ -33,11 +33,14 @@ func createKeylessStaging(ctx context.Context, c sqldb.Conn, target, staging sql
 
 // execOnAllRows runs a statement without queryTimeOut, because the server is silent until it has been through all rows.
 func execOnAllRows(ctx context.Context, c sqldb.Conn, statement string) error {
-	in := c.(*writeSession).in
-	defer func(usual time.Duration) { in.IdleTimeout = usual }(in.IdleTimeout)
-	in.IdleTimeout = sqldb.AllRowsTimeout
-	_, err := c.Exec(ctx, statement)
-	return err
+	return sqldb.OnAllRows(c, func() error { return sqldb.ExecAll(ctx, c, statement) })
+}
+
+// OnAllRows implements sqldb.PatientConn.
+func (s *writeSession) OnAllRows(step func() error) error {
+	defer func(usual time.Duration) { s.in.IdleTimeout = usual }(s.in.IdleTimeout)
+	s.in.IdleTimeout = sqldb.AllRowsTimeout
+	return step()
 }
 
 func addPrimaryKey(ctx context.Context, c sqldb.Conn, t sqlconn.Table, design *sqlddl.Table) error {

@@ -27,6 +27,9 @@ func (r *Run) commitUnits(ctx context.Context) error {
 	if err := r.refuseEmptyCommit(ctx); err != nil {
 		return err
 	}
+	if err := r.refuseLostPartitions(ctx); err != nil {
+		return err
+	}
 	if err := r.buildKey(ctx); err != nil {
 		return err
 	}

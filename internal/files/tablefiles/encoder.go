@@ -101,7 +101,7 @@ func (e *encoder) File(w io.Writer) (io.WriteCloser, error) {
 // for a column of fullColumnName that is always NULL.
 func (c *WriterConfig) order(target []plugins.Column) ([]int, []plugins.Column) {
 	full := c.FullColumnName
-	if len(c.Partition) > 0 {
+	if len(c.inFolders(target)) > 0 {
 		full = namesOf(c.inFiles(target))
 	}
 	if len(full) == 0 {

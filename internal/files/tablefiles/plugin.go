@@ -11,6 +11,7 @@ import (
 // Plugin returns a plugin with this reader and writer. The caller gives it a name.
 func Plugin(find fsys.Find) plugins.Plugin {
 	return plugins.Plugin{
+		Traits:          plugins.Traits{PartValues: plugins.PartInNames},
 		NewReaderConfig: func() plugins.Config { return NewReaderConfig() },
 		NewWriterConfig: func() plugins.Config { return NewWriterConfig() },
 		Source:          tableSource{find},

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"path"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
@@ -70,7 +71,7 @@ func (w *Writer) rereaderOf(columns []plugins.Column, sealed []plugins.File) plu
 	r := &partitionRereader{Reader: files, files: files, columns: columns, inFiles: inFiles,
 		vectors: make([]plugins.Vector, len(inFiles)), sealed: map[string]string{}}
 	for _, f := range sealed {
-		r.sealed[f.Path] = f.Partition
+		r.sealed[f.Path] = path.Join(w.config.partFolder(), f.Partition)
 	}
 	return r
 }

@@ -76,6 +76,7 @@ func (c *TxtfileConfig) DefaultsOf(d plugins.Dialect) { c.dialect = d }
 
 // Txtfile gives a plugin the writer that DataX calls txtfilewriter.
 func Txtfile(p *plugins.Plugin, find fsys.Find) {
+	p.Traits.PartValues = plugins.PartInNames
 	p.NewWriterConfig = func() plugins.Config {
 		c := &TxtfileConfig{WriterConfig: *NewWriterConfig(), LineEnd: "\n"}
 		c.DefaultFS, c.FieldDelimiter, c.NullFormat = "file:///", ",", txtfileNull

@@ -14,7 +14,7 @@ import (
 func (w *Writer) typed() *typedfile.Format {
 	c := w.config
 	return &typedfile.Format{TypedFormat: c.typed, Options: c.Options(c.typed, c.Compress, w.setup.Zone), Zone: w.setup.Zone,
-		All: c.all(), InFolders: c.Partition, BlankIsNull: w.setup.Dialect == plugins.DialectFlinkX, Times: c.Times, Watch: w.farTimeWatcher()}
+		All: c.all(), InFolders: c.inFolders(w.setup.Columns), BlankIsNull: w.setup.Dialect == plugins.DialectFlinkX, Times: c.Times, Watch: w.farTimeWatcher()}
 }
 
 // all returns the columns of fullColumnName with their types; nil without it.

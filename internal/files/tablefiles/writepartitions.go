@@ -37,11 +37,13 @@ func (c *WriterConfig) validatePartition() (findings []plugins.Finding) {
 	case len(c.FullColumnName) > 0:
 		bad("remove one of them", "partition and fullColumnName both choose the columns of the files")
 	}
+	if err := c.takePart(); err != nil {
+		bad("write the fixed values first, as in dt=2026-03-01,region", "%v", err)
+		return findings
+	}
 	for i, key := range c.Partition {
 		_, _, isInPath := filesource.Partition(c.Path+"/"+c.FileName+"/", key)
 		switch {
-		case strings.Contains(key, "="):
-			bad("a fixed value belongs in the path: /data/{table}/dt=2026-03-01", "%q is no name of a column", key)
 		case key == "" || filesource.Hidden(key) || string(filesource.AppendEscaped(nil, []byte(key))) != key:
 			bad("rename the column", "%q cannot begin the name of a visible folder", key)
 		case isInPath || indexFold(c.Partition, key) < i:
@@ -51,9 +53,45 @@ func (c *WriterConfig) validatePartition() (findings []plugins.Finding) {
 	return findings
 }
 
-// inFiles returns the columns without those of the partitions.
+// takePart moves the entries KEY=VALUE from Partition into part. They name a subfolder, as if the path ended with them.
+func (c *WriterConfig) takePart() error {
+	part, others, err := plugins.SplitPartition(c.Partition)
+	if err != nil || len(part) == 0 {
+		return err
+	}
+	if !slices.Equal(others, c.Partition[len(part):]) {
+		return errors.New("a key with a value follows one without")
+	}
+	for _, v := range part {
+		if _, _, isInPath := filesource.Partition(c.Path+"/"+c.FileName+"/", v.Column); isInPath {
+			return fmt.Errorf("%s would be in the path twice", v.Column)
+		}
+		if filesource.Hidden(v.Column) {
+			return fmt.Errorf("%q cannot begin the name of a visible folder", v.Column)
+		}
+	}
+	c.part, c.Partition = part, others
+	return nil
+}
+
+// partFolder returns the subfolder of the part, with the escapes of Hive.
+func (c *WriterConfig) partFolder() string {
+	var names []string
+	for _, v := range c.part {
+		names = append(names, v.Column+"="+string(filesource.AppendEscaped(nil, []byte(v.Value))))
+	}
+	return strings.Join(names, "/")
+}
+
+// inFolders returns the names of those columns whose values are in the names of folders.
+func (c *WriterConfig) inFolders(columns []plugins.Column) []string {
+	return slices.DeleteFunc(namesOf(columns), func(name string) bool { return indexFold(c.Partition, name) < 0 && !c.part.Has(name) })
+}
+
+// inFiles returns the other columns.
 func (c *WriterConfig) inFiles(columns []plugins.Column) []plugins.Column {
-	return slices.DeleteFunc(slices.Clone(columns), func(column plugins.Column) bool { return indexFold(c.Partition, column.Name) >= 0 })
+	inFolders := c.inFolders(columns)
+	return slices.DeleteFunc(slices.Clone(columns), func(column plugins.Column) bool { return slices.Contains(inFolders, column.Name) })
 }
 
 // partitionKinds are those whose texts mean the same to all programs.

@@ -3,6 +3,7 @@ package tablefiles
 import (
 	"context"
 	"errors"
+	"strings"
 	"sync"
 
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
@@ -93,6 +94,7 @@ func (w *Writer) Format() fileformat.Format {
 // TargetInfo implements plugins.TargetDescriber.
 func (w *Writer) TargetInfo() plugins.TargetInfo {
 	info := w.Writer.TargetInfo()
+	info.Part = w.config.part
 	info.SchemaChanges = plugins.SchemaChanges{BetterTypes: w.betterTypes, ChosenTypes: w.chosen.Describe()}
 	if info.LocalFiles = w.config.local(w.config.Path); w.config.given != "" {
 		info.LocalFiles = []string{w.config.given}
@@ -123,5 +125,8 @@ func (c *WriterConfig) target(setup plugins.Setup, find fsys.Find) filetarget.Se
 		Log:          setup.Log,
 	}
 	c.name(&t, setup.Dialect)
+	if len(c.part) > 0 {
+		t.Location = strings.TrimRight(t.Location, "/") + "/" + c.partFolder()
+	}
 	return t
 }

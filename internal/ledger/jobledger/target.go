@@ -1,9 +1,11 @@
 package jobledger
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
+	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/abilities"
@@ -67,6 +69,7 @@ func Open(ctx context.Context, o Options, writer plugins.Writer) (_ *Target, err
 	}
 	if home != nil {
 		t.Home = *home
+		t.Part = cmp.Or(t.Part, strings.ToLower(info.Part.String())) // a folder has it in its path
 		t.IsInTarget = true
 		t.head, err = t.Read(ctx)
 	}

@@ -41,12 +41,17 @@ const (
 	newFilesFormat = 6
 	// partitionFormat is needed by a folder with partitions. weft 0.7.0 would put their files into the folder itself.
 	partitionFormat = 6
+	// partFormat is needed by a job that loads one part of its target. weft 0.8.0 would replace all of a table in ClickHouse.
+	partFormat = 7
 	// Format is the newest one.
-	Format = keepFormat
+	Format = partFormat
 )
 
 // formatOf returns the oldest format in which no weft ignores a part of the job.
 func formatOf(s *job.Spec) int {
+	if s.HasPartSteps() {
+		return partFormat
+	}
 	if s.Setting.NewFiles {
 		return newFilesFormat
 	}

@@ -230,7 +230,7 @@ func (s *Spec) newSetup(registry *plugins.Registry, run string, plan *Plan, log 
 	if len(s.Transforms) > 0 {
 		steps = transform.Steps(s.Transforms)
 	}
-	return plugins.Setup{Transform: steps, Run: run, Planned: plan.Created, Earlier: plan.Earlier, Job: s.Name, Channel: s.Setting.Channel, Columns: plan.Columns, Dialect: s.Dialect,
+	return plugins.Setup{Transform: steps, Run: run, Planned: plan.Created, Earlier: plan.Earlier, Job: s.Name, Channel: s.Setting.Channel, Columns: plan.Columns, Target: plan.Target, Dialect: s.Dialect,
 		Zone: zone, MaxRowBytes: max(s.Setting.MaxRowBytes, 1), Reads: s.reads(plan.StartLocation), StartLocation: plan.StartLocation, Until: plan.Limit,
 		Consistency: s.Setting.Consistency, Survey: plan.Survey, Inferred: string(plan.Inferred), Definition: plan.Definition, Table: s.TableName(), IsSmall: s.Table.isSmall(), Pool: s.Pool,
 		NextTargets:         s.NextTargets,

@@ -29,6 +29,7 @@ type Config struct {
 	AllReplace      *bool                  `json:"allReplace" level:"advanced" default:"true" doc:"With false, update keeps the old value for a NULL. That is the default in jobs with ChunJun's uniqueKey, or with mode in place of writeMode."`
 	SkipExisting    bool                   `json:"skipExisting" level:"advanced" doc:"With insert, leaves out each row whose primary key or unique key the table has, and counts it as filtered."`
 	KeepSnapshots   bool                   `json:"keepSnapshots" level:"hidden" level.mysql:"advanced" level.postgresql:"advanced" doc:"Replaces rows by DELETE and INSERT, and not by a swap of tables. That is slower, but a reader with an older snapshot never finds the table empty."`
+	Partition       jsonsetting.Strings    `json:"partition" type:"string or list of strings" when:"dialect=native" doc:"The part of the table that the run loads, such as dt=2026-03-01. Each row gets these values, and mode staging replaces only the rows that have them."`
 	PreSQL          Statements             `json:"preSql" type:"string or list of strings" doc:"Statements that run once, before the first row. @table stands for the table. weft does not split a string at a semicolon."`
 	PostSQL         Statements             `json:"postSql" type:"string or list of strings" doc:"Statements that run once, after the last row. They have the form of preSql."`
 	Session         jsonsetting.Strings    `json:"session" level:"advanced" type:"string or list of strings" doc:"SQL statements that run first on every connection. They cannot change the formats in which weft transfers values."`
@@ -43,8 +44,9 @@ type Config struct {
 	SuspendKeys bool   `json:"suspendKeys" level:"advanced" doc:"With create missing, weft suspends the foreign keys that close a cycle in existing tables, and validates them at the end. With false, a row that comes before its parent is dirty. SQL Server and Oracle suspend no keys."`
 	Names       string `json:"names" level:"advanced" values:"target,keep" default:"target" doc:"target gives created tables, columns and indexes the usual case of the database. keep spells them as the source does."`
 
-	writes    Mode     // WriteMode, parsed
-	updateKey []string // UpdateKey or UniqueKey, parsed
+	part      plugins.Part // Partition, parsed
+	writes    Mode         // WriteMode, parsed
+	updateKey []string     // UpdateKey or UniqueKey, parsed
 }
 
 // Ignored are settings of FlinkX, ChunJun and DataX that have no effect here.
@@ -144,6 +146,27 @@ func (c *Config) applyAddax() {
 // Staging reports whether rows are loaded into a table of the run's own.
 func (c *Config) Staging() bool { return c.Mode == ModeStaging || c.Syncs() }
 
+// Part returns the part of the table that the job loads; nil before Validate.
+func (c *Config) Part() plugins.Part { return c.part }
+
+// ReplacesTable reports whether the staged rows are all that the table will have, so that a swap or a rebuild may replace it.
+func (c *Config) ReplacesTable() bool { return c.Staging() && len(c.part) == 0 }
+
+func (c *Config) validatePartition() []plugins.Finding {
+	if d := c.Dialect(); d == plugins.DialectFlinkX || d == plugins.DialectDataX {
+		return nil // the tag when reports it
+	}
+	part, others, err := plugins.SplitPartition(c.Partition)
+	if err == nil && len(others) > 0 {
+		err = fmt.Errorf("%q has no value, and weft creates no partitions in a database", others[0])
+	}
+	if err != nil {
+		return []plugins.Finding{plugins.Misconfigured("partition", err.Error(), "name the part that the run loads, as in dt=2026-03-01")}
+	}
+	c.part = part
+	return nil
+}
+
 // Validate checks the settings. endpoints are the servers, and found are the findings about them.
 // nameLimit is the maximum length of a name.
 func (c *Config) Validate(endpoints []sqlconn.Endpoint, found []plugins.Finding, nameLimit int) []plugins.Finding {
@@ -184,6 +207,7 @@ func (c *Config) Validate(endpoints []sqlconn.Endpoint, found []plugins.Finding,
 	if c.SkipExisting && (c.writes != Insert || c.Staging()) {
 		found = append(found, plugins.Misconfigured("skipExisting", "only a direct insert leaves the old rows as they are", "remove skipExisting, or remove mode and writeMode"))
 	}
+	found = append(found, c.validatePartition()...)
 	found = append(found, c.validateSync()...)
 	found = append(found, c.validateCreate()...)
 	found = append(found, c.unusedInMode(&given)...)

@@ -3,6 +3,8 @@ package sqldb
 import (
 	"context"
 	"errors"
+	"slices"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
@@ -72,6 +74,22 @@ func (db *Database) IdentityColumn(ctx context.Context, c Conn) (string, error) 
 		return find(ctx, c, db.Target)
 	}
 	return "", nil
+}
+
+// CopyRows copies some quoted columns of the rows of a FROM clause into the target, or into a table like it.
+func (db *Database) CopyRows(ctx context.Context, c Conn, into, from string, columns []string) error {
+	identity, err := db.IdentityColumn(ctx, c)
+	if err != nil {
+		return err
+	}
+	merger, list := db.System.Merger, strings.Join(columns, ", ")
+	statement := "INSERT INTO " + into + " (" + list + ")" + merger.OverridingClause(c) + " SELECT " + list + " FROM " + from
+	if slices.Contains(columns, identity) {
+		statement = merger.WithIdentity(into, statement)
+		db.MarkSessionAltered() // an error may leave the permission on
+	}
+	_, err = c.Exec(ctx, statement)
+	return err
 }
 
 // Name returns the fully qualified name of the job's table.

@@ -143,7 +143,7 @@ func (j *Job) LostConstraintAdvice() plugins.Advice {
 }
 
 // MayRefill reports whether the staged rows can be inserted into the target, in place of a swap of tables.
-func (j *Job) MayRefill() bool { return j.Config.Staging() && j.System.Refiller != nil }
+func (j *Job) MayRefill() bool { return j.Config.ReplacesTable() && j.System.Refiller != nil }
 
 // LiveCondition returns the condition for the rows that are not marked as deleted.
 func (j *Job) LiveCondition(t *Table) string {

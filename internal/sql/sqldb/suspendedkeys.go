@@ -46,7 +46,7 @@ func (db *Database) onSuspendedTable(statement string) string {
 
 // maySuspend reports whether the job is of a kind that suspends foreign keys.
 func (db *Database) maySuspend() bool {
-	if db.System.HasBlockingKeys() && (db.Config.Syncs() || db.Config.Staging()) {
+	if db.System.HasBlockingKeys() && db.Config.ReplacesTable() {
 		return true
 	}
 	return db.System.Suspender != nil && db.IsNativeJob() && (db.System.Suspender.Keys != nil || db.Config.Syncs())

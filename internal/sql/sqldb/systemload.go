@@ -28,6 +28,20 @@ type KeyBuilder struct {
 // AllRowsTimeout limits each step in which the server works on all staged rows.
 const AllRowsTimeout = 24 * time.Hour
 
+// PatientConn is a connection that usually gives up a server which stays silent.
+type PatientConn interface {
+	// OnAllRows waits up to AllRowsTimeout for each statement of a step.
+	OnAllRows(step func() error) error
+}
+
+// OnAllRows runs a step in which the server is silent until it has been through all rows.
+func OnAllRows(c Conn, step func() error) error {
+	if patient, ok := c.(PatientConn); ok {
+		return patient.OnAllRows(step)
+	}
+	return step()
+}
+
 // ErrKeyRefused says that the rows of a load do not fit its key, or that the server may not sort so many.
 var ErrKeyRefused = errors.New("the key cannot be built from the rows")
 

@@ -152,7 +152,7 @@ func (s *System) Plugin(summary, sample string) plugins.Plugin {
 		NewWriter:       s.newWriter,
 		Source:          tableSource{s},
 		Target:          s.targetOf,
-		Traits:          plugins.Traits{IsSQLDatabase: true, SpellsSpecialValues: true},
+		Traits:          plugins.Traits{IsSQLDatabase: true, SpellsSpecialValues: true, PartValues: plugins.PartInRows},
 	}
 }
 

@@ -111,7 +111,7 @@ func (s *suspects) blameRow(ctx context.Context, b *plugins.Batch, row plugins.R
 	case row.Code == plugins.RowConversion:
 		c, err := s.blameEnum(ctx, valueOf)
 		return c, "", err
-	case row.Code == plugins.RowDuplicate && !s.Config.Staging(): // a run that adds rows may add one twice
+	case row.Code == plugins.RowDuplicate && !s.Config.ReplacesTable(): // a run that adds rows may add one twice
 		return nil, "", nil
 	}
 	exceeds := func(columns []string) (bool, error) {

@@ -171,7 +171,7 @@ func (m *Migrator) TableOps(ctx context.Context, units []plugins.Manifest) (comp
 		return nil, nil, err
 	}
 	rows := sqldb.RowsWritten(units)
-	if !p.Creates && !m.Config.Staging() || p.ComparedKey != nil {
+	if !p.Creates && !m.Config.ReplacesTable() || p.ComparedKey != nil {
 		rows = 0 // the server keeps the statistics of a table in use
 	}
 	if t := p.Design; p.followsIndexesAndKeys() && p.ChangesTable() || len(p.rules()) > 0 || p.IsExact() || t.KeyName != "" ||

@@ -121,7 +121,7 @@ func (m *Migrator) keepsOldRows(isMissing bool) bool {
 // canRebuild reports whether the run may build its table anew without being asked.
 func (m *Migrator) canRebuild() bool {
 	follows := m.Config.SchemaChange != sqlddl.ChangeFail && m.Config.SchemaChange != sqlddl.ChangeIgnore
-	return follows && m.Config.Staging() && m.System.Rebuilder != nil && m.Setup.Migration.HasAllRows
+	return follows && m.Config.ReplacesTable() && m.System.Rebuilder != nil && m.Setup.Migration.HasAllRows
 }
 
 // noteUnusedDesign reports the settings of created tables in a job that neither creates nor changes one.

@@ -289,18 +289,7 @@ func (m merge) insert(ctx context.Context) error {
 
 // copyRows copies some columns of the rows of a FROM clause into the target, or into a table like it.
 func (m merge) copyRows(ctx context.Context, into, from string, columns []string) error {
-	identity, err := m.syncer.db.IdentityColumn(ctx, m.session)
-	if err != nil {
-		return err
-	}
-	merger, list := m.syncer.System.Merger, strings.Join(columns, ", ")
-	statement := "INSERT INTO " + into + " (" + list + ")" + m.syncer.System.Merger.OverridingClause(m.session) + " SELECT " + list + " FROM " + from
-	if slices.Contains(columns, identity) {
-		statement = merger.WithIdentity(into, statement)
-		m.syncer.db.MarkSessionAltered() // an error may leave the permission on
-	}
-	_, err = m.session.Exec(ctx, statement)
-	return err
+	return m.syncer.db.CopyRows(ctx, m.session, into, from, columns)
 }
 
 // stagedInTarget selects the staged rows whose keys the target has.

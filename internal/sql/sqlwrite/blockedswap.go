@@ -18,7 +18,7 @@ import (
 var blockedSwap = make(chan struct{}, 1)
 
 func (w *Writer) swapsWithBlockingKeys() bool {
-	return w.Config.Staging() && !w.Config.Syncs() && w.System.HasBlockingKeys()
+	return w.Config.ReplacesTable() && !w.Config.Syncs() && w.System.HasBlockingKeys()
 }
 
 // swapWithBlockingKeys calls swap, which runs its argument as the last step of its transaction. It suspends keys only if it

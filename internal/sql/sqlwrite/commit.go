@@ -234,7 +234,7 @@ func (w *Writer) Plan(ctx context.Context, units []plugins.Manifest) (_ []plugin
 			ops, errs = append(ops, op), append(errs, w.System.WrapError("compare the keys of "+output, err))
 		} else {
 			add(opSwap, fmt.Sprintf("put %s in the place of %s", staging, w.Target), output, opData{IsNoted: true})
-			ops[len(ops)-1].IsLong = !w.Config.Staging() || w.MayRefill() // it may insert all rows
+			ops[len(ops)-1].IsLong = !w.Config.ReplacesTable() || w.MayRefill() // it may insert all rows
 		}
 		add(opDrop, fmt.Sprintf("drop %s, the table that was replaced", replaced), "", opData{})
 		output = ""

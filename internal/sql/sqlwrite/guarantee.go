@@ -26,6 +26,8 @@ func (w *Writer) Guarantee() (plugins.Guarantee, string) {
 		return plugins.EffectivelyOnce, fmt.Sprintf("exactlyOnce is false: a unit may be written again, and %s by key ends in the same rows", writes)
 	case w.Config.Syncs():
 		return plugins.ExactlyOnce, "the changes of a table are collected in a staging table, and applied in one step"
+	case w.IsStaged() && len(w.Config.Part()) > 0:
+		return plugins.ExactlyOnce, "the rows are collected in a staging table, and take the place of the partition's old rows in one transaction"
 	case w.IsStaged():
 		return plugins.ExactlyOnce, "rows and their checkpoint (" + table + ") are committed together to a staging table, which takes the table's place in one step"
 	case writes == sqlconfig.Insert:

@@ -34,7 +34,7 @@ type LaterKey struct {
 func (w *Writer) CanBuildKeyLater(ctx context.Context) (LaterKey, error) {
 	p, c := w.Migrator.Plan, w.Config
 	isNewWithKey := p != nil && p.Creates && len(p.Design.Key) > 0 && p.Design.Partitioning == ""
-	isPlainLoad := c.ExactlyOnce && !c.FindsRowsByKey() && len(c.PreSQL) == 0 && w.IsNativeJob()
+	isPlainLoad := c.ExactlyOnce && !c.FindsRowsByKey() && len(c.PreSQL) == 0 && w.IsNativeJob() && len(c.Part()) == 0
 	if w.System.KeyBuilder == nil || w.Setup.IsSmall || !isNewWithKey || !isPlainLoad {
 		return LaterKey{}, nil
 	}

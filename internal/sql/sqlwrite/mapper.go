@@ -74,6 +74,9 @@ func (m *Mapper) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	if found = append(planned, found...); err != nil || len(target) == 0 {
 		return target, found, err
 	}
+	if err := m.checkPart(t, source, target); err != nil {
+		return nil, nil, err
+	}
 	for i := range target {
 		c, _ := t.Column(target[i].Name)
 		if c.ForTextSource == nil {

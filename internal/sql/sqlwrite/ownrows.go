@@ -31,7 +31,7 @@ func (w *Writer) HasCheckpoints(ctx context.Context) (bool, error) {
 // It does not count a table that has a unique key and rows of the run, because that key refuses a second row.
 func (w *Writer) FindOtherRows(ctx context.Context, accepted iter.Seq[plugins.Manifest]) (string, error) {
 	switch {
-	case !w.Config.ExactlyOnce || w.Config.Staging():
+	case !w.Config.ExactlyOnce || w.Config.Staging() || len(w.Config.Part()) > 0:
 		return "", nil
 	case w.BuildsKeyLater:
 		return w.FindRows(ctx)

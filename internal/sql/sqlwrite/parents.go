@@ -80,7 +80,7 @@ func (w *Writer) FindParents(ctx context.Context) (table string, parents []strin
 		}
 	}
 	earlier := lineage.Ancestors
-	if losesRows := w.deletesRows() || w.Config.Staging(); !losesRows {
+	if losesRows := w.deletesRows() || w.Config.ReplacesTable(); !losesRows {
 		earlier = append(earlier, lineage.Parents...)
 	}
 	for _, id := range earlier {

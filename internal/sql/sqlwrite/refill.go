@@ -105,7 +105,7 @@ func (w *Writer) CheckRefilled(ctx context.Context) error {
 	return w.DB.CheckForeignKeys(ctx, s, "")
 }
 
-func (w *Writer) mayOrphan() bool { return w.Config.Staging() && w.System.Parents.Orphans != nil }
+func (w *Writer) mayOrphan() bool { return w.Config.ReplacesTable() && w.System.Parents.Orphans != nil }
 
 // WarnOfOrphans names the tables whose rows lack their parents in the replaced table. They may have lacked them before, or
 // in the source, so the run does not fail.

@@ -36,6 +36,12 @@ func (w *Writer) CountRemoved(ctx context.Context, limit int64) (int64, error) {
 		query += " WHERE " + sqltext.Parenthesize(r.Condition)
 	case r.Extent != plugins.RemovesAll:
 		return -1, nil
+	case w.Config.Staging():
+		from, err := w.rowsOfPart(ctx)
+		if from == "" || err != nil {
+			return 0, err
+		}
+		query = "SELECT 1 AS one FROM " + from
 	}
 	s, err := w.DB.Connect(ctx)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/readback"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -35,9 +36,16 @@ func (w *Writer) RereadRun(ctx context.Context, columns []plugins.Column) (plugi
 	if err != nil {
 		return nil, err
 	}
+	ofPart, err := w.partCondition(t)
+	if err != nil {
+		return nil, err
+	}
 	source, err := w.DB.NewTableReader(t.Table, columns)
 	if err != nil {
 		return nil, err
+	}
+	if ofPart != "" {
+		source.(sqlread.SchemaLister).Shared().Job.Where = ofPart
 	}
 	return Reread(ctx, source, columns, func(written plugins.Column) readback.Form {
 		c, ok := t.Column(written.Name)

@@ -23,7 +23,7 @@ func (w *Writer) CommitStatus(ctx context.Context) (commitstatus.Status, error) 
 
 // checkStagingTable returns the warnings of System.WarnOfStaging.
 func (w *Writer) checkStagingTable(ctx context.Context) ([]plugins.Finding, error) {
-	if !w.Config.Staging() || w.System.WarnOfStaging == nil {
+	if !w.Config.ReplacesTable() || w.System.WarnOfStaging == nil {
 		return nil, nil
 	}
 	s, err := w.DB.Connect(ctx)
@@ -53,7 +53,12 @@ func (w *Writer) RefuseStaging(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if merger := w.System.Merger; w.Config.Syncs() && merger != nil { // it needs no swap
+	if !w.Config.ReplacesTable() {
+		if err := w.refuseChildren(ctx, s); err != nil {
+			return err
+		}
+	}
+	if merger := w.System.Merger; (w.Config.Syncs() || !w.Config.ReplacesTable()) && merger != nil { // it needs no swap
 		if merger.Refuse == nil {
 			return nil
 		}
@@ -68,7 +73,7 @@ func (w *Writer) RefuseStaging(ctx context.Context) error {
 
 // RefuseLinkedReplacement implements sqltarget.ReplacementChecker. The run of the table reports any other error.
 func (w *Writer) RefuseLinkedReplacement(ctx context.Context) error {
-	if !w.Config.Staging() || w.Config.Syncs() || w.System.ForeignKeys == nil || w.Setup.Migration.Rebuild {
+	if !w.Config.ReplacesTable() || w.Config.Syncs() || w.System.ForeignKeys == nil || w.Setup.Migration.Rebuild {
 		return nil
 	}
 	err := w.RefuseStaging(ctx)

@@ -32,6 +32,9 @@ func (w *Writer) applySwap(ctx context.Context, s sqldb.Session, isNoted bool) e
 		if !w.Config.Staging() {
 			return w.addStagedRows(ctx, s)
 		}
+		if !w.Config.ReplacesTable() {
+			return sqldb.OnAllRows(s, func() error { return w.replacePart(ctx, s) })
+		}
 		return w.explainRefusedRow(w.Migrator.PublishRelaxing(ctx, func() error { return w.ReplaceRows(ctx, s) }))
 	})
 	if err == nil && isNoted {

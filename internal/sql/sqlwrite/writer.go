@@ -53,7 +53,9 @@ func NewWriter(db *sqldb.Database) *Writer {
 func (w *Writer) TargetInfo() plugins.TargetInfo {
 	bulk, isBulk := w.sender.(BulkSender)
 	return plugins.TargetInfo{
-		Target:    plugins.Target{Servers: w.Endpoint.Addresses(), Name: w.DB.Name(), Scope: w.Endpoint.Scope(w.Config.Session)},
+		Target: plugins.Target{Servers: w.Endpoint.Addresses(), Name: w.DB.Name(), Scope: w.Endpoint.Scope(w.Config.Session),
+			Partition: w.Config.Part().Partition()},
+		Part:      w.Config.Part(),
 		Resources: w.DB.Resources,
 		Guarantee: w.Guarantee, Delivery: w.delivery(), IrreversibleRows: w.IrreversibleRows(), DuplicateRows: w.DuplicateRows,
 		Removal: w.Removal(), CountRemoved: w.CountRemoved, FindRows: w.FindRows, Audit: w.Audit,

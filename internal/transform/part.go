@@ -1,0 +1,115 @@
+package transform
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/support/omission"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/transform/expr"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Part is the last step of a job that loads one part of its target, such as a day. It makes sure that each row belongs there.
+type Part struct {
+	Values plugins.Part      `json:"values"`
+	Place  plugins.PartPlace `json:"place"`
+}
+
+// Part returns nil if the job loads its whole target.
+func (list Steps) Part() *Part {
+	if len(list) == 0 {
+		return nil
+	}
+	return list[len(list)-1].Part
+}
+
+// part checks each column of the Part that the rows have. It adds the others, unless the target has them in a name.
+func (c *compiler) part() error {
+	if c.step.Part == nil {
+		return nil
+	}
+	for _, v := range c.step.Part.Values {
+		var err error
+		if slices.ContainsFunc(c.Columns, named(v.Column)) {
+			err = c.requireValue(v)
+		} else if c.step.Part.Place == plugins.PartInRows {
+			c.partColumns = append(c.partColumns, v.Column)
+			err = c.column(0, Computed{Name: v.Column, Expression: literalOf(v.Value)})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// literalOf gives a new column the type date if its value is one. plugins.SplitPartition has refused quotes and backslashes.
+func literalOf(value string) string {
+	if _, err := time.Parse(time.DateOnly, value); err == nil {
+		return "cast('" + value + "' as date)"
+	}
+	return "'" + value + "'"
+}
+
+// requireValue lets a row with another value fail the run. Such a row is not dirty: it shows that the job reads the wrong rows.
+func (c *compiler) requireValue(v plugins.PartValue) error {
+	condition := expr.Quote(v.Column) + " = '" + v.Value + "'"
+	_, program, err := c.expression(condition, nil, "partition", (*expr.Expr).CompileCondition)
+	if err != nil {
+		return err
+	}
+	for _, input := range program.Inputs() {
+		c.use(input)
+	}
+	failure := (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig,
+		Err: fmt.Errorf("the run loads the partition %s, but a row has another value in the column %q", plugins.Part{v}, v.Column)}).
+		WithAdvice(remedy.Hint("read only the rows of that partition, with %s", remedy.Where.To(v.Column+" = '"+v.Value+"'")))
+	c.stage.demands = append(c.stage.demands, demand{program.Filter, failure})
+	return nil
+}
+
+// demand is a condition that each row must meet.
+type demand struct {
+	condition filter
+	failure   error
+}
+
+// checkDemands returns the failure of the first demand that a row breaks. A row that is refused anyway does not count.
+func (s *stage) checkDemands() error {
+	for _, d := range s.demands {
+		s.meeting = d.condition(s.in, append(s.meeting[:0], s.rows...), "", &s.refused)
+		if len(s.meeting) == len(s.rows) {
+			continue
+		}
+		for _, row := range s.rows {
+			if _, meets := slices.BinarySearch(s.meeting, row); !meets && !s.refused.Has(int(row)) {
+				return d.failure
+			}
+		}
+	}
+	return nil
+}
+
+// definePart adds the new columns of the Part to each unique key, because each part may have all rows of the source.
+func (p *Program) definePart(d *plugins.Definition) {
+	if len(p.partColumns) == 0 {
+		return
+	}
+	if len(d.Key) > 0 {
+		d.Key = slices.Concat(d.Key, p.partColumns)
+	}
+	for _, name := range p.partColumns {
+		d.Columns[slices.IndexFunc(p.Columns, named(name))].NotNull = true
+		for i := range d.Indexes {
+			if index := &d.Indexes[i]; index.Unique {
+				index.Columns = append(index.Columns, plugins.IndexColumn{Name: name})
+			}
+		}
+	}
+	for _, key := range d.ForeignKeys {
+		omission.Add(d, omission.New(omission.ForeignKey, key.Name, "each partition has its own copy of the parent"))
+	}
+	d.ForeignKeys = nil
+}
