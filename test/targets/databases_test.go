@@ -56,6 +56,10 @@ func sqlTable(t *testing.T, url string, db *sql.DB, table, listing string) *plac
 	return &place{url: url,
 		read: func() ([]row, error) { return unlessMissing(queryRows(t.Context(), db, "SELECT * FROM "+table)) },
 		list: func() ([]string, error) { return firstValues(queryRows(t.Context(), db, listing)) },
+		dropDay: func(day string) error {
+			_, err := db.ExecContext(t.Context(), "DELETE FROM "+table+" WHERE "+dayColumn+" = '"+day+"'")
+			return err
+		},
 		drop: func() error {
 			_, err := db.ExecContext(t.Context(), "DROP TABLE "+table)
 			return err
@@ -108,6 +112,9 @@ func inOracle(t *testing.T, _ *site) schema {
 					names = append(names, *values[0])
 				}
 				return names, err
+			},
+			dropDay: func(day string) error {
+				return oracle.Exec(t.Context(), user, "DELETE FROM "+table+" WHERE "+dayColumn+" = DATE '"+day+"'")
 			},
 			drop: func() error { return oracle.Exec(t.Context(), user, "DROP TABLE "+table) },
 		}

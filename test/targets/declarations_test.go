@@ -44,6 +44,9 @@ func checkDeclarations(t *testing.T, target *target) {
 			t.Errorf("%s: %v\n%s", m.Name, p.problem, &p.transcript)
 		}
 	}
+	if target.days == "" && !target.isVariant && target.name != "hive-partition" { // it always loads one partition
+		checkDayIsRefused(t, target, s)
+	}
 	for i, text := range deliveries {
 		deliveries[i] = strings.Join(modesOf[text], ", ") + " | " + text
 	}

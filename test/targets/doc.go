@@ -13,6 +13,7 @@
 //	modes_test.go         the modes
 //	histories_test.go     overlaps, old days, restores and schema changes
 //	kills_test.go         the histories in which a run is killed and repeated
+//	day_test.go           the mode that loads one day by --partition, with its own histories
 //	values_test.go        the values that targets get wrong most often
 //	refusals_test.go      each refusal that a cell expects
 //	sites_test.go         weft run, YARN with Kerberos, and Kubernetes

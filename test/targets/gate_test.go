@@ -9,21 +9,21 @@ import (
 // gate has the cells that .ci/run plays on one machine, as MODE/HISTORY for each target. They include each target, each
 // mode, and a killed append into each kind of target. Add each cell that finds a fault, with the fault as a comment.
 var gate = map[string][]string{
-	"sqlite": {"append/kills", "copy/after a copy",
+	"sqlite": {"append/kills", "copy/after a copy", "one day/column in the source",
 		"increment/overlap",      // 0.7.0 let both runs add the same rows
 		"append/restored target", // 0.7.0 reported the old success of a lost night
 		"upsert/repeated key",    // 0.7.0 made one row of two
 	},
-	"mariadb": {"append/kills", "CDC/columns",
+	"mariadb": {"append/kills", "CDC/columns", "one day/two days at once",
 		"increment/full load", // 0.7.0 added the rows of the full load again
 	},
-	"postgresql": {"append/kills", "sync/two tables", "replace/old day",
+	"postgresql": {"append/kills", "sync/two tables", "replace/old day", "one day/kills",
 		"increment/old day", // 0.7.0 put the rows of a later day into a back-fill
 	},
 	"oracle":    {"append/kills"},
 	"sqlserver": {"append/kills"},
 
-	"csv": {"append/kills", "replace/two slots", "append/dropped target"},
+	"csv": {"append/kills", "replace/two slots", "append/dropped target", "one day/empty day"},
 	"tsv": {"sync/values of MariaDB"},
 	"jsonl": {
 		"append/values of MariaDB", // 0.7.0 wrote the keys in lower case
@@ -46,12 +46,14 @@ var gate = map[string][]string{
 	},
 	"hive-partition":     {"replace/kills"},
 	"hive-transactional": {"append/kills"},
-	"iceberg":            {"append/kills"},
+	"iceberg":            {"append/kills", "one day/empty day"},
 	"hbase": {"upsert/kills",
 		"upsert/key of two texts", // 0.7.0 joined different keys into one row key
 	},
 
-	"clickhouse": {"append/kills"},
+	"clickhouse": {"append/kills",
+		"one day/the day again", // 0.8.0 deleted all other days
+	},
 	"clickhouse-presql": {
 		"append/repeated run id", // any preSql turned off the guard against doubled rows in 0.7.0
 	},
@@ -97,7 +99,7 @@ func TestGateHasEachTargetAndMode(t *testing.T) {
 			t.Errorf("the gate kills no append into a target like %s", target.name)
 		}
 	}
-	for _, m := range modes {
+	for _, m := range append(modes, oneDay) {
 		if !hasMode[m] {
 			t.Errorf("the gate has no cell of the mode %s", m.Name)
 		}

@@ -66,6 +66,11 @@ func inHive(flags ...string) func(*testing.T, *site) schema {
 					tables, err := hive.Query(t.Context(), "SHOW TABLES IN "+database)
 					return slices.Concat(tables...), err
 				},
+				dropDay: func(day string) error {
+					_, err := hive.Query(t.Context(), "ALTER TABLE "+name+" SET TBLPROPERTIES ('external.table.purge' = 'true')",
+						"ALTER TABLE "+name+" DROP PARTITION ("+dayColumn+" = '"+day+"')")
+					return err
+				},
 				drop: func() error {
 					_, err := hive.Query(t.Context(), "ALTER TABLE "+name+" SET TBLPROPERTIES ('external.table.purge' = 'true')", "DROP TABLE "+name)
 					return err

@@ -69,6 +69,12 @@ func cellsOf(target *target, s *site) (cells []cell) {
 			}
 		}
 	}
+	for _, h := range dayHistories {
+		c := cell{target, oneDay, h}
+		if target.days != "" && (h.applies == nil || h.applies(c, s)) {
+			cells = append(cells, c)
+		}
+	}
 	return cells
 }
 

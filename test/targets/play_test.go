@@ -58,7 +58,11 @@ func newPlay(t *testing.T, c cell, s *site) *play {
 
 // takeNewTarget begins another job, with an empty target.
 func (p *play) takeNewTarget() {
-	p.place = p.target.open(p.t, p.site).placeOf(p.source.tables)
+	schema := p.target.open(p.t, p.site)
+	if p.mode == oneDay && p.target.days == inNames {
+		schema = schema.withDays()
+	}
+	p.place = schema.placeOf(p.source.tables)
 	p.home = p.site.newMachine(p.t, firstUser)
 	p.job = newName()
 	p.want = nil
@@ -83,6 +87,10 @@ func (p *play) expectSource() { p.expect(p.source.rows()) }
 
 // expect works out what a run that reads some rows must leave.
 func (p *play) expect(rows []row) {
+	if p.mode == oneDay {
+		p.expectDay(dayOf(p.night), rows)
+		return
+	}
 	p.before = p.want
 	isKept := func(old row) bool {
 		return !slices.ContainsFunc(rows, func(r row) bool { return r["id"] == old["id"] && r[tableColumn] == old[tableColumn] })
@@ -110,6 +118,9 @@ func (p *play) commandFrom(source string, night int, flags ...string) []string {
 	words := slices.Concat([]string{p.mode.Command(), source, p.place.url}, p.mode.Flags(), p.place.flags, p.flags)
 	if p.mode == appending {
 		words = append(words, fmt.Sprint("--where=night = ", night))
+	}
+	if p.mode == oneDay {
+		words = append(words, "--partition="+dayColumn+"="+dayOf(night))
 	}
 	if p.mode == cdc {
 		words = p.source.WithSlot(words)
@@ -202,6 +213,9 @@ func (p *play) lines(rows []row, nameOf func(string) string) []string {
 		for name := range r {
 			columns[name] = column{}
 		}
+	}
+	if p.mode == oneDay {
+		columns[dayColumn] = column{spell: spellDate}
 	}
 	for _, c := range p.source.columns {
 		columns[c.name] = c

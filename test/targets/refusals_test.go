@@ -20,6 +20,8 @@ const (
 	afterDrop        step = "the same run id after the target was dropped"
 	afterRestore     step = "the same run id after the target was restored"
 	afterFullLoad    step = "an increment after a full load"
+	olderLoadOfADay  step = "an older load of a day after a newer one"
+	rowOfAnotherDay  step = "a row of another day"
 	newColumn        step = "a new column"
 	droppedColumn    step = "a dropped column"
 	keyOfTwoTexts    step = "keys that are equal if they are joined"
@@ -48,6 +50,9 @@ var refusals = []refusal{
 	{lackingMode, `.*/upsert`, 2, "E2001", "cannot upsert"},
 	{lackingMode, `.*/replace`, 2, "E2001", "cannot replace"},
 	{lackingMode, `.*/(sync|CDC)`, 2, "E2001", "sync"},
+	{lackingMode, `.*/one day`, 2, "E2001", "partition"},
+	{olderLoadOfADay, `.*`, 1, "E7009", "--allow-older"},
+	{rowOfAnotherDay, `.*`, 2, "E3006", "--where"},
 	{secondCopy, `.*`, 1, "E3005", "is not empty"},
 	{oldDay, `.*`, 1, "E7009", "--allow-older"},
 	{step: again, cells: filesOfARun + `/.*`}, // it replaces the files that its run folder lists

@@ -36,6 +36,10 @@ func inClickHouse(flags ...string) func(*testing.T, *site) schema {
 					lines, err := clickhouse.Query(t.Context(), database, "SHOW TABLES")
 					return strings.Fields(lines), err
 				},
+				dropDay: func(day string) error {
+					_, err := clickhouse.Query(t.Context(), database, "ALTER TABLE "+table+" DROP PARTITION '"+day+"'")
+					return err
+				},
 				drop: func() error {
 					_, err := clickhouse.Query(t.Context(), database, "DROP TABLE "+table)
 					return err

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/all"
 	"github.com/weft-hadoop/weft/test/cluster"
 )
@@ -20,6 +21,8 @@ type target struct {
 	group group
 	// modes are those that it takes. It must refuse the others.
 	modes []*mode
+	// days says where the target keeps the value of --partition. It is empty if the target must refuse the mode oneDay.
+	days plugins.PartPlace
 	// isVariant says that another target of its plugin shows which modes are refused.
 	isVariant bool
 	// open returns a new, empty schema, database or folder.
@@ -61,6 +64,8 @@ type place struct {
 	read func() ([]row, error)
 	// drop removes the place as its owner would. A table that weft cannot create is only emptied.
 	drop func() error
+	// dropDay removes the rows of one day in the mode oneDay.
+	dropDay func(day string) error
 	// list returns the names of all objects beside the place, also hidden ones.
 	list   func() ([]string, error)
 	folder string
@@ -105,40 +110,42 @@ var (
 	withoutSync    = []*mode{firstCopy, appending, increment, replace}
 )
 
+const inRows, inNames = plugins.PartInRows, plugins.PartInNames
+
 // typedFolder is the kind of the folders that can follow a log.
 const typedFolder = "folder of Parquet, ORC or Avro"
 
 var targets = []*target{
-	{name: "sqlite", plugin: "sqlite", kind: "SQL database", group: databases, modes: modes, open: inSQLite, isLocal: true},
-	{name: "mariadb", plugin: "mysql", kind: "SQL database", group: databases, modes: modes, open: inMariaDB,
+	{name: "sqlite", plugin: "sqlite", kind: "SQL database", group: databases, days: inRows, modes: modes, open: inSQLite, isLocal: true},
+	{name: "mariadb", plugin: "mysql", kind: "SQL database", group: databases, days: inRows, modes: modes, open: inMariaDB,
 		lacksInstants: true}, // its TIMESTAMP ends in 2038, so weft creates a DATETIME
-	{name: "postgresql", plugin: "postgresql", kind: "SQL database", group: databases, modes: modes, open: inPostgres, foldName: strings.ToLower},
-	{name: "oracle", plugin: "oracle", kind: "SQL database", group: simulatedDatabases, modes: modes, open: inOracle, foldName: strings.ToUpper},
-	{name: "sqlserver", plugin: "sqlserver", kind: "SQL database", group: simulatedDatabases, modes: modes, open: inSQLServer},
+	{name: "postgresql", plugin: "postgresql", kind: "SQL database", group: databases, days: inRows, modes: modes, open: inPostgres, foldName: strings.ToLower},
+	{name: "oracle", plugin: "oracle", kind: "SQL database", group: simulatedDatabases, days: inRows, modes: modes, open: inOracle, foldName: strings.ToUpper},
+	{name: "sqlserver", plugin: "sqlserver", kind: "SQL database", group: simulatedDatabases, days: inRows, modes: modes, open: inSQLServer},
 
-	{name: "csv", plugin: "txtfile", kind: "folder", group: textFolders, modes: modesOfFolders, open: inFolder("csv"), isLocal: true},
-	{name: "tsv", plugin: "txtfile", kind: "folder", group: textFolders, modes: modesOfFolders, open: inFolder("tsv"), isLocal: true},
-	{name: "jsonl", plugin: "txtfile", kind: "folder", group: textFolders, modes: modesOfFolders, open: inFolder("jsonl"), isLocal: true},
-	{name: "parquet", plugin: "txtfile", kind: typedFolder, group: typedFolders, modes: withoutUpsert, open: inFolder("parquet"), isLocal: true},
-	{name: "orc", plugin: "txtfile", kind: typedFolder, group: typedFolders, modes: withoutUpsert, open: inFolder("orc"), lacksInstants: true, isLocal: true, foldName: strings.ToLower},
-	{name: "avro", plugin: "txtfile", kind: typedFolder, group: typedFolders, modes: withoutUpsert, open: inFolder("avro"), lacksInstants: true, isLocal: true},
+	{name: "csv", plugin: "txtfile", kind: "folder", group: textFolders, days: inNames, modes: modesOfFolders, open: inFolder("csv"), isLocal: true},
+	{name: "tsv", plugin: "txtfile", kind: "folder", group: textFolders, days: inNames, modes: modesOfFolders, open: inFolder("tsv"), isLocal: true},
+	{name: "jsonl", plugin: "txtfile", kind: "folder", group: textFolders, days: inNames, modes: modesOfFolders, open: inFolder("jsonl"), isLocal: true},
+	{name: "parquet", plugin: "txtfile", kind: typedFolder, group: typedFolders, days: inNames, modes: withoutUpsert, open: inFolder("parquet"), isLocal: true},
+	{name: "orc", plugin: "txtfile", kind: typedFolder, group: typedFolders, days: inNames, modes: withoutUpsert, open: inFolder("orc"), lacksInstants: true, isLocal: true, foldName: strings.ToLower},
+	{name: "avro", plugin: "txtfile", kind: typedFolder, group: typedFolders, days: inNames, modes: withoutUpsert, open: inFolder("avro"), lacksInstants: true, isLocal: true},
 	{name: "parquet-partitions", plugin: "txtfile", group: typedFolders, modes: []*mode{firstCopy, appending, increment, syncing, cdc},
 		isVariant: true, open: inFolder("parquet", "--column=bucket=id % 3", "--partition=bucket"), isLocal: true},
 	{name: "csv-file", plugin: "txtfile", kind: "single file", group: singleFiles, modes: modesOfFiles, open: inFile("csv")},
 	{name: "xlsx", plugin: "txtfile", kind: "single file", group: singleFiles, modes: modesOfFiles, open: inFile("xlsx"), lacksInstants: true},
-	{name: "s3", plugin: "s3", kind: "folder", group: remoteFolders, modes: modesOfFolders, open: inBucket},
+	{name: "s3", plugin: "s3", kind: "folder", group: remoteFolders, days: inNames, modes: modesOfFolders, open: inBucket},
 	{name: "ftp", plugin: "ftp", kind: "folder on FTP", group: remoteFolders, modes: modesOfFolders, open: onFileServer(cluster.Vsftpd)},
 	{name: "sftp", plugin: "sftp", kind: "folder on SFTP", group: remoteFolders, modes: modesOfFolders, open: onFileServer(cluster.OpenSSH)},
 
-	{name: "hdfs", plugin: "hdfs", kind: "folder", group: remoteFolders, modes: modesOfFolders, open: inHDFS},
-	{name: "hive", plugin: "hive", kind: "Hive", group: hiveTables, modes: withoutUpsert, open: inHive(), lacksInstants: true, foldName: strings.ToLower},
+	{name: "hdfs", plugin: "hdfs", kind: "folder", group: remoteFolders, days: inNames, modes: modesOfFolders, open: inHDFS},
+	{name: "hive", plugin: "hive", kind: "Hive", group: hiveTables, days: inRows, modes: withoutUpsert, open: inHive(), lacksInstants: true, foldName: strings.ToLower},
 	{name: "hive-partition", plugin: "hive", kind: "Hive", group: hiveTables, modes: withoutUpsert, open: inHive("--partition=dt=1"), lacksInstants: true, foldName: strings.ToLower},
-	{name: "hive-transactional", plugin: "hive", kind: "Hive, transactional", group: transactionalTables, modes: withoutUpsert,
+	{name: "hive-transactional", plugin: "hive", kind: "Hive, transactional", group: transactionalTables, days: inRows, modes: withoutUpsert,
 		open: inHive("--writer=create=managed", "--writer=properties.transactional=true"), lacksInstants: true, foldName: strings.ToLower},
-	{name: "iceberg", plugin: "iceberg", kind: "Iceberg", group: icebergAndHBase, modes: withoutUpsert, open: inIceberg},
+	{name: "iceberg", plugin: "iceberg", kind: "Iceberg", group: icebergAndHBase, days: inRows, modes: withoutUpsert, open: inIceberg},
 	{name: "hbase", plugin: "hbase", kind: "HBase", group: icebergAndHBase, modes: []*mode{firstCopy, upsert, replace, syncing, cdc}, open: inHBase, hasKey: true},
 
-	{name: "clickhouse", plugin: "clickhouse", kind: "ClickHouse", group: clickHouseTables, modes: withoutUpsert, lacksNullLists: true, open: inClickHouse()},
+	{name: "clickhouse", plugin: "clickhouse", kind: "ClickHouse", group: clickHouseTables, days: inRows, modes: withoutUpsert, lacksNullLists: true, open: inClickHouse()},
 	{name: "clickhouse-presql", plugin: "clickhouse", group: clickHouseTables, modes: []*mode{appending}, isVariant: true,
 		lacksNullLists: true, open: inClickHouse(`--writer=preSql=["SELECT 1"]`)},
 	{name: "clickhouse-direct", plugin: "clickhouse", kind: "ClickHouse with `atLeastOnce`", group: clickHouseTables, modes: withoutSync, isVariant: true,
