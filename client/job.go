@@ -21,7 +21,7 @@ type LoadOptions struct {
 	Text []byte
 	// Name, if set, is the name of the job.
 	Name string
-	// Params are the values of the job's variables.
+	// Params are the values of the job's variables. ${today}, ${yesterday} and ${now} in a value are resolved as in the job.
 	Params map[string]string
 	// Now, if set, is the time of ${now}. Its day in its own time zone is ${today}.
 	Now time.Time

@@ -121,7 +121,8 @@ func nameOf(file string) string {
 type loader struct {
 	Options
 	origin       *diag.Origin
-	text         []byte // expanded
+	text         []byte            // expanded
+	values       map[string]string // Params, with their dates resolved
 	detection    detection
 	early        []diag.Diagnostic
 	badVariables []diag.Place // variables without a value, in the original text
@@ -154,7 +155,7 @@ func (l *loader) expand(raw *jsontree.Node) {
 	}
 	e.run()
 	if l.UsesClock != nil {
-		*l.UsesClock = e.usesClock
+		*l.UsesClock = e.clockReads > 0
 	}
 	for _, f := range e.found {
 		l.early = append(l.early, l.origin.Diagnostic(f.Diagnostic(), f.At))
@@ -170,6 +171,10 @@ func (l *loader) expand(raw *jsontree.Node) {
 		}
 	}
 	l.text, l.origin.Segments = e.out, e.segments
+	l.values = map[string]string{}
+	for name := range l.Params {
+		l.values[name], _ = e.given(name) // each use of the variable has reported its mistake
+	}
 }
 
 // zone returns the job's time zone, for date variables.

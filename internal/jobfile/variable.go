@@ -28,7 +28,8 @@ import (
 //	${name:yyyy-MM-dd:-1d:monthEnd}   the same, shifted first
 //	$${                  the two characters ${
 //
-// today, yesterday and now are predefined, and -p overrides them. secret.go handles
+// today, yesterday and now are predefined, and -p overrides them. The value of -p may hold
+// these three, and no other variable. secret.go handles
 // ${env:X}, ${file:X}, ${secret:X}, ${kubernetes:X} and ${sealed:X}.
 //
 // FlinkX and DataX jobs insert the value unchanged, as those tools do. Native jobs escape a
@@ -45,11 +46,12 @@ type expansion struct {
 	// template is a string in which names without a value stay; nil if there is none.
 	template *jsontree.Node
 
-	out       []byte
-	segments  []diag.Segment
-	found     []diag.Issue
-	used      map[string]bool
-	usesClock bool
+	out      []byte
+	segments []diag.Segment
+	found    []diag.Issue
+	used     map[string]bool
+	// clockReads counts the dates that were taken from now.
+	clockReads int
 }
 
 // lexical states of the scanner.
@@ -170,11 +172,13 @@ func (e *expansion) dollar(at, state int) int {
 // dataxVariable replaces $name, which DataX takes too. A name that was not
 // given stays: it may be a regular expression or part of a password.
 func (e *expansion) dataxVariable(at int, name string) int {
-	value, ok := e.params[name]
-	if !ok {
+	if _, ok := e.params[name]; !ok {
 		return at
 	}
-	e.used[name] = true
+	value, err := e.value(name)
+	if err != nil {
+		e.fail(at, 1+len(name), err.code, err.text, err.hint)
+	}
 	e.replace(at, 1+len(name), value)
 	return at + 1 + len(name)
 }
@@ -284,31 +288,37 @@ var identifier = lazyregexp.New(`^[A-Za-z_][\w.-]*$`)
 // value evaluates the expression between the braces.
 func (e *expansion) value(expr string) (string, *variableError) {
 	name, rest, more := strings.Cut(expr, ":")
-	given, ok := e.params[name]
+	_, ok := e.params[name]
 	if !ok && !identifier().MatchString(name) {
 		return "", &variableError{diag.CodeBadVariable, fmt.Sprintf("%q is not a valid name of a variable", name), "write $${ for the text ${"}
 	}
 	e.used[name] = e.used[name] || ok
 	moment, isDate := e.builtIn(name)
-	e.usesClock = e.usesClock || isDate && !ok
+	if isDate && !ok {
+		e.clockReads++
+	}
 	switch {
 	case !more && ok:
-		return given, nil
+		return e.given(name)
 	case isDate && shiftExpr().MatchString(rest):
 	case shiftExpr().MatchString(rest):
 		return "", &variableError{diag.CodeBadVariable, fmt.Sprintf("${%s} is ambiguous: a default value or a date shift", expr),
 			fmt.Sprintf("write ${%s:yyyyMMdd:%s} for the date", name, rest)}
 	case strings.HasPrefix(rest, "-"):
 		if ok {
-			return given, nil
+			return e.given(name)
 		}
 		return e.expandDefault(rest[1:])
 	case strings.HasPrefix(rest, "?") && !ok:
 		return "", &variableError{diag.CodeMissingVariable, fmt.Sprintf("variable %s: %s", name, rest[1:]), "set it with -p " + name + "=..."}
 	case strings.HasPrefix(rest, "?"):
-		return given, nil
+		return e.given(name)
 	}
 	if ok {
+		given, problem := e.given(name)
+		if problem != nil {
+			return "", problem
+		}
 		var err error
 		if moment, err = parseDate(given, e.now.Location()); err != nil {
 			return "", &variableError{diag.CodeBadVariable, fmt.Sprintf("variable %s is not a date: %v", name, err), "write it yyyyMMdd or yyyy-MM-dd HH:mm:ss"}
@@ -319,6 +329,26 @@ func (e *expansion) value(expr string) (string, *variableError) {
 		return "", e.missing(name)
 	}
 	return formatDate(name, moment, rest)
+}
+
+// dateInValue matches a predefined date, or the same with a second $ that keeps it as text.
+var dateInValue = lazyregexp.New(`\$?\$\{(today|yesterday|now)(:[^{}]*)?\}`)
+
+// given returns the value of a parameter, with the dates in it resolved. Any other text stays, because it may be a password.
+func (e *expansion) given(name string) (value string, problem *variableError) {
+	all := e.params
+	defer func() { e.params = all }()
+	e.params = maps.Clone(all)
+	delete(e.params, name) // -p 'today=${today:-1d}' shifts the day of the clock
+	value = dateInValue().ReplaceAllStringFunc(all[name], func(variable string) string {
+		if strings.HasPrefix(variable, "$$") {
+			return variable[1:]
+		}
+		date, err := e.value(variable[2 : len(variable)-1])
+		problem = cmp.Or(problem, err)
+		return date
+	})
+	return value, problem
 }
 
 // ExpandName replaces the variables in a text that is in no job file.
@@ -335,7 +365,7 @@ func ExpandName(text string, params map[string]string, now time.Time) (string, e
 func (e *expansion) expandDefault(text string) (string, *variableError) {
 	inner := &expansion{text: []byte(text), dialect: plugins.DialectFlinkX, params: e.params, now: e.now, dayZone: e.dayZone}
 	inner.run()
-	e.usesClock = e.usesClock || inner.usesClock
+	e.clockReads += inner.clockReads
 	if len(inner.found) > 0 {
 		return "", &variableError{inner.found[0].Code, inner.found[0].Text, inner.found[0].Hint}
 	}
@@ -413,8 +443,12 @@ func (l *loader) noteVariables() {
 	words := []string{job.ShellWord(l.origin.File)}
 	for _, name := range slices.Sorted(maps.Keys(l.Params)) {
 		value := l.Params[name]
-		if value != "" && (isSecret(name, value) || !plainValue().MatchString(value)) {
+		resolved := cmp.Or(l.values[name], value)
+		switch {
+		case value != "" && (isSecret(name, resolved) || !plainValue().MatchString(resolved)):
 			value = "..."
+		case !l.spec.Repeats(): // the command of a hint must load the same day
+			value = resolved
 		}
 		words = append(words, "-p", job.ShellWord(name+"="+value))
 	}

@@ -169,3 +169,34 @@ func TestQuotedVariableForNumberOrBoolean(t *testing.T) {
 		}
 	}
 }
+
+func TestDatesInParametersAreResolved(t *testing.T) {
+	now := time.Date(2026, 3, 1, 2, 30, 0, 0, time.UTC)
+	for _, c := range []struct {
+		in, params, want string
+		usesClock        bool
+	}{
+		{"${dt}", "dt=${yesterday}", "20260228", true},
+		{"$dt", "dt=${yesterday}", "20260228", true},
+		{"${dt:yyyy-MM-dd:-1d}", "dt=${yesterday}", "2026-02-27", true},
+		{"${dt:-none} ${dt:?missing}", "dt=in/${now:HH:mm}.csv", "in/02:30.csv in/02:30.csv", true},
+		{"${today}", "today=${today:-2d}", "20260227", true},
+		{"${dt}", "dt=${yesterday},yesterday=20200101", "20200101", false},
+		{"${dt}", "dt=$${today}", "${today}", false},
+		{"${pw}", "pw=a${b}#${c//$${d}", "a${b}#${c//$${d}", false},
+		{"${a}", "a=1,unused=${today:QQ}", "1", false},
+	} {
+		params, err := ParseParams([]string{c.params})
+		if err != nil {
+			t.Fatal(err)
+		}
+		e := &expansion{text: []byte(c.in), dialect: plugins.DialectDataX, params: params, now: now}
+		e.run()
+		if string(e.out) != c.want || len(e.found) > 0 || e.clockReads > 0 != c.usesClock {
+			t.Errorf("%s with %s: %s, %d dates of the clock, %v; want %s", c.in, c.params, e.out, e.clockReads, e.found, c.want)
+		}
+	}
+	if _, found := expandText(t, plugins.DialectNative, `"${dt}"`, map[string]string{"dt": "${today:QQ}"}); len(found) != 1 {
+		t.Errorf("a wrong pattern gives %v, want one mistake", found)
+	}
+}
