@@ -2,10 +2,10 @@ package client
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
+	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -94,21 +94,38 @@ func editedSettings(side job.Side, edits job.Edits) *jsontree.Node {
 	return settings
 }
 
-func hasWriteMode(writer *jsontree.Node, modes ...string) bool {
-	return slices.Contains(modes, strings.ToLower(firstText(writer, "mode"))) || slices.Contains(modes, strings.ToLower(firstText(writer, "writeMode")))
+// jobsOfRules returns the job of an example table for each rule that moves tables. A job of one table has the index 0.
+func (c *Client) jobsOfRules(spec *job.Spec) map[int]*job.Spec {
+	if !spec.HasTables() {
+		return map[int]*job.Spec{0: spec}
+	}
+	jobs := map[int]*job.Spec{}
+	for i, rule := range spec.Rules {
+		if rule.Skip {
+			continue
+		}
+		one, err := spec.ForTable(spec.NewTable(c.registry, i, "example", []plugins.Table{{Schema: "example", Name: "example"}}))
+		if err != nil { // the rule takes no table of that name
+			one, err = spec.ForTable(job.Table{Rule: i})
+		}
+		if err == nil {
+			jobs[i] = one
+		}
+	}
+	return jobs
+}
+
+// secondRunOf says what a second run does to the target of one table.
+func (c *Client) secondRunOf(spec *job.Spec) jobledger.SecondRun {
+	return jobledger.Options{Spec: spec, Registry: c.registry, Run: "check"}.SecondRun()
 }
 
 // mayAppend returns JobSummary.MayAppend.
-func mayAppend(spec *job.Spec) bool {
-	appends := func(rule job.Rule) bool {
-		return !rule.Skip && firstText(editedSettings(spec.Reader, rule.Reader), "increColumn") == "" &&
-			!hasWriteMode(editedSettings(spec.Writer, rule.Writer), "sync", "staging", "overwrite", "truncate", "update", "replace", "nonconflict")
+func (c *Client) mayAppend(spec *job.Spec) bool {
+	for _, one := range c.jobsOfRules(spec) {
+		if c.secondRunOf(one) != jobledger.KeepsRowsOnce {
+			return true
+		}
 	}
-	switch {
-	case spec.Setting.RequireEmptyTarget, spec.Setting.NewFiles:
-		return false
-	case spec.HasTables():
-		return slices.ContainsFunc(spec.Rules, appends)
-	}
-	return appends(job.Rule{})
+	return false
 }

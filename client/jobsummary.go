@@ -46,7 +46,7 @@ func (c *Client) Summarize(file string, text []byte) *JobSummary {
 	j, err := c.Load(file, LoadOptions{Text: append([]byte{}, text...)})
 	problem, failed := errors.AsType[*Error](err)
 	if !failed {
-		o.Name, o.MayAppend = j.Name, mayAppend(j.spec)
+		o.Name, o.MayAppend = j.Name, c.mayAppend(j.spec)
 		o.From, o.To = (*Spec)(j.spec).Endpoints()
 		return o
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/plugins"
 )
 
 // A job that appends the rows of a date must run once for each date. Its run id keeps a retry from doubling them. The checks
@@ -107,30 +106,11 @@ func (c *Client) appendsOf(file string, o LoadOptions) map[int]plannedAppend {
 		return nil
 	}
 	found := map[int]plannedAppend{}
-	for rule := range max(1, len(j.spec.Rules)) {
-		var example job.Table
-		if j.spec.HasTables() {
-			example = j.spec.NewTable(c.registry, rule, "example", []plugins.Table{{Name: "example"}})
-		}
-		spec, err := j.spec.ForTable(example)
-		if err == nil && c.appendsWithoutPosition(spec) {
+	for rule, spec := range c.jobsOfRules(j.spec) {
+		if c.secondRunOf(spec) == jobledger.DoublesRows {
 			reads, writes := spec.LoadSettings()
 			found[rule] = plannedAppend{reads, writes}
 		}
 	}
 	return found
-}
-
-// appendsWithoutPosition reports whether a second run of a job is known to add the same rows again.
-func (c *Client) appendsWithoutPosition(spec *job.Spec) bool {
-	if spec.Reader.Has("increColumn") || spec.Setting.NewFiles || spec.Writer.Has("preSql") || spec.Writer.Has("postSql") {
-		return false
-	}
-	writer, err := spec.NewWriter(c.registry, "check", nil, nil)
-	if err != nil || writer == nil {
-		return false
-	}
-	defer func() { _ = writer.Close() }() // it has opened nothing
-	info := plugins.TargetInfoOf(writer)
-	return !info.Sync.IsOn && info.Removal.Extent == "" && !info.Delivery.WritesByKey()
 }

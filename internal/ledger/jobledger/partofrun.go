@@ -3,34 +3,9 @@ package jobledger
 import (
 	"context"
 
-	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
-	"github.com/weft-hadoop/weft/plugins"
 )
-
-// AddsWholeSource reports whether each run of a native job would add the same rows again. It does no I/O. It is false for
-// a job with invalid settings, whose run reports them.
-func (o Options) AddsWholeSource() (adds bool) {
-	if !SharesPositions(o.Spec) {
-		return false
-	}
-	err := o.withWriter(o.Run, nil, func(writer *abilities.Writer) error {
-		info := plugins.TargetInfoOf(writer)
-		adds = !info.Sync.IsOn && (info.Removal.Extent == "" || info.Removal.OnlyOld) && !info.Delivery.WritesByKey()
-		return nil
-	})
-	if !adds || err != nil {
-		return false
-	}
-	reader, err := o.Spec.NewReader(o.Registry, o.Run, nil, o.Log)
-	if err != nil {
-		return false
-	}
-	defer func() { _ = reader.Close() }() // it has opened nothing
-	incremental := abilities.OfReader(reader).IncrementalReader
-	return incremental == nil || incremental.Grows() == ""
-}
 
 // RequestToAppend describes a table of a new run that has only listed its tables. It needs no plan.
 func (t *Target) RequestToAppend() ledger.Request {
