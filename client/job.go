@@ -57,6 +57,8 @@ type LoadOptions struct {
 	Secrets map[string]string
 	// Argument stands for the file in the commands that hints name. The default is its name.
 	Argument string
+
+	isScheduled bool // see jobfile.Options
 }
 
 // Job is a job file without mistakes. It can be checked, planned and started many times.
@@ -89,7 +91,7 @@ func (c *Client) Load(file string, o LoadOptions) (*Job, error) {
 		return nil, publicError(errcode.New(errcode.Usage, "--dialect "+string(o.Dialect), errors.New("want native, flinkx or datax")), nil)
 	}
 	how := jobfile.Options{Params: o.Params, Registry: c.registry, Site: c.config.Site, Strict: o.Strict, Poll: o.Poll, MayPoll: o.MayPoll,
-		Getenv: c.config.Getenv, Dialect: o.Dialect}
+		Getenv: c.config.Getenv, Dialect: o.Dialect, IsScheduled: o.isScheduled}
 	j := &Job{secrets: maps.Clone(o.Secrets), mayBeCut: o.MayBeCut}
 	how.UsesClock = &j.usesClock
 	if !o.Now.IsZero() {

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/weft-hadoop/weft/internal/jobfile"
@@ -62,6 +63,9 @@ func (c *Client) planEntry(s *Schedule, e *schedule.Entry, file string, o Schedu
 	e.Environ, s.Notes = c.scheduledEnviron()
 	needs, err := c.needsOf(file, o)
 	if err != nil {
+		return err
+	}
+	if err := c.checkDaysInJobZone(s, file, o, needs.spec, e.Times, machineZone()); err != nil {
 		return err
 	}
 	scheduled := *c
@@ -137,7 +141,7 @@ type jobNeeds struct {
 
 // needsOf loads a job, and reads no secret. It refuses a variable that is a part of one.
 func (c *Client) needsOf(file string, o ScheduleOptions) (n jobNeeds, err error) {
-	if _, err := c.Load(file, LoadOptions{Params: o.Params, Dialect: o.Dialect, Strict: o.Strict}); err != nil {
+	if _, err := c.Load(file, o.loadOptions(time.Time{})); err != nil {
 		return n, errors.Unwrap(err)
 	}
 	site := c.config.Site
@@ -215,6 +219,9 @@ func (c *Client) planCronJob(s *Schedule, times schedule.Times, file string, o S
 	}
 	s.Notes = []string{"the time zone is that of the cluster, usually UTC",
 		"the pod needs the service account weft-submit, and a login for " + site.Kubernetes.Staging + "; the keys of the Secret " + s.Name + " become its variables"}
+	if err := c.checkDaysInJobZone(s, file, o, needs.spec, times, time.UTC); err != nil {
+		return err
+	}
 	s.Text, err = schedule.CronJob{Name: s.Name, Times: times, Site: site.Kubernetes,
 		Args:            append([]string{"submit", filepath.Join(siteconf.DefaultConfDir, name)}, c.scheduledFlags(o)...),
 		Files:           map[string]string{"weft-site.json": string(settings) + "\n", name: string(diag.PlainText(text))},

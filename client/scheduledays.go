@@ -7,31 +7,53 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/client/internal/team/scheduler"
+	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/ui/schedule"
 )
 
 // A job that appends the rows of a date must run once for each date. Its run id keeps a retry from doubling them. The checks
 // of this file are about runs with other ids.
 
-// doublesDay reports whether a date selects the rows of a job, and two of its next starts would append the same ones.
-func (c *Client) doublesDay(file string, entry *scheduler.Schedule) bool {
-	at := func(planned time.Time) LoadOptions {
-		return LoadOptions{Params: entry.Params, Dialect: entry.Dialect, Strict: entry.Strict, Now: planned}
+// loadOptions returns the options with which a start reads its job. planned may be zero.
+func (o *ScheduleOptions) loadOptions(planned time.Time) LoadOptions {
+	return LoadOptions{Params: o.Params, Dialect: o.Dialect, Strict: o.Strict, Now: planned, isScheduled: true}
+}
+
+// checkDays refuses a schedule under which a job would append the rows of one date twice. next returns the start after a time,
+// in the zone that decides about its day.
+func (c *Client) checkDays(s *Schedule, file string, o ScheduleOptions, next func(time.Time) time.Time) error {
+	first := next(time.Now())
+	if err := c.refuseFixedDate(file, o.loadOptions(first)); err != nil {
+		return err
 	}
-	first := entry.Next(time.Now())
-	second := entry.Next(first)
-	before := c.appendsOf(file, at(first))
-	after := c.appendsOf(file, at(entry.Next(second)))
-	for rule, load := range c.appendsOfDate(file, at(second)) {
+	second := next(first)
+	before := c.appendsOf(file, o.loadOptions(first))
+	after := c.appendsOf(file, o.loadOptions(next(second)))
+	for rule, load := range c.appendsOfDate(file, o.loadOptions(second)) {
 		if load == before[rule] || load == after[rule] {
-			return true
+			return usageError("schedule "+file, "start it once for each date, let it replace or upsert its rows, or make it incremental",
+				"the job appends the rows of a date, and two starts have the same date, so these rows would be doubled")
 		}
 	}
-	return false
+	for _, name := range slices.Sorted(maps.Keys(o.Params)) {
+		if jobfile.KeepsVariable(o.Params[name]) {
+			s.Notes = append(s.Notes, "the value of "+name+" keeps its ${...} as text: only ${today}, ${yesterday} and ${now} are resolved there")
+		}
+	}
+	return nil
+}
+
+// checkDaysInJobZone is checkDays for a scheduler whose starts take their day in the time zone of the job.
+func (c *Client) checkDaysInJobZone(s *Schedule, file string, o ScheduleOptions, spec *job.Spec, times schedule.Times, ofScheduler *time.Location) error {
+	zone, err := time.LoadLocation(spec.Setting.Zone)
+	if err != nil {
+		return err
+	}
+	return c.checkDays(s, file, o, func(t time.Time) time.Time { return times.Next(t.In(ofScheduler)).In(zone) })
 }
 
 // EarlierAppend is a run that has already added the rows of a date.
@@ -49,8 +71,16 @@ const shortestDay = 23 * time.Hour
 // FindEarlierAppend asks the ledgers whether a run with another id has appended the rows that a job file selects for the date
 // o.Now. It returns nil if there is none, or if the target has been emptied since.
 func (c *Client) FindEarlierAppend(ctx context.Context, file string, o LoadOptions, runID string, on Backend) (_ *EarlierAppend, err error) {
-	rules := c.appendsOfDate(file, o)
-	if len(rules) == 0 {
+	since := map[int]time.Time{}
+	for rule := range c.appendsOfDate(file, o) {
+		since[rule] = o.Now.Add(-shortestDay)
+	}
+	for rule, load := range c.unchangingAppends(file, o) {
+		if fixedDateIn(load.reads) != "" { // an earlier release has installed this schedule, or the job was edited
+			since[rule] = time.Time{}
+		}
+	}
+	if len(since) == 0 {
 		return nil, nil
 	}
 	j, err := c.Load(file, o)
@@ -68,11 +98,12 @@ func (c *Client) FindEarlierAppend(ctx context.Context, file string, o LoadOptio
 		l.whole.id = job.ID(runID)
 		l.whole.folder = root.Run(l.whole.id)
 		return l.each(ctx, func(ctx context.Context, i int, t *openRun) error {
-			if _, appends := rules[t.table.Rule]; !appends || t.specErr != nil {
+			after, appends := since[t.table.Rule]
+			if !appends || t.specErr != nil {
 				return nil
 			}
 			err := t.withLedger(ctx, nil, func(ctx context.Context, target *jobledger.Target) (err error) {
-				runs[i], err = target.FindSameAppend(ctx, o.Now.Add(-shortestDay))
+				runs[i], err = target.FindSameAppend(ctx, after)
 				return err
 			})
 			if errcode.RetryOf(err) == job.RetryCannotHelp { // the run fails only this table, so the others must be checked

@@ -17,7 +17,7 @@ func (c *Client) planOnServer(s *Schedule, file string, o ScheduleOptions) error
 		return usageError("schedule "+file, "move it into the folder of weft ui --listen, and call weft as the user of that server",
 			"the file is not in the job folder of a team")
 	}
-	j, err := c.Load(file, LoadOptions{Params: o.Params, Dialect: o.Dialect, Strict: o.Strict})
+	j, err := c.Load(file, o.loadOptions(time.Time{}))
 	if err != nil {
 		return err
 	}
@@ -29,9 +29,8 @@ func (c *Client) planOnServer(s *Schedule, file string, o ScheduleOptions) error
 	if err := entry.Parse(); err != nil {
 		return usageError("schedule "+file, "name a time zone, such as Asia/Shanghai or UTC. In a shell that is --zone", "%w", err)
 	}
-	if c.doublesDay(file, entry) {
-		return usageError("schedule "+file, "start it once for each date, let it replace or upsert its rows, or make it incremental",
-			"the job appends the rows of a date, and two starts have the same date, so these rows would be doubled")
+	if err := c.checkDays(s, file, o, entry.Next); err != nil {
+		return err
 	}
 	describeServerEntry(s, file, entry)
 	return nil

@@ -478,3 +478,28 @@ func TestFirstPageTellsJobsOfOneNameApart(t *testing.T) {
 	u.writeJob("second.json", text)
 	u.await("/", ">first.json</a>", ">second.json</a>")
 }
+
+func TestInstalledFixedDateIsAppendedOnce(t *testing.T) {
+	editor, dir := newTestTeam(t).editor, t.TempDir()
+	failOn(t, os.WriteFile(dir+"/20200101.csv", []byte("a,b\nfirst,1\n"), 0o644))
+	editor.writeJob("fixed.json", fmt.Sprintf(`{"weft": 1, "job": {"content": [{
+		"reader": {"name": "csv", "parameter": {"path": ["%s/${dt}.csv"], "infer": true}},
+		"writer": {"name": "sqlite", "parameter": {"url": "sqlite:%[1]s/to.db", "table": "days", "create": "missing"}}}]}}`, dir))
+	params := map[string]string{"dt": "20200101"}
+	for _, want := range []bool{false, true} {
+		o := client.LoadOptions{Params: params, Now: time.Now().AddDate(0, 0, 7)}
+		path := filepath.Join(editor.jobs.Name(), "fixed.json")
+		earlier, err := editor.client.FindEarlierAppend(t.Context(), path, o, "next", client.Local)
+		if err != nil || earlier != nil != want {
+			t.Fatalf("the earlier append is %v, want one: %v; %v", earlier, want, err)
+		}
+		if !want {
+			j, err := editor.client.Load(path, o)
+			failOn(t, err)
+			run, err := editor.client.Start(t.Context(), j, client.StartOptions{})
+			failOn(t, err)
+			_, err = run.Wait(t.Context(), client.WaitOptions{})
+			failOn(t, err)
+		}
+	}
+}

@@ -31,6 +31,8 @@ type Options struct {
 	DayZone *time.Location
 	// UsesClock, if not nil, is set if the job depends on Now.
 	UsesClock *bool
+	// IsScheduled says that Params hold for all starts of a schedule. No hint then suggests a fixed date.
+	IsScheduled bool
 	// Registry finds the plugins; nil leaves names and settings unchecked.
 	Registry *plugins.Registry
 	// Site holds the site's settings; nil is weft's own defaults.
@@ -149,7 +151,8 @@ func (l *loader) setDefaults() {
 
 // expand replaces the variables. Unlike later steps, it reports positions in the original text.
 func (l *loader) expand(raw *jsontree.Node) {
-	e := &expansion{text: l.origin.Text, dialect: l.Dialect, params: l.Params, now: l.Now.In(l.zone(raw)), dayZone: l.DayZone}
+	e := &expansion{text: l.origin.Text, dialect: l.Dialect, params: l.Params, now: l.Now.In(l.zone(raw)), dayZone: l.DayZone,
+		isScheduled: l.IsScheduled}
 	if content := contentOf(raw); isBinlogJob(content, l.Dialect) {
 		e.template = content.At("writer.parameter.analyticalRules")
 	}

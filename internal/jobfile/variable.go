@@ -38,11 +38,12 @@ import (
 
 // expansion replaces the variables in one text.
 type expansion struct {
-	text    []byte
-	dialect plugins.Dialect
-	params  map[string]string
-	now     time.Time
-	dayZone *time.Location // see Options
+	text        []byte
+	dialect     plugins.Dialect
+	params      map[string]string
+	now         time.Time
+	dayZone     *time.Location // see Options
+	isScheduled bool           // see Options
 	// template is a string in which names without a value stay; nil if there is none.
 	template *jsontree.Node
 
@@ -310,7 +311,7 @@ func (e *expansion) value(expr string) (string, *variableError) {
 		}
 		return e.expandDefault(rest[1:])
 	case strings.HasPrefix(rest, "?") && !ok:
-		return "", &variableError{diag.CodeMissingVariable, fmt.Sprintf("variable %s: %s", name, rest[1:]), "set it with -p " + name + "=..."}
+		return "", &variableError{diag.CodeMissingVariable, fmt.Sprintf("variable %s: %s", name, rest[1:]), e.howToSet(name)}
 	case strings.HasPrefix(rest, "?"):
 		return e.given(name)
 	}
@@ -351,6 +352,15 @@ func (e *expansion) given(name string) (value string, problem *variableError) {
 	return value, problem
 }
 
+var bracedName = lazyregexp.New(`\$\{[A-Za-z_][^{}]*\}`)
+
+// KeepsVariable reports whether the value of a parameter has a variable that stays text.
+func KeepsVariable(value string) bool {
+	return slices.ContainsFunc(bracedName().FindAllString(dateInValue().ReplaceAllString(value, ""), -1), func(variable string) bool {
+		return !reference().MatchString(variable[2:])
+	})
+}
+
 // ExpandName replaces the variables in a text that is in no job file.
 func ExpandName(text string, params map[string]string, now time.Time) (string, error) {
 	e := &expansion{params: params, now: now, used: map[string]bool{}}
@@ -363,7 +373,8 @@ func ExpandName(text string, params map[string]string, now time.Time) (string, e
 
 // expandDefault returns a default with the variables inside it replaced.
 func (e *expansion) expandDefault(text string) (string, *variableError) {
-	inner := &expansion{text: []byte(text), dialect: plugins.DialectFlinkX, params: e.params, now: e.now, dayZone: e.dayZone}
+	inner := &expansion{text: []byte(text), dialect: plugins.DialectFlinkX, params: e.params, now: e.now, dayZone: e.dayZone,
+		isScheduled: e.isScheduled}
 	inner.run()
 	e.clockReads += inner.clockReads
 	if len(inner.found) > 0 {
@@ -388,8 +399,16 @@ func (e *expansion) builtIn(name string) (time.Time, bool) {
 	return time.Time{}, false
 }
 
+// howToSet returns the hint for a variable without a value.
+func (e *expansion) howToSet(name string) string {
+	if e.isScheduled {
+		return fmt.Sprintf("if it is the day to load, add -p '%s=${yesterday}'. Otherwise set it with -p %[1]s=...", name)
+	}
+	return "set it with -p " + name + "=..."
+}
+
 func (e *expansion) missing(name string) *variableError {
-	hint := "set it with -p " + name + "=..."
+	hint := e.howToSet(name)
 	if like := spelling.Nearest(name, slices.Collect(maps.Keys(e.params))); like != "" {
 		hint = fmt.Sprintf("-p gave %q", like)
 	}
