@@ -25,6 +25,8 @@ type LoadOptions struct {
 	Params map[string]string
 	// Now, if set, is the time of ${now}. Its day in its own time zone is ${today}.
 	Now time.Time
+	// PlannedTime, if set, takes the place of the clock. Its day in the job's time zone is ${today}. Now overrides it.
+	PlannedTime time.Time
 	// Dialect says whose rules the file follows. By default it is detected.
 	Dialect plugins.Dialect
 	// Strict treats warnings and secrets in clear text as errors.
@@ -94,6 +96,7 @@ func (c *Client) Load(file string, o LoadOptions) (*Job, error) {
 		Getenv: c.config.Getenv, Dialect: o.Dialect, IsScheduled: o.isScheduled}
 	j := &Job{secrets: maps.Clone(o.Secrets), mayBeCut: o.MayBeCut}
 	how.UsesClock = &j.usesClock
+	how.Now = o.PlannedTime
 	if !o.Now.IsZero() {
 		how.Now = o.Now
 		how.DayZone = o.Now.Location()

@@ -113,7 +113,7 @@ func scheduledFile(file string) (path, name string, err error) {
 func (c *Client) newSchedule(by Scheduler, name, at string) *Schedule {
 	s := &Schedule{Name: name, Scheduler: by, At: at}
 	if times, err := schedule.ParseTimes(at); err == nil && by != CronJob {
-		s.Next = times.Next(time.Now().In(machineZone()))
+		s.Next = times.Next(time.Now().In(schedule.MachineZone()))
 	}
 	switch by {
 	case Cron:
@@ -122,16 +122,6 @@ func (c *Client) newSchedule(by Scheduler, name, at string) *Schedule {
 		s.Log = "journalctl --user -u " + name
 	}
 	return s
-}
-
-// machineZone returns the time zone of the schedulers, which TZ of this process does not change.
-func machineZone() *time.Location {
-	if data, err := os.ReadFile("/etc/localtime"); err == nil {
-		if zone, err := time.LoadLocationFromTZData("Local", data); err == nil {
-			return zone
-		}
-	}
-	return time.UTC
 }
 
 func (c *Client) schedulesDir() string { return filepath.Join(defaultStateDir(&c.config), "schedules") }

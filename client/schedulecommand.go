@@ -65,7 +65,7 @@ func (c *Client) planEntry(s *Schedule, e *schedule.Entry, file string, o Schedu
 	if err != nil {
 		return err
 	}
-	if err := c.checkDaysInJobZone(s, file, o, needs.spec, e.Times, machineZone()); err != nil {
+	if err := c.checkDaysInJobZone(s, file, o, needs.spec, e.Times, schedule.MachineZone()); err != nil {
 		return err
 	}
 	scheduled := *c
@@ -86,6 +86,9 @@ func (c *Client) planEntry(s *Schedule, e *schedule.Entry, file string, o Schedu
 		}
 	}
 	e.Log, e.Command = c.scheduleLog(e.Name), c.scheduledCommand(file, o)
+	if s.Scheduler == Systemd { // it makes up a missed start, perhaps on a later day
+		e.Command = append(e.Command, "--planned-time", e.Times.String())
+	}
 	if strings.ContainsFunc(e.Dir+strings.Join(slices.Concat(e.Environ, e.Command), ""), unicode.IsControl) {
 		return usageError("schedule "+file, "", "a path or a value has a line break or another control character")
 	}

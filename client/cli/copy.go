@@ -39,7 +39,7 @@ type copyFlags struct {
 
 // runOnly are flags whose effect a saved job does not have.
 var runOnly = []string{"run-id", "again", "accept-changed", "no-attach", "give-up", "from", "until", "accept-deleted", "fail-on-empty",
-	"rebuild", "prune", missingSQLFlag}
+	"rebuild", "prune", "planned-time", missingSQLFlag}
 
 // loadModes have one flag each.
 var loadModes = []plugins.LoadMode{plugins.LoadAppend, plugins.LoadReplace, plugins.LoadUpsert}

@@ -2,10 +2,12 @@ package cli
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"maps"
 	"os"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -15,14 +17,16 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/ui/schedule"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // jobFlags are the flags of every command that reads a job file.
 type jobFlags struct {
-	params  []string
-	dialect string
-	load    client.LoadOptions
+	params      []string
+	dialect     string
+	plannedTime string
+	load        client.LoadOptions
 	// hidesNotes is for a job that weft or a scheduler has written, whose notes do not concern the user's command.
 	hidesNotes bool
 }
@@ -33,6 +37,7 @@ func (f *jobFlags) add(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&f.load.From, "from", "", "back-fill an incremental job: read the rows above this `VALUE` of increColumn, and keep the position")
 	flags.StringVar(&f.load.Until, "until", "", "back-fill an incremental job: read the rows up to and including this `VALUE` (default: the position)")
+	flags.StringVar(&f.plannedTime, "planned-time", "now", "the `TIME` from which ${today}, ${yesterday} and ${now} are taken, such as 2026-03-01T02:00:00Z")
 	flags.BoolVar(&f.load.Poll, "poll", false, "repeat a polling job of FlinkX or ChunJun at its pollingInterval, until the run is killed")
 	flags.BoolVar(&f.load.AcceptDeleted, "accept-deleted", false, "with --from, --until or --again: you have removed the rows from the target that the run would write twice")
 	flags.StringArrayVar(&f.load.Rebuild, "rebuild", nil, "in a sync or a replacing copy, rebuild this `TABLE` from its source; '*' for all")
@@ -78,6 +83,11 @@ func (e *env) readJob(cmd *cobra.Command, path string, f *jobFlags) (j *client.J
 	}
 	if o.Params, err = jobfile.ParseParams(f.params); err != nil {
 		return nil, usage(cmd, err)
+	}
+	if cmd.Flags().Changed("planned-time") {
+		if o.PlannedTime, err = schedule.PlannedTime(f.plannedTime, time.Now().In(schedule.MachineZone())); err != nil {
+			return nil, usage(cmd, fmt.Errorf("--planned-time %s: %w", f.plannedTime, err))
+		}
 	}
 	maps.Copy(o.Params, f.load.Params)
 	o.Dialect = plugins.Dialect(f.dialect)

@@ -68,3 +68,24 @@ func TestScheduleAppendsEachDateOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestSchedulersThatStartLatePassThePlannedTime(t *testing.T) {
+	results := scheduleInEach(t, `"table": "orders"`, `"path": "/data/dt=${dt}"`, "--at=0 23 * * *", "-pdt=${today}")
+	results["cron"].want(t, 0, "-p 'dt=${today}'")
+	results["systemd"].want(t, 0, `-p "dt=$${today}" --planned-time "0 23 * * *"`)
+	results["kubernetes"].want(t, 0, "dt=$${today}", "--planned-time", "job/$(RUN_ID)")
+}
+
+func TestParameterFollowsThePlannedTime(t *testing.T) {
+	p := newPipeUser(t)
+	file := p.file("job.json", `{"weft": 1, "job": {"setting": {"timezone": "Asia/Shanghai"}, "content": [{
+		"reader": {"name": "sqlite", "parameter": {"url": "`+p.db+`", "table": "a"}},
+		"writer": {"name": "txtfile", "parameter": {"fileFormat": "csv", "path": "`+p.home+`/out/dt=${dt}"}}}]}}`)
+	night := []string{"run", file, "-pdt=${yesterday}", "--run-id=night", "--planned-time=2026-03-01T18:00:00Z"}
+	p.weft("", night...).want(t, 0)
+	p.weft("", night...).want(t, 0, "has succeeded before")
+	if days, _ := filepath.Glob(p.home + "/out/dt=*"); len(days) != 1 || filepath.Base(days[0]) != "dt=20260301" {
+		t.Errorf("the folders are %q, want dt=20260301", days)
+	}
+	p.weft("", "run", file, "-pdt=1", "--planned-time=2026-03-01").want(t, 2, "with its zone")
+}

@@ -1,5 +1,9 @@
 <!-- Runs one job and captures its result. Later nodes can read it, and the message of a failed workflow is the cause. -->
 <workflow-app xmlns="uri:oozie:workflow:1.0" name="${name}-${day}">
+  <parameters>
+    <property><name>plannedTime</name><value>now</value></property>
+  </parameters>
+
   <start to="load"/>
 
   <action name="load">
@@ -20,6 +24,7 @@
       <argument>--run-id=${name}-${day}</argument>
       <argument>--again=${wf:id()}.${wf:run()}</argument>
       <argument>--logical-date=${day}</argument>
+      <argument>--planned-time=${plannedTime}</argument>
       <argument>--accept-changed</argument>
       <env-var>RETRY_SECONDS=${wf:conf('retrySeconds')}</env-var>
       <file>${folder}/weft#weft</file>

@@ -8,6 +8,7 @@
       <app-path>${folder}/sync.xml</app-path>
       <configuration>
         <property><name>day</name><value>${coord:formatTime(coord:nominalTime(), 'yyyy-MM-dd')}</value></property>
+        <property><name>plannedTime</name><value>${coord:nominalTime()}</value></property>
       </configuration>
     </workflow>
   </action>

@@ -1,5 +1,9 @@
 <!-- Runs one job. The action fails if the run fails, and Oozie lists weft's application as its child. -->
 <workflow-app xmlns="uri:oozie:workflow:1.0" name="${name}-${day}">
+  <parameters>
+    <property><name>plannedTime</name><value>now</value></property>
+  </parameters>
+
   <start to="load"/>
 
   <action name="load">
@@ -20,6 +24,7 @@
       <argument>--run-id=${name}-${day}</argument>
       <argument>--again=${wf:id()}.${wf:run()}</argument>
       <argument>--logical-date=${day}</argument>
+      <argument>--planned-time=${plannedTime}</argument>
       <argument>--accept-changed</argument>
       <file>${folder}/weft#weft</file>
       <file>${folder}/job.json#job.json</file>

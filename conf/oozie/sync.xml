@@ -1,5 +1,9 @@
 <!-- Syncs a source into the partitions of one day in Hive, without a job file. The message of a failed workflow is the cause. -->
 <workflow-app xmlns="uri:oozie:workflow:1.0" name="${name}-${day}">
+  <parameters>
+    <property><name>plannedTime</name><value>now</value></property>
+  </parameters>
+
   <credentials>
     <credential name="metastore" type="hcat">
       <property><name>hcat.metastore.uri</name><value>${metastore}</value></property>
@@ -29,6 +33,7 @@
       <argument>--run-id=${name}-${day}</argument>
       <argument>--again=${wf:id()}.${wf:run()}</argument>
       <argument>--logical-date=${day}</argument>
+      <argument>--planned-time=${plannedTime}</argument>
       <argument>--accept-changed</argument>
       <env-var>HIVE_CONF_DIR=.</env-var>
       <env-var>RETRY_SECONDS=${retrySeconds}</env-var>

@@ -88,8 +88,8 @@ func (c CronJob) pod() object {
 		"containers": []object{{
 			"name":  "weft",
 			"image": c.Site.Image,
-			// With the name of the Job as its run id, a second pod continues the run of the first.
-			"args":            append(args, "--run-id", "$(RUN_ID)"),
+			// With the name of the Job as its run id, a second pod continues the run of the first, and has its dates.
+			"args":            append(args, "--planned-time", jobPrefix+"$(RUN_ID)", "--run-id", "$(RUN_ID)"),
 			"env":             []object{{"name": "RUN_ID", "valueFrom": object{"fieldRef": object{"fieldPath": "metadata.labels['job-name']"}}}},
 			"envFrom":         []object{{"secretRef": object{"name": c.Name, "optional": len(c.SecretVariables) == 0}}},
 			"resources":       object{"requests": object{"cpu": "50m", "memory": "256Mi"}, "limits": object{"memory": "256Mi"}},

@@ -140,6 +140,19 @@ func (t Times) Next(now time.Time) time.Time {
 	return t.nextOnTheClock(now)
 }
 
+// Last returns the latest time that is not after now, in its zone.
+func (t Times) Last(now time.Time) time.Time {
+	back := time.Minute
+	for t.Next(now.Add(-back)).After(now) {
+		back *= 2
+	}
+	planned := t.Next(now.Add(-back))
+	for !t.Next(planned).After(now) {
+		planned = t.Next(planned)
+	}
+	return planned
+}
+
 // nextInAnyHour goes through the minutes that really pass, because the clock may show an hour twice.
 func (t Times) nextInAnyHour(now time.Time) time.Time {
 	for at := now.Truncate(time.Minute).Add(time.Minute); t.hasDate(at); at = at.Add(time.Minute) {

@@ -15,7 +15,7 @@ from airflow.utils.state import TaskInstanceState
 from jobs import write_empty_job, write_job
 from scheduler import Task
 
-from weft_provider.operators.weft import logical_date_flags
+from weft_provider.operators.weft import logical_date_flags, planned_time_flags
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -37,6 +37,13 @@ def test_only_a_schedule_gives_a_logical_date() -> None:
     assert logical_date_flags(DagRunType.SCHEDULED, day) == ["--logical-date=2026-03-01T00:00:00+00:00"]
     assert logical_date_flags(DagRunType.MANUAL, day) == []
     assert logical_date_flags(DagRunType.SCHEDULED, None) == []
+
+
+def test_only_a_schedule_gives_a_planned_time() -> None:
+    end = datetime.fromisoformat("2026-03-02T00:00:00+00:00")
+    assert planned_time_flags(DagRunType.SCHEDULED, end) == ["--planned-time=2026-03-02T00:00:00+00:00"]
+    assert planned_time_flags(DagRunType.MANUAL, end) == []
+    assert planned_time_flags(DagRunType.SCHEDULED, None) == []
 
 
 def test_variable_gives_a_decision_to_one_run(tmp_path: Path) -> None:

@@ -50,17 +50,7 @@ func (s *Schedule) In(t time.Time) time.Time { return t.In(s.zone) }
 func (s *Schedule) Next(t time.Time) time.Time { return s.times.Next(s.In(t)) }
 
 // last returns the latest planned time that is not after now.
-func (s *Schedule) last(now time.Time) time.Time {
-	back := time.Minute
-	for s.Next(now.Add(-back)).After(now) {
-		back *= 2
-	}
-	planned := s.Next(now.Add(-back))
-	for !s.Next(planned).After(now) {
-		planned = s.Next(planned)
-	}
-	return planned
-}
+func (s *Schedule) last(now time.Time) time.Time { return s.times.Last(s.In(now)) }
 
 // Replace sets Earlier, which may be nil. It forgets all but the last few schedules.
 func (s *Schedule) Replace(earlier *Schedule) {

@@ -61,6 +61,16 @@ def logical_date_flags(run_type: str, logical_date: datetime | None) -> list[str
     return [f"--logical-date={logical_date.isoformat()}"]
 
 
+def planned_time_flags(run_type: str, interval_end: datetime | None) -> list[str]:
+    """Return the flag that gives a late, repeated or back-filled task the dates of a punctual one.
+
+    Airflow plans a run for the end of its data interval. A manual run takes its dates from the clock.
+    """
+    if interval_end is None or run_type not in ("scheduled", "backfill"):
+        return []
+    return [f"--planned-time={interval_end.isoformat()}"]
+
+
 class WeftOperator(BaseOperator):
     """Runs a weft job. Its XCom is the result that weft prints.
 
@@ -133,6 +143,7 @@ class WeftOperator(BaseOperator):
         # Both numbers stay the same in a retry. One of them changes when somebody clears the task.
         args.append(f"--again={context['dag_run'].clear_number}.{context['ti'].max_tries}")
         args += logical_date_flags(context["dag_run"].run_type, context["dag_run"].logical_date)
+        args += planned_time_flags(context["dag_run"].run_type, context["dag_run"].data_interval_end)
         args += [f"--param={name}={value}" for name, value in (self.job_params or {}).items()]
         args += [*map(str, self.flags), *self._decisions()]
         if self.deferrable:
