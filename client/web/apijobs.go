@@ -183,7 +183,7 @@ func (c *call) loadJobInput(in apiJobInput, r apiOnceInput) (*client.Job, error)
 func (c *call) loadOptions(in apiJobInput, text []byte) (file string, _ client.LoadOptions) {
 	return filepath.Join(c.jobs.Name(), cmp.Or(in.File, "job.json")),
 		client.LoadOptions{Text: append([]byte{}, text...), Params: in.Params, Secrets: in.Secrets, Dialect: in.Dialect, Strict: in.Strict,
-			Now: c.nowFor(in.File)}
+			Now: c.loadOptionsFor(in.File, nil).Now}
 }
 
 // textOfInput returns the text of a job, with its secrets.

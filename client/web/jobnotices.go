@@ -23,7 +23,7 @@ func (c *call) noticesOf(file string) *jobNotices {
 	if err != nil {
 		return nil
 	}
-	j, err := c.client.Load(filepath.Join(c.jobs.Name(), file), client.LoadOptions{Text: text})
+	j, err := c.client.Load(filepath.Join(c.jobs.Name(), file), c.loadOptionsFor(file, text))
 	if err != nil {
 		return nil
 	}

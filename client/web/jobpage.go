@@ -51,7 +51,7 @@ func (c *call) shownJob() (listedFile, error) {
 	if err := c.checkTeamFile(name); err != nil {
 		return listedFile{}, err
 	}
-	file := c.listFile(name, listedFile{})
+	file := c.withScheduledParams(c.listFile(name, listedFile{}))
 	if file.JobSummary == nil && c.wasJobOfTeam(file, name) {
 		return listedFile{JobSummary: &client.JobSummary{Name: name, Mistakes: 1}, File: name, Digest: file.Digest}, nil
 	}
@@ -137,5 +137,5 @@ func (c *call) seenJob() (*client.Job, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.client.Load(filepath.Join(c.jobs.Name(), file), client.LoadOptions{Text: text})
+	return c.client.Load(filepath.Join(c.jobs.Name(), file), c.loadOptionsFor(file, text))
 }

@@ -65,7 +65,11 @@ func (c *call) startFile() error {
 	if err != nil {
 		return c.refusal(http.StatusBadRequest, "start.param", "", err.Error())
 	}
-	j, err := c.client.Load(filepath.Join(c.jobs.Name(), file), client.LoadOptions{Text: text, Params: params, Now: c.nowFor(file)})
+	o := c.loadOptionsFor(file, text)
+	if len(params) > 0 {
+		o.Params = params
+	}
+	j, err := c.client.Load(filepath.Join(c.jobs.Name(), file), o)
 	if permit := c.r.PostFormValue("permit"); permit != "" && err == nil {
 		j, err = j.WithPermission(client.SyncPermission(permit))
 	}

@@ -503,3 +503,21 @@ func TestInstalledFixedDateIsAppendedOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestParameterOfAScheduleFollowsItsPlannedTime(t *testing.T) {
+	people := newTestTeam(t)
+	editor, operator, lake := people.editor, people.operator, t.TempDir()
+	path := editor.writeJob("days.json", fmt.Sprintf(`{"weft": 1, "job": {"content": [{"reader": {"name": "csv", "parameter": {"path": [%q], "infer": true}},
+		"writer": {"name": "txtfile", "parameter": {"path": "%s/dt=${dt}", "fileFormat": "csv"}}}]}}`, editor.writeJob("in.csv", "a,b\nfirst,1\n"), lake))
+	planned := time.Now().UTC().Add(-12 * time.Hour)
+	_, err := editor.client.InstallSchedule(t.Context(), path, client.ScheduleOptions{Scheduler: client.Server, At: planned.Format("4 15 * * *"), Zone: "UTC",
+		Params: map[string]string{"dt": "${yesterday}"}})
+	failOn(t, err)
+	operator.await("/job?file=days.json", "run-now", "start-back-fill")
+	operator.post("/runs", operator.formOf("days.json")).want(303)
+	operator.awaitRuns("days.json", scheduler.Succeeded)
+	want := lake + "/dt=" + planned.AddDate(0, 0, -1).Format("20060102")
+	if days, _ := filepath.Glob(lake + "/dt=*"); len(days) != 1 || days[0] != want {
+		t.Errorf("the folders are %q, want %s", days, want)
+	}
+}

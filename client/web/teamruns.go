@@ -104,12 +104,29 @@ func (c *call) kill(ctx context.Context, run *client.Run, reason string) (*clien
 	return run.Kill(ctx, "by "+c.user.Name+": "+cmp.Or(reason, "no reason was given"))
 }
 
-// nowFor returns client.LoadOptions.Now for a job file. So a person's run has the same ${today} as a scheduled one.
-func (s *Server) nowFor(file string) time.Time {
+// loadOptionsFor returns the options for the text of a job file. With those of its schedule, a person's run has the same
+// variables and the same ${today} as a scheduled one.
+func (s *Server) loadOptionsFor(file string, text []byte) client.LoadOptions {
+	o := client.LoadOptions{Text: text}
 	if s.team != nil {
 		if schedule := s.team.dispatcher.Job(filepath.Clean(file)).Schedule; schedule != nil {
-			return schedule.In(time.Now())
+			o.Params, o.Dialect, o.Now = schedule.Params, schedule.Dialect, schedule.In(time.Now())
 		}
 	}
-	return time.Time{}
+	return o
+}
+
+// withScheduledParams completes the summary of a job whose variables get their values from its schedule.
+func (s *Server) withScheduledParams(f listedFile) listedFile {
+	o := s.loadOptionsFor(f.File, nil)
+	if f.JobSummary == nil || !f.NeedsParams || len(o.Params) == 0 {
+		return f
+	}
+	j, err := s.client.Load(filepath.Join(s.jobs.Name(), f.File), o)
+	if err != nil { // the summary says what is missing
+		return f
+	}
+	f.JobSummary = &client.JobSummary{Name: j.Name, Source: f.Source, Target: f.Target, MayAppend: true}
+	f.From, f.To = j.Spec().Endpoints()
+	return f
 }
