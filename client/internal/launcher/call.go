@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/jobfile/javaoptions"
@@ -38,10 +39,27 @@ const (
 // temporaryFile matches the job files of DolphinScheduler and DataX-Web, which have a new name in each try.
 var temporaryFile = lazyregexp.New(`^(\d+(_\d+)+_job\.json|jobTmp-.*\.conf)$`)
 
+// numberedFile matches the job files of DolphinScheduler after 3.2.2. Their number is that of one try.
+var numberedFile = lazyregexp.New(`^\d+_job\.json$`)
+
+// tryVariable has a new number in each try of DolphinScheduler.
+const tryVariable = "system.task.instance.id"
+
+// isTemporary reports whether a job file has another name in the next try. A script may pass the ids of its task with several
+// files of its own, which must stay different jobs.
+func (c *Call) isTemporary(base string) bool {
+	if temporaryFile().MatchString(base) {
+		return true
+	}
+	numbers := strings.FieldsFunc(base, func(r rune) bool { return r < '0' || r > '9' })
+	hasIDs := c.Params[workflowVariable] != "" && c.Params[taskVariable] != ""
+	return hasIDs && (numberedFile().MatchString(base) || slices.Contains(numbers, c.Params[tryVariable]))
+}
+
 // JobName returns a name that is the same in each try and in each night.
 func (c *Call) JobName() string {
 	base := filepath.Base(c.File)
-	if temporaryFile().MatchString(base) {
+	if c.isTemporary(base) {
 		return cmp.Or(c.name, string(c.Dialect)+"-"+cmp.Or(c.Params[taskVariable], "task"))
 	}
 	return cmp.Or(c.name, strings.TrimSuffix(base, filepath.Ext(base)))

@@ -57,3 +57,22 @@ func TestLastVariableOfDataXCounts(t *testing.T) {
 		t.Error(err, diff)
 	}
 }
+
+func TestTriesOfATaskShareItsID(t *testing.T) {
+	params := map[string]string{workflowVariable: "55", taskVariable: "9002", tryVariable: "201"}
+	for file, want := range map[string]string{
+		"55_201_job.json":    "datax-9002-55",
+		"201_job.json":       "datax-9002-55",
+		"202_job.json":       "datax-9002-55",
+		"datax_201.json":     "datax-9002-55",
+		"orders.json":        "orders-9002-55",
+		"orders_2019_1.json": "orders_2019_1-9002-55",
+	} {
+		if got := (&Call{File: "/exec/" + file, Dialect: "datax", Params: params}).TaskID(); got != want {
+			t.Errorf("%s is the task %s, want %s", file, got, want)
+		}
+	}
+	if got := newCall("01_job.json", "datax").JobName(); got != "01_job" {
+		t.Errorf("without the ids the job is named %s, want the name of its file", got)
+	}
+}
