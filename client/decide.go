@@ -43,7 +43,13 @@ func (s *starter) decide(ctx context.Context) (decision, error) {
 	if err != nil {
 		return startNew, backend.IgnoreMissing(err)
 	}
-	changed := !sameJob(stored, s.Spec)
+	hasOtherDates := stored.Repeats() && stored.Dates != nil && !s.Spec.Dates.HasTextsOf(stored.Dates)
+	if stored.Repeats() && !hasOtherDates { // the same command continues a follower on a later day
+		if s.Spec, err = s.Spec.WithDates(stored.Dates); err != nil {
+			return 0, err
+		}
+	}
+	changed := hasOtherDates || !sameJob(stored, s.Spec)
 	switch {
 	case (stored.Repeats() || s.Spec.Repeats()) && (changed || s.resume != nil && (s.resume.FromScratch || s.resume.AcceptDeleted)):
 		return 0, repeatedRunError(s.Run)

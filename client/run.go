@@ -163,6 +163,9 @@ func (r *Run) withFolder(ctx context.Context, do func(*openRun) error) (err erro
 			} else if rounds.Number > 0 {
 				id = rounds.RunID
 			}
+			if spec, err = root.Run(id).WithOwnDates(ctx, spec); err != nil {
+				return err
+			}
 			spec.Setting.Every = 0
 		}
 		return do(&openRun{op: op, id: id, folder: root.Run(id), spec: spec})

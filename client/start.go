@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/hadoop"
+	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
@@ -312,6 +313,11 @@ func (s *starter) carryOut(ctx context.Context) (*Run, error) {
 		run := s.runWith(s.Spec)
 		run.expectsDeletion = run.hasMissedRows(ctx)
 		if err := run.tablesFromScratch(ctx, s.table); err != nil {
+			return nil, err
+		}
+	}
+	if what == continueRun && s.Spec.Repeats() { // the source of its first day may be gone
+		if s.Spec, err = jobfile.WithDatesAt(s.Spec, time.Now()); err != nil {
 			return nil, err
 		}
 	}

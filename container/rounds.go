@@ -19,6 +19,9 @@ func RunRounds(ctx context.Context, o Options, afterRound func()) error {
 		}
 		round := o
 		round.Run, round.Folder = a.Round, o.Folder.OfRound(a.Round)
+		if round.Spec, err = round.Folder.WithOwnDates(ctx, o.Spec); err != nil {
+			return err
+		}
 		if err := Run(ctx, round); err != nil {
 			return err
 		}

@@ -170,6 +170,9 @@ func (s *Session) RestoreTargets(ctx context.Context, folder checkpoint.Folder, 
 			return nil, err
 		}
 		folder, run = folder.OfRound(rounds.RunID), rounds.RunID
+		if open, err = folder.WithOwnDates(ctx, open); err != nil {
+			return nil, err
+		}
 	}
 	var mu sync.Mutex
 	restore := func(ctx context.Context, open *job.Spec, run string) error {

@@ -49,6 +49,9 @@ type Options struct {
 	KeepFaulty bool
 
 	readerOnly bool // see ParseSource
+	// isProbe says that the job is read only to find its dates. marked is that of expansion.
+	isProbe bool
+	marked  *[]job.DatePart
 }
 
 // Load reads a job file of any dialect. It returns all diagnostics in file order. The Spec
@@ -109,7 +112,10 @@ func Parse(file string, text []byte, o Options) (*job.Spec, []diag.Diagnostic) {
 		l.spec = &job.Spec{Name: nameOf(file), Dialect: l.Dialect}
 		l.skeleton(root)
 		l.applyKeyList(root)
-		l.guess = l.reportGuess(root)
+		l.remarks = l.reportGuess(root)
+		if l.hasDates && l.spec.Repeats() && !l.isProbe && !diag.HasFailure(l.issues) {
+			l.findDates(file, text, l.zone(raw))
+		}
 	}
 	return l.finish()
 }
@@ -129,7 +135,8 @@ type loader struct {
 	early        []diag.Diagnostic
 	badVariables []diag.Place // variables without a value, in the original text
 	issues       []diag.Issue
-	guess        []diag.Issue              // the note about a guessed dialect
+	remarks      []diag.Issue              // about a guessed dialect, and about dates that do not follow the rounds
+	hasDates     bool                      // of the clock
 	core         *jsontree.Node            // settings of DataX's engine; nil without
 	configs      map[string]reflect.Type   // of "reader" and "writer"
 	parameters   map[string]*jsontree.Node // of "reader" and "writer"
@@ -152,13 +159,14 @@ func (l *loader) setDefaults() {
 // expand replaces the variables. Unlike later steps, it reports positions in the original text.
 func (l *loader) expand(raw *jsontree.Node) {
 	e := &expansion{text: l.origin.Text, dialect: l.Dialect, params: l.Params, now: l.Now.In(l.zone(raw)), dayZone: l.DayZone,
-		isScheduled: l.IsScheduled}
+		isScheduled: l.IsScheduled, marked: l.marked}
 	if content := contentOf(raw); isBinlogJob(content, l.Dialect) {
 		e.template = content.At("writer.parameter.analyticalRules")
 	}
 	e.run()
+	l.hasDates = e.clockReads > 0
 	if l.UsesClock != nil {
-		*l.UsesClock = e.clockReads > 0
+		*l.UsesClock = l.hasDates
 	}
 	for _, f := range e.found {
 		l.early = append(l.early, l.origin.Diagnostic(f.Diagnostic(), f.At))
@@ -221,7 +229,7 @@ func (l *loader) finish() (*job.Spec, []diag.Diagnostic) {
 			list[i].Severity = plugins.Fail
 		}
 	}
-	list = append(list, l.origin.Diagnostics(l.guess)...) // a guess never fails a job, even with --strict
+	list = append(list, l.origin.Diagnostics(l.remarks)...) // these never fail a job, even with --strict
 	diag.Sort(list)
 	if diag.Failed(list) && !l.KeepFaulty {
 		return nil, list

@@ -44,6 +44,8 @@ type expansion struct {
 	now         time.Time
 	dayZone     *time.Location // see Options
 	isScheduled bool           // see Options
+	// marked, if not nil, collects the dates of the clock. The text then gets a mark in place of each; see dateMark.
+	marked *[]job.DatePart
 	// template is a string in which names without a value stay; nil if there is none.
 	template *jsontree.Node
 
@@ -295,6 +297,7 @@ func (e *expansion) value(expr string) (string, *variableError) {
 	}
 	e.used[name] = e.used[name] || ok
 	moment, isDate := e.builtIn(name)
+	readsBefore := e.clockReads
 	if isDate && !ok {
 		e.clockReads++
 	}
@@ -316,7 +319,10 @@ func (e *expansion) value(expr string) (string, *variableError) {
 		return e.given(name)
 	}
 	if ok {
+		marked := e.marked
+		e.marked = nil // a mark is no date
 		given, problem := e.given(name)
+		e.marked = marked
 		if problem != nil {
 			return "", problem
 		}
@@ -329,7 +335,11 @@ func (e *expansion) value(expr string) (string, *variableError) {
 	if !isDate {
 		return "", e.missing(name)
 	}
-	return formatDate(name, moment, rest)
+	date, problem := formatDate(name, moment, rest)
+	if e.marked != nil && e.clockReads > readsBefore {
+		return e.mark(name, job.DatePart{Value: date, Variable: expr}), problem
+	}
+	return date, problem
 }
 
 // dateInValue matches a predefined date, or the same with a second $ that keeps it as text.
@@ -374,7 +384,7 @@ func ExpandName(text string, params map[string]string, now time.Time) (string, e
 // expandDefault returns a default with the variables inside it replaced.
 func (e *expansion) expandDefault(text string) (string, *variableError) {
 	inner := &expansion{text: []byte(text), dialect: plugins.DialectFlinkX, params: e.params, now: e.now, dayZone: e.dayZone,
-		isScheduled: e.isScheduled}
+		isScheduled: e.isScheduled, marked: e.marked}
 	inner.run()
 	e.clockReads += inner.clockReads
 	if len(inner.found) > 0 {

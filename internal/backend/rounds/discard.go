@@ -38,7 +38,11 @@ func (l *Loop) discardUpTo(ctx context.Context, number int64) error {
 
 // removeLeftovers removes what the tables of a round have left outside its folder.
 func (l *Loop) removeLeftovers(ctx context.Context, run string) error {
-	folder, spec := l.folder.OfRound(run), l.o.Master.Spec
+	folder := l.folder.OfRound(run)
+	spec, err := folder.WithOwnDates(ctx, l.o.Master.Spec)
+	if err != nil {
+		return err
+	}
 	if !spec.HasTables() {
 		return l.cleanTable(ctx, run, spec)
 	}

@@ -2,6 +2,7 @@
 //
 // The repeated run has the application, the log and the generations, but moves no rows. Each round is an ordinary run with
 // its own id, folder, am.Master and monitor. On a cluster the rounds borrow their containers from a [Pool].
+// A new round resolves the dates of the job anew, and a resumed one keeps its own.
 //
 // The folder of the newest round decides what comes next:
 //
@@ -272,8 +273,12 @@ func (l *Loop) runAndReport(ctx context.Context, err error) (result *job.Result)
 }
 
 func (l *Loop) runMaster(ctx context.Context, reports *monitor.Monitor) (*job.Result, error) {
+	spec, err := l.folder.OfRound(l.state.RunID).WithOwnDates(ctx, l.specOf(l.state))
+	if err != nil {
+		return nil, err
+	}
 	o := l.o.Master
-	o.Run, o.Spec, o.Inbox, o.Observer = l.state.RunID, l.specOf(l.state), umbilical.NewInbox(), reports
+	o.Run, o.Spec, o.Inbox, o.Observer = l.state.RunID, spec, umbilical.NewInbox(), reports
 	defer l.o.Equip(&o)()
 	master := am.New(o)
 	l.change(func() { l.master = master })

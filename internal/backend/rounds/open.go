@@ -3,8 +3,10 @@ package rounds
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/jobfile"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 )
@@ -103,7 +105,10 @@ func (l *Loop) create(ctx context.Context, state job.Rounds) error {
 	if err != nil {
 		return err
 	}
-	once := l.specOf(state)
+	once, err := jobfile.WithDatesAt(l.specOf(state), time.Now())
+	if err != nil {
+		return err
+	}
 	once.Setting.Every = 0
 	encrypted, err := job.Encrypt(once, key)
 	if err != nil {

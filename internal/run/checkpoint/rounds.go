@@ -31,6 +31,18 @@ func (f Folder) OfRound(run string) Folder {
 	return Folder{FS: f.FS, Dir: path.Join(path.Dir(f.Dir), job.ID(run))}
 }
 
+// WithOwnDates returns the job of a repeated run with the dates of the round that has this folder.
+func (f Folder) WithOwnDates(ctx context.Context, repeated *job.Spec) (*job.Spec, error) {
+	if repeated.Dates == nil {
+		return repeated, nil
+	}
+	stored, err := f.Spec(ctx)
+	if err != nil { // a round without its job has not begun
+		return repeated, ignoreAbsent(err)
+	}
+	return repeated.WithDates(stored.Dates)
+}
+
 // Rounds returns the stored state of a repeated run. It is zero before the first round, and for any other run.
 func (f Folder) Rounds(ctx context.Context) (job.Rounds, error) {
 	entries, err := f.FS.List(ctx, f.Dir)

@@ -45,6 +45,8 @@ type Spec struct {
 	References map[string]string `json:"references,omitempty"`
 	// Variables has the values of the variables in Reader and Writer, except those in secrets.
 	Variables map[string]string `json:"variables,omitempty"`
+	// Dates is nil unless the job repeats, and has dates that follow its rounds.
+	Dates *Dates `json:"dates,omitempty"`
 	// Arguments name the job on a command line, for hints: its file and its variables, without secrets.
 	Arguments string `json:"arguments,omitempty"`
 	// Route tells jobs apart whose name weft copy has made. It is empty for any other name.

@@ -165,10 +165,13 @@ func (f *following) attempt(ctx context.Context, log cdc.Log, due <-chan struct{
 	return false, err
 }
 
-// nextRound returns when a table needs a run although nothing has changed, or when half of timeout.run has passed. It is
-// zero if there is no such time.
+// nextRound returns when a table needs a run although nothing has changed, when a date of the job changes, or when half
+// of timeout.run has passed. It is zero if there is no such time.
 func (s *Sync) nextRound(in *inspection) time.Time {
 	var times []time.Time
+	if dates := s.o.Spec.Dates; dates != nil {
+		times = append(times, dates.Until)
+	}
 	if limit := time.Duration(s.o.Spec.Setting.Timeout.Run); limit > 0 {
 		times = append(times, time.Now().Add((limit-time.Since(s.began))/2))
 	}
