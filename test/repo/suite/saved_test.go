@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
 // call runs a command, and returns its output with its error.
@@ -19,11 +21,11 @@ func (m *module) call(args ...string) (string, error) {
 }
 
 func TestFullRunGoesOnWithWhatHasNotPassed(t *testing.T) {
-	t.Setenv("WEFT_SEED", "")
+	t.Setenv(testenv.SeedVariable, "")
 	m := newModule(t, map[string]string{
 		"low/p.go": "package p\n", "low/a_test.go": shortTest(""),
 		"high/p.go": `package p; import _ "example.com/m/low"`, "high/a_test.go": shortTest(""),
-		"bad/a_test.go": shortTest(`t.Error("lost row with seed " + os.Getenv("WEFT_SEED"))`),
+		"bad/a_test.go": shortTest(`t.Error("lost row with seed " + os.Getenv("` + testenv.SeedVariable + `"))`),
 	})
 	out, err := m.call("all")
 	seed := regexp.MustCompile(`The seed is WEFT_SEED=(\d+)`).FindStringSubmatch(out)
