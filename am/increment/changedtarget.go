@@ -45,7 +45,7 @@ func (s *search) refuseEmptying(loads []load) error {
 	}
 	place := fullName(s.Stream.Target)
 	losesRows := slices.ContainsFunc(loads, func(l load) bool { return l.inTarget && l.hasRows() && l.Rows > 0 && l.mayOverlap() })
-	if !losesRows && (hasTime(place) || !s.Spec.IsStrict()) { // a strict job is stopped before its first run
+	if !losesRows && (s.namesTime(place) || !s.Spec.IsStrict()) { // a strict job is stopped before its first run
 		return nil
 	}
 	return s.refusal(remedy.Hint("%s; to keep the older rows, append or upsert. To replace all rows, leave out %s. "+
@@ -99,7 +99,7 @@ func (s *search) checkLost(ctx context.Context, loads []load) error {
 func (s *search) reloadHint(loads []load) plugins.Advice {
 	written := filter(loads, func(l load) bool { return l.hasRows() && l.Rows > 0 && l.mayOverlap() })
 	here := filter(written, func(l load) bool { return l.inTarget })
-	if len(here) == 0 || len(here) == len(written) || !hasTime(fullName(s.Stream.Target)) {
+	if len(here) == 0 || len(here) == len(written) || !s.namesTime(fullName(s.Stream.Target)) {
 		return remedy.Hint("%s lets the next run start from the beginning", s.resetCommand())
 	}
 	return remedy.Hint("a new run with %s %s reads the rows of this target again", backFill(s.Spec, here[0].From, here[len(here)-1].Until), remedy.AcceptDeleted)

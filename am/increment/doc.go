@@ -29,7 +29,8 @@
 //
 // A run for which no step counts gets a new position. The reader compares two conditions by their text, and
 // asks the source if the text does not decide. Names of targets that differ only in a time are one target
-// (targetname.go). A twin refuses the run, because a renamed job file would read all rows again (otherjobs.go).
+// (targetname.go, spelledday.go). A twin refuses the run, because a renamed job file would read all rows again
+// (otherjobs.go).
 //
 // A table of a job with many tables sees only its own positions, and no name of a target is guessed for it
 // (manytables.go).

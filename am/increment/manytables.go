@@ -19,11 +19,7 @@ func (s *search) isTable() bool { return s.Spec.Table != nil }
 
 // differsBeyondDigits reports whether a stream has another target than this run, even if all digits mean a time.
 func (s *search) differsBeyondDigits(was *job.Stream) bool {
-	a, b := withoutDigits(fullName(was.Target)), withoutDigits(fullName(s.Stream.Target))
-	if s.writesFolder {
-		return a != b
-	}
-	return was.Writer != s.Stream.Writer || !strings.EqualFold(a, b)
+	return s.differsInPattern(was, fullName(was.Target), fullName(s.Stream.Target), withoutDigits)
 }
 
 // dayLike matches the digits of a day. Its groups are the character before them, and the day.

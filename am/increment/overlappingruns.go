@@ -151,7 +151,7 @@ func (s *search) refuseNewLoads(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		emptiesDay := own.Removal.Extent == plugins.RemovesAll && hasTime(fullName(l.Target))
+		emptiesDay := own.Removal.Extent == plugins.RemovesAll && s.namesTime(fullName(l.Target))
 		bothRepeat := own.Kind == job.WindowAgain && l.Kind == job.WindowAgain && l.relation == plugins.Same
 		sameWindow := l.inTarget && own.Removal.Statements == l.Removal.Statements && (emptiesDay || bothRepeat)
 		if shares || sameWindow {

@@ -109,7 +109,8 @@ func (s *search) followName() error {
 // with a warning.
 func (s *search) refuseOtherTarget(ctx context.Context, p checkpoint.Position) error {
 	was, is := p.Stream.Target, s.Stream.Target
-	sameName := p.Stream.Writer == s.Stream.Writer && withoutDigits(namePattern(was.Name)) == withoutDigits(namePattern(is.Name))
+	differ := func(a, b string) bool { return withoutDigits(namePattern(a)) != withoutDigits(namePattern(b)) }
+	sameName := p.Stream.Writer == s.Stream.Writer && !s.differBeyondDays(was.Name, is.Name, differ)
 	if s.isTable() {
 		sameName = !s.differsBeyondDigits(p.Stream)
 	}

@@ -75,14 +75,18 @@ func (s *search) windowOfTarget(loads, here []load) ([]load, error) {
 		}
 		return nil, nil
 	case len(here) == 0:
+		_, day := s.recentDays().read(place)
 		for _, l := range loads {
-			mayCoverDay := !l.isOneRun() && hasTime(place) && fullName(l.Target) >= place // its target is the greatest
-			if mayCoverDay && l.mayOverlap() {
+			mayCoverDay := hasTime(place) && fullName(l.Target) >= place // its target is the greatest
+			if !day.IsZero() {                                           // such names do not sort by their days
+				mayCoverDay = day.Before(l.Planned)
+			}
+			if !l.isOneRun() && mayCoverDay && l.mayOverlap() {
 				return nil, s.refusal(rangeHint, "this run empties %s, and the history of the job does not say which rows %s have put there", place, l.describe())
 			}
 		}
 		return nil, nil
-	case !hasTime(place) && len(again) == 0:
+	case !s.namesTime(place) && len(again) == 0:
 		return nil, s.unclearRemoval("this run empties %s, which has the rows of %s", place, here[0].describe())
 	}
 	for _, l := range here {

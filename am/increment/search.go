@@ -239,11 +239,15 @@ func (s *search) otherTarget(was *job.Stream) bool {
 	if s.isTable() {
 		return s.differsBeyondDigits(was)
 	}
-	a, b := namePattern(was.Target.Name), namePattern(s.Stream.Target.Name)
-	if s.writesFolder {
-		return a != b // a folder is the same for every plugin, and its case matters
+	return s.differsInPattern(was, was.Target.Name, s.Stream.Target.Name, namePattern)
+}
+
+// differsInPattern compares a name of the target of a stream with that of this run, by their patterns.
+func (s *search) differsInPattern(was *job.Stream, a, b string, patternOf func(string) string) bool {
+	if s.writesFolder { // a folder is the same for every plugin, and its case matters
+		return s.differBeyondDays(a, b, func(a, b string) bool { return patternOf(a) != patternOf(b) })
 	}
-	return was.Writer != s.Stream.Writer || !strings.EqualFold(a, b)
+	return was.Writer != s.Stream.Writer || s.differBeyondDays(a, b, func(a, b string) bool { return !strings.EqualFold(patternOf(a), patternOf(b)) })
 }
 
 // samePlaces reports whether a position certainly has the servers, scopes and target of this run.
@@ -267,11 +271,15 @@ func (s *search) samePlaces(ctx context.Context, p checkpoint.Position) (same bo
 // sameTarget is sameButForTimes for the run that set p and this one. It reads the plan of that
 // run only if its time decides.
 func (s *search) sameTarget(ctx context.Context, p checkpoint.Position, was, is string) bool {
+	if was == is {
+		return true
+	}
+	usualWas, usualIs := s.respellBoth(p, was, is)
 	if s.isTable() {
-		return sameButForDays(was, is, s.Spec.Variables)
+		return sameButForDays(was, is, s.Spec.Variables) || sameButForDays(usualWas, usualIs, s.Spec.Variables)
 	}
 	now := time.Now()
-	if same := sameButForTimes(was, is, time.Time{}, now); same || p.Run == "" {
+	if same := sameButForTimes(was, is, time.Time{}, now) || sameButForTimes(usualWas, usualIs, time.Time{}, now); same || p.Run == "" {
 		return same
 	}
 	earlier, err := s.Root.Run(p.Run).Plan(ctx)
