@@ -51,7 +51,7 @@ type Outcome string
 // The outcomes.
 const (
 	Passed Outcome = "ok"
-	// Skipped says that weft refuses the step for this target, before it changes anything.
+	// Skipped says that the target lacks what the step needs: a mode, or a ledger.
 	Skipped Outcome = "skipped"
 	Failed  Outcome = "failed"
 )

@@ -17,9 +17,9 @@ var steps = []struct {
 }{
 	{"plan", (*trial).plan},
 	{"copy", (*trial).copy},
-	{"repeated run id", afterCopy((*trial).repeat)},
-	{"retry", afterCopy((*trial).retry)},
-	{"overlap", afterCopy((*trial).overlap)},
+	{"repeated run id", afterCopy(acrossMachines((*trial).repeat))},
+	{"retry", afterCopy(acrossMachines((*trial).retry))},
+	{"overlap", afterCopy(acrossMachines((*trial).overlap))},
 	{"upsert", afterCopy((*trial).upsert)},
 	{"replace", afterCopy((*trial).replace)},
 	{"linked tables", afterCopy((*trial).replaceLinked)},
@@ -36,6 +36,18 @@ func afterCopy(play func(*trial, context.Context) (string, error)) func(*trial, 
 			return "", &failure{text: "it needs the first copy", isRefusal: true}
 		}
 		return play(t, ctx)
+	}
+}
+
+// acrossMachines is for a step that needs a second state folder. Without a ledger it is played with one, so it can fail,
+// but it cannot pass.
+func acrossMachines(play func(*trial, context.Context) (string, error)) func(*trial, context.Context) (string, error) {
+	return func(t *trial, ctx context.Context) (string, error) {
+		text, err := play(t, ctx)
+		if err != nil || t.hasLedger {
+			return text, err
+		}
+		return "", &failure{text: "it was tried only with one state folder. The target has no ledger, so all its runs must share one", isRefusal: true}
 	}
 }
 
@@ -61,11 +73,7 @@ func (t *trial) copy(ctx context.Context) (string, error) {
 }
 
 func (t *trial) repeat(ctx context.Context) (string, error) {
-	text := "it adds no row, also from another machine"
-	if !t.hasLedger {
-		text = "it adds no row. The target has no ledger, so all tries of a job need one state folder"
-	}
-	return text, t.loadAndCompare(ctx, loadOf(scenario.FirstCopy, 1, t.source.main).in(t.otherFolder()))
+	return "it adds no row, also from another machine", t.loadAndCompare(ctx, loadOf(scenario.FirstCopy, 1, t.source.main).in(t.otherFolder()))
 }
 
 // slowNights give a slow copy its rows. It then takes about ten seconds, in which it sends a heartbeat.
@@ -99,9 +107,9 @@ func (t *trial) retry(ctx context.Context) (string, error) {
 	stop()
 	<-ended
 	if t.run(ctx, l.in(t.otherFolder())).code == errcode.ExitOK {
-		return "the command of a stopped copy completes it", t.compare(ctx, l.tables...)
+		return "the command of a stopped copy completes it, also from another machine", t.compare(ctx, l.tables...)
 	}
-	return "the command of a stopped copy completes it, with the state folder of that try", t.loadAndCompare(ctx, l)
+	return "the command of a stopped copy completes it, but only with the state folder of that try", t.loadAndCompare(ctx, l)
 }
 
 func (t *trial) overlap(ctx context.Context) (string, error) {
