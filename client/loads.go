@@ -20,7 +20,7 @@ type Load struct {
 	Job   string `json:"job"`
 	// Mode is copy, append, upsert, replace or sync.
 	Mode string `json:"mode"`
-	// State is open, committing, committed, aborted or given up. The run of an open load is active, or has failed.
+	// State is open, committing, committed, rolled back, aborted or given up. The run of an open load is active, or has failed.
 	State string `json:"state"`
 	// Changed is when the load has got that state.
 	Changed     time.Time `json:"changed"`
@@ -62,7 +62,14 @@ func (r *openRun) recentLoads(ctx context.Context, root checkpoint.Root) (loads 
 		if err != nil {
 			return err
 		}
+		lost, err := target.RolledBack(ctx, head.Loads)
+		if err != nil {
+			return err
+		}
 		for _, l := range head.Loads {
+			if lost.Has(l.Run, l.Planned) {
+				l.State = "rolled back"
+			}
 			loads = append(loads, Load{Table: r.table.Name, Part: l.Part, RunID: job.WithoutTableRuns(l.Run), Job: l.Job,
 				Mode: string(l.Mode), State: string(l.State), Changed: l.Changed, LogicalDate: l.LogicalDate,
 				RowsWritten: l.Counters.RowsWritten, Range: l.Range})

@@ -27,6 +27,9 @@ func (s *search) checkTarget(ctx context.Context, loads []load) error {
 	if err := s.checkLost(ctx, loads); err != nil {
 		return err
 	}
+	if err := s.checkRolledBack(loads); err != nil {
+		return err
+	}
 	return s.checkBypassed(ctx)
 }
 

@@ -242,6 +242,9 @@ func (s *search) fetchPositions(ctx context.Context, isForRun bool) error {
 		if !isForRun {
 			return l.fetch(ctx)
 		}
+		if s.rolledBack, err = l.target.RolledBack(ctx, head.Loads); err != nil {
+			return err
+		}
 		beginsAnew, err := s.beginsAnew(ctx, l)
 		if beginsAnew || err != nil {
 			s.voidRevision = l.revision

@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/ledger"
+	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
@@ -54,6 +55,8 @@ type search struct {
 	positions, jobPositions []checkpoint.Position
 	// recent has the recent loads of the ledger, by their run ids.
 	recent map[string]ledger.Load
+	// rolledBack are those of them that the target has undone.
+	rolledBack jobledger.LostLoads
 	// part is the partition or the folder of this run in that ledger.
 	part string
 	// isStored says that the start is decided, and stored in its position.

@@ -60,6 +60,8 @@ type Facts struct {
 	Loads []Load
 	// HasArchive says that older loads have left the head. The archive has only those that a scheduler may repeat.
 	HasArchive bool
+	// IsRolledBack says that Loads lack a committed load of the request's ID, because the target has undone it.
+	IsRolledBack bool
 	// Stopped is the commit that the question HasStoppedCommit has found; nil if there is none.
 	Stopped *StoppedCommit
 	// Answers has the answer to each question that Decide has asked about these loads.

@@ -27,7 +27,7 @@ func (d *decision) hasOlderLoad() bool {
 func (d *decision) oldSuccess() *Verdict {
 	e := d.stored
 	switch {
-	case e == nil && d.missesEntry(), e != nil && d.WasRecorded && d.Mode != Sync && d.isAheadOfEntry():
+	case e == nil && (d.missesEntry() || d.facts.IsRolledBack), e != nil && d.WasRecorded && d.Mode != Sync && d.isAheadOfEntry():
 		return d.lostSuccess()
 	case e == nil && d.Mode == Sync && d.WasRecorded && d.IsNamed && d.hasOlderLoad(): // weft clean would have removed that too
 		return d.lostSuccess()
@@ -57,7 +57,7 @@ func (d *decision) lostSuccess() *Verdict {
 		return &Verdict{Action: Report, Reason: Overwritten, Other: replacer}
 	case e != nil && e.AddsRows(): // the backup may have some of its rows
 		return refuse(Restored, e)
-	case e != nil || d.hasOlderLoad():
+	case e != nil || d.hasOlderLoad() || d.facts.IsRolledBack:
 		return &Verdict{Action: ReadAgain, Reason: Restored, Other: e}
 	case d.ask(IsTargetEmpty, nil):
 		return d.refillOrRefuse(nil, nil)

@@ -16,14 +16,16 @@ var _ ledger.Keeper = (*writer)(nil)
 
 // LedgerHome implements ledger.Keeper.
 func (w *writer) LedgerHome(context.Context) (*ledger.Home, error) {
-	return &ledger.Home{Store: &ledgerStore{writer: w}, CommitsLate: true}, nil
+	store := &ledgerStore{writer: w}
+	return &ledger.Home{Store: store, CommitsLate: true, FindRolledBack: store.findRolledBack}, nil
 }
 
 // ledgerStore is a hidden folder in the location of the table. Snapshots would expire, and remove_orphan_files skips
 // hidden names. The keys that a catalog gives out reach only that location.
 type ledgerStore struct {
 	writer   *writer
-	location string // empty until the table is found
+	location string    // empty until the table is found
+	table    *metadata // nil until then
 }
 
 // Place implements ledger.Store.
@@ -38,6 +40,7 @@ func (s *ledgerStore) folder(ctx context.Context) (ledger.Folder, error) {
 			return ledger.Folder{}, cmp.Or(err, ledger.ErrNotPrepared)
 		}
 		s.location = strings.TrimRight(m.Location, "/") + "/.weft-ledger"
+		s.table = m
 	}
 	files, dir, err := s.writer.locate(ctx, s.location)
 	if err != nil {

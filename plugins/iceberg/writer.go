@@ -2,8 +2,6 @@ package iceberg
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -71,10 +69,7 @@ func (s services) newWriter(config *WriterConfig, setup plugins.Setup) (plugins.
 }
 
 // snapshotID is the same in all processes of the run.
-func (w *writer) snapshotID() int64 {
-	sum := sha256.Sum256(fmt.Appendln(nil, w.fullName(), w.setup.Run, w.setup.Planned.UnixMicro()))
-	return int64(binary.BigEndian.Uint64(sum[:]) >> 1)
-}
+func (w *writer) snapshotID() int64 { return snapshotIDOf(w.fullName(), w.setup.Run, w.setup.Planned) }
 
 // Map implements plugins.Mapper.
 func (w *writer) Map(ctx context.Context, source []plugins.Column) (_ []plugins.Column, found []plugins.Finding, _ error) {

@@ -21,7 +21,29 @@ func (t *Target) Decide(ctx context.Context, h *ledger.Head, r ledger.Request) (
 	if err != nil {
 		return ledger.Verdict{}, err
 	}
-	return t.decide(ctx, r, ledger.Facts{Loads: slices.Concat(t.Released, loads), HasArchive: h.Archived > 0})
+	lost, err := t.RolledBack(ctx, loads)
+	if err != nil {
+		return ledger.Verdict{}, err
+	}
+	// The rules see the ledger as a restore would have left it.
+	loads = slices.DeleteFunc(slices.Clone(loads), func(l ledger.Load) bool { return lost.Has(l.Run, l.Planned) })
+	return t.decide(ctx, r, ledger.Facts{Loads: slices.Concat(t.Released, loads), HasArchive: h.Archived > 0, IsRolledBack: ledger.Newest(lost, r.ID) != nil})
+}
+
+// LostLoads are committed loads that a rollback of their target has undone.
+type LostLoads []ledger.Load
+
+// Has reports whether the plan of a run is among them.
+func (lost LostLoads) Has(run string, planned time.Time) bool {
+	return slices.ContainsFunc(lost, func(l ledger.Load) bool { return l.Run == run && l.Planned.Equal(planned) })
+}
+
+// RolledBack returns those of some loads that the target has certainly undone.
+func (t *Target) RolledBack(ctx context.Context, loads []ledger.Load) (LostLoads, error) {
+	if t.FindRolledBack == nil {
+		return nil, nil
+	}
+	return t.FindRolledBack(ctx, loads)
 }
 
 func (t *Target) decide(ctx context.Context, r ledger.Request, facts ledger.Facts) (_ ledger.Verdict, err error) {
