@@ -76,8 +76,30 @@ type Home struct {
 	// FindRolledBack, if not nil, returns the committed loads that the target has undone by going back to an earlier state
 	// without its ledger. It leaves out a load in doubt.
 	FindRolledBack func(context.Context, []Load) ([]Load, error)
+	// Checkpoints is nil unless the target has those of a direct load.
+	Checkpoints Checkpoints
 	// Database is nil unless the target is an SQL database.
 	Database Database
+}
+
+// Checkpoints let another run folder continue a direct load.
+type Checkpoints interface {
+	// CommittedUnits returns the units that this run has committed, by their splits and sequences. Only the newest unit of a
+	// split has a position. The units before it have only the right sums. isComplete is false if these are unknown.
+	CommittedUnits(context.Context) (units []plugins.Manifest, isComplete bool, _ error)
+}
+
+// UnitsUpTo returns the committed units of one split. It gets the newest one, and the sums of those before it.
+func UnitsUpTo(newest plugins.Manifest, before plugins.Counters, hash uint64) (units []plugins.Manifest) {
+	for sequence := range newest.Sequence {
+		earlier := plugins.Manifest{Split: newest.Split, Number: newest.Number, Generation: newest.Generation}
+		earlier.Sequence = sequence
+		if sequence == 0 {
+			earlier.Counters, earlier.Hash = before, hash
+		}
+		units = append(units, earlier)
+	}
+	return append(units, newest)
 }
 
 // Database is what an SQL database knows about the runs that write one of its tables.
@@ -92,9 +114,6 @@ type Database interface {
 	IsSeenByAll(context.Context) bool
 	// FenceRun keeps the attempts of a run from committing rows, unless they have at least this generation.
 	FenceRun(ctx context.Context, run string, generation int64) error
-	// CommittedUnits returns the units that this run has committed, by their splits and sequences. Only the newest unit of a
-	// split has a position. The units before it have only the right sums. isComplete is false if these are unknown.
-	CommittedUnits(context.Context) (units []plugins.Manifest, isComplete bool, _ error)
 }
 
 // maxUnpackedBytes limits what a damaged text can make Unpack allocate.

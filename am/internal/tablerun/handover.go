@@ -163,7 +163,7 @@ func (l *load) adopt(ctx context.Context, entry ledger.Load) error {
 
 // committedUnits reads the progress of a direct load from its checkpoints.
 func (l *load) committedUnits(ctx context.Context, saved jobledger.Saved) ([]plugins.Manifest, error) {
-	units, isComplete, err := l.target.Database.CommittedUnits(ctx) // only a database has saved an open load
+	units, isComplete, err := l.target.Checkpoints.CommittedUnits(ctx) // no other target has saved an open load
 	if err != nil {
 		return nil, err
 	}
@@ -221,7 +221,7 @@ func (l *load) maySave(ctx context.Context) (bool, error) {
 	if l.saved.Commit != nil {
 		return l.request.AddsRows() || l.request.IsIncremental, nil
 	}
-	isDirectAppend := l.request.AddsRows() && l.request.IsDirect && l.target.Database != nil
+	isDirectAppend := l.request.AddsRows() && l.request.IsDirect && l.target.Checkpoints != nil
 	if !isDirectAppend || r.Spec.Setting.Consistency == plugins.ConsistencySnapshot {
 		return false, nil
 	}

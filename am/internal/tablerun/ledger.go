@@ -293,9 +293,9 @@ func (r *Run) openLoad(ctx context.Context, isPrepared bool) error {
 
 // findsEmptied reports whether the target has lost the rows of earlier loads. After this load nobody could tell that.
 func (l *load) findsEmptied(ctx context.Context) bool {
-	r, findRows := &l.request, plugins.TargetInfoOf(l.run.committer).FindRows
+	r, info := &l.request, plugins.TargetInfoOf(l.run.committer)
 	keepsRows := r.AddsRows() || r.Mode == ledger.Upsert
-	if !keepsRows || !l.target.IsInTarget || findRows == nil || len(r.Earlier) > 0 {
+	if !keepsRows || !l.target.IsInTarget || info.FindRows == nil || len(r.Earlier) > 0 {
 		return false
 	}
 	mayBeRepeated := func(old ledger.Load) bool { return old.IsNamed && old.HasRows && old.Part == r.Part }
@@ -304,8 +304,8 @@ func (l *load) findsEmptied(ctx context.Context) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, countDeadline)
 	defer cancel()
-	name, err := findRows(ctx)
-	return name == "" && err == nil // the account need not be able to read its target
+	isWiped, err := info.IsWiped(ctx)
+	return isWiped && err == nil // the account need not be able to read its target
 }
 
 // Admit implements commit.Ledger.

@@ -164,7 +164,7 @@ func (t *Target) IsEmpty(ctx context.Context) (isEmpty bool, _ error) {
 
 func (t *Target) hasVisibleRows(ctx context.Context, l *ledger.Load) (hasRows bool, _ error) {
 	err := t.withWriter(l.Run, &job.Plan{Created: l.Planned}, func(writer *abilities.Writer) error {
-		hasCheckpoints := writer.Checkpointer != nil && (t.Database != nil || writer.LedgerKeeper == nil)
+		hasCheckpoints := writer.Checkpointer != nil && (t.Checkpoints != nil || writer.LedgerKeeper == nil)
 		if hasCheckpoints && l.State != ledger.GivenUp {
 			if hasCommitted, err := writer.Checkpointer.HasCheckpoints(ctx); !hasCommitted || err != nil {
 				return err

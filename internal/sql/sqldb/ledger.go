@@ -29,7 +29,7 @@ func (db *Database) LedgerHome(context.Context) (*ledger.Home, error) {
 	if !db.Config.ExactlyOnce {
 		return nil, nil
 	}
-	return &ledger.Home{Store: ledgerStore{db}, Table: db.Target.Name, Database: ledgerStore{db}}, nil
+	return &ledger.Home{Store: ledgerStore{db}, Table: db.Target.Name, Checkpoints: ledgerStore{db}, Database: ledgerStore{db}}, nil
 }
 
 // ledgerStore is the ledger.Store and the ledger.Database of a table.
@@ -93,7 +93,7 @@ func (l ledgerStore) Put(ctx context.Context, name, text string, revision int64)
 	return l.db.System.WrapError("write the ledger in "+l.Place(), err)
 }
 
-// CommittedUnits implements ledger.Database.
+// CommittedUnits implements ledger.Checkpoints.
 func (l ledgerStore) CommittedUnits(ctx context.Context) (units []plugins.Manifest, isComplete bool, _ error) {
 	s, err := l.db.Connect(ctx)
 	if err != nil {
@@ -109,15 +109,7 @@ func (l ledgerStore) CommittedUnits(ctx context.Context) (units []plugins.Manife
 		if err != nil || before == nil {
 			return nil, false, err
 		}
-		for sequence := range newest.Sequence {
-			earlier := plugins.Manifest{Split: newest.Split, Number: newest.Number, Generation: newest.Generation}
-			earlier.Sequence = sequence
-			if sequence == 0 {
-				earlier.Counters, earlier.Hash = before.Counters, before.Hash
-			}
-			units = append(units, earlier)
-		}
-		units = append(units, *newest)
+		units = append(units, ledger.UnitsUpTo(*newest, before.Counters, before.Hash)...)
 	}
 	slices.SortStableFunc(units, func(a, b plugins.Manifest) int { return cmp.Compare(a.Split, b.Split) })
 	return units, true, nil
