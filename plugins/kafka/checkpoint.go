@@ -76,23 +76,62 @@ func (w *writer) load(ctx context.Context, group string) (text string, _ error) 
 	return text, w.failure("read the state of a run for", err)
 }
 
-func (w *writer) readCheckpoint(ctx context.Context) (held *plugins.Manifest, _ error) {
-	text, err := w.load(ctx, w.splitGroup())
+// checkpoint is the last unit of a split that has records.
+type checkpoint struct {
+	plugins.Manifest
+	// Before lets a run without its journal continue the split. It is nil if weft 0.8.0 has committed one of the units.
+	Before *sums `json:"before,omitempty"`
+}
+
+// sums describe some units.
+type sums struct {
+	Counters plugins.Counters `json:"counters"`
+	Hash     uint64           `json:"hash"`
+}
+
+// count adds a unit to those that the split has sealed.
+func (w *writer) count(u plugins.Unit) {
+	w.sequence = u.Sequence + 1
+	if w.sealed != nil {
+		w.sealed.Counters.Add(u.Counters)
+		w.sealed.Hash += u.Hash
+	}
+}
+
+// loadCheckpoint returns nil if a group has none.
+func (w *writer) loadCheckpoint(ctx context.Context, group string) (c *checkpoint, _ error) {
+	text, err := w.load(ctx, group)
 	if text == "" || err != nil {
+		return nil, err
+	}
+	err = json.Unmarshal([]byte(text), &c)
+	return c, err
+}
+
+// readCheckpoint returns the last unit of the attempt's split, and takes over its sums.
+func (w *writer) readCheckpoint(ctx context.Context) (*plugins.Manifest, error) {
+	w.sealed, w.sequence = new(sums), 0
+	held, err := w.loadCheckpoint(ctx, w.splitGroup())
+	if held == nil || err != nil {
 		return nil, cmp.Or(err, w.audit(ctx, nil)) // a checkpoint that is gone must not look like none
 	}
-	err = json.Unmarshal([]byte(text), &held)
-	return held, err
+	w.sealed = held.Before
+	w.count(held.Unit)
+	return &held.Manifest, nil
 }
 
 // addCheckpoint adds a unit to the open transaction.
 func (w *writer) addCheckpoint(ctx context.Context, m plugins.Manifest, producer int64, epoch int16) error {
-	if len(jsonOf(m)) > maxMetadataBytes {
-		m.Notes, m.Store = nil, ""
+	c := checkpoint{m, w.sealed}
+	if len(jsonOf(c)) > maxMetadataBytes {
+		c.Notes, c.Store = nil, ""
+	}
+	if len(jsonOf(c)) > maxMetadataBytes {
+		c.Before = nil
 	}
 	group := w.splitGroup()
 	join := &kmsg.AddOffsetsToTxnRequest{TransactionalID: group, Group: group, ProducerID: producer, ProducerEpoch: epoch}
-	offset := []kmsg.TxnOffsetCommitRequestTopicPartition{{LeaderEpoch: -1, Metadata: new(jsonOf(m))}}
+	offset := []kmsg.TxnOffsetCommitRequestTopicPartition{{LeaderEpoch: -1, Metadata: new(jsonOf(c))}}
 	commit := &kmsg.TxnOffsetCommitRequest{TransactionalID: group, Group: group, ProducerID: producer, ProducerEpoch: epoch, Generation: -1,
 		Topics: []kmsg.TxnOffsetCommitRequestTopic{{Topic: w.Topic, Partitions: offset}}}
 	return w.failure("store a checkpoint for", insist(ctx, func() error {

@@ -5,12 +5,10 @@ import (
 	"errors"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/weft-hadoop/weft/internal/run/commitstatus"
 	"github.com/weft-hadoop/weft/internal/support/fault"
@@ -30,21 +28,31 @@ func (w *writer) Prepare(ctx context.Context) error {
 	if err := w.createTopic(ctx); err != nil {
 		return err
 	}
-	other, err := w.otherRunWithTransaction(ctx)
-	if other == "" && err == nil {
-		other, err = w.runWithRecords(ctx, func(g runGroup) bool { return !g.isOwn })
-	}
+	other, err := w.unfinishedRun(ctx, func(g runGroup) bool { return !g.isOwn })
 	if other != "" {
-		hint := remedy.Hint("%s continues it. %s starts again, and leaves its records in the topic",
-			remedy.Resume.Of(other), remedy.GiveUp.To(other))
-		return fault.Fatal(plugins.ReasonUnfinished, hint, "run %s of this job has not finished, and has written records to %s", other, w.subject())
+		return fault.Fatal(plugins.ReasonUnfinished, w.unfinishedHint(ctx, other), "run %s of this job has not finished, and has written records to %s", other, w.subject())
 	} else if err != nil {
 		return err
 	}
 	if err := w.store(ctx, w.group(begunGroup), begunGroup); err != nil {
 		return err
 	}
+	err = w.changeBegunRuns(ctx, func(ids []string) []string { return slices.Compact(append(ids, w.group(begunGroup))) })
+	if err != nil {
+		return err
+	}
 	return w.notebook.Add(ctx, note)
+}
+
+// unfinishedHint says how to get past the records of another run.
+func (w *writer) unfinishedHint(ctx context.Context, other string) plugins.Advice {
+	const keeps = "starts again, and leaves its records in the topic"
+	ids, _, _, _ := w.begunRuns(ctx) // the hint can do without the ledger
+	if slices.ContainsFunc(ids, func(id string) bool { g, _ := w.parseGroup(id); return g.run == other }) {
+		return remedy.Hint("%s continues it, and so does its command with %s on any machine. %s %s",
+			remedy.Resume.Of(other), remedy.RunID.To(other), remedy.GiveUp.To(other), keeps)
+	}
+	return remedy.Hint("%s continues it, with its state folder. %s %s", remedy.Resume.Of(other), remedy.GiveUp.To(other), keeps)
 }
 
 func (w *writer) createTopic(ctx context.Context) error {
@@ -76,6 +84,16 @@ type runGroup struct {
 	isOwn         bool
 }
 
+func (w *writer) parseGroup(id string) (_ runGroup, isOfJob bool) {
+	rest, isOfJob := strings.CutPrefix(id, w.jobPrefix())
+	start, name, _ := strings.Cut(rest, "/")
+	start = strings.TrimSuffix(start, path.Ext(start)) // without its time
+	run, _, _ := strings.Cut(start, "~")               // without its table
+	// A client that restarts a run may not tell the time of its plan.
+	own := strings.HasPrefix(id, w.group("")) || w.setup.Planned.IsZero() && start == w.setup.Run
+	return runGroup{id, run, name, own}, isOfJob
+}
+
 func (w *writer) groups(ctx context.Context, isWanted func(runGroup) bool) (list []runGroup, _ error) {
 	if err := w.connect(ctx); err != nil {
 		return nil, err
@@ -86,13 +104,7 @@ func (w *writer) groups(ctx context.Context, isWanted func(runGroup) bool) (list
 		return err
 	})
 	for _, id := range all.Groups() {
-		rest, isOfJob := strings.CutPrefix(id, w.jobPrefix())
-		start, name, _ := strings.Cut(rest, "/")
-		start = strings.TrimSuffix(start, path.Ext(start)) // without its time
-		run, _, _ := strings.Cut(start, "~")               // without its table
-		// A client that restarts a run may not tell the time of its plan.
-		own := strings.HasPrefix(id, w.group("")) || w.setup.Planned.IsZero() && start == w.setup.Run
-		if g := (runGroup{id, run, name, own}); isOfJob && isWanted(g) {
+		if g, isOfJob := w.parseGroup(id); isOfJob && isWanted(g) {
 			list = append(list, g)
 		}
 	}
@@ -103,18 +115,23 @@ func (w *writer) groups(ctx context.Context, isWanted func(runGroup) bool) (list
 func (w *writer) runWithRecords(ctx context.Context, isWanted func(runGroup) bool) (string, error) {
 	groups, err := w.groups(ctx, isWanted)
 	for _, g := range groups {
-		if _, notSplit := strconv.Atoi(g.name); notSplit == nil {
+		if g.isSplit() {
 			return g.run, nil
 		}
 	}
 	return "", err
 }
 
-// otherRunWithTransaction returns a run whose open transaction would hide the records of this one; "" if there is none.
-func (w *writer) otherRunWithTransaction(ctx context.Context) (string, error) {
-	groups, err := w.groups(ctx, func(g runGroup) bool { return !g.isOwn && strings.HasSuffix(g.name, openedSuffix) })
+// unfinishedRun returns a run that has a checkpoint, or whose open transaction would hide the records of this one; "" if there is none.
+func (w *writer) unfinishedRun(ctx context.Context, isWanted func(runGroup) bool) (string, error) {
+	groups, err := w.groups(ctx, isWanted)
 	for _, g := range groups {
-		id := strings.TrimSuffix(g.id, openedSuffix)
+		id, isOpened := strings.CutSuffix(g.id, openedSuffix)
+		if g.isSplit() {
+			return g.run, nil
+		} else if !isOpened {
+			continue
+		}
 		described, _ := w.admin.DescribeTransactions(ctx, id) // brokers before 3.0 cannot tell; the timeout then ends it
 		if described[id].State == "Ongoing" {
 			return g.run, nil
@@ -129,6 +146,12 @@ func (w *writer) forget(ctx context.Context, aborts bool, isWanted func(runGroup
 	if err != nil {
 		return err
 	}
+	err = w.changeBegunRuns(ctx, func(ids []string) []string {
+		return slices.DeleteFunc(ids, func(id string) bool { g, isOfJob := w.parseGroup(id); return isOfJob && isWanted(g) })
+	})
+	if err != nil {
+		return err
+	}
 	for _, g := range groups {
 		if g.name == begunGroup {
 			err = errors.Join(err, w.deleteGroup(ctx, g.id))
@@ -136,14 +159,20 @@ func (w *writer) forget(ctx context.Context, aborts bool, isWanted func(runGroup
 	}
 	for _, g := range slices.Backward(groups) { // so a transaction ends before its checkpoint is deleted
 		if id, isOpened := strings.CutSuffix(g.id, openedSuffix); isOpened && aborts && err == nil {
-			var producer *kgo.Client
-			if producer, err = w.newProducer(ctx, id); err == nil {
-				producer.Close()
-			}
+			err = w.abortTransaction(ctx, id)
 		}
 		if err == nil {
 			err = w.deleteGroup(ctx, g.id)
 		}
+	}
+	return err
+}
+
+// abortTransaction ends the open transaction of a split, if it has one.
+func (w *writer) abortTransaction(ctx context.Context, id string) error {
+	producer, err := w.newProducer(ctx, id)
+	if err == nil {
+		producer.Close()
 	}
 	return err
 }
@@ -183,10 +212,12 @@ func (w *writer) GiveUp(ctx context.Context, run string) error {
 
 var _ commitstatus.Checkpointer = (*writer)(nil)
 
-// HasCheckpoints implements commitstatus.Checkpointer.
+// HasCheckpoints implements commitstatus.Checkpointer. It is also true if they may have expired.
 func (w *writer) HasCheckpoints(ctx context.Context) (bool, error) {
-	run, err := w.runWithRecords(ctx, isOwn)
-	return run != "", err
+	if run, err := w.runWithRecords(ctx, isOwn); run != "" || err != nil {
+		return run != "", err
+	}
+	return w.hasLostCheckpoints(ctx)
 }
 
 // Remains implements plugins.RunTracker.

@@ -87,7 +87,9 @@ func (tableSource) List(ctx context.Context, config plugins.Config, _ plugins.Se
 	}
 	topics, err := s.admin.ListTopics(ctx)
 	for _, name := range topics.Names() {
-		list = append(list, plugins.Table{Name: name, Rows: -1, Bytes: -1})
+		if !isLedgerTopic(name) {
+			list = append(list, plugins.Table{Name: name, Rows: -1, Bytes: -1})
+		}
 	}
 	return list, s.failure("read the", err)
 }

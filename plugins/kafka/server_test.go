@@ -31,9 +31,16 @@ var (
 	names   atomic.Int64
 )
 
+// brokerProperties let a test take rights away, and see a compaction soon.
+const brokerProperties = `authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+allow.everyone.if.no.acl.found=true
+super.users=User:ANONYMOUS
+log.cleaner.backoff.ms=1000
+`
+
 func TestMain(m *testing.M) {
 	var err error
-	if broker, err = cluster.StartKafka(context.Background()); err != nil {
+	if broker, err = cluster.StartKafkaWith(context.Background(), brokerProperties); err != nil {
 		log.Fatal(err)
 	}
 	if admin, err = kadm.NewOptClient(clientOptions()...); err != nil {

@@ -57,7 +57,7 @@ func (s *session) connect(ctx context.Context) error {
 	if s.client != nil {
 		return nil
 	}
-	client, err := s.newClient()
+	client, err := s.newClient(kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerLinger(0)) // it produces only the records of a ledger
 	if err != nil {
 		return err
 	}

@@ -24,7 +24,8 @@ type writer struct {
 	config   *WriterConfig
 	setup    plugins.Setup
 	notebook plugins.Notebook
-	planned  retention // of the topic, after Map
+	planned  retention    // of the topic, after Map
+	ledger   *ledgerStore // nil before its first use
 
 	attempt  plugins.Attempt
 	encoder  *encoder
@@ -32,6 +33,9 @@ type writer struct {
 	producer *kgo.Client
 	refused  plugins.Refusals
 	unit     *openUnit // nil before its first record
+	// sealed has the sums of the units of the split before the one with the number sequence; nil if they are unknown.
+	sealed   *sums
+	sequence int
 	// maxAgeMillis is the answer of findMaxAge.
 	maxAgeMillis int64
 	limits       topicLimits
@@ -227,8 +231,15 @@ func (w *writer) send(ctx context.Context, record *kgo.Record) error {
 // Seal implements plugins.Writer. A unit without records needs no checkpoint, because repeating it changes nothing.
 func (w *writer) Seal(ctx context.Context, u plugins.Unit) (plugins.Manifest, error) {
 	m := plugins.ManifestOf(w.attempt, u)
-	if err := cmp.Or(ctx.Err(), w.checkFence(ctx)); err != nil || w.unit == nil {
+	if err := cmp.Or(ctx.Err(), w.checkFence(ctx)); err != nil {
 		return m, err
+	}
+	if u.Sequence != w.sequence { // an earlier attempt has sealed units without records
+		w.sealed = nil
+	}
+	if w.unit == nil {
+		w.count(m.Unit)
+		return m, nil
 	}
 	if err := w.producer.Flush(ctx); err != nil || w.unit.failure() != nil {
 		return m, w.failure("write to", cmp.Or(err, w.unit.failure()))
@@ -245,6 +256,7 @@ func (w *writer) Seal(ctx context.Context, u plugins.Unit) (plugins.Manifest, er
 	if err := w.addCheckpoint(ctx, m, id, epoch); err != nil {
 		return m, err
 	}
+	w.count(m.Unit)
 	w.unit = nil // the outcome is unknown from here on, so Close must not abort
 	return m, w.failure("commit to", w.producer.EndTransaction(ctx, kgo.TryCommit))
 }
@@ -289,7 +301,7 @@ func (w *writer) Reread(_ context.Context, unit plugins.Manifest, columns []plug
 // TargetInfo implements plugins.TargetDescriber.
 func (w *writer) TargetInfo() plugins.TargetInfo {
 	return plugins.TargetInfo{Target: plugins.Target{Name: w.Topic, Servers: w.Brokers}, Resources: w.resources, FindRows: w.findRows, HadRows: w.hadRows,
-		Delivery:       plugins.Delivery{Visible: plugins.VisibleAtSeal, Repeat: plugins.RepeatDoubles},
+		Delivery:       plugins.Delivery{Visible: plugins.VisibleAtSeal, Repeat: plugins.RepeatDoubles, Ledger: "the topic " + ledgerTopicOf("TOPIC")},
 		DependsOnOrder: true, IrreversibleRows: "its records in " + w.subject(), Audit: w.audit,
 		Guarantee: func() (plugins.Guarantee, string) {
 			return plugins.ExactlyOnce, "one transaction has the records and the checkpoint of a unit; consumers need isolation.level=read_committed"

@@ -90,7 +90,7 @@ func explain(r ledger.Request, v ledger.Verdict) error {
 		if !r.HasJobOf(v.Other) {
 			return CannotContinue(r.Run, "the job has changed since")
 		}
-		return CannotContinue(r.Run, "the ledger lacks its plan, as it does for targets other than SQL databases, for jobs with masks or a snapshot, and for very large plans")
+		return CannotContinue(r.Run, "the ledger lacks its plan, as it does for targets other than SQL databases and Kafka, for jobs with masks or a snapshot, and for very large plans")
 	case ledger.Ended:
 		if v.Action == ledger.ReadAgain {
 			return fault.Fatal(plugins.ReasonGone, readAgainHint(r), "a later run has removed the staged rows of run %s", own)
