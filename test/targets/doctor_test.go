@@ -50,7 +50,7 @@ func (p patient) wantObjects(want []string) {
 	}
 }
 
-// checkDoctor demands that each step passes, unless the target lacks its mode.
+// checkDoctor demands that each step passes, unless the target lacks its mode, or the ledger for a second machine.
 func checkDoctor(t *testing.T, name string) {
 	p, target := newPatient(t, name), targetNamed(name)
 	before := p.objects()
@@ -62,9 +62,11 @@ func checkDoctor(t *testing.T, name string) {
 	}
 	must(t, json.Unmarshal([]byte(got.Stdout), &result))
 	needs := map[string]*mode{"upsert": upsert, "replace": replace, "linked tables": replace, "sync": syncing, "schema change": replace}
+	hasLedger := name != "ftp" && name != "sftp"
 	for _, step := range result.Steps {
 		want := "ok"
-		if m := needs[step.Name]; m != nil && !target.takes(m) {
+		needsLedger := slices.Contains([]string{"repeated run id", "retry", "overlap"}, step.Name)
+		if m := needs[step.Name]; m != nil && !target.takes(m) || needsLedger && !hasLedger {
 			want = "skipped"
 		}
 		if step.Outcome != want {
