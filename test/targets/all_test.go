@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/check/scenario"
 	"github.com/weft-hadoop/weft/internal/support/testenv"
 )
 
@@ -26,26 +27,41 @@ func TestGateOnYARN(t *testing.T) {
 // Each of these tests is a part of its own. With the gate they play each cell on one machine. Those of the simulated
 // databases are in simulated_test.go.
 
-func TestCellsOfDatabases(t *testing.T)         { playGroup(t, databases) }
-func TestCellsOfTextFolders(t *testing.T)       { playGroup(t, textFolders) }
-func TestCellsOfTypedFolders(t *testing.T)      { playGroup(t, typedFolders) }
-func TestCellsOfSingleFiles(t *testing.T)       { playGroup(t, singleFiles) }
-func TestCellsOfRemoteFolders(t *testing.T)     { playGroup(t, remoteFolders) }
-func TestCellsOfHive(t *testing.T)              { playGroup(t, hiveTables) }
-func TestCellsOfTransactionalHive(t *testing.T) { playGroup(t, transactionalTables) }
-func TestCellsOfIcebergAndHBase(t *testing.T)   { playGroup(t, icebergAndHBase) }
-func TestCellsOfClickHouse(t *testing.T)        { playGroup(t, clickHouseTables) }
-func TestCellsOfDocumentStores(t *testing.T)    { playGroup(t, documentStores) }
-func TestCellsOfKafka(t *testing.T)             { playGroup(t, topics) }
+func TestCellsOfDatabases(t *testing.T)       { playGroup(t, databases) }
+func TestCellsOfTextFolders(t *testing.T)     { playGroup(t, textFolders) }
+func TestCellsOfSingleFiles(t *testing.T)     { playGroup(t, singleFiles) }
+func TestCellsOfRemoteFolders(t *testing.T)   { playGroup(t, remoteFolders) }
+func TestCellsOfHive(t *testing.T)            { playGroup(t, hiveTables) }
+func TestCellsOfIcebergAndHBase(t *testing.T) { playGroup(t, icebergAndHBase) }
+func TestCellsOfClickHouse(t *testing.T)      { playGroup(t, clickHouseTables) }
+func TestCellsOfDocumentStores(t *testing.T)  { playGroup(t, documentStores) }
+func TestCellsOfKafka(t *testing.T)           { playGroup(t, topics) }
 
-func playGroup(t *testing.T, g group) {
+// Two groups are too slow for one part, so their modes are divided.
+
+func TestCellsOfTypedFoldersAdd(t *testing.T)    { playModes(t, typedFolders, adds) }
+func TestCellsOfTypedFoldersChange(t *testing.T) { playModes(t, typedFolders, replaces, merges) }
+
+func TestCellsOfTransactionalHiveAdd(t *testing.T)     { playModes(t, transactionalTables, adds) }
+func TestCellsOfTransactionalHiveReplace(t *testing.T) { playModes(t, transactionalTables, replaces) }
+func TestCellsOfTransactionalHiveMerge(t *testing.T)   { playModes(t, transactionalTables, merges) }
+
+func adds(m *mode) bool     { return m.Effect == scenario.Adds && !replaces(m) }
+func replaces(m *mode) bool { return m == replace || m == oneDay }
+func merges(m *mode) bool   { return !adds(m) && !replaces(m) }
+
+func playGroup(t *testing.T, g group) { playModes(t, g, adds, replaces, merges) }
+
+func playModes(t *testing.T, g group, kinds ...func(*mode) bool) {
 	var names []string
 	for _, target := range targets {
 		if target.group == g {
 			names = append(names, target.name)
 		}
 	}
-	playTargets(t, onOneMachine, func(c cell) bool { return *playsAll || !isInGate(c) }, names...)
+	playTargets(t, onOneMachine, func(c cell) bool {
+		return (*playsAll || !isInGate(c)) && slices.ContainsFunc(kinds, func(has func(*mode) bool) bool { return has(c.mode) })
+	}, names...)
 }
 
 // A run on a cluster takes ten times as long, so the tests below play a sample. WEFT_SEED chooses it.

@@ -41,7 +41,10 @@ type refusal struct {
 }
 
 // filesOfARun matches the targets in which a run can find its own files again.
-const filesOfARun = `(csv|tsv|jsonl|parquet|orc|avro|parquet-partitions|csv-file|xlsx|s3|ftp|sftp|hdfs|hive|hive-partition)`
+const filesOfARun = `(csv|tsv|jsonl|parquet|orc|avro|parquet-partitions|s3|ftp|sftp|hdfs|hive|hive-partition)`
+
+// needsEmptyAgain matches the targets whose repeated copy is stopped by its own rows, and not by the ledger.
+const needsEmptyAgain = `.*-keys|hbase|hive-transactional|csv-file|xlsx`
 
 // refusals has each step that a cell must refuse. All other steps must succeed. The first line that matches counts,
 // and one without a code makes an exception.
@@ -56,11 +59,11 @@ var refusals = []refusal{
 	{secondCopy, `.*`, 1, "E3005", "is not empty"},
 	{oldDay, `.*`, 1, "E7009", "--allow-older"},
 	{step: again, cells: filesOfARun + `/.*`}, // it replaces the files that its run folder lists
-	{again, `(.*-keys|hbase)/copy`, 1, "E3005", "is not empty"},
+	{again, `(` + needsEmptyAgain + `)/copy`, 1, "E3005", "is not empty"},
 	{step: again, cells: `.*-keys/append`}, // it merges the rows
 	{again, `.*/(copy|append)`, 1, "E7009", "would be duplicated"},
 	{step: againElsewhere, cells: filesOfARun + `/append|s?ftp/copy`},
-	{againElsewhere, `(.*-keys|hbase|` + filesOfARun + `)/copy`, 1, "E3005", "is not empty"},
+	{againElsewhere, `(` + needsEmptyAgain + `|` + filesOfARun + `)/copy`, 1, "E3005", "is not empty"},
 	{step: againElsewhere, cells: `.*-keys/append`},
 	{againElsewhere, `.*/(copy|append)`, 1, "E7009", "would be duplicated"},
 	{afterDrop, `.*`, 1, "E7011", "--again"},
