@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 )
 
@@ -101,13 +102,31 @@ func (p Part) Of(target string) string {
 	return "partition " + p.String() + " of " + target
 }
 
+// Excludes reports whether no row can belong to both parts, because they give one column different values.
+func (p Part) Excludes(other Part) bool {
+	return slices.ContainsFunc(p, func(v PartValue) bool {
+		return slices.ContainsFunc(other, func(w PartValue) bool {
+			return strings.EqualFold(v.Column, w.Column) && !strings.EqualFold(v.Value, w.Value)
+		})
+	})
+}
+
+// NextDay returns the day after a value such as 2026-03-01. It returns "" for any other value.
+func (v PartValue) NextDay() string {
+	day, err := time.Parse(time.DateOnly, v.Value)
+	if err != nil {
+		return ""
+	}
+	return day.AddDate(0, 0, 1).Format(time.DateOnly)
+}
+
 // In returns the value as a column of the target stores it. It fails if the value does not fit. It also fails for a kind
-// whose values no text names exactly, such as a float or an instant.
+// whose values no text names exactly, such as a float or an instant, and for a day in a column that has times of day.
 func (v PartValue) In(c Column) (*Vector, error) {
 	refuse := func(hint string, cause error) error {
 		return &Error{Class: Fatal, Reason: ReasonSchema, Op: "partition " + Part{v}.String(), Hint: hint, Err: cause}
 	}
-	if !slices.Contains([]Kind{KindString, KindInt64, KindUint64, KindDecimal, KindDate, KindDatetime}, c.Kind) {
+	if !slices.Contains([]Kind{KindString, KindInt64, KindUint64, KindDecimal, KindDate, KindDatetime}, c.Kind) || c.Kind == KindDatetime && v.NextDay() != "" {
 		return nil, refuse("choose a column of texts, whole numbers or dates", fmt.Errorf("column %q is %s", c.Name, c.SourceType))
 	}
 	converter, err := NewConverter(Column{Name: v.Column, Kind: KindString}, c, nil)
@@ -120,8 +139,12 @@ func (v PartValue) In(c Column) (*Vector, error) {
 	value.AppendString(v.Value)
 	refused.Reset(1)
 	converter.Convert(&value, &refused)
-	if refused.Len() > 0 || value.IsNull(0) {
-		return nil, refuse("write a date as 2026-03-01, and a number with digits alone", fmt.Errorf("the value does not fit column %q, which is %s", c.Name, c.SourceType))
+	if refused.Len() > 0 || value.IsNull(0) || c.Kind == KindDate && v.NextDay() == "" { // the ledger knows a day by one spelling
+		hint := "write the value as the table has it. For a day, ${yesterday} gives 20260301"
+		if c.Kind == KindDate || c.Kind == KindDatetime {
+			hint = "write a day as 2026-03-01, or as ${yesterday:yyyy-MM-dd}"
+		}
+		return nil, refuse(hint, fmt.Errorf("the value does not fit column %q, which is %s", c.Name, c.SourceType))
 	}
 	return &value, nil
 }

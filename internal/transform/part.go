@@ -3,7 +3,6 @@ package transform
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
@@ -36,7 +35,7 @@ func (c *compiler) part() error {
 			err = c.requireValue(v)
 		} else if c.step.Part.Place == plugins.PartInRows {
 			c.partColumns = append(c.partColumns, v.Column)
-			err = c.column(0, Computed{Name: v.Column, Expression: literalOf(v.Value)})
+			err = c.column(0, Computed{Name: v.Column, Expression: literalOf(v)})
 		}
 		if err != nil {
 			return err
@@ -46,11 +45,11 @@ func (c *compiler) part() error {
 }
 
 // literalOf gives a new column the type date if its value is one. plugins.SplitPartition has refused quotes and backslashes.
-func literalOf(value string) string {
-	if _, err := time.Parse(time.DateOnly, value); err == nil {
-		return "cast('" + value + "' as date)"
+func literalOf(v plugins.PartValue) string {
+	if v.NextDay() != "" {
+		return "cast('" + v.Value + "' as date)"
 	}
-	return "'" + value + "'"
+	return "'" + v.Value + "'"
 }
 
 // requireValue lets a row with another value fail the run. Such a row is not dirty: it shows that the job reads the wrong rows.
@@ -63,9 +62,15 @@ func (c *compiler) requireValue(v plugins.PartValue) error {
 	for _, input := range program.Inputs() {
 		c.use(input)
 	}
+	hint := remedy.Hint("read only the rows of that partition, with %s", remedy.Where.To(v.Column+" = '"+v.Value+"'"))
+	kind := c.Columns[slices.IndexFunc(c.Columns, named(v.Column))].Kind
+	if next := v.NextDay(); next != "" && (kind == plugins.KindDatetime || kind == plugins.KindTimestamp) { // = would select only midnight
+		hint = remedy.Hint("the column has times of day. Select the day with %s, and keep only its date with %s",
+			remedy.Where.To(fmt.Sprintf("%[1]s >= '%s' AND %[1]s < '%[3]s'", v.Column, v.Value, next)),
+			remedy.Column.To(v.Column+"=cast("+v.Column+" as date)"))
+	}
 	failure := (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig,
-		Err: fmt.Errorf("the run loads the partition %s, but a row has another value in the column %q", plugins.Part{v}, v.Column)}).
-		WithAdvice(remedy.Hint("read only the rows of that partition, with %s", remedy.Where.To(v.Column+" = '"+v.Value+"'")))
+		Err: fmt.Errorf("the run loads the partition %s, but a row has another value in the column %q", plugins.Part{v}, v.Column)}).WithAdvice(hint)
 	c.stage.demands = append(c.stage.demands, demand{program.Filter, failure})
 	return nil
 }

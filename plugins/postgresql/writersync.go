@@ -42,7 +42,7 @@ func refuseSync(ctx context.Context, c sqldb.Conn, t sqlconn.Table) error {
 	if child == "" {
 		return wrapWriteError(op, err)
 	}
-	return sqlconn.Fatal(op, plugins.ReasonConfig, "sync each child table on its own, or the whole family into a new table",
+	return sqlconn.Fatal(op, plugins.ReasonConfig, "load each child table on its own, or the whole family into a new table",
 		"other tables inherit from it, such as %s", child)
 }
 

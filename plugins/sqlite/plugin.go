@@ -40,7 +40,7 @@ var system = &sqldriver.System{
 			CreateCheckpoints: createCheckpoints, Insert: sqldb.OnConflict, MaxParameters: 32_766, TotalChangesQuery: "SELECT total_changes()", AnyOrder: true},
 		FindTrigger: triggerOf, DDL: newDDL, Inventory: listObjects, Parents: sqldb.Parents{Lineage: readLineage, Orphans: orphansOf}, Suspender: suspender, Rebuilder: rebuilder,
 		Merger: &sqldb.Merger{Update: sqldb.UpdateFrom("UPDATE OR ABORT"), Refuse: refuseSync, Content: rowContent,
-			DeleteEach: sqldb.DeleteNumbered("_rowid_")},
+			DeleteEach: sqldb.DeleteNumbered("_rowid_"), StrictInsert: "INSERT OR ABORT", StoresAnyValue: true},
 		ForeignKeys: targetForeignKeys, Linker: &sqldb.Linker{Text: valueText},
 		ErrorClassifier: sqldb.ErrorClassifier{IsLockConflict: isBusy, IsCreateConflict: isBusy, IsTableMissing: isTableMissing, RowError: rowError, WrapError: wrapError,
 			IsCommitUnknown: func(err error) bool { return primaryCode(err) == codeDisk }},

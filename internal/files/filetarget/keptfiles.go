@@ -59,3 +59,24 @@ func (t *Target) NewestFiles(ctx context.Context, most int, accept func(name str
 	}
 	return newest, err
 }
+
+// FoldersAbove returns the names of the subfolders of a folder that is some levels above the target.
+func (t *Target) FoldersAbove(ctx context.Context, levels int) (names []string, _ error) {
+	if err := t.openFS(ctx); err != nil {
+		return nil, err
+	}
+	above := t.at.Name
+	for range levels {
+		above = path.Dir(above)
+	}
+	entries, err := t.fs.List(ctx, above)
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) || errors.Is(err, fsys.ErrNotDir) {
+		return nil, nil
+	}
+	for _, e := range entries {
+		if e.Dir {
+			names = append(names, e.Name)
+		}
+	}
+	return names, filesource.Classed("list "+t.location(above), err)
+}

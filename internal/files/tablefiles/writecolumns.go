@@ -24,6 +24,9 @@ func (w *Writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	if _, err := w.config.newPartitioner(target); err != nil {
 		return nil, nil, err
 	}
+	if err := w.refuseOtherLayout(ctx); err != nil {
+		return nil, nil, err
+	}
 	kept := sync.OnceValues(func() ([]filesource.File, error) { return w.NewestKept(ctx, filesToTry, w.mayHaveFormat) })
 	followed, err := w.followFolder(ctx, kept, source, target)
 	if findings = append(findings, followed...); err == nil {

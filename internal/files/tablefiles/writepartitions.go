@@ -83,6 +83,25 @@ func (c *WriterConfig) partFolder() string {
 	return strings.Join(names, "/")
 }
 
+// refuseOtherLayout refuses keys whose case or order differs from the existing subfolders. The day would get a second one,
+// and programs would read both.
+func (w *Writer) refuseOtherLayout(ctx context.Context) error {
+	part := w.config.part
+	for i, v := range part {
+		folders, err := w.FoldersAbove(ctx, len(part)-i)
+		if err != nil {
+			return err
+		}
+		for _, folder := range folders {
+			if key, _, hasValue := strings.Cut(folder, "="); hasValue && key != v.Column && part.Has(key) {
+				return filesource.Fatal(plugins.ReasonConfig, "partition the folder", "write the keys in the case and order of the existing subfolders",
+					fmt.Errorf("the run would write %s beside %s", plugins.Part{v}, folder))
+			}
+		}
+	}
+	return nil
+}
+
 // inFolders returns the names of those columns whose values are in the names of folders.
 func (c *WriterConfig) inFolders(columns []plugins.Column) []string {
 	return slices.DeleteFunc(namesOf(columns), func(name string) bool { return indexFold(c.Partition, name) < 0 && !c.part.Has(name) })

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"strings"
 	"time"
 
@@ -69,7 +70,7 @@ func Open(ctx context.Context, o Options, writer plugins.Writer) (_ *Target, err
 	}
 	if home != nil {
 		t.Home = *home
-		t.Part = cmp.Or(t.Part, strings.ToLower(info.Part.String())) // a folder has it in its path
+		t.Part = cmp.Or(t.Part, nameOfPart(info.Part)) // a folder has it in its path
 		t.IsInTarget = true
 		t.head, err = t.Read(ctx)
 	}
@@ -179,4 +180,11 @@ func (t *Target) RecordRunSuccess(ctx context.Context) error {
 		}
 		return nil
 	})
+}
+
+// nameOfPart returns the same text for each order and case of the keys.
+func nameOfPart(part plugins.Part) string {
+	entries := strings.Split(strings.ToLower(part.String()), "/")
+	slices.Sort(entries)
+	return strings.Join(entries, "/")
 }

@@ -1,6 +1,7 @@
 package sqldb
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -78,12 +79,21 @@ func (db *Database) IdentityColumn(ctx context.Context, c Conn) (string, error) 
 
 // CopyRows copies some quoted columns of the rows of a FROM clause into the target, or into a table like it.
 func (db *Database) CopyRows(ctx context.Context, c Conn, into, from string, columns []string) error {
+	return db.copyRows(ctx, c, "INSERT", into, from, columns)
+}
+
+// CopyRowsOrFail is CopyRows with an error for a repeated key, also if the table says ON CONFLICT REPLACE or IGNORE.
+func (db *Database) CopyRowsOrFail(ctx context.Context, c Conn, into, from string, columns []string) error {
+	return db.copyRows(ctx, c, cmp.Or(db.System.Merger.StrictInsert, "INSERT"), into, from, columns)
+}
+
+func (db *Database) copyRows(ctx context.Context, c Conn, verb, into, from string, columns []string) error {
 	identity, err := db.IdentityColumn(ctx, c)
 	if err != nil {
 		return err
 	}
 	merger, list := db.System.Merger, strings.Join(columns, ", ")
-	statement := "INSERT INTO " + into + " (" + list + ")" + merger.OverridingClause(c) + " SELECT " + list + " FROM " + from
+	statement := verb + " INTO " + into + " (" + list + ")" + merger.OverridingClause(c) + " SELECT " + list + " FROM " + from
 	if slices.Contains(columns, identity) {
 		statement = merger.WithIdentity(into, statement)
 		db.MarkSessionAltered() // an error may leave the permission on

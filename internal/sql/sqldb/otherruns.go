@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // DropRun removes the checkpoints and the staging tables of a run into the target.
@@ -34,7 +35,8 @@ type OtherRun struct {
 	Legacy bool
 }
 
-// OtherRuns returns the other runs into the table. Those of weft 0.1.0 are returned if their id
+// OtherRuns returns the other runs into the table, except those into another part of it.
+// Those of weft 0.1.0 are returned if their id
 // starts with the job's name. The newest come first, because they most likely wrote the existing rows.
 func (db *Database) OtherRuns(ctx context.Context, s Session) (list []OtherRun, err error) {
 	rows, err := db.IfExists(s, db.CheckpointTable()).Query(ctx, db.Checkpoints().expand("SELECT {run}, {generation}, {attempt}, {sequence}, {manifest} FROM {}"+db.System.NoLockHint+
@@ -52,7 +54,8 @@ func (db *Database) OtherRuns(ctx context.Context, s Session) (list []OtherRun, 
 			continue // that run reports its own error
 		}
 		record := run.RunRecord()
-		writesTarget := record.HasOrigin && record.Origin.Table == db.Target.Name
+		part, _, _ := plugins.SplitPartition(strings.Split(record.Origin.Part, "/")) // that run has checked it
+		writesTarget := record.HasOrigin && record.Origin.Table == db.Target.Name && !part.Excludes(db.Config.Part())
 		isLegacyOfJob := !record.HasOrigin && strings.HasPrefix(*cells[0], db.Setup.Job+"-")
 		if writesTarget || isLegacyOfJob {
 			list = append(list, OtherRun{Run: cmp.Or(record.Origin.Run, *cells[0]), Row: *run, Origin: record.Origin, Legacy: !record.HasOrigin})

@@ -37,6 +37,8 @@ type RunOrigin struct {
 	Table string `json:"table"`
 	// Run is the whole run id, if the column run has a shortened one.
 	Run string `json:"run,omitempty"`
+	// Part is the part of the table that the run loads, as plugins.Part.String has it.
+	Part string `json:"part,omitempty"`
 	// Reads is plugins.Setup.Reads.
 	Reads string `json:"reads,omitempty"`
 	// Selection is SelectedRows of plugins.Setup.Source.

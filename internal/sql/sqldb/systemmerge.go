@@ -46,6 +46,10 @@ type Merger struct {
 	// DeleteEach deletes one row of a table for each row of the table gone with the same content, and counts them. Only a
 	// system that has it takes a stream.
 	DeleteEach func(ctx context.Context, c Conn, table, gone, content string) (int64, error)
+	// StrictInsert, if not empty, is the form of INSERT that overrules what a table says about conflicts.
+	StrictInsert string
+	// StoresAnyValue says that the type of a column does not limit its values, so one time may have many spellings.
+	StoresAnyValue bool
 	// HasChecksums says that the reader of the target is a sqlsum.Server.
 	HasChecksums bool
 	// LacksRowValues says that the server does not know (a, b) IN (SELECT ...).

@@ -35,7 +35,7 @@ func (w *Writer) Prepare(ctx context.Context) error {
 	c := w.DB.Checkpoints()
 	if w.Config.ExactlyOnce {
 		w.DB.TakeOverRun(ctx, s)
-		o := sqldb.RunOrigin{Table: w.Target.Name, Reads: w.Setup.Reads}
+		o := sqldb.RunOrigin{Table: w.Target.Name, Part: w.Config.Part().String(), Reads: w.Setup.Reads}
 		if c.Run != w.Setup.Run {
 			o.Run = w.Setup.Run
 		}

@@ -54,11 +54,9 @@ func (w *Writer) RefuseStaging(ctx context.Context) error {
 		return err
 	}
 	if !w.Config.ReplacesTable() {
-		if err := w.refuseChildren(ctx, s); err != nil {
-			return err
-		}
+		return w.refuseReplacingPart(ctx, s)
 	}
-	if merger := w.System.Merger; (w.Config.Syncs() || !w.Config.ReplacesTable()) && merger != nil { // it needs no swap
+	if merger := w.System.Merger; w.Config.Syncs() && merger != nil { // it needs no swap
 		if merger.Refuse == nil {
 			return nil
 		}

@@ -16,6 +16,8 @@ func TestDayOfAFolderIsThatOfItsPath(t *testing.T) {
 	user.Says(0, "", "sync", source, folder, "--format=parquet", "--partition=dt=2026-03-03")
 	user.Says(0, "EQUAL", "diff", source, folder+"/dt=2026-03-03")
 	user.Says(2, "follows one without", "copy", source, folder, "--format=parquet", "--partition=note,dt=2026-03-04")
+	user.Says(2, "DT=2026-03-01 beside dt=", "copy", source, folder, "--format=parquet", "--partition=DT=2026-03-01", "--replace")
+	user.Says(2, "shop=a beside dt=", "copy", source, folder, "--format=parquet", "--partition=shop=a,dt=2026-03-01", "--replace")
 	var folders []string
 	for _, pattern := range []string{"/*/*.parquet", "/*/*/*.parquet"} {
 		for _, file := range dbrig.Must(filepath.Glob(folder + pattern))(t) {

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/test/rig"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
@@ -84,7 +85,7 @@ func TestGoodNightIsQuietAndVerifiesItsOwnDay(t *testing.T) {
 func TestFailedReplacementKeepsTheOldDay(t *testing.T) {
 	dbrig.EachSystem(t, func(t *testing.T, newDatabase func(*testing.T) *dbrig.Database) {
 		target := newDatabase(t).Exec("CREATE TABLE t (id int PRIMARY KEY, note varchar(9), dt varchar(9))", "INSERT INTO t VALUES (1, 'other', 'x'), (5, 'old', 'y')")
-		loader(t, newOrders(t).URL()+"/orders", target.URL()+"/t")(1, "", "y", "--replace") // another day has the id 1
+		loader(t, newOrders(t).URL()+"/orders", target.URL()+"/t")(1, "has the key of a row in another partition", "y", "--replace")
 		target.Expect("SELECT note FROM t ORDER BY id", "other", "old")
 	})
 }
@@ -117,4 +118,82 @@ func TestRuleOfAJobFileNamesItsOwnPart(t *testing.T) {
 	}
 	target.Expect("SELECT * FROM orders ORDER BY dt, id", "1|1", "2|1", "1|2", "2|2")
 	target.Expect("SELECT * FROM users ORDER BY dt", "7|1|a", "7|2|a")
+}
+
+func TestTableThatSkipsOrReplacesRowsKeepsItsOldOnes(t *testing.T) {
+	const plain = "CREATE TABLE t (id int, note text, dt text)"
+	for name, c := range map[string]struct {
+		newTarget  func(*testing.T) *dbrig.Database
+		definition []string
+		code       int
+		text       string
+	}{
+		"skipped insert": {dbrig.NewPostgres, []string{plain, "CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END'",
+			"CREATE TRIGGER g BEFORE INSERT ON t FOR EACH ROW WHEN (new.id = 2) EXECUTE FUNCTION f()"}, 4, "1 rows instead of 2"},
+		"skipped delete":      {dbrig.NewSQLite, []string{plain, "CREATE TRIGGER g BEFORE DELETE ON t BEGIN SELECT raise(IGNORE); END"}, 4, "3 rows instead of 2"},
+		"on conflict replace": {dbrig.NewSQLite, []string{"CREATE TABLE t (id int UNIQUE ON CONFLICT REPLACE, note text, dt text)"}, 1, "another partition"},
+		"on conflict ignore":  {dbrig.NewSQLite, []string{"CREATE TABLE t (id int UNIQUE ON CONFLICT IGNORE, note text, dt text)"}, 1, "another partition"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			target := c.newTarget(t).Exec(c.definition...).Exec("INSERT INTO t VALUES (1, 'other', 'x'), (5, 'old', 'y')")
+			loader(t, newOrders(t).URL()+"/orders", target.URL()+"/t")(c.code, c.text, "y", "--replace")
+			target.Expect("SELECT note FROM t ORDER BY id", "other", "old")
+		})
+	}
+}
+
+func TestRowsOfTheDayInAnotherFormAreNotLeftBehind(t *testing.T) {
+	for _, c := range []struct {
+		newTarget                  func(*testing.T) *dbrig.Database
+		column, day, stored, exact string
+	}{
+		{dbrig.NewPostgres, "timestamp", "2026-03-01", "'2026-03-01 10:00:00'", "'2026-03-01'"},
+		{dbrig.NewMariaDB, "datetime", "2026-03-01", "'2026-03-01 10:00:00'", "'2026-03-01'"},
+		{dbrig.NewSQLite, "timestamp", "2026-03-01", "'2026-03-01'", "'2026-03-01 00:00:00'"},
+		{dbrig.NewSQLite, "date", "2026-03-01", "'2026-03-01T00:00:00'", "'2026-03-01'"},
+		{dbrig.NewSQLite, "", "20260301", "20260301", "'20260301'"},
+	} {
+		t.Run(c.column, func(t *testing.T) {
+			target := c.newTarget(t).Exec("CREATE TABLE t (id int, note text, dt "+c.column+")", "INSERT INTO t VALUES (5, 'old', "+c.stored+")")
+			load := loader(t, newOrders(t).URL()+"/orders", target.URL()+"/t")
+			load(2, "would miss them", c.day)
+			load(2, "would miss them", c.day, "--replace")
+			target.Exec("UPDATE t SET dt = " + c.exact)
+			load(0, "2 written", c.day, "--replace")
+			target.Expect("SELECT note FROM t ORDER BY id", "a", "b")
+		})
+	}
+}
+
+func TestHintForASourceWithTimesSelectsTheWholeDay(t *testing.T) {
+	source := dbrig.NewPostgres(t).Exec("CREATE TABLE t (id int, dt timestamp)",
+		"INSERT INTO t VALUES (1, '2026-03-01'), (2, '2026-03-01 23:59:59'), (3, '2026-03-02')")
+	target := dbrig.NewSQLite(t)
+	load := loader(t, source.URL()+"/t", target.URL()+"/t")
+	const where, column = "dt >= '2026-03-01' AND dt < '2026-03-02'", "dt=cast(dt as date)"
+	load(2, "--where "+job.ShellWord(where), "2026-03-01", "--replace")
+	load(2, column, "2026-03-01", "--replace", "--where="+where)
+	target.Exec("DROP TABLE IF EXISTS t")
+	load(0, "2 written", "2026-03-01", "--replace", "--where="+where, "--column="+column)
+	target.Expect("SELECT id FROM t WHERE dt = '2026-03-01' ORDER BY id", "1", "2")
+}
+
+func TestEachSpellingOfADayKeepsTheOrderOfItsLoads(t *testing.T) {
+	target := dbrig.NewSQLite(t)
+	load := loader(t, newOrders(t).URL()+"/orders", target.URL()+"/t")
+	load(0, "2 written", "2026-03-02,shop=a", "--replace", "--logical-date=2026-03-02")
+	load(2, "${yesterday:yyyy-MM-dd}", "2026-3-2,shop=a", "--replace")
+	load(2, "${yesterday:yyyy-MM-dd}", "20260302,shop=a", "--replace")
+	dbrig.NewUser(t, nil).Says(1, "E7009", "copy", newOrders(t).URL()+"/orders", target.URL()+"/t",
+		"--partition=SHOP=a,dt=2026-03-02", "--replace", "--logical-date=2026-03-01")
+}
+
+func TestStoppedAppendHoldsUpOnlyItsOwnDay(t *testing.T) {
+	source := newOrders(t).Exec("INSERT INTO orders VALUES (3, NULL)")
+	target := dbrig.NewSQLite(t).Exec("CREATE TABLE t (id int, note text, dt text, CHECK (note IS NOT NULL OR dt = 'y'))")
+	load := loader(t, source.URL()+"/orders", target.URL()+"/t")
+	load(3, "", "x", "--append", "--setting=unitBytes=1", "--writer=batchSize=1", "--setting=speed.record=2")
+	target.Expect("SELECT count(*) > 0 FROM t", "1")
+	load(0, "3 written", "y", "--append")
+	load(1, "would be there twice", "x", "--append")
 }
