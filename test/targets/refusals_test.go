@@ -52,6 +52,8 @@ var refusals = []refusal{
 	{lackingMode, `.*/(append|increment)`, 2, "E2001", "cannot append"},
 	{lackingMode, `.*/upsert`, 2, "E2001", "cannot upsert"},
 	{lackingMode, `.*/replace`, 2, "E2001", "cannot replace"},
+	{lackingMode, `(csv|tsv|jsonl|s3|hdfs)/CDC`, 2, "E2106", "they must have types"},
+	{lackingMode, `(csv-file|xlsx)/(CDC|one day)`, 2, "E2106", "name a folder as the target"},
 	{lackingMode, `.*/(sync|CDC)`, 2, "E2001", "sync"},
 	{lackingMode, `.*/one day`, 2, "E2001", "partition"},
 	{olderLoadOfADay, `.*`, 1, "E7009", "--allow-older"},
