@@ -72,8 +72,9 @@ var refusals = []refusal{
 	{afterRestore, `.*/increment`, 2, "E7013", "weft position"},
 	{step: afterFullLoad, cells: `.*-keys/.*`}, // it merges the rows
 	{afterFullLoad, `.*`, 2, "E7013", "without moving the position"},
-	{newColumn, `clickhouse-direct/.*`, 2, "E3007", "schemaChange=add"}, // weft keeps no record of a table that it creates for direct inserts
-	{droppedColumn, `(csv|tsv|s3|s?ftp|hdfs)/(append|increment)`, 2, "E3007", `has the column "note", and the new rows lack it`},
+	{newColumn, `clickhouse-direct/(append|replace)`, 2, "E3007", "schemaChange=add"},  // weft keeps no record of a table that it creates for direct inserts
+	{droppedColumn, `s?ftp/(append|increment)`, 2, "E3007", "append to the folder of"}, // the times of their files are too coarse to tell the newest
+	{droppedColumn, `(csv|tsv|s3|hdfs)/(append|increment)`, 2, "E3007", `has the column "note", and the new rows lack it`},
 	{keyOfTwoTexts, `hbase/.*`, 2, "E3033", "one key"},
 	{repeatedKey, `.*`, 2, "E3033", "different rows have one key"},
 	{newFiles, `sftp/.*`, 2, "E3006", "has no ledger"},
