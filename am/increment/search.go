@@ -55,7 +55,7 @@ type search struct {
 	positions, jobPositions []checkpoint.Position
 	// recent has the recent loads of the ledger, by their run ids.
 	recent map[string]ledger.Load
-	// rolledBack are those of them that the target has undone.
+	// rolledBack has the loads that a rollback of the target has undone.
 	rolledBack jobledger.LostLoads
 	// part is the partition or the folder of this run in that ledger.
 	part string

@@ -76,7 +76,7 @@ type Home struct {
 	// FindRolledBack, if not nil, returns the committed loads that the target has undone by going back to an earlier state
 	// without its ledger. It leaves out a load in doubt.
 	FindRolledBack func(context.Context, []Load) ([]Load, error)
-	// Checkpoints is nil unless the target has those of a direct load.
+	// Checkpoints is nil unless the target stores the checkpoints of a direct load.
 	Checkpoints Checkpoints
 	// Database is nil unless the target is an SQL database.
 	Database Database

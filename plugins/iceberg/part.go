@@ -63,7 +63,7 @@ func (w *writer) checkPart() error {
 		"%s is not partitioned by the columns of %s, so its files mix those rows with others", w.subject(), w.config.part)
 }
 
-// inPart returns those of some files that belong to the part. It fails if a data file may have rows of both kinds.
+// inPart returns the files that belong to the part. It fails if a data file may mix rows of the part with other rows.
 func (w *writer) inPart(m *metadata, files []entry) (found []entry, err error) {
 	filters := map[int]partFilter{}
 	for _, e := range files {

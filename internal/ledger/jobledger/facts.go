@@ -38,7 +38,7 @@ func (lost LostLoads) Has(run string, planned time.Time) bool {
 	return slices.ContainsFunc(lost, func(l ledger.Load) bool { return l.Run == run && l.Planned.Equal(planned) })
 }
 
-// RolledBack returns those of some loads that the target has certainly undone.
+// RolledBack returns the given loads that a rollback of the target has certainly undone.
 func (t *Target) RolledBack(ctx context.Context, loads []ledger.Load) (LostLoads, error) {
 	if t.FindRolledBack == nil {
 		return nil, nil
