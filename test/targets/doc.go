@@ -15,6 +15,7 @@
 //	kills_test.go         the histories in which a run is killed and repeated
 //	day_test.go           the mode that loads one day by --partition, with its own histories
 //	values_test.go        the values that targets get wrong most often
+//	owner_test.go         the histories of tables that their owners have made; owner*_test.go have the tables
 //	refusals_test.go      each refusal that a cell expects
 //	sites_test.go         weft run, YARN with Kerberos, and Kubernetes
 //	gate_test.go          the fixed cells that .ci/run plays

@@ -62,7 +62,7 @@ func (c cell) name() string { return c.mode.Name + "/" + c.history.name }
 
 func cellsOf(target *target, s *site) (cells []cell) {
 	for _, m := range modes {
-		for _, h := range slices.Concat(killHistories, histories, valueHistories) {
+		for _, h := range slices.Concat(killHistories, histories, valueHistories, ownerHistories()) {
 			c := cell{target, m, h}
 			if target.takes(m) && (h.applies == nil || h.applies(c, s)) {
 				cells = append(cells, c)

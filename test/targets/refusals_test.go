@@ -92,21 +92,28 @@ var refusals = []refusal{
 // attempt plays a step. If the cell expects a refusal, weft must give exactly that, and leave the target as it is.
 // Otherwise the command must succeed.
 func (p *play) attempt(s step, m machine, command []string) (isLoaded bool) {
+	at := slices.IndexFunc(refusals, func(r refusal) bool {
+		return r.step == s && regexp.MustCompile("^("+r.cells+")$").MatchString(p.target.name+"/"+p.mode.Name)
+	})
+	if at < 0 || refusals[at].code == "" {
+		return p.attemptWith(nil, s, m, command)
+	}
+	return p.attemptWith(&refusals[at], s, m, command)
+}
+
+// attemptWith plays a step that must end with a certain refusal. If that is nil, the step must succeed.
+func (p *play) attemptWith(expected *refusal, s step, m machine, command []string) (isLoaded bool) {
 	found := p.visible()
 	got := p.run(m, command)
 	if p.problem != nil {
 		return false
 	}
-	at := slices.IndexFunc(refusals, func(r refusal) bool {
-		return r.step == s && regexp.MustCompile("^("+r.cells+")$").MatchString(p.target.name+"/"+p.mode.Name)
-	})
-	mustSucceed := at < 0 || refusals[at].code == ""
 	switch {
-	case mustSucceed && got.Code != 0:
+	case expected == nil && got.Code != 0:
 		p.t.Errorf("%s/%s refuses %s with exit code %d, which is not in the list of refusals:\n%s", p.target.name, p.mode.Name, s, got.Code, got.Stderr)
-	case mustSucceed:
-	case got.Code != refusals[at].exit || !strings.Contains(got.Stderr, "["+refusals[at].code+"]") || !strings.Contains(got.Stderr, refusals[at].words):
-		p.t.Errorf("%s/%s answers %s with exit code %d, want %+v:\n%s", p.target.name, p.mode.Name, s, got.Code, refusals[at], got.Stderr)
+	case expected == nil:
+	case got.Code != expected.exit || !strings.Contains(got.Stderr, "["+expected.code+"]") || !strings.Contains(got.Stderr, expected.words):
+		p.t.Errorf("%s/%s answers %s with exit code %d, want %+v:\n%s", p.target.name, p.mode.Name, s, got.Code, *expected, got.Stderr)
 	}
 	if got.Code == 0 {
 		p.check()

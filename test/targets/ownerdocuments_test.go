@@ -1,0 +1,3 @@
+package targets
+
+var ownersOfDocuments = []ownerTable{}
