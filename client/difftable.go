@@ -164,6 +164,9 @@ func (t tablePair) compare(ctx context.Context, reporter *diffReporter, waits *f
 	if err != nil {
 		return err
 	}
+	if o.CutsMicroseconds, err = target.hasOnlyMilliseconds(); err != nil {
+		return err
+	}
 	fitSides(source, target, pairs)
 	o.Values = slices.DeleteFunc(pairs, func(p rowdiff.Pair) bool { return slices.Contains(o.Key, p) })
 	o.Sides = [2]rowdiff.Side{source.compared(), target.compared()}

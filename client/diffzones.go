@@ -42,3 +42,16 @@ func (s diffSide) useColumnZones(ctx context.Context, source []plugins.Column, p
 	}
 	return zones, nil
 }
+
+// hasOnlyMilliseconds reports whether the writer of a target has cut its times.
+func (s diffSide) hasOnlyMilliseconds() (_ bool, err error) {
+	if s.sketch == nil {
+		return false, nil
+	}
+	reader, err := s.newReader()
+	if err != nil {
+		return false, err
+	}
+	defer job.Close("reader", reader, &err)
+	return abilities.OfReader(reader).MillisecondReader != nil, nil
+}

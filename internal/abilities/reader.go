@@ -18,18 +18,19 @@ type Reader struct {
 	plugins.Reader
 
 	// What the source has.
-	Checker          plugins.Checker
-	Describer        plugins.Describer
-	Definer          plugins.Definer
-	Inferrer         plugins.Inferrer
-	Rememberer       filesource.Rememberer
-	SchemalessReader plugins.SchemalessReader
-	WorkbookReader   plugins.WorkbookReader
-	AbsenceProver    plugins.AbsenceProver
-	Inventory        inventory.Lister
-	SchemaSource     sqlschema.Database
-	NaNKeeper        sqlread.NaNKeeper
-	ZonedReader      rowsync.ZonedReader
+	Checker           plugins.Checker
+	Describer         plugins.Describer
+	Definer           plugins.Definer
+	Inferrer          plugins.Inferrer
+	Rememberer        filesource.Rememberer
+	SchemalessReader  plugins.SchemalessReader
+	WorkbookReader    plugins.WorkbookReader
+	AbsenceProver     plugins.AbsenceProver
+	Inventory         inventory.Lister
+	SchemaSource      sqlschema.Database
+	NaNKeeper         sqlread.NaNKeeper
+	ZonedReader       rowsync.ZonedReader
+	MillisecondReader rowsync.MillisecondReader
 
 	// How its rows are split and read.
 	Splitter       plugins.Splitter
@@ -90,6 +91,7 @@ func OfReader(plugin any) *Reader {
 	find(plugin, &r.SchemaSource)
 	find(plugin, &r.NaNKeeper)
 	find(plugin, &r.ZonedReader)
+	find(plugin, &r.MillisecondReader)
 
 	find(plugin, &r.Splitter)
 	find(plugin, &r.Partitioned)

@@ -58,6 +58,8 @@ type Options struct {
 	Follower Follower
 	// Zone is that of times without one.
 	Zone *time.Location
+	// CutsMicroseconds says that the times in Values are compared to the millisecond.
+	CutsMicroseconds bool
 	// Report gets each difference, one at a time and in no fixed order.
 	Report func(Row) error
 }
@@ -131,6 +133,7 @@ func (c *comparison) read(ctx context.Context, side int, read ReadFunc, add func
 		if err != nil {
 			return err
 		}
+		n.cutsMicroseconds = c.CutsMicroseconds && len(columns) >= len(c.Key)
 		columns = append(columns, n)
 	}
 	grouped := len(c.Key)

@@ -32,12 +32,14 @@ type normalizer struct {
 	isPadded, isUUID, isBase64 bool
 	// dropsDashes says that the other side has room only for the digits of a UUID.
 	dropsDashes bool
+	// cutsMicroseconds says that the target keeps only the milliseconds of a time.
+	cutsMicroseconds bool
 	// hasRespelled says that the canonical text of some string was not the stored one.
 	hasRespelled bool
 	// converter is nil if the values keep their kind.
-	converter         *special.Converter
-	converted, parsed plugins.Vector
-	refused           plugins.Refusals
+	converter              *special.Converter
+	converted, parsed, cut plugins.Vector
+	refused                plugins.Refusals
 	// list, if not nil, does all the work for an array and the list that it has become.
 	list *listNormalizer
 	// parsePoint is nil unless one side has a POINT, and the other a geo_point.
@@ -117,6 +119,11 @@ func (n *normalizer) appendText(dst []byte, v *plugins.Vector, row int) []byte {
 			return append(dst, v.Bytes(row)...)
 		}
 		v, row = &n.parsed, 0
+	}
+	if n.cutsMicroseconds && (v.Kind == plugins.KindDatetime || v.Kind == plugins.KindTimestamp) && !special.Is(v, row) {
+		n.cut.Reset(v.Kind)
+		n.cut.AppendInt(time.UnixMicro(v.Ints[row]).Truncate(time.Millisecond).UnixMicro())
+		v, row = &n.cut, 0
 	}
 	if n.parsePoint != nil {
 		if point, ok := n.parsePoint(v.Bytes(row)); ok {

@@ -12,3 +12,8 @@ type ZonedReader interface {
 	// ColumnZones returns the zone of each column of times or of their arrays, by its name.
 	ColumnZones(context.Context) (map[string]*time.Location, error)
 }
+
+// MillisecondReader reads a store whose writer cuts times to milliseconds. weft diff compares no more digits with such a target.
+type MillisecondReader interface {
+	HasOnlyMilliseconds()
+}
