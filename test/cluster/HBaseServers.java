@@ -87,6 +87,8 @@ public class HBaseServers {
       case "put": put(table, args); break;
       case "cells": return cells(table, args.get(0));
       case "regions": return regions(table);
+      case "alter": alter(table, args); break;
+      case "describe": return List.of(Bytes.toBytes(admin.getDescriptor(table).toString()));
       case "flush": admin.flush(table); break;
       case "disable": admin.disableTable(table); break;
       case "truncate": admin.disableTable(table); admin.truncateTable(table, true); break;
@@ -109,6 +111,15 @@ public class HBaseServers {
       default: throw new IllegalArgumentException("unknown command " + command);
     }
     return List.of();
+  }
+
+  private static void alter(TableName table, List<byte[]> args) throws IOException {
+    ColumnFamilyDescriptorBuilder family = ColumnFamilyDescriptorBuilder.newBuilder(admin.getDescriptor(table).getColumnFamily(args.get(0)));
+    for (byte[] attribute : args.subList(1, args.size())) {
+      String[] parts = Bytes.toString(attribute).split("=");
+      family.setValue(parts[0], parts[1]);
+    }
+    admin.modifyColumnFamily(table, family.build());
   }
 
   private static void create(TableName table, List<String> families, List<byte[]> splitKeys) throws IOException {

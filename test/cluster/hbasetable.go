@@ -71,6 +71,16 @@ func (t HBaseTable) Regions(ctx context.Context) ([]string, error) {
 	return t.hbase.runCommand(ctx, "regions", t.Name)
 }
 
+// Alter sets attributes of a family, such as TTL=60.
+func (t HBaseTable) Alter(ctx context.Context, family string, attributes ...string) error {
+	return t.hbase.do(ctx, "alter", append([]string{t.Name, family}, attributes...)...)
+}
+
+// Describe returns the attributes of the table and of its families.
+func (t HBaseTable) Describe(ctx context.Context) ([]string, error) {
+	return t.hbase.runCommand(ctx, "describe", t.Name)
+}
+
 // Split splits a region at a row key, and returns when hbase:meta lists the new regions.
 func (t HBaseTable) Split(ctx context.Context, key string) error {
 	if err := t.hbase.do(ctx, "split", t.Name, key); err != nil {
