@@ -15,7 +15,8 @@ type index struct {
 	Name           string
 	Unique, Sparse bool
 	Filter         bson.Raw `bson:"partialFilterExpression"`
-	Key            bson.Raw
+	Key, Collation bson.Raw
+	Lifetime       bson.RawValue `bson:"expireAfterSeconds"`
 }
 
 // hasAllDocuments reports whether a unique index refuses each second copy of a document.
@@ -29,6 +30,15 @@ func (s *session) indexes(ctx context.Context) (list []index, _ error) {
 		err = cursor.All(ctx, &list)
 	}
 	return slices.DeleteFunc(list, func(x index) bool { return x.Name == "_id_" }), s.failure("list the indexes of", err)
+}
+
+// visibleIndexes returns none if the user may not list them.
+func (s *session) visibleIndexes(ctx context.Context) ([]index, error) {
+	list, err := s.indexes(ctx)
+	if plugins.ReasonOf(err) == plugins.ReasonPermission {
+		return nil, nil
+	}
+	return list, err
 }
 
 // optionWords names the options of a collection that change what it holds, or what its queries find.

@@ -34,6 +34,9 @@ func (w *directWriter) Map(ctx context.Context, source []plugins.Column) (_ []pl
 	}
 	if err = w.plan(ctx, source); err == nil {
 		source = w.layout.columns
+		var expiry []plugins.Finding
+		expiry, err = w.planExpiry(ctx)
+		found = slices.Concat(found, expiry, w.noteCutTimes())
 	}
 	if d := w.setup.Definition; d != nil && !w.survey.HadRows {
 		omitted := slices.Clone(d.Omitted)
@@ -49,13 +52,19 @@ func (w *directWriter) Map(ctx context.Context, source []plugins.Column) (_ []pl
 			Text: "the rows have an _id, but each field gets one inferred type, and a missing one becomes null"}.
 			WithAdvice(remedy.Hint("for a file of mongoexport add %s, which keeps all types and replaces whole documents", remedy.Reader("documents", "true"))))
 	}
+	key := idField
+	if w.survey.KeyFields != nil {
+		key = strings.Join(w.survey.KeyFields, ", ")
+		found = append(found, plugins.Finding{Severity: plugins.Note, Key: "idColumn",
+			Text: "rows find their documents by " + key + ", and these keep their _id and their other fields"})
+	}
 	if err != nil || !w.config.syncs() {
 		return slices.Clone(source), found, err
 	}
 	if _, err := w.config.Sync.FindMark(w.setup.Columns); err != nil {
 		return nil, nil, err
 	}
-	reason, way := rowsync.NoteCompares, "the sync compares the documents of "+w.namespace()+" by their _id"
+	reason, way := rowsync.NoteCompares, "the sync compares the documents of "+w.namespace()+" by their "+key
 	if w.survey.IsStaged {
 		reason, way = rowsync.NoteReplaces, "the sync replaces all documents of "+w.namespace()+", because the rows have no key"
 	}
@@ -73,11 +82,8 @@ var _ plugins.Upserter = (*directWriter)(nil)
 
 // UpsertKey lets the plan refuse different rows with one key.
 func (w *directWriter) UpsertKey() (key, caseless []int) {
-	switch {
-	case w.config.WriteMode != modeUpsert:
+	if w.config.WriteMode != modeUpsert {
 		return nil, nil
-	case w.layout.match != nil:
-		return w.layout.match, nil
 	}
 	return w.layout.keyColumns(), nil
 }
@@ -89,6 +95,10 @@ func (w *directWriter) TargetInfo() plugins.TargetInfo { return w.info(w.audit) 
 func (w *directWriter) Open(ctx context.Context, a plugins.Attempt) (_ *plugins.Manifest, err error) {
 	if err := w.begin(ctx, a); err != nil {
 		return nil, err
+	}
+	if !w.layout.hasID() && w.layout.match == nil {
+		w.marker = newIDMarker(w.setup, a)
+		w.layout.newID = w.marker.newID
 	}
 	if w.uuid, err = w.currentUUID(ctx); err == nil && w.uuid == "" {
 		err = w.gone()

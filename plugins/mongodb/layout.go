@@ -21,8 +21,12 @@ type layout struct {
 	columns []plugins.Column
 	isWhole bool         // the last column has whole documents
 	key     []int        // the columns of _id
-	match   []int        // the columns of replaceKey
+	match   []int        // the columns by which a row finds its document, if that is not _id
 	old     []oldEncoder // nil in native jobs
+	// replaces says that an upsert keeps no other fields of a document.
+	replaces bool
+	// optional names the fields that a NULL leaves out.
+	optional []string
 	// isNarrow has the columns whose longs become ints.
 	isNarrow []bool
 	// newID gives a row without a key its _id. Without it the driver or the server does.
@@ -67,8 +71,18 @@ func (l layout) find(key []string) (indexes []int, _ error) {
 	return indexes, nil
 }
 
+func (l layout) names(indexes []int) (names []string) {
+	for _, i := range indexes {
+		names = append(names, l.columns[i].Name)
+	}
+	return names
+}
+
 // keyColumns returns those by which rows find their documents, also beside a whole one. It is nil if there are none.
 func (l layout) keyColumns() []int {
+	if l.match != nil {
+		return l.match
+	}
 	if l.isWhole && len(l.columns) == 2 {
 		return []int{0}
 	}
@@ -99,9 +113,7 @@ func (l layout) hasKeyOf(document bson.Raw) bool {
 		if value.IsZero() && l.key == nil {
 			continue
 		}
-		var v plugins.Vector
-		v.Reset(c.Kind)
-		if appendValue(&v, c, value) != nil || c.Kind == plugins.KindString && value.Type != stringTypeOf(c) {
+		if !hasTypeOf(c, value) {
 			return false
 		}
 		fields[i] = bson.E{Key: c.Name, Value: value}
@@ -111,6 +123,13 @@ func (l layout) hasKeyOf(document bson.Raw) bool {
 	}
 	want, err := bson.Marshal(bson.M{idField: l.id(fields)})
 	return err == nil && bson.Raw(want).Lookup(idField).Equal(document.Lookup(idField))
+}
+
+// hasTypeOf reports whether a column could have delivered a stored value.
+func hasTypeOf(c *plugins.Column, value bson.RawValue) bool {
+	var v plugins.Vector
+	v.Reset(c.Kind)
+	return appendValue(&v, c, value) == nil && (c.Kind != plugins.KindString || value.Type == stringTypeOf(c))
 }
 
 func (l layout) valueOf(b *plugins.Batch, column, row int) (any, error) {
@@ -163,6 +182,9 @@ func (l layout) document(b *plugins.Batch, row int) (bson.Raw, *plugins.RowError
 	} else if l.key != nil && l.columns[l.key[0]].Name != idField {
 		fields = slices.Insert(fields, 0, bson.E{Key: idField, Value: l.id(fields)})
 	}
+	if l.optional != nil {
+		fields = slices.DeleteFunc(fields, func(e bson.E) bool { return e.Value == nil && slices.Contains(l.optional, e.Key) })
+	}
 	document, err := bson.Marshal(fields)
 	if err != nil {
 		return refuse("", plugins.RowConversion, err.Error())
@@ -173,26 +195,45 @@ func (l layout) document(b *plugins.Batch, row int) (bson.Raw, *plugins.RowError
 	return document, nil
 }
 
+// filterOf selects the stored document of a row by its key, or else by all its fields.
+func (l layout) filterOf(document bson.Raw) bson.M {
+	if l.match == nil && l.hasID() {
+		return withID(document.Lookup(idField))
+	}
+	filter := bson.M{}
+	for i, c := range l.columns {
+		if value := document.Lookup(c.Name); !value.IsZero() && (l.match == nil || slices.Contains(l.match, i)) {
+			filter[c.Name] = bson.M{"$eq": value}
+		}
+	}
+	return filter
+}
+
+// isKept reports whether an upsert leaves a field of a stored document alone. A key there may be another type of number.
+func (l layout) isKept(field string) bool {
+	return field == idField || !l.replaces && slices.ContainsFunc(l.match, func(i int) bool { return l.columns[i].Name == field })
+}
+
 // upsert returns the operation that stores a document by its key.
 func (l layout) upsert(document bson.Raw) mongo.WriteModel {
-	filter := withID(document.Lookup(idField))
-	if l.match != nil {
-		clear(filter)
-		for _, i := range l.match {
-			filter[l.columns[i].Name] = bson.M{"$eq": document.Lookup(l.columns[i].Name)}
-		}
-	}
-	if l.isWhole || l.match != nil {
-		return mongo.NewReplaceOneModel().SetFilter(filter).SetReplacement(document).SetUpsert(true)
+	if l.replaces {
+		return mongo.NewReplaceOneModel().SetFilter(l.filterOf(document)).SetReplacement(document).SetUpsert(true)
 	}
 	fields, _ := document.Elements() // weft has made it
-	set := make(bson.D, 0, len(fields))
+	update := map[string]bson.D{}
 	for _, e := range fields {
-		if e.Key() != idField || len(fields) == 1 { // the stored one may be another type of number
-			set = append(set, bson.E{Key: e.Key(), Value: e.Value()})
+		operator := "$set"
+		if l.isKept(e.Key()) {
+			operator = "$setOnInsert"
+		}
+		update[operator] = append(update[operator], bson.E{Key: e.Key(), Value: e.Value()})
+	}
+	for _, name := range l.optional {
+		if document.Lookup(name).IsZero() {
+			update["$unset"] = append(update["$unset"], bson.E{Key: name, Value: true})
 		}
 	}
-	return mongo.NewUpdateOneModel().SetFilter(filter).SetUpdate(bson.M{"$set": set}).SetUpsert(true)
+	return mongo.NewUpdateOneModel().SetFilter(l.filterOf(document)).SetUpdate(update).SetUpsert(true)
 }
 
 // isStoredIn reports whether an upsert of a document would leave the stored one as it is.
@@ -201,7 +242,9 @@ func (l layout) isStoredIn(document, stored bson.Raw) bool {
 		return isEqual
 	}
 	fields, _ := document.Elements() // weft has made it
-	return !slices.ContainsFunc(fields, func(e bson.RawElement) bool { return e.Key() != idField && !e.Value().Equal(stored.Lookup(e.Key())) })
+	differs := func(e bson.RawElement) bool { return !l.isKept(e.Key()) && !e.Value().Equal(stored.Lookup(e.Key())) }
+	isSurplus := func(name string) bool { return document.Lookup(name).IsZero() && !stored.Lookup(name).IsZero() }
+	return !slices.ContainsFunc(fields, differs) && !slices.ContainsFunc(l.optional, isSurplus)
 }
 
 func withID(id any) bson.M { return bson.M{idField: bson.M{"$eq": id}} }

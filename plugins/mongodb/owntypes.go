@@ -127,13 +127,15 @@ func (t *target) storeFieldTypes(ctx context.Context) error {
 func (t *target) storedColumns(columns []plugins.Column, key []string) []plugins.Column {
 	stored := slices.Clone(columns)
 	for i, c := range columns {
-		switch {
+		switch kind, isDeclared := t.survey.Numbers[c.Name]; {
+		case isDeclared && !slices.Contains(key, c.Name):
+			stored[i] = plugins.Column{Name: c.Name, Kind: kind, Nullable: true}
 		case slices.Contains(t.survey.Texts, c.Name), c.IsArray() && slices.Contains(key, c.Name):
 			stored[i] = c.AsText()
 		case c.IsArray():
 			element := c.List.Element
 			if element.Kind == plugins.KindDatetime || element.Kind == plugins.KindTimestamp {
-				element.Scale = min(element.Scale, 3) // the server keeps milliseconds
+				element.Scale = min(element.Scale, dateDigits)
 			}
 			stored[i].Kind, stored[i].List = plugins.KindJSON, &plugins.List{Element: element, TextForMisfit: true}
 		}

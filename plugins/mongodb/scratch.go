@@ -26,7 +26,7 @@ func (t *target) removeScratch(ctx context.Context, hadRecords bool) error {
 	if err := t.collection.Drop(ctx); err != nil {
 		return err
 	}
-	ids := bson.A{t.Collection, t.typesID(), ledgerIDPrefix + ledger.Ledger{Table: t.Collection}.HeadName()}
+	ids := bson.A{t.Collection, t.typesID(), t.notesID(), ledgerIDPrefix + ledger.Ledger{Table: t.Collection}.HeadName()}
 	if _, err := t.records().DeleteMany(ctx, bson.M{idField: bson.M{"$in": ids}}); err != nil || hadRecords {
 		return err
 	}

@@ -31,9 +31,14 @@ func (t *target) begin(ctx context.Context, a plugins.Attempt) (err error) {
 	if t.layout, _, err = t.layoutOf(columns); err != nil {
 		return err
 	}
-	if t.tool() == native && slices.ContainsFunc(columns, plugins.Column.IsArray) {
-		if t.converter, err = plugins.NewBatchConverter(columns, t.layout.columns, t.setup.Zone); err != nil {
-			return err
+	if t.cutters = nil; t.tool() == native {
+		for _, i := range t.layout.cutColumns() {
+			t.cutters = append(t.cutters, timeCutter{column: i})
+		}
+		if slices.ContainsFunc(columns, plugins.Column.IsArray) || t.cutters != nil || len(t.survey.Numbers) > 0 {
+			if t.converter, err = plugins.NewBatchConverter(columns, t.layout.columns, t.setup.Zone); err != nil {
+				return err
+			}
 		}
 	}
 	return t.connect(ctx)
@@ -44,6 +49,9 @@ func (t *target) encode(b *plugins.Batch) (rows []encodedRow) {
 	t.refused.Reset(b.Rows)
 	if t.converter != nil {
 		t.converter.Convert(b, &t.refused)
+	}
+	for i := range t.cutters {
+		t.cutters[i].cut(b, t.layout.columns[t.cutters[i].column].Name, &t.refused)
 	}
 	for i := range b.Rows {
 		if t.refused.Has(i) {
@@ -80,50 +88,73 @@ func (t *target) insert(ctx context.Context, into *mongo.Collection, rows []enco
 	for _, e := range refusals {
 		row := rows[e.Index]
 		if e.Code == codeDuplicateKey {
-			stored, err := into.FindOne(ctx, equalTo(row.document)).Raw()
+			stored, err := into.FindOne(ctx, t.layout.filterOf(row.document)).Raw()
 			if err != nil && !errors.Is(err, mongo.ErrNoDocuments) {
 				return t.failure("read", err)
 			}
 			if stored != nil && t.layout.isStoredIn(row.document, stored) {
-				continue
+				if t.marker == nil || t.marker.claim(stored) {
+					continue
+				}
+				e.Message = "another row of the run is equal, and a unique index takes only one: " + e.Message
 			}
 		}
-		t.refused.Add(plugins.RowError{Index: row.index, Code: plugins.RowConstraint, Cause: e.Message})
+		t.refuse(rows, e)
 	}
 	return err
 }
 
-// equalTo returns a filter for the _id of a document, or else for all its fields.
-func equalTo(document bson.Raw) bson.M {
-	if id := document.Lookup(idField); !id.IsZero() {
-		return withID(id)
-	}
-	filter := bson.M{}
-	fields, _ := document.Elements() // weft has made or validated it
-	for _, field := range fields {
-		filter[field.Key()] = bson.M{"$eq": field.Value()}
-	}
-	return filter
-}
-
 // upsert sends ordered operations, so the last row of a key wins.
 func (t *target) upsert(ctx context.Context, rows []encodedRow) error {
-	operations := make([]mongo.WriteModel, len(rows))
-	for i, row := range rows {
-		operations[i] = t.layout.upsert(row.document)
+	for _, row := range rows {
 		t.unitBytes += int64(len(row.document))
 	}
-	for len(operations) > 0 {
-		_, err := t.collection.BulkWrite(ctx, operations)
-		refusals, err := t.refusalsIn(err)
+	for len(rows) > 0 {
+		refusals, err := t.sendUpserts(ctx, rows, options.BulkWrite())
 		if len(refusals) == 0 {
 			return err
 		}
-		e := refusals[0]
-		t.refused.Add(plugins.RowError{Index: rows[e.Index].index, Code: plugins.RowConstraint, Cause: e.Message})
-		operations, rows = operations[e.Index+1:], rows[e.Index+1:]
+		t.refuse(rows, refusals[0])
+		rows = rows[refusals[0].Index+1:]
 	}
 	return nil
+}
+
+// upsertDistinct takes rows with different keys. A row may need the value in a unique index that another one gives up. So the
+// refused rows are sent again in the reverse order, for as long as that stores any.
+func (t *target) upsertDistinct(ctx context.Context, rows []encodedRow) error {
+	for _, row := range rows {
+		t.unitBytes += int64(len(row.document))
+	}
+	for len(rows) > 0 {
+		refusals, err := t.sendUpserts(ctx, rows, options.BulkWrite().SetOrdered(false))
+		if err != nil {
+			return err
+		}
+		var again []encodedRow
+		for _, e := range slices.Backward(refusals) {
+			if e.Code == codeDuplicateKey && len(refusals) < len(rows) {
+				again = append(again, rows[e.Index])
+			} else {
+				t.refuse(rows, e)
+			}
+		}
+		rows = again
+	}
+	return nil
+}
+
+func (t *target) sendUpserts(ctx context.Context, rows []encodedRow, o *options.BulkWriteOptionsBuilder) ([]mongo.BulkWriteError, error) {
+	operations := make([]mongo.WriteModel, len(rows))
+	for i, row := range rows {
+		operations[i] = t.layout.upsert(row.document)
+	}
+	_, err := t.collection.BulkWrite(ctx, operations, o)
+	return t.refusalsIn(err)
+}
+
+func (t *target) refuse(rows []encodedRow, e mongo.BulkWriteError) {
+	t.refused.Add(plugins.RowError{Index: rows[e.Index].index, Code: plugins.RowConstraint, Cause: e.Message})
 }
 
 // documentCodes are the errors that the values of one document cause, beside a validator and a unique index:

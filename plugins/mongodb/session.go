@@ -72,9 +72,24 @@ func (s *session) Check(ctx context.Context) []plugins.Finding {
 }
 
 // isPlain reports whether a collection keeps its documents, and has an ordinary index of _id.
-func isPlain(c *mongo.CollectionSpecification) bool {
+func isPlain(c *mongo.CollectionSpecification) bool { return peculiarityOf(c) == "" }
+
+// peculiarityOf says why a collection is not plain.
+func peculiarityOf(c *mongo.CollectionSpecification) string {
 	has := func(option string) bool { return !c.Options.Lookup(option).IsZero() }
-	return c.Type == "collection" && !has("collation") && !has("clusteredIndex") && !has("capped")
+	switch {
+	case c.Type == "timeseries":
+		return "is a time series"
+	case c.Type != "collection":
+		return "is a " + c.Type
+	case has("capped"):
+		return "is capped"
+	case has("clusteredIndex"):
+		return "is clustered"
+	case has("collation"):
+		return "has a collation"
+	}
+	return ""
 }
 
 // first returns one document, or nil if there is none.

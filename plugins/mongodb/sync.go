@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
-	"strconv"
 	"time"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
@@ -13,49 +11,12 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// recordsCollection has one document for each synced collection of its database, the fieldTypes, and the ledgers.
+// recordsCollection has one document for each synced collection of its database, the fieldTypes, the collectionNotes, and the ledgers.
 const recordsCollection = "weft_sync"
-
-// keyOf returns the key of rowsync for an _id. The server takes equal numbers of different types for one id.
-func keyOf(id bson.RawValue) []byte {
-	x, isDouble := id.DoubleOK()
-	switch {
-	case id.Type == bson.TypeInt32, id.Type == bson.TypeInt64, isDouble && x == math.Trunc(x) && math.Abs(x) < 1<<63:
-		return rowkey.JoinKey(strconv.FormatInt(id.AsInt64(), 10))
-	case math.IsNaN(x): // the index does not keep its bits
-		_, id.Value, _ = bson.MarshalValue(math.NaN())
-	case id.Type == bson.TypeString:
-		return rowkey.JoinKey("'" + id.StringValue())
-	}
-	return rowkey.JoinKey("#" + string([]byte{byte(id.Type)}) + string(id.Value))
-}
-
-// idOf returns the _id of a key that keyOf has made.
-func idOf(key string) any {
-	switch text := *rowkey.Values(key)[0]; text[0] {
-	case '\'':
-		return text[1:]
-	case '#':
-		return bson.RawValue{Type: bson.Type(text[1]), Value: []byte(text[2:])}
-	default:
-		number, _ := strconv.ParseInt(text, 10, 64) // keyOf has written it
-		return number
-	}
-}
-
-// withKeys returns a filter for the documents with keys that keyOf has made.
-func withKeys(keys []string) bson.M {
-	ids := make(bson.A, len(keys))
-	for i, key := range keys {
-		ids[i] = idOf(key)
-	}
-	return bson.M{idField: bson.M{"$in": ids}}
-}
 
 // reloadHint says how a sync gets past documents whose _id it cannot change.
 func (t *target) reloadHint() string {
@@ -66,12 +27,16 @@ func (t *target) reloadHint() string {
 func (t *target) syncRows(ctx context.Context, rows []encodedRow) error {
 	keys, places := make([]string, len(rows)), make(map[string]int, len(rows))
 	for i, row := range rows {
-		keys[i] = string(keyOf(row.document.Lookup(idField)))
+		keys[i] = string(keyIn(row.document, t.survey.KeyFields))
 		places[keys[i]] = i
 	}
 	states := make([]plugins.RowState, len(rows))
 	err := t.each(ctx, withKeys(keys), options.Find(), func(stored bson.Raw) error {
-		i, ok := places[string(keyOf(stored.Lookup(idField)))]
+		i, ok := places[string(keyIn(stored, t.survey.KeyFields))]
+		if !ok && t.survey.KeyFields != nil {
+			return fault.Fatal(plugins.ReasonSchema, "give its key the type that the other documents have",
+				"the key of document %s in %s is an array, or another type of number than that of its row", stored.Lookup(idField), t.namespace())
+		}
 		if !ok {
 			return fault.Fatal(plugins.ReasonSchema, t.reloadHint(), "an _id in %s has another type of number than its row", t.namespace())
 		}
@@ -108,7 +73,7 @@ func (t *target) writeChanged(ctx context.Context, rows []encodedRow) error {
 	if err := t.sync.Confirm(ctx); err != nil {
 		return err
 	}
-	return t.upsert(ctx, rows)
+	return t.upsertDistinct(ctx, rows)
 }
 
 func (t *target) each(ctx context.Context, filter bson.M, o *options.FindOptionsBuilder, visit func(bson.Raw) error) error {
@@ -145,7 +110,7 @@ func (t *target) subject() string { return "collection " + t.namespace() }
 
 func (t *target) syncInfo() plugins.SyncInfo {
 	key := t.layout.key
-	if t.setup.Peer != nil && hasIDTexts(t.layout.columns) { // only the reader of a collection writes each id in one way
+	if t.survey.KeyFields != nil || t.setup.Peer != nil && hasIDTexts(t.layout.columns) { // only the reader of a collection writes each id in one way
 		key = t.layout.keyColumns()
 	}
 	return plugins.SyncInfo{SyncAbilities: plugins.SyncAbilities{WithKey: plugins.SyncDifferences, WithoutKey: plugins.SyncReplace},
@@ -203,8 +168,12 @@ func (t *target) eachUnmarked(ctx context.Context, filter bson.M, visit plugins.
 	if mark := t.config.Sync.MarkColumn(); mark != "" {
 		filter[mark] = nil
 	}
-	return t.each(ctx, filter, options.Find().SetProjection(byID(1)).SetHint(byID(1)), func(stored bson.Raw) error {
-		key := keyOf(stored.Lookup(idField))
+	o := options.Find().SetProjection(t.keyProjection())
+	if t.survey.KeyFields == nil {
+		o.SetHint(byID(1))
+	}
+	return t.each(ctx, filter, o, func(stored bson.Raw) error {
+		key := keyIn(stored, t.survey.KeyFields)
 		return visit(key, key)
 	})
 }
@@ -238,7 +207,7 @@ func (t *target) keysOf(_ context.Context, b *plugins.Batch, target []plugins.Co
 			}
 			keys = append(keys, string(keyOf(id)))
 		} else if document, refusal := l.document(b, row); refusal == nil {
-			keys = append(keys, string(keyOf(document.Lookup(idField))))
+			keys = append(keys, string(keyIn(document, t.survey.KeyFields)))
 		}
 	}
 	return keys, nil

@@ -32,9 +32,10 @@ func (t *target) ListKeys(ctx context.Context, cursor []byte, most int) (keys []
 		return nil, nil, err
 	}
 	for _, q := range (idRange{UUID: []byte(t.namespace())}).queries(filter, cursor) { // any UUID selects the order of _id
-		err := t.each(ctx, bson.M{"$and": q.conditions}, q.options.SetProjection(byID(1)).SetLimit(int64(most)), func(stored bson.Raw) error {
-			keys, next = append(keys, string(keyOf(stored.Lookup(idField)))), append(next[:0], stored...)
-			return nil
+		err := t.each(ctx, bson.M{"$and": q.conditions}, q.options.SetProjection(t.keyProjection()).SetLimit(int64(most)), func(stored bson.Raw) (err error) {
+			keys = append(keys, string(keyIn(stored, t.survey.KeyFields)))
+			next, err = bson.Marshal(bson.M{idField: stored.Lookup(idField)})
+			return err
 		})
 		if err != nil || len(keys) >= most {
 			return keys, next, err
@@ -45,8 +46,8 @@ func (t *target) ListKeys(ctx context.Context, cursor []byte, most int) (keys []
 
 // KeyValues implements rowsync.AuditedStore.
 func (t *target) KeyValues(key string) (texts []string) {
-	kind, data, _ := bson.MarshalValue(idOf(key)) // the server has sent it
-	id := bson.RawValue{Type: kind, Value: data}
+	document, _ := bson.Marshal(fieldsOfKey(key)) // the server has sent them
+	id := bson.Raw(document).Lookup(idField)
 	var columns []plugins.Column
 	for _, i := range t.sync.Key {
 		columns = append(columns, t.setup.Columns[i])
@@ -55,6 +56,8 @@ func (t *target) KeyValues(key string) (texts []string) {
 	for i := range columns {
 		var err error
 		switch parts, isDocument := id.DocumentOK(); {
+		case t.survey.KeyFields != nil:
+			err = appendValue(&values.Columns[i], &columns[i], bson.Raw(document).Lookup(t.survey.KeyFields[i]))
 		case t.layout.isWhole:
 			err = appendID(&values.Columns[i], id)
 		case isDocument && len(columns) > 1:

@@ -29,7 +29,9 @@ type target struct {
 
 	attempt   plugins.Attempt
 	layout    layout
-	converter *plugins.BatchConverter // nil in native jobs without lists
+	converter *plugins.BatchConverter // nil if all values stay as they are
+	cutters   []timeCutter
+	marker    *idMarker // nil unless rows without a key go straight to the collection
 	refused   plugins.Refusals
 	unitBytes int64
 }
@@ -37,14 +39,22 @@ type target struct {
 // survey is what the plan has decided from the state of the collection.
 type survey struct {
 	HadRows bool `json:"had_rows,omitempty"`
-	// HasOwnIDs says that the collection's ids are not made from the primary key of the source.
+	// HasOwnIDs says that the collection's ids are not made from the key of the rows.
 	HasOwnIDs bool `json:"own_ids,omitempty"`
+	// KeyFields names the fields by which a row finds its document, if that is not _id.
+	KeyFields []string `json:"key_fields,omitempty"`
 	// IsStaged says that nothing identifies a row, so that it must not be sent to the collection twice.
 	IsStaged bool `json:"staged,omitempty"`
 	// Ints is the result of narrowColumns.
 	Ints []string `json:"ints,omitempty"`
 	// Texts names the arrays and UUIDs whose fields keep their strings.
 	Texts []string `json:"texts,omitempty"`
+	// Numbers has the columns for which the validator asks for another kind of number.
+	Numbers map[string]plugins.Kind `json:"numbers,omitempty"`
+	// Optional names the fields in which the validator takes no null. A NULL leaves such a field out.
+	Optional []string `json:"optional,omitempty"`
+	// Expires says that the collection has a TTL index.
+	Expires bool `json:"expires,omitempty"`
 }
 
 func newWriter(config *WriterConfig, setup plugins.Setup) (plugins.Writer, error) {
@@ -70,36 +80,43 @@ func (t *target) UseNotebook(n plugins.Notebook) { t.notebook = n }
 
 // layoutOf chooses the key of the documents. isImplied says that it is the primary key of the source.
 func (t *target) layoutOf(columns []plugins.Column) (l layout, isImplied bool, err error) {
-	key := t.config.IDColumn
+	key, match := t.config.IDColumn, t.config.ReplaceKey
 	switch {
+	case t.survey.KeyFields != nil && t.survey.HasOwnIDs:
+		key, match = nil, t.survey.KeyFields
+	case t.survey.KeyFields != nil:
+		key, match = t.survey.KeyFields, t.survey.KeyFields
 	case len(key) > 0:
 	case slices.ContainsFunc(columns, func(c plugins.Column) bool { return c.Name == idField }):
 		key = []string{idField}
 	case t.setup.Definition != nil && !t.survey.HasOwnIDs && len(t.config.ReplaceKey) == 0:
 		key, isImplied = t.setup.Definition.Key, true
 	}
-	if l, err = newLayout(t.storedColumns(columns, slices.Concat(key, t.config.ReplaceKey)), key, t.config.ReplaceKey); err == nil {
+	if l, err = newLayout(t.storedColumns(columns, slices.Concat(key, match)), key, match); err == nil {
 		l.old, err = t.config.oldEncoders()
 	}
+	l.replaces = l.isWhole || len(t.config.ReplaceKey) > 0
+	l.optional = t.survey.Optional
 	for i, c := range columns { // the reader of a collection writes its ints as plain numbers of JSON
 		l.isNarrow[i] = slices.Contains(t.survey.Ints, c.Name) || c.Kind == plugins.KindJSON && t.setup.Peer != nil && c.Name != idField
 	}
 	return l, isImplied, err
 }
 
-// plan fills layout and survey. It refuses a collection in which a row might not meet its own document.
+// plan fills layout and survey.
 func (t *target) plan(ctx context.Context, columns []plugins.Column) error {
 	c, err := t.specification(ctx)
 	if err != nil {
 		return err
 	}
 	if c != nil && !isPlain(c) {
-		return fault.Fatal(plugins.ReasonSchema, "write to a new collection", "%s is a view, a time series, capped or clustered, or has a collation", t.namespace())
+		return fault.Fatal(plugins.ReasonSchema, "write to a new collection", "%s %s, so weft cannot write it", t.namespace(), peculiarityOf(c))
 	}
+	t.followValidator(c, columns)
 	if err := t.chooseTexts(ctx, c, columns); err != nil {
 		return err
 	}
-	if err := t.chooseKey(ctx, columns); err != nil {
+	if err := t.chooseKey(ctx, c, columns); err != nil {
 		return err
 	}
 	t.hasSurvey = true
@@ -120,40 +137,6 @@ func (t *target) plan(ctx context.Context, columns []plugins.Column) error {
 	return err
 }
 
-func (t *target) chooseKey(ctx context.Context, columns []plugins.Column) (err error) {
-	var isImplied bool
-	if t.layout, isImplied, err = t.layoutOf(columns); err != nil || t.config.Truncate {
-		return err
-	}
-	var record plugins.SyncRecord // a sync deletes the foreign documents of a collection that it has synced before
-	if t.config.syncs() && t.config.Sync.Removes() {
-		if record, err = t.LoadRecord(ctx); err != nil {
-			return err
-		}
-	}
-	for _, direction := range []int{1, -1} {
-		document, err := t.first(ctx, options.FindOne().SetSort(byID(direction)))
-		if document == nil {
-			return err
-		}
-		t.survey.HadRows = true
-		switch {
-		case record.Text != "", t.dialect != plugins.DialectNative, t.layout.hasKeyOf(document):
-		case isImplied && t.config.WriteMode == modeInsert:
-			t.survey.HasOwnIDs, t.layout.key = true, nil
-		default:
-			hint := remedy.Hint("give the key the same columns, order and types, or load with %s. replaceKey finds documents by fields other than _id",
-				remedy.Replace)
-			if t.config.syncs() {
-				hint = remedy.Hint("name the old key with %s, or %s", remedy.Key.Named("idColumn"), t.reloadHint())
-			}
-			return fault.Fatal(plugins.ReasonSchema, hint,
-				"the documents of %s have another kind of key than the rows, so rows would not meet their documents", t.namespace())
-		}
-	}
-	return nil
-}
-
 // prepare creates a missing collection.
 func (t *target) prepare(ctx context.Context) error {
 	c, err := t.specification(ctx)
@@ -161,6 +144,9 @@ func (t *target) prepare(ctx context.Context) error {
 		err = t.create(ctx, t.Collection, nil)
 	}
 	if err != nil {
+		return err
+	}
+	if err := t.storeNotes(ctx); err != nil {
 		return err
 	}
 	return t.storeFieldTypes(ctx)
@@ -235,6 +221,7 @@ func (t *target) info(audit func(context.Context, []plugins.Manifest) error) plu
 		Resources:     t.resources,
 		Delivery:      t.delivery(),
 		FindRows:      t.FindRows,
+		HadRows:       t.hadRows,
 		Sync:          t.syncInfo(),
 		Audit:         audit,
 		SchemaChanges: plugins.SchemaChanges{BetterTypes: t.betterTypes()},
