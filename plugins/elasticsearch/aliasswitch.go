@@ -52,7 +52,7 @@ func (w *writer) checkWholeAlias(ctx context.Context, alias string) (*index, err
 	if len(list) != 1 {
 		return nil, fault.Fatal(plugins.ReasonConfig, "name one index", "alias %s has %d indices; a sync or a replace needs one", alias, len(list))
 	}
-	for _, part := range []string{"filter", "index_routing", "search_routing"} {
+	for _, part := range partsOfAlias {
 		if list[0].aliases[alias].Get(part).Exists() {
 			return nil, fault.Fatal(plugins.ReasonConfig, "name the index "+list[0].name+", if all its documents come from this job",
 				"alias %s has a %s, so it is only a part of its index", alias, part)
@@ -84,9 +84,22 @@ func (w *writer) createSuccessor(ctx context.Context, l *layout) error {
 	}
 
 	_, err = w.client.call(ctx, "create index "+w.config.Index, "PUT", pathOf(w.config.Index), object{"settings": settings, "mappings": mapping})
-	if isKind(err, "resource_already_exists_exception") {
+	if err != nil && !isKind(err, "resource_already_exists_exception") {
+		return err
+	}
+	if old.name == w.config.Index { // the run has switched already
 		return nil
 	}
+	return w.hideSuccessor(ctx)
+}
+
+// hideSuccessor removes the aliases that a template has given to the new index. They would show each document twice.
+func (w *writer) hideSuccessor(ctx context.Context) error {
+	x, err := w.preparedIndex(ctx)
+	if err != nil || len(x.aliases) == 0 {
+		return err
+	}
+	_, err = w.client.call(ctx, "change aliases", "DELETE", pathOf(x.name)+"/_alias"+pathOf(slices.Collect(maps.Keys(x.aliases))...), nil)
 	return err
 }
 
@@ -139,6 +152,11 @@ func (w *writer) switchAlias(ctx context.Context) error {
 	old, err := w.findPredecessor(ctx)
 	if old == nil {
 		return err
+	}
+	if old.settings.Get("blocks.write").Bool() { // the new index could not have it during the load
+		if err := w.putSettings(ctx, &index{name: w.config.Index}, object{"blocks.write": true}); err != nil {
+			return err
+		}
 	}
 	var actions []object
 	for alias, definition := range old.aliases {

@@ -109,7 +109,12 @@ func (w *writer) moveAliases(ctx context.Context) error {
 			}
 		}
 		if !holders.Map()[w.config.Index].Exists() { // adding it again would drop its filter
-			actions = append(actions, object{"add": object{"index": w.config.Index, "alias": alias}})
+			add, err := w.exclusiveDefinition(ctx, alias)
+			if err != nil {
+				return err
+			}
+			add["index"], add["alias"] = w.config.Index, alias
+			actions = append(actions, object{"add": add})
 		}
 	}
 	if len(actions) == 0 {

@@ -97,12 +97,7 @@ func (w *writer) isMostlyGenerated(ctx context.Context, x *index, keyFields []st
 
 // shareOfGeneratedIDs looks at the first hits of a query. It counts only documents that have the fields of the key.
 func (w *writer) shareOfGeneratedIDs(ctx context.Context, x *index, keyFields []string, query any) (float64, error) {
-	const sampled = 200
-	size := sampled
-	if window := x.settings.Get("max_result_window"); window.Exists() {
-		size = min(size, int(window.Int()))
-	}
-	answer, err := w.client.call(ctx, readIDs(x), "POST", pathOf(x.name)+"/_search", object{"size": size, "query": query, metaSource: keyFields})
+	answer, err := w.client.call(ctx, readIDs(x), "POST", pathOf(x.name)+"/_search", object{"size": x.sampleSize(), "query": query, metaSource: keyFields})
 	hits, generated := answer.Get("hits.hits").Array(), 0
 	for _, hit := range hits {
 		if hasGeneratedID(hit, keyFields) {

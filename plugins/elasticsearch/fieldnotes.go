@@ -36,7 +36,7 @@ func (w *writer) noteFields(ctx context.Context, l *layout, x *index) error {
 	}
 	err := w.putMapping(ctx, x, object{"_meta": meta})
 	if statusOf(err) == http.StatusForbidden && isChanged[listsKey] {
-		return w.refuseUnnotedLists(x, err)
+		return w.refuseUnnotedLists(ctx, x, err)
 	}
 	return unlessForbidden(err)
 }

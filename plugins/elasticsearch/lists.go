@@ -1,7 +1,9 @@
 package elasticsearch
 
 import (
+	"cmp"
 	"context"
+	"net/http"
 	"slices"
 
 	"github.com/tidwall/gjson"
@@ -26,8 +28,10 @@ func (w *writer) chooseLists(ctx context.Context, l *layout, source []plugins.Co
 	if err != nil {
 		return err
 	}
-	// A rollover makes an index without the names.
-	keepsNames := !w.config.DataStream && (current == nil || current.name == w.config.Index || w.config.name.dated() || w.config.syncs() || w.config.Replace)
+	list, err := w.findIndices(ctx, w.config.name.wildcard()) // a rollover makes an index without the names
+	if err != nil {
+		return err
+	}
 	for i, spec := range l.columns {
 		if !source[i].IsArray() || !l.isField(i) || l.isKey(i) || spec.Array {
 			continue
@@ -36,36 +40,30 @@ func (w *writer) chooseLists(ctx context.Context, l *layout, source []plugins.Co
 		if current != nil && current.field(spec.Name).typ != "" {
 			f = current.field(spec.Name)
 		}
+		isNoted := func(x *index) bool { return slices.Contains(x.notedFields(listsKey), spec.Name) }
+		mayHaveField := func(x *index) bool { return x.field(spec.Name).typ != "" || x.field(spec.Name).dynamic != "true" }
 		switch {
-		case spec.JSONArray, current != nil && slices.Contains(current.notedFields(listsKey), spec.Name):
+		case spec.JSONArray, slices.ContainsFunc(list, isNoted):
 			isList = true
 		case f.typ != "" && !holdsText(f.typ):
 			isList = !f.isDate() || f.hasDefaultFormat()
-		case !keepsNames:
-		case f.typ == "" && f.dynamic == "true", current == nil:
+		case !slices.ContainsFunc(list, mayHaveField):
 			isList = true
 		default:
-			if isList, err = w.isUnused(ctx, current); err != nil {
+			hasTexts, err := w.mayHaveArrayTexts(ctx, list, spec.Name)
+			if err != nil {
 				return err
 			}
+			isList = !hasTexts
 		}
 		if isList {
 			w.lists = append(w.lists, spec.Name)
-		} else if keepsNames && holdsText(f.typ) {
-			w.changes.BetterTypes = append(w.changes.BetterTypes, plugins.BetterType{Column: spec.Name, Type: f.typ,
-				Better: "a list of " + fieldTypeOf(source[i].List.Element), Hint: "delete the index, and run the job again"})
+		} else if f.typ == "" || holdsText(f.typ) {
+			w.changes.BetterTypes = append(w.changes.BetterTypes, plugins.BetterType{Column: spec.Name, Type: cmp.Or(f.typ, "text"),
+				Better: "a list of " + fieldTypeOf(source[i].List.Element), Hint: `delete the index, and run the job again. Or give the column "json_array": true, and load all rows again`})
 		}
 	}
 	return nil
-}
-
-// isUnused reports whether an index has no documents, and has never been synced.
-func (w *writer) isUnused(ctx context.Context, x *index) (bool, error) {
-	if recordOf(x) != "" {
-		return false, nil
-	}
-	count, err := w.client.count(ctx, allOf(), w.config.name.wildcard())
-	return err == nil && count == 0, unlessForbidden(err)
 }
 
 // isList reports whether the arrays of a column become lists.
@@ -96,12 +94,16 @@ func newListMapping(spec Column, from plugins.Column) object {
 	return mapping
 }
 
-// refuseUnnotedLists follows the error that the user may not change the mapping.
-func (w *writer) refuseUnnotedLists(x *index, err error) error {
+// refuseUnnotedLists follows the error that the user may not change the mapping. A user who may search needs no note, because
+// the next run finds the lists in the documents.
+func (w *writer) refuseUnnotedLists(ctx context.Context, x *index, err error) error {
+	if _, denied := w.client.count(ctx, allOf(), w.config.name.wildcard()); statusOf(denied) != http.StatusForbidden {
+		return denied
+	}
 	for _, name := range w.lists {
 		isDeclared := slices.ContainsFunc(w.config.Column, func(c Column) bool { return c.Name == name && c.JSONArray })
 		if f := x.field(name); !isDeclared && (f.typ == "" || holdsText(f.typ)) {
-			return fault.Fatal(plugins.ReasonPermission, `let the user change the mapping, or give the column "json_array": true`,
+			return fault.Fatal(plugins.ReasonPermission, `let the user read the index or change its mapping, or give the column "json_array": true`,
 				"index %s cannot note that the field %q has lists: %v", x.name, name, err)
 		}
 	}

@@ -3,6 +3,8 @@
 package elasticsearch
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/rig/syncrig"
@@ -48,5 +50,58 @@ func TestEmptyIndexOfTheUserTakesLists(t *testing.T) {
 	for range 2 {
 		a.Agrees()
 		s.wantMatches(index, 1, `{"term":{"words":"red"}},{"term":{"smalls":7}}`)
+	}
+}
+
+const wordsAreKeywords = `"mappings":{"properties":{"words":{"type":"keyword"}}}`
+
+// copiesWords writes the array words in a mode, and returns the summary.
+func copiesWords(t *testing.T, a *syncrig.Arrays, flags ...string) string {
+	t.Helper()
+	ran := a.Call("copy", append(flags, "--columns=id,words", "-o", "json")...)
+	ran.Want(t, 0)
+	return ran.Stdout
+}
+
+func TestArraysBecomeListsBehindAnAlias(t *testing.T) {
+	const red = `{"term":{"words":"red"}}`
+	s := firstServer(t)
+	alias := s.name()
+	a := syncrig.New(t, &program, "elasticsearch://"+s.Addr+"/"+alias).UseArrays()
+	// rollOver returns the new write index.
+	rollOver := func() string {
+		next := s.name()
+		s.call("POST", "/"+alias+"/_rollover/"+next, `{`+wordsAreKeywords+`}`)
+		return next
+	}
+	first := s.name()
+	s.call("PUT", "/"+first, `{"aliases":{"`+alias+`":{"is_write_index":true}},`+wordsAreKeywords+`}`)
+	copiesWords(t, a)
+	s.wantCount(alias, red, 1)
+	second := rollOver()
+	copiesWords(t, a, "--append")
+	s.wantCount(alias, red, 2)
+
+	// The texts of weft 0.8.0 are in an older index, behind many documents without the field.
+	third := rollOver()
+	s.call("DELETE", "/"+first+","+second, "")
+	s.put(third, append(slices.Repeat([]string{`{}`}, 2*sampledDocuments), `{"words":"{red,shoe}"}`)...)
+	rollOver()
+	if summary := copiesWords(t, a, "--append"); !strings.Contains(summary, "a list of") {
+		t.Errorf("the summary names no better type: %s", summary)
+	}
+	s.wantCount(alias, red, 0)
+}
+
+func TestFirstSyncKeepsTheListsOfAnotherProgram(t *testing.T) {
+	s := firstServer(t)
+	index := s.create(1, `{"properties":{"words":{"type":"keyword"},"moods":{"type":"keyword","index":false,"doc_values":false}}}`)
+	s.put(index, `{"words":["blue"],"moods":"{sad}"}`)
+	a := syncrig.New(t, &program, "elasticsearch://"+s.Addr+"/"+index).UseArrays()
+	a.Sync("--take-over").Want(t, 0)
+	a.Agrees()
+	s.wantMatches(index, 1, `{"term":{"words":"red"}}`)
+	if moods := s.call("GET", "/"+index+"/_doc/"+syncrig.FirstUUID, "").Get("_source.moods"); moods.Str != `{sad,"so so"}` {
+		t.Errorf("a field with texts has got %s", moods.Raw)
 	}
 }

@@ -41,6 +41,9 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 		err = w.checkIDs(ctx, &found, l, source, x)
 	}
 	if err == nil {
+		err = w.checkLosses(ctx, &found, l, x)
+	}
+	if err == nil {
 		err = w.checkCopiedFields(ctx, &found, l, source, x)
 	}
 	if err == nil && w.config.syncs() {

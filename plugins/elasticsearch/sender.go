@@ -44,6 +44,7 @@ func (s *sender) flush(ctx context.Context, refused *plugins.Refusals) error {
 		}
 	}
 	if len(s.second.items) == 0 {
+		s.second.lines = s.second.lines[:0] // its rows may have been refused
 		flush(&s.first)
 	} else {
 		s.second.window = s.first.window

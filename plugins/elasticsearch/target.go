@@ -11,9 +11,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// findIndex returns the index that takes what is written to a name; nil if there is none.
-// Of a data stream or a name with a date it returns the newest one.
-func (w *writer) findIndex(ctx context.Context, name string) (*index, error) {
+// findIndices returns the indices that a name shows.
+func (w *writer) findIndices(ctx context.Context, name string) ([]*index, error) {
 	list, err := w.client.indices(ctx, name)
 	if err != nil && !isKind(err, "index_not_found_exception") {
 		return nil, err
@@ -21,8 +20,15 @@ func (w *writer) findIndex(ctx context.Context, name string) (*index, error) {
 	if strings.Contains(name, "*") {
 		list = slices.DeleteFunc(list, func(x *index) bool { return !w.config.name.matches(cmp.Or(x.dataStream, x.name)) })
 	}
+	return list, nil
+}
+
+// findIndex returns the index that takes what is written to a name; nil if there is none.
+// Of a data stream or a name with a date it returns the newest one.
+func (w *writer) findIndex(ctx context.Context, name string) (*index, error) {
+	list, err := w.findIndices(ctx, name)
 	if len(list) == 0 {
-		return nil, nil
+		return nil, err
 	}
 	for _, x := range list {
 		if x.aliases[name].Get("is_write_index").Bool() {

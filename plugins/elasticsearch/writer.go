@@ -37,7 +37,8 @@ type writer struct {
 	changes plugins.SchemaChanges
 
 	attempt   plugins.Attempt
-	index     *index // as Open found it
+	index     *index   // as Open found it
+	unwritten []string // the other indices behind the alias of an upsert or a delete
 	converter *plugins.BatchConverter
 	encoder   *encoder
 	sender    sender
@@ -72,6 +73,9 @@ func (w *writer) Open(ctx context.Context, a plugins.Attempt) (_ *plugins.Manife
 		w.index, err = w.preparedIndex(ctx)
 	}
 	if err != nil {
+		return nil, err
+	}
+	if w.unwritten, err = w.findUnwritten(ctx); err != nil {
 		return nil, err
 	}
 	if w.converter, err = plugins.NewBatchConverter(a.Columns, a.Target, w.setup.Zone); err != nil {
@@ -135,6 +139,11 @@ func (w *writer) flush(ctx context.Context) error {
 	}
 	if err := w.confirmLoad(ctx); err != nil {
 		return err
+	}
+	for _, b := range []*bulk{&w.sender.first, &w.sender.second} {
+		if err := w.refuseUnreachable(ctx, b); err != nil {
+			return err
+		}
 	}
 	w.unitBytes += int64(w.sender.bytes())
 	return w.sender.flush(ctx, &w.refused)
@@ -214,6 +223,6 @@ func (w *writer) TargetInfo() plugins.TargetInfo {
 	return plugins.TargetInfo{Target: target, Resources: func() []plugins.Resource { return w.config.resources(w.jobIndex) },
 		Guarantee: w.Guarantee, Delivery: w.delivery(), IrreversibleRows: w.IrreversibleRows(),
 		Removal: w.Removal(), CountRemoved: w.CountRemoved, DeletedStore: w.DeletedStore,
-		FindRows: w.FindRows, Audit: w.Audit, Sync: w.syncInfo(), RestoreSettings: w.RestoreSettings,
+		FindRows: w.FindRows, HadRows: w.HadRows, Audit: w.Audit, Sync: w.syncInfo(), RestoreSettings: w.RestoreSettings,
 		SchemaChanges: w.changes}
 }
