@@ -56,6 +56,13 @@ func TestUpsertByAUniqueFieldKeepsTheDocument(t *testing.T) {
 	wantMatches(t, s, 1, `{`+ownID+`,"reviews":{"$exists":false}}`)
 }
 
+func TestKeyStaysTheIDBesideDocumentsOfAnApplication(t *testing.T) {
+	s := open(t, "owner", "mixed", `{"_id":"A","sku":"A"}`, `{`+ownID+`,"sku":"B"}`)
+	addIndex(t, s, `"key":{"sku":1},"unique":true`)
+	load(t, "copy", "sku,price\nA,5\nB,5\nC,5\n", s, "--upsert", "--key=sku").Want(t, 0)
+	wantMatches(t, s, 3, `{"price":5,"$or":[{`+ownID+`},{"_id":{"$in":["A","C"]}}]}`)
+}
+
 func TestSyncByUniqueFieldsKeepsTheDocuments(t *testing.T) {
 	s := open(t, "owner", "stock", `{`+ownID+`,"shop":"x","id":1,"v":"old","own":2}`, `{"shop":"y","id":1}`, `{"note":"no key"}`)
 	addIndex(t, s, `"key":{"shop":1,"id":-1},"unique":true`)
@@ -165,7 +172,7 @@ func TestIncrementContinuesAfterItsDocumentsHaveExpired(t *testing.T) {
 	u := syncrig.New(t, &program, urlOf(s))
 	night := func(id int) rig.Ran {
 		u.Exec(fmt.Sprintf("INSERT INTO t VALUES (%d, 'a')", id))
-		return u.Call("copy", "--incremental=id", "--state-dir", state)
+		return rig.New(t, nil, nil, &program).Weft(t, "copy", u.Source(), urlOf(s), "--incremental=id", "--state-dir", state)
 	}
 	night(1).Want(t, 0, "the TTL index x will never remove these documents")
 	_, err := s.collection.DeleteMany(t.Context(), bson.M{}) // as the server does once a minute
@@ -174,6 +181,5 @@ func TestIncrementContinuesAfterItsDocumentsHaveExpired(t *testing.T) {
 	wantMatches(t, s, 1, `{}`)
 	must(t, s.collection.Drop(t.Context()))
 	addIndex(t, s, expiry)
-	night(3).Want(t, 0) // a new collection gets all rows
-	wantMatches(t, s, 3, `{}`)
+	night(3).Want(t, 2, "is missing or empty")
 }
