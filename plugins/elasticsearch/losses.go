@@ -62,7 +62,7 @@ func (w *writer) warnOfCleanup(ctx context.Context, found *fault.Findings, expec
 	if lost != nil {
 		text := fmt.Sprintf("cleanup deletes index %s with its mapping, and with %s", old.name, strings.Join(lost, ", "))
 		*found = append(*found, plugins.Finding{Severity: plugins.Warn, Key: "cleanup", Text: text}.
-			WithAdvice(remedy.Hint("%s in its place deletes only the documents", remedy.Writer("replace", "true"))))
+			WithAdvice(remedy.Hint("remove cleanup: %s alone deletes only the documents", remedy.Replace)))
 	}
 	return nil
 }

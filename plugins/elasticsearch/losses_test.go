@@ -6,6 +6,8 @@ import (
 	"context"
 	"testing"
 
+	"github.com/weft-hadoop/weft/test/cluster"
+	"github.com/weft-hadoop/weft/test/rig"
 	"github.com/weft-hadoop/weft/test/rig/syncrig"
 )
 
@@ -75,7 +77,7 @@ func TestCleanupNamesWhatItDeletes(t *testing.T) {
 	index, alias := s.userIndex()
 	u := syncInto(s, index)
 	u.Exec("INSERT INTO t VALUES (1, 'a')")
-	u.Call("copy", "--writer=cleanup=true", "--dry-run").Want(t, 0, "the alias "+alias, "the setting analysis")
+	u.Call("copy", "--replace", "--writer=cleanup=true", "--dry-run").Want(t, 0, "the alias "+alias, "the setting analysis")
 }
 
 func TestDataStreamTakesListsAndMayExpire(t *testing.T) {
@@ -83,10 +85,12 @@ func TestDataStreamTakesListsAndMayExpire(t *testing.T) {
 	stream, state := s.name(), t.TempDir()
 	s.template(stream, `"data_stream":{},"template":{`+wordsAreKeywords+`}`)
 	t.Cleanup(func() { _, _ = s.Call(context.Background(), "DELETE", "/_data_stream/"+stream, "") })
-	a := syncrig.New(t, &program, "elasticsearch://"+s.Addr+"/"+stream).UseArrays()
+	url := "elasticsearch://" + s.Addr + "/" + stream
+	a, r := syncrig.New(t, &program, url).UseArrays(), rig.New(t, nil, nil, &program)
+	password := "--reader=password=file:" + rig.File(t, "password", cluster.DatabasePassword)
 	a.Exec(`ALTER TABLE t ADD "@timestamp" timestamptz(3) DEFAULT now()`)
 	night := func() {
-		a.Call("copy", "--writer=dataStream=true", "--writer=writeMode=create", "--incremental=n", "--state-dir", state,
+		r.Weft(t, "copy", a.Source(), url, password, "--writer=dataStream=true", "--writer=writeMode=create", "--incremental=n", "--state-dir", state,
 			"--columns=n,words,@timestamp").Want(t, 0)
 	}
 	night()

@@ -34,7 +34,7 @@ var ownersOfDocuments = []ownerTable{
 		create:  createCollection(`"capped": true, "size": 100000, "max": 500`),
 		refuses: map[*mode]refusal{replace: isCapped, syncing: isCapped}},
 
-	// The tags of Mastodon. A sync and a replace keep the analyzers.
+	// The tags of Mastodon. Their analyzers are simpler here, because the server of the tests has no others.
 	{name: "analyzers", target: "elasticsearch-keys", columns: []column{note, tagList}, isOfPostgres: true, create: createIndex(indexOfTags, "")},
 	{name: "analyzers behind an alias", target: "elasticsearch-keys", modes: []*mode{appending, upsert, replace, syncing},
 		columns: []column{note, tagList}, isOfPostgres: true, create: createIndex(indexOfTags, "-v1")},
@@ -55,10 +55,9 @@ var (
 )
 
 const indexOfTags = `"settings": {"refresh_interval": "30s", "analysis": {
-		"tokenizer": {"beginnings": {"type": "edge_ngram", "min_gram": 2, "max_gram": 15}},
-		"analyzer": {"whole": {"tokenizer": "keyword", "filter": ["lowercase", "asciifolding"]}, "beginnings": {"tokenizer": "beginnings"}}}},
+		"analyzer": {"content": {"tokenizer": "standard", "filter": ["lowercase"]}, "terse": {"type": "standard", "stopwords": ["the"]}}}},
 	"mappings": {"date_detection": false, "_meta": {"owner": "search"}, "properties": {"id": {"type": "integer"}, "night": {"type": "short"},
-		"tags": {"type": "keyword"}, "note": {"type": "text", "analyzer": "whole", "fields": {"start": {"type": "text", "analyzer": "beginnings"}}}}}`
+		"tags": {"type": "keyword"}, "note": {"type": "text", "analyzer": "content", "fields": {"terse": {"type": "text", "analyzer": "terse"}}}}}`
 
 // createCollection takes the options and the indexes in Extended JSON.
 func createCollection(settings string, indexes ...string) func(*play) func() []string {
