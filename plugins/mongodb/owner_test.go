@@ -115,6 +115,10 @@ func TestSyncPassesOnTheValuesOfAUniqueIndex(t *testing.T) {
 	u.Changes(3, 0, 0, 0)
 	u.Exec("UPDATE t SET v = id + 1")
 	u.Changes(0, 3, 0, 0)
+	u.Exec("UPDATE t SET id = 4 WHERE id = 3")
+	u.Fails("duplicate key")
+	u.Sync("--error-limit=1").Want(t, 0)
+	u.Changes(1, 0, 0, 2)
 	u.Exec("UPDATE t SET v = 5 - v WHERE id < 3")
 	u.Fails("duplicate key")
 }
