@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -27,12 +29,15 @@ func (w *writer) addVersions(ctx context.Context, changes plugins.Changes, store
 	if err != nil {
 		return err
 	}
+	if !w.design.RemovesOld && t.mayExpireEarlier() {
+		return fault.Fatal(plugins.ReasonChanged, remedy.Hint("%s", remedy.NewRun), "%s has got a TTL since the plan of this run", w.subject())
+	}
 	var inserts []versionInsert
-	hasRows, mayMove := changes.Inserted+changes.Updated > 0, t.mayMoveRows()
-	if hasRows {
+	hasRows, mayMove := changes.Inserted+changes.Updated > 0, t.mayMoveRows() && !w.design.RemovesOld
+	if hasRows || w.design.RemovesOld { // an earlier try may have removed a row that has seemed unchanged
 		inserts = append(inserts, w.changedRows)
 	}
-	if changes.Deleted > 0 {
+	if changes.Deleted > 0 && w.flagsDeleted() {
 		inserts = append(inserts, w.deletedRows)
 	}
 	if mayMove {
@@ -40,6 +45,11 @@ func (w *writer) addVersions(ctx context.Context, changes plugins.Changes, store
 	}
 	for _, insert := range inserts {
 		if err := w.insertVersions(ctx, string(with), insert); err != nil {
+			return err
+		}
+	}
+	if w.design.RemovesOld {
+		if err := w.removeOldVersions(ctx); err != nil {
 			return err
 		}
 	}
@@ -67,8 +77,8 @@ func (w *writer) insertVersions(ctx context.Context, with string, insert version
 			return err
 		}
 		columns, query := insert(t, listed.version)
-		statement := fmt.Sprintf("INSERT INTO %s (%s, %s, %s) %s%s AND %s",
-			identifier(w.Table), join(columns, identifier), versionColumn, deletedColumn, with, query, w.guard(t, listed))
+		statement := fmt.Sprintf("INSERT INTO %s (%s) %s%s AND %s",
+			identifier(w.Table), join(slices.Concat(columns, w.filledNames()), identifier), with, query, w.guard(t, listed))
 		settings, state := hidingRows(statement), w.state
 		settings.Set("insert_allow_materialized_columns", "1")
 		if w.known["final"] != "0" {
@@ -103,18 +113,37 @@ func (w *writer) confirmTable(ctx context.Context) (t *table, listed listedTable
 	return t, listed, err
 }
 
-func (w *writer) changedRows(_ *table, version int64) (columns []string, query string) {
+// filledNames returns the column of the version, and then that of the flag. A table of the owner may lack them.
+func (w *writer) filledNames() []string {
+	if r := w.design.Replacing; r != nil {
+		return r.Filled
+	}
+	return []string{versionColumn, deletedColumn}
+}
+
+// flagsDeleted reports whether a deleted row is added once more, with the flag.
+func (w *writer) flagsDeleted() bool { return len(w.filledNames()) == 2 }
+
+// selectVersion returns the select list for some columns and for filledNames.
+func (w *writer) selectVersion(columns []string, version int64, flag int) string {
+	filled := []string{fmt.Sprintf("toUInt64(%d)", version), fmt.Sprintf("toUInt8(%d)", flag)}
+	return strings.Join(append(mapped(columns, identifier), filled[:len(w.filledNames())]...), ", ")
+}
+
+func (w *writer) changedRows(t *table, version int64) (columns []string, query string) {
 	rows, columns := w.ownTable("all"), w.writtenNames()
-	if c := w.design.Carry; c != nil {
+	if w.design.RemovesOld { // the server must not compute a value again
+		rows, columns = w.completeRows(), without(t.storedNames(), w.filledNames())
+	} else if c := w.design.Carry; c != nil {
 		rows, columns = "("+w.carriedRows(rows)+")", slices.Concat(c.Written, c.Kept)
 	}
-	return columns, fmt.Sprintf("SELECT %s, toUInt64(%d), toUInt8(0) FROM %s WHERE %s", join(columns, identifier), version, rows, w.differs())
+	return columns, fmt.Sprintf("SELECT %s FROM %s WHERE %s", w.selectVersion(columns, version, 0), rows, w.differs())
 }
 
 // deletedRows copies all values. So the flagged row gets into the same partition, and passes the same row policies.
 func (w *writer) deletedRows(t *table, version int64) (columns []string, query string) {
-	columns = t.storedNames()
-	return columns, fmt.Sprintf("SELECT %s, toUInt64(%d), toUInt8(1) FROM %s WHERE %s", join(columns, identifier), version, w.currentRows(true), w.isDeleted())
+	columns = without(t.storedNames(), w.filledNames())
+	return columns, fmt.Sprintf("SELECT %s FROM %s WHERE %s", w.selectVersion(columns, version, 1), w.currentRows(true), w.isDeleted())
 }
 
 // rowsLeftBehind flags a row in the partition that it has left. Before version 26.3, a query with a filter on the column
@@ -140,7 +169,10 @@ func (t *table) storedNames() (names []string) {
 }
 
 // mayMoveRows reports whether two versions of a row may be in different partitions.
-func (t *table) mayMoveRows() bool {
-	partition, key := definition{storage: []string{t.partitionKey}}, keyColumns(t.sortingKey)
-	return slices.ContainsFunc(t.columns, func(c column) bool { return !slices.Contains(key, c.name) && partition.dependsOn(c.name) })
+func (t *table) mayMoveRows() bool { return t.mayChangeValueOf(t.partitionKey) }
+
+// mayChangeValueOf reports whether an expression may name a column outside of the sorting key.
+func (t *table) mayChangeValueOf(expression string) bool {
+	key := keyColumns(t.sortingKey)
+	return expression != "" && slices.ContainsFunc(t.columns, func(c column) bool { return !slices.Contains(key, c.name) && mentions(expression, c.name) })
 }

@@ -102,9 +102,17 @@ func indexOf(columns []column, name string) int {
 	return slices.IndexFunc(columns, func(c column) bool { return c.name == name })
 }
 
+// expressionsOf returns those of a sorting key or a partition key. Newer servers keep the parentheses of ORDER BY (id).
+func expressionsOf(key string) []string {
+	if len(splitOutside(key, ' ')) == 1 {
+		key = unwrapped(key, "")
+	}
+	return mapped(arguments(key), func(expression string) string { return strings.TrimSuffix(expression, " DESC") })
+}
+
 // keyColumns returns the expressions of a key, without the quotes of names.
 func keyColumns(key string) (names []string) {
-	for _, expression := range arguments(key) {
+	for _, expression := range expressionsOf(key) {
 		names = append(names, unquoted(expression))
 	}
 	return names

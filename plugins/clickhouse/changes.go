@@ -84,6 +84,11 @@ func (w *writer) planChanges(ctx context.Context, units []plugins.Manifest, rows
 	if err := w.stageRows(ctx, units); err != nil {
 		return nil, nil, err
 	}
+	if w.design.RemovesOld && w.design.Carry != nil {
+		if err := w.carryValues(ctx, w.ownTable("all"), w.completeRows()); err != nil {
+			return nil, nil, err
+		}
+	}
 	if err := w.stageKeys(ctx, deletions); err != nil {
 		return nil, nil, err
 	}
@@ -92,9 +97,12 @@ func (w *writer) planChanges(ctx context.Context, units []plugins.Manifest, rows
 }
 
 func (w *writer) countChanges(ctx context.Context, with string, rows int64) (*plugins.Changes, error) {
-	all := w.ownTable("all")
-	counts, err := w.askList(ctx, "%sSELECT (SELECT count() FROM %s WHERE %s), (SELECT count() FROM %s WHERE %s), (SELECT count() FROM %[2]s WHERE %[6]s)",
-		with, w.currentRows(true), w.hasKeyIn(all), all, w.differs(), w.isDeleted())
+	all, count := w.ownTable("all"), "count()"
+	if w.design.RemovesOld { // a killed run may have left two rows with one key
+		count = "uniqExact(" + w.columnNames(w.design.Key) + ")"
+	}
+	counts, err := w.askList(ctx, "%sSELECT (SELECT %[7]s FROM %[2]s WHERE %s), (SELECT count() FROM %s WHERE %s), (SELECT %[7]s FROM %[2]s WHERE %[6]s)",
+		with, w.currentRows(true), w.hasKeyIn(all), all, w.differs(), w.isDeleted(), count)
 	if err != nil {
 		return nil, err
 	}

@@ -87,7 +87,7 @@ func TestEngineFollowsTheJobAndTheKey(t *testing.T) {
 	const engine = "SELECT engine, sorting_key FROM system.tables WHERE database = currentDatabase() AND name = 't'"
 	wantFailure(t, sync(byLog), "--rebuild t")
 	sync(byLog, "--rebuild", "t").Want(t, 0)
-	d.want(engine, "ReplacingMergeTree\tid")
+	d.want(engine, "ReplacingMergeTree\tv, id")
 	wantFailure(t, weft(t, "copy", rig.File(t, "t.csv", "id,v\n1,2\n"), d.url("t"), "--append"), "would hide added rows")
 
 	s.exec("ALTER TABLE t DROP PRIMARY KEY", "INSERT INTO t VALUES (1, 1)")
@@ -95,7 +95,7 @@ func TestEngineFollowsTheJobAndTheKey(t *testing.T) {
 	d.want("SELECT * FROM t ORDER BY id", "1\t1\n1\t1\n2\t1")
 	s.exec("DELETE FROM t LIMIT 1", "UPDATE t SET v = id", "ALTER TABLE t ADD PRIMARY KEY (v)")
 	sync(byLog).Want(t, 0, "keeps versions of its rows")
-	d.want(engine, "ReplacingMergeTree\tv")
+	d.want(engine, "ReplacingMergeTree\tv, id")
 
 	s.exec("UPDATE t SET id = 9")
 	sync(byLog, noGap).Want(t, 0, "2 updated")

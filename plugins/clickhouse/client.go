@@ -69,6 +69,12 @@ func (c *client) release() int64 {
 	return integer(year)
 }
 
+// isAtLeast compares the first two numbers of the server's version.
+func (c *client) isAtLeast(year, month int64) bool {
+	numbers := append(strings.Split(c.known["version"], "."), "")
+	return c.release() > year || c.release() == year && integer(numbers[1]) >= month
+}
+
 // integer returns 0 for other texts.
 func integer(text string) int64 {
 	n, _ := strconv.ParseInt(text, 10, 64)
@@ -250,6 +256,11 @@ func mapped[T, U any](list []T, change func(T) U) []U {
 		changed[i] = change(entry)
 	}
 	return changed
+}
+
+// without returns the names that others lacks.
+func without(names, others []string) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(others, name) })
 }
 
 func join[T any](list []T, spell func(T) string) string {

@@ -44,7 +44,13 @@ func (w *writer) dropEarlierStaging(ctx context.Context) error {
 }
 
 func (w *writer) createLike(ctx context.Context, name string) error {
-	return w.exec(ctx, "CREATE TABLE IF NOT EXISTS %s AS %s", name, identifier(w.model()))
+	if err := w.exec(ctx, "CREATE TABLE IF NOT EXISTS %s AS %s", name, identifier(w.model())); err != nil {
+		return err
+	}
+	if w.addsVersions() && w.design.RemovesOld { // an expired row must still replace its old versions
+		return w.removeTTL(ctx, name)
+	}
+	return nil
 }
 
 // UseNotebook implements plugins.NotebookUser.
@@ -165,8 +171,8 @@ func (w *writer) checkFence(ctx context.Context) error {
 func (w *writer) audit(ctx context.Context, units []plugins.Manifest) error {
 	if t, err := w.existingTable(ctx, w.Table, plugins.ReasonGone); err != nil {
 		return err
-	} else if t.feedsViews && w.isStaged() {
-		return fault.Fatal(plugins.ReasonChanged, remedy.Hint("%s", remedy.NewRun), "%s now has a materialized view, which the staged rows would not reach", w.subject())
+	} else if err := w.auditFeeds(ctx, t); err != nil {
+		return err
 	}
 	for _, unit := range units {
 		if unit.Store == "" || isFile(unit.Store) {
@@ -258,6 +264,9 @@ func (w *writer) publish(ctx context.Context, tables []string) error {
 		if err := w.markCommit(ctx); err != nil {
 			return err
 		}
+		if err := w.publishFeeds(ctx, tables); err != nil {
+			return err
+		}
 		return w.move(ctx, tables, w.Table)
 	}
 	if w.appendsLogged() {
@@ -294,24 +303,27 @@ func (w *writer) publish(ctx context.Context, tables []string) error {
 		}
 		return w.changeWithViews(ctx, func() error { return w.exchange(ctx, all) })
 	}
-	return w.replacePartitions(ctx, all, func() ([]string, error) { return w.partitions(ctx, w.Table) })
+	if err := w.publishFeeds(ctx, tables); err != nil {
+		return err
+	}
+	return w.replacePartitions(ctx, all, identifier(w.Table), func() ([]string, error) { return w.partitions(ctx, w.Table) })
 }
 
-// replacePartitions gives the target the partitions of the table all. Then it drops the other partitions that listOld returns.
-func (w *writer) replacePartitions(ctx context.Context, all string, listOld func() ([]string, error)) error {
+// replacePartitions gives a target the partitions of the table all. Then it drops the other partitions that listOld returns.
+func (w *writer) replacePartitions(ctx context.Context, all, target string, listOld func() ([]string, error)) error {
 	loaded, err := w.ownPartitions(ctx, all)
 	if err != nil {
 		return err
 	}
 	for _, id := range loaded {
-		if err := w.exec(ctx, "ALTER TABLE %s REPLACE PARTITION ID %s FROM %s", identifier(w.Table), literal(id), all); err != nil {
+		if err := w.exec(ctx, "ALTER TABLE %s REPLACE PARTITION ID %s FROM %s.%s", target, literal(id), identifier(w.Database), all); err != nil {
 			return err
 		}
 	}
 	stored, err := listOld()
 	for _, id := range stored {
 		if _, isLoaded := slices.BinarySearch(loaded, id); !isLoaded && err == nil {
-			err = w.exec(ctx, "ALTER TABLE %s DROP PARTITION ID %s", identifier(w.Table), literal(id))
+			err = w.exec(ctx, "ALTER TABLE %s DROP PARTITION ID %s", target, literal(id))
 		}
 	}
 	return err
@@ -327,10 +339,14 @@ func (w *writer) ownPartitions(ctx context.Context, table string) ([]string, err
 }
 
 func (w *writer) move(ctx context.Context, tables []string, into string) error {
+	return w.moveTo(ctx, tables, tableName{w.Database, into})
+}
+
+func (w *writer) moveTo(ctx context.Context, tables []string, into tableName) error {
 	for _, table := range tables {
 		ids, err := w.ownPartitions(ctx, table)
 		for i := 0; i < len(ids) && err == nil; i++ {
-			err = w.exec(ctx, "ALTER TABLE %s MOVE PARTITION ID %s TO TABLE %s.%s", table, literal(ids[i]), identifier(w.Database), identifier(into))
+			err = w.exec(ctx, "ALTER TABLE %s MOVE PARTITION ID %s TO TABLE %s", table, literal(ids[i]), into.quoted())
 		}
 		if err != nil {
 			return err
@@ -347,9 +363,9 @@ func (w *writer) Abort(ctx context.Context) error {
 	return w.dropWhere(ctx, "name LIKE "+literal(w.ownTable("%")))
 }
 
-// dropWhere drops the staging tables whose names pass a condition.
+// dropWhere drops the staging tables whose names pass a condition. A view goes before its tables.
 func (w *writer) dropWhere(ctx context.Context, condition string) error {
-	tables, err := w.askList(ctx, "SELECT name FROM system.tables WHERE database = %s AND %s", literal(w.Database), condition)
+	tables, err := w.askList(ctx, "SELECT name FROM system.tables WHERE database = %s AND %s ORDER BY engine != 'MaterializedView'", literal(w.Database), condition)
 	for i := 0; i < len(tables) && err == nil; i++ {
 		err = w.dropOwn(ctx, tables[i])
 	}

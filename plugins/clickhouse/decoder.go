@@ -93,7 +93,7 @@ func (d *decoder) value(v *plugins.Vector, t *valueType) {
 
 func (d *decoder) text(dst []byte, t *valueType) []byte {
 	switch t.layout {
-	case stringLayout:
+	case stringLayout, jsonLayout:
 		return d.string(dst, t)
 	case decimalLayout:
 		return d.decimal(dst, t)
@@ -217,7 +217,7 @@ func (d *decoder) nested(dst []byte, t *valueType) []byte {
 
 func (d *decoder) json(dst []byte, t *valueType) []byte {
 	t.leaf.Reset(t.Kind)
-	if d.value(&t.leaf, t); t.parts != nil && !t.leaf.IsNull(0) {
+	if d.value(&t.leaf, t); t.Kind == plugins.KindJSON && !t.leaf.IsNull(0) {
 		return append(dst, t.leaf.Bytes(0)...)
 	}
 	return hivetype.AppendJSON(dst, &t.leaf, 0)

@@ -27,10 +27,16 @@ type design struct {
 	// DoublesRows says that the inserts are direct, and that the engine keeps equal rows.
 	DoublesRows bool `json:"doubles_rows,omitempty"`
 
-	// Key has the indexes of the columns of ORDER BY; nil unless the table is versioned after the run. WasVersioned says so
-	// of the time before.
+	// Key has the indexes of the columns of ORDER BY that identify a row; nil unless the table is versioned after the run.
+	// WasVersioned says so of the time before.
 	Key          []int `json:"key,omitempty"`
 	WasVersioned bool  `json:"was_versioned,omitempty"`
+	// Replacing is nil unless the versions are in a ReplacingMergeTree of the owner.
+	Replacing *replacing `json:"replacing,omitempty"`
+	// RemovesOld says that a new version may not hide the old ones; see oldversions.go.
+	RemovesOld bool `json:"removes_old,omitempty"`
+	// Feeds is nil unless staged rows pass through materialized views.
+	Feeds *feeds `json:"feeds,omitempty"`
 	// SwappedID is that of the table, if a sync exchanges it because it has several partitions.
 	SwappedID string `json:"swapped_id,omitempty"`
 	// InPart is the condition for the old rows of the part that the run loads. It is empty for a whole table.
@@ -72,7 +78,7 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (target []plu
 			return nil, nil, err
 		}
 	}
-	if err := w.chooseWay(cmp.Or(t, &table{engine: "MergeTree"})); err != nil {
+	if err := w.chooseWay(ctx, cmp.Or(t, &table{engine: "MergeTree"})); err != nil {
 		return nil, nil, err
 	}
 	var wanted []column
@@ -86,12 +92,15 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (target []plu
 		if w.config.readsChanges() {
 			w.design.Key = w.uniqueKey(source, wanted, w.key())
 		}
+		if err := w.copyLayout(ctx, wanted); err != nil {
+			return nil, nil, err
+		}
 		w.design.Statements = []string{"CREATE TABLE IF NOT EXISTS " + identifier(w.Table) + " " + w.newDefinition(wanted)}
 		w.design.Made = w.madeOf(wanted).Text()
 		w.noteOwnTypes(wanted, wanted, w.config.WriteMode != modeAppend && w.isStaged() && w.setup.Migration.HasAllRows &&
 			schemachange.HasDeclaredTypes(w.setup.Definition, source) && w.config.SchemaChange != schemachange.Fail)
-		if d := w.setup.Definition; d != nil && len(d.Omitted) > 0 {
-			found = append(found, plugins.Finding{Severity: plugins.Warn, Text: "the new " + w.subject() + " does not take over " + strings.Join(d.Omitted, ", ")})
+		if omitted := w.omitted(); len(omitted) > 0 {
+			found = append(found, plugins.Finding{Severity: plugins.Warn, Text: "the new " + w.subject() + " does not take over " + strings.Join(omitted, ", ")})
 		}
 	} else if wanted, found, err = w.migrate(ctx, t, source); err != nil {
 		return nil, nil, err
@@ -108,13 +117,15 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (target []plu
 			stored.List.MayBecomeText = w.mayRetype[c.name]
 		}
 		found = append(found, w.config.convertAsOldTool(source[i], stored, c)...)
+		stored.Nullable = stored.Nullable || w.takesDefaultForNull(t, source[i], c)
+		w.offerCast(source[i], stored)
 		target = append(target, stored.Column)
 	}
 	w.numbers.Mark(target)
 	if w.config.syncs() {
 		found = append(found, plugins.Finding{Severity: plugins.Note, Key: "writeMode", Text: "a sync that reads all rows replaces those of " + w.subject()})
 	}
-	return target, found, nil
+	return target, append(found, w.describeFeeds()...), nil
 }
 
 func (w *writer) key() []string {
@@ -192,11 +203,15 @@ func (w *writer) newDefinition(columns []column) string {
 	if w.design.Key != nil {
 		statement = fmt.Sprintf("(%s, %s) ENGINE = %s", join(columns, column.declaration), versionedElements, versionedEngine)
 	}
-	if len(w.config.Partition) > 0 {
-		statement += " PARTITION BY (" + strings.Join(w.config.partitionBy(), ", ") + ")"
+	partitionBy, order := cmp.Or(w.config.partitionBy(), w.copied.partitionKey), orderClause(w.key())
+	if partitionBy != "" {
+		statement += " PARTITION BY (" + partitionBy + ")"
 	}
-	statement += " " + orderClause(w.key())
-	if len(w.config.Partition) > 0 {
+	if w.copied.sortingKey != "" {
+		order = "ORDER BY (" + w.copied.sortingKey + ")"
+	}
+	statement += " " + order
+	if len(w.config.Partition) > 0 || w.copied != (layoutOfSource{}) && w.release() >= firstStagingRelease {
 		statement += " SETTINGS allow_nullable_key = 1"
 	}
 	return statement
@@ -212,7 +227,7 @@ func (t *table) isLocalMergeTree() bool {
 }
 
 // chooseWay stages the rows if it can. It refuses a weaker guarantee that the job has not asked for.
-func (w *writer) chooseWay(t *table) error {
+func (w *writer) chooseWay(ctx context.Context, t *table) (err error) {
 	d := &w.design
 	d.ReplacesRows, d.KeepsAllRows = t.replacesRows() && !t.feedsViews, t.keepsAllRows()
 	switch {
@@ -220,23 +235,30 @@ func (w *writer) chooseWay(t *table) error {
 		d.Direct = "the job has atLeastOnce"
 	case !t.isLocalMergeTree():
 		d.Direct = "its engine is " + t.engine
-	case t.feedsViews:
-		d.Direct = "moved rows would not reach its materialized views"
 	case w.release() < firstStagingRelease:
 		d.Direct = "the server is older than version 21"
+		if t.feedsViews {
+			d.Direct += ", and the table has materialized views"
+		}
+	case t.feedsViews && w.isOld():
+		d.Direct = "moved rows would not reach its materialized views"
+	case t.feedsViews:
+		if d.Feeds, d.Direct, err = w.findFeeds(ctx, t); err != nil {
+			return err
+		}
+	}
+	if err := w.checkFeeds(ctx, t); err != nil {
+		return err
 	}
 	d.DoublesRows = d.Direct != "" && t.keepsEqualRows()
 	switch {
-	case w.config.syncs() && t.feedsViews:
-		return fault.Fatal(plugins.ReasonConfig, "make them refreshable views: CREATE MATERIALIZED VIEW ... REFRESH EVERY 1 HOUR",
-			"a sync replaces the rows of %s, but its materialized views would keep the old ones", w.subject())
 	case w.config.readsChanges() && w.release() < firstVersionedRelease:
 		return fault.Fatal(plugins.ReasonConfig, remedy.Hint("leave %s out", remedy.By), "a sync with --by needs version %d of the server", firstVersionedRelease)
 	case w.config.WriteMode == modeAppend && t.isVersioned():
 		return fault.Fatal(plugins.ReasonConfig, remedy.Hint("use weft sync, or add %s", remedy.Replace), "a sync keeps versions in %s, and these would hide added rows", w.subject())
-	case w.config.syncs() && (d.Direct != "" || t.mergesRows() && !t.isVersioned()):
-		return fault.Fatal(plugins.ReasonConfig, "sync into a plain MergeTree table, or use weft copy", "a sync cannot promise the rows of %s, because %s", w.subject(), cmp.Or(d.Direct, "its engine merges rows"))
-	case w.config.WriteMode == modeOverwrite && (t.feedsViews || !strings.HasSuffix(t.engine, "MergeTree") && !strings.HasSuffix(t.engine, "Log") && t.engine != "Memory"):
+	case w.config.syncs() && (d.Direct != "" || t.mergesRows() && !t.replacesRows()):
+		return fault.Fatal(plugins.ReasonConfig, "sync into a MergeTree or a ReplacingMergeTree, or use weft copy", "a sync cannot promise the rows of %s, because %s", w.subject(), cmp.Or(d.Direct, "its engine merges rows"))
+	case w.config.WriteMode == modeOverwrite && !strings.HasSuffix(t.engine, "MergeTree") && !strings.HasSuffix(t.engine, "Log") && t.engine != "Memory":
 		return fault.Fatal(plugins.ReasonConfig, "append, and empty all these tables in preSql", "%s passes its rows to other tables, which would keep the old ones", w.subject())
 	case d.Direct != "" && !d.ReplacesRows && !w.config.AtLeastOnce && !w.isOld():
 		return fault.Fatal(plugins.ReasonConfig, remedy.Hint("to accept that, add %s", remedy.Writer("atLeastOnce", "true")), "a fault could double rows in %s, because %s", w.subject(), d.Direct)

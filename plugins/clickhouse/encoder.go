@@ -50,6 +50,8 @@ func (t *valueType) encode(dst []byte, v *plugins.Vector, row int) ([]byte, erro
 		}
 	case arrayLayout, mapLayout, tupleLayout:
 		return t.encodeNested(dst, gjson.ParseBytes(v.Bytes(row)))
+	case jsonLayout:
+		return t.encodeJSON(dst, v.Bytes(row))
 	default:
 		if extended, fits := t.appendText(dst, v.Bytes(row)); fits {
 			return extended, nil
@@ -216,5 +218,5 @@ func (t *valueType) encodeString(dst []byte, text string) ([]byte, error) {
 
 // isRespelled reports whether a value may be read back with another text.
 func (t *valueType) isRespelled() bool {
-	return t.layout >= uuidLayout || t.layout == stringLayout && t.size > 0
+	return t.layout >= uuidLayout && t.layout != jsonLayout || t.layout == stringLayout && t.size > 0
 }

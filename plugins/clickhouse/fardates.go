@@ -76,7 +76,7 @@ func (t *valueType) setDays(first, last int64) {
 
 // remedy completes the error for a value that does not fit a column of dates or times.
 func (t *valueType) remedy() string {
-	if t.Name == "" || t.layout != timeLayout && t.Kind != plugins.KindDate {
+	if t.Name == "" || !t.isWideDate() { // weft creates no other dates, and a type of the owner stays
 		return ""
 	}
 	return fmt.Sprintf("; --type 'column %s=String' keeps each date", t.Name)

@@ -16,13 +16,13 @@ type backgroundInsert struct {
 }
 
 // start must follow a wait that has succeeded. It returns the buffer of the previous block.
-func (b *backgroundInsert) start(ctx context.Context, c *client, statement string, rows []byte) (spare []byte) {
+func (b *backgroundInsert) start(ctx context.Context, c *client, parameters url.Values, rows []byte) (spare []byte) {
 	spare, b.rows, b.done = b.rows[:0], rows, make(chan struct{})
 	ctx, b.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	go func() {
 		defer close(b.done)
 		defer b.cancel()
-		b.err = c.send(ctx, rows, url.Values{"query": {statement}})
+		b.err = c.send(ctx, rows, parameters)
 	}()
 	return spare
 }

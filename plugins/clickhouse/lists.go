@@ -33,7 +33,7 @@ func (t *valueType) element() (_ *valueType, dimensions int) {
 	for ; t.layout == arrayLayout; t = t.parts[0] {
 		dimensions++
 	}
-	if dimensions == 0 || t.parts != nil {
+	if dimensions == 0 || t.Kind == plugins.KindJSON {
 		return nil, 0
 	}
 	return t, dimensions

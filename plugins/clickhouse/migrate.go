@@ -23,6 +23,8 @@ type migrator struct {
 	wanted, next []column
 	driver       *schemachange.Driver
 	plan         schemachange.Plan
+	// losses names what the owner has declared, and a rebuild cannot keep.
+	losses []string
 }
 
 // outline returns columns as the planner sees them.
@@ -38,6 +40,9 @@ func outline(columns []column, key []string) *schemachange.Table {
 // madeOf returns what is stored for a new table.
 func (w *writer) madeOf(columns []column) *schemachange.Stored {
 	made := &schemachange.Stored{Table: *outline(columns, w.key()), IsSourceKey: len(w.config.Key) == 0, Choices: w.chosen.Stored()}
+	if order := w.copied.sortingKey; order != "" {
+		made.Key, made.IsSourceKey = keyColumns(order), false
+	}
 	for _, c := range columns {
 		made.FollowComment(c.name, "", c.comment)
 	}
@@ -45,8 +50,21 @@ func (w *writer) madeOf(columns []column) *schemachange.Stored {
 }
 
 // migrate completes the design. It returns the column that the table will have for each of the source.
-func (w *writer) migrate(ctx context.Context, t *table, source []plugins.Column) (written []column, _ []plugins.Finding, err error) {
-	m := &migrator{writer: w, table: t, source: source, next: slices.Clone(t.columns)}
+func (w *writer) migrate(ctx context.Context, t *table, source []plugins.Column) ([]column, []plugins.Finding, error) {
+	before := *w
+	written, found, err := newMigrator(w, t, source).complete(ctx)
+	if err != nil {
+		return nil, nil, newMigrator(&before, t, source).warnInHint(ctx, err)
+	}
+	return written, found, nil
+}
+
+func newMigrator(w *writer, t *table, source []plugins.Column) *migrator {
+	return &migrator{writer: w, table: t, source: source, next: slices.Clone(t.columns)}
+}
+
+func (m *migrator) complete(ctx context.Context) (written []column, _ []plugins.Finding, err error) {
+	w, t, source := m.writer, m.table, m.source
 	if m.listed, err = w.findListed(ctx); err != nil {
 		return nil, nil, err
 	}
@@ -66,7 +84,7 @@ func (w *writer) migrate(ctx context.Context, t *table, source []plugins.Column)
 	if err := m.planVersions(); err != nil {
 		return nil, nil, err
 	}
-	if m.config.syncs() && t.partitionKey != "" && m.listed.id != noID {
+	if m.config.syncs() && t.partitionKey != "" && m.listed.id != noID && !t.feedsViews {
 		w.design.SwappedID = m.listed.id
 	}
 	if m.plan.WhyRebuilt != "" {
@@ -87,16 +105,21 @@ func (w *writer) migrate(ctx context.Context, t *table, source []plugins.Column)
 		return nil, nil, err
 	}
 	found, err := m.planOwnColumns(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	lost, err := m.checkLosses(ctx)
 	if len(w.config.expressions) > 0 && compact(unwrapped(t.partitionKey, "")) != compact(strings.Join(plugins.PartitionColumns(w.config.Partition), ",")) {
 		text := fmt.Sprintf("%s exists, so it keeps its PARTITION BY (%s)", w.subject(), t.partitionKey)
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "partition", Text: text, Hint: "remove the setting, or " + schemachange.DropHint(w.setup.Migration)})
 	}
-	return written, slices.Concat(unmatched, m.plan.Findings, found), err
+	return written, slices.Concat(unmatched, m.plan.Findings, found, lost), err
 }
 
 func (m *migrator) makeRequest() {
+	canExchange := m.isStaged() && m.listed.id != noID && !m.table.feedsViews
 	r := schemachange.NewDriver(schemachange.Request{Migration: m.setup.Migration, Name: m.subject(), Policy: m.config.SchemaChange,
-		Have: outline(m.table.columns, keyColumns(m.table.sortingKey)), CanRebuild: m.config.WriteMode != modeAppend && len(m.config.part) == 0 && m.isStaged() && m.listed.id != noID,
+		Have: outline(m.table.columns, keyColumns(m.table.sortingKey)), CanRebuild: m.config.WriteMode != modeAppend && len(m.config.part) == 0 && canExchange,
 		ConvertsValues: true, IsNullInType: true, Widen: m.widen, Obstacle: m.obstacle, Parse: m.valuesOf}, m.setup.Definition, m.source)
 	m.driver = r
 	m.numbers = nil
@@ -106,8 +129,10 @@ func (m *migrator) makeRequest() {
 	m.setWanted(m.key())
 	r.SetStored(m.findMade())
 	m.setWanted(m.wantedKey())
+	d := parseDefinition(m.table.definition)
 	for i, c := range m.table.columns {
-		if c.source != "" && indexOf(m.wanted, c.name) < 0 || !m.driver.MayRebuild() && !m.canModify(c.name) {
+		isWanted := indexOf(m.wanted, c.name) >= 0
+		if c.source != "" && !isWanted || isWanted && d.needsValue(c.name) || !m.driver.MayRebuild() && !m.canModify(c.name) {
 			r.Have.Columns[i].NotNull = false // so the planner does not ask for NULL
 		}
 	}
@@ -115,7 +140,11 @@ func (m *migrator) makeRequest() {
 
 // setWanted designs a new table. A name that differs only in case keeps the spelling of the existing one.
 func (m *migrator) setWanted(key []string) {
-	m.wanted = m.wantedColumns(m.source, key)
+	withoutNulls := key
+	if m.keepsOwnersOrder() { // the owner has decided whether its columns take NULL
+		withoutNulls = m.sourceKey()
+	}
+	m.wanted = m.wantedColumns(m.source, withoutNulls)
 	key = slices.Clone(key)
 	for i, c := range m.wanted {
 		have := m.driver.Have.Column(c.name)
@@ -126,7 +155,7 @@ func (m *migrator) setWanted(key []string) {
 		if at := slices.Index(key, c.name); at >= 0 {
 			key[at] = have.Name
 		}
-		if slices.Contains(key, have.Name) {
+		if slices.Contains(withoutNulls, have.Name) || slices.Contains(withoutNulls, c.name) {
 			m.wanted[i].typeName = withoutNull(c.typeName)
 		}
 	}
@@ -165,27 +194,6 @@ func (m *migrator) mayChange() bool {
 	return m.driver.IsToldToFollow() || m.driver.Policy == "" && isListed
 }
 
-// followsKey reports whether ORDER BY is that of a new table. One that an earlier job or the user has chosen stays.
-func (m *migrator) followsKey() bool {
-	have := m.driver.Have.Key
-	isLost := func(name string) bool { return m.driver.Made.Column(name) != nil && indexOf(m.wanted, name) < 0 }
-	switch {
-	case !m.driver.MayRebuild() || m.table.mergesRows() && !m.table.isVersioned():
-		return false
-	case len(m.config.Key) > 0, m.needsSourceKey(), m.driver.Rebuild && len(m.key()) > 0, slices.ContainsFunc(have, isLost):
-		return true
-	}
-	made := m.driver.Stored
-	return made != nil && made.IsSourceKey && schemachange.SameNames(made.Key, have)
-}
-
-func (m *migrator) wantedKey() []string {
-	if m.followsKey() {
-		return m.key()
-	}
-	return m.driver.Have.Key
-}
-
 func (m *migrator) checkColumns() error {
 	for _, c := range m.wanted {
 		switch at := indexOf(m.table.columns, c.name); {
@@ -200,7 +208,7 @@ func (m *migrator) checkColumns() error {
 
 // canModify reports whether the server changes the type of a column in place, and no other table gets its rows.
 func (m *migrator) canModify(name string) bool {
-	return m.isStaged() && !parseDefinition(m.table.definition).dependsOn(name)
+	return m.isStaged() && !m.table.feedsViews && !parseDefinition(m.table.definition).dependsOn(name)
 }
 
 func (m *migrator) widen(have, want schemachange.Column) (string, bool) {
@@ -211,6 +219,11 @@ func (m *migrator) widen(have, want schemachange.Column) (string, bool) {
 		return want.Type, m.mayChange() && m.canModify(have.Name)
 	}
 	isInferred := m.source[indexOf(m.wanted, want.Name)].IsInferred
+	if made := m.driver.Made.Column(have.Name); made == nil || made.Type != have.Type && made.Left != have.Type {
+		if wider := grown(have.Type, want.Type); wider != "" {
+			return wider, m.mayChange() && !isInferred && m.canModify(have.Name)
+		}
+	}
 	isWider := holds(want.Type, have.Type) || want.IsMeasured && want.Type == "String" && strings.HasPrefix(have.Type, "Decimal")
 	return want.Type, m.mayChange() && !isInferred && isWider && m.canModify(have.Name)
 }
@@ -248,21 +261,30 @@ func (m *migrator) applySteps() {
 	if m.driver.MayRebuild() {
 		m.followNulls()
 	}
+	d := parseDefinition(m.table.definition)
+	for _, c := range m.table.columns {
+		if indexOf(m.wanted, c.name) >= 0 && c.refusesNull() && d.needsValue(c.name) { // a NULL makes its row dirty
+			next := &m.next[indexOf(m.next, c.name)]
+			next.typeName = withoutNull(next.typeName)
+		}
+	}
 }
 
 // followNulls does what only new rows allow: it forbids NULL where the source has begun to, and in a new key.
 func (m *migrator) followNulls() {
+	ownersNulls := m.ownersNulls()
 	for _, want := range m.wanted {
 		c, made := &m.next[indexOf(m.next, want.name)], m.driver.Made.Column(want.name)
 		isInKey := slices.Contains(m.driver.Want.Key, c.name)
-		isNewRule := m.driver.Rebuild || made != nil && !made.NotNull || isInKey && m.isRekeyed()
+		wasInKey := slices.Contains(m.driver.Have.Key, c.name)
+		isNewRule := made != nil && (m.driver.Rebuild || !made.NotNull) && !slices.Contains(ownersNulls, c.name) || isInKey && !wasInKey
 		switch {
 		case want.refusesNull() && c.isNullable() && isNewRule:
 			c.typeName = withoutNull(c.typeName)
 			text := fmt.Sprintf("column %q cannot be NULL any more", c.name)
 			m.plan.Steps = append(m.plan.Steps, schemachange.Step{Text: text})
 			m.plan.WhyRebuilt = cmp.Or(m.plan.WhyRebuilt, text)
-		case want.isNullable() && !isInKey && m.isRekeyed():
+		case want.isNullable() && wasInKey && !isInKey && made != nil:
 			c.typeName = withNull(c.typeName)
 		}
 	}
@@ -272,12 +294,17 @@ func (m *migrator) isRekeyed() bool {
 	return slices.ContainsFunc(m.plan.Steps, func(s schemachange.Step) bool { return s.Kind == schemachange.Rekey })
 }
 
+// alter adds a clause. A table gets all of them in one statement, so a refused one leaves it unchanged.
 func (m *migrator) alter(clause string) {
 	if r := m.design.Rebuild; r != nil {
 		r.Alters = append(r.Alters, clause)
 		return
 	}
-	m.design.Statements = append(m.design.Statements, "ALTER TABLE "+identifier(m.Table)+" "+clause)
+	if len(m.design.Statements) == 0 {
+		m.design.Statements = []string{"ALTER TABLE " + identifier(m.Table) + " " + clause}
+		return
+	}
+	m.design.Statements[0] += ", " + clause
 }
 
 // planAlters changes the table in place.
@@ -316,7 +343,7 @@ func (m *migrator) noteMade() {
 	if m.driver.MayRebuild() {
 		m.followComments(made)
 	}
-	if text := made.Text(); text != m.listed.made {
+	if text := m.designText(made); text != m.listed.made {
 		m.design.Made = text
 	}
 }

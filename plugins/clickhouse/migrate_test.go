@@ -149,7 +149,7 @@ func TestFailedSyncInventsNoValue(t *testing.T) {
 	d.want("SELECT * FROM b", "5\t5\t99")
 
 	d.run(viewOfB)
-	wantFailure(t, weft(t, sync...), "REFRESH EVERY")
+	wantFailure(t, weft(t, append(sync, rebuild)...), "drop the views")
 	d.run("DROP TABLE v", strings.Replace(viewOfB, "ENGINE", "REFRESH EVERY 1 HOUR ENGINE", 1))
 	weft(t, append(sync, rebuild)...).Want(t, 0)
 }
@@ -173,7 +173,9 @@ func TestOnlyOwnTablesAreRebuiltAndDropped(t *testing.T) {
 			weft(t, "sync", d.url("a"), d.url(table)).Want(t, 0)
 		}
 	}
-	d.copy("a", "released").Want(t, 0)
+	d.run("CREATE VIEW unordered AS SELECT * FROM a") // weft 0.4.0 took no ORDER BY from its source
+	d.copy("unordered", "released").Want(t, 0)
+	d.run("DROP TABLE unordered")
 	d.run("ALTER TABLE weft_tables DROP COLUMN design, DROP COLUMN record") // as weft 0.4.0 has left it
 	syncAll()
 	d.run("ALTER TABLE a MODIFY COLUMN s Int32")

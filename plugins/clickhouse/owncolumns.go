@@ -29,7 +29,7 @@ func (m *migrator) planOwnColumns(ctx context.Context) (found []plugins.Finding,
 		switch {
 		case indexOf(m.wanted, next.name) >= 0:
 			c.Written = append(c.Written, next.name)
-		case next.source != "":
+		case next.source != "", m.design.Replacing.fills(next.name):
 		case m.config.syncs():
 			if err := m.keepValues(ctx, c, next); err != nil {
 				return nil, err
@@ -41,6 +41,10 @@ func (m *migrator) planOwnColumns(ctx context.Context) (found []plugins.Finding,
 	}
 	if c.Kept == nil {
 		return found, nil
+	}
+	if m.table.feedsViews {
+		return nil, fault.Fatal(plugins.ReasonSchema, "drop that column, or give it a DEFAULT",
+			"the materialized views of %s would not get the values of %s, which only that table has", m.subject(), join(c.Kept, identifier))
 	}
 	return found, m.chooseMatch(ctx, c)
 }
@@ -84,7 +88,7 @@ func (m *migrator) chooseMatch(ctx context.Context, c *carry) error {
 		}
 	}
 	if m.driver.Rebuild {
-		m.setup.Log.Warn(fmt.Sprintf("the rebuilt table does not keep the values of %s: no key matches its old rows with the new ones", join(c.Kept, identifier)))
+		m.losses = append(m.losses, "the values of "+join(c.Kept, identifier))
 		return nil
 	}
 	if m.driver.CanRebuild && m.driver.HasAllRows {

@@ -18,14 +18,14 @@ import (
 func (c *WriterConfig) replacesPart() bool { return c.WriteMode != modeAppend && len(c.part) > 0 }
 
 // partitionBy returns the expressions of PARTITION BY in a new table.
-func (c *WriterConfig) partitionBy() []string {
+func (c *WriterConfig) partitionBy() string {
 	layout := plugins.PartitionColumns(c.Partition)
 	for i, name := range layout {
 		if name != c.Partition[i] {
 			layout[i] = identifier(name)
 		}
 	}
-	return layout
+	return strings.Join(layout, ", ")
 }
 
 // partCondition returns the condition for the rows of a part. It is "0" if a column of the part is missing.
@@ -62,6 +62,8 @@ func (w *writer) checkPart(t *table, source []plugins.Column, written []column) 
 	case !w.isStaged():
 		return fault.Fatal(plugins.ReasonConfig, remedy.Hint("delete the old rows in preSql, and use %s", remedy.Append),
 			"weft cannot replace only the partition %s of %s, because %s", w.config.part, w.subject(), w.design.Direct)
+	case t != nil && t.isOwnersReplacing() && w.config.syncs():
+		return fault.Fatal(plugins.ReasonConfig, "sync the partition into a MergeTree", "%s is a ReplacingMergeTree, so the rows of one partition could replace those of another", w.subject())
 	case t != nil && t.isVersioned():
 		return fault.Fatal(plugins.ReasonConfig, "load the partition into another table", "a sync with --by keeps the versions of the rows in %s, so no run can replace a part of it", w.subject())
 	}
@@ -102,7 +104,7 @@ func (w *writer) replacePart(ctx context.Context, all string) error {
 			"the server stores %d of the new rows outside of the partition %s", strays, w.config.part)
 	}
 	if t.isPartitionedBy(w.config.part) {
-		return w.replacePartitions(ctx, all, func() ([]string, error) { return w.partitionsWith(ctx, condition) })
+		return w.replacePartitions(ctx, all, identifier(w.Table), func() ([]string, error) { return w.partitionsWith(ctx, condition) })
 	}
 	if err := w.once(ctx, "part-deleted", func() error { return w.deleteWhere(ctx, condition) }); err != nil {
 		return err
@@ -112,7 +114,7 @@ func (w *writer) replacePart(ctx context.Context, all string) error {
 
 // isPartitionedBy reports whether no partition mixes the rows of a part with others.
 func (t *table) isPartitionedBy(part plugins.Part) bool {
-	keys := keyColumns(unwrapped(t.partitionKey, ""))
+	keys := keyColumns(t.partitionKey)
 	return !slices.ContainsFunc(part, func(v plugins.PartValue) bool { return !slices.Contains(keys, v.Column) })
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -93,7 +94,10 @@ func (w *writer) findFlagged(ctx context.Context) (f flaggedRows, _ error) {
 	if len(row) != 7 || !(&table{definition: row[0]}).isVersioned() {
 		return f, err
 	}
-	return flaggedRows{key: keyColumns(row[1]), storedRows: integer(row[2]), storedBytes: integer(row[3]),
+	// The expressions in an owner's ORDER BY do not matter, because its plain columns identify a row.
+	columns := parseDefinition(row[0]).columns
+	key := slices.DeleteFunc(keyColumns(row[1]), func(name string) bool { return indexOf(columns, name) < 0 })
+	return flaggedRows{key: key, storedRows: integer(row[2]), storedBytes: integer(row[3]),
 		count: integer(row[4]), oldest: integer(row[5]), newest: integer(row[6])}, nil
 }
 

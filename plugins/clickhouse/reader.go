@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/url"
 	"slices"
 
 	"github.com/weft-hadoop/weft/plugins"
@@ -59,10 +58,15 @@ func (r *reader) Open(ctx context.Context, split plugins.Split, _ plugins.Positi
 	if err != nil {
 		return err
 	}
+	for _, c := range r.setup.Columns {
+		if at := indexOf(current, c.Name); at >= 0 && c.SourceType == droppedType {
+			current[at].typeName = droppedType
+		}
+	}
 	if r.types, err = r.plannedTypes(r.setup.Columns, current); err != nil {
 		return err
 	}
-	settings := url.Values{}
+	settings := r.jsonReadSettings(r.types)
 	if p.AllFinal {
 		settings.Set("final", "1")
 	}

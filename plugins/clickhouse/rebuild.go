@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
-	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -20,9 +20,6 @@ type rebuild struct {
 	// Definition follows the name in CREATE TABLE. It has all that the user has added. Alters are clauses that complete it.
 	Definition string   `json:"definition"`
 	Alters     []string `json:"alters,omitempty"`
-	// Plainer are tried in turn if the server refuses Definition, and the run accepts a loss. Additions then restore what they can.
-	Plainer   []string `json:"plainer,omitempty"`
-	Additions []string `json:"additions,omitempty"`
 	// OldID and OldDigest are those of the table that is replaced.
 	OldID     string `json:"old_id"`
 	OldDigest string `json:"old_digest"`
@@ -42,39 +39,28 @@ func (m *migrator) planRebuild() {
 	r := &rebuild{Why: m.plan.WhyRebuilt, OldID: m.listed.id, OldDigest: m.table.digest()}
 	m.design.Rebuild = r
 	d := parseDefinition(m.table.definition)
-	if m.isRekeyed() {
-		d.orderBy(m.driver.Want.Key)
-	}
-	if m.design.Key != nil {
+	m.changeOrder(&d)
+	elements := []string{join(m.next, d.declaration)}
+	switch {
+	case m.design.Replacing != nil:
+	case m.design.Key != nil:
+		elements = append(elements, versionedElements)
 		d.setEngine(versionedEngine)
-	} else if m.design.WasVersioned {
+		m.allowProjections(&d)
+	case m.design.WasVersioned:
 		d.setEngine("MergeTree")
 	}
-	create := func(columns string, others ...string) string {
-		if m.design.Key != nil {
-			columns += ", " + versionedElements
-		}
-		return fmt.Sprintf("(%s) %s", strings.Join(append([]string{columns}, others...), ", "), strings.Join(d.storage, " "))
+	r.Definition = fmt.Sprintf("(%s) %s", strings.Join(append(elements, d.others...), ", "), strings.Join(d.storage, " "))
+}
+
+// allowProjections adds the setting without which a ReplacingMergeTree takes no projection, from version 24.8 on.
+func (m *migrator) allowProjections(d *definition) {
+	const name = "deduplicate_merge_projection_mode"
+	isProjection := func(text string) bool { return strings.HasPrefix(text, "PROJECTION ") }
+	settings := d.clause("SETTINGS")
+	if slices.ContainsFunc(d.others, isProjection) && m.isAtLeast(24, 8) && !strings.Contains(settings, name) {
+		d.replaceClause("SETTINGS", "SETTINGS "+settings+", "+name+" = 'rebuild'")
 	}
-	r.Definition = create(join(m.next, d.declaration), d.others...)
-	if !m.driver.Rebuild {
-		return
-	}
-	var plain []column
-	for _, c := range m.next {
-		if c.source != "" && indexOf(m.wanted, c.name) < 0 {
-			r.Additions = append(r.Additions, "ADD COLUMN "+d.declaration(c))
-			continue
-		}
-		plain = append(plain, c)
-		if d.declaration(c) != c.declaration() {
-			r.Additions = append(r.Additions, "MODIFY COLUMN "+d.declaration(c))
-		}
-	}
-	for _, other := range d.others {
-		r.Additions = append(r.Additions, "ADD "+other)
-	}
-	r.Plainer = []string{create(join(plain, column.declaration)), m.newDefinition(plain)}
 }
 
 // isRefusal reports whether the server has found fault with a statement itself.
@@ -83,31 +69,28 @@ func isRefusal(err error) bool {
 		plugins.ReasonOf(err) != plugins.ReasonPermission && plugins.ReasonOf(err) != plugins.ReasonAuth
 }
 
-// createModel may be repeated.
+// createModel may be repeated. It also meets the losses that the plan could not try.
 func (w *writer) createModel(ctx context.Context) error {
 	r := w.design.Rebuild
-	if err := w.dropOwn(ctx, w.model()); err != nil {
-		return err
-	}
-	err := w.exec(ctx, "CREATE TABLE %s %s", w.model(), r.Definition)
-	if !isRefusal(err) {
-		return err
-	}
-	if r.Plainer == nil {
-		return fault.Fatal(plugins.ReasonLoss, remedy.Hint("the table is unchanged. To give that part up, %s", schemachange.RebuildHint(w.setup.Migration)),
-			"%s must be rebuilt (%s), and cannot keep a part of its definition: %v", w.subject(), r.Why, err)
-	}
-	for i := 0; i < len(r.Plainer) && isRefusal(err); i++ {
-		w.setup.Log.Warn("the rebuilt table cannot keep its whole definition", "why", err)
-		err = w.exec(ctx, "CREATE TABLE %s %s", w.model(), r.Plainer[i])
-	}
-	for i := 0; i < len(r.Additions) && err == nil; i++ {
-		if err = w.exec(ctx, "ALTER TABLE %s %s", w.model(), r.Additions[i]); isRefusal(err) {
-			w.setup.Log.Warn("the rebuilt table lacks a part of the old one", "refused", r.Additions[i])
-			err = nil
+	create := func(definition string) error {
+		if err := w.dropOwn(ctx, w.model()); err != nil {
+			return err
 		}
+		return w.exec(ctx, "CREATE TABLE %s %s", w.model(), definition)
 	}
-	return err
+	refusal := create(r.Definition)
+	if !isRefusal(refusal) {
+		return refusal
+	}
+	definition, lost, err := w.reduce(r.Definition, create)
+	switch {
+	case err != nil:
+		return err
+	case !w.setup.Migration.Rebuild:
+		return errors.Join(w.refuseLosses(lost, refusal), w.dropOwn(ctx, w.model()))
+	}
+	w.setup.Log.Warn(w.describeLosses(lost))
+	return create(definition)
 }
 
 // exchangedID is that of the table that the commit exchanges; "" if it replaces partitions.

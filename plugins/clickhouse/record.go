@@ -138,7 +138,7 @@ func (w *writer) storeMade(ctx context.Context) error {
 func (w *writer) forgetReplaced(ctx context.Context) {
 	const tolerated = 20
 	id, err := w.idOf(ctx, w.Table)
-	isOld := fmt.Sprintf("name = %s AND id != %s", literal(w.Table), literal(id))
+	isOld := fmt.Sprintf("name = %s AND id != %s AND isNotNull(toUUIDOrNull(id))", literal(w.Table), literal(id)) // other ids are no tables
 	var ids int64
 	if err == nil && id != "" {
 		ids, err = w.askNumber(ctx, "SELECT uniqExact(id) FROM %s WHERE %s", recordsTable, isOld)

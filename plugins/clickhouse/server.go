@@ -59,7 +59,7 @@ func (c *client) findProfile(ctx context.Context) (p profile, _ error) {
 	if stored, ok := profiles.Load(c.login()); ok && time.Since(stored.(profile).askedAt) < profileLife {
 		return stored.(profile), nil
 	}
-	names := slices.AppendSeq([]string{"final", dropLimit, cloudMode, statementLimit}, maps.Keys(wantedSettings(c.writes)))
+	names := slices.AppendSeq([]string{"final", dropLimit, cloudMode, statementLimit, looseViews, quotedIntegers}, maps.Keys(wantedSettings(c.writes)))
 	rows, err := c.ask(ctx, "SELECT timezone(), version(), arrayStringConcat(groupArray(concat(name, '=', value)), ' ') FROM system.settings WHERE name IN (%s)",
 		join(names, literal))
 	if err != nil {

@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -28,9 +30,15 @@ var _ rowsync.RowFileUser = (*writer)(nil)
 
 // UseRowFiles implements rowsync.RowFileUser.
 func (w *writer) UseRowFiles(files rowsync.RowFiles) {
-	if w.addsVersions() {
+	if w.addsVersions() && !w.design.RemovesOld && !slices.ContainsFunc(w.sync.Target, needsInsertOfItsOwn) {
 		w.files = files
 	}
+}
+
+// needsInsertOfItsOwn reports whether the values of a column need a format or a setting that the WITH clause lacks.
+func needsInsertOfItsOwn(c plugins.Column) bool {
+	t, err := parseType(c.SourceType, time.UTC)
+	return err != nil || t.hasJSON() || c.Nullable && !t.Nullable
 }
 
 func isFile(store string) bool { return strings.HasPrefix(store, filePrefix) }

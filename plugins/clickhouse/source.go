@@ -11,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/omission"
+	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -50,8 +51,30 @@ func (r *reader) statement(p part) string {
 	if p.Final {
 		from += " FINAL"
 	}
-	columns := join(r.setup.Columns, func(c plugins.Column) string { return identifier(c.Name) })
+	columns := join(r.setup.Columns, r.selected)
 	return fmt.Sprintf("SELECT %s, toUInt32(%d) FROM %s %s", columns, uint32(endOfRow), from, r.where(p.Condition))
+}
+
+// droppedType stands for a type that weft cannot read, in a column that the job leaves out. Its values are NULL.
+const droppedType = "Nullable(Nothing)"
+
+// isDropped reports whether no value of a column can change the result of the job.
+func (r *reader) isDropped(column string) bool {
+	steps, _ := r.setup.Transform.(transform.Steps)
+	return steps.Ignores(column)
+}
+
+// selected returns the expression that reads a column. Unlike a setting, toJSONString is open to a read-only user.
+func (r *reader) selected(c plugins.Column) string {
+	switch {
+	case c.SourceType == droppedType:
+		return "NULL"
+	case isPlainJSON(c.SourceType) && c.Nullable:
+		return fmt.Sprintf("if(isNull(%s), NULL, toJSONString(assumeNotNull(%[1]s)))", identifier(c.Name))
+	case isPlainJSON(c.SourceType):
+		return "toJSONString(" + identifier(c.Name) + ")"
+	}
+	return identifier(c.Name)
 }
 
 // Describe implements plugins.Describer. Unlike SELECT *, all columns include the MATERIALIZED and ALIAS ones.
@@ -77,6 +100,10 @@ func (r *reader) Describe(ctx context.Context) (columns []plugins.Column, _ erro
 			all[at].comment = binaryComment
 		}
 		t, err := r.typeOf(all[at])
+		if err != nil && r.isDropped(name) {
+			columns = append(columns, plugins.Column{Name: name, Kind: plugins.KindString, Nullable: true, SourceType: droppedType})
+			continue
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -100,10 +127,10 @@ func (r *reader) Define(ctx context.Context) (*plugins.Definition, error) {
 	if t.replacesRows() && r.config.Final && len(missing) == 0 {
 		d.Key = key
 	} else if key != nil {
-		omission.Add(d, omission.Note("ORDER BY "+t.sortingKey))
+		omission.Add(d, t.omittedOrder())
 	}
 	if t.partitionKey != "" {
-		omission.Add(d, omission.Note("PARTITION BY "+t.partitionKey))
+		omission.Add(d, t.omittedPartitions())
 	}
 	return d, nil
 }

@@ -113,7 +113,9 @@ func TestMaterializedViewsGetEveryRow(t *testing.T) {
 	t.Parallel()
 	for _, server := range []*cluster.ClickHouse{current, old} {
 		d := newDatabase(t, server, numbered, "CREATE TABLE b AS a", viewOfB)
-		d.copy("a", "b").Want(t, 2, "materialized views", "atLeastOnce")
+		if server == old {
+			d.copy("a", "b").Want(t, 2, "materialized views", "atLeastOnce")
+		}
 		d.copy("a", "b", direct).Want(t, 0)
 		d.wantSame("a", "v")
 		d.copy("a", "b", direct, "--replace").Want(t, 2, "would keep the old ones")

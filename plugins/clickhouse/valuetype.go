@@ -30,6 +30,7 @@ const (
 	arrayLayout
 	mapLayout
 	tupleLayout
+	jsonLayout // a text, with the settings of json.go
 )
 
 // valueType is a type of ClickHouse. Its Column has the values in weft.
@@ -41,6 +42,8 @@ type valueType struct {
 	isUnsigned bool
 	// zeroForNull says that the plan allows NULL, although the type does not.
 	zeroForNull bool
+	// takesDefault says that the server stores the DEFAULT of the column for a NULL.
+	takesDefault bool
 	// lowest and highest limit an integer, the days of a date, or the microseconds of a time.
 	lowest, highest int64
 	digits          int // of a time's fraction
@@ -121,6 +124,8 @@ func (t *valueType) setPlain(name string, args []string) error {
 		t.set(plugins.KindString, stringLayout, 0)
 	case name == "FixedString":
 		t.set(plugins.KindString, stringLayout, int(integer(args[0])))
+	case name == "JSON":
+		t.set(plugins.KindJSON, jsonLayout, 0)
 	case name == "UUID":
 		t.set(plugins.KindString, uuidLayout, 16)
 	case name == "IPv4":
@@ -225,8 +230,12 @@ func unquoted(text string) string {
 // typeOf returns the type of a column, with its name.
 func (c *client) typeOf(of column) (*valueType, error) {
 	t, err := parseType(of.typeName, c.zone)
+	if err == nil && t.hasJSON() && !c.isAtLeast(24, 10) {
+		err = errors.New("the type JSON needs version 24.10 of the server")
+	}
 	if err != nil {
-		return nil, fault.Fatal(plugins.ReasonSchema, "leave it out. A query can read it with toString or finalizeAggregation", "column %q: %v", of.name, err)
+		hint := remedy.Hint("leave it out with %s. A query can read it with toString or finalizeAggregation", remedy.Drop.To(of.name))
+		return nil, fault.Fatal(plugins.ReasonSchema, hint, "column %q: %v", of.name, err)
 	}
 	t.Name = of.name
 	element, _ := t.element()
@@ -248,6 +257,7 @@ func (c *client) plannedTypes(planned []plugins.Column, current []column) (types
 			return nil, err
 		}
 		t.Kind, t.zeroForNull = want.Kind, c.isOld() && want.Nullable && !t.Nullable
+		t.takesDefault = !c.isOld() && want.Nullable && !t.Nullable
 		if element, _ := t.element(); element != nil && want.List != nil {
 			element.Kind = want.List.Element.Kind
 		}

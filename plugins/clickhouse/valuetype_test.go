@@ -99,24 +99,53 @@ func TestTypesKeepTheirExtremesAndRefuseMore(t *testing.T) {
 	}
 }
 
-func TestNullDoesNotBecomeTheDefault(t *testing.T) {
+func TestNullBecomesOnlyADeclaredDefault(t *testing.T) {
 	t.Parallel()
-	d := newDatabase(t, current, "CREATE VIEW a AS SELECT number AS id, nullIf(number, 1) AS n FROM numbers(3)",
-		"CREATE TABLE b (id Int64, n Int8 DEFAULT 7) ENGINE = MergeTree ORDER BY id")
+	d := newDatabase(t, current, "CREATE VIEW a AS SELECT number AS id, nullIf(number, 1) AS n, nullIf(number, 2) AS plain FROM numbers(3)",
+		"CREATE TABLE b (id Int64, n Int8 DEFAULT id + 6, plain Int8) ENGINE = MergeTree ORDER BY id",
+		"CREATE TABLE merging AS b ENGINE = ReplacingMergeTree ORDER BY n")
 	wantRows(t, d.copy("a", "b", verified, tolerant, "-ojson"), 2, 1)
-	d.want("SELECT n FROM b ORDER BY id", "0\n2")
+	d.want("SELECT n FROM b ORDER BY id", "0\n7")
+	d.copy("a", "b", "--replace", "--drop=plain").Want(t, 0, "n got its DEFAULT in place of NULL")
+	wantRows(t, d.copy("a", "merging", tolerant, "-ojson"), 1, 2)
+}
+
+func TestJSONColumns(t *testing.T) {
+	t.Parallel()
+	d := newDatabase(t, current, "CREATE TABLE b (id Int64, j JSON, typed Nullable(JSON(a.b UInt32)), list Array(JSON)) ENGINE = MergeTree ORDER BY id")
+	const object = `{"at":"2020-01-01T10:00:00+02:00","n":{"big":9007199254740993},"zip":"007"}`
+	d.run(`CREATE VIEW a AS SELECT * FROM values('id Int64, j String, typed Nullable(String), list String', (1, '` + object + `', '{"a":{"b":1}}', '[{"x":1},{}]'),
+		(2, '{}', NULL, '[]'), (3, '[1]', NULL, '[]'))`)
+	wantRows(t, d.copy("a", "b", verified, tolerant, "-ojson"), 2, 1)
+	d.want("SELECT * FROM b ORDER BY id FORMAT JSONCompactEachRow", `[1, `+object+`, {"a":{"b":1}}, [{"x":1},{}]]`+"\n[2, {}, null, []]")
+	d.copy("b", "c").Want(t, 0)
+	d.wantSame("b", "c")
+	d.want("DESCRIBE c", d.run("DESCRIBE b"))
+	weft(t, "diff", d.url("b"), d.url("c"), "--key=id").Want(t, 0)
+}
+
+func TestAdvisedCastFitsTheTimes(t *testing.T) {
+	t.Parallel()
+	d := newDatabase(t, current, "CREATE VIEW a AS SELECT toDateTime64('2026-03-01 10:00:00.123456', 6, 'UTC') AS at",
+		"CREATE TABLE b (at DateTime('UTC')) ENGINE = MergeTree ORDER BY at")
+	const cast = "at=cast(`at` as timestamp(0))"
+	d.copy("a", "b").Want(t, 3, cast)
+	d.copy("a", "b", "--column", cast).Want(t, 0)
+	d.want("SELECT * FROM b", "2026-03-01 10:00:00")
 }
 
 func TestReaderRefusesWhatItCannotKeep(t *testing.T) {
 	t.Parallel()
 	d := newDatabase(t, current, "CREATE VIEW a AS SELECT 1 AS id, unhex('FF00') AS s",
-		"CREATE VIEW nanos AS SELECT fromUnixTimestamp64Nano(toInt64(number)) AS t FROM numbers(2)", "CREATE VIEW states AS SELECT sumState(1) AS n")
+		"CREATE VIEW nanos AS SELECT fromUnixTimestamp64Nano(toInt64(number)) AS t FROM numbers(2)", "CREATE VIEW states AS SELECT 1 AS id, sumState(1) AS n")
 	d.copy("a", "b", verified, `--reader=binaryColumns=["s"]`).Want(t, 0)
 	d.copy("b", "c", verified).Want(t, 0)
 	d.wantSame("a", "c")
 	wantRows(t, d.copy("nanos", "micros", tolerant, "-ojson"), 1, 1)
 	d.copy("a", "text").Want(t, 3, "binaryColumns")
-	d.copy("states", "sums").Want(t, 2, "finalizeAggregation")
+	d.copy("states", "sums").Want(t, 2, "finalizeAggregation", "--drop n")
+	d.copy("states", "sums", "--drop=n").Want(t, 0)
+	d.want("SELECT * FROM sums", "1")
 }
 
 func TestTimeZones(t *testing.T) {

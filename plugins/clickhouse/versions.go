@@ -63,14 +63,36 @@ func (m *migrator) wantsVersions() bool { return m.config.readsChanges() || m.ta
 
 // needsSourceKey reports whether only another ORDER BY lets the table have versions.
 func (m *migrator) needsSourceKey() bool {
-	return m.wantsVersions() && m.uniqueKey(m.source, m.wanted, m.driver.Have.Key) == nil && m.uniqueKey(m.source, m.wanted, m.key()) != nil
+	return m.wantsVersions() && m.keyOfVersions(m.driver.Have.Key) == nil && m.uniqueKey(m.source, m.wanted, m.sourceKey()) != nil
 }
 
-// planVersions gives the table another engine if the job or the key of the source asks for that.
+// keyOfVersions returns design.Key for a table with this ORDER BY. That of an owner may have more than the key of the source.
+func (m *migrator) keyOfVersions(order []string) []int {
+	if m.hasOwnersOrder() && len(without(m.sourceKey(), order)) == 0 {
+		if key := m.uniqueKey(m.source, m.wanted, m.sourceKey()); key != nil {
+			return key
+		}
+	}
+	return m.uniqueKey(m.source, m.wanted, order)
+}
+
+// planVersions decides whether the table keeps versions of its rows, and how a new one replaces the old ones.
 func (m *migrator) planVersions() error {
+	plan := m.planEngine
+	if m.config.syncs() && m.table.isOwnersReplacing() {
+		plan = m.planReplacing
+	}
+	if err := plan(); err != nil {
+		return err
+	}
+	return m.planRemoval()
+}
+
+// planEngine gives the table another engine if the job or the key of the source asks for that.
+func (m *migrator) planEngine() error {
 	d := &m.design
 	if m.wantsVersions() {
-		d.Key = m.uniqueKey(m.source, m.wanted, m.driver.Want.Key)
+		d.Key = m.keyOfVersions(m.driver.Want.Key)
 	}
 	d.WasVersioned = m.table.isVersioned()
 	text := "the table keeps versions of its rows"
@@ -82,7 +104,7 @@ func (m *migrator) planVersions() error {
 			"%s keeps one row for each value of its ORDER BY, but that is no unique key of this source", m.subject())
 	case !m.driver.MayRebuild():
 		return fault.Fatal(plugins.ReasonSchema, remedy.Hint("to let weft change its engine, %s", schemachange.RebuildHint(m.setup.Migration)),
-			"a sync with --by needs a ReplacingMergeTree of weft, and %s is none", m.subject())
+			"a sync with --by needs a ReplacingMergeTree, and %s is none", m.subject())
 	case d.WasVersioned:
 		text = "the table keeps no versions any more, because the source has no key"
 	}

@@ -34,18 +34,22 @@ func withTable(query, old, next string) string {
 	return strings.TrimSuffix(replacer.Replace(query+" "), " ")
 }
 
+func parseView(definition, engine string) view {
+	words := splitOutside(definition, ' ')
+	query := words[slices.Index(words, "AS")+1:]
+	if n := len(query) - 2; n > 0 && query[n] == "COMMENT" {
+		query = query[:n]
+	}
+	return view{name: nameIn(definition), query: strings.Join(query, " "), definition: definition, isPlain: engine == "View"}
+}
+
 // viewsOf returns the views that read a table or a view. Those with parameters store no types.
 func (c *client) viewsOf(ctx context.Context, name string) (views []view, _ error) {
 	rows, err := c.ask(ctx, "SELECT create_table_query, engine FROM system.tables WHERE engine IN ('View', 'MaterializedView') "+
 		"AND position(create_table_query, %s) > 0 ORDER BY database, name", literal(name))
 	for _, row := range rows {
-		words := splitOutside(row[0], ' ')
-		query := words[slices.Index(words, "AS")+1:]
-		if n := len(query) - 2; n > 0 && query[n] == "COMMENT" {
-			query = query[:n]
-		}
-		v := view{name: nameIn(row[0]), query: strings.Join(query, " "), definition: row[0], isPlain: row[1] == "View"}
-		if withTable(v.query, name, "") != v.query && (!v.isPlain || strings.HasPrefix(words[3], "(")) {
+		v := parseView(row[0], row[1])
+		if withTable(v.query, name, "") != v.query && (!v.isPlain || strings.HasPrefix(splitOutside(row[0], ' ')[3], "(")) {
 			views = append(views, v)
 		}
 	}

@@ -1,6 +1,7 @@
 package clickhouse
 
 import (
+	"fmt"
 	"strings"
 	"time"
 
@@ -57,4 +58,32 @@ func holds(wide, narrow string) bool {
 		return a.size == b.size && a.digits >= b.digits && a.highest >= b.highest && a.zone.String() == b.zone.String()
 	}
 	return a.layout == floatLayout && a.size > b.size
+}
+
+// grown returns a larger type that keeps the sign or the zone of an owner's type, and has the size of another one. It returns
+// "" unless the two are such integers, times or decimals.
+func grown(own, other string) string {
+	a, errA := parseType(own, time.Local)
+	b, errB := parseType(other, time.Local)
+	switch {
+	case errA != nil || errB != nil:
+	case integerName().MatchString(own) && integerName().MatchString(other) && a.isUnsigned && a.size < b.size:
+		return fmt.Sprint("UInt", 8*b.size)
+	case strings.HasPrefix(own, "DateTime") && strings.HasPrefix(other, "DateTime") && a.digits < b.digits:
+		return withDigits(own, b.digits)
+	case strings.HasPrefix(own, "Decimal") && strings.HasPrefix(other, "Decimal") && !holds(own, other):
+		scale := max(a.Scale, b.Scale)
+		if digits := scale + max(a.Precision-a.Scale, b.Precision-b.Scale); digits <= numberLimits.Digits {
+			return fmt.Sprintf("Decimal(%d, %d)", digits, scale)
+		}
+	}
+	return ""
+}
+
+// withDigits returns the DateTime64 that has the zone of another type of times.
+func withDigits(typeName string, digits int) string {
+	if zone := strings.IndexByte(typeName, '\''); zone >= 0 {
+		return fmt.Sprintf("DateTime64(%d, %s", digits, typeName[zone:])
+	}
+	return fmt.Sprintf("DateTime64(%d)", digits)
 }

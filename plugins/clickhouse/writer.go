@@ -31,6 +31,7 @@ type writer struct {
 	chosen    schemachange.Chosen      // set by Map
 	numbers   schemachange.NumberTypes // set by Map
 	mayRetype map[string]bool          // set by noteOwnTypes
+	copied    layoutOfSource           // set by Map
 	notebook  plugins.Notebook
 	sync      plugins.SyncRun
 	// files is nil unless small units stay in the run folder; see smallchanges.go.
@@ -136,9 +137,13 @@ func (w *writer) Write(ctx context.Context, b *plugins.Batch) error {
 	if before > insertBytes/16 { // one step leaves less garbage than many
 		w.request = slices.Grow(w.request, max(0, insertBytes+plugins.DefaultBatchBytes-before))
 	}
+	marksDefaults := w.marksDefaults()
 	for row := range b.Rows {
 		start := len(w.request)
 		for i := 0; i < len(w.types) && !w.refused.Has(row); i++ {
+			if marksDefaults && w.markDefault(w.types[i], &b.Columns[i], row) {
+				continue
+			}
 			var err error
 			if w.request, err = w.types[i].encode(w.request, &b.Columns[i], row); err != nil {
 				w.refused.Add(plugins.RowError{Index: row, Column: w.types[i].Name, Code: plugins.RowConversion, Cause: err.Error()})
@@ -186,12 +191,17 @@ func (w *writer) flush(ctx context.Context) error {
 		if err := w.createLike(ctx, w.into); err != nil {
 			return err
 		}
+		if err := w.createFeeds(ctx, w.into); err != nil {
+			return err
+		}
 	}
 	if err := w.loadTypes(ctx, w.into); err != nil {
 		return err
 	}
 	columns := join(w.types, func(t *valueType) string { return identifier(t.Name) })
-	w.request = w.insert.start(ctx, &w.client, fmt.Sprintf("INSERT INTO %s (%s) FORMAT RowBinary", identifier(w.into), columns), w.request)
+	parameters := jsonWriteSettings(w.types)
+	parameters.Set("query", fmt.Sprintf("INSERT INTO %s (%s) FORMAT %s", identifier(w.into), columns, w.rowFormat()))
+	w.request = w.insert.start(ctx, &w.client, parameters, w.request)
 	return nil
 }
 
@@ -214,6 +224,10 @@ func (w *writer) Reread(ctx context.Context, unit plugins.Manifest, columns []pl
 	config, split := &ReaderConfig{Connection: *w.Connection}, plugins.Split{Data: []byte("{}")}
 	if !w.isStaged() || !w.design.KeepsAllRows {
 		return nil, split, fmt.Errorf("the rows are not staged, or the table merges or expires them: %w", plugins.ErrNotReadable)
+	}
+	isDefaulted := func(a plugins.Adjustment) bool { return a.Change == defaultForNull }
+	if unit.Notes != nil && slices.ContainsFunc(unit.Notes.Adjusted, isDefaulted) || slices.ContainsFunc(columns, isJSONColumn) {
+		return nil, split, fmt.Errorf("the server has computed a DEFAULT, or has rewritten a value of the type JSON: %w", plugins.ErrNotReadable)
 	}
 	if config.Table = cmp.Or(unit.Store, w.model()); unit.Store == "" {
 		config.Where = "0"
@@ -308,7 +322,7 @@ func (w *writer) countRows(ctx context.Context, most int64) (int64, error) {
 	if t == nil {
 		return 0, err
 	}
-	return w.askNumber(ctx, "SELECT count() FROM (SELECT 1 FROM %s LIMIT %d)", w.currentRows(t.isVersioned()), most)
+	return w.askNumber(ctx, "SELECT count() FROM (SELECT 1 FROM %s LIMIT %d)", w.currentRows(t.isVersioned() || w.design.Replacing != nil), most)
 }
 
 func (w *writer) findRows(ctx context.Context) (string, error) {
