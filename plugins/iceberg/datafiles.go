@@ -26,8 +26,9 @@ type dataFiles struct {
 	w       *writer
 	attempt plugins.Attempt // zero in the master
 	given   []int           // the field of each column
-	// sources has the column of each partition field; -1 if it is always NULL.
+	// sources has the column of each partition field; -1 if it always has its value in constants, which may be nil.
 	sources    []int
+	constants  [][]byte
 	transforms []transform
 	partitions *hivetype.Type
 	// checked has the columns whose values may not fit, although their kind does.
@@ -57,6 +58,11 @@ func (w *writer) newDataFiles(given []int) (f *dataFiles, err error) {
 			source, _ := d.field(p.Source)
 			return nil, fault.Fatal(plugins.ReasonSchema, "choose another column or transform", "the partition %s cannot be computed: its field is nested, or its type %s has no %s", p.Name, source.Type.name, p.Transform)
 		}
+		var constant []byte
+		if value := d.defaults[at]; value != nil {
+			constant = apply(appendValue([]byte{}, d.row.Parts[at], value, 0))
+		}
+		f.constants = append(f.constants, constant)
 		f.sources, f.transforms = append(f.sources, slices.Index(given, at)), append(f.transforms, apply)
 	}
 	for i, t := range pick.At(d.row.Parts, given) {
@@ -114,7 +120,9 @@ func (f *dataFiles) Group(b *plugins.Batch, row int, refused *plugins.Refusals) 
 	}
 	f.tuple = f.tuple[:0]
 	for i, at := range f.sources {
-		if at < 0 || b.Columns[at].IsNull(row) {
+		if at < 0 {
+			f.tuple = appendToTuple(f.tuple, f.constants[i])
+		} else if b.Columns[at].IsNull(row) {
 			f.tuple = appendToTuple(f.tuple, nil)
 		} else {
 			f.value = appendValue(f.value[:0], d.row.Parts[f.given[at]], &b.Columns[at], row)
@@ -190,5 +198,5 @@ func (f *dataFiles) CheckFence(ctx context.Context) error {
 
 // NewWriter implements filetarget.Destination.
 func (f *dataFiles) NewWriter(plugins.Attempt) (filetarget.GroupWriter, error) {
-	return &fileWriter{w: f.w, row: f.w.design.row, given: f.given, closed: &f.closed}, nil
+	return &fileWriter{w: f.w, row: f.w.design.row, given: f.given, defaults: f.w.design.defaults, closed: &f.closed}, nil
 }

@@ -30,6 +30,8 @@ type design struct {
 	found []plugins.Finding
 	// properties are those that the commit sets.
 	properties map[string]string
+	// losses are the declarations of the owner that a rebuild cannot keep.
+	losses []string
 	// lost has the losses of which a rebuild has warned.
 	lost sync.Map
 	// former has the field that a rebuild replaces, by the id of the new one.
@@ -40,6 +42,8 @@ type design struct {
 	columns     []plugins.Column
 	// written has the field of each column of the job. key has indexes of fields, too.
 	written, key []int
+	// defaults has the one value of each field that the job does not write, and that has a default.
+	defaults map[int]*plugins.Vector
 	// mayRetype is set by noteOwnTypes, for each column of the job.
 	mayRetype []bool
 }
@@ -203,10 +207,13 @@ func (w *writer) designFor(base *metadata, columns []plugins.Column) (d *design,
 	w.askForMaintenance(d)
 	next.useSchema(schema{Type: "struct", Fields: d.fields, Identifiers: d.identifiers})
 	for i, f := range d.fields {
-		if f.Required && !slices.Contains(d.written, i) {
+		if f.Required && !f.hasWriteDefault() && !slices.Contains(d.written, i) {
 			return nil, fault.Fatal(plugins.ReasonSchema, remedy.Hint("add it with %s, or make it optional", remedy.Column), "the rows lack the required column %q of %s", f.Name, w.subject())
 		}
 		if len(w.keyNames()) == 0 && slices.Contains(d.identifiers, f.ID) {
+			if !slices.Contains(d.written, i) {
+				return nil, fault.Fatal(plugins.ReasonSchema, remedy.Hint("add it with %s", remedy.Column), "the rows lack the column %q, which identifies those of %s", f.Name, w.subject())
+			}
 			d.key = append(d.key, i)
 		}
 	}
@@ -217,8 +224,10 @@ func (w *writer) designFor(base *metadata, columns []plugins.Column) (d *design,
 		}
 		d.key = append(d.key, d.written[at])
 	}
-	d.row, d.columns, err = rowType(d.fields)
-	return d, err
+	if d.row, d.columns, err = rowType(d.fields); err != nil {
+		return nil, err
+	}
+	return d, w.setDefaults(d)
 }
 
 // askForMaintenance gives an existing table those of the job's properties that turn the maintenance of weft on or off.

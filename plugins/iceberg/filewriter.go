@@ -19,10 +19,11 @@ import (
 
 // fileWriter writes one Parquet file after the other into the folder of the run. It is a filetarget.GroupWriter.
 type fileWriter struct {
-	w      *writer
-	row    *hivetype.Type
-	given  []int // the field of each column; the others are NULL
-	closed *[]entry
+	w        *writer
+	row      *hivetype.Type
+	given    []int // the field of each column; the others have their defaults, or NULL
+	defaults map[int]*plugins.Vector
+	closed   *[]entry
 
 	entry   entry
 	file    fsys.File // nil until the first row
@@ -68,7 +69,11 @@ func (f *fileWriter) Write(ctx context.Context, b *plugins.Batch) (err error) {
 		v := &columns[i]
 		if v.Len() == 0 {
 			for v.Reset(t.Column().Kind); v.Len() < b.Rows; {
-				v.AppendNull()
+				if value := f.defaults[i]; value != nil {
+					v.Append(value, 0)
+				} else {
+					v.AppendNull()
+				}
 			}
 		}
 		if t.Nesting == hivetype.Primitive {

@@ -68,6 +68,8 @@ type migrator struct {
 	driver  *schemachange.Driver
 	// wanted is the schema of a new table.
 	wanted schema
+	// hasOwnersIdentifier is the result of findOwnersIdentifier.
+	hasOwnersIdentifier bool
 }
 
 // migrate sets the fields, the identifier and the written columns of a design.
@@ -97,7 +99,11 @@ func (w *writer) migrate(d *design, columns []plugins.Column) (err error) {
 		m.setIdentifier()
 	}
 	m.noteMade()
-	return m.checkBranches()
+	m.noteLostBranches()
+	if d.losses == nil {
+		return nil
+	}
+	return w.refuseLoss(d, strings.Join(d.losses, ", and "))
 }
 
 func sameFieldError(name string) error {
@@ -112,6 +118,7 @@ func (m *migrator) makeRequest() (err error) {
 	m.driver = r
 	r.Rebuild = r.Rebuild && w.survey.UUID != ""
 	r.SetStored(m.findMade())
+	m.hasOwnersIdentifier = m.findOwnersIdentifier()
 	m.d.found = w.chooseTypes(m.columns, schemachange.ParseStored(m.d.Properties[madeProperty]))
 	switch canRebuild := r.CanRebuild && w.config.SyncSettings().Removes(); {
 	case w.survey.UUID == "": // the made design is that of this plan
@@ -135,7 +142,7 @@ func (m *migrator) makeRequest() (err error) {
 			continue
 		}
 		have := m.d.fields[at]
-		want.NotNull = want.NotNull || have.Required && !m.columns[i].Nullable
+		want.NotNull = want.NotNull || have.Required && !m.columns[i].Nullable || m.isRequiredByOwner(have)
 		if m.d.isLaidOutBy(have) && (isPromotion(want.Type, have.Type.name) || want.Former == have.Type.name) { // no rebuild can change it
 			want.Type, want.Former, want.IsMeasured = have.Type.name, "", want.IsMeasured && want.Former != have.Type.name
 		}
@@ -157,13 +164,22 @@ func (m *migrator) findMade() *schemachange.Stored {
 	return made
 }
 
-// wantedKey keeps the identifier if neither job nor source has a key, unless the source has given it up.
-func (m *migrator) wantedKey() (key []string) {
+// wantedKey keeps the identifier of an owner. It keeps that of weft if neither job nor source has a key, unless the source
+// has given it up.
+func (m *migrator) wantedKey() []string {
+	if key := m.columnsOfIdentifier(); key != nil && m.keepsOwnersIdentifier() {
+		return key
+	}
 	made := m.driver.Stored
 	isFromSource := made != nil && made.IsSourceKey || m.driver.Rebuild
 	if len(m.w.keyNames()) > 0 || isFromSource && m.driver.IsDeclared {
 		return m.w.keyNames()
 	}
+	return m.columnsOfIdentifier()
+}
+
+// columnsOfIdentifier returns nil unless the job writes the whole identifier.
+func (m *migrator) columnsOfIdentifier() (key []string) {
 	for i, name := range m.w.fieldNames(m.columns) {
 		if have := m.driver.Have.Column(name); have != nil && slices.Contains(m.driver.Have.Key, have.Name) {
 			key = append(key, m.columns[i].Name)
@@ -245,7 +261,8 @@ func (m *migrator) retype(at int, step schemachange.Step) error {
 			"%s, and %s is partitioned or sorted by it", step.Text, m.w.subject())
 	}
 	f, err := m.w.newField(d.metadata, m.columns, indexOfName(m.wanted.Fields, old.Name))
-	f.Name, f.Doc = old.Name, old.Doc
+	f.Name, f.Doc, f.Required = old.Name, old.Doc, m.isRequiredByOwner(old)
+	m.noteLostParts(old)
 	d.fields[at] = f
 	d.former[f.ID] = old
 	m.describe("DROP COLUMN %s", f.Name)
@@ -256,14 +273,16 @@ func (m *migrator) retype(at int, step schemachange.Step) error {
 // setIdentifier gives a rebuilt table the identifier of a new one.
 func (m *migrator) setIdentifier() {
 	d, old := m.d, m.d.identifiers
-	d.identifiers = nil
+	var next []int
 	for i, want := range m.wanted.Fields {
 		f := &d.fields[d.written[i]]
-		f.Required = want.Required || f.Required && !slices.Contains(old, f.ID)
+		f.Required = want.Required || m.isRequiredByOwner(*f)
 		if slices.Contains(m.wanted.Identifiers, want.ID) {
-			d.identifiers = append(d.identifiers, f.ID)
+			next = append(next, f.ID)
 		}
 	}
+	d.identifiers = next
+	m.noteLostIdentifier(old)
 	switch {
 	case sameIDs(old, d.identifiers):
 	case d.identifiers == nil:
@@ -278,6 +297,9 @@ func (m *migrator) noteMade() {
 	d, made := m.d, m.driver.NextDesign(m.d.plan, m.w.chosen)
 	if made == nil {
 		return
+	}
+	if m.keepsOwnersIdentifier() && schemachange.SameNames(made.Key, m.driver.Have.Key) { // it stays the owner's
+		made.Key = cmp.Or(m.driver.Made, new(schemachange.Table)).Key
 	}
 	if m.followsCatalog() {
 		made.IsSourceKey = m.w.hasSourceKey()
@@ -301,18 +323,6 @@ func (m *migrator) followComments(made *schemachange.Stored) {
 		d.properties["comment"] = next
 		m.describe("SET TBLPROPERTIES (comment = %q)", next)
 	}
-}
-
-// checkBranches protects the other branches. They share the schema of main, but their files lack its new fields.
-func (m *migrator) checkBranches() error {
-	isMissed := func(f field) bool { return f.ID > m.d.base.LastColumn && (f.Required || m.d.former[f.ID].ID != 0) }
-	at := slices.IndexFunc(m.d.fields, isMissed)
-	for _, name := range slices.Sorted(maps.Keys(m.d.Refs)) {
-		if at >= 0 && name != "main" && gjson.GetBytes(m.d.Refs[name], "type").Str == "branch" {
-			return m.w.refuseLoss(m.d, fmt.Sprintf("the column %q in the branch %s", m.d.fields[at].Name, name))
-		}
-	}
-	return nil
 }
 
 // refuseLoss only warns if the run has accepted that a rebuild loses something.

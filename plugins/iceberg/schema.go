@@ -30,6 +30,8 @@ type field struct {
 	Type     fieldType       `json:"type"`
 	Doc      string          `json:"doc,omitempty"`
 	Default  json.RawMessage `json:"initial-default,omitempty"`
+	// WriteDefault is the value of a new row that lacks the field. Version 2 may have it, too.
+	WriteDefault json.RawMessage `json:"write-default,omitempty"`
 }
 
 // fieldType is a primitive type, such as decimal(9,2), or a struct, list or map with its parts.

@@ -86,14 +86,17 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (_ []plugins.
 	w.survey = survey{UUID: m.UUID, Snapshot: m.Current, Columns: slices.Clone(source)}
 	d, err := w.designFor(m, source)
 	if err != nil {
-		return nil, nil, err
+		return nil, nil, w.explainRefusal(err, m, source)
+	}
+	for i, f := range d.plan.Findings {
+		d.plan.Findings[i] = f.WithAdvice(w.withLosses(remedy.OfFinding(f), m, source))
 	}
 	w.design = d
 	if err := w.checkPartitions(); err != nil {
 		return nil, nil, err
 	}
 	for i, f := range d.fields {
-		if !slices.Contains(d.written, i) && d.plan.Made.Column(f.Name) == nil { // the summary names stale columns
+		if !slices.Contains(d.written, i) && d.defaults[i] == nil && d.plan.Made.Column(f.Name) == nil { // the summary names stale columns
 			found = append(found, plugins.Finding{Severity: plugins.Warn, Text: fmt.Sprintf("new rows of %s get NULL in the column %q", w.subject(), f.Name)})
 		}
 	}
@@ -107,7 +110,7 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (_ []plugins.
 					remedy.Column.To(name+"=NEW_NAME"), schemachange.DropHint(w.setup.Migration))))
 		}
 	}
-	found = slices.Concat(found, d.found, d.plan.Findings, w.readerFindings(source))
+	found = slices.Concat(found, d.found, d.plan.Findings, w.readerFindings(source), w.unappliedFindings())
 	if source := w.setup.Definition; m.file == "" && source != nil && len(source.Omitted) > 0 && len(w.config.Partition) == 0 {
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Text: "the new " + w.subject() + " lacks " + strings.Join(source.Omitted, ", ")})
 	}
