@@ -37,7 +37,7 @@ func (n *newStart) refuseCertainFailure(ctx context.Context, old *job.Plan) (err
 		return n.ifCertain(err)
 	}
 	defer job.Close("writer", writer, &err)
-	if err := n.ifCertain(plan.RequireEmpty(ctx, n.open, made.Plan, writer)); err != nil {
+	if err := n.ifCertain(plan.Options{Spec: n.open, Registry: n.op.Registry}.RequireEmpty(ctx, made.Plan, writer)); err != nil {
 		return err
 	}
 	if err := n.ifCertain(jobledger.AdmitWithoutEntry(ctx, n.id, writer, ledger.AtCheck)); err != nil {

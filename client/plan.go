@@ -287,7 +287,8 @@ func (op *operation) targetFindings(ctx context.Context, open *job.Spec, made *j
 	if checker := abilities.OfWriter(writer).Checker; checker != nil {
 		found = checker.Check(ctx)
 	}
-	if err := plan.RequireEmpty(ctx, open, made, writer); err != nil && !slices.ContainsFunc(found, func(f plugins.Finding) bool { return f.Severity == plugins.Fail }) {
+	err = plan.Options{Spec: open, Registry: op.Registry}.RequireEmpty(ctx, made, writer)
+	if err != nil && !slices.ContainsFunc(found, func(f plugins.Finding) bool { return f.Severity == plugins.Fail }) {
 		found = append(found, plugins.FindingOf("", err))
 	}
 	if err := writer.Close(); err != nil {

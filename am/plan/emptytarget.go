@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -12,10 +13,16 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
+// RequireEmpty is Options.RequireEmpty without a registry. Its hint may offer a mode that the writer lacks.
+func RequireEmpty(ctx context.Context, spec *job.Spec, plan *job.Plan, writer plugins.Writer) error {
+	return Options{Spec: spec}.RequireEmpty(ctx, plan, writer)
+}
+
 // RequireEmpty applies the setting requireEmptyTarget to a run that has written nothing yet. An incremental run that
 // continues after a value may find rows. If that value is the startLocation of a strict job, they must not be those of
 // an unfinished run, which has gaps. A back-fill and a history have their own checks.
-func RequireEmpty(ctx context.Context, spec *job.Spec, plan *job.Plan, writer plugins.Writer) error {
+func (o Options) RequireEmpty(ctx context.Context, plan *job.Plan, writer plugins.Writer) error {
+	spec := o.Spec
 	if plan.ChecksTargetItself(spec) {
 		return nil
 	}
@@ -39,16 +46,7 @@ func RequireEmpty(ctx context.Context, spec *job.Spec, plan *job.Plan, writer pl
 	if err := refuseUnfinished(ctx, abilities.OfWriter(writer), target); err != nil {
 		return err
 	}
-	modes := remedy.Hint("%s, %s or %s", remedy.Append, remedy.Replace, remedy.Upsert)
-	if plugins.DeliveryOf(writer).MovesFiles {
-		modes = remedy.Hint("%s or %s", remedy.Append, remedy.Replace)
-	}
-	hint := remedy.Hint("%s; %s in place of weft copy keeps a copy current. Or %s with %s",
-		remedy.NothingChanged, remedy.Command("sync"), remedy.Repeat, modes)
-	if spec.FrontEnd().HasFile() {
-		hint = remedy.Hint("%s; a sync keeps a copy current. Or remove the setting %s, and choose %s",
-			remedy.NothingChanged, remedy.Setting("requireEmptyTarget", ""), modes)
-	}
+	hint := o.hintOfModes(writer)
 	if spec.Table != nil {
 		hint = remedy.Hint("%s. If an earlier copy has failed, resume that run instead: it loads only the missing tables", hint)
 	}
@@ -66,6 +64,60 @@ func RequireEmpty(ctx context.Context, spec *job.Spec, plan *job.Plan, writer pl
 	}
 	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonExists,
 		Err: fmt.Errorf("%s is not empty", target)}).WithAdvice(hint)
+}
+
+// hintOfModes says how a job loads a target that has rows.
+func (o Options) hintOfModes(writer plugins.Writer) plugins.Advice {
+	hasFile, setting := o.Spec.FrontEnd().HasFile(), remedy.Setting("requireEmptyTarget", "")
+	if removal := plugins.RemovalOf(writer); removal.Extent == plugins.RemovesPartitions && removal.Statements == "" { // the job has its mode
+		way := remedy.Hint("%s with %s", remedy.Repeat, remedy.Replace)
+		if hasFile {
+			way = remedy.Hint("remove the setting %s", setting)
+		}
+		return remedy.Hint("%s; to let %s replace the partitions that get rows, %s", remedy.NothingChanged, removal.Key, way)
+	}
+	has := o.modesOf(writer)
+	var flags []plugins.Advice
+	for _, m := range []struct {
+		mode plugins.LoadMode
+		flag remedy.Remedy
+	}{{plugins.LoadAppend, remedy.Append}, {plugins.LoadReplace, remedy.Replace}, {plugins.LoadUpsert, remedy.Upsert}} {
+		if has(m.mode) {
+			flags = append(flags, remedy.Hint("%s", m.flag))
+		}
+	}
+	last := max(0, len(flags)-1)
+	modes := remedy.Join(" or ", append([]plugins.Advice{remedy.Join(", ", flags[:last]...)}, flags[last:]...)...)
+	way, sync := remedy.Hint("%s with %s", remedy.Repeat, modes), remedy.Hint("%s in place of weft copy", remedy.Command("sync"))
+	if hasFile {
+		way, sync = remedy.Hint("remove the setting %s, and choose %s", setting, modes), remedy.Hint("a sync")
+	}
+	if !has(plugins.LoadSync) {
+		return remedy.Hint("%s; %s", remedy.NothingChanged, way)
+	}
+	return remedy.Hint("%s; %s keeps a copy current. Or %s", remedy.NothingChanged, sync, way)
+}
+
+// modesOf asks the example of the plugin's URLs which modes it has. A plugin without URLs is taken to have the usual ones.
+func (o Options) modesOf(writer plugins.Writer) (has func(plugins.LoadMode) bool) {
+	movesFiles := plugins.DeliveryOf(writer).MovesFiles
+	has = func(mode plugins.LoadMode) bool { return mode != plugins.LoadUpsert || !movesFiles }
+	if o.Registry == nil || movesFiles { // the example of a plugin for files may be a single file
+		return has
+	}
+	p, isKnown := o.Registry.Writer(o.Spec.Writer.Plugin)
+	if !isKnown || p.URLs == nil {
+		return has
+	}
+	url, _, _ := strings.Cut(p.URLs.Example, ", ")
+	address, err := p.URLs.Locate(plugins.URLRequest{URL: url, Writes: true, User: "user"})
+	if err != nil || len(address.Modes) < 2 {
+		return has
+	}
+	return func(mode plugins.LoadMode) bool {
+		_, ok := address.Modes[mode]
+		return ok
+	}
 }
 
 // NeedsEmptyTarget reports whether RequireEmpty refuses all rows in the target of a plan.

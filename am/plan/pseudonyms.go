@@ -105,7 +105,7 @@ func (g maskGuard) checkOtherPseudonyms(ctx context.Context, f pseudonymFacts, w
 		}
 	}
 	if f.target != "" && NeedsEmptyTarget(g.Spec, g.made.Plan) {
-		return RequireEmpty(ctx, g.Spec, g.made.Plan, writer)
+		return g.RequireEmpty(ctx, g.made.Plan, writer)
 	}
 	found, err := f.judge()
 	g.made.Findings = append(g.made.Findings, found...)

@@ -112,7 +112,7 @@ func (r *Run) admit(ctx context.Context, state *checkpoint.State) error {
 	hasOwnRows := r.load != nil && r.load.hasOwnRows
 	if !r.isResumed && !hasOwnRows {
 		err := retry.Insist(ctx, r.Log, step.PrepareDeadline, "look for rows in the target", func(ctx context.Context) error {
-			return plan.RequireEmpty(ctx, r.Spec, r.plan, r.committer)
+			return plan.Options{Spec: r.Spec, Registry: r.Registry}.RequireEmpty(ctx, r.plan, r.committer)
 		})
 		if err != nil {
 			return err
