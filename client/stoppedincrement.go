@@ -5,8 +5,11 @@ import (
 	"errors"
 	"io/fs"
 	"slices"
+	"time"
 
+	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -14,7 +17,7 @@ import (
 
 // An incremental run can stop with its position and its visible rows apart. A run into files moves the position first, and one
 // into a table adds the rows first. No later run can go on then. Nobody repeats the run id of a job in cron, so the next start
-// resumes that run.
+// resumes that run. With another state folder it repeats that run id, and the ledger has the commit.
 
 // completeStoppedIncrements leaves each failure to the master of the new run, which refuses to double or skip rows.
 func (s *starter) completeStoppedIncrements(ctx context.Context) {
@@ -22,13 +25,63 @@ func (s *starter) completeStoppedIncrements(ctx context.Context) {
 	if isDecidedByUser || s.Spec.OnlySyncs() {
 		return
 	}
-	for _, run := range s.findStoppedIncrements(ctx) {
-		if err := s.resumeQuietly(ctx, run); err != nil {
+	report := func(run string, err error) {
+		if err != nil {
 			s.op.Log.Info("an unfinished run was not completed", "of", run, "err", err)
-			continue
+		} else {
+			s.op.Step("the unfinished run %s is complete now", run)
 		}
-		s.op.Step("the unfinished run %s is complete now", run)
 	}
+	own := s.findStoppedIncrements(ctx)
+	for _, run := range own {
+		report(run, s.resumeQuietly(ctx, run))
+	}
+	for _, run := range s.findStoppedElsewhere(ctx) {
+		if !slices.Contains(own, run) && run != s.Run {
+			report(run, s.repeatQuietly(ctx, run))
+		}
+	}
+}
+
+// findStoppedElsewhere asks the ledgers for the stopped commits of other state folders. The runs on a cluster share one.
+func (s *starter) findStoppedElsewhere(ctx context.Context) []string {
+	if s.at.backend != Local || !hasIncrements(s.Spec) || !jobledger.SharesPositions(s.Spec) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Duration(s.Spec.Setting.Timeout.Call))
+	defer cancel()
+	list, err := s.op.tablesOfJob(ctx, s.Spec)
+	if err != nil { // the master reports it
+		return nil
+	}
+	runs := make([]string, len(list.tables))
+	_ = list.each(ctx, func(ctx context.Context, i int, t *openRun) error { // no visit fails
+		if t.specErr == nil && t.table.Refusal == "" {
+			runs[i] = s.findStoppedInLedger(ctx, t.spec)
+		}
+		return nil
+	})
+	slices.Sort(runs)
+	return slices.DeleteFunc(slices.Compact(runs), func(run string) bool { return run == "" })
+}
+
+// findStoppedInLedger returns the run for which the master of one table would be refused; "" if the ledger cannot complete
+// any. The search for the position decides, because the user may have set that since, or may have made a back-fill.
+func (s *starter) findStoppedInLedger(ctx context.Context, table *job.Spec) string {
+	var committing []string
+	o := jobledger.Options{Spec: table, Registry: s.op.Registry, Run: s.Run, Root: s.root}
+	err := jobledger.With(ctx, o, func(t *jobledger.Target) (err error) {
+		committing, err = t.CommittingIncrements(ctx)
+		return err
+	})
+	if committing == nil || err != nil {
+		return ""
+	}
+	start, _ := increment.FindStart(ctx, increment.Options{Spec: table, Run: s.Run, Registry: s.op.Registry, Root: s.root}) // its refusal is expected
+	if start == nil || !slices.Contains(committing, start.StoppedRun) {
+		return ""
+	}
+	return start.StoppedRun
 }
 
 // findStoppedIncrements returns the runs that keep a position of the job from going on.

@@ -24,6 +24,8 @@ type StartPoint struct {
 	IsHidden bool
 	// History is that of the position.
 	History []job.Increment
+	// StoppedRun is set with the refusal of FindStart, if the unfinished commit of that run is its reason.
+	StoppedRun string
 
 	setBy string // the run that has read up to Location
 	found string // the fingerprint of the positions among which this one was found

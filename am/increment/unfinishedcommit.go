@@ -46,12 +46,25 @@ func (s *search) checkUnfinished(ctx context.Context, loads []load) error {
 		if !isStopped {
 			continue
 		}
-		run, options := job.WithoutTableRuns(l.Run), backFill(s.Spec, l.From, l.Until)
-		hint := remedy.Hint("%s completes that commit, and so does its first command with %s. If they cannot, remove the visible files of that run, and run the job with %s %s",
-			remedy.Resume.Of(run), remedy.RunID.To(run), options, remedy.AcceptDeleted)
-		return s.object(hint, "run %s has moved the position to %s, but its commit has not ended: the target lacks rows that this run does not read", run, l.Until)
+		return s.refuseStopped(ctx, l)
 	}
 	return nil
+}
+
+// refuseStopped offers weft resume only if the state folder has the run.
+func (s *search) refuseStopped(ctx context.Context, l load) error {
+	run := job.WithoutTableRuns(l.Run)
+	s.StoppedRun = run
+	complete := remedy.Hint("its first command with %s completes that commit", remedy.RunID.To(run))
+	if isHere, _ := s.Root.Run(l.Run).UnfinishedCommit(ctx); isHere { // a damaged folder cannot be resumed
+		complete = remedy.Hint("%s completes that commit, and so does its first command with %s", remedy.Resume.Of(run), remedy.RunID.To(run))
+	}
+	remove := "delete the rows of that run if the target has some"
+	if s.delivery.MovesFiles {
+		remove = "remove the visible files of that run"
+	}
+	hint := remedy.Hint("%s. If that fails, %s, and run the job with %s %s", complete, remove, backFill(s.Spec, l.From, l.Until), remedy.AcceptDeleted)
+	return s.object(hint, "run %s has moved the position to %s, but its commit has not ended: the target may lack rows that this run does not read", run, l.Until)
 }
 
 // stoppedInCommit reports whether a run has stopped within a commit that makes rows visible. It fails if that run is alive.

@@ -54,3 +54,19 @@ func (t *Target) DecideNow(ctx context.Context, r ledger.Request) (ledger.Verdic
 	}
 	return t.Decide(ctx, head, r)
 }
+
+// CommittingIncrements returns the ids of the incremental runs with the settings of this one whose commits have not ended,
+// and which any state folder can complete.
+func (t *Target) CommittingIncrements(ctx context.Context) (runs []string, _ error) {
+	head, err := t.Read(ctx)
+	if err != nil {
+		return nil, err
+	}
+	own := t.jobDigests()
+	for _, l := range head.Loads {
+		if l.State == ledger.Committing && l.IsIncremental && l.Saved != "" && l.Job == t.Spec.Name && l.HasJobOf(own) {
+			runs = append(runs, job.WithoutTableRuns(l.Run))
+		}
+	}
+	return runs, nil
+}
