@@ -114,10 +114,15 @@ func (c *Client) Undeclare(ctx context.Context, t *Table) error {
 		return err
 	}
 	for _, name := range have.own {
-		request := thrift.Struct{{ID: 1, Value: t.Database}, {ID: 2, Value: t.Name}, {ID: 3, Value: name}}
-		if _, err := c.call(ctx, "drop a constraint of "+t.String(), method{"drop_constraint", []string{noSuchObject, metaException}}, thrift.Struct{{ID: 1, Value: request}}); err != nil {
+		if err := c.dropConstraint(ctx, t, name); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (c *Client) dropConstraint(ctx context.Context, t *Table, name string) error {
+	request := thrift.Struct{{ID: 1, Value: t.Database}, {ID: 2, Value: t.Name}, {ID: 3, Value: name}}
+	_, err := c.call(ctx, "drop a constraint of "+t.String(), method{"drop_constraint", []string{noSuchObject, metaException}}, thrift.Struct{{ID: 1, Value: request}})
+	return err
 }
