@@ -143,6 +143,9 @@ func (w *writer) alterTable(ctx context.Context, client *metastore.Client, t *me
 	}
 	t.Storage.Columns = d.altered(now)
 	if d.Redeclares || !slices.Equal(now, t.Storage.Columns) {
+		if err := client.DropConstraints(ctx, t, d.LostConstraints); err != nil {
+			return err
+		}
 		if err := client.Undeclare(ctx, t); err != nil {
 			return err
 		}

@@ -72,7 +72,7 @@ func (f *follower) followComments(ctx context.Context, of *plugins.Definition, l
 	if len(wanted) == 0 {
 		return nil
 	}
-	if isAtRisk, err := f.risksConstraints(ctx); isAtRisk || err != nil {
+	if lost, err := f.constraintsAtRisk(ctx, wanted); len(lost) > 0 || err != nil {
 		return err
 	}
 	d.Before = f.table.Storage.Columns

@@ -1,6 +1,7 @@
 package hive
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -102,7 +103,7 @@ func (w *writer) previewCommit(ctx context.Context) (filetarget.Change, error) {
 	if err != nil {
 		return change, err
 	}
-	return change, w.checkKeptFolders(change)
+	return change, cmp.Or(w.checkKeptFolders(change), w.checkImmutable(change))
 }
 
 // isNewPartitionOfPlannedTable reports whether the table need not be read again before the commit. That is the usual night: the
@@ -255,7 +256,7 @@ func (w *writer) planFiles(ctx context.Context, units []plugins.Manifest, loaded
 	if err != nil {
 		return nil, err
 	}
-	if err := w.checkKeptFolders(plan.Changes...); err != nil {
+	if err := cmp.Or(w.checkKeptFolders(plan.Changes...), w.checkImmutable(plan.Changes...)); err != nil {
 		return nil, err
 	}
 	if err := w.planVersion(ctx, &plan); err != nil {

@@ -20,8 +20,7 @@ const doRebuild = "rebuild"
 // canRebuild reports whether the run replaces all rows of a table. A transactional table would be empty during its
 // INSERT, so the run must ask for that. Spark keeps the columns of its own tables in their properties.
 func (w *writer) canRebuild(ctx context.Context, d *definition, t *metastore.Table) (can bool, err error) {
-	isOfSpark := cmp.Or(t.Parameters["spark.sql.sources.provider"], "hive") != "hive"
-	if w.config.mode != filetarget.Overwrite || isOfSpark || t.Transactional() && !w.setup.Migration.Rebuild {
+	if w.config.mode != filetarget.Overwrite || isOfSpark(t) || t.Transactional() && !w.setup.Migration.Rebuild {
 		return false, nil
 	}
 	d.Keys = t.PartitionKeys

@@ -75,7 +75,7 @@ func (w *writer) designChanges(ctx context.Context, d *definition, t *metastore.
 		isStrict: w.setup.Table != "" || w.config.SchemaChange != ""}
 	f.makeRequest(policy, isOwn)
 	d.mayRebuild = f.mayRebuild
-	plan, err := f.plan()
+	plan, err := f.plan(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -142,7 +142,7 @@ func designOfRelease040(t *metastore.Table, wanted []metastore.Column) *schemach
 }
 
 // plan asks the planner. Columns that cannot be dropped stay stale, because that loses nothing.
-func (f *follower) plan() (schemachange.Plan, error) {
+func (f *follower) plan(ctx context.Context) (schemachange.Plan, error) {
 	if err := f.checkPartitionKeys(); err != nil {
 		return schemachange.Plan{}, err
 	}
@@ -153,7 +153,10 @@ func (f *follower) plan() (schemachange.Plan, error) {
 	f.driver.Prune = f.driver.Prune && whyKept == ""
 	plan, err := f.driver.Plan()
 	if refusal, ok := errors.AsType[*plugins.Error](err); ok && f.blocked.Name != "" {
-		refusal.WithAdvice(remedy.Hint("%s; or %s", f.keepTypeHint(f.blocked.Name, f.blocked.Type), remedy.OfError(refusal)))
+		refusal.WithAdvice(remedy.Hint("%s; or %s", f.keepTypeHint(f.blocked.Name, f.blocked.Type), f.withLosses(ctx, remedy.OfError(refusal))))
+	}
+	for i, found := range plan.Findings {
+		plan.Findings[i] = found.WithAdvice(f.withLosses(ctx, remedy.OfFinding(found)))
 	}
 	if stale := plan.Changes().StaleColumns; stale != nil && whyKept != "" {
 		f.d.report(plugins.Warn, "prune", "", "%s keeps the stale columns %s: %s", f.fullName(), sqlconn.ShortList(stale), whyKept)
@@ -297,12 +300,7 @@ func (f *follower) takeSteps(ctx context.Context, plan schemachange.Plan) error 
 	if d.Way == byRewrite {
 		d.Changes.Steps = append(d.Changes.Steps, "the old files are rewritten with these columns")
 	}
-	isAtRisk, err := f.risksConstraints(ctx)
-	if isAtRisk {
-		return f.fatal(plugins.ReasonSchema, `drop the constraints, and add them again after the run; or set "schemaChange": "ignore"`,
-			"the source's columns have changed, and Hive 3 would damage the table's constraints if weft altered it")
-	}
-	return err
+	return f.protectConstraints(ctx)
 }
 
 // placeOf returns the place of a column in the source. All others come last.
@@ -311,24 +309,6 @@ func (f *follower) placeOf(c metastore.Column) int {
 		return at
 	}
 	return len(f.designed)
-}
-
-// risksConstraints reports whether the table has constraints that count, and Hive 3. That release loses them or moves
-// them when any column changes.
-func (f *follower) risksConstraints(ctx context.Context) (isAtRisk bool, _ error) {
-	if f.table.IsOfHive4() {
-		return false, nil
-	}
-	err := f.withMetastore(func(client *metastore.Client) error {
-		enforced, err := client.Constraints(ctx, f.table)
-		if err != nil {
-			return err
-		}
-		declared, err := client.Declarations(ctx, f.table)
-		isAtRisk = declared.IsKeyReliable || len(enforced.Defaults)+len(enforced.NotNull)+len(enforced.Checks) > 0
-		return err
-	})
-	return isAtRisk, err
 }
 
 // noteMade lets the run store the design, if that has changed.

@@ -82,6 +82,8 @@ func whyNotWidened(t *metastore.Table, have, want metastore.Column) string {
 	switch {
 	case isBucketColumn(t, have.Name):
 		return "another type would put the rows into other buckets"
+	case isOfSpark(t):
+		return "Spark would go on reading the old type, which it has in the properties of the table"
 	case errOld != nil || errWide != nil || old.Nested != "" || !sqlddl.Covers(wide, old) || strings.HasPrefix(have.Type, "char"):
 		return "the old files cannot be read as that type"
 	case fileTypeOf(t) == parquet && old.Kind != plugins.KindString && !(isOfInt32(old) && isOfInt32(wide)):

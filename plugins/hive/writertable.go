@@ -73,6 +73,10 @@ type definition struct {
 	Converted string `json:"converted,omitempty"`
 	// Redeclares says that Declared differs from what weft has declared before.
 	Redeclares bool `json:"redeclares,omitempty"`
+	// LostConstraints names those of the owner that a rebuild drops.
+	LostConstraints []string `json:"lostConstraints,omitempty"`
+	// IsImmutable says that the table takes no rows beside the old ones of a partition.
+	IsImmutable bool `json:"immutable,omitempty"`
 	// NewComment, if not nil, replaces the comment of an existing table.
 	NewComment *string `json:"newComment,omitempty"`
 	// Made is the encoded design that the run stores; nil if the table has it already, or is the user's.
@@ -120,6 +124,7 @@ func (w *writer) define(ctx context.Context, source []plugins.Column) (*definiti
 		} else if err == nil {
 			d.isHive4 = t.IsOfHive4()
 			d.IsHalfRewritten = t.Parameters[rewritingProperty] != "" && canRewrite(t)
+			d.IsImmutable = properties(t.Parameters).isTrue("immutable")
 			d.Converted = t.Parameters[convertedProperty]
 			d.HasSourceKeys = properties(t.Parameters).isTrue(sourceKeysProperty) && len(w.config.Partition) == 0 && !t.Transactional()
 		}
