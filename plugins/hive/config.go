@@ -188,6 +188,8 @@ type WriterConfig struct {
 	// keys are the names in Partition, static the values that it has.
 	keys   []string
 	static map[string]string
+	// isChangeImplied says that a sync has set SchemaChange, and not the job.
+	isChangeImplied bool
 }
 
 const defaultMaxPartitions = 1000

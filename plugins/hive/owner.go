@@ -79,6 +79,21 @@ func (f *follower) withLosses(ctx context.Context, hint plugins.Advice) plugins.
 	return remedy.Hint("%s. The table may then lose %s", hint, describeConstraints(lost))
 }
 
+// withLengthOfSource returns the type that a column needs. A new table would get STRING for each text. But a VARCHAR or a CHAR
+// needs only the length that the source declares.
+func withLengthOfSource(have, want schemachange.Column) string {
+	const maxLength = 65535
+	isLimited := strings.HasPrefix(have.Type, "varchar(") || strings.HasPrefix(have.Type, "char(")
+	source := want.Source
+	if !isLimited || want.Type != "string" || want.Choice.IsAuto || want.Choice.Type != "" || source == nil {
+		return want.Type
+	}
+	if source.Kind != plugins.KindString || source.IsInferred || source.Length == 0 || source.Length > maxLength {
+		return want.Type
+	}
+	return fmt.Sprintf("varchar(%d)", source.Length)
+}
+
 // checkImmutable refuses to add files to the old ones of an immutable table, as Hive's INSERT INTO does.
 func (w *writer) checkImmutable(changes ...filetarget.Change) error {
 	if !w.planned.IsImmutable || w.config.mode != filetarget.Append {

@@ -38,7 +38,7 @@ func TestOwnersConstraintsSurviveOrAreNamed(t *testing.T) {
 			added.Want(t, 0)
 		}
 		s.exec("ALTER TABLE t MODIFY id bigint")
-		w.refused(w.load("sync", s, "t"), "PRIMARY KEY "+name("pk"), "FOREIGN KEY "+name("fk"), "--rebuild t")
+		w.refused(w.load("sync", s, "t", "--writer=schemaChange=add"), "PRIMARY KEY "+name("pk"), "FOREIGN KEY "+name("fk"), "--rebuild t")
 		w.load("sync", s, "t", "--writer=schemaChange=ignore").Want(t, 0)
 		w.want([]string{w.constraints("t")}, declared)
 
@@ -65,4 +65,15 @@ func TestImmutableTableAndTableOfSpark(t *testing.T) {
 
 	w.refused(w.try(w.lines("id bigint", "5000000000"), w.side("spark", params{"schemaChange": "add"})), "Spark")
 	w.want([]string{w.shape("spark")}, "id int; key []; not null []")
+}
+
+func TestOwnersVarcharGrowsWithItsSource(t *testing.T) {
+	w := newWorld(t, cluster.Hive3)
+	w.query("CREATE TABLE t (id int, v varchar(9), c char(5)) STORED AS ORC")
+	s := w.newSource("CREATE TABLE t (id int, v varchar(4), c char(2))", "INSERT INTO t VALUES (1, 'a', 'b')")
+	w.load("sync", s, "t").Want(t, 0)
+	w.want([]string{w.shape("t")}, "id int, v varchar(9), c char(5); key []; not null []")
+	s.exec("ALTER TABLE t MODIFY v varchar(12)", "UPDATE t SET v = 'twelve chars'")
+	w.load("sync", s, "t").Want(t, 0)
+	w.want(append(w.query("SELECT v FROM t"), w.shape("t")), "twelve chars", "id int, v varchar(12), c char(5); key []; not null []")
 }

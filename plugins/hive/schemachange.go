@@ -111,7 +111,11 @@ func (w *writer) designChanges(ctx context.Context, d *definition, t *metastore.
 func (f *follower) makeRequest(policy string, isOwn bool) {
 	t := f.table
 	wanted := slices.DeleteFunc(slices.Clone(f.designed), func(c metastore.Column) bool { return indexOf(t.PartitionKeys, c.Name) >= 0 })
-	r := schemachange.NewDriver(schemachange.Request{Migration: f.setup.Migration, Name: "table " + f.fullName(), Policy: policy,
+	named := policy // the planner is more careful with the types of an owner if the job names none
+	if f.config.isChangeImplied {
+		named = ""
+	}
+	r := schemachange.NewDriver(schemachange.Request{Migration: f.setup.Migration, Name: "table " + f.fullName(), Policy: named,
 		Want: designOf(wanted), Have: designOf(t.Storage.Columns), CanRebuild: f.d.canRebuild,
 		ConvertsValues: !f.isStrict, Widen: f.widen, Obstacle: f.obstacle, Parse: valuesOf}, f.sourceDefinition(f.source), f.source)
 	f.driver = r
@@ -215,6 +219,7 @@ func storedColumn(c schemachange.Column) metastore.Column {
 // widen returns a type that holds the values of both columns. It leaves it to obstacle to refuse a type, because that can
 // give the reason.
 func (f *follower) widen(have, want schemachange.Column) (string, bool) {
+	want.Type = withLengthOfSource(have, want)
 	old, next := storedColumn(have), storedColumn(want)
 	if covers(old, next) {
 		return have.Type, true

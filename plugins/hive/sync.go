@@ -24,8 +24,8 @@ import (
 func (c *WriterConfig) validateSync(f *fault.Findings) {
 	sync, found := filetarget.ParseSync(c.WriteMode, c.Sync)
 	c.sync, *f = sync, append(*f, found...)
-	if sync != nil {
-		c.SchemaChange = cmp.Or(c.SchemaChange, sqlddl.ChangeAdd)
+	if sync != nil && c.SchemaChange == "" {
+		c.SchemaChange, c.isChangeImplied = sqlddl.ChangeAdd, true
 	}
 }
 
