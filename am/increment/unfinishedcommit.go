@@ -9,7 +9,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
-	"github.com/weft-hadoop/weft/plugins"
 )
 
 // A run moves the position before its commit makes the files visible. If it stops in between, the target lacks rows
@@ -79,13 +78,8 @@ func (s *search) stoppedInCommit(ctx context.Context, run string) (isStopped boo
 	if !isUnfinished {
 		return false, err
 	}
-	_, isInLedger := s.recent[run]
-	err = s.Spec.WithWriter(s.Registry, s.Run, s.Log, func(w plugins.Writer) error {
-		delivery := plugins.DeliveryOf(w)
-		isStopped = delivery.MovesFiles || isInLedger && !delivery.IsDirect()
-		return nil
-	})
-	return isStopped, err
+	load, isInLedger := s.recent[run] // a writer without a plan may not know that its rows are staged
+	return s.delivery.MovesFiles || isInLedger && !load.IsDirect, nil
 }
 
 // isCommitting asks the ledger, and the folder of a run that the ledger does not know.
