@@ -154,6 +154,9 @@ func (m *migrator) checkLosses(ctx context.Context) ([]plugins.Finding, error) {
 	if m.losses != nil && !m.driver.Rebuild {
 		return nil, m.refuseLosses(m.losses, refusal)
 	}
+	if err := m.tryViews(ctx); err != nil {
+		return nil, err
+	}
 	for _, step := range m.plan.Steps {
 		if step.Kind == schemachange.Retype && m.driver.Made.Column(step.Old.Name) == nil {
 			m.losses = append(m.losses, fmt.Sprintf("the type %s of column %q", step.Old.Type, step.Old.Name))

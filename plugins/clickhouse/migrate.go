@@ -109,6 +109,9 @@ func (m *migrator) complete(ctx context.Context) (written []column, _ []plugins.
 		return nil, nil, err
 	}
 	lost, err := m.checkLosses(ctx)
+	if err == nil {
+		err = m.checkExpiry(ctx)
+	}
 	if len(w.config.expressions) > 0 && compact(unwrapped(t.partitionKey, "")) != compact(strings.Join(plugins.PartitionColumns(w.config.Partition), ",")) {
 		text := fmt.Sprintf("%s exists, so it keeps its PARTITION BY (%s)", w.subject(), t.partitionKey)
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "partition", Text: text, Hint: "remove the setting, or " + schemachange.DropHint(w.setup.Migration)})

@@ -207,6 +207,8 @@ func TestViewsGetTheNewTypes(t *testing.T) {
 		"CREATE MATERIALIZED VIEW copies REFRESH EVERY 1 HOUR ENGINE = Memory AS SELECT v FROM b")
 	for _, view := range []string{"copies", "sums"} {
 		wantFailure(t, weft(t, sync...), view+" does not fit")
+		wantFailure(t, weft(t, append(sync, "--dry-run")...), view+" does not fit")
+		weft(t, append(sync, "--dry-run", rebuild)...).Want(t, 0, "does not keep the result of the view", view)
 		d.run("DROP TABLE " + view)
 	}
 	broken := d.proxied("b", func(statement string, answer http.Header) {

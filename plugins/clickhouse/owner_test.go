@@ -136,6 +136,19 @@ func TestExpiredRowShowsNoOldVersion(t *testing.T) {
 	}
 }
 
+func TestTTLOfAColumnThatNothingFills(t *testing.T) {
+	t.Parallel()
+	d := newDatabase(t, current, numbered, "CREATE TABLE b (id Int64, s String, at DateTime) ENGINE = MergeTree ORDER BY id TTL at + INTERVAL 1 DAY",
+		"CREATE TABLE endless AS b ENGINE = MergeTree ORDER BY id TTL at")
+	d.copy("a", "b").Want(t, 2, "would delete each new row", "DEFAULT")
+	d.run("ALTER TABLE b MODIFY COLUMN at DEFAULT now()")
+	for _, table := range []string{"b", "endless"} {
+		d.copy("a", table).Want(t, 0)
+		d.run("OPTIMIZE TABLE " + table + " FINAL")
+		d.want("SELECT count() FROM "+table, "1000")
+	}
+}
+
 func TestSyncIntoAReplacingTableOfTheOwner(t *testing.T) {
 	for name, rest := range map[string]string{
 		"no version":            ") ENGINE = ReplacingMergeTree ORDER BY (id)",

@@ -3,10 +3,11 @@ package clickhouse
 import (
 	"context"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -46,18 +47,55 @@ func (t *table) mayExpireEarlier() bool {
 
 // expiries returns an array with the second in which each rule deletes a row.
 func (t *table) expiries() string {
-	never := fmt.Sprintf("toInt64(%d)", int64(math.MaxInt64))
 	seconds := []string{never}
 	for _, rule := range parseDefinition(t.definition).ttlRules() {
-		second := "toInt64(toDateTime64(" + rule.time + ", 0))"
-		if rule.condition != "" {
-			second = fmt.Sprintf("if(%s, %s, %s)", rule.condition, second, never)
-		}
 		if rule.deletes {
-			seconds = append(seconds, second)
+			seconds = append(seconds, rule.second())
 		}
 	}
 	return "[" + strings.Join(seconds, ", ") + "]"
+}
+
+// never is the second for a row that a rule does not select.
+const never = "toInt64(9223372036854775807)"
+
+// second returns the expression for the moment at which the rule acts on a row. The server takes 0 for never.
+func (r ttlRule) second() string {
+	second := "toInt64(toDateTime64(" + r.time + ", 0))"
+	if r.condition == "" {
+		return second
+	}
+	return fmt.Sprintf("if(%s, %s, %s)", r.condition, second, never)
+}
+
+// checkExpiry refuses a TTL that would delete each new row at once, because nothing fills its columns.
+func (m *migrator) checkExpiry(ctx context.Context) error {
+	text := m.table.definition
+	if r := m.design.Rebuild; r != nil {
+		text = r.Definition
+	}
+	if !strings.HasSuffix(m.table.engine, "MergeTree") {
+		return nil
+	}
+	for _, rule := range parseDefinition(text).ttlRules() {
+		columns := slices.DeleteFunc(slices.Clone(m.next), func(c column) bool { return !mentions(rule.time+" "+rule.condition, c.name) })
+		isFilled := func(c column) bool { return c.source != "" || indexOf(m.wanted, c.name) >= 0 }
+		if !rule.deletes || len(columns) == 0 || slices.ContainsFunc(columns, isFilled) {
+			continue
+		}
+		row := join(columns, func(c column) string {
+			return "defaultValueOfTypeName(" + literal(c.typeName) + ") AS " + identifier(c.name)
+		})
+		isExpired, err := m.askNumber(ctx, "SELECT %s BETWEEN 1 AND toInt64(now()) FROM (SELECT %s)", rule.second(), row)
+		if err != nil && !isRefusal(err) {
+			return err
+		}
+		if isExpired == 1 {
+			return fault.Fatal(plugins.ReasonSchema, remedy.Hint("give that column a DEFAULT such as now(), or fill it with %s", remedy.Column),
+				"the TTL %s of %s would delete each new row, because the job has no column %s", rule.time, m.subject(), join(columns, func(c column) string { return identifier(c.name) }))
+		}
+	}
+	return nil
 }
 
 // removeTTL lets a table of the run keep all its rows.

@@ -100,28 +100,66 @@ func (m *migrator) planViews(ctx context.Context) error {
 	return err
 }
 
-// checkViews refuses a rebuild after which a view would fail, or would store changed values.
+// checkViews refuses a rebuild after which a view would fail, or would store changed values. The plan may have missed one.
 func (w *writer) checkViews(ctx context.Context) error {
-	name := w.design.NameInViews
-	if name == "" || w.setup.Migration.Rebuild {
+	if w.setup.Migration.Rebuild {
 		return nil
+	}
+	misfits, err := w.findMisfitViews(ctx, "", w.model())
+	if err != nil || misfits == nil {
+		return err
+	}
+	return w.refuseViews(misfits)
+}
+
+func (w *writer) refuseViews(names []string) error {
+	return fault.Fatal(plugins.ReasonLoss, remedy.Hint("the table is unchanged. Drop each such view, or %s and correct it", schemachange.RebuildHint(w.setup.Migration)),
+		"%s must be rebuilt (%s), and %s", w.subject(), w.design.Rebuild.Why,
+		join(names, func(name string) string { return "the view " + name + " does not fit its new columns" }))
+}
+
+// findMisfitViews returns the views that work with the table old in the place of the job's, but not with the table next.
+// An empty old is the job's table itself.
+func (w *writer) findMisfitViews(ctx context.Context, old, next string) (names []string, _ error) {
+	name := w.design.NameInViews
+	if name == "" {
+		return nil, nil
 	}
 	views, err := w.viewsOf(ctx, name)
 	for _, v := range views {
-		_, wasCast, err := w.fitted(ctx, v, v.query)
+		query := v.query
+		if old != "" {
+			query = withTable(query, name, old)
+		}
+		_, wasCast, err := w.fitted(ctx, v, query)
 		if isRefusal(err) { // it fails already
 			continue
 		} else if err != nil {
-			return err
+			return nil, err
 		}
-		_, isCast, err := w.fitted(ctx, v, withTable(v.query, name, w.model()))
+		_, isCast, err := w.fitted(ctx, v, withTable(v.query, name, next))
 		if isRefusal(err) || err == nil && isCast && !wasCast && !v.canBeRenewed() {
-			return fault.Fatal(plugins.ReasonLoss, remedy.Hint("the table is unchanged. Drop that view, or %s and correct the view", schemachange.RebuildHint(w.setup.Migration)),
-				"%s must be rebuilt (%s), and the view %s does not fit its new columns", w.subject(), w.design.Rebuild.Why, v.name)
+			names = append(names, v.name)
 		} else if err != nil {
-			return err
+			return nil, err
 		}
 	}
+	return names, err
+}
+
+// tryViews is checkViews for the plan, which has no table of the new columns yet. If the run accepts losses, it notes them.
+func (m *migrator) tryViews(ctx context.Context) error {
+	standIn := func(columns []column) string {
+		return "null(" + literal(join(columns, func(c column) string { return identifier(c.name) + " " + c.typeName })) + ")"
+	}
+	misfits, err := m.findMisfitViews(ctx, standIn(m.table.columns), standIn(m.next))
+	switch {
+	case plugins.ReasonOf(err) == plugins.ReasonPermission:
+		return nil
+	case misfits != nil && !m.driver.Rebuild:
+		return m.refuseViews(misfits)
+	}
+	m.losses = append(m.losses, mapped(misfits, func(name string) string { return "the result of the view " + name })...)
 	return err
 }
 
