@@ -66,12 +66,16 @@ func NewConverter(from, to Column, zone *time.Location) (*Converter, error) {
 	rule, ok := ruleOf(from.Kind, to.Kind)
 	rule, ok = bitRule(from, to, rule, ok)
 	rule, ok = extraPairRule(from, to, rule, ok)
+	if hasDigitsOfDates(from, to) {
+		rule, ok = digitsOfDatesRule, true
+	}
 	if !ok {
 		return nil, &Error{
 			Class:  Fatal,
 			Reason: ReasonSchema,
 			Op:     fmt.Sprintf("convert column %q to %q", from.Name, to.Name),
 			Err:    fmt.Errorf("%s cannot become %s", describe(from), describe(to)),
+			Hint:   "convert the values in a computed column or a query, or give the column of the target another type",
 		}
 	}
 	c := &Converter{from: from, to: to, convert: rule.convert, respell: respellerOf(from, to), clock: zoneClock{zone: zone}}

@@ -2,6 +2,7 @@ package plugins
 
 import (
 	"bytes"
+	"fmt"
 	"time"
 )
 
@@ -23,6 +24,21 @@ func respellerOf(from, to Column) func(dst, text []byte, kind Kind) ([]byte, boo
 		return respellTime
 	}
 	return nil
+}
+
+// RefuseLooseTexts makes c refuse 20240301 as a date, and yes or N as a boolean. A table of PostgreSQL takes these, but
+// Hive does not. A cast and the name of a partition must agree with Hive.
+func (c *Converter) RefuseLooseTexts() {
+	respell := c.respell
+	if respell == nil {
+		return
+	}
+	c.respell = func(dst, text []byte, kind Kind) ([]byte, bool) {
+		if kind == KindBool && string(text) != "t" && string(text) != "f" || isDated(kind) && countDigits(text) > yearDigits {
+			return dst, false
+		}
+		return respell(dst, text, kind)
+	}
 }
 
 // convertRespelled converts value i of src in its canonical spelling. It returns p if there is none.
@@ -47,12 +63,15 @@ func respellInteger(dst, text []byte, _ Kind) ([]byte, bool) {
 	return append(dst, whole...), true
 }
 
-// respellBool rewrites the t and f of PostgreSQL.
+// respellBool rewrites the words that PostgreSQL takes for a boolean, in any case.
 func respellBool(dst, text []byte, _ Kind) ([]byte, bool) {
-	switch string(text) {
-	case "t":
+	if len(text) > len("false") {
+		return dst, false
+	}
+	switch string(bytes.ToLower(text)) {
+	case "t", "true", "y", "yes", "on":
 		return append(dst, "true"...), true
-	case "f":
+	case "f", "false", "n", "no", "off":
 		return append(dst, "false"...), true
 	}
 	return dst, false
@@ -124,8 +143,8 @@ const yearDigits = 4
 // dateMarks follow the year, the month and the day.
 var dateMarks = [...][3]string{{"-", "-"}, {"/", "/"}, {".", "."}, {"年", "月", "日"}}
 
-// respellTime rewrites dates that begin with the year or name their month, such as 2024/3/1, and times such as 9:05.
-// A date may have the time 0:00.
+// respellTime rewrites dates that begin with the year or name their month, such as 2024/3/1 or 20240301, and times such as
+// 9:05. A date may have the time 0:00.
 func respellTime(dst, text []byte, kind Kind) ([]byte, bool) {
 	if len(text) > quoteBytes {
 		return dst, false
@@ -136,6 +155,8 @@ func respellTime(dst, text []byte, kind Kind) ([]byte, bool) {
 	var room [quoteBytes + yearDigits]byte
 	if numeric, ok := appendNamedDate(room[:0], text); ok {
 		text = numeric
+	} else if marked, ok := appendCompactDate(room[:0], text); ok {
+		text = marked
 	}
 	if countDigits(text) != yearDigits {
 		return dst, false
@@ -162,6 +183,21 @@ func respellTime(dst, text []byte, kind Kind) ([]byte, bool) {
 		return dst, ok
 	}
 	return dst, false
+}
+
+// appendCompactDate rewrites 20240301 as 2024-03-01, and keeps what follows. It also gives colons to a time of six digits,
+// as in 20240301T120000 or 20240301120000. The day cannot come first, because 01032024 would have the month 20.
+func appendCompactDate(dst, text []byte) ([]byte, bool) {
+	const dateDigits, clockDigits = 8, 6
+	if n := countDigits(text); n != dateDigits && n != dateDigits+clockDigits || text[0] == '0' {
+		return dst, false
+	}
+	dst = fmt.Appendf(dst, "%s-%s-%s", text[:4], text[4:6], text[6:8])
+	rest := text[dateDigits:]
+	if clock := bytes.TrimLeft(rest, " T"); countDigits(clock) == clockDigits && len(rest)-len(clock) <= 1 {
+		return fmt.Appendf(dst, " %s:%s:%s", clock[:2], clock[2:4], clock[4:]), true
+	}
+	return append(dst, rest...), true
 }
 
 // appendNamedDate rewrites 31-OCT-2023, 31 October 2023 or Oct 31, 2023 as 2023-10-31, and keeps what follows.
@@ -230,7 +266,7 @@ func cutPair(dst, text []byte, mark string) (_, rest []byte, ok bool) {
 
 // settingFor names the setting with which a reader of files would take a text as the kind; "" if there is none.
 func settingFor(text []byte, kind Kind) string {
-	isDated := kind == KindDate || kind == KindDatetime || kind == KindTimestamp
+	isDated := isDated(kind)
 	isNumeric := isNumber(kind) && kind != KindBool
 	if len(text) > quoteBytes || !isDated && !isNumeric && kind != KindBool && kind != KindTime {
 		return ""

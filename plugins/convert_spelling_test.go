@@ -28,7 +28,16 @@ func TestOtherSpellings(t *testing.T) {
 		{"date", "2024/3-1", "! is no date"},
 		{"date", "2024/2/30", "! outside the range"},
 		{"date", "01/02/2024", "! dateOrder"},
-		{"date", "20240301", "! format"},
+		{"date", "20240301", "2024-03-01"},
+		{"date", "01032024", "! format"},
+		{"date", "20240230", "! outside the range"},
+		{"date", "202403011", "! is no date"},
+		{"datetime", "20240301T090507", "2024-03-01 09:05:07"},
+		{"datetime", "20240301090507", "2024-03-01 09:05:07"},
+		{"timestamp", "20240301 09:05:07+01", "2024-03-01 08:05:07"},
+		{"bool", "Yes", "true"},
+		{"bool", "N", "false"},
+		{"bool", "nope", "! is no bool"},
 		{"datetime", "2024/3/1 9:05", "2024-03-01 09:05:00"},
 		{"datetime", "2024/3/1 9:05 PM", "2024-03-01 21:05:00"},
 		{"datetime", "2024/3/1 12:05:07am", "2024-03-01 00:05:07"},
@@ -66,6 +75,25 @@ func TestOtherSpellings(t *testing.T) {
 			}
 		} else if got := strings.TrimSuffix(string(AppendText(nil, &v, 0, 0)), "Z"); refused.Len() > 0 || got != c.want {
 			t.Errorf("%q as %s: %q, refused %v, want %q", c.text, c.kind, got, refused.Rows(), c.want)
+		}
+	}
+}
+
+func TestLooseTextsCanBeRefused(t *testing.T) {
+	for kind, texts := range map[Kind][2]string{KindDate: {"2024/3/1", "20240301"}, KindBool: {"t", "yes"}} {
+		converter, err := NewConverter(Column{Kind: KindString}, Column{Kind: kind}, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		converter.RefuseLooseTexts()
+		var v Vector
+		v.Reset(KindString)
+		v.AppendString(texts[0])
+		v.AppendString(texts[1])
+		var refused Refusals
+		refused.Reset(2)
+		if converter.Convert(&v, &refused); refused.Has(0) || !refused.Has(1) {
+			t.Errorf("of %q it refuses %v", texts, refused.Rows())
 		}
 	}
 }

@@ -27,6 +27,7 @@ func parseValue(key plugins.Column, value string) (*plugins.Vector, error) {
 	if err != nil {
 		return nil, err
 	}
+	converter.RefuseLooseTexts()
 	v.Reset(plugins.KindString)
 	v.AppendString(value)
 	var refused plugins.Refusals

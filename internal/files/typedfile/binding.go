@@ -79,6 +79,7 @@ func (s *Source) fix(v *plugins.Vector, f *Field, path string) error {
 	if err != nil {
 		return err
 	}
+	c.RefuseLooseTexts()
 	var refused plugins.Refusals
 	refused.Reset(1)
 	if c.Convert(v, &refused); refused.Len() > 0 {

@@ -153,6 +153,7 @@ func (c *compiler) convert(a *node, to plugins.Column) *node {
 		c.refuse(a.at, "%s cannot become %s", typeName(a.typ), typeName(to))
 		return c.nullOf(to)
 	}
+	converter.RefuseLooseTexts()
 	reason := "the value is no " + typeName(to)
 	if hasDay(a.typ.Kind) {
 		reason = "the time does not exist in the zone " + c.zone.String()
