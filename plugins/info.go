@@ -109,6 +109,10 @@ type TargetInfo struct {
 
 	// SchemaChanges are those that Map has planned.
 	SchemaChanges SchemaChanges
+	// AlterToTake returns the statements after which a column of the target would also take the values of another column.
+	// If that is Nullable, only NULL has been refused. The result is empty if no statement helps. It is for the hint of a
+	// run that has failed at its error limit, and changes nothing.
+	AlterToTake func(ctx context.Context, column string, values Column) (string, error)
 
 	// Removal is zero if the run only adds or changes rows. An incremental job must read removed rows again, a repair job
 	// must remove none, and a run without rows warns of the removal.

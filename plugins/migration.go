@@ -35,6 +35,10 @@ type SchemaChanges struct {
 	BetterTypes []BetterType `json:"better_types,omitempty"`
 	// ChosenTypes are the columns whose types the user has chosen, also in a new table. Only the planner reads it.
 	ChosenTypes []ChosenType `json:"-"`
+	// IsOwners says that weft has not made the table. NarrowColumns then names the columns of the source that Map would
+	// widen in it, if they had Column.HasGrown. Only the planner reads these two.
+	IsOwners      bool     `json:"-"`
+	NarrowColumns []string `json:"-"`
 }
 
 // BetterType is a column that keeps its type until the user asks for a better one.

@@ -65,6 +65,8 @@ type Column struct {
 	// Digits lets Map choose the type of a decimal by its values, if the target has none for all that it could have. The
 	// engine sets it, and only for Map.
 	Digits *Digits `json:"digits,omitempty"`
+	// HasGrown says that a column of a source had a smaller type at the last sync. The engine sets it, and only for Map.
+	HasGrown bool `json:"-"`
 	// Sizing is set in a column of a target whose type Map has chosen in that way.
 	Sizing *Sizing `json:"sizing,omitempty"`
 	// Collation is set by the engine for a column of a source whose pseudonyms must be equal for all spellings of a value.

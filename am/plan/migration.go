@@ -101,6 +101,19 @@ func planRequests(o Options, plan *job.Plan) error {
 	})
 }
 
+// mapGrownColumns is mapColumns, but lets the table of an owner follow the columns that have grown since the last sync.
+// It marks those in source.
+func mapGrownColumns(ctx context.Context, writer *abilities.Writer, source []plugins.Column) ([]plugins.Column, []plugins.Finding, error) {
+	target, found, err := mapColumns(ctx, writer, source)
+	if err != nil {
+		return target, found, err
+	}
+	if hasGrown, err := tablesync.MarkGrown(ctx, writer, source); !hasGrown || err != nil {
+		return target, found, err
+	}
+	return mapColumns(ctx, writer, source)
+}
+
 // noteSchemaChanges follows Map. It refuses --rebuild if the writer has ignored it.
 func noteSchemaChanges(ctx context.Context, o Options, plan *job.Plan, writer *abilities.Writer) error {
 	info := plugins.TargetInfoOf(writer)

@@ -110,7 +110,7 @@ func (s *numberSizer) mapMeasured(ctx context.Context, writer *abilities.Writer)
 
 // mapOnce leaves out the warning that a column refuses longer numbers, where weft would widen it for them.
 func (s *numberSizer) mapOnce(ctx context.Context, writer *abilities.Writer) ([]plugins.Column, []plugins.Finding, error) {
-	target, found, err := mapColumns(ctx, writer, s.columns)
+	target, found, err := mapGrownColumns(ctx, writer, s.columns)
 	for i, to := range target {
 		if to.Sizing == nil || to.Kind != plugins.KindDecimal || cells.IsWatched(to) {
 			continue

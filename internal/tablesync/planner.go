@@ -33,8 +33,9 @@ type syncPlan struct {
 	// Sampled has the columns of the sample. KeyInSource has the reader's own names of the key; nil if it is computed.
 	Sampled     []int    `json:"sampled,omitempty"`
 	KeyInSource []string `json:"key_in_source,omitempty"`
-	// Columns is what the record gets.
+	// Columns and Sizes are what the record gets.
 	Columns knowncolumns.List `json:"columns,omitempty"`
+	Sizes   sizes             `json:"sizes,omitempty"`
 	// Masks and MasksOf are what the record of a copy gets.
 	Masks   transform.Masks `json:"masks,omitzero"`
 	MasksOf string          `json:"masks_of,omitempty"`
@@ -136,6 +137,9 @@ func NewPlanner(ctx context.Context, writer plugins.Writer, o PlanOptions) (_ *P
 		return nil, err
 	}
 	p.plan.KeyDigest = p.keyDigest()
+	if plugins.TargetInfoOf(writer).SchemaChanges.IsOwners {
+		p.plan.Sizes = sizesOf(o.Plan.Columns)
+	}
 	p.plan.Admitted = p.record.Source
 	if info.Table.IsNew {
 		return p, p.planDay(ctx)

@@ -59,6 +59,8 @@ type record struct {
 	MasksOf string `json:"masks_of,omitempty"`
 	// Columns says which columns the source had, if the job hides some.
 	Columns knowncolumns.List `json:"columns,omitempty"`
+	// Sizes are those of the source's types, if weft has not made the table. weft 0.8.0 has not stored them.
+	Sizes sizes `json:"sizes,omitempty"`
 
 	// Position is nil unless the last sync was by a column or by log. It is valid while the table has the same Identity,
 	// and has rows or was left empty.
@@ -83,7 +85,7 @@ func (r record) text() string {
 		return jsonText(r.Appends)
 	}
 	text := r.marshal()
-	excess := len(text) - maxRecordBytes
+	excess := len(text) - len(r.Sizes) - maxRecordBytes
 	if r.Appends != nil { // Hive divides a longer record among several properties
 		excess -= len(jsonText(r.Appends))
 	}

@@ -162,6 +162,7 @@ func (r *Run) claim(ctx context.Context, now *loadedRecord) error {
 	}
 	now.IsCopy, now.IsFiltered, now.IsAppended, now.HasParts = false, false, false, false
 	now.Columns, now.Audit = r.plan.Columns, r.plan.Audit
+	now.Sizes = r.plan.Sizes
 	now.Masks = nil
 	now.MasksOf = ""
 	now.KeepsDeleted = r.settings.Deletes == rowsync.Keep || now.KeepsDeleted && !r.settings.Removes()

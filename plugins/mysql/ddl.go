@@ -45,7 +45,7 @@ func newDDL(session sqldb.Catalog) sqlddl.Dialect {
 func (d ddl) Traits() sqlddl.Traits {
 	return sqlddl.Traits{System: "mysql", Rules: d.rules, NameLimit: 64, CountsCharacters: true, IgnoresCase: true, ForeignKeyNamesInSchema: true,
 		RefersToAnyIndex: d.refersToAnyIndex, RefersToSameType: true, PaddedCollation: "utf8mb4_bin",
-		IndexesPrefixes: true, IgnoresEndSpaces: d.binaryCollation == "utf8mb4_bin",
+		IndexesPrefixes: true, AlterChangesIdentity: true, IgnoresEndSpaces: d.binaryCollation == "utf8mb4_bin",
 		CheckNamesInSchema: !d.isMariaDB(), MovesColumns: true, Numbers: schemachange.NumberLimits{Digits: maxDecimalDigits, Scale: maxDecimalScale}}
 }
 

@@ -16,10 +16,12 @@ var gate = map[string][]string{
 		"upsert/repeated key",    // 0.7.0 made one row of two
 	},
 	"mariadb": {"append/kills", "CDC/columns", "one day/two days at once",
-		"increment/full load", // 0.7.0 added the rows of the full load again
+		"increment/full load",                    // 0.7.0 added the rows of the full load again
+		"CDC/made by its owner: films of a shop", // 0.8.0 altered an enum to a text
 	},
 	"postgresql": {"append/kills", "sync/two tables", "replace/old day", "one day/kills",
 		"increment/old day", // 0.7.0 put the rows of a later day into a back-fill
+		"sync/made by its owner: runs of an application", // 0.8.0 altered jsonb to json
 	},
 	"oracle":    {"append/kills"},
 	"sqlserver": {"append/kills"},

@@ -114,7 +114,7 @@ func (r *Run) explainLimit(ctx context.Context, why *sched.Failure) {
 	state, err := checkpoint.ReadState(ctx, r.Folder)
 	if err == nil {
 		var hints []plugins.Advice
-		hints, err = r.chosenTypeHints(ctx, state.Units(r.splits.Len()))
+		hints, err = r.typeHints(ctx, state.Units(r.splits.Len()))
 		why.Hint, why.Advice = remedy.Join("; ", append(hints, why.Remedies())...).Fields()
 	}
 	if err != nil {

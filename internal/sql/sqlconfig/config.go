@@ -47,6 +47,8 @@ type Config struct {
 	part      plugins.Part // Partition, parsed
 	writes    Mode         // WriteMode, parsed
 	updateKey []string     // UpdateKey or UniqueKey, parsed
+
+	followsByDefault bool // see NamedSchemaChange
 }
 
 // Ignored are settings of FlinkX, ChunJun and DataX that have no effect here.

@@ -22,6 +22,7 @@ func (c *Config) validateSync() (found []plugins.Finding) {
 		}
 		return nil
 	}
+	c.followsByDefault = c.followsByDefault || c.SchemaChange == ""
 	c.SchemaChange, c.Create = cmp.Or(c.SchemaChange, sqlddl.ChangeAdd), cmp.Or(c.Create, createMissing)
 	if d := c.Dialect(); d == plugins.DialectFlinkX || d == plugins.DialectDataX {
 		found = append(found, plugins.Misconfigured("mode", "only a native job can sync", "weft sync --save writes one"))
@@ -30,6 +31,14 @@ func (c *Config) validateSync() (found []plugins.Finding) {
 		found = append(found, plugins.Misconfigured("writeMode", "a sync chooses between insert and update for each row", "remove it"))
 	}
 	return append(found, c.Sync.Validate()...)
+}
+
+// NamedSchemaChange returns SchemaChange if the job has that setting, and "" if it is only the default of a sync.
+func (c *Config) NamedSchemaChange() string {
+	if c.followsByDefault {
+		return ""
+	}
+	return c.SchemaChange
 }
 
 // SyncSettings implements syncconfig.Config.

@@ -58,7 +58,8 @@ func (l CreatedList) Load(ctx context.Context) (made *sqlddl.Made, identity stri
 }
 
 // MadeOf returns what weft has made of the table with an identity; nil if it is the user's. A run that replaces all rows
-// also knows its table by the design, because maintenance and a restore change the identity.
+// also knows its table by the design, because maintenance and a restore change the identity. So does any run in a system
+// where ALTER TABLE changes it.
 func (l CreatedList) MadeOf(ctx context.Context, identity string) (*sqlddl.Made, error) {
 	if identity == "" {
 		return nil, nil
@@ -67,7 +68,7 @@ func (l CreatedList) MadeOf(ctx context.Context, identity string) (*sqlddl.Made,
 	if made == nil || stored == identity {
 		return made, err
 	}
-	if !l.db.Config.Staging() {
+	if !l.db.Config.Staging() && !l.Dialect.Traits().AlterChangesIdentity {
 		return nil, nil
 	}
 	have, err := l.Inspect(ctx, l.db.Target)

@@ -100,6 +100,8 @@ type Traits struct {
 	MovesColumns bool
 	// EmptyIsNull says that a column of texts or bytes cannot be NOT NULL, because an empty value is NULL.
 	EmptyIsNull bool
+	// AlterChangesIdentity says that Place.Identity cannot tell an altered table from one that was dropped and created again.
+	AlterChangesIdentity bool
 	// Transactional says that a transaction can hold DDL.
 	Transactional bool
 	// ForeignKeysInCreate says that only CREATE TABLE takes foreign keys, and that the other table need not exist.

@@ -30,6 +30,8 @@ type Made struct {
 	Key  []string `json:"key,omitempty"`
 	// NeedsRebuild says that the last run could not change the table in place, or has not finished building it anew.
 	NeedsRebuild bool `json:"needs_rebuild,omitempty"`
+	// MayBeNotNull names the columns whose NOT NULL a run is changing. Design says that they take NULL.
+	MayBeNotNull []string `json:"may_be_not_null,omitempty"`
 }
 
 // unknown stands for a value that a run is changing. It differs from all that a source can ask for.
@@ -64,6 +66,12 @@ func (m *Made) design() *Table {
 		return new(Table)
 	}
 	return m.Design
+}
+
+// HasLeftNullable reports whether weft has made a column without NOT NULL. If it has one, that is the owner's. m may be nil.
+func (m *Made) HasLeftNullable(name string) bool {
+	was := m.design().Column(name)
+	return was != nil && !was.NotNull && !slices.Contains(m.MayBeNotNull, was.Name) && !slices.Contains(m.Design.Key, was.Name)
 }
 
 // Equal reports whether two values would be stored alike.
@@ -179,6 +187,7 @@ func (m *Made) OnTheWayTo(next *Made) *Made {
 	both := *next
 	both.Types, both.Design = maps.Clone(m.Types), next.Design.clone()
 	both.Left = m.Left
+	both.MayBeNotNull = slices.Clone(m.MayBeNotNull)
 	both.Choices = slices.DeleteFunc(m.choices(), func(c schemachange.Choice) bool { return c.Type == unknown }) // a new one may refuse the rows
 	for name, wanted := range next.Types {
 		both.Types[name] = agreed(m.Types[name], wanted)
@@ -188,6 +197,9 @@ func (m *Made) OnTheWayTo(next *Made) *Made {
 		c := &t.Columns[i]
 		was := cmp.Or(old.Column(c.Name), &Column{Collation: c.Collation})
 		c.Default, c.Comment = agreed(was.Default, c.Default), agreed(was.Comment, c.Comment)
+		if c.NotNull != was.NotNull && !slices.Contains(both.MayBeNotNull, c.Name) {
+			both.MayBeNotNull = append(both.MayBeNotNull, c.Name)
+		}
 		c.NotNull = c.NotNull && was.NotNull
 		if variantOf(*was) != variantOf(*c) {
 			c.Collation = unknown
@@ -199,6 +211,9 @@ func (m *Made) OnTheWayTo(next *Made) *Made {
 	}
 	for _, was := range old.Columns { // it is stale only when it has lost its NOT NULL and its default
 		if t.Column(was.Name) == nil {
+			if was.NotNull {
+				both.MayBeNotNull = append(both.MayBeNotNull, was.Name)
+			}
 			was.Default, was.NotNull = agreed(was.Default, ""), false
 			t.Columns = append(t.Columns, was)
 		}
@@ -244,6 +259,7 @@ func (m *Made) keepParts(before *Made) {
 	}
 	t.IsExact, t.Partitioning, t.RowKey = old.IsExact, old.Partitioning, old.RowKey
 	m.Design, m.Key = t, before.Key
+	m.MayBeNotNull = before.MayBeNotNull
 	m.With = (&Settings{CreateWith: m.With}).Parts(before.With...)
 }
 

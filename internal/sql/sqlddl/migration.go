@@ -49,7 +49,8 @@ func Migrate(d Dialect, r schemachange.Request, have *Table, known, next *Made) 
 	for i, c := range have.Columns {
 		isSerial := next.Design.IsExact && c.Default != ""
 		r.Have.Columns[i].NotNull = c.NotNull && (c.Identity == nil || isSerial) // any other counter keeps it
-		if want, was := next.Design.Column(c.Name), known.design().Column(c.Name); want != nil && want.MayRefuseNull && was != nil && !was.NotNull {
+		want := next.Design.Column(c.Name)
+		if want != nil && known.HasLeftNullable(c.Name) && (want.MayRefuseNull || !r.Rebuild || !next.Design.IsExact) {
 			r.Have.Columns[i].NotNull = false // only the user can have set it, so it stays
 		}
 	}

@@ -24,7 +24,7 @@ func (cr creator) planChanges(ctx context.Context, p *Plan, next *sqlddl.Made) (
 	if err != nil {
 		return nil, nil, err
 	}
-	request := schemachange.Request{Migration: cr.Setup.Migration, Name: "table " + cr.Target.String(), Policy: cr.Config.SchemaChange,
+	request := schemachange.Request{Migration: cr.Setup.Migration, Name: "table " + cr.Target.String(), Policy: cr.Config.NamedSchemaChange(),
 		CanRebuild: cr.Config.ReplacesTable() && cr.System.Rebuilder != nil,
 		Obstacle:   func(steps []schemachange.Step) (string, error) { return cr.findObstacle(ctx, steps, p.Design, have) }}
 	if p.Known == nil && cr.Config.Syncs() && !request.Rebuild && (cr.Config.With(sqlddl.WithSchema) || !sqlddl.Holds(cr.Dialect, have, p.Design) || mayPadNumbers(p.Design, t)) {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
@@ -125,30 +126,15 @@ func (m *Migrator) designOfStaging() *sqlddl.Table {
 // DropKeysForRebuild drops the foreign keys that would hold the old table, and the rules that the source has lost. It refuses
 // a loss first, so that nothing changes then.
 func (m *Migrator) DropKeysForRebuild(ctx context.Context) error {
-	rebuilder := m.System.Rebuilder
-	if rebuilder.FindLoss != nil {
-		part, err := rebuilder.FindLoss(ctx, m.db.Session(), m.Target)
-		if err == nil && part != "" {
-			err = m.RefuseLoss(part, "it would stay with the old table")
-		}
-		if err != nil {
-			return err
-		}
+	losses, keys, err := m.findLosses(ctx)
+	if err == nil && len(losses) > 0 {
+		err = m.RefuseLoss(strings.Join(losses, ", "), "it would stay with the old table")
 	}
-	own, foreign, err := m.db.ForeignKeysByOwner(ctx, sqldb.AnyForeignKey)
 	if err != nil {
 		return err
 	}
-	if rebuilder.KeepsForeignKeys {
-		foreign = nil
-	}
-	for _, l := range foreign {
-		if err := m.RefuseLoss(fmt.Sprintf("the foreign key %s of %s", l.Name, l.Child.Name), "it would stay with the old table"); err != nil {
-			return err
-		}
-	}
 	return m.db.Patiently(ctx, func() error {
-		if err := m.db.DropForeignKeys(ctx, slices.Concat(own, foreign)); err != nil {
+		if err := m.db.DropForeignKeys(ctx, keys); err != nil {
 			return err
 		}
 		return m.creatorOn(m.db.Session()).dropRules(ctx, m.Plan.Migration.LostRules)
@@ -209,6 +195,10 @@ func (r *rebuildSteps) planColumns(d sqlddl.Dialect) {
 			c.Name = old.Name
 			if was.Comment == c.Comment {
 				c.Comment = old.Comment
+			}
+			c.NotNull = c.NotNull || old.NotNull && !leavesKey && p.Known.HasLeftNullable(was.Name)
+			if p.hasOwnersDefault(*old) && keepsDefault(d, *old, c) {
+				c.Default = old.Default
 			}
 		}
 		if r.rows.deletedRows > 0 && !slices.Contains(p.Design.Key, c.Name) && c.Identity == nil { // those rows may have no value

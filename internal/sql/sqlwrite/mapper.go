@@ -3,6 +3,7 @@ package sqlwrite
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/sessionzone"
+	"github.com/weft-hadoop/weft/internal/support/unnamed"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -47,7 +49,10 @@ func (m *Mapper) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	if err := m.planPart(ctx); err != nil {
 		return nil, nil, err
 	}
-	listed := m.listedColumns()
+	listed, err := m.namesFor(ctx, source)
+	if err != nil {
+		return nil, nil, err
+	}
 	expected, planned, err := m.Migrator.PlanTable(ctx, source, listed)
 	t := expected.Table
 	if err != nil || t == nil {
@@ -127,6 +132,23 @@ func (m *Mapper) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	return target, found, m.checkColumns(ctx, t, target)
 }
 
+// namesFor returns the table's name for each column of the reader; nil if the ordinary rules match them. The fields of a
+// file without a header go into an existing table by position.
+func (m *Mapper) namesFor(ctx context.Context, source []plugins.Column) ([]string, error) {
+	listed := m.listedColumns()
+	if listed != nil || !m.IsNativeJob() || m.Setup.Definition != nil || unnamed.Count(source) == 0 {
+		return listed, nil
+	}
+	if missing, err := m.Migrator.FindMissing(ctx); missing != "" || err != nil {
+		return nil, err
+	}
+	t, err := m.DB.DescribeTarget(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return unnamed.Place(source, insertedNames(t.Columns)), nil
+}
+
 // listedColumns returns the names in the setting column; nil if it has none.
 func (m *Mapper) listedColumns() (names []string) {
 	if m.Config.Column.All() {
@@ -168,6 +190,12 @@ func (m *Mapper) checkColumns(ctx context.Context, t *sqldb.Table, target []plug
 // Map implements plugins.Mapper.
 func (w *Writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Column, []plugins.Finding, error) {
 	target, found, err := w.Mapper.Map(ctx, source)
+	for i, f := range found {
+		found[i] = f.WithAdvice(w.Migrator.WithLosses(ctx, remedy.OfFinding(f)))
+	}
+	if refusal, ok := errors.AsType[*plugins.Error](err); ok && remedy.Offers(remedy.OfError(refusal), remedy.Rebuild) {
+		refusal.WithAdvice(w.Migrator.WithLosses(ctx, remedy.OfError(refusal)))
+	}
 	if err != nil || len(target) == 0 {
 		return target, found, err
 	}

@@ -1,9 +1,9 @@
 package sqlwrite
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -130,7 +130,7 @@ func (m Mapping) choose(source []plugins.Column) ([]int, []plugins.Finding) {
 			names[i] = m.withoutFamily(source[i].Name)
 		}
 		if m.areUnnamed(names) {
-			return nil, []plugins.Finding{m.unnamedFinding()}
+			return nil, []plugins.Finding{m.unnamedFinding(len(names))}
 		}
 	default:
 		return m.byPosition(source)
@@ -157,15 +157,21 @@ func (m Mapping) areUnnamed(names []string) bool {
 	return len(names) > 0
 }
 
-func (m Mapping) unnamedFinding() plugins.Finding {
-	var quoted []string
-	for _, c := range m.Columns {
+func (m Mapping) unnamedFinding(fields int) plugins.Finding {
+	names := insertedNames(m.Columns)
+	list, _ := json.Marshal(names) // texts always marshal
+	return schemaFinding("column", fmt.Sprintf("the file has %d fields without names, and table %s has %d columns", fields, m.Table, len(names)), "").
+		WithAdvice(remedy.Hint("name the column of each field, in the order of the fields, such as %s", remedy.Writer("column", string(list))))
+}
+
+// insertedNames returns the columns that an INSERT without names fills.
+func insertedNames(columns []sqldb.TargetColumn) (names []string) {
+	for _, c := range columns {
 		if !c.Generated && !c.Invisible {
-			quoted = append(quoted, strconv.Quote(c.Name))
+			names = append(names, c.Name)
 		}
 	}
-	return schemaFinding("column", fmt.Sprintf("table %s has no column c0, as weft calls the first field of a file without names", m.Table),
-		`give the writer the column of each field, in the order of the fields, such as "column": [`+strings.Join(quoted, ", ")+"]")
+	return names
 }
 
 // byPosition takes the first list that fits the source: the columns of SELECT * (generated ones

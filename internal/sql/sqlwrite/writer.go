@@ -60,6 +60,7 @@ func (w *Writer) TargetInfo() plugins.TargetInfo {
 		Guarantee: w.Guarantee, Delivery: w.delivery(), IrreversibleRows: w.IrreversibleRows(), DuplicateRows: w.DuplicateRows,
 		Removal: w.Removal(), CountRemoved: w.CountRemoved, FindRows: w.FindRows, Audit: w.Audit,
 		RestoreSettings: w.RestoreSettings, SchemaChanges: w.Migrator.SchemaChanges(), DependsOnOrder: w.mayNumberRows,
+		AlterToTake: w.Migrator.AlterToTake,
 		// Statements that change existing rows stay short. A comparison sends few rows.
 		WantsLargeBatches: isBulk && bulk.WantsLargeBatches() && w.Config.Writes() == sqlconfig.Insert && w.comparer == nil,
 	}

@@ -20,6 +20,9 @@ func (p *planner) compareType(have Column, want *Column) (next Column, hasDecide
 		p.add(Retype, have, wanted, "column %q becomes %s", have.Name, strings.TrimSpace(want.Type+" "+want.Variant))
 		return wanted, true
 	}
+	if p.keepsOwnersColumn(have, wanted) {
+		return have, false
+	}
 	isUsers := p.isUsersType(have, made)
 	isAsked := want.Choice.IsAuto || want.Choice.IsInJob && (!isUsers || made == nil || made.Type != want.Type)
 	hasNewCodes := p.NeedsTextForCodes(*want)
@@ -27,7 +30,10 @@ func (p *planner) compareType(have Column, want *Column) (next Column, hasDecide
 	if isUsers && (!isCompared || p.keepsUsersType(have, made, wanted)) {
 		p.noteUsersType(have, wanted)
 		wasNotNull := made != nil && made.NotNull
-		return have, p.IsNullInType && !wasNotNull && !p.isSame(have, want.Type)
+		if next = have; made != nil && made.Type != want.Type && !p.Rebuild {
+			next = p.growOwnersType(have, wanted)
+		}
+		return next, p.IsNullInType && !wasNotNull && !p.isSame(have, want.Type)
 	}
 	next = have
 	if isCompared {
@@ -128,7 +134,7 @@ func (p *planner) keepsUsersType(have Column, made *Column, want Column) bool {
 	}
 	if !p.IsHandedOver && made.Type != want.Type && made.Type != want.Former { // the source has changed it, too
 		wider, ok := p.Widen(have, want)
-		return ok && wider == have.Type
+		return ok && wider == have.Type || p.hasOwnersKind(have, *made, want)
 	}
 	if want.Source == nil {
 		return false

@@ -10,6 +10,7 @@ import (
 var valuesInTests = map[string]plugins.Column{
 	"int": {Kind: plugins.KindInt64, Length: 4}, "bigint": {Kind: plugins.KindInt64, Length: 8},
 	"text(9)": {Kind: plugins.KindString, Length: 9}, "text(99)": {Kind: plugins.KindString, Length: 99}, "uuid": {Kind: plugins.KindString},
+	"json": {Kind: plugins.KindJSON}, "jsonb": {Kind: plugins.KindJSON},
 	"number": {Kind: plugins.KindDecimal}, "money": {Kind: plugins.KindDecimal, Precision: 18, Scale: 2},
 }
 
@@ -31,6 +32,10 @@ func (c oneColumn) plan(t *testing.T) Plan {
 	r := Request{Have: table(Column{Type: c.have}), Want: table(Column{Type: c.want, Former: c.former, Choice: c.choice, Source: new(valuesInTests[c.want])}),
 		IsDeclared: true, CanRebuild: !strings.Contains(c.flags, "append"), IsExact: strings.Contains(c.flags, "exact"),
 		Widen: widenInTests, Parse: func(typ string) plugins.Column { return valuesInTests[typ] }}
+	r.Want.Columns[0].Source.HasGrown = strings.Contains(c.flags, "grown")
+	if strings.Contains(c.flags, "add") {
+		r.Policy = Follow
+	}
 	r.HasAllRows, r.Rebuild, r.Table = true, strings.Contains(c.flags, "rebuild"), "t"
 	if c.made != "" {
 		r.Made = table(Column{Type: c.made, Left: c.left})
@@ -64,8 +69,15 @@ func TestTypeOfAnExistingColumn(t *testing.T) {
 		"it keeps another kind":            {oneColumn{made: "text(9)", have: "int", want: "text(9)", flags: "rebuild"}, "int"},
 		"but no narrower type":             {oneColumn{made: "bigint", have: "int", want: "bigint", flags: "rebuild"}, "bigint"},
 		"a type that holds the new source": {oneColumn{made: "text(9)", have: "bigint", want: "int"}, "bigint"},
-		"and one that does not":            {oneColumn{made: "text(9)", have: "uuid", want: "int"}, "int"},
+		"and one of another kind":          {oneColumn{made: "text(9)", have: "uuid", want: "text(99)"}, "uuid"},
+		"but not a merely longer one":      {oneColumn{made: "text(9)", have: "text(99)", want: "int"}, "int"},
 		"auto ends it":                     {oneColumn{made: "text(9)", have: "text(99)", want: "text(9)", choice: auto}, "text(9)"},
+
+		"an owner's column stays narrow": {oneColumn{have: "int", want: "bigint"}, "int"},
+		"until its source grows":         {oneColumn{have: "int", want: "bigint", flags: "grown"}, "bigint"},
+		"or the job asks for that":       {oneColumn{have: "int", want: "bigint", flags: "add"}, "bigint"},
+		"it never gets another kind":     {oneColumn{have: "jsonb", want: "json", flags: "grown add"}, "jsonb"},
+		"unless the job names it":        {oneColumn{have: "jsonb", want: "json", choice: asked}, "json"},
 
 		"a table is handed over":   {oneColumn{have: "uuid", want: "text(99)", flags: "rebuild"}, "uuid"},
 		"with a limit for numbers": {oneColumn{have: "money", want: "number", flags: "rebuild"}, "money"},

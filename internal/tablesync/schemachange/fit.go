@@ -2,6 +2,7 @@ package schemachange
 
 import (
 	"cmp"
+	"math"
 	"strconv"
 	"strings"
 
@@ -86,4 +87,25 @@ func wholeDigits(c plugins.Column) int {
 		bits--
 	}
 	return len(strconv.FormatUint(^uint64(0)>>(64-bits), 10))
+}
+
+// unlimited is the size of a type without a limit.
+const unlimited = math.MaxInt32
+
+// SizeOf returns the limits that a source declares for a column: a length or the digits before the point, and the digits after
+// it. One of them is larger after the column has grown.
+func SizeOf(c plugins.Column) (whole, fraction int) {
+	switch name := kindName(c.SourceType); {
+	case nestedType(c) != "", name == "enum", name == "set": // these grow by new members, or by longer names of types
+		return len(c.Nested + c.SourceType), 0
+	case c.Bits != 0:
+		return c.Bits, 0
+	case isUnlimited(c):
+		return unlimited, unlimited
+	case isExact(c):
+		return wholeDigits(c), c.Scale
+	case c.Kind == plugins.KindFloat32:
+		return 4, 0
+	}
+	return cmp.Or(c.Length, unlimited), c.Scale
 }

@@ -25,9 +25,9 @@ type Request struct {
 	// Want is what a first run would create today, and Have is the table.
 	Want, Have *Table
 	// Made is Plan.Made of the last run. It is nil unless weft has created the table. Any other table only gets new
-	// columns and wider types.
+	// columns, and wider types of the same kind.
 	Made *Table
-	// Policy is the job's schemaChange; "" is Follow.
+	// Policy is the schemaChange that the job names. "" is Follow, but widens an owner's column only after its source has grown.
 	Policy string
 	// IsDeclared says that Want comes from a catalogue. Inferred types are no reason to rebuild.
 	IsDeclared bool
@@ -70,13 +70,16 @@ type Plan struct {
 	// Findings name the types that the job asks for, and that the table does not get.
 	Findings []plugins.Finding `json:"-"`
 
-	usersTypes []plugins.ChosenType
-	oldNames   map[string][]string
+	usersTypes    []plugins.ChosenType
+	oldNames      map[string][]string
+	isOwners      bool
+	narrowColumns []string
 }
 
 // Changes describes the plan for the engine.
 func (p Plan) Changes() plugins.SchemaChanges {
-	c := plugins.SchemaChanges{IsRebuilt: p.WhyRebuilt != "", BetterTypes: p.BetterTypes, ChosenTypes: p.usersTypes, OldNames: p.oldNames}
+	c := plugins.SchemaChanges{IsRebuilt: p.WhyRebuilt != "", BetterTypes: p.BetterTypes, ChosenTypes: p.usersTypes, OldNames: p.oldNames,
+		IsOwners: p.isOwners, NarrowColumns: p.narrowColumns}
 	for _, step := range p.Steps {
 		c.Steps = append(c.Steps, step.Text)
 		if step.Kind == Add {
@@ -125,6 +128,7 @@ func Make(r Request) (Plan, error) {
 		return Plan{}, refusal("give the columns the names of the table, as the header of a file does, or write to a new table",
 			"%s has none of the source's columns, such as %q", r.Name, r.Want.Columns[0].Name)
 	}
+	p.plan.isOwners = p.Made == nil
 	p.compare()
 	if p.Policy == Ignore {
 		return p.ignored(), nil

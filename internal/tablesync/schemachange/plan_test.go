@@ -22,7 +22,7 @@ func tableOf(text string) *Table {
 }
 
 func widenInTests(have, want Column) (string, bool) {
-	for _, family := range [][]string{{"int", "bigint"}, {"text(9)", "text(99)"}} {
+	for _, family := range [][]string{{"int", "bigint"}, {"text(9)", "text(99)"}, {"jsonb", "json"}} {
 		if a, b := slices.Index(family, have.Type), slices.Index(family, want.Type); a >= 0 && b >= 0 {
 			return family[max(a, b)], true
 		}

@@ -1,0 +1,44 @@
+// Package unnamed finds the columns of a table for the fields of a file without a header. They go by position, as in COPY
+// of PostgreSQL and LOAD DATA of MySQL.
+package unnamed
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Count returns how many columns at the beginning of a source are called c0, c1 and so on. The readers of files give these
+// names to fields that have none.
+func Count(source []plugins.Column) (n int) {
+	for n < len(source) && source[n].Name == fmt.Sprintf("c%d", n) {
+		n++
+	}
+	return n
+}
+
+// Place returns the table's name for each column of a source. columns are those of the table that can be written, in their
+// order. A column that the job adds after the fields keeps its name, and the fields take all other columns.
+//
+// The result is nil if the source has no unnamed fields, if the table has one of their names, or if the numbers differ.
+func Place(source []plugins.Column, columns []string) []string {
+	fields, names := Count(source), slices.Clone(columns)
+	for i, c := range source {
+		at := slices.IndexFunc(names, func(name string) bool { return strings.EqualFold(name, c.Name) })
+		if (at >= 0) != (i >= fields) {
+			return nil
+		}
+		if at >= 0 {
+			names = slices.Delete(names, at, at+1)
+		}
+	}
+	if fields == 0 || len(names) != fields {
+		return nil
+	}
+	for _, c := range source[fields:] {
+		names = append(names, c.Name)
+	}
+	return names
+}

@@ -1,0 +1,90 @@
+package schemachange
+
+import (
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// An owner has a reason for each type, and the queries of an application depend on it. So such a type only grows within
+// its kind: integer becomes bigint, but jsonb never becomes json. A value that does not fit makes its row dirty.
+
+// keepsOwnersColumn reports whether a column stays as it is in a table that weft has not made. The job may ask for wider
+// types. Otherwise a column grows only after that of the source has grown.
+func (p *planner) keepsOwnersColumn(have, want Column) bool {
+	if p.Made != nil || want.Source == nil || want.Choice.IsAuto || want.Choice.IsInJob {
+		return false
+	}
+	wider, ok := p.Widen(have, want)
+	switch {
+	case !ok || wider == have.Type:
+		return false
+	case !p.isSameKind(have.Type, wider):
+		return true
+	case p.Policy != "" || p.KeepsTypes || want.Source.HasGrown:
+		return false
+	}
+	p.plan.narrowColumns = append(p.plan.narrowColumns, want.Source.Name)
+	return true
+}
+
+// hasOwnersKind reports whether the owner has given a column of weft's table another kind of type, such as uuid for a text.
+// That kind stays when the source changes.
+func (p *planner) hasOwnersKind(have, made, want Column) bool {
+	if p.isSameKind(made.Type, have.Type) || p.isSameKind(have.Type, made.Type) || p.isSameKind(have.Type, want.Type) {
+		return false
+	}
+	return !p.Rebuild
+}
+
+// growOwnersType follows a change of the source as far as the kind of the owner's type allows. It returns the column as it
+// will be.
+func (p *planner) growOwnersType(have, want Column) Column {
+	next := have
+	if wider, ok := p.Widen(have, want); ok && wider != have.Type && p.isSameKind(have.Type, wider) {
+		next.Type = wider
+		p.add(Widen, have, next, "column %q needs %s in place of %s", have.Name, wider, have.Type)
+	}
+	return next
+}
+
+// growingType matches the types of texts and bytes that have only a length. Others also pad, check or compare their values.
+var growingType = lazyregexp.New(`var|^(tiny|medium|long|n)?(text|blob|clob)$|^(string|raw)$`)
+
+// wrappers matches what ClickHouse puts around a type without changing its kind.
+var wrappers = lazyregexp.New(`(?i)(Nullable|LowCardinality)\(`)
+
+// isSameKind reports whether a type differs from a wider one only in its size.
+func (p *planner) isSameKind(typ, wider string) bool {
+	old, next := p.Parse(typ), p.Parse(wider)
+	oldName, nextName := kindName(typ), kindName(wider)
+	isFloat := func(c plugins.Column) bool { return c.Kind == plugins.KindFloat32 || c.Kind == plugins.KindFloat64 }
+	switch {
+	case isInteger(old) && isInteger(next):
+		return oldName == nextName || strings.Contains(oldName, "int") && strings.Contains(nextName, "int") // no year, and no bit
+	case isFloat(old) && isFloat(next), oldName == nextName:
+		return true
+	case old.Kind != next.Kind:
+		return false
+	}
+	switch old.Kind {
+	case plugins.KindDecimal:
+		return !strings.Contains(oldName, "money")
+	case plugins.KindString, plugins.KindBytes:
+		return growingType().MatchString(oldName) && growingType().MatchString(nextName)
+	case plugins.KindDate, plugins.KindTime, plugins.KindDatetime, plugins.KindTimestamp: // as in datetime and datetime2
+		return strings.Contains(oldName, "date") == strings.Contains(nextName, "date")
+	}
+	return false
+}
+
+// kindName returns the name of a type without its sizes, members and elements, in lower case.
+func kindName(typ string) string {
+	typ = strings.ToLower(wrappers().ReplaceAllString(typ, ""))
+	if end := strings.IndexAny(typ, "()<"); end >= 0 {
+		typ = typ[:end]
+	}
+	name, _, _ := strings.Cut(strings.TrimSpace(typ), " character set ")
+	return name
+}
