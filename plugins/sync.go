@@ -149,6 +149,9 @@ type SyncRun struct {
 	// Key is SyncTable.Key, and Target the result of Map.
 	Key    []int
 	Target []Column
+	// FailsAtDirtyRow says that the error limit is 0. A writer may then leave a row to its commit, and fail there if the
+	// target still refuses it. It is false in a stream.
+	FailsAtDirtyRow bool
 
 	// NoteRow must be called by Write of a KeyedTarget, once for each row that it does not refuse. It does not keep key.
 	NoteRow func(key []byte, before RowState)
@@ -169,6 +172,8 @@ const (
 	RowMissing RowState = iota
 	RowDifferent
 	RowEqual
+	// RowPostponed is a missing row that a KeyDeleter writes only in its commit; see SyncRun.FailsAtDirtyRow.
+	RowPostponed
 )
 
 // KeyBatches passes keys to visit, which may change them. A batch has the columns of SyncRun.Key, in the types of the source.

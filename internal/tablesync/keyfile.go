@@ -137,7 +137,7 @@ func (f keyFolder) readKeys(ctx context.Context, unit plugins.Manifest, visit fu
 		} else if head&1 == 1 {
 			before = plugins.RowMissing // or different, as the keys of the target will show
 		}
-		if before > plugins.RowEqual {
+		if before > plugins.RowPostponed {
 			return errDamaged
 		}
 		if err := visit(key, before); err != nil {

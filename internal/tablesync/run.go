@@ -85,7 +85,7 @@ func Attach(writer plugins.Writer, o Options) (*Run, error) {
 		r.deleter = r.writer.KeyDeleter
 	}
 	r.keys.keyFolder = keyFolder{fs: o.Folder.FS, dir: o.Folder.KeyDir(), hasStates: r.deleter != nil}
-	r.plugin.UseSync(plugins.SyncRun{Reads: r.reads, Key: r.plan.Table.Key, Target: o.Plan.Target,
+	r.plugin.UseSync(plugins.SyncRun{Reads: r.reads, Key: r.plan.Table.Key, Target: o.Plan.Target, FailsAtDirtyRow: o.Spec.Setting.ErrorLimit.Record == 0,
 		NoteRow: r.keys.add, Confirm: r.Confirm, CompareKeys: r.compareKeys, Deletions: r.deletions})
 	if user := r.writer.RowFileUser; user != nil && o.Spec.Setting.Verify != job.VerifyChecksum {
 		user.UseRowFiles(rowFiles{r.keys.keyFolder})

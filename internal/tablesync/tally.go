@@ -49,14 +49,15 @@ func (r *Run) compareKeys(ctx context.Context, units []plugins.Manifest) (_ plug
 
 // tallySource adds the keys of the units. It returns what the slots have seen of their rows.
 func (r *Run) tallySource(ctx context.Context, t *tally, units []plugins.Manifest) (seen plugins.Changes, _ error) {
-	counts := [...]*int64{plugins.RowMissing: &seen.Inserted, plugins.RowDifferent: &seen.Updated, plugins.RowEqual: &seen.Unchanged}
+	counts := [...]*int64{plugins.RowMissing: &seen.Inserted, plugins.RowDifferent: &seen.Updated, plugins.RowEqual: &seen.Unchanged,
+		plugins.RowPostponed: &seen.Inserted}
 	for _, unit := range units {
 		err := r.keys.readKeys(ctx, unit, func(key []byte, before plugins.RowState) error {
 			*counts[before]++
 			switch {
 			case r.reads == plugins.ReadsRecentRows:
 				return nil
-			case before == plugins.RowEqual || r.deleter != nil: // there the slot has made it equal
+			case before == plugins.RowEqual || r.deleter != nil && before != plugins.RowPostponed: // there the slot has made it equal
 				return t.add(equalRow, key, key)
 			}
 			return t.add(differentRow, key, key)

@@ -135,13 +135,21 @@ func (w *directWriter) Prepare(ctx context.Context) error {
 // Fence implements plugins.Committer. An earlier generation writes the same documents.
 func (w *directWriter) Fence(context.Context, int64, []plugins.Attempt) error { return nil }
 
-// Plan implements plugins.Committer. The documents are visible already.
+// Plan implements plugins.Committer. The documents are visible already, but for the postponed ones.
 func (w *directWriter) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.Op, error) {
-	return nil, w.audit(ctx, units)
+	if err := w.audit(ctx, units); err != nil {
+		return nil, err
+	}
+	return w.planPostponed(ctx)
 }
 
 // Apply implements plugins.Committer.
-func (w *directWriter) Apply(context.Context, plugins.Op) error { return nil }
+func (w *directWriter) Apply(ctx context.Context, op plugins.Op) error {
+	if op.Do != opPostponed {
+		return nil
+	}
+	return w.writePostponed(ctx)
+}
 
 // Abort implements plugins.Committer. The documents stay. Without its survey, the writer may stand for a run with staged rows.
 func (w *directWriter) Abort(ctx context.Context) error {

@@ -116,11 +116,27 @@ func TestSyncPassesOnTheValuesOfAUniqueIndex(t *testing.T) {
 	u.Exec("UPDATE t SET v = id + 1")
 	u.Changes(0, 3, 0, 0)
 	u.Exec("UPDATE t SET id = 4 WHERE id = 3")
-	u.Fails("duplicate key")
-	u.Sync("--error-limit=1").Want(t, 0)
-	u.Changes(1, 0, 0, 2)
+	u.Changes(1, 0, 1, 2)
+
+	_, err := s.collection.UpdateMany(t.Context(), bson.M{}, bson.M{"$set": bson.M{"own": "kept"}})
+	must(t, err)
 	u.Exec("UPDATE t SET v = 5 - v WHERE id < 3")
+	u.Changes(0, 2, 0, 1)
+	u.Changes(0, 0, 0, 3)
+	wantMatches(t, s, 3, `{"own":"kept"}`)
+	wantMatches(t, s, 1, `{"_id":1,"v":"3"}`)
+
+	u.Exec("UPDATE t SET v = '4' WHERE id = 1")
 	u.Fails("duplicate key")
+	wantMatches(t, s, 1, `{"_id":1,"v":"3","own":"kept"}`)
+	u.Sync("--error-limit=1").Want(t, 0)
+	u.Exec("UPDATE t SET v = '9' WHERE id = 1")
+	u.Changes(0, 1, 0, 2)
+	wantMatches(t, s, 1, `{"_id":1,"v":"9"}`)
+	left, err := s.collection.Database().Collection(recordsCollection).CountDocuments(t.Context(), bson.M{"row": bson.M{"$exists": true}})
+	if must(t, err); left != 0 {
+		t.Errorf("%d postponed rows are left", left)
+	}
 }
 
 func TestValuesFollowTheValidator(t *testing.T) {

@@ -120,28 +120,31 @@ func (t *target) upsert(ctx context.Context, rows []encodedRow) error {
 	return nil
 }
 
-// upsertDistinct takes rows with different keys. A row may need the value in a unique index that another one gives up. So the
-// refused rows are sent again in the reverse order, for as long as that stores any.
-func (t *target) upsertDistinct(ctx context.Context, rows []encodedRow) error {
+// upsertDistinct takes rows with different keys. A row may need the value in a unique index that another one gives up. Such
+// rows are postponed if the run allows it. Otherwise they are sent again in the reverse order, for as long as that stores any.
+func (t *target) upsertDistinct(ctx context.Context, rows []encodedRow) (postponed []encodedRow, _ error) {
 	for _, row := range rows {
 		t.unitBytes += int64(len(row.document))
 	}
 	for len(rows) > 0 {
 		refusals, err := t.sendUpserts(ctx, rows, options.BulkWrite().SetOrdered(false))
 		if err != nil {
-			return err
+			return nil, err
 		}
 		var again []encodedRow
 		for _, e := range slices.Backward(refusals) {
-			if e.Code == codeDuplicateKey && len(refusals) < len(rows) {
+			if e.Code == codeDuplicateKey && (t.sync.FailsAtDirtyRow || len(refusals) < len(rows)) {
 				again = append(again, rows[e.Index])
 			} else {
 				t.refuse(rows, e)
 			}
 		}
+		if t.sync.FailsAtDirtyRow {
+			return again, t.postpone(ctx, again)
+		}
 		rows = again
 	}
-	return nil
+	return nil, nil
 }
 
 func (t *target) sendUpserts(ctx context.Context, rows []encodedRow, o *options.BulkWriteOptionsBuilder) ([]mongo.BulkWriteError, error) {

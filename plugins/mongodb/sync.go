@@ -15,7 +15,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// recordsCollection has one document for each synced collection of its database, the fieldTypes, the collectionNotes, and the ledgers.
+// recordsCollection has one document for each synced collection of its database, the fieldTypes, the collectionNotes, the
+// postponed rows, and the ledgers.
 const recordsCollection = "weft_sync"
 
 // reloadHint says how a sync gets past documents whose _id it cannot change.
@@ -30,7 +31,7 @@ func (t *target) syncRows(ctx context.Context, rows []encodedRow) error {
 		keys[i] = string(keyIn(row.document, t.survey.KeyFields))
 		places[keys[i]] = i
 	}
-	states := make([]plugins.RowState, len(rows))
+	states, isLive := make([]plugins.RowState, len(rows)), make([]bool, len(rows))
 	err := t.each(ctx, withKeys(keys), options.Find(), func(stored bson.Raw) error {
 		i, ok := places[string(keyIn(stored, t.survey.KeyFields))]
 		if !ok && t.survey.KeyFields != nil {
@@ -40,7 +41,7 @@ func (t *target) syncRows(ctx context.Context, rows []encodedRow) error {
 		if !ok {
 			return fault.Fatal(plugins.ReasonSchema, t.reloadHint(), "an _id in %s has another type of number than its row", t.namespace())
 		}
-		states[i] = plugins.RowDifferent
+		states[i], isLive[i] = plugins.RowDifferent, stored.Lookup(t.config.Sync.MarkColumn()).Type != bson.TypeDateTime
 		if t.layout.isStoredIn(rows[i].document, stored) {
 			states[i] = plugins.RowEqual
 		}
@@ -55,8 +56,14 @@ func (t *target) syncRows(ctx context.Context, rows []encodedRow) error {
 			changed = append(changed, row)
 		}
 	}
-	if err := t.writeChanged(ctx, changed); err != nil {
+	postponed, err := t.writeChanged(ctx, changed)
+	if err != nil {
 		return err
+	}
+	for _, row := range postponed {
+		if i := places[string(keyIn(row.document, t.survey.KeyFields))]; !isLive[i] {
+			states[i] = plugins.RowPostponed
+		}
 	}
 	for i, row := range rows {
 		if !t.refused.Has(row.index) {
@@ -66,12 +73,13 @@ func (t *target) syncRows(ctx context.Context, rows []encodedRow) error {
 	return nil
 }
 
-func (t *target) writeChanged(ctx context.Context, rows []encodedRow) error {
+// writeChanged returns the rows that it has left to the commit.
+func (t *target) writeChanged(ctx context.Context, rows []encodedRow) (postponed []encodedRow, _ error) {
 	if len(rows) == 0 || t.comparesOnly {
-		return nil
+		return nil, nil
 	}
 	if err := t.sync.Confirm(ctx); err != nil {
-		return err
+		return nil, err
 	}
 	return t.upsertDistinct(ctx, rows)
 }
