@@ -318,3 +318,27 @@ func TestCleanUpKeepsTheLedger(t *testing.T) {
 	d.want(ledger, "1")
 	d.want("SELECT uniqExact(id), max(id = 'views') FROM weft_tables WHERE name = 'b'", "2\t1")
 }
+
+func TestTypesOfTheOwnerGrowInTheirKind(t *testing.T) {
+	s := newLoggedSource(t, "CREATE TABLE t (id int PRIMARY KEY, n int NOT NULL, at datetime NOT NULL, price decimal(5,2), state varchar(9))",
+		"INSERT INTO t VALUES (1, 1, '2026-03-01', 1.5, 'new')")
+	d := newDatabase(t, current, `CREATE TABLE t (id Int32, n UInt8 CODEC(ZSTD(3)), at DateTime('Europe/Berlin'), price Nullable(Decimal(6, 3)),
+		state Enum8('new' = 1)) ENGINE = MergeTree ORDER BY id`)
+	sync := func() rig.Ran { return weft(t, s.into(d.url(""))...) }
+	before := d.definition("t")
+	sync().Want(t, 0)
+	sync().Want(t, 0)
+	d.wantDeclared("t", before)
+	s.exec("ALTER TABLE t MODIFY n bigint NOT NULL, MODIFY at datetime(3) NOT NULL, MODIFY price decimal(9,2), MODIFY state varchar(99)")
+	sync().Want(t, 0)
+	d.wantTypes("Int32; UInt64; DateTime64(3, \\'Europe/Berlin\\'); Nullable(Decimal(10, 3)); Enum8(\\'new\\' = 1)")
+	d.wantDeclared("t", "UInt64 CODEC(ZSTD(3))")
+
+	s.exec("INSERT INTO t VALUES (2, -1, '2026-03-01', 1, 'new'), (3, 1, '2026-03-01', 1, 'old')")
+	alter := "ALTER TABLE `" + d.name + "`.`t` MODIFY COLUMN "
+	advised := []string{alter + "`n` Int128", alter + "`state` String"}
+	sync().Want(t, 3, advised...)
+	d.run(advised...)
+	sync().Want(t, 0)
+	d.want("SELECT n, state FROM t ORDER BY id", "1\tnew\n-1\tnew\n1\told")
+}

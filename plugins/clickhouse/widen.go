@@ -46,12 +46,14 @@ func holds(wide, narrow string) bool {
 	}
 	a, errA := parseType(wide, time.Local)
 	b, errB := parseType(narrow, time.Local)
-	if errA != nil || errB != nil || a.layout != b.layout || strings.Contains(wide+narrow, "AggregateFunction") {
+	if errA != nil || errB != nil || strings.Contains(wide+narrow, "AggregateFunction") {
 		return false
 	}
 	switch {
 	case integerName().MatchString(wide) && integerName().MatchString(narrow):
 		return a.size > b.size && (b.isUnsigned || !a.isUnsigned)
+	case a.layout != b.layout:
+		return false
 	case strings.HasPrefix(wide, "Decimal") && strings.HasPrefix(narrow, "Decimal"):
 		return a.Scale >= b.Scale && a.Precision-a.Scale >= b.Precision-b.Scale
 	case a.Kind == plugins.KindTimestamp:

@@ -244,7 +244,7 @@ func (w *writer) Reread(ctx context.Context, unit plugins.Manifest, columns []pl
 func (w *writer) TargetInfo() plugins.TargetInfo {
 	info := plugins.TargetInfo{Target: plugins.Target{Name: w.Database + "." + w.Table, Servers: []string{w.server()}, Partition: w.config.part.Partition()},
 		Part: w.config.part, Resources: w.resources,
-		Delivery: w.delivery(), FindRows: w.findRows, Audit: w.audit, Sync: w.syncInfo(), Guarantee: w.guarantee,
+		Delivery: w.delivery(), FindRows: w.findRows, Audit: w.audit, Sync: w.syncInfo(), Guarantee: w.guarantee, AlterToTake: w.alterToTake,
 		SchemaChanges: w.design.Changes, DependsOnOrder: !w.config.syncs()} // many engines keep the last row of a key
 	switch {
 	case w.config.WriteMode != modeAppend:
