@@ -33,6 +33,8 @@ type reader struct {
 	task    int
 	in      *fileReader // nil between tasks
 	deleted *roaring64.Bitmap
+	// increment is nil until findRange.
+	increment *snapshotRange
 	// lacksPartition is set by Splits.
 	lacksPartition bool
 }
@@ -126,14 +128,14 @@ func (r *reader) Splits(ctx context.Context, want int) (list []plugins.Split, _ 
 		return nil, cmp.Or(err, fault.Fatal(plugins.ReasonChanged, "run the job again", "the columns of %s have changed while the run was planned", r.subject()))
 	}
 	limits := limitsOfFilter(r.setup, s.fields)
-	files, err := r.liveFiles(ctx, s.metadata, s.pinned, idsOf(limits)...)
+	files, err := r.filesOf(ctx, s, idsOf(limits))
 	if err != nil {
 		return nil, err
 	}
 	if files, err = r.readablePart(s.metadata, r.part, files); err != nil {
 		return nil, err
 	}
-	r.lacksPartition = lacksPartition(s.metadata, files, limits)
+	r.lacksPartition = r.increment == nil && lacksPartition(s.metadata, files, limits)
 	files = slices.DeleteFunc(files, func(file entry) bool { return isSkipped(s.metadata, file, limits) })
 	all, err := newScan(s.metadata, s.fields, files)
 	if err != nil {
