@@ -11,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/support/unnamed"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -71,6 +72,9 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (target []plu
 	}
 	if n := len(w.config.Column); n > 0 && n != len(source) {
 		return nil, nil, fault.Fatal(plugins.ReasonSchema, "", "the reader has %d columns, but the writer names %d", len(source), n)
+	}
+	if t != nil && len(w.config.Column) == 0 {
+		source = unnamed.Named(w.setup, source, starNames(t.columns))
 	}
 	w.design = design{IsNew: t == nil, SortsStaging: w.config.syncs()}
 	if len(w.config.part) > 0 {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
+	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
@@ -112,4 +113,25 @@ func (w *writer) checkImmutable(changes ...filetarget.Change) error {
 // isOfSpark reports whether Spark takes the columns of a table from its properties, and not from the metastore.
 func isOfSpark(t *metastore.Table) bool {
 	return cmp.Or(t.Parameters["spark.sql.sources.provider"], "hive") != "hive"
+}
+
+// alterToTake is plugins.TargetInfo.AlterToTake. It names only a type with which Hive still reads the old files.
+func (w *writer) alterToTake(ctx context.Context, column string, values plugins.Column) (statement string, _ error) {
+	err := w.withTable(ctx, func(_ *metastore.Client, t *metastore.Table) error {
+		at := indexOf(t.Storage.Columns, column)
+		if at < 0 || values.Nullable || isOfSpark(t) {
+			return nil
+		}
+		have, wider := t.Storage.Columns[at], t.Storage.Columns[at]
+		wider.Type, _ = hivetype.Of(values)
+		if covers(have, wider) || whyNotWidened(t, have, wider) != "" {
+			return nil
+		}
+		statement = fmt.Sprintf("ALTER TABLE %s CHANGE COLUMN %s %s", w.quotedName(), quoteName(have.Name), columnList([]metastore.Column{wider}, ""))
+		if len(t.PartitionKeys) > 0 {
+			statement += " CASCADE"
+		}
+		return nil
+	})
+	return statement, err
 }

@@ -228,7 +228,7 @@ func (w *writer) TargetInfo() plugins.TargetInfo {
 		Target:    plugins.Target{Servers: servers, Name: w.fullName(), Partition: "/" + strings.Join(static, "/")},
 		Resources: func() []plugins.Resource { return w.resources(w.fullName(), len(static) > 0) },
 		Guarantee: w.Guarantee, Delivery: w.delivery(), Removal: w.Removal(), CountRemoved: w.CountRemoved, Sync: w.syncInfo(),
-		FindRows: w.FindRows, Audit: w.Audit, CheckCommit: w.CheckCommit, DuplicateRows: w.DuplicateRows,
+		FindRows: w.FindRows, Audit: w.Audit, CheckCommit: w.CheckCommit, DuplicateRows: w.DuplicateRows, AlterToTake: w.alterToTake,
 	}
 }
 

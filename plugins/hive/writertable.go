@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
+	"github.com/weft-hadoop/weft/internal/support/unnamed"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -135,6 +136,7 @@ func (w *writer) define(ctx context.Context, source []plugins.Column) (*definiti
 	case d.IsNew:
 		t, err = w.designTable(ctx, d, source, release)
 	case source != nil:
+		source = w.nameFields(t, source)
 		t, err = w.designChanges(ctx, d, t, source, release)
 	}
 	if err == nil && t.Transactional() && t.Kind == metastore.Managed {
@@ -237,6 +239,16 @@ func (w *writer) staticValues(keys []metastore.Column) ([]string, error) {
 		return nil, w.fatal(plugins.ReasonConfig, "", "%s", problem.Cause)
 	}
 	return values, nil
+}
+
+// nameFields gives the fields of a file without a header the names of the table's columns. As in an INSERT, the dynamic
+// partition keys come last.
+func (w *writer) nameFields(t *metastore.Table, source []plugins.Column) []plugins.Column {
+	if w.config.Column != nil {
+		return source
+	}
+	isStatic := func(key string) bool { return w.config.static[key] != "" }
+	return unnamed.Named(w.setup, source, slices.Concat(namesOf(t.Storage.Columns), slices.DeleteFunc(namesOf(t.PartitionKeys), isStatic)))
 }
 
 // columnsFor returns the job's entry for each column of the reader.

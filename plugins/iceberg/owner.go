@@ -1,6 +1,7 @@
 package iceberg
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -172,4 +173,26 @@ func (w *writer) unappliedFindings() (found []plugins.Finding) {
 		note("a sync by that key writes each of its values once", "has the identifier (%s), but neither Iceberg nor this job tests that it is unique", d.namesOf(d.identifiers))
 	}
 	return found
+}
+
+// alterToTake is plugins.TargetInfo.AlterToTake, in the SQL of Spark. Iceberg changes a type only to a wider one of its kind.
+func (w *writer) alterToTake(ctx context.Context, column string, values plugins.Column) (string, error) {
+	m, err := w.catalog.load(ctx)
+	if m == nil || err != nil {
+		return "", err
+	}
+	s := m.schema(m.SchemaID)
+	at := indexOfName(s.Fields, column)
+	if at < 0 {
+		return "", nil
+	}
+	have := s.Fields[at]
+	alter := fmt.Sprintf("ALTER TABLE %s ALTER COLUMN `%s` ", w.fullName(), strings.ReplaceAll(have.Name, "`", "``"))
+	switch wanted := primitiveOf(values); {
+	case values.Nullable && have.Required && !slices.Contains(s.Identifiers, have.ID):
+		return alter + "DROP NOT NULL", nil
+	case !values.Nullable && isPromotion(have.Type.name, wanted):
+		return alter + "TYPE " + strings.Replace(wanted, "long", "bigint", 1), nil
+	}
+	return "", nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/support/unnamed"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
@@ -82,6 +83,13 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) (_ []plugins.
 	}
 	if err != nil {
 		return nil, nil, err
+	}
+	if len(w.config.Column.names()) == 0 {
+		var names []string
+		for _, f := range m.schema(m.SchemaID).Fields {
+			names = append(names, f.Name)
+		}
+		source = unnamed.Named(w.setup, source, names)
 	}
 	w.survey = survey{UUID: m.UUID, Snapshot: m.Current, Columns: slices.Clone(source)}
 	d, err := w.designFor(m, source)
@@ -282,7 +290,7 @@ func (w *writer) TargetInfo() plugins.TargetInfo {
 		Part:      w.config.part,
 		Resources: w.resources,
 		Sync:      w.syncInfo(),
-		Audit:     w.audit,
+		Audit:     w.audit, AlterToTake: w.alterToTake,
 		Delivery: plugins.Delivery{Visible: plugins.VisibleAtCommit, IsAtomic: true, Repeat: plugins.RepeatDoubles,
 			Ledger: ".weft-ledger in the folder of the table"},
 		Guarantee: func() (plugins.Guarantee, string) {

@@ -42,3 +42,17 @@ func Place(source []plugins.Column, columns []string) []string {
 	}
 	return names
 }
+
+// Named returns a source whose columns have the names that Place gives them. It returns the source itself if Place finds none,
+// or if that is no file of a native job.
+func Named(setup plugins.Setup, source []plugins.Column, columns []string) []plugins.Column {
+	names := Place(source, columns)
+	if names == nil || setup.Definition != nil || setup.Dialect == plugins.DialectFlinkX || setup.Dialect == plugins.DialectDataX {
+		return source
+	}
+	source = slices.Clone(source)
+	for i, name := range names {
+		source[i].Name = name
+	}
+	return source
+}
