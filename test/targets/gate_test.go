@@ -45,7 +45,8 @@ var gate = map[string][]string{
 
 	"hdfs": {"append/kills"},
 	"hive": {"append/kills",
-		"append/dropped target", // 0.7.0 took the ledger of a dropped table for that of the new one
+		"append/dropped target",                // 0.7.0 took the ledger of a dropped table for that of the new one
+		"sync/made by its owner: web requests", // 0.8.0 made a string of a varchar
 	},
 	"hive-partition":     {"replace/kills"},
 	"hive-transactional": {"append/kills"},
@@ -55,7 +56,8 @@ var gate = map[string][]string{
 	},
 
 	"clickhouse": {"append/kills",
-		"one day/the day again", // 0.8.0 deleted all other days
+		"one day/the day again",                                                                   // 0.8.0 deleted all other days
+		"CDC/made by its owner: versions by time", "replace/made by its owner: materialized view", // 0.8.0 refused both
 	},
 	"clickhouse-presql": {
 		"append/repeated run id", // any preSql turned off the guard against doubled rows in 0.7.0
@@ -64,7 +66,8 @@ var gate = map[string][]string{
 		"replace/overlap", // 0.7.0 kept the rows of both runs
 	},
 	"mongodb": {"append/kills",
-		"append/repeated run id", // 0.7.0 added rows without a key again
+		"append/repeated run id",           // 0.7.0 added rows without a key again
+		"increment/kills without a run id", // 0.8.0 took a stopped commit for a visible one
 	},
 	"mongodb-keys": {"append/kills"},
 	"elasticsearch": {"append/kills",

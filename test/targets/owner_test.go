@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/weft-hadoop/weft/test/rig"
 )
 
 // ownerTable is a target that somebody else has made, with what such people declare. Each mode plays it as the history
@@ -43,7 +45,18 @@ func ownerHistories() (list []history) {
 				return c.target.name == o.target && (o.modes == nil || slices.Contains(o.modes, c.mode))
 			}})
 	}
-	return list
+	return append(list, history{name: "made by its owner: file without a header", play: playFileWithoutHeader, applies: func(c cell, s *site) bool {
+		return c.mode == appending && s.readsLocalFiles && slices.Contains([]string{"sqlite", "hive", "iceberg", "clickhouse"}, c.target.name)
+	}})
+}
+
+// playFileWithoutHeader adds a file to a table that has as many columns. The fields go in by position.
+func playFileWithoutHeader(p *play) {
+	p.loadNextNight()
+	file := rig.File(p.t, "t.csv", "7,2,Lee\n8,2,Miller\n")
+	p.want = append(p.want, row{"id": "7", "night": "2", "note": "Lee"}, row{"id": "8", "night": "2", "note": "Miller"})
+	command := slices.DeleteFunc(p.commandFrom(file, 2, "--no-header"), func(word string) bool { return strings.HasPrefix(word, "--where=") })
+	p.load(p.home, command)
 }
 
 // play loads some nights. The definition must stay as it was, apart from a column that the source has got.

@@ -9,11 +9,9 @@ import (
 // stepOfCommit matches the points before which something lasting happens.
 var stepOfCommit = regexp.MustCompile(`\.(rename|mkdir|finish)\..*\.before$`)
 
-func init() {
-	histories = append(histories, history{name: "kills without a run id", play: playKillsWithoutRunID, applies: func(c cell, s *site) bool {
-		return c.mode == increment && s.master == "" && slices.Contains([]string{"csv", "iceberg", "clickhouse", "mongodb"}, c.target.name)
-	}})
-}
+var stoppedCommit = history{name: "kills without a run id", play: playKillsWithoutRunID, applies: func(c cell, s *site) bool {
+	return c.mode == increment && s.master == "" && slices.Contains([]string{"csv", "iceberg", "clickhouse", "mongodb"}, c.target.name)
+}}
 
 // playKillsWithoutRunID kills a job of cron in its commit. Nobody repeats that run, and each night has a new machine.
 func playKillsWithoutRunID(p *play) {
