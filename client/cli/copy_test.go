@@ -312,12 +312,12 @@ func TestSameRunIDTakesACorrectedPassword(t *testing.T) {
 func TestFileWithoutNamesGetsAHintThatWorks(t *testing.T) {
 	t.Parallel()
 	n := newNights(t)
-	if err := os.WriteFile(n.dir+"/rows.csv", []byte("2001,2026-03-02\n"), 0o600); err != nil {
+	if err := os.WriteFile(n.dir+"/rows.csv", []byte("2001\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	load := func(flags ...string) ran {
 		return weftAt(t, n.dir, nil, append([]string{"copy", n.dir + "/rows.csv", "sqlite://" + n.dir + "/shop.db/t", "--append", "--reader=header=false"}, flags...)...)
 	}
-	load().want(t, 2, `"column": ["id", "day"]`)
-	load(`--writer=column=["id", "day"]`).want(t, 0)
+	load().want(t, 2, `--writer 'column=["id","day"]'`)
+	load(`--writer=column=["id"]`).want(t, 0)
 }
