@@ -141,7 +141,8 @@ func TestSyncLeavesAForeignKeyThatTheSourceDropsMeanwhile(t *testing.T) {
 
 func TestSyncGivesUpWhileTheSchemaKeepsChanging(t *testing.T) {
 	m := newMidRun(t, dbrig.NewLoggedMariaDB(t).Exec(dbrig.NumberedTable, "INSERT INTO t VALUES "+dbrig.Numbers(3), "ALTER TABLE t ADD c int"), dbrig.NewPostgres(t))
-	column, plan, backups := "c", m.file("", "plan.json"), m.file("", "before-*")
+	// The folder of a backup exists before the outdated plan has moved into it. A rename at that moment would miss the next plan.
+	column, plan, backups := "c", m.file("", "plan.json"), m.file("", "before-*/plan.json")
 	m.moment.Store(new(func() {
 		if outdated, _ := filepath.Glob(backups); !exists(plan) || len(column) > len(outdated)+1 {
 			return
