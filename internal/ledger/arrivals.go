@@ -12,7 +12,7 @@ const arrivalsPerPage = 1024
 
 // Arrival says with which load a file has reached the target. It is zero for a file that weft 0.8.0 has loaded.
 type Arrival struct {
-	// Part, LogicalDate, Run and Planned are those of the Load.
+	// Part, LogicalDate, Run and Planned are copied from the Load that has brought the file.
 	Part        string    `json:"part,omitempty"`
 	LogicalDate time.Time `json:"logical_date,omitzero"`
 	Run         string    `json:"run,omitempty"`
@@ -35,7 +35,7 @@ func (l LoadedFiles) SetArrival(ctx context.Context, path string, a Arrival) err
 	return l.arrivals.set(ctx, path, a)
 }
 
-// Arrivals returns those of all files by their PathKeys. It reads the whole list.
+// Arrivals returns the Arrival of each file, by its PathKey. It reads the whole list.
 func (l LoadedFiles) Arrivals(ctx context.Context) (map[string]Arrival, error) {
 	all := map[string]Arrival{}
 	err := l.arrivals.each(ctx, l.arrivals.root, func(path string, text json.RawMessage) error {

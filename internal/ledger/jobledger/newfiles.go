@@ -116,7 +116,7 @@ type fileChoice struct {
 	sortedFiles
 	list ledger.LoadedFiles
 	head *ledger.Head
-	// note is that of the own part, and newest the last day that has taken new files.
+	// note is what the list knows about the part that this run loads. newest is the last day that has taken new files.
 	note   ledger.PartNote
 	newest ledger.NewestDay
 	// again has the files of the own part that the run reads once more.
