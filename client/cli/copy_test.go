@@ -318,6 +318,6 @@ func TestFileWithoutNamesGetsAHintThatWorks(t *testing.T) {
 	load := func(flags ...string) ran {
 		return weftAt(t, n.dir, nil, append([]string{"copy", n.dir + "/rows.csv", "sqlite://" + n.dir + "/shop.db/t", "--append", "--reader=header=false"}, flags...)...)
 	}
-	load().want(t, 2, `--writer 'column=["id","day"]'`)
+	load().want(t, 2, `--writer 'column=["id"]'`)
 	load(`--writer=column=["id"]`).want(t, 0)
 }

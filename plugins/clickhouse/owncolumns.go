@@ -43,7 +43,7 @@ func (m *migrator) planOwnColumns(ctx context.Context) (found []plugins.Finding,
 		return found, nil
 	}
 	if m.table.feedsViews {
-		return nil, fault.Fatal(plugins.ReasonSchema, "drop that column, or give it a DEFAULT",
+		return nil, fault.Fatal(plugins.ReasonSchema, "drop that column, or give it a DEFAULT, which then replaces its values in each sync",
 			"the materialized views of %s would not get the values of %s, which only that table has", m.subject(), join(c.Kept, identifier))
 	}
 	return found, m.chooseMatch(ctx, c)
@@ -74,7 +74,7 @@ func (m *migrator) chooseMatch(ctx context.Context, c *carry) error {
 	if made := m.driver.Stored; made != nil && made.IsSourceKey {
 		keys = append(keys, made.Key)
 	}
-	hint := remedy.Hint("drop that column, or give it a DEFAULT")
+	hint := remedy.Hint("drop that column, or give it a DEFAULT, which then replaces its values in each sync")
 	if !slices.ContainsFunc(c.Kept, m.isUsers) {
 		hint = remedy.Hint("%s drops that column", remedy.Prune)
 		if len(m.key()) == 0 {

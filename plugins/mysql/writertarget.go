@@ -3,9 +3,11 @@ package mysql
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
@@ -23,6 +25,8 @@ type tableInfo struct {
 	view          bool
 	columns       []columnInfo
 	keys          [][]string // unique keys, the primary one first
+
+	hasPrefixKey bool // see sqldb.Table
 }
 
 // columnInfo is one column of the table, with what matters for writing.
@@ -68,6 +72,7 @@ func (s *writeSession) queryTableInfo(ctx context.Context, t sqlconn.Table) (*ta
 	for _, index := range indexes {
 		if index.IsUnique {
 			table.keys = append(table.keys, index.ColumnNames())
+			table.hasPrefixKey = table.hasPrefixKey || slices.ContainsFunc(index.Columns, func(c sqlcatalog.IndexColumn) bool { return c.Name != "" && !c.ReadsRanges })
 		}
 	}
 	return table, wrapWriteError(op, err)
@@ -110,7 +115,7 @@ func (s *writeSession) DescribeTable(ctx context.Context, t sqlconn.Table) (*sql
 			columns[i].Refuses = "NaN and infinities"
 		}
 	}
-	return &sqldb.Table{Table: table.table, Columns: columns, Keys: table.keys, System: s.rules, Unwritable: s.checkWritable(table),
+	return &sqldb.Table{Table: table.table, Columns: columns, Keys: table.keys, HasPrefixKey: table.hasPrefixKey, System: s.rules, Unwritable: s.checkWritable(table),
 		ChecksUpdates: table.transactional && !s.family.IsRelative(),
 		Native:        table,
 		CheckColumns: func(ctx context.Context, inserted, _ []string) error {

@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -45,11 +46,21 @@ func hasTriggerOrCheckedKey(ctx context.Context, c sqldb.Conn, t sqlconn.Table) 
 	return len(keys.Checked()) > 0, err
 }
 
+// replacesRows matches a key by which a new row deletes an old one without an error. Both would count as written.
+var replacesRows = lazyregexp.New(`(?is)\b(UNIQUE|PRIMARY\s+KEY)\b(\s*\([^)]*\)|\s+(ASC|DESC))?\s*ON\s+CONFLICT\s+REPLACE\b`)
+
 // newSender returns the Sender of an attempt. It writes directly to a table with triggers, foreign
 // keys, or unique partial or expression indexes, because only that table can check them.
 func newSender(ctx context.Context, db *sqldriver.DB, l *sqlwrite.Load) (sqlwrite.Sender, error) {
-	if l.IsStreamed { // its transactions are short
-		return sqldriver.NewInsertSender(db, l, l.Into), nil
+	statement, err := statementOf(ctx, db.Query, l.Into)
+	if err != nil {
+		return nil, wrapError("look up table "+l.Into.String(), err)
+	}
+	isStrict := l.Native && replacesRows().MatchString(statement)
+	if l.IsStreamed || isStrict { // the transactions of a stream are short
+		plain := sqldriver.NewInsertSender(db, l, l.Into)
+		plain.Insertion.IsStrict = isStrict
+		return plain, nil
 	}
 	direct, err := hasTriggerOrCheckedKey(ctx, db, l.Into)
 	if err != nil {

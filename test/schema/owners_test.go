@@ -137,6 +137,10 @@ func TestTableTakesWhatItsServerTakes(t *testing.T) {
 	}
 	dbrig.Says(t, []string{"copy", rig.File(t, "short.csv", "9,20171201\n"), target.URL() + "/t", "--no-header", "--append"}, 2,
 		"the file has 2 fields without names", "has 4 columns", "--writer")
+	target.Exec("CREATE TABLE places (name text, city text)")
+	places := []string{"copy", rig.File(t, "places.csv", "Al,Berlin\nBo,Paris\n"), target.URL() + "/places"}
+	dbrig.Says(t, places, 2, "If the first line of the file is a row, add")
+	dbrig.Says(t, append(places, "--reader=header=false"), 0, "2 written")
 }
 
 func TestSyncObeysTheUniqueIndexOfAnOwner(t *testing.T) {
@@ -151,4 +155,47 @@ func TestSyncObeysTheUniqueIndexOfAnOwner(t *testing.T) {
 			target.Expect("SELECT * FROM t ORDER BY id", "0|c|NULL", "1|b|1", "2|a|2", "3|e|3", "5|d|NULL")
 		}
 	})
+}
+
+// These keys let a server replace a row that has another key, without an error.
+func TestKeysOfAnOwnerLoseNoRow(t *testing.T) {
+	source := dbrig.NewMariaDB(t).Exec("CREATE TABLE t (k varchar(20) PRIMARY KEY, v int)", "INSERT INTO t VALUES ('abcd1', 1), ('abcd2', 1)")
+	for _, c := range []struct {
+		system, columns string
+		modes           []string
+	}{
+		{"mariadb", "k varchar(20), v int, PRIMARY KEY (k(4))", []string{"--upsert"}},
+		{"sqlite", "k text PRIMARY KEY, v int UNIQUE ON CONFLICT REPLACE", []string{"--append", "--upsert", "--replace"}},
+	} {
+		for _, mode := range c.modes {
+			target := dbrig.Systems[c.system](t).Exec("CREATE TABLE t (" + c.columns + ")")
+			dbrig.Says(t, []string{"copy", source.URL() + "/t", target.URL() + "/t", mode, "--error-limit=1"}, 0, "1 written, 1 dirty")
+			target.Expect("SELECT k FROM t", "abcd1")
+		}
+	}
+	wider := dbrig.NewPostgres(t).Exec("CREATE TABLE t (k text, v int, PRIMARY KEY (k, v))")
+	upsert := []string{"copy", source.URL() + "/t", wider.URL() + "/t", "--upsert"}
+	dbrig.Says(t, append(upsert, "--dry-run"), 0, "also has v, so a row whose value changes there is added beside its old version")
+	dbrig.Says(t, append(upsert, "--key=k"), 2, "(k) is no unique key of table")
+}
+
+func TestViewOfAnOwnerHoldsAGrownColumn(t *testing.T) {
+	source := dbrig.NewPostgres(t).Exec("CREATE TABLE t (id int PRIMARY KEY, s varchar(5), o text)", "INSERT INTO t VALUES (1, 'a', 'b')")
+	target := dbrig.NewPostgres(t).Exec("CREATE TABLE t (id int PRIMARY KEY, s varchar(5) NOT NULL, o text NOT NULL)", "CREATE VIEW v AS SELECT s FROM t")
+	source.SyncSays(target, 0, "1 inserted")
+	source.Exec("ALTER TABLE t ALTER s TYPE varchar(30)").SyncSays(target, 0, dbrig.NoChanges)
+	source.Exec("INSERT INTO t VALUES (2, 'a longer text', 'b')").SyncSays(target, 3, "view v uses a changed column: drop that first")
+	source.SyncSays(target, 0, "rebuilt", "--rebuild=t")
+	source.SyncSays(target, 0, dbrig.NoChanges)
+	target.Expect("SELECT attnotnull FROM pg_attribute WHERE attrelid = 't'::regclass AND attnum > 0 AND NOT attisdropped", "t", "t", "t")
+	target.Expect("SELECT s FROM v ORDER BY s", "a", "a longer text")
+}
+
+func TestUnsignedColumnOfAnOwnerStaysUnsigned(t *testing.T) {
+	source := dbrig.NewPostgres(t).Exec("CREATE TABLE t (id int PRIMARY KEY, n int, price numeric(8,2))", "INSERT INTO t VALUES (1, 1, 1)")
+	target := dbrig.NewMariaDB(t).Exec("CREATE TABLE t (id int PRIMARY KEY, n int unsigned, price decimal(4,2) unsigned)")
+	source.SyncSays(target, 0, "1 inserted")
+	source.Exec("ALTER TABLE t ALTER n TYPE bigint, ALTER price TYPE numeric(10,2)").SyncSays(target, 0, dbrig.NoChanges)
+	target.Expect("SELECT column_type FROM information_schema.columns WHERE table_schema = DATABASE() AND table_name = 't' ORDER BY ordinal_position",
+		"int(11)", "bigint(20) unsigned", "decimal(10,2) unsigned")
 }

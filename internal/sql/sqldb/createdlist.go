@@ -59,7 +59,7 @@ func (l CreatedList) Load(ctx context.Context) (made *sqlddl.Made, identity stri
 
 // MadeOf returns what weft has made of the table with an identity; nil if it is the user's. A run that replaces all rows
 // also knows its table by the design, because maintenance and a restore change the identity. So does any run in a system
-// where ALTER TABLE changes it.
+// where ALTER TABLE changes it, if the table has rows. An empty one has more likely been created again by its owner.
 func (l CreatedList) MadeOf(ctx context.Context, identity string) (*sqlddl.Made, error) {
 	if identity == "" {
 		return nil, nil
@@ -75,7 +75,38 @@ func (l CreatedList) MadeOf(ctx context.Context, identity string) (*sqlddl.Made,
 	if err != nil || !made.Describes(l.Dialect, have) {
 		return nil, err
 	}
-	return made, nil
+	if l.db.Config.Staging() {
+		return made, nil
+	}
+	rows, err := l.Conn.Query(ctx, l.db.System.Limit("SELECT 1 AS one FROM "+l.db.Quoted(l.db.Target), 1))
+	if err = l.db.System.WrapError("look for rows in "+l.db.Target.String(), err); len(rows) > 0 || err != nil && plugins.ReasonOf(err) != plugins.ReasonPermission {
+		return made, err
+	}
+	return nil, nil
+}
+
+// ForgetReplaced removes the row of a table that its owner has created again. Otherwise MadeOf would take that table for an
+// altered one as soon as it has rows. An account that may not change the list leaves the row.
+func (l CreatedList) ForgetReplaced(ctx context.Context) error {
+	if !l.Dialect.Traits().AlterChangesIdentity || l.db.Config.Staging() {
+		return nil
+	}
+	stored, _, err := l.Load(ctx)
+	if stored == nil {
+		return err
+	}
+	place, err := l.Locate(ctx, l.db.Target)
+	if err != nil {
+		return err
+	}
+	if made, err := l.MadeOf(ctx, place.Identity); made != nil || err != nil || place.Identity == "" {
+		return err
+	}
+	_, err = l.Conn.Exec(ctx, l.expand("DELETE FROM {} WHERE {name} = ?"), l.db.Target.Name)
+	if err = l.db.System.WrapError("write "+l.table.String(), err); plugins.ReasonOf(err) == plugins.ReasonPermission {
+		return nil
+	}
+	return err
 }
 
 // SetAfter runs statements, and then stores what weft has made. Both are one transaction if the server can do that.

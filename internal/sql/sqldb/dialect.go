@@ -99,6 +99,8 @@ type InsertStatement struct {
 	Mode sqlconfig.Mode
 	// KeepsOld is true if a NULL keeps the old value.
 	KeepsOld bool
+	// IsStrict makes a repeated key an error, although the table says that the new row replaces the old one.
+	IsStrict bool
 	// Rows is the number of rows given as parameters. If From is set, that query gives the rows
 	// instead.
 	Rows int
@@ -143,6 +145,8 @@ func OnConflict(i InsertStatement) string {
 	verb := "INSERT"
 	if i.Mode == sqlconfig.Replace {
 		verb = "REPLACE"
+	} else if i.IsStrict {
+		verb = "INSERT OR ABORT"
 	}
 	statement := verb + " INTO " + i.Into + " (" + strings.Join(i.Columns, ", ") + ") " + i.Source()
 	if i.Mode != sqlconfig.Upsert {

@@ -20,6 +20,8 @@ type Table struct {
 	Columns []TargetColumn
 	// Keys are the unique keys that identify existing rows, the primary key first.
 	Keys [][]string
+	// HasPrefixKey says that one of them has only the beginning of a column. It then also finds rows with other values.
+	HasPrefixKey bool
 	// OtherKeys are unique too, but the server cannot find an existing row by them.
 	OtherKeys [][]string
 	// System names the database system in the rules of conversion of FlinkX and DataX

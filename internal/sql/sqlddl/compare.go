@@ -43,6 +43,15 @@ func widen(d Dialect, have, want string) (wider string, ok bool) {
 	return have, wanted.Kind != plugins.KindBytes && old.Kind == plugins.KindString && d.Covers(have, longText)
 }
 
+// withSignOf returns a wider type that still refuses negative numbers, if an owner's type has done so.
+func withSignOf(d Dialect, own, wider string) string {
+	at := strings.Index(own, " unsigned")
+	if at < 0 || strings.Contains(wider, " unsigned") || !d.Covers(wider+own[at:], own) {
+		return wider
+	}
+	return wider + own[at:]
+}
+
 func sameList(a, b []string) bool { return slices.EqualFunc(a, b, strings.EqualFold) }
 
 // MissingIndexes returns the indexes of a design that a table lacks. Names count only among indexes that are alike, because

@@ -38,6 +38,9 @@ func Migrate(d Dialect, r schemachange.Request, have *Table, known, next *Made) 
 	r.WasDeclared = known != nil && known.IsDeclared
 	r.Widen = func(old, want schemachange.Column) (string, bool) {
 		wider, ok := widen(d, old.Type, want.Type)
+		if ok && known == nil {
+			wider = withSignOf(d, old.Type, wider)
+		}
 		if ok || r.CanRebuild && r.HasAllRows {
 			return wider, ok
 		}
@@ -50,7 +53,8 @@ func Migrate(d Dialect, r schemachange.Request, have *Table, known, next *Made) 
 		isSerial := next.Design.IsExact && c.Default != ""
 		r.Have.Columns[i].NotNull = c.NotNull && (c.Identity == nil || isSerial) // any other counter keeps it
 		want := next.Design.Column(c.Name)
-		if want != nil && known.HasLeftNullable(c.Name) && (want.MayRefuseNull || !r.Rebuild || !next.Design.IsExact) {
+		isOwners := known.HasLeftNullable(c.Name) || r.IsHandedOver && !next.Design.IsExact
+		if want != nil && isOwners && (want.MayRefuseNull || !r.Rebuild || !next.Design.IsExact) {
 			r.Have.Columns[i].NotNull = false // only the user can have set it, so it stays
 		}
 	}

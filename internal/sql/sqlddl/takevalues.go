@@ -20,7 +20,7 @@ func AlterToTake(d Dialect, have *Table, column string, values plugins.Column) [
 	next := *old
 	if values.Nullable {
 		next.NotNull = old.NotNull && slices.Contains(have.Key, old.Name)
-	} else {
+	} else if old.BaseType == "" { // another type would lose the checks of a domain
 		next.Type = typeToTake(d, have, *old, values)
 	}
 	if next.Type == old.Type && next.NotNull == old.NotNull {

@@ -23,6 +23,9 @@ func NewMigrator(db *sqldb.Database) *Migrator { return &Migrator{Job: db.Job, d
 // by a log.
 func (m *Migrator) Prepare(ctx context.Context, readsOnlyChanges bool) error {
 	p, err := m.LoadPlan()
+	if err == nil && m.MayCreate() && !p.IsOwn() && !p.CreatesTable() {
+		err = m.forgetReplacedTable(ctx)
+	}
 	if err != nil || p == nil {
 		return err
 	}
@@ -37,6 +40,14 @@ func (m *Migrator) Prepare(ctx context.Context, readsOnlyChanges bool) error {
 		}
 	}
 	return m.DDLError("change table "+m.Target.String(), m.liftNotValid(ctx, p, readsOnlyChanges))
+}
+
+func (m *Migrator) forgetReplacedTable(ctx context.Context) error {
+	cr, err := m.connectCreator(ctx)
+	if err != nil {
+		return err
+	}
+	return cr.CreatedList().ForgetReplaced(ctx)
 }
 
 func (m *Migrator) changeTable(ctx context.Context, p *Plan) error {

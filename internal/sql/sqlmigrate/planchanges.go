@@ -104,11 +104,14 @@ func (cr creator) refuseTakenColumns(ctx context.Context, p *Plan, have *sqlddl.
 	return nil
 }
 
-// keepChosenTypes gives the design of a rebuild the narrower types that the user has chosen. Values that do not fit then
+// keepChosenTypes gives the design of a rebuild the narrower types and the NOT NULL that the user has chosen. Values that do not fit then
 // make dirty rows in the staging table. On their way from there, the server would round them.
 func (cr creator) keepChosenTypes(p *Plan, have *sqlddl.Table) {
 	for i, c := range p.Design.Columns {
 		old := have.Column(c.Name)
+		if old != nil && old.NotNull && p.Known.HasLeftNullable(c.Name) && !slices.Contains(have.Key, old.Name) && !p.hasStep(schemachange.AllowNull, old.Name) {
+			p.Design.Columns[i].NotNull = true
+		}
 		if old == nil || p.hasStep(schemachange.Retype, old.Name) || p.hasStep(schemachange.Widen, old.Name) {
 			continue
 		}

@@ -21,5 +21,14 @@ func (m *Migrator) AlterToTake(ctx context.Context, column string, values plugin
 	if err != nil {
 		return "", m.System.WrapError("look up table "+m.Target.String(), err)
 	}
-	return strings.Join(sqlddl.AlterToTake(cr.Dialect, have, column, values), "; "), nil
+	statements := strings.Join(sqlddl.AlterToTake(cr.Dialect, have, column, values), "; ")
+	rebuilder := m.System.Rebuilder
+	if statements == "" || values.Nullable || rebuilder == nil || rebuilder.FindObstacle == nil {
+		return statements, nil
+	}
+	why, err := rebuilder.FindObstacle(ctx, cr.Conn, m.Target, []string{have.Column(column).Name})
+	if why != "" {
+		statements += " /* " + strings.ReplaceAll(why, "*/", "* /") + ": drop that first, and create it again afterwards */"
+	}
+	return statements, m.System.WrapError("look up table "+m.Target.String(), err)
 }

@@ -34,9 +34,9 @@ func (m *Mapper) hasRivalKey(t *sqldb.Table) bool {
 		return false
 	}
 	if named := m.Config.KeyColumns(); len(named) > 0 {
-		return len(sqldb.KeyNamed(t.Keys, named)) < len(t.Keys)
+		return len(sqldb.KeyNamed(t.Keys, named)) < len(t.Keys) || t.HasPrefixKey
 	}
-	return len(t.Keys) > 1
+	return len(t.Keys) > 1 || t.HasPrefixKey
 }
 
 // namedKey returns Load.NamedKey.
@@ -74,6 +74,10 @@ func (m *Mapper) checkKey(t *sqldb.Table, target []plugins.Column) []plugins.Fin
 		for i, k := range t.Keys {
 			list[i] = "(" + strings.Join(k, ", ") + ")"
 		}
+		if named := m.Config.KeyColumns(); len(named) > 0 && len(t.Keys) > 0 && len(sqldb.KeyNamed(t.Keys, named)) == 0 {
+			return []plugins.Finding{plugins.Misconfigured("updateKey", fmt.Sprintf("(%s) is no unique key of table %s, which has %s", strings.Join(named, ", "),
+				t, strings.Join(list, ", ")), "name one of these keys, or give the table a unique index on those columns")}
+		}
 		return []plugins.Finding{plugins.Misconfigured("writeMode", fmt.Sprintf("the job writes no unique key of table %s as a whole, by which %s could find rows: %s",
 			t, m.Config.Writes(), strings.Join(list, ", ")), "write all columns of the key, or use insert")}
 	case !t.CanMatch(target):
@@ -81,6 +85,23 @@ func (m *Mapper) checkKey(t *sqldb.Table, target []plugins.Column) []plugins.Fin
 			t, m.Config.Writes()), "write the columns of the key, give the table one, or use insert")}
 	}
 	return nil
+}
+
+// noteWiderKey names the columns by which an upsert finds rows beyond the key of its source. That is right for a table of
+// versions, and for a column that never changes, so it is no warning.
+func (m *Mapper) noteWiderKey(t *sqldb.Table, target []plugins.Column) []plugins.Finding {
+	key := m.declaredKey(t, target)
+	var more []string
+	for _, i := range key {
+		if !isSourceKey(m.Setup, m.Setup.Columns[i]) {
+			more = append(more, target[i].Name)
+		}
+	}
+	if more == nil || len(m.Setup.Definition.Key) == 0 || len(key)-len(more) < len(m.Setup.Definition.Key) {
+		return nil
+	}
+	return []plugins.Finding{{Severity: plugins.Note, Key: "writeMode",
+		Text: fmt.Sprintf("the key of table %s also has %s, so a row whose value changes there is added beside its old version", t, strings.Join(more, ", "))}}
 }
 
 // MatchedColumns returns the indexes of the columns by which an update or a replace finds rows. Map has found them.

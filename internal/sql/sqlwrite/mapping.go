@@ -132,6 +132,13 @@ func (m Mapping) choose(source []plugins.Column) ([]int, []plugins.Finding) {
 		if m.areUnnamed(names) {
 			return nil, []plugins.Finding{m.unnamedFinding(len(names))}
 		}
+		if m.mayLackHeader(source) {
+			chosen, found := m.find(names)
+			for i, f := range found {
+				found[i] = f.WithAdvice(remedy.Hint("%s. If the first line of the file is a row, add %s", remedy.OfFinding(f), remedy.Reader("header", "false")))
+			}
+			return chosen, found
+		}
 	default:
 		return m.byPosition(source)
 	}
@@ -159,9 +166,18 @@ func (m Mapping) areUnnamed(names []string) bool {
 
 func (m Mapping) unnamedFinding(fields int) plugins.Finding {
 	names := insertedNames(m.Columns)
-	list, _ := json.Marshal(names) // texts always marshal
-	return schemaFinding("column", fmt.Sprintf("the file has %d fields without names, and table %s has %d columns", fields, m.Table, len(names)), "").
-		WithAdvice(remedy.Hint("name the column of each field, in the order of the fields, such as %s", remedy.Writer("column", string(list))))
+	list, _ := json.Marshal(names[:min(fields, len(names))]) // texts always marshal
+	hint := remedy.Hint("name the column of each field, in the order of the fields, such as %s", remedy.Writer("column", string(list)))
+	if fields > len(names) {
+		hint = remedy.Hint("name all fields with %s. The field of a generated column is skipped, and %s leaves out others", remedy.Reader("column", "NAME,NAME"), remedy.Drop)
+	}
+	return schemaFinding("column", fmt.Sprintf("the file has %d fields without names, and table %s has %d columns", fields, m.Table, len(names)), "").WithAdvice(hint)
+}
+
+// mayLackHeader reports whether the names of a file's columns look like its first row: the table has as many, and none of them.
+func (m Mapping) mayLackHeader(source []plugins.Column) bool {
+	isInTable := func(c plugins.Column) bool { return !c.IsInferred || sqldb.ColumnIndex(m.Columns, c.Name) >= 0 }
+	return len(source) == len(insertedNames(m.Columns)) && !slices.ContainsFunc(source, isInTable)
 }
 
 // insertedNames returns the columns that an INSERT without names fills.

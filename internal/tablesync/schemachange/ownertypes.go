@@ -22,11 +22,25 @@ func (p *planner) keepsOwnersColumn(have, want Column) bool {
 		return false
 	case !p.isSameKind(have.Type, wider):
 		return true
-	case p.Policy != "" || p.KeepsTypes || want.Source.HasGrown:
+	case p.Policy != "" || p.KeepsTypes:
 		return false
+	case want.Source.HasGrown:
+		return !p.canWidenInPlace(have, wider)
 	}
 	p.plan.narrowColumns = append(p.plan.narrowColumns, want.Source.Name)
 	return true
+}
+
+// canWidenInPlace is false if something of the owner holds the type, such as a view. The column then stays, and the job goes
+// on while its values fit.
+func (p *planner) canWidenInPlace(have Column, wider string) bool {
+	if p.Obstacle == nil {
+		return true
+	}
+	next := have
+	next.Type = wider
+	why, err := p.Obstacle([]Step{{Kind: Widen, Old: have, New: next}})
+	return why == "" || err != nil // chooseWay asks again, and reports the error
 }
 
 // hasOwnersKind reports whether the owner has given a column of weft's table another kind of type, such as uuid for a text.

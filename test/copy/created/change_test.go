@@ -63,6 +63,7 @@ func TestOnlyOwnTablesChangeUnasked(t *testing.T) {
 
 		dbrig.OneTable(source, target, dbrig.Settings{"schemaChange": "ignore"}).Run(`column "added" is not written`, "verify     checksum")
 		target.Expect("SELECT * FROM t", "1|1|a|999.25|1|3")
+		dbrig.OneTable(source, target, nil).Fails("has no column added") // also with rows in it
 		dbrig.OneTable(source, target, dbrig.Settings{"schemaChange": "add", "preSql": "DELETE FROM @table"}).Run()
 		target.Expect("SELECT * FROM t", "1|1|a|999.25|1|3|5")
 	})
