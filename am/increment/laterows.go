@@ -28,6 +28,8 @@ const (
 
 // lateRows says how a run deals with the rows that its position has passed.
 type lateRows struct {
+	// hasLookBack says that the reader has that setting, as those of the SQL databases do.
+	hasLookBack bool
 	// mayLookBack says that the target can take them twice. The run stays above the location floor, where the rows of its target begin.
 	mayLookBack bool
 	floor       string
@@ -40,11 +42,12 @@ type lateRows struct {
 
 // planLateRows sets s.late for a run that reads only the new rows. Jobs of other tools keep the result of their tool.
 func (s *search) planLateRows(ctx context.Context, loads []load) error {
-	database := abilities.OfReader(s.reader).SQL
-	if database == nil || database.Shared().Job.IgnoresLateRows() || !jobledger.SharesPositions(s.Spec) {
+	reader := abilities.OfReader(s.reader)
+	database, isSQL := reader.SQL, reader.SQL != nil
+	if !isSQL && reader.RangeCounter == nil || isSQL && database.Shared().Job.IgnoresLateRows() || !jobledger.SharesPositions(s.Spec) {
 		return nil
 	}
-	if database.Shared().Job.LookBack != "" && !s.mergesRows() {
+	if isSQL && database.Shared().Job.LookBack != "" && !s.mergesRows() {
 		return fault.Fatal(plugins.ReasonConfig, remedy.JobHint("remove lookBack, or use %s into one lasting target", remedy.Upsert),
 			"the job cannot look back, because it would write those rows twice: it appends, removes rows, has a postSql, or has a date in the name of its target")
 	}
@@ -55,7 +58,7 @@ func (s *search) planLateRows(ctx context.Context, loads []load) error {
 		}
 		recent = append(recent, l)
 	}
-	s.late = &lateRows{mayLookBack: s.mergesRows() && (len(recent) == 0 || recent[0].inTarget)}
+	s.late = &lateRows{hasLookBack: isSQL, mayLookBack: isSQL && s.mergesRows() && (len(recent) == 0 || recent[0].inTarget)}
 	if s.late.mayLookBack {
 		if err := s.findFloor(ctx, recent); err != nil {
 			return err
@@ -167,10 +170,18 @@ func (start *StartPoint) RefuseMissedRows(ctx context.Context, spec *job.Spec, d
 	if start == nil || start.late == nil {
 		return nil
 	}
-	if err := refuseNulls(ctx, database); err != nil || len(start.late.counted) == 0 {
+	if err := refuseNulls(ctx, database); err != nil {
 		return err
 	}
-	counts, err := database.CountRanges(ctx, start.late.ranges)
+	return start.RefuseLateRows(ctx, spec, database)
+}
+
+// RefuseLateRows is RefuseMissedRows for a reader that looks for NULLs itself.
+func (start *StartPoint) RefuseLateRows(ctx context.Context, spec *job.Spec, counter sqlread.RangeCounter) error {
+	if start == nil || start.late == nil || len(start.late.counted) == 0 {
+		return nil
+	}
+	counts, err := counter.CountRanges(ctx, start.late.ranges)
 	for i, count := range counts {
 		if l := start.late.counted[i]; count > l.RowsRead {
 			return start.missedRowsError(spec, l, count-l.RowsRead)
@@ -202,8 +213,10 @@ func (start *StartPoint) missedRowsError(spec *job.Spec, l load, missed int64) e
 	if start.delivery.WritesByKey() {
 		repair = remedy.Hint("load only %s with %s", target, options)
 	}
-	return fault.Fatal(plugins.ReasonPosition,
-		remedy.Hint("%s; %s. If you add the missed rows yourself, or do not need them, %s goes on. %s ends this check",
-			remedy.NothingChanged, repair, start.late.accept, remedy.Reader("lookBack", "0")),
+	hint := remedy.Hint("%s; %s. If you add the missed rows yourself, or do not need them, %s goes on", remedy.NothingChanged, repair, start.late.accept)
+	if start.late.hasLookBack {
+		hint = remedy.Hint("%s. %s ends this check", hint, remedy.Reader("lookBack", "0"))
+	}
+	return fault.Fatal(plugins.ReasonPosition, hint,
 		"%s has missed %s or more that the source has got since, with %s at or below the position", run, phrase.Plural(int(missed), "row"), start.Stream.Source.Column)
 }

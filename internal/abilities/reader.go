@@ -55,6 +55,7 @@ type Reader struct {
 	IncrementKindReporter plugins.IncrementKindReporter
 	ConditionWidener      plugins.ConditionWidener
 	RangeReader           plugins.RangeReader
+	RangeCounter          sqlread.RangeCounter
 
 	// Change data capture.
 	LogSource   cdc.Source
@@ -113,6 +114,7 @@ func OfReader(plugin any) *Reader {
 	find(plugin, &r.IncrementKindReporter)
 	find(plugin, &r.ConditionWidener)
 	find(plugin, &r.RangeReader)
+	find(plugin, &r.RangeCounter)
 
 	find(plugin, &r.LogSource)
 	find(plugin, &r.Changes)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/syncconfig"
@@ -88,6 +89,11 @@ type ReaderConfig struct {
 	SplitPk       string   `json:"splitPk" doc:"A column of integers by which the rows are split. Default: the first of the sorting key, or else the partitions."`
 	Final         bool     `json:"final" level:"advanced" doc:"Reads a table whose engine merges rows with FINAL."`
 	BinaryColumns []string `json:"binaryColumns" level:"advanced" doc:"The String columns that hold bytes, not UTF-8."`
+
+	IncreColumn   string           `json:"increColumn" doc:"Makes the job incremental: each run reads only the rows that are new in this column. It holds an integer, a date or a time that grows."`
+	StartLocation jsonsetting.Text `json:"startLocation" type:"string or number" doc:"The value after which the first incremental run starts. Later runs ignore it."`
+	PositionName  string           `json:"positionName" level:"advanced" doc:"The name of the incremental position (watermark). Runs with the same name continue where the last of them ended. Default: weft derives one from the job."`
+	Reread        plugins.Reread   `json:"reread" level:"advanced" values:"window,all,nothing" doc:"Which rows the writer of an incremental job removes, so that the run reads them again: those of earlier runs with the same target and preSql, all, or none that the target needs. Set it only if weft asks for it."`
 }
 
 // Validate implements plugins.Config.
@@ -97,6 +103,11 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 	}
 	f := c.validate()
 	f.Refuse((c.Table == "") == (c.Query == ""), "table", "the reader needs either table or query", "")
+	f.Refuse(c.IncreColumn != "" && c.isOld(), "increColumn", "only a native job reads ClickHouse incrementally", "select the new rows in where")
+	f.Refuse(c.IncreColumn != "" && c.Query != "", "increColumn", "an incremental job needs a table, and no query", "create a view, or select the rows in where")
+	f.Advise(c.IncreColumn == "" && (c.StartLocation != "" || c.PositionName != ""), "increColumn",
+		"only an incremental job has startLocation and positionName", remedy.Hint("add %s", remedy.Incremental))
+	f.OneOf("reread", cmp.Or(string(c.Reread), "all"), "window", "all", "nothing")
 	return f
 }
 

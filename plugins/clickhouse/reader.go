@@ -24,6 +24,8 @@ type reader struct {
 	answer  *tailReader
 	cancel  context.CancelFunc
 	decoder decoder
+	// increment is nil until an incremental job has asked for its range.
+	increment *increment
 }
 
 // endOfRow is the last column of each query. The server reports a late error as text amid the rows, after the status 200.

@@ -135,18 +135,29 @@ func (r *reader) Define(ctx context.Context) (*plugins.Definition, error) {
 	return d, nil
 }
 
-// Splits implements plugins.Splitter.
-func (r *reader) Splits(ctx context.Context, want int) (list []plugins.Split, err error) {
-	t, p := new(table), part{}
-	if r.config.Query == "" {
+// wholePart returns the table, and the part that has all its rows. The table of a query is empty.
+func (r *reader) wholePart(ctx context.Context) (t *table, p part, err error) {
+	if t = new(table); r.config.Query == "" {
 		if t, err = r.existingTable(ctx, r.Table, plugins.ReasonNotFound); err != nil {
-			return nil, err
+			return nil, p, err
 		}
 	}
 	p.Final = r.config.Final && t.mergesRows()
 	p.AllFinal = r.config.Final && slices.Contains([]string{"Distributed", "Merge", "MaterializedView"}, t.engine)
 	if p.AllFinal && r.known["final"] == "" {
-		return nil, fault.Fatal(plugins.ReasonConfig, `write a query with FINAL, or set "final": false`, "the tables behind %s may have rows that are not merged yet", r.subject())
+		return nil, p, fault.Fatal(plugins.ReasonConfig, `write a query with FINAL, or set "final": false`, "the tables behind %s may have rows that are not merged yet", r.subject())
+	}
+	return t, p, nil
+}
+
+// Splits implements plugins.Splitter.
+func (r *reader) Splits(ctx context.Context, want int) (list []plugins.Split, err error) {
+	t, p, err := r.wholePart(ctx)
+	if err == nil {
+		_, _, err = r.Until(ctx)
+	}
+	if err != nil {
+		return nil, err
 	}
 	conditions, err := r.ranges(ctx, t, want)
 	if conditions == nil && err == nil && !p.Final && strings.HasSuffix(t.engine, "MergeTree") { // FINAL merges across partitions
@@ -155,7 +166,8 @@ func (r *reader) Splits(ctx context.Context, want int) (list []plugins.Split, er
 	if conditions == nil {
 		conditions = []string{""}
 	}
-	for _, p.Condition = range conditions {
+	for _, condition := range conditions {
+		p.Condition = r.increment.limit(condition)
 		data, _ := json.Marshal(p) // it has only texts and flags
 		list = append(list, plugins.Split{ID: len(list), Label: cmp.Or(p.Condition, r.subject()), Rows: -1, Data: data})
 	}
@@ -176,7 +188,7 @@ func (r *reader) ranges(ctx context.Context, t *table, want int) ([]string, erro
 		}
 		return nil, nil
 	}
-	ends, err := r.askList(ctx, "SELECT min(%[1]s), max(%[1]s) FROM %s %s", identifier(name), r.from(), r.where(""))
+	ends, err := r.askList(ctx, "SELECT min(%[1]s), max(%[1]s) FROM %s %s", identifier(name), r.from(), r.where(r.increment.limit("")))
 	if len(ends) != 2 {
 		return nil, err
 	}

@@ -160,6 +160,11 @@ type LocationRange struct {
 	Inclusive bool
 }
 
+// RangeCounter is an incremental reader that lets the engine find late rows, by counting the ranges of earlier runs again.
+type RangeCounter interface {
+	CountRanges(ctx context.Context, ranges []LocationRange) ([]int64, error)
+}
+
 // CountRanges returns how many rows the job selects in each range. It needs one query for each table.
 func (r *Reader) CountRanges(ctx context.Context, ranges []LocationRange) ([]int64, error) {
 	j := r.Job
