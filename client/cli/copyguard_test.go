@@ -251,6 +251,8 @@ func copyOvertaken(t *testing.T, s *shop) {
 
 func copyOtherColumns(t *testing.T, s *shop) {
 	s.weft("copy", write(t, filepath.Join(s.home, "a.csv"), "id,amount\n1,10\n"), "dwh/events").want(t, 0)
-	s.weft("copy", write(t, filepath.Join(s.home, "b.csv"), "4,40\n5,50\n"), "dwh/events", "--append").want(t, 2, "none of the source's columns")
+	s.weft("copy", write(t, filepath.Join(s.home, "b.csv"), "4,40,1\n5,50,1\n"), "dwh/events", "--append").want(t, 2, "none of the source's columns")
 	s.has("SELECT count(*) FROM events", "1")
+	s.weft("copy", write(t, filepath.Join(s.home, "c.csv"), "4,40\n5,50\n"), "dwh/events", "--append").want(t, 0)
+	s.has("SELECT count(*) FROM events WHERE amount = 10 * id", "3")
 }
