@@ -21,6 +21,9 @@ func (p *planner) keepsOwnersColumn(have, want Column) bool {
 	case !ok || wider == have.Type:
 		return false
 	case !p.isSameKind(have.Type, wider):
+		if _, err := plugins.NewConverter(*want.Source, p.Parse(have.Type), nil); err != nil { // no value would fit, so the run is refused
+			p.add(Retype, have, want, "column %q needs %s, but is %s", have.Name, want.Type, have.Type)
+		}
 		return true
 	case p.Policy != "" || p.KeepsTypes:
 		return false
