@@ -27,7 +27,7 @@ func TestRowsFindTheirKey(t *testing.T) {
 		{true, nil, "x a B", []int{1, 2}, ""},
 		{true, nil, "a", nil, "(id), (a, B), (made)"},
 		{true, nil, "made", nil, "as a whole"},
-		{true, []string{"a"}, "id a B", nil, "as a whole"},
+		{true, []string{"a"}, "id a B", nil, "(a) is no unique key"},
 		{false, []string{"a"}, "id a B", []int{0}, ""}, // the server looks at every key
 		{false, nil, "a", nil, ""},                     // B has a default
 	} {
