@@ -245,8 +245,13 @@ func TestHintsForOneTableAmongMany(t *testing.T) {
 	w.want(w.query("SELECT * FROM t"), "1|x|1")
 	w.refused(w.load("copy", s, "quoted", "--replace", "--partition=dt=a'b"), "has a value in the job and a column")
 
-	// Dropping this table would lose its earlier days.
-	w.query("CREATE TABLE own (id int, source_dt int) PARTITIONED BY (dt string) STORED AS ORC", "INSERT INTO own PARTITION (dt='0') VALUES (0, 0)")
+	// The owner's column takes the texts that are numbers. So it keeps its type, and another text makes its row dirty.
+	w.query("CREATE TABLE numbers (id int, source_dt int) PARTITIONED BY (dt string) STORED AS ORC")
+	w.load("sync", s, "numbers", "--partition=dt=1", "--rename=dt=source_dt").Want(t, 3, `"x" is no INT`)
+
+	// No value fits this column. Dropping the table would lose its earlier days.
+	w.query("CREATE TABLE own (id binary, source_dt string) PARTITIONED BY (dt string) STORED AS ORC",
+		"INSERT INTO own PARTITION (dt='0') VALUES (NULL, '0')")
 	w.refused(w.load("sync", s, "own", "--partition=dt=1", "--rename=dt=source_dt"), "copy its rows into a new table")
 }
 
