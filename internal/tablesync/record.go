@@ -59,7 +59,7 @@ type record struct {
 	MasksOf string `json:"masks_of,omitempty"`
 	// Columns says which columns the source had, if the job hides some.
 	Columns knowncolumns.List `json:"columns,omitempty"`
-	// Sizes are those of the source's types, if weft has not made the table. weft 0.8.0 has not stored them.
+	// Sizes has the size of each type of the source, if weft has not made the table. Records of weft 0.8.0 lack it.
 	Sizes sizes `json:"sizes,omitempty"`
 
 	// Position is nil unless the last sync was by a column or by log. It is valid while the table has the same Identity,

@@ -54,7 +54,7 @@ func MarkGrown(ctx context.Context, writer any, columns []plugins.Column) (hasGr
 	return hasGrown, err
 }
 
-// lastSizes returns those of the last sync. A new day has no record yet, so it takes those of the newest other day.
+// lastSizes returns the sizes that the last sync has stored. A new day has no record yet, so it reads the newest other day.
 func (t Target) lastSizes(ctx context.Context) (sizes, error) {
 	own, err := t.load(ctx)
 	if own.Sizes != "" || err != nil {

@@ -102,7 +102,7 @@ func indexOf(columns []column, name string) int {
 	return slices.IndexFunc(columns, func(c column) bool { return c.name == name })
 }
 
-// expressionsOf returns those of a sorting key or a partition key. Newer servers keep the parentheses of ORDER BY (id).
+// expressionsOf splits a sorting key or a partition key. Newer servers keep the parentheses of ORDER BY (id).
 func expressionsOf(key string) []string {
 	if len(splitOutside(key, ' ')) == 1 {
 		key = unwrapped(key, "")

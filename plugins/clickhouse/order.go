@@ -43,7 +43,7 @@ func (m *migrator) sourceKey() []string {
 	})
 }
 
-// followsKey reports whether ORDER BY is that of a new table. One that an earlier job or the owner has chosen stays.
+// followsKey reports whether ORDER BY is what a new table would get. An order that an earlier job or the owner has chosen stays.
 func (m *migrator) followsKey() bool {
 	switch {
 	case !m.driver.MayRebuild() || m.table.mergesRows() && !m.table.isVersioned() || m.keepsOwnersOrder():

@@ -137,7 +137,8 @@ func (r *reader) Define(ctx context.Context) (*plugins.Definition, error) {
 
 // wholePart returns the table, and the part that has all its rows. The table of a query is empty.
 func (r *reader) wholePart(ctx context.Context) (t *table, p part, err error) {
-	if t = new(table); r.config.Query == "" {
+	t = new(table)
+	if r.config.Query == "" {
 		if t, err = r.existingTable(ctx, r.Table, plugins.ReasonNotFound); err != nil {
 			return nil, p, err
 		}

@@ -147,7 +147,8 @@ func (r *reader) findRange(s selection) (err error) {
 		start = string(r.config.StartLocation)
 	}
 	from := s.pointOf(nil)
-	if found.isWhole = start == ""; !found.isWhole {
+	found.isWhole = start == ""
+	if !found.isWhole {
 		if from, err = r.pointIn(s.metadata, start); err != nil {
 			return err
 		}

@@ -11,7 +11,7 @@ import (
 
 // collectionNotes is a document in recordsCollection. It has what a collection no longer shows when it is empty.
 type collectionNotes struct {
-	// UUID is that of the collection. It is empty if there are no notes.
+	// UUID identifies the collection. It is empty if there are no notes.
 	UUID string `bson:"uuid"`
 	// HasOwnIDs says that rows have found their documents by fields, and that the ids belong to the owner.
 	HasOwnIDs bool `bson:"ownIds"`

@@ -31,7 +31,8 @@ func (t *target) begin(ctx context.Context, a plugins.Attempt) (err error) {
 	if t.layout, _, err = t.layoutOf(columns); err != nil {
 		return err
 	}
-	if t.cutters = nil; t.tool() == native {
+	t.cutters = nil
+	if t.tool() == native {
 		for _, i := range t.layout.cutColumns() {
 			t.cutters = append(t.cutters, timeCutter{column: i})
 		}

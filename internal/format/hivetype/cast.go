@@ -77,7 +77,8 @@ func NewCast(from, to plugins.Column, rules *Rules) (*Cast, error) {
 	if c.root.leaf == nil {
 		c.isSame = from.Nested == to.Nested && !rules.TruncateNanos && rules.Storage >= Partition
 	} else if c.root.leaf.agreesWithStrict() {
-		if c.strict, _ = plugins.NewConverter(from, to, rules.Zone); c.strict != nil { // without it, each value is converted alone
+		c.strict, _ = plugins.NewConverter(from, to, rules.Zone) // without it, each value is converted alone
+		if c.strict != nil {
 			c.strict.RefuseLooseTexts()
 		}
 	}

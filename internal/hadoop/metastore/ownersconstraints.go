@@ -12,7 +12,7 @@ import (
 type NamedConstraint struct {
 	// Kind is in the words of HiveQL, such as PRIMARY KEY.
 	Kind, Name string
-	// Columns are those of the table that was asked about.
+	// Columns names the columns that the constraint uses in the table that was asked about.
 	Columns []string
 }
 
@@ -21,7 +21,7 @@ func (n NamedConstraint) String() string {
 	return n.Kind + " " + n.Name + " (" + strings.Join(n.Columns, ", ") + ")"
 }
 
-// OwnersConstraints returns those of a table, and the foreign keys of other tables that refer to it.
+// OwnersConstraints returns the constraints of a table, and the foreign keys of other tables that refer to it.
 func (c *Client) OwnersConstraints(ctx context.Context, t *Table) (found []NamedConstraint, _ error) {
 	const parentColumn, childColumn, foreignName, laterName = 3, 6, 10, 6
 	request := func(database, table int16) thrift.Struct {

@@ -30,7 +30,8 @@ func (p *planner) compareType(have Column, want *Column) (next Column, hasDecide
 	if isUsers && (!isCompared || p.keepsUsersType(have, made, wanted)) {
 		p.noteUsersType(have, wanted)
 		wasNotNull := made != nil && made.NotNull
-		if next = have; made != nil && made.Type != want.Type && !p.Rebuild {
+		next = have
+		if made != nil && made.Type != want.Type && !p.Rebuild {
 			next = p.growOwnersType(have, wanted)
 		}
 		return next, p.IsNullInType && !wasNotNull && !p.isSame(have, want.Type)
