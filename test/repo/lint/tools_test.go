@@ -42,19 +42,31 @@ func check(t *testing.T, environ []string, argv ...string) {
 	}
 }
 
+// ownLintCache returns the variable that gives golangci-lint a cache in this checkout. A cached finding has the path of the
+// checkout in which it was made. With a shared cache, golangci-lint would look for nolint comments in the files of that other
+// checkout, and fail once it is gone.
+func ownLintCache(t *testing.T) []string {
+	t.Helper()
+	dir, err := filepath.Abs(filepath.Join(root, "bin", "lint-cache"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return []string{"GOLANGCI_LINT_CACHE=" + dir}
+}
+
 // The tag long covers most files. Further calls check those that need other tags, or none.
 func TestGolangciLint(t *testing.T) {
-	program := installed(t, golangciLint)
-	check(t, nil, program, "run", "--build-tags=long", "./...")
-	check(t, nil, program, "run", onlyVet, "--build-tags=faultpoints", "./internal/fsys/faultpoint")
-	check(t, nil, program, "run", onlyVet, "--build-tags=profile", "--tests=false", "./client/cli")
+	program, cache := installed(t, golangciLint), ownLintCache(t)
+	check(t, cache, program, "run", "--build-tags=long", "./...")
+	check(t, cache, program, "run", onlyVet, "--build-tags=faultpoints", "./internal/fsys/faultpoint")
+	check(t, cache, program, "run", onlyVet, "--build-tags=profile", "--tests=false", "./client/cli")
 	withoutTags := []string{program, "run", onlyVet}
 	for _, f := range parsed(t) {
 		if bytes.HasPrefix(f.Source, []byte("//go:build !long\n")) {
 			withoutTags = append(withoutTags, "./"+f.Dir)
 		}
 	}
-	check(t, nil, withoutTags...)
+	check(t, cache, withoutTags...)
 }
 
 // Only the packages with files for macOS are vetted again. The others have the same source as on Linux.
@@ -67,7 +79,7 @@ func TestBuildForMacOS(t *testing.T) {
 			vet = append(vet, "./"+f.Dir)
 		}
 	}
-	check(t, macOS, vet...)
+	check(t, append(macOS, ownLintCache(t)...), vet...)
 }
 
 func TestWorkflowsPassActionlint(t *testing.T) {
