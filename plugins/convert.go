@@ -26,7 +26,7 @@ type Converter struct {
 	// respell, if not nil, rewrites a text that convert refused into respelled; see convert_spelling.go.
 	respell   func(dst, text []byte, kind Kind) ([]byte, bool)
 	respelled Vector
-	// own says that texts are written in the tool's own form, not in the canonical one.
+	// own says that texts have another form than the canonical one, such as that of FlinkX or DataX.
 	own   bool
 	lossy string
 	// refusesCodes says that a text is refused if its number would lose a part of it.
@@ -87,10 +87,16 @@ func NewConverter(from, to Column, zone *time.Location) (*Converter, error) {
 	}
 	c.limits, c.limited = limitsOf(from, to)
 	c.refusesCodes = mayLoseSpelling(from, to)
+	if from.Kind == KindDatetime && to.Kind == KindTimestamp && zone.String() == "UTC" { // UTC skips no time
+		rule.risk = nil
+	}
 	c.lossy = lossyText(from, to, rule.risk)
 	if takesOnlyDigits(from, to) {
 		c.convert = uuidToDigits
 		c.lossy = ""
+	}
+	if interval := intervalRule(from, to); interval != nil {
+		c.convert, c.own, c.respell = interval, true, nil
 	}
 	if to.Rules != "" {
 		c.applyRules(from, to)
