@@ -115,6 +115,9 @@ func (l *manyTables) listTables(ctx context.Context) (*checkpoint.TableList, err
 	if err := l.refuseEmptySource(ctx, list.Tables); err != nil { // the next try makes a new list
 		return nil, err
 	}
+	if err := l.refuseFirstDataOnly(ctx, list.Tables); err != nil {
+		return nil, err
+	}
 	if err := l.refuseHalfReplacement(ctx, list.Tables); err != nil {
 		return nil, err
 	}

@@ -111,6 +111,8 @@ type CopyOptions struct {
 	Files map[string]string
 	// SkipExisting adds only the rows whose keys the target does not have. SchemaOnly copies no rows.
 	SkipExisting, SchemaOnly bool
+	// DataOnly lets a sync write only rows, into the tables that an application has created.
+	DataOnly bool
 	// Slots is the number of slots. By default it suits Backend.
 	Slots   int
 	Backend Backend
@@ -165,7 +167,7 @@ func (c *Client) buildCopy(ctx context.Context, o CopyOptions, swapsPasswords bo
 	op := c.begin("")
 	defer op.end(&err)
 	b := &copyBuilder{CopyOptions: o, client: c, setting: map[string]any{}, transforms: map[string]*transformText{}}
-	for _, step := range []func() error{b.locateForCopy, b.setSchemaOnly, b.setSkipExisting, b.checkBy, b.setHistory, b.setCurrent, b.setMode, b.setSync, b.setReader, b.setTableConditions, b.setSubset, b.setEscapeFormulas, b.setWriter, b.setTypes, b.setTransforms, b.setRules, b.setSettings, b.nameTarget} {
+	for _, step := range []func() error{b.locateForCopy, b.setSchemaOnly, b.setDataOnly, b.setSkipExisting, b.checkBy, b.setHistory, b.setCurrent, b.setMode, b.setSync, b.setReader, b.setTableConditions, b.setSubset, b.setEscapeFormulas, b.setWriter, b.setTypes, b.setTransforms, b.setRules, b.setSettings, b.nameTarget} {
 		if err := step(); err != nil {
 			return nil, err
 		}
@@ -296,6 +298,21 @@ func (b *copyBuilder) setSchemaOnly() error {
 	if len(b.With) == 0 && b.target.has("createWith") {
 		b.With = []string{pick.If(b.hasTables, "schema", "all")}
 	}
+	return nil
+}
+
+func (b *copyBuilder) setDataOnly() error {
+	switch {
+	case !b.DataOnly:
+		return nil
+	case !b.target.has("dataOnly"):
+		return usageError("--data-only", "remove it", "it moves an application into an SQL database, and %s is none", b.target.plugin.Name)
+	case b.Mode != plugins.LoadSync:
+		return usageError("--data-only", "use weft sync or weft cutover", "it is no flag of weft copy")
+	case len(b.With)+len(b.Types) > 0:
+		return usageError("--data-only", "remove --with and --type", "it creates no table, so the application chooses the types and indexes")
+	}
+	b.target.Settings["dataOnly"], b.target.Settings["create"] = true, "never"
 	return nil
 }
 

@@ -170,7 +170,11 @@ func (o CopyOptions) Reversed() CopyOptions {
 			return !slices.ContainsFunc(connectionSettings, func(key string) bool { return strings.HasPrefix(setting, key) })
 		})
 	}
-	return CopyOptions{Source: o.Target, Target: o.Source, Mode: plugins.LoadSync, By: []string{"log"}, With: wholeParts(append(slices.Clone(o.With), "schema")), Params: o.Params,
+	var with []string
+	if !o.DataOnly {
+		with = wholeParts(append(slices.Clone(o.With), "schema"))
+	}
+	return CopyOptions{Source: o.Target, Target: o.Source, Mode: plugins.LoadSync, By: []string{"log"}, With: with, DataOnly: o.DataOnly, Params: o.Params,
 		Tables: o.Tables, Exclude: o.Exclude, Schemas: o.Schemas, Reader: ofConnection(o.Writer), Writer: ofConnection(o.Reader),
 		Setting: slices.DeleteFunc(slices.Clone(o.Setting), func(setting string) bool {
 			return !strings.HasPrefix(setting, "timezone=") && !strings.HasPrefix(setting, sessionzone.Key+"=")

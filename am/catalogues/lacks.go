@@ -86,7 +86,7 @@ func (o Options) withTimeout(ctx context.Context) (context.Context, context.Canc
 // compareAll returns a comparison that has the missing objects in their order, each once.
 func compareAll(ctx context.Context, o Options, copies []Copy, listings *schemacopy.Listings) *comparison {
 	c := &comparison{Options: o, listings: listings, sources: shelf{}, targets: shelf{}, schemas: map[string]*copiedSchema{}, masked: map[inventory.Kind]bool{}, extra: Extra{}}
-	if !o.Spec.IsCopy() || o.Spec.ReadsHistory(o.Registry) {
+	if !o.Spec.IsCopy() || o.Spec.ReadsHistory(o.Registry) || o.Spec.IsDataOnly() {
 		return c
 	}
 	c.asksForSchema = len(copies) > 0 && o.asksForSchema(copies[0].Spec)
@@ -406,24 +406,37 @@ func (o Options) renamesOf(ctx context.Context, one Copy) map[string]string {
 // planNames replaces the plan of a table that has had no run. The result has only the columns. It is nil if the job
 // renames none, or if the source cannot tell them.
 func (o Options) planNames(ctx context.Context, one *job.Spec) *job.Plan {
-	var writer struct{ Column []string }
-	isListed := json.Unmarshal(one.Writer.Config, &writer) == nil && len(writer.Column) > 0 && writer.Column[0] != "*"
-	if !isListed && !slices.ContainsFunc(one.Transforms, func(s transform.Step) bool { return len(s.Rename) > 0 }) {
+	if listedInWriter(one) == nil && !slices.ContainsFunc(one.Transforms, func(s transform.Step) bool { return len(s.Rename) > 0 }) {
 		return nil
 	}
+	plan, _ := o.planColumns(ctx, one) // the plan is nil after an error
+	return plan
+}
+
+// listedInWriter returns the names in the writer's setting column; nil if it has none.
+func listedInWriter(one *job.Spec) []string {
+	var writer struct{ Column []string }
+	if json.Unmarshal(one.Writer.Config, &writer) != nil || len(writer.Column) == 0 || writer.Column[0] == "*" {
+		return nil
+	}
+	return writer.Column
+}
+
+// planColumns returns a plan that has only the columns of the source, of the transforms and of the target.
+func (o Options) planColumns(ctx context.Context, one *job.Spec) (*job.Plan, error) {
 	plan := new(job.Plan)
 	columns, err := o.source(one).describe(ctx)
 	if err == nil {
 		_, err = one.SetColumns(plan, columns)
 	}
 	if err != nil {
-		return nil
+		return nil, err
 	}
 	plan.Target = slices.Clone(plan.Columns)
-	if isListed && len(writer.Column) == len(plan.Target) {
-		for i, name := range writer.Column {
+	if listed := listedInWriter(one); len(listed) == len(plan.Target) {
+		for i, name := range listed {
 			plan.Target[i].Name = name
 		}
 	}
-	return plan
+	return plan, nil
 }

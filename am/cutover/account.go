@@ -29,6 +29,9 @@ type handover struct {
 
 // checkAccount finds what only an administrator can grant. A dry run then acts as the application.
 func (c *cutover) checkAccount(ctx context.Context) error {
+	if c.Account.Target == "" && c.spec.IsDataOnly() { // the application owns its tables
+		return nil
+	}
 	if c.Account.Target == "" {
 		return c.noteUnknownAccount(ctx)
 	}

@@ -13,7 +13,7 @@ import (
 // This file makes the job of the last sync from that of the mirror. A job that has the whole schema already keeps its
 // digest, so its idle tables need no run.
 
-// lastSync returns a job that runs once, brings the whole schema, and leaves the proof to the cut-over.
+// lastSync returns a job that runs once, and leaves the proof to the cut-over. It brings the whole schema, unless it is data-only.
 func lastSync(spec *job.Spec) *job.Spec {
 	var writer struct {
 		CreateWith []string
@@ -21,7 +21,7 @@ func lastSync(spec *job.Spec) *job.Spec {
 	}
 	_ = json.Unmarshal(spec.Writer.Config, &writer) // the writer reports wrong settings
 	last := new(*spec)
-	if !slices.Contains(writer.CreateWith, sqlddl.WithSchema) {
+	if !slices.Contains(writer.CreateWith, sqlddl.WithSchema) && !spec.IsDataOnly() {
 		parts, _ := json.Marshal(append(writer.CreateWith, sqlddl.WithSchema)) // strings always marshal
 		last = withWriterEdits(spec, job.Edits{"/createWith": parts})
 	}
@@ -31,6 +31,13 @@ func lastSync(spec *job.Spec) *job.Spec {
 		last.Setting.Decisions.OnGap = rowsync.CompareOnGap
 	}
 	return last
+}
+
+// withSchema returns the job that would copy the schema in the place of a data-only job. It never runs. schemacopy needs it to
+// find and copy the large objects.
+func withSchema(spec *job.Spec) *job.Spec {
+	null := json.RawMessage("null")
+	return withWriterEdits(spec, job.Edits{"/dataOnly": null, "/createWith": json.RawMessage(`["` + sqlddl.WithSchema + `"]`)})
 }
 
 // withoutLog returns a job that compares all its tables.

@@ -215,7 +215,7 @@ func (c *cutover) reverse(ctx context.Context) error {
 		c.report.Notes = append(c.report.Notes, Finding{Kind: "reverse",
 			Text: wayBack + "the application may have written to the target since the mirror was closed, so the first sync back compares all tables"})
 	}
-	if c.isOneSystem() {
+	if c.isOneSystem() && !c.spec.IsDataOnly() {
 		if r.designs, err = c.readList(ctx, sqldb.CreatedTable); err != nil {
 			return err
 		}
@@ -236,7 +236,7 @@ func (c *cutover) prepareOldDatabase(ctx context.Context, r *reversal) error {
 	if err == nil && r.old.Changes != nil {
 		err = r.withDatabase(func(database *sqldb.Database) error { return database.ChangeSchema(ctx, r.old.Changes) })
 	}
-	if err == nil && c.back != nil {
+	if err == nil && c.back != nil && !c.spec.IsDataOnly() {
 		err = schemacopy.ClaimRespelled(ctx, r.schemaOptions(), r.list, func(kinds string) bool {
 			return slices.ContainsFunc(c.report.Missing, func(item catalogues.Item) bool { return item.Kind == kinds })
 		})

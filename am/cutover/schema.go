@@ -18,12 +18,19 @@ import (
 // This file checks and finishes the schema of the target.
 
 func (m *mirror) schemaOptions() schemacopy.Options {
-	return schemacopy.Options{Spec: m.spec, Run: runName, Registry: m.registry, Log: m.log}
+	spec := m.spec
+	if spec.IsDataOnly() {
+		spec = withSchema(spec)
+	}
+	return schemacopy.Options{Spec: spec, Run: runName, Registry: m.registry, Log: m.log}
 }
 
 // checkSchema finds the objects that the target lacks, and that the cut-over cannot add. Within one system it also finds
 // all other differences.
 func (c *cutover) checkSchema(ctx context.Context) error {
+	if c.spec.IsDataOnly() {
+		return c.checkSides(ctx)
+	}
 	if c.last == nil && c.lacksTables() {
 		c.report.refuse("copy", c.namesWhere(func(t table) bool { return !t.stored.HasRecord }), "the schema cannot be checked, because no sync has copied %s yet",
 			"wait for the follower, or run weft cutover --prepare, which copies and checks while the application runs")
@@ -137,6 +144,9 @@ func (m *mirror) resumeTriggers(ctx context.Context, outdated []sqldb.Trigger) e
 // finishSchema brings back the triggers that a sync has suspended. Then it creates those that the target lacks, and
 // replaces those that the source has changed.
 func (c *cutover) finishSchema(ctx context.Context) error {
+	if c.spec.IsDataOnly() {
+		return c.finishDataOnly(ctx)
+	}
 	suspended, err := c.suspendedTriggers(ctx)
 	if err != nil {
 		return err

@@ -14,7 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
 )
 
-// This file sets the sequences that the user has created in another system. Within one system schemacopy sets them.
+// This file sets the sequences that the user or the application has created. schemacopy sets those that it has copied.
 
 // moveSequences lets each sequence of the target go on where the source's of the same name stands. A dry run only reads
 // them. A job with one table moves no other objects.
@@ -23,7 +23,7 @@ func (c *cutover) moveSequences(ctx context.Context) error {
 		return nil
 	}
 	return c.withBoth(func(source sqlschema.Database, target *sqldb.Database) error {
-		if source == nil || target.SchemaSystem() == nil || source.SchemaSystem() == target.SchemaSystem() {
+		if source == nil || target.SchemaSystem() == nil || source.SchemaSystem() == target.SchemaSystem() && !c.spec.IsDataOnly() {
 			return nil
 		}
 		pairs, err := c.pairSequences(ctx, source, target)

@@ -121,9 +121,9 @@ func (c *cutover) run(ctx context.Context) (err error) {
 	case c.IsDryRun:
 		return each(ctx, c.checkSession, c.checkSlot, c.checkLastSync, c.forecast, c.checkPrepared)
 	case c.OnlyPrepares:
-		return c.untilProblem(ctx, c.checkMirror, c.checkSlot, c.catchUp, c.prove, c.checkPrepared)
+		return c.untilProblem(ctx, c.checkMirror, c.checkSlot, c.checkBeforeFirstCopy, c.catchUp, c.prove, c.checkPrepared)
 	}
-	return c.untilProblem(ctx, c.checkMirror, c.checkSlot, c.checkOpenWrites, c.catchUp, c.checkBoth, c.proveAndCheck, c.compareUnlogged,
+	return c.untilProblem(ctx, c.checkMirror, c.checkSlot, c.checkBeforeFirstCopy, c.checkOpenWrites, c.catchUp, c.checkBoth, c.proveAndCheck, c.compareUnlogged,
 		c.copyLargeObjects, c.matchCounters, c.close, c.notePosition, c.finish, c.grantAccount, c.reverse, c.cleanUp)
 }
 
@@ -270,16 +270,16 @@ func mayComeFromOtherRun(r *job.Result) bool {
 	return isConflict(r.Reason) || slices.ContainsFunc(r.Tables, func(t job.TableResult) bool { return isConflict(t.Reason) })
 }
 
-// failureOf describes a sync that has not succeeded, by its first failed table if it has one.
+// failureOf describes a sync that has not succeeded, by the first table that has a cause of its own.
 func failureOf(r *job.Result) Finding {
 	f := Finding{Kind: "sync", Text: "the sync " + r.RunID + " has not succeeded: " + r.Cause, Hint: r.Hint}
-	for _, t := range r.Tables {
-		if t.Cause == "" {
-			continue
-		}
-		if f.Tables = append(f.Tables, t.Table); len(f.Tables) == 1 {
-			f.Text, f.Hint = f.Text+". Table "+t.Table+": "+t.Cause, t.Hint
-		}
+	failed := slices.DeleteFunc(slices.Clone(r.Tables), func(t job.TableResult) bool { return t.Cause == "" })
+	for _, t := range failed {
+		f.Tables = append(f.Tables, t.Table)
+	}
+	if len(failed) > 0 {
+		shown := failed[max(slices.IndexFunc(failed, func(t job.TableResult) bool { return !t.Failure().IsLinked }), 0)]
+		f.Text, f.Hint = f.Text+". Table "+shown.Table+": "+shown.Cause, shown.Hint
 	}
 	return f
 }
@@ -359,7 +359,7 @@ func (c *cutover) setState(ctx context.Context, state string) error {
 
 // provedAt returns the time of a table's proof in an open mirror.
 func (c *cutover) provedAt(t table) time.Time {
-	if t.hasPosition() || c.last == nil {
+	if t.hasPosition() || c.last == nil || c.last.State != job.StateSucceeded {
 		return t.stored.Position.Audit.Proved
 	}
 	return c.lastBegan.UTC() // each sync compares it

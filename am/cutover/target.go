@@ -32,6 +32,9 @@ var refusedDeviations = []struct {
 // checkMirror refuses a target that differs from its source on purpose, by this job or by its last sync.
 func (c *cutover) checkMirror(context.Context) error {
 	for _, refused := range refusedDeviations {
+		if refused.Deviation == tablesync.Masked && c.spec.IsDataOnly() { // checkSides allows the columns that the target lacks
+			continue
+		}
 		names := c.namesWhere(func(t table) bool { return t.deviates(refused.Deviation) })
 		c.report.refuse("mirror", names, refused.text, "an application needs the rows of its source: sync once without "+refused.flags+", and cut over without them")
 	}

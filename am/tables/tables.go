@@ -75,6 +75,11 @@ func List(ctx context.Context, o Options) ([]job.Table, error) {
 			}
 		}
 	}
+	if o.Spec.IsDataOnly() && o.Spec.HasWriter() {
+		if list, err = catalogues.SelectDataOnly(ctx, catalogues.Options(o), list); err != nil {
+			return nil, err
+		}
+	}
 	if len(list) == 0 {
 		return nil, refusal("weft connections shows the tables of a connection", "the rules select no table")
 	}

@@ -84,6 +84,7 @@ and WEFT_TARGET_PASSWORD. After a failure, weft resume RUN continues the copy.`,
 	f.ofJob.BoolVar(&f.SchemaOnly, "schema-only", false, "create the tables with their indexes, keys and views, and copy no rows")
 	f.ofJob.Int64Var(&f.limit, "limit", 0, "for a trial, read only the first `N` rows of each table")
 	f.ofJob.Lookup("history").NoOptDefVal = "copy"
+	f.ofJob.Lookup("data-only").Hidden = true // it is accepted only so that the error can name weft sync
 	f.ofJob.StringVar(&f.OnGap, "on-gap", "", "the `ACTION` if a history would lack changes: fail (default), restart or skip")
 	cmd.Flags().AddFlagSet(f.ofJob)
 	cmd.Flags().BoolVar(&f.allowsMassDelete, "allow-mass-delete", false, "let a replacement empty half of the partitions, a missing partition empty the target, or a pipe replace 1,000 rows or more with less than half as many")
@@ -135,6 +136,7 @@ func (f *copyFlags) addJobFlags(cmd *cobra.Command) {
 	flags.BoolVar(&f.Nested, "nested", false, "write arrays as lists in files and topics, and JSON columns as nested values in JSON Lines")
 	flags.StringSliceVar(&f.With, "with", nil, "also give created tables these `PARTS`: indexes, defaults, identity, foreignKeys, or all. schema adds views and the like, and grants privileges")
 	flags.StringArrayVar(&f.Types, "type", nil, "the type of created columns, by their name or their source's type, as `NAME=TYPE`: 'tinyint(1)=boolean'")
+	flags.BoolVar(&f.DataOnly, "data-only", false, "move only the rows, into the tables that the application has created; change no definition, and leave out the tables of migration tools")
 	flags.StringVar(&f.Query, "query", "", "copy the result of this `SELECT`, which the source's database runs")
 	addWhereFlag(flags, &f.Where, "copy only the rows for which this SQL `CONDITION` is true")
 	flags.StringVar(&f.Incremental, "incremental", "", "copy only the rows in which this `COLUMN` has grown since the last copy; TABLE.COLUMN,... for some tables")

@@ -15,14 +15,15 @@ import (
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // mirrorFlags are the flags of weft sync that a cut-over repeats, because they say what the mirror is.
-var mirrorFlags = []string{"table", "exclude", "schema", "as", "key", "with", "type", "column", "reader", "writer", "setting", "slots", "name"}
+var mirrorFlags = []string{"table", "exclude", "schema", "as", "key", "with", "type", "data-only", "take-over", "column", "rename", "drop", "reader", "writer", "setting", "slots", "name"}
 
 // refusedMirrorFlags are accepted only so that the cut-over can say why it refuses such a mirror.
-var refusedMirrorFlags = []string{"where", "mask", "drop", "deletes"}
+var refusedMirrorFlags = []string{"where", "mask", "deletes"}
 
 // cutoverFlags are the flags of `weft cutover`.
 type cutoverFlags struct {
@@ -43,11 +44,13 @@ triggers and events, and sets the sequences. It ends the follower and closes the
 that no later sync overwrites the live database. Repeat it after a kill or a refusal.
 
 --dry-run rehearses the move. --prepare does all that needs no downtime.
+--data-only moves only the rows, into a schema that the application has created.
 The exit code is 0 if the move is done or ready, and 4 if a problem is left.
 
 Name the SOURCE and TARGET of weft sync with the same flags, or its job file.`,
 		Example: `  weft cutover mysql://etl@db1/shop postgresql://etl@db2/shop --dry-run
   weft cutover mysql://etl@db1/shop postgresql://etl@db2/shop --reverse
+  weft cutover sqlite:app.db postgresql://app@db2/app --data-only --take-over
   weft cutover shop.json --compare-all`,
 		GroupID:           groupJob,
 		Args:              args(cobra.RangeArgs(1, 2)),
@@ -76,10 +79,12 @@ func (f *cutoverFlags) addSyncFlags(cmd *cobra.Command) {
 	sync.addJobFlags(new(cobra.Command))
 	sync.ofJob.StringSliceVar(&sync.By, "by", nil, "the `WAY` of the sync, as in weft sync (default: log if the mirror follows one, and else compare)")
 	sync.ofJob.StringVar(&sync.Deletes, "deletes", "", "")
+	sync.ofJob.BoolVar(&sync.TakeOver, "take-over", false, "replace the rows of the target that weft has not written, such as the seed data of the application")
 	for _, name := range slices.Concat(mirrorFlags, refusedMirrorFlags, []string{"by"}) {
 		flags.AddFlag(sync.ofJob.Lookup(name))
 		flags.Lookup(name).Hidden = slices.Contains(refusedMirrorFlags, name)
 	}
+	flags.Lookup("drop").Usage = "with --data-only, leave out these `COLUMNS` that the target lacks, each as TABLE.COLUMN"
 	flags.Lookup("with").Usage = "the `PARTS` of the sync; schema is always among them, and grants adds owners and privileges"
 	flags.StringArrayVarP(&sync.job.params, "param", "p", nil, "value of a variable, as name=value")
 	flags.BoolVar(&sync.job.load.Prune, "prune", false, "drop weft's tables and columns that were dropped in the source")
@@ -154,7 +159,7 @@ func (e *env) saveMissingItems(path string, items []client.MissingItem) {
 	}
 }
 
-// loadMirror gives SOURCE and TARGET the job that a follower with --by log and --with schema has.
+// loadMirror gives SOURCE and TARGET the job that a follower with --by log and --with schema has, or one with --data-only.
 func (e *env) loadMirror(cmd *cobra.Command, f *cutoverFlags, list []string) (*client.Job, error) {
 	sync := &f.sync
 	if len(list) == 1 {
@@ -164,7 +169,9 @@ func (e *env) loadMirror(cmd *cobra.Command, f *cutoverFlags, list []string) (*c
 	if f.DetectWay = sync.By == nil; f.DetectWay {
 		sync.By = []string{"log"}
 	}
-	sync.With = append(sync.With, "schema")
+	if !sync.DataOnly {
+		sync.With = append(sync.With, "schema")
+	}
 	return e.buildJobOfTarget(cmd, sync)
 }
 
@@ -189,7 +196,7 @@ func (e *env) loadWayBack(cmd *cobra.Command, f *cutoverFlags) (command string, 
 
 // syncCommand returns the command line of a follower with the options that CopyOptions.Reversed sets.
 func syncCommand(o client.CopyOptions) string {
-	words := []string{"weft sync", job.ShellWord(o.Source), job.ShellWord(o.Target), "--by log --with", strings.Join(o.With, ","), "--every 1s"}
+	words := []string{"weft sync", job.ShellWord(o.Source), job.ShellWord(o.Target), "--by log", pick.If(o.DataOnly, "--data-only", "--with "+strings.Join(o.With, ",")), "--every 1s"}
 	add := func(flag string, values []string) {
 		for _, value := range values {
 			words = append(words, flag, job.ShellWord(value))

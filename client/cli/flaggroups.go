@@ -15,7 +15,7 @@ var flagGroups = []struct{ title, names string }{
 	{"Common flags", "table exclude where key append replace upsert skip-existing by every error-limit dry-run save"},
 	{"Select tables and rows", "schema table-where subset subset-rows subset-whole subset-children query limit current"},
 	{"Rename, mask and change columns", "columns rename as merge drop mask mask-key pseudonyms column hmac-key"},
-	{"Created tables and schema changes", "schema-only with type partition missing-sql rebuild prune"},
+	{"Created tables and schema changes", "schema-only data-only with type partition missing-sql rebuild prune"},
 	{"Read files", "delimiter encoding header no-header skip-rows skip-last-rows short-rows sheet rows-path flatten"},
 	{"Write files", "format single-file nested escape-formulas"},
 	{"Incremental loads and change data capture (CDC)", "incremental new-files after from until accept-deleted history on-gap look-back compare-every audit-budget poll"},

@@ -381,6 +381,7 @@ type apiCopyInput struct {
 	Files           map[string]string `json:"files" doc:"How files are read, by the keys of the reader, such as fieldDelimiter or sheet."`
 	SkipExisting    bool              `json:"skip_existing" doc:"Add only the rows whose keys the target does not have."`
 	SchemaOnly      bool              `json:"schema_only" doc:"Create the tables, and copy no rows."`
+	DataOnly        bool              `json:"data_only" doc:"In a sync, write only rows, into the tables that an application has created."`
 	Slots           int               `json:"slots" range:"1,10000" doc:"By default it suits the back end."`
 	Backend         client.Backend    `json:"backend" values:"local,yarn,kubernetes" doc:"Where the job is meant to run; default local."`
 	Params          map[string]string `json:"params" doc:"The values of variables, as far as they are known."`

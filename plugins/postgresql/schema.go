@@ -21,8 +21,12 @@ var (
 // schemaSystem copies the objects beside the tables. Definitions and the bodies of functions name their schemas, so a
 // schema keeps its name.
 var schemaSystem = &sqlschema.System{List: listSchema, Version: schemaVersion, IsRespelled: isRespelled, Alter: alterObject, Run: changeSchema,
-	TrialOf: trialOf, Try: tryChanges, Dump: dumpSchemas, IsLineOf: isLineOf, CopyLargeObjects: copyLargeObjects,
+	TrialOf: trialOf, Try: tryChanges, Dump: dumpSchemas, IsLineOf: isLineOf, CopyLargeObjects: copyLargeObjects, RefreshesSQL: refreshesSQL,
 	CurrentSchemaSQL: "SELECT current_schema()", KeepsSchemaNames: true, IsTransactional: true, Sequences: sequenceSystem{}, Accounts: accountSystem{}}
+
+// refreshesSQL orders the views by their age, because a view is created after those that it reads.
+const refreshesSQL = `SELECT 'REFRESH MATERIALIZED VIEW ' || c.oid::regclass FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+	WHERE relkind = 'm' AND relispopulated AND nspname = coalesce(nullif($1, ''), current_schema()) ORDER BY c.oid`
 
 // SchemaSystem implements sqldb.SchemaCopier.
 func (*writerDatabase) SchemaSystem() *sqlschema.System { return schemaSystem }

@@ -92,7 +92,7 @@ func obstacleOf(group []*member, blocked map[string]Failed) error {
 		for _, tie := range table.ties.Names {
 			if failed, ok := blocked[tie]; ok {
 				return &plugins.Error{Class: plugins.Fatal, Reason: failed.Reason, Hint: "correct that table, and sync again",
-					Err: fmt.Errorf("the table keeps its old rows, because foreign keys link it to %s, which has not succeeded: %s", failed.Spec.TableName(), failed.Cause)}
+					Err: fmt.Errorf("%w, because foreign keys link it to %s, which has not succeeded: %s", job.ErrLinked, failed.Spec.TableName(), failed.Cause)}
 			}
 		}
 	}

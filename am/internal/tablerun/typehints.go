@@ -33,6 +33,10 @@ func (r *Run) typeHints(ctx context.Context, units []plugins.Manifest) (hints []
 			hints = append(hints, hint)
 		}
 	}
+	if r.Spec.IsDataOnly() && len(misfits) > 0 { // the application needs the types that it has chosen
+		return append(hints, remedy.Hint("correct these values in the source, or convert them with %s",
+			remedy.Column.To(misfits[0].column+"=EXPRESSION").For(r.Spec.TableName()))), nil
+	}
 	statements, err := r.altersFor(ctx, misfits)
 	if len(statements) > 0 {
 		hints = append(hints, remedy.Hint("to take such values, change the target and run the job again: %s", remedy.SQL(strings.Join(statements, "; "))))

@@ -1,6 +1,7 @@
 package job
 
 import (
+	"errors"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
@@ -27,9 +28,14 @@ type Facts struct {
 	IsOvertaken bool `json:"overtaken,omitempty"`
 	// IsAboutKeptRows says that a sync could not take over the rows of the last one from its target.
 	IsAboutKeptRows bool `json:"kept_rows,omitempty"`
+	// IsLinked says that the table has failed only because foreign keys link it to a failed one.
+	IsLinked bool `json:"linked,omitempty"`
 	// Obstacle decides whether a retry can help, if it is set.
 	Obstacle Obstacle `json:"obstacle,omitempty"`
 }
+
+// ErrLinked is in the error of a table whose Facts have IsLinked.
+var ErrLinked = errors.New("the table keeps its old rows")
 
 // FailedStep is a step of a run with many tables.
 type FailedStep string
@@ -56,6 +62,7 @@ func FactsOf(err error) (f Facts) {
 		f.IsAboutPassword = isSaidByServer || remedy.Offers(remedy.OfError(err), remedy.Password)
 	}
 	f.IsAboutKeptRows = changelog.IsAboutKeptRows(err)
+	f.IsLinked = errors.Is(err, ErrLinked)
 	f.Obstacle = ObstacleOf(err)
 	return f
 }

@@ -40,6 +40,7 @@ type Config struct {
 	CheckpointTable string                 `json:"checkpointTable" level:"advanced" doc:"The table of checkpoints, which weft creates beside the target."`
 	Create          string                 `json:"create" values:"missing,never" doc:"missing creates the table if it does not exist. It is the default in jobs with tables, and never is the default in others."`
 	Sync            rowsync.RecentSettings `json:"sync" level:"advanced" doc:"The settings of mode sync."`
+	DataOnly        bool                   `json:"dataOnly" level:"advanced" doc:"With mode sync, writes only rows, into the tables that an application has created. weft then creates and alters no table, and leaves out the tables of migration tools."`
 	sqlddl.Settings
 	SuspendKeys bool   `json:"suspendKeys" level:"advanced" doc:"With create missing, weft suspends the foreign keys that close a cycle in existing tables, and validates them at the end. With false, a row that comes before its parent is dirty. SQL Server and Oracle suspend no keys."`
 	Names       string `json:"names" level:"advanced" values:"target,keep" default:"target" doc:"target gives created tables, columns and indexes the usual case of the database. keep spells them as the source does."`
@@ -210,6 +211,7 @@ func (c *Config) Validate(endpoints []sqlconn.Endpoint, found []plugins.Finding,
 		found = append(found, plugins.Misconfigured("skipExisting", "only a direct insert leaves the old rows as they are", "remove skipExisting, or remove mode and writeMode"))
 	}
 	found = append(found, c.validatePartition()...)
+	found = append(found, c.validateDataOnly()...)
 	found = append(found, c.validateSync()...)
 	found = append(found, c.validateCreate()...)
 	found = append(found, c.unusedInMode(&given)...)

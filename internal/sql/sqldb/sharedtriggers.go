@@ -16,7 +16,8 @@ import (
 
 // A trigger, rule or event of the target is shared if the source has one of the same name, as after a restore of its
 // schema. A run suspends those before its first row. A copy resumes them at its end, and a sync leaves that to the
-// cut-over. All others are the user's, and fire.
+// cut-over. All others are the user's, and fire. In a data-only sync all count as shared: the application has made the
+// triggers of both sides for the same work, whatever their names are.
 
 // TriggerSource is a reader of MySQL.
 type TriggerSource interface {
@@ -90,6 +91,12 @@ func (tr Triggers) Find(ctx context.Context, isOwn bool) (shared, own []Trigger,
 	own, mayHide, err := tr.System.Triggers.List(ctx, c, tr.Target)
 	if err != nil {
 		return nil, nil, tr.System.WrapError("look for triggers", err)
+	}
+	if tr.Config.DataOnly && mayHide {
+		return nil, nil, errHiddenTriggers()
+	}
+	if tr.Config.DataOnly {
+		return own, nil, nil
 	}
 	mayHide = mayHide && len(own) == 0 && !isOwn // a table of weft's was not restored
 	if onlyInserts := !tr.Config.Syncs() && tr.Config.Writes() == sqlconfig.Insert && len(tr.Config.PreSQL) == 0; onlyInserts {
@@ -206,6 +213,12 @@ func (tr Triggers) findSharedEvents(ctx context.Context) (shared []Trigger, _ er
 	if err != nil || len(events) == 0 {
 		return nil, tr.System.WrapError("look for events", err)
 	}
+	if tr.Config.DataOnly {
+		for _, e := range events {
+			shared = append(shared, e.Trigger)
+		}
+		return shared, nil
+	}
 	err = tr.withSource(ctx, func(reader plugins.Reader, from sqlconn.Table) error {
 		source, _, isOneSchema, err := tr.lookups(ctx, c, reader, from)
 		if err != nil || source == nil || isOneSchema {
@@ -277,9 +290,11 @@ func (tr Triggers) SuspendShared(ctx context.Context, isOwn bool, confirm func(c
 		n.EndsWithRun = !tr.Config.Syncs()
 		notes = append(notes, n)
 	}
-	if tr.Config.Syncs() {
+	switch {
+	case tr.Config.DataOnly: // the master names all suspended triggers at the end of the run
+	case tr.Config.Syncs():
 		tr.Setup.Log.Warn("suspending in the target until the cut-over, because the source has them too: "+TriggerNames(shared), "hint", cutoverHint)
-	} else {
+	default:
 		tr.TakeOverRun(ctx, tr.session) // the tag tells other copies that this one is alive
 		tr.hasSuspendedTriggers = true
 		tr.Setup.Log.Warn("suspending in the target until the copy ends, because the source has them too: "+TriggerNames(shared),

@@ -129,14 +129,19 @@ func (tr Triggers) prepareAllTriggers(ctx context.Context) ([]Trigger, error) {
 			}
 		}
 	}
-	const op = "look for triggers and events"
 	if err != nil {
-		return nil, tr.System.WrapError(op, err)
+		return nil, tr.System.WrapError(opListTriggers, err)
 	}
 	if mayHide {
-		return nil, sqlconn.Fatal(op, plugins.ReasonPermission, "grant the account TRIGGER and EVENT on the whole database", "the server hides them from the account")
+		return nil, errHiddenTriggers()
 	}
 	return list, tr.prepareTriggers(ctx, list)
+}
+
+const opListTriggers = "look for triggers and events"
+
+func errHiddenTriggers() error {
+	return sqlconn.Fatal(opListTriggers, plugins.ReasonPermission, "grant the account TRIGGER and EVENT on the whole database", "the server hides them from the account")
 }
 
 // refuseAnyTrigger is for a system in which weft cannot suspend one.

@@ -51,6 +51,9 @@ func (cr creator) planChanges(ctx context.Context, p *Plan, next *sqlddl.Made) (
 		}
 		m.RebuildBecause(why)
 	}
+	if cr.Config.DataOnly && len(m.Ignored) > 0 {
+		return nil, nil, cr.missingColumnsError(m.Ignored)
+	}
 	found = m.Findings
 	for _, name := range m.Ignored { // it is treated like a column that the server computes
 		t.Columns = append(t.Columns, sqldb.IgnoredColumn(name))

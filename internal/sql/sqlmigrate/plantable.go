@@ -43,6 +43,9 @@ func (m *Migrator) PlanTable(ctx context.Context, source []plugins.Column, liste
 	isMissing := place.Identity == ""
 	var known *sqlddl.Made
 	if err == nil {
+		err = m.refuseForDataOnly(isMissing)
+	}
+	if err == nil && !m.Config.DataOnly { // otherwise each table counts as the application's, also if weft has created it
 		known, err = cr.CreatedList().MadeOf(ctx, place.Identity)
 	}
 	switch {

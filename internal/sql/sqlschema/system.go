@@ -61,6 +61,9 @@ type System struct {
 	Version func(ctx context.Context, query Query, r Request) (string, error)
 	// CurrentSchemaSQL is the query for the schema of the tables that are named without one.
 	CurrentSchemaSQL string
+	// RefreshesSQL is the query for the statements that fill the materialized views of a schema again, in their order. Its
+	// argument is the schema, or "" for the current one. It is empty if the system has no such views.
+	RefreshesSQL string
 	// KeepsSchemaNames says that List cannot give objects another schema. Request.Schemas then has no renamed one.
 	KeepsSchemaNames bool
 	// IsRespelled reports whether the target's object is the source's, although its definition is another text. It is

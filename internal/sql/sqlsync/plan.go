@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/omission"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
@@ -132,7 +133,8 @@ func (sy *Syncer) planTriggers(ctx context.Context, c sqldb.Conn, t *sqldb.Table
 		}
 	}
 	if len(shared) > 0 {
-		found = append(found, syncNote(plugins.ReasonUnknown, "suspends what the source has too, until the cut-over: %s", sqldb.TriggerNames(shared)))
+		found = append(found, syncNote(plugins.ReasonUnknown, "suspends %s, until the cut-over: %s",
+			pick.If(sy.Config.DataOnly, "the triggers of the application", "what the source has too"), sqldb.TriggerNames(shared)))
 	}
 	if len(own) > 0 {
 		found = append(found, sqlddl.Warning(remedy.Hint("weft diff shows whether it does. Leave out each table that the trigger fills, with %s", remedy.Exclude),

@@ -35,6 +35,8 @@ type Mapping struct {
 
 	// sourceKey has the places of the source's key among the reader's columns. They have no NULL, whatever the reader says.
 	sourceKey []int
+	// isOfOneApplication says that one application has made both tables for the same values. Their types then foretell no dirty row.
+	isOfOneApplication bool
 }
 
 // Map returns the target's columns for the reader's, as plugins.Mapper does.
@@ -77,7 +79,7 @@ func (m Mapping) Map(source []plugins.Column) ([]plugins.Column, []plugins.Findi
 		if lossy := converter.Lossy(); lossy != "" {
 			severity := plugins.Warn
 			isFlag := c.Kind == plugins.KindBool && source[i].SourceType == "tinyint(1)"
-			isWiderThanValues := isFlag || source[i].IsInferred || m.Columns[at].IsNarrowed // such a source foretells no dirty row
+			isWiderThanValues := isFlag || m.isOfOneApplication || source[i].IsInferred || m.Columns[at].IsNarrowed // such a source foretells no dirty row
 			if isWiderThanValues && m.Rules == "" {
 				severity = plugins.Note
 			}

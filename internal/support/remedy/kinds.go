@@ -18,6 +18,7 @@ var (
 	Column        = Remedy{Kind: "column"}
 	Columns       = Remedy{Kind: "columns"}
 	CompareEvery  = Remedy{Kind: "compare-every"}
+	DataOnly      = Remedy{Kind: "data-only"}
 	DeletedColumn = Remedy{Kind: "deleted-column"}
 	Deletes       = Remedy{Kind: "deletes"}
 	Drop          = Remedy{Kind: "drop"}
@@ -191,6 +192,7 @@ var spellings = map[plugins.RemedyKind]spelling{
 	"compare-every":  {part: writer, key: "sync.compareEvery"},
 	"deleted-column": {part: writer, key: "sync.deletedColumn"},
 	"deletes":        {part: writer, key: "sync.deletes"},
+	"data-only":      {part: writer, key: "dataOnly", value: "true", isSwitch: true},
 	"drop":           {part: transform, key: "drop", shape: list, sqoop: "--columns"},
 	"every":          {part: setting, key: "every"},
 	"exclude":        {inJob: `a rule with "skip"`, sqoop: "--exclude-tables"},

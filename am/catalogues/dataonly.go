@@ -1,0 +1,272 @@
+package catalogues
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/am/internal/targetdb"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/sql/inventory"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/transform"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// DataOnly compares the tables and columns of a data-only sync with those that the application has created in the target.
+// Indexes, defaults and the like are the application's own matter. Each list is sorted, and names a column as TABLE.COLUMN.
+type DataOnly struct {
+	// MissingTables and MissingColumns are in the job, and the target has no place for them.
+	MissingTables, MissingColumns []string
+	// LeftOutTables and LeftOutColumns are only in the source, and the job leaves them out.
+	LeftOutTables, LeftOutColumns []string
+	// ExtraTables and ExtraColumns are only in the target.
+	ExtraTables, ExtraColumns []string
+	// OtherSchemas are the schemas of the source from which the job reads no table.
+	OtherSchemas []string
+	// MigrationTables has the tables of migration tools on either side, each with the name of its tool.
+	MigrationTables []string
+	// Seeded has the tables with rows that weft has not written. It is empty if the job takes them over.
+	Seeded []string
+	// Kept has the tables that both sides have, and that the job leaves out. KeptParents are those among them to which a
+	// moved table refers.
+	Kept, KeptParents []string
+	// Concealing has the tables in which the job masks or drops a column that the target could take.
+	Concealing []string
+	// ExtraColumnsWithTriggers has those of ExtraColumns whose table has a trigger, which might fill them.
+	ExtraColumnsWithTriggers []string
+}
+
+// CompareDataOnly reads both catalogs, and looks for rows in the targets that no sync has written. tables is nil for a job
+// with one table.
+func CompareDataOnly(ctx context.Context, o Options, tables []job.Table) (*DataOnly, error) {
+	c := &dataOnlyComparison{Options: o, sources: shelf{}, targets: shelf{}, schemas: map[string]*movedSchema{}, records: map[string]map[sqlconn.Table]string{}}
+	jobs := o.Spec.TableJobs(tables)
+	for _, one := range jobs {
+		if err := c.compareTable(ctx, one); err != nil {
+			return nil, err
+		}
+	}
+	if o.Spec.HasTables() && len(jobs) > 0 {
+		if err := c.compareSchemas(ctx, jobs[0]); err != nil {
+			return nil, err
+		}
+	}
+	d := &c.result
+	for _, list := range []*[]string{&d.MissingTables, &d.MissingColumns, &d.LeftOutTables, &d.LeftOutColumns, &d.ExtraTables, &d.ExtraColumns, &d.OtherSchemas,
+		&d.MigrationTables, &d.Seeded, &d.Kept, &d.KeptParents, &d.Concealing, &d.ExtraColumnsWithTriggers} {
+		*list = slices.Compact(slices.Sorted(slices.Values(*list)))
+	}
+	return d, nil
+}
+
+// dataOnlyComparison is the state of CompareDataOnly.
+type dataOnlyComparison struct {
+	Options
+	sources, targets shelf
+	schemas          map[string]*movedSchema // of the source
+	// records has the records of syncs in each schema of the target that was asked.
+	records map[string]map[sqlconn.Table]string
+	result  DataOnly
+}
+
+// movedSchema is a schema of the source with the schema that gets its rows.
+type movedSchema struct {
+	copiedSchema
+	target *schema
+	// writer and targetName reach the catalog of the target.
+	writer     side
+	targetName string
+	// written has the names of the targets of the job, in lower case.
+	written map[string]bool
+}
+
+func (c *dataOnlyComparison) compareTable(ctx context.Context, one *job.Spec) error {
+	from, err := c.source(one).scope(ctx)
+	if err != nil {
+		return err
+	}
+	to, err := c.target(one).scope(ctx)
+	if err != nil || len(to.Tables) == 0 {
+		return err
+	}
+	targetName := to.Tables[0]
+	target, err := c.targets.schemaOf(ctx, c.target(one), to.Database, targetName.Schema, targetName.Name, c.Spec.HasTables())
+	if err != nil {
+		return err
+	}
+	for _, t := range sourcesOf(one, from) {
+		source, err := c.sources.schemaOf(ctx, c.source(one), "", t.Schema, t.Name, c.Spec.HasTables())
+		if err != nil {
+			return err
+		}
+		if c.schemas[t.Schema] == nil {
+			c.schemas[t.Schema] = &movedSchema{copiedSchema: copiedSchema{source: source, tables: map[string]plugins.Table{}},
+				target: target, writer: c.target(one), targetName: targetName.Schema, written: map[string]bool{}}
+		}
+		c.schemas[t.Schema].tables[t.Name] = t
+		c.schemas[t.Schema].written[strings.ToLower(targetName.Name)] = true
+		if have := target.table(targetName.Name); have[inventory.Tables] != nil {
+			if err := c.compareColumns(ctx, one, nameInJob(one, targetName), source.table(t.Name), have); err != nil {
+				return err
+			}
+		}
+	}
+	if target.table(targetName.Name)[inventory.Tables] == nil {
+		c.result.MissingTables = append(c.result.MissingTables, nameInJob(one, targetName))
+		return nil
+	}
+	return c.findSeededRows(ctx, one, nameInJob(one, targetName))
+}
+
+// nameInJob returns the name by which flags and messages mean the table of a job.
+func nameInJob(one *job.Spec, target sqlconn.Table) string {
+	if one.Table == nil {
+		return target.Name
+	}
+	return one.Table.Name
+}
+
+func (c *dataOnlyComparison) compareColumns(ctx context.Context, one *job.Spec, table string, want, have contents) error {
+	written, err := c.writtenColumns(ctx, one, want)
+	if err != nil {
+		return err
+	}
+	d := &c.result
+	inTarget, isComputed, isWritten := have.names(inventory.Columns), have.names(inventory.Generated), map[string]bool{}
+	for _, column := range written {
+		isWritten[strings.ToLower(column)] = true
+		if !inTarget[strings.ToLower(column)] {
+			d.MissingColumns = append(d.MissingColumns, table+"."+column)
+		}
+	}
+	inSource := want.names(inventory.Columns)
+	for _, column := range transform.Steps(one.Transforms).Concealed() {
+		switch name := strings.ToLower(column); {
+		case !inSource[name], isComputed[name]:
+		case isWritten[name] || inTarget[name]:
+			d.Concealing = append(d.Concealing, table)
+		default:
+			d.LeftOutColumns = append(d.LeftOutColumns, table+"."+column)
+		}
+	}
+	for _, column := range have[inventory.Columns] {
+		name := strings.ToLower(column.Name)
+		if isWritten[name] || inSource[name] {
+			continue
+		}
+		d.ExtraColumns = append(d.ExtraColumns, table+"."+column.Name)
+		if have[inventory.Triggers] != nil && !isComputed[name] {
+			d.ExtraColumnsWithTriggers = append(d.ExtraColumnsWithTriggers, table+"."+column.Name)
+		}
+	}
+	return nil
+}
+
+// writtenColumns returns the names that the job gives its writer. Only a job that changes or lists columns costs a query.
+func (c *dataOnlyComparison) writtenColumns(ctx context.Context, one *job.Spec, source contents) (names []string, _ error) {
+	if len(one.Transforms) == 0 && !one.Reader.Has("column") && !one.Writer.Has("column") {
+		for _, column := range source[inventory.Columns] {
+			names = append(names, column.Name)
+		}
+		return names, nil
+	}
+	plan, err := c.planColumns(ctx, one)
+	if err != nil {
+		return nil, err
+	}
+	for _, column := range plan.Target {
+		names = append(names, column.Name)
+	}
+	return names, nil
+}
+
+// findSeededRows applies the rule by which the sync of a table refuses rows without a record.
+func (c *dataOnlyComparison) findSeededRows(ctx context.Context, one *job.Spec, table string) error {
+	return targetdb.With(one, c.Registry, c.Run, c.Log, func(db *sqldb.Database) (err error) {
+		if db.Config.Sync.TakeOver {
+			return nil
+		}
+		place := db.ConnectionName() + db.Target.Schema
+		if c.records[place] == nil {
+			if c.records[place], err = db.ReadList(ctx, sqldb.SyncedTable, []sqlconn.Table{db.Target}); err != nil {
+				return err
+			}
+		}
+		if _, hasRecord := c.records[place][db.Target]; hasRecord {
+			return nil
+		}
+		rows, err := db.CountRows(ctx, "1 = 1", 1)
+		if rows > 0 {
+			c.result.Seeded = append(c.result.Seeded, table)
+		}
+		return err
+	})
+}
+
+// compareSchemas names the tables and schemas that are not in the job.
+func (c *dataOnlyComparison) compareSchemas(ctx context.Context, one *job.Spec) error {
+	for _, name := range slices.Sorted(maps.Keys(c.schemas)) {
+		prefix := ""
+		if len(c.schemas) > 1 {
+			prefix = name + "."
+		}
+		if err := c.compareOtherTables(ctx, c.schemas[name], prefix); err != nil {
+			return err
+		}
+	}
+	if c.schemas[""] != nil {
+		return nil
+	}
+	all, err := c.source(one).list(ctx, inventory.Request{Part: inventory.AllSchemas})
+	for _, s := range all {
+		if s.Detail != inventory.Apart && c.schemas[s.Name] == nil {
+			c.result.OtherSchemas = append(c.result.OtherSchemas, s.Name)
+		}
+	}
+	return err
+}
+
+// compareOtherTables sorts the tables of a schema that the job neither reads nor writes. prefix begins their names.
+func (c *dataOnlyComparison) compareOtherTables(ctx context.Context, s *movedSchema, prefix string) error {
+	d := &c.result
+	isTable := func(name string, table contents) bool {
+		if tool := migrationToolOf(name, table); tool != "" {
+			d.MigrationTables = append(d.MigrationTables, prefix+name+" ("+tool+")")
+			return false
+		}
+		return table[inventory.Tables] != nil && !sqlconn.IsOwn(name)
+	}
+	kept := map[string]string{}
+	for name, table := range s.source.tables {
+		_, isMoved := s.tables[name]
+		switch {
+		case isMoved, !isTable(name, table), s.isPartOfCopied(table):
+		case s.target.table(name) == nil:
+			d.LeftOutTables = append(d.LeftOutTables, prefix+name)
+		default:
+			kept[strings.ToLower(name)] = prefix + name
+			d.Kept = append(d.Kept, prefix+name)
+		}
+	}
+	for name, table := range s.target.tables {
+		if s.written[strings.ToLower(name)] || s.source.table(name) != nil || !isTable(name, table) {
+			continue
+		}
+		if isPartition := table[inventory.Tables][0].Detail != ""; !isPartition {
+			d.ExtraTables = append(d.ExtraTables, prefix+name)
+		}
+	}
+	if len(kept) == 0 {
+		return nil
+	}
+	links, err := s.writer.list(ctx, inventory.Request{Part: inventory.Derivations, Schema: s.targetName})
+	for _, link := range links {
+		if parent := kept[strings.ToLower(link.Other.Name)]; link.Kind == inventory.ForeignKeys && parent != "" && s.written[strings.ToLower(link.Table)] {
+			d.KeptParents = append(d.KeptParents, parent)
+		}
+	}
+	return err
+}

@@ -1,0 +1,105 @@
+package cutover
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/am/catalogues"
+	"github.com/weft-hadoop/weft/am/schemacopy"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
+	"github.com/weft-hadoop/weft/internal/support/pick"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// This file has the checks and steps of a data-only move. The application has created the schema of the target, so they take
+// the place of those in schema.go.
+
+// checkBeforeFirstCopy lets a cut-over name all obstacles of a data-only move before it writes a row.
+func (c *cutover) checkBeforeFirstCopy(ctx context.Context) error {
+	if !c.spec.IsDataOnly() || !c.lacksTables() {
+		return nil
+	}
+	return c.checkSides(ctx)
+}
+
+// checkSides names each table and column that only one side has, and the rows that the application has seeded.
+func (c *cutover) checkSides(ctx context.Context) error {
+	d, err := catalogues.CompareDataOnly(ctx, catalogues.Options{Spec: c.spec, Run: runName, Registry: c.registry, Log: c.log}, c.list)
+	if err != nil {
+		return err
+	}
+	c.report.Missing = slices.Concat(itemsOf("tables", d.MissingTables), itemsOf("columns", d.MissingColumns), itemsOf("schemas", d.OtherSchemas))
+	for _, refusal := range d.Refusals() {
+		isSeeded := refusal.Reason == plugins.ReasonForeignRows
+		c.report.Problems = append(c.report.Problems, Finding{Kind: pick.If(isSeeded, "seeded", "missing"), Tables: pick.If(isSeeded, d.Seeded, nil),
+			Text: refusal.Err.Error(), Hint: c.spec.FrontEnd().Spell(remedy.OfError(refusal)).String()})
+	}
+	c.report.refuse("mirror", d.Concealing, "the mirror masks or drops columns of %s, although the target has them",
+		"an application needs the rows of its source: cut over without --mask, and give --drop only the columns that the target lacks")
+	c.refuseMissing(itemsOf("schemas", d.OtherSchemas), "the job moves no rows from the ", "add --schema '*'")
+	c.refuseItems("kept", itemsOf("kept tables", d.KeptParents), "moved rows refer to the ",
+		"an id may mean another row there than in the source. Move these tables too, with --take-over", "takes that risk")
+	c.refuseItems("extra", itemsOf("extra columns", d.ExtraColumnsWithTriggers), "a trigger may fill the ",
+		"no trigger fires for the moved rows. Fill these columns after DONE, before the application starts", "goes on")
+	c.noteNames("migrations", d.MigrationTables, "the tables of migration tools stay as the application has filled them")
+	c.noteNames("kept", d.Kept, "these tables keep the rows of the target, and get none from the source")
+	c.noteNames("missing", d.LeftOutTables, "only the source has these tables, and the job leaves them out")
+	c.noteNames("missing", d.LeftOutColumns, "only the source has these columns, and the job leaves them out")
+	c.noteNames("extra", d.ExtraTables, "only the target has these tables, which stay as they are")
+	c.noteNames("extra", d.ExtraColumns, "only the target has these columns, which get their defaults")
+	return c.findLargeObjects(ctx)
+}
+
+func itemsOf(kind string, names []string) (items []catalogues.Item) {
+	for _, name := range names {
+		items = append(items, catalogues.Item{Kind: kind, Name: name, Reason: "a data-only move creates nothing"})
+	}
+	return items
+}
+
+// noteNames adds a note with all names, unless there are none.
+func (c *cutover) noteNames(kind string, names []string, text string) {
+	if len(names) > 0 {
+		c.noteOnce(Finding{Kind: kind, Text: text + ": " + strings.Join(names, ", ")})
+	}
+}
+
+// findLargeObjects lets the cut-over copy the large objects of the source. They are data, although no table has them.
+func (c *cutover) findLargeObjects(ctx context.Context) error {
+	if c.list == nil || !schemacopy.Applies(c.schemaOptions(), c.list) {
+		return nil
+	}
+	c.listings = schemacopy.NewListings(c.schemaOptions(), c.list)
+	objects, err := c.listings.Missing(ctx)
+	for _, object := range objects {
+		if object.Kind == sqlschema.KindLargeObjects {
+			c.report.Missing = append(c.report.Missing, catalogues.ItemOf(object))
+		}
+	}
+	c.takeLargeObjects()
+	return err
+}
+
+// finishDataOnly brings back the triggers of the application as they were, and fills its materialized views.
+func (c *cutover) finishDataOnly(ctx context.Context) error {
+	if err := c.resumeTriggers(ctx, nil); err != nil {
+		return err
+	}
+	return c.eachSchema(func(database *sqldb.Database) error {
+		system := database.SchemaSystem()
+		if system == nil || system.RefreshesSQL == "" {
+			return nil
+		}
+		rows, err := database.QuerySchema(ctx, system.RefreshesSQL, database.Target.Schema)
+		for _, row := range rows {
+			if err := database.ChangeSchema(ctx, []string{sqlconn.Text(row[0])}); err != nil {
+				return err
+			}
+		}
+		return err
+	})
+}
