@@ -117,6 +117,9 @@ func (c *Client) Load(file string, o LoadOptions) (*Job, error) {
 	j.Name, j.spec.AcceptDeleted = j.spec.Name, o.AcceptDeleted
 	j.spec.Setting.Rebuild = append(j.spec.Setting.Rebuild, o.Rebuild...)
 	j.spec.Setting.Prune = j.spec.Setting.Prune || o.Prune
+	if j.spec.IsDataOnly() && (j.spec.Setting.Prune || len(j.spec.Setting.Rebuild) > 0) {
+		return nil, usageError("--data-only", "remove --prune and --rebuild. The migrations of the application change its tables", "it changes no definition")
+	}
 	if o.Argument != "" {
 		j.spec.Arguments = o.Argument + strings.TrimPrefix(j.spec.Arguments, job.ShellWord(file))
 	}

@@ -2,6 +2,7 @@ package catalogues
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -37,6 +39,8 @@ type DataOnly struct {
 	Concealing []string
 	// ExtraColumnsWithTriggers has those of ExtraColumns whose table has a trigger, which might fill them.
 	ExtraColumnsWithTriggers []string
+	// Unfit has the other refusals of the tables that no sync has written, such as a type that cannot take the source's values.
+	Unfit []*plugins.Error
 }
 
 // CompareDataOnly reads both catalogs, and looks for rows in the targets that no sync has written. tables is nil for a job
@@ -97,6 +101,7 @@ func (c *dataOnlyComparison) compareTable(ctx context.Context, one *job.Spec) er
 	if err != nil {
 		return err
 	}
+	missingBefore := len(c.result.MissingColumns)
 	for _, t := range sourcesOf(one, from) {
 		source, err := c.sources.schemaOf(ctx, c.source(one), "", t.Schema, t.Name, c.Spec.HasTables())
 		if err != nil {
@@ -118,7 +123,29 @@ func (c *dataOnlyComparison) compareTable(ctx context.Context, one *job.Spec) er
 		c.result.MissingTables = append(c.result.MissingTables, nameInJob(one, targetName))
 		return nil
 	}
-	return c.findSeededRows(ctx, one, nameInJob(one, targetName))
+	isSynced, err := c.findSeededRows(ctx, one, nameInJob(one, targetName))
+	if err != nil || isSynced || len(c.result.MissingColumns) > missingBefore {
+		return err
+	}
+	return c.findUnfit(ctx, one, nameInJob(one, targetName))
+}
+
+// findUnfit lets the writer match the columns of a table, as the run of that table would.
+func (c *dataOnlyComparison) findUnfit(ctx context.Context, one *job.Spec, table string) error {
+	found, err := c.design(ctx, one)
+	if err != nil && plugins.ReasonOf(err) != plugins.ReasonSchema {
+		return err
+	}
+	if err != nil {
+		found = []plugins.Finding{plugins.FindingOf("", err)}
+	}
+	for _, f := range found {
+		if f.Severity == plugins.Fail {
+			refusal := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Err: errors.New("table " + table + ": " + f.Text)}
+			c.result.Unfit = append(c.result.Unfit, refusal.WithAdvice(remedy.OfFinding(f)))
+		}
+	}
+	return nil
 }
 
 // nameInJob returns the name by which flags and messages mean the table of a job.
@@ -183,19 +210,17 @@ func (c *dataOnlyComparison) writtenColumns(ctx context.Context, one *job.Spec, 
 	return names, nil
 }
 
-// findSeededRows applies the rule by which the sync of a table refuses rows without a record.
-func (c *dataOnlyComparison) findSeededRows(ctx context.Context, one *job.Spec, table string) error {
-	return targetdb.With(one, c.Registry, c.Run, c.Log, func(db *sqldb.Database) (err error) {
-		if db.Config.Sync.TakeOver {
-			return nil
-		}
+// findSeededRows applies the rule by which the sync of a table refuses rows without a record. isSynced says that the table has one.
+func (c *dataOnlyComparison) findSeededRows(ctx context.Context, one *job.Spec, table string) (isSynced bool, _ error) {
+	err := targetdb.With(one, c.Registry, c.Run, c.Log, func(db *sqldb.Database) (err error) {
 		place := db.ConnectionName() + db.Target.Schema
 		if c.records[place] == nil {
 			if c.records[place], err = db.ReadList(ctx, sqldb.SyncedTable, []sqlconn.Table{db.Target}); err != nil {
 				return err
 			}
 		}
-		if _, hasRecord := c.records[place][db.Target]; hasRecord {
+		_, isSynced = c.records[place][db.Target]
+		if isSynced || db.Config.Sync.TakeOver {
 			return nil
 		}
 		rows, err := db.CountRows(ctx, "1 = 1", 1)
@@ -204,6 +229,7 @@ func (c *dataOnlyComparison) findSeededRows(ctx context.Context, one *job.Spec, 
 		}
 		return err
 	})
+	return isSynced, err
 }
 
 // compareSchemas names the tables and schemas that are not in the job.

@@ -27,7 +27,7 @@ func (d *DataOnly) Refusals() (list []*plugins.Error) {
 	refuse(plugins.ReasonForeignRows, d.Seeded, "these tables of the target have rows that weft has not written, such as the seed data of the application",
 		remedy.Hint("add %s to replace them with the rows of the source. To keep the rows of a table, and to move none into it, add %s. Both flags go together",
 			remedy.TakeOver, excluding(d.Seeded)))
-	return list
+	return append(list, d.Unfit...)
 }
 
 func excluding(tables []string) remedy.Remedy {

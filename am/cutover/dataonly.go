@@ -10,7 +10,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
-	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -34,9 +33,18 @@ func (c *cutover) checkSides(ctx context.Context) error {
 	}
 	c.report.Missing = slices.Concat(itemsOf("tables", d.MissingTables), itemsOf("columns", d.MissingColumns), itemsOf("schemas", d.OtherSchemas))
 	for _, refusal := range d.Refusals() {
-		isSeeded := refusal.Reason == plugins.ReasonForeignRows
-		c.report.Problems = append(c.report.Problems, Finding{Kind: pick.If(isSeeded, "seeded", "missing"), Tables: pick.If(isSeeded, d.Seeded, nil),
-			Text: refusal.Err.Error(), Hint: c.spec.FrontEnd().Spell(remedy.OfError(refusal)).String()})
+		problem := Finding{Kind: "missing", Text: refusal.Err.Error(), Hint: c.spec.FrontEnd().Spell(remedy.OfError(refusal)).String()}
+		switch {
+		case refusal.Reason == plugins.ReasonForeignRows:
+			problem.Kind, problem.Tables = "seeded", d.Seeded
+		case slices.Contains(d.Unfit, refusal):
+			problem.Kind = "sync"
+		}
+		c.report.Problems = append(c.report.Problems, problem)
+	}
+	if c.IsDryRun {
+		c.report.note("copy", c.namesWhere(func(t table) bool { return !t.stored.HasRecord }), "no sync has copied %s yet, so weft cannot tell whether all values fit",
+			"a follower or weft cutover --prepare shows that while the application runs")
 	}
 	c.report.refuse("mirror", d.Concealing, "the mirror masks or drops columns of %s, although the target has them",
 		"an application needs the rows of its source: cut over without --mask, and give --drop only the columns that the target lacks")

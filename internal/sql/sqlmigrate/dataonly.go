@@ -13,14 +13,13 @@ import (
 // SameVersionHint begins the hint for a table or a column that a data-only sync does not find in its target.
 const SameVersionHint = "let the application migrate the target to the version of the source"
 
-// refuseForDataOnly refuses a missing table, and the flags of a run that change a table.
+// refuseForDataOnly refuses a missing table. It also refuses a rebuild, for which a resumed run or a single rule may ask.
 func (m *Migrator) refuseForDataOnly(isMissing bool) error {
 	switch {
 	case !m.Config.DataOnly:
 		return nil
-	case m.Setup.Migration.Rebuild || m.Setup.Migration.Prune:
-		return sqlconn.Fatal("", plugins.ReasonConfig, remedy.Hint("remove %s and %s. The migrations of the application change its tables", remedy.Rebuild, remedy.Prune),
-			"a data-only sync changes no definition of table %s", m.Target)
+	case m.Setup.Migration.Rebuild:
+		return sqlconn.Fatal("", plugins.ReasonConfig, remedy.Hint("remove %s", remedy.Rebuild), "a data-only sync changes no definition of table %s", m.Target)
 	case isMissing:
 		return sqlconn.Fatal("", plugins.ReasonSchema, remedy.Hint("%s. To go on without these rows, add %s", SameVersionHint, remedy.Exclude.To(m.Setup.Table)),
 			"the target has no table %s, and a data-only sync creates none", m.Target)

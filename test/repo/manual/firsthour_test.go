@@ -91,6 +91,19 @@ func TestFollowPagesWithDatabases(t *testing.T) {
 			"weft status": awaitStatus("follows the log"),
 		})
 	})
+	t.Run("move-into-an-applications-schema", func(t *testing.T) {
+		if err := target.Exec(t.Context(), "", "CREATE DATABASE application OWNER etl"); err != nil {
+			t.Fatal(err)
+		}
+		const plans = "CREATE TABLE plans (id int PRIMARY KEY); INSERT INTO plans VALUES (1)"
+		host, port, _ := strings.Cut(target.Addr(), ":")
+		term := openShop(t, source, "@db2/shop", "@"+target.Addr()+"/application")
+		t.Cleanup(func() { term.paste(t, "weft kill follow; wait") })
+		term.must(t, asRoot+` shop -e "GRANT REPLICATION SLAVE, REPLICATION CLIENT, PROCESS ON *.* TO etl; `+plans+`"`)
+		term.must(t, "PGPASSWORD="+password+" psql -h "+host+" -p "+port+` -U etl application -c "`+plans+
+			`; CREATE TABLE orders (id serial PRIMARY KEY, customer text, amount numeric, created_at timestamptz)"`)
+		term.followAll(t, readPage(t, "docs/how-to/move-into-an-applications-schema.md").steps(t), map[string]string{"--prepare": awaitStatus("follows the log")})
+	})
 	t.Run("follow-a-log", func(t *testing.T) {
 		term := open(t)
 		t.Cleanup(func() { term.paste(t, "weft kill follow; wait") })
