@@ -181,6 +181,9 @@ func (t tablePair) compare(ctx context.Context, reporter *diffReporter, waits *f
 		defer finder.close()
 		o.Sides[side].LookUp = finder.lookUp
 	}
+	speller := &targetSpeller{source: source, target: target}
+	defer speller.close()
+	o.Respell = speller.respell
 	follower := &followerWatch{waits: waits, source: source, newWriter: t.newWriter}
 	defer follower.close()
 	o.Follower = follower

@@ -49,17 +49,24 @@ func appendPackedDecimal(dst, value []byte, precision, scale int) []byte {
 	return dst
 }
 
-// memberSpeller turns the number of an ENUM or the bits of a SET into members. The catalog shows some letters as ?,
-// and escapes others, so only a query can spell such members.
-func memberSpeller(c loggedColumn) rewriteFunc {
-	var members []string
-	for t := range syntax.Scan(c.Declared) {
+// membersOf returns the members in the declared type of an ENUM or a SET.
+func membersOf(declared string) (members []string) {
+	for t := range syntax.Scan(declared) {
 		if t.Kind == sqltext.Quoted {
 			members = append(members, strings.ReplaceAll(t.Text[1:len(t.Text)-1], "''", "'"))
 		}
 	}
+	return members
+}
+
+// isGarbledMember reports whether only a query can spell a member. The catalog shows some letters as ?, and escapes others.
+func isGarbledMember(member string) bool { return strings.ContainsAny(member, `?\`) }
+
+// memberSpeller turns the number of an ENUM or the bits of a SET into members.
+func memberSpeller(c loggedColumn) rewriteFunc {
+	members := membersOf(c.Declared)
 	add := func(dst []byte, i int) ([]byte, error) {
-		if i >= len(members) || strings.ContainsAny(members[i], `?\`) || c.Charset == "" || c.Charset == "binary" {
+		if i >= len(members) || isGarbledMember(members[i]) || c.Charset == "" || c.Charset == "binary" {
 			return dst, cdc.ErrIncomplete
 		}
 		return append(dst, members[i]...), nil

@@ -60,6 +60,9 @@ type Options struct {
 	Zone *time.Location
 	// CutsMicroseconds says that the times in Values are compared to the millisecond.
 	CutsMicroseconds bool
+	// Respell, if set, returns texts of a column of the source as a column of the target would spell them. It returns texts
+	// itself if no value changes.
+	Respell func(ctx context.Context, from, to plugins.Column, texts *plugins.Vector) (*plugins.Vector, error)
 	// Report gets each difference, one at a time and in no fixed order.
 	Report func(Row) error
 }
@@ -141,7 +144,12 @@ func (c *comparison) read(ctx context.Context, side int, read ReadFunc, add func
 		grouped = len(columns)
 	}
 	var key, values []byte
-	return read(ctx, func(b *plugins.Batch) error {
+	return read(ctx, func(b *plugins.Batch) (err error) {
+		if side == Source && c.Respell != nil {
+			if b, err = c.respelled(ctx, b, columns); err != nil {
+				return err
+			}
+		}
 		for _, n := range columns {
 			n.begin(b)
 		}

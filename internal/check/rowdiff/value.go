@@ -32,6 +32,8 @@ type normalizer struct {
 	isPadded, isUUID, isBase64 bool
 	// dropsDashes says that the other side has room only for the digits of a UUID.
 	dropsDashes bool
+	// addsDashes says that the other side has UUIDs, and keeps their dashes.
+	addsDashes bool
 	// cutsMicroseconds says that the target keeps only the milliseconds of a time.
 	cutsMicroseconds bool
 	// hasRespelled says that the canonical text of some string was not the stored one.
@@ -49,7 +51,8 @@ type normalizer struct {
 func newNormalizer(index int, own, other plugins.Column, isTarget bool, zone *time.Location) (n *normalizer, err error) {
 	n = &normalizer{index: index, other: other.Kind, isPadded: isPadded(own) || isPadded(other), isUUID: isUUID(own) || isUUID(other)}
 	n.isBase64 = isTarget && own.IsInferred && other.Kind == plugins.KindBytes // as weft writes bytes into text files
-	n.dropsDashes = own.IsUUID && other.Kind == plugins.KindString && other.Length == 32
+	n.dropsDashes = own.IsUUID && other.Kind == plugins.KindString && other.Length == uuidDigits
+	n.addsDashes = isUUID(other) && !(other.IsUUID && own.Length == uuidDigits)
 	n.list = newListNormalizer(own, other, zone)
 	if geopoint.IsBinary(own) && geopoint.IsJSON(other) {
 		n.parsePoint = geopoint.ParseStored
@@ -173,6 +176,9 @@ func (n *normalizer) appendString(dst, text []byte) []byte {
 	}
 	if n.isUUID && len(bytes.Trim(text, "0123456789abcdefABCDEF-")) == 0 { // SQLite lets any text into such a column
 		text = bytes.ToLower(text)
+	}
+	if n.addsDashes {
+		text = withDashes(text)
 	}
 	if n.dropsDashes {
 		text = bytes.ReplaceAll(text, []byte("-"), nil)

@@ -5,7 +5,9 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/sql/readback"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/plugins"
@@ -22,6 +24,10 @@ type Comparer struct {
 	IsUnordered bool
 	// IsChanged says that all rows are known to have changed, so that none is looked up.
 	IsChanged bool
+	// RespellsKeys gives the Matcher the keys in the spelling of the target. Otherwise they keep that of the source.
+	RespellsKeys bool
+	// respelled has the places in sent of the columns that the target may spell in another way than the source.
+	respelled []int
 }
 
 // NewComparer compares some of the columns of a load, which include the key.
@@ -32,7 +38,29 @@ func NewComparer(ctx context.Context, w *sqlwrite.Writer, load *sqlwrite.Load, s
 		return nil, err
 	}
 	c.Matcher.Key = c.Target.Key
+	for i, column := range sent {
+		isOfSameType := w.Setup.Peer != nil && sqlddl.SameType(load.Attempt.Columns[column.BatchIndex].SourceType, column.SourceType)
+		if column.Form == readback.NotNullOnly && !isOfSameType {
+			c.respelled = append(c.respelled, i)
+		}
+	}
 	return c, nil
+}
+
+// respell gives the texts in c.source the spelling of the target. The batch that is written keeps its own texts.
+func (c *Comparer) respell(ctx context.Context) error {
+	for _, i := range c.respelled {
+		isKey := slices.ContainsFunc(c.Target.Key, func(k rowkey.KeyColumn) bool { return k.Index == i })
+		if c.IsChanged || isKey && !c.RespellsKeys {
+			continue
+		}
+		spelled, err := c.Target.speller.Respell(ctx, c.sent[i].Column, &c.source.Columns[i])
+		if err != nil {
+			return err
+		}
+		c.source.Columns[i] = *spelled
+	}
+	return nil
 }
 
 // WrittenColumns returns the planned types of the sent columns.
@@ -65,7 +93,11 @@ var ErrWideRange = errors.New("the range has too many other rows")
 // Differing returns those of the rows that the target lacks, or has with other values. mayBeRange says that they
 // may follow each other in the order of the key.
 func (c *Comparer) Differing(ctx context.Context, b *plugins.Batch, rows []int32, mayBeRange bool) ([]int32, error) {
-	c.Matcher.Reset(c.Target.Settled(ViewOfSent(&c.source, b, c.sent)))
+	ViewOfSent(&c.source, b, c.sent)
+	if err := c.respell(ctx); err != nil {
+		return nil, err
+	}
+	c.Matcher.Reset(c.Target.Settled(&c.source))
 	if c.IsChanged {
 		return rows, nil
 	}

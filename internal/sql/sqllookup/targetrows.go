@@ -27,6 +27,7 @@ type TargetRows struct {
 	IsLive  string // selects the rows that are not marked as deleted
 	// MayRespell says that the server may return another text for a column than was written, as for an ENUM.
 	MayRespell bool
+	speller    *sqlread.Speller
 
 	Reader  sqldb.TableReader
 	Job     *sqlread.Job // of reader
@@ -46,7 +47,7 @@ func ReadTarget(ctx context.Context, w *sqlwrite.Writer, t *sqldb.Table, columns
 	r := &TargetRows{IsLive: w.LiveCondition(t)}
 	columns, forms := slices.Clone(columns), make([]readback.Form, len(columns))
 	for i := range columns {
-		// A value that the server respells is written in each sync. That is better than missing its change.
+		// A value that the server respells is compared as it is. A Comparer asks the server for that spelling.
 		if c, _ := t.Column(columns[i].Name); c.Form != readback.NotNullOnly {
 			forms[i] = c.Form
 		} else {
@@ -70,6 +71,7 @@ func ReadTarget(ctx context.Context, w *sqlwrite.Writer, t *sqldb.Table, columns
 	}
 	shared := r.Reader.(sqlread.SchemaLister).Shared()
 	shared.Setup.Columns = r.From
+	r.speller = shared.NewSpeller()
 	r.Normalizer, r.Job, r.SQL, r.batch = readback.NewNormalizer(forms), &shared.Job, shared.Job.SQL, plugins.NewBatch(r.From)
 	r.SQL.TypedLiteral = w.System.Merger.KeyLiteral
 	if r.SQL.TypedLiteral != nil {

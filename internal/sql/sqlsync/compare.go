@@ -26,6 +26,7 @@ func (sy *Syncer) OpenComparer(ctx context.Context, l *sqlwrite.Load) (sqlwrite.
 	}
 	rows.IsUnordered = sy.ReadsOnlyChanges() || sy.spans != nil
 	rows.IsChanged = sy.isLogged()
+	rows.RespellsKeys = !sy.ReadsOnlyChanges() && sy.spans == nil // only such a run matches its keys with all keys of the target
 	return attemptComparer{rows: rows, run: &sy.run}, nil
 }
 
