@@ -66,8 +66,11 @@ func numberedOIDs(expressions []string) string {
 	return "unnest(ARRAY[" + strings.Join(expressions, ", ") + "]::oid[]) WITH ORDINALITY AS listed (id, n)"
 }
 
+// grantSequences takes a schema and an account, both quoted. One statement serves all sequences of that schema.
+const grantSequences = "GRANT SELECT ON ALL SEQUENCES IN SCHEMA %s TO %s"
+
 // missingGrant is the SQL of the GRANT that the account lacks to read the sequence id. It is NULL if none is missing.
-const missingGrant = `(SELECT format('GRANT SELECT ON SEQUENCE %s.%I TO %I', relnamespace::regnamespace, relname, current_user)
+const missingGrant = `(SELECT format('` + grantSequences + `', relnamespace::regnamespace, quote_ident(current_user))
 	FROM pg_class WHERE oid = id AND NOT has_sequence_privilege(id, 'SELECT'))`
 
 // readableStep is the SQL of the increment of the sequence id. It is NULL if the account may not read that.

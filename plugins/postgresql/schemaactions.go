@@ -69,11 +69,12 @@ func refreshes(objects []sqlschema.Object) (actions []sqlschema.Object) {
 // the sequences that an extension marks as data.
 const freeSequencesQuery = `SELECT name, seqincrement, seqstart, seqcycle, EXISTS (SELECT FROM pg_depend
 			WHERE (refclassid, refobjid, classid) = ('pg_class'::regclass, seq.oid, 'pg_attrdef'::regclass)),
-		has_schema_privilege(relnamespace, 'USAGE') AND has_sequence_privilege(oid, 'SELECT'), quote_ident(current_user), NULL
+		has_schema_privilege(relnamespace, 'USAGE') AND has_sequence_privilege(oid, 'SELECT'), quote_ident(current_user), NULL, relnamespace::regnamespace::text
 	FROM seq WHERE deptype IS DISTINCT FROM 'i' AND NOT EXISTS (SELECT FROM pg_attrdef JOIN pg_attribute ON (attrelid, attnum) = (adrelid, adnum)
 		WHERE (adrelid, adnum) = (seq.refobjid, seq.refobjsubid) AND atttypid IN (20, 21, 23) AND pg_get_expr(adbin, adrelid) = format('nextval(%L::regclass)', name))
 	UNION ALL SELECT seqrelid::regclass::text, seqincrement, seqstart, seqcycle, true,
-		has_schema_privilege(relnamespace, 'USAGE') AND has_sequence_privilege(seqrelid, 'SELECT'), quote_ident(current_user), quote_ident(extname)
+		has_schema_privilege(relnamespace, 'USAGE') AND has_sequence_privilege(seqrelid, 'SELECT'), quote_ident(current_user), quote_ident(extname),
+		relnamespace::regnamespace::text
 	FROM pg_extension JOIN pg_sequence ON seqrelid = ANY (extconfig) JOIN pg_class c ON c.oid = seqrelid WHERE seqrelid NOT IN (SELECT oid FROM seq)
 	ORDER BY 1`
 
@@ -89,10 +90,10 @@ func sequenceValues(ctx context.Context, query sqlschema.Query) (actions []sqlsc
 	}
 	var reads, conditions []string
 	for i, row := range sequences {
-		var name, account, extension string
+		var name, account, extension, schema string
 		var step, start int64
 		var cycles, numbersColumn, isReadable bool
-		sqlconn.Scan(row, &name, &step, &start, &cycles, &numbersColumn, &isReadable, &account, &extension)
+		sqlconn.Scan(row, &name, &step, &start, &cycles, &numbersColumn, &isReadable, &account, &extension, &schema)
 		actions = append(actions, sqlschema.Object{ID: sqlschema.ID{Kind: kindSequenceValue, Name: "of sequence " + name}, Role: sqlschema.Action, Due: sqlschema.AtCutover,
 			Of: sqlschema.ID{Kind: pick.If(extension == "", "sequence", "extension"), Name: cmp.Or(extension, name)}, Detail: name})
 		condition := fmt.Sprintf("(value - last_value::numeric + (called::int - is_called::int) * %d::numeric) * %[1]d > 0", step)
@@ -103,7 +104,7 @@ func sequenceValues(ctx context.Context, query sqlschema.Query) (actions []sqlsc
 		if isReadable {
 			reads = append(reads, fmt.Sprintf("SELECT %d, last_value, is_called FROM %s", i, name))
 		} else {
-			actions[i].Grant = "GRANT SELECT ON SEQUENCE " + name + " TO " + account
+			actions[i].Grant = fmt.Sprintf(grantSequences, schema, account)
 			actions[i].Refusal = "the account may not read it; in the source, run " + actions[i].Grant
 		}
 	}

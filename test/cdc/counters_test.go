@@ -94,7 +94,7 @@ func TestUnreadableSequenceIsNamed(t *testing.T) {
 	source := wasteID(newTickets(dbrig.NewLoggedPostgres(t)))
 	source.User = "reader_" + source.Name
 	source.Exec("CREATE ROLE "+source.User+" LOGIN REPLICATION PASSWORD 'test'", "GRANT SELECT ON t TO "+source.User)
-	grant := "GRANT SELECT ON SEQUENCE public.t_id_seq TO " + source.User
+	grant := "GRANT SELECT ON ALL SEQUENCES IN SCHEMA public TO " + source.User
 	source.SyncSays(newTickets(dbrig.NewMariaDB(t)), 0, grant, "--take-over")
 
 	target := dbrig.NewPostgres(t)

@@ -32,8 +32,13 @@ type SequenceWork struct {
 }
 
 func (w *SequenceWork) warn(table sqlconn.Table, column, why string) {
-	if why != "" {
-		w.Warnings = append(w.Warnings, fmt.Sprintf("the sequence or auto-increment of %s.%s may be behind that of the source: %s", table, column, why))
+	w.Warnings = append(w.Warnings, fmt.Sprintf("the sequence or auto-increment of %s.%s may be behind that of the source: %s", table, column, why))
+}
+
+// warnOfUnreadable names no table. One statement serves all sequences of a schema, so the run shows the warning once.
+func (w *SequenceWork) warnOfUnreadable(source sqlconn.Counter) {
+	if source.Unreadable != "" {
+		w.Warnings = append(w.Warnings, "a sequence or auto-increment may be behind that of the source: "+source.Unreadable)
 	}
 }
 
@@ -48,7 +53,7 @@ func (db *Database) PlanSequences(ctx context.Context, s Catalog, source []sqlco
 		work.Statements, err = mover.MoveSequences(ctx, s.Query, db.Target, func(column string) string {
 			wanted := sequenceOf(source, column)
 			if !isOwn || !db.Config.With(sqlddl.WithIdentity) { // otherwise the design has warned
-				work.warn(db.Target, column, wanted.Unreadable)
+				work.warnOfUnreadable(wanted)
 			}
 			return wanted.Next
 		})
@@ -67,7 +72,7 @@ func (db *Database) PlanSequences(ctx context.Context, s Catalog, source []sqlco
 		if c.Identity == nil || wanted.Column == "" {
 			continue
 		}
-		work.warn(db.Target, c.Name, wanted.Unreadable)
+		work.warnOfUnreadable(wanted)
 		if !db.System.RedefinesSequences || db.Config.With(sqlddl.WithIdentity) {
 			design.Columns = append(design.Columns, sqlddl.Column{Name: c.Name, Identity: &plugins.Identity{Next: wanted.Next, Step: wanted.Step}})
 		} else if (sqlconn.Counter{Next: c.Identity.Next, Step: c.Identity.Step}).IsBehind(wanted) {
