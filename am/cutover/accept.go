@@ -67,8 +67,6 @@ func (c *cutover) refuseLasting(kind, prefix string, err error, script *Script) 
 	if err == nil || plugins.ClassOf(err) == plugins.Transient || errors.Is(err, context.Canceled) {
 		return err
 	}
-	_, statements := remedy.CutSQL(remedy.OfError(err), "")
-	script.add(statements...)
-	c.report.refuseFor(kind, prefix, err)
+	c.report.refuseOnce(Finding{Kind: kind, Text: prefix + err.Error(), Hint: script.take(remedy.OfError(err))})
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // This file gives the account of the application the rights that it had in the source. It gets them only after the mark, so
@@ -123,7 +124,7 @@ func (c *cutover) rehearseAccount(ctx context.Context, h *handover, target *sqld
 	for _, t := range h.tables {
 		object := sqlschema.ID{Kind: sqlschema.KindTable, Name: t.target.Name}
 		trial := target.SchemaSystem().Accounts.Trial(c.Account.Target, h.schema, object.Name, h.wanted.Objects[object])
-		if trial == nil || h.wanted.Objects[object] == 0 {
+		if trial == nil || h.wanted.Objects[object] == 0 || isUncopied(t) {
 			continue
 		}
 		outcomes, err := target.TrySchema(ctx, [][]string{slices.Concat(h.grants.OnSchema, h.grants.OnObjects[object], trial)})
@@ -147,14 +148,14 @@ func (c *cutover) rehearseAccount(ctx context.Context, h *handover, target *sqld
 
 // eachHandover calls use for each schema whose rights can be read. The others become problems.
 func (c *cutover) eachHandover(ctx context.Context, use func(*handover, *sqldb.Database) error) error {
-	if c.state == stateOpen && c.lacksTables() {
-		return nil // checkSchema refuses that
-	}
 	return c.withBoth(func(source sqlschema.Database, target *sqldb.Database) error {
 		for _, schemas := range c.schemaPairs() {
 			h, err := c.planHandover(ctx, source, target, schemas)
-			if h == nil || err != nil {
+			if err != nil {
 				return err
+			}
+			if h == nil {
+				continue
 			}
 			if err := use(h, target); err != nil {
 				return err
@@ -168,16 +169,18 @@ func (c *cutover) eachHandover(ctx context.Context, use func(*handover, *sqldb.D
 func (c *cutover) planHandover(ctx context.Context, source sqlschema.Database, target *sqldb.Database, schemas [2]string) (_ *handover, err error) {
 	h := &handover{tables: c.where(func(t table) bool { return t.sources[0].Schema == schemas[0] && t.target.Schema == schemas[1] })}
 	var had *sqlschema.Rights
-	problems := len(c.report.Problems)
+	var oldErr error
 	if source != nil {
-		_, rights, failure := readRights(ctx, source, c.Account.Source, schemas[0])
-		had = &rights
-		err = c.refuseLasting("account", "in the source, ", failure, &c.report.SourceSQL)
+		had = new(sqlschema.Rights)
+		_, *had, oldErr = readRights(ctx, source, c.Account.Source, schemas[0])
 	}
-	schema, have, failure := readRights(ctx, target, c.Account.Target, schemas[1])
-	err = errors.Join(err, c.refuseLasting("account", "in the target, ", failure, &c.report.TargetSQL))
-	if err != nil || len(c.report.Problems) > problems {
-		return nil, err
+	schema, have, newErr := readRights(ctx, target, c.Account.Target, schemas[1])
+	if oldErr != nil || newErr != nil {
+		err = errors.Join(c.refuseLasting("account", "in the source, ", oldErr, &c.report.SourceSQL), c.refuseLasting("account", "in the target, ", newErr, &c.report.TargetSQL))
+		if err != nil || plugins.ReasonOf(oldErr) == plugins.ReasonNotFound { // no statement may have a wrong name
+			return nil, err
+		}
+		return nil, c.adviseGranting(ctx, target, schemas[1])
 	}
 	h.schema = schema
 	h.wanted = h.translate(had, have, c.list != nil)
@@ -188,6 +191,16 @@ func (c *cutover) planHandover(ctx context.Context, source sqlschema.Database, t
 	}
 	h.grants, err = target.SchemaSystem().Accounts.Grant(ctx, target.QuerySchema, c.Account.Target, schema, h.lacking)
 	return h, err
+}
+
+// adviseGranting serves an account whose rights cannot be read yet. The script then lets weft give it any right in a schema.
+func (c *cutover) adviseGranting(ctx context.Context, target *sqldb.Database, schema string) error {
+	if target.SchemaSystem() == nil {
+		return nil
+	}
+	statements, err := target.SchemaSystem().Access.ToGrant(ctx, target.QuerySchema, c.Account.Target, schema)
+	c.report.TargetSQL.add(statements...)
+	return err
 }
 
 // readRights also returns the name of the schema, which is that of the connection for "".

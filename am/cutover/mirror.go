@@ -148,7 +148,7 @@ func (m *mirror) withBoth(use func(source sqlschema.Database, target *sqldb.Data
 
 // lacksTables reports whether some table has never been synced.
 func (m *mirror) lacksTables() bool {
-	return slices.ContainsFunc(m.tables, func(t table) bool { return !t.stored.HasRecord })
+	return slices.ContainsFunc(m.tables, isUncopied)
 }
 
 // bySchema groups some tables by their schema in the target. The groups keep the order of their first tables.
@@ -172,8 +172,10 @@ func (m *mirror) eachSchema(use func(*sqldb.Database) error) (err error) {
 	return err
 }
 
-func (m *mirror) targets() (targets []sqlconn.Table) {
-	for _, t := range m.tables {
+func (m *mirror) targets() []sqlconn.Table { return targetsOf(m.tables) }
+
+func targetsOf(tables []table) (targets []sqlconn.Table) {
+	for _, t := range tables {
 		targets = append(targets, t.target)
 	}
 	return targets
@@ -185,8 +187,10 @@ func (m *mirror) where(isWanted func(table) bool) []table {
 }
 
 // namesWhere returns the names of the tables that meet a condition.
-func (m *mirror) namesWhere(isWanted func(table) bool) (names []string) {
-	for _, t := range m.where(isWanted) {
+func (m *mirror) namesWhere(isWanted func(table) bool) []string { return namesOf(m.where(isWanted)) }
+
+func namesOf(tables []table) (names []string) {
+	for _, t := range tables {
 		names = append(names, t.name)
 	}
 	return names

@@ -50,7 +50,7 @@ func (c *cutover) rehearse(ctx context.Context) (r schemacopy.Rehearsal, err err
 const untriedKind = "untried"
 
 func (c *cutover) refuseUntried(steps []catalogues.Item) {
-	if steps != nil {
+	if steps != nil && !c.awaitsCopy() { // a step may need a table that is not copied yet
 		c.refuseUnchecked("weft could not try "+missingText(steps), "such a step has no harmless trial, its table was in use, "+
 			"or it takes more than two seconds, which adds to the downtime. Repeat the command with --prepare")
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -67,6 +68,14 @@ func (s *Script) add(statements ...string) {
 	}
 }
 
+// take adds the statements of a hint to the script. It returns a hint that refers to the script in their place.
+func (s *Script) take(hint plugins.Advice) string {
+	rest, statements := remedy.CutSQL(hint, "the SQL of this report")
+	s.add(statements...)
+	words, _ := rest.Fields()
+	return strings.ReplaceAll(strings.ReplaceAll(words, "run: the SQL", "run the SQL"), "\n", "; ")
+}
+
 // Finding is one problem or one note.
 type Finding struct {
 	// Kind is a word for programs, such as "writes" or "missing".
@@ -119,7 +128,14 @@ func (r *Report) note(kind string, tables []string, format, hint string) {
 // refuseFor adds an error as a problem.
 func (r *Report) refuseFor(kind, prefix string, err error) {
 	f := plugins.FindingOf("", err)
-	r.Problems = append(r.Problems, Finding{Kind: kind, Text: prefix + f.Text, Hint: strings.ReplaceAll(f.Hint, "\n", "; ")})
+	r.refuseOnce(Finding{Kind: kind, Text: prefix + f.Text, Hint: strings.ReplaceAll(f.Hint, "\n", "; ")})
+}
+
+// refuseOnce serves a cause that stops several checks.
+func (r *Report) refuseOnce(f Finding) {
+	if !slices.ContainsFunc(r.Problems, func(known Finding) bool { return known.Text == f.Text }) {
+		r.Problems = append(r.Problems, f)
+	}
 }
 
 // Mask removes secrets from all texts that may quote an error.

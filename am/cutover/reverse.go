@@ -11,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/am/schemacopy"
+	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
@@ -40,15 +41,24 @@ type reversal struct {
 
 // planReversal returns nil if it has added a problem to the report. It changes nothing.
 func (c *cutover) planReversal(ctx context.Context) (*reversal, error) {
-	back, err := newMirror(ctx, &c.Options, c.Reverse)
+	o := c.Options
+	isEarly := c.onlyChecks() && c.lacksTables()
+	if isEarly {
+		o.ListTables = c.listWithUncopied
+	}
+	back, err := newMirror(ctx, &o, c.Reverse)
 	if err != nil {
 		return nil, c.refuseReverse(err)
 	}
 	r := &reversal{mirror: back, forward: map[int]table{}}
 	problems := len(c.report.Problems)
-	c.report.refuse("reverse", r.pair(c.tables), wayBack+"no table of that sync returns the rows of %s to where they came from",
+	known := c.tables
+	if isEarly && len(c.Reverse.Rules) > 1 { // only a listed table tells which rule takes it
+		known = c.where(isCopied)
+	}
+	c.report.refuse("reverse", r.pair(known), wayBack+"no table of that sync returns the rows of %s to where they came from",
 		"write a job for it, with the same addresses and a rule for each table whose name differs, and give it as --reverse-job FILE")
-	for _, check := range []func(context.Context, *reversal) error{c.checkLogOfTarget, c.refuseOldTables, c.checkOldDatabase} {
+	for _, check := range []func(context.Context, *reversal) error{c.checkLogOfTarget, c.checkCatalogOfTarget, c.refuseOldTables, c.checkOldDatabase} {
 		if err := c.refuseReverse(check(ctx, r)); err != nil {
 			return nil, err
 		}
@@ -67,12 +77,35 @@ func (c *cutover) checkLogOfTarget(ctx context.Context, r *reversal) (err error)
 	}
 	r.states, err = r.byLog.States(ctx, staysOutside)
 	c.noteUnlogged(r)
-	hint, statements := remedy.CutSQL(remedy.OfError(err), "the SQL of this report")
-	c.report.TargetSQL.add(statements...)
-	if statements == nil {
-		return err
+	refusal, isRefusal := errors.AsType[*changelog.Refusal](err)
+	if !isRefusal {
+		return c.refuseLasting("reverse", wayBack, err, &c.report.TargetSQL)
 	}
-	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonOf(err), Err: errors.New(err.Error())}).WithAdvice(hint) // err may join several errors, each with its old hint
+	for _, f := range refusal.Findings {
+		c.report.Problems = append(c.report.Problems, Finding{Kind: "reverse", Text: wayBack + "in the target, " + f.Text, Hint: c.report.TargetSQL.take(remedy.OfFinding(f))})
+	}
+	return nil
+}
+
+// checkCatalogOfTarget finds what the cut-over back would need to see the objects of the new database. The sync back needs
+// none of that, so the cut-over itself does not ask.
+func (c *cutover) checkCatalogOfTarget(ctx context.Context, _ *reversal) error {
+	if !c.onlyChecks() {
+		return nil
+	}
+	var schemas []string
+	for _, t := range c.tables {
+		schemas = append(schemas, t.target.Schema)
+	}
+	return c.withDatabase(func(target *sqldb.Database) error {
+		statements, err := c.grantsToList(ctx, target, schemas)
+		if statements != nil {
+			c.report.TargetSQL.add(statements...)
+			c.report.Problems = append(c.report.Problems, Finding{Kind: "reverse", Hint: runScript,
+				Text: wayBack + "the account may not see all triggers, events, views and routines of the target, so a cut-over back would be refused"})
+		}
+		return err
+	})
 }
 
 // checkOldDatabase sets r.old.
@@ -103,14 +136,17 @@ func (c *cutover) noteUnlogged(r *reversal) {
 		forward, isPaired := r.forward[i]
 		state := r.states[t.spec.TableName()]
 		wasLogged := forward.hasPosition() || c.byLog == nil
-		if isPaired && wasLogged && state.Unlogged != "" && state.Remedy != "" {
+		if isPaired && isCopied(forward) && wasLogged && state.Unlogged != "" && state.Remedy != "" {
 			names, remedies = append(names, t.name), append(remedies, state.Remedy)
+			if c.onlyChecks() && strings.HasPrefix(state.Remedy, "ALTER ") { // another remedy is a step that needs a decision
+				c.report.TargetSQL.add(state.Remedy)
+			}
 		}
 	}
 	const shown = 20
 	hint := "run in the target: " + strings.Join(slices.Compact(remedies[:min(len(remedies), shown)]), "; ")
 	if len(remedies) > shown {
-		hint += ". The next dry run has the SQL for further tables"
+		hint += ". The script of a dry run has the SQL for further tables"
 	}
 	c.report.note("reverse", names, wayBack+"the log of the target does not cover %s, so each sync back compares all rows there", hint)
 }
@@ -176,9 +212,9 @@ func isSameTable(a, b plugins.Resource) bool {
 	return a.Table == b.Table && a.Database == b.Database && shares(a.Servers, b.Servers) && shares(a.Schemas, b.Schemas)
 }
 
-// checkReverse needs the tables in the target, so it waits for their first copy.
+// checkReverse sets cutover.back. The cut-over itself needs all tables in the target for that.
 func (c *cutover) checkReverse(ctx context.Context) error {
-	if c.Reverse == nil || c.lacksTables() {
+	if c.Reverse == nil || c.lacksTables() && !c.onlyChecks() {
 		return nil
 	}
 	var err error

@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -31,10 +32,8 @@ func (c *cutover) checkSchema(ctx context.Context) error {
 	if c.spec.IsDataOnly() {
 		return c.checkSides(ctx)
 	}
-	if c.last == nil && c.lacksTables() {
-		c.report.refuse("copy", c.namesWhere(func(t table) bool { return !t.stored.HasRecord }), "the schema cannot be checked, because no sync has copied %s yet",
-			"wait for the follower, or run weft cutover --prepare, which copies and checks while the application runs")
-		return nil
+	if c.awaitsCopy() {
+		c.refuseUncopied()
 	}
 	c.listings = schemacopy.NewListings(c.schemaOptions(), c.list)
 	var differences []schemacopy.Difference
@@ -46,18 +45,29 @@ func (c *cutover) checkSchema(ctx context.Context) error {
 		return err
 	}
 	c.report.Missing = slices.DeleteFunc(append(c.report.Missing[:0], items...), func(item catalogues.Item) bool { return item.AtCutover })
+	if c.awaitsCopy() {
+		c.report.Missing = c.withoutUncopied(c.report.Missing)
+	}
 	rehearsal, err := c.rehearse(ctx)
 	if err != nil {
 		return err
 	}
 	var first string
-	if c.last == nil && slices.ContainsFunc(c.tables, c.isOfOtherJob) {
+	if c.awaitsCopy() || c.last == nil && slices.ContainsFunc(c.tables, c.isOfOtherJob) {
 		first = "a sync with --with schema, or weft cutover --prepare, adds all that weft can. For the rest, "
 	}
 	c.takeLargeObjects()
-	c.refuseAllMissing(first)
+	hasSQL := func(m schemacopy.Missing) bool {
+		return (m.SourceSQL != "" || m.TargetSQL != nil) && !c.accepts(catalogues.ItemOf(m))
+	}
+	c.refuseAllMissing(pick.If(slices.ContainsFunc(rehearsal.Missing, hasSQL), "first "+runScript+". If some remain, ", "") + first)
 	c.refuseDifferences(differences, first)
 	c.refusePrinted(rehearsal)
+	if slices.ContainsFunc(c.report.Missing, func(item catalogues.Item) bool { return item.Kind == job.LackUnknown && !c.accepts(item) }) {
+		if err := c.adviseListing(ctx); err != nil {
+			return err
+		}
+	}
 	return c.noteExtra(ctx, extra)
 }
 
@@ -102,7 +112,7 @@ func (c *cutover) refuseAllMissing(first string) {
 			others = append(others, item)
 		}
 	}
-	c.refuseMissing(unseen, "the target may be missing ", "let the account read them, in MySQL and MariaDB with GRANT TRIGGER, EVENT, SHOW VIEW, EXECUTE ON DATABASE_NAME.* TO ACCOUNT")
+	c.refuseMissing(unseen, "the target may be missing ", "let the account read them. In MySQL and MariaDB, the SQL of this report does that")
 	if others != nil {
 		shown := others[max(slices.IndexFunc(others, func(item catalogues.Item) bool { return !c.accepts(item) }), 0)]
 		c.refuseMissing(others, "the target is missing ", shown.Name+": "+shown.Reason+"; "+first+

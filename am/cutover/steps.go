@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/catalogues"
+	"github.com/weft-hadoop/weft/am/internal/feed/logsync"
 	"github.com/weft-hadoop/weft/am/internal/targetdb"
 	"github.com/weft-hadoop/weft/am/schemacopy"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -72,6 +73,10 @@ type cutover struct {
 	counters [][]sqlconn.Counter
 	// listings has the catalogs as the last check of the schema has found them; nil before that.
 	listings *schemacopy.Listings
+	// unusedLog is the sync by log of a mirror that compares its tables instead, because none has a position.
+	unusedLog *logsync.Sync
+	// failed has the names of the tables whose last sync has failed, as far as the command knows.
+	failed []string
 	// copiesLargeObjects says that the source has some, and that the user has not taken them over.
 	copiesLargeObjects bool
 }
@@ -106,10 +111,7 @@ func (c *cutover) run(ctx context.Context) (err error) {
 		}
 		defer announcer.Close() // the server ends the lock with the session
 	}
-	if err := c.readMarks(ctx); err != nil {
-		return err
-	}
-	if err := c.readMirror(ctx); err != nil {
+	if err := c.eachCheck(ctx, c.readMarks, c.readMirror); err != nil {
 		return err
 	}
 	switch {
@@ -119,7 +121,7 @@ func (c *cutover) run(ctx context.Context) (err error) {
 	case c.state != stateOpen:
 		return c.untilProblem(ctx, c.finish, c.checkAccount, c.grantAccount, c.reverse, c.cleanUp)
 	case c.IsDryRun:
-		return each(ctx, c.checkSession, c.checkSlot, c.checkLastSync, c.forecast, c.checkPrepared)
+		return c.eachCheck(ctx, c.checkSession, c.checkSlot, c.checkLastSync, c.checkAccess, c.forecast, c.checkPrepared)
 	case c.OnlyPrepares:
 		return c.untilProblem(ctx, c.checkMirror, c.checkSlot, c.checkBeforeFirstCopy, c.catchUp, c.prove, c.checkPrepared)
 	}
@@ -133,6 +135,19 @@ type step = func(context.Context) error
 func each(ctx context.Context, steps ...step) error {
 	for _, do := range steps {
 		if err := do(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// eachCheck is each for checks. In a dry run a missing privilege becomes a problem, and the later checks still run.
+func (c *cutover) eachCheck(ctx context.Context, checks ...step) error {
+	for _, check := range checks {
+		err := check(ctx)
+		if c.IsDryRun && plugins.ReasonOf(err) == plugins.ReasonPermission {
+			c.report.refuseFor("privileges", "a check lacks a privilege: ", err)
+		} else if err != nil {
 			return err
 		}
 	}
@@ -202,6 +217,7 @@ func (c *cutover) readMirror(ctx context.Context) (err error) {
 	if !c.DetectsWay || followsLog || c.state != stateOpen && c.followedLog {
 		return nil
 	}
+	c.unusedLog = c.byLog
 	return c.relist(ctx, withoutLog(c.spec))
 }
 
@@ -249,7 +265,12 @@ func (c *cutover) sync(ctx context.Context) (err error) {
 	}
 	if c.last.State != job.StateSucceeded {
 		c.report.ExitCode = c.last.ExitCode
-		c.report.Problems = append(c.report.Problems, failureOf(c.last))
+		failure := failureOf(c.last)
+		c.report.Problems = append(c.report.Problems, failure)
+		if c.OnlyPrepares {
+			c.failed = failure.Tables
+			_ = c.checkAccess(ctx) // it adds the SQL to the failure, which its own error must not hide
+		}
 		return errProblems
 	}
 	if len(c.last.Tables) != len(c.list) || len(c.last.NewTables)+len(c.last.VanishedTables) > 0 {
@@ -325,7 +346,7 @@ func (c *cutover) checkBoth(ctx context.Context) error {
 
 // checkPrepared is checkBoth beside a running application.
 func (c *cutover) checkPrepared(ctx context.Context) error {
-	return each(ctx, c.checkTarget, c.checkWatch, c.copyLargeObjects, c.checkCounters)
+	return c.eachCheck(ctx, c.checkTarget, c.checkWatch, c.copyLargeObjects, c.checkCounters)
 }
 
 // onlyChecks reports whether the command leaves the mirror open.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/am/schemacopy"
@@ -60,7 +59,8 @@ func (c *cutover) checkLastSync(ctx context.Context) error {
 		err := c.readRecords(ctx)
 		isActive, errAfter := database.IsRoundActive(ctx)
 		if !wasActive && !isActive {
-			c.report.refuse("sync", c.namesWhere(isUnfinished), "the last sync of %s has not succeeded",
+			c.failed = c.namesWhere(isUnfinished)
+			c.report.refuse("sync", c.failed, "the last sync of %s has not succeeded",
 				"weft cutover --prepare syncs again, and shows the cause if it is still there")
 		}
 		return cmp.Or(errBefore, err, errAfter)
@@ -77,8 +77,10 @@ func (c *cutover) forecast(ctx context.Context) error {
 	if c.lacksTables() { // a new table changes the digest of the job
 		return c.readLag(ctx)
 	}
-	r.note("job", c.namesWhere(c.isOfOtherJob), "the last sync of %s had other settings, so the cut-over must plan and perhaps rebuild that",
-		"give the follower --with schema, and give the cut-over the other flags of the follower")
+	// A position names no job until the round of the follower has ended. Nor does the first position of the way back.
+	hasOtherSettings := func(t table) bool { return c.isOfOtherJob(t) && t.stored.Position.Log.Job != "" }
+	r.note("job", c.namesWhere(hasOtherSettings), "the last sync of %s had other settings or other tables, so the cut-over must plan and perhaps rebuild that",
+		"give the cut-over the flags of the follower, and give both --with schema. After a table was created or dropped, the next sync ends this note")
 	return c.readLag(ctx)
 }
 
@@ -92,7 +94,7 @@ func (c *cutover) checkTarget(ctx context.Context) error {
 	if stale := job.SchemaReportOf(cmp.Or(c.last, new(job.Result))).Stale(); stale != "" {
 		c.report.Notes = append(c.report.Notes, Finding{Kind: "stale", Text: "the target keeps what the source has lost: " + stale, Hint: "--prune drops that"})
 	}
-	return each(ctx, c.checkMirror, c.checkRows, c.checkSchema, c.checkZone, c.checkAccount, c.checkReverse)
+	return c.eachCheck(ctx, c.checkMirror, c.checkRows, c.checkSchema, c.checkZone, c.checkAccount, c.checkReverse)
 }
 
 // checkRows refuses dirty rows. The target has their old versions, or lacks them.
@@ -121,17 +123,17 @@ func (c *cutover) checkCounters(ctx context.Context) error {
 		return err
 	}
 	c.counters = counters
-	var unreadable, reasons []string
+	var unreadable []string
 	for i, list := range counters {
 		for _, counter := range list {
 			if counter.Unreadable != "" {
-				unreadable, reasons = append(unreadable, c.tables[i].name), append(reasons, counter.Unreadable)
+				unreadable = append(unreadable, c.tables[i].name)
 				c.report.SourceSQL.add(counter.Grant)
 			}
 		}
 	}
 	if unreadable != nil {
-		c.refuseCounters(about("counters", slices.Compact(unreadable), "the account cannot read the sequences of %s in the source", strings.Join(reasons[:min(len(reasons), 3)], "; ")))
+		c.refuseCounters(about("counters", slices.Compact(unreadable), "the account cannot read the sequences of %s in the source, so the target may reuse the ids of deleted rows", runScript))
 	}
 	isWritten := slices.ContainsFunc(c.report.Problems, func(f Finding) bool { return f.Kind == "writes" })
 	if unreadable != nil || c.onlyChecks() || isWritten { // beside a running application, the counters are always behind

@@ -13,6 +13,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
+const zoneKind = "time zones"
+
 // checkZone refuses a target whose clock shows another time than that of the source, in some week of the next year.
 func (c *cutover) checkZone(ctx context.Context) error {
 	const weeks, week = 53, 7 * 24 * time.Hour
@@ -38,10 +40,13 @@ func (c *cutover) checkZone(ctx context.Context) error {
 			return nil
 		default:
 			name = old.Name + " in the source, " + next.Name + " in the target"
-			hint = "now() would give new rows another time, unless the application sets its own zone. Run in the target: " +
-				accounts.ZoneSQL(c.tables[0].to.Database, pick.If(old.IsPortable, old.Name, "AREA/CITY"))
+			statement := accounts.ZoneSQL(c.tables[0].to.Database, pick.If(old.IsPortable, old.Name, "AREA/CITY"))
+			hint = "now() would give new rows another time, unless the application sets its own zone. Run in the target: " + statement
+			if old.IsPortable && !c.accepts(catalogues.Item{Kind: zoneKind, Name: name}) {
+				c.report.TargetSQL.add(statement)
+			}
 		}
-		c.refuseItems("zone", []catalogues.Item{{Kind: "time zones", Name: name}}, "the servers may differ in their ", hint, "keeps them as they are")
+		c.refuseItems("zone", []catalogues.Item{{Kind: zoneKind, Name: name}}, "the servers may differ in their ", hint, "keeps them as they are")
 		return ctx.Err()
 	})
 }

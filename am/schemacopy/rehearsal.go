@@ -50,6 +50,9 @@ func Rehearse(ctx context.Context, o Options, tables []job.Table) (r Rehearsal, 
 		}
 	}
 	rest := s.plan(sqlschema.AtCutover, failures)
+	if s.lacksTables() {
+		rest = s.forecast(rest, failures, outcomes)
+	}
 	r.Missing = slices.DeleteFunc(rest.missing, func(m Missing) bool { return m.OfTables })
 	for _, next := range rest.steps {
 		r.Passed = append(r.Passed, missingOf(next.object, ""))
@@ -58,6 +61,39 @@ func Rehearse(ctx context.Context, o Options, tables []job.Table) (r Rehearsal, 
 		}
 	}
 	return r, ctx.Err()
+}
+
+// lacksTables reports whether the target lacks a table of the job.
+func (c *comparison) lacksTables() bool {
+	return slices.ContainsFunc(c.wanted.ordered, func(o *object) bool {
+		return o.Kind == sqlschema.KindTable && o.Role == sqlschema.TablePart && c.scope.copies(o) && c.target.byID[o.ID] == nil
+	})
+}
+
+// forecast continues a plan as if the target had all tables of the job. No step that needs such a table can be tried. So
+// the privileges of the account decide whether its object will be missing.
+func (c *comparison) forecast(first plan, failures map[id]string, outcomes map[id]error) plan {
+	later := c.after(first.steps).plan(sqlschema.AtCutover, failures)
+	whole := plan{missing: later.missing}
+	isSeen := map[id]bool{}
+	for _, next := range slices.Concat(first.steps, later.steps) {
+		outcome, wasTried := outcomes[next.ID]
+		var advice []string
+		if hasPassed := wasTried && outcome == nil; !hasPassed && next.verb == creates && c.target.Advise != nil {
+			advice = c.target.Advise(*next.object, nil, false)
+		}
+		switch {
+		case isSeen[next.ID]: // each plan has the actions
+		case len(advice) > 0:
+			m := missingOf(next.object, "the account may not create it")
+			m.TargetSQL = &advice
+			whole.missing = append(whole.missing, m)
+		default:
+			whole.steps = append(whole.steps, next)
+		}
+		isSeen[next.ID] = true
+	}
+	return whole
 }
 
 // tryOnScratchObjects returns the outcome for each object.

@@ -2,6 +2,7 @@ package mysql
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -84,8 +85,17 @@ func findAccount(ctx context.Context, query sqlschema.Query, name string) (*acco
 	if err != nil || own.quoted == quoteAccount(name, "%") {
 		return own, err
 	}
-	if grants := own.grantOn("mysql", "SELECT"); grants != nil {
-		return nil, sqlconn.Fatal("", plugins.ReasonPermission, remedy.Hint("let an administrator run %s", remedy.SQL(grants[0])),
+	version, err := sqlconn.FirstValue(query(ctx, "SELECT VERSION()"))
+	if err != nil {
+		return nil, err
+	}
+	tables := grantTables{query, flavorOf(version)}
+	grants, err := tables.missingGrants(ctx, own)
+	if err != nil {
+		return nil, err
+	}
+	if grants != nil {
+		return nil, sqlconn.Fatal("", plugins.ReasonPermission, remedy.Hint("let an administrator run %s", remedy.SQL(strings.Join(grants, "; "))),
 			"weft's account may not read the privileges of others")
 	}
 	rows, err := query(ctx, "SELECT user, host FROM mysql.user WHERE user = ? OR CONCAT(user, '@', host) = ? ORDER BY 2", name, name)
@@ -97,33 +107,7 @@ func findAccount(ctx context.Context, query sqlschema.Query, name string) (*acco
 	case len(rows) > 1:
 		return nil, sqlconn.Fatal("", plugins.ReasonConfig, "add the host, as in "+name+"@"+sqlconn.Text(rows[0][1]), "there are several accounts %s", name)
 	}
-	a := &account{quoted: quoteAccount(sqlconn.Text(rows[0][0]), sqlconn.Text(rows[0][1]))}
-	grantees := []string{a.quoted}
-	for i := 0; i < len(grantees); i++ {
-		lines, err := sqlconn.FirstColumn(query(ctx, "SHOW GRANTS FOR "+grantees[i]))
-		if err != nil {
-			return nil, err
-		}
-		a.addGrants(lines)
-		grantees = appendRoles(grantees, lines)
-	}
-	return a, nil
-}
-
-// appendRoles adds those that the lines of SHOW GRANTS give, each once.
-func appendRoles(roles, lines []string) []string {
-	for _, line := range lines {
-		if !strings.HasPrefix(line, "GRANT `") {
-			continue
-		}
-		granted, _ := scanShown(line).From(1).Cut("TO")
-		for _, role := range granted.List() {
-			if !slices.Contains(roles, role.Text()) {
-				roles = append(roles, role.Text())
-			}
-		}
-	}
-	return roles
+	return tables.account(ctx, sqlconn.Text(rows[0][0]), sqlconn.Text(rows[0][1]))
 }
 
 // grantableSQL lists the kind and the name of each object, and its word in GRANT.
@@ -143,10 +127,7 @@ func (accountSystem) Rights(ctx context.Context, query sqlschema.Query, name, da
 	for _, row := range rows {
 		o := sqlschema.ID{Kind: sqlconn.Text(row[0]), Name: sqlconn.Text(row[1])}
 		r := a.rightsOn(database, o)
-		isOnColumns := func(g ownGrant) bool {
-			return g.database == database && g.table == grantKeyOf(o) && strings.Contains(strings.Join(g.privileges, ""), "(")
-		}
-		if r&(sqlschema.Select|sqlschema.Insert|sqlschema.Update) != 0 || slices.ContainsFunc(a.grants, isOnColumns) {
+		if r&(sqlschema.Select|sqlschema.Insert|sqlschema.Update) != 0 || a.hasColumnsOf(database, grantKeyOf(o)) {
 			r |= sqlschema.SomeColumns
 		}
 		rights.Objects[o] = r
@@ -164,10 +145,9 @@ func (accountSystem) Grant(ctx context.Context, query sqlschema.Query, name, dat
 	if err != nil {
 		return grants, err
 	}
-	own.grants = slices.DeleteFunc(own.grants, func(g ownGrant) bool { return !g.mayGrant })
 	// assign returns the statements if weft's account may run them. Otherwise it leaves them to an administrator.
 	assign := func(privileges, statements []string) []string {
-		if own.grantOn(database, privileges...) == nil {
+		if own.grantToPassOn(database, privileges) == nil {
 			return statements
 		}
 		grants.ByAdministrator = append(grants.ByAdministrator, statements...)
@@ -176,13 +156,21 @@ func (accountSystem) Grant(ctx context.Context, query sqlschema.Query, name, dat
 	onAll := slices.Concat(privilegesFor(sqlschema.KindTable, more.Schema), privilegesFor(sqlschema.KindSchema, more.Schema))
 	grants.OnSchema = assign(onAll, a.grantOn(database, onAll...))
 	rows, err := query(ctx, grantableSQL, database, database)
+	absent := maps.Clone(more.Objects)
 	for _, row := range rows {
 		o := sqlschema.ID{Kind: sqlconn.Text(row[0]), Name: sqlconn.Text(row[1])}
+		delete(absent, o)
 		privileges := slices.DeleteFunc(privilegesFor(o.Kind, more.Objects[o]), func(p string) bool { return slices.Contains(onAll, p) })
 		if len(privileges) > 0 {
 			statement := "GRANT " + strings.Join(privileges, ", ") + " ON " + sqlconn.Text(row[2]) + " " + quote(database) + "." + quote(o.Name) + " TO " + a.quoted
 			grants.OnObjects[o] = append(grants.OnObjects[o], assign(privileges, []string{statement})...)
 		}
 	}
+	// Nobody can grant on a table before its first copy. So weft's account must be able to do that later.
+	var onAbsent sqlschema.Right
+	for o, r := range absent {
+		onAbsent |= r &^ a.rightsOn(database, o) &^ more.Schema
+	}
+	grants.ByAdministrator = append(grants.ByAdministrator, own.grantToPassOn(database, privilegesFor(sqlschema.KindTable, onAbsent))...)
 	return grants, err
 }

@@ -162,6 +162,9 @@ func (l *binlog) Check(ctx context.Context, _ []cdc.Table) (found []plugins.Find
 	}
 	if l.variables["log_bin"] != "ON" {
 		add(plugins.Fail, "the binary log is off", "restart the server with log_bin, server_id = 1 and binlog_format = ROW")
+		if err := l.checkPrivileges(ctx); plugins.ReasonOf(err) == plugins.ReasonPermission { // any other error comes from the missing log
+			found = append(found, plugins.FindingOf("", err))
+		}
 		return found
 	}
 	if engine := l.variables["binlog_storage_engine"]; engine != "" {

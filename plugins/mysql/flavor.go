@@ -33,6 +33,9 @@ type flavor struct {
 	marksCollations    bool   // it shows whether a column has named its collation
 	hiddenIndex        string // the word that hides an index from the optimizer; "" if there is none
 
+	// roleTable is the table of the database mysql that gives accounts their roles; "" if the server has no roles.
+	roleTable string
+
 	// The statements that show the end of the binary log, and the sources of a replica. MariaDB wants a further privilege for those.
 	showLogStatus, showReplicaStatus string
 
@@ -54,6 +57,7 @@ func flavorOf(text string) flavor {
 	if strings.Contains(text, "MariaDB") {
 		return flavor{
 			product:             "mariadb",
+			roleTable:           "roles_mapping",
 			binaryCollation:     pick.If(version >= 10_02_02, "utf8mb4_nopad_bin", "utf8mb4_bin"),
 			showLogStatus:       "SHOW MASTER STATUS",
 			innoDBTables:        "innodb_sys_tables",
@@ -75,6 +79,7 @@ func flavorOf(text string) flavor {
 	}
 	return flavor{
 		product:                  "mysql",
+		roleTable:                pick.If(version >= 8_00_00, "role_edges", ""),
 		takesOffsets:             version >= 8_00_19,
 		allowsTemporaryWithGTIDs: version >= 8_00_13,
 		showsHistograms:          version >= 8_00_03,

@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/cdc"
 )
@@ -34,7 +35,11 @@ func (r *Reader) OpenWrites(ctx context.Context, tables []cdc.Table) (open []cha
 	}
 	transactions, err := conn.query(ctx, openWritesQuery)
 	if isServerError(err, errPrivilegeNeeded) {
-		return nil, sqlconn.Fatal(op, plugins.ReasonPermission, "give it that privilege: GRANT PROCESS ON *.* TO the account", "the account lacks the privilege PROCESS")
+		a, err := readAccount(ctx, conn.query)
+		if err != nil {
+			return nil, wrapError(op, err)
+		}
+		return nil, sqlconn.Fatal(op, plugins.ReasonPermission, remedy.Hint("run: %s", remedy.SQL("GRANT PROCESS ON *.* TO "+a.quoted)), "the account lacks the privilege PROCESS")
 	}
 	if err != nil || len(transactions) == 0 {
 		return nil, wrapError(op, err)

@@ -18,7 +18,7 @@ import (
 
 var schemaSystem = &sqlschema.System{List: listSchemas, IsRespelled: isRespelled, IDOf: objectID, Alter: alterObject, Run: runObjectStatements,
 	TrialOf: trialOf, Dump: showAllTables, IsLineOf: isLineOf,
-	CurrentSchemaSQL: "SELECT DATABASE()", Sequences: sequenceSystem{}, Accounts: accountSystem{}}
+	CurrentSchemaSQL: "SELECT DATABASE()", Sequences: sequenceSystem{}, Accounts: accountSystem{}, Access: ownAccess{}}
 
 var (
 	_ sqlschema.Database = (*Reader)(nil)
@@ -62,6 +62,8 @@ type schemaLister struct {
 	account    *account
 	// definerGrant is the result of grantDefiner, if the objects keep their definers.
 	definerGrant []string
+	// grantTableGrant has the statements that let the account read the grant tables; "" if it may, or if no grants are listed.
+	grantTableGrant string
 	// server tells this side from the other one, together with the name of a database.
 	server string
 	// ignoresCase says that the names of databases and tables have no case.

@@ -82,6 +82,13 @@ func (a *account) has(privilege, database, table string) bool {
 	})
 }
 
+// hasColumnsOf reports whether the account has a privilege on single columns of a table.
+func (a *account) hasColumnsOf(database, table string) bool {
+	return slices.ContainsFunc(a.grants, func(g ownGrant) bool {
+		return g.database == database && g.table == table && strings.Contains(strings.Join(g.privileges, ""), "(")
+	})
+}
+
 // matchesPattern reads _ and % as LIKE does.
 func matchesPattern(pattern, name string) bool {
 	expression := strings.NewReplacer(`\\_`, "_", `\\%`, "%", "_", ".", "%", ".*").Replace(regexp.QuoteMeta(pattern))
@@ -100,62 +107,84 @@ func accountID(user, host string) sqlschema.ID {
 
 // listGrants lists the accounts, and one object for each privilege. So the target may have further ones.
 func (l *schemaLister) listGrants(ctx context.Context) error {
-	accounts, err := l.query(ctx, "SELECT user, host FROM mysql.user")
-	var routines [][]*string
-	if err == nil {
-		routines, err = l.query(ctx, "SELECT db, user, host, routine_name, routine_type, proc_priv FROM mysql.procs_priv")
+	missing, err := grantTables{l.query, l.flavor}.missingGrants(ctx, l.account)
+	if err != nil {
+		return err
 	}
-	isHidden := isServerError(err, errTableDenied, errDatabaseDenied, errColumnDenied)
-	if isHidden {
-		accounts, err = l.query(ctx, "SELECT SUBSTRING_INDEX(CURRENT_USER(), '@', 1), SUBSTRING_INDEX(CURRENT_USER(), '@', -1)")
+	l.grantTableGrant = strings.Join(missing, "; ")
+	isHidden := missing != nil
+	accounts, err := l.query(ctx, pick.If(isHidden,
+		"SELECT SUBSTRING_INDEX(CURRENT_USER(), '@', 1), SUBSTRING_INDEX(CURRENT_USER(), '@', -1)", "SELECT user, host FROM mysql.user"))
+	var routines [][]*string
+	if err == nil && !isHidden {
+		routines, err = l.query(ctx, "SELECT db, user, host, routine_name, routine_type, proc_priv FROM mysql.procs_priv")
 	}
 	for _, row := range accounts {
 		l.objects = append(l.objects, sqlschema.Object{ID: accountID(sqlconn.Text(row[0]), sqlconn.Text(row[1])), Role: sqlschema.Prerequisite})
 	}
 	for i := 0; i < len(l.databases) && err == nil; i++ {
 		db := l.databases[i]
-		if isHidden || !l.account.has("SELECT", "mysql", "") {
-			l.refuse(db, sqlschema.Object{ID: db.id("privilege", "*"), Due: sqlschema.AfterRows},
-				"the account sees only its own", "GRANT SELECT ON mysql.* TO "+l.account.quoted)
+		if isHidden {
+			l.refuse(db, sqlschema.Object{ID: db.id("privilege", "*"), Due: sqlschema.AfterRows}, "the account sees only its own", l.grantTableGrant)
 		}
 		l.addRoutineGrants(db, routines)
-		err = l.listTableGrants(ctx, db)
+		var grants []storedGrant
+		if isHidden || l.account.has("SELECT", "mysql", "") {
+			grants, err = l.shownTableGrants(ctx, db)
+		} else {
+			grants, err = grantTables{l.query, l.flavor}.onTables(ctx)
+		}
+		l.addTableGrants(db, grants)
 	}
 	return err
 }
 
-// listTableGrants lists the privileges on a database, its tables and their columns.
-func (l *schemaLister) listTableGrants(ctx context.Context, db *database) error {
-	rows, err := l.query(ctx, "SELECT grantee, privilege_type, is_grantable, table_schema, '', '' FROM information_schema.schema_privileges UNION ALL "+
+// shownTableGrants returns the privileges that information_schema shows on a database, its tables and their columns. These are
+// the account's own, unless it has SELECT on the whole database mysql.
+func (l *schemaLister) shownTableGrants(ctx context.Context, db *database) (grants []storedGrant, _ error) {
+	rows, err := l.query(ctx, "SELECT grantee, privilege_type, is_grantable, table_schema, '*', '' FROM information_schema.schema_privileges UNION ALL "+
 		"SELECT grantee, privilege_type, is_grantable, table_schema, table_name, '' FROM information_schema.table_privileges WHERE table_schema = ? UNION ALL "+
 		"SELECT grantee, privilege_type, is_grantable, table_schema, table_name, column_name FROM information_schema.column_privileges WHERE table_schema = ?", db.name, db.name)
-	isListed := map[sqlschema.ID]bool{}
 	for _, row := range rows {
-		var grantee, privilege, pattern, table, column string
+		var s storedGrant
+		var grantee, privilege string
 		var isGrantable bool
-		sqlconn.Scan(row, &grantee, &privilege, &isGrantable, &pattern, &table, &column)
-		user, host, _ := strings.Cut(grantee[1:len(grantee)-1], "'@'")
-		g := grant{user: user, host: host, on: db.quoted(table), onName: db.target + "." + table, of: db.id(db.relations[table], table)}
-		if table == "" {
-			isPlain := pattern == db.name // otherwise the copy must not match more databases than the source's pattern does
-			g.on = quote(pick.If(isPlain, db.target, strings.NewReplacer("_", `\_`, "%", `\%`).Replace(db.target))) + ".*"
-			g.onName, g.of = db.target+".*", sqlschema.ID{}
+		sqlconn.Scan(row, &grantee, &privilege, &isGrantable, &s.database, &s.table, &s.column)
+		s.user, s.host, _ = strings.Cut(grantee[1:len(grantee)-1], "'@'")
+		if privilege != "USAGE" {
+			s.privileges = []string{privilege}
 		}
-		if !matchesPattern(pattern, db.name) || table != "" && db.relations[table] == "" {
+		if isGrantable {
+			s.privileges = append(s.privileges, grantOption)
+		}
+		grants = append(grants, s)
+	}
+	return grants, err
+}
+
+// addTableGrants lists those of some privileges that concern a database, its tables or their columns.
+func (l *schemaLister) addTableGrants(db *database, grants []storedGrant) {
+	isListed := map[sqlschema.ID]bool{}
+	for _, s := range grants {
+		g := grant{user: s.user, host: s.host, on: db.quoted(s.table), onName: db.target + "." + s.table, of: db.id(db.relations[s.table], s.table)}
+		switch {
+		case s.table == "*" && matchesPattern(s.database, db.name):
+			isPlain := s.database == db.name // otherwise the copy must not match more databases than the source's pattern does
+			g.on = quote(pick.If(isPlain, db.target, strings.NewReplacer("_", `\_`, "%", `\%`).Replace(db.target))) + ".*"
+			g.of = sqlschema.ID{}
+		case s.database != db.name || db.relations[s.table] == "":
 			continue
 		}
-		privileges := pick.If(privilege == "USAGE", nil, []string{privilege + pick.If(column == "", "", " ("+quote(column)+")")})
-		if isGrantable {
-			privileges = append(privileges, "GRANT OPTION")
-		}
-		for _, privilege := range privileges {
+		for _, privilege := range s.privileges {
+			if privilege != grantOption {
+				privilege += columnSuffix(s.column)
+			}
 			if o := g.object(privilege); !isListed[o.ID] {
 				isListed[o.ID] = true
 				l.add(db, o)
 			}
 		}
 	}
-	return err
 }
 
 func (l *schemaLister) addRoutineGrants(db *database, rows [][]*string) {
@@ -169,9 +198,9 @@ func (l *schemaLister) addRoutineGrants(db *database, rows [][]*string) {
 		}
 		g.of = db.id(db.routines[i][1], db.routines[i][0])
 		g.on, g.onName = kind+" "+db.quoted(name), g.of.String()
-		for privilege := range strings.SplitSeq(strings.ToUpper(privileges), ",") {
+		for privilege := range strings.SplitSeq(privileges, ",") {
 			if privilege != "" {
-				l.add(db, g.object(pick.If(privilege == "GRANT", "GRANT OPTION", privilege)))
+				l.add(db, g.object(privilegeOf(privilege)))
 			}
 		}
 	}
@@ -213,6 +242,25 @@ func (a *account) grantOn(database string, privileges ...string) []string {
 	return []string{"GRANT " + strings.Join(privileges, ", ") + " ON " + quote(database) + ".* TO " + a.quoted}
 }
 
+// grantToPassOn returns the statement that lets the account give some privileges on a database to others, if it cannot.
+func (a *account) grantToPassOn(database string, privileges []string) (statements []string) {
+	grantor := &account{quoted: a.quoted, grants: slices.Clone(a.grants)}
+	for i, g := range grantor.grants {
+		if !g.mayGrant {
+			grantor.grants[i].privileges = nil
+		}
+	}
+	for _, statement := range grantor.grantOn(database, privileges...) {
+		statements = append(statements, statement+" WITH GRANT OPTION")
+	}
+	return statements
+}
+
+// grantToShowRoutines returns the statement that lets the account read the definitions of all routines.
+func (a *account) grantToShowRoutines(f flavor) string {
+	return "GRANT " + pick.If(f.hasShowRoutine, "SHOW_ROUTINE ON *.*", "SELECT ON mysql.proc") + " TO " + a.quoted
+}
+
 // grantTrust returns the statement that lets the account create triggers and functions beside a binary log, if it cannot.
 func (a *account) grantTrust() []string {
 	return pick.If(a.isTrusted, nil, []string{"SET GLOBAL log_bin_trust_function_creators = 1"})
@@ -240,8 +288,8 @@ var privilegesToCreate = map[string][]string{kindView: {"CREATE VIEW", "SHOW VIE
 
 // advise is sqlschema.Listing.Advise.
 func (l *schemaLister) advise(want sqlschema.Object, lacked []sqlschema.ID, hasFailed bool) []string {
-	if slices.ContainsFunc(lacked, func(need sqlschema.ID) bool { return need.Kind == "account" }) && !l.account.has("SELECT", "mysql", "") {
-		return l.account.grantOn("mysql", "SELECT") // the account may exist
+	if slices.ContainsFunc(lacked, func(need sqlschema.ID) bool { return need.Kind == "account" }) && l.grantTableGrant != "" {
+		return []string{l.grantTableGrant} // the account may exist
 	}
 	if want.Kind == "privilege" {
 		return pick.If(hasFailed, want.Create, nil)

@@ -100,16 +100,14 @@ func (db *database) statementsFor(shown shownObject, create string) []string {
 
 // grantToShow returns the statement that lets the account read the objects of a kind.
 func (l *schemaLister) grantToShow(db *database, kind string) string {
-	privilege, on := "SELECT", "mysql.proc"
-	switch {
-	case kind == kindView || kind == kindSequence:
-		privilege, on = "SELECT, SHOW VIEW", quote(db.name)+".*"
-	case kind == kindTrigger || kind == kindEvent:
-		privilege, on = strings.ToUpper(kind), quote(db.name)+".*"
-	case l.flavor.hasShowRoutine:
-		privilege, on = "SHOW_ROUTINE", "*.*"
+	onDatabase := " ON " + quote(db.name) + ".* TO " + l.account.quoted
+	switch kind {
+	case kindView, kindSequence:
+		return "GRANT SELECT, SHOW VIEW" + onDatabase
+	case kindTrigger, kindEvent:
+		return "GRANT " + strings.ToUpper(kind) + onDatabase
 	}
-	return "GRANT " + privilege + " ON " + on + " TO " + l.account.quoted
+	return l.account.grantToShowRoutines(l.flavor)
 }
 
 // refuseHidden stands for all objects of a kind, if the server shows the account not even their names.

@@ -13,7 +13,7 @@ import (
 )
 
 // mirrorPrivileges are those of a sync, and those with which a cut-over suspends triggers and events.
-var mirrorPrivileges = []string{"SELECT", "INSERT", "UPDATE", "DELETE", "CREATE", "ALTER", "DROP", "REFERENCES", "CREATE TEMPORARY TABLES", "TRIGGER", "EVENT"}
+var mirrorPrivileges = slices.Concat(loadPrivileges, []string{"TRIGGER", "EVENT"})
 
 // planMirror is sqldb.System.PlanMirror.
 func planMirror(ctx context.Context, c sqldb.Conn, tables []sqlconn.Table, rehearses bool) (plan sqldb.MirrorPlan, _ error) {

@@ -22,7 +22,7 @@ var (
 // schema keeps its name.
 var schemaSystem = &sqlschema.System{List: listSchema, Version: schemaVersion, IsRespelled: isRespelled, Alter: alterObject, Run: changeSchema,
 	TrialOf: trialOf, Try: tryChanges, Dump: dumpSchemas, IsLineOf: isLineOf, CopyLargeObjects: copyLargeObjects, RefreshesSQL: refreshesSQL,
-	CurrentSchemaSQL: "SELECT current_schema()", KeepsSchemaNames: true, IsTransactional: true, Sequences: sequenceSystem{}, Accounts: accountSystem{}}
+	CurrentSchemaSQL: "SELECT current_schema()", KeepsSchemaNames: true, IsTransactional: true, Sequences: sequenceSystem{}, Accounts: accountSystem{}, Access: ownAccess{}}
 
 // refreshesSQL orders the views by their age, because a view is created after those that it reads.
 const refreshesSQL = `SELECT 'REFRESH MATERIALIZED VIEW ' || c.oid::regclass FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace

@@ -248,13 +248,24 @@ func RefusalOf(found []plugins.Finding) error {
 	if len(found) == 0 {
 		return nil
 	}
-	var texts []string
 	var hints []plugins.Advice
 	for _, f := range found {
-		texts, hints = append(texts, f.Text), append(hints, remedy.OfFinding(f))
+		hints = append(hints, remedy.OfFinding(f))
 	}
 	return (&plugins.Error{Class: plugins.Fatal, Reason: cmp.Or(found[0].Reason, plugins.ReasonConfig), Op: "read the log of the source",
-		Err: errors.New(strings.Join(texts, "; "))}).WithAdvice(remedy.Join("\n", hints...))
+		Err: &Refusal{found}}).WithAdvice(remedy.Join("\n", hints...))
+}
+
+// Refusal is the cause in the error of RefusalOf. Each finding keeps its own hint.
+type Refusal struct{ Findings []plugins.Finding }
+
+// Error joins the texts of the findings.
+func (r *Refusal) Error() string {
+	var texts []string
+	for _, f := range r.Findings {
+		texts = append(texts, f.Text)
+	}
+	return strings.Join(texts, "; ")
 }
 
 // spoolRead is the destination that spools the tables with the same position. Its lists have an entry for each shard.

@@ -95,6 +95,8 @@ type System struct {
 	Sequences Sequences
 	// Accounts serves a cut-over, also between systems.
 	Accounts Accounts
+	// Access serves the dry run of a cut-over, also between systems.
+	Access Access
 }
 
 // Database is a reader or a writer whose objects can be listed.

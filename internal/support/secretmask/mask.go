@@ -101,8 +101,9 @@ var ownText = lazyregexp.New(`\b[a-z0-9][a-z0-9._-]{0,40}-\d{8}-\d{6}\.\d{3}-[a-
 
 // advisedSQL has only keywords and the names of objects. It ends before any clause that could hold a password.
 const (
-	advisedSQL = `\bGRANT (?:[A-Z][A-Z_, ]* ON (?:[A-Z][A-Z ]* )?)?` + sqlNames + ` TO ` + sqlNames +
-		`|\b(?:ALTER|CREATE) (?:TABLE|PUBLICATION|ROLE|SCHEMA|EXTENSION) ` + sqlNames +
+	advisedSQL = `\bGRANT (?:[A-Z][A-Z_, ]*(?:\([a-z_, ]+\))? ON (?:[A-Z][A-Z ]* )?)?` + sqlNames + ` TO ` + sqlNames +
+		`|\bALTER DEFAULT PRIVILEGES FOR ROLE ` + sqlName + ` IN SCHEMA ` + sqlName + ` GRANT SELECT ON [A-Z]+ TO ` + sqlName +
+		`|\b(?:ALTER|CREATE) (?:DATABASE|TABLE|PUBLICATION|ROLE|SCHEMA|EXTENSION) ` + sqlNames +
 		`(?: (?:ADD TABLE|OWNER TO|DETACH PARTITION|AUTHORIZATION|SCHEMA) ` + sqlNames + `)?`
 	sqlNames = sqlName + `(?:(?:[.@]|, )` + sqlName + `)*`
 	// sqlName may be escaped for JSON.
