@@ -86,6 +86,9 @@ func TestWordsOfWeftKeepTheirLetters(t *testing.T) {
 		{"shop", `ALTER PUBLICATION "weft" ADD TABLE "shop"."a", "shop"."shop_b"; shop`, `ALTER PUBLICATION "weft" ADD TABLE "shop"."a", "shop"."shop_b"; ******`},
 		{"shop", `{"hint":"ALTER TABLE \"shop\".t OWNER TO shop"}`, `{"hint":"ALTER TABLE \"shop\".t OWNER TO shop"}`},
 		{"shop", "GRANT SELECT, DROP ON `shop`.* TO `shop`@`%` IDENTIFIED BY \"shop\"", "GRANT SELECT, DROP ON `shop`.* TO `shop`@`%` IDENTIFIED BY \"******\""},
+		{"shop", "GRANT SELECT (user, host) ON mysql.user TO `shop`@`%`; shop", "GRANT SELECT (user, host) ON mysql.user TO `shop`@`%`; ******"},
+		{"shop", "ALTER DEFAULT PRIVILEGES FOR ROLE shop IN SCHEMA shop GRANT SELECT ON TABLES TO shop_etl; shop",
+			"ALTER DEFAULT PRIVILEGES FOR ROLE shop IN SCHEMA shop GRANT SELECT ON TABLES TO shop_etl; ******"},
 		{"hush", "ALTER ROLE etl PASSWORD 'hush'; ALTER ROLE etl SET key TO hush", "ALTER ROLE etl PASSWORD '******'; ALTER ROLE etl SET key TO ******"},
 		{run, "token " + run, "token ******"},
 	} {
