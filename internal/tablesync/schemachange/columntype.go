@@ -39,13 +39,14 @@ func (p *planner) compareType(have Column, want *Column) (next Column, hasDecide
 	next = have
 	if isCompared {
 		wider, ok := p.Widen(have, wanted)
+		needsSameSize := p.Rebuild || isAsked || p.IsExact && wider != have.Type
 		switch {
 		case !ok && hasNewCodes:
 			p.add(Retype, have, wanted, "column %q needs %s for codes such as 007 or A-1, but is %s", have.Name, want.Type, have.Type)
 			return wanted, true
 		case !ok && p.ConvertsValues && !p.mayRebuild && p.Policy != Fail:
 			want.Type, p.lacksType = have.Type, true // a later run may be able to follow
-		case ok && p.mayRebuild && !p.isAlike(wider, made, wanted, p.Rebuild || isAsked), !ok && p.Made != nil && p.IsDeclared:
+		case ok && p.mayRebuild && !p.isAlike(wider, made, wanted, needsSameSize), !ok && p.Made != nil && p.IsDeclared:
 			p.add(Retype, have, wanted, "column %q needs %s, but is %s", have.Name, want.Type, have.Type)
 			return wanted, true
 		case ok && wider != have.Type && (!p.KeepsTypes || limitedText().MatchString(have.Type) && limitedText().MatchString(wider)):

@@ -120,3 +120,22 @@ func TestWiderTypeThatWeftLeavesIsNotTheUsers(t *testing.T) {
 		t.Errorf("got the steps %v and the design %v", plan.Steps, plan.Made)
 	}
 }
+
+func TestExactTableIsNotWidenedBeyondItsSource(t *testing.T) {
+	const old, wanted, both = "decimal(10,2)", "decimal(11,1)", "decimal(12,2)"
+	table := func(typ string) *Table { return &Table{Columns: []Column{{Name: "c", Type: typ}}, IsKeyKnown: true} }
+	for isExact, want := range map[bool]Step{false: {Kind: Widen, New: Column{Type: both}}, true: {Kind: Retype, New: Column{Type: wanted}}} {
+		r := Request{Have: table(old), Made: table(old), Want: table(wanted), IsDeclared: true, CanRebuild: true, IsExact: isExact}
+		r.HasAllRows = true
+		r.Widen = func(have, want Column) (string, bool) {
+			if have.Type == want.Type {
+				return have.Type, true
+			}
+			return both, true
+		}
+		plan, err := Make(r)
+		if err != nil || len(plan.Steps) != 1 || plan.Steps[0].Kind != want.Kind || plan.Steps[0].New.Type != want.New.Type {
+			t.Errorf("exact is %t: got %+v and %v, want %+v", isExact, plan.Steps, err, want)
+		}
+	}
+}
