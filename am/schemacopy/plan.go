@@ -201,6 +201,9 @@ func (p *planner) planAlteration(have, want *object) (statements []string, reaso
 }
 
 func (p *planner) nameTablePart(have, want *object) {
+	if have == nil && p.hasTwin(p.target, want) { // in MariaDB the check of a renamed column keeps the old name
+		return
+	}
 	reason := "the target lacks it"
 	if have != nil {
 		reason = "the target has it in another form: " + have.Definition

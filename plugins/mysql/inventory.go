@@ -77,8 +77,7 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 	}
 	checks := "SELECT 'checks', table_name, constraint_name" + of("table_constraints") + " AND constraint_type = 'CHECK'"
 	if server.showsChecksByTable { // it stores the type json as a check
-		checks = "SELECT 'checks', table_name, constraint_name" + from("check_constraints", "constraint_schema", "table_name") +
-			" AND check_clause <> CONCAT('json_valid(`', constraint_name, '`)')"
+		checks = "SELECT 'checks', table_name, constraint_name" + from("check_constraints", "constraint_schema", "table_name") + notOfJSON
 	}
 	statements := []string{
 		"SELECT IF(table_type = 'SEQUENCE', 'sequences', IF(table_type LIKE '%VIEW', 'views', 'tables')), IF(table_type = 'SEQUENCE', '', table_name), " +

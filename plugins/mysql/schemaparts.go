@@ -33,13 +33,18 @@ func (f flavor) partQueries() []partQuery {
 	}
 	switch {
 	case f.showsChecksByTable: // it stores the type json as a check
-		list = append(list, partQuery{sqlschema.KindCheck, "SELECT table_name, constraint_name, check_clause FROM information_schema.check_constraints WHERE constraint_schema = ? " +
-			"AND check_clause <> CONCAT('json_valid(`', constraint_name, '`)')"})
+		list = append(list, partQuery{sqlschema.KindCheck, "SELECT table_name, constraint_name, check_clause FROM information_schema.check_constraints WHERE constraint_schema = ?" +
+			notOfJSON})
 	case f.enforcesChecks && !f.isMariaDB():
 		list = append(list, partQuery{sqlschema.KindCheck, checksOfMySQL})
 	}
 	return list
 }
+
+// notOfJSON leaves out the checks that stand for the type json in MariaDB. The check of a renamed column keeps its old name,
+// so only its level tells it from a check of the table. The catalog has levels from 10.5.10 on.
+const notOfJSON = " AND check_clause <> CONCAT('json_valid(`', constraint_name, '`)')" +
+	" /*M!100510 AND NOT (level = 'Column' AND check_clause REGEXP '^json_valid[(]`[^`]+`[)]$') */"
 
 // checksOfMySQL joins two lists that the server must build first, which DISTINCT and LIMIT enforce. It would otherwise read
 // all constraints for each check.
