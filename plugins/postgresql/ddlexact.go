@@ -83,6 +83,7 @@ func formOfTable(t *printedTable) tableForm {
 
 // shaper holds the state of Shape.
 type shaper struct {
+	flavor flavor
 	query  sqlddl.Query
 	table  *sqlddl.Table
 	source *plugins.Definition
@@ -92,8 +93,8 @@ type shaper struct {
 }
 
 // Shape implements sqlddl.Shaper. A table under another name gets no names of its source, because that may be beside it.
-func (ddl) Shape(ctx context.Context, query sqlddl.Query, t *sqlddl.Table, source *plugins.Definition) ([]plugins.Finding, error) {
-	s := &shaper{query: query, table: t, source: source}
+func (d ddl) Shape(ctx context.Context, query sqlddl.Query, t *sqlddl.Table, source *plugins.Definition) ([]plugins.Finding, error) {
+	s := &shaper{flavor: d.flavor, query: query, table: t, source: source}
 	row, err := sqlconn.FirstRow(query(ctx, "SELECT name, quote_ident("+sqltext.QuoteText(source.Schema)+"), quote_ident(name) FROM "+
 		"(SELECT coalesce(nullif("+sqltext.QuoteText(t.Name.Schema)+", ''), current_schema()::text, "+sqltext.QuoteText(source.Schema)+") AS name) target"))
 	if err != nil {
@@ -126,6 +127,9 @@ func (ddl) Shape(ctx context.Context, query sqlddl.Query, t *sqlddl.Table, sourc
 		if p.Schema = s.mapSchema(p.Schema); p.Parent != nil {
 			p.Parent[0] = s.mapSchema(p.Parent[0])
 		}
+		if s.flavor.lacksNotNullNames {
+			p.NotNulls = nil
+		}
 	}
 	t.Options = encode(tableForm{KeyName: form.KeyName, KeyText: form.KeyText, Partitions: form.Partitions})
 	return s.found, nil
@@ -148,7 +152,7 @@ func hasSourceType(c sqlddl.Column) bool { return c.IsGiven && !c.IsOverridden }
 
 func (s *shaper) shapeColumn(ctx context.Context, c *sqlddl.Column) error {
 	form := formOfColumn(*c)
-	if !s.keepsNames() {
+	if !s.keepsNames() || s.flavor.lacksNotNullNames {
 		form.NotNullName = ""
 	}
 	if len(form.Sequences) > 0 && (!s.keepsNames() || c.IsOverridden) || !hasSourceType(*c) {

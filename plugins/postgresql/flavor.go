@@ -30,6 +30,7 @@ type flavor struct {
 	lacksCatalog      bool // the functions with which weft reads it
 	lacksIdentity     bool // identity columns, and pg_sequence
 	lacksPublications bool
+	lacksNotNullNames bool // NOT NULL is no constraint with a name
 	hidesSetFunctions bool // a plan does not show functions such as unnest()
 	changesValues     bool // see isChangedByOldServers
 	callsLogXlog      bool // in the names of functions
@@ -48,6 +49,7 @@ func flavorOf(product, serverVersion string) flavor {
 		f.lacksIdentity, f.lacksPublications, f.callsLogXlog = true, true, true
 		f.hidesSetFunctions, f.changesValues = true, true
 	}
+	f.lacksNotNullNames = major > 0 && major < 18
 	return f
 }
 
