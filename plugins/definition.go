@@ -59,9 +59,12 @@ type ColumnDefinition struct {
 	Type      string `json:"type,omitempty"`
 	Collation string `json:"collation,omitempty"`
 	// NotNull says that the column is declared so, and that the reader turns no value into NULL.
-	NotNull bool     `json:"not_null,omitempty"`
-	Comment string   `json:"comment,omitempty"`
-	Default *Default `json:"default,omitempty"`
+	NotNull bool `json:"not_null,omitempty"`
+	// IsMostlyNotNull says that the column is declared NOT NULL, but that the reader turns rare values into NULL, such as
+	// zero dates. It is false if the default of the column is such a value.
+	IsMostlyNotNull bool     `json:"mostly_not_null,omitempty"`
+	Comment         string   `json:"comment,omitempty"`
+	Default         *Default `json:"default,omitempty"`
 	// Identity is set if the server numbers the column.
 	Identity *Identity `json:"identity,omitempty"`
 	// CustomType is set if the source database or an extension defines the type. Type is then empty.

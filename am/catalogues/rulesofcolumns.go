@@ -41,7 +41,8 @@ func (r ruleComparison) notNull(source inventory.Object, column string) rule {
 	}
 	one.ready = r.alterTable() + "ALTER COLUMN " + r.quoted(column) + " SET NOT NULL"
 	if strings.HasPrefix(source.Detail, "date") || strings.HasPrefix(source.Detail, "timestamp") {
-		one.reason += ", because zero dates become NULL. Correct those in the source first"
+		one.reason += ". Zero dates become NULL, so weft leaves NOT NULL out after a row had one, or if the default is one. " +
+			"Correct those in the source, and then add NOT NULL"
 	}
 	return one
 }

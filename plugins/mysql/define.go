@@ -180,7 +180,8 @@ func setDefault(c *sqlread.DeclaredColumn, value sqltext.Tokens) {
 	case len(value) == 1 && word[0] == '\'':
 		literal := unescape(value.Text())
 		if c.Nulled != "" && isZeroDate(literal) {
-			return // the reader turns it into NULL
+			c.HasNulledDefault = true
+			return
 		}
 		if mayHideCharacters(literal, pick.If(isBytes, "binary", c.Collation)) || isBytes && strings.ContainsFunc(literal, func(r rune) bool { return r > '~' }) {
 			c.Omit(omission.Default, "the server does not show it exactly")

@@ -127,11 +127,13 @@ func TestCutoverNamesTheLostRulesOfMySQL(t *testing.T) {
 	m.source.Exec(`CREATE TABLE t (id int PRIMARY KEY, Made datetime NOT NULL, s set('x','it''s'), q int unsigned, u int unsigned, b varbinary(2),
 		code varchar(9) COLLATE utf8mb4_bin, UNIQUE KEY short (code(2)), CONSTRAINT half CHECK (id / 2 < 50))`,
 		"CREATE TABLE grouped (g int, id int AUTO_INCREMENT, PRIMARY KEY (g, id)) ENGINE=MyISAM",
-		"INSERT INTO t VALUES (1, '2020-01-01', 'x,it''s', 0, 0, 'ab', 'abc'), (2, '2020-01-01', '', 1, 1, NULL, NULL)")
+		"INSERT INTO t VALUES (1, '2020-01-01', 'x,it''s', 0, 0, 'ab', 'abc'), (2, '0000-00-00', '', 1, 1, NULL, NULL)")
 	if out := m.Says(0, "SUCCEEDED", "sync", m.source.URL(), m.target.URL(), "--by=log", "--with=all"); strings.Contains(out, "not-null") || strings.Contains(out, "limits of") {
 		t.Errorf("a job without schema names rules:\n%s", out)
 	}
 	m.sync(0, "not-null constraints: t.Made")
+	m.source.Exec("UPDATE t SET Made = '2020-01-01'")
+	m.sync(0, "SUCCEEDED")
 	m.target.Exec("ALTER TABLE t ADD CHECK (u >= 0)")
 	const perGroup = "rules of keys: grouped.id (AUTO_INCREMENT per group)"
 	m.runReadySQL(m.wantMissing(perGroup, "rules of keys: t.short (prefix)", "checks: t.half", "not-null constraints: t.Made",

@@ -36,6 +36,8 @@ type Request struct {
 	Known *Made
 	// CanRebuild says that the run replaces all rows, and may build the table anew. Rebuild says that the user asks for that.
 	CanRebuild, Rebuild bool
+	// MayRelax says that the run may drop a part of the design which refuses a row.
+	MayRelax bool
 	// KeepsOldRows says that rows which the source has deleted stay in the table. MissesDeletes says that they stay
 	// until a sync compares all rows.
 	KeepsOldRows, MissesDeletes bool

@@ -120,6 +120,10 @@ func (d *designer) translateRules() {
 		to.Target, to.Collation, to.IsOverridden = d.dialect.Parse(c.Type), c.Collation, c.IsOverridden
 		to.Target.Name, to.Target.SourceType = c.Name, c.Type
 		d.table.Columns[i].MayRefuseNull = d.mayRefuseNull(i)
+		if d.triesNotNull(i) {
+			d.source.Columns[i].NotNull = true
+			omission.RemoveKind(&d.source, omission.NotNull) // the comparison of the catalogs names each column that lacks it
+		}
 	}
 	for i := range d.table.Columns {
 		if translated := t.Default(i); translated != nil {
@@ -139,6 +143,12 @@ func (d *designer) translateRules() {
 			d.translateIndex(index)
 		}
 	}
+}
+
+// triesNotNull reports whether a column gets NOT NULL, although the reader turns its zero dates into NULL. The first such row
+// takes the NOT NULL away again, as a Relaxation. A job that forbids schema changes cannot do that, so it adds no NOT NULL.
+func (d *designer) triesNotNull(i int) bool {
+	return d.source.Columns[i].IsMostlyNotNull && (d.MayRelax || d.madeColumn(d.table.Columns[i].Name).NotNull)
 }
 
 // mayRefuseNull reports whether a column may have a NOT NULL that its definition leaves out. A domain can have one. So can

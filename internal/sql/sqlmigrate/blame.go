@@ -151,6 +151,9 @@ func (s *suspects) blameNull(name string) *sqlddl.Relaxation {
 		slices.Contains(slices.Concat(p.Made.Design.IdentifyingKey(), p.ComparedKey), made.Name) {
 		return nil
 	}
+	if p.Risks.IsTranslated && stored.Kind >= plugins.KindDate && stored.Kind <= plugins.KindTimestamp {
+		return s.relaxation(sqlddl.OfNotNull, made.Name, "the source has a value that becomes NULL, such as a zero date")
+	}
 	return s.relaxation(sqlddl.OfNotNull, made.Name, "the source has a NULL there")
 }
 

@@ -26,8 +26,13 @@ import (
 // MayRelax reports whether the run may widen the columns of its table, and drop its indexes and constraints.
 func (m *Migrator) MayRelax() bool {
 	p, _ := m.LoadPlan() // Open and Prepare report a damaged plan
+	return p != nil && p.Made != nil && p.Made.Design != nil && m.allowsRelaxations()
+}
+
+// allowsRelaxations is the part of MayRelax that the job decides.
+func (m *Migrator) allowsRelaxations() bool {
 	policy := m.Config.SchemaChange
-	return p != nil && p.Made != nil && p.Made.Design != nil && m.IsNativeJob() && policy != sqlddl.ChangeFail && policy != sqlddl.ChangeIgnore
+	return m.IsNativeJob() && policy != sqlddl.ChangeFail && policy != sqlddl.ChangeIgnore
 }
 
 // Relax widens a column, or drops an index or a constraint. The session must have no transaction.

@@ -45,6 +45,8 @@ type DeclaredColumn struct {
 	Hidden bool
 	// Nulled says which values the reader turns into NULL; "" for none.
 	Nulled string
+	// HasNulledDefault says that the default is such a value.
+	HasNulledDefault bool
 	// Omissions are added to the Definition if the job reads the column.
 	Omissions []plugins.Omission
 }
@@ -187,7 +189,7 @@ func (j Job) project(whole *TableDefinition, columns []plugins.Column) *plugins.
 			omitted = append(omitted, c.Omissions...)
 		}
 		if c.NotNull && c.Nulled != "" {
-			c.NotNull = false
+			c.NotNull, c.IsMostlyNotNull = false, !c.HasNulledDefault
 			if !slices.Contains(d.Key, c.Name) {
 				nulled[c.Nulled] = append(nulled[c.Nulled], c.Name)
 			}
