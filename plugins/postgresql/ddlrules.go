@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -79,6 +80,12 @@ func (ddl) FindHolder(ctx context.Context, query sqlddl.Query, name sqlconn.Tabl
 		" AND refclassid = 'pg_class'::regclass AND deptype IN ('a', 'i')) holder (id, implied) JOIN pg_class c ON c.oid = id"))
 	sqlconn.Scan(row, &table, &isImplied)
 	return table, isImplied, err
+}
+
+// ListHashed implements sqlddl.Renamer.
+func (ddl) ListHashed(ctx context.Context, query sqlddl.Query, schema string) ([]string, error) {
+	return sqlconn.FirstColumn(query(ctx, "SELECT DISTINCT t.relname FROM pg_index JOIN pg_class x ON x.oid = indexrelid JOIN pg_class t ON t.oid = indrelid "+
+		"JOIN pg_namespace n ON n.oid = t.relnamespace WHERE x.relname ~ '_[0-9a-f]{8}$' AND nspname = coalesce(nullif("+sqltext.QuoteText(schema)+", ''), current_schema()::text)"))
 }
 
 // Rename implements sqlddl.Renamer. ALTER TABLE renames any relation, and with an index its constraint.

@@ -55,7 +55,11 @@ func (db *Database) RetireTable(ctx context.Context, table string) error {
 		return err
 	}
 	other := db.sibling(table)
-	if have, err := d.Inspect(ctx, other.Target); err != nil || len(have.ForeignKeys) == 0 { // that is much faster than a list of all keys
+	have, err := d.Inspect(ctx, other.Target)
+	if err == nil {
+		err = other.DDLOn(d.Conn).releaseNames(ctx, have)
+	}
+	if err != nil || len(have.ForeignKeys) == 0 { // that is much faster than a list of all keys
 		return err
 	}
 	err = db.Patiently(ctx, func() error {

@@ -38,6 +38,8 @@ type Renamer interface {
 	// FindHolder returns the table whose index or sequence has a name; "" if there is none. isImplied says that it has
 	// come with the table, as its primary key does.
 	FindHolder(ctx context.Context, query Query, name sqlconn.Table) (table string, isImplied bool, err error)
+	// ListHashed returns the tables of a schema with an index whose name ends like a result of Traits.OtherName.
+	ListHashed(ctx context.Context, query Query, schema string) (tables []string, _ error)
 	// Rename returns the statement that gives that index or sequence another name.
 	Rename(name sqlconn.Table, to string) string
 }

@@ -32,6 +32,8 @@ type Made struct {
 	NeedsRebuild bool `json:"needs_rebuild,omitempty"`
 	// MayBeNotNull names the columns whose NOT NULL a run is changing. Design says that they take NULL.
 	MayBeNotNull []string `json:"may_be_not_null,omitempty"`
+	// IsStale says that the source has lost the table. Other tables may then take the names of its indexes.
+	IsStale bool `json:"stale,omitempty"`
 }
 
 // unknown stands for a value that a run is changing. It differs from all that a source can ask for.
@@ -72,6 +74,19 @@ func (m *Made) design() *Table {
 func (m *Made) HasLeftNullable(name string) bool {
 	was := m.design().Column(name)
 	return was != nil && !was.NotNull && !slices.Contains(m.MayBeNotNull, was.Name) && !slices.Contains(m.Design.Key, was.Name)
+}
+
+// StaleColumns returns the columns that weft has made, and that the source has lost. m may be nil.
+func (m *Made) StaleColumns() (names []string) {
+	if m == nil || m.Design == nil {
+		return nil
+	}
+	for _, name := range slices.Sorted(maps.Keys(m.Types)) {
+		if m.Design.Column(name) == nil {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // Equal reports whether two values would be stored alike.

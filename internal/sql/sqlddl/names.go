@@ -38,6 +38,22 @@ func (t Traits) OtherName(table, name string) string {
 	return name + suffix
 }
 
+// IndexNames returns the names of all indexes of a table. Its primary key is among them if it has a KeyName.
+func (t *Table) IndexNames() (names []string) {
+	if t.KeyName != "" {
+		names = append(names, t.KeyName)
+	}
+	for _, index := range t.Indexes {
+		names = append(names, index.Name)
+	}
+	for _, r := range t.Rules {
+		if r.Kind != RuleCheck {
+			names = append(names, r.Name)
+		}
+	}
+	return names
+}
+
 // objectName returns the target's name of an index or a constraint. The next migration of an application drops it by its
 // name, so that stays in the systems to which applications move. The run finds another one if it is taken.
 func (d *designer) objectName(name, suffix string, columns []string, inSchema bool) string {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
@@ -95,7 +94,7 @@ func (cr creator) createIfMissing(ctx context.Context, p *Plan) error {
 		return err
 	})
 	if err == nil && place.IsTaken { // the server names the key of table a "a_pkey", and the source may have such a table
-		_, err = cr.renameHolder(ctx, cr.Target.Name)
+		_, err = cr.renameHolder(ctx, cr.Target.Name, false)
 	}
 	if err == nil {
 		err = cr.createTypes(ctx, p.Design)
@@ -230,6 +229,9 @@ func (cr creator) completeTable(ctx context.Context, p *Plan, design *sqlddl.Tab
 	if err == nil {
 		err = cr.nameKey(ctx, design.KeyName)
 	}
+	if err == nil && !p.IsExact() { // the adjustments name the indexes of an exact table
+		err = cr.restoreNames(ctx, design, have)
+	}
 	if err == nil {
 		err = cr.adjustAfterRows(ctx, p)
 	}
@@ -240,25 +242,6 @@ func (cr creator) completeTable(ctx context.Context, p *Plan, design *sqlddl.Tab
 		return err
 	}
 	return cr.db.SetSequences(ctx, cr.Conn, cr.Dialect.AfterLoad(sqlddl.Counters(design, have), rows)...)
-}
-
-// nameKey renames the primary key, if that has the name which the server gives it.
-func (cr creator) nameKey(ctx context.Context, name string) error {
-	usual := sqlconn.Table{Schema: cr.Target.Schema, Name: cr.Target.Name + "_pkey"}
-	renamer, canRename := cr.Dialect.(sqlddl.Renamer)
-	if !canRename || name == "" || name == usual.Name {
-		return nil
-	}
-	holder, isKey, err := renamer.FindHolder(ctx, cr.Conn.Query, usual)
-	if err != nil || holder != cr.Target.Name || !isKey {
-		return err
-	}
-	_, err = cr.Conn.Exec(ctx, renamer.Rename(usual, name))
-	if err != nil && cr.Dialect.IsNameTaken(err) {
-		cr.Setup.Log.Warn("the name of a primary key is taken", "table", cr.Target.String(), "key", name, "name", usual.Name)
-		return nil
-	}
-	return err
 }
 
 // addIndexesSingly finds a name for each index whose own is taken.

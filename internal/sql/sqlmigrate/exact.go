@@ -100,51 +100,6 @@ func (cr creator) repeatAfterRace(ctx context.Context, step func() error) error 
 	return step()
 }
 
-// findFreeName returns the name under which the table can get an index whose name is taken.
-func (cr creator) findFreeName(ctx context.Context, taken string) (string, error) {
-	isFreed, err := cr.freeName(ctx, taken)
-	if isFreed || err != nil {
-		return taken, err
-	}
-	name := cr.Dialect.Traits().OtherName(cr.Target.Name, taken)
-	cr.Setup.Log.Warn("the name of an index is taken", "table", cr.Target.String(), "index", taken, "name", name)
-	return name, nil
-}
-
-// freeName takes a name away from an index or a sequence that weft has given another table. In the source that name is
-// unique too, so the other table has been renamed there, or has lost the index.
-func (cr creator) freeName(ctx context.Context, name string) (isFreed bool, _ error) {
-	source := cr.Setup.Definition
-	if name == "" || source == nil || source.System != cr.Dialect.Traits().System || source.Name != cr.Target.Name {
-		return false, nil
-	}
-	return cr.renameHolder(ctx, name)
-}
-
-// renameHolder renames the index or the sequence that has a name, if weft has given it to a table. It gets the name by
-// which weft still knows it.
-func (cr creator) renameHolder(ctx context.Context, name string) (isFreed bool, _ error) {
-	renamer, canRename := cr.Dialect.(sqlddl.Renamer)
-	if !canRename {
-		return false, nil
-	}
-	traits := cr.Dialect.Traits()
-	taken := sqlconn.Table{Schema: cr.Target.Schema, Name: name}
-	holder, isImplied, err := renamer.FindHolder(ctx, cr.Conn.Query, taken)
-	if err != nil || holder == "" {
-		return false, err
-	}
-	made, err := cr.madeOfOther(ctx, sqlconn.Table{Schema: cr.Target.Schema, Name: holder})
-	if err != nil || made == nil || !isImplied && !made.HasPart(traits, holder, name) {
-		return false, err
-	}
-	_, err = cr.Conn.Exec(ctx, renamer.Rename(taken, traits.OtherName(holder, name)))
-	if err != nil && cr.System.IsPermanent(err) { // the caller meets the name again
-		return false, nil
-	}
-	return err == nil, err
-}
-
 // madeOfOther returns what weft has made of another table; nil if that is the user's.
 func (cr creator) madeOfOther(ctx context.Context, t sqlconn.Table) (*sqlddl.Made, error) {
 	other := cr.db.Beside(t).DDLOn(cr.Conn)
