@@ -121,12 +121,12 @@ func (c *cutover) run(ctx context.Context) (err error) {
 	case c.state != stateOpen:
 		return c.untilProblem(ctx, c.finish, c.checkAccount, c.grantAccount, c.reverse, c.cleanUp)
 	case c.IsDryRun:
-		return c.eachCheck(ctx, c.checkSession, c.checkSlot, c.checkLastSync, c.checkAccess, c.forecast, c.checkPrepared)
+		return c.eachCheck(ctx, c.checkSession, c.checkSlot, c.checkPrune, c.checkMassDrop, c.checkLastSync, c.checkAccess, c.forecast, c.checkPrepared)
 	case c.OnlyPrepares:
-		return c.untilProblem(ctx, c.checkMirror, c.checkSlot, c.checkBeforeFirstCopy, c.catchUp, c.prove, c.checkPrepared)
+		return c.untilProblem(ctx, c.checkMirror, c.checkSlot, c.checkPrune, c.checkBeforeFirstCopy, c.catchUp, c.prove, c.checkPrepared)
 	}
-	return c.untilProblem(ctx, c.checkMirror, c.checkSlot, c.checkBeforeFirstCopy, c.checkOpenWrites, c.catchUp, c.checkBoth, c.proveAndCheck, c.compareUnlogged,
-		c.copyLargeObjects, c.matchCounters, c.close, c.notePosition, c.finish, c.grantAccount, c.reverse, c.cleanUp)
+	return c.untilProblem(ctx, c.checkMirror, c.checkSlot, c.checkPrune, c.checkBeforeFirstCopy, c.checkOpenWrites, c.catchUp, c.checkBoth, c.proveAndCheck, c.compareUnlogged,
+		c.copyLargeObjects, c.restoreNames, c.matchCounters, c.close, c.notePosition, c.finish, c.grantAccount, c.reverse, c.cleanUp)
 }
 
 type step = func(context.Context) error

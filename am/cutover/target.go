@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/sql/sqlmigrate"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -91,10 +92,7 @@ func (c *cutover) isOfOtherJob(t table) bool {
 
 // checkTarget has the checks that a dry run shares with the cut-over.
 func (c *cutover) checkTarget(ctx context.Context) error {
-	if stale := job.SchemaReportOf(cmp.Or(c.last, new(job.Result))).Stale(); stale != "" {
-		c.report.Notes = append(c.report.Notes, Finding{Kind: "stale", Text: "the target keeps what the source has lost: " + stale, Hint: "--prune drops that"})
-	}
-	return c.eachCheck(ctx, c.checkMirror, c.checkRows, c.checkSchema, c.checkZone, c.checkAccount, c.checkReverse)
+	return c.eachCheck(ctx, c.checkMirror, c.checkRows, c.checkSchema, c.checkStale, c.checkZone, c.checkAccount, c.checkReverse)
 }
 
 // checkRows refuses dirty rows. The target has their old versions, or lacks them.
@@ -211,6 +209,21 @@ func (c *cutover) noteOnce(f Finding) {
 	}
 }
 
+// restoreNames gives each index the name of its source, if another table has given that name up.
+func (c *cutover) restoreNames(ctx context.Context) error {
+	for _, group := range bySchema(c.tables) {
+		var targets []sqlconn.Table
+		for _, t := range group {
+			targets = append(targets, t.target)
+		}
+		err := c.withDatabaseOf(group[0], func(database *sqldb.Database) error { return sqlmigrate.RestoreNames(ctx, database, targets) })
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // removeOwnTables also forgets the stale tables of the mirror, which no sync will write again.
 func (c *cutover) removeOwnTables(ctx context.Context) error {
 	if c.listings == nil {
@@ -225,7 +238,7 @@ func (c *cutover) removeOwnTables(ctx context.Context) error {
 	}
 	var vanished []tables.Vanished
 	if len(records) > len(c.tables) {
-		vanished, err = tables.FindVanished(ctx, tables.Options{Spec: c.spec, Run: runName, Registry: c.Registry, Log: c.Log}, c.list)
+		vanished, err = c.findVanished(ctx)
 	}
 	if err != nil {
 		return err

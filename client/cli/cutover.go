@@ -191,7 +191,11 @@ func (e *env) loadWayBack(cmd *cobra.Command, f *cutoverFlags) (command string, 
 	}
 	load := client.LoadOptions{Text: built.Text, Secrets: f.sync.job.load.Secrets}
 	f.Reverse, err = e.loadJob(cmd, o.FileName(), &jobFlags{params: f.sync.job.params, load: load})
-	return syncCommand(o), err
+	command = syncCommand(o)
+	if f.sync.job.load.Prune { // otherwise the cut-over back would meet stale columns and tables
+		command += " --prune"
+	}
+	return command, err
 }
 
 // syncCommand returns the command line of a follower with the options that CopyOptions.Reversed sets.
