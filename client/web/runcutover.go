@@ -50,10 +50,10 @@ func (v cutoverView) ProofAge() time.Duration {
 // MayStart reports whether the page offers the cut-over itself.
 func (v cutoverView) MayStart() bool { return v.State != cutover.Done }
 
-// NeedsAcceptance reports whether the target lacks objects or counters, or has another time zone.
+// NeedsAcceptance reports whether the target lacks objects or counters, has another time zone, or keeps stale parts.
 func (v cutoverView) NeedsAcceptance() bool {
 	return slices.ContainsFunc(v.Problems, func(f client.CutoverFinding) bool {
-		return slices.Contains([]string{"missing", "counters", "zone"}, f.Kind)
+		return slices.Contains([]string{"missing", "counters", "zone", "stale"}, f.Kind)
 	})
 }
 
