@@ -25,7 +25,8 @@ func WarnOfUnusedTypes(log *slog.Logger, spec *job.Spec, list []job.Table, planO
 		if plan == nil || len(plan.Columns) == 0 {
 			return
 		}
-		unused = slices.DeleteFunc(unused, func(key string) bool { return schemachange.MatchesAny(key, plan.Columns) })
+		names := schemachange.TableNames(list[i].Name, plan.Definition)
+		unused = slices.DeleteFunc(unused, func(key string) bool { return schemachange.MatchesAny(key, names, plan.Columns) })
 	}
 	for _, key := range unused {
 		log.Warn(fmt.Sprintf("--type %q has no effect: no table has a column of that name or type", key), "subject", "types",

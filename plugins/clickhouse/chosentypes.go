@@ -31,7 +31,7 @@ func (c *WriterConfig) validateTypes() []plugins.Finding {
 
 // chooseTypes sets the choices that wantedColumns follows. made may be nil.
 func (w *writer) chooseTypes(ctx context.Context, source []plugins.Column, made *schemachange.Stored) ([]plugins.Finding, error) {
-	r := schemachange.ChoiceRequest{Types: w.config.Types, Source: source, Earlier: made.EarlierChoices(),
+	r := schemachange.ChoiceRequest{Types: w.config.Types, Source: source, Earlier: made.EarlierChoices(), Table: schemachange.TableNames(w.setup.Table, w.setup.Definition),
 		IsDeclared: schemachange.HasDeclaredTypes(w.setup.Definition, source), ManyTables: w.setup.Table != ""}
 	if len(w.config.Column) > 0 {
 		r.Names = w.config.Column

@@ -20,9 +20,14 @@ func (c *WriterConfig) validateTypes() []plugins.Finding {
 	})
 }
 
+func (w *writer) choiceRequest(source []plugins.Column) schemachange.ChoiceRequest {
+	return schemachange.ChoiceRequest{Types: w.config.Types, Source: source, Table: schemachange.TableNames(w.setup.Table, w.setup.Definition),
+		ManyTables: w.setup.Table != ""}
+}
+
 // chooseTypes gives each field without a type in the column list that of the setting types.
-func (l *layout) chooseTypes(c *WriterConfig, source []plugins.Column) {
-	chosen, _ := schemachange.Choose(schemachange.ChoiceRequest{Types: c.Types, Source: source}) // checkChosenTypes reports the findings
+func (l *layout) chooseTypes(r schemachange.ChoiceRequest) {
+	chosen, _ := schemachange.Choose(r) // checkChosenTypes reports the findings
 	for i, choice := range chosen.Of {
 		if column := &l.columns[i]; column.Type == "" && column.role() == "" {
 			column.Type = strings.ToLower(choice.Type)
@@ -32,7 +37,7 @@ func (l *layout) chooseTypes(c *WriterConfig, source []plugins.Column) {
 
 // checkChosenTypes reports the entries of the setting types that match no column, or that a field cannot follow.
 func (w *writer) checkChosenTypes(l *layout, source []plugins.Column, x *index) []plugins.Finding {
-	chosen, found := schemachange.Choose(schemachange.ChoiceRequest{Types: w.config.Types, Source: source, ManyTables: w.setup.Table != ""})
+	chosen, found := schemachange.Choose(w.choiceRequest(source))
 	for i, choice := range chosen.Of {
 		spec := l.columns[i]
 		wanted, _ := fieldTypeNamed(strings.ToLower(choice.Type)) // Validate has refused unknown types

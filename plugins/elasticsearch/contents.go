@@ -14,7 +14,7 @@ var _ plugins.ComparableWriter = (*writer)(nil)
 
 // Contents implements plugins.ComparableWriter.
 func (w *writer) Contents(ctx context.Context) (c plugins.Contents, _ error) {
-	l, err := newLayout(w.config, w.setup.Columns)
+	l, err := w.newLayout(w.setup.Columns)
 	if err != nil {
 		return c, err
 	}

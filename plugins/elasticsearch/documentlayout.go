@@ -71,7 +71,8 @@ func (c *WriterConfig) columnsFor(source []plugins.Column) []Column {
 	return ordered
 }
 
-func newLayout(c *WriterConfig, source []plugins.Column) (*layout, error) {
+func (w *writer) newLayout(source []plugins.Column) (*layout, error) {
+	c := w.config
 	l := &layout{columns: c.columnsFor(source), source: -1, date: -1}
 	if len(c.Column) == 0 {
 		for _, column := range source {
@@ -81,7 +82,7 @@ func newLayout(c *WriterConfig, source []plugins.Column) (*layout, error) {
 	if len(l.columns) != len(source) {
 		return nil, fault.Fatal(plugins.ReasonSchema, "", "the reader delivers %d columns, the writer's column lists %d", len(source), len(l.columns))
 	}
-	l.chooseTypes(c, source)
+	l.chooseTypes(w.choiceRequest(source))
 	for i, column := range l.columns {
 		switch column.role() {
 		case metaID:

@@ -57,7 +57,7 @@ type fieldEncoder struct {
 }
 
 func newEncoder(w *writer, a plugins.Attempt, x *index) (*encoder, error) {
-	l, err := newLayout(w.config, a.Columns)
+	l, err := w.newLayout(a.Columns)
 	if err != nil {
 		return nil, err
 	}

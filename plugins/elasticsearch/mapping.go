@@ -17,7 +17,7 @@ import (
 // Map implements plugins.Mapper. The type of a field comes from the index, else from the
 // job, else from the reader's column.
 func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Column, []plugins.Finding, error) {
-	l, err := newLayout(w.config, source)
+	l, err := w.newLayout(source)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -81,7 +81,7 @@ var _ plugins.Upserter = (*writer)(nil)
 
 // UpsertKey returns the columns of id and routing, if the order of arrival decides between two rows that agree in them.
 func (w *writer) UpsertKey() (key, caseless []int) {
-	l, err := newLayout(w.config, w.setup.Columns) // Map has reported the error
+	l, err := w.newLayout(w.setup.Columns) // Map has reported the error
 	if err != nil || len(l.id) == 0 || len(l.version) > 0 || w.config.WriteMode == modeCreate || w.config.WriteMode == modeDelete {
 		return nil, nil
 	}

@@ -30,7 +30,7 @@ func (w *writer) ExtendsSourceKey() bool {
 	if source.Query != nil && !gjson.GetBytes(source.Query, "match_all").Exists() {
 		return false
 	}
-	l, err := newLayout(w.config, w.setup.Columns) // Map has reported the error
+	l, err := w.newLayout(w.setup.Columns) // Map has reported the error
 	isSourceID := func(p keyPart) bool { return p.column >= 0 && w.setup.Columns[p.column].Name == metaID }
 	return err == nil && len(l.id) > 1 && slices.ContainsFunc(l.id, isSourceID)
 }

@@ -11,7 +11,7 @@ import (
 // Prepare implements plugins.Committer. It creates what is missing of template, index and
 // fields. Indices with a date in their name are created when their first row comes.
 func (w *writer) Prepare(ctx context.Context) error {
-	l, err := newLayout(w.config, w.setup.Columns)
+	l, err := w.newLayout(w.setup.Columns)
 	if err != nil {
 		return err
 	}

@@ -54,7 +54,7 @@ func (w *writer) RereadRun(_ context.Context, columns []plugins.Column) (plugins
 	if w.unreadable != "" {
 		return nil, fmt.Errorf("%s: %w", w.unreadable, plugins.ErrNotReadable)
 	}
-	l, err := newLayout(w.config, columns)
+	l, err := w.newLayout(columns)
 	if err != nil {
 		return nil, err
 	}

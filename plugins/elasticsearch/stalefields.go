@@ -48,7 +48,7 @@ func (w *writer) noteStaleFields(l *layout, x *index) {
 
 // prune removes the stale fields from each document, also from those that the sync has not compared. The mapping keeps them.
 func (w *writer) prune(ctx context.Context) error {
-	l, err := newLayout(w.config, w.setup.Columns)
+	l, err := w.newLayout(w.setup.Columns)
 	if err != nil {
 		return err
 	}

@@ -28,7 +28,7 @@ func (w *writer) markField(x *index) (Column, error) {
 	if at < 0 {
 		return Column{}, err
 	}
-	l, err := newLayout(w.config, w.setup.Columns)
+	l, err := w.newLayout(w.setup.Columns)
 	if err != nil {
 		return Column{}, err
 	}

@@ -166,7 +166,7 @@ func (w *writer) designColumns(d *definition, source []plugins.Column) ([]metast
 
 // chooseTypes gives each wanted column its choice.
 func (w *writer) chooseTypes(d *definition, source []plugins.Column) {
-	r := schemachange.ChoiceRequest{Types: w.config.Types, Source: source, Earlier: d.made.Choices,
+	r := schemachange.ChoiceRequest{Types: w.config.Types, Source: source, Earlier: d.made.Choices, Table: schemachange.TableNames(w.setup.Table, w.setup.Definition),
 		IsDeclared: schemachange.HasDeclaredTypes(w.sourceDefinition(source), source), ManyTables: w.setup.Table != ""}
 	for _, want := range d.wanted {
 		r.Names = append(r.Names, want.Name)

@@ -53,7 +53,7 @@ func (w *writer) designChanges(ctx context.Context, d *definition, t *metastore.
 	}
 	if policy == "" {
 		if !isOwn {
-			d.findings = append(d.findings, schemachange.UnusedChoices(w.config.Types, source, w.setup.Migration)...)
+			d.findings = append(d.findings, schemachange.UnusedChoices(w.config.Types, source, w.setup)...)
 		}
 		return t, nil
 	}

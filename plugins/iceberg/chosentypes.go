@@ -37,6 +37,7 @@ func (c *WriterConfig) validateTypes() fault.Findings {
 // chooseTypes sets the choices that newField follows. made may be nil.
 func (w *writer) chooseTypes(columns []plugins.Column, made *schemachange.Stored) (found []plugins.Finding) {
 	w.chosen, found = schemachange.Choose(schemachange.ChoiceRequest{Types: w.config.Types, Source: columns, Names: w.fieldNames(columns),
+		Table:   schemachange.TableNames(w.setup.Table, w.setup.Definition),
 		Earlier: made.EarlierChoices(), IsDeclared: schemachange.HasDeclaredTypes(w.setup.Definition, columns), ManyTables: w.setup.Table != ""})
 	return found
 }

@@ -20,7 +20,8 @@ func (c *WriterConfig) validateTypes() []plugins.Finding {
 
 // chooseTypes sets what declaredType returns. A type in the column list comes before one of the setting types.
 func (w *Writer) chooseTypes(source []plugins.Column) (found []plugins.Finding) {
-	w.chosen, found = schemachange.Choose(schemachange.ChoiceRequest{Types: w.config.Types, Source: source, ManyTables: w.setup.Table != ""})
+	w.chosen, found = schemachange.Choose(schemachange.ChoiceRequest{Types: w.config.Types, Source: source, ManyTables: w.setup.Table != "",
+		Table: schemachange.TableNames(w.setup.Table, w.setup.Definition)})
 	for i, spec := range w.config.Column {
 		if choice := &w.chosen.Of[i]; spec.Type != "" && choice.Type != "" {
 			choice.Type = ""

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -29,6 +30,7 @@ func checkTypeText(typ string) error {
 // applyChoices gives each column what the setting types says about it, in this run or an earlier one.
 func (d *designer) applyChoices() {
 	r := schemachange.ChoiceRequest{Types: d.Types, Source: d.Columns, Earlier: d.Known.choices(), IsDeclared: d.Definition != nil, ManyTables: d.ManyTables}
+	r.Table = schemachange.TableNames(pick.If(d.Definition == nil, d.Name.Name, ""), d.Definition)
 	for _, c := range d.table.Columns {
 		r.Names = append(r.Names, c.Name)
 	}

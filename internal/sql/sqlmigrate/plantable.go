@@ -57,7 +57,7 @@ func (m *Migrator) PlanTable(ctx context.Context, source []plugins.Column, liste
 		return expectedTable{}, nil, place.Denied
 	case m.Setup.Migration.Rebuild:
 	case !isMissing && known == nil && m.Config.SchemaChange == "":
-		return unchanged(append(cr.noteForeignTable(), schemachange.UnusedChoices(m.Config.Types, source, m.Setup.Migration)...)...)
+		return unchanged(append(cr.noteForeignTable(), schemachange.UnusedChoices(m.Config.Types, source, m.Setup)...)...)
 	case !isMissing && m.Config.SchemaChange == "" && known.IsDeclared && m.Setup.Definition == nil:
 		return unchanged() // a file or a query that adds rows says nothing about the table's source
 	}

@@ -37,6 +37,8 @@ type ChoiceRequest struct {
 	// Types is the setting.
 	Types  map[string]string
 	Source []plugins.Column
+	// Table has the names that a key may put before that of a column; see TableNames.
+	Table []string
 	// Names has the target's name of each column. Default: those of Source.
 	Names []string
 	// Earlier is the last Chosen.Stored of the table.
@@ -57,9 +59,9 @@ type Chosen struct {
 	lapsed []Choice
 }
 
-// Choose applies the setting types. A key is the name of a column, a whole declared type, a type without its arguments,
-// or *, and the first of these wins. "column x" and "type x" say which is meant. An entry of the job comes before the
-// choice of an earlier run.
+// Choose applies the setting types. A key is TABLE.COLUMN, the name of a column, a whole declared type, a type without
+// its arguments, or *, and the first of these wins. "column x" and "type x" say which is meant. An entry of the job comes
+// before the choice of an earlier run.
 func Choose(r ChoiceRequest) (chosen Chosen, found []plugins.Finding) {
 	chosen = Chosen{Of: make([]Choice, len(r.Source)), source: r.Source}
 	for i := range r.Source {
@@ -69,7 +71,7 @@ func Choose(r ChoiceRequest) (chosen Chosen, found []plugins.Finding) {
 	for _, key := range slices.Sorted(maps.Keys(r.Types)) {
 		var byName, byType bool
 		for i, c := range r.Source {
-			m := matchOf(key, c)
+			m := matchOf(key, r.Table, c)
 			byName, byType = byName || m >= nameInAnyCase, byType || m > noMatch && m < nameInAnyCase
 			if m > best[i] {
 				best[i], chosen.Of[i] = m, r.entryFor(i, key, m)
@@ -109,7 +111,7 @@ func (r ChoiceRequest) entryFor(i int, key string, m match) Choice {
 func (r ChoiceRequest) earlierChoice(i int) Choice {
 	name := r.nameOf(i)
 	at := slices.IndexFunc(r.Earlier, func(c Choice) bool { return c.Column == name })
-	if at < 0 || r.Earlier[at].IsByType && r.IsDeclared && matchOf(r.Earlier[at].Key, r.Source[i]) == noMatch {
+	if at < 0 || r.Earlier[at].IsByType && r.IsDeclared && matchOf(r.Earlier[at].Key, r.Table, r.Source[i]) == noMatch {
 		return Choice{Column: name}
 	}
 	choice := r.Earlier[at]
@@ -150,17 +152,31 @@ func (c Chosen) Describe() (types []plugins.ChosenType) {
 }
 
 // UnusedChoices warns if the setting types concerns a table that weft has not created, and that the run leaves as it is.
-func UnusedChoices(types map[string]string, source []plugins.Column, m plugins.Migration) []plugins.Finding {
-	if chosen, _ := Choose(ChoiceRequest{Types: types, Source: source, ManyTables: true}); chosen.Stored() == nil {
+func UnusedChoices(types map[string]string, source []plugins.Column, setup plugins.Setup) []plugins.Finding {
+	request := ChoiceRequest{Types: types, Source: source, Table: TableNames(setup.Table, setup.Definition), ManyTables: true}
+	if chosen, _ := Choose(request); chosen.Stored() == nil {
 		return nil
 	}
 	return []plugins.Finding{plugins.Finding{Severity: plugins.Warn, Key: "types", Text: "types has no effect, because weft has not created the table"}.
-		WithAdvice(remedy.Hint("change the table by hand; or, in a sync or a copy with %s, %s", remedy.Replace, RebuildHint(m)))}
+		WithAdvice(remedy.Hint("change the table by hand; or, in a sync or a copy with %s, %s", remedy.Replace, RebuildHint(setup.Migration)))}
 }
 
-// MatchesAny reports whether a key of the setting types concerns one of the columns.
-func MatchesAny(key string, source []plugins.Column) bool {
-	return slices.ContainsFunc(source, func(c plugins.Column) bool { return matchOf(key, c) != noMatch })
+// TableNames returns the names of a table in a key of the setting types. They are its name in the run, and that of its source
+// with and without the schema. Both arguments may be empty.
+func TableNames(inRun string, source *plugins.Definition) []string {
+	names := []string{inRun}
+	if source != nil {
+		names = append(names, source.Name)
+	}
+	if source != nil && source.Schema != "" {
+		names = append(names, source.Schema+"."+source.Name)
+	}
+	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
+}
+
+// MatchesAny reports whether a key of the setting types concerns one of the columns. table is a result of TableNames.
+func MatchesAny(key string, table []string, source []plugins.Column) bool {
+	return slices.ContainsFunc(source, func(c plugins.Column) bool { return matchOf(key, table, c) != noMatch })
 }
 
 // IsAuto reports whether a value of the setting types is Auto.
@@ -202,9 +218,11 @@ const (
 	wholeType
 	nameInAnyCase
 	exactName
+	qualifiedInAnyCase
+	exactQualified
 )
 
-func matchOf(key string, c plugins.Column) match {
+func matchOf(key string, table []string, c plugins.Column) match {
 	name, onlyName := strings.CutPrefix(key, "column ")
 	typ, onlyType := strings.CutPrefix(key, "type ")
 	declared := cmp.Or(c.SourceType, c.Kind.String())
@@ -212,6 +230,10 @@ func matchOf(key string, c plugins.Column) match {
 	switch {
 	case key == allColumns:
 		return anyColumn
+	case !onlyType && slices.ContainsFunc(table, func(t string) bool { return name == t+"."+c.Name }):
+		return exactQualified
+	case !onlyType && slices.ContainsFunc(table, func(t string) bool { return strings.EqualFold(name, t+"."+c.Name) }):
+		return qualifiedInAnyCase
 	case !onlyType && name == c.Name:
 		return exactName
 	case !onlyType && strings.EqualFold(name, c.Name):

@@ -47,3 +47,15 @@ func TestChoicesFromRunToRun(t *testing.T) {
 		}
 	}
 }
+
+func TestChoiceByTableAndColumn(t *testing.T) {
+	source := []plugins.Column{{Name: "name", SourceType: "varchar(9)"}}
+	table := TableNames("", &plugins.Definition{Schema: "shop", Name: "users"})
+	for key, want := range map[string]string{"users.name": "citext", "shop.users.name": "citext", "column USERS.Name": "citext",
+		"orders.name": "text", "other.users.name": "text", "type users.name": "text", ".name": "text"} {
+		chosen, _ := Choose(ChoiceRequest{Types: map[string]string{key: "citext", "name": "text"}, Source: source, Table: table, ManyTables: true})
+		if got := chosen.Of[0]; got.Type != want || got.IsByType {
+			t.Errorf("with %s the column gets %+v, want %s", key, got, want)
+		}
+	}
+}
