@@ -13,23 +13,19 @@ import (
 func (p *tablePair) compare(want contents) map[inventory.Kind][]string {
 	lacked, columns := map[inventory.Kind][]string{}, p.have.names(inventory.Columns)
 	inTarget := func(column string) string { return p.inTarget(column, columns) }
-	inKey := map[string]bool{}
-	for _, o := range slices.Concat(want[inventory.Keys], want[inventory.ForeignKeys]) {
-		inKey[o.Detail] = true
-	}
 	for kind, substitutes := range map[inventory.Kind][]inventory.Kind{inventory.Columns: nil, inventory.Generated: nil, inventory.Sequences: nil,
-		inventory.Collations: nil, inventory.Enums: nil, inventory.Timestamps: nil, inventory.Defaults: {inventory.Sequences, inventory.Generated}} {
+		inventory.Enums: nil, inventory.Timestamps: nil, inventory.Defaults: {inventory.Sequences, inventory.Generated}} {
 		names := p.have.names(append(substitutes, kind)...)
 		for _, o := range want[kind] {
 			switch name := inTarget(o.Name); {
 			case names[name], kind != inventory.Columns && !columns[name]:
-			case kind == inventory.Collations && !inKey[o.Name]:
 			case kind == inventory.Timestamps && p.have.names(inventory.Triggers)[updateTriggerName(name)]:
 			default:
 				lacked[kind] = append(lacked[kind], o.Name)
 			}
 		}
 	}
+	lacked[inventory.Collations] = p.lackedCollations(want)
 	for _, kind := range []inventory.Kind{inventory.Versioning, inventory.Triggers, inventory.Policies} {
 		names := p.have.names(kind)
 		for _, o := range want[kind] {
@@ -49,19 +45,6 @@ func (p *tablePair) compare(want contents) map[inventory.Kind][]string {
 		lacked[kind] = p.compareKeys(columnSets(want[kind], inTarget), append(substitutes, kind))
 	}
 	return lacked
-}
-
-// otherCollations returns the columns that ignore case on only one side, apart from enums and the known ones.
-func (p *tablePair) otherCollations(want contents, known []string) (names []string) {
-	columns, inSource, inTarget := p.have.names(inventory.Columns), want.names(inventory.Collations), p.have.names(inventory.Collations)
-	enums := want.names(inventory.Enums)
-	for _, o := range want[inventory.Columns] {
-		from, to := strings.ToLower(o.Name), p.inTarget(o.Name, columns)
-		if columns[to] && inSource[from] != inTarget[to] && !enums[from] && !slices.Contains(known, o.Name) {
-			names = append(names, o.Name)
-		}
-	}
-	return names
 }
 
 // extraConstraints returns the constraints of the target for which the source has none with the same columns or name.

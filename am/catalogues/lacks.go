@@ -174,7 +174,11 @@ type copiedSchema struct {
 }
 
 func (c *comparison) lack(p place, pair *tablePair) {
-	c.missing = append(c.missing, missing{Item: Item{Kind: string(p.kind), Name: c.nameOf(p)}, place: p, pair: pair})
+	item := Item{Kind: string(p.kind), Name: c.nameOf(p)}
+	if pair != nil {
+		item.Table = pair.Spec.TableName()
+	}
+	c.missing = append(c.missing, missing{Item: item, place: p, pair: pair})
 }
 
 func (c *comparison) lackUnknown(why string) { c.lack(place{kind: inventory.Unknown, name: why}, nil) }
@@ -307,9 +311,10 @@ func (c *comparison) compareCopy(ctx context.Context, one Copy, sources []plugin
 		if err != nil {
 			return err
 		}
+		rest = rest.withSubstitutedKeys(want)
 		lacked := rest.compare(want)
 		if isOfCutover := c.listings != nil; isOfCutover {
-			lacked[inventory.ColumnCollations] = pair.otherCollations(want, lacked[inventory.Collations])
+			lacked[inventory.ColumnCollations] = pair.otherCollations(want)
 			c.extra[one.Spec.TableName()] = rest.extraConstraints(want)
 		}
 		if len(want[inventory.Partitions]) > 0 && len(have[inventory.Partitions]) == 0 && !target.parents[name.Name] {

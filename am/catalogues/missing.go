@@ -30,6 +30,8 @@ type Item struct {
 	AtCutover bool `json:"at_cutover,omitempty"`
 	// Label tells the settings apart, as UNLOGGED and STORAGE do.
 	Label string `json:"label,omitempty"`
+	// Table is the name in the run of the table that lacks it. It is empty in a job with one table.
+	Table string `json:"-"`
 }
 
 // Missing compares the catalogues as Compare does, and explains each missing object. The worst come first. tables is nil
@@ -132,6 +134,10 @@ func (e *explainer) explain(ctx context.Context, m *missing) {
 	if m.kind == inventory.Schemas {
 		return
 	}
+	if m.IsCollation() {
+		e.explainCollation(m)
+		return
+	}
 	if m.kind == inventory.Timestamps && e.Spec.WriterTraits(e.Registry).SQLDialect == plugins.SQLOfPostgreSQL {
 		m.Ready = m.pair.updateTrigger(m.name)
 	}
@@ -160,11 +166,11 @@ func (e *explainer) namesHidden(sql string) bool {
 	})
 }
 
-// definedAs has the kinds whose SQL inventory.Definitions list under another kind.
+// definedAs has the kinds whose SQL inventory.Definitions may list under another kind.
 var definedAs = map[inventory.Kind]inventory.Kind{inventory.Generated: inventory.Columns, inventory.Defaults: inventory.Columns,
-	inventory.Timestamps: inventory.Columns, inventory.Enums: inventory.Columns, inventory.Collations: inventory.Columns,
+	inventory.Timestamps: inventory.Columns, inventory.Enums: inventory.Columns,
 	inventory.Indexes: inventory.Keys, inventory.ForeignKeys: inventory.Keys, inventory.Deferred: inventory.Keys,
-	inventory.ColumnCollations: inventory.Columns, inventory.NotNull: inventory.Columns, inventory.Limits: inventory.Columns, inventory.KeyRules: inventory.Keys}
+	inventory.NotNull: inventory.Columns, inventory.Limits: inventory.Columns, inventory.KeyRules: inventory.Keys}
 
 // definitionOf returns the source's SQL of an object. A part that has none of its own gets that of its table.
 func (e *explainer) definitionOf(ctx context.Context, m *missing) string {
@@ -184,6 +190,9 @@ func (e *explainer) definitionOf(ctx context.Context, m *missing) string {
 		return ""
 	}
 	kind := cmp.Or(definedAs[m.kind], m.kind)
+	if len(s.table(m.table)[m.kind]) > 0 {
+		kind = m.kind
+	}
 	if kind == inventory.Sequences && m.table != "" {
 		kind = inventory.Columns
 	}

@@ -15,7 +15,7 @@ import (
 // This file compares the rules within columns and keys, for a job with createWith schema between systems.
 
 func isRule(kind inventory.Kind) bool {
-	return kind == inventory.NotNull || kind == inventory.Limits || kind == inventory.KeyRules
+	return kind == inventory.NotNull || kind == inventory.Limits || kind == inventory.KeyRules || kind == inventory.Collations
 }
 
 // rule is one that the column or the key in the target has not got. The user may have replaced it.

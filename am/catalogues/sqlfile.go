@@ -32,7 +32,10 @@ func SQLFile(items []Item) string {
 		if isRule(inventory.Kind(item.Kind)) {
 			when = ""
 		}
-		writeComment(&b, remark, strings.TrimSpace("the source has: "+item.SQL)+"\nready for the target"+when+":")
+		if item.SQL != "" {
+			writeComment(&b, remark, strings.TrimSpace("the source has: "+item.SQL))
+		}
+		writeComment(&b, remark, "ready for the target"+when+":")
 		writeStatement(&b, item.Ready)
 	}
 	return b.String() + sealOf(b.String())

@@ -57,6 +57,7 @@ func (c *cutover) checkSchema(ctx context.Context) error {
 		first = "a sync with --with schema, or weft cutover --prepare, adds all that weft can. For the rest, "
 	}
 	c.takeLargeObjects()
+	c.takeFormerCollations()
 	hasSQL := func(m schemacopy.Missing) bool {
 		return (m.SourceSQL != "" || m.TargetSQL != nil) && !c.accepts(catalogues.ItemOf(m))
 	}

@@ -56,6 +56,8 @@ type Standing struct {
 	// IsUnfinished says that the last sync is still at work, or has failed.
 	IsUnfinished bool
 	Deviation    Deviation
+	// KeepsTypes says that the table is the original from which its source was made in another system.
+	KeepsTypes bool
 	// Position has the cursor of its stream, if it is in one. Its field Audit is set.
 	Position Position
 }
@@ -63,7 +65,7 @@ type Standing struct {
 // StandingOf reads the text of a record. entry returns the text of another entry of the same list, or "".
 func StandingOf(text string, entry func(name string) string) Standing {
 	r := parseRecord(plugins.SyncRecord{Text: text})
-	s := Standing{HasRecord: r.exists, IsUnfinished: r.IsUnfinished, Deviation: r.Deviation}
+	s := Standing{HasRecord: r.exists, IsUnfinished: r.IsUnfinished, Deviation: r.Deviation, KeepsTypes: r.KeepsTypes}
 	switch { // the records of weft 0.5.0 have no deviation
 	case len(r.MarkColumns) > 0:
 		s.Deviation = SoftDeletes

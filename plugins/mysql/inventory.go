@@ -108,7 +108,8 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 	for _, row := range rows {
 		var table, name, value, extra, collation, dataType, expression string
 		sqlconn.Scan(row, &table, &name, &value, &extra, &collation, &dataType, &expression)
-		for kind, has := range map[inventory.Kind]bool{inventory.Columns: true, inventory.Generated: expression != "",
+		list = append(list, inventory.Object{Kind: inventory.Columns, Table: table, Name: name, Detail: pick.If(collation == "", inventory.NoText, "")})
+		for kind, has := range map[inventory.Kind]bool{inventory.Generated: expression != "",
 			inventory.Defaults:   row[2] != nil && !(server.showsNullAsWord && value == "NULL"),
 			inventory.Sequences:  strings.Contains(extra, "auto_increment"),
 			inventory.Enums:      dataType == "enum",

@@ -36,7 +36,7 @@ SELECT CASE WHEN relkind IN ('r', 'p', 'f') THEN 'tables' ELSE 'views' END, reln
 	FROM c WHERE relkind <> 'S'
 UNION ALL SELECT 'sequences', '', relname, '' FROM c WHERE relkind = 'S'
 	AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype IN ('a', 'i', 'e'))
-UNION ALL SELECT 'columns', relname, attname, '' FROM a
+UNION ALL SELECT 'columns', relname, attname, CASE WHEN attcollation = 0 THEN '` + inventory.NoText + `' ELSE '' END FROM a
 UNION ALL SELECT 'sequences', relname, attname, '' FROM a WHERE more ->> 'attidentity' <> ''
 UNION ALL SELECT CASE WHEN more ->> 'attgenerated' <> '' THEN 'generated columns' WHEN adbin::text ~ '^(.FUNCEXPR [^{]*)*.FUNCEXPR :funcid 1574 ' THEN 'sequences' ELSE 'defaults' END,
 		relname, attname, CASE WHEN more ->> 'attgenerated' <> '' THEN pg_get_expr(adbin, adrelid) END

@@ -1,13 +1,13 @@
 package sqlite
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/inventory"
 	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 )
 
 // Parts of the queries of listObjects. ?1 is the table, or empty for all.
@@ -26,9 +26,7 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 	case inventory.AllSchemas:
 		return nil, nil
 	case inventory.Definitions:
-		list, err := inventory.Collect(ctx, query, []string{`SELECT iif(type = 'index', 'keys', type || 's'), tbl_name, iif(type IN ('index', 'trigger'), name, ''), sql
-			FROM main.sqlite_schema WHERE sql IS NOT NULL AND (?1 = '' OR tbl_name = ?1 COLLATE NOCASE)`}, r.Table)
-		return append(list, definitionsOfChecks(list)...), err
+		return listDefinitions(ctx, query, r.Table)
 	case inventory.Derivations:
 		views, err := inventory.Collect(ctx, query, []string{`SELECT 'views', name, '', sql FROM main.sqlite_schema WHERE type IN ('view', 'table') AND rootpage = 0`})
 		if err != nil {
@@ -43,7 +41,7 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 		`SELECT 'defaults', t.name, c.name` + ofColumn + ` AND upper(c.dflt_value) <> 'NULL'`,
 		`SELECT 'sequences', t.name, c.name` + ofColumn + isRowid,
 		`SELECT 'keys', t.name, 'primary key', c.name` + ofColumn + isRowid,
-		`SELECT ` + keyKinds + `, c.name` + ofIndex + ` AND c.key`,
+		`SELECT ` + keyKinds + `, c.name` + ofIndex + ` AND c.key AND i."unique"`,
 		`SELECT ` + keyKinds + ofIndex + ` AND i.partial`,
 		`SELECT 'collations of keys', t.name, c.name` + ofIndex + ` AND c.key AND i."unique" AND upper(c.coll) <> 'BINARY'`,
 		`SELECT 'triggers', tbl_name, name FROM main.sqlite_schema WHERE type = 'trigger' AND (?1 = '' OR tbl_name = ?1 COLLATE NOCASE)`,
@@ -60,6 +58,10 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 	}
 	list = append(list, inventory.ContentsOf(keys)...)
 	rows, err := query(ctx, `SELECT name, sql FROM main.sqlite_schema WHERE type = 'table' AND rootpage > 0 AND (?1 = '' OR name = ?1 COLLATE NOCASE)`, r.Table)
+	if err != nil {
+		return nil, err
+	}
+	collations := map[columnName]string{}
 	for _, row := range rows {
 		add := func(kind inventory.Kind, name, detail string) {
 			list = append(list, inventory.Object{Kind: kind, Table: sqlconn.Text(row[0]), Name: name, Detail: detail})
@@ -69,6 +71,7 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 			add(inventory.Checks, check.name, "")
 		}
 		for _, c := range clauses {
+			collations[columnName{sqlconn.Text(row[0]), c.column}] = c.collation
 			if c.expression != "" {
 				add(inventory.Generated, c.column, c.expression)
 			}
@@ -80,20 +83,24 @@ func listObjects(ctx context.Context, query inventory.Query, r inventory.Request
 			}
 		}
 	}
-	return list, err
+	indexes, err := listIndexColumns(ctx, query, r.Table, collations)
+	return append(list, indexes...), err
 }
 
-// definitionsOfChecks takes them from the definitions of their tables.
-func definitionsOfChecks(definitions []inventory.Object) (checks []inventory.Object) {
-	for _, table := range definitions {
-		if table.Kind != inventory.Tables {
-			continue
+// columnName is a column with its table.
+type columnName struct{ table, column string }
+
+// listIndexColumns lists the indexes that are not unique. A column with another collation than its own counts as an
+// expression, because no plain index can replace it. collations has those that the columns declare.
+func listIndexColumns(ctx context.Context, query inventory.Query, table string, collations map[columnName]string) (list []inventory.Object, _ error) {
+	rows, err := query(ctx, `SELECT t.name, i.name, c.name, c.coll`+ofIndex+` AND c.key AND NOT i."unique"`, table)
+	for _, row := range rows {
+		o, collation := inventory.Object{Kind: inventory.Indexes}, ""
+		sqlconn.Scan(row, &o.Table, &o.Name, &o.Detail, &collation)
+		if !strings.EqualFold(collation, cmp.Or(collations[columnName{o.Table, o.Detail}], "BINARY")) {
+			o.Detail = ""
 		}
-		quote := sqltext.Quotes('"').Quote
-		for _, c := range checksOf(table.Table, clausesOf(table.Detail)) {
-			statement := "ALTER TABLE " + quote(table.Table) + " ADD CONSTRAINT " + quote(c.name) + " CHECK " + c.condition.text
-			checks = append(checks, inventory.Object{Kind: inventory.Checks, Table: table.Table, Name: c.name, Detail: statement})
-		}
+		list = append(list, o)
 	}
-	return checks
+	return list, err
 }

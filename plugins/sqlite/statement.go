@@ -16,6 +16,8 @@ type clause struct {
 	constraints                   []constraint
 	// deferred has the columns of a foreign key that is checked at the commit.
 	deferred []string
+	// start and end are the offsets of the clause in its statement.
+	start, end int
 }
 
 // constraint is a check or a key in a clause.
@@ -100,6 +102,8 @@ type term struct {
 	text string
 	// inner are the terms of a group.
 	inner []term
+	// offset is the place of text in the statement.
+	offset int
 }
 
 func (t term) is(word string) bool { return strings.EqualFold(t.text, word) }
@@ -123,10 +127,10 @@ func termsOf(statement string) []term {
 		case t.Text == "(":
 			open, starts = append(open, nil), append(starts, t.Offset)
 		case t.Text == ")" && last > 0:
-			open[last-1] = append(open[last-1], term{statement[starts[last-1] : t.Offset+1], open[last]})
+			open[last-1] = append(open[last-1], term{statement[starts[last-1] : t.Offset+1], open[last], starts[last-1]})
 			open, starts = open[:last], starts[:last-1]
 		default:
-			open[last] = append(open[last], term{text: t.Text})
+			open[last] = append(open[last], term{text: t.Text, offset: t.Offset})
 		}
 	}
 	return open[0]
@@ -156,6 +160,7 @@ func clauseOf(terms []term) (c clause) {
 		if i+1 < len(terms) {
 			next = terms[i+1]
 		}
+		c.start, c.end = terms[0].offset, t.offset+len(t.text)
 		switch {
 		case i == 0 && !slices.ContainsFunc([]string{"CONSTRAINT", "PRIMARY", "UNIQUE", "CHECK", "FOREIGN"}, t.is):
 			c.column, key = t.name(), []string{t.name()}

@@ -159,7 +159,7 @@ func TestWayBackFollowsMigrationsBetweenSystems(t *testing.T) {
 			m.target.Exec("ALTER TABLE t RENAME COLUMN name TO full_name", "ALTER TABLE t ADD score int NOT NULL DEFAULT 7", "CREATE INDEX by_score ON t (score)",
 				loosen, "INSERT INTO t (id, full_name, city) VALUES (2, 'Bo', NULL), (3, 'Cy', 'Winterthur')")
 			back.sync(0, "SUCCEEDED")
-			back.cutOver(0, "DONE", "--accept-missing=collations")
+			back.cutOver(0, "DONE")
 			for _, side := range []*dbrig.Database{m.source, m.target} {
 				side.Exec("INSERT INTO t (id, full_name) VALUES (4, 'Di')")
 				wantRefused(side, "INSERT INTO t (id) VALUES (5)")
@@ -185,11 +185,11 @@ func TestWayBackWritesUUIDsAsDjangoDoes(t *testing.T) {
 	m.source.Exec("CREATE TABLE t (id char(32) PRIMARY KEY, other char(32), n int)", "INSERT INTO t SELECT md5(seq), md5(-seq), seq FROM seq_1_to_50")
 	const cast = "--type=char(32)=uuid"
 	m.sync(0, "SUCCEEDED", cast)
-	m.cutOver(0, "DONE", cast, "--reverse", "--accept-missing=collations")
+	m.cutOver(0, "DONE", cast, "--reverse")
 	back.sync(0, "SUCCEEDED")
 	m.target.Exec("INSERT INTO t VALUES (md5('51')::uuid, md5('-51')::uuid, 51)", "DELETE FROM t WHERE n < 3", "UPDATE t SET other = NULL WHERE n = 3")
 	back.sync(0, "1 inserted, 1 updated, 2 deleted")
-	back.cutOver(0, "0 inserted, 0 updated, 0 deleted", "--accept-missing=collations,limits", "--compare-all")
+	back.cutOver(0, "0 inserted, 0 updated, 0 deleted", "--accept-missing=limits", "--compare-all")
 	m.source.Expect("SELECT count(*) FROM t WHERE id = md5(n)", "49")
 	m.source.Expect("SELECT count(*) FROM t WHERE other = md5(-n)", "48")
 	m.Says(0, "", "diff", m.target.URL(), m.source.URL())

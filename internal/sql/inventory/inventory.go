@@ -16,7 +16,8 @@ const (
 	// Schemas have tables. Detail is Apart, Current or empty.
 	Schemas Kind = "schemas"
 	// Tables have the table from which they inherit in Detail.
-	Tables  Kind = "tables"
+	Tables Kind = "tables"
+	// Columns have NoText in the Detail of Contents, if the system knows that of their type.
 	Columns Kind = "columns"
 	// Views have their query in the Detail of Derivations. It is empty if the account may not see it.
 	Views    Kind = "views"
@@ -82,6 +83,9 @@ const (
 	CountsPerGroup = "AUTO_INCREMENT per group"
 )
 
+// NoText is the detail of a column that has no collation, such as a number or a uuid.
+const NoText = "no text"
+
 // OwnRows is the plugins.Table.Data of a table that is read without the tables that inherit from it.
 const OwnRows = "only"
 
@@ -109,7 +113,8 @@ const (
 	// Planned are the Contents that a writer will give its table. It knows them after Map.
 	Planned
 	// Definitions have the SQL of the Contents in Detail, as far as the system shows it. The kind Columns serves all kinds
-	// that are columns, and Keys serves indexes, foreign keys and deferred constraints too.
+	// that are columns, and Keys serves indexes, foreign keys and deferred constraints too. A system may also list
+	// Defaults by themselves.
 	Definitions
 	// Rules complete the Contents for a move between MySQL and PostgreSQL; no other system knows them. They are NotNull,
 	// KeyRules, the Columns with their types in Detail, and the Checks with their conditions. A source adds what is Unknown.
