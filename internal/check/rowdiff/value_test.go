@@ -44,6 +44,7 @@ func TestValuesAreComparedByMeaning(t *testing.T) {
 		{"float64:0.1", "string:0.10000000000000001", "string:+0.1"},
 		{"bool:true", "int64:1", "int64:2"},
 		{"bool:false", "string:f", "string:other"},
+		{"uuid:a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11", "string:A0EEBC999C0B4EF8BB6D6BB9BD380A11", "string:a0eebc999c0b4ef8bb6d6bb9bd380a12"},
 		{"string:a", "char:a  ", "string:a "},
 		{"string:1.50", "decimal:1.5", "string:1.5"},
 		{"int64:NULL", "string:NULL", "string:"},
