@@ -35,6 +35,9 @@ func FitSource(source, target []Column) {
 		if c.Untyped && to.Untyped && to.Rules == "" {
 			c.Tagged, target[i].Tagged = true, true
 		}
+		if (c.Untyped || c.MayHaveBytes) && c.Kind == KindString && to.Kind == KindBytes && to.Rules == "" {
+			c.Kind = KindBytes
+		}
 		isOfFile := c.Rules == FlinkXField || c.Rules == RulesOf(DialectFlinkX, textSystem)
 		if isOfFile && c.Kind == KindDate && (isFractional(to.Kind) || isInteger(to.Kind)) {
 			c.Kind, c.Scale = KindDatetime, AnyScale

@@ -84,6 +84,9 @@ type Column struct {
 	HasStandardTimes bool `json:"standardTimes,omitempty"`
 	// Untyped says that each value of a string column has a type of its own, as in SQLite.
 	Untyped bool `json:"untyped,omitempty"`
+	// MayHaveBytes says that a string column has a type that its reader does not know. A target of bytes gets its values as
+	// bytes, and so it does from an Untyped column. A plan does not store it, because the digests of a sync must not change.
+	MayHaveBytes bool `json:"-"`
 	// Tagged says that the texts of an Untyped column show these types: 10, 1.5, x'41 and 'text. A text lacks its
 	// quote if it cannot be taken for another type. Only FitSource sets it, in a source and its target.
 	Tagged bool `json:"tagged,omitempty"`

@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/sql/sqltranslate"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/omission"
 	"github.com/weft-hadoop/weft/plugins"
@@ -133,6 +134,9 @@ func defaultOf(expression string, kind plugins.Kind) *plugins.Default {
 		expression = sqltext.QuoteText(terms[0].name())
 	}
 	d := sqlread.StandardDefault(expression, "CURRENT_TIMESTAMP", "CURRENT_DATE", "CURRENT_TIME", "DATETIME('NOW')", "DATE('NOW')")
+	if sqltranslate.ParseSQLiteClock(expression).IsNow(kind) {
+		d.IsNow = true
+	}
 	if d == nil || kind != plugins.KindBytes {
 		return d
 	}

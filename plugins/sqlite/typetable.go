@@ -25,13 +25,14 @@ var kinds = []struct {
 
 var digits = lazyregexp.New(`\((\d+)(?:\s*,\s*(\d+))?\)`)
 
-// columnOf returns the reader's column. An unknown type is read as exact text. There is no length,
+// columnOf returns the reader's column. An unknown type is read as exact text, or as bytes for a target of bytes. There is no length,
 // because SQLite enforces none.
 func columnOf(name, declared string, nullable bool) plugins.Column {
 	c := plugins.Column{Name: name, Kind: plugins.KindString, Nullable: nullable, SourceType: declared, Untyped: declared == "" || strings.EqualFold(declared, "ANY")}
+	c.MayHaveBytes = !c.Untyped
 	for _, k := range kinds {
 		if strings.Contains(strings.ToUpper(declared), k.word) {
-			c.Kind = k.kind
+			c.Kind, c.MayHaveBytes = k.kind, false
 			break
 		}
 	}
@@ -86,6 +87,10 @@ func selectExpression(t sqlconn.Target, c plugins.Column, name string) string {
 // reinterpret is that of sqldriver.System. The offset +00:00 means the same as Z. A decimal is stored as a float, of which
 // SQLite itself shows exactDigits: 0.1 + 0.2 is 0.3.
 func reinterpret(c plugins.Column, value any) (other any, hint string) {
+	isTextOrBytes := c.Kind == plugins.KindString || c.Kind == plugins.KindBytes
+	if declared := columnOf(c.Name, c.SourceType, true); isTextOrBytes && (declared.Untyped || declared.MayHaveBytes) {
+		return reinterpretUntyped(c, value)
+	}
 	switch value := value.(type) {
 	case string:
 		if text, isUTC := strings.CutSuffix(value, "+00:00"); isUTC && c.Kind == plugins.KindDatetime {
@@ -102,4 +107,23 @@ func reinterpret(c plugins.Column, value any) (other any, hint string) {
 		}
 	}
 	return nil, ""
+}
+
+// reinterpretUntyped serves a column without a known type. A target of bytes gets a number as the bytes of its text.
+func reinterpretUntyped(c plugins.Column, value any) (other any, hint string) {
+	var number plugins.Vector
+	switch value := value.(type) {
+	case []byte:
+		return nil, "the value is a BLOB, so the column needs a type for bytes in the target, such as bytea or blob"
+	case int64:
+		number.Reset(plugins.KindInt64)
+		number.AppendInt(value)
+	case float64:
+		number.Reset(plugins.KindFloat64)
+		number.AppendFloat(value)
+	}
+	if c.Kind != plugins.KindBytes || number.Len() == 0 {
+		return nil, ""
+	}
+	return plugins.AppendText(nil, &number, 0, 0), ""
 }

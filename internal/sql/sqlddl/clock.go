@@ -3,6 +3,7 @@ package sqlddl
 import (
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqltranslate"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -34,8 +35,8 @@ func (d *designer) withClock(i int, def plugins.Default) plugins.Default {
 	c.IsDate = from.Kind == plugins.KindDate || strings.Contains(words, "curdate") || strings.HasPrefix(words, "date(") ||
 		words == "current_date" && d.source.System != "oracle"
 	if d.source.System == "sqlite" {
-		c.IsUTC = true
-		c.Digits = 0
+		clock := sqltranslate.ParseSQLiteClock(d.Definition.Columns[i].Default.Expression)
+		c = Clock{IsUTC: true, IsDate: c.IsDate || clock.IsDate(), Digits: clock.Digits()}
 	}
 	def.Expression = writer.ClockSQL(to, c)
 	return def

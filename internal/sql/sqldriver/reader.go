@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
@@ -126,6 +127,12 @@ func (r *Reader) DescribeTable(ctx context.Context, endpoint int, t sqlconn.Tabl
 	table, err := r.system.DescribeTable(ctx, r.QueryFunc(endpoint), t)
 	if err != nil {
 		return sqlread.Table{}, err
+	}
+	for i, c := range table.Read.Columns {
+		isReadAsBytes := func(planned plugins.Column) bool { return planned.Name == c.Name && planned.Kind == plugins.KindBytes }
+		if c.Column.Kind == plugins.KindString && slices.ContainsFunc(r.Setup.Columns, isReadAsBytes) {
+			table.Read.Columns[i].KeyKind = plugins.KindInvalid // its bytes do not tell whether a value sorts as a text or as a BLOB
+		}
 	}
 	return table.Read, nil
 }

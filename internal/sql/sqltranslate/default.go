@@ -25,8 +25,11 @@ var (
 // Default translates the default of column i, if it is an expression. It returns nil if it cannot.
 func (t *Table) Default(i int) *plugins.Default {
 	source, to := t.Source.Columns[i].Default, t.Columns[i].Target
-	if source == nil || source.Expression == "" || source.Literal != nil || source.IsNow || t.Source.System == sqlite {
+	if source == nil || source.Expression == "" || source.Literal != nil || source.IsNow && !t.Columns[i].Source.Untyped {
 		return nil
+	}
+	if t.Source.System == sqlite {
+		return t.clockOfSQLite(source.Expression, t.Columns[i])
 	}
 	words := strings.NewReplacer(" ", "", "(", "", ")", "").Replace(strings.ToLower(source.Expression))
 	isTime := to.Kind == plugins.KindDatetime || to.Kind == plugins.KindTimestamp

@@ -86,7 +86,7 @@ func (m Mapping) Map(source []plugins.Column) ([]plugins.Column, []plugins.Findi
 			found = append(found, plugins.Finding{Severity: severity, Reason: plugins.ReasonSchema,
 				Key: fmt.Sprintf("column[%d]", i), Text: fmt.Sprintf("column %q: %s", c.Name, lossy)})
 		}
-		if m.Rules == "" && from.Kind == plugins.KindString && c.Kind == plugins.KindBytes {
+		if m.Rules == "" && from.Kind == plugins.KindString && c.Kind == plugins.KindBytes && !from.Untyped && !from.MayHaveBytes {
 			found = append(found, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonSchema, Key: fmt.Sprintf("column[%d]", i),
 				Text: fmt.Sprintf("column %q is binary, and gets the bytes of a text", c.Name),
 				Hint: `text files have binary values as base64; to decode them, give the reader's column the type "bytes"`})
