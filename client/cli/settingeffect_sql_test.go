@@ -21,6 +21,7 @@ var sqlWriterChanges = changes{
 	"partition":     moot, // see test/copy/days
 	"batchSize":     moot, // only a server shows its statements
 	"skipExisting":  moot, // see TestSkipExisting in test/copy/everyday
+	"dataOnly":      moot, // see dataonly_test.go in test/cdc
 	"keepSnapshots": moot, // only another session sees it; see test/profiles
 }
 

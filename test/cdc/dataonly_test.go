@@ -114,7 +114,7 @@ func TestDataOnlyDryRunNamesWhatOnlyOneSideHas(t *testing.T) {
 	wantAll(t, m.cutOverData(4, "NOT READY", "--dry-run"), "only the source has these tables: cache", "--exclude cache", "--drop Users.fax,Users.nick",
 		"only the target has these tables, which stay as they are: locks", "Users.locale, Users.login", "django_migrations (Django)",
 		`jobs.took=cast("took" as varchar) || `)
-	wantAll(t, m.syncData(1, "only the source has these tables: cache"), "Users.fax", "is an interval")
+	wantAll(t, m.syncData(2, "only the source has these tables: cache"), "Users.fax", "is an interval")
 
 	flags := []string{"--exclude=cache", "--rename=Users.nick=login", "--column=" + withUnit}
 	m.cutOverData(4, "although the target has them", append(flags, "--drop=Users.fax,Users.fullName")...)
