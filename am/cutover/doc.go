@@ -12,7 +12,7 @@
 //	way back   give the old database the position of the new one              reverse.go
 //	clean up   remove the slot, and weft's tables except for the mark         mark.go, state done
 //
-// A dry run tries the steps after the mark without an effect; see rehearsal.go.
+// A data-only move creates no object; dataonly.go has its checks. A dry run tries the steps after the mark without an effect; see rehearsal.go.
 //
 // Before the mark, a kill changes nothing that a sync would not change, and the follower goes on. After the mark, the same
 // command continues behind it. It then writes no row, because the application may have started.
