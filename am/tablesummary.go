@@ -151,7 +151,7 @@ func (runs *tableRuns) failure(run string, spec *job.Spec) sched.Failure {
 
 // hintOfTables returns the hint of a run whose tables have failed. reason is the one that they share.
 func hintOfTables(run string, spec *job.Spec, reason plugins.Reason, failed []job.TableResult) plugins.Advice {
-	shared := sharedHint(failed)
+	shared := sharedHint(job.WithOwnCause(failed))
 	namesNextRun := remedy.Offers(shared, remedy.Rebuild, remedy.Again, remedy.Resubmit, remedy.GiveUp) ||
 		remedy.Has(shared, func(r remedy.Remedy) bool { return r.Run != "" })
 	isOvertaken := len(failed) > 0 && !slices.ContainsFunc(failed, func(t job.TableResult) bool { return !t.Failure().IsOvertaken })

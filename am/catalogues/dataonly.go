@@ -114,7 +114,7 @@ func (c *dataOnlyComparison) compareTable(ctx context.Context, one *job.Spec) er
 		c.schemas[t.Schema].tables[t.Name] = t
 		c.schemas[t.Schema].written[strings.ToLower(targetName.Name)] = true
 		if have := target.table(targetName.Name); have[inventory.Tables] != nil {
-			if err := c.compareColumns(ctx, one, nameInJob(one, targetName), source.table(t.Name), have); err != nil {
+			if err := c.compareColumns(ctx, one, targetName, source.table(t.Name), have); err != nil {
 				return err
 			}
 		}
@@ -156,12 +156,16 @@ func nameInJob(one *job.Spec, target sqlconn.Table) string {
 	return one.Table.Name
 }
 
-func (c *dataOnlyComparison) compareColumns(ctx context.Context, one *job.Spec, table string, want, have contents) error {
+func (c *dataOnlyComparison) compareColumns(ctx context.Context, one *job.Spec, target sqlconn.Table, want, have contents) error {
 	written, err := c.writtenColumns(ctx, one, want)
 	if err != nil {
 		return err
 	}
-	d := &c.result
+	isSearchIndex, err := c.findSearchIndexes(ctx, one, target)
+	if err != nil {
+		return err
+	}
+	d, table := &c.result, nameInJob(one, target)
 	inTarget, isComputed, isWritten := have.names(inventory.Columns), have.names(inventory.Generated), map[string]bool{}
 	for _, column := range written {
 		isWritten[strings.ToLower(column)] = true
@@ -172,7 +176,7 @@ func (c *dataOnlyComparison) compareColumns(ctx context.Context, one *job.Spec, 
 	inSource := want.names(inventory.Columns)
 	for _, column := range transform.Steps(one.Transforms).Concealed() {
 		switch name := strings.ToLower(column); {
-		case !inSource[name], isComputed[name]:
+		case !inSource[name], isComputed[name], isSearchIndex[name] && !isWritten[name]:
 		case isWritten[name] || inTarget[name]:
 			d.Concealing = append(d.Concealing, table)
 		default:
@@ -190,6 +194,29 @@ func (c *dataOnlyComparison) compareColumns(ctx context.Context, one *job.Spec, 
 		}
 	}
 	return nil
+}
+
+// findSearchIndexes returns the columns of the type tsvector on either side, in lower case. The application computes them, so
+// a job may drop them. It asks only for a job that drops or masks columns.
+func (c *dataOnlyComparison) findSearchIndexes(ctx context.Context, one *job.Spec, target sqlconn.Table) (map[string]bool, error) {
+	if transform.Steps(one.Transforms).Concealed() == nil {
+		return nil, nil
+	}
+	found := map[string]bool{}
+	columns, err := c.source(one).describe(ctx)
+	for _, column := range columns {
+		found[strings.ToLower(column.Name)] = column.SourceType == "tsvector"
+	}
+	if err != nil || c.Spec.WriterTraits(c.Registry).SQLDialect != plugins.SQLOfPostgreSQL {
+		return found, err
+	}
+	typed, err := c.target(one).list(ctx, inventory.Request{Part: inventory.Rules, Schema: target.Schema, Table: target.Name})
+	for _, o := range typed {
+		if o.Kind == inventory.Columns && o.Detail == "tsvector" {
+			found[strings.ToLower(o.Name)] = true
+		}
+	}
+	return found, err
 }
 
 // writtenColumns returns the names that the job gives its writer. Only a job that changes or lists columns costs a query.

@@ -54,7 +54,7 @@ func (c *cutover) refuseItems(kind string, items []catalogues.Item, prefix, hint
 		}
 	}
 	if accepted != nil {
-		c.noteOnce(Finding{Kind: kind, Text: prefix + missingText(accepted)})
+		c.report.noteOnce(Finding{Kind: kind, Text: prefix + missingText(accepted)})
 	}
 	if refused != nil {
 		c.report.Problems = append(c.report.Problems, Finding{Kind: kind, Text: prefix + missingText(refused),

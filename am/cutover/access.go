@@ -96,11 +96,11 @@ func (c *cutover) checkLog(ctx context.Context) error {
 		case plugins.Fail:
 			*list = append(*list, Finding{Kind: "log", Text: prefix + f.Text, Hint: c.report.SourceSQL.take(remedy.OfFinding(f))})
 		case plugins.Warn:
-			c.noteOnce(Finding{Kind: "log", Text: "in the source, " + f.Text, Hint: f.Hint})
+			c.report.noteOnce(Finding{Kind: "log", Text: "in the source, " + f.Text, Hint: f.Hint})
 		case plugins.Note:
 			if f.Hint != "" && unlogged < shownUnlogged {
 				unlogged++
-				c.noteOnce(Finding{Kind: "log", Text: f.Text, Hint: "in the source: " + f.Hint})
+				c.report.noteOnce(Finding{Kind: "log", Text: f.Text, Hint: "in the source: " + f.Hint})
 			}
 		}
 	}

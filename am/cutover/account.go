@@ -60,13 +60,13 @@ func (c *cutover) noteUnknownAccount(ctx context.Context) error {
 		owner, err := target.SchemaSystem().Accounts.OtherOwner(ctx, target.QuerySchema)
 		if _, copiesGrants := target.CopiesSchema(); err != nil || !copiesGrants || !c.isOneSystem() {
 			if owner != "" {
-				c.noteOnce(Finding{Kind: "account", Hint: hint, Text: "weft's account owns the tables that it has created, and has granted nobody else a right on them"})
+				c.report.noteOnce(Finding{Kind: "account", Hint: hint, Text: "weft's account owns the tables that it has created, and has granted nobody else a right on them"})
 			}
 			return err
 		}
 		oldOwner, err := source.SchemaSystem().Accounts.OtherOwner(ctx, source.QuerySchema)
 		if oldOwner != "" && oldOwner != owner {
-			c.noteOnce(Finding{Kind: "account", Hint: hint, Text: oldOwner + " owns only the source database, so it may lack the right to create tables in the target"})
+			c.report.noteOnce(Finding{Kind: "account", Hint: hint, Text: oldOwner + " owns only the source database, so it may lack the right to create tables in the target"})
 		}
 		return err
 	})

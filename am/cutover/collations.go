@@ -22,6 +22,6 @@ func (c *cutover) takeFormerCollations() {
 		return isFormer
 	})
 	if former != nil {
-		c.noteOnce(Finding{Kind: "missing", Text: "the old database keeps its own " + missingText(former)})
+		c.report.noteOnce(Finding{Kind: "missing", Text: "the old database keeps its own " + missingText(former)})
 	}
 }

@@ -62,6 +62,24 @@ func (c *cutover) checkSides(ctx context.Context) error {
 	return c.findLargeObjects(ctx)
 }
 
+// checkSidesOfWayBack finds what would make a data-only sync back fail, when the application has already started on the target.
+func (c *cutover) checkSidesOfWayBack(ctx context.Context, r *reversal) error {
+	if !r.spec.IsDataOnly() {
+		return nil
+	}
+	d, err := catalogues.CompareDataOnly(ctx, catalogues.Options{Spec: r.spec, Run: runName, Registry: r.registry, Log: r.log}, r.list)
+	if err != nil {
+		return err
+	}
+	d.Seeded = nil // the cut-over hands these rows to the way back
+	for _, refusal := range d.Refusals() {
+		c.report.Problems = append(c.report.Problems, Finding{Kind: "reverse", Text: wayBack + refusal.Err.Error(),
+			Hint: "the sync back needs other flags than this move. Write it with weft sync TARGET SOURCE --data-only --by log --every 1s --save back.json, " +
+				"and give --reverse-job back.json in place of --reverse. For that sync, " + remedy.CommandLine.Spell(remedy.OfError(refusal)).String()})
+	}
+	return nil
+}
+
 func itemsOf(kind string, names []string) (items []catalogues.Item) {
 	for _, name := range names {
 		items = append(items, catalogues.Item{Kind: kind, Name: name, Reason: "a data-only move creates nothing"})
@@ -72,7 +90,7 @@ func itemsOf(kind string, names []string) (items []catalogues.Item) {
 // noteNames adds a note with all names, unless there are none.
 func (c *cutover) noteNames(kind string, names []string, text string) {
 	if len(names) > 0 {
-		c.noteOnce(Finding{Kind: kind, Text: text + ": " + strings.Join(names, ", ")})
+		c.report.noteOnce(Finding{Kind: kind, Text: text + ": " + strings.Join(names, ", ")})
 	}
 }
 

@@ -58,7 +58,7 @@ func (c *cutover) refuseUntried(steps []catalogues.Item) {
 
 func (c *cutover) refuseUnchecked(text, hint string) {
 	if c.accepts(catalogues.Item{Kind: untriedKind, Name: text}) {
-		c.noteOnce(Finding{Kind: untriedKind, Text: text})
+		c.report.noteOnce(Finding{Kind: untriedKind, Text: text})
 		return
 	}
 	hint += ". --accept-missing=" + strings.Join(append(slices.Clone(c.Accepted), untriedKind), ",") + " takes the risk"

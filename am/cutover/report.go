@@ -121,7 +121,14 @@ func (r *Report) refuse(kind string, tables []string, format, hint string) {
 // note adds a note, unless tables is empty.
 func (r *Report) note(kind string, tables []string, format, hint string) {
 	if len(tables) > 0 {
-		r.Notes = append(r.Notes, about(kind, tables, format, hint))
+		r.noteOnce(about(kind, tables, format, hint))
+	}
+}
+
+// noteOnce adds a note, unless the report has its text. Some checks run before and after the mirror is closed.
+func (r *Report) noteOnce(f Finding) {
+	if !slices.ContainsFunc(r.Notes, func(known Finding) bool { return known.Text == f.Text }) {
+		r.Notes = append(r.Notes, f)
 	}
 }
 

@@ -58,7 +58,7 @@ func (c *cutover) planReversal(ctx context.Context) (*reversal, error) {
 	}
 	c.report.refuse("reverse", r.pair(known), wayBack+"no table of that sync returns the rows of %s to where they came from",
 		"write a job for it, with the same addresses and a rule for each table whose name differs, and give it as --reverse-job FILE")
-	for _, check := range []func(context.Context, *reversal) error{c.checkLogOfTarget, c.checkCatalogOfTarget, c.refuseOldTables, c.checkOldDatabase} {
+	for _, check := range []func(context.Context, *reversal) error{c.checkSidesOfWayBack, c.checkLogOfTarget, c.checkCatalogOfTarget, c.refuseOldTables, c.checkOldDatabase} {
 		if err := c.refuseReverse(check(ctx, r)); err != nil {
 			return nil, err
 		}
@@ -119,7 +119,7 @@ func (c *cutover) checkOldDatabase(ctx context.Context, r *reversal) error {
 		c.report.Problems = append(c.report.Problems, Finding{Kind: "reverse", Text: wayBack + "the account may not change the old database", Hint: runScript})
 	}
 	if r.old.Changed != nil {
-		c.noteOnce(about("reverse", r.old.Changed, wayBack+"the cut-over copies %s of the old database into InnoDB, because a sync needs transactions",
+		c.report.noteOnce(about("reverse", r.old.Changed, wayBack+"the cut-over copies %s of the old database into InnoDB, because a sync needs transactions",
 			pick.If(c.isOneSystem(), "a cut-over back restores the engine", "")))
 	}
 	if err != nil || r.old.Grants != nil {

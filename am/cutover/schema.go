@@ -87,7 +87,7 @@ func (c *cutover) noteExtra(ctx context.Context, extra catalogues.Extra) error {
 	}
 	if items != nil {
 		slices.SortStableFunc(items, func(a, b catalogues.Item) int { return strings.Compare(a.Kind, b.Kind) })
-		c.noteOnce(Finding{Kind: "extra", Text: "only the target has " + missingText(items),
+		c.report.noteOnce(Finding{Kind: "extra", Text: "only the target has " + missingText(items),
 			Hint: "they may refuse rows that the source takes. Drop those that a migration has removed from the source"})
 	}
 	return err
@@ -196,7 +196,7 @@ func (c *cutover) noteChangedPrivileges() {
 	}
 	names := slices.DeleteFunc(slices.Clone(c.last.ObjectChanges.Altered), func(name string) bool { return !strings.HasPrefix(name, "privilege") })
 	if len(names) > 0 {
-		c.noteOnce(Finding{Kind: "privileges", Text: "the last sync has changed " + job.Lack{Count: len(names), Names: names}.Some(),
+		c.report.noteOnce(Finding{Kind: "privileges", Text: "the last sync has changed " + job.Lack{Count: len(names), Names: names}.Some(),
 			Hint: "if you have revoked them to stop the application, grant them again in the target"})
 	}
 }

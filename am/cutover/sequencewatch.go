@@ -59,7 +59,7 @@ func (c *cutover) checkSequences(ctx context.Context) error {
 	slices.Sort(moved)
 	f := Finding{Kind: "writes", Text: "a client still takes numbers from these sequences of the source: " + job.Lack{Count: len(moved), Names: moved}.Some()}
 	if slices.Contains(c.Accepted, "counters") { // AllKinds accepts no writer
-		c.noteOnce(f)
+		c.report.noteOnce(f)
 		return err
 	}
 	f.Hint = stopWriters + ". --accept-missing=counters goes on, and the target may then give these numbers again"

@@ -65,7 +65,7 @@ func (c *cutover) refuseStale(parts []stalePart) {
 		kept[part.keptBecause] = append(kept[part.keptBecause], part.Item)
 	}
 	for _, why := range reasons {
-		c.noteOnce(Finding{Kind: staleKind, Text: prefix + missingText(kept[why]), Hint: "--prune does not drop that, because " + why})
+		c.report.noteOnce(Finding{Kind: staleKind, Text: prefix + missingText(kept[why]), Hint: "--prune does not drop that, because " + why})
 	}
 	switch {
 	case droppable == nil:
@@ -73,9 +73,9 @@ func (c *cutover) refuseStale(parts []stalePart) {
 		c.report.Missing = append(c.report.Missing, droppable...)
 		c.refuseItems(staleKind, droppable, prefix, "add --prune, which drops them. It cannot do that after the cut-over", "keeps them")
 	case c.last == nil:
-		c.noteOnce(Finding{Kind: staleKind, Text: "the cut-over will drop " + missingText(droppable)})
+		c.report.noteOnce(Finding{Kind: staleKind, Text: "the cut-over will drop " + missingText(droppable)})
 	default:
-		c.noteOnce(Finding{Kind: staleKind, Text: prefix + missingText(droppable), Hint: "--prune has left that. Drop it in the target"})
+		c.report.noteOnce(Finding{Kind: staleKind, Text: prefix + missingText(droppable), Hint: "--prune has left that. Drop it in the target"})
 	}
 }
 

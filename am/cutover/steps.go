@@ -59,6 +59,8 @@ type cutover struct {
 	// state is that of the marks. proved has the time of each table's proof, by its target.
 	state  string
 	proved map[sqlconn.Table]time.Time
+	// closed is the exact time at which the mirror was closed. The report has only its seconds.
+	closed time.Time
 	// followedLog says that the mirror was synced by log when it was closed.
 	followedLog bool
 	// last is the result of the last sync of this command; nil before the first. It has run between the two times.
@@ -111,7 +113,7 @@ func (c *cutover) run(ctx context.Context) (err error) {
 		}
 		defer announcer.Close() // the server ends the lock with the session
 	}
-	if err := c.eachCheck(ctx, c.readMarks, c.readMirror); err != nil {
+	if err := c.eachCheck(ctx, c.readMarks, c.checkMovedBack, c.readMirror); err != nil {
 		return err
 	}
 	switch {
@@ -299,7 +301,7 @@ func failureOf(r *job.Result) Finding {
 		f.Tables = append(f.Tables, t.Table)
 	}
 	if len(failed) > 0 {
-		shown := failed[max(slices.IndexFunc(failed, func(t job.TableResult) bool { return !t.Failure().IsLinked }), 0)]
+		shown := job.WithOwnCause(failed)[0]
 		f.Text, f.Hint = f.Text+". Table "+shown.Table+": "+shown.Cause, shown.Hint
 	}
 	return f
@@ -359,7 +361,7 @@ func (c *cutover) readMarks(ctx context.Context) error {
 		if text, ok := texts[t.target]; ok {
 			m := parseMark(text)
 			c.state, c.proved[t.target], c.followedLog = m.State, m.Proved, m.FollowedLog
-			c.report.Closed, c.report.IsReversed = m.Closed, m.IsReversed
+			c.closed, c.report.IsReversed = m.Closed, m.IsReversed
 		}
 	}
 	return err
@@ -369,7 +371,7 @@ func (c *cutover) readMarks(ctx context.Context) error {
 func (c *cutover) setState(ctx context.Context, state string) error {
 	texts := map[sqlconn.Table]string{}
 	for target, proved := range c.proved {
-		texts[target] = mark{State: state, Closed: c.report.Closed, Proved: proved, FollowedLog: c.followedLog, IsReversed: c.report.IsReversed}.text()
+		texts[target] = mark{State: state, Closed: c.closed, Proved: proved, FollowedLog: c.followedLog, IsReversed: c.report.IsReversed}.text()
 	}
 	err := c.withDatabase(func(database *sqldb.Database) error { return database.WriteList(ctx, sqldb.CutoverTable, texts) })
 	if err == nil {
@@ -391,10 +393,10 @@ func (c *cutover) close(ctx context.Context) error {
 	for _, t := range c.tables {
 		c.proved[t.target] = c.provedAt(t)
 	}
-	c.followedLog, c.report.Closed = c.byLog != nil, time.Now().UTC().Truncate(time.Second)
+	c.followedLog, c.closed = c.byLog != nil, time.Now().UTC()
 	err := c.setState(ctx, stateClosed)
 	if err != nil {
-		c.report.Closed = time.Time{}
+		c.closed = time.Time{}
 	}
 	return err
 }
@@ -423,6 +425,7 @@ func (c *cutover) cleanUp(ctx context.Context) error {
 
 func (c *cutover) completeReport() {
 	r := c.report
+	r.Closed = c.closed.Truncate(time.Second)
 	for _, t := range c.tables {
 		proof := Proof{Table: t.name, Proved: c.proved[t.target]}
 		if c.state == stateOpen {

@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlmigrate"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -81,7 +82,8 @@ func (c *cutover) forecast(ctx context.Context) error {
 	// A position names no job until the round of the follower has ended. Nor does the first position of the way back.
 	hasOtherSettings := func(t table) bool { return c.isOfOtherJob(t) && t.stored.Position.Log.Job != "" }
 	r.note("job", c.namesWhere(hasOtherSettings), "the last sync of %s had other settings or other tables, so the cut-over must plan and perhaps rebuild that",
-		"give the cut-over the flags of the follower, and give both --with schema. After a table was created or dropped, the next sync ends this note")
+		"give the cut-over the flags of the follower"+pick.If(c.spec.IsDataOnly(), "", ", and give both --with schema")+
+			". After a table was created or dropped, the next sync ends this note")
 	return c.readLag(ctx)
 }
 
@@ -161,7 +163,7 @@ func (c *cutover) matchCounters(ctx context.Context) error {
 	return c.withDatabase(func(database *sqldb.Database) error {
 		raised, err := database.MatchSequences(ctx, c.targets(), c.counters)
 		if raised != nil {
-			c.noteOnce(Finding{Kind: "counters", Text: "these sequences are ahead of the source, because a row has one of their next 1,000 numbers: " +
+			c.report.noteOnce(Finding{Kind: "counters", Text: "these sequences are ahead of the source, because a row has one of their next 1,000 numbers: " +
 				job.Lack{Count: len(raised), Names: raised}.Some()})
 		}
 		return err
@@ -195,18 +197,11 @@ func (c *cutover) sourceCounters(ctx context.Context) (counters [][]sqlconn.Coun
 func (c *cutover) refuseCounters(f Finding) {
 	if c.accepts(catalogues.Item{Kind: f.Kind, Name: f.Text}) {
 		f.Hint = ""
-		c.noteOnce(f)
+		c.report.noteOnce(f)
 		return
 	}
 	f.Hint += ". --accept-missing=counters goes on without them"
 	c.report.Problems = append(c.report.Problems, f)
-}
-
-// noteOnce serves a check that runs before and after the mirror is closed.
-func (c *cutover) noteOnce(f Finding) {
-	if !slices.ContainsFunc(c.report.Notes, func(known Finding) bool { return known.Text == f.Text }) {
-		c.report.Notes = append(c.report.Notes, f)
-	}
 }
 
 // restoreNames gives each index the name of its source, if another table has given that name up.

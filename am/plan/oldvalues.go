@@ -48,6 +48,9 @@ func (g maskGuard) checkNewMasks(ctx context.Context, record *tablesync.Planner)
 	for _, i := range shown {
 		name := plan.Source[i].Name
 		masks = append(masks, name)
+		if plan.Source[i].SourceType == "tsvector" && g.Spec.IsDataOnly() { // such a move drops a search index, and hides nothing
+			continue
+		}
 		if !hasColumn(plan.Columns, name) && stored.mayHave(name) && !g.prunes(name) {
 			leftOut = append(leftOut, name)
 		} else if written := g.writtenName(i); written != "" && stored.mayHave(written) {

@@ -25,7 +25,8 @@ var schemaSystem = &sqlschema.System{List: listSchema, Version: schemaVersion, I
 	CurrentSchemaSQL: "SELECT current_schema()", KeepsSchemaNames: true, IsTransactional: true, Sequences: sequenceSystem{}, Accounts: accountSystem{}, Access: ownAccess{}}
 
 // refreshesSQL orders the views by their age, because a view is created after those that it reads.
-const refreshesSQL = `SELECT 'REFRESH MATERIALIZED VIEW ' || c.oid::regclass FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+var refreshesSQL = "SELECT '" + strings.Join(usualSettings, "; ") + `; REFRESH MATERIALIZED VIEW ' || quote_ident(nspname) || '.' || quote_ident(relname)
+	FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
 	WHERE relkind = 'm' AND relispopulated AND nspname = coalesce(nullif($1, ''), current_schema()) ORDER BY c.oid`
 
 // SchemaSystem implements sqldb.SchemaCopier.

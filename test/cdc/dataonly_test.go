@@ -3,6 +3,7 @@
 package cdc
 
 import (
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -98,6 +99,29 @@ func checkDataOnlyMove(m move) {
 	m.wantSameBehaviour()
 	m.source.Expect("SELECT * FROM alembic_version", "older")
 	dbrig.Same(t, "the definitions of the source", oldDefinitions, definitionsOfApplication(m.source))
+
+	back.cutOverData(0, "so this one moves no row")
+	m.source.Exec("INSERT INTO orders (n) VALUES (8)")
+	m.cutOverData(2, "has moved the application back", "--take-over")
+	m.syncData(0, "SUCCEEDED", "--take-over")
+	m.cutOverData(0, "DONE")
+	m.wantSameBehaviour()
+}
+
+func TestDataOnlyWayBackNeedsItsOwnConversions(t *testing.T) {
+	m := move{dbrig.NewUser(t, nil), dbrig.NewLoggedMariaDB(t), dbrig.NewLoggedPostgres(t)}
+	m.source.Exec("CREATE TABLE jobs (id int PRIMARY KEY, took bigint, words text)", "INSERT INTO jobs VALUES (1, 90000000000, 'at 10:30'), (2, NULL, NULL)")
+	m.target.Exec("CREATE TABLE jobs (id int PRIMARY KEY, took interval, words tsvector)")
+	wantAll(t, m.cutOverData(4, "is a search index", "--dry-run"), "--drop jobs.words", "is an interval")
+	flags := []string{"--drop=jobs.words", "--column=jobs.took=cast(took as varchar) || ' microseconds'"}
+	wantAll(t, m.cutOverData(4, "--reverse-job back.json", append(flags, "--dry-run", "--reverse")...), `jobs.took=interval_micros("took")`, "--drop jobs.words")
+
+	job := filepath.Join(t.TempDir(), "back.json")
+	move{m.User, m.target, m.source}.syncData(0, "saved", "--by=log", "--drop=jobs.words", `--column=jobs.took=interval_micros("took")`, "--save", job)
+	m.cutOverData(0, "DONE", append(flags, "--reverse-job", job)...)
+	m.target.Exec("INSERT INTO jobs VALUES (3, '1 day 2.5 seconds', 'word')").Expect("SELECT took::text FROM jobs WHERE id = 1", "25:00:00")
+	m.Says(0, "SUCCEEDED", "run", job)
+	m.source.Expect("SELECT id, took FROM jobs WHERE took IS NOT NULL ORDER BY id", "1|90000000000", "3|86402500000")
 }
 
 func TestDataOnlyDryRunNamesWhatOnlyOneSideHas(t *testing.T) {

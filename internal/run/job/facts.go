@@ -2,6 +2,7 @@ package job
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
@@ -36,6 +37,15 @@ type Facts struct {
 
 // ErrLinked is in the error of a table whose Facts have IsLinked.
 var ErrLinked = errors.New("the table keeps its old rows")
+
+// WithOwnCause returns those of some failed tables that have not only failed for a linked one; all of them if there is none.
+func WithOwnCause(failed []TableResult) []TableResult {
+	own := slices.DeleteFunc(slices.Clone(failed), func(t TableResult) bool { return t.Failure().IsLinked })
+	if len(own) == 0 {
+		return failed
+	}
+	return own
+}
 
 // FailedStep is a step of a run with many tables.
 type FailedStep string

@@ -4,6 +4,7 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -82,12 +83,11 @@ func (r *Rounds) End(result *Result, at time.Time) {
 	r.Last = &RoundEnd{Number: r.Number, RunID: r.RunID, State: result.State, Cause: result.Cause, Hint: result.Hint, Advice: result.Advice, Ended: at.UTC(),
 		Facts: result.Facts, DurationMillis: result.DurationMillis, Counters: result.Counters, Changes: result.Changes, Log: result.Log,
 		Schema: SchemaReportOf(result).Brief()}
-	for _, t := range result.Tables {
-		if t.State == StateFailed {
-			r.Last.Cause, r.Last.Facts = result.Cause+"; table "+t.Table+": "+t.Cause, t.Facts
-			r.Last.Hint, r.Last.Advice = t.Hint, t.Advice
-			break
-		}
+	failed := slices.DeleteFunc(slices.Clone(result.Tables), func(t TableResult) bool { return t.State != StateFailed })
+	if len(failed) > 0 {
+		t := WithOwnCause(failed)[0]
+		r.Last.Cause, r.Last.Facts = result.Cause+"; table "+t.Table+": "+t.Cause, t.Facts
+		r.Last.Hint, r.Last.Advice = t.Hint, t.Advice
 	}
 	if result.State == StateSucceeded {
 		r.LastSuccess = r.Last.Ended

@@ -31,21 +31,6 @@ func (m *Mapper) checkChildren(t *sqldb.Table) []plugins.Finding {
 		"the source is read with the rows of its child tables, and all would go into table %s itself, none into its child %s", t, t.Child)}
 }
 
-// checkIntervals refuses a number for an interval in a data-only sync. PostgreSQL would take it for seconds, but applications
-// store other units where the database has no such type.
-func (m *Mapper) checkIntervals(source, target []plugins.Column) (found []plugins.Finding) {
-	numbers := []plugins.Kind{plugins.KindInt64, plugins.KindUint64, plugins.KindDecimal, plugins.KindFloat32, plugins.KindFloat64}
-	for i, c := range target {
-		if !m.Config.DataOnly || !strings.HasPrefix(c.SourceType, "interval") || !slices.Contains(numbers, source[i].Kind) {
-			continue
-		}
-		withUnit := remedy.Column.To(fmt.Sprintf(`%s=cast("%[1]s" as varchar) || ' microseconds'`, c.Name)).For(m.Setup.Table)
-		found = append(found, sqlddl.Failure(remedy.Hint("name the unit. Django stores microseconds: %s", withUnit),
-			"column %q is an interval, and the source has a number without a unit", c.Name))
-	}
-	return found
-}
-
 // Mapper matches the reader's columns and keys with those of one table. It knows no attempts and no checkpoints.
 type Mapper struct {
 	*sqldb.Job
@@ -126,7 +111,7 @@ func (m *Mapper) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	if err != nil {
 		return nil, nil, err
 	}
-	found = slices.Concat(found, notes, m.checkChildren(t), m.checkIntervals(source, target))
+	found = slices.Concat(found, notes, m.checkChildren(t), m.checkOtherMeanings(source, target))
 	if t.DeadlockCause != "" && m.Setup.Channel != 1 && !m.Config.Staging() {
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "table", Hint: "use one channel, or mode staging",
 			Text: fmt.Sprintf("table %s has %s: several channels block each other there, and may deadlock", t, t.DeadlockCause)})

@@ -128,6 +128,8 @@ func functionTable() map[string]function {
 		"to_java_millis":                   {"value, [text]", toJavaMillis},
 		"from_java_millis":                 {"integer, [text]", fromJavaMillis},
 
+		"interval_micros": {"text", intervalMicros},
+
 		"from_utc_timestamp":    {"datetime, text", shiftZone(true)},
 		"to_utc_timestamp":      {"datetime, text", shiftZone(false)},
 		"now current_timestamp": {"", now},
