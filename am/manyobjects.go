@@ -24,9 +24,9 @@ func (l *manyTables) beginObjects(ctx context.Context, list []job.Table) error {
 }
 
 // endObjects gives the target the objects that need the tables. complete are the tables that have had a run, and have
-// their foreign keys.
+// their foreign keys. In a resumed run their plans may be older than the catalog that this master has read.
 func (l *manyTables) endObjects(ctx context.Context, complete []job.Table) error {
-	if copier := l.objects.Load(); copier != nil && l.m.feed.IsSync() {
+	if copier := l.objects.Load(); copier != nil && l.m.feed.IsSync() && l.m.generation == 1 {
 		copier.NotePlanned(complete)
 	}
 	return l.copyObjects(ctx, sqlschema.AfterRows)

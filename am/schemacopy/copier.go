@@ -26,7 +26,7 @@ type Memory struct {
 	expires time.Time
 	// awaited is a digest of the statements that last waited for the end of a run.
 	awaited string
-	// redefined has the tables that need a run, by their names in the job.
+	// redefined has the tables that need a run, by their names in the job. It is nil until the source has been read.
 	redefined map[string]record
 	stale     []job.StaleObject
 }
@@ -39,6 +39,8 @@ type Copier struct {
 	o       Options
 	tables  []job.Table
 	confirm func(context.Context) error
+	// isBetweenSystems says that it copies no object, and only finds the redefined tables.
+	isBetweenSystems bool
 
 	mu     sync.Mutex // held during a stage
 	memory *Memory
@@ -60,9 +62,11 @@ type change struct {
 	existed, exists bool
 }
 
-// New returns nil unless Applies is true. confirm fails if the run may no longer change the target.
+// New returns nil unless Applies is true, or a sync by log translates the schema for another system. confirm fails if the
+// run may no longer change the target.
 func New(o Options, tables []job.Table, memory *Memory, confirm func(context.Context) error) *Copier {
-	if !Applies(o, tables) {
+	isOneSystem := Applies(o, tables)
+	if !isOneSystem && !translatesByLog(o, tables) {
 		return nil
 	}
 	var names []string
@@ -72,7 +76,7 @@ func New(o Options, tables []job.Table, memory *Memory, confirm func(context.Con
 	if key := digest(names...); memory.tables != key || time.Now().After(memory.expires) {
 		*memory = Memory{tables: key, expires: time.Now().Add(retryEvery)}
 	}
-	return &Copier{o: o, tables: tables, confirm: confirm, memory: memory, changes: map[id]*change{}, stale: memory.stale}
+	return &Copier{o: o, tables: tables, confirm: confirm, isBetweenSystems: !isOneSystem, memory: memory, changes: map[id]*change{}, stale: memory.stale}
 }
 
 // Sync does all that is due at a stage. An object that the target refuses is no error: Listings.Missing names it.
@@ -82,6 +86,9 @@ func New(o Options, tables []job.Table, memory *Memory, confirm func(context.Con
 func (c *Copier) Sync(ctx context.Context, stage sqlschema.Stage) (err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if c.isBetweenSystems {
+		return c.syncDigests(ctx, stage)
+	}
 	s, m := openSession(c.o, c.tables), c.memory
 	defer s.close()
 	if m.scope == nil {

@@ -2,7 +2,6 @@ package schemacopy
 
 import (
 	"context"
-	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -136,26 +135,14 @@ func ClaimRespelled(ctx context.Context, o Options, tables []job.Table, isInDoub
 // Forget removes the records of the objects that have come from the job's source, and drops a table of records that is
 // then empty. The objects are the user's from then on. It follows Finish, and can be repeated.
 func (l *Listings) Forget(ctx context.Context) error {
+	if err := forgetDigests(ctx, l.options, l.tables); err != nil {
+		return err
+	}
 	return l.use(ctx, false, func(s *session) error { return s.forget(ctx) })
 }
 
 func (s *session) forget(ctx context.Context) error {
-	var forgotten []record
-	isShared := map[string]bool{}
-	for _, r := range s.records {
-		if r.Origin == s.source.Origin && (s.wanted.has[r.ID] || s.source.byID[r.ID] == nil) {
-			forgotten = append(forgotten, record{ID: r.ID, schema: r.schema})
-		} else {
-			isShared[r.schema] = true
-		}
-	}
-	for _, schema := range s.recordSchemas() {
-		if isShared[schema] {
-			continue
-		}
-		if err := s.writer.DropObjectRecords(ctx, schema); err != nil {
-			return err
-		}
-	}
-	return s.records.store(ctx, s.writer, slices.DeleteFunc(forgotten, func(r record) bool { return !isShared[r.schema] }))
+	return s.records.forget(ctx, s.writer, s.recordSchemas(), func(r record) bool {
+		return r.Origin == s.source.Origin && (s.wanted.has[r.ID] || s.source.byID[r.ID] == nil)
+	})
 }

@@ -9,6 +9,7 @@
 //	record.go     what weft remembers of the objects that it has made
 //	plan.go       the comparison, which does no I/O; removal.go has its drops
 //	redefined.go  which tables need a run, because an index or a constraint has changed
+//	translated.go the same between two systems, where no object is copied
 //	session.go    reads both sides, and runs the steps
 //	copier.go     the entry of a run, and cutover.go that of a cut-over
 //	rehearsal.go  what a dry run of the cut-over tries

@@ -14,7 +14,7 @@ import (
 // record is a row of sqlschema.RecordTable. It is stored before its object is made, so a kill loses no object.
 type record struct {
 	sqlschema.ID
-	// Origin is Listing.Origin of the source that the object has come from.
+	// Origin is Listing.Origin of the source that the object has come from. Between systems it is the name of the job.
 	Origin string `json:"origin,omitempty"`
 	IsMade bool   `json:"made,omitempty"`
 	// Source and Target are digests of two definitions that mean the same. They are empty while the object is changed.
@@ -83,4 +83,26 @@ func (all records) store(ctx context.Context, target sqlschema.Target, next []re
 		}
 	}
 	return nil
+}
+
+// forget removes the records of a job. It drops the table of records in each of some schemas that has no other.
+func (all records) forget(ctx context.Context, target sqlschema.Target, schemas []string, isOfJob func(record) bool) error {
+	var forgotten []record
+	isShared := map[string]bool{}
+	for _, r := range all {
+		if isOfJob(r) {
+			forgotten = append(forgotten, record{ID: r.ID, schema: r.schema})
+		} else {
+			isShared[r.schema] = true
+		}
+	}
+	for _, schema := range schemas {
+		if isShared[schema] {
+			continue
+		}
+		if err := target.DropObjectRecords(ctx, schema); err != nil {
+			return err
+		}
+	}
+	return all.store(ctx, target, slices.DeleteFunc(forgotten, func(r record) bool { return !isShared[r.schema] }))
 }

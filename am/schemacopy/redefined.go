@@ -6,76 +6,93 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 )
 
 // A sync by log plans no table that is idle or streamed. So it must be told which tables have got another index, check,
 // default or partition.
 
-// tableState compares the parts of one table.
+// tableState has the parts of one table of the job.
 type tableState struct {
-	// parts has a digest of each part in the source.
-	parts                  []string
-	lacksPart, lacksColumn bool
-	// parents are the tables to which its foreign keys lead.
-	parents []*object
+	parts []*object
+	// digest is that of the parts in the source.
+	digest string
+	// parents are the names of the tables to which its foreign keys lead.
+	parents []string
 }
 
-func (c *comparison) tableStates() map[*object]*tableState {
-	states := map[*object]*tableState{}
-	for _, part := range c.wanted.ordered {
-		table := c.source.rootOf(part)
-		if part.Role != sqlschema.TablePart || !c.scope.copies(table) {
+// tableStates groups some parts by the names of their tables in the job. nameOf returns "" for the part of another table.
+func (c *catalogue) tableStates(parts []*object, nameOf func(part *object) string) map[string]*tableState {
+	states := map[string]*tableState{}
+	for _, part := range parts {
+		name := nameOf(part)
+		if name == "" {
 			continue
 		}
-		if states[table] == nil {
-			states[table] = new(tableState)
+		if states[name] == nil {
+			states[name] = new(tableState)
 		}
-		t, isLacked := states[table], c.target.byID[part.ID] == nil
-		t.parts = append(t.parts, digest(append([]string{part.String(), part.Definition}, part.Create...)...))
-		t.lacksPart = t.lacksPart || isLacked
-		t.lacksColumn = t.lacksColumn || isLacked && part.Kind == sqlschema.KindColumn
+		t := states[name]
+		t.parts = append(t.parts, part)
 		for _, need := range part.Needs {
-			if other := c.source.byID[need]; other != nil && other.Role == sqlschema.TablePart {
-				t.parents = append(t.parents, c.source.rootOf(other))
+			if other := c.byID[need]; other != nil && other.Role == sqlschema.TablePart {
+				t.parents = append(t.parents, nameOf(other))
 			}
 		}
 	}
 	for _, t := range states {
-		slices.Sort(t.parts)
+		var digests []string
+		for _, part := range t.parts {
+			digests = append(digests, digest(append([]string{part.String(), part.Definition}, part.Create...)...))
+		}
+		slices.Sort(digests)
+		t.digest = digest(digests...)
 	}
 	return states
 }
 
-// redefinedTables returns the tables that need a run, each with the record that follows it:
-//
-//   - those whose parts have changed in the source since their last run;
-//   - their children, because a table that is built anew loses the foreign keys that lead to it;
-//   - those that lack a part. A table that lacks a column may lack its indexes for good, as with a transform that drops it.
-func (s *session) redefinedTables() map[string]record {
-	states := s.tableStates()
-	hasChanged := map[*object]bool{}
-	for table, t := range states {
-		hasChanged[table] = s.records[table.ID].Parts != digest(t.parts...)
+// changedTables finds the tables whose parts have changed in the source since their last run. It adds their children,
+// because a table that is built anew loses the foreign keys that lead to it.
+func changedTables(states map[string]*tableState, recordOf func(name string) record) map[string]bool {
+	hasChanged := func(name string) bool { return states[name] != nil && recordOf(name).Parts != states[name].digest }
+	changed := map[string]bool{}
+	for name, t := range states {
+		changed[name] = hasChanged(name) || slices.ContainsFunc(t.parents, hasChanged)
 	}
-	redefined := map[string]record{}
-	for table, t := range states {
-		if hasChanged[table] || t.lacksPart && !t.lacksColumn || slices.ContainsFunc(t.parents, func(parent *object) bool { return hasChanged[parent] }) {
-			r := s.recordOf(table)
-			r.Parts, r.Origin = digest(t.parts...), s.source.Origin
-			redefined[s.scope.nameInJob(table)] = r
+	return changed
+}
+
+// redefinedTables returns the tables that need a run within one system, each with the record that follows it. These are
+// the changed tables, and those that lack a part. A table that lacks a column may lack its indexes for good, as with a
+// transform that drops it.
+func (s *session) redefinedTables() map[string]record {
+	states := s.source.tableStates(s.wanted.ordered, func(part *object) string {
+		return pick.If(part.Role == sqlschema.TablePart, s.scope.nameInJob(s.source.rootOf(part)), "")
+	})
+	recordOf := func(name string) record { return s.recordOf(s.source.rootOf(states[name].parts[0])) }
+	isLacked := func(part *object) bool { return s.target.byID[part.ID] == nil }
+	isLackedColumn := func(part *object) bool { return part.Kind == sqlschema.KindColumn && isLacked(part) }
+	changed, redefined := changedTables(states, recordOf), map[string]record{}
+	for name, t := range states {
+		if changed[name] || slices.ContainsFunc(t.parts, isLacked) && !slices.ContainsFunc(t.parts, isLackedColumn) {
+			r := recordOf(name)
+			r.Parts, r.Origin = t.digest, s.source.Origin
+			redefined[name] = r
 		}
 	}
 	return redefined
 }
 
-// MarkRedefined returns a copy of a list in which Table.IsRedefined is set. It follows the first Sync.
+// MarkRedefined returns a copy of a list in which Table.IsRedefined is set. It follows the first Sync. If that has
+// not read the source, a cut-over plans all tables, because no later run could.
 func (c *Copier) MarkRedefined(tables []job.Table) []job.Table {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.redefined = maps.Clone(c.memory.redefined)
 	marked := slices.Clone(tables)
 	for i, t := range marked {
-		_, marked[i].IsRedefined = c.redefined[t.Name]
+		_, isRedefined := c.redefined[t.Name]
+		marked[i].IsRedefined = isRedefined || c.redefined == nil && c.o.Spec.IsOfCutover
 	}
 	return marked
 }

@@ -28,6 +28,7 @@ type Options struct {
 
 // sides are the reader and the writer of one table. They serve only to reach the two databases.
 type sides struct {
+	// system is that of the source.
 	system *sqlschema.System
 	reader sqlschema.Database
 	writer sqlschema.Target
@@ -36,6 +37,18 @@ type sides struct {
 
 // openSides returns nil unless the job copies many tables within one system that has objects. It does no I/O.
 func openSides(o Options, tables []job.Table) *sides {
+	s := openAnySides(o, tables)
+	if s != nil && !s.isOneSystem() {
+		s.close()
+		return nil
+	}
+	return s
+}
+
+func (s *sides) isOneSystem() bool { return s.system == s.writer.SchemaSystem() }
+
+// openAnySides is openSides that also takes two different systems, if both have objects.
+func openAnySides(o Options, tables []job.Table) *sides {
 	first := slices.IndexFunc(tables, func(t job.Table) bool { return t.Refusal == "" && len(t.Sources) > 0 })
 	if first < 0 || !o.Spec.HasTables() || !o.Spec.HasWriter() {
 		return nil
@@ -49,16 +62,16 @@ func openSides(o Options, tables []job.Table) *sides {
 		s.opened = append(s.opened, writer)
 		s.writer = abilities.OfWriter(writer).SchemaTarget
 	}
-	if s.writer != nil {
-		s.system = s.writer.SchemaSystem()
-	}
-	if s.system != nil {
+	if s.writer != nil && s.writer.SchemaSystem() != nil {
 		if reader, err := one.NewReader(o.Registry, o.Run, nil, o.Log); err == nil {
 			s.opened = append(s.opened, reader)
 			s.reader = abilities.OfReader(reader).SchemaSource
 		}
 	}
-	if s.reader == nil || s.reader.SchemaSystem() != s.system {
+	if s.reader != nil {
+		s.system = s.reader.SchemaSystem()
+	}
+	if s.system == nil {
 		s.close()
 		return nil
 	}

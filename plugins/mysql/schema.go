@@ -110,6 +110,9 @@ func (l *schemaLister) list(ctx context.Context) error {
 	var version string
 	sqlconn.Scan(row, &version, &l.server, &l.ignoresCase)
 	l.flavor, l.isRelative = flavorOf(version), familyOf(version).IsRelative()
+	if l.IsForDigests {
+		return l.listExactTables(ctx)
+	}
 	if l.account, err = readAccount(ctx, l.query); err != nil {
 		return err
 	}

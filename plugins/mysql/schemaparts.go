@@ -2,6 +2,9 @@ package mysql
 
 import (
 	"context"
+	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
@@ -94,12 +97,39 @@ func (l *schemaLister) newPart(db *database, id sqlschema.ID, row []*string) sql
 	return part
 }
 
+// indexMethodsQuery completes the indexes with what MySQL and MariaDB tell differently. MariaDB skips the comment.
+const indexMethodsQuery = "SELECT table_name, index_name, index_type /*!80013 , expression */ FROM information_schema.statistics " +
+	"WHERE table_schema = ? ORDER BY 1, 2, seq_in_index"
+
+// listExactTables serves sqlschema.Request.IsForDigests.
+func (l *schemaLister) listExactTables(ctx context.Context) error {
+	for _, name := range slices.Sorted(maps.Keys(l.Schemas)) {
+		db := &database{name: name, target: l.Schemas[name], relations: map[string]string{}}
+		tables, err := sqlconn.FirstColumn(l.query(ctx, "SELECT table_name FROM information_schema.tables WHERE table_schema = ? AND table_type = 'BASE TABLE'", name))
+		if err != nil {
+			return err
+		}
+		for _, table := range tables {
+			db.relations[table] = sqlschema.KindTable
+			l.add(db, sqlschema.Object{ID: db.id(sqlschema.KindTable, table), Role: sqlschema.TablePart, Table: table})
+		}
+		if err := l.listParts(ctx, db); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func (l *schemaLister) listParts(ctx context.Context, db *database) error {
 	if l.isRelative { // its catalog has other words
 		return nil
 	}
 	places := map[sqlschema.ID]int{}
-	for _, q := range l.flavor.partQueries() {
+	queries := l.flavor.partQueries()
+	if l.IsForDigests {
+		queries = append(slices.DeleteFunc(queries, func(q partQuery) bool { return q.kind == "partition" }), partQuery{"index", indexMethodsQuery})
+	}
+	for _, q := range queries {
 		rows, err := l.query(ctx, q.text, db.name)
 		if err != nil {
 			return err
@@ -114,11 +144,22 @@ func (l *schemaLister) listParts(ctx context.Context, db *database) error {
 				places[id] = len(l.objects)
 				l.add(db, l.newPart(db, id, row))
 			}
-			text := &l.objects[places[id]].Definition
+			part := &l.objects[places[id]]
+			if l.IsForDigests && q.text == keyActionPartsQuery {
+				part.Needs = []sqlschema.ID{db.id(sqlschema.KindTable, sqlconn.Text(row[2]))}
+			}
 			for _, cell := range row[2:] {
-				*text = strings.TrimSpace(*text + " " + withoutSpelling(strings.ReplaceAll(sqlconn.Text(cell), quote(db.name)+".", "")))
+				part.Definition = strings.TrimSpace(part.Definition + " " + l.propertyText(db, cell))
 			}
 		}
 	}
 	return nil
+}
+
+// propertyText returns a cell of a partQuery as the definition of its part has it.
+func (l *schemaLister) propertyText(db *database, cell *string) string {
+	if l.IsForDigests && cell != nil {
+		return fmt.Sprintf("%q", *cell)
+	}
+	return withoutSpelling(strings.ReplaceAll(sqlconn.Text(cell), quote(db.name)+".", ""))
 }

@@ -32,6 +32,9 @@ type Request struct {
 	WithGrants, WithActions bool
 	// WithRows asks for the rows of extensions. No mask applies to them.
 	WithRows bool
+	// IsForDigests says that the list is compared only with earlier lists of the same side, and only for its tables. It may
+	// then lack other objects and partitions. Its definitions must be as the server spells them.
+	IsForDigests bool
 }
 
 // Listing is the catalog of one side. It leaves out weft's own tables and what belongs to them.
