@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // This file refuses a target that keeps what its source has dropped. No sync can drop that after the mirror is closed.
@@ -120,7 +121,7 @@ func (c *cutover) checkMassDrop(ctx context.Context) error {
 	return nil
 }
 
-// findStale returns the stale tables and columns, whichever sync has met their loss.
+// findStale returns the stale tables and columns, whether or not a sync has met their loss.
 func (c *cutover) findStale(ctx context.Context) ([]stalePart, error) {
 	parts, err := c.findStaleTables(ctx)
 	if err != nil {
@@ -159,9 +160,17 @@ func (c *cutover) findStaleColumns(ctx context.Context) (parts []stalePart, _ er
 	if err != nil {
 		return nil, err
 	}
+	dropped, err := c.findDroppedColumns(ctx)
+	if err != nil {
+		return nil, err
+	}
 	for _, t := range c.tables {
 		var made *sqlddl.Made
-		if json.Unmarshal([]byte(designs[t.target]), &made) != nil || made.StaleColumns() == nil { // a sync reports a damaged design
+		if json.Unmarshal([]byte(designs[t.target]), &made) != nil { // a sync reports a damaged design
+			continue
+		}
+		unmet := designedColumns(made, dropped[t.spec.TableName()])
+		if made.StaleColumns() == nil && unmet == nil {
 			continue
 		}
 		err := c.withDatabaseOf(t, func(database *sqldb.Database) error {
@@ -170,7 +179,7 @@ func (c *cutover) findStaleColumns(ctx context.Context) (parts []stalePart, _ er
 				keptBecause = "schemaChange is " + policy
 			}
 			columns, err := database.StaleColumns(ctx)
-			for _, name := range columns {
+			for _, name := range append(columns, unmet...) {
 				parts = append(parts, newStalePart("columns", t.name+"."+name, keptBecause))
 			}
 			return err
@@ -180,4 +189,30 @@ func (c *cutover) findStaleColumns(ctx context.Context) (parts []stalePart, _ er
 		}
 	}
 	return parts, nil
+}
+
+// findDroppedColumns returns the columns whose loss no sync has met yet, by the names of their tables in the run. Only
+// the position in a log tells which columns the source had.
+func (c *cutover) findDroppedColumns(ctx context.Context) (map[string][]string, error) {
+	if c.last != nil || c.byLog == nil || !slices.ContainsFunc(c.tables, table.hasPosition) {
+		return nil, nil
+	}
+	dropped, err := c.byLog.DroppedColumns(ctx, c.positions())
+	if plugins.ClassOf(err) != plugins.Transient && ctx.Err() == nil { // the check of the log says better what is wrong with it
+		err = nil
+	}
+	return dropped, err
+}
+
+// designedColumns returns the target's names of some columns of the source. It leaves out those that weft has not made.
+func designedColumns(made *sqlddl.Made, inSource []string) (names []string) {
+	if made == nil || made.Design == nil {
+		return nil
+	}
+	for _, name := range inSource {
+		if column := made.Design.Column(name); column != nil {
+			names = append(names, column.Name)
+		}
+	}
+	return names
 }

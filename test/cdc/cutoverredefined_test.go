@@ -175,3 +175,38 @@ func wantNo(t *testing.T, what string, found []string) {
 		t.Errorf("%s:\n%s", what, strings.Join(found, "\n"))
 	}
 }
+
+func TestIdleChildKeepsItsForeignKeyToARebuiltTable(t *testing.T) {
+	m := toPostgres(t, "CREATE TABLE parent (id int PRIMARY KEY, n int)", "CREATE TABLE child (p int PRIMARY KEY, CONSTRAINT link FOREIGN KEY (p) REFERENCES parent (id))",
+		"CREATE TABLE other (id int PRIMARY KEY)", "INSERT INTO parent VALUES (1, 20260101)", "INSERT INTO child VALUES (1)")
+	m.sync(0, "SUCCEEDED")
+	m.source.Exec("ALTER TABLE parent MODIFY n date")
+	planned, _ := m.tablesWithRuns(m.syncArgs()...)
+	dbrig.Same(t, "the planned tables", []string{"child", "parent"}, planned)
+	m.target.Expect("SELECT conname FROM pg_constraint WHERE contype = 'f'", "link")
+}
+
+func TestDryRunSeesADroppedColumnBeforeAnySync(t *testing.T) {
+	for name, newSource := range loggedSystems {
+		t.Run(name, func(t *testing.T) {
+			m := move{dbrig.NewUser(t, nil), newSource(t), dbrig.NewPostgres(t)}
+			m.source.Exec("CREATE TABLE t (id int PRIMARY KEY, Token int, n int)", "INSERT INTO t VALUES (1, 7, 8)")
+			m.sync(0, "SUCCEEDED")
+			m.source.Exec("ALTER TABLE t DROP Token")
+			m.cutOver(4, "dropped: stale columns: t.token\n", "--dry-run")
+			m.cutOver(0, "the cut-over will drop stale columns: t.token", "--dry-run", "--prune")
+			m.cutOver(4, "--prune would drop what you have accepted", "--prune", "--accept=t.token")
+			m.target.Expect("SELECT token FROM t", "7")
+		})
+	}
+}
+
+func TestIdleTableOfMySQLFollowsTheExpressionOfAnIndex(t *testing.T) {
+	m := move{dbrig.NewUser(t, nil), dbrig.NewMySQL(t, dbrig.Shared.LoggedMySQL(t)), dbrig.NewPostgres(t)}
+	m.source.Exec("CREATE TABLE t (id int PRIMARY KEY, s varchar(9), KEY by_s ((lower(s))))", "CREATE TABLE other (id int PRIMARY KEY)")
+	m.sync(0, "SUCCEEDED")
+	m.source.Exec("ALTER TABLE t DROP KEY by_s, ADD KEY by_s ((upper(s)))")
+	planned, _ := m.tablesWithRuns(m.syncArgs()...)
+	dbrig.Same(t, "the planned tables", []string{"t"}, planned)
+	m.target.Expect("SELECT indexname FROM pg_indexes WHERE tablename = 't' AND indexdef LIKE '%upper%'", "by_s")
+}

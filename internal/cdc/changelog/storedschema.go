@@ -80,6 +80,26 @@ func (s StoredSchema) Mark() (Mark, bool) {
 	return Mark{State: cdc.TableState{Facts: c.Facts, UniqueKeys: c.UniqueKeys}, Notes: c.Notes}, true
 }
 
+// ColumnsMissingIn returns the stored columns that the catalog does not have any more, in the order of their names.
+// It ignores case, as most targets do.
+func (s StoredSchema) ColumnsMissingIn(now cdc.TableState) (names []string) {
+	if !s.IsOutdated(now) {
+		return nil
+	}
+	earlier, _ := s.Mark()
+	exists := map[string]bool{}
+	for fact := range now.Facts {
+		exists[strings.ToLower(fact)] = true
+	}
+	for fact := range earlier.State.Facts {
+		if name, isColumn := strings.CutPrefix(fact, "column "); isColumn && !exists[strings.ToLower(fact)] {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
 // ClassifyForSync follows the read of a table. It sets Schema and IsAltered, and KeptValues if the schema changes since the
 // position have kept all values. stored and storage describe the table at its stored position.
 func (p *Part) ClassifyForSync(ctx context.Context, log cdc.Log, t cdc.Table, stored StoredSchema, storage string) error {

@@ -52,6 +52,19 @@ func (s *Sync) inspectByName(ctx context.Context, log cdc.Log) (map[string]cdc.T
 	return states, err
 }
 
+// DroppedColumns returns the columns that the source has lost since the positions of their tables, by the names in the run.
+func (s *Sync) DroppedColumns(ctx context.Context, stored Positions) (map[string][]string, error) {
+	dropped := map[string][]string{}
+	err := s.withLog(ctx, func(log cdc.Log) error {
+		states, err := s.inspectByName(ctx, log)
+		for name, state := range states {
+			dropped[name] = stored[name].Schema.ColumnsMissingIn(state)
+		}
+		return err
+	})
+	return dropped, err
+}
+
 // End returns the end of the log, and makes the source keep its log from there on.
 func (s *Sync) End(ctx context.Context) (end cdc.Position, _ error) {
 	err := s.withLog(ctx, func(log cdc.Log) (err error) {
