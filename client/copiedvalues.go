@@ -6,11 +6,11 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/transform"
+	"github.com/weft-hadoop/weft/internal/transform/hiddenvalues"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -20,12 +20,8 @@ import (
 // valueSample limits what is read of each table.
 var valueSample = plan.PreviewLimits{Rows: 1000, Bytes: 4 << 20, ValueBytes: 1024, Splits: 4}
 
-const (
-	// mostWords is the length of the longest value that is found inside another one.
-	mostWords = 8
-	// Shorter values, and fewer matches, occur by chance.
-	leastValueBytes, leastMatches = 5, 3
-)
+// Shorter values, and fewer matches, occur by chance.
+const leastValueBytes, leastMatches = 5, 3
 
 // hiddenValues has the sampled values of the masked and dropped columns, as their words in lower case.
 type hiddenValues struct {
@@ -83,13 +79,9 @@ func (s sourceSketch) sampleTexts(ctx context.Context, isWanted func(column stri
 	}
 }
 
-func wordsOfValue(value string) []string {
-	return strings.FieldsFunc(strings.ToLower(value), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
-}
-
 func (h hiddenValues) add(column string, values []string) {
 	for _, value := range values {
-		if key := strings.Join(wordsOfValue(value), " "); len(key) >= leastValueBytes && h.columnOf[key] == "" {
+		if key := strings.Join(hiddenvalues.Words(value), " "); len(key) >= leastValueBytes && h.columnOf[key] == "" {
 			h.columnOf[key] = column
 			h.count[column]++
 		}
@@ -106,12 +98,8 @@ func (h hiddenValues) originOf(texts []string) string {
 		}
 	}
 	for _, text := range texts {
-		words := wordsOfValue(text)
-		look(words)
-		for from := range words {
-			for to := from + 1; to <= min(from+mostWords, len(words)); to++ {
-				look(words[from:to])
-			}
+		for phrase := range hiddenvalues.Phrases(hiddenvalues.Words(text)) {
+			look(phrase)
 		}
 	}
 	for _, column := range slices.Sorted(maps.Keys(matches)) {

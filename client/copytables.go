@@ -34,6 +34,16 @@ func isPattern(list string) bool {
 	return strings.ContainsAny(list, ",*[") || namepattern.IsRegexp(list)
 }
 
+// selects reports whether a pattern or a range matches the name of a table.
+func selects(entry, table string) bool {
+	if namepattern.IsRegexp(entry) {
+		pattern, err := namepattern.Compile(entry)
+		return err == nil && pattern.MatchString(table)
+	}
+	names, err := namepattern.Expand(entry)
+	return err == nil && slices.Contains(names, table)
+}
+
 // setRules selects the tables: first the excluded ones, then those with a transform of their own, then the others.
 func (b *copyBuilder) setRules() error {
 	if !b.hasTables {
@@ -87,8 +97,8 @@ func (b *copyBuilder) setRules() error {
 		case isPattern(table) && len(named) > 1: // a table gets only the first rule that matches it
 			return usageError(pick.If(b.conditions[table] != "", "--table-where", "TABLE.COLUMN"), "write the names of these tables out; --where gives all tables a condition",
 				"the pattern %s does not go with flags for other tables, because a table could match both", table)
-		case !isAll && !slices.Contains(selected, match[0]):
-			return usageError("--table", "add --table "+job.ShellWord(table), "%s has its own columns or condition, but it is not selected by its name", table)
+		case !isAll && !slices.ContainsFunc(selected, func(entry string) bool { return entry == match[0] || !isPattern(table) && selects(entry, table) }):
+			return usageError("--table", "add --table "+job.ShellWord(table), "%s has its own columns or condition, but it is not selected", table)
 		}
 		taken, err := regexp.Compile("^(?:" + match[0] + ")$")
 		selected = slices.DeleteFunc(selected, func(entry string) bool {

@@ -104,7 +104,8 @@ type lookalike struct {
 }
 
 // find returns nil if a table is safe. The name of a masked column is enough. One that is only left out counts in a copy.
-func (s *lookalikeSearch) find(ctx context.Context, t job.Table, columns map[string]bool) (found *lookalike) {
+// isSuspect may clear a column that the names accuse.
+func (s *lookalikeSearch) find(ctx context.Context, t job.Table, columns map[string]bool, isSuspect func(*hidingRule, string) bool) (found *lookalike) {
 	own := s.stepsOf(t.Rule)
 	shown := slices.DeleteFunc(slices.Sorted(maps.Keys(columns)), own.Hides)
 	for _, r := range s.rules {
@@ -114,10 +115,19 @@ func (s *lookalikeSearch) find(ctx context.Context, t job.Table, columns map[str
 		if len(hidden) == 0 {
 			continue
 		}
-		if copied := s.findOriginal(ctx, r, columns, hidden); copied != nil {
-			return copied
+		suspects := func(names []string) []string {
+			return only(names, func(name string) bool { return isSuspect(r, name) })
 		}
-		if masked := only(hidden, func(name string) bool { return hasName(r.masked, name) }); found == nil && len(masked) > 0 {
+		if copied := s.findOriginal(ctx, r, columns, hidden); copied != nil {
+			hidden = only(hidden, func(name string) bool { return !slices.Contains(copied.columns, name) })
+			if copied.columns = suspects(copied.columns); len(copied.columns) > 0 {
+				return copied
+			}
+		}
+		if found != nil {
+			continue
+		}
+		if masked := suspects(only(hidden, func(name string) bool { return hasName(r.masked, name) })); len(masked) > 0 {
 			found = &lookalike{rule: r, original: strings.Join(s.Spec.Rules[r.index].Match, ","), columns: masked}
 		}
 	}

@@ -57,7 +57,7 @@ func (g newTableGuard) check(ctx context.Context, t *job.Table) error {
 	if err != nil && (plugins.ClassOf(err) == plugins.Transient || plugins.ReasonOf(err) == plugins.ReasonAuth) {
 		return err
 	}
-	found := g.find(ctx, *t, columns)
+	found := g.find(ctx, *t, columns, func(*hidingRule, string) bool { return true })
 	if found == nil && len(columns) > 0 {
 		return nil
 	}
@@ -81,10 +81,25 @@ func (g newTableGuard) check(ctx context.Context, t *job.Table) error {
 	case found == nil:
 		t.StaysNew = true
 	default:
-		t.Refusal = found.text("the new table " + t.Name)
-		t.Hint, t.Advice = found.advice(g.Spec, *t).Fields()
+		return g.judgeValues(ctx, t, columns)
 	}
 	return nil
+}
+
+// judgeValues refuses a new table that the names of its columns accuse, unless its values clear it.
+func (g newTableGuard) judgeValues(ctx context.Context, t *job.Table, columns map[string]bool) error {
+	values := g.newValueCheck(*t)
+	found := g.find(ctx, *t, columns, func(r *hidingRule, name string) bool { return values.isSuspect(ctx, r, name) })
+	if found == nil {
+		t.StaysNew = values.hasEmptyColumn
+		return nil
+	}
+	t.Refusal = found.text("the new table " + t.Name)
+	if values.evidence != "" {
+		t.Refusal += ". Its column " + values.evidence
+	}
+	t.Hint, t.Advice = found.advice(g.Spec, *t).Fields()
+	return values.err
 }
 
 // judgeFirstRun refuses a whole job that hides a column in only some of several similar files, topics or the like. Such a

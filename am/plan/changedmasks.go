@@ -63,6 +63,8 @@ func findMaskChanges(ctx context.Context, o Options, s withSplits, last transfor
 		switch {
 		case !hasColumn(stored, written.Name):
 			continue
+		case now.Hides(name) && last.Shows(name) && isUnusedInTarget(ctx, o, s.Plan, written.Name):
+			continue
 		case now.Hides(name) && last.Shows(name): // even an upsert of all rows misses those that the source has deleted
 			text = fmt.Sprintf("the job now masks %s, but the old rows of the target may keep clear values", name)
 		case last.Hides(name) && now.Shows(name) && (rowsStay || isKey):
@@ -76,7 +78,7 @@ func findMaskChanges(ctx context.Context, o Options, s withSplits, last transfor
 		changes = append(changes, maskChange{name, text})
 	}
 	for _, m := range s.transforms.RenamedMasks() {
-		if last.Shows(m.Original) && hasColumn(stored, m.Original) {
+		if last.Shows(m.Original) && hasColumn(stored, m.Original) && !isUnusedInTarget(ctx, o, s.Plan, m.Original) {
 			text := fmt.Sprintf("the job now masks %s as %s, but the old rows of the target may keep clear values in %[1]s", m.Original, m.Mask)
 			changes = append(changes, maskChange{m.Original, text})
 		}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"slices"
 	"strings"
 	"time"
@@ -143,23 +142,13 @@ func (g maskGuard) findEarlier(ctx context.Context, stored knowncolumns.List) (_
 }
 
 // describeTarget returns the columns that the target has now; nil if it cannot be read.
-func (g maskGuard) describeTarget(ctx context.Context, writer *abilities.Writer) (_ []plugins.Column, err error) {
+func (g maskGuard) describeTarget(ctx context.Context, writer *abilities.Writer) ([]plugins.Column, error) {
 	target := writer.ComparableWriter
 	if target == nil {
 		return nil, nil
 	}
-	contents, err := target.Contents(ctx)
-	if err != nil {
-		return nil, err
-	}
-	reader, err := contents.NewReader(plugins.Setup{Run: g.Run, Dialect: plugins.DialectNative, Zone: time.UTC,
-		MaxRowBytes: max(g.Spec.Setting.MaxRowBytes, 1), Log: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		return nil, err
-	}
-	defer job.Close("reader", reader, &err)
-	describer := abilities.OfReader(reader).Describer // Contents promises one
-	return describer.Describe(ctx)
+	stored, err := oldRowsOf(ctx, g.Options, target)
+	return stored.Columns, err
 }
 
 // columnsOfTarget tells from the target which columns the source had. It cannot see a dropped one that is gone.

@@ -57,6 +57,13 @@ func (g maskGuard) checkNewMasks(ctx context.Context, record *tablesync.Planner)
 			masked = append(masked, name)
 		}
 	}
+	if !record.Settings.Removes() || record.AppliesTopic() { // any other sync overwrites all values
+		masked = slices.DeleteFunc(masked, func(name string) bool {
+			at := slices.IndexFunc(plan.Source, func(c plugins.Column) bool { return c.Name == name })
+			return isUnusedInTarget(ctx, g.Options, plan, g.writtenName(at))
+		})
+	}
+	leftOut = slices.DeleteFunc(leftOut, func(name string) bool { return isUnusedInTarget(ctx, g.Options, plan, name) })
 	return masks, g.judgeOldValues(record, abilities.OfWriter(writer), masked, leftOut)
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange/renames"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -21,15 +22,46 @@ func refuseRenamedColumns(ctx context.Context, o Options, s withSplits) error {
 	if plan.SchemaChanges == nil || s.IsSync || plan.History != nil || o.Spec.Dialect != plugins.DialectNative {
 		return nil
 	}
+	suspects := renames.Suspects(maps.Clone(plan.SchemaChanges.OldNames))
+	maps.DeleteFunc(suspects, func(added string, candidates []string) bool {
+		name := s.nameInSource(added)
+		return name == "" || givesName(o.Spec, name, added) && indexOfName(candidates, name) < 0
+	})
+	if len(suspects) == 0 {
+		return nil
+	}
+	if stay, err := oldRowsStay(ctx, o, s); !stay {
+		return err
+	}
+	suspects, err := reviewRenames(ctx, o, plan, suspects)
+	if len(suspects) == 0 {
+		return err
+	}
+	return renameError(o, s, suspects)
+}
+
+func indexOfName(names []string, name string) int {
+	return slices.IndexFunc(names, func(other string) bool { return strings.EqualFold(other, name) })
+}
+
+// reviewRenames returns the suspects that the old rows do not clear.
+func reviewRenames(ctx context.Context, o Options, plan *job.Plan, suspects renames.Suspects) (renames.Suspects, error) {
+	err := withOldRows(ctx, o, plan, func(target renames.Target) (err error) {
+		suspects, err = renames.Review(ctx, suspects, o.Spec.RenameSource(o.Registry, o.Run, plan), target)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return suspects, nil
+}
+
+func renameError(o Options, s withSplits, suspects renames.Suspects) error {
 	var texts []string
 	var oldNames, newNames, hints []plugins.Advice
-	for _, added := range slices.Sorted(maps.Keys(plan.SchemaChanges.OldNames)) {
-		candidates := plan.SchemaChanges.OldNames[added]
-		name := s.nameInSource(added)
-		own := slices.IndexFunc(candidates, func(old string) bool { return strings.EqualFold(name, old) })
-		if name == "" || renames(o.Spec, name, added) && own < 0 {
-			continue
-		}
+	for _, added := range slices.Sorted(maps.Keys(suspects)) {
+		candidates, name := suspects[added], s.nameInSource(added)
+		own := indexOfName(candidates, name)
 		old := candidates[max(own, 0)]
 		text := fmt.Sprintf("column %q seems to be renamed to %q", old, added)
 		if own < 0 && len(candidates) > 1 { // a guess could put the values into another column
@@ -43,12 +75,6 @@ func refuseRenamedColumns(ctx context.Context, o Options, s withSplits) error {
 		}
 		oldNames = append(oldNames, remedy.Hint("%s", renaming(o.Spec, name, old)))
 		newNames = append(newNames, remedy.Hint("%s", renaming(o.Spec, name, name)))
-	}
-	if texts == nil {
-		return nil
-	}
-	if stay, err := oldRowsStay(ctx, o, s); !stay {
-		return err
 	}
 	if oldNames != nil {
 		hints = append(hints, remedy.Hint("to go on with the old name, add %s. Or rename the column in the target. If it is another column, run once with %s",
@@ -96,8 +122,8 @@ func oldRowsStay(ctx context.Context, o Options, s withSplits) (_ bool, err erro
 	return found != "", err
 }
 
-// renames reports whether the job gives a column this name. With the column's own name, the user confirms it as it is.
-func renames(spec *job.Spec, from, to string) bool {
+// givesName reports whether the job gives a column this name. With the column's own name, the user confirms it as it is.
+func givesName(spec *job.Spec, from, to string) bool {
 	isIt := func(r transform.Rename) bool { return strings.EqualFold(r.From, from) && strings.EqualFold(r.To, to) }
 	return slices.ContainsFunc(spec.Transforms, func(s transform.Step) bool { return slices.ContainsFunc(s.Rename, isIt) })
 }

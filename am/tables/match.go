@@ -36,6 +36,8 @@ type identity struct{ schema, name, data string }
 type owner struct {
 	rule  int
 	skips bool
+	// namesTables says that the rule has no regular expression.
+	namesTables bool
 }
 
 // schema has the tables of one schema, sorted by name.
@@ -164,6 +166,7 @@ func (c *catalogue) take(index int, rule job.Rule) (taken []plugins.Table, err e
 		return nil, err
 	}
 	mayMiss, isFound := rule.Skip || rule.Optional, map[string]bool{}
+	namesTables := !slices.ContainsFunc(rule.Match, func(entry string) bool { return entry == job.MatchAll || namepattern.IsRegexp(entry) })
 	for i, name := range schemas {
 		s, err := c.schema(name)
 		if err != nil {
@@ -190,8 +193,8 @@ func (c *catalogue) take(index int, rule job.Rule) (taken []plugins.Table, err e
 			case missing == entry && !rule.Optional && !namepattern.IsRegexp(entry): // a misspelled name lets its table through
 				c.log.Warn(fmt.Sprintf("%s skips %q, but there is no such table", where, entry), "subject", "tables", "hint", s.hint(entry, rule, c.front))
 			}
-			free, earlier := c.own(found, owner{index, rule.Skip})
-			if earlier != nil && entry != job.MatchAll && !(earlier.skips && mayMiss) {
+			free, earlier := c.own(found, owner{index, rule.Skip, namesTables})
+			if earlier != nil && entry != job.MatchAll && !(earlier.skips && mayMiss) && !c.waitsForTables(rule, entry, *earlier) {
 				hint := "the first rule that matches a table takes it: put the more special rule first"
 				if !c.front.HasFile() {
 					hint = "remove one of them"
@@ -205,6 +208,13 @@ func (c *catalogue) take(index int, rule job.Rule) (taken []plugins.Table, err e
 		c.selected += len(taken)
 	}
 	return taken, nil
+}
+
+// waitsForTables reports whether a pattern loses nothing when an earlier rule takes all its tables. It is there for later ones.
+// A command gives its shared flags to each rule.
+func (c *catalogue) waitsForTables(rule job.Rule, entry string, earlier owner) bool {
+	onlySelects := rule.As == "" && len(rule.Reader)+len(rule.Writer) == 0 && (len(rule.Transforms) == 0 || !c.front.HasFile())
+	return namepattern.IsRegexp(entry) && !rule.Skip && !earlier.skips && earlier.namesTables && onlySelects
 }
 
 // emptySourceError refuses a folder, a database or a schema without any table.

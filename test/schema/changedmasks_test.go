@@ -30,7 +30,7 @@ func TestNewMaskUnderAnotherNameStopsAnIncrement(t *testing.T) {
 	source.Exec("INSERT INTO t VALUES (2, 'b', 2)")
 	command = append(command, "--column=hidden=mask(phone)", "--drop=phone")
 	u.Says(2, "run once with --rename phone=phone", command...)
-	target.Exec("UPDATE t SET phone = ''")
+	target.Exec("UPDATE t SET phone = 'x'")
 	u.Says(0, "may keep clear values in phone", append(command, "--rename=phone=phone")...)
 	source.Exec("INSERT INTO t VALUES (3, 'c', 3)")
 	u.Says(0, "1 written", command...)

@@ -1,8 +1,11 @@
 package schema
 
 import (
+	"cmp"
+	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/test/rig"
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
@@ -107,4 +110,91 @@ func TestMisspelledKeyOfJSONIsRefused(t *testing.T) {
 	file := rig.File(t, "t.jsonl", `{"id":1,"email":"a"}`+"\n")
 	dbrig.Says(t, []string{"copy", file, "-", "--reader=column=id,emial"}, 2, `but finds "email"`)
 	dbrig.Says(t, []string{"copy", file, "-", "--reader=column=ID,emial,email", "--drop=email"}, 0, `no key "emial"`)
+}
+
+func TestDroppedAndAddedColumnAreNoRename(t *testing.T) {
+	dbrig.EachSystem(t, func(t *testing.T, newDatabase func(*testing.T) *dbrig.Database) {
+		source := newDatabase(t).Exec("CREATE TABLE t (id integer PRIMARY KEY, n int, fax varchar(30))", "INSERT INTO t VALUES (1, 1, 'a'), (2, 2, 'b')")
+		target, u := newDatabase(t), dbrig.NewUser(t, nil)
+		night := func(code int, text string) {
+			t.Helper()
+			u.Says(code, text, "copy", source.URL()+"/t", target.URL(), "--incremental=id")
+		}
+		night(0, "2 written")
+		source.Exec("ALTER TABLE t DROP fax", "ALTER TABLE t ADD gift varchar(30)", "DELETE FROM t WHERE id = 1", "INSERT INTO t VALUES (3, 3, 'c')")
+		night(0, "1 written")
+		source.Exec("ALTER TABLE t DROP gift", "ALTER TABLE t ADD state varchar(30) DEFAULT 'new'", "INSERT INTO t VALUES (4, 4, 'paid')")
+		night(0, "1 written")
+		source.Exec("ALTER TABLE t RENAME COLUMN state TO stage", "INSERT INTO t VALUES (5, 5, 'paid')")
+		night(2, "--rename stage=state")
+		target.Expect("SELECT fax, gift, state FROM t ORDER BY id", "a|NULL|NULL", "b|NULL|NULL", "NULL|c|NULL", "NULL|NULL|paid")
+	})
+}
+
+func TestOldRowsDecideAboutARename(t *testing.T) {
+	const swap, rename = "ALTER TABLE t DROP phone; ALTER TABLE t ADD mobile text", "ALTER TABLE t RENAME phone TO mobile"
+	for name, c := range map[string]struct{ key, before, change, refusal string }{
+		"another column":              {"PRIMARY KEY", "", swap, ""},
+		"another column, without key": {"", "", swap, ""},
+		"a column without values":     {"PRIMARY KEY", "UPDATE t SET phone = NULL", swap + "; DELETE FROM t", ""},
+		"a rename, without key":       {"", "", rename, "--rename mobile=phone"},
+		"all values have changed":     {"PRIMARY KEY", "", rename + "; UPDATE t SET mobile = 'x'", "--rename mobile=phone"},
+		"most values are erased":      {"PRIMARY KEY", "", rename + "; UPDATE t SET mobile = NULL WHERE id > 1", "--rename mobile=phone"},
+		"other rows have the keys":    {"PRIMARY KEY", "", rename + "; UPDATE t SET mobile = NULL, name = 'Zoe', fax = 'z'", "--rename mobile=phone"},
+		"the old rows are gone":       {"PRIMARY KEY", "", swap + "; DELETE FROM t", "--rename mobile=phone"},
+		"a rename beside a drop":      {"PRIMARY KEY", "", rename + "; ALTER TABLE t DROP fax; ALTER TABLE t ADD gift text", `"phone" seems to be renamed to "mobile", so`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			source := dbrig.NewSQLite(t).Exec("CREATE TABLE t (id integer "+c.key+", day int, name text, fax text, phone text)",
+				"INSERT INTO t VALUES (1, 1, 'Ann', 'f', 'a'), (2, 1, 'Bob', 'g', 'b'), (3, 1, 'Cy', 'h', 'c')", cmp.Or(c.before, "SELECT 1"))
+			command := []string{"copy", source.URL() + "/t", dbrig.NewSQLite(t).URL(), "--append"}
+			dbrig.Says(t, append(command, "--where=day = 1"), 0)
+			source.Exec(strings.Split(c.change, "; ")...).Exec("INSERT INTO t (id, day, mobile) VALUES (4, 2, 'd')")
+			dbrig.Says(t, append(command, "--where=day = 2"), pick.If(c.refusal == "", 0, 2), cmp.Or(c.refusal, "1 written"))
+		})
+	}
+}
+
+func TestOldRowsDecideAboutARenameInAFolder(t *testing.T) {
+	for _, format := range []string{"parquet", "orc", "jsonl"} {
+		source := newPhones(t).Exec("ALTER TABLE t ADD fax text", "UPDATE t SET fax = 'f'")
+		command := []string{"copy", source.URL() + "/t", t.TempDir() + "/out/", "--format=" + format, "--append"}
+		dbrig.Says(t, command, 0)
+		source.Exec("ALTER TABLE t DROP fax", "ALTER TABLE t ADD gift text", "INSERT INTO t VALUES (2, 'b', 2, 'g')")
+		dbrig.Says(t, append(command, "--where=id = 2"), 0, "1 written")
+		source.Exec("ALTER TABLE t RENAME gift TO card", "INSERT INTO t VALUES (3, 'c', 3, 'h')")
+		dbrig.Says(t, append(command, "--where=id = 3"), 2, "--rename card=gift")
+	}
+}
+
+func TestATimeIsNoRenamedText(t *testing.T) {
+	folder := t.TempDir() + "/out/"
+	for _, text := range []string{"id,note\n1,a\n", "id,shipped_at\n2,2026-03-01 10:00:00\n"} {
+		dbrig.Says(t, []string{"copy", rig.File(t, "t.csv", text), folder, "--format=parquet", "--append"}, 0, "1 written")
+	}
+}
+
+func TestAFolderOfCSVFilesOffersOnlyAPossibleRename(t *testing.T) {
+	source := newPhones(t)
+	command := []string{"copy", source.URL() + "/t", t.TempDir() + "/out/", "--format=csv", "--append"}
+	dbrig.Says(t, command, 0)
+	source.Exec("ALTER TABLE t RENAME n TO m")
+	dbrig.Says(t, command, 2, "--rename m=n")
+	source.Exec("ALTER TABLE t DROP m", "ALTER TABLE t ADD m int")
+	if out := dbrig.NewUser(t, nil).Says(2, "mixedSchemas", command...); strings.Contains(out, "--rename") {
+		t.Errorf("the hint offers a rename:\n%s", out)
+	}
+}
+
+func TestOtherDaysDecideAboutARename(t *testing.T) {
+	source, target := newPhones(t).Exec("ALTER TABLE t ADD fax text", "UPDATE t SET fax = 'f'"), dbrig.NewSQLite(t)
+	day := func(n string, code int, text string) {
+		t.Helper()
+		dbrig.Says(t, []string{"copy", source.URL() + "/t", target.URL(), "--replace", "--partition=n=" + n, "--where=n = " + n}, code, text)
+	}
+	day("1", 0, "1 written")
+	source.Exec("ALTER TABLE t DROP fax", "ALTER TABLE t ADD gift text", "INSERT INTO t VALUES (2, 'b', 2, 'g')")
+	day("2", 0, "1 written")
+	source.Exec("ALTER TABLE t RENAME gift TO card", "INSERT INTO t VALUES (3, 'c', 3, 'h')")
+	day("3", 2, "--rename card=gift")
 }

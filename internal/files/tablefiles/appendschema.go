@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange/renames"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -67,12 +68,12 @@ func (w *Writer) followFolder(ctx context.Context, kept keptFiles, source, targe
 		if c.typed != nil {
 			var stored []plugins.Column
 			if stored, err = c.typedSource(w.folderSource(), w.setup).ColumnsIn(ctx, f); err == nil {
-				return w.followTypes(f, stored, source, target)
+				return w.followTypes(ctx, files, f, stored, source, target)
 			}
 		} else {
 			var first []string
 			if first, err = readText(ctx, w, f, w.firstFields); err == nil {
-				return w.compareFirstRow(f, first, target)
+				return w.compareFirstRow(ctx, f, first, target)
 			}
 		}
 		if plugins.ClassOf(err) == plugins.Transient || ctx.Err() != nil {
@@ -125,20 +126,6 @@ func differAtTheEnd(stored, own []string) bool {
 	return len(stored) != len(own) && slices.EqualFunc(stored[:common], own[:common], strings.EqualFold)
 }
 
-// haveOnlyGrownOrShrunk reports whether one list of names is the other with further names, at any place.
-func haveOnlyGrownOrShrunk(stored, own []string) bool {
-	shorter, longer := stored, own
-	if len(own) < len(stored) {
-		shorter, longer = own, stored
-	}
-	for _, name := range longer {
-		if len(shorter) > 0 && strings.EqualFold(name, shorter[0]) {
-			shorter = shorter[1:]
-		}
-	}
-	return len(shorter) == 0
-}
-
 // isHistory reports whether both lists are the columns of a history. It must go on, or its log would expire.
 func isHistory(stored, own []string) bool {
 	return indexFold(stored, "_op") >= 0 && indexFold(own, "_op") >= 0
@@ -150,13 +137,14 @@ func changedColumns(f filesource.File) plugins.Finding {
 }
 
 // otherColumns returns the first difference between the names of a file and those of the new files; nil if there is none.
-func otherColumns(f filesource.File, stored, own []string) error {
+// suspects are the new columns that may be renamed ones.
+func otherColumns(f filesource.File, stored, own []string, suspects renames.Suspects) error {
 	if slices.EqualFunc(stored, own, strings.EqualFold) {
 		return nil
 	}
 	for _, name := range own {
 		if indexFold(stored, name) < 0 {
-			return otherSchema(f, adviceOnNewColumns(stored, own), "that file has no column %.100q", name)
+			return otherSchema(f, adviceOnNewColumns(stored, own, suspects), "that file has no column %.100q", name)
 		}
 	}
 	for _, name := range stored {
@@ -168,22 +156,8 @@ func otherColumns(f filesource.File, stored, own []string) error {
 		"that file has its columns in another order: %.300s", strings.Join(stored, ", "))
 }
 
-// adviceOnNewColumns offers the old name for each new column that stands at the place of a lost one.
-func adviceOnNewColumns(stored, own []string) plugins.Advice {
-	var renames []plugins.Advice
-	for i := range min(len(stored), len(own)) {
-		if indexFold(stored, own[i]) < 0 && indexFold(own, stored[i]) < 0 {
-			renames = append(renames, remedy.Hint("%s", remedy.RenameColumn.To(own[i]+"="+stored[i])))
-		}
-	}
-	if renames == nil {
-		return remedy.Hint("leave that column out; or %s", mixHint)
-	}
-	return remedy.Hint("if the source has renamed it, add %s for this table. Otherwise %s", remedy.Join(" ", renames...), mixHint)
-}
-
 // followTypes is followFolder for a file with the columns stored.
-func (w *Writer) followTypes(f filesource.File, stored, source, target []plugins.Column) (findings []plugins.Finding, _ error) {
+func (w *Writer) followTypes(ctx context.Context, files []filesource.File, f filesource.File, stored, source, target []plugins.Column) (findings []plugins.Finding, _ error) {
 	order, all := w.config.order(target)
 	own, err := w.asStored(all)
 	if err != nil {
@@ -193,8 +167,8 @@ func (w *Writer) followTypes(f filesource.File, stored, source, target []plugins
 	if len(stored) == len(own) && len(stored) > 0 && stored[0].Name == "_col0" { // early versions of Hive wrote no names
 		names = namesOf(own)
 	}
-	if err := otherColumns(f, names, namesOf(own)); err != nil {
-		if !isHistory(names, namesOf(own)) && !haveOnlyGrownOrShrunk(names, namesOf(own)) {
+	if !slices.EqualFunc(names, namesOf(own), strings.EqualFold) {
+		if err := w.refuseOtherTypedColumns(ctx, files, f, stored, own, target); err != nil {
 			return nil, err
 		}
 		findings = append(findings, changedColumns(f))
@@ -320,7 +294,7 @@ func (w *Writer) firstFields(text *textfile.Text) (fields []string, _ error) {
 }
 
 // compareFirstRow is followFolder for a text file. Its errors quote no field that may be a value.
-func (w *Writer) compareFirstRow(f filesource.File, first []string, target []plugins.Column) ([]plugins.Finding, error) {
+func (w *Writer) compareFirstRow(ctx context.Context, f filesource.File, first []string, target []plugins.Column) ([]plugins.Finding, error) {
 	c := w.config
 	_, all := c.order(target)
 	names, hasHeader := namesOf(all), c.form.headOfNames || len(c.form.head) > 0
@@ -349,7 +323,7 @@ func (w *Writer) compareFirstRow(f filesource.File, first []string, target []plu
 	case hasHeader && (differAtTheEnd(first, names) || isHistory(first, names)):
 		return []plugins.Finding{changedColumns(f)}, nil
 	case hasHeader && slices.ContainsFunc(first, isName):
-		return nil, otherColumns(f, first, names)
+		return nil, w.refuseOtherHeader(ctx, f, first, names, target)
 	case hasHeader:
 		return nil, otherSchema(f, "set header to false if that file has none; or "+mixHint, "the first line of that file names none of the columns")
 	case slices.EqualFunc(first, names, strings.EqualFold):

@@ -55,7 +55,9 @@ func (w *Writer) followJSON(ctx context.Context, kept keptFiles, source, target 
 			continue
 		}
 		if own, _ := kept(); len(own) > 0 && w.hasRenamedKey(ctx, stored.names, namesOf(target)) { // another day may have other columns
-			return nil, otherColumns(f, stored.names, namesOf(target))
+			if err := w.refuseRenamedKey(ctx, f, stored.names, target); err != nil {
+				return nil, err
+			}
 		}
 		if w.config.JSONKeys == "" {
 			followSpelling(stored.names, target)

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/tablesync/schemachange/renames"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -86,13 +87,15 @@ func (s *Spec) SelectingSettings(withoutPlace bool) map[string]any {
 type selector struct {
 	job, plugin string
 	// newReader is called only if the writer asks.
-	newReader func() (plugins.Reader, error)
+	newReader    func() (plugins.Reader, error)
+	renameSource func() renames.Source
 }
 
 // SourceComparer compares the rows that the job reads with those of its other runs. plan may be nil.
 func (s *Spec) SourceComparer(registry *plugins.Registry, run string, plan *Plan, log *slog.Logger) plugins.SelectionComparer {
 	return selector{plugin: s.Reader.Plugin, job: s.Name,
-		newReader: func() (plugins.Reader, error) { return s.NewReader(registry, run, plan, log) }}
+		newReader:    func() (plugins.Reader, error) { return s.NewReader(registry, run, plan, log) },
+		renameSource: func() renames.Source { return s.RenameSource(registry, run, plan) }}
 }
 
 // selection is the stored form of what a run reads. Rows is the reader's own SelectedRows.
@@ -128,6 +131,9 @@ func (s selector) Overlap(ctx context.Context, text string) plugins.Overlap {
 
 // NewReader lets a writer ask the catalog of its source. The caller closes the reader.
 func (s selector) NewReader() (plugins.Reader, error) { return s.newReader() }
+
+// RenameSource lets a writer ask the old rows of its source.
+func (s selector) RenameSource() renames.Source { return s.renameSource() }
 
 // ask calls f if the job's reader is a plugins.SelectionComparer.
 func (s selector) ask(f func(plugins.SelectionComparer)) {

@@ -39,7 +39,7 @@ type Table struct {
 	Hint    string `json:"hint,omitempty"`
 	// Advice has the remedies of Hint as data.
 	Advice plugins.Advice `json:"advice,omitzero"`
-	// StaysNew marks a new table that has no columns yet. The next run looks again whether it shows a hidden column.
+	// StaysNew marks a new table that has no columns or values yet. The next run looks again whether it shows a hidden column.
 	StaysNew bool `json:"staysNew,omitempty"`
 	// IsRedefined tells a sync by log that the table needs a run, because its indexes or constraints have changed.
 	IsRedefined bool `json:"-"`
