@@ -84,8 +84,6 @@ func resumeHint(r *job.Result) plugins.Advice {
 		return newPasswordHint(run)
 	case hasNeverConnected && facts.FrontEnd != remedy.Pipe:
 		return remedy.Hint("if the address is right, %s continues it where it stopped; otherwise correct it and %s", remedy.Resume.Of(run), remedy.Repeat)
-	case hasDirtyRows && r.Range != nil && r.Range.RowsLookedBack > 0:
-		return remedy.Hint("%s. The look-back reads recent rows in each run, so correct them in the source, or keep that error limit in the job", withoutRows)
 	case hasDirtyRows && r.MasterAttempts > 1: // the user may have corrected the source, and wonders why that does not help
 		return remedy.Hint("%s, also if you have corrected them in the source. Only %s reads them again", withoutRows, remedy.FromScratch.Of(run))
 	case hasDirtyRows:

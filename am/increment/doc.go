@@ -47,7 +47,7 @@
 // A run that reads the rows above the position needs a target that still fits it (changedtarget.go). Each run
 // needs a state folder that agrees with the position in the record of the target (targetposition.go).
 //
-// Rows that commit late, and rows with NULL, are read by an upsert, and refuse any other run (laterows.go).
+// Rows that commit late, and rows with NULL, are read by an upsert (lookback.go). They refuse any other run (laterows.go).
 //
 // The positions in the state folder are a cache of those in the ledger of the target (ledger.go).
 //

@@ -16,8 +16,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// A position passes the rows that commit late, and never reaches those whose column is NULL. An upsert reads both again.
-// Any other run would double rows by that. It counts the ranges of the last runs instead, and is refused if one has grown.
+// A position passes the rows that commit late, and never reaches those whose column is NULL. An upsert looks back for
+// both (lookback.go). Any other run would double rows by that. It counts the ranges of the last runs instead, and is refused if one has grown.
 
 // These limits keep that count cheap.
 const (
@@ -33,11 +33,18 @@ type lateRows struct {
 	// mayLookBack says that the target can take them twice. The run stays above the location floor, where the rows of its target begin.
 	mayLookBack bool
 	floor       string
-	// counted are the earlier runs whose ranges must not have grown.
-	counted []load
-	ranges  []sqlread.LocationRange
+	// known is nil if the last run has stored no digests for the look-back.
+	known *job.KnownRows
+	// recent are the runs since the position was set, the newest first. The ranges of the counted ones must not have grown.
+	recent, counted []earlierRun
 	// accept is the command that ends the counting of these runs.
 	accept remedy.Remedy
+}
+
+// earlierRun is a load with its range, as the reader takes it.
+type earlierRun struct {
+	load
+	rows sqlread.LocationRange
 }
 
 // planLateRows sets s.late for a run that reads only the new rows. Jobs of other tools keep the result of their tool.
@@ -60,6 +67,7 @@ func (s *search) planLateRows(ctx context.Context, loads []load) error {
 	}
 	s.late = &lateRows{hasLookBack: isSQL, mayLookBack: isSQL && s.mergesRows() && (len(recent) == 0 || recent[0].inTarget)}
 	if s.late.mayLookBack {
+		s.late.known = s.findKnownRows()
 		if err := s.findFloor(ctx, recent); err != nil {
 			return err
 		}
@@ -121,47 +129,24 @@ func (s *search) chooseCounted(ctx context.Context, recent []load) error {
 		if l.Kind != job.NewRows {
 			repeated = append(repeated, loaded)
 		}
+		run := earlierRun{l, sqlread.LocationRange{From: loaded.from.location(), Until: loaded.until.location(), Inclusive: loaded.inclusive && l.From == ""}}
+		s.late.recent = append(s.late.recent, run)
 		isTooLarge := l.RowsRead > maxRowsOfLast || i > 0 && l.RowsRead > budget
-		if l.RowsRead == 0 || isTooLarge || wasRepeated || !includes(l.relation) {
+		if l.RowsRead == 0 || isTooLarge || wasRepeated || !includes(l.relation) || len(s.late.counted) == maxCountedRuns {
 			continue
 		}
 		if i > 0 {
 			budget -= l.RowsRead
 		}
-		s.late.counted = append(s.late.counted, l)
-		s.late.ranges = append(s.late.ranges, sqlread.LocationRange{From: loaded.from.location(), Until: loaded.until.location(),
-			Inclusive: loaded.inclusive && l.From == ""})
-		if len(s.late.counted) == maxCountedRuns {
-			break
-		}
+		s.late.counted = append(s.late.counted, run)
 	}
 	return nil
-}
-
-// MayLookBack reports whether the run upserts into the target that has the rows of the last run. start may be nil.
-func (start *StartPoint) MayLookBack() bool {
-	return start != nil && start.late != nil && start.late.mayLookBack
-}
-
-// IsUniqueInLookBack reports whether a column would repeat no value in a run that looks back. It follows MayLookBack.
-func (start *StartPoint) IsUniqueInLookBack(ctx context.Context, database *sqlread.Reader, column string) (bool, error) {
-	return database.IsUniqueInLookBack(ctx, start.late.floor, column)
 }
 
 // CountsRangesOfUpsert reports whether RefuseMissedRows checks earlier runs that have written rows by their keys. An updated
 // row leaves its range, and so hides a late one. start may be nil.
 func (start *StartPoint) CountsRangesOfUpsert() bool {
 	return start != nil && start.late != nil && len(start.late.counted) > 0 && start.delivery.WritesByKey()
-}
-
-// LookBack lets a reader also read the late rows. The reader has found the end of the plan's range.
-func (start *StartPoint) LookBack(ctx context.Context, spec *job.Spec, p *job.Plan, database *sqlread.Reader) error {
-	if spec.FailsOnEmpty && spec.Table == nil && p.Until == p.StartLocation { // old rows must not hide that none is new
-		return nil
-	}
-	rows, err := database.LookBack(ctx, start.late.floor)
-	p.Increment.RowsLookedBack = rows
-	return err
 }
 
 // RefuseMissedRows returns an error if the source has rows that no run would read. The reader has found the end of the
@@ -181,10 +166,14 @@ func (start *StartPoint) RefuseLateRows(ctx context.Context, spec *job.Spec, cou
 	if start == nil || start.late == nil || len(start.late.counted) == 0 {
 		return nil
 	}
-	counts, err := counter.CountRanges(ctx, start.late.ranges)
+	var ranges []sqlread.LocationRange
+	for _, l := range start.late.counted {
+		ranges = append(ranges, l.rows)
+	}
+	counts, err := counter.CountRanges(ctx, ranges)
 	for i, count := range counts {
 		if l := start.late.counted[i]; count > l.RowsRead {
-			return start.missedRowsError(spec, l, count-l.RowsRead)
+			return start.missedRowsError(spec, l.load, count-l.RowsRead)
 		}
 	}
 	return err

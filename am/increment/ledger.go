@@ -147,6 +147,9 @@ func (l *ledgerPositions) publish(ctx context.Context, stream *job.Stream) (err 
 	if p.Position, err = l.cached(ctx, stream); err != nil || len(p.History) == 0 {
 		return err
 	}
+	if p.KnownRows != nil && p.KnownRows.HasHiddenKey {
+		p.KnownRows = nil
+	}
 	if p.Accepted, err = l.acceptedFile(stream).Read(ctx); err != nil {
 		return err
 	}
@@ -166,6 +169,7 @@ func (l *ledgerPositions) publish(ctx context.Context, stream *job.Stream) (err 
 		return nil
 	}
 	list := append(slices.DeleteFunc(l.list, func(old ledgerPosition) bool { return job.ID(old.Stream.ID) == job.ID(stream.ID) }), p)
+	limitKnownRows(list)
 	return ledger.Put(ctx, l.target.Store, l.name, list[max(0, len(list)-maxLedgerPositions):], l.revision)
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
@@ -24,12 +25,19 @@ func coverLateRows(ctx context.Context, o Options, plan *job.Plan, reader *abili
 		weaker.Report(o.Log, weaker.LateRows)
 		return nil
 	}
-	looksBack, err := mayReadAgain(ctx, o, plan, reader)
-	if err != nil {
-		return err
-	}
-	if looksBack {
-		return o.Start.LookBack(ctx, o.Spec, plan, database)
+	if o.Start.MayLookBack() && len(o.upsertKey.columns) > 0 {
+		isUnique, err := isKeyUniqueInLookBack(ctx, o, plan, reader)
+		if err != nil {
+			return err
+		}
+		isAskedFor := database.Job.LookBack != "" // the search for duplicate keys then refuses two versions of a row
+		if isUnique || isAskedFor {
+			l := increment.LookBack{Spec: o.Spec, Plan: plan, Database: database, MayRepeatKeys: !isUnique, IsPreview: !o.ScansKeys, Log: o.Log}
+			for _, i := range o.upsertKey.columns {
+				l.Key = append(l.Key, plan.Columns[i].Name)
+			}
+			return o.Start.LookBack(ctx, l)
+		}
 	}
 	if o.Start.CountsRangesOfUpsert() {
 		weaker.Report(o.Log, weaker.NoLookBack)
@@ -37,22 +45,17 @@ func coverLateRows(ctx context.Context, o Options, plan *job.Plan, reader *abili
 	return o.Start.RefuseMissedRows(ctx, o.Spec, database)
 }
 
-// mayReadAgain reports whether each row of the look-back would replace only its own copy.
-func mayReadAgain(ctx context.Context, o Options, plan *job.Plan, reader *abilities.Reader) (bool, error) {
-	database := reader.SQL.Shared()
+// isKeyUniqueInLookBack reports whether each row of the look-back would replace only its own copy.
+func isKeyUniqueInLookBack(ctx context.Context, o Options, plan *job.Plan, reader *abilities.Reader) (bool, error) {
 	key := o.upsertKey
-	if !o.Start.MayLookBack() || len(key.columns) == 0 {
-		return false, nil
-	}
-	isAskedFor := database.Job.LookBack != "" // the search for duplicate keys then refuses two versions of a row
-	if isAskedFor || key.identifiesRows(ctx, reader, plan) {
+	if key.identifiesRows(ctx, reader, plan) {
 		return true, nil
 	}
 	column := key.plainColumn(o.Spec, plan)
 	if column == "" {
 		return false, nil
 	}
-	return o.Start.IsUniqueInLookBack(ctx, database, column)
+	return o.Start.IsUniqueInLookBack(ctx, reader.SQL.Shared(), column)
 }
 
 // plainColumn returns the name of the key if that is one unchanged column of the source. Otherwise it returns "".

@@ -160,7 +160,10 @@ func (p changePlanner) choose(ctx context.Context, names []string, reader *sqlre
 	case p.settings.IsComparisonDue(stored.Compared, next.Compared):
 		why = "the last comparison is older than " + p.settings.CompareEvery
 	default:
-		if recent, why = newest.Since(stored.Newest); recent != nil {
+		if recent, why, err = reader.FindRecent(ctx, newest, stored.Newest); err != nil {
+			return nil, "", err
+		}
+		if recent != nil {
 			next.Compared = stored.Compared
 		}
 	}

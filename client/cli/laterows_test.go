@@ -33,9 +33,9 @@ func TestLateRowsOfAnUpsert(t *testing.T) {
 	if r := load("--fail-on-empty"); r.code == 0 {
 		t.Error("old rows have counted as new ones")
 	}
-	load().want(t, 0, " 3 read", "rows of the look-back: 3")
+	load().want(t, 0, " 2 read", "rows of the look-back: 2")
 	j.wantLoaded("1 2 3 4")
-	load("--reader=lookBack=2h").want(t, 0, " 4 read")
+	load("--reader=lookBack=2h").want(t, 0, " 1 read")
 	j.wantLoaded("1 2 3 4 5")
 }
 
@@ -43,7 +43,7 @@ func TestLateRowsAreNotReadBelowTheStart(t *testing.T) {
 	j := newTimedTable(t)
 	load := j.copyOf("keyed", "--incremental=id", "--upsert", "--after=1")
 	load().want(t, 0, " 1 read")
-	load().want(t, 0, " 1 read")
+	load("--reader=lookBack=5").want(t, 0, " 0 read")
 	j.wantLoaded("2")
 }
 
@@ -107,15 +107,13 @@ func TestLateRowsWithNull(t *testing.T) {
 	j.wantLoaded("1 2 4")
 }
 
-// A look-back that spared an accepted dirty row would miss the late rows around it.
 func TestLateRowsBesideAnAcceptedDirtyRow(t *testing.T) {
 	j := newTimedTable(t)
 	j.exec("INSERT INTO t VALUES (4, 'no time')")
 	load := j.copyOf("keyed", "--incremental=id", "--upsert")
 	load("--error-limit=1").want(t, 0, " 1 dirty")
 	j.exec("DELETE FROM t WHERE id = 1; INSERT INTO t (id) VALUES (3)")
-	load().want(t, errcode.ExitErrorLimit, "The look-back reads recent rows in each run")
-	load("--error-limit=1").want(t, 0, " 1 dirty")
+	load().want(t, 0, " 1 read", " 0 dirty")
 	j.wantLoaded("1 2 3")
 	j.exec("UPDATE t SET dt = NULL WHERE id = 4")
 	load().want(t, 0, " 0 dirty")
@@ -133,7 +131,7 @@ func TestLateRowsOfAnUpsertFromAQuery(t *testing.T) {
 	const query = "SELECT id, dt FROM t"
 	load(query).want(t, 0, " 2 read")
 	j.exec("INSERT INTO t VALUES (3, '2020-01-01 09:50:00'), (4, NULL); UPDATE t SET dt = '2020-01-01 10:30:00' WHERE id = 1")
-	load(query).want(t, 0, "rows of the look-back: 3")
+	load(query).want(t, 0, "rows of the look-back: 2")
 	j.wantLoaded("1 2 3 4")
 }
 
@@ -161,7 +159,7 @@ func TestLateRowsOfAnEpoch(t *testing.T) {
 		insert(2, 0)
 		load().want(t, 0, " 2 read")
 		insert(3, 3000)
-		load().want(t, 0, " 2 read")
+		load().want(t, 0, " 1 read")
 		j.wantLoaded("1 2 3")
 	}
 }

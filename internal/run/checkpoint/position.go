@@ -35,6 +35,8 @@ type Position struct {
 	// has set the position, and has kept no history.
 	History  []job.Increment `json:"history,omitempty"`
 	Recorded bool            `json:"recorded,omitempty"`
+	// KnownRows count only if they end at Location. They may be nil.
+	KnownRows *job.KnownRows `json:"known_rows,omitempty"`
 	// Table is the table of a job with many tables.
 	Table string `json:"table,omitempty"`
 }
@@ -250,7 +252,7 @@ func (r Root) SetPosition(ctx context.Context, name, sourceKey string, p Positio
 			return err
 		}
 	}
-	p.History, p.Recorded = nil, false
+	p.History, p.Recorded, p.KnownRows = nil, false, nil
 	return r.setPosition(ctx, name, r.positions(name, sourceKey), p)
 }
 

@@ -33,6 +33,9 @@ func (r Root) Record(ctx context.Context, name string, plan *job.Plan, done job.
 		if !done.KeepsPosition {
 			p.Location, p.Run, p.Stream = done.Until, done.Run, plan.Stream
 		}
+		if plan.KnownRows != nil || p.KnownRows != nil && p.KnownRows.Until != p.Location {
+			p.KnownRows = plan.KnownRows
+		}
 	}
 	if p.Stream == nil { // the position was deleted
 		p.Stream = plan.Stream

@@ -102,6 +102,8 @@ type Plan struct {
 	Known map[string]int `json:"known,omitempty"`
 	// Protected names the run that has loaded each partition which this run must not overwrite.
 	Protected map[string]string `json:"protected,omitempty"`
+	// KnownRows go to the position. They are nil unless the run looks back.
+	KnownRows *KnownRows `json:"known_rows,omitempty"`
 }
 
 // ColumnsOf returns the columns of the batches of a split. Earlier rows of the target have its types.

@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/support/rowdigest"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -29,6 +30,11 @@ type Increment struct {
 	HasNulls bool `json:"nulls,omitempty"`
 	// IsRecent selects the rows of a sync instead: all from From on, and those with NULL.
 	IsRecent bool `json:"recent,omitempty"`
+	// Filter, if not nil, leaves out the rows that an earlier run has read. Such a split has no key.
+	Filter *rowdigest.Filter `json:"filter,omitempty"`
+
+	// changed is the look-back of the table, if it needs a split of its own.
+	changed *Increment
 }
 
 // conditions returns the predicates. Without an Until there is nothing new.

@@ -1,122 +1,21 @@
 package sqlread
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// A position passes the rows that commit late, and never reaches those whose column is NULL. The methods of this file read
+// A position passes the rows that commit late, and never reaches those whose column is NULL. The methods of this file find
 // or count such rows. They follow Reader.Until.
-
-// IgnoresLateRows reports whether the job has a look-back of 0.
-func (c *Config) IgnoresLateRows() bool {
-	d, isTime := c.recentSettings().LookBackTime()
-	return isTime && d == 0
-}
-
-func (c *Config) recentSettings() rowsync.RecentSettings {
-	return rowsync.RecentSettings{LookBack: c.LookBack}
-}
-
-func (c *Config) hasValidLookBack() bool {
-	_, isTime := c.recentSettings().LookBackTime()
-	_, isNumber := c.recentSettings().LookBackNumber()
-	return isTime || isNumber
-}
-
-// LookBack lets the next Splits also read the rows with NULL, and those a little below the position. They stay above the
-// location floor, which may be empty. It returns the number of these rows.
-func (r *Reader) LookBack(ctx context.Context, floor string) (rows int64, _ error) {
-	widened, err := r.widenedIncrements(floor)
-	if err != nil {
-		return 0, err
-	}
-	count := make([]int64, 1)
-	i := 0
-	for s := range r.Job.wholeSplits() {
-		position := r.increments[i].From
-		r.increments[i] = widened[i]
-		increment := &r.increments[i]
-		if increment.HasNulls, err = r.hasRowsWithoutValue(ctx, s); err != nil {
-			return 0, err
-		}
-		added := Increment{Column: increment.Column, From: increment.From, Until: position, HasNulls: increment.HasNulls}
-		if added.HasNulls || added.From != added.Until {
-			if err := r.addCounts(ctx, s, []string{added.condition(r.Job.SQL)}, count); err != nil {
-				return 0, err
-			}
-		}
-		i++
-	}
-	return count[0], nil
-}
-
-// widenedIncrements returns the range of each table with its look-back.
-func (r *Reader) widenedIncrements(floor string) ([]Increment, error) {
-	floors, err := splitLocation(floor, r.Job.sourceCount())
-	if err != nil {
-		return nil, err
-	}
-	scale := Newest{column: r.increments[0].Column}
-	if err := scale.setLookBack(r.Job.recentSettings()); err != nil {
-		return nil, err
-	}
-	widened := slices.Clone(r.increments)
-	for i := range widened {
-		widened[i].lookBack(&scale, floors[i])
-	}
-	return widened, nil
-}
-
-// IsUniqueInLookBack reports whether no two rows have the same value in a column, among those that Splits would read after
-// LookBack. It is false if one query cannot tell that.
-func (r *Reader) IsUniqueInLookBack(ctx context.Context, floor, column string) (bool, error) {
-	j := r.Job
-	if j.sourceCount() != 1 || j.SelectedExpressions() != "" || r.MayHaveEffects() {
-		return false, nil
-	}
-	widened, err := r.widenedIncrements(floor)
-	if err != nil {
-		return false, err
-	}
-	rows := widened[0]
-	if rows.HasNulls, err = r.hasRowsWithoutValue(ctx, Split{}); err != nil {
-		return false, err
-	}
-	predicates := append(j.selectedAbove(Increment{}), rows.condition(j.SQL))
-	name := j.Quote(column)
-	repeated := "SELECT " + name + " FROM " + j.FromItem(Split{}) + where(predicates) + " GROUP BY " + name + " HAVING COUNT(*) > 1"
-	row, err := r.db.QueryRow(ctx, 0, j.Limit("SELECT 1 FROM ("+repeated+") weft_repeated", 1))
-	return row == nil && err == nil, r.db.WrapError("look for repeated values of "+column, err)
-}
 
 // condition joins the predicates of the increment.
 func (increment Increment) condition(s SQL) string {
 	return "(" + strings.Join(increment.conditions(s), " AND ") + ")"
-}
-
-func (increment *Increment) lookBack(scale *Newest, floor string) {
-	position := scale.placeOf(increment.From)
-	if position == nil || increment.Inclusive || increment.From == floor {
-		return
-	}
-	start := scale.startOf(position)
-	if strings.Contains(increment.From, "T") { // SQLite compares times as texts
-		start = strings.Replace(start, " ", "T", 1)
-	}
-	if lowest := scale.placeOf(floor); start == "" || lowest != nil && lowest.Cmp(scale.placeOf(start)) >= 0 {
-		start = floor
-	}
-	increment.Until = cmp.Or(increment.Until, increment.From)
-	increment.From = start
 }
 
 // FindNulls names a table or query in which the job selects a row whose increasing column is NULL; "" if there is none.
@@ -129,10 +28,6 @@ func (r *Reader) FindNulls(ctx context.Context) (subject string, _ error) {
 		}
 	}
 	return "", nil
-}
-
-func (r *Reader) hasRowsWithoutValue(ctx context.Context, s Split) (bool, error) {
-	return r.hasRows(ctx, s, "("+r.Job.hasNoValue(r.increments[0].Column)+")")
 }
 
 // hasRows reports whether the job selects a row that passes some tests of its increasing column.
@@ -160,6 +55,19 @@ type LocationRange struct {
 	Inclusive bool
 }
 
+// rangesOf returns the part of each table in a range.
+func (r *Reader) rangesOf(rows LocationRange) (list Increments, _ error) {
+	from, err1 := splitLocation(rows.From, len(r.increments))
+	until, err2 := splitLocation(rows.Until, len(r.increments))
+	if err := errors.Join(err1, err2); err != nil {
+		return nil, err
+	}
+	for i, increment := range r.increments {
+		list = append(list, Increment{Column: increment.Column, From: from[i], Until: until[i], Inclusive: rows.Inclusive})
+	}
+	return list, nil
+}
+
 // RangeCounter is an incremental reader that lets the engine find late rows, by counting the ranges of earlier runs again.
 type RangeCounter interface {
 	CountRanges(ctx context.Context, ranges []LocationRange) ([]int64, error)
@@ -170,13 +78,11 @@ func (r *Reader) CountRanges(ctx context.Context, ranges []LocationRange) ([]int
 	j := r.Job
 	conditions := make([][]string, j.sourceCount())
 	for _, one := range ranges {
-		from, err1 := splitLocation(one.From, len(conditions))
-		until, err2 := splitLocation(one.Until, len(conditions))
-		if err := errors.Join(err1, err2); err != nil {
+		tables, err := r.rangesOf(one)
+		if err != nil {
 			return nil, err
 		}
-		for i := range conditions {
-			rows := Increment{Column: r.increments[i].Column, From: from[i], Until: until[i], Inclusive: one.Inclusive}
+		for i, rows := range tables {
 			conditions[i] = append(conditions[i], rows.condition(j.SQL))
 		}
 	}

@@ -127,7 +127,7 @@ func (r *Reader) Read(ctx context.Context, b *plugins.Batch) error {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	}
-	if err := r.fill(ctx, b); err != nil {
+	if err := r.fillFiltered(ctx, b); err != nil {
 		split.err = r.db.WrapError("read "+r.Job.Subject(split.Split), err)
 		// Deliver the rows read before the connection was lost, so that every retry makes progress.
 		if !split.Ordered || b.RowsRead() == 0 || ctx.Err() != nil || plugins.ClassOf(split.err) != plugins.Transient {
@@ -145,6 +145,21 @@ func (r *Reader) Read(ctx context.Context, b *plugins.Batch) error {
 	}
 	b.Position = split.position
 	return nil
+}
+
+// fillFiltered is fill without the rows that the filter of an increment leaves out.
+func (r *Reader) fillFiltered(ctx context.Context, b *plugins.Batch) error {
+	increment := r.open.Increment
+	for {
+		if err := r.fill(ctx, b); err != nil || increment == nil || increment.Filter == nil {
+			return err
+		}
+		increment.Filter.Apply(b)
+		if b.RowsRead() > 0 || r.open.isExhausted {
+			return nil
+		}
+		b.Reset(r.Setup.Columns)
+	}
 }
 
 // fill reads rows, over as many pages as it takes, until the batch is full or the split

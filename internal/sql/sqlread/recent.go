@@ -4,6 +4,7 @@ import (
 	"context"
 	"math/big"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -126,6 +127,30 @@ func (n *Newest) startOf(place *big.Int) string {
 	}
 }
 
+// lookBackRows is the least number of rows that the default look-back covers in a column of numbers. Ids may be far apart.
+const lookBackRows = 1000
+
+// startBelow returns where the look-back below a value of a table begins. It is "" if it has all rows up to the value.
+func (r *Reader) startBelow(ctx context.Context, s Split, n *Newest, value string) (string, error) {
+	j, place := r.Job, n.placeOf(value)
+	start := n.startOf(place)
+	if !n.hasDefault || n.isTime() || start == "" || hourOfEpoch(place, time.Now()) > 0 {
+		return start, nil
+	}
+	name := j.Quote(n.column.Name)
+	predicates := append(j.selectedAbove(Increment{}), j.AtOrBefore([]KeyColumn{n.column}, Tuple{value}))
+	newest := j.Limit("SELECT "+name+" FROM "+j.FromItem(s)+where(predicates)+" ORDER BY "+name+" DESC", lookBackRows+1)
+	row, err := r.db.QueryRow(ctx, s.Endpoint, "SELECT "+j.KeyText(plugins.KindInt64, "COUNT(*)")+" AS weft_count, "+
+		j.KeyText(n.column.Kind, "MIN("+name+")")+" AS weft_lowest FROM ("+newest+") weft_newest")
+	if err != nil || firstCell(row) != strconv.Itoa(lookBackRows+1) {
+		return "", r.db.WrapError("find the recent rows of "+j.Subject(s), err)
+	}
+	if lowest := n.placeOf(firstCell(row[1:])); lowest != nil && lowest.Cmp(n.placeOf(start)) < 0 {
+		return lowest.String(), nil
+	}
+	return start, nil
+}
+
 // hourOfEpoch returns the length of an hour if a number looks like a recent time: in seconds, milliseconds, microseconds or
 // nanoseconds since 1970. It returns 0 for any other number. Reading too many rows again costs only time.
 func hourOfEpoch(number *big.Int, now time.Time) int64 {
@@ -141,25 +166,27 @@ func hourOfEpoch(number *big.Int, now time.Time) int64 {
 	return 0
 }
 
-// Since returns the rows that may have changed since the column had the earlier Values, or else why these are unknown.
-func (n *Newest) Since(earlier []string) (recent Increments, why string) {
+// FindRecent returns the rows that may have changed since the column had the earlier Values, or else why these are unknown.
+func (r *Reader) FindRecent(ctx context.Context, n Newest, earlier []string) (recent Increments, why string, err error) {
 	if len(earlier) != len(n.Values) || strings.Join(earlier, "") == "" {
-		return nil, n.column.Name + " had no values at the last sync"
+		return nil, n.column.Name + " had no values at the last sync", nil
 	}
-	for i, value := range n.Values {
+	for i, s := range slices.Collect(r.Job.wholeSplits()) {
 		rows := Increment{Column: n.column, IsRecent: true}
 		if before := n.placeOf(earlier[i]); before != nil {
-			if value == "" || n.placeOf(value).Cmp(before) < 0 {
-				return nil, "all values of " + n.column.Name + " are below the position"
+			if n.Values[i] == "" || n.placeOf(n.Values[i]).Cmp(before) < 0 {
+				return nil, "all values of " + n.column.Name + " are below the position", nil
 			}
-			rows.From = n.startOf(before)
+			if rows.From, err = r.startBelow(ctx, s, &n, earlier[i]); err != nil {
+				return nil, "", err
+			}
 		}
 		recent = append(recent, rows)
 	}
-	return recent, ""
+	return recent, "", nil
 }
 
-// ReadRecent limits the next Splits to a result of Newest.Since.
+// ReadRecent limits the next Splits to a result of FindRecent.
 func (r *Reader) ReadRecent(recent Increments) { r.increments = recent }
 
 func (increment Increment) recentConditions(s SQL) []string {

@@ -112,6 +112,8 @@ func where(conditions []string) string {
 // label describes a split's rows for users; "" for a whole table or query.
 func (split Split) label() string {
 	switch {
+	case split.Increment != nil && split.Increment.Filter != nil:
+		return "the look-back"
 	case split.Blocks != nil && split.Blocks.To == 0:
 		return fmt.Sprintf("blocks from %d", split.Blocks.From)
 	case split.Blocks != nil:

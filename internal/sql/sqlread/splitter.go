@@ -205,6 +205,11 @@ func (j Job) splits(want int, until Increments, cut func(whole Split, chunks int
 		if err != nil {
 			return nil, err
 		}
+		if until != nil && whole.Increment.changed != nil {
+			back := found[0] // it has the version of the table
+			found = append(found, Split{Endpoint: back.Endpoint, Table: back.Table, Increment: whole.Increment.changed,
+				Absent: back.Absent, TableVersion: back.TableVersion, LogPosition: back.LogPosition, Rows: -1})
+		}
 		for _, s := range found {
 			if j.expandedPatterns {
 				t := j.Endpoints[s.Endpoint].Tables[s.Table]

@@ -27,6 +27,7 @@ const (
 	GivenUp        Code = "given_up"
 	LateRows       Code = "late_rows"
 	NoLookBack     Code = "no_look_back"
+	RewrittenRows  Code = "rewritten_rows"
 	Gap            Code = "gap"
 	FastLoad       Code = "fast_load"
 	NoWAL          Code = "no_wal"
@@ -49,6 +50,7 @@ var messages = map[Code]string{
 	GivenUp:        "an unfinished run was given up, so its rows are there twice unless they were removed",
 	LateRows:       "lookBack is 0, so rows that commit late or have a NULL in the increasing column are missed",
 	NoLookBack:     "the upsert could not look back, so it may have missed rows that have committed late",
+	RewrittenRows:  "the look-back could not tell all old rows from late ones, so it may have undone deletes and edits in the target",
 	Gap:            "the run has passed a gap in the changes of its source",
 	FastLoad:       "fastLoad has turned the replicas off, so a failed server may have lost documents",
 	NoWAL:          "walFlag is false, so a region server that dies loses rows",

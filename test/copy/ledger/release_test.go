@@ -230,8 +230,17 @@ func TestPositionContinuesRelease080(t *testing.T) {
 		r.says(0, "rows of the look-back: 4", withState([]string{"resume", syncrig.KilledRun}))
 		r.target.Expect(allIDs, "10", "15", "20", "30", "40")
 		r.source.Exec("INSERT INTO t VALUES (25), (50)")
-		r.says(0, "rows of the look-back: 6", load("--upsert"))
+		r.says(0, "rows of the look-back: 6", load("--upsert")) // the counts show a late row, and 0.8.0 has stored no digests
 		r.target.Expect(allIDs, "10", "15", "20", "25", "30", "40", "50")
+	})
+	t.Run("erased", func(t *testing.T) {
+		r := fromRelease(t, syncrig.Release080, "sqlite", "counted-ranges", twoDays("--append"))
+		r.target.Exec("DELETE FROM t WHERE id = 20")
+		r.source.Exec("INSERT INTO t VALUES (40)")
+		r.says(0, " 1 read", load("--upsert"))
+		r.source.Exec("INSERT INTO t VALUES (25)")
+		r.says(0, " 1 read", load("--upsert"))
+		r.target.Expect(allIDs, "10", "25", "30", "40")
 	})
 	t.Run("begun", func(t *testing.T) { // the next start finds the killed run, although it has another id
 		r := fromRelease(t, syncrig.Release080, "sqlite", "increment-killed-"+inUnit.Name, func(r *released) {

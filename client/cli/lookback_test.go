@@ -1,0 +1,73 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/weft-hadoop/weft/internal/support/rowdigest"
+	"github.com/weft-hadoop/weft/internal/support/weaker"
+)
+
+func TestLookBackLeavesWhatTheOwnerHasErased(t *testing.T) {
+	j := newTimedTable(t)
+	j.exec("INSERT INTO t VALUES (3, NULL), (5, '2020-01-01 10:00:00')")
+	load := j.copyOf("keyed", "--incremental=dt", "--upsert")
+	load().want(t, 0, " 4 read")
+	j.exec("DELETE FROM keyed WHERE id IN (2, 3); INSERT INTO t VALUES (4, '2020-01-01 10:00:00'), (6, NULL)")
+	load().want(t, 0, " 2 read")
+	if err := os.RemoveAll(j.dir + "/.weft"); err != nil {
+		t.Fatal(err)
+	}
+	load().want(t, 0, " 0 read")
+	j.exec("ALTER TABLE keyed ADD note TEXT; ALTER TABLE t ADD note TEXT; INSERT INTO t (id) VALUES (7)")
+	load().want(t, 0, " 1 read")
+	j.wantLoaded("1 4 5 6 7")
+	j.exec("UPDATE t SET note = 'changed' WHERE id = 3")
+	load().want(t, 0, " 1 read")
+	j.wantLoaded("1 3 4 5 6 7")
+}
+
+// countTo begins a query whose table n has the numbers i from 1 on.
+func countTo(last int) string {
+	return fmt.Sprintf("WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < %d) ", last)
+}
+
+// The ids are a million apart. Of the two late rows, only the second is among the last 1000.
+func TestLookBackCoversRowsWithSparseIDs(t *testing.T) {
+	for _, command := range [][]string{{"copy", "--incremental=id", "--upsert"}, {"sync", "--by=id"}} {
+		j := newDailyJob(t, "", "")
+		j.exec("CREATE TABLE t (id INTEGER PRIMARY KEY, dt DATETIME); " + countTo(1200) + "INSERT INTO t (id) SELECT i * 1000000 FROM n")
+		load := func(more ...string) ran {
+			args := append(command, "sqlite:"+j.dir+"/db/t", "sqlite:"+j.dir+"/target.db/t", "--state-dir", j.dir+"/.weft")
+			return weft(t, nil, append(args, more...)...)
+		}
+		late := func() ran {
+			return weft(t, nil, "copy", "sqlite:"+j.dir+"/target.db", "-", "--query", "SELECT 'late:' || coalesce(group_concat(id), '') || '.' AS ids FROM t WHERE id % 10 = 1")
+		}
+		load().want(t, 0)
+		j.exec("INSERT INTO t (id) VALUES (100000001), (300000001)")
+		load().want(t, 0)
+		late().want(t, 0, "late:300000001.")
+		j.exec("INSERT INTO t (id) VALUES (1100000001)")
+		load(map[string]string{"copy": "--reader=lookBack=1000", "sync": "--look-back=1000"}[command[0]]).want(t, 0)
+		late().want(t, 0, "late:300000001.")
+	}
+}
+
+func TestLookBackOverMoreRowsThanItRemembers(t *testing.T) {
+	j := newTimedTable(t)
+	j.exec(countTo(rowdigest.MaxDigests+1) + "INSERT INTO t (id) SELECT i + 10 FROM n")
+	load := j.copyOf("keyed", "--incremental=dt", "--upsert")
+	load().want(t, 0)
+	quiet := load()
+	quiet.want(t, 0, " 0 read")
+	if strings.Contains(quiet.stdout+quiet.stderr, weaker.RewrittenRows.Message()) {
+		t.Error("a run without rows has reported rewritten ones")
+	}
+	j.exec("DELETE FROM keyed WHERE id > 10; INSERT INTO t (id) VALUES (5)")
+	load().want(t, 0, weaker.RewrittenRows.Message())
+	j.exec("DELETE FROM keyed WHERE id > 10 AND (SELECT count(*) FROM keyed) < 20") // only the rows of one group may be back
+	j.wantLoaded("1 2 5")
+}
