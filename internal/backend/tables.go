@@ -87,6 +87,9 @@ func SelectTables[T any](items []T, pattern string, name func(T) string) ([]T, e
 	if found := only(matches); len(found) > 0 {
 		return found, nil
 	}
+	if found := selectInOneSchema(items, matches, name); len(found) > 0 {
+		return found, nil
+	}
 	names := make([]string, len(items))
 	for i, item := range items {
 		names[i] = name(item)
@@ -96,6 +99,20 @@ func SelectTables[T any](items []T, pattern string, name func(T) string) ([]T, e
 		problem.Hint = `give a name, a range such as orders_[0-31], a regular expression such as 'orders.*', or '*'`
 	}
 	return nil, problem
+}
+
+// selectInOneSchema returns the tables whose names match without their schema. It returns none if these are of several schemas.
+func selectInOneSchema[T any](items []T, matches func(name string) bool, name func(T) string) (found []T) {
+	schemas := map[string]bool{}
+	for _, item := range items {
+		if schema, table, hasSchema := strings.Cut(name(item), "."); hasSchema && matches(table) {
+			found, schemas[schema] = append(found, item), true
+		}
+	}
+	if len(schemas) > 1 {
+		return nil
+	}
+	return found
 }
 
 func matcherOf(pattern string) (func(name string) bool, error) {

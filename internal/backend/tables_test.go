@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -131,6 +132,16 @@ func TestCheckBeforeARunWithTables(t *testing.T) {
 		}
 		if code != tt.code {
 			t.Errorf("%+v: %+v", tt, c.Results)
+		}
+	}
+}
+
+func TestTableIsSelectedWithoutItsSchema(t *testing.T) {
+	names := []string{"shop.x1", "shop.x2", "shop.orders", "old.orders"}
+	for pattern, want := range map[string][]string{"x1": names[:1], "x[1-2]": names[:2], "old.orders": names[3:], "orders": nil} {
+		found, err := SelectTables(names, pattern, func(name string) string { return name })
+		if !slices.Equal(found, want) || (err == nil) != (want != nil) {
+			t.Errorf("%s selects %v, with the error %v", pattern, found, err)
 		}
 	}
 }
