@@ -20,6 +20,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -35,8 +36,9 @@ type Options struct {
 	OnCluster bool
 	// ShowsHidden allows messages with the values of a column that a transform hides.
 	ShowsHidden bool
-	// Log may be nil.
-	Log *slog.Logger
+	// Servers and Log may be nil.
+	Servers *tablesync.Servers
+	Log     *slog.Logger
 }
 
 // ErrNotIncremental is the error for a job without positions.
@@ -101,7 +103,7 @@ func FindStart(ctx context.Context, o Options) (_ *StartPoint, err error) {
 	if err := s.chooseRange(ctx, refusal); err != nil {
 		return s.StartPoint, err
 	}
-	return s.StartPoint, s.checkRecord(ctx)
+	return s.StartPoint, s.atEachAddress(ctx, s.positions, func() error { return s.checkRecord(ctx) })
 }
 
 // newSearch reads the positions of a job. It returns nil if the job is not incremental. The caller closes
@@ -111,7 +113,7 @@ func newSearch(ctx context.Context, o Options, isForRun bool) (*search, error) {
 	if s == nil {
 		return nil, err
 	}
-	if err := s.fetchPositions(ctx, isForRun); err != nil && isForRun {
+	if err := s.fetchAllPositions(ctx, isForRun); err != nil && isForRun {
 		return nil, errors.Join(err, s.reader.Close())
 	}
 	if err := s.readPositions(ctx); err != nil {
@@ -119,6 +121,19 @@ func newSearch(ctx context.Context, o Options, isForRun bool) (*search, error) {
 	}
 	s.found = fingerprint(s.positions)
 	return s, nil
+}
+
+// fetchAllPositions also fetches those that the ledger has under an earlier address of the source.
+func (s *search) fetchAllPositions(ctx context.Context, isForRun bool) error {
+	if s.Stream == nil {
+		return nil
+	}
+	s.identifyServers(ctx)
+	cached, err := s.Root.Positions(ctx, s.Spec.Name, s.SourceKey)
+	if err != nil {
+		return err
+	}
+	return s.atEachAddress(ctx, cached, func() error { return s.fetchPositions(ctx, isForRun) })
 }
 
 func searchOf(o Options, start *StartPoint, reader plugins.Reader) *search {
@@ -302,14 +317,5 @@ func sameTargetServer(ctx context.Context, a, b plugins.Target) bool {
 
 // sameServers reports whether a stream has the source and target servers of this run.
 func (s *search) sameServers(ctx context.Context, was *job.Stream) bool {
-	a, b := was.Source.Servers, s.Stream.Source.Servers
-	if len(a) != len(b) || !sameTargetServer(ctx, was.Target, s.Stream.Target) {
-		return false
-	}
-	for i := range a {
-		if !sqlconn.SameServer(ctx, a[i], b[i]) {
-			return false
-		}
-	}
-	return true
+	return sameTargetServer(ctx, was.Target, s.Stream.Target) && s.hasServersOf(ctx, was)
 }

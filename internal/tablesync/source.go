@@ -72,7 +72,7 @@ func sourceOf(ctx context.Context, plugin string, reader plugins.Reader, table *
 	})
 	for _, r := range resources[:min(len(resources), maxTables)] {
 		// The run may not need the server that knows the site. Without its answer the address counts, and else the sample.
-		site, _ := servers.identify(ctx, r)
+		site, _ := servers.Identify(ctx, r)
 		add := func(list *[]string, names ...string) {
 			for _, name := range names {
 				*list = append(*list, digest(name, r.Dataset.Name+r.Query))
@@ -101,7 +101,8 @@ func (s *Servers) Describe(ctx context.Context, plugin string, reader plugins.Re
 	return jsonText(sourceOf(ctx, plugin, reader, nil, s))
 }
 
-func (s *Servers) identify(ctx context.Context, r plugins.Resource) (plugins.Site, error) {
+// Identify asks the server of a resource who it is.
+func (s *Servers) Identify(ctx context.Context, r plugins.Resource) (plugins.Site, error) {
 	if r.Identify == nil {
 		return plugins.Site{}, nil
 	}

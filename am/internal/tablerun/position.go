@@ -60,7 +60,8 @@ func (r *Run) findStart(ctx context.Context) (*increment.StartPoint, error) {
 }
 
 func (r *Run) positionOptions() increment.Options {
-	return increment.Options{Spec: r.Spec, Run: r.ID, Registry: r.Registry, Root: r.Root, OnCluster: r.o.Parent.Application != "", Log: r.Log}
+	return increment.Options{Spec: r.Spec, Run: r.ID, Registry: r.Registry, Root: r.Root, OnCluster: r.o.Parent.Application != "",
+		Servers: &r.o.Parent.servers, Log: r.Log}
 }
 
 // claimRows fails if another run of the job is moving the same rows, or has moved them since

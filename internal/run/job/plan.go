@@ -160,6 +160,8 @@ type Stream struct {
 	Target plugins.Target `json:"target"`
 	// TargetFile identifies a target on the local disk, however the job spells it. It is empty for other targets.
 	TargetFile string `json:"target_file,omitempty"`
+	// ServerIDs has a digest of the plugins.Site of each server of Source, or "". It is nil if no server has named itself.
+	ServerIDs []string `json:"server_ids,omitempty"`
 	// SourceKey is that of the plan. Earlier versions did not store it.
 	SourceKey string `json:"grows,omitempty"`
 	// Shared is the position that weft 0.1.0 kept for all streams of the job, if this stream

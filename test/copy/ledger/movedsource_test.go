@@ -1,0 +1,43 @@
+package ledger
+
+import (
+	"testing"
+
+	"github.com/weft-hadoop/weft/test/rig/dbrig"
+)
+
+func TestIncrementFollowsItsServerToAnotherPort(t *testing.T) {
+	for _, name := range []string{"mariadb", "postgresql"} {
+		t.Run(name, func(t *testing.T) {
+			u, target := dbrig.NewUser(t, nil), dbrig.NewSQLite(t)
+			source := dbrig.Systems[name](t).Exec("CREATE TABLE t (id int PRIMARY KEY)", "INSERT INTO t VALUES (1)")
+			moved, _ := dbrig.BehindProxy(source)
+			load := func(from *dbrig.Database, state string) {
+				u.Says(0, " 1 read", "copy", from.URL()+"/t", target.URL()+"/t", "--incremental=id", "--append", "--state-dir="+state)
+			}
+			state := t.TempDir()
+			load(source, state)
+			source.Exec("INSERT INTO t VALUES (2)")
+			load(source, t.TempDir()) // the first state folder is now behind the ledger
+			source.Exec("INSERT INTO t VALUES (3)")
+			load(moved, state)
+			source.Exec("INSERT INTO t VALUES (4)")
+			load(moved, t.TempDir())
+			target.Expect(allIDs, "1", "2", "3", "4")
+		})
+	}
+}
+
+func TestIncrementStopsAtAnotherServer(t *testing.T) {
+	u, target := dbrig.NewUser(t, nil), dbrig.NewSQLite(t)
+	source := dbrig.NewMariaDB(t).Exec("CREATE TABLE t (id int PRIMARY KEY)", "INSERT INTO t VALUES (1)")
+	clone := dbrig.NewLoggedMariaDB(t)
+	clone.Name = source.Name
+	clone.Exec("CREATE DATABASE IF NOT EXISTS "+clone.Name, "CREATE TABLE "+clone.Name+".t (id int PRIMARY KEY)", "INSERT INTO "+clone.Name+".t VALUES (1), (2)")
+	load := func(from *dbrig.Database) []string {
+		return []string{"copy", from.URL() + "/t", target.URL() + "/t", "--incremental=id", "--append", "--name=orders"}
+	}
+	u.Says(0, "", load(source)...)
+	u.Says(2, "E7013", load(clone)...)
+	target.Expect(allIDs, "1")
+}
