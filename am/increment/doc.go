@@ -32,6 +32,8 @@
 // (targetname.go, spelledday.go). A twin refuses the run, because a renamed job file would read all rows again
 // (otherjobs.go).
 //
+// A source at another address is the same one if its server says so (movedsource.go).
+//
 // A table of a job with many tables sees only its own positions, and no name of a target is guessed for it
 // (manytables.go).
 //
@@ -47,7 +49,9 @@
 // A run that reads the rows above the position needs a target that still fits it (changedtarget.go). Each run
 // needs a state folder that agrees with the position in the record of the target (targetposition.go).
 //
-// Rows that commit late, and rows with NULL, are read by an upsert (lookback.go). They refuse any other run (laterows.go).
+// Rows that commit late, and rows with NULL, are read by an upsert (lookback.go). Any other run counts
+// the ranges of the last runs (laterows.go). If one has grown, an append adds the rows that the target shows to be late
+// (lateappends.go), or else the run is refused.
 //
 // The positions in the state folder are a cache of those in the ledger of the target (ledger.go).
 //

@@ -12,12 +12,14 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // A position passes the rows that commit late, and never reaches those whose column is NULL. An upsert looks back for
-// both (lookback.go). Any other run would double rows by that. It counts the ranges of the last runs instead, and is refused if one has grown.
+// both (lookback.go). Any other run would double rows by that. It counts the ranges of the last runs instead. If one has
+// grown, it adds exactly the late rows (lateappends.go), or is refused.
 
 // These limits keep that count cheap.
 const (
@@ -45,6 +47,8 @@ type lateRows struct {
 type earlierRun struct {
 	load
 	rows sqlread.LocationRange
+	// read is at least the number of the rows of that range which runs have read. For an append it is exact.
+	read int64
 }
 
 // planLateRows sets s.late for a run that reads only the new rows. Jobs of other tools keep the result of their tool.
@@ -117,6 +121,7 @@ func (s *search) findFloor(ctx context.Context, recent []load) error {
 func (s *search) chooseCounted(ctx context.Context, recent []load) error {
 	var repeated []span
 	budget := int64(maxRowsOfOthers)
+	addedLater := map[string]int64{}
 	for i, l := range recent {
 		loaded, err := s.spanOf(ctx, l.from, l.until, l.Source)
 		if err != nil {
@@ -129,7 +134,12 @@ func (s *search) chooseCounted(ctx context.Context, recent []load) error {
 		if l.Kind != job.NewRows {
 			repeated = append(repeated, loaded)
 		}
-		run := earlierRun{l, sqlread.LocationRange{From: loaded.from.location(), Until: loaded.until.location(), Inclusive: loaded.inclusive && l.From == ""}}
+		run := earlierRun{load: l, read: l.RowsRead + addedLater[l.ID()],
+			rows: sqlread.LocationRange{From: loaded.from.location(), Until: loaded.until.location(), Inclusive: loaded.inclusive && l.From == ""}}
+		for id, rows := range l.LateRows {
+			addedLater[id] += rows
+			run.read -= rows
+		}
 		s.late.recent = append(s.late.recent, run)
 		isTooLarge := l.RowsRead > maxRowsOfLast || i > 0 && l.RowsRead > budget
 		if l.RowsRead == 0 || isTooLarge || wasRepeated || !includes(l.relation) || len(s.late.counted) == maxCountedRuns {
@@ -143,28 +153,46 @@ func (s *search) chooseCounted(ctx context.Context, recent []load) error {
 	return nil
 }
 
-// CountsRangesOfUpsert reports whether RefuseMissedRows checks earlier runs that have written rows by their keys. An updated
+// CountsRangesOfUpsert reports whether CoverMissedRows checks earlier runs that have written rows by their keys. An updated
 // row leaves its range, and so hides a late one. start may be nil.
 func (start *StartPoint) CountsRangesOfUpsert() bool {
 	return start != nil && start.late != nil && len(start.late.counted) > 0 && start.delivery.WritesByKey()
 }
 
-// RefuseMissedRows returns an error if the source has rows that no run would read. The reader has found the end of the
-// plan's range. start may be nil.
-func (start *StartPoint) RefuseMissedRows(ctx context.Context, spec *job.Spec, database *sqlread.Reader) error {
+// CoverMissedRows lets an append read the late rows that it can tell. It returns an error if the source has other rows that no
+// run would read. The reader has found the end of the plan's range. start may be nil.
+func (start *StartPoint) CoverMissedRows(ctx context.Context, o Options, plan *job.Plan, database *sqlread.Reader) error {
 	if start == nil || start.late == nil {
 		return nil
 	}
-	if err := refuseNulls(ctx, database); err != nil {
+	if err := start.checkNulls(ctx, o, plan, database); err != nil {
 		return err
 	}
-	return start.RefuseLateRows(ctx, spec, database)
+	grown, err := start.findGrownRanges(ctx, database)
+	if len(grown) == 0 || err != nil {
+		return err
+	}
+	if err = start.appendLateRows(ctx, o, plan, database, grown); err == nil || ctx.Err() != nil {
+		return err
+	}
+	if o.Log != nil {
+		o.Log.Debug("the late rows cannot be added", "err", err)
+	}
+	return start.missedRowsError(o.Spec, grown[0].load, grown[0].missed)
 }
 
-// RefuseLateRows is RefuseMissedRows for a reader that looks for NULLs itself.
+// RefuseLateRows only refuses, for a reader that looks for NULLs itself. start may be nil.
 func (start *StartPoint) RefuseLateRows(ctx context.Context, spec *job.Spec, counter sqlread.RangeCounter) error {
+	grown, err := start.findGrownRanges(ctx, counter)
+	if len(grown) == 0 || err != nil {
+		return err
+	}
+	return start.missedRowsError(spec, grown[0].load, grown[0].missed)
+}
+
+func (start *StartPoint) findGrownRanges(ctx context.Context, counter sqlread.RangeCounter) (grown []grownRange, _ error) {
 	if start == nil || start.late == nil || len(start.late.counted) == 0 {
-		return nil
+		return nil, nil
 	}
 	var ranges []sqlread.LocationRange
 	for _, l := range start.late.counted {
@@ -172,22 +200,34 @@ func (start *StartPoint) RefuseLateRows(ctx context.Context, spec *job.Spec, cou
 	}
 	counts, err := counter.CountRanges(ctx, ranges)
 	for i, count := range counts {
-		if l := start.late.counted[i]; count > l.RowsRead {
-			return start.missedRowsError(spec, l.load, count-l.RowsRead)
+		if l := start.late.counted[i]; count > l.read {
+			grown = append(grown, grownRange{l, count - l.read})
 		}
 	}
-	return err
+	return grown, err
 }
 
-func refuseNulls(ctx context.Context, database *sqlread.Reader) error {
+// checkNulls lets a row wait for its time. If that time is then below the position, the count of its range shows the row.
+// Only the first run that meets such a row warns.
+func (start *StartPoint) checkNulls(ctx context.Context, o Options, plan *job.Plan, database *sqlread.Reader) error {
 	subject, err := database.FindNulls(ctx)
 	if subject == "" || err != nil {
 		return err
 	}
-	return fault.Fatal(plugins.ReasonPosition,
-		remedy.Hint("%s; give these rows a new value, or use %s, which reads them. To leave them out while they have no value, add %s to the job's where",
-			remedy.NothingChanged, remedy.Command("sync"), database.Job.NotNullCondition()),
-		"%s has rows whose %s is NULL, and no run would read them", subject, database.Job.IncrementName())
+	column := database.Job.IncrementName()
+	if !database.IncrementIsTime() {
+		return fault.Fatal(plugins.ReasonPosition,
+			remedy.Hint("%s; give these rows a new value, or use %s, which reads them. To leave them out while they have no value, add %s to the job's where",
+				remedy.NothingChanged, remedy.Command("sync"), database.Job.NotNullCondition()),
+			"%s has rows whose %s is NULL, and no run would read them", subject, column)
+	}
+	plan.Increment.HasWaitingRows = true
+	weaker.Report(o.Log, weaker.WaitingRows)
+	if o.Log != nil && !slices.ContainsFunc(start.History, func(n job.Increment) bool { return n.HasWaitingRows }) {
+		o.Log.Warn(fmt.Sprintf("%s has rows whose %s is NULL, and the job leaves them out until they get a time", subject, column),
+			"hint", remedy.Hint("if the target needs them before, use %s", remedy.Command("sync")))
+	}
+	return nil
 }
 
 func (start *StartPoint) missedRowsError(spec *job.Spec, l load, missed int64) error {

@@ -42,7 +42,7 @@ func coverLateRows(ctx context.Context, o Options, plan *job.Plan, reader *abili
 	if o.Start.CountsRangesOfUpsert() {
 		weaker.Report(o.Log, weaker.NoLookBack)
 	}
-	return o.Start.RefuseMissedRows(ctx, o.Spec, database)
+	return o.Start.CoverMissedRows(ctx, increment.Options{Spec: o.Spec, Run: o.Run, Registry: o.Registry, Log: o.Log}, plan, database)
 }
 
 // isKeyUniqueInLookBack reports whether each row of the look-back would replace only its own copy.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/support/weaker"
 )
 
 // copyOf returns a function that copies the table t into the table keyed or dst.
@@ -66,19 +67,47 @@ func TestLateRowsOfAnAppend(t *testing.T) {
 	j := newTimedTable(t)
 	load := j.copyOf("dst", "--incremental=id")
 	load().want(t, 0)
+	j.exec("INSERT INTO t (id) VALUES (6)")
+	load().want(t, 0, " 1 read")
+	j.exec("INSERT INTO t (id) VALUES (3), (8)")
+	load().want(t, 0, " 2 read", "rows of the look-back: 1")
+	load().want(t, 0, " 0 read")
+	j.exec("INSERT INTO t (id) VALUES (4), (7)")
+	load().want(t, 0, " 2 read")
+	load().want(t, 0, " 0 read")
+	j.wantLoaded("1 2 3 4 6 7 8")
+}
+
+func TestLateRowsOfAnAppendToAFolder(t *testing.T) {
+	for _, format := range []string{"csv", "parquet", "jsonl"} {
+		j := newTimedTable(t)
+		load := func() ran {
+			return weft(t, nil, "copy", "sqlite:"+j.dir+"/db/t", j.dir+"/files/", "--format", format, "--incremental=dt", "--state-dir", j.dir+"/.weft")
+		}
+		load().want(t, 0, " 2 read")
+		j.exec("INSERT INTO t VALUES (3, '2020-01-01 09:00:00')")
+		load().want(t, 0, " 1 written")
+		load().want(t, 0, " 0 read")
+	}
+}
+
+// The target lacks both the late row and the erased one.
+func TestLateRowsBesideAnErasedRow(t *testing.T) {
+	j := newTimedTable(t)
+	load := j.copyOf("dst", "--incremental=id")
+	load().want(t, 0)
 	j.exec("INSERT INTO t (id) VALUES (4)")
 	load().want(t, 0, " 1 read")
 	j.exec("INSERT INTO t (id) VALUES (6)")
 	load().want(t, 0, " 1 read")
-	j.exec("DELETE FROM t WHERE id = 1; INSERT INTO t (id) VALUES (3), (7)")
+	j.exec("DELETE FROM t WHERE id = 1; DELETE FROM dst WHERE id = 4; INSERT INTO t (id) VALUES (3), (7)")
 	load().want(t, errcode.ExitUsage, "E7013", "has missed 1 row", "--from 2 --until 4 --accept-deleted")
-	j.wantLoaded("1 2 4 6")
-	j.exec("DELETE FROM dst WHERE id > 2 AND id <= 4")
+	j.wantLoaded("1 2 6")
 	load("--from=2", "--until=4", "--accept-deleted").want(t, 0, "although rows may be missing")
 	load().want(t, 0)
 	j.wantLoaded("1 2 3 4 6 7")
 
-	j.exec("INSERT INTO t (id) VALUES (5)")
+	j.exec("DELETE FROM dst WHERE id = 6; INSERT INTO t (id) VALUES (5)")
 	load().want(t, errcode.ExitUsage, "--reader lookBack=0")
 	load("--reader=lookBack=0").want(t, 0, " 0 read")
 }
@@ -98,13 +127,28 @@ func TestLateRowsOfADay(t *testing.T) {
 }
 
 func TestLateRowsWithNull(t *testing.T) {
+	j := newDailyJob(t, "", "")
+	j.exec("CREATE TABLE t (id INTEGER PRIMARY KEY, dt INT); INSERT INTO t VALUES (1, 1)")
+	load := j.copyOf("dst", "--incremental=dt")
+	load().want(t, 0)
+	j.exec("INSERT INTO t VALUES (3, NULL), (4, 2)")
+	load().want(t, errcode.ExitUsage, "E7013", "whose dt is NULL", "IS NOT NULL")
+	load("--where=dt IS NOT NULL").want(t, 0, " 1 read")
+	j.wantLoaded("1 4")
+}
+
+func TestLateRowsWaitForTheirTime(t *testing.T) {
+	const warning = "leaves them out until they get a time"
 	j := newTimedTable(t)
 	load := j.copyOf("dst", "--incremental=dt")
 	load().want(t, 0)
-	j.exec("INSERT INTO t VALUES (3, NULL), (4, '2020-01-02 00:00:00')")
-	load().want(t, errcode.ExitUsage, "E7013", "whose dt is NULL", "IS NOT NULL")
-	load("--where=dt IS NOT NULL").want(t, 0, " 1 read")
-	j.wantLoaded("1 2 4")
+	j.exec("INSERT INTO t VALUES (3, NULL), (4, NULL), (5, NULL), (6, '2020-01-02 00:00:00')")
+	load().want(t, 0, " 1 read", warning)
+	j.exec("UPDATE t SET dt = '2020-01-03 00:00:00' WHERE id = 3; UPDATE t SET dt = '2020-01-01 09:00:00' WHERE id = 4")
+	load().want(t, 0, " 2 read", weaker.WaitingRows.Message()).times(t, 0, warning)
+	j.wantLoaded("1 2 3 4 6")
+	j.exec("UPDATE t SET dt = '2020-01-03 00:00:00' WHERE id = 5") // another row has that time
+	load().want(t, errcode.ExitUsage, "has missed 1 row")
 }
 
 func TestLateRowsBesideAnAcceptedDirtyRow(t *testing.T) {
@@ -179,6 +223,6 @@ func TestLateRowsOfOneOfManyTables(t *testing.T) {
 		return weft(t, nil, append(args, more...)...)
 	}
 	load("--table=a,b").want(t, 0)
-	j.exec("INSERT INTO a VALUES (2)")
+	j.exec("INSERT INTO a VALUES (3)")
 	load("--table=a,b").want(t, 1, "--table a --until 3 --accept-deleted")
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -226,7 +227,7 @@ func (r *reader) findIncrement(ctx context.Context) (*increment, error) {
 	return n, nil
 }
 
-// refuseUnreachable looks for rows that no run would read: those with NULL, and those of a table that has begun anew.
+// refuseUnreachable looks for rows that no run would read: those without a number, and those of a table that has begun anew.
 func (r *reader) refuseUnreachable(ctx context.Context, n *increment) error {
 	name := identifier(n.Name)
 	if n.Nullable {
@@ -234,7 +235,10 @@ func (r *reader) refuseUnreachable(ctx context.Context, n *increment) error {
 		if err != nil {
 			return err
 		}
-		if integer(strings.Join(row, "")) > 0 {
+		hasNulls := integer(strings.Join(row, "")) > 0
+		if hasNulls && (n.Kind == plugins.KindDate || n.Kind == plugins.KindTimestamp) { // such a row may get its time later
+			weaker.Report(r.setup.Log, weaker.WaitingRows)
+		} else if hasNulls {
 			return fault.Fatal(plugins.ReasonPosition, remedy.Hint("%s; give these rows a value. To leave them out, add %s IS NOT NULL to the job's where", remedy.NothingChanged, name),
 				"%s has rows whose %s is NULL, and no run would read them", r.subject(), n.Name)
 		}

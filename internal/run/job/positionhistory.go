@@ -42,6 +42,10 @@ type Increment struct {
 	RowsRead int64 `json:"rows_read,omitempty"`
 	// RowsLookedBack is the part of RowsRead that lies below From, or has a NULL. The plan has counted it.
 	RowsLookedBack int64 `json:"rows_looked_back,omitempty"`
+	// LateRows says how many late rows an append has added from the ranges of earlier entries, by their IDs.
+	LateRows map[string]int64 `json:"late_rows,omitempty"`
+	// HasWaitingRows says that the run has left out rows whose time is still NULL.
+	HasWaitingRows bool `json:"waiting_rows,omitempty"`
 }
 
 // ID identifies an entry among those of a job.

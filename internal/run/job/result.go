@@ -184,7 +184,7 @@ type ReadRange struct {
 	IsHidden bool `json:"hidden,omitempty"`
 	// KeepsPosition says that the position does not move.
 	KeepsPosition bool `json:"keeps_position"`
-	// RowsLookedBack counts the rows below From, or with a NULL, that an upsert reads too.
+	// RowsLookedBack counts the rows below From, or with a NULL, that the run reads too.
 	RowsLookedBack int64 `json:"rows_looked_back,omitempty"`
 }
 

@@ -28,6 +28,8 @@ type Increment struct {
 	Inclusive bool `json:"inclusive,omitempty"`
 	// HasNulls adds the rows whose column is NULL, or a zero date.
 	HasNulls bool `json:"nulls,omitempty"`
+	// Late adds the rows with these values.
+	Late []string `json:"late,omitempty"`
 	// IsRecent selects the rows of a sync instead: all from From on, and those with NULL.
 	IsRecent bool `json:"recent,omitempty"`
 	// Filter, if not nil, leaves out the rows that an earlier run has read. Such a split has no key.
@@ -46,8 +48,15 @@ func (increment Increment) conditions(s SQL) []string {
 	if increment.Until != "" {
 		inRange = append(increment.lower(s), s.AtOrBefore([]KeyColumn{increment.Column}, Tuple{increment.Until}))
 	}
+	var others []string
 	if increment.HasNulls {
-		return []string{"(" + strings.Join(inRange, " AND ") + " OR " + s.hasNoValue(increment.Column) + ")"}
+		others = append(others, s.hasNoValue(increment.Column))
+	}
+	for _, value := range increment.Late {
+		others = append(others, s.compare(increment.Column, " = ", value))
+	}
+	if others != nil {
+		return []string{"(" + strings.Join(inRange, " AND ") + " OR " + strings.Join(others, " OR ") + ")"}
 	}
 	return inRange
 }

@@ -3,10 +3,13 @@ package sqlread
 import (
 	"context"
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowkey"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -28,6 +31,15 @@ func (r *Reader) FindNulls(ctx context.Context) (subject string, _ error) {
 		}
 	}
 	return "", nil
+}
+
+// IncrementIsTime reports whether the increasing column has times, also as numbers since 1970.
+func (r *Reader) IncrementIsTime() bool {
+	scale := Newest{column: r.increments[0].Column}
+	return scale.isTime() || slices.ContainsFunc(r.increments, func(increment Increment) bool {
+		place := scale.placeOf(increment.Location())
+		return place != nil && hourOfEpoch(place, time.Now()) > 0
+	})
 }
 
 // hasRows reports whether the job selects a row that passes some tests of its increasing column.
@@ -94,6 +106,36 @@ func (r *Reader) CountRanges(ctx context.Context, ranges []LocationRange) ([]int
 		conditions = conditions[1:]
 	}
 	return counts, nil
+}
+
+// CountValues reads a range, and counts its rows by their value of the increasing column, as a rowkey.Key spells it. The
+// result is empty unless the job has one source, and reads that column.
+func (r *Reader) CountValues(ctx context.Context, rows LocationRange) (map[string]int64, error) {
+	column := slices.IndexFunc(r.Setup.Columns, func(c plugins.Column) bool { return r.Job.SameName(c.Name, r.Job.IncrementName()) })
+	ranges, err := r.rangesOf(rows)
+	if err != nil || column < 0 || len(ranges) != 1 || r.MayHaveEffects() {
+		return nil, err
+	}
+	key, counts := rowkey.Key{{Index: column, Scale: plugins.AnyScale}}, map[string]int64{}
+	return counts, r.readAll(ctx, Split{Increment: &ranges[0]}, func(b *plugins.Batch) {
+		for row := range b.Rows {
+			counts[string(key.Append(nil, b, row))]++
+		}
+	})
+}
+
+// AddLateRows lets the next Splits also read the rows with some values of CountValues. It returns how many the server finds.
+func (r *Reader) AddLateRows(ctx context.Context, values []string) (int64, error) {
+	late := Increment{Column: r.increments[0].Column}
+	for _, value := range values {
+		if text := rowkey.Values(value)[0]; text != nil {
+			late.Late = append(late.Late, *text)
+		}
+	}
+	r.increments[0].Late = late.Late
+	count := make([]int64, 1)
+	err := r.addCounts(ctx, Split{}, []string{late.condition(r.Job.SQL)}, count)
+	return count[0], err
 }
 
 // addCounts adds the number of the rows that match each condition.

@@ -28,6 +28,7 @@ const (
 	LateRows       Code = "late_rows"
 	NoLookBack     Code = "no_look_back"
 	RewrittenRows  Code = "rewritten_rows"
+	WaitingRows    Code = "waiting_rows"
 	Gap            Code = "gap"
 	FastLoad       Code = "fast_load"
 	NoWAL          Code = "no_wal"
@@ -51,6 +52,7 @@ var messages = map[Code]string{
 	LateRows:       "lookBack is 0, so rows that commit late or have a NULL in the increasing column are missed",
 	NoLookBack:     "the upsert could not look back, so it may have missed rows that have committed late",
 	RewrittenRows:  "the look-back could not tell all old rows from late ones, so it may have undone deletes and edits in the target",
+	WaitingRows:    "rows whose increasing column is NULL were left out, until they get a time above the position",
 	Gap:            "the run has passed a gap in the changes of its source",
 	FastLoad:       "fastLoad has turned the replicas off, so a failed server may have lost documents",
 	NoWAL:          "walFlag is false, so a region server that dies loses rows",

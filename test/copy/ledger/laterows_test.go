@@ -19,11 +19,15 @@ func TestLateRowsOnAnyMachine(t *testing.T) {
 			u.Says(0, "", load("append")...)
 			u.Says(0, "", load("upsert")...)
 			source.Exec("INSERT INTO t VALUES (2, '2020-01-01 09:59:00')")
-			u.Says(2, "has missed 1 row", load("append")...)
+			u.Says(0, "rows of the look-back: 1", load("append")...)
 			source.Exec("INSERT INTO t VALUES (3, NULL)")
-			u.Says(2, "whose changed is NULL", load("append")...)
-			u.Says(0, "", load("upsert")...)
-			dbrig.Same(t, "the ids", []string{"1", "2", "3"}, target.Rows("SELECT id FROM by_upsert ORDER BY id"))
+			u.Says(0, " 0 read", load("append")...)
+			target.Expect("SELECT id FROM by_append ORDER BY id", "1", "2")
+			target.Exec("DELETE FROM by_upsert", "INSERT INTO by_upsert (id) VALUES (9)")
+			u.Says(0, " 2 read", load("upsert")...)
+			target.Expect("SELECT id FROM by_upsert ORDER BY id", "2", "3", "9")
+			source.Exec("UPDATE t SET changed = '2020-01-01 10:00:00' WHERE id = 3") // row 1 has that time too
+			u.Says(2, "has missed 1 row", load("append")...)
 		})
 	}
 }

@@ -214,12 +214,10 @@ func TestPositionContinuesRelease080(t *testing.T) {
 	t.Run("append", func(t *testing.T) {
 		r := fromRelease(t, syncrig.Release080, "sqlite", "counted-ranges", twoDays("--append"))
 		r.source.Exec("INSERT INTO t VALUES (15), (40)")
-		r.says(2, "has missed 1 row", load("--append"))
-		r.source.Exec("DELETE FROM t WHERE id = 15")
 		r.says(0, "", load("--append", "--logical-date=2020-03-01")) // an old day takes no new rows
 		r.target.Expect(allIDs, "10", "20", "30")
 		r.says(0, "", load("--append", "--logical-date=2020-03-03"))
-		r.target.Expect(allIDs, "10", "20", "30", "40")
+		r.target.Expect(allIDs, "10", "15", "20", "30", "40")
 	})
 	t.Run("upsert", func(t *testing.T) {
 		r := fromRelease(t, syncrig.Release080, "sqlite", "look-back-killed-"+afterPlan.Name, func(r *released) {
