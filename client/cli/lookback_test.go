@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/support/rowdigest"
 	"github.com/weft-hadoop/weft/internal/support/weaker"
 )
@@ -27,6 +28,21 @@ func TestLookBackLeavesWhatTheOwnerHasErased(t *testing.T) {
 	j.exec("UPDATE t SET note = 'changed' WHERE id = 3")
 	load().want(t, 0, " 1 read")
 	j.wantLoaded("1 3 4 5 6 7")
+}
+
+// The digests of a run count only once it has committed. Row 5 commits after the plan of the resumed run.
+func TestLookBackOfAResumedRun(t *testing.T) {
+	j := newTimedTable(t)
+	j.exec("INSERT INTO t (id) VALUES (9)")
+	load := j.copyOf("keyed", "--incremental=id", "--upsert")
+	load().want(t, 0)
+	j.exec("DELETE FROM keyed WHERE id = 2; INSERT INTO t VALUES (3, NULL), (4, 'no time')")
+	load("--run-id=late").want(t, errcode.ExitErrorLimit)
+	j.exec("INSERT INTO t (id) VALUES (5)")
+	weft(t, nil, "resume", "late", "--error-limit=1", "--state-dir", j.dir+"/.weft").want(t, 0)
+	load().want(t, 0, " 0 dirty")
+	j.wantLoaded("1 3 5 9")
+	load().want(t, 0, " 0 read")
 }
 
 // countTo begins a query whose table n has the numbers i from 1 on.
