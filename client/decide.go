@@ -53,7 +53,7 @@ func (s *starter) decide(ctx context.Context) (decision, error) {
 	switch {
 	case (stored.Repeats() || s.Spec.Repeats()) && (changed || s.resume != nil && (s.resume.FromScratch || s.resume.AcceptDeleted)):
 		return 0, repeatedRunError(s.Run)
-	case changed && !s.acceptChanged:
+	case changed && !s.acceptChanged && !s.wasOnlyRefused(ctx, stored):
 		return 0, otherJobError(s.Run)
 	case s.NoAttach:
 		return 0, backend.NoAttachError(s.Run, "it exists already")
@@ -141,6 +141,11 @@ func (s *starter) findNewStart(ctx context.Context, stored *job.Spec, succeeded,
 		seen: seen, noCheck: s.NoCheck, earlier: slices.Clone(last.Next().Earlier)}
 	again := s.Again != "" && s.Again != last.Next().Again
 	switch {
+	case changed && s.wasOnlyRefused(ctx, stored): // only an inactive run gives a lasting answer
+		n.isCorrection = true
+		return n, nil
+	case changed && !s.acceptChanged:
+		return nil, otherJobError(s.Run)
 	case (stored.HasTables() || s.Spec.HasTables()) && (succeeded && again || !succeeded && changed):
 		return n, n.checkTables(ctx, changed, s.Again != "")
 	case succeeded && again:

@@ -18,7 +18,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// newStart restarts an existing run, for --again, --accept-changed or a retry.
+// newStart restarts an existing run, for --again, a changed job or a retry.
 type newStart struct {
 	// openRun has the old job. open is the new one, with its secrets in clear.
 	*openRun
@@ -37,6 +37,8 @@ type newStart struct {
 	// isRetry says that the job is unchanged, and that its plan would fail again. failedTables names the tables with such a plan.
 	isRetry      bool
 	failedTables map[string]bool
+	// isCorrection says that the job has changed after a refusal; see wasOnlyRefused.
+	isCorrection bool
 	// refill says why a successful run is repeated without --again. It is empty for other new starts.
 	refill ledger.Reason
 }
@@ -109,6 +111,9 @@ func (n *newStart) begin(ctx context.Context) error {
 
 // setAside moves the state of the run so far into a folder of its own.
 func (n *newStart) setAside(ctx context.Context) (aside string, err error) {
+	if n.isCorrection {
+		return n.replaceRefused(ctx)
+	}
 	if n.tables != nil {
 		return n.tables.restart(ctx)
 	}

@@ -40,6 +40,7 @@ type StartOptions struct {
 	// Again runs a RunID that has succeeded once more for each new key.
 	Again string
 	// AcceptChanged takes a changed job under an old RunID. What the run has written is removed, and it starts again.
+	// A run that has failed before it has prepared its target takes a changed job without this option.
 	AcceptChanged bool
 	// GiveUp is the id of another run that has not ended. Its rows stay in the target, and it cannot be resumed.
 	GiveUp string
@@ -65,8 +66,8 @@ type StartOptions struct {
 // it is detached.
 //
 // If the RunID exists, Start attaches to an active run on a cluster, continues a run that has failed or was
-// killed, and returns a run that has succeeded without moving anything. It refuses another job. It refuses an
-// active local run, but with Detach it attaches to that, too.
+// killed, and returns a run that has succeeded without moving anything. It refuses another job, unless the run was only
+// refused. It refuses an active local run, but with Detach it attaches to that, too.
 func (c *Client) Start(ctx context.Context, j *Job, o StartOptions) (run *Run, err error) {
 	at := c.placeOf(cmp.Or(o.Backend, Local), j.spec.Setting)
 	if o.Detach {
@@ -406,10 +407,13 @@ func (s *starter) check(ctx context.Context) error {
 		c.Retry = &s.Folder
 	}
 	s.noteFailOnEmpty()
-	if s.restart != nil && s.restart.tables != nil {
+	switch {
+	case s.restart != nil && s.restart.tables != nil:
 		c.Tables = s.restart.tables.list
-	} else if c.Tables, err = backend.StoredTables(ctx, s.Folder); err != nil {
-		return err
+	case s.restart == nil || !s.restart.isCorrection:
+		if c.Tables, err = backend.StoredTables(ctx, s.Folder); err != nil {
+			return err
+		}
 	}
 	if err := s.backend.Check(ctx, &s.Launch, c); err != nil {
 		return err

@@ -99,6 +99,9 @@ func (d *decision) ask(kind QuestionKind, about *Load) bool {
 	return answer
 }
 
+// hasVisibleRows reports whether the target may have rows of an unfinished direct load.
+func (d *decision) hasVisibleRows(l *Load) bool { return !l.IsUntouched && d.ask(HasVisibleRows, l) }
+
 // isRival reports whether the load of another run id is alive.
 func (d *decision) isRival(other *Load) bool {
 	isRunning := d.ask(IsRunning, other)
@@ -288,7 +291,7 @@ func (d *decision) replacedRows() *Verdict {
 	if !isResumed || e.State != Open || !e.IsDirect || !e.AddsRows() || d.AcceptsDeleted {
 		return nil
 	}
-	if replacer := d.replacer(); replacer != nil && d.ask(HasVisibleRows, e) {
+	if replacer := d.replacer(); replacer != nil && d.hasVisibleRows(e) {
 		return refuse(Replaced, replacer)
 	}
 	return nil
@@ -320,7 +323,7 @@ func (d *decision) begunElsewhere() *Verdict {
 		return waitOrRefuse(e)
 	case e.State == Aborted || !e.MustBeContinued():
 		return d.needsNewPlan()
-	case e.State != Committing && !(e.IsDirect && d.ask(HasVisibleRows, e)):
+	case e.State != Committing && !(e.IsDirect && d.hasVisibleRows(e)):
 		return d.needsNewPlan()
 	case e.State == GivenUp:
 		return refuse(Ended, e)

@@ -97,6 +97,9 @@ type Load struct {
 	FoundEmpty bool `json:"found_empty,omitempty"`
 	// HasBegunCommit says that some try has come so far. The target may have its rows, although a later try has begun again.
 	HasBegunCommit bool `json:"begun_commit,omitempty"`
+	// IsUntouched says that the master has ended before it has prepared the target, so no row is from this plan.
+	// weft 0.8.0 has not stored it.
+	IsUntouched bool `json:"untouched,omitempty"`
 	// HasRestarted says that --give-up has started this run id again. A repeated command must not do that a second time.
 	HasRestarted bool `json:"restarted,omitempty"`
 

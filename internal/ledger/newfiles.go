@@ -13,7 +13,7 @@ func (d *decision) otherNewFiles(other *Load) *Verdict {
 		return waitOrRefuse(other)
 	case other.IsDirect && other.Holder != nil: // its slots could add rows after the next question
 		return &Verdict{Action: Revoke, Other: other}
-	case other.Mode != Upsert && (other.State == Committing || other.IsDirect && d.ask(HasVisibleRows, other)):
+	case other.Mode != Upsert && (other.State == Committing || other.IsDirect && d.hasVisibleRows(other)):
 		return refuse(PartOfFiles, other)
 	}
 	return &Verdict{Action: Abort, Other: other}

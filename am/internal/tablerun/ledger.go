@@ -49,6 +49,8 @@ type load struct {
 	isCommitted bool
 	// hasOwnRows is Verdict.HasOwnRows of the newest decision.
 	hasOwnRows bool
+	// isUntouched says that the run has failed before it has prepared its target.
+	isUntouched bool
 	// isSuperseded is set by explainAbort.
 	isSuperseded bool
 	saved        jobledger.Saved
@@ -416,7 +418,11 @@ func (l *load) release(ctx context.Context, isReplaced bool) {
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), releaseDeadline)
 	defer cancel()
-	if err := l.target.ChangeOwn(ctx, func(entry *ledger.Load) { entry.Holder = nil }); err != nil {
+	err := l.target.ChangeOwn(ctx, func(entry *ledger.Load) {
+		entry.Holder = nil
+		entry.IsUntouched = l.isUntouched
+	})
+	if err != nil {
 		l.run.Log.Debug("the ledger still names this process", "err", err)
 	}
 }

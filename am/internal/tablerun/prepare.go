@@ -26,6 +26,9 @@ import (
 func (r *Run) prepare(ctx context.Context, state *checkpoint.State) {
 	contact := &r.o.Parent.Contact
 	if err := r.prepareAll(contact.Attach(ctx), state); err != nil {
+		if r.load != nil {
+			r.load.isUntouched = r.load.request.IsNewPlan
+		}
 		r.o.Host.Send(sched.CannotContinue{Failure: step.FailureOf(err)})
 		return
 	}

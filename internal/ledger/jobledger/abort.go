@@ -87,7 +87,7 @@ func (t *Target) abortEarlierTry(ctx context.Context, h *ledger.Head, r ledger.R
 		if err := writer.Committer.Fence(ctx, r.Generation, nil); err != nil {
 			return err
 		}
-		if load.IsDirect && load.AddsRows() { // an attempt could write until the fence
+		if load.IsDirect && load.AddsRows() && !load.IsUntouched { // an attempt could write until the fence
 			if hasRows, err := t.hasVisibleRows(ctx, &load); hasRows || err != nil {
 				return cmp.Or(err, ledger.ErrChanged)
 			}

@@ -86,3 +86,21 @@ func TestOnlyTheLedgerOfARunCanMissIt(t *testing.T) {
 		}
 	}
 }
+
+// Without checkpoints, each row of the target could come from an unfinished load.
+func TestRefusedLoadLeavesItsIDToAnotherStateFolder(t *testing.T) {
+	for isUntouched, want := range map[bool]ledger.Action{false: ledger.Refuse, true: ledger.Replan} {
+		w := newWorld(t)
+		w.hasRows = true
+		first := w.leave(night{destination: destination{IsDirect: true}}, ledger.Open)
+		w.must(first.Change(t.Context(), first.Run, func(l *ledger.Load) (bool, error) {
+			l.IsUntouched = isUntouched
+			l.Generation = 1
+			return true, nil
+		}))
+		corrected := night{source: source{"/in/corrected.csv"}, destination: destination{IsDirect: true}, stateFolder: "/other"}
+		if v := w.decide(w.open(corrected)); v.Action != want {
+			t.Errorf("untouched %t: %s (%s), want %s", isUntouched, v.Action, v.Reason, want)
+		}
+	}
+}
