@@ -36,6 +36,7 @@ type detachedRequest struct {
 	Spec        *job.Spec
 	Diagnostics []wholeDiagnostic
 	MayBeCut    bool
+	ClockDates  []string
 	Start       StartOptions
 
 	Run, Table string
@@ -184,7 +185,8 @@ func (r *detachedRequest) begin(ctx context.Context, more []plugins.Plugin) (*Ru
 		return nil, err
 	}
 	if r.Spec != nil {
-		j := &Job{Name: r.Spec.Name, Diagnostics: convertDiagnostics[Diagnostic](r.Diagnostics), spec: r.Spec, secrets: r.Secrets, table: r.Table, mayBeCut: r.MayBeCut}
+		j := &Job{Name: r.Spec.Name, Diagnostics: convertDiagnostics[Diagnostic](r.Diagnostics), spec: r.Spec, secrets: r.Secrets, table: r.Table,
+			mayBeCut: r.MayBeCut, clockDates: r.ClockDates}
 		run, err := c.Start(ctx, j, r.Start)
 		if o := r.Start; errors.Is(err, local.ErrActive) && !o.NoAttach && !o.AcceptChanged && o.Again == "" { // so the job is the same
 			return &Run{ID: job.ID(o.RunID)}, nil // without a Backend, nobody waits for it here

@@ -76,6 +76,8 @@ type Job struct {
 
 	mayBeCut  bool // see LoadOptions
 	usesClock bool
+	// clockDates is job.Start.ClockDates.
+	clockDates []string
 }
 
 // UsesClock reports whether the job has taken ${today}, ${yesterday} or ${now} from the clock, or from LoadOptions.Now.
@@ -96,6 +98,7 @@ func (c *Client) Load(file string, o LoadOptions) (*Job, error) {
 		Getenv: c.config.Getenv, Dialect: o.Dialect, IsScheduled: o.isScheduled}
 	j := &Job{secrets: maps.Clone(o.Secrets), mayBeCut: o.MayBeCut}
 	how.UsesClock = &j.usesClock
+	how.ClockDates = &j.clockDates
 	how.Now = o.PlannedTime
 	if !o.Now.IsZero() {
 		how.Now = o.Now

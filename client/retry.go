@@ -28,6 +28,12 @@ func outlastsItsCause(reason plugins.Reason, exitCode int, spec *job.Spec) bool 
 	return false
 }
 
+// hasStalePlan is outlastsItsCause for the run in a folder. It is also true if rows in the target have refused the run before
+// its first step. Whoever removes them may drop the table, which the old plan would not create.
+func (n *newStart) hasStalePlan(ctx context.Context, folder checkpoint.Folder, reason plugins.Reason, exitCode int) bool {
+	return outlastsItsCause(reason, exitCode, n.spec) || reason == plugins.ReasonExists && isUntouched(ctx, folder)
+}
+
 // findRetry returns the new start of an unfinished run whose job is unchanged; nil if the run continues.
 func (s *starter) findRetry(ctx context.Context, n *newStart) (*newStart, error) {
 	if s.Spec.Repeats() || s.Spec.ReadsHistory(s.op.Registry) {
@@ -63,7 +69,7 @@ func (s *starter) findRetry(ctx context.Context, n *newStart) (*newStart, error)
 		}
 		return n.findRetryOfTables(ctx, results, hasFailed && hasViolatedKeys(s.result))
 	}
-	if len(n.failedTables) == 0 && !outlastsItsCause(s.result.Reason, s.result.ExitCode, n.spec) {
+	if len(n.failedTables) == 0 && !n.hasStalePlan(ctx, n.folder, s.result.Reason, s.result.ExitCode) {
 		return nil, nil
 	}
 	if canRetry, err := n.canPlanAgain(ctx); !canRetry || err != nil {
@@ -101,7 +107,7 @@ func (r *openRun) canPlanAgain(ctx context.Context) (bool, error) {
 
 func (n *newStart) findRetryOfTables(ctx context.Context, results []job.TableResult, afterViolatedKeys bool) (*newStart, error) {
 	for _, t := range results {
-		if t.State == job.StateFailed && outlastsItsCause(t.Reason, t.ExitCode, n.spec) {
+		if t.State == job.StateFailed && n.hasStalePlan(ctx, n.folder.Table(t.RunID), t.Reason, t.ExitCode) {
 			n.failedTables[t.Table] = true
 		}
 	}

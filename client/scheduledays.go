@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/jobfile"
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
@@ -15,8 +16,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/ui/schedule"
 )
 
-// A job that appends the rows of a date must run once for each date. Its run id keeps a retry from doubling them. The checks
-// of this file are about runs with other ids.
+// A job that appends the rows of a date must run once for each date. Its run id keeps a retry from doubling them. The ledger
+// refuses a run with another id, and this file refuses the schedules that would start such runs.
 
 // loadOptions returns the options with which a start reads its job. planned may be zero.
 func (o *ScheduleOptions) loadOptions(planned time.Time) LoadOptions {
@@ -63,29 +64,17 @@ type EarlierAppend struct {
 	HasAllTables bool
 }
 
-// shortestDay limits how long before a planned time an append still counts as one of its date. An older run with equal
-// settings may have read other rows, as from a file that is named after its weekday. The day on which summer time begins
-// has 23 hours.
-const shortestDay = 23 * time.Hour
-
 // FindEarlierAppend asks the ledgers whether a run with another id has appended the rows that a job file selects for the date
-// o.Now. It returns nil if there is none, or if the target has been emptied since.
+// o.Now. It returns nil if there is none, or if the target has been emptied since. A start with that logical date gets
+// the same answer.
 func (c *Client) FindEarlierAppend(ctx context.Context, file string, o LoadOptions, runID string, on Backend) (_ *EarlierAppend, err error) {
-	since := map[int]time.Time{}
-	for rule := range c.appendsOfDate(file, o) {
-		since[rule] = o.Now.Add(-shortestDay)
-	}
-	for rule, load := range c.unchangingAppends(file, o) {
-		if fixedDateIn(load.reads) != "" { // an earlier release has installed this schedule, or the job was edited
-			since[rule] = time.Time{}
-		}
-	}
-	if len(since) == 0 {
-		return nil, nil
-	}
 	j, err := c.Load(file, o)
 	if err != nil {
 		return nil, err
+	}
+	j.spec.Start = job.Start{IsNamed: true, LogicalDate: cmp.Or(o.Now, time.Now()), ClockDates: j.clockDates}
+	if !c.mayAppend(j.spec) {
+		return nil, nil
 	}
 	op := c.begin("")
 	defer op.end(&err)
@@ -98,12 +87,14 @@ func (c *Client) FindEarlierAppend(ctx context.Context, file string, o LoadOptio
 		l.whole.id = job.ID(runID)
 		l.whole.folder = root.Run(l.whole.id)
 		return l.each(ctx, func(ctx context.Context, i int, t *openRun) error {
-			after, appends := since[t.table.Rule]
-			if !appends || t.specErr != nil {
+			if t.specErr != nil {
 				return nil
 			}
-			err := t.withLedger(ctx, nil, func(ctx context.Context, target *jobledger.Target) (err error) {
-				runs[i], err = target.FindSameAppend(ctx, after)
+			err := t.withLedger(ctx, nil, func(ctx context.Context, target *jobledger.Target) error {
+				v, err := target.DecideNow(ctx, target.RequestForDate())
+				if v.Action == ledger.Refuse {
+					runs[i] = v.Other.Run
+				}
 				return err
 			})
 			if errcode.RetryOf(err) == job.RetryCannotHelp { // the run fails only this table, so the others must be checked

@@ -45,9 +45,9 @@ type StartOptions struct {
 	// GiveUp is the id of another run that has not ended. Its rows stay in the target, and it cannot be resumed.
 	GiveUp string
 	// LogicalDate is the time for which a scheduler runs the job, such as 2026-03-01 or 2026-03-01T02:00:00Z. A load is
-	// refused if it would overwrite the rows of a later date. It may be empty.
+	// refused if it would overwrite the rows of a later date, or append those of its date again. It may be empty.
 	LogicalDate string
-	// AllowOlder lets the run overwrite the rows of a newer load.
+	// AllowOlder lets the run overwrite the rows of a newer load, or append a date that another run has appended.
 	AllowOlder bool
 	// FailOnEmpty lets a run fail with the exit code 9 if its source has no rows. The target stays as it is, and the same
 	// RunID loads it later.
@@ -72,7 +72,7 @@ func (c *Client) Start(ctx context.Context, j *Job, o StartOptions) (run *Run, e
 	at := c.placeOf(cmp.Or(o.Backend, Local), j.spec.Setting)
 	if o.Detach {
 		return c.detach(ctx, detachedRequest{Spec: j.spec, Diagnostics: convertDiagnostics[wholeDiagnostic](j.Diagnostics),
-			Secrets: j.secrets, Table: j.table, MayBeCut: j.mayBeCut, Start: o, Find: at.findOptions()})
+			Secrets: j.secrets, Table: j.table, MayBeCut: j.mayBeCut, ClockDates: j.clockDates, Start: o, Find: at.findOptions()})
 	}
 	if o.RunID == "" && o.TaskID != "" && !j.spec.Repeats() {
 		if o.RunID, err = c.runOfTask(ctx, j, at, o.TaskID); err != nil {
@@ -102,7 +102,7 @@ func (c *Client) Start(ctx context.Context, j *Job, o StartOptions) (run *Run, e
 			return nil, err
 		}
 	}
-	if spec, err = o.withStart(spec); err != nil {
+	if spec, err = o.withStart(spec, j.clockDates); err != nil {
 		return nil, err
 	}
 	run, err = s.start(ctx, func() (err error) {
@@ -137,7 +137,7 @@ var logicalDateLayouts = []string{time.DateOnly, time.RFC3339, "2006-01-02T15:04
 	"2006-01-02T15:04", "20060102"}
 
 // withStart returns a copy of the job with all that orders its loads.
-func (o *StartOptions) withStart(spec *job.Spec) (*job.Spec, error) {
+func (o *StartOptions) withStart(spec *job.Spec, clockDates []string) (*job.Spec, error) {
 	started := *spec
 	started.StartedBy = o.By
 	if spec.Repeats() { // each round reads its source anew, so it is never older than another load
@@ -151,6 +151,7 @@ func (o *StartOptions) withStart(spec *job.Spec) (*job.Spec, error) {
 	for _, layout := range logicalDateLayouts {
 		if date, err := time.Parse(layout, strings.Replace(o.LogicalDate, " ", "T", 1)); err == nil {
 			started.Start.LogicalDate = date.UTC()
+			started.Start.ClockDates = clockDates
 			return &started, nil
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/jobfile/siteconf"
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -61,8 +62,13 @@ func (r *openRun) isOver(ctx context.Context, root checkpoint.Root) (isDone bool
 	if isDone = result != nil && result.State == job.StateSucceeded; isDone || r.spec.HasTables() {
 		return isDone, nil
 	}
-	err = r.withLedger(ctx, nil, func(ctx context.Context, target *jobledger.Target) (err error) {
-		isDone, err = target.NeedsNewRun(ctx)
+	err = r.withLedger(ctx, nil, func(ctx context.Context, target *jobledger.Target) error {
+		request, err := target.RequestForTask(ctx)
+		if err != nil {
+			return err
+		}
+		v, err := target.DecideNow(ctx, request)
+		isDone = v.Action == ledger.NewRun
 		return err
 	})
 	return isDone, err

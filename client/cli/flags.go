@@ -51,7 +51,7 @@ func (f *startFlags) add(cmd *cobra.Command) {
 }
 
 func addAllowOlder(cmd *cobra.Command, allowOlder *bool) {
-	cmd.Flags().BoolVar(allowOlder, "allow-older", false, "let the run overwrite the rows of a newer load")
+	cmd.Flags().BoolVar(allowOlder, "allow-older", false, "let the run overwrite the rows of a newer load, or append its date again")
 }
 
 // check refuses wrong combinations, and an empty --run-id from an unset variable: each call would

@@ -330,7 +330,7 @@ func TestDayFromAShellIsNotAppendedAgain(t *testing.T) {
 		_, err = editor.team.accounts.Folder.SetSchedule(file, &scheduler.Schedule{At: planned.Format("4 15 * * *"), Zone: "UTC", Since: planned.Add(-time.Hour)})
 		failOn(t, err)
 		editor.awaitRuns(file, scheduler.Failed)
-		editor.get("/job?file="+file).want(200, "has appended rows of this date already")
+		editor.get("/runs/"+file+"-at-"+planned.Format("20060102")).want(200, "has appended rows of this date already")
 		people.operator.post("/job/back-fill", people.operator.formOf(file, "first", day, "last", day)).want(303)
 		editor.awaitRuns(file, scheduler.Skipped)
 		editor.post("/job/back-fill", editor.formOf(file, "first", day, "last", day, "replace", "1")).want(303)
@@ -399,9 +399,10 @@ func TestResumeDoesNotDoubleADayFromAShell(t *testing.T) {
 	_, err = source.Exec("UPDATE a SET n = 1")
 	failOn(t, err)
 	editor.runFromShell(path, planned)
-	answer := people.operator.post("/runs/a.json-at-"+planned.Format("20060102")+"/resume", url.Values{"step": {"resume"}})
-	if answer.StatusCode < 400 || !strings.Contains(answer.Text, "E3005") {
-		t.Errorf("the resume has the status %d: %s", answer.StatusCode, answer.Text)
+	people.operator.post("/runs/a.json-at-"+planned.Format("20060102")+"/resume", url.Values{"step": {"resume"}}).want(303)
+	editor.await("/job?file=a.json", "would be there twice")
+	if rows := countRows(t, dir+"/to.db", "SELECT count(*) FROM a"); rows != 1 {
+		t.Errorf("the target has %d rows, want 1", rows)
 	}
 }
 

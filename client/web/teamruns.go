@@ -55,9 +55,6 @@ func (c *call) resume(run *client.Run, o client.ResumeOptions) (*client.Run, err
 	} else if err := c.need(editors); err != nil {
 		return nil, err
 	}
-	if err := c.team.dispatcher.RefuseAppended(c.ctx, run.ID); err != nil {
-		return nil, err
-	}
 	return c.launchWatched(file, run.ID, spec, func(ctx context.Context) (*client.Run, error) { return run.Resume(ctx, o) })
 }
 

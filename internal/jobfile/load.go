@@ -31,6 +31,8 @@ type Options struct {
 	DayZone *time.Location
 	// UsesClock, if not nil, is set if the job depends on Now.
 	UsesClock *bool
+	// ClockDates, if not nil, gets the texts of the dates that come from Now.
+	ClockDates *[]string
 	// IsScheduled says that Params hold for all starts of a schedule. No hint then suggests a fixed date.
 	IsScheduled bool
 	// Registry finds the plugins; nil leaves names and settings unchecked.
@@ -167,6 +169,9 @@ func (l *loader) expand(raw *jsontree.Node) {
 	l.hasDates = e.clockReads > 0
 	if l.UsesClock != nil {
 		*l.UsesClock = l.hasDates
+	}
+	if l.ClockDates != nil && !l.isProbe {
+		*l.ClockDates = e.clockDates
 	}
 	for _, f := range e.found {
 		l.early = append(l.early, l.origin.Diagnostic(f.Diagnostic(), f.At))

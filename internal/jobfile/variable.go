@@ -55,6 +55,8 @@ type expansion struct {
 	used     map[string]bool
 	// clockReads counts the dates that were taken from now.
 	clockReads int
+	// clockDates has the texts of these dates.
+	clockDates []string
 }
 
 // lexical states of the scanner.
@@ -336,6 +338,9 @@ func (e *expansion) value(expr string) (string, *variableError) {
 		return "", e.missing(name)
 	}
 	date, problem := formatDate(name, moment, rest)
+	if e.clockReads > readsBefore {
+		e.clockDates = append(e.clockDates, date)
+	}
 	if e.marked != nil && e.clockReads > readsBefore {
 		return e.mark(name, job.DatePart{Value: date, Variable: expr}), problem
 	}
@@ -387,6 +392,7 @@ func (e *expansion) expandDefault(text string) (string, *variableError) {
 		isScheduled: e.isScheduled, marked: e.marked}
 	inner.run()
 	e.clockReads += inner.clockReads
+	e.clockDates = append(e.clockDates, inner.clockDates...)
 	if len(inner.found) > 0 {
 		return "", &variableError{inner.found[0].Code, inner.found[0].Text, inner.found[0].Hint}
 	}

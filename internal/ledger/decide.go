@@ -35,12 +35,14 @@ import (
 //	another try of the same append, both without a chosen id      Abort the earlier one, or Refuse it
 //	the same append, stopped with rows that no checkpoint shows   Refuse
 //	the rows of this append, added by a run that began later      Refuse
+//	the rows of the date of this append, added by another run     Refuse
 //	a new file of this plan, in its list of loaded files          Replan; ReadAgain if the plan has begun
 //	anything, and the target shows a commit that has stopped      Refuse
 //	a conflicting direct load that is taken for dead              Revoke it
 //	otherwise                                                     Proceed
 //
 // A new append of many tables asks before it plans the first one. It gets Refuse if a failed run has committed one of them.
+// A task without a run id gets NewRun if it cannot continue this load. A back-fill asks only for the rows of its date.
 // A check has no plan, so it leaves each load that has begun to the master.
 // A run that meets its load in the hands of another run folder gets Replan first.
 func Decide(r Request, f Facts) Verdict {
@@ -48,12 +50,17 @@ func Decide(r Request, f Facts) Verdict {
 	d.inherit()
 	v := Verdict{Action: Proceed}
 	rules := []func() *Verdict{d.lostCommit, d.committedBefore, d.replacedRows, d.replacedCommit, d.begunElsewhere, d.newerRows,
-		d.otherSource, d.earlierTry, d.otherLoads, d.failedAppend, d.laterAppend, d.filesLoadedSince, d.stoppedCommit, d.silentLoad}
+		d.otherSource, d.earlierTry, d.otherLoads, d.failedAppend, d.laterAppend, d.appendedDate, d.filesLoadedSince,
+		d.stoppedCommit, d.silentLoad}
 	switch r.Step {
 	case AtCheck:
 		rules = []func() *Verdict{d.objection, d.stoppedCommit}
 	case AtList:
 		rules = []func() *Verdict{d.partOfRun}
+	case AtTask:
+		rules = []func() *Verdict{d.endedTask}
+	case AtDate:
+		rules = []func() *Verdict{d.appendedDate}
 	case AtReport:
 		rules = []func() *Verdict{d.oldSuccess}
 	}

@@ -17,6 +17,10 @@ const (
 	AtCheck
 	// AtList: a new run has listed the tables to which it wants to append. None of them has a plan.
 	AtList
+	// AtTask: a scheduler that gives no run id asks whether the next try of its task can take this one.
+	AtTask
+	// AtDate: a scheduler asks whether a date is still to be appended. The run has no plan.
+	AtDate
 )
 
 // Request is what a run wants to do.
@@ -47,6 +51,12 @@ type Request struct {
 	EqualReads []string
 	// DoublesRows says that such a job writes through a RowDoubler.
 	DoublesRows bool
+	// AppendsDate says that a scheduler has started the run, that a date selects its rows, and that a second run would add them
+	// again. Loads from DateBegins or earlier are not of that date, although they may have the same settings.
+	AppendsDate bool
+	DateBegins  time.Time
+	// DeletesFirst says that the job deletes the rows of its earlier runs. It is set only for AtTask.
+	DeletesFirst bool
 	// CanAbortCommits says that the target can take the staged rows from a commit that has begun.
 	CanAbortCommits bool
 	// AllowsOlder, AcceptsDeleted and TakesOver are the flags --allow-older, --accept-deleted and --take-over.
@@ -138,6 +148,8 @@ const (
 	Wait Action = "wait"
 	// ReadAgain: the plan must not go on, but a new plan may.
 	ReadAgain Action = "read again"
+	// NewRun: the run id has had its turn, so the task takes the next one.
+	NewRun Action = "new run"
 	// Refuse: the run must not go on.
 	Refuse Action = "refuse"
 )
@@ -187,6 +199,8 @@ const (
 	PartOfRun Reason = "part of run"
 	// LoadedSince: a run that began after this one has added the rows of the same source.
 	LoadedSince Reason = "loaded since"
+	// DateAppended: another run has appended the rows of the same date.
+	DateAppended Reason = "date appended"
 	// FilesLoaded: another load has taken new files of this plan. Verdict.Other is nil.
 	FilesLoaded Reason = "files loaded"
 	// Objection: what the check has found does not come from this load.

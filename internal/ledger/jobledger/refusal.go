@@ -129,6 +129,11 @@ func explain(r ledger.Request, v ledger.Verdict) error {
 	case ledger.LoadedSince:
 		return fault.Fatal(plugins.ReasonUnfinished, loadedSinceHint(r),
 			"run %s has loaded the same source %s, after this run had begun: the rows would be there twice", other, at(v.Other.Changed))
+	case ledger.DateAppended:
+		return fault.Fatal(plugins.ReasonExists,
+			remedy.Hint("if that run has all rows of the date, this one is not needed. If you have removed them, or if the source has only other rows now, %s with %s",
+				remedy.Repeat, remedy.AllowOlder),
+			"run %s has appended rows of this date already, %s: they would be there twice", other, at(v.Other.Changed))
 	case ledger.FilesLoaded:
 		return fault.Fatal(job.ReasonCheckpoint, "the run is no longer needed; the next run of the job loads the files that are left",
 			"a later run has taken over the new files of run %s", own)

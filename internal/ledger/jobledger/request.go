@@ -73,6 +73,7 @@ func (t *Target) NewRequest(ctx context.Context) (ledger.Request, error) {
 		r.DoublesRows = r.AddsWholeSource && r.IsDirect && doubler.DoublesRows()
 	}
 	t.addScopes(&r, info)
+	t.addDate(&r)
 	return r, nil
 }
 
@@ -88,29 +89,6 @@ func (t *Target) jobDigests() *ledger.Load {
 		l.DatedSource = ledger.Digest(t.Spec.Name, t.Spec.DatedSource())
 	}
 	return l
-}
-
-// NeedsNewRun reports whether the next try of a scheduler's task takes another run id than this one. That is so if another
-// run folder has finished the load, or if it was given up. A job that deletes its old rows also begins anew after a change
-// of its text, or after another load. The writer refuses that new run if the deletion has left rows of this one.
-func (t *Target) NeedsNewRun(ctx context.Context) (bool, error) {
-	head, err := t.Read(ctx)
-	if err != nil {
-		return false, err
-	}
-	entry, err := t.Entry(ctx, head, t.Run)
-	if entry == nil || err != nil {
-		return false, err
-	}
-	if entry.State == ledger.Committed {
-		owner, err := t.owner(ctx)
-		return entry.Owner != owner, err
-	}
-	isChanged := !entry.HasJobOf(t.jobDigests())
-	isOvertaken := slices.ContainsFunc(head.Loads, func(l ledger.Load) bool { return l.ID != entry.ID && l.Number > entry.Number })
-	extent := plugins.TargetInfoOf(t.writer).Removal.Extent
-	deletesFirst := entry.IsDirect && (extent == plugins.RemovesAll || extent == plugins.RemovesSome)
-	return entry.State == ledger.GivenUp || deletesFirst && (isChanged || isOvertaken), nil
 }
 
 // SharesPositions is false for the job of a tool that keeps no position in its target.
@@ -151,8 +129,7 @@ func (t *Target) addScopes(r *ledger.Request, info plugins.TargetInfo) {
 		r.Overwrites = []string{source, ledger.SomeRowsOf(t.Part, anyUpsert)}
 		r.Respects = append(r.Respects, source)
 		// The names of daily files may differ in more than a date. In a table of versions, an old day has old values.
-		// Other schedulers have repeated old days of such tables since earlier releases, so only a team's server refuses that.
-		hasOldValues := r.HasFiles || t.Plan.MayHaveVersions && t.Spec.StartedBy != ""
+		hasOldValues := r.HasFiles || t.Plan.MayHaveVersions
 		if hasOldValues && !r.LogicalDate.IsZero() {
 			schedule := ledger.SomeRowsOf(t.Part, "job "+r.Job)
 			r.Overwrites = append(r.Overwrites, schedule)

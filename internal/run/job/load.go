@@ -22,6 +22,8 @@ type Start struct {
 	FirstTry time.Time `json:"first_try"`
 	// LogicalDate is the time for which a scheduler runs the job; zero if it has named none.
 	LogicalDate time.Time `json:"logical_date,omitzero"`
+	// ClockDates has the values of ${today}, ${yesterday} and ${now} in the job. It is set only with LogicalDate.
+	ClockDates []string `json:"clock_dates,omitempty"`
 	// HasGivenUp says that the start has ended an unfinished run, as --give-up asks.
 	HasGivenUp bool `json:"gave_up,omitempty"`
 }

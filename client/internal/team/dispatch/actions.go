@@ -130,8 +130,8 @@ func (d *Dispatcher) startPlanned(ctx context.Context, a scheduler.Action, seen 
 			return scheduler.Outcome{State: scheduler.Skipped, Code: errcode.Exists, Cause: filled + " has rows, so only an editor can load this day"}
 		}
 	}
-	if r.Again != "" || seen.State != scheduler.Succeeded {
-		if outcome, isEnded := d.endIfAppended(ctx, a); isEnded {
+	if r.Kind == scheduler.BackFill && (r.Again != "" || seen.State != scheduler.Succeeded) {
+		if outcome, isEnded := d.skipIfAppended(ctx, a); isEnded {
 			return outcome
 		}
 	}
@@ -156,44 +156,15 @@ func (d *Dispatcher) startPlanned(ctx context.Context, a scheduler.Action, seen 
 // reloadAdvice is for an appended date. The server cannot see that somebody has removed its rows from among the others.
 const reloadAdvice = "To load the date again, remove its rows, and call weft run with that date as a variable, as in -p yesterday=DATE"
 
-// endIfAppended keeps a run from a date whose rows another run has appended, for example from a shell. A back-fill skips that
-// date. A scheduled run fails, because the other run may have come too early to get all rows.
-func (d *Dispatcher) endIfAppended(ctx context.Context, a scheduler.Action) (_ scheduler.Outcome, isEnded bool) {
+// skipIfAppended ends a back-fill whose date the ledger would refuse in all tables. That date is not missing.
+func (d *Dispatcher) skipIfAppended(ctx context.Context, a scheduler.Action) (_ scheduler.Outcome, isEnded bool) {
 	r := a.Run
 	earlier, err := d.o.Client.FindEarlierAppend(ctx, d.path(a.File), loadOptions(a.Schedule, r.Planned), r.ID, d.BackendOf(&r))
-	if err != nil && outcomeOfError(err).MayRetry { // the start meets any other error too, and explains it better
-		return d.refuse(ctx, a, err), true
-	}
-	if earlier == nil {
+	if err != nil || earlier == nil || !earlier.HasAllTables { // the run meets the same error or refusal, and explains it
 		return scheduler.Outcome{}, false
 	}
-	if r.Kind == scheduler.BackFill && earlier.HasAllTables {
-		return scheduler.Outcome{State: scheduler.Skipped, Code: errcode.Exists, Cause: appendedCause(earlier)}, true
-	}
-	return d.refuse(ctx, a, errcode.New(errcode.Exists, "start "+r.ID, job.NeedsPerson.Mark(errors.New(appendedCause(earlier))))), true
-}
-
-func appendedCause(earlier *client.EarlierAppend) string {
-	return "run " + earlier.RunID + " has appended rows of this date already. " + reloadAdvice
-}
-
-// RefuseAppended returns an error if a person wants to resume a planned run whose date another run has appended.
-func (d *Dispatcher) RefuseAppended(ctx context.Context, id string) error {
-	d.mu.Lock()
-	j, r := d.machine.Find(id)
-	d.mu.Unlock()
-	if r == nil || !r.Kind.IsPlanned() || j.Schedule == nil {
-		return nil
-	}
-	earlier, err := d.o.Client.FindEarlierAppend(ctx, d.path(j.File), loadOptions(j.Schedule, r.Planned), id, d.BackendOf(r))
-	if err != nil && outcomeOfError(err).MayRetry { // the run meets any other error too, and explains it better
-		return err
-	}
-	if earlier == nil {
-		return nil
-	}
-	return &client.Error{Code: errcode.Exists, ExitCode: errcode.ExitUsage, Message: appendedCause(earlier),
-		Hint: "a back-fill of that day ends the failure of this run"}
+	cause := "run " + earlier.RunID + " has appended rows of this date already. " + reloadAdvice
+	return scheduler.Outcome{State: scheduler.Skipped, Code: errcode.Exists, Cause: cause}, true
 }
 
 // checkPlanned refuses a job that an editor has changed so that it no longer suits its planned run.
