@@ -78,7 +78,7 @@ func playNewFiles(p *play) {
 	}
 	p.deliver(folder, "Novak")
 	slow, resume := p.site.pause(p, command)
-	if second := p.run(p.site.newMachine(p.t, secondUser), command); !strings.Contains(second.Stderr, "is under way") {
+	if second := p.run(p.site.newMachine(p.t, secondUser), command); second.Code != 11 || !strings.Contains(second.Stderr, "is under way") {
 		p.fail("a second run has not seen the first one")
 	}
 	resume()

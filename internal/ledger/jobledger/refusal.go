@@ -81,6 +81,10 @@ func explain(r ledger.Request, v ledger.Verdict) error {
 				remedy.NothingChanged, remedy.Repeat, remedy.AcceptDeleted, remedy.RunID),
 			"the rows that run %s has loaded %s would be duplicated", own, at(v.Other.Changed))
 	case ledger.Running:
+		if r.TakesNewFiles && v.Other.TakesNewFiles {
+			return fault.Fatal(job.ReasonRunning, remedy.Hint("%s; when that run has ended, the next start loads the files that are left", remedy.NothingChanged),
+				"run %s loads new files into the same target, and is under way", other)
+		}
 		return fault.Fatal(plugins.ReasonUnfinished,
 			remedy.Hint("wait for its end, or call %s where it runs. If its machine is gone, %s", remedy.Command("kill", other), wayPast(v.Other)),
 			"run %s writes the same rows of the target, and is under way", other)
