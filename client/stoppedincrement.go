@@ -36,16 +36,28 @@ func (s *starter) completeStoppedIncrements(ctx context.Context) {
 	for _, run := range own {
 		report(run, s.resumeQuietly(ctx, run))
 	}
-	for _, run := range s.findStoppedElsewhere(ctx) {
-		if !slices.Contains(own, run) && run != s.Run {
-			report(run, s.repeatQuietly(ctx, run))
+	for _, stopped := range s.findStoppedInLedgers(ctx) {
+		switch {
+		case slices.Contains(own, stopped.run) || stopped.run == s.Run:
+		case stopped.isHere:
+			report(stopped.run, s.resumeQuietly(ctx, stopped.run))
+		default:
+			report(stopped.run, s.repeatQuietly(ctx, stopped.run))
 		}
 	}
 }
 
-// findStoppedElsewhere asks the ledgers for the stopped commits of other state folders. The runs on a cluster share one.
-func (s *starter) findStoppedElsewhere(ctx context.Context) []string {
-	if s.at.backend != Local || !hasIncrements(s.Spec) || !jobledger.SharesPositions(s.Spec) {
+// stoppedIncrement is a run that a ledger has named. isHere says that this state folder has its plan.
+type stoppedIncrement struct {
+	run    string
+	isHere bool
+}
+
+// findStoppedInLedgers asks the ledgers for the stopped commits of other state folders, and for the interrupted runs that have
+// left no note beside their position, as those of weft 0.7.0. Only a check has shown that the client reaches the target of a
+// run on a cluster.
+func (s *starter) findStoppedInLedgers(ctx context.Context) (found []stoppedIncrement) {
+	if s.at.backend != Local && s.NoCheck || !hasIncrements(s.Spec) || !jobledger.SharesPositions(s.Spec) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Duration(s.Spec.Setting.Timeout.Call))
@@ -54,34 +66,61 @@ func (s *starter) findStoppedElsewhere(ctx context.Context) []string {
 	if err != nil { // the master reports it
 		return nil
 	}
-	runs := make([]string, len(list.tables))
+	committing, adding := make([]string, len(list.tables)), make([][]string, len(list.tables))
 	_ = list.each(ctx, func(ctx context.Context, i int, t *openRun) error { // no visit fails
 		if t.specErr == nil && t.table.Refusal == "" {
-			runs[i] = s.findStoppedInLedger(ctx, t.spec)
+			committing[i], adding[i] = s.findStoppedInLedger(ctx, t.spec)
 		}
 		return nil
 	})
-	slices.Sort(runs)
-	return slices.DeleteFunc(slices.Compact(runs), func(run string) bool { return run == "" })
+	add := func(run string, isHere bool) {
+		if run != "" && !slices.ContainsFunc(found, func(known stoppedIncrement) bool { return known.run == run }) {
+			found = append(found, stoppedIncrement{run, isHere})
+		}
+	}
+	for _, run := range slices.Sorted(slices.Values(committing)) {
+		add(run, false)
+	}
+	for _, runs := range adding {
+		if i := slices.IndexFunc(runs, func(run string) bool { return s.isInterrupted(ctx, run) }); i >= 0 {
+			add(job.WithoutTableRuns(runs[i]), true)
+		}
+	}
+	return found
 }
 
-// findStoppedInLedger returns the run for which the master of one table would be refused; "" if the ledger cannot complete
+// findStoppedInLedger returns the run for whose commit the master of one table would be refused; "" if the ledger cannot complete
 // any. The search for the position decides, because the user may have set that since, or may have made a back-fill.
-func (s *starter) findStoppedInLedger(ctx context.Context, table *job.Spec) string {
-	var committing []string
+// adding has the runs of this state folder that have begun to add the rows above the position.
+func (s *starter) findStoppedInLedger(ctx context.Context, table *job.Spec) (committing string, adding []string) {
+	var found jobledger.UnfinishedIncrements
 	o := jobledger.Options{Spec: table, Registry: s.op.Registry, Run: s.Run, Root: s.root}
 	err := jobledger.With(ctx, o, func(t *jobledger.Target) (err error) {
-		committing, err = t.CommittingIncrements(ctx)
+		found, err = t.FindUnfinishedIncrements(ctx)
 		return err
 	})
-	if committing == nil || err != nil {
-		return ""
+	if err != nil {
+		return "", nil
+	}
+	adding = slices.DeleteFunc(found.Adding, func(run string) bool { return !s.beginsAtPosition(ctx, table, run) })
+	if found.Committing == nil || s.at.backend != Local { // the runs on a cluster share one state folder
+		return "", adding
 	}
 	start, _ := increment.FindStart(ctx, increment.Options{Spec: table, Run: s.Run, Registry: s.op.Registry, Root: s.root}) // its refusal is expected
-	if start == nil || !slices.Contains(committing, start.StoppedRun) {
-		return ""
+	if start == nil || !slices.Contains(found.Committing, start.StoppedRun) {
+		return "", adding
 	}
-	return start.StoppedRun
+	return start.StoppedRun, adding
+}
+
+// beginsAtPosition reports whether the plan of a run reads the rows that the next run of its table would read first.
+func (s *starter) beginsAtPosition(ctx context.Context, table *job.Spec, run string) bool {
+	plan, err := s.root.Run(run).PlanWithoutSplits(ctx)
+	if err != nil || plan.Stream == nil || plan.Increment == nil || plan.Increment.KeepsPosition {
+		return false
+	}
+	position, err := s.root.Of(table).StreamPosition(ctx, table.Name, plan.SourceKey, plan.Stream)
+	return err == nil && position.Location == plan.PositionBefore()
 }
 
 // findStoppedIncrements returns the runs that keep a position of the job from going on.

@@ -55,18 +55,29 @@ func (t *Target) DecideNow(ctx context.Context, r ledger.Request) (ledger.Verdic
 	return t.Decide(ctx, head, r)
 }
 
-// CommittingIncrements returns the ids of the incremental runs with the settings of this one whose commits have not ended,
-// and which any state folder can complete.
-func (t *Target) CommittingIncrements(ctx context.Context) (runs []string, _ error) {
+// UnfinishedIncrements are the runs of a job that may keep its next incremental run from going on, the oldest first.
+type UnfinishedIncrements struct {
+	// Committing have the settings of this run, and a commit that any state folder can complete.
+	Committing []string
+	// Adding may have left some of their rows in the target. The ids are those of the runs of this table.
+	Adding []string
+}
+
+// FindUnfinishedIncrements does not ask whether these runs are alive.
+func (t *Target) FindUnfinishedIncrements(ctx context.Context) (found UnfinishedIncrements, _ error) {
 	head, err := t.Read(ctx)
 	if err != nil {
-		return nil, err
+		return found, err
 	}
 	own := t.jobDigests()
 	for _, l := range head.Loads {
-		if l.State == ledger.Committing && l.IsIncremental && l.Saved != "" && l.Job == t.Spec.Name && l.HasJobOf(own) {
-			runs = append(runs, job.WithoutTableRuns(l.Run))
+		switch {
+		case !l.IsIncremental || l.Job != t.Spec.Name:
+		case l.State == ledger.Committing && l.Saved != "" && l.HasJobOf(own):
+			found.Committing = append(found.Committing, job.WithoutTableRuns(l.Run))
+		case l.State == ledger.Open && l.IsDirect && l.AddsRows():
+			found.Adding = append(found.Adding, l.Run)
 		}
 	}
-	return runs, nil
+	return found, nil
 }

@@ -253,6 +253,22 @@ func TestPositionContinuesRelease080(t *testing.T) {
 	})
 }
 
+// 0.7.0 has left no note of the killed run beside the position, so only the ledger names it.
+func TestKilledIncrementContinuesRelease070(t *testing.T) {
+	load := []string{"copy", storedSource + "/t", storedTarget + "/t", "--incremental=id", "--append"}
+	r := fromRelease(t, syncrig.Release070, "sqlite", "increment-killed-"+inUnit.Name, func(r *released) {
+		r.addRows()
+		r.target.Exec("CREATE TABLE t (id bigint, part text, note text)")
+		r.RunOld(0, withState(load)...)
+		r.source.Exec("INSERT INTO t (id) VALUES (31), (32)")
+		r.KillOld(inUnit, load)
+	})
+	r.target.Expect("SELECT count(*) > 30 FROM t", "1") // the position is still 30
+	r.source.Exec("INSERT INTO t VALUES (33, 'p1', 'private')")
+	r.says(0, "the unfinished run killed is complete now", withState(load))
+	r.target.Expect(allIDs, idsUpTo(33)...)
+}
+
 // No state folder is stored, so each refusal comes from the record of the target.
 func TestRecordsContinueRelease080(t *testing.T) {
 	t.Run("masks", func(t *testing.T) {
