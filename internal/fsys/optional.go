@@ -136,3 +136,29 @@ func CheckOneMount(f FS, dirs ...string) error {
 	}
 	return nil
 }
+
+// Labeler is implemented by back ends that can attach a short text to a file. Use [SetLabel] and [LabelOf].
+type Labeler interface {
+	// SetLabel attaches the text, and changes neither the bytes nor the time of the file.
+	SetLabel(ctx context.Context, name, text string) error
+	// Label returns the text; "" if the file is missing, has none, or has changed since it has got that.
+	Label(ctx context.Context, name string) string
+}
+
+// SetLabel returns ErrUnsupported if the back end has no labels.
+func SetLabel(ctx context.Context, f FS, name, text string) error {
+	l, ok := f.(Labeler)
+	if !ok {
+		return ErrUnsupported
+	}
+	return l.SetLabel(ctx, name, text)
+}
+
+// LabelOf returns "" if the back end has no labels.
+func LabelOf(ctx context.Context, f FS, name string) string {
+	l, ok := f.(Labeler)
+	if !ok {
+		return ""
+	}
+	return l.Label(ctx, name)
+}

@@ -19,6 +19,10 @@ type ReceiptKeeper interface {
 	// KeepReceipt lets the commit leave that mark, and lets FindStoppedCommit report that of an unknown try of the run id. It
 	// reports whether other machines see the mark.
 	KeepReceipt() (isShared bool)
+	// LabelFile attaches a text to a target that is one file. It does nothing for any other target.
+	LabelFile(ctx context.Context, text string) error
+	// FileLabel returns that text; "" if there is none, or if the file has changed since.
+	FileLabel(context.Context) string
 }
 
 // CommitFinder is a writer whose commits leave a mark in the target while they work. It gives facts, and refuses nothing.

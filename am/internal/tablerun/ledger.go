@@ -229,6 +229,9 @@ func (l *load) settle(ctx context.Context) (_ *ledger.Load, err error) {
 // report lets the run succeed with the counts of the earlier load.
 func (l *load) report(ctx context.Context, v ledger.Verdict) error {
 	done, err := l.target.Entry(ctx, l.head, l.run.ID)
+	if done == nil && err == nil && v.Reason == "" { // a single file has carried the entry
+		done = v.Other
+	}
 	if done == nil {
 		return cmp.Or(err, jobledger.TakenOver(l.run.ID))
 	}
@@ -366,6 +369,7 @@ func (l *load) finish(ctx context.Context) error {
 	if err := l.insist(ctx, func(ctx context.Context) error { return l.target.RecordFiles(ctx, hasRows) }); err != nil {
 		return err
 	}
+	l.target.LabelFile(ctx, l.request.Load)
 	err = l.insist(ctx, func(ctx context.Context) error {
 		return l.target.ChangeOwn(ctx, func(entry *ledger.Load) {
 			entry.State = ledger.Committed

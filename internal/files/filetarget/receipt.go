@@ -31,6 +31,22 @@ func (t *Target) KeepReceipt() (isShared bool) {
 	return t.keepsReceipt && !t.isSpooled()
 }
 
+// LabelFile implements ledger.ReceiptKeeper.
+func (t *Target) LabelFile(ctx context.Context, text string) error {
+	if t.Single.Name == "" || t.Single.Evades {
+		return nil
+	}
+	return fsys.SetLabel(ctx, t.fs, path.Join(t.at.Name, t.Single.Name), text)
+}
+
+// FileLabel implements ledger.ReceiptKeeper.
+func (t *Target) FileLabel(ctx context.Context) string {
+	if t.Single.Name == "" || t.openFS(ctx) != nil {
+		return ""
+	}
+	return fsys.LabelOf(ctx, t.fs, path.Join(t.at.Name, t.Single.Name))
+}
+
 func (t *Target) receiptName() string {
 	return path.Join(t.at.Name, receiptsName, "."+ledger.Digest(t.Run, t.Prefix))
 }

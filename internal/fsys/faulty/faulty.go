@@ -205,6 +205,16 @@ func (f *FS) Access(ctx context.Context, name string, bits fs.FileMode) error {
 	return fsys.Access(ctx, f.inner, name, bits)
 }
 
+// SetLabel implements fsys.Labeler. No rule applies to it.
+func (f *FS) SetLabel(ctx context.Context, name, text string) error {
+	return fsys.SetLabel(ctx, f.inner, name, text)
+}
+
+// Label implements fsys.Labeler. No rule applies to it.
+func (f *FS) Label(ctx context.Context, name string) string {
+	return fsys.LabelOf(ctx, f.inner, name)
+}
+
 // Rights implements fsys.RightsKeeper. No rule applies to it.
 func (f *FS) Rights(ctx context.Context, name string) (fsys.Rights, error) {
 	return fsys.RightsOf(ctx, f.inner, name)
