@@ -92,10 +92,7 @@ func (l *manyTables) loadTables(ctx context.Context) (*checkpoint.TableList, err
 	if len(list.New) > 0 {
 		l.m.o.Log.Warn(fmt.Sprintf("the job's previous run did not have %s: %s", phrase.Plural(len(list.New), "table"), someNames(list.New)), "subject", "tables")
 	}
-	if len(list.Vanished) > 0 && !l.m.o.Spec.Setting.Prune {
-		l.m.o.Log.Warn(fmt.Sprintf("this run lacks %s of the job's previous run: %s", phrase.Plural(len(list.Vanished), "table"), someNames(list.Vanished)),
-			"subject", "tables", "hint", "their targets keep their rows")
-	}
+	l.lacking = newLackingTables(l.m.o.Spec, list, l.m.o.Log)
 	return list, l.m.o.Root.PutKnownTables(ctx, l.m.o.Spec.SeriesName(), tables.KnownNames(list))
 }
 

@@ -28,6 +28,8 @@ type manyTables struct {
 	m        *Master
 	catalog  tables.Options
 	vanished vanishedTables
+	// lacking is set when the tables are known.
+	lacking *lackingTables
 	// objects is set when the tables are known, if the job copies the schema.
 	objects atomic.Pointer[schemacopy.Copier]
 	// writerOf is plugins.Setup.WriterOf. It is set before the first table is planned.
@@ -70,6 +72,7 @@ func (l *manyTables) configure(t *tableRun, o *tablerun.Options) {
 	o.ComparesSmall, o.Kept = true, l.kept
 	o.HasRunSucceeded = l.hasSucceeded
 	o.FirstTable = l.recordingTable
+	l.lacking.configure(o)
 }
 
 func (l *manyTables) runTable(ctx context.Context, t *tableRun) (_ *job.Result, err error) {

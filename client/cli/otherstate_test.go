@@ -27,3 +27,17 @@ func TestSingleFileKnowsItsRunInAnotherStateFolder(t *testing.T) {
 	write(t, file, "the rows of somebody else\n")
 	n.copyElsewhere("/t", file, "--run-id=night").want(t, errcode.ExitFailed, "E3005")
 }
+
+func TestVanishedTableIsReportedInAnotherStateFolder(t *testing.T) {
+	t.Parallel()
+	for _, vanished := range []string{"a", "t", "z"} {
+		n := newNights(t)
+		n.change("CREATE TABLE a AS SELECT * FROM t LIMIT 1; CREATE TABLE z AS SELECT * FROM a")
+		night := func() ran { return n.copyElsewhere("", n.dir+"/lake/", "--format=csv", "--replace") }
+		const warning = "of the job's previous run"
+		night().want(t, 0).lacks(t, warning)
+		n.change("DROP TABLE " + vanished)
+		night().want(t, 0, "lacks 1 table "+warning+": "+vanished)
+		night().want(t, 0).lacks(t, warning)
+	}
+}

@@ -107,6 +107,9 @@ func (r *Run) consultLedger(ctx context.Context, state *checkpoint.State) error 
 		return err
 	}
 	r.load = l
+	if r.o.SourceTables != nil {
+		r.o.CompareTables(l.target.RecallTables(l.head))
+	}
 	l.target.AskForReceipt(&l.request.Load)
 	l.target.HasRunSucceeded = r.o.HasRunSucceeded
 	if r.o.FirstTable != "" && l.request.AddsRows() && !l.request.IsIncremental && !l.request.TakesNewFiles {
@@ -266,6 +269,9 @@ func (l *load) store(ctx context.Context) (err error) {
 		h.Put(*entry, time.Now())
 		if entry.State == ledger.Committing {
 			l.target.Remember(h)
+			if names := l.run.o.SourceTables; names != nil {
+				l.target.RememberTables(h, names)
+			}
 		}
 		err = l.target.Ledger().Write(ctx, h)
 		if errors.Is(err, ledger.ErrUnusable) && l.target.IsInTarget && !l.isOpen {

@@ -57,6 +57,10 @@ type Options struct {
 	Handover Handover
 	// FirstTable is the table whose ledger records the success of the whole run. It is empty if none does.
 	FirstTable string
+	// SourceTables has the sorted names of all tables of the job, if the ledger of this table keeps them. CompareTables then gets
+	// those of the last run that has committed this table.
+	SourceTables  []string
+	CompareTables func(earlier []string)
 	// HasRunSucceeded answers ledger.HasRunSucceeded. It is nil in a job with one table.
 	HasRunSucceeded func(context.Context, *ledger.Load) (bool, error)
 }

@@ -62,3 +62,23 @@ func (t *Target) Remember(h *ledger.Head) {
 		h.Remember(ledger.Memory{Job: t.memoryKey(), Data: data})
 	}
 }
+
+// maxTableNamesBytes leaves room in the head for the memories of other jobs.
+const maxTableNamesBytes = 48 << 10
+
+func (t *Target) tablesKey() string { return ledger.Digest("tables", t.Spec.SeriesName()) }
+
+// RecallTables returns the names that RememberTables has stored last for the job; nil if there are none.
+func (t *Target) RecallTables(h *ledger.Head) (names []string) {
+	_ = json.Unmarshal(h.Recall(t.tablesKey()), &names) // a missing memory has no names
+	return names
+}
+
+// RememberTables puts the names of all source tables of the job into a head, unless they are too many.
+func (t *Target) RememberTables(h *ledger.Head, names []string) {
+	data, _ := json.Marshal(names) // texts cannot fail
+	if len(data) > maxTableNamesBytes {
+		data = []byte("[]")
+	}
+	h.Remember(ledger.Memory{Job: t.tablesKey(), Data: data})
+}
