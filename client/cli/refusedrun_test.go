@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 func TestRefusedRunTakesItsCorrectedJob(t *testing.T) {
@@ -59,4 +61,29 @@ func TestCorrectedJobIsCheckedAsANewRun(t *testing.T) {
 	s.writer = `, "batchSize": 8`
 	s.weft("run JOB --run-id next --accept-changed").want(t, errcode.ExitFailed, "has not completed all its tables")
 	s.has("a:123", "b:123", "c:")
+}
+
+// The target refuses the run after the ledger has got its entry.
+func TestRefusedRunTakesItsCorrectedJobInAnotherStateFolder(t *testing.T) {
+	t.Parallel()
+	n := newNights(t)
+	n.changeMirror("CREATE TABLE mirror.t (id integer)")
+	target := "sqlite://" + n.dir + "/mirror.db/t"
+	n.copyElsewhere("/t", target, "--append", "--run-id=first", "--columns=id").want(t, 0)
+	n.change("UPDATE t SET id = id + 2000")
+	n.copyElsewhere("/t", target, "--append", "--run-id=night", "--columns=id", "--writer=preSql=SELECT missing FROM t").want(t, errcode.ExitUsage, "missing")
+	n.weft("loads", "sqlite://"+n.dir+"/shop.db/t", target).want(t, 0, "night")
+	n.copyElsewhere("/t", target, "--append", "--run-id=night", "--columns=id").want(t, 0, "2000 written")
+	n.wantEachRowOnce(4000)
+}
+
+func TestRefusedRunOnAClusterTakesItsCorrectedJob(t *testing.T) {
+	y := newFakeYARN(t)
+	y.AddNode(8192, 8)
+	submit := func() ran { return y.weft(t, "submit", filesJob(t, "{}"), "--run-id", "orders-1", "--detach") } // each job has another target
+	first := strings.TrimSpace(submit().stdout)
+	y.weft(t, "kill", first).want(t, errcode.ExitKilled)
+	y.ended(t, "orders-1", first, job.StateFailed, plugins.ReasonSchema)
+	submit().want(t, 0, "begins again with the job as it is now")
+	submit().want(t, errcode.ExitRunning, "another job")
 }
