@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/backend"
@@ -32,28 +31,37 @@ type Load struct {
 
 // Loads lists the recent loads of a job's target, the newest first. It includes those of other jobs and other machines.
 // on names the state folder that has the ledger of a target which cannot keep one.
-func (c *Client) Loads(ctx context.Context, on Backend, j *Job) (_ []Load, err error) {
+func (c *Client) Loads(ctx context.Context, on Backend, j *Job) ([]Load, error) {
+	loads, _, err := c.LoadsAndAnswers(ctx, on, j)
+	return loads, err
+}
+
+// ledgerEntries are those of one table.
+type ledgerEntries struct {
+	loads   []Load
+	answers []GivenAnswer
+}
+
+func (c *Client) readLedgers(ctx context.Context, on Backend, j *Job) (_ []ledgerEntries, err error) {
 	op := c.begin("")
 	defer op.end(&err)
 	l, err := op.tablesOfCall(ctx, positionCall{job: j, ofTables: j.spec.HasTables()})
 	if err != nil {
 		return nil, err
 	}
-	found := make([][]Load, len(l.tables))
+	found := make([]ledgerEntries, len(l.tables))
 	err = op.withRoot(ctx, c.placeOf(on, l.whole.spec.Setting), func(root checkpoint.Root) error {
 		return l.each(ctx, func(ctx context.Context, i int, t *openRun) (err error) {
 			if t.specErr == nil { // no run can have written a table that the job refuses
-				found[i], err = t.recentLoads(ctx, root)
+				found[i], err = t.readLedger(ctx, root)
 			}
 			return err
 		})
 	})
-	loads := append([]Load{}, slices.Concat(found...)...)
-	slices.SortStableFunc(loads, func(a, b Load) int { return b.Changed.Compare(a.Changed) })
-	return loads, err
+	return found, err
 }
 
-func (r *openRun) recentLoads(ctx context.Context, root checkpoint.Root) (loads []Load, _ error) {
+func (r *openRun) readLedger(ctx context.Context, root checkpoint.Root) (found ledgerEntries, _ error) {
 	ctx, cancel := backend.TargetDeadline(ctx, r.spec)
 	defer cancel()
 	o := jobledger.Options{Spec: r.spec, Registry: r.op.Registry, Run: "loads", Root: root, Log: r.op.Log}
@@ -70,11 +78,12 @@ func (r *openRun) recentLoads(ctx context.Context, root checkpoint.Root) (loads 
 			if lost.Has(l.Run, l.Planned) {
 				l.State = "rolled back"
 			}
-			loads = append(loads, Load{Table: r.table.Name, Part: l.Part, RunID: job.WithoutTableRuns(l.Run), Job: l.Job,
+			found.loads = append(found.loads, Load{Table: r.table.Name, Part: l.Part, RunID: job.WithoutTableRuns(l.Run), Job: l.Job,
 				Mode: string(l.Mode), State: string(l.State), Changed: l.Changed, LogicalDate: l.LogicalDate,
 				RowsWritten: l.Counters.RowsWritten, Range: l.Range})
 		}
+		found.answers = answersIn(head, r.table.Name)
 		return nil
 	})
-	return loads, err
+	return found, err
 }

@@ -18,7 +18,7 @@ import (
 func outlastsItsCause(reason plugins.Reason, exitCode int, spec *job.Spec) bool {
 	switch reason {
 	case job.ReasonErrorLimit, plugins.ReasonMassDelete, plugins.ReasonChanged, plugins.ReasonSchema, plugins.ReasonRepeatedKey,
-		plugins.ReasonSnapshotLost, plugins.ReasonMismatch:
+		plugins.ReasonSnapshotLost, plugins.ReasonMismatch, plugins.ReasonLoss:
 		return true
 	case plugins.ReasonGone, plugins.ReasonNotFound: // any other job may have lost rows that somebody has deleted on purpose
 		return spec.OnlySyncs() || spec.Setting.NewFiles

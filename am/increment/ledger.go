@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -249,7 +250,7 @@ func (s *search) fetchPositions(ctx context.Context, isForRun bool) error {
 		if s.rolledBack, err = l.target.RolledBack(ctx, head.Loads); err != nil {
 			return err
 		}
-		beginsAnew, err := s.beginsAnew(ctx, l)
+		beginsAnew, err := s.beginsAnew(ctx, l, head)
 		if beginsAnew || err != nil {
 			s.voidRevision = l.revision
 			return err
@@ -259,7 +260,7 @@ func (s *search) fetchPositions(ctx context.Context, isForRun bool) error {
 }
 
 // beginsAnew reports whether the user has removed both the state folder and the rows.
-func (s *search) beginsAnew(ctx context.Context, l *ledgerPositions) (bool, error) {
+func (s *search) beginsAnew(ctx context.Context, l *ledgerPositions, head *ledger.Head) (bool, error) {
 	cached, err := s.Root.Positions(ctx, s.Spec.Name, s.SourceKey)
 	if err != nil || slices.ContainsFunc(cached, func(p checkpoint.Position) bool { return len(p.History) > 0 }) {
 		return false, err
@@ -277,7 +278,7 @@ func (s *search) beginsAnew(ctx context.Context, l *ledgerPositions) (bool, erro
 	}
 	isDrained := s.Stream.Source.Reread == plugins.RereadNothing || s.Spec.Writer.Has("postSql") // an empty target is usual then
 	switch {
-	case !hadRows || isDrained:
+	case !hadRows || isDrained || l.target.AnswerIn(head, question.EmptiedTarget.About("")) != nil:
 		return false, nil
 	case !hasOtherTargets:
 		isGone, err = l.target.IsEmpty(ctx)

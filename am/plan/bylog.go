@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/tablesync/decide"
@@ -161,6 +162,6 @@ func refuseComparison(why decide.Reason) error {
 	if why.Remedy != "" {
 		hint = remedy.Hint("%s. To end the comparisons: %s", hint, why.Remedy)
 	}
-	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition,
-		Err: errors.New("the table must be compared, because " + why.Text)}).WithAdvice(hint)
+	return question.Gap.About("", why.Code).Mark((&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition,
+		Err: errors.New("the table must be compared, because " + why.Text)}).WithAdvice(hint))
 }

@@ -16,9 +16,8 @@ import (
 // A topic of changes cannot fill a table again. But its new changes and the rows of the target are all rows together. So a
 // run that reads both builds the table anew, as it would from a database.
 
-// Make creates the plan. Its error has a class and a reason, and lists all findings
-// with severity Fail.
-func Make(ctx context.Context, o Options) (*Result, error) {
+// makeOrConvert plans a second time if a schema change needs the rows of the target.
+func makeOrConvert(ctx context.Context, o Options) (*Result, error) {
 	made, err := makePlan(ctx, o)
 	o.converts = errors.Is(err, schemachange.ErrNeedsRows)
 	if o.converts && o.Streamed == nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange/renames"
 	"github.com/weft-hadoop/weft/internal/transform"
@@ -19,7 +20,7 @@ import (
 // fills the new column in all rows, and a history treats a rename as a gap.
 func refuseRenamedColumns(ctx context.Context, o Options, s withSplits) error {
 	plan := s.Plan
-	if plan.SchemaChanges == nil || s.IsSync || plan.History != nil || o.Spec.Dialect != plugins.DialectNative {
+	if plan.SchemaChanges == nil || s.IsSync || plan.History != nil || o.Spec.Dialect != plugins.DialectNative || o.Spec.Setting.Decisions.HasNoRename {
 		return nil
 	}
 	suspects := renames.Suspects(maps.Clone(plan.SchemaChanges.OldNames))
@@ -80,8 +81,9 @@ func renameError(o Options, s withSplits, suspects renames.Suspects) error {
 		hints = append(hints, remedy.Hint("to go on with the old name, add %s. Or rename the column in the target. If it is another column, run once with %s",
 			remedy.Join(" ", oldNames...), remedy.Join(" ", newNames...)))
 	}
-	return fault.Fatal(plugins.ReasonSchema, remedy.Join("; ", hints...),
+	refusal := fault.Fatal(plugins.ReasonSchema, remedy.Join("; ", hints...),
 		"%s, so the old rows of the target would have NULL under the new name", strings.Join(texts, ", and "))
+	return question.RenamedColumn.About(strings.Join(plan.SchemaChanges.AddedColumns, ", "), texts).Mark(refusal)
 }
 
 // nameInSource takes the name of a column in the target. It returns "" for a column that the job adds.

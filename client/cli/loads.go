@@ -19,6 +19,7 @@ func newLoadsCommand(e *env) *cobra.Command {
 		Short: "List the loads of a target: when, by which run, and how many rows",
 		Long: `Lists the last 30 loads of each target table of a job, and all that have not ended.
 The target itself records them, so the list has the runs of all machines.
+A second list says who has answered a refusal with weft accept.
 
 Give the job file, or SOURCE and TARGET as for weft copy.`,
 		Example: "  weft loads orders.json\n  weft loads orders.csv sqlite:shop.db/orders",
@@ -33,15 +34,16 @@ Give the job file, or SOURCE and TARGET as for weft copy.`,
 			if err != nil {
 				return err
 			}
-			loads := []client.Load{}
+			loads, answers := []client.Load{}, []client.GivenAnswer{}
 			for _, j := range jobs {
-				found, err := e.client.Loads(cmd.Context(), on, j)
+				found, given, err := e.client.LoadsAndAnswers(cmd.Context(), on, j)
 				if err != nil {
 					return err
 				}
-				loads = append(loads, found...)
+				loads, answers = append(loads, found...), append(answers, given...)
 			}
-			return e.print("the loads", map[string]any{"loads": loads}, func() string { return loadsText(loads) })
+			return e.print("the loads", map[string]any{"loads": loads, "answers": answers},
+				func() string { return loadsText(loads) + answersText(answers) })
 		},
 	}
 	f.addJobFlags(new(cobra.Command))
@@ -75,4 +77,23 @@ func loadsText(loads []client.Load) string {
 		rows = append(rows, row)
 	}
 	return alignedText(withoutEmptyColumns(rows))
+}
+
+func answersText(answers []client.GivenAnswer) string {
+	if len(answers) == 0 {
+		return ""
+	}
+	rows := [][]string{{"ANSWERED", "BY", "TABLE", "PART", "RUN", "QUESTION", "ANSWER", "STATE"}}
+	for _, a := range answers {
+		state := "ended"
+		if a.Holds {
+			state = "holds"
+		}
+		row := []string{a.Given.Local().Format(time.DateTime), a.By, a.Table, a.Part, a.RunID, a.Kind, a.Answer, state}
+		for i, cell := range row {
+			row[i] = oneLine(cell)
+		}
+		rows = append(rows, row)
+	}
+	return "\n" + alignedText(withoutEmptyColumns(rows))
 }

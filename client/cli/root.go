@@ -93,6 +93,7 @@ weft help explains an error code, such as E3006, and these topics:
 		newStatusCommand(e),
 		newListCommand(e),
 		newLogsCommand(e),
+		newAcceptCommand(e),
 		newKillCommand(e),
 		newCleanCommand(e),
 		newRetireCommand(e),

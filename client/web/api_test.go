@@ -96,6 +96,7 @@ func TestEveryOperationAnswersAsDescribed(t *testing.T) {
 	wantJSON(t, s.call("GET /runs?state=SUCCEEDED&days=1&limit=1&offset=1", "", 200), "[total,runs.#.run_id]", `[4,["first"]]`)
 	wantJSON(t, s.call("GET /runs?job=shop&q=NIG", "", 200), "runs.#.run_id", `["night"]`)
 	wantJSON(t, s.call("GET /runs?offset=9", "", 200), "runs", `[]`)
+	s.answerARefusal()
 	if diff := cmp.Diff(s.described(), slices.Sorted(maps.Keys(s.succeeded))); diff != "" {
 		t.Errorf("-described +tested:\n%s", diff)
 	}

@@ -25,6 +25,8 @@ func apiRunOperations() []operation {
 		newOperation("GET /runs/{id}/logs", "getLogs", editors, shows, (*call).apiLogs, "Read the logs of a run."),
 		newOperation("POST /runs/{id}/kill", "killRun", operators, starts, (*call).apiKill, "Kill a run, and wait for its end."),
 		newOperation("POST /runs/{id}/resume", "resumeRun", operators, starts, (*call).apiResume, "Continue a run where it stopped."),
+		newOperation("GET /runs/{id}/questions", "listQuestions", editors, shows, (*call).apiQuestions, "List the refusals of a run that a person may override."),
+		newOperation("POST /runs/{id}/accept", "acceptRun", editors, connects, (*call).apiAccept, "Answer a refusal, so that the unchanged job goes on. It starts no run."),
 		newOperation("POST /runs/{id}/verify", "verifyRun", editors, connects, (*call).apiVerify, "Compare the target with what a run wrote. A mismatch is no error: see state."),
 	}
 }

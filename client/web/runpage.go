@@ -23,6 +23,7 @@ func runRoutes() []route {
 		{"GET /runs/{id}/logs", editors, shows, (*call).runLogs},
 		{"POST /runs/{id}/kill", operators, starts, (*call).killRun},
 		{"POST /runs/{id}/resume", operators, starts, (*call).resumeRun},
+		{"POST /runs/{id}/accept", editors, connects, (*call).acceptRun},
 		{"POST /runs/{id}/verify", editors, connects, (*call).verifyRun},
 		{"POST /runs/{id}/cutover/check", editors, connects, (*call).checkCutover},
 		{"POST /runs/{id}/cutover", editors, starts, (*call).cutOver},
@@ -78,6 +79,8 @@ type runView struct {
 	Status *client.Status
 	// Failure is set if the run has ended without success.
 	Failure *runFailure
+	// Questions are empty unless the user may answer them.
+	Questions []client.Question
 	// Job and CanRepeat are those of jobOfRun.
 	Job       *listedFile
 	CanRepeat bool
@@ -228,6 +231,7 @@ func (c *call) readStatus(v *runView) (err error) {
 		}
 		v.Failure.Code = cmp.Or(code, v.Failure.Code)
 	}
+	c.readQuestions(v)
 	if r != nil && r.MasterAttempts > 1 {
 		if h, err := v.History(c.ctx); err == nil { // else the course says why
 			v.Total = max(time.Duration(h.Seconds*float64(time.Second)), v.Duration())

@@ -20,6 +20,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -129,6 +130,10 @@ func (c *Checks) checkPlan(ctx context.Context, open *job.Spec) {
 		// The servers have just answered, so a lost connection must not keep the run from starting.
 		for try := 1; try < planTries && !c.Failed() && ctx.Err() == nil && plugins.ReasonOf(err) == plugins.ReasonUnreachable; try++ {
 			made, err = plan.Make(ctx, o)
+		}
+		if question.Of(err) != nil && c.RunID != "" { // weft accept needs the result of a run, so the master must refuse it
+			c.Add(plugins.Note, "", "plan", "the run will ask before it changes anything: "+err.Error(), "")
+			return nil
 		}
 		if err != nil {
 			return err

@@ -43,6 +43,8 @@ type Head struct {
 	HasCopies bool `json:"copies,omitempty"`
 	// Memories begin with that of the job which has loaded last.
 	Memories []Memory `json:"memories,omitempty"`
+	// Answers begin with the newest.
+	Answers []Answer `json:"answers,omitempty"`
 
 	revision int64
 }

@@ -73,6 +73,8 @@ type Home struct {
 	IsRemoved func(context.Context) (bool, error)
 	// TryWrite, if not nil, returns ErrUnusable if the first entry could not be stored. It leaves nothing behind.
 	TryWrite func(context.Context) error
+	// Prepare, if not nil, makes the place whose lack causes ErrNotPrepared.
+	Prepare func(context.Context) error
 	// FindRolledBack, if not nil, returns the committed loads that the target has undone by going back to an earlier state
 	// without its ledger. It leaves out a load in doubt.
 	FindRolledBack func(context.Context, []Load) ([]Load, error)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -71,11 +72,16 @@ func (r *Run) checkDeletes(ctx context.Context, c plugins.Changes) error {
 	refusal := (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete,
 		Err: massDeleteError{target: r.info().Name, deleted: lostRows(c, hasKey), rows: rows}}).
 		WithAdvice(remedy.Hint("its rows are unchanged. %s", advice))
-	if r.deleter == nil {
-		return refusal
+	last, err := r.lastLoad(ctx)
+	if err != nil {
+		return err
+	}
+	verdict := r.ask(ctx, question.MassDelete.About("", last).Counting(lostRows(c, hasKey), rows), refusal)
+	if r.deleter == nil || !errors.Is(verdict, refusal) {
+		return verdict
 	}
 	refusal.Hint, refusal.Advice = remedy.Hint("new and changed rows are written, but none is deleted. %s", advice).Fields()
-	return errors.Join(refusal, r.update(ctx, func(now *loadedRecord) error {
+	return errors.Join(verdict, r.update(ctx, func(now *loadedRecord) error {
 		if now.hasOtherKey(r.plan.KeyDigest) {
 			refusal.Hint, refusal.Advice = remedy.Hint("the key has changed, so the target has the rows under their old and their new keys. "+
 				"Fields that only the target has are deleted with the old ones. %s", advice).Fields()
@@ -85,6 +91,15 @@ func (r *Run) checkDeletes(ctx context.Context, c plugins.Changes) error {
 		}
 		return nil
 	}))
+}
+
+// lastLoad describes the last sync that has changed the target. An answer that was given before another one no longer holds.
+func (r *Run) lastLoad(ctx context.Context) (string, error) {
+	now, err := r.load(ctx)
+	if r.info().CommitsRecord && !now.IsUnfinished {
+		return jsonText([]any{now.Run, now.Planned}), err
+	}
+	return jsonText([]any{now.Rows, now.Sample}), err // each refused run has put its own id into this record
 }
 
 // checkNewDay refuses a day that lacks most rows of the newest snapshot. The day itself has no rows to compare with.
@@ -98,9 +113,10 @@ func (r *Run) checkNewDay(ctx context.Context, newest snapshot, c plugins.Change
 	if advice == remedy.None {
 		return err
 	}
-	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete,
+	q := question.MassDelete.About(r.info().Name, newest.Name).Counting(lostRows(c, false), newest.Rows)
+	return r.ask(ctx, q, (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete,
 		Err: fmt.Errorf("%s would get only %d rows, and the snapshot %s has %d", r.info().Name, c.Inserted, newest.Name, newest.Rows)}).
-		WithAdvice(remedy.Hint("the day is not published. %s", advice))
+		WithAdvice(remedy.Hint("the day is not published. %s", advice)))
 }
 
 // oldRows returns how many rows the target had before the changes. It stops counting where the deletes are no majority.

@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -30,8 +31,21 @@ func (t Target) foreignRowsError() error {
 	return fault.Fatal(plugins.ReasonForeignRows, takeOverHint, "%s has rows, and weft has no record of a sync or a full copy into it", t.info().Name)
 }
 
+// askAboutRows gives a refusal of these rules its question. It returns any other error as it is.
+func (p *Planner) askAboutRows(ctx context.Context, err error) error {
+	if plugins.ReasonOf(err) != plugins.ReasonForeignRows {
+		return err
+	}
+	q := question.ForeignRows.About("", err.Error())
+	if rows, err := p.countRows(ctx, question.MostCounted); err == nil { // not every target can count foreign rows
+		q.Count = min(rows, question.MostCounted)
+	}
+	return q.Mark(err)
+}
+
 // checkOwner applies these rules. For another source it only sets p.stranger, because the splits are not planned yet.
-func (p *Planner) checkOwner(ctx context.Context) error {
+func (p *Planner) checkOwner(ctx context.Context) (err error) {
+	defer func() { err = p.askAboutRows(ctx, err) }()
 	r := p.record.record
 	isKnown := p.record.exists || p.record.stored.IsCreated
 	if p.Settings.TakeOver || isKnown && !r.IsCopy && p.isOwnSource(r) {
@@ -116,6 +130,7 @@ const previewTime = 5 * time.Second
 
 // checkStranger accepts another source if it has most rows of the target, as a restored backup does.
 func (p *Planner) checkStranger(ctx context.Context) (_ []plugins.Finding, err error) {
+	defer func() { err = p.askAboutRows(ctx, err) }()
 	reader, err := p.o.NewReader()
 	if err != nil {
 		return nil, err

@@ -17,6 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -31,7 +32,9 @@ type Options struct {
 	LoggedKeys plugins.KeyBatches
 	// Snapshot returns the snapshot in which this slot has read the source, if the plan NeedsSnapshot.
 	Snapshot func() changelog.Snapshot
-	Log      *slog.Logger
+	// Ask returns nil if a person has answered a question, and otherwise the refusal. Only the master has it.
+	Ask func(ctx context.Context, q question.Question, refusal error) error
+	Log *slog.Logger
 }
 
 // Run applies the rules to the writer of one process. A nil Run does nothing.
@@ -360,4 +363,12 @@ func mayComeFromRows(failure error) bool {
 	}
 	return !slices.Contains([]plugins.Reason{plugins.ReasonAuth, plugins.ReasonPermission, plugins.ReasonUnreachable, plugins.ReasonSpace,
 		plugins.ReasonFenced, plugins.ReasonGone, plugins.ReasonChanged}, plugins.ReasonOf(failure))
+}
+
+// ask calls Options.Ask, if the run has that.
+func (r *Run) ask(ctx context.Context, q question.Question, refusal error) error {
+	if r.o.Ask == nil {
+		return refusal
+	}
+	return r.o.Ask(ctx, q, refusal)
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -190,6 +191,7 @@ func (p *Planner) planDay(ctx context.Context) error {
 			"%s is an old day, but its commit has stopped halfway", name)
 	}
 	p.o.Plan.IsOldDay, p.plan.OldDayRows = true, own.Rows
+	p.o.Plan.Question = question.OldDay.About(name).Counting(own.Rows, 0).Asked()
 	p.dayWarning = fmt.Sprintf("%s stays as it is, because the later day %s exists", name, later)
 	p.stranger = nil // no row is changed
 	return nil
@@ -257,6 +259,6 @@ func (r *Run) checkDay(ctx context.Context, now loadedRecord, c plugins.Changes)
 	}
 	run := r.o.Plan.Run
 	hint := remedy.Hint("%s leaves it as it is, and %s replaces it", remedy.FromScratch.Of(run), remedy.ReplaceOldDay.Of(run))
-	return fault.Fatal(plugins.ReasonChanged, hint,
-		"%s has become an old day since this run was planned, because the later day %s exists", r.nameOfDay(series), later)
+	return r.ask(ctx, question.OldDay.About(r.nameOfDay(series)).Counting(now.Rows, 0), fault.Fatal(plugins.ReasonChanged, hint,
+		"%s has become an old day since this run was planned, because the later day %s exists", r.nameOfDay(series), later))
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -48,6 +49,14 @@ func (r *Run) refuseLateSource(ctx context.Context) error {
 		r.handover.Store(&Handover{count: 1})
 		return errHandover
 	}
+	refusal := plan.MissingPartitionError(r.plan)
+	if !r.failsOnEmpty() && !r.plan.Increment.IsOldDay() {
+		reads, _ := r.Spec.LoadSettings() // with the day
+		refusal = r.ask(ctx, question.MissingPartition.About("", reads), refusal)
+		if question.Of(refusal) == nil {
+			return refusal
+		}
+	}
 	if err := r.prepareHandover(ctx, new(Handover)); err != nil {
 		return err
 	}
@@ -58,7 +67,7 @@ func (r *Run) refuseLateSource(ctx context.Context) error {
 	if r.failsOnEmpty() {
 		return plan.NoRowsError(cmp.Or(r.plan.MissingPartition, "the source has no rows"))
 	}
-	return plan.MissingPartitionError(r.plan)
+	return refusal
 }
 
 // refuseEmptyCommit keeps the old rows if all new ones were dirty, or have left the source since refuseLateSource.

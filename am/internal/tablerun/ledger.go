@@ -61,7 +61,7 @@ type load struct {
 }
 
 func (r *Run) ledgerOptions() jobledger.Options {
-	return jobledger.Options{Spec: r.Spec, Registry: r.Registry, Run: r.ID, Root: r.Root, Plan: r.plan, Log: r.Log,
+	return jobledger.Options{Spec: r.Spec.AcceptedIn(r.plan), Registry: r.Registry, Run: r.ID, Root: r.Root, Plan: r.plan, Log: r.Log,
 		Identity: &r.o.Parent.identity}
 }
 

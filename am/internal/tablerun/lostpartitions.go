@@ -6,6 +6,7 @@ import (
 	"io/fs"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -26,5 +27,6 @@ func (r *Run) refuseLostPartitions(ctx context.Context) error {
 	}
 	hint := remedy.Hint("the table has its old rows. To replace one day, name it: %s with --partition COLUMN=VALUE. To replace the whole table, add %s",
 		remedy.Replace, remedy.AllowMassDelete)
-	return fault.Fatal(plugins.ReasonConfig, hint, "the run replaces all of %s, so %d of its %d partitions would go without new rows", info.Target.Name, lost, all)
+	return r.ask(ctx, question.LostPartitions.About("").Counting(int64(lost), int64(all)),
+		fault.Fatal(plugins.ReasonConfig, hint, "the run replaces all of %s, so %d of its %d partitions would go without new rows", info.Target.Name, lost, all))
 }

@@ -57,7 +57,13 @@ func (p *Parent) NewResult(t Table, began time.Time, final sched.Finish) *job.Re
 	r := &job.Result{RunID: t.ID, Job: t.Spec.Name, State: state, ExitCode: job.ExitCode(state, why.Reason),
 		Cause: p.Mask(why.Cause), Reason: why.Reason, DurationMillis: time.Since(began).Milliseconds(),
 		Outputs: []string{}, Verify: "off", ApplicationID: p.Application, TrackingURL: p.TrackingURL}
-	r.Hint, r.Advice = t.Spec.FrontEnd().Spell(remedy.Map(why.Remedies(), p.Mask)).Fields()
+	hint := why.Remedies()
+	if why.Facts.Question != nil && t.Spec.TakesAnswers(t.Registry) {
+		hint = remedy.WithAccept(hint, job.WithoutTableRuns(t.ID))
+	} else {
+		why.Facts.Question = nil
+	}
+	r.Hint, r.Advice = t.Spec.FrontEnd().Spell(remedy.Map(hint, p.Mask)).Fields()
 	if state != job.StateSucceeded {
 		r.Facts = why.Facts.Masked(p.Mask)
 		r.Facts.FrontEnd = t.Spec.FrontEnd()

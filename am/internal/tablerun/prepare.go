@@ -121,6 +121,7 @@ func (r *Run) admit(ctx context.Context, state *checkpoint.State) error {
 			return err
 		}
 	}
+	r.warnOfEmptiedTarget(ctx)
 	if err := r.openLoad(ctx, false); err != nil || r.earlierLoad != nil {
 		return err
 	}
@@ -148,6 +149,7 @@ func (r *Run) admit(ctx context.Context, state *checkpoint.State) error {
 // useTarget lets the run commit through an open target.
 func (r *Run) useTarget(target *Target) {
 	level, _ := plan.GuaranteeOf(target.Writer)
+	r.target = target
 	r.committer, r.syncRun, r.guarantee = target.Writer, target.Sync, string(level)
 }
 
@@ -250,12 +252,19 @@ func (r *Run) makePlan(ctx context.Context) (*job.Plan, error) {
 		return nil, err
 	}
 	r.snapshotHolder = made.SnapshotHolder
+	if len(made.Plan.Accepted) > 0 { // a kept plan would carry the answers into later runs
+		r.stateBefore = ""
+	}
 	for _, f := range made.Findings {
 		level := slog.LevelInfo
 		if f.Severity == plugins.Warn {
 			level = slog.LevelWarn
 		}
-		r.Log.Log(ctx, level, job.MessageOf(f), "subject", "plan", "hint", remedy.OfFinding(f))
+		hint := remedy.OfFinding(f)
+		if made.Plan.Question != nil && remedy.Offers(hint, remedy.ReplaceOldDay) {
+			hint = remedy.WithAccept(hint, job.WithoutTableRuns(r.ID))
+		}
+		r.Log.Log(ctx, level, job.MessageOf(f), "subject", "plan", "hint", hint)
 		if subject := summarySubjects[f.Reason]; subject != "" {
 			r.Log.Info(f.Text+"; "+r.Spec.FrontEnd().Spell(remedy.OfFinding(f)).String(), "subject", subject)
 		}

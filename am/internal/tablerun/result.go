@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -16,6 +17,9 @@ import (
 // Result returns the result of the table for an outcome. It follows End.
 func (r *Run) Result(final sched.Finish) *job.Result {
 	status := r.machine.Overview(0)
+	if why := &final.Failure; why.Facts.Question == nil && plan.IsLossOfRebuild(why.Reason, why.Remedies()) {
+		why.Facts.Question = plan.QuestionOfRebuild(r.plan)
+	}
 	result := r.o.Parent.NewResult(r.Table, r.began, final)
 	result.MasterAttempts = r.journal.Generation()
 	result.Counters, result.Splits = status.Accepted, len(status.Splits)+status.Unlisted.Waiting.Splits+status.Unlisted.Done.Splits
@@ -29,7 +33,11 @@ func (r *Run) Result(final sched.Finish) *job.Result {
 	if result.State == job.StateSucceeded {
 		result.Changes, result.Outputs = r.changes, append(result.Outputs, r.outputs...)
 		result.Counters = r.withEqualRows(result.Counters)
-		result.Weaker = weakerSettings(r.Spec, r.Registry, r.changes)
+		result.Weaker = weakerSettings(r.Spec.Accepting(r.accepted()...), r.Registry, r.changes)
+		result.Facts.Question = r.question
+		if r.plan != nil && r.plan.Question != nil {
+			result.Facts.Question = r.plan.Question
+		}
 		result.Weaker.AddIf(r.Spec.Start.HasGivenUp && r.load != nil && r.load.request.Mode == ledger.Append, weaker.GivenUp)
 		result.RemovedDays = r.syncRun.RemovedDays()
 	} else if result.SchemaChanges != nil { // the steps may not have been done

@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -84,6 +85,8 @@ type Run struct {
 	beginning    string               // where the journal ends, in words
 	guarantee    string               // the delivery guarantee of the writer
 	committer    *abilities.Writer    // it can do nothing until the plan is made
+	target       *Target              // of the committer; nil until the plan is made
+	question     *question.Question   // of a warning; may be nil
 	syncRun      *tablesync.Run       // of the committer; nil if the run leaves no record
 	unchanged    *tablesync.Unchanged // nil unless the table needs no slot
 	removed      int64                // rows or files that the run removes, counted up to 1; -1 if unknown
@@ -239,6 +242,9 @@ func (r *Run) End(ctx context.Context) (final sched.Finish, mustReplan bool) {
 	r.reportDirtyOfFailedRun(ctx, &final)
 	r.restoreTarget(ctx, &final)
 	ctx = context.WithoutCancel(ctx)
+	if final.State == job.StateSucceeded {
+		r.endAnswers(ctx)
+	}
 	switch {
 	case r.earlierLoad != nil, r.plan != nil && r.plan.HasNoNewFiles():
 		r.removeExports(ctx)

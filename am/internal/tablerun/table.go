@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -37,11 +38,14 @@ type Target struct {
 	Writer *abilities.Writer
 	// Sync is nil if the run leaves no record in the target.
 	Sync *tablesync.Run
+
+	accepted []question.Choice // by Ask
 }
 
 // OpenTarget makes the writer of the table, and applies the rules of a sync to it. plan may be nil. The caller closes
 // the writer.
 func (t Table) OpenTarget(plan *job.Plan) (*Target, error) {
+	t.Spec = t.Spec.AcceptedIn(plan)
 	plugin, err := t.Spec.NewWriter(t.Registry, t.ID, plan, t.Log)
 	if err != nil {
 		return nil, err
@@ -52,7 +56,7 @@ func (t Table) OpenTarget(plan *job.Plan) (*Target, error) {
 	}
 	target := &Target{Table: t, Plan: plan, Writer: writer}
 	target.Sync, err = tablesync.Attach(writer, tablesync.Options{Spec: t.Spec, Registry: t.Registry, Plan: plan, Folder: t.Folder,
-		LoggedKeys: target.changedKeys, Log: t.Log})
+		LoggedKeys: target.changedKeys, Ask: target.Ask, Log: t.Log})
 	if err != nil {
 		job.Close("writer", writer, &err)
 		return nil, err

@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/schemachange/renames"
 	"github.com/weft-hadoop/weft/plugins"
@@ -108,7 +109,8 @@ func (w *Writer) mayHaveFormat(name string) bool {
 }
 
 func otherSchema[H remedy.Text](f filesource.File, hint H, format string, args ...any) error {
-	return filesource.Fatal(plugins.ReasonSchema, "append to the folder of "+f.Path(), hint, fmt.Errorf(format, args...))
+	difference := fmt.Errorf(format, args...)
+	return question.MixedSchemas.About("", difference).Mark(filesource.Fatal(plugins.ReasonSchema, "append to the folder of "+f.Path(), hint, difference))
 }
 
 func namesOf(columns []plugins.Column) []string {

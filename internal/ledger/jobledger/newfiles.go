@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -184,10 +185,14 @@ func (c *fileChoice) skipDoubts(ctx context.Context) error {
 
 // reloadOrRefuseDoubts lets those files count as new, if the setting loadedFiles says so.
 func (c *fileChoice) reloadOrRefuseDoubts(ctx context.Context) error {
-	if c.Spec.Setting.LoadedFiles != job.ReloadLoadedFiles {
-		return cmp.Or(c.refuseChangedDay(ctx), c.refuseDoubts())
-	}
 	doubtful := slices.Concat(c.changed, c.moved)
+	if c.Spec.Setting.LoadedFiles != job.ReloadLoadedFiles {
+		err := cmp.Or(c.refuseChangedDay(ctx), c.refuseDoubts())
+		if plugins.ReasonOf(err) != plugins.ReasonChanged {
+			return err
+		}
+		return question.ChangedFiles.About("", doubtful).Counting(int64(len(doubtful)), 0).Mark(err)
+	}
 	c.unknown = append(c.unknown, doubtful...)
 	return eachFile(ctx, doubtful, c.forgetDay)
 }

@@ -13,10 +13,14 @@ import (
 
 // Refusal returns the error for a verdict that keeps a run from going on.
 func Refusal(r ledger.Request, v ledger.Verdict) error {
-	if obstacle := obstacleOf(r, v); obstacle != "" {
-		return obstacle.Mark(explain(r, v))
+	err := explain(r, v)
+	if q := questionOf(r, v); q != nil {
+		err = q.Mark(err)
 	}
-	return explain(r, v)
+	if obstacle := obstacleOf(r, v); obstacle != "" {
+		return obstacle.Mark(err)
+	}
+	return err
 }
 
 // obstacleOf returns "" if the same command gets past the verdict by itself. Any other reason needs a person.

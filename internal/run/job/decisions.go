@@ -21,6 +21,10 @@ type Decisions struct {
 	AllowOlder bool `json:"allowOlder,omitempty"`
 	// OnGap is compare for a sync, and restart or skip for a history.
 	OnGap string `json:"onGap,omitempty"`
+	// HasNoRename says that the added columns are no renamed ones, and MixedSchemas stands for the writer's setting. Only
+	// Accepting sets these two, and no run folder stores them.
+	HasNoRename  bool `json:"-"`
+	MixedSchemas bool `json:"-"`
 }
 
 // And adds later decisions.
@@ -60,7 +64,11 @@ func (s *Spec) decidedWriter() Side {
 	if d.OnGap == rowsync.SkipGap {
 		edits["/sync/onGap"] = json.RawMessage(strconv.Quote(d.OnGap))
 	}
-	return s.Writer.editedIf(IsSync, edits)
+	writer := s.Writer.editedIf(IsSync, edits)
+	if d.MixedSchemas {
+		return writer.editedIf(func(*jsontree.Node) bool { return true }, Edits{"/mixedSchemas": json.RawMessage("true")})
+	}
+	return writer
 }
 
 func (s *Spec) decidedReader() Side {

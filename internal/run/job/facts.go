@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -33,6 +34,8 @@ type Facts struct {
 	IsLinked bool `json:"linked,omitempty"`
 	// Obstacle decides whether a retry can help, if it is set.
 	Obstacle Obstacle `json:"obstacle,omitempty"`
+	// Question is what weft accept can answer. A run that has succeeded with a warning may have one too.
+	Question *question.Question `json:"question,omitempty"`
 }
 
 // ErrLinked is in the error of a table whose Facts have IsLinked.
@@ -74,6 +77,7 @@ func FactsOf(err error) (f Facts) {
 	f.IsAboutKeptRows = changelog.IsAboutKeptRows(err)
 	f.IsLinked = errors.Is(err, ErrLinked)
 	f.Obstacle = ObstacleOf(err)
+	f.Question = question.Of(err)
 	return f
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -74,6 +75,10 @@ type Plan struct {
 	Splits []plugins.Split `json:"splits"`
 	// MissingPartition says which partition the job names in vain. It is set only if the run removes rows from its target.
 	MissingPartition string `json:"missing_partition,omitempty"`
+	// Accepted are the answers with which the plan was made; see Spec.AcceptedIn.
+	Accepted []question.Choice `json:"accepted,omitempty"`
+	// Question belongs to a warning of the plan. It may be nil.
+	Question *question.Question `json:"question,omitempty"`
 	// BuildsKeyLater says that the writer loads a new table without its key; see sqldb.KeyBuilder.
 	BuildsKeyLater bool `json:"builds_key_later,omitempty"`
 	// BlockSnapshot is set if the splits of such a table are ranges of blocks. It ends with the master that has made the plan.

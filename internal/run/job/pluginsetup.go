@@ -125,7 +125,7 @@ func (s *Spec) WithWriter(registry *plugins.Registry, run string, log *slog.Logg
 
 // WriterSetup returns the validated settings and the setup from which the plugin makes the writer. plan may be nil.
 func (s *Spec) WriterSetup(registry *plugins.Registry, run string, plan *Plan, log *slog.Logger) (config plugins.Config, setup plugins.Setup, err error) {
-	s, err = s.withMounted("writer")
+	s, err = s.AcceptedIn(plan).withMounted("writer")
 	if err != nil {
 		return nil, setup, err
 	}

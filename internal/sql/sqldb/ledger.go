@@ -29,7 +29,8 @@ func (db *Database) LedgerHome(context.Context) (*ledger.Home, error) {
 	if !db.Config.ExactlyOnce {
 		return nil, nil
 	}
-	return &ledger.Home{Store: ledgerStore{db}, Table: db.Target.Name, Checkpoints: ledgerStore{db}, Database: ledgerStore{db}}, nil
+	return &ledger.Home{Store: ledgerStore{db}, Table: db.Target.Name, Checkpoints: ledgerStore{db}, Database: ledgerStore{db},
+		Prepare: ledgerStore{db}.prepare}, nil
 }
 
 // ledgerStore is the ledger.Store and the ledger.Database of a table.
@@ -37,6 +38,14 @@ type ledgerStore struct{ db *Database }
 
 // Place implements ledger.Store.
 func (l ledgerStore) Place() string { return "table " + l.db.CheckpointTable().String() }
+
+func (l ledgerStore) prepare(ctx context.Context) error {
+	s, err := l.db.Connect(ctx)
+	if err != nil {
+		return err
+	}
+	return l.db.System.WrapError("create "+l.Place(), l.db.Checkpoints().Create(ctx, s))
+}
 
 // isUnprepared matches the errors that Prepare removes, or explains better.
 func (l ledgerStore) isUnprepared(err error) bool {
@@ -99,9 +108,15 @@ func (l ledgerStore) CommittedUnits(ctx context.Context) (units []plugins.Manife
 	if err != nil {
 		return nil, false, err
 	}
-	rows, err := l.db.Checkpoints().SealedSplits(ctx, s, 0)
+	units, isComplete, err = l.db.Checkpoints().CommittedUnits(ctx, s)
+	return units, isComplete, l.db.System.WrapError("read "+l.Place(), err)
+}
+
+// CommittedUnits is that of ledger.Checkpoints for any run.
+func (c Checkpoints) CommittedUnits(ctx context.Context, conn Conn) (units []plugins.Manifest, isComplete bool, _ error) {
+	rows, err := c.SealedSplits(ctx, conn, 0)
 	if err != nil {
-		return nil, false, l.db.System.WrapError("read "+l.Place(), err)
+		return nil, false, err
 	}
 	for _, row := range rows {
 		newest, err := row.NewestUnit()

@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -200,6 +201,7 @@ func (w *Writer) missingRowsError(text, way string) error {
 	hint := remedy.Hint("%s; "+way, remedy.NothingChanged, remedy.FromScratch.Of(w.Setup.Run))
 	if w.IrreversibleRows() != "" {
 		hint = remedy.Hint("%s; if they were deleted on purpose, as rows that are processed, %s continues after them", hint, remedy.AcceptDeleted.Of(w.Setup.Run))
+		return question.DeletedRows.About("").Mark(fault.Fatal(plugins.ReasonGone, hint, "%s", text))
 	}
 	return fault.Fatal(plugins.ReasonGone, hint, "%s", text)
 }

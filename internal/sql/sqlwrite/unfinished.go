@@ -7,9 +7,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -196,9 +198,24 @@ func (w *Writer) refuseUnfinished(ctx context.Context, s sqldb.Session) error {
 			w.Setup.Log.Warn(f.Text, "hint", remedy.OfFinding(f))
 			continue
 		}
-		return errors.Join(sqlconfig.ErrorOf(f), w.DB.Checkpoints().UndoBegin(ctx, s))
+		return errors.Join(w.askAboutUnfinished(ctx, s, f), w.DB.Checkpoints().UndoBegin(ctx, s))
 	}
 	return nil
+}
+
+// askAboutUnfinished returns the error of a finding. It has a question if the hint names a run that may be given up.
+func (w *Writer) askAboutUnfinished(ctx context.Context, s sqldb.Session, f plugins.Finding) error {
+	remedies := remedy.OfFinding(f).Remedies()
+	at := slices.IndexFunc(remedies, func(r plugins.Remedy) bool { return remedy.Remedy(r).Is(remedy.GiveUp) })
+	if at < 0 {
+		return sqlconfig.ErrorOf(f)
+	}
+	run := remedies[at].Value
+	q := question.UnfinishedRun.About(job.WithoutTableRuns(run))
+	if units, isComplete, err := w.DB.Checkpoints().Of(run).CommittedUnits(ctx, s); isComplete && err == nil { // else the count is unknown
+		q.Count = sqldb.RowsWritten(units)
+	}
+	return q.Mark(sqlconfig.ErrorOf(f))
 }
 
 // giveUpReplaced forgets the unfinished runs whose rows the preSql of this run has deleted. If one of them

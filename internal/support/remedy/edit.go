@@ -44,7 +44,7 @@ func Rename(a plugins.Advice, old, other string) plugins.Advice {
 		if r.Run == old {
 			r.Run = other
 		}
-		if r.Is(RunID) && r.Value == old {
+		if r.Is(RunID, Accept) && r.Value == old {
 			r.Value = other
 		}
 		return r
@@ -131,9 +131,27 @@ func Before(a plugins.Advice, test func(Remedy) bool) plugins.Advice {
 	return before(a, func(p plugins.AdvicePart) bool { return test(Remedy(p.Remedy)) })
 }
 
+// WithAccept puts the command that answers the question of a run before a hint.
+func WithAccept(a plugins.Advice, run string) plugins.Advice {
+	return Join("; ", acceptClause(run), WithoutAccept(a))
+}
+
+// WithoutAccept undoes WithAccept.
+func WithoutAccept(a plugins.Advice) plugins.Advice {
+	if !Offers(a, Accept) {
+		return a
+	}
+	return Without(a, func(clause plugins.Advice) bool {
+		remedies := clause.Remedies()
+		return len(remedies) == 1 && clause == acceptClause(remedies[0].Value)
+	})
+}
+
+func acceptClause(run string) plugins.Advice { return Hint("%s lets you decide", Accept.To(run)) }
+
 // BeforeCommands returns the clauses of a hint before the first one with a flag or a command.
 func BeforeCommands(a plugins.Advice) plugins.Advice {
-	return before(a, func(p plugins.AdvicePart) bool {
+	return before(WithoutAccept(a), func(p plugins.AdvicePart) bool {
 		r := Remedy(p.Remedy)
 		isKeyOfJob := r.isSetting() && p.Text == JobFile.Words(r)
 		return !isKeyOfJob && r != Password && r != NewRun

@@ -78,6 +78,8 @@ var (
 var (
 	// Resume continues a run as it is.
 	Resume = Remedy{Kind: plugins.RemedyResume}
+	// Accept answers the question of the run that its value names.
+	Accept = Remedy{Kind: "accept"}
 	// NewRun starts a new run. A table of a run with many tables is started again instead.
 	NewRun = Remedy{Kind: plugins.RemedyNewRun}
 	// Resubmit runs the job under a new run id.
@@ -239,6 +241,7 @@ var spellings = map[plugins.RemedyKind]spelling{
 	"memory":       {isOfRun: true},
 	"new-password": {isOfRun: true},
 
+	"accept":   {words: "weft accept"},
 	"resume":   {words: "weft resume"},
 	"new-run":  {words: "start a new run"},
 	"resubmit": {words: "under a new --run-id"},

@@ -60,6 +60,8 @@ func (f FrontEnd) Words(r Remedy) string {
 		return r.Value
 	case r.Is(WriteMode):
 		return f.writeMode(r.Value == "")
+	case r.Is(Accept):
+		return s.words + " " + r.Value
 	case !isKnown:
 		return ""
 	case (s.isOfRun || s.words != "") && r.Run+r.Table != "":

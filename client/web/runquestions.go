@@ -1,0 +1,70 @@
+package web
+
+import (
+	"github.com/weft-hadoop/weft/client"
+)
+
+// readQuestions finds what an editor may answer. Those of a follower belong to its last round.
+func (c *call) readQuestions(v *runView) {
+	switch {
+	case v.ReadOnly || c.need(editors) != nil:
+	case v.Status.Result != nil:
+		v.Questions = client.QuestionsOf(v.Status.Result)
+	case v.FailedRound() != nil:
+		v.Questions, _ = v.Run.Questions(c.ctx) // the card of that round still has the command
+	}
+}
+
+func (c *call) acceptRun() error {
+	run, err := c.shownRun()
+	if err != nil {
+		return err
+	}
+	form := c.r.PostFormValue
+	answered, err := c.accept(run.WithTable(form("table")), client.AcceptOptions{Answer: form("answer"), Seen: form("seen")})
+	if err != nil {
+		return err
+	}
+	return c.pageOrFragment(run.ID, "run.accepted", map[string]any{"Questions": answered, "Answer": form("answer")})
+}
+
+// accept answers in the name of the team's user.
+func (c *call) accept(run *client.Run, o client.AcceptOptions) ([]client.Question, error) {
+	if c.team != nil {
+		o.By = c.user.Name
+	}
+	return run.Accept(c.ctx, o)
+}
+
+type apiQuestionsInput struct {
+	apiRunInput
+	Table string `query:"table" doc:"Only the tables with this name or pattern."`
+}
+
+type apiQuestions struct {
+	Questions []client.Question `json:"questions"`
+}
+
+func (c *call) apiQuestions(in *apiQuestionsInput) (*apiQuestions, error) {
+	run, err := c.findRunInput(in.apiRunInput, in.Table)
+	if err != nil {
+		return nil, err
+	}
+	questions, err := run.Questions(c.ctx)
+	return &apiQuestions{questions}, err
+}
+
+type apiAcceptInput struct {
+	apiRunInput
+	Answer string `json:"answer" doc:"The name of one of the answers of the question."`
+	Table  string `json:"table" doc:"The tables to answer for: a name or a pattern. It is needed if several tables ask."`
+}
+
+func (c *call) apiAccept(in *apiAcceptInput) (*apiQuestions, error) {
+	run, err := c.findRunInput(in.apiRunInput, in.Table)
+	if err != nil {
+		return nil, err
+	}
+	answered, err := c.accept(run, client.AcceptOptions{Answer: in.Answer})
+	return &apiQuestions{answered}, err
+}

@@ -1,0 +1,107 @@
+package jobledger
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/ledger"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
+)
+
+// partOfAnswers returns ledger.Answer.Part. A part that follows the clock is another one in each try.
+func (t *Target) partOfAnswers() string {
+	if t.FollowsClock {
+		return ""
+	}
+	return t.Part
+}
+
+// AnswerIn returns the answer that a person has given to a question of this job; nil if there is none.
+func (t *Target) AnswerIn(h *ledger.Head, q question.Question) *question.Choice {
+	if len(h.Answers) == 0 {
+		return nil
+	}
+	if a := h.FindAnswer(q, t.jobDigests().Series, t.partOfAnswers(), time.Now()); a != nil {
+		return &a.Choice
+	}
+	return nil
+}
+
+// FindAnswer is AnswerIn for the newest head.
+func (t *Target) FindAnswer(ctx context.Context, q question.Question) (*question.Choice, error) {
+	if !t.IsInTarget && t.Root.FS == nil { // a check has no state folder
+		return nil, nil
+	}
+	h, err := t.Read(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return t.AnswerIn(h, q), nil
+}
+
+// PutAnswer stores the answer of a person to the question of the run.
+func (t *Target) PutAnswer(ctx context.Context, choice question.Choice, by string) error {
+	a := ledger.Answer{Choice: choice, Run: t.Run, Job: t.Spec.Name, Series: t.jobDigests().Series, Part: t.partOfAnswers(),
+		By: by, Given: time.Now().UTC()}
+	put := func() error {
+		return t.Ledger().Update(ctx, func(h *ledger.Head) error {
+			h.PutAnswer(a)
+			return nil
+		})
+	}
+	err := put()
+	if !errors.Is(err, ledger.ErrNotPrepared) || t.Prepare == nil {
+		return err
+	}
+	if err := t.Prepare(ctx); err != nil {
+		return err
+	}
+	return put()
+}
+
+// EndAnswers follows the success of a run that has used an answer.
+func (t *Target) EndAnswers(ctx context.Context) error {
+	return t.Ledger().Update(ctx, func(h *ledger.Head) error {
+		h.EndAnswers(t.jobDigests().Series, t.partOfAnswers(), time.Now())
+		return nil
+	})
+}
+
+// questionOf returns nil for a verdict that no answer changes.
+func questionOf(r ledger.Request, v ledger.Verdict) *question.Question {
+	if v.Action != ledger.Refuse || v.Other == nil {
+		return nil
+	}
+	rows := v.Other.Counters.RowsWritten
+	switch v.Reason {
+	case ledger.Overwritten:
+		if !r.HasCommit && !r.AllowsOlder {
+			return new(question.OlderLoad.About(job.WithoutTableRuns(v.Other.Run), r.Reads, r.LogicalDate.Unix()).Counting(rows, 0))
+		}
+	case ledger.OtherSource:
+		return new(question.ForeignRows.About(r.Part, v.Other.Run).Counting(rows, 0))
+	case ledger.PartOfFiles, ledger.PartOfRows, ledger.PartOfRun:
+		return new(question.UnfinishedRun.About(job.WithoutTableRuns(v.Other.Run)).Counting(rows, 0))
+	}
+	return nil
+}
+
+// decideWithAnswers decides again after a refusal that a person has answered, as if the run had the flag for it.
+func (t *Target) decideWithAnswers(ctx context.Context, h *ledger.Head, r ledger.Request, facts ledger.Facts) (ledger.Verdict, error) {
+	for {
+		v, err := t.decide(ctx, r, facts)
+		q := questionOf(r, v)
+		switch {
+		case err != nil || q == nil || t.AnswerIn(h, *q) == nil:
+			return v, err
+		case q.Kind == question.OlderLoad:
+			r.AllowsOlder = true
+		case q.Kind == question.ForeignRows && !r.TakesOver:
+			r.TakesOver = true
+		default:
+			return v, nil
+		}
+	}
+}

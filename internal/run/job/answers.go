@@ -1,0 +1,54 @@
+package job
+
+import (
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/support/question"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Accepting returns the job of one table with the flags that some answers stand for. So a guard has only one way around it.
+func (s *Spec) Accepting(choices ...question.Choice) *Spec {
+	if len(choices) == 0 {
+		return s
+	}
+	answered := *s
+	setting := &answered.Setting
+	for _, c := range choices {
+		switch c.Kind {
+		case question.MassDelete, question.MissingPartition, question.LostPartitions:
+			setting.Decisions.AllowMassDelete = true
+		case question.ForeignRows:
+			setting.Decisions.TakeOver = true
+		case question.OlderLoad:
+			setting.Decisions.AllowOlder = true
+		case question.OldDay:
+			setting.Decisions.ReplaceOldDay = true
+		case question.Gap:
+			setting.Decisions.OnGap = rowsync.CompareOnGap
+		case question.RenamedColumn:
+			setting.Decisions.HasNoRename = true
+		case question.MixedSchemas:
+			setting.Decisions.MixedSchemas = true
+		case question.LossyRebuild:
+			setting.Rebuild = append(slices.Clone(setting.Rebuild), MatchAll)
+		case question.ChangedFiles:
+			setting.LoadedFiles = c.Answer
+		}
+	}
+	return &answered
+}
+
+// AcceptedIn is Accepting for the answers with which a plan was made. plan may be nil.
+func (s *Spec) AcceptedIn(plan *Plan) *Spec {
+	if plan == nil {
+		return s
+	}
+	return s.Accepting(plan.Accepted...)
+}
+
+// TakesAnswers is false for a job that has no ledger in which an answer could be stored.
+func (s *Spec) TakesAnswers(registry *plugins.Registry) bool {
+	return !s.WritesPipe() && !s.ReadsHistory(registry)
+}

@@ -1,0 +1,138 @@
+package question
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+)
+
+// Kind says which guard asks.
+type Kind string
+
+// The kinds. docs/reference/accept.md describes each, and job.Spec.Accepting turns an answer into the flag of its guard.
+const (
+	MassDelete       Kind = "mass-delete"
+	MissingPartition Kind = "missing-partition"
+	LostPartitions   Kind = "lost-partitions"
+	ForeignRows      Kind = "foreign-rows"
+	OlderLoad        Kind = "older-load"
+	OldDay           Kind = "old-day"
+	Gap              Kind = "gap"
+	RenamedColumn    Kind = "renamed-column"
+	MixedSchemas     Kind = "mixed-schemas"
+	UnfinishedRun    Kind = "unfinished-run"
+	DeletedRows      Kind = "deleted-rows"
+	LossyRebuild     Kind = "lossy-rebuild"
+	ChangedFiles     Kind = "changed-files"
+	EmptiedTarget    Kind = "emptied-target"
+)
+
+// Reach says for which later runs an answer holds.
+type Reach int
+
+// The reaches.
+const (
+	// NextLoadOfPart is the next load of the same day or partition, or of a table without parts.
+	NextLoadOfPart Reach = iota
+	// NextLoad is the next load of any part of the table.
+	NextLoad
+	// AllLoads is each later load of the job.
+	AllLoads
+	// NoLoad says that weft accept carries the answer out at once.
+	NoLoad
+)
+
+type answer struct {
+	name   string
+	effect func(Question) string
+}
+
+var kinds = map[Kind]struct {
+	reach   Reach
+	answers []answer
+}{
+	MassDelete: {NextLoadOfPart, []answer{{"delete", func(q Question) string {
+		return fmt.Sprintf("the next sync deletes or leaves out %d of the %d rows", q.Count, q.Total)
+	}}}},
+	MissingPartition: {NextLoadOfPart, []answer{{"empty", says("the next run empties the target if that partition is still missing")}}},
+	LostPartitions: {NextLoadOfPart, []answer{{"replace", func(q Question) string {
+		return fmt.Sprintf("the next run replaces the whole table, and removes %d of its %d partitions", q.Count, q.Total)
+	}}}},
+	ForeignRows: {NextLoadOfPart, []answer{{"take-over", func(q Question) string {
+		return "the next run may overwrite or delete " + q.rows() + " that the target has"
+	}}}},
+	OlderLoad: {NextLoadOfPart, []answer{{"overwrite", func(q Question) string {
+		return "the next try of this load may overwrite " + q.rows() + " of run " + q.Subject + " with older ones"
+	}}}},
+	OldDay: {NextLoadOfPart, []answer{{"replace", func(q Question) string {
+		return "the next sync of that day replaces " + q.rows() + " of the day with those that the source has then"
+	}}}},
+	Gap: {NextLoadOfPart, []answer{{"compare", says("the next sync compares all rows of the table, and then follows the log again")}}},
+	RenamedColumn: {NextLoad, []answer{{"new-column", func(q Question) string {
+		return "the next run adds " + q.Subject + " to the target, and all old rows have NULL there"
+	}}}},
+	MixedSchemas: {NextLoad, []answer{{"mix", says("the next run adds files that differ from the old ones, which stay as they are")}}},
+	UnfinishedRun: {NoLoad, []answer{{"give-up", func(q Question) string {
+		return "run " + q.Subject + " ends for good. The target keeps " + q.rows() + " of that run, so the next run doubles those that you have not deleted"
+	}}}},
+	DeletedRows:  {NoLoad, []answer{{"continue", says("the run can continue after the deleted rows, and does not write them again")}}},
+	LossyRebuild: {NextLoad, []answer{{"rebuild", says("the next run builds the table anew with the rows of the source, and loses all that a rebuild cannot keep")}}},
+	ChangedFiles: {NextLoad, []answer{
+		{"skip", func(q Question) string {
+			return "the next run counts " + q.files() + " as loaded, and adds no row from there"
+		}},
+		{"reload", func(q Question) string {
+			return "the next run loads " + q.files() + " again. The old rows stay, so an append doubles those that you have not deleted"
+		}},
+	}},
+	EmptiedTarget: {AllLoads, []answer{{"drained", says("the target is emptied on purpose, so no later run of this job warns of that. No row changes")}}},
+}
+
+func says(effect string) func(Question) string { return func(Question) string { return effect } }
+
+// MostCounted is the Count at which a guard may stop counting.
+const MostCounted = 1_000_000
+
+func (q Question) rows() string {
+	switch q.Count {
+	case 0:
+		return "the rows"
+	case 1:
+		return "the 1 row"
+	case MostCounted:
+		return fmt.Sprintf("the %d or more rows", q.Count)
+	}
+	return fmt.Sprintf("the %d rows", q.Count)
+}
+
+func (q Question) files() string {
+	if q.Count == 1 {
+		return "1 file"
+	}
+	return fmt.Sprintf("%d files", q.Count)
+}
+
+// Reach returns how far the answers of this kind hold.
+func (k Kind) Reach() Reach { return kinds[k].reach }
+
+// Kinds returns all kinds, sorted by their names.
+func Kinds() []Kind { return slices.Sorted(maps.Keys(kinds)) }
+
+// Warning returns the message of a question that a run asks although it succeeds.
+func (k Kind) Warning() string {
+	if k == EmptiedTarget {
+		return "the target has been emptied since the last run, and gets only the new rows"
+	}
+	return "the day stays as it is, because a later day exists"
+}
+
+// Unit returns what Question.Count counts: rows, partitions or files.
+func (k Kind) Unit() string {
+	switch k {
+	case LostPartitions:
+		return "partitions"
+	case ChangedFiles:
+		return "files"
+	}
+	return "rows"
+}

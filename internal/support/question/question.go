@@ -1,0 +1,109 @@
+// Package question describes a refusal that a person may override, as data.
+//
+// A guard marks its error with a Question, and the result of the run keeps that. weft accept stores a Choice in the ledger
+// of the target. The next run meets the same guard, finds the Choice, and goes on as it would with the flag of that guard.
+package question
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+)
+
+// Question is what a guard wants to know about one table. It has no value of a row.
+type Question struct {
+	Kind Kind `json:"kind"`
+	// Subject names the columns, the day or the run that the question is about. It is empty for the whole table.
+	Subject string `json:"subject,omitempty"`
+	// Count says how many rows, partitions or files are at stake, and Total how many the target has. 0 is unknown.
+	Count int64 `json:"count,omitempty"`
+	Total int64 `json:"total,omitempty"`
+	// Evidence is a digest of what else the guard has found. Another digest is another danger.
+	Evidence string   `json:"evidence,omitempty"`
+	Answers  []Answer `json:"answers,omitempty"`
+}
+
+// Answer is one way past a refusal.
+type Answer struct {
+	// Name is the argument of weft accept.
+	Name string `json:"name"`
+	// Effect says what happens to how many rows.
+	Effect string `json:"effect"`
+}
+
+// About returns a question with the digest of some findings.
+func (k Kind) About(subject string, evidence ...any) Question {
+	q := Question{Kind: k, Subject: subject}
+	if len(evidence) > 0 {
+		q.Evidence = fmt.Sprintf("%.10x", sha256.Sum256(fmt.Appendln(nil, evidence...)))
+	}
+	return q
+}
+
+// Counting returns the question with its Count and its Total.
+func (q Question) Counting(count, total int64) Question {
+	q.Count, q.Total = count, total
+	return q
+}
+
+// Asked returns the question with its Answers.
+func (q Question) Asked() *Question {
+	q.Answers = nil
+	for _, a := range kinds[q.Kind].answers {
+		q.Answers = append(q.Answers, Answer{Name: a.name, Effect: a.effect(q)})
+	}
+	return &q
+}
+
+// Offers reports whether an answer has this name.
+func (q Question) Offers(name string) bool { return q.EffectOf(name) != "" }
+
+// EffectOf returns the effect of an answer; "" if there is no such answer.
+func (q Question) EffectOf(name string) string {
+	for _, a := range q.Answers {
+		if a.Name == name {
+			return a.Effect
+		}
+	}
+	return ""
+}
+
+// Mark returns an error with the same text as refusal, in which Of finds the question.
+func (q Question) Mark(refusal error) error { return &markedError{refusal, q.Asked()} }
+
+// Of returns the question of an error; nil if it has none.
+func Of(err error) *Question {
+	if marked, ok := errors.AsType[*markedError](err); ok {
+		return marked.question
+	}
+	return nil
+}
+
+type markedError struct {
+	error
+	question *Question
+}
+
+func (e *markedError) Unwrap() error { return e.error }
+
+// Choice is the answer that a person has given to a question.
+type Choice struct {
+	// Question lacks its Answers.
+	Question
+	Answer string `json:"answer"`
+}
+
+// Choose returns the choice of an answer.
+func (q Question) Choose(answer string) Choice {
+	q.Answers = nil
+	return Choice{Question: q, Answer: answer}
+}
+
+// Covers reports whether the person has seen the danger of a later question. A source changes between two runs, so the
+// count may have grown by a tenth. But it must not have grown to all that the target has.
+func (c Choice) Covers(q Question) bool {
+	isSame := c.Kind == q.Kind && c.Subject == q.Subject && c.Evidence == q.Evidence
+	return isSame && q.Count <= c.Count+c.Count/10 && (c.takesAll() || !q.takesAll())
+}
+
+func (q Question) takesAll() bool { return q.Total > 0 && q.Count >= q.Total }
