@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -68,7 +69,8 @@ var oldDayHint = remedy.Hint("the next day gets the new rows. Under a new %s, %s
 	remedy.RunID, remedy.From.To("VALUE"), remedy.Until.To("VALUE"), remedy.AllowOlder)
 
 func (s *search) refuseOldDay(later *job.Increment) error {
-	return job.NewerLoad.Mark(s.object(oldDayHint, "%s, so it must not take the new rows", s.describeOldDay(later)))
+	q := question.OldIncrement.About(s.increment.LogicalDate.Format(time.RFC3339), later.Run)
+	return q.Mark(job.NewerLoad.Mark(s.object(oldDayHint, "%s, so it must not take the new rows", s.describeOldDay(later))))
 }
 
 func (s *search) describeOldDay(later *job.Increment) string {

@@ -25,7 +25,7 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 		if q == nil || o.Streamed != nil || slices.ContainsFunc(accepted, func(c question.Choice) bool { return c.Kind == q.Kind }) {
 			return made, err
 		}
-		choice, lookupErr := findAnswer(ctx, o, *q)
+		choice, lookupErr := FindAnswer(ctx, o, *q)
 		if lookupErr != nil {
 			return nil, lookupErr
 		}
@@ -37,9 +37,9 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	}
 }
 
-// findAnswer returns the answer in the ledger of the target; nil if there is none. It returns only errors that can pass,
+// FindAnswer returns the answer in the ledger of the target; nil if there is none. It returns only errors that can pass,
 // because the refusal says more than a closed ledger.
-func findAnswer(ctx context.Context, o Options, q question.Question) (choice *question.Choice, _ error) {
+func FindAnswer(ctx context.Context, o Options, q question.Question) (choice *question.Choice, _ error) {
 	err := jobledger.With(ctx, o.ledgerOptions(), func(t *jobledger.Target) (err error) {
 		choice, err = t.FindAnswer(ctx, q)
 		return err

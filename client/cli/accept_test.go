@@ -237,6 +237,33 @@ func TestAcceptedOldDayOfASync(t *testing.T) {
 	sync("1").want(t, 0, "stays as it is")
 }
 
+func TestAcceptedOldDayOfAnIncrement(t *testing.T) {
+	n := newNightShift(t)
+	load := func(day string) []string {
+		return []string{"copy", n.source + "/t", n.dir + "/days/", "--as", "days", "--incremental", "id", "--replace",
+			"--partition", "dt=2026-03-0" + day, "--logical-date", "2026-03-0" + day}
+	}
+	n.run(load("2")...).want(t, 0)
+	n.exec(n.source, "INSERT INTO t (a) VALUES ('y')")
+	n.file("days/days/dt=2026-03-01/old.csv", "id,a\n-1,x\n")
+	n.run(load("1")...).want(t, 2, "weft accept night-2", "must not take the new rows")
+	n.accept("replace").want(t, 0)
+	n.run(load("1")...).want(t, 0, "1 written")
+}
+
+func TestAcceptedLossOfPartitions(t *testing.T) {
+	n := newNightShift(t)
+	lake := "iceberg://db/t?warehouse=file://" + n.dir + "/lake"
+	replace := []string{"copy", n.source + "/t", lake, "--replace", "--partition", "a"}
+	n.exec(n.source, "UPDATE t SET a = 'p' || (id % 4)")
+	n.run(replace...).want(t, 0)
+	n.exec(n.source, "DELETE FROM t WHERE a <> 'p0'")
+	n.refused(1, replace...)
+	n.accept("replace").want(t, 0, "3 of its 4 partitions")
+	n.run(replace...).want(t, 0)
+	n.hasRows(lake, 500)
+}
+
 func TestAcceptedMissingPartitionHoldsForItsDay(t *testing.T) {
 	n := newNightShift(t)
 	n.file("days/dt=2026-03-01/rows.csv", numberedRows(3))

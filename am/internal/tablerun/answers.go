@@ -1,10 +1,13 @@
 package tablerun
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
+	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/am/internal/step"
+	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -14,7 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// plan.Make finds the answers to the refusals of a plan. This file finds those for the guards that follow it.
+// plan.Make finds the answers to the refusals of a plan. This file finds those for the other guards of a table.
 
 // withLedger calls use unless the job has no ledger. It shares the connection of the writer.
 func (t *Target) withLedger(ctx context.Context, use func(*jobledger.Target) error) error {
@@ -56,6 +59,21 @@ func (r *Run) ask(ctx context.Context, q question.Question, refusal error) (verd
 		return err
 	}
 	return verdict
+}
+
+// findStartWithAnswer is increment.FindStart. After a refusal that a person has answered, it searches again with that answer.
+func (r *Run) findStartWithAnswer(ctx context.Context, o increment.Options) (*increment.StartPoint, error) {
+	found, refusal := increment.FindStart(ctx, o)
+	q := question.Of(refusal)
+	if q == nil {
+		return found, refusal
+	}
+	choice, err := plan.FindAnswer(ctx, plan.Options{Spec: r.Spec, Run: r.ID, Registry: r.Registry, Root: &r.Root, Log: r.Log}, *q)
+	if choice == nil {
+		return nil, cmp.Or(err, refusal)
+	}
+	o.Spec = o.Spec.Accepting(*choice)
+	return increment.FindStart(ctx, o)
 }
 
 // accepted returns the answers that the run has used.

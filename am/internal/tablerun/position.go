@@ -26,7 +26,7 @@ func (r *Run) findStart(ctx context.Context) (*increment.StartPoint, error) {
 			if err := increment.CheckRepeatable(ctx, o); err != nil {
 				return err
 			}
-			found, err = increment.FindStart(ctx, o)
+			found, err = r.findStartWithAnswer(ctx, o)
 			return err
 		})
 		if err != nil || found == nil {

@@ -21,7 +21,7 @@ func (s *Spec) Accepting(choices ...question.Choice) *Spec {
 			setting.Decisions.AllowMassDelete = true
 		case question.ForeignRows:
 			setting.Decisions.TakeOver = true
-		case question.OlderLoad:
+		case question.OlderLoad, question.OldIncrement:
 			setting.Decisions.AllowOlder = true
 		case question.OldDay:
 			setting.Decisions.ReplaceOldDay = true

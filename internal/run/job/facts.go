@@ -77,7 +77,13 @@ func FactsOf(err error) (f Facts) {
 	f.IsAboutKeptRows = changelog.IsAboutKeptRows(err)
 	f.IsLinked = errors.Is(err, ErrLinked)
 	f.Obstacle = ObstacleOf(err)
-	f.Question = question.Of(err)
+	if q := question.Of(err); q != nil {
+		shown := *q
+		if q.Kind == question.UnfinishedRun { // a writer names the run of its table
+			shown.Subject = WithoutTableRuns(q.Subject)
+		}
+		f.Question = shown.Asked()
+	}
 	return f
 }
 

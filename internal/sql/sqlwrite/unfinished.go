@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconfig"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
@@ -211,7 +210,7 @@ func (w *Writer) askAboutUnfinished(ctx context.Context, s sqldb.Session, f plug
 		return sqlconfig.ErrorOf(f)
 	}
 	run := remedies[at].Value
-	q := question.UnfinishedRun.About(job.WithoutTableRuns(run))
+	q := question.UnfinishedRun.About(run)
 	if units, isComplete, err := w.DB.Checkpoints().Of(run).CommittedUnits(ctx, s); isComplete && err == nil { // else the count is unknown
 		q.Count = sqldb.RowsWritten(units)
 	}

@@ -17,6 +17,7 @@ const (
 	ForeignRows      Kind = "foreign-rows"
 	OlderLoad        Kind = "older-load"
 	OldDay           Kind = "old-day"
+	OldIncrement     Kind = "old-increment"
 	Gap              Kind = "gap"
 	RenamedColumn    Kind = "renamed-column"
 	MixedSchemas     Kind = "mixed-schemas"
@@ -67,7 +68,8 @@ var kinds = map[Kind]struct {
 	OldDay: {NextLoadOfPart, []answer{{"replace", func(q Question) string {
 		return "the next sync of that day replaces " + q.rows() + " of the day with those that the source has then"
 	}}}},
-	Gap: {NextLoadOfPart, []answer{{"compare", says("the next sync compares all rows of the table, and then follows the log again")}}},
+	OldIncrement: {NextLoadOfPart, []answer{{"replace", says("the next try replaces all rows of that old day with the new rows, and the next day does not get these")}}},
+	Gap:          {NextLoadOfPart, []answer{{"compare", says("the next sync compares all rows of the table, and then follows the log again")}}},
 	RenamedColumn: {NextLoad, []answer{{"new-column", func(q Question) string {
 		return "the next run adds " + q.Subject + " to the target, and all old rows have NULL there"
 	}}}},

@@ -49,6 +49,10 @@ func TestFollowFailedRun(t *testing.T) {
 	openEmptyTerminal(t).followAll(t, readPage(t, "docs/how-to/failed-run.md").steps(t), nil)
 }
 
+func TestFollowAccept(t *testing.T) {
+	openEmptyTerminal(t).followAll(t, readPage(t, "docs/reference/accept.md").steps(t), nil)
+}
+
 func TestFollowPagesWithDatabases(t *testing.T) {
 	source := startSource(t)
 	testenv.Need(t, "PostgreSQL")
