@@ -133,11 +133,14 @@ func (c *dataOnlyComparison) compareTable(ctx context.Context, one *job.Spec) er
 // findUnfit lets the writer match the columns of a table, as the run of that table would.
 func (c *dataOnlyComparison) findUnfit(ctx context.Context, one *job.Spec, table string) error {
 	found, err := c.design(ctx, one)
-	if err != nil && plugins.ReasonOf(err) != plugins.ReasonSchema {
+	if err == nil {
+		err = targetdb.With(one, c.Registry, c.Run, c.Log, func(db *sqldb.Database) error { return db.CheckSyncInto(ctx) })
+	}
+	if reason := plugins.ReasonOf(err); err != nil && reason != plugins.ReasonSchema && reason != plugins.ReasonConfig {
 		return err
 	}
 	if err != nil {
-		found = []plugins.Finding{plugins.FindingOf("", err)}
+		found = append(found, plugins.FindingOf("", err))
 	}
 	for _, f := range found {
 		if f.Severity == plugins.Fail {

@@ -59,7 +59,38 @@ func (c *cutover) checkSides(ctx context.Context) error {
 	c.noteNames("missing", d.LeftOutColumns, "only the source has these columns, and the job leaves them out")
 	c.noteNames("extra", d.ExtraTables, "only the target has these tables, which stay as they are")
 	c.noteNames("extra", d.ExtraColumns, "only the target has these columns, which get their defaults")
-	return c.findLargeObjects(ctx)
+	return each(ctx, c.checkExtraSequences, c.findLargeObjects)
+}
+
+// checkExtraSequences refuses the sequences that weft cannot set, because they have neither a column nor a namesake in the
+// source. The application may take its ids from them, and keep that counter in a table where the system has no sequences.
+func (c *cutover) checkExtraSequences(ctx context.Context) error {
+	if c.list == nil {
+		return nil
+	}
+	return c.withBoth(func(source sqlschema.Database, target *sqldb.Database) (err error) {
+		var pairs []sequencePair
+		if source != nil {
+			if pairs, err = c.pairSequences(ctx, source, target); err != nil {
+				return err
+			}
+		}
+		var names []string
+		for _, schemas := range c.schemaPairs() {
+			unset, err := target.SchemaSystem().Sequences.ListUnset(ctx, target.QuerySchema, schemas[1])
+			if err != nil {
+				return err
+			}
+			for _, sequence := range unset {
+				if !slices.ContainsFunc(pairs, func(p sequencePair) bool { return p.to == sequence }) {
+					names = append(names, sequence.Name)
+				}
+			}
+		}
+		c.refuseItems("counters", itemsOf("counters", names), "no column and no sequence of the source tells the values of these ",
+			"they may give an id that a moved row has. Set each sequence beyond the ids of the source after DONE, before the application starts", "leaves that to you")
+		return nil
+	})
 }
 
 // checkSidesOfWayBack finds what would make a data-only sync back fail, when the application has already started on the target.

@@ -15,6 +15,11 @@ func (sequenceSystem) List(ctx context.Context, query sqlschema.Query, schema st
 		" AND table_type = 'SEQUENCE' ORDER BY 2", schema))
 }
 
+// ListUnset returns all sequences, because a sync sets only auto-increments.
+func (s sequenceSystem) ListUnset(ctx context.Context, query sqlschema.Query, schema string) ([]sqlconn.Table, error) {
+	return s.List(ctx, query, schema, true)
+}
+
 // StateSQL skips the cached numbers, because the server does not tell how many of them it has given.
 func (sequenceSystem) StateSQL(sequence sqlconn.Table) string {
 	return "SELECT next_not_cached_value, increment, IF(increment < 0, minimum_value, maximum_value) FROM " + sequence.Quoted(quotes)

@@ -13,10 +13,23 @@ import (
 // sequenceSystem implements sqlschema.Sequences.
 type sequenceSystem struct{}
 
+// The conditions for a sequence c that no column or extension owns, and for one that no default calls.
+const (
+	isFreeSequence     = " AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype IN ('a', 'i', 'e'))"
+	isUncalledSequence = " AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_attrdef'::regclass AND refclassid = 'pg_class'::regclass AND refobjid = c.oid)"
+)
+
 func (sequenceSystem) List(ctx context.Context, query sqlschema.Query, schema string, onlyFree bool) ([]sqlconn.Table, error) {
-	const isFree = " AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype IN ('a', 'i', 'e'))"
+	return listSequences(ctx, query, schema, pick.If(onlyFree, isFreeSequence, ""))
+}
+
+func (sequenceSystem) ListUnset(ctx context.Context, query sqlschema.Query, schema string) ([]sqlconn.Table, error) {
+	return listSequences(ctx, query, schema, isFreeSequence+isUncalledSequence)
+}
+
+func listSequences(ctx context.Context, query sqlschema.Query, schema, condition string) ([]sqlconn.Table, error) {
 	return sqlschema.NamesOf(query(ctx, "SELECT nspname, relname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind = 'S' AND "+
-		pick.If(schema == "", "pg_table_is_visible(c.oid)", "nspname = "+sqltext.QuoteText(schema))+pick.If(onlyFree, isFree, "")+" ORDER BY 2"))
+		pick.If(schema == "", "pg_table_is_visible(c.oid)", "nspname = "+sqltext.QuoteText(schema))+condition+" ORDER BY 2"))
 }
 
 func (sequenceSystem) StateSQL(sequence sqlconn.Table) string {

@@ -177,13 +177,17 @@ func TestDataOnlyMoveRefusesWhatMayChangeTheMeaningOfRows(t *testing.T) {
 	m.source.Exec(schema...).Exec("INSERT INTO roles VALUES (1, 'guest')", "INSERT INTO users VALUES (1, 1)", "INSERT INTO settings VALUES ('old')",
 		"SELECT setval('tickets', 50)", "SELECT lo_from_bytea(4242, 'bytes')")
 	m.target.Exec(schema...).Exec("INSERT INTO roles VALUES (1, 'admin')", "INSERT INTO settings VALUES ('new')", "ALTER TABLE users ADD search text",
+		"CREATE SEQUENCE stream", "CREATE SEQUENCE role_ids", "ALTER TABLE roles ALTER id SET DEFAULT nextval('role_ids')", "CREATE TABLE heir () INHERITS (users)",
 		"CREATE FUNCTION fill() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN new.search = new.id; RETURN new; END'",
 		"CREATE TRIGGER fill BEFORE INSERT ON users FOR EACH ROW EXECUTE FUNCTION fill()")
 	wantAll(t, m.cutOverData(4, "REFUSED", "--exclude=roles,settings"),
-		"moved rows refer to the kept tables: roles", "moves no rows from the schemas: archive", "a trigger may fill the extra columns: users.search")
+		"moved rows refer to the kept tables: roles", "moves no rows from the schemas: archive", "a trigger may fill the extra columns: users.search",
+		"these counters: stream\n", "other tables inherit from it")
+	m.target.Exec("DROP TABLE heir")
 
-	m.cutOverData(0, "DONE", "--exclude=settings", "--take-over", "--accept-missing=schemas,extra")
+	m.cutOverData(0, "DONE", "--exclude=settings", "--take-over", "--accept-missing=schemas,extra,counters")
 	m.target.Expect("SELECT name, k, nextval('tickets'), convert_from(lo_get(4242), 'UTF8') FROM users JOIN roles ON roles.id = role, settings", "guest|new|51|bytes")
+	m.target.Expect("SELECT nextval('role_ids')", "2")
 	dbrig.Same(t, "the tables of weft", []string{"_weft_cutover"}, ownTables(m.target))
 }
 

@@ -86,15 +86,14 @@ func (db *Database) IsRoundActive(ctx context.Context) (bool, error) {
 
 // CheckSyncInto returns the error with which each sync would refuse the writer's table, such as one for a parent of inheritance.
 func (db *Database) CheckSyncInto(ctx context.Context) error {
-	refuse := db.System.Merger.Refuse
-	if refuse == nil {
+	if db.System.Merger == nil || db.System.Merger.Refuse == nil {
 		return nil
 	}
 	s, err := db.Connect(ctx)
 	if err != nil {
 		return err
 	}
-	return refuse(ctx, s, db.Target)
+	return db.System.Merger.Refuse(ctx, s, db.Target)
 }
 
 // AdoptTable makes the writer's table one of weft's own, so that it follows each migration. made is the text in CreatedTable

@@ -11,6 +11,8 @@ type Sequences interface {
 	// List returns the sequences of a schema, each with its schema. The schema "" is that of the connection.
 	// onlyFree leaves out those that belong to a column.
 	List(ctx context.Context, query Query, schema string, onlyFree bool) ([]sqlconn.Table, error)
+	// ListUnset returns the sequences of a schema that the sync of no table sets, because they number no column.
+	ListUnset(ctx context.Context, query Query, schema string) ([]sqlconn.Table, error)
 	// StateSQL is a query for one row. It has a number beyond all that the sequence has given, the increment, and the
 	// last number that it can give.
 	StateSQL(sequence sqlconn.Table) string
