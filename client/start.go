@@ -425,7 +425,7 @@ func (s *starter) check(ctx context.Context) error {
 	case s.at.backend != Local && !s.NoCheck && s.at.backend == s.op.client.Cluster() && !c.Failed() && !s.Spec.HasTables():
 		positions := &backend.Checks{Session: s.op.Session}
 		s.op.checkPositions(ctx, positions, s.Spec)
-		s.op.Warn(positions.Graded(plugins.Warn)...) // the ApplicationMaster decides whether it refuses the position
+		positions.WarnInRun() // the ApplicationMaster decides whether it refuses the position
 	}
 	return c.Refuse()
 }

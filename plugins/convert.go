@@ -124,6 +124,13 @@ func (c *Converter) blankIsNull() {
 // source's declared type fit.
 func (c *Converter) Lossy() string { return c.lossy }
 
+// ReportsLosses says whether a run reports each value that Lossy describes, as a dirty row or an Adjustment. That is false
+// if the rules of another tool give all values a new meaning, such as a number that becomes a time.
+func (c *Converter) ReportsLosses() bool {
+	_, isNative := ruleOf(c.from.Kind, c.to.Kind)
+	return isNative || c.to.Rules == "" || changes(c.from, c.to) == ""
+}
+
 // Identity reports whether Convert does nothing: the kinds are equal, and the target has no
 // stricter limit.
 func (c *Converter) Identity() bool {

@@ -47,7 +47,13 @@ type Finding struct {
 	// Subject is set if the finding is about one object of a table: "column price", "index by_name". Detail is then what
 	// Text says about that object.
 	Subject, Detail string
+	// OnlyInChecks leaves a Warn to weft check and weft plan. A run only logs it. Set it for what could happen, if the
+	// run reports that when it does happen.
+	OnlyInChecks bool
 }
+
+// WarnsInRun reports whether a run shows the finding as a warning.
+func (f Finding) WarnsInRun() bool { return f.Severity == Warn && !f.OnlyInChecks }
 
 // Misconfigured returns the Fail of a setting that has a wrong value.
 func Misconfigured(key, text, hint string) Finding {

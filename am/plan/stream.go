@@ -27,7 +27,7 @@ func ForStream(ctx context.Context, spec *job.Spec, registry *plugins.Registry, 
 		return nil, errors.New(made.Plan.ComparedBecause)
 	}
 	for _, f := range made.Findings {
-		if f.Severity == plugins.Warn {
+		if f.WarnsInRun() {
 			log.Warn(job.MessageOf(f), "subject", "plan", "hint", remedy.OfFinding(f))
 		}
 	}

@@ -16,13 +16,14 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/secretmask"
 )
 
-// warningJob has a warning of the job file, of the reader's check and of the plan.
+// warningJob has a warning of the job file, of the reader's check and of the plan. The last two are about silent losses.
 func warningJob(t *testing.T) string {
 	l := newLocalJobs(t)
-	l.exec("CREATE TABLE r (id REAL); INSERT INTO r VALUES (1); CREATE VIEW nokey AS SELECT id FROM r; CREATE TABLE narrow (id INT)")
-	url := `"url": "sqlite:` + filepath.Join(l.dir, "db") + `", `
-	return jobFile(t, `{"job": {"content": [{"reader": `+side("sqlite", url+`"table": "nokey", "nonsense": 1`)+
-		`, "writer": `+side("sqlite", url+`"table": "narrow"`)+`}]}}`)
+	l.exec("CREATE TABLE r (id INTEGER PRIMARY KEY, n INT); CREATE INDEX by_n ON r (n); INSERT INTO r VALUES (1, 1), (2, NULL)")
+	reader := side("sqlite", `"url": "sqlite:`+filepath.Join(l.dir, "db")+`", "table": "r", "increColumn": "n", "nonsense": 1`)
+	writer := side("hdfs", `"path": "file://`+l.dir+`/out", "fileType": "text", "writeMode": "append",
+		"column": [{"name": "id", "type": "timestamp"}, {"name": "n", "type": "bigint"}]`)
+	return jobFile(t, `{"job": {"content": [{"reader": `+reader+`, "writer": `+writer+`}]}}`)
 }
 
 // warnLines returns the lines that begin with WARN.
@@ -44,7 +45,36 @@ func (r ran) warnings(t *testing.T) []job.Warning {
 	return result.Warnings
 }
 
-func TestRunsPrintTheWarningsOfCheck(t *testing.T) {
+func TestOnlyChecksWarnOfWhatCouldHappen(t *testing.T) {
+	l := newLocalJobs(t)
+	l.exec("CREATE TABLE r (id REAL); INSERT INTO r VALUES (1); CREATE VIEW nokey AS SELECT id FROM r; CREATE TABLE narrow (id INT NOT NULL)")
+	url := "sqlite:" + filepath.Join(l.dir, "db")
+	file := jobFile(t, `{"weft": 1, "job": {"content": [{"reader": `+side("sqlite", `"url": "`+url+`", "table": "nokey"`)+
+		`, "writer": `+side("sqlite", `"url": "`+url+`", "table": "narrow"`)+`}]}}`)
+	const refusesNull = `column "id": refuses NULL`
+	copyRows := func(flag string) ran {
+		return weft(t, nil, "copy", url+"/nokey", url+"/narrow", "--replace", "--state-dir", t.TempDir(), flag)
+	}
+	weft(t, nil, "check", file, "--connect").want(t, errcode.ExitOK, "WARN  reader ", "no primary key", "WARN  plan ", refusesNull)
+	weft(t, nil, "plan", file).want(t, errcode.ExitOK, refusesNull)
+	copyRows("--dry-run").want(t, errcode.ExitOK, refusesNull)
+
+	y := newFakeYARN(t)
+	y.AddNode(8192, 8)
+	for verb, r := range map[string]ran{"run": weft(t, nil, "run", file, "-o", "json"), "copy": copyRows("-o=json"),
+		"submit": y.weft(t, "submit", file, "-o", "json", "--detach")} {
+		r.want(t, errcode.ExitOK)
+		for _, w := range r.warnings(t) {
+			if w.Subject != "files" { // only a cluster has this problem
+				t.Errorf("%s warns: %s", verb, w.Message)
+			}
+		}
+	}
+	l.exec("INSERT INTO r VALUES (NULL)")
+	copyRows("-o=text").want(t, errcode.ExitErrorLimit, "column id", "NULL")
+}
+
+func TestRunsPrintTheWarningsOfSilentLosses(t *testing.T) {
 	file := warningJob(t)
 	checked := weft(t, nil, "check", file, "--dialect", "flinkx", "--connect")
 	checked.want(t, errcode.ExitOK, "warning[E2104]", "WARN  reader ", "WARN  plan ")

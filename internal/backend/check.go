@@ -23,6 +23,8 @@ type CheckResult struct {
 	job.Warning
 	// Retry is set for a failure. It says whether the same command can pass the check later.
 	Retry job.Retry `json:"retry,omitempty"`
+
+	onlyInChecks bool // see plugins.Finding
 }
 
 // Grade grades a warning.
@@ -69,6 +71,7 @@ func (c *Checks) AddFinding(subject string, f plugins.Finding) {
 		code = errcode.OfReason(f.Reason)
 	}
 	c.add(f.Severity, job.Warning{Code: code, Subject: subject, Message: job.MessageOf(f), Hint: f.Hint, Advice: f.Advice})
+	c.Results[len(c.Results)-1].onlyInChecks = f.OnlyInChecks
 	if f.Severity == plugins.Fail {
 		c.Results[len(c.Results)-1].Retry = job.RetryOf(errcode.ExitOf(code), f.Reason, obstacleOf(f))
 	}
@@ -106,6 +109,15 @@ func (c *Checks) Graded(severity plugins.Severity) (list []job.Warning) {
 	return list
 }
 
+// WarnInRun reports the warnings that a run shows.
+func (c *Checks) WarnInRun() {
+	for _, r := range c.Results {
+		if r.Severity == plugins.Warn && !r.onlyInChecks {
+			c.Warn(r.Warning)
+		}
+	}
+}
+
 // Failed reports whether a check has failed.
 func (c *Checks) Failed() bool { return len(c.Graded(plugins.Fail)) > 0 }
 
@@ -133,7 +145,7 @@ func (c *Checks) WithDeadline(ctx context.Context, subject string, limit jsoncon
 
 // Refuse reports the warnings. It returns a ChecksError if a check has failed.
 func (c *Checks) Refuse() error {
-	c.Warn(c.Graded(plugins.Warn)...)
+	c.WarnInRun()
 	if failures := c.Graded(plugins.Fail); len(failures) > 0 {
 		return &ChecksError{First: failures[0], Results: c.Results}
 	}

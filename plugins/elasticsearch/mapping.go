@@ -132,7 +132,7 @@ func (w *writer) mapColumn(found *fault.Findings, key string, spec Column, from 
 	case to.Kind == plugins.KindString && spec.readsDates() && len(input) == 0:
 		found.Report(plugins.Fail, key, "column %q: weft cannot read texts with the date format %q; let the reader deliver a date", spec.Name, spec.Format)
 	case converter.Lossy() != "" && (to.Kind != plugins.KindTimestamp || !isDated(from.Kind) || to.Scale < 6 || w.setup.Zone.String() != "UTC"):
-		found.Report(plugins.Warn, key, "column %q: %s", spec.Name, converter.Lossy())
+		found.WarnOfLosses(key, spec.Name, converter)
 		if isDated(from.Kind) && isDated(to.Kind) && formats[0].pattern != nil && strings.HasPrefix(f.format, "yyyy") {
 			(*found)[len(*found)-1] = (*found)[len(*found)-1].WithAdvice(cutHint(from, f))
 		}

@@ -309,8 +309,8 @@ func (l *layout) prepareField(f *writeField, source, target plugins.Column) erro
 	if err != nil {
 		return err
 	}
-	if lossy := converter.Lossy(); lossy != "" {
-		l.findings.Warn("column", "column %q: %s", f.column.Name, lossy)
+	if converter.Lossy() != "" {
+		l.findings.WarnOfLosses("column", f.column.Name, converter)
 	}
 	if l.config.isOld() && !f.binary && (isDated(source.Kind) || isFloat(source.Kind)) && slices.Contains(l.keyFields, f) {
 		l.findings.Warn("rowkeyColumn", "column %q: the text of a %s may differ from what the job's tool wrote; compare a row key before you load into its table", f.column.Name, source.Kind)

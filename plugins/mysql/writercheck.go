@@ -107,7 +107,7 @@ func (s *writeSession) checkCreate(ctx context.Context, checkpoints string, tabl
 // checkMode says what the write mode means for this table.
 func (s *writeSession) checkMode(table *tableInfo) []plugins.Finding {
 	warn := func(text, hint string) []plugins.Finding {
-		return []plugins.Finding{{Severity: plugins.Warn, Key: "writeMode", Text: fmt.Sprintf("table %s %s", table.table, text), Hint: hint}}
+		return []plugins.Finding{{Severity: plugins.Warn, OnlyInChecks: true, Key: "writeMode", Text: fmt.Sprintf("table %s %s", table.table, text), Hint: hint}}
 	}
 	switch {
 	case s.config.Writes() == sqlconfig.Insert:

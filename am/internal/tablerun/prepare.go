@@ -257,7 +257,7 @@ func (r *Run) makePlan(ctx context.Context) (*job.Plan, error) {
 	}
 	for _, f := range made.Findings {
 		level := slog.LevelInfo
-		if f.Severity == plugins.Warn {
+		if f.WarnsInRun() {
 			level = slog.LevelWarn
 		}
 		hint := remedy.OfFinding(f)

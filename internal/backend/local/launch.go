@@ -109,7 +109,7 @@ func (p *process) prepare(ctx context.Context, l *backend.Launch) (failures []jo
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
-	p.session.Warn(c.Graded(plugins.Warn)...)
+	c.WarnInRun()
 	failures = c.Graded(plugins.Fail)
 	for i := range failures {
 		failures[i].Message = "the run has succeeded, but weft check and weft submit refuse it: " + failures[i].Message

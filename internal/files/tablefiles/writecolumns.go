@@ -121,7 +121,7 @@ func (w *Writer) mapByJob(source []plugins.Column) ([]plugins.Column, []plugins.
 		if target[i].IsInline || sizing != nil { // an array of the server always has a form in JSON, and the plan watches measured numbers
 			lossy = ""
 		}
-		findings = append(findings, remarks(i, target[i], remark, lossy)...)
+		findings = append(findings, remarks(i, target[i], remark, lossy, converter.ReportsLosses())...)
 	}
 	if w.config.writesWorkbook() {
 		return target, findings, w.acceptsWorkbook(target)
@@ -258,7 +258,7 @@ func fitScale(to, from plugins.Column) plugins.Column {
 	return to
 }
 
-func remarks(i int, to plugins.Column, remark, lossy string) []plugins.Finding {
+func remarks(i int, to plugins.Column, remark, lossy string, isReported bool) []plugins.Finding {
 	var findings []plugins.Finding
 	key := fmt.Sprintf("column[%d]", i)
 	if remark != "" {
@@ -266,7 +266,7 @@ func remarks(i int, to plugins.Column, remark, lossy string) []plugins.Finding {
 			Text: fmt.Sprintf("column %q: %s", to.Name, remark), Subject: "column " + to.Name, Detail: remark})
 	}
 	if lossy != "" {
-		findings = append(findings, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonSchema, Key: key,
+		findings = append(findings, plugins.Finding{Severity: plugins.Warn, OnlyInChecks: isReported, Reason: plugins.ReasonSchema, Key: key,
 			Text: fmt.Sprintf("column %q: %s", to.Name, lossy), Subject: "column " + to.Name, Detail: lossy})
 	}
 	return findings

@@ -516,7 +516,8 @@ func (d *designer) reportOmitted() {
 		if losesPart || losesType || o.Kind == omission.Column {
 			severity = plugins.Warn
 		}
-		d.report(plugins.Finding{Severity: severity, Text: "not copied: " + o.Text, Subject: omission.Subject(o), Detail: o.Why})
+		isOldNews := !d.IsNew && !d.Rebuild && o.Kind != omission.Column // a missing column loses values in each run
+		d.report(plugins.Finding{Severity: severity, OnlyInChecks: isOldNews, Text: "not copied: " + o.Text, Subject: omission.Subject(o), Detail: o.Why})
 	}
 }
 

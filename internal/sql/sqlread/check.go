@@ -81,7 +81,7 @@ func (j Job) checkKey(key string, s Split, t Table) []plugins.Finding {
 	visible := slices.DeleteFunc(slices.Clone(t.Columns), func(c TableColumn) bool { return c.Hidden })
 	found := []plugins.Finding{{Severity: plugins.OK, Key: key, Text: fmt.Sprintf("%s: %s, %d columns", j.Subject(s), describeRowCount(t.Rows), len(visible))}}
 	warn := func(key, text, hint string) {
-		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: key, Text: j.Subject(s) + ": " + text, Hint: hint})
+		found = append(found, plugins.Finding{Severity: plugins.Warn, OnlyInChecks: true, Key: key, Text: j.Subject(s) + ": " + text, Hint: hint})
 	}
 	switch {
 	case len(names) == 0 && k.Denied != "":
@@ -129,6 +129,7 @@ func (r *Reader) checkIncrement(ctx context.Context, s Split, t Table) []plugins
 	passesNulls := t.Columns[i].Nullable && (isOfOtherTool || r.Job.IgnoresLateRows())
 	if !t.hasIndexOn(name) {
 		found := warn(fmt.Sprintf("no index begins with %s; every run scans the whole table", name))
+		found[0].OnlyInChecks = true
 		if passesNulls { // a search for NULLs would scan it, too
 			found = append(found, warn(fmt.Sprintf("%s may be NULL; no run will ever read such rows", name))...)
 		}

@@ -113,7 +113,7 @@ func (m *Mapper) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	}
 	found = slices.Concat(found, notes, m.checkChildren(t), m.checkOtherMeanings(source, target))
 	if t.DeadlockCause != "" && m.Setup.Channel != 1 && !m.Config.Staging() {
-		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "table", Hint: "use one channel, or mode staging",
+		found = append(found, plugins.Finding{Severity: plugins.Warn, OnlyInChecks: true, Key: "table", Hint: "use one channel, or mode staging",
 			Text: fmt.Sprintf("table %s has %s: several channels block each other there, and may deadlock", t, t.DeadlockCause)})
 	}
 	if m.Config.Writes() != sqlconfig.Insert && t.Unwritable == nil {

@@ -83,7 +83,7 @@ func (m Mapping) Map(source []plugins.Column) ([]plugins.Column, []plugins.Findi
 			if isWiderThanValues && m.Rules == "" {
 				severity = plugins.Note
 			}
-			found = append(found, plugins.Finding{Severity: severity, Reason: plugins.ReasonSchema,
+			found = append(found, plugins.Finding{Severity: severity, Reason: plugins.ReasonSchema, OnlyInChecks: converter.ReportsLosses(),
 				Key: fmt.Sprintf("column[%d]", i), Text: fmt.Sprintf("column %q: %s", c.Name, lossy)})
 		}
 		if m.Rules == "" && from.Kind == plugins.KindString && c.Kind == plugins.KindBytes && !from.Untyped && !from.MayHaveBytes {

@@ -66,6 +66,12 @@ func (f *Findings) Warn(key, format string, args ...any) {
 	*f = append(*f, plugins.Finding{Severity: plugins.Warn, Key: key, Text: fmt.Sprintf(format, args...)})
 }
 
+// WarnOfLosses adds the warning about the values that a converter may refuse or change.
+func (f *Findings) WarnOfLosses(key, column string, c *plugins.Converter) {
+	*f = append(*f, plugins.Finding{Severity: plugins.Warn, OnlyInChecks: c.ReportsLosses(), Reason: plugins.ReasonSchema, Key: key,
+		Text: fmt.Sprintf("column %q: %s", column, c.Lossy())})
+}
+
 // Report adds what a check has found out about the schema of the source or the target.
 func (f *Findings) Report(severity plugins.Severity, key, format string, args ...any) {
 	*f = append(*f, plugins.Finding{Severity: severity, Reason: plugins.ReasonSchema, Key: key, Text: fmt.Sprintf(format, args...)})

@@ -34,7 +34,9 @@ func checkMySQLLimits(t *testing.T, newTarget func(*testing.T) *dbrig.Database) 
 
 	source = dbrig.NewPostgres(t).Exec("CREATE TABLE t (k varchar(769) PRIMARY KEY)")
 	dbrig.OneTable(source, target, nil).Fails("has up to 3076 bytes", `"types": {"k": "varchar(200)"}`)
-	dbrig.OneTable(source, target, dbrig.Settings{"types": dbrig.Settings{"k": "varchar(200)"}}).Run("more than 200 characters")
+	shortKey := dbrig.OneTable(source, target, dbrig.Settings{"types": dbrig.Settings{"k": "varchar(200)"}})
+	plan(shortKey, "more than 200 characters")
+	shortKey.Run()
 	target.Exec("INSERT INTO t VALUES ('a'), ('A')")
 }
 
