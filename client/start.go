@@ -367,8 +367,13 @@ func (s *starter) existing(ctx context.Context, what decision) (*Run, error) {
 			way = "a new run id loads the next files"
 		}
 		s.op.Step("run %s has succeeded before; nothing was moved this time (%s)", s.Run, way)
+		result := *s.result
+		if len(result.Warnings) > 0 { // nothing of them has happened now
+			s.op.Step("%s shows its warnings", remedy.Command("status", s.Run))
+			result.Warnings = nil
+		}
 		run := s.op.newRun(s.at, found)
-		run.Ended, run.result = true, s.result
+		run.Ended, run.result = true, &result
 		return run, nil
 	}
 	application := s.active.Info().Application

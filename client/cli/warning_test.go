@@ -108,6 +108,19 @@ func TestRunsPrintTheWarningsOfSilentLosses(t *testing.T) {
 	}
 }
 
+func TestRepeatedRunIDKeepsOldWarningsToItself(t *testing.T) {
+	file, state := warningJob(t), "--state-dir="+t.TempDir()
+	run := func() ran { return weft(t, nil, "run", file, "--dialect=flinkx", "--run-id=night", state) }
+	const warning = "no run will ever read them"
+	run().want(t, errcode.ExitOK, warning)
+	again := run()
+	again.want(t, errcode.ExitOK, "nothing was moved", "weft status night shows its warnings")
+	if lines := warnLines(again.stderr); len(lines) > 0 {
+		t.Errorf("the repeat warns: %q", lines)
+	}
+	weft(t, nil, "status", "night", state).want(t, errcode.ExitOK, "WARN  plan ")
+}
+
 func TestMistakeOfALocalRunIsPrintedOnce(t *testing.T) {
 	l := newLocalJobs(t)
 	r := l.run(sqliteSide(`"table": "missing"`), sqliteSide(`"table": "b"`))

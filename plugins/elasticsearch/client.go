@@ -90,6 +90,7 @@ func (c *client) do(ctx context.Context, r request) (gjson.Result, error) {
 	for {
 		answer, err := c.send(ctx, r)
 		if err == nil {
+			retries.reset()
 			return answer, nil
 		}
 		if err := retries.wait(ctx, err); err != nil {

@@ -123,6 +123,7 @@ func (c *Client) insist(ctx context.Context, verb string, table Table, try func(
 	for {
 		err := try()
 		if err == nil {
+			failures.Reset()
 			return nil
 		}
 		if ctx.Err() != nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -111,7 +112,14 @@ func (l *Warnings) Add(w Warning) (isNew bool) {
 	if l.known[key] {
 		return false
 	}
-	if w.Table != "" {
+	if w.Subject == retry.Subject { // one outage hits many steps and tables
+		innermostCause := w.Message[strings.LastIndex(w.Message, ": ")+1:]
+		kind := "retry " + KindOf(innermostCause, w.Table)
+		if l.events[kind] > 0 {
+			return false
+		}
+		l.events[kind]++
+	} else if w.Table != "" {
 		kind := "table " + KindOf(w.Message, w.Table)
 		if l.tables == maxTableWarnings || l.events[kind] == maxTablesOfAKind {
 			if !l.known[moreTables] {
@@ -182,7 +190,7 @@ func (h WarningHandler) Handle(_ context.Context, r slog.Record) error {
 	if len(details) > 0 {
 		w.Message += " (" + strings.Join(details, ", ") + ")"
 	}
-	if w.Subject == SubjectLog && len(w.Message) > maxEventBytes {
+	if (w.Subject == SubjectLog || w.Subject == retry.Subject) && len(w.Message) > maxEventBytes {
 		w.Message = w.Message[:maxEventBytes] + "..."
 	}
 	w.Message = strings.ToValidUTF8(w.Message, "\ufffd") // as it comes back from JSON

@@ -31,7 +31,8 @@ type Backoff struct {
 	Factor      float64
 	// Tries bounds the calls, the first included; 0 leaves that to the context.
 	Tries int
-	// Log, if not nil, gets a warning before each pause. Step says what was called.
+	// Log, if not nil, gets one warning for all failures in a row: after the success, or when the failures have lasted
+	// for longOutage. Step says what was called.
 	Log  *slog.Logger
 	Step string
 }
@@ -65,6 +66,9 @@ func (b Backoff) Do(ctx context.Context, again func(error) bool, call func() err
 	failures := Failures{Backoff: b}
 	for {
 		err := call()
+		if err == nil {
+			failures.Reset()
+		}
 		if err == nil || !again(err) {
 			return err
 		}
@@ -78,11 +82,38 @@ func (b Backoff) Do(ctx context.Context, again func(error) bool, call func() err
 // continues after an interruption.
 type Failures struct {
 	Backoff
-	count int
+	count     int
+	since     time.Time // of the first failure
+	last      error
+	hasWarned bool
 }
 
+// Subject is the attribute "subject" of the warning that a retry has succeeded.
+const Subject = "retry"
+
+// longOutage is the time after which a user wants to know what the run waits for.
+const longOutage = 20 * time.Second
+
 // Reset is called after a success.
-func (f *Failures) Reset() { f.count = 0 }
+func (f *Failures) Reset() {
+	if f.last != nil && !f.hasWarned {
+		f.Log.Warn(fmt.Sprintf("%s has succeeded at try %d, after this failure", f.Step, f.count+1), "subject", Subject, "err", f.last)
+	}
+	f.count, f.last, f.hasWarned = 0, nil, false
+}
+
+// note logs a failure that another try follows.
+func (f *Failures) note(err error) {
+	if f.last == nil {
+		f.since = time.Now()
+	}
+	f.last = err
+	f.Log.Debug("failed for the moment, trying again", "step", f.Step, "try", f.count, "err", err)
+	if !f.hasWarned && time.Since(f.since) >= longOutage {
+		f.hasWarned = true
+		f.Log.Warn("a step keeps failing, and weft goes on trying", "step", f.Step, "err", err)
+	}
+}
 
 // Wait pauses before another try. It returns an error that wraps err if Tries are used up or ctx ends.
 func (f *Failures) Wait(ctx context.Context, err error) error {
@@ -91,7 +122,7 @@ func (f *Failures) Wait(ctx context.Context, err error) error {
 		return fmt.Errorf("%w (tried %d times)", err, f.count)
 	}
 	if ctx.Err() == nil && f.Log != nil {
-		f.Log.Warn("failed for the moment, trying again", "step", f.Step, "try", f.count, "err", err)
+		f.note(err)
 	}
 	if ended := Sleep(ctx, f.pause(err)); ended != nil {
 		return fmt.Errorf("%w: %w", ended, err)

@@ -3,6 +3,8 @@ package retry
 import (
 	"context"
 	"errors"
+	"log/slog"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -69,6 +71,33 @@ func TestPoll(t *testing.T) {
 			done, err := b.Poll(t.Context(), 20*time.Second, func() (bool, error) { tries++; return tries == c.doneAt, c.err })
 			if took := time.Since(start); done != (c.doneAt > 0) || !errors.Is(err, c.err) || took != c.seconds*time.Second {
 				t.Errorf("%s: %t, %v after %s", name, done, err, took)
+			}
+		})
+	}
+}
+
+func TestFailuresInARowAreOneWarning(t *testing.T) {
+	for _, c := range []struct {
+		failures, tries int
+		want            string
+	}{
+		{failures: 0},
+		{failures: 3, tries: 3}, // the caller gets the error
+		{failures: 3, want: "load has succeeded at try 4"},
+		{failures: 12, want: "a step keeps failing"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var log strings.Builder
+			b := Backoff{First: time.Second, Tries: c.tries, Step: "load", Log: slog.New(slog.NewTextHandler(&log, nil))}
+			calls := 0
+			err := b.Do(t.Context(), func(error) bool { return true }, func() error {
+				if calls++; calls > c.failures {
+					return nil
+				}
+				return errors.New("reset by peer")
+			})
+			if (err != nil) != (c.tries > 0) || strings.Count(log.String(), "reset by peer") != min(len(c.want), 1) || !strings.Contains(log.String(), c.want) {
+				t.Errorf("%+v: the error is %v, and the log:\n%s", c, err, &log)
 			}
 		})
 	}
