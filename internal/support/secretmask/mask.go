@@ -95,9 +95,14 @@ func (s *Masker) Text(text string) string {
 	return b.String()
 }
 
-// ownText matches a run id that weft has made, the name of a plugin, and SQL that weft advises. A password such as postgres
-// is a part of them by chance. A mask there would break the hint, and tell the password to everybody who knows the word.
-var ownText = lazyregexp.New(`\b[a-z0-9][a-z0-9._-]{0,40}-\d{8}-\d{6}\.\d{3}-[a-z2-7]{8}\b|\bpostgresql\b|` + advisedSQL)
+// ownText matches a run id that weft has made, the name of a plugin, the URL of a database, and SQL that weft advises.
+// A password such as postgres is a part of them by chance. A mask there would break the hint, and tell the password to
+// everybody who knows the word.
+var ownText = lazyregexp.New(`\b[a-z0-9][a-z0-9._-]{0,40}-\d{8}-\d{6}\.\d{3}-[a-z2-7]{8}\b|` + databaseURL + `|\bpostgresql\b|` + advisedSQL)
+
+// databaseURL has no place for a password: no colon after its user, and no @ after its host. It ends before its parameters.
+const databaseURL = `\b(?:mysql|mariadb|postgres|postgresql|sqlserver|oracle|clickhouse|mongodb)://(?:[\w.-]+@)?[\w.-]+(?::\d{1,5})?` +
+	`/[\w./$*-]+(?:[\s'"?)\\]|$)`
 
 // advisedSQL has only keywords and the names of objects. It ends before any clause that could hold a password.
 const (
@@ -110,11 +115,12 @@ const (
 	sqlName = `(?:(?:\\?"[^"\n]{1,64}")+|(?:\x60[^\x60\n]{1,64}\x60)+|[a-z_][a-z0-9_$]*|\*)`
 )
 
-// enclosesItsSecrets reports whether each secret that touches text[start:end] is a shorter part of it.
+// enclosesItsSecrets reports whether each secret that touches text[start:end] is a shorter part of it, and
+// no address.
 func (s *Masker) enclosesItsSecrets(text string, start, end int) bool {
 	for _, secret := range s.secrets {
 		for at := max(start-len(secret)+1, 0); at < end; at++ {
-			isInside := at >= start && at+len(secret) <= end && len(secret) < end-start
+			isInside := at >= start && at+len(secret) <= end && len(secret) < end-start && !strings.ContainsAny(secret, "/@")
 			if !isInside && strings.HasPrefix(text[at:], secret) {
 				return false
 			}

@@ -90,6 +90,11 @@ func TestWordsOfWeftKeepTheirLetters(t *testing.T) {
 		{"shop", "ALTER DEFAULT PRIVILEGES FOR ROLE shop IN SCHEMA shop GRANT SELECT ON TABLES TO shop_etl; shop",
 			"ALTER DEFAULT PRIVILEGES FOR ROLE shop IN SCHEMA shop GRANT SELECT ON TABLES TO shop_etl; ******"},
 		{"hush", "ALTER ROLE etl PASSWORD 'hush'; ALTER ROLE etl SET key TO hush", "ALTER ROLE etl PASSWORD '******'; ALTER ROLE etl SET key TO ******"},
+		{"shop", "weft position set <(weft copy mysql://shop@db1:3306/shop/orders postgresql://etl@shop/dwh/shop.orders --save -); shop",
+			"weft position set <(weft copy mysql://shop@db1:3306/shop/orders postgresql://etl@shop/dwh/shop.orders --save -); ******"},
+		{"shop", "mysql://etl:shop@db1/x mysql://etl/shop@db1/x https://shop@db1/shop", "mysql://etl:******@db1/x mysql://etl/******@db1/x https://******@db1/******"},
+		{"shop", "'mysql://shop@db1/x?password=shop'", "'mysql://shop@db1/x?password=******'"},
+		{"mysql://db1/hush", "to mysql://db1/hush now", "to ****** now"},
 		{run, "token " + run, "token ******"},
 	} {
 		var s Masker
