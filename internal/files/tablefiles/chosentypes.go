@@ -22,7 +22,7 @@ func (c *WriterConfig) validateTypes() []plugins.Finding {
 func (w *Writer) chooseTypes(source []plugins.Column) (found []plugins.Finding) {
 	w.chosen, found = schemachange.Choose(schemachange.ChoiceRequest{Types: w.config.Types, Source: source, ManyTables: w.setup.Table != "",
 		Table: schemachange.TableNames(w.setup.Table, w.setup.Definition)})
-	for i, spec := range w.config.Column {
+	for i, spec := range w.config.Column[:min(len(w.config.Column), len(source))] {
 		if choice := &w.chosen.Of[i]; spec.Type != "" && choice.Type != "" {
 			choice.Type = ""
 			found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "types", Hint: "remove one of them",

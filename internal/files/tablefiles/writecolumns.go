@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
@@ -50,12 +51,11 @@ func (w *Writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 // mapByJob matches the job's columns with the reader's by position. If the job lists none, it uses the reader's names
 // with Hive types.
 func (w *Writer) mapByJob(source []plugins.Column) ([]plugins.Column, []plugins.Finding, error) {
-	specs := w.config.Column
-	if len(specs) > 0 && len(specs) != len(source) {
-		return nil, nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Op: "match columns",
-			Err: fmt.Errorf("the reader delivers %d columns, the writer's column lists %d", len(source), len(specs))}
+	specs, findings, err := w.listedColumns(source)
+	if err != nil {
+		return nil, nil, err
 	}
-	findings := append(w.SyncFindings(), w.chooseTypes(source)...)
+	findings = slices.Concat(findings, w.SyncFindings(), w.chooseTypes(source))
 	if c := w.config; c.NestedJSON && (c.typed == nil || c.writesWorkbook()) && c.RowFormat != rowsJSON {
 		findings = append(findings, plugins.Finding{Severity: plugins.Warn, Key: "nestedJson", Hint: "remove it", Text: "nestedJson has no effect on delimited text and workbooks"})
 	}
@@ -148,6 +148,27 @@ func (w *Writer) mapByJob(source []plugins.Column) ([]plugins.Column, []plugins.
 			Text: "text with a delimiter or line end in it is written unchanged, as the tool of this job does: readers of the files see too many fields or rows"})
 	}
 	return target, findings, nil
+}
+
+// listedColumns returns the job's columns that get a value of the reader. DataX writes as many fields as a record has, so
+// its jobs may list more columns.
+func (w *Writer) listedColumns(source []plugins.Column) ([]textfile.ColumnSpec, []plugins.Finding, error) {
+	specs := w.config.Column
+	switch {
+	case len(specs) == 0 || len(specs) == len(source):
+		return specs, nil, nil
+	case len(specs) > len(source) && w.setup.Dialect == plugins.DialectDataX:
+		text := fmt.Sprintf("the reader delivers only %d columns, so the files lack %s. Hive reads NULL there, as after DataX",
+			len(source), strings.Join(names(specs[len(source):]), ", "))
+		return specs[:len(source)], []plugins.Finding{{Severity: plugins.Warn, OnlyInChecks: true, Reason: plugins.ReasonSchema, Key: "column", Text: text}}, nil
+	}
+	delivered := make([]string, len(source))
+	for i, c := range source {
+		delivered[i] = c.Name
+	}
+	return nil, nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Op: "match columns",
+		Err:  fmt.Errorf("the reader delivers %d columns, the writer's column lists %d", len(source), len(specs)),
+		Hint: "list one column for each of these, in this order: " + strings.Join(delivered, ", ")}
 }
 
 // formOfInferred returns the column of a text file that keeps the texts of an inferred column. usual is that
