@@ -72,7 +72,7 @@ func resumeHint(r *job.Result) plugins.Advice {
 	case r.Reason == job.ReasonClosedMirror:
 		return remedy.None
 	case hasDirtyRows && r.DirtyReasons[plugins.RowDelimiter] > 0:
-		return remedy.Hint("%s; %s", phrase.DirtyAdvice(plugins.RowDelimiter), withoutRows)
+		return remedy.Hint("%s; %s", phrase.DirtyAdvice(plugins.RowDelimiter, facts.FrontEnd), withoutRows)
 	case hasDirtyRows && r.DirtyReasons[plugins.RowDuplicate] > 0 && r.Range != nil: // a changed row is read again
 		return remedy.Hint("rows that have changed need %s; %s", remedy.Upsert, withoutRows)
 	case hasDirtyRows && r.DirtyReasons[plugins.RowFormat] > 0 && slices.ContainsFunc(r.Warnings, offersShortRows):

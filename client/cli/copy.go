@@ -318,9 +318,8 @@ func (e *env) copy(cmd *cobra.Command, f *copyFlags) error {
 	if e.endReason() == plugins.ReasonExists && f.mayLackTarget() {
 		e.say("   = note: if both are sources, as from a pattern, add the target: --replace would overwrite the second file\n")
 	}
-	isMissing := e.endReason() == plugins.ReasonNotFound || plugins.ReasonOf(err) == plugins.ReasonNotFound
-	if code == errcode.ExitUsage && !isMissing { // hints of plugins name their settings
-		e.say("   = note: weft " + cmd.Name() + " takes a setting as --reader KEY=VALUE, --writer KEY=VALUE or --setting KEY=VALUE\n")
+	if code == errcode.ExitUsage {
+		e.noteFlagsOfSettings(cmd.Name(), err)
 	}
 	return exitWith(code, nil)
 }

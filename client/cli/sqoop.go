@@ -247,16 +247,20 @@ func (e *env) reportSqoopFailure(err error, command *sqoop.Command) error {
 	case e.endReason() == plugins.ReasonPosition && command.Action == "exec":
 		e.say("   = note: a saved job starts anew if you delete it and create it again, with or without --last-value\n")
 	case code == errcode.ExitUsage:
-		e.say("   = note: weft sqoop takes a setting as --reader KEY=VALUE, --writer KEY=VALUE or --setting KEY=VALUE\n")
+		e.noteFlagsOfSettings("sqoop", err)
 	case code == errcode.ExitErrorLimit && command.IsExport():
 		e.say("   = note: if a text such as \\N means NULL, name it with --input-null-string and --input-null-non-string\n")
 		e.say("   = note: if a number or a time has too many digits, --round or WEFT_SQOOP_FLAGS=--round rounds it, as the server does for Sqoop\n")
 		e.say("   = note: if a line has too many fields, a value may have the delimiter; --drop-extra-fields loads the first fields of each line, as Sqoop does\n")
-	case code == errcode.ExitErrorLimit:
-		e.say("   = note: for delimiters in values add --hive-drop-import-delims, --escaped-by or another --fields-terminated-by; for the text null add --null-string; " +
-			"for other values than 0 and 1 in a TINYINT(1) add tinyInt1isBit=false to the URL, and give it that type in Hive\n")
+	case code == errcode.ExitErrorLimit && !e.hasOnlyDirtyDelimiters():
+		e.say("   = note: for other values than 0 and 1 in a TINYINT(1) add tinyInt1isBit=false to the URL, and give it that type in Hive\n")
 	}
 	return exitWith(code, nil)
+}
+
+// hasOnlyDirtyDelimiters reports whether delimiters in values are the only reason for the dirty rows of the run.
+func (e *env) hasOnlyDirtyDelimiters() bool {
+	return e.ended != nil && e.ended.RowsDirty > 0 && e.ended.DirtyReasons[plugins.RowDelimiter] == e.ended.RowsDirty
 }
 
 // useRowsHint puts rowsHint in place of the hints of a run that has found rows in its target.

@@ -328,7 +328,7 @@ func writeDirty(b *strings.Builder, r *job.Result) {
 	})
 	for _, code := range codes {
 		fmt.Fprintf(b, "dirty      %s: %s\n", phrase.Plural(int(r.DirtyReasons[code]), "row"), escapeLineFeeds(r.DirtyExamples[code]))
-		if advice := phrase.DirtyAdvice(code); advice != "" {
+		if advice := phrase.DirtyAdvice(code, r.Facts.FrontEnd).String(); advice != "" {
 			fmt.Fprintf(b, "           = %s\n", advice)
 		}
 	}

@@ -29,7 +29,7 @@ func TestSummaryShowsEachCause(t *testing.T) {
 			"column": [{"name": "id", "type": "int"}, {"name": "note", "type": "string"}, {"name": "day", "type": "date"}]}}}]}}`
 	native := weft(t, nil, "run", jobFile(t, fmt.Sprintf(text, `"weft": 1,`, in, filepath.Join(folder, "native"))))
 	for _, part := range []string{
-		`dirty      2 rows: column note: delimiter: "a|b" holds the field delimiter`, `onDelimiter "replace"`, `hdfs and txtfile can keep delimiters with "escape"`,
+		`dirty      2 rows: column note: delimiter: "a|b" holds the field delimiter`, `"onDelimiter": "replace" in the writer`, `"escapeCrlf": true in the writer`,
 		`dirty      1 row: column day: conversion: "2024`,
 	} {
 		if !strings.Contains(native.stdout, part) {

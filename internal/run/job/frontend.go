@@ -49,6 +49,9 @@ func (w Warning) Masked(mask func(string) string) Warning {
 // Spell puts all hints of a result into the words of a front end. It changes no list that the result shares with others.
 func (r *Result) Spell(f remedy.FrontEnd) {
 	r.Hint, r.Advice = f.Respell(r.Hint, r.Advice)
+	if r.State == StateSucceeded && r.RowsDirty > 0 { // the summary has advice on dirty rows
+		r.Facts.FrontEnd = f
+	}
 	r.Warnings, r.Tables, r.Lacks = slices.Clone(r.Warnings), slices.Clone(r.Tables), SpellLacks(r.Lacks, f)
 	r.SchemaChanges = spellChanges(r.SchemaChanges, f)
 	for i, w := range r.Warnings {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -73,11 +74,16 @@ func DirtyPlace(d job.Dirty) string {
 	return text
 }
 
-// DirtyAdvice says which setting would write the rows that were refused for a reason;
-// "" if none would.
-func DirtyAdvice(code plugins.RowCode) string {
-	if code == plugins.RowDelimiter {
-		return `the writer's onDelimiter "replace" writes a space for each delimiter; hdfs and txtfile can keep delimiters with "escape", and line ends with escapeCrlf, too`
+// DirtyAdvice says what would write the rows that were refused for a reason, in the words of a front end. It is empty
+// if no setting would.
+func DirtyAdvice(code plugins.RowCode, frontEnd remedy.FrontEnd) plugins.Advice {
+	switch {
+	case code != plugins.RowDelimiter:
+		return remedy.None
+	case frontEnd == remedy.Sqoop:
+		return remedy.AsAdvice(`--hive-drop-import-delims removes line ends; --escaped-by '\\' keeps a field delimiter, but no line end; ` +
+			`--null-string '\\N' keeps the text null apart from NULL`)
 	}
-	return ""
+	return frontEnd.Spell(remedy.Hint("%s writes a space for each delimiter and line end; in hdfs and txtfile, %s %s keep them",
+		remedy.Writer("onDelimiter", "replace"), remedy.Writer("onDelimiter", "escape"), remedy.Writer("escapeCrlf", "true")))
 }

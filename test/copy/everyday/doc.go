@@ -1,2 +1,2 @@
-// Package everyday tests what a new user tries first: a look at a file, its load, and workbooks.
+// Package everyday tests what a new user tries first: a look at a file, its load, workbooks, and the hints of failures.
 package everyday
