@@ -310,8 +310,9 @@ func (c *WriterConfig) validateColumns(findings []plugins.Finding) []plugins.Fin
 			findings = append(findings, fail(fmt.Sprintf("column[%d].type", i), "", "column %q: %v", column.Name, err))
 		}
 	}
-	for i, column := range c.Column { // a Hive table cannot have it either
-		if first := indexFold(names(c.Column), column.Name); column.Name != "" && first < i {
+	ignoresNames := c.dialect == plugins.DialectDataX && c.typed == nil && c.RowFormat == "" && len(c.FullColumnName) == 0 // as its text files do
+	for i, column := range c.Column {                                                                                      // a Hive table cannot have a name twice either
+		if first := indexFold(names(c.Column), column.Name); column.Name != "" && first < i && !ignoresNames {
 			findings = append(findings, fail(fmt.Sprintf("column[%d]", i), "", "column %q is given twice", column.Name))
 		}
 	}

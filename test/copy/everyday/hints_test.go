@@ -57,7 +57,7 @@ func TestFlagsInTheHintsOfDelimitersWork(t *testing.T) {
 	}
 }
 
-func TestWriterOfDataXMayListMoreColumns(t *testing.T) {
+func TestWriterOfDataXTakesColumnsByPosition(t *testing.T) {
 	source := dbrig.NewMariaDB(t).Exec("CREATE TABLE t (id int PRIMARY KEY, note varchar(9))", "INSERT INTO t VALUES (1, 'a')")
 	home := t.TempDir()
 	job := func(fileType string, columns ...string) string {
@@ -85,6 +85,15 @@ func TestWriterOfDataXMayListMoreColumns(t *testing.T) {
 	says(0, "weft run --dialect datax "+job("orc", "id", "note", "etl_time"), "1 written")
 	says(0, "weft copy ./orc - --format csv", "1,a")
 	says(2, "weft run --dialect datax "+job("text", "id"), "in this order: id, note")
+
+	if err := os.RemoveAll(filepath.Join(home, "text")); err != nil {
+		t.Fatal(err)
+	}
+	says(0, "weft run --dialect datax "+job("text", "field", "field"), "1 written")
+	if got := onlyDataFile(t, filepath.Join(home, "text")); got != "1,a\n" {
+		t.Errorf("with one name twice, the file has %q", got)
+	}
+	says(2, "weft run --dialect datax "+job("orc", "field", "field"), "given twice")
 }
 
 func TestNoteOnSettingsNeedsAHintWithOne(t *testing.T) {
