@@ -38,7 +38,7 @@ func refuseRenamedColumns(ctx context.Context, o Options, s withSplits) error {
 	if len(suspects) == 0 {
 		return err
 	}
-	return renameError(o, s, suspects)
+	return renameError(o, s, plan.SchemaChanges.AddedColumns, suspects)
 }
 
 func indexOfName(names []string, name string) int {
@@ -57,7 +57,8 @@ func reviewRenames(ctx context.Context, o Options, plan *job.Plan, suspects rena
 	return suspects, nil
 }
 
-func renameError(o Options, s withSplits, suspects renames.Suspects) error {
+// renameError asks whether the new columns of a run are renamed ones.
+func renameError(o Options, s withSplits, newColumns []string, suspects renames.Suspects) error {
 	var texts []string
 	var oldNames, newNames, hints []plugins.Advice
 	for _, added := range slices.Sorted(maps.Keys(suspects)) {
@@ -83,7 +84,7 @@ func renameError(o Options, s withSplits, suspects renames.Suspects) error {
 	}
 	refusal := fault.Fatal(plugins.ReasonSchema, remedy.Join("; ", hints...),
 		"%s, so the old rows of the target would have NULL under the new name", strings.Join(texts, ", and "))
-	return question.RenamedColumn.About(strings.Join(plan.SchemaChanges.AddedColumns, ", "), texts).Mark(refusal)
+	return question.RenamedColumn.About(strings.Join(newColumns, ", "), texts).Mark(refusal)
 }
 
 // nameInSource takes the name of a column in the target. It returns "" for a column that the job adds.
