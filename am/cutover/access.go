@@ -1,12 +1,16 @@
 package cutover
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
+	"github.com/weft-hadoop/weft/am/catalogues"
+	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
+	"github.com/weft-hadoop/weft/internal/support/namepattern"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -21,23 +25,77 @@ func (c *cutover) checkAccess(ctx context.Context) error {
 
 // checkReading finds the tables of the source that the account may not read.
 func (c *cutover) checkReading(ctx context.Context) error {
-	var sources []sqlconn.Table
+	var sources, partlyRead []sqlconn.Table
 	var names []string
 	for _, t := range c.tables {
 		for _, from := range t.sources {
 			sources = append(sources, sqlconn.Table{Schema: from.Schema, Name: from.Name})
 			names = append(names, t.name)
+			if t.namesColumns {
+				partlyRead = append(partlyRead, sources[len(sources)-1])
+			}
 		}
 	}
 	return c.withBoth(func(source sqlschema.Database, _ *sqldb.Database) error {
 		if source == nil {
 			return nil
 		}
-		lack, err := source.SchemaSystem().Access.ToRead(ctx, source.QuerySchema, sources, c.list != nil)
+		lack, err := source.SchemaSystem().Access.ToRead(ctx, source.QuerySchema, sources, partlyRead, c.list != nil)
 		c.report.SourceSQL.add(lack.Statements...)
 		c.report.refuse("privileges", namesAt(names, lack.Tables), "a sync fails, because the account may not read %s of the source", runScript)
 		return err
 	})
+}
+
+// checkHiddenTables refuses a job that selects tables by a pattern, if the source may hide some from the account. No sync
+// fails for such a table, so the cut-over itself makes this check too.
+func (c *cutover) checkHiddenTables(ctx context.Context) error {
+	return c.withBoth(func(source sqlschema.Database, _ *sqldb.Database) error {
+		if source == nil {
+			return nil
+		}
+		var items []catalogues.Item
+		for _, schema := range c.searchedSchemas() {
+			grant, err := source.SchemaSystem().Access.ToSeeTables(ctx, source.QuerySchema, schema)
+			if err != nil {
+				return err
+			}
+			if grant == "" {
+				continue
+			}
+			item := catalogues.Item{Kind: "hidden tables", Name: cmp.Or(schema, c.tables[0].from.Database) + ".*"}
+			items = append(items, item)
+			if !c.accepts(item) {
+				c.report.SourceSQL.add(grant)
+			}
+		}
+		c.refuseItems("hidden", items, "the account has no privilege on the whole database, so the source may have ",
+			runScript+", or name the tables of the job", "moves only the tables that the account sees")
+		return nil
+	})
+}
+
+// searchedSchemas returns the schemas of the source in which the job selects tables that it does not name.
+func (m *mirror) searchedSchemas() (schemas []string) {
+	isPattern := func(entry string) bool { return entry == job.MatchAll || namepattern.IsRegexp(entry) }
+	for i, rule := range m.spec.Rules {
+		if rule.Skip || !slices.ContainsFunc(rule.Match, isPattern) {
+			continue
+		}
+		if len(rule.Schemas) == 0 {
+			schemas = append(schemas, "")
+			continue
+		}
+		schemas = append(schemas, slices.DeleteFunc(slices.Clone(rule.Schemas), isPattern)...)
+		for _, t := range m.list {
+			for _, source := range t.Sources {
+				if t.Rule == i {
+					schemas = append(schemas, source.Schema)
+				}
+			}
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(schemas)))
 }
 
 // checkWriting finds the tables of the target that the account may not write. A table that no sync has completed needs more.

@@ -43,6 +43,8 @@ type table struct {
 	name    string
 	sources []cdc.Table
 	target  sqlconn.Table
+	// namesColumns says that the reader has a list of columns.
+	namesColumns bool
 	// from and to say which databases the job connects.
 	from, to plugins.Resource
 	// deviation is that of the job. The last sync may have had another.
@@ -104,6 +106,7 @@ func (m *mirror) describe(spec *job.Spec) (t table, err error) {
 			for _, read := range source.Shared().Job.Endpoints[0].Tables {
 				t.sources = append(t.sources, cdc.Table{Schema: read.Schema, Name: read.Name})
 			}
+			t.namesColumns = !source.Shared().Job.Column.All()
 			t.from = plugins.ResourcesOf(reader)[0]
 			t.deviation = tablesync.DeviationOf(spec, database.Config.Sync.Settings, plan.IsFiltered(spec, reader), nil)
 			return nil

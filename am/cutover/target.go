@@ -94,7 +94,7 @@ func (c *cutover) isOfOtherJob(t table) bool {
 
 // checkTarget has the checks that a dry run shares with the cut-over.
 func (c *cutover) checkTarget(ctx context.Context) error {
-	return c.eachCheck(ctx, c.checkMirror, c.checkRows, c.checkSchema, c.checkStale, c.checkZone, c.checkAccount, c.checkReverse)
+	return c.eachCheck(ctx, c.checkMirror, c.checkRows, c.checkHiddenTables, c.checkSchema, c.checkStale, c.checkZone, c.checkAccount, c.checkReverse)
 }
 
 // checkRows refuses dirty rows. The target has their old versions, or lacks them.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlschema"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // ownAccess implements sqlschema.Access. Its statements grant on whole databases, so they also cover later tables.
@@ -28,8 +29,8 @@ func readAccountAndHome(ctx context.Context, query sqlschema.Query) (_ *account,
 	return a, home, err
 }
 
-// findDenied takes a privilege on some columns for one on the table. The sync names a column that is left out.
-func findDenied(ctx context.Context, query sqlschema.Query, tables []sqlconn.Table, privileges ...string) (lack sqlschema.Lack, _ error) {
+// findDenied takes a privilege on some columns for one on the table, if that is in partlyUsed. The sync names a column that is left out.
+func findDenied(ctx context.Context, query sqlschema.Query, tables, partlyUsed []sqlconn.Table, privileges ...string) (lack sqlschema.Lack, _ error) {
 	a, home, err := readAccountAndHome(ctx, query)
 	if err != nil {
 		return lack, err
@@ -37,7 +38,7 @@ func findDenied(ctx context.Context, query sqlschema.Query, tables []sqlconn.Tab
 	for i, t := range tables {
 		database := cmp.Or(t.Schema, home)
 		isLacked := func(privilege string) bool { return !a.has(privilege, database, t.Name) }
-		if !slices.ContainsFunc(privileges, isLacked) || a.hasColumnsOf(database, t.Name) {
+		if !slices.ContainsFunc(privileges, isLacked) || a.hasColumnsOf(database, t.Name) && slices.Contains(partlyUsed, t) {
 			continue
 		}
 		if isLacked("SELECT") { // SHOW GRANTS leaves out what the anonymous account gives to all others
@@ -56,12 +57,33 @@ func findDenied(ctx context.Context, query sqlschema.Query, tables []sqlconn.Tab
 	return lack, nil
 }
 
-func (ownAccess) ToRead(ctx context.Context, query sqlschema.Query, tables []sqlconn.Table, _ bool) (sqlschema.Lack, error) {
-	return findDenied(ctx, query, tables, "SELECT")
+func (ownAccess) ToRead(ctx context.Context, query sqlschema.Query, tables, partlyRead []sqlconn.Table, _ bool) (sqlschema.Lack, error) {
+	return findDenied(ctx, query, tables, partlyRead, "SELECT")
+}
+
+// ToSeeTables asks for a table that does not exist. The server admits that only to an account that sees all tables. So the
+// answer also covers roles, the anonymous account and partial revokes.
+func (ownAccess) ToSeeTables(ctx context.Context, query sqlschema.Query, schema string) (string, error) {
+	a, home, err := readAccountAndHome(ctx, query)
+	if err != nil {
+		return "", err
+	}
+	database := cmp.Or(schema, home)
+	_, err = query(ctx, "SHOW CREATE TABLE "+quote(database)+"._weft_absent")
+	switch answer := serverErrorOf(err); {
+	case answer != nil && answer.Number == errNoSuchTable:
+		return "", nil
+	case plugins.ReasonOf(err) != plugins.ReasonPermission:
+		return "", err
+	}
+	if statements := a.grantOn(database, "SELECT"); statements != nil {
+		return statements[0], nil
+	}
+	return "GRANT SELECT ON " + quote(database) + ".* TO " + a.quoted, nil // it ends a partial revoke
 }
 
 func (ownAccess) ToWrite(ctx context.Context, query sqlschema.Query, tables []sqlconn.Table) (sqlschema.Lack, error) {
-	return findDenied(ctx, query, tables, rowPrivileges...)
+	return findDenied(ctx, query, tables, tables, rowPrivileges...)
 }
 
 func (ownAccess) ToLoad(ctx context.Context, query sqlschema.Query, tables []sqlconn.Table) (statements []string, _ error) {

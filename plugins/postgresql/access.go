@@ -92,7 +92,7 @@ func appendOnce(statements []string, statement string) []string {
 }
 
 // ToRead also covers the sequences beside a denied table. Without USAGE on their schema no other check finds them.
-func (ownAccess) ToRead(ctx context.Context, query sqlschema.Query, tables []sqlconn.Table, withLater bool) (sqlschema.Lack, error) {
+func (ownAccess) ToRead(ctx context.Context, query sqlschema.Query, tables, _ []sqlconn.Table, withLater bool) (sqlschema.Lack, error) {
 	denied, err := findDenied(ctx, query, tables, "SELECT")
 	lack := lackOf(denied, "SELECT")
 	for _, t := range denied {
@@ -107,6 +107,11 @@ func (ownAccess) ToRead(ctx context.Context, query sqlschema.Query, tables []sql
 		}
 	}
 	return lack, err
+}
+
+// ToSeeTables has no statement, because each account may read the catalog.
+func (ownAccess) ToSeeTables(context.Context, sqlschema.Query, string) (string, error) {
+	return "", nil
 }
 
 // ToList has no statements, because each account may read the catalog.

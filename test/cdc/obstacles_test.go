@@ -177,6 +177,56 @@ func TestDryRunHasTheSQLForHiddenObjects(t *testing.T) {
 	m.cutOver(0, "READY", "--prepare")
 }
 
+func TestTablesThatMySQLHidesAreNotLeftBehind(t *testing.T) {
+	for _, product := range []string{"mariadb", "mysql"} {
+		t.Run(product, func(t *testing.T) {
+			source := serversOfMoves[product](t).Exec("CREATE TABLE u (id int PRIMARY KEY)", "CREATE TABLE h (id int PRIMARY KEY)", "INSERT INTO h VALUES (7)")
+			useNewAccount(source, "EVENT") // this privilege shows no table
+			source.Exec("GRANT SELECT, TRIGGER ON u TO "+source.User, "GRANT PROCESS ON *.* TO "+source.User)
+			fresh := func() move { return move{dbrig.NewUser(t, nil), source, dbrig.NewPostgres(t)} }
+			const unknown, hidden = "--accept-missing=unknown", "may have hidden tables"
+
+			fresh().cutOver(0, "DONE", unknown, "--table=u")
+			fresh().cutOver(0, "DONE", unknown+",hidden-tables")
+			dataOnly := fresh()
+			dataOnly.target.Exec("CREATE TABLE u (id int PRIMARY KEY)", "CREATE TABLE h (id int PRIMARY KEY)")
+			dataOnly.cutOver(4, hidden, "--data-only")
+			m := fresh()
+			m.cutOver(4, hidden, unknown)
+			report := m.dryRun(4, unknown)
+			wantKinds(t, report, "hidden")
+			dbrig.Same(t, "the script of the source", []string{"GRANT SELECT ON `" + source.Name + "`.* TO `" + source.User + "`@`%`"}, report.SourceSQL)
+			m.mend(report)
+			m.cutOver(0, "DONE", unknown)
+			m.target.Expect("SELECT id FROM h", "7")
+
+			role := "r" + source.User
+			source.Exec("REVOKE SELECT ON "+source.Name+".* FROM "+source.User, "GRANT SELECT ON h TO "+source.User,
+				"CREATE ROLE "+role, "GRANT TRIGGER ON "+source.Name+".* TO "+role, "GRANT "+role+" TO "+source.User,
+				"SET DEFAULT ROLE "+role+map[string]string{"mariadb": " FOR ", "mysql": " TO "}[product]+source.User)
+			byRole := fresh()
+			byRole.cutOver(0, "DONE", unknown)
+			byRole.target.Expect("SELECT id FROM h", "7")
+		})
+	}
+}
+
+func TestDryRunHasTheGrantForADeniedColumn(t *testing.T) {
+	for _, product := range []string{"mariadb", "mysql"} {
+		t.Run(product, func(t *testing.T) {
+			m := move{dbrig.NewUser(t, nil), serversOfMoves[product](t), dbrig.NewPostgres(t)}
+			m.source.Exec("CREATE TABLE u (id int PRIMARY KEY, n int, denied int)", "INSERT INTO u VALUES (1, 2, 3)")
+			useNewAccount(m.source, "EVENT")
+			m.source.Exec("GRANT SELECT (id, n) ON u TO "+m.source.User, "GRANT PROCESS ON *.* TO "+m.source.User)
+			flags := []string{"--table=u", "--accept-missing=unknown"}
+			m.cutOver(4, "may not read table u", append(flags, "--dry-run")...)
+			m.mend(m.dryRun(4, flags...))
+			m.cutOver(0, "DONE", flags...)
+			m.target.Expect("SELECT * FROM u", "1|2|3")
+		})
+	}
+}
+
 func TestWayBackGetsThePrivilegesForTheCatalog(t *testing.T) {
 	m := move{dbrig.NewUser(t, nil), serversOfMoves["mariadb"](t), serversOfMoves["mysql"](t)}
 	back := move{m.User, m.target, m.source}

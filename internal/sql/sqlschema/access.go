@@ -9,7 +9,10 @@ import (
 // Access finds the privileges that weft's own account lacks. It changes nothing. The schema "" is that of the connection.
 type Access interface {
 	// ToRead covers the rows of some tables. withLater adds the statements for the tables that their owners will create.
-	ToRead(ctx context.Context, query Query, tables []sqlconn.Table, withLater bool) (Lack, error)
+	// Privileges on single columns may be enough for the tables in partlyRead.
+	ToRead(ctx context.Context, query Query, tables, partlyRead []sqlconn.Table, withLater bool) (Lack, error)
+	// ToSeeTables returns the statement that lets the account see all tables of a schema. It is empty if the server hides none.
+	ToSeeTables(ctx context.Context, query Query, schema string) (string, error)
 	// ToList returns the statements that let the account see the triggers, events, views and routines of a schema.
 	// withBodies also covers the definitions of the routines.
 	ToList(ctx context.Context, query Query, schema string, withBodies bool) ([]string, error)
