@@ -230,6 +230,9 @@ func fitSides(source, target diffSide, pairs []rowdiff.Pair) {
 	for i, c := range source.columns {
 		described[i].Untyped = c.Tagged // both sides show the types of their values, or neither does
 	}
+	for i := range target.columns {
+		target.columns[i].MayHaveOffset = false // a copy writes local times there, and those of a repeated hour name no instant
+	}
 	target.fit(rowdiff.Target, described, pairs)
 }
 

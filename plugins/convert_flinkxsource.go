@@ -38,6 +38,9 @@ func FitSource(source, target []Column) {
 		if (c.Untyped || c.MayHaveBytes) && c.Kind == KindString && to.Kind == KindBytes && to.Rules == "" {
 			c.Kind = KindBytes
 		}
+		if c.MayHaveOffset && c.Kind == KindDatetime && to.Kind == KindTimestamp && to.Rules == "" {
+			c.Kind = KindTimestamp
+		}
 		isOfFile := c.Rules == FlinkXField || c.Rules == RulesOf(DialectFlinkX, textSystem)
 		if isOfFile && c.Kind == KindDate && (isFractional(to.Kind) || isInteger(to.Kind)) {
 			c.Kind, c.Scale = KindDatetime, AnyScale

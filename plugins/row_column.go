@@ -87,6 +87,9 @@ type Column struct {
 	// MayHaveBytes says that a string column has a type that its reader does not know. A target of bytes gets its values as
 	// bytes, and so it does from an Untyped column. A plan does not store it, because the digests of a sync must not change.
 	MayHaveBytes bool `json:"-"`
+	// MayHaveOffset says that some values of a datetime column may end with an offset, as in SQLite. For a target of instants the
+	// reader delivers instants, and takes the other values in the zone of the job. A plan does not store it either.
+	MayHaveOffset bool `json:"-"`
 	// Tagged says that the texts of an Untyped column show these types: 10, 1.5, x'41 and 'text. A text lacks its
 	// quote if it cannot be taken for another type. Only FitSource sets it, in a source and its target.
 	Tagged bool `json:"tagged,omitempty"`

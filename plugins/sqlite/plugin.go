@@ -46,7 +46,7 @@ var system = &sqldriver.System{
 			IsCommitUnknown: func(err error) bool { return primaryCode(err) == codeDisk }},
 	},
 	Open: open, DescribeServer: describeServer, QueryColumns: queryColumns, ListTables: listTables, ListSchema: listSchema, DescribeTable: describeTable, DefineTable: defineTable, SelectExpression: selectExpression,
-	MayKeepView: hasWriteAheadLog, Reinterpret: reinterpret, NewSender: newSender, CreateLike: createLike, RefuseStaging: refuseStaging, ReplacesByEveryKey: true,
+	MayKeepView: hasWriteAheadLog, Reinterpret: reinterpret, HasLocalTimes: hasLocalTimes, NewSender: newSender, CreateLike: createLike, RefuseStaging: refuseStaging, ReplacesByEveryKey: true,
 }
 
 // lockWait is how long a statement waits for the file's lock, in milliseconds.

@@ -44,7 +44,13 @@ func columnOf(name, declared string, nullable bool) plugins.Column {
 	case plugins.KindTime, plugins.KindDatetime, plugins.KindTimestamp:
 		c.Scale = plugins.AnyScale
 	}
+	c.MayHaveOffset = c.Kind == plugins.KindDatetime
 	return c
+}
+
+// hasLocalTimes is that of sqldriver.System.
+func hasLocalTimes(c plugins.Column) bool {
+	return c.Kind == plugins.KindTimestamp && columnOf(c.Name, c.SourceType, true).MayHaveOffset
 }
 
 // keyKind returns the kind of a key's literals. It is KindInvalid for floats and for values that

@@ -83,6 +83,54 @@ func TestBlobsOfUntypedColumnsReachBytes(t *testing.T) {
 	}
 }
 
+func TestOffsetsOfSQLiteReachInstants(t *testing.T) {
+	source := dbrig.NewSQLite(t).Exec("CREATE TABLE t (id integer PRIMARY KEY, at datetime)",
+		"INSERT INTO t VALUES (1, '2022-02-08 17:23:33.123456+02:00'), (2, '2022-02-08 17:23:33'), (3, '2022-02-08T17:23:33Z'), "+
+			"(4, '2021-10-31 02:30:00+02:00'), (5, '2021-10-31 02:30:00+01:00'), (6, NULL)")
+	const instants = "SELECT coalesce((at AT TIME ZONE 'UTC')::text, 'none') FROM t ORDER BY id"
+	newTarget := func() *dbrig.Database {
+		return dbrig.NewPostgres(t).Exec("CREATE TABLE t (id bigint PRIMARY KEY, at timestamptz)")
+	}
+	source.CopySays(dbrig.NewPostgres(t), 3, "17:23:33.123456+02:00") // a timestamp keeps no offset
+	for zone, local := range map[string]string{"UTC": "2022-02-08 17:23:33", "Europe/Berlin": "2022-02-08 16:23:33"} {
+		inZone := "--setting=timezone=" + zone
+		copied, synced, created, moved := newTarget(), newTarget(), dbrig.NewPostgres(t), newTarget()
+		source.CopySays(copied, 0, "SUCCEEDED", inZone, "--append")
+		for target, flags := range map[*dbrig.Database][]string{synced: {inZone}, created: {inZone, "--type=t.at=timestamptz"}} {
+			source.SyncSays(target, 0, "SUCCEEDED", flags...)
+			source.SyncSays(target, 0, "0 inserted, 0 updated, 0 deleted", flags...)
+		}
+		user := dbrig.NewUser(t, nil)
+		user.Says(0, "DONE", "cutover", source.URL(), moved.URL(), "--idle=10ms", "--data-only", inZone)
+		for _, target := range []*dbrig.Database{copied, synced, created, moved} {
+			target.Expect(instants, "2022-02-08 15:23:33.123456", local, "2022-02-08 17:23:33", "2021-10-31 00:30:00", "2021-10-31 01:30:00", "none")
+		}
+		user.Says(0, "EQUAL", "diff", source.URL(), synced.URL(), inZone)
+		synced.Exec("UPDATE t SET at = at - interval '1 hour' WHERE id = 5")
+		user.Says(4, "DIFFERENT", "diff", source.URL(), synced.URL(), inZone)
+	}
+}
+
+func TestKeyWithOffsetsIsSynced(t *testing.T) {
+	source := dbrig.NewSQLite(t).Exec("CREATE TABLE t (at datetime PRIMARY KEY, n integer)",
+		"INSERT INTO t VALUES ('2021-10-31 02:30:00+02:00', 1), ('2021-10-31 02:30:00+01:00', 2), ('2022-02-08 17:23:33', 3)")
+	target := dbrig.NewPostgres(t).Exec("CREATE TABLE t (at timestamptz PRIMARY KEY, n bigint)")
+	const inZone = "--setting=timezone=Europe/Berlin"
+	source.SyncSays(target, 0, "SUCCEEDED", inZone)
+	source.Exec("DELETE FROM t WHERE n = 1", "UPDATE t SET n = n + 10")
+	source.SyncSays(target, 0, "0 inserted, 2 updated, 1 deleted", inZone)
+	target.Expect("SELECT (at AT TIME ZONE 'UTC')::text, n FROM t ORDER BY at", "2021-10-31 01:30:00|12", "2022-02-08 16:23:33|13")
+}
+
+// The text of a time west of UTC sorts before that of the same instant in UTC.
+func TestSyncByATimeWithAnOffsetMissesNoRow(t *testing.T) {
+	source := dbrig.NewSQLite(t).Exec("CREATE TABLE t (id integer PRIMARY KEY, at datetime)", "INSERT INTO t VALUES (1, '2022-02-08 10:00:00-08:00')")
+	target := dbrig.NewPostgres(t).Exec("CREATE TABLE t (id bigint PRIMARY KEY, at timestamptz)")
+	source.SyncSays(target, 0, "SUCCEEDED", "--by=at")
+	source.Exec("INSERT INTO t VALUES (2, '2022-02-08 10:00:01-08:00')")
+	source.SyncSays(target, 0, "1 inserted", "--by=at")
+}
+
 // SQLite sorts each text before each BLOB, so no page can continue after a key of which weft has only the bytes.
 func TestKeyOfTextsAndBlobsIsReadOnce(t *testing.T) {
 	source := dbrig.NewSQLite(t).Exec("CREATE TABLE t (k uuid PRIMARY KEY) WITHOUT ROWID",

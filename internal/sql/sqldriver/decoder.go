@@ -4,6 +4,7 @@ import (
 	"database/sql"
 	"encoding/hex"
 	"fmt"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
@@ -30,6 +31,8 @@ type decoder struct {
 	respellings *respellings
 	// respell is empty, or has the result of System.Respell for each column.
 	respell []func(any) any
+	// zones has the zone of the texts without an offset, by the index of their column of instants. Other columns have UTC.
+	zones map[int]*time.Location
 	// reinterpret is that of the System; it may be nil.
 	reinterpret func(plugins.Column, any) (any, string)
 
@@ -51,7 +54,7 @@ type conversion struct {
 // newDecoder returns the decoder of a result whose first keys columns are the key.
 func newDecoder(columns []column, keys int, hideKeys bool) *decoder {
 	d := &decoder{columns: columns, keyColumns: keys, hideKeys: hideKeys, values: make([]any, len(columns)),
-		pointers: make([]any, len(columns)), converters: make(map[conversion]*plugins.Converter)}
+		pointers: make([]any, len(columns)), zones: map[int]*time.Location{}, converters: make(map[conversion]*plugins.Converter)}
 	for i := range d.values {
 		d.pointers[i] = &d.values[i]
 	}
@@ -133,7 +136,7 @@ func (d *decoder) append(v *plugins.Vector, i int, value any) (plugins.RowCode, 
 	if !ok {
 		to := *c
 		to.Nullable = true
-		convert, _ = plugins.NewConverter(plugins.Column{Name: c.Name, Kind: kind, Scale: plugins.AnyScale}, to, nil) // nil: there is none
+		convert, _ = plugins.NewConverter(plugins.Column{Name: c.Name, Kind: kind, Scale: plugins.AnyScale}, to, d.zones[i]) // nil: there is none
 		d.converters[conversion{i, kind}] = convert
 	}
 	if convert == nil {

@@ -234,6 +234,11 @@ func (s *rowSource) StartQuery(ctx context.Context, split sqlread.Split, after s
 			d.respell = append(d.respell, respell(c.Column))
 		}
 	}
+	for i, c := range s.columns {
+		if s.system.HasLocalTimes != nil && s.system.HasLocalTimes(c.Column) {
+			d.zones[i] = s.reader.Setup.Zone
+		}
+	}
 	d.lenient = plugins.RulesOf(s.reader.Setup.Dialect, sqldb.StandardRules) != ""
 	if setup := s.reader.Setup; s.respellings == nil && s.system.SQL.TimesAreText && setup.Peer != nil && !s.config.readsBack {
 		s.respellings = &respellings{log: setup.Log, isKnown: map[string]bool{}}

@@ -62,6 +62,9 @@ type System struct {
 	// Reinterpret gets a value of a source that does not fit its column. It returns another form of it, or else nil and
 	// perhaps a hint. Optional.
 	Reinterpret func(c plugins.Column, value any) (other any, hint string)
+	// HasLocalTimes reports whether a planned column of instants is a datetime in the source. Its values without an offset
+	// are in the zone of the job. Optional.
+	HasLocalTimes func(plugins.Column) bool
 	// NewSender returns a faster way to write than InsertSender. Optional.
 	NewSender func(ctx context.Context, db *DB, l *sqlwrite.Load) (sqlwrite.Sender, error)
 	// Ping is a query that reads nothing; "" for SELECT 1. OpenKey has the settings that Open applies. Both serve

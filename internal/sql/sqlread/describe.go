@@ -32,6 +32,9 @@ func (r *Reader) Describe(ctx context.Context) ([]plugins.Column, error) {
 	var parts []part
 	for i, c := range columns {
 		parts = append(parts, part{Split{}, i, c})
+		if r.Job.SameName(c.Name, r.Job.IncrementName()) {
+			columns[i].MayHaveOffset = false // an increment compares the stored texts
+		}
 	}
 	for _, s := range slices.Collect(r.Job.wholeSplits())[1:] {
 		others, err := r.describeOne(ctx, s)

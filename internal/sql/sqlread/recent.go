@@ -51,6 +51,8 @@ func (r *Reader) FindNewest(ctx context.Context, name string, settings rowsync.R
 		case value == "":
 		case place == nil:
 			return n, "the largest " + name + " is no ordinary number or time", nil
+		case j.TimesAreText && n.isTime() && hasOffset(value):
+			return n, "the largest " + name + " has an offset, so its text does not sort by time", nil
 		case n.isTime() && place.Int64() > time.Now().Add(ahead+time.Minute).Unix(): // clocks differ a little
 			return n, "the largest " + name + " is in the future", nil
 		}
@@ -78,6 +80,12 @@ func (r *Reader) checkRecent(ctx context.Context, column string) (why string, _ 
 
 func (n *Newest) isTime() bool {
 	return slices.Contains([]plugins.Kind{plugins.KindDate, plugins.KindDatetime, plugins.KindTimestamp}, n.column.Kind)
+}
+
+// hasOffset reports whether the text of a time ends with another offset than that of UTC.
+func hasOffset(text string) bool {
+	clock := text[min(len(text), len(time.DateOnly)):]
+	return strings.ContainsAny(strings.TrimSuffix(clock, "+00:00"), "+-")
 }
 
 func (n *Newest) setLookBack(settings rowsync.RecentSettings) error {
