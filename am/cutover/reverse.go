@@ -297,7 +297,12 @@ func (r *reversal) handOver(ctx context.Context, end cdc.Position, proved map[sq
 		if state, isByLog := r.states[t.spec.TableName()]; isByLog && state.Unlogged == "" && t.deviation+forward.deviation == "" {
 			h.At, h.State = end, state
 		}
-		return r.withReader(t, func(reader plugins.Reader) error {
+		return r.withReader(t, func(reader plugins.Reader) (err error) {
+			if !r.isOneSystem() {
+				if h.Columns, err = describeSource(ctx, reader); err != nil {
+					return err
+				}
+			}
 			if made, isOwn := r.designs[forward.target]; isOwn && t.deviation+forward.deviation == "" {
 				err := r.withDatabaseOf(t, func(database *sqldb.Database) error { return database.AdoptTable(ctx, made) })
 				if err != nil {

@@ -135,7 +135,11 @@ func (c *cutover) findVanished(ctx context.Context) ([]tables.Vanished, error) {
 	if c.list == nil {
 		return nil, nil
 	}
-	return tables.FindVanished(ctx, tables.Options{Spec: c.spec, Run: runName, Registry: c.Registry, Log: c.Log}, c.list)
+	return tables.FindVanished(ctx, c.tableOptions(), c.list)
+}
+
+func (c *cutover) tableOptions() tables.Options {
+	return tables.Options{Spec: c.spec, Run: runName, Registry: c.Registry, Log: c.Log}
 }
 
 // findStaleTables takes those of the last sync, because a second search would add to the downtime.

@@ -94,7 +94,7 @@ func (c *cutover) isOfOtherJob(t table) bool {
 
 // checkTarget has the checks that a dry run shares with the cut-over.
 func (c *cutover) checkTarget(ctx context.Context) error {
-	return c.eachCheck(ctx, c.checkMirror, c.checkRows, c.checkHiddenTables, c.checkSchema, c.checkStale, c.checkZone, c.checkAccount, c.checkReverse)
+	return c.eachCheck(ctx, c.checkMirror, c.checkRows, c.checkHiddenTables, c.checkSchema, c.checkStale, c.checkStaleOriginals, c.checkZone, c.checkAccount, c.checkReverse)
 }
 
 // checkRows refuses dirty rows. The target has their old versions, or lacks them.
@@ -238,7 +238,11 @@ func (c *cutover) removeOwnTables(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	forgotten := c.targets()
+	originals, err := c.findVanishedOriginals(ctx, records)
+	if err != nil {
+		return err
+	}
+	forgotten := append(c.targets(), originals...)
 	for other := range records {
 		if slices.ContainsFunc(vanished, func(v tables.Vanished) bool { return v.IsOfJob && v.Target == other.String() }) {
 			forgotten = append(forgotten, other)

@@ -106,15 +106,47 @@ type vanishedSearch struct {
 	servers tablesync.Servers
 }
 
+func newVanishedSearch(ctx context.Context, o Options) *vanishedSearch {
+	return &vanishedSearch{Options: o, source: &catalogue{list: func(schema string) ([]plugins.Table, error) {
+		return o.Spec.ListTables(ctx, o.Registry, o.Run, schema, o.Log)
+	}}}
+}
+
+// GoneAmong is FindVanished for some tables that weft has synced, but need not have created. They lie beside the target of the
+// job of one table. It returns the sorted names of those that the job would write, and that the source certainly lacks.
+func GoneAmong(ctx context.Context, o Options, one *job.Spec, candidates []plugins.KeptTable) (names []string, _ error) {
+	if len(candidates) == 0 {
+		return nil, nil
+	}
+	s, p := newVanishedSearch(ctx, o), &place{Options: o}
+	p.Spec = one
+	err := one.WithWriter(o.Registry, o.Run, o.Log, func(writer plugins.Writer) error {
+		p.id, _ = placeOf(writer)
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	for _, table := range candidates {
+		v, err := s.examine(ctx, p, table)
+		if err != nil {
+			return nil, fmt.Errorf("table %s: %w", table.Name, err)
+		}
+		if v.IsGone && v.IsOfJob {
+			names = append(names, table.Name)
+		}
+	}
+	slices.Sort(names)
+	return names, nil
+}
+
 // FindVanished looks at weft's other tables in the schemas that a run writes, or would write. It needs no earlier run, and changes
 // nothing. It asks the source only if there are such tables.
 func FindVanished(ctx context.Context, o Options, list []job.Table) (found []Vanished, _ error) {
 	if o.Spec.Dialect != plugins.DialectNative {
 		return nil, nil
 	}
-	s := &vanishedSearch{Options: o, source: &catalogue{list: func(schema string) ([]plugins.Table, error) {
-		return o.Spec.ListTables(ctx, o.Registry, o.Run, schema, o.Log)
-	}}}
+	s := newVanishedSearch(ctx, o)
 	places := placesOf(o, list)
 	deserted, err := desertedPlaces(ctx, o, places)
 	if err != nil {

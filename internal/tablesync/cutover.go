@@ -58,6 +58,8 @@ type Standing struct {
 	Deviation    Deviation
 	// KeepsTypes says that the table is the original from which its source was made in another system.
 	KeepsTypes bool
+	// OriginalColumns is zero for any other table.
+	OriginalColumns OriginalColumns
 	// Position has the cursor of its stream, if it is in one. Its field Audit is set.
 	Position Position
 }
@@ -65,7 +67,7 @@ type Standing struct {
 // StandingOf reads the text of a record. entry returns the text of another entry of the same list, or "".
 func StandingOf(text string, entry func(name string) string) Standing {
 	r := parseRecord(plugins.SyncRecord{Text: text})
-	s := Standing{HasRecord: r.exists, IsUnfinished: r.IsUnfinished, Deviation: r.Deviation, KeepsTypes: r.KeepsTypes}
+	s := Standing{HasRecord: r.exists, IsUnfinished: r.IsUnfinished, Deviation: r.Deviation, KeepsTypes: r.KeepsTypes, OriginalColumns: r.OriginalColumns}
 	switch { // the records of weft 0.5.0 have no deviation
 	case len(r.MarkColumns) > 0:
 		s.Deviation = SoftDeletes
@@ -106,6 +108,8 @@ type Handover struct {
 	Spec    *job.Spec
 	Reader  plugins.Reader
 	Servers *Servers
+	// Columns are those of the table in the new database. Only a move between systems needs them.
+	Columns []plugins.Column
 	// At is the position in the log of the new database at which both are equal, and State describes the table there. With
 	// an empty At, the first sync back compares the table.
 	At    cdc.Position
@@ -122,6 +126,7 @@ func (t Target) HandoverRecord(ctx context.Context, h Handover) (string, error) 
 	}
 	r := record{Source: sourceOf(ctx, h.Spec.Reader.Plugin, h.Reader, from, h.Servers), Audit: audit.State{Repairs: true}}
 	r.KeepsTypes = h.Spec.Reader.Plugin != h.Spec.Writer.Plugin
+	r.OriginalColumns = r.OriginalColumns.With(h.Columns)
 	if h.At == "" {
 		return r.text(), nil
 	}

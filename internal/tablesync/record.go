@@ -38,6 +38,8 @@ type record struct {
 	// Deviation says how the job of the last sync makes the target differ from that source. weft 0.5.0 has not stored it.
 	Deviation Deviation `json:"deviation,omitempty"`
 	rowsync.KeptTypes
+	// OriginalColumns is zero unless the record has KeepsTypes.
+	OriginalColumns OriginalColumns `json:"original_columns,omitzero"`
 	// Rows and Sample describe what the last run has written that has read all rows.
 	Rows   int64  `json:"rows,omitempty"`
 	Sample sample `json:"sample,omitzero"`
@@ -88,6 +90,9 @@ func (r record) text() string {
 	excess := len(text) - len(r.Sizes) - maxRecordBytes
 	if r.Appends != nil { // Hive divides a longer record among several properties
 		excess -= len(jsonText(r.Appends))
+	}
+	if r.KeepsTypes {
+		excess -= len(jsonText(r.OriginalColumns))
 	}
 	if r.Masks != nil {
 		excess -= len(jsonText(r.Masks)) + len(r.MasksOf)

@@ -166,6 +166,9 @@ func (r *Run) claim(ctx context.Context, now *loadedRecord) error {
 	now.IsCopy, now.IsFiltered, now.IsAppended, now.HasParts = false, false, false, false
 	now.Columns, now.Audit = r.plan.Columns, r.plan.Audit
 	now.Sizes = r.plan.Sizes
+	if now.KeepsTypes {
+		now.OriginalColumns = now.OriginalColumns.With(r.o.Plan.Columns)
+	}
 	now.Masks = nil
 	now.MasksOf = ""
 	now.KeepsDeleted = r.settings.Deletes == rowsync.Keep || now.KeepsDeleted && !r.settings.Removes()
@@ -350,7 +353,7 @@ func (r *Run) ReadsOnlyChanges() bool { return r != nil && r.reads != plugins.Re
 const CompareHint = "sync again: that compares all rows, and also finds the deleted ones"
 
 func (r *Run) withCompareHint(failure error) error {
-	if !r.ReadsOnlyChanges() {
+	if _, isOutside := errors.AsType[rowsync.OutsideKeyError](failure); isOutside || !r.ReadsOnlyChanges() {
 		return failure
 	}
 	return &plugins.Error{Class: plugins.ClassOf(failure), Reason: plugins.ReasonOf(failure), Hint: CompareHint, Err: failure}

@@ -159,7 +159,7 @@ func TestWayBackFollowsMigrationsBetweenSystems(t *testing.T) {
 			m.target.Exec("ALTER TABLE t RENAME COLUMN name TO full_name", "ALTER TABLE t ADD score int NOT NULL DEFAULT 7", "CREATE INDEX by_score ON t (score)",
 				loosen, "INSERT INTO t (id, full_name, city) VALUES (2, 'Bo', NULL), (3, 'Cy', 'Winterthur')")
 			back.sync(0, "SUCCEEDED")
-			back.cutOver(0, "DONE")
+			back.cutOver(0, "DONE", "--accept=t.name")
 			for _, side := range []*dbrig.Database{m.source, m.target} {
 				side.Exec("INSERT INTO t (id, full_name) VALUES (4, 'Di')")
 				wantRefused(side, "INSERT INTO t (id) VALUES (5)")

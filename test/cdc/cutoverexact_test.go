@@ -85,7 +85,7 @@ func TestCutoverBackKeepsTheColumnsOfAnOriginal(t *testing.T) {
 	back := move{m.User, m.target, m.source}
 	back.source.Exec("ALTER TABLE t DROP n")
 	back.sync(0, "SUCCEEDED", "--prune")
-	back.cutOver(0, "DONE")
+	back.cutOver(0, "DONE", "--prune", "--accept-missing=stale")
 	back.target.Expect(columnsOf(back.target, "true"), "t.id", "t.n")
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlcatalog"
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -200,6 +201,7 @@ func (g *group) undoOnFailure(ctx context.Context, step func() error) (failure, 
 // violationsError names the violated keys that the target enforces. A planned key fails when the run adds it.
 func (g *group) violationsError() error {
 	var found sqldb.Violations
+	hasOutsideKey := false
 	for _, l := range g.foreignKeys {
 		switch {
 		case l.unmended == nil:
@@ -209,7 +211,11 @@ func (g *group) violationsError() error {
 			found = append(found, (&plugins.Error{Class: plugins.Fatal,
 				Err: fmt.Errorf("a row of %s violates the foreign key %s: %s lacks its parent (%v)", l.Child, l.Name, l.Parent, l.unmended)}).
 				WithAdvice(l.hint()))
+			hasOutsideKey = hasOutsideKey || l.from == nil || l.to == nil
 		}
+	}
+	if hasOutsideKey {
+		return rowsync.OutsideKeyError{Cause: found.Err()}
 	}
 	return found.Err()
 }
@@ -219,7 +225,7 @@ func (l *groupKey) hint() plugins.Advice {
 	outdated := cmp.Or(l.from, l.to).syncer.LostConstraintAdvice()
 	switch {
 	case l.from == nil || l.to == nil:
-		return remedy.Hint("%s, or correct the rows of the child. %s", oldRowsHint, outdated)
+		return remedy.Hint("%s, or correct the rows of the child. %s. %s", oldRowsHint, outdated, l.staleTableHint())
 	case !l.from.syncer.Config.Sync.Removes():
 		return remedy.Hint("the table has its old rows. A marked or kept row needs its parent too: delete it in the target, "+
 			"or set its key to NULL. %s", outdated)
@@ -230,6 +236,19 @@ func (l *groupKey) hint() plugins.Advice {
 		advice = remedy.Join(". ", advice, child.WithoutForeignKeysAdvice())
 	}
 	return advice
+}
+
+// staleTableHint is for a key with one table outside the group. No run can sync that table if its source has lost it.
+func (l *groupKey) staleTableHint() string {
+	inside, outside := l.to, l.Child
+	if inside == nil {
+		inside, outside = l.from, l.Parent
+	}
+	hint := "If the source has dropped or renamed " + outside.String() + ", "
+	if ddl := inside.syncer.System.DDL; ddl != nil && !ddl(inside.session).Traits().ForeignKeysInCreate {
+		return hint + "run in the target: " + ddl(inside.session).DropForeignKey(l.Child, l.Name)
+	}
+	return hint + "drop that table or the key in the target"
 }
 
 // findOrphans returns future children without a future parent. Each has the texts of its foreign key, and then of its own key.
