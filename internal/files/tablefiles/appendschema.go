@@ -204,7 +204,6 @@ func (w *Writer) followTypes(ctx context.Context, files []filesource.File, f fil
 		if converter, _ := plugins.NewConverter(source[i], to, w.setup.Zone); converter.Lossy() != "" && to.Sizing == nil { // storedType has made it before
 			last := &findings[len(findings)-1]
 			last.Severity, last.Text = plugins.Warn, last.Text+": "+converter.Lossy()
-			last.OnlyInChecks = converter.ReportsLosses()
 			last.Hint, last.Advice = widenHint.Fields()
 		}
 	}
