@@ -43,7 +43,7 @@ func (start *StartPoint) IsUniqueInLookBack(ctx context.Context, database *sqlre
 	if err != nil {
 		return false, err
 	}
-	return database.IsUniqueInLookBack(ctx, back, column)
+	return database.IsUniqueWithLookBack(ctx, back, column)
 }
 
 // lookBackRange keeps the range of the known rows, unless the job names a distance. A number of rows would reach further
@@ -55,8 +55,8 @@ func (start *StartPoint) lookBackRange(ctx context.Context, database *sqlread.Re
 	return database.LookBackBelow(ctx, start.Location, start.late.floor)
 }
 
-// LookBack lets a reader also read the late rows. The reader has found the end of the plan's range.
-func (start *StartPoint) LookBack(ctx context.Context, l LookBack) error {
+// ReadLateRows lets a reader also read the late rows. The reader has found the end of the plan's range.
+func (start *StartPoint) ReadLateRows(ctx context.Context, l LookBack) error {
 	if l.Spec.FailsOnEmpty && l.Spec.Table == nil && l.Plan.Until == l.Plan.StartLocation { // old rows must not hide that none is new
 		return nil
 	}

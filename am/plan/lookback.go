@@ -36,7 +36,7 @@ func coverLateRows(ctx context.Context, o Options, plan *job.Plan, reader *abili
 			for _, i := range o.upsertKey.columns {
 				l.Key = append(l.Key, plan.Columns[i].Name)
 			}
-			return o.Start.LookBack(ctx, l)
+			return o.Start.ReadLateRows(ctx, l)
 		}
 	}
 	if o.Start.CountsRangesOfUpsert() {

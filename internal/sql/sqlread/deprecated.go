@@ -83,3 +83,29 @@ func (r *Reader) Places() (list []Place) {
 	}
 	return list
 }
+
+// Deprecated: Use LookBackBelow and LookBackAtAll.
+func (r *Reader) LookBack(ctx context.Context, floor string) (rows int64, _ error) {
+	back, err := r.lookBackOfPosition(ctx, floor)
+	if err != nil {
+		return 0, err
+	}
+	return r.LookBackAtAll(ctx, back)
+}
+
+// Deprecated: Use LookBackBelow and IsUniqueWithLookBack.
+func (r *Reader) IsUniqueInLookBack(ctx context.Context, floor, column string) (bool, error) {
+	back, err := r.lookBackOfPosition(ctx, floor)
+	if err != nil {
+		return false, err
+	}
+	return r.IsUniqueWithLookBack(ctx, back, column)
+}
+
+func (r *Reader) lookBackOfPosition(ctx context.Context, floor string) (LocationRange, error) {
+	var positions Increments
+	for _, increment := range r.increments {
+		positions = append(positions, Increment{From: increment.From})
+	}
+	return r.LookBackBelow(ctx, positions.Location(), floor)
+}

@@ -172,9 +172,9 @@ func (increment Increment) with(back Increment) Increment {
 	return increment
 }
 
-// IsUniqueInLookBack reports whether no two rows have the same value in a column, among the new rows and those of a
+// IsUniqueWithLookBack reports whether no two rows have the same value in a column, among the new rows and those of a
 // look-back. It is false if one query cannot tell that.
-func (r *Reader) IsUniqueInLookBack(ctx context.Context, back LocationRange, column string) (bool, error) {
+func (r *Reader) IsUniqueWithLookBack(ctx context.Context, back LocationRange, column string) (bool, error) {
 	j := r.Job
 	if j.sourceCount() != 1 || j.SelectedExpressions() != "" || r.MayHaveEffects() {
 		return false, nil
