@@ -28,6 +28,7 @@ var (
 				`COMMENT ON COLUMN %s.tags IS 'what users search for'`, `GRANT SELECT ON %s TO PUBLIC`)},
 		// After payment of Pagila: partitions by a range, and a view.
 		{name: "partitions and a view", target: "postgresql", columns: []column{wideAmount},
+			refuses: map[*mode]refusal{replace: {exit: 2, code: "E3006", words: "it has partitions"}},
 			create: ownedInPostgres(`CREATE TABLE %s (id integer PRIMARY KEY, night integer, amount numeric(5,2)) PARTITION BY RANGE (id)`,
 				`CREATE TABLE first PARTITION OF %s FOR VALUES FROM (0) TO (200)`, `CREATE TABLE later PARTITION OF %s DEFAULT`,
 				`CREATE VIEW sales AS SELECT night, sum(amount) FROM %s GROUP BY 1`)},
