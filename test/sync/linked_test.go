@@ -92,7 +92,7 @@ func TestSyncReadsAMissingParentByItsKey(t *testing.T) {
 		const key, values = "(a, b, d, e, f, u)", "'it''s é', '2026-03-01', 1.50, '2026-03-01 10:00:00.120', 'a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11'"
 		source.Exec("CREATE TABLE p (n int, "+columns+", PRIMARY KEY "+key+")",
 			"CREATE TABLE c (n int PRIMARY KEY, "+columns+", FOREIGN KEY "+key+" REFERENCES p "+key+")", "INSERT INTO p VALUES (5000, 'x', "+values+")")
-		flags := []string{"--with", "all", "--by", "p.n"}
+		flags := []string{"--with", "all", "--by", "p.n", "--look-back", "1000"}
 		source.SyncSays(target, 0, "1 inserted", flags...)
 		source.Exec("INSERT INTO p VALUES (1, 'é', "+values+"), (2, 'unseen', "+values+")", "INSERT INTO c SELECT * FROM p WHERE n = 1")
 		source.SyncSays(target, 0, "SUCCEEDED", flags...)

@@ -243,7 +243,7 @@ func (h *hunt) copies(t *testing.T) {
 	h.table.Exec(t, "CREATE TABLE seeded LIKE orders", "INSERT INTO seeded SELECT * FROM orders LIMIT 1")
 	h.call(t, 1, "sync", "a/orders", "b/seeded", "--run-id", "asks", "--state-dir", "state")
 	h.call(t, 0, "accept", "asks", "take-over", "--state-dir", "state", "-o", "json") // it logs in to the target
-	h.call(t, 6, "cutover", "a/orders", "b/synced", "--state-dir", "state") // it logs in to both sides, and lacks the privilege PROCESS
+	h.call(t, 6, "cutover", "a/orders", "b/synced", "--state-dir", "state")           // it logs in to both sides, and lacks the privilege PROCESS
 	h.call(t, errcode.ExitOf(errcode.Auth), "connections", "test", "wrong")
 	h.call(t, 2, "copy", url("byurl:"+h.passwords[3].text), "b")
 	h.call(t, 2, "slots", "a")
