@@ -42,16 +42,18 @@ func (o Options) spellAsTarget(ctx context.Context, targets shelf, t job.Table, 
 		return t, err
 	}
 	planned := scope.Tables[0]
+	if !strings.EqualFold(planned.Name, t.Sources[0].Name) { // the job has chosen another name
+		return t, nil
+	}
 	target, err := targets.schemaOf(ctx, o.target(one), scope.Database, planned.Schema, planned.Name, true)
 	if err != nil {
 		return t, err
 	}
 	found := target.table(planned.Name)[inventory.Tables]
-	hasNameOfSource := strings.EqualFold(planned.Name, t.Sources[0].Name)
-	if exact := target.tables[t.Sources[0].Name][inventory.Tables]; hasNameOfSource && exact != nil {
+	if exact := target.tables[t.Sources[0].Name][inventory.Tables]; exact != nil {
 		found = exact
 	}
-	if found == nil || !hasNameOfSource || slices.ContainsFunc(found, func(table inventory.Object) bool { return table.Table == planned.Name }) {
+	if found == nil || slices.ContainsFunc(found, func(table inventory.Object) bool { return table.Table == planned.Name }) {
 		return t, nil
 	}
 	return o.Spec.WithTargetSpelled(o.Registry, t, found[0].Table)

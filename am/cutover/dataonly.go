@@ -25,9 +25,14 @@ func (c *cutover) checkBeforeFirstCopy(ctx context.Context) error {
 	return c.checkSides(ctx)
 }
 
+// compareSides compares the tables and columns of a data-only mirror with those of its source.
+func (m *mirror) compareSides(ctx context.Context) (*catalogues.DataOnly, error) {
+	return catalogues.CompareDataOnly(ctx, catalogues.Options{Spec: m.spec, Run: runName, Registry: m.registry, Log: m.log}, m.list)
+}
+
 // checkSides names each table and column that only one side has, and the rows that the application has seeded.
 func (c *cutover) checkSides(ctx context.Context) error {
-	d, err := catalogues.CompareDataOnly(ctx, catalogues.Options{Spec: c.spec, Run: runName, Registry: c.registry, Log: c.log}, c.list)
+	d, err := c.compareSides(ctx)
 	if err != nil {
 		return err
 	}
@@ -43,7 +48,7 @@ func (c *cutover) checkSides(ctx context.Context) error {
 		c.report.Problems = append(c.report.Problems, problem)
 	}
 	if c.IsDryRun {
-		c.report.note("copy", c.namesWhere(func(t table) bool { return !t.stored.HasRecord }), "no sync has copied %s yet, so weft cannot tell whether all values fit",
+		c.report.note("copy", c.namesWhere(isUncopied), "no sync has copied %s yet, so weft cannot tell whether all values fit",
 			"a follower or weft cutover --prepare shows that while the application runs")
 	}
 	c.report.refuse("mirror", d.Concealing, "the mirror masks or drops columns of %s, although the target has them",
@@ -98,7 +103,7 @@ func (c *cutover) checkSidesOfWayBack(ctx context.Context, r *reversal) error {
 	if !r.spec.IsDataOnly() {
 		return nil
 	}
-	d, err := catalogues.CompareDataOnly(ctx, catalogues.Options{Spec: r.spec, Run: runName, Registry: r.registry, Log: r.log}, r.list)
+	d, err := r.compareSides(ctx)
 	if err != nil {
 		return err
 	}
