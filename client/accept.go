@@ -64,7 +64,7 @@ func QuestionsOf(r *Result) []Question {
 	return questions
 }
 
-// Questions returns those of the selected tables; see [Run.WithTable]. For a repeated run they are those of its last round.
+// Questions returns the questions of the selected tables; see [Run.WithTable]. A repeated run has the questions of its last round.
 func (r *Run) Questions(ctx context.Context) (questions []Question, err error) {
 	err = r.withTables(ctx, func(l tableList) (err error) {
 		questions, err = l.questions(ctx)

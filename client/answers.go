@@ -11,13 +11,13 @@ import (
 
 // GivenAnswer is an answer of [Run.Accept] in the ledger of a target.
 type GivenAnswer struct {
-	// Table and Part are those of a Load.
+	// Table and Part name the table and the partition for which the answer was given.
 	Table string `json:"table,omitempty"`
 	Part  string `json:"part,omitempty"`
 	// RunID is the run that has asked.
 	RunID string `json:"run_id"`
 	Job   string `json:"job"`
-	// Kind is that of the question. Answer is the name of the answer, and Effect what the person was told about it.
+	// Kind is the kind of the question. Answer is the name of the answer, and Effect what the person was told about it.
 	Kind   string `json:"kind"`
 	Answer string `json:"answer"`
 	Effect string `json:"effect"`

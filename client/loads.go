@@ -36,7 +36,7 @@ func (c *Client) Loads(ctx context.Context, on Backend, j *Job) ([]Load, error) 
 	return loads, err
 }
 
-// ledgerEntries are those of one table.
+// ledgerEntries has the loads and the answers in the ledger of one table.
 type ledgerEntries struct {
 	loads   []Load
 	answers []GivenAnswer

@@ -60,7 +60,7 @@ func (p *tablePair) otherCollations(want contents) (names []string) {
 
 // caselessKey is a unique key of the source with one of the lostCollations.
 type caselessKey struct {
-	// columns are those of the source. folded are the lostCollations among them.
+	// columns names the columns of the key in the source. folded names the ones that lose their collation in the target.
 	columns, folded []string
 	// substitute is the name of the index that gives the target this key.
 	substitute string

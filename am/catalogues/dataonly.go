@@ -37,7 +37,7 @@ type DataOnly struct {
 	Kept, KeptParents []string
 	// Concealing has the tables in which the job masks or drops a column that the target could take.
 	Concealing []string
-	// ExtraColumnsWithTriggers has those of ExtraColumns whose table has a trigger, which might fill them.
+	// ExtraColumnsWithTriggers has the columns that only the target has, in a table whose trigger might fill them.
 	ExtraColumnsWithTriggers []string
 	// Unfit has the other refusals of the tables that no sync has written, such as a type that cannot take the source's values.
 	Unfit []*plugins.Error

@@ -120,7 +120,8 @@ func (s *lookalikeSearch) find(ctx context.Context, t job.Table, columns map[str
 		}
 		if copied := s.findOriginal(ctx, r, columns, hidden); copied != nil {
 			hidden = only(hidden, func(name string) bool { return !slices.Contains(copied.columns, name) })
-			if copied.columns = suspects(copied.columns); len(copied.columns) > 0 {
+			copied.columns = suspects(copied.columns)
+			if len(copied.columns) > 0 {
 				return copied
 			}
 		}

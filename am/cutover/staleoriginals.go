@@ -194,7 +194,7 @@ func describeSource(ctx context.Context, reader plugins.Reader) ([]plugins.Colum
 	return abilities.OfReader(reader).Describer.Describe(ctx) // each SQL reader is one
 }
 
-// remainingColumns returns those of some columns that a table still has. A generated column is never outdated.
+// remainingColumns returns the named columns that the target table still has. A generated column is never outdated.
 func remainingColumns(ctx context.Context, database *sqldb.Database, t table, names []string) (parts []staleOriginal, _ error) {
 	d, err := database.ConnectDDL(ctx)
 	if err != nil {

@@ -184,7 +184,8 @@ func limitKnownRows(list []ledgerPosition) {
 		if p.KnownRows == nil {
 			continue
 		}
-		if room -= len(p.KnownRows.Digests); room < 0 {
+		room -= len(p.KnownRows.Digests)
+		if room < 0 {
 			list[i].KnownRows = nil
 		}
 	}

@@ -15,7 +15,7 @@ import (
 // tableState has the parts of one table of the job.
 type tableState struct {
 	parts []*object
-	// digest is that of the parts in the source.
+	// digest changes whenever a part of the source's table changes, such as an index.
 	digest string
 	// parents are the names of the tables to which its foreign keys lead.
 	parents []string

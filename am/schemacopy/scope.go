@@ -28,7 +28,7 @@ type Options struct {
 
 // sides are the reader and the writer of one table. They serve only to reach the two databases.
 type sides struct {
-	// system is that of the source.
+	// system has the SQL for the source's kind of database.
 	system *sqlschema.System
 	reader sqlschema.Database
 	writer sqlschema.Target

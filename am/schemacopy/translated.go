@@ -17,7 +17,7 @@ import (
 // Between two systems the run of a table translates its parts, and the catalogs cannot be compared. So only the source is
 // listed. A table is redefined if the digest of its parts differs from that in its record.
 
-// kindTranslated is the kind of such a record. Its name is that of the target table.
+// kindTranslated is the kind of a record that keeps the digest of a source table. The record has the name of the target table.
 const kindTranslated = "translated table"
 
 // openTwoSystems returns nil unless the job copies many tables between two systems that have objects. It does no I/O.

@@ -41,7 +41,8 @@ type Facts struct {
 // ErrLinked is in the error of a table whose Facts have IsLinked.
 var ErrLinked = errors.New("the table keeps its old rows")
 
-// WithOwnCause returns those of some failed tables that have not only failed for a linked one; all of them if there is none.
+// WithOwnCause leaves out the tables that have failed only because a linked table has failed. It returns all tables if none
+// would remain.
 func WithOwnCause(failed []TableResult) []TableResult {
 	own := slices.DeleteFunc(slices.Clone(failed), func(t TableResult) bool { return t.Failure().IsLinked })
 	if len(own) == 0 {

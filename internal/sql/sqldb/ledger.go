@@ -112,7 +112,7 @@ func (l ledgerStore) CommittedUnits(ctx context.Context) (units []plugins.Manife
 	return units, isComplete, l.db.System.WrapError("read "+l.Place(), err)
 }
 
-// CommittedUnits is that of ledger.Checkpoints for any run.
+// CommittedUnits returns the units that a run has committed, as the method of ledger.Checkpoints does. It serves any run.
 func (c Checkpoints) CommittedUnits(ctx context.Context, conn Conn) (units []plugins.Manifest, isComplete bool, _ error) {
 	rows, err := c.SealedSplits(ctx, conn, 0)
 	if err != nil {

@@ -69,7 +69,8 @@ func (r *Reader) VisitLookBack(ctx context.Context, back LocationRange, columns 
 		return err
 	}
 	for table, s := range slices.Collect(r.Job.wholeSplits()) {
-		if s.Increment = &ranges[table]; s.Increment.isEmpty() {
+		s.Increment = &ranges[table]
+		if s.Increment.isEmpty() {
 			continue
 		}
 		err := r.readAll(ctx, s, func(b *plugins.Batch) {

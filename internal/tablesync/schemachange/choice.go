@@ -60,7 +60,7 @@ type Chosen struct {
 }
 
 // Choose applies the setting types. A key is TABLE.COLUMN, the name of a column, a whole declared type, a type without
-// its arguments, or *, and the first of these wins. "column x" and "type x" say which is meant. An entry of the job comes
+// its arguments, or *. The first of these wins. "column x" and "type x" say which is meant. An entry of the job comes
 // before the choice of an earlier run.
 func Choose(r ChoiceRequest) (chosen Chosen, found []plugins.Finding) {
 	chosen = Chosen{Of: make([]Choice, len(r.Source)), source: r.Source}
