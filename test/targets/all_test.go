@@ -70,6 +70,10 @@ func TestUsersWithKerberos(t *testing.T) {
 	playTargets(t, withKerberos, sample(t), "hive", "hive-partition", "hdfs")
 }
 
+func TestAnswerOnYARN(t *testing.T) {
+	playTargets(t, onYARN, named("one day/other source"), "hive")
+}
+
 func TestOthersOnYARN(t *testing.T) {
 	playTargets(t, onYARN, sample(t), onCluster(t, slices.Concat(networkTargets, []string{"hdfs", "hive", "hbase"})...)...)
 }

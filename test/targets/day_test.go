@@ -144,15 +144,22 @@ func playDayInTheSource(p *play) {
 	}
 }
 
-// playOtherSource lets a table of the same name in another database load a new day, and then a day of the first.
+// playOtherSource lets a table of the same name in another database load a new day, and then the days of the first.
+// An answer of weft accept allows one of these days on each machine. The flag --take-over allows the other.
 func playOtherSource(p *play) {
+	p.loadNextNight()
 	p.loadNextNight()
 	p.source, p.job = newSource(p.t, p.cell), newName()
 	p.night = 3
 	p.loadNextNight()
-	p.attempt(dayOfOtherSource, p.elsewhereIfRecorded(), p.command(1))
+	refused := p.elsewhereIfRecorded()
+	p.attempt(dayOfOtherSource, refused, p.command(1))
+	p.accept(refused, 1, "take-over")
+	p.attempt(dayOfOtherSource, p.home, p.command(2))
 	p.expectDay(dayOf(1), p.source.rows())
-	p.load(p.home, p.command(1, "--take-over"))
+	p.load(p.home, p.command(1))
+	p.expectDay(dayOf(2), p.source.rows())
+	p.load(p.home, p.command(2, "--take-over"))
 	p.load(p.home, p.command(1, "--run-id="+p.job+"-again"))
 }
 

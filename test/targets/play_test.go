@@ -168,6 +168,15 @@ func (p *play) load(m machine, command []string) {
 	p.check()
 }
 
+// accept answers the question that the run of a night has stored on a machine.
+func (p *play) accept(m machine, night int, answer string) {
+	m.flags = slices.DeleteFunc(slices.Clone(m.flags), func(flag string) bool { return flag == "--submit" })
+	got := p.run(m, []string{"accept", p.runID(night), answer})
+	if got.Code != 0 {
+		p.fail("weft accept has failed with exit code %d", got.Code)
+	}
+}
+
 // loadNextNight is a night in which nothing goes wrong.
 func (p *play) loadNextNight() {
 	p.nextNight()
