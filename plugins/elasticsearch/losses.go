@@ -30,7 +30,7 @@ func (w *writer) checkLosses(ctx context.Context, found *fault.Findings, l *layo
 	case w.config.Cleanup:
 		return w.warnOfCleanup(ctx, found, expected)
 	case mode == modeUpdate || mode == modeUpsert:
-		return refuseLossyUpdate(l, expected)
+		return w.refuseLossyUpdate(ctx, l, expected)
 	}
 	return nil
 }
@@ -69,17 +69,56 @@ func (w *writer) warnOfCleanup(ctx context.Context, found *fault.Findings, expec
 
 // refuseLossyUpdate refuses an update of documents whose _source lacks a field. The server builds the new document from
 // _source, so searches would no longer find that field.
-func refuseLossyUpdate(l *layout, x *index) error {
+func (w *writer) refuseLossyUpdate(ctx context.Context, l *layout, x *index) error {
 	if l.source >= 0 {
 		return nil
 	}
 	for _, name := range leafFields(x.mapping, "") {
-		if x.leavesOut(name) && !l.document.writes(name) && x.derivation(name) == "" {
+		if !x.leavesOut(name) || l.document.writes(name) || x.derivation(name) != "" {
+			continue
+		}
+		mayHaveValues, err := w.mayHaveValues(ctx, x, name)
+		if err != nil {
+			return err
+		}
+		if mayHaveValues {
 			return fault.Fatal(plugins.ReasonSchema, remedy.Hint("let the job deliver that field too. If no document needs it, %s replaces whole documents",
 				remedy.Writer("writeMode", modeIndex)), "index %s leaves the field %q out of _source, so an update would remove it from its document", x.name, name)
 		}
 	}
 	return nil
+}
+
+// mayHaveValues is false if a search shows that no document has a field, or if the index is missing.
+func (w *writer) mayHaveValues(ctx context.Context, x *index, name string) (bool, error) {
+	if !x.findsEachValue(name) {
+		return true, nil
+	}
+	var count int64
+	err := w.client.refresh(ctx, x.name)
+	if err == nil {
+		count, err = w.client.count(ctx, object{"exists": object{"field": name}}, x.name)
+	}
+	switch statusOf(err) {
+	case http.StatusNotFound:
+		return false, nil
+	case http.StatusForbidden, http.StatusBadRequest: // some types take no such query
+		return true, nil
+	}
+	return count > 0, err
+}
+
+// findsEachValue reports whether the query exists finds each document that has a value in a field.
+func (x *index) findsEachValue(name string) bool {
+	for i, letter := range name {
+		if letter == '.' && x.definition(name[:i]).Get("type").Str == "nested" {
+			return false
+		}
+	}
+	f := x.definition(name)
+	isIndexed := !f.Get("index").Exists() || f.Get("index").Bool()
+	skipsValues := f.Get("ignore_above").Exists() || f.Get("ignore_malformed").Bool() || x.settings.Get("mapping.ignore_malformed").Bool()
+	return isIndexed && !skipsValues
 }
 
 // leafFields lists the paths of the fields that have values of their own.

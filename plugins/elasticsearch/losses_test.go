@@ -67,9 +67,17 @@ func TestUpsertKeepsFieldsThatTheSourceOfADocumentLacks(t *testing.T) {
 	index := s.create(1, `{"_source":{"excludes":["body*"]},"properties":{"body":{"type":"text"}}}`)
 	u := syncInto(s, index)
 	u.Exec("INSERT INTO t VALUES (1, 'a')")
+	u.Call("copy", "--upsert").Want(t, 0) // no document has the field yet
+	s.call("POST", "/"+index+"/_update/1", `{"doc":{"body":"long text"}}`)
 	u.Call("copy", "--upsert").Want(t, 2, `leaves the field "body" out of _source`)
 	u.Call("copy", "--upsert", "--column=body=v").Want(t, 0)
 	u.Call("copy", "--upsert", "--writer=writeMode=index", "--key=id").Want(t, 0)
+
+	for _, unsearchable := range []string{`{"type":"text","index":false,"store":true}`, `{"type":"nested","properties":{"line":{"type":"text"}}}`} {
+		u := syncInto(s, s.create(1, `{"_source":{"excludes":["body*"]},"properties":{"body":`+unsearchable+`}}`))
+		u.Exec("INSERT INTO t VALUES (1, 'a')")
+		u.Call("copy", "--upsert").Want(t, 2, "out of _source")
+	}
 }
 
 func TestCleanupNamesWhatItDeletes(t *testing.T) {
