@@ -15,6 +15,8 @@ type Contents struct {
 	// NewReader makes a reader of all rows, which is a Describer. If the target is missing, either
 	// ComparableWriter.Contents or Describe fails with ReasonNotFound.
 	NewReader func(Setup) (Reader, error)
+	// NewWholeReader is like NewReader, but also reads the partitions that the job does not name. It may be nil.
+	NewWholeReader func(Setup) (Reader, error)
 	// Names has that reader's name for each column of the source, or "" if the job does not store the column.
 	// It is empty if the names are those of the source.
 	Names []string

@@ -33,18 +33,22 @@ func withOldRows(ctx context.Context, o Options, plan *job.Plan, look func(renam
 	} else if err != nil {
 		return nil
 	}
-	target.IsWhole = strings.Trim(plugins.TargetInfoOf(writer).Target.Partition, "/") == ""
+	target.IsWhole = target.IsWhole || strings.Trim(plugins.TargetInfoOf(writer).Target.Partition, "/") == ""
 	for _, c := range plan.Target {
 		target.Written = append(target.Written, c.Name)
 	}
 	return look(target)
 }
 
-// oldRowsOf describes a target as it is before the run. The reader of an SQL table also has the rows of the other days.
+// oldRowsOf describes a target as it is before the run. The reader of a table also has the rows of the other days.
 func oldRowsOf(ctx context.Context, o Options, writer plugins.ComparableWriter) (target renames.Target, err error) {
 	contents, err := writer.Contents(ctx)
 	if err != nil {
 		return target, err
+	}
+	if contents.NewWholeReader != nil {
+		contents.NewReader = contents.NewWholeReader
+		target.IsWhole = true
 	}
 	newReader := func(columns []plugins.Column) (plugins.Reader, error) {
 		return contents.NewReader(plugins.Setup{Run: o.Run, Dialect: plugins.DialectNative, Channel: 1, Zone: time.UTC,

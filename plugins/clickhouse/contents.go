@@ -27,6 +27,9 @@ func (w *writer) Contents(ctx context.Context) (plugins.Contents, error) {
 	c.NewReader = func(setup plugins.Setup) (plugins.Reader, error) {
 		return newReader(&ReaderConfig{Connection: w.config.Connection, Where: inPart, Final: true}, setup), nil
 	}
+	c.NewWholeReader = func(setup plugins.Setup) (plugins.Reader, error) {
+		return newReader(&ReaderConfig{Connection: w.config.Connection, Final: true}, setup), nil
+	}
 	return c, nil
 }
 

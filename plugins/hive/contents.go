@@ -14,6 +14,11 @@ var _ plugins.ComparableWriter = (*writer)(nil)
 // Contents implements plugins.ComparableWriter.
 func (w *writer) Contents(ctx context.Context) (c plugins.Contents, _ error) {
 	c.NewReader = func(setup plugins.Setup) (plugins.Reader, error) { return w.newContentsReader(setup), nil }
+	c.NewWholeReader = func(setup plugins.Setup) (plugins.Reader, error) {
+		r := w.newPartitionReader(setup, "")
+		r.beginsWithLast = true
+		return r, nil
+	}
 	err := w.withTable(ctx, func(_ *metastore.Client, t *metastore.Table) error {
 		if t.Transactional() {
 			return w.fatal(plugins.ReasonConfig, "copy it into files with weft copy, and give those to weft diff",

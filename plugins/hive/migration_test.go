@@ -271,3 +271,20 @@ func TestVanishedTables(t *testing.T) {
 		t.Errorf("the folder of the dropped table has %v (%v)", left, err)
 	}
 }
+
+// The partition of the night is new, so only the other ones have old rows.
+func TestOtherPartitionsDecideAboutARename(t *testing.T) {
+	w := newWorld(t, cluster.Hive3)
+	for _, format := range []string{"orc", "text"} {
+		s := w.newSource("CREATE TABLE t (id int PRIMARY KEY, name varchar(9), fax varchar(9))", "INSERT INTO t VALUES (1, 'Ann', 'f')")
+		day := func(n string) rig.Ran {
+			return w.load("copy", s, "as_"+format, "--replace", "--format="+format, "--partition=dt="+n, "--where=id = "+n)
+		}
+		day("1").Want(t, 0)
+		s.exec("ALTER TABLE t DROP fax, ADD gift varchar(9)", "INSERT INTO t VALUES (2, 'Bob', 'g')")
+		day("2").Want(t, 0)
+		s.exec("ALTER TABLE t CHANGE gift card varchar(9)", "INSERT INTO t VALUES (3, 'Cy', 'h')")
+		w.refused(day("3"), "--rename card=gift")
+		w.want(w.query("SELECT id, fax, gift FROM as_"+format), "1|f|NULL", "2|NULL|g")
+	}
+}

@@ -27,6 +27,8 @@ type reader struct {
 	setup  plugins.Setup
 	// isFullACID says that the metastore has shown a transactional ORC table.
 	isFullACID bool
+	// beginsWithLast reverses the order of the partitions, so that a sample has the rows of the newest days.
+	beginsWithLast bool
 	// Splits sets one of these, for Partitions.
 	listed   *listing
 	exported *export

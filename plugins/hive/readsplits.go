@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
@@ -16,6 +17,9 @@ func (r *reader) Splits(ctx context.Context, want int) (splits []plugins.Split, 
 	err := r.viaFilesOrServer(ctx, func() error {
 		l, err := r.list(ctx)
 		if err == nil {
+			if r.beginsWithLast {
+				slices.Reverse(l.partitions)
+			}
 			r.listed = l
 			splits, err = r.cut(ctx, l, want)
 		}

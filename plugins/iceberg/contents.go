@@ -18,10 +18,12 @@ func (w *writer) Contents(context.Context) (plugins.Contents, error) {
 			c.Key = append(c.Key, c.Names[i])
 		}
 	}
-	c.NewReader = func(setup plugins.Setup) (plugins.Reader, error) {
+	newReader := func(setup plugins.Setup, part plugins.Part) *reader {
 		config := &ReaderConfig{Address: w.config.Address}
-		return &reader{table: w.services.table(&config.Address), config: config, setup: setup, part: w.config.part}, nil
+		return &reader{table: w.services.table(&config.Address), config: config, setup: setup, part: part}
 	}
+	c.NewReader = func(setup plugins.Setup) (plugins.Reader, error) { return newReader(setup, w.config.part), nil }
+	c.NewWholeReader = func(setup plugins.Setup) (plugins.Reader, error) { return newReader(setup, nil), nil }
 	return c, nil
 }
 

@@ -187,14 +187,16 @@ func TestAFolderOfCSVFilesOffersOnlyAPossibleRename(t *testing.T) {
 }
 
 func TestOtherDaysDecideAboutARename(t *testing.T) {
-	source, target := newPhones(t).Exec("ALTER TABLE t ADD fax text", "UPDATE t SET fax = 'f'"), dbrig.NewSQLite(t)
-	day := func(n string, code int, text string) {
-		t.Helper()
-		dbrig.Says(t, []string{"copy", source.URL() + "/t", target.URL(), "--replace", "--partition=n=" + n, "--where=n = " + n}, code, text)
+	for _, target := range []string{dbrig.NewSQLite(t).URL(), "iceberg://shop/t?warehouse=file://" + t.TempDir()} {
+		source := newPhones(t).Exec("ALTER TABLE t ADD fax text", "UPDATE t SET fax = 'f'")
+		day := func(n string, code int, text string) {
+			t.Helper()
+			dbrig.Says(t, []string{"copy", source.URL() + "/t", target, "--replace", "--partition=n=" + n, "--where=n = " + n}, code, text)
+		}
+		day("1", 0, "1 written")
+		source.Exec("ALTER TABLE t DROP fax", "ALTER TABLE t ADD gift text", "INSERT INTO t VALUES (2, 'b', 2, 'g')")
+		day("2", 0, "1 written")
+		source.Exec("ALTER TABLE t RENAME gift TO card", "INSERT INTO t VALUES (3, 'c', 3, 'h')")
+		day("3", 2, "--rename card=gift")
 	}
-	day("1", 0, "1 written")
-	source.Exec("ALTER TABLE t DROP fax", "ALTER TABLE t ADD gift text", "INSERT INTO t VALUES (2, 'b', 2, 'g')")
-	day("2", 0, "1 written")
-	source.Exec("ALTER TABLE t RENAME gift TO card", "INSERT INTO t VALUES (3, 'c', 3, 'h')")
-	day("3", 2, "--rename card=gift")
 }

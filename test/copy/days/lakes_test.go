@@ -92,3 +92,21 @@ func TestDaysOfIceberg(t *testing.T) {
 		dbrig.Same(t, "the ids", []string{"1,2,3"}, []string{ids()})
 	}
 }
+
+func TestOtherDaysOfClickHouseDecideAboutARename(t *testing.T) {
+	server := dbrig.Must(cluster.BorrowClickHouse(t.Context(), "UTC"))(t)
+	defer server.Close()
+	database := newName()
+	dbrig.Must(server.Query(t.Context(), "default", "CREATE DATABASE "+database))(t)
+	source := dbrig.NewSQLite(t).Exec("CREATE TABLE t (id integer PRIMARY KEY, name text, fax text)", "INSERT INTO t VALUES (1, 'Ann', 'f')")
+	day := func(n string, code int, text string) {
+		t.Helper()
+		target := "clickhouse://" + server.Addr + "/" + database + "/t"
+		dbrig.Says(t, []string{"copy", source.URL() + "/t", target, "--replace", "--partition=dt=2026-12-0" + n, "--where=id = " + n}, code, text)
+	}
+	day("1", 0, "1 written")
+	source.Exec("ALTER TABLE t DROP fax", "ALTER TABLE t ADD gift text", "INSERT INTO t VALUES (2, 'Bob', 'g')")
+	day("2", 0, "1 written")
+	source.Exec("ALTER TABLE t RENAME gift TO card", "INSERT INTO t VALUES (3, 'Cy', 'h')")
+	day("3", 2, "--rename card=gift")
+}
