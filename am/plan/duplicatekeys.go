@@ -46,6 +46,9 @@ func checkDuplicateKeys(ctx context.Context, o Options, plan *job.Plan, key upse
 	doubt := key.doubt(source, plan)
 	isTable := source != nil && !isQuery && abilities.OfReader(reader).SQL != nil
 	plan.MayHaveVersions = isTable && !key.isOfSync && !sqlddl.IsUnique(source, plan.Columns, key.columns)
+	if plan.MayHaveVersions {
+		plan.UndeclaredKey = &job.UpsertKey{Columns: key.columns, Caseless: key.caseless}
+	}
 	info := plugins.SourceInfoOf(reader)
 	supersedes := info.OrderHint != ""
 	if doubt == "" || source == nil && info.ReadsFile == nil && !supersedes {

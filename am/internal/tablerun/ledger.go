@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/am/internal/step"
+	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/fsys/faultpoint"
 	"github.com/weft-hadoop/weft/internal/ledger"
@@ -112,6 +113,9 @@ func (r *Run) consultLedger(ctx context.Context, state *checkpoint.State) error 
 	}
 	l.target.AskForReceipt(&l.request.Load)
 	l.target.HasRunSucceeded = r.o.HasRunSucceeded
+	l.target.HasVersions = func(ctx context.Context) (bool, error) {
+		return plan.HasVersions(ctx, plan.Options{Spec: r.Spec, Registry: r.Registry, Run: r.ID, Log: r.Log}, r.plan)
+	}
 	if r.o.FirstTable != "" && l.request.AddsRows() && !l.request.IsIncremental && !l.request.TakesNewFiles {
 		l.target.JoinRun(&l.request.Load, r.o.FirstTable)
 	}

@@ -32,7 +32,7 @@ func (t *Target) Decide(ctx context.Context, h *ledger.Head, r ledger.Request) (
 	// The rules see the ledger as a restore would have left it.
 	loads = slices.DeleteFunc(slices.Clone(loads), func(l ledger.Load) bool { return lost.Has(l.Run, l.Planned) })
 	facts.Loads = slices.Concat(t.Released, loads, t.labelledLoad(ctx, h, loads, r.ID))
-	return t.decideWithAnswers(ctx, h, r, facts)
+	return t.decideByVersions(ctx, h, r, facts)
 }
 
 // hasLostCommit returns ledger.Facts.HasLostCommit. stored may be nil.

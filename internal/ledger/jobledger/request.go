@@ -131,7 +131,7 @@ func (t *Target) addScopes(r *ledger.Request, info plugins.TargetInfo) {
 		// The names of daily files may differ in more than a date. In a table of versions, an old day has old values.
 		hasOldValues := r.HasFiles || t.Plan.MayHaveVersions
 		if hasOldValues && !r.LogicalDate.IsZero() {
-			schedule := ledger.SomeRowsOf(t.Part, "job "+r.Job)
+			schedule := scheduleScope(&r.Load)
 			r.Overwrites = append(r.Overwrites, schedule)
 			r.Respects = append(r.Respects, schedule)
 		}

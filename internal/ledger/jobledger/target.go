@@ -41,6 +41,8 @@ type Target struct {
 	Released []ledger.Load
 	// HasRunSucceeded and IsRunIncomplete answer the questions of these names. They are nil in a job with one table.
 	HasRunSucceeded, IsRunIncomplete func(context.Context, *ledger.Load) (bool, error)
+	// HasVersions asks the source table of an upsert whether it has several rows with one key. It is nil in a client.
+	HasVersions func(context.Context) (bool, error)
 
 	writer *abilities.Writer
 	head   *ledger.Head // as Open has read it; nil after its first use
@@ -48,6 +50,8 @@ type Target struct {
 	hasLoads bool
 	// hasReceipt says that the target refuses a retry with another state folder.
 	hasReceipt bool
+	// hasVersions is the result of HasVersions; nil before its first call.
+	hasVersions *bool
 	// localServer is the result of LocalServer; "" before its first call.
 	localServer string
 	// stepsWithoutStopped are the steps at which the writer has found no stopped commit.

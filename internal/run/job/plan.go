@@ -31,8 +31,10 @@ type Plan struct {
 	NewFiles *NewFiles `json:"new_files,omitempty"`
 	// Source are the reader's own columns if the job has transforms. Columns are then their result.
 	Source []plugins.Column `json:"source_columns,omitempty"`
-	// MayHaveVersions says that the source is a table in which the key of the upsert is not unique.
+	// MayHaveVersions says that the source is a table that does not declare the key of the upsert as unique.
 	MayHaveVersions bool `json:"versions,omitempty"`
+	// UndeclaredKey is that key. weft 0.8.0 has not stored it.
+	UndeclaredKey *UpsertKey `json:"undeclared_key,omitempty"`
 	// HidesPosition says that a transform hides the increasing column, so that its locations must not be shown.
 	HidesPosition bool `json:"hides_position,omitempty"`
 	// Definition describes the source for a writer that may create its target; otherwise nil.
@@ -228,4 +230,10 @@ type HeldSnapshot struct {
 type SlotID struct {
 	Container string `json:"container"`
 	Number    int    `json:"slot"`
+}
+
+// UpsertKey has indexes into Plan.Columns. Caseless are the columns in which the target ignores case.
+type UpsertKey struct {
+	Columns  []int `json:"columns"`
+	Caseless []int `json:"caseless,omitempty"`
 }
