@@ -137,8 +137,10 @@ func (l *binlog) End(ctx context.Context) (cdc.Position, error) {
 	return end.text(), nil
 }
 
-// server identifies the server in a position.
-func (l *binlog) server() string { return l.variables["server_id"] + "/" + l.variables["server_uuid"] }
+// server identifies the server in a position. A promoted replica counts as another server once it has replicated again.
+func (l *binlog) server() string {
+	return l.variables["server_id"] + "/" + l.variables["server_uuid"] + l.unloggedMark()
+}
 
 // endOfFile returns the end of the log without GTIDs. It waits for no transaction.
 func (l *binlog) endOfFile(ctx context.Context) (logPosition, error) {

@@ -80,6 +80,8 @@ func newFailover(from, seen, end logPosition) (*failover, error) {
 	f.seen, hasSeen = seen.gtidSet()
 	f.end, hasEnd = end.gtidSet()
 	switch {
+	case mayLackReplicated(from, end):
+		return nil, errUnloggedReplication
 	case !hasApplied || !hasEnd || len(f.applied) == 0: // any server has an empty set
 		return nil, &cdc.LostError{Why: "the position is from another server, as after a failover without GTIDs"}
 	case !hasSeen || seen.server != from.server:

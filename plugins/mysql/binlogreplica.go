@@ -7,21 +7,20 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/cdc"
 )
 
 // checkReplicated accepts a server that logs the rows of other servers, or that shows that it gets none.
 func (l *binlog) checkReplicated(ctx context.Context) error {
-	const hint = "name its primary, or restart it with log_slave_updates"
+	const hint = "name its primary, or restart it with log_slave_updates. If it has been promoted, remove its source with RESET SLAVE ALL"
 	refusal := func(hint, what string) error {
 		return sqlconn.Fatal("", plugins.ReasonConfig, hint, "the server %s, and does not log what it replicates", what)
 	}
 	switch {
-	case l.variables["log_slave_updates"] == "ON" || l.variables["log_replica_updates"] == "ON":
+	case l.logsReplicated():
 		return nil
 	case l.isGaleraNode():
 		return refusal("restart it with log_slave_updates", "is a node of Galera")
-	case l.variables["gtid_slave_pos"] != "":
-		return refusal(hint, "is or was a replica")
 	}
 	sources, err := l.query(ctx, cmp.Or(l.flavor.showReplicaStatus, "SHOW ALL SLAVES STATUS"))
 	if len(sources) > 0 {
@@ -31,10 +30,35 @@ func (l *binlog) checkReplicated(ctx context.Context) error {
 		return err
 	}
 	signs, err := sqlconn.FirstColumn(l.query(ctx, replicaSigns))
-	if len(signs) > 0 {
+	if len(signs) > 0 || l.unloggedMark() != "" {
 		return refusal(hint+". If it is no replica any more, grant SLAVE MONITOR to the account", "is or was a replica")
 	}
 	return err
+}
+
+func (l *binlog) logsReplicated() bool {
+	return l.variables["log_slave_updates"] == "ON" || l.variables["log_replica_updates"] == "ON"
+}
+
+const unloggedPrefix = "/unlogged="
+
+// unloggedMark names the last transactions that MariaDB has replicated without logging them; "" if there are none.
+// While the mark stays the same, the log has all changes.
+func (l *binlog) unloggedMark() string {
+	applied := l.variables["gtid_slave_pos"]
+	if applied == "" || l.logsReplicated() {
+		return ""
+	}
+	return unloggedPrefix + applied
+}
+
+var errUnloggedReplication = &cdc.LostError{Why: "the server may have replicated changes since the position, and has not logged them"}
+
+// mayLackReplicated reports whether a log may lack changes since a position with another value of server. GTIDs cannot
+// show that, because the own transactions of the server continue their numbers.
+func mayLackReplicated(from, end logPosition) bool {
+	fromServer, _, _ := strings.Cut(from.server, unloggedPrefix)
+	return strings.Contains(end.server, unloggedPrefix) || fromServer == end.server
 }
 
 // replicaSigns need no privilege in MariaDB. They show a source that is configured, running, or was started or stopped.

@@ -19,3 +19,23 @@ func TestGaleraNodeMustLogTheWritesOfOthers(t *testing.T) {
 		}
 	}
 }
+
+func TestFailoverNeedsALogWithTheReplicatedChanges(t *testing.T) {
+	const promoted = "2/" + unloggedPrefix + "0-1-5"
+	for name, tt := range map[string]struct {
+		from, end string
+		isLost    bool
+	}{
+		"to a replica that logs":              {"1/", "2/", false},
+		"to a replica that does not log":      {"1/", promoted, true},
+		"a promoted server replicates again":  {promoted, "2/" + unloggedPrefix + "0-1-6", true},
+		"a promoted server forgets its mark":  {promoted, "2/", true},
+		"from a promoted server to a replica": {promoted, "3/", false},
+	} {
+		from := parseLogPosition(logPosition{file: "binlog.000001", server: tt.from, gtids: gtidsPrefix + "0-2-7"}.text())
+		_, err := newFailover(from, from, logPosition{server: tt.end, gtids: gtidsPrefix + "0-2-9"})
+		if (err != nil) != tt.isLost {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}

@@ -146,3 +146,20 @@ func TestSyncByLogRefusesAReplicaWithoutGTIDsThatLogsNothing(t *testing.T) {
 	source.Exec("GRANT SLAVE MONITOR ON *.* TO reader@'127.0.0.1'")
 	reader.SyncSays(target, 0, "SUCCEEDED", dbrig.ByLog()...)
 }
+
+func TestSyncByLogFollowsAPromotedReplicaUntilItReplicatesAgain(t *testing.T) {
+	o := cluster.Replicated(2)
+	o.Server["binlog_format"] = "ROW"
+	testenv.Need(t, "MariaDB")
+	server := dbrig.Must(cluster.StartMariaDB(t.Context(), o))(t)
+	t.Cleanup(func() { server.Close() })
+	source, target := dbrig.NewLoggedMySQL(t, server), dbrig.NewSQLite(t)
+	source.Exec("SET GLOBAL gtid_slave_pos = '7-1-5'", firstSync.change).SyncSays(target, 0, "9 inserted", dbrig.ByLog()...)
+	// Only a comparison of all rows finds a change that the log lacks.
+	const unlogged = "SET STATEMENT sql_log_bin = 0 FOR DELETE FROM t WHERE id = 1"
+	source.Exec(unlogged, increment.change).SyncSays(target, 0, "8 updated", dbrig.ByLog()...)
+	if rows := target.Rows("SELECT count(*) FROM t"); rows[0] != "9" {
+		t.Fatalf("the sync has not followed the log: %v rows", rows)
+	}
+	source.Exec("SET GLOBAL gtid_slave_pos = '7-1-6'").SyncSays(target, 0, "1 deleted", "--by", "log")
+}
