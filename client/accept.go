@@ -68,6 +68,9 @@ func QuestionsOf(r *Result) []Question {
 func (r *Run) Questions(ctx context.Context) (questions []Question, err error) {
 	err = r.withTables(ctx, func(l tableList) (err error) {
 		questions, err = l.questions(ctx)
+		if q := l.whole.questionOfStart(ctx); q != nil {
+			questions = append(questions, *q)
+		}
 		return err
 	})
 	return questions, err
@@ -85,6 +88,16 @@ func (l tableList) indexOf(q Question) int {
 	return slices.IndexFunc(l.tables, func(t job.Table) bool { return t.Name == q.Table })
 }
 
+// runOf returns the run of a table for its answer. A table that the list refuses has a job here too.
+func (l tableList) runOf(i int) *openRun {
+	if l.isPlain {
+		return l.whole
+	}
+	t := l.tables[i]
+	t.Refusal = ""
+	return l.whole.forTable(t)
+}
+
 // Accept gives an answer to the questions of the selected tables, and returns these questions. The ledger of the target
 // keeps the answer, so that the unchanged job goes on, on any machine. If several tables ask, [Run.WithTable] must select them.
 func (r *Run) Accept(ctx context.Context, o AcceptOptions) (answered []Question, err error) {
@@ -94,14 +107,18 @@ func (r *Run) Accept(ctx context.Context, o AcceptOptions) (answered []Question,
 		if err != nil {
 			return err
 		}
+		if q := l.whole.questionOfStart(ctx); q != nil && (len(questions) == 0 || q.Offers(o.Answer)) {
+			if err := o.check(r.ID, []Question{*q}, ""); err != nil {
+				return err
+			}
+			answered = []Question{*q}
+			return l.acceptStart(ctx, q.Choose(o.Answer), by)
+		}
 		if err := o.check(r.ID, questions, l.pattern); err != nil {
 			return err
 		}
 		for _, q := range questions {
-			table := l.whole
-			if !l.isPlain {
-				table = l.whole.forTable(l.tables[l.indexOf(q)])
-			}
+			table := l.runOf(l.indexOf(q))
 			if err := table.accept(ctx, q.Choose(o.Answer), by); err != nil {
 				return fmt.Errorf("answer run %s: %w", table.id, err)
 			}

@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -55,7 +56,7 @@ func (n *newStart) refuseWrongRows(ctx context.Context, plan *job.Plan, changed 
 	problem := errcode.New(errcode.Checkpoint, "run "+n.id+" again", job.NeedsPerson.Mark(fmt.Errorf("%s would be duplicated", doubled)))
 	problem.Hint, problem.Advice = remedy.Hint("%s; remove these rows from the target, and repeat this command with %s. A new %s adds the rows once more",
 		remedy.NothingChanged, remedy.AcceptDeleted, remedy.RunID).Fields()
-	return problem
+	return question.RepeatedRun.About("").Mark(problem)
 }
 
 // rowsThatStay describes the rows of the run that its repetition would not replace; "" if there are none.
@@ -100,5 +101,5 @@ func (n *newStart) refuseDeletedIncrement(ctx context.Context, positions []check
 		job.NeedsPerson.Mark(errors.New("the rows that it has written are gone from the target, and it would read only newer ones")))
 	problem.Hint, problem.Advice = remedy.Hint("%s; repeat this command with %s, which reads those rows again. A new %s reads only the new rows",
 		remedy.NothingChanged, remedy.AcceptDeleted, remedy.RunID).Fields()
-	return problem
+	return question.RepeatedRun.About("").Mark(problem)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -207,9 +208,14 @@ func sameRequests(a, b *job.Spec) bool {
 }
 
 func sameSides(a, b *job.Spec) bool {
-	left, err1 := json.Marshal([]any{a.Name, a.Reader, a.Writer, a.Masked().Transforms, a.Masked().Rules, a.Range, a.Setting.Every})
-	right, err2 := json.Marshal([]any{b.Name, b.Reader, b.Writer, b.Masked().Transforms, b.Masked().Rules, b.Range, b.Setting.Every})
-	return err1 == nil && err2 == nil && string(left) == string(right)
+	left, err1 := textOfSides(a)
+	right, err2 := textOfSides(b)
+	return err1 == nil && err2 == nil && left == right
+}
+
+func textOfSides(s *job.Spec) (string, error) {
+	text, err := json.Marshal([]any{s.Name, s.Reader, s.Writer, s.Masked().Transforms, s.Masked().Rules, s.Range, s.Setting.Every})
+	return string(text), err
 }
 
 // changesOfJob returns the limits and the encrypted secrets of open, if they differ from those of the
@@ -243,7 +249,7 @@ func otherJobError(run string) error {
 	problem := errcode.New(errcode.Running, "run "+run, errors.New("this run id belongs to another job, or the job has changed"))
 	problem.Hint, problem.Advice = remedy.Hint("%s; %s starts the run again with the job as it is now, %s continues it with the job as it was, and a new %s starts a new run",
 		remedy.NothingChanged, remedy.AcceptChanged, remedy.Resume.Of(run), remedy.RunID).Fields()
-	return problem
+	return question.ChangedJob.About("").Mark(problem)
 }
 
 // repeatedRunError refuses to start a repeated run again, because its unfinished round would not fit.

@@ -296,11 +296,14 @@ func (s *starter) runWith(spec *job.Spec) *openRun {
 
 // carryOut decides what happens to the run, and does it.
 func (s *starter) carryOut(ctx context.Context) (*Run, error) {
-	what, err := s.decide(ctx)
+	what, err := s.decideWithAnswers(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if what == attach || what == report {
+		if err := s.endAnswers(ctx); err != nil {
+			return nil, err
+		}
 		return s.existing(ctx, what)
 	}
 	if err := s.giveUp(ctx, what); err != nil {
@@ -327,6 +330,11 @@ func (s *starter) carryOut(ctx context.Context) (*Run, error) {
 	s.completeStoppedFiles(ctx)
 	if err := s.check(ctx); err != nil {
 		return nil, err
+	}
+	if what != startNew {
+		if err := s.endAnswers(ctx); err != nil {
+			return nil, err
+		}
 	}
 	if what == restart {
 		if err := s.restart.begin(ctx); err != nil {

@@ -30,7 +30,7 @@ func GuardTables(ctx context.Context, o Options, root checkpoint.Root, list *che
 		return err
 	}
 	list.Doubts = map[string]plugins.Finding{}
-	g := newTableGuard{newLookalikeSearch(o, list.Tables, members), list, known != nil, map[string]trace{}}
+	g := newTableGuard{newLookalikeSearch(o, list.Tables, members), root, list, known != nil, map[string]trace{}}
 	for i := range list.Tables {
 		if err := g.check(ctx, &list.Tables[i]); err != nil {
 			return err
@@ -42,6 +42,7 @@ func GuardTables(ctx context.Context, o Options, root checkpoint.Root, list *che
 // newTableGuard is the state of GuardTables.
 type newTableGuard struct {
 	*lookalikeSearch
+	root checkpoint.Root
 	list *checkpoint.TableList
 	// hasState says that the state folder knows the job's previous run. Otherwise only the target can tell which tables are new.
 	hasState bool
@@ -86,10 +87,23 @@ func (g newTableGuard) check(ctx context.Context, t *job.Table) error {
 	return nil
 }
 
-// judgeValues refuses a new table that the names of its columns accuse, unless its values clear it.
+// judgeValues refuses a new table that the names of its columns accuse, unless its values or a person clear it.
 func (g newTableGuard) judgeValues(ctx context.Context, t *job.Table, columns map[string]bool) error {
 	values := g.newValueCheck(*t)
-	found := g.find(ctx, *t, columns, func(r *hidingRule, name string) bool { return values.isSuspect(ctx, r, name) })
+	var passed []string
+	isSuspect := func(r *hidingRule, name string) bool { return !hasName(passed, name) && values.isSuspect(ctx, r, name) }
+	found := g.find(ctx, *t, columns, isSuspect)
+	for found != nil {
+		var err error
+		if t.Question, err = g.askAboutColumns(ctx, g.root, *t, found.columns); err != nil {
+			return err
+		}
+		if t.Question != nil {
+			break
+		}
+		passed = append(passed, found.columns...)
+		found = g.find(ctx, *t, columns, isSuspect)
+	}
 	if found == nil {
 		t.StaysNew = values.hasEmptyColumn
 		return nil

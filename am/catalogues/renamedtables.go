@@ -41,7 +41,7 @@ func refuseRenamedTables(ctx context.Context, o Options, root checkpoint.Root, l
 		if vanished == nil || t.Refusal != "" || len(t.Sources) != 1 || !isNew(list, t.Sources[0]) {
 			continue
 		}
-		err := o.refuseRenamed(ctx, t, vanished)
+		err := o.refuseRenamed(ctx, root, t, vanished)
 		if err != nil && plugins.ClassOf(err) == plugins.Transient {
 			return err
 		}
@@ -70,7 +70,7 @@ func (o Options) describeTable(ctx context.Context, t job.Table) (_ []plugins.Co
 	return nil, nil
 }
 
-func (o Options) refuseRenamed(ctx context.Context, t *job.Table, vanished []vanishedTable) error {
+func (o Options) refuseRenamed(ctx context.Context, root checkpoint.Root, t *job.Table, vanished []vanishedTable) error {
 	one, err := o.Spec.ForTable(*t)
 	if err != nil {
 		return err
@@ -82,6 +82,12 @@ func (o Options) refuseRenamed(ctx context.Context, t *job.Table, vanished []van
 	for _, old := range vanished {
 		source := knowncolumns.NewSource(columns, one.Transforms)
 		if shown := source.ShownOf(old.columns); shown != nil && source.Resembles(old.columns) {
+			if t.Question, err = o.askAboutColumns(ctx, root, *t, shown); err != nil {
+				return err
+			}
+			if t.Question == nil {
+				continue
+			}
 			t.Refusal = fmt.Sprintf("the new table %s looks like the vanished table %s, and %s may show what the job has masked or dropped there",
 				t.Name, old.name, strings.Join(shown, ", "))
 			t.Hint, t.Advice = AdviceToDecide(one, shown...).Fields()

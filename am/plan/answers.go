@@ -22,7 +22,8 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 			made.Plan.Accepted = accepted
 			q = cmp.Or(made.Plan.Question, QuestionOfRebuild(made.Plan))
 		}
-		if q == nil || o.Streamed != nil || slices.ContainsFunc(accepted, func(c question.Choice) bool { return c.Kind == q.Kind }) {
+		isTried := func(c question.Choice) bool { return c.Kind == q.Kind && (q.Columns == nil || c.Covers(*q)) }
+		if q == nil || o.Streamed != nil || slices.ContainsFunc(accepted, isTried) {
 			return made, err
 		}
 		choice, lookupErr := FindAnswer(ctx, o, *q)

@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
@@ -25,22 +26,25 @@ func refuseChangedMasks(ctx context.Context, o Options, s withSplits) error {
 	if err != nil {
 		return err
 	}
-	var texts []string
+	var texts, columns []string
 	var confirmations []plugins.Advice
 	for _, c := range changes {
-		if s.sync.MayShareSource() || transform.Steps(o.Spec.Transforms).Renames(c.column) {
+		isConfirmed := transform.Steps(o.Spec.Transforms).Renames(c.column) || o.Spec.AcceptsColumn(question.ChangedMask, c.column)
+		if s.sync.MayShareSource() || isConfirmed {
 			s.addFindings([]plugins.Finding{{Severity: plugins.Warn, Key: "transform", Text: c.text}})
 			continue
 		}
 		texts = append(texts, c.text)
+		columns = append(columns, c.column)
 		confirmations = append(confirmations, remedy.Hint("%s", renaming(o.Spec, c.column, c.column)))
 	}
 	if texts == nil {
 		return nil
 	}
-	return oldValuesError(strings.Join(texts, "; "),
+	refusal := oldValuesError(strings.Join(texts, "; "),
 		remedy.Hint("use the masks of the last run, or load a new target. If you have corrected the old rows, or they may stay as they are, run once with %s",
 			remedy.Join(" ", confirmations...)))
+	return question.ChangedMask.AboutColumns(columns, texts).Mark(refusal)
 }
 
 // maskChange is a column of the source that has got or lost its mask.

@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/internal/tablesync"
@@ -95,9 +96,10 @@ func checkDuplicateKeys(ctx context.Context, o Options, plan *job.Plan, key upse
 	switch {
 	case found.conflicts > 0 && !isOrdered:
 		hint := remedy.Hint("%s. %s", key.hint(source, plan), mergeHint)
-		return nil, (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonRepeatedKey,
+		refusal := (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonRepeatedKey,
 			Err: fmt.Errorf("the target would lose %s, because different rows have one key there, such as %s: %s",
 				phrase.Plural(found.conflicts, "row"), found.example, doubt)}).WithAdvice(hint)
+		return nil, question.RepeatedKeys.About("", doubt).Counting(int64(found.conflicts), 0).Mark(refusal)
 	case found.isPartial:
 		return keyFinding(plugins.Warn, mergeHint, "%s, and weft could not search all rows; of rows with one key the target keeps only one", doubt), nil
 	case found.repeats > 0:
@@ -144,9 +146,10 @@ func checkOrder(found duplicates, orderHint plugins.Advice) ([]plugins.Finding, 
 	hint := remedy.Hint("%s. %s", orderHint, mergeHint)
 	switch {
 	case found.conflicts > 0:
-		return nil, (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonRepeatedKey,
+		refusal := (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonRepeatedKey,
 			Err: fmt.Errorf("an older row could replace a newer one, because several partitions have rows with one key, such as %s", found.example)}).
 			WithAdvice(hint)
+		return nil, question.RepeatedKeys.About("").Counting(int64(found.conflicts), 0).Mark(refusal)
 	case found.isPartial:
 		return keyFinding(plugins.Warn, hint, "weft could not search all rows; if several partitions have one key, an older row may stay"), nil
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/internal/transform/knowncolumns"
@@ -45,6 +46,7 @@ func guardMasks(ctx context.Context, o Options, made *Result, transforms *transf
 		return nil
 	}
 	g := maskGuard{o, made, transforms, knowncolumns.NewSource(made.Plan.Source, o.Spec.Transforms)}
+	g.source.MayPass = func(column string) bool { return o.Spec.AcceptsColumn(question.ShownColumn, column) }
 	name, stored, err := g.loadStored(ctx)
 	if err != nil {
 		return err
@@ -195,9 +197,10 @@ func (g maskGuard) check(ctx context.Context, earlier knowncolumns.List) error {
 }
 
 func (g maskGuard) refusal(s *knowncolumns.Suspicion) error {
-	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonHiddenValues, Op: "transform",
+	refusal := (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonHiddenValues, Op: "transform",
 		Err: fmt.Errorf("%s would reach the target without a mask, but %s", strings.Join(s.Columns, ", "), s.Why)}).
 		WithAdvice(catalogues.AdviceToDecide(g.Spec, s.Columns...))
+	return question.ShownColumn.AboutColumns(s.Columns).Mark(refusal)
 }
 
 func (g maskGuard) warnOfUnread(scan *knowncolumns.Scan) {

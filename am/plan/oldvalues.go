@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/internal/transform/knowncolumns"
@@ -93,8 +94,9 @@ func (g maskGuard) judgeOldValues(record *tablesync.Planner, writer *abilities.W
 		return nil
 	}
 	text := fmt.Sprintf("the job now hides %s, but %s may keep clear values in %s", strings.Join(columns, ", "), plugins.TargetInfoOf(writer).Sync.Name, rows)
-	if !record.Settings.TakeOver {
-		return oldValuesError(text, hint)
+	isOpen := func(name string) bool { return !g.Spec.AcceptsColumn(question.ChangedMask, name) }
+	if !record.Settings.TakeOver && slices.ContainsFunc(columns, isOpen) {
+		return question.ChangedMask.AboutColumns(columns, rows).Mark(oldValuesError(text, hint))
 	}
 	g.made.Findings = append(g.made.Findings, plugins.Finding{Severity: plugins.Warn, Key: "transform", Text: text})
 	return nil

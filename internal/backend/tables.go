@@ -17,6 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/namepattern"
 	"github.com/weft-hadoop/weft/internal/support/parallel"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
@@ -142,6 +143,10 @@ func ResultOfTable(ctx context.Context, folder checkpoint.Folder, run string, t 
 	case t.Refusal != "":
 		result.State, result.Reason, result.Cause = job.StateFailed, plugins.ReasonConfig, t.Refusal
 		result.Hint, result.Advice = t.Hint, t.Advice
+		if t.Question != nil {
+			result.Facts.Question = t.Question
+			result.Hint, result.Advice = remedy.WithAccept(remedy.Of(t.Hint, t.Advice), run).Fields()
+		}
 	case !errors.Is(err, fs.ErrNotExist):
 		result.State, result.Reason, result.Cause, result.Uncounted = job.StateFailed, job.ReasonCheckpoint, err.Error(), err.Error()
 	case begunErr == nil:

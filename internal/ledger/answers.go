@@ -33,13 +33,13 @@ type Answer struct {
 }
 
 func (a Answer) isFor(series, part string) bool {
-	return a.Series == series && (a.Part == part || a.Kind.Reach() != question.NextLoadOfPart)
+	return a.Series == series && (a.Part == part || a.Reach() != question.NextLoadOfPart)
 }
 
 // Holds reports whether an answer still lets a run pass. The person has not seen what a later load has brought, so
 // such a load ends the answer, also if it has not needed it.
 func (h *Head) Holds(a Answer, now time.Time) bool {
-	switch reach := a.Kind.Reach(); {
+	switch reach := a.Reach(); {
 	case a.HasEnded, reach == question.NoLoad:
 		return false
 	case reach == question.AllLoads:
@@ -83,7 +83,7 @@ func (h *Head) PutAnswer(newest Answer) {
 // EndAnswers follows the success of a load. It ends the answers for that load.
 func (h *Head) EndAnswers(series, part string, now time.Time) {
 	for i, a := range h.Answers {
-		if a.isFor(series, part) && a.Kind.Reach() != question.AllLoads && h.Holds(a, now) {
+		if a.isFor(series, part) && a.Reach() != question.AllLoads && h.Holds(a, now) {
 			h.Answers[i].HasEnded = true
 			h.Number++
 		}

@@ -3,6 +3,7 @@ package jobledger
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/ledger"
@@ -71,6 +72,9 @@ func (t *Target) EndAnswers(ctx context.Context) error {
 
 // questionOf returns nil for a verdict that no answer changes.
 func questionOf(r ledger.Request, v ledger.Verdict) *question.Question {
+	if v.Action == ledger.Refuse && slices.Contains([]ledger.Reason{ledger.OtherJob, ledger.Emptied, ledger.Doubles}, v.Reason) {
+		return questionOfRepetition(r, v)
+	}
 	if v.Action != ledger.Refuse || v.Other == nil {
 		return nil
 	}
@@ -80,12 +84,37 @@ func questionOf(r ledger.Request, v ledger.Verdict) *question.Question {
 		if !r.HasCommit && !r.AllowsOlder {
 			return new(question.OlderLoad.About(job.WithoutTableRuns(v.Other.Run), r.Reads, r.LogicalDate.Unix()).Counting(rows, 0))
 		}
+	case ledger.DateAppended:
+		return new(question.AppendedDate.About(job.WithoutTableRuns(v.Other.Run), r.Reads, r.LogicalDate.Unix()).Counting(rows, 0))
 	case ledger.OtherSource:
 		return new(question.ForeignRows.About(r.Part, v.Other.Run).Counting(rows, 0))
 	case ledger.PartOfFiles, ledger.PartOfRows, ledger.PartOfRun:
 		return new(question.UnfinishedRun.About(job.WithoutTableRuns(v.Other.Run)).Counting(rows, 0))
 	}
 	return nil
+}
+
+// questionOfRepetition asks whether a run id that has committed may load its target again.
+func questionOfRepetition(r ledger.Request, v ledger.Verdict) *question.Question {
+	if r.IsIncremental || r.TakesNewFiles { // a repetition would read only the new rows
+		return nil
+	}
+	if r.Step == ledger.AtReport { // the client asks about the whole run, whichever table has lost its rows
+		return new(question.GoneRows.About(""))
+	}
+	isOneOfMany := job.WithoutTableRuns(r.Run) != r.Run      // only the client can repeat all tables
+	hasOldKey := r.Again != "" && v.Reason != ledger.Doubles // the next try would take it for a new one
+	if isOneOfMany || hasOldKey {
+		return nil
+	}
+	kind := question.RepeatedRun
+	switch v.Reason {
+	case ledger.OtherJob:
+		kind = question.ChangedJob
+	case ledger.Emptied:
+		kind = question.GoneRows
+	}
+	return new(kind.About("", r.Run, v.Other.Planned.UnixMicro(), r.Reads, r.Writes).Counting(v.Other.Counters.RowsWritten, 0))
 }
 
 // decideWithAnswers decides again after a refusal that a person has answered, as if the run had the flag for it.
@@ -96,7 +125,11 @@ func (t *Target) decideWithAnswers(ctx context.Context, h *ledger.Head, r ledger
 		switch {
 		case err != nil || q == nil || t.AnswerIn(h, *q) == nil:
 			return v, err
-		case q.Kind == question.OlderLoad:
+		case q.Kind == question.ChangedJob && r.Again == "", q.Kind == question.GoneRows && r.Again == "":
+			r.Again = "accepted-" + q.Evidence
+		case q.Kind == question.RepeatedRun && !r.AcceptsDeleted:
+			r.AcceptsDeleted = true
+		case q.Kind == question.OlderLoad, q.Kind == question.AppendedDate:
 			r.AllowsOlder = true
 		case q.Kind == question.ForeignRows && !r.TakesOver:
 			r.TakesOver = true

@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -215,6 +216,12 @@ func (c *fileChoice) warnOfGone(gone int) {
 // findEmptied applies the setting loadedFiles if the own part has lost all rows that its files had given it.
 func (c *fileChoice) findEmptied(ctx context.Context) error {
 	policy := c.Spec.Setting.LoadedFiles
+	switch c.Spec.AnswerTo(question.EmptiedInbox) { // the setting would also decide about changed files
+	case question.Drained:
+		policy = job.SkipLoadedFiles
+	case job.ReloadLoadedFiles:
+		policy = job.ReloadLoadedFiles
+	}
 	isReloaded := policy == job.ReloadLoadedFiles && !c.plan.ReplacesPart
 	if !c.note.HasRows || len(c.loaded) == 0 && !isReloaded || policy == job.SkipLoadedFiles {
 		return nil
@@ -237,9 +244,10 @@ func (c *fileChoice) findEmptied(ctx context.Context) error {
 		return nil
 	}
 	if policy != job.ReloadLoadedFiles {
-		return job.NeedsPerson.Mark(fault.Fatal(plugins.ReasonGone,
+		refusal := job.NeedsPerson.Mark(fault.Fatal(plugins.ReasonGone,
 			remedy.Hint("%s; add %s once to load the files again. If their rows were moved elsewhere on purpose, add %s", remedy.NothingChanged, reloadFiles, skipFiles),
 			"the target has been emptied or dropped since it got the rows of %s", namesOf(own)))
+		return question.EmptiedInbox.About("").Counting(int64(len(own)), 0).Mark(refusal)
 	}
 	if err := c.readAgain(ctx, own); err != nil {
 		return err

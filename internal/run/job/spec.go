@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -59,6 +60,8 @@ type Spec struct {
 	Range *Range `json:"range,omitempty"`
 	// AcceptDeleted says that the operator has removed the rows of earlier runs that this run would write again.
 	AcceptDeleted bool `json:"accept_deleted,omitempty"`
+	// answers are those of Accepting.
+	answers []question.Choice
 	// FailsOnEmpty says that a run without rows must fail, and leave its target as it is. Each try gets it from its Changes.
 	FailsOnEmpty bool `json:"-"`
 	// Resolved is true after Resolve and Decrypt. The secrets are then values, even those that

@@ -17,6 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile/diag"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -39,6 +40,8 @@ type Table struct {
 	Hint    string `json:"hint,omitempty"`
 	// Advice has the remedies of Hint as data.
 	Advice plugins.Advice `json:"advice,omitzero"`
+	// Question is set if a person may override the Refusal.
+	Question *question.Question `json:"question,omitempty"`
 	// StaysNew marks a new table that has no columns or values yet. The next run looks again whether it shows a hidden column.
 	StaysNew bool `json:"staysNew,omitempty"`
 	// IsRedefined tells a sync by log that the table needs a run, because its indexes or constraints have changed.
@@ -115,7 +118,11 @@ func (s *Spec) ForTable(t Table) (*Spec, error) {
 		return s, nil
 	}
 	if t.Refusal != "" {
-		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Err: errors.New(t.Refusal), Hint: t.Hint, Advice: t.Advice}
+		refusal := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Err: errors.New(t.Refusal), Hint: t.Hint, Advice: t.Advice}
+		if t.Question != nil {
+			return nil, t.Question.Mark(refusal)
+		}
+		return nil, refusal
 	}
 	if t.Rule < 0 || t.Rule >= len(s.Rules) {
 		return nil, fmt.Errorf("table %s: the job has no rule %d", t.Name, t.Rule)

@@ -26,7 +26,18 @@ const (
 	LossyRebuild     Kind = "lossy-rebuild"
 	ChangedFiles     Kind = "changed-files"
 	EmptiedTarget    Kind = "emptied-target"
+	ShownColumn      Kind = "shown-column"
+	ChangedMask      Kind = "changed-mask"
+	RepeatedKeys     Kind = "repeated-keys"
+	EmptiedInbox     Kind = "emptied-inbox"
+	AppendedDate     Kind = "appended-date"
+	ChangedJob       Kind = "changed-job"
+	GoneRows         Kind = "gone-rows"
+	RepeatedRun      Kind = "repeated-run"
 )
+
+// Drained is the answer that a target is emptied on purpose. It holds for all later loads, and for any count.
+const Drained = "drained"
 
 // Reach says for which later runs an answer holds.
 type Reach int
@@ -87,7 +98,30 @@ var kinds = map[Kind]struct {
 			return "the next run loads " + q.files() + " again. The old rows stay, so an append doubles those that you have not deleted"
 		}},
 	}},
-	EmptiedTarget: {AllLoads, []answer{{"drained", says("the target is emptied on purpose, so no later run of this job warns of that. No row changes")}}},
+	ShownColumn: {AllLoads, []answer{{"copy", func(q Question) string {
+		return "all later runs copy " + q.Subject + " of this table without a mask"
+	}}}},
+	ChangedMask: {NextLoad, []answer{{"keep", func(q Question) string {
+		return "the next run writes " + q.Subject + " as the job says now. The old values that it does not overwrite stay as they are"
+	}}}},
+	RepeatedKeys: {NextLoadOfPart, []answer{{"merge", func(q Question) string {
+		return "the next run keeps any one row of each key, and loses " + q.rows() + " with a repeated key"
+	}}}},
+	EmptiedInbox: {NextLoadOfPart, []answer{
+		{"reload", func(q Question) string { return "the next run loads " + q.files() + " again" }},
+		{Drained, says("the target is emptied on purpose, so all later runs of this job load only new files")},
+	}},
+	AppendedDate: {NextLoadOfPart, []answer{{"append", func(q Question) string {
+		return "the next run appends that date again. It doubles " + q.rows() + " of run " + q.Subject + " unless you have deleted them"
+	}}}},
+	ChangedJob: {NextLoadOfPart, []answer{{"restart", says("the next try begins this run again with the changed job. It is still refused if it would double rows")}}},
+	GoneRows: {NextLoadOfPart, []answer{{"reload", func(q Question) string {
+		return "the next try reads the source again, and loads " + q.rows() + " of this run anew"
+	}}}},
+	RepeatedRun: {NextLoadOfPart, []answer{{"removed", func(q Question) string {
+		return "the next try loads " + q.rows() + " of this run again, in all its tables. It doubles those that you have not deleted"
+	}}}},
+	EmptiedTarget: {AllLoads, []answer{{Drained, says("the target is emptied on purpose, so no later run of this job warns of that. No row changes")}}},
 }
 
 func says(effect string) func(Question) string { return func(Question) string { return effect } }
@@ -114,9 +148,6 @@ func (q Question) files() string {
 	return fmt.Sprintf("%d files", q.Count)
 }
 
-// Reach returns how far the answers of this kind hold.
-func (k Kind) Reach() Reach { return kinds[k].reach }
-
 // Kinds returns all kinds, sorted by their names.
 func Kinds() []Kind { return slices.Sorted(maps.Keys(kinds)) }
 
@@ -133,7 +164,7 @@ func (k Kind) Unit() string {
 	switch k {
 	case LostPartitions:
 		return "partitions"
-	case ChangedFiles:
+	case ChangedFiles, EmptiedInbox:
 		return "files"
 	}
 	return "rows"

@@ -8,6 +8,8 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 )
 
 // Question is what a guard wants to know about one table. It has no value of a row.
@@ -15,6 +17,8 @@ type Question struct {
 	Kind Kind `json:"kind"`
 	// Subject names the columns, the day or the run that the question is about. It is empty for the whole table.
 	Subject string `json:"subject,omitempty"`
+	// Columns are set if an answer lets only these columns pass.
+	Columns []string `json:"columns,omitempty"`
 	// Count says how many rows, partitions or files are at stake, and Total how many the target has. 0 is unknown.
 	Count int64 `json:"count,omitempty"`
 	Total int64 `json:"total,omitempty"`
@@ -37,6 +41,13 @@ func (k Kind) About(subject string, evidence ...any) Question {
 	if len(evidence) > 0 {
 		q.Evidence = fmt.Sprintf("%.10x", sha256.Sum256(fmt.Appendln(nil, evidence...)))
 	}
+	return q
+}
+
+// AboutColumns returns a question whose answer holds for each of some columns.
+func (k Kind) AboutColumns(columns []string, evidence ...any) Question {
+	q := k.About(strings.Join(columns, ", "), evidence...)
+	q.Columns = columns
 	return q
 }
 
@@ -99,11 +110,28 @@ func (q Question) Choose(answer string) Choice {
 	return Choice{Question: q, Answer: answer}
 }
 
+// Reach returns how far the answer holds.
+func (c Choice) Reach() Reach {
+	if c.Answer == Drained {
+		return AllLoads
+	}
+	return kinds[c.Kind].reach
+}
+
+// HasColumn reports whether the question is about a column.
+func (q Question) HasColumn(name string) bool {
+	return slices.ContainsFunc(q.Columns, func(own string) bool { return strings.EqualFold(own, name) })
+}
+
 // Covers reports whether the person has seen the danger of a later question. A source changes between two runs, so the
 // count may have grown by a tenth. But it must not have grown to all that the target has.
 func (c Choice) Covers(q Question) bool {
-	isSame := c.Kind == q.Kind && c.Subject == q.Subject && c.Evidence == q.Evidence
-	return isSame && q.Count <= c.Count+c.Count/10 && (c.takesAll() || !q.takesAll())
+	hasSubject := c.Subject == q.Subject
+	if len(q.Columns) > 0 {
+		hasSubject = !slices.ContainsFunc(q.Columns, func(name string) bool { return !c.HasColumn(name) })
+	}
+	isNoGreater := q.Count <= c.Count+c.Count/10 && (c.takesAll() || !q.takesAll())
+	return c.Kind == q.Kind && hasSubject && c.Evidence == q.Evidence && (isNoGreater || c.Answer == Drained)
 }
 
 func (q Question) takesAll() bool { return q.Total > 0 && q.Count >= q.Total }

@@ -18,6 +18,9 @@ type Source struct {
 	places    map[string]int
 	concealed map[string]string
 
+	// MayPass, if not nil, names the columns that a person has let pass. They count like those with an expression.
+	MayPass func(column string) bool
+
 	earlier []entry
 	roles   map[string]role // of earlier
 }
@@ -45,7 +48,8 @@ func NewSource(columns []plugins.Column, steps transform.Steps) *Source {
 func (s *Source) List() List { return listOf(s.entries) }
 
 func (s *Source) shows(i int) bool {
-	return s.columns[i].Constant == nil && !s.steps.Hides(s.columns[i].Name)
+	c := s.columns[i]
+	return c.Constant == nil && !s.steps.Hides(c.Name) && (s.MayPass == nil || !s.MayPass(c.Name))
 }
 
 // Resembles reports whether the source has more than half of the shown columns of a list.

@@ -1,0 +1,162 @@
+package cli
+
+import (
+	"slices"
+	"testing"
+)
+
+func TestAcceptedRepeatedKeysHoldOnce(t *testing.T) {
+	n := newNightShift(t)
+	n.exec(n.source, "CREATE TABLE u (id integer, a text); INSERT INTO u VALUES (1, 'x'), (1, 'y'), (2, 'z')")
+	n.exec(n.target, "CREATE TABLE u (id integer PRIMARY KEY, a text)")
+	upsert := []string{"copy", n.source + "/u", n.target + "/u", "--upsert", "--key", "id"}
+	n.refused(2, upsert...)
+	n.accept("merge").want(t, 0, "loses the 1 row")
+	n.run(upsert...).want(t, 0)
+	n.hasRows(n.target+"/u", 2)
+	n.refused(2, upsert...)
+}
+
+func TestAcceptedInboxWithAnEmptiedTarget(t *testing.T) {
+	n := newNightShift(t)
+	inbox := []string{"copy", n.dir + "/inbox/", n.target + "/t", "--append", "--new-files"}
+	n.file("inbox/1.csv", numberedRows(2))
+	n.run(inbox...).want(t, 0)
+	n.exec(n.target, "DELETE FROM t")
+	n.refused(1, inbox...)
+	n.accept("reload").want(t, 0, "loads 1 file again")
+	n.run(inbox...).want(t, 0)
+	n.hasRows(n.target+"/t", 2)
+
+	n.exec(n.target, "DELETE FROM t")
+	n.refused(1, inbox...)
+	n.accept("drained").want(t, 0)
+	for _, name := range []string{"inbox/2.csv", "inbox/3.csv"} {
+		n.file(name, numberedRows(1))
+		n.run(inbox...).want(t, 0)
+		n.hasRows(n.target+"/t", 1)
+		n.exec(n.target, "DELETE FROM t")
+	}
+	n.file("inbox/1.csv", numberedRows(3))
+	n.run(inbox...).want(t, 1, "another size or time")
+}
+
+func TestAcceptedDateHoldsForThatDate(t *testing.T) {
+	n := newNightShift(t)
+	load := func(day string) []string {
+		return []string{"copy", n.dir + "/rows-2026-03-0" + day + ".csv", n.target + "/t", "--append", "--logical-date", "2026-03-0" + day}
+	}
+	for _, day := range []string{"1", "2"} {
+		n.file("rows-2026-03-0"+day+".csv", numberedRows(2))
+		n.run(load(day)...).want(t, 0)
+	}
+	n.refused(1, load("1")...)
+	n.accept("append").want(t, 0, "the 2 rows of run night-1")
+	n.refused(1, load("2")...)
+	n.run(load("1")...).want(t, 0)
+	n.hasRows(n.target+"/t", 6)
+}
+
+// underOneID calls a test with the state folder of the first try, and with a new one for each try.
+func underOneID(t *testing.T, test func(t *testing.T, n *nightShift, try func(args ...string) ran)) {
+	for name, keepsState := range map[string]bool{"one state folder": true, "new state folders": false} {
+		t.Run(name, func(t *testing.T) {
+			n := newNightShift(t)
+			n.keepsState = keepsState
+			n.exec(n.source, "DELETE FROM t WHERE id > 5")
+			test(t, n, func(args ...string) ran {
+				t.Helper()
+				n.runs++
+				return n.weft(slices.Concat([]string{"copy", n.source + "/t", n.target + "/t", "--run-id", "day"}, args)...)
+			})
+		})
+	}
+}
+
+func TestAcceptedReloadOfGoneRows(t *testing.T) {
+	underOneID(t, func(t *testing.T, n *nightShift, try func(...string) ran) {
+		try("--append").want(t, 0)
+		for range 2 {
+			n.exec(n.target, "DELETE FROM t")
+			try("--append").want(t, 1, "weft accept day", "its rows are gone")
+			n.weft("accept", "day", "reload").want(t, 0, "the 5 rows")
+			try("--append").want(t, 0)
+			try("--append").want(t, 0)
+			n.hasRows(n.target+"/t", 5)
+		}
+	})
+}
+
+func TestAcceptedChangeOfAJobHoldsForThatChange(t *testing.T) {
+	underOneID(t, func(t *testing.T, n *nightShift, try func(...string) ran) {
+		try("--replace").want(t, 0)
+		try("--replace", "--where", "id < 3").want(t, 11, "weft accept day")
+		n.weft("accept", "day", "restart").want(t, 0)
+		try("--replace", "--where", "id < 2").want(t, 11, "weft accept day")
+		try("--replace", "--where", "id < 3").want(t, 0)
+		n.hasRows(n.target+"/t", 2)
+		try("--replace").want(t, 11, "weft accept day")
+		n.weft("loads", n.source+"/t", n.target+"/t").want(t, 0, "ann", "changed-job")
+	})
+}
+
+func TestAcceptedChangeOfAnAppendStillAsksForItsRows(t *testing.T) {
+	underOneID(t, func(t *testing.T, n *nightShift, try func(...string) ran) {
+		n.exec(n.target, "CREATE TABLE t (id integer, a text)")
+		try("--append").want(t, 0)
+		changed := []string{"--append", "--where", "id < 3"}
+		try(changed...).want(t, 11, "weft accept day")
+		n.weft("accept", "day", "restart").want(t, 0)
+		try(changed...).want(t, 1, "weft accept day", "would be duplicated")
+		n.exec(n.target, "DELETE FROM t WHERE id > 1")
+		n.weft("accept", "day", "removed").want(t, 0, "the 5 rows")
+		try(changed...).want(t, 0)
+		n.hasRows(n.target+"/t", 3)
+		try(append(changed, "--again", "2")...).want(t, 1, "weft accept day", "would be duplicated")
+	})
+}
+
+func TestAcceptedChangeOfAnUnfinishedRun(t *testing.T) {
+	n := newNightShift(t)
+	n.keepsState = true
+	n.exec(n.target, "CREATE TABLE t (id integer PRIMARY KEY, a text NOT NULL)")
+	n.exec(n.source, "UPDATE t SET a = NULL WHERE id = 3")
+	upsert := []string{"copy", n.source + "/t", n.target + "/t", "--upsert", "--run-id", "day"}
+	n.weft(upsert...).want(t, 3)
+	corrected := append(upsert, "--where", "a IS NOT NULL")
+	n.weft(corrected...).want(t, 11, "weft accept day")
+	n.weft("accept", "day").want(t, 0, "restart: ")
+	n.weft("accept", "day", "restart").want(t, 0)
+	n.weft(corrected...).want(t, 0)
+	n.hasRows(n.target+"/t", 1999)
+}
+
+func TestAcceptedReloadDoublesNoOtherTable(t *testing.T) {
+	n := newNightShift(t)
+	n.keepsState = true
+	n.exec(n.source, "DELETE FROM t WHERE id > 5; CREATE TABLE u (id integer); INSERT INTO u VALUES (1)")
+	add := []string{"copy", n.source, n.target, "--append", "--run-id", "day"}
+	n.weft(add...).want(t, 0)
+	n.exec(n.target, "DELETE FROM t")
+	n.weft(add...).want(t, 1, "weft accept day", "its rows are gone")
+	n.weft("accept", "day", "reload").want(t, 0)
+	n.weft(add...).want(t, 1, "weft accept day", "would be duplicated")
+	n.exec(n.target, "DELETE FROM u")
+	n.weft(add...).want(t, 0)
+	n.hasRows(n.target+"/t", 5)
+	n.hasRows(n.target+"/u", 1)
+}
+
+func TestGoneIncrementAsksOnlyWhenItIsRepeated(t *testing.T) {
+	n := newNightShift(t)
+	n.keepsState = true
+	increment := []string{"copy", n.source + "/t", n.target + "/t", "--incremental", "id", "--append", "--run-id", "day"}
+	n.weft(increment...).want(t, 0)
+	n.exec(n.target, "DELETE FROM t")
+	n.weft(increment...).want(t, 1, "its rows are gone").lacksText(t, "weft accept")
+	again := append(increment, "--again", "1")
+	n.weft(again...).want(t, 1, "weft accept day")
+	n.weft("accept", "day", "removed").want(t, 0, "the 2000 rows")
+	n.weft(again...).want(t, 0)
+	n.hasRows(n.target+"/t", 2000)
+}

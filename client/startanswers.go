@@ -1,0 +1,124 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"slices"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/ledger"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/errcode"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// The client refuses some commands because of what the folder of their run id has. That folder keeps the question and its
+// answer, and the next start turns the answer into the options of that command.
+
+// decideWithAnswers is decide. After a refusal that a person has answered, it decides again with the options for that answer.
+func (s *starter) decideWithAnswers(ctx context.Context) (decision, error) {
+	var used []question.Kind
+	for {
+		what, refusal := s.decide(ctx)
+		q := question.Of(refusal)
+		if q == nil || !s.mayAsk(q.Kind) || slices.Contains(used, q.Kind) {
+			return what, refusal
+		}
+		stored, err := s.Folder.RefusedStart(ctx)
+		if err != nil || time.Since(stored.Given) > ledger.AnswerLife { // the next question replaces a damaged file
+			stored = new(checkpoint.RefusedStart)
+		}
+		asked := *q
+		asked.Evidence = q.Kind.About("", q.Evidence, digestOfJob(s.Spec)).Evidence
+		if !slices.ContainsFunc(stored.Choices, func(c question.Choice) bool { return c.Covers(asked) }) {
+			return what, s.ask(ctx, stored, asked, refusal)
+		}
+		used = append(used, q.Kind)
+		s.applyAnswer(ctx, q.Kind, stored.Given)
+	}
+}
+
+// mayAsk is false if no option of this command would get past the refusal.
+func (s *starter) mayAsk(kind question.Kind) bool {
+	if s.resume != nil || s.Spec.Setting.NewFiles || !s.Spec.TakesAnswers(s.op.Registry) {
+		return false
+	}
+	return kind == question.ChangedJob || kind == question.RepeatedRun || kind == question.GoneRows && s.Again == ""
+}
+
+// applyAnswer sets --accept-changed, --again or --accept-deleted.
+func (s *starter) applyAnswer(ctx context.Context, kind question.Kind, given time.Time) {
+	if kind == question.RepeatedRun {
+		spec := *s.Spec
+		spec.AcceptDeleted = true
+		s.Spec = &spec
+		return
+	}
+	s.acceptChanged = s.acceptChanged || kind == question.ChangedJob
+	if result, err := s.Folder.Result(ctx); err == nil && result.State == job.StateSucceeded && s.Again == "" {
+		s.Again = "accepted-" + given.Format(time.RFC3339Nano)
+	}
+}
+
+// ask stores a question, and returns the refusal with a hint that names weft accept.
+func (s *starter) ask(ctx context.Context, stored *checkpoint.RefusedStart, q question.Question, refusal error) error {
+	if result, err := s.Folder.Result(ctx); err == nil && q.Count == 0 {
+		q.Count = result.RowsWritten
+	}
+	stored.Cause, stored.Question = s.op.Mask.Text(refusal.Error()), q.Asked()
+	if err := s.Folder.PutRefusedStart(ctx, stored); err != nil {
+		s.op.Log.Info("the question of the refusal was not stored", "err", err)
+		return refusal
+	}
+	if problem, ok := errors.AsType[*errcode.Error](refusal); ok {
+		problem.Hint, problem.Advice = remedy.WithAccept(remedy.Of(problem.Hint, problem.Advice), s.Run).Fields()
+	} else if problem, ok := errors.AsType[*plugins.Error](refusal); ok {
+		problem.Hint, problem.Advice = remedy.WithAccept(remedy.Of(problem.Hint, problem.Advice), s.Run).Fields()
+	}
+	return refusal
+}
+
+// endAnswers follows a start that has passed, so that a later one is refused again.
+func (s *starter) endAnswers(ctx context.Context) error {
+	if _, err := s.Folder.RefusedStart(ctx); errors.Is(err, fs.ErrNotExist) { // most starts need no write
+		return nil
+	}
+	return s.Folder.RemoveRefusedStart(ctx)
+}
+
+// digestOfJob ties an answer to the job for which it was given. It does not depend on secrets.
+func digestOfJob(spec *job.Spec) string {
+	sides, _ := textOfSides(spec.Masked()) // all parts come from JSON
+	setting := spec.Setting
+	return question.ChangedJob.About("", sides, setting.Rebuild, setting.Prune, setting.Limit).Evidence
+}
+
+// questionOfStart returns nil if the last start has no open question.
+func (r *openRun) questionOfStart(ctx context.Context) *Question {
+	stored, err := r.folder.RefusedStart(ctx)
+	if err != nil || stored.Question == nil { // the next start replaces a damaged file
+		return nil
+	}
+	return &Question{RunID: r.id, Cause: stored.Cause, Question: *stored.Question}
+}
+
+// acceptStart stores an answer in the run folder. The ledger only shows it, and its target may be what the new job corrects.
+func (l tableList) acceptStart(ctx context.Context, choice question.Choice, by string) error {
+	stored, err := l.whole.folder.RefusedStart(ctx)
+	if err != nil {
+		return err
+	}
+	stored.Question, stored.Given = nil, time.Now().UTC()
+	stored.Choices = append(stored.Choices, choice)
+	if err := l.whole.folder.PutRefusedStart(ctx, stored); err != nil || len(l.tables) == 0 {
+		return err
+	}
+	if err := l.runOf(0).accept(ctx, choice, by); err != nil {
+		l.whole.op.Log.Warn("the answer holds, but weft loads does not show it: "+err.Error(), "subject", "writer")
+	}
+	return nil
+}
