@@ -30,6 +30,9 @@ var events = []event{
 	{"other port", nil, otherPort},
 	{"day without trade", func(p *play) bool { return p.by != "" || p.rule == mirrors }, (*play).night},
 	{"second start", nil, secondStart},
+	{"schemas of others", func(p *play) bool { return p.hasAllTables && p.shop.db.Plugin == "postgresql" }, schemasOfOthers},
+	{"index of the owner", func(p *play) bool { return p.target != nil }, indexOfTheOwner},
+	{"lost state folder", nil, lostStateFolder},
 }
 
 func newColumn(p *play) {
@@ -130,5 +133,26 @@ func otherPort(p *play) {
 func secondStart(p *play) {
 	p.shop.trade()
 	p.night()
+	p.night()
+}
+
+// schemasOfOthers lets other applications move into the source's database. Only the first one is worth a warning.
+func schemasOfOthers(p *play) {
+	p.shop.db.Exec("CREATE SCHEMA billing", "CREATE TABLE billing.invoices (id int)")
+	p.shop.trade()
+	p.night()
+	p.shop.db.Exec("CREATE SCHEMA payroll", "CREATE TABLE payroll.wages (id int)")
+}
+
+func indexOfTheOwner(p *play) {
+	p.target.Exec("CREATE INDEX of_owner ON orders (amount)")
+	p.shop.trade()
+	p.night()
+}
+
+// lostStateFolder moves the job to a new machine.
+func lostStateFolder(p *play) {
+	p.home = p.t.TempDir()
+	p.shop.trade()
 	p.night()
 }

@@ -61,6 +61,7 @@ var jobs = []job{
 	{name: "upsert-own-table", sources: "postgresql", targets: "mariadb", rule: takesAll, hasOwnTable: true,
 		command: "copy SOURCE/orders TARGET/orders --upsert --columns id,customer,amount,created_at"},
 	{name: "sync", sources: "mariadb", targets: "postgresql", rule: mirrors, hasAllTables: true, command: "sync SOURCE TARGET"},
+	{name: "replace-database", sources: "postgresql", targets: databases, rule: mirrors, hasAllTables: true, command: "copy SOURCE TARGET --replace"},
 	{name: "sync-masked", sources: servers, targets: databases, rule: mirrors, hasAllTables: true, masks: true,
 		command: "sync SOURCE TARGET --mask customers.name"},
 	{name: "datax-day", sources: "postgresql", targets: "mariadb", rule: takesInserted, isOfDay: true, hasOwnTable: true,

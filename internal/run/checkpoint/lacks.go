@@ -14,6 +14,7 @@ type reportedLacks struct {
 }
 
 // MarkKnownLacks sets IsKnown where a list has nothing that the job's last one had not. It keeps the list for the next run.
+// A further schema is no news: the user knows that the job leaves schemas out, and other applications add theirs at any time.
 func (r Root) MarkKnownLacks(ctx context.Context, name string, list []job.Lack) error {
 	f, file := r.entryOf(missingObjectStore, name)
 	before, err := get[reportedLacks](ctx, f, file)
@@ -28,8 +29,9 @@ func (r Root) MarkKnownLacks(ctx context.Context, name string, list []job.Lack) 
 			continue
 		}
 		old := before.Lacks[at]
-		list[i].IsKnown = l.Count <= old.Count && !slices.ContainsFunc(l.Names, func(name string) bool { return !slices.Contains(old.Names, name) })
-		isChanged = isChanged || !list[i].IsKnown || l.Count != old.Count
+		hasGrown := l.Count > old.Count || slices.ContainsFunc(l.Names, func(name string) bool { return !slices.Contains(old.Names, name) })
+		list[i].IsKnown = !hasGrown || l.Kind == job.LackSchemas
+		isChanged = isChanged || hasGrown || l.Count != old.Count
 	}
 	if !isChanged {
 		return nil

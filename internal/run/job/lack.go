@@ -18,7 +18,7 @@ type Lack struct {
 	Hint  string   `json:"hint,omitempty"`
 	// Advice has the remedies of Hint as data.
 	Advice plugins.Advice `json:"advice,omitzero"`
-	// IsKnown says that the job's last run has reported all these names.
+	// IsKnown says that the job's last run has reported all these names. For schemas, it has reported any.
 	IsKnown bool `json:"known,omitempty"`
 }
 
