@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/container/follow"
 	"github.com/weft-hadoop/weft/container/speedlimit"
 	"github.com/weft-hadoop/weft/internal/run/umbilical"
+	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -40,6 +41,7 @@ func (s *slot) followLog(ctx context.Context, a umbilical.Assignment) error {
 		ending.Outcome = umbilical.OutcomeDrained
 	} else if err != nil {
 		ending.Outcome, ending.Class, ending.Reason, ending.Cause = umbilical.OutcomeFailed, plugins.ClassOf(err), plugins.ReasonOf(err), err.Error()
+		ending.Stream.IsFenced = errors.Is(err, tablesync.ErrStreamFenced)
 	}
 	return s.reportEnd(ctx, ending)
 }

@@ -147,6 +147,19 @@ func TestCutoverRefusesASourceThatIsWritten(t *testing.T) {
 	})
 }
 
+func TestPreparationIsNoFailureOfTheStream(t *testing.T) {
+	eachMove(t, func(t *testing.T, m move) {
+		f := followAs(m.User, m.source, m.target, "--with=schema")
+		f.awaitStream()
+		m.cutOver(0, "READY", "--prepare", "--compare-all")
+		m.source.Exec("UPDATE orders SET n = 0")
+		m.target.AwaitTrue("(SELECT max(n) FROM orders) = 0")
+		if out := f.stop().Stderr; strings.Contains(out, "the stream has failed") {
+			t.Errorf("the follower has warned:\n%s", out)
+		}
+	})
+}
+
 func TestCutoverRefusesATargetWithOtherRows(t *testing.T) {
 	m := newMove(t, dbrig.NewLoggedMariaDB(t), dbrig.NewMariaDB(t))
 	for flag, want := range map[string]string{"--where=id > 1": "filters the rows of tables journal, orders", "--deletes=keep": "keeps the deleted rows",

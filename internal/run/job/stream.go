@@ -111,6 +111,8 @@ type StreamState struct {
 	NeedsLinkedComparisons bool                      `json:"linked_comparisons,omitempty"`
 	// IsRedefined says that the catalogue of the source has changed. That ends an endless stream.
 	IsRedefined bool `json:"redefined,omitempty"`
+	// IsFenced says that the stream has ended because another run has taken a table.
+	IsFenced bool `json:"fenced,omitempty"`
 }
 
 // StreamedCounts is what a stream has done to one table.

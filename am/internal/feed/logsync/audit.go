@@ -156,7 +156,7 @@ func (s *Sync) auditOnce(ctx context.Context, log cdc.Log, all decide.Ways) (sta
 	s.addAudit(in, a, task)
 	state, failure, err := s.runAttempt(ctx, log, in, all, a, nil)
 	if failure != nil {
-		s.o.Log.Warn("the stream has failed: "+failure.Error(), "subject", "reader")
+		s.logFailure(failure)
 	}
 	return state, failure == nil && len(state.Left) == 0 && !state.IsRedefined, err
 }

@@ -86,7 +86,7 @@ func (f *following) run(ctx context.Context, due <-chan struct{}) {
 			f.o.Rounds.forgetAll()
 		}
 		if err != nil && ctx.Err() == nil {
-			f.o.Log.Warn("the stream has failed: "+err.Error(), "subject", "reader")
+			f.logFailure(err)
 		}
 		if f.hasAllTables || f.extension > 0 || isOver && !retry.MayPass(err) {
 			return

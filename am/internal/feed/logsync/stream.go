@@ -56,11 +56,20 @@ func (s *Sync) catchUp(ctx context.Context, log cdc.Log, all decide.Ways) (*insp
 			return in, nil
 		case failure != nil:
 			failures++
-			s.o.Log.Warn("the stream has failed: "+failure.Error(), "subject", "reader")
+			s.logFailure(failure)
 		case len(state.Left) == 0: // its slot was wanted back, or another run has released its tables
 			failures++
 		}
 	}
+}
+
+// logFailure warns of a stream that has failed. It is no fault that another run, such as that of a cut-over, takes its tables.
+func (s *Sync) logFailure(failure error) {
+	if errors.Is(failure, tablesync.ErrStreamFenced) {
+		s.o.Log.Info("the stream has ended: " + failure.Error())
+		return
+	}
+	s.o.Log.Warn("the stream has failed: "+failure.Error(), "subject", "reader")
 }
 
 // noteStreamed moves the parts of some tables to the end of the log range.
@@ -171,7 +180,16 @@ func (s *Sync) runAttempt(ctx context.Context, log cdc.Log, in *inspection, all 
 		return state, nil, cmp.Or(context.Cause(ctx), s.release(brief, in.stored))
 	}
 	if failure != nil {
-		return state, failure, s.releaseFromOthers(ctx, log, in.stored)
+		err := s.releaseFromOthers(ctx, log, in.stored)
+		// Another run ends the sessions of the stream that it releases, so the stream may see only a broken connection.
+		wasReleased := err == nil && !slices.ContainsFunc(a.indexes, func(i int) bool { return in.stored[i].Log.At != "" })
+		switch {
+		case state.IsFenced:
+			failure = tablesync.ErrStreamFenced
+		case wasReleased:
+			failure = fmt.Errorf("%w: %w", tablesync.ErrStreamFenced, failure)
+		}
+		return state, failure, err
 	}
 	err := s.release(ctx, in.stored)
 	if err == nil {
