@@ -19,7 +19,7 @@ func TestSingleFileKnowsItsRunInAnotherStateFolder(t *testing.T) {
 	file := n.dir + "/export.csv"
 	n.copyElsewhere("/t", file, "--run-id=night").want(t, 0, "2000 written")
 	n.change("DELETE FROM t WHERE id > 5")
-	n.copyElsewhere("/t", file, "--run-id=night").want(t, 0, "nothing was moved this time")
+	n.copyElsewhere("/t", file, "--run-id=night").want(t, 0, "nothing was moved this time").lacks(t, "WARN")
 	n.copyElsewhere("/t", file, "--run-id=other").want(t, errcode.ExitFailed, "E3005")
 	n.copyElsewhere("/t", file, "--run-id=night", "--where=id > 1").want(t, errcode.ExitRunning, "with another job")
 	n.wantRows("export.csv", 2000)

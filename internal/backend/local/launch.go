@@ -75,7 +75,8 @@ func (b *Backend) Launch(ctx context.Context, l *backend.Launch) (backend.Execut
 	default:
 		go func() {
 			result, err := p.runMaster(context.WithoutCancel(ctx), l.Spec)
-			if err == nil && result.State == job.StateSucceeded { // else the run has its own error
+			// A failed run has its own error. After an earlier try, the check objects to the rows of the run itself.
+			if err == nil && result.State == job.StateSucceeded && result.LoadedBefore == nil {
 				p.session.Warn(failures...)
 			}
 			p.end(ctx, result, err)
