@@ -104,3 +104,12 @@ func TestWordsOfWeftKeepTheirLetters(t *testing.T) {
 		}
 	}
 }
+
+func TestIDOfARoundStaysWhole(t *testing.T) {
+	var mask Masker
+	mask.Add("shop")
+	const command = "weft status shop-to-postgresql-20260104-230849.361-r6gs.round-5-xyeai735"
+	if got := mask.Text(command + " shop"); got != command+" ******" {
+		t.Error(got)
+	}
+}
