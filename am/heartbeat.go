@@ -10,10 +10,12 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/internal/step"
+	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // Pauses between heartbeats, with and without missing containers. Grants arrive only with a
@@ -173,6 +175,9 @@ func (m *Master) sendHeartbeat(ctx context.Context) error {
 		if g.Exit != 0 {
 			m.o.Log.Warn("container ended", "container", g.ID, "status", cmp.Or(g.Status, strconv.Itoa(g.Exit)), "err", g.Cause)
 		}
+		if remedy.Offers(g.Advice, remedy.Memory) {
+			g.Hint, g.Advice = withTwiceTheMemory(g.Advice, m.o.Spec.Setting).Fields()
+		}
 		m.send(sched.ContainerEnded{Container: g.ID, Exit: g.Exit, Cause: g.Cause, Hint: g.Hint, Advice: g.Advice, Kind: g.Kind, Status: g.Status})
 	}
 	if len(response.Strict)+len(response.Negotiable) > 0 {
@@ -180,6 +185,16 @@ func (m *Master) sendHeartbeat(ctx context.Context) error {
 		m.send(sched.Preempting{Strict: response.Strict, Negotiable: response.Negotiable})
 	}
 	return nil
+}
+
+// withTwiceTheMemory puts a size into the hint of a container that has used too much memory.
+func withTwiceTheMemory(hint plugins.Advice, s job.Setting) plugins.Advice {
+	return remedy.Edit(hint, func(r remedy.Remedy) remedy.Remedy {
+		if r.Is(remedy.Memory) {
+			r.Value = strconv.Itoa(2 * plan.SizeOf(s, s.Channel).ContainerMiB)
+		}
+		return r
+	})
 }
 
 // roomPause is the polling interval of watchRoom.
@@ -247,7 +262,7 @@ func (m *Master) tick() sched.Tick {
 	if hint == "" {
 		why.Hint, why.Advice = remedy.Hint("%s continues with smaller containers, and so does a smaller yarn.slots; "+
 			"the limits of the cluster are yarn.nodemanager.resource.memory-mb and the maximum-allocation-mb of scheduler and queue",
-			remedy.Memory.To("N").Of(m.o.Run)).Fields()
+			remedy.Memory.To(remedy.AnyNumber).Of(m.o.Run)).Fields()
 	}
 	return sched.Tick{NoRoom: why}
 }

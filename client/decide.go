@@ -153,7 +153,7 @@ func (s *starter) findNewStart(ctx context.Context, stored *job.Spec, succeeded,
 		return n, n.checkAgain(ctx, changed)
 	case succeeded && changed:
 		problem := errcode.New(errcode.Running, "run "+s.Run, errors.New("it has succeeded, and the job has changed since"))
-		problem.Hint, problem.Advice = remedy.Hint("%s; %s with a new KEY runs the changed job under this id", remedy.NothingChanged, remedy.Again.To("KEY")).Fields()
+		problem.Hint, problem.Advice = remedy.Hint("%s; %s runs the changed job under this id", remedy.NothingChanged, remedy.AgainAfter(last.Next().Again)).Fields()
 		return nil, problem
 	case changed:
 		return n, n.refuseFilledTarget(ctx)

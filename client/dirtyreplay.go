@@ -151,7 +151,7 @@ func (d *dirtyRun) replay(ctx context.Context, file string, stored map[string]st
 		return nil, errcode.New(errcode.Usage, "--export", err)
 	}
 	if d.discarded > 0 {
-		return nil, usageError("--replay", "nothing was written; weft resume "+d.run+" --error-limit N finishes the run. Then repeat this command",
+		return nil, usageError("--replay", fmt.Sprintf("nothing was written; weft resume %s --error-limit %d continues the run. Repeat this command after its end", d.run, d.count),
 			"the run has discarded %s at its error limit, and reads such rows again when it continues", phrase.Plural(int(d.discarded), "dirty row"))
 	}
 	files, err := d.findReplayFiles(ctx, file)

@@ -63,7 +63,7 @@ func hintOf(r *job.Result) plugins.Advice {
 // resumeHint returns the command that continues the run; none if it would fail in the same way.
 func resumeHint(r *job.Result) plugins.Advice {
 	run, facts := job.WithoutTableRuns(r.RunID), r.Failure()
-	withoutRows := remedy.Hint("%s continues without these rows", remedy.ErrorLimit.To("N").Of(run))
+	withoutRows := remedy.Hint("%s continues without these rows", job.SufficientErrorLimit(r).Of(run))
 	hasDirtyRows := r.Reason == job.ReasonErrorLimit
 	hasNeverConnected := r.ExitCode == errcode.ExitTemporary && r.Attempts == 0 && facts.Connection != ""
 	shortRows := remedy.Reader("shortRows", "true")

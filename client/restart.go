@@ -167,12 +167,21 @@ func (r *openRun) checkFromScratch(ctx context.Context) error {
 	return r.checkCommitCanFinish(ctx)
 }
 
+// nextAgain returns --again with a key that the run has not had last.
+func (r *openRun) nextAgain(ctx context.Context) remedy.Remedy {
+	_, last, err := r.folder.NewestSubmission(ctx)
+	if err != nil {
+		return remedy.Again.To("KEY")
+	}
+	return remedy.AgainAfter(last.Next().Again)
+}
+
 func (r *openRun) refuseSucceeded(ctx context.Context) error {
 	result, err := r.folder.Result(ctx)
 	if err == nil && result.State == job.StateSucceeded {
 		problem := errcode.New(errcode.Running, "run "+r.id, errors.New("it has succeeded"))
 		problem.Hint, problem.Advice = remedy.Hint("%s; to run it again, %s that has started it with %s %s",
-			remedy.NothingChanged, remedy.Repeat, remedy.RunID.To(r.id), remedy.Again.To("KEY")).Fields()
+			remedy.NothingChanged, remedy.Repeat, remedy.RunID.To(r.id), r.nextAgain(ctx)).Fields()
 		return problem
 	}
 	if errors.Is(err, checkpoint.ErrCorrupt) {
@@ -277,8 +286,12 @@ func (r *openRun) findDuplicates(ctx context.Context) (rows string, hint plugins
 			remedy.Resume.Of(r.id), condition), err
 	}
 	rows, err = r.replayedRows(ctx, r.spec)
+	limit := remedy.ErrorLimit.To(remedy.AnyNumber)
+	if result, err := r.folder.Result(ctx); err == nil {
+		limit = job.SufficientErrorLimit(result)
+	}
 	return rows, remedy.Hint("%s continues without them. To start again, delete them from the target, and then the file %s",
-		remedy.ErrorLimit.To("N").Of(r.id), r.folder.Notebook().Path(checkpoint.NoteReplayed)), err
+		limit.Of(r.id), r.folder.Notebook().Path(checkpoint.NoteReplayed)), err
 }
 
 // refuseDuplicates refuses a restart that would write rows a second time.

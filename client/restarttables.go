@@ -142,7 +142,7 @@ func (s *tableStarts) checkTable(ctx context.Context, n *newStart, t *job.Table,
 		return keepTable, nil
 	case !again:
 		problem := errcode.New(errcode.Running, "", errors.New("it has succeeded, and its settings have changed since"))
-		problem.Hint, problem.Advice = remedy.Hint("%s; add %s to move such tables again", remedy.NothingChanged, remedy.Again.To("KEY")).Fields()
+		problem.Hint, problem.Advice = remedy.Hint("%s; add %s to move such tables again", remedy.NothingChanged, s.nextAgain(ctx)).Fields()
 		return 0, problem
 	}
 	err := n.checkAgain(ctx, changed)

@@ -130,7 +130,7 @@ func (r *Run) complete(stored *job.Result, err error) (*Result, error) {
 	for i := range result.Tables {
 		if t := &result.Tables[i]; t.Cause != "" {
 			t.Hint, t.Advice = finalHint(&job.Result{RunID: t.RunID, State: t.State, ExitCode: t.ExitCode, Reason: t.Reason, Cause: t.Cause,
-				Hint: t.Hint, Advice: t.Advice, Facts: t.Facts})
+				Hint: t.Hint, Advice: t.Advice, Facts: t.Facts, Counters: t.Counters})
 			t.Cause, t.Facts = s.Mask.Text(t.Cause), t.Facts.Masked(s.Mask.Text)
 		}
 	}

@@ -79,6 +79,14 @@ func (s *search) resetCommand() remedy.Remedy {
 	return s.Spec.Remedy("position reset", s.placeOptions())
 }
 
+// NameJob completes the commands with which a reader's refusal offers to move the position. A reader does not know its job.
+func (start *StartPoint) NameJob(err error) error {
+	if start == nil || start.jobArguments == "" || plugins.ReasonOf(err) != plugins.ReasonPosition {
+		return err
+	}
+	return remedy.Attach(remedy.ForJob(remedy.OfError(err), start.jobArguments), err)
+}
+
 // placeOptions say where the position is.
 func (s *search) placeOptions() (options string) {
 	if s.isTable() {

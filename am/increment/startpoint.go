@@ -38,6 +38,8 @@ type StartPoint struct {
 
 	// refuseKind is the refusal for an increasing column whose kind has changed.
 	refuseKind func(was, is string) error
+	// jobArguments name the job and the place of its position in weft position.
+	jobArguments string
 
 	// late is nil if the run neither reads nor counts the rows that its position has passed.
 	late *lateRows

@@ -256,6 +256,7 @@ func planSplits(ctx context.Context, o Options, plan *job.Plan, recent sqlread.I
 		return err
 	}
 	defer job.Close("reader", reader, &err)
+	defer func() { err = o.Start.NameJob(err) }()
 	can := abilities.OfReader(reader)
 	if can.Snapshotter == nil && o.Spec.Setting.Consistency == plugins.ConsistencySnapshot {
 		return plugins.NoSnapshots(o.Spec.Reader.Plugin)

@@ -68,7 +68,7 @@ func Select(ctx context.Context, o Options, list []job.Table) (err error) {
 	}
 	if len(unreached) > 0 && o.Log != nil {
 		o.Log.Warn("these tables get no rows, because no foreign key leads from the subset to them: "+sqlconn.ShortList(unreached),
-			"subject", "subset", "hint", remedy.Hint("%s copies all rows of such tables", remedy.SubsetWhole.To("TABLES")))
+			"subject", "subset", "hint", remedy.Hint("%s copies all rows of such tables", remedy.SubsetWhole.To(strings.Join(unreached, ","))))
 	}
 	return nil
 }
@@ -83,7 +83,7 @@ func (s *search) checkJob(one *job.Spec) error {
 	case one.ReadsHistory(s.Registry):
 		return refusal(hint, "a subset takes no --history, because a row can enter it without a change of its own")
 	case one.Setting.Limit > 0:
-		return refusal(remedy.Hint("%s limits the start rows", remedy.SubsetRows.To("N")), "a subset takes no --limit, because that would leave out parent rows")
+		return refusal(remedy.Hint("%s limits the start rows", remedy.SubsetRows.To(fmt.Sprint(one.Setting.Limit))), "a subset takes no --limit, because that would leave out parent rows")
 	case one.Filter() != "":
 		return refusal("move the condition into the reader's where", "the transform of table %s has a condition, which may leave out parent rows", one.TableName())
 	case len(one.Table.Sources) != 1:

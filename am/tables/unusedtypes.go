@@ -1,6 +1,7 @@
 package tables
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"log/slog"
@@ -28,8 +29,9 @@ func WarnOfUnusedTypes(log *slog.Logger, spec *job.Spec, list []job.Table, planO
 		names := schemachange.TableNames(list[i].Name, plan.Definition)
 		unused = slices.DeleteFunc(unused, func(key string) bool { return schemachange.MatchesAny(key, names, plan.Columns) })
 	}
+	showTable := remedy.Command("plan", cmp.Or(spec.Arguments, remedy.AnyJob), "--table", "NAME")
 	for _, key := range unused {
 		log.Warn(fmt.Sprintf("--type %q has no effect: no table has a column of that name or type", key), "subject", "types",
-			"hint", remedy.Hint("correct or remove it; %s shows the columns of a table and their types", remedy.Command("plan", "JOB", "--table", "NAME")))
+			"hint", remedy.Hint("correct or remove it; %s shows the columns of a table and their types", showTable))
 	}
 }

@@ -15,7 +15,7 @@ func TestReplayWaitsForDiscardedRows(t *testing.T) {
 	n.mirror("copy", "/v", "--append", "--run-id=night").want(t, 3)
 	file := write(t, n.dir+"/rows.csv", "") // as an older release has left it
 	replay := func() ran { return n.weft("dirty", "night", "--replay", "--export", file) }
-	replay().want(t, 2, "has discarded 1 dirty row", "weft resume night --error-limit N")
+	replay().want(t, 2, "has discarded 1 dirty row", "weft resume night --error-limit 1 ")
 
 	n.weft("resume", "night", "--error-limit=1").want(t, 0)
 	replay().want(t, 0, "1 row in "+file)

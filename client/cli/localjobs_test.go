@@ -229,7 +229,9 @@ func TestIncrementOfAQueryWithoutNewRows(t *testing.T) {
 		l.run(reader, side("null", "")).want(t, 0, " 0 read")
 		if noticesRestart {
 			l.exec("UPDATE a SET day = 1")
-			l.run(reader, side("null", "")).want(t, errcode.ExitUsage, "counts from a lower number")
+			refused := l.run(reader, side("null", "")).want(t, errcode.ExitUsage, "counts from a lower number")
+			(&dailyJob{localJobs: localJobs{t: t}}).follow(refused, "position reset")
+			l.run(reader, side("null", "")).want(t, 0).lacks(t, " 0 read")
 		}
 	}
 }

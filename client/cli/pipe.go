@@ -161,7 +161,7 @@ func (e *env) endPipes(ctx context.Context, r *job.Result) error {
 	case p.output != nil || p.hasSheets:
 		hint := withoutResume(r.Remedies())
 		if r.RowsDirty > 0 {
-			hint = remedy.Join("; ", hint, remedy.Hint("%s allows dirty rows", remedy.ErrorLimit.To("N")))
+			hint = remedy.Join("; ", hint, remedy.Hint("%s allows dirty rows", job.SufficientErrorLimit(r)))
 		}
 		hint = remedy.Join("; ", hint, remedy.AsAdvice(pick.If(p.hasSheets, "the workbook was not written", "the pipe got no rows")))
 		if isMistake := r.ExitCode == errcode.ExitUsage; !isMistake && !remedy.Offers(hint, remedy.Repeat) {

@@ -7,7 +7,7 @@ func TestStagingWarnsOfAPublicationOfAllTables(t *testing.T) {
 	const warning = `publication "onward" of the target also gets the staging tables`
 	s := newShop(t)
 	s.execInTarget("CREATE PUBLICATION onward FOR ALL TABLES")
-	s.weft("copy", "shop/orders", "dwh/orders", "--replace", "--dry-run").want(t, 0, warning)
+	s.weft("copy", "shop/orders", "dwh/orders", "--replace", "--dry-run").want(t, 0, warning, `--writer 'preSql=TRUNCATE "orders"'`)
 	s.weft("sync", "shop/orders", "dwh/orders").want(t, 0, warning, "FOR TABLE")
 
 	s.execInTarget("DROP PUBLICATION onward", "CREATE PUBLICATION onward FOR TABLES IN SCHEMA public")

@@ -44,7 +44,7 @@ func TestAgainReplacesItsOwnFiles(t *testing.T) {
 			lines(10)
 			run(10, "--again", "1").want(t, 0, "nothing was moved this time")
 			run(12, "--again", "2").want(t, errcode.ExitRunning, "--accept-changed")
-			run(12, "--accept-changed").want(t, errcode.ExitRunning, "the job has changed since", "--again KEY")
+			run(12, "--accept-changed").want(t, errcode.ExitRunning, "the job has changed since", "--again 2 ")
 			run(12, "--again", "2", "--accept-changed").want(t, 0, "12 written")
 			lines(12)
 			weft(t, nil, "verify", "r1", "--state-dir", state).want(t, 0)

@@ -183,7 +183,7 @@ func TestResumeErrorLimit(t *testing.T) {
 			"column": [{"index": 0, "type": "int"}]}},
 		"writer": {"name": "hdfs", "parameter": {"defaultFS": "file:///", "path": %q, "column": [{"name": "a", "type": "int"}]}}}]}}`, in, out))
 	environ := []string{"HOME=" + home}
-	weft(t, environ, "run", file, "--run-id", "r1").want(t, errcode.ExitErrorLimit, "E4001", "weft resume r1 --error-limit N")
+	weft(t, environ, "run", file, "--run-id", "r1").want(t, errcode.ExitErrorLimit, "E4001", "weft resume r1 --error-limit 3 ")
 	again := weft(t, environ, "resume", "r1", "-o", "json")
 	again.want(t, errcode.ExitErrorLimit, "errorLimit.record 1")
 	for limit, code := range map[string]int{"2": errcode.ExitErrorLimit, "nonsense": errcode.ExitUsage, "101%": errcode.ExitUsage, "-1": errcode.ExitUsage} {

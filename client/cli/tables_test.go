@@ -152,7 +152,7 @@ func TestFailedTablesAreShownAndResumed(t *testing.T) {
 	s := newManyTables(t)
 	s.exec("source", "UPDATE a SET v = NULL WHERE id = 3; UPDATE b SET v = NULL WHERE id = 3")
 	s.weft("run JOB --run-id r").want(t, errcode.ExitErrorLimit, "tables     3: 1 succeeded, 2 failed", "failed     table a: E4001",
-		"weft dirty r --table a shows them; weft resume r --error-limit N", "failed     table b: E4001")
+		"weft dirty r --table a shows them; weft resume r --error-limit 1 ", "failed     table b: E4001")
 	if got := s.weft("status r -o json").tables(t, "state"); got != "a=FAILED b=FAILED c=SUCCEEDED" {
 		t.Error(got)
 	}

@@ -96,7 +96,7 @@ func DiagnoseContainer(text, run string) Diagnosis {
 	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
 	line = timestamp().ReplaceAllString(line, "")
 	if memory := overLimit().FindStringSubmatch(line); memory != nil {
-		hint := remedy.Hint("%s continues with containers of N MiB; fewer yarn.slots or a smaller maxRowBytes need less memory", remedy.Memory.To("N").Of(run))
+		hint := remedy.Hint("%s continues with containers of that many MiB; fewer yarn.slots or a smaller maxRowBytes need less memory", remedy.Memory.To(remedy.AnyNumber).Of(run))
 		if memory[1] == "VIRTUAL" {
 			hint = remedy.Hint("%s; yarn.nodemanager.vmem-check-enabled=false stops the nodes from counting addresses", hint)
 		}

@@ -56,7 +56,7 @@ func TestOneLineOfYARNsTells(t *testing.T) {
 		want diagnosisTexts
 	}{
 		"virtual memory": {overVirtual, diagnosisTexts{"559.7 MB of 1 GB physical memory used; 2.3 GB of 2.1 GB virtual memory used",
-			"weft resume r1 --memory N continues with containers of N MiB; fewer yarn.slots or a smaller maxRowBytes need less memory; " +
+			"weft resume r1 --memory N continues with containers of that many MiB; fewer yarn.slots or a smaller maxRowBytes need less memory; " +
 				"yarn.nodemanager.vmem-check-enabled=false stops the nodes from counting addresses"}},
 		"other processor": {otherProcessor, diagnosisTexts{"/bin/bash: line 1: /nm/container_1_0006_02_000001/weft: cannot execute binary file: Exec format error",
 			"this weft is built for other processors than the node has: set the site key programs.arm64 or programs.amd64 to the weft for that node, or choose nodes with yarn.nodeLabel"}},

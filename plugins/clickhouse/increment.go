@@ -251,8 +251,8 @@ func (r *reader) refuseUnreachable(ctx context.Context, n *increment) error {
 		return err
 	}
 	return fault.Fatal(plugins.ReasonPosition,
-		remedy.Hint("%s; if the table was filled anew, save the job with --save JOB, and call %s. If its newest rows were only deleted, wait for a new one",
-			remedy.NothingChanged, remedy.Command("position reset", "JOB")),
+		remedy.Hint("%s; if the table was filled anew, call %s. If its newest rows were only deleted, wait for a new one",
+			remedy.NothingChanged, remedy.Command("position reset", remedy.AnyJob)),
 		"all values of %s in %s are below the position %s", n.Name, r.subject(), n.from)
 }
 

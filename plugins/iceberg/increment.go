@@ -161,8 +161,8 @@ func (r *reader) findRange(s selection) (err error) {
 
 // appendsBetween refuses a history that does not show which rows are new.
 func (r *reader) appendsBetween(m *metadata, from point, to *snapshotRange) (appends []*snapshot, _ error) {
-	anew := remedy.Hint("%s keeps a copy equal to any table. To read all rows again, empty the target, save the job with --save JOB, and call %s",
-		remedy.Command("sync"), remedy.Command("position reset", "JOB"))
+	anew := remedy.Hint("%s keeps a copy equal to any table. To read all rows again, empty the target, and call %s",
+		remedy.Command("sync"), remedy.Command("position reset", remedy.AnyJob))
 	if from.table != m.UUID || to.until.table != m.UUID {
 		return nil, fault.Fatal(plugins.ReasonPosition, anew, "%s was created again since the last run", r.subject())
 	}
@@ -195,7 +195,7 @@ func (r *reader) appendsBetween(m *metadata, from point, to *snapshotRange) (app
 // refuseChange stops at a snapshot that has removed rows. Also a mere delete counts, because some writers replace rows by
 // a delete and an append.
 func (r *reader) refuseChange(operation string, from, before, change point) error {
-	skip := remedy.Hint("save the job with --save JOB, and call %s", remedy.Command("position set", "JOB", "--at", fmt.Sprint(change.id)))
+	skip := remedy.Hint("call %s", remedy.Command("position set", remedy.AnyJob, "--at", fmt.Sprint(change.id)))
 	if before != from {
 		skip = remedy.Hint("first load the appends before it with %s %s. Then %s", remedy.From.To(from.String()), remedy.Until.To(before.String()), skip)
 	}

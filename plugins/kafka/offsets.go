@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -190,7 +191,7 @@ func (r *reader) findRange(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	const anew = "to read it from its beginning, save the job with --save JOB, and call weft position set JOB --at earliest"
+	anew := remedy.Hint("to read it from its beginning, call %s", remedy.Command("position set", remedy.AnyJob, "--at", "earliest"))
 	if from.topicID != until.topicID || len(from.next) > len(until.next) {
 		return fault.Fatal(plugins.ReasonPosition, anew, "%s was created again since the last run", r.subject())
 	}
@@ -206,7 +207,8 @@ func (r *reader) findRange(ctx context.Context) error {
 		}
 	}
 	if lost > 0 {
-		return fault.Fatal(plugins.ReasonPosition, "to go on without them, save the job with --save JOB, and call weft position set JOB --at "+kept.String(),
+		skip := remedy.Command("position set", remedy.AnyJob, "--at", remedy.ShellWord(kept.String()))
+		return fault.Fatal(plugins.ReasonPosition, remedy.Hint("to go on without them, call %s", skip),
 			"%s has deleted up to %d records that the job has not read", r.subject(), lost)
 	}
 	r.from, r.until = from, until

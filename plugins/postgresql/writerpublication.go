@@ -34,5 +34,5 @@ func warnOfPublication(ctx context.Context, c sqldb.Conn, target sqlconn.Table) 
 		Text: fmt.Sprintf("publication %q of the target also gets the staging tables of weft: a subscriber stops at their rows, or misses them", names[0])}.
 		WithAdvice(remedy.Hint("create it anew with FOR TABLE, and add a new table after its first sync. "+
 			"For a table in that list, use weft sync, or %s %s in place of %s",
-			remedy.Append, remedy.Writer("preSql", "TRUNCATE NAME"), remedy.Replace.Named("mode").To("staging")))}, nil
+			remedy.Append, remedy.Writer("preSql", "TRUNCATE "+target.Quoted(quotes)), remedy.Replace.Named("mode").To("staging")))}, nil
 }

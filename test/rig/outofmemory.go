@@ -31,7 +31,7 @@ func (r *Rig) WantOutOfMemory(t testing.TB, containerMiB int, texts ...string) {
 	r.HoldAfter(t, 2)
 	target := r.Target(t)
 	got := r.Weft(t, "submit", oversizedRowsJob(target, containerMiB).File(t), "-o", "json")
-	got.Want(t, 1, append(texts, "error[E7008]: split 0 failed 2 times", "help: weft resume "+got.Result(t).RunID+" --memory N")...)
+	got.Want(t, 1, append(texts, "error[E7008]: split 0 failed 2 times", "help: weft resume "+got.Result(t).RunID+" --memory "+strconv.Itoa(2*containerMiB))...)
 	found := rowsHadBeenRead.FindStringSubmatch(got.Stderr)
 	if found == nil {
 		t.Fatalf("it does not say how far the split was read:\n%s", got.Stderr)

@@ -114,7 +114,8 @@ func memoryHint(pod *api.Pod) plugins.Advice {
 	if pod.Labels[labelRole] == roleMaster {
 		return remedy.Hint("a larger yarn.masterMemoryMiB gives the master more")
 	}
-	return remedy.Hint("%s continues with pods of N MiB (yarn.containerMemoryMiB); fewer yarn.slots need less", remedy.Memory.To("N").Of(remedy.AnyRun))
+	return remedy.Hint("%s continues with pods of that many MiB (yarn.containerMemoryMiB); fewer yarn.slots need less",
+		remedy.Memory.To(remedy.AnyNumber).Of(remedy.AnyRun))
 }
 
 // failedInit names the init container of a template that has failed; "" if none has.

@@ -26,8 +26,9 @@ const (
 	// filesToTry limits the files that are opened. The newest one may be an upload that has not ended.
 	filesToTry      = 3
 	usualDelimiters = ",;|\t\x01"
-	mixHint         = `write into another folder; or set mixedSchemas to true, if all readers of this one can handle that`
 )
+
+var mixHint = remedy.Hint("write into another folder; or add %s, if all readers of this one can handle that", remedy.Writer("mixedSchemas", "true"))
 
 var widenHint = remedy.Hint("for such values, copy the folder into a new one with a wider type, as by %s, and append there. "+
 	"If the job loads only new files, first move the loaded ones out of its inbox", remedy.Column.To("NAME=cast(NAME as decimal(38,6))"))
@@ -154,7 +155,7 @@ func otherColumns(f filesource.File, stored, own []string, suspects renames.Susp
 			return otherSchema(f, mixHint, "that file has the column %.100q, and the new rows lack it", name)
 		}
 	}
-	return otherSchema(f, "list the columns in that order in the reader's column; or "+mixHint,
+	return otherSchema(f, remedy.Hint("list the columns in that order in the reader's column; or %s", mixHint),
 		"that file has its columns in another order: %.300s", strings.Join(stored, ", "))
 }
 
@@ -319,7 +320,7 @@ func (w *Writer) compareFirstRow(ctx context.Context, f filesource.File, first [
 	switch {
 	case first == nil:
 	case len(first) == 1 && len(names) > 1 && strings.ContainsAny(first[0], usualDelimiters):
-		return nil, otherSchema(f, "set fieldDelimiter to the delimiter of that file; or "+mixHint, "%q does not divide the first line of that file", c.text().Delimiter)
+		return nil, otherSchema(f, remedy.Hint("give the delimiter of that file as %s; or %s", remedy.Writer("fieldDelimiter", ""), mixHint), "%q does not divide the first line of that file", c.text().Delimiter)
 	case !c.form.plain: // Hive reads rows that lack the last columns
 	case hasHeader && slices.EqualFunc(first, names, strings.EqualFold):
 	case hasHeader && (differAtTheEnd(first, names) || isHistory(first, names)):
@@ -327,9 +328,9 @@ func (w *Writer) compareFirstRow(ctx context.Context, f filesource.File, first [
 	case hasHeader && slices.ContainsFunc(first, isName):
 		return nil, w.refuseOtherHeader(ctx, f, first, names, target)
 	case hasHeader:
-		return nil, otherSchema(f, "set header to false if that file has none; or "+mixHint, "the first line of that file names none of the columns")
+		return nil, otherSchema(f, remedy.Hint("add %s if that file has no header; or %s", remedy.Writer("header", "false"), mixHint), "the first line of that file names none of the columns")
 	case slices.EqualFunc(first, names, strings.EqualFold):
-		return nil, otherSchema(f, "set header to true; or "+mixHint, "that file has a header, and the new files would have none")
+		return nil, otherSchema(f, remedy.Hint("add %s; or %s", remedy.Writer("header", "true"), mixHint), "that file has a header, and the new files would have none")
 	case len(first) != len(all):
 		return nil, otherSchema(f, mixHint, "that file has %d fields in its first row, and the new rows have %d", len(first), len(all))
 	}

@@ -128,7 +128,7 @@ func adviceOnNewColumns(stored, own []string, suspects renames.Suspects) plugins
 	case offers != nil:
 		return remedy.Hint("if the source has renamed it, add %s for this table. Otherwise %s", remedy.Join(" ", offers...), mixHint)
 	case len(sharedNames(stored, own)) < len(stored): // the files would still differ without the new column
-		return remedy.AsAdvice(mixHint)
+		return mixHint
 	}
 	return remedy.Hint("leave that column out; or %s", mixHint)
 }

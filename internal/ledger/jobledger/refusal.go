@@ -60,7 +60,7 @@ func explain(r ledger.Request, v ledger.Verdict) error {
 		return overwrittenError(r, v, other)
 	case ledger.OtherJob:
 		return fault.Fatal(job.ReasonRunning,
-			remedy.Hint("%s; a new %s starts a new run, and %s runs the changed job under this id", remedy.NothingChanged, remedy.RunID, remedy.Again.To("KEY")),
+			remedy.Hint("%s; a new %s starts a new run, and %s runs the changed job under this id", remedy.NothingChanged, remedy.RunID, nextAgain(r, v)),
 			"run %s has loaded the target %s with another job, or the job has changed", own, at(v.Other.Changed))
 	case ledger.OtherFiles:
 		return fault.Fatal(job.ReasonRunning,
@@ -71,7 +71,7 @@ func explain(r ledger.Request, v ledger.Verdict) error {
 			remedy.Hint("if that run has loaded the same rows, this one is no longer needed. Otherwise take a new %s, and add %s", remedy.RunID, remedy.GiveUp.To(own)),
 			"run %s has replaced the target since, and with it the rows that this run had added", other)
 	case ledger.Emptied:
-		again := remedy.Hint("%s", remedy.Again.To("KEY"))
+		again := remedy.Hint("%s", nextAgain(r, v))
 		if r.AddsRows() {
 			again = remedy.Hint("%s %s", again, remedy.AcceptDeleted)
 		}
@@ -264,9 +264,17 @@ func inCommitError(r ledger.Request, v ledger.Verdict) error {
 		"run %s has stopped within its commit: %s may have a part of its rows, which could be there twice", run, stopped.Target)
 }
 
+// nextAgain returns --again with a key that neither the run nor its entry in the ledger has.
+func nextAgain(r ledger.Request, v ledger.Verdict) remedy.Remedy {
+	if v.Other == nil {
+		return remedy.AgainAfter(r.Again)
+	}
+	return remedy.AgainAfter(r.Again, v.Other.Again)
+}
+
 func restoredError(r ledger.Request, v ledger.Verdict) error {
 	run := job.WithoutTableRuns(r.Run)
-	again := remedy.Hint("%s with %s %s", remedy.Repeat, remedy.Again.To("KEY"), remedy.AcceptDeleted)
+	again := remedy.Hint("%s with %s %s", remedy.Repeat, nextAgain(r, v), remedy.AcceptDeleted)
 	switch {
 	case v.Reason == ledger.Forgotten:
 		return fault.Fatal(plugins.ReasonGone,

@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -37,7 +38,9 @@ func (j Job) refuseRestart(ctx context.Context, q Querier, s Split, increment In
 	if !restarted(newest, increment.From, next) {
 		return nil
 	}
-	return sqlconn.Fatal("", plugins.ReasonPosition, `give the job another "positionName" to read the table from its start, or from startLocation`,
+	hint := remedy.Hint("%s lets the job begin again. If the target keeps its old rows, the next run needs %s",
+		remedy.Command("position reset", remedy.AnyJob), remedy.Append)
+	return sqlconn.Fatal("", plugins.ReasonPosition, hint,
 		"the last run ended at %[1]s %[2]s, and the newest row has %[3]s now: the table was emptied and counts from a lower number again", increment.Column.Name, increment.From, newest)
 }
 

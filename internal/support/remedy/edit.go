@@ -51,6 +51,18 @@ func Rename(a plugins.Advice, old, other string) plugins.Advice {
 	})
 }
 
+// ForJob returns a hint whose commands have the arguments of a job in place of AnyJob.
+func ForJob(a plugins.Advice, arguments string) plugins.Advice {
+	return Edit(a, func(r Remedy) Remedy {
+		words := strings.Split(r.Value, " ")
+		if at := slices.Index(words, AnyJob); at >= 0 && r.Kind == kindCommand {
+			words[at] = arguments
+			r.Value = strings.Join(words, " ")
+		}
+		return r
+	})
+}
+
 // Map passes each text and each value of a hint through a function, such as one that hides secrets. If that function
 // treats the whole hint differently, the result has only words.
 func Map(a plugins.Advice, change func(string) string) plugins.Advice {

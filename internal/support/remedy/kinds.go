@@ -1,6 +1,7 @@
 package remedy
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/weft-hadoop/weft/plugins"
@@ -146,8 +147,23 @@ func (r Remedy) Of(run string) Remedy {
 // String returns the remedy in the words of weft copy.
 func (r Remedy) String() string { return CommandLine.Words(r) }
 
-// AnyRun stands for the id of the run in a hint whose author does not know it.
-const AnyRun = "RUN"
+// These words stand for the id of the run, the job and a number in a hint whose author does not know them.
+const (
+	AnyRun    = "RUN"
+	AnyJob    = "JOB"
+	AnyNumber = "N"
+)
+
+// AgainAfter returns Again with a key that differs from the earlier ones: the number after the largest of them.
+func AgainAfter(keys ...string) Remedy {
+	var largest uint64
+	for _, key := range keys {
+		if number, err := strconv.ParseUint(key, 10, 63); err == nil {
+			largest = max(largest, number)
+		}
+	}
+	return Again.To(strconv.FormatUint(largest+1, 10))
+}
 
 // spelling says how the front ends write one kind of remedy. Unless words is set, the kind is also the name of its flag.
 type spelling struct {

@@ -9,6 +9,21 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
+func TestAgainAfterDiffersFromEarlierKeys(t *testing.T) {
+	for want, keys := range map[string][]string{"--again 1": {"", "monday"}, "--again 8": {"7", "2"}} {
+		if got := AgainAfter(keys...).String(); got != want {
+			t.Errorf("after %q: %s, want %s", keys, got, want)
+		}
+	}
+}
+
+func TestForJobChangesOnlyCommands(t *testing.T) {
+	hint := Hint("JOB: add %s, or call %s", Table.To(AnyJob), Command("position set", AnyJob, "--at", "5"))
+	if got, want := ForJob(hint, "a.json --cluster").String(), "JOB: add --table JOB, or call weft position set a.json --cluster --at 5"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestEachFrontEndHasItsOwnWords(t *testing.T) {
 	for r, want := range map[Remedy][3]string{
 		Upsert:                     {"--upsert", `"writeMode": "update" in the writer`, "--update-key COLUMNS --update-mode allowinsert"},

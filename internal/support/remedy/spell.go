@@ -199,9 +199,9 @@ func text(value string) string {
 	return strings.TrimSpace(quoted.String())
 }
 
-// scalar returns a number, a boolean or a list as it is, and any other value as a string. N stands for a number.
+// scalar returns a number, a boolean or a list as it is, and any other value as a string. AnyNumber counts as a number.
 func scalar(value string) string {
-	if value == "N" || value != "null" && json.Valid([]byte(value)) {
+	if value == AnyNumber || value != "null" && json.Valid([]byte(value)) {
 		return value
 	}
 	return text(value)

@@ -87,7 +87,7 @@ func TestRepeatedKeysBecomeDirtyRows(t *testing.T) {
 
 func TestRepeatedKeysStopAtTheErrorLimit(t *testing.T) {
 	l := newLoad(dbrig.NewPostgres(t))
-	l.Says(3, "weft resume first --error-limit N", l.copyArgs(l.addPaddedKeys()...)...)
+	l.Says(3, "weft resume first --error-limit 2 ", l.copyArgs(l.addPaddedKeys()...)...)
 	l.Says(0, "SUCCEEDED", "resume", "first", "--error-limit", "2")
 	l.requireEachKeyOnce()
 }

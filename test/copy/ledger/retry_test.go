@@ -63,7 +63,7 @@ func TestSuccessIsNotReportedForAnEmptiedTarget(t *testing.T) {
 			s.addNight(1)
 			s.Says(0, "SUCCEEDED", s.command("append", 1, state)...)
 			s.empty()
-			const hint = "--again KEY --accept-deleted"
+			const hint = "--again 1 --accept-deleted"
 			s.Says(1, hint, s.command("append", 1, state)...)
 			s.Says(1, hint, s.command("append", 1)...)
 			s.Says(0, "SUCCEEDED", s.command("append", 1, "--again=1", "--accept-deleted")...)
