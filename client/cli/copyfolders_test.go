@@ -81,7 +81,7 @@ func TestAppendKeepsTheHeaderOfItsFolder(t *testing.T) {
 	add("id,\"a,b\"\n1,x\n", "--writer", "compress=gzip").want(t, 0)
 	add("\"a,b\",id\nx,2\n").want(t, 2, "another order")
 	add("id,other\n2,x\n").want(t, 2, `has no column "other"`)
-	add("id,\"a,b\"\n2,x\n", "--writer", "fieldDelimiter=;").want(t, 2, "set fieldDelimiter")
+	add("id,\"a,b\"\n2,x\n", "--writer", "fieldDelimiter=;").want(t, 2, "add --writer fieldDelimiter=,")
 	add("id,\"a,b\"\n2,x\n", "--writer", "header=false").want(t, 2, "add --writer header=true")
 	add("id,\"a,b\",last\n2,x,y\n").want(t, 0, "the columns have changed")
 	add("id;a,b\n2;x\n").want(t, 0, "the columns have changed")

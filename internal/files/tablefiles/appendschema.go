@@ -320,7 +320,10 @@ func (w *Writer) compareFirstRow(ctx context.Context, f filesource.File, first [
 	switch {
 	case first == nil:
 	case len(first) == 1 && len(names) > 1 && strings.ContainsAny(first[0], usualDelimiters):
-		return nil, otherSchema(f, remedy.Hint("give the delimiter of that file as %s; or %s", remedy.Writer("fieldDelimiter", ""), mixHint), "%q does not divide the first line of that file", c.text().Delimiter)
+		at := strings.IndexAny(first[0], usualDelimiters)
+		delimiter := strings.NewReplacer("\t", `\t`, "\x01", `\u0001`).Replace(first[0][at : at+1])
+		hint := remedy.Hint("add %s, which that file seems to have; or %s", remedy.Writer("fieldDelimiter", delimiter), mixHint)
+		return nil, otherSchema(f, hint, "%q does not divide the first line of that file", c.text().Delimiter)
 	case !c.form.plain: // Hive reads rows that lack the last columns
 	case hasHeader && slices.EqualFunc(first, names, strings.EqualFold):
 	case hasHeader && (differAtTheEnd(first, names) || isHistory(first, names)):
