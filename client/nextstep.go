@@ -86,8 +86,8 @@ func resumeHint(r *job.Result) plugins.Advice {
 		return remedy.Hint("if the address is right, %s continues it where it stopped; otherwise correct it and %s", remedy.Resume.Of(run), remedy.Repeat)
 	case hasDirtyRows && r.MasterAttempts > 1: // the user may have corrected the source, and wonders why that does not help
 		return remedy.Hint("%s, also if you have corrected them in the source. Only %s reads them again", withoutRows, remedy.FromScratch.Of(run))
-	case hasDirtyRows:
-		return withoutRows
+	case hasDirtyRows: // the rows that the run has not read may have more
+		return remedy.Hint("%s, and a higher limit allows more", withoutRows)
 	case r.State == job.StateKilled || r.ExitCode == errcode.ExitTemporary || r.Reason == job.ReasonAttempts:
 		return remedy.Hint("%s continues it where it stopped", remedy.Resume.Of(run))
 	}

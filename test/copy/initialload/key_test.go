@@ -3,6 +3,7 @@ package initialload
 import (
 	"bytes"
 	"fmt"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -87,7 +88,10 @@ func TestRepeatedKeysBecomeDirtyRows(t *testing.T) {
 
 func TestRepeatedKeysStopAtTheErrorLimit(t *testing.T) {
 	l := newLoad(dbrig.NewPostgres(t))
-	l.Says(3, "weft resume first --error-limit 2 ", l.copyArgs(l.addPaddedKeys()...)...)
+	out := l.Says(3, "weft resume first --error-limit", l.copyArgs(l.addPaddedKeys()...)...)
+	if !regexp.MustCompile(`--error-limit [12] `).MatchString(out) { // the run may stop before the second one
+		t.Errorf("the hint lacks the number of dirty rows:\n%s", out)
+	}
 	l.Says(0, "SUCCEEDED", "resume", "first", "--error-limit", "2")
 	l.requireEachKeyOnce()
 }
