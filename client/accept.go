@@ -3,14 +3,20 @@ package client
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/question"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // Question is a refusal or a warning of one table that a person may answer.
@@ -162,7 +168,14 @@ func (r *openRun) accept(ctx context.Context, choice question.Choice, by string)
 	var err error
 	switch choice.Kind {
 	case question.UnfinishedRun:
-		err = r.giveUpOther(ctx, choice.Subject)
+		if choice.Answer == question.Remove {
+			err = r.removeRowsOf(ctx, choice.Subject, choice.Count)
+		}
+		if err == nil {
+			err = r.giveUpOther(ctx, choice.Subject)
+		}
+	case question.LateRows, question.UnclearPosition, question.RestoredTarget:
+		err = increment.Answer(ctx, increment.Options{Spec: r.spec, Run: r.id, Registry: r.op.Registry, Root: r.folder.Root(), Log: r.op.Log}, choice)
 	case question.DeletedRows:
 		err = r.op.acceptDeleted(ctx, r.spec, r.id)
 	}
@@ -179,6 +192,17 @@ func (r *openRun) accept(ctx context.Context, choice question.Choice, by string)
 	})
 	if err == nil && !isStored {
 		return usageError("store the answer", "give the flag that the hint of the run names", "the target has no ledger")
+	}
+	return err
+}
+
+// removeRowsOf removes the rows of an unfinished run. It has no deadline, because it reads and deletes all of them.
+func (r *openRun) removeRowsOf(ctx context.Context, run string, rows int64) error {
+	o := jobledger.Options{Spec: r.spec, Registry: r.op.Registry, Run: r.id, Root: r.folder.Root(), Log: r.op.Log}
+	err := jobledger.With(ctx, o, func(t *jobledger.Target) error { return t.RemoveRowsOf(ctx, run, rows) })
+	if why, lacksProof := errors.AsType[ledger.NoProof](err); lacksProof {
+		return fault.Fatal(plugins.ReasonUnfinished, remedy.Hint("%s; run the job again, which asks anew if it must", remedy.NothingChanged),
+			"weft cannot remove the rows of run %s, because %s", run, why)
 	}
 	return err
 }

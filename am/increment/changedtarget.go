@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -94,18 +95,23 @@ func (s *search) checkLost(ctx context.Context, loads []load) error {
 	if err != nil || lost == "" {
 		return err
 	}
-	return s.object(remedy.Hint("%s. If the old rows are not needed, %s continues after them", s.reloadHint(loads), s.setCommand(s.Location)),
+	reload, mayRestart := s.reloadHint(loads)
+	refusal := s.object(remedy.Hint("%s. If the old rows are not needed, %s continues after them", reload, s.setCommand(s.Location)),
 		"%s, but earlier runs have written the rows up to %s there: this run would add only the newer ones", lost, s.Location)
+	if !mayRestart {
+		return refusal
+	}
+	return s.propose(question.UnclearPosition, s.Location, refusal)
 }
 
 // reloadHint says how a lost target gets its rows back. A reset would also read those that are in the folders of other days.
-func (s *search) reloadHint(loads []load) plugins.Advice {
+func (s *search) reloadHint(loads []load) (_ plugins.Advice, mayRestart bool) {
 	written := filter(loads, func(l load) bool { return l.hasRows() && l.Rows > 0 && l.mayOverlap() })
 	here := filter(written, func(l load) bool { return l.inTarget })
 	if len(here) == 0 || len(here) == len(written) || !s.namesTime(fullName(s.Stream.Target)) {
-		return remedy.Hint("%s lets the next run start from the beginning", s.resetCommand())
+		return remedy.Hint("%s lets the next run start from the beginning", s.resetCommand()), true
 	}
-	return remedy.Hint("a new run with %s %s reads the rows of this target again", backFill(s.Spec, here[0].From, here[len(here)-1].Until), remedy.AcceptDeleted)
+	return remedy.Hint("a new run with %s %s reads the rows of this target again", backFill(s.Spec, here[0].From, here[len(here)-1].Until), remedy.AcceptDeleted), false
 }
 
 // checkBypassed objects if a run without increColumn has written to the target since the last incremental one.

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -194,9 +195,10 @@ func (s *search) backFill(ctx context.Context, window, staying []load) error {
 	if l == nil || err != nil {
 		return err
 	}
-	return s.refusal(remedy.Hint("%s; choose another range, or remove the rows of this range from the target and add %s",
+	refusal := s.refusal(remedy.Hint("%s; choose another range, or add %s if the rows of this range have left the target. weft removes no rows of a run that has succeeded",
 		remedy.NothingChanged, remedy.AcceptDeleted),
 		"%s has already moved rows of this range to %s: they would be there twice", l.describe(), fullName(l.Target))
+	return question.LoadedRange.About("", from, until, l.ID()).Mark(refusal)
 }
 
 // reachesOutside reports whether a load has rows below or above a range.

@@ -178,7 +178,7 @@ func (start *StartPoint) CoverMissedRows(ctx context.Context, o Options, plan *j
 	if o.Log != nil {
 		o.Log.Debug("the late rows cannot be added", "err", err)
 	}
-	return start.missedRowsError(o.Spec, grown[0].load, grown[0].missed)
+	return start.missedRowsError(o.Spec, grown)
 }
 
 // RefuseLateRows only refuses, for a reader that looks for NULLs itself. start may be nil.
@@ -187,7 +187,7 @@ func (start *StartPoint) RefuseLateRows(ctx context.Context, spec *job.Spec, cou
 	if len(grown) == 0 || err != nil {
 		return err
 	}
-	return start.missedRowsError(spec, grown[0].load, grown[0].missed)
+	return start.missedRowsError(spec, grown)
 }
 
 func (start *StartPoint) findGrownRanges(ctx context.Context, counter sqlread.RangeCounter) (grown []grownRange, _ error) {
@@ -230,7 +230,11 @@ func (start *StartPoint) checkNulls(ctx context.Context, o Options, plan *job.Pl
 	return nil
 }
 
-func (start *StartPoint) missedRowsError(spec *job.Spec, l load, missed int64) error {
+func (start *StartPoint) missedRowsError(spec *job.Spec, grown []grownRange) error {
+	l, missed, q := grown[0].load, grown[0].missed, start.questionOfLateRows()
+	for _, g := range grown {
+		q.Count += g.missed
+	}
 	run := job.WithoutTableRuns(l.describe())
 	options := backFill(spec, l.From, l.Until)
 	if start.IsHidden {
@@ -246,6 +250,6 @@ func (start *StartPoint) missedRowsError(spec *job.Spec, l load, missed int64) e
 	if start.late.hasLookBack {
 		hint = remedy.Hint("%s. %s ends this check", hint, remedy.Reader("lookBack", "0"))
 	}
-	return fault.Fatal(plugins.ReasonPosition, hint,
-		"%s has missed %s or more that the source has got since, with %s at or below the position", run, phrase.Plural(int(missed), "row"), start.Stream.Source.Column)
+	return q.Mark(fault.Fatal(plugins.ReasonPosition, hint,
+		"%s has missed %s or more that the source has got since, with %s at or below the position", run, phrase.Plural(int(missed), "row"), start.Stream.Source.Column))
 }

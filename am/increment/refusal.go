@@ -7,15 +7,17 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// decideHint says how to answer the doubt about a position that is at a location.
-func (s *search) decideHint(location string) plugins.Advice {
-	return remedy.Hint("%s; if the target has the rows of this run up to %s, %s continues there. If it has none of them, %s reads them all. "+
+// refuseUnclear returns the error for a position at a location that may not be that of this run.
+func (s *search) refuseUnclear(location, format string, args ...any) error {
+	hint := remedy.Hint("%s; if the target has the rows of this run up to %s, %s continues there. If it has none of them, %s reads them all. "+
 		`Runs with the same "positionName" share a position, and a variable in it gives each of its values one`,
 		remedy.NothingChanged, location, s.setCommand(location), s.resetCommand())
+	return s.propose(question.UnclearPosition, location, s.refusal(hint, format, args...))
 }
 
 // refusal returns the error for a run whose position is not clear.
@@ -30,15 +32,15 @@ func (s *search) refuse(step progress) error {
 	if !step.last || !step.sameList && !s.hasOneServer() { // no name continues after it
 		was := *p.Stream
 		was.Source = step.Source
-		return s.refusal(s.decideHint(step.reached.location()),
+		return s.refuseUnclear(step.reached.location(),
 			"earlier runs have read %s up to %s; this run reads %s: rows could be lost or moved twice", differences(&was, s.Stream), step.Location, differences(s.Stream, &was))
 	}
-	return s.refusal(s.decideHint(step.reached.location()),
+	return s.refuseUnclear(step.reached.location(),
 		"position %s is at %s for %s; this run reads %s: rows could be lost or moved twice", p.Stream.ID, p.Location, differences(p.Stream, s.Stream), differences(s.Stream, p.Stream))
 }
 
 func (s *search) refuseShared(p checkpoint.Position) error {
-	return s.refusal(s.decideHint(p.Stream.Shared),
+	return s.refuseUnclear(p.Stream.Shared,
 		"an earlier version of weft had one position for all runs of the job, %s; it is not known whether it has moved the rows of this run (%s) up to there", p.Stream.Shared, differences(s.Stream, p.Stream))
 }
 

@@ -21,6 +21,11 @@ const operator = "weft-position"
 // empty. The operator thereby answers every doubt about the job's position, so other positions that overlap
 // stop counting. It returns the position before and after.
 func SetPosition(ctx context.Context, o Options, value string) (was string, p checkpoint.Position, err error) {
+	return setPosition(ctx, o, value, nil)
+}
+
+// setPosition fails unless the positions still have the fingerprint seen, which may be nil.
+func setPosition(ctx context.Context, o Options, value string, seen *string) (was string, p checkpoint.Position, err error) {
 	s, err := newSearch(ctx, o, false)
 	if err != nil || s == nil {
 		return "", p, cmp.Or(err, ErrNotIncremental)
@@ -40,7 +45,7 @@ func SetPosition(ctx context.Context, o Options, value string) (was string, p ch
 		return "", p, err
 	}
 	defer func() { err = errors.Join(err, held.Release(context.WithoutCancel(ctx))) }()
-	if outdated, err := s.Outdated(ctx, o); err != nil || outdated {
+	if outdated, err := s.Outdated(ctx, o); err != nil || outdated || seen != nil && *seen != s.found {
 		return "", p, cmp.Or(err, fault.Fatal(job.ReasonRunning, "", "a run has just moved a position of the job; repeat the command"))
 	}
 	if err := s.overrule(ctx, p.Location); err != nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -101,10 +102,14 @@ func (s *search) refuseRestoredTarget(found tablesync.AppendsFound) error {
 			at = own.Location
 		}
 	}
-	return s.object(remedy.Hint("if the target has the rows up to %s and no later ones, %s reads the missing rows again",
+	refusal := s.object(remedy.Hint("if the target has the rows up to %s and no later ones, %s reads the missing rows again",
 		at, s.setCommand(at)),
 		"%s was restored or replaced: it has %s, but run %s has added rows later, and this run would not read them again",
 		fullName(s.Stream.Target), has, job.WithoutTableRuns(found.Lost.Run))
+	if own := found.Own; own == nil || at != own.Location {
+		return refusal
+	}
+	return s.propose(question.RestoredTarget, at, refusal)
 }
 
 // unknownPositions returns the positions in the target that concern this run, and whose runs the state folder lacks. A
@@ -159,7 +164,11 @@ func (s *search) refuseUnknown(ctx context.Context, unknown []checkpoint.TargetP
 		hint = remedy.Hint("that run has not ended its commit, so the target may have all, some or none of its rows. "+
 			"Make the target complete up to a VALUE of %s, without later rows; %s continues there", s.Stream.Source.Column, s.setCommand("VALUE"))
 	}
-	return s.object(hint, "run %s has added rows to %s that this run would write again: %w", job.WithoutTableRuns(furthest.Run), fullName(s.Stream.Target), ErrUnknownRun)
+	refusal := s.object(hint, "run %s has added rows to %s that this run would write again: %w", job.WithoutTableRuns(furthest.Run), fullName(s.Stream.Target), ErrUnknownRun)
+	if furthest.IsUnfinished || furthest.Location == "" {
+		return refusal
+	}
+	return s.propose(question.UnclearPosition, at, refusal)
 }
 
 // overruledAs returns the entry of job.Stream.Overruled for a position in the target.

@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -134,10 +135,10 @@ func refuseUnfinished(ctx context.Context, writer *abilities.Writer, target stri
 	if run == "" {
 		return err
 	}
-	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonUnfinished,
+	return question.UnfinishedRun.About(run).Mark((&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonUnfinished,
 		Err: fmt.Errorf("%s is not empty: run %s has written a part of its rows there, in no fixed order, and has not ended", target, job.WithoutTableRuns(run))}).
-		WithAdvice(remedy.Hint("%s; %s continues it. To start again instead, delete its rows and add %s",
-			remedy.NothingChanged, remedy.Resume.Of(job.WithoutTableRuns(run)), remedy.GiveUp.To(run)))
+		WithAdvice(remedy.Hint("%s; %s continues it. If its rows have left the target, add %s",
+			remedy.NothingChanged, remedy.Resume.Of(job.WithoutTableRuns(run)), remedy.GiveUp.To(run))))
 }
 
 // writesSingleFile reports whether the target is one file. No run can add rows to such a file, or update them.

@@ -53,6 +53,7 @@ type Writer struct {
 	CommitFinder     ledger.CommitFinder
 	ReceiptKeeper    ledger.ReceiptKeeper
 	RowDoubler       ledger.RowDoubler
+	RowRemover       ledger.RowRemover
 	RunTracker       plugins.RunTracker
 	UnfinishedFinder plugins.UnfinishedFinder
 	Checkpointer     commitstatus.Checkpointer
@@ -145,6 +146,7 @@ func OfWriter(plugin any) *Writer {
 	find(plugin, &w.CommitFinder)
 	find(plugin, &w.ReceiptKeeper)
 	find(plugin, &w.RowDoubler)
+	find(plugin, &w.RowRemover)
 	find(plugin, &w.RunTracker)
 	find(plugin, &w.UnfinishedFinder)
 	find(plugin, &w.Checkpointer)

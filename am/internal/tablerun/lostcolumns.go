@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -32,13 +33,16 @@ func (r *Run) ExplainLostColumns(ctx context.Context, final *sched.Finish) {
 		if len(lost) > 0 {
 			why.Cause += "; the source has lost columns since the run was planned: " + strings.Join(lost, ", ")
 			why.Reason = plugins.ReasonSchema
-			why.Hint, why.Advice = r.lostColumnsHint(ctx).Fields()
+			hint, q := r.lostColumnsHint(ctx)
+			why.Hint, why.Advice = hint.Fields()
+			why.Facts.Question = q
+			r.offerRemoval(ctx, why)
 		}
 	}, func(sched.Failure) {})
 }
 
-// lostColumnsHint offers a new plan only if that doubles no row.
-func (r *Run) lostColumnsHint(ctx context.Context) plugins.Advice {
+// lostColumnsHint offers a new plan only if that doubles no row. Otherwise it asks about the rows of this run, if the target remembers it.
+func (r *Run) lostColumnsHint(ctx context.Context) (_ plugins.Advice, q *question.Question) {
 	run, newRun := r.ID, remedy.Hint("%s with a new %s", remedy.Repeat, remedy.RunID)
 	if parent, _, isTable := job.CutTableRun(r.ID); isTable {
 		run, newRun = parent, remedy.Hint("%s of only the failed tables", remedy.NewRun)
@@ -46,13 +50,14 @@ func (r *Run) lostColumnsHint(ctx context.Context) plugins.Advice {
 	kept, isTracked, err := r.keptRows(ctx)
 	if err == nil && kept == "" {
 		return remedy.Hint("%s with %s, or %s: both read the source as it is now",
-			remedy.Repeat, remedy.RunID.To(run), remedy.FromScratch.Of(run))
+			remedy.Repeat, remedy.RunID.To(run), remedy.FromScratch.Of(run)), nil
 	}
 	if isTracked {
 		newRun = remedy.Hint("%s, and add %s", newRun, remedy.GiveUp.To(run))
+		q = question.UnfinishedRun.About(run).Asked()
 	}
-	return remedy.Hint("add these columns to the source again, then %s continues. Or delete the rows that the run has added to the target. Then %s",
-		remedy.Resume.Of(run), newRun)
+	return remedy.Hint("add these columns to the source again, then %s continues. Or, once the rows of the run have left the target, %s",
+		remedy.Resume.Of(run), newRun), q
 }
 
 // keptRows describes the rows that the run cannot take back; "" if there are none. isTracked says that the target

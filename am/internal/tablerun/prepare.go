@@ -29,7 +29,9 @@ func (r *Run) prepare(ctx context.Context, state *checkpoint.State) {
 		if r.load != nil {
 			r.load.isUntouched = r.load.request.IsNewPlan
 		}
-		r.o.Host.Send(sched.CannotContinue{Failure: step.FailureOf(err)})
+		why := step.FailureOf(err)
+		r.offerRemoval(ctx, &why)
+		r.o.Host.Send(sched.CannotContinue{Failure: why})
 		return
 	}
 	contact.End()

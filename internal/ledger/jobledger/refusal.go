@@ -7,6 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -119,7 +120,7 @@ func explain(r ledger.Request, v ledger.Verdict) error {
 	case ledger.PartOfFiles:
 		return fault.Fatal(plugins.ReasonUnfinished,
 			remedy.Hint("%s; %s completes it, if need be with a higher error limit. So does its command with %s. "+
-				"That needs its files as they were, and after dirty rows also its state folder. To load corrected files, delete its rows and add %s",
+				"That needs its files as they were, and after dirty rows also its state folder. Corrected files need a target without its rows, and %s",
 				remedy.NothingChanged, remedy.Resume.Of(other), remedy.RunID.To(other), remedy.GiveUp.To(other)),
 			"run %s has loaded a part of the new files, and has not ended", other)
 	case ledger.PartOfRows:
@@ -193,9 +194,10 @@ func TakenOver(run string) error {
 // CannotContinue refuses a load that has visible rows of a try with another state folder.
 func CannotContinue(run, why string) error {
 	run = job.WithoutTableRuns(run)
-	return job.NeedsPerson.Mark(fault.Fatal(plugins.ReasonUnfinished,
-		remedy.Hint("%s; %s with the state folder of that try. Or delete its rows from the target, and add %s", remedy.NothingChanged, remedy.Repeat, remedy.GiveUp.To(run)),
+	refusal := job.NeedsPerson.Mark(fault.Fatal(plugins.ReasonUnfinished,
+		remedy.Hint("%s; %s with the state folder of that try. If its rows have left the target, add %s", remedy.NothingChanged, remedy.Repeat, remedy.GiveUp.To(run)),
 		"the target has rows of an earlier try of run %s, and only its own state folder can continue it: %s", run, why))
+	return question.UnfinishedRun.About(run).Mark(refusal)
 }
 
 // warnOfOtherTables returns a sentence for a hint with --accept-deleted, which applies to all tables of a run.

@@ -24,6 +24,8 @@ func (s *Spec) Accepting(choices ...question.Choice) *Spec {
 			setting.Decisions.TakeOver = true
 		case question.OlderLoad, question.OldIncrement:
 			setting.Decisions.AllowOlder = true
+		case question.LoadedRange:
+			answered.AcceptDeleted = true
 		case question.OldDay:
 			setting.Decisions.ReplaceOldDay = true
 		case question.Gap:

@@ -42,6 +42,15 @@ func (c Checkpoints) Fence(ctx context.Context, conn Conn, generation int64, ado
 	})
 }
 
+// Lock waits for a running Advance, and keeps all attempts of the run from committing until the open transaction ends.
+func (c Checkpoints) Lock(ctx context.Context, conn Conn) error {
+	if _, err := c.read(ctx, conn, runSplit, true); err != nil { // no attempt can claim a new split
+		return err
+	}
+	_, err := conn.Exec(ctx, c.expand("UPDATE {} SET {attempt} = {attempt} WHERE {run} = ?"), c.Run)
+	return err
+}
+
 // adopt assigns the split's row to an adopted attempt, which may not have opened its writer yet.
 func (c Checkpoints) adopt(ctx context.Context, conn Conn, a plugins.Attempt) error {
 	r, err := c.read(ctx, conn, a.Split.ID, true)

@@ -40,12 +40,17 @@ func (w *Writer) RereadRun(ctx context.Context, columns []plugins.Column) (plugi
 	if err != nil {
 		return nil, err
 	}
+	return w.rereadRows(ctx, t, ofPart, columns)
+}
+
+// rereadRows returns a reader of the rows that a condition selects. The condition may be empty.
+func (w *Writer) rereadRows(ctx context.Context, t *sqldb.Table, condition string, columns []plugins.Column) (plugins.RunReader, error) {
 	source, err := w.DB.NewTableReader(t.Table, columns)
 	if err != nil {
 		return nil, err
 	}
-	if ofPart != "" {
-		source.(sqlread.SchemaLister).Shared().Job.Where = ofPart
+	if condition != "" {
+		source.(sqlread.SchemaLister).Shared().Job.Where = condition
 	}
 	return Reread(ctx, source, columns, func(written plugins.Column) readback.Form {
 		c, ok := t.Column(written.Name)

@@ -184,9 +184,8 @@ func (w *Writer) unfinishedFinding(o sqldb.OtherRun, overlap plugins.Overlap, co
 	return plugins.Finding{Severity: severity, Reason: plugins.ReasonUnfinished, Key: "table",
 		Text: fmt.Sprintf("run %s %s into %s and has not ended: %s", o.Run, reads, w.Target, effect)}.
 		WithAdvice(remedy.Hint("%s continues it, and so does its command with %s. "+
-			"To start again instead, delete its rows from the table, or add %s and keep them beside the new ones. "+
-			"If weft refuses although you have deleted them, add %s, too",
-			remedy.Resume.Of(o.Run), remedy.RunID.To(o.Run), remedy.GiveUp.To(o.Run), remedy.GiveUp.To(o.Run)))
+			"%s ends it for good, and keeps its rows beside the new ones, unless you have deleted them",
+			remedy.Resume.Of(o.Run), remedy.RunID.To(o.Run), remedy.GiveUp.To(o.Run)))
 }
 
 // refuseUnfinished returns an error if an unfinished run has already written rows of this run. It then

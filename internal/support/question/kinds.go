@@ -22,6 +22,10 @@ const (
 	RenamedColumn    Kind = "renamed-column"
 	MixedSchemas     Kind = "mixed-schemas"
 	UnfinishedRun    Kind = "unfinished-run"
+	LateRows         Kind = "late-rows"
+	LoadedRange      Kind = "loaded-range"
+	UnclearPosition  Kind = "unclear-position"
+	RestoredTarget   Kind = "restored-target"
 	DeletedRows      Kind = "deleted-rows"
 	LossyRebuild     Kind = "lossy-rebuild"
 	ChangedFiles     Kind = "changed-files"
@@ -38,6 +42,12 @@ const (
 
 // Drained is the answer that a target is emptied on purpose. It holds for all later loads, and for any count.
 const Drained = "drained"
+
+// The answers that weft accept must tell from the others of their kind.
+const (
+	Remove  = "remove"
+	Restart = "restart"
+)
 
 // Reach says for which later runs an answer holds.
 type Reach int
@@ -87,9 +97,20 @@ var kinds = map[Kind]struct {
 	MixedSchemas: {NextLoad, []answer{{"mix", says("the next run adds files that differ from the old ones, which stay as they are")}}},
 	UnfinishedRun: {NoLoad, []answer{{"give-up", func(q Question) string {
 		return "run " + q.Subject + " ends for good. The target keeps " + q.rows() + " of that run, so the next run doubles those that you have not deleted"
+	}}, {Remove, func(q Question) string {
+		return "run " + q.Subject + " ends for good. The target loses " + q.rows() + " of that run, and no other"
 	}}}},
-	DeletedRows:  {NoLoad, []answer{{"continue", says("the run can continue after the deleted rows, and does not write them again")}}},
-	LossyRebuild: {NextLoad, []answer{{"rebuild", says("the next run builds the table anew with the rows of the source, and loses all that a rebuild cannot keep")}}},
+	LateRows: {NoLoad, []answer{{"skip", func(q Question) string {
+		return "the job continues at its position. It never loads " + q.rows() + " that came late, nor any other that is late by now"
+	}}}},
+	LoadedRange: {NextLoadOfPart, []answer{{"add", says("the next back-fill of this range adds all its rows, and doubles those that the target still has")}}},
+	UnclearPosition: {NoLoad, []answer{
+		{"continue", says("the job continues after the value in the refusal, and never loads the older rows that the target lacks")},
+		{Restart, says("the next run reads all rows, and an append doubles those that the target has")},
+	}},
+	RestoredTarget: {NoLoad, []answer{{"rewind", says("the position goes back to that of the target, so the next run reads the lost rows again")}}},
+	DeletedRows:    {NoLoad, []answer{{"continue", says("the run can continue after the deleted rows, and does not write them again")}}},
+	LossyRebuild:   {NextLoad, []answer{{"rebuild", says("the next run builds the table anew with the rows of the source, and loses all that a rebuild cannot keep")}}},
 	ChangedFiles: {NextLoad, []answer{
 		{"skip", func(q Question) string {
 			return "the next run counts " + q.files() + " as loaded, and adds no row from there"

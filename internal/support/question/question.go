@@ -23,8 +23,10 @@ type Question struct {
 	Count int64 `json:"count,omitempty"`
 	Total int64 `json:"total,omitempty"`
 	// Evidence is a digest of what else the guard has found. Another digest is another danger.
-	Evidence string   `json:"evidence,omitempty"`
-	Answers  []Answer `json:"answers,omitempty"`
+	Evidence string `json:"evidence,omitempty"`
+	// CanRemove says that the target has proven which rows are those of an unfinished run.
+	CanRemove bool     `json:"removable,omitempty"`
+	Answers   []Answer `json:"answers,omitempty"`
 }
 
 // Answer is one way past a refusal.
@@ -61,7 +63,9 @@ func (q Question) Counting(count, total int64) Question {
 func (q Question) Asked() *Question {
 	q.Answers = nil
 	for _, a := range kinds[q.Kind].answers {
-		q.Answers = append(q.Answers, Answer{Name: a.name, Effect: a.effect(q)})
+		if a.name != Remove || q.CanRemove {
+			q.Answers = append(q.Answers, Answer{Name: a.name, Effect: a.effect(q)})
+		}
 	}
 	return &q
 }

@@ -130,7 +130,7 @@ func TestCorrectedFileIsLoadedAsTheManualSays(t *testing.T) {
 		n.loadsInbox(3, "never", home, flag, "--run-id=failed")
 		n.put("in/a.csv", "id,v\n1,2026-03-02\n2,2026-03-01\n")
 		if flag == "--append" {
-			n.loadsInbox(1, "delete its rows and add --give-up failed", flags...)
+			n.loadsInbox(1, "without its rows, and --give-up failed", flags...)
 			n.Exec("DELETE FROM t WHERE id > 0")
 			flags = append(flags, "--give-up=failed")
 		}
