@@ -188,7 +188,7 @@ func skip(o Options, c *checkpoint.Commit) (outputs []string) {
 // This precedes the operations: if the commit fails halfway, a new run must not read the
 // rows again that are already visible.
 func advancePosition(ctx context.Context, o Options, c *checkpoint.Commit) error {
-	if c.Location == "" {
+	if c.Location == "" && !o.Plan.IsRemembered() {
 		return nil
 	}
 	if n := o.Plan.Increment; n != nil {
@@ -270,7 +270,7 @@ func plan(ctx context.Context, o Options) (*checkpoint.Commit, error) {
 	if _, err := o.Ledger.Admit(ctx, c, false); err != nil {
 		return nil, err
 	}
-	if len(c.Ops) == 0 && c.Location == "" {
+	if len(c.Ops) == 0 && !o.Plan.IsRemembered() {
 		return c, nil // nothing to commit or to roll forward
 	}
 	if err := o.Window(); err != nil {

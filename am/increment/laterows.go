@@ -12,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/support/rowdigest"
 	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
@@ -37,6 +38,8 @@ type lateRows struct {
 	floor       string
 	// known is nil if the last run has stored no digests for the look-back.
 	known *job.KnownRows
+	// outdated are those of its digests whose rows were written since. It is nil if that may be true of all.
+	outdated *rowdigest.List
 	// recent are the runs since the position was set, the newest first. The ranges of the counted ones must not have grown.
 	recent, counted []earlierRun
 	// accept is the command that ends the counting of these runs.
@@ -72,6 +75,9 @@ func (s *search) planLateRows(ctx context.Context, loads []load) error {
 	s.late = &lateRows{hasLookBack: isSQL, mayLookBack: isSQL && s.mergesRows() && (len(recent) == 0 || recent[0].inTarget)}
 	if s.late.mayLookBack {
 		s.late.known = s.findKnownRows()
+		if err := s.findOutdatedRows(ctx, recent); err != nil {
+			return err
+		}
 		if err := s.findFloor(ctx, recent); err != nil {
 			return err
 		}

@@ -148,8 +148,8 @@ func (l *ledgerPositions) publish(ctx context.Context, stream *job.Stream) (err 
 	if p.Position, err = l.cached(ctx, stream); err != nil || len(p.History) == 0 {
 		return err
 	}
-	if p.KnownRows != nil && p.KnownRows.HasHiddenKey {
-		p.KnownRows = nil
+	if p.KnownRows != nil && p.KnownRows.HasHiddenValues {
+		p.KnownRows = p.KnownRows.WithoutDigests()
 	}
 	if p.Accepted, err = l.acceptedFile(stream).Read(ctx); err != nil {
 		return err

@@ -2,6 +2,8 @@ package increment
 
 import (
 	"context"
+	"encoding/json"
+	"fmt"
 	"log/slog"
 	"slices"
 
@@ -67,51 +69,84 @@ func (start *StartPoint) ReadLateRows(ctx context.Context, l LookBack) error {
 		return err
 	}
 	next.From, next.Until = back.From, back.Until
-	if err := l.Database.VisitLookBack(ctx, back, columns, func(_ int, d rowdigest.Digest) { next.Add(d) }); err != nil {
+	if err := l.takeDigests(ctx, next, columns); err != nil {
 		return err
 	}
 	l.Plan.KnownRows = next
-	rows, isExact, err := start.addLateRows(ctx, l, columns)
-	l.Plan.Increment.RowsLookedBack = rows
+	if back, err = start.lookBackRange(ctx, l.Database); err != nil {
+		return err
+	}
+	rows, isExact, err := start.addLateRows(ctx, l, back, columns)
+	if err != nil {
+		return err
+	}
 	if rows > 0 && !isExact {
 		weaker.Report(l.Log, weaker.RewrittenRows)
 	}
+	waiting, err := start.addWaitingRows(ctx, l, back, columns)
+	l.Plan.Increment.RowsLookedBack = rows + waiting
+	return err
+}
+
+// takeDigests begins with the rows that have NULL.
+func (l LookBack) takeDigests(ctx context.Context, next *job.KnownRows, columns rowdigest.Columns) (err error) {
+	add := func(_ int, d rowdigest.Digest) { next.Add(d) }
+	if err := l.Database.VisitLookBack(ctx, sqlread.LocationRange{}, columns, add); err != nil {
+		return err
+	}
+	waiting := len(next.Digests)
+	if err := l.Database.VisitRange(ctx, sqlread.LocationRange{From: next.From, Until: next.Until}, columns, add); err != nil {
+		return err
+	}
+	if waiting == 0 || next.IsGrouped || l.MayRepeatKeys || l.hasComputedKey() {
+		return nil
+	}
+	next.Waiting = waiting
+	next.LowestWaiting, err = l.Database.LowestWaiting(ctx, l.Key[0])
 	return err
 }
 
 // addLateRows returns how many rows it has added to the run. Without isExact, earlier runs may have read some of them.
-func (start *StartPoint) addLateRows(ctx context.Context, l LookBack, columns rowdigest.Columns) (rows int64, isExact bool, _ error) {
-	back, err := start.lookBackRange(ctx, l.Database)
-	if err != nil {
-		return 0, false, err
-	}
-	known, next := start.late.known, l.Plan.KnownRows
-	if known == nil || known.Key != next.Key {
+func (start *StartPoint) addLateRows(ctx context.Context, l LookBack, back sqlread.LocationRange, columns rowdigest.Columns) (rows int64, isExact bool, _ error) {
+	known, next, outdated := start.late.known, l.Plan.KnownRows, start.late.outdated
+	if known == nil || outdated == nil || known.AreLost || known.Key != next.Key || known.Transforms != next.Transforms {
 		if isAsRead, err := start.isAsRead(ctx, l.Database, back); err != nil {
 			return 0, false, err
 		} else if isAsRead {
 			back.From = back.Until // no count covers the rows with NULL
 		}
-		rows, err = l.Database.LookBackAtAll(ctx, back)
-		return rows, start.Location == "", err
+		rows, err := l.Database.LookBackAtAll(ctx, back)
+		return rows, known == nil && start.Location == "", err
 	}
-	set := known.Set
-	if known.Values != next.Values { // a new column is no change of a row
-		set, columns.Values = set.WithoutValues(), nil
+	comparison, err := l.Database.CompareLookBack(ctx, back, known.Doubt(*outdated), columns)
+	if err != nil {
+		return 0, false, err
 	}
-	rows, err = l.Database.LookBackAtChanged(ctx, back, set, columns)
+	rows, err = l.Database.LookBackAtChanged(back, comparison)
 	if err == nil && rows > 0 && l.MayRepeatKeys {
 		rows, err = l.Database.LookBackAtAll(ctx, back)
 		return rows, false, err
 	}
+	l.Plan.OutdatedRows = new(slices.Concat(*outdated, comparison.Outdated()))
 	isWider := watermarksOf(known.From, start.Stream).exceeds(watermarksOf(back.From, start.Stream))
-	return rows, !set.IsGrouped && !isWider, err
+	return rows, !known.IsGrouped && !isWider && known.Shape == next.Shape, err
 }
 
-// isAsRead stands in for the known rows. It reports whether each range that a look-back touches still has as many rows as
-// its run has read. An update can hide a late row from that count, so it does not satisfy a job that names a distance.
+// addWaitingRows adds the rows that had NULL, and have got a value below the look-back. It returns their number.
+func (start *StartPoint) addWaitingRows(ctx context.Context, l LookBack, back sqlread.LocationRange, columns rowdigest.Columns) (int64, error) {
+	known := start.late.known
+	if known == nil || known.Waiting == 0 || known.Key != l.Plan.KnownRows.Key || back.From == "" || l.MayRepeatKeys {
+		return 0, nil
+	}
+	return l.Database.LookBackAtWaiting(ctx, sqlread.LocationRange{From: back.From, Until: l.Plan.Until},
+		sqlread.WaitingRows{Columns: columns, Digests: known.Digests[:known.Waiting], KeyName: known.KeyNames[0], Lowest: known.LowestWaiting})
+}
+
+// isAsRead stands in for the known rows of a job that has never looked back. It reports whether each range that a look-back
+// touches still has as many rows as its run has read. That count misses updates, so it does not satisfy a job that names a distance.
 func (start *StartPoint) isAsRead(ctx context.Context, database *sqlread.Reader, back sqlread.LocationRange) (bool, error) {
-	if database.Job.LookBack != "" {
+	hasLookedBack := slices.ContainsFunc(start.late.recent, func(l earlierRun) bool { return l.RowsLookedBack > 0 })
+	if database.Job.LookBack != "" || start.late.known != nil || hasLookedBack {
 		return false, nil
 	}
 	var runs []load
@@ -131,7 +166,7 @@ func (start *StartPoint) isAsRead(ctx context.Context, database *sqlread.Reader,
 			if count > l.Rows {
 				return false, nil
 			}
-		} else if count != l.RowsRead-l.RowsLookedBack { // rows that have left the range may hide a late one
+		} else if count != l.RowsRead { // rows that have left the range may hide a late one
 			return false, nil
 		}
 	}
@@ -141,30 +176,54 @@ func (start *StartPoint) isAsRead(ctx context.Context, database *sqlread.Reader,
 // maxRunsInLookBack limits the query of isAsRead.
 const maxRunsInLookBack = 200
 
-// newKnownRows chooses the columns of the digests. The key has the increasing column, so that an update which raises it
-// counts without the other values. If the key of the upsert is computed, all columns stand for it.
-func (l LookBack) newKnownRows() (_ *job.KnownRows, columns rowdigest.Columns) {
-	source, database := l.Database.Setup.Columns, l.Database.Job
-	isComputed := slices.ContainsFunc(l.Key, func(name string) bool {
-		return !slices.ContainsFunc(source, func(c plugins.Column) bool { return c.Name == name })
+func (l LookBack) hasComputedKey() bool {
+	return slices.ContainsFunc(l.Key, func(name string) bool {
+		return !slices.ContainsFunc(l.Database.Setup.Columns, func(c plugins.Column) bool { return c.Name == name })
 	})
-	known := &job.KnownRows{}
-	var key, values []any
+}
+
+// newKnownRows chooses the columns of the digests. If the key of the upsert is computed, all columns stand for it. So they do
+// if it may repeat.
+func (l LookBack) newKnownRows() (_ *job.KnownRows, columns rowdigest.Columns) {
+	known := &job.KnownRows{KeyNames: l.Key, Transforms: transformsDigest(l.Spec)}
+	if l.hasComputedKey() || l.MayRepeatKeys {
+		known.KeyNames = nil
+	}
+	source := l.Database.Setup.Columns
+	columns = digestColumns(source, known.KeyNames)
+	var key, all []any
+	for _, v := range columns.Values {
+		all = append(all, v.Salt)
+		if slices.Contains(columns.Key, v.Index) {
+			key = append(key, v.Salt)
+		}
+		known.HasHiddenValues = known.HasHiddenValues || l.Spec.Hides(source[v.Index].Name)
+	}
+	known.Key, known.Shape = checkpoint.Digest(key...), checkpoint.Digest(all...)
+	return known, columns
+}
+
+// transformsDigest leaves out dates, because a transform may add the day of the run.
+func transformsDigest(spec *job.Spec) string {
+	text, err := json.Marshal(spec.Masked().Transforms)
+	if err != nil {
+		panic(err) // the job was read from JSON
+	}
+	return checkpoint.Digest(job.WithoutDates(string(text)))
+}
+
+// digestColumns takes all columns for the key if it has no names.
+func digestColumns(source []plugins.Column, key []string) (columns rowdigest.Columns) {
 	for i, c := range source {
 		if c.Constant != nil { // it may have the day of the run
 			continue
 		}
-		shape := []any{c.Name, c.Kind.String(), c.Scale}
-		if isComputed || slices.Contains(l.Key, c.Name) || database.SameName(c.Name, database.IncrementName()) {
-			columns.Key, key = append(columns.Key, i), append(key, shape)
-			known.HasHiddenKey = known.HasHiddenKey || l.Spec.Hides(c.Name)
+		if len(key) == 0 || slices.Contains(key, c.Name) {
+			columns.Key = append(columns.Key, i)
 		}
-		if !l.Spec.Hides(c.Name) {
-			columns.Values, values = append(columns.Values, i), append(values, shape)
-		}
+		columns.Values = append(columns.Values, rowdigest.NewValue(i, fmt.Sprintf("%s %s %d", c.Name, c.Kind, c.Scale)))
 	}
-	known.Key, known.Values = checkpoint.Digest(key...), checkpoint.Digest(values...)
-	return known, columns
+	return columns
 }
 
 // findKnownRows returns what the last run has stored for the look-back of this one; nil if there is nothing.
@@ -186,7 +245,7 @@ func limitKnownRows(list []ledgerPosition) {
 		}
 		room -= len(p.KnownRows.Digests)
 		if room < 0 {
-			list[i].KnownRows = nil
+			list[i].KnownRows = p.KnownRows.WithoutDigests()
 		}
 	}
 }

@@ -87,3 +87,87 @@ func TestLookBackOverMoreRowsThanItRemembers(t *testing.T) {
 	j.exec("DELETE FROM keyed WHERE id > 10 AND (SELECT count(*) FROM keyed) < 20") // only the rows of one group may be back
 	j.wantLoaded("1 2 5")
 }
+
+// newTableOfValues has the rows 1 to 3 with the value A. Its target rejects the value "bad".
+func newTableOfValues(t *testing.T) *dailyJob {
+	j := newDailyJob(t, "", "")
+	j.exec(`CREATE TABLE t (id INTEGER PRIMARY KEY, dt DATETIME, v TEXT); ALTER TABLE keyed ADD v TEXT CHECK (v <> 'bad');
+		INSERT INTO t (id, v) VALUES (1, 'A'), (2, 'A'), (3, 'A')`)
+	return j
+}
+
+func TestLookBackAfterAFailedRunLeavesErasedRows(t *testing.T) {
+	j := newTableOfValues(t)
+	load := j.copyOf("keyed", "--incremental=id", "--upsert")
+	load().want(t, 0)
+	j.exec("DELETE FROM keyed WHERE id = 2; UPDATE t SET v = 'B' WHERE id = 1; INSERT INTO t (id, v) VALUES (4, 'bad')")
+	load().want(t, errcode.ExitErrorLimit)
+	j.exec("UPDATE t SET v = 'A'")
+	load().want(t, 0, " 2 read")
+	load().want(t, 0, " 0 read")
+	load("--until=0", "--from=-5").want(t, 0)
+	load().want(t, 0, " 0 read")
+	j.exec("DELETE FROM t WHERE id = 2")
+	j.wantSameRows("v")
+	j.wantLoaded("1 3 4")
+}
+
+func TestLookBackDoubtsRowsThatChangeBeforeAResume(t *testing.T) {
+	j := newTableOfValues(t)
+	load := j.copyOf("keyed", "--incremental=id", "--upsert")
+	j.exec("CREATE TRIGGER broken AFTER INSERT ON keyed BEGIN DELETE FROM missing; END")
+	if load("--run-id=first").code == 0 {
+		t.Fatal("the run has succeeded")
+	}
+	j.exec("DROP TRIGGER broken; UPDATE t SET v = 'B'")
+	weft(t, nil, "resume", "first", "--state-dir", j.dir+"/.weft").want(t, 0)
+	j.wantSameRows("v")
+	j.exec("UPDATE t SET v = 'A'")
+	load().want(t, 0)
+	j.wantSameRows("v")
+}
+
+func TestLookBackFollowsTransforms(t *testing.T) {
+	j := newTableOfValues(t)
+	load := j.copyOf("keyed", "--incremental=id", "--upsert")
+	load("--column=v=lower(v)").want(t, 0)
+	j.exec("UPDATE t SET v = 'B' WHERE id = 1")
+	load("--column=v=lower(v)").want(t, 0, " 1 read")
+	load("--column=v=upper(v)").want(t, 0, " 3 read", weaker.RewrittenRows.Message())
+	j.wantSameRows("v")
+	j.exec("UPDATE t SET v = 'C' WHERE id = 2")
+	if err := os.RemoveAll(j.dir + "/.weft"); err != nil {
+		t.Fatal(err)
+	}
+	load("--column=v=upper(v)").want(t, 0, " 3 read") // the ledger has no digests of a hidden column
+	j.wantSameRows("v")
+}
+
+func TestLookBackWhileAllTimesAreNull(t *testing.T) {
+	j := newTableOfValues(t)
+	load := j.copyOf("keyed", "--incremental=dt", "--upsert")
+	load().want(t, 0, " 3 read")
+	j.exec("DELETE FROM keyed WHERE id = 1; UPDATE t SET v = 'B' WHERE id = 2")
+	load().want(t, 0, " 1 read")
+	j.wantLoaded("2 3")
+	j.exec("DELETE FROM keyed")
+	load().want(t, 0, " 3 read")
+	j.exec("UPDATE t SET dt = '2020-01-01 10:00:00' WHERE id = 2")
+	load().want(t, 0, " 1 read")
+	j.exec("UPDATE t SET dt = '2019-01-01 10:00:00' WHERE id = 3; DELETE FROM t WHERE id = 1")
+	load().want(t, 0, " 1 read")
+	load().want(t, 0, " 0 read")
+	j.wantSameRows("v")
+}
+
+func TestAppendWarnsOnceWhileAllTimesAreNull(t *testing.T) {
+	const warning = "leaves them out until they get a time"
+	j := newTimedTable(t)
+	j.exec("UPDATE t SET dt = NULL")
+	load := j.copyOf("dst", "--incremental=dt")
+	load().want(t, 0, warning)
+	load().want(t, 0).times(t, 0, warning)
+	j.exec("UPDATE t SET dt = '2020-01-01 10:00:00'")
+	load().want(t, 0, " 2 read")
+	j.wantLoaded("1 2")
+}

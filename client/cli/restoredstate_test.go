@@ -120,7 +120,7 @@ func TestPositionInTheTarget(t *testing.T) {
 		restore()
 		j.runDay(1).want(t, errcode.ExitUsage, restoredTarget)
 		j.runDay(1, "--from", "2", "--accept-deleted").want(t, 0, " 1 read")
-		j.night(1).want(t, 0, " 1 read")
+		j.night(1).want(t, 0, " 4 read") // the back-fill has outdated the digests of the look-back
 		j.wantLoaded("1 2 3 4")
 	})
 	t.Run("runs that read other rows need no state folder", func(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/weft-hadoop/weft/am/commit"
+	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/am/internal/step"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/ledger"
@@ -56,8 +57,9 @@ func (r *Run) commitUnits(ctx context.Context) error {
 	}
 	var changes *plugins.Changes
 	var ops []plugins.Op
+	confirmed := increment.ConfirmKnownRows(ctx, r.positionOptions(), r.plan)
 	outputs, err := commit.Run(ctx, commit.Options{Committer: target, Root: r.Root, Folder: r.Folder,
-		Journal: r.journal.Journal, Job: r.Spec.Name, Plan: r.plan, Units: r.journal.EachUnit(), Unreadable: r.unreadable,
+		Journal: r.journal.Journal, Job: r.Spec.Name, Plan: confirmed, Units: r.journal.EachUnit(), Unreadable: r.unreadable,
 		Rereads: r.Spec.Setting.Verify == job.VerifyChecksum, Window: func() error { return r.o.Host.ConfirmCurrent(ctx) }, Log: r.Log,
 		Sync: r.syncRun, Ledger: entry, InTarget: inTarget,
 		BeforeChanges: func(ctx context.Context, op plugins.Op) error {

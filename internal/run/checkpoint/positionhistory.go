@@ -33,8 +33,11 @@ func (r Root) Record(ctx context.Context, name string, plan *job.Plan, done job.
 		if !done.KeepsPosition {
 			p.Location, p.Run, p.Stream = done.Until, done.Run, plan.Stream
 		}
-		if plan.KnownRows != nil || p.KnownRows != nil && p.KnownRows.Until != p.Location {
-			p.KnownRows = plan.KnownRows
+		if plan.KnownRows != nil {
+			p.KnownRows = new(*plan.KnownRows)
+			p.KnownRows.Run, p.KnownRows.Planned = done.Run, done.Planned
+		} else if p.KnownRows != nil && p.KnownRows.Until != p.Location {
+			p.KnownRows = nil
 		}
 	}
 	if p.Stream == nil { // the position was deleted

@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/cdc/changelog"
 	"github.com/weft-hadoop/weft/internal/support/question"
+	"github.com/weft-hadoop/weft/internal/support/rowdigest"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -111,6 +112,8 @@ type Plan struct {
 	Protected map[string]string `json:"protected,omitempty"`
 	// KnownRows go to the position. They are nil unless the run looks back.
 	KnownRows *KnownRows `json:"known_rows,omitempty"`
+	// OutdatedRows are the digests of the position whose rows the run may write. If they are nil, it may write any row.
+	OutdatedRows *rowdigest.List `json:"outdated_rows,omitempty"`
 }
 
 // ColumnsOf returns the columns of the batches of a split. Earlier rows of the target have its types.

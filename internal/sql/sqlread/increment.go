@@ -30,13 +30,15 @@ type Increment struct {
 	HasNulls bool `json:"nulls,omitempty"`
 	// Late adds the rows with these values.
 	Late []string `json:"late,omitempty"`
+	// Lowest, if not nil, leaves out the rows below a value of another column.
+	Lowest *LowestKey `json:"lowest,omitempty"`
 	// IsRecent selects the rows of a sync instead: all from From on, and those with NULL.
 	IsRecent bool `json:"recent,omitempty"`
 	// Filter, if not nil, leaves out the rows that an earlier run has read. Such a split has no key.
 	Filter *rowdigest.Filter `json:"filter,omitempty"`
 
-	// changed is the look-back of the table, if it needs a split of its own.
-	changed *Increment
+	// filtered are the parts of the table's look-back that need splits of their own.
+	filtered []Increment
 }
 
 // conditions returns the predicates. Without an Until there is nothing new.
@@ -47,6 +49,9 @@ func (increment Increment) conditions(s SQL) []string {
 	inRange := []string{"1 = 0"}
 	if increment.Until != "" {
 		inRange = append(increment.lower(s), s.AtOrBefore([]KeyColumn{increment.Column}, Tuple{increment.Until}))
+	}
+	if k := increment.Lowest; k != nil {
+		inRange = append(inRange, s.AtOrAfter([]KeyColumn{k.Column}, Tuple{k.Value}))
 	}
 	var others []string
 	if increment.HasNulls {

@@ -32,6 +32,16 @@ func (c *Config) hasValidLookBack() bool {
 	return isTime || isNumber
 }
 
+// PrepareLookBack takes the place of Until for a reader that only compares a look-back.
+func (r *Reader) PrepareLookBack(ctx context.Context) error {
+	if err := r.Job.Resolve(ctx, r.db); err != nil {
+		return err
+	}
+	column, err := r.Job.incrementColumn(ctx, r.db, r.Job.IncrementName())
+	r.increments = slices.Repeat(Increments{{Column: column}}, r.Job.sourceCount())
+	return err
+}
+
 // LookBackBelow returns the look-back of a position. It stays above the location floor, which may be empty.
 func (r *Reader) LookBackBelow(ctx context.Context, position, floor string) (LocationRange, error) {
 	ranges, err := r.rangesOf(LocationRange{From: floor, Until: position})
@@ -68,6 +78,19 @@ func (r *Reader) VisitLookBack(ctx context.Context, back LocationRange, columns 
 	if err != nil {
 		return err
 	}
+	return r.visitRanges(ctx, ranges, columns, visit)
+}
+
+// VisitRange is VisitLookBack without the rows with NULL.
+func (r *Reader) VisitRange(ctx context.Context, rows LocationRange, columns rowdigest.Columns, visit func(table int, d rowdigest.Digest)) error {
+	ranges, err := r.rangesOf(rows)
+	if err != nil {
+		return err
+	}
+	return r.visitRanges(ctx, ranges, columns, visit)
+}
+
+func (r *Reader) visitRanges(ctx context.Context, ranges Increments, columns rowdigest.Columns, visit func(table int, d rowdigest.Digest)) error {
 	for table, s := range slices.Collect(r.Job.wholeSplits()) {
 		s.Increment = &ranges[table]
 		if s.Increment.isEmpty() {
@@ -125,19 +148,20 @@ func (increment Increment) isEmpty() bool {
 	return !increment.HasNulls && (increment.Until == "" || increment.Until == increment.From)
 }
 
-// LookBackAtChanged lets the next Splits also read those rows of a look-back that a set lacks. It returns their number.
-func (r *Reader) LookBackAtChanged(ctx context.Context, back LocationRange, known rowdigest.Set, columns rowdigest.Columns) (rows int64, _ error) {
+// CompareLookBack compares the rows of a look-back with a set.
+func (r *Reader) CompareLookBack(ctx context.Context, back LocationRange, known rowdigest.Set, columns rowdigest.Columns) (*rowdigest.Comparison, error) {
 	comparison := known.Compare(columns, len(r.increments))
-	if err := r.VisitLookBack(ctx, back, columns, comparison.Add); err != nil {
-		return 0, err
-	}
+	return comparison, r.VisitLookBack(ctx, back, columns, comparison.Add)
+}
+
+// LookBackAtChanged lets the next Splits also read the rows that CompareLookBack has found. It returns their number.
+func (r *Reader) LookBackAtChanged(back LocationRange, comparison *rowdigest.Comparison) (rows int64, _ error) {
 	ranges, err := r.rangesOf(back)
-	for table := range ranges {
-		changed := &ranges[table]
+	for table, changed := range ranges {
 		filter, count := comparison.Result(table)
 		if count > 0 {
 			changed.HasNulls, changed.Filter = true, filter
-			r.increments[table].changed = changed
+			r.increments[table].filtered = []Increment{changed}
 		}
 		rows += count
 	}
@@ -166,7 +190,7 @@ func (r *Reader) LookBackAtAll(ctx context.Context, back LocationRange) (rows in
 
 // with returns an increment that also has the rows of its look-back.
 func (increment Increment) with(back Increment) Increment {
-	increment.HasNulls, increment.changed = back.HasNulls, nil
+	increment.HasNulls, increment.filtered = back.HasNulls, nil
 	if back.Until != "" && back.Until != back.From {
 		increment.From, increment.Until = back.From, cmp.Or(increment.Until, back.Until)
 	}

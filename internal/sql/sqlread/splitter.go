@@ -205,9 +205,9 @@ func (j Job) splits(want int, until Increments, cut func(whole Split, chunks int
 		if err != nil {
 			return nil, err
 		}
-		if until != nil && whole.Increment.changed != nil {
+		for i := 0; until != nil && i < len(whole.Increment.filtered); i++ {
 			back := found[0] // it has the version of the table
-			found = append(found, Split{Endpoint: back.Endpoint, Table: back.Table, Increment: whole.Increment.changed,
+			found = append(found, Split{Endpoint: back.Endpoint, Table: back.Table, Increment: &whole.Increment.filtered[i],
 				Absent: back.Absent, TableVersion: back.TableVersion, LogPosition: back.LogPosition, Rows: -1})
 		}
 		for _, s := range found {

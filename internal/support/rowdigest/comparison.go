@@ -25,7 +25,7 @@ func (s Set) Compare(columns Columns, tables int) *Comparison {
 	if s.IsGrouped {
 		c.now = emptyGroups()
 	} else {
-		c.earlier.Digests = slices.Sorted(slices.Values(s.Digests))
+		c.earlier.Digests = s.Digests.sorted()
 	}
 	return c
 }
@@ -49,7 +49,7 @@ func (c *Comparison) Add(table int, d Digest) {
 // Result follows the last Add. It returns the filter of a table, and how many rows pass it.
 func (c *Comparison) Result(table int) (_ *Filter, rows int64) {
 	t := c.tables[table]
-	f := &Filter{Columns: c.columns, Known: slices.Compact(slices.Sorted(slices.Values(t.known)))}
+	f := &Filter{Columns: c.columns, Known: t.known.sorted()}
 	rows = t.unknown
 	for group, count := range t.rowsInGroup {
 		if group >= len(c.earlier.Digests) || c.now.Digests[group] != c.earlier.Digests[group] {
@@ -60,18 +60,35 @@ func (c *Comparison) Result(table int) (_ *Filter, rows int64) {
 	return f, rows
 }
 
-// Filter passes the rows that are new or changed.
+// Outdated follows the last Add. It returns the earlier digests whose rows have changed or gone.
+func (c *Comparison) Outdated() List {
+	present := c.now.Digests
+	for _, t := range c.tables {
+		present = slices.Concat(present, t.known)
+	}
+	return slices.DeleteFunc(slices.Clone(c.earlier.Digests), present.sorted().has)
+}
+
+// Filter passes the rows that were new or changed when it was made.
 type Filter struct {
 	Columns Columns `json:"columns"`
-	// Known are the rows that do not pass.
+	// Known are the rows that do not pass. If one changes later, the next comparison finds it.
 	Known List `json:"known,omitempty"`
 	// Groups, if there are any, are the only ones whose rows pass.
 	Groups []int `json:"groups,omitempty"`
+	// Keys, if there are any, are the only ones whose rows pass. They are sorted.
+	Keys List `json:"keys,omitempty"`
 }
 
 func (f *Filter) passes(d Digest) bool {
-	_, isInGroup := slices.BinarySearch(f.Groups, d.group())
-	return isInGroup || len(f.Groups) == 0 && !f.Known.has(d)
+	switch {
+	case len(f.Keys) > 0:
+		return f.Keys.hasKeyOf(d)
+	case len(f.Groups) > 0:
+		_, isInGroup := slices.BinarySearch(f.Groups, d.group())
+		return isInGroup
+	}
+	return !f.Known.hasKeyOf(d)
 }
 
 // Apply removes the rows of a batch that do not pass, also refused ones.

@@ -4,6 +4,8 @@ package rowdigest
 import (
 	"crypto/sha256"
 	"encoding/binary"
+	"hash/crc32"
+	"math/bits"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -16,31 +18,49 @@ const (
 	valueMask Digest = 1<<valueBits - 1
 )
 
-// Columns has the indexes of the columns that make a Digest. Without Values, a digest has only its key.
+// Key returns the part of a digest that comes from the key. A row whose digest has only that part counts as changed.
+func (d Digest) Key() Digest { return d &^ valueMask }
+
+// Columns has the indexes of the columns that make a Digest.
 type Columns struct {
-	Key    []int `json:"key"`
-	Values []int `json:"values,omitempty"`
+	Key    []int   `json:"key"`
+	Values []Value `json:"values,omitempty"`
+}
+
+// Value is a column whose values count. Its place and its NULLs do not, so a new column changes only the rows that fill it.
+type Value struct {
+	Index int    `json:"index"`
+	Salt  uint32 `json:"salt"`
+}
+
+// NewValue returns the Value of a column. shape has its name and its type.
+func NewValue(index int, shape string) Value {
+	return Value{Index: index, Salt: crc32.ChecksumIEEE([]byte(shape))}
 }
 
 // Of returns the digests of the rows of a batch, and then those of its refused rows.
 func (c Columns) Of(b *plugins.Batch) []Digest {
-	digests := make([]Digest, 0, b.Rows+len(b.Refused))
-	for _, hash := range hashesOf(b, c.Key) {
-		digests = append(digests, Digest(hash)&^valueMask)
-	}
-	if len(c.Values) > 0 {
-		for i, hash := range hashesOf(b, c.Values) {
-			digests[i] |= Digest(hash >> (64 - valueBits))
+	sums := make([]uint64, b.Rows)
+	for _, v := range c.Values {
+		for row, hash := range hashesOf(b, v.Index) {
+			if !b.Columns[v.Index].IsNull(row) {
+				high, low := bits.Mul64(hash^uint64(v.Salt), 0x9e3779b97f4a7c15)
+				sums[row] += high ^ low
+			}
 		}
+	}
+	digests := make([]Digest, 0, b.Rows+len(b.Refused))
+	for row, hash := range hashesOf(b, c.Key...) {
+		digests = append(digests, Digest(hash).Key()|max(1, Digest(sums[row]>>(64-valueBits))))
 	}
 	for _, refused := range b.Refused { // the batch lacks their values
 		sum := sha256.Sum256([]byte(refused.Raw))
-		digests = append(digests, Digest(binary.BigEndian.Uint64(sum[:]))&^valueMask)
+		digests = append(digests, Digest(binary.BigEndian.Uint64(sum[:]))|1)
 	}
 	return digests
 }
 
-func hashesOf(b *plugins.Batch, columns []int) []uint64 {
+func hashesOf(b *plugins.Batch, columns ...int) []uint64 {
 	part := plugins.Batch{Rows: b.Rows}
 	for _, i := range columns {
 		part.Columns = append(part.Columns, b.Columns[i])

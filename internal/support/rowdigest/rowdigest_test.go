@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-var byFirst = Columns{Key: []int{0}, Values: []int{0, 1}}
+var byFirst = Columns{Key: []int{0}, Values: []Value{NewValue(0, "id"), NewValue(1, "v")}}
 
 // batchOf has a row for each id, with the value that changes names, or else 0. It refuses the negative ids.
 func batchOf(ids []int64, changes map[int64]int64) *plugins.Batch {
@@ -68,9 +68,24 @@ func TestOnlyNewAndChangedRowsPass(t *testing.T) {
 	if !slices.Equal(b.Columns[0].Ints, []int64{3, 6}) || len(b.Refused) != 1 || b.Refused[0].Raw != "-5" || b.Refused[0].Index != 1 {
 		t.Errorf("rows %v, refused %v", b.Columns[0].Ints, b.Refused)
 	}
-	b = changedRows(t, known.WithoutValues(), Columns{Key: byFirst.Key}, now())
-	if !slices.Equal(b.Columns[0].Ints, []int64{6}) {
-		t.Errorf("by their keys alone: rows %v", b.Columns[0].Ints)
+}
+
+// Row 3 changes, and returns to its old value.
+func TestOutdatedRowsPass(t *testing.T) {
+	for _, rows := range []int64{5, MaxDigests + 1} {
+		var ids []int64
+		for id := range rows {
+			ids = append(ids, id)
+		}
+		known := setOf(t, ids)
+		c := known.Compare(byFirst, 1)
+		for _, d := range byFirst.Of(batchOf(ids, map[int64]int64{3: 1})) {
+			c.Add(0, d)
+		}
+		passed := changedRows(t, known.Doubt(c.Outdated()), byFirst, batchOf(ids, nil)).Columns[0].Ints
+		if !slices.Contains(passed, 3) || len(passed) > 4 {
+			t.Errorf("of %d rows, these pass: %v", rows, passed)
+		}
 	}
 }
 
@@ -87,9 +102,5 @@ func TestManyRowsAreKnownByGroups(t *testing.T) {
 	passed := changedRows(t, known, byFirst, now()).Columns[0].Ints
 	if !slices.Contains(passed, 0) || !slices.Contains(passed, 7) || len(passed) > 30 {
 		t.Errorf("rows %v", passed)
-	}
-	passed = changedRows(t, known.WithoutValues(), Columns{Key: byFirst.Key}, now()).Columns[0].Ints
-	if !slices.Contains(passed, 0) || slices.Contains(passed, 7) {
-		t.Errorf("by their keys alone: rows %v", passed)
 	}
 }

@@ -38,11 +38,14 @@ func emptyGroups() Set { return Set{Digests: make(List, MaxDigests), IsGrouped: 
 
 func (d Digest) group() int { return int(d>>valueBits) % MaxDigests }
 
-// WithoutValues returns the set that Columns without Values would have made.
-func (s Set) WithoutValues() Set {
+// Doubt returns a set in which some of its digests count as changed, whatever their rows have. They keep their places.
+func (s Set) Doubt(outdated List) Set {
+	outdated = outdated.sorted()
 	s.Digests = slices.Clone(s.Digests)
-	for i := range s.Digests {
-		s.Digests[i] &^= valueMask
+	for i, d := range s.Digests {
+		if outdated.has(d) {
+			s.Digests[i] = d.Key()
+		}
 	}
 	return s
 }
@@ -67,6 +70,14 @@ func (l *List) UnmarshalJSON(text []byte) error {
 		*l = append(*l, Digest(binary.BigEndian.Uint64(data)))
 	}
 	return err
+}
+
+func (l List) sorted() List { return slices.Compact(slices.Sorted(slices.Values(l))) }
+
+// hasKeyOf needs a sorted list.
+func (l List) hasKeyOf(d Digest) bool {
+	i, _ := slices.BinarySearch(l, d.Key())
+	return i < len(l) && l[i].Key() == d.Key()
 }
 
 // has needs a sorted list.
