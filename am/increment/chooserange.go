@@ -39,6 +39,7 @@ func (s *search) chooseRange(ctx context.Context, refusal error) error {
 		return err
 	}
 	s.protect(loads, r)
+	s.findMovedRows(loads, r)
 	s.increment.Removal = s.removal
 	for _, l := range r.replaced {
 		s.increment.Replaces = append(s.increment.Replaces, l.ID())

@@ -51,7 +51,7 @@
 //
 // Rows that commit late, and rows with NULL, are read by an upsert (lookback.go, outdatedrows.go). Any other run counts
 // the ranges of the last runs (laterows.go). If one has grown, an append adds the rows that the target shows to be late
-// (lateappends.go), or else the run is refused.
+// (lateappends.go, movedrows.go), or else the run is refused.
 //
 // The positions in the state folder are a cache of those in the ledger of the target (ledger.go).
 //

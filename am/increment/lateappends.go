@@ -33,13 +33,12 @@ type grownRange struct {
 
 // appendLateRows adds exactly the late rows to a run. After an error the caller must refuse the run.
 func (start *StartPoint) appendLateRows(ctx context.Context, o Options, plan *job.Plan, database *sqlread.Reader, grown []grownRange) error {
-	column := slices.IndexFunc(plan.Columns, func(c plugins.Column) bool { return database.Job.SameName(c.Name, start.Stream.Source.Column) })
+	column := start.indexOfColumn(plan, database)
 	var compared, missed int64
 	for _, g := range grown {
 		compared, missed = compared+g.read+g.missed, missed+g.missed
 	}
-	isElsewhere := slices.ContainsFunc(grown, func(g grownRange) bool { return !g.inTarget })
-	if start.delivery.WritesByKey() || isElsewhere || column < 0 || o.Spec.Hides(plan.Columns[column].Name) || compared > maxComparedRows {
+	if start.delivery.WritesByKey() || column < 0 || o.Spec.Hides(plan.Columns[column].Name) || compared > maxComparedRows {
 		return errLateRowsUnknown
 	}
 	ctx, cancel := context.WithTimeout(ctx, compareTimeout)
@@ -54,10 +53,11 @@ func (start *StartPoint) appendLateRows(ctx context.Context, o Options, plan *jo
 			inTarget[value] = 0
 		}
 	}
-	if err := countInTarget(ctx, o, plan, column, inTarget); err != nil {
+	if err := start.countInTargets(ctx, o, plan, column, start.targetsOfRanges(grown), inTarget); err != nil {
 		return err
 	}
 	var late []string
+	var moved [][]byte
 	rowsOfRuns := map[string]int64{}
 	for i, g := range grown {
 		values, isClear := lateValues(inSource[i], inTarget, g.read)
@@ -65,6 +65,9 @@ func (start *StartPoint) appendLateRows(ctx context.Context, o Options, plan *jo
 			return errLateRowsUnknown
 		}
 		late, rowsOfRuns[g.ID()] = append(late, values...), g.missed
+		for i := 0; !g.inTarget && i < len(values); i++ {
+			moved = append(moved, []byte(values[i]))
+		}
 	}
 	if len(late) == 0 || len(late) > maxLateValues {
 		return errLateRowsUnknown
@@ -72,8 +75,13 @@ func (start *StartPoint) appendLateRows(ctx context.Context, o Options, plan *jo
 	if rows, err := database.AddLateRows(ctx, late); err != nil || rows != missed {
 		return errors.Join(errLateRowsUnknown, err)
 	}
-	plan.Increment.LateRows, plan.Increment.RowsLookedBack = rowsOfRuns, missed
+	plan.Increment.LateRows, plan.Increment.RowsLookedBack, plan.Increment.MovedValues = rowsOfRuns, missed, moved
 	return nil
+}
+
+// indexOfColumn finds the increasing column among those of a plan. It returns -1 if the target does not get it.
+func (start *StartPoint) indexOfColumn(plan *job.Plan, database *sqlread.Reader) int {
+	return slices.IndexFunc(plan.Columns, func(c plugins.Column) bool { return database.Job.SameName(c.Name, start.Stream.Source.Column) })
 }
 
 // lateValues returns the values of a range that the target lacks. They are clear if its other values account for exactly
@@ -99,6 +107,7 @@ func countInTarget(ctx context.Context, o Options, plan *job.Plan, column int, c
 	if err != nil {
 		return err
 	}
+	table.KeepsPart = true
 	reader, err := table.Open(ctx, []int{column})
 	if err != nil {
 		return err

@@ -140,11 +140,15 @@ func (s *search) chooseCounted(ctx context.Context, recent []load) error {
 		if l.Kind != job.NewRows {
 			repeated = append(repeated, loaded)
 		}
-		run := earlierRun{load: l, read: l.RowsRead + addedLater[l.ID()],
+		run := earlierRun{load: l, read: l.RowsRead + l.RowsElsewhere + addedLater[l.ID()],
 			rows: sqlread.LocationRange{From: loaded.from.location(), Until: loaded.until.location(), Inclusive: loaded.inclusive && l.From == ""}}
-		for id, rows := range l.LateRows {
-			addedLater[id] += rows
-			run.read -= rows
+		if len(l.LateRows) > 0 {
+			run.read -= l.RowsLookedBack
+		}
+		if !slices.ContainsFunc(recent[:i], l.hasHandedOverTo) {
+			for id, rows := range l.LateRows {
+				addedLater[id] += rows
+			}
 		}
 		s.late.recent = append(s.late.recent, run)
 		isTooLarge := l.RowsRead > maxRowsOfLast || i > 0 && l.RowsRead > budget

@@ -43,6 +43,8 @@ type StartPoint struct {
 
 	// late is nil if the run neither reads nor counts the rows that its position has passed.
 	late *lateRows
+	// moved has the late rows that are in the partition of a later day.
+	moved movedRows
 
 	removal      plugins.Removal // what the run removes from its target
 	delivery     plugins.Delivery

@@ -21,6 +21,10 @@ func coverLateRows(ctx context.Context, o Options, plan *job.Plan, reader *abili
 		return nil
 	}
 	database := reader.SQL.Shared()
+	options := increment.Options{Spec: o.Spec, Run: o.Run, Registry: o.Registry, Log: o.Log}
+	if err := o.Start.KeepMovedRows(ctx, options, plan, database); err != nil {
+		return err
+	}
 	if database.Job.IgnoresLateRows() {
 		weaker.Report(o.Log, weaker.LateRows)
 		return nil
@@ -42,7 +46,7 @@ func coverLateRows(ctx context.Context, o Options, plan *job.Plan, reader *abili
 	if o.Start.CountsRangesOfUpsert() {
 		weaker.Report(o.Log, weaker.NoLookBack)
 	}
-	return o.Start.CoverMissedRows(ctx, increment.Options{Spec: o.Spec, Run: o.Run, Registry: o.Registry, Log: o.Log}, plan, database)
+	return o.Start.CoverMissedRows(ctx, options, plan, database)
 }
 
 // isKeyUniqueInLookBack reports whether each row of the look-back would replace only its own copy.

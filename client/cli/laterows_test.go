@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -91,6 +92,35 @@ func TestLateRowsOfAnAppendToAFolder(t *testing.T) {
 	}
 }
 
+// Row 2 belongs to the range of day 1, and day 2 finds it. Each of these days then runs again.
+func TestLateRowsGoToThePartitionOfALaterDay(t *testing.T) {
+	for _, target := range []string{"sqlite:DIR/db/dst", "DIR/out/"} {
+		j := newDailyJob(t, "", "")
+		j.exec("CREATE TABLE t (id INTEGER PRIMARY KEY); INSERT INTO t VALUES (1), (4)")
+		load := func(day int) ran {
+			args := []string{"copy", "sqlite:" + j.dir + "/db/t", strings.Replace(target, "DIR", j.dir, 1), "--incremental=id",
+				"--partition=dt=" + dayOf(day), "--replace", "--state-dir", j.dir + "/.weft"}
+			if target == "DIR/out/" {
+				args = append(args, "--format=csv")
+			}
+			return weft(t, nil, args...)
+		}
+		load(1).want(t, 0)
+		j.exec("INSERT INTO t VALUES (2), (5)")
+		load(2).want(t, 0, " 2 written")
+		load(2).want(t, 0, " 2 written")
+		load(1).want(t, 0, " 2 written")
+		load(3).want(t, 0, " 0 written")
+		j.exec("INSERT INTO t VALUES (3)")
+		load(4).want(t, 0, " 1 written")
+		load(2).want(t, 0, " 2 written")
+		load(5).want(t, 0, " 0 written")
+		if ids := slices.DeleteFunc(j.loaded(), func(id string) bool { return id == "id" }); strings.Join(ids, " ") != "1 2 3 4 5" {
+			t.Errorf("%s has %v", target, ids)
+		}
+	}
+}
+
 // The target lacks both the late row and the erased one.
 func TestLateRowsBesideAnErasedRow(t *testing.T) {
 	j := newTimedTable(t)
@@ -112,18 +142,39 @@ func TestLateRowsBesideAnErasedRow(t *testing.T) {
 	load("--reader=lookBack=0").want(t, 0, " 0 read")
 }
 
+// The source has lost a row of the range, so the target does not show which rows are late.
 func TestLateRowsOfADay(t *testing.T) {
 	j := newDailyJob(t, "", toFolder("out/dt=${d}", "overwrite"))
-	j.exec("INSERT INTO src (id) VALUES (1), (4)")
+	j.exec("INSERT INTO src (id) VALUES (1), (6)")
 	j.runDay(1).want(t, 0)
-	j.exec("INSERT INTO src (id) VALUES (2)")
+	j.exec("DELETE FROM src WHERE id = 1; INSERT INTO src (id) VALUES (2), (3)")
 	j.runDay(2).want(t, errcode.ExitUsage, "has missed 1 row", dayOf(1))
-	j.runDay(1, "--until=4", "--accept-deleted").want(t, 0)
+	j.runDay(1, "--until=6", "--accept-deleted").want(t, 0)
 	j.runDay(2).want(t, 0)
-	j.exec("INSERT INTO src (id) VALUES (3), (5)")
+	j.exec("DELETE FROM src WHERE id = 2; INSERT INTO src (id) VALUES (4), (5), (7)")
 	j.follow(j.runDay(3), "position set")
 	j.runDay(3).want(t, 0)
-	j.wantLoaded("1 2 4 5")
+	j.wantLoaded("2 3 6 7")
+}
+
+// A back-fill of day 1 must leave out the row that day 2 has added, unless day 2 has lost it.
+func TestLateRowsOfADayStayOnceInABackFill(t *testing.T) {
+	j := newTimedTable(t)
+	load := func(day int, more ...string) ran {
+		args := []string{"copy", "sqlite:" + j.dir + "/db", "sqlite:" + j.dir + "/db/dst", "--query=SELECT id FROM t", "--incremental=id",
+			"--partition=dt=" + dayOf(day), "--append", "--state-dir", j.dir + "/.weft"}
+		return weft(t, nil, append(args, more...)...)
+	}
+	j.exec("INSERT INTO t (id) VALUES (4)")
+	load(1).want(t, 0)
+	j.exec("INSERT INTO t (id) VALUES (3), (5)")
+	load(2).want(t, 0, " 2 written")
+	j.exec("DELETE FROM dst WHERE dt = '" + dayOf(1) + "'")
+	load(1, "--until=4", "--accept-deleted").want(t, 0, " 3 written")
+	j.exec("DELETE FROM dst WHERE dt = '" + dayOf(2) + "'")
+	load(2, "--from=4", "--until=5", "--accept-deleted").want(t, 0, " 2 written")
+	load(3).want(t, 0, " 0 written")
+	j.wantLoaded("1 2 3 4 5")
 }
 
 func TestLateRowsWithNull(t *testing.T) {

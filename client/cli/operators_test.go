@@ -70,7 +70,7 @@ func (j *dailyJob) loaded() []string {
 	if j.remote != nil {
 		ids = append(ids, j.remote()...)
 	}
-	for _, pattern := range []string{"/out/part-*", "/out/dt=*/part-*"} {
+	for _, pattern := range []string{"/out/part-*", "/out/dt=*/part-*", "/out/t/dt=*/part-*"} {
 		files, err := filepath.Glob(j.dir + pattern)
 		if err != nil {
 			j.t.Fatal(err)

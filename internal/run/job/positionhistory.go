@@ -44,6 +44,10 @@ type Increment struct {
 	RowsLookedBack int64 `json:"rows_looked_back,omitempty"`
 	// LateRows says how many late rows an append has added from the ranges of earlier entries, by their IDs.
 	LateRows map[string]int64 `json:"late_rows,omitempty"`
+	// MovedValues are those of the late rows whose range was loaded into another partition. Each is a rowkey.Key.
+	MovedValues [][]byte `json:"moved_values,omitempty"`
+	// RowsElsewhere counts the rows of the range that the run has left out, because another partition has them as late rows.
+	RowsElsewhere int64 `json:"rows_elsewhere,omitempty"`
 	// HasWaitingRows says that the run has left out rows whose time is still NULL.
 	HasWaitingRows bool `json:"waiting_rows,omitempty"`
 }

@@ -30,6 +30,8 @@ type Increment struct {
 	HasNulls bool `json:"nulls,omitempty"`
 	// Late adds the rows with these values.
 	Late []string `json:"late,omitempty"`
+	// Except leaves out the rows of the range with these values.
+	Except []string `json:"except,omitempty"`
 	// Lowest, if not nil, leaves out the rows below a value of another column.
 	Lowest *LowestKey `json:"lowest,omitempty"`
 	// IsRecent selects the rows of a sync instead: all from From on, and those with NULL.
@@ -49,6 +51,9 @@ func (increment Increment) conditions(s SQL) []string {
 	inRange := []string{"1 = 0"}
 	if increment.Until != "" {
 		inRange = append(increment.lower(s), s.AtOrBefore([]KeyColumn{increment.Column}, Tuple{increment.Until}))
+	}
+	for _, value := range increment.Except {
+		inRange = append(inRange, s.compare(increment.Column, " <> ", value))
 	}
 	if k := increment.Lowest; k != nil {
 		inRange = append(inRange, s.AtOrAfter([]KeyColumn{k.Column}, Tuple{k.Value}))

@@ -126,16 +126,33 @@ func (r *Reader) CountValues(ctx context.Context, rows LocationRange) (map[strin
 
 // AddLateRows lets the next Splits also read the rows with some values of CountValues. It returns how many the server finds.
 func (r *Reader) AddLateRows(ctx context.Context, values []string) (int64, error) {
-	late := Increment{Column: r.increments[0].Column}
-	for _, value := range values {
-		if text := rowkey.Values(value)[0]; text != nil {
-			late.Late = append(late.Late, *text)
-		}
-	}
-	r.increments[0].Late = late.Late
+	r.increments[0].Late = textsOfKeys(values)
+	late := Increment{Column: r.increments[0].Column, Late: r.increments[0].Late}
 	count := make([]int64, 1)
 	err := r.addCounts(ctx, Split{}, []string{late.condition(r.Job.SQL)}, count)
 	return count[0], err
+}
+
+// MoveLateRows changes the range of the next Splits by some values of CountValues. It returns how many rows the range loses,
+// and how many it gains.
+func (r *Reader) MoveLateRows(ctx context.Context, except, late []string) (lost, gained int64, _ error) {
+	rows := &r.increments[0]
+	conditions := []string{rows.condition(r.Job.SQL)}
+	rows.Except = textsOfKeys(except)
+	conditions = append(conditions, rows.condition(r.Job.SQL))
+	rows.Late = textsOfKeys(late)
+	counts := make([]int64, 3)
+	err := r.addCounts(ctx, Split{}, append(conditions, rows.condition(r.Job.SQL)), counts)
+	return counts[0] - counts[1], counts[2] - counts[1], err
+}
+
+func textsOfKeys(values []string) (texts []string) {
+	for _, value := range values {
+		if text := rowkey.Values(value)[0]; text != nil {
+			texts = append(texts, *text)
+		}
+	}
+	return texts
 }
 
 // addCounts adds the number of the rows that match each condition.

@@ -10,6 +10,10 @@ var _ rowsync.Searcher = (*Reader)(nil)
 
 // Narrow implements rowsync.Searcher. The reader selects only Setup.Columns anyway.
 func (r *Reader) Narrow(_ context.Context, s rowsync.Search) error {
-	r.Job.Where = s.Condition(r.Job.Quote)
+	condition := s.Condition(r.Job.Quote)
+	if s.KeepsPart {
+		condition = both(condition, r.Job.Where)
+	}
+	r.Job.Where = condition
 	return nil
 }

@@ -30,7 +30,9 @@ type ValueSearcher interface {
 
 // Search says what a sync needs of its target. It names the columns as the reader does.
 type Search struct {
-	Columns []string
+	// KeepsPart says that the reader of an SQL target stays within the partition of its job.
+	KeepsPart bool
+	Columns   []string
 	// AnyOf selects the rows that pass one of its entries. It is nil for all rows.
 	AnyOf []Numbers
 }
