@@ -129,7 +129,8 @@ func (start *StartPoint) addLateRows(ctx context.Context, l LookBack, back sqlre
 	}
 	l.Plan.OutdatedRows = new(slices.Concat(*outdated, comparison.Outdated()))
 	isWider := watermarksOf(known.From, start.Stream).exceeds(watermarksOf(back.From, start.Stream))
-	return rows, !known.IsGrouped && !isWider && known.Shape == next.Shape, err
+	hasLostColumn := slices.ContainsFunc(known.Columns, func(c uint32) bool { return !slices.Contains(next.Columns, c) })
+	return rows, !known.IsGrouped && !isWider && !hasLostColumn, err
 }
 
 // addWaitingRows adds the rows that had NULL, and have got a value below the look-back. It returns their number.
@@ -191,15 +192,15 @@ func (l LookBack) newKnownRows() (_ *job.KnownRows, columns rowdigest.Columns) {
 	}
 	source := l.Database.Setup.Columns
 	columns = digestColumns(source, known.KeyNames)
-	var key, all []any
+	var key []any
 	for _, v := range columns.Values {
-		all = append(all, v.Salt)
+		known.Columns = append(known.Columns, v.Salt)
 		if slices.Contains(columns.Key, v.Index) {
 			key = append(key, v.Salt)
 		}
 		known.HasHiddenValues = known.HasHiddenValues || l.Spec.Hides(source[v.Index].Name)
 	}
-	known.Key, known.Shape = checkpoint.Digest(key...), checkpoint.Digest(all...)
+	known.Key = checkpoint.Digest(key...)
 	return known, columns
 }
 

@@ -23,7 +23,7 @@ func TestLookBackLeavesWhatTheOwnerHasErased(t *testing.T) {
 	}
 	load().want(t, 0, " 0 read")
 	j.exec("ALTER TABLE keyed ADD note TEXT; ALTER TABLE t ADD note TEXT; INSERT INTO t (id) VALUES (7)")
-	load().want(t, 0, " 1 read")
+	load().want(t, 0, " 1 read").times(t, 0, weaker.RewrittenRows.Message())
 	j.wantLoaded("1 4 5 6 7")
 	j.exec("UPDATE t SET note = 'changed' WHERE id = 3")
 	load().want(t, 0, " 1 read")

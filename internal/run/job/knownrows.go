@@ -18,8 +18,9 @@ type KnownRows struct {
 	// KeyNames are the columns of the upsert's key; nil if all columns stand for it. Key changes with their types.
 	KeyNames []string `json:"key_names"`
 	Key      string   `json:"key"`
-	// Shape changes with the names and the types of all columns, and Transforms with the transforms of the job.
-	Shape      string `json:"shape"`
+	// Columns has a number for the name and the type of each column.
+	Columns []uint32 `json:"columns"`
+	// Transforms is a digest of those of the job.
 	Transforms string `json:"transforms"`
 	// HasHiddenValues keeps the digests out of the target, where they would help to guess a hidden value.
 	HasHiddenValues bool `json:"hidden,omitempty"`
