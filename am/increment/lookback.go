@@ -91,6 +91,7 @@ func (start *StartPoint) ReadLateRows(ctx context.Context, l LookBack) error {
 // takeDigests begins with the rows that have NULL.
 func (l LookBack) takeDigests(ctx context.Context, next *job.KnownRows, columns rowdigest.Columns) (err error) {
 	add := func(_ int, d rowdigest.Digest) { next.Add(d) }
+	columns.Cells = new(rowdigest.Cells)
 	if err := l.Database.VisitLookBack(ctx, sqlread.LocationRange{}, columns, add); err != nil {
 		return err
 	}
@@ -98,6 +99,7 @@ func (l LookBack) takeDigests(ctx context.Context, next *job.KnownRows, columns 
 	if err := l.Database.VisitRange(ctx, sqlread.LocationRange{From: next.From, Until: next.Until}, columns, add); err != nil {
 		return err
 	}
+	next.KeepCells(*columns.Cells)
 	if waiting == 0 || next.IsGrouped || l.MayRepeatKeys || l.hasComputedKey() {
 		return nil
 	}
@@ -118,7 +120,7 @@ func (start *StartPoint) addLateRows(ctx context.Context, l LookBack, back sqlre
 		rows, err := l.Database.LookBackAtAll(ctx, back)
 		return rows, known == nil && start.Location == "", err
 	}
-	comparison, err := l.Database.CompareLookBack(ctx, back, known.Doubt(*outdated), columns)
+	comparison, err := l.Database.CompareLookBack(ctx, back, known.Doubt(*outdated).WithColumns(known.Columns, next.Columns), columns)
 	if err != nil {
 		return 0, false, err
 	}
@@ -127,10 +129,12 @@ func (start *StartPoint) addLateRows(ctx context.Context, l LookBack, back sqlre
 		rows, err = l.Database.LookBackAtAll(ctx, back)
 		return rows, false, err
 	}
-	l.Plan.OutdatedRows = new(slices.Concat(*outdated, comparison.Outdated()))
 	isWider := watermarksOf(known.From, start.Stream).exceeds(watermarksOf(back.From, start.Stream))
 	hasLostColumn := slices.ContainsFunc(known.Columns, func(c uint32) bool { return !slices.Contains(next.Columns, c) })
-	return rows, !known.IsGrouped && !isWider && !hasLostColumn, err
+	if !hasLostColumn { // otherwise the comparison has had other digests than the position
+		l.Plan.OutdatedRows = new(slices.Concat(*outdated, comparison.Outdated()))
+	}
+	return rows, !known.IsGrouped && !isWider && (!hasLostColumn || known.Cells != nil), err
 }
 
 // addWaitingRows adds the rows that had NULL, and have got a value below the look-back. It returns their number.
@@ -244,7 +248,7 @@ func limitKnownRows(list []ledgerPosition) {
 		if p.KnownRows == nil {
 			continue
 		}
-		room -= len(p.KnownRows.Digests)
+		room -= p.KnownRows.Size()
 		if room < 0 {
 			list[i].KnownRows = p.KnownRows.WithoutDigests()
 		}

@@ -112,6 +112,17 @@ func TestLookBackAfterAFailedRunLeavesErasedRows(t *testing.T) {
 	j.wantLoaded("1 3 4")
 }
 
+func TestLookBackBesideADroppedColumn(t *testing.T) {
+	j := newTableOfValues(t)
+	load := j.copyOf("keyed", "--incremental=id", "--upsert")
+	load().want(t, 0)
+	j.exec("DELETE FROM keyed WHERE id = 2; ALTER TABLE t DROP v; UPDATE t SET dt = '2020-01-01 10:00:00' WHERE id = 1")
+	load().want(t, 0, " 1 read")
+	j.exec("DELETE FROM t WHERE id = 2")
+	j.wantSameRows()
+	j.wantLoaded("1 3")
+}
+
 func TestLookBackDoubtsRowsThatChangeBeforeAResume(t *testing.T) {
 	j := newTableOfValues(t)
 	load := j.copyOf("keyed", "--incremental=id", "--upsert")

@@ -25,6 +25,8 @@ func (d Digest) Key() Digest { return d &^ valueMask }
 type Columns struct {
 	Key    []int   `json:"key"`
 	Values []Value `json:"values,omitempty"`
+	// Cells, if not nil, collects the share of each value in the digests that Of returns.
+	Cells *Cells `json:"-"`
 }
 
 // Value is a column whose values count. Its place and its NULLs do not, so a new column changes only the rows that fill it.
@@ -40,18 +42,21 @@ func NewValue(index int, shape string) Value {
 
 // Of returns the digests of the rows of a batch, and then those of its refused rows.
 func (c Columns) Of(b *plugins.Batch) []Digest {
-	sums := make([]uint64, b.Rows)
-	for _, v := range c.Values {
+	sums := make([]Digest, b.Rows)
+	cells := c.Cells.grow((b.Rows + len(b.Refused)) * len(c.Values))
+	for i, v := range c.Values {
 		for row, hash := range hashesOf(b, v.Index) {
 			if !b.Columns[v.Index].IsNull(row) {
 				high, low := bits.Mul64(hash^uint64(v.Salt), 0x9e3779b97f4a7c15)
-				sums[row] += high ^ low
+				share := Digest(high^low) >> (64 - valueBits)
+				sums[row] += share
+				cells.set(row*len(c.Values)+i, share)
 			}
 		}
 	}
 	digests := make([]Digest, 0, b.Rows+len(b.Refused))
 	for row, hash := range hashesOf(b, c.Key...) {
-		digests = append(digests, Digest(hash).Key()|max(1, Digest(sums[row]>>(64-valueBits))))
+		digests = append(digests, Digest(hash).Key()|max(1, sums[row]&valueMask))
 	}
 	for _, refused := range b.Refused { // the batch lacks their values
 		sum := sha256.Sum256([]byte(refused.Raw))

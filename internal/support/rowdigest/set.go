@@ -15,6 +15,8 @@ type Set struct {
 	// Digests has the sum of each group if IsGrouped.
 	Digests   List `json:"digests,omitempty"`
 	IsGrouped bool `json:"grouped,omitempty"`
+	// Cells may be nil.
+	Cells Cells `json:"cells,omitempty"`
 }
 
 // Add adds a row.
