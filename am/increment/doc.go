@@ -32,7 +32,8 @@
 // (targetname.go, spelledday.go). A twin refuses the run, because a renamed job file would read all rows again
 // (otherjobs.go).
 //
-// A source at another address is the same one if its server says so (movedsource.go).
+// A source at another address is the same one if its server says so (movedsource.go). A target needs its ledger for that
+// (movedtarget.go).
 //
 // A table of a job with many tables sees only its own positions, and no name of a target is guessed for it
 // (manytables.go).

@@ -30,10 +30,34 @@ type ledgerPosition struct {
 	checkpoint.Position
 	// Accepted is the content of the position's checkpoint.StoredPositionFile; nil if it has none.
 	Accepted *checkpoint.StoredPosition `json:"accepted,omitempty"`
-	// Host is set if the source is a local file or a server at localhost. Another machine may have other rows there. So it
-	// ignores the position, unless it reaches the same Server.
+	localSource
+}
+
+// localSource is zero unless the source is a local file or a server at localhost. Another machine may have other rows there.
+// So it ignores what this Host has stored, unless it reaches the same Server.
+type localSource struct {
 	Host   string `json:"host,omitempty"`
 	Server string `json:"server,omitempty"`
+}
+
+func localSourceOf(ctx context.Context, t *jobledger.Target) (local localSource, _ error) {
+	source, err := t.DescribeSource()
+	if source.HasLocalFiles || source.HasLocalServer {
+		local.Host = jobledger.ThisHost()
+	}
+	if source.HasLocalServer && err == nil {
+		local.Server, err = t.LocalServer(ctx)
+	}
+	return local, err
+}
+
+// isOfOtherMachine reports whether the run reaches other rows at the same address.
+func (local localSource) isOfOtherMachine(ctx context.Context, t *jobledger.Target) bool {
+	if local.Host == "" || local.Host == jobledger.ThisHost() {
+		return false
+	}
+	server, err := t.LocalServer(ctx)
+	return err != nil || server != local.Server
 }
 
 // ledgerPositions are those of one job and source.
@@ -41,7 +65,8 @@ type ledgerPositions struct {
 	target    *jobledger.Target
 	root      checkpoint.Root
 	sourceKey string
-	name      string // in the store
+	stream    *job.Stream // of the run
+	name      string      // in the store
 
 	// Set by read.
 	list     []ledgerPosition
@@ -58,27 +83,30 @@ func positionsIn(t *jobledger.Target, sourceKey string, stream *job.Stream) *led
 	if t == nil || !t.IsInTarget || !sharesPosition(t.Spec, stream) {
 		return nil
 	}
-	key := keyInTarget(t.Spec, sourceKey, stream)
-	name := "positions-" + ledger.Digest(key.Job, key.Selection, t.Spec.TableName(), namePattern(stream.Target.Name))
-	return &ledgerPositions{target: t, root: t.Root.Of(t.Spec), sourceKey: sourceKey, name: name}
+	l := ledgerPositions{target: t, root: t.Root.Of(t.Spec), sourceKey: sourceKey, stream: stream}
+	return l.begunAt(stream.FirstAddresses())
+}
+
+// begunAt returns the positions whose first run has read some servers. They are not read yet.
+func (l *ledgerPositions) begunAt(servers [][]string) *ledgerPositions {
+	return &ledgerPositions{target: l.target, root: l.root, sourceKey: l.sourceKey, stream: l.stream, name: "positions-" + l.digestWith(servers)}
+}
+
+// digestWith identifies the job with its source at some servers.
+func (l *ledgerPositions) digestWith(servers [][]string) string {
+	stream := *l.stream
+	stream.Source.Servers = servers
+	key := keyInTarget(l.target.Spec, l.sourceKey, &stream)
+	return ledger.Digest(key.Job, key.Selection, l.target.Spec.TableName(), namePattern(stream.Target.Name))
 }
 
 func (l *ledgerPositions) read(ctx context.Context) (err error) {
 	l.list = nil
 	l.revision, err = ledger.Get(ctx, l.target.Store, l.name, &l.list)
 	l.list = slices.DeleteFunc(l.list, func(p ledgerPosition) bool {
-		return p.Stream == nil || len(p.History) == 0 || !l.hasSourceOf(ctx, p)
+		return p.Stream == nil || len(p.History) == 0 || !hasSameIDs(p.Stream.ServerIDs, l.stream.ServerIDs) && p.isOfOtherMachine(ctx, l.target)
 	})
 	return err
-}
-
-// hasSourceOf is false for a position in the local source of another machine.
-func (l *ledgerPositions) hasSourceOf(ctx context.Context, p ledgerPosition) bool {
-	if p.Host == "" || p.Host == jobledger.ThisHost() {
-		return true
-	}
-	server, err := l.target.LocalServer(ctx)
-	return err == nil && server == p.Server
 }
 
 func (l *ledgerPositions) cached(ctx context.Context, stream *job.Stream) (checkpoint.Position, error) {
@@ -125,6 +153,9 @@ func (l *ledgerPositions) fetch(ctx context.Context) error {
 			})
 		}
 		if !isAhead(p.History, cached.History) {
+			if err := l.followTarget(ctx, p, cached); err != nil {
+				return err
+			}
 			continue
 		}
 		if p.Accepted != nil {
@@ -135,15 +166,16 @@ func (l *ledgerPositions) fetch(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if err := l.root.SetPosition(ctx, l.target.Spec.Name, l.sourceKey, p.Position); err != nil {
+		if err := l.root.SetPosition(ctx, l.target.Spec.Name, l.sourceKey, l.atThisTarget(p.Position)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// publish stores the cached position of a stream in the ledger that read has seen. It may return ledger.ErrChanged.
-func (l *ledgerPositions) publish(ctx context.Context, stream *job.Stream) (err error) {
+// publish stores the cached position of the run in the ledger that read has seen. It may return ledger.ErrChanged.
+func (l *ledgerPositions) publish(ctx context.Context) (err error) {
+	stream := l.stream
 	var p ledgerPosition
 	if p.Position, err = l.cached(ctx, stream); err != nil || len(p.History) == 0 {
 		return err
@@ -154,17 +186,11 @@ func (l *ledgerPositions) publish(ctx context.Context, stream *job.Stream) (err 
 	if p.Accepted, err = l.acceptedFile(stream).Read(ctx); err != nil {
 		return err
 	}
-	source, err := l.target.DescribeSource()
-	if err != nil {
+	if p.localSource, err = localSourceOf(ctx, l.target); err != nil {
 		return err
 	}
-	if source.HasLocalFiles || source.HasLocalServer {
-		p.Host = jobledger.ThisHost()
-	}
-	if source.HasLocalServer {
-		if p.Server, err = l.target.LocalServer(ctx); err != nil {
-			return err
-		}
+	if err := l.noteAddress(ctx, p.localSource); err != nil { // first, so that each stored position can be found
+		return err
 	}
 	if slices.ContainsFunc(l.list, func(old ledgerPosition) bool { return reflect.DeepEqual(old, p) }) {
 		return nil
@@ -206,13 +232,13 @@ func MoveInLedger(ctx context.Context, t *jobledger.Target, move func(context.Co
 		if err := move(ctx); err != nil {
 			return err
 		}
-		if err := l.publish(ctx, t.Plan.Stream); !errors.Is(err, ledger.ErrChanged) {
+		if err := l.publish(ctx); !errors.Is(err, ledger.ErrChanged) {
 			return err
 		}
 	}
 }
 
-// withLedger calls use with the positions that the ledger has now, if it keeps those of the job.
+// withLedger calls use with the positions in the ledger, if it keeps those of the job. They are not read yet.
 func (start *StartPoint) withLedger(ctx context.Context, o Options, use func(*ledgerPositions) error) error {
 	if !sharesPosition(o.Spec, start.Stream) {
 		return nil
@@ -222,41 +248,57 @@ func (start *StartPoint) withLedger(ctx context.Context, o Options, use func(*le
 		if l == nil {
 			return nil
 		}
-		if err := l.read(ctx); err != nil {
-			return err
-		}
 		return use(l)
 	})
 }
 
-// fetchPositions precedes the search. A run whose state folder has no position begins anew if the target has been emptied.
-func (s *search) fetchPositions(ctx context.Context, isForRun bool) error {
-	return s.withLedger(ctx, s.Options, func(l *ledgerPositions) error {
-		if len(l.list) == 0 {
-			return nil
-		}
-		head, err := l.target.Read(ctx)
+// fetchAllPositions precedes the search. It also fetches the positions that have begun at another address of the source.
+func (s *search) fetchAllPositions(ctx context.Context, isForRun bool) error {
+	if s.Stream == nil {
+		return nil
+	}
+	s.identifyServers(ctx)
+	return s.withLedger(ctx, s.Options, func(own *ledgerPositions) error {
+		s.identifyTarget(ctx, own.target)
+		all, err := s.findFirstServers(ctx, own)
 		if err != nil {
 			return err
 		}
-		s.part = l.target.Part
-		s.recent = map[string]ledger.Load{}
-		for _, load := range head.Loads {
-			s.recent[load.Run] = load
+		for _, servers := range all {
+			if err := s.fetchPositions(ctx, own.begunAt(servers), isForRun); err != nil {
+				return err
+			}
 		}
-		if !isForRun {
-			return l.fetch(ctx)
-		}
-		if s.rolledBack, err = l.target.RolledBack(ctx, head.Loads); err != nil {
-			return err
-		}
-		beginsAnew, err := s.beginsAnew(ctx, l, head)
-		if beginsAnew || err != nil {
-			s.voidRevision = l.revision
-			return err
-		}
-		return l.fetch(ctx)
+		return nil
 	})
+}
+
+// fetchPositions leaves the positions out if the state folder has none, and the target has been emptied.
+func (s *search) fetchPositions(ctx context.Context, l *ledgerPositions, isForRun bool) error {
+	if err := l.read(ctx); err != nil || len(l.list) == 0 {
+		return err
+	}
+	head, err := l.target.Read(ctx)
+	if err != nil {
+		return err
+	}
+	s.part = l.target.Part
+	s.recent = map[string]ledger.Load{}
+	for _, load := range head.Loads {
+		s.recent[load.Run] = load
+	}
+	if !isForRun {
+		return l.fetch(ctx)
+	}
+	if s.rolledBack, err = l.target.RolledBack(ctx, head.Loads); err != nil {
+		return err
+	}
+	beginsAnew, err := s.beginsAnew(ctx, l, head)
+	if beginsAnew || err != nil {
+		s.void = append(s.void, voidPositions{l.name, l.revision})
+		return err
+	}
+	return l.fetch(ctx)
 }
 
 // beginsAnew reports whether the user has removed both the state folder and the rows.
@@ -305,23 +347,36 @@ func (s *search) findsOldFiles(ctx context.Context) (isFound bool, _ error) {
 	return isFound, err
 }
 
+// voidPositions names an entry of the ledger whose rows are gone.
+type voidPositions struct {
+	name     string
+	revision int64
+}
+
 // forgetVoidPositions removes the positions that fetchPositions has left out. They would count again once the target has rows.
 func (start *StartPoint) forgetVoidPositions(ctx context.Context, o Options) error {
-	if start.voidRevision == 0 {
+	if len(start.void) == 0 {
 		return nil
 	}
 	return start.withLedger(ctx, o, func(l *ledgerPositions) error {
-		err := ledger.Put(ctx, l.target.Store, l.name, []ledgerPosition{}, start.voidRevision)
-		if errors.Is(err, ledger.ErrChanged) { // the run fetches the newer positions before it writes
-			return nil
+		for _, void := range start.void {
+			err := ledger.Put(ctx, l.target.Store, void.name, []ledgerPosition{}, void.revision)
+			if err != nil && !errors.Is(err, ledger.ErrChanged) { // the run fetches the newer positions before it writes
+				return err
+			}
 		}
-		return err
+		return nil
 	})
 }
 
 // publishSetPosition lets other machines see a position that an operator has set.
 func (s *search) publishSetPosition(ctx context.Context) {
-	err := s.withLedger(ctx, s.Options, func(l *ledgerPositions) error { return l.publish(ctx, s.Stream) })
+	err := s.withLedger(ctx, s.Options, func(l *ledgerPositions) error {
+		if err := l.read(ctx); err != nil {
+			return err
+		}
+		return l.publish(ctx)
+	})
 	if err != nil && !errors.Is(err, ledger.ErrNotPrepared) { // a position can be set while the target is down
 		s.Log.Warn("only this state folder has the new position until its next run: " + err.Error())
 	}

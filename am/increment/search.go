@@ -125,19 +125,6 @@ func newSearch(ctx context.Context, o Options, isForRun bool) (*search, error) {
 	return s, nil
 }
 
-// fetchAllPositions also fetches those that the ledger has under an earlier address of the source.
-func (s *search) fetchAllPositions(ctx context.Context, isForRun bool) error {
-	if s.Stream == nil {
-		return nil
-	}
-	s.identifyServers(ctx)
-	cached, err := s.Root.Positions(ctx, s.Spec.Name, s.SourceKey)
-	if err != nil {
-		return err
-	}
-	return s.atEachAddress(ctx, cached, func() error { return s.fetchPositions(ctx, isForRun) })
-}
-
 func searchOf(o Options, start *StartPoint, reader plugins.Reader) *search {
 	s := &search{Options: o, StartPoint: start, reader: reader, starts: map[string]watermarks{}}
 	s.Root = o.Root.Of(o.Spec)

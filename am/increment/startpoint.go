@@ -33,8 +33,8 @@ type StartPoint struct {
 	// another stream must store it, because its commit replaces the old file.
 	converted *checkpoint.Position
 
-	// voidRevision is that of the positions in the ledger, if their rows are gone; otherwise 0.
-	voidRevision int64
+	// void has the positions in the ledger whose rows are gone.
+	void []voidPositions
 
 	// refuseKind is the refusal for an increasing column whose kind has changed.
 	refuseKind func(was, is string) error

@@ -113,6 +113,9 @@ func (o Options) withWriter(run string, plan *job.Plan, use func(*abilities.Writ
 	return use(writer)
 }
 
+// Resources returns those of the writer.
+func (t *Target) Resources() []plugins.Resource { return plugins.ResourcesOf(t.writer) }
+
 // Ledger returns the ledger itself.
 func (t *Target) Ledger() ledger.Ledger { return ledger.Ledger{Store: t.Store, Table: t.Table} }
 

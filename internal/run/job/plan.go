@@ -172,6 +172,10 @@ type Stream struct {
 	TargetFile string `json:"target_file,omitempty"`
 	// ServerIDs has a digest of the plugins.Site of each server of Source, or "". It is nil if no server has named itself.
 	ServerIDs []string `json:"server_ids,omitempty"`
+	// FirstServers are the servers of Source in the first run of the position. It is nil if they have the same addresses now.
+	FirstServers [][]string `json:"first_servers,omitempty"`
+	// TargetID is a digest of the plugins.Site of Target. It is empty if that has not named itself, or has no ledger.
+	TargetID string `json:"target_id,omitempty"`
 	// SourceKey is that of the plan. Earlier versions did not store it.
 	SourceKey string `json:"grows,omitempty"`
 	// Shared is the position that weft 0.1.0 kept for all streams of the job, if this stream
@@ -188,6 +192,14 @@ type Stream struct {
 	// Follows names the positions of other jobs whose rows this one continues, as job/Key. Neither job may
 	// move rows that the other has moved since.
 	Follows []string `json:"follows,omitempty"`
+}
+
+// FirstAddresses returns the servers of Source in the first run of the position.
+func (s *Stream) FirstAddresses() [][]string {
+	if s.FirstServers != nil {
+		return s.FirstServers
+	}
+	return s.Source.Servers
 }
 
 // Key identifies the position of a stream among those of its job.

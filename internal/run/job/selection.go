@@ -89,11 +89,14 @@ type selector struct {
 	// newReader is called only if the writer asks.
 	newReader    func() (plugins.Reader, error)
 	renameSource func() renames.Source
+	// plan may be nil.
+	plan       *Plan
+	errorLimit ErrorLimit
 }
 
 // SourceComparer compares the rows that the job reads with those of its other runs. plan may be nil.
 func (s *Spec) SourceComparer(registry *plugins.Registry, run string, plan *Plan, log *slog.Logger) plugins.SelectionComparer {
-	return selector{plugin: s.Reader.Plugin, job: s.Name,
+	return selector{plugin: s.Reader.Plugin, job: s.Name, plan: plan, errorLimit: s.Setting.ErrorLimit,
 		newReader:    func() (plugins.Reader, error) { return s.NewReader(registry, run, plan, log) },
 		renameSource: func() renames.Source { return s.RenameSource(registry, run, plan) }}
 }
@@ -103,11 +106,35 @@ type selection struct {
 	Job    string `json:"job"`
 	Plugin string `json:"plugin"`
 	Rows   string `json:"rows,omitempty"`
+	// Increments identify the new rows of an incremental job at any address of its source. Runs that share one read the same rows.
+	Increments []string `json:"increments,omitempty"`
+}
+
+// increments has one digest with the first addresses of the position, and one with the ids of the servers.
+func (s selector) increments() (digests []string) {
+	p := s.plan
+	if p == nil || p.Stream == nil || p.Increment == nil || p.Increment.Kind != NewRows {
+		return nil
+	}
+	all := [][][]string{p.Stream.FirstAddresses()}
+	if ids := p.Stream.ServerIDs; ids != nil && !slices.Contains(ids, "") {
+		all = append(all, [][]string{ids})
+	}
+	source := p.Stream.Source
+	for _, source.Servers = range all {
+		text, err := json.Marshal([]any{source, p.StartLocation})
+		if err != nil {
+			panic(err) // strings always marshal
+		}
+		sum := sha256.Sum256(text)
+		digests = append(digests, hex.EncodeToString(sum[:12]))
+	}
+	return digests
 }
 
 // SelectedRows implements plugins.SelectionComparer.
 func (s selector) SelectedRows() string {
-	own := selection{Job: s.job, Plugin: s.plugin}
+	own := selection{Job: s.job, Plugin: s.plugin, Increments: s.increments()}
 	s.ask(func(reader plugins.SelectionComparer) { own.Rows = reader.SelectedRows() })
 	text, err := json.Marshal(own)
 	if err != nil {
@@ -122,6 +149,9 @@ func (s selector) Overlap(ctx context.Context, text string) plugins.Overlap {
 	if json.Unmarshal([]byte(text), &other) != nil || other.Job != s.job {
 		return plugins.NoOverlap
 	}
+	if slices.ContainsFunc(s.increments(), func(own string) bool { return slices.Contains(other.Increments, own) }) {
+		return plugins.LikelyOverlap
+	}
 	overlap := plugins.PossibleOverlap
 	if other.Plugin == s.plugin && other.Rows != "" {
 		s.ask(func(reader plugins.SelectionComparer) { overlap = reader.Overlap(ctx, other.Rows) })
@@ -129,8 +159,11 @@ func (s selector) Overlap(ctx context.Context, text string) plugins.Overlap {
 	return overlap
 }
 
-// NewReader lets a writer ask the catalog of its source. The caller closes the reader.
+// NewReader lets a writer ask the catalog of its source, or look at its rows. The caller closes the reader.
 func (s selector) NewReader() (plugins.Reader, error) { return s.newReader() }
+
+// DirtyRowsAllowed lets a writer see that a run is bound to fail. It is -1 if the job limits no count.
+func (s selector) DirtyRowsAllowed() int64 { return s.errorLimit.Record }
 
 // RenameSource lets a writer ask the old rows of its source.
 func (s selector) RenameSource() renames.Source { return s.renameSource() }

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
@@ -40,4 +41,29 @@ func TestIncrementStopsAtAnotherServer(t *testing.T) {
 	u.Says(0, "", load(source)...)
 	u.Says(2, "E7013", load(clone)...)
 	target.Expect(allIDs, "1")
+}
+
+func TestIncrementMovesBetweenThreeAddresses(t *testing.T) {
+	for _, side := range []string{"source", "target"} {
+		t.Run(side, func(t *testing.T) {
+			u, target := dbrig.NewUser(t, nil), dbrig.Systems["postgresql"](t)
+			source := dbrig.Systems["postgresql"](t).Exec("CREATE TABLE t (id int)")
+			moving := map[string]*dbrig.Database{"source": source, "target": target}[side]
+			second, _ := dbrig.BehindProxy(moving)
+			third, _ := dbrig.BehindProxy(moving)
+			old := t.TempDir()
+			for i, night := range []struct {
+				at    *dbrig.Database
+				state string
+			}{{moving, old}, {second, old}, {moving, t.TempDir()}, {third, t.TempDir()}, {moving, old}, {second, t.TempDir()}} {
+				from, to := night.at, target
+				if side == "target" {
+					from, to = source, night.at
+				}
+				source.Exec(fmt.Sprintf("INSERT INTO t VALUES (%d)", i+1))
+				u.Says(0, " 1 read", "copy", from.URL()+"/t", to.URL()+"/t", "--incremental=id", "--append", "--state-dir="+night.state)
+			}
+			target.Expect(allIDs, "1", "2", "3", "4", "5", "6")
+		})
+	}
 }
