@@ -47,7 +47,7 @@ func (w *Writer) overlap(ctx context.Context, s sqldb.Session, o sqldb.OtherRun)
 }
 
 // Unfinished reports unfinished runs whose rows this run would write again. A finding is a Fail if
-// rows would be duplicated.
+// rows would be duplicated, or if their keys would make this run fail.
 func (w *Writer) Unfinished(ctx context.Context) (found []plugins.Finding) {
 	if !w.rerunDuplicates() {
 		return nil
@@ -77,7 +77,7 @@ func (w *Writer) Unfinished(ctx context.Context) (found []plugins.Finding) {
 			committed.sample = nil // a warning is not worth a scan of the table
 		}
 		if exists, certain := w.rowsRemain(ctx, s, committed); exists || !certain {
-			found = append(found, w.unfinishedFinding(other, overlap, committed, exists))
+			found = append(found, w.unfinishedFinding(other, overlap, committed, exists, w.failsOnKeysOf(ctx, s, other.Run, committed)))
 		}
 	}
 	return found
@@ -164,7 +164,7 @@ func stagingFinding(run string, staging sqlconn.Table) plugins.Finding {
 }
 
 // unfinishedFinding describes an unfinished run whose rows are in the table.
-func (w *Writer) unfinishedFinding(o sqldb.OtherRun, overlap plugins.Overlap, committed committedRows, isSure bool) plugins.Finding {
+func (w *Writer) unfinishedFinding(o sqldb.OtherRun, overlap plugins.Overlap, committed committedRows, isSure, failsOnKeys bool) plugins.Finding {
 	reads := "reads the same rows"
 	if !w.readsTheSame(o) {
 		reads = "of this job may read some of the same rows"
@@ -174,6 +174,8 @@ func (w *Writer) unfinishedFinding(o sqldb.OtherRun, overlap plugins.Overlap, co
 	case o.Legacy:
 		reads = "of this job, made by an earlier weft, may read the same rows"
 	case overlap == plugins.PossibleOverlap: // it looks like another day or shard, which must not wait for that run
+	case failsOnKeys:
+		severity, effect = plugins.Fail, "what it has written is there, and this run would fail on those keys"
 	case committed.sample != nil && committed.sample.Unique:
 		effect = "rows that it has written are refused as duplicates"
 	case !isSure && committed.sample != nil:
