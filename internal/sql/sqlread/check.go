@@ -45,7 +45,7 @@ func (r *Reader) checkTable(ctx context.Context, s Split) []plugins.Finding {
 			return []plugins.Finding{plugins.FindingOf(key, r.explainMissing(ctx, s, r.db.WrapError("look up "+subject, err)))}
 		}
 	}
-	found := r.Job.missingColumns(t.Columns)
+	found := r.Job.missingColumns(r.Setup.Table, t.Columns)
 	if len(found) == 0 {
 		if err := r.db.CheckQuery(ctx, s.Endpoint, r.Job.Statement(s, nil, nil)); err != nil {
 			return []plugins.Finding{plugins.FindingOf(key, r.explainMissing(ctx, s, r.db.WrapError("read "+subject, err)))}

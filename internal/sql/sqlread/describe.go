@@ -137,7 +137,7 @@ func (r *Reader) describeOne(ctx context.Context, s Split) ([]plugins.Column, er
 	if err != nil {
 		return nil, r.db.WrapError(op, err)
 	}
-	if err := r.Job.CheckNames(list); err != nil {
+	if err := r.Job.CheckNames(r.Setup.Table, list); err != nil {
 		return nil, r.db.WrapError(op, err)
 	}
 	result, err := r.db.ResultColumns(ctx, s.Endpoint, r.Job.Statement(s, r.withInvisible(s, list), nil))

@@ -12,16 +12,16 @@ import (
 )
 
 // CheckNames refuses settings that name missing columns. If columns is empty, it leaves the error
-// to the query.
-func (j Job) CheckNames(columns []TableColumn) error {
-	for _, f := range j.missingColumns(columns) {
+// to the query. table is plugins.Setup.Table.
+func (j Job) CheckNames(table string, columns []TableColumn) error {
+	for _, f := range j.missingColumns(table, columns) {
 		return sqlconn.Fatal("", f.Reason, remedy.OfFinding(f), "%s: %s", f.Key, f.Text)
 	}
 	return nil
 }
 
 // missingColumns reports every column that a setting names and the table lacks.
-func (j Job) missingColumns(columns []TableColumn) []plugins.Finding {
+func (j Job) missingColumns(table string, columns []TableColumn) []plugins.Finding {
 	if len(columns) == 0 {
 		return nil
 	}
@@ -43,8 +43,11 @@ func (j Job) missingColumns(columns []TableColumn) []plugins.Finding {
 		case near != "":
 			hint = "did you mean " + near + "?"
 		}
-		found = append(found, plugins.Finding{Severity: plugins.Fail, Reason: plugins.ReasonNotFound, Key: wanted.key,
-			Text: "there is no column " + wanted.name, Hint: hint})
+		f := plugins.Finding{Severity: plugins.Fail, Reason: plugins.ReasonNotFound, Key: wanted.key, Text: "there is no column " + wanted.name, Hint: hint}
+		if wanted.key == "increColumn" && table != "" { // the other tables may have the column
+			f = f.WithAdvice(remedy.Hint("%s; %s leaves this table out, and another job can copy it", hint, remedy.Exclude.To(table)))
+		}
+		found = append(found, f)
 	}
 	return found
 }
