@@ -72,5 +72,5 @@ func newLayout(m *Master) layout {
 	m.o.Spec = m.o.Spec.WithPool()
 	catalog := tables.Options{Spec: m.o.Spec, Run: m.o.Run, Registry: m.o.Registry, Log: m.o.Log}
 	return &manyTables{m: m, catalog: catalog, isUnchanged: map[string]bool{}, isDropped: map[string]bool{}, searching: make(chan struct{}, 1),
-		vanished: vanishedTables{Options: catalog, last: m.o.LastSearch, confirmCurrent: m.confirmCurrent}}
+		vanished: vanishedTables{Options: catalog, last: m.o.LastSearch, confirmCurrent: m.confirmCurrent, answers: tables.DropAnswers{Root: m.o.Root}}}
 }

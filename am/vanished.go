@@ -42,6 +42,7 @@ type vanishedTables struct {
 	tables.Options
 	last           *LastSearch // nil unless the run is repeated
 	confirmCurrent func(context.Context) error
+	answers        tables.DropAnswers
 	stale          atomic.Pointer[job.StaleTargets]
 }
 
@@ -93,7 +94,7 @@ func (v *vanishedTables) find(ctx context.Context, list []job.Table) ([]tables.V
 	}
 	v.setStale(tables.StaleTargets(found, func(tables.Vanished) bool { return false }))
 	if v.Spec.Setting.Prune {
-		err = tables.RefuseMassDrop(found, list)
+		err = v.answers.Refuse(ctx, v.Options, found, list)
 	}
 	return found, err
 }
@@ -140,7 +141,13 @@ func (v *vanishedTables) prune(ctx context.Context, list []job.Table) error {
 		}
 	}
 	v.setStale(tables.StaleTargets(found, func(table tables.Vanished) bool { return isDropped[table] }))
-	return failure
+	if failure != nil {
+		return failure
+	}
+	if err := retry.Call(ctx, step.PrepareDeadline, "end the answer", func(ctx context.Context) error { return v.answers.End(ctx, v.Options, list) }); err != nil {
+		v.Log.Warn("the answer that this run has used may let the next run pass too: "+err.Error(), "subject", "tables")
+	}
+	return nil
 }
 
 func (v *vanishedTables) setStale(targets job.StaleTargets) { v.stale.Store(&targets) }

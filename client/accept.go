@@ -27,6 +27,8 @@ type Question struct {
 	RunID string `json:"run_id"`
 	// Cause is the message of the refusal.
 	Cause string `json:"cause"`
+	// IsLocal is set by [Run.Accept] if only the runs with this state folder find the answer.
+	IsLocal bool `json:"only_in_state_folder,omitempty"`
 	question.Question
 }
 
@@ -61,11 +63,12 @@ func QuestionsOf(r *Result) []Question {
 			questions = append(questions, Question{Table: table, RunID: run, Cause: cmp.Or(cause, q.Kind.Warning()), Question: *q})
 		}
 	}
-	if len(r.Tables) == 0 {
-		add("", r.RunID, r.Cause, r.Facts.Question)
-	}
 	for _, t := range r.Tables {
 		add(t.Table, t.RunID, t.Cause, t.Facts.Question)
+	}
+	whole := r.Facts.Question // it may only repeat the question of a table
+	if whole != nil && !slices.ContainsFunc(questions, func(q Question) bool { return q.Kind == whole.Kind }) {
+		add("", r.RunID, r.Cause, whole)
 	}
 	return questions
 }
@@ -87,11 +90,29 @@ func (l tableList) questions(ctx context.Context) ([]Question, error) {
 	if err != nil {
 		return []Question{}, backend.IgnoreMissing(err) // the run has not ended
 	}
-	return slices.DeleteFunc(QuestionsOf(result), func(q Question) bool { return l.indexOf(q) < 0 }), nil
+	selectsAll := l.isPlain || l.pattern == "" || l.pattern == job.MatchAll
+	return slices.DeleteFunc(QuestionsOf(result), func(q Question) bool { return l.indexOf(q) < 0 && (q.Table != "" || !selectsAll) }), nil
 }
 
 func (l tableList) indexOf(q Question) int {
 	return slices.IndexFunc(l.tables, func(t job.Table) bool { return t.Name == q.Table })
+}
+
+// runsFor returns the runs of the tables whose targets get the answer to a question. The first table keeps the answer for a
+// whole run, but each table must give an unfinished run up.
+func (l tableList) runsFor(ctx context.Context, q Question) (runs []*openRun, err error) {
+	if i := l.indexOf(q); i >= 0 {
+		return []*openRun{l.runOf(i)}, nil
+	}
+	if len(l.tables) == 0 { // the run was refused before it had stored its list
+		l.tables, err = l.whole.op.ListTables(ctx, l.whole.spec)
+	}
+	for i := range l.tables {
+		if i == 0 || q.Kind == question.UnfinishedRun {
+			runs = append(runs, l.runOf(i))
+		}
+	}
+	return runs, err
 }
 
 // runOf returns the run of a table for its answer. A table that the list refuses has a job here too.
@@ -113,10 +134,11 @@ func (r *Run) Accept(ctx context.Context, o AcceptOptions) (answered []Question,
 		if err != nil {
 			return err
 		}
-		if q := l.whole.questionOfStart(ctx); q != nil && (len(questions) == 0 || q.Offers(o.Answer)) {
+		if q := l.whole.questionOfStart(ctx); q != nil && (len(questions) == 0 || q.Offers(o.Answer) && cmp.Or(o.Seen, q.Seen()) == q.Seen()) {
 			if err := o.check(r.ID, []Question{*q}, ""); err != nil {
 				return err
 			}
+			q.IsLocal = true
 			answered = []Question{*q}
 			return l.acceptStart(ctx, q.Choose(o.Answer), by)
 		}
@@ -124,9 +146,16 @@ func (r *Run) Accept(ctx context.Context, o AcceptOptions) (answered []Question,
 			return err
 		}
 		for _, q := range questions {
-			table := l.runOf(l.indexOf(q))
-			if err := table.accept(ctx, q.Choose(o.Answer), by); err != nil {
-				return fmt.Errorf("answer run %s: %w", table.id, err)
+			tables, err := l.runsFor(ctx, q)
+			if err != nil {
+				return err
+			}
+			for _, table := range tables {
+				isLocal, err := table.accept(ctx, q.Choose(o.Answer), by)
+				if err != nil {
+					return fmt.Errorf("answer run %s: %w", table.id, err)
+				}
+				q.IsLocal = q.IsLocal || isLocal
 			}
 			answered = append(answered, q)
 		}
@@ -160,49 +189,54 @@ func (o AcceptOptions) check(run string, questions []Question, pattern string) e
 	return nil
 }
 
-// accept carries out an answer that needs no run, and stores each answer in the ledger.
-func (r *openRun) accept(ctx context.Context, choice question.Choice, by string) error {
+// accept carries out an answer that needs no run, and stores each answer in the ledger. isLocal is Question.IsLocal.
+func (r *openRun) accept(ctx context.Context, choice question.Choice, by string) (isLocal bool, err error) {
 	if r.specErr != nil {
-		return r.specErr
+		return false, r.specErr
 	}
-	var err error
 	switch choice.Kind {
-	case question.UnfinishedRun:
+	case question.UnfinishedRun, question.StoppedCommit:
 		if choice.Answer == question.Remove {
-			err = r.removeRowsOf(ctx, choice.Subject, choice.Count)
+			err = r.removeRows(ctx, choice.Question)
 		}
 		if err == nil {
 			err = r.giveUpOther(ctx, choice.Subject)
 		}
-	case question.LateRows, question.UnclearPosition, question.RestoredTarget:
+	case question.LateRows, question.UnclearPosition, question.RestoredTarget, question.MissingRows:
+		isLocal = !jobledger.SharesPositions(r.spec)
 		err = increment.Answer(ctx, increment.Options{Spec: r.spec, Run: r.id, Registry: r.op.Registry, Root: r.folder.Root(), Log: r.op.Log}, choice)
 	case question.DeletedRows:
 		err = r.op.acceptDeleted(ctx, r.spec, r.id)
 	}
 	if err != nil {
-		return err
+		return false, err
 	}
 	ctx, cancel := backend.TargetDeadline(ctx, r.spec)
 	defer cancel()
 	isStored := false
 	o := jobledger.Options{Spec: r.spec, Registry: r.op.Registry, Run: r.id, Root: r.folder.Root(), Log: r.op.Log}
 	err = jobledger.With(ctx, o, func(t *jobledger.Target) error {
-		isStored = true
+		isStored, isLocal = true, isLocal || !t.IsInTarget
 		return t.PutAnswer(ctx, choice, by)
 	})
 	if err == nil && !isStored {
-		return usageError("store the answer", "give the flag that the hint of the run names", "the target has no ledger")
+		err = usageError("store the answer", "give the flag that the hint of the run names", "the target has no ledger")
 	}
-	return err
+	return isLocal, err
 }
 
-// removeRowsOf removes the rows of an unfinished run. It has no deadline, because it reads and deletes all of them.
-func (r *openRun) removeRowsOf(ctx context.Context, run string, rows int64) error {
+// removeRows removes the rows of the run that a question is about. It has no deadline, because it reads and deletes all of them.
+func (r *openRun) removeRows(ctx context.Context, q question.Question) error {
 	o := jobledger.Options{Spec: r.spec, Registry: r.op.Registry, Run: r.id, Root: r.folder.Root(), Log: r.op.Log}
-	err := jobledger.With(ctx, o, func(t *jobledger.Target) error { return t.RemoveRowsOf(ctx, run, rows) })
+	err := jobledger.With(ctx, o, func(t *jobledger.Target) error {
+		if q.Kind == question.StoppedCommit {
+			return t.RemoveFilesOf(ctx, q.Subject, q.Count)
+		}
+		return t.RemoveRowsOf(ctx, q.Subject, q.Count)
+	})
 	if why, lacksProof := errors.AsType[ledger.NoProof](err); lacksProof {
 		return fault.Fatal(plugins.ReasonUnfinished, remedy.Hint("%s; run the job again, which asks anew if it must", remedy.NothingChanged),
-			"weft cannot remove the rows of run %s, because %s", run, why)
+			"weft cannot remove the rows of run %s, because %s", q.Subject, why)
 	}
 	return err
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/ledger"
+	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/checkpoint"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
@@ -54,8 +55,8 @@ func (n *newStart) refuseWrongRows(ctx context.Context, plan *job.Plan, changed 
 		return err
 	}
 	problem := errcode.New(errcode.Checkpoint, "run "+n.id+" again", job.NeedsPerson.Mark(fmt.Errorf("%s would be duplicated", doubled)))
-	problem.Hint, problem.Advice = remedy.Hint("%s; remove these rows from the target, and repeat this command with %s. A new %s adds the rows once more",
-		remedy.NothingChanged, remedy.AcceptDeleted, remedy.RunID).Fields()
+	problem.Hint, problem.Advice = remedy.Hint("%s; remove these rows from the target, and repeat this command with %s. A new %s adds the rows once more. %s",
+		remedy.NothingChanged, remedy.AcceptDeleted, remedy.RunID, jobledger.WhyRowsOfSuccessStay).Fields()
 	return question.RepeatedRun.About("").Mark(problem)
 }
 

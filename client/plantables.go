@@ -103,11 +103,12 @@ func (op *operation) planObjects(ctx context.Context, open *job.Spec, list []job
 func (op *operation) planVanished(ctx context.Context, open *job.Spec, list []job.Table) (StaleTargets, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Duration(open.Setting.Timeout.Call))
 	defer cancel()
-	found, err := tables.FindVanished(ctx, tables.Options(op.catalogueOptions(op.Pooled(open))), list)
+	o := tables.Options(op.catalogueOptions(op.Pooled(open)))
+	found, err := tables.FindVanished(ctx, o, list)
 	if !open.Setting.Prune {
 		return tables.StaleTargets(found, func(tables.Vanished) bool { return false }), nil
 	}
-	return tables.StaleTargets(found, tables.Vanished.MayDrop), cmp.Or(err, tables.RefuseMassDrop(found, list))
+	return tables.StaleTargets(found, tables.Vanished.MayDrop), cmp.Or(err, new(tables.DropAnswers).Refuse(ctx, o, found, list))
 }
 
 // summarizePlan takes the answer of makePlan.

@@ -34,7 +34,8 @@ func (s *starter) decideWithAnswers(ctx context.Context) (decision, error) {
 		}
 		asked := *q
 		asked.Evidence = q.Kind.About("", q.Evidence, digestOfJob(s.Spec)).Evidence
-		if !slices.ContainsFunc(stored.Choices, func(c question.Choice) bool { return c.Covers(asked) }) {
+		covers := func(c question.Choice) bool { return c.Covers(asked) || c.Covers(asked.As(question.RepeatedRun)) }
+		if !slices.ContainsFunc(stored.Choices, covers) {
 			return what, s.ask(ctx, stored, asked, refusal)
 		}
 		used = append(used, q.Kind)
@@ -52,10 +53,12 @@ func (s *starter) mayAsk(kind question.Kind) bool {
 
 // applyAnswer sets --accept-changed, --again or --accept-deleted.
 func (s *starter) applyAnswer(ctx context.Context, kind question.Kind, given time.Time) {
-	if kind == question.RepeatedRun {
+	if kind == question.RepeatedRun || kind == question.GoneRows && hasIncrements(s.Spec) && !s.Spec.HasTables() {
 		spec := *s.Spec
 		spec.AcceptDeleted = true
 		s.Spec = &spec
+	}
+	if kind == question.RepeatedRun {
 		return
 	}
 	s.acceptChanged = s.acceptChanged || kind == question.ChangedJob
@@ -64,12 +67,32 @@ func (s *starter) applyAnswer(ctx context.Context, kind question.Kind, given tim
 	}
 }
 
-// ask stores a question, and returns the refusal with a hint that names weft accept.
+// findDoubling returns the refusal about doubled rows that would follow the answer to a question; nil if there is none.
+func (s *starter) findDoubling(ctx context.Context, kind question.Kind) error {
+	if kind == question.RepeatedRun {
+		return nil
+	}
+	trial, spec := *s, *s.Spec
+	trial.Spec = &spec
+	trial.applyAnswer(ctx, kind, time.Now())
+	_, refusal := trial.decide(ctx)
+	if q := question.Of(refusal); q != nil && q.Kind == question.RepeatedRun {
+		return refusal
+	}
+	return nil
+}
+
+// ask stores a question, and returns the refusal with a hint that names weft accept. If the answer would only lead to the
+// refusal about doubled rows, it asks about these rows at once. That answer covers both.
 func (s *starter) ask(ctx context.Context, stored *checkpoint.RefusedStart, q question.Question, refusal error) error {
 	if result, err := s.Folder.Result(ctx); err == nil && q.Count == 0 {
 		q.Count = result.RowsWritten
 	}
-	stored.Cause, stored.Question = s.op.Mask.Text(refusal.Error()), q.Asked()
+	cause := refusal.Error()
+	if doubling := s.findDoubling(ctx, q.Kind); doubling != nil {
+		q, cause = q.As(question.RepeatedRun), cause+"; "+doubling.Error()
+	}
+	stored.Cause, stored.Question = s.op.Mask.Text(cause), q.Asked()
 	if err := s.Folder.PutRefusedStart(ctx, stored); err != nil {
 		s.op.Log.Info("the question of the refusal was not stored", "err", err)
 		return refusal
@@ -117,7 +140,7 @@ func (l tableList) acceptStart(ctx context.Context, choice question.Choice, by s
 	if err := l.whole.folder.PutRefusedStart(ctx, stored); err != nil || len(l.tables) == 0 {
 		return err
 	}
-	if err := l.runOf(0).accept(ctx, choice, by); err != nil {
+	if _, err := l.runOf(0).accept(ctx, choice, by); err != nil {
 		l.whole.op.Log.Warn("the answer holds, but weft loads does not show it: "+err.Error(), "subject", "writer")
 	}
 	return nil

@@ -99,7 +99,7 @@ func (s *search) checkLost(ctx context.Context, loads []load) error {
 	refusal := s.object(remedy.Hint("%s. If the old rows are not needed, %s continues after them", reload, s.setCommand(s.Location)),
 		"%s, but earlier runs have written the rows up to %s there: this run would add only the newer ones", lost, s.Location)
 	if !mayRestart {
-		return refusal
+		return s.propose(question.MissingRows, s.Location, refusal)
 	}
 	return s.propose(question.UnclearPosition, s.Location, refusal)
 }

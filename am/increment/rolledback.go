@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -30,9 +31,10 @@ func (s *search) checkRolledBack(loads []load) error {
 	if len(missing) == 0 {
 		return nil
 	}
-	return s.object(remedy.Hint("a new run with %s %s reads them again. If they are not needed, %s continues without them",
+	refusal := s.object(remedy.Hint("a new run with %s %s reads them again. If they are not needed, %s continues without them",
 		backFill(s.Spec, missing[0].From, missing[len(missing)-1].Until), remedy.AcceptDeleted, s.setCommand(s.Location)),
 		"%s was rolled back to a time before %s: this run would not read those rows again", fullName(s.Stream.Target), missing[0].describe())
+	return s.propose(question.MissingRows, s.Location, refusal)
 }
 
 func (s *search) isRolledBack(l load) bool { return s.rolledBack.Has(l.Run, l.Planned) }

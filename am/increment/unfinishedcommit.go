@@ -62,7 +62,8 @@ func (s *search) refuseStopped(ctx context.Context, l load) error {
 	if s.delivery.MovesFiles {
 		remove = "remove the visible files of that run"
 	}
-	hint := remedy.Hint("%s. If that fails, %s, and run the job with %s %s", complete, remove, backFill(s.Spec, l.From, l.Until), remedy.AcceptDeleted)
+	hint := remedy.Hint("%s. If that fails, %s, and run the job with %s %s. weft cannot remove them then, because it cannot find all that the commit has staged",
+		complete, remove, backFill(s.Spec, l.From, l.Until), remedy.AcceptDeleted)
 	return s.object(hint, "run %s has moved the position to %s, but its commit has not ended: the target may lack rows that this run does not read", run, l.Until)
 }
 

@@ -10,7 +10,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/abilities"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/namepattern"
-	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -277,26 +276,6 @@ func (s *vanishedSearch) hasSchema(rule job.Rule, name string) (bool, error) {
 		}
 	}
 	return false, nil
-}
-
-// leastMassDrop is the smallest number of dropped tables that can look like a source that is being restored.
-const leastMassDrop = 5
-
-// RefuseMassDrop refuses to drop more than half of a job's tables, unless the job allows mass deletes.
-func RefuseMassDrop(found []Vanished, list []job.Table) error {
-	dropped := slices.DeleteFunc(slices.Clone(found), func(v Vanished) bool { return !v.MayDrop() })
-	if len(dropped) < leastMassDrop || len(dropped) <= len(list) {
-		return nil
-	}
-	p := dropped[0].place
-	settings, _ := tablesync.SettingsOf(p.Spec, p.Registry) // a writer that cannot sync has none
-	if settings.AllowMassDelete {
-		return nil
-	}
-	return (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete, Op: "select tables",
-		Err: fmt.Errorf("--prune would drop %d of the %d tables", len(dropped), len(dropped)+len(list))}).
-		WithAdvice(remedy.Hint("check that the source is complete. Then drop them by hand, or run it once with %s %s",
-			remedy.Prune, remedy.AllowMassDelete))
 }
 
 // StaleTargets reports the tables of the job. isDropped says which of them do not stay.

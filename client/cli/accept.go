@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -24,8 +25,9 @@ it asks for your answer. Otherwise give the answer as the second argument. The n
 a job stands for its newest run.
 
 The ledger of the target keeps the answer, so the unchanged command or schedule goes on,
-on any machine. The answer holds for that table, column or day alone. A later danger, or
-a clearly greater one, is refused again. weft loads shows who has answered.`,
+on any machine. If only the state folder can keep it, the command says so. The answer
+holds for that table, column or day alone. A later danger, or a clearly greater one, is
+refused again. weft loads shows who has answered.`,
 		Example: "  weft accept orders-2026-03-01\n  weft accept shop-2026-03-01 delete --table orders",
 		GroupID: groupRun,
 		Args:    args(cobra.RangeArgs(1, 2)),
@@ -66,6 +68,9 @@ func (e *env) accept(ctx context.Context, run *client.Run, o client.AcceptOption
 		var text strings.Builder
 		for _, q := range answered {
 			fmt.Fprintf(&text, "accepted: %s%s\n", tablePrefix(q), q.EffectOf(o.Answer))
+		}
+		if slices.ContainsFunc(answered, func(q client.Question) bool { return q.IsLocal }) {
+			text.WriteString("the answer holds only for runs with this state folder\n")
 		}
 		return text.String()
 	})

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -100,19 +101,33 @@ func TestAcceptedChangeOfAJobHoldsForThatChange(t *testing.T) {
 	})
 }
 
-func TestAcceptedChangeOfAnAppendStillAsksForItsRows(t *testing.T) {
+func TestChangeOfAnAppendNeedsOneAnswer(t *testing.T) {
 	underOneID(t, func(t *testing.T, n *nightShift, try func(...string) ran) {
 		n.exec(n.target, "CREATE TABLE t (id integer, a text)")
 		try("--append").want(t, 0)
 		changed := []string{"--append", "--where", "id < 3"}
 		try(changed...).want(t, 11, "weft accept day")
-		n.weft("accept", "day", "restart").want(t, 0)
-		try(changed...).want(t, 1, "weft accept day", "would be duplicated")
+		n.weft("accept", "day", "restart").want(t, 2, "answer removed")
 		n.exec(n.target, "DELETE FROM t WHERE id > 1")
 		n.weft("accept", "day", "removed").want(t, 0, "the 5 rows")
 		try(changed...).want(t, 0)
 		n.hasRows(n.target+"/t", 3)
-		try(append(changed, "--again", "2")...).want(t, 1, "weft accept day", "would be duplicated")
+		try(append(changed, "--again", "2")...).want(t, 1, "weft accept day", "would be duplicated", "weft cannot remove them")
+	})
+}
+
+func TestAnswerAboutDoubledRowsHoldsForAnEmptiedTarget(t *testing.T) {
+	underOneID(t, func(t *testing.T, n *nightShift, try func(...string) ran) {
+		try("--append").want(t, 0)
+		try("--append", "--where", "id < 3").want(t, 11, "weft accept day")
+		said := n.weft("accept", "day", "removed").want(t, 0).stdout
+		if strings.Contains(said, "only for runs with this state folder") != n.keepsState {
+			t.Errorf("the command says: %s", said)
+		}
+		n.exec(n.target, "DELETE FROM t")
+		try("--append", "--where", "id < 4").want(t, 11, "weft accept day")
+		try("--append", "--where", "id < 3").want(t, 0)
+		n.hasRows(n.target+"/t", 2)
 	})
 }
 
@@ -139,24 +154,70 @@ func TestAcceptedReloadDoublesNoOtherTable(t *testing.T) {
 	n.weft(add...).want(t, 0)
 	n.exec(n.target, "DELETE FROM t")
 	n.weft(add...).want(t, 1, "weft accept day", "its rows are gone")
-	n.weft("accept", "day", "reload").want(t, 0)
-	n.weft(add...).want(t, 1, "weft accept day", "would be duplicated")
+	n.weft("accept", "day", "reload").want(t, 2, "would be duplicated", "answer removed")
 	n.exec(n.target, "DELETE FROM u")
+	n.weft("accept", "day", "removed").want(t, 0)
 	n.weft(add...).want(t, 0)
 	n.hasRows(n.target+"/t", 5)
 	n.hasRows(n.target+"/u", 1)
 }
 
-func TestGoneIncrementAsksOnlyWhenItIsRepeated(t *testing.T) {
+func TestAcceptedReloadOfAGoneIncrement(t *testing.T) {
 	n := newNightShift(t)
 	n.keepsState = true
 	increment := []string{"copy", n.source + "/t", n.target + "/t", "--incremental", "id", "--append", "--run-id", "day"}
 	n.weft(increment...).want(t, 0)
 	n.exec(n.target, "DELETE FROM t")
-	n.weft(increment...).want(t, 1, "its rows are gone").lacksText(t, "weft accept")
-	again := append(increment, "--again", "1")
-	n.weft(again...).want(t, 1, "weft accept day")
-	n.weft("accept", "day", "removed").want(t, 0, "the 2000 rows")
-	n.weft(again...).want(t, 0)
+	n.weft(increment...).want(t, 1, "its rows are gone", "weft accept day")
+	n.weft("accept", "day", "reload").want(t, 0, "the 2000 rows")
+	for range 2 {
+		n.weft(increment...).want(t, 0)
+	}
 	n.hasRows(n.target+"/t", 2000)
+}
+
+func TestAnswerCreatesAMissingDatabaseFile(t *testing.T) {
+	n := newNightShift(t)
+	n.exec(n.source, "CREATE TABLE u (id integer, a text); INSERT INTO u VALUES (1, 'x'), (1, 'y'), (2, 'z')")
+	upsert := []string{"copy", n.source + "/u", n.target + "/u", "--upsert", "--key", "id"}
+	n.refused(2, upsert...)
+	n.accept("merge").want(t, 0).lacksText(t, "state folder")
+	n.run(upsert...).want(t, 0)
+	n.hasRows(n.target+"/u", 2)
+}
+
+func TestAnswerSaysThatOnlyTheStateFolderHasIt(t *testing.T) {
+	n := newNightShift(t)
+	sync := []string{"sync", n.source + "/t", n.dir + "/out.csv"}
+	n.keepsState = true
+	n.run(sync...).want(t, 0)
+	n.exec(n.source, "DELETE FROM t WHERE id > 5")
+	n.refused(1, sync...)
+	n.accept("delete").want(t, 0, "the answer holds only for runs with this state folder")
+}
+
+func TestAcceptedDropHoldsForThoseTables(t *testing.T) {
+	n := newNightShift(t)
+	each := func(statement, names string) {
+		for name := range strings.SplitSeq(names, "") {
+			n.exec(n.source, strings.ReplaceAll(statement, "NAME", name))
+		}
+	}
+	const create, drop = "CREATE TABLE NAME (id integer PRIMARY KEY)", "DROP TABLE NAME"
+	sync := []string{"sync", n.source, n.target, "--prune"}
+	each(create, "abcdef")
+	n.run(sync...).want(t, 0)
+	each(drop, "abcde")
+	n.refused(2, sync...)
+	n.accept("drop").want(t, 0, "drops 5 of the 7 tables with all their rows: a, b, c, d, e")
+	each(drop, "f")
+	n.refused(2, sync...)
+	n.accept("drop").want(t, 0, "drops 6 of the 7 tables")
+	n.exec(n.source, "DELETE FROM t WHERE id = 1")
+	n.run(sync...).want(t, 0, "a, b, c, d, e, f")
+
+	each(create, "abcdef")
+	n.run(sync...).want(t, 0)
+	each(drop, "abcdef")
+	n.refused(2, sync...)
 }

@@ -127,6 +127,10 @@ func TestAcceptRemovesThePartOfAnInbox(t *testing.T) {
 	n.run(load...).want(t, 3)
 	n.file("in/a.csv", "id,a\n1,x\n2,y\n")
 	n.refused(1, load...)
+	shown := n.accept().want(t, 0, "The next run doubles the 1 row of that run").stdout
+	if strings.Index(shown, "remove:") > strings.Index(shown, "give-up:") {
+		t.Errorf("the safe answer is not the first: %s", shown)
+	}
 	n.accept("remove").want(t, 0, "loses the 1 row")
 	n.run(load...).want(t, 0)
 	n.hasRows(n.target+"/t", 3)
@@ -192,4 +196,43 @@ func TestAcceptRewindsToARestoredTarget(t *testing.T) {
 	n.accept("rewind").want(t, 0)
 	n.run(load...).want(t, 0)
 	n.hasRows(n.target+"/t", 4)
+}
+
+func TestGiveUpCountsTheDoubledRowsWithoutAProof(t *testing.T) {
+	n, _ := newSmallShift(t)
+	n.exec(n.target, "INSERT INTO t VALUES (0, 'older')")
+	n.file("in/a.csv", "id,a\n1,x\n2,x\n3,\n")
+	load := []string{"copy", n.dir + "/in/*.csv", n.target + "/t", "--new-files", "--append"}
+	n.run(load...).want(t, 3)
+	n.file("in/a.csv", "id,a\n1,x\n2,x\n3,y\n")
+	n.refused(1, load...)
+	n.accept().want(t, 0, "The next run doubles the 2 rows of that run").lacksText(t, "remove:")
+}
+
+func TestAcceptGivesUpARunOfManyTables(t *testing.T) {
+	n, _ := newSmallShift(t)
+	n.hasNoIDs = true
+	n.exec(n.source, "CREATE TABLE a (id integer); INSERT INTO a VALUES (1)")
+	load := []string{"copy", n.source, n.target, "--append"}
+	n.exec(n.source, "UPDATE t SET a = NULL")
+	n.run(load...).want(t, 3)
+	n.exec(n.source, "UPDATE t SET a = 'x'")
+	n.run(load...).want(t, 1, "weft accept ", "has not completed all its tables")
+	n.accept("give-up").want(t, 0)
+	n.exec(n.target, "DELETE FROM a")
+	n.run(load...).want(t, 0)
+	n.hasRows(n.target+"/a", 1)
+	n.hasRows(n.target+"/t", 3)
+}
+
+func TestAcceptSkipsLateRowsOfAFolder(t *testing.T) {
+	n := newNightShift(t)
+	n.exec(n.source, "DROP TABLE t; CREATE TABLE t (id integer, a text); INSERT INTO t VALUES (1, 'x'), (2, 'x')")
+	load := []string{"copy", n.source + "/t", n.dir + "/out/", "--format", "parquet", "--incremental", "id", "--append"}
+	n.run(load...).want(t, 0)
+	n.exec(n.source, "INSERT INTO t VALUES (2, 'late'), (3, 'x')")
+	n.refused(2, load...)
+	n.accept("skip").want(t, 0, "the 1 row that came late")
+	n.run(load...).want(t, 0)
+	n.hasRows(n.dir+"/out/", 3)
 }

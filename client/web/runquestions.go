@@ -9,7 +9,10 @@ func (c *call) readQuestions(v *runView) {
 	switch {
 	case v.ReadOnly || c.need(editors) != nil:
 	case v.Status.Result != nil:
-		v.Questions = client.QuestionsOf(v.Status.Result)
+		var err error
+		if v.Questions, err = v.Run.Questions(c.ctx); err != nil { // the result lacks only the question of a refused start
+			v.Questions = client.QuestionsOf(v.Status.Result)
+		}
 	case v.FailedRound() != nil:
 		v.Questions, _ = v.Run.Questions(c.ctx) // the card of that round still has the command
 	}

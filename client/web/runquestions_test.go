@@ -71,3 +71,16 @@ func TestEachQuestionHasItsTexts(t *testing.T) {
 		}
 	}
 }
+
+func TestRunPageOffersTheAnswerToARefusedStart(t *testing.T) {
+	s := newAPIShop(t)
+	start := func(target string) string {
+		return members("text", s.build("source", "shop/people", "target", target, "mode", "replace"), "run_id", "day", "backend", "local")
+	}
+	s.call("POST /runs", start("dwh/copy"), 200)
+	s.end("day", "SUCCEEDED")
+	s.call("POST /runs", start("dwh/other"), 409, "the job has changed")
+	s.get("/runs/day").want(200, "Your decision", `value="restart"`)
+	s.post("/runs/day/accept", url.Values{"answer": {"restart"}}).want(200, "only for runs with this state folder")
+	s.get("/runs/day").want(200).lacks("Your decision")
+}

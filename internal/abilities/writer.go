@@ -51,6 +51,7 @@ type Writer struct {
 	// Earlier and unfinished runs.
 	LedgerKeeper     ledger.Keeper
 	CommitFinder     ledger.CommitFinder
+	CommitRemover    ledger.CommitRemover
 	ReceiptKeeper    ledger.ReceiptKeeper
 	RowDoubler       ledger.RowDoubler
 	RowRemover       ledger.RowRemover
@@ -144,6 +145,7 @@ func OfWriter(plugin any) *Writer {
 		w.LedgerKeeper = ledger.StoreKeeper{LedgerKeeper: public}
 	}
 	find(plugin, &w.CommitFinder)
+	find(plugin, &w.CommitRemover)
 	find(plugin, &w.ReceiptKeeper)
 	find(plugin, &w.RowDoubler)
 	find(plugin, &w.RowRemover)

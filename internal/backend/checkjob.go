@@ -120,6 +120,11 @@ func (c *Checks) callChecker(ctx context.Context, subject string, end any) {
 	}
 }
 
+// leaveQuestionToMaster only notes a refusal, because weft accept needs the result of a run.
+func (c *Checks) leaveQuestionToMaster(subject string, refusal error) {
+	c.Add(plugins.Note, "", subject, "the run will ask before it changes anything: "+refusal.Error(), "")
+}
+
 const planTries = 4
 
 // checkPlan plans without running: columns of source and target, and splits.
@@ -131,8 +136,8 @@ func (c *Checks) checkPlan(ctx context.Context, open *job.Spec) {
 		for try := 1; try < planTries && !c.Failed() && ctx.Err() == nil && plugins.ReasonOf(err) == plugins.ReasonUnreachable; try++ {
 			made, err = plan.Make(ctx, o)
 		}
-		if question.Of(err) != nil && c.RunID != "" { // weft accept needs the result of a run, so the master must refuse it
-			c.Add(plugins.Note, "", "plan", "the run will ask before it changes anything: "+err.Error(), "")
+		if question.Of(err) != nil && c.RunID != "" {
+			c.leaveQuestionToMaster("plan", err)
 			return nil
 		}
 		if err != nil {

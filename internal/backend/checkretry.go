@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -22,6 +23,8 @@ func (c *Checks) checkStoppedCommits(ctx context.Context, writer plugins.Writer)
 	case err == nil:
 	case c.RunID == "": // a finding only warns of an unfinished run, which the user may want to resume
 		c.AddFinding("writer", plugins.FindingOf("", err))
+	case question.Of(err) != nil:
+		c.leaveQuestionToMaster("writer", err)
 	default:
 		c.AddFailure("writer", err)
 	}

@@ -222,6 +222,8 @@ type Verdict struct {
 	Other *Load
 	// Stopped is set for the reason InCommit.
 	Stopped *StoppedCommit
+	// WouldDouble says for the reason OtherJob that the changed job would meet the reason Doubles next.
+	WouldDouble bool
 	// HasOwnRows says that the rows in the target come from an earlier try of this load, which wrote them by their keys.
 	// A run that needs an empty target may then write them again.
 	HasOwnRows bool

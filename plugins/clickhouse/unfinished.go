@@ -40,7 +40,8 @@ func (w *writer) FindStoppedCommit(ctx context.Context, step ledger.Step) (*ledg
 			continue
 		}
 		undo := "delete its rows and drop the tables " + strings.TrimSuffix(table, w.markSuffix()) + "*"
-		return &ledger.StoppedCommit{Run: run, Target: w.subject(), Undo: undo}, nil
+		return &ledger.StoppedCommit{Run: run, Target: w.subject(), Undo: undo,
+			WhyByHand: "ClickHouse merges their parts with those of other rows"}, nil
 	}
 	return nil, err
 }

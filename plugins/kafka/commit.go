@@ -12,6 +12,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/commitstatus"
 	"github.com/weft-hadoop/weft/internal/support/fault"
+	"github.com/weft-hadoop/weft/internal/support/question"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -30,7 +31,8 @@ func (w *writer) Prepare(ctx context.Context) error {
 	}
 	other, err := w.unfinishedRun(ctx, func(g runGroup) bool { return !g.isOwn })
 	if other != "" {
-		return fault.Fatal(plugins.ReasonUnfinished, w.unfinishedHint(ctx, other), "run %s of this job has not finished, and has written records to %s", other, w.subject())
+		return question.UnfinishedRun.About(other).Mark(fault.Fatal(plugins.ReasonUnfinished, w.unfinishedHint(ctx, other),
+			"run %s of this job has not finished, and has written records to %s", other, w.subject()))
 	} else if err != nil {
 		return err
 	}

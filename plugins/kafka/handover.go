@@ -57,7 +57,8 @@ func (w *writer) FindStoppedCommit(ctx context.Context, step ledger.Step) (*ledg
 		return nil, err
 	}
 	undo := remedy.Hint("take a new %s, and add %s. The records of that try stay in the topic", remedy.RunID, remedy.GiveUp.To(own))
-	return &ledger.StoppedCommit{Run: w.setup.Run, Target: w.subject(), Undo: undo.String()}, nil
+	return &ledger.StoppedCommit{Run: w.setup.Run, Target: w.subject(), Undo: undo.String(),
+		WhyByHand: "Kafka cannot delete single records"}, nil
 }
 
 func (g runGroup) isSplit() bool {

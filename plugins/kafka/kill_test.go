@@ -94,6 +94,15 @@ func TestKilledRunStopsOtherRuns(t *testing.T) {
 	}
 }
 
+func TestAcceptGivesUpAKilledRun(t *testing.T) {
+	c := killCopy(t, 10_000)
+	next := append(c.command, "--run-id", newName())
+	c.says(1, "weft accept ", next...)
+	c.does("accept", next[len(next)-1], "give-up")
+	c.does(next...)
+	wantSame(t, groupsOf(t, c.run), nil)
+}
+
 func TestGiveUpEndsTheTransactions(t *testing.T) {
 	c := killCopy(t, 10_000)
 	c.does(append(c.command, "--give-up", c.run)...)

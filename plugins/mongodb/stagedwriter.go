@@ -313,7 +313,8 @@ func (t *target) FindStoppedCommit(ctx context.Context, step ledger.Step) (*ledg
 			return nil, t.failure("read the staged rows of", err)
 		case step != ledger.AtCheck || other.Run != t.setup.Run:
 			undo := "delete its documents and drop the collection " + name
-			return &ledger.StoppedCommit{Run: other.Run, Target: t.namespace(), Undo: undo}, nil
+			return &ledger.StoppedCommit{Run: other.Run, Target: t.namespace(), Undo: undo,
+				WhyByHand: "a document does not show which run has written it"}, nil
 		}
 	}
 	return nil, t.failure("list the staged rows of", err)

@@ -58,7 +58,7 @@ func (p *Parent) NewResult(t Table, began time.Time, final sched.Finish) *job.Re
 		Cause: p.Mask(why.Cause), Reason: why.Reason, DurationMillis: time.Since(began).Milliseconds(),
 		Outputs: []string{}, Verify: "off", ApplicationID: p.Application, TrackingURL: p.TrackingURL}
 	hint := why.Remedies()
-	if why.Facts.Question != nil && t.Spec.TakesAnswers(t.Registry) {
+	if q := why.Facts.Question; q != nil && len(q.Answers) > 0 && t.Spec.TakesAnswers(t.Registry) {
 		hint = remedy.WithAccept(hint, job.WithoutTableRuns(t.ID))
 	} else {
 		why.Facts.Question = nil

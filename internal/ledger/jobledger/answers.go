@@ -75,10 +75,16 @@ func questionOf(r ledger.Request, v ledger.Verdict) *question.Question {
 	if v.Action == ledger.Refuse && slices.Contains([]ledger.Reason{ledger.OtherJob, ledger.Emptied, ledger.Doubles}, v.Reason) {
 		return questionOfRepetition(r, v)
 	}
+	if s := v.Stopped; v.Reason == ledger.InCommit && !s.HasEnded && s.WhyByHand == "" && s.Run != r.Run {
+		return new(question.StoppedCommit.About(job.WithoutTableRuns(s.Run)))
+	}
 	if v.Action != ledger.Refuse || v.Other == nil {
 		return nil
 	}
 	rows := v.Other.Counters.RowsWritten
+	if r.Step == ledger.AtList { // the answer is for all tables, and the verdict knows one
+		rows = 0
+	}
 	switch v.Reason {
 	case ledger.Overwritten:
 		if !r.HasCommit && !r.AllowsOlder {
@@ -96,22 +102,22 @@ func questionOf(r ledger.Request, v ledger.Verdict) *question.Question {
 
 // questionOfRepetition asks whether a run id that has committed may load its target again.
 func questionOfRepetition(r ledger.Request, v ledger.Verdict) *question.Question {
-	if r.IsIncremental || r.TakesNewFiles { // a repetition would read only the new rows
+	isOneOfMany := job.WithoutTableRuns(r.Run) != r.Run
+	if r.TakesNewFiles || r.IsIncremental && (r.Step != ledger.AtReport || isOneOfMany) { // a repetition would read only the new rows
 		return nil
 	}
 	if r.Step == ledger.AtReport { // the client asks about the whole run, whichever table has lost its rows
 		return new(question.GoneRows.About(""))
 	}
-	isOneOfMany := job.WithoutTableRuns(r.Run) != r.Run      // only the client can repeat all tables
 	hasOldKey := r.Again != "" && v.Reason != ledger.Doubles // the next try would take it for a new one
-	if isOneOfMany || hasOldKey {
+	if isOneOfMany || hasOldKey {                            // only the client can repeat all tables
 		return nil
 	}
 	kind := question.RepeatedRun
-	switch v.Reason {
-	case ledger.OtherJob:
+	switch {
+	case v.Reason == ledger.OtherJob && !v.WouldDouble:
 		kind = question.ChangedJob
-	case ledger.Emptied:
+	case v.Reason == ledger.Emptied:
 		kind = question.GoneRows
 	}
 	return new(kind.About("", r.Run, v.Other.Planned.UnixMicro(), r.Reads, r.Writes).Counting(v.Other.Counters.RowsWritten, 0))
@@ -122,11 +128,21 @@ func (t *Target) decideWithAnswers(ctx context.Context, h *ledger.Head, r ledger
 	for {
 		v, err := t.decide(ctx, r, facts)
 		q := questionOf(r, v)
-		switch {
-		case err != nil || q == nil || t.AnswerIn(h, *q) == nil:
+		if err != nil || q == nil {
 			return v, err
+		}
+		again := r
+		again.Again = "accepted-" + q.Evidence
+		isAnswered := t.AnswerIn(h, *q) != nil || q.Kind == question.ChangedJob && t.AnswerIn(h, q.As(question.RepeatedRun)) != nil
+		switch {
+		case !isAnswered && q.Kind == question.ChangedJob: // one question shall cover both guards
+			next, err := t.decide(ctx, again, facts)
+			v.WouldDouble = next.Reason == ledger.Doubles
+			return v, err
+		case !isAnswered:
+			return v, nil
 		case q.Kind == question.ChangedJob && r.Again == "", q.Kind == question.GoneRows && r.Again == "":
-			r.Again = "accepted-" + q.Evidence
+			r = again
 		case q.Kind == question.RepeatedRun && !r.AcceptsDeleted:
 			r.AcceptsDeleted = true
 		case q.Kind == question.OlderLoad, q.Kind == question.AppendedDate:

@@ -12,6 +12,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
+// WhyRowsOfSuccessStay ends a hint that asks a person to remove the rows of a run that has succeeded.
+const WhyRowsOfSuccessStay = "weft cannot remove them, because the checkpoints that prove its rows go when a run succeeds"
+
 // Refusal returns the error for a verdict that keeps a run from going on.
 func Refusal(r ledger.Request, v ledger.Verdict) error {
 	err := explain(r, v)
@@ -60,8 +63,11 @@ func explain(r ledger.Request, v ledger.Verdict) error {
 	case ledger.Overwritten:
 		return overwrittenError(r, v, other)
 	case ledger.OtherJob:
-		return fault.Fatal(job.ReasonRunning,
-			remedy.Hint("%s; a new %s starts a new run, and %s runs the changed job under this id", remedy.NothingChanged, remedy.RunID, nextAgain(r, v)),
+		hint := remedy.Hint("%s; a new %s starts a new run, and %s runs the changed job under this id", remedy.NothingChanged, remedy.RunID, nextAgain(r, v))
+		if v.WouldDouble {
+			hint = remedy.Hint("%s. Its rows would be duplicated then, so first remove them, and add %s. %s", hint, remedy.AcceptDeleted, WhyRowsOfSuccessStay)
+		}
+		return fault.Fatal(job.ReasonRunning, hint,
 			"run %s has loaded the target %s with another job, or the job has changed", own, at(v.Other.Changed))
 	case ledger.OtherFiles:
 		return fault.Fatal(job.ReasonRunning,
@@ -82,8 +88,8 @@ func explain(r ledger.Request, v ledger.Verdict) error {
 			"run %s has succeeded before, but its rows are gone: the target has been emptied or dropped since", own)
 	case ledger.Doubles:
 		return fault.Fatal(job.ReasonCheckpoint,
-			remedy.Hint("%s; remove these rows from the target, and %s with %s. A new %s adds the rows once more",
-				remedy.NothingChanged, remedy.Repeat, remedy.AcceptDeleted, remedy.RunID),
+			remedy.Hint("%s; remove these rows from the target, and %s with %s. A new %s adds the rows once more. %s",
+				remedy.NothingChanged, remedy.Repeat, remedy.AcceptDeleted, remedy.RunID, WhyRowsOfSuccessStay),
 			"the rows that run %s has loaded %s would be duplicated", own, at(v.Other.Changed))
 	case ledger.Running:
 		if r.TakesNewFiles && v.Other.TakesNewFiles {
@@ -262,6 +268,11 @@ func inCommitError(r ledger.Request, v ledger.Verdict) error {
 		hint = remedy.Hint("%s completes that commit, and so does its command with %s. To start again instead, %s",
 			remedy.Resume.Of(run), remedy.RunID.To(run), stopped.Undo)
 	}
+	if stopped.WhyByHand != "" {
+		hint = remedy.Hint("%s. weft cannot remove those rows, because %s", hint, stopped.WhyByHand.Error())
+	} else if stopped.Run == r.Run {
+		hint = remedy.Hint("%s. weft cannot do that, because only that state folder has the list of the files", hint)
+	}
 	return fault.Fatal(plugins.ReasonUnfinished, hint,
 		"run %s has stopped within its commit: %s may have a part of its rows, which could be there twice", run, stopped.Target)
 }
@@ -286,10 +297,12 @@ func restoredError(r ledger.Request, v ledger.Verdict) error {
 	case r.Step != ledger.AtReport:
 		return fault.Fatal(plugins.ReasonGone, remedy.Hint("%s; a new %s loads the rows again", remedy.NothingChanged, remedy.RunID),
 			"the target was restored to a time before run %s, so its commit cannot be completed", run)
-	case v.Other.State != ledger.Committed: // the backup has its checkpoints
-		again = remedy.Hint("%s with a new %s and %s", remedy.Repeat, remedy.RunID, remedy.GiveUp.To(run))
 	}
-	return fault.Fatal(plugins.ReasonGone,
-		remedy.Hint("%s; remove the rows of this run from the target, and %s", remedy.NothingChanged, again),
+	hint := remedy.Hint("%s; remove the rows of this run from the target, and %s. %s", remedy.NothingChanged, again, WhyRowsOfSuccessStay)
+	if v.Other.State != ledger.Committed { // the backup has its checkpoints
+		hint = remedy.Hint("%s; %s with a new %s. That run offers to remove the rows of this one, or says why it cannot",
+			remedy.NothingChanged, remedy.Repeat, remedy.RunID)
+	}
+	return fault.Fatal(plugins.ReasonGone, hint,
 		"run %s has succeeded before, but the target was restored to a time before its end, and may have only a part of its rows", run)
 }

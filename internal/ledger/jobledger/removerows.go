@@ -9,7 +9,7 @@ import (
 )
 
 // FindRowsOf returns the number of rows that an unfinished run has added, if the target can prove which they are.
-// Otherwise its error is a ledger.NoProof.
+// Otherwise its error is a ledger.NoProof, and rows is the number of the checkpoints; 0 if that is unknown.
 func (t *Target) FindRowsOf(ctx context.Context, run string) (rows int64, _ error) {
 	err := t.withRemover(ctx, run, func(_ *ledger.Load, remover ledger.RowRemover, search ledger.RowSearch) (err error) {
 		rows, err = remover.FindOwnRows(ctx, search)
@@ -21,17 +21,23 @@ func (t *Target) FindRowsOf(ctx context.Context, run string) (rows int64, _ erro
 // RemoveRowsOf removes those rows, if they still have this number. The caller then gives the run up.
 func (t *Target) RemoveRowsOf(ctx context.Context, run string, rows int64) error {
 	return t.withRemover(ctx, run, func(load *ledger.Load, remover ledger.RowRemover, search ledger.RowSearch) error {
-		if load.Holder != nil {
-			isRunning, err := t.Watch().IsRunning(ctx, load)
-			if err != nil {
-				return err
-			}
-			if isRunning {
-				return ledger.NoProof("it is under way")
-			}
+		if err := t.refuseRunning(ctx, load); err != nil {
+			return err
 		}
 		return remover.RemoveOwnRows(ctx, search, rows)
 	})
+}
+
+// refuseRunning fails for a load that is under way. load may be nil.
+func (t *Target) refuseRunning(ctx context.Context, load *ledger.Load) error {
+	if load == nil || load.Holder == nil {
+		return nil
+	}
+	isRunning, err := t.Watch().IsRunning(ctx, load)
+	if isRunning && err == nil {
+		return ledger.NoProof("it is under way")
+	}
+	return err
 }
 
 // withRemover makes the writer of an unfinished run, whether that run has had many tables or one.
@@ -63,7 +69,7 @@ func (t *Target) withRemover(ctx context.Context, run string, use func(*ledger.L
 	}
 	return t.withWriter(load.Run, plan, func(writer *abilities.Writer) error {
 		if writer.RowRemover == nil {
-			return ledger.NoProof("it does so only in SQL databases")
+			return ledger.NoProof("this kind of target cannot tell them from other rows")
 		}
 		return use(load, writer.RowRemover, search)
 	})

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"sync"
 
+	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -48,15 +49,40 @@ func isMissingFile(path string) bool {
 
 // Prepare implements plugins.Committer.
 func (w *Writer) Prepare(ctx context.Context) error {
-	d := w.connector
-	if d.createsFile {
-		path := d.endpoint.Targets[0].Addresses[0]
-		if err := createFile(path); err != nil {
-			return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPermission, Op: "create database " + path, Err: err}
-		}
-		if d.standsIn {
-			w.DB.Disconnect()
-		}
+	if err := w.leaveStandIn(); err != nil {
+		return err
 	}
 	return w.Writer.Prepare(ctx)
+}
+
+// LedgerHome implements ledger.Keeper. An answer to a refusal may be the first thing that the database gets.
+func (w *Writer) LedgerHome(ctx context.Context) (*ledger.Home, error) {
+	home, err := w.Writer.LedgerHome(ctx)
+	if home == nil {
+		return nil, err
+	}
+	createTable := home.Prepare
+	home.Prepare = func(ctx context.Context) error {
+		if err := w.leaveStandIn(); err != nil {
+			return err
+		}
+		return createTable(ctx)
+	}
+	return home, err
+}
+
+// leaveStandIn creates a missing file, so that the next session is on that file.
+func (w *Writer) leaveStandIn() error {
+	d := w.connector
+	if !d.createsFile {
+		return nil
+	}
+	path := d.endpoint.Targets[0].Addresses[0]
+	if err := createFile(path); err != nil {
+		return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPermission, Op: "create database " + path, Err: err}
+	}
+	if d.standsIn {
+		w.DB.Disconnect()
+	}
+	return nil
 }

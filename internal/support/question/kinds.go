@@ -22,6 +22,9 @@ const (
 	RenamedColumn    Kind = "renamed-column"
 	MixedSchemas     Kind = "mixed-schemas"
 	UnfinishedRun    Kind = "unfinished-run"
+	StoppedCommit    Kind = "stopped-commit"
+	MassDrop         Kind = "mass-drop"
+	MissingRows      Kind = "missing-rows"
 	LateRows         Kind = "late-rows"
 	LoadedRange      Kind = "loaded-range"
 	UnclearPosition  Kind = "unclear-position"
@@ -95,11 +98,18 @@ var kinds = map[Kind]struct {
 		return "the next run adds " + q.Subject + " to the target, and all old rows have NULL there"
 	}}}},
 	MixedSchemas: {NextLoad, []answer{{"mix", says("the next run adds files that differ from the old ones, which stay as they are")}}},
-	UnfinishedRun: {NoLoad, []answer{{"give-up", func(q Question) string {
-		return "run " + q.Subject + " ends for good. The target keeps " + q.rows() + " of that run, so the next run doubles those that you have not deleted"
-	}}, {Remove, func(q Question) string {
+	UnfinishedRun: {NoLoad, []answer{{Remove, func(q Question) string {
 		return "run " + q.Subject + " ends for good. The target loses " + q.rows() + " of that run, and no other"
+	}}, {"give-up", func(q Question) string {
+		return "run " + q.Subject + " ends for good, and its rows stay. The next run doubles " + q.rows() + " of that run, unless you delete them first"
 	}}}},
+	StoppedCommit: {NoLoad, []answer{{Remove, func(q Question) string {
+		return "run " + q.Subject + " ends for good. The target loses " + q.files() + " of that run, and no other"
+	}}}},
+	MassDrop: {NextLoad, []answer{{"drop", func(q Question) string {
+		return fmt.Sprintf("the next run drops %d of the %d tables with all their rows: %s", q.Count, q.Total, q.Subject)
+	}}}},
+	MissingRows: {NoLoad, []answer{{"continue", says("the job continues at its position, and never loads the rows that the target has lost")}}},
 	LateRows: {NoLoad, []answer{{"skip", func(q Question) string {
 		return "the job continues at its position. It never loads " + q.rows() + " that came late, nor any other that is late by now"
 	}}}},
@@ -140,7 +150,7 @@ var kinds = map[Kind]struct {
 		return "the next try reads the source again, and loads " + q.rows() + " of this run anew"
 	}}}},
 	RepeatedRun: {NextLoadOfPart, []answer{{"removed", func(q Question) string {
-		return "the next try loads " + q.rows() + " of this run again, in all its tables. It doubles those that you have not deleted"
+		return "the next try runs the job as it is now, in all its tables. It doubles " + q.rows() + " of this run, unless you delete them first"
 	}}}},
 	EmptiedTarget: {AllLoads, []answer{{Drained, says("the target is emptied on purpose, so no later run of this job warns of that. No row changes")}}},
 }
@@ -180,13 +190,15 @@ func (k Kind) Warning() string {
 	return "the day stays as it is, because a later day exists"
 }
 
-// Unit returns what Question.Count counts: rows, partitions or files.
+// Unit returns what Question.Count counts: rows, partitions, files or tables.
 func (k Kind) Unit() string {
 	switch k {
 	case LostPartitions:
 		return "partitions"
-	case ChangedFiles, EmptiedInbox:
+	case ChangedFiles, EmptiedInbox, StoppedCommit:
 		return "files"
+	case MassDrop:
+		return "tables"
 	}
 	return "rows"
 }

@@ -19,7 +19,7 @@ type Question struct {
 	Subject string `json:"subject,omitempty"`
 	// Columns are set if an answer lets only these columns pass.
 	Columns []string `json:"columns,omitempty"`
-	// Count says how many rows, partitions or files are at stake, and Total how many the target has. 0 is unknown.
+	// Count says how many rows, partitions, files or tables are at stake, and Total how many the target has. 0 is unknown.
 	Count int64 `json:"count,omitempty"`
 	Total int64 `json:"total,omitempty"`
 	// Evidence is a digest of what else the guard has found. Another digest is another danger.
@@ -56,6 +56,12 @@ func (k Kind) AboutColumns(columns []string, evidence ...any) Question {
 // Counting returns the question with its Count and its Total.
 func (q Question) Counting(count, total int64) Question {
 	q.Count, q.Total = count, total
+	return q
+}
+
+// As returns a question of another kind about the same findings.
+func (q Question) As(kind Kind) Question {
+	q.Kind = kind
 	return q
 }
 

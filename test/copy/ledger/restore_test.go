@@ -87,9 +87,11 @@ func TestBackupFromTheMiddleOfAnAppend(t *testing.T) {
 	restore := s.backUp()
 	s.Says(0, "SUCCEEDED", night...)
 	restore()
-	s.Says(1, "a new --run-id and --give-up night-2", night...)
+	s.Says(1, "with a new --run-id", night...)
+	s.Says(1, "weft cannot remove the rows of run night-2, because the table had rows before", append(night, "--run-id=new")...)
 	s.database.Exec("DELETE FROM t WHERE night = 2")
-	s.Says(0, "30 written", append(night, "--run-id=new", "--give-up=night-2")...)
+	s.Says(0, "accepted", "accept", "new", "give-up", s.state)
+	s.Says(0, "30 written", append(night, "--run-id=new")...)
 	s.wantRows(rowsOf(false, 1, 2))
 }
 

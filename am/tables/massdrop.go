@@ -1,0 +1,102 @@
+package tables
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/ledger/jobledger"
+	"github.com/weft-hadoop/weft/internal/run/checkpoint"
+	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/question"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/tablesync"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+const (
+	// leastMassDrop is the smallest number of dropped tables that can look like a source that is being restored.
+	leastMassDrop = 5
+	// mostNamedTables limits the names in the question about a mass drop.
+	mostNamedTables = 10
+)
+
+// RefuseMassDrop refuses to drop more than half of a job's tables, unless the job allows mass deletes.
+func RefuseMassDrop(found []Vanished, list []job.Table) error {
+	dropped := slices.DeleteFunc(slices.Clone(found), func(v Vanished) bool { return !v.MayDrop() })
+	if len(dropped) < leastMassDrop || len(dropped) <= len(list) {
+		return nil
+	}
+	p := dropped[0].place
+	settings, _ := tablesync.SettingsOf(p.Spec, p.Registry) // a writer that cannot sync has none
+	if settings.AllowMassDelete {
+		return nil
+	}
+	refusal := (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete, Op: "select tables",
+		Err: fmt.Errorf("--prune would drop %d of the %d tables", len(dropped), len(dropped)+len(list))}).
+		WithAdvice(remedy.Hint("check that the source is complete. Then drop them by hand, or run it once with %s %s",
+			remedy.Prune, remedy.AllowMassDelete))
+	return questionOfDrop(dropped).Counting(int64(len(dropped)), int64(len(dropped)+len(list))).Mark(refusal)
+}
+
+// questionOfDrop returns a question whose answer holds for exactly these tables.
+func questionOfDrop(dropped []Vanished) question.Question {
+	var names []string
+	for _, v := range dropped {
+		names = append(names, v.Target)
+	}
+	slices.Sort(names)
+	subject := strings.Join(names[:min(len(names), mostNamedTables)], ", ")
+	if len(names) > mostNamedTables {
+		subject += fmt.Sprintf(" and %d more", len(names)-mostNamedTables)
+	}
+	return question.MassDrop.About(subject, names)
+}
+
+// DropAnswers finds the answer to the refusal of RefuseMassDrop. The ledger of the first table of the job keeps it.
+type DropAnswers struct {
+	// Root is the state folder. It is zero in a plan.
+	Root checkpoint.Root
+	// used outlasts the load of that table, which ends the answer in the ledger.
+	used *question.Choice
+}
+
+// Refuse is RefuseMassDrop, unless a person has accepted the drop of these tables.
+func (a *DropAnswers) Refuse(ctx context.Context, o Options, found []Vanished, list []job.Table) error {
+	refusal := RefuseMassDrop(found, list)
+	q := question.Of(refusal)
+	if q == nil || a.used != nil && a.used.Covers(*q) {
+		return nil
+	}
+	var choice *question.Choice
+	err := a.withLedger(ctx, o, list[0], func(t *jobledger.Target) (err error) {
+		choice, err = t.FindAnswer(ctx, *q)
+		return err
+	})
+	if err != nil && plugins.ClassOf(err) == plugins.Transient { // of any other error, the refusal says more
+		return err
+	}
+	if choice == nil {
+		return refusal
+	}
+	a.used = choice
+	return nil
+}
+
+// End follows the drop, so that a later one is refused again.
+func (a *DropAnswers) End(ctx context.Context, o Options, list []job.Table) error {
+	if a.used == nil {
+		return nil
+	}
+	return a.withLedger(ctx, o, list[0], func(t *jobledger.Target) error { return t.EndAnswers(ctx) })
+}
+
+func (a *DropAnswers) withLedger(ctx context.Context, o Options, first job.Table, use func(*jobledger.Target) error) error {
+	first.Refusal = ""
+	one, err := o.Spec.ForTable(first)
+	if err != nil {
+		return err
+	}
+	return jobledger.With(ctx, jobledger.Options{Spec: one, Registry: o.Registry, Run: job.TableRun(o.Run, first.Name), Root: a.Root.Of(one), Log: o.Log}, use)
+}
