@@ -70,6 +70,7 @@ type waitingTable struct {
 	fenced       int // how often another master has taken its folder
 	replans      int // how often a schema change or a misfit has outdated its plan
 	misfits      []job.Misfit
+	files        tablerun.FileFindings
 	handover     tablerun.Handover
 }
 
@@ -243,7 +244,7 @@ func (m *Master) newRun(t *tableRun, table job.Table) error {
 		return err
 	}
 	o := tablerun.Options{Table: described, Parent: m.parent, Host: tableHost{host{m}, t}, Sched: m.schedConfig(), Range: m.feed.Range(),
-		Unplanned: t.unplanned, LaterParents: t.laterParents, Misfits: t.misfits, Handover: t.handover, IsFirstPlan: t.replans == 0,
+		Unplanned: t.unplanned, LaterParents: t.laterParents, Misfits: t.misfits, Files: t.files, Handover: t.handover, IsFirstPlan: t.replans == 0,
 		MayReplan: t.replans < maxReplans && m.o.Spec.Setting.Consistency != plugins.ConsistencySnapshot} // a snapshot is older than the change
 	m.layout.configure(t, &o)
 	t.run, t.offers, t.finished = tablerun.New(o), map[uint64]bool{}, make(chan struct{})
@@ -314,11 +315,12 @@ func (m *Master) tableEnded(t *tableRun, result *job.Result, err error) {
 		m.layout.tableEnded(t, result, err)
 		return
 	}
-	if !t.run.IsHandedOver() {
+	if !t.run.IsHandedOver() && !t.run.HasFoundBadFiles() {
 		t.replans++
 	}
 	t.handover = t.run.Handover()
 	t.misfits = t.run.Misfits()
+	t.files = t.run.FileFindings()
 	runs.waiting, runs.isCommitting = slices.Insert(runs.waiting, 0, t.waitingTable), false
 	m.pending = append(m.pending, sched.Fenced{}) // the machine of the run may still wait for that
 }

@@ -71,6 +71,8 @@ func resumeHint(r *job.Result) plugins.Advice {
 	switch {
 	case r.Reason == job.ReasonClosedMirror:
 		return remedy.None
+	case hasDirtyRows && facts.HasLoadedOthers:
+		return remedy.Hint("or %s loads such files without their dirty rows", remedy.ErrorLimit.To("ROWS").Of(run))
 	case hasDirtyRows && r.DirtyReasons[plugins.RowDelimiter] > 0:
 		return remedy.Hint("%s; %s", phrase.DirtyAdvice(plugins.RowDelimiter, facts.FrontEnd), withoutRows)
 	case hasDirtyRows && r.DirtyReasons[plugins.RowDuplicate] > 0 && r.Range != nil: // a changed row is read again

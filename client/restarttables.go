@@ -46,7 +46,7 @@ func (r *openRun) progress(ctx context.Context) (p tableProgress, _ error) {
 	if backend.IgnoreMissing(err) != nil && !errors.Is(err, checkpoint.ErrCorrupt) {
 		return p, err
 	}
-	p.begun, p.succeeded = true, err == nil && result.State == job.StateSucceeded
+	p.begun, p.succeeded = true, err == nil && (result.State == job.StateSucceeded || result.Facts.HasLoadedOthers)
 	if !p.succeeded {
 		_, err = r.folder.Commit(ctx)
 		p.committing = err == nil

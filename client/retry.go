@@ -69,7 +69,7 @@ func (s *starter) findRetry(ctx context.Context, n *newStart) (*newStart, error)
 		}
 		return n.findRetryOfTables(ctx, results, hasFailed && hasViolatedKeys(s.result))
 	}
-	if len(n.failedTables) == 0 && !n.hasStalePlan(ctx, n.folder, s.result.Reason, s.result.ExitCode) {
+	if len(n.failedTables) == 0 && s.result.Facts.BadFile == "" && !n.hasStalePlan(ctx, n.folder, s.result.Reason, s.result.ExitCode) {
 		return nil, nil
 	}
 	if canRetry, err := n.canPlanAgain(ctx); !canRetry || err != nil {

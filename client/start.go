@@ -286,6 +286,9 @@ func (s *starter) start(ctx context.Context, setSpec func() error) (run *Run, er
 	if err := setSpec(); err != nil {
 		return nil, err
 	}
+	if err := s.skipRunsWithLeftOutFiles(ctx); err != nil {
+		return nil, err
+	}
 	return s.carryOut(ctx)
 }
 

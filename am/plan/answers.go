@@ -15,7 +15,7 @@ import (
 func Make(ctx context.Context, o Options) (*Result, error) {
 	var accepted []question.Choice
 	for {
-		made, err := makeOrConvert(ctx, o)
+		made, err := makeWithoutBadFiles(ctx, o)
 		err = markLoss(err)
 		q := question.Of(err)
 		if err == nil {

@@ -49,6 +49,7 @@ func chooseNewFiles(ctx context.Context, o Options, made *Result) (err error) {
 		return missing
 	}
 	made.Plan.NewFiles = files
+	o.inbox.noteListing(listed, files)
 	found := plugins.Finding{Severity: plugins.Note, Key: "newFiles", Text: fmt.Sprintf("%s, and %d loaded before", phrase.Plural(files.New, "new file"), files.Loaded)}
 	if missing != nil { // the sender may have removed its old files
 		found.Severity = plugins.Warn

@@ -60,6 +60,8 @@ type Options struct {
 	// Log takes lifecycle events; nil for none.
 	Log *slog.Logger
 
+	// inbox is set by makeWithoutBadFiles.
+	inbox *inbox
 	// converts says that an earlier plan has met schemachange.ErrNeedsRows.
 	converts bool
 	// needsPartition asks planSplits for Plan.MissingPartition.
@@ -72,6 +74,10 @@ type Options struct {
 type DiscardedPlans struct {
 	// Misfits are the values that these plans had no room for.
 	Misfits []job.Misfit
+	// BadFiles are the files of an inbox that these plans could not load.
+	BadFiles []job.BadFile
+	// TriesRows says that the target has refused staged rows.
+	TriesRows bool
 }
 
 func (o Options) misfits() []job.Misfit {

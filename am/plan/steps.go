@@ -105,7 +105,7 @@ func planSource(ctx context.Context, o Options) (withSource, error) {
 	plan := o.Start.NewPlan(o.Run)
 	plan.HashesDigits = true
 	made := &Result{Plan: plan}
-	if err := chooseNewFiles(ctx, o, made); err != nil || plan.HasNoNewFiles() {
+	if err := chooseGoodFiles(ctx, o, made); err != nil || plan.HasNoNewFiles() {
 		return withSource{Result: made}, err
 	}
 	if err := planCurrent(ctx, o, made); err != nil {
@@ -261,6 +261,9 @@ func planMethod(ctx context.Context, o Options, target withTarget, writer *abili
 	}
 	m.Plan.KeepsFilesWhole = dependsOnOrder(o.Spec, writer, m.upsertKey)
 	m.laterKey, err = canBuildKeyLater(ctx, o, m.Plan, writer)
+	if err == nil {
+		err = planFileStaging(ctx, o, m.Result, writer)
+	}
 	m.Guarantee, m.GuaranteeReason = GuaranteeOf(writer)
 	m.Delivery = plugins.DeliveryOf(writer)
 	return m, err

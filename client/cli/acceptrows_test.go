@@ -123,7 +123,7 @@ func TestAcceptRemovesThePartOfAnInbox(t *testing.T) {
 	n, _ := newSmallShift(t)
 	n.exec(n.target, "CREATE UNIQUE INDEX ids ON t (id); INSERT INTO t VALUES (0, 'older')")
 	n.file("in/a.csv", "id,a\n1,x\n2,\n")
-	load := []string{"copy", n.dir + "/in/*.csv", n.target + "/t", "--new-files", "--append"}
+	load := []string{"copy", n.dir + "/in/*.csv", n.target + "/t", "--new-files", "--append", "--writer=preSql=SELECT 1"} // such a job stages no rows
 	n.run(load...).want(t, 3)
 	n.file("in/a.csv", "id,a\n1,x\n2,y\n")
 	n.refused(1, load...)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/run/errcode"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/weaker"
 	"github.com/weft-hadoop/weft/internal/ui/phrase"
 	"github.com/weft-hadoop/weft/plugins"
@@ -55,6 +56,9 @@ func (e *env) reportEnd(ctx context.Context, r *job.Result, failOnEmpty bool) er
 func writeEarlierLoads(b *strings.Builder, r *job.Result) {
 	if files := r.Files; files != nil {
 		fmt.Fprintf(b, "files      %d new, %d loaded before\n", files.New, files.Loaded)
+		if files.Bad > 0 {
+			fmt.Fprintf(b, "left out   %s%s\n", phrase.Plural(files.Bad, "bad file"), pick.If(files.Behind > 0, ", and "+phrase.Plural(files.Behind, "later file"), ""))
+		}
 	}
 	if earlier := r.LoadedBefore; earlier != nil {
 		way := "--again KEY runs it again"

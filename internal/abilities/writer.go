@@ -95,6 +95,7 @@ type Writer struct {
 	TableRecorder  TableRecorder
 
 	// The writers of SQL databases.
+	FileStager         sqltarget.FileStager
 	LaterKeyBuilder    sqltarget.LaterKeyBuilder
 	OtherRowFinder     sqltarget.OtherRowFinder
 	TriggerSuspender   sqltarget.TriggerSuspender
@@ -184,6 +185,7 @@ func OfWriter(plugin any) *Writer {
 	find(plugin, &w.RecordReplacer)
 	find(plugin, &w.TableRecorder)
 
+	find(plugin, &w.FileStager)
 	find(plugin, &w.LaterKeyBuilder)
 	find(plugin, &w.OtherRowFinder)
 	find(plugin, &w.TriggerSuspender)

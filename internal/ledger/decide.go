@@ -30,6 +30,7 @@ import (
 //	a conflicting commit that is alive                            Wait
 //	a conflicting load that is alive, and one of both is direct   Refuse
 //	an older conflicting load that is dead and staged             Abort it
+//	a stopped copy of the same files, in a staging table          Abort it
 //	a copy that has filled the target that this one needs empty   Refuse
 //	the same direct increment, alive                              Refuse
 //	another try of the same append, both without a chosen id      Abort the earlier one, or Refuse it
@@ -509,6 +510,10 @@ func (d *decision) sameEmptyTarget(other *Load) *Verdict {
 	hasWritten := d.HasCommit || d.IsDirect && d.Step == AtCommit
 	if !areRivals || hasWritten {
 		return nil
+	}
+	isStagedTry := other.State == Open && !other.IsDirect && other.HasFiles && d.HasFiles && d.IsNewPlan && d.CanAbortCommits
+	if isStagedTry && other.Reads == d.Reads && !d.ask(IsRunning, other) { // nobody else would remove its staging table
+		return &Verdict{Action: Abort, Other: other}
 	}
 	writesNow := d.IsDirect || d.Step == AtCommit
 	otherWrites := other.State == Committing || other.State == Open && other.IsDirect

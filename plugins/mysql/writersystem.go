@@ -16,7 +16,7 @@ var writerDialect = sqldb.Dialect{Quotes: quotes, Placeholder: func(int) string 
 var writerSystem = sqldb.System{
 	Dialect:       writerDialect,
 	SessionTagger: writerSQL{}, Stager: writerSQL{}, TableInspector: writerSQL{}, FindTrigger: triggerOf, DDL: newDDL, Inventory: listObjects, Parents: parents, DateTextsOf: "mysql", Refiller: writerSQL{},
-	Merger:      merger,
+	FileStager: fileStager, Merger: merger,
 	ForeignKeys: targetForeignKeys, Linker: linker, Rebuilder: rebuilder, WithShortWaits: withShortWaits, Briefly: briefly,
 	Suspender: suspender, Triggers: triggerSuspender, ListCounters: listCounters, FindTable: findTable, ShowState: showTargetState, FindInterference: findInterference,
 	ExplainSlowLoad: explainSlowLoad, PlanMirror: planMirror, ListIdentities: listIdentities,

@@ -165,7 +165,7 @@ func (s *sender) send(ctx context.Context, b *plugins.Batch, rows []int32) error
 		return sqldb.ErrTransactionEnded
 	case !s.session.InTransaction():
 		begin = "BEGIN; " + begin
-	case s.session.hasSavepoint:
+	case s.session.hasSavepoint && !s.HasTrial: // the end of a trial removes its savepoints, and it needs the earlier ones
 		begin = "RELEASE SAVEPOINT weft_batch; " + begin
 	}
 	statements := begin + s.copySQL

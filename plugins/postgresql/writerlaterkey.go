@@ -2,7 +2,6 @@ package postgresql
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -57,21 +56,9 @@ func addPrimaryKey(ctx context.Context, c sqldb.Conn, t sqlconn.Table, design *s
 }
 
 func swapOrInsert(ctx context.Context, c sqldb.Conn, target, staging, replaced sqlconn.Table, columns string, approve func(why string) error) error {
-	if _, err := c.Exec(ctx, "LOCK TABLE "+target.Quoted(quotes)+" IN ACCESS EXCLUSIVE MODE"); err != nil {
+	why, err := swapIfEmpty(ctx, c, target, staging, replaced)
+	if why == "" || err != nil {
 		return err
-	}
-	rows, err := c.Query(ctx, "SELECT 1 FROM "+target.Quoted(quotes)+" LIMIT 1")
-	if err != nil {
-		return err
-	}
-	why := "another session has added rows"
-	if len(rows) == 0 {
-		err := sqldb.WithSavepoint(ctx, c, "weft_swap", func() error { return swapTables(ctx, c, target, staging, replaced) })
-		unsafe, isUnsafe := errors.AsType[*sqldb.UnsafeSwapError](err)
-		if !isUnsafe {
-			return err
-		}
-		why = unsafe.Why
 	}
 	if err := approve(why); err != nil {
 		return err

@@ -17,7 +17,7 @@ var writerSystem = sqldb.System{
 	Dialect: sqldb.Dialect{Quotes: quotes, Placeholder: func(n int) string { return "$" + strconv.Itoa(n) }, NameLimit: 63, LockClause: " FOR UPDATE", NeedsWholeKey: true,
 		CreateCheckpoints: createCheckpoints},
 	SessionTagger: writerSQL{}, Stager: writerSQL{}, TableInspector: writerSQL{}, FindTrigger: triggerOf, DDL: newDDL, Inventory: listObjects, Parents: parents, Refiller: writerSQL{},
-	ForeignKeys: targetForeignKeys, Linker: linker, Rebuilder: rebuilder, WithShortWaits: withShortWaits, Merger: merger, KeyBuilder: keyBuilder, WarnOfStaging: warnOfPublication,
+	ForeignKeys: targetForeignKeys, Linker: linker, Rebuilder: rebuilder, WithShortWaits: withShortWaits, Merger: merger, KeyBuilder: keyBuilder, FileStager: fileStager, WarnOfStaging: warnOfPublication,
 	MatchCounters: matchCounters, PlanMirror: planMirror,
 	Suspender: suspender, Triggers: triggerSuspender, ListCounters: listTargetCounters, FindTable: findTable, ListIdentities: listIdentities,
 	ShowState: showTargetState, FindInterference: findInterference,

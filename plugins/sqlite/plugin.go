@@ -38,7 +38,7 @@ var system = &sqldriver.System{
 	Writes: sqldb.System{
 		Dialect: sqldb.Dialect{Quotes: quotes, Placeholder: func(int) string { return "?" }, NameLimit: 128, NeedsWholeKey: true, TimesAreText: true,
 			CreateCheckpoints: createCheckpoints, Insert: sqldb.OnConflict, MaxParameters: 32_766, TotalChangesQuery: "SELECT total_changes()", AnyOrder: true},
-		FindTrigger: triggerOf, DDL: newDDL, Inventory: listObjects, Parents: sqldb.Parents{Lineage: readLineage, Orphans: orphansOf}, Suspender: suspender, Rebuilder: rebuilder,
+		FindTrigger: triggerOf, DDL: newDDL, Inventory: listObjects, Parents: sqldb.Parents{Lineage: readLineage, Orphans: orphansOf}, Suspender: suspender, Rebuilder: rebuilder, FileStager: fileStager,
 		Merger: &sqldb.Merger{Update: sqldb.UpdateFrom("UPDATE OR ABORT"), Refuse: refuseSync, Content: rowContent,
 			DeleteEach: sqldb.DeleteNumbered("_rowid_"), StrictInsert: "INSERT OR ABORT", StoresAnyValue: true},
 		ForeignKeys: targetForeignKeys, Linker: &sqldb.Linker{Text: valueText},

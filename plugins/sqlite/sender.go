@@ -57,7 +57,7 @@ func newSender(ctx context.Context, db *sqldriver.DB, l *sqlwrite.Load) (sqlwrit
 		return nil, wrapError("look up table "+l.Into.String(), err)
 	}
 	isStrict := l.Native && replacesRows().MatchString(statement)
-	if l.IsStreamed || isStrict { // the transactions of a stream are short
+	if l.IsStreamed || l.HasTrial || isStrict { // the transactions of a stream are short, and a trial needs one
 		plain := sqldriver.NewInsertSender(db, l, l.Into)
 		plain.Insertion.IsStrict = isStrict
 		return plain, nil

@@ -12,7 +12,7 @@ import (
 )
 
 // inboxTargets have one target for each kind of ledger and of commit, and one without a ledger.
-var inboxTargets = []string{"sqlite", "postgresql", "parquet", "s3", "hive", "iceberg", "clickhouse", "mongodb", "sftp"}
+var inboxTargets = []string{"sqlite", "postgresql", "mariadb", "parquet", "s3", "hive", "iceberg", "clickhouse", "mongodb", "sftp"}
 
 // TestInbox plays the histories whose source is a folder that gets a file each night.
 func TestInbox(t *testing.T) {
@@ -22,6 +22,7 @@ func TestInbox(t *testing.T) {
 			s := onOneMachine(t)
 			for _, h := range []history{
 				{name: "new files", flags: smallUnits, lacksKey: true, play: playNewFiles},
+				{name: "bad file", flags: smallUnits, lacksKey: true, play: playBadFile},
 				{name: "appended code", play: func(p *play) { playCode(p, "--append") }},
 				{name: "replaced code", play: func(p *play) { playCode(p, "--replace") }},
 			} {
@@ -85,6 +86,52 @@ func playNewFiles(p *play) {
 	p.wait(slow)
 	p.check()
 	p.load(p.home, command)
+}
+
+// playBadFile has a file with a bad last row among good ones. Its sender mends it before the next night. Some of the runs that
+// meet such a file are killed.
+func playBadFile(p *play) {
+	folder := p.t.TempDir()
+	command := p.copyOfFiles(folder, "--new-files")
+	p.deliver(folder, "Miller")
+	if !p.attempt(newFiles, p.home, command) {
+		return
+	}
+	deliverBad := func() (file string, mend func()) {
+		p.deliver(folder, "Lee")
+		first := len(p.want)
+		file = p.deliver(folder, "Kim")
+		rows := slices.Clone(p.want[first:])
+		p.want = p.want[:first]
+		good, err := os.ReadFile(file)
+		must(p.t, err)
+		must(p.t, os.WriteFile(file, slices.Concat(good, []byte("1,2,too,many\n")), 0o644))
+		p.deliver(folder, "Chen")
+		return file, func() {
+			must(p.t, os.WriteFile(file, good, 0o644))
+			p.want = append(p.want, rows...)
+		}
+	}
+	file, mend := deliverBad()
+	p.site.points.Trace(p.t)
+	if got := p.run(p.home, command); got.Code != 3 || !strings.Contains(got.Stderr, filepath.Base(file)+", line 14") {
+		p.fail("the run has ended with exit code %d, or has not named the bad line", got.Code)
+	}
+	passed := p.site.points.Passed(p.t, p.site.masterOf(p.mode))
+	p.check()
+	mend()
+	p.load(p.home, command)
+	p.usualCode = 3
+	p.killAt(passed, func(passed []string, kills int) bool {
+		_, mend := deliverBad()
+		_, isKilled := p.runAndKill(passed, command)
+		if kills%2 == 1 {
+			p.home = p.site.newMachine(p.t, secondUser)
+		}
+		mend()
+		p.load(p.home, command)
+		return isKilled
+	})
 }
 
 // playInboxDays gives each day its partition. Old days are then read again, while a new file waits for the next one.

@@ -72,7 +72,7 @@ func (p *play) runAndKill(passed, command []string) (_ rig.Ran, isKilled bool) {
 	p.site.points.Disarm(p.t)
 	isKilled = p.site.points.Hit(point)
 	switch {
-	case !isKilled && got.Code != 0:
+	case !isKilled && got.Code != p.usualCode:
 		p.fail("the run has failed with exit code %d, although it was not killed", got.Code)
 	case isKilled && got.Code == 0 && p.site.master == "": // on a cluster, the master may have stored its result
 		p.fail("the run has ended with exit code 0, although it was killed")

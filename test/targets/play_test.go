@@ -19,6 +19,8 @@ import (
 
 // play is the state of a cell. After the first breach of the rule its methods start no more runs.
 type play struct {
+	// usualCode is the exit code of a run that runAndKill fails to kill.
+	usualCode int
 	cell
 	t      *testing.T
 	site   *site

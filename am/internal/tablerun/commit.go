@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -72,6 +73,9 @@ func (r *Run) commitUnits(ctx context.Context) error {
 			changes = changes.Plus(op.Changes)
 			ops = append(ops, op)
 		}})
+	if errors.Is(err, sqldb.ErrRowsRefused) {
+		r.rowsRefusal.Store(&err)
+	}
 	if err != nil {
 		return r.syncRun.NameDirtyRows(err, r.journal.EachUnit())
 	}

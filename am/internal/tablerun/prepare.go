@@ -231,6 +231,9 @@ func (r *Run) StorePlan(ctx context.Context, state *checkpoint.State) error {
 var summarySubjects = map[plugins.Reason]string{sessionzone.Reason: sessionzone.Key, plan.ReasonAssumedZone: plan.AssumedZoneSubject}
 
 func (r *Run) makePlan(ctx context.Context) (*job.Plan, error) {
+	if r.o.Files.refusal != nil {
+		return nil, r.o.Files.refusal
+	}
 	start, err := r.findStart(ctx)
 	if err != nil {
 		return nil, err
@@ -244,7 +247,7 @@ func (r *Run) makePlan(ctx context.Context) (*job.Plan, error) {
 			IsAfterSnapshot: r.o.Unplanned != nil,
 			Start:           start, Window: r.o.Range, ScansKeys: true,
 			MayReplan: r.o.MayReplan, MayLoadAgain: r.o.IsFirstPlan,
-			Discarded:    &plan.DiscardedPlans{Misfits: r.o.Misfits},
+			Discarded:    &plan.DiscardedPlans{Misfits: r.o.Misfits, BadFiles: r.o.Files.bad, TriesRows: r.o.Files.triesRows},
 			SourceDigest: &r.sourceDigest,
 			Origins:      &plan.Origins{Servers: &r.o.Parent.servers, FindCopy: r.Root.FindCopy, Histories: &r.o.Parent.histories},
 			Root:         &r.Root, Log: r.Log})
@@ -283,6 +286,11 @@ func (r *Run) makePlan(ctx context.Context) (*job.Plan, error) {
 	}
 	if made.Plan.BuildsKeyLater {
 		if err := r.Folder.AllowLaterKey(ctx); err != nil {
+			return nil, err
+		}
+	}
+	if files := made.Plan.NewFiles; made.Plan.FileStaging != "" || files != nil && files.Bad > 0 {
+		if err := r.Folder.AllowWholeFiles(ctx); err != nil {
 			return nil, err
 		}
 	}

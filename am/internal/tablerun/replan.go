@@ -70,6 +70,10 @@ func (r *Run) knownFlaw() string {
 
 // MayBeOutdated reports whether End could find that an outdated plan has caused an outcome. It does no I/O.
 func (r *Run) MayBeOutdated(final sched.Finish) bool {
+	return r.mayBlameFiles(final) || r.mayBeOutdatedBySource(final)
+}
+
+func (r *Run) mayBeOutdatedBySource(final sched.Finish) bool {
 	mayReplan := r.Spec.OnlySyncs() || r.knownFlaw() != "" || r.IsHandedOver()
 	return final.State == job.StateFailed && MayComeFromSchema(final.Failure.Reason) && mayReplan
 }
@@ -77,7 +81,7 @@ func (r *Run) MayBeOutdated(final sched.Finish) bool {
 // isOutdated reports whether a run has failed because of its plan, and whether its output can still be discarded.
 func (r *Run) isOutdated(ctx context.Context, final sched.Finish) bool {
 	switch {
-	case !r.MayBeOutdated(final) || ctx.Err() != nil:
+	case !r.mayBeOutdatedBySource(final) || ctx.Err() != nil:
 		return false
 	case r.isGroupOutdated: // its transaction was rolled back
 		return true

@@ -73,6 +73,7 @@ func (r *Run) Result(final sched.Finish) *job.Result {
 		result.Range = nil
 		result.SchemaChanges = nil
 	}
+	r.failForBadFiles(result)
 	return result
 }
 

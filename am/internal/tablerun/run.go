@@ -54,6 +54,8 @@ type Options struct {
 	IsFirstPlan bool
 	// Misfits are those that the earlier plans of the table have met.
 	Misfits []job.Misfit
+	// Files come from the last Run of the table.
+	Files FileFindings
 	// Handover comes from the last Run of the table.
 	Handover Handover
 	// FirstTable is the table whose ledger records the success of the whole run. It is empty if none does.
@@ -107,6 +109,8 @@ type Run struct {
 	final     *sched.Finish
 	misfits   []job.Misfit // that the attempts of this plan have met
 
+	nextFiles *FileFindings // set by End, if the files must be planned again
+
 	// Set by verifyTarget and commit, and read when they have ended.
 	unreadable      string // why the target cannot be read back as a whole; empty if it can
 	outputs         []string
@@ -116,6 +120,7 @@ type Run struct {
 
 	dirty           atomic.Pointer[job.DirtyPlace] // nil until the dirty rows are exported
 	handover        atomic.Pointer[Handover]       // nil unless the next Run continues the load of another run folder
+	rowsRefusal     atomic.Pointer[error]          // nil unless the commit has failed with sqldb.ErrRowsRefused
 	committingFiles atomic.Bool
 	// mustLoadAgain says that the key of the table cannot be built, that its blocks have lost their snapshot,
 	// or that the table has got other rows.
@@ -234,7 +239,7 @@ func (r *Run) End(ctx context.Context) (final sched.Finish, mustReplan bool) {
 		}
 		return final, err == nil
 	}
-	if r.isOutdated(ctx, final) && r.giveUpPlan(ctx, &final.Failure) {
+	if r.replanForFiles(ctx, &final) || r.isOutdated(ctx, final) && r.giveUpPlan(ctx, &final.Failure) {
 		r.restoreTarget(ctx, &final)
 		return final, true
 	}

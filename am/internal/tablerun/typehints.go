@@ -44,19 +44,25 @@ func (r *Run) typeHints(ctx context.Context, units []plugins.Manifest) (hints []
 	return hints, err
 }
 
-func (r *Run) findMisfits(ctx context.Context, units []plugins.Manifest) (misfits []misfit, _ error) {
-	var files []string
+// dirtyFileNames names the files of dirty rows in the run folder: those of the discarded units, and those of some accepted ones.
+func (r *Run) dirtyFileNames(units []plugins.Manifest) (files []string) {
 	for _, f := range r.machine.DiscardedDirty() {
 		files = append(files, f.Name)
 	}
 	for _, u := range units {
-		files = append(files, u.DirtyFile)
+		if u.DirtyFile != "" {
+			files = append(files, u.DirtyFile)
+		}
 	}
+	return files
+}
+
+func (r *Run) findMisfits(ctx context.Context, units []plugins.Manifest) (misfits []misfit, _ error) {
 	ofType := []plugins.RowCode{plugins.RowConversion, plugins.RowOverflow, plugins.RowPrecision, plugins.RowTooLong, plugins.RowNull}
 	left := mostSearchedRows
-	for _, name := range files {
-		if name == "" || left <= 0 {
-			continue
+	for _, name := range r.dirtyFileNames(units) {
+		if left <= 0 {
+			break
 		}
 		err := dirty.Each(ctx, r.Folder.FS, path.Join(r.Folder.DirtyDir(), name), func(row dirty.Row) error {
 			left--

@@ -11,6 +11,7 @@
 //	it has failed before it had a plan     a new round
 //	it has failed, and the job only syncs  a new round, which finds the differences anew
 //	only refused tables have failed        a new round, which lists the tables anew
+//	a bad file of an inbox has stopped it  a new round, which lists the files anew
 //	only gaps have stopped tables          a new round, in which the others go on
 //	it has failed otherwise                it is resumed, because a new round could double or lose rows
 package rounds
@@ -61,6 +62,8 @@ type Loop struct {
 	kill  context.CancelCauseFunc
 	// hasRunRound says that a round of this generation has ended.
 	hasRunRound bool
+	// hasLoadedFiles says that the inbox of the job has worked, although a bad file may fail each round.
+	hasLoadedFiles bool
 
 	mu         sync.Mutex // only Run changes these
 	master     *am.Master // of the newest round
@@ -197,6 +200,7 @@ func (l *Loop) repeat(ctx context.Context) (*job.Result, error) {
 		}
 		l.change(func() { l.state.End(result, time.Now()) })
 		o.Log.Info("round ended", "round", l.state.Number, "state", result.State, "rows", result.RowsWritten, "err", result.Cause)
+		l.hasLoadedFiles = l.hasLoadedFiles || result.Facts.HasLoadedOthers || result.Files != nil && result.Files.Loaded > 0
 		if l.needsUser(ctx, result) {
 			return result, nil
 		}
@@ -233,7 +237,7 @@ func (l *Loop) allowForCounters(counting context.Context, stop func()) {
 func (l *Loop) needsUser(ctx context.Context, r *job.Result) bool {
 	isLasting := r.ExitCode == job.ExitUsage || r.ExitCode == job.ExitAuth || r.ExitCode == job.ExitMismatch ||
 		r.Reason == job.ReasonErrorLimit || r.Reason == job.ReasonCheckpoint || r.Reason == plugins.ReasonSnapshotLost
-	if !isLasting || l.state.LastSuccess.IsZero() {
+	if !isLasting || l.state.LastSuccess.IsZero() && !l.hasLoadedFiles {
 		return isLasting
 	}
 	resumes, err := l.mustResume(ctx, l.state)

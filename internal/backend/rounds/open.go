@@ -66,6 +66,9 @@ func (l *Loop) mustResume(ctx context.Context, state job.Rounds) (bool, error) {
 	if state.Last.State == job.StateSucceeded || state.Last.Log.HasStoppedTables() || l.o.Master.Spec.OnlySyncs() {
 		return false, nil
 	}
+	if state.Last.Facts.BadFile != "" && l.o.Master.Spec.Setting.NewFiles {
+		return false, nil
+	}
 	if isOver, err := lacksOnlyRefusedTables(ctx, round, state.RunID); isOver || err != nil {
 		return false, err
 	}

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/fault"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -61,4 +62,12 @@ func ClassedSource(op string, err error) error {
 		return Fatal(plugins.ReasonNotFound, op, "", err)
 	}
 	return Classed(op, err)
+}
+
+// blameFile marks an error that another try would meet again in the same file. err may be nil.
+func blameFile(f File, err error) error {
+	if err == nil || !fault.MayComeFromFile(err) {
+		return err
+	}
+	return fault.OfFile(f.Path(), err)
 }

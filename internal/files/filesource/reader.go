@@ -64,6 +64,11 @@ func (r *Reader) Open(ctx context.Context, split plugins.Split, from plugins.Pos
 	if err != nil || offset == 0 {
 		return err
 	}
+	return blameFile(r.pieces[r.at], r.openInside(ctx, offset))
+}
+
+// openInside opens the piece at r.at behind its first row.
+func (r *Reader) openInside(ctx context.Context, offset int64) (err error) {
 	if r.traits.Resumable {
 		if err = r.openPiece(ctx, offset); err == nil && r.at == 0 && offset == r.from {
 			r.skipped = r.bytesReadOfPiece()
@@ -199,7 +204,7 @@ func (r *Reader) readFiles(ctx context.Context, b *plugins.Batch) error {
 	for !b.Full() && r.at < len(r.pieces) {
 		at := r.at
 		if err := r.readPiece(ctx, b); err != nil {
-			return err
+			return blameFile(r.pieces[at], err)
 		}
 		if r.keepsFilesApart && b.RowsRead() > 0 {
 			if r.lastFile = r.pieces[at].Path(); r.at != at {

@@ -147,6 +147,7 @@ func (c *fileChoice) choose(ctx context.Context, listed *filesource.FileList) (e
 	}
 	c.plan.FileCounts = job.FileCounts{New: len(c.unknown) + len(c.again), Loaded: len(c.loaded)}
 	c.plan.IsNew = paths.Has
+	c.plan.ReadsAgain = len(c.again) > 0
 	if c.Root.FS == nil {
 		return nil
 	}

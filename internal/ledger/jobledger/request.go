@@ -102,7 +102,7 @@ func (t *Target) mode(info plugins.TargetInfo) ledger.Mode {
 		return ledger.Sync
 	case extent == plugins.RemovesAll, extent == plugins.RemovesPartitions, extent == plugins.RemovesOthers:
 		return ledger.Replace
-	case info.Delivery.WritesByKey():
+	case info.Delivery.WritesByKey(), t.Plan.FileStaging != "" && info.Delivery.Repeat == plugins.RepeatMerges:
 		return ledger.Upsert
 	case t.Plan.NeedsEmptyTarget(t.Spec):
 		return ledger.Copy

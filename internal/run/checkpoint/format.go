@@ -43,6 +43,9 @@ const (
 	partitionFormat = 6
 	// partFormat is needed by a job that loads one part of its target. weft 0.8.0 would replace all of a table in ClickHouse.
 	partFormat = 7
+	// wholeFilesFormat is needed by a run that stages files or leaves bad ones out. weft 0.8.0 would not know its staging table,
+	// and would report a success.
+	wholeFilesFormat = 7
 	// Format is the newest one.
 	Format = partFormat
 )
@@ -172,4 +175,10 @@ func (f Folder) AllowChecksums(ctx context.Context) error {
 func (f Folder) AllowLaterKey(ctx context.Context) error {
 	run, _ := f.Parent()
 	return run.raiseFormatTo(ctx, laterKeyFormat)
+}
+
+// AllowWholeFiles must precede the storing of a plan that stages files, or leaves bad ones out.
+func (f Folder) AllowWholeFiles(ctx context.Context) error {
+	run, _ := f.Parent()
+	return run.raiseFormatTo(ctx, wholeFilesFormat)
 }

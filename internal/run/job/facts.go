@@ -32,6 +32,10 @@ type Facts struct {
 	IsAboutKeptRows bool `json:"kept_rows,omitempty"`
 	// IsLinked says that the table has failed only because foreign keys link it to a failed one.
 	IsLinked bool `json:"linked,omitempty"`
+	// BadFile is a source file that has made the run fail. The target has no part of a file then.
+	BadFile string `json:"bad_file,omitempty"`
+	// HasLoadedOthers says that the run has committed all files but the bad ones.
+	HasLoadedOthers bool `json:"loaded_others,omitempty"`
 	// Obstacle decides whether a retry can help, if it is set.
 	Obstacle Obstacle `json:"obstacle,omitempty"`
 	// Question is what weft accept can answer. A run that has succeeded with a warning may have one too.
@@ -77,6 +81,7 @@ func FactsOf(err error) (f Facts) {
 	}
 	f.IsAboutKeptRows = changelog.IsAboutKeptRows(err)
 	f.IsLinked = errors.Is(err, ErrLinked)
+	f.BadFile = fault.BadFile(err)
 	f.Obstacle = ObstacleOf(err)
 	if q := question.Of(err); q != nil {
 		shown := *q
@@ -90,7 +95,7 @@ func FactsOf(err error) (f Facts) {
 
 // Masked returns the facts without secrets.
 func (f Facts) Masked(mask func(string) string) Facts {
-	f.Connection, f.Constraint = mask(f.Connection), mask(f.Constraint)
+	f.Connection, f.Constraint, f.BadFile = mask(f.Connection), mask(f.Constraint), mask(f.BadFile)
 	return f
 }
 

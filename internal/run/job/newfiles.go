@@ -14,6 +14,9 @@ type FileCounts struct {
 	// New files are read by this run. Loaded files were read by earlier ones.
 	New    int `json:"new"`
 	Loaded int `json:"loaded_before"`
+	// Bad files are left out. In an upsert, so are the files Behind the first of them.
+	Bad    int `json:"bad,omitempty"`
+	Behind int `json:"behind_bad,omitempty"`
 }
 
 // NewFiles is the part of a plan that Setting.NewFiles adds.
@@ -27,6 +30,10 @@ type NewFiles struct {
 	// load that the plan knows.
 	ReplacesPart bool  `json:"replaces_part,omitempty"`
 	Seen         int64 `json:"seen,omitempty"`
+	// ReadsAgain says that some of the files count as loaded, although the target has lost their rows.
+	ReadsAgain bool `json:"reads_again,omitempty"`
+	// BadFiles are new, but the plan lacks them.
+	BadFiles []BadFile `json:"bad_files,omitempty"`
 	// IsNew takes the path of a file. It is nil in a stored plan, whose splits have the files.
 	IsNew func(path string) bool `json:"-"`
 }

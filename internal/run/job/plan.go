@@ -84,6 +84,8 @@ type Plan struct {
 	Question *question.Question `json:"question,omitempty"`
 	// BuildsKeyLater says that the writer loads a new table without its key; see sqldb.KeyBuilder.
 	BuildsKeyLater bool `json:"builds_key_later,omitempty"`
+	// FileStaging is set if the rows of files wait in a staging table, although the job keeps the rows of its target.
+	FileStaging FileStaging `json:"file_staging,omitempty"`
 	// BlockSnapshot is set if the splits of such a table are ranges of blocks. It ends with the master that has made the plan.
 	BlockSnapshot string `json:"block_snapshot,omitempty"`
 	// KeepsOrder says that the order of the rows in a split decides which one stays. No split is then divided.

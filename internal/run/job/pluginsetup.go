@@ -110,6 +110,10 @@ func (s *Spec) NewWriter(registry *plugins.Registry, run string, plan *Plan, log
 		builder, _ := plugins.As[LaterKeyWriter](writer) // only such a writer gets that plan
 		builder.BuildKeyLater()
 	}
+	if err == nil && plan != nil && plan.FileStaging != "" {
+		stager, _ := plugins.As[FileStagingWriter](writer) // only such a writer gets that plan
+		stager.StageFiles(plan.FileStaging == StageTriedRows)
+	}
 	return writer, err
 }
 

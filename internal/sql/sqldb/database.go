@@ -88,9 +88,15 @@ func (db *Database) CopyRowsOrFail(ctx context.Context, c Conn, into, from strin
 }
 
 func (db *Database) copyRows(ctx context.Context, c Conn, verb, into, from string, columns []string) error {
+	_, err := db.CopyAndCount(ctx, c, verb, into, from, columns)
+	return err
+}
+
+// CopyAndCount is CopyRows with a form of INSERT. It returns the count of the server.
+func (db *Database) CopyAndCount(ctx context.Context, c Conn, verb, into, from string, columns []string) (int64, error) {
 	identity, err := db.IdentityColumn(ctx, c)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	merger, list := db.System.Merger, strings.Join(columns, ", ")
 	statement := verb + " INTO " + into + " (" + list + ")" + merger.OverridingClause(c) + " SELECT " + list + " FROM " + from
@@ -98,8 +104,7 @@ func (db *Database) copyRows(ctx context.Context, c Conn, verb, into, from strin
 		statement = merger.WithIdentity(into, statement)
 		db.MarkSessionAltered() // an error may leave the permission on
 	}
-	_, err = c.Exec(ctx, statement)
-	return err
+	return c.Exec(ctx, statement)
 }
 
 // Name returns the fully qualified name of the job's table.

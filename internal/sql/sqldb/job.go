@@ -27,6 +27,8 @@ type Job struct {
 
 	// BuildsKeyLater says that the rows go to a staging table without a key; see KeyBuilder.
 	BuildsKeyLater bool
+	// StagesFiles says that the rows of files wait in a staging table, although the job keeps the rows of the target.
+	StagesFiles bool
 	// IsStreamed says that an applier writes the rows straight into the target.
 	IsStreamed bool
 }
@@ -114,8 +116,8 @@ func (j *Job) TargetOf(config plugins.Config) (t sqlconn.Table, ok bool) {
 	return t, j.Endpoint.DatabaseIsSchema()
 }
 
-// IsStaged reports whether the rows go to a staging table, because of the job's mode or because of the key.
-func (j *Job) IsStaged() bool { return j.Config.Staging() || j.BuildsKeyLater }
+// IsStaged reports whether the rows go to a staging table, because of the job's mode, its key or its files.
+func (j *Job) IsStaged() bool { return j.Config.Staging() || j.BuildsKeyLater || j.StagesFiles }
 
 // ConnectionName is the same for the writers that can share a session.
 func (j *Job) ConnectionName() string {

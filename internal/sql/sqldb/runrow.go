@@ -39,6 +39,8 @@ type RunOrigin struct {
 	Run string `json:"run,omitempty"`
 	// Part is the part of the table that the run loads, as plugins.Part.String has it.
 	Part string `json:"part,omitempty"`
+	// StagesFiles is that of Job.
+	StagesFiles bool `json:"stages_files,omitempty"`
 	// Reads is plugins.Setup.Reads.
 	Reads string `json:"reads,omitempty"`
 	// Selection is SelectedRows of plugins.Setup.Source.

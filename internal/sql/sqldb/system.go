@@ -71,6 +71,8 @@ type System struct {
 	Rebuilder *Rebuilder
 	// KeyBuilder is nil if a new table gets its key before its rows.
 	KeyBuilder *KeyBuilder
+	// FileStager is nil if the rows of files wait in the table of Stager.CreateStaging, and only for a target without triggers.
+	FileStager *FileStager
 	// IsPooled, if not nil, reports whether each transaction of a connection may get another session. It does no I/O.
 	IsPooled func(Conn) bool
 	// FindOlderSnapshot, if not nil, reports whether a reader may need the old rows of a target, and keeping them costs little.

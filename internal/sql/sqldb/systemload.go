@@ -25,6 +25,27 @@ type KeyBuilder struct {
 	SwapOrInsert func(ctx context.Context, c Conn, target, staging, replaced sqlconn.Table, columns string, approve func(why string) error) error
 }
 
+// FileStager is the SQL with which the rows of files wait for the commit.
+type FileStager struct {
+	// Create makes the staging table, if it is not there. That table must take each row that the target would take.
+	Create func(ctx context.Context, c Conn, r FileStaging) error
+	// Rename, if not nil, puts the table of Stager.CreateStaging in the place of a target that is still empty and unaltered.
+	// It returns false for any other target, and runs in the open transaction.
+	Rename func(ctx context.Context, c Conn, target, staging, replaced sqlconn.Table) (bool, error)
+}
+
+// FileStaging is a request for such a staging table.
+type FileStaging struct {
+	Target  *Table
+	Staging sqlconn.Table
+	// Written names the columns of Target that the job has.
+	Written    []string
+	HasTrigger bool
+}
+
+// ErrRowsRefused says that a commit has changed nothing, because the target does not take all staged rows.
+var ErrRowsRefused = errors.New("the table refuses some of the staged rows")
+
 // AllRowsTimeout limits each step in which the server works on all staged rows.
 const AllRowsTimeout = 24 * time.Hour
 

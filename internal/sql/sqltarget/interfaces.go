@@ -27,6 +27,15 @@ type LaterKeyBuilder interface {
 	BuildKey(ctx context.Context) error
 }
 
+// FileStager lets the rows of files wait in a staging table, so that each file arrives completely or not at all.
+type FileStager interface {
+	// FindStagingObstacle says why that is not possible; "" if it is. It follows Map. mayProbe lets it create and drop a table.
+	FindStagingObstacle(ctx context.Context, mayProbe bool) (string, error)
+	// StageFiles turns it on. With triesRows, a row that only the target refuses is dirty. Otherwise the commit then fails
+	// with sqldb.ErrRowsRefused.
+	StageFiles(triesRows bool)
+}
+
 // OtherRowFinder tells the rows of its run from those of somebody else.
 type OtherRowFinder interface {
 	// FindOtherRows names the table if it was empty when the run began, and has rows of somebody else now.
@@ -88,6 +97,7 @@ type ReplacementChecker interface {
 var (
 	_ SessionHider       = (*Writer)(nil)
 	_ ReplacementChecker = (*Writer)(nil)
+	_ FileStager         = (*Writer)(nil)
 	_ LaterKeyBuilder    = (*Writer)(nil)
 	_ OtherRowFinder     = (*Writer)(nil)
 	_ TriggerSuspender   = (*Writer)(nil)

@@ -5,7 +5,7 @@ import "context"
 // This file serves the removal of a run that will never be resumed.
 
 // CanAbortCommit reports whether Abort may follow although the commit has begun. That holds for a run with a staging table
-// that was given up, and for the initial load of a large table whose rows are all still in its staging table.
+// that was given up, and for a load of files or of a large new table whose rows are all still in its staging table.
 func (w *Writer) CanAbortCommit(ctx context.Context) (bool, error) {
 	if !w.Config.ExactlyOnce || !w.IsStaged() {
 		return false, nil
@@ -20,7 +20,8 @@ func (w *Writer) CanAbortCommit(ctx context.Context) (bool, error) {
 	if w.Config.Staging() {
 		return false, nil
 	}
-	return w.DB.HasTable(ctx, s, w.LoadTable())
+	status, err := w.CommitStatus(ctx)
+	return status.IsStaged, err
 }
 
 // RestoreTable brings back the foreign keys and the triggers that the run has suspended. Its checkpoints stay.

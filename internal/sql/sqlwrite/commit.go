@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlmigrate"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
@@ -35,7 +36,7 @@ func (w *Writer) Prepare(ctx context.Context) error {
 	c := w.DB.Checkpoints()
 	if w.Config.ExactlyOnce {
 		w.DB.TakeOverRun(ctx, s)
-		o := sqldb.RunOrigin{Table: w.Target.Name, Part: w.Config.Part().String(), Reads: w.Setup.Reads}
+		o := sqldb.RunOrigin{Table: w.Target.Name, Part: w.Config.Part().String(), Reads: w.Setup.Reads, StagesFiles: w.StagesFiles}
 		if c.Run != w.Setup.Run {
 			o.Run = w.Setup.Run
 		}
@@ -66,7 +67,7 @@ func (w *Writer) Prepare(ctx context.Context) error {
 	switch {
 	case !w.Config.ExactlyOnce:
 		return nil
-	case !w.IsStaged():
+	case !w.IsStaged(), w.StagesFiles:
 		if err := w.refuseUnfinished(ctx, s); err != nil { // after preSql, which may have deleted its rows
 			return w.System.WrapError("look for unfinished runs", err)
 		}
@@ -81,6 +82,8 @@ func (w *Writer) Prepare(ctx context.Context) error {
 		if err := meetOthers(ctx, s); err != nil {
 			return w.System.WrapError("look for unfinished runs", err)
 		}
+	}
+	if w.IsStaged() {
 		if err := w.createStaging(ctx, s); err != nil {
 			return w.System.WrapError("create staging table "+w.LoadTable().String(), err)
 		}
@@ -233,7 +236,8 @@ func (w *Writer) Plan(ctx context.Context, units []plugins.Manifest) (_ []plugin
 			op, err := w.sync.PlanChanges(ctx, w.DB.Session(), units)
 			ops, errs = append(ops, op), append(errs, w.System.WrapError("compare the keys of "+output, err))
 		} else {
-			add(opSwap, fmt.Sprintf("put %s in the place of %s", staging, w.Target), output, opData{IsNoted: true})
+			label := pick.If(w.StagesFiles, "move the rows of %s into %s", "put %s in the place of %s")
+			add(opSwap, fmt.Sprintf(label, staging, w.Target), output, opData{IsNoted: true})
 			ops[len(ops)-1].IsLong = !w.Config.ReplacesTable() || w.MayRefill() // it may insert all rows
 		}
 		add(opDrop, fmt.Sprintf("drop %s, the table that was replaced", replaced), "", opData{})
@@ -320,9 +324,7 @@ func (w *Writer) Abort(ctx context.Context) error {
 	if w.Config.Syncs() {
 		return w.System.WrapError("abort", w.DB.DropRun(ctx, s, w.Setup.Run))
 	}
-	mayBuildKeyLater := w.System.KeyBuilder != nil // the plan that would tell may be damaged
-	if w.IsStaged() || mayBuildKeyLater {
-		staging, _ := w.StagingTables()
+	if staging, exists := w.stagingOf(ctx, s, w.Setup.Run); exists || w.IsStaged() { // the plan that would tell may be damaged
 		if err := w.DB.DropIfExists(ctx, s, staging); err != nil {
 			return w.System.WrapError("drop staging table "+staging.String(), err)
 		}

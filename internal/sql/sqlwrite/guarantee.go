@@ -26,6 +26,10 @@ func (w *Writer) Guarantee() (plugins.Guarantee, string) {
 		return plugins.EffectivelyOnce, fmt.Sprintf("exactlyOnce is false: a unit may be written again, and %s by key ends in the same rows", writes)
 	case w.Config.Syncs():
 		return plugins.ExactlyOnce, "the changes of a table are collected in a staging table, and applied in one step"
+	case w.StagesFiles && writes == sqlconfig.Insert:
+		return plugins.ExactlyOnce, "the rows of the files are collected in a staging table, and reach the table in one transaction"
+	case w.StagesFiles:
+		return plugins.EffectivelyOnce, "the rows of the files are collected in a staging table, and merged in one transaction; of source rows with one key the last remains"
 	case w.IsStaged() && len(w.Config.Part()) > 0:
 		return plugins.ExactlyOnce, "the rows are collected in a staging table, and take the place of the partition's old rows in one transaction"
 	case w.IsStaged():

@@ -54,6 +54,8 @@ type Load struct {
 	Native bool
 	// IsStreamed says that the Senders of many tables share the session and its transaction. A refused row ends that.
 	IsStreamed bool
+	// HasTrial says that two Senders share the session: one tries the rows in the target, and one stages them.
+	HasTrial bool
 	// MustExist says that each row of a streamed upsert must find its old row; see Table.ChecksUpdates.
 	MustExist bool
 	// Key has the batch indexes of the key columns. It is nil in mode insert, and if the job writes no

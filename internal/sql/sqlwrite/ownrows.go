@@ -33,7 +33,7 @@ func (w *Writer) FindOtherRows(ctx context.Context, accepted iter.Seq[plugins.Ma
 	switch {
 	case !w.Config.ExactlyOnce || w.Config.Staging() || len(w.Config.Part()) > 0:
 		return "", nil
-	case w.BuildsKeyLater:
+	case w.IsStaged():
 		return w.FindRows(ctx)
 	}
 	s, err := w.DB.Connect(ctx)

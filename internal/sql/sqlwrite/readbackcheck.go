@@ -79,6 +79,10 @@ func (w *Writer) readable(ctx context.Context, s sqldb.Session) error {
 		return notReadable("rows with equal keys take each other's place (writeMode %s)", w.Config.Writes())
 	case !w.Config.ExactlyOnce:
 		return notReadable("rows may be there twice (exactlyOnce is false)")
+	case w.StagesFiles:
+		if status, err := w.CommitStatus(ctx); status.IsStaged || err != nil {
+			return err
+		}
 	case w.IsStaged():
 		return nil
 	}

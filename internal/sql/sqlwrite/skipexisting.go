@@ -65,6 +65,10 @@ func (w *Writer) refuseExisting(ctx context.Context, b *plugins.Batch) error {
 	if len(key) != 1 || b.Columns[key[0]].Kind != plugins.KindInt64 {
 		return nil
 	}
+	table := l.Into
+	if w.StagesFiles {
+		table = w.Target
+	}
 	v, name := &b.Columns[key[0]], l.Attempt.Target[key[0]].Name
 	for part := range slices.Chunk(slices.Clone(l.Rows(b)), lookedUpKeys) {
 		rowOfKey := map[string]int{}
@@ -74,7 +78,7 @@ func (w *Writer) refuseExisting(ctx context.Context, b *plugins.Batch) error {
 			}
 		}
 		list := strings.Join(slices.Collect(maps.Keys(rowOfKey)), ",")
-		found, err := l.Session.Query(ctx, fmt.Sprintf("SELECT %[1]s FROM %[2]s WHERE %[1]s IN (%[3]s)", w.System.Quote(name), w.Quoted(l.Into), cmp.Or(list, "NULL")))
+		found, err := l.Session.Query(ctx, fmt.Sprintf("SELECT %[1]s FROM %[2]s WHERE %[1]s IN (%[3]s)", w.System.Quote(name), w.Quoted(table), cmp.Or(list, "NULL")))
 		if err != nil {
 			return err
 		}

@@ -18,6 +18,11 @@ func (w *Writer) CommitStatus(ctx context.Context) (commitstatus.Status, error) 
 	}
 	staging, _ := w.StagingTables()
 	isStaged, err := w.DB.HasTable(ctx, s, staging)
+	if isStaged && !w.Config.Staging() {
+		var isApplied bool
+		isApplied, err = w.isApplied(ctx, s)
+		isStaged = !isApplied
+	}
 	return commitstatus.Status{IsStaged: isStaged, IsPublished: !isStaged}, w.System.WrapError("look for staging table "+staging.String(), err)
 }
 
@@ -36,6 +41,9 @@ func (w *Writer) checkStagingTable(ctx context.Context) ([]plugins.Finding, erro
 func (w *Writer) createStaging(ctx context.Context, s sqldb.Session) error {
 	if w.Migrator.Plan.Rebuilds() {
 		return w.Migrator.CreateDesignedStaging(ctx, s)
+	}
+	if w.StagesFiles {
+		return w.createFileStaging(ctx, s, w.LoadTable(), w.Setup.Target)
 	}
 	if w.BuildsKeyLater {
 		return w.System.KeyBuilder.CreateStaging(ctx, s, w.Target, w.LoadTable())

@@ -29,6 +29,9 @@ const noteSwapped = "swapped"
 // applySwap does opSwap. isNoted is opData.IsNoted.
 func (w *Writer) applySwap(ctx context.Context, s sqldb.Session, isNoted bool) error {
 	err := w.SwapOnce(ctx, s, isNoted, func() error {
+		if w.StagesFiles {
+			return w.publishFiles(ctx, s)
+		}
 		if !w.Config.Staging() {
 			return w.addStagedRows(ctx, s)
 		}

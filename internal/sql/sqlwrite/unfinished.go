@@ -66,7 +66,9 @@ func (w *Writer) Unfinished(ctx context.Context) (found []plugins.Finding) {
 			continue
 		}
 		if staging, isStaged := w.stagingOf(ctx, s, other.Run); isStaged {
-			found = append(found, stagingFinding(other.Run, staging))
+			if isPlanned := w.Setup.Target != nil; isPlanned || !other.Origin.StagesFiles { // the ledger may still abort such a run
+				found = append(found, stagingFinding(other.Run, staging))
+			}
 			continue
 		}
 		committed, err := readCommittedRows(ctx, w.DB.Checkpoints(), s, other.Run)
@@ -282,9 +284,9 @@ func (w *Writer) Remains(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if w.System.KeyBuilder != nil { // this writer has no plan that would tell of a later key
-		if _, isStaged := w.stagingOf(ctx, s, w.Setup.Run); isStaged {
-			return "", nil
+	if _, isStaged := w.stagingOf(ctx, s, w.Setup.Run); isStaged { // this writer has no plan that would tell
+		if isApplied, err := w.isApplied(ctx, s); !isApplied || err != nil {
+			return "", w.System.WrapError("look for the rows of run "+w.Setup.Run, err)
 		}
 	}
 	c := w.DB.Checkpoints()

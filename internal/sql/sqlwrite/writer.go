@@ -34,6 +34,9 @@ type Writer struct {
 	comparer Comparer // of the open attempt; nil unless a sync compares its rows
 	// committedSums cover the units that the split of the open attempt has committed; nil if they are unknown.
 	committedSums *sqldb.Sums
+	// triesRows says that each attempt has a trial.
+	triesRows bool
+	trial     *trial
 	// isUnchecked says that weft has turned off the foreign keys of the session.
 	isUnchecked bool
 }
@@ -102,7 +105,7 @@ func (w *Writer) PrepareAttempt(ctx context.Context, a plugins.Attempt) error {
 	}
 	a.Target = w.Migrator.AfterRelaxations(a.Target, t)
 	load := &Load{System: &w.System, Session: w.DB.Session(), Config: w.Config, LoadTarget: sqldb.LoadTarget{Table: t, Into: w.LoadTable()}, Native: w.IsNativeJob(),
-		IsStreamed: w.IsStreamed, Attempt: a}
+		IsStreamed: w.IsStreamed, HasTrial: w.triesRows, Attempt: a}
 	columns, sent, err := w.ColumnsOf(t, a)
 	if err != nil {
 		return err
@@ -125,6 +128,11 @@ func (w *Writer) PrepareAttempt(ctx context.Context, a plugins.Attempt) error {
 		return err
 	}
 	load.findingKeys = w.findingKeys(t, a.Target)
+	if w.triesRows {
+		if w.trial, err = w.newTrial(ctx, load); err != nil {
+			return err
+		}
+	}
 	if w.sender, err = load.NewSender(ctx); err != nil {
 		return err
 	}
@@ -199,6 +207,9 @@ func (w *Writer) Write(ctx context.Context, b *plugins.Batch) (err error) {
 		if rows, err = w.comparer.Differing(ctx, b, rows); err != nil {
 			return err
 		}
+	}
+	if rows, err = w.tryRows(ctx, b, rows); err != nil {
+		return w.failSession("try rows in "+w.Target.String(), err)
 	}
 	if len(rows) > 0 {
 		if err := w.sender.Send(ctx, b, rows); err != nil {

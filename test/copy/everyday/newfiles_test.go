@@ -11,7 +11,9 @@ import (
 const (
 	skipLoaded   = "--setting=loadedFiles=skip"
 	reloadLoaded = "--setting=loadedFiles=reload"
-	allIDs       = "SELECT id FROM t ORDER BY id"
+	// unstaged sends the rows straight to the table, as an account does that cannot stage them.
+	unstaged = "--writer=preSql=SELECT 1"
+	allIDs   = "SELECT id FROM t ORDER BY id"
 )
 
 func (n nights) loadsInbox(code int, want string, flags ...string) {
@@ -68,11 +70,11 @@ func TestRepairedNewFileIsLoadedAndItsFailedRunCannotDoubleIt(t *testing.T) {
 	n, u := newNights(t), dbrig.NewUser(t, nil)
 	n.Exec("CREATE TABLE t (id int, v date)")
 	n.put("in/a.csv", "id,v\n1,never\n2,2026-03-01\n")
-	command := []string{"copy", filepath.Join(n.folder, "in"), n.URL() + "/t", "--new-files", "--run-id=failed"}
+	command := []string{"copy", filepath.Join(n.folder, "in"), n.URL() + "/t", "--new-files", "--run-id=failed", unstaged}
 	u.Says(3, "never", command...)
-	n.loadsInbox(1, "run failed has loaded a part", "--reader=nullValues=never")
+	n.loadsInbox(1, "run failed has loaded a part", "--reader=nullValues=never", unstaged)
 	n.Exec("DELETE FROM t")
-	n.loadsInbox(0, "1 new", "--reader=nullValues=never")
+	n.loadsInbox(0, "1 new", "--reader=nullValues=never", unstaged)
 	u.Says(1, "no longer needed", command...)
 	n.Expect(allIDs, "1", "2")
 }
@@ -81,10 +83,10 @@ func TestHigherErrorLimitCompletesTheStoppedFiles(t *testing.T) {
 	n, home := newNights(t), "--state-dir="+t.TempDir()
 	n.Exec("CREATE TABLE t (id int, v date)")
 	n.put("in/a.csv", "id,v\n1,never\n2,2026-03-01\n")
-	n.loadsInbox(3, "never", home)
+	n.loadsInbox(3, "never", home, unstaged)
 	n.put("in/b.csv", "id,v\n3,2026-03-02\n")
-	n.loadsInbox(1, "has loaded a part", home)
-	n.loadsInbox(0, "1 new, 1 loaded", home, "--setting=errorLimit.record=1")
+	n.loadsInbox(1, "has loaded a part", home, unstaged)
+	n.loadsInbox(0, "1 new, 1 loaded", home, unstaged, "--setting=errorLimit.record=1")
 	n.Expect(allIDs, "2", "3")
 }
 
@@ -126,8 +128,8 @@ func TestCorrectedFileIsLoadedAsTheManualSays(t *testing.T) {
 		n, home := newNights(t), "--state-dir="+t.TempDir()
 		n.Exec("CREATE TABLE t (id int PRIMARY KEY, v date)", "INSERT INTO t VALUES (0, NULL)")
 		n.put("in/a.csv", "id,v\n1,never\n2,2026-03-01\n")
-		flags := []string{home, flag}
-		n.loadsInbox(3, "never", home, flag, "--run-id=failed")
+		flags := []string{home, flag, unstaged}
+		n.loadsInbox(3, "never", home, flag, unstaged, "--run-id=failed")
 		n.put("in/a.csv", "id,v\n1,2026-03-02\n2,2026-03-01\n")
 		if flag == "--append" {
 			n.loadsInbox(1, "without its rows, and --give-up failed", flags...)
