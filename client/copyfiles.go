@@ -137,7 +137,9 @@ func (b *copyBuilder) setFileFlags() error {
 		setting := key + "=" + b.Files[key]
 		isOfLines := key == "fieldDelimiter" || key == "encoding" || key == "header" && s.workbookPath() == ""
 		switch {
-		case isOfLines && !readsText && slices.Contains([]string{"csv", "tsv", "jsonl"}, t.Format):
+		case key == "fieldDelimiter" && !readsText && b.Files[key] == "whitespace":
+			return usageError("--delimiter", "give the text that weft writes between the fields, such as ' '", "whitespace says how a text file is read, but the source is none")
+		case isOfLines && !readsText && slices.Contains([]string{"csv", "tsv", "json", "jsonl"}, t.Format):
 			b.Writer = append(slices.Clip(b.Writer), setting)
 		case s.has(key):
 			b.Reader = append(slices.Clip(b.Reader), setting)

@@ -130,7 +130,7 @@ func (f *copyFlags) addJobFlags(cmd *cobra.Command) {
 	flags.Bool(string(plugins.LoadUpsert), false, "update the rows whose key the target has, and add the others")
 	flags.StringSliceVar(&f.Key, "key", nil, "the `COLUMNS` that identify a row in the target (default: its primary key); a database uses them only in an upsert or a sync")
 	flags.StringSliceVar(&f.Partition, "partition", nil, "partition `KEYS` of a table or folder: dt=2026-03-01 loads only that part; a column, or day(created) in Iceberg, lays out a new one")
-	flags.StringVar(&f.Format, "format", "", "the `FORMAT` of written files: csv, tsv, jsonl, xlsx, avro, orc or parquet")
+	flags.StringVar(&f.Format, "format", "", "the `FORMAT` of written files: csv, tsv, json (an array), jsonl, xlsx, avro, orc or parquet")
 	flags.BoolVar(&f.SingleFile, "single-file", false, "let a target such as orders.parquet be one file, and not a folder")
 	flags.BoolVar(&f.EscapeFormulas, "escape-formulas", false, "make CSV safe for spreadsheets: put ' before each text that would be a formula, such as =1+1")
 	flags.BoolVar(&f.Nested, "nested", false, "write arrays as lists in files and topics, and JSON columns as nested values in JSON Lines")
@@ -157,7 +157,7 @@ func (f *copyFlags) addJobFlags(cmd *cobra.Command) {
 	f.Files = addFileFlags(flags)
 	f.ofJob = flags
 	cmd.Flags().AddFlagSet(flags)
-	for name, values := range map[string][]string{"format": {"csv", "tsv", "jsonl", "xlsx", "avro", "orc", "parquet"}, "with": {"all", "schema", "grants", "indexes", "defaults", "identity", "foreignKeys"}} {
+	for name, values := range map[string][]string{"format": {"csv", "tsv", "json", "jsonl", "xlsx", "avro", "orc", "parquet"}, "with": {"all", "schema", "grants", "indexes", "defaults", "identity", "foreignKeys"}} {
 		_ = cmd.RegisterFlagCompletionFunc(name, cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	}
 }

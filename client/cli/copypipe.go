@@ -59,7 +59,7 @@ func (e *env) replacePipes(cmd *cobra.Command, f *copyFlags) (o client.CopyOptio
 	}
 	t, err := fileurl.TargetOf(name, plugins.URLRequest{}, "csv")
 	if err != nil || name != filepath.Base(name) {
-		return o, pipeError("--format", "use csv, tsv or jsonl, also with .gz or .zst, or xlsx, avro, orc or parquet", fmt.Errorf("weft cannot write %s", f.Format))
+		return o, pipeError("--format", "use csv, tsv, json or jsonl, also with .gz or .zst, or xlsx, avro, orc or parquet", fmt.Errorf("weft cannot write %s", f.Format))
 	}
 	o.SingleFile = o.SingleFile || t.Format == "parquet"
 	if t.Format == "orc" { // such files cannot be joined
@@ -67,6 +67,9 @@ func (e *env) replacePipes(cmd *cobra.Command, f *copyFlags) (o client.CopyOptio
 		o.Setting = append([]string{"unitBytes=1099511627776", "unitInterval=24h"}, o.Setting...)
 	}
 	e.pipes.result, err = e.pipes.newFile(job.PipeFolderPrefix, name)
-	o.Target, o.Format = e.pipes.result, ""
+	o.Target = e.pipes.result
+	if o.Format = ""; strings.HasPrefix(f.Format+".", "json.") { // the extension .json alone means JSON Lines
+		o.Format = "json"
+	}
 	return o, err
 }

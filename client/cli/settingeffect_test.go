@@ -60,6 +60,7 @@ var writerChanges = changes{
 	"singleFile": `"singleFile": "all.txt"`, "markerFile": `"markerFile": "done"`, "dateFormat": `"dateFormat": "yyyy/MM/dd"`,
 	"fileFormat": `"fileFormat": "csv"`, "header": `"header": true`, "extension": `"extension": ".dat"`, "byteEncoding": `"byteEncoding": "base64"`, "partition": `"partition": "id"`,
 	"jsonKeys":       moot, // see TestJSONKeysKeepTheirCase
+	"jsonArray":      moot, // see TestJSONArray
 	"escapeFormulas": moot, "lineDelimiter": `"lineDelimiter": "\r\n"`, "sync": `"sync": {"takeOver": true}`, "types": `"types": {"id": "decimal(9,2)"}`,
 }
 
@@ -159,8 +160,9 @@ var readerChanges = changes{
 	"skipLastLines": `"skipLastLines": 1`, "skipEmptyRows": `"skipEmptyRows": true`, "missingColumns": `"missingColumns": "null", "column": [{"name": "none", "index": 9, "type": "int"}]`,
 	"csvReaderConfig": `"csvReaderConfig": {"useTextQualifier": false}`, "decimalSeparator": `"decimalSeparator": ","`,
 	"thousandsSeparator": `"thousandsSeparator": "'"`, "dateOrder": `"dateOrder": "dmy"`, "nullValues": `"nullValues": ["nil"]`,
-	"shortRows": moot, // see TestPrintedCommandLoadsTheFile in test/copy/everyday
-	"currency":  `"currency": "EUR"`, "century": `"century": 1900`,
+	"shortRows":     moot,                  // see TestPrintedCommandLoadsTheFile in test/copy/everyday
+	"commentPrefix": moot, "explode": moot, // see TestComments and TestExplode in internal/files/csvreader
+	"currency": `"currency": "EUR"`, "century": `"century": 1900`,
 	"orc": `"orc": {"truncateNanos": "no switch"}`, "parquet": `"parquet": {"truncateNanos": "no switch"}`,
 	"infer": `"infer": true`, "fieldTypes": `"fieldTypes": {"name": "int"}`, "sheet": `"sheet": "none"`,
 	"documents": moot, "rowsPath": `"rowsPath": "none"`, "flatten": moot, "inferRows": `"inferRows": 1`, "mergedCells": `"mergedCells": "repeat"`, "maxUnpackedMiB": `"maxUnpackedMiB": 1`,

@@ -26,7 +26,7 @@ import (
 // Files has the file settings that reader and writer share.
 type Files struct {
 	FileType       string `json:"fileType" weft:"anycase,alias=fileFormat" values:"csv,text,json,jsonl,xlsx,orc,parquet,avro,sequence" values.writer:"csv,text,json,orc,parquet,avro,xlsx" also:"txt" also.reader:"txt,ndjson" doc:"The format of the files. text has no quotes. json has one object in each line." doc.reader:"The format of the files. text has no quotes. json and jsonl have one object in each line: json is read as by Hive, and jsonl infers its columns."`
-	FieldDelimiter string `json:"fieldDelimiter" when:"fileType!=orc,parquet,avro,json,jsonl,ndjson,xlsx" weft:"filled" doc:"A literal string between the fields. \\t and \\u0001 are understood."`
+	FieldDelimiter string `json:"fieldDelimiter" when:"fileType!=orc,parquet,avro,json,jsonl,ndjson,xlsx" weft:"filled" doc:"A literal string between the fields. \\t and \\u0001 are understood." doc.reader:"A literal string between the fields. \\t and \\u0001 are understood. whitespace stands for any run of spaces and tabs."`
 	NullFormat     string `json:"nullFormat" when:"fileType!=orc,parquet,avro,json,jsonl,ndjson,xlsx" level:"advanced" doc:"The string that stands for NULL. Default: an empty field. In CSV an empty string is then \"\"."`
 	Encoding       string `json:"encoding" when:"fileType!=orc,parquet,avro,xlsx" default:"UTF-8" doc:"The character set of the content, such as GBK or Windows-1252."`
 	LineDelimiter  string `json:"columnDelimiter" when:"fileType!=orc,parquet,avro,json,jsonl,ndjson,xlsx" level:"old" doc:"In ChunJun jobs the line end, which must be LF or CR LF. In other jobs another name of fieldDelimiter."`
@@ -186,8 +186,8 @@ func (c *ReaderConfig) validateTable(f fault.Findings, locations []string) []plu
 	t.Path, t.Column, t.Compress, t.Encoding = locations, c.Column, c.Compress, c.Encoding
 	t.Selection, t.MissingColumns = c.Selection, c.MissingColumns
 	t.HeaderLines, t.SkipLastLines, t.Spelling = c.SkipLines, c.SkipLastLines, c.Spelling
-	if c.Infer || c.SkipEmptyRows || c.Sheet != "" || c.MergedCells != "" || len(c.FieldTypes) > 0 || c.RowsPath != "" || c.Flatten {
-		f.Fail("fileType", "remove these settings", "%s files have no infer, fieldTypes, rowsPath, flatten, skipEmptyRows, sheet and mergedCells", c.FileType)
+	if c.Infer || c.SkipEmptyRows || c.Sheet != "" || c.MergedCells != "" || len(c.FieldTypes) > 0 || c.RowsPath != "" || c.Flatten || c.Explode != "" || c.CommentPrefix != "" {
+		f.Fail("fileType", "remove these settings", "%s files have no infer, fieldTypes, rowsPath, flatten, explode, commentPrefix, skipEmptyRows, sheet and mergedCells", c.FileType)
 	}
 	if c.FileType == "json" {
 		t.RowFormat = "json"
@@ -259,6 +259,7 @@ type WriterConfig struct {
 	Replacement string                `json:"replacement" when:"fileType!=orc,parquet,avro,xlsx onDelimiter=replace" level:"advanced" doc:"What onDelimiter replace puts in. It may be empty."`
 
 	EscapeFormulas bool   `json:"escapeFormulas" doc:"Puts ' before each text of a CSV file that a spreadsheet would execute as a formula, such as =1+1."`
+	JSONArray      bool   `json:"jsonArray" doc:"Writes each JSON file as one array of objects, in place of JSON Lines."`
 	JSONKeys       string `json:"jsonKeys" when:"fileType=json" level:"advanced" values:"keep,lower" doc:"The case of the keys of JSON rows. Default: lower for hdfs. Other writers follow the folder of an append, or keep the case."`
 
 	MixedSchemas bool `json:"mixedSchemas" level:"advanced" doc:"Lets an append write other columns, types or delimiters than the files in its folder have."`
@@ -311,7 +312,7 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	if c.dialect == plugins.DialectFlinkX && c.FileType == "text" && !c.Header.ofColumns {
 		files.Column = withDistinctNames(c.Column)
 	}
-	files.JSONKeys = c.JSONKeys
+	files.JSONKeys, files.JSONArray = c.JSONKeys, c.JSONArray
 	files.OnDelimiter, files.Replacement = c.OnDelimiter, c.Replacement
 	switch c.FileType {
 	case "json":

@@ -62,7 +62,7 @@ func locateFiles(path string, r plugins.URLRequest) (plugins.Address, error) {
 	if err != nil {
 		return t.Address, err
 	}
-	if t.Format == "jsonl" {
+	if t.IsJSON() {
 		t.Settings["fileType"] = "json"
 	}
 	if t.File == "" && t.IsText() {

@@ -21,7 +21,7 @@ type Config struct {
 	FileType       string                `json:"fileType" weft:"anycase" level:"advanced" values:"csv,text,jsonl,xlsx,orc,parquet,avro" values.txtfile:"csv,text,orc,parquet,avro" also:"json,ndjson" also.txtfile:"" default:"csv" doc:"The format of the files. csv and text are the same. The settings of text do not concern the others."`
 	Column         []textfile.ColumnSpec `json:"column" type:"list of strings or numbers or objects" doc:"The fields to read, as names, places or objects. Default: all, as strings."`
 	Header         bool                  `json:"header" when:"fileType!=orc,parquet,avro" weft:"alias=skipHeader,isFirstLineHeader" doc:"The first line of each file names its columns." doc.txtfile:"Skips the first line of each file."`
-	FieldDelimiter string                `json:"fieldDelimiter" when:"fileType!=orc,parquet,avro,jsonl,json,ndjson,xlsx" doc:"A literal string between the fields. \\t and \\u0001 are understood."`
+	FieldDelimiter string                `json:"fieldDelimiter" when:"fileType!=orc,parquet,avro,jsonl,json,ndjson,xlsx" doc:"A literal string between the fields. \\t and \\u0001 are understood. whitespace stands for any run of spaces and tabs." doc.txtfile:"A literal string between the fields. \\t and \\u0001 are understood."`
 	Quote          string                `json:"quote" when:"fileType!=orc,parquet,avro,jsonl,json,ndjson,xlsx" level:"advanced" doc:"The character that encloses fields. It is doubled inside them. Empty for none."`
 	Escape         string                `json:"escapeChar" when:"fileType!=orc,parquet,avro,jsonl,json,ndjson,xlsx" level:"advanced" doc:"A character that removes the special meaning of the next one. Use \"\\\\\" for files of MySQL's INTO OUTFILE, where \\N is NULL."`
 	NullFormat     string                `json:"nullFormat" when:"fileType!=orc,parquet,avro,jsonl,json,ndjson,xlsx" doc:"An unquoted field with this content is NULL. Default: an empty field." doc.txtfile:"A field with this content is NULL, also in quotes."`
@@ -106,7 +106,10 @@ func (c *Config) format() textfile.Format {
 		f.Backslash = escape[0]
 	}
 	f.Loose, f.QuotedNull, f.JavaEscapes = c.trims, c.isDataX, c.javaEscapes
-	f.GuardTabs = c.guardTabs
+	f.GuardTabs, f.Comment = c.guardTabs, c.CommentPrefix
+	if c.dividesAtBlanks() {
+		f.Delimiter, f.Runs = " ", true
+	}
 	return f
 }
 
@@ -146,6 +149,7 @@ func (c *Config) Validate() []plugins.Finding {
 		c.Path[i] = absolute
 	}
 	findings = append(findings, c.applyReader()...)
+	c.validatePlainText(bad)
 	if len(c.Quote) > 1 {
 		bad("quote", "", "the quote %q is more than one character", c.Quote)
 	}

@@ -21,8 +21,10 @@ type Saved struct {
 	Documents     bool              `json:"documents" level:"advanced" level.txtfile:"hidden" doc:"Reads JSON whose first object has an _id as whole documents, in the columns _id and _document. Other files are read as usual."`
 	RowsPath      string            `json:"rowsPath" level.txtfile:"hidden" doc:"The keys that lead to the list of rows in a JSON object, with dots between them: data for {\"data\": [...]}."`
 	Flatten       bool              `json:"flatten" level.txtfile:"hidden" doc:"Makes a column of each key of a nested JSON object, such as address_city. Lists stay JSON."`
+	Explode       string            `json:"explode" level.txtfile:"hidden" doc:"The key of a list in each JSON object, such as items. Each element becomes a row, with the other keys of the object."`
 	SkipLines     int               `json:"skipLines" range:"0" doc:"The number of title lines above the header, or above the first row, in each file."`
 	SkipLastLines int               `json:"skipLastLines" range:"0,1000" doc:"The number of lines to skip at the end of each file, such as totals. Empty lines do not count."`
+	CommentPrefix string            `json:"commentPrefix" doc:"Lines of delimited text that begin with this sign, such as #, are comments. They are skipped, and counted as filtered."`
 	SkipEmptyRows bool              `json:"skipEmptyRows" level:"advanced" doc:"Leaves out rows that have only delimiters, and counts them as filtered. With infer the default is true."`
 	ShortRows     bool              `json:"shortRows" level:"advanced" level.txtfile:"hidden" doc:"Reads rows without their last fields, which become NULL. It needs infer."`
 	textfile.Spelling
@@ -78,8 +80,8 @@ func fileTypeOf(name string) string {
 
 // settingsOf lists the settings that each kind of file has, of those that not all have.
 var settingsOf = map[string][]string{
-	"csv":     {"fieldTypes", "skipLines", "skipLastLines", "skipEmptyRows", "shortRows", "decimalSeparator", "thousandsSeparator", "currency", "dateOrder", "century", "nullValues"},
-	jsonLines: {"rowsPath", "flatten", "fieldTypes", "skipLines", "skipLastLines", "decimalSeparator", "thousandsSeparator", "currency", "dateOrder", "century", "nullValues"},
+	"csv":     {"commentPrefix", "fieldTypes", "skipLines", "skipLastLines", "skipEmptyRows", "shortRows", "decimalSeparator", "thousandsSeparator", "currency", "dateOrder", "century", "nullValues"},
+	jsonLines: {"rowsPath", "flatten", "explode", "fieldTypes", "skipLines", "skipLastLines", "decimalSeparator", "thousandsSeparator", "currency", "dateOrder", "century", "nullValues"},
 	workbook:  {"fieldTypes", "skipLines", "skipLastLines", "decimalSeparator", "thousandsSeparator", "currency", "dateOrder", "century", "nullValues", "sheet", "mergedCells"},
 }
 
@@ -109,7 +111,7 @@ func (c *Config) useFileType(bad badFunc) {
 	if c.Infer && c.FileType == "" {
 		return // the names of the files will decide
 	}
-	for _, key := range slices.Concat(settingsOf[workbook], []string{"skipEmptyRows", "shortRows", "rowsPath", "flatten"}) {
+	for _, key := range slices.Concat(settingsOf[workbook], []string{"commentPrefix", "skipEmptyRows", "shortRows", "rowsPath", "flatten", "explode"}) {
 		if c.Has(key) && !slices.Contains(settingsOf[kind], key) {
 			bad(key, "remove it", "%s files have no setting %s", kind, key)
 		}
@@ -152,17 +154,22 @@ func (c *Config) validateSaved(bad badFunc) {
 	}
 }
 
-// validateNesting checks rowsPath and flatten. A path may also be written as in JSONPath or jq: $.data[*] or .data[].
+// validateNesting checks rowsPath, explode and flatten. A path may also be written as in JSONPath or jq: $.data[*] or .data[].
 func (c *Config) validateNesting(bad badFunc) {
-	if given := c.RowsPath; given != "" {
+	keysOf := func(setting, given string) string {
+		if setting == "rowsPath" && (given == textfile.WholeObject || given == "$") {
+			return textfile.WholeObject
+		}
 		keys := strings.TrimPrefix(strings.TrimPrefix(given, "$."), ".")
-		c.RowsPath = strings.TrimSuffix(strings.TrimSuffix(keys, "[*]"), "[]")
-		if slices.Contains(strings.Split(c.RowsPath, "."), "") {
-			bad("rowsPath", "write keys with dots between them, such as result.items", "%q has an empty key", given)
+		keys = strings.TrimSuffix(strings.TrimSuffix(keys, "[*]"), "[]")
+		if given != "" && slices.Contains(strings.Split(keys, "."), "") {
+			bad(setting, "write keys with dots between them, such as result.items", "%q has an empty key", given)
 		}
-		if c.SkipLines > 0 {
-			bad("skipLines", "remove it", "with rowsPath a file begins with its JSON object")
-		}
+		return keys
+	}
+	c.RowsPath, c.Explode = keysOf("rowsPath", c.RowsPath), keysOf("explode", c.Explode)
+	if c.RowsPath != "" && c.SkipLines > 0 {
+		bad("skipLines", "remove it", "with rowsPath a file begins with its JSON object")
 	}
 	if c.Flatten && !c.everything() {
 		bad("flatten", "remove column, and drop the columns that you do not need", "flatten reads all keys, so it takes no list of columns")

@@ -19,7 +19,7 @@ const idKey, documentKey = "_id", "_document"
 
 // findDocuments looks at the first object of the sample.
 func (s *sampler) findDocuments(ctx context.Context, c *Config) error {
-	if !c.Documents || c.Flatten || !c.everything() || len(s.WithFolderColumns(nil)) > 0 {
+	if !c.Documents || c.Flatten || c.Explode != "" || !c.everything() || len(s.WithFolderColumns(nil)) > 0 {
 		return nil
 	}
 	o := newObjects(c)

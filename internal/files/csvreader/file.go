@@ -1,6 +1,7 @@
 package csvreader
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -98,7 +99,8 @@ func (l *layout) Options(p fileformat.Piece) (textfile.Options, error) {
 	if c.FileType == jsonLines {
 		o.UnwrapsList = c.found != nil && c.found.HasLists
 		o.RowsPath = c.RowsPath
-		o.Lines, o.HeaderLines = !o.UnwrapsList, c.SkipLines
+		o.Explode, o.MaxObjectBytes = c.Explode, l.maxRowBytes
+		o.Lines, o.HeaderLines = !o.UnwrapsList && c.Explode == "", c.SkipLines
 	} else if c.found != nil {
 		o.BrokenHint = "; check quote, escapeChar and fieldDelimiter"
 		o.RefusesDocuments = !c.Has("fileType") && !c.Has("fieldDelimiter") && !c.Has("skipLines")
@@ -150,7 +152,8 @@ func (l *layout) start(text *textfile.Text, path string) (*file, error) {
 	}
 	namesCount := l.config.isNative() // otherwise the header line is only skipped
 	row, err := f.rows.Next()
-	for err == nil && (found != nil || l.config.SkipLines > 0 || l.config.HeaderFollowsBlanks) && isEmpty(row.Fields) {
+	passesBlanks := found != nil || l.config.SkipLines > 0 || l.config.HeaderFollowsBlanks || format.Comment != ""
+	for err == nil && (row.IsComment || passesBlanks && isEmpty(row.Fields)) {
 		row, err = f.rows.Next()
 	}
 	var broken *textfile.LineError
@@ -242,9 +245,11 @@ func (l *layout) Append(b *plugins.Batch, row textfile.Row) *plugins.RowError {
 	}
 	if l.width > 0 && len(row.Fields) != l.width {
 		cause := fmt.Sprintf("the row has %d fields instead of %d", len(row.Fields), l.width)
-		if len(row.Fields) == 1 || l.width == 1 {
+		if l.config.CommentPrefix == "" && bytes.HasPrefix(row.Raw, []byte("#")) {
+			cause += remedy.InCause(*l.setup, "; %s skips comments", remedy.Reader("commentPrefix", "#"))
+		} else if len(row.Fields) == 1 || l.width == 1 {
 			cause += "; check fieldDelimiter, or skip titles and totals with skipLines and skipLastLines"
-		} else if len(row.Fields) < l.width && l.config.Infer {
+		} else if len(row.Fields) < l.width && l.config.Infer && !l.config.dividesAtBlanks() {
 			cause += remedy.InCause(*l.setup, "; %s reads the missing fields as NULL", remedy.Reader("shortRows", "true"))
 		}
 		return &plugins.RowError{Code: plugins.RowFormat, Cause: cause}

@@ -17,15 +17,22 @@ const keyStep = "\x1f"
 // dotted returns a path of keys for messages.
 func dotted(key string) string { return strings.ReplaceAll(key, keyStep, ".") }
 
+// flatName returns a path of keys as the name of a column.
+func flatName(key string) string { return strings.ReplaceAll(key, keyStep, "_") }
+
 // flatNames returns the column name of each key. It refuses a nested key that would have the name of another key.
-func flatNames(keys []string) ([]string, error) {
+func (c *Config) flatNames(keys []string) ([]string, error) {
 	names, first := make([]string, len(keys)), map[string]string{}
 	for i, key := range keys {
-		names[i] = strings.ReplaceAll(key, keyStep, "_")
+		names[i] = flatName(key)
 		name := infer.Names(names[i : i+1])[0] // a long name is cut
 		other, isTaken := first[strings.ToLower(name)]
 		if isTaken && strings.Contains(key+other, keyStep) {
-			return nil, filesource.Fatal(plugins.ReasonSchema, "flatten the objects", "remove flatten, and read the nested keys with an expression: get_json_object(COLUMN, '$.KEY')",
+			hint := "remove flatten, and read the nested keys with an expression: get_json_object(COLUMN, '$.KEY')"
+			if !c.Flatten {
+				hint = "rename one of the keys in the file; or remove explode, and read the list as JSON"
+			}
+			return nil, filesource.Fatal(plugins.ReasonSchema, "flatten the objects", hint,
 				fmt.Errorf("the keys %.200q and %.200q would both be the column %q", dotted(other), dotted(key), name))
 		}
 		first[strings.ToLower(name)] = key

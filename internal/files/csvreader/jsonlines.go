@@ -30,11 +30,13 @@ type objects struct {
 	// flattens reads the keys of nested objects. path has those that lead to the current value.
 	flattens bool
 	path     []byte
+	// exploded is the setting explode.
+	exploded string
 }
 
 // newObjects returns the objects of the listed columns, or else of the inferred ones.
 func newObjects(c *Config) *objects {
-	o := &objects{places: map[string]int{}, flattens: c.Flatten}
+	o := &objects{places: map[string]int{}, flattens: c.Flatten, exploded: c.Explode}
 	if c.everything() {
 		for _, key := range c.found.Fields {
 			o.addKey(key)
@@ -81,10 +83,10 @@ func (o *objects) readKeys(s *hivetype.Scanner, mayGrow bool) *plugins.RowError 
 	outer := len(o.path)
 	for token := s.Token(); !hivetype.IsEnd(token); token = s.Token() {
 		key := hivetype.Unquote(token)
-		if o.flattens {
+		if o.flattens || o.exploded != "" {
 			o.path = append(o.path[:outer], key...)
 			key = o.path
-			if inner := *s; inner.Token()[0] == '{' {
+			if inner := *s; inner.Token()[0] == '{' && (o.flattens || o.leadsToElements(key)) {
 				*s, o.path = inner, append(o.path, keyStep...)
 				if e := o.readKeys(s, mayGrow); e != nil {
 					return e
@@ -97,8 +99,9 @@ func (o *objects) readKeys(s *hivetype.Scanner, mayGrow bool) *plugins.RowError 
 		switch {
 		case ok:
 		case o.folded != nil:
-			if place, ok = o.folded[fold(string(key))]; !ok {
-				o.sampled.addUnread(key)
+			name := flatName(string(key))
+			if place, ok = o.folded[fold(name)]; !ok {
+				o.sampled.addUnread([]byte(name))
 				continue
 			}
 		case mayGrow && len(o.keys) <= maxColumns:
@@ -108,7 +111,7 @@ func (o *objects) readKeys(s *hivetype.Scanner, mayGrow bool) *plugins.RowError 
 		case o.flattens:
 			return broken("the key %.60q is not among those of the first rows: set inferRows to 0", dotted(string(key)))
 		default:
-			return broken("the key %.60q is not among those of the first rows: set inferRows to 0, or list the keys to read in column", key)
+			return broken("the key %.60q is not among those of the first rows: set inferRows to 0, or list the keys to read in column", dotted(string(key)))
 		}
 		if o.values[place] != nil {
 			return broken("the key %.60q is there twice", dotted(string(key)))
@@ -171,10 +174,10 @@ func (o *objects) folderValues(path string) ([][]byte, error) {
 }
 
 // Traits implements textfile.Layout. JSON has no line ends inside values, so files can be cut anywhere.
-// A list can only be read from its start.
+// A list can only be read from its start, and so can exploded lines.
 func (l *jsonLayout) Traits() fileformat.Traits {
 	t := textfile.Hive().Traits()
-	t.Splittable = !l.config.found.HasLists
+	t.Splittable = !l.config.found.HasLists && l.config.Explode == ""
 	return t
 }
 

@@ -80,6 +80,49 @@ func TestFlatten(t *testing.T) {
 	})
 }
 
+func TestExplode(t *testing.T) {
+	const items, order = `,"explode":"items"`, `{"id":1,"items":[{"id":7},{"id":8}],"to":{"a":1}}`
+	const want = "id bigint|items_id bigint|to json\n" + `1|7|{"a":1}` + "\n" + `1|8|{"a":1}`
+	inferAll(t, "f.json", []tableCase{
+		{"one object", order, items, want},
+		{"a list of objects", "[\n" + order + "\n]", `,"explode":"$.items[*]"`, want},
+		{"an answer", `{"page":1,"data":[` + order + "]}", items, want},
+		{"a document", strings.ReplaceAll(order, `,"`, ",\r\n\"") + "\n", items, want},
+		{"no parent vanishes", `{"id":1,"items":[ ]}` + "\n" + `{"id":2}` + "\n" + `{"id":3,"items":null}` + "\n" + `{"id":4,"items":[{},null]}` + "\n" + `{"id":5,"items":{"a":1}}`, items,
+			"id bigint|items_a bigint\n1|\\N\n2|\\N\n3|\\N\n4|\\N\n4|\\N\n5|1"},
+		{"only empty lists", `{"id":1,"items":[]}`, items, "id bigint\n1"},
+		{"plain values", `{"items":["a","],"],"id":1}`, items, "items string|id bigint\na|1\n],|1"},
+		{"two levels", `{"n":1,"o":[{"n":2,"items":[{"n":3},{"n":4}]},{"n":5,"items":[]},{"n":6,"items":[{"n":7}]}]}`, `,"explode":"o.items"`,
+			"n bigint|o_n bigint|o_items_n bigint\n1|2|3\n1|2|4\n1|5|\\N\n1|6|7"},
+		{"with flatten", order, items + `,"flatten":true`, "id bigint|items_id bigint|to_a bigint\n1|7|1\n1|8|1"},
+		{"listed columns", order, items + `,"column":["items_id","id"]`, "items_id bigint|id bigint\n7|1\n8|1"},
+		{"one name for two keys", `{"items_n":1,"items":[{"n":2}]}`, items, `error: *"items_n" and "items.n" would both be`},
+		{"dirty rows have the line of their parent", order + "\n\n" + `{"items":[{"old":1},{"new":1}]}` + "\n{", items + `,"inferRows":2`,
+			want + "\n! *line 3\n! *line 3: the key \"items.new\"\n! *line 4"},
+		{"or its element", "[" + order + `,{"items":[{"old":1},{"new":1}]}]`, items + `,"inferRows":2`, want + "\n! *element 2\n! *element 2"},
+	})
+	inferAll(t, "f.csv", []tableCase{{"no JSON", "a\n1\n", items, "error: *no setting explode"}})
+}
+
+func TestExplodeConformance(t *testing.T) {
+	var want []string
+	text := func(from int) string {
+		text := `{"title":1,"items":[1,2]}` + "\n"
+		for i := from; i < from+12; i++ {
+			var elements []string
+			for j := range i % 9 {
+				elements, want = append(elements, fmt.Sprintf(`{"n":%d}`, j)), append(want, plugintest.Row(fmt.Sprint(i), fmt.Sprint(j)))
+			}
+			if len(elements) == 0 {
+				want = append(want, plugintest.Row(fmt.Sprint(i), `\N`))
+			}
+			text += fmt.Sprintf(`{"n":%d,"items":[%s]}`+"\n", i, strings.Join(elements, ","))
+		}
+		return text + "broken\n"
+	}
+	conform(t, map[string]string{"a.jsonl": text(0), "b.jsonl.gz": gzipped(t, text(12))}, `,"explode":"items","skipLines":1`, want, 2)
+}
+
 func TestJSONLinesConformance(t *testing.T) {
 	var want []string
 	text := func(from int) string {

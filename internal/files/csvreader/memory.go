@@ -88,6 +88,9 @@ func (t *typeSample) decideWithEarlier() (infer.Result, error) {
 		return result, err
 	}
 	t.learned = memory{Notation: next, Encoding: t.earlier.Encoding, FieldDelimiter: c.format().Delimiter, Types: map[string]string{}}
+	if c.dividesAtBlanks() { // it is never inferred
+		t.learned.FieldDelimiter = ""
+	}
 	if !c.charset.IsUTF8() {
 		t.learned.Encoding = c.Encoding
 	}

@@ -93,6 +93,32 @@ func TestPiecesHaveTheRowsOfTheWholeFile(t *testing.T) {
 	}
 }
 
+func TestPiecesWithCommentsAndRunsOfSpaces(t *testing.T) {
+	values := []string{"7", "8", `"9"`, "word", "a#b", "#x", `"#x"`, "\"x\n# 1 y\n\"", "\"\n#\"", `"a b"`, `"open`, `""`}
+	pieces := 0
+	for seed := range uint64(150) {
+		random := rand.New(rand.NewPCG(seed, 48))
+		settings, delimiters := `,"commentPrefix":"#"`, []string{","}
+		if seed%2 == 0 {
+			settings, delimiters = settings+`,"fieldDelimiter":"whitespace"`, []string{" ", "\t", "  \t "}
+		}
+		end, usual := []string{"\n", "\r\n"}[random.IntN(2)], 2+random.IntN(len(values)-1)
+		var text strings.Builder
+		for range 10 + random.IntN(200) {
+			if random.IntN(8) == 0 {
+				text.WriteString([]string{"# a", "#1,2,3", `# 5" long`, `#",`, `#"`}[random.IntN(5)] + end)
+			}
+			for i := range 3 {
+				text.WriteString(values[random.IntN(usual)] + []string{delimiters[random.IntN(len(delimiters))], end}[i/2])
+			}
+		}
+		pieces += comparePieces(t, text.String(), settings, 2+random.IntN(30), []int{200, 1 << 20}[random.IntN(2)])
+	}
+	if pieces < 1500 {
+		t.Errorf("only %d pieces were read", pieces)
+	}
+}
+
 func TestOnlyPlainUTF8IsCut(t *testing.T) {
 	rows := strings.Repeat("1,a,b\n", 100)
 	for name, c := range map[string]struct {

@@ -41,6 +41,8 @@ type sampler struct {
 	earlier  memory
 	// hasSeparatorLine says that a line such as sep=; gives the delimiter.
 	hasSeparatorLine bool
+	// plainText is nil unless the first file seems to have comments, or columns that spaces divide.
+	plainText *infer.Unclear
 	// skipsTypes leaves the longest step out. isText says that the files have no types of their own.
 	skipsTypes, isText bool
 }
@@ -71,7 +73,7 @@ func (s *sampler) infer(ctx context.Context) error {
 	case config.typed != nil:
 		return nil
 	case config.FileType == jsonLines:
-		steps = []func(context.Context, *Config) error{s.findRowsPath, s.findLists, s.findDocuments, s.findTypes}
+		steps = []func(context.Context, *Config) error{s.findParents, s.findLists, s.findDocuments, s.findTypes}
 	case config.FileType == workbook:
 		steps = steps[1:]
 	}
@@ -258,7 +260,7 @@ func (s *sampler) findShape(ctx context.Context, c *Config) error {
 		case first != "" || err == nil && shape.Width == 0:
 			continue
 		case err != nil:
-			return unclear("the header of "+f.Path(), err)
+			return unclear("the header of "+f.Path(), s.withPlainText(err))
 		}
 		first, s.found.SkipLines, s.found.Width = f.Path(), shape.TitleLines, shape.Width
 		if c.ShortRows && !shape.HasHeader {
@@ -283,6 +285,9 @@ func (s *sampler) findShape(ctx context.Context, c *Config) error {
 			s.found.Width, s.found.Surplus = 0, shape.Width-len(shape.First)
 			if s.found.Surplus < 0 && slices.ContainsFunc(shape.First[shape.Width:], func(name string) bool { return name != "" }) {
 				s.found.Surplus = 0 // the short rows are dirty
+			}
+			if c.dividesAtBlanks() { // nothing shows which field has no name
+				s.found.Surplus = 0
 			}
 		}
 		if shape.HasHeader || header != nil {
@@ -327,6 +332,9 @@ func (s *sampler) headOf(ctx context.Context, c *Config, f filesource.File, isFi
 		s.hasSeparatorLine = s.hasSeparatorLine || separator != "" && separator != ","
 		format = found.format()
 		format.Delimiter = cmp.Or(separator, format.Delimiter)
+		if isFirst {
+			s.notePlainText(c, text.Name, head, format)
+		}
 		if lines = infer.Lines(head, format); isFirst && format.Quote == '"' && !c.Has("quote") && infer.KeepsQuotes(lines) {
 			s.warn("quote", remedy.Hint(`set csvReaderConfig to {"trimWhitespace": true} to drop spaces and quotes`),
 				"values of %s keep their quotes, because spaces stand between the fieldDelimiter and the quote", text.Name)
@@ -354,7 +362,7 @@ func (s *sampler) findPunctuation(c *Config, name string, head []byte, separator
 	}
 	if open.Delimiter {
 		s.found.FieldDelimiter = format.Delimiter
-	} else if !bytes.Contains(head, []byte(usual.Delimiter)) {
+	} else if !usual.Runs && !bytes.Contains(head, []byte(usual.Delimiter)) {
 		s.warnOfOtherDelimiter(name, head, usual)
 	}
 	switch {

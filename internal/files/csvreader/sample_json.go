@@ -105,7 +105,7 @@ func (t *typeSample) readJSON(ctx context.Context, source filesource.File) error
 
 // suggestRowsPath names the list of rows in a file that is one object. It only warns if that object can be read as a row.
 func (t *typeSample) suggestRowsPath(ctx context.Context, source filesource.File, isRow bool) error {
-	if t.found.HasLists || t.config.SkipLines > 0 || isRow && t.config.Has("rowsPath") {
+	if t.found.HasLists || t.config.SkipLines > 0 || t.config.Explode != "" || isRow && t.config.Has("rowsPath") {
 		return nil
 	}
 	return t.withText(ctx, t.config, source, func(text *textfile.Text) (bool, error) {
@@ -153,8 +153,9 @@ func (t *typeSample) addObject(o *objects, isSeen []bool) {
 // addKeyColumns makes a column of each key. A name depends on all keys, so it waits for the end of the sample.
 func (t *typeSample) addKeyColumns() (err error) {
 	names := t.found.Fields
-	if t.config.Flatten {
-		if names, err = flatNames(names); err != nil {
+	t.warnOfMissingList()
+	if t.config.Flatten || t.config.Explode != "" {
+		if names, err = t.config.flatNames(names); err != nil {
 			return err
 		}
 	}

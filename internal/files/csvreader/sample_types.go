@@ -200,7 +200,7 @@ func (t *typeSample) readText(ctx context.Context, source filesource.File) error
 				return true, t.checkFooter(text.Name, &footer, looks)
 			case err != nil:
 				continue
-			case l.hasNoValues(row.Fields):
+			case row.IsComment, l.hasNoValues(row.Fields):
 				continue
 			case t.noteRepeatedHeader(f, row.Fields) && !t.hasExpressions():
 				// Its words would make all columns text, and it would then pass as data.
@@ -368,12 +368,12 @@ func (t *typeSample) decide() error {
 	}
 	all, fields, unknown := t.columns, t.found.Fields, maps.Clone(c.FieldTypes)
 	t.columns, t.found.Fields, t.found.Places = nil, nil, nil
-	parents := parentKeys(fields)
+	parents := c.parentsOf(fields)
 	t.found.AmbiguousMarks = map[int]string{}
 	for i, spec := range t.specs {
 		delete(unknown, all[i].Name)
 		if c.everything() {
-			if (c.Header && fields[i] == "" || c.Flatten && parents[fields[i]]) && t.types.IsEmpty(i) && spec.Type == "" {
+			if (c.Header && fields[i] == "" || parents[fields[i]]) && t.types.IsEmpty(i) && spec.Type == "" {
 				continue
 			}
 			place := i

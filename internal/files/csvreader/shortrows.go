@@ -26,7 +26,7 @@ func (l *layout) padded(fields [][]byte) [][]byte {
 // warnOfShortRows warns once.
 func (s *sampler) warnOfShortRows(name string) {
 	const key = "shortRows"
-	if !slices.ContainsFunc(s.findings, func(f plugins.Finding) bool { return f.Key == key }) {
+	if !s.config.dividesAtBlanks() && !slices.ContainsFunc(s.findings, func(f plugins.Finding) bool { return f.Key == key }) {
 		s.warn(key, remedy.JobHint("add %s to read the missing fields as NULL", remedy.Reader(key, "true")), "some rows of %s lack their last fields", name)
 	}
 }

@@ -18,8 +18,8 @@ var (
 
 // name is the last part of a path.
 type name struct {
-	stem, format, codec string
-	hasExtension        bool
+	stem, extension, format, codec string
+	hasExtension                   bool
 }
 
 func nameOf(location string) name {
@@ -35,7 +35,7 @@ func nameOf(location string) name {
 	}
 	extension := path.Ext(n.stem)
 	n.format, n.hasExtension = formats[strings.ToLower(extension)], extension != "" || n.codec != ""
-	n.stem = strings.TrimSuffix(n.stem, extension)
+	n.stem, n.extension = strings.TrimSuffix(n.stem, extension), strings.ToLower(extension)
 	return n
 }
 
@@ -64,6 +64,10 @@ func (t *Target) IsText() bool {
 	return t.Format != "orc" && t.Format != "parquet" && t.Format != "avro" && t.Format != "xlsx"
 }
 
+// IsJSON reports whether the files are JSON Lines, or JSON arrays. Only the format json asks for arrays: the extension .json
+// stands for JSON Lines.
+func (t *Target) IsJSON() bool { return t.Format == "jsonl" || t.Format == "json" }
+
 const formatHint = "end the name of the file with .csv, .tsv, .jsonl, .xlsx, .avro, .orc or .parquet"
 
 // wrongFormat returns an error with a hint of its own, because the rest of the URL is right.
@@ -91,11 +95,11 @@ func TargetOf(location string, r plugins.URLRequest, usual string) (Target, erro
 		t.Table = n.stem
 	}
 	switch {
-	case t.Format != "csv" && t.Format != "tsv" && t.Format != "jsonl" && t.IsText():
-		return t, wrongFormat(formatHint, "weft writes csv, tsv, jsonl, xlsx, avro, orc and parquet, not %s", t.Format)
+	case t.Format != "csv" && t.Format != "tsv" && !t.IsJSON() && t.IsText():
+		return t, wrongFormat(formatHint, "weft writes csv, tsv, json, jsonl, xlsx, avro, orc and parquet, not %s", t.Format)
 	case n.hasExtension && n.format == "" && r.Format == "":
 		return t, wrongFormat(formatHint, "the file extension names no format: give the format, or end the name of a folder with a slash")
-	case n.format != "" && n.format != t.Format && !strings.HasSuffix(strings.ToLower(location), ".txt"):
+	case n.format != "" && n.format != t.Format && !strings.HasSuffix(strings.ToLower(location), ".txt") && n.extension != "."+t.Format:
 		return t, wrongFormat("change one of them", "the file extension means %s, but the format is %s", n.format, t.Format)
 	case n.codec == "zip" || n.codec != "" && !t.IsText():
 		return t, wrongFormat("remove the last file extension; text files may end with .gz, .zst or .bz2", "weft does not pack %s files with %s", t.Format, n.codec)
@@ -119,6 +123,8 @@ func TargetOf(location string, r plugins.URLRequest, usual string) (Target, erro
 		t.Settings["fieldDelimiter"], t.Settings["header"] = "\t", true
 	case "csv":
 		t.Settings["header"] = true
+	case "json":
+		t.Settings["jsonArray"] = true
 	case "orc", "parquet", "avro", "xlsx":
 		t.Settings["fileType"] = t.Format
 	}

@@ -64,7 +64,7 @@ func target(system, path string, r plugins.URLRequest) (plugins.Address, error) 
 	switch {
 	case !t.IsText() && system != "":
 		t.Plugin = "hdfs"
-	case t.Format == "jsonl":
+	case t.IsJSON():
 		t.Settings["rowFormat"] = "json"
 		if r.Nested {
 			t.Settings["nestedJson"] = true

@@ -274,7 +274,7 @@ func readText[T any](ctx context.Context, w *Writer, f filesource.File, read fun
 	if err != nil {
 		return none, err
 	}
-	text, err := textfile.Open(file, textfile.Options{Name: f.Path(), Codec: codec, Charset: w.config.charset})
+	text, err := textfile.Open(file, textfile.Options{Name: f.Path(), Codec: codec, Charset: w.config.charset, UnwrapsList: w.config.RowFormat == rowsJSON})
 	if err != nil {
 		return none, err
 	}

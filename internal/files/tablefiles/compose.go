@@ -11,6 +11,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
+// copyBytes of a part are copied at once.
+const copyBytes = 1 << 20
+
 // compose is a filetarget.Compose. Each part begins with the byte order mark and the header, which the
 // joined file has only once. It is one compressed stream, because some readers stop after the first.
 func (w *Writer) compose(_ context.Context, file io.Writer, parts []func() (io.ReadCloser, error)) error {
@@ -25,16 +28,19 @@ func (w *Writer) compose(_ context.Context, file io.Writer, parts []func() (io.R
 	if w.config.typed != nil {
 		return w.config.typed.Join(file, sections(parts))
 	}
-	var head bytes.Buffer
-	if err := w.copyText(&head, bytes.NewReader(empty), 0); err != nil {
-		return err
-	}
 	zip, err := textfile.NewCompressor(w.config.codec)
 	if err != nil {
 		return err
 	}
-	out, err := textfile.NewOutput(file, textfile.Charset{}, zip, head.Bytes()) // the bytes are already encoded
+	out, err := textfile.NewOutput(file, textfile.Charset{}, zip, nil) // the bytes are already encoded
 	if err != nil {
+		return err
+	}
+	if w.config.form.isArray {
+		return w.joinArrays(out, parts)
+	}
+	var head bytes.Buffer
+	if err := w.copyText(io.MultiWriter(&head, out), bytes.NewReader(empty), 0); err != nil {
 		return err
 	}
 	for _, open := range parts {
@@ -106,7 +112,6 @@ func (w *Writer) copyText(to io.Writer, file io.Reader, skipBytes int64) error {
 	if _, err := io.CopyN(io.Discard, text, skipBytes); err != nil {
 		return err
 	}
-	const bufferBytes = 1 << 20
-	_, err = io.CopyBuffer(struct{ io.Writer }{to}, struct{ io.Reader }{text}, make([]byte, bufferBytes))
+	_, err = io.CopyBuffer(struct{ io.Writer }{to}, struct{ io.Reader }{text}, make([]byte, copyBytes))
 	return err
 }

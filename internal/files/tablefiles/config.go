@@ -181,6 +181,8 @@ type form struct {
 	bytesAsText bool
 	// escapesFormulas puts a quote before texts that a spreadsheet would execute.
 	escapesFormulas bool
+	// isArray makes one JSON array of the rows of each file.
+	isArray bool
 }
 
 // text returns the text format of the files.

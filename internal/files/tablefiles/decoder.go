@@ -21,6 +21,8 @@ type layout struct {
 	ownFiles bool
 	// quote is the one that the writer has used in its own files; 0 for none.
 	quote byte
+	// isArray: the writer has made a JSON array of each of its own files.
+	isArray bool
 	// hasQuotes: fields may be quoted, as in DataX.
 	hasQuotes   bool
 	maxRowBytes int
@@ -105,12 +107,16 @@ func (l *layout) format() textfile.Format {
 }
 
 // Traits implements textfile.Layout.
-func (l *layout) Traits() fileformat.Traits { return l.format().Traits() }
+func (l *layout) Traits() fileformat.Traits {
+	t := l.format().Traits()
+	t.Splittable = t.Splittable && !l.isArray
+	return t
+}
 
 // Options implements textfile.Layout.
 func (l *layout) Options(p fileformat.Piece) (textfile.Options, error) {
-	return textfile.Options{Name: p.Path, Codec: textfile.Codec(p.Codec), Charset: l.place.charset, Own: l.ownFiles, Lines: true,
-		HeaderLines: l.headerLines, FooterLines: l.footerLines}, nil
+	return textfile.Options{Name: p.Path, Codec: textfile.Codec(p.Codec), Charset: l.place.charset, Own: l.ownFiles, Lines: !l.isArray,
+		UnwrapsList: l.isArray, HeaderLines: l.headerLines, FooterLines: l.footerLines}, nil
 }
 
 // Begin implements textfile.Layout. It sets the values that the file's path decides.

@@ -23,7 +23,7 @@ type format struct {
 // Traits implements fileformat.Format.
 func (f *format) Traits() fileformat.Traits {
 	t := f.config.text().Traits()
-	t.Appendable = len(f.config.form.head) == 0 && !f.config.form.headOfNames && f.config.charset.Mark() == ""
+	t.Appendable = len(f.config.form.head) == 0 && !f.config.form.headOfNames && f.config.charset.Mark() == "" && !f.config.form.isArray
 	return t
 }
 
@@ -94,6 +94,10 @@ func (e *encoder) Begin(b *plugins.Batch, refused *plugins.Refusals) {
 
 // File implements fileformat.Encoder.
 func (e *encoder) File(w io.Writer) (io.WriteCloser, error) {
+	if e.format.config.form.isArray {
+		file, err := textfile.NewOutput(w, e.format.config.charset, e.format.zip, []byte(arrayStart))
+		return newArrayWriter(file), err
+	}
 	return textfile.NewOutput(w, e.format.config.charset, e.format.zip, e.head)
 }
 

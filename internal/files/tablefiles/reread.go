@@ -97,7 +97,7 @@ func (w *Writer) fileRereader(columns []plugins.Column) *filesource.Reader {
 			return nil, err
 		}
 		l := &layout{place: &w.config.Place, dialect: w.setup.Dialect, ownFiles: true, maxRowBytes: textfile.MaxRowBytes(w.setup),
-			shortIsNull: w.setup.Dialect == plugins.DialectFlinkX, quote: w.config.form.quote, headerLines: bytes.Count(head, []byte("\n"))}
+			shortIsNull: w.setup.Dialect == plugins.DialectFlinkX, quote: w.config.form.quote, isArray: w.config.form.isArray, headerLines: bytes.Count(head, []byte("\n"))}
 		return l.decoder(fields, w.setup.Zone)
 	})
 }

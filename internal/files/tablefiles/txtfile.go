@@ -24,6 +24,7 @@ type TxtfileConfig struct {
 	FileFormat     string `json:"fileFormat" when:"fileType!=orc,parquet,avro,xlsx" weft:"anycase" values:"text,csv" default:"text" doc:"csv quotes the values that contain a delimiter, a quote or a line end."`
 	Header         Header `json:"header" when:"fileType!=orc,parquet,avro,xlsx" type:"boolean or string or number or list of strings" doc:"The first line of each file: true for the names of the columns, or a list of names. In DataX jobs a run without rows writes only this line."`
 	EscapeFormulas bool   `json:"escapeFormulas" doc:"Puts ' before each text of a CSV file that a spreadsheet would execute as a formula, such as =1+1."`
+	JSONArray      bool   `json:"jsonArray" doc:"Writes each JSON file as one array of objects, in place of JSON Lines."`
 	Extension      string `json:"extension" level:"advanced" doc:"The file extension, such as .csv. That of the compression follows it."`
 	Suffix         any    `json:"suffix" weft:"ignored" doc:"the file extension says how the file is compressed"`
 	ByteCoding     string `json:"byteEncoding" when:"dialect=datax fileType!=orc,parquet,avro,xlsx" weft:"anycase" level:"old" values:"base64" doc:"Without it DataX jobs write bytes as text. Other jobs always write base64."`
@@ -135,7 +136,7 @@ func (c *TxtfileConfig) Validate() []plugins.Finding {
 	if c.form.escapesFormulas = c.EscapeFormulas; c.EscapeFormulas && (c.form.quote == 0 || c.typed != nil || c.CollectionDelimiter != "") {
 		findings = append(findings, fail("escapeFormulas", "remove it, or write CSV; the texts of a workbook are never formulas", "escapeFormulas is only for CSV files"))
 	}
-	findings = append(findings, c.validateDates()...)
+	findings = slices.Concat(findings, c.validateDates(), c.validateJSONArray())
 	if c.RowFormat != "" && (c.DateFormat != "" || c.form.quote != 0 || len(c.Header.Names) > 0 || c.Header.OfColumns) {
 		findings = append(findings, fail("rowFormat", "", "dateFormat, fileFormat and header need delimited rows"))
 	}

@@ -24,9 +24,16 @@ type Line struct {
 	endsFieldWithTab bool
 }
 
-// Lines cuts the beginning of a text into at most HeadRows rows.
+// Lines cuts the beginning of a text into at most HeadRows rows. It leaves comments out.
 func Lines(head []byte, format textfile.Format) []Line {
-	var lines []Line
+	lines, _ := linesAndComments(head, format)
+	return lines
+}
+
+// linesAndComments also returns the first comments, cut as if they were rows.
+func linesAndComments(head []byte, format textfile.Format) (lines, comments []Line) {
+	asRow := format
+	asRow.Comment = ""
 	rows := textfile.NewDecoder(bytes.NewReader(head), format, 0, len(head)+1)
 	for end := 0; len(lines) < HeadRows; {
 		start := rows.Offset()
@@ -40,12 +47,20 @@ func Lines(head []byte, format textfile.Format) []Line {
 		} else {
 			end += max(feeds, 1)
 		}
+		if row.IsComment {
+			if len(comments) < HeadRows {
+				comment := Lines(row.Raw, asRow)[0]
+				comment.End = end
+				comments = append(comments, comment)
+			}
+			continue
+		}
 		line := LineOf(row.Fields, end)
 		line.isMarked = isMarked(row.Fields, format.Quote)
 		line.endsFieldWithTab = slices.ContainsFunc(row.Fields, func(field []byte) bool { return bytes.HasSuffix(field, []byte("\t")) })
 		lines = append(lines, line)
 	}
-	return lines
+	return lines, comments
 }
 
 // LineOf returns the Line of a row.

@@ -59,7 +59,7 @@ func Punctuation(head []byte, usual textfile.Format, open Open) (best textfile.F
 // hasGuardTabs reports whether tabs follow values, as in exports that keep Excel from rounding long numbers. Such a tab
 // either breaks a row after a closing quote, or ends a field in most rows.
 func hasGuardTabs(head []byte, format textfile.Format) bool {
-	if strings.Contains(format.Delimiter, "\t") || !bytes.Contains(head, []byte("\t")) {
+	if strings.Contains(format.Delimiter, "\t") || format.Runs || !bytes.Contains(head, []byte("\t")) {
 		return false
 	}
 	lines, loose := Lines(head, format), format

@@ -194,7 +194,7 @@ func (d *BatchDecoder) seek(offset int64) error {
 // canSeek reports whether offsets of the text are those of a file that can be read from anywhere.
 func (t *Text) canSeek() bool {
 	_, ok := t.file.r.(io.Seeker)
-	return ok && t.Codec == Plain && t.Charset.IsUTF8() && !t.UnwrapsList
+	return ok && t.Codec == Plain && t.Charset.IsUTF8() && !t.UnwrapsList && t.Explode == ""
 }
 
 // readAgain goes to the row at an offset of the text.
@@ -273,6 +273,10 @@ func (d *BatchDecoder) next(b *plugins.Batch) error {
 			continue
 		}
 		if d.IsBlank(row) {
+			continue
+		}
+		if row.IsComment {
+			b.Filtered, b.BytesRead = b.Filtered+1, b.BytesRead+int64(size)
 			continue
 		}
 		switch e := d.Append(b, row); {

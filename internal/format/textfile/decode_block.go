@@ -60,7 +60,7 @@ type lineBlock struct {
 }
 
 func (k *lineBlock) open(layout *PlainLayout, text *Text, format Format) {
-	if len(format.Delimiter) > 1 || text.Lines && !text.Charset.IsUTF8() {
+	if len(format.Delimiter) > 1 || format.Runs || text.Lines && !text.Charset.IsUTF8() {
 		layout = nil
 	}
 	k.layout, k.format, k.singly, k.pause = layout, format, 0, 0
@@ -89,7 +89,7 @@ func (d *BatchDecoder) nextBlock(b *plugins.Batch) bool {
 	return true
 }
 
-// findLines takes the lines before the next escape, or quote that a block cannot have. None of them begins more than
+// findLines takes the lines before the next comment, escape, or quote that a block cannot have. None of them begins more than
 // lastStart bytes after the first.
 func (k *lineBlock) findLines(d *Decoder, maxRows int, lastStart int64) {
 	data := d.buf[d.start:min(d.end, d.start+min(k.window, d.limit))]
@@ -98,6 +98,7 @@ func (k *lineBlock) findLines(d *Decoder, maxRows int, lastStart int64) {
 			data, _, _ = bytes.Cut(data, []byte{special})
 		}
 	}
+	data = k.format.beforeComment(data)
 	maxRows = min(maxRows, rowblock.MaxRows)
 	if k.findLinesByLF(data, maxRows, lastStart) {
 		return

@@ -9,6 +9,9 @@ import (
 // until the next call.
 func (d *Decoder) split(line []byte) [][]byte {
 	d.fields = d.fields[:0]
+	if d.format.dividesAtBlanks() {
+		return d.splitAtBlanks(line)
+	}
 	if d.format.Escape != 0 && bytes.IndexByte(line, d.format.Escape) >= 0 {
 		d.splitEscaped(line)
 		return d.fields

@@ -30,6 +30,12 @@ func (d *Decoder) nextQuoted() (Row, error) {
 		if err != nil {
 			return Row{}, err
 		}
+		if d.format.IsComment(line) {
+			if err := d.checkOpenQuote(line, next); err != nil { // the line may be the end of a long value
+				return Row{}, err
+			}
+			return d.passComment(line, next)
+		}
 		if !d.isSpecial(d.start + len(line)) {
 			row, err := d.rowOf(line, false)
 			d.passLine(next)
@@ -92,7 +98,7 @@ func (d *Decoder) checkOpenQuote(line []byte, next int) error {
 		case line[i] != d.format.Quote:
 		case len(rest) > 0 && rest[0] == d.format.Quote:
 			i++
-		case len(rest) == 0 || bytes.HasPrefix(rest, []byte(d.format.Delimiter)):
+		case len(rest) == 0 || d.format.beginsWithDelimiter(rest):
 			return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: "raise maxRowBytes, or take that row out of the file",
 				Err: fmt.Errorf("the row at byte %d has a quoted value of more than %d bytes, whose lines would be read as rows", d.openedAt, d.limit)}
 		default:
@@ -220,8 +226,8 @@ const notClosed = -1 // the row continues after the buffer
 func (d *Decoder) splitQuoted(lineEnd int) (end int, problem string) {
 	d.fields = d.fields[:0]
 	d.scratch = d.scratch[:0]
-	isSimple := len(d.format.Delimiter) == 1 && d.format.Quote != 0 && d.format.Backslash == 0 && !d.format.Loose
-	for at := d.start; ; {
+	isSimple := len(d.format.Delimiter) == 1 && d.format.Quote != 0 && d.format.Backslash == 0 && !d.format.Loose && !d.format.Runs
+	for at := d.skipRun(d.start); ; {
 		if isSimple {
 			at = d.fieldsBeforeQuote(at)
 		}
@@ -255,12 +261,16 @@ func (d *Decoder) splitQuoted(lineEnd int) (end int, problem string) {
 		if end < 0 {
 			return notClosed, ""
 		}
+		fieldEnd := end
+		end = d.skipRun(end)
 		size, known := d.lineEndAt(end)
 		switch rest := d.buf[end:d.end]; {
 		case !known:
 			return notClosed, ""
 		case size > 0 || len(rest) == 0:
 			return end + size, ""
+		case end > fieldEnd:
+			at = end
 		case bytes.HasPrefix(rest, []byte(d.format.Delimiter)):
 			at = end + len(d.format.Delimiter)
 		case !d.eof && len(rest) < len(d.format.Delimiter):
@@ -289,7 +299,7 @@ func (d *Decoder) fieldsBeforeQuote(at int) int {
 
 // skipSpaces returns the index after the spaces and tabs that begin at index at. It stops at a delimiter.
 func (d *Decoder) skipSpaces(at int) int {
-	for at < d.end && (d.buf[at] == ' ' || d.buf[at] == '\t') && !bytes.HasPrefix(d.buf[at:d.end], []byte(d.format.Delimiter)) {
+	for at < d.end && (d.buf[at] == ' ' || d.buf[at] == '\t') && !d.format.beginsWithDelimiter(d.buf[at:d.end]) {
 		at++
 	}
 	return at
@@ -328,7 +338,7 @@ func (d *Decoder) plainField(at int) (end int) {
 		}
 		end = d.end
 	}
-	if i := bytes.Index(d.buf[at:end], []byte(d.format.Delimiter)); i >= 0 {
+	if i := d.format.indexDelimiter(d.buf[at:end]); i >= 0 {
 		end = at + i
 	}
 	if field := d.buf[at:end]; d.format.Loose {
@@ -383,7 +393,7 @@ func (d *Decoder) escapedField(at int) (end int) {
 		if !known {
 			return notClosed
 		}
-		if size > 0 || end == d.end || bytes.HasPrefix(d.buf[end:d.end], []byte(d.format.Delimiter)) {
+		if size > 0 || end == d.end || d.format.beginsWithDelimiter(d.buf[end:d.end]) {
 			break
 		}
 		if d.buf[end] != d.format.Backslash {

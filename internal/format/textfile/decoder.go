@@ -18,6 +18,8 @@ type Row struct {
 	Fields [][]byte
 	// Raw is the row as it is in the file, without its line end.
 	Raw []byte
+	// IsComment says that the line begins with Format.Comment. It has no fields.
+	IsComment bool
 }
 
 // LineError is a row that cannot be parsed. The decoder continues with the next row.
@@ -119,6 +121,9 @@ func (d *Decoder) Next() (Row, error) {
 	if err != nil {
 		return Row{}, err
 	}
+	if d.format.IsComment(line) {
+		return d.passComment(line, next)
+	}
 	row, err := d.rowOf(line, d.format.LineQuote != 0 && bytes.IndexByte(line, d.format.LineQuote) >= 0)
 	d.passLine(next)
 	return row, err
@@ -140,6 +145,9 @@ func (d *Decoder) rowOf(line []byte, hasQuotes bool) (Row, error) {
 // delimiters counts those of a line that do not follow the escape character.
 func (d *Decoder) delimiters(line []byte) int {
 	n := bytes.Count(line, []byte(d.format.Delimiter))
+	if d.format.dividesAtBlanks() {
+		n += bytes.Count(line, []byte("\t"))
+	}
 	if d.format.Escape != 0 {
 		n -= bytes.Count(line, []byte{d.format.Escape, d.format.Delimiter[0]})
 	}

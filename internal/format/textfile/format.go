@@ -53,6 +53,10 @@ type Format struct {
 	GuardTabs bool
 	// QuotedNull says that a quoted field may be NULL, although spaces count.
 	QuotedNull bool
+	// Runs makes a Delimiter of one space stand for any run of spaces and tabs.
+	Runs bool
+	// Comment begins the lines that are not rows; empty for none.
+	Comment string
 }
 
 // Hive returns the format of a Hive text table without further clauses:

@@ -36,8 +36,12 @@ type Options struct {
 	// UnwrapsList puts each element on a line, if the text is a JSON list. Offsets then count the bytes of
 	// those lines, so it excludes Lines.
 	UnwrapsList bool
-	// RowsPath has the keys that lead to that list, if it is inside an object.
+	// RowsPath has the keys that lead to that list, if it is inside an object; or it is WholeObject.
 	RowsPath string
+	// Explode has the keys of a list in each object, whose elements become rows. It excludes Lines.
+	Explode string
+	// MaxObjectBytes limits an object that is exploded.
+	MaxObjectBytes int
 	// BrokenHint follows the cause of a row that cannot be cut into fields.
 	BrokenHint string
 }
@@ -149,12 +153,18 @@ func (t *Text) begin(source int64) (err error) {
 	} else if t.RefusesTotal {
 		t.text = &totalWatcher{r: t.text, name: t.Name}
 	}
-	if t.RowsPath != "" {
+	if t.RowsPath == WholeObject {
+		t.text = &objectReader{r: t.text, name: t.Name}
+	} else if t.RowsPath != "" {
 		t.text = &pathReader{r: t.text, name: t.Name, path: t.RowsPath}
 	}
 	if t.UnwrapsList {
 		t.list = &listReader{r: t.text, name: t.Name}
 		t.text = t.list
+	}
+	if t.Explode != "" {
+		t.text = &explodeReader{lines: NewDecoder(t.text, Hive(), 0, t.MaxObjectBytes), name: t.Name, path: t.Explode, titles: t.HeaderLines}
+		t.lineEnd = '\n'
 	}
 	return err
 }

@@ -63,7 +63,8 @@ func (d *BatchDecoder) countElement(raw []byte, isBroken bool) bool {
 	if !d.text.list.hasBegun {
 		return false
 	}
-	if isBroken || len(bytes.TrimSpace(raw)) > 0 {
+	isSibling := d.text.Explode != "" && bytes.HasPrefix(raw, []byte(siblingMark[1:]))
+	if isBroken || len(bytes.TrimSpace(raw)) > 0 && !isSibling {
 		d.elements++
 	}
 	return true

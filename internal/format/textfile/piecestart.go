@@ -85,7 +85,7 @@ func (d *Decoder) mayBeInQuotes(ctx context.Context) (bool, error) {
 // mayEndField gets the text after a closing quote. In doubt it says yes.
 func (d *Decoder) mayEndField() bool {
 	for _, b := range d.buf[d.start:d.end] {
-		if b == d.format.Delimiter[0] || b == '\n' || b == '\r' {
+		if b == d.format.Delimiter[0] || d.format.Runs && isBlank(b) || b == '\n' || b == '\r' {
 			return true
 		} else if !d.format.Loose || b != ' ' && b != '\t' {
 			return false

@@ -10,15 +10,17 @@ type FileFlag struct {
 
 // FileFlags are shared by weft copy, sync, diff, head and describe.
 var FileFlags = []FileFlag{
-	{Name: "delimiter", Key: "fieldDelimiter", Usage: "the `TEXT` between the fields of CSV, such as ';' or '\\t'; that of the target if the source is no text file"},
+	{Name: "delimiter", Key: "fieldDelimiter", Usage: "the `TEXT` between the fields of CSV, such as ';', '\\t' or whitespace; that of the target if the source is no text file"},
 	{Name: "encoding", Key: "encoding", Usage: "the `CHARSET` of text files, such as GB18030 or Windows-1252; that of the target if the source is no text file"},
 	{Name: "header", Key: "header", Value: "true", Usage: "the first row has the names of the columns (default: weft finds out)"},
 	{Name: "no-header", Key: "header", Value: "false", Usage: "the first row is data"},
 	{Name: "skip-rows", Key: "skipLines", Usage: "skip `N` title lines above the header of each file"},
 	{Name: "skip-last-rows", Key: "skipLastLines", Usage: "skip `N` lines at the end of each file, such as totals"},
+	{Name: "comment", Key: "commentPrefix", Usage: "skip the lines of CSV that begin with this `SIGN`, such as '#'"},
 	{Name: "short-rows", Key: "shortRows", Value: "true", Usage: "read CSV rows without their last fields, which become NULL"},
 	{Name: "sheet", Key: "sheet", Usage: "read the sheet of a workbook with this `NAME`"},
 	{Name: "rows-path", Key: "rowsPath", Usage: "the `KEYS` that lead to the list of rows in a JSON object, such as result.items"},
+	{Name: "explode", Key: "explode", Usage: "make a row of each element of the JSON list at this `KEY`, with the keys of its parent"},
 	{Name: "flatten", Key: "flatten", Value: "true", Usage: "make a column of each key of nested JSON objects, such as address_city"},
 }
 

@@ -1,6 +1,7 @@
 package manual
 
 import (
+	"slices"
 	"strings"
 	"testing"
 )
@@ -19,5 +20,17 @@ func TestFirstExamples(t *testing.T) {
 	}
 	if count < 7 {
 		t.Errorf("only %d pages begin with such an example", count)
+	}
+}
+
+// Each example of these pages makes its own input.
+func TestExamplesOfFileForms(t *testing.T) {
+	for _, name := range []string{"docs/reference/text-files.md", "docs/reference/file-types.md"} {
+		p := readPage(t, name)
+		p.blocks = slices.DeleteFunc(p.blocks, func(b block) bool { return !strings.HasPrefix(b.text, "$ printf ") })
+		if len(p.blocks) == 0 {
+			t.Fatalf("%s has no such example", name)
+		}
+		openEmptyTerminal(t).followAll(t, p.steps(t), nil)
 	}
 }
