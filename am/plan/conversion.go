@@ -18,7 +18,7 @@ import (
 
 // makeOrConvert plans a second time if a schema change needs the rows of the target.
 func makeOrConvert(ctx context.Context, o Options) (*Result, error) {
-	made, err := makePlan(ctx, o)
+	made, err := makeOrJoinFiles(ctx, o)
 	o.converts = errors.Is(err, schemachange.ErrNeedsRows)
 	if o.converts && o.Streamed == nil {
 		made, err = makePlan(ctx, o)

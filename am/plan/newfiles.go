@@ -17,11 +17,7 @@ import (
 // chooseNewFiles sets Plan.NewFiles for a job with that setting. The later steps see only these files.
 func chooseNewFiles(ctx context.Context, o Options, made *Result) (err error) {
 	if !o.Spec.Setting.NewFiles {
-		if o.Spec.Setting.LoadedFiles != "" {
-			return fault.Fatal(plugins.ReasonConfig, remedy.Hint("add %s, or remove it", remedy.Setting("newFiles", "true")),
-				"the job reads all files, so the setting loadedFiles has no effect")
-		}
-		return nil
+		return refuseInboxSettings(o.Spec.Setting)
 	}
 	if o.Spec.Table != nil {
 		return fault.Fatal(plugins.ReasonConfig, "give each table a job of its own", "a job with many tables cannot load only new files")
@@ -41,13 +37,14 @@ func chooseNewFiles(ctx context.Context, o Options, made *Result) (err error) {
 	} else if missing != nil {
 		return missing
 	}
-	files, warnings, err := jobledger.ChooseNewFiles(ctx, o.ledgerOptions(), listed)
+	files, warnings, err := jobledger.ChooseNewFiles(ctx, o.ledgerOptions(), source, listed)
 	if err != nil {
 		return err
 	}
 	if missing != nil && files.IsFirst { // the path may be mistyped
 		return missing
 	}
+	files.JoinsByName = o.joinsFiles
 	made.Plan.NewFiles = files
 	o.inbox.noteListing(listed, files)
 	found := plugins.Finding{Severity: plugins.Note, Key: "newFiles", Text: fmt.Sprintf("%s, and %d loaded before", phrase.Plural(files.New, "new file"), files.Loaded)}
@@ -55,8 +52,24 @@ func chooseNewFiles(ctx context.Context, o Options, made *Result) (err error) {
 		found.Severity = plugins.Warn
 		found.Text = "no file is loaded: " + missing.Error()
 	}
-	made.Findings = append(append(made.Findings, found), warnings...)
+	made.Findings = append(made.Findings, found)
+	for _, note := range files.Notes() {
+		made.Findings = append(made.Findings, plugins.Finding{Severity: plugins.Note, Key: "newFiles", Text: note[0] + ": " + note[1]})
+	}
+	made.Findings = append(made.Findings, warnings...)
 	return nil
+}
+
+// refuseInboxSettings is for a job that reads all files.
+func refuseInboxSettings(s job.Setting) error {
+	key := "loadedFiles"
+	if s.MinFileAge != 0 {
+		key = "minFileAge"
+	} else if s.LoadedFiles == "" {
+		return nil
+	}
+	return fault.Fatal(plugins.ReasonConfig, remedy.Hint("add %s, or remove it", remedy.Setting("newFiles", "true")),
+		"the job reads all files, so the setting %s has no effect", key)
 }
 
 // planWithoutFiles completes a plan that has no new file.

@@ -64,6 +64,8 @@ type Options struct {
 	inbox *inbox
 	// converts says that an earlier plan has met schemachange.ErrNeedsRows.
 	converts bool
+	// joinsFiles says that an earlier plan has met files with different columns in an inbox.
+	joinsFiles bool
 	// needsPartition asks planSplits for Plan.MissingPartition.
 	needsPartition bool
 	// upsertKey tells planSplits whether an incremental run may read rows again. It is nil for a Sketch.

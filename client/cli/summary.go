@@ -59,6 +59,9 @@ func writeEarlierLoads(b *strings.Builder, r *job.Result) {
 		if files.Bad > 0 {
 			fmt.Fprintf(b, "left out   %s%s\n", phrase.Plural(files.Bad, "bad file"), pick.If(files.Behind > 0, ", and "+phrase.Plural(files.Behind, "later file"), ""))
 		}
+		for _, note := range files.Notes() {
+			fmt.Fprintf(b, "%-10s %s\n", note[0], escapeLineFeeds(note[1]))
+		}
 	}
 	if earlier := r.LoadedBefore; earlier != nil {
 		way := "--again KEY runs it again"

@@ -26,7 +26,8 @@ type nativeSetting struct {
 	OnLoss       *job.SnapshotLoss    `json:"onSnapshotLoss" level:"advanced" values:"fail,degrade" doc:"What happens when the snapshot is lost: the run fails, or reads the rest with the consistency split."`
 	OnTableError *job.TableError      `json:"onTableError" level:"advanced" values:"continue,stop" default:"continue" doc:"What a job with many tables does when one has failed: it moves the others, or begins no further one."`
 	NewFiles     *bool                `json:"newFiles" level:"advanced" doc:"Reads only the files that the target has not got. Its ledger lists the loaded ones."`
-	LoadedFiles  *string              `json:"loadedFiles" level:"advanced" values:"refuse,skip,reload" default:"refuse" doc:"What newFiles does with a loaded file that has changed or moved, or whose target was emptied."`
+	LoadedFiles  *string              `json:"loadedFiles" level:"advanced" values:"refuse,skip,reload,replace" default:"refuse" doc:"What newFiles does with a loaded file that has changed or moved, or whose target was emptied."`
+	MinFileAge   *jsonconfig.Duration `json:"minFileAge" level:"advanced" doc:"With newFiles, a file waits until it has not been written for this time, such as 10m. Default: it waits only while it grows."`
 	CurrentRows  *bool                `json:"currentRows" level:"advanced" doc:"The source is a mergeable history, of which only the current rows are read."`
 	MergeKeys    *bool                `json:"mergeDuplicateKeys" level:"advanced" doc:"An upsert keeps any one of several rows with the same key. Without this setting, weft searches a source without a matching unique key for such rows, and refuses the run if it finds some."`
 	Rebuild      []string             `json:"rebuild" level:"advanced" doc:"The tables that a sync or a replacing copy builds anew from their source; * for all."`
@@ -179,6 +180,7 @@ func (l *loader) ownKeys(shape *nativeSetting) {
 	set(&s.OnTableError, shape.OnTableError)
 	set(&s.NewFiles, shape.NewFiles)
 	set(&s.LoadedFiles, shape.LoadedFiles)
+	set(&s.MinFileAge, shape.MinFileAge)
 	set(&s.CurrentRows, shape.CurrentRows)
 	set(&s.MergeDuplicateKeys, shape.MergeKeys)
 	s.Rebuild, s.Subset = shape.Rebuild, shape.Subset

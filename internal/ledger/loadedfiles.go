@@ -14,8 +14,9 @@ const filesPerPage = 4096
 // File is a version of a source file.
 type File struct {
 	// Path has the scheme and the server. ModTime is in milliseconds since 1970.
-	Path          string
-	Size, ModTime int64
+	Path    string `json:"path"`
+	Size    int64  `json:"size"`
+	ModTime int64  `json:"mtime"`
 }
 
 // PathKey identifies the path of a file, and does not reveal it.
@@ -31,12 +32,15 @@ type LoadedFiles struct {
 	versions, paths pageTree
 	// arrivals has the Arrival for each PathKey, and notes has the facts about parts and inboxes. weft 0.8.0 has neither.
 	arrivals, notes pageTree
+	// records has the FileRecord for each PathKey, and alike the paths for each Content.Head. weft 0.8.0 has neither.
+	records, alike pageTree
 }
 
 // LoadedFiles does no I/O.
 func (l Ledger) LoadedFiles() LoadedFiles {
 	return LoadedFiles{versions: l.newTree("files-", filesPerPage), paths: l.newTree("paths-", filesPerPage),
-		arrivals: l.newTree("arrivals-", arrivalsPerPage), notes: l.newTree("inbox-", arrivalsPerPage)}
+		arrivals: l.newTree("arrivals-", arrivalsPerPage), notes: l.newTree("inbox-", arrivalsPerPage),
+		records: l.newTree("contents-", contentsPerPage), alike: l.newTree("alike-", contentsPerPage)}
 }
 
 func (t pageTree) text(ctx context.Context, key string) (string, error) {
@@ -93,7 +97,7 @@ func (l LoadedFiles) Forget(ctx context.Context, f File) error {
 
 // Save stores the changes. After ErrChanged the operation must begin again, with a new value.
 func (l LoadedFiles) Save(ctx context.Context) error {
-	for _, tree := range []pageTree{l.paths, l.versions, l.arrivals, l.notes} {
+	for _, tree := range []pageTree{l.paths, l.versions, l.arrivals, l.records, l.alike, l.notes} {
 		if err := tree.save(ctx); err != nil {
 			return err
 		}

@@ -109,13 +109,14 @@ func (t pageTree) each(ctx context.Context, name string, visit func(key string, 
 	return nil
 }
 
-// save stores the changed pages. It returns ErrChanged if another run was faster. The tree must not be used afterwards.
+// save stores the changed pages. It returns ErrChanged if another run was faster. The tree must not be used after an error.
 func (t pageTree) save(ctx context.Context) error {
 	for _, name := range slices.Sorted(maps.Keys(t.pages)) { // a page must be full before its children count
 		if p := t.pages[name]; p.isChanged {
 			if err := Put(ctx, t.store, name, p.values, p.revision); err != nil {
 				return err
 			}
+			delete(t.pages, name) // it has a new revision
 		}
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 // inboxTargets have one target for each kind of ledger and of commit, and one without a ledger.
@@ -23,6 +24,7 @@ func TestInbox(t *testing.T) {
 			for _, h := range []history{
 				{name: "new files", flags: smallUnits, lacksKey: true, play: playNewFiles},
 				{name: "bad file", flags: smallUnits, lacksKey: true, play: playBadFile},
+				{name: "known files", play: playKnownFiles},
 				{name: "appended code", play: func(p *play) { playCode(p, "--append") }},
 				{name: "replaced code", play: func(p *play) { playCode(p, "--replace") }},
 			} {
@@ -47,6 +49,8 @@ func (p *play) deliver(folder, note string) string {
 	}
 	file := filepath.Join(folder, "t-"+dateOf(p.night)+".csv")
 	must(p.t, os.WriteFile(file, []byte(text), 0o644))
+	written := time.Now().Add(-time.Minute) // an inbox watches a fresh file for a moment
+	must(p.t, os.Chtimes(file, written, written))
 	return file
 }
 
@@ -132,6 +136,19 @@ func playBadFile(p *play) {
 		p.load(p.home, command)
 		return isKilled
 	})
+}
+
+// playKnownFiles renames a loaded file. Another machine must know it by its content.
+func playKnownFiles(p *play) {
+	folder := p.t.TempDir()
+	command := p.copyOfFiles(folder, "--new-files")
+	first := p.deliver(folder, "Miller")
+	if !p.attempt(newFiles, p.home, command) {
+		return
+	}
+	must(p.t, os.Rename(first, strings.TrimSuffix(first, ".csv")+"-done.csv"))
+	p.deliver(folder, "Lee")
+	p.load(p.site.newMachine(p.t, secondUser), command)
 }
 
 // playInboxDays gives each day its partition. Old days are then read again, while a new file waits for the next one.

@@ -357,6 +357,14 @@ func (l *load) MovePosition(ctx context.Context, move func(context.Context) erro
 	return l.insist(ctx, func(ctx context.Context) error { return increment.MoveInLedger(ctx, l.target, move) })
 }
 
+// removeReplacedRows removes the old rows of the changed files of an inbox. l may be nil.
+func (l *load) removeReplacedRows(ctx context.Context) error {
+	if l == nil {
+		return nil
+	}
+	return l.target.RemoveReplacedRows(ctx)
+}
+
 // finish marks the entry as committed. It follows the last step of the commit.
 func (l *load) finish(ctx context.Context) error {
 	if l == nil || l.isCommitted || !l.isOpen {

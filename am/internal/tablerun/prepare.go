@@ -167,6 +167,9 @@ func (r *Run) prepareTarget(ctx context.Context, target plugins.Committer, state
 		if err := r.o.Host.ConfirmCurrent(ctx); err != nil {
 			return err
 		}
+		if err := r.load.removeReplacedRows(ctx); err != nil {
+			return err
+		}
 		if err := target.Prepare(ctx); err != nil {
 			return err
 		}

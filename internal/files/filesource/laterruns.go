@@ -3,6 +3,8 @@ package filesource
 import (
 	"context"
 	"encoding/json"
+
+	"github.com/weft-hadoop/weft/internal/support/filecontent"
 )
 
 // A job reads new files each night. This file has the interfaces by which the engine tells a reader of the earlier nights.
@@ -28,6 +30,10 @@ type Chooser interface {
 	ListFiles(context.Context) (*FileList, error)
 	// ReadOnly leaves out all other files.
 	ReadOnly(isChosen func(path string) bool)
+	// ReadContent reads at most limit unpacked bytes of a listed file. Several calls may overlap.
+	ReadContent(ctx context.Context, f File, limit int64) (filecontent.Content, error)
+	// IsMissing reports whether nothing is at a location on the server of a listed file.
+	IsMissing(ctx context.Context, location string) (bool, error)
 }
 
 // ReadOnly implements Chooser.

@@ -161,7 +161,7 @@ func (c *fileChoice) findReplaced(ctx context.Context) error {
 		}
 		c.again = append(c.again, own...)
 	}
-	hasFiles := len(c.again)+len(c.unknown)+len(c.changed)+len(c.moved) > 0
+	hasFiles := len(c.again)+len(c.unknown)+len(c.doubtful()) > 0
 	if hasFiles && c.Spec.Setting.LoadedFiles == job.ReloadLoadedFiles {
 		return nil
 	}
@@ -286,11 +286,12 @@ func (c *fileChoice) leaveToNewestDay(context.Context) error {
 	default:
 		return nil
 	}
-	if left := slices.Concat(c.unknown, c.changed, c.moved); len(left) > 0 {
+	if left := slices.Concat(c.unknown, c.doubtful()); len(left) > 0 {
 		c.warn(remedy.Hint("the next day gets them. %s gives them to this one", remedy.AllowOlder), "%s, so it does not read %s", why, namesOf(left))
 	}
 	c.plan.IsOldDay = true
-	c.unknown, c.changed, c.moved = nil, nil, nil
+	c.unknown = nil
+	c.endDoubts()
 	return nil
 }
 
@@ -309,13 +310,13 @@ func compareDays(a, b string) (order int, haveDates bool) {
 }
 
 // refuseChangedDay refuses a changed file whose rows are in another part. Only the user knows which day its new rows belong to.
-func (c *fileChoice) refuseChangedDay(ctx context.Context) error {
+func (c *fileChoice) refuseChangedDay(ctx context.Context, isOwnReplaceable bool) error {
 	for _, f := range c.changed {
 		arrival, err := c.list.ArrivalOf(ctx, f.PathKey())
 		if err != nil {
 			return err
 		}
-		if arrival.Part == "" || !c.NamesPart() {
+		if arrival.Part == "" || !c.NamesPart() || isOwnReplaceable && c.isOwn(arrival) {
 			continue
 		}
 		return job.NeedsPerson.Mark(fault.Fatal(plugins.ReasonChanged,
@@ -331,6 +332,9 @@ func (c *fileChoice) forgetDay(ctx context.Context, f ledger.File) error {
 	arrival, err := c.list.ArrivalOf(ctx, f.PathKey())
 	if err == nil && arrival.IsKnown() && !c.isOwn(arrival) {
 		err = c.list.SetArrival(ctx, ledger.Digest(f.PathKey(), fmt.Sprint(arrival.Number)), arrival)
+	}
+	if err == nil {
+		err = c.markShared(ctx, f)
 	}
 	return cmp.Or(err, c.list.Forget(ctx, f), c.list.SetArrival(ctx, f.PathKey(), ledger.Arrival{}))
 }

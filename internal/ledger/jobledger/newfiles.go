@@ -1,7 +1,6 @@
 package jobledger
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -11,7 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/ledger"
 	"github.com/weft-hadoop/weft/internal/run/job"
 	"github.com/weft-hadoop/weft/internal/support/fault"
-	"github.com/weft-hadoop/weft/internal/support/question"
+	"github.com/weft-hadoop/weft/internal/support/filecontent"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -34,7 +33,8 @@ func fileOf(f filesource.File) ledger.File {
 
 // ChooseNewFiles finds the files of a listing that the run must read. Outside of a run Options.Root is zero, and the ledger
 // then stays as it is.
-func ChooseNewFiles(ctx context.Context, o Options, listed *filesource.FileList) (chosen *job.NewFiles, warnings []plugins.Finding, _ error) {
+func ChooseNewFiles(ctx context.Context, o Options, source filesource.Chooser, listed *filesource.FileList) (chosen *job.NewFiles, warnings []plugins.Finding, _ error) {
+	in := &inbox{Chooser: source, listed: listed, readers: min(max(o.Spec.Setting.Channel, 1), maxReaders), contents: map[ledger.File]filecontent.Content{}}
 	err := With(ctx, o, func(t *Target) error {
 		replacesPart, err := t.replacesPartOfInbox()
 		if err != nil {
@@ -44,8 +44,8 @@ func ChooseNewFiles(ctx context.Context, o Options, listed *filesource.FileList)
 			if err := t.announceDay(ctx); err != nil {
 				return err
 			}
-			c := &fileChoice{Target: t, list: t.Ledger().LoadedFiles(), plan: &job.NewFiles{ReplacesPart: replacesPart}}
-			err = c.choose(ctx, listed)
+			c := &fileChoice{Target: t, inbox: in, list: t.Ledger().LoadedFiles(), twins: map[ledger.File]string{}, plan: &job.NewFiles{ReplacesPart: replacesPart}}
+			err = c.choose(ctx)
 			chosen, warnings = c.plan, c.warnings
 			return err
 		})
@@ -76,14 +76,18 @@ type sortedFiles struct {
 	unknown, loaded []ledger.File
 	// changed have the path of a loaded file. moved have its name, size and time, and the listing lacks that file.
 	changed, moved []ledger.File
+	// resembling seem to be loaded files under other names, but the list lacks the whole content of those.
+	resembling []ledger.File
+	// isListed has the PathKey of each file.
+	isListed map[string]bool
 }
 
 func sortFiles(ctx context.Context, list ledger.LoadedFiles, listed *filesource.FileList) (s sortedFiles, _ error) {
-	isListed := map[string]bool{}
+	s.isListed = map[string]bool{}
 	var others []ledger.File
 	for found := range listed.All() {
 		f := fileOf(found)
-		isListed[f.PathKey()] = true
+		s.isListed[f.PathKey()] = true
 		isLoaded, hasChanged, err := list.Find(ctx, f)
 		switch {
 		case err != nil:
@@ -102,7 +106,7 @@ func sortFiles(ctx context.Context, list ledger.LoadedFiles, listed *filesource.
 		switch {
 		case err != nil:
 			return s, err
-		case twin != "" && !isListed[twin]:
+		case twin != "" && !s.isListed[twin]:
 			s.moved = append(s.moved, f)
 		default:
 			s.unknown = append(s.unknown, f)
@@ -115,39 +119,62 @@ func sortFiles(ctx context.Context, list ledger.LoadedFiles, listed *filesource.
 type fileChoice struct {
 	*Target
 	sortedFiles
-	list ledger.LoadedFiles
-	head *ledger.Head
+	inbox *inbox
+	list  ledger.LoadedFiles
+	head  *ledger.Head
 	// note is what the list knows about the part that this run loads. newest is the last day that has taken new files.
 	note   ledger.PartNote
 	newest ledger.NewestDay
 	// again has the files of the own part that the run reads once more.
 	again []ledger.File
+	// waiting has the files that are left to a later run.
+	waiting []ledger.File
+	// skipped has the files that this run has found to be loaded ones. copies counts those that lie beside their twins.
+	skipped []job.NamedFile
+	copies  int
+	// twins has the path of a file with the same content, for some new files.
+	twins map[ledger.File]string
 
 	plan     *job.NewFiles
 	warnings []plugins.Finding
 }
 
-func (c *fileChoice) choose(ctx context.Context, listed *filesource.FileList) (err error) {
+func (c *fileChoice) choose(ctx context.Context) (err error) {
 	if err := c.readLedger(ctx); err != nil {
 		return err
 	}
-	if c.sortedFiles, err = sortFiles(ctx, c.list, listed); err != nil {
+	if c.sortedFiles, err = sortFiles(ctx, c.list, c.inbox.listed); err != nil {
 		return err
 	}
-	steps := []func(context.Context) error{c.skipDoubts, c.findRolledBack, c.findForgotten, c.findReplaced, c.findEmptied,
-		c.leaveToNewestDay, c.reloadOrRefuseDoubts}
+	steps := []func(context.Context) error{c.leaveWaiting, c.readOldFiles, c.skipTwins,
+		c.save, // a refusal must not leave a touched file to the setting that answers it
+		c.skipDoubts, c.findRolledBack, c.findForgotten, c.findReplaced, c.findEmptied,
+		c.leaveToNewestDay, c.compareNewFiles, c.loadOrRefuseDoubts}
 	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			return err
 		}
 	}
 	paths := filesource.FileSet{}
+	c.plan.Contents = map[string]filecontent.Content{}
 	for _, f := range slices.Concat(c.unknown, c.again) {
 		paths.Add(f.Path)
+		if content := c.inbox.contents[f]; content.Head != "" {
+			c.plan.Contents[contentKey(f)] = content
+		}
 	}
-	c.plan.FileCounts = job.FileCounts{New: len(c.unknown) + len(c.again), Loaded: len(c.loaded)}
+	c.plan.New, c.plan.Loaded = len(c.unknown)+len(c.again), len(c.loaded)+c.copies
 	c.plan.IsNew = paths.Has
 	c.plan.ReadsAgain = len(c.again) > 0
+	c.reportTwins(paths.Has)
+	return c.save(ctx)
+}
+
+// contentKey is the key in job.NewFiles.Contents. It differs if the file has changed between the choice and the splits.
+func contentKey(f ledger.File) string { return ledger.Digest(f.Path, fmt.Sprint(f.Size, f.ModTime)) }
+
+// save stores the changes of the list, but only in a run.
+func (c *fileChoice) save(ctx context.Context) error {
 	if c.Root.FS == nil {
 		return nil
 	}
@@ -171,46 +198,6 @@ func (c *fileChoice) readLedger(ctx context.Context) (err error) {
 	return err
 }
 
-// skipDoubts lets the changed and the moved files count as loaded, if the setting loadedFiles says so.
-func (c *fileChoice) skipDoubts(ctx context.Context) error {
-	if c.Spec.Setting.LoadedFiles != job.SkipLoadedFiles {
-		return nil
-	}
-	if err := eachFile(ctx, c.moved, c.moveArrival); err != nil {
-		return err
-	}
-	doubtful := slices.Concat(c.changed, c.moved)
-	c.loaded, c.changed, c.moved = append(c.loaded, doubtful...), nil, nil
-	return eachFile(ctx, doubtful, c.list.Add)
-}
-
-// reloadOrRefuseDoubts lets those files count as new, if the setting loadedFiles says so.
-func (c *fileChoice) reloadOrRefuseDoubts(ctx context.Context) error {
-	doubtful := slices.Concat(c.changed, c.moved)
-	if c.Spec.Setting.LoadedFiles != job.ReloadLoadedFiles {
-		err := cmp.Or(c.refuseChangedDay(ctx), c.refuseDoubts())
-		if plugins.ReasonOf(err) != plugins.ReasonChanged {
-			return err
-		}
-		return question.ChangedFiles.About("", doubtful).Counting(int64(len(doubtful)), 0).Mark(err)
-	}
-	c.unknown = append(c.unknown, doubtful...)
-	return eachFile(ctx, doubtful, c.forgetDay)
-}
-
-// moveArrival lets a moved file keep its day.
-func (c *fileChoice) moveArrival(ctx context.Context, f ledger.File) error {
-	twin, err := c.list.FindTwin(ctx, f)
-	if err != nil {
-		return err
-	}
-	arrival, err := c.list.ArrivalOf(ctx, twin)
-	if err != nil {
-		return err
-	}
-	return cmp.Or(c.list.SetArrival(ctx, f.PathKey(), arrival), c.list.SetArrival(ctx, twin, ledger.Arrival{}))
-}
-
 func eachFile(ctx context.Context, files []ledger.File, do func(context.Context, ledger.File) error) error {
 	for _, f := range files {
 		if err := do(ctx, f); err != nil {
@@ -218,30 +205,6 @@ func eachFile(ctx context.Context, files []ledger.File, do func(context.Context,
 		}
 	}
 	return nil
-}
-
-// The answers to a doubt about loaded files.
-var (
-	skipFiles   = remedy.Setting("loadedFiles", job.SkipLoadedFiles)
-	reloadFiles = remedy.Setting("loadedFiles", job.ReloadLoadedFiles)
-)
-
-func (files *sortedFiles) refuseDoubts() error {
-	var err error
-	switch {
-	case files.changed != nil:
-		err = fault.Fatal(plugins.ReasonChanged,
-			remedy.Hint("%s; if the target has the right rows, add %s once. Otherwise delete the rows of that file from the target, and add %s once",
-				remedy.NothingChanged, skipFiles, reloadFiles),
-			"a file has another size or time than when it was loaded: %s", namesOf(files.changed))
-	case files.moved != nil:
-		err = fault.Fatal(plugins.ReasonChanged,
-			remedy.Hint("%s; if it is the same file, add %s once. If it has other rows, add %s once", remedy.NothingChanged, skipFiles, reloadFiles),
-			"a file has the name, the size and the time of one that was loaded from another folder or address: %s", namesOf(files.moved))
-	default:
-		return nil
-	}
-	return job.NeedsPerson.Mark(err)
 }
 
 func namesOf(files []ledger.File) string {

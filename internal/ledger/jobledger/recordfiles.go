@@ -32,7 +32,7 @@ func (t *Target) plannedFiles(ctx context.Context) (files []ledger.File, _ error
 // hasLoadedFiles answers the question ledger.HasLoadedFiles.
 func (t *Target) hasLoadedFiles(ctx context.Context) (bool, error) {
 	list := t.Ledger().LoadedFiles()
-	if planned := t.Plan.NewFiles; planned.ReplacesPart { // it would remove the rows of files that its part has got since
+	if planned := t.Plan.NewFiles; planned.ReplacesPart || len(planned.Replaced) > 0 { // it could remove rows that have come since
 		last, err := list.LastNumber(ctx)
 		return last > planned.Seen, err
 	}
@@ -66,7 +66,8 @@ func (t *Target) RecordFiles(ctx context.Context, hasRows bool) error {
 	return ledger.UntilStored(func() error {
 		list := t.Ledger().LoadedFiles()
 		for _, f := range files {
-			if err := cmp.Or(list.Add(ctx, f), list.SetArrival(ctx, f.PathKey(), arrival)); err != nil {
+			if err := cmp.Or(list.Add(ctx, f), list.SetArrival(ctx, f.PathKey(), arrival),
+				t.recordContent(ctx, list, f, t.Plan.NewFiles.Contents[contentKey(f)])); err != nil {
 				return err
 			}
 		}

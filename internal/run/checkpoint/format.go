@@ -46,6 +46,8 @@ const (
 	// wholeFilesFormat is needed by a run that stages files or leaves bad ones out. weft 0.8.0 would not know its staging table,
 	// and would report a success.
 	wholeFilesFormat = 7
+	// inboxFormat is needed by an inbox whose files wait for an age, or replace their rows. weft 0.8.0 would ignore both.
+	inboxFormat = 7
 	// Format is the newest one.
 	Format = partFormat
 )
@@ -54,6 +56,9 @@ const (
 func formatOf(s *job.Spec) int {
 	if s.HasPartSteps() {
 		return partFormat
+	}
+	if s.Setting.MinFileAge > 0 || s.Setting.LoadedFiles == job.ReplaceLoadedFiles {
+		return inboxFormat
 	}
 	if s.Setting.NewFiles {
 		return newFilesFormat

@@ -1,12 +1,19 @@
 package job
 
-import "encoding/json"
+import (
+	"encoding/json"
+	"fmt"
+
+	"github.com/weft-hadoop/weft/internal/support/filecontent"
+	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
+)
 
 // The values of Setting.LoadedFiles.
 const (
-	RefuseLoadedFiles = "refuse"
-	SkipLoadedFiles   = "skip"
-	ReloadLoadedFiles = "reload"
+	RefuseLoadedFiles  = "refuse"
+	SkipLoadedFiles    = "skip"
+	ReloadLoadedFiles  = "reload"
+	ReplaceLoadedFiles = "replace"
 )
 
 // FileCounts says how many files a job with Setting.NewFiles has found.
@@ -17,6 +24,81 @@ type FileCounts struct {
 	// Bad files are left out. In an upsert, so are the files Behind the first of them.
 	Bad    int `json:"bad,omitempty"`
 	Behind int `json:"behind_bad,omitempty"`
+	// Skipped files have turned out in this run to be loaded ones. Twins are new files that have the content of another one.
+	Skipped NamedFiles `json:"skipped,omitzero"`
+	Twins   NamedFiles `json:"twins,omitzero"`
+	// Waiting files are left to a later run.
+	Waiting NamedFiles `json:"waiting,omitzero"`
+}
+
+// maxNamedFiles limits the files that a result names for one reason.
+const maxNamedFiles = 100
+
+// NamedFiles counts some files, and names the first ones.
+type NamedFiles struct {
+	Count int         `json:"count"`
+	Files []NamedFile `json:"files"`
+}
+
+// Add adds a file.
+func (n *NamedFiles) Add(f NamedFile) {
+	if n.Count++; n.Count <= maxNamedFiles {
+		n.Files = append(n.Files, f)
+	}
+}
+
+// NamedFile has either a Twin or a Reason.
+type NamedFile struct {
+	Path string `json:"path"`
+	// Twin is the path of the file with the same content. It is Path for a file that was only touched.
+	Twin string `json:"twin,omitempty"`
+	// Reason says why the file waits.
+	Reason string `json:"reason,omitempty"`
+}
+
+// The values of NamedFile.Reason.
+const (
+	FileGrows   = "growing"
+	FileIsYoung = "young"
+	FileFollows = "order"
+)
+
+// String describes the file in a sentence.
+func (f NamedFile) String() string {
+	switch {
+	case f.Reason == FileGrows:
+		return f.Path + " is still being written"
+	case f.Reason == FileIsYoung:
+		return f.Path + " is younger than minFileAge"
+	case f.Reason == FileFollows:
+		return f.Path + " must be upserted after a file that waits"
+	case f.Twin == f.Path:
+		return f.Path + " has the same content as when it was loaded"
+	}
+	return f.Path + " has the same content as " + f.Twin
+}
+
+// Notes returns a label and a sentence for the first files that are skipped, have a twin, or wait.
+func (c FileCounts) Notes() (notes [][2]string) {
+	const shown = 5
+	add := func(label string, n NamedFiles) {
+		for _, f := range n.Files[:min(len(n.Files), shown)] {
+			notes = append(notes, [2]string{label, f.String()})
+		}
+		if n.Count > shown {
+			notes = append(notes, [2]string{label, fmt.Sprintf("and %d more", n.Count-shown)})
+		}
+	}
+	add("skipped", c.Skipped)
+	add("twin", c.Twins)
+	add("waiting", c.Waiting)
+	return notes
+}
+
+// FileRows are the rows that have the path of a file in a column.
+type FileRows struct {
+	Column string `json:"column"`
+	Path   string `json:"path"`
 }
 
 // NewFiles is the part of a plan that Setting.NewFiles adds.
@@ -34,8 +116,22 @@ type NewFiles struct {
 	ReadsAgain bool `json:"reads_again,omitempty"`
 	// BadFiles are new, but the plan lacks them.
 	BadFiles []BadFile `json:"bad_files,omitempty"`
+	// JoinsByName gives the reader the setting missingColumns, because the files differ in their columns.
+	JoinsByName bool `json:"joins_by_name,omitempty"`
+	// Contents has the content of each new file, by a digest of its path, size and time.
+	Contents map[string]filecontent.Content `json:"contents,omitempty"`
+	// Replaced has the rows that the run removes first, by the path of their changed file. Seen counts here too.
+	Replaced map[string]FileRows `json:"replaced,omitempty"`
 	// IsNew takes the path of a file. It is nil in a stored plan, whose splits have the files.
 	IsNew func(path string) bool `json:"-"`
+}
+
+// editedReader applies NewFiles.JoinsByName. p may be nil.
+func (p *Plan) editedReader(reader Side) Side {
+	if p == nil || p.NewFiles == nil || !p.NewFiles.JoinsByName {
+		return reader
+	}
+	return reader.editedIf(func(*jsontree.Node) bool { return true }, Edits{"/missingColumns": json.RawMessage(`"null"`)})
 }
 
 // FileChooser is the part of filesource.Chooser that a planned reader needs.

@@ -58,7 +58,7 @@ func (s *Spec) newSourceReader(registry *plugins.Registry, run string, plan *Pla
 		return nil, s.Reader.unknown("reads")
 	}
 	config := p.NewReaderConfig()
-	setup, err := s.setup(registry, config, s.decidedReader(), run, plan, log)
+	setup, err := s.setup(registry, config, plan.editedReader(s.decidedReader()), run, plan, log)
 	if err != nil {
 		return nil, err
 	}

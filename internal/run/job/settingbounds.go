@@ -42,8 +42,8 @@ func (s *Setting) Problems() []SettingProblem {
 	if s.OnSnapshotLoss != LossFail && s.OnSnapshotLoss != LossDegrade {
 		list = append(list, SettingProblem{"onSnapshotLoss", fmt.Sprintf("onSnapshotLoss is %q: must be fail or degrade", string(s.OnSnapshotLoss))})
 	}
-	if !slices.Contains([]string{"", RefuseLoadedFiles, SkipLoadedFiles, ReloadLoadedFiles}, s.LoadedFiles) {
-		list = append(list, SettingProblem{"loadedFiles", fmt.Sprintf("loadedFiles is %q: must be refuse, skip or reload", s.LoadedFiles)})
+	if !slices.Contains([]string{"", RefuseLoadedFiles, SkipLoadedFiles, ReloadLoadedFiles, ReplaceLoadedFiles}, s.LoadedFiles) {
+		list = append(list, SettingProblem{"loadedFiles", fmt.Sprintf("loadedFiles is %q: must be refuse, skip, reload or replace", s.LoadedFiles)})
 	}
 	if s.OnTableError != "" && s.OnTableError != ContinueTables && s.OnTableError != StopTables {
 		list = append(list, SettingProblem{"onTableError", fmt.Sprintf("onTableError is %q: must be continue or stop", string(s.OnTableError))})

@@ -137,6 +137,8 @@ type Setting struct {
 	NewFiles bool `json:"newFiles,omitempty"`
 	// LoadedFiles says what happens to a listed file that has changed or moved, or whose rows are gone. "" is RefuseLoadedFiles.
 	LoadedFiles string `json:"loadedFiles,omitempty"`
+	// MinFileAge leaves a new or changed file to a later run until it has this age.
+	MinFileAge jsonconfig.Duration `json:"minFileAge,omitempty"`
 	// CurrentRows merges the history that the reader delivers.
 	CurrentRows bool `json:"currentRows,omitempty"`
 	// MergeDuplicateKeys lets an upsert keep any one of several rows with the same key.

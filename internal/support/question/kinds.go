@@ -52,6 +52,9 @@ const (
 	Restart = "restart"
 )
 
+// replaceRows is the answer to ChangedFiles that needs Question.CanRemove.
+const replaceRows = "replace"
+
 // Reach says for which later runs an answer holds.
 type Reach int
 
@@ -127,6 +130,9 @@ var kinds = map[Kind]struct {
 		}},
 		{"reload", func(q Question) string {
 			return "the next run loads " + q.files() + " again. The old rows stay, so an append doubles those that you have not deleted"
+		}},
+		{replaceRows, func(q Question) string {
+			return "the next run deletes the old rows of " + q.files() + ", and loads the new content"
 		}},
 	}},
 	ShownColumn: {AllLoads, []answer{{"copy", func(q Question) string {

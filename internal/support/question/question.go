@@ -24,7 +24,7 @@ type Question struct {
 	Total int64 `json:"total,omitempty"`
 	// Evidence is a digest of what else the guard has found. Another digest is another danger.
 	Evidence string `json:"evidence,omitempty"`
-	// CanRemove says that the target has proven which rows are those of an unfinished run.
+	// CanRemove says that the target has proven which rows are those of an unfinished run, or of changed files.
 	CanRemove bool     `json:"removable,omitempty"`
 	Answers   []Answer `json:"answers,omitempty"`
 }
@@ -69,7 +69,8 @@ func (q Question) As(kind Kind) Question {
 func (q Question) Asked() *Question {
 	q.Answers = nil
 	for _, a := range kinds[q.Kind].answers {
-		if a.name != Remove || q.CanRemove {
+		removesRows := a.name == Remove || q.Kind == ChangedFiles && a.name == replaceRows
+		if !removesRows || q.CanRemove {
 			q.Answers = append(q.Answers, Answer{Name: a.name, Effect: a.effect(q)})
 		}
 	}

@@ -1,10 +1,12 @@
 package days
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
@@ -24,7 +26,8 @@ func newInbox(t *testing.T) inbox {
 
 // put writes a file with one id.
 func (i inbox) put(name, id string) {
-	if err := os.WriteFile(filepath.Join(i.folder, name), []byte("id\n"+id+"\n"), 0o644); err != nil {
+	path, written := filepath.Join(i.folder, name), time.Now().Add(-time.Minute) // an inbox watches a fresh file for a moment
+	if err := errors.Join(os.WriteFile(path, []byte("id\n"+id+"\n"), 0o644), os.Chtimes(path, written, written)); err != nil {
 		i.T.Fatal(err)
 	}
 }

@@ -55,7 +55,10 @@ func TestLoadedFileThatHasChangedOrMovedIsRefused(t *testing.T) {
 	n.loadsInbox(0, "1 new, 1 loaded", reloadLoaded)
 
 	moved := nights{n.Database, filepath.Join(t.TempDir(), "moved")}
-	n.must(os.Rename(n.folder, moved.folder))
+	n.must(os.MkdirAll(moved.path("in"), 0o700))
+	n.must(os.Rename(n.path("in/a.csv"), moved.path("in/a.csv")))
+	moved.loadsInbox(0, "0 new, 1 loaded")
+	n.must(os.Link(n.path("in/b.csv"), moved.path("in/b.csv")))
 	moved.loadsInbox(1, "from another folder")
 	moved.loadsInbox(0, "0 new, 2 loaded", skipLoaded)
 	n.Expect(allIDs, "1", "2", "100")

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/weft-hadoop/weft/test/rig/dbrig"
 )
@@ -21,6 +22,8 @@ func (n nights) put(name, content string) string {
 	path := filepath.Join(n.folder, name)
 	n.must(os.MkdirAll(filepath.Dir(path), 0o700))
 	n.must(os.WriteFile(path, []byte(content), 0o600))
+	written := time.Now().Add(-time.Minute) // an inbox watches a fresh file for a moment
+	n.must(os.Chtimes(path, written, written))
 	return path
 }
 

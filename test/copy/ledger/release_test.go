@@ -1,6 +1,9 @@
 package ledger
 
 import (
+	"bytes"
+	"compress/gzip"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -148,15 +151,37 @@ func TestInboxContinuesRelease080(t *testing.T) {
 			r.put("3.csv", "id,day\n3,01/04/2020\n")
 			r.says(0, "1 new, 2 loaded", inbox.load)
 
+			r.putIDs("1.csv", 1, 1) // that run has read the old files once
+			r.says(0, "1.csv has the same content", inbox.load)
 			r.putIDs("1.csv", 10, 10)
 			r.says(1, "in/1.csv", inbox.load)
 
 			dbrig.Must(0, os.Mkdir(r.Dir+"/moved", 0o755))(t)
 			dbrig.Must(0, os.Rename(r.Dir+"/in/2.csv", r.Dir+"/moved/2.csv"))(t)
-			r.says(1, "from another folder", []string{"copy", syncrig.WorkingFolder + "/moved"}, inbox.load[2:]...)
+			r.says(0, "moved/2.csv has the same content", []string{"copy", syncrig.WorkingFolder + "/moved"}, inbox.load[2:]...)
 			inbox.want(r, append(inboxRowsUpTo(2), "3,2020-04-01")...)
 		})
 	}
+}
+
+// No run has read the content of these files, so only a person can tell that they are the loaded ones.
+func TestUnreadFilesOfRelease080StillCount(t *testing.T) {
+	inbox := inboxes["sqlite"]
+	r := fromRelease(t, syncrig.Release080, "sqlite", "inbox", func(r *released) {
+		for id := 1; id <= 2; id++ {
+			r.putIDs(fmt.Sprint(id, ".csv"), id, id)
+			r.RunOld(0, inbox.load...)
+		}
+	})
+	var packed bytes.Buffer
+	w := gzip.NewWriter(&packed)
+	dbrig.Must(w.Write([]byte("id,day\n1,25/03/2020\n")))(t)
+	dbrig.Must(0, errors.Join(w.Close(), os.Remove(r.Dir+"/in/1.csv")))(t)
+	r.put("1.csv.gz", packed.String())
+	r.says(1, "seems to be a loaded one", inbox.load)
+	r.putIDs("2.csv", 2, 2)
+	r.says(0, "0 new, 2 loaded", inbox.load, "--setting=loadedFiles=skip")
+	inbox.want(r, inboxRowsUpTo(2)...)
 }
 
 // The later day has no logical date, so only the dates in its entry show that it is later.
