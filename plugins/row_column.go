@@ -57,6 +57,8 @@ type Column struct {
 	IsInferred bool `json:"inferred,omitempty"`
 	// HasCodes says that the sample of an inferred text has values such as 01067 or A-1, which no column of numbers holds.
 	HasCodes bool `json:"hasCodes,omitempty"`
+	// HasFirstValues says that the earlier files of the job had no rows, so that they could not show the type of an inferred column.
+	HasFirstValues bool `json:"firstValues,omitempty"`
 	// KeepsSpelling says that the texts of a source's column are meant as texts. A Converter refuses those that a
 	// number would change, such as 007. The engine sets it.
 	KeepsSpelling bool `json:"keepsSpelling,omitempty"`

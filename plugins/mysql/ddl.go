@@ -46,7 +46,8 @@ func (d ddl) Traits() sqlddl.Traits {
 	return sqlddl.Traits{System: "mysql", Rules: d.rules, NameLimit: 64, CountsCharacters: true, IgnoresCase: true, ForeignKeyNamesInSchema: true,
 		RefersToAnyIndex: d.refersToAnyIndex, RefersToSameType: true, PaddedCollation: "utf8mb4_bin",
 		IndexesPrefixes: true, AlterChangesIdentity: true, IgnoresEndSpaces: d.binaryCollation == "utf8mb4_bin",
-		CheckNamesInSchema: !d.isMariaDB(), MovesColumns: true, Numbers: schemachange.NumberLimits{Digits: maxDecimalDigits, Scale: maxDecimalScale}}
+		CheckNamesInSchema: !d.isMariaDB(), MovesColumns: true, RetypesEmptyColumns: true,
+		Numbers: schemachange.NumberLimits{Digits: maxDecimalDigits, Scale: maxDecimalScale}}
 }
 
 // IsNameTaken implements sqlddl.Dialect. InnoDB reports a taken name of a foreign key as its error 121.

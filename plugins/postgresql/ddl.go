@@ -30,7 +30,7 @@ func newDDL(c sqldb.Catalog) sqlddl.Dialect {
 // Traits implements sqlddl.Dialect.
 func (ddl) Traits() sqlddl.Traits {
 	return sqlddl.Traits{System: "postgresql", Fold: strings.ToLower, NameLimit: 63, IndexNamesInSchema: true, Transactional: true,
-		Deferrals: []string{sqlddl.Deferrable, sqlddl.Deferred}, IndexEntryBytes: 2704}
+		Deferrals: []string{sqlddl.Deferrable, sqlddl.Deferred}, IndexEntryBytes: 2704, RetypesEmptyColumns: true}
 }
 
 // IsNameTaken implements sqlddl.Dialect.
@@ -198,7 +198,9 @@ func (d ddl) Alter(t *sqlddl.Table, changes []sqlddl.Change) ([]string, error) {
 			}
 			clauses = append(clauses, alter+" DROP EXPRESSION")
 		}
-		if c.Type != old.Type {
+		if change.IsEmpty {
+			clauses = append(clauses, alter+" TYPE "+c.Type+" USING "+quote(c.Name)+"::"+c.Type)
+		} else if c.Type != old.Type {
 			clauses = append(clauses, alter+" TYPE "+c.Type+collateSQL(c.Collation))
 		}
 		if c.NotNull != old.NotNull {

@@ -24,7 +24,7 @@ func newDDL(sqldb.Catalog) sqlddl.Dialect { return ddl{sqlddl.Standard{Quotes: q
 // Traits implements sqlddl.Dialect.
 func (ddl) Traits() sqlddl.Traits {
 	return sqlddl.Traits{System: "sqlite", IgnoresCase: true, IndexNamesInSchema: true, Transactional: true, ForeignKeysInCreate: true, DefaultsInCreate: true,
-		Deferrals: []string{sqlddl.Deferred}, PaddedCollation: "RTRIM", NumbersOnlySignedKey: true, AlterChangesIdentity: true,
+		Deferrals: []string{sqlddl.Deferred}, PaddedCollation: "RTRIM", NumbersOnlySignedKey: true, AlterChangesIdentity: true, RetypesEmptyColumns: true,
 		Numbers: schemachange.NumberLimits{Digits: exactDigits, Scale: exactDigits, Floating: "NUMERIC", IntegerDigits: 18}}
 }
 
@@ -189,8 +189,8 @@ func (d ddl) Alter(t *sqlddl.Table, changes []sqlddl.Change) (list []string, err
 		switch {
 		case old == nil:
 			list = append(list, "ALTER TABLE "+t.Name.Quoted(quotes)+" ADD "+d.columnSQL(change.New))
-		case old.Rest == "" || len(t.Key) == 1 && t.Key[0] == old.Name && strings.EqualFold(old.Type, "INTEGER"),
-			affinityOf(old.Type) != affinityOf(change.New.Type) && !becomesText:
+		case old.Rest == "" || len(t.Key) == 1 && t.Key[0] == old.Name && (strings.EqualFold(old.Type, "INTEGER") || change.IsEmpty),
+			affinityOf(old.Type) != affinityOf(change.New.Type) && !becomesText && !change.IsEmpty:
 			return nil, fmt.Errorf("SQLite cannot change column %q in place", old.Name)
 		default:
 			edits = append(edits, "UPDATE sqlite_schema SET sql = replace(sql, "+sqltext.QuoteText(old.Rest)+", "+sqltext.QuoteText(d.columnSQL(change.New))+

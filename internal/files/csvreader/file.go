@@ -65,7 +65,8 @@ type layout struct {
 	maxRowBytes int
 	columns     []plugins.Column
 	// setup spells the hints in the causes of dirty rows.
-	setup *plugins.Setup
+	setup  *plugins.Setup
+	reader *Reader
 
 	// The rest describes the open file. The unused fields must be empty.
 	delimiter string
@@ -77,7 +78,7 @@ type layout struct {
 }
 
 func (r *Reader) layout(c *Config, columns []plugins.Column) *layout {
-	return &layout{config: c, maxRowBytes: textfile.MaxRowBytes(r.setup), columns: columns, setup: &r.setup}
+	return &layout{config: c, maxRowBytes: textfile.MaxRowBytes(r.setup), columns: columns, setup: &r.setup, reader: r}
 }
 
 // Traits implements textfile.Layout. Each file is read by its own header, and only some
@@ -95,7 +96,8 @@ func (l *layout) Options(p fileformat.Piece) (textfile.Options, error) {
 		return textfile.Options{}, filesource.Fatal(plugins.ReasonConfig, "open "+p.Path, "", err)
 	}
 	c := l.config
-	o := textfile.Options{Name: p.Path, Codec: codec, Charset: c.charset, FooterLines: c.SkipLastLines}
+	o := textfile.Options{Name: p.Path, Codec: codec, Charset: c.charset, FooterLines: c.SkipLastLines,
+		OnUTF8: l.reader.onUTF8, OnFooter: l.skipCheck(p.Path).textFoot}
 	if c.FileType == jsonLines {
 		o.UnwrapsList = c.found != nil && c.found.HasLists
 		o.RowsPath = c.RowsPath
@@ -104,10 +106,12 @@ func (l *layout) Options(p fileformat.Piece) (textfile.Options, error) {
 	} else if c.found != nil {
 		o.BrokenHint = "; check quote, escapeChar and fieldDelimiter"
 		o.RefusesDocuments = !c.Has("fileType") && !c.Has("fieldDelimiter") && !c.Has("skipLines")
-		o.RefusesTotal, o.RefusesUTF8 = !c.Has("skipLastLines"), c.found.Encoding != "" && !c.charset.IsUTF8()
+		o.RefusesTotal = !c.Has("skipLastLines")
 	}
 	return o, nil
 }
+
+func (l *layout) skipCheck(name string) skipCheck { return skipCheck{l.reader, l.config, name} }
 
 // open begins to read a file after its header line.
 func (l *layout) open(raw io.Reader, p fileformat.Piece) (*file, error) {
@@ -138,6 +142,11 @@ func (l *layout) start(text *textfile.Text, path string) (*file, error) {
 			format.Delimiter = separator
 		}
 	}
+	if !l.config.isDataX || !text.ContinuesArchive() {
+		if err := l.skipCheck(text.Name).textHead(text, format); err != nil {
+			return nil, err
+		}
+	}
 	f.rows, f.delimiter = textfile.NewDecoder(text, format, text.Start(), l.maxRowBytes), format.Delimiter
 	if err := f.rows.SkipTitles(l.config.SkipLines); err != nil {
 		return nil, err
@@ -166,6 +175,9 @@ func (l *layout) start(text *textfile.Text, path string) (*file, error) {
 			Hint: "repair the first line, or set header to false and give each column its index"}
 	case err != nil && broken == nil:
 		return nil, fmt.Errorf("header: %w", err)
+	}
+	if found != nil && l.reader.config.infersQuote() {
+		unwrapFormulas(row)
 	}
 	f.header = make([]string, len(row.Fields))
 	for i, name := range row.Fields {
@@ -210,7 +222,7 @@ func (l *layout) IsBlank(row textfile.Row) bool {
 
 // Plain implements textfile.Layout.
 func (l *layout) Plain() *textfile.PlainLayout {
-	if len(l.unused) > 0 {
+	if len(l.unused) > 0 || l.hasFormulas() {
 		return nil
 	}
 	plain := &textfile.PlainLayout{MinFields: l.width, MaxFields: l.width, SkipsEmptyRows: l.config.SkipEmptyRows}
@@ -230,6 +242,8 @@ func (l *layout) Plain() *textfile.PlainLayout {
 	}
 	return plain
 }
+
+func (l *layout) hasFormulas() bool { return l.config.found != nil && l.config.found.HasFormulas }
 
 // These describe a row for which infer.JoinsRows is true.
 const (
@@ -256,6 +270,9 @@ func (l *layout) Append(b *plugins.Batch, row textfile.Row) *plugins.RowError {
 	}
 	if found := l.config.found; found != nil && found.HasOneLineRows && infer.JoinsRows(row, l.delimiter) {
 		return &plugins.RowError{Code: plugins.RowFormat, Cause: joinedRows + ": " + joinedRowsHint}
+	}
+	if l.hasFormulas() {
+		unwrapFormulas(row)
 	}
 	for _, place := range l.unused {
 		if len(trim(row.Fields[place])) > 0 {

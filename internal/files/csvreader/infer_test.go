@@ -268,7 +268,7 @@ func TestInferTypes(t *testing.T) {
 		tableCase{"codes beside amounts", "a;b;c;d\n192.168.100.200;612.345.678;1.234;1.234,50\n192.168.100.201;612.345.679;1.234.567;0,50\n", "",
 			"a string|b string|c bigint|d decimal(38,2)\n192.168.100.200|612.345.678|1234|1234.50\n192.168.100.201|612.345.679|1234567|0.50"},
 		tableCase{"both separators", "a;b\n1.25;0,50\n", "", "error: *decimalSeparator"},
-		tableCase{"another column has an order", "a;b\n1/2/2024;13/2/2024\n", "", "error: *dateOrder"}))
+		tableCase{"another column has an order", "a;b\n1/2/2024;13/2/2024\n", "", "a date|b date\n2024-02-01|2024-02-13"}))
 }
 
 func TestInferEncoding(t *testing.T) {
@@ -286,6 +286,9 @@ func TestInferEncoding(t *testing.T) {
 		{charmap.Windows1252, "Größe 5 € – São João l’été", ""},
 		{charmap.Windows1250, "Łódź Wałęsa", refused},
 		{charmap.Windows1250, "Dvořák", refused},
+		{charmap.Windows1250, "Kučera", refused},
+		{charmap.Windows1250, "Němec Novák", refused},
+		{charmap.Windows1252, "Genève Søren città così più Hélène", ""},
 		{charmap.Windows1251, "Москва Иванов", refused},
 		{charmap.CodePage850, "Müller Köln", refused},
 		{charmap.Macintosh, "Müller café", refused},
@@ -312,7 +315,8 @@ func TestInferSeveralFiles(t *testing.T) {
 		{"a missing column", "id\n2\n", "", `error: *no column "name"`},
 		{"one more column", "id,name,x\n2,b,c\n", "", `error: *the column "x"`},
 		{"one more column, listed", "x,id,name\nc,2,b\n", `,"column":["id"]`, "id bigint\n1\n2"},
-		{"no header", "2,b\n", "", `error: *no column "id"`},
+		{"no header", "2,b\n", "", "error: *first line is taken for the header"},
+		{"no header, only text", "x,b\n", "", `error: *no column "id"`},
 		{"another delimiter", "id;name\n2;b\n", "", `error: *no column "id"`},
 		{"another encoding", "id,name\n2,Müller\n", "", "error: *UTF-8"},
 	} {
@@ -345,7 +349,8 @@ func TestFilesAreJoinedByName(t *testing.T) {
 		{"a name twice", "name,name\nb,c\n", infer, "id bigint|name string|name_2 string\n1|a|\\N\n\\N|b|c"},
 		{"listed columns", "x,id\n7,2\n", infer + `,"column":["id","x"]`, "id bigint|x bigint\n1|\\N\n2|7"},
 		{"no inference", "x,id\n7,2\n", `,"header":true`, "id text|name text| text|x text\n1|a|\\N|\\N\n2|\\N|\\N|7"},
-		{"no header", "2,b\n", infer, "error: *none of the columns"},
+		{"no header", "2,b\n", infer, "error: *first line is taken for the header"},
+		{"other names", "x,y\n", infer, "error: *none of the columns"},
 		{"another delimiter", "id;name\n2;b\n", infer, "error: *none of the columns"},
 		{"another delimiter, listed", "id;name\n2;b\n", infer + `,"column":["id"]`, "error: *none of the columns"},
 	} {

@@ -50,6 +50,10 @@ type inferred struct {
 	Trims bool `json:"trims,omitempty"`
 	// HasOneLineRows says that no value of the sample has a line end, so that later quotes which join rows are in doubt.
 	HasOneLineRows bool `json:"oneLineRows,omitempty"`
+	// HasFormulas says that a field such as ="01067" is read as its text.
+	HasFormulas bool `json:"formulas,omitempty"`
+	// Edges are the lines that the files have above and below their rows.
+	Edges edges `json:"edges,omitzero"`
 }
 
 // settings returns what was found, as a job would give it.

@@ -183,6 +183,11 @@ func (l *jsonLayout) Traits() fileformat.Traits {
 
 // Begin implements textfile.Layout.
 func (l *jsonLayout) Begin(text *textfile.Text, p fileformat.Piece) (*textfile.Decoder, error) {
+	if text.Start() <= int64(len("\ufeff")) { // a later piece does not begin with the titles
+		if err := l.skipCheck(text.Name).textHead(text, textfile.Hive()); err != nil {
+			return nil, err
+		}
+	}
 	l.objects = newObjects(l.config)
 	l.texts = make([][]byte, len(l.objects.keys))
 	var err error

@@ -28,7 +28,7 @@ func TestJSONLines(t *testing.T) {
 		{"a list that is cut after the sample", `[{"a":1},{"a":2},`, `,"inferRows":1`, "error: *not closed"},
 		{"more after a list", `[{"a":1}] {"a":2}`, "", "error: *follows the JSON list"},
 		{"an indented object", "{\n" + `"data": [{"a":1}]` + "\n}", "", "a bigint\n1"},
-		{"an indented row", "{\n" + `"a": 1` + "\n}", "", "error: *spans several lines"},
+		{"an indented row", "{\n" + `"a": 1` + "\n}", "", "a bigint\n1"},
 		{"deep nesting", `{"a":1}` + "\n" + `{"a":` + strings.Repeat("[", 10_001) + strings.Repeat("]", 10_001) + "}", "", "a bigint\n1\n! *nested more than 10,000"},
 		{"numbers are no codes", `{"a":1.1}` + "\n" + `{"a":1.10}`, "", "a decimal(38,6)\n1.100000\n1.100000"},
 		{"a type for a renamed key", `{"a":1,"A":2}`, `,"fieldTypes":{"A_2":"string"}`, "a bigint|A_2 string\n1|2"},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/format/infer"
+	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -21,6 +22,11 @@ type memory struct {
 	FieldDelimiter string `json:"fieldDelimiter,omitempty"`
 	// Types are keyed by a hash of the column's name, which may be a value if the file lacks its header.
 	Types map[string]string `json:"types,omitempty"`
+	Edges edges             `json:"edges,omitzero"`
+	// HasWholeObjects says that each file of JSON was one row.
+	HasWholeObjects bool `json:"wholeObjects,omitempty"`
+	// HasNoRows says that no file has had a row yet.
+	HasNoRows bool `json:"noRows,omitempty"`
 }
 
 var _ filesource.Rememberer = (*Reader)(nil)
@@ -51,6 +57,7 @@ func (s *sampler) recallEarlier(ctx context.Context) error {
 	if err := json.Unmarshal(data, &s.earlier); err != nil {
 		return filesource.Fatal(plugins.ReasonConfig, "read how the earlier files were written", "", err)
 	}
+	s.hasEarlierFiles = true
 	if s.setup.Migration.Rebuild {
 		s.earlier.Types = nil
 	}
@@ -73,12 +80,19 @@ func (s *sampler) fitsEarlierEncoding(guess string) bool {
 	return earlier != "" && (guess == "" || guess == "Windows-1252" && earlier != "GB18030" && earlier != guess)
 }
 
+// typeKey returns the key of a column in memory.Types.
+func typeKey(name string) string { return fmt.Sprintf("%.6x", sha256.Sum256([]byte(name))) }
+
+// knowsColumn reports whether the earlier files had a column of this name, other than one of words.
+func (s *sampler) knowsColumn(name string) bool { return s.earlier.Types[typeKey(name)] != "" }
+
 // decideWithEarlier finds the notation and the types. It sets what the reader has learned.
 func (t *typeSample) decideWithEarlier() (infer.Result, error) {
 	c := t.config
 	if err := t.types.CheckAgainst(t.earlier.Notation, t.form()); err != nil {
 		return infer.Result{}, err
 	}
+	against := t.types.AgainstSettings()
 	next, used := t.types.Follow(t.earlier.Notation, t.form())
 	t.noteEarlier("dateOrder", used.DateOrder)
 	t.noteEarlier("decimalSeparator", used.DecimalSeparator)
@@ -91,6 +105,9 @@ func (t *typeSample) decideWithEarlier() (infer.Result, error) {
 	if c.dividesAtBlanks() { // it is never inferred
 		t.learned.FieldDelimiter = ""
 	}
+	t.learned.Edges = t.found.Edges
+	t.learned.HasWholeObjects = c.RowsPath == textfile.WholeObject
+	t.learned.HasNoRows = t.rows == 0 && (t.earlier.HasNoRows || !t.hasEarlierFiles)
 	if !c.charset.IsUTF8() {
 		t.learned.Encoding = c.Encoding
 	}
@@ -98,10 +115,11 @@ func (t *typeSample) decideWithEarlier() (infer.Result, error) {
 		if !t.isAsked[i] || t.specs[i].Type != "" {
 			continue
 		}
-		key := fmt.Sprintf("%.6x", sha256.Sum256([]byte(column.Name)))
+		key := typeKey(column.Name)
 		if name := t.types.KeepType(&result, i, t.earlier.Types[key]); name != "" {
 			t.learned.Types[key] = name
 		}
 	}
+	result.Doubts = append(result.Doubts, against...)
 	return result, nil
 }

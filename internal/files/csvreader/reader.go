@@ -35,6 +35,8 @@ type Reader struct {
 	sampledKeys *sampledKeys
 	// recall is nil if the reader knows no earlier files.
 	recall func(context.Context) (json.RawMessage, error)
+	// isLearning says that the sampler does not know yet what the files have in their skipped lines.
+	isLearning bool
 }
 
 var (

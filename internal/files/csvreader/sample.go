@@ -10,6 +10,7 @@ import (
 	"io"
 	"slices"
 	"strconv"
+	"unicode/utf8"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/format/infer"
@@ -33,12 +34,15 @@ const (
 // lines and header, types.
 type sampler struct {
 	*Reader
-	sample   []filesource.File
-	found    *inferred
-	columns  []plugins.Column
-	findings []plugins.Finding
-	rows     int
-	earlier  memory
+	sample          []filesource.File
+	found           *inferred
+	columns         []plugins.Column
+	findings        []plugins.Finding
+	rows            int
+	earlier         memory
+	hasEarlierFiles bool
+	// shapedBy is the path of the file that has given the delimiter and the header.
+	shapedBy string
 	// hasSeparatorLine says that a line such as sep=; gives the delimiter.
 	hasSeparatorLine bool
 	// plainText is nil unless the first file seems to have comments, or columns that spaces divide.
@@ -68,16 +72,17 @@ func (s *sampler) infer(ctx context.Context) error {
 	if config.joinsByName() && config.typed == nil && !s.skipsTypes { // any file may have a new column
 		s.sample = slices.Collect(files.All())
 	}
-	steps := []func(context.Context, *Config) error{s.findEncoding, s.findShape, s.findTypes}
+	steps := []func(context.Context, *Config) error{s.findEncoding, s.findShape, s.comparePunctuation, s.findEdges, s.findTypes}
 	switch {
 	case config.typed != nil:
 		return nil
 	case config.FileType == jsonLines:
-		steps = []func(context.Context, *Config) error{s.findParents, s.findLists, s.findDocuments, s.findTypes}
+		steps = []func(context.Context, *Config) error{s.findParents, s.findLists, s.findDocuments, s.findEdges, s.findTypes}
 	case config.FileType == workbook:
 		steps = steps[1:]
 	}
-	s.isText = true
+	s.isText, s.isLearning = true, true
+	defer func() { s.isLearning = false }()
 	if err := s.recallEarlier(ctx); err != nil {
 		return err
 	}
@@ -169,7 +174,7 @@ func (s *sampler) bytesPerFile() int64 {
 // findEncoding looks at the lines that are not ASCII, in files without a byte order mark.
 func (s *sampler) findEncoding(ctx context.Context, c *Config) error {
 	if c.Encoding != "" {
-		return nil
+		return s.checkEncoding(ctx, c)
 	}
 	var foreign []byte // from files that are not UTF-8
 	var inUTF8, inOther, marked string
@@ -185,6 +190,7 @@ func (s *sampler) findEncoding(ctx context.Context, c *Config) error {
 			case len(lines) == 0:
 			case textfile.GuessEncoding(lines) == "UTF-8":
 				inUTF8 = text.Name
+				s.warnOfTwoEncodings(text.Name, lines, s.earlier.Encoding, "UTF-8")
 			case len(foreign) < headBytes:
 				inOther, foreign = text.Name, append(foreign, lines...)
 			}
@@ -210,6 +216,38 @@ func (s *sampler) findEncoding(ctx context.Context, c *Config) error {
 		s.findings = append(s.findings, plugins.Finding{Severity: plugins.Note, Key: "encoding", Text: marked + ", as its first bytes say"})
 	}
 	return nil
+}
+
+// checkEncoding looks for files that may be in UTF-8, against the job's encoding. Those that surely are fail when they are read.
+func (s *sampler) checkEncoding(ctx context.Context, c *Config) error {
+	if c.charset.IsUTF8() {
+		return nil
+	}
+	for _, f := range s.sample {
+		err := s.withText(ctx, c, f, func(text *textfile.Text) (bool, error) {
+			lines, _, err := foreignLines(text, headBytes/16)
+			if raw, unknown := text.Charset.Append(nil, lines); unknown == nil && len(raw) > 0 && text.Start() == 0 && utf8.Valid(raw) && textfile.HasNonASCII(raw) {
+				s.warnOfTwoEncodings(text.Name, raw, c.Encoding, c.Encoding)
+			}
+			return true, err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// warnOfTwoEncodings gets lines that are valid UTF-8. It warns once if they may as well be in the other encoding.
+func (s *sampler) warnOfTwoEncodings(name string, lines []byte, other, chosen string) {
+	charset, err := textfile.FindCharset(other)
+	if err != nil || charset.IsUTF8() || charset.IsRefutedBy(lines) || slices.ContainsFunc(s.findings, func(f plugins.Finding) bool { return f.Key == "encoding" }) {
+		return
+	}
+	if _, fits := charset.Decode(lines); fits {
+		s.warn("encoding", remedy.JobHint("check these letters, and set %s if they are garbled", remedy.Reader("encoding", "")),
+			"%s is read as %s, but its few letters beyond ASCII fit both UTF-8 and %s", name, chosen, other)
+	}
 }
 
 // foreignLines returns some lines that are not ASCII, from the first limit bytes of a text, and the bytes that it has read.
@@ -263,6 +301,7 @@ func (s *sampler) findShape(ctx context.Context, c *Config) error {
 			return unclear("the header of "+f.Path(), s.withPlainText(err))
 		}
 		first, s.found.SkipLines, s.found.Width = f.Path(), shape.TitleLines, shape.Width
+		s.shapedBy = first
 		if c.ShortRows && !shape.HasHeader {
 			for _, line := range lines {
 				s.found.Width = max(s.found.Width, len(line.Cells))
@@ -275,7 +314,8 @@ func (s *sampler) findShape(ctx context.Context, c *Config) error {
 			s.warn("skipLines", remedy.JobHint("add %s if that is right, or %s", remedy.Reader("skipLines", strconv.Itoa(shape.TitleLines)), remedy.Reader("skipLines", "0")),
 				"%s is read from line %d on: what stands above is taken for a title", first, shape.TitleLines+1)
 		}
-		if shape.IsAssumed {
+		isEmptyTable := shape.IsAlone && (infer.IsPlainlyHeader(shape.First) || slices.ContainsFunc(shape.First, s.knowsColumn))
+		if shape.IsAssumed && !isEmptyTable {
 			s.warn("header", headerHint, "the first row of %s is taken for the header, but all columns are text", first)
 		}
 		if header == nil && !shape.HasHeader && c.everything() {
@@ -381,6 +421,31 @@ func (s *sampler) findPunctuation(c *Config, name string, head []byte, separator
 	if format.Backslash != usual.Backslash {
 		s.found.Escape = `\`
 		s.warn("escapeChar", remedy.Hint(`set escapeChar to "\\" if that is right, or to ""`), "backslashes in %s are taken for escapes, because they stand before quotes in values", name)
+	}
+	return nil
+}
+
+// comparePunctuation refuses a file whose values would change by the quote or the escape of the first one.
+func (s *sampler) comparePunctuation(ctx context.Context, c *Config) error {
+	if c.FileType == workbook {
+		return nil
+	}
+	open := infer.Open{Quote: s.config.infersQuote(), Escape: s.found.Escape != ""}
+	for _, f := range s.sample {
+		if f.Path() == s.shapedBy {
+			continue
+		}
+		err := s.withText(ctx, c, f, func(text *textfile.Text) (bool, error) {
+			head, err := readLines(text, headBytes/16)
+			if key := infer.OtherPunctuation(head, s.config.format(), c.format(), open); key != "" {
+				why := fmt.Sprintf("%s needs another %s than %s, or its values would change", text.Name, key, s.shapedBy)
+				return false, unclear("the format", infer.NewUnclear(why, "read them in two jobs, or set %s for all", remedy.Reader(key, "")))
+			}
+			return true, err
+		})
+		if err != nil {
+			return err
+		}
 	}
 	return nil
 }

@@ -110,7 +110,8 @@ func (t *typeSample) suggestRowsPath(ctx context.Context, source filesource.File
 	}
 	return t.withText(ctx, t.config, source, func(text *textfile.Text) (bool, error) {
 		path := textfile.FindRowsPath(io.LimitReader(text, headBytes))
-		hint := remedy.JobHint("if the rows are in that list, add %s", remedy.Reader("rowsPath", fmt.Sprintf("%.200s", path)))
+		hint := remedy.JobHint("if the rows are in that list, add %s; if each object is one row, add %s",
+			remedy.Reader("rowsPath", fmt.Sprintf("%.200s", path)), remedy.Reader("rowsPath", textfile.WholeObject))
 		switch {
 		case path == "":
 		case isRow:
@@ -125,7 +126,7 @@ func (t *typeSample) suggestRowsPath(ctx context.Context, source filesource.File
 
 func notJSONLines(name, why string) error {
 	return filesource.Fatal(plugins.ReasonConfig, "read "+name,
-		"weft reads one list of objects, or one object on each line; rowsPath names a list inside an object, and jq -c . puts objects on lines", errors.New(why))
+		"weft reads one list of objects, or one object on each line; rowsPath names a list inside an object, and the rowsPath . reads objects of several lines", errors.New(why))
 }
 
 // addObject adds the values of the last line. isSeen is for the keys of listed columns.

@@ -20,7 +20,7 @@ func (r *Reader) withSheet(ctx context.Context, c *Config, f filesource.File, us
 	if err != nil {
 		return err
 	}
-	s, err := openSheet(c, raw, f.Path())
+	s, err := r.openSheet(c, raw, f.Path())
 	if err == nil {
 		err = use(s)
 	}

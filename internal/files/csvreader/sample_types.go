@@ -205,6 +205,7 @@ func (t *typeSample) readText(ctx context.Context, source filesource.File) error
 			case t.noteRepeatedHeader(f, row.Fields) && !t.hasExpressions():
 				// Its words would make all columns text, and it would then pass as data.
 			case l.width == 0 || len(row.Fields) == l.width:
+				t.noteFormulas(text.Name, row)
 				if buffer != nil {
 					t.addTo(buffer, l, row.Fields)
 				} else {
@@ -263,12 +264,17 @@ func (t *typeSample) noteRepeatedHeader(f *file, fields [][]byte) bool {
 func (t *typeSample) checkFooter(name string, footer *infer.Footer, looks remark) error {
 	const key = "skipLastLines"
 	switch {
+	case t.config.SkipLastLines > 0 && (looks == likelyRemark || footer.IsTotal() || footer.MentionsTotal()):
+		t.warn(key, remedy.JobHint("add %s if it is one", remedy.Reader(key, fmt.Sprint(t.config.SkipLastLines+1))),
+			"the row above the skipped lines of %s is read as data, but may be a total", name)
 	case t.config.Has(key):
 	case looks == likelyRemark, footer.IsTotal():
 		return textfile.TotalError(name)
 	case slices.ContainsFunc(t.findings, func(f plugins.Finding) bool { return f.Key == key }):
 	case footer.MayBeTotal():
 		t.warn(key, textfile.FooterHint(), "the last row of %s is read as data, but may be a total: it has the sum of the rows above", name)
+	case footer.MentionsTotal():
+		t.warn(key, textfile.FooterHint(), "the last row of %s is read as data, but may be a total: its first value says so", name)
 	case footer.MayHaveRemark():
 		t.warn(key, textfile.FooterHint(), "the last line of %s is read as data, but may be a remark: only its first field has a value", name)
 	case looks == possibleRemark:
@@ -332,6 +338,9 @@ const maxTypeWarnings = 5
 func (t *typeSample) warnOfTypes(notes []infer.Note) {
 	var others []string
 	for i, note := range slices.DeleteFunc(notes, func(n infer.Note) bool { return t.specs[n.Column].Type != "" }) {
+		if note.Misfit != "" && t.mayShow(t.columns[note.Column].Name) {
+			note.Why += fmt.Sprintf(": %.40q does not fit", note.Misfit)
+		}
 		t.warn("infer", note.Remedies(), "%s", note.Why)
 		if i >= maxTypeWarnings {
 			t.findings[len(t.findings)-1].Severity = plugins.Note
@@ -341,6 +350,12 @@ func (t *typeSample) warnOfTypes(notes []infer.Note) {
 	if others != nil {
 		t.warn("infer", remedy.Hint("%s gives the reason for each", remedy.Command("describe")), "the types of further columns are in doubt: %s", newHeader(others))
 	}
+}
+
+// mayShow reports whether a message may have a value of a column.
+func (t *typeSample) mayShow(column string) bool {
+	steps, isKnown := t.setup.Transform.(transform.Steps)
+	return t.setup.Transform == nil || isKnown && !steps.Hides(column)
 }
 
 // decide gives the columns their types. It drops those that have neither a name nor a value.
@@ -403,6 +418,7 @@ func (t *typeSample) decide() error {
 		if isInferred && column.Kind == plugins.KindString && t.types.MayBeBase64(i) {
 			t.found.Base64 = append(t.found.Base64, len(t.columns))
 		}
+		column.HasFirstValues = isInferred && t.earlier.HasNoRows
 		column.HasCodes = isInferred && column.Kind == plugins.KindString && t.types.HasCodes(i)
 		if isInferred && column.Kind == plugins.KindDecimal {
 			column.SampledDigits = result.Digits[i]

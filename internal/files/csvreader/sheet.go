@@ -32,6 +32,7 @@ type sheet struct {
 	ahead   []xlsxfile.Row
 	isAtEnd bool
 	count   int
+	edges   sheetEdges
 }
 
 // watchedFile keeps the error of the file system, to distinguish it from damaged content.
@@ -66,11 +67,12 @@ func openWorkbook(c *Config, raw io.Reader, path string) (*sheet, error) {
 	return s, s.explain(err)
 }
 
-func openSheet(c *Config, raw io.Reader, path string) (*sheet, error) {
+func (r *Reader) openSheet(c *Config, raw io.Reader, path string) (*sheet, error) {
 	s, err := openWorkbook(c, raw, path)
 	if err != nil {
 		return s, err
 	}
+	s.edges.check = skipCheck{r, c, path}
 	if err = s.choose(s.book); err == nil {
 		s.merged, err = s.book.Merged(s.Sheet) // it also finds a wrong checksum, before any row moves
 	}
@@ -153,6 +155,14 @@ func (s *sheet) next() (xlsxfile.Row, error) {
 		row.Cells = s.repeater.Fill(row)
 		for len(row.Cells) > 0 && isBlankCell(row.Cells[len(row.Cells)-1]) {
 			row.Cells = row.Cells[:len(row.Cells)-1]
+		}
+		if s.isAtEnd {
+			err = s.edges.end()
+		} else if len(row.Cells) > 0 {
+			err = s.edges.add(row)
+		}
+		if err != nil {
+			return row, err
 		}
 		if !s.isAtEnd && row.Number > s.config.SkipLines && len(row.Cells) > 0 {
 			s.ahead = append(s.ahead, row)

@@ -36,7 +36,7 @@ func (d *sheetDecoder) Begin(b *plugins.Batch) {
 
 // Open implements fileformat.Decoder.
 func (d *sheetDecoder) Open(ctx context.Context, raw io.Reader, p fileformat.Piece, offset int64) (err error) {
-	if d.sheet, err = openSheet(d.config, raw, p.Path); err != nil {
+	if d.sheet, err = d.reader.openSheet(d.config, raw, p.Path); err != nil {
 		return err
 	}
 	d.numbering = &fileformat.Numbering{Name: fmt.Sprintf("%s, sheet %q", p.Path, d.sheet.Name), Unit: "row"}

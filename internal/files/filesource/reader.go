@@ -7,6 +7,7 @@ import (
 	"io"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -39,6 +40,8 @@ type Reader struct {
 	keepsFilesApart bool
 	lastFile        string // the path of the piece that has given the last rows
 	folderColumns   []plugins.Column
+	// warned has the kinds of problems that WarnOnce has logged.
+	warned sync.Map
 }
 
 var (

@@ -29,6 +29,8 @@ type layout struct {
 	// headerLines and footerLines are how many lines at the start and the end of a file are not rows.
 	headerLines, footerLines int
 	spelling                 textfile.Spelling
+	// onUTF8 is textfile.Options.OnUTF8.
+	onUTF8 func(error) error
 	// shortIsNull reads missing fields as NULL and an empty line as a row, as Hive does.
 	shortIsNull bool
 
@@ -116,7 +118,7 @@ func (l *layout) Traits() fileformat.Traits {
 // Options implements textfile.Layout.
 func (l *layout) Options(p fileformat.Piece) (textfile.Options, error) {
 	return textfile.Options{Name: p.Path, Codec: textfile.Codec(p.Codec), Charset: l.place.charset, Own: l.ownFiles, Lines: !l.isArray,
-		UnwrapsList: l.isArray, HeaderLines: l.headerLines, FooterLines: l.footerLines}, nil
+		UnwrapsList: l.isArray, HeaderLines: l.headerLines, FooterLines: l.footerLines, OnUTF8: l.onUTF8}, nil
 }
 
 // Begin implements textfile.Layout. It sets the values that the file's path decides.

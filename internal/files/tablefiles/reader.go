@@ -57,6 +57,7 @@ func sourceOf(p *Place, setup plugins.Setup, find fsys.Find) filesource.Source {
 func (r *Reader) layout() *layout {
 	return &layout{place: &r.config.Place, dialect: r.setup.Dialect, maxRowBytes: textfile.MaxRowBytes(r.setup),
 		headerLines: r.config.HeaderLines, footerLines: r.config.SkipLastLines, spelling: r.config.Spelling,
+		onUTF8:      func(problem error) error { return r.RefuseOrWarn(&r.setup, "encoding", problem) },
 		shortIsNull: r.config.missingIsNull() || r.setup.Dialect == plugins.DialectFlinkX,
 		hasQuotes:   r.setup.Dialect == plugins.DialectDataX && fmt.Sprint(r.config.CSVReaderConfig["useTextQualifier"]) != "false"}
 }

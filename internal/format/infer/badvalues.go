@@ -10,6 +10,8 @@ type badValues struct {
 	// others is the column without them. It is nil before the first one, and if they are too many.
 	others *column
 	count  int
+	// first is the beginning of the first one.
+	first string
 	// areMany ends the second reading. mixesOrders also ends it, because some dates have day and month the other way round.
 	areMany, mixesOrders bool
 }
@@ -68,6 +70,7 @@ func (t *Types) addAndCountBad(c *column, text []byte, origin Origin) {
 	}
 	if good == c {
 		bad.others = new(*c)
+		bad.first = string(text[:min(len(text), maxNumberBytes)])
 	}
 	bad.others.dropLastValue(before)
 	bad.count++

@@ -377,6 +377,9 @@ func (t *Types) typeName(c *column, s textfile.Spelling, form Form) (string, *Un
 	case !c.isDate():
 		return t.numberType(c, s, form)
 	case !c.times.endsWithYear:
+	case t.given.DateOrder == "" && !c.times.isOut[0] && !c.times.isOut[1] && s.DateOrder != "":
+		return c.times.typeName(), NewUnclear(fmt.Sprintf("the dates of column %q may begin with the day or with the month, and are read in the order of another column", c.name),
+			"add %s if that is right, or keep the text with %s", remedy.Reader("dateOrder", s.DateOrder), c.withType(stringType))
 	case t.given.DateOrder == "" && !c.times.isOut[0] && !c.times.isOut[1]:
 		return "", NewUnclear(fmt.Sprintf("the dates of column %q may begin with the day or with the month", c.name),
 			"add %s or %s; or keep the text with %s", remedy.Reader("dateOrder", "DMY"), remedy.Reader("dateOrder", "MDY"), c.withType(stringType))

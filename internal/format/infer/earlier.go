@@ -84,6 +84,30 @@ func (t *Types) CheckAgainst(earlier Notation, form Form) error {
 	return nil
 }
 
+// AgainstSettings names the columns that are written in another notation than the job says. They are text. As numbers or
+// dates, some of their values would be dirty, and those with two meanings would change.
+func (t *Types) AgainstSettings() (doubts []Note) {
+	for i := range t.columns {
+		c := &t.columns[i]
+		doubt := func(key, given, shown string) {
+			why := fmt.Sprintf("the job has the %s %q, but column %q is written with %q, so some of its values would change", key, given, c.name, shown)
+			doubts = append(doubts, Note{i, *NewUnclear(why, "read these files with %s", remedy.Reader(key, shown))})
+		}
+		order := slices.Index(orders[:], t.given.DateOrder)
+		if order >= 0 && c.times.isOut[order] && c.isDate() && c.times.clear < c.count && areMany(c.times.clear, c.count) {
+			doubt("dateOrder", orders[order], orders[1-order])
+		}
+		at, given := c.provenNotation(), t.given.DecimalSeparator
+		if at >= 0 && given != "" && given[0] != notations[at].decimal && c.ambiguousNumbers > 0 && areMany(c.clearNumbers, c.count) {
+			doubt("decimalSeparator", given, string(notations[at].decimal))
+		}
+	}
+	return doubts
+}
+
+// areMany reports whether some of all values are too many for mistakes.
+func areMany(some, all int) bool { return some > 1 && !areFew(some, all) }
+
 func contradicts(a, b string) bool { return a != mixed && b != mixed && together(a, b) == mixed }
 
 func (c *column) fewAgainstEarlier(few int, key, earlier, shown string) error {

@@ -21,7 +21,10 @@ type Footer struct {
 	addends int
 	// lacksLabel says that this row has no first value, and hadNoLabel that an earlier one had none.
 	lacksLabel, hadNoLabel bool
-	number                 []byte
+	// label is the first value of that row, and hasGap says that it lacks a value.
+	label          []byte
+	hasGap         bool
+	number, amount []byte
 }
 
 // sum adds the values of a column that are not 0.
@@ -39,9 +42,11 @@ func (e *Footer) Add(fields [][]byte) {
 	}
 	e.rows, e.hasInnerRemark, e.remarks, e.addends = e.rows+1, e.hasInnerRemark || e.remarks > 0, 0, 0
 	e.hadNoLabel, e.lacksLabel = e.hadNoLabel || e.lacksLabel, !isFilled(fields[0])
+	e.label = append(e.label[:0], fields[0]...)
+	e.hasGap = slices.ContainsFunc(fields, func(field []byte) bool { return !isFilled(field) })
 	e.sums = append(e.sums, make([][2]sum, max(0, len(fields)-len(e.sums)))...)
 	for i, field := range fields {
-		if field = bytes.TrimSpace(field); len(field) == 0 || len(field) > maxNumberBytes || field[len(field)-1]-'0' > 9 {
+		if field = e.withoutCurrency(bytes.TrimSpace(field)); len(field) == 0 || len(field) > maxNumberBytes || field[len(field)-1]-'0' > 9 {
 			continue
 		}
 		for n, notation := range [...]notation{{'.', ","}, {',', "."}} {
@@ -58,6 +63,18 @@ func (e *Footer) Add(fields [][]byte) {
 			}
 		}
 	}
+}
+
+// withoutCurrency returns the number of an amount such as -$7.50, and any other field as it is.
+func (e *Footer) withoutCurrency(field []byte) []byte {
+	if len(field) > maxNumberBytes || bytes.IndexByte(field, '$') < 0 && !textfile.HasNonASCII(field) {
+		return field
+	}
+	var ok bool
+	if e.amount, ok = textfile.AppendAmount(e.amount[:0], field, currencyOf(field)); ok {
+		return e.amount
+	}
+	return field
 }
 
 // IsLabel reports whether the word at a place begins a total or a remark. It is the first value of its row, and the
@@ -79,8 +96,15 @@ func IsLabel(fields [][]byte, place int) bool {
 	return words == 1 || 2*filled <= len(fields)
 }
 
-// IsTotal reports whether the last row has the sum of the rows above, and is the only one without a first value.
-func (e *Footer) IsTotal() bool { return e.addends >= 2 && e.lacksLabel && !e.hadNoLabel }
+// IsTotal reports whether the last row has the sum of the rows above, and says so or is the only one without a first value.
+func (e *Footer) IsTotal() bool {
+	return e.addends >= 2 && (e.lacksLabel && !e.hadNoLabel || e.MentionsTotal())
+}
+
+// MentionsTotal reports whether the last row lacks a value, and has a label such as "Transactions Total".
+func (e *Footer) MentionsTotal() bool {
+	return e.hasGap && e.rows > 1 && textfile.MentionsTotal(string(e.label))
+}
 
 // MayBeTotal reports whether it has the sum of more rows than 1, 2 and 3 would explain.
 func (e *Footer) MayBeTotal() bool { return e.addends >= 3 }

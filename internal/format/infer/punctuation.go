@@ -161,6 +161,27 @@ func escapesOnlyMarks(head []byte, format textfile.Format) bool {
 	return true
 }
 
+// OtherPunctuation compares the head of a later file with the format that the first one has shown. It returns the setting that
+// would change the values of this file without making its rows dirty, or "".
+func OtherPunctuation(head []byte, usual, shown textfile.Format, open Open) (key string) {
+	if open.Escape && shown.Backslash != 0 && !escapesOnlyMarks(head, shown) {
+		return "escapeChar"
+	}
+	if !open.Quote || !bytes.ContainsAny(head, `"'`) {
+		return ""
+	}
+	own := shown
+	own.Quote = usual.Quote
+	if shown.Quote == usual.Quote {
+		own.Quote = '\''
+	}
+	lines := Lines(head, shown)
+	if marked := countMarked(lines); marked > 1 && 2*marked >= len(lines) && repairs(lines, Lines(head, own), true) {
+		return "quote"
+	}
+	return ""
+}
+
 // KeepsQuotes reports whether a row has a value in double quotes that the format leaves in it, because spaces stand
 // before them.
 func KeepsQuotes(lines []Line) bool {

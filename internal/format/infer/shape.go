@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 )
 
@@ -17,6 +18,8 @@ type Shape struct {
 	HasHeader  bool
 	// IsAssumed says that the first row only looks like names: no column of numbers or dates confirms it.
 	IsAssumed bool
+	// IsAlone says that no row follows it.
+	IsAlone bool
 	// First is the header, or else the first row. Width is the usual number of fields of a row.
 	First []string
 	Width int
@@ -39,7 +42,7 @@ func FindShape(all []Line, header *bool, mayHaveTitles bool) (Shape, error) {
 			s.TitleLines, lines = lines[titles-1].End, lines[titles:]
 		}
 	}
-	s.First = lines[0].Cells
+	s.First, s.IsAlone = lines[0].Cells, len(lines) == 1
 	if s.Width, _ = usualWidth(lines[1:], min(2, len(s.First))); s.Width == 0 {
 		s.Width = len(s.First)
 	}
@@ -66,6 +69,12 @@ func FindShape(all []Line, header *bool, mayHaveTitles bool) (Shape, error) {
 	}
 	return s, nil
 }
+
+// usualName matches the names of columns that are hardly ever values.
+var usualName = lazyregexp.New(`(?i)^\w+_\w+$|(^|\s)(id|name|date|day|time|amount|price|quantity|code|type|status|description)$`)
+
+// IsPlainlyHeader reports whether a row has the name of a column, such as id or order_date.
+func IsPlainlyHeader(cells []string) bool { return slices.ContainsFunc(cells, usualName().MatchString) }
 
 // skipUpTo is the setting that skips a line and those above it.
 func skipUpTo(last Line) remedy.Remedy { return remedy.Reader("skipLines", strconv.Itoa(last.End)) }

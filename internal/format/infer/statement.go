@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 	"unicode"
 
 	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/support/pick"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
 )
@@ -144,17 +146,42 @@ func (t *Types) noteSecondReadings(r Result, places []int) Result {
 	return r
 }
 
-// whyText explains a column of texts that resemble numbers or dates. Its hint names only what reads most of the values.
+// whyText explains a column of texts that resemble numbers or dates. It returns nil for codes, which are meant as texts.
 func (c *column) whyText() *Unclear {
+	if !c.hasSecondReading() && isIdentifier(c.bad.first) {
+		return nil
+	}
+	unclear := c.explainText()
+	if !c.hasSecondReading() {
+		unclear.Misfit = c.bad.first
+	}
+	return unclear
+}
+
+var (
+	// datePattern matches what was meant as a date, such as 2026-02-30.
+	datePattern = lazyregexp.New(`^(\d{4}[-/]\d\d?[-/]\d\d?|\d\d?[-/]\w{1,3}[-/](\d\d|\d{4}))([ T]|$)`)
+	// identifierPattern matches digits among letters, groups of digits, long digits, and addresses of networks.
+	identifierPattern = lazyregexp.New(`^#?(\w+([-/_ ]\w+)+|\w*[A-Za-z]\w*\d\w*|[[:xdigit:]]{5,}|\w*(:\w*){3,}|\d+(\.\d+){3}([:/]\d+)?)$`)
+)
+
+// isIdentifier reports whether a value is like the number of an order or an account, or like a hexadecimal address.
+func isIdentifier(value string) bool {
+	hasUnit := strings.Contains(value, " ") && strings.ContainsFunc(value, unicode.IsLower)
+	return strings.ContainsAny(value, "0123456789") && !hasUnit && identifierPattern().MatchString(value) && !datePattern().MatchString(value)
+}
+
+// explainText names only a setting that reads most of the values.
+func (c *column) explainText() *Unclear {
 	why := fmt.Sprintf("column %q is text, although most of its values resemble numbers or dates", c.name)
 	switch s := c.second; {
 	case c.hasSecondReading() && s.currency != "" && s.hasTwoMeanings():
 		return NewUnclear(fmt.Sprintf("column %q is text, because its amounts may be fractions or more than a thousand", c.name),
 			"add %s, and set %s or %s to the mark between their digits",
 			remedy.Reader("currency", s.currency), remedy.Reader("thousandsSeparator", ""), remedy.Reader("decimalSeparator", ""))
-	case c.hasSecondReading() && s.currency != "":
+	case !s.isOut && s.currency != "" && (c.hasSecondReading() || s.showsPoint != s.showsComma): // a workbook or JSON has them as texts
 		return NewUnclear(fmt.Sprintf("column %q is text, because its values have the currency %s", c.name, s.currency),
-			"add %s %s", remedy.Reader("currency", s.currency), remedy.Reader("decimalSeparator", pick.If(s.fits('.'), ".", ",")))
+			"add %s %s", remedy.Reader("currency", s.currency), remedy.Reader("decimalSeparator", pick.If(s.fits('.') || s.showsPoint, ".", ",")))
 	case c.hasSecondReading():
 		order := remedy.Hint("%s or %s", remedy.Reader("dateOrder", "DMY"), remedy.Reader("dateOrder", "MDY"))
 		if s.times.isOut[0] != s.times.isOut[1] {

@@ -11,6 +11,8 @@ type Unclear struct {
 	Hint string `json:"hint"`
 	// Advice has the settings of Hint as data. The first one is the most likely, and weft head shows the rows with it.
 	Advice plugins.Advice `json:"advice,omitzero"`
+	// Misfit is a value that shows the reason. It may be secret, so no plan stores it.
+	Misfit string `json:"-"`
 }
 
 // NewUnclear formats the hint as remedy.Hint does.

@@ -92,7 +92,8 @@ func looksWestern(text []byte) bool {
 		case r == utf8.RuneError:
 			return false
 		case isLetter(r):
-			if after >= utf8.RuneSelf && isLetter(after) && !strings.Contains(westernPairs, string(r)+string(after)) {
+			isOddPair := after >= utf8.RuneSelf && isLetter(after) && !strings.Contains(westernPairs, string(r)+string(after))
+			if isOddPair || isCzech(before, r, after) {
 				odd++
 			}
 		case strings.ContainsRune(westernMarks, r):
@@ -103,6 +104,21 @@ func looksWestern(text []byte) bool {
 		}
 	}
 	return 50*odd <= all
+}
+
+// isCzech reports whether a letter of Windows-1252 stands where only that of Windows-1250 with the same byte is usual: the
+// č, ě and ů of Kučera, Němec and Růžena are read as è, ì and ù.
+func isCzech(before, r, after rune) bool {
+	isInside := after >= 'a' && after <= 'z'
+	switch r {
+	case 'ì', 'ù':
+		return isInside
+	case 'è':
+		return strings.ContainsRune("aeio", after) || isInside && strings.ContainsRune("aeo", before)
+	case 'ø':
+		return strings.ContainsRune("áí", before)
+	}
+	return false
 }
 
 // HasNonASCII reports whether text has a byte above 127.

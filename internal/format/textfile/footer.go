@@ -27,6 +27,8 @@ type footerReader struct {
 	r     io.Reader
 	name  string
 	lines int
+	// check, if not nil, gets the end of the text in two parts.
+	check func(before, footer []byte) error
 	// buf[start:] is not delivered yet.
 	buf          []byte
 	start        int
@@ -67,6 +69,11 @@ func (f *footerReader) fill() error {
 		return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "read " + f.name, Hint: "check skipLastLines",
 			Err: fmt.Errorf("the last %d lines have more than %d KiB", f.lines, footerBytes>>10)}
 	}
+	if f.check != nil {
+		if err := f.check(held, f.buf[f.start+len(held):]); err != nil {
+			return err
+		}
+	}
 	f.buf, f.isCut = f.buf[:f.start+len(held)], true
 	return nil
 }
@@ -104,9 +111,15 @@ var totalWords = []string{"total", "totals", "grand total", "sum", "summe", "ges
 	"total général", "suma", "итого", "合计", "总计", "合計", "總計", "総計", "합계"}
 
 // IsTotal reports whether the first cell of a row calls it a total.
-func IsTotal(cell []byte) bool {
+func IsTotal[T string | []byte](cell T) bool {
 	word, _, _ := strings.Cut(strings.ReplaceAll(string(cell[:min(len(cell), 40)]), "：", ":"), ":")
 	return slices.Contains(totalWords, strings.ToLower(strings.TrimSpace(word)))
+}
+
+// MentionsTotal reports whether a cell begins or ends with such a word, as "Transactions Total" does.
+func MentionsTotal(cell string) bool {
+	words := strings.Fields(cell)
+	return len(words) > 0 && (IsTotal(words[0]) || IsTotal(words[len(words)-1]))
 }
 
 // TotalError is the error of a file that seems to end with a total or a remark.

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"unicode/utf8"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -29,8 +28,10 @@ type Options struct {
 	FooterLines int
 	// RefusesTotal makes a last line that begins with a word such as Total an error.
 	RefusesTotal bool
-	// RefusesUTF8 says that Charset was inferred from other files, so a file in UTF-8 is an error.
-	RefusesUTF8 bool
+	// OnUTF8, if not nil, gets the problem of a file that is in UTF-8, and not in Charset. Its error ends the text.
+	OnUTF8 func(problem error) error
+	// OnFooter, if not nil, gets the last lines before FooterLines, and those. Its error ends the text.
+	OnFooter func(t *Text, before, footer []byte) error
 	// RefusesDocuments makes SQL, XML and HTML an error.
 	RefusesDocuments bool
 	// UnwrapsList puts each element on a line, if the text is a JSON list. Offsets then count the bytes of
@@ -110,10 +111,6 @@ func Open(file io.Reader, o Options) (*Text, error) {
 			return nil, err
 		}
 	}
-	if o.RefusesUTF8 && t.mark == 0 && !hasNUL(head) && HasNonASCII(head[:max(0, len(head)-utf8.UTFMax)]) && validPrefix(head) {
-		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "read " + o.Name, Hint: "read them in two jobs, or save all in UTF-8",
-			Err: fmt.Errorf("the file is in UTF-8, and other files are in %s", o.Charset)}
-	}
 	if _, err := t.head.Discard(int(t.mark)); err != nil && err != io.EOF {
 		return nil, err
 	}
@@ -145,11 +142,18 @@ func peek(r *bufio.Reader) ([]byte, error) {
 func (t *Text) begin(source int64) (err error) {
 	t.text, t.decoder = t.head, nil
 	if !t.Charset.IsUTF8() {
-		t.decoder, err = newLineDecoder(t.head, t.Charset, t.start, source, t.Lines)
+		if t.OnUTF8 != nil && t.mark == 0 && t.Charset.width() == 1 {
+			t.text = &utf8Watcher{r: t.head, text: t}
+		}
+		t.decoder, err = newLineDecoder(t.text, t.Charset, t.start, source, t.Lines)
 		t.text = t.decoder
 	}
 	if t.FooterLines > 0 {
-		t.text = &footerReader{r: t.text, name: t.Name, lines: t.FooterLines}
+		footer := &footerReader{r: t.text, name: t.Name, lines: t.FooterLines}
+		if t.OnFooter != nil {
+			footer.check = func(before, lines []byte) error { return t.OnFooter(t, before, lines) }
+		}
+		t.text = footer
 	} else if t.RefusesTotal {
 		t.text = &totalWatcher{r: t.text, name: t.Name}
 	}
@@ -171,6 +175,17 @@ func (t *Text) begin(source int64) (err error) {
 
 // Read implements io.Reader.
 func (t *Text) Read(p []byte) (int, error) { return t.text.Read(p) }
+
+// Peek returns the next n bytes without reading them, or fewer at the end of the text. They are valid until the next Read.
+func (t *Text) Peek(n int) ([]byte, error) {
+	text := bufio.NewReaderSize(t.text, n) // larger reads go past its buffer
+	t.text = text
+	head, err := text.Peek(n)
+	if err == io.EOF {
+		err = nil
+	}
+	return head, err
+}
 
 // Separator skips a first line such as Excel's "sep=;" and returns its character; "" if there is no
 // such line. Call it at most once, before the first Read.

@@ -4,8 +4,8 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"github.com/weft-hadoop/weft/internal/support/filecontent"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
+	"github.com/weft-hadoop/weft/internal/support/filecontent"
 )
 
 // The values of Setting.LoadedFiles.

@@ -98,6 +98,8 @@ type Traits struct {
 	IndexNamesInSchema, ForeignKeyNamesInSchema, CheckNamesInSchema bool
 	// MovesColumns says that Shaper.Adjust brings the columns into their order, so that no rebuild is needed for that.
 	MovesColumns bool
+	// RetypesEmptyColumns says that Alter takes a Change with IsEmpty.
+	RetypesEmptyColumns bool
 	// EmptyIsNull says that a column of texts or bytes cannot be NOT NULL, because an empty value is NULL.
 	EmptyIsNull bool
 	// AlterChangesIdentity says that Place.Identity cannot tell an altered table from one that was dropped and created again.

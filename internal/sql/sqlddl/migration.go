@@ -37,6 +37,9 @@ func Migrate(d Dialect, r schemachange.Request, have *Table, known, next *Made) 
 	r.Want, r.Have, r.IsDeclared = outlineOf(next.Design), outlineOf(have), next.IsDeclared
 	r.WasDeclared = known != nil && known.IsDeclared
 	r.Widen = func(old, want schemachange.Column) (string, bool) {
+		if old.IsUntyped {
+			return want.Type, true
+		}
 		wider, ok := widen(d, old.Type, want.Type)
 		if ok && known == nil {
 			wider = withSignOf(d, old.Type, wider)
@@ -52,6 +55,7 @@ func Migrate(d Dialect, r schemachange.Request, have *Table, known, next *Made) 
 	for i, c := range have.Columns {
 		isSerial := next.Design.IsExact && c.Default != ""
 		r.Have.Columns[i].NotNull = c.NotNull && (c.Identity == nil || isSerial) // any other counter keeps it
+		r.Have.Columns[i].IsUntyped = slices.Contains(r.Untyped, c.Name)
 		want := next.Design.Column(c.Name)
 		isOwners := known.HasLeftNullable(c.Name) || r.IsHandedOver && !next.Design.IsExact
 		if want != nil && isOwners && (want.MayRefuseNull || !r.Rebuild || !next.Design.IsExact) {
@@ -251,13 +255,16 @@ func ColumnChanges(d Dialect, steps []schemachange.Step, want, have *Table) (cha
 	}
 	for i := range have.Columns {
 		old, next := &have.Columns[i], have.Columns[i]
+		isEmpty := false
 		for _, step := range steps {
 			if cmp.Or(step.Old.Name, step.New.Name) != old.Name {
 				continue
 			}
 			switch step.Kind {
 			case schemachange.Add, schemachange.Widen:
-				if wider, ok := widen(d, old.Type, step.New.Type); ok {
+				if step.Old.IsUntyped && d.Parse(old.Type).Kind == plugins.KindString {
+					next, isEmpty = FirstType(old, step.New.Type).New, true
+				} else if wider, ok := widen(d, old.Type, step.New.Type); ok {
 					next.Type = wider
 				} else if becomesText(d, step.New) {
 					next.Type = step.New.Type
@@ -272,7 +279,7 @@ func ColumnChanges(d Dialect, steps []schemachange.Step, want, have *Table) (cha
 			}
 		}
 		if next.Type != old.Type || next.NotNull != old.NotNull || next.Default != old.Default || next.Generated != old.Generated {
-			changes = append(changes, Change{Old: old, New: next})
+			changes = append(changes, Change{Old: old, New: next, IsEmpty: isEmpty})
 		}
 	}
 	return changes, dropped

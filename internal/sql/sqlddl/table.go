@@ -142,4 +142,13 @@ type Change struct {
 	// New is a copy of Old with a wider Type or without NotNull. If the source has lost the column, Default, Generated
 	// and Rest are empty, too.
 	New Column
+	// IsEmpty says that a column of text has no values yet, so New may have any type.
+	IsEmpty bool
+}
+
+// FirstType returns the change that gives an empty column of text another type.
+func FirstType(old *Column, typ string) Change {
+	next := *old
+	next.Type, next.Collation = typ, ""
+	return Change{Old: old, New: next, IsEmpty: true}
 }

@@ -34,7 +34,7 @@ func (cr creator) planChanges(ctx context.Context, p *Plan, next *sqlddl.Made) (
 		p.IgnoresZeros = request.KeepsTypes
 		p.CompletesOriginal = request.KeepsTypes && cr.canRebuild() && lacksParts(p.Design, have)
 	}
-	m, err := sqlddl.Migrate(cr.Dialect, request, have, p.Known, next)
+	m, err := cr.migrate(ctx, p, request, have, next)
 	if err != nil {
 		return nil, nil, err
 	}

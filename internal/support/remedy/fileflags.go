@@ -19,7 +19,7 @@ var FileFlags = []FileFlag{
 	{Name: "comment", Key: "commentPrefix", Usage: "skip the lines of CSV that begin with this `SIGN`, such as '#'"},
 	{Name: "short-rows", Key: "shortRows", Value: "true", Usage: "read CSV rows without their last fields, which become NULL"},
 	{Name: "sheet", Key: "sheet", Usage: "read the sheet of a workbook with this `NAME`"},
-	{Name: "rows-path", Key: "rowsPath", Usage: "the `KEYS` that lead to the list of rows in a JSON object, such as result.items"},
+	{Name: "rows-path", Key: "rowsPath", Usage: "the `KEYS` that lead to the list of rows in a JSON object, such as result.items; a dot reads each object as one row"},
 	{Name: "explode", Key: "explode", Usage: "make a row of each element of the JSON list at this `KEY`, with the keys of its parent"},
 	{Name: "flatten", Key: "flatten", Value: "true", Usage: "make a column of each key of nested JSON objects, such as address_city"},
 }

@@ -32,6 +32,8 @@ type Column struct {
 	IsMeasured bool `json:"measured,omitempty"`
 	// HasOddArrays says, in a made design, that the column is a text because a list has refused one of its arrays.
 	HasOddArrays bool `json:"odd_arrays,omitempty"`
+	// IsUntyped says that a column of an existing table is one of Request.Untyped.
+	IsUntyped bool `json:"untyped,omitempty"`
 
 	// The rest is set only in a wanted design.
 

@@ -33,6 +33,8 @@ type Request struct {
 	IsDeclared bool
 	// WasDeclared says that Made is known to come from a catalogue.
 	WasDeclared bool
+	// Untyped names the empty columns that are text only because the first files had no rows. They take any type in place.
+	Untyped []string
 	// CanRebuild says that the run syncs or replaces all rows, and that the target can build a table anew.
 	CanRebuild bool
 	// ConvertsValues says that a type which cannot follow is no error: the rows that do not fit it are dirty.
