@@ -98,6 +98,8 @@ type CopyOptions struct {
 	Drop, Mask, Columns []string
 	// Keep has the only columns that are copied, as --columns. Rename has OLD=NEW. Both take TABLE. as Drop does.
 	Keep, Rename []string
+	// SnakeCase spells the names of tables and columns in snake_case.
+	SnakeCase bool
 	// MaskKey refers to a secret, with which Mask keeps unique values unique.
 	MaskKey string
 	// Pseudonyms is the version of the results of MaskKey and mask_unique. With 0 the job names none. Give a new job [NewestPseudonyms].
@@ -167,7 +169,7 @@ func (c *Client) buildCopy(ctx context.Context, o CopyOptions, swapsPasswords bo
 	op := c.begin("")
 	defer op.end(&err)
 	b := &copyBuilder{CopyOptions: o, client: c, setting: map[string]any{}, transforms: map[string]*transformText{}}
-	for _, step := range []func() error{b.locateForCopy, b.setSchemaOnly, b.setDataOnly, b.setSkipExisting, b.checkBy, b.setHistory, b.setCurrent, b.setMode, b.setSync, b.setReader, b.setTableConditions, b.setSubset, b.setEscapeFormulas, b.setWriter, b.setTypes, b.setTransforms, b.setRules, b.setSettings, b.nameTarget} {
+	for _, step := range []func() error{b.locateForCopy, b.setSnakeCase, b.setSchemaOnly, b.setDataOnly, b.setSkipExisting, b.checkBy, b.setHistory, b.setCurrent, b.setMode, b.setSync, b.setReader, b.setTableConditions, b.setSubset, b.setEscapeFormulas, b.setWriter, b.setTypes, b.setTransforms, b.setRules, b.setSettings, b.nameTarget} {
 		if err := step(); err != nil {
 			return nil, err
 		}
@@ -453,7 +455,7 @@ func (b *copyBuilder) needsColumns() bool {
 		key, _, _ := strings.Cut(setting, "=")
 		return slices.Contains([]string{"column", "flatten", "fieldTypes", "dateOrder", "nullValues", "decimalSeparator", "idColumn", "replaceKey", "writeMode"}, key)
 	}
-	return b.Mode == plugins.LoadUpsert || b.Mode == plugins.LoadSync || b.Where != "" || len(b.TableWhere)+len(b.Drop)+len(b.Mask)+len(b.Columns)+len(b.Keep)+len(b.Rename) > 0 ||
+	return b.Mode == plugins.LoadUpsert || b.Mode == plugins.LoadSync || b.Where != "" || b.SnakeCase || len(b.TableWhere)+len(b.Drop)+len(b.Mask)+len(b.Columns)+len(b.Keep)+len(b.Rename) > 0 ||
 		len(b.Key) > 0 && !slices.Equal(b.Key, []string{"_id"}) || slices.ContainsFunc(slices.Concat(b.Reader, b.Writer), namesField)
 }
 
@@ -560,7 +562,7 @@ func (b *copyBuilder) nameTarget() error {
 	settings := t.connection.Settings()
 	maps.Copy(settings, t.Settings)
 	spec := job.Spec{Dialect: plugins.DialectNative, Writer: job.Side{Plugin: t.plugin.Name, Config: json.RawMessage(jobText(settings, ""))}}
-	edits, err := spec.TargetEdits(b.client.registry, plugins.Table{Schema: s.Schema, Name: s.Table})
+	edits, err := spec.TargetEdits(b.client.registry, plugins.Table{Schema: s.Schema, Name: b.spelled(s.Table)})
 	if err != nil {
 		return t.refuse("name the table in the target's URL, or with --as", "%s", plugins.FindingOf("", err).Text)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/cdc/history"
 	"github.com/weft-hadoop/weft/internal/run/job"
+	"github.com/weft-hadoop/weft/internal/support/snakecase"
 	"github.com/weft-hadoop/weft/internal/transform"
 )
 
@@ -62,8 +63,35 @@ func (b *copyBuilder) selectedColumn(text string) (_ *transformText, name string
 func (b *copyBuilder) newNameOf(text, name string) string {
 	for _, entry := range b.Rename {
 		if old, newName, _ := strings.Cut(entry, "="); hasName([]string{text, name, "*." + name}, strings.TrimSpace(old)) {
-			return strings.TrimSpace(newName)
+			return b.spelled(strings.TrimSpace(newName))
 		}
+	}
+	return b.spelled(name)
+}
+
+// setSnakeCase also respells the flags that name columns of the target, so that they take the old spelling too.
+func (b *copyBuilder) setSnakeCase() error {
+	if !b.SnakeCase {
+		return nil
+	}
+	b.transformOf("").snakeCase = true
+	b.Key, b.Partition, b.DeletedColumn = slices.Clone(b.Key), slices.Clone(b.Partition), snakecase.Of(b.DeletedColumn)
+	for i, name := range b.Key {
+		b.Key[i] = snakecase.Of(name)
+	}
+	for i, entry := range b.Partition {
+		name, _, _ := strings.Cut(entry, "=")
+		if !strings.ContainsAny(name, "(${") { // day(created) or a variable
+			b.Partition[i] = snakecase.Of(name) + entry[len(name):]
+		}
+	}
+	return nil
+}
+
+// spelled returns a name as the target gets it.
+func (b *copyBuilder) spelled(name string) string {
+	if b.SnakeCase {
+		return snakecase.Of(name)
 	}
 	return name
 }

@@ -158,6 +158,7 @@ type transformText struct {
 	keep, drop, optional []string
 	keys                 object
 	pseudonyms           int
+	snakeCase            bool
 }
 
 func (t *transformText) object() (o object) {
@@ -184,6 +185,9 @@ func (t *transformText) object() (o object) {
 	}
 	if t.pseudonyms != 0 {
 		o = append(o, member{"pseudonyms", t.pseudonyms})
+	}
+	if t.snakeCase {
+		o = append(o, member{"snakeCase", true})
 	}
 	return o
 }

@@ -17,12 +17,14 @@ type DiffOptions struct {
 	As, Where, Query              string
 	Drop, Mask, Columns, HMACKeys []string
 	Keep, Rename                  []string
-	Merge                         bool
-	Partition                     []string
-	Params                        map[string]string
-	Files                         map[string]string
-	TableWhere                    []string
-	MaskKey                       string
+	// SnakeCase says that the target has the names of tables and columns in snake_case.
+	SnakeCase  bool
+	Merge      bool
+	Partition  []string
+	Params     map[string]string
+	Files      map[string]string
+	TableWhere []string
+	MaskKey    string
 	// Pseudonyms is the version of the results of MaskKey. The default is that in the record of the target, or else the newest one.
 	Pseudonyms int
 	// Key identifies a row. The default is the primary key of the source, or else that of the target.

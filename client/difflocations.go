@@ -23,10 +23,10 @@ import (
 func (d *differ) buildJobs(ctx context.Context) (err error) {
 	b := &copyBuilder{client: d.op.client, setting: map[string]any{}, transforms: map[string]*transformText{},
 		CopyOptions: CopyOptions{Source: d.Source, Tables: d.Tables, Exclude: d.Exclude, Schemas: d.Schemas, As: d.As, Where: d.Where, Query: d.Query, Key: d.Key,
-			Keep: d.Keep, Rename: d.Rename,
+			Keep: d.Keep, Rename: d.Rename, SnakeCase: d.SnakeCase,
 			Drop: d.Drop, Mask: d.Mask, Columns: d.Columns, HMACKeys: d.HMACKeys, TableWhere: d.TableWhere, MaskKey: d.MaskKey, Pseudonyms: d.Pseudonyms, Reader: d.Reader, Files: d.Files, Merge: d.Merge}}
 	d.ends = b
-	for _, step := range []func() error{d.locateForDiff, b.setReader, b.setTableConditions, b.setTransforms, b.setRules, d.setSettings, d.setPartition} {
+	for _, step := range []func() error{d.locateForDiff, b.setSnakeCase, b.setReader, b.setTableConditions, b.setTransforms, b.setRules, d.setSettings, d.setPartition} {
 		if err := step(); err != nil {
 			return err
 		}
@@ -113,7 +113,7 @@ func (d *differ) nameTargets() {
 }
 
 func (d *differ) syncSettings() rowsync.Settings {
-	return rowsync.Settings{Deletes: d.Deletes, DeletedColumn: d.DeletedColumn}
+	return rowsync.Settings{Deletes: d.Deletes, DeletedColumn: d.ends.spelled(d.DeletedColumn)}
 }
 
 func (d *differ) setSettings() error {
@@ -216,7 +216,7 @@ func (d *differ) findTargets(ctx context.Context, list tableList, result *Diff) 
 			r.Target, jobs[i] = d.ends.target.Table, d.target
 			continue
 		}
-		fill := strings.NewReplacer("{table}", source.Name, "{schema}", source.Schema)
+		fill := strings.NewReplacer("{table}", d.ends.spelled(source.Name), "{schema}", source.Schema)
 		schema, name := fill.Replace(d.targetSchema), fill.Replace(d.targetName)
 		if _, isListed := catalogs[schema]; !isListed {
 			if catalogs[schema], err = d.op.Pooled(d.target).ListTables(ctx, d.op.Registry, "diff", schema, d.op.Log); err != nil {
@@ -252,7 +252,7 @@ func (d *differ) findTargets(ctx context.Context, list tableList, result *Diff) 
 
 // pairTables describes a table and its target. targetJob is nil if the target has no such table.
 func (d *differ) pairTables(ctx context.Context, t *openRun, targetJob *job.Spec) (p tablePair, err error) {
-	p = tablePair{isMissing: targetJob == nil, askedKey: d.Key, settings: d.syncSettings(),
+	p = tablePair{isMissing: targetJob == nil, askedKey: d.ends.Key, settings: d.syncSettings(),
 		rereads: d.ends.target.Settings["path"] == nil, hasFamilies: d.ends.target.has("family")}
 	if d.ends.target.plugin.NewWriter != nil {
 		p.newWriter = func() (plugins.Writer, error) { return t.op.writerOfSameTable(targetJob, d.ends.target.plugin) }

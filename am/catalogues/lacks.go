@@ -411,7 +411,7 @@ func (o Options) renamesOf(ctx context.Context, one Copy) map[string]string {
 // planNames replaces the plan of a table that has had no run. The result has only the columns. It is nil if the job
 // renames none, or if the source cannot tell them.
 func (o Options) planNames(ctx context.Context, one *job.Spec) *job.Plan {
-	if listedInWriter(one) == nil && !slices.ContainsFunc(one.Transforms, func(s transform.Step) bool { return len(s.Rename) > 0 }) {
+	if listedInWriter(one) == nil && !slices.ContainsFunc(one.Transforms, func(s transform.Step) bool { return len(s.Rename) > 0 || s.SnakeCase }) {
 		return nil
 	}
 	plan, _ := o.planColumns(ctx, one) // the plan is nil after an error

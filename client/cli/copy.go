@@ -142,6 +142,7 @@ func (f *copyFlags) addJobFlags(cmd *cobra.Command) {
 	flags.StringVar(&f.Incremental, "incremental", "", "copy only the rows in which this `COLUMN` has grown since the last copy; TABLE.COLUMN,... for some tables")
 	flags.StringVar(&f.After, "after", "", "let the first incremental copy start above this `VALUE`")
 	addColumnFlags(flags, &f.Keep, &f.Rename)
+	flags.BoolVar(&f.SnakeCase, "snake-case", false, "spell the names of tables and columns in snake_case: OrderID becomes order_id")
 	flags.StringSliceVar(&f.Drop, "drop", nil, "leave out these `COLUMNS`, each as COLUMN, TABLE.COLUMN, or *.COLUMN for the tables that have it")
 	flags.StringVar(&f.Every, "every", "", "repeat a sync or an incremental copy at this `INTERVAL`, such as 15m, until the run is killed")
 	flags.StringSliceVar(&f.Mask, "mask", nil, "replace the letters and digits in these `COLUMNS`, each as COLUMN, TABLE.COLUMN, or '*.COLUMN' for the tables that have it; a date keeps its year")

@@ -20,7 +20,7 @@ import (
 )
 
 // mirrorFlags are the flags of weft sync that a cut-over repeats, because they say what the mirror is.
-var mirrorFlags = []string{"table", "exclude", "schema", "as", "key", "with", "type", "data-only", "take-over", "column", "rename", "drop", "reader", "writer", "setting", "slots", "name"}
+var mirrorFlags = []string{"table", "exclude", "schema", "as", "key", "with", "type", "data-only", "take-over", "column", "rename", "snake-case", "drop", "reader", "writer", "setting", "slots", "name"}
 
 // refusedMirrorFlags are accepted only so that the cut-over can say why it refuses such a mirror.
 var refusedMirrorFlags = []string{"where", "mask", "deletes"}

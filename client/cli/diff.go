@@ -84,6 +84,7 @@ A job file names both sides, with their tables, filters, masks and keys. It take
 	addWhereFlag(flags, &o.Where, "read only the source's rows for which this SQL `CONDITION` is true")
 	flags.StringArrayVar(&o.TableWhere, "table-where", nil, "read only the rows of one table for which a condition is true, as `TABLE:CONDITION`")
 	addColumnFlags(flags, &o.Keep, &o.Rename)
+	flags.BoolVar(&o.SnakeCase, "snake-case", false, "the target has the names of tables and columns in snake_case")
 	flags.StringSliceVar(&o.Drop, "drop", nil, "leave out these `COLUMNS`, each as COLUMN or TABLE.COLUMN")
 	flags.StringSliceVar(&o.Mask, "mask", nil, "replace the letters and digits in these `COLUMNS` of the source")
 	flags.StringVar(&o.MaskKey, "mask-key", "", "the `REFERENCE` of the secret key with which the copy has masked: file:mask.key")

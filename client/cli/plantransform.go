@@ -35,6 +35,9 @@ func printTransform(b *strings.Builder, title string, steps []job.Transform, hid
 		if step.Part != nil {
 			line("require", strings.ReplaceAll(step.Part.Values.String(), "/", ", ")+" in each row, for the partition")
 		}
+		if step.SnakeCase {
+			line("rename", "all names to snake_case")
+		}
 		line("where", step.Where)
 		for _, c := range step.Columns {
 			switch {

@@ -143,6 +143,7 @@ type loader struct {
 	configs      map[string]reflect.Type   // of "reader" and "writer"
 	parameters   map[string]*jsontree.Node // of "reader" and "writer"
 	hasRules     bool                      // the content has "tables"
+	hasSnakeCase bool                      // the transform of the job has "snakeCase"
 	spec         *job.Spec
 }
 

@@ -47,6 +47,7 @@ func (l *loader) skeleton(root *jsontree.Node) {
 		l.hasRules = hasPairs || content.Get("tables") != nil || l.readerOnly
 		if l.spec.Reader = l.side(content, "reader"); l.readerOnly {
 			l.rulesOfSource(content)
+			l.addSnakeCaseSteps()
 			return
 		}
 		l.spec.Writer = l.side(content, "writer")
@@ -56,6 +57,7 @@ func (l *loader) skeleton(root *jsontree.Node) {
 			l.rules(content)
 		}
 		l.checkSubset(jobNode.Get("setting"), content)
+		l.addSnakeCaseSteps()
 		l.addPartSteps()
 		l.checkIncrementalOverwrite(content)
 		l.applyPolling(content)

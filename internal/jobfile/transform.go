@@ -35,6 +35,7 @@ func transformSchema(hasKeys bool) schema {
 		"optional": schema{"description": "Names in columns, rename and drop that some tables lack.", "type": []string{"array", "null"}, "items": text},
 	}
 	if hasKeys {
+		properties["snakeCase"] = schema{"description": "Spells the names of tables and columns in snake_case, after all other transforms.", "type": []string{"boolean", "null"}}
 		properties["keys"] = texts("Secrets for hmac by their names, as references such as ${env:NAME}.")
 		properties["pseudonyms"] = schema{"description": "The version of the results of mask_unique. The default is 1; only 2 is safe for UUIDs, hashes and tokens.",
 			"type": []string{"integer", "null"}, "minimum": transform.FirstPseudonyms, "maximum": transform.NewestPseudonyms}
@@ -49,6 +50,13 @@ func (l *loader) addTransform(m *jsontree.Member) {
 	t := l.transform(m.Value, contentPath+m.Key)
 	if t.Where != "" || len(t.Columns)+len(t.Rename)+len(t.Drop)+len(t.Keep)+len(t.Keys) > 0 {
 		l.spec.Transforms = append(l.spec.Transforms, t)
+	}
+}
+
+// addSnakeCaseSteps follows the rules, because the names change after their transforms.
+func (l *loader) addSnakeCaseSteps() {
+	if l.hasSnakeCase {
+		l.spec.AddSnakeCaseSteps()
 	}
 }
 
@@ -68,7 +76,7 @@ func (l *loader) transform(n *jsontree.Node, path string) job.Transform {
 	if n.Kind == jsontree.Null || !l.isObject(n, path, `"transform"`) {
 		return t
 	}
-	known := []string{"where", "columns", "rename", "drop", "keep", "optional", "keys", "pseudonyms"}
+	known := []string{"where", "columns", "rename", "drop", "keep", "optional", "keys", "pseudonyms", "snakeCase"}
 	for i := range n.Members {
 		m := &n.Members[i]
 		key := path + "." + m.Key
@@ -99,6 +107,8 @@ func (l *loader) transform(n *jsontree.Node, path string) job.Transform {
 			t.Keys = l.transformKeys(m, key)
 		case m.Key == "pseudonyms":
 			l.pseudonyms(&t, m, key)
+		case m.Key == "snakeCase":
+			l.snakeCase(m, key)
 		}
 	}
 	return t
@@ -241,6 +251,18 @@ func (l *loader) pseudonyms(t *job.Transform, m *jsontree.Member, key string) {
 	default:
 		t.SetPseudonyms(version)
 		l.spec.HasChosenPseudonyms = true
+	}
+}
+
+// snakeCase reads that switch. It holds for all tables of a job, because foreign keys name the columns of other tables.
+func (l *loader) snakeCase(m *jsontree.Member, key string) {
+	switch {
+	case key != contentPath+"transform.snakeCase":
+		l.fail(diag.KeyPlace(m), diag.CodeValue, key, `a rule cannot have "snakeCase"`, `move it to the "transform" beside reader and writer`)
+	case m.Value.Kind != jsontree.Bool:
+		l.fail(diag.Whole(m.Value), diag.CodeType, key, fmt.Sprintf(`"snakeCase" must be true or false, not %s`, m.Value.Kind), "")
+	default:
+		l.hasSnakeCase = string(m.Value.JSON()) == "true"
 	}
 }
 

@@ -170,7 +170,7 @@ func (c *compiler) compile() (err error) {
 	if !c.step.IsSelect {
 		c.passAll()
 	}
-	for _, part := range []func() error{c.transformer, c.where, c.columns, c.drop, c.rename, c.keep, c.part} {
+	for _, part := range []func() error{c.transformer, c.where, c.columns, c.drop, c.rename, c.keep, c.snakeCase, c.part} {
 		if err := part(); err != nil {
 			return err
 		}

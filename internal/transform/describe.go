@@ -115,6 +115,8 @@ func (p *Program) define(source *plugins.Definition) *plugins.Definition {
 		key.Columns, isKept = renameAll(key.Columns, p.keyName)
 		if isKept && refersToItself(source, key) {
 			key.References, isKept = renameAll(key.References, p.keyName)
+		} else if p.steps.HasSnakeCase() {
+			key.References = referencesInSnakeCase(key)
 		}
 		if isKept {
 			d.ForeignKeys = append(d.ForeignKeys, key)

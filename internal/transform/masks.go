@@ -63,6 +63,12 @@ func (list Steps) ExpressionsOf(name string) (texts []string) {
 		return nil
 	}
 	before, last := list[:len(list)-1], list[len(list)-1]
+	if last.SnakeCase {
+		for _, spelling := range before.spellingsOf(name) {
+			texts = append(texts, before.ExpressionsOf(spelling)...)
+		}
+		return texts
+	}
 	for _, r := range last.Rename {
 		if strings.EqualFold(r.To, name) {
 			if slices.Contains(last.Optional, r.From) { // the table may have the new name already

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/snakecase"
 	"github.com/weft-hadoop/weft/internal/transform/expr"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -39,6 +40,12 @@ func uses(text string, is func(string) bool) bool {
 // Changes implements plugins.Transform.
 func (list Steps) Changes(column string) bool {
 	is := sameName(column)
+	if list.HasSnakeCase() {
+		if snakecase.Of(column) != column {
+			return true
+		}
+		is = sameSnakeCase(column)
+	}
 	return slices.ContainsFunc(list, func(s Step) bool {
 		return s.Transformer != nil || s.IsSelect || s.replaces(is) || slices.ContainsFunc(s.Rename, func(r Rename) bool { return is(r.From) || is(r.To) })
 	})

@@ -26,6 +26,8 @@ type Step struct {
 	IsSelect bool `json:"select,omitempty"`
 	// Transformer is one of DataX. The step then has nothing else.
 	Transformer *Transformer `json:"transformer,omitempty"`
+	// SnakeCase renames all columns. The loader adds such a step after those of the user. The step has nothing else.
+	SnakeCase bool `json:"snakeCase,omitempty"`
 	// Part is set in a step that the loader adds. The step then has nothing else.
 	Part *Part `json:"part,omitempty"`
 	// Places is nil if the step has no job file.

@@ -16,6 +16,9 @@ func (list Steps) DependsOnTime(column string) bool {
 		return false
 	}
 	before, last := list[:len(list)-1], list[len(list)-1]
+	if last.SnakeCase {
+		return slices.ContainsFunc(before.spellingsOf(column), before.DependsOnTime)
+	}
 	if at := slices.IndexFunc(last.Rename, func(r Rename) bool { return sameName(column)(r.To) }); at >= 0 {
 		column = last.Rename[at].From
 	}

@@ -48,6 +48,8 @@ const (
 	wholeFilesFormat = 7
 	// inboxFormat is needed by an inbox whose files wait for an age, or replace their rows. weft 0.8.0 would ignore both.
 	inboxFormat = 7
+	// snakeCaseFormat is needed by a job that spells names in snake_case. weft 0.8.0 would keep the names of the source.
+	snakeCaseFormat = 7
 	// Format is the newest one.
 	Format = partFormat
 )
@@ -59,6 +61,9 @@ func formatOf(s *job.Spec) int {
 	}
 	if s.Setting.MinFileAge > 0 || s.Setting.LoadedFiles == job.ReplaceLoadedFiles {
 		return inboxFormat
+	}
+	if s.HasSnakeCase() {
+		return snakeCaseFormat
 	}
 	if s.Setting.NewFiles {
 		return newFilesFormat

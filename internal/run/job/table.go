@@ -18,6 +18,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/jobfile/jsonconfig"
 	"github.com/weft-hadoop/weft/internal/jobfile/jsontree"
 	"github.com/weft-hadoop/weft/internal/support/question"
+	"github.com/weft-hadoop/weft/internal/support/snakecase"
+	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -231,6 +233,9 @@ func (s *Spec) NewTable(registry *plugins.Registry, rule int, name string, sourc
 	reader, err := s.Reader.edited(r.Reader)
 	if err == nil {
 		t.Reader, err = s.SelectSource(registry, reader, sources, as)
+	}
+	if r.As == "" && transform.Steps(r.Transforms).HasSnakeCase() {
+		as.Name = snakecase.Of(as.Name)
 	}
 	var writer *jsontree.Node
 	if err == nil {

@@ -12,6 +12,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldb"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/remedy"
+	"github.com/weft-hadoop/weft/internal/support/snakecase"
+	"github.com/weft-hadoop/weft/internal/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -22,11 +24,15 @@ func (cr creator) expectedForeignKeys(design *sqlddl.Table) []plugins.ForeignKey
 	if fold == nil || cr.Config.Names == sqlddl.NamesKeep {
 		fold = func(name string) string { return name }
 	}
+	tableName := fold
+	if steps, _ := cr.Setup.Transform.(transform.Steps); steps.HasSnakeCase() {
+		tableName = func(name string) string { return fold(snakecase.Of(name)) }
+	}
 	keys := slices.Clone(design.ForeignKeys)
 	for i, k := range keys {
-		source, name := cr.Setup.Definition, fold(k.Table)
-		if at := strings.LastIndex(cr.Target.Name, fold(source.Name)); at >= 0 && cr.Setup.Table != "" {
-			name = cr.Target.Name[:at] + name + cr.Target.Name[at+len(fold(source.Name)):]
+		source, name := cr.Setup.Definition, tableName(k.Table)
+		if at := strings.LastIndex(cr.Target.Name, tableName(source.Name)); at >= 0 && cr.Setup.Table != "" {
+			name = cr.Target.Name[:at] + name + cr.Target.Name[at+len(tableName(source.Name)):]
 		}
 		if k.Table == source.Name && (k.Schema == source.Schema || k.Schema == "") {
 			name = cr.Target.Name
