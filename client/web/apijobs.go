@@ -372,6 +372,7 @@ type apiCopyInput struct {
 	Columns         []string          `json:"columns" doc:"Changed or added columns, each as NAME=EXPRESSION."`
 	Keep            []string          `json:"keep" doc:"The only columns that are copied, as with --columns."`
 	Rename          []string          `json:"rename" doc:"New names of columns, each as OLD=NEW."`
+	SnakeCase       bool              `json:"snake_case" doc:"Spell the names of tables and columns in snake_case."`
 	MaskKey         string            `json:"mask_key" doc:"A reference to the secret with which masks keep unique values unique."`
 	Pseudonyms      int               `json:"pseudonyms" range:"1,2" doc:"The version of the results of mask_key. Give a new job 2; without it the job has version 1."`
 	HMACKeys        []string          `json:"hmac_keys" doc:"Keys for hmac, each as NAME=REFERENCE."`

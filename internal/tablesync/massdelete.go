@@ -29,9 +29,14 @@ func (r *Run) adviseOnMassDelete(ctx context.Context) (plugins.Advice, error) {
 type massDeleteError struct {
 	target        string
 	deleted, rows int64
+	// isFileEmpty says that the source is a file without rows.
+	isFileEmpty bool
 }
 
 func (e massDeleteError) Error() string {
+	if e.isFileEmpty {
+		return fmt.Sprintf("the files of the source have no rows, so the sync would delete %d of the %d rows of %s", e.deleted, e.rows, e.target)
+	}
 	return fmt.Sprintf("the sync would delete %d of the %d rows of %s", e.deleted, e.rows, e.target)
 }
 
@@ -55,14 +60,16 @@ func IsMassDelete(c plugins.Changes, hasKey bool, oldRows int64) bool {
 // LeastForMassDelete returns the smallest size of a table for which IsMassDelete holds if newRows replace all its rows.
 func LeastForMassDelete(newRows int64) int64 { return max(rowsync.GuardedRows, 2*newRows+1) }
 
-// checkDeletes refuses a mass delete.
-func (r *Run) checkDeletes(ctx context.Context, c plugins.Changes) error {
+// checkDeletes refuses a mass delete. A file without rows may come from a failed export, so it empties no table of any size.
+// A database that reports no rows has none, and its small tables may become empty.
+func (r *Run) checkDeletes(ctx context.Context, c plugins.Changes, counted plugins.Counters) error {
+	isFileEmpty := counted.RowsRead == 0 && c.Deleted > 0 && c.Updated+c.Unchanged == 0 && !r.settings.AllowMassDelete && r.o.Spec.ReadsFiles()
 	hasKey := r.plan.Table.HasKey && (r.info().ChangesRows() || r.ReadsOnlyChanges()) // otherwise all rows are replaced
-	if !MayBeMassDelete(r.settings, c, hasKey) {
+	if !isFileEmpty && !MayBeMassDelete(r.settings, c, hasKey) {
 		return nil
 	}
 	rows, err := r.oldRows(ctx, c)
-	if err != nil || !IsMassDelete(c, hasKey, rows) {
+	if err != nil || !isFileEmpty && !IsMassDelete(c, hasKey, rows) {
 		return err
 	}
 	advice, err := r.adviseOnMassDelete(ctx)
@@ -70,7 +77,7 @@ func (r *Run) checkDeletes(ctx context.Context, c plugins.Changes) error {
 		return err
 	}
 	refusal := (&plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMassDelete,
-		Err: massDeleteError{target: r.info().Name, deleted: lostRows(c, hasKey), rows: rows}}).
+		Err: massDeleteError{target: r.info().Name, deleted: lostRows(c, hasKey), rows: rows, isFileEmpty: isFileEmpty}}).
 		WithAdvice(remedy.Hint("its rows are unchanged. %s", advice))
 	last, err := r.lastLoad(ctx)
 	if err != nil {

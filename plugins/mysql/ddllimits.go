@@ -60,7 +60,7 @@ func isWholeKey(t *sqlddl.Table, index plugins.Index) bool {
 
 // wholeKeys returns the lists of columns whose whole values must be indexed.
 func wholeKeys(t *sqlddl.Table) [][]string {
-	keys := [][]string{t.Key}
+	keys := [][]string{t.Key, t.AskedKey}
 	for _, index := range t.Indexes {
 		if isWholeKey(t, index) {
 			keys = append(keys, sqlddl.ColumnsOf(index))

@@ -19,7 +19,7 @@ import (
 // docs/reference/databases.md explain every key.
 type WriterConfig struct {
 	sqlconfig.Config
-	UpdateKey     json.RawMessage `json:"updateKey" level:"advanced" type:"string or object or list of strings" doc:"The key of a table that weft creates for update or replace. In an existing table the server finds rows by every unique key. With update in a native job, a row is dirty if the row that it finds differs in this key."`
+	UpdateKey     json.RawMessage `json:"updateKey" level:"advanced" type:"string or object or list of strings" doc:"The key of a table that weft creates. In an existing table the server finds rows by every unique key. With update in a native job, a row is dirty if the row that it finds differs in this key."`
 	BatchByteSize int             `json:"batchByteSize" level:"advanced" range:"0" doc:"The most bytes of one INSERT. Default: what the server allows, at most 8 MiB."`
 	LoadData      string          `json:"loadData" level:"advanced" values:"auto,never" doc:"auto uses LOAD DATA LOCAL if the server allows it (local_infile)."`
 	AutoIncrement string          `json:"autoIncrement" level:"advanced" values:"keep,number" doc:"What happens to 0 in an AUTO_INCREMENT column: keep stores it, and number lets the server give the row the next number. Such a row is new in each run, unless another unique key finds it."`

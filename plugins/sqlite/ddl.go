@@ -23,7 +23,7 @@ func newDDL(sqldb.Catalog) sqlddl.Dialect { return ddl{sqlddl.Standard{Quotes: q
 
 // Traits implements sqlddl.Dialect.
 func (ddl) Traits() sqlddl.Traits {
-	return sqlddl.Traits{System: "sqlite", IgnoresCase: true, IndexNamesInSchema: true, Transactional: true, ForeignKeysInCreate: true, DefaultsInCreate: true,
+	return sqlddl.Traits{System: "sqlite", IgnoresCase: true, IndexNamesInSchema: true, Transactional: true, ForeignKeysInCreate: true, KeyInCreate: true, DefaultsInCreate: true,
 		Deferrals: []string{sqlddl.Deferred}, PaddedCollation: "RTRIM", NumbersOnlySignedKey: true, AlterChangesIdentity: true, RetypesEmptyColumns: true,
 		Numbers: schemachange.NumberLimits{Digits: exactDigits, Scale: exactDigits, Floating: "NUMERIC", IntegerDigits: 18}}
 }

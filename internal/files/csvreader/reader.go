@@ -62,6 +62,7 @@ func (r *Reader) use(config *Config) {
 	r.config = config
 	if setup := r.setup; config.typed != nil {
 		r.typed = &typedfile.Source{TypedFormat: config.typed, Options: config.Options(config.typed, "", setup.Zone), Files: &r.Source, Columns: config.Column,
+			NanosHint: typedfile.NanosHint(setup, config.typed),
 			ParseType: plugins.ParseType, Dialect: setup.Dialect, Zone: setup.Zone, MissingIsNull: config.MissingColumns != "",
 			FoldersFill: setup.Dialect == plugins.DialectNative}
 	}

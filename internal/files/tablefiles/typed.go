@@ -35,7 +35,7 @@ func (c *WriterConfig) all() []plugins.Column {
 
 // typedSource returns what reads files of a typed format.
 func (p *Place) typedSource(files *filesource.Source, setup plugins.Setup) *typedfile.Source {
-	return &typedfile.Source{TypedFormat: p.typed, Options: p.Options(p.typed, "", setup.Zone), Files: files,
+	return &typedfile.Source{TypedFormat: p.typed, Options: p.Options(p.typed, "", setup.Zone), Files: files, NanosHint: typedfile.NanosHint(setup, p.typed),
 		ParseType: hivetype.Parse, Dialect: setup.Dialect, Zone: setup.Zone}
 }
 

@@ -1,6 +1,7 @@
 package typedfile
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
@@ -42,7 +43,7 @@ func (s *Source) newConversion(from []plugins.Column, fields []*Field) (c *conve
 		case kind == plugins.KindDecimal:
 			unlimited[i].Precision, unlimited[i].Scale = 0, 0
 		case kind == plugins.KindTime || kind == plugins.KindDatetime || kind == plugins.KindTimestamp:
-			c.times = append(c.times, timeColumn{field: f, column: i, truncates: truncates || f.Rules != ""})
+			c.times = append(c.times, timeColumn{field: f, column: i, truncates: truncates || f.Rules != "", hint: cmp.Or(s.NanosHint, "set "+truncateNanos)})
 		case kind == plugins.KindString && f.DateFormat != "" && (f.Typed().Kind == plugins.KindDate || f.Typed().Kind == plugins.KindDatetime):
 			pattern, err := textfile.NewDatePattern(f.DateFormat)
 			if err != nil {

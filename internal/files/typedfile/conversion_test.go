@@ -169,3 +169,9 @@ func TestNestedTypeThatHiveLacksIsJSON(t *testing.T) {
 	must(t, err)
 	must(t, (&Format{TypedFormat: &orcfile.Format}).Accepts(columnsOf(fields)))
 }
+
+func TestHintForNanosecondsNamesTheFormat(t *testing.T) {
+	if hint := NanosHint(plugins.Setup{}, &orcfile.Format); !strings.Contains(hint, "orc.truncateNanos") {
+		t.Error(hint)
+	}
+}

@@ -4,11 +4,18 @@ import (
 	"bytes"
 	"fmt"
 
+	"github.com/weft-hadoop/weft/internal/format/fileformat"
+	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // truncateNanos is the reader's setting that cuts times to microseconds.
 const truncateNanos = "truncateNanos"
+
+// NanosHint returns Source.NanosHint for a reader of files, which has the setting below the name of the format.
+func NanosHint(setup plugins.Setup, format *fileformat.TypedFormat) string {
+	return remedy.InCause(setup, "cut them with %s", remedy.Reader(format.Name+"."+truncateNanos, "true"))
+}
 
 // timeColumn is a column of times. A file may have nanoseconds, but a vector ends at microseconds.
 // The extra digits are cut if the job says so, and kept if it reads the column as a string. Otherwise
@@ -17,6 +24,7 @@ type timeColumn struct {
 	field     *Field
 	column    int // of the chunk
 	truncates bool
+	hint      string
 	// texts are the values of the chunk if the file returned them in text form; else it is empty.
 	texts, spare plugins.Vector
 }
@@ -51,7 +59,7 @@ func (c *timeColumn) parse(v *plugins.Vector, adjusted *plugins.Adjustments, ref
 			}
 		case c.field.Kind != plugins.KindString:
 			refused.Add(plugins.RowError{Index: i, Column: c.field.Name, Code: plugins.RowPrecision,
-				Cause: fmt.Sprintf("%q has nanoseconds: read the column as a string, or set %s; a reader of files has it below parquet, orc or avro", text, truncateNanos)})
+				Cause: fmt.Sprintf("%q has nanoseconds: read the column as a string, or %s", text, c.hint)})
 		}
 	}
 }

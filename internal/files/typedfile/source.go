@@ -38,6 +38,8 @@ type Source struct {
 	MissingIsNull bool
 	// FoldersFill gives such a column the value of the partition folder of its name instead, if there is one.
 	FoldersFill bool
+	// NanosHint says how the job can cut nanoseconds. It is empty if the reader has the setting truncateNanos at its top.
+	NanosHint string
 	// Findings are the warnings of Describe.
 	Findings []plugins.Finding
 }

@@ -1,11 +1,11 @@
 package xlsxfile
 
 import (
+	"bufio"
 	"bytes"
 	"encoding/xml"
 	"fmt"
 	"io"
-	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf16"
@@ -43,8 +43,11 @@ func (w *Workbook) readStrings(part string, limitBytes int) error {
 	}
 	s := &w.strings
 	return w.eachString(part, func(text []byte) error {
-		if len(s.data) > fewBytes {
-			s.data = slices.Grow(s.data, max(0, mostBytes-len(s.data)))
+		if len(s.data)+len(text)+endBytes*len(s.ends) > limitBytes {
+			return ErrTooManyTexts
+		}
+		if len(s.data) > fewBytes && cap(s.data) < mostBytes {
+			s.data = append(make([]byte, 0, mostBytes), s.data...)
 		}
 		s.data = append(s.data, text...)
 		s.ends = append(s.ends, int32(len(s.data)))
@@ -52,20 +55,49 @@ func (w *Workbook) readStrings(part string, limitBytes int) error {
 	})
 }
 
-// measureStrings returns how many bytes the texts have at most. It reads only a part that may be above the limit, and keeps no text.
-func (w *Workbook) measureStrings(part string, limitBytes int) (size int, _ error) {
+// endBytes is the memory of an entry of sharedStrings.ends.
+const endBytes = 4
+
+// measureStrings returns how many bytes the texts have at most. It refuses those that are certainly above the limit. It only
+// looks for the tags of texts, because parsing the XML takes many times as long.
+func (w *Workbook) measureStrings(part string, limitBytes int) (mostBytes int, _ error) {
 	if f := w.parts[strings.ToLower(part)]; f != nil && f.UncompressedSize64 <= uint64(limitBytes) {
 		return int(f.UncompressedSize64), nil
 	}
-	const endBytes = 4
-	err := w.eachString(part, func(text []byte) error {
-		size += len(text) + endBytes
-		if size > limitBytes {
-			return ErrTooManyTexts
+	content, err := w.open(part)
+	if err != nil {
+		return 0, err
+	}
+	input := bufio.NewReaderSize(content, maxTokenBytes)
+	leastBytes, inGuide := 0, false
+	for leastBytes <= limitBytes {
+		piece, err := input.ReadSlice('<')
+		if err != nil { // the parser reports each error but the end
+			return min(mostBytes, limitBytes), nil
 		}
-		return nil
-	})
-	return size, err
+		tag, text, _ := bytes.Cut(piece[:len(piece)-1], []byte(">"))
+		name, _, _ := bytes.Cut(tag, []byte(" "))
+		if bytes.HasPrefix(name, []byte("/")) {
+			continue
+		}
+		switch string(name[bytes.IndexByte(name, ':')+1:]) {
+		case "si":
+			leastBytes, inGuide = leastBytes+endBytes, false
+		case "rPh":
+			inGuide = true
+		case "t":
+			if !inGuide {
+				leastBytes, mostBytes = leastBytes+leastBytesOf(text), mostBytes+len(text)
+			}
+		}
+	}
+	return 0, ErrTooManyTexts
+}
+
+// leastBytesOf returns how short a text of XML can become when its escapes are replaced.
+func leastBytesOf(text []byte) int {
+	saved := len("#x10FFFF;")*bytes.Count(text, []byte("&")) + len("x000D_")*bytes.Count(text, []byte("_x")) + bytes.Count(text, []byte("\r"))
+	return max(0, len(text)-saved)
 }
 
 // eachString calls use with each text, which is valid only during the call.

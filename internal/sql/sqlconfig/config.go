@@ -12,7 +12,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
-	"github.com/weft-hadoop/weft/internal/support/remedy"
 	"github.com/weft-hadoop/weft/internal/tablesync/rowsync"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -96,6 +95,12 @@ func (c *Config) FindsRowsByKey() bool { return c.writes != Insert || c.SkipExis
 
 // KeyColumns returns the columns that updateKey or uniqueKey names; nil if the job names none.
 func (c *Config) KeyColumns() []string { return c.updateKey }
+
+// AsksForKey reports whether the job only adds rows, and names a key for a table that it may create.
+func (c *Config) AsksForKey() bool {
+	isOfTool := c.Dialect() == plugins.DialectFlinkX || c.Dialect() == plugins.DialectDataX
+	return len(c.updateKey) > 0 && !c.FindsRowsByKey() && !c.Syncs() && c.Create == createMissing && !isOfTool
+}
 
 // Distinct returns the columns of a key in their order, each once.
 func Distinct(key []string) (columns []string) {
@@ -243,14 +248,7 @@ func (c *Config) unusedInMode(given *Config) (found []plugins.Finding) {
 	hasUniqueKey := len(given.UniqueKey) > 0
 	mode, err := ParseMode(given.Mode)
 	report("mode", given.Mode != "" && err == nil && mode != c.writes, "beside writeMode")
-	if len(updateKey) > 0 && !c.FindsRowsByKey() && !c.Syncs() {
-		f := c.Unused("updateKey", "without writeMode update or replace")
-		if f.Hint != "" {
-			f.Hint, f.Advice = remedy.Hint("%s. %s gives a new table its primary key only with %s, or in weft sync",
-				remedy.Of(f.Hint, f.Advice), remedy.Key.Named("updateKey"), remedy.Upsert).Fields()
-		}
-		found = append(found, f)
-	}
+	report("updateKey", len(updateKey) > 0 && !c.FindsRowsByKey() && !c.Syncs() && !c.AsksForKey(), "without writeMode update or replace")
 	report("uniqueKey", hasUniqueKey && c.writes == Insert && !c.Syncs(), "without writeMode update or replace")
 	report("allReplace", given.AllReplace != nil && !*given.AllReplace && c.writes != Upsert, "without writeMode update")
 	report("checkpointTable", c.CheckpointTable != CheckpointTable && !c.ExactlyOnce, "with exactlyOnce false")

@@ -31,6 +31,8 @@ type Request struct {
 	// NeedsKey says that rows are written by key. UpdateKey is that key, if the job names it.
 	NeedsKey  bool
 	UpdateKey []string
+	// IsPlainCopy says that UpdateKey only asks for the key of a new table.
+	IsPlainCopy bool
 	// IsNew says that the table is missing. Known is nil unless weft has created it.
 	IsNew bool
 	Known *Made
@@ -74,6 +76,7 @@ func Design(ctx context.Context, query Query, dialect Dialect, r Request) (*Tabl
 	}
 	d.applyChoices()
 	d.chooseKey()
+	d.chooseAskedKey()
 	d.nameKey()
 	if err := d.chooseNearestCollations(ctx, query); err != nil {
 		return nil, nil, err
@@ -308,7 +311,7 @@ func (d *designer) chooseTypes() {
 	var warnings, limits groups
 	for i := range d.table.Columns {
 		c, declared := &d.table.Columns[i], d.source.Columns[i]
-		inKey := slices.Contains(inKeys, c.Source.Name) || slices.Contains(d.table.Key, c.Name)
+		inKey := slices.Contains(inKeys, c.Source.Name) || slices.Contains(d.table.Key, c.Name) || slices.Contains(d.table.AskedKey, c.Name)
 		switch narrower := d.narrowerType(i); {
 		case c.Choice.Type != "":
 			c.Type, c.IsGiven, c.IsOverridden = c.Choice.Type, true, true

@@ -108,6 +108,8 @@ type Traits struct {
 	Transactional bool
 	// ForeignKeysInCreate says that only CREATE TABLE takes foreign keys, and that the other table need not exist.
 	ForeignKeysInCreate bool
+	// KeyInCreate says that only CREATE TABLE can give a table a primary key. Such a system must be Transactional.
+	KeyInCreate bool
 	// DefaultsInCreate says that only CREATE TABLE can give a column a default.
 	DefaultsInCreate bool
 	// RefersToAnyIndex says that a foreign key can refer to columns that are indexed, but not unique.

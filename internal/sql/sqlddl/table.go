@@ -20,6 +20,8 @@ type Table struct {
 	// Key is the primary key.
 	Key     []string        `json:"key,omitempty"`
 	Indexes []plugins.Index `json:"indexes,omitempty"`
+	// AskedKey is the key that a plain copy has named. The table gets it after its rows, if these fit it.
+	AskedKey []string `json:"asked_key,omitempty"`
 	// KeyName is empty if the server names the primary key.
 	KeyName string `json:"key_name,omitempty"`
 	// ForeignKeys of a design have the source's names in Schema, Table and References, because the other table may not

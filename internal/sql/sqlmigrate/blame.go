@@ -106,6 +106,11 @@ func (s *suspects) blameRow(ctx context.Context, b *plugins.Batch, row plugins.R
 		if slices.Contains(p.Made.Design.IdentifyingKey(), row.Column) {
 			return nil, s.keyAdvice(), nil
 		}
+		if key := p.Design.AskedKey; slices.Contains(key, row.Column) {
+			if err := s.load(ctx); err != nil || s.target.HasUniqueKey(key) {
+				return nil, "The key of the table has no room for this value, and weft never drops the key", err
+			}
+		}
 		stored, _ := load.Table.Column(row.Column)
 		return s.blameLength(row.Column, stored.Length), "", nil
 	case row.Code == plugins.RowConversion:

@@ -142,8 +142,11 @@ const (
 // laterStatements returns what follows the load into a table, for weft plan.
 func (cr creator) laterStatements(p *Plan, have *sqlddl.Table) (list []string) {
 	design := p.Design
+	if p.Creates && cr.addsAskedKey(p) {
+		list = cr.askedKeyStatements(p, have)
+	}
 	if indexes := sqlddl.MissingIndexes(design, have); len(indexes) > 0 {
-		list = cr.Dialect.AddIndexes(design, indexes)
+		list = append(list, cr.Dialect.AddIndexes(design, indexes)...)
 	}
 	for _, r := range have.MissingRules(cr.Dialect.Traits(), p.rules()) {
 		list = append(list, cr.Dialect.(sqlddl.RuleKeeper).AddRule(design, r)...)
@@ -173,7 +176,7 @@ func (m *Migrator) TableOps(ctx context.Context, units []plugins.Manifest) (comp
 	if !p.Creates && !m.Config.ReplacesTable() || p.ComparedKey != nil {
 		rows = 0 // the server keeps the statistics of a table in use
 	}
-	if t := p.Design; p.followsIndexesAndKeys() && p.ChangesTable() || len(p.rules()) > 0 || p.IsExact() || t.KeyName != "" ||
+	if t := p.Design; p.followsIndexesAndKeys() && p.ChangesTable() || len(p.rules()) > 0 || p.IsExact() || t.KeyName != "" || m.addsAskedKey(p) ||
 		len(t.Indexes) > 0 && !p.hasIndexes || len(t.ForeignKeys) > 0 && m.Setup.Table == "" || len(cr.Dialect.AfterLoad(t, rows)) > 0 {
 		complete = []plugins.Op{{Do: OpComplete, Label: "complete the indexes, counters and statistics of " + m.Target.String(), IsLong: true,
 			Data: fmt.Appendf(nil, `{"rows":%d}`, rows)}}
@@ -198,6 +201,11 @@ func (cr creator) applyTableOp(ctx context.Context, do string, rows int64) error
 	}
 	if p.followsIndexesAndKeys() && p.ChangesTable() {
 		if err := cr.tightenTable(ctx, p.Known.Design, p.Design); err != nil {
+			return err
+		}
+	}
+	if cr.addsAskedKey(p) {
+		if err := cr.RepeatAfterConflict(ctx, func() error { return cr.addAskedKey(ctx, p) }); err != nil {
 			return err
 		}
 	}

@@ -67,7 +67,7 @@ func (m *Migrator) PlanTable(ctx context.Context, source []plugins.Column, liste
 	m.KeepChoices(known, source)
 	request := sqlddl.Request{Settings: m.Config.Settings, Name: m.Target, Columns: source, Definition: m.Setup.Definition,
 		Listed: listed, KeepsNames: m.Config.Names == sqlddl.NamesKeep, ManyTables: m.Setup.Table != "", NeedsKey: m.Config.FindsRowsByKey() || m.Config.Syncs(), UpdateKey: m.Config.KeyColumns(),
-		IsNew: isMissing, Known: known, CanRebuild: m.canRebuild(), Rebuild: m.Setup.Migration.Rebuild, MayRelax: m.allowsRelaxations(),
+		IsPlainCopy: m.Config.AsksForKey(), IsNew: isMissing, Known: known, CanRebuild: m.canRebuild(), Rebuild: m.Setup.Migration.Rebuild, MayRelax: m.allowsRelaxations(),
 		KeepsOldRows: m.keepsOldRows(isMissing), MissesDeletes: m.Config.Sync.HasColumn(), IsUTC: m.Setup.Zone.String() == "UTC"}
 	if err := cr.addExistingTypes(ctx, &request); err != nil {
 		return expectedTable{}, nil, m.System.WrapError("design table "+m.Target.String(), err)

@@ -58,6 +58,7 @@ func (m *Mapper) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	if err != nil || t == nil {
 		return nil, planned, err
 	}
+	planned = append(planned, m.Migrator.NoteUnusedKey(t)...)
 	dialect := m.Setup.Dialect
 	if m.Config.Round { // Sqoop and DataX both leave that to JDBC and the server
 		dialect = plugins.DialectDataX

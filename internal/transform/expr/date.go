@@ -179,6 +179,14 @@ func toDate(c *compiler, args []*node) *node {
 	return c.cast(args[0], typeDate)
 }
 
+// toTimestamp gives a time without a zone, as the texts that it reads have none.
+func toTimestamp(c *compiler, args []*node) *node {
+	if len(args) == 2 {
+		return c.cast(c.parseTime(args[0], args[1]), typeDatetime)
+	}
+	return c.cast(args[0], typeDatetime)
+}
+
 func now(c *compiler, _ []*node) *node {
 	n := c.node(plugins.Column{Kind: plugins.KindTimestamp, Scale: 3})
 	n.constant, n.ints[0] = true, c.env.Now.UnixMilli()*1000

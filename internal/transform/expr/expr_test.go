@@ -223,6 +223,7 @@ func TestResultsAndTypes(t *testing.T) {
 		{"day < '2024-01-31 12:00:00'", "bool", "true|false|NULL"},
 		{"to_date(ts)", "date", "2024-03-31|1970-01-01|NULL"},
 		{"to_date(s || '.03.2024', 'dd.MM.yyyy')", "date", "2024-03-12|!conversion|NULL"},
+		{"hour(to_timestamp(s || '.03.2024 0930', 'dd.MM.yyyy HHmm'))", "int", "9|!conversion|NULL"},
 		{"year(s)", "int", "!conversion|!conversion|NULL"},
 		{"cast(ts + interval 1 day as string)", "string", "2024-04-01 00:30:00.250|1970-01-02 01:00:00.000|NULL"},
 		{"cast(ts + interval '24' hours as string)", "string", "2024-04-01 01:30:00.250|1970-01-02 01:00:00.000|NULL"},

@@ -115,6 +115,7 @@ func functionTable() map[string]function {
 		"minute":         {"value", clockField(60, 60)},
 		"second":         {"value", clockField(1, 60)},
 		"to_date":        {"value, [text]", toDate},
+		"to_timestamp":   {"value, [text]", toTimestamp},
 		"date_add":       {"date, integer", addDays(add64)},
 		"date_sub":       {"date, integer", addDays(subtract64)},
 		"datediff":       {"date, date", dateDifference},
