@@ -17,6 +17,12 @@ type desk struct {
 func newDesk(t *testing.T, statements ...string) *desk {
 	t.Helper()
 	t.Parallel()
+	return openDesk(t, statements...)
+}
+
+// openDesk gives a test a further desk.
+func openDesk(t *testing.T, statements ...string) *desk {
+	t.Helper()
 	d := &desk{t: t, dir: t.TempDir()}
 	var err error
 	if d.db, err = sql.Open("sqlite", d.path("t.db")); err != nil {

@@ -9,7 +9,7 @@ func TestSyncAsksBeforeAFileWithoutRowsEmptiesATable(t *testing.T) {
 	}
 	const full, empty = "id,name\n1,a\n2,b\n", "id,name\n"
 	sync(full).want(t, 0)
-	sync(empty).want(t, 1, "have no rows, so the sync would delete 2 of the 2 rows", "--allow-mass-delete")
+	sync(empty).want(t, 2, "have no rows, so the sync would delete 2 of the 2 rows", "--allow-mass-delete")
 	d.has("SELECT count(*) FROM t", "2")
 	sync(empty, "--deletes=keep").want(t, 0)
 	sync(empty, "--deletes=apply", "--allow-mass-delete").want(t, 0, "2 deleted")

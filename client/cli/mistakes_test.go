@@ -26,7 +26,7 @@ func TestMistakesHavePlainMessages(t *testing.T) {
 	p.weft("", "copy", p.db, "-", "--table", "a", "--where", "missing = 1").want(t, 2, "no such column").times(t, 0, "repeat the command")
 	p.weft("", "copy", p.db+"/a", "-", "--column", "n=cast(name as int)").times(t, 1, "the pipe got no rows").times(t, 0, "weft resume")
 	p.weft(pipedRows, "sync", "-", p.db+"/s", "--key", "id").want(t, 0)
-	p.weft("id,name\n", "sync", "-", p.db+"/s", "--key", "id", "--reader", "header=true").want(t, 0, "the sync has deleted 2 rows")
+	p.weft("id,name\n", "sync", "-", p.db+"/s", "--key", "id", "--reader", "header=true").want(t, 2, "would delete 2 of the 2 rows")
 }
 
 func TestRepeatedHeaderWarns(t *testing.T) {

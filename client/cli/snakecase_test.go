@@ -24,7 +24,7 @@ func TestNamesOfManyTablesInSnakeCase(t *testing.T) {
 	source := newDesk(t, "CREATE TABLE UserAccounts (UserID INTEGER PRIMARY KEY, EMail TEXT)", "INSERT INTO UserAccounts VALUES (1, 'ann')",
 		"CREATE TABLE OrderLines (LineID INTEGER PRIMARY KEY, BuyerID INTEGER REFERENCES UserAccounts (UserID))",
 		"CREATE INDEX by_buyer ON OrderLines (BuyerID)", "INSERT INTO OrderLines VALUES (5, 1)")
-	d := newDesk(t)
+	d := openDesk(t)
 	ends := []string{"sqlite:" + source.path("t.db"), "sqlite:" + d.path("t.db"), "--snake-case", "--mask=UserAccounts.EMail"}
 	d.command(append([]string{"sync", "--with=all", "--save", d.path("job.json")}, ends...)...).want(t, 0)
 	d.command("run", d.path("job.json")).want(t, 0)

@@ -14,7 +14,7 @@ func (s *Spec) Accepting(choices ...question.Choice) *Spec {
 		return s
 	}
 	answered := *s
-	answered.answers = slices.Concat(s.answers, choices)
+	answered.Answers = slices.Concat(s.Answers, choices)
 	setting := &answered.Setting
 	for _, c := range choices {
 		switch c.Kind {
@@ -48,15 +48,15 @@ func (s *Spec) Accepting(choices ...question.Choice) *Spec {
 // AnswerTo returns the answer of a kind that Accepting has got; "" if there is none. It serves a guard whose flag would
 // also lift other guards.
 func (s *Spec) AnswerTo(kind question.Kind) string {
-	if at := slices.IndexFunc(s.answers, func(c question.Choice) bool { return c.Kind == kind }); at >= 0 {
-		return s.answers[at].Answer
+	if at := slices.IndexFunc(s.Answers, func(c question.Choice) bool { return c.Kind == kind }); at >= 0 {
+		return s.Answers[at].Answer
 	}
 	return ""
 }
 
 // AcceptsColumn reports whether Accepting has got an answer of a kind for a column.
 func (s *Spec) AcceptsColumn(kind question.Kind, column string) bool {
-	return slices.ContainsFunc(s.answers, func(c question.Choice) bool { return c.Kind == kind && c.HasColumn(column) })
+	return slices.ContainsFunc(s.Answers, func(c question.Choice) bool { return c.Kind == kind && c.HasColumn(column) })
 }
 
 // AcceptedIn is Accepting for the answers with which a plan was made. plan may be nil.

@@ -60,8 +60,8 @@ type Spec struct {
 	Range *Range `json:"range,omitempty"`
 	// AcceptDeleted says that the operator has removed the rows of earlier runs that this run would write again.
 	AcceptDeleted bool `json:"accept_deleted,omitempty"`
-	// answers are those of Accepting.
-	answers []question.Choice
+	// Answers are set by Accepting. The ledger stores them, and the run folder does not.
+	Answers []question.Choice `json:"-"`
 	// FailsOnEmpty says that a run without rows must fail, and leave its target as it is. Each try gets it from its Changes.
 	FailsOnEmpty bool `json:"-"`
 	// Resolved is true after Resolve and Decrypt. The secrets are then values, even those that

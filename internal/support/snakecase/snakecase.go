@@ -1,4 +1,5 @@
-// Package snakecase spells names in snake_case.
+// Package snakecase spells the name of a table or a column in snake_case. It divides a name at its capital letters and at
+// its punctuation, so OrderID and "Order Id" both become order_id.
 package snakecase
 
 import (

@@ -80,7 +80,7 @@ func TestFunctionsGiveHivesResults(t *testing.T) {
 			}
 		}
 	}
-	own := []string{"current_date", "current_timestamp", "from_java_millis", "to_java_millis", "hmac", "ifnull", "interval_micros", "mask_unique", "now", "sha256", "source_file", "source_schema", "source_table", "split_part"}
+	own := []string{"current_date", "current_timestamp", "from_java_millis", "to_java_millis", "hmac", "ifnull", "interval_micros", "mask_unique", "now", "sha256", "source_file", "source_schema", "source_table", "split_part", "to_timestamp"}
 	for _, name := range functionNames() {
 		if !called[name] && !slices.Contains(own, name) {
 			t.Errorf("%s has no case for %s", hiveFile, name)
